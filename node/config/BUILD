@@ -84,6 +84,7 @@ cc_library(
         ":replace_file",
         "//node/resp:glob",
         "//node/resp:split_args",
+        "//node/resp:text_lines",
         "//slots:check",
         "//slots:strings",
         "@absl",

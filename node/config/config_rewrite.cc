@@ -11,6 +11,7 @@
 #include "node/config/config_store.h"
 #include "node/config/replace_file.h"
 #include "node/resp/split_args.h"
+#include "node/resp/text_lines.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -26,11 +27,7 @@ struct Line {
 
 std::vector<Line> SplitLines(std::string_view text) {
   std::vector<Line> lines;
-  while (!text.empty()) {
-    const size_t end = std::min(text.find('\n'), text.size());
-    lines.push_back({std::string(text.substr(0, end)), false, {}});
-    text.remove_prefix(std::min(end + 1, text.size()));
-  }
+  for (const std::string_view line : TextLines(text)) lines.push_back({.text = std::string(line)});
   return lines;
 }
 

@@ -44,6 +44,29 @@ TEST(ConfigRewriteTest, AllSettingsMayBeWritten) {
   EXPECT_EQ(again.Get({"*"}), store.Get({"*"}));
 }
 
+TEST(ConfigRewriteTest, ByteOrderMarkDoesNotHideTheFirstDirective) {
+  const std::string text = "\xef\xbb\xbftimeout 5\r\ndir /tmp";
+  ConfigStore store;
+  ASSERT_TRUE(store.LoadText(text, "").ok());
+  EXPECT_EQ(store.config().timeout, 5);
+  ASSERT_TRUE(store.Set({"timeout", "6"}).ok());
+  EXPECT_EQ(store.RewriteText(text), "timeout 6\ndir /tmp\n");
+}
+
+TEST(ConfigRewriteTest, CommentEndsAtACarriageReturnInAFileWithoutLineFeeds) {
+  ConfigStore store;
+  ASSERT_TRUE(store.LoadText("# note\rrequirepass secret\r", "").ok());
+  EXPECT_EQ(store.config().requirepass, "secret");
+}
+
+// Each line of big-endian UTF-16 starts with a zero byte, so the file would pass for an empty one.
+TEST(ConfigRewriteTest, Utf16IsRefusedByName) {
+  std::string text;
+  for (const char c : std::string_view("requirepass secret\n")) text += {'\0', c};
+  const absl::Status status = ConfigStore().LoadText(text, "");
+  EXPECT_NE(status.message().find("UTF-16"), std::string::npos) << status;
+}
+
 TEST(ConfigRewriteTest, UnchangedFileStaysByteForByte) {
   EXPECT_EQ(
       Rewritten("# don't\n\n  port   7000\nsave \"900 1\"\nsave 60 5\nslave-priority 7\n", {}),

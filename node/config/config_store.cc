@@ -15,6 +15,7 @@
 #include "node/config/arguments.h"
 #include "node/resp/glob.h"
 #include "node/resp/split_args.h"
+#include "node/resp/text_lines.h"
 #include "slots/check.h"
 #include "slots/strings.h"
 
@@ -107,10 +108,13 @@ absl::Status ConfigStore::LoadPath(const std::string& path, int depth) {
 }
 
 absl::Status ConfigStore::LoadLines(std::string_view text, std::string_view source, int depth) {
-  for (int number = 1; !text.empty(); ++number) {
-    const size_t end = std::min(text.find('\n'), text.size());
-    const std::string_view line = Trimmed(text.substr(0, end));
-    text.remove_prefix(std::min(end + 1, text.size()));
+  if (const absl::Status encoding = CheckTextEncoding(text); !encoding.ok()) {
+    return Fatal(StrCat("Reading ", source, "\n", ToStd(encoding.message())));
+  }
+  int number = 0;
+  for (const std::string_view untrimmed : TextLines(text)) {
+    ++number;
+    const std::string_view line = Trimmed(untrimmed);
     if (line.empty() || line[0] == '#') continue;
     const std::optional<std::vector<std::string>> words = SplitArgs(line);
     if (words.has_value() && words->empty()) continue;

@@ -234,3 +234,10 @@ cc_test(
         "@gtest",
     ],
 )
+
+cc_library(
+    name = "text_lines",
+    srcs = ["text_lines.cc"],
+    hdrs = ["text_lines.h"],
+    deps = ["@absl"],
+)
