@@ -9,6 +9,7 @@
 
 #include "boost/asio/buffer.hpp"
 #include "boost/asio/post.hpp"
+#include "node/command/access_control.h"
 #include "node/command/client_limit.h"
 #include "node/net/server.h"
 
@@ -22,6 +23,9 @@ constexpr size_t kQueryBufferWorthALook = 32 * 1024;
 constexpr uint64_t kHeldBytesMax = uint64_t{1} << 20;
 // Of a feed: then the other clients have their turn.
 constexpr size_t kFedAtOnceMax = size_t{1} << 20;
+// Unsent replies to a client that has yet to log in. Without a limit, anybody who reaches the port
+// could fill the node's memory with NOAUTH errors by sending requests and never reading.
+constexpr size_t kUnsentBeforeLoginMax = 64 * 1024;
 
 }  // namespace
 
@@ -64,6 +68,7 @@ void Connection::UpdateLimits() {
   limits.bulk_length = config.proto_max_bulk_len;
   limits.query_buffer = config.client_query_buffer_limit;
   limits.authenticated = client_.authenticated;
+  ever_authenticated_ |= client_.authenticated;
   client_.output.set_limit(HardLimit());
 }
 
@@ -485,10 +490,16 @@ bool Connection::PastHardLimit() const {
   return hard != 0 && LimitedBytes() > hard;
 }
 
+bool Connection::PastLimitBeforeLogin() const {
+  return !client_.authenticated && !ever_authenticated_ &&
+         client_.output.size() > kUnsentBeforeLoginMax &&
+         server_.engine().access.default_needs_login();
+}
+
 bool Connection::EnforceOutputLimit(int64_t now_ms) {
   const OutputLimit& limit = server_.engine().config.client_output_buffer_limit[output_class()];
   const size_t used = LimitedBytes();
-  bool over = PastHardLimit();
+  bool over = PastHardLimit() || PastLimitBeforeLogin();
   if (limit.soft_bytes != 0 && used > limit.soft_bytes) {
     if (over_soft_limit_since_ms_ == 0) over_soft_limit_since_ms_ = now_ms;
     over = over || now_ms - over_soft_limit_since_ms_ > limit.soft_seconds * kMillisPerSecond;

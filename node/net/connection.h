@@ -79,7 +79,8 @@ class Connection : public ClientHost,
   void SetNoDelay(bool on);
   // Closes now: the client leaves every table. Idempotent.
   void Shut();
-  // Closes a client that is past client-output-buffer-limit. True if it was.
+  // Closes a client that is past client-output-buffer-limit, or past the fixed limit for clients
+  // that have yet to log in. Returns true if it closed the client.
   bool EnforceOutputLimit(int64_t now_ms);
   // Gives back buffers that are not needed: of a client that has been quiet for `query_idle` or
   // `reply_idle`, or larger than its requests since the last call.
@@ -99,6 +100,7 @@ class Connection : public ClientHost,
   // Of client-output-buffer-limit; 0: none. A replica may always lag as far as the backlog is kept
   // for it: it would only come back to be closed again.
   uint64_t HardLimit() const;
+  bool PastLimitBeforeLogin() const;
   // What counts for client-output-buffer-limit.
   size_t LimitedBytes() const;
   // The replies may not be sent, and the client goes, because they are past the hard limit.
@@ -170,7 +172,8 @@ class Connection : public ClientHost,
   bool deferred_ = false;     // Stands in the server's list.
   std::string_view refusal_;  // See Refuse().
   int64_t over_soft_limit_since_ms_ = 0;
-  size_t query_peak_ = 0;  // Most that was read at a time, since the last Tidy().
+  bool ever_authenticated_ = false;  // Stays true after RESET.
+  size_t query_peak_ = 0;            // Most that was read at a time, since the last Tidy().
 };
 
 }  // namespace slotmesh::node
