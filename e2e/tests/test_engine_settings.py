@@ -4,6 +4,7 @@ import time
 import unittest
 
 from harness.node import Node
+from harness.resp import RespError
 from harness.suite import E2eTest, slotmesh_only
 from harness.waits import wait_until
 
@@ -25,6 +26,14 @@ class EngineSettingsTest(E2eTest):
         self.assertEqual(node.call("DBSIZE"), 1)
         node.call("CONFIG", "SET", "import-mode", "no")
         wait_until(lambda: node.call("DBSIZE") == 0, 10, "it is removed")
+
+    def test_maxmemory_refuses_writes_while_keys_are_imported(self):
+        node = self.start({"import-mode": "yes", "maxmemory-policy": "allkeys-lru"})
+        node.call("SET", "key", "value")
+        node.call("CONFIG", "SET", "maxmemory", 1)
+        with self.assertRaisesRegex(RespError, "^OOM "):
+            node.call("SET", "other", "value")
+        self.assertEqual(node.call("DBSIZE"), 1)
 
     def test_connections_begin_with_the_protocol_that_is_set(self):
         node = self.start({"client-default-resp": 3})

@@ -98,6 +98,9 @@ MemoryLimit::State MemoryLimit::Enforce() {
   const uint64_t counted = limit == 0 ? 0 : counted_bytes();
   if (counted <= limit || !MayEvict()) [[likely]] {
     NoteState(State::kFits);
+  } else if (engine_.config.import_mode) {
+    // The source of the import decides which keys go, so the node refuses writes instead.
+    NoteState(State::kFull);
   } else {
     NoteState(Evict(counted - limit));
   }
@@ -110,7 +113,7 @@ void MemoryLimit::Continue() {
 }
 
 bool MemoryLimit::MayEvict() const {
-  if (engine_.loading.active || engine_.config.import_mode) return false;
+  if (engine_.loading.active) return false;
   if (engine_.pause.active(engine_.now_ms) != Pause::Kind::kNone) return false;
   if (engine_.keyspace.expiry_mode() != ExpiryMode::kDelete) return false;
   return engine_.gate == nullptr || engine_.gate->MayAcknowledge();
