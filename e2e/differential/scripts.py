@@ -35,6 +35,8 @@ _SCRIPTS = [
     "return redis.pcall('incr', KEYS[1])",
     "local reply = redis.pcall('incr', KEYS[1]) return type(reply) == 'table' and reply.err",
     "local reply = redis.pcall('nosuch') return reply.err",
+    "local ok, result = pcall(redis.call, 'incr', KEYS[1]) return 'got ' .. result",
+    "local ok, result = pcall(error, {err = ARGV[1]}) return type(result)",
     "return redis.call()",
     "return redis.call('get')",
     "return redis.call({})",

@@ -25,12 +25,16 @@ constexpr std::string_view kScriptKilled = "ERR Script killed by user with SCRIP
 constexpr std::string_view kShutdown = "ERR Script ended: the server is shutting down.";
 constexpr std::string_view kFunctionKilled = "ERR Script killed by user with FUNCTION KILL.";
 
-// The first frame from the one that raised an error on that is no C function.
+// The first frame from the one that raised an error on that runs the user's Lua code.
 bool FindPosition(lua_State* L, lua_Debug* frame) {
-  for (int level = 1; level <= 2; ++level) {
+  for (int level = 1, last = 2; level <= last; ++level) {
     if (lua_getstack(L, level, frame) == 0) return false;
     lua_getinfo(L, "Sl", frame);
-    if (frame->currentline >= 0) return true;
+    if (std::string_view(frame->source) == kSandboxChunk) {
+      ++last;
+    } else if (frame->currentline >= 0) {
+      return true;
+    }
   }
   return false;
 }

@@ -223,11 +223,35 @@ void AddWhole(lua_State* L, const char* name, lua_CFunction open) {
   AddProtected(L, name);
 }
 
+// redis.call raises a table {err = message}. In every version of Redis and Valkey, pcall returns
+// the message instead. The wrapper is Lua code, so it uses no C stack and allows yields.
+void ReplacePcall(lua_State* L) {
+  constexpr std::string_view kSource = R"(
+    local pcall, type = ...
+    local function finish(ok, ...)
+      if not ok and type((...)) == 'table' then
+        local message = (...).err
+        if type(message) == 'string' or type(message) == 'number' then return false, message end
+      end
+      return ok, ...
+    end
+    return function(...) return finish(pcall(...)) end)";
+  if (luaL_loadbuffer(L, kSource.data(), kSource.size(), kSandboxChunk) != 0) lua_error(L);
+  // getfenv(pcall) must not lead to the interpreter's unprotected globals.
+  lua_newtable(L);
+  lua_setfenv(L, -2);
+  lua_getfield(L, -2, "pcall");
+  lua_getfield(L, -3, "type");
+  lua_call(L, 2, 1);
+  lua_setfield(L, -2, "pcall");
+}
+
 void AddBase(lua_State* L) {
   Keep(L, nullptr, {"assert", "collectgarbage", "error",   "gcinfo",   "getmetatable", "ipairs",
                     "load",   "loadstring",     "next",    "pairs",    "pcall",        "rawequal",
                     "rawget", "rawset",         "select",  "tonumber", "tostring",     "type",
                     "unpack", "xpcall",         "_VERSION"});
+  ReplacePcall(L);
   Replace(L, "load", &Load);
   Replace(L, "loadstring", &Load);
   Replace(L, "collectgarbage", &CollectGarbage);

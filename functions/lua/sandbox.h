@@ -15,6 +15,9 @@
 
 namespace slotmesh::functions::lua {
 
+// Chunk name of the sandbox's own Lua code. Error positions skip its frames.
+inline constexpr char kSandboxChunk[] = "=sandbox";
+
 // Pushes a read-only view of the table at `index`. What is in the table itself stays as it is: its
 // own tables are to be protected before.
 void PushProtected(lua_State* L, int index);
