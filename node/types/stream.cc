@@ -220,8 +220,9 @@ int64_t Stream::EstimateRead(StreamId id) const {
 }
 
 void Stream::Advance(StreamGroup& group, StreamId id) const {
-  const bool follows = group.last_id >= first_id_;  // Nothing was trimmed between.
-  if (group.entries_read != StreamGroup::kReadUnknown && follows && !MayHaveGapsFrom(id)) {
+  // The counter includes trimmed and deleted entries, so counting is exact only if none is skipped.
+  const bool follows = group.last_id >= first_id_ && !MayHaveGapsFrom(group.last_id);
+  if (group.entries_read != StreamGroup::kReadUnknown && follows) {
     ++group.entries_read;
   } else if (entries_added_ != 0) {
     group.entries_read = EstimateRead(id);
