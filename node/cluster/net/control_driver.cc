@@ -299,7 +299,16 @@ void Driver::Fail(const absl::Status& status) {
 absl::Status Driver::BecomeNode(const slots::NodeId& self) {
   ToEngine([this, self] { own_info_.id = self_ = self; });
   CloseTransport();
-  return OpenTransport();
+  // The old listener can hold the port a little longer: gRPC closes it on a thread of its own, and
+  // a sender may still own the old transport. Blocking is harmless, as the node is in no cluster.
+  constexpr int kRetriesMax = 100;
+  constexpr std::chrono::milliseconds kRetryPause(50);
+  absl::Status opened = OpenTransport();
+  for (int retries = 0; absl::IsUnavailable(opened) && retries < kRetriesMax; ++retries) {
+    std::this_thread::sleep_for(kRetryPause);
+    opened = OpenTransport();
+  }
+  return opened;
 }
 
 void Driver::Arm() {
