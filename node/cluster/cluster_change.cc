@@ -146,6 +146,24 @@ absl::StatusOr<Proposing> ReplicaOf(ClusterState& state, Engine& engine,
              ControlLink::Done done) { state.link().Propose(change, std::move(done)); };
 }
 
+// CLUSTER SET-CONFIG-EPOCH. Tools send it right after a node starts, possibly before the node has
+// committed its own shard.
+absl::StatusOr<Proposing> FirstEpoch(ClusterState& state, slots::Epoch epoch, bool again) {
+  if (state.map().data().nodes.size() > 1) {
+    return absl::FailedPreconditionError(
+        "ERR The user can assign a config epoch only when the node does not know any other node.");
+  }
+  const absl::StatusOr<const slots::ShardInfo*> shard = OwnShard(state);
+  if (!shard.ok()) return shard.status();
+  if ((*shard)->epoch == epoch && (again || epoch == 0)) return Proposing();
+  if ((*shard)->epoch != 0) {
+    return absl::FailedPreconditionError("ERR Node config epoch is already non-zero");
+  }
+  return [&state, change = ledger::ConfigEpochSet{(*shard)->id, epoch}](ControlLink::Done done) {
+    state.link().Propose(change, std::move(done));
+  };
+}
+
 // CLUSTER RESET. Slots of the node, which hold no keys, go back to nobody first.
 absl::StatusOr<Proposing> Leave(ClusterState& state, bool hard, Engine& engine) {
   const slots::ShardInfo* shard = state.self_shard();
@@ -316,14 +334,9 @@ void SetConfigEpoch(CommandContext& ctx, Args args) {
   if (*epoch < 0) {
     return ctx.reply().Error(StrCat("Invalid config epoch specified: ", *epoch));
   }
-  if (state->map().data().nodes.size() > 1) {
-    return ctx.reply().Error(
-        "The user can assign a config epoch only when the node does not know any other node.");
-  }
-  const slots::ShardInfo* shard = ShardOrRefuse(ctx, *state);
-  if (shard == nullptr) return;
-  if (shard->epoch != 0) return ctx.reply().Error("Node config epoch is already non-zero");
-  Propose(ctx, *state, ledger::ConfigEpochSet{shard->id, static_cast<slots::Epoch>(*epoch)});
+  ProposeOnceFormed(ctx, *state, [state, epoch = static_cast<slots::Epoch>(*epoch)](bool again) {
+    return FirstEpoch(*state, epoch, again);
+  });
 }
 
 void BumpEpoch(CommandContext& ctx, Args) {

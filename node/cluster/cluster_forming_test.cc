@@ -9,6 +9,8 @@ namespace {
 
 class ClusterForming : public testing::Test {
  protected:
+  explicit ClusterForming(int nodes = 3) : world(5, nodes) {}
+
   std::string Finish(MoveClient& client, std::string reply) {
     if (!client.waits()) return reply;
     EXPECT_TRUE(world.RunUntil([&] { return !client.waits(); }));
@@ -30,8 +32,23 @@ class ClusterForming : public testing::Test {
   }
   std::string IdOf(uint64_t number) { return FakeControl::NodeIdOf(number).ToHex(); }
 
-  MoveWorld world{5, 3};
+  MoveWorld world;
 };
+
+class LoneNodeForming : public ClusterForming {
+ protected:
+  LoneNodeForming() : ClusterForming(1) {}
+};
+
+TEST_F(LoneNodeForming, SetConfigEpochWaitsUntilTheLedgerCanDecide) {
+  Seal();
+  std::unique_ptr<MoveClient> client = world.node(1).Connect();
+  EXPECT_EQ(client->Run("CLUSTER SET-CONFIG-EPOCH 7"), "");
+  EXPECT_FALSE(world.RunUntil([&] { return !client->waits(); }, absl::Seconds(1)));
+  Unseal();
+  EXPECT_EQ(Finish(*client, ""), "+OK\r\n");
+  EXPECT_EQ(Run(1, "CLUSTER SET-CONFIG-EPOCH 7"), "-ERR Node config epoch is already non-zero\r\n");
+}
 
 TEST_F(ClusterForming, ChangesWaitUntilTheClusterCanDecide) {
   ASSERT_EQ(Run(1, "CLUSTER DELSLOTSRANGE 5 6"), "+OK\r\n");
@@ -83,12 +100,14 @@ TEST_F(ClusterForming, ANodeShowsAtOnceWhatItSaysOfItself) {
   info.ip = "192.0.2.1";
   info.port = 7700;
   info.hostname = "one.example";
+  info.zone = "west";
   info.labels = {.client_ipv4 = "198.51.100.1", .no_failover = true};
   world.node(1).state.link().Announce(info);
   const std::string nodes = Run(1, "CLUSTER NODES");
   EXPECT_NE(nodes.find(" 198.51.100.1:7700@"), std::string::npos) << nodes;
   EXPECT_NE(nodes.find(",one.example myself,master,nofailover "), std::string::npos) << nodes;
   EXPECT_NE(Run(1, "CLUSTER SLOTS").find("198.51.100.1"), std::string::npos);
+  EXPECT_NE(Run(1, "CLUSTER SLOTS").find("availability-zone\r\n$4\r\nwest"), std::string::npos);
   EXPECT_NE(Run(1, "CLUSTER SHARDS").find("one.example"), std::string::npos);
 }
 

@@ -79,12 +79,15 @@ std::string NodeLine(const ClusterState& state, const NodeInfo& member, slots::I
 }
 
 // The metadata that the preferred endpoint leaves out: the other names of the node.
+// It also holds the zone. CLUSTER SHARDS omits the zone, because go-redis rejects unknown fields
+// there.
 void WriteMetadata(CommandContext& ctx, const NodeInfo& node) {
   Reply& reply = ctx.reply();
   const slots::EndpointType type = Endpoints(ctx);
   const bool ip = type != slots::EndpointType::kIp;
   const bool hostname = type != slots::EndpointType::kHostname && !node.hostname.empty();
-  reply.Map((ip ? 1 : 0) + (hostname ? 1 : 0));
+  const bool zone = !node.zone.empty();
+  reply.Map((ip ? 1 : 0) + (hostname ? 1 : 0) + (zone ? 1 : 0));
   if (ip) {
     reply.Bulk("ip");
     reply.Bulk(slots::ClientIp(node, FamilyOf(ctx.client())));
@@ -92,6 +95,10 @@ void WriteMetadata(CommandContext& ctx, const NodeInfo& node) {
   if (hostname) {
     reply.Bulk("hostname");
     reply.Bulk(node.hostname);
+  }
+  if (zone) {
+    reply.Bulk("availability-zone");
+    reply.Bulk(node.zone);
   }
 }
 

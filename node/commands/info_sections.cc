@@ -98,6 +98,7 @@ void InfoServer(const InfoSource& source, InfoText& text) {
   text.Add("executable", identity.executable);
   text.Add("config_file", source.family.settings.file());
   text.Add("io_threads_active", 0);
+  text.Add("availability_zone", source.engine.config.availability_zone);
   const std::optional<int64_t> shutdown_ms = source.family.shutdown.millis_left();
   if (shutdown_ms.has_value()) text.Add("shutdown_in_milliseconds", *shutdown_ms);
 }
