@@ -160,6 +160,8 @@ std::optional<CommandWords> ParseCommandWords(std::string_view words) {
       parsed.gets_channels = true;
     } else if (EqualsIgnoreCase(word, "no-cluster")) {
       parsed.no_cluster = true;
+    } else if (EqualsIgnoreCase(word, "all-dbs")) {
+      parsed.all_databases = true;
     } else {
       return std::nullopt;
     }
@@ -184,6 +186,7 @@ RedisModuleCommand* AddCommand(Modules& modules, Module& module, RedisModuleComm
   // A container's first word is not all.
   command->row.arity = node::Arity::AtLeast(function == nullptr || container != nullptr ? 2 : 1);
   command->row.flags = parsed->flags | Flag::kModule;
+  command->row.databases.all = parsed->all_databases;
   command->row.group = "module";
   command->row.module = command->Keep(module.name);
   SetKeys(*command, keys);

@@ -28,6 +28,7 @@ struct CommandWords {
   bool gets_keys = false;      // getkeys-api
   bool gets_channels = false;  // getchannels-api
   bool no_cluster = false;
+  bool all_databases = false;
 };
 // Nothing for a word that is none of them.
 std::optional<CommandWords> ParseCommandWords(std::string_view words);

@@ -301,6 +301,24 @@ class DatabasesTest(KeyByKey, ClusterTest):
             raise unittest.SkipTest("Redis has one database in a cluster")
         super().setUpClass()
 
+    def test_transaction_in_an_open_slot_looks_for_keys_in_the_database_it_selects(self):
+        _, target, source = self.cluster.nodes
+        slot = self.cluster.slots_of(source)[-1]
+        key = f"{{{tag_of_each_slot()[slot]}}}"
+        source.call("SET", key, "only in database 0")
+        self.addCleanup(source.call, "DEL", key)
+        source.call("CLUSTER", "SETSLOT", slot, "MIGRATING", target.node_id())
+        self.addCleanup(source.call, "CLUSTER", "SETSLOT", slot, "STABLE")
+        with source.connect() as connection:
+            connection.call("MULTI")
+            connection.call("SELECT", 1)
+            with self.assertRaisesRegex(RespError, f"ASK {slot} "):
+                connection.call("APPEND", key, "would hide the value at the target")
+            connection.call("DISCARD")
+            for command in (("SELECT", 1), ("MULTI",), ("SELECT", 0), ("GET", key)):
+                connection.call(*command)
+            self.assertEqual(connection.call("EXEC"), ["OK", b"only in database 0"])
+
     def test_slots_move_with_all_their_databases(self):
         tags = tag_of_each_slot()
         first, second, _ = self.cluster.nodes

@@ -1,6 +1,7 @@
 """Users and their rules with a real process: files, restarts, clients that log in by name."""
 
 import os
+import socket
 import unittest
 
 import redis
@@ -34,6 +35,30 @@ class UsersTest(E2eTest):
         with open(path, "w", encoding="utf-8") as file:
             file.write(text)
         return path
+
+    @slotmesh_only("Redis 7.0 has no such limit")
+    def test_replies_cannot_pile_up_before_login(self):
+        self.start()
+        with self.node.connect() as admin:
+            admin.call("CONFIG", "SET", "requirepass", "secret")
+            with socket.create_connection((self.node.host, self.node.port), 60) as stranger:
+                with self.assertRaises(ConnectionError):
+                    for _ in range(1000):
+                        stranger.sendall(b"GET k\r\n" * 10_000)
+            self.assertIn(b"client_output_buffer_limit_disconnections:1\r\n", admin.call("INFO"))
+
+    @slotmesh_only("Valkey 9.1 introduced rules for databases")
+    def test_database_rules_from_a_file_hold_in_scripts(self):
+        self.start(aclfile=self.users_file("user default on nopass ~* &* alldbs +@all\n"
+                                           "user ann on >secret ~* db=0,2 +@all\n"))
+        ann = self.client("ann", "secret")
+        self.assertEqual(ann.eval("return redis.call('SELECT', 2)", 0), b"OK")
+        self.assertIsNone(ann.eval("return redis.acl_check_cmd('SELECT', 1)", 0))
+        with self.assertRaisesRegex(redis.ResponseError, "No permissions to access database"):
+            ann.eval("return redis.call('SELECT', 1)", 0)
+        self.assertEqual(self.node.info("stats")["acl_access_denied_db"], "1")
+        entry = ann.acl_log()[0]
+        self.assertEqual((entry["reason"], entry["object"]), ("database", "1"))
 
     @slotmesh_only("Redis 7.0 does not count what it refuses")
     def test_a_client_logs_in_by_name_and_may_do_what_its_rules_say(self):

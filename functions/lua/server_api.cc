@@ -215,9 +215,10 @@ int ServerApi::AclCheckCommand(lua_State* L) {
   if (command == nullptr) {
     return RaiseError(L, "ERR Invalid command passed to server.acl_check_cmd()");
   }
-  const node::AclUser* user = api.request_->inner.user.get();
+  const node::Client& client = api.request_->inner;
   const bool allowed =
-      user == nullptr || node::AccessControl::Check(*user, *command, api.args_).allowed();
+      client.user == nullptr ||
+      node::AccessControl::Check(*client.user, *command, api.args_, client.database).allowed();
   lua_pushboolean(L, static_cast<int>(allowed));
   return 1;
 }

@@ -18,10 +18,22 @@ cc_library(
 )
 
 cc_library(
+    name = "database_spec",
+    srcs = ["database_spec.cc"],
+    hdrs = ["database_spec.h"],
+    deps = [
+        "//node/resp:args",
+        "//node/resp:numbers",
+        "//slots:strings",
+    ],
+)
+
+cc_library(
     name = "request",
     srcs = ["request.cc"],
     hdrs = ["request.h"],
     deps = [
+        ":database_spec",
         "//node/resp:args",
         "//slots:key_spec",
         "@absl",
@@ -32,6 +44,7 @@ cc_library(
     name = "users",
     srcs = [
         "command_rules.cc",
+        "database_rules.cc",
         "selector.cc",
         "texts.h",
         "user.cc",
@@ -41,6 +54,7 @@ cc_library(
     hdrs = [
         "command_rules.h",
         "commands.h",
+        "database_rules.h",
         "selector.h",
         "user.h",
         "users.h",
@@ -51,6 +65,7 @@ cc_library(
         ":request",
         "//node/resp:args",
         "//node/resp:glob",
+        "//node/resp:text_lines",
         "//slots:check",
         "//slots:key_spec",
         "//slots:strings",

@@ -37,6 +37,8 @@ struct AclEnvironment {
   const AclCommands& commands;
   // acl-pubsub-default: whoever has no rule for channels may use all of them.
   bool all_channels = false;
+  // Number of databases of the server. With the default, no database number escapes the rules.
+  int databases = INT32_MAX;
 };
 
 }  // namespace slotmesh::node

@@ -54,6 +54,8 @@ std::string_view NameOf(AclDenial denial) {
       return "key";
     case AclDenial::kAuth:
       return "auth";
+    case AclDenial::kDatabase:
+      return "database";
     case AclDenial::kChannel:
       return "channel";
     case AclDenial::kCertificate:

@@ -9,6 +9,7 @@
 #include <cstdint>
 
 #include "absl/types/span.h"
+#include "node/acl/database_spec.h"
 #include "node/resp/args.h"
 #include "slots/key_spec.h"
 
@@ -17,16 +18,17 @@ namespace slotmesh::node {
 // Why a request is refused. A higher one tells more: some rules would allow what stands below it.
 enum class AclDenial : uint8_t {
   kNone = 0,
-  kCommand = 1,
-  kKey = 2,
-  kAuth = 3,
-  kChannel = 4,
-  kCertificate = 5,  // Nobody is called what the client's certificate says.
+  kDatabase = 1,
+  kCommand = 2,
+  kKey = 3,
+  kAuth = 4,
+  kChannel = 5,
+  kCertificate = 6,  // Nobody is called what the client's certificate says.
 };
 
 struct AclVerdict {
   AclDenial denial = AclDenial::kNone;
-  size_t word = 0;  // The key or channel that is not allowed.
+  size_t word = 0;  // Position of the refused key, channel or database; 0 if no word names it.
 
   bool allowed() const { return denial == AclDenial::kNone; }
   friend bool operator==(const AclVerdict&, const AclVerdict&) = default;
@@ -50,12 +52,19 @@ class AclRequest {
     absl::Span<const slots::KeySpec> specs;
     slots::GetKeysFunction get_keys = nullptr;
     slots::GetKeysFunction get_channels = nullptr;  // Null: the specs tell them.
+    DatabaseSpec databases;
+    bool uses_selected_database = false;
   };
+  // Stands for the selected database of a request that has no connection. Only `alldbs` allows it.
+  static constexpr int kNoDatabase = -1;
 
-  AclRequest(const Command& command, Args args) : command_(command), args_(args) {}
+  // `database` is the one that is selected when the command runs.
+  AclRequest(const Command& command, Args args, int database = kNoDatabase)
+      : command_(command), args_(args), database_(database) {}
 
   const Command& command() const { return command_; }
   Args args() const { return args_; }
+  int database() const { return database_; }
   const slots::KeyRefs& keys();
   // Those that are subscribed to or published on.
   const slots::KeyRefs& channels();
@@ -63,6 +72,7 @@ class AclRequest {
  private:
   Command command_;
   Args args_;
+  int database_;
   bool has_keys_ = false;
   bool has_channels_ = false;
   slots::KeyRefs keys_;

@@ -69,6 +69,10 @@ absl::Status AclSelector::Apply(std::string_view rule) {
     channels_.clear();
   } else if (is("allcommands") || is("+@all") || is("nocommands") || is("-@all")) {
     commands_.BeginWith(is("allcommands") || is("+@all"));
+  } else if (is("alldbs") || is("resetdbs")) {
+    databases_.Reset(is("alldbs"));
+  } else if (EqualsIgnoreCase(rule.substr(0, 3), "db=")) {
+    return databases_.AllowOnly(rule.substr(3));
   } else if (rule.starts_with('~') || rule.starts_with('%')) {
     return AddKeys(rule);
   } else if (rule.starts_with('&')) {
@@ -107,6 +111,7 @@ absl::Status AclSelector::AddChannel(std::string_view pattern) {
 }
 
 AclVerdict AclSelector::Check(AclRequest& request) const {
+  if (const AclVerdict verdict = databases_.Check(request); !verdict.allowed()) return verdict;
   const AclRequest::Command& command = request.command();
   if (!command.is_for_anybody && !commands_.Allows(command.id, request.args())) {
     return {AclDenial::kCommand, 0};
@@ -164,6 +169,11 @@ std::string AclSelector::Describe() const {
   add(DescribeKeys());
   if (!all_channels_) add("resetchannels");
   add(DescribeChannels());
+  // The default `alldbs` is left out, so that Redis and older releases can read the saved rules.
+  if (!databases_.all()) {
+    const std::string databases = DescribeDatabases();
+    add(databases.empty() ? "resetdbs" : databases);
+  }
   return text + DescribeCommands();
 }
 

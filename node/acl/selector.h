@@ -1,4 +1,4 @@
-// One set of permissions: commands, patterns of keys, patterns of channels. A user has one of its
+// One set of permissions: commands, databases, key and channel patterns. A user has one of its
 // own and may have more (selectors, in parentheses); a request must pass one of them as a whole.
 //
 // Engine thread only. Copies are independent.
@@ -12,6 +12,7 @@
 #include "absl/status/status.h"
 #include "node/acl/command_rules.h"
 #include "node/acl/commands.h"
+#include "node/acl/database_rules.h"
 #include "node/acl/request.h"
 
 namespace slotmesh::node {
@@ -23,9 +24,10 @@ bool MatchesChannel(const std::vector<std::string>& patterns, std::string_view c
 
 class AclSelector {
  public:
-  // Nothing is allowed, but for channels that are by default. `environment` is borrowed.
+  // Allows no command, no key, every database, and channels as acl-pubsub-default says.
+  // `environment` is borrowed.
   explicit AclSelector(const AclEnvironment& environment)
-      : commands_(environment), all_channels_(environment.all_channels) {}
+      : commands_(environment), databases_(environment), all_channels_(environment.all_channels) {}
 
   // One rule: "+get", "-@admin", "%R~key*", "&channel*", "allkeys", ... Not found for an unknown
   // command or category, else invalid argument; message() is the reason as Redis words it. Then
@@ -43,9 +45,12 @@ class AclSelector {
   bool all_channels() const { return all_channels_; }
   const std::vector<std::string>& channels() const { return channels_; }
   // It allows everything.
-  bool unrestricted() const { return all_keys_ && all_channels_ && commands_.all(); }
+  bool unrestricted() const {
+    return all_keys_ && all_channels_ && commands_.all() && databases_.all();
+  }
 
   std::string DescribeCommands() const { return commands_.Describe(); }
+  std::string DescribeDatabases() const { return databases_.Describe(); }
   std::string DescribeKeys() const;      // "~*", "%R~a* ~b*", "".
   std::string DescribeChannels() const;  // "&*", "&a* &b", "".
   std::string Describe() const;
@@ -60,6 +65,7 @@ class AclSelector {
   absl::Status AddChannel(std::string_view pattern);
 
   AclCommandRules commands_;
+  AclDatabaseRules databases_;
   bool all_keys_ = false;
   bool all_channels_ = false;
   std::vector<KeyPattern> keys_;

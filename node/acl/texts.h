@@ -19,6 +19,7 @@ inline constexpr char kAclKeysAreAll[] =
 inline constexpr char kAclChannelsAreAll[] =
     "Adding a pattern after the * pattern (or the 'allchannels' flag) is not valid and does not "
     "have any effect. Try 'resetchannels' to start with an empty list of channels";
+inline constexpr char kAclDatabaseRange[] = "The provided database ID is out of range";
 inline constexpr char kAclNoSuchPassword[] =
     "The password you are trying to remove from the user does not exist";
 inline constexpr char kAclBadHash[] =

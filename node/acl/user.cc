@@ -100,7 +100,7 @@ bool AclUser::Accepts(std::string_view password) const {
 
 AclVerdict AclUser::Check(AclRequest& request) const {
   if (unrestricted_) return {};
-  AclVerdict furthest{AclDenial::kCommand, 0};
+  AclVerdict furthest{AclDenial::kDatabase, 0};
   for (const AclSelector& selector : selectors_) {
     const AclVerdict verdict = selector.Check(request);
     if (verdict.allowed()) return verdict;

@@ -57,11 +57,22 @@ TEST_F(AclUsersTest, WhatIsWrittenReadsAsTheSame) {
   }
 }
 
+TEST_F(AclUsersTest, FilesOfPeersAndEditorsAreRead) {
+  const absl::StatusOr<std::vector<AclUser>> read = ReadUsers(
+      "\xef\xbb\xbfuser a on alldbs +get\r\n  # Redis 8.8 allows comments.\r\nuser b db=1", "f",
+      environment_);
+  ASSERT_TRUE(read.ok()) << read.status();
+  ASSERT_EQ(read->size(), 2u);
+  EXPECT_EQ(read->front().Describe(), "on sanitize-payload resetchannels -@all +get");
+  EXPECT_EQ(read->back().Describe(), "off sanitize-payload resetchannels db=1 -@all");
+  EXPECT_THAT(ErrorOf("\xff\xfeu"), HasSubstr("users.acl: The file is encoded as UTF-16"));
+}
+
 TEST_F(AclUsersTest, AllThatIsWrongWithAFileIsTold) {
   EXPECT_EQ(ErrorOf("\n  \r\nuser a on\n"), "");
   const std::string error = ErrorOf(
       "user a on\n"
-      "# a comment\n"
+      "a remark\n"
       "user\n"
       "user a off\n"
       "user b +nosuch -nosuch2\n"

@@ -1,11 +1,12 @@
 #include "node/acl/users_text.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "absl/strings/ascii.h"
-#include "absl/strings/str_split.h"
 #include "node/acl/texts.h"
+#include "node/resp/text_lines.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -14,7 +15,7 @@ namespace {
 constexpr std::string_view kNothingChanged =
     "WARNING: ACL errors detected, no change to the previously active ACL rules was performed";
 
-// Of words that single spaces separate, as the file is written.
+// Only spaces separate words, as in Redis: a password may contain a tab.
 std::vector<std::string_view> WordsOf(std::string_view line) {
   std::vector<std::string_view> words;
   while (!line.empty()) {
@@ -39,11 +40,12 @@ class Reader {
 
   std::string_view file_;
   const AclEnvironment& environment_;
+  std::set<std::string_view> names_;  // Point into the text of the file.
 };
 
 void Reader::ReadLine(std::string_view line, size_t number) {
   const std::vector<std::string_view> words = WordsOf(line);
-  if (words.empty()) return;
+  if (words.empty() || words[0].starts_with('#')) return;
   const std::string place = StrCat(file_, ":", number);
   if (words[0] != "user" || words.size() < 2) {
     errors += StrCat(place, " should start with user keyword followed by the username. ");
@@ -54,7 +56,7 @@ void Reader::ReadLine(std::string_view line, size_t number) {
     errors += StrCat(place, ": username '", name, "' contains invalid characters. ");
     return;
   }
-  if (std::any_of(users.begin(), users.end(), [&](const AclUser& u) { return u.name() == name; })) {
+  if (!names_.insert(name).second) {
     errors += StrCat("WARNING: Duplicate user '", name, "' found on line ", number, ". ");
     return;
   }
@@ -88,10 +90,14 @@ void Reader::ApplyRules(AclUser& user, absl::Span<const std::string_view> rules,
 
 absl::StatusOr<std::vector<AclUser>> ReadUsers(std::string_view text, std::string_view file,
                                                const AclEnvironment& environment) {
+  if (const absl::Status encoding = CheckTextEncoding(text); !encoding.ok()) {
+    return absl::InvalidArgumentError(
+        StrCat(file, ": ", ToStd(encoding.message()), ". ", kNothingChanged));
+  }
   Reader reader(file, environment);
   size_t number = 0;
-  for (const absl::string_view line : absl::StrSplit(ToAbsl(text), '\n')) {
-    reader.ReadLine(ToStd(absl::StripAsciiWhitespace(line)), ++number);
+  for (const std::string_view line : TextLines(text)) {
+    reader.ReadLine(ToStd(absl::StripAsciiWhitespace(ToAbsl(line))), ++number);
   }
   if (reader.errors.empty()) return std::move(reader.users);
   return absl::InvalidArgumentError(StrCat(reader.errors, kNothingChanged));

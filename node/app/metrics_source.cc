@@ -48,11 +48,9 @@ admin::MetricsSnapshot GatherMetrics(const Engine& engine, const ClientTable& cl
   for (const auto& command : engine.registry.commands()) AddCommand(*command, &snapshot);
   for (const auto& [code, count] : stats.errors) snapshot.errors.push_back({code, count});
   const ServerStats::AclDenials& denials = stats.acl_denials;
-  snapshot.acl_denials = {{"auth", denials.auth},
-                          {"command", denials.command},
-                          {"key", denials.key},
-                          {"channel", denials.channel},
-                          {"tls-cert", denials.certificate}};
+  snapshot.acl_denials = {{"auth", denials.auth},         {"command", denials.command},
+                          {"key", denials.key},           {"channel", denials.channel},
+                          {"database", denials.database}, {"tls-cert", denials.certificate}};
   snapshot.memory_used_bytes = engine.used_memory_bytes;
   snapshot.memory_peak_bytes = stats.peak_memory_bytes;
   snapshot.memory_resident_bytes = ProcessResidentBytes();

@@ -338,13 +338,13 @@ bool ClusterState::MayAcknowledge() { return HasLease(engine_.clock.MonotonicNan
 
 slots::KeyPresence ClusterState::Presence(const GateRequest& request, const Client& client) const {
   if (!Has(request.command.flags(), Flag::kTransactionControl)) {
-    return PresenceOf(request, request.args, request.command, client.database);
+    return PresenceOf(request, request.args, request.command, client.DatabaseOf(request.origin));
   }
   std::optional<slots::KeyPresence> all;
   for (const QueuedCommand& queued : client.transaction.queued) {
     if (!queued.command->has_keys()) continue;
     const slots::KeyPresence one =
-        PresenceOf(request, queued.args.view(), *queued.command, client.database);
+        PresenceOf(request, queued.args.view(), *queued.command, queued.database);
     all = all.has_value() ? Combine(*all, one) : one;
   }
   return all.value_or(slots::KeyPresence::kAll);

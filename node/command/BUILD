@@ -8,6 +8,7 @@ cc_library(
     name = "spec",
     hdrs = ["command_spec.h"],
     deps = [
+        "//node/acl:database_spec",
         "//node/resp:args",
         "//slots:key_spec",
         "@absl",

@@ -1,5 +1,6 @@
 #include "node/command/access_control.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "absl/strings/escaping.h"
@@ -14,14 +15,29 @@ namespace {
 
 constexpr std::string_view kServerItself = "(superuser)";
 
-AclRequest RequestOf(const Command& command, Args args) {
+bool UsesSelectedDatabase(const Command& command) {
+  const CommandSpec& row = command.spec();
+  const auto is_key = [](const slots::KeySpec& spec) {
+    return !Has(spec.flags, slots::KeyFlag::kNotKey);
+  };
+  if (row.get_keys != nullptr || std::any_of(row.keys.begin(), row.keys.end(), is_key)) return true;
+  // A module's command has no categories unless the module sets them, so the flags count as well.
+  return row.databases.first == 0 &&
+         (Has(command.acl(), Acl::kKeyspace | Acl::kRead | Acl::kWrite) ||
+          Has(row.flags, Flag::kReadOnly | Flag::kWrite));
+}
+
+AclRequest RequestOf(const Command& command, Args args, int database) {
   const CommandSpec& row = command.spec();
   return {{.id = command.id(),
            .is_for_anybody = Has(row.flags, Flag::kNoAuth),
            .specs = row.keys,
            .get_keys = row.get_keys,
-           .get_channels = row.get_channels},
-          args};
+           .get_channels = row.get_channels,
+           .databases = row.databases,
+           .uses_selected_database = UsesSelectedDatabase(command)},
+          args,
+          database};
 }
 
 }  // namespace
@@ -30,6 +46,7 @@ AccessControl::AccessControl(Engine& engine, const ClientTable& clients)
     : engine_(engine), clients_(clients), commands_(engine.registry) {}
 
 void AccessControl::FollowSettings(ConfigStore& store) {
+  environment_.databases = engine_.keyspace.database_count();
   const auto follow = [this](const Config& config) {
     environment_.all_channels = config.acl_pubsub_default == PubsubDefault::kAllChannels;
     log_.set_max_entries(static_cast<size_t>(config.acllog_max_len));
@@ -106,14 +123,15 @@ std::string_view AccessControl::NameOf(const Client& client) {
   return client.user == nullptr ? kServerItself : std::string_view(client.user->name());
 }
 
-AclVerdict AccessControl::Check(const AclUser& user, const Command& command, Args args) {
-  AclRequest request = RequestOf(command, args);
+AclVerdict AccessControl::Check(const AclUser& user, const Command& command, Args args,
+                                int database) {
+  AclRequest request = RequestOf(command, args, database);
   return user.Check(request);
 }
 
 bool AccessControl::AllowsReadingAnyKey(const Client& client, const Command& command, Args args) {
   if (client.user == nullptr || client.user->unrestricted()) return true;
-  AclRequest request = RequestOf(command, args);
+  AclRequest request = RequestOf(command, args, client.database);
   return client.user->AllowsWithAnyKey(request, AclAccess::kRead);
 }
 
@@ -131,6 +149,10 @@ std::string AccessControl::Explain(const AclVerdict& verdict, const AclUser& use
     case AclDenial::kCommand:
       return StrCat("User ", user.name(), " has no permissions to run the '", command.full_name(),
                     "' command");
+    case AclDenial::kDatabase:
+      if (!detail) return "No permissions to access database";
+      return StrCat("User ", user.name(), " has no permissions to access database",
+                    verdict.word == 0 ? "" : StrCat(" ", args[verdict.word]));
     case AclDenial::kKey:
       return refused("key");
     case AclDenial::kChannel:
@@ -141,7 +163,7 @@ std::string AccessControl::Explain(const AclVerdict& verdict, const AclUser& use
 
 void AccessControl::Report(Client& client, const AclVerdict& verdict, const Command& command,
                            Args args, AclLog::Context context) {
-  const bool on_command = verdict.denial == AclDenial::kCommand;
+  const bool on_command = verdict.word == 0;
   const bool request = engine_.running.client == nullptr && client.host() != nullptr;
   if (request) client.last_command = &command;
   Report(&client, {.denial = verdict.denial,
@@ -167,6 +189,9 @@ void AccessControl::Report(Client* client, AclLog::Event event) {
       break;
     case AclDenial::kCommand:
       ++denials.command;
+      break;
+    case AclDenial::kDatabase:
+      ++denials.database;
       break;
     case AclDenial::kKey:
       ++denials.key;

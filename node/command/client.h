@@ -43,6 +43,7 @@ enum class RequestOrigin : uint8_t {
 struct QueuedCommand {
   const Command* command = nullptr;
   OwnedArgs args;
+  int database = 0;  // The database that will be selected when the command runs.
 };
 
 struct Transaction {
@@ -51,6 +52,7 @@ struct Transaction {
   Flag flags = Flag::kNone;  // Of all queued commands together.
   size_t memory_bytes = 0;
   std::vector<QueuedCommand> queued;
+  int database = 0;  // The database that will be selected after the queued commands have run.
   // EXEC runs and may wait between its commands: how many of them have begun.
   bool running = false;
   size_t begun = 0;
@@ -197,6 +199,10 @@ class Client {
   }
   // Waits, either way: its next requests wait too.
   bool waits() const { return blocked != 0 || !parked.empty(); }
+  // The database that a request will run in. Inside MULTI this follows the queued SELECTs.
+  int DatabaseOf(RequestOrigin origin) const {
+    return origin == RequestOrigin::kClient && transaction.active ? transaction.database : database;
+  }
 
   // What a request that runs or waits has cost so far, for SlotStats; its slot is -1 if it is not
   // counted.

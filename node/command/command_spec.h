@@ -12,6 +12,7 @@
 #include <string_view>
 
 #include "absl/types/span.h"
+#include "node/acl/database_spec.h"
 #include "node/resp/args.h"
 #include "slots/key_spec.h"
 
@@ -151,6 +152,7 @@ struct CommandSpec {
   Handler handler = nullptr;  // Null for a container without a form of its own.
   Arity arity;
   Flag flags = Flag::kNone;
+  DatabaseSpec databases;
   RowList<slots::KeySpec, 6> keys;
   RequestFlags request_flags = nullptr;  // Null: the row's flags hold for every request.
   // Finds the keys where the specs cannot (an incomplete or unknown spec), else null.

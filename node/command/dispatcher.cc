@@ -419,7 +419,11 @@ void Dispatcher::AddToLog(SlowLog& log, CommandContext& ctx, Args args, int64_t 
 
 void Dispatcher::Queue(Client& client, const Command& command, Args args) {
   Transaction& transaction = client.transaction;
-  transaction.queued.push_back({&command, OwnedArgs(args)});
+  transaction.queued.push_back({&command, OwnedArgs(args), transaction.database});
+  if (const DatabaseSpec& spec = command.spec().databases; spec.selects) {
+    transaction.database = spec.NamedBy(args, spec.first, engine_.keyspace.database_count())
+                               .value_or(transaction.database);
+  }
   transaction.flags = transaction.flags | FlagsOf(client, command, args);
   transaction.memory_bytes += transaction.queued.back().args.memory_bytes();
   client.reply().Queued();

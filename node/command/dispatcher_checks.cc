@@ -31,6 +31,8 @@ std::string_view WhyNotQueued(AclDenial denial) {
     case AclDenial::kCertificate:
     case AclDenial::kCommand:
       return "no permission to execute the command or subcommand";
+    case AclDenial::kDatabase:
+      return "no permission to access the database";
     case AclDenial::kKey:
       return "no permission to touch the specified keys";
     case AclDenial::kChannel:
@@ -138,7 +140,8 @@ bool Dispatcher::CheckRules(Client& client, const Command& command, Args args,
     return false;
   }
   if (client.user == nullptr) return true;
-  const AclVerdict verdict = AccessControl::Check(*client.user, command, args);
+  const AclVerdict verdict =
+      AccessControl::Check(*client.user, command, args, client.DatabaseOf(origin));
   if (verdict.allowed()) return true;
   engine_.access.Report(client, verdict, command, args, ContextOf(client, origin));
   const std::string why =
@@ -150,7 +153,7 @@ bool Dispatcher::CheckRules(Client& client, const Command& command, Args args,
 
 bool Dispatcher::CheckQueued(Client& client, const Command& command, Args args) {
   if (client.user == nullptr || client.user->unrestricted()) return true;
-  const AclVerdict verdict = AccessControl::Check(*client.user, command, args);
+  const AclVerdict verdict = AccessControl::Check(*client.user, command, args, client.database);
   if (verdict.allowed()) return true;
   engine_.access.Report(client, verdict, command, args, AclLog::Context::kMulti);
   client.reply().Error(StrCat(errors::kNoPermSinceQueued, WhyNotQueued(verdict.denial)));

@@ -85,7 +85,7 @@ void AclDryRun(CommandContext& ctx, Args args) {
   if (!command->spec().arity.Accepts(words.size())) {
     return reply.Error(WrongArity(command->full_name()));
   }
-  const AclVerdict verdict = AccessControl::Check(*user, *command, words);
+  const AclVerdict verdict = AccessControl::Check(*user, *command, words, ctx.client().database);
   if (verdict.allowed()) return reply.Ok();
   reply.Bulk(AccessControl::Explain(verdict, *user, *command, words, /*detail=*/true));
 }

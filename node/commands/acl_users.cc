@@ -27,7 +27,13 @@ void ReplySelector(Reply& reply, const AclSelector& selector) {
   reply.Bulk("channels");
   reply.Bulk(selector.DescribeChannels());
 }
-constexpr size_t kSelectorFields = 3;
+
+// Always the last field of its map, because some clients read the older fields by position.
+void ReplyDatabases(Reply& reply, const AclSelector& selector) {
+  reply.Bulk("databases");
+  reply.Bulk(selector.DescribeDatabases());
+}
+constexpr size_t kSelectorFields = 4;
 
 void ReplyStrings(Reply& reply, absl::Span<const std::string> items) {
   reply.Array(items.size());
@@ -85,7 +91,9 @@ void AclGetUser(CommandContext& ctx, Args args) {
   for (const AclSelector& selector : absl::MakeConstSpan(user->selectors()).subspan(1)) {
     reply.Map(kSelectorFields);
     ReplySelector(reply, selector);
+    ReplyDatabases(reply, selector);
   }
+  ReplyDatabases(reply, user->selectors()[0]);
 }
 
 void AclList(CommandContext& ctx, Args) {

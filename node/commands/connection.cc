@@ -211,6 +211,7 @@ constexpr CommandSpec kRows[] = {
      .handler = &Select,
      .arity = Arity::Exactly(2),
      .flags = kAnytime,
+     .databases = {.selects = true, .first = 1},
      .acl = Acl::kConnection,
      .group = "connection",
      .since = "1.0.0",

@@ -78,6 +78,15 @@ std::string SafeName(const Command& command) {
   return name;
 }
 
+void AddAclDenials(const ServerStats::AclDenials& denials, InfoText& text) {
+  text.Add("acl_access_denied_auth", denials.auth);
+  text.Add("acl_access_denied_cmd", denials.command);
+  text.Add("acl_access_denied_key", denials.key);
+  text.Add("acl_access_denied_channel", denials.channel);
+  text.Add("acl_access_denied_tls_cert", denials.certificate);
+  text.Add("acl_access_denied_db", denials.database);
+}
+
 }  // namespace
 
 void InfoDebug(const InfoSource& source, InfoText& text) {
@@ -153,11 +162,7 @@ void InfoStats(const InfoSource& source, InfoText& text) {
            turns_per_second == 0
                ? 0
                : std::llround(stats.loop_micros_rate.per_second() / turns_per_second));
-  text.Add("acl_access_denied_auth", stats.acl_denials.auth);
-  text.Add("acl_access_denied_cmd", stats.acl_denials.command);
-  text.Add("acl_access_denied_key", stats.acl_denials.key);
-  text.Add("acl_access_denied_channel", stats.acl_denials.channel);
-  text.Add("acl_access_denied_tls_cert", stats.acl_denials.certificate);
+  AddAclDenials(stats.acl_denials, text);
 }
 
 void InfoCommandStats(const InfoSource& source, InfoText& text) {

@@ -11,6 +11,7 @@ namespace {
 
 void Multi(CommandContext& ctx, Args) {
   ctx.client().transaction.active = true;
+  ctx.client().transaction.database = ctx.client().database;
   ctx.reply().Ok();
 }
 

@@ -58,6 +58,7 @@ struct ServerStats {
     uint64_t command = 0;
     uint64_t key = 0;
     uint64_t channel = 0;
+    uint64_t database = 0;
     uint64_t certificate = 0;
   };
   uint64_t connections_received = 0;
