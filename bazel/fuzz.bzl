@@ -6,7 +6,15 @@ The source defines `extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, s
     bazel run --config=fuzz //node/resp:parser_fuzz_test -- -max_total_time=600 [folder for finds]
 """
 
-def fuzz_test(name, srcs, deps = [], corpus = [], runs = 20000, size = "small", **kwargs):
+def fuzz_test(
+        name,
+        srcs,
+        deps = [],
+        corpus = [],
+        data = [],
+        runs = 20000,
+        size = "small",
+        **kwargs):
     """A cc_test `name` that feeds `srcs` with inputs.
 
     Args:
@@ -14,18 +22,21 @@ def fuzz_test(name, srcs, deps = [], corpus = [], runs = 20000, size = "small", 
       srcs: the file with LLVMFuzzerTestOneInput.
       deps: what it needs.
       corpus: files with inputs worth starting from; each is replayed, then mutated.
+      data: other files that the target opens.
       runs: how many mutated inputs a plain test run tries.
       size: as for cc_test.
       **kwargs: other attributes of cc_test.
     """
+    seeds = ["$(location %s)" % file for file in corpus]
     native.cc_test(
         name = name,
         srcs = srcs,
         args = select({
-            "//bazel:fuzz_mode": [],
-            "//conditions:default": ["--runs=%d" % runs],
-        }) + ["$(location %s)" % file for file in corpus],
-        data = corpus,
+            # Given files as plain arguments, libFuzzer would replay them and exit without fuzzing.
+            "//bazel:fuzz_mode": ["-seed_inputs=" + ",".join(seeds)] if seeds else [],
+            "//conditions:default": ["--runs=%d" % runs] + seeds,
+        }),
+        data = corpus + data,
         linkopts = select({
             "//bazel:fuzz_mode": ["-fsanitize=fuzzer"],
             "//conditions:default": [],

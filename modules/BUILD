@@ -1,4 +1,5 @@
 # Redis modules: loading them, their commands, and the functions of the C interface (api/).
+load("//bazel:fuzz.bzl", "fuzz_test")
 load("//node/commands/testing:scripts.bzl", "script_test")
 
 package(default_visibility = ["//modules:__subpackages__"])
@@ -259,5 +260,18 @@ cc_test(
         ":core",
         ":modules",  # What a context points to.
         "@gtest",
+    ],
+)
+
+fuzz_test(
+    name = "value_fuzz_test",
+    srcs = ["value_fuzz_test.cc"],
+    corpus = glob(["corpus/*.bin"]),
+    data = ["//modules/testing:values.so"],
+    deps = [
+        "//modules/testing:families",
+        "//node/codec:dump",
+        "//node/codec:rdb_reader",
+        "//slots:check",
     ],
 )

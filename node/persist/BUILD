@@ -1,4 +1,6 @@
 # RDB files: when the data is saved to disk, and how it comes back.
+load("//bazel:fuzz.bzl", "fuzz_test")
+
 package(default_visibility = [
     "//node/app:__pkg__",
     "//node/replication:__pkg__",
@@ -558,5 +560,36 @@ cc_test(
         "//slots:strings",
         "@absl",
         "@gtest",
+    ],
+)
+
+fuzz_test(
+    name = "rdb_file_fuzz_test",
+    srcs = ["rdb_file_fuzz_test.cc"],
+    corpus = glob([
+        "corpus/*.rdb",
+        "testdata/*.rdb",
+    ]),
+    deps = [
+        ":check_tools",
+        ":rdb_load",
+        ":rdb_stream_loader",
+        "//node/commands:digest",
+        "//node/keyspace:entry_codec",
+        "//slots:check",
+    ],
+)
+
+fuzz_test(
+    name = "aof_fuzz_test",
+    srcs = ["aof_fuzz_test.cc"],
+    corpus = [
+        "corpus/increment.aof",
+        "corpus/manifest.txt",
+    ],
+    deps = [
+        ":aof_commands",
+        ":aof_manifest",
+        "//slots:check",
     ],
 )

@@ -10,6 +10,8 @@ namespace slotmesh::node {
 namespace {
 
 constexpr size_t kLineMax = 1024;
+// Far above any real count of rewrites. The sequence of the next file must not overflow.
+constexpr int64_t kSequenceMax = int64_t{1} << 62;
 
 struct Line {
   AofFile file;
@@ -33,13 +35,17 @@ std::optional<Line> ParseLine(std::string_view text) {
   }
   const std::string& name = line.file.name;
   const bool plain = !name.empty() && name.find('/') == std::string::npos;
-  if (!plain || line.file.sequence <= 0 || line.type == 0) return std::nullopt;
+  const bool numbered = line.file.sequence > 0 && line.file.sequence <= kSequenceMax;
+  if (!plain || !numbered || line.type == 0) return std::nullopt;
   return line;
 }
 
 // Quoted where a reader would take it apart otherwise.
 std::string Quoted(const std::string& name) {
-  return name.find_first_of(" \t\"'\\") == std::string::npos ? name : QuoteArg(name);
+  const bool plain = std::none_of(name.begin(), name.end(), [](unsigned char c) {
+    return c <= ' ' || c == '"' || c == '\'' || c == '\\';
+  });
+  return plain ? name : QuoteArg(name);
 }
 
 // What is wrong with it; empty: nothing.

@@ -30,6 +30,14 @@ TEST(AofManifestTest, TextsComeBack) {
   EXPECT_EQ(*AofManifest::Parse(manifest.Text()), manifest);
 }
 
+TEST(AofManifestTest, NamesWithControlCharactersComeBack) {
+  for (const std::string_view prefix : {"a\nb", "a\rb", "\fa"}) {
+    AofManifest manifest;
+    manifest.base = manifest.NextBase(prefix, /*rdb=*/true);
+    EXPECT_EQ(AofManifest::Parse(manifest.Text()).value_or(AofManifest()), manifest);
+  }
+}
+
 TEST(AofManifestTest, WhatIsNoManifestIsNamedByItsLine) {
   const auto error = [](std::string_view text) {
     return std::string(AofManifest::Parse(text).status().message());
@@ -40,6 +48,7 @@ TEST(AofManifestTest, WhatIsNoManifestIsNamedByItsLine) {
   EXPECT_EQ(error("file a seq 1 type b"), "The AOF manifest's last line has no end (line 1)");
   EXPECT_EQ(error("file a seq 1 type b\nfile b seq x type i\n"), grammar + " (line 2)");
   EXPECT_EQ(error("file ../a seq 1 type b\n"), grammar + " (line 1)");
+  EXPECT_EQ(error("file a seq 9223372036854775807 type b\n"), grammar + " (line 1)");
   EXPECT_EQ(error("file a seq 1\n"), grammar + " (line 1)");
   EXPECT_EQ(error("file a seq 1 type x\n"), "Unknown AOF file type (line 1)");
   EXPECT_EQ(error("file a seq 1 type b\nfile b seq 2 type b\n"),
