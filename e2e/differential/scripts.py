@@ -72,7 +72,8 @@ _SCRIPTS = [
     "local function f() return 1 + f() end return f()",
     "local function f() return coroutine.wrap(f)() end return f()",
     "return coroutine.wrap(function() coroutine.yield(ARGV[1]) end)()",
-    "return string.format('%5.2f|%s|%q', 1 / 3, ARGV[1], 'a\\nb')",
+    # Lua 5.1 cuts a short %s argument at its first zero byte. LuaJIT keeps all of it.
+    "return string.format('%5.2f|%s|%q', 1 / 3, ARGV[1]:match('%Z*'), 'a\\nb')",
     "return string.format('%d', 3.0)",
     "return tostring(1e15) .. tostring(2^53) .. tostring(0.1) .. tostring(1e100)",
     "return tostring(1 / 0) .. tostring(-1 / 0)",
