@@ -44,6 +44,8 @@ std::shared_ptr<const std::atomic<bool>> ListenForInterrupts() {
     int first = 0;
     sigwait(&signals, &first);
     *interrupted = true;
+    // A shell script starts its background commands with SIGINT ignored.
+    signal(SIGINT, SIG_DFL);
     pthread_sigmask(SIG_UNBLOCK, &signals, nullptr);
     while (true) pause();
   }).detach();

@@ -198,6 +198,8 @@ class ImportTest(E2eTest):
 
     def test_a_second_signal_ends_it_while_the_source_hangs(self):
         source = self.source_cluster(self.redis)
+        # The tool inherits an ignored SIGINT, as it does in the background of a shell script.
+        self.addCleanup(signal.signal, signal.SIGINT, signal.signal(signal.SIGINT, signal.SIG_IGN))
         tool = self.begin(source.nodes[0])
         self.await_copied(tool)
         hung = source.nodes[1].process
