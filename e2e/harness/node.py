@@ -5,7 +5,7 @@ import os
 from harness.ports import lease_fixed_port, lease_port
 from harness.process import Process
 from harness.resp import Connection, RespError
-from harness.waits import node_timeout
+from harness.waits import SLOWNESS, node_timeout
 
 START_SECONDS = 20
 _HTTP_OFFSET = 30000
@@ -80,7 +80,8 @@ class Node:
             return reply == "PONG"
 
     def connect(self, timeout=60.0, protocol=2, tls=None):
-        return Connection(self.port, self.host, timeout, protocol, tls)
+        """`timeout` is in seconds on an idle machine. It grows with load, as node timeouts do."""
+        return Connection(self.port, self.host, timeout * SLOWNESS, protocol, tls)
 
     def call(self, *arguments):
         """One command on a connection of its own; error replies are raised."""
