@@ -230,7 +230,7 @@ int ServerApi::Log(lua_State* L) {
     return RaiseError(L, "ERR First argument must be a number (log level).");
   }
   const lua_Number level = lua_tonumber(L, 1);
-  if (level < 0 || level > 3) return RaiseError(L, "ERR Invalid debug level.");
+  if (level < 0 || level > 3) return RaiseError(L, "ERR Invalid log level.");
   luaL_Buffer line;
   luaL_buffinit(L, &line);
   for (int i = 2; i <= count; ++i) {
