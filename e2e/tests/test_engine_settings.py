@@ -35,6 +35,11 @@ class EngineSettingsTest(E2eTest):
             node.call("SET", "other", "value")
         self.assertEqual(node.call("DBSIZE"), 1)
 
+    def test_info_shows_the_zone_as_one_field(self):
+        node = self.start({})
+        node.call("CONFIG", "SET", "availability-zone", "west\r\nrole:slave")
+        self.assertEqual(node.info("server")["availability_zone"], "west  role:slave")
+
     def test_connections_begin_with_the_protocol_that_is_set(self):
         node = self.start({"client-default-resp": 3})
         with node.connect() as connection:

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string_view>
 
+#include "absl/strings/str_replace.h"
 #include "node/commands/connection.h"
 #include "node/commands/memory_report.h"
 #include "node/keyspace/access_clock.h"
@@ -98,7 +99,9 @@ void InfoServer(const InfoSource& source, InfoText& text) {
   text.Add("executable", identity.executable);
   text.Add("config_file", source.family.settings.file());
   text.Add("io_threads_active", 0);
-  text.Add("availability_zone", source.engine.config.availability_zone);
+  // A line break in the configured text would add a field.
+  text.Add("availability_zone",
+           absl::StrReplaceAll(source.engine.config.availability_zone, {{"\r", " "}, {"\n", " "}}));
   const std::optional<int64_t> shutdown_ms = source.family.shutdown.millis_left();
   if (shutdown_ms.has_value()) text.Add("shutdown_in_milliseconds", *shutdown_ms);
 }
