@@ -1,5 +1,6 @@
 """For how long nobody takes writes when a shard's primary changes, and what synced writes cost."""
 
+import argparse
 import itertools
 import os
 import statistics
@@ -8,7 +9,9 @@ import time
 
 from harness.cluster import Cluster
 from harness.counting_client import CountingClient
+from harness.node import Node
 from harness.resp import Connection
+from harness.settings import Settings
 from harness.synced_shard import form_shard
 from harness.waits import wait_until
 
@@ -21,14 +24,14 @@ _MODES = ("async", "synced")
 class Pulse:
     """Writes to all nodes all the time, and notes when a write was acknowledged."""
 
-    def __init__(self, nodes):
-        self.times = []
+    def __init__(self, nodes: list[Node]) -> None:
+        self.times: list[float] = []
         self._ending = threading.Event()
         self._threads = [threading.Thread(target=self._run, args=(node,)) for node in nodes]
         for thread in self._threads:
             thread.start()
 
-    def _run(self, node) -> None:
+    def _run(self, node: Node) -> None:
         while not self._ending.is_set():
             try:
                 with Connection(node.port, node.host, timeout=1) as connection:
@@ -49,10 +52,10 @@ class Pulse:
             thread.join()
 
 
-def _await_copies(nodes):
+def _await_copies(nodes: list[Node]) -> Node:
     """The primary, once all nodes are in sync."""
 
-    def whole():
+    def whole() -> Node | None:
         for node in nodes:
             if node.info("replication").get("in_sync_copies") == str(len(nodes)):
                 return node
@@ -61,7 +64,7 @@ def _await_copies(nodes):
     return wait_until(whole, _SERVES_SECONDS, "all nodes are in sync")
 
 
-def _kills(nodes, rounds: int) -> list[float]:
+def _kills(nodes: list[Node], rounds: int) -> list[float]:
     """Seconds without writes after each kill -9 of the primary."""
     pulse = Pulse(nodes)
     outages = []
@@ -81,7 +84,7 @@ def _kills(nodes, rounds: int) -> list[float]:
     return outages
 
 
-def _handovers(nodes, rounds: int) -> list[float]:
+def _handovers(nodes: list[Node], rounds: int) -> list[float]:
     """Seconds without writes at each CLUSTER FAILOVER."""
     primary = _await_copies(nodes)
     client = CountingClient([primary, *(node for node in nodes if node is not primary)])
@@ -103,7 +106,7 @@ def _handovers(nodes, rounds: int) -> list[float]:
     return pauses
 
 
-def _write_rates(nodes) -> str:
+def _write_rates(nodes: list[Node]) -> str:
     with _await_copies(nodes).connect() as connection:
         begin = time.monotonic()
         for _ in range(20):
@@ -116,7 +119,7 @@ def _write_rates(nodes) -> str:
     return f"{10000 / piped:.0f} writes/s in pipelines of 500, {single * 2:.2f} ms alone"
 
 
-def run(options, settings, folder: str) -> str:
+def run(options: argparse.Namespace, settings: Settings, folder: str) -> str:
     """All of them, one line a figure."""
     lines = [f"a primary and two replicas, node timeout {_TIMEOUT_MS} ms; seconds without writes"]
     for mode in _MODES:

@@ -1,5 +1,6 @@
 """What clients feel while slots move: writes that wait, a busy slot, a big value."""
 
+import argparse
 import os
 import subprocess
 import threading
@@ -7,8 +8,10 @@ import time
 
 from harness import metrics
 from harness.cluster import Cluster
+from harness.node import Node
 from harness.process import die_with_parent
 from harness.raw_traffic import RawTraffic
+from harness.settings import Settings
 from harness.slot_moves import (
     BIG_KEY,
     FENCE_HISTOGRAM,
@@ -30,9 +33,9 @@ _FIELDS = 2_000_000
 
 
 class Probe:
-    """Asks a node for nothing, again and again, in a `with`: how long it stood still at most."""
+    """Sends PINGs to a node for the duration of a `with` block and keeps the longest wait."""
 
-    def __init__(self, node):
+    def __init__(self, node: Node) -> None:
         self.longest_ms = 0.0
         self._node = node
         self._over = threading.Event()
@@ -46,11 +49,11 @@ class Probe:
                 self.longest_ms = max(self.longest_ms, (time.monotonic() - begin) * 1000)
                 time.sleep(0.002)
 
-    def __enter__(self):
+    def __enter__(self) -> "Probe":
         self._thread.start()
         return self
 
-    def __exit__(self, *unused):
+    def __exit__(self, *unused: object) -> None:
         self._over.set()
         self._thread.join()
 
@@ -118,7 +121,7 @@ def _big_value(cluster: Cluster) -> str:
             f"{stood[0]} ms, target {stood[1]}, a third node {stood[2]} (the machine's own noise)")
 
 
-def run(options, settings, folder: str) -> str:
+def run(options: argparse.Namespace, settings: Settings, folder: str) -> str:
     """All of them, one line a figure."""
     lines = []
     for name, measure in (("fences", lambda cluster: _back_and_forth(cluster, options.rounds)),
