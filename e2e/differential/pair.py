@@ -7,7 +7,7 @@ BATCH = 50
 _DEFAULTS = (b"CONFIG", b"GET", b"*")
 # What a sequence may have left behind, besides what its connections take with them.
 _CLEAN = [
-    [b"FLUSHALL"], [b"SCRIPT", b"FLUSH"], [b"FUNCTION", b"FLUSH"],
+    [b"FLUSHALL", b"SYNC"], [b"SCRIPT", b"FLUSH"], [b"FUNCTION", b"FLUSH"],
     [b"ACL", b"LOG", b"RESET"],
     [b"SLOWLOG", b"RESET"], [b"COMMANDLOG", b"RESET", b"LARGE-REQUEST"],
     [b"COMMANDLOG", b"RESET", b"LARGE-REPLY"], [b"CONFIG", b"RESETSTAT"],
@@ -41,6 +41,11 @@ class Pair:
         others = [name for name in users if name != b"default"]
         gone = [[b"ACL", b"DELUSER", *others]] if others else []
         self.ask(_CLEAN + gone + back + [[b"CONFIG", b"SET", *setting] for setting in settings])
+        # slotmesh admits writes above maxmemory while a background free is pending.
+        wait_until(self._has_freed_all, 60, "the background frees have ended")
+
+    def _has_freed_all(self) -> bool:
+        return b"lazyfree_pending_objects:0" in self.ask([[b"INFO", b"memory"]])[1][0]
 
     def ask(self, commands):
         """The replies of both to commands on connections that no test has touched."""
