@@ -4,6 +4,7 @@
 #ifndef SLOTMESH_MODULES_CLUSTER_VIEW_H_
 #define SLOTMESH_MODULES_CLUSTER_VIEW_H_
 
+#include <cstdint>
 #include <functional>
 #include <string>
 #include <string_view>
@@ -27,6 +28,8 @@ class ClusterView {
   virtual ~ClusterView() = default;
   virtual std::string self_id() const = 0;
   virtual std::vector<Node> Nodes() const = 0;
+  // The oldest protocol version (gossip/bus/frame.h) that a member is known to speak.
+  virtual uint32_t protocol() const = 0;
   // To one node; false if there is none of that id, or its queue is full. What is taken may be
   // lost.
   virtual bool Send(std::string_view node_id, std::string message) = 0;

@@ -129,11 +129,12 @@ slotmesh::node::RdbWriter* RedisModuleIO::Begin(IoOpcode opcode) {
 }
 
 bool RedisModuleIO::Expect(IoOpcode opcode) {
-  uint64_t found;
-  if (!error &&
-      (reader == nullptr || !reader->Length(&found) || found != static_cast<uint64_t>(opcode))) {
-    Fail();
+  uint64_t found = 0;
+  if (error || reader == nullptr || !reader->Length(&found)) Fail();
+  if (found == static_cast<uint64_t>(IoOpcode::kSigned)) {
+    found = static_cast<uint64_t>(IoOpcode::kUnsigned);
   }
+  if (found != static_cast<uint64_t>(opcode)) Fail();
   return !error;
 }
 

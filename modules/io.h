@@ -23,8 +23,8 @@ namespace slotmesh::modules {
 // What comes in front of each part of a value. On disk: never renumber.
 enum class IoOpcode : uint8_t {
   kEnd = 0,
-  kSigned = 1,
-  kUnsigned = 2,
+  kSigned = 1,    // Written only for members older than node::kModuleValuesProtocol.
+  kUnsigned = 2,  // Signed numbers too, as Redis and Valkey write them.
   kFloat = 3,
   kDouble = 4,
   kString = 5,
@@ -44,7 +44,7 @@ struct RedisModuleIO {
 
   // Ready for the next part; null if nothing may be written.
   slotmesh::node::RdbWriter* Begin(slotmesh::modules::IoOpcode opcode);
-  // The next part is of that kind; otherwise an error.
+  // Sets `error` unless the next item has this opcode. kUnsigned also accepts kSigned.
   bool Expect(slotmesh::modules::IoOpcode opcode);
   // What could not be read.
   void Fail() { error = true; }

@@ -134,6 +134,8 @@ class Modules : public node::ModulesReport {
 
   const Host& host() const { return host_; }
   node::Engine& engine() const { return host_.engine; }
+  // Null outside cluster mode.
+  ClusterView* cluster() const { return host_.cluster ? host_.cluster() : nullptr; }
 
   // The function of an API name with its prefix; null if there is none.
   void* FindFunction(std::string_view prefixed_name) const;

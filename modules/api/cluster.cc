@@ -71,9 +71,7 @@ class ClusterPart : public ModulePart {
   }
 
   // Null outside cluster mode.
-  ClusterView* view() const {
-    return modules_.host().cluster ? modules_.host().cluster() : nullptr;
-  }
+  ClusterView* view() const { return modules_.cluster(); }
 
   void Register(Module* module, uint8_t type, RedisModuleClusterMessageReceiver callback) {
     std::erase_if(receivers_,

@@ -25,7 +25,9 @@ void SaveUnsigned(RedisModuleIO* io, uint64_t value) noexcept {
   if (node::RdbWriter* writer = io->Begin(IoOpcode::kUnsigned)) writer->Length(value);
 }
 void SaveSigned(RedisModuleIO* io, int64_t value) noexcept {
-  if (node::RdbWriter* writer = io->Begin(IoOpcode::kSigned)) {
+  const ClusterView* cluster = TheModules().cluster();
+  const bool old_readers = cluster != nullptr && cluster->protocol() < node::kModuleValuesProtocol;
+  if (node::RdbWriter* writer = io->Begin(old_readers ? IoOpcode::kSigned : IoOpcode::kUnsigned)) {
     writer->Length(static_cast<uint64_t>(value));
   }
 }
@@ -52,15 +54,13 @@ void SaveLongDouble(RedisModuleIO* io, long double value) noexcept {
 
 // --- Reading. ---
 
-uint64_t LoadNumber(RedisModuleIO* io, IoOpcode opcode) {
+uint64_t LoadUnsigned(RedisModuleIO* io) noexcept {
   uint64_t value = 0;
-  if (io->Expect(opcode) && !io->reader->Length(&value)) io->Fail();
+  if (io->Expect(IoOpcode::kUnsigned) && !io->reader->Length(&value)) io->Fail();
   return io->error ? 0 : value;
 }
-uint64_t LoadUnsigned(RedisModuleIO* io) noexcept { return LoadNumber(io, IoOpcode::kUnsigned); }
-int64_t LoadSigned(RedisModuleIO* io) noexcept {
-  return static_cast<int64_t>(LoadNumber(io, IoOpcode::kSigned));
-}
+
+int64_t LoadSigned(RedisModuleIO* io) noexcept { return static_cast<int64_t>(LoadUnsigned(io)); }
 
 // An empty one after an error.
 std::string LoadText(RedisModuleIO* io) {

@@ -25,6 +25,7 @@ class ModuleCluster : public modules::ClusterView {
 
   std::string self_id() const override { return state_.self_id().ToHex(); }
   std::vector<Node> Nodes() const override;
+  uint32_t protocol() const override { return state_.picture().protocol; }
   bool Send(std::string_view node_id, std::string message) override;
   void OnMessage(Receive receive) override { receive_ = std::move(receive); }
   void AllowFailover(bool allow) override;

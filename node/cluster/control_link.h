@@ -50,6 +50,8 @@ struct ClusterPicture {
   std::shared_ptr<const LibraryTexts> libraries = std::make_shared<LibraryTexts>();
   std::vector<PeerHealth> peers;  // Sorted by node; without this node.
   slots::NodeId leader;           // Of the ledger; zero if none is known.
+  // The oldest protocol version (gossip/bus/frame.h) among the members that this node has heard.
+  uint32_t protocol = UINT32_MAX;
   uint64_t ledger_term = 0;
   uint64_t ledger_index = 0;
   // The ledger can decide, as far as this node has seen within the node timeout.

@@ -16,6 +16,10 @@
 
 namespace slotmesh::node {
 
+// The protocol version (gossip/bus/frame.h) from which nodes read signed numbers under opcode 2 and
+// accept module values in parts.
+inline constexpr uint32_t kModuleValuesProtocol = 3;
+
 class ModuleValues {
  public:
   // In which place of a file: before all keys, or behind them. On disk: never renumber.

@@ -71,6 +71,9 @@ void ControlNode::Publish(bool now, ControlOutput* out) {
     PeerHealth& peer = picture->peers.emplace_back();
     peer.node = member.member->id;
     peer.state = member.state;
+    if (member.heard != nullptr) {
+      picture->protocol = std::min(picture->protocol, member.heard->beat.protocol);
+    }
     const auto since = linked_since_.find(peer.node);
     peer.connected = since != linked_since_.end();
     if (peer.connected) peer.connected_since_ms = absl::ToUnixMillis(since->second);
