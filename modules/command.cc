@@ -118,6 +118,9 @@ void RunModuleCommand(node::CommandContext& ctx, node::Args args) {
   RedisModuleCommand& command = ctx.family<RedisModuleCommand>();
   if (command.module->unloaded) return ctx.reply().Error(node::UnknownCommand(args));
   Modules& modules = *command.modules;
+  if (&ctx.engine() != &modules.active_engine()) [[unlikely]] {
+    return modules.RunOn(ctx.engine(), [&] { RunModuleCommand(ctx, args); });
+  }
   RedisModuleCtx context(modules, command.module, RedisModuleCtx::Kind::kCommand, &ctx.client());
   context.command = &ctx;
   context.request = args;

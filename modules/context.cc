@@ -23,10 +23,12 @@ RedisModuleCtx::~RedisModuleCtx() {
   for (void* block : pool) std::free(block);
 }
 
-slotmesh::node::Engine& RedisModuleCtx::engine() const { return modules.engine(); }
-
-slotmesh::node::Database& RedisModuleCtx::db() const {
-  return engine().keyspace.database(database);
+bool RedisModuleCtx::replays() const {
+  using slotmesh::node::RequestOrigin;
+  if (command == nullptr) return false;
+  const RequestOrigin origin = command->origin();
+  return origin == RequestOrigin::kReplication || origin == RequestOrigin::kAof ||
+         origin == RequestOrigin::kMigration;
 }
 
 bool RedisModuleCtx::Untrack(void* thing) {

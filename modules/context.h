@@ -12,14 +12,13 @@
 #include <vector>
 
 #include "modules/module.h"
+#include "modules/modules.h"
 #include "modules/sdk/abi.h"
 #include "node/command/client.h"
 #include "node/command/command_context.h"
 #include "node/command/script_run.h"
 
 namespace slotmesh::modules {
-
-class Modules;
 
 // Something that automatic memory frees at the end of the call.
 struct AutoFreed {
@@ -47,8 +46,10 @@ struct RedisModuleCtx {
   // Null if there is nobody to reply to.
   slotmesh::node::Reply* reply() { return client == nullptr ? nullptr : &client->reply(); }
   // The database that the call works on.
-  slotmesh::node::Database& db() const;
-  slotmesh::node::Engine& engine() const;
+  slotmesh::node::Database& db() const { return engine().keyspace.database(database); }
+  slotmesh::node::Engine& engine() const { return modules.active_engine(); }
+  // True if the command comes from a primary, a file or a slot's previous owner.
+  bool replays() const;
 
   // With automatic memory on: `thing` is freed at the end of the call unless Untrack comes first.
   void Track(void* thing, void (*free)(void* thing)) {

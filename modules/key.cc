@@ -5,19 +5,6 @@ using slotmesh::node::Entry;
 using slotmesh::node::EntryRef;
 using slotmesh::node::ExpiryMode;
 using slotmesh::node::FieldClock;
-using slotmesh::node::RequestOrigin;
-
-namespace {
-
-// What comes from a primary, a file or a slot's old owner is done as it stands.
-bool IsFromAnotherCopy(const RedisModuleCtx& ctx) {
-  if (ctx.command == nullptr) return false;
-  const RequestOrigin origin = ctx.command->origin();
-  return origin == RequestOrigin::kReplication || origin == RequestOrigin::kAof ||
-         origin == RequestOrigin::kMigration;
-}
-
-}  // namespace
 
 EntryRef RedisModuleKey::Write() {
   const bool keep_clock =
@@ -68,8 +55,8 @@ EntryRef RedisModuleKey::InsertEntry(Entry* entry) {
 
 FieldClock RedisModuleKey::field_clock() const {
   return {.now = now_ms(),
-          .hide_expired = !IsFromAnotherCopy(*ctx) &&
-                          ctx->engine().keyspace.expiry_mode() != ExpiryMode::kIgnore};
+          .hide_expired =
+              !ctx->replays() && ctx->engine().keyspace.expiry_mode() != ExpiryMode::kIgnore};
 }
 
 void RedisModuleKey::LookUpAgain() {

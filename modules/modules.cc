@@ -101,6 +101,16 @@ void Modules::CallBack(Module* module, absl::FunctionRef<void(RedisModuleCtx&)> 
   TouchKeyspace();
 }
 
+void Modules::RunOn(node::Engine& staging, absl::FunctionRef<void()> work) {
+  node::Dispatcher dispatcher(staging);
+  node::Engine* const outer_engine = active_engine_.exchange(&staging);
+  node::Dispatcher* const outer_dispatcher = std::exchange(active_dispatcher_, &dispatcher);
+  TouchKeyspace();
+  work();
+  active_engine_ = outer_engine;
+  active_dispatcher_ = outer_dispatcher;
+}
+
 void Modules::RunUnitEnd() {
   node::UnitEnd* end = engine().unit_end;
   if (end != nullptr && end->pending() && engine().journal.depth() == 1) end->Run();

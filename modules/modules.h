@@ -5,6 +5,7 @@
 #ifndef SLOTMESH_MODULES_MODULES_H_
 #define SLOTMESH_MODULES_MODULES_H_
 
+#include <atomic>
 #include <chrono>
 #include <functional>
 #include <memory>
@@ -134,6 +135,12 @@ class Modules : public node::ModulesReport {
 
   const Host& host() const { return host_; }
   node::Engine& engine() const { return host_.engine; }
+  // The engine whose keys modules see, and its dispatcher. These are the node's own, except within
+  // RunOn.
+  node::Engine& active_engine() const { return *active_engine_.load(std::memory_order_relaxed); }
+  node::Dispatcher& active_dispatcher() const { return *active_dispatcher_; }
+  // Runs `work` with all contexts, detached ones too, pointing at a slot move's staging engine.
+  void RunOn(node::Engine& staging, absl::FunctionRef<void()> work);
   // Null outside cluster mode.
   ClusterView* cluster() const { return host_.cluster ? host_.cluster() : nullptr; }
 
@@ -193,6 +200,9 @@ class Modules : public node::ModulesReport {
   void Discard(Module& module);
 
   Host host_;
+  // Atomic because modules' threads read settings through their contexts without the lock.
+  std::atomic<node::Engine*> active_engine_{&host_.engine};
+  node::Dispatcher* active_dispatcher_ = &host_.dispatcher;
   absl::flat_hash_map<std::string, void*> functions_;
   std::vector<std::unique_ptr<Module>> loaded_;
   std::vector<std::unique_ptr<Module>> gone_;  // Their commands may still be named.

@@ -71,7 +71,7 @@ node::ModuleCall RulesOf(const Marks& marks, const RedisModuleCtx& ctx) {
           .no_writes = marks.no_writes,
           .no_effects = ctx.modules.read_only(),
           .check_access = IsForUser(marks, ctx),
-          .obeys_routing = ctx.client == nullptr || !ctx.client->is_primary,
+          .obeys_routing = !ctx.replays(),
           .dry_run = marks.dry_run,
           .audience = marks.replicate ? marks.audience() : node::Audience::kNobody,
           .measure_memory = ctx.kind == RedisModuleCtx::Kind::kThreadSafe};
@@ -143,7 +143,7 @@ RedisModuleCallReply* Run(RedisModuleCtx* ctx, const FormattedWords& request) {
     client->reply().ClearErrors();
   } else {
     if (ctx->module != nullptr) ++ctx->module->calls;
-    (void)modules.host().dispatcher.ExecuteForModule(*client, request.words(), call);
+    (void)modules.active_dispatcher().ExecuteForModule(*client, request.words(), call);
     if (ctx->module != nullptr) --ctx->module->calls;
   }
   modules.TouchKeyspace();
@@ -156,10 +156,10 @@ RedisModuleCallReply* Run(RedisModuleCtx* ctx, const FormattedWords& request) {
                            *ctx, request.words(), call.audience,
                            [&](node::Client& waiting) { Prepare(waiting, *ctx, marks); }));
   } else if (shown) {
-    LeaveNothing(modules.engine(), *client);
+    LeaveNothing(ctx->engine(), *client);
     return Track(ctx, std::make_unique<RedisModuleCallReply>(std::move(client)));
   }
-  LeaveNothing(modules.engine(), *client);
+  LeaveNothing(ctx->engine(), *client);
   modules.call_clients().GiveBack(std::move(client));
   return reply;
 }

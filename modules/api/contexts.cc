@@ -70,7 +70,8 @@ int CallerFlags(const RedisModuleCtx& ctx) {
   if (ctx.command != nullptr && !ctx.command->may_block()) {
     flags |= REDISMODULE_CTX_FLAGS_DENY_BLOCKING;
   }
-  if (client.is_primary) flags |= REDISMODULE_CTX_FLAGS_REPLICATED;
+  const bool imports = &ctx.engine() != &ctx.modules.engine();
+  if (client.is_primary || imports) flags |= REDISMODULE_CTX_FLAGS_REPLICATED;
   if (client.reply().resp3()) flags |= REDISMODULE_CTX_FLAGS_RESP3;
   if (client.watch_broken || client.transaction.poisoned) {
     flags |= REDISMODULE_CTX_FLAGS_MULTI_DIRTY;

@@ -19,6 +19,12 @@ constexpr int64_t kNeverSlow = -1;
 
 constexpr const char* kOtherKey = "the source sent a key of other slots or databases";
 
+// Modules replicate commands that lack the write flag, and send keyless ones ahead of a move.
+bool IsStageable(const Command& command) {
+  return Has(command.flags(), Flag::kModule) ||
+         (Has(command.flags(), Flag::kWrite) && command.has_keys());
+}
+
 }  // namespace
 
 Staging::Staging(Engine& live, const slots::SlotSet& slots, Reclaimer* reclaimer)
@@ -169,20 +175,20 @@ absl::Status Staging::EndValue(uint64_t checksum) {
 
 absl::Status Staging::ApplyEffect(int database, Args words) {
   const Command* command = engine_.registry.ResolveOriginal(words);
-  if (database >= keyspace_.database_count() || command == nullptr ||
-      !Has(command->flags(), Flag::kWrite) || !command->has_keys()) {
+  if (database >= keyspace_.database_count() || command == nullptr || !IsStageable(*command)) {
     return absl::InvalidArgumentError(
         StrCat("the source sent what changes no key of a slot: ", words[0].substr(0, 32)));
   }
   slots::KeyRefs keys;
   if (slots::FindKeys(command->spec().keys, command->spec().get_keys, slots::KeyDetail::kPositions,
                       words, &keys) != slots::KeyStatus::kOk ||
-      keys.empty() || !slots_.Contains(slots::HashSlot(words[keys[0].word]))) {
+      (keys.empty() ? command->has_keys()
+                    : !slots_.Contains(slots::HashSlot(words[keys[0].word])))) {
     return absl::InvalidArgumentError("the source sent a command on other slots");
   }
   client_.database = database;
   dispatcher_.Execute(client_, words, RequestOrigin::kMigration);
-  if (stats_.error_replies == 0) [[likely]] {
+  if (ErrorIn(client_.output).empty()) [[likely]] {
     client_.output.Clear();
     return absl::OkStatus();
   }
