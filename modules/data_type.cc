@@ -5,7 +5,10 @@
 #include <cstring>
 #include <limits>
 
+#include "modules/arriving_value.h"
+#include "modules/callback_watch.h"
 #include "modules/io.h"
+#include "modules/process.h"
 #include "modules/string.h"
 #include "node/command/engine.h"
 #include "slots/strings.h"
@@ -35,6 +38,12 @@ size_t SizeOfMethods(uint64_t version) {
   }
 }
 
+slotmesh::modules::CallbackWatch::Scope Watch(std::string_view callback,
+                                              const RedisModuleType& type,
+                                              std::string_view key = {}) {
+  return {slotmesh::modules::TheModules().callback_watch(), callback, type.name(), key};
+}
+
 void* ValueOf(const slotmesh::node::Object& object) {
   return static_cast<const ModuleValue&>(object).value;
 }
@@ -55,6 +64,7 @@ void RedisModuleType::Free(Object* object) const {
 void RedisModuleType::Serialise(const Object& object, slotmesh::node::RdbWriter& writer) const {
   writer.Length(id);
   RedisModuleIO io(*this, writer);
+  const auto watched = Watch("rdb_save", *this, writer.place().key);
   if (methods.rdb_save != nullptr) methods.rdb_save(&io, ValueOf(object));
   writer.Length(static_cast<uint64_t>(IoOpcode::kEnd));
 }
@@ -116,12 +126,14 @@ bool RedisModuleType::Rewrite(
     absl::FunctionRef<void(absl::Span<const std::string_view>)> emit) const {
   if (methods.aof_rewrite == nullptr) return false;
   RedisModuleIO io(*this, place, &emit);
+  const auto watched = Watch("aof_rewrite", *this, place.key);
   methods.aof_rewrite(&io, io.name.get(), ValueOf(object));
-  return true;
+  return !io.error;
 }
 
 slotmesh::node::RdbWriter* RedisModuleIO::Begin(IoOpcode opcode) {
   if (error || writer == nullptr) return nullptr;
+  writer->DrainIfFull();
   writer->Raw(header);
   header.clear();
   writer->Length(static_cast<uint64_t>(opcode));
@@ -175,12 +187,12 @@ RedisModuleString* LazyName::get() {
   return made_;
 }
 
-TypeTable::TypeTable(node::Engine& engine) : engine_(engine) {
-  engine_.type_settings.module_values = this;
+TypeTable::TypeTable(Modules& modules) : modules_(modules) {
+  modules_.engine().type_settings.module_values = this;
 }
 
 TypeTable::~TypeTable() {
-  engine_.type_settings.module_values = nullptr;
+  modules_.engine().type_settings.module_values = nullptr;
   for (const RedisModuleType* type : types_) type->Release();
 }
 
@@ -234,13 +246,30 @@ absl::Status Unreadable(std::string_view what, const RedisModuleType& type) {
 
 }  // namespace
 
-absl::StatusOr<node::Object*> TypeTable::Load(node::RdbReader& reader) {
+std::unique_ptr<node::ValueLoader> TypeTable::NewLoader(const node::KeyPlace& place) {
+  return std::make_unique<ArrivingValue>(*this, place);
+}
+
+bool TypeTable::has_values() const {
+  return std::any_of(types_.begin(), types_.end(),
+                     [](const RedisModuleType* type) { return type->has_values(); });
+}
+
+bool TypeTable::has_aux() const {
+  return std::any_of(types_.begin(), types_.end(), [](const RedisModuleType* type) {
+    return type->methods.aux_save != nullptr || type->methods.aux_save2 != nullptr;
+  });
+}
+
+absl::StatusOr<node::Object*> TypeTable::Load(node::RdbReader& reader, DetachedStrings* detached) {
   uint64_t id;
   if (!reader.Length(&id)) return reader.status();
   const RedisModuleType* type = Find(id);
   if (type == nullptr) return Missing(id);
   if (type->methods.rdb_load == nullptr) return Unreadable("a value", *type);
   RedisModuleIO io(*type, reader);
+  io.detached = detached;
+  const auto watched = Watch("rdb_load", *type, reader.place().key);
   void* value = type->methods.rdb_load(&io, TypeId::EncodingOf(id));
   if (value != nullptr && !io.error && ReadEnd(reader)) return new ModuleValue(*type, value);
   if (value != nullptr && type->methods.free != nullptr) type->methods.free(value);
@@ -272,6 +301,7 @@ absl::Status TypeTable::LoadAux(node::RdbReader& reader) {
   }
   reader.set_place({});
   RedisModuleIO io(*type, reader);
+  const auto watched = Watch("aux_load", *type);
   const int result = type->methods.aux_load(&io, TypeId::EncodingOf(id), static_cast<int>(part));
   if (result == REDISMODULE_OK && !io.error && ReadEnd(reader)) return absl::OkStatus();
   return Unreadable("data besides the keys", *type);
@@ -284,6 +314,7 @@ void TypeTable::SaveAux(Part part, node::RdbWriter& writer) {
     const bool saves = methods.aux_save != nullptr || methods.aux_save2 != nullptr;
     if (!saves || (methods.aux_save_triggers & when) == 0) continue;
     RedisModuleIO io(*type, writer);
+    const auto watched = Watch("aux_save", *type);
     node::RdbWriter header(&io.header);
     header.Opcode(node::RdbOpcode::kModuleAux);
     header.Length(type->id);

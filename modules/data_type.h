@@ -9,6 +9,8 @@
 
 #include <atomic>
 #include <cstdint>
+#include <cstdlib>
+#include <deque>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -81,6 +83,7 @@ struct RedisModuleType final : public slotmesh::node::ValueType {
   bool Rewrite(const Object& object, const KeyPlace& place,
                absl::FunctionRef<void(absl::Span<const std::string_view>)> emit) const override;
 
+  bool has_values() const { return references_.load(std::memory_order_relaxed) > 1; }
   void Retain() const { references_.fetch_add(1, std::memory_order_relaxed); }
   void Release() const {
     if (references_.fetch_sub(1, std::memory_order_acq_rel) == 1) delete this;
@@ -116,11 +119,19 @@ class LazyName {
   RedisModuleString* made_ = nullptr;
 };
 
+// A long string of a value that is kept outside the value's encoded body (ArrivingValue).
+struct DetachedString {
+  size_t position = 0;  // In the body, right behind the empty string that stands for this one.
+  size_t size = 0;
+  std::unique_ptr<char, void (*)(void*)> bytes{nullptr, &std::free};
+};
+using DetachedStrings = std::deque<DetachedString>;
+
 // All types of all modules.
 class TypeTable : public ModulePart, public node::ModuleValues {
  public:
   // Files are read and written with what it knows as long as it exists.
-  explicit TypeTable(node::Engine& engine);
+  explicit TypeTable(Modules& modules);
   ~TypeTable() override;
 
   // Null if the name is none or is taken, or the module is not being loaded.
@@ -130,11 +141,18 @@ class TypeTable : public ModulePart, public node::ModuleValues {
   std::string_view HoldsBack(const Module& module) const override;
   void Forget(Module& module) override;
 
-  absl::StatusOr<node::Object*> Load(node::RdbReader& reader) override;
+  absl::StatusOr<node::Object*> Load(node::RdbReader& reader) override {
+    return Load(reader, nullptr);
+  }
+  absl::StatusOr<node::Object*> Load(node::RdbReader& reader, DetachedStrings* detached);
+  std::unique_ptr<node::ValueLoader> NewLoader(const node::KeyPlace& place) override;
   bool HasType(std::string_view name) const override;
   bool CanCopy(const node::Object& object) const override;
   absl::Status LoadAux(node::RdbReader& reader) override;
   void SaveAux(Part part, node::RdbWriter& writer) override;
+  bool has_values() const override;
+  bool has_aux() const override;
+  pid_t Fork() override { return modules_.Fork(); }
 
   const std::vector<RedisModuleType*>& types() const { return types_; }
 
@@ -142,7 +160,7 @@ class TypeTable : public ModulePart, public node::ModuleValues {
   // Null if there is none.
   RedisModuleType* Find(uint64_t id) const;
 
-  node::Engine& engine_;
+  Modules& modules_;
   std::vector<RedisModuleType*> types_;
 };
 

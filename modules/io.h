@@ -53,6 +53,7 @@ struct RedisModuleIO {
   slotmesh::node::RdbReader* reader = nullptr;
   slotmesh::node::RdbWriter* writer = nullptr;
   Emit* emit = nullptr;
+  slotmesh::modules::DetachedStrings* detached = nullptr;  // Those that are still to be read.
   slotmesh::modules::LazyName name;
   int database;
   bool error = false;

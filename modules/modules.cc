@@ -2,13 +2,16 @@
 
 #include <dlfcn.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <cstring>
 #include <set>
 
 #include "absl/strings/str_join.h"
 #include "modules/api/groups.h"
+#include "modules/callback_watch.h"
 #include "modules/command.h"
 #include "modules/context.h"
 #include "modules/data_type.h"
@@ -59,8 +62,11 @@ int GetApi(const char* name, void* target) noexcept {
   return REDISMODULE_OK;
 }
 
-Modules::Modules(Host host) : host_(std::move(host)), keys_(std::make_unique<KeyPool>()) {
-  types_ = &AddPart(std::make_unique<TypeTable>(host_.engine));
+Modules::Modules(Host host)
+    : host_(std::move(host)),
+      keys_(std::make_unique<KeyPool>()),
+      callback_watch_(std::make_unique<CallbackWatch>(host_.log)) {
+  types_ = &AddPart(std::make_unique<TypeTable>(*this));
   defragmenter_ = &AddPart(std::make_unique<Defragmenter>());
   shared_functions_ = &AddPart(std::make_unique<SharedFunctions>());
   for (const ApiGroup group : AllGroups()) {
@@ -99,6 +105,25 @@ void Modules::CallBack(Module* module, absl::FunctionRef<void(RedisModuleCtx&)> 
   RunUnitEnd();
   ctx.FreeTracked();
   TouchKeyspace();
+}
+
+pid_t Modules::Fork() {
+  pid_t child;
+  {
+    const std::unique_lock<std::mutex> paused = host_.log.Pause();
+    child = fork();
+  }
+  if (child < 0) {
+    const int error = errno;
+    host_.log.Warning(StrCat("Can't fork for module: ", std::strerror(error)));
+    errno = error;
+  } else if (child == 0) {
+    is_child_ = true;
+    // The watch's thread does not exist in the child, so the old watch cannot be destroyed.
+    (void)callback_watch_.release();
+    callback_watch_ = std::make_unique<CallbackWatch>(host_.log);
+  }
+  return child;
 }
 
 void Modules::RunOn(node::Engine& staging, absl::FunctionRef<void()> work) {

@@ -5,6 +5,8 @@
 #ifndef SLOTMESH_MODULES_MODULES_H_
 #define SLOTMESH_MODULES_MODULES_H_
 
+#include <sys/types.h>
+
 #include <atomic>
 #include <chrono>
 #include <functional>
@@ -40,6 +42,7 @@ class Functions;
 
 namespace slotmesh::modules {
 
+class CallbackWatch;
 class Defragmenter;
 class KeyPool;
 class SharedFunctions;
@@ -132,6 +135,10 @@ class Modules : public node::ModulesReport {
       absl::FunctionRef<void(std::string_view line)> write) const override;  // api/info.cc
   bool has_child() const override { return has_child_; }
   void set_has_child(bool has) { has_child_ = has; }
+  // fork() for a child that calls modules' code. Logs the cause when it returns -1.
+  pid_t Fork();
+  bool is_child() const { return is_child_; }
+  CallbackWatch& callback_watch() { return *callback_watch_; }
 
   const Host& host() const { return host_; }
   node::Engine& engine() const { return host_.engine; }
@@ -220,6 +227,8 @@ class Modules : public node::ModulesReport {
   uint64_t keyspace_stamp_ = 0;
   bool read_only_ = false;
   bool has_child_ = false;
+  bool is_child_ = false;
+  std::unique_ptr<CallbackWatch> callback_watch_;
 };
 
 }  // namespace slotmesh::modules

@@ -118,7 +118,11 @@ int GetContextFlags(RedisModuleCtx* ctx) noexcept {
   if (engine.loading.beside) flags |= REDISMODULE_CTX_FLAGS_ASYNC_LOADING;
   if (engine.config.appendonly) flags |= REDISMODULE_CTX_FLAGS_AOF;
   if (modules.host().persistence.has_save_points()) flags |= REDISMODULE_CTX_FLAGS_RDB;
-  if (modules.host().persistence.Status().saving) flags |= REDISMODULE_CTX_FLAGS_ACTIVE_CHILD;
+  if (modules.is_child()) {
+    flags |= REDISMODULE_CTX_FLAGS_IS_CHILD;
+  } else if (modules.has_child() || modules.host().persistence.Status().saving) {
+    flags |= REDISMODULE_CTX_FLAGS_ACTIVE_CHILD;
+  }
   if (modules.starting()) flags |= REDISMODULE_CTX_FLAGS_SERVER_STARTUP;
   return flags;
 }

@@ -1,6 +1,6 @@
 // RM_Fork: a child process with the data of one moment, for a module's own work.
 //
-// One at a time. The server's own snapshots need no child.
+// One at a time. The children of snapshots do not count.
 #include <signal.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -40,11 +40,12 @@ class ForkPart : public ModulePart {
 
   int Fork(RedisModuleForkDoneHandler done, void* data) {
     if (child_ != 0) {
+      modules_.host().log.Warning(StrCat("Can't fork for module: ", std::strerror(EEXIST)));
       errno = EEXIST;
       return -1;
     }
     Tell(modules_.engine(), &node::ServerObserver::OnSnapshot, true);
-    const pid_t child = fork();
+    const pid_t child = modules_.Fork();
     if (child == 0) {
       struct sigaction action {};
       action.sa_handler = &OnKilled;
@@ -109,13 +110,7 @@ class ForkPart : public ModulePart {
 };
 
 int Fork(RedisModuleForkDoneHandler done, void* user_data) noexcept {
-  Modules& modules = TheModules();
-  ForkPart& part = modules.part<ForkPart>();
-  const int child = part.Fork(done, user_data);
-  if (child < 0) {
-    modules.host().log.Warning(StrCat("Can't fork for module: ", std::strerror(errno)));
-  }
-  return child;
+  return TheModules().part<ForkPart>().Fork(done, user_data);
 }
 
 // How far it is: nobody asks.

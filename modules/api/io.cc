@@ -14,6 +14,7 @@
 #include "modules/string.h"
 #include "modules/words.h"
 #include "node/resp/numbers.h"
+#include "slots/check.h"
 #include "slots/strings.h"
 
 namespace slotmesh::modules {
@@ -32,7 +33,9 @@ void SaveSigned(RedisModuleIO* io, int64_t value) noexcept {
   }
 }
 void SaveStringBuffer(RedisModuleIO* io, const char* bytes, size_t size) noexcept {
-  if (node::RdbWriter* writer = io->Begin(IoOpcode::kString)) writer->String({bytes, size});
+  if (node::RdbWriter* writer = io->Begin(IoOpcode::kString)) {
+    writer->StreamString({bytes, size});
+  }
 }
 void SaveString(RedisModuleIO* io, RedisModuleString* string) noexcept {
   SaveStringBuffer(io, string->view().data(), string->view().size());
@@ -62,12 +65,28 @@ uint64_t LoadUnsigned(RedisModuleIO* io) noexcept {
 
 int64_t LoadSigned(RedisModuleIO* io) noexcept { return static_cast<int64_t>(LoadUnsigned(io)); }
 
-// An empty one after an error.
-std::string LoadText(RedisModuleIO* io) {
-  std::string_view text;
+// The next string of a value; empty after an error.
+struct LoadedText {
+  explicit LoadedText(RedisModuleIO* io) {
+    if (io->Expect(IoOpcode::kString) && !io->reader->String(&view, &scratch)) io->Fail();
+    if (io->error) {
+      view = {};
+    } else if (io->detached != nullptr && !io->detached->empty() &&
+               io->detached->front().position == io->reader->position()) {
+      detached = std::move(io->detached->front());
+      io->detached->pop_front();
+      view = {detached.bytes.get(), detached.size};
+    }
+  }
+
+  std::string_view view;
   std::string scratch;
-  if (io->Expect(IoOpcode::kString) && !io->reader->String(&text, &scratch)) io->Fail();
-  return io->error ? std::string() : std::string(text);
+  DetachedString detached;
+};
+
+std::string LoadText(RedisModuleIO* io) {
+  LoadedText text(io);
+  return text.view.data() == text.scratch.data() ? std::move(text.scratch) : std::string(text.view);
 }
 // Who asks for errors gets a null for what cannot be read.
 bool TellsOfErrors(const RedisModuleIO* io) {
@@ -78,11 +97,15 @@ RedisModuleString* LoadString(RedisModuleIO* io) noexcept {
   return TellsOfErrors(io) ? nullptr : new RedisModuleString(std::move(text));
 }
 char* LoadStringBuffer(RedisModuleIO* io, size_t* size) noexcept {
-  const std::string text = LoadText(io);
-  if (size != nullptr) *size = text.size();
+  LoadedText text(io);
+  const size_t length = text.view.size();
+  if (size != nullptr) *size = length;
   if (TellsOfErrors(io)) return nullptr;
-  char* bytes = static_cast<char*>(std::malloc(text.size() + 1));
-  std::memcpy(bytes, text.c_str(), text.size() + 1);
+  if (text.detached.bytes != nullptr) return text.detached.bytes.release();
+  // No terminator: modules keep these buffers, and one more byte can mean the next size class.
+  char* bytes = static_cast<char*>(length == 0 ? std::calloc(1, 1) : std::malloc(length));
+  CHECK(bytes != nullptr);
+  text.view.copy(bytes, length);
   return bytes;
 }
 double LoadDouble(RedisModuleIO* io) noexcept {

@@ -128,6 +128,7 @@ void FileLog::UpdatePattern() {
 
 void FileLog::Write(Severity severity, std::string_view line) {
   if (severity < threshold_) return;
+  const std::lock_guard lock(writing_);
   const int level = static_cast<int>(severity);
   logger_->log(static_cast<spdlog::level::level_enum>(level), "{}", line);
   if (!to_syslog_) return;

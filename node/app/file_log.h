@@ -40,11 +40,13 @@ class FileLog : public Log {
   // Each line says whether the node is a replica.
   void SetRole(bool is_replica);
   void Write(Severity severity, std::string_view line) override;
+  std::unique_lock<std::mutex> Pause() override { return std::unique_lock(writing_); }
 
  private:
   explicit FileLog(std::shared_ptr<spdlog::logger> logger);
   void UpdatePattern();
 
+  std::mutex writing_;
   std::shared_ptr<spdlog::logger> logger_;
   std::atomic<Severity> threshold_{Severity::kNotice};
   LogFormat format_ = LogFormat::kLegacy;

@@ -109,6 +109,18 @@ void RdbWriter::String(std::string_view bytes) {
   out_->append(bytes);
 }
 
+void RdbWriter::StreamString(std::string_view bytes) {
+  // Compression needs the whole string in memory a second time.
+  constexpr size_t kCompressedMax = 16 << 20;
+  const bool compresses = compress_ || later_ != nullptr;
+  if (!drain_ || bytes.size() < (compresses ? kCompressedMax : kDrainBytes)) return String(bytes);
+  Length(bytes.size());
+  for (size_t at = 0; at < bytes.size(); at += kDrainBytes) {
+    Raw(bytes.substr(at, kDrainBytes));
+    DrainIfFull();
+  }
+}
+
 void RdbWriter::IntegerString(int64_t value) {
   if (SmallInteger(value)) return;
   char text[kInt64TextMax];

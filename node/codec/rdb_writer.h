@@ -9,8 +9,10 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "absl/types/span.h"
@@ -33,6 +35,8 @@ void PackStrings(std::string_view bytes, absl::Span<const RdbPlainString> string
 
 class RdbWriter {
  public:
+  static constexpr size_t kDrainBytes = 64 << 10;
+
   explicit RdbWriter(std::string* out, bool compress = true) : out_(out), compress_(compress) {}
   // Compresses nothing, and notes in *later what is worth a try.
   RdbWriter(std::string* out, std::vector<RdbPlainString>* later)
@@ -52,6 +56,15 @@ class RdbWriter {
   void BinaryDouble(double value);  // 8 bytes, little-endian.
   void Millis(int64_t unix_ms);     // 8 bytes, little-endian.
   void Raw(std::string_view bytes) { out_->append(bytes); }
+  // Streaming, for values that are written in one call of any size. `drain` empties the output.
+  void set_drain(std::function<void()> drain) { drain_ = std::move(drain); }
+  // Calls the drain, if there is one, when the output holds kDrainBytes.
+  void DrainIfFull() {
+    if (drain_ && size() >= kDrainBytes) drain_();
+  }
+  // Like String, but passes a long string to the drain in pieces, uncompressed.
+  void StreamString(std::string_view bytes);
+
   // Whose value is written, for types that want to know.
   void set_place(const KeyPlace& place) { place_ = place; }
   const KeyPlace& place() const { return place_; }
@@ -69,6 +82,7 @@ class RdbWriter {
   bool compress_;
   std::vector<RdbPlainString>* later_ = nullptr;
   KeyPlace place_;
+  std::function<void()> drain_;
   bool for_redis_ = false;
 };
 

@@ -61,6 +61,7 @@ cc_library(
         "//node/data:listpack",
         "//node/keyspace",
         "//node/keyspace:entry_codec",
+        "//node/resp:args",
         "//node/resp:numbers",
         "//node/resp:request_text",
         "//node/snapshot",

@@ -34,12 +34,9 @@ AofFiles::AofFiles(Environment environment)
 }
 
 RdbNotes AofFiles::Notes() const {
-  RdbNotes notes{
-      .aux = {{"redis-ver", std::string(kRdbWriter)}, {"redis-bits", "64"}, {"aof-base", "1"}},
-      .functions = env_.functions.Texts(),
-      .unix_seconds = env_.engine.config.aof_timestamp_enabled ? env_.engine.now_ms / 1000 : 0};
-  AddModuleNotes(env_.engine.type_settings, &notes);
-  return notes;
+  return {.aux = {{"redis-ver", std::string(kRdbWriter)}, {"redis-bits", "64"}, {"aof-base", "1"}},
+          .functions = env_.functions.Texts(),
+          .unix_seconds = env_.engine.config.aof_timestamp_enabled ? env_.engine.now_ms / 1000 : 0};
 }
 
 SnapshotForm AofFiles::FormOfBase() const {
@@ -161,7 +158,8 @@ absl::Status AofFiles::BeginAnew() {
   if (!file.ok()) return file.status();
   using Save = ServerObserver::Save;
   Tell(env_.engine, &ServerObserver::OnSave, Save::kAofNow);
-  status = SaveRdb(env_.engine.keyspace, *std::move(file), Notes(), {.form = FormOfBase()});
+  status = SaveRdb(env_.engine.keyspace, *std::move(file), Notes(),
+                   {.form = FormOfBase(), .modules = env_.engine.type_settings.module_values});
   Tell(env_.engine, &ServerObserver::OnSave, status.ok() ? Save::kEnded : Save::kFailed);
   if (!status.ok()) return status;
   absl::StatusOr<std::shared_ptr<AppendFile>> log = CreateAppendFile(folder_.Path(increment.name));
@@ -196,10 +194,8 @@ void AofFiles::GiveUpRewrite() {
   if (rewriting_ == nullptr) return;
   // In the words that tools know; the child is a thread here.
   env_.log.Notice("Killing AOF child: the rewrite of the append only file is given up");
-  const bool told = rewriting_->told;
   rewriting_.reset();
   folder_.EndAttempt();
-  if (told) TellEnd(/*ok=*/false);
 }
 
 void AofFiles::Judge() {
@@ -292,6 +288,7 @@ absl::Status AofFiles::BeginRewrite() {
       BackgroundSave::Job{.file = *std::move(file),
                           .notes = [this] { return Notes(); },
                           .form = FormOfBase(),
+                          .event = ServerObserver::Save::kAof,
                           .may_begin =
                               [this] {
                                 if (rdb_busy_ != nullptr && rdb_busy_()) return false;
@@ -307,9 +304,6 @@ absl::Status AofFiles::BeginRewrite() {
 
 // The snapshot's moment: what comes after it goes into a new increment.
 absl::Status AofFiles::Cut() {
-  Tell(env_.engine, &ServerObserver::OnSave, ServerObserver::Save::kAof);
-  Tell(env_.engine, &ServerObserver::OnSnapshot, true);
-  rewriting_->told = true;
   rewriting_->after.base = rewriting_->base;
   rewriting_->offset = env_.engine.journal.offset();
   // BGREWRITEAOF works without appendonly too: then nothing goes on behind the base.
@@ -371,17 +365,10 @@ void AofFiles::RemoveHistory() {
   if (!written.ok()) env_.log.Warning(ToStd(written.message()));
 }
 
-void AofFiles::TellEnd(bool ok) {
-  using Save = ServerObserver::Save;
-  Tell(env_.engine, &ServerObserver::OnSnapshot, false);
-  Tell(env_.engine, &ServerObserver::OnSave, ok ? Save::kEnded : Save::kFailed);
-}
-
 void AofFiles::EndRewrite(const absl::Status& status) {
   last_rewrite_ok_ = status.ok();
   // None if not even the file could be created.
   last_rewrite_s_ = rewriting_ == nullptr ? 0 : rewriting_->save->seconds();
-  if (rewriting_ != nullptr && rewriting_->told) TellEnd(status.ok());
   rewriting_.reset();
   if (status.ok()) {
     ++rewrites_;

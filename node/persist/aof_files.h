@@ -98,7 +98,6 @@ class AofFiles {
     AofManifest after;  // The manifest once it is done, without history.
     std::unique_ptr<BackgroundSave> save;
     uint64_t offset = 0;  // The journal's, at the snapshot's moment.
-    bool told = false;    // Observers have heard of its begin.
   };
 
   RdbNotes Notes() const;
@@ -114,7 +113,6 @@ class AofFiles {
   absl::Status Cut();
   absl::Status GoOnInNext();
   void EndRewrite(const absl::Status& status);
-  void TellEnd(bool ok);
   void GiveUpRewrite();
   absl::Status Replace();
   void RemoveHistory();

@@ -14,7 +14,8 @@ constexpr int64_t kRestShare = 3;
 
 SaveOptions RdbOptionsOf(const Engine& engine) {
   const Config& config = engine.config;
-  SaveOptions options{.output = {.compress = config.rdbcompression,
+  SaveOptions options{.modules = engine.type_settings.module_values,
+                      .output = {.compress = config.rdbcompression,
                                  .checksum = config.rdbchecksum,
                                  .key_delay_micros = config.rdb_key_save_delay},
                       .access = {.now = engine.now_ms, .lfu = engine.keyspace.lfu_settings()}};
@@ -41,7 +42,17 @@ BackgroundSave::BackgroundSave(const Environment& environment, Job job)
   StepSoon();
 }
 
-BackgroundSave::~BackgroundSave() { *alive_ = false; }
+BackgroundSave::~BackgroundSave() {
+  *alive_ = false;
+  AnnounceEnd(/*ok=*/false);
+}
+
+void BackgroundSave::AnnounceEnd(bool ok) {
+  using Save = ServerObserver::Save;
+  if (!std::exchange(announced_, false)) return;
+  Tell(env_.engine, &ServerObserver::OnSnapshot, false);
+  Tell(env_.engine, &ServerObserver::OnSave, ok ? Save::kEnded : Save::kFailed);
+}
 
 int64_t BackgroundSave::seconds() const {
   return (env_.engine.now_ms - begin_ms_) / kMillisPerSecond;
@@ -59,6 +70,12 @@ void BackgroundSave::StepSoon() {
 
 absl::Status BackgroundSave::Begin() {
   if (job_.may_begin != nullptr && !job_.may_begin()) return absl::OkStatus();
+  // Another walk is under way, of slots that move perhaps: the timer tries again.
+  if (job_.keys && env_.snapshots.running() > 0) return absl::OkStatus();
+  // Before the cut, because what a module saves may depend on this event.
+  announced_ = true;
+  Tell(env_.engine, &ServerObserver::OnSave, job_.event);
+  Tell(env_.engine, &ServerObserver::OnSnapshot, true);
   SaveOptions options = RdbOptionsOf(env_.engine);
   options.form = FittingForm(env_.engine.keyspace, job_.form);
   options.keys = job_.keys;
@@ -68,8 +85,7 @@ absl::Status BackgroundSave::Begin() {
           if (*alive && !rests_) Step();
         });
       });
-  // Another walk is under way, of slots that move perhaps: the timer tries again.
-  if (absl::IsUnavailable(save.status())) return absl::OkStatus();
+  if (!save.ok()) return save.status();
   save_ = *std::move(save);
   return job_.on_begin();
 }
@@ -96,11 +112,12 @@ void BackgroundSave::Step() {
     Clock& clock = env_.engine.clock;
     const int64_t begin = clock.MonotonicNanos();
     if (!save_->Step([&] { return clock.MonotonicNanos() >= begin + kSliceNanos; })) {
-      if (save_->WantsMore() && !save_->encoded()) GoOn(clock.MonotonicNanos() - begin);
+      if (save_->has_work()) GoOn(clock.MonotonicNanos() - begin);
       return;
     }
     status = save_->status();
   }
+  AnnounceEnd(status.ok());
   const auto on_end = std::move(job_.on_end);
   on_end(status);
 }

@@ -13,6 +13,7 @@
 
 #include "absl/status/status.h"
 #include "node/command/engine.h"
+#include "node/command/server_observer.h"
 #include "node/persist/output_file.h"
 #include "node/persist/rdb_save.h"
 #include "node/snapshot/snapshots.h"
@@ -36,7 +37,8 @@ class BackgroundSave {
     std::unique_ptr<OutputFile> file;
     std::function<RdbNotes()> notes;
     SnapshotForm form = SnapshotForm::kRdb;
-    bool keys = true;  // As SaveOptions has them.
+    bool keys = true;                                         // As SaveOptions has them.
+    ServerObserver::Save event = ServerObserver::Save::kRdb;  // Announces the save to modules.
     // Not yet, says this: the timer asks again. Null: at once.
     std::function<bool()> may_begin;
     // What the file will hold is decided: the state of this moment. An error ends the save.
@@ -60,6 +62,7 @@ class BackgroundSave {
  private:
   absl::Status Begin();
   void Step();
+  void AnnounceEnd(bool ok);
   // After a slice: the next one soon, or after a rest if there is somebody to serve.
   void GoOn(int64_t slice_nanos);
 
@@ -69,6 +72,7 @@ class BackgroundSave {
   std::unique_ptr<RdbSave> save_;  // Null while it waits.
   bool step_posted_ = false;
   bool rests_ = false;
+  bool announced_ = false;
   uint64_t commands_before_ = 0;  // Of all clients, at the end of the last slice.
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);  // For what has been posted.
 };

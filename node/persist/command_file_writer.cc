@@ -16,6 +16,18 @@ void CommandFileWriter::Command(std::initializer_list<std::string_view> words) {
   AppendRequest(chunk_.bytes, Args(words.begin(), words.size()));
 }
 
+void CommandFileWriter::ModuleCommand(Args words) {
+  AppendWordCount(chunk_.bytes, words.size());
+  for (const std::string_view word : words) {
+    absl::StrAppend(&chunk_.bytes, "$", word.size(), "\r\n");
+    for (size_t at = 0; at < word.size(); at += RdbWriter::kDrainBytes) {
+      chunk_.bytes += word.substr(at, RdbWriter::kDrainBytes);
+      if (drain_ && size() >= RdbWriter::kDrainBytes) drain_();
+    }
+    chunk_.bytes += "\r\n";
+  }
+}
+
 void CommandFileWriter::Begin(const RdbNotes& notes) {
   if (notes.unix_seconds != 0) absl::StrAppend(&chunk_.bytes, "#TS:", notes.unix_seconds, "\r\n");
   for (const std::string& code : notes.functions) Command({"FUNCTION", "LOAD", code});
@@ -28,12 +40,14 @@ void CommandFileWriter::WriteValue(const node::Entry& entry) {
   }
   const Object& object = *entry.object();
   if (object.type->Rewrite(object, {entry.key(), database_},
-                           [this](Args words) { AppendRequest(chunk_.bytes, words); })) {
+                           [this](Args words) { ModuleCommand(words); })) {
     return;
   }
+  // A module's rewrite may have failed after its first commands.
+  if (entry.kind() == ValueKind::kModule) Command({"DEL", entry.key()});
   const ElementCommand command = CommandFor(object);
   if (command.name.empty()) {
-    return Command({"RESTORE", entry.key(), "0", DumpEntry(entry, /*compress=*/false)});
+    return Command({"RESTORE", entry.key(), "0", DumpEntry(entry, /*compress=*/false, database_)});
   }
   ElementCommands elements(command, entry.key(), chunk_.bytes);
   object.type->Digest(object, elements);

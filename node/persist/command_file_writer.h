@@ -15,6 +15,7 @@
 
 #include "node/persist/element_commands.h"
 #include "node/persist/snapshot_writer.h"
+#include "node/resp/args.h"
 
 namespace slotmesh::node {
 
@@ -30,6 +31,7 @@ class CommandFileWriter : public SnapshotWriter {
   bool takes_parts(const node::Entry& entry) const override;
   void ForgetDatabase() override { database_ = -1; }
   void End() override {}
+  void set_drain(std::function<void()> drain) override { drain_ = std::move(drain); }
 
  private:
   // The value that is written in parts.
@@ -43,6 +45,7 @@ class CommandFileWriter : public SnapshotWriter {
   };
 
   void Command(std::initializer_list<std::string_view> words);
+  void ModuleCommand(Args words);
   void WriteHead(int database);
   void WriteValue(const node::Entry& entry);
   void WriteExpiry(const node::Entry& entry);
@@ -56,6 +59,7 @@ class CommandFileWriter : public SnapshotWriter {
   const size_t part_bytes_;
   int database_ = -1;  // That the entries are in.
   std::optional<InParts> part_;
+  std::function<void()> drain_;
 };
 
 }  // namespace slotmesh::node

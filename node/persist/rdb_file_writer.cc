@@ -7,12 +7,9 @@
 
 namespace slotmesh::node {
 
-void AddModuleNotes(const TypeSettings& settings, RdbNotes* notes) {
-  if (settings.module_values == nullptr) return;
-  RdbWriter before(&notes->before_keys);
-  settings.module_values->SaveAux(ModuleValues::Part::kBeforeKeys, before);
-  RdbWriter after(&notes->after_keys);
-  settings.module_values->SaveAux(ModuleValues::Part::kAfterKeys, after);
+void RdbFileWriter::ModuleAux(ModuleValues& modules, ModuleValues::Part part) {
+  writer_.set_place({});
+  modules.SaveAux(part, writer_);
 }
 
 void RdbFileWriter::Begin(const RdbNotes& notes) {
@@ -27,8 +24,6 @@ void RdbFileWriter::Begin(const RdbNotes& notes) {
     writer_.Opcode(RdbOpcode::kFunction2);
     writer_.String(code);
   }
-  writer_.Raw(notes.before_keys);
-  after_keys_ = notes.after_keys;
 }
 
 void RdbFileWriter::WriteAccess(const node::Entry& entry) {
@@ -106,9 +101,6 @@ void RdbFileWriter::Entry(int database, const node::Entry& entry) {
   writer_.String(entry.string_bytes(unused));
 }
 
-void RdbFileWriter::End() {
-  writer_.Raw(after_keys_);
-  writer_.Opcode(RdbOpcode::kEof);
-}
+void RdbFileWriter::End() { writer_.Opcode(RdbOpcode::kEof); }
 
 }  // namespace slotmesh::node

@@ -32,9 +32,6 @@ struct AccessNotes {
 // than the file's own, has come up with.
 enum class RdbFileFor : uint8_t { kAnybody, kRedis, kValkey9 };
 
-// Adds what modules keep besides keys, as it is now.
-void AddModuleNotes(const TypeSettings& settings, RdbNotes* notes);
-
 class RdbFileWriter : public SnapshotWriter {
  public:
   // `part_bytes`: about as much as Part() writes at a time.
@@ -49,9 +46,13 @@ class RdbFileWriter : public SnapshotWriter {
   void Begin(const RdbNotes& notes) override;
   void Entry(int database, const node::Entry& entry) override;
   void End() override;
+  void ModuleAux(ModuleValues& modules, ModuleValues::Part part) override;
+  void set_drain(std::function<void()> drain) override { writer_.set_drain(std::move(drain)); }
   bool Part(int database, const node::Entry& entry) override;
   // Strings in parts stay uncompressed: their packed size would have to come first.
-  bool takes_parts(const node::Entry&) const override { return true; }
+  bool takes_parts(const node::Entry& entry) const override {
+    return entry.kind() != ValueKind::kModule;
+  }
   void ForgetDatabase() override { database_ = -1; }
 
  private:
@@ -67,7 +68,6 @@ class RdbFileWriter : public SnapshotWriter {
   int database_ = -1;  // That the entries are in.
   // Of the entry that is written in parts; of a string `next` bytes are written.
   std::optional<SerialPlace> part_;
-  std::string after_keys_;
 };
 
 }  // namespace slotmesh::node

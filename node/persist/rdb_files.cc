@@ -36,7 +36,6 @@ RdbNotes RdbFiles::Notes() const {
     for (auto& note : env_.origin()) notes.aux.push_back(std::move(note));
   }
   notes.functions = env_.functions.Texts();
-  AddModuleNotes(env_.engine.type_settings, &notes);
   return notes;
 }
 
@@ -228,27 +227,16 @@ Persistence::Started RdbFiles::SaveInBackground() {
                               [this] {
                                 running_->changes_before = env_.engine.stats.keyspace_changes;
                                 running_->keys_total = env_.engine.keyspace.size();
-                                Tell(env_.engine, &ServerObserver::OnSave,
-                                     ServerObserver::Save::kRdb);
-                                Tell(env_.engine, &ServerObserver::OnSnapshot, true);
-                                running_->told = true;
                                 return absl::OkStatus();
                               },
                           .on_end = [this](const absl::Status& status) { EndBackground(status); }});
   return Persistence::Started::kYes;
 }
 
-void RdbFiles::TellEnd(bool ok) {
-  using Save = ServerObserver::Save;
-  Tell(env_.engine, &ServerObserver::OnSnapshot, false);
-  Tell(env_.engine, &ServerObserver::OnSave, ok ? Save::kEnded : Save::kFailed);
-}
-
 void RdbFiles::EndBackground(const absl::Status& status) {
   // None if not even the file could be created.
   const std::unique_ptr<Running> running = std::move(running_);
   if (running != nullptr) last_seconds_ = running->save->seconds();
-  if (running != nullptr && running->told) TellEnd(status.ok());
   if (status.ok()) {
     uint64_t& changes = env_.engine.stats.keyspace_changes;
     changes -= std::min(changes, running->changes_before);
@@ -263,9 +251,7 @@ void RdbFiles::EndBackground(const absl::Status& status) {
 
 bool RdbFiles::CancelBackgroundSave() {
   if (running_ == nullptr) return false;
-  const bool told = running_->told;
   running_.reset();
-  if (told) TellEnd(/*ok=*/false);
   // In the words that tools know.
   env_.log.Notice("Background saving terminated: it was cancelled");
   return true;

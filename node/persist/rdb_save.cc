@@ -59,7 +59,73 @@ absl::StatusOr<std::unique_ptr<RdbSave>> RdbSave::Start(Snapshots& snapshots,
   save->output_ =
       std::make_unique<RdbOutputThread>(std::move(file), OutputOf(options), std::move(on_idle));
   save->writer_->Begin(notes);
+  if (options.keys && options.modules != nullptr) save->BeginModules(*options.modules);
   return save;
+}
+
+void RdbSave::BeginModules(ModuleValues& modules) {
+  if (!modules.has_values() && !modules.has_aux()) return;
+  // No entry may precede the child's first piece, which begins with the modules' own data.
+  in_parts_ = walk_->EncodeModulesInChild(
+      modules, [&](ChildEncoder::Send send) { EncodeInChild(modules, send); }, on_idle_);
+  if (in_parts_) return;
+  writer_->ModuleAux(modules, ModuleValues::Part::kBeforeKeys);
+  output_->Append(writer_->Take());
+  writer_->ModuleAux(modules, ModuleValues::Part::kAfterKeys);
+  trailer_.push_back(writer_->Take());
+}
+
+void RdbSave::EncodeInChild(ModuleValues& modules, ChildEncoder::Send send) const {
+  using Kind = EncodedPiece::Kind;
+  const std::unique_ptr<SnapshotWriter> writer = MakeWriter(options_);
+  const auto flush = [&](Kind kind) {
+    RdbChunk chunk = writer->Take();
+    if (!options_.output.compress) chunk.strings.clear();
+    std::string packed;
+    PackStrings(chunk.bytes, chunk.strings, &packed);
+    send(kind, static_cast<uint32_t>(chunk.keys), packed);
+  };
+  bool open = true;
+  writer->set_drain([&] {
+    open = true;
+    flush(Kind::kOpen);
+  });
+  const auto close_if_due = [&] {
+    if (!std::exchange(open, false) && writer->size() < kChunkBytes) return;
+    flush(Kind::kClosed);
+    writer->ForgetDatabase();
+  };
+  writer->ModuleAux(modules, ModuleValues::Part::kBeforeKeys);
+  close_if_due();
+  if (modules.has_values()) {
+    walk_->ForEachModuleValue([&](const SnapshotItem& item) {
+      writer->Entry(item.database, item.entry);
+      close_if_due();
+    });
+  }
+  flush(Kind::kClosed);
+  writer->set_drain([&] { flush(Kind::kTrailer); });
+  writer->ModuleAux(modules, ModuleValues::Part::kAfterKeys);
+  flush(Kind::kTrailer);
+}
+
+void RdbSave::OnEncoded(EncodedPiece piece) {
+  RdbChunk chunk{.bytes = std::move(piece.bytes), .keys = piece.keys};
+  if (piece.kind == EncodedPiece::Kind::kTrailer) return trailer_.push_back(std::move(chunk));
+  keys_ += piece.keys;
+  if (writer_->size() > 0) output_->Append(writer_->Take());
+  output_->Append(std::move(chunk));
+  writer_->ForgetDatabase();
+  in_parts_ = piece.kind == EncodedPiece::Kind::kOpen;
+  if (!in_parts_) AppendAside();
+}
+
+void RdbSave::AppendAside() {
+  if (aside_ == nullptr) return;
+  output_->Append(writer_->Take());
+  output_->Append(aside_->Take());
+  aside_.reset();
+  writer_->ForgetDatabase();
 }
 
 bool RdbSave::TakesInParts(const Entry& entry) const {
@@ -75,12 +141,7 @@ bool RdbSave::OnPart(const SnapshotItem& item) {
   if (!whole) return false;
   in_parts_ = false;
   ++keys_;
-  if (aside_ != nullptr) {
-    output_->Append(writer_->Take());
-    output_->Append(aside_->Take());
-    aside_.reset();
-    writer_->ForgetDatabase();
-  }
+  AppendAside();
   return true;
 }
 
@@ -103,7 +164,11 @@ bool RdbSave::Step(absl::FunctionRef<bool()> out_of_time) {
     return true;
   }
   if (!finished_ && (walk_ == nullptr || walk_->Step(out_of_time))) {
+    if (walk_ != nullptr) failure_ = walk_->status();
     walk_.reset();
+    if (!failure_.ok()) return true;
+    output_->Append(writer_->Take());
+    for (RdbChunk& chunk : trailer_) output_->Append(std::move(chunk));
     writer_->End();
     output_->Append(writer_->Take());
     output_->Finish();
@@ -117,15 +182,23 @@ absl::Status SaveRdb(const Keyspace& keyspace, std::unique_ptr<OutputFile> file,
   options.form = FittingForm(keyspace, options.form);
   RdbOutputThread output(std::move(file), OutputOf(options), [] {});
   const std::unique_ptr<SnapshotWriter> writer = MakeWriter(options);
+  const auto drain = [&] {
+    output.Append(writer->Take());
+    output.WaitForRoom();
+  };
+  const auto module_aux = [&](ModuleValues::Part part) {
+    if (options.modules != nullptr) writer->ModuleAux(*options.modules, part);
+  };
+  writer->set_drain(drain);
   writer->Begin(notes);
+  module_aux(ModuleValues::Part::kBeforeKeys);
   for (int i = 0; i < keyspace.database_count(); ++i) {
     keyspace.database(i).ForEach([&](int, const Entry& entry) {
       writer->Entry(i, entry);
-      if (writer->size() < kChunkBytes) return;
-      output.Append(writer->Take());
-      output.WaitForRoom();
+      if (writer->size() >= kChunkBytes) drain();
     });
   }
+  module_aux(ModuleValues::Part::kAfterKeys);
   writer->End();
   output.Append(writer->Take());
   output.Finish();

@@ -40,7 +40,8 @@ SnapshotForm FittingForm(const Keyspace& keyspace, SnapshotForm wanted);
 
 struct SaveOptions {
   SnapshotForm form = SnapshotForm::kRdb;
-  bool keys = true;  // False: the notes are all.
+  bool keys = true;                 // False: the notes are all.
+  ModuleValues* modules = nullptr;  // Null if the node has no module support.
   RdbOutputThread::Options output;
   AccessNotes access;  // In RDB only.
   // A value of at least so many allocations is written in parts of about so many bytes. Smaller
@@ -71,10 +72,10 @@ class RdbSave : private SnapshotConsumer {
   bool waited_for() const { return walk_ != nullptr && walk_->waited_for(); }
 
   void set_key_delay(int64_t micros) { output_->set_key_delay(micros); }
-  // All is with the thread: more steps bring nothing but its end.
-  bool encoded() const { return finished_; }
+  // True if the next Step would make progress without waiting for the thread or the child.
+  bool has_work() const { return walk_ != nullptr && WantsMore() && !walk_->awaits_child(); }
   // REQUIRES: Step said true.
-  const absl::Status& status() const { return output_->status(); }
+  const absl::Status& status() const { return failure_.ok() ? output_->status() : failure_; }
   uint64_t keys() const { return keys_; }
   uint64_t bytes_written() const { return output_->bytes_written(); }
 
@@ -84,6 +85,11 @@ class RdbSave : private SnapshotConsumer {
   bool TakesInParts(const Entry& entry) const override;
   bool OnPart(const SnapshotItem& item) override;
   void OnAwaited() override { on_idle_(); }
+  void OnEncoded(EncodedPiece piece) override;
+  void BeginModules(ModuleValues& modules);
+  void EncodeInChild(ModuleValues& modules, ChildEncoder::Send send) const;
+  // Appends the entries that came while a value was open.
+  void AppendAside();
 
   std::unique_ptr<RdbOutputThread> output_;
   const SaveOptions options_;
@@ -91,6 +97,8 @@ class RdbSave : private SnapshotConsumer {
   // Of entries that came while a big one is being written: they go behind it.
   std::unique_ptr<SnapshotWriter> aside_;
   bool in_parts_ = false;
+  std::vector<RdbChunk> trailer_;  // What modules store behind all keys.
+  absl::Status failure_;           // Of the walk.
   std::function<void()> on_idle_;
   uint64_t keys_ = 0;
   bool finished_ = false;               // All is with the thread.

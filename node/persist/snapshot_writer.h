@@ -8,12 +8,14 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "node/codec/rdb_writer.h"
 #include "node/keyspace/entry.h"
+#include "node/types/module_values.h"
 
 namespace slotmesh::node {
 
@@ -22,9 +24,6 @@ struct RdbNotes {
   std::vector<std::pair<std::string, std::string>> aux;  // Only RDB has them.
   std::vector<std::string> functions;                    // Code of each library.
   int64_t unix_seconds = 0;                              // Only commands have it; 0: they don't.
-  // What modules say there, encoded. Only RDB has it.
-  std::string before_keys;
-  std::string after_keys;
 };
 
 struct RdbChunk {
@@ -47,6 +46,10 @@ class SnapshotWriter {
   virtual void Begin(const RdbNotes& notes) = 0;
   virtual void Entry(int database, const node::Entry& entry) = 0;
   virtual void End() = 0;
+  // What modules keep besides keys; goes right after Begin or right before End. Only RDB stores it.
+  virtual void ModuleAux(ModuleValues&, ModuleValues::Part) {}
+  // `drain` is called within a module's callback when a chunk is full, and must call Take.
+  virtual void set_drain(std::function<void()> drain) = 0;
   // An entry in parts, each an append of bounded size, until it says true. No other entry in
   // between. REQUIRES: takes_parts(entry).
   virtual bool Part(int database, const node::Entry& entry) { return Entry(database, entry), true; }

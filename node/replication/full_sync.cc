@@ -44,10 +44,6 @@ absl::StatusOr<std::unique_ptr<OutputFile>> FullSync::Create() {
 RdbNotes FullSync::Notes() const {
   RdbNotes notes = env_.notes();
   if (!content_.functions) notes.functions.clear();
-  if (!content_.keys) {
-    notes.before_keys.clear();
-    notes.after_keys.clear();
-  }
   return notes;
 }
 

@@ -2,13 +2,21 @@ package(default_visibility = ["//node:__subpackages__"])
 
 cc_library(
     name = "snapshot",
-    srcs = ["snapshots.cc"],
-    hdrs = ["snapshots.h"],
+    srcs = [
+        "child_encoder.cc",
+        "snapshots.cc",
+    ],
+    hdrs = [
+        "child_encoder.h",
+        "snapshots.h",
+    ],
     deps = [
         "//node/journal",
         "//node/keyspace",
+        "//node/types:module_values",
         "//slots:check",
         "//slots:slot_set",
+        "//slots:strings",
         "@absl",
     ],
 )

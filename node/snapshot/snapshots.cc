@@ -95,6 +95,7 @@ bool SnapshotWalk::Join(SlotTable& table) {
 }
 
 void SnapshotWalk::HandOut(int database, SlotTable& table, const Entry& entry, bool in_parts) {
+  if (skips_modules_ && entry.kind() == ValueKind::kModule) return;
   if (!in_parts || !consumer_.TakesInParts(entry)) {
     return consumer_.OnEntry({database, table.slot, entry});
   }
@@ -147,6 +148,40 @@ void SnapshotWalk::StepBig() {
   if (!consumer_.OnPart(big.Item())) return;
   big_.pop_front();
   Release();
+}
+
+bool SnapshotWalk::EncodeModulesInChild(ModuleValues& modules,
+                                        absl::FunctionRef<void(ChildEncoder::Send)> encode,
+                                        std::function<void()> on_ready) {
+  child_ = ChildEncoder::Start([&] { return modules.Fork(); }, encode, std::move(on_ready));
+  skips_modules_ = child_ != nullptr;
+  return skips_modules_;
+}
+
+void SnapshotWalk::ForEachModuleValue(absl::FunctionRef<void(const SnapshotItem&)> visit) const {
+  // Modules may open keys while they save. That must neither change the tables nor reach a walk.
+  owner_.keyspace_.set_change_guard(nullptr);
+  owner_.keyspace_.set_expiry_mode(ExpiryMode::kIgnore);
+  for (const Database* database : databases_) {
+    for (int slot = NextCovered(*database, 0); slot < database->slot_count();
+         slot = NextCovered(*database, slot + 1)) {
+      const SlotTable* table = database->table(slot);
+      if (table == nullptr) continue;
+      table->ForEach([&](const Entry& entry) {
+        if (entry.kind() == ValueKind::kModule) visit({database->index(), slot, entry});
+      });
+    }
+  }
+}
+
+void SnapshotWalk::StepChild() {
+  if (std::optional<EncodedPiece> piece = child_->Take()) {
+    child_within_value_ = piece->kind == EncodedPiece::Kind::kOpen;
+    return consumer_.OnEncoded(*std::move(piece));
+  }
+  status_ = child_->status();
+  child_.reset();
+  if (!status_.ok()) Abort();
 }
 
 // Those that wait look again whether they have to.
@@ -258,7 +293,11 @@ bool SnapshotWalk::Step(absl::FunctionRef<bool()> out_of_time) {
   while (!done_) {
     for (int i = 0; i < kStepsPerClockCheck; ++i) {
       if (!consumer_.WantsMore()) return false;
-      if (!big_.empty()) {
+      if (ChildIsNext()) {
+        if (!child_->ready()) return false;
+        StepChild();
+        if (done_) return true;
+      } else if (!big_.empty()) {
         StepBig();
       } else if (!StepDetached() && !StepTable()) {
         Finish();
@@ -290,6 +329,7 @@ void SnapshotWalk::Abort() {
     owner_.keyspace_.Reclaim(std::move(detached.table));
   }
   detached_.clear();
+  child_.reset();
   big_.clear();
   Finish();
 }

@@ -1,4 +1,4 @@
-// Snapshots: point-in-time walks over slots, without fork.
+// Snapshots: point-in-time walks over slots. Only modules' values need a fork (child_encoder.h).
 //
 // A walk is cut between two transactions: what it hands out is every key of its slots as it was at
 // that moment, each exactly once, however much is written meanwhile; begin_offset() is the
@@ -40,6 +40,8 @@
 #include "node/journal/journal.h"
 #include "node/keyspace/big_value_gate.h"
 #include "node/keyspace/keyspace.h"
+#include "node/snapshot/child_encoder.h"
+#include "node/types/module_values.h"
 #include "slots/slot_set.h"
 
 namespace slotmesh::node {
@@ -64,6 +66,9 @@ class SnapshotConsumer {
   virtual bool OnPart(const SnapshotItem& item) { return OnEntry(item), true; }
   // Somebody waits for a big value: asked for more than it wants, it had better take that.
   virtual void OnAwaited() {}
+  // Output of SnapshotWalk::EncodeModulesInChild. Never comes between the parts of a big value.
+  // Whole entries may come before the first piece and between any two.
+  virtual void OnEncoded(EncodedPiece) {}
   // False pauses Step (buffers are full). Writes go on handing out what they change.
   virtual bool WantsMore() const { return true; }
 };
@@ -114,6 +119,21 @@ class SnapshotWalk {
   ~SnapshotWalk();
   SnapshotWalk(const SnapshotWalk&) = delete;
   SnapshotWalk& operator=(const SnapshotWalk&) = delete;
+
+  // Leaves modules' values to a forked child, which runs `encode`. The child's output reaches
+  // SnapshotConsumer::OnEncoded. Another thread calls `on_ready` when Step can resume. False if
+  // there is no child; the values are then handed out as entries. REQUIRES: nothing has changed
+  // since Begin.
+  bool EncodeModulesInChild(ModuleValues& modules,
+                            absl::FunctionRef<void(ChildEncoder::Send)> encode,
+                            std::function<void()> on_ready);
+  // Visits the values that are left to the child. Call in the child.
+  void ForEachModuleValue(absl::FunctionRef<void(const SnapshotItem&)> visit) const;
+  bool has_child() const { return child_ != nullptr; }
+  // True if Step can do nothing before `on_ready` is called.
+  bool awaits_child() const { return ChildIsNext() && !child_->ready(); }
+  // An error if the walk ended because its child failed.
+  const absl::Status& status() const { return status_; }
 
   // Hands out more, until `out_of_time` says so (asked every 16 buckets), the consumer wants no
   // more, or all is done. True when done.
@@ -167,6 +187,9 @@ class SnapshotWalk {
   std::deque<Big>::iterator FindBig(const SlotTable& table, uint64_t hash);
   void FinishBig(std::deque<Big>::iterator big);
   void StepBig();
+  // The child goes first, so that it shares memory for a short time. Only a big value may cut in.
+  bool ChildIsNext() const { return child_ != nullptr && (child_within_value_ || big_.empty()); }
+  void StepChild();
   bool PutForward(int database, SlotTable& table, const HashedKey& key);
   bool MustWait(const HashedKey& key);
   void Release();
@@ -186,7 +209,11 @@ class SnapshotWalk {
   int slot_ = 0;
   uint64_t cursor_ = 0;
   std::vector<Detached> detached_;
-  std::deque<Big> big_;  // The first one is handed out, the others are to be.
+  std::deque<Big> big_;                  // The first one is handed out, the others are to be.
+  std::unique_ptr<ChildEncoder> child_;  // Null again when all its output has been handed out.
+  bool skips_modules_ = false;
+  bool child_within_value_ = true;
+  absl::Status status_;
   bool waited_for_ = false;
   bool done_ = false;
   uint64_t walked_ = 0;

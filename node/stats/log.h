@@ -5,6 +5,7 @@
 #define SLOTMESH_NODE_STATS_LOG_H_
 
 #include <cstdint>
+#include <mutex>
 #include <string_view>
 
 namespace slotmesh::node {
@@ -15,6 +16,9 @@ class Log {
 
   virtual ~Log() = default;
   virtual void Write(Severity severity, std::string_view line) = 0;
+  // Blocks other threads' writes until the lock is released. Held across fork(), so that the child
+  // does not inherit a log that is locked in the middle of a line.
+  virtual std::unique_lock<std::mutex> Pause() { return {}; }
 
   void Debug(std::string_view line) { Write(Severity::kDebug, line); }
   void Verbose(std::string_view line) { Write(Severity::kVerbose, line); }

@@ -36,6 +36,7 @@ cc_library(
     name = "module_values",
     hdrs = ["module_values.h"],
     deps = [
+        ":value_loader",
         ":value_type",
         "//node/codec:rdb_reader",
         "//node/codec:rdb_writer",

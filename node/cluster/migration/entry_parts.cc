@@ -1,9 +1,36 @@
 #include "node/cluster/migration/entry_parts.h"
 
 #include "node/codec/rdb_writer.h"
+#include "node/keyspace/entry_codec.h"
 #include "node/types/load_value.h"
 
 namespace slotmesh::node {
+namespace {
+
+// Calls `on_part` after each part but the last.
+void AppendModuleValue(const SnapshotItem& item, std::string* records,
+                       absl::FunctionRef<void()> on_part) {
+  AppendValue(records, RecordOf(item.database, item.entry, {}), RdbType::kModule2);
+  ValueChecksum checksum(RdbType::kModule2);
+  std::string part;
+  const auto append_part = [&] {
+    checksum.Add(part);
+    AppendPart(records, part);
+    part.clear();
+  };
+  RdbWriter writer(&part, /*compress=*/false);
+  writer.set_place({item.entry.key(), item.database});
+  writer.set_drain([&] {
+    append_part();
+    on_part();
+  });
+  const Object& object = *item.entry.object();
+  object.type->Serialise(object, writer);
+  append_part();
+  AppendValueEnd(records, checksum.value());
+}
+
+}  // namespace
 
 EntryRecord RecordOf(int database, const Entry& entry, std::string_view payload) {
   return {.database = database,
@@ -11,6 +38,29 @@ EntryRecord RecordOf(int database, const Entry& entry, std::string_view payload)
           .access_clock = entry.access_clock(),
           .key = entry.key(),
           .payload = payload};
+}
+
+void EncodeModuleValues(const SnapshotWalk& walk, bool in_parts, ChildEncoder::Send send) {
+  std::string records;
+  uint32_t keys = 0;
+  bool open = false;
+  const auto flush = [&](EncodedPiece::Kind kind) {
+    send(kind, std::exchange(keys, 0), records);
+    records.clear();
+    open = kind == EncodedPiece::Kind::kOpen;
+  };
+  flush(EncodedPiece::Kind::kClosed);  // Lets big values that clients wait for go ahead.
+  walk.ForEachModuleValue([&](const SnapshotItem& item) {
+    if (in_parts) {
+      AppendModuleValue(item, &records, [&] { flush(EncodedPiece::Kind::kOpen); });
+    } else {
+      const std::string payload = DumpEntry(item.entry, /*compress=*/false, item.database);
+      AppendEntry(&records, RecordOf(item.database, item.entry, payload));
+    }
+    ++keys;
+    if (open || records.size() >= RdbWriter::kDrainBytes) flush(EncodedPiece::Kind::kClosed);
+  });
+  flush(EncodedPiece::Kind::kClosed);
 }
 
 bool EntryParts::Takes(const Entry& entry) const {

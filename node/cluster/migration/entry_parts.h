@@ -11,12 +11,13 @@
 
 #include "node/cluster/migration/records.h"
 #include "node/keyspace/entry.h"
+#include "node/snapshot/snapshots.h"
 #include "node/types/value_type.h"
 
 namespace slotmesh::node {
 
 // A value of at least so many allocations comes in parts of about so many bytes, and so does a
-// string of at least so many bytes. What modules keep comes whole.
+// string of at least so many bytes. Modules' values are cut by EncodeModuleValues.
 struct PartSizes {
   size_t big_effort = 1024;
   size_t big_string_bytes = 1 << 20;
@@ -49,6 +50,10 @@ class EntryParts {
   std::optional<Place> place_;  // Of the entry that has been begun.
   std::string part_;
 };
+
+// Sends the records of a walk's module values. Call in the walk's child. `in_parts` is false for
+// targets older than kModuleValuesProtocol.
+void EncodeModuleValues(const SnapshotWalk& walk, bool in_parts, ChildEncoder::Send send);
 
 // What stands before the payload is from the entry.
 EntryRecord RecordOf(int database, const Entry& entry, std::string_view payload);

@@ -26,6 +26,7 @@ class MigrationManager::Export : public SnapshotConsumer {
   void OnEntry(const SnapshotItem& item) override { manager_.TakeEntry(*this, item); }
   bool TakesInParts(const Entry& entry) const override { return parts.Takes(entry); }
   bool OnPart(const SnapshotItem& item) override { return manager_.TakePart(*this, parts, item); }
+  void OnEncoded(EncodedPiece piece) override { manager_.TakeEncoded(*this, piece); }
   void OnAwaited() override { manager_.Schedule(); }
   // Clients that wait for a big value are not to wait for the network, too.
   bool WantsMore() const override {

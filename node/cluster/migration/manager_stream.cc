@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "node/cluster/migration/manager_moves.h"
+#include "node/command/server_observer.h"
 #include "node/keyspace/entry_codec.h"
 #include "slots/key_spec.h"
 #include "slots/strings.h"
@@ -168,6 +169,12 @@ bool MigrationManager::TakePart(Export& moving, EntryParts& parts, const Snapsho
   return last;
 }
 
+void MigrationManager::TakeEncoded(Export& moving, const EncodedPiece& piece) {
+  MigrationSource::Output out;
+  moving.machine.AddEncoded(piece.bytes, piece.keys, Now(), &out);
+  Perform(moving, out);
+}
+
 void MigrationManager::OnUnit(const JournalUnit& unit) {
   for (const Effect& effect : unit.effects) {
     if (effect.origin == Origin::kMigration) continue;  // Said here, of moves.
@@ -250,6 +257,39 @@ void MigrationManager::RunSlice() {
   if (more) Schedule();
 }
 
+void MigrationManager::ForkForModules(Export& moving) {
+  ModuleValues* modules = parts_.engine.type_settings.module_values;
+  if (modules == nullptr || !modules->has_values()) return;
+  const auto encode = [&](ChildEncoder::Send send) {
+    // Some modules save the links between their keys only during a save, not for DUMP.
+    Tell(parts_.engine, &ServerObserver::OnSave, ServerObserver::Save::kRdb);
+    const bool in_parts = parts_.state.picture().protocol >= kModuleValuesProtocol;
+    EncodeModuleValues(*moving.walk, in_parts, send);
+  };
+  const auto on_ready = [this, alive = alive_] {
+    parts_.post([this, alive] {
+      if (*alive) Schedule();
+    });
+  };
+  if (moving.walk->EncodeModulesInChild(*modules, encode, on_ready)) moving.machine.HoldEffects();
+}
+
+bool MigrationManager::StepWalk(Export& moving, absl::FunctionRef<bool()> out_of_time) {
+  const bool walked = moving.walk->Step(out_of_time);
+  if (moving.walk->has_child()) return false;
+  MigrationSource::Output out;
+  const absl::Status& status = moving.walk->status();
+  if (!status.ok()) moving.machine.GiveUp(Now(), ToStd(status.message()), &out);
+  bool released = false;
+  // Writers are slowed by the stream's lag, so that the held effects do run out.
+  constexpr int kChunksPerSlice = 16;
+  for (int i = 0; i < kChunksPerSlice && !released; ++i) {
+    released = moving.machine.ReleaseEffects(Now(), &out);
+  }
+  Perform(moving, out);
+  return walked && released;
+}
+
 bool MigrationManager::StepExport(Export& moving, absl::FunctionRef<bool()> out_of_time) {
   if (moving.copy_ended) {
     moving.walk.reset();
@@ -262,15 +302,16 @@ bool MigrationManager::StepExport(Export& moving, absl::FunctionRef<bool()> out_
     moving.walk = *std::move(walk);
     moving.wants_walk = false;
     moving.feeding = true;
+    ForkForModules(moving);
   }
   MigrationSource::Output out;
-  if (moving.walk != nullptr && moving.walk->Step(out_of_time)) {
+  if (moving.walk != nullptr && StepWalk(moving, out_of_time)) {
     moving.walk.reset();
     moving.machine.WalkDone(Now(), &out);
   }
   moving.machine.Send(Now(), &out);
   Perform(moving, out);
-  return moving.walk != nullptr && moving.WantsMore();
+  return moving.walk != nullptr && moving.WantsMore() && !moving.walk->awaits_child();
 }
 
 bool MigrationManager::StepImport(Import& moving, absl::FunctionRef<bool()> out_of_time) {

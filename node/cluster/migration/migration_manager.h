@@ -67,7 +67,8 @@ class MigrationManager : private JournalSink, private PictureFollower {
     StagedMoves& staged;
     Log& log;
     Reclaimer* reclaimer = nullptr;  // Frees what moved away; null: on the spot.
-    // Runs a task on the engine thread soon, behind what waits there, not within the call.
+    // Runs a task on the engine thread soon, behind what waits there, not within the call. Called
+    // from any thread.
     std::function<void(std::function<void()>)> post;
     // Whatever the journal said up to `offset` (Journal::data_offset) is in the node's files, as
     // their directives promise, and every replica in sync has it; if not, it is asked for. Null:
@@ -134,6 +135,7 @@ class MigrationManager : private JournalSink, private PictureFollower {
 
   void TakeEntry(Export& moving, const SnapshotItem& item);
   bool TakePart(Export& moving, EntryParts& parts, const SnapshotItem& item);
+  void TakeEncoded(Export& moving, const EncodedPiece& piece);
   void TakeEffect(const Effect& effect);
   void SaveKeysOf(Export& moving, const Effect& effect);
   void GiveUpAll(std::string_view reason);
@@ -151,6 +153,9 @@ class MigrationManager : private JournalSink, private PictureFollower {
   // True if there is more to do at once.
   bool StepExport(Export& moving, absl::FunctionRef<bool()> out_of_time);
   bool StepImport(Import& moving, absl::FunctionRef<bool()> out_of_time);
+  void ForkForModules(Export& moving);
+  // True when all entries and all held effects are in the stream.
+  bool StepWalk(Export& moving, absl::FunctionRef<bool()> out_of_time);
   void UpdateBook();
 
   // manager_staged.cc

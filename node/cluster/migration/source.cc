@@ -64,7 +64,31 @@ void MigrationSource::AddEffect(int database, Args words, UnixMillis source_now,
     AppendTime(&record_, source_now);
   }
   AppendEffect(&record_, database, words);
-  Append(record_, /*live=*/true, 0, now, out);
+  if (!holds_effects_) return Append(record_, /*live=*/true, 0, now, out);
+  if (held_effects_.empty() || held_effects_.back().size() >= kStreamChunkBytes) {
+    held_effects_.emplace_back();
+  }
+  held_effects_.back() += record_;
+  held_bytes_ += record_.size();
+  if (held_bytes_ > kStreamBacklogMax + record_.size()) {
+    GiveUp(now, "too much was written to these slots while modules saved their values", out);
+  }
+}
+
+void MigrationSource::AddEncoded(std::string_view records, uint64_t entries, absl::Time now,
+                                 Output* out) {
+  if (!takes_records()) return;
+  entries_ += entries;
+  Append(records, /*live=*/false, records.size(), now, out);
+}
+
+bool MigrationSource::ReleaseEffects(absl::Time now, Output* out) {
+  holds_effects_ = takes_records() && !held_effects_.empty();
+  if (!holds_effects_) return true;
+  held_bytes_ -= held_effects_.front().size();
+  Append(held_effects_.front(), /*live=*/true, 0, now, out);
+  held_effects_.pop_front();
+  return false;
 }
 
 bool MigrationSource::slows_writers(absl::Time now) const {
@@ -74,7 +98,7 @@ bool MigrationSource::slows_writers(absl::Time now) const {
     const double left = 1 - absl::FDivDuration(now - catch_up_begin_, kCatchUpAim);
     most = static_cast<uint64_t>(static_cast<double>(most) * std::max(left, 0.0));
   }
-  return stream_.live_lag() > most;
+  return stream_.live_lag() > most || held_bytes_ > kHeldEffectsMax;
 }
 
 void MigrationSource::WalkDone(absl::Time now, Output* out) {

@@ -19,6 +19,7 @@
 #define SLOTMESH_NODE_CLUSTER_MIGRATION_SOURCE_H_
 
 #include <cstdint>
+#include <deque>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -49,6 +50,8 @@ inline constexpr uint64_t kSmallLagBytes = 64 << 10;  // Never a reason to wait.
 // is done it shrinks to nothing within kCatchUpAim.
 inline constexpr uint64_t kLiveLagMax = 8 << 20;
 inline constexpr absl::Duration kCatchUpAim = absl::Seconds(2);
+// Writers to the slots also wait while more bytes of their effects than this are held.
+inline constexpr uint64_t kHeldEffectsMax = 64 << 20;
 // Not for a target that is silent for longer: it may be dead, and writers are not to wait for that.
 inline constexpr absl::Duration kSlowingPatience = absl::Milliseconds(500);
 // What the target applies a second is taken for no more than it applied within this time.
@@ -97,6 +100,13 @@ class MigrationSource {
   void AddEntry(const EntryRecord& entry, absl::Time now, Output* out);
   // The next part of an entry, as records (entry_parts.h).
   void AddPart(std::string_view records, bool last, absl::Time now, Output* out);
+  // Records of module values from a snapshot's child; `entries` of them end here.
+  void AddEncoded(std::string_view records, uint64_t entries, absl::Time now, Output* out);
+  // From this call on, effects wait outside the stream. An effect must follow the entry of its key,
+  // and the child cannot hand out a key early.
+  void HoldEffects() { holds_effects_ = true; }
+  // Moves the next chunk of held effects into the stream. True when none is held any more.
+  bool ReleaseEffects(absl::Time now, Output* out);
   void AddEffect(int database, Args words, UnixMillis source_now, absl::Time now, Output* out);
   void WalkDone(absl::Time now, Output* out);
   // Sends what the window allows.
@@ -131,6 +141,9 @@ class MigrationSource {
   OutStream stream_;
   std::string record_;  // Reused to encode.
   std::string reason_;
+  bool holds_effects_ = false;
+  std::deque<std::string> held_effects_;  // Chunks of whole records.
+  uint64_t held_bytes_ = 0;
   UnixMillis stream_time_ = -1;  // Of the last Time record.
   uint64_t entries_ = 0;
   uint64_t value_bytes_ = 0;      // Of the value that comes in parts, so far.

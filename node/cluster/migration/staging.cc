@@ -7,6 +7,7 @@
 #include "node/codec/rdb_reader.h"
 #include "node/keyspace/entry_codec.h"
 #include "node/types/load_value.h"
+#include "node/types/module_values.h"
 #include "slots/hash_slot.h"
 #include "slots/key_spec.h"
 #include "slots/strings.h"
@@ -142,6 +143,8 @@ absl::Status Staging::BeginValue(const EntryRecord& entry, RdbType form) {
                      ValueChecksum(form)};
   if (form == RdbType::kString) {
     value.string = std::make_unique<StringArrival>(entry.key, entry.expiry);
+  } else if (form == RdbType::kModule2 && engine_.type_settings.module_values != nullptr) {
+    value.loader = engine_.type_settings.module_values->NewLoader({entry.key, entry.database});
   } else {
     value.loader = NewValueLoader(form, engine_.type_settings);
   }
@@ -168,8 +171,14 @@ absl::Status Staging::EndValue(uint64_t checksum) {
   if (!value.complete() || value.checksum.value() != checksum) {
     return absl::DataLossError(StrCat("the value of a key arrived damaged: ", value.key));
   }
-  Insert(value.database, value.Release(), value.access_clock);
+  OpenValue whole = std::move(value);
   open_.pop_back();
+  Entry* const entry = whole.Release();
+  if (entry == nullptr) {
+    return absl::DataLossError(
+        StrCat("no module that is loaded here can read the value of ", whole.key));
+  }
+  Insert(whole.database, entry, whole.access_clock);
   return absl::OkStatus();
 }
 
