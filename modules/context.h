@@ -14,6 +14,8 @@
 #include "modules/module.h"
 #include "modules/modules.h"
 #include "modules/sdk/abi.h"
+#include "modules/sdk/abi_redis.h"
+#include "modules/sdk/abi_valkey.h"
 #include "node/command/client.h"
 #include "node/command/command_context.h"
 #include "node/command/script_run.h"

@@ -33,6 +33,7 @@ class Module {
   Module(const Module&) = delete;
   Module& operator=(const Module&) = delete;
 
+  bool is_valkey() const { return lineage == Lineage::kValkey; }
   bool HasOption(int option) const { return (options & option) != 0; }
 
   const std::string path;

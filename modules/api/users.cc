@@ -135,6 +135,8 @@ node::AclDenial DenialOf(RedisModuleACLLogEntryReason reason) {
       return node::AclDenial::kKey;
     case REDISMODULE_ACL_LOG_CHANNEL:
       return node::AclDenial::kChannel;
+    case REDISMODULE_ACL_LOG_DB:
+      return node::AclDenial::kDatabase;
   }
   return node::AclDenial::kNone;
 }

@@ -15,6 +15,8 @@ cc_library(
     hdrs = [
         "abi.h",
         "abi_constants.h",
+        "abi_redis.h",
+        "abi_valkey.h",
     ],
 )
 

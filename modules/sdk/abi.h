@@ -3,9 +3,8 @@
 //
 // Usable from C99 (with GNU assertions) and C++20; depends on nothing. A server that includes it
 // defines the opaque structs itself. Layouts are ABI on 64-bit machines; the assertions at the end
-// hold them. Both families of servers agree on everything here. After Redis 7.2 and Valkey 8.1 they
-// part: events 18 and 19, context flags 1 << 25 and 1 << 26 and RedisModuleSlotRange (4 bytes in
-// Redis 8, 8 in Valkey 9) mean different things, so none of those is declared.
+// hold them. Both families of servers agree on everything here. What they added after Redis 7.2 and
+// Valkey 8.1 is in abi_redis.h and abi_valkey.h.
 #ifndef SLOTMESH_MODULES_SDK_ABI_H_
 #define SLOTMESH_MODULES_SDK_ABI_H_
 

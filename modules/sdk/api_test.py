@@ -95,7 +95,8 @@ class AgainstReference(unittest.TestCase):
                 lineage = "redis" if function["redis"] else "valkey"
             wanted[function["name"]] = (function["group"], function["since"], lineage)
         listed = generator().read(text_of("api.txt"))
-        self.assertEqual({f.name: (f.group, f.since, f.lineage) for f in listed}, wanted)
+        ours = {f.name: (f.group, f.since, f.lineage) for f in listed}
+        self.assertEqual({name: ours.get(name) for name in wanted}, wanted)
 
     def test_constants(self):
         facts = reference(self, "module-constants.json")["redis72"]

@@ -11,6 +11,8 @@
 #include <vector>
 
 #include "modules/sdk/abi.h"
+#include "modules/sdk/abi_redis.h"
+#include "modules/sdk/abi_valkey.h"
 
 namespace slotmesh::modules {
 

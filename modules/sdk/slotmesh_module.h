@@ -29,6 +29,8 @@
 #include <stdlib.h>
 
 #include "abi.h"
+#include "abi_redis.h"
+#include "abi_valkey.h"
 
 #ifndef SLOTMESH_MODULE_API
 #define SLOTMESH_MODULE_API __attribute__((weak, visibility("hidden")))
@@ -101,6 +103,8 @@ SLOTMESH_MODULE_EVENT(ForkChild, FORK_CHILD);
 SLOTMESH_MODULE_EVENT(EventLoop, EVENTLOOP);
 SLOTMESH_MODULE_EVENT(Config, CONFIG);
 SLOTMESH_MODULE_EVENT(Key, KEY);
+SLOTMESH_MODULE_EVENT(ClusterSlotMigration, CLUSTER_SLOT_MIGRATION);
+SLOTMESH_MODULE_EVENT(ClusterSlotMigrationTrim, CLUSTER_SLOT_MIGRATION_TRIM);
 #undef SLOTMESH_MODULE_EVENT
 
 #ifdef __cplusplus
