@@ -8,6 +8,7 @@
 #include "modules/arriving_value.h"
 #include "modules/callback_watch.h"
 #include "modules/io.h"
+#include "modules/key_metadata.h"
 #include "modules/process.h"
 #include "modules/string.h"
 #include "node/command/engine.h"
@@ -253,6 +254,13 @@ std::unique_ptr<node::ValueLoader> TypeTable::NewLoader(const node::KeyPlace& pl
 bool TypeTable::has_values() const {
   return std::any_of(types_.begin(), types_.end(),
                      [](const RedisModuleType* type) { return type->has_values(); });
+}
+
+bool TypeTable::has_key_metadata() const { return modules_.part<MetadataClasses>().in_use(); }
+
+absl::StatusOr<std::unique_ptr<node::KeyMetadata>> TypeTable::LoadKeyMetadata(
+    node::RdbReader& reader) {
+  return modules_.part<MetadataClasses>().Load(reader);
 }
 
 bool TypeTable::has_aux() const {

@@ -152,6 +152,9 @@ class TypeTable : public ModulePart, public node::ModuleValues {
   void SaveAux(Part part, node::RdbWriter& writer) override;
   bool has_values() const override;
   bool has_aux() const override;
+  bool has_key_metadata() const override;
+  absl::StatusOr<std::unique_ptr<node::KeyMetadata>> LoadKeyMetadata(
+      node::RdbReader& reader) override;
   pid_t Fork() override { return modules_.Fork(); }
 
   const std::vector<RedisModuleType*>& types() const { return types_; }

@@ -35,12 +35,22 @@ enum class IoOpcode : uint8_t {
 struct RedisModuleIO {
   using Emit = absl::FunctionRef<void(absl::Span<const std::string_view>)>;
 
-  RedisModuleIO(const RedisModuleType& of, slotmesh::node::RdbReader& from)
-      : type(of), reader(&from), name(from.place().key), database(from.place().database) {}
-  RedisModuleIO(const RedisModuleType& of, slotmesh::node::RdbWriter& to)
-      : type(of), writer(&to), name(to.place().key), database(to.place().database) {}
-  RedisModuleIO(const RedisModuleType& of, const slotmesh::node::KeyPlace& place, Emit* to)
-      : type(of), emit(to), name(place.key), database(place.database) {}
+  // The data type or metadata class whose callback runs.
+  struct Owner {
+    Owner(const RedisModuleType& type) : module(type.module), name(type.name()) {}
+    Owner(slotmesh::modules::Module* whose, std::string_view called)
+        : module(whose), name(called) {}
+
+    slotmesh::modules::Module* module;
+    std::string_view name;
+  };
+
+  RedisModuleIO(const Owner& of, slotmesh::node::RdbReader& from)
+      : owner(of), reader(&from), name(from.place().key), database(from.place().database) {}
+  RedisModuleIO(const Owner& of, slotmesh::node::RdbWriter& to)
+      : owner(of), writer(&to), name(to.place().key), database(to.place().database) {}
+  RedisModuleIO(const Owner& of, const slotmesh::node::KeyPlace& place, Emit* to)
+      : owner(of), emit(to), name(place.key), database(place.database) {}
 
   // Ready for the next part; null if nothing may be written.
   slotmesh::node::RdbWriter* Begin(slotmesh::modules::IoOpcode opcode);
@@ -49,7 +59,7 @@ struct RedisModuleIO {
   // What could not be read.
   void Fail() { error = true; }
 
-  const RedisModuleType& type;
+  const Owner owner;
   slotmesh::node::RdbReader* reader = nullptr;
   slotmesh::node::RdbWriter* writer = nullptr;
   Emit* emit = nullptr;

@@ -18,6 +18,7 @@
 #include "modules/defragmenter.h"
 #include "modules/get_api.h"
 #include "modules/key.h"
+#include "modules/key_metadata.h"
 #include "modules/process.h"
 #include "modules/shared_functions.h"
 #include "node/command/request_filter.h"
@@ -67,6 +68,7 @@ Modules::Modules(Host host)
       keys_(std::make_unique<KeyPool>()),
       callback_watch_(std::make_unique<CallbackWatch>(host_.log)) {
   types_ = &AddPart(std::make_unique<TypeTable>(*this));
+  AddPart(std::make_unique<MetadataClasses>());
   defragmenter_ = &AddPart(std::make_unique<Defragmenter>());
   shared_functions_ = &AddPart(std::make_unique<SharedFunctions>());
   for (const ApiGroup group : AllGroups()) {

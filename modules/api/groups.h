@@ -30,6 +30,7 @@ ApiGroup IoFunctions();   // Values in files and payloads.
 ApiGroup KeyFunctions();  // Opening keys, their life, strings, the database.
 ApiGroup ListFunctions();
 ApiGroup MemoryFunctions();  // Alloc and its relatives.
+ApiGroup MetadataFunctions();
 ApiGroup MiscFunctions();
 ApiGroup NotificationFunctions();
 ApiGroup PromiseFunctions();

@@ -90,7 +90,7 @@ std::string LoadText(RedisModuleIO* io) {
 }
 // Who asks for errors gets a null for what cannot be read.
 bool TellsOfErrors(const RedisModuleIO* io) {
-  return io->error && io->type.module->HasOption(Module::kHandlesIoErrors);
+  return io->error && io->owner.module->HasOption(Module::kHandlesIoErrors);
 }
 RedisModuleString* LoadString(RedisModuleIO* io) noexcept {
   std::string text = LoadText(io);
@@ -137,7 +137,7 @@ int IsIOError(RedisModuleIO* io) noexcept { return io->error ? 1 : 0; }
 
 void RefuseToEmit(RedisModuleIO* io, std::string_view why) {
   TheModules().host().log.Warning(
-      StrCat("The module type '", io->type.name(),
+      StrCat("The module type '", io->owner.name,
              "' writes to the append-only file what is no command: ", why));
   io->Fail();
   errno = EINVAL;
@@ -161,7 +161,7 @@ void EmitAOF(RedisModuleIO* io, const char* name, const char* format, ...) noexc
 
 RedisModuleCtx* GetContextFromIO(RedisModuleIO* io) noexcept {
   if (io->ctx == nullptr) {
-    io->ctx = std::make_unique<RedisModuleCtx>(TheModules(), io->type.module,
+    io->ctx = std::make_unique<RedisModuleCtx>(TheModules(), io->owner.module,
                                                RedisModuleCtx::Kind::kCallback, nullptr);
   }
   return io->ctx.get();
@@ -172,7 +172,7 @@ int GetDbIdFromIO(RedisModuleIO* io) noexcept { return io->database; }
 void LogIOError(RedisModuleIO* io, const char* level, const char* format, ...) noexcept {
   va_list args;
   va_start(args, format);
-  WriteLog(io->type.module, level, FormatText(format, args));
+  WriteLog(io->owner.module, level, FormatText(format, args));
   va_end(args);
 }
 

@@ -461,3 +461,9 @@ SLOTMESH_MODULE_FUNCTION(void, Yield, (RedisModuleCtx *ctx, int flags, const cha
 
 // unknown
 SLOTMESH_MODULE_FUNCTION(void, ReplySetPushLength, (RedisModuleCtx *ctx, long len), SLOTMESH_MODULE_UNCHECKED)
+
+// key-metadata
+SLOTMESH_MODULE_FUNCTION(RedisModuleKeyMetaClassId, CreateKeyMetaClass, (RedisModuleCtx *ctx, const char *name, int version, RedisModuleKeyMetaClassConfig *config), SLOTMESH_MODULE_UNCHECKED)
+SLOTMESH_MODULE_FUNCTION(int, GetKeyMeta, (RedisModuleKeyMetaClassId id, RedisModuleKey *key, uint64_t *value), SLOTMESH_MODULE_UNCHECKED)
+SLOTMESH_MODULE_FUNCTION(int, ReleaseKeyMetaClass, (RedisModuleKeyMetaClassId id), SLOTMESH_MODULE_UNCHECKED)
+SLOTMESH_MODULE_FUNCTION(int, SetKeyMeta, (RedisModuleKeyMetaClassId id, RedisModuleKey *key, uint64_t value), SLOTMESH_MODULE_UNCHECKED)

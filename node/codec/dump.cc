@@ -23,6 +23,7 @@ uint64_t LittleEndian(std::string_view bytes) {
 uint16_t DumpVersionOf(RdbType form) {
   if (form == RdbType::kHash2) return 80;
   if (form == RdbType::kStreamListpacks5 || form == RdbType::kArray) return 14;
+  if (static_cast<uint8_t>(form) == kRdbMetadataOrSlotImport) return 14;
   return kRdbVersionWritten;
 }
 
@@ -55,8 +56,10 @@ absl::StatusOr<DumpedValue> OpenDump(std::string_view payload, bool any_version)
   value.body = *content;
   if (static_cast<uint8_t>(payload[0]) == kRdbMetadataOrSlotImport) {
     RdbReader metadata(content->substr(1));
-    const absl::Status skipped = SkipKeyMetadata(metadata);
+    const absl::Status skipped =
+        ReadKeyMetadata(metadata, [&](MetadataClass) { return SkipMetadataItems(metadata); });
     if (!skipped.ok() || metadata.at_end()) return WireStatus(errors::kBadPayload);
+    value.metadata = content->substr(1, metadata.position());
     value.body.remove_prefix(1 + metadata.position());
   }
   value.type = static_cast<RdbType>(value.body[0]);

@@ -20,6 +20,7 @@ struct DumpedValue {
   RdbType type = RdbType::kString;
   std::string_view body;  // Of the payload: type and footer are cut off.
   uint16_t version = 0;
+  std::string_view metadata = {};  // Behind its opcode (key_metadata.h); empty if there is none.
 };
 
 // The first version whose readers know the form: others must refuse the payload, not misread it.

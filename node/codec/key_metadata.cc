@@ -9,8 +9,8 @@
 namespace slotmesh::node {
 namespace {
 
-constexpr uint64_t kClassesMax = 7;
-// Of a class, from the lowest bit on: 3 flags, 5 of the version, 4 characters of 6.
+constexpr int kFlagBits = 3;
+constexpr int kVersionMax = 31;
 constexpr uint32_t kMayBeSkipped = 1;
 constexpr int kNameShift = 8;
 constexpr int kNameCharacters = 4;
@@ -27,15 +27,6 @@ enum class Item : uint64_t {
   kDouble = 4,
   kString = 5
 };
-
-std::string NameOf(uint32_t encoded) {
-  std::string name;
-  for (int i = kNameCharacters - 1; i >= 0; --i) {
-    name.push_back(
-        kCharacters[(encoded >> (kNameShift + i * kCharacterBits)) % kCharacters.size()]);
-  }
-  return name;
-}
 
 bool SkipItems(RdbReader& reader) {
   while (true) {
@@ -68,10 +59,45 @@ bool SkipItems(RdbReader& reader) {
 
 }  // namespace
 
-absl::Status SkipKeyMetadata(RdbReader& reader) {
+std::optional<MetadataClass> MetadataClass::Of(std::string_view name, int version, uint64_t flags) {
+  if (name.size() != kNameCharacters || version < 0 || version > kVersionMax) return std::nullopt;
+  uint32_t characters = 0;
+  for (const char character : name) {
+    const size_t at = kCharacters.find(character);
+    if (at == std::string_view::npos) return std::nullopt;
+    characters = characters << kCharacterBits | static_cast<uint32_t>(at);
+  }
+  return MetadataClass{characters << kNameShift | static_cast<uint32_t>(version) << kFlagBits |
+                       static_cast<uint32_t>(flags & kMayBeSkipped)};
+}
+
+std::string MetadataClass::name() const {
+  std::string name;
+  for (int i = kNameCharacters - 1; i >= 0; --i) {
+    name.push_back(kCharacters[(bits >> (kNameShift + i * kCharacterBits)) % kCharacters.size()]);
+  }
+  return name;
+}
+
+int MetadataClass::version() const { return static_cast<int>(bits >> kFlagBits) & kVersionMax; }
+
+absl::Status SkipMetadataItems(RdbReader& reader) {
+  return SkipItems(reader) ? absl::OkStatus() : reader.status();
+}
+
+absl::Status DropMetadataItems(RdbReader& reader, MetadataClass of) {
+  if ((of.bits & kMayBeSkipped) != 0) return SkipMetadataItems(reader);
+  return absl::UnimplementedError(StrCat("a key has metadata of class '", of.name(),
+                                         "', which only the module that wrote it can read"));
+}
+
+absl::Status ReadKeyMetadata(RdbReader& reader,
+                             absl::FunctionRef<absl::Status(MetadataClass)> read_class) {
   uint64_t classes;
   if (!reader.Length(&classes)) return reader.status();
-  if (classes > kClassesMax) return absl::DataLossError("a key has metadata of too many classes");
+  if (classes > kMetadataClassesMax) {
+    return absl::DataLossError("a key has metadata of too many classes");
+  }
   while (classes-- > 0) {
     std::string_view raw;
     if (!reader.Raw(sizeof(uint32_t), &raw)) return reader.status();
@@ -79,11 +105,7 @@ absl::Status SkipKeyMetadata(RdbReader& reader) {
     for (size_t i = 0; i < raw.size(); ++i) {
       encoded |= uint32_t{static_cast<uint8_t>(raw[i])} << (8 * i);
     }
-    if ((encoded & kMayBeSkipped) == 0) {
-      return absl::UnimplementedError(StrCat("a key has metadata of class '", NameOf(encoded),
-                                             "', which only the module that wrote it can read"));
-    }
-    if (!SkipItems(reader)) return reader.status();
+    if (absl::Status status = read_class({encoded}); !status.ok()) return status;
   }
   return absl::OkStatus();
 }

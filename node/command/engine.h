@@ -81,6 +81,8 @@ struct Engine {
   SlowLog* large_replies = nullptr;
   // DEBUG SET-DISABLE-DENY-SCRIPTS: scripts may call what they may not otherwise. For tests.
   bool scripts_unrestricted = false;
+  // DEBUG ENABLE-KEYMETA-RUNTIME-REGISTRATION: modules may create metadata classes after loading.
+  bool late_metadata_classes = false;
   ScriptRun* script = nullptr;  // The script or function that runs; null if none does.
   // Null: nobody changes requests, nothing is put off to the end of units.
   RequestFilter* request_filter = nullptr;

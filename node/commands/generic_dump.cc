@@ -220,9 +220,10 @@ void Restore(CommandContext& ctx, Args args) {
   }
   EntryRef ref = ctx.db().Insert(key, entry, ctx.now_ms());
   SetAccessClock(ctx, request, ref);
+  const ValueKind kind = ref->kind();  // A module may change the key when it is notified.
   ctx.MarkChanged();
   ctx.Notify(kNotifyGeneric, "restore", key.bytes);
-  if (replaced) NotifyOverwritten(ctx, key, ctx.client().database, *replaced, ref->kind());
+  if (replaced) NotifyOverwritten(ctx, key, ctx.client().database, *replaced, kind);
   JournalRestore(ctx, args, expiry);
   ctx.reply().Ok();
 }

@@ -12,6 +12,13 @@
 namespace slotmesh::node {
 namespace {
 
+// Takes the key out of its database, for insertion at `to`.
+Entry* ExtractFor(const KeyPlace& to, Database& db, EntryRef& ref, const HashedKey& key) {
+  Entry* const entry = db.Extract(ref, key);
+  if (entry->has_metadata()) entry->metadata()->OnMoved({key.bytes, db.index()}, to);
+  return entry;
+}
+
 void RenameKey(CommandContext& ctx, Args args, bool only_if_new) {
   Database& db = ctx.db();
   const HashedKey from = ctx.Hash(args[1]);
@@ -24,7 +31,8 @@ void RenameKey(CommandContext& ctx, Args args, bool only_if_new) {
     if (replaced) db.Delete(to, ctx.now_ms());
     EntryRef ref = db.FindWrite(from, ctx.now_ms());
     const ValueKind kind = ref->kind();
-    db.Insert(to, Entry::MoveToKey(db.Extract(ref, from), to.bytes), ctx.now_ms());
+    Entry* const entry = ExtractFor({to.bytes, db.index()}, db, ref, from);
+    db.Insert(to, Entry::MoveToKey(entry, to.bytes), ctx.now_ms());
     ctx.MarkChanged();
     ctx.Notify(kNotifyGeneric, "rename_from", from.bytes);
     ctx.Notify(kNotifyGeneric, "rename_to", to.bytes);
@@ -123,7 +131,7 @@ void Move(CommandContext& ctx, Args args) {
   EntryRef ref = ctx.db().FindWrite(key, ctx.now_ms());
   if (!ref || target.FindWrite(key, ctx.now_ms())) return ctx.reply().Integer(0);
   ref = ctx.db().FindWrite(key, ctx.now_ms());
-  target.Insert(key, ctx.db().Extract(ref, key), ctx.now_ms());
+  target.Insert(key, ExtractFor({key.bytes, database}, ctx.db(), ref, key), ctx.now_ms());
   ctx.MarkChanged();
   ctx.Notify(kNotifyGeneric, "move_from", key.bytes);
   ctx.engine().notifier.Notify(kNotifyGeneric, "move_to", key.bytes, database);

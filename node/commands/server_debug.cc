@@ -163,6 +163,11 @@ void SetScriptsUnrestricted(CommandContext& ctx, Args args) {
   ctx.reply().Ok();
 }
 
+void SetLateMetadataClasses(CommandContext& ctx, Args args) {
+  ctx.engine().late_metadata_classes = IsOn(args[2]);
+  ctx.reply().Ok();
+}
+
 void SetSkipChecksum(CommandContext& ctx, Args args) {
   GenericFamily* state = ctx.family<ServerFamily>().restore;
   if (state != nullptr) state->skip_checksum = IsOn(args[2]);
@@ -401,6 +406,7 @@ constexpr DebugCommand kCommands[] = {
     {"digest-value", 2, kAnyNumber, &DigestValue, /*touches_data=*/true},
     {"disable-cluster-random-ping", 3, 3, &Accept},
     {"drop-cluster-packet-filter", 3, 3, &DebugDropPackets},
+    {"enable-keymeta-runtime-registration", 3, 3, &SetLateMetadataClasses},
     {"error", 3, 3, &ReplyError},
     {"help", 2, 2, &Help},
     {"htstats", 3, 4, &HashTableStats},

@@ -12,9 +12,11 @@ cc_library(
     deps = [
         ":entry",
         "//node/codec:dump",
+        "//node/codec:key_metadata",
         "//node/codec:rdb_reader",
         "//node/codec:rdb_writer",
         "//node/types:load_value",
+        "//node/types:module_values",
         "//node/types:type_settings",
         "@absl",
     ],
@@ -59,6 +61,7 @@ cc_library(
     deps = [
         "//node/data:memory_mover",
         "//node/data:size_class",
+        "//node/types:module_values",
         "//node/types:unix_millis",
         "//node/types:value_type",
         "//slots:check",

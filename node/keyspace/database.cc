@@ -249,7 +249,7 @@ void Database::SetString(EntryRef& ref, const HashedKey& key, std::string_view v
   const Kinds before = KindsOf(*ref);
   const bool was_string = ref->is_string();
   const UnixMillis expiry = options.keep_ttl ? ref->expiry() : options.expiry;
-  if (TakesLongToFree(*ref, index_)) [[unlikely]] {
+  if ((ref->has_metadata() && !options.in_place) || TakesLongToFree(*ref, index_)) [[unlikely]] {
     Entry* const old = ref.entry;
     Entry* const entry = Entry::NewString(key.bytes, value, expiry);
     entry->set_access_clock(old->access_clock());
@@ -304,6 +304,11 @@ EntryRef Database::Replace(const HashedKey& key, Entry* entry, UnixMillis now) {
   const EntryRef ref = InsertNew(key, entry);
   SignalOverwritten(key, type_changed);
   return ref;
+}
+
+void Database::SetMetadata(EntryRef& ref, KeyMetadata* metadata) {
+  const Kinds before = KindsOf(*ref);
+  Place(ref, Entry::WithMetadata(ref.entry, metadata), before);
 }
 
 void Database::SetExpiry(EntryRef& ref, const HashedKey& key, UnixMillis expiry) {

@@ -112,6 +112,8 @@ class Database {
   EntryRef Insert(const HashedKey& key, Entry* entry, UnixMillis now);
   // The same whatever the key holds, which goes.
   EntryRef Replace(const HashedKey& key, Entry* entry, UnixMillis now);
+  // Takes ownership of `metadata`.
+  void SetMetadata(EntryRef& ref, KeyMetadata* metadata);
   // kNoExpiry removes it (PERSIST).
   void SetExpiry(EntryRef& ref, const HashedKey& key, UnixMillis expiry);
   // True if the key was there. `lazy` leaves freeing a big value to the Reclaimer: DEL and UNLINK

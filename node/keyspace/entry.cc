@@ -4,6 +4,7 @@
 #include <charconv>
 #include <cstdlib>
 
+#include "node/types/module_values.h"
 #include "slots/check.h"
 
 namespace slotmesh::node {
@@ -47,23 +48,58 @@ struct Entry::Shape {
   bool expires = false;
   Placement placement = Placement::kEmbedded;
   size_t embedded = 0;  // Bytes of an embedded value.
+  KeyMetadata* metadata = nullptr;
 
   bool long_key() const { return key > 255; }
-  size_t Bytes() const {
-    return RoundToSizeClass(sizeof(Entry) + 8 * expires + 8 * long_key() +
-                            (placement == Placement::kEmbedded ? embedded : 8) + key);
+  // Up to the end of the value.
+  size_t Used() const {
+    return sizeof(Entry) + 8 * expires + 8 * long_key() +
+           (placement == Placement::kEmbedded ? embedded : 8) + key;
   }
+  size_t Bytes() const { return RoundToSizeClass(Used() + 8 * (metadata != nullptr)); }
+  size_t MetadataOffset() const { return RoundToSizeClass(Used() + 8) - 8; }
   uint8_t Flags() const {
     return static_cast<uint8_t>(placement) | (expires ? kHasExpiry : 0) |
-           (long_key() ? kLongKey : 0);
+           (long_key() ? kLongKey : 0) | (metadata != nullptr ? kHasMetadata : 0);
   }
 };
 
 Entry::Shape Entry::shape() const {
-  return {.key = key_size(),
-          .expires = has_expiry(),
-          .placement = placement(),
-          .embedded = placement() == Placement::kEmbedded ? size_t{value_length_} : 0};
+  Shape shape = {.key = key_size(),
+                 .expires = has_expiry(),
+                 .placement = placement(),
+                 .embedded = placement() == Placement::kEmbedded ? size_t{value_length_} : 0};
+  if (has_metadata()) shape.metadata = Load<KeyMetadata*>(shape.MetadataOffset());
+  return shape;
+}
+
+KeyMetadata* Entry::metadata() const { return has_metadata() ? shape().metadata : nullptr; }
+
+void Entry::StoreMetadata(const Shape& shape) {
+  if (shape.metadata != nullptr) Store(shape.MetadataOffset(), shape.metadata);
+}
+
+void Entry::ReleaseMetadata() {
+  if (!has_metadata()) return;
+  metadata()->Clear(key());
+  delete metadata();
+}
+
+Entry* Entry::WithMetadata(Entry* entry, KeyMetadata* metadata) {
+  if (metadata == nullptr && !entry->has_metadata()) return entry;
+  Shape shape = entry->shape();
+  entry->ReleaseMetadata();
+  shape.metadata = metadata;
+  entry = static_cast<Entry*>(std::realloc(entry->base(), shape.Bytes()));
+  CHECK(entry != nullptr);
+  entry->flags_ = shape.Flags();
+  entry->StoreMetadata(shape);
+  return entry;
+}
+
+void Entry::TellUnlinked(int database) const {
+  if (has_metadata()) metadata()->OnUnlinked({key(), database});
+  if (placement() == Placement::kObject) object()->type->OnUnlinked(*object(), {key(), database});
 }
 
 // A new entry with header and key; expiry and value are the caller's to write.
@@ -79,13 +115,15 @@ Entry* Entry::Allocate(const Shape& shape, std::string_view key) {
   entry->key_length_ = shape.long_key() ? 0 : key.size();
   if (shape.long_key()) entry->Store<uint64_t>(entry->key_length_offset(), key.size());
   std::memcpy(entry->base() + entry->key_offset(), key.data(), key.size());
+  entry->StoreMetadata(shape);
   return entry;
 }
 
 // The entry with another shape (same key length): header, key and expiry are kept, the value is
 // lost. In place where the size class is the same.
-Entry* Entry::Reshape(Entry* entry, const Shape& shape) {
+Entry* Entry::Reshape(Entry* entry, Shape shape) {
   const Shape old = entry->shape();
+  shape.metadata = old.metadata;
   const uint32_t clock = entry->clock_;
   const UnixMillis expiry = entry->expiry();
   const auto kind = entry->kind_;
@@ -213,7 +251,9 @@ Entry* Entry::CopyToKey(const Entry& entry, std::string_view key, int from_datab
     copy->encoding_ = entry.encoding_;
   }
   copy->clock_ = entry.clock_;
-  return copy;
+  if (!entry.has_metadata()) return copy;
+  return WithMetadata(
+      copy, entry.metadata()->CopyTo({entry.key(), from_database}, {key, to_database}).release());
 }
 
 void Entry::ReleaseValue() {
@@ -223,6 +263,7 @@ void Entry::ReleaseValue() {
 
 void Entry::Free(Entry* entry) {
   if (entry == nullptr) return;
+  entry->ReleaseMetadata();
   entry->ReleaseValue();
   std::free(entry);
 }
@@ -246,6 +287,7 @@ Entry* Entry::WithExpiry(Entry* entry, UnixMillis expiry) {
     if (moved != entry) std::free(entry);
     entry = moved;
     entry->flags_ = shape.Flags();
+    entry->StoreMetadata(shape);
   }
   if (expires) entry->Store(sizeof(Entry), expiry);
   return entry;

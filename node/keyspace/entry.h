@@ -1,7 +1,7 @@
 // Entry: one key with its value, in one allocation.
 //
 //   header 8 | [expiry 8] | [long key's length 8] | [int64, StringBuffer* or Object* 8] | key |
-//   [value bytes]
+//   [value bytes] | [KeyMetadata* in the last 8 bytes of the allocation]
 //
 // The header holds kind (4 bits), encoding (4), flags (8), embedded value's length (16), access
 // clock (24) and the key's length (8; longer keys have the extra word). A 16-byte key with an
@@ -33,6 +33,8 @@
 #include "node/types/value_type.h"
 
 namespace slotmesh::node {
+
+class KeyMetadata;
 
 // Longest string that is reported as embstr.
 inline constexpr size_t kEmbstrMax = 44;
@@ -101,6 +103,13 @@ class Entry {
   uint32_t access_clock() const { return clock_; }
   void set_access_clock(uint32_t clock) { clock_ = clock & 0xffffff; }
 
+  // What modules have attached to the key. It stays through all changes of value and expiry.
+  bool has_metadata() const { return (flags_ & kHasMetadata) != 0; }
+  // Null if there is none.
+  KeyMetadata* metadata() const;
+  // Frees the present metadata and takes ownership of `metadata`, which may be null.
+  static Entry* WithMetadata(Entry* entry, KeyMetadata* metadata);
+
   // --- Strings. REQUIRES: is_string(). ---
   bool is_integer() const { return placement() == Placement::kInteger; }
   // REQUIRES: is_integer().
@@ -133,11 +142,7 @@ class Entry {
   // About how many allocations Free releases.
   size_t FreeEffort(int database = -1) const;
   // Its value is leaving the keyspace.
-  void TellUnlinked(int database) const {
-    if (placement() == Placement::kObject) {
-      object()->type->OnUnlinked(*object(), {key(), database});
-    }
-  }
+  void TellUnlinked(int database) const;
   // Defragmentation: moves what the entry points to, or the value's next parts: see
   // ValueType::Relocate. The entry itself is its table's.
   void RelocateValue(MemoryMover& mover, RelocationPlace* place, int database);
@@ -148,14 +153,17 @@ class Entry {
   static constexpr uint8_t kPlacementMask = 3;
   static constexpr uint8_t kHasExpiry = 4;
   static constexpr uint8_t kLongKey = 8;
+  static constexpr uint8_t kHasMetadata = 16;
 
   struct Shape;  // What determines the size of an entry.
 
   Entry() = default;
   static Entry* Allocate(const Shape& shape, std::string_view key);
-  static Entry* Reshape(Entry* entry, const Shape& shape);
+  static Entry* Reshape(Entry* entry, Shape shape);
   Shape shape() const;
   void ReleaseValue();
+  void ReleaseMetadata();
+  void StoreMetadata(const Shape& shape);
   void SetString(std::string_view value);
 
   Placement placement() const { return static_cast<Placement>(flags_ & kPlacementMask); }

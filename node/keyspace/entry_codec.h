@@ -4,17 +4,23 @@
 #ifndef SLOTMESH_NODE_KEYSPACE_ENTRY_CODEC_H_
 #define SLOTMESH_NODE_KEYSPACE_ENTRY_CODEC_H_
 
+#include <memory>
 #include <string>
 #include <string_view>
 
 #include "absl/status/statusor.h"
 #include "node/codec/dump.h"
 #include "node/keyspace/entry.h"
+#include "node/types/module_values.h"
 #include "node/types/type_settings.h"
 
 namespace slotmesh::node {
 
 std::string DumpEntry(const Entry& entry, bool compress, int database = -1);
+
+// Reads a key's metadata behind its opcode. Null if nothing is kept. Errors as of LoadEntry.
+absl::StatusOr<std::unique_ptr<KeyMetadata>> LoadKeyMetadata(RdbReader& reader,
+                                                             const TypeSettings& settings);
 
 // A new entry under `key`, which the caller owns. Errors: DATA_LOSS for a malformed body,
 // UNIMPLEMENTED for a type that is not known.

@@ -94,6 +94,7 @@ cc_library(
         "//node/codec:rdb_header",
         "//node/codec:rdb_reader",
         "//node/keyspace",
+        "//node/keyspace:entry_codec",
         "//node/resp:numbers",
         "//node/resp:split_args",
         "//node/types:load_value",

@@ -77,7 +77,7 @@ absl::Status BackgroundSave::Begin() {
   Tell(env_.engine, &ServerObserver::OnSave, job_.event);
   Tell(env_.engine, &ServerObserver::OnSnapshot, true);
   SaveOptions options = RdbOptionsOf(env_.engine);
-  options.form = FittingForm(env_.engine.keyspace, job_.form);
+  options.form = FittingForm(env_.engine.keyspace, options.modules, job_.form);
   options.keys = job_.keys;
   absl::StatusOr<std::unique_ptr<RdbSave>> save =
       RdbSave::Start(env_.snapshots, job_.file, job_.notes(), options, [this, alive = alive_] {

@@ -60,14 +60,16 @@ void CommandFileWriter::WriteHead(int database) {
   database_ = database;
 }
 
-void CommandFileWriter::WriteExpiry(const node::Entry& entry) {
+void CommandFileWriter::WriteExpiryAndMetadata(const node::Entry& entry) {
   if (entry.has_expiry()) Command({"PEXPIREAT", entry.key(), absl::StrCat(entry.expiry())});
+  if (!entry.has_metadata()) return;
+  entry.metadata()->Rewrite({entry.key(), database_}, [this](Args words) { ModuleCommand(words); });
 }
 
 void CommandFileWriter::Entry(int database, const node::Entry& entry) {
   WriteHead(database);
   WriteValue(entry);
-  WriteExpiry(entry);
+  WriteExpiryAndMetadata(entry);
 }
 
 bool CommandFileWriter::StringPart(const node::Entry& entry) {
@@ -159,7 +161,7 @@ bool CommandFileWriter::Part(int database, const node::Entry& entry) {
   }
   if (!ValuePart(entry)) return false;
   part_.reset();
-  WriteExpiry(entry);
+  WriteExpiryAndMetadata(entry);
   return true;
 }
 

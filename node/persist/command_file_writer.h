@@ -48,7 +48,7 @@ class CommandFileWriter : public SnapshotWriter {
   void ModuleCommand(Args words);
   void WriteHead(int database);
   void WriteValue(const node::Entry& entry);
-  void WriteExpiry(const node::Entry& entry);
+  void WriteExpiryAndMetadata(const node::Entry& entry);
   bool ValuePart(const node::Entry& entry);
   bool StringPart(const node::Entry& entry);
   bool ElementsPart(const node::Entry& entry, ElementCommand command);

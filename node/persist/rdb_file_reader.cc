@@ -72,9 +72,13 @@ bool RdbFileReader::SlotImport() {
   return true;
 }
 
-bool RdbFileReader::KeyMetadata() {
-  const absl::Status status = SkipKeyMetadata(reader_);
-  return status.ok() || Refuse(status);
+bool RdbFileReader::Metadata() {
+  reader_.set_place({.database = static_cast<int>(notes_.database)});
+  absl::StatusOr<std::unique_ptr<KeyMetadata>> loaded =
+      LoadKeyMetadata(reader_, options_.type_settings);
+  if (!loaded.ok()) return Refuse(loaded.status());
+  metadata_ = *std::move(loaded);
+  return true;
 }
 
 bool RdbFileReader::SelectDatabase() {
@@ -140,7 +144,7 @@ bool RdbFileReader::Frequency() {
 std::optional<RdbFileReader::Part> RdbFileReader::Opcode(uint8_t byte) {
   const auto other = [](bool read) { return read ? std::optional(Part::kOther) : std::nullopt; };
   if (byte == kSlotInfo) return other(Skip(kSlotInfoNumbers));
-  if (byte == kRdbMetadataOrSlotImport) return other(valkey_ ? SlotImport() : KeyMetadata());
+  if (byte == kRdbMetadataOrSlotImport) return other(valkey_ ? SlotImport() : Metadata());
   if (byte < kSlotInfo) return Part::kEntry;
   switch (static_cast<RdbOpcode>(byte)) {
     case RdbOpcode::kFunction2:
@@ -180,6 +184,7 @@ bool RdbFileReader::ReadValue(RdbType type, std::string_view key) {
   if (object.ok()) return PassOn(Entry::NewObject(key, *object, notes_.expiry));
   if (reader_.found_empty()) {
     reader_.PassOverEmpty();
+    metadata_.reset();
     handler_.OnEmpty(key);
     return true;
   }
@@ -189,6 +194,7 @@ bool RdbFileReader::ReadValue(RdbType type, std::string_view key) {
 }
 
 bool RdbFileReader::PassOn(Entry* entry) {
+  if (metadata_ != nullptr) entry = Entry::WithMetadata(entry, metadata_.release());
   const absl::Status status = handler_.OnEntry(notes_, entry);
   return status.ok() || Refuse(status);
 }

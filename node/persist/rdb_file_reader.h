@@ -9,6 +9,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -17,6 +18,7 @@
 #include "absl/status/statusor.h"
 #include "node/codec/rdb_reader.h"
 #include "node/keyspace/entry.h"
+#include "node/keyspace/entry_codec.h"
 #include "node/types/type_settings.h"
 #include "slots/slot_set.h"
 
@@ -91,7 +93,7 @@ class RdbFileReader {
   bool SelectDatabase();
   // What 243 says depends on who wrote the file.
   bool SlotImport();
-  bool KeyMetadata();
+  bool Metadata();
   bool Aux();
   bool Skip(int lengths);
   bool Function();
@@ -117,8 +119,9 @@ class RdbFileReader {
   int version_ = 0;
   bool valkey_ = false;  // By the first bytes.
   Doing doing_ = Doing::kStart;
-  RdbEntryNotes notes_;  // Of the entry to come.
-  std::string key_;      // Kept when reading its value has failed.
+  RdbEntryNotes notes_;                    // Of the entry to come.
+  std::unique_ptr<KeyMetadata> metadata_;  // Likewise.
+  std::string key_;                        // Kept when reading its value has failed.
   std::optional<RdbType> type_;
   std::string key_scratch_;
   std::string scratch_;

@@ -54,10 +54,11 @@ void RdbFileWriter::WriteHead(int database, const node::Entry& entry, RdbType fo
     writer_.Millis(entry.expiry());
   }
   WriteAccess(entry);
+  writer_.set_place({entry.key(), database});
+  if (entry.has_metadata()) entry.metadata()->Serialise(writer_);
   if (writer_.for_redis() && form == RdbType::kHash2) form = RdbType::kHashExpiries;
   writer_.Type(form);
   writer_.String(entry.key());
-  writer_.set_place({entry.key(), database});
 }
 
 bool RdbFileWriter::StringPart(int database, const node::Entry& entry) {

@@ -34,7 +34,10 @@ RdbOutputThread::Options OutputOf(const SaveOptions& options) {
 
 }  // namespace
 
-SnapshotForm FittingForm(const Keyspace& keyspace, SnapshotForm wanted) {
+SnapshotForm FittingForm(const Keyspace& keyspace, const ModuleValues* modules,
+                         SnapshotForm wanted) {
+  if (wanted == SnapshotForm::kCommands) return wanted;
+  if (modules != nullptr && modules->has_key_metadata()) return SnapshotForm::kRedisRdb;
   if (wanted != SnapshotForm::kRdb) return wanted;
   for (int i = 0; i < keyspace.database_count(); ++i) {
     if (keyspace.database(i).with_expiring_parts() > 0) return SnapshotForm::kValkeyRdb;
@@ -179,7 +182,7 @@ bool RdbSave::Step(absl::FunctionRef<bool()> out_of_time) {
 
 absl::Status SaveRdb(const Keyspace& keyspace, std::unique_ptr<OutputFile> file,
                      const RdbNotes& notes, SaveOptions options) {
-  options.form = FittingForm(keyspace, options.form);
+  options.form = FittingForm(keyspace, options.modules, options.form);
   RdbOutputThread output(std::move(file), OutputOf(options), [] {});
   const std::unique_ptr<SnapshotWriter> writer = MakeWriter(options);
   const auto drain = [&] {

@@ -35,8 +35,10 @@ enum class SnapshotForm : uint8_t {
 };
 
 // For what the keyspace holds now: kRdb becomes kValkeyRdb if fields of hashes expire, whose form
-// servers take from such files alone.
-SnapshotForm FittingForm(const Keyspace& keyspace, SnapshotForm wanted);
+// servers take from such files alone. Key metadata needs kRedisRdb, because Valkey's files use its
+// opcode otherwise.
+SnapshotForm FittingForm(const Keyspace& keyspace, const ModuleValues* modules,
+                         SnapshotForm wanted);
 
 struct SaveOptions {
   SnapshotForm form = SnapshotForm::kRdb;

@@ -51,7 +51,7 @@ void EncodeModuleValues(const SnapshotWalk& walk, bool in_parts, ChildEncoder::S
   };
   flush(EncodedPiece::Kind::kClosed);  // Lets big values that clients wait for go ahead.
   walk.ForEachModuleValue([&](const SnapshotItem& item) {
-    if (in_parts) {
+    if (in_parts && !item.entry.has_metadata()) {
       AppendModuleValue(item, &records, [&] { flush(EncodedPiece::Kind::kOpen); });
     } else {
       const std::string payload = DumpEntry(item.entry, /*compress=*/false, item.database);
@@ -64,6 +64,7 @@ void EncodeModuleValues(const SnapshotWalk& walk, bool in_parts, ChildEncoder::S
 }
 
 bool EntryParts::Takes(const Entry& entry) const {
+  if (entry.has_metadata()) return false;  // Only an Entry record has room for it.
   if (entry.is_string()) {
     return !entry.is_integer() && entry.string_length() >= sizes_.big_string_bytes;
   }
