@@ -76,8 +76,8 @@ node::Flag FCallFlags(void* family, node::Flag row, node::Args args) {
 // A cluster's libraries are changed through any node, a replica too, whoever has the lease.
 node::Flag LibraryFlags(void* family, node::Flag row, node::Args) {
   if (static_cast<const Functions*>(family)->authority() == nullptr) return row;
-  return static_cast<node::Flag>(static_cast<uint32_t>(row) &
-                                 ~static_cast<uint32_t>(node::Flag::kWrite)) |
+  return static_cast<node::Flag>(static_cast<uint64_t>(row) &
+                                 ~static_cast<uint64_t>(node::Flag::kWrite)) |
          node::Flag::kMayReplicate;
 }
 

@@ -30,6 +30,9 @@ class ClusterView {
   virtual std::vector<Node> Nodes() const = 0;
   // The oldest protocol version (gossip/bus/frame.h) that a member is known to speak.
   virtual uint32_t protocol() const = 0;
+  // The password of AUTH "internal connection", equal on all members. Empty if the cluster has no
+  // secret that is safe to grant all rights by.
+  virtual std::string InternalSecret() const = 0;
   // To one node; false if there is none of that id, or its queue is full. What is taken may be
   // lost.
   virtual bool Send(std::string_view node_id, std::string message) = 0;

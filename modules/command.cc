@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "absl/strings/ascii.h"
 #include "absl/strings/str_split.h"
 #include "modules/context.h"
 #include "modules/modules.h"
@@ -36,6 +35,9 @@ constexpr FlagWord kFlagWords[] = {
     {"allow-stale", Flag::kStale},
     {"no-monitor", Flag::kSkipMonitor},
     {"no-slowlog", Flag::kSkipCommandLog},
+    {"no-commandlog", Flag::kSkipCommandLog},
+    {"touches-arbitrary-keys", Flag::kTouchesArbitraryKeys},
+    {"internal", Flag::kInternal | Flag::kNoScript},
     {"fast", Flag::kFast},
     {"no-auth", Flag::kNoAuth},
     {"may-replicate", Flag::kMayReplicate},
@@ -148,7 +150,7 @@ void SetKeys(RedisModuleCommand& command, const LegacyKeyNumbers& keys) {
 
 }  // namespace
 
-std::optional<CommandWords> ParseCommandWords(std::string_view words) {
+absl::StatusOr<CommandWords> ParseCommandWords(std::string_view words) {
   CommandWords parsed;
   for (const absl::string_view split : absl::StrSplit(ToAbsl(words), ' ', absl::SkipEmpty())) {
     const std::string_view word = ToStd(split);
@@ -166,7 +168,7 @@ std::optional<CommandWords> ParseCommandWords(std::string_view words) {
     } else if (EqualsIgnoreCase(word, "all-dbs")) {
       parsed.all_databases = true;
     } else {
-      return std::nullopt;
+      return absl::InvalidArgumentError(StrCat("unknown flag '", word, "'"));
     }
   }
   return parsed;
@@ -175,16 +177,24 @@ std::optional<CommandWords> ParseCommandWords(std::string_view words) {
 RedisModuleCommand* AddCommand(Modules& modules, Module& module, RedisModuleCommand* container,
                                std::string_view name, RedisModuleCmdFunc function,
                                std::string_view words, const LegacyKeyNumbers& keys) {
-  const std::optional<CommandWords> parsed = ParseCommandWords(words);
-  if (!parsed.has_value() || !IsCommandName(name)) return nullptr;
-  if (parsed->no_cluster && modules.engine().keyspace.cluster()) return nullptr;
+  const auto refuse = [&](std::string_view why) {
+    modules.host().log.Warning(
+        StrCat("<", module.name, "> Cannot create the command '", name, "': ", why));
+    return nullptr;
+  };
+  const absl::StatusOr<CommandWords> parsed = ParseCommandWords(words);
+  if (!parsed.ok()) return refuse(ToStd(parsed.status().message()));
+  if (!IsCommandName(name)) return refuse("the name is empty or has a space, '|', '@' or '='");
+  if (parsed->no_cluster && modules.engine().keyspace.cluster()) {
+    return refuse("it has the flag no-cluster");
+  }
   auto command = std::make_unique<RedisModuleCommand>();
   command->modules = &modules;
   command->module = &module;
   command->container = container;
   command->function = function;
   command->words = *parsed;
-  command->row.name = command->Keep(absl::AsciiStrToLower(ToAbsl(name)));
+  command->row.name = command->Keep(name);
   command->row.handler = function == nullptr ? nullptr : &RunModuleCommand;
   // A container's first word is not all.
   command->row.arity = node::Arity::AtLeast(function == nullptr || container != nullptr ? 2 : 1);
@@ -198,7 +208,7 @@ RedisModuleCommand* AddCommand(Modules& modules, Module& module, RedisModuleComm
       container == nullptr
           ? registry.Add(command->row, command.get())
           : registry.AddSubcommand(*container->command, command->row, command.get());
-  if (!added.ok()) return nullptr;
+  if (!added.ok()) return refuse(ToStd(added.status().message()));
   command->command = *added;
   module.commands.push_back(std::move(command));
   return module.commands.back().get();

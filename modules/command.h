@@ -8,13 +8,14 @@
 
 #include <deque>
 #include <memory>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "absl/status/statusor.h"
 #include "modules/module.h"
 #include "modules/sdk/abi.h"
+#include "node/command/argument_notation.h"
 #include "node/command/command_spec.h"
 #include "node/command/registry.h"
 
@@ -30,8 +31,16 @@ struct CommandWords {
   bool no_cluster = false;
   bool all_databases = false;
 };
-// Nothing for a word that is none of them.
-std::optional<CommandWords> ParseCommandWords(std::string_view words);
+// The error names the first unknown flag.
+absl::StatusOr<CommandWords> ParseCommandWords(std::string_view words);
+
+// The lists of SetCommandInfo, which the command's row borrows.
+struct CommandLists {
+  std::vector<slots::KeySpec> keys;
+  std::vector<std::string_view> tips;
+  std::vector<node::HistoryEntry> history;
+  std::vector<node::Argument> arguments;
+};
 
 // The numbers that CreateCommand gets.
 struct LegacyKeyNumbers {
@@ -52,6 +61,7 @@ struct RedisModuleCommand {
   RedisModuleCmdFunc function = nullptr;    // Null: a container without a form of its own.
   slotmesh::modules::CommandWords words;
   slotmesh::node::CommandSpec row;
+  slotmesh::modules::CommandLists lists;
   const slotmesh::node::Command* command = nullptr;  // In the registry.
   bool has_info = false;                             // SetCommandInfo was called.
   std::deque<std::string> texts;                     // What the row's views show.

@@ -23,9 +23,6 @@ constexpr int kDepthMax = 16;
 constexpr size_t kArgSizeWithoutDisplay = offsetof(RedisModuleCommandArg, display_text);
 
 absl::Status Invalid(std::string_view what) { return absl::InvalidArgumentError(ToAbsl(what)); }
-absl::Status TooMany(std::string_view what) {
-  return absl::ResourceExhaustedError(StrCat("too many ", what));
-}
 
 // Entry `index` of an array whose entries have that many bytes.
 template <typename T>
@@ -33,17 +30,32 @@ const T& At(const T* array, size_t size, size_t index) {
   return *reinterpret_cast<const T*>(reinterpret_cast<const char*>(array) + size * index);
 }
 
-std::string_view OrEmpty(const char* text) { return text == nullptr ? std::string_view() : text; }
-
-// What names and versions consist of.
-bool IsWord(std::string_view text) {
-  return std::all_of(text.begin(), text.end(), [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' ||
-           c == '_' || c == '.';
-  });
+// The name that COMMAND DOCS shows; empty for an unknown type.
+std::string_view NameOf(RedisModuleCommandArgType type) {
+  switch (type) {
+    case REDISMODULE_ARG_TYPE_STRING:
+      return "string";
+    case REDISMODULE_ARG_TYPE_INTEGER:
+      return "integer";
+    case REDISMODULE_ARG_TYPE_DOUBLE:
+      return "double";
+    case REDISMODULE_ARG_TYPE_KEY:
+      return "key";
+    case REDISMODULE_ARG_TYPE_PATTERN:
+      return "pattern";
+    case REDISMODULE_ARG_TYPE_UNIX_TIME:
+      return "unix-time";
+    case REDISMODULE_ARG_TYPE_PURE_TOKEN:
+      return "pure-token";
+    case REDISMODULE_ARG_TYPE_ONEOF:
+      return "oneof";
+    case REDISMODULE_ARG_TYPE_BLOCK:
+      return "block";
+  }
+  return {};
 }
 
-// What is read of `info`, in the notation of rows.
+// What is read of `info`.
 class Reader {
  public:
   Reader(const RedisModuleCommandInfo& info, RedisModuleCommand& command)
@@ -56,12 +68,19 @@ class Reader {
     Text(info_.since, &row_.since);
     if (info_.arity != 0) row_.arity = {info_.arity};
     absl::Status status = History();
-    if (status.ok()) status = Tips();
+    Tips();
     if (status.ok()) status = Keys();
-    if (status.ok()) status = Arguments();
+    if (status.ok()) status = Arguments(info_.args, 0, &lists_.arguments);
     return status;
   }
-  const node::CommandSpec& row() const { return row_; }
+  void Commit() {
+    const CommandLists& lists = command_.lists = std::move(lists_);
+    if (info_.key_specs != nullptr) row_.keys.Borrow(lists.keys);
+    row_.tips.Borrow(lists.tips);
+    row_.history.Borrow(lists.history);
+    row_.argument_tree = lists.arguments.empty() ? nullptr : &lists.arguments;
+    command_.row = row_;
+  }
 
  private:
   void Text(const char* text, std::string_view* to) {
@@ -73,24 +92,20 @@ class Reader {
       const auto& entry = At(info_.history, info_.version->sizeof_historyentry, i);
       if (entry.since == nullptr) break;
       if (entry.changes == nullptr) return Invalid("a change of its history is missing");
-      if (!row_.history.Add({command_.Keep(entry.since), command_.Keep(entry.changes)})) {
-        return TooMany("changes in its history");
-      }
+      lists_.history.push_back({command_.Keep(entry.since), command_.Keep(entry.changes)});
     }
     return absl::OkStatus();
   }
 
-  absl::Status Tips() {
-    if (info_.tips == nullptr) return absl::OkStatus();
+  void Tips() {
+    if (info_.tips == nullptr) return;
     for (const absl::string_view tip : absl::StrSplit(info_.tips, ' ', absl::SkipEmpty())) {
-      if (!row_.tips.Add(command_.Keep(ToStd(tip)))) return TooMany("tips");
+      lists_.tips.push_back(command_.Keep(ToStd(tip)));
     }
-    return absl::OkStatus();
   }
 
   absl::Status Keys() {
     if (info_.key_specs == nullptr) return absl::OkStatus();
-    row_.keys = {};
     for (size_t i = 0;; ++i) {
       const auto& entry = At(info_.key_specs, info_.version->sizeof_keyspec, i);
       if (entry.begin_search_type == REDISMODULE_KSPEC_BS_INVALID) return absl::OkStatus();
@@ -98,7 +113,7 @@ class Reader {
       absl::Status status = Begin(entry, &spec);
       if (status.ok()) status = Find(entry, &spec);
       if (!status.ok()) return status;
-      if (!row_.keys.Add(spec)) return TooMany("key specs");
+      lists_.keys.push_back(spec);
     }
   }
 
@@ -156,47 +171,30 @@ class Reader {
     return Invalid("a key spec finds keys in a way that is not known");
   }
 
-  // --- Arguments, in the notation of argument_notation.h. ---
-
-  absl::Status Arguments() {
-    if (info_.args == nullptr) return absl::OkStatus();
-    std::string notation;
-    const absl::Status status = List(info_.args, ' ', 0, &notation);
-    if (!status.ok()) return status;
-    row_.arguments = command_.Keep(notation);
-    if (node::ParseArguments(row_.arguments)) return absl::OkStatus();
-    return Invalid(StrCat("its arguments cannot be shown: ", notation));
-  }
-
-  absl::Status List(const RedisModuleCommandArg* args, char separator, int depth,
-                    std::string* out) {
+  absl::Status Arguments(const RedisModuleCommandArg* args, int depth,
+                         std::vector<node::Argument>* out) {
+    if (args == nullptr) return absl::OkStatus();
     if (depth > kDepthMax) return Invalid("its arguments are nested too deeply");
     for (size_t i = 0;; ++i) {
       const auto& arg = At(args, info_.version->sizeof_arg, i);
       if (arg.name == nullptr) return absl::OkStatus();
-      if (i > 0) out->push_back(separator);
-      const absl::Status status = One(arg, depth, out);
+      const absl::Status status = One(arg, depth, &out->emplace_back());
       if (!status.ok()) return status;
     }
   }
 
-  std::string_view DisplayOf(const RedisModuleCommandArg& arg) const {
-    const bool has_display = info_.version->sizeof_arg > kArgSizeWithoutDisplay;
-    return has_display ? OrEmpty(arg.display_text) : std::string_view();
-  }
-
-  absl::Status One(const RedisModuleCommandArg& arg, int depth, std::string* out) {
+  absl::Status One(const RedisModuleCommandArg& arg, int depth, node::Argument* out) {
     constexpr int kKnown = REDISMODULE_CMD_ARG_OPTIONAL | REDISMODULE_CMD_ARG_MULTIPLE |
                            REDISMODULE_CMD_ARG_MULTIPLE_TOKEN;
     const auto invalid = [&](std::string_view what) {
       return Invalid(StrCat("argument '", arg.name, "' ", what));
     };
-    const std::string_view display = DisplayOf(arg);
-    if (!IsWord(arg.name)) return invalid("has a name of other characters than names have");
-    if (!IsWord(OrEmpty(arg.since)) || !IsWord(OrEmpty(arg.deprecated_since)) ||
-        OrEmpty(arg.token).find('\'') != std::string_view::npos ||
-        display.find('}') != std::string_view::npos) {
-      return invalid("has texts that cannot be shown");
+    out->name = arg.name;
+    out->type = NameOf(arg.type);
+    if (out->name.empty()) return invalid("has no name");
+    if (out->type.empty()) return invalid("is of a type that is not known");
+    if (arg.type == REDISMODULE_ARG_TYPE_PURE_TOKEN && arg.token == nullptr) {
+      return invalid("has no token");
     }
     const bool is_key = arg.type == REDISMODULE_ARG_TYPE_KEY;
     const bool has_parts =
@@ -207,69 +205,22 @@ class Reader {
     if (has_parts != (arg.subargs != nullptr)) {
       return invalid(has_parts ? "has no parts" : "has parts, and is of a type without such");
     }
-    const bool optional = (arg.flags & REDISMODULE_CMD_ARG_OPTIONAL) != 0;
-    if (optional) out->push_back('[');
-    absl::Status status = Body(arg, depth, out);
-    if (!status.ok()) return status;
-    if (is_key) out->append(StrCat("#", arg.key_spec_index));
-    if (!display.empty()) out->append(StrCat("{", display, "}"));
-    if (arg.since != nullptr) out->append(StrCat("@", arg.since));
-    if (arg.deprecated_since != nullptr) out->append(StrCat("~", arg.deprecated_since));
-    const bool repeats_token = (arg.flags & REDISMODULE_CMD_ARG_MULTIPLE_TOKEN) != 0;
-    if (repeats_token || (arg.flags & REDISMODULE_CMD_ARG_MULTIPLE) != 0) out->push_back('+');
-    if (repeats_token) out->push_back('+');
-    if (optional) out->push_back(']');
-    return absl::OkStatus();
-  }
-
-  absl::Status Body(const RedisModuleCommandArg& arg, int depth, std::string* out) {
-    if (arg.type == REDISMODULE_ARG_TYPE_PURE_TOKEN) {
-      if (arg.token == nullptr) return Invalid(StrCat("argument '", arg.name, "' has no token"));
-      out->append(StrCat("!'", arg.token, "'=", arg.name));
-      return absl::OkStatus();
-    }
-    if (arg.token != nullptr) out->append(StrCat("'", arg.token, "'="));
-    out->append(arg.name);
-    switch (arg.type) {
-      case REDISMODULE_ARG_TYPE_STRING:
-        out->append(":string");
-        return absl::OkStatus();
-      case REDISMODULE_ARG_TYPE_INTEGER:
-        out->append(":integer");
-        return absl::OkStatus();
-      case REDISMODULE_ARG_TYPE_DOUBLE:
-        out->append(":double");
-        return absl::OkStatus();
-      case REDISMODULE_ARG_TYPE_KEY:
-        out->append(":key");
-        return absl::OkStatus();
-      case REDISMODULE_ARG_TYPE_PATTERN:
-        out->append(":pattern");
-        return absl::OkStatus();
-      case REDISMODULE_ARG_TYPE_UNIX_TIME:
-        out->append(":unix-time");
-        return absl::OkStatus();
-      case REDISMODULE_ARG_TYPE_ONEOF:
-        return Parts(arg, '<', '|', '>', depth, out);
-      case REDISMODULE_ARG_TYPE_BLOCK:
-        return Parts(arg, '(', ' ', ')', depth, out);
-      case REDISMODULE_ARG_TYPE_PURE_TOKEN:
-        break;
-    }
-    return Invalid(StrCat("argument '", arg.name, "' is of a type that is not known"));
-  }
-
-  absl::Status Parts(const RedisModuleCommandArg& arg, char open, char separator, char close,
-                     int depth, std::string* out) {
-    out->push_back(open);
-    const absl::Status status = List(arg.subargs, separator, depth + 1, out);
-    out->push_back(close);
-    return status;
+    if (is_key) out->key_spec = arg.key_spec_index;
+    Text(arg.token, &out->token);
+    Text(arg.summary, &out->summary);
+    Text(arg.since, &out->since);
+    Text(arg.deprecated_since, &out->deprecated_since);
+    if (info_.version->sizeof_arg > kArgSizeWithoutDisplay) Text(arg.display_text, &out->display);
+    out->optional = (arg.flags & REDISMODULE_CMD_ARG_OPTIONAL) != 0;
+    out->multiple = (arg.flags & REDISMODULE_CMD_ARG_MULTIPLE) != 0;
+    out->multiple_token = (arg.flags & REDISMODULE_CMD_ARG_MULTIPLE_TOKEN) != 0;
+    return Arguments(arg.subargs, depth + 1, &out->arguments);
   }
 
   const RedisModuleCommandInfo& info_;
   RedisModuleCommand& command_;
   node::CommandSpec row_;
+  CommandLists lists_;
 };
 
 }  // namespace
@@ -277,7 +228,7 @@ class Reader {
 absl::Status FillIn(const RedisModuleCommandInfo& info, RedisModuleCommand& command) {
   Reader reader(info, command);
   const absl::Status status = reader.Read();
-  if (status.ok()) command.row = reader.row();
+  if (status.ok()) reader.Commit();
   return status;
 }
 

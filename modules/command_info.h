@@ -12,8 +12,7 @@
 namespace slotmesh::modules {
 
 // Copies all that `info` says into the command's row. Arrays are read with the caller's sizes of
-// entries. The row stays as it is after an error, which says what is wrong: INVALID_ARGUMENT, or
-// RESOURCE_EXHAUSTED for more key specs, tips or changes than a row has room for.
+// entries. The row stays as it is after an error, which says what is wrong (INVALID_ARGUMENT).
 absl::Status FillIn(const RedisModuleCommandInfo& info, RedisModuleCommand& command);
 
 }  // namespace slotmesh::modules

@@ -84,13 +84,26 @@ TEST(CommandInfoTest, KeySpecWithoutOneAccessIsRefusedAndTheRowStays) {
   EXPECT_EQ(command.row.summary, "old");
 }
 
-TEST(CommandInfoTest, MoreThanARowHasRoomForIsRefused) {
+TEST(CommandInfoTest, ListsAndNamesHaveNoLimits) {
   RedisModuleCommandInfo info = {};
   info.version = &kVersion;
   info.tips = "a b c d e f g h i j k l m n o p";
+  std::vector<RedisModuleCommandHistoryEntry> history(20, {"1.0", "changed"});
+  std::vector<RedisModuleCommandKeySpec> keys(
+      10, {.flags = REDISMODULE_CMD_KEY_RO, .begin_search_type = REDISMODULE_KSPEC_BS_UNKNOWN});
+  history.push_back({});
+  keys.push_back({});
+  RedisModuleCommandArg args[] = {{.name = "+"}, {.name = "two words", .token = "it's"}, {}};
+  info.history = history.data();
+  info.key_specs = keys.data();
+  info.args = args;
   RedisModuleCommand command;
-  EXPECT_EQ(FillIn(info, command).code(), absl::StatusCode::kResourceExhausted);
-  EXPECT_TRUE(command.row.tips.empty());
+  ASSERT_TRUE(FillIn(info, command).ok());
+  EXPECT_EQ(command.row.tips[15], "p");
+  EXPECT_EQ(command.row.history.size(), 20u);
+  EXPECT_EQ(command.row.keys.size(), 10u);
+  EXPECT_EQ(command.row.argument_tree->at(0).name, "+");
+  EXPECT_EQ(command.row.argument_tree->at(1).token, "it's");
 }
 
 TEST(CommandInfoTest, ArgumentsReadAsCommandDocsShowsThem) {
@@ -113,8 +126,8 @@ TEST(CommandInfoTest, ArgumentsReadAsCommandDocsShowsThem) {
   info.args = args;
   RedisModuleCommand command;
   ASSERT_TRUE(FillIn(info, command).ok());
-  const auto read = node::ParseArguments(command.row.arguments);
-  ASSERT_TRUE(read.has_value());
+  const std::vector<node::Argument>* read = command.row.argument_tree;
+  ASSERT_NE(read, nullptr);
   ASSERT_EQ(read->size(), 3u);
   EXPECT_EQ((*read)[0].type, "key");
   EXPECT_EQ((*read)[0].key_spec, 0);
@@ -140,7 +153,9 @@ TEST(CommandInfoTest, ArgumentsOfAnOlderHeaderAreReadWithItsSizes) {
   info.args = reinterpret_cast<RedisModuleCommandArg*>(array.data());
   RedisModuleCommand command;
   ASSERT_TRUE(FillIn(info, command).ok());
-  EXPECT_EQ(command.row.arguments, "one:string two:double");
+  ASSERT_EQ(command.row.argument_tree->size(), 2u);
+  EXPECT_EQ(command.row.argument_tree->back().name, "two");
+  EXPECT_EQ(command.row.argument_tree->back().type, "double");
 }
 
 TEST(CommandInfoTest, ArgumentsThatCannotBeShownAreRefused) {
@@ -151,7 +166,7 @@ TEST(CommandInfoTest, ArgumentsThatCannotBeShownAreRefused) {
   RedisModuleCommand command;
   args[0].key_spec_index = -1;
   EXPECT_FALSE(FillIn(info, command).ok());
-  args[0] = Arg("a b", REDISMODULE_ARG_TYPE_STRING);
+  args[0] = Arg("", REDISMODULE_ARG_TYPE_STRING);
   EXPECT_FALSE(FillIn(info, command).ok());
   args[0] = Arg("block", REDISMODULE_ARG_TYPE_BLOCK);
   EXPECT_FALSE(FillIn(info, command).ok());

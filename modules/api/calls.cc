@@ -64,6 +64,10 @@ bool IsForUser(const Marks& marks, const RedisModuleCtx& ctx) {
   return marks.as_user || (ctx.script != nullptr && UserOf(ctx) != nullptr);
 }
 
+bool IsInternal(const RedisModuleCtx& ctx) {
+  return ctx.replays() || (ctx.client != nullptr && ctx.client->internal);
+}
+
 node::ModuleCall RulesOf(const Marks& marks, const RedisModuleCtx& ctx) {
   return {.script = ctx.script,
           .script_rules = marks.script_rules || ctx.script != nullptr,
@@ -83,6 +87,7 @@ void Prepare(node::Client& client, const RedisModuleCtx& ctx, const Marks& marks
   // Nothing is refused to what is not called in a user's name.
   client.user = IsForUser(marks, ctx) ? UserOf(ctx) : nullptr;
   client.authenticated = true;
+  client.internal = !IsForUser(marks, ctx) || IsInternal(ctx);
   client.asking = false;
   client.readonly = false;
   client.write_safety = node::SafetyChoice::kServers;
@@ -137,7 +142,8 @@ RedisModuleCallReply* Run(RedisModuleCtx* ctx, const FormattedWords& request) {
   call.dry_run = call.dry_run || may_wait;  // The checks come first.
   std::unique_ptr<node::Client> client = modules.call_clients().Take();
   Prepare(*client, *ctx, marks);
-  if (marks.as_user && client->user == nullptr) {
+  if (marks.as_user && client->user == nullptr &&
+      !(ctx->client != nullptr && ctx->client->internal)) {
     call.refusal = Refusal::kNobody;
     client->reply().Error(kNobody);
     client->reply().ClearErrors();

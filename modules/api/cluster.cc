@@ -4,6 +4,7 @@
 #include <cstring>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -89,6 +90,11 @@ class ClusterPart : public ModulePart {
     if (names_.empty()) names_ = NamesOfSlots();
     return names_[slot].c_str();
   }
+  // Valid as long as the node runs, even after the secret has changed.
+  const std::string& InternalSecret() {
+    return *secrets_.insert(view() == nullptr ? "" : view()->InternalSecret()).first;
+  }
+
   const std::string& self_id() {
     if (self_id_.empty()) self_id_ = view()->self_id();
     return self_id_;
@@ -123,6 +129,7 @@ class ClusterPart : public ModulePart {
   std::vector<Receiver> receivers_;
   std::vector<std::string> names_;
   std::string self_id_;
+  std::set<std::string> secrets_;
 };
 
 ClusterView* View() { return TheModules().part<ClusterPart>().view(); }
@@ -225,6 +232,12 @@ void RegisterClusterMessageReceiver(RedisModuleCtx* ctx, uint8_t type,
   ctx->modules.part<ClusterPart>().Register(ctx->module, type, callback);
 }
 
+const char* GetInternalSecret(RedisModuleCtx*, size_t* size) noexcept {
+  const std::string& secret = TheModules().part<ClusterPart>().InternalSecret();
+  *size = secret.size();
+  return secret.empty() ? nullptr : secret.c_str();
+}
+
 const ApiEntry kFunctions[] = {
     {"GetMyClusterID", &GetMyClusterID},
     {"GetClusterSize", &GetClusterSize},
@@ -237,6 +250,7 @@ const ApiEntry kFunctions[] = {
     {"SetClusterFlags", &SetClusterFlags},
     {"SendClusterMessage", &SendClusterMessage},
     {"RegisterClusterMessageReceiver", &RegisterClusterMessageReceiver},
+    {"GetInternalSecret", &GetInternalSecret},
 };
 
 }  // namespace

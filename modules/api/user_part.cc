@@ -7,6 +7,7 @@
 #include "modules/api/groups.h"
 #include "modules/context.h"
 #include "modules/string.h"
+#include "node/acl/password.h"
 #include "node/command/client_table.h"
 #include "slots/strings.h"
 
@@ -114,10 +115,37 @@ int UserPart::AskAll(node::CommandContext& ctx, node::Args args, uint64_t client
   return REDISMODULE_AUTH_NOT_HANDLED;
 }
 
+node::Authenticator::Outcome UserPart::LogInAsInternal(node::Client& client,
+                                                       std::string_view password,
+                                                       std::string* error) {
+  if (modules_.cluster() == nullptr) {
+    *error = "ERR Cannot authenticate as an internal connection on non-cluster instances";
+    return Outcome::kRefused;
+  }
+  node::AccessControl& access = modules_.engine().access;
+  const std::string secret = modules_.cluster()->InternalSecret();
+  if (secret.empty() ||
+      !node::HashesEqual(node::HashOfPassword(secret), node::HashOfPassword(password))) {
+    access.Report(&client, {.denial = node::AclDenial::kAuth,
+                            .context = node::AclLog::Context::kTopLevel,
+                            .object = "AUTH",
+                            .user = "internal connection"});
+    *error = "WRONGPASS invalid internal password";
+    return Outcome::kRefused;
+  }
+  access.Become(client, nullptr);
+  client.internal = true;
+  return Outcome::kDone;
+}
+
 node::Authenticator::Outcome UserPart::LogIn(node::CommandContext& ctx, node::Args args,
                                              std::string_view user, std::string_view password,
                                              std::string* error) {
   node::Client& client = ctx.client();
+  // No ACL user can have this name, because it contains a space.
+  if (user == "internal connection" && !modules_.loaded().empty()) {
+    return LogInAsInternal(client, password, error);
+  }
   if (callbacks_.empty() && !logins_.contains(client.id())) return Outcome::kNotMine;
   Strings strings(user, password);
   const uint64_t reply_begin = client.output.end_position();

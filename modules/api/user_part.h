@@ -65,6 +65,7 @@ class UserPart : public ModulePart, public node::Authenticator {
   };
   struct Strings;
 
+  Outcome LogInAsInternal(node::Client& client, std::string_view password, std::string* error);
   int Ask(node::CommandContext& ctx, node::Args args, Module& module,
           RedisModuleAuthCallback function, Strings& strings, RedisModuleBlockedClient* blocked);
   // One after the other until one says that it is its affair.

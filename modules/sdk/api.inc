@@ -420,6 +420,7 @@ SLOTMESH_MODULE_FUNCTION(const char *, GetMyClusterID, (void), SLOTMESH_MODULE_U
 SLOTMESH_MODULE_FUNCTION(void, RegisterClusterMessageReceiver, (RedisModuleCtx *ctx, uint8_t type, RedisModuleClusterMessageReceiver callback), SLOTMESH_MODULE_UNCHECKED)
 SLOTMESH_MODULE_FUNCTION(int, SendClusterMessage, (RedisModuleCtx *ctx, const char *target_id, uint8_t type, const char *msg, uint32_t len), SLOTMESH_MODULE_UNCHECKED)
 SLOTMESH_MODULE_FUNCTION(void, SetClusterFlags, (RedisModuleCtx *ctx, uint64_t flags), SLOTMESH_MODULE_UNCHECKED)
+SLOTMESH_MODULE_FUNCTION(const char *, GetInternalSecret, (RedisModuleCtx *ctx, size_t *len), SLOTMESH_MODULE_UNCHECKED)
 
 // redis8+cluster
 SLOTMESH_MODULE_FUNCTION(int, GetClusterNodeInfoForClient, (RedisModuleCtx *ctx, uint64_t client_id, const char *node_id, char *ip, char *primary_id, int *port, int *flags), SLOTMESH_MODULE_UNCHECKED)

@@ -325,7 +325,7 @@ absl::Status Part::Open() {
 void Part::StartRelay() {
   RelayNetwork& network = *this;
   module_view_ = std::make_unique<ModuleCluster>(
-      *state_, env_.settings,
+      *state_, env_.engine, env_.settings,
       [this](const slots::NodeId& to, std::string frame) { return Send(to, std::move(frame)); });
   relay_ = std::make_unique<PubSubRelay>(env_.engine.messages.pubsub, network);
   env_.engine.messages.pubsub.set_remote(relay_.get());

@@ -3,8 +3,11 @@
 #include <optional>
 #include <utility>
 
+#include "node/acl/password.h"
+#include "node/command/access_control.h"
 #include "slots/redirect.h"
 #include "slots/slot_map.h"
+#include "slots/strings.h"
 
 namespace slotmesh::node {
 
@@ -24,6 +27,18 @@ std::vector<modules::ClusterView::Node> ModuleCluster::Nodes() const {
     nodes.push_back(std::move(node));
   }
   return nodes;
+}
+
+std::string ModuleCluster::InternalSecret() const {
+  constexpr size_t kSecretSize = 40;  // As in Redis.
+  std::string seed = settings_.Get({"cluster-secret"}).front().second;
+  if (seed.empty()) {
+    // The log id is public. That is safe only while every client has all rights anyway.
+    const AccessControl& access = engine_.access;
+    if (access.default_needs_login() || !access.users().default_user().unrestricted()) return "";
+    seed = state_.map().version().log.ToHex();
+  }
+  return HashOfPassword(StrCat("internal connection:", seed)).substr(0, kSecretSize);
 }
 
 bool ModuleCluster::Send(std::string_view node_id, std::string message) {

@@ -20,12 +20,13 @@ class ModuleCluster : public modules::ClusterView {
  public:
   using SendFrame = std::function<bool(const slots::NodeId& to, std::string frame)>;
 
-  ModuleCluster(ClusterState& state, ConfigStore& settings, SendFrame send)
-      : state_(state), settings_(settings), send_(std::move(send)) {}
+  ModuleCluster(ClusterState& state, const Engine& engine, ConfigStore& settings, SendFrame send)
+      : state_(state), engine_(engine), settings_(settings), send_(std::move(send)) {}
 
   std::string self_id() const override { return state_.self_id().ToHex(); }
   std::vector<Node> Nodes() const override;
   uint32_t protocol() const override { return state_.picture().protocol; }
+  std::string InternalSecret() const override;
   bool Send(std::string_view node_id, std::string message) override;
   void OnMessage(Receive receive) override { receive_ = std::move(receive); }
   void AllowFailover(bool allow) override;
@@ -38,6 +39,7 @@ class ModuleCluster : public modules::ClusterView {
   static constexpr char kFrame = 4;
 
   ClusterState& state_;
+  const Engine& engine_;
   ConfigStore& settings_;
   SendFrame send_;
   Receive receive_;

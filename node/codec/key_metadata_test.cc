@@ -7,6 +7,10 @@
 namespace slotmesh::node {
 namespace {
 
+absl::Status SkipKeyMetadata(RdbReader& reader) {
+  return ReadKeyMetadata(reader, [&](MetadataClass of) { return DropMetadataItems(reader, of); });
+}
+
 // Class "KMT1", version 1, as Redis 8.8 encodes it: characters of 6 bits, 5 bits, 3 flags.
 std::string ClassBytes(bool may_be_skipped) {
   const uint32_t name = ((10u << 6 | 12u) << 6 | 19u) << 6 | 53u;

@@ -71,6 +71,8 @@ void AccessControl::SetDefaultPassword(std::string_view password) {
 void AccessControl::Welcome(Client& client) {
   client.user = users_.default_user_pointer();
   client.authenticated = !default_needs_login();
+  client.ever_authenticated |= client.authenticated;
+  client.internal = false;
 }
 
 bool AccessControl::default_needs_login() const {
@@ -81,13 +83,14 @@ bool AccessControl::default_needs_login() const {
 void AccessControl::Become(Client& client, std::shared_ptr<AclUser> user) {
   Tell(engine_, &ServerObserver::OnUserChange, client);
   client.user = std::move(user);
-  client.authenticated = true;
+  client.authenticated = client.ever_authenticated = true;
+  client.internal = false;
 }
 
 void AccessControl::Dismiss(Client& client) {
   Tell(engine_, &ServerObserver::OnUserChange, client);
   client.user = users_.default_user_pointer();
-  client.authenticated = false;
+  client.authenticated = client.internal = false;
   CloseSoon(client);
 }
 

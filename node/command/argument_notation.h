@@ -42,6 +42,7 @@ struct Argument {
   std::string_view token;  // Empty if there is none.
   int key_spec = -1;       // -1 if there is none.
   std::string_view display;
+  std::string_view summary;  // Only modules give one.
   std::string_view since;
   std::string_view deprecated_since;
   bool optional = false;

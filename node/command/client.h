@@ -152,6 +152,12 @@ class Client {
   // Null for what the server does itself: no rules hold for it.
   std::shared_ptr<AclUser> user;
   bool authenticated = true;
+  bool ever_authenticated = false;  // Stays true after RESET.
+  // Another node's module has logged in with the cluster's internal secret.
+  bool internal = false;
+  bool Sees(const Command& command) const {
+    return internal || !Has(command.flags(), Flag::kInternal);
+  }
 
   // Modes.
   int database = 0;

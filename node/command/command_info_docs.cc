@@ -43,6 +43,7 @@ void ReplyArgument(const Argument& argument, Reply& reply) {
   }
   if (argument.key_spec >= 0) map.Value("key_spec_index").Integer(argument.key_spec);
   map.Text("token", argument.token);
+  map.Text("summary", argument.summary);
   map.Text("since", argument.since);
   map.Text("deprecated_since", argument.deprecated_since);
   std::vector<std::string_view> flags;
@@ -82,7 +83,9 @@ void ReplyCommandDocs(const Command& command, Reply& reply) {
       reply.BulkStrings({entry.since, entry.change});
     }
   }
-  if (!row.arguments.empty()) {
+  if (row.argument_tree != nullptr) {
+    ReplyArguments(*row.argument_tree, map.Value("arguments"));
+  } else if (!row.arguments.empty()) {
     const auto arguments = ParseArguments(row.arguments);
     CHECK(arguments.has_value());
     ReplyArguments(*arguments, map.Value("arguments"));

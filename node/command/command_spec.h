@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <initializer_list>
 #include <string_view>
+#include <vector>
 
 #include "absl/types/span.h"
 #include "node/acl/database_spec.h"
@@ -19,6 +20,7 @@
 namespace slotmesh::node {
 
 class CommandContext;
+struct Argument;
 
 // REQUIRES: the dispatcher has checked arity, so args has at least as many words as the row says.
 using Handler = void (*)(CommandContext& ctx, Args args);
@@ -35,7 +37,7 @@ struct Arity {
 };
 
 // Explicit bits; the names in COMMAND INFO stand in command_flags.cc.
-enum class Flag : uint32_t {
+enum class Flag : uint64_t {
   kNone = 0,
   kWrite = 1u << 0,
   kReadOnly = 1u << 1,
@@ -65,17 +67,18 @@ enum class Flag : uint32_t {
   kMovesAcrossDatabases = 1u << 24,  // MOVE, and COPY with DB: TRYAGAIN in an open slot.
   kMigrate = 1u << 25,               // MIGRATE: served here when its slot is open.
   kShardPubSub = 1u << 26,
-  kDeprecated = 1u << 27,       // Doc flag.
-  kSysCmd = 1u << 28,           // Doc flag.
-  kRunsTransaction = 1u << 29,  // EXEC: what the queued commands need, it needs.
-  kWhileSubscribed = 1u << 30,  // A RESP2 client may run it though it has subscriptions.
-  kModule = 1u << 31,           // A module's.
+  kDeprecated = 1u << 27,         // Doc flag.
+  kSysCmd = 1u << 28,             // Doc flag.
+  kRunsTransaction = 1u << 29,    // EXEC: what the queued commands need, it needs.
+  kWhileSubscribed = 1u << 30,    // A RESP2 client may run it though it has subscriptions.
+  kModule = 1u << 31,             // A module's.
+  kInternal = uint64_t{1} << 32,  // Exists only for connections with Client::internal.
 };
 constexpr Flag operator|(Flag a, Flag b) {
-  return static_cast<Flag>(static_cast<uint32_t>(a) | static_cast<uint32_t>(b));
+  return static_cast<Flag>(static_cast<uint64_t>(a) | static_cast<uint64_t>(b));
 }
 constexpr bool Has(Flag set, Flag any_of) {
-  return (static_cast<uint32_t>(set) & static_cast<uint32_t>(any_of)) != 0;
+  return (static_cast<uint64_t>(set) & static_cast<uint64_t>(any_of)) != 0;
 }
 
 // The bits behind these are those of modules (AclCategories).
@@ -112,7 +115,7 @@ constexpr bool Has(Acl set, Acl any_of) {
 }
 constexpr Acl BitOf(size_t category) { return static_cast<Acl>(uint64_t{1} << category); }
 
-// A short list inside a row. Most rows are constexpr; a module's is filled in when it is loaded.
+// A short list inside a row. A module's row borrows a list of any length instead.
 template <typename T, size_t kMax>
 class RowList {
  public:
@@ -120,21 +123,20 @@ class RowList {
   constexpr RowList(std::initializer_list<T> items) {
     for (const T& item : items) items_[size_++] = item;  // Too many items do not compile.
   }
-  // False if there is no room.
-  constexpr bool Add(const T& item) {
-    if (size_ == kMax) return false;
-    items_[size_++] = item;
-    return true;
+  constexpr void Borrow(absl::Span<const T> items) {
+    borrowed_ = items.data();
+    size_ = items.size();
   }
-  constexpr const T* begin() const { return items_.data(); }
-  constexpr const T* end() const { return items_.data() + size_; }
+  constexpr const T* begin() const { return borrowed_ != nullptr ? borrowed_ : items_.data(); }
+  constexpr const T* end() const { return begin() + size_; }
   constexpr size_t size() const { return size_; }
   constexpr bool empty() const { return size_ == 0; }
-  constexpr const T& operator[](size_t i) const { return items_[i]; }
-  constexpr operator absl::Span<const T>() const { return {items_.data(), size_}; }
+  constexpr const T& operator[](size_t i) const { return begin()[i]; }
+  constexpr operator absl::Span<const T>() const { return {begin(), size_}; }
 
  private:
   std::array<T, kMax> items_{};
+  const T* borrowed_ = nullptr;
   size_t size_ = 0;
 };
 
@@ -148,7 +150,8 @@ struct HistoryEntry {
 };
 
 struct CommandSpec {
-  std::string_view name;  // Lower case; of a subcommand the last word only ("get" of CONFIG GET).
+  // Lower case, except in a module's row. Of a subcommand the last word only ("get" of CONFIG GET).
+  std::string_view name;
   Handler handler = nullptr;  // Null for a container without a form of its own.
   Arity arity;
   Flag flags = Flag::kNone;
@@ -172,6 +175,8 @@ struct CommandSpec {
   std::string_view replaced_by;
   RowList<HistoryEntry, 10> history;
   std::string_view arguments;  // In the notation of argument_notation.h; empty if there are none.
+  // Replaces `arguments` in a module's row, whose texts need not fit the notation.
+  const std::vector<Argument>* argument_tree = nullptr;
   absl::Span<const CommandSpec> subcommands;
 };
 

@@ -101,7 +101,7 @@ bool Dispatcher::CheckKnown(Client& client, const Command* command, Args args,
     Reject(client, known, login ? errors::kNoAuth : error);
     return false;
   };
-  if (command == nullptr) {
+  if (command == nullptr || (origin == RequestOrigin::kClient && !client.Sees(*command))) {
     if (origin == RequestOrigin::kClient && IsOfHttp(args[0])) {
       CloseHttpClient(client);
       return false;

@@ -29,7 +29,7 @@ void Dispatcher::TellMonitors(CommandContext& ctx, Args args) {
   const std::string path = client.unix_socket ? StrCat("unix:", engine_.config.unixsocket) : "";
   const std::string_view address = client.unix_socket ? path : client.address;
   engine_.messages.monitors.Show(engine_.clock.WallMicros(),
-                                 {client.database, script ? "lua" : address}, words);
+                                 {client.database, script ? "lua" : address}, ctx.command(), words);
 }
 
 void Dispatcher::RememberRead(CommandContext& ctx, Args args) {

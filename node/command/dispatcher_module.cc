@@ -45,6 +45,7 @@ bool Dispatcher::CheckForModule(Client& client, Args args, const Plan& plan, Mod
     return CheckKnown(client, plan.command, args, RequestOrigin::kModule);
   }
   const Command& command = *plan.command;
+  if (!client.Sees(command)) return refuse(Refusal::kUnknownCommand, UnknownCommand(args));
   const Flag flags = FlagsOf(client, command, args);
   if (!command.spec().arity.Accepts(args.size())) {
     return refuse(Refusal::kWrongArity, WrongArity(command.full_name()));

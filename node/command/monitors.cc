@@ -20,7 +20,7 @@ void Monitors::Forget(Client& client) {
   clients_.erase(std::find(clients_.begin(), clients_.end(), &client));
 }
 
-void Monitors::Show(int64_t wall_micros, const Source& source, Args words) {
+void Monitors::Show(int64_t wall_micros, const Source& source, const Command& command, Args words) {
   constexpr int64_t kMicrosPerSecond = 1'000'000;
   std::string line = absl::StrFormat("+%d.%06d [%d ", wall_micros / kMicrosPerSecond,
                                      wall_micros % kMicrosPerSecond, source.database);
@@ -32,7 +32,7 @@ void Monitors::Show(int64_t wall_micros, const Source& source, Args words) {
   }
   line += "\r\n";
   for (Client* client : clients_) {
-    if (Pushes::Wants(*client)) pushes_.Open(*client).Raw(line);
+    if (Pushes::Wants(*client) && client->Sees(command)) pushes_.Open(*client).Raw(line);
   }
 }
 

@@ -30,7 +30,7 @@ class Monitors {
     std::string_view address;  // "ip:port", "unix:path", "lua".
   };
   // "+seconds.micros [db address] "word" "word" ..." to each.
-  void Show(int64_t wall_micros, const Source& source, Args words);
+  void Show(int64_t wall_micros, const Source& source, const Command& command, Args words);
 
  private:
   Pushes& pushes_;

@@ -232,7 +232,7 @@ absl::Status Registry::Rename(std::string_view from, std::string_view to) {
   if (taken != nullptr && taken != found) {
     return absl::AlreadyExistsError("Target command name already exists");
   }
-  originals_.emplace(found->full_name(), found);
+  originals_.emplace(absl::AsciiStrToLower(found->full_name()), found);
   if (to.empty()) {
     Remove(*found);
     return absl::OkStatus();

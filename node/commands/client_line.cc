@@ -51,7 +51,7 @@ std::string ClientFlagLetters(const Client& client) {
   add(client.readonly, 'r');
   add(client.no_evict, 'e');
   add(client.no_touch, 'T');
-  add(client.import_source, 'I');
+  add(client.import_source || client.internal, 'I');  // Valkey's and Redis's meaning.
   return letters.empty() ? "N" : letters;
 }
 

@@ -19,11 +19,22 @@ namespace slotmesh::node {
 namespace {
 
 // A command by its full name, "get" or "config|get", in any case; null if there is none.
-const Command* FindByFullName(const Registry& registry, std::string_view name) {
+const Command* FindByFullName(CommandContext& ctx, std::string_view name) {
   const size_t bar = name.find('|');
-  if (bar == std::string_view::npos) return registry.Find(name);
-  const Command* container = registry.Find(name.substr(0, bar));
-  return container == nullptr ? nullptr : container->FindSubcommand(name.substr(bar + 1));
+  const Command* command = ctx.engine().registry.Find(name.substr(0, bar));
+  if (command != nullptr && bar != std::string_view::npos) {
+    command = command->FindSubcommand(name.substr(bar + 1));
+  }
+  return command != nullptr && ctx.client().Sees(*command) ? command : nullptr;
+}
+
+// The commands that exist for the client, without subcommands.
+std::vector<const Command*> VisibleCommands(CommandContext& ctx) {
+  std::vector<const Command*> visible;
+  for (const auto& command : ctx.engine().registry.commands()) {
+    if (ctx.client().Sees(*command)) visible.push_back(command.get());
+  }
+  return visible;
 }
 
 // Commands and their subcommands.
@@ -37,7 +48,7 @@ void ForEachCommand(const std::vector<std::unique_ptr<Command>>& commands,
 
 // COMMAND: all of them.
 void CommandAll(CommandContext& ctx, Args args) {
-  const auto& commands = ctx.engine().registry.commands();
+  const std::vector<const Command*> commands = VisibleCommands(ctx);
   ctx.reply().Array(commands.size());
   for (const auto& command : commands) {
     ReplyCommandInfo(*command, ctx.engine().registry.categories(), ctx.reply());
@@ -46,7 +57,7 @@ void CommandAll(CommandContext& ctx, Args args) {
 
 // COMMAND COUNT: without subcommands.
 void CommandCount(CommandContext& ctx, Args args) {
-  ctx.reply().Integer(static_cast<int64_t>(ctx.engine().registry.commands().size()));
+  ctx.reply().Integer(static_cast<int64_t>(VisibleCommands(ctx).size()));
 }
 
 // COMMAND INFO [name ...]: nil for a name that there is not.
@@ -54,7 +65,7 @@ void CommandInfo(CommandContext& ctx, Args args) {
   if (args.size() == 2) return CommandAll(ctx, args);
   ctx.reply().Array(args.size() - 2);
   for (const std::string_view name : args.subspan(2)) {
-    const Command* command = FindByFullName(ctx.engine().registry, name);
+    const Command* command = FindByFullName(ctx, name);
     if (command == nullptr) {
       ctx.reply().Null();
     } else {
@@ -66,11 +77,9 @@ void CommandInfo(CommandContext& ctx, Args args) {
 // COMMAND DOCS [name ...]: names that there are not are left out.
 void CommandDocs(CommandContext& ctx, Args args) {
   std::vector<const Command*> shown;
-  if (args.size() == 2) {
-    for (const auto& command : ctx.engine().registry.commands()) shown.push_back(command.get());
-  }
+  if (args.size() == 2) shown = VisibleCommands(ctx);
   for (const std::string_view name : args.subspan(2)) {
-    const Command* command = FindByFullName(ctx.engine().registry, name);
+    const Command* command = FindByFullName(ctx, name);
     if (command != nullptr) shown.push_back(command);
   }
   ctx.reply().Map(shown.size());
@@ -91,6 +100,7 @@ void CommandList(CommandContext& ctx, Args args) {
                            : Acl::kNone;
   std::vector<std::string_view> names;
   ForEachCommand(ctx.engine().registry.commands(), [&](const Command& command) {
+    if (!ctx.client().Sees(command)) return;
     if (by_module && !EqualsIgnoreCase(args[4], command.spec().module)) return;
     if (by_category && !Has(command.acl(), category)) return;
     if (by_pattern && !GlobMatchesIgnoreCase(args[4], command.full_name())) return;
@@ -108,7 +118,7 @@ bool FindKeysOfWords(CommandContext& ctx, Args words, slots::KeyDetail detail,
     return false;
   };
   const Command* command = ctx.engine().registry.Resolve(words);
-  if (command == nullptr || command->spec().handler == nullptr) {
+  if (command == nullptr || command->spec().handler == nullptr || !ctx.client().Sees(*command)) {
     return refuse(slots::kGetKeysNoSuchCommand);
   }
   const CommandSpec& row = command->spec();

@@ -168,6 +168,14 @@ void SetLateMetadataClasses(CommandContext& ctx, Args args) {
   ctx.reply().Ok();
 }
 
+void MarkInternalClient(CommandContext& ctx, Args args) {
+  if (args.size() == 3 && !EqualsIgnoreCase(args[2], "unmark")) {
+    return ctx.reply().Error(errors::kSyntax);
+  }
+  ctx.client().internal = args.size() == 2;
+  ctx.reply().Ok();
+}
+
 void SetSkipChecksum(CommandContext& ctx, Args args) {
   GenericFamily* state = ctx.family<ServerFamily>().restore;
   if (state != nullptr) state->skip_checksum = IsOn(args[2]);
@@ -415,6 +423,7 @@ constexpr DebugCommand kCommands[] = {
     {"log", 3, 3, &WriteLog},
     {"mallctl", 3, 4, &Mallctl},
     {"mallctl-str", 3, 4, &MallctlText},
+    {"mark-internal-client", 2, 3, &MarkInternalClient},
     {"object", 3, 4, &DebugObject, /*touches_data=*/true},
     {"panic", 2, 2, &Abort},
     {"pause-after-fork", 3, 3, &Accept},

@@ -68,7 +68,6 @@ void Connection::UpdateLimits() {
   limits.bulk_length = config.proto_max_bulk_len;
   limits.query_buffer = config.client_query_buffer_limit;
   limits.authenticated = client_.authenticated;
-  ever_authenticated_ |= client_.authenticated;
   client_.output.set_limit(HardLimit());
 }
 
@@ -491,7 +490,7 @@ bool Connection::PastHardLimit() const {
 }
 
 bool Connection::PastLimitBeforeLogin() const {
-  return !client_.authenticated && !ever_authenticated_ &&
+  return !client_.authenticated && !client_.ever_authenticated &&
          client_.output.size() > kUnsentBeforeLoginMax &&
          server_.engine().access.default_needs_login();
 }

@@ -172,8 +172,7 @@ class Connection : public ClientHost,
   bool deferred_ = false;     // Stands in the server's list.
   std::string_view refusal_;  // See Refuse().
   int64_t over_soft_limit_since_ms_ = 0;
-  bool ever_authenticated_ = false;  // Stays true after RESET.
-  size_t query_peak_ = 0;            // Most that was read at a time, since the last Tidy().
+  size_t query_peak_ = 0;  // Most that was read at a time, since the last Tidy().
 };
 
 }  // namespace slotmesh::node
