@@ -38,7 +38,8 @@ struct RedisModuleBlockedClient {
 
   bool on_keys = false;
   bool on_login = false;
-  bool unblocked = false;  // Waits for the engine to end it.
+  bool in_notification = false;  // The command has written its own reply, which is withheld.
+  bool unblocked = false;        // Waits for the engine to end it.
   // What thread-safe contexts reply.
   slotmesh::node::Client replies;
 

@@ -25,8 +25,8 @@ RedisModuleCtx::~RedisModuleCtx() {
 
 bool RedisModuleCtx::replays() const {
   using slotmesh::node::RequestOrigin;
-  if (command == nullptr) return false;
-  const RequestOrigin origin = command->origin();
+  if (caller() == nullptr) return false;
+  const RequestOrigin origin = caller()->origin();
   return origin == RequestOrigin::kReplication || origin == RequestOrigin::kAof ||
          origin == RequestOrigin::kMigration;
 }

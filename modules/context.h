@@ -52,6 +52,10 @@ struct RedisModuleCtx {
   slotmesh::node::Engine& engine() const { return modules.active_engine(); }
   // True if the command comes from a primary, a file or a slot's previous owner.
   bool replays() const;
+  // `command`, or in a notification the trigger's. May be null.
+  slotmesh::node::CommandContext* caller() const {
+    return trigger != nullptr ? trigger->context : command;
+  }
 
   // With automatic memory on: `thing` is freed at the end of the call unless Untrack comes first.
   void Track(void* thing, void (*free)(void* thing)) {
@@ -72,6 +76,8 @@ struct RedisModuleCtx {
   slotmesh::node::Client* client;
   // Of the command that runs; null outside of commands.
   slotmesh::node::CommandContext* command = nullptr;
+  // In a keyspace notification: the command that caused it. Null otherwise.
+  const slotmesh::node::RunningCommand* trigger = nullptr;
   // Of the script or function that a language of the module's runs; null otherwise.
   slotmesh::node::ScriptRun* script = nullptr;
   slotmesh::node::Args request;  // The words of the command; empty outside of commands.

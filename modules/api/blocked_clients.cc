@@ -3,6 +3,7 @@
 #include "modules/api/blocked_clients.h"
 
 #include <algorithm>
+#include <cerrno>
 #include <memory>
 #include <utility>
 
@@ -18,9 +19,19 @@ namespace slotmesh::modules {
 namespace {
 
 constexpr int64_t kNanosPerMicro = 1000;
+constexpr int64_t kMicrosPerMilli = 1000;
 constexpr int64_t kMillisPerSecond = 1000;
 // Later than anybody waits, and nothing overflows.
 constexpr int64_t kTimeoutMillisMax = int64_t{1} << 52;
+
+// 0 if a notification's callback may block the client of `command`, else the errno.
+int CheckTrigger(node::CommandContext& command) {
+  if (!command.may_block()) return EINVAL;
+  // These commands may still begin a wait of their own.
+  constexpr node::Flag kWaits =
+      node::Flag::kBlocking | node::Flag::kMigrate | node::Flag::kAdmin | node::Flag::kNoScript;
+  return Has(command.command().flags(), kWaits) ? ENOTSUP : 0;
+}
 
 }  // namespace
 
@@ -45,19 +56,23 @@ std::string_view BlockedClientPart::Refusal(RedisModuleCtx& ctx) const {
   if (modules_.engine().script != nullptr) {
     return "ERR Blocking module command called from Lua script";
   }
-  if (ctx.command->may_block()) return {};
-  return ctx.command->origin() == node::RequestOrigin::kExec
+  if (ctx.caller()->may_block()) return {};
+  return ctx.caller()->origin() == node::RequestOrigin::kExec
              ? "ERR Blocking module command called from transaction"
              : "ERR Blocking module command called from a context that cannot wait";
 }
 
 RedisModuleBlockedClient* BlockedClientPart::Block(RedisModuleCtx& ctx, const Callbacks& callbacks,
                                                    int64_t timeout_ms, const Keys* keys) {
-  if (ctx.command == nullptr) return nullptr;
-  node::Client& client = ctx.command->client();
+  node::CommandContext* const command = ctx.caller();
+  errno = command == nullptr ? EINVAL : ctx.trigger != nullptr ? CheckTrigger(*command) : 0;
+  if (errno == 0 && command->client().blocked != 0) errno = ENOTSUP;
+  if (errno != 0) return nullptr;
+  node::Client& client = command->client();
   auto* blocked = new RedisModuleBlockedClient(*ctx.module, client.id());
-  blocked->command = &ctx.command->command();
-  blocked->request = node::OwnedArgs(ctx.request);
+  blocked->command = &command->command();
+  blocked->in_notification = ctx.trigger != nullptr;
+  blocked->request = node::OwnedArgs(blocked->in_notification ? ctx.trigger->args : ctx.request);
   blocked->database = ctx.database;
   blocked->reply_callback = callbacks.reply;
   blocked->timeout_callback = callbacks.timeout;
@@ -77,9 +92,12 @@ RedisModuleBlockedClient* BlockedClientPart::Block(RedisModuleCtx& ctx, const Ca
     return blocked;
   }
   blocked->client = &client;
-  const int64_t deadline_ms =
-      timeout_ms <= 0 ? node::BlockedClients::kNoDeadline
-                      : modules_.engine().now_ms + std::min(timeout_ms, kTimeoutMillisMax);
+  if (blocked->in_notification) client.withheld_from = ctx.trigger->reply_begin;
+  // Rounded up, so that a timer of the same length is due first.
+  const int64_t now_ms =
+      (modules_.engine().clock.WallMicros() + kMicrosPerMilli - 1) / kMicrosPerMilli;
+  const int64_t deadline_ms = timeout_ms <= 0 ? node::BlockedClients::kNoDeadline
+                                              : now_ms + std::min(timeout_ms, kTimeoutMillisMax);
   Wait(*blocked, deadline_ms, keys);
   return blocked;
 }
@@ -162,11 +180,20 @@ bool BlockedClientPart::Attempt(RedisModuleBlockedClient& blocked, std::string_v
   return true;
 }
 
+bool BlockedClientPart::IsUnblockedByDueTimers(RedisModuleBlockedClient& blocked) {
+  // CLIENT UNBLOCK also leads here, and timers do not fire within commands.
+  if (blocked.on_keys || modules_.engine().running.client != nullptr) return false;
+  FireDueTimers(modules_);
+  const std::lock_guard guard(mutex_);
+  return std::erase(unblocked_, &blocked) != 0;
+}
+
 void BlockedClientPart::TimeOut(RedisModuleBlockedClient& blocked) {
+  if (IsUnblockedByDueTimers(blocked)) return Answer(blocked);
   node::Client& client = *blocked.client;
   if (blocked.timeout_callback != nullptr) {
     (void)Call(blocked, blocked.timeout_callback, &RedisModuleCtx::is_timeout_callback);
-  } else {
+  } else if (!blocked.in_notification) {
     client.reply().NullArray();
   }
   Account(blocked, client);
@@ -271,15 +298,22 @@ void BlockedClientPart::End(RedisModuleBlockedClient& blocked) {
     (void)modules_.engine().blocked.Complete(blocked.ticket, [](node::Client&) {});
     return;
   }
-  (void)modules_.engine().blocked.Complete(blocked.ticket, [&](node::Client& client) {
-    if (blocked.reply_callback != nullptr) {
-      (void)Call(blocked, blocked.reply_callback, &RedisModuleCtx::is_reply_callback);
-    }
-    FreePrivateData(blocked);
-    client.reply().Raw(blocked.replies.output.ToString());
-    Account(blocked, client);
-    Delete(blocked);
-  });
+  if (modules_.engine().blocked.Complete(blocked.ticket, [&](node::Client&) { Answer(blocked); }))
+    return;
+  // The wait has already ended with an error: CLIENT UNBLOCK, or a change of role.
+  blocked.client = nullptr;
+  End(blocked);
+}
+
+void BlockedClientPart::Answer(RedisModuleBlockedClient& blocked) {
+  node::Client& client = *blocked.client;
+  if (blocked.reply_callback != nullptr) {
+    (void)Call(blocked, blocked.reply_callback, &RedisModuleCtx::is_reply_callback);
+  }
+  FreePrivateData(blocked);
+  client.reply().Raw(blocked.replies.output.ToString());
+  Account(blocked, client);
+  Delete(blocked);
 }
 
 void BlockedClientPart::Delete(RedisModuleBlockedClient& blocked) {

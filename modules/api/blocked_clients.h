@@ -37,7 +37,8 @@ class BlockedClientPart : public ModulePart {
   void Forget(Module& module) override;
 
   // The command of `ctx` will be ended later. What may not wait gets an error instead; the handle
-  // is then one of nobody. Null: there is no command. `keys` may be null.
+  // is then one of nobody. Null, with errno: there is no command that could wait. `keys` may be
+  // null.
   RedisModuleBlockedClient* Block(RedisModuleCtx& ctx, const Callbacks& callbacks,
                                   int64_t timeout_ms, const Keys* keys);
   // The same for AUTH or HELLO, which runs again when the module has decided (UserPart).
@@ -64,6 +65,9 @@ class BlockedClientPart : public ModulePart {
   void Enqueue(RedisModuleBlockedClient& blocked);
   void EndUnblocked();
   void End(RedisModuleBlockedClient& blocked);
+  // Writes the reply of a client that its module has unblocked.
+  void Answer(RedisModuleBlockedClient& blocked);
+  bool IsUnblockedByDueTimers(RedisModuleBlockedClient& blocked);
   void Delete(RedisModuleBlockedClient& blocked);
 
   Modules& modules_;

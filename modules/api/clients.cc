@@ -17,7 +17,11 @@ namespace {
 constexpr uint64_t kInfoVersion = 1;
 
 unsigned long long GetClientId(RedisModuleCtx* ctx) noexcept {
-  return ctx->client == nullptr ? 0 : ctx->client->id();
+  node::CommandContext* const command = ctx->caller();
+  // What RedisModule_IsAOFClient tests for.
+  if (command != nullptr && command->origin() == node::RequestOrigin::kAof) return UINT64_MAX;
+  if (ctx->client != nullptr) return ctx->client->id();
+  return command == nullptr ? 0 : command->client().id();
 }
 
 node::Client* FindClient(uint64_t id) {

@@ -64,10 +64,11 @@ int SelectDb(RedisModuleCtx* ctx, int database) noexcept {
 }
 
 int CallerFlags(const RedisModuleCtx& ctx) {
-  if (ctx.client == nullptr) return 0;
+  node::CommandContext* const command = ctx.caller();
+  if (ctx.client == nullptr && command == nullptr) return 0;
   int flags = 0;
-  node::Client& client = *ctx.client;
-  if (ctx.command != nullptr && !ctx.command->may_block()) {
+  node::Client& client = ctx.client != nullptr ? *ctx.client : command->client();
+  if (command != nullptr && !command->may_block()) {
     flags |= REDISMODULE_CTX_FLAGS_DENY_BLOCKING;
   }
   const bool imports = &ctx.engine() != &ctx.modules.engine();

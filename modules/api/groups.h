@@ -69,6 +69,8 @@ void AddTimerPart(Modules& modules);
 void AddUserPart(Modules& modules);
 void AddAllParts(Modules& modules);
 
+void FireDueTimers(Modules& modules);
+
 // The client has another user now, or none: the module that set its user is told.
 void TellUserChange(Modules& modules, uint64_t client_id);
 

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/container/node_hash_set.h"
 #include "modules/api/groups.h"
 #include "modules/context.h"
 #include "modules/modules.h"
@@ -15,11 +16,23 @@
 #include "node/command/notify.h"
 #include "node/command/request_filter.h"
 #include "node/journal/journal.h"
+#include "slots/strings.h"
 
 namespace slotmesh::modules {
 namespace {
 
-constexpr int kAllClasses = (REDISMODULE_NOTIFY_NEW << 1) - 1;
+constexpr int kAllClasses = (REDISMODULE_NOTIFY_ARRAY << 1) - 1;
+
+// One of the two callbacks is set.
+struct Subscription {
+  bool operator==(const Subscription&) const = default;
+
+  Module* module = nullptr;
+  int types = 0;
+  int flags = 0;  // REDISMODULE_NOTIFY_FLAG_*
+  RedisModuleNotificationFunc callback = nullptr;
+  RedisModuleNotificationWithSubkeysFunc with_subkeys = nullptr;
+};
 
 class NotificationPart : public ModulePart, public node::NotifyListener, public node::UnitEnd {
  public:
@@ -27,36 +40,45 @@ class NotificationPart : public ModulePart, public node::NotifyListener, public 
     modules.engine().unit_end = this;
   }
   ~NotificationPart() override {
+    ReleaseKeys();
     modules_.engine().unit_end = nullptr;
     modules_.engine().notifier.set_module_listener(nullptr, 0);
   }
 
   void Forget(Module& module) override {
-    std::erase_if(subscribers_, [&](const Subscriber& one) { return one.module == &module; });
+    RemoveIf([&](const Subscription& one) { return one.module == &module; });
     for (Job& job : jobs_) {
       if (job.module == &module) Free(job);
     }
     std::erase_if(jobs_, [&](const Job& job) { return job.module == &module; });
-    Attach();
   }
 
-  void Subscribe(Module* module, int types, RedisModuleNotificationFunc callback) {
-    subscribers_.push_back({module, types, callback});
+  void Subscribe(const Subscription& subscription) {
+    subscribers_.push_back({subscription});
     Attach();
+  }
+  // False if nothing matched. A callback may call this, so removed subscribers stay in place for
+  // now.
+  bool RemoveIf(absl::FunctionRef<bool(const Subscription&)> matches) {
+    bool any = false;
+    for (Subscriber& one : subscribers_) {
+      if (!matches(one)) continue;
+      one.types = 0;
+      any = true;
+    }
+    Attach();
+    return any;
   }
 
   void OnEvent(const node::KeyEvent& event) override {
-    for (size_t i = 0; i < subscribers_.size(); ++i) {
-      // An event of several classes comes as the first that the module has asked for.
-      const int types = subscribers_[i].types & static_cast<int>(event.kind);
-      if (types == 0) continue;
-      // A module hears nothing of what it does itself in here, unless it wants to.
-      if (subscribers_[i].active > 0 &&
-          !subscribers_[i].module->HasOption(Module::kNestedNotifications)) {
-        continue;
-      }
-      Tell(i, types & -types, event);
-    }
+    for (size_t i = 0; i < subscribers_.size(); ++i) Tell(i, event);
+  }
+
+  // A module's own event. Subscribers get `event.name`, a C string, at the module's address.
+  void Send(node::Notifier& notifier, const node::KeyEvent& event) {
+    const char* const outer = std::exchange(sent_name_, event.name.data());
+    notifier.Notify(event);
+    sent_name_ = outer;
   }
 
   struct Job {
@@ -80,7 +102,7 @@ class NotificationPart : public ModulePart, public node::NotifyListener, public 
     jobs_.push_back(job);
   }
   // UnitEnd.
-  bool pending() const override { return !jobs_.empty() && !running_; }
+  bool pending() const override { return (!jobs_.empty() || !keys_.empty()) && !running_; }
   void Run() override {
     running_ = true;
     while (!jobs_.empty()) {
@@ -92,30 +114,76 @@ class NotificationPart : public ModulePart, public node::NotifyListener, public 
       });
       Free(job);
     }
+    ReleaseKeys();
     running_ = false;
   }
 
  private:
-  struct Subscriber {
-    Module* module = nullptr;
-    int types = 0;
-    RedisModuleNotificationFunc callback = nullptr;
-    int active = 0;
+  struct Subscriber : Subscription {
+    int active = 0;  // Calls of its callback that are under way.
   };
 
-  void Tell(size_t index, int type, const node::KeyEvent& event) {
+  // Modules compare event names by address, so each name has one address for good.
+  const char* Intern(std::string_view name) {
+    if (name.data() == sent_name_) return sent_name_;
+    const auto found = names_.find(ToAbsl(name));
+    return (found != names_.end() ? found : names_.emplace(name).first)->c_str();
+  }
+
+  void Tell(size_t index, const node::KeyEvent& event) {
     const Subscriber subscriber = subscribers_[index];
+    const int types = subscriber.types & static_cast<int>(event.kind);
+    if (types == 0) return;
+    // A module hears nothing of what it does itself in here, unless it wants to.
+    if (subscriber.active > 0 && !subscriber.module->HasOption(Module::kNestedNotifications)) {
+      return;
+    }
+    if ((subscriber.flags & REDISMODULE_NOTIFY_FLAG_SUBKEYS_REQUIRED) != 0 &&
+        event.fields.empty()) {
+      return;
+    }
+    node::Engine& engine = modules_.engine();
+    // A key that expired now would be freed under the command that is changing it.
+    const node::ExpiryMode expiry_mode = engine.keyspace.expiry_mode();
+    engine.keyspace.set_expiry_mode(node::ExpiryMode::kIgnore);
     ++subscribers_[index].active;
-    const std::string name(event.name);
-    auto* key_string = new RedisModuleString(event.key);
-    RedisModuleCtx ctx(modules_, subscriber.module, RedisModuleCtx::Kind::kCallback, nullptr);
-    ctx.database = event.database;
-    const node::JournalScope unit(modules_.engine().journal);
-    (void)subscriber.callback(&ctx, type, name.c_str(), key_string);
-    ctx.FreeTracked();
-    key_string->Release();
-    modules_.TouchKeyspace();
+    ++depth_;
+    // An event of several classes comes as the first that the module has asked for.
+    Call(subscriber, types & -types, event);
+    --depth_;
     --subscribers_[index].active;
+    engine.keyspace.set_expiry_mode(expiry_mode);
+  }
+
+  void Call(const Subscription& to, int type, const node::KeyEvent& event) {
+    const node::RunningCommand trigger = modules_.engine().running;
+    RedisModuleCtx ctx(modules_, to.module, RedisModuleCtx::Kind::kCallback, nullptr);
+    ctx.database = event.database;
+    if (trigger.context != nullptr) ctx.trigger = &trigger;
+    auto* key = new RedisModuleString(event.key);
+    const node::JournalScope unit(modules_.engine().journal);
+    modules_.TouchKeyspace();
+    if (to.callback != nullptr) {
+      (void)to.callback(&ctx, type, Intern(event.name), key);
+    } else {
+      std::vector<std::string_view> fields;
+      for (size_t i = 0; i < event.fields.words.size(); i += event.fields.step) {
+        fields.push_back(event.fields.words[i]);
+      }
+      RedisModuleString** subkeys = modules_.arg_frames().Push(fields);
+      to.with_subkeys(&ctx, type, Intern(event.name), key, fields.empty() ? nullptr : subkeys,
+                      static_cast<int>(fields.size()));
+      modules_.arg_frames().Pop();
+    }
+    ctx.FreeTracked();
+    modules_.TouchKeyspace();
+    if (ctx.trigger == nullptr || type == REDISMODULE_NOTIFY_LOADED) return key->Release();
+    keys_.push_back(key);
+  }
+
+  void ReleaseKeys() {
+    for (RedisModuleString* key : keys_) key->Release();
+    keys_.clear();
   }
 
   static void Free(Job& job) {
@@ -123,6 +191,9 @@ class NotificationPart : public ModulePart, public node::NotifyListener, public 
   }
 
   void Attach() {
+    if (depth_ == 0) {
+      std::erase_if(subscribers_, [](const Subscriber& one) { return one.types == 0; });
+    }
     uint32_t classes = 0;
     for (const Subscriber& one : subscribers_) classes |= static_cast<uint32_t>(one.types);
     modules_.engine().notifier.set_module_listener(subscribers_.empty() ? nullptr : this, classes);
@@ -130,24 +201,62 @@ class NotificationPart : public ModulePart, public node::NotifyListener, public 
 
   Modules& modules_;
   std::vector<Subscriber> subscribers_;
+  int depth_ = 0;  // Callbacks that are under way.
+  absl::node_hash_set<std::string> names_;
+  const char* sent_name_ = nullptr;
+  // Key names live until the command ends: modules keep that of rename_from until rename_to.
+  std::vector<RedisModuleString*> keys_;
   std::deque<Job> jobs_;
   bool running_ = false;
 };
 
 int SubscribeToKeyspaceEvents(RedisModuleCtx* ctx, int types,
                               RedisModuleNotificationFunc callback) noexcept {
-  ctx->modules.part<NotificationPart>().Subscribe(ctx->module, types, callback);
+  ctx->modules.part<NotificationPart>().Subscribe(
+      {.module = ctx->module, .types = types, .callback = callback});
   return REDISMODULE_OK;
 }
 
-int NotifyKeyspaceEvent(RedisModuleCtx* ctx, int type, const char* event,
-                        RedisModuleString* key) noexcept {
+int SubscribeToKeyspaceEventsWithSubkeys(RedisModuleCtx* ctx, int types, int flags,
+                                         RedisModuleNotificationWithSubkeysFunc callback) noexcept {
+  ctx->modules.part<NotificationPart>().Subscribe(
+      {.module = ctx->module, .types = types, .flags = flags, .with_subkeys = callback});
+  return REDISMODULE_OK;
+}
+
+int Unsubscribe(RedisModuleCtx* ctx, Subscription subscription) {
+  if (ctx == nullptr) return REDISMODULE_ERR;
+  subscription.module = ctx->module;
+  const bool removed = ctx->modules.part<NotificationPart>().RemoveIf(
+      [&](const Subscription& one) { return one == subscription; });
+  return removed ? REDISMODULE_OK : REDISMODULE_ERR;
+}
+int UnsubscribeFromKeyspaceEvents(RedisModuleCtx* ctx, int types,
+                                  RedisModuleNotificationFunc callback) noexcept {
+  return Unsubscribe(ctx, {.types = types, .callback = callback});
+}
+int UnsubscribeFromKeyspaceEventsWithSubkeys(
+    RedisModuleCtx* ctx, int types, int flags,
+    RedisModuleNotificationWithSubkeysFunc callback) noexcept {
+  return Unsubscribe(ctx, {.types = types, .flags = flags, .with_subkeys = callback});
+}
+
+int NotifyKeyspaceEventWithSubkeys(RedisModuleCtx* ctx, int type, const char* event,
+                                   RedisModuleString* key, RedisModuleString** subkeys,
+                                   int count) noexcept {
+  std::vector<std::string_view> fields;
+  for (int i = 0; subkeys != nullptr && i < count; ++i) fields.push_back(subkeys[i]->view());
   // Kept: a listener's own strings may be this one.
   key->Retain();
-  ctx->engine().notifier.Notify(static_cast<node::NotifyFlag>(type), event, key->view(),
-                                ctx->database);
+  ctx->modules.part<NotificationPart>().Send(
+      ctx->engine().notifier,
+      {static_cast<node::NotifyFlag>(type), event, key->view(), ctx->database, {fields}});
   key->Release();
   return REDISMODULE_OK;
+}
+int NotifyKeyspaceEvent(RedisModuleCtx* ctx, int type, const char* event,
+                        RedisModuleString* key) noexcept {
+  return NotifyKeyspaceEventWithSubkeys(ctx, type, event, key, nullptr, 0);
 }
 
 int GetNotifyKeyspaceEvents() noexcept {
@@ -174,6 +283,10 @@ const ApiEntry kFunctions[] = {
     {"GetNotifyKeyspaceEvents", &GetNotifyKeyspaceEvents},
     {"GetKeyspaceNotificationFlagsAll", &GetKeyspaceNotificationFlagsAll},
     {"AddPostNotificationJob", &AddPostNotificationJob},
+    {"SubscribeToKeyspaceEventsWithSubkeys", &SubscribeToKeyspaceEventsWithSubkeys},
+    {"UnsubscribeFromKeyspaceEvents", &UnsubscribeFromKeyspaceEvents},
+    {"UnsubscribeFromKeyspaceEventsWithSubkeys", &UnsubscribeFromKeyspaceEventsWithSubkeys},
+    {"NotifyKeyspaceEventWithSubkeys", &NotifyKeyspaceEventWithSubkeys},
 };
 
 }  // namespace

@@ -51,6 +51,17 @@ class TimerPart : public ModulePart {
   int64_t NowNanos() const { return modules_.engine().clock.MonotonicNanos(); }
   int64_t NowMillis() const { return NowNanos() / kNanosPerMilli; }
 
+  void FireDue() {
+    const int64_t now_ms = NowMillis();
+    const auto before = timers_.last_id();
+    while (const std::optional<ModuleTimer> timer = timers_.TakeDue(now_ms, before)) {
+      modules_.CallBack(timer->module, [&](RedisModuleCtx& ctx) {
+        ctx.database = timer->database;
+        timer->callback(&ctx, timer->data);
+      });
+    }
+  }
+
  private:
   // Asks for a call at the first deadline, unless one comes by then anyway.
   void Arm() {
@@ -63,17 +74,6 @@ class TimerPart : public ModulePart {
       modules_.RunOutsideRequests([this] { FireDue(); });
       Arm();
     });
-  }
-
-  void FireDue() {
-    const int64_t now_ms = NowMillis();
-    const auto before = timers_.last_id();
-    while (const std::optional<ModuleTimer> timer = timers_.TakeDue(now_ms, before)) {
-      modules_.CallBack(timer->module, [&](RedisModuleCtx& ctx) {
-        ctx.database = timer->database;
-        timer->callback(&ctx, timer->data);
-      });
-    }
   }
 
   Modules& modules_;
@@ -119,6 +119,8 @@ const ApiEntry kFunctions[] = {
 }  // namespace
 
 ApiGroup TimerFunctions() { return kFunctions; }
+
+void FireDueTimers(Modules& modules) { modules.part<TimerPart>().FireDue(); }
 
 void AddTimerPart(Modules& modules) { modules.AddPart(std::make_unique<TimerPart>(modules)); }
 

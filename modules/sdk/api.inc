@@ -404,6 +404,10 @@ SLOTMESH_MODULE_FUNCTION(int, AddPostNotificationJob, (RedisModuleCtx *ctx, Redi
 SLOTMESH_MODULE_FUNCTION(int, GetNotifyKeyspaceEvents, (void), SLOTMESH_MODULE_UNCHECKED)
 SLOTMESH_MODULE_FUNCTION(int, NotifyKeyspaceEvent, (RedisModuleCtx *ctx, int type, const char *event, RedisModuleString *key), SLOTMESH_MODULE_UNCHECKED)
 SLOTMESH_MODULE_FUNCTION(int, SubscribeToKeyspaceEvents, (RedisModuleCtx *ctx, int types, RedisModuleNotificationFunc cb), SLOTMESH_MODULE_UNCHECKED)
+SLOTMESH_MODULE_FUNCTION(int, NotifyKeyspaceEventWithSubkeys, (RedisModuleCtx *ctx, int type, const char *event, RedisModuleString *key, RedisModuleString **subkeys, int count), SLOTMESH_MODULE_UNCHECKED)
+SLOTMESH_MODULE_FUNCTION(int, SubscribeToKeyspaceEventsWithSubkeys, (RedisModuleCtx *ctx, int types, int flags, RedisModuleNotificationWithSubkeysFunc callback), SLOTMESH_MODULE_UNCHECKED)
+SLOTMESH_MODULE_FUNCTION(int, UnsubscribeFromKeyspaceEvents, (RedisModuleCtx *ctx, int types, RedisModuleNotificationFunc callback), SLOTMESH_MODULE_UNCHECKED)
+SLOTMESH_MODULE_FUNCTION(int, UnsubscribeFromKeyspaceEventsWithSubkeys, (RedisModuleCtx *ctx, int types, int flags, RedisModuleNotificationWithSubkeysFunc callback), SLOTMESH_MODULE_UNCHECKED)
 
 // pubsub
 SLOTMESH_MODULE_FUNCTION(int, PublishMessage, (RedisModuleCtx *ctx, RedisModuleString *channel, RedisModuleString *message), SLOTMESH_MODULE_UNCHECKED)

@@ -130,6 +130,7 @@ class BlockedClients {
 
   void Erase(Waits::iterator wait) {
     wait->second.client->blocked = 0;
+    wait->second.client->withheld_from = UINT64_MAX;
     if (wait->second.client->id() != 0) --with_connection_;
     deadlines_.erase({wait->second.deadline_ms, wait->first});
     const OnEnd on_end = std::move(wait->second.on_end);

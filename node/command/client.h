@@ -190,6 +190,8 @@ class Client {
   OwnedArgs parked;
   // The ticket of a command whose reply comes later (BlockedClients), 0 if there is none.
   uint64_t blocked = 0;
+  // Output from this position on is not sent: a module blocked the client in a notification.
+  uint64_t withheld_from = UINT64_MAX;
   // The request that runs (or is parked) has waited for keys before and runs again from its start:
   // what its first run settled holds on. See KeyWaiters.
   struct Rerun {

@@ -311,7 +311,8 @@ uint64_t Dispatcher::Call(Client& client, const Command& command, Args args, Req
   const bool no_touch = client.no_touch;  // The command may be the one that ends it.
   if (no_touch) [[unlikely]]
     engine_.keyspace.set_touching(false);
-  const RunningCommand outer = std::exchange(engine_.running, {&client, args, &outer});
+  const RunningCommand outer =
+      std::exchange(engine_.running, {&client, args, &outer, &ctx, reply_begin});
   const ExpiryMode usual_expiry = engine_.keyspace.expiry_mode();
   const ExpiryMode expiry = ExpiryModeOf(engine_, client, command);
   if (expiry != usual_expiry) [[unlikely]]

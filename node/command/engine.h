@@ -37,6 +37,7 @@ namespace slotmesh::node {
 
 class AccessControl;
 class ClientLimit;
+class CommandContext;
 class HotKeys;
 class RequestFilter;
 class ServerObserver;
@@ -54,6 +55,8 @@ struct RunningCommand {
   const Client* client = nullptr;  // Null: nothing.
   Args args;
   const RunningCommand* outer = nullptr;  // What runs it: a script's, a module's, EXEC.
+  CommandContext* context = nullptr;
+  uint64_t reply_begin = 0;  // Where its reply starts in the client's output.
 };
 
 struct Engine {

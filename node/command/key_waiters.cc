@@ -47,20 +47,21 @@ void KeyWaiters::Forget(uint64_t place) {
   waiters_.erase(waiter);
 }
 
-void KeyWaiters::MarkReady(int database, const std::string& key, Queue& queue) {
+void KeyWaiters::MarkReady(int database, const std::string& key, Queue& queue, bool signal) {
   if (tried_ != nullptr && tried_->database == database && tried_->key == key) {
     touched_by_try_ = true;
     return;
   }
+  queue.signalled |= signal;
   if (std::exchange(queue.ready, true)) return;
   ready_.push_back({database, key, 0, 0});
 }
 
-void KeyWaiters::OnTouchedSlow(int database, std::string_view key) {
+void KeyWaiters::OnTouchedSlow(int database, std::string_view key, bool signal) {
   const auto queues = queues_.find(database);
   if (queues == queues_.end()) return;
   const auto queue = queues->second.find(ToAbsl(key));
-  if (queue != queues->second.end()) MarkReady(database, queue->first, queue->second);
+  if (queue != queues->second.end()) MarkReady(database, queue->first, queue->second, signal);
 }
 
 void KeyWaiters::TouchAll(int database, KeyTest affected) {
@@ -103,6 +104,7 @@ const KeyWaiters::Waiter* KeyWaiters::NextOf(ReadyKey& key) {
   // From the first look on a touch makes the key ready once more.
   if (key.last == 0) {
     queue->second.ready = false;
+    key.signalled = std::exchange(queue->second.signalled, false);
     key.last = last_place_;
   }
   const auto& waiters = queue->second.waiters;
@@ -123,6 +125,7 @@ bool KeyWaiters::IsReady(const Waiter& waiter, const ReadyKey& key, ReadyTest re
 
 bool KeyWaiters::TakeFrom(ReadyKey& key, ReadyTest ready, Turn* turn) {
   while (const Waiter* waiter = NextOf(key)) {
+    if (waiter->attempt != nullptr && !key.signalled) continue;
     if (!IsReady(*waiter, key, ready)) continue;
     const auto found = waiters_.find(key.served);
     if (found == waiters_.end()) continue;

@@ -80,9 +80,13 @@ class KeyWaiters {
   // Copies request and keys (of the client's database). REQUIRES: CommandContext::may_block().
   void Wait(Client& client, Args request, Args keys, Wish wish);
 
-  // The key was created, changed or removed.
+  // The key was created, replaced or removed, or somebody signals it.
   void OnTouched(int database, std::string_view key) {
     if (!waiters_.empty()) OnTouchedSlow(database, key);
+  }
+  // The key's value was changed in place. Waits with an attempt of their own ignore that.
+  void OnChanged(int database, std::string_view key) {
+    if (!waiters_.empty()) OnTouchedSlow(database, key, /*signal=*/false);
   }
   // The same of all keys of `database` for which `affected` says so.
   void TouchAll(int database, KeyTest affected);
@@ -107,6 +111,7 @@ class KeyWaiters {
   struct Queue {
     std::map<uint64_t, Waiter*> waiters;  // By place.
     bool ready = false;                   // Stands in ready_.
+    bool signalled = false;               // By OnTouched, since it was last looked at.
   };
   using Queues = absl::flat_hash_map<std::string, Queue>;
   struct ReadyKey {
@@ -114,10 +119,11 @@ class KeyWaiters {
     std::string key;
     uint64_t served = 0;  // The last place that was looked at.
     uint64_t last = 0;    // Places that came after the key was first looked at wait on.
+    bool signalled = false;
   };
 
-  void OnTouchedSlow(int database, std::string_view key);
-  void MarkReady(int database, const std::string& key, Queue& queue);
+  void OnTouchedSlow(int database, std::string_view key, bool signal = true);
+  void MarkReady(int database, const std::string& key, Queue& queue, bool signal = true);
   void Forget(uint64_t place);
   bool TakeFrom(ReadyKey& key, ReadyTest ready, Turn* turn);
   // The next in the key's queue, after those that were looked at; null if there is none.

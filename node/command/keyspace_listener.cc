@@ -63,11 +63,13 @@ void KeyspaceListener::OnTouched(int database, const HashedKey& key) {
 
 void KeyspaceListener::OnCreated(int database, const HashedKey& key) {
   OnTouched(database, key);
+  engine_.key_waiters.OnTouched(database, key.bytes);
   if (IsCommands()) engine_.notifier.Note(kNotifyNew, "new", key.bytes, database);
 }
 
 void KeyspaceListener::OnOverwritten(int database, const HashedKey& key, bool type_changed) {
   OnTouched(database, key);
+  engine_.key_waiters.OnTouched(database, key.bytes);
   if (!IsCommands()) return;
   engine_.notifier.Note(kNotifyOverwritten, "overwritten", key.bytes, database);
   if (type_changed) {
@@ -81,7 +83,15 @@ void KeyspaceListener::OnTouchedByItself(int database, const HashedKey& key) {
 }
 
 void KeyspaceListener::TellWaitersAndWatchers(int database, const HashedKey& key) {
-  engine_.key_waiters.OnTouched(database, key.bytes);
+  if (engine_.key_waiters.size() > 0) {
+    // Modules that wait for a key expect a call when it goes and when a stream grows.
+    const Entry* entry = engine_.keyspace.database(database).FindRaw(key);
+    if (entry == nullptr || entry->kind() == ValueKind::kStream) {
+      engine_.key_waiters.OnTouched(database, key.bytes);
+    } else {
+      engine_.key_waiters.OnChanged(database, key.bytes);
+    }
+  }
   engine_.watches.Touch(database, key.bytes, [&](int, std::string_view) {
     return engine_.keyspace.database(database).ContainsRaw(key);
   });

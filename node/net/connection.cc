@@ -431,8 +431,9 @@ bool Connection::SendAll() {
     }
     if (output.empty()) return HasSent();
     const uint64_t sent_before = output.end_position() - output.size();
-    if (sent_before >= held_.limit()) return HasSent();
-    uint64_t may_leave = held_.limit() - sent_before;
+    const uint64_t limit = std::min(held_.limit(), client_.withheld_from);
+    if (sent_before >= limit) return HasSent();
+    uint64_t may_leave = limit - sent_before;
     std::array<std::string_view, OutputBuffer::kPartsMax> parts;
     std::array<iovec, OutputBuffer::kPartsMax> pieces;
     const size_t parts_there = output.Peek(absl::MakeSpan(parts));
