@@ -27,8 +27,15 @@ struct ApiEntry {
         function(reinterpret_cast<void*>(api_function)),
         type(typeid(Result(*)(Args..., ...))) {}
 
+  // For a name whose meaning or signature differs between Redis and Valkey.
+  ApiEntry(std::string_view api_name, auto* of_redis, auto* of_valkey)
+      : ApiEntry(api_name, of_redis) {
+    valkey_function = ApiEntry(api_name, of_valkey).function;
+  }
+
   std::string_view name;
   void* function;
+  void* valkey_function = function;  // The answer for ValkeyModule_<name>.
   std::type_index type;
 };
 

@@ -10,6 +10,8 @@
 #include <string_view>
 #include <vector>
 
+#include "slots/slot_set.h"
+
 namespace slotmesh::modules {
 
 class ClusterView {
@@ -30,6 +32,10 @@ class ClusterView {
   virtual std::vector<Node> Nodes() const = 0;
   // The oldest protocol version (gossip/bus/frame.h) that a member is known to speak.
   virtual uint32_t protocol() const = 0;
+  // The slots of this node's shard.
+  virtual slots::SlotSet LocalSlots() const = 0;
+  // True for these slots and for one that SETSLOT IMPORTING has opened.
+  virtual bool HasKeysOf(slots::Slot slot) const = 0;
   // The password of AUTH "internal connection", equal on all members. Empty if the cluster has no
   // secret that is safe to grant all rights by.
   virtual std::string InternalSecret() const = 0;

@@ -123,6 +123,10 @@ void RunModuleCommand(node::CommandContext& ctx, node::Args args) {
   if (&ctx.engine() != &modules.active_engine()) [[unlikely]] {
     return modules.RunOn(ctx.engine(), [&] { RunModuleCommand(ctx, args); });
   }
+  if (modules.backlog() != nullptr && command.module->follows_keys) [[unlikely]] {
+    const bool staged = &ctx.engine() != &modules.engine();
+    if (!staged && modules.backlog()->Delays(ctx, args)) return;
+  }
   RedisModuleCtx context(modules, command.module, RedisModuleCtx::Kind::kCommand, &ctx.client());
   context.command = &ctx;
   context.request = args;

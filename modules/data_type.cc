@@ -263,6 +263,14 @@ absl::StatusOr<std::unique_ptr<node::KeyMetadata>> TypeTable::LoadKeyMetadata(
   return modules_.part<MetadataClasses>().Load(reader);
 }
 
+bool TypeTable::wants_unlink() const {
+  return has_key_metadata() ||
+         std::any_of(types_.begin(), types_.end(), [](const RedisModuleType* type) {
+           return type->has_values() &&
+                  (type->methods.unlink != nullptr || type->methods.unlink2 != nullptr);
+         });
+}
+
 bool TypeTable::has_aux() const {
   return std::any_of(types_.begin(), types_.end(), [](const RedisModuleType* type) {
     return type->methods.aux_save != nullptr || type->methods.aux_save2 != nullptr;

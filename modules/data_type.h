@@ -152,6 +152,8 @@ class TypeTable : public ModulePart, public node::ModuleValues {
   void SaveAux(Part part, node::RdbWriter& writer) override;
   bool has_values() const override;
   bool has_aux() const override;
+  // True if a value or key metadata that exists may have an unlink callback.
+  bool wants_unlink() const;
   bool has_key_metadata() const override;
   absl::StatusOr<std::unique_ptr<node::KeyMetadata>> LoadKeyMetadata(
       node::RdbReader& reader) override;

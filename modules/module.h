@@ -47,8 +47,9 @@ class Module {
   void* library = nullptr;  // Of dlopen; null of one that is built in.
   bool loading = true;      // OnLoad runs.
   bool unloaded = false;
-  size_t categories = 0;  // Of commands, that it has added.
-  int calls = 0;          // Of its code, under way on the engine thread (RM_Call's depth).
+  bool follows_keys = false;  // It has subscribed to keyspace notifications.
+  size_t categories = 0;      // Of commands, that it has added.
+  int calls = 0;              // Of its code, under way on the engine thread (RM_Call's depth).
   std::vector<std::unique_ptr<RedisModuleCommand>> commands;  // Subcommands too.
 };
 

@@ -74,7 +74,7 @@ Modules::Modules(Host host)
   for (const ApiGroup group : AllGroups()) {
     for (const ApiEntry& entry : group) {
       functions_.emplace(StrCat(kRedisPrefix, entry.name), entry.function);
-      functions_.emplace(StrCat(kValkeyPrefix, entry.name), entry.function);
+      functions_.emplace(StrCat(kValkeyPrefix, entry.name), entry.valkey_function);
     }
   }
   SetTheModules(this);

@@ -101,6 +101,16 @@ class ModulePart {
   virtual void Forget(Module& module) = 0;
 };
 
+// Keyspace notifications that modules have not received yet (api/moved_keys.h).
+class NotificationBacklog {
+ public:
+  // True if the command must not run now. Its client then waits and runs it again.
+  virtual bool Delays(node::CommandContext& ctx, node::Args args) = 0;
+
+ protected:
+  ~NotificationBacklog() = default;
+};
+
 class Modules : public node::ModulesReport {
  public:
   explicit Modules(Host host);
@@ -186,6 +196,9 @@ class Modules : public node::ModulesReport {
   // Nothing can be changed: a key is about to go, and modules look at it. Gives what held before.
   bool set_read_only(bool read_only) { return std::exchange(read_only_, read_only); }
   bool read_only() const { return read_only_; }
+  // Null while there is none.
+  NotificationBacklog* backlog() const { return backlog_; }
+  void set_backlog(NotificationBacklog* backlog) { backlog_ = backlog; }
 
   // Calls a module's code outside of commands: `code` gets a context. The module is null where the
   // code was registered through a context that is nobody's. What it replicates is one unit.
@@ -226,6 +239,7 @@ class Modules : public node::ModulesReport {
   absl::flat_hash_map<std::type_index, ModulePart*> parts_by_type_;
   uint64_t keyspace_stamp_ = 0;
   bool read_only_ = false;
+  NotificationBacklog* backlog_ = nullptr;
   bool has_child_ = false;
   bool is_child_ = false;
   std::unique_ptr<CallbackWatch> callback_watch_;

@@ -36,6 +36,13 @@ uint64_t FlagsOf(const node::Client& client) {
   if (client.blocked != 0) flags |= REDISMODULE_CLIENTINFO_FLAG_BLOCKED;
   if (client.tracking != nullptr) flags |= REDISMODULE_CLIENTINFO_FLAG_TRACKING;
   if (client.unix_socket) flags |= REDISMODULE_CLIENTINFO_FLAG_UNIXSOCKET;
+  if (client.tls) flags |= REDISMODULE_CLIENTINFO_FLAG_SSL;
+  if (client.readonly) flags |= REDISMODULE_CLIENTINFO_FLAG_READONLY;
+  if (client.is_primary) flags |= REDISMODULE_CLIENTINFO_FLAG_PRIMARY;
+  if (client.is_replica) flags |= REDISMODULE_CLIENTINFO_FLAG_REPLICA;
+  if (client.monitor) flags |= REDISMODULE_CLIENTINFO_FLAG_MONITOR;
+  if (client.authenticated) flags |= REDISMODULE_CLIENTINFO_FLAG_AUTHENTICATED;
+  if (client.ever_authenticated) flags |= REDISMODULE_CLIENTINFO_FLAG_EVER_AUTHENTICATED;
   const node::Engine& engine = TheModules().engine();
   const bool runs = engine.in_exec && engine.running.client == &client;
   if (client.transaction.active || runs) flags |= REDISMODULE_CLIENTINFO_FLAG_MULTI;
@@ -61,12 +68,7 @@ int GetClientInfoById(void* out, uint64_t id) noexcept {
   if (out == nullptr) return REDISMODULE_OK;
   auto* info = static_cast<RedisModuleClientInfo*>(out);
   if (info->version != kInfoVersion) return REDISMODULE_ERR;
-  *info = {};
-  info->version = kInfoVersion;
-  info->flags = FlagsOf(*client);
-  info->id = client->id();
-  info->db = static_cast<uint16_t>(client->database);
-  SplitAddress(client->address, info);
+  *info = InfoOf(*client);
   return REDISMODULE_OK;
 }
 
@@ -101,6 +103,15 @@ const ApiEntry kFunctions[] = {
 };
 
 }  // namespace
+
+RedisModuleClientInfoV1 InfoOf(const node::Client& client) {
+  RedisModuleClientInfoV1 info{.version = kInfoVersion,
+                               .flags = FlagsOf(client),
+                               .id = client.id(),
+                               .db = static_cast<uint16_t>(client.database)};
+  SplitAddress(client.address, &info);
+  return info;
+}
 
 ApiGroup ClientFunctions() { return kFunctions; }
 

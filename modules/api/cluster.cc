@@ -238,6 +238,10 @@ const char* GetInternalSecret(RedisModuleCtx*, size_t* size) noexcept {
   return secret.empty() ? nullptr : secret.c_str();
 }
 
+unsigned int ClusterKeySlotC(const char* key, size_t size) noexcept {
+  return slots::HashSlot({key, size});
+}
+
 const ApiEntry kFunctions[] = {
     {"GetMyClusterID", &GetMyClusterID},
     {"GetClusterSize", &GetClusterSize},
@@ -251,6 +255,7 @@ const ApiEntry kFunctions[] = {
     {"SendClusterMessage", &SendClusterMessage},
     {"RegisterClusterMessageReceiver", &RegisterClusterMessageReceiver},
     {"GetInternalSecret", &GetInternalSecret},
+    {"ClusterKeySlotC", &ClusterKeySlotC},
 };
 
 }  // namespace

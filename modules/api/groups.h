@@ -4,9 +4,13 @@
 #define SLOTMESH_MODULES_API_GROUPS_H_
 
 #include <cstdint>
+#include <string_view>
 #include <vector>
 
 #include "modules/api_table.h"
+#include "modules/sdk/abi.h"
+#include "node/command/client.h"
+#include "node/command/notify.h"
 
 namespace slotmesh::modules {
 
@@ -41,6 +45,7 @@ ApiGroup ScanFunctions();
 ApiGroup ScriptingEngineFunctions();  // Languages for EVAL and FUNCTION LOAD.
 ApiGroup ServerEventFunctions();
 ApiGroup ServerInfoFunctions();
+ApiGroup SlotMoveFunctions();
 ApiGroup StreamFunctions();
 ApiGroup StringFunctions();
 ApiGroup ThreadFunctions();  // Contexts of modules' threads, and the lock.
@@ -69,7 +74,13 @@ void AddTimerPart(Modules& modules);
 void AddUserPart(Modules& modules);
 void AddAllParts(Modules& modules);
 
+RedisModuleClientInfoV1 InfoOf(const node::Client& client);
 void FireDueTimers(Modules& modules);
+
+// A keyspace notification for modules alone.
+void NotifyModules(Modules& modules, const node::KeyEvent& event);
+// "key_trimmed" for the modules that know this event, "del" for the others.
+void NotifyKeyTrimmed(Modules& modules, int database, std::string_view key);
 
 // The client has another user now, or none: the module that set its user is told.
 void TellUserChange(Modules& modules, uint64_t client_id);

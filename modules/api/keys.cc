@@ -10,6 +10,7 @@
 #include "modules/modules.h"
 #include "modules/process.h"
 #include "modules/string.h"
+#include "node/command/flush.h"
 #include "node/commands/random_key.h"
 #include "node/keyspace/access_clock.h"
 #include "node/types/list.h"
@@ -235,9 +236,8 @@ RedisModuleString* RandomKey(RedisModuleCtx* ctx) noexcept {
 }
 // Of this node alone: copies are the module's affair. What is freed is never waited for.
 void ResetDataset(int restart_aof, int async) noexcept {
-  (void)async;
   Modules& modules = TheModules();
-  modules.engine().keyspace.Flush();
+  node::FlushKeyspace(modules.engine(), /*in_background=*/async != 0);
   modules.TouchKeyspace();
   if (restart_aof != 0 && modules.engine().config.appendonly) {
     (void)modules.host().persistence.RewriteAof();

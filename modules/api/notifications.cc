@@ -54,6 +54,7 @@ class NotificationPart : public ModulePart, public node::NotifyListener, public 
   }
 
   void Subscribe(const Subscription& subscription) {
+    if (subscription.module != nullptr) subscription.module->follows_keys = true;
     subscribers_.push_back({subscription});
     Attach();
   }
@@ -72,6 +73,17 @@ class NotificationPart : public ModulePart, public node::NotifyListener, public 
 
   void OnEvent(const node::KeyEvent& event) override {
     for (size_t i = 0; i < subscribers_.size(); ++i) Tell(i, event);
+  }
+
+  void OnTrimmed(int database, std::string_view key) {
+    constexpr auto kTrimmed = static_cast<node::NotifyFlag>(REDISMODULE_NOTIFY_KEY_TRIMMED);
+    for (size_t i = 0; i < subscribers_.size(); ++i) {
+      if ((subscribers_[i].types & kTrimmed) != 0 && !subscribers_[i].module->is_valkey()) {
+        Tell(i, {kTrimmed, "key_trimmed", key, database});
+      } else {
+        Tell(i, {node::kNotifyGeneric, "del", key, database});
+      }
+    }
   }
 
   // A module's own event. Subscribers get `event.name`, a C string, at the module's address.
@@ -292,6 +304,14 @@ const ApiEntry kFunctions[] = {
 }  // namespace
 
 ApiGroup NotificationFunctions() { return kFunctions; }
+
+void NotifyModules(Modules& modules, const node::KeyEvent& event) {
+  modules.part<NotificationPart>().OnEvent(event);
+}
+
+void NotifyKeyTrimmed(Modules& modules, int database, std::string_view key) {
+  modules.part<NotificationPart>().OnTrimmed(database, key);
+}
 
 void AddNotificationPart(Modules& modules) {
   modules.AddPart(std::make_unique<NotificationPart>(modules));

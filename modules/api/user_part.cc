@@ -5,6 +5,7 @@
 
 #include "modules/api/blocked_clients.h"
 #include "modules/api/groups.h"
+#include "modules/api/request_events.h"
 #include "modules/context.h"
 #include "modules/string.h"
 #include "node/acl/password.h"
@@ -28,6 +29,7 @@ struct UserPart::Strings {
   RedisModuleString* user;
   RedisModuleString* password;
   RedisModuleString* error = nullptr;
+  const Module* last_asked = nullptr;
 };
 
 void UserPart::Forget(Module& module) {
@@ -92,6 +94,7 @@ int UserPart::Ask(node::CommandContext& ctx, node::Args args, Module& module,
     context.blocked_private_data = blocked->private_data;
     context.is_reply_callback = true;
   }
+  strings.last_asked = &module;
   ++module.calls;
   const int result = function(&context, strings.user, strings.password, &strings.error);
   --module.calls;
@@ -167,6 +170,7 @@ node::Authenticator::Outcome UserPart::LogIn(node::CommandContext& ctx, node::Ar
   const bool has_result = logins_[client.id()].has_result;
   logins_.erase(client.id());
   if (result == REDISMODULE_AUTH_NOT_HANDLED) return Outcome::kNotMine;
+  FireLogin(modules_, client, user, strings.last_asked, has_result && client.authenticated);
   if (has_result && client.authenticated) return Outcome::kDone;
   if (client.output.end_position() != reply_begin) return Outcome::kAnswered;
   if (strings.error != nullptr) {

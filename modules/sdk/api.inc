@@ -425,6 +425,13 @@ SLOTMESH_MODULE_FUNCTION(void, RegisterClusterMessageReceiver, (RedisModuleCtx *
 SLOTMESH_MODULE_FUNCTION(int, SendClusterMessage, (RedisModuleCtx *ctx, const char *target_id, uint8_t type, const char *msg, uint32_t len), SLOTMESH_MODULE_UNCHECKED)
 SLOTMESH_MODULE_FUNCTION(void, SetClusterFlags, (RedisModuleCtx *ctx, uint64_t flags), SLOTMESH_MODULE_UNCHECKED)
 SLOTMESH_MODULE_FUNCTION(const char *, GetInternalSecret, (RedisModuleCtx *ctx, size_t *len), SLOTMESH_MODULE_UNCHECKED)
+SLOTMESH_MODULE_FUNCTION(int, ClusterCanAccessKeysInSlot, (int slot), SLOTMESH_MODULE_UNCHECKED)
+SLOTMESH_MODULE_FUNCTION(int, ClusterDisableTrim, (RedisModuleCtx *ctx), SLOTMESH_MODULE_UNCHECKED)
+SLOTMESH_MODULE_FUNCTION(int, ClusterEnableTrim, (RedisModuleCtx *ctx), SLOTMESH_MODULE_UNCHECKED)
+SLOTMESH_MODULE_FUNCTION(void, ClusterFreeSlotRanges, (RedisModuleCtx *ctx, RedisModuleSlotRangeArray *slots), SLOTMESH_MODULE_UNCHECKED)
+SLOTMESH_MODULE_FUNCTION(RedisModuleSlotRangeArray *, ClusterGetLocalSlotRanges, (RedisModuleCtx *ctx), SLOTMESH_MODULE_UNCHECKED)
+SLOTMESH_MODULE_FUNCTION(unsigned int, ClusterKeySlotC, (const char *key, size_t len), SLOTMESH_MODULE_UNCHECKED)
+SLOTMESH_MODULE_FUNCTION(int, ClusterPropagateForSlotMigration, (RedisModuleCtx *ctx, const char *cmdname, const char *fmt, ...), SLOTMESH_MODULE_UNCHECKED)
 
 // redis8+cluster
 SLOTMESH_MODULE_FUNCTION(int, GetClusterNodeInfoForClient, (RedisModuleCtx *ctx, uint64_t client_id, const char *node_id, char *ip, char *primary_id, int *port, int *flags), SLOTMESH_MODULE_UNCHECKED)

@@ -29,6 +29,14 @@ std::vector<modules::ClusterView::Node> ModuleCluster::Nodes() const {
   return nodes;
 }
 
+slots::SlotSet ModuleCluster::LocalSlots() const {
+  return state_.self_shard() == nullptr ? slots::SlotSet() : state_.self_shard()->slots;
+}
+
+bool ModuleCluster::HasKeysOf(slots::Slot slot) const {
+  return state_.IsMine(slot) || state_.open_slots().ImportingFrom(slot) != nullptr;
+}
+
 std::string ModuleCluster::InternalSecret() const {
   constexpr size_t kSecretSize = 40;  // As in Redis.
   std::string seed = settings_.Get({"cluster-secret"}).front().second;

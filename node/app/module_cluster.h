@@ -26,6 +26,8 @@ class ModuleCluster : public modules::ClusterView {
   std::string self_id() const override { return state_.self_id().ToHex(); }
   std::vector<Node> Nodes() const override;
   uint32_t protocol() const override { return state_.picture().protocol; }
+  slots::SlotSet LocalSlots() const override;
+  bool HasKeysOf(slots::Slot slot) const override;
   std::string InternalSecret() const override;
   bool Send(std::string_view node_id, std::string message) override;
   void OnMessage(Receive receive) override { receive_ = std::move(receive); }

@@ -10,6 +10,7 @@
 #include "node/cluster/slot_handover.h"
 #include "node/cluster/slot_release.h"
 #include "node/command/flush.h"
+#include "node/command/server_observer.h"
 #include "node/resp/errors.h"
 #include "node/resp/numbers.h"
 #include "slots/strings.h"
@@ -304,6 +305,9 @@ void FlushSlot(CommandContext& ctx, Args args) {
   if (asked && !state->MayChange(static_cast<slots::Slot>(*slot))) {
     return ctx.reply().Error(errors::kClusterDown);
   }
+  slots::SlotSet flushed;
+  flushed.Add(static_cast<slots::Slot>(*slot));
+  Tell(ctx.engine(), &ServerObserver::OnKeysLeaving, ctx.keyspace(), flushed);
   for (int i = 0; i < ctx.keyspace().database_count(); ++i) {
     Database& db = ctx.keyspace().database(i);
     ctx.MarkChanged(static_cast<int64_t>(db.slot_size(static_cast<int>(*slot))));

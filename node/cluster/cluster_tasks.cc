@@ -10,6 +10,7 @@
 #include "node/cluster/cluster_migrations.h"
 #include "node/cluster/cluster_propose.h"
 #include "node/cluster/migration/migration_book.h"
+#include "node/command/flush.h"
 #include "node/resp/errors.h"
 #include "node/resp/numbers.h"
 #include "slots/hash_slot.h"
@@ -204,8 +205,8 @@ void RemoveSlots(CommandContext& ctx, const SlotSet& slots) {
     slots.ForEach([&](slots::Slot slot) {
       if (keyspace.database(i).slot_size(slot) > 0) held.Add(slot);
     });
-    if (keyspace.database(i).size() > 0) keyspace.database(i).FlushSlots(slots);
   }
+  FlushKeysOfSlots(ctx.engine(), slots);
   held.ForEach([&](slots::Slot slot) {
     const std::string number = StrCat(slot);
     const std::string_view words[] = {"CLUSTER", "FLUSHSLOT", number};

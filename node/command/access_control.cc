@@ -111,8 +111,10 @@ Authenticator::Outcome AccessControl::LogIn(CommandContext& ctx, Args args, std:
   std::shared_ptr<AclUser> found = users_.Find(user);
   if (found != nullptr && found->Accepts(password)) {
     Become(ctx.client(), std::move(found));
+    Tell(engine_, &ServerObserver::OnLogin, ctx.client(), user, true);
     return Outcome::kDone;
   }
+  Tell(engine_, &ServerObserver::OnLogin, ctx.client(), user, false);
   const bool multi = ctx.origin() == RequestOrigin::kExec || ctx.client().transaction.active;
   Report(&ctx.client(), {.denial = AclDenial::kAuth,
                          .context = multi ? AclLog::Context::kMulti : AclLog::Context::kTopLevel,

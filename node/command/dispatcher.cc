@@ -6,6 +6,7 @@
 #include "node/command/hot_key_costs.h"
 #include "node/command/request_filter.h"
 #include "node/command/script_run.h"
+#include "node/command/server_observer.h"
 #include "node/resp/errors.h"
 #include "node/resp/request_text.h"
 #include "slots/strings.h"
@@ -225,6 +226,8 @@ Dispatcher::Result Dispatcher::ExecuteAny(Client& client, Args args, const Plan&
                                           RequestOrigin origin) {
   if (origin == RequestOrigin::kScript) return ExecuteInScript(client, args, plan);
   const OriginChecks checks = ChecksOf(origin);
+  checked_client_ = client.id();
+  checked_args_ = args;
   const Command* command = plan.command;
   const uint64_t reply_begin = client.output.end_position();
   if (!CheckKnown(client, command, args, origin)) return Finish(client, reply_begin);
@@ -361,7 +364,21 @@ uint64_t Dispatcher::Call(Client& client, const Command& command, Args args, Req
   if (engine_.large_requests != nullptr && client.blocked == 0) {
     LogSizes(ctx, args, client.output.end_position() - reply_begin);
   }
+  if (engine_.reports_results) [[unlikely]]
+    ReportResult(ctx, args, failed, micros);
   return ticks;
+}
+
+void Dispatcher::ReportResult(CommandContext& ctx, Args args, bool failed, uint64_t micros) {
+  using Outcome = CommandResult::Outcome;
+  Tell(engine_, &ServerObserver::OnResult,
+       CommandResult{.outcome = failed ? Outcome::kFailed : Outcome::kSucceeded,
+                     .client = ctx.client(),
+                     .command = &ctx.command(),
+                     .args = args,
+                     .from_module = ctx.origin() == RequestOrigin::kModule,
+                     .micros = micros,
+                     .changes = static_cast<uint64_t>(ctx.changes())});
 }
 
 // Within the outermost unit, so that what it does goes out with what brought it about.

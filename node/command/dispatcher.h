@@ -15,6 +15,7 @@
 #include <utility>
 
 #include "absl/types/span.h"
+#include "node/acl/request.h"
 #include "node/command/client.h"
 #include "node/command/command_context.h"
 #include "node/command/engine.h"
@@ -164,7 +165,12 @@ class Dispatcher {
   bool ChangesUnsavedValue(const Client& client, const Command& command, Args args) const;
   // Moves what the reply remembers of errors into the statistics. True if there were any.
   bool CountErrors(Client& client, const Command* command);
-  void Reject(Client& client, const Command* command, std::string_view error);
+  // `verdict` is set if the user's rules, or a missing login, are the cause.
+  void Reject(Client& client, const Command* command, std::string_view error,
+              const AclVerdict& verdict = {});
+  void ReportRejection(const Client& client, const Command* command, std::string_view error,
+                       const AclVerdict& verdict);
+  void ReportResult(CommandContext& ctx, Args args, bool failed, uint64_t micros);
   // A refusal by routing is in the reply: what it means for a transaction.
   void EndRefused(Client& client, const Command& command);
   // Of a request's keys; of EXEC those of all queued commands.
@@ -201,6 +207,9 @@ class Dispatcher {
   Engine& engine_;
   OnHttpClient on_http_client_;
   int64_t next_http_note_ms_ = 0;
+  // The client's request that is being checked, for ReportRejection.
+  uint64_t checked_client_ = 0;
+  Args checked_args_;
   bool serving_ = false;  // Within ServeReadyKeys: what is ready meanwhile is served there.
 };
 

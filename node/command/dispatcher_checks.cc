@@ -8,6 +8,7 @@
 #include "node/command/client_limit.h"
 #include "node/command/dispatcher.h"
 #include "node/command/memory_limit.h"
+#include "node/command/server_observer.h"
 #include "node/resp/errors.h"
 #include "slots/hash_slot.h"
 #include "slots/strings.h"
@@ -80,7 +81,26 @@ bool RunsWhileLoading(const Client& client, const Command& command, const LoadPr
 
 }  // namespace
 
-void Dispatcher::Reject(Client& client, const Command* command, std::string_view error) {
+void Dispatcher::ReportRejection(const Client& client, const Command* command,
+                                 std::string_view error, const AclVerdict& verdict) {
+  // The inner commands of scripts and modules have no id and are not reported.
+  if (!engine_.reports_results || client.id() == 0 || client.id() != checked_client_) return;
+  CommandResult result{CommandResult::Outcome::kRejected, client, command, checked_args_};
+  if (verdict.allowed()) {
+    result.detail = error;
+  } else {
+    result.outcome = CommandResult::Outcome::kDenied;
+    result.denial = verdict.denial;
+    if (verdict.denial == AclDenial::kKey || verdict.denial == AclDenial::kChannel) {
+      result.detail = checked_args_[verdict.word];
+    }
+  }
+  Tell(engine_, &ServerObserver::OnResult, result);
+}
+
+void Dispatcher::Reject(Client& client, const Command* command, std::string_view error,
+                        const AclVerdict& verdict) {
+  ReportRejection(client, command, error, verdict);
   if (client.transaction.active) client.transaction.poisoned = true;
   if (command != nullptr) ++command->stats().rejected;
   if (command != nullptr && Has(command->flags(), Flag::kRunsTransaction)) {
@@ -136,7 +156,7 @@ bool Dispatcher::MayRun(Client& client, const Command& command, Args args, Reque
 bool Dispatcher::CheckRules(Client& client, const Command& command, Args args,
                             RequestOrigin origin) {
   if (NeedsLogin(engine_, client, &command)) {
-    Reject(client, &command, errors::kNoAuth);
+    Reject(client, &command, errors::kNoAuth, {AclDenial::kAuth});
     return false;
   }
   if (client.user == nullptr) return true;
@@ -147,7 +167,8 @@ bool Dispatcher::CheckRules(Client& client, const Command& command, Args args,
   const std::string why =
       AccessControl::Explain(verdict, *client.user, command, args, /*detail=*/false);
   const bool script = origin == RequestOrigin::kScript;
-  Reject(client, &command, StrCat(script ? "ERR ACL failure in script: " : "NOPERM ", why));
+  Reject(client, &command, StrCat(script ? "ERR ACL failure in script: " : "NOPERM ", why),
+         verdict);
   return false;
 }
 
@@ -191,6 +212,7 @@ slots::KeySlots Dispatcher::SlotsOf(const Client& client, const Command& command
 }
 
 void Dispatcher::EndRefused(Client& client, const Command& command) {
+  ReportRejection(client, &command, client.reply().last_error_code(), {});
   ++command.stats().rejected;
   CountErrors(client, nullptr);
   if (Has(command.flags(), Flag::kRunsTransaction)) {
@@ -204,6 +226,8 @@ void Dispatcher::RefuseParked(Client& client, std::string_view error) {
   const OwnedArgs request = std::exchange(client.parked, OwnedArgs());
   const uint64_t reply_begin = client.output.end_position();
   client.reply().Error(error);
+  checked_client_ = client.id();
+  checked_args_ = request.view();
   const Command* command = engine_.registry.Resolve(request.view());
   if (command != nullptr) EndRefused(client, *command);
   Finish(client, reply_begin);

@@ -35,6 +35,8 @@ bool Dispatcher::IsRedirected(const KeyWaiters::Waiter& waiter) {
   Client& client = *waiter.client;
   client.asking = waiter.asking;
   const Args args = waiter.request.view();
+  checked_client_ = client.id();
+  checked_args_ = args;
   const Plan plan = MakePlan(args);
   int slot = kNoSlot;
   return plan.command != nullptr &&

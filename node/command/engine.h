@@ -91,6 +91,7 @@ struct Engine {
   RequestFilter* request_filter = nullptr;
   UnitEnd* unit_end = nullptr;
   ServerObserver* observer = nullptr;  // Null: nobody listens.
+  bool reports_results = false;        // To the observer, of every request.
   TypeSettings type_settings;
   HeldKeys held_keys;
   bool in_exec = false;                // A transaction's commands run.

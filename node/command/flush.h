@@ -17,6 +17,15 @@ inline void FlushKeyspace(Engine& engine, bool in_background) {
   Tell(engine, &ServerObserver::OnFlush, -1, in_background, false);
 }
 
+// The keys of `slots` go from all databases. Nothing is journaled. REQUIRES: cluster mode.
+inline void FlushKeysOfSlots(Engine& engine, const slots::SlotSet& slots) {
+  Tell(engine, &ServerObserver::OnKeysLeaving, engine.keyspace, slots);
+  for (int i = 0; i < engine.keyspace.database_count(); ++i) {
+    Database& database = engine.keyspace.database(i);
+    if (database.size() > 0) database.FlushSlots(slots);
+  }
+}
+
 // FLUSHALL of the node's own accord: files and replicas hear of it.
 inline void RemoveAllKeys(Engine& engine) {
   FlushKeyspace(engine, /*in_background=*/true);

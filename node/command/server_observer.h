@@ -5,13 +5,48 @@
 #define SLOTMESH_NODE_COMMAND_SERVER_OBSERVER_H_
 
 #include <cstdint>
+#include <functional>
+#include <string>
 #include <string_view>
 #include <utility>
+
+#include "node/acl/request.h"
+#include "node/resp/args.h"
+#include "slots/slot_set.h"
 
 namespace slotmesh::node {
 
 class Client;
+class Command;
+class Keyspace;
 struct Engine;
+
+// A step of a slot move to or from this node.
+struct SlotMoveEvent {
+  enum class Step : uint8_t { kStarted, kCopyBegins, kFailed, kCompleted };
+
+  Step step;
+  bool exporting;
+  slots::SlotSet slots;
+  std::string plan, source, target;  // Ids in hexadecimal.
+  // For kCopyBegins: sends a command to the target ahead of the keys.
+  std::function<void(int database, Args words)> send_ahead = nullptr;
+};
+
+// How a request ended. Reported only while Engine::reports_results is set.
+struct CommandResult {
+  enum class Outcome : uint8_t { kSucceeded, kFailed, kRejected, kDenied };
+
+  Outcome outcome;
+  const Client& client;
+  const Command* command;  // Null if it is unknown.
+  Args args;
+  bool from_module = false;
+  uint64_t micros = 0;
+  uint64_t changes = 0;
+  AclDenial denial = AclDenial::kNone;
+  std::string_view detail = {};  // The error, or the denied key or channel.
+};
 
 class ServerObserver {
  public:
@@ -25,6 +60,15 @@ class ServerObserver {
   virtual void OnClient(Client& client, bool connected) {}
   // It is another user's from now on, or nobody's.
   virtual void OnUserChange(Client& client) {}
+  // A password was checked.
+  virtual void OnLogin(const Client& client, std::string_view user, bool granted) {}
+  virtual void OnResult(const CommandResult& result) {}
+  virtual void OnSlotMove(const SlotMoveEvent& event) {}
+  // The keys of `slots` are about to be discarded without a command per key. `keyspace` is the
+  // node's own or a move's staging area.
+  virtual void OnKeysLeaving(const Keyspace& keyspace, const slots::SlotSet& slots) {}
+  // The keys of `slots` have been adopted from a move's staging area.
+  virtual void OnKeysArrived(const slots::SlotSet& slots) {}
   virtual void OnLoading(Loading what) {}
   // A primary's copy is loaded beside the data, which is served meanwhile.
   enum class AsyncLoading : uint8_t { kStarted, kAborted, kCompleted };

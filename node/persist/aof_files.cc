@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "node/command/flush.h"
 #include "node/command/server_observer.h"
 #include "node/persist/output_file.h"
 #include "node/resp/errors.h"
@@ -397,7 +398,7 @@ absl::Status AofFiles::Reload() {
   const absl::Status opened = loader.Open();
   if (!opened.ok()) return opened;
   using Loading = ServerObserver::Loading;
-  env_.engine.keyspace.Flush();
+  FlushKeyspace(env_.engine, /*in_background=*/false);
   env_.functions.Clear();
   Tell(env_.engine, &ServerObserver::OnLoading, Loading::kAof);
   // Others are heard while a script runs for long.

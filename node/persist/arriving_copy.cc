@@ -1,5 +1,8 @@
 #include "node/persist/arriving_copy.h"
 
+#include <string>
+#include <vector>
+
 #include "node/command/flush.h"
 #include "slots/check.h"
 
@@ -14,6 +17,17 @@ std::unique_ptr<Keyspace> NewBeside(const Keyspace& live) {
   // What may have to go again is not waited for.
   keyspace->set_reclaimer(live.reclaimer());
   return keyspace;
+}
+
+// Modules cannot open a key while it is beside the data, so they are notified after the swap.
+void NotifyAllLoaded(Engine& engine) {
+  if (!engine.notifier.modules_hear(kNotifyLoaded)) return;
+  for (int i = 0; i < engine.keyspace.database_count(); ++i) {
+    std::vector<std::string> keys;
+    engine.keyspace.database(i).ForEach(
+        [&](int, const Entry& entry) { keys.emplace_back(entry.key()); });
+    for (const std::string& key : keys) engine.notifier.Notify(kNotifyLoaded, "loaded", key, i);
+  }
 }
 
 }  // namespace
@@ -53,7 +67,11 @@ absl::StatusOr<size_t> ArrivingCopy::Take(std::string_view bytes) {
 
 void ArrivingCopy::PutInPlace() {
   CHECK(ended());
-  if (beside_ != nullptr) engine_.keyspace.TakeAll(*beside_);
+  if (beside_ != nullptr) {
+    Tell(engine_, &ServerObserver::OnKeysLeaving, engine_.keyspace, slots::SlotSet::All());
+    engine_.keyspace.TakeAll(*beside_);
+    NotifyAllLoaded(engine_);
+  }
   engine_.loading.End();
 }
 

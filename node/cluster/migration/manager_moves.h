@@ -40,10 +40,11 @@ class MigrationManager::Export : public SnapshotConsumer {
   std::optional<uint64_t> said;
   EntryParts parts;  // Of the big value that goes now.
   std::unique_ptr<SnapshotWalk> walk;
-  bool wants_walk = false;           // It is to begin as soon as no other one is in the way.
-  bool feeding = false;              // Effects are taken: since the walk began.
-  bool copy_ended = false;           // Walk and effects are not needed any more.
-  bool slows_writers = false;        // To its slots, at the moment.
+  bool wants_walk = false;     // It is to begin as soon as no other one is in the way.
+  bool sent_ahead = false;     // Modules have had their chance to send commands ahead of the keys.
+  bool feeding = false;        // Effects are taken: since the walk began.
+  bool copy_ended = false;     // Walk and effects are not needed any more.
+  bool slows_writers = false;  // To its slots, at the moment.
   std::optional<int64_t> fenced_ns;  // Monotonic time.
   std::optional<int64_t> complete_ns;
   bool committed = false;  // When it has ended.

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "node/cluster/migration/manager_moves.h"
+#include "node/command/flush.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -27,12 +28,9 @@ void MigrationManager::SayLeaving(Export& moving) {
 }
 
 void MigrationManager::RemoveKeys(const slots::SlotSet& slots) {
-  Keyspace& keyspace = parts_.engine.keyspace;
   JournalDeparture(parts_.engine, slots);
   ++parts_.engine.stats.keyspace_changes;
-  for (int i = 0; i < keyspace.database_count(); ++i) {
-    if (keyspace.database(i).size() > 0) keyspace.database(i).FlushSlots(slots);
-  }
+  FlushKeysOfSlots(parts_.engine, slots);
 }
 
 // --- Of this process's own imports. ---

@@ -257,6 +257,16 @@ void MigrationManager::RunSlice() {
   if (more) Schedule();
 }
 
+void MigrationManager::LetModulesSendAhead(Export& moving) {
+  SlotMoveEvent event = EventOf(moving.machine.plan().plan, SlotMoveEvent::Step::kCopyBegins);
+  event.send_ahead = [&](int database, Args words) {
+    MigrationSource::Output out;
+    moving.machine.AddEffect(database, words, parts_.engine.now_ms, Now(), &out);
+    Perform(moving, out);
+  };
+  Tell(parts_.engine, &ServerObserver::OnSlotMove, event);
+}
+
 void MigrationManager::ForkForModules(Export& moving) {
   ModuleValues* modules = parts_.engine.type_settings.module_values;
   if (modules == nullptr || !modules->has_values()) return;
@@ -297,6 +307,7 @@ bool MigrationManager::StepExport(Export& moving, absl::FunctionRef<bool()> out_
     return false;
   }
   if (moving.wants_walk && moving.walk == nullptr) {
+    if (!std::exchange(moving.sent_ahead, true)) LetModulesSendAhead(moving);
     auto walk = parts_.snapshots.Begin(moving.machine.plan().slots, moving);
     if (!walk.ok()) return false;  // Another snapshot has these slots: Tick comes back to it.
     moving.walk = *std::move(walk);

@@ -133,8 +133,8 @@ void MigrationManager::AfterPicture() {
                         (now_ns - *moving->complete_ns) / kNanosPerMicro);
       }
     }
-    parts_.book.End(plan.plan, EndOf(moving->committed, moving->end_reason),
-                    moving->committed ? "" : moving->end_reason, WallMillis());
+    EndRecord(plan.plan, EndOf(moving->committed, moving->end_reason),
+              moving->committed ? "" : moving->end_reason);
     if (moving->committed) {
       parts_.log.Notice(StrCat("Slots ", plan.slots.ToString(), " moved to ",
                                moving->target.ToHex(), ", plan ", plan.plan.ToHex(), fence));
@@ -198,7 +198,7 @@ void MigrationManager::EndImport(Import& import, Outcome outcome, const std::str
     if (leads && import.said.has_value()) {
       JournalStagingEnd(parts_.engine, import.staged, StagedEnd::kDrop);
     }
-    parts_.book.End(plan.plan, EndOf(false, reason), reason, WallMillis());
+    EndRecord(plan.plan, EndOf(false, reason), reason);
     parts_.log.Warning(StrCat("Not taken over: ", what, ": ", reason));
   } else if (complete) {
     if (leads) {
@@ -207,14 +207,13 @@ void MigrationManager::EndImport(Import& import, Outcome outcome, const std::str
       // The shard has another primary already, whose stream says when.
       parts_.staged.Keep(plan.plan, import.staged.known_at, plan.slots, std::move(import.staging));
     }
-    parts_.book.End(plan.plan, MoveStage::kSuccess, "", WallMillis());
+    EndRecord(plan.plan, MoveStage::kSuccess, "");
     parts_.log.Notice(StrCat("Took over ", what));
   } else {
     // The source commits only what was complete here, so this is a defect of one of us. To serve
     // these slots empty would be worse than not to serve them.
     parts_.state.RefuseSlots(plan.slots);
-    parts_.book.End(plan.plan, MoveStage::kFailed, "committed although its data is not all here",
-                    WallMillis());
+    EndRecord(plan.plan, MoveStage::kFailed, "committed although its data is not all here");
     parts_.log.Warning(
         StrCat("DATA MISSING: the ledger gave this node ", what,
                ", but their data has not all arrived; they are refused until they have another "
@@ -239,6 +238,20 @@ MigrationRecord MigrationManager::NewRecord(const ledger::MovePlan& plan,
   return record;
 }
 
+SlotMoveEvent MigrationManager::EventOf(const slots::PlanId& plan, SlotMoveEvent::Step step) const {
+  const MigrationRecord& record = *parts_.book.Find(plan);
+  return {step,         record.exporting,      record.slots,
+          plan.ToHex(), record.source.ToHex(), record.target.ToHex()};
+}
+
+void MigrationManager::EndRecord(const slots::PlanId& plan, MoveStage stage,
+                                 const std::string& message) {
+  using Step = SlotMoveEvent::Step;
+  Tell(parts_.engine, &ServerObserver::OnSlotMove,
+       EventOf(plan, stage == MoveStage::kSuccess ? Step::kCompleted : Step::kFailed));
+  parts_.book.End(plan, stage, message, WallMillis());
+}
+
 void MigrationManager::BeginMoves(const ClusterPicture& next) {
   const slots::NodeId& self = parts_.state.self_id();
   const slots::BootId boot = link().boot();
@@ -251,6 +264,8 @@ void MigrationManager::BeginMoves(const ClusterPicture& next) {
     record.exporting = source == self && plan.source.boot == boot;
     if (!record.exporting && !(target == self && plan.target.boot == boot)) continue;
     parts_.book.Begin(record);
+    Tell(parts_.engine, &ServerObserver::OnSlotMove,
+         EventOf(plan.plan, SlotMoveEvent::Step::kStarted));
     parts_.log.Notice(StrCat(record.exporting ? "Moving slots " : "Expecting slots ",
                              plan.slots.ToString(), record.exporting ? " to " : " from ",
                              (record.exporting ? target : source).ToHex(), ", plan ",

@@ -40,6 +40,7 @@
 #include "node/cluster/migration/target.h"
 #include "node/cluster/slot_handover.h"
 #include "node/command/dispatcher.h"
+#include "node/command/server_observer.h"
 #include "node/journal/journal.h"
 #include "node/keyspace/observer.h"
 #include "node/snapshot/snapshots.h"
@@ -126,6 +127,9 @@ class MigrationManager : private JournalSink, private PictureFollower {
   // Why this node takes part in no move (or no further one); empty if it does.
   std::string ReasonToRefuse() const;
   MigrationRecord NewRecord(const ledger::MovePlan& plan, const ClusterPicture& next) const;
+  // REQUIRES: the book has the plan.
+  SlotMoveEvent EventOf(const slots::PlanId& plan, SlotMoveEvent::Step step) const;
+  void EndRecord(const slots::PlanId& plan, MoveStage stage, const std::string& message);
   void GiveUpOnTheDead();
   void FollowJournal();
 
@@ -153,6 +157,7 @@ class MigrationManager : private JournalSink, private PictureFollower {
   // True if there is more to do at once.
   bool StepExport(Export& moving, absl::FunctionRef<bool()> out_of_time);
   bool StepImport(Import& moving, absl::FunctionRef<bool()> out_of_time);
+  void LetModulesSendAhead(Export& moving);
   void ForkForModules(Export& moving);
   // True when all entries and all held effects are in the stream.
   bool StepWalk(Export& moving, absl::FunctionRef<bool()> out_of_time);

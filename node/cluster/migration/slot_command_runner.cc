@@ -6,6 +6,7 @@
 
 #include "node/cluster/migration/slot_journal.h"
 #include "node/cluster/migration/staged_command.h"
+#include "node/command/flush.h"
 #include "node/resp/numbers.h"
 #include "slots/hash_slot.h"
 #include "slots/strings.h"
@@ -118,14 +119,14 @@ void SlotCommandRunner::Settle() {
 
 void SlotCommandRunner::Remove(const slots::SlotSet& slots) {
   Keyspace& keyspace = engine_.keyspace;
-  if (!alone()) JournalDeparture(engine_, slots);
+  ++engine_.stats.keyspace_changes;
+  if (!alone()) {
+    JournalDeparture(engine_, slots);
+    return FlushKeysOfSlots(engine_, slots);
+  }
   for (int i = 0; i < keyspace.database_count(); ++i) {
     Database& database = keyspace.database(i);
-    if (database.size() == 0) continue;
-    if (!alone()) {
-      database.FlushSlots(slots);
-      continue;
-    }
+
     std::vector<std::string> names;
     database.ForEach([&](int, const Entry& entry) {
       if (slots.Contains(slots::HashSlot(entry.key()))) names.emplace_back(entry.key());
@@ -136,7 +137,6 @@ void SlotCommandRunner::Remove(const slots::SlotSet& slots) {
       database.Delete(keyspace.Hash(name), engine_.now_ms, /*lazy=*/true);
     }
   }
-  ++engine_.stats.keyspace_changes;
 }
 
 void SlotCommandRunner::EndMoves() {

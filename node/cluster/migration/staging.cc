@@ -5,6 +5,7 @@
 
 #include "node/codec/dump.h"
 #include "node/codec/rdb_reader.h"
+#include "node/command/server_observer.h"
 #include "node/keyspace/entry_codec.h"
 #include "node/types/load_value.h"
 #include "node/types/module_values.h"
@@ -29,7 +30,8 @@ bool IsStageable(const Command& command) {
 }  // namespace
 
 Staging::Staging(Engine& live, const slots::SlotSet& slots, Reclaimer* reclaimer)
-    : slots_(slots),
+    : live_(live),
+      slots_(slots),
       clock_(live.clock),
       keyspace_({.databases = live.keyspace.database_count(),
                  .cluster = true,
@@ -67,6 +69,8 @@ Staging::Staging(Engine& live, const slots::SlotSet& slots, Reclaimer* reclaimer
 
 Staging::~Staging() {
   DropOpenValues();
+  // A module may have indexed the keys that its commands created here.
+  if (keyspace_.size() > 0) Tell(live_, &ServerObserver::OnKeysLeaving, keyspace_, slots_);
   keyspace_.Flush();
 }
 
@@ -206,6 +210,7 @@ absl::Status Staging::ApplyEffect(int database, Args words) {
 }
 
 void Staging::AdoptInto(Keyspace& live) {
+  Tell(live_, &ServerObserver::OnKeysLeaving, live, slots_);
   for (int i = 0; i < keyspace_.database_count(); ++i) {
     Database& from = keyspace_.database(i);
     Database& to = live.database(i);
@@ -216,6 +221,7 @@ void Staging::AdoptInto(Keyspace& live) {
       if (std::unique_ptr<SlotTable> table = from.TakeSlot(slot)) to.AdoptSlot(std::move(table));
     });
   }
+  Tell(live_, &ServerObserver::OnKeysArrived, slots_);
 }
 
 void Staging::AdoptEach(Keyspace& live, absl::FunctionRef<void(int database, const Entry&)> told) {
@@ -234,6 +240,7 @@ void Staging::AdoptEach(Keyspace& live, absl::FunctionRef<void(int database, con
       const EntryRef placed = to.Insert(key, entry, engine_.now_ms);
       placed->set_access_clock(access_clock);
       told(i, *placed);
+      live_.notifier.Notify(kNotifyLoaded, "loaded", name, i);
     }
   }
 }

@@ -88,6 +88,7 @@ class Staging : public RecordSink {
   void DropOpenValues();
   absl::Status ApplyEffect(int database, Args words);
 
+  const Engine& live_;
   const slots::SlotSet slots_;
   StreamClock clock_;
   std::mt19937_64 random_;  // Effects need none: they give the same result on any copy.

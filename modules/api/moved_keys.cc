@@ -1,0 +1,133 @@
+#include "modules/api/moved_keys.h"
+
+#include <utility>
+
+#include "modules/api/event_listeners.h"
+#include "modules/api/groups.h"
+#include "modules/api/slot_moves.h"
+#include "modules/data_type.h"
+
+namespace slotmesh::modules {
+namespace {
+
+constexpr int64_t kSliceNanos = 1'000'000;
+constexpr auto kDepartureClasses =
+    static_cast<node::NotifyFlag>(REDISMODULE_NOTIFY_GENERIC | REDISMODULE_NOTIFY_KEY_TRIMMED);
+
+}  // namespace
+
+void MovedKeys::Collect(const node::Keyspace& keyspace, const slots::SlotSet& slots,
+                        std::deque<Key>* keys) {
+  for (int i = 0; i < keyspace.database_count(); ++i) {
+    const node::Database& database = keyspace.database(i);
+    if (database.size() == 0) continue;
+    slots.ForEach([&](slots::Slot slot) {
+      const node::SlotTable* table = slot < database.slot_count() ? database.table(slot) : nullptr;
+      if (table == nullptr) return;
+      table->ForEach([&](const node::Entry& entry) {
+        keys->push_back({i, std::string(entry.key())});
+      });
+    });
+  }
+}
+
+const node::Entry* MovedKeys::Find(const node::Keyspace& keyspace, const Key& key) const {
+  return keyspace.database(key.database).FindRaw(node::HashKey(keyspace, key.name));
+}
+
+void MovedKeys::OnLeaving(const node::Keyspace& keyspace, const slots::SlotSet& slots,
+                          node::DepartureListener* departures) {
+  const bool notifies =
+      modules_.engine().notifier.modules_hear(kDepartureClasses) ||
+      modules_.part<EventListeners>().Has(REDISMODULE_EVENT_CLUSTER_SLOT_MIGRATION_TRIM);
+  const bool unlinks = modules_.types().wants_unlink() || departures != nullptr;
+  if (!notifies && !unlinks) return;
+  Departure departure{.slots = slots};
+  Collect(keyspace, slots, &departure.keys);
+  if (unlinks) {
+    for (const Key& key : departure.keys) {
+      if (departures != nullptr) {
+        departures->OnDeparture(key.database, node::HashKey(keyspace, key.name),
+                                node::Departure::kDeleted);
+      }
+      if (const node::Entry* entry = Find(keyspace, key)) entry->TellUnlinked(key.database);
+    }
+  }
+  if (!notifies || departure.keys.empty()) return;
+  departures_.push_back(std::move(departure));
+  DeliverSoon();
+}
+
+void MovedKeys::OnArrived(const slots::SlotSet& slots) {
+  if (!modules_.engine().notifier.modules_hear(node::kNotifyGeneric)) return;
+  Collect(modules_.engine().keyspace, slots, &arrivals_);
+  DeliverSoon();
+}
+
+bool MovedKeys::EnableTrim() {
+  if (trim_disablers_ == 0) return false;
+  --trim_disablers_;
+  if (may_trim()) DeliverSoon();
+  return true;
+}
+
+bool MovedKeys::Delays(node::CommandContext& ctx, node::Args args) {
+  if (!ctx.may_block()) {
+    Deliver([] { return false; });
+    return false;
+  }
+  node::Client& client = ctx.client();
+  waiting_.push_back(ctx.engine().blocked.Block(client));
+  client.parked = node::OwnedArgs(args);
+  client.rerun.active = true;
+  client.asking_fresh = client.asking;
+  return true;
+}
+
+void MovedKeys::DeliverSoon() {
+  modules_.set_backlog(this);
+  if (std::exchange(posted_, true)) return;
+  modules_.host().post([this] {
+    posted_ = false;
+    node::Clock& clock = modules_.engine().clock;
+    const int64_t end = clock.MonotonicNanos() + kSliceNanos;
+    modules_.RunOutsideRequests([&] { Deliver([&] { return clock.MonotonicNanos() >= end; }); });
+  });
+}
+
+void MovedKeys::Deliver(absl::FunctionRef<bool()> out_of_time) {
+  modules_.set_backlog(nullptr);  // The callbacks may call their own modules' commands.
+  while (may_trim() || !arrivals_.empty()) {
+    may_trim() ? DeliverDeparture() : DeliverArrival();
+    if (out_of_time()) return DeliverSoon();
+  }
+  for (const auto ticket : std::exchange(waiting_, {})) {
+    modules_.engine().blocked.Complete(ticket, [](node::Client&) {});
+  }
+}
+
+// Keys may have been written or deleted since they were queued, so the present state decides.
+void MovedKeys::DeliverDeparture() {
+  Departure& departure = departures_.front();
+  if (!std::exchange(departure.announced, true)) {
+    FireTrim(modules_, departure.slots, REDISMODULE_SUBEVENT_CLUSTER_SLOT_MIGRATION_TRIM_STARTED);
+  }
+  const Key key = std::move(departure.keys.front());
+  departure.keys.pop_front();
+  if (Find(modules_.engine().keyspace, key) == nullptr) {
+    NotifyKeyTrimmed(modules_, key.database, key.name);
+  }
+  if (!departure.keys.empty()) return;
+  const slots::SlotSet slots = departure.slots;
+  departures_.pop_front();
+  FireTrim(modules_, slots, REDISMODULE_SUBEVENT_CLUSTER_SLOT_MIGRATION_TRIM_COMPLETED);
+}
+
+void MovedKeys::DeliverArrival() {
+  const Key key = std::move(arrivals_.front());
+  arrivals_.pop_front();
+  if (Find(modules_.engine().keyspace, key) == nullptr) return;
+  NotifyModules(modules_, {node::kNotifyGeneric, "restore", key.name, key.database});
+}
+
+}  // namespace slotmesh::modules
