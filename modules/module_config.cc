@@ -1,6 +1,7 @@
 #include "modules/module_config.h"
 
 #include <optional>
+#include <type_traits>
 
 #include "absl/strings/str_split.h"
 #include "modules/string.h"
@@ -60,12 +61,17 @@ absl::Status ParseEnum(const EnumConfig& config, std::string_view text, bool bit
   return Reason(StrCat("argument(s) must be one of the following: ", names));
 }
 
-absl::Status ParseNumber(const NumericConfig& config, std::string_view text, bool memory,
-                         long long* value) {
+template <typename Number>
+absl::Status ParseNumber(const NumberConfig<Number>& config, std::string_view text, bool memory,
+                         Number* value) {
   if (memory) {
     const std::optional<uint64_t> bytes = node::ParseMemory(text);
     if (!bytes.has_value()) return Reason("argument must be a memory value");
-    *value = static_cast<long long>(*bytes);
+    *value = static_cast<Number>(*bytes);
+  } else if constexpr (std::is_unsigned_v<Number>) {
+    const std::optional<uint64_t> number = node::ParseUint64(text);
+    if (!number.has_value()) return Reason("argument must be an unsigned number");
+    *value = *number;
   } else {
     const std::optional<int64_t> number = node::ParseInt64(text);
     if (!number.has_value()) return Reason("argument couldn't be parsed into an integer");
@@ -81,7 +87,8 @@ struct Reader {
   std::string operator()(const BoolConfig& kind) const {
     return kind.get(config.name.c_str(), config.private_data) != 0 ? "yes" : "no";
   }
-  std::string operator()(const NumericConfig& kind) const {
+  template <typename Number>
+  std::string operator()(const NumberConfig<Number>& kind) const {
     return StrCat(kind.get(config.name.c_str(), config.private_data));
   }
   std::string operator()(const StringConfig& kind) const {
@@ -98,7 +105,10 @@ struct Defaults {
   const ModuleConfig& config;
 
   std::string operator()(const BoolConfig& kind) const { return kind.default_value ? "yes" : "no"; }
-  std::string operator()(const NumericConfig& kind) const { return StrCat(kind.default_value); }
+  template <typename Number>
+  std::string operator()(const NumberConfig<Number>& kind) const {
+    return StrCat(kind.default_value);
+  }
   std::string operator()(const StringConfig& kind) const { return kind.default_value; }
   std::string operator()(const EnumConfig& kind) const {
     return NameOf(kind, kind.default_value, config.Has(REDISMODULE_CONFIG_BITFLAGS));
@@ -118,8 +128,9 @@ struct Writer {
       return kind.set(name(), yes ? 1 : 0, config.private_data, error);
     });
   }
-  absl::Status operator()(const NumericConfig& kind) const {
-    long long value = 0;
+  template <typename Number>
+  absl::Status operator()(const NumberConfig<Number>& kind) const {
+    Number value = 0;
     const absl::Status status =
         ParseNumber(kind, text, config.Has(REDISMODULE_CONFIG_MEMORY), &value);
     if (!status.ok()) return status;
@@ -147,6 +158,17 @@ struct Writer {
 };
 
 }  // namespace
+
+bool ModuleConfig::IsCalled(std::string_view called) const {
+  return EqualsIgnoreCase(full_name, called) || (!alias.empty() && EqualsIgnoreCase(alias, called));
+}
+
+RedisModuleConfigType ModuleConfig::type() const {
+  if (std::holds_alternative<BoolConfig>(kind)) return REDISMODULE_CONFIG_TYPE_BOOL;
+  if (std::holds_alternative<StringConfig>(kind)) return REDISMODULE_CONFIG_TYPE_STRING;
+  if (std::holds_alternative<EnumConfig>(kind)) return REDISMODULE_CONFIG_TYPE_ENUM;
+  return REDISMODULE_CONFIG_TYPE_NUMERIC;
+}
 
 std::string ModuleConfig::Value() const { return std::visit(Reader{*this}, kind); }
 std::string ModuleConfig::Default() const { return std::visit(Defaults{*this}, kind); }

@@ -14,6 +14,7 @@
 #include "absl/status/status.h"
 #include "modules/module.h"
 #include "modules/sdk/abi.h"
+#include "modules/sdk/abi_redis.h"
 
 namespace slotmesh::modules {
 
@@ -22,13 +23,16 @@ struct BoolConfig {
   RedisModuleConfigGetBoolFunc get = nullptr;
   RedisModuleConfigSetBoolFunc set = nullptr;
 };
-struct NumericConfig {
-  long long default_value = 0;
-  long long min = 0;
-  long long max = 0;
-  RedisModuleConfigGetNumericFunc get = nullptr;
-  RedisModuleConfigSetNumericFunc set = nullptr;
+template <typename Number>
+struct NumberConfig {
+  Number default_value = 0;
+  Number min = 0;
+  Number max = 0;
+  Number (*get)(const char* name, void* data) = nullptr;
+  int (*set)(const char* name, Number value, void* data, RedisModuleString** error) = nullptr;
 };
+using NumericConfig = NumberConfig<long long>;
+using UnsignedConfig = NumberConfig<unsigned long long>;
 struct StringConfig {
   std::string default_value;
   RedisModuleConfigGetStringFunc get = nullptr;
@@ -42,15 +46,22 @@ struct EnumConfig {
 };
 
 struct ModuleConfig {
+  using Kind = std::variant<BoolConfig, NumericConfig, UnsignedConfig, StringConfig, EnumConfig>;
+
   Module* module = nullptr;
-  std::string name;       // As the module knows it.
-  std::string full_name;  // As clients do.
-  uint64_t flags = 0;     // REDISMODULE_CONFIG_*
-  std::variant<BoolConfig, NumericConfig, StringConfig, EnumConfig> kind;
+  std::string name;          // As the module knows it.
+  std::string full_name;     // As clients do.
+  std::string alias;         // A second name for clients; may be empty.
+  bool has_default = false;  // LoadDefaultConfigs has set it.
+  uint64_t flags = 0;        // REDISMODULE_CONFIG_*
+  Kind kind;
   RedisModuleConfigApplyFunc apply = nullptr;
   void* private_data = nullptr;
 
   bool Has(uint64_t flag) const { return (flags & flag) != 0; }
+  bool IsCalled(std::string_view called) const;
+  RedisModuleConfigType type() const;
+
   // As CONFIG GET shows them.
   std::string Value() const;
   std::string Default() const;

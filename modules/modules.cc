@@ -307,6 +307,7 @@ absl::Status Modules::LoadConfigured() {
     }
   }
   starting_ = false;
+  if (absl::Status known = host_.settings.CheckUnclaimed(); !known.ok()) return known;
   if (!host_.settings.unclaimed().empty()) {
     host_.log.Warning(
         "Module Configuration detected without loadmodule directive or no ApplyConfig call: "

@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <cerrno>
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "absl/strings/ascii.h"
 #include "modules/api/groups.h"
 #include "modules/context.h"
 #include "modules/module_config.h"
@@ -24,10 +26,26 @@ constexpr uint64_t kFlags = REDISMODULE_CONFIG_IMMUTABLE | REDISMODULE_CONFIG_SE
                             REDISMODULE_CONFIG_DENY_LOADING | REDISMODULE_CONFIG_MEMORY |
                             REDISMODULE_CONFIG_BITFLAGS | REDISMODULE_CONFIG_UNPREFIXED;
 
-bool IsConfigName(std::string_view name) {
-  return !name.empty() && std::all_of(name.begin(), name.end(), [](unsigned char c) {
-    return std::isalnum(c) != 0 || c == '_' || c == '-';
-  });
+bool IsConfigName(std::string_view name, int dots_max) {
+  return !name.empty() && std::count(name.begin(), name.end(), '.') <= dots_max &&
+         std::all_of(name.begin(), name.end(), [](unsigned char c) {
+           return std::isalnum(c) != 0 || c == '_' || c == '-' || c == '.';
+         });
+}
+
+// False if the name is invalid. An unprefixed one may have the form "name|alias".
+bool SetNames(std::string_view name, ModuleConfig* config) {
+  // For Valkey's modules the same bit means "unsigned".
+  if (!config->Has(REDISMODULE_CONFIG_UNPREFIXED) || config->module->is_valkey()) {
+    config->name = name;
+    config->full_name = StrCat(config->module->name, ".", name);
+    return IsConfigName(name, 0);
+  }
+  const size_t bar = name.find('|');
+  config->name = config->full_name = name.substr(0, bar);
+  if (bar == std::string_view::npos) return IsConfigName(name, 1);
+  config->alias = name.substr(bar + 1);
+  return IsConfigName(config->name, 1) && IsConfigName(config->alias, 1);
 }
 
 class ConfigPart : public ModulePart, public node::ConfigExtension {
@@ -48,21 +66,26 @@ class ConfigPart : public ModulePart, public node::ConfigExtension {
   int Register(RedisModuleCtx* ctx, const char* name, unsigned int flags, ModuleConfig config);
   // Gives the module its values: from LOADEX, the file, or defaults.
   bool LoadValues(Module& module);
+  // False if values have been loaded already, or the module refuses a default.
+  bool LoadDefaults(Module& module);
 
   // ConfigExtension.
   std::vector<Setting> Settings() const override;
   bool Has(std::string_view name) const override { return Find(name) != nullptr; }
+  bool EverHad(std::string_view name) const override {
+    return all_names_.contains(absl::AsciiStrToLower(ToAbsl(name)));
+  }
   absl::Status CheckSettable(std::string_view name, bool local) const override;
   absl::Status Set(absl::Span<const NameValue> changes, std::string* failed) override;
   std::vector<std::string> LoadLines() const override;
 
- private:
   ModuleConfig* Find(std::string_view name) const {
-    const auto found = std::find_if(configs_.begin(), configs_.end(), [&](const auto& config) {
-      return EqualsIgnoreCase(config->full_name, name);
-    });
+    const auto found = std::find_if(configs_.begin(), configs_.end(),
+                                    [&](const auto& config) { return config->IsCalled(name); });
     return found == configs_.end() ? nullptr : found->get();
   }
+
+ private:
   absl::Status Apply(absl::Span<ModuleConfig* const> changed, std::string* failed);
   // Takes the value that LOADEX or a file has for it.
   std::optional<std::string> TakeGiven(const ModuleConfig& config);
@@ -70,35 +93,36 @@ class ConfigPart : public ModulePart, public node::ConfigExtension {
   Modules& modules_;
   std::vector<std::unique_ptr<ModuleConfig>> configs_;  // In the order of registering.
   std::vector<Module*> ready_;                          // Have called LoadConfigs.
+  std::set<std::string> all_names_;                     // In lower case; of unloaded modules too.
 };
 
 int ConfigPart::Register(RedisModuleCtx* ctx, const char* name, unsigned int flags,
                          ModuleConfig config) {
   if (ctx->module == nullptr || !ctx->module->loading) return EBUSY;
-  if ((flags & ~kFlags) != 0 || !IsConfigName(name)) return EINVAL;
-  const bool numeric = std::holds_alternative<NumericConfig>(config.kind);
+  if ((flags & ~kFlags) != 0) return EINVAL;
+  const bool numeric = config.type() == REDISMODULE_CONFIG_TYPE_NUMERIC;
   const bool enumerated = std::holds_alternative<EnumConfig>(config.kind);
   if ((flags & REDISMODULE_CONFIG_MEMORY) != 0 && !numeric) return EINVAL;
   if ((flags & REDISMODULE_CONFIG_BITFLAGS) != 0 && !enumerated) return EINVAL;
   config.module = ctx->module;
-  config.name = name;
   config.flags = flags;
-  config.full_name = config.Has(REDISMODULE_CONFIG_UNPREFIXED)
-                         ? config.name
-                         : StrCat(ctx->module->name, ".", name);
-  const std::string_view names[] = {config.full_name};
-  if (Find(config.full_name) != nullptr || !ctx->modules.host().settings.Get(names).empty()) {
-    return EALREADY;
+  if (!SetNames(name, &config)) return EINVAL;
+  std::vector<std::string> names = {config.full_name};
+  if (!config.alias.empty()) names.push_back(config.alias);
+  for (const std::string& one : names) {
+    if (Has(one) || node::FindDirective(one) != nullptr || config.alias == config.full_name) {
+      ctx->LogWarning(StrCat("Configuration by the name: ", name, " already registered"));
+      return EALREADY;
+    }
   }
+  for (const std::string& one : names) all_names_.insert(absl::AsciiStrToLower(one));
   configs_.push_back(std::make_unique<ModuleConfig>(std::move(config)));
   return 0;
 }
 
 // What is given twice has its last value.
 std::optional<std::string> ConfigPart::TakeGiven(const ModuleConfig& config) {
-  const auto is_its = [&](const NameValue& one) {
-    return EqualsIgnoreCase(one.first, config.full_name);
-  };
+  const auto is_its = [&](const NameValue& one) { return config.IsCalled(one.first); };
   for (auto* given : {modules_.given_configs(), &modules_.host().settings.unclaimed()}) {
     if (given == nullptr) continue;
     const auto found = std::find_if(given->rbegin(), given->rend(), is_its);
@@ -110,10 +134,21 @@ std::optional<std::string> ConfigPart::TakeGiven(const ModuleConfig& config) {
   return std::nullopt;
 }
 
+bool ConfigPart::LoadDefaults(Module& module) {
+  if (std::find(ready_.begin(), ready_.end(), &module) != ready_.end()) return false;
+  for (const auto& config : configs_) {
+    if (config->module != &module) continue;
+    if (std::exchange(config->has_default, true)) return false;
+    if (!config->Set(config->Default()).ok()) return false;
+  }
+  return true;
+}
+
 bool ConfigPart::LoadValues(Module& module) {
   for (const auto& config : configs_) {
     if (config->module != &module) continue;
     const std::optional<std::string> given = TakeGiven(*config);
+    if (!given.has_value() && config->has_default) continue;
     const absl::Status status = config->Set(given.value_or(config->Default()));
     if (status.ok()) continue;
     modules_.host().log.Warning(
@@ -149,6 +184,10 @@ std::vector<node::ConfigExtension::Setting> ConfigPart::Settings() const {
     Setting setting{.name = config->full_name, .value = config->Value()};
     setting.hidden = config->Has(REDISMODULE_CONFIG_HIDDEN);
     setting.is_default = setting.value == config->Default();
+    settings.push_back(setting);
+    if (config->alias.empty()) continue;
+    setting.name = config->alias;
+    setting.is_alias = true;
     settings.push_back(std::move(setting));
   }
   return settings;
@@ -234,8 +273,7 @@ int Result(int error) {
   return error == 0 ? REDISMODULE_OK : REDISMODULE_ERR;
 }
 
-int Add(RedisModuleCtx* ctx, const char* name, unsigned int flags,
-        std::variant<BoolConfig, NumericConfig, StringConfig, EnumConfig> kind,
+int Add(RedisModuleCtx* ctx, const char* name, unsigned int flags, ModuleConfig::Kind kind,
         RedisModuleConfigApplyFunc apply, void* private_data) {
   ModuleConfig config;
   config.kind = std::move(kind);
@@ -256,6 +294,16 @@ int RegisterNumericConfig(RedisModuleCtx* ctx, const char* name, long long defau
                           RedisModuleConfigApplyFunc apply, void* private_data) noexcept {
   return Add(ctx, name, flags, NumericConfig{default_value, min, max, get, set}, apply,
              private_data);
+}
+
+int RegisterUnsignedNumericConfig(RedisModuleCtx* ctx, const char* name,
+                                  unsigned long long default_value, unsigned int flags,
+                                  unsigned long long min, unsigned long long max,
+                                  ValkeyModuleConfigGetUnsignedNumericFunc get,
+                                  ValkeyModuleConfigSetUnsignedNumericFunc set,
+                                  RedisModuleConfigApplyFunc apply, void* private_data) noexcept {
+  return Add(ctx, name, flags & ~VALKEYMODULE_CONFIG_UNSIGNED,
+             UnsignedConfig{default_value, min, max, get, set}, apply, private_data);
 }
 
 int RegisterStringConfig(RedisModuleCtx* ctx, const char* name, const char* default_value,
@@ -281,17 +329,29 @@ int LoadConfigs(RedisModuleCtx* ctx) noexcept {
                                                                   : REDISMODULE_ERR;
 }
 
+int LoadDefaultConfigs(RedisModuleCtx* ctx) noexcept {
+  const bool loaded = ctx->module != nullptr && ctx->module->loading &&
+                      ctx->modules.part<ConfigPart>().LoadDefaults(*ctx->module);
+  return loaded ? REDISMODULE_OK : REDISMODULE_ERR;
+}
+
 const ApiEntry kFunctions[] = {
     {"RegisterBoolConfig", &RegisterBoolConfig},
     {"RegisterNumericConfig", &RegisterNumericConfig},
     {"RegisterStringConfig", &RegisterStringConfig},
     {"RegisterEnumConfig", &RegisterEnumConfig},
     {"LoadConfigs", &LoadConfigs},
+    {"LoadDefaultConfigs", &LoadDefaultConfigs},
+    {"RegisterUnsignedNumericConfig", &RegisterUnsignedNumericConfig},
 };
 
 }  // namespace
 
 ApiGroup ConfigFunctions() { return kFunctions; }
+
+const ModuleConfig* FindModuleConfig(Modules& modules, std::string_view name) {
+  return modules.part<ConfigPart>().Find(name);
+}
 
 void AddConfigPart(Modules& modules) { modules.AddPart(std::make_unique<ConfigPart>(modules)); }
 

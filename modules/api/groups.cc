@@ -4,18 +4,25 @@ namespace slotmesh::modules {
 
 std::vector<ApiGroup> AllGroups() {
   return {
-      BlockedClientFunctions(), CallFunctions(),          ClientFunctions(),
-      ClusterFunctions(),       CommandFilterFunctions(), CommandFunctions(),
-      ConfigFunctions(),        ContextFunctions(),       DefragFunctions(),
-      DictFunctions(),          EventLoopFunctions(),     ForkFunctions(),
-      HashFunctions(),          InfoFunctions(),          IoFunctions(),
-      KeyFunctions(),           ListFunctions(),          MemoryFunctions(),
-      MetadataFunctions(),      MiscFunctions(),          NotificationFunctions(),
-      PromiseFunctions(),       RdbStreamFunctions(),     ReplicationFunctions(),
-      ReplyFunctions(),         ScanFunctions(),          ScriptingEngineFunctions(),
-      ServerEventFunctions(),   ServerInfoFunctions(),    StreamFunctions(),
-      StringFunctions(),        ThreadFunctions(),        TimerFunctions(),
-      TypeFunctions(),          UserFunctions(),          ZsetFunctions(),
+      BlockedClientFunctions(), CallFunctions(),
+      ClientFunctions(),        ClusterFunctions(),
+      CommandFilterFunctions(), CommandFunctions(),
+      ConfigAccessFunctions(),  ConfigFunctions(),
+      ContextFunctions(),       DefragFunctions(),
+      DictFunctions(),          EventLoopFunctions(),
+      ForkFunctions(),          HashFunctions(),
+      InfoFunctions(),          IoFunctions(),
+      KeyFunctions(),           ListFunctions(),
+      MemoryFunctions(),        MetadataFunctions(),
+      MiscFunctions(),          NotificationFunctions(),
+      PromiseFunctions(),       RdbStreamFunctions(),
+      ReplicationFunctions(),   ReplyFunctions(),
+      ScanFunctions(),          ScriptingEngineFunctions(),
+      ServerEventFunctions(),   ServerInfoFunctions(),
+      StreamFunctions(),        StringFunctions(),
+      ThreadFunctions(),        TimerFunctions(),
+      TypeFunctions(),          UserFunctions(),
+      ZsetFunctions(),
   };
 }
 

@@ -15,6 +15,7 @@
 namespace slotmesh::modules {
 
 class Modules;
+struct ModuleConfig;
 
 ApiGroup BlockedClientFunctions();
 ApiGroup CallFunctions();  // RM_Call and its replies.
@@ -22,6 +23,7 @@ ApiGroup ClientFunctions();
 ApiGroup ClusterFunctions();
 ApiGroup CommandFilterFunctions();
 ApiGroup CommandFunctions();  // CreateCommand, subcommands, SetCommandInfo.
+ApiGroup ConfigAccessFunctions();
 ApiGroup ConfigFunctions();
 ApiGroup ContextFunctions();  // Of the calling client, the module, the server.
 ApiGroup DefragFunctions();
@@ -75,6 +77,8 @@ void AddUserPart(Modules& modules);
 void AddAllParts(Modules& modules);
 
 RedisModuleClientInfoV1 InfoOf(const node::Client& client);
+// Null if no module has a setting of this name.
+const ModuleConfig* FindModuleConfig(Modules& modules, std::string_view name);
 void FireDueTimers(Modules& modules);
 
 // A keyspace notification for modules alone.

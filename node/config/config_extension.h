@@ -21,12 +21,15 @@ class ConfigExtension {
     std::string value;
     bool hidden = false;      // CONFIG GET needs its exact name.
     bool is_default = false;  // A file need not say it.
+    bool is_alias = false;    // Files get the other name.
   };
   using NameValue = std::pair<std::string, std::string>;
 
   virtual ~ConfigExtension() = default;
   virtual std::vector<Setting> Settings() const = 0;
   virtual bool Has(std::string_view name) const = 0;
+  // Also true for the setting of an owner that has gone.
+  virtual bool EverHad(std::string_view name) const = 0;
   // May CONFIG SET change it? An error's message() is the reason shown to the client.
   virtual absl::Status CheckSettable(std::string_view name, bool local) const = 0;
   // All or none; *failed is the one that was refused. An error's message() is the reason.

@@ -141,6 +141,7 @@ std::string ConfigStore::RewriteText(std::string_view old_text, RewriteExtent ex
 
 std::string ConfigStore::RewriteOthers(std::string_view old_text) const {
   std::vector<ConfigExtension::Setting> settings = extension_->Settings();
+  std::erase_if(settings, [](const auto& setting) { return setting.is_alias; });
   std::string text;
   for (const Line& line : SplitLines(old_text)) {
     const auto words = SplitArgs(line.text);
@@ -152,7 +153,8 @@ std::string ConfigStore::RewriteOthers(std::string_view old_text) const {
               });
     if (setting == settings.end()) {
       // A module's that is gone would keep the server from starting.
-      const bool is_orphan = words.has_value() && !words->empty() && IsOfExtension((*words)[0]);
+      const bool is_orphan = words.has_value() && !words->empty() &&
+                             (IsOfExtension((*words)[0]) || extension_->EverHad((*words)[0]));
       if (!is_orphan) text += line.text + "\n";
       continue;
     }

@@ -47,9 +47,11 @@ absl::Status SetWords(const Directive& directive, absl::Span<const std::string> 
 
 absl::Status Reason(std::string_view reason) { return absl::InvalidArgumentError(ToAbsl(reason)); }
 
+constexpr std::string_view kBeforeReason = " - ";
+
 absl::Status SetFailed(std::string_view name, std::string_view reason) {
   const std::string text = StrCat("CONFIG SET failed (possibly related to argument '", name, "')");
-  return Reason(reason.empty() ? text : StrCat(text, " - ", reason));
+  return Reason(reason.empty() ? text : StrCat(text, kBeforeReason, reason));
 }
 
 }  // namespace
@@ -69,7 +71,24 @@ absl::Status ConfigStore::Fatal(std::string_view details) const {
       StrCat("*** FATAL CONFIG FILE ERROR (slotmesh ", version_, ") ***\n", details));
 }
 
+absl::Status ConfigStore::CheckUnclaimed() const {
+  for (const auto& [name, value] : unclaimed_) {
+    if (const auto found = unknown_.find(name); found != unknown_.end()) return found->second;
+  }
+  return absl::OkStatus();
+}
+
+absl::Status ConfigStore::EndLoading(absl::Status status) const {
+  absl::Status first = config_.loadmodule.empty() ? CheckUnclaimed() : absl::OkStatus();
+  first.Update(std::move(status));
+  return first;
+}
+
 absl::Status ConfigStore::LoadArguments(absl::Span<const std::string> args) {
+  return EndLoading(LoadSources(args));
+}
+
+absl::Status ConfigStore::LoadSources(absl::Span<const std::string> args) {
   const Arguments arguments = ReadArguments(args);
   if (!arguments.file.empty()) {
     std::error_code ignored;
@@ -78,10 +97,10 @@ absl::Status ConfigStore::LoadArguments(absl::Span<const std::string> args) {
     if (!status.ok()) return status;
   }
   if (arguments.standard_input && read_stdin_ != nullptr) {
-    const absl::Status status = LoadText(read_stdin_(), "standard input");
+    const absl::Status status = LoadLines(read_stdin_(), "standard input", 0);
     if (!status.ok()) return status;
   }
-  const absl::Status status = LoadText(arguments.text, "the command line");
+  const absl::Status status = LoadLines(arguments.text, "the command line", 0);
   if (!status.ok()) return status;
   if (config_.arbiter) config_.cluster_enabled = true;
   if (config_.cluster_enabled && !config_.replicaof_host.empty()) {
@@ -91,10 +110,12 @@ absl::Status ConfigStore::LoadArguments(absl::Span<const std::string> args) {
 }
 
 absl::Status ConfigStore::LoadText(std::string_view text, std::string_view source) {
-  return LoadLines(text, source, 0);
+  return EndLoading(LoadLines(text, source, 0));
 }
 
-absl::Status ConfigStore::LoadFile(const std::string& path) { return LoadPath(path, 0); }
+absl::Status ConfigStore::LoadFile(const std::string& path) {
+  return EndLoading(LoadPath(path, 0));
+}
 
 absl::Status ConfigStore::LoadPath(const std::string& path, int depth) {
   std::ifstream file(path);
@@ -125,9 +146,14 @@ absl::Status ConfigStore::LoadLines(std::string_view text, std::string_view sour
     if (absl::StartsWith(status.message(), "***")) return status;  // An included file's.
     const Directive* directive = words.has_value() ? FindDirective((*words)[0]) : nullptr;
     const bool secret = directive != nullptr && directive->Has(kSensitive);
-    return Fatal(StrCat("Reading ", source, ", at line ", number, "\n>>> '",
-                        secret ? StrCat(directive->name, " (value not shown)") : std::string(line),
-                        "'\n", ToStd(status.message())));
+    const absl::Status fatal =
+        Fatal(StrCat("Reading ", source, ", at line ", number, "\n>>> '",
+                     secret ? StrCat(directive->name, " (value not shown)") : std::string(line),
+                     "'\n", ToStd(status.message())));
+    if (directive != nullptr || !absl::IsNotFound(status) || words->size() < 2) return fatal;
+    // A module may register a setting without its prefix, and its loadmodule line may come later.
+    unknown_.emplace((*words)[0], fatal);
+    unclaimed_.emplace_back((*words)[0], absl::StrJoin(words->begin() + 1, words->end(), " "));
   }
   return absl::OkStatus();
 }
@@ -150,7 +176,7 @@ absl::Status ConfigStore::LoadLine(absl::Span<const std::string> words, int dept
     unclaimed_.emplace_back(name, absl::StrJoin(words.subspan(1), " "));
     return absl::OkStatus();
   }
-  return Reason("Bad directive or wrong number of arguments");
+  return absl::NotFoundError("Bad directive or wrong number of arguments");
 }
 
 absl::Status ConfigStore::Include(const std::string& pattern, int depth) {
@@ -316,6 +342,12 @@ absl::Status ConfigStore::Set(absl::Span<const std::string_view> names_and_value
     on_set_(names);
   }
   return absl::OkStatus();
+}
+
+std::string_view ConfigStore::ReasonIn(const absl::Status& error) {
+  const std::string_view text = ToStd(error.message());
+  const size_t at = text.find(kBeforeReason);
+  return at == std::string_view::npos ? text : text.substr(at + kBeforeReason.size());
 }
 
 void ConfigStore::Assign(std::string_view name, std::initializer_list<std::string_view> words) {

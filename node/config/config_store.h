@@ -76,6 +76,8 @@ class ConfigStore {
   // loopback or unix connection (it may then change what enable-protected-configs local allows). An
   // error's message() is the reply after "ERR ".
   absl::Status Set(absl::Span<const std::string_view> names_and_values, bool local = false);
+  // The cause in an error of Set, without the words about CONFIG SET.
+  static std::string_view ReasonIn(const absl::Status& error);
 
   // What a command other than CONFIG SET has changed of the settings (REPLICAOF): what CONFIG GET
   // and REWRITE say from now on. Calls nobody. REQUIRES: a directive, and words that it takes.
@@ -109,8 +111,10 @@ class ConfigStore {
   }
   // Others' settings. Borrowed; null (as at first): there are none.
   void set_extension(ConfigExtension* extension) { extension_ = extension; }
-  // Lines of the files whose name has a dot: for others' settings, by whom they are taken.
+  // Lines of the files that name no directive. Modules remove those that are their settings.
   std::vector<NameValue>& unclaimed() { return unclaimed_; }
+  // The "Bad directive" error of the first unclaimed line whose name has no dot.
+  absl::Status CheckUnclaimed() const;
   // Told the names after each Set that has gone well.
   void set_on_set(std::function<void(absl::Span<const std::string_view> names)> on_set) {
     on_set_ = std::move(on_set);
@@ -134,6 +138,9 @@ class ConfigStore {
   };
 
   absl::Status LoadLines(std::string_view text, std::string_view source, int depth);
+  absl::Status LoadSources(absl::Span<const std::string> args);
+  // An unknown directive is an error at once if no module could claim it.
+  absl::Status EndLoading(absl::Status status) const;
   absl::Status LoadLine(absl::Span<const std::string> words, int depth);
   absl::Status LoadPath(const std::string& path, int depth);
   absl::Status Include(const std::string& pattern, int depth);
@@ -155,6 +162,7 @@ class ConfigStore {
   std::map<std::string, std::function<std::string()>, std::less<>> in_force_;
   ConfigExtension* extension_ = nullptr;
   std::vector<NameValue> unclaimed_;
+  std::map<std::string, absl::Status> unknown_;  // For CheckUnclaimed, by name.
   std::function<void(absl::Span<const std::string_view>)> on_set_;
 };
 
