@@ -12,6 +12,8 @@
 #include <string_view>
 #include <vector>
 
+#include "modules/library.h"
+
 struct RedisModuleCommand;
 
 namespace slotmesh::modules {
@@ -44,8 +46,8 @@ class Module {
   int api_version = 0;
   Lineage lineage = Lineage::kUnknown;
   int options = 0;
-  void* library = nullptr;  // Of dlopen; null of one that is built in.
-  bool loading = true;      // OnLoad runs.
+  std::unique_ptr<Library> library;  // Null after unloading.
+  bool loading = true;               // OnLoad runs.
   bool unloaded = false;
   bool follows_keys = false;  // It has subscribed to keyspace notifications.
   size_t categories = 0;      // Of commands, that it has added.

@@ -1,6 +1,5 @@
 #include "modules/modules.h"
 
-#include <dlfcn.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -34,19 +33,14 @@ constexpr std::string_view kRedisPrefix = "RedisModule_";
 constexpr std::string_view kValkeyPrefix = "ValkeyModule_";
 
 // What a library calls its entry, under either prefix.
-void* FindEntry(void* library, std::string_view name, std::string_view* prefix) {
+void* FindEntry(const Library& library, std::string_view name, std::string_view* prefix) {
   for (const std::string_view candidate : {kValkeyPrefix, kRedisPrefix}) {
-    void* entry = dlsym(library, StrCat(candidate, name).c_str());
+    void* entry = library.Find(StrCat(candidate, name));
     if (entry == nullptr) continue;
     *prefix = candidate;
     return entry;
   }
   return nullptr;
-}
-
-std::string LastLibraryError() {
-  const char* text = dlerror();
-  return text == nullptr ? "unknown error" : text;
 }
 
 }  // namespace
@@ -83,6 +77,8 @@ Modules::Modules(Host host)
 
 Modules::~Modules() {
   parts_.clear();  // They may still call modules' code.
+  // Modules' threads may still run, and their values may still be freed.
+  for (const auto& module : loaded_) (void)module->library.release();
   SetTheModules(nullptr);
 }
 
@@ -186,14 +182,15 @@ absl::Status Modules::Open(Module& module) {
       (about.st_mode & (S_IXUSR | S_IXGRP | S_IXOTH)) == 0) {
     return absl::PermissionDeniedError("It does not have execute permissions.");
   }
-  module.library = dlopen(module.path.c_str(), RTLD_NOW | RTLD_LOCAL);
-  if (module.library == nullptr) return absl::NotFoundError(LastLibraryError());
+  absl::StatusOr<std::unique_ptr<Library>> library = Library::Open(module.path);
+  if (!library.ok()) return library.status();
+  module.library = *std::move(library);
   return absl::OkStatus();
 }
 
 absl::Status Modules::CallOnLoad(Module& module, const LoadRequest& request) {
   std::string_view prefix;
-  void* entry = FindEntry(module.library, "OnLoad", &prefix);
+  void* entry = FindEntry(*module.library, "OnLoad", &prefix);
   if (entry == nullptr) {
     return absl::NotFoundError(
         "It exports neither ValkeyModule_OnLoad() nor RedisModule_OnLoad(). Is it a module?");
@@ -221,7 +218,7 @@ absl::Status Modules::CallOnLoad(Module& module, const LoadRequest& request) {
 
 bool Modules::CallOnUnload(Module& module) {
   std::string_view prefix;
-  void* entry = FindEntry(module.library, "OnUnload", &prefix);
+  void* entry = FindEntry(*module.library, "OnUnload", &prefix);
   if (entry == nullptr) return true;
   int result = REDISMODULE_OK;
   CallBack(&module, [&](RedisModuleCtx& ctx) { result = reinterpret_cast<OnUnload>(entry)(&ctx); });
@@ -291,11 +288,7 @@ void Modules::Discard(Module& module) {
     }
   }
   for (const auto& part : parts_) part->Forget(module);
-  if (module.library != nullptr && dlclose(module.library) != 0) {
-    host_.log.Warning(
-        StrCat("Error when trying to close the ", module.name, " module: ", LastLibraryError()));
-  }
-  module.library = nullptr;
+  module.library.reset();
 }
 
 absl::Status Modules::LoadConfigured() {
