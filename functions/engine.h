@@ -92,6 +92,13 @@ class ScriptEngine {
 
   // As scripts and libraries name it, in any case: "LUA".
   virtual std::string_view name() const = 0;
+  // The module that provides the language. The defaults describe the built-in Lua.
+  struct Provider {
+    std::string_view module = "lua";
+    uint64_t abi_version = 0;   // Of a module's methods.
+    size_t overhead_bytes = 0;  // What a module reports besides memory_bytes().
+  };
+  virtual Provider provider() const { return {}; }
   // Compiles a script. An error's message is ready for the client, without a code.
   virtual absl::StatusOr<Callable> Compile(std::string_view body) = 0;
   // Compiles a library and runs it once, so that it registers its functions. An error's message is

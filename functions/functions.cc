@@ -214,6 +214,19 @@ size_t Functions::MemoryOf(const std::vector<ScriptEngine*>& engines) {
   return bytes;
 }
 
+std::vector<std::string> Functions::DescribeEngines() const {
+  std::vector<std::string> lines;
+  for (const ScriptEngine* scripts : script_engines_) {
+    const ScriptEngine* libraries = FindEngine(scripts->name(), library_engines_);
+    const ScriptEngine::Provider provider = scripts->provider();
+    lines.push_back(StrCat("name=", scripts->name(), ",module=", provider.module,
+                           ",abi_version=", provider.abi_version,
+                           ",used_memory=", scripts->memory_bytes() + libraries->memory_bytes(),
+                           ",memory_overhead=", provider.overhead_bytes));
+  }
+  return lines;
+}
+
 node::ScriptUsage Functions::Measure() const {
   return {.eval_vm_bytes = MemoryOf(script_engines_),
           .functions_vm_bytes = MemoryOf(library_engines_),

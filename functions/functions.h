@@ -108,6 +108,7 @@ class Functions : public node::ScriptUsageSource {
 
   // ScriptUsageSource.
   node::ScriptUsage Measure() const override;
+  std::vector<std::string> DescribeEngines() const override;
   void ResetStats() override { scripts_.ResetStats(); }
 
  private:

@@ -196,6 +196,12 @@ bool RedisModuleCallReply::ReadAggregate(char kind, std::string_view line, std::
   return true;
 }
 
+int RedisModuleCallReply::shown_type() const {
+  if (!root_->exact_types) return type;
+  if (proto.starts_with('+')) return REDISMODULE_REPLY_SIMPLE_STRING;
+  return proto.starts_with("*-") ? REDISMODULE_REPLY_ARRAY_NULL : type;
+}
+
 RedisModuleCallReply* RedisModuleCallReply::Element(size_t index) {
   const bool pairs = type == REDISMODULE_REPLY_MAP || type == REDISMODULE_REPLY_ATTRIBUTE;
   if (index >= size * (pairs ? 2 : 1)) return nullptr;

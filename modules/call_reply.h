@@ -40,6 +40,9 @@ struct RedisModuleCallReply {
   size_t size = 0;  // Elements of an aggregate; of a map or attribute, pairs.
   // Written in RESP3, which a client of RESP2 is not to get.
   bool resp3 = false;
+  // Set on the root by RM_Call's flag X: simple strings and null arrays get types of their own.
+  bool exact_types = false;
+  int shown_type() const;
 
   // Null beyond the end, or for what has no elements.
   RedisModuleCallReply* Element(size_t index);
@@ -51,9 +54,15 @@ struct RedisModuleCallReply {
   // What becomes of it: whose automatic memory frees it. Null: nobody's.
   RedisModuleCtx* tracked_by = nullptr;
 
-  void WriteTo(slotmesh::node::Reply& reply) const { reply.Raw(whole_); }
+  // An error counts as one of `reply`.
+  void WriteTo(slotmesh::node::Reply& reply) const {
+    if (whole_.starts_with('-')) [[unlikely]]
+      return reply.Error(whole_.substr(0, text.size() + 1));
+    reply.Raw(whole_);
+  }
 
  private:
+  bool ReadShortString(std::string_view bytes);
   bool Read(std::string_view bytes);
   bool ReadLine(char kind, std::string_view line, std::string_view after);
   bool ReadBulk(char kind, std::string_view line, std::string_view after);

@@ -219,12 +219,10 @@ std::string_view TypeTable::HoldsBack(const Module& module) const {
   return has_types ? "the module exports one or more module-side data types, can't unload" : "";
 }
 
+// Only a module whose load was refused has types here. They are not freed: Redis leaves them to the
+// module, and some modules free them in OnUnload.
 void TypeTable::Forget(Module& module) {
-  std::erase_if(types_, [&](const RedisModuleType* type) {
-    if (type->module != &module) return false;
-    type->Release();
-    return true;
-  });
+  std::erase_if(types_, [&](const RedisModuleType* type) { return type->module == &module; });
 }
 
 namespace {

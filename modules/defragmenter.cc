@@ -30,9 +30,26 @@ void Defragmenter::Forget(Module& module) {
 }
 
 void Defragmenter::OnRound(bool begin, node::MemoryMover& mover) {
+  for (Functions& functions : functions_) {
+    functions.steps = begin && functions.step != nullptr;
+    functions.cursor = 0;
+  }
   if (begin) return CallAll(&Functions::start, mover);
   CallAll(&Functions::all, mover);
   CallAll(&Functions::end, mover);
+}
+
+bool Defragmenter::Step(node::MemoryMover& mover) {
+  for (Functions& functions : functions_) {
+    if (!functions.steps) continue;
+    const int64_t now_ns = TheModules().engine().clock.MonotonicNanos();
+    RedisModuleDefragCtx ctx{.mover = mover,
+                             .deadline_ns = now_ns + RedisModuleDefragCtx::kCallNanos,
+                             .cursor = &functions.cursor};
+    functions.steps = functions.step(&ctx) != 0;
+    return false;
+  }
+  return true;
 }
 
 void Defragmenter::CallAll(RedisModuleDefragFunc Functions::*function, node::MemoryMover& mover) {
@@ -45,13 +62,17 @@ void Defragmenter::CallAll(RedisModuleDefragFunc Functions::*function, node::Mem
 
 }  // namespace slotmesh::modules
 
+bool RedisModuleDefragCtx::ShouldStop() const {
+  return deadline_ns != 0 &&
+         slotmesh::modules::TheModules().engine().clock.MonotonicNanos() >= deadline_ns;
+}
+
 // Values with more effort than active-defrag-max-scan-fields get calls of their own, with a cursor,
 // until they are done.
 slotmesh::node::Object* RedisModuleType::Relocate(Object* object,
                                                   slotmesh::node::MemoryMover& mover,
                                                   slotmesh::node::RelocationPlace* place,
                                                   const KeyPlace& key) const {
-  constexpr int64_t kCallNanos = 300'000;
   auto* value = mover.Move(static_cast<slotmesh::modules::ModuleValue*>(object));
   place->done = methods.defrag == nullptr;
   if (place->done) return value;
@@ -60,11 +81,12 @@ slotmesh::node::Object* RedisModuleType::Relocate(Object* object,
                       static_cast<uint64_t>(engine.config.active_defrag_max_scan_fields);
   if (is_big && place->further++ == 0) return value;
   unsigned long cursor = place->next;
-  RedisModuleDefragCtx ctx{.mover = mover,
-                           .deadline_ns = is_big ? engine.clock.MonotonicNanos() + kCallNanos : 0,
-                           .cursor = is_big ? &cursor : nullptr,
-                           .name = slotmesh::modules::LazyName(key.key),
-                           .database = key.database};
+  RedisModuleDefragCtx ctx{
+      .mover = mover,
+      .deadline_ns = is_big ? engine.clock.MonotonicNanos() + RedisModuleDefragCtx::kCallNanos : 0,
+      .cursor = is_big ? &cursor : nullptr,
+      .name = slotmesh::modules::LazyName(key.key),
+      .database = key.database};
   place->done = methods.defrag(&ctx, ctx.name.get(), &value->value) == 0 || !is_big;
   place->next = cursor;
   return value;

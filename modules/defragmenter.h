@@ -10,6 +10,7 @@
 #include "modules/data_type.h"
 #include "modules/modules.h"
 #include "modules/sdk/abi.h"
+#include "modules/sdk/abi_redis.h"
 #include "node/data/memory_mover.h"
 
 namespace slotmesh::modules {
@@ -17,9 +18,12 @@ namespace slotmesh::modules {
 class Defragmenter : public ModulePart {
  public:
   void Register(const Module& module, RedisModuleDefragFunc function);
+  void RegisterStep(const Module& module, RedisModuleDefragFunc2 step) { Of(module).step = step; }
   void RegisterEnds(const Module& module, RedisModuleDefragFunc start, RedisModuleDefragFunc end);
 
   void OnRound(bool begin, node::MemoryMover& mover);
+  // After the keys of a round: one short call of a module's step function. True when all are done.
+  bool Step(node::MemoryMover& mover);
 
   void Forget(Module& module) override;
 
@@ -29,6 +33,9 @@ class Defragmenter : public ModulePart {
     RedisModuleDefragFunc all = nullptr;
     RedisModuleDefragFunc start = nullptr;
     RedisModuleDefragFunc end = nullptr;
+    RedisModuleDefragFunc2 step = nullptr;
+    bool steps = false;  // `step` has work left in this round.
+    unsigned long cursor = 0;
   };
 
   Functions& Of(const Module& module);
@@ -40,6 +47,10 @@ class Defragmenter : public ModulePart {
 }  // namespace slotmesh::modules
 
 struct RedisModuleDefragCtx {
+  static constexpr int64_t kCallNanos = 300'000;
+
+  bool ShouldStop() const;
+
   slotmesh::node::MemoryMover& mover;
   int64_t deadline_ns = 0;  // Monotonic; 0: there is none.
   unsigned long* cursor = nullptr;

@@ -6,7 +6,30 @@ using slotmesh::node::EntryRef;
 using slotmesh::node::ExpiryMode;
 using slotmesh::node::FieldClock;
 
+namespace {
+
+// While it lives, look-ups find expired keys if `mode` asks for that.
+class ExpiredAccess {
+ public:
+  ExpiredAccess(const RedisModuleCtx& ctx, int mode) {
+    if ((mode & REDISMODULE_OPEN_KEY_ACCESS_EXPIRED) == 0) return;
+    keyspace_ = &ctx.engine().keyspace;
+    before_ = keyspace_->expiry_mode();
+    keyspace_->set_expiry_mode(ExpiryMode::kIgnore);
+  }
+  ~ExpiredAccess() {
+    if (keyspace_ != nullptr) keyspace_->set_expiry_mode(before_);
+  }
+
+ private:
+  slotmesh::node::Keyspace* keyspace_ = nullptr;
+  ExpiryMode before_ = ExpiryMode::kIgnore;
+};
+
+}  // namespace
+
 EntryRef RedisModuleKey::Write() {
+  const ExpiredAccess access(*ctx, mode);
   const bool keep_clock =
       entry_ != nullptr &&
       (mode & (REDISMODULE_OPEN_KEY_NOTOUCH | REDISMODULE_OPEN_KEY_NOEFFECTS)) != 0;
@@ -54,12 +77,14 @@ EntryRef RedisModuleKey::InsertEntry(Entry* entry) {
 }
 
 FieldClock RedisModuleKey::field_clock() const {
+  const ExpiredAccess access(*ctx, mode);
   return {.now = now_ms(),
           .hide_expired =
               !ctx->replays() && ctx->engine().keyspace.expiry_mode() != ExpiryMode::kIgnore};
 }
 
 void RedisModuleKey::LookUpAgain() {
+  const ExpiredAccess access(*ctx, mode);
   entry_ = db().FindRead(key, now_ms(), {.touch = false, .count = false});
   stamp_ = ctx->modules.keyspace_stamp();
 }
@@ -68,6 +93,7 @@ namespace slotmesh::modules {
 namespace {
 
 const Entry* Find(RedisModuleCtx& ctx, const node::HashedKey& key, int mode) {
+  const ExpiredAccess access(ctx, mode);
   const bool no_effects = (mode & REDISMODULE_OPEN_KEY_NOEFFECTS) != 0;
   const auto without = [&](int flag) { return no_effects || (mode & flag) != 0; };
   node::Database& db = ctx.db();

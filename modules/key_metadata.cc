@@ -161,18 +161,12 @@ absl::StatusOr<std::unique_ptr<node::KeyMetadata>> MetadataClasses::Load(
   return std::unique_ptr<node::KeyMetadata>(std::move(metadata));
 }
 
-std::string_view MetadataClasses::HoldsBack(const Module& module) const {
-  const bool used = std::any_of(classes_.begin(), classes_.end(), [&](const auto& one) {
-    return one->module == &module && one.use_count() > 1;
-  });
-  return used ? "keys still have metadata of the module" : "";
-}
-
 void MetadataClasses::Forget(Module& module) {
   for (const auto& one : classes_) {
     if (one->module != &module) continue;
     one->released = true;
-    one->config.free = nullptr;  // A module whose OnLoad failed may have left values.
+    // The keys that still have values need the module's code to free them, so it stays mapped.
+    if (one.use_count() > 1) (void)module.library.release();
   }
 }
 

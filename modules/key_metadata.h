@@ -72,7 +72,6 @@ class MetadataClasses : public ModulePart {
   bool in_use() const;
   absl::StatusOr<std::unique_ptr<node::KeyMetadata>> Load(node::RdbReader& reader) const;
 
-  std::string_view HoldsBack(const Module& module) const override;
   void Forget(Module& module) override;
 
  private:

@@ -70,7 +70,7 @@ absl::Status ParseNumber(const NumberConfig<Number>& config, std::string_view te
     *value = static_cast<Number>(*bytes);
   } else if constexpr (std::is_unsigned_v<Number>) {
     const std::optional<uint64_t> number = node::ParseUint64(text);
-    if (!number.has_value()) return Reason("argument must be an unsigned number");
+    if (!number.has_value()) return Reason("argument couldn't be parsed as an unsigned number");
     *value = *number;
   } else {
     const std::optional<int64_t> number = node::ParseInt64(text);

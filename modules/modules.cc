@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <csignal>
 #include <cstring>
 #include <set>
 
@@ -117,6 +118,11 @@ pid_t Modules::Fork() {
     errno = error;
   } else if (child == 0) {
     is_child_ = true;
+    // The server blocks SIGTERM for a thread that the child lacks. An operator may end the child.
+    sigset_t term;
+    sigemptyset(&term);
+    sigaddset(&term, SIGTERM);
+    sigprocmask(SIG_UNBLOCK, &term, nullptr);
     // The watch's thread does not exist in the child, so the old watch cannot be destroyed.
     (void)callback_watch_.release();
     callback_watch_ = std::make_unique<CallbackWatch>(host_.log);
@@ -241,6 +247,7 @@ absl::Status Modules::Load(LoadRequest request) {
   module.loading = false;
   if (!status.ok()) {
     host_.log.Warning(StrCat("Module ", module.path, " failed to load: ", ToStd(status.message())));
+    types_->Forget(module);  // First, because OnUnload may free them.
     if (began) CallOnUnload(module);
     Discard(module);
     // Those of a module that was loaded stay: rules may name them.

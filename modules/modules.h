@@ -144,6 +144,9 @@ class Modules : public node::ModulesReport {
   void DescribeForCrash(
       absl::FunctionRef<void(std::string_view line)> write) const override;  // api/info.cc
   bool has_child() const override { return has_child_; }
+  std::string InternalSecret() const override {
+    return cluster() == nullptr ? "" : cluster()->InternalSecret();
+  }
   void set_has_child(bool has) { has_child_ = has; }
   // fork() for a child that calls modules' code. Logs the cause when it returns -1.
   pid_t Fork();
@@ -158,6 +161,7 @@ class Modules : public node::ModulesReport {
   node::Dispatcher& active_dispatcher() const { return *active_dispatcher_; }
   // Runs `work` with all contexts, detached ones too, pointing at a slot move's staging engine.
   void RunOn(node::Engine& staging, absl::FunctionRef<void()> work);
+  bool is_staging() const { return &active_engine() != &engine(); }
   // Null outside cluster mode.
   ClusterView* cluster() const { return host_.cluster ? host_.cluster() : nullptr; }
 

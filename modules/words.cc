@@ -60,6 +60,8 @@ bool FormattedWords::ReadMark(char mark) {
     case 'D':
       marks_.errors_as_replies = true;
       return marks_.dry_run = true;
+    case 'X':
+      return marks_.exact_types = true;
     case 'K':
       return marks_.may_block = true;
     default:

@@ -31,6 +31,7 @@ struct Marks {
   bool errors_as_replies = false;  // E
   bool dry_run = false;            // D, E included
   bool may_block = false;          // K
+  bool exact_types = false;        // X
   // Who hears of it, if it is replicated.
   node::Audience audience() const {
     return node::Both(not_to_aof ? node::Audience::kReplicas : node::Audience::kAll,

@@ -15,6 +15,7 @@
 #include "modules/process.h"
 #include "modules/user.h"
 #include "modules/words.h"
+#include "node/command/access_control.h"
 #include "node/command/module_call.h"
 
 namespace slotmesh::modules {
@@ -56,7 +57,9 @@ int ErrnoOf(Refusal refusal) {
 // Whose rules hold; null: there is nobody.
 std::shared_ptr<node::AclUser> UserOf(const RedisModuleCtx& ctx) {
   if (ctx.user != nullptr) return ctx.user->user;
-  return ctx.client == nullptr ? nullptr : ctx.client->user;
+  if (ctx.client != nullptr) return ctx.client->user;
+  const bool detached = ctx.kind == RedisModuleCtx::Kind::kThreadSafe;
+  return detached ? ctx.engine().access.users().Find("default") : nullptr;
 }
 
 // A client's script is the client's: its commands are, too.
@@ -82,12 +85,14 @@ node::ModuleCall RulesOf(const Marks& marks, const RedisModuleCtx& ctx) {
 }
 
 // The client in whose name the command runs: of its own, with the caller's place and modes.
-void Prepare(node::Client& client, const RedisModuleCtx& ctx, const Marks& marks) {
+inline void Prepare(node::Client& client, const RedisModuleCtx& ctx, const Marks& marks) {
   client.database = ctx.database;
   // Nothing is refused to what is not called in a user's name.
-  client.user = IsForUser(marks, ctx) ? UserOf(ctx) : nullptr;
+  const bool for_user = IsForUser(marks, ctx);
+  if (for_user) client.user = UserOf(ctx);
   client.authenticated = true;
-  client.internal = !IsForUser(marks, ctx) || IsInternal(ctx);
+  client.replies_to_module = ctx.script == nullptr;  // A script's errors count where they arise.
+  client.internal = !for_user || IsInternal(ctx);
   client.asking = false;
   client.readonly = false;
   client.write_safety = node::SafetyChoice::kServers;
@@ -133,6 +138,16 @@ void LeaveNothing(node::Engine& engine, node::Client& client) {
   }
 }
 
+// Redis 8 lists no arguments behind an unknown command that has none. Valkey does, as for clients.
+void WordAsRedis8(const RedisModuleCtx& ctx, node::Args words, node::Client& client) {
+  if (words.size() > 1 || ctx.module == nullptr || ctx.module->is_valkey()) return;
+  const std::string error = client.output.ToString();
+  const size_t arguments = error.rfind(", with args");
+  if (arguments == std::string::npos) return;
+  client.output.Clear();
+  client.reply().Raw(error.substr(0, arguments) + "\r\n");
+}
+
 // Null, and errno says why, or the reply.
 RedisModuleCallReply* Run(RedisModuleCtx* ctx, const FormattedWords& request) {
   Modules& modules = ctx->modules;
@@ -152,6 +167,7 @@ RedisModuleCallReply* Run(RedisModuleCtx* ctx, const FormattedWords& request) {
     (void)modules.active_dispatcher().ExecuteForModule(*client, request.words(), call);
     if (ctx->module != nullptr) --ctx->module->calls;
   }
+  if (call.refusal == Refusal::kUnknownCommand) WordAsRedis8(*ctx, request.words(), *client);
   modules.TouchKeyspace();
   if (client->has_unsent_write && ctx->client != nullptr) ctx->client->has_unsent_write = true;
   RedisModuleCallReply* reply = nullptr;
@@ -181,7 +197,9 @@ RedisModuleCallReply* Call(RedisModuleCtx* ctx, const char* name, const char* fo
     errno = EBADF;
     return nullptr;
   }
-  return Run(ctx, request);
+  RedisModuleCallReply* const reply = Run(ctx, request);
+  if (reply != nullptr) reply->exact_types = request.marks().exact_types;
+  return reply;
 }
 
 void FreeCallReply(RedisModuleCallReply* reply) noexcept {
@@ -191,11 +209,15 @@ void FreeCallReply(RedisModuleCallReply* reply) noexcept {
   FreeReply(reply);
 }
 
-int CallReplyType(RedisModuleCallReply* reply) noexcept {
+int TypeOf(const RedisModuleCallReply* reply) {
   return reply == nullptr ? REDISMODULE_REPLY_UNKNOWN : reply->type;
 }
+
+int CallReplyType(RedisModuleCallReply* reply) noexcept {
+  return reply == nullptr ? REDISMODULE_REPLY_UNKNOWN : reply->shown_type();
+}
 size_t CallReplyLength(RedisModuleCallReply* reply) noexcept {
-  switch (CallReplyType(reply)) {
+  switch (TypeOf(reply)) {
     case REDISMODULE_REPLY_STRING:
     case REDISMODULE_REPLY_ERROR:
       return reply->text.size();
@@ -209,27 +231,26 @@ size_t CallReplyLength(RedisModuleCallReply* reply) noexcept {
   }
 }
 long long CallReplyInteger(RedisModuleCallReply* reply) noexcept {
-  return CallReplyType(reply) == REDISMODULE_REPLY_INTEGER ? reply->integer : LLONG_MIN;
+  return TypeOf(reply) == REDISMODULE_REPLY_INTEGER ? reply->integer : LLONG_MIN;
 }
 double CallReplyDouble(RedisModuleCallReply* reply) noexcept {
-  return CallReplyType(reply) == REDISMODULE_REPLY_DOUBLE ? reply->number : LLONG_MIN;
+  return TypeOf(reply) == REDISMODULE_REPLY_DOUBLE ? reply->number : LLONG_MIN;
 }
 int CallReplyBool(RedisModuleCallReply* reply) noexcept {
-  return CallReplyType(reply) == REDISMODULE_REPLY_BOOL ? static_cast<int>(reply->integer)
-                                                        : INT_MIN;
+  return TypeOf(reply) == REDISMODULE_REPLY_BOOL ? static_cast<int>(reply->integer) : INT_MIN;
 }
 
 // The text of a reply of that type, else null.
 const char* TextOf(RedisModuleCallReply* reply, int type, size_t* size) {
-  if (CallReplyType(reply) != type) return nullptr;
+  if (TypeOf(reply) != type) return nullptr;
   if (size != nullptr) *size = reply->text.size();
   return reply->text.data();
 }
 const char* CallReplyStringPtr(RedisModuleCallReply* reply, size_t* size) noexcept {
-  return TextOf(reply,
-                CallReplyType(reply) == REDISMODULE_REPLY_ERROR ? REDISMODULE_REPLY_ERROR
-                                                                : REDISMODULE_REPLY_STRING,
-                size);
+  return TextOf(
+      reply,
+      TypeOf(reply) == REDISMODULE_REPLY_ERROR ? REDISMODULE_REPLY_ERROR : REDISMODULE_REPLY_STRING,
+      size);
 }
 const char* CallReplyBigNumber(RedisModuleCallReply* reply, size_t* size) noexcept {
   return TextOf(reply, REDISMODULE_REPLY_BIG_NUMBER, size);
@@ -246,15 +267,15 @@ const char* CallReplyProto(RedisModuleCallReply* reply, size_t* size) noexcept {
 }
 
 RedisModuleCallReply* CallReplyArrayElement(RedisModuleCallReply* reply, size_t index) noexcept {
-  return CallReplyType(reply) == REDISMODULE_REPLY_ARRAY ? reply->Element(index) : nullptr;
+  return TypeOf(reply) == REDISMODULE_REPLY_ARRAY ? reply->Element(index) : nullptr;
 }
 RedisModuleCallReply* CallReplySetElement(RedisModuleCallReply* reply, size_t index) noexcept {
-  return CallReplyType(reply) == REDISMODULE_REPLY_SET ? reply->Element(index) : nullptr;
+  return TypeOf(reply) == REDISMODULE_REPLY_SET ? reply->Element(index) : nullptr;
 }
 // Key and value of a pair; either may not be wanted.
 int Pair(RedisModuleCallReply* reply, int type, size_t index, RedisModuleCallReply** key,
          RedisModuleCallReply** value) {
-  if (CallReplyType(reply) != type || index >= reply->size) return REDISMODULE_ERR;
+  if (TypeOf(reply) != type || index >= reply->size) return REDISMODULE_ERR;
   if (key != nullptr) *key = reply->Element(2 * index);
   if (value != nullptr) *value = reply->Element(2 * index + 1);
   return REDISMODULE_OK;
@@ -273,7 +294,7 @@ int CallReplyAttributeElement(RedisModuleCallReply* reply, size_t index, RedisMo
 
 RedisModuleString* CreateStringFromCallReply(RedisModuleCallReply* reply) noexcept {
   std::string text;
-  switch (CallReplyType(reply)) {
+  switch (TypeOf(reply)) {
     case REDISMODULE_REPLY_STRING:
     case REDISMODULE_REPLY_ERROR:
       text = reply->text;

@@ -91,9 +91,7 @@ class ClusterPart : public ModulePart {
     return names_[slot].c_str();
   }
   // Valid as long as the node runs, even after the secret has changed.
-  const std::string& InternalSecret() {
-    return *secrets_.insert(view() == nullptr ? "" : view()->InternalSecret()).first;
-  }
+  const std::string& InternalSecret() { return *secrets_.insert(modules_.InternalSecret()).first; }
 
   const std::string& self_id() {
     if (self_id_.empty()) self_id_ = view()->self_id();

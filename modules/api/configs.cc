@@ -120,16 +120,20 @@ int ConfigPart::Register(RedisModuleCtx* ctx, const char* name, unsigned int fla
   return 0;
 }
 
-// What is given twice has its last value.
+// A setting that is given twice gets its last value. If LOADEX gives both a name and its alias, one
+// stays in its list, and AfterLoad refuses the load.
 std::optional<std::string> ConfigPart::TakeGiven(const ModuleConfig& config) {
   const auto is_its = [&](const NameValue& one) { return config.IsCalled(one.first); };
   for (auto* given : {modules_.given_configs(), &modules_.host().settings.unclaimed()}) {
     if (given == nullptr) continue;
     const auto found = std::find_if(given->rbegin(), given->rend(), is_its);
     if (found == given->rend()) continue;
-    std::string value = std::move(found->second);
-    std::erase_if(*given, is_its);
-    return value;
+    const NameValue last = *found;
+    std::erase_if(*given, [&](const NameValue& one) {
+      return given == modules_.given_configs() ? EqualsIgnoreCase(one.first, last.first)
+                                               : is_its(one);
+    });
+    return last.second;
   }
   return std::nullopt;
 }
@@ -166,9 +170,9 @@ absl::Status ConfigPart::AfterLoad(Module& module, const LoadRequest& request) {
   const bool has = std::any_of(configs_.begin(), configs_.end(),
                                [&](const auto& config) { return config->module == &module; });
   if (has && std::find(ready_.begin(), ready_.end(), &module) == ready_.end()) {
-    return absl::FailedPreconditionError(
-        "Module Configurations were not set, likely a missing LoadConfigs call. Unloading the "
-        "module.");
+    return absl::FailedPreconditionError(StrCat("Module Configurations were not set, ",
+                                                module.is_valkey() ? "likely a " : "",
+                                                "missing LoadConfigs call. Unloading the module."));
   }
   if (modules_.given_configs() != nullptr && !modules_.given_configs()->empty()) {
     return absl::InvalidArgumentError(

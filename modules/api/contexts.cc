@@ -1,14 +1,19 @@
 // What a module says of itself, and learns of the call that it is in: attributes, options,
 // database, flags, time, the log.
+#include <algorithm>
 #include <cstdarg>
 #include <cstdlib>
 
+#include "absl/strings/str_split.h"
 #include "modules/api/groups.h"
+#include "modules/api/moved_keys.h"
 #include "modules/api/text.h"
 #include "modules/context.h"
 #include "modules/modules.h"
 #include "modules/process.h"
 #include "node/command/memory_limit.h"
+#include "node/commands/local_client.h"
+#include "node/resp/numbers.h"
 #include "slots/strings.h"
 
 namespace slotmesh::modules {
@@ -16,8 +21,8 @@ namespace {
 
 constexpr int64_t kMicrosPerMilli = 1000;
 constexpr int64_t kNanosPerMicro = 1000;
-// What clients take slotmesh for: 7.2.4.
-constexpr int kCompatibleVersion = 0x00070204;
+// The Valkey whose module interface is complete here: 9.1.0.
+constexpr int kValkeyVersion = 0x00090100;
 // Highest version of RedisModuleTypeMethods that is read.
 constexpr int kTypeMethodVersion = 5;
 
@@ -48,7 +53,23 @@ int GetModuleOptionsAll() noexcept {
          REDISMODULE_OPTIONS_ALLOW_NESTED_KEYSPACE_NOTIFICATIONS;
 }
 
-int GetServerVersion() noexcept { return kCompatibleVersion; }
+int GetValkeyOptionsAll() noexcept {
+  return GetModuleOptionsAll() | VALKEYMODULE_OPTIONS_SKIP_COMMAND_VALIDATION |
+         VALKEYMODULE_OPTIONS_HANDLE_ATOMIC_SLOT_MIGRATION;
+}
+
+// The version that INFO reports, as 0x00MMmmpp.
+int GetServerVersion() noexcept {
+  constexpr int64_t kPartMax = 255;
+  int version = 0;
+  for (const absl::string_view part :
+       absl::StrSplit(TheModules().engine().config.reported_redis_version, '.')) {
+    const int64_t number = node::ParseInt64(ToStd(part)).value_or(0);
+    version = version << 8 | static_cast<int>(std::min(number, kPartMax));
+  }
+  return version;
+}
+int GetValkeyVersion() noexcept { return kValkeyVersion; }
 int GetTypeMethodVersion() noexcept { return kTypeMethodVersion; }
 
 // --- The call. ---
@@ -71,8 +92,7 @@ int CallerFlags(const RedisModuleCtx& ctx) {
   if (command != nullptr && !command->may_block()) {
     flags |= REDISMODULE_CTX_FLAGS_DENY_BLOCKING;
   }
-  const bool imports = &ctx.engine() != &ctx.modules.engine();
-  if (client.is_primary || imports) flags |= REDISMODULE_CTX_FLAGS_REPLICATED;
+  if (client.is_primary || ctx.modules.is_staging()) flags |= REDISMODULE_CTX_FLAGS_REPLICATED;
   if (client.reply().resp3()) flags |= REDISMODULE_CTX_FLAGS_RESP3;
   if (client.watch_broken || client.transaction.poisoned) {
     flags |= REDISMODULE_CTX_FLAGS_MULTI_DIRTY;
@@ -107,7 +127,7 @@ int MemoryFlags(const node::Engine& engine) {
   return flags;
 }
 
-int GetContextFlags(RedisModuleCtx* ctx) noexcept {
+int CommonFlags(const RedisModuleCtx* ctx) {
   const Modules& modules = TheModules();
   const node::Engine& engine = modules.engine();
   int flags = RoleFlags(engine) | MemoryFlags(engine);
@@ -127,7 +147,28 @@ int GetContextFlags(RedisModuleCtx* ctx) noexcept {
   if (modules.starting()) flags |= REDISMODULE_CTX_FLAGS_SERVER_STARTUP;
   return flags;
 }
-int GetContextFlagsAll() noexcept { return (REDISMODULE_CTX_FLAGS_SERVER_STARTUP << 1) - 1; }
+int GetRedisFlags(RedisModuleCtx* ctx) noexcept {
+  const Modules& modules = TheModules();
+  const node::ProtectedAction debug = modules.engine().config.enable_debug_command;
+  const bool has_client = ctx != nullptr && ctx->client != nullptr;
+  int flags = CommonFlags(ctx);
+  if (has_client ? node::IsAllowed(debug, *ctx->client) : debug == node::ProtectedAction::kYes) {
+    flags |= REDISMODULE_CTX_FLAGS_DEBUG_ENABLED;
+  }
+  if (modules.part<MovedKeys>().trims()) flags |= REDISMODULE_CTX_FLAGS_TRIM_IN_PROGRESS;
+  return flags;
+}
+
+int GetValkeyFlags(RedisModuleCtx* ctx) noexcept {
+  const bool imports = ctx != nullptr && ctx->modules.is_staging();
+  return CommonFlags(ctx) | (imports ? VALKEYMODULE_CTX_FLAGS_SLOT_IMPORT_CLIENT : 0);
+}
+
+int MustObeyClient(RedisModuleCtx* ctx) noexcept {
+  return ctx != nullptr && ctx->replays() ? 1 : 0;
+}
+
+int GetContextFlagsAll() noexcept { return (REDISMODULE_CTX_FLAGS_TRIM_IN_PROGRESS << 1) - 1; }
 
 int SignalModifiedKey(RedisModuleCtx* ctx, RedisModuleString* key) noexcept {
   ctx->db().SignalModified(node::HashKey(ctx->engine().keyspace, key->view()));
@@ -160,12 +201,13 @@ const ApiEntry kFunctions[] = {
     {"IsModuleNameBusy", &IsModuleNameBusy},
     {"SetModuleAttribs", &SetModuleAttribs},
     {"SetModuleOptions", &SetModuleOptions},
-    {"GetModuleOptionsAll", &GetModuleOptionsAll},
-    {"GetServerVersion", &GetServerVersion},
+    {"GetModuleOptionsAll", &GetModuleOptionsAll, &GetValkeyOptionsAll},
+    {"GetServerVersion", &GetServerVersion, &GetValkeyVersion},
     {"GetTypeMethodVersion", &GetTypeMethodVersion},
     {"GetSelectedDb", &GetSelectedDb},
     {"SelectDb", &SelectDb},
-    {"GetContextFlags", &GetContextFlags},
+    {"GetContextFlags", &GetRedisFlags, &GetValkeyFlags},
+    {"MustObeyClient", &MustObeyClient},
     {"GetContextFlagsAll", &GetContextFlagsAll},
     {"SignalModifiedKey", &SignalModifiedKey},
     {"Milliseconds", &Milliseconds},

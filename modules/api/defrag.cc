@@ -14,6 +14,10 @@ int RegisterDefragFunc(RedisModuleCtx* ctx, RedisModuleDefragFunc function) noex
   ctx->modules.defragmenter().Register(*ctx->module, function);
   return REDISMODULE_OK;
 }
+int RegisterDefragFunc2(RedisModuleCtx* ctx, RedisModuleDefragFunc2 step) noexcept {
+  ctx->modules.defragmenter().RegisterStep(*ctx->module, step);
+  return REDISMODULE_OK;
+}
 int RegisterDefragCallbacks(RedisModuleCtx* ctx, RedisModuleDefragFunc start,
                             RedisModuleDefragFunc end) noexcept {
   ctx->modules.defragmenter().RegisterEnds(*ctx->module, start, end);
@@ -32,11 +36,7 @@ RedisModuleString* DefragString(RedisModuleDefragCtx*, RedisModuleString*) noexc
 void* DefragAllocRaw(RedisModuleDefragCtx*, size_t size) noexcept { return std::malloc(size); }
 void DefragFreeRaw(RedisModuleDefragCtx*, void* memory) noexcept { std::free(memory); }
 
-int DefragShouldStop(RedisModuleDefragCtx* ctx) noexcept {
-  return ctx->deadline_ns != 0 && TheModules().engine().clock.MonotonicNanos() >= ctx->deadline_ns
-             ? 1
-             : 0;
-}
+int DefragShouldStop(RedisModuleDefragCtx* ctx) noexcept { return ctx->ShouldStop() ? 1 : 0; }
 // A value that takes one call has no cursor.
 int DefragCursorSet(RedisModuleDefragCtx* ctx, unsigned long cursor) noexcept {
   if (ctx->cursor == nullptr) return REDISMODULE_ERR;
@@ -66,6 +66,7 @@ const ApiEntry kFunctions[] = {
     {"DefragCursorGet", &DefragCursorGet},
     {"GetDbIdFromDefragCtx", &GetDbIdFromDefragCtx},
     {"GetKeyNameFromDefragCtx", &GetKeyNameFromDefragCtx},
+    {"RegisterDefragFunc2", &RegisterDefragFunc2},
 };
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include "modules/api/groups.h"
 #include "modules/api/text.h"
 #include "modules/context.h"
+#include "modules/defragmenter.h"
 #include "modules/string.h"
 
 struct RedisModuleDict {
@@ -214,6 +215,40 @@ int DictCompare(RedisModuleDictIter* iterator, const char* op, RedisModuleString
   return Compare(iterator, op, key->view());
 }
 
+// The dictionary at a better address, or null if it stays. Its entries keep their addresses.
+RedisModuleDict* Relocate(RedisModuleDict* dict, node::MemoryMover& mover) {
+  void* const place = mover.CopyElsewhere(dict);
+  if (place == nullptr) return nullptr;
+  auto* moved = new (place) RedisModuleDict(std::move(*dict));
+  dict->~RedisModuleDict();
+  mover.Free(dict);
+  return moved;
+}
+
+// Lets the module move its values, from the key *resume on. *resume is null when all are done.
+// Returns the dictionary's new address, or null if it stays.
+RedisModuleDict* DefragRedisModuleDict(RedisModuleDefragCtx* ctx, RedisModuleDict* dict,
+                                       RedisModuleDefragDictValueCallback callback,
+                                       RedisModuleString** resume) noexcept {
+  RedisModuleDict* const relocated = *resume == nullptr ? Relocate(dict, ctx->mover) : nullptr;
+  if (relocated != nullptr) dict = relocated;
+  Place at = dict->entries.lower_bound(*resume == nullptr ? "" : (*resume)->view());
+  if (*resume != nullptr) (*resume)->Release();
+  if (callback == nullptr) at = dict->entries.end();
+  while (at != dict->entries.end()) {
+    std::string key = at->first;
+    void* moved = nullptr;
+    const int unfinished =
+        callback(ctx, at->second, reinterpret_cast<unsigned char*>(key.data()), key.size(), &moved);
+    if (moved != nullptr) at->second = moved;
+    if (unfinished != 0) break;
+    ++at;
+    if (ctx->ShouldStop()) break;
+  }
+  *resume = at == dict->entries.end() ? nullptr : new RedisModuleString(at->first);
+  return relocated;
+}
+
 const ApiEntry kFunctions[] = {
     {"CreateDict", &CreateDict},
     {"FreeDict", &FreeDict},
@@ -238,6 +273,7 @@ const ApiEntry kFunctions[] = {
     {"DictPrev", &DictPrev},
     {"DictCompareC", &DictCompareC},
     {"DictCompare", &DictCompare},
+    {"DefragRedisModuleDict", &DefragRedisModuleDict},
 };
 
 }  // namespace

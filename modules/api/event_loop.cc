@@ -156,7 +156,7 @@ int EventLoopAddOneShot(RedisModuleEventLoopOneShotFunc func, void* user_data) n
 void Yield(RedisModuleCtx* ctx, int flags, const char* busy_reply) noexcept {
   const Modules& modules = ctx->modules;
   const bool clients = (flags & REDISMODULE_YIELD_FLAG_CLIENTS) != 0;
-  if (modules.is_child() || &ctx->engine() != &modules.engine()) return;
+  if (modules.is_child() || modules.is_staging()) return;
   if (!clients || !modules.host().serve_others || modules.engine().script != nullptr) return;
   if (modules.engine().loading.active) return modules.part<EventLoopPart>().YieldInLoading();
   if (ctx->client == nullptr) return;

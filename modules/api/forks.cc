@@ -38,10 +38,11 @@ class ForkPart : public ModulePart {
   // Whose it is the function does not say: none is left to a library that goes.
   void Forget(Module&) override { (void)Kill(child_); }
 
-  int Fork(RedisModuleForkDoneHandler done, void* data) {
+  // `busy` is the errno while another child runs.
+  int Fork(RedisModuleForkDoneHandler done, void* data, int busy) {
     if (child_ != 0) {
-      modules_.host().log.Warning(StrCat("Can't fork for module: ", std::strerror(EEXIST)));
-      errno = EEXIST;
+      modules_.host().log.Warning(StrCat("Can't fork for module: ", std::strerror(busy)));
+      errno = busy;
       return -1;
     }
     Tell(modules_.engine(), &node::ServerObserver::OnSnapshot, true);
@@ -109,8 +110,9 @@ class ForkPart : public ModulePart {
   void* data_ = nullptr;
 };
 
+template <int kBusy>
 int Fork(RedisModuleForkDoneHandler done, void* user_data) noexcept {
-  return TheModules().part<ForkPart>().Fork(done, user_data);
+  return TheModules().part<ForkPart>().Fork(done, user_data, kBusy);
 }
 
 // How far it is: nobody asks.
@@ -123,7 +125,7 @@ int KillForkChild(int child) noexcept {
 }
 
 const ApiEntry kFunctions[] = {
-    {"Fork", &Fork},
+    {"Fork", &Fork<EEXIST>, &Fork<EALREADY>},
     {"SendChildHeartbeat", &SendChildHeartbeat},
     {"ExitFromChild", &ExitFromChild},
     {"KillForkChild", &KillForkChild},

@@ -19,10 +19,10 @@ std::vector<ApiGroup> AllGroups() {
       ReplicationFunctions(),   ReplyFunctions(),
       ScanFunctions(),          ScriptingEngineFunctions(),
       ServerEventFunctions(),   ServerInfoFunctions(),
-      StreamFunctions(),        StringFunctions(),
-      ThreadFunctions(),        TimerFunctions(),
-      TypeFunctions(),          UserFunctions(),
-      ZsetFunctions(),
+      SlotMoveFunctions(),      StreamFunctions(),
+      StringFunctions(),        ThreadFunctions(),
+      TimerFunctions(),         TypeFunctions(),
+      UserFunctions(),          ZsetFunctions(),
   };
 }
 

@@ -1,4 +1,5 @@
 // Hashes. Fields past their expiry are not seen.
+#include <algorithm>
 #include <cerrno>
 #include <cstdarg>
 
@@ -98,6 +99,8 @@ int HashSet(RedisModuleKey* key, int flags, ...) noexcept {
 int HashGet(RedisModuleKey* key, int flags, ...) noexcept {
   const Hash* hash = key->ReadOf<Hash>();
   if (hash == nullptr && key->Read() != nullptr) return REDISMODULE_ERR;
+  constexpr int kEither = REDISMODULE_HASH_EXISTS | REDISMODULE_HASH_EXPIRE_TIME;
+  if ((flags & kEither) == kEither) return REDISMODULE_ERR;
   const node::FieldClock clock = key->field_clock();
   Hash::Scratch scratch;
   Hash::Pair pair;
@@ -108,6 +111,9 @@ int HashGet(RedisModuleKey* key, int flags, ...) noexcept {
     const bool found = hash != nullptr && hash->Find(field, clock, scratch, &pair);
     if ((flags & REDISMODULE_HASH_EXISTS) != 0) {
       *va_arg(args, int*) = found ? 1 : 0;
+    } else if ((flags & REDISMODULE_HASH_EXPIRE_TIME) != 0) {
+      const bool expires = found && pair.expiry != node::kNoExpiry;
+      *va_arg(args, mstime_t*) = expires ? pair.expiry : REDISMODULE_NO_EXPIRE;
     } else {
       *va_arg(args, RedisModuleString**) =
           found ? TrackString(key->ctx, new RedisModuleString(pair.value)) : nullptr;
@@ -117,9 +123,49 @@ int HashGet(RedisModuleKey* key, int flags, ...) noexcept {
   return REDISMODULE_OK;
 }
 
+// O(fields) if any field expires. Counts fields that are past their expiry and not removed yet.
+mstime_t HashFieldMinExpire(RedisModuleKey* key) noexcept {
+  const Hash* hash = key == nullptr ? nullptr : key->ReadOf<Hash>();
+  if (hash == nullptr || hash->expiring() == 0) return REDISMODULE_NO_EXPIRE;
+  node::UnixMillis earliest = INT64_MAX;
+  hash->ForEach({.hide_expired = false}, [&](const Hash::Pair& pair) {
+    if (pair.expiry != node::kNoExpiry) earliest = std::min(earliest, pair.expiry);
+  });
+  return earliest;
+}
+
+// Valkey lets the field point into the module's buffer. Here it keeps a copy, because a snapshot
+// may still read a flushed hash after the module has freed the buffer.
+int HashSetStringRef(RedisModuleKey* key, RedisModuleString* field, const char* bytes,
+                     size_t size) noexcept {
+  const Hash* hash = key == nullptr ? nullptr : key->ReadOf<Hash>();
+  Hash::Scratch scratch;
+  Hash::Pair pair;
+  if (hash == nullptr || field == nullptr || bytes == nullptr ||
+      !hash->Find(field->view(), key->field_clock(), scratch, &pair)) {
+    return REDISMODULE_ERR;
+  }
+  const std::string_view value(bytes, size);
+  if (pair.value == value) return REDISMODULE_OK;
+  if (!key->writable()) return REDISMODULE_ERR;
+  CollectionChange<Hash> change(*key);
+  change.object()->Put(field->view(), value, {.keep_expiry = true}, key->field_clock(),
+                       key->ctx->engine().type_settings);
+  change.Commit();
+  return REDISMODULE_OK;
+}
+
+// No field refers to a module's buffer; see HashSetStringRef.
+int HashHasStringRef(RedisModuleKey* key, RedisModuleString*) noexcept {
+  return key != nullptr && key->ReadOf<Hash>() != nullptr ? 0 : REDISMODULE_ERR;
+}
+
 const ApiEntry kFunctions[] = {
     {"HashSet", &HashSet},
     {"HashGet", &HashGet},
+    {"HashFieldMinExpire", &HashFieldMinExpire},
+    {"HashSetStringRef", &HashSetStringRef},
+    {"HashHasStringRef", &HashHasStringRef},
 };
 
 }  // namespace

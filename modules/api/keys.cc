@@ -43,7 +43,8 @@ void CloseKey(RedisModuleKey* key) noexcept {
 int GetOpenKeyModesAll() noexcept {
   return REDISMODULE_READ | REDISMODULE_WRITE | REDISMODULE_OPEN_KEY_NOTOUCH |
          REDISMODULE_OPEN_KEY_NONOTIFY | REDISMODULE_OPEN_KEY_NOSTATS |
-         REDISMODULE_OPEN_KEY_NOEXPIRE | REDISMODULE_OPEN_KEY_NOEFFECTS;
+         REDISMODULE_OPEN_KEY_NOEXPIRE | REDISMODULE_OPEN_KEY_NOEFFECTS |
+         REDISMODULE_OPEN_KEY_ACCESS_EXPIRED | REDISMODULE_OPEN_KEY_ACCESS_TRIMMED;
 }
 int KeyExists(RedisModuleCtx* ctx, RedisModuleString* name) noexcept {
   const Entry* entry = ctx->db().FindRead(node::HashKey(ctx->engine().keyspace, name->view()),
@@ -73,9 +74,10 @@ int KeyType(RedisModuleKey* key) noexcept {
       return REDISMODULE_KEYTYPE_ZSET;
     case node::ValueKind::kHash:
       return REDISMODULE_KEYTYPE_HASH;
+    case node::ValueKind::kArray:
+      return REDISMODULE_KEYTYPE_ARRAY;
     case node::ValueKind::kModule:
-    case node::ValueKind::kArray:  // Kinds that modules do not know yet.
-    case node::ValueKind::kVectorSet:
+    case node::ValueKind::kVectorSet:  // A module's type in Redis.
       return REDISMODULE_KEYTYPE_MODULE;
     case node::ValueKind::kStream:
       return REDISMODULE_KEYTYPE_STREAM;

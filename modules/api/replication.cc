@@ -45,7 +45,11 @@ int Replicate(RedisModuleCtx* ctx, const char* name, const char* format, ...) no
   va_start(args, format);
   const bool readable = request.Read(name, format, args);
   va_end(args);
-  if (!readable || ctx->engine().registry.Find(name) == nullptr) return REDISMODULE_ERR;
+  const bool unchecked = ctx->module != nullptr &&
+                         ctx->module->HasOption(VALKEYMODULE_OPTIONS_SKIP_COMMAND_VALIDATION);
+  if (!readable || (!unchecked && ctx->engine().registry.Find(name) == nullptr)) {
+    return REDISMODULE_ERR;
+  }
   const node::AudienceScope audience(ctx->engine().journal, request.marks().audience());
   Append(ctx, request.words());
   return REDISMODULE_OK;

@@ -44,6 +44,17 @@ int ReplyWithErrorFormat(RedisModuleCtx* ctx, const char* format, ...) noexcept 
   va_end(args);
   return ReplyWithError(ctx, text.c_str());
 }
+int ReplyWithCustomErrorFormat(RedisModuleCtx* ctx, int counted, const char* format, ...) noexcept {
+  va_list args;
+  va_start(args, format);
+  const std::string text = FormatText(format, args);
+  va_end(args);
+  return To(ctx, [&](Reply& reply) {
+    const bool had_errors = reply.error_count() > 0;
+    reply.Error(StrCat("-", text));
+    if (counted == 0 && !had_errors) reply.ClearErrors();
+  });
+}
 int ReplyWithSimpleString(RedisModuleCtx* ctx, const char* text) noexcept {
   return To(ctx, [&](Reply& reply) { reply.Simple(text); });
 }
@@ -180,6 +191,7 @@ const ApiEntry kFunctions[] = {
     {"ReplySetSetLength", &ReplySetSetLength},
     {"ReplySetAttributeLength", &ReplySetAttributeLength},
     {"ReplySetPushLength", &ReplySetPushLength},
+    {"ReplyWithCustomErrorFormat", &ReplyWithCustomErrorFormat},
 };
 
 }  // namespace

@@ -79,10 +79,13 @@ class ModuleEngine : public functions::ScriptEngine {
   ModuleEngine(const Language& language, Subsystem type) : language_(language), type_(type) {}
 
   std::string_view name() const override { return language_.name; }
+  Provider provider() const override {
+    return {language_.module.name, language_.methods.version, Memory().engine_memory_overhead};
+  }
   absl::StatusOr<Callable> Compile(std::string_view body) override;
   absl::StatusOr<std::vector<LoadedFunction>> LoadLibrary(std::string_view body) override;
   void Call(const functions::CallRequest& request) override;
-  size_t memory_bytes() const override;
+  size_t memory_bytes() const override { return Memory().used_memory; }
   void Collect() override;
 
   // The module is going. Whoever still has code of the engine may keep it: calls get an error.
@@ -98,6 +101,7 @@ class ModuleEngine : public functions::ScriptEngine {
     return code(ctx);
   }
   absl::StatusOr<std::vector<Callable>> CompileAll(std::string_view body, int64_t timeout_ms);
+  RedisModuleScriptingEngineMemoryInfo Memory() const;
   void Release(int id) override;
 
   const Language& language_;
@@ -187,9 +191,9 @@ void ModuleEngine::Call(const functions::CallRequest& request) {
   client.reply().Error(StrCat("ERR Engine '", language_.name, "' gave no reply"));
 }
 
-size_t ModuleEngine::memory_bytes() const {
+RedisModuleScriptingEngineMemoryInfo ModuleEngine::Memory() const {
   return WithContext([&](RedisModuleCtx& ctx) {
-    return language_.methods.get_memory_info(&ctx, language_.engine, type_).used_memory;
+    return language_.methods.get_memory_info(&ctx, language_.engine, type_);
   });
 }
 
@@ -312,10 +316,26 @@ RedisModuleScriptingEngineExecutionState GetFunctionExecutionState(void* call) n
   return ends() ? VMSE_STATE_KILLED : VMSE_STATE_EXECUTING;
 }
 
+// slotmesh has no script debugger, so these functions are never called within a session. Their
+// output has no reader, and no command can arrive.
+void ScriptingEngineDebuggerLog(RedisModuleString* message, int) noexcept { message->Release(); }
+void ScriptingEngineDebuggerLogRespReply(RedisModuleCallReply*) noexcept {}
+void ScriptingEngineDebuggerLogRespReplyStr(const char*) noexcept {}
+void ScriptingEngineDebuggerFlushLogs() noexcept {}
+void ScriptingEngineDebuggerProcessCommands(int* disconnected, RedisModuleString** error) noexcept {
+  *disconnected = 1;
+  *error = nullptr;
+}
+
 const ApiEntry kFunctions[] = {
     {"RegisterScriptingEngine", &RegisterScriptingEngine},
     {"UnregisterScriptingEngine", &UnregisterScriptingEngine},
     {"GetFunctionExecutionState", &GetFunctionExecutionState},
+    {"ScriptingEngineDebuggerLog", &ScriptingEngineDebuggerLog},
+    {"ScriptingEngineDebuggerLogRespReply", &ScriptingEngineDebuggerLogRespReply},
+    {"ScriptingEngineDebuggerLogRespReplyStr", &ScriptingEngineDebuggerLogRespReplyStr},
+    {"ScriptingEngineDebuggerFlushLogs", &ScriptingEngineDebuggerFlushLogs},
+    {"ScriptingEngineDebuggerProcessCommands", &ScriptingEngineDebuggerProcessCommands},
 };
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include <cerrno>
 #include <cstdarg>
 #include <cstdlib>
+#include <utility>
 #include <vector>
 
 #include "modules/api/event_listeners.h"
@@ -137,18 +138,24 @@ ApiGroup SlotMoveFunctions() { return kFunctions; }
 
 void SlotMoveEvents::OnMove(const node::SlotMoveEvent& event) {
   if (event.step == Step::kCopyBegins) {
+    FirePending();
     beginning_ = &event;
     FireForRedis(event);
     beginning_ = nullptr;
     return;
   }
+  pending_.push_back(event);
+  // A replica's stream may go on with the move's commands at once.
+  if (event.step == Step::kStarted && event.source.empty()) return FirePending();
   // The other steps are reported while the slot map changes. Modules are to see the new one.
-  modules_.host().post([this, event] {
-    modules_.RunOutsideRequests([&] {
-      FireForRedis(event);
-      FireForValkey(event);
-    });
-  });
+  modules_.host().post([this] { modules_.RunOutsideRequests([this] { FirePending(); }); });
+}
+
+void SlotMoveEvents::FirePending() {
+  for (const node::SlotMoveEvent& event : std::exchange(pending_, {})) {
+    FireForRedis(event);
+    FireForValkey(event);
+  }
 }
 
 void SlotMoveEvents::FireForRedis(const node::SlotMoveEvent& event) {

@@ -2,6 +2,8 @@
 #ifndef SLOTMESH_MODULES_API_SLOT_MOVES_H_
 #define SLOTMESH_MODULES_API_SLOT_MOVES_H_
 
+#include <vector>
+
 #include "modules/modules.h"
 #include "node/command/server_observer.h"
 #include "slots/slot_set.h"
@@ -18,10 +20,12 @@ class SlotMoveEvents : public ModulePart {
   const node::SlotMoveEvent* beginning() const { return beginning_; }
 
  private:
+  void FirePending();
   void FireForRedis(const node::SlotMoveEvent& event);
   void FireForValkey(const node::SlotMoveEvent& event);
 
   Modules& modules_;
+  std::vector<node::SlotMoveEvent> pending_;
   const node::SlotMoveEvent* beginning_ = nullptr;
 };
 

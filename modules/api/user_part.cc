@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/strings/str_split.h"
 #include "modules/api/blocked_clients.h"
 #include "modules/api/groups.h"
 #include "modules/api/request_events.h"
@@ -31,6 +32,24 @@ struct UserPart::Strings {
   RedisModuleString* error = nullptr;
   const Module* last_asked = nullptr;
 };
+
+// A saved rule that names a command which is gone would keep the node from starting.
+std::string_view UserPart::HoldsBack(const Module& module) const {
+  const node::Engine& engine = modules_.engine();
+  for (const auto& [name, user] : engine.access.users().all()) {
+    for (const node::AclSelector& selector : user->selectors()) {
+      const std::string rules = selector.DescribeCommands();
+      for (const absl::string_view rule : absl::StrSplit(rules, ' ', absl::SkipEmpty())) {
+        const node::Command* command =
+            engine.registry.FindOriginal(ToStd(rule.substr(1, rule.find('|') - 1)));
+        if (command == nullptr || command->spec().module != module.name) continue;
+        return "one or more ACL users reference commands from this module. Remove those rules "
+               "first";
+      }
+    }
+  }
+  return {};
+}
 
 void UserPart::Forget(Module& module) {
   std::erase_if(callbacks_, [&](const Callback& one) { return one.module == &module; });
@@ -126,7 +145,7 @@ node::Authenticator::Outcome UserPart::LogInAsInternal(node::Client& client,
     return Outcome::kRefused;
   }
   node::AccessControl& access = modules_.engine().access;
-  const std::string secret = modules_.cluster()->InternalSecret();
+  const std::string secret = modules_.InternalSecret();
   if (secret.empty() ||
       !node::HashesEqual(node::HashOfPassword(secret), node::HashOfPassword(password))) {
     access.Report(&client, {.denial = node::AclDenial::kAuth,

@@ -26,6 +26,7 @@ class UserPart : public ModulePart, public node::Authenticator {
   }
   ~UserPart() override { modules_.engine().access.set_authenticator(nullptr); }
 
+  std::string_view HoldsBack(const Module& module) const override;
   void Forget(Module& module) override;
   Outcome LogIn(node::CommandContext& ctx, node::Args args, std::string_view user,
                 std::string_view password, std::string* error) override;

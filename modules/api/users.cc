@@ -7,6 +7,7 @@
 
 #include "modules/api/blocked_clients.h"
 #include "modules/api/groups.h"
+#include "modules/api/request_events.h"
 #include "modules/api/text.h"
 #include "modules/api/user_part.h"
 #include "modules/context.h"
@@ -40,6 +41,12 @@ RedisModuleString* GetClientUserNameById(RedisModuleCtx* ctx, uint64_t id) noexc
 }
 
 void SetContextUser(RedisModuleCtx* ctx, const RedisModuleUser* user) noexcept { ctx->user = user; }
+const RedisModuleUser* GetContextUser(RedisModuleCtx* ctx) noexcept { return ctx->user; }
+
+RedisModuleString* GetUserUsername(RedisModuleCtx* ctx, const RedisModuleUser* user) noexcept {
+  if (user == nullptr) return nullptr;
+  return TrackString(ctx, new RedisModuleString(std::string_view(user->user->name())));
+}
 
 // --- Users of a module's own, and handles on the server's. ---
 
@@ -81,33 +88,74 @@ int SetModuleUserACLString(RedisModuleCtx* ctx, RedisModuleUser* user, const cha
   return REDISMODULE_ERR;
 }
 
+template <bool kWithAlldbs>
 RedisModuleString* GetModuleUserACLString(RedisModuleUser* user) noexcept {
-  return new RedisModuleString(user->user->Describe());
+  return new RedisModuleString(user->user->Describe(kWithAlldbs));
 }
 
 // --- What they may do. ---
 
-int ACLCheckCommandPermissions(RedisModuleUser* user, RedisModuleString** argv, int argc) noexcept {
+std::vector<std::string_view> WordsOf(RedisModuleString** argv, int argc) {
   std::vector<std::string_view> words;
   for (int i = 0; i < argc; ++i) words.push_back(argv[i]->view());
-  const node::Command* command = TheModules().engine().registry.Resolve(words);
-  const bool known = command != nullptr && command->spec().handler != nullptr;
-  const bool allowed = known && node::AccessControl::Check(*user->user, *command, words).allowed();
-  errno = allowed ? 0 : known ? EACCES : ENOENT;
-  return allowed ? REDISMODULE_OK : REDISMODULE_ERR;
+  return words;
 }
 
-int ACLCheckKeyPermissions(RedisModuleUser* user, RedisModuleString* key, int flags) noexcept {
+int ACLCheckCommandPermissions(RedisModuleUser* user, RedisModuleString** argv, int argc) noexcept {
+  const std::vector<std::string_view> words = WordsOf(argv, argc);
+  const node::Command* command = TheModules().engine().registry.Resolve(words);
+  if (command == nullptr || command->spec().handler == nullptr) {
+    errno = ENOENT;
+  } else if (!command->spec().arity.Accepts(words.size())) {
+    errno = EINVAL;
+  } else {
+    errno = node::AccessControl::Check(*user->user, *command, words).allowed() ? 0 : EACCES;
+  }
+  return errno == 0 ? REDISMODULE_OK : REDISMODULE_ERR;
+}
+
+int ACLCheckPermissions(RedisModuleUser* user, RedisModuleString** argv, int argc, int database,
+                        RedisModuleACLLogEntryReason* reason) noexcept {
+  const std::vector<std::string_view> words = WordsOf(argv, argc);
+  const node::Engine& engine = TheModules().engine();
+  const node::Command* command = engine.registry.Resolve(words);
+  if (command == nullptr || !command->spec().arity.Accepts(words.size()) || database < 0 ||
+      database >= engine.keyspace.database_count()) {
+    errno = EINVAL;
+    return REDISMODULE_ERR;
+  }
+  const node::AclVerdict verdict =
+      node::AccessControl::Check(*user->user, *command, words, database);
+  if (verdict.allowed()) return REDISMODULE_OK;
+  if (reason != nullptr) *reason = ReasonOf(verdict.denial);
+  errno = EACCES;
+  return REDISMODULE_ERR;
+}
+
+using KeyTest = bool (node::AclUser::*)(std::string_view, node::AclAccess) const;
+
+int CheckKey(RedisModuleUser* user, KeyTest allows, std::string_view key, int flags) {
   constexpr int kKnown = REDISMODULE_CMD_KEY_ACCESS | REDISMODULE_CMD_KEY_INSERT |
                          REDISMODULE_CMD_KEY_DELETE | REDISMODULE_CMD_KEY_UPDATE;
-  if ((flags & kKnown) != flags) {
+  if (user == nullptr || (flags & kKnown) != flags) {
     errno = EINVAL;
     return REDISMODULE_ERR;
   }
   const node::AclAccess access = node::AccessOf(static_cast<slots::KeyFlag>(flags));
-  const bool allowed = user->user->AllowsKey(key->view(), access);
+  const bool allowed = (*user->user.*allows)(key, access);
   errno = allowed ? 0 : EACCES;
   return allowed ? REDISMODULE_OK : REDISMODULE_ERR;
+}
+
+int ACLCheckKeyPermissions(RedisModuleUser* user, RedisModuleString* key, int flags) noexcept {
+  return CheckKey(user, &node::AclUser::AllowsKey, key->view(), flags);
+}
+int CheckPrefixForRedis(RedisModuleUser* user, RedisModuleString* prefix, int flags) noexcept {
+  return CheckKey(user, &node::AclUser::AllowsPrefix, prefix->view(), flags);
+}
+int CheckPrefixForValkey(RedisModuleUser* user, const char* prefix, size_t size,
+                         unsigned int flags) noexcept {
+  return CheckKey(user, &node::AclUser::AllowsPrefix, {prefix, size}, static_cast<int>(flags));
 }
 
 int ACLCheckChannelPermissions(RedisModuleUser* user, RedisModuleString* channel,
@@ -235,9 +283,10 @@ const ApiEntry kFunctions[] = {
     {"FreeModuleUser", &FreeModuleUser},
     {"SetModuleUserACL", &SetModuleUserACL},
     {"SetModuleUserACLString", &SetModuleUserACLString},
-    {"GetModuleUserACLString", &GetModuleUserACLString},
+    {"GetModuleUserACLString", &GetModuleUserACLString<false>, &GetModuleUserACLString<true>},
     {"ACLCheckCommandPermissions", &ACLCheckCommandPermissions},
     {"ACLCheckKeyPermissions", &ACLCheckKeyPermissions},
+    {"ACLCheckKeyPrefixPermissions", &CheckPrefixForRedis, &CheckPrefixForValkey},
     {"ACLCheckChannelPermissions", &ACLCheckChannelPermissions},
     {"ACLAddLogEntry", &ACLAddLogEntry},
     {"ACLAddLogEntryByUserName", &ACLAddLogEntryByUserName},
@@ -247,6 +296,9 @@ const ApiEntry kFunctions[] = {
     {"RegisterAuthCallback", &RegisterAuthCallback},
     {"BlockClientOnAuth", &BlockClientOnAuth},
     {"RedactClientCommandArgument", &RedactClientCommandArgument},
+    {"ACLCheckPermissions", &ACLCheckPermissions},
+    {"GetContextUser", &GetContextUser},
+    {"GetUserUsername", &GetUserUsername},
 };
 
 }  // namespace

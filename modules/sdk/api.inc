@@ -53,6 +53,7 @@ SLOTMESH_MODULE_FUNCTION(uint64_t, MonotonicMicroseconds, (void), SLOTMESH_MODUL
 SLOTMESH_MODULE_FUNCTION(void, SetModuleAttribs, (RedisModuleCtx *ctx, const char *name, int ver, int apiver), SLOTMESH_MODULE_UNCHECKED)
 SLOTMESH_MODULE_FUNCTION(void, SetModuleOptions, (RedisModuleCtx *ctx, int options), SLOTMESH_MODULE_UNCHECKED)
 SLOTMESH_MODULE_FUNCTION(int, SignalModifiedKey, (RedisModuleCtx *ctx, RedisModuleString *keyname), SLOTMESH_MODULE_UNCHECKED)
+SLOTMESH_MODULE_FUNCTION(int, MustObeyClient, (RedisModuleCtx *ctx), SLOTMESH_MODULE_UNCHECKED)
 
 // strings
 SLOTMESH_MODULE_FUNCTION(RedisModuleString *, CreateString, (RedisModuleCtx *ctx, const char *ptr, size_t len), SLOTMESH_MODULE_UNCHECKED)
@@ -104,6 +105,7 @@ SLOTMESH_MODULE_FUNCTION(int, ReplyWithStringBuffer, (RedisModuleCtx *ctx, const
 SLOTMESH_MODULE_FUNCTION(int, ReplyWithVerbatimString, (RedisModuleCtx *ctx, const char *buf, size_t len), SLOTMESH_MODULE_UNCHECKED)
 SLOTMESH_MODULE_FUNCTION(int, ReplyWithVerbatimStringType, (RedisModuleCtx *ctx, const char *buf, size_t len, const char *ext), SLOTMESH_MODULE_UNCHECKED)
 SLOTMESH_MODULE_FUNCTION(int, WrongArity, (RedisModuleCtx *ctx), SLOTMESH_MODULE_UNCHECKED)
+SLOTMESH_MODULE_FUNCTION(int, ReplyWithCustomErrorFormat, (RedisModuleCtx *ctx, int counted, const char *fmt, ...), SLOTMESH_MODULE_PRINTF(3, 4))
 
 // replication
 SLOTMESH_MODULE_FUNCTION(int, Replicate, (RedisModuleCtx *ctx, const char *cmdname, const char *fmt, ...), SLOTMESH_MODULE_UNCHECKED)
@@ -162,6 +164,9 @@ SLOTMESH_MODULE_FUNCTION(int, ZsetScore, (RedisModuleKey *key, RedisModuleString
 // key-hash
 SLOTMESH_MODULE_FUNCTION(int, HashGet, (RedisModuleKey *key, int flags, ...), SLOTMESH_MODULE_UNCHECKED)
 SLOTMESH_MODULE_FUNCTION(int, HashSet, (RedisModuleKey *key, int flags, ...), SLOTMESH_MODULE_UNCHECKED)
+SLOTMESH_MODULE_FUNCTION(mstime_t, HashFieldMinExpire, (RedisModuleKey *key), SLOTMESH_MODULE_UNCHECKED)
+SLOTMESH_MODULE_FUNCTION(int, HashHasStringRef, (RedisModuleKey *key, RedisModuleString *field), SLOTMESH_MODULE_UNCHECKED)
+SLOTMESH_MODULE_FUNCTION(int, HashSetStringRef, (RedisModuleKey *key, RedisModuleString *field, const char *buf, size_t len), SLOTMESH_MODULE_UNCHECKED)
 
 // key-stream
 SLOTMESH_MODULE_FUNCTION(int, StreamAdd, (RedisModuleKey *key, int flags, RedisModuleStreamID *id, RedisModuleString **argv, int64_t numfields), SLOTMESH_MODULE_UNCHECKED)
@@ -193,6 +198,8 @@ SLOTMESH_MODULE_FUNCTION(const char *, CallReplyVerbatim, (RedisModuleCallReply 
 SLOTMESH_MODULE_FUNCTION(RedisModuleString *, CreateStringFromCallReply, (RedisModuleCallReply *reply), SLOTMESH_MODULE_UNCHECKED)
 SLOTMESH_MODULE_FUNCTION(void, FreeCallReply, (RedisModuleCallReply *reply), SLOTMESH_MODULE_UNCHECKED)
 SLOTMESH_MODULE_FUNCTION(void, SetContextUser, (RedisModuleCtx *ctx, const RedisModuleUser *user), SLOTMESH_MODULE_UNCHECKED)
+SLOTMESH_MODULE_FUNCTION(const RedisModuleUser *, GetContextUser, (RedisModuleCtx *ctx), SLOTMESH_MODULE_UNCHECKED)
+SLOTMESH_MODULE_FUNCTION(RedisModuleString *, GetUserUsername, (RedisModuleCtx *ctx, const RedisModuleUser *user), SLOTMESH_MODULE_UNCHECKED)
 
 // rm_call-promise(async)
 SLOTMESH_MODULE_FUNCTION(int, CallReplyPromiseAbort, (RedisModuleCallReply *reply, void **private_data), SLOTMESH_MODULE_UNCHECKED)
@@ -260,6 +267,8 @@ SLOTMESH_MODULE_FUNCTION(int, GetDbIdFromDefragCtx, (RedisModuleDefragCtx *ctx),
 SLOTMESH_MODULE_FUNCTION(const RedisModuleString *, GetKeyNameFromDefragCtx, (RedisModuleDefragCtx *ctx), SLOTMESH_MODULE_UNCHECKED)
 SLOTMESH_MODULE_FUNCTION(int, RegisterDefragCallbacks, (RedisModuleCtx *ctx, RedisModuleDefragFunc start, RedisModuleDefragFunc end), SLOTMESH_MODULE_UNCHECKED)
 SLOTMESH_MODULE_FUNCTION(int, RegisterDefragFunc, (RedisModuleCtx *ctx, RedisModuleDefragFunc func), SLOTMESH_MODULE_UNCHECKED)
+SLOTMESH_MODULE_FUNCTION(RedisModuleDict *, DefragRedisModuleDict, (RedisModuleDefragCtx *ctx, RedisModuleDict *dict, RedisModuleDefragDictValueCallback callback, RedisModuleString **resume), SLOTMESH_MODULE_UNCHECKED)
+SLOTMESH_MODULE_FUNCTION(int, RegisterDefragFunc2, (RedisModuleCtx *ctx, RedisModuleDefragFunc2 func), SLOTMESH_MODULE_UNCHECKED)
 
 // scan
 SLOTMESH_MODULE_FUNCTION(int, Scan, (RedisModuleCtx *ctx, RedisModuleScanCursor *cursor, RedisModuleScanCB fn, void *privdata), SLOTMESH_MODULE_UNCHECKED)
@@ -357,6 +366,8 @@ SLOTMESH_MODULE_FUNCTION(void, RegisterAuthCallback, (RedisModuleCtx *ctx, Redis
 SLOTMESH_MODULE_FUNCTION(int, SetCommandACLCategories, (RedisModuleCommand *command, const char *ctgrsflags), SLOTMESH_MODULE_UNCHECKED)
 SLOTMESH_MODULE_FUNCTION(int, SetModuleUserACL, (RedisModuleUser *user, const char *acl), SLOTMESH_MODULE_UNCHECKED)
 SLOTMESH_MODULE_FUNCTION(int, SetModuleUserACLString, (RedisModuleCtx *ctx, RedisModuleUser *user, const char *acl, RedisModuleString **error), SLOTMESH_MODULE_UNCHECKED)
+SLOTMESH_MODULE_FUNCTION(int, ACLCheckKeyPrefixPermissions, (RedisModuleUser *user, RedisModuleString *prefix, int flags), SLOTMESH_MODULE_UNCHECKED)
+SLOTMESH_MODULE_FUNCTION(int, ACLCheckPermissions, (RedisModuleUser *user, RedisModuleString **argv, int argc, int dbid, RedisModuleACLLogEntryReason *reason), SLOTMESH_MODULE_UNCHECKED)
 
 // command-filter
 SLOTMESH_MODULE_FUNCTION(int, CommandFilterArgDelete, (RedisModuleCommandFilterCtx *fctx, int pos), SLOTMESH_MODULE_UNCHECKED)
@@ -475,6 +486,11 @@ SLOTMESH_MODULE_FUNCTION(void *, GetSharedAPI, (RedisModuleCtx *ctx, const char 
 SLOTMESH_MODULE_FUNCTION(RedisModuleScriptingEngineExecutionState, GetFunctionExecutionState, (RedisModuleScriptingEngineServerRuntimeCtx *server_ctx), SLOTMESH_MODULE_UNCHECKED)
 SLOTMESH_MODULE_FUNCTION(int, RegisterScriptingEngine, (RedisModuleCtx *ctx, const char *engine_name, RedisModuleScriptingEngineCtx *engine_ctx, RedisModuleScriptingEngineMethods *engine_methods), SLOTMESH_MODULE_UNCHECKED)
 SLOTMESH_MODULE_FUNCTION(int, UnregisterScriptingEngine, (RedisModuleCtx *ctx, const char *engine_name), SLOTMESH_MODULE_UNCHECKED)
+SLOTMESH_MODULE_FUNCTION(void, ScriptingEngineDebuggerFlushLogs, (void), SLOTMESH_MODULE_UNCHECKED)
+SLOTMESH_MODULE_FUNCTION(void, ScriptingEngineDebuggerLog, (RedisModuleString *msg, int truncate), SLOTMESH_MODULE_UNCHECKED)
+SLOTMESH_MODULE_FUNCTION(void, ScriptingEngineDebuggerLogRespReply, (RedisModuleCallReply *reply), SLOTMESH_MODULE_UNCHECKED)
+SLOTMESH_MODULE_FUNCTION(void, ScriptingEngineDebuggerLogRespReplyStr, (const char *reply), SLOTMESH_MODULE_UNCHECKED)
+SLOTMESH_MODULE_FUNCTION(void, ScriptingEngineDebuggerProcessCommands, (int *client_disconnected, RedisModuleString **err), SLOTMESH_MODULE_UNCHECKED)
 
 // misc
 SLOTMESH_MODULE_FUNCTION(int, AvoidReplicaTraffic, (void), SLOTMESH_MODULE_UNCHECKED)

@@ -72,6 +72,8 @@ std::string_view NameOf(AclLog::Context context) {
       return "multi";
     case AclLog::Context::kLua:
       return "lua";
+    case AclLog::Context::kScript:
+      return "script";
     case AclLog::Context::kModule:
       return "module";
   }

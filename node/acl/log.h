@@ -21,7 +21,8 @@ class AclLog {
   static constexpr int64_t kGroupMillis = 60'000;
   static constexpr size_t kNewestLookedAt = 10;
 
-  enum class Context : uint8_t { kTopLevel = 0, kMulti = 1, kLua = 2, kModule = 3 };
+  // kScript is a script in the language of a module.
+  enum class Context : uint8_t { kTopLevel = 0, kMulti = 1, kLua = 2, kModule = 3, kScript = 4 };
 
   struct Event {
     AclDenial denial = AclDenial::kNone;

@@ -139,6 +139,15 @@ bool AclSelector::AllowsKey(std::string_view key, AclAccess access) const {
          });
 }
 
+bool AclSelector::AllowsPrefix(std::string_view prefix, AclAccess access) const {
+  return all_keys_ || std::any_of(keys_.begin(), keys_.end(), [&](const KeyPattern& one) {
+           // The second match fails if the last '*' is escaped or stands in an open bracket.
+           return Covers(one.access, access) && one.pattern.ends_with('*') &&
+                  GlobMatches(one.pattern, prefix) &&
+                  GlobMatches(one.pattern, std::string(prefix) + '\0');
+         });
+}
+
 bool AclSelector::AllowsAnyKey(AclAccess access) const {
   return all_keys_ || std::any_of(keys_.begin(), keys_.end(), [&](const KeyPattern& one) {
            return Covers(one.access, access) && one.pattern == "*";
@@ -161,7 +170,7 @@ std::string AclSelector::DescribeChannels() const {
   return text;
 }
 
-std::string AclSelector::Describe() const {
+std::string AclSelector::Describe(bool with_alldbs) const {
   std::string text;
   const auto add = [&text](std::string_view part) {
     if (!part.empty()) text += StrCat(part, " ");
@@ -169,8 +178,7 @@ std::string AclSelector::Describe() const {
   add(DescribeKeys());
   if (!all_channels_) add("resetchannels");
   add(DescribeChannels());
-  // The default `alldbs` is left out, so that Redis and older releases can read the saved rules.
-  if (!databases_.all()) {
+  if (with_alldbs || !databases_.all()) {
     const std::string databases = DescribeDatabases();
     add(databases.empty() ? "resetdbs" : databases);
   }

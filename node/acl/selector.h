@@ -36,6 +36,8 @@ class AclSelector {
 
   AclVerdict Check(AclRequest& request) const;
   bool AllowsKey(std::string_view key, AclAccess access) const;
+  // True if every key that starts with `prefix` is allowed.
+  bool AllowsPrefix(std::string_view prefix, AclAccess access) const;
   // Whatever key it is.
   bool AllowsAnyKey(AclAccess access) const;
   bool AllowsChannel(std::string_view channel, bool is_pattern) const {
@@ -53,7 +55,9 @@ class AclSelector {
   std::string DescribeDatabases() const { return databases_.Describe(); }
   std::string DescribeKeys() const;      // "~*", "%R~a* ~b*", "".
   std::string DescribeChannels() const;  // "&*", "&a* &b", "".
-  std::string Describe() const;
+  // The default rule `alldbs` is left out unless `with_alldbs`, so that Redis and older releases
+  // can read saved rules.
+  std::string Describe(bool with_alldbs = false) const;
 
  private:
   struct KeyPattern {

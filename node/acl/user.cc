@@ -117,6 +117,11 @@ bool AclUser::AllowsKey(std::string_view key, AclAccess access) const {
                      [&](const AclSelector& one) { return one.AllowsKey(key, access); });
 }
 
+bool AclUser::AllowsPrefix(std::string_view prefix, AclAccess access) const {
+  return std::any_of(selectors_.begin(), selectors_.end(),
+                     [&](const AclSelector& one) { return one.AllowsPrefix(prefix, access); });
+}
+
 bool AclUser::AllowsChannel(std::string_view channel, bool is_pattern) const {
   return std::any_of(selectors_.begin(), selectors_.end(), [&](const AclSelector& one) {
     return one.AllowsChannel(channel, is_pattern);
@@ -130,13 +135,13 @@ bool AclUser::AllowsWithAnyKey(AclRequest& request, AclAccess access) const {
          });
 }
 
-std::string AclUser::Describe() const {
+std::string AclUser::Describe(bool with_alldbs) const {
   std::string text;
   for (const std::string_view flag : flags()) text += StrCat(flag, " ");
   for (const std::string& hash : passwords_) text += StrCat("#", hash, " ");
-  text += selectors_[0].Describe();
+  text += selectors_[0].Describe(with_alldbs);
   for (size_t i = 1; i < selectors_.size(); ++i) {
-    text += StrCat(" (", selectors_[i].Describe(), ")");
+    text += StrCat(" (", selectors_[i].Describe(with_alldbs), ")");
   }
   return text;
 }

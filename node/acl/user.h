@@ -48,12 +48,14 @@ class AclUser {
   // Several selectors may each refuse for another reason: it tells the one that went furthest.
   AclVerdict Check(AclRequest& request) const;
   bool AllowsKey(std::string_view key, AclAccess access) const;
+  // True if every key that starts with `prefix` is allowed.
+  bool AllowsPrefix(std::string_view prefix, AclAccess access) const;
   bool AllowsChannel(std::string_view channel, bool is_pattern) const;
   // One selector allows the request, and that access to all keys there are.
   bool AllowsWithAnyKey(AclRequest& request, AclAccess access) const;
 
   // "on nopass sanitize-payload ~* &* +@all": so made, a user is the same.
-  std::string Describe() const;
+  std::string Describe(bool with_alldbs = false) const;
 
  private:
   absl::Status ApplyPassword(std::string_view rule);

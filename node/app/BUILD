@@ -125,6 +125,7 @@ cc_library(
     srcs = ["defragmentation.cc"],
     hdrs = ["defragmentation.h"],
     deps = [
+        "//modules",
         "//node/command:dispatcher",
         "//node/keyspace:relocator",
         "//node/stats:allocator_mover",
@@ -330,9 +331,11 @@ cc_library(
         ":datagram",
         ":elf_symbols",
         ":mapped_files",
+        "//node/command:argument_notation",
         "//node/command:dispatcher",
         "//node/commands:server",
         "//node/config:config_store",
+        "//slots:strings",
     ],
 )
 

@@ -19,7 +19,9 @@
 
 #include "node/app/datagram.h"
 #include "node/app/mapped_files.h"
+#include "node/command/argument_notation.h"
 #include "node/commands/server.h"
+#include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {
@@ -59,6 +61,22 @@ constexpr Register kRegisters[] = {
     {"R8", REG_R8},   {"R9", REG_R9},   {"R10", REG_R10}, {"R11", REG_R11}, {"R12", REG_R12},
     {"R13", REG_R13}, {"R14", REG_R14}, {"R15", REG_R15},
 };
+
+bool HasToken(const std::vector<Argument>& arguments, std::string_view word) {
+  return std::any_of(arguments.begin(), arguments.end(), [word](const Argument& one) {
+    return (!word.empty() && EqualsIgnoreCase(one.token, word)) || HasToken(one.arguments, word);
+  });
+}
+
+// True if the request's word names its command, or is a keyword that its module has declared. The
+// keywords of the server's own commands are not parsed here, because that would allocate.
+bool IsSyntax(const RunningCommand& running, size_t index) {
+  if (index == 0 || running.context == nullptr) return index == 0;
+  const Command& command = running.context->command();
+  const std::vector<Argument>* arguments = command.spec().argument_tree;
+  return (index == 1 && command.parent() != nullptr) ||
+         (arguments != nullptr && HasToken(*arguments, running.args[index]));
+}
 
 }  // namespace
 
@@ -324,8 +342,8 @@ void CrashReport::WriteCommand(Text& text) const {
   text.Line("argc: %zu", running.args.size());
   for (size_t i = 0; i < std::min(running.args.size(), kArgumentsShown); ++i) {
     const std::string_view word = running.args[i];
-    if (i > 0 && config_.hide_user_data_from_log) {
-      text.Line("argv[%zu]: %zu bytes, which hide-user-data-from-log hides", i, word.size());
+    if (config_.hide_user_data_from_log && !IsSyntax(running, i)) {
+      text.Line("argv[%zu]: %zu bytes, redacted (hide-user-data-from-log)", i, word.size());
       continue;
     }
     char shown[kArgumentBytesShown];

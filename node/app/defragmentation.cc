@@ -22,6 +22,7 @@ int64_t DefragmentationPercent(const Config& config, const MemoryUse& use) {
 void Defragmentation::Tick() {
   if (!engine_.config.activedefrag) {
     next_look_ms_ = 0;
+    fruitless_ = false;
   } else if (engine_.now_ms >= next_look_ms_) {
     Look();
   }
@@ -30,7 +31,8 @@ void Defragmentation::Tick() {
 void Defragmentation::Look() {
   DefragStats& stats = engine_.stats.defrag;
   next_look_ms_ = engine_.now_ms + kLookMillis;
-  const int64_t percent = DefragmentationPercent(engine_.config, ReadMemoryUse());
+  int64_t percent = DefragmentationPercent(engine_.config, ReadMemoryUse());
+  if (fruitless_) percent = std::min(percent, engine_.config.active_defrag_cycle_min);
   if (stats.running_percent != 0) {
     // What has begun is brought to its end.
     stats.running_percent = std::max(percent, engine_.config.active_defrag_cycle_min);
@@ -41,7 +43,8 @@ void Defragmentation::Look() {
     stayed_before_ = mover_.stayed();
     // The system would fill holes that are given back, to make huge pages of what lies around them.
     AvoidHugePages(true);
-    on_round_(/*begin=*/true, mover_);
+    keys_done_ = false;
+    modules_.OnRound(/*begin=*/true, mover_);
     Arm(0);
   }
 }
@@ -77,8 +80,11 @@ bool Defragmentation::Work() {
                               .stayed = mover_.stayed(),
                               .keys_moved = relocator_.keys_moved(),
                               .keys_stayed = relocator_.keys_stayed()};
-  const bool done =
-      relocator_.Step(mover_, [&] { return engine_.clock.MonotonicNanos() >= deadline; });
+  const bool done = keys_done_ && modules_.Step(mover_);
+  if (!keys_done_) {
+    keys_done_ =
+        relocator_.Step(mover_, [&] { return engine_.clock.MonotonicNanos() >= deadline; });
+  }
   stats.moved += mover_.moved() - before.moved;
   stats.stayed += mover_.stayed() - before.stayed;
   stats.keys_moved += relocator_.keys_moved() - before.keys_moved;
@@ -87,14 +93,15 @@ bool Defragmentation::Work() {
 }
 
 void Defragmentation::EndRound() {
-  on_round_(/*begin=*/false, mover_);
+  modules_.OnRound(/*begin=*/false, mover_);
   DefragStats& stats = engine_.stats.defrag;
   const int64_t millis = std::max<int64_t>(engine_.now_ms - stats.running_since_ms, 1);
   stats.total_ms += millis;
   stats.running_percent = 0;
   const uint64_t moved = mover_.moved() - moved_before_;
   const uint64_t stayed = mover_.stayed() - stayed_before_;
-  if (moved * kFruitful <= moved + stayed) {
+  fruitless_ = moved * kFruitful <= moved + stayed;
+  if (fruitless_) {
     next_look_ms_ = std::max(next_look_ms_, engine_.now_ms + kPauseRounds * millis);
   } else if (engine_.config.activedefrag) {
     Look();

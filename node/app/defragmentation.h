@@ -12,11 +12,10 @@
 #define SLOTMESH_NODE_APP_DEFRAGMENTATION_H_
 
 #include <cstdint>
-#include <functional>
-#include <utility>
 
 #include "boost/asio/io_context.hpp"
 #include "boost/asio/steady_timer.hpp"
+#include "modules/defragmenter.h"
 #include "node/command/engine.h"
 #include "node/keyspace/relocator.h"
 #include "node/stats/allocator_mover.h"
@@ -33,17 +32,13 @@ class Defragmentation {
   static constexpr int64_t kSliceMicrosMax = 500;
   static constexpr int64_t kLookMillis = 1000;
   // A round that moved less than one allocation in kFruitful is followed by a pause of this many
-  // times its length.
+  // times its length, and then by a round at active-defrag-cycle-min.
   static constexpr uint64_t kFruitful = 100;
   static constexpr int64_t kPauseRounds = 20;
 
-  // `on_round` at the begin and the end of each.
-  Defragmentation(boost::asio::io_context& io, Engine& engine,
-                  std::function<void(bool begin, MemoryMover&)> on_round)
-      : engine_(engine), on_round_(std::move(on_round)), timer_(io), relocator_(engine.keyspace) {}
+  Defragmentation(boost::asio::io_context& io, Engine& engine, modules::Defragmenter& modules)
+      : engine_(engine), modules_(modules), timer_(io), relocator_(engine.keyspace) {}
 
-  // The allocator can tell what to move.
-  bool able() const { return mover_.able(); }
   // At each tick of the engine's timer.
   void Tick();
 
@@ -57,10 +52,12 @@ class Defragmentation {
   void EndRound();
 
   Engine& engine_;
-  std::function<void(bool, MemoryMover&)> on_round_;
+  modules::Defragmenter& modules_;
   boost::asio::steady_timer timer_;
   AllocatorMover mover_;
   Relocator relocator_;
+  bool fruitless_ = false;  // The last round moved too little; see kFruitful.
+  bool keys_done_ = false;  // In this round; what modules keep besides keys follows.
   int64_t next_look_ms_ = 0;
   uint64_t moved_before_ = 0;  // The round.
   uint64_t stayed_before_ = 0;

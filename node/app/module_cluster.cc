@@ -10,6 +10,14 @@
 #include "slots/strings.h"
 
 namespace slotmesh::node {
+namespace {
+
+void Count(std::string_view message, ServerStats::ModuleTraffic& traffic) {
+  ++traffic.messages;
+  traffic.bytes += message.size();
+}
+
+}  // namespace
 
 std::vector<modules::ClusterView::Node> ModuleCluster::Nodes() const {
   std::vector<Node> nodes;
@@ -34,7 +42,8 @@ slots::SlotSet ModuleCluster::LocalSlots() const {
 }
 
 bool ModuleCluster::HasKeysOf(slots::Slot slot) const {
-  return state_.IsMine(slot) || state_.open_slots().ImportingFrom(slot) != nullptr;
+  const slots::OpenSlot* const open = state_.open_slots().Find(slot);
+  return state_.IsMine(slot) || (open != nullptr && !open->importing_from.is_zero());
 }
 
 std::string ModuleCluster::InternalSecret() const {
@@ -53,7 +62,9 @@ bool ModuleCluster::Send(std::string_view node_id, std::string message) {
   const std::optional<slots::NodeId> id = slots::NodeId::FromHex(node_id);
   if (!id.has_value() || state_.map().FindNode(*id) == nullptr) return false;
   if (*id == state_.self_id()) return false;
-  return send_(*id, std::string(1, kFrame) + message);
+  if (!send_(*id, std::string(1, kFrame) + message)) return false;
+  Count(message, engine_.stats.module_sent);
+  return true;
 }
 
 void ModuleCluster::AllowFailover(bool allow) {
@@ -62,6 +73,7 @@ void ModuleCluster::AllowFailover(bool allow) {
 
 bool ModuleCluster::OnFrame(const slots::NodeId& from, std::string_view frame) {
   if (frame.empty() || frame[0] != kFrame) return false;
+  Count(frame.substr(1), engine_.stats.module_received);
   // Who has left the cluster has nothing to say.
   if (receive_ && state_.map().FindNode(from) != nullptr) receive_(from.ToHex(), frame.substr(1));
   return true;

@@ -198,9 +198,7 @@ Node::Parts::Parts(const Environment& environment)
                .fail = environment.fail,
                .serve_others = [this] { ServeOthers(); },
                .functions = &functions}),
-      defragmentation(io, engine, [this](bool begin, MemoryMover& mover) {
-        modules.defragmenter().OnRound(begin, mover);
-      }) {}
+      defragmentation(io, engine, modules.defragmenter()) {}
 
 PeerTls Node::Parts::EncryptIf(bool Config::*setting) {
   return {.begin = [this, setting] { return config().*setting ? tls.Connect() : nullptr; },

@@ -87,6 +87,11 @@ std::string BusFields(const ClusterFamily& family, const ClusterPicture& picture
       "\r\ncluster_stats_messages_publish_lost:", relay.lost, "\r\n");
 }
 
+std::string ModuleFields(std::string_view way, const ServerStats::ModuleTraffic& traffic) {
+  return StrCat("cluster_stats_messages_module_", way, ":", traffic.messages,
+                "\r\ncluster_stats_module_bytes_", way, ":", traffic.bytes, "\r\n");
+}
+
 // Those of Redis by which programs wait until CLUSTER MIGRATION has ended. The keys of a slot that
 // has left are gone at once: no trim ever runs.
 std::string MigrationFields(const MigrationBook* book) {
@@ -139,6 +144,8 @@ void Info(CommandContext& ctx, Args) {
                  "\r\ncluster_current_epoch:", map.data().current_epoch,
                  "\r\ncluster_my_epoch:", shard == nullptr ? 0 : shard->epoch, "\r\n",
                  BusFields(ctx.family<ClusterFamily>(), state->picture()),
+                 ModuleFields("sent", ctx.engine().stats.module_sent),
+                 ModuleFields("received", ctx.engine().stats.module_received),
                  MigrationFields(ctx.family<ClusterFamily>().migrations), "cluster_enabled:1\r\n");
   ctx.reply().Verbatim("txt", text);
 }

@@ -172,6 +172,8 @@ class Client {
   ReplyMode reply_mode = ReplyMode::kOn;
   bool ignores_memory = false;  // maxmemory refuses it nothing, nor the scripts that it runs.
   SafetyChoice write_safety = SafetyChoice::kServers;
+  // Its replies go to a module, so its errors count only if the module passes them on.
+  bool replies_to_module = false;
   bool close_after_reply = false;
   bool close_now = false;
 
@@ -197,7 +199,7 @@ class Client {
   struct Rerun {
     bool active = false;
     int64_t deadline_ms = 0;
-    uint64_t place = 0;
+    uint64_t place = 0;  // 0 if the request has waited for something other than keys.
   };
   Rerun rerun;
   // The reply to its request, or what there is of it, stands in the output from `begin` on: CLIENT

@@ -120,6 +120,37 @@ ExpiryMode ExpiryModeOf(const Engine& engine, const Client& client, const Comman
   return own_write ? ExpiryMode::kDelete : usual;
 }
 
+// Runs the handler under its client's rules for access times and expired keys.
+inline void RunHandler(CommandContext& ctx, Args args, uint64_t reply_begin) {
+  Engine& engine = ctx.engine();
+  Client& client = ctx.client();
+  const bool no_touch = client.no_touch;  // The command may be the one that ends it.
+  if (no_touch) [[unlikely]]
+    engine.keyspace.set_touching(false);
+  const RunningCommand outer =
+      std::exchange(engine.running, {&client, args, &outer, &ctx, reply_begin});
+  const ExpiryMode usual_expiry = engine.keyspace.expiry_mode();
+  const ExpiryMode expiry = ExpiryModeOf(engine, client, ctx.command());
+  if (expiry != usual_expiry) [[unlikely]]
+    engine.keyspace.set_expiry_mode(expiry);
+  ctx.command().spec().handler(ctx, args);
+  engine.notifier.TellNoted();
+  // Restoring it always would undo the mode that a change of role has set.
+  if (expiry != usual_expiry) [[unlikely]]
+    engine.keyspace.set_expiry_mode(usual_expiry);
+  engine.running = outer;
+  if (no_touch) [[unlikely]]
+    engine.keyspace.set_touching(true);
+}
+
+// A replica's answer to a client that understands REDIRECT. False if the request must wait instead,
+// because the role is changing hands and the primary is not known yet.
+bool Redirect(Engine& engine, Client& client, Flag flags) {
+  if (engine.pause.Holds(flags, engine.now_ms)) return false;
+  client.reply().Error(StrCat("REDIRECT ", engine.replication.primary));
+  return true;
+}
+
 LatencyHistogram& LatencyOf(CommandStats& stats) {
   if (stats.latency == nullptr) stats.latency = std::make_unique<LatencyHistogram>();
   return *stats.latency;
@@ -251,11 +282,9 @@ Dispatcher::Result Dispatcher::ExecuteAny(Client& client, Args args, const Plan&
   }
   if (engine_.replication.is_replica && checks.routing &&
       IsSentOn(engine_, client, FlagsOf(client, *command, args))) [[unlikely]] {
-    // While the role changes hands it is not known where to.
-    if (engine_.pause.Holds(FlagsOf(client, *command, args), engine_.now_ms)) {
+    if (!Redirect(engine_, client, FlagsOf(client, *command, args))) {
       return Park(engine_, client, args, ParkReason::kPause);
     }
-    client.reply().Error(StrCat("REDIRECT ", engine_.replication.primary));
     EndRefused(client, *command);
     return Finish(client, reply_begin);
   }
@@ -303,6 +332,7 @@ uint64_t Dispatcher::Call(Client& client, const Command& command, Args args, Req
   const uint64_t reply_begin = client.output.end_position();
   // A command that waits and runs again is counted once.
   const bool first_run = !client.rerun.active;
+  const bool waited_for_keys = client.rerun.place != 0;
   const uint64_t begin = engine_.clock.Ticks();
   // What such a command meets that has expired has nothing to do with each other.
   const bool one_unit = !Has(command.flags(), Flag::kTouchesArbitraryKeys);
@@ -311,23 +341,7 @@ uint64_t Dispatcher::Call(Client& client, const Command& command, Args args, Req
   if (!engine_.messages.monitors.empty() && Has(command.flags(), Flag::kSkipMonitor)) [[unlikely]] {
     TellMonitors(ctx, args);
   }
-  const bool no_touch = client.no_touch;  // The command may be the one that ends it.
-  if (no_touch) [[unlikely]]
-    engine_.keyspace.set_touching(false);
-  const RunningCommand outer =
-      std::exchange(engine_.running, {&client, args, &outer, &ctx, reply_begin});
-  const ExpiryMode usual_expiry = engine_.keyspace.expiry_mode();
-  const ExpiryMode expiry = ExpiryModeOf(engine_, client, command);
-  if (expiry != usual_expiry) [[unlikely]]
-    engine_.keyspace.set_expiry_mode(expiry);
-  command.spec().handler(ctx, args);
-  engine_.notifier.TellNoted();
-  // Else it may have changed the role.
-  if (expiry != usual_expiry) [[unlikely]]
-    engine_.keyspace.set_expiry_mode(usual_expiry);
-  engine_.running = outer;
-  if (no_touch) [[unlikely]]
-    engine_.keyspace.set_touching(true);
+  RunHandler(ctx, args, reply_begin);
   if (ctx.changes() > 0 || ctx.has_effects()) {
     if (!ctx.has_effects() && engine_.journal.active()) ctx.JournalVerbatim();
     engine_.stats.keyspace_changes += ctx.changes();
@@ -349,7 +363,8 @@ uint64_t Dispatcher::Call(Client& client, const Command& command, Args args, Req
   const bool goes_on = client.blocked != 0 && Has(command.flags(), Flag::kModule);
   if (!WasCountedBefore(engine_, origin)) [[likely]] {
     if (failed) ++stats.failed;
-    if (first_run) ++stats.calls;
+    // A parked request, such as a login that a module decides, counts when it has run to its end.
+    if (!waited_for_keys && client.parked.empty()) ++stats.calls;
     stats.ticks += ticks;
     if (!goes_on) LatencyOf(stats).Record(micros);
   }
@@ -392,7 +407,7 @@ bool Dispatcher::CountErrors(Client& client, const Command* command) {
   Reply& reply = client.reply();
   if (reply.error_count() == 0) return false;
   const bool script = command != nullptr && command->spec().request_flags != nullptr;
-  engine_.stats.CountError(reply.last_error_code(), script);
+  if (!client.replies_to_module) engine_.stats.CountError(reply.last_error_code(), script);
   reply.ClearErrors();
   return true;
 }
@@ -417,6 +432,11 @@ void Dispatcher::LogSizes(CommandContext& ctx, Args args, size_t reply_bytes) {
   if (engine_.large_replies->Wants(static_cast<int64_t>(reply_bytes))) {
     AddToLog(*engine_.large_replies, ctx, args, static_cast<int64_t>(reply_bytes));
   }
+  // Counting digits costs more than this bound, which nearly all requests stay below.
+  constexpr size_t kFramingMax = 32;
+  size_t bound = kFramingMax;
+  for (const std::string_view word : args) bound += word.size() + kFramingMax;
+  if (!engine_.large_requests->Wants(static_cast<int64_t>(bound))) return;
   const auto request_bytes = static_cast<int64_t>(RequestLength(args));
   if (engine_.large_requests->Wants(request_bytes)) {
     AddToLog(*engine_.large_requests, ctx, args, request_bytes);

@@ -19,9 +19,15 @@ namespace {
 // Of monitors, too, which Redis takes for a kind of replica.
 constexpr std::string_view kNotForReplicas = "ERR Replica can't interact with the keyspace";
 
-AclLog::Context ContextOf(const Client& client, RequestOrigin origin) {
+AclLog::Context ContextOf(const Engine& engine, const Client& client, RequestOrigin origin) {
   if (origin == RequestOrigin::kScript) return AclLog::Context::kLua;
-  if (origin == RequestOrigin::kModule) return AclLog::Context::kModule;
+  if (origin == RequestOrigin::kModule) {
+    // A module's language calls from within EVAL or FCALL, a module's command from within itself.
+    const CommandContext* caller = engine.running.context;
+    const bool script = engine.script != nullptr && caller != nullptr &&
+                        !Has(caller->command().flags(), Flag::kModule);
+    return script ? AclLog::Context::kScript : AclLog::Context::kModule;
+  }
   return client.transaction.active ? AclLog::Context::kMulti : AclLog::Context::kTopLevel;
 }
 
@@ -163,7 +169,7 @@ bool Dispatcher::CheckRules(Client& client, const Command& command, Args args,
   const AclVerdict verdict =
       AccessControl::Check(*client.user, command, args, client.DatabaseOf(origin));
   if (verdict.allowed()) return true;
-  engine_.access.Report(client, verdict, command, args, ContextOf(client, origin));
+  engine_.access.Report(client, verdict, command, args, ContextOf(engine_, client, origin));
   const std::string why =
       AccessControl::Explain(verdict, *client.user, command, args, /*detail=*/false);
   const bool script = origin == RequestOrigin::kScript;

@@ -50,7 +50,7 @@ bool Dispatcher::CheckForModule(Client& client, Args args, const Plan& plan, Mod
   if (!command.spec().arity.Accepts(args.size())) {
     return refuse(Refusal::kWrongArity, WrongArity(command.full_name()));
   }
-  if (call.script_rules && Has(flags, Flag::kNoScript)) {
+  if (call.script_rules && Has(flags, Flag::kNoScript) && !engine_.scripts_unrestricted) {
     return refuse(Refusal::kNotForScripts,
                   StrCat("ERR command '", command.full_name(), "' is not allowed on script mode"));
   }

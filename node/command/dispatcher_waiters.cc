@@ -39,9 +39,15 @@ bool Dispatcher::IsRedirected(const KeyWaiters::Waiter& waiter) {
   checked_args_ = args;
   const Plan plan = MakePlan(args);
   int slot = kNoSlot;
-  return plan.command != nullptr &&
-         CheckRouting(client, *plan.command, args, RequestOrigin::kClient, plan, &slot) ==
-             Admission::kRefused;
+  const uint64_t reply_begin = client.output.end_position();
+  if (plan.command == nullptr || CheckRouting(client, *plan.command, args, RequestOrigin::kClient,
+                                              plan, &slot) != Admission::kRefused) {
+    return false;
+  }
+  // While the slot is still migrating the client waits on. It gets MOVED when the slot has left.
+  if (client.reply().last_error_code() != "ASK") return true;
+  client.output.TruncateTo(reply_begin);
+  return false;
 }
 
 void Dispatcher::ServeReadyKeysSlow() {

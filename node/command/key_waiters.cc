@@ -9,7 +9,7 @@
 namespace slotmesh::node {
 
 void KeyWaiters::Wait(Client& client, Args request, Args keys, Wish wish) {
-  const bool again = client.rerun.active;
+  const bool again = client.rerun.place != 0;
   const uint64_t place = again ? client.rerun.place : ++last_place_;
   Waiter waiter;
   waiter.client = &client;

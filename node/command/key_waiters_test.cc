@@ -188,6 +188,15 @@ TEST_F(KeyWaitersTest, WhoRunsAgainInVainWaitsAtItsOldPlaceWithItsOldDeadline) {
   EXPECT_EQ(Serve(), (std::vector<uint64_t>{0, 1}));
 }
 
+TEST_F(KeyWaitersTest, RequestsThatWaitedForSomethingElseGetTheirOwnPlacesAndDeadlines) {
+  clients[0]->rerun.active = clients[1]->rerun.active = true;
+  Wait(0, {"a"}, false, 500);
+  Wait(1, {"a"});
+  EXPECT_EQ(blocked.next_deadline_ms(), 500);
+  waiters.OnTouched(0, "a");
+  EXPECT_EQ(Serve(), (std::vector<uint64_t>{0, 1}));
+}
+
 TEST_F(KeyWaitersTest, DeadlinesUnblockAndGoingAwayLeaveNothing) {
   Wait(0, {"a", "a", "b"}, true, 100);
   Wait(1, {"a"});

@@ -28,7 +28,7 @@ struct SlotMoveEvent {
   Step step;
   bool exporting;
   slots::SlotSet slots;
-  std::string plan, source, target;  // Ids in hexadecimal.
+  std::string plan, source, target;  // In hexadecimal. A replica knows the plan alone.
   // For kCopyBegins: sends a command to the target ahead of the keys.
   std::function<void(int database, Args words)> send_ahead = nullptr;
 };

@@ -33,7 +33,9 @@ constexpr InfoSection kSections[] = {
     {"errorstats", true, &InfoErrorStats},
     {"latencystats", false, &InfoLatencyStats},
     {"cluster", true, &InfoCluster},
+    {"scriptingengines", false, &InfoScriptingEngines},
     {"keyspace", true, &InfoKeyspace},
+    {"keysizes", false, &InfoKeySizes, /*only_by_name=*/true},
     {"debug", false, &InfoDebug, /*only_by_name=*/true},
 };
 
@@ -274,6 +276,19 @@ void InfoModules(const InfoSource& source, InfoText& text) {
   if (source.family.modules == nullptr) return;
   for (const std::string& line : source.family.modules->DescribeModules()) {
     text.Add("module", std::string_view(line));
+  }
+}
+
+void InfoScriptingEngines(const InfoSource& source, InfoText& text) {
+  text.Section("Scripting Engines");
+  if (source.family.scripts == nullptr) return;
+  const ScriptUsage usage = source.family.scripts->Measure();
+  const std::vector<std::string> engines = source.family.scripts->DescribeEngines();
+  text.Add("engines_count", engines.size());
+  text.Add("engines_total_used_memory", usage.eval_vm_bytes + usage.functions_vm_bytes);
+  text.Add("engines_total_memory_overhead", usage.eval_cache_bytes + usage.libraries_bytes);
+  for (size_t i = 0; i < engines.size(); ++i) {
+    text.Add(StrCat("engine_", i), std::string_view(engines[i]));
   }
 }
 

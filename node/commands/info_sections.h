@@ -35,6 +35,9 @@ void InfoReplication(const InfoSource& source, InfoText& text);
 void InfoCpu(const InfoSource& source, InfoText& text);
 void InfoModules(const InfoSource& source, InfoText& text);
 void InfoCluster(const InfoSource& source, InfoText& text);
+void InfoScriptingEngines(const InfoSource& source, InfoText& text);
+// info_key_sizes.cc
+void InfoKeySizes(const InfoSource& source, InfoText& text);
 // info_statistics.cc
 void InfoDebug(const InfoSource& source, InfoText& text);
 void InfoStats(const InfoSource& source, InfoText& text);

@@ -80,6 +80,8 @@ class ScriptUsageSource {
  public:
   virtual ~ScriptUsageSource() = default;
   virtual ScriptUsage Measure() const = 0;
+  // One line for each language: "name=...,module=...".
+  virtual std::vector<std::string> DescribeEngines() const = 0;
   // What is counted begins anew (CONFIG RESETSTAT).
   virtual void ResetStats() = 0;
 };
@@ -96,6 +98,8 @@ class ModulesReport {
   virtual void DescribeForCrash(absl::FunctionRef<void(std::string_view line)> write) const = 0;
   // A child process of a module's runs.
   virtual bool has_child() const = 0;
+  // The password of internal connections; empty if there is none.
+  virtual std::string InternalSecret() const = 0;
 };
 
 struct ServerFamily {

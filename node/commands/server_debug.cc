@@ -25,6 +25,7 @@
 #include "node/stats/memory.h"
 #include "node/types/list.h"
 #include "node/types/list_node.h"
+#include "slots/hash_slot.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -166,6 +167,14 @@ void SetScriptsUnrestricted(CommandContext& ctx, Args args) {
 void SetLateMetadataClasses(CommandContext& ctx, Args args) {
   ctx.engine().late_metadata_classes = IsOn(args[2]);
   ctx.reply().Ok();
+}
+
+// Lets tests compare the secrets of nodes. 14 bits of a checksum do not give the secret away.
+void InternalSecretChecksum(CommandContext& ctx, Args) {
+  const ModulesReport* modules = ctx.family<ServerFamily>().modules;
+  const std::string secret = modules == nullptr ? "" : modules->InternalSecret();
+  if (secret.empty()) return ctx.reply().Error("ERR Internal secret is missing");
+  ctx.reply().Integer(slots::HashSlot(secret));
 }
 
 void MarkInternalClient(CommandContext& ctx, Args args) {
@@ -402,6 +411,7 @@ struct DebugCommand {
 constexpr size_t kAnyNumber = SIZE_MAX;
 
 constexpr DebugCommand kCommands[] = {
+    {"allocsize-slots-assert", 3, 3, &Accept},
     {"aof-flush-sleep", 3, 3, &DelayAof},
     {"assert", 2, 2, &Abort},
     {"change-repl-id", 2, 2, &ChangeReplicationId},
@@ -419,6 +429,8 @@ constexpr DebugCommand kCommands[] = {
     {"help", 2, 2, &Help},
     {"htstats", 3, 4, &HashTableStats},
     {"htstats-key", 3, 4, &HashTableStatsOfKey, /*touches_data=*/true},
+    {"internal_secret", 2, 2, &InternalSecretChecksum},
+    {"keysizes-hist-assert", 3, 3, &Accept},
     {"loadaof", 2, 2, &LoadAof, /*touches_data=*/true},
     {"log", 3, 3, &WriteLog},
     {"mallctl", 3, 4, &Mallctl},

@@ -21,19 +21,21 @@ bool IsWanted(const InfoSection& section, Args words) {
   });
 }
 
-// Others' sections are shown when everything is, or when a word names none of the server's.
+bool IsServersWord(std::string_view word) {
+  return EqualsIgnoreCase(word, "all") || EqualsIgnoreCase(word, "default") ||
+         std::any_of(InfoSections().begin(), InfoSections().end(), [&](const InfoSection& section) {
+           return EqualsIgnoreCase(section.name, word);
+         });
+}
+
+// Modules' sections are shown when everything is, or when a word names none of the server's.
 void WriteOthers(const InfoSource& source, Args words, InfoText& text) {
   if (source.family.modules == nullptr) return;
-  bool all = false;
-  bool named = false;
-  for (const std::string_view word : words) {
-    all = all || EqualsIgnoreCase(word, "everything") || EqualsIgnoreCase(word, "modules");
-    named = named || std::none_of(InfoSections().begin(), InfoSections().end(),
-                                  [&](const InfoSection& section) {
-                                    return EqualsIgnoreCase(section.name, word);
-                                  });
-  }
-  if (all || named) text.AddSections(source.family.modules->InfoSections(all ? Args() : words));
+  const bool all = std::any_of(words.begin(), words.end(), [](std::string_view word) {
+    return EqualsIgnoreCase(word, "everything") || EqualsIgnoreCase(word, "modules");
+  });
+  if (!all && std::all_of(words.begin(), words.end(), &IsServersWord)) return;
+  text.AddSections(source.family.modules->InfoSections(all ? Args() : words));
 }
 
 }  // namespace

@@ -86,7 +86,10 @@ void AfterRemoval(CommandContext& ctx, const HashedKey& key, const Zset& zset,
 
 void RemoveRanks(CommandContext& ctx, const HashedKey& key, Zset& zset, RankInterval ranks,
                  std::string_view event) {
-  if (ranks.size() < zset.size()) {
+  // Deleting the key is faster than emptying it, but modules expect to see it empty.
+  const bool watched =
+      ctx.keyspace().has_departure_listener() || ctx.engine().notifier.modules_hear(kNotifyZset);
+  if (ranks.size() < zset.size() || watched) {
     zset.Remove(ranks, [](std::string_view, double) {});
     return AfterRemoval(ctx, key, zset, event);
   }

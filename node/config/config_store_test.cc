@@ -280,6 +280,7 @@ class FakeExtension : public ConfigExtension {
     }
     return absl::OkStatus();
   }
+  bool EverHad(std::string_view name) const override { return Has(name); }
   std::vector<std::string> LoadLines() const override { return {"loadmodule m.so one"}; }
 
   std::string a = "1";

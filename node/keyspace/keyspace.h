@@ -84,6 +84,7 @@ class Keyspace {
   void set_departure_listener(DepartureListener* listener) {
     shared_.departure_listener = listener;
   }
+  bool has_departure_listener() const { return shared_.departure_listener != nullptr; }
   void set_change_guard(ChangeGuard* guard) { shared_.change_guard = guard; }
   void set_reclaimer(Reclaimer* reclaimer) { shared_.reclaimer = reclaimer; }
   Reclaimer* reclaimer() const { return shared_.reclaimer; }

@@ -61,6 +61,13 @@ struct ServerStats {
     uint64_t database = 0;
     uint64_t certificate = 0;
   };
+  // Messages between the modules of different nodes.
+  struct ModuleTraffic {
+    uint64_t messages = 0;
+    uint64_t bytes = 0;
+  };
+  ModuleTraffic module_sent;
+  ModuleTraffic module_received;
   uint64_t connections_received = 0;
   uint64_t connections_rejected = 0;
   uint64_t commands_processed = 0;

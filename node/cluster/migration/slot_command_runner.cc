@@ -126,7 +126,6 @@ void SlotCommandRunner::Remove(const slots::SlotSet& slots) {
   }
   for (int i = 0; i < keyspace.database_count(); ++i) {
     Database& database = keyspace.database(i);
-
     std::vector<std::string> names;
     database.ForEach([&](int, const Entry& entry) {
       if (slots.Contains(slots::HashSlot(entry.key()))) names.emplace_back(entry.key());
@@ -135,6 +134,7 @@ void SlotCommandRunner::Remove(const slots::SlotSet& slots) {
       const std::string_view words[] = {"DEL", name};
       engine_.journal.Append({.database = i, .origin = Origin::kMigration, .argv = words});
       database.Delete(keyspace.Hash(name), engine_.now_ms, /*lazy=*/true);
+      engine_.notifier.Notify(kNotifyGeneric, "del", name, i);
     }
   }
 }

@@ -21,6 +21,25 @@ void StagedMoves::Begin(const slots::PlanId& plan, const slots::MapVersion& know
   move = Move{.known_at = known_at, .slots = std::move(slots)};
   move.copies = live_.journal.copies();
   move.staging = std::make_unique<Staging>(live_, move.slots, reclaimer_);
+  Announce(plan, move, SlotMoveEvent::Step::kStarted);
+}
+
+void StagedMoves::Announce(const slots::PlanId& plan, Move& move, SlotMoveEvent::Step step) {
+  const bool starts = step == SlotMoveEvent::Step::kStarted;
+  if (!std::exchange(move.announced, starts) && !starts) return;
+  Tell(live_, &ServerObserver::OnSlotMove,
+       SlotMoveEvent{.step = step, .exporting = false, .slots = move.slots, .plan = plan.ToHex()});
+}
+
+void StagedMoves::Drop(const slots::PlanId& plan) {
+  const auto found = moves_.find(plan);
+  if (found == moves_.end()) return;
+  Announce(plan, found->second, SlotMoveEvent::Step::kFailed);
+  moves_.erase(found);
+}
+
+void StagedMoves::Clear() {
+  while (!moves_.empty()) Drop(moves_.begin()->first);
 }
 
 void StagedMoves::Leave(const slots::PlanId& plan, const slots::MapVersion& known_at,
@@ -65,7 +84,8 @@ absl::Status StagedMoves::Adopt(const slots::PlanId& plan) {
       JournalKey(live_, database, kNoSlot, entry);
     });
   }
-  if (found != moves_.end()) moves_.erase(found);
+  if (complete) Announce(plan, found->second, SlotMoveEvent::Step::kCompleted);
+  Drop(plan);
   if (complete) return absl::OkStatus();
   return absl::FailedPreconditionError(
       StrCat("ERR the data of slot move ", plan.ToHex(), " is not all here"));

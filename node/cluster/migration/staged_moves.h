@@ -21,6 +21,7 @@
 #include "node/cluster/migration/records.h"
 #include "node/cluster/migration/staging.h"
 #include "node/command/engine.h"
+#include "node/command/server_observer.h"
 #include "node/stats/log.h"
 #include "slots/ids.h"
 #include "slots/slot_map.h"
@@ -35,10 +36,11 @@ class StagedMoves {
     slots::SlotSet slots;
     std::unique_ptr<Staging> staging;
     RecordReader reader;
-    bool complete = false;  // Its final record has been read.
-    uint64_t copies = 0;    // Journal::copies() when it began: later ones lack the begin.
-    bool broken = false;    // What came is no stream; it never gets complete.
-    bool leaving = false;   // From here, not to here: nothing is staged.
+    bool complete = false;   // Its final record has been read.
+    uint64_t copies = 0;     // Journal::copies() when it began: later ones lack the begin.
+    bool broken = false;     // What came is no stream; it never gets complete.
+    bool leaving = false;    // From here, not to here: nothing is staged.
+    bool announced = false;  // Modules got its start and not its end.
   };
 
   // `reclaimer` frees what is dropped; null: on the spot.
@@ -64,15 +66,18 @@ class StagedMoves {
   // precondition if they are not all there; what there is is dropped then. REQUIRES: no unit of the
   // journal has effects.
   absl::Status Adopt(const slots::PlanId& plan);
-  void Drop(const slots::PlanId& plan) { moves_.erase(plan); }
+  void Drop(const slots::PlanId& plan);
 
   // The target's own staging area, whole, when its process is the target no longer.
   void Keep(const slots::PlanId& plan, const slots::MapVersion& known_at,
             const slots::SlotSet& slots, std::unique_ptr<Staging> staging);
   // The node's data becomes a copy of another's.
-  void Clear() { moves_.clear(); }
+  void Clear();
 
  private:
+  // Sends modules the start of an import, or its end if they got its start.
+  void Announce(const slots::PlanId& plan, Move& move, SlotMoveEvent::Step step);
+
   Engine& live_;
   Log& log_;
   Reclaimer* reclaimer_;
