@@ -236,7 +236,7 @@ RedisModuleString* RandomKey(RedisModuleCtx* ctx) noexcept {
   if (!key.has_value()) return nullptr;
   return TrackString(ctx, new RedisModuleString(*std::move(key)));
 }
-// Of this node alone: copies are the module's affair. What is freed is never waited for.
+// Empties this node only. The module replicates the flush itself if it wants to.
 void ResetDataset(int restart_aof, int async) noexcept {
   Modules& modules = TheModules();
   node::FlushKeyspace(modules.engine(), /*in_background=*/async != 0);

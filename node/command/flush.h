@@ -9,9 +9,25 @@
 
 namespace slotmesh::node {
 
+// While it lives, removed keys are freed on the spot if `sync`.
+class FreeingMode {
+ public:
+  FreeingMode(Keyspace& keyspace, bool sync) : keyspace_(keyspace), before_(keyspace.reclaimer()) {
+    if (sync) keyspace_.set_reclaimer(nullptr);
+  }
+  ~FreeingMode() { keyspace_.set_reclaimer(before_); }
+  FreeingMode(const FreeingMode&) = delete;
+  FreeingMode& operator=(const FreeingMode&) = delete;
+
+ private:
+  Keyspace& keyspace_;
+  Reclaimer* before_;
+};
+
 // All keys of all databases go; observers hear of it before and after. Nothing is journaled.
-// `in_background`: what observers are told of how memory is freed.
+// Unless `in_background`, modules' values are freed on this thread, as observers are told.
 inline void FlushKeyspace(Engine& engine, bool in_background) {
+  const FreeingMode mode(engine.keyspace, /*sync=*/!in_background);
   Tell(engine, &ServerObserver::OnFlush, -1, in_background, true);
   engine.keyspace.Flush();
   Tell(engine, &ServerObserver::OnFlush, -1, in_background, false);

@@ -316,6 +316,18 @@ cc_library(
 )
 
 cc_test(
+    name = "flush_test",
+    size = "small",
+    srcs = ["flush_test.cc"],
+    deps = [
+        "//node/command:dispatcher",
+        "//node/commands/testing:test_engine",
+        "//node/keyspace:reclaimers",
+        "@gtest",
+    ],
+)
+
+cc_test(
     name = "migrator_test",
     size = "small",
     srcs = ["migrator_test.cc"],

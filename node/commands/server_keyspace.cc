@@ -16,21 +16,6 @@ constexpr std::string_view kFirstIndex = "ERR invalid first DB index";
 constexpr std::string_view kSecondIndex = "ERR invalid second DB index";
 constexpr std::string_view kSwapInCluster = "ERR SWAPDB is not allowed in cluster mode";
 
-// While it lives, what is thrown away is freed on the spot if `sync`.
-class FreeingMode {
- public:
-  FreeingMode(Keyspace& keyspace, bool sync) : keyspace_(keyspace), before_(keyspace.reclaimer()) {
-    if (sync) keyspace_.set_reclaimer(nullptr);
-  }
-  ~FreeingMode() { keyspace_.set_reclaimer(before_); }
-  FreeingMode(const FreeingMode&) = delete;
-  FreeingMode& operator=(const FreeingMode&) = delete;
-
- private:
-  Keyspace& keyspace_;
-  Reclaimer* before_;
-};
-
 // Whether the flush is to free on the spot; nothing, with the error replied, for other words.
 std::optional<bool> IsSync(CommandContext& ctx, Args args) {
   if (args.size() == 1) return !ctx.engine().config.lazyfree_lazy_user_flush;

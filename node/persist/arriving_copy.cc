@@ -32,13 +32,7 @@ void NotifyAllLoaded(Engine& engine) {
 
 }  // namespace
 
-void FlushForCopy(Engine& engine) {
-  const bool lazy = engine.config.replica_lazy_flush;
-  Reclaimer* const reclaimer = engine.keyspace.reclaimer();
-  if (!lazy) engine.keyspace.set_reclaimer(nullptr);
-  FlushKeyspace(engine, lazy);
-  engine.keyspace.set_reclaimer(reclaimer);
-}
+void FlushForCopy(Engine& engine) { FlushKeyspace(engine, engine.config.replica_lazy_flush); }
 
 ArrivingCopy::ArrivingCopy(Engine& engine, OldData old, uint64_t total_bytes,
                            const RdbLoadOptions& options)
