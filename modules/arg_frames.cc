@@ -1,27 +1,20 @@
 #include "modules/arg_frames.h"
 
-#include "slots/check.h"
-
 namespace slotmesh::modules {
 
 ArgFrames::~ArgFrames() {
   for (const auto& frame : frames_) {
-    for (RedisModuleString* string : frame->strings) string->Release();
+    for (RedisModuleString* string : frame.strings) string->Release();
   }
 }
 
-RedisModuleString** ArgFrames::Push(node::Args words) {
-  if (depth_ == frames_.size()) frames_.push_back(std::make_unique<Frame>());
-  Frame& frame = *frames_[depth_++];
-  while (frame.strings.size() < words.size()) frame.strings.push_back(new RedisModuleString());
-  for (size_t i = 0; i < words.size(); ++i) frame.strings[i]->bytes.assign(words[i]);
-  frame.used = words.size();
-  return frame.strings.data();
+void ArgFrames::Grow(size_t words) {
+  if (depth_ == frames_.size()) frames_.emplace_back();
+  std::vector<RedisModuleString*>& strings = frames_[depth_].strings;
+  while (strings.size() < words) strings.push_back(new RedisModuleString());
 }
 
-void ArgFrames::Pop() {
-  CHECK(depth_ > 0);
-  Frame& frame = *frames_[--depth_];
+void ArgFrames::Renew(Frame& frame) {
   for (size_t i = 0; i < frame.used; ++i) {
     RedisModuleString*& string = frame.strings[i];
     if (string->shared()) {

@@ -7,7 +7,7 @@
 #define SLOTMESH_MODULES_ARG_FRAMES_H_
 
 #include <cstddef>
-#include <memory>
+#include <string>
 #include <vector>
 
 #include "modules/string.h"
@@ -27,16 +27,47 @@ class ArgFrames {
   ArgFrames& operator=(const ArgFrames&) = delete;
 
   // Copies of `words`, valid until the Pop that belongs to it; longer for those that are retained.
-  RedisModuleString** Push(node::Args words);
-  void Pop();
+  RedisModuleString** Push(node::Args words) {
+    if (depth_ == frames_.size() || frames_[depth_].strings.size() < words.size()) [[unlikely]] {
+      Grow(words.size());
+    }
+    Frame& frame = frames_[depth_++];
+    frame.used = words.size();
+    RedisModuleString** const strings = frame.strings.data();
+    for (size_t i = 0; i < words.size(); ++i) {
+      // Consecutive commands mostly have names and keys of the same lengths.
+      std::string& bytes = strings[i]->bytes;
+      if (bytes.size() == words[i].size()) {
+        words[i].copy(bytes.data(), bytes.size());
+      } else {
+        bytes.assign(words[i]);
+      }
+    }
+    return strings;
+  }
+  void Pop() {
+    Frame& frame = frames_[--depth_];
+    const auto reusable = [](const RedisModuleString* string) {
+      return !string->shared() && string->bytes.capacity() <= kKeptBytesMax;
+    };
+    bool all = frame.used <= kKeptWordsMax;
+    for (size_t i = 0; i < frame.used; ++i) all &= reusable(frame.strings[i]);
+    if (!all) [[unlikely]]
+      Renew(frame);
+  }
 
  private:
   struct Frame {
-    std::vector<RedisModuleString*> strings;
+    std::vector<RedisModuleString*> strings;  // Its array stays in place when frames_ grows.
     size_t used = 0;
   };
 
-  std::vector<std::unique_ptr<Frame>> frames_;
+  // Makes room for so many words in the next frame.
+  void Grow(size_t words);
+  // Replaces the strings that modules have kept, and frees what is too large to keep.
+  static void Renew(Frame& frame);
+
+  std::vector<Frame> frames_;
   size_t depth_ = 0;
 };
 

@@ -4,14 +4,7 @@
 
 namespace slotmesh::modules {
 
-std::unique_ptr<node::Client> CallClients::Take() {
-  if (free_.empty()) return std::make_unique<node::Client>(0, nullptr);
-  std::unique_ptr<node::Client> client = std::move(free_.back());
-  free_.pop_back();
-  return client;
-}
-
-void CallClients::GiveBack(std::unique_ptr<node::Client> client) {
+void CallClients::GiveBack(std::unique_ptr<node::Client>&& client) {
   client->output.Clear();
   client->reply().ClearErrors();
   // What a command may have left in a client (a transaction, subscriptions) goes with it.

@@ -6,6 +6,7 @@
 #define SLOTMESH_MODULES_CALL_CLIENTS_H_
 
 #include <memory>
+#include <utility>
 #include <vector>
 
 #include "node/command/client.h"
@@ -15,8 +16,13 @@ namespace slotmesh::modules {
 class CallClients {
  public:
   // The caller's until it is given back.
-  std::unique_ptr<node::Client> Take();
-  void GiveBack(std::unique_ptr<node::Client> client);
+  std::unique_ptr<node::Client> Take() {
+    if (free_.empty()) return std::make_unique<node::Client>(0, nullptr);
+    std::unique_ptr<node::Client> client = std::move(free_.back());
+    free_.pop_back();
+    return client;
+  }
+  void GiveBack(std::unique_ptr<node::Client>&& client);
 
  private:
   static constexpr size_t kKeptMax = 16;

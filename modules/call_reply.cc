@@ -4,7 +4,6 @@
 #include <optional>
 #include <utility>
 
-#include "absl/types/span.h"
 #include "node/resp/numbers.h"
 
 namespace {
@@ -69,17 +68,34 @@ RedisModuleCallReply::RedisModuleCallReply(std::string bytes, slotmesh::node::Pr
 RedisModuleCallReply::RedisModuleCallReply(std::unique_ptr<slotmesh::node::Client> writer)
     : resp3(writer->reply().resp3()), root_(this), writer_(std::move(writer)) {
   const slotmesh::node::OutputBuffer& output = writer_->output;
-  std::string_view bytes;
-  if (output.Peek(absl::MakeSpan(&bytes, 1)) != 0 && bytes.size() != output.size()) {
+  std::string_view bytes = output.contiguous();
+  if (bytes.empty()) {
     bytes_ = output.ToString();
     bytes = bytes_;
   }
-  if (!Read(bytes)) type = REDISMODULE_REPLY_UNKNOWN;
+  if (!ReadShortString(bytes) && !Read(bytes)) type = REDISMODULE_REPLY_UNKNOWN;
 }
 
 RedisModuleCallReply::RedisModuleCallReply(RedisModuleCallReply& root, std::string_view bytes)
     : resp3(root.resp3), root_(&root) {
   if (!Read(bytes)) type = REDISMODULE_REPLY_UNKNOWN;
+}
+
+// The commonest reply needs no search for its line end: the bytes end with the string.
+inline bool RedisModuleCallReply::ReadShortString(std::string_view bytes) {
+  constexpr size_t kShortestBytes = 6;  // "$0", and two line ends.
+  constexpr size_t kDigitsMax = 4;
+  if (bytes.size() < kShortestBytes || bytes[0] != '$') return false;
+  size_t length = 0;
+  size_t at = 1;
+  for (; at <= kDigitsMax && bytes[at] >= '0' && bytes[at] <= '9'; ++at) {
+    length = length * 10 + static_cast<size_t>(bytes[at] - '0');
+  }
+  if (bytes[at] != '\r' || at + length + 2 * kLineEnd.size() != bytes.size()) return false;
+  type = REDISMODULE_REPLY_STRING;
+  whole_ = proto = bytes;
+  text = {bytes.data() + at + kLineEnd.size(), length};
+  return true;
 }
 
 bool RedisModuleCallReply::Read(std::string_view bytes) {

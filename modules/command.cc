@@ -124,13 +124,14 @@ void RunModuleCommand(node::CommandContext& ctx, node::Args args) {
     return modules.RunOn(ctx.engine(), [&] { RunModuleCommand(ctx, args); });
   }
   if (modules.backlog() != nullptr && command.module->follows_keys) [[unlikely]] {
-    const bool staged = &ctx.engine() != &modules.engine();
-    if (!staged && modules.backlog()->Delays(ctx, args)) return;
+    if (!modules.is_staging() && modules.backlog()->Delays(ctx, args)) return;
   }
   RedisModuleCtx context(modules, command.module, RedisModuleCtx::Kind::kCommand, &ctx.client());
   context.command = &ctx;
   context.request = args;
   RedisModuleString** argv = modules.arg_frames().Push(args);
+  const auto key_word = static_cast<size_t>(ctx.command().single_key());
+  if (key_word != 0 && key_word < args.size()) context.only_key = argv[key_word];
   (void)command.function(&context, argv, static_cast<int>(args.size()));
   context.FreeTracked();
   modules.arg_frames().Pop();

@@ -1,27 +1,11 @@
 #include "modules/context.h"
 
-#include <cstdlib>
 #include <string_view>
 
-#include "modules/get_api.h"
 #include "modules/modules.h"
 #include "slots/strings.h"
 
 using slotmesh::modules::AutoFreed;
-
-RedisModuleCtx::RedisModuleCtx(slotmesh::modules::Modules& server, slotmesh::modules::Module* whose,
-                               Kind what, slotmesh::node::Client* for_client)
-    : get_api(&slotmesh::modules::GetApi),
-      modules(server),
-      module(whose),
-      kind(what),
-      client(for_client),
-      database(for_client == nullptr ? 0 : for_client->database) {}
-
-RedisModuleCtx::~RedisModuleCtx() {
-  FreeTracked();
-  for (void* block : pool) std::free(block);
-}
 
 bool RedisModuleCtx::replays() const {
   using slotmesh::node::RequestOrigin;
@@ -31,7 +15,7 @@ bool RedisModuleCtx::replays() const {
          origin == RequestOrigin::kMigration;
 }
 
-bool RedisModuleCtx::Untrack(void* thing) {
+bool RedisModuleCtx::Remove(void* thing) {
   // What was made last goes first, as a rule.
   for (size_t i = tracked.size(); i > 0; --i) {
     if (tracked[i - 1].thing != thing) continue;
@@ -41,7 +25,7 @@ bool RedisModuleCtx::Untrack(void* thing) {
   return false;
 }
 
-void RedisModuleCtx::FreeTracked() {
+void RedisModuleCtx::FreeAllTracked() {
   // Freeing one may untrack others (a reply its elements).
   while (!tracked.empty()) {
     const AutoFreed last = tracked.back();

@@ -8,9 +8,11 @@
 #define SLOTMESH_MODULES_CONTEXT_H_
 
 #include <cstdint>
+#include <cstdlib>
 #include <string_view>
 #include <vector>
 
+#include "modules/get_api.h"
 #include "modules/module.h"
 #include "modules/modules.h"
 #include "modules/sdk/abi.h"
@@ -40,8 +42,17 @@ struct RedisModuleCtx {
 
   // `client` may be null: replies then go nowhere. Borrows all.
   RedisModuleCtx(slotmesh::modules::Modules& server, slotmesh::modules::Module* whose, Kind what,
-                 slotmesh::node::Client* for_client);
-  ~RedisModuleCtx();
+                 slotmesh::node::Client* for_client)
+      : get_api(&slotmesh::modules::GetApi),
+        modules(server),
+        module(whose),
+        kind(what),
+        client(for_client),
+        database(for_client == nullptr ? 0 : for_client->database) {}
+  ~RedisModuleCtx() {
+    FreeTracked();
+    for (void* block : pool) std::free(block);
+  }
   RedisModuleCtx(const RedisModuleCtx&) = delete;
   RedisModuleCtx& operator=(const RedisModuleCtx&) = delete;
 
@@ -62,8 +73,10 @@ struct RedisModuleCtx {
     if (auto_memory) tracked.push_back({thing, free});
   }
   // Its owner frees it or keeps it. False if it was not tracked.
-  bool Untrack(void* thing);
-  void FreeTracked();
+  bool Untrack(void* thing) { return !tracked.empty() && Remove(thing); }
+  void FreeTracked() {
+    if (!tracked.empty()) FreeAllTracked();
+  }
 
   // Into the log, with the module's name: what it does wrong.
   void LogWarning(std::string_view text) const;
@@ -81,6 +94,8 @@ struct RedisModuleCtx {
   // Of the script or function that a language of the module's runs; null otherwise.
   slotmesh::node::ScriptRun* script = nullptr;
   slotmesh::node::Args request;  // The words of the command; empty outside of commands.
+  // The argument that is the command's only key. Null if it has none or several.
+  const RedisModuleString* only_key = nullptr;
   // SelectDb's; the client's at first.
   int database = 0;
   // SetContextUser's: whose rules RM_Call goes by. Null: the client's.
@@ -104,6 +119,10 @@ struct RedisModuleCtx {
   bool is_reply_callback = false;
   bool is_timeout_callback = false;
   bool is_disconnect_callback = false;
+
+ private:
+  bool Remove(void* thing);
+  void FreeAllTracked();
 };
 
 struct RedisModuleCtx::KeyQuestion {

@@ -92,6 +92,15 @@ void RedisModuleKey::LookUpAgain() {
 namespace slotmesh::modules {
 namespace {
 
+// The dispatcher has hashed the command's only key already. That result views the request's bytes.
+node::HashedKey HashName(RedisModuleCtx& ctx, const RedisModuleString& name) {
+  if (&name == ctx.only_key) {
+    const node::HashedKey key = ctx.command->Key(ctx.command->command().single_key());
+    if (key.bytes == name.view()) return key;  // Unless the module has changed the string.
+  }
+  return node::HashKey(ctx.engine().keyspace, name.view());
+}
+
 const Entry* Find(RedisModuleCtx& ctx, const node::HashedKey& key, int mode) {
   const ExpiredAccess access(ctx, mode);
   const bool no_effects = (mode & REDISMODULE_OPEN_KEY_NOEFFECTS) != 0;
@@ -125,8 +134,8 @@ KeyPool::~KeyPool() {
   for (RedisModuleKey* key : free_) delete key;
 }
 
-RedisModuleKey* KeyPool::Take(RedisModuleCtx& ctx, RedisModuleString* name,
-                              const node::HashedKey& key, int mode, const Entry* entry) {
+inline RedisModuleKey* KeyPool::Take(RedisModuleCtx& ctx, RedisModuleString* name,
+                                     const node::HashedKey& key, int mode, const Entry* entry) {
   RedisModuleKey* handle;
   if (free_.empty()) {
     handle = new RedisModuleKey;
@@ -134,7 +143,8 @@ RedisModuleKey* KeyPool::Take(RedisModuleCtx& ctx, RedisModuleString* name,
     handle = free_.back();
     free_.pop_back();
   }
-  name->Retain();
+  handle->retains_name = key.bytes.data() == name->bytes.data();
+  if (handle->retains_name) name->Retain();
   handle->ctx = &ctx;
   handle->name = name;
   handle->key = key;
@@ -145,8 +155,8 @@ RedisModuleKey* KeyPool::Take(RedisModuleCtx& ctx, RedisModuleString* name,
   return handle;
 }
 
-void KeyPool::GiveBack(RedisModuleKey* key) {
-  key->name->Release();
+inline void KeyPool::GiveBack(RedisModuleKey* key) {
+  if (key->retains_name) key->name->Release();
   if (free_.size() >= kKeptMax) {
     delete key;
     return;
@@ -159,7 +169,7 @@ void KeyPool::GiveBack(RedisModuleKey* key) {
 }
 
 RedisModuleKey* OpenModuleKey(RedisModuleCtx& ctx, RedisModuleString* name, int mode) {
-  const node::HashedKey key = node::HashKey(ctx.engine().keyspace, name->view());
+  const node::HashedKey key = HashName(ctx, *name);
   const Entry* entry = Find(ctx, key, mode);
   const bool writes = (mode & REDISMODULE_WRITE) != 0;
   if (writes ? ctx.modules.read_only() : entry == nullptr) return nullptr;

@@ -92,7 +92,8 @@ struct RedisModuleKey {
   slotmesh::node::FieldClock field_clock() const;
 
   RedisModuleCtx* ctx = nullptr;
-  RedisModuleString* name = nullptr;  // Retained.
+  RedisModuleString* name = nullptr;
+  bool retains_name = false;  // False for the context's only_key, which outlives the handle.
   slotmesh::node::HashedKey key;
   int mode = 0;
   int database = 0;

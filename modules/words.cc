@@ -4,7 +4,8 @@
 
 namespace slotmesh::modules {
 
-bool FormattedWords::Read(const char* name, const char* format, va_list args) {
+// Flattened, because passing each word to a function through memory stalls RM_Call.
+[[gnu::flatten]] bool FormattedWords::Read(const char* name, const char* format, va_list args) {
   words_.emplace_back(name);
   for (const char* at = format; at != nullptr && *at != '\0'; ++at) {
     switch (*at) {

@@ -16,20 +16,32 @@ constexpr size_t kInitialSlots = 1024;
 constexpr uint64_t kLowerCaseBits = 0x2020202020202020u;
 constexpr uint64_t kMultiplier = 0x9e3779b97f4a7c15u;
 
-// The first 8 bytes with the case bit set. Names are letters, digits, '-', '_', '|' and '.':
-// setting the bit may let two differing names meet, never keep equal ones apart; the full
-// comparison follows.
-uint64_t Prefix(std::string_view name) {
-  uint64_t word = 0;
-  if (name.size() >= 8) {
-    std::memcpy(&word, name.data(), 8);
-    return word | kLowerCaseBits;
-  }
-  std::memcpy(&word, name.data(), name.size());
-  return word | (kLowerCaseBits & ((uint64_t{1} << (8 * name.size())) - 1));
+// The first 8 bytes, little-endian and padded with zeros. Short names are read by loads that
+// overlap, because a copy of variable length would stall the load that follows it.
+uint64_t FirstBytes(std::string_view name) {
+  const auto load = [&]<typename Word>(Word word, size_t at) {
+    std::memcpy(&word, name.data() + at, sizeof(word));
+    return uint64_t{word} << (8 * at);
+  };
+  const size_t size = name.size();
+  if (size >= 8) return load(uint64_t{}, 0);
+  if (size >= 4) return load(uint32_t{}, 0) | load(uint32_t{}, size - 4);
+  if (size >= 2) return load(uint16_t{}, 0) | load(uint16_t{}, size - 2);
+  return size == 0 ? 0 : load(uint8_t{}, 0);
 }
 
-size_t Hash(uint64_t prefix, size_t length) {
+// The case bit of each letter among the first 8 bytes.
+uint64_t CaseBits(std::string_view name) {
+  uint64_t bits = 0;
+  for (size_t i = 0; i < std::min<size_t>(name.size(), 8); ++i) {
+    if (absl::ascii_isalpha(static_cast<unsigned char>(name[i]))) bits |= uint64_t{0x20} << (8 * i);
+  }
+  return bits;
+}
+
+// Equal for names that differ in case alone.
+size_t Hash(uint64_t first_bytes, size_t length) {
+  const uint64_t prefix = first_bytes | kLowerCaseBits;
   return static_cast<size_t>(((prefix ^ (length * kMultiplier)) * kMultiplier) >> 40);
 }
 
@@ -188,12 +200,16 @@ Command* Registry::Find(const std::vector<std::unique_ptr<Command>>& commands,
 
 const Command* Registry::Find(std::string_view name) const {
   if (name.empty()) return nullptr;
-  const uint64_t prefix = Prefix(name);
+  const uint64_t first = FirstBytes(name);
   const size_t mask = slots_.size() - 1;
-  for (size_t at = Hash(prefix, name.size()) & mask; slots_[at].command != nullptr;
+  for (size_t at = Hash(first, name.size()) & mask; slots_[at].command != nullptr;
        at = (at + 1) & mask) {
     const Slot& slot = slots_[at];
-    if (slot.prefix == prefix && EqualsIgnoreCase(slot.command->called(), name)) {
+    if ((first | slot.case_bits) != slot.prefix) continue;
+    const std::string_view called = slot.command->called();
+    if (called.size() != name.size()) continue;
+    if (name.size() <= 8 || name.substr(8) == called.substr(8) ||
+        EqualsIgnoreCase(called.substr(8), name.substr(8))) {
       return slot.command;
     }
   }
@@ -250,11 +266,12 @@ const Command* Registry::Subcommand(const Command* command, Args args) {
 
 void Registry::Insert(const Command* command) {
   const std::string& name = command->called();
-  const uint64_t prefix = Prefix(name);
+  const uint64_t case_bits = CaseBits(name);
+  const uint64_t prefix = FirstBytes(name) | case_bits;
   const size_t mask = slots_.size() - 1;
   size_t at = Hash(prefix, name.size()) & mask;
   while (slots_[at].command != nullptr) at = (at + 1) & mask;
-  slots_[at] = {prefix, command};
+  slots_[at] = {prefix, case_bits, command};
 }
 
 void Registry::Rebuild(size_t slots) {

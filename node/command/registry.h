@@ -144,7 +144,8 @@ class Registry {
 
  private:
   struct Slot {
-    uint64_t prefix = 0;  // The first 8 bytes of the name, lower case, zero padded.
+    uint64_t prefix = 0;     // The first 8 bytes of the name, lower case, zero padded.
+    uint64_t case_bits = 0;  // 0x20 in the bytes of `prefix` that are letters.
     const Command* command = nullptr;
   };
 

@@ -38,6 +38,22 @@ TEST_F(RenameTest, ACommandIsFoundUnderItsNewNameAlone) {
   EXPECT_EQ(registry.commands().size(), 3u);
 }
 
+// Flipping bit 0x20 changes the case of a letter, and makes any other byte a different one.
+TEST_F(RenameTest, NamesOfEachLengthMatchInAnyCaseAndInNoOtherWay) {
+  constexpr std::string_view kLongest = "a.B_c1D-e.F_g";
+  std::string name = "get";
+  for (size_t size = 1; size <= kLongest.size(); ++size) {
+    ASSERT_TRUE(registry.Rename(name, kLongest.substr(0, size)).ok());
+    name = kLongest.substr(0, size);
+    EXPECT_EQ(Found({name + '\0'}), "none");
+    for (size_t at = 0; at < size; ++at) {
+      std::string other = name;
+      other[at] ^= 0x20;
+      EXPECT_EQ(Found({other}), at % 2 == 0 ? "get" : "none") << other;
+    }
+  }
+}
+
 TEST_F(RenameTest, AnEmptyNameRemovesIt) {
   EXPECT_TRUE(registry.Rename("get", "").ok());
   EXPECT_EQ(Found({"get", "k"}), "none");

@@ -107,7 +107,17 @@ class OutputBuffer {
   // Drops everything after end position `position` (CLIENT REPLY OFF, a reply that is replaced).
   // REQUIRES: consumed bytes <= position <= end_position().
   void TruncateTo(uint64_t position);
-  void Clear() { Consume(size()); }
+  void Clear() {
+    if (parts_.size() != 1 || cursor_ == nullptr || parts_[0].chunk.capacity() > kChunkSize) {
+      return Consume(size());
+    }
+    consumed_ += size();
+    tail_begin_ = cursor_ = parts_[0].chunk.data();
+  }
+  // The content if it lies in one piece that is still being appended to, else nothing.
+  std::string_view contiguous() const {
+    return sealed_size_ == 0 ? std::string_view(tail_begin_, size()) : std::string_view();
+  }
   // Gives back the spare chunk of an empty buffer; the next one will be small until that does not
   // suffice. No effect otherwise.
   void Release();
