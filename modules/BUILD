@@ -250,6 +250,42 @@ script_test(
     deps = ["//modules/testing:families"],
 )
 
+script_test(
+    name = "index_test",
+    srcs = ["//modules/testing:script_test.cc"],
+    data = ["//modules/testing:index.so"],
+    scripts = ["scripts/index.script"],
+    deps = ["//modules/testing:families"],
+)
+
+script_test(
+    name = "newer_interfaces_test",
+    srcs = ["//modules/testing:script_test.cc"],
+    data = [
+        "//modules/testing:labels.so",
+        "//modules/testing:redis8.so",
+        "//modules/testing:valkey9.so",
+    ],
+    scripts = [
+        "scripts/labels.script",
+        "scripts/redis8.script",
+        "scripts/valkey9.script",
+    ],
+    deps = ["//modules/testing:families"],
+)
+
+cc_test(
+    name = "public_names_test",
+    size = "small",
+    srcs = ["public_names_test.cc"],
+    data = ["//modules/sdk:public_names.txt"],
+    deps = [
+        ":core",
+        "//modules/testing:families",
+        "@gtest",
+    ],
+)
+
 cc_test(
     name = "command_info_test",
     size = "small",

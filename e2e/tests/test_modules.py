@@ -3,18 +3,14 @@
 import os
 import shutil
 
+from harness.modules import module
 from harness.node import Node
 from harness.process import run
 from harness.resp import RespError
-from harness.settings import ROOT
 from harness.slots import hash_slot
 from harness.suite import ClusterTest, E2eTest, slotmesh_only
 from harness.waits import wait_until
 from tests.test_end import exited, log_of
-
-
-def module(name):
-    return os.path.join(ROOT, "bazel-bin", "modules", "testing", f"{name}.so")
 
 
 class NodeTest(E2eTest):

@@ -7,6 +7,7 @@ package(default_visibility = ["//visibility:public"])
 exports_files([
     "api.txt",
     "module.lds",
+    "public_names.txt",
 ])
 
 # Types and constants: for the server, too.

@@ -86,3 +86,36 @@ slotmesh_module(
     name = "values",
     srcs = ["values.c"],
 )
+
+cc_library(
+    name = "helpers",
+    hdrs = ["helpers.h"],
+    deps = ["//modules/sdk:slotmesh_module"],
+)
+
+[slotmesh_module(
+    name = name,
+    srcs = [source],
+    deps = [":helpers"],
+) for name, source in {
+    "blobs": "blobs.c",
+    "index": "index.c",
+    "labels": "labels.c",
+    "moves": "moves.c",
+    "redis8": "redis8.c",
+    "valkey9": "valkey9.c",
+}.items()]
+
+cc_binary(
+    name = "libbundled_library.so",
+    srcs = ["bundled_library.c"],
+    linkshared = True,
+)
+
+slotmesh_module(
+    name = "bundled",
+    srcs = [
+        "bundled.cc",
+        ":libbundled_library.so",
+    ],
+)

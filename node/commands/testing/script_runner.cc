@@ -67,6 +67,7 @@ class ScriptRunner::ScriptClient : public ClientHost {
   void Close(Client&, bool) override { closed = true; }
 
   std::vector<std::string> TakeLines() {
+    if (client.withheld_from != UINT64_MAX) return {};  // A connection would not send it yet.
     std::vector<std::string> lines = ReplyText(client.output.ToString());
     client.output.Clear();
     if (closed && !std::exchange(told_closed, true)) lines.emplace_back("(closed)");

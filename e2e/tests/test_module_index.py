@@ -1,0 +1,155 @@
+"""Modules follow their keys through slot moves, failovers, restarts and full copies."""
+
+from harness.cluster import Cluster
+from harness.modules import module
+from harness.node import Node
+from harness.slot_moves import await_move, begin_move
+from harness.slots import hash_slot
+from harness.suite import E2eTest, cases, expand_cases, slotmesh_only
+from harness.waits import wait_until
+
+DOCUMENTS = {f"doc:{i}".encode(): f"title {i}".encode() for i in range(3000)}
+OPTIONS = {"loadmodule": module("index"), "repl-diskless-sync-delay": "0"}
+
+
+def indexed(node):
+    words = node.call("index.all")
+    return dict(zip(words[::2], words[1::2]))
+
+
+def primary_port(node):
+    return int(node.info("replication").get("master_port", node.port))
+
+
+def replica_of(cluster, primary):
+    others = (node for node in cluster.nodes if node is not primary)
+    return next(node for node in others if primary_port(node) == primary.port)
+
+
+@slotmesh_only("its slot moves")
+class ClusterIndexTest(E2eTest):
+    def setUp(self):
+        options = {**OPTIONS, "appendonly": "yes"}
+        self.cluster = Cluster(self.settings, self.path(self._testMethodName), 6, options)
+        self.addCleanup(self.cluster.close)
+        self.cluster.start()
+        self.cluster.form(replicas=1)
+        for node in self.primaries():
+            writes = [("HSET", key, "title", title) for key, title in self.share(node).items()]
+            with node.connect() as connection:
+                self.assertEqual(set(connection.pipeline(writes)), {1})
+        self.check()
+
+    def primaries(self):
+        return [self.cluster.node_of(port) for port in sorted(set(self.cluster.owners().values()))]
+
+    def share(self, node):
+        """The documents in the slots of the node's shard."""
+        owners, port = self.cluster.owners(), primary_port(node)
+        return {key: title for key, title in DOCUMENTS.items() if owners[hash_slot(key)] == port}
+
+    def check(self):
+        self.cluster.wait_healthy()
+        for node in self.cluster.nodes:
+            wait_until(lambda n=node: indexed(n) == self.share(n), 20, f"{node} has its documents")
+        self.assertEqual(sum(len(indexed(node)) for node in self.primaries()), len(DOCUMENTS))
+
+    def test_each_index_has_the_documents_of_its_slots_after_each_step(self):
+        first, second, third = self.primaries()
+        self.cluster.reshard(first, second, 2000)
+        self.check()
+        successor = replica_of(self.cluster, second)
+        successor.call("CLUSTER", "FAILOVER")
+        wait_until(lambda: primary_port(second) == successor.port, 30, "the replica has taken over")
+        self.check()
+        self.cluster.reshard(successor, third, 3000)
+        self.check()
+        # The append-only files replay the moves.
+        for node in self.cluster.nodes:
+            node.stop()
+        self.cluster.start()
+        self.check()
+        self.cluster.slotmesh("rebalance")
+        self.check()
+
+
+@expand_cases
+class CopiedIndexTest(E2eTest):
+    @cases("disabled", "swapdb")
+    def test_a_full_copy_replaces_the_index_with_diskless_load(self, load):
+        options = {**OPTIONS, "repl-diskless-load": load}
+        primary, replica = (Node(self.settings, self.path(load), options, False) for _ in range(2))
+        for node in (primary, replica):
+            self.addCleanup(node.release)
+            node.start()
+        primary.call("HSET", "both", "title", "new")
+        primary.call("HSET", "theirs", "title", "1")
+        replica.call("HSET", "both", "title", "old")
+        replica.call("HSET", "stale", "title", "2")
+        replica.call("REPLICAOF", primary.host, primary.port)
+        wait_until(lambda: indexed(replica) == {b"both": b"new", b"theirs": b"1"}, 20, "copied")
+
+    @slotmesh_only("SAVE of a key that its notification changed")
+    def test_a_hash_that_its_notification_changed_is_saved_once(self):
+        node = Node(self.settings, self.path("stamp"), OPTIONS, False)
+        self.addCleanup(node.release)
+        node.start()
+        node.call("index.stamp")
+        node.call("HSET", "a", "title", "1")
+        node.call("SAVE")
+        node.kill()
+        node.start()
+        self.assertEqual((node.call("HLEN", "a"), indexed(node)), (2, {b"a": b"1"}))
+
+
+@slotmesh_only("it has the events of both peers")
+class MoveEventsTest(E2eTest):
+    def setUp(self):
+        options = {"enable-module-command": "yes", "repl-diskless-sync-delay": "0"}
+        options["loadmodule"] = module("moves")
+        self.cluster = Cluster(self.settings, self.path(self._testMethodName), 6, options)
+        self.addCleanup(self.cluster.close)
+        self.cluster.start()
+        self.cluster.form(replicas=1)
+
+    def await_notes(self, node, command, wanted):
+        notes = []
+        wait_until(lambda: notes.extend(node.call(command).split()) or len(notes) >= len(wanted),
+                   10, f"{node} has noted {wanted}")
+        self.assertEqual([note.decode() for note in notes], wanted)
+
+    def test_modules_of_both_families_get_their_events_and_metadata_moves(self):
+        slot = hash_slot("k")
+        source = self.cluster.node_of(self.cluster.owners()[slot])
+        target = self.cluster.node_of(min(set(self.cluster.owners().values()) - {source.port}))
+        wait_until(lambda: target.info("replication")["in_sync_copies"] == "2", 30, "in sync")
+        for node in self.cluster.nodes:
+            for name in ("valkey9", "labels"):
+                node.call("MODULE", "LOAD", module(name))
+        source.call("SET", "k", "v")
+        source.call("labels.set", "k", 7)
+        source.call("moves.hold")
+        begin_move(slot, source, target)
+        self.assertEqual(await_move(source)["state"], "success")
+        self.cluster.wait_healthy()
+        exported = [f"export:{slot}", f"copy:{slot}", f"exported:{slot}"]
+        self.await_notes(source, "moves.notes", exported)
+        imported = [f"import:{slot}", "ahead:hello", f"imported:{slot}"]
+        self.await_notes(target, "moves.notes", imported)
+        self.await_notes(replica_of(self.cluster, target), "moves.notes", imported)
+        self.await_notes(source, "v9.notes", [f"export:{slot}", f"exported:{slot}"])
+        self.await_notes(target, "v9.notes", [f"import:{slot}", f"imported:{slot}"])
+        source.call("moves.go")
+        self.await_notes(source, "moves.notes", ["key_trimmed:k"])
+        self.assertEqual([node.call("moves.access", "k") for node in (source, target)], [0, 1])
+        ends = target.call("moves.ranges")
+        self.assertIn((slot, slot), zip(ends[::2], ends[1::2]))
+        self.assertEqual(target.call("labels.get", "k"), 7)
+        self.assertEqual(source.call("labels.notes"), b"7")
+
+    def test_messages_between_modules_arrive_and_are_counted(self):
+        sender, receiver = self.cluster.nodes[:2]
+        self.assertEqual(sender.call("moves.send", receiver.node_id(), "hi"), 0)
+        self.await_notes(receiver, "moves.notes", ["message:hi"])
+        self.assertEqual(sender.cluster_info()["cluster_stats_messages_module_sent"], "1")
+        self.assertEqual(receiver.cluster_info()["cluster_stats_messages_module_received"], "1")
