@@ -179,9 +179,9 @@ def measure_memory(options, servers):
     return results
 
 
-def servers(options, binaries, folder):
+def servers(options, binaries, folder, modules=()):
     """One of each program, not yet started."""
-    return [Server(n, b, options.server_core, folder) for n, b in binaries.items()]
+    return [Server(n, b, options.server_core, folder, modules) for n, b in binaries.items()]
 
 
 def pairs(options, binaries, folder):

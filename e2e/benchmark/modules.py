@@ -5,13 +5,12 @@ import statistics
 import time
 
 from benchmark.latency import percentiles, probe
-from benchmark.measure import run_once
+from benchmark.measure import one_by_one, run_once
 from benchmark.workloads import DATA, WORKLOADS, Workload
+from harness.modules import module
 from harness.resp import Connection
-from harness.settings import ROOT
 
-FOLDER = os.path.join(ROOT, "bazel-bin", "modules", "testing")
-MODULES = [os.path.join(FOLDER, name) for name in ("gets.so", "locks.so")]
+MODULES = [module("gets"), module("locks")]
 
 _PIPELINE = 100
 _CALIBRATION = 1000000
@@ -59,20 +58,26 @@ def _contended(server, options):
     return {"times": percentiles(times), "seconds": seconds}
 
 
-def run(options, server):
+def _measure(server, options):
     server.start()
-    try:
-        server.fill(DATA[_GET.data](options.keys))
-        costs = _costs(server, options)
-        os.sched_setaffinity(0, {int(options.client_core)})
-        return {"costs": costs, "lock": _contended(server, options)}
-    finally:
-        server.release()
+    server.fill(DATA[_GET.data](options.keys))
+    costs = _costs(server, options)
+    os.sched_setaffinity(0, {int(options.client_core)})
+    return {"costs": costs, "lock": _contended(server, options)}
+
+
+def run(options, servers):
+    """{server name: its figures}"""
+    return one_by_one(servers, lambda server: _measure(server, options))
 
 
 def text(results):
-    """A line per figure."""
-    lines = ["", f"CPU per request at pipeline {_PIPELINE}, in microseconds, and as often as GET's"]
+    """A line per figure and server."""
+    return "\n".join(_text(name, figures) for name, figures in results.items())
+
+
+def _text(name, results):
+    lines = ["", f"{name}: CPU per request at pipeline {_PIPELINE}, in microseconds and over GET's"]
     costs = results["costs"]
     for what, rounds in costs.items():
         ratios = [mine / plain for mine, plain in zip(rounds, costs["GET"])]
