@@ -12,6 +12,7 @@
 
 #include "modules/string.h"
 #include "node/resp/args.h"
+#include "slots/check.h"
 
 namespace slotmesh::modules {
 
@@ -46,6 +47,7 @@ class ArgFrames {
     return strings;
   }
   void Pop() {
+    CHECK(depth_ > 0);
     Frame& frame = frames_[--depth_];
     const auto reusable = [](const RedisModuleString* string) {
       return !string->shared() && string->bytes.capacity() <= kKeptBytesMax;
