@@ -83,6 +83,7 @@ cc_library(
         "data_type.h",
         "defragmenter.h",
         "get_api.h",
+        "ignored_expiry.h",
         "io.h",
         "key.h",
         "key_metadata.h",

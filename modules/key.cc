@@ -1,5 +1,8 @@
 #include "modules/key.h"
 
+#include "modules/ignored_expiry.h"
+
+using slotmesh::modules::IgnoredExpiry;
 using slotmesh::modules::Module;
 using slotmesh::node::Entry;
 using slotmesh::node::EntryRef;
@@ -8,28 +11,12 @@ using slotmesh::node::FieldClock;
 
 namespace {
 
-// While it lives, look-ups find expired keys if `mode` asks for that.
-class ExpiredAccess {
- public:
-  ExpiredAccess(const RedisModuleCtx& ctx, int mode) {
-    if ((mode & REDISMODULE_OPEN_KEY_ACCESS_EXPIRED) == 0) return;
-    keyspace_ = &ctx.engine().keyspace;
-    before_ = keyspace_->expiry_mode();
-    keyspace_->set_expiry_mode(ExpiryMode::kIgnore);
-  }
-  ~ExpiredAccess() {
-    if (keyspace_ != nullptr) keyspace_->set_expiry_mode(before_);
-  }
-
- private:
-  slotmesh::node::Keyspace* keyspace_ = nullptr;
-  ExpiryMode before_ = ExpiryMode::kIgnore;
-};
+bool AccessesExpired(int mode) { return (mode & REDISMODULE_OPEN_KEY_ACCESS_EXPIRED) != 0; }
 
 }  // namespace
 
 EntryRef RedisModuleKey::Write() {
-  const ExpiredAccess access(*ctx, mode);
+  const IgnoredExpiry ignored(ctx->engine().keyspace, AccessesExpired(mode));
   const bool keep_clock =
       entry_ != nullptr &&
       (mode & (REDISMODULE_OPEN_KEY_NOTOUCH | REDISMODULE_OPEN_KEY_NOEFFECTS)) != 0;
@@ -65,11 +52,8 @@ EntryRef RedisModuleKey::InsertString(std::string_view value) {
 EntryRef RedisModuleKey::InsertEntry(Entry* entry) {
   if (db().ContainsRaw(key)) [[unlikely]] {
     // Hidden from the look-up, by its mode or because this is a replica.
-    slotmesh::node::Keyspace& keyspace = ctx->engine().keyspace;
-    const ExpiryMode expiry_mode = keyspace.expiry_mode();
-    keyspace.set_expiry_mode(ExpiryMode::kIgnore);
+    const IgnoredExpiry ignored(ctx->engine().keyspace);
     db().Delete(key, now_ms());
-    keyspace.set_expiry_mode(expiry_mode);
   }
   const EntryRef ref = db().Insert(key, entry, now_ms());
   Changed(ref.entry);
@@ -77,14 +61,13 @@ EntryRef RedisModuleKey::InsertEntry(Entry* entry) {
 }
 
 FieldClock RedisModuleKey::field_clock() const {
-  const ExpiredAccess access(*ctx, mode);
   return {.now = now_ms(),
-          .hide_expired =
-              !ctx->replays() && ctx->engine().keyspace.expiry_mode() != ExpiryMode::kIgnore};
+          .hide_expired = !AccessesExpired(mode) && !ctx->replays() &&
+                          ctx->engine().keyspace.expiry_mode() != ExpiryMode::kIgnore};
 }
 
 void RedisModuleKey::LookUpAgain() {
-  const ExpiredAccess access(*ctx, mode);
+  const IgnoredExpiry ignored(ctx->engine().keyspace, AccessesExpired(mode));
   entry_ = db().FindRead(key, now_ms(), {.touch = false, .count = false});
   stamp_ = ctx->modules.keyspace_stamp();
 }
@@ -102,7 +85,7 @@ node::HashedKey HashName(RedisModuleCtx& ctx, const RedisModuleString& name) {
 }
 
 const Entry* Find(RedisModuleCtx& ctx, const node::HashedKey& key, int mode) {
-  const ExpiredAccess access(ctx, mode);
+  const IgnoredExpiry ignored(ctx.engine().keyspace, AccessesExpired(mode));
   const bool no_effects = (mode & REDISMODULE_OPEN_KEY_NOEFFECTS) != 0;
   const auto without = [&](int flag) { return no_effects || (mode & flag) != 0; };
   node::Database& db = ctx.db();

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "modules/api/groups.h"
+#include "modules/api/text.h"
 #include "modules/api/user_part.h"
 #include "modules/process.h"
 #include "modules/string.h"
@@ -337,7 +338,7 @@ RedisModuleBlockedClient* BlockClientOnKeysWithFlags(
     RedisModuleString** keys, int key_count, void* private_data, int flags) noexcept {
   BlockedClientPart::Keys wanted{.or_without = (flags & REDISMODULE_BLOCK_UNBLOCK_DELETED) != 0,
                                  .private_data = private_data};
-  for (int i = 0; i < key_count; ++i) wanted.names.push_back(keys[i]->view());
+  wanted.names = ViewsOf(keys, key_count);
   return ctx->modules.part<BlockedClientPart>().Block(*ctx, {reply, timeout, free_private_data},
                                                       timeout_ms, &wanted);
 }

@@ -143,8 +143,7 @@ int* CopyOut(const std::vector<int>& values) {
 int* GetCommandKeysWithFlags(RedisModuleCtx* ctx, RedisModuleString** argv, int argc, int* count,
                              int** flags) noexcept {
   *count = 0;
-  std::vector<std::string_view> words;
-  for (int i = 0; i < argc; ++i) words.push_back(argv[i]->view());
+  const std::vector<std::string_view> words = ViewsOf(argv, argc);
   const node::Command* command = TheModules().engine().registry.Resolve(words);
   if (command == nullptr) {
     errno = ENOENT;

@@ -9,7 +9,9 @@
 
 #include "absl/container/node_hash_set.h"
 #include "modules/api/groups.h"
+#include "modules/api/text.h"
 #include "modules/context.h"
+#include "modules/ignored_expiry.h"
 #include "modules/modules.h"
 #include "modules/process.h"
 #include "modules/string.h"
@@ -154,17 +156,14 @@ class NotificationPart : public ModulePart, public node::NotifyListener, public 
         event.fields.empty()) {
       return;
     }
-    node::Engine& engine = modules_.engine();
     // A key that expired now would be freed under the command that is changing it.
-    const node::ExpiryMode expiry_mode = engine.keyspace.expiry_mode();
-    engine.keyspace.set_expiry_mode(node::ExpiryMode::kIgnore);
+    const IgnoredExpiry ignored(modules_.engine().keyspace);
     ++subscribers_[index].active;
     ++depth_;
     // An event of several classes comes as the first that the module has asked for.
     Call(subscriber, types & -types, event);
     --depth_;
     --subscribers_[index].active;
-    engine.keyspace.set_expiry_mode(expiry_mode);
   }
 
   void Call(const Subscription& to, int type, const node::KeyEvent& event) {
@@ -256,8 +255,7 @@ int UnsubscribeFromKeyspaceEventsWithSubkeys(
 int NotifyKeyspaceEventWithSubkeys(RedisModuleCtx* ctx, int type, const char* event,
                                    RedisModuleString* key, RedisModuleString** subkeys,
                                    int count) noexcept {
-  std::vector<std::string_view> fields;
-  for (int i = 0; subkeys != nullptr && i < count; ++i) fields.push_back(subkeys[i]->view());
+  const std::vector<std::string_view> fields = ViewsOf(subkeys, subkeys == nullptr ? 0 : count);
   // Kept: a listener's own strings may be this one.
   key->Retain();
   ctx->modules.part<NotificationPart>().Send(

@@ -13,6 +13,7 @@
 #include "modules/api/slot_moves.h"
 #include "modules/api/user_part.h"
 #include "modules/context.h"
+#include "modules/ignored_expiry.h"
 #include "modules/key.h"
 #include "modules/modules.h"
 #include "modules/process.h"
@@ -300,9 +301,7 @@ int KeySubevent(node::Departure why) {
 
 // What has expired can be read here, too; nothing can be changed.
 void ServerEventPart::OnDeparture(int database, const node::HashedKey& key, node::Departure why) {
-  node::Keyspace& keyspace = modules_.engine().keyspace;
-  const node::ExpiryMode mode = keyspace.expiry_mode();
-  keyspace.set_expiry_mode(node::ExpiryMode::kIgnore);
+  const IgnoredExpiry ignored(modules_.engine().keyspace);
   const bool outer = modules_.set_read_only(true);
   RedisModuleCtx ctx(modules_, nullptr, RedisModuleCtx::Kind::kCallback, nullptr);
   ctx.database = database;
@@ -319,7 +318,6 @@ void ServerEventPart::OnDeparture(int database, const node::HashedKey& key, node
   name->Release();
   modules_.TouchKeyspace();
   (void)modules_.set_read_only(outer);
-  keyspace.set_expiry_mode(mode);
 }
 
 uint64_t EventOf(Lineage lineage, uint64_t id) {

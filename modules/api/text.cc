@@ -8,6 +8,12 @@
 
 namespace slotmesh::modules {
 
+std::vector<std::string_view> ViewsOf(RedisModuleString** strings, int count) {
+  std::vector<std::string_view> views;
+  for (int i = 0; i < count; ++i) views.push_back(strings[i]->view());
+  return views;
+}
+
 std::string FormatText(const char* format, va_list args) {
   va_list again;
   va_copy(again, args);

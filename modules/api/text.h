@@ -5,6 +5,7 @@
 #include <cstdarg>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "modules/context.h"
 #include "modules/string.h"
@@ -16,6 +17,9 @@ std::string FormatText(const char* format, va_list args);
 
 // Into the server's log, with the module's name; null: a module that is not known.
 void WriteLog(const Module* module, std::string_view level, const std::string& text);
+
+// Valid as long as the strings are unchanged.
+std::vector<std::string_view> ViewsOf(RedisModuleString** strings, int count);
 
 // With automatic memory on the string goes with the context. `ctx` may be null.
 RedisModuleString* TrackString(RedisModuleCtx* ctx, RedisModuleString* string);

@@ -95,14 +95,8 @@ RedisModuleString* GetModuleUserACLString(RedisModuleUser* user) noexcept {
 
 // --- What they may do. ---
 
-std::vector<std::string_view> WordsOf(RedisModuleString** argv, int argc) {
-  std::vector<std::string_view> words;
-  for (int i = 0; i < argc; ++i) words.push_back(argv[i]->view());
-  return words;
-}
-
 int ACLCheckCommandPermissions(RedisModuleUser* user, RedisModuleString** argv, int argc) noexcept {
-  const std::vector<std::string_view> words = WordsOf(argv, argc);
+  const std::vector<std::string_view> words = ViewsOf(argv, argc);
   const node::Command* command = TheModules().engine().registry.Resolve(words);
   if (command == nullptr || command->spec().handler == nullptr) {
     errno = ENOENT;
@@ -116,7 +110,7 @@ int ACLCheckCommandPermissions(RedisModuleUser* user, RedisModuleString** argv, 
 
 int ACLCheckPermissions(RedisModuleUser* user, RedisModuleString** argv, int argc, int database,
                         RedisModuleACLLogEntryReason* reason) noexcept {
-  const std::vector<std::string_view> words = WordsOf(argv, argc);
+  const std::vector<std::string_view> words = ViewsOf(argv, argc);
   const node::Engine& engine = TheModules().engine();
   const node::Command* command = engine.registry.Resolve(words);
   if (command == nullptr || !command->spec().arity.Accepts(words.size()) || database < 0 ||
