@@ -19,6 +19,7 @@ from concurrent.futures import ThreadPoolExecutor
 from harness.cluster import Cluster
 from harness.modules import module
 from harness.node import Node
+from harness.process import memory_of
 from harness.settings import Settings
 from harness.slot_moves import await_move, begin_move
 from harness.slots import hash_slot
@@ -42,26 +43,13 @@ Results = dict[str, dict[str, list[tuple[float, float]]]]
 Operation = Callable[[], None]
 
 
-def _memory_bytes(node: Node) -> int:
-    """The memory of the process and its children. A shared page counts once."""
-    pid = node.process.pid
-    with open(f"/proc/{pid}/task/{pid}/children", encoding="ascii") as file:
-        pids = [pid, *map(int, file.read().split())]
-    total = 0
-    for one in pids:
-        # A child may end at any time.
-        with contextlib.suppress(OSError), open(f"/proc/{one}/smaps_rollup", "rb") as lines:
-            total += sum(int(line.split()[1]) * 1024 for line in lines if line.startswith(b"Pss:"))
-    return total
-
-
 def _beside(operation: Operation, nodes: list[Node], measures_memory: bool) -> float:
     """Runs it beside a client of each node. The longest round trip, or the first node's peak."""
     noise = random.Random(7)
     longest = 0.0
     with contextlib.ExitStack() as stack, ThreadPoolExecutor(1) as pool:
         connections = [stack.enter_context(node.connect()) for node in nodes]
-        before = peak = _memory_bytes(nodes[0])
+        before = peak = memory_of(nodes[0].process.pid)
         running = pool.submit(operation)
         for turn in itertools.count():
             if running.done():
@@ -72,7 +60,7 @@ def _beside(operation: Operation, nodes: list[Node], measures_memory: bool) -> f
                     connection.try_call(*words)  # A node that lacks the slot redirects.
                     longest = max(longest, time.perf_counter() - begin)
             if measures_memory and turn % 100 == 0:
-                peak = max(peak, _memory_bytes(nodes[0]))
+                peak = max(peak, memory_of(nodes[0].process.pid))
             time.sleep(0.001)
         running.result()
     return peak / before if measures_memory else longest * 1000

@@ -17,6 +17,7 @@ import time
 from benchmark import measure
 from benchmark.latency import percentiles, probe
 from benchmark.workloads import WORKLOADS
+from harness.process import memory_of
 from harness.resp import Connection
 
 _BATCH = 500
@@ -80,37 +81,19 @@ def _save(server):
     return save, time.monotonic() - begin
 
 
-def _memory_of(pid):
-    """Proportional set size of a process and its children, in bytes."""
-    pids = [pid]
-    try:
-        with open(f"/proc/{pid}/task/{pid}/children", encoding="ascii") as file:
-            pids += [int(word) for word in file.read().split()]
-    except OSError:
-        pass
-    total = 0
-    for one in pids:
-        try:
-            with open(f"/proc/{one}/smaps_rollup", encoding="ascii") as file:
-                total += int(re.search(r"^Pss:\s+(\d+)", file.read(), re.M).group(1)) * 1024
-        except (OSError, AttributeError):
-            pass
-    return total
-
-
 def _peak_while_saving(server, keys, noise):
     """Peak memory over what it was before."""
-    before = _memory_of(server.pid)
+    before = memory_of(server.pid)
     done = multiprocessing.Event()
     writer = multiprocessing.Process(target=_overwrite, args=(server.port, keys, noise, done))
     writer.start()
     time.sleep(0.5)
-    before = max(before, _memory_of(server.pid))
+    before = max(before, memory_of(server.pid))
     with Connection(server.port, timeout=600) as connection:
         connection.call("BGSAVE")
     peak = before
     while not _saved(server):
-        peak = max(peak, _memory_of(server.pid))
+        peak = max(peak, memory_of(server.pid))
         time.sleep(_POLL_SECONDS)
     done.set()
     writer.join()

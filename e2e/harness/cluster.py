@@ -77,6 +77,11 @@ class Cluster:
     def node_of(self, port):
         return next(node for node in self.nodes if node.port == port)
 
+    def replica_of(self, primary: Node) -> Node:
+        """The first node that follows `primary`."""
+        port = str(primary.port)
+        return next(one for one in self.nodes if one.info("replication").get("master_port") == port)
+
     def reshard(self, source, target, count):
         """Moves `count` slots from `source` to `target` and waits until all nodes know."""
         ids = (source.node_id(), target.node_id())

@@ -5,7 +5,7 @@ import os
 from harness.ports import lease_fixed_port, lease_port
 from harness.process import Process
 from harness.resp import Connection, RespError
-from harness.waits import SLOWNESS, node_timeout
+from harness.waits import SLOWNESS, node_timeout, wait_until
 
 START_SECONDS = 20
 _HTTP_OFFSET = 30000
@@ -91,6 +91,16 @@ class Node:
     def info(self, *sections):
         """The fields of INFO as a dict of strings."""
         return fields(self.call("INFO", *sections))
+
+    def await_idle(self, seconds: float = 30) -> dict[str, str]:
+        """Waits until no save or rewrite runs, and returns INFO persistence."""
+
+        def idle() -> dict[str, str] | None:
+            info = self.info("persistence")
+            busy = ("rdb_bgsave_in_progress", "aof_rewrite_in_progress", "aof_rewrite_scheduled")
+            return info if all(info[field] == "0" for field in busy) else None
+
+        return wait_until(idle, seconds, "nothing is being written")
 
     def cluster_info(self):
         return fields(self.call("CLUSTER", "INFO"))

@@ -1,5 +1,6 @@
 """A child process in a folder of its own, with its output in a file; it dies with the harness."""
 
+import contextlib
 import ctypes
 import os
 import signal
@@ -15,6 +16,24 @@ _STOP_SECONDS = 15
 def die_with_parent():
     """For preexec_fn: the kernel kills the child when the thread that started it ends."""
     _LIBC.prctl(_PR_SET_PDEATHSIG, signal.SIGKILL)
+
+
+def children_of(pid: int) -> list[int]:
+    """The children of a process's main thread."""
+    with open(f"/proc/{pid}/task/{pid}/children", encoding="ascii") as file:
+        return [int(word) for word in file.read().split()]
+
+
+def memory_of(pid: int) -> int:
+    """Bytes of a process and its children. A shared page counts once, an ended process as 0."""
+    pids = [pid]
+    with contextlib.suppress(OSError):
+        pids += children_of(pid)
+    total = 0
+    for one in pids:
+        with contextlib.suppress(OSError), open(f"/proc/{one}/smaps_rollup", "rb") as lines:
+            total += sum(int(line.split()[1]) * 1024 for line in lines if line.startswith(b"Pss:"))
+    return total
 
 
 class Process:

@@ -53,14 +53,16 @@ class FreshClusterTest(E2eTest):
     """A class each of whose tests has a cluster of its own, because it breaks it."""
 
     primaries = 3
+    replicas = 0  # Of each primary.
     options = {}
 
     def setUp(self):
         folder = os.path.join(self.folder, self._testMethodName)
-        self.cluster = Cluster(self.settings, folder, self.primaries, self.options)
+        size = self.primaries * (1 + self.replicas)
+        self.cluster = Cluster(self.settings, folder, size, self.options)
         self.addCleanup(self.cluster.close)
         self.cluster.start()
-        self.cluster.form()
+        self.cluster.form(self.replicas)
 
 
 def cases(*parameters):

@@ -115,13 +115,6 @@ class BigMoveToCopiesTest(E2eTest):
         self.cluster.start()
         self.cluster.form(replicas=1)
 
-    def replica_of(self, primary):
-        def has_it(node):
-            info = node.info("replication")
-            return info["role"] == "slave" and int(info["master_port"]) == primary.port
-
-        return next(node for node in self.cluster.nodes if has_it(node))
-
     def test_it_is_at_the_target_and_its_replica(self):
         owners = self.cluster.owners()
         source = self.cluster.node_of(owners[hash_slot(BIG_KEY)])
@@ -129,7 +122,7 @@ class BigMoveToCopiesTest(E2eTest):
         target, other = (self.cluster.node_of(port) for port in ports)
         fill_big_hash(source, FIELDS)
         before = digest(source)
-        copies = [self.replica_of(node) for node in (source, target)]
+        copies = [self.cluster.replica_of(node) for node in (source, target)]
         wait_until(lambda: digest(copies[0]) == before, 60, "the source's replica has it")
         move_big_hash(self.cluster, source, target, other)
         wait_until(lambda: digest(copies[1]) == before, 60, "the target's replica has it")

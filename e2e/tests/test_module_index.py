@@ -1,11 +1,10 @@
 """Modules follow their keys through slot moves, failovers, restarts and full copies."""
 
-from harness.cluster import Cluster
 from harness.modules import module
 from harness.node import Node
 from harness.slot_moves import await_move, begin_move
 from harness.slots import hash_slot
-from harness.suite import E2eTest, cases, expand_cases, slotmesh_only
+from harness.suite import E2eTest, FreshClusterTest, cases, expand_cases, slotmesh_only
 from harness.waits import wait_until
 
 DOCUMENTS = {f"doc:{i}".encode(): f"title {i}".encode() for i in range(3000)}
@@ -21,26 +20,20 @@ def primary_port(node):
     return int(node.info("replication").get("master_port", node.port))
 
 
-def replica_of(cluster, primary):
-    others = (node for node in cluster.nodes if node is not primary)
-    return next(node for node in others if primary_port(node) == primary.port)
-
-
 @slotmesh_only("its slot moves")
-class ClusterIndexTest(E2eTest):
+class ClusterIndexTest(FreshClusterTest):
+    replicas = 1
+    options = {**OPTIONS, "appendonly": "yes"}
+
     def setUp(self):
-        options = {**OPTIONS, "appendonly": "yes"}
-        self.cluster = Cluster(self.settings, self.path(self._testMethodName), 6, options)
-        self.addCleanup(self.cluster.close)
-        self.cluster.start()
-        self.cluster.form(replicas=1)
-        for node in self.primaries():
+        super().setUp()
+        for node in self.serving():
             writes = [("HSET", key, "title", title) for key, title in self.share(node).items()]
             with node.connect() as connection:
                 self.assertEqual(set(connection.pipeline(writes)), {1})
         self.check()
 
-    def primaries(self):
+    def serving(self):
         return [self.cluster.node_of(port) for port in sorted(set(self.cluster.owners().values()))]
 
     def share(self, node):
@@ -52,13 +45,13 @@ class ClusterIndexTest(E2eTest):
         self.cluster.wait_healthy()
         for node in self.cluster.nodes:
             wait_until(lambda n=node: indexed(n) == self.share(n), 20, f"{node} has its documents")
-        self.assertEqual(sum(len(indexed(node)) for node in self.primaries()), len(DOCUMENTS))
+        self.assertEqual(sum(len(indexed(node)) for node in self.serving()), len(DOCUMENTS))
 
     def test_each_index_has_the_documents_of_its_slots_after_each_step(self):
-        first, second, third = self.primaries()
+        first, second, third = self.serving()
         self.cluster.reshard(first, second, 2000)
         self.check()
-        successor = replica_of(self.cluster, second)
+        successor = self.cluster.replica_of(second)
         successor.call("CLUSTER", "FAILOVER")
         wait_until(lambda: primary_port(second) == successor.port, 30, "the replica has taken over")
         self.check()
@@ -103,14 +96,9 @@ class CopiedIndexTest(E2eTest):
 
 
 @slotmesh_only("it has the events of both peers")
-class MoveEventsTest(E2eTest):
-    def setUp(self):
-        options = {"enable-module-command": "yes", "repl-diskless-sync-delay": "0"}
-        options["loadmodule"] = module("moves")
-        self.cluster = Cluster(self.settings, self.path(self._testMethodName), 6, options)
-        self.addCleanup(self.cluster.close)
-        self.cluster.start()
-        self.cluster.form(replicas=1)
+class MoveEventsTest(FreshClusterTest):
+    replicas = 1
+    options = {**OPTIONS, "loadmodule": module("moves"), "enable-module-command": "yes"}
 
     def await_notes(self, node, command, wanted):
         notes = []
@@ -136,7 +124,7 @@ class MoveEventsTest(E2eTest):
         self.await_notes(source, "moves.notes", exported)
         imported = [f"import:{slot}", "ahead:hello", f"imported:{slot}"]
         self.await_notes(target, "moves.notes", imported)
-        self.await_notes(replica_of(self.cluster, target), "moves.notes", imported)
+        self.await_notes(self.cluster.replica_of(target), "moves.notes", imported)
         self.await_notes(source, "v9.notes", [f"export:{slot}", f"exported:{slot}"])
         self.await_notes(target, "v9.notes", [f"import:{slot}", f"imported:{slot}"])
         source.call("moves.go")

@@ -4,12 +4,12 @@ import os
 import signal
 import threading
 
-from harness.cluster import Cluster
 from harness.modules import module
 from harness.node import Node
+from harness.process import children_of
 from harness.slot_moves import await_move, begin_move
 from harness.slots import hash_slot
-from harness.suite import E2eTest, cases, expand_cases, slotmesh_only
+from harness.suite import E2eTest, FreshClusterTest, cases, expand_cases, slotmesh_only
 from harness.waits import wait_until
 
 # Long strings are streamed from 16 MiB on.
@@ -37,21 +37,8 @@ def contents(node):
         return blobs, connection.call("GET", "{b}plain"), connection.call("DBSIZE")
 
 
-def await_idle(node):
-    """Waits until no save or rewrite runs, and returns INFO persistence."""
-
-    def idle():
-        info = node.info("persistence")
-        busy = ("rdb_bgsave_in_progress", "aof_rewrite_in_progress", "aof_rewrite_scheduled")
-        return info if all(info[field] == "0" for field in busy) else None
-
-    return wait_until(idle, 30, "the snapshot has ended")
-
-
 def children(node):
-    pid = node.process.pid
-    with open(f"/proc/{pid}/task/{pid}/children", encoding="ascii") as file:
-        return [int(word) for word in file.read().split()]
+    return children_of(node.process.pid)
 
 
 @slotmesh_only("the log's words")
@@ -72,7 +59,7 @@ class ModuleSnapshotsTest(E2eTest):
         wait_until(lambda: "DB saved" in node.process.log() or children(node), 30, "it has begun")
         node.call("blobs.add", "{b}large", 1)
         node.call("DEL", "{b}middle")
-        self.assertEqual(await_idle(node)["rdb_last_bgsave_status"], "ok")
+        self.assertEqual(node.await_idle()["rdb_last_bgsave_status"], "ok")
         node.kill()
         node.start()
         self.assertEqual(contents(node), before)
@@ -84,7 +71,7 @@ class ModuleSnapshotsTest(E2eTest):
         node.call("BGREWRITEAOF")
         for offset in range(100):
             node.call("blobs.add", "{b}large", offset)
-        self.assertEqual(await_idle(node)["aof_last_bgrewrite_status"], "ok")
+        self.assertEqual(node.await_idle()["aof_last_bgrewrite_status"], "ok")
         before = contents(node)
         node.kill()
         node.start()
@@ -95,7 +82,7 @@ class ModuleSnapshotsTest(E2eTest):
         before = fill(node)
         node.call("blobs.fault", "misspell")
         node.call("BGREWRITEAOF")
-        self.assertEqual(await_idle(node)["aof_last_bgrewrite_status"], "ok")
+        self.assertEqual(node.await_idle()["aof_last_bgrewrite_status"], "ok")
         node.kill()
         node.start()
         self.assertEqual(contents(node), before)
@@ -107,9 +94,9 @@ class ModuleSnapshotsTest(E2eTest):
         node.call("SAVE")
         node.call("blobs.fault", fault)
         node.call("BGSAVE")
-        self.assertEqual(await_idle(node)["rdb_last_bgsave_status"], "err")
+        self.assertEqual(node.await_idle()["rdb_last_bgsave_status"], "err")
         node.call("BGREWRITEAOF")
-        self.assertEqual(await_idle(node)["aof_last_bgrewrite_status"], "err")
+        self.assertEqual(node.await_idle()["aof_last_bgrewrite_status"], "err")
         self.assertIn("the child process that saves modules' values", node.process.log())
         self.assertEqual((contents(node), children(node)), (before, []))
         node.kill()
@@ -127,7 +114,7 @@ class ModuleSnapshotsTest(E2eTest):
         wait_until(lambda: f'{line}, key "stuck"' in node.process.log(), 20, "it is logged")
         self.assertEqual(node.call("blobs.add", "stuck", 0), 0)
         os.kill(children(node)[0], signal.SIGTERM)
-        self.assertEqual(await_idle(node)["rdb_last_bgsave_status"], "err")
+        self.assertEqual(node.await_idle()["rdb_last_bgsave_status"], "err")
 
     def test_a_hanging_child_does_not_keep_a_killed_node_from_starting(self):
         node = self.node()
@@ -174,12 +161,12 @@ class ModuleSnapshotsTest(E2eTest):
 
 
 @slotmesh_only("its slot moves")
-class MovedModuleValuesTest(E2eTest):
+class MovedModuleValuesTest(FreshClusterTest):
+    replicas = 1
+    options = OPTIONS
+
     def setUp(self):
-        self.cluster = Cluster(self.settings, self.path(self._testMethodName), 6, OPTIONS)
-        self.addCleanup(self.cluster.close)
-        self.cluster.start()
-        self.cluster.form(replicas=1)
+        super().setUp()
         self.slot = hash_slot("{b}")
         owners = self.cluster.owners()
         self.source = self.cluster.node_of(owners[self.slot])

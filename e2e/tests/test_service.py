@@ -28,13 +28,7 @@ class ServiceTest(E2eTest):
         return node
 
     def wait_saved(self, node):
-        def idle():
-            about = node.info("persistence")
-            fields = ("rdb_bgsave_in_progress", "aof_rewrite_in_progress", "aof_rewrite_scheduled")
-            return all(about[field] == "0" for field in fields)
-
-        wait_until(idle, 20, "nothing is being written")
-        about = node.info("persistence")
+        about = node.await_idle(20)
         self.assertEqual(about["rdb_last_bgsave_status"], "ok")
         self.assertEqual(about["aof_last_bgrewrite_status"], "ok")
 
