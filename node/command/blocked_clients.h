@@ -71,11 +71,13 @@ class BlockedClients {
       on_timeout(waiter);
     });
   }
-  // Ends all waits that CLIENT UNBLOCK could end, with this reply.
-  void EndAll(absl::FunctionRef<void(Client&)> reply) {
+  // Ends with `reply` all waits that CLIENT UNBLOCK could end, except those of clients that `stays`
+  // selects.
+  void EndAllBut(absl::FunctionRef<bool(const Client&)> stays,
+                 absl::FunctionRef<void(Client&)> reply) {
     std::vector<Ticket> tickets;
     for (const auto& [ticket, wait] : clients_) {
-      if (wait.on_timeout != nullptr) tickets.push_back(ticket);
+      if (wait.on_timeout != nullptr && !stays(*wait.client)) tickets.push_back(ticket);
     }
     for (const Ticket ticket : tickets) {
       Complete(ticket, reply);

@@ -146,7 +146,9 @@ inline void RunHandler(CommandContext& ctx, Args args, uint64_t reply_begin) {
 // A replica's answer to a client that understands REDIRECT. False if the request must wait instead,
 // because the role is changing hands and the primary is not known yet.
 bool Redirect(Engine& engine, Client& client, Flag flags) {
-  if (engine.pause.Holds(flags, engine.now_ms)) return false;
+  const Pause& pause = engine.pause;
+  const bool fails_over = pause.purpose(engine.now_ms) == Pause::Purpose::kFailover;
+  if (fails_over || pause.Holds(flags, engine.now_ms)) return false;
   client.reply().Error(StrCat("REDIRECT ", engine.replication.primary));
   return true;
 }

@@ -101,6 +101,10 @@ class KeyWaiters {
   // null): whether that is to end. `ready` may end other waits, and this one.
   bool TakeNext(ReadyTest ready, Turn* turn);
 
+  // `visit` must not end or begin waits.
+  void ForEach(absl::FunctionRef<void(const Waiter&)> visit) const {
+    for (const auto& [place, waiter] : waiters_) visit(waiter);
+  }
   size_t size() const { return waiters_.size(); }
   size_t keys() const;
   // Keys with somebody who waits for their being absent, too.

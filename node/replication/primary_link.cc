@@ -178,8 +178,10 @@ bool PrimaryLink::OnLine(std::string_view line) {
 
 bool PrimaryLink::OnSyncReply(std::string_view line) {
   const std::vector<std::string> words = absl::StrSplit(ToAbsl(line), ' ');
-  if (std::exchange(made_way_, false)) env_.owner.OnMakingWay(words[0] == "+CONTINUE");
-  if (words[0] == "+CONTINUE" || words[0] == "+FULLRESYNC") soon_tries_ = 0;
+  // After FAILOVER FORCE the new primary may lack this node's last writes. It then sends a copy.
+  const bool accepted = words[0] == "+CONTINUE" || words[0] == "+FULLRESYNC";
+  if (std::exchange(made_way_, false)) env_.owner.OnMakingWay(accepted);
+  if (accepted) soon_tries_ = 0;
   if (words[0] == "+CONTINUE") {
     env_.log.Notice("Successful partial resynchronization with primary.");
     env_.owner.GoOn(words.size() > 1 ? words[1] : "");

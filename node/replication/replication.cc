@@ -6,6 +6,7 @@
 #include <cerrno>
 #include <utility>
 
+#include "absl/container/flat_hash_set.h"
 #include "node/command/server_observer.h"
 #include "node/resp/errors.h"
 #include "node/resp/numbers.h"
@@ -90,6 +91,25 @@ void Replication::SetRole(bool replica) {
   Tell(env_.engine, &ServerObserver::OnRoleChange, replica);
 }
 
+void Replication::EndPrimaryWaits() {
+  Engine& engine = env_.engine;
+  // In a cluster, requests that wait for keys run again, and routing answers them with MOVED.
+  // A replica goes on serving READONLY clients that only read.
+  absl::flat_hash_set<const Client*> staying;
+  engine.key_waiters.ForEach([&](const KeyWaiters::Waiter& waiter) {
+    const Client& client = *waiter.client;
+    const bool reads = client.readonly && !Has(client.last_command->flags(), Flag::kWrite);
+    if (reads || (engine.gate != nullptr && waiter.attempt == nullptr)) staying.insert(&client);
+  });
+  const std::string redirect = StrCat("REDIRECT ", engine.replication.primary);
+  engine.blocked.EndAllBut([&](const Client& client) { return staying.contains(&client); },
+                           [&](Client& client) {
+                             const bool redirects =
+                                 client.understands_redirect && engine.gate == nullptr;
+                             client.reply().Error(redirects ? redirect : errors::kReplicaUnblocked);
+                           });
+}
+
 bool Replication::Follow(const std::string& host, uint16_t port) {
   if (link_ != nullptr && link_->host() == host && link_->port() == port) return false;
   env_.engine.journal.CutUnit();
@@ -118,13 +138,10 @@ bool Replication::Follow(const std::string& host, uint16_t port) {
       host, port);
   link_->set_database(database);  // The stream goes on, from another node.
   SetRole(/*replica=*/true);
-  if (was_primary) {
-    env_.engine.blocked.EndAll([this](Client& client) {
-      client.reply().Error(client.understands_redirect
-                               ? StrCat("REDIRECT ", env_.engine.replication.primary)
-                               : std::string(errors::kReplicaUnblocked));
-    });
-  }
+  // FAILOVER may still be aborted, so its clients wait until the target has answered.
+  const bool tentative =
+      env_.engine.gate == nullptr && failover_.state() == Failover::State::kInProgress;
+  if (was_primary && !tentative) EndPrimaryWaits();
   // They are to hear of the new history.
   replicas_.Disconnect();
   return true;
@@ -412,6 +429,8 @@ void Replication::OnLinkChanged() {
 
 // The link is in the midst of reading, and may go with a refusal.
 void Replication::OnMakingWay(bool accepted) {
+  // Before the new primary's stream can make the keys of blocked clients ready.
+  if (accepted) EndPrimaryWaits();
   env_.post([this, accepted] { failover_.OnAnswer(accepted); });
 }
 

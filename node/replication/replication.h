@@ -169,6 +169,8 @@ class Replication : public ReplicationView, private PrimaryLink::Owner {
   void TellAsyncLoadEnds(bool completed);
   void TellLinkEnds();
   void SetRole(bool replica);
+  // Answers the blocked clients of a primary that has become a replica.
+  void EndPrimaryWaits();
   void RemoveExpired();
   int DatabaseOf(const FileNotes& notes) const;
   void WriteLink(InfoText& text) const;
