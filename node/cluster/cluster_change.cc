@@ -147,6 +147,22 @@ absl::StatusOr<Proposing> ReplicaOf(ClusterState& state, Engine& engine,
              ControlLink::Done done) { state.link().Propose(change, std::move(done)); };
 }
 
+// CLUSTER REPLICATE NO ONE: a replica discards its data and becomes the primary of the empty shard
+// `fresh`. A primary stays as it is.
+absl::StatusOr<Proposing> Detach(ClusterState& state, Engine& engine, const slots::ShardId& fresh) {
+  const slots::ShardInfo* own = state.self_shard();
+  // An earlier try was committed, although its answer was lost.
+  if (own != nullptr && own->id == fresh) RemoveAllKeys(engine);
+  if (own == nullptr || own->primary == state.self_id()) return Proposing();
+  const ledger::ShardCreated change{fresh, {state.self_id(), state.link().boot()}};
+  return [&state, &engine, change](ControlLink::Done done) {
+    state.link().Propose(change, [&engine, done = std::move(done)](const absl::Status& status) {
+      if (status.ok()) RemoveAllKeys(engine);
+      done(status);
+    });
+  };
+}
+
 // CLUSTER SET-CONFIG-EPOCH. Tools send it right after a node starts, possibly before the node has
 // committed its own shard.
 absl::StatusOr<Proposing> FirstEpoch(ClusterState& state, slots::Epoch epoch, bool again) {
@@ -172,6 +188,12 @@ absl::StatusOr<Proposing> Leave(ClusterState& state, bool hard, Engine& engine) 
   if (primary && engine.keyspace.size() > 0) {
     return absl::FailedPreconditionError(
         "ERR CLUSTER RESET can't be called with master nodes containing keys");
+  }
+  // The ledger would refuse it, too, but only after the shard has lost its slots.
+  if (primary && shard != nullptr && !shard->slots.empty() && !shard->replicas.empty()) {
+    return absl::FailedPreconditionError(
+        "ERR CLUSTER RESET can't be called on a primary that has replicas. Reset them first, or "
+        "send CLUSTER FAILOVER to one of them");
   }
   const SlotSet slots = primary && shard != nullptr ? shard->slots : SlotSet();
   const absl::Status busy = CheckFenced(state, slots);
@@ -385,6 +407,13 @@ void SaveConfig(CommandContext& ctx, Args) {
 void Replicate(CommandContext& ctx, Args args) {
   ClusterState* state = StateOrRefuse(ctx);
   if (state == nullptr) return;
+  if (args.size() == 4 && EqualsIgnoreCase(args[2], "NO") && EqualsIgnoreCase(args[3], "ONE")) {
+    const slots::ShardId fresh = slots::ShardId::Random(ctx.random());
+    return ProposeOnceFormed(ctx, *state, [state, &engine = ctx.engine(), fresh](bool) {
+      return Detach(*state, engine, fresh);
+    });
+  }
+  if (args.size() > 3) return ctx.reply().Error(errors::kSyntax);
   const slots::NodeInfo* primary = MemberOrRefuse(ctx, *state, args[2]);
   if (primary == nullptr) return;
   ProposeOnceFormed(ctx, *state, [state, &engine = ctx.engine(), primary = primary->id](bool) {

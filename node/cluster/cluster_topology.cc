@@ -134,18 +134,30 @@ std::vector<ServedRange> ServedRanges(const slots::SlotMap& map) {
   return served;
 }
 
+// A replica gossips offset 0 until it has its primary's data.
+bool LacksCopy(const ClusterState& state, const slots::NodeId& replica) {
+  const PeerHealth* peer = state.FindPeer(replica);
+  return peer != nullptr && peer->replication_offset == 0;
+}
+
 // A shard's members that a client may use, the primary first; replicas that are down are left out.
 std::vector<const NodeInfo*> UsableMembers(const ClusterState& state, const ShardInfo& shard) {
   std::vector<const NodeInfo*> members;
   if (const NodeInfo* primary = state.map().FindNode(shard.primary)) members.push_back(primary);
   for (const slots::NodeId& replica : shard.replicas) {
     const NodeInfo* node = state.map().FindNode(replica);
-    if (node == nullptr || !state.IsUp(replica)) continue;
-    const PeerHealth* peer = state.FindPeer(replica);
-    if (peer != nullptr && peer->replication_offset == 0) continue;
+    if (node == nullptr || !state.IsUp(replica) || LacksCopy(state, replica)) continue;
     members.push_back(node);
   }
   return members;
+}
+
+// Clients send no reads to a node that is "loading".
+std::string_view HealthOf(CommandContext& ctx, const ClusterState& state, const ShardInfo& shard,
+                          const slots::NodeId& node) {
+  if (node == state.self_id() && ctx.engine().loading.active) return "loading";
+  if (!state.IsUp(node)) return "fail";
+  return node != shard.primary && LacksCopy(state, node) ? "loading" : "online";
 }
 
 void WriteShardNode(CommandContext& ctx, const ClusterState& state, const ShardInfo& shard,
@@ -179,8 +191,7 @@ void WriteShardNode(CommandContext& ctx, const ClusterState& state, const ShardI
   reply.Integer(peer == nullptr ? static_cast<int64_t>(ctx.engine().journal.offset())
                                 : static_cast<int64_t>(peer->replication_offset));
   reply.Bulk("health");
-  const bool loads = node.id == state.self_id() && ctx.engine().loading.active;
-  reply.Bulk(loads ? "loading" : state.IsUp(node.id) ? "online" : "fail");
+  reply.Bulk(HealthOf(ctx, state, shard, node.id));
 }
 
 std::vector<const NodeInfo*> AllMembers(const slots::SlotMap& map, const ShardInfo& shard) {
