@@ -260,6 +260,18 @@ class ReplicasTest(E2eTest):
             # It hears of the majority within a moment.
             wait_until(lambda: connection.try_call("GET", "key:7") == b"8", 5, "it serves reads")
 
+    def test_a_restarted_replica_resumes_from_its_file_without_a_new_copy(self):
+        primary, replica = self.with_replicas(primaries=1)
+        self.write_copied(primary, 50)
+        self.await_copy(primary, replica)
+        replica.call("SAVE")
+        replica.kill()
+        primary.call("SET", "later", "1")
+        copies = primary.info("stats")["sync_full"]
+        replica.start()
+        self.await_copy(primary, replica)
+        self.assertEqual(primary.info("stats")["sync_full"], copies)
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -165,7 +165,8 @@ void InSync::FindJoining(int64_t now_ms) {
 std::optional<ledger::Change> InSync::Step(const Settings& settings, uint64_t data_offset,
                                            int64_t now_ms) {
   const bool begins = std::exchange(new_tenure_, false);
-  wants_acks_ = begins;
+  // A question advances the offset. A restarted replica could then not resume from its file.
+  wants_acks_ = begins && decided_.primary;
   if (!decided_.primary) return std::nullopt;
   // An earlier primary may have told of all that this one came with.
   told_ = std::max(told_, begins ? data_offset : std::min(safe_offset_, data_offset));
