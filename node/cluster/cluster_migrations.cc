@@ -287,8 +287,15 @@ void GetSlotMigrations(CommandContext& ctx, Args) {
   if (StateOrRefuse(ctx) == nullptr) return;
   const MigrationBook* book = ctx.family<ClusterFamily>().migrations;
   if (book == nullptr) return ctx.reply().EmptyArray();
-  ctx.reply().Array(book->records().size());
-  for (const MigrationRecord& record : book->records()) ReplyRecord(ctx.reply(), record);
+  const Reply::Deferred array = ctx.reply().DeferArray();
+  int64_t ended_left = ctx.engine().config.cluster_slot_migration_log_max_len;
+  size_t shown = 0;
+  for (const MigrationRecord& record : book->records()) {
+    if (HasEnded(record.stage) && ended_left-- <= 0) continue;
+    ReplyRecord(ctx.reply(), record);
+    ++shown;
+  }
+  ctx.reply().Finish(array, shown);
 }
 
 }  // namespace cluster_commands

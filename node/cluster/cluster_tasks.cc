@@ -139,6 +139,7 @@ std::string_view StateOf(const MigrationRecord& record) {
     case MoveStage::kWaiting:
       return "connecting";
     case MoveStage::kCopying:
+    case MoveStage::kHeld:
       return record.exporting ? "send-bulk-and-stream" : "streaming-buffer";
     case MoveStage::kFenced:
       return record.exporting ? "handoff" : "takeover";

@@ -86,6 +86,8 @@ struct Engine {
   bool scripts_unrestricted = false;
   // DEBUG ENABLE-KEYMETA-RUNTIME-REGISTRATION: modules may create metadata classes after loading.
   bool late_metadata_classes = false;
+  // DEBUG SLOTMIGRATION PREVENT-PAUSE: slot moves from this node stop short of their fence.
+  bool holds_slot_moves = false;
   ScriptRun* script = nullptr;  // The script or function that runs; null if none does.
   // Null: nobody changes requests, nothing is put off to the end of units.
   RequestFilter* request_filter = nullptr;

@@ -169,6 +169,14 @@ void SetLateMetadataClasses(CommandContext& ctx, Args args) {
   ctx.reply().Ok();
 }
 
+void HoldSlotMoves(CommandContext& ctx, Args args) {
+  if (!EqualsIgnoreCase(args[2], "prevent-pause")) {
+    return ctx.reply().Error(SubcommandSyntax("debug", args[1]));
+  }
+  ctx.engine().holds_slot_moves = IsOn(args[3]);
+  ctx.reply().Ok();
+}
+
 // Lets tests compare the secrets of nodes. 14 bits of a checksum do not give the secret away.
 void InternalSecretChecksum(CommandContext& ctx, Args) {
   const ModulesReport* modules = ctx.family<ServerFamily>().modules;
@@ -334,6 +342,7 @@ void Reload(CommandContext& ctx, Args args) {
   }
   const absl::Status status = ctx.family<ServerFamily>().persistence.Reload(options);
   if (status.ok()) return ctx.reply().Ok();
+  ctx.family<ServerFamily>().log.Warning(StrCat("DEBUG RELOAD failed: ", ToStd(status.message())));
   ctx.reply().Error("ERR Error trying to load the RDB dump, check server logs.");
 }
 
@@ -395,6 +404,8 @@ void Help(CommandContext& ctx, Args) {
       "    With 0, expired keys are removed only when somebody asks for them.",
       "SLEEP <seconds>",
       "    Stops the server for that long; decimals are allowed.",
+      "SLOTMIGRATION PREVENT-PAUSE <0|1>",
+      "    With 1, slot moves from this node copy keys and writes, but do not complete.",
       "STRINGMATCH-LEN <length> <pattern>",
       "    Whether the pattern matches a text of that many 'a'.",
   };
@@ -451,6 +462,7 @@ constexpr DebugCommand kCommands[] = {
     {"set-disable-deny-scripts", 3, 3, &SetScriptsUnrestricted},
     {"set-skip-checksum-validation", 3, 3, &SetSkipChecksum},
     {"sleep", 3, 3, &Sleep},
+    {"slotmigration", 4, 4, &HoldSlotMoves},
     {"stringmatch-len", 4, 4, &StringMatch},
 };
 

@@ -177,6 +177,19 @@ TEST_F(MigrateSlots, GetShowsBothSides) {
   EXPECT_EQ(Run("CLUSTER GETSLOTMIGRATIONS", 3), "*0\r\n");
 }
 
+TEST_F(MigrateSlots, AHeldMoveTakesWritesAlongUntilItIsReleased) {
+  const slots::Slot slot = slots::HashSlot("a");
+  world.node(1).engine().holds_slot_moves = true;
+  Migrate(StrCat("SLOTSRANGE ", slot, " ", slot, " NODE ", IdOf(2)));
+  ASSERT_TRUE(world.RunUntil([&] {
+    return Run("CLUSTER GETSLOTMIGRATIONS").find("waiting-to-pause") != std::string::npos;
+  }));
+  EXPECT_EQ(Run("SET {a} meanwhile"), "+OK\r\n");
+  world.node(1).engine().holds_slot_moves = false;
+  ASSERT_TRUE(world.RunUntil([&] { return Idle(); }));
+  EXPECT_EQ(Run("GET {a}", 2), "$9\r\nmeanwhile\r\n");
+}
+
 TEST_F(MigrateSlots, CancelStopsExportsOnly) {
   EXPECT_EQ(Run("CLUSTER CANCELSLOTMIGRATIONS"), "-ERR No migrations ongoing\r\n");
   std::unique_ptr<MoveClient> writer = world.node(1).Connect();

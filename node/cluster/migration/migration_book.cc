@@ -13,6 +13,8 @@ std::string_view MoveStageName(MoveStage stage) {
       return "waiting";
     case MoveStage::kCopying:
       return "copying";
+    case MoveStage::kHeld:
+      return "waiting-to-pause";
     case MoveStage::kFenced:
       return "fenced";
     case MoveStage::kAborting:

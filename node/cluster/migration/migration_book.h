@@ -22,18 +22,19 @@ inline constexpr size_t kMigrationsKeptMax = 1000;
 // The reason of aborts by CLUSTER CANCELSLOTMIGRATIONS.
 inline constexpr std::string_view kCancelReason = "cancelled by CLUSTER CANCELSLOTMIGRATIONS";
 
-// Where a move stands. The first four run, the others have ended.
+// Where a move stands. The first five run, the others have ended.
 enum class MoveStage : uint8_t {
   kWaiting = 0,  // For the other side.
   kCopying = 1,
-  kFenced = 2,    // Writes wait; of an import: all has arrived.
-  kAborting = 3,  // Given up, the ledger has not decided yet.
-  kSuccess = 4,
-  kFailed = 5,
-  kCancelled = 6,
+  kHeld = 2,      // Copied, and kept from its fence by DEBUG SLOTMIGRATION.
+  kFenced = 3,    // Writes wait; of an import: all has arrived.
+  kAborting = 4,  // Given up, the ledger has not decided yet.
+  kSuccess = 5,
+  kFailed = 6,
+  kCancelled = 7,
 };
 constexpr bool HasEnded(MoveStage stage) { return stage >= MoveStage::kSuccess; }
-// "waiting", "copying", "fenced", "aborting", "success", "failed", "cancelled".
+// As CLUSTER GETSLOTMIGRATIONS shows it.
 std::string_view MoveStageName(MoveStage stage);
 
 struct MigrationRecord {

@@ -14,13 +14,13 @@ namespace {
 
 constexpr int64_t kNanosPerMicro = 1000;
 
-MoveStage StageOf(MigrationSource::Phase phase) {
-  switch (phase) {
+MoveStage StageOf(const MigrationSource& source) {
+  switch (source.phase()) {
     case MigrationSource::Phase::kGreeting:
       return MoveStage::kWaiting;
     case MigrationSource::Phase::kCopying:
     case MigrationSource::Phase::kCatchingUp:
-      return MoveStage::kCopying;
+      return source.held_before_fence() ? MoveStage::kHeld : MoveStage::kCopying;
     case MigrationSource::Phase::kDraining:
     case MigrationSource::Phase::kCommitting:
       return MoveStage::kFenced;
@@ -290,6 +290,7 @@ void MigrationManager::BeginExport(const ledger::MovePlan& plan, const slots::No
                                    const slots::MapVersion& known_at) {
   const auto at =
       exports_.emplace(plan.plan, std::make_unique<Export>(*this, plan, target, known_at, Now()));
+  at.first->second->machine.set_held(parts_.engine.holds_slot_moves);
   leaving_ |= plan.slots;
   std::string reason = data_missing_ || parts_.engine.loading.active ? ReasonToRefuse() : "";
   if (held_.Intersects(plan.slots)) reason = "its slots have not all come to the source yet";
@@ -342,6 +343,7 @@ void MigrationManager::Tick() {
   parts_.dispatcher.BeginTurn();
   for (const auto& [plan, moving] : exports_) {
     MigrationSource::Output out;
+    moving->machine.set_held(parts_.engine.holds_slot_moves);
     moving->machine.Tick(Now(), &out);
     Perform(*moving, out);
     SayLeaving(*moving);
@@ -369,7 +371,7 @@ void MigrationManager::UpdateBook() {
     const MigrationSource& machine = moving->machine;
     parts_.book.Update(
         plan,
-        {.stage = StageOf(machine.phase()),
+        {.stage = StageOf(machine),
          .keys = machine.entries_sent(),
          .bytes = machine.stream().sent(),
          .remaining_bytes = machine.stream().lag(),

@@ -94,7 +94,7 @@ bool MigrationSource::ReleaseEffects(absl::Time now, Output* out) {
 bool MigrationSource::slows_writers(absl::Time now) const {
   if (!takes_records() || now >= last_ack_ + kSlowingPatience) return false;
   uint64_t most = kLiveLagMax;
-  if (phase_ == Phase::kCatchingUp) {
+  if (phase_ == Phase::kCatchingUp && !held_) {
     const double left = 1 - absl::FDivDuration(now - catch_up_begin_, kCatchUpAim);
     most = static_cast<uint64_t>(static_cast<double>(most) * std::max(left, 0.0));
   }
@@ -121,7 +121,7 @@ void MigrationSource::Send(absl::Time now, Output* out) {
 }
 
 void MigrationSource::MaybeFence(absl::Time now, Output* out) {
-  if (phase_ != Phase::kCatchingUp) return;
+  if (phase_ != Phase::kCatchingUp || held_) return;
   const double seconds = absl::ToDoubleSeconds(std::max(now - copy_begin_, kRateTimeMin));
   const double bytes_per_second = static_cast<double>(stream_.acknowledged()) / seconds;
   const double lag_allowed = std::max(static_cast<double>(kSmallLagBytes),

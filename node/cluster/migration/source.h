@@ -109,6 +109,9 @@ class MigrationSource {
   bool ReleaseEffects(absl::Time now, Output* out);
   void AddEffect(int database, Args words, UnixMillis source_now, absl::Time now, Output* out);
   void WalkDone(absl::Time now, Output* out);
+  // For tests: a held move stays in catching up. The first Tick after the hold ends may fence.
+  void set_held(bool held) { held_ = held; }
+  bool held_before_fence() const { return held_ && phase_ == Phase::kCatchingUp; }
   // Sends what the window allows.
   void Send(absl::Time now, Output* out);
 
@@ -141,6 +144,7 @@ class MigrationSource {
   OutStream stream_;
   std::string record_;  // Reused to encode.
   std::string reason_;
+  bool held_ = false;
   bool holds_effects_ = false;
   std::deque<std::string> held_effects_;  // Chunks of whole records.
   uint64_t held_bytes_ = 0;
