@@ -124,6 +124,17 @@ class RdbTest(FilesTest):
         self.assertEqual(node.call("DEBUG", "RELOAD", "NOSAVE"), "OK")
         self.assertEqual(len(node.call("FUNCTION", "LIST")), 1)
 
+    def test_reloading_a_file_of_a_later_version_keeps_the_data(self):
+        node = self.node("later")
+        node.start()
+        node.call("SET", "old", "1")
+        with open(f"{node.folder}/dump.rdb", "wb") as file:
+            file.write(b"REDIS0987\xff" + bytes(8))
+        with self.assertRaises(RespError):
+            node.call("DEBUG", "RELOAD", "NOSAVE")
+        self.assertEqual(node.call("GET", "old"), b"1")
+        self.assertIn("RDB format version 987", node.process.log())
+
     def test_what_was_saved_survives_kill_9(self):
         node = self.node("kill")
         node.start()

@@ -422,6 +422,19 @@ class ReplicationTest(FilesTest):
                 replica.kill()
                 replica.start()
 
+    def test_a_copy_of_a_later_version_costs_neither_data_nor_file(self):
+        replica = self.node("newer")
+        replica.start()
+        replica.call("SET", "old", "1")
+        replica.call("SAVE")
+        replica.call("REPLICAOF", "127.0.0.1", OneCopyPrimary(b"REDIS0987\xff" + bytes(8)).port)
+        wait_until(lambda: "RDB format version 987" in replica.process.log(), SYNC_SECONDS,
+                   "the log says what is wrong with the copy")
+        self.assertEqual(replica.call("GET", "old"), b"1")
+        replica.kill()
+        replica.start()
+        self.assertEqual(replica.call("GET", "old"), b"1")
+
     def test_a_slow_replica_is_let_go(self):
         primary = self.node("primary", {"client-output-buffer-limit": "replica 1mb 0 0",
                                         "repl-backlog-size": "16kb"})

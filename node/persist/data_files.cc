@@ -148,6 +148,7 @@ void DataFiles::TurnOffAof() {
 }
 
 absl::Status DataFiles::BeginReplacing(const std::string& path, bool keep) {
+  if (const absl::Status readable = rdb_.CheckHeaderOf(path); !readable.ok()) return readable;
   const std::string& own = engine_.config.dbfilename;
   (void)rdb_.CancelBackgroundSave();  // It would put another file there.
   if (!aof_.left_behind()) rdb_at_aof_end_ = StampOf(own);

@@ -40,18 +40,21 @@ absl::Status RdbFileReader::Failure() {
                                               " of ", before_ + bytes_.size(), ")"));
 }
 
+absl::Status CheckRdbHeader(std::string_view bytes, bool any_version) {
+  if (bytes.size() < kRdbHeaderBytes || !StartsRdb(bytes)) {
+    return absl::DataLossError("Wrong signature trying to load DB from file");
+  }
+  const int64_t version = RdbVersionOf(bytes.substr(0, kRdbHeaderBytes)).value_or(0);
+  if (version > 0 && (any_version || CanReadRdbVersion(version))) return absl::OkStatus();
+  return absl::UnimplementedError(StrCat("Can't handle RDB format version ", version));
+}
+
 bool RdbFileReader::Header() {
   std::string_view header;
-  if (!reader_.Raw(kRdbHeaderBytes, &header) || !StartsRdb(header)) {
-    return Refuse(absl::DataLossError("Wrong signature trying to load DB from file"));
-  }
-  const std::optional<int64_t> version = RdbVersionOf(header);
-  const bool tries = options_.any_version && version.value_or(0) > 0;
-  if (!version || !(tries || CanReadRdbVersion(*version))) {
-    return Refuse(
-        absl::UnimplementedError(StrCat("Can't handle RDB format version ", version.value_or(0))));
-  }
-  version_ = static_cast<int>(*version);
+  if (!reader_.Raw(kRdbHeaderBytes, &header)) header = {};
+  const absl::Status readable = CheckRdbHeader(header, options_.any_version);
+  if (!readable.ok()) return Refuse(readable);
+  version_ = static_cast<int>(*RdbVersionOf(header));
   valkey_ = IsValkeyHeader(header);
   return true;
 }

@@ -32,6 +32,10 @@ struct RdbEntryNotes {
   std::optional<uint8_t> frequency;
 };
 
+// Fails unless `bytes` begin with the header of a version that can be read. `any_version` accepts
+// later versions, too.
+absl::Status CheckRdbHeader(std::string_view bytes, bool any_version);
+
 inline constexpr size_t kKeyShownMax = 256;
 // A key as reports show it: in quotes, on one line, its beginning if it is long.
 std::string ShownKey(std::string_view key);

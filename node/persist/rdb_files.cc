@@ -61,6 +61,13 @@ RdbLoadOptions RdbFiles::Options(bool live, bool replace, bool keep_expired) con
               }};
 }
 
+absl::Status RdbFiles::CheckHeaderOf(const std::string& path) const {
+  const absl::StatusOr<MappedFile> file = MappedFile::Open(path);
+  if (!file.ok()) return file.status();
+  return CheckRdbHeader(file->bytes(),
+                        env_.engine.config.rdb_version_check == RdbVersionCheck::kRelaxed);
+}
+
 absl::Status RdbFiles::Open(const std::string& path, bool replace, bool keep_expired) {
   absl::StatusOr<MappedFile> file = MappedFile::Open(path);
   if (!file.ok()) return file.status();
@@ -290,9 +297,9 @@ absl::Status RdbFiles::Reload(const ReloadOptions& options) {
     if (!saved.ok()) return saved;
   }
   const uint64_t changes = env_.engine.stats.keyspace_changes;
-  const absl::Status opened =
-      Open(options.path.empty() ? env_.engine.config.dbfilename : options.path, options.replace,
-           /*keep_expired=*/false);
+  const std::string& path = options.path.empty() ? env_.engine.config.dbfilename : options.path;
+  absl::Status opened = CheckHeaderOf(path);
+  if (opened.ok()) opened = Open(path, options.replace, /*keep_expired=*/false);
   if (!opened.ok()) return opened;
   using Loading = ServerObserver::Loading;
   if (options.flush) {

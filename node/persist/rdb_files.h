@@ -54,6 +54,9 @@ class RdbFiles {
   absl::Status BeginLoading();
   // Goes on for about so many bytes, and tells Engine::loading. True when all is done.
   absl::StatusOr<bool> StepLoading(size_t bytes);
+  // Fails if the file is no RDB file, or of a version that cannot be read. Call it before the old
+  // data is discarded in favour of that file.
+  absl::Status CheckHeaderOf(const std::string& path) const;
   // The data becomes what the file at `path` holds, keys whose time has come included: a primary's.
   // After an error all is as it was. Goes on with StepLoading.
   absl::Status BeginLoadingCopy(const std::string& path);
