@@ -121,6 +121,7 @@ void Join::OnHello(const Own& own, absl::Time now, const Hello& hello,
       out->push_back(LeaveAction{});
     } else {
       out->push_back(FoundAction{{hello.node, current_}});
+      if (!only_follow_) ExtendDeadlines(now);
     }
     return DropTarget();
   }
@@ -258,6 +259,13 @@ void Join::OnJoinAnswer(absl::Time now, const JoinAnswer& answer, std::vector<Jo
   stage_ = Stage::kUnsealing;
   decide_by_ = now + kDecideWithin;
   out->push_back(ProposeAction{ledger::LogUnsealed{asked_.into, asked_.at}});
+}
+
+// Joins run one at a time, so a long list of MEETs can take longer than kGiveUpAfter.
+void Join::ExtendDeadlines(absl::Time now) {
+  for (Target& target : targets_) {
+    if (!target.only_follow) target.give_up = now + kGiveUpAfter;
+  }
 }
 
 void Join::TryLater(absl::Time now) {

@@ -71,7 +71,7 @@ class Join {
  public:
   static constexpr size_t kTargetsMax = 64;
   static constexpr absl::Duration kRetry = absl::Seconds(1);
-  static constexpr absl::Duration kGiveUpAfter = absl::Seconds(60);
+  static constexpr absl::Duration kGiveUpAfter = absl::Seconds(60);   // Without any join.
   static constexpr absl::Duration kFollowWithin = absl::Seconds(10);  // Of targets to follow only.
   // How long a member that did not seal the log waits for the one that did.
   static constexpr absl::Duration kTakeOverAfter = absl::Seconds(3);
@@ -142,6 +142,7 @@ class Join {
   void AskToBeTaken(const Own& own, std::string address, std::vector<JoinAction>* out);
   void OnJoinAnswer(absl::Time now, const JoinAnswer& answer, std::vector<JoinAction>* out);
   Target* FindTarget(const std::string& address);
+  void ExtendDeadlines(absl::Time now);
   void TryLater(absl::Time now);
   void AskToMeet(const Hello& hello, std::vector<JoinAction>* out);
   void DropTarget() { DropTarget(current_); }

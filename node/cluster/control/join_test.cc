@@ -463,6 +463,20 @@ TEST_F(JoinTest, TargetsDoNotWaitForOneAnotherAndAreGivenUp) {
   EXPECT_TRUE(join_.idle());
 }
 
+TEST_F(JoinTest, ATargetIsNotGivenUpWhileEarlierOnesJoin) {
+  Meet();
+  ASSERT_TRUE(join_.Meet("10.0.0.7:17000", false, now_).ok());
+  ExpectAsk(kAskHello);
+  now_ += Join::kGiveUpAfter;
+  Hello joined = OtherHello();
+  joined.log = kOwnLog;
+  joined.member = true;
+  Answer(Encode(joined));
+  Expect<FoundAction>();
+  join_.Step(Own(), now_, &out_);
+  ExpectAsk(kAskHello, "10.0.0.7:17000");
+}
+
 TEST_F(JoinTest, NoMoreTargetsThanTheBound) {
   for (size_t i = 0; i < Join::kTargetsMax; ++i) {
     ASSERT_TRUE(join_.Meet("10.1.0." + std::to_string(i), false, now_).ok());
