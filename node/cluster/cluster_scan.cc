@@ -50,6 +50,17 @@ std::optional<ScanCursor> ParseCursor(std::string_view word) {
   return cursor;
 }
 
+// The slot of all keys that a pattern can match. Nothing if a wildcard comes before the end of its
+// hash tag.
+std::optional<slots::Slot> SlotOfPattern(std::string_view pattern) {
+  const std::string_view literal = pattern.substr(0, pattern.find_first_of("*?[\\"));
+  const size_t open = literal.find('{');
+  const size_t close = literal.find('}', open);
+  const bool tagged = close != literal.npos && close > open + 1;
+  if (!tagged && literal.size() < pattern.size()) return std::nullopt;
+  return slots::HashSlot(literal);
+}
+
 // The same for no two processes, of one node or of several.
 std::string ProcessName(const ClusterState& state) {
   return StrCat(absl::Hex(HashBytes(state.self_id().ToHex(), /*seed=*/state.link().boot())));
@@ -98,12 +109,19 @@ void ClusterScan(CommandContext& ctx, Args args) {
   ScanRequest request;
   if (!ParseScanOptions(ctx, args.subspan(2), ScanTarget::kClusterKeys, &request)) return;
   KeyScan scan(ctx, request);
-  if (args[1] == kEnd) return scan.Finish(ScanCursor{.slot = request.slot.value_or(0)}.Text());
-  std::optional<ScanCursor> cursor = ParseCursor(args[1]);
+  const bool begins = args[1] == kEnd;
+  std::optional<ScanCursor> cursor =
+      begins ? ScanCursor{.slot = request.slot.value_or(0)} : ParseCursor(args[1]);
   if (!cursor) return ctx.reply().Error("ERR Invalid cursor");
   if (request.slot.value_or(cursor->slot) != cursor->slot) {
     return ctx.reply().Error("ERR Cursor slot mismatch with SLOT argument");
   }
+  if (const auto slot = request.pattern ? SlotOfPattern(*request.pattern) : std::nullopt) {
+    if (request.slot.value_or(*slot) != *slot || cursor->slot > *slot) return scan.Finish(kEnd);
+    if (cursor->slot < *slot) return scan.Finish(ScanCursor{.slot = *slot}.Text());
+    request.slot = slot;
+  }
+  if (begins) return scan.Finish(cursor->Text());
 
   const std::string self = ProcessName(*state);
   const bool goes_on = cursor->process == self;

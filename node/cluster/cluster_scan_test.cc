@@ -95,6 +95,26 @@ TEST_F(ClusterScanTest, StaysInASlotThatIsNamed) {
   EXPECT_EQ(Seen(), keys);
 }
 
+TEST_F(ClusterScanTest, APatternWithAHashTagVisitsOnlyItsSlot) {
+  for (int i = 0; i < 300; ++i) Run(1, StrCat("SET other", i, " v"));
+  SetKeys("{t}", 3);
+  const std::string first = Scan("0", " MATCH {t}*");
+  EXPECT_EQ(slots::HashSlot(first), slot);
+  EXPECT_EQ(Scan(first, " MATCH {t}*"), "0");
+  EXPECT_EQ(Seen(), keys);
+  EXPECT_EQ(Scan("0", StrCat(" MATCH {t}* SLOT ", slot + 1)), "0");
+}
+
+TEST_F(ClusterScanTest, APatternWithAWildcardInOrBeforeItsTagVisitsAllSlots) {
+  SetKeys("{}{t}", 20);  // An empty tag counts as none.
+  for (const std::string_view pattern : {"{}{t}*", "*{t}*", "{*}*", "?}{t}*", "[{]}{t}*"}) {
+    seen.clear();
+    const std::string option = StrCat(" MATCH ", pattern);
+    ScanToEnd(Scan("0", option), option);
+    EXPECT_EQ(Seen(), keys) << pattern;
+  }
+}
+
 TEST_F(ClusterScanTest, ASlotThatHasMovedBeginsAgain) {
   SetKeys("{t}", 60);
   const std::string option = StrCat(" SLOT ", slot);
