@@ -56,8 +56,7 @@ void Scan(CommandContext& ctx, Args args) {
   scan.Finish(absl::StrCat(next));
 }
 
-// RANDOMKEY: nil if there is none. Expired ones that are met are removed; on a copy, which leaves
-// that to its primary, so many of them count as none.
+// RANDOMKEY: nil if there is none.
 void RandomKey(CommandContext& ctx, Args args) {
   constexpr int kLeftoverMax = 100;  // As many of them are met before there counts as none.
   const slots::SlotSet leftover = LeftoverOf(ctx);

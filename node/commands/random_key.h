@@ -9,19 +9,19 @@
 
 namespace slotmesh::node {
 
-// Nothing if there is none. Expired ones that are met are removed, or where they stay (replicas,
-// pauses) not more than a bound of them are looked at.
+// Nothing if the database is empty. Removes the expired keys that it meets. Where they must stay
+// (replicas, pauses), it returns the hundredth of them, as Redis and Valkey do.
 inline std::optional<std::string> RandomLiveKey(Engine& engine, Database& db) {
   constexpr int kExpiredMax = 100;
   const bool removes = engine.keyspace.expiry_mode() == ExpiryMode::kDelete;
-  for (int met = 0; removes || met < kExpiredMax; ++met) {
+  for (int met = 1;; ++met) {
     const Entry* entry = db.RandomKey(engine.random);
-    if (entry == nullptr) break;
+    if (entry == nullptr) return std::nullopt;
     std::string key(entry->key());
+    if (!removes && met == kExpiredMax) return key;
     const HashedKey hashed = HashKey(engine.keyspace, key);
     if (db.FindRead(hashed, engine.now_ms, {.touch = false, .count = false}) != nullptr) return key;
   }
-  return std::nullopt;
 }
 
 }  // namespace slotmesh::node
