@@ -1,5 +1,6 @@
 """Settings of the engine that only a whole process shows."""
 
+import json
 import time
 import unittest
 
@@ -39,6 +40,26 @@ class EngineSettingsTest(E2eTest):
         node = self.start({})
         node.call("CONFIG", "SET", "availability-zone", "west\r\nrole:slave")
         self.assertEqual(node.info("server")["availability_zone"], "west  role:slave")
+
+    def test_nodes_with_one_hash_seed_scan_in_one_order(self):
+        orders = []
+        for seed in ("one", "one", "other"):
+            with self.start({"hash-seed": seed}).connect() as connection:
+                connection.pipeline([("SET", f"key:{i}", "v") for i in range(1000)])
+                orders.append(connection.call("SCAN", 0, "COUNT", 100))
+        self.assertEqual(orders[0], orders[1])
+        self.assertNotEqual(orders[0], orders[2])
+
+    def test_the_log_shows_a_malformed_request_unless_user_data_is_hidden(self):
+        for hide, shown in (("no", r"$nonsense\r\n"), ("yes", "*redacted*")):
+            node = self.start({"loglevel": "verbose", "log-format": "json",
+                               "hide-user-data-from-log": hide})
+            with node.connect() as connection:
+                connection.send_raw(b"*1\r\n$nonsense\r\n")
+                self.assertEqual(connection.read().code, "ERR")
+            messages = [json.loads(line)["message"] for line in node.process.log().splitlines()]
+            (error,) = (text for text in messages if text.startswith("Protocol error"))
+            self.assertEqual(error.partition("Query buffer: ")[2], shown)
 
     def test_connections_begin_with_the_protocol_that_is_set(self):
         node = self.start({"client-default-resp": 3})

@@ -7,6 +7,7 @@ import unittest
 
 from harness.clients import basics
 from harness.cluster import Cluster
+from harness.node import fields
 from harness.process import run
 from harness.ports import lease_port
 from harness.resp import Connection, RespError
@@ -127,6 +128,21 @@ class TlsNodeTest(E2eTest):
         with Connection(primary.port, tls=new.context()) as trusting:
             self.assertEqual(trusting.call("PING"), "PONG")
         self.assertEqual(connected.call("PING"), "PONG")
+
+    def test_info_names_the_certificates_in_use_and_their_expiry(self):
+        old, new = (Certificates(self.path(name)) for name in ("first", "second"))
+        node = TlsNode(old, self.settings, self.folder, cluster=False)
+        self.addCleanup(node.release)
+        node.start()
+        with node.connect() as connection:
+            connection.call("CONFIG", "SET", *(w for pair in new.options().items() for w in pair))
+            info = fields(connection.call("INFO", "tls"))
+        for role, path in (("server", new.certificate), ("ca", new.ca)):
+            serial = run(["openssl", "x509", "-noout", "-serial", "-in", path]).strip()
+            self.assertEqual(f"serial={info[f'tls_{role}_cert_serial']}", serial)
+            # Issued for two days, a moment ago.
+            self.assertEqual(round(int(info[f"tls_{role}_cert_expires_in_seconds"]) / 86400), 2)
+        self.assertEqual(info["tls_client_cert_serial"], "none")
 
     def test_certificates_name_users_and_renewed_files_are_read(self):
         files, renewed = (Certificates(self.path(name)) for name in ("in-use", "renewed"))

@@ -17,6 +17,7 @@ cc_library(
         "//node/stats:log",
         "//slots:strings",
         "@absl",
+        "@nlohmann_json",
         "@spdlog",
     ],
 )
@@ -363,6 +364,18 @@ cc_test(
 )
 
 cc_library(
+    name = "connection_log",
+    srcs = ["connection_log.cc"],
+    hdrs = ["connection_log.h"],
+    deps = [
+        "//node/net",
+        "//node/stats:log",
+        "//slots:strings",
+        "@absl",
+    ],
+)
+
+cc_library(
     name = "http_access",
     srcs = ["http_access.cc"],
     hdrs = ["http_access.h"],
@@ -443,6 +456,7 @@ cc_library(
     hdrs = ["node.h"],
     deps = [
         ":certificate_login",
+        ":connection_log",
         ":cluster_part",
         ":cpu_list",
         ":cron",
@@ -494,6 +508,7 @@ cc_library(
         "//node/net",
         "//node/net:migrate_connections",
         "//node/net:peer_connections",
+        "//node/data:hash",
         "//node/persist:aof_files",
         "//node/persist:data_files",
         "//node/persist:disk_refusal",

@@ -2,6 +2,7 @@
 
 #include <syslog.h>
 
+#include "nlohmann/json.hpp"
 #include "slots/strings.h"
 #include "spdlog/pattern_formatter.h"
 #include "spdlog/sinks/basic_file_sink.h"
@@ -40,6 +41,14 @@ void AddQuotable(const spdlog::details::log_msg& message, spdlog::memory_buf_t& 
   }
 }
 
+// JSON must be valid UTF-8, so U+FFFD replaces other bytes.
+void AddJsonString(const spdlog::details::log_msg& message, spdlog::memory_buf_t& out) {
+  const std::string text =
+      nlohmann::json(std::string(message.payload.begin(), message.payload.end()))
+          .dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+  out.append(text.data(), text.data() + text.size());
+}
+
 // What stands for %, and a character in a pattern.
 class Flag : public spdlog::custom_flag_formatter {
  public:
@@ -66,6 +75,20 @@ std::string_view TimePattern(LogTimestamp timestamp) {
       return "%Y-%m-%dT%H:%M:%S.%e%z";
     case LogTimestamp::kMilliseconds:
       return "%E%e";
+  }
+  return "";
+}
+
+std::string LinePattern(LogFormat format, std::string_view time, bool is_replica) {
+  const std::string_view role = is_replica ? "replica" : "primary";
+  switch (format) {
+    case LogFormat::kLegacy:
+      return StrCat("%P:", is_replica ? "S" : "M", " ", time, " %* %v");
+    case LogFormat::kLogfmt:
+      return StrCat("pid=%P role=", role, " timestamp=\"", time, "\" level=%& message=\"%~\"");
+    case LogFormat::kJson:
+      return StrCat(R"({"pid":%P,"role":")", role, R"(","timestamp":")", time,
+                    R"(","level":"%&","message":%j})");
   }
   return "";
 }
@@ -115,14 +138,10 @@ void FileLog::SetRole(bool is_replica) {
 }
 
 void FileLog::UpdatePattern() {
-  const std::string_view time = TimePattern(timestamp_);
-  const std::string pattern = format_ == LogFormat::kLogfmt
-                                  ? StrCat("pid=%P role=", is_replica_ ? "replica" : "primary",
-                                           " timestamp=\"", time, "\" level=%& message=\"%~\"")
-                                  : StrCat("%P:", is_replica_ ? "S" : "M", " ", time, " %* %v");
   auto formatter = std::make_unique<spdlog::pattern_formatter>();
   formatter->add_flag<Flag>('*', &AddMark).add_flag<Flag>('&', &AddName);
-  formatter->add_flag<Flag>('~', &AddQuotable).set_pattern(pattern);
+  formatter->add_flag<Flag>('~', &AddQuotable).add_flag<Flag>('j', &AddJsonString);
+  formatter->set_pattern(LinePattern(format_, TimePattern(timestamp_), is_replica_));
   logger_->set_formatter(std::move(formatter));
 }
 

@@ -56,6 +56,15 @@ TEST_F(FileLogTest, LogfmtKeepsEachLineOneLine) {
                                       "message=\"say 'hello'  world\"\n"));
 }
 
+TEST_F(FileLogTest, JsonEscapesTheMessageAndReplacesInvalidUtf8) {
+  log_->SetFormat(LogFormat::kJson, LogTimestamp::kMilliseconds);
+  log_->Warning("say \"a\\b\"\r\n\xff");
+  const std::string line = Written();
+  EXPECT_THAT(line, MatchesRegex(R"(\{"pid":[0-9]+,"role":"primary","timestamp":"[0-9]+",.*)"));
+  EXPECT_THAT(line, testing::EndsWith(R"("level":"warning","message":"say \"a\\b\"\r\n)"
+                                      "\xef\xbf\xbd\"}\n"));
+}
+
 TEST_F(FileLogTest, TimesAreInTheFormAskedFor) {
   log_->SetFormat(LogFormat::kLegacy, LogTimestamp::kIso8601);
   log_->Notice("hello");

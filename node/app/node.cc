@@ -9,6 +9,7 @@
 #include "admin/page.h"
 #include "boost/asio/post.hpp"
 #include "node/app/certificate_login.h"
+#include "node/app/connection_log.h"
 #include "node/app/cpu_list.h"
 #include "node/app/http_access.h"
 #include "node/app/metrics_source.h"
@@ -431,18 +432,7 @@ absl::StatusOr<std::unique_ptr<Node>> Node::Create(const Environment& environmen
   status = parts->settings.Begin();
   if (!status.ok()) return status;
   parts->SetLimits();
-  parts->server.set_on_tls_failure(
-      [parts = parts.get()](const Client& client, const std::string& why) {
-        parts->log.Warning(StrCat("Error accepting a client connection: ", why,
-                                  " (addr=", client.address, " laddr=", client.local_address, ")"));
-      });
-  parts->dispatcher.set_on_http_client([parts = parts.get()](const Client& client) {
-    parts->log.Warning(
-        StrCat("Possible SECURITY ATTACK detected: a client sent POST or Host:, as a browser does "
-               "when a web page tries to run commands on this server. Its connection was closed "
-               "(addr=",
-               client.address, " laddr=", client.local_address, ")"));
-  });
+  LogConnectionFaults(parts->server, parts->log);
   parts->server.set_on_tls_open([parts = parts.get()](Client& client, const TlsSession& session) {
     LogInByCertificate(parts->engine, parts->log, client,
                        session.PeerNames(parts->config().tls_auth_clients_user));

@@ -6,6 +6,7 @@
 
 #include "modules/defragmenter.h"
 #include "node/app/version.h"
+#include "node/data/hash.h"
 #include "node/persist/output_file.h"
 #include "slots/ids.h"
 #include "slots/strings.h"
@@ -19,10 +20,11 @@ Node::Parts::Parts(const Environment& environment)
       start_micros(environment.clock.WallMicros()),
       io(BOOST_ASIO_CONCURRENCY_HINT_UNSAFE_IO),
       random(environment.seed),
-      keyspace({.databases = static_cast<int>(config().cluster_enabled ? config().cluster_databases
-                                                                       : config().databases),
-                .cluster = config().cluster_enabled,
-                .hash_seed = random()}),
+      keyspace(
+          {.databases = static_cast<int>(config().cluster_enabled ? config().cluster_databases
+                                                                  : config().databases),
+           .cluster = config().cluster_enabled,
+           .hash_seed = config().hash_seed.empty() ? random() : HashBytes(config().hash_seed, 0)}),
       engine{.registry = registry,
              .keyspace = keyspace,
              .journal = journal,
@@ -172,7 +174,8 @@ Node::Parts::Parts(const Environment& environment)
                     .scripts = &functions,
                     .replication = &replication,
                     .modules = &modules,
-                    .restore = &generic_family},
+                    .restore = &generic_family,
+                    .certificates = &tls.certificates()},
       functions({.engine = engine,
                  .dispatcher = dispatcher,
                  .log = log,

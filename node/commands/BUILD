@@ -720,6 +720,7 @@ cc_library(
         "//node/stats:memory",
         "//node/stats:process",
         "//node/stats:slow_log",
+        "//node/tls:certificates",
         "//slots:strings",
         "@absl",
     ],

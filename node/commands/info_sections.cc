@@ -11,6 +11,7 @@
 #include "node/keyspace/access_clock.h"
 #include "node/stats/memory.h"
 #include "node/stats/process.h"
+#include "node/tls/certificates.h"
 
 namespace slotmesh::node {
 namespace {
@@ -22,6 +23,7 @@ constexpr int64_t kSecondsPerDay = 86400;
 
 constexpr InfoSection kSections[] = {
     {"server", true, &InfoServer},
+    {"tls", false, &InfoTls},
     {"clients", true, &InfoClients},
     {"memory", true, &InfoMemory},
     {"persistence", true, &InfoPersistence},
@@ -106,6 +108,22 @@ void InfoServer(const InfoSource& source, InfoText& text) {
            absl::StrReplaceAll(source.engine.config.availability_zone, {{"\r", " "}, {"\n", " "}}));
   const std::optional<int64_t> shutdown_ms = source.family.shutdown.millis_left();
   if (shutdown_ms.has_value()) text.Add("shutdown_in_milliseconds", *shutdown_ms);
+}
+
+void InfoTls(const InfoSource& source, InfoText& text) {
+  const int64_t now_s = source.engine.now_ms / kMillisPerSecond;
+  const auto add = [&](std::string_view role, const std::optional<Certificate>& certificate) {
+    const Certificate shown = certificate.value_or(Certificate{.serial = "none"});
+    text.Add(StrCat("tls_", role, "_cert_serial"), shown.serial);
+    text.Add(StrCat("tls_", role, "_cert_expires_in_seconds"),
+             std::max<int64_t>(shown.expires_s - now_s, 0));
+  };
+  const Certificates all =
+      source.family.certificates == nullptr ? Certificates() : *source.family.certificates;
+  text.Section("TLS");
+  add("server", all.server);
+  add("client", all.client);
+  add("ca", all.authority);
 }
 
 std::string_view PauseReason(const Pause& pause, int64_t now_ms) {

@@ -28,6 +28,7 @@ absl::Span<const InfoSection> InfoSections();
 
 // info_sections.cc
 void InfoServer(const InfoSource& source, InfoText& text);
+void InfoTls(const InfoSource& source, InfoText& text);
 void InfoClients(const InfoSource& source, InfoText& text);
 void InfoMemory(const InfoSource& source, InfoText& text);
 void InfoPersistence(const InfoSource& source, InfoText& text);

@@ -30,6 +30,7 @@
 namespace slotmesh::node {
 
 class BusFaults;
+struct Certificates;
 
 // What stays the same from a node's start to its end.
 struct ServerIdentity {
@@ -113,12 +114,13 @@ struct ServerFamily {
   ClientLimit& client_limit;
   ShutdownSequence& shutdown;
   ServerIdentity identity;
-  ScriptUsageSource* scripts = nullptr;    // Null: there are none.
-  ReplicationView* replication = nullptr;  // Null: there is none.
-  const ModulesReport* modules = nullptr;  // Null: there are none.
-  GenericFamily* restore = nullptr;        // For DEBUG; null: there is none.
-  BusFaults* bus_faults = nullptr;         // For DEBUG; null outside cluster mode.
-  std::unique_ptr<HotKeys> hot_keys = {};  // What HOTKEYS has found; null: it was not asked.
+  ScriptUsageSource* scripts = nullptr;        // Null: there are none.
+  ReplicationView* replication = nullptr;      // Null: there is none.
+  const ModulesReport* modules = nullptr;      // Null: there are none.
+  GenericFamily* restore = nullptr;            // For DEBUG; null: there is none.
+  const Certificates* certificates = nullptr;  // For INFO; null: there are none.
+  BusFaults* bus_faults = nullptr;             // For DEBUG; null outside cluster mode.
+  std::unique_ptr<HotKeys> hot_keys = {};      // What HOTKEYS has found; null: it was not asked.
 };
 
 // Handlers expect a ServerFamily as their family's state. Two tables: commands with subcommands

@@ -17,7 +17,7 @@
 namespace slotmesh::node {
 
 enum class LogLevel : uint8_t { kDebug = 0, kVerbose = 1, kNotice = 2, kWarning = 3, kNothing = 4 };
-enum class LogFormat : uint8_t { kLegacy = 0, kLogfmt = 1 };
+enum class LogFormat : uint8_t { kLegacy = 0, kLogfmt = 1, kJson = 2 };
 enum class LogTimestamp : uint8_t { kLegacy = 0, kIso8601 = 1, kMilliseconds = 2 };
 enum class Fsync : uint8_t { kNo = 0, kAlways = 1, kEverySecond = 2 };
 enum class MaxmemoryPolicy : uint8_t {

@@ -251,10 +251,10 @@ TEST(ConfigStoreTest, HooksRunOnceForRealChangesAndARefusalUndoesAll) {
 TEST(ConfigStoreTest, InertDirectivesThatWereSetAreKnown) {
   ConfigStore store;
   ASSERT_TRUE(store.Inert().empty());
-  ASSERT_EQ(Message(store.LoadText("port 1\nio-threads-do-reads yes\nhash-seed 7\n", "")), "OK");
+  ASSERT_EQ(Message(store.LoadText("port 1\nio-threads-do-reads yes\nlookahead 7\n", "")), "OK");
   std::vector<std::string> names;
   for (const Directive* directive : store.Inert()) names.emplace_back(directive->name);
-  EXPECT_EQ(names, (std::vector<std::string>{"io-threads-do-reads", "hash-seed"}));
+  EXPECT_EQ(names, (std::vector<std::string>{"io-threads-do-reads", "lookahead"}));
 }
 
 // Settings "x.a" and "x.b", of which b takes numbers only.

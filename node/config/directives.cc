@@ -63,7 +63,7 @@ constexpr Directive Special(std::string_view name, std::string_view alias, uint3
   return {name, alias, flags, effect, field};
 }
 
-// Valkey's settings of what this server does in one way only. Every value that Valkey takes is
+// The peers' settings of what this server does in one way only. Every value that they take is
 // accepted and changes nothing: CONFIG GET shows the one that describes this server. Both set a
 // field that nobody reads, for the check of the value.
 template <int64_t kValue, int64_t kMin, int64_t kMax>
@@ -87,7 +87,7 @@ constexpr Directive AlwaysNo(std::string_view name) {
 
 constexpr EnumName kLogLevels[] = {
     {"debug", 0}, {"verbose", 1}, {"notice", 2}, {"warning", 3}, {"nothing", 4}};
-constexpr EnumName kLogFormats[] = {{"legacy", 0}, {"logfmt", 1}};
+constexpr EnumName kLogFormats[] = {{"legacy", 0}, {"logfmt", 1}, {"json", 2}};
 constexpr EnumName kLogTimestamps[] = {{"legacy", 0}, {"iso8601", 1}, {"milliseconds", 2}};
 constexpr EnumName kFsyncs[] = {{"everysec", 2}, {"always", 1}, {"no", 0}};
 constexpr EnumName kPolicies[] = {
@@ -99,7 +99,7 @@ constexpr EnumName kFacilities[] = {{"user", 1},    {"local0", 16}, {"local1", 1
                                     {"local5", 21}, {"local6", 22}, {"local7", 23}};
 constexpr EnumName kProtectedActions[] = {{"no", 0}, {"yes", 1}, {"local", 2}};
 constexpr EnumName kDisklessLoads[] = {
-    {"disabled", 0}, {"on-empty-db", 1}, {"swapdb", 2}, {"flush-before-load", 3}};
+    {"disabled", 0}, {"on-empty-db", 1}, {"swapdb", 2}, {"flush-before-load", 3}, {"flushdb", 3}};
 constexpr EnumName kSanitizations[] = {{"no", 0}, {"yes", 1}, {"clients", 2}};
 constexpr EnumName kOomAdjustments[] = {{"no", 0}, {"yes", 1}, {"relative", 1}, {"absolute", 2}};
 constexpr EnumName kPubsubDefaults[] = {{"allchannels", 1}, {"resetchannels", 0}};
@@ -224,7 +224,7 @@ constexpr Directive kTable[] = {
     Text("reported-redis-version", "", 0, kLive, &Config::reported_redis_version, &fields::Version),
     Bool("extended-redis-compatibility", "", 0, kLive, &Config::extended_redis_compatibility),
     Bool("jemalloc-bg-thread", "", 0, kLive, &Config::jemalloc_bg_thread),
-    Text("hash-seed", "", kImmutable, kNever, &Config::hash_seed),
+    Text("hash-seed", "", kImmutable, kLive, &Config::hash_seed),
     Text("req-res-logfile", "", kImmutable | kHidden, kNever, &Config::req_res_logfile),
     Enum<&Config::enable_protected_configs>("enable-protected-configs", "", kImmutable, kLive,
                                             kProtectedActions),
@@ -251,7 +251,7 @@ constexpr Directive kTable[] = {
         NumberUnit::kMemoryOrPercent),
     Int("lfu-log-factor", "", 0, kLive, &Config::lfu_log_factor, 0, kIntMax),
     Int("lfu-decay-time", "", 0, kLive, &Config::lfu_decay_time, 0, kIntMax),
-    Int("active-expire-effort", "", 0, kLive, &Config::active_expire_effort, 1, 10),
+    Int("active-expire-effort", "", 0, kNever, &Config::active_expire_effort, 1, 10),
     Bool("lazyfree-lazy-eviction", "", 0, kLive, &Config::lazyfree_lazy_eviction),
     Bool("lazyfree-lazy-expire", "", 0, kLive, &Config::lazyfree_lazy_expire),
     Bool("lazyfree-lazy-server-del", "", 0, kLive, &Config::lazyfree_lazy_server_del),
@@ -367,6 +367,7 @@ constexpr Directive kTable[] = {
          &Config::dual_channel_replication_enabled),
     Int("replica-full-sync-buffer-limit", "", 0, kNever, &Config::replica_full_sync_buffer_limit, 0,
         kLongMax, NumberUnit::kMemory),
+    AlwaysNo("repl-rdb-channel"),
     Bool("repl-mptcp", "", kImmutable, kLive, &Config::repl_mptcp),
     Int("min-replicas-to-write", "min-slaves-to-write", 0, kLive, &Config::min_replicas_to_write, 0,
         kIntMax),
@@ -424,7 +425,7 @@ constexpr Directive kTable[] = {
     // What waits for a node has a bound at all times (gossip/bus/transport.h).
     Size("cluster-link-sendbuf-limit", "", 0, kNever, &Config::cluster_link_sendbuf_limit, 0,
          kULongMax),
-    Bool("cluster-slot-stats-enabled", "", 0, kLive, &Config::cluster_slot_stats_enabled),
+    Special("cluster-slot-stats-enabled", "", kMultiArg, kLive, fields::kSlotStats),
     Int("cluster-manual-failover-timeout", "", 0, kLive, &Config::cluster_manual_failover_timeout,
         1, kIntMax),
     Int("cluster-slot-migration-log-max-len", "", 0, kLive,

@@ -160,6 +160,16 @@ TEST(DirectivesTest, ValuesAreShownAsRedisShowsThem) {
   EXPECT_EQ(Try("replicaof", "NO|one"), "ok: ");
   EXPECT_EQ(Try("dir", "/tmp/"), "ok: /tmp");
   EXPECT_EQ(Try("cluster-bind", "10.0.0.1"), "ok: 10.0.0.1");
+  EXPECT_EQ(Try("log-format", "json"), "ok: json");
+}
+
+TEST(DirectivesTest, ValuesThatOnlyRedisHasAreUnderstood) {
+  EXPECT_EQ(Try("repl-diskless-load", "flushdb"), "ok: flush-before-load");
+  EXPECT_EQ(Try("repl-rdb-channel", "yes"), "ok: no");
+  EXPECT_EQ(Try("cluster-slot-stats-enabled", "cpu|NET"), "ok: yes");
+  EXPECT_EQ(Try("cluster-slot-stats-enabled", "no"), "ok: no");
+  EXPECT_EQ(Try("cluster-slot-stats-enabled", "cpu|disk"),
+            "error: argument(s) must be one of the following: no, yes, cpu, net, mem");
 }
 
 // CONFIG GET tells the truth whatever was set.

@@ -315,6 +315,29 @@ absl::Status SetHz(DirectiveWords words, bool append, Config* config) {
   return absl::OkStatus();
 }
 
+// cluster-slot-stats-enabled yes|no. Redis 8.8 also takes a list of the statistics that are wanted;
+// any such list turns all of them on here.
+
+std::string GetSlotStats(const Config& config) {
+  return config.cluster_slot_stats_enabled ? "yes" : "no";
+}
+
+absl::Status SetSlotStats(DirectiveWords words, bool append, Config* config) {
+  constexpr std::string_view kOn[] = {"yes", "cpu", "net", "mem"};
+  constexpr std::string_view kUsage =
+      "argument(s) must be one of the following: no, yes, cpu, net, mem";
+  if (words.empty()) return Bad(kUsage);
+  bool on = false;
+  for (const std::string_view word : words) {
+    if (EqualsIgnoreCase(word, "no")) continue;
+    const auto is_word = [&](std::string_view name) { return EqualsIgnoreCase(name, word); };
+    if (std::none_of(std::begin(kOn), std::end(kOn), is_word)) return Bad(kUsage);
+    on = true;
+  }
+  config->cluster_slot_stats_enabled = on;
+  return absl::OkStatus();
+}
+
 // user <name> <rule> ..., loadmodule <path> <arg> ..., rename-command <from> <to>
 
 std::string GetNothing(const Config& config) { return ""; }

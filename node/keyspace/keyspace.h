@@ -27,7 +27,7 @@ class Keyspace {
   struct Options {
     int databases = 16;
     bool cluster = false;    // A table per slot.
-    uint64_t hash_seed = 0;  // Random per process.
+    uint64_t hash_seed = 0;  // Random per process, unless `hash-seed` is set.
   };
 
   explicit Keyspace(const Options& options);

@@ -349,6 +349,7 @@ bool Connection::HoldsTooMuch() {
 
 void Connection::ProtocolError() {
   ++server_.engine().stats.protocol_errors;
+  server_.NoteProtocolError(client_, parser_.error_text(), parser_.rejected());
   CloseWith(parser_.error_text());
 }
 

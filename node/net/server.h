@@ -60,6 +60,14 @@ class Server : private ReadySockets::Turns {
   void NoteTlsFailure(const Client& client, const std::string& why) const {
     if (on_tls_failure_) on_tls_failure_(client, why);
   }
+  // Called before a client is closed for a malformed request. `input` begins at the fault.
+  using OnProtocolError =
+      std::function<void(const Client& client, std::string_view error, std::string_view input)>;
+  void set_on_protocol_error(OnProtocolError call) { on_protocol_error_ = std::move(call); }
+  void NoteProtocolError(const Client& client, std::string_view error,
+                         std::string_view input) const {
+    if (on_protocol_error_) on_protocol_error_(client, error, input);
+  }
   // Told when both sides of a client's connection have come to terms, before its first request.
   using OnTlsOpen = std::function<void(Client& client, const TlsSession& session)>;
   void set_on_tls_open(OnTlsOpen told) { on_tls_open_ = std::move(told); }
@@ -133,6 +141,7 @@ class Server : private ReadySockets::Turns {
   std::function<bool()> before_replies_;
   bool writes_are_kept_ = true;
   OnTlsFailure on_tls_failure_;
+  OnProtocolError on_protocol_error_;
   OnTlsOpen on_tls_open_;
   std::vector<std::unique_ptr<Listener>> listeners_;
   absl::flat_hash_map<uint64_t, std::shared_ptr<Connection>> connections_;

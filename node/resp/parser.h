@@ -127,6 +127,9 @@ class RequestParser {
   size_t memory_bytes() const;
   // Those of them that are not yet parsed.
   size_t unparsed_bytes() const { return buffer_.size() - pos_ + big_filled_; }
+  // After an error: the buffered bytes from the offending line or argument on. Valid until the
+  // next read.
+  std::string_view rejected() const { return buffer_.view().substr(pos_); }
   // Stream position: bytes given out as requests so far.
   uint64_t consumed_bytes() const { return consumed_; }
   // Lines that held nothing (a replica's keep-alive newlines).

@@ -4,6 +4,11 @@ package(default_visibility = [
 ])
 
 cc_library(
+    name = "certificates",
+    hdrs = ["certificates.h"],
+)
+
+cc_library(
     name = "tls",
     srcs = [
         "peer_names.cc",
@@ -12,6 +17,7 @@ cc_library(
     ],
     hdrs = ["tls.h"],
     deps = [
+        ":certificates",
         "//node/config",
         "//slots:check",
         "//slots:strings",

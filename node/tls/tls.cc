@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <array>
+#include <ctime>
 #include <utility>
 #include <vector>
 
@@ -138,6 +139,32 @@ int VerificationOf(TlsAuthClients auth) {
   return SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT;
 }
 
+std::optional<Certificate> Describe(const X509* certificate) {
+  std::tm expiry{};
+  if (certificate == nullptr || ASN1_TIME_to_tm(X509_get0_notAfter(certificate), &expiry) != 1) {
+    return std::nullopt;
+  }
+  const std::unique_ptr<BIGNUM, void (*)(BIGNUM*)> serial(
+      ASN1_INTEGER_to_BN(X509_get0_serialNumber(certificate), nullptr), &BN_free);
+  char* digits = serial == nullptr ? nullptr : BN_bn2hex(serial.get());
+  if (digits == nullptr) return std::nullopt;
+  Certificate described{.serial = digits, .expires_s = timegm(&expiry)};
+  OPENSSL_free(digits);
+  return described;
+}
+
+// OpenSSL reads tls-ca-cert-dir on demand, so a new context's store holds the file's only.
+std::optional<Certificate> FirstAuthorityToExpire(const SSL_CTX* context) {
+  const STACK_OF(X509_OBJECT)* objects = X509_STORE_get0_objects(SSL_CTX_get_cert_store(context));
+  std::optional<Certificate> first;
+  for (int i = 0; i < sk_X509_OBJECT_num(objects); ++i) {
+    std::optional<Certificate> one =
+        Describe(X509_OBJECT_get0_X509(sk_X509_OBJECT_value(objects, i)));
+    if (one && (!first || one->expires_s < first->expires_s)) first = std::move(one);
+  }
+  return first;
+}
+
 }  // namespace
 
 std::string DescribeTlsFiles(const Config& config) {
@@ -213,6 +240,7 @@ absl::Status Tls::Apply(const Config& config) {
   if (config.tls_port == 0 && !config.tls_replication && !config.tls_cluster) {
     accepts_ = nullptr;
     connects_ = nullptr;
+    certificates_ = {};
     return absl::OkStatus();
   }
   const Identity server = {"tls-cert-file", config.tls_cert_file, "tls-key-file",
@@ -222,14 +250,15 @@ absl::Status Tls::Apply(const Config& config) {
   if (status.ok()) status = SetDhParameters(accepts.get(), config.tls_dh_params_file);
   // One certificate may do for both.
   Context connects;
-  if (status.ok()) {
-    const bool own = !config.tls_client_cert_file.empty();
-    status = MakeContext(config, own ? ClientIdentity(config) : server, &connects);
-  }
+  const bool own = !config.tls_client_cert_file.empty();
+  if (status.ok()) status = MakeContext(config, own ? ClientIdentity(config) : server, &connects);
   if (!status.ok()) return status;
   SetSessions(accepts.get(), config);
   SSL_CTX_set_verify(accepts.get(), VerificationOf(config.tls_auth_clients), nullptr);
   SSL_CTX_set_verify(connects.get(), SSL_VERIFY_PEER, nullptr);
+  certificates_ = {.server = Describe(SSL_CTX_get0_certificate(accepts.get())),
+                   .client = Describe(own ? SSL_CTX_get0_certificate(connects.get()) : nullptr),
+                   .authority = FirstAuthorityToExpire(accepts.get())};
   accepts_ = std::move(accepts);
   connects_ = std::move(connects);
   return absl::OkStatus();

@@ -17,6 +17,7 @@
 #include "absl/status/status.h"
 #include "absl/types/span.h"
 #include "node/config/config.h"
+#include "node/tls/certificates.h"
 
 namespace slotmesh::node {
 
@@ -85,6 +86,8 @@ class Tls {
   // Null unless Apply() has found something to be encrypted.
   std::unique_ptr<TlsSession> Accept() const;
   std::unique_ptr<TlsSession> Connect() const;
+  // As of the last successful Apply(). The reference stays valid as long as this object.
+  const Certificates& certificates() const { return certificates_; }
 
  private:
   struct Free {
@@ -99,6 +102,7 @@ class Tls {
 
   Context accepts_;
   Context connects_;
+  Certificates certificates_;
 };
 
 }  // namespace slotmesh::node

@@ -1,0 +1,16 @@
+// Writes to the log why the server refused or closed a client's connection.
+#ifndef SLOTMESH_NODE_APP_CONNECTION_LOG_H_
+#define SLOTMESH_NODE_APP_CONNECTION_LOG_H_
+
+#include "node/net/server.h"
+#include "node/stats/log.h"
+
+namespace slotmesh::node {
+
+// Covers failed TLS handshakes, HTTP requests and malformed requests. `log` must outlive `server`.
+// Engine thread only.
+void LogConnectionFaults(Server& server, Log& log);
+
+}  // namespace slotmesh::node
+
+#endif  // SLOTMESH_NODE_APP_CONNECTION_LOG_H_
