@@ -455,6 +455,7 @@ cc_library(
     ],
     hdrs = ["node.h"],
     deps = [
+        ":bus_access",
         ":certificate_login",
         ":connection_log",
         ":cluster_part",

@@ -50,16 +50,40 @@ std::unique_ptr<bus::Authenticator> ProverOf(const std::string& hash,
   return bus::Authenticator::CreateForCaller({.secret = hash}, sources).value_or(nullptr);
 }
 
+// A bus needs one address only, so it skips the optional ones ("-::1") that it does not announce.
+std::vector<std::string_view> BusAddresses(const Config& config) {
+  std::vector<std::string_view> addresses;
+  for (const std::string_view address : config.cluster_bind) {
+    if (!address.starts_with('-')) {
+      addresses.push_back(address);
+    } else if (address.substr(1) == config.cluster_announce_ip) {
+      addresses.push_back(address.substr(1));
+    }
+  }
+  return addresses;
+}
+
 }  // namespace
 
 std::vector<std::string> BusBinds(const Config& config, uint16_t port) {
   std::vector<std::string> binds;
-  for (const std::string& address : config.cluster_bind) {
-    if (address.starts_with('-')) continue;  // Optional ones: a bus needs one address only.
+  for (const std::string_view address : BusAddresses(config)) {
     const bool v6 = address.find(':') != std::string::npos;
     binds.push_back(v6 ? StrCat("[", address, "]:", port) : StrCat(address, ":", port));
   }
   return binds;
+}
+
+std::string WarningOfUnreachableBus(const Config& config) {
+  const std::string& announced = config.cluster_announce_ip;
+  if (announced.empty()) return "";
+  for (const std::string_view address : BusAddresses(config)) {
+    const bool loopback = address.starts_with("127.") || address == "::1";
+    if (!loopback || address == announced) return "";
+  }
+  return StrCat("Other nodes will look for the cluster bus at ", announced,
+                " (cluster-announce-ip), but it listens on loopback only. Set cluster-bind; the "
+                "directive bind does not apply to the bus.");
 }
 
 absl::StatusOr<bus::SecurityOptions> BusSecurity(const Config& config) {

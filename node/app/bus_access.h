@@ -25,6 +25,8 @@ inline constexpr size_t kPasswordProofsMax = 8;
 
 // "ip:port" of the addresses that the bus listens on.
 std::vector<std::string> BusBinds(const Config& config, uint16_t port);
+// Empty unless the node announces an address at which its bus cannot be listening.
+std::string WarningOfUnreachableBus(const Config& config);
 
 // INVALID_ARGUMENT if the key of the certificate cannot be used.
 absl::StatusOr<bus::SecurityOptions> BusSecurity(const Config& config);

@@ -118,5 +118,21 @@ TEST(BusSecurity, ComesFromTheSettings) {
   EXPECT_THAT(BusBinds(config, 17000), ElementsAre("127.0.0.1:17000", "[::1]:17000"));
 }
 
+TEST(BusBinds, IncludeAnOptionalAddressThatIsAnnounced) {
+  Config config;
+  config.cluster_announce_ip = "::1";
+  EXPECT_THAT(BusBinds(config, 17000), ElementsAre("127.0.0.1:17000", "[::1]:17000"));
+  EXPECT_EQ(WarningOfUnreachableBus(config), "");
+}
+
+TEST(BusBinds, OnLoopbackAloneAreWarnedOfWhenAnotherAddressIsAnnounced) {
+  Config config;
+  EXPECT_EQ(WarningOfUnreachableBus(config), "");
+  config.cluster_announce_ip = "192.0.2.1";
+  EXPECT_THAT(WarningOfUnreachableBus(config), testing::HasSubstr("Set cluster-bind"));
+  config.cluster_bind = {"10.0.0.1"};  // Behind address translation.
+  EXPECT_EQ(WarningOfUnreachableBus(config), "");
+}
+
 }  // namespace
 }  // namespace slotmesh::node

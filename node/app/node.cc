@@ -8,6 +8,7 @@
 
 #include "admin/page.h"
 #include "boost/asio/post.hpp"
+#include "node/app/bus_access.h"
 #include "node/app/certificate_login.h"
 #include "node/app/connection_log.h"
 #include "node/app/cpu_list.h"
@@ -160,6 +161,8 @@ absl::Status Node::Parts::StartCluster() {
            }});
   if (!started.ok()) return started.status();
   cluster = *std::move(started);
+  const std::string unreachable = WarningOfUnreachableBus(config());
+  if (!unreachable.empty()) log.Warning(unreachable);
   absl::StatusOr<std::unique_ptr<FileClaims>> claimed = FileClaims::Make(config());
   if (!claimed.ok()) return claimed.status();
   file_claims = *std::move(claimed);
