@@ -116,6 +116,19 @@ class MigrateSlotsTest(ClusterTest):
                 self.assertEqual(self.source.call("DBSIZE"), 0)
             self.flush()
 
+    def test_a_move_that_does_not_fit_into_the_targets_maxmemory_fails(self):
+        self.addCleanup(self.flush)
+        self.addCleanup(self.target.call, "CONFIG", "SET", "maxmemory", 0)
+        tag = tag_of_each_slot()[self.first]
+        with self.source.connect() as connection:
+            connection.pipeline([("SET", f"{{{tag}}}{i}", "x" * 100_000) for i in range(600)])
+        used = int(self.target.info("memory")["used_memory"])
+        self.target.call("CONFIG", "SET", "maxmemory", used + 10_000_000)
+        self.assertEqual(self.migrate(), "OK")
+        wait_until(self.is_over, 30, "the migration has ended")
+        self.assertIn("maxmemory", migrations(self.source)[0]["message"])
+        self.assertEqual(self.source.call("CLUSTER", "COUNTKEYSINSLOT", self.first), 600)
+
     def is_over(self):
         ended = ("success", "failed", "cancelled")
         return all(row["state"] in ended for row in migrations(self.source))

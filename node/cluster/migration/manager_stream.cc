@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "node/cluster/migration/manager_moves.h"
+#include "node/command/memory_limit.h"
 #include "node/command/server_observer.h"
 #include "node/keyspace/entry_codec.h"
 #include "slots/key_spec.h"
@@ -12,6 +13,12 @@ namespace slotmesh::node {
 namespace {
 
 constexpr int64_t kNanosPerMicro = 1000;
+
+// Evicts as a client's write would. True if the node is over maxmemory all the same.
+bool IsFull(Engine& engine) {
+  return engine.memory_limit != nullptr &&
+         engine.memory_limit->Enforce() == MemoryLimit::State::kFull;
+}
 
 }  // namespace
 
@@ -335,11 +342,16 @@ bool MigrationManager::StepImport(Import& moving, absl::FunctionRef<bool()> out_
   }
   // Tick, and news of what is kept, come back to it.
   if (!moving.machine.has_work() || IsAheadOfCopies(moving)) return false;
+  MigrationTarget::Output out;
+  if (IsFull(parts_.engine)) {
+    moving.machine.GiveUp(Now(), "OOM the target has reached its maxmemory", &out);
+    Perform(moving, out);
+    return false;
+  }
   if (moving.staging == nullptr) {
     moving.staging =
         std::make_unique<Staging>(parts_.engine, moving.machine.plan().slots, parts_.reclaimer);
   }
-  MigrationTarget::Output out;
   moving.machine.Apply(Now(), *moving.staging, out_of_time, &out);
   Perform(moving, out);
   return moving.machine.has_work() || moving.machine.phase() == MigrationTarget::Phase::kStoring;
