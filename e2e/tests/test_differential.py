@@ -48,9 +48,14 @@ class DifferentialTest(E2eTest):
             self.needs_valkey()
         tester = Tester(self.pair, self.exceptions, family, SEED)
         tester.run(COMMANDS)
-        self.assertEqual("\n\n".join(tester.reports.values()), "")
+        self.assert_none(tester.reports.values())
         self.assertGreater(tester.compared, tester.sent / 5, "most sequences end early")
         self.assertLess(tester.errors, 0.7 * tester.compared, "the generator mostly makes errors")
+
+    def assert_none(self, reports):
+        """Fails with the whole text of the reports; assertEqual would cut a long one."""
+        if reports:
+            self.fail("\n\n".join(reports))
 
     def needs_valkey(self):
         if self.pair.name == "redis-server":
@@ -59,7 +64,7 @@ class DifferentialTest(E2eTest):
     def test_several_clients_at_once(self):
         self.needs_valkey()
         reports = crowd.Crowd(self.pair, self.exceptions).run(SEED, CROWDS)
-        self.assertEqual("\n\n".join(reports.values()), "")
+        self.assert_none(reports.values())
 
     def test_more_arguments_than_a_mebi(self):
         members = [b"%d" % number for number in range((1 << 20) + 24)]
@@ -80,7 +85,7 @@ class DifferentialTest(E2eTest):
             if not self.exceptions.same([b"REQUEST", request], theirs, ours):
                 differences.append(f"{request!r}\n    {theirs!r}\n    {ours!r}")
             self.pair.clean()  # What one of both has run is not to make further differences.
-        self.assertEqual("\n".join(differences[:20]), "")
+        self.assert_none(differences[:20])
 
     def test_scan_gives_every_key_that_stays(self):
         """Orders differ, so what counts is the set over a whole scan."""
