@@ -68,6 +68,16 @@ TEST_F(AclUsersTest, FilesOfPeersAndEditorsAreRead) {
   EXPECT_THAT(ErrorOf("\xff\xfeu"), HasSubstr("users.acl: The file is encoded as UTF-16"));
 }
 
+TEST_F(AclUsersTest, OnlyTheSavedFormOfAnEmptyNameGivesOne) {
+  const absl::StatusOr<std::vector<AclUser>> read =
+      ReadUsers("user \t a on\nuser  b on\nuser  on +get\n", "f", environment_);
+  ASSERT_TRUE(read.ok()) << read.status();
+  std::vector<std::string> names;
+  for (const AclUser& user : *read) names.push_back(user.name());
+  EXPECT_THAT(names, testing::ElementsAre("a", "b", ""));
+  EXPECT_TRUE(read->back().enabled());
+}
+
 TEST_F(AclUsersTest, AllThatIsWrongWithAFileIsTold) {
   EXPECT_EQ(ErrorOf("\n  \r\nuser a on\n"), "");
   const std::string error = ErrorOf(

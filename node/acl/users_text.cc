@@ -20,7 +20,8 @@ std::vector<std::string_view> WordsOf(std::string_view line) {
   std::vector<std::string_view> words;
   while (!line.empty()) {
     const size_t end = std::min(line.find(' '), line.size());
-    if (end > 0) words.push_back(ToStd(absl::StripAsciiWhitespace(ToAbsl(line.substr(0, end)))));
+    const std::string_view word = ToStd(absl::StripAsciiWhitespace(ToAbsl(line.substr(0, end))));
+    if (!word.empty()) words.push_back(word);
     line.remove_prefix(std::min(end + 1, line.size()));
   }
   return words;
@@ -44,8 +45,12 @@ class Reader {
 };
 
 void Reader::ReadLine(std::string_view line, size_t number) {
-  const std::vector<std::string_view> words = WordsOf(line);
+  std::vector<std::string_view> words = WordsOf(line);
   if (words.empty() || words[0].starts_with('#')) return;
+  // ACL SAVE writes a user whose name is empty this way. Elsewhere two spaces count as one.
+  if (line.starts_with("user  on ") || line.starts_with("user  off ")) {
+    words.insert(words.begin() + 1, "");
+  }
   const std::string place = StrCat(file_, ":", number);
   if (words[0] != "user" || words.size() < 2) {
     errors += StrCat(place, " should start with user keyword followed by the username. ");

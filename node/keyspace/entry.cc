@@ -28,8 +28,8 @@ std::optional<int64_t> ParseCanonicalInt(std::string_view text) {
   constexpr size_t kLongest = 20;  // "-9223372036854775808"
   if (text.empty() || text.size() > kLongest) return std::nullopt;
   const bool negative = text[0] == '-';
-  const char first = text[negative ? 1 : 0];  // text[1] of "-" is checked below.
   if (negative && text.size() == 1) return std::nullopt;
+  const char first = text[negative ? 1 : 0];
   if (first < '0' || first > '9' || (first == '0' && text.size() > 1)) return std::nullopt;
   int64_t value = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);

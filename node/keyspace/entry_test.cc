@@ -54,6 +54,12 @@ TEST(Entry, IntegersAreTheirCanonicalTextOnly) {
   }
 }
 
+// A value can be the last byte of a mapped file.
+TEST(Entry, NothingIsReadBehindALoneMinus) {
+  const auto minus = std::make_unique<char>('-');  // AddressSanitizer guards its end.
+  EXPECT_FALSE(ParseCanonicalInt({minus.get(), 1}).has_value());
+}
+
 TEST(Entry, EncodingsAreThoseThatClientsKnow) {
   const auto encoding = [](std::string_view value) {
     return EntryPtr(Entry::NewString("k", value, kNoExpiry))->encoding();
