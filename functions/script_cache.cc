@@ -32,7 +32,7 @@ absl::StatusOr<Script*> ScriptCache::Load(std::string_view text, bool pin) {
     if (!head.ok()) return head.status();
     ScriptEngine* engine = FindEngine(head->engine, engines_);
     if (engine == nullptr) {
-      return absl::NotFoundError(StrCat("Unexpected engine in script shebang: #!", head->engine));
+      return absl::NotFoundError(StrCat("Could not find scripting engine '", head->engine, "'"));
     }
     absl::StatusOr<Callable> code = engine->Compile(head->body);
     if (!code.ok()) return code.status();

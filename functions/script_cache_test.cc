@@ -64,7 +64,7 @@ TEST_F(ScriptCacheTest, FirstLineSaysWhichEngineCompiles) {
   LoadScript("#!other\nf", false);
   EXPECT_EQ(other_.alive(), 1u);
   EXPECT_EQ(engine_.alive(), 0u);
-  EXPECT_EQ(LoadScript("#!js\nf", false), "Unexpected engine in script shebang: #!js");
+  EXPECT_EQ(LoadScript("#!js\nf", false), "Could not find scripting engine 'js'");
 }
 
 TEST_F(ScriptCacheTest, AnEnginesScriptsGoWithIt) {

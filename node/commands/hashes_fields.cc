@@ -30,12 +30,10 @@ struct FieldOptions {
 
 // One word that stands alone. False if it is none, or contradicts another.
 bool ParseFlag(std::string_view word, bool setting, FieldOptions* options) {
-  const bool has_time = options->expiry || options->persist || options->keep_ttl;
   if (!setting) {
-    if (!EqualsIgnoreCase(word, "PERSIST") || has_time) return false;
-    return options->persist = true;
+    return EqualsIgnoreCase(word, "PERSIST") && !options->expiry && (options->persist = true);
   }
-  if (EqualsIgnoreCase(word, "KEEPTTL")) return !has_time && (options->keep_ttl = true);
+  if (EqualsIgnoreCase(word, "KEEPTTL")) return !options->expiry && (options->keep_ttl = true);
   if (EqualsIgnoreCase(word, "NX")) return !options->key_present && (options->key_absent = true);
   if (EqualsIgnoreCase(word, "XX")) return !options->key_absent && (options->key_present = true);
   if (EqualsIgnoreCase(word, "FNX")) {
