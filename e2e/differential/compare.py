@@ -1,6 +1,7 @@
 """Whether two replies are the same: byte by byte, but for the exceptions of exceptions.txt."""
 
 import fnmatch
+import itertools
 import os
 import re
 
@@ -16,6 +17,9 @@ _SECONDS_APART = 3
 _MILLISECONDS_APART = 3000
 # Where an error comes from; Valkey 9.1 leaves out the name of the script.
 _ERROR_TEXT = re.compile(rb"^(-\w+) [^\r\n]*", re.MULTILINE)
+_BEHIND_ZERO = re.compile(rb"^([-+][^\0\r\n]*)\0[^\r\n]*", re.MULTILINE)
+_SEVENTEEN_DIGITS = re.compile(rb",?-?[0.]*[1-9](\.?\d){16}")
+_COMPACT = (b"$9\r\nhashtable\r\n", b"$8\r\nlistpack\r\n")
 _IN_SCRIPT = re.compile(rb" script: (?:\w+, )?on @user_(script|function):")
 
 
@@ -63,11 +67,16 @@ class Exceptions:
             left, right = _without_names(left), _without_names(right)
             if left == right:
                 return True
+        # The peers cut a status or an error at a zero byte.
+        if left == _BEHIND_ZERO.sub(rb"\1", right):
+            return True
         if self.holds("numbers", command):
             left, right = _with_equal_numbers(left, right)
         if self.holds("wording", command):
             left, right = (_ERROR_TEXT.sub(rb"\1", one) for one in (left, right))
         if self.holds("form", command):
+            if left.replace(*_COMPACT) == right:
+                return True
             left, right = (_FORMS.sub(_form, one) for one in (left, right))
         return same(self.rule(command), left, right)
 
@@ -83,8 +92,13 @@ class Exceptions:
         return all(self.same(*one) for one in zip(commands, *parts))
 
     def events(self, events):
-        """Those of a list of events (channel, text) that count."""
-        return [event for event in events if not self.holds("event", event)]
+        """Those of a list of events (channel, text) that count.
+
+        Runs of misses are sorted, because SORT looks weights up in the order of a hash table.
+        """
+        counted = (event for event in events if not self.holds("event", event))
+        runs = itertools.groupby(counted, lambda event: b"keymiss" in b" ".join(event))
+        return [event for misses, run in runs for event in (sorted(run) if misses else run)]
 
 
 def _form(match):
@@ -147,8 +161,11 @@ def _with_equal_numbers(left, right):
 
 
 def _equal_number(a, b):
+    """Whether the peer's `a` is a number of 17 digits or more that our `b`, no longer, equals."""
     if a == b or (a[:1] == b[:1] == b"$"):
         return True
+    if not _SEVENTEEN_DIGITS.match(a) or len(b) > len(a):
+        return False
     try:
         return float(a.lstrip(b",")) == float(b.lstrip(b","))
     except ValueError:

@@ -171,6 +171,8 @@ class Tester:
         self._family = family
         self._seed = seed
         self.reports = {}
+        # Differences that a second play did not show, such as a key that expired in between.
+        self.unrepeated = []
         self.sent = 0
         self.compared = self.errors = 0  # Of the first time that each sequence was played.
 
@@ -206,11 +208,11 @@ class Tester:
             again = player.play(sequence, fewer)
             return again is not None and again.kind == found.kind
 
-        if fails(commands):
-            commands = with_fewer_words(smallest(commands, fails), fails)
-            found = player.play(sequence, commands) or found
-        else:
-            name += " (once)"
+        if not fails(commands):
+            self.unrepeated.append(self._report(f"{name} (once)", sequence, commands, found))
+            return
+        commands = with_fewer_words(smallest(commands, fails), fails)
+        found = player.play(sequence, commands) or found
         self.reports[found.kind] = self._report(name, sequence, commands, found)
 
     def _report(self, name, sequence, commands, found):

@@ -100,5 +100,7 @@ def _send(connection, data):
 def _read(connection):
     try:
         return connection.read_raw()
+    except ConnectionError:
+        return b"?closed"  # The exception's text names the port, which differs.
     except (OSError, ValueError) as error:
         return b"?" + repr(error).encode()

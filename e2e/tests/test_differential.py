@@ -18,6 +18,7 @@ from harness.suite import E2eTest, cases, expand_cases, slotmesh_only
 COMMANDS = int(os.environ.get("SLOTMESH_COMMANDS") or rounds(500, nightly=40_000))
 CROWDS = rounds(10, nightly=1000)
 REQUESTS = rounds(1000, nightly=100_000)
+COMMANDS_PER_RACE = 25_000  # Short expiries race with the two servers; that often is normal.
 SEED = os.environ.get("SLOTMESH_SEED", "1")
 
 
@@ -49,6 +50,8 @@ class DifferentialTest(E2eTest):
         tester = Tester(self.pair, self.exceptions, family, SEED)
         tester.run(COMMANDS)
         self.assert_none(tester.reports.values())
+        if len(tester.unrepeated) > 2 + tester.sent // COMMANDS_PER_RACE:
+            self.assert_none(tester.unrepeated)
         self.assertGreater(tester.compared, tester.sent / 5, "most sequences end early")
         self.assertLess(tester.errors, 0.7 * tester.compared, "the generator mostly makes errors")
 
