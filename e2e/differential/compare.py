@@ -161,7 +161,7 @@ def _with_equal_numbers(left, right):
 
 
 def _equal_number(a, b):
-    """Whether the peer's `a` is a number of 17 digits or more that our `b`, no longer, equals."""
+    """Whether our `b` has the value of the peer's `a`, which takes 17 digits or more."""
     if a == b or (a[:1] == b[:1] == b"$"):
         return True
     if not _SEVENTEEN_DIGITS.match(a) or len(b) > len(a):
