@@ -212,7 +212,7 @@ def collect(settings: Settings, folder: str, stack, known: set[str]) -> set[str]
 
     def complete():
         found.update(_shown(nodes))
-        return known <= found
+        return not missing(known, found)
 
     try:
         wait_until(complete, _SHOWS_SECONDS, "everything is there")
