@@ -5,21 +5,6 @@
 namespace slotmesh::slots {
 namespace {
 
-// Calls f(word index, mask) for each word that the range touches.
-template <typename F>
-void ForEachMask(Slot first, Slot last, F f) {
-  CHECK_LE(first, last);
-  CHECK_LT(last, kSlotCount);
-  const int first_word = first / 64;
-  const int last_word = last / 64;
-  for (int w = first_word; w <= last_word; ++w) {
-    uint64_t mask = ~uint64_t{0};
-    if (w == first_word) mask &= ~uint64_t{0} << (first % 64);
-    if (w == last_word) mask &= ~uint64_t{0} >> (63 - last % 64);
-    f(w, mask);
-  }
-}
-
 // Takes a decimal slot without sign or leading zeros off the front of *text.
 std::optional<Slot> TakeSlot(std::string_view* text) {
   int value = 0;
@@ -67,11 +52,16 @@ std::optional<SlotSet> SlotSet::Parse(std::string_view text) {
 }
 
 void SlotSet::AddRange(Slot first, Slot last) {
-  ForEachMask(first, last, [this](int w, uint64_t mask) { words_[w] |= mask; });
-}
-
-void SlotSet::RemoveRange(Slot first, Slot last) {
-  ForEachMask(first, last, [this](int w, uint64_t mask) { words_[w] &= ~mask; });
+  CHECK_LE(first, last);
+  CHECK_LT(last, kSlotCount);
+  const int first_word = first / 64;
+  const int last_word = last / 64;
+  for (int w = first_word; w <= last_word; ++w) {
+    uint64_t mask = ~uint64_t{0};
+    if (w == first_word) mask &= ~uint64_t{0} << (first % 64);
+    if (w == last_word) mask &= ~uint64_t{0} >> (63 - last % 64);
+    words_[w] |= mask;
+  }
 }
 
 int SlotSet::count() const {

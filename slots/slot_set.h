@@ -47,8 +47,7 @@ class SlotSet {
     CHECK_LT(slot, kSlotCount);
     return (words_[slot / 64] & Bit(slot)) != 0;
   }
-  void AddRange(Slot first, Slot last);     // REQUIRES: first <= last.
-  void RemoveRange(Slot first, Slot last);  // REQUIRES: first <= last.
+  void AddRange(Slot first, Slot last);  // REQUIRES: first <= last.
   void Clear() { words_.fill(0); }
 
   int count() const;

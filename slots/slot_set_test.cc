@@ -54,9 +54,7 @@ TEST(SlotSet, RangesAtWordBorders) {
       ASSERT_EQ(set.count(), last - first + 1) << first << "-" << last;
       ASSERT_EQ(set.Ranges().size(), 1u);
       ASSERT_EQ(set.Ranges()[0], (SlotRange{static_cast<Slot>(first), static_cast<Slot>(last)}));
-      SlotSet rest = SlotSet::All();
-      rest.RemoveRange(static_cast<Slot>(first), static_cast<Slot>(last));
-      ASSERT_EQ(rest, set.Complement());
+      ASSERT_EQ(SlotSet::All() - set, set.Complement());
     }
   }
 }
@@ -135,7 +133,7 @@ RC_GTEST_PROP(SlotSetProperty, BehavesAsASetUnderRandomChanges, ()) {
         for (int slot = first; slot <= last; ++slot) model.insert(slot);
         break;
       case 3:
-        set.RemoveRange(first, last);
+        set -= SlotSet::Of(first, last);
         for (int slot = first; slot <= last; ++slot) model.erase(slot);
         break;
     }

@@ -191,12 +191,8 @@ class Listpack : public ListpackView {
   ListpackPos Splice(ListpackPos at, uint32_t erase, std::span<const ListpackItem> items);
 
   void Append(const ListpackItem& item) { InsertBefore(end(), item); }
-  void Prepend(const ListpackItem& item) { InsertBefore(bytes_ + kListpackHeaderSize, item); }
   ListpackPos InsertBefore(ListpackPos at, const ListpackItem& item) {
     return Splice(at, 0, {&item, 1});
-  }
-  ListpackPos InsertAfter(ListpackPos at, const ListpackItem& item) {
-    return Splice(at + ElementSize(at), 0, {&item, 1});
   }
   ListpackPos Replace(ListpackPos at, const ListpackItem& item) {
     return Splice(at, 1, {&item, 1});

@@ -64,10 +64,6 @@ class ScoreSet {
   uint64_t Scan(uint64_t cursor, Visit&& visit) const {
     return table_.Scan(cursor, visit);
   }
-  template <typename Visit>
-  void ForEachUnordered(Visit&& visit) const {
-    table_.ForEach(visit);
-  }
 
   // Defragmentation, as HashTable::RelocateSome. The tree's nodes stay.
   bool RelocateSome(uint64_t* next, MemoryMover& mover);

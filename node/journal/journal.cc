@@ -45,7 +45,7 @@ void Journal::set_offset(uint64_t offset) {
 
 void Journal::AppendActive(const Effect& effect) {
   CHECK(!emitting_ && !effect.argv.empty());
-  if (sinks_.empty() && !keep_stream_) return;
+  if (sinks_.empty()) return;
   if (depth_ == 0) {
     Effect alone = effect;
     alone.audience = audience_;
@@ -98,7 +98,7 @@ void Journal::Emit(absl::Span<const Effect> effects) {
   });
   if (!for_all) return EmitApart(effects);
   JournalUnit unit = {.effects = effects, .begin_offset = offset_};
-  if (!resp_sinks_.empty() || keep_stream_) {
+  if (streams()) {
     EncodeUnit(effects);
     if (!relaying_) offset_ += resp_.size();
     unit.resp = resp_;
@@ -127,7 +127,7 @@ void Journal::EmitApart(absl::Span<const Effect> effects) {
 void Journal::EmitTo(Audience audience, absl::Span<const Effect> effects) {
   JournalUnit unit = {.effects = effects, .begin_offset = offset_};
   std::string resp;
-  if (!resp_sinks_.empty() || keep_stream_) {
+  if (streams()) {
     ForceSelect();
     EncodeUnit(effects);
     resp = resp_;

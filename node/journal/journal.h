@@ -8,8 +8,7 @@
 // effect outside a unit is a unit of its own.
 //
 // The offset counts the bytes of that RESP stream, SELECT, MULTI and EXEC included, as PSYNC does.
-// It advances while somebody needs the stream: a sink that wants RESP is attached, or
-// keep_stream(true) was called.
+// It advances only while a sink that wants RESP is subscribed.
 //
 // Engine thread only. Borrows sinks; they unsubscribe before they go. Cost without sinks: one
 // branch in Append (callers can skip building argv with `if (journal.active())`). With sinks: argv
@@ -103,15 +102,11 @@ class Journal {
   // subscribed once.
   void Subscribe(JournalSink& sink);
   void Unsubscribe(JournalSink& sink);
-  // Count the stream's bytes though no sink wants them (a primary whose last replica has left).
-  void keep_stream(bool keep) { keep_stream_ = keep; }
 
-  // Somebody listens: worth building effects for.
-  bool active() const {
-    return (!sinks_.empty() || keep_stream_) && audience_ != Audience::kNobody;
-  }
-  // Somebody wants the RESP stream: files, replicas.
-  bool streams() const { return !resp_sinks_.empty() || keep_stream_; }
+  // True if a sink would receive an effect that is appended now.
+  bool active() const { return !sinks_.empty() && audience_ != Audience::kNobody; }
+  // True if a sink wants the RESP stream, as the append-only file and replicas do.
+  bool streams() const { return !resp_sinks_.empty(); }
   // Who hears of what happens now, for a script that says so. All hear of keys that expire. What
   // files alone hear of counts for no offset.
   void set_audience(Audience audience) { audience_ = audience; }
@@ -179,7 +174,6 @@ class Journal {
 
   std::vector<JournalSink*> sinks_;
   std::vector<JournalSink*> resp_sinks_;
-  bool keep_stream_ = false;
   Audience audience_ = Audience::kAll;
   bool relaying_ = false;
   bool emitting_ = false;

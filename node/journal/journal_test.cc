@@ -187,7 +187,7 @@ TEST_F(JournalTest, SinkThatWantsNoStreamCostsNoOffset) {
   EXPECT_EQ(sink.effects, 1u);
 }
 
-TEST_F(JournalTest, OffsetGoesOnWithoutSinksIfTheStreamIsKept) {
+TEST_F(JournalTest, OffsetAdvancesOnlyWhileASinkIsSubscribed) {
   journal_.Subscribe(sink_);
   journal_.set_offset(1000);
   Append({"A"});
@@ -196,9 +196,6 @@ TEST_F(JournalTest, OffsetGoesOnWithoutSinksIfTheStreamIsKept) {
   journal_.Unsubscribe(sink_);
   Append({"B"});
   EXPECT_EQ(journal_.offset(), before);
-  journal_.keep_stream(true);
-  Append({"C"});
-  EXPECT_EQ(journal_.offset(), before + 11);
 }
 
 TEST_F(JournalTest, ASinkThatJoinsSeesItsDatabaseSelected) {

@@ -4,7 +4,6 @@
 #include <array>
 
 #include "absl/random/uniform_int_distribution.h"
-#include "node/keyspace/errors.h"
 #include "node/types/expiry_note.h"
 #include "slots/check.h"
 #include "slots/ids.h"
@@ -107,26 +106,12 @@ const Entry* Database::FindRead(const HashedKey& key, UnixMillis now, Lookup how
   return ref.entry;
 }
 
-absl::StatusOr<const Entry*> Database::FindReadOf(const HashedKey& key, ValueKind kind,
-                                                  UnixMillis now, Lookup how) {
-  const Entry* entry = FindRead(key, now, how);
-  if (entry != nullptr && entry->kind() != kind) return WrongTypeError();
-  return entry;
-}
-
 EntryRef Database::FindWrite(const HashedKey& key, UnixMillis now) {
   now_ = now;
   EntryRef ref = FindLive(key, now);
   if (!ref) return {};
   SaveBeforeChange(*ref.table, key.hash);
   Touch(*ref, now);
-  return ref;
-}
-
-absl::StatusOr<EntryRef> Database::FindWriteOf(const HashedKey& key, ValueKind kind,
-                                               UnixMillis now) {
-  EntryRef ref = FindWrite(key, now);
-  if (ref && ref->kind() != kind) return WrongTypeError();
   return ref;
 }
 

@@ -66,13 +66,9 @@ class Database {
 
   // Null if absent.
   const Entry* FindRead(const HashedKey& key, UnixMillis now, Lookup how = {});
-  // As FindRead, with WRONGTYPE for a value of another kind. A null pointer if absent.
-  absl::StatusOr<const Entry*> FindReadOf(const HashedKey& key, ValueKind kind, UnixMillis now,
-                                          Lookup how = {});
   // No hit or miss is counted; the access clock is updated. What snapshots need of it is saved, so
   // the entry and its object may be changed until the next call of any other method.
   EntryRef FindWrite(const HashedKey& key, UnixMillis now);
-  absl::StatusOr<EntryRef> FindWriteOf(const HashedKey& key, ValueKind kind, UnixMillis now);
   // Present, whatever its expiry says.
   bool ContainsRaw(const HashedKey& key) const;
   // Null if absent; an expired key is found and stays.

@@ -137,16 +137,10 @@ TEST_P(DatabaseTest, SetThenFind) {
   EXPECT_EQ(db_.TableMemory(), keyspace_.cluster() ? 16384 * 8u : 8u);
 }
 
-TEST_P(DatabaseTest, TypedFindsSayWrongType) {
+TEST_P(DatabaseTest, OverwritingAnObjectWithAStringFreesIt) {
   int alive = 0;
   TestValueType type;
   db_.Insert(Key("list"), Entry::NewObject("list", new TestObject(type, alive), kNoExpiry), kNow);
-  const auto read = db_.FindReadOf(Key("list"), ValueKind::kString, kNow);
-  EXPECT_EQ(read.status().message(),
-            "WRONGTYPE Operation against a key holding the wrong kind of value");
-  EXPECT_FALSE(db_.FindWriteOf(Key("list"), ValueKind::kString, kNow).ok());
-  EXPECT_TRUE(db_.FindWriteOf(Key("list"), ValueKind::kList, kNow).ok());
-  EXPECT_EQ(*db_.FindReadOf(Key("absent"), ValueKind::kString, kNow), nullptr);
   Set("list", "now a string");
   EXPECT_EQ(alive, 0);
 }

@@ -15,7 +15,6 @@
 #include <vector>
 
 #include "node/keyspace/database.h"
-#include "node/keyspace/errors.h"
 #include "node/keyspace/hashed_key.h"
 #include "node/keyspace/observer.h"
 #include "node/keyspace/shared_state.h"

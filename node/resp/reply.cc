@@ -123,11 +123,6 @@ void Reply::BulkInt(int64_t value) {
   Bulk({text, FormatInt64(value, text)});
 }
 
-void Reply::BulkLongDouble(long double value) {
-  char text[kLongDoubleTextMax];
-  Bulk({text, FormatLongDouble(value, text)});
-}
-
 void Reply::Null() { out_->Append(resp3() ? "_\r\n" : "$-1\r\n"); }
 void Reply::NullArray() { out_->Append(resp3() ? "_\r\n" : "*-1\r\n"); }
 void Reply::Array(size_t n) { Header('*', static_cast<int64_t>(n)); }
@@ -204,7 +199,6 @@ Reply::Deferred Reply::Defer(char kind) {
 Reply::Deferred Reply::DeferArray() { return Defer('*'); }
 Reply::Deferred Reply::DeferMap() { return Defer('%'); }
 Reply::Deferred Reply::DeferSet() { return Defer(resp3() ? '~' : '*'); }
-Reply::Deferred Reply::DeferPush() { return Defer(resp3() ? '>' : '*'); }
 Reply::Deferred Reply::DeferAttribute() { return Defer('|'); }
 
 void Reply::Finish(Deferred deferred, size_t n) {

@@ -54,8 +54,7 @@ class Reply {
   void BulkOwned(std::string&& bytes);
   void BulkOwned(OwnedBytes&& bytes);
   void BulkShared(std::shared_ptr<const void> owner, std::string_view bytes);
-  void BulkInt(int64_t value);             // Its decimal text.
-  void BulkLongDouble(long double value);  // As INCRBYFLOAT writes: %.17Lf, trailing zeros cut.
+  void BulkInt(int64_t value);  // Its decimal text.
 
   void Null();       // $-1 | _
   void NullArray();  // *-1 | _
@@ -87,7 +86,6 @@ class Reply {
   Deferred DeferArray();
   Deferred DeferMap();
   Deferred DeferSet();
-  Deferred DeferPush();
   Deferred DeferAttribute();  // REQUIRES: resp3().
   void Finish(Deferred deferred, size_t n);
 

@@ -37,8 +37,6 @@ TEST(ReplyTest, OneCallServesBothProtocols) {
       {"bulk", [](Reply& r) { r.Bulk("a\r\n"); }, "$3\r\na\r\n\r\n", "$3\r\na\r\n\r\n"},
       {"empty bulk", [](Reply& r) { r.Bulk(""); }, "$0\r\n\r\n", "$0\r\n\r\n"},
       {"bulk int", [](Reply& r) { r.BulkInt(-100); }, "$4\r\n-100\r\n", "$4\r\n-100\r\n"},
-      {"bulk long double", [](Reply& r) { r.BulkLongDouble(10.6L); }, "$4\r\n10.6\r\n",
-       "$4\r\n10.6\r\n"},
       {"null", [](Reply& r) { r.Null(); }, "$-1\r\n", "_\r\n"},
       {"null array", [](Reply& r) { r.NullArray(); }, "*-1\r\n", "_\r\n"},
       {"array", [](Reply& r) { r.Array(12); }, "*12\r\n", "*12\r\n"},
@@ -124,9 +122,8 @@ TEST(ReplyTest, DeferredLengthsNestAndMapsCountTwiceInResp2) {
     r.Finish(outer, 1);
     const Reply::Deferred empty = r.DeferArray();
     r.Finish(empty, 0);
-    const Reply::Deferred push = r.DeferPush();
+    r.Push(1);
     r.Ok();
-    r.Finish(push, 1);
   };
   EXPECT_EQ(Written(Protocol::kResp2, write),
             "*2\r\n$1\r\nk\r\n*2\r\n:1\r\n:2\r\n*0\r\n*1\r\n+OK\r\n");
