@@ -101,6 +101,7 @@ cc_library(
         "//node/types:list",
         "//node/types:set",
         "//node/types:stream",
+        "//node/types:value_type",
         "//node/types:zset",
         "//slots:check",
         "//slots:hash_slot",

@@ -16,6 +16,7 @@
 #include "node/types/list.h"
 #include "node/types/set.h"
 #include "node/types/stream.h"
+#include "node/types/value_type.h"
 
 namespace slotmesh::modules {
 namespace {
@@ -60,29 +61,19 @@ int GetDbIdFromModuleKey(RedisModuleKey* key) noexcept {
 
 // --- What it is. ---
 
+static_assert(static_cast<int>(node::ModuleKeyType::kString) == REDISMODULE_KEYTYPE_STRING);
+static_assert(static_cast<int>(node::ModuleKeyType::kList) == REDISMODULE_KEYTYPE_LIST);
+static_assert(static_cast<int>(node::ModuleKeyType::kHash) == REDISMODULE_KEYTYPE_HASH);
+static_assert(static_cast<int>(node::ModuleKeyType::kSet) == REDISMODULE_KEYTYPE_SET);
+static_assert(static_cast<int>(node::ModuleKeyType::kZset) == REDISMODULE_KEYTYPE_ZSET);
+static_assert(static_cast<int>(node::ModuleKeyType::kModule) == REDISMODULE_KEYTYPE_MODULE);
+static_assert(static_cast<int>(node::ModuleKeyType::kStream) == REDISMODULE_KEYTYPE_STREAM);
+static_assert(static_cast<int>(node::ModuleKeyType::kArray) == REDISMODULE_KEYTYPE_ARRAY);
+
 int KeyType(RedisModuleKey* key) noexcept {
   const Entry* entry = key == nullptr ? nullptr : key->Read();
   if (entry == nullptr) return REDISMODULE_KEYTYPE_EMPTY;
-  switch (entry->kind()) {
-    case node::ValueKind::kString:
-      return REDISMODULE_KEYTYPE_STRING;
-    case node::ValueKind::kList:
-      return REDISMODULE_KEYTYPE_LIST;
-    case node::ValueKind::kSet:
-      return REDISMODULE_KEYTYPE_SET;
-    case node::ValueKind::kZset:
-      return REDISMODULE_KEYTYPE_ZSET;
-    case node::ValueKind::kHash:
-      return REDISMODULE_KEYTYPE_HASH;
-    case node::ValueKind::kArray:
-      return REDISMODULE_KEYTYPE_ARRAY;
-    case node::ValueKind::kModule:
-    case node::ValueKind::kVectorSet:  // A module's type in Redis.
-      return REDISMODULE_KEYTYPE_MODULE;
-    case node::ValueKind::kStream:
-      return REDISMODULE_KEYTYPE_STREAM;
-  }
-  return REDISMODULE_KEYTYPE_EMPTY;
+  return static_cast<int>(node::KindRow(entry->kind()).module_key_type);
 }
 
 size_t ValueLength(RedisModuleKey* key) noexcept {

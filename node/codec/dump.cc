@@ -11,6 +11,7 @@ namespace slotmesh::node {
 namespace {
 
 constexpr size_t kChecksumSize = 8;
+constexpr uint16_t kFirstVersionWithKeyMetadata = 14;
 
 uint64_t LittleEndian(std::string_view bytes) {
   uint64_t value = 0;
@@ -21,10 +22,8 @@ uint64_t LittleEndian(std::string_view bytes) {
 }  // namespace
 
 uint16_t DumpVersionOf(RdbType form) {
-  if (form == RdbType::kHash2) return 80;
-  if (form == RdbType::kStreamListpacks5 || form == RdbType::kArray) return 14;
-  if (static_cast<uint8_t>(form) == kRdbMetadataOrSlotImport) return 14;
-  return kRdbVersionWritten;
+  if (static_cast<uint8_t>(form) == kRdbMetadataOrSlotImport) return kFirstVersionWithKeyMetadata;
+  return RdbFormOf(form).dump_version;
 }
 
 void SealDump(std::string* payload) {

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "node/acl/user.h"
+#include "node/codec/rdb_format.h"
 #include "node/commands/expiry_option.h"
 #include "node/commands/generic.h"
 #include "node/commands/generic_handlers.h"
@@ -70,47 +71,6 @@ bool ParseTtl(CommandContext& ctx, std::string_view word, RestoreRequest* reques
   return false;
 }
 
-std::string_view FormOf(RdbType type) {
-  switch (type) {
-    case RdbType::kHashZipmap:
-      return "Zipmap";
-    case RdbType::kStreamListpacks:
-    case RdbType::kStreamListpacks2:
-    case RdbType::kStreamListpacks3:
-    case RdbType::kStreamListpacks4:
-    case RdbType::kStreamListpacks5:
-      return "Stream listpack";
-    case RdbType::kZsetZiplist:
-      return "Zset ziplist";
-    case RdbType::kHashZiplist:
-      return "Hash ziplist";
-    case RdbType::kListZiplist:
-    case RdbType::kListQuicklist:
-      return "Ziplist";
-    case RdbType::kHashListpack:
-    case RdbType::kZsetListpack:
-    case RdbType::kListQuicklist2:
-    case RdbType::kSetListpack:
-    case RdbType::kHashListpackExpiries:
-      return "Listpack";
-    case RdbType::kSetIntset:
-      return "Intset";
-    case RdbType::kString:
-    case RdbType::kList:
-    case RdbType::kSet:
-    case RdbType::kZset:
-    case RdbType::kHash:
-    case RdbType::kZset2:
-    case RdbType::kModulePreGa:
-    case RdbType::kModule2:
-    case RdbType::kHash2:
-    case RdbType::kHashExpiries:
-    case RdbType::kArray:
-      return "Value";
-  }
-  return "Value";
-}
-
 // What the server itself brings, of files or of its primary, has been checked where it came from.
 bool IsChecked(CommandContext& ctx) {
   switch (ctx.engine().config.sanitize_dump_payload) {
@@ -151,7 +111,7 @@ Entry* LoadPayload(CommandContext& ctx, std::string_view key, std::string_view p
       LoadEntry(key, *value, expiry, settings, ctx.client().database);
   if (entry.ok()) return *entry;
   if (state != nullptr && state->log != nullptr) {
-    state->log->Warning(StrCat("RESTORE refused: ", FormOf(value->type),
+    state->log->Warning(StrCat("RESTORE refused: ", RdbFormOf(value->type).label,
                                " integrity check failed: ", ToStd(entry.status().message())));
   }
   ctx.reply().Error(errors::kBadDataFormat);

@@ -6,6 +6,7 @@
 #include "node/commands/lookup.h"
 #include "node/resp/glob.h"
 #include "node/types/module_values.h"
+#include "node/types/value_type.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -28,11 +29,12 @@ std::optional<uint64_t> ParseCursor(std::string_view word) {
   return negative ? -cursor : cursor;
 }
 
-bool IsTypeName(std::string_view word) {
-  constexpr std::string_view kNames[] = {"string", "list",   "set",   "zset",
-                                         "hash",   "stream", "array", "vectorset"};
-  return std::any_of(std::begin(kNames), std::end(kNames),
-                     [&](std::string_view name) { return EqualsIgnoreCase(word, name); });
+// True for the name of a built-in type. "module" is none, because each module type has its own
+// name.
+bool IsBuiltInTypeName(std::string_view word) {
+  return std::any_of(std::begin(kValueKinds), std::end(kValueKinds), [&](const ValueKindRow& kind) {
+    return kind.id != ValueKind::kModule && EqualsIgnoreCase(word, kind.name);
+  });
 }
 
 bool Refuse(CommandContext& ctx, std::string_view error = errors::kSyntax) {
@@ -92,7 +94,7 @@ bool ParseScanOptions(CommandContext& ctx, Args options, ScanTarget target, Scan
       if (options[i] == "*") request->pattern.reset();
     } else if (EqualsIgnoreCase(word, "TYPE") && has_keys) {
       const ModuleValues* modules = ctx.engine().type_settings.module_values;
-      if (!IsTypeName(options[i]) && (modules == nullptr || !modules->HasType(options[i]))) {
+      if (!IsBuiltInTypeName(options[i]) && (modules == nullptr || !modules->HasType(options[i]))) {
         return Refuse(ctx, StrCat("ERR unknown type name '", options[i], "'"));
       }
       request->type = options[i];

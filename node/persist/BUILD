@@ -126,6 +126,7 @@ cc_library(
         ":aof_manifest",
         ":mapped_file",
         ":rdb_file_reader",
+        "//node/codec:rdb_format",
         "//node/codec:rdb_header",
         "//node/resp:numbers",
         "//slots:strings",

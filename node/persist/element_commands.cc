@@ -10,23 +10,7 @@ namespace slotmesh::node {
 ElementCommand CommandFor(const Object& object) {
   // Fields that expire would need more than one command, and a reader that knows them.
   if (object.type->NextDue(object) != kNoExpiry) return {};
-  switch (object.type->kind()) {
-    case ValueKind::kList:
-      return {"RPUSH"};
-    case ValueKind::kSet:
-      return {"SADD"};
-    case ValueKind::kHash:
-      return {"HSET"};
-    case ValueKind::kZset:
-      return {"ZADD", /*last_part_first=*/true};
-    case ValueKind::kString:
-    case ValueKind::kModule:
-    case ValueKind::kStream:
-    case ValueKind::kArray:
-    case ValueKind::kVectorSet:
-      return {};
-  }
-  return {};
+  return KindRow(object.type->kind()).element_command;
 }
 
 void ElementCommands::Unordered(std::initializer_list<std::string_view> parts) {

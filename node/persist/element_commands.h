@@ -14,10 +14,7 @@
 
 namespace slotmesh::node {
 
-struct ElementCommand {
-  std::string_view name;         // Empty: there is none that gives the value back.
-  bool last_part_first = false;  // ZADD takes the score before the member.
-};
+// The command that rebuilds this value. Its name is empty if there is none.
 ElementCommand CommandFor(const Object& object);
 
 // Gathers elements, and appends them to `out` in commands of at most kElementsMax; the rest when it

@@ -3,6 +3,7 @@
 #include <cstdint>
 
 #include "absl/strings/str_format.h"
+#include "node/codec/rdb_format.h"
 #include "node/persist/rdb_file_reader.h"
 #include "slots/strings.h"
 
@@ -10,66 +11,6 @@ namespace slotmesh::node {
 namespace {
 
 constexpr size_t kStepBytes = 1 << 20;
-
-std::string_view NameOf(RdbType type) {
-  switch (type) {
-    case RdbType::kString:
-      return "string";
-    case RdbType::kList:
-      return "list-linked";
-    case RdbType::kSet:
-      return "set-hashtable";
-    case RdbType::kZset:
-      return "zset-v1";
-    case RdbType::kHash:
-      return "hash-hashtable";
-    case RdbType::kZset2:
-      return "zset-v2";
-    case RdbType::kModulePreGa:
-      return "module-pre-release";
-    case RdbType::kModule2:
-      return "module-value";
-    case RdbType::kHashZipmap:
-      return "hash-zipmap";
-    case RdbType::kListZiplist:
-      return "list-ziplist";
-    case RdbType::kSetIntset:
-      return "set-intset";
-    case RdbType::kZsetZiplist:
-      return "zset-ziplist";
-    case RdbType::kHashZiplist:
-      return "hash-ziplist";
-    case RdbType::kListQuicklist:
-      return "quicklist";
-    case RdbType::kStreamListpacks:
-      return "stream";
-    case RdbType::kHashListpack:
-      return "hash-listpack";
-    case RdbType::kZsetListpack:
-      return "zset-listpack";
-    case RdbType::kListQuicklist2:
-      return "quicklist-v2";
-    case RdbType::kStreamListpacks2:
-      return "stream-v2";
-    case RdbType::kSetListpack:
-      return "set-listpack";
-    case RdbType::kStreamListpacks3:
-      return "stream-v3";
-    case RdbType::kHash2:
-      return "hash-v2";
-    case RdbType::kHashExpiries:
-      return "hash-hashtable-md";
-    case RdbType::kHashListpackExpiries:
-      return "hash-listpack-md";
-    case RdbType::kStreamListpacks4:
-      return "stream-v4";
-    case RdbType::kStreamListpacks5:
-      return "stream-v5";
-    case RdbType::kArray:
-      return "array";
-  }
-  return "unknown";
-}
 
 std::string_view NameOf(RdbFileReader::Doing doing) {
   switch (doing) {
@@ -147,8 +88,8 @@ void Checker::SayError(std::string_view what) {
     print_(StrCat("[additional info] Reading key ", ShownKey(reader_.key()), "\n"));
   }
   if (const auto type = reader_.type()) {
-    print_(StrCat("[additional info] Reading type ", static_cast<int>(*type), " (", NameOf(*type),
-                  ")\n"));
+    print_(StrCat("[additional info] Reading type ", static_cast<int>(*type), " (",
+                  RdbFormOf(*type).name, ")\n"));
   }
 }
 

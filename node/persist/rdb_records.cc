@@ -13,10 +13,8 @@
 namespace slotmesh::node {
 namespace {
 
-// Shapes are words of one letter:
-//   s a string   l a length   1 4 8 so many bytes   i a stream's id, 16 bytes   t a score as text
-//   m what a module has written, with its end   (...) a length and so many of what is inside
-//   a an array's elements, with what comes before them   e the text of one, with its form
+// RdbForm::shape explains the letters of a shape. This file adds two: h is the file's header, and
+// e is the text of an array's element, after the number of its form.
 constexpr const char* kHeader = "h";
 constexpr const char* kEndWithChecksum = "8";
 constexpr const char* kEndWithout = "";
@@ -27,57 +25,6 @@ constexpr size_t kHeadMax = 3 * kRdbLengthMax;
 // Old scores: lengths from here on stand for values and have nothing behind them.
 constexpr uint8_t kTextScoreNames = 253;
 constexpr uint8_t kSlotInfo = 244;
-
-// Of a key and its value; null where there is none that could be read.
-const char* ShapeOfEntry(RdbType type) {
-  switch (type) {
-    case RdbType::kString:
-    case RdbType::kHashZipmap:
-    case RdbType::kListZiplist:
-    case RdbType::kSetIntset:
-    case RdbType::kZsetZiplist:
-    case RdbType::kHashZiplist:
-    case RdbType::kHashListpack:
-    case RdbType::kZsetListpack:
-    case RdbType::kSetListpack:
-      return "ss";
-    case RdbType::kList:
-    case RdbType::kSet:
-    case RdbType::kListQuicklist:
-      return "s(s)";
-    case RdbType::kZset:
-      return "s(st)";
-    case RdbType::kHash:
-      return "s(ss)";
-    case RdbType::kZset2:
-      return "s(s8)";
-    case RdbType::kHash2:
-      return "s(ss8)";
-    case RdbType::kListQuicklist2:
-      return "s(ls)";
-    case RdbType::kModule2:
-      return "slm";
-    case RdbType::kStreamListpacks:
-      return "s(ss)lll(sll(i8l)(s8(i)))";
-    case RdbType::kStreamListpacks2:
-      return "s(ss)llllllll(slll(i8l)(s8(i)))";
-    case RdbType::kStreamListpacks3:
-      return "s(ss)llllllll(slll(i8l)(s88(i)))";
-    case RdbType::kStreamListpacks4:
-      return "s(ss)llllllll(slll(i8l)(s88(i)))ll(s(sll))ll";
-    case RdbType::kStreamListpacks5:
-      return "s(ss)llllllll(slll(i8l)(s88(i))(i))ll(s(sll))ll";
-    case RdbType::kHashExpiries:
-      return "s8(lss)";
-    case RdbType::kHashListpackExpiries:
-      return "s8s";
-    case RdbType::kArray:
-      return "sa";
-    case RdbType::kModulePreGa:
-      return nullptr;
-  }
-  return nullptr;
-}
 
 const char* ShapeOfNote(RdbOpcode opcode) {
   switch (opcode) {
@@ -250,7 +197,7 @@ bool RdbRecords::BeginRecord(std::string_view rest) {
   } else if (kind == kRdbMetadataOrSlotImport) {
     shape_ = valkey_ ? "s(ll)" : "(4m)";
   } else {
-    shape_ = kind < kSlotInfo ? ShapeOfEntry(static_cast<RdbType>(kind))
+    shape_ = kind < kSlotInfo ? RdbFormOf(static_cast<RdbType>(kind)).shape
                               : ShapeOfNote(static_cast<RdbOpcode>(kind));
   }
   shapeless_ = shape_ == nullptr;

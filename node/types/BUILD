@@ -283,6 +283,21 @@ cc_library(
     ],
 )
 
+cc_test(
+    name = "type_tables_test",
+    size = "small",
+    srcs = ["type_tables_test.cc"],
+    deps = [
+        ":load_value",
+        ":type_settings",
+        ":value_type",
+        "//node/codec:rdb_format",
+        "//node/codec:rdb_reader",
+        "@absl",
+        "@gtest",
+    ],
+)
+
 cc_library(
     name = "unix_millis",
     hdrs = ["unix_millis.h"],

@@ -1,5 +1,9 @@
 #include "node/types/load_value.h"
 
+#include <array>
+#include <cstddef>
+#include <iterator>
+
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "node/types/array.h"
@@ -12,68 +16,102 @@
 #include "node/types/zset.h"
 
 namespace slotmesh::node {
+namespace {
+
+// Adapters that give every type's functions the signatures of a FormLoader.
+
+absl::StatusOr<Object*> LoadModuleForm(RdbType, RdbReader& reader, const TypeSettings& settings) {
+  if (IsVectorSet(reader)) return LoadVectorSet(reader);
+  if (settings.module_values != nullptr) return settings.module_values->Load(reader);
+  return absl::UnimplementedError("a value of a module, and no module is loaded");
+}
+absl::StatusOr<Object*> LoadArrayForm(RdbType, RdbReader& reader, const TypeSettings&) {
+  return LoadArray(reader);
+}
+std::unique_ptr<ValueLoader> NewSetFormLoader(RdbType, const TypeSettings& settings) {
+  return NewSetLoader(settings);
+}
+std::unique_ptr<ValueLoader> NewStreamFormLoader(RdbType form, const TypeSettings&) {
+  return NewStreamLoader(form);
+}
+std::unique_ptr<ValueLoader> NewArrayFormLoader(RdbType, const TypeSettings&) {
+  return NewArrayLoader();
+}
+
+struct FormLoader {
+  RdbType form;
+  absl::StatusOr<Object*> (*load)(RdbType, RdbReader&, const TypeSettings&);
+  // Null if the form cannot be loaded in parts.
+  std::unique_ptr<ValueLoader> (*new_loader)(RdbType, const TypeSettings&) = nullptr;
+};
+
+// One row for each form that can be read, except the string's. The order is free.
+constexpr FormLoader kLoaders[] = {
+    {RdbType::kList, LoadList},
+    {RdbType::kListZiplist, LoadList},
+    {RdbType::kListQuicklist, LoadList},
+    {RdbType::kListQuicklist2, LoadList, NewListLoader},
+    {RdbType::kSet, LoadSet, NewSetFormLoader},
+    {RdbType::kSetIntset, LoadSet},
+    {RdbType::kSetListpack, LoadSet},
+    {RdbType::kZset, LoadZset},
+    {RdbType::kZset2, LoadZset, NewZsetLoader},
+    {RdbType::kZsetZiplist, LoadZset},
+    {RdbType::kZsetListpack, LoadZset},
+    {RdbType::kHash, LoadHash, NewHashLoader},
+    {RdbType::kHash2, LoadHash, NewHashLoader},
+    {RdbType::kHashZipmap, LoadHash},
+    {RdbType::kHashZiplist, LoadHash},
+    {RdbType::kHashListpack, LoadHash},
+    {RdbType::kHashExpiries, LoadHash},
+    {RdbType::kHashListpackExpiries, LoadHash},
+    {RdbType::kModule2, LoadModuleForm},
+    {RdbType::kStreamListpacks, LoadStream},
+    {RdbType::kStreamListpacks2, LoadStream, NewStreamFormLoader},
+    {RdbType::kStreamListpacks3, LoadStream},
+    {RdbType::kStreamListpacks4, LoadStream},
+    {RdbType::kStreamListpacks5, LoadStream, NewStreamFormLoader},
+    {RdbType::kArray, LoadArrayForm, NewArrayFormLoader},
+};
+
+constexpr bool HasOneLoaderPerReadableForm() {
+  for (const RdbForm& form : kRdbForms) {
+    int rows = 0;
+    for (const FormLoader& loader : kLoaders) rows += loader.form == form.type;
+    const bool needs_row = form.shape != nullptr && form.type != RdbType::kString;
+    if (rows != (needs_row ? 1 : 0)) return false;
+  }
+  return true;
+}
+static_assert(HasOneLoaderPerReadableForm());
+
+// kLoaders indexed by the number of the form, so that loading a key searches nothing.
+constexpr auto kLoaderByForm = [] {
+  std::array<const FormLoader*, std::size(kRdbForms)> index = {};
+  for (const FormLoader& loader : kLoaders) index[static_cast<size_t>(loader.form)] = &loader;
+  return index;
+}();
+
+// Null if the form has no row. `form` may be any byte of a file or payload.
+const FormLoader* FindLoader(RdbType form) {
+  return form <= RdbType::kLast ? kLoaderByForm[static_cast<size_t>(form)] : nullptr;
+}
+
+}  // namespace
 
 absl::StatusOr<Object*> LoadValue(RdbType form, RdbReader& reader, const TypeSettings& settings) {
-  switch (form) {
-    case RdbType::kZset:
-    case RdbType::kZset2:
-    case RdbType::kZsetZiplist:
-    case RdbType::kZsetListpack:
-      return LoadZset(form, reader, settings);
-    case RdbType::kSet:
-    case RdbType::kSetIntset:
-    case RdbType::kSetListpack:
-      return LoadSet(form, reader, settings);
-    case RdbType::kHash:
-    case RdbType::kHash2:
-    case RdbType::kHashZipmap:
-    case RdbType::kHashZiplist:
-    case RdbType::kHashListpack:
-    case RdbType::kHashExpiries:
-    case RdbType::kHashListpackExpiries:
-      return LoadHash(form, reader, settings);
-    case RdbType::kString:  // REQUIRES.
-    case RdbType::kModulePreGa:
-      break;
-    case RdbType::kModule2:
-      if (IsVectorSet(reader)) return LoadVectorSet(reader);
-      if (settings.module_values != nullptr) return settings.module_values->Load(reader);
-      return absl::UnimplementedError("a value of a module, and no module is loaded");
-    case RdbType::kList:
-    case RdbType::kListZiplist:
-    case RdbType::kListQuicklist:
-    case RdbType::kListQuicklist2:
-      return LoadList(form, reader, settings);
-    case RdbType::kStreamListpacks:
-    case RdbType::kStreamListpacks2:
-    case RdbType::kStreamListpacks3:
-    case RdbType::kStreamListpacks4:
-    case RdbType::kStreamListpacks5:
-      return LoadStream(form, reader, settings);
-    case RdbType::kArray:
-      return LoadArray(reader);
-  }
+  if (const FormLoader* loader = FindLoader(form)) return loader->load(form, reader, settings);
   return absl::UnimplementedError(
       absl::StrCat("a value in form ", static_cast<int>(form), ", which is not known"));
 }
 
 bool LoadsInParts(RdbType form) {
-  return form == RdbType::kHash || form == RdbType::kHash2 || form == RdbType::kSet ||
-         form == RdbType::kZset2 || form == RdbType::kListQuicklist2 ||
-         form == RdbType::kStreamListpacks2 || form == RdbType::kStreamListpacks5 ||
-         form == RdbType::kArray;
+  const FormLoader* loader = FindLoader(form);
+  return loader != nullptr && loader->new_loader != nullptr;
 }
 
 std::unique_ptr<ValueLoader> NewValueLoader(RdbType form, const TypeSettings& settings) {
-  if (!LoadsInParts(form)) return nullptr;
-  if (form == RdbType::kSet) return NewSetLoader(settings);
-  if (form == RdbType::kZset2) return NewZsetLoader(form, settings);
-  if (form == RdbType::kListQuicklist2) return NewListLoader(form, settings);
-  if (form == RdbType::kStreamListpacks2 || form == RdbType::kStreamListpacks5) {
-    return NewStreamLoader(form);
-  }
-  if (form == RdbType::kArray) return NewArrayLoader();
-  return NewHashLoader(form, settings);
+  return LoadsInParts(form) ? FindLoader(form)->new_loader(form, settings) : nullptr;
 }
 
 }  // namespace slotmesh::node

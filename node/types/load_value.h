@@ -20,9 +20,9 @@ namespace slotmesh::node {
 // not known. An empty collection is malformed, an empty stream is not.
 absl::StatusOr<Object*> LoadValue(RdbType form, RdbReader& reader, const TypeSettings& settings);
 
-// Values of that form, as big ones have it, may be loaded in parts.
+// True if values of that form can be loaded in parts. Big values are written in such forms.
 bool LoadsInParts(RdbType form);
-// Null if they may not. Borrows the settings.
+// A loader for one value in parts, or null unless LoadsInParts(form). It borrows the settings.
 std::unique_ptr<ValueLoader> NewValueLoader(RdbType form, const TypeSettings& settings);
 
 }  // namespace slotmesh::node

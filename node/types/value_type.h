@@ -28,7 +28,8 @@
 namespace slotmesh::node {
 
 // The kind of a value, as TYPE reports it. The numbers are those of the on-disk format's
-// documentation; they are stored in entries (4 bits) and never reused.
+// documentation; they are stored in entries (4 bits) and never reused. Each kind has a row in
+// kValueKinds.
 enum class ValueKind : uint8_t {
   kString = 0,
   kList = 1,
@@ -39,9 +40,11 @@ enum class ValueKind : uint8_t {
   kStream = 6,
   kArray = 7,
   kVectorSet = 8,
+  kLast = kVectorSet,
 };
 
-// How a value is kept, as OBJECT ENCODING reports it (4 bits in entries).
+// How a value is kept, as OBJECT ENCODING reports it (4 bits in entries). Each encoding has a row
+// in kEncodings.
 enum class Encoding : uint8_t {
   kRaw = 0,
   kInt = 1,
@@ -53,12 +56,88 @@ enum class Encoding : uint8_t {
   kStream = 7,
   kListpack = 8,
   kSlicedArray = 9,
+  kLast = kSlicedArray,
 };
 
-// "string", "list", ...; "module" for a module's value whose type gives no other name.
-std::string_view KindName(ValueKind kind);
-// "raw", "int", "embstr", "listpack", ...
-std::string_view EncodingName(Encoding encoding);
+// What RedisModule_KeyType returns. The numbers are the module ABI's REDISMODULE_KEYTYPE_*. A kind
+// for which the ABI has no number uses kModule.
+enum class ModuleKeyType : uint8_t {
+  kString = 1,
+  kList = 2,
+  kHash = 3,
+  kSet = 4,
+  kZset = 5,
+  kModule = 6,
+  kStream = 7,
+  kArray = 8,
+};
+
+// The command with which an AOF rewrite adds elements to a value. Its arguments are the parts that
+// ValueType::Digest reports for each element.
+struct ElementCommand {
+  std::string_view name;         // Empty if no such command rebuilds the value.
+  bool last_part_first = false;  // ZADD takes the score before the member.
+};
+
+// What code that handles values of every type knows about a kind.
+struct ValueKindRow {
+  ValueKind id;
+  std::string_view name;  // For TYPE and SCAN's TYPE option. A module's type has its own name.
+  ModuleKeyType module_key_type;
+  ElementCommand element_command = {};
+};
+
+// Indexed by the number of the kind.
+inline constexpr ValueKindRow kValueKinds[] = {
+    {ValueKind::kString, "string", ModuleKeyType::kString},
+    {ValueKind::kList, "list", ModuleKeyType::kList, {"RPUSH"}},
+    {ValueKind::kSet, "set", ModuleKeyType::kSet, {"SADD"}},
+    {ValueKind::kZset, "zset", ModuleKeyType::kZset, {.name = "ZADD", .last_part_first = true}},
+    {ValueKind::kHash, "hash", ModuleKeyType::kHash, {"HSET"}},
+    {ValueKind::kModule, "module", ModuleKeyType::kModule},
+    {ValueKind::kStream, "stream", ModuleKeyType::kStream},
+    {ValueKind::kArray, "array", ModuleKeyType::kArray},
+    {ValueKind::kVectorSet, "vectorset", ModuleKeyType::kModule},  // A module's type in Redis.
+};
+
+struct EncodingRow {
+  Encoding id;
+  std::string_view name;  // For OBJECT ENCODING.
+};
+
+// Indexed by the number of the encoding.
+inline constexpr EncodingRow kEncodings[] = {
+    {Encoding::kRaw, "raw"},
+    {Encoding::kInt, "int"},
+    {Encoding::kHashtable, "hashtable"},
+    {Encoding::kIntset, "intset"},
+    {Encoding::kSkiplist, "skiplist"},
+    {Encoding::kEmbstr, "embstr"},
+    {Encoding::kQuicklist, "quicklist"},
+    {Encoding::kStream, "stream"},
+    {Encoding::kListpack, "listpack"},
+    {Encoding::kSlicedArray, "sliced-array"},
+};
+
+// True if the table has one row for each number of its enum, in order, and the numbers fit the
+// 4 bits that an entry has for them.
+template <typename Row, size_t kCount>
+constexpr bool HasOneRowPerId(const Row (&rows)[kCount]) {
+  for (size_t i = 0; i < kCount; ++i) {
+    if (static_cast<size_t>(rows[i].id) != i) return false;
+  }
+  return rows[kCount - 1].id == decltype(Row::id)::kLast && kCount <= 16;
+}
+static_assert(HasOneRowPerId(kValueKinds));
+static_assert(HasOneRowPerId(kEncodings));
+
+constexpr const ValueKindRow& KindRow(ValueKind kind) {
+  return kValueKinds[static_cast<size_t>(kind)];
+}
+constexpr std::string_view KindName(ValueKind kind) { return KindRow(kind).name; }
+constexpr std::string_view EncodingName(Encoding encoding) {
+  return kEncodings[static_cast<size_t>(encoding)].name;
+}
 
 class ValueType;
 
