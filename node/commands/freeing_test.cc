@@ -5,19 +5,11 @@
 #include <string_view>
 #include <vector>
 
-#include "node/commands/bitmaps.h"
+#include "node/commands/data_families.h"
 #include "node/commands/generic.h"
-#include "node/commands/geo.h"
-#include "node/commands/hashes.h"
-#include "node/commands/hyperloglog.h"
-#include "node/commands/lists.h"
-#include "node/commands/sets.h"
 #include "node/commands/sort.h"
-#include "node/commands/streams.h"
-#include "node/commands/strings.h"
 #include "node/commands/testing/server_family.h"
 #include "node/commands/testing/test_engine.h"
-#include "node/commands/zsets.h"
 #include "node/keyspace/reclaimers.h"
 #include "node/resp/split_args.h"
 #include "slots/strings.h"
@@ -35,12 +27,9 @@ class FreeingTest : public testing::Test {
 
   static TestEngine::Options Options() {
     TestEngine::Options options{.families = SessionFamilies()};
-    for (const auto& rows :
-         {StringCommands(), GenericCommands(), ListCommands(), SetCommands(), HashCommands(),
-          SortedSetReadCommands(), SortedSetWriteCommands(), GeoCommands(), SortCommands(),
-          BitmapCommands(), HyperLogLogCommands(), StreamCommands()}) {
-      options.families.push_back({rows});
-    }
+    for (const auto& rows : DataCommandFamilies()) options.families.push_back({rows});
+    options.families.push_back({GenericCommands()});
+    options.families.push_back({SortCommands()});
     return options;
   }
 

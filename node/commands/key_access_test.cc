@@ -13,23 +13,13 @@
 #include <vector>
 
 #include "node/acl/request.h"
-#include "node/commands/arrays.h"
-#include "node/commands/bitmaps.h"
+#include "node/commands/data_families.h"
 #include "node/commands/generic.h"
-#include "node/commands/geo.h"
-#include "node/commands/hashes.h"
-#include "node/commands/hyperloglog.h"
-#include "node/commands/lists.h"
 #include "node/commands/migrate.h"
-#include "node/commands/sets.h"
 #include "node/commands/sort.h"
-#include "node/commands/streams.h"
-#include "node/commands/strings.h"
 #include "node/commands/testing/random_requests.h"
 #include "node/commands/testing/server_family.h"
 #include "node/commands/testing/test_engine.h"
-#include "node/commands/vector_sets.h"
-#include "node/commands/zsets.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -42,11 +32,9 @@ constexpr int kDatabases = 3;
 
 // Of families without a state. SORT and MIGRATE have one.
 std::vector<absl::Span<const CommandSpec>> RowsWithKeys() {
-  return {StringCommands(),   GenericCommands(),     ListCommands(),
-          SetCommands(),      HashCommands(),        SortedSetReadCommands(),
-          StreamCommands(),   BitmapCommands(),      SortedSetWriteCommands(),
-          GeoCommands(),      HyperLogLogCommands(), ArrayCommands(),
-          VectorSetCommands()};
+  auto families = DataCommandFamilies();
+  families.push_back(GenericCommands());
+  return families;
 }
 
 // The fixed words of a row's options: "STORE", "COUNT".

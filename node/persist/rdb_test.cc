@@ -13,17 +13,11 @@
 #include "node/codec/crc64.h"
 #include "node/codec/rdb_format.h"
 #include "node/codec/rdb_writer.h"
-#include "node/commands/arrays.h"
+#include "node/commands/data_families.h"
 #include "node/commands/digest.h"
 #include "node/commands/generic.h"
-#include "node/commands/hashes.h"
-#include "node/commands/lists.h"
-#include "node/commands/sets.h"
-#include "node/commands/streams.h"
-#include "node/commands/strings.h"
 #include "node/commands/testing/server_family.h"
 #include "node/commands/testing/test_engine.h"
-#include "node/commands/zsets.h"
 #include "node/keyspace/access_clock.h"
 #include "node/keyspace/entry_codec.h"
 #include "node/persist/aof_commands.h"
@@ -41,11 +35,8 @@ using Words = std::vector<std::string>;
 
 std::vector<TestFamily> AllTypes() {
   std::vector<TestFamily> families = SessionFamilies();
-  for (const auto& rows :
-       {StringCommands(), GenericCommands(), ListCommands(), SetCommands(), HashCommands(),
-        SortedSetReadCommands(), SortedSetWriteCommands(), StreamCommands(), ArrayCommands()}) {
-    families.push_back({rows});
-  }
+  for (const auto& rows : DataCommandFamilies()) families.push_back({rows});
+  families.push_back({GenericCommands()});
   return families;
 }
 
