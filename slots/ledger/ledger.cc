@@ -301,6 +301,7 @@ const Configuration& Ledger::configuration() const { return impl_->raft_.configu
 Index Ledger::MatchOf(ServerId server) const { return impl_->raft_.MatchOf(server); }
 const absl::Status& Ledger::status() const { return impl_->status_; }
 const LedgerStats& Ledger::stats() const { return impl_->stats_; }
+uint64_t Ledger::elections_started() const { return impl_->raft_.stats().elections_started; }
 void Ledger::CheckInvariants() const { impl_->CheckInvariants(); }
 
 }  // namespace slotmesh::ledger

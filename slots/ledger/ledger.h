@@ -196,6 +196,8 @@ class Ledger {
   // Not OK: this replica has stopped, for that reason.
   const absl::Status& status() const;
   const LedgerStats& stats() const;
+  // Elections that this ledger has started since it was opened, including failed pre-votes.
+  uint64_t elections_started() const;
 
   void CheckInvariants() const;
 
