@@ -168,12 +168,18 @@ cc_test(
 )
 
 cc_library(
+    name = "required",
+    hdrs = ["required.h"],
+)
+
+cc_library(
     name = "metrics",
     srcs = ["metrics.cc"],
     hdrs = ["metrics.h"],
     visibility = ["//visibility:public"],
     deps = [
         ":label_text",
+        ":required",
         "//gossip/bus:transport",
         "@prometheus",
     ],

@@ -38,7 +38,7 @@ class Page {
     constexpr size_t kBounds = kLatencyBoundsMicros.size();
     histogram.bucket.resize(kBounds + 1);
     for (size_t i = 0; i < kBounds; ++i) {
-      histogram.bucket[i].cumulative_count += latency.up_to[i];
+      histogram.bucket[i].cumulative_count += (*latency.up_to)[i];
       histogram.bucket[i].upper_bound = static_cast<double>(kLatencyBoundsMicros[i]) / 1e6;
     }
     histogram.bucket[kBounds].cumulative_count += latency.count;
@@ -96,36 +96,36 @@ void AddClients(const MetricsSnapshot& s, Page* page) {
                 s.protocol_errors);
   page->Counter("slotmesh_commands_processed_total", "Commands of clients that were run.",
                 s.commands_processed);
-  for (const CommandMetrics& command : s.commands) {
+  for (const CommandMetrics& command : *s.commands) {
     page->Latency("slotmesh_command_duration_seconds", "Time spent in commands, without waiting.",
                   command.latency, {{"command", command.name}});
   }
-  for (const CommandMetrics& command : s.commands) {
+  for (const CommandMetrics& command : *s.commands) {
     page->Counter("slotmesh_command_rejected_total", "Commands refused before they ran.",
                   command.rejected, {{"command", command.name}});
   }
-  for (const CommandMetrics& command : s.commands) {
+  for (const CommandMetrics& command : *s.commands) {
     page->Counter("slotmesh_command_failed_total", "Commands that ran and gave an error.",
                   command.failed, {{"command", command.name}});
   }
-  for (const ErrorMetrics& error : s.errors) {
+  for (const ErrorMetrics& error : *s.errors) {
     page->Counter("slotmesh_error_replies_total", "Error replies by their first word.", error.count,
                   {{"code", error.code}});
   }
-  for (const ErrorMetrics& denial : s.acl_denials) {
+  for (const ErrorMetrics& denial : *s.acl_denials) {
     page->Counter("slotmesh_acl_denied_total", "What users' rules refused.", denial.count,
                   {{"reason", denial.code}});
   }
 }
 
 void AddKeyspace(const MetricsSnapshot& s, Page* page) {
-  for (const DatabaseMetrics& database : s.databases) {
+  for (const DatabaseMetrics& database : *s.databases) {
     page->Gauge("slotmesh_keys", "Keys by database.", database.keys,
-                {{"database", std::to_string(database.database)}});
+                {{"database", std::to_string(*database.database)}});
   }
-  for (const DatabaseMetrics& database : s.databases) {
+  for (const DatabaseMetrics& database : *s.databases) {
     page->Gauge("slotmesh_expiring_keys", "Keys with a time to live, by database.",
-                database.expiring_keys, {{"database", std::to_string(database.database)}});
+                database.expiring_keys, {{"database", std::to_string(*database.database)}});
   }
   page->Counter("slotmesh_expired_keys_total", "Keys removed because their time had come.",
                 s.expired_keys);
@@ -228,10 +228,10 @@ std::string RenderMetrics(const MetricsSnapshot& snapshot) {
   AddProcess(snapshot, &page);
   AddClients(snapshot, &page);
   AddKeyspace(snapshot, &page);
-  if (snapshot.cluster.enabled) {
-    AddCluster(snapshot.cluster, &page);
-    AddMigrations(snapshot.cluster, &page);
-    AddBus(snapshot.cluster.bus, &page);
+  if (const std::optional<ClusterMetrics>& cluster = *snapshot.cluster) {
+    AddCluster(*cluster, &page);
+    AddMigrations(*cluster, &page);
+    AddBus(cluster->bus, &page);
   }
   return page.Render();
 }

@@ -3,15 +3,19 @@
 // A snapshot is plain data that the engine's thread fills in; rendering is a pure function that may
 // run on any thread. Names follow Prometheus' conventions: slotmesh_, base units, _total for
 // counters.
+//
+// Every field is Required, so a metric that nobody fills does not compile.
 #ifndef SLOTMESH_ADMIN_METRICS_H_
 #define SLOTMESH_ADMIN_METRICS_H_
 
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "admin/required.h"
 #include "gossip/bus/transport.h"
 
 namespace slotmesh::admin {
@@ -20,117 +24,118 @@ namespace slotmesh::admin {
 inline constexpr std::array<uint64_t, 14> kLatencyBoundsMicros = {
     10, 25, 50, 100, 250, 500, 1'000, 2'500, 5'000, 10'000, 25'000, 50'000, 100'000, 1'000'000};
 
+using LatencyBuckets = std::array<uint64_t, kLatencyBoundsMicros.size()>;
+
 struct LatencySnapshot {
-  std::array<uint64_t, kLatencyBoundsMicros.size()>
-      up_to{};  // Cumulative, by kLatencyBoundsMicros.
-  uint64_t count = 0;
-  uint64_t sum_micros = 0;
+  Required<LatencyBuckets> up_to;  // Cumulative counts, one for each of kLatencyBoundsMicros.
+  Required<uint64_t> count;
+  Required<uint64_t> sum_micros;
 };
 
-// From a histogram with CountUpTo(micros), count() and sum_micros(), such as
+// The snapshot of a histogram without samples.
+inline LatencySnapshot EmptyLatency() {
+  return {.up_to = LatencyBuckets{}, .count = 0, .sum_micros = 0};
+}
+
+// The snapshot of a histogram that has CountUpTo(micros), count() and sum_micros(), such as
 // node::LatencyHistogram.
 template <typename Histogram>
 LatencySnapshot SnapshotOf(const Histogram& histogram) {
-  LatencySnapshot snapshot;
-  for (size_t i = 0; i < kLatencyBoundsMicros.size(); ++i) {
-    snapshot.up_to[i] = histogram.CountUpTo(kLatencyBoundsMicros[i]);
-  }
-  snapshot.count = histogram.count();
-  snapshot.sum_micros = histogram.sum_micros();
-  return snapshot;
+  LatencyBuckets up_to{};
+  for (size_t i = 0; i < up_to.size(); ++i) up_to[i] = histogram.CountUpTo(kLatencyBoundsMicros[i]);
+  return {.up_to = up_to, .count = histogram.count(), .sum_micros = histogram.sum_micros()};
 }
 
 struct CommandMetrics {
-  std::string name;  // "set", "config|get"
-  uint64_t rejected = 0;
-  uint64_t failed = 0;
-  LatencySnapshot latency;  // Its count is the number of calls.
+  Required<std::string> name;  // "set", "config|get"
+  Required<uint64_t> rejected;
+  Required<uint64_t> failed;
+  Required<LatencySnapshot> latency;  // Its count is the number of calls.
 };
 
 struct DatabaseMetrics {
-  int database = 0;
-  uint64_t keys = 0;
-  uint64_t expiring_keys = 0;
+  Required<int> database;
+  Required<uint64_t> keys;
+  Required<uint64_t> expiring_keys;
 };
 
 struct ErrorMetrics {
-  std::string code;  // "ERR", "MOVED"
-  uint64_t count = 0;
+  Required<std::string> code;  // "ERR", "MOVED"
+  Required<uint64_t> count;
 };
 
 struct ClusterMetrics {
-  bool enabled = false;  // Everything else here is left out if it is not.
-  bool ok = false;
-  uint64_t nodes_online = 0;
-  uint64_t nodes_suspected = 0;
-  uint64_t nodes_failed = 0;
-  uint64_t shards = 0;
-  uint64_t slots_assigned = 0;
-  uint64_t slots_owned = 0;  // By this node.
-  uint64_t current_epoch = 0;
-  uint64_t map_sequence = 0;
-  bool holds_lease = false;
-  uint64_t redirects = 0;  // MOVED and ASK replies.
+  Required<bool> ok;
+  Required<uint64_t> nodes_online;
+  Required<uint64_t> nodes_suspected;
+  Required<uint64_t> nodes_failed;
+  Required<uint64_t> shards;
+  Required<uint64_t> slots_assigned;
+  Required<uint64_t> slots_owned;  // Slots of this node's shard.
+  Required<uint64_t> current_epoch;
+  Required<uint64_t> map_sequence;
+  Required<bool> holds_lease;
+  Required<uint64_t> redirects;  // MOVED and ASK replies.
 
-  uint64_t ledger_term = 0;
-  uint64_t ledger_index = 0;  // Committed.
-  uint64_t ledger_applied_index = 0;
-  bool ledger_leader = false;
-  bool ledger_voter = false;
-  uint64_t ledger_elections = 0;
+  Required<uint64_t> ledger_term;
+  Required<uint64_t> ledger_index;  // The last committed entry.
+  Required<uint64_t> ledger_applied_index;
+  Required<bool> ledger_leader;
+  Required<bool> ledger_voter;
+  Required<uint64_t> ledger_elections;
 
-  uint64_t migrations_running = 0;
-  uint64_t migrations_committed = 0;
-  uint64_t migrations_aborted = 0;
-  uint64_t migration_keys_sent = 0;
-  uint64_t migration_bytes_sent = 0;
-  uint64_t migration_keys_received = 0;
-  uint64_t migration_bytes_received = 0;
-  LatencySnapshot fence;
+  Required<uint64_t> migrations_running;
+  Required<uint64_t> migrations_committed;
+  Required<uint64_t> migrations_aborted;
+  Required<uint64_t> migration_keys_sent;
+  Required<uint64_t> migration_bytes_sent;
+  Required<uint64_t> migration_keys_received;
+  Required<uint64_t> migration_bytes_received;
+  Required<LatencySnapshot> fence;  // How long slot moves blocked writes.
 
-  bus::TransportStats bus;
+  Required<bus::TransportStats> bus;
 };
 
 struct MetricsSnapshot {
-  std::string version;
-  std::string node_id;
-  double uptime_seconds = 0;
-  double cpu_user_seconds = 0;
-  double cpu_system_seconds = 0;
+  Required<std::string> version;
+  Required<std::string> node_id;
+  Required<double> uptime_seconds;
+  Required<double> cpu_user_seconds;
+  Required<double> cpu_system_seconds;
 
-  uint64_t connected_clients = 0;
-  uint64_t blocked_clients = 0;
-  uint64_t max_clients = 0;
-  uint64_t connections_received = 0;
-  uint64_t connections_rejected = 0;
-  uint64_t input_bytes = 0;
-  uint64_t output_bytes = 0;
-  uint64_t commands_processed = 0;
-  std::vector<CommandMetrics> commands;
-  std::vector<ErrorMetrics> errors;
-  uint64_t protocol_errors = 0;
-  std::vector<ErrorMetrics> acl_denials;  // By what was refused to a user: "auth", "key", ...
+  Required<uint64_t> connected_clients;
+  Required<uint64_t> blocked_clients;
+  Required<uint64_t> max_clients;
+  Required<uint64_t> connections_received;
+  Required<uint64_t> connections_rejected;
+  Required<uint64_t> input_bytes;
+  Required<uint64_t> output_bytes;
+  Required<uint64_t> commands_processed;
+  Required<std::vector<CommandMetrics>> commands;
+  Required<std::vector<ErrorMetrics>> errors;
+  Required<uint64_t> protocol_errors;
+  Required<std::vector<ErrorMetrics>> acl_denials;  // By reason: "auth", "key", ...
 
-  uint64_t memory_used_bytes = 0;
-  uint64_t memory_peak_bytes = 0;
-  uint64_t memory_resident_bytes = 0;
-  uint64_t memory_max_bytes = 0;  // 0: no limit.
+  Required<uint64_t> memory_used_bytes;
+  Required<uint64_t> memory_peak_bytes;
+  Required<uint64_t> memory_resident_bytes;
+  Required<uint64_t> memory_max_bytes;  // 0: no limit.
 
-  std::vector<DatabaseMetrics> databases;
-  uint64_t expired_keys = 0;
-  uint64_t evicted_keys = 0;
-  uint64_t keyspace_hits = 0;
-  uint64_t keyspace_misses = 0;
-  // Of this node's own data, given up since its new primary's history does not have it.
-  uint64_t discarded_bytes = 0;
-  uint64_t discarded_commands = 0;
+  Required<std::vector<DatabaseMetrics>> databases;
+  Required<uint64_t> expired_keys;
+  Required<uint64_t> evicted_keys;
+  Required<uint64_t> keyspace_hits;
+  Required<uint64_t> keyspace_misses;
+  // Writes that this node discarded because its new primary's history lacks them.
+  Required<uint64_t> discarded_bytes;
+  Required<uint64_t> discarded_commands;
 
-  ClusterMetrics cluster;
+  Required<std::optional<ClusterMetrics>> cluster;  // Empty outside cluster mode.
 };
 
 std::string RenderMetrics(const MetricsSnapshot& snapshot);
 
-// The content type of what RenderMetrics() gives.
+// The HTTP content type of the text that RenderMetrics() returns.
 inline constexpr char kMetricsContentType[] = "text/plain; version=0.0.4; charset=utf-8";
 
 }  // namespace slotmesh::admin

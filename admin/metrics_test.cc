@@ -16,21 +16,129 @@ namespace {
 using testing::HasSubstr;
 using testing::Not;
 
+// Converts to a Required of any type, and to nothing else.
+struct AnyRequired {
+  template <typename T>
+  operator Required<T>() const;
+};
+
+// True if every field of the aggregate T is Required. `Values` grows until it initialises T; then
+// no field with a default may be left.
+template <typename T, typename... Values>
+constexpr bool AllFieldsRequired() {
+  constexpr size_t kFieldsMax = 100;
+  if constexpr (requires { T{Values()...}; }) {
+    return !requires { T{Values()..., {}}; };
+  } else if constexpr (sizeof...(Values) < kFieldsMax) {
+    return AllFieldsRequired<T, AnyRequired, Values...>();
+  } else {
+    return false;
+  }
+}
+static_assert(AllFieldsRequired<MetricsSnapshot>());
+static_assert(AllFieldsRequired<ClusterMetrics>());
+static_assert(AllFieldsRequired<CommandMetrics>());
+static_assert(AllFieldsRequired<DatabaseMetrics>());
+static_assert(AllFieldsRequired<ErrorMetrics>());
+static_assert(AllFieldsRequired<LatencySnapshot>());
+
+struct PlainFieldFirst {
+  int plain = 0;
+  Required<int> required;
+};
+struct PlainFieldLast {
+  Required<int> required;
+  int plain = 0;
+};
+static_assert(!AllFieldsRequired<PlainFieldFirst>());
+static_assert(!AllFieldsRequired<PlainFieldLast>());
+
+// A designated initialiser compiles only if it names every field.
+template <typename T>
+constexpr bool kCompilesComplete = requires {
+  T{.database = 0, .keys = 1, .expiring_keys = 1};
+};
+template <typename T>
+constexpr bool kCompilesWithoutKeys = requires {
+  T{.database = 0, .expiring_keys = 1};
+};
+static_assert(kCompilesComplete<DatabaseMetrics>);
+static_assert(!kCompilesWithoutKeys<DatabaseMetrics>);
+
+ClusterMetrics FullCluster() {
+  bus::TransportStats bus;
+  bus.kinds[1].bytes_sent = 4096;
+  bus.refused["unauthenticated"] = 9;
+  return {
+      .ok = true,
+      .nodes_online = 0,
+      .nodes_suspected = 0,
+      .nodes_failed = 0,
+      .shards = 0,
+      .slots_assigned = 0,
+      .slots_owned = 5461,
+      .current_epoch = 0,
+      .map_sequence = 0,
+      .holds_lease = false,
+      .redirects = 0,
+      .ledger_term = 0,
+      .ledger_index = 0,
+      .ledger_applied_index = 0,
+      .ledger_leader = false,
+      .ledger_voter = false,
+      .ledger_elections = 0,
+      .migrations_running = 0,
+      .migrations_committed = 0,
+      .migrations_aborted = 0,
+      .migration_keys_sent = 0,
+      .migration_bytes_sent = 0,
+      .migration_keys_received = 0,
+      .migration_bytes_received = 0,
+      .fence = EmptyLatency(),
+      .bus = bus,
+  };
+}
+
+// The snapshot that every test starts from.
 MetricsSnapshot Full() {
-  MetricsSnapshot snapshot{.version = "0.1.0", .node_id = "abc", .uptime_seconds = 12.5};
-  snapshot.commands = {{.name = "get", .failed = 2, .latency = {.count = 3, .sum_micros = 300}},
-                       {.name = "config|set", .latency = {}}};
-  snapshot.commands[0].latency.up_to = {1, 1, 2, 2, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3};
-  snapshot.errors = {{"ERR", 4}, {"we\"ird\n", 1}};
-  snapshot.acl_denials = {{"auth", 0}, {"key", 5}};
-  snapshot.databases = {{0, 100, 7}, {3, 1, 0}};
-  snapshot.memory_used_bytes = uint64_t{1} << 40;
-  snapshot.cluster.enabled = true;
-  snapshot.cluster.ok = true;
-  snapshot.cluster.slots_owned = 5461;
-  snapshot.cluster.bus.kinds[1].bytes_sent = 4096;
-  snapshot.cluster.bus.refused["unauthenticated"] = 9;
-  return snapshot;
+  const LatencySnapshot three_calls{
+      .up_to = LatencyBuckets{1, 1, 2, 2, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3},
+      .count = 3,
+      .sum_micros = 300};
+  const std::vector<CommandMetrics> commands = {
+      {.name = "get", .rejected = 0, .failed = 2, .latency = three_calls},
+      {.name = "config|set", .rejected = 0, .failed = 0, .latency = EmptyLatency()}};
+  return {
+      .version = "0.1.0",
+      .node_id = "abc",
+      .uptime_seconds = 12.5,
+      .cpu_user_seconds = 0,
+      .cpu_system_seconds = 0,
+      .connected_clients = 0,
+      .blocked_clients = 0,
+      .max_clients = 0,
+      .connections_received = 0,
+      .connections_rejected = 0,
+      .input_bytes = 0,
+      .output_bytes = 0,
+      .commands_processed = 0,
+      .commands = commands,
+      .errors = std::vector<ErrorMetrics>{{"ERR", 4}, {"we\"ird\n", 1}},
+      .protocol_errors = 0,
+      .acl_denials = std::vector<ErrorMetrics>{{"auth", 0}, {"key", 5}},
+      .memory_used_bytes = uint64_t{1} << 40,
+      .memory_peak_bytes = 0,
+      .memory_resident_bytes = 0,
+      .memory_max_bytes = 0,
+      .databases = std::vector<DatabaseMetrics>{{0, 100, 7}, {3, 1, 0}},
+      .expired_keys = 0,
+      .evicted_keys = 0,
+      .keyspace_hits = 0,
+      .keyspace_misses = 0,
+      .discarded_bytes = 0,
+      .discarded_commands = 0,
+      .cluster = FullCluster(),
+  };
 }
 
 // Runs promtool; skips where the package prometheus is not installed.
@@ -58,10 +166,11 @@ TEST(Metrics, NumbersStandUnderTheirNamesAndLabels) {
 
 TEST(Metrics, LabelsAreUtf8AndStandOnce) {
   MetricsSnapshot snapshot = Full();
-  snapshot.errors = {{"\xfe", 2}, {"\xff", 3}, {std::string(1000, 'X'), 1}};
-  snapshot.commands[0].name = "f\xfe";
-  snapshot.commands[1] = snapshot.commands[0];
-  snapshot.commands[1].name = "f\xff";
+  *snapshot.errors = {{"\xfe", 2}, {"\xff", 3}, {std::string(1000, 'X'), 1}};
+  std::vector<CommandMetrics>& commands = *snapshot.commands;
+  commands[0].name = "f\xfe";
+  commands[1] = commands[0];
+  commands[1].name = "f\xff";
   const std::string text = RenderMetrics(snapshot);
   EXPECT_THAT(text, HasSubstr("slotmesh_error_replies_total{code=\"\xef\xbf\xbd\"} 5\n"));
   EXPECT_THAT(text, HasSubstr("{code=\"" + std::string(128, 'X') + "\"} 1\n"));
@@ -101,7 +210,7 @@ TEST(Metrics, EveryFamilyStandsOnceWithHelpAndType) {
 
 TEST(Metrics, NodeOutsideAClusterHasNoClusterMetrics) {
   MetricsSnapshot snapshot = Full();
-  snapshot.cluster.enabled = false;
+  snapshot.cluster->reset();
   const std::string text = RenderMetrics(snapshot);
   EXPECT_THAT(text, Not(HasSubstr("slotmesh_cluster")));
   EXPECT_THAT(text, Not(HasSubstr("slotmesh_bus")));

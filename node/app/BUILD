@@ -248,10 +248,10 @@ cc_library(
     srcs = ["metrics_source.cc"],
     hdrs = ["metrics_source.h"],
     deps = [
-        ":cluster_part",
         ":version",
         "//admin:metrics",
         "//node/command:dispatcher",
+        "//node/replication",
         "//node/stats:memory",
     ],
 )

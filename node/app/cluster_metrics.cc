@@ -1,34 +1,63 @@
 #include "node/app/cluster_metrics.h"
 
-namespace slotmesh::node {
+#include <algorithm>
+#include <utility>
 
-void CountNodes(const ClusterPicture& picture, admin::ClusterMetrics* metrics) {
-  metrics->nodes_online = 1;
-  for (const PeerHealth& peer : picture.peers) {
-    switch (peer.state) {
-      case gossip::State::kAlive:
-        ++metrics->nodes_online;
-        break;
-      case gossip::State::kSuspect:
-        ++metrics->nodes_suspected;
-        break;
-      case gossip::State::kDead:
-        ++metrics->nodes_failed;
-        break;
-    }
-  }
+#include "node/cluster/control_link.h"
+
+namespace slotmesh::node {
+namespace {
+
+uint64_t CountPeers(const ClusterPicture& picture, gossip::State state) {
+  return std::count_if(picture.peers.begin(), picture.peers.end(),
+                       [state](const PeerHealth& peer) { return peer.state == state; });
 }
 
-void AddMigrations(const MigrationBook& book, admin::ClusterMetrics* metrics) {
+uint64_t CountRedirects(const ServerStats& stats) {
+  uint64_t redirects = 0;
+  for (const char* code : {"MOVED", "ASK"}) {
+    const auto found = stats.errors.find(code);
+    if (found != stats.errors.end()) redirects += found->second;
+  }
+  return redirects;
+}
+
+}  // namespace
+
+admin::ClusterMetrics GatherClusterMetrics(const Engine& engine, const ClusterState& state,
+                                           const MigrationBook& book, bus::TransportStats bus) {
+  const ClusterPicture& picture = state.picture();
+  const slots::SlotMapData& map = picture.map->data();
+  const slots::ShardInfo* const shard = state.self_shard();
   const MigrationTotals& moved = book.totals();
-  metrics->migrations_running = book.running();
-  metrics->migrations_committed = moved.exports_succeeded;
-  metrics->migrations_aborted = moved.exports_failed;
-  metrics->migration_keys_sent = moved.keys_sent;
-  metrics->migration_bytes_sent = moved.bytes_sent;
-  metrics->migration_keys_received = moved.keys_received;
-  metrics->migration_bytes_received = moved.bytes_received;
-  metrics->fence = admin::SnapshotOf(moved.fence);
+  return {
+      .ok = state.ok(),
+      .nodes_online = CountPeers(picture, gossip::State::kAlive) + 1,  // Includes this node.
+      .nodes_suspected = CountPeers(picture, gossip::State::kSuspect),
+      .nodes_failed = CountPeers(picture, gossip::State::kDead),
+      .shards = map.shards.size(),
+      .slots_assigned = picture.map->assigned_slots(),
+      .slots_owned = shard != nullptr ? shard->slots.count() : 0,
+      .current_epoch = map.current_epoch,
+      .map_sequence = map.version.sequence,
+      .holds_lease = state.HasLease(engine.clock.MonotonicNanos()),
+      .redirects = CountRedirects(engine.stats),
+      .ledger_term = picture.ledger_term,
+      .ledger_index = picture.ledger_index,
+      .ledger_applied_index = picture.ledger_index,
+      .ledger_leader = picture.leader == state.self_id(),
+      .ledger_voter = state.self() != nullptr && state.self()->voter,
+      .ledger_elections = picture.ledger_elections,
+      .migrations_running = book.running(),
+      .migrations_committed = moved.exports_succeeded,
+      .migrations_aborted = moved.exports_failed,
+      .migration_keys_sent = moved.keys_sent,
+      .migration_bytes_sent = moved.bytes_sent,
+      .migration_keys_received = moved.keys_received,
+      .migration_bytes_received = moved.bytes_received,
+      .fence = admin::SnapshotOf(moved.fence),
+      .bus = std::move(bus),
+  };
 }
 
 }  // namespace slotmesh::node

@@ -1,16 +1,17 @@
-// Metrics of a cluster, from what a node knows of it. Engine thread only.
+// Gathers the cluster's metrics, as this node sees the cluster. Engine thread only.
 #ifndef SLOTMESH_NODE_APP_CLUSTER_METRICS_H_
 #define SLOTMESH_NODE_APP_CLUSTER_METRICS_H_
 
 #include "admin/metrics.h"
-#include "node/cluster/control_link.h"
+#include "gossip/bus/transport.h"
+#include "node/cluster/cluster_state.h"
 #include "node/cluster/migration/migration_book.h"
+#include "node/command/engine.h"
 
 namespace slotmesh::node {
 
-// Nodes by their health, this one among them.
-void CountNodes(const ClusterPicture& picture, admin::ClusterMetrics* metrics);
-void AddMigrations(const MigrationBook& book, admin::ClusterMetrics* metrics);
+admin::ClusterMetrics GatherClusterMetrics(const Engine& engine, const ClusterState& state,
+                                           const MigrationBook& book, bus::TransportStats bus);
 
 }  // namespace slotmesh::node
 

@@ -155,7 +155,7 @@ class Part : public ClusterPart, private RelayNetwork {
   void UseLibraries(functions::Functions& functions) override;
   void Tick(const DataState& data) override;
   void EngineTurned() override;
-  void AddMetrics(admin::ClusterMetrics* metrics) const override;
+  admin::ClusterMetrics Metrics() const override;
   slots::SlotSet LeftoverSlots() const override { return own_proposals_->LeftoverSlots(); }
 
  private:
@@ -514,29 +514,8 @@ void Part::Tick(const DataState& data) {
   if (scripts_ != nullptr) scripts_->Tick();
 }
 
-void Part::AddMetrics(admin::ClusterMetrics* metrics) const {
-  const ClusterPicture& picture = state_->picture();
-  const slots::SlotMapData& map = picture.map->data();
-  metrics->enabled = true;
-  metrics->ok = state_->ok();
-  CountNodes(picture, metrics);
-  metrics->shards = map.shards.size();
-  metrics->slots_assigned = static_cast<uint64_t>(picture.map->assigned_slots());
-  const slots::ShardInfo* shard = state_->self_shard();
-  if (shard != nullptr) metrics->slots_owned = static_cast<uint64_t>(shard->slots.count());
-  metrics->current_epoch = map.current_epoch;
-  metrics->map_sequence = map.version.sequence;
-  metrics->holds_lease = state_->HasLease(env_.engine.clock.MonotonicNanos());
-  for (const char* code : {"MOVED", "ASK"}) {
-    const auto found = env_.engine.stats.errors.find(code);
-    if (found != env_.engine.stats.errors.end()) metrics->redirects += found->second;
-  }
-  metrics->ledger_term = picture.ledger_term;
-  metrics->ledger_index = metrics->ledger_applied_index = picture.ledger_index;
-  metrics->ledger_leader = picture.leader == driver_->self();
-  metrics->ledger_voter = state_->self() != nullptr && state_->self()->voter;
-  AddMigrations(book_, metrics);
-  metrics->bus = driver_->bus_stats();
+admin::ClusterMetrics Part::Metrics() const {
+  return GatherClusterMetrics(env_.engine, *state_, book_, driver_->bus_stats());
 }
 
 }  // namespace

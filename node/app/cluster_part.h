@@ -104,7 +104,7 @@ class ClusterPart {
   virtual void Tick(const DataState& data) = 0;
   // Within a long script and the like: this node lives.
   virtual void EngineTurned() = 0;
-  virtual void AddMetrics(admin::ClusterMetrics* metrics) const = 0;
+  virtual admin::ClusterMetrics Metrics() const = 0;
   // Slots that other shards own, of which this node has keys all the same.
   virtual slots::SlotSet LeftoverSlots() const = 0;
 };

@@ -1,17 +1,28 @@
-// A node's numbers for the metrics page, gathered from the engine's parts.
+// Gathers a node's numbers for the metrics page. Engine thread only.
 #ifndef SLOTMESH_NODE_APP_METRICS_SOURCE_H_
 #define SLOTMESH_NODE_APP_METRICS_SOURCE_H_
 
+#include <cstdint>
+#include <optional>
+#include <string>
+
 #include "admin/metrics.h"
-#include "node/app/cluster_part.h"
 #include "node/command/client_table.h"
 #include "node/command/engine.h"
+#include "node/replication/replication.h"
 
 namespace slotmesh::node {
 
-// Engine thread. `cluster` is null outside cluster mode.
-admin::MetricsSnapshot GatherMetrics(const Engine& engine, const ClientTable& clients,
-                                     const ClusterPart* cluster, int64_t start_micros);
+struct MetricsSources {
+  const Engine& engine;
+  const ClientTable& clients;
+  const Replication& replication;
+  int64_t start_micros;  // Wall-clock time at which the process started.
+  std::string node_id;
+  std::optional<admin::ClusterMetrics> cluster;  // Empty outside cluster mode.
+};
+
+admin::MetricsSnapshot GatherMetrics(MetricsSources sources);
 
 }  // namespace slotmesh::node
 

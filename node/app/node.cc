@@ -191,9 +191,9 @@ absl::Status Node::Parts::StartHttp() {
   }
   admin::HttpRoutes routes;
   routes["/metrics"] = [this] {
-    admin::MetricsSnapshot metrics = GatherMetrics(engine, clients, cluster.get(), start_micros);
-    metrics.discarded_bytes = replication.discarded().bytes;
-    metrics.discarded_commands = replication.discarded().commands;
+    MetricsSources sources{engine, clients, replication, start_micros};
+    if (cluster != nullptr) sources.cluster = cluster->Metrics();
+    const admin::MetricsSnapshot metrics = GatherMetrics(std::move(sources));
     return admin::HttpResponse{200, admin::kMetricsContentType, admin::RenderMetrics(metrics)};
   };
   routes["/healthz"] = [this] {

@@ -54,6 +54,7 @@ struct ClusterPicture {
   uint32_t protocol = UINT32_MAX;
   uint64_t ledger_term = 0;
   uint64_t ledger_index = 0;
+  uint64_t ledger_elections = 0;  // Number of elections that this process has started.
   // The ledger can decide, as far as this node has seen within the node timeout.
   bool has_majority = true;
   // The lease that goes with `map` (LeaseClock::Holds).
