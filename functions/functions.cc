@@ -63,8 +63,8 @@ std::string_view Functions::Refusal(node::CommandContext& ctx, const Invocation&
   if (!Has(invocation.flags, ScriptFlag::kNoWrites) && read_only_form) return kWriteFlag;
   if (!Has(invocation.flags, ScriptFlag::kNoWrites)) {
     if (replication.is_replica && engine.config.replica_read_only) return kReadOnlyReplica;
-    if (host_.dispatcher.TooFewReplicas()) return node::errors::kNoReplicas;
-    if (host_.dispatcher.TooFewInSync(ctx.client())) return node::errors::kNotEnoughInSync;
+    if (node::TooFewReplicas(engine)) return node::errors::kNoReplicas;
+    if (node::TooFewInSync(engine, ctx.client())) return node::errors::kNotEnoughInSync;
     if (!engine.disk_refusal.empty()) return engine.disk_refusal;
   }
   const bool full = !ctx.client().ignores_memory && engine.config.maxmemory != 0 &&

@@ -234,7 +234,7 @@ void BlockedClientPart::Account(RedisModuleBlockedClient& blocked, node::Client&
   // Whether it has written meanwhile, nobody knows: it counts as if it had.
   client.has_unsent_write = true;
   client.write_offset = engine.journal.offset();
-  if (engine.gate != nullptr && IsSynced(engine, client)) client.saw_data = true;
+  if (engine.role->in_cluster() && IsSynced(engine, client)) client.saw_data = true;
   for (node::Reply* reply : {&client.reply(), &blocked.replies.reply()}) {
     if (reply->error_count() == 0) continue;
     ++stats.failed;

@@ -21,35 +21,48 @@
 namespace slotmesh::modules {
 namespace {
 
-using Refusal = node::ModuleCall::Refusal;
+using Code = node::RefusalCode;
 
 constexpr std::string_view kNobody =
     "ERR cannot run as user, no user directly attached to context or context's client";
 
-int ErrnoOf(Refusal refusal) {
+int ErrnoOf(Code refusal) {
   switch (refusal) {
-    case Refusal::kNone:
-      return 0;
-    case Refusal::kUnknownCommand:
+    case Code::kUnknownCommand:
+    case Code::kUnknownSubcommand:
+    case Code::kMissingSubcommand:
       return ENOENT;
-    case Refusal::kWrongArity:
-      return EINVAL;
-    case Refusal::kNotForScripts:
-    case Refusal::kState:
+    case Code::kNotForScripts:
+    case Code::kWritesRefused:
+    case Code::kStale:
       return ESPIPE;
-    case Refusal::kMemory:
-    case Refusal::kWrite:
+    case Code::kOutOfMemory:
+    case Code::kCallerMayNotWrite:
       return ENOSPC;
-    case Refusal::kAccess:
+    case Code::kLoginNeeded:
+    case Code::kAccessDenied:
       return EACCES;
-    case Refusal::kNobody:
-      return ENOTSUP;
-    case Refusal::kForeignSlot:
+    case Code::kKeyHeld:
+    case Code::kOtherSlotInScript:
+    case Code::kMoved:
+    case Code::kAsk:
+    case Code::kCrossSlot:
+    case Code::kTryAgain:
       return EPERM;
-    case Refusal::kClusterReadOnly:
+    case Code::kClusterReadOnly:
       return EROFS;
-    case Refusal::kClusterDown:
+    case Code::kSlotNotServed:
+    case Code::kClusterDown:
       return ENETDOWN;
+    case Code::kWrongArity:
+    // The checks of a module's call return none of the following.
+    case Code::kWait:
+    case Code::kClosed:
+    case Code::kNotInThisState:
+    case Code::kBusy:
+    case Code::kLoading:
+    case Code::kRedirect:
+      break;
   }
   return EINVAL;
 }
@@ -138,16 +151,6 @@ void LeaveNothing(node::Engine& engine, node::Client& client) {
   }
 }
 
-// Redis 8 lists no arguments behind an unknown command that has none. Valkey does, as for clients.
-void WordAsRedis8(const RedisModuleCtx& ctx, node::Args words, node::Client& client) {
-  if (words.size() > 1 || ctx.module == nullptr || ctx.module->is_valkey()) return;
-  const std::string error = client.output.ToString();
-  const size_t arguments = error.rfind(", with args");
-  if (arguments == std::string::npos) return;
-  client.output.Clear();
-  client.reply().Raw(error.substr(0, arguments) + "\r\n");
-}
-
 // Null, and errno says why, or the reply.
 RedisModuleCallReply* Run(RedisModuleCtx* ctx, const FormattedWords& request) {
   Modules& modules = ctx->modules;
@@ -157,23 +160,25 @@ RedisModuleCallReply* Run(RedisModuleCtx* ctx, const FormattedWords& request) {
   call.dry_run = call.dry_run || may_wait;  // The checks come first.
   std::unique_ptr<node::Client> client = modules.call_clients().Take();
   Prepare(*client, *ctx, marks);
+  call.redis_wording = ctx->module != nullptr && !ctx->module->is_valkey();
+  int error = 0;
   if (marks.as_user && client->user == nullptr &&
       !(ctx->client != nullptr && ctx->client->internal)) {
-    call.refusal = Refusal::kNobody;
+    error = ENOTSUP;
     client->reply().Error(kNobody);
     client->reply().ClearErrors();
   } else {
     if (ctx->module != nullptr) ++ctx->module->calls;
     (void)modules.active_dispatcher().ExecuteForModule(*client, request.words(), call);
     if (ctx->module != nullptr) --ctx->module->calls;
+    if (call.refusal) error = ErrnoOf(*call.refusal);
   }
-  if (call.refusal == Refusal::kUnknownCommand) WordAsRedis8(*ctx, request.words(), *client);
   modules.TouchKeyspace();
   if (client->has_unsent_write && ctx->client != nullptr) ctx->client->has_unsent_write = true;
   RedisModuleCallReply* reply = nullptr;
-  errno = ErrnoOf(call.refusal);
-  const bool shown = call.refusal == Refusal::kNone ? !call.dry_run : marks.errors_as_replies;
-  if (may_wait && call.refusal == Refusal::kNone) {
+  errno = error;
+  const bool shown = error == 0 ? !call.dry_run : marks.errors_as_replies;
+  if (may_wait && error == 0) {
     reply = Track(ctx, modules.part<PromisePart>().Run(
                            *ctx, request.words(), call.audience,
                            [&](node::Client& waiting) { Prepare(waiting, *ctx, marks); }));

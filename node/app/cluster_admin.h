@@ -33,7 +33,7 @@ class ClusterAdmin : public admin::ClusterControl {
 
   // The service starts before there is a state: until then every call is UNAVAILABLE.
   virtual void SetFamily(const ClusterFamily* family) = 0;
-  // How far this node's own data is, as ClusterPart::Tick has it.
+  // How far this node's own data is, as MemberRole::OfferedOffset() reports it.
   virtual void SetOffset(uint64_t offset) = 0;
   // `shared` is null where the node decides alone. Borrowed; engine thread.
   virtual void SetLibraries(const functions::Functions* functions,

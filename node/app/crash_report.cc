@@ -324,7 +324,7 @@ void CrashReport::WriteRegisters(Text& text, const void* context) const {
 
 void CrashReport::WriteServer(Text& text) const {
   text.Line("\n------ SERVER ------");
-  text.Line("mode: %s, %s", engine_->gate != nullptr ? "cluster" : "standalone",
+  text.Line("mode: %s, %s", engine_->role->in_cluster() ? "cluster" : "standalone",
             engine_->replication.is_replica ? "replica" : "primary");
   text.Line("keys: %llu, used_memory: %llu, commands: %llu, loading: %d",
             static_cast<unsigned long long>(engine_->keyspace.size()),

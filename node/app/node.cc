@@ -10,29 +10,18 @@
 #include "boost/asio/post.hpp"
 #include "node/app/bus_access.h"
 #include "node/app/certificate_login.h"
+#include "node/app/cluster_settings.h"
 #include "node/app/connection_log.h"
 #include "node/app/cpu_list.h"
 #include "node/app/http_access.h"
 #include "node/app/metrics_source.h"
 #include "node/app/node_parts.h"
-#include "node/app/synced_wiring.h"
 #include "node/command/server_observer.h"
-#include "node/commands/arrays.h"
-#include "node/commands/bitmaps.h"
 #include "node/commands/client_line.h"
 #include "node/commands/command_family.h"
-#include "node/commands/geo.h"
-#include "node/commands/hashes.h"
-#include "node/commands/hyperloglog.h"
-#include "node/commands/lists.h"
+#include "node/commands/data_families.h"
 #include "node/commands/pubsub.h"
-#include "node/commands/sets.h"
 #include "node/commands/sort.h"
-#include "node/commands/streams.h"
-#include "node/commands/strings.h"
-#include "node/commands/vector_sets.h"
-#include "node/commands/zsets.h"
-#include "slots/redirect.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -40,34 +29,18 @@ namespace {
 
 constexpr int64_t kHttpRetryMillis = 1000;
 
-// This node's shard has promised to keep what it acknowledged.
-bool IsSynced(const ClusterState& state) {
-  const slots::ShardInfo* shard = state.self_shard();
-  if (shard == nullptr) return false;
-  const ledger::InSyncSet* set = state.picture().decided->FindInSync(shard->id);
-  return set != nullptr && set->synced;
-}
-
 }  // namespace
 
 absl::Status Node::Parts::AddFamilies() {
+  for (const absl::Span<const CommandSpec> rows : DataCommandFamilies()) {
+    const absl::Status status = registry.AddFamily(rows, nullptr);
+    if (!status.ok()) return status;
+  }
   const std::pair<absl::Span<const CommandSpec>, void*> families[] = {
-      {StringCommands(), nullptr},
-      {SetCommands(), nullptr},
-      {HashCommands(), nullptr},
-      {BitmapCommands(), nullptr},
       {GenericCommands(), &generic_family},
-      {GeoCommands(), nullptr},
-      {HyperLogLogCommands(), nullptr},
-      {ArrayCommands(), nullptr},
-      {SortedSetReadCommands(), nullptr},
-      {SortedSetWriteCommands(), nullptr},
-      {ListCommands(), nullptr},
       {MigrateCommands(), &migrate_family},
       {SortCommands(), &sort_family},
       {PubSubCommands(), nullptr},
-      {StreamCommands(), nullptr},
-      {VectorSetCommands(), nullptr},
       {functions::ScriptCommands(), &functions},
       {functions::FunctionCommands(), &functions},
       {modules::ModuleCommands(), &modules},
@@ -133,7 +106,7 @@ absl::Status Node::Parts::LoadUsers() {
 
 absl::Status Node::Parts::StartCluster() {
   if (!config().cluster_enabled) return absl::OkStatus();
-  absl::StatusOr<std::unique_ptr<ClusterPart>> started = ClusterPart::Start(
+  absl::StatusOr<std::unique_ptr<ClusterNode>> started = ClusterNode::Start(
       {.io = io,
        .engine = engine,
        .dispatcher = dispatcher,
@@ -142,6 +115,11 @@ absl::Status Node::Parts::StartCluster() {
        .snapshots = snapshots,
        .reclaimer = reclaimer,
        .settings = env.settings,
+       .server = server,
+       .files = data_files,
+       .replication = replication,
+       .functions = functions,
+       .modules = modules,
        .seed = random(),
        .restart =
            [this] {
@@ -168,14 +146,17 @@ absl::Status Node::Parts::StartCluster() {
   file_claims = *std::move(claimed);
   server_family.bus_faults = &cluster->bus_faults();
   messages.pubsub.set_slot_stats(&slot_stats);
-  cron.OnTick([this] {
-    const PrimaryLink* link = replication.link();
-    const bool down = link != nullptr && !link->connected();
-    cluster->Tick({.copied_offset = replication.copied_offset(),
-                   .kept_offset = replication.kept_offset(),
-                   .link_down_ms = down ? engine.now_ms - link->down_since_ms() : 0});
-  });
+  cron.OnTick([this] { cluster->Tick(); });
   return absl::OkStatus();
+}
+
+admin::MetricsSnapshot Node::Parts::Metrics() const {
+  MetricsSources sources{engine, clients, replication, start_micros};
+  if (cluster != nullptr) {
+    sources.node_id = cluster->id().ToHex();
+    sources.cluster = cluster->Metrics();
+  }
+  return GatherMetrics(std::move(sources));
 }
 
 // The pages for people and Prometheus. A node alone goes on without them where their port would not
@@ -191,16 +172,13 @@ absl::Status Node::Parts::StartHttp() {
   }
   admin::HttpRoutes routes;
   routes["/metrics"] = [this] {
-    MetricsSources sources{engine, clients, replication, start_micros};
-    if (cluster != nullptr) sources.cluster = cluster->Metrics();
-    const admin::MetricsSnapshot metrics = GatherMetrics(std::move(sources));
-    return admin::HttpResponse{200, admin::kMetricsContentType, admin::RenderMetrics(metrics)};
+    return admin::HttpResponse{200, admin::kMetricsContentType, admin::RenderMetrics(Metrics())};
   };
   routes["/healthz"] = [this] {
     if (engine.loading.active) return admin::HttpResponse{.status = 503, .body = "loading\n"};
-    const bool well = cluster == nullptr || cluster->state().ok();
-    return well ? admin::HttpResponse{.body = "ok\n"}
-                : admin::HttpResponse{.status = 503, .body = cluster->state().down_reason() + "\n"};
+    const std::string_view down = engine.role->DownReason();
+    if (down.empty()) return admin::HttpResponse{.body = "ok\n"};
+    return admin::HttpResponse{.status = 503, .body = StrCat(down, "\n")};
   };
   if (cluster != nullptr) {
     routes["/"] = [this] {
@@ -277,7 +255,7 @@ void Node::Parts::SetLimits() {
 void Node::Parts::BeginLoading() {
   server.BeginTurn();
   const absl::StatusOr<bool> found =
-      data_files.BeginLoading(/*synced=*/cluster != nullptr && IsSynced(cluster->state()));
+      data_files.BeginLoading(/*synced=*/engine.role->PromisesSyncedWrites());
   if (!found.ok()) return FailLoading(found.status());
   if (*found) {
     using Loading = ServerObserver::Loading;
@@ -308,38 +286,13 @@ void Node::Parts::EndLoading(bool had_files) {
   const absl::Status begun = data_files.Begin();
   if (!begun.ok()) return FailLoading(begun);
   slot_commands.EndMoves();
-  if (had_files && cluster != nullptr) {
-    const slots::ShardInfo* shard = cluster->state().self_shard();
-    if (shard != nullptr && shard->primary == cluster->state().self_id()) {
-      log.Warning(
-          "Serving this node's slots with what its files held: writes that came after them are "
-          "lost.");
-    }
-    cluster->state().link().AcceptData();
-  }
-  if (cluster != nullptr) {
-    cluster->UseLibraries(functions);
-    cluster->UseModules(modules);
-  }
   env.settings.OnChange({"appendonly"}, [this](const Config& changed) {
     return data_files.SwitchAof(changed.appendonly);
   });
   replication.Begin(data_files.loaded_notes());
   if (cluster != nullptr) {
     generic_family.leftover = [this] { return cluster->LeftoverSlots(); };
-    ClusterFamily& family = cluster->family();
-    family.ask_primary_to_make_way = [this] { return replication.AskPrimaryToMakeWay(); };
-    family.has_copy = [this] { return replication.copied_offset() > 0; };
-    WireSyncedWrites(cluster->synced_writes(), replication, server, env.settings);
-    cluster->KeepIn([this] { return data_files.Flush(); });
-    cluster->FollowMap([this](const slots::NodeInfo* primary) {
-      if (primary == nullptr) {
-        (void)replication.FollowNobody();
-      } else {
-        const bool by_tls = env.settings.config().tls_replication;
-        (void)replication.Follow(primary->ip, slots::ClientPort(*primary, by_tls));
-      }
-    });
+    cluster->OnLoaded(had_files);
   }
   server.set_before_replies([this] {
     replication.BeforeReplies();
@@ -372,7 +325,7 @@ void Node::Parts::HandleSignals() {
 
 void Node::Parts::ServeOthers() {
   server.ServeOthers();
-  if (cluster != nullptr) cluster->EngineTurned();
+  engine.role->EngineTurned();
 }
 
 void Node::Parts::Stop(int signal) {
@@ -446,7 +399,7 @@ absl::StatusOr<std::unique_ptr<Node>> Node::Create(const Environment& environmen
   status = parts->StartHttp();
   if (!status.ok()) return status;
   parts->cron.OnTick([parts = parts.get()] { parts->RetryHttp(); });
-  if (parts->config().write_safety == WriteSafety::kSynced && parts->cluster == nullptr) {
+  if (parts->config().write_safety == WriteSafety::kSynced && !parts->config().cluster_enabled) {
     parts->log.Warning(
         "'write-safety synced' has no effect: this node is not in cluster mode, where the ledger "
         "says which replicas are in sync.");
@@ -489,9 +442,5 @@ const Engine& Node::engine() const { return parts_->engine; }
 const ModulesReport& Node::modules() const { return parts_->modules; }
 
 bool Node::wants_restart() const { return parts_->restart; }
-
-void Node::RequestStop() {
-  boost::asio::post(parts_->io, [this] { parts_->io.stop(); });
-}
 
 }  // namespace slotmesh::node

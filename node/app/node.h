@@ -1,7 +1,6 @@
 // The composition root: builds the object graph of one node and runs it.
 //
-// The thread that calls Run() is the engine thread. RequestStop() may be called from any thread and
-// from Run()'s signal handling; everything else on the engine thread.
+// The thread that calls Run() is the engine thread. Call every method on that thread.
 #ifndef SLOTMESH_NODE_APP_NODE_H_
 #define SLOTMESH_NODE_APP_NODE_H_
 
@@ -36,9 +35,9 @@ class Node {
     std::function<void(absl::Span<unsigned char>)> secret_bytes;
     // Ends the process with a report of the cause.
     std::function<void(const char* text)> fail;
-    // Called whenever the node becomes a replica, or a primary,
+    // Called when the node becomes a replica or a primary.
     std::function<void(bool is_replica)> on_role;
-    // and before the engine's first turn and at each of its timer.
+    // Called once before the event loop starts, then on every timer tick.
     std::function<void()> on_tick;
     // The process can be started again as it was.
     bool can_restart = false;
@@ -52,7 +51,6 @@ class Node {
   // Loads the data, serving meanwhile what needs none, and serves until it is told to stop. The
   // process's exit code.
   int Run();
-  void RequestStop();
   // After Run(): the process is to begin anew.
   bool wants_restart() const;
   // For reports of a crash.

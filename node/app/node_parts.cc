@@ -77,7 +77,6 @@ Node::Parts::Parts(const Environment& environment)
                  .log = log,
                  .post = Poster(),
                  .post_after = Delayer(),
-                 .stages_moves = [this] { return cluster != nullptr && cluster->stages_moves(); },
                  .slot_commands = &slot_commands}),
       data_files(rdb_files, aof_files, engine, log),
       control(io, cron, server, reclaimer),
@@ -99,39 +98,9 @@ Node::Parts::Parts(const Environment& environment)
                          const int64_t tls_port = config().tls_replication ? config().tls_port : 0;
                          return tls_port != 0 ? static_cast<int>(tls_port) : server.port();
                        },
-                   .gives_copies = [this] { return cluster == nullptr || cluster->GivesCopies(); },
-                   .process =
-                       [this] {
-                         if (cluster == nullptr) return std::string();
-                         const ClusterState& state = cluster->state();
-                         return StrCat(state.self_id().ToHex(), ":",
-                                       cluster->state().link().boot());
-                       },
                    .modules_load_beside = [this] { return modules.AllHandleAsyncLoad(); },
-                   .stages_moves = [this] { return cluster != nullptr && cluster->stages_moves(); },
-                   .drop_staged =
-                       [this] {
-                         if (cluster != nullptr) cluster->DropStaged();
-                       },
-                   .holds_replies =
-                       [this] {
-                         return server.holds_replies() ||
-                                (cluster != nullptr && cluster->synced_writes().in_sync().open());
-                       },
-                   .in_sync_copies = [this]() -> int64_t {
-                     if (cluster == nullptr) return 0;
-                     const InSync& in_sync = cluster->synced_writes().in_sync();
-                     return in_sync.decided().primary ? in_sync.copies() : 0;
-                   },
+                   .holds_replies = [this] { return server.holds_replies(); },
                    .fail = environment.fail,
-                   .may_take_over =
-                       [this](const Failover::Target& target) {
-                         return cluster == nullptr || cluster->MayTakeOver(target);
-                       },
-                   .hand_over =
-                       [this](const Failover::Target& target, std::function<void(bool)> done) {
-                         cluster->HandOver(target, std::move(done));
-                       },
                    .on_role =
                        [this](bool is_replica) {
                          settings.FollowRole();
@@ -152,11 +121,7 @@ Node::Parts::Parts(const Environment& environment)
                       control.Shutdown();
                     },
                 .on_going_on = [this] { signals.Forget(); },
-                .serves_slots =
-                    [this] {
-                      if (cluster == nullptr || !cluster->state().IsPrimary()) return false;
-                      return !cluster->state().self_shard()->slots.empty();
-                    }}),
+                .serves_slots = [this] { return engine.role->ServesSlots(); }}),
       server_family{.dispatcher = dispatcher,
                     .settings = environment.settings,
                     .clients = clients,

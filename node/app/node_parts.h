@@ -16,7 +16,7 @@
 #include "functions/functions.h"
 #include "modules/modules.h"
 #include "modules/net/asio_descriptors.h"
-#include "node/app/cluster_part.h"
+#include "node/app/cluster_node.h"
 #include "node/app/cron.h"
 #include "node/app/defragmentation.h"
 #include "node/app/file_claims.h"
@@ -91,6 +91,7 @@ struct Node::Parts {
   void BeginAccess();
   absl::Status LoadUsers();
   absl::Status StartCluster();
+  admin::MetricsSnapshot Metrics() const;
   absl::Status StartHttp();
   void RetryHttp();
   void BeginLoading();
@@ -162,7 +163,7 @@ struct Node::Parts {
   Defragmentation defragmentation;
   std::unique_ptr<FileClaims> file_claims;  // Null outside cluster mode.
   ClusterFamily no_cluster;
-  std::unique_ptr<ClusterPart> cluster;  // Null outside cluster mode.
+  std::unique_ptr<ClusterNode> cluster;  // Null outside cluster mode.
   std::unique_ptr<admin::HttpServer> http;
   StopSignals signals;                      // Goes before what it tells.
   std::function<absl::Status()> open_http;  // Null: there is to be none.

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "node/command/script_errors.h"
 #include "node/resp/errors.h"
 #include "slots/hash_slot.h"
 #include "slots/key_spec.h"
@@ -15,7 +14,7 @@ namespace {
 
 using slots::RouteTrait;
 
-RouteTrait TraitsOf(const GateRequest& request) {
+RouteTrait TraitsOf(const SlotRequest& request) {
   RouteTrait traits = RouteTrait::kNone;
   if (Has(request.flags, Flag::kWrite)) traits = traits | RouteTrait::kWrite;
   if (Has(request.flags, Flag::kShardPubSub)) traits = traits | RouteTrait::kShardPubSub;
@@ -33,7 +32,7 @@ RouteTrait TraitsOf(const GateRequest& request) {
 }
 
 // Part of the request changes keys that it does not name.
-bool ChangesAllKeys(const GateRequest& request, const Client& client) {
+bool ChangesAllKeys(const SlotRequest& request, const Client& client) {
   if (!Has(request.command.flags(), Flag::kTransactionControl)) {
     return request.command.changes_all_keys();
   }
@@ -46,14 +45,26 @@ slots::KeyPresence Combine(slots::KeyPresence a, slots::KeyPresence b) {
   return a == b ? a : slots::KeyPresence::kSome;
 }
 
-// A script hears of it in words of its own.
-void RefuseWith(const GateRequest& request, slots::RouteOutcome outcome, std::string_view error,
-                Reply& reply) {
-  if (request.origin == RequestOrigin::kScript) {
-    reply.Error(errors::ScriptRouteError(outcome, request.command.full_name()));
-  } else {
-    reply.Error(error);
+// REQUIRES: the outcome is not kServe.
+RefusalCode CodeOf(slots::RouteOutcome outcome) {
+  switch (outcome) {
+    case slots::RouteOutcome::kCrossSlot:
+      return RefusalCode::kCrossSlot;
+    case slots::RouteOutcome::kTryAgain:
+      return RefusalCode::kTryAgain;
+    case slots::RouteOutcome::kDown:
+      return RefusalCode::kClusterDown;
+    case slots::RouteOutcome::kDownReadsOnly:
+      return RefusalCode::kClusterReadOnly;
+    case slots::RouteOutcome::kAsk:
+      return RefusalCode::kAsk;
+    case slots::RouteOutcome::kMoved:
+      return RefusalCode::kMoved;
+    case slots::RouteOutcome::kUnserved:
+    case slots::RouteOutcome::kServe:
+      break;
   }
+  return RefusalCode::kSlotNotServed;
 }
 
 }  // namespace
@@ -256,14 +267,14 @@ void ClusterState::LiftFence(const slots::SlotSet& slots) {
   });
 }
 
-bool ClusterState::IsHeld(const GateRequest& request, const Client& client, bool write) const {
+bool ClusterState::IsHeld(const SlotRequest& request, const Client& client, bool write) const {
   const int slot = request.keys.slot;
   const slots::SlotSet& fenced = write ? fenced_writes_ : fenced_reads_;
   if (slot >= 0 && fenced.Contains(static_cast<slots::Slot>(slot))) return true;
   return write && !fenced_writes_.empty() && ChangesAllKeys(request, client);
 }
 
-Admission ClusterState::Admit(const GateRequest& request, Client& client, Reply& reply) {
+Verdict ClusterState::Admit(const SlotRequest& request, const Client& client) {
   const slots::RouteRequest route{.keys = request.keys,
                                   .traits = TraitsOf(request),
                                   .readonly = client.readonly,
@@ -277,10 +288,9 @@ Admission ClusterState::Admit(const GateRequest& request, Client& client, Reply&
   if (!decision.served() && !waits_on) {
     if (decision.outcome == slots::RouteOutcome::kMoved && expected_.Contains(decision.slot) &&
         client.host() != nullptr && request.origin == RequestOrigin::kClient) {
-      return Admission::kPark;
+      return Refusal::Wait(ParkReason::kFence);
     }
-    RefuseWith(request, decision.outcome, RefusalText(decision, client), reply);
-    return Admission::kRefused;
+    return Refusal(CodeOf(decision.outcome), RefusalText(decision, client));
   }
   // What is published is nobody's data: any node of the shard takes it at any time.
   const bool write = Has(request.flags, Flag::kWrite | Flag::kMayReplicate) &&
@@ -289,31 +299,29 @@ Admission ClusterState::Admit(const GateRequest& request, Client& client, Reply&
     const auto slot = static_cast<slots::Slot>(request.keys.slot);
     const bool missing = picture_->data_missing || (any_fence_ && refused_.Contains(slot));
     if (missing && IsMine(slot)) [[unlikely]] {
-      RefuseWith(request, slots::RouteOutcome::kUnserved, errors::kSlotNotServed, reply);
-      return Admission::kRefused;
+      return Refusal(RefusalCode::kSlotNotServed, errors::kSlotNotServed);
     }
     // What a synced connection reads must be the newest there is (SAFETY 11).
     const bool needs_lease = write || (IsSynced(engine_, client) && IsPrimary());
     if (needs_lease && !HasLease(engine_.turn_ns)) [[unlikely]] {
       if (engine_.now_ms < lease_awaited_until_ms_ && client.host() != nullptr &&
           request.origin == RequestOrigin::kClient) {
-        return Admission::kPark;
+        return Refusal::Wait(ParkReason::kFence);
       }
-      RefuseWith(request, slots::RouteOutcome::kDown, errors::kClusterDown, reply);
-      return Admission::kRefused;
+      return Refusal(RefusalCode::kClusterDown, errors::kClusterDown);
     }
   }
   if (!any_fence_) [[likely]]
-    return Admission::kServe;
+    return std::nullopt;
   const bool may_wait = client.host() != nullptr && request.origin == RequestOrigin::kClient;
   if (!IsHeld(request, client, write)) {
     const bool slowed = write && request.keys.slot >= 0 &&
                         slowed_.Contains(static_cast<slots::Slot>(request.keys.slot));
-    return slowed && may_wait ? Admission::kPark : Admission::kServe;
+    if (slowed && may_wait) return Refusal::Wait(ParkReason::kFence);
+    return std::nullopt;
   }
-  if (may_wait) return Admission::kPark;
-  RefuseWith(request, slots::RouteOutcome::kTryAgain, errors::kTryAgain, reply);
-  return Admission::kRefused;
+  if (may_wait) return Refusal::Wait(ParkReason::kFence);
+  return Refusal(RefusalCode::kTryAgain, errors::kTryAgain);
 }
 
 std::string ClusterState::RefusalText(const slots::RouteDecision& decision,
@@ -336,7 +344,7 @@ bool ClusterState::MayChange(slots::Slot slot) {
 
 bool ClusterState::MayAcknowledge() { return HasLease(engine_.clock.MonotonicNanos()); }
 
-slots::KeyPresence ClusterState::Presence(const GateRequest& request, const Client& client) const {
+slots::KeyPresence ClusterState::Presence(const SlotRequest& request, const Client& client) const {
   if (!Has(request.command.flags(), Flag::kTransactionControl)) {
     return PresenceOf(request, request.args, request.command, client.DatabaseOf(request.origin));
   }
@@ -350,7 +358,7 @@ slots::KeyPresence ClusterState::Presence(const GateRequest& request, const Clie
   return all.value_or(slots::KeyPresence::kAll);
 }
 
-slots::KeyPresence ClusterState::PresenceOf(const GateRequest& request, Args args,
+slots::KeyPresence ClusterState::PresenceOf(const SlotRequest& request, Args args,
                                             const Command& command, int database) const {
   slots::KeyRefs keys;
   if (slots::FindKeys(command.spec().keys, command.spec().get_keys, slots::KeyDetail::kPositions,

@@ -15,8 +15,8 @@
 #include <vector>
 
 #include "node/cluster/control_link.h"
-#include "node/command/cluster_gate.h"
 #include "node/command/engine.h"
+#include "node/command/shard_role.h"
 #include "slots/open_slots.h"
 #include "slots/redirect.h"
 #include "slots/router.h"
@@ -45,7 +45,7 @@ class PictureFollower {
   virtual void AfterPicture() = 0;
 };
 
-// What of the stream may be acknowledged in synced mode: ClusterGate's part of it.
+// Decides which replies may be sent in synced mode. ShardRole documents the first three methods.
 class ReplySafety {
  public:
   virtual ~ReplySafety() = default;
@@ -59,7 +59,7 @@ class ReplySafety {
 // By its address, which has brackets if it is an IPv6 one.
 slots::IpFamily FamilyOf(const Client& client);
 
-class ClusterState : public ClusterGate {
+class ClusterState {
  public:
   // Borrows both.
   ClusterState(ControlLink& link, Engine& engine);
@@ -137,15 +137,13 @@ class ClusterState : public ClusterGate {
   // it runs again or they have another owner.
   void RefuseSlots(const slots::SlotSet& slots);
 
-  // ClusterGate.
-  Admission Admit(const GateRequest& request, Client& client, Reply& reply) override;
-  bool MayAcknowledge() override;
-  bool MayChange(slots::Slot slot) override;
-  bool HoldsReply(uint64_t offset) override {
-    return safety_ != nullptr && safety_->HoldsReply(offset);
-  }
-  bool IsSafe(uint64_t offset) override { return safety_ == nullptr || safety_->IsSafe(offset); }
-  bool EnoughInSync() override { return safety_ == nullptr || safety_->EnoughInSync(); }
+  // ShardRole documents these methods. MemberRole forwards them here.
+  Verdict Admit(const SlotRequest& request, const Client& client);
+  bool MayAcknowledge();
+  bool MayChange(slots::Slot slot);
+  bool HoldsReply(uint64_t offset) { return safety_ != nullptr && safety_->HoldsReply(offset); }
+  bool IsSafe(uint64_t offset) { return safety_ == nullptr || safety_->IsSafe(offset); }
+  bool EnoughInSync() { return safety_ == nullptr || safety_->EnoughInSync(); }
 
  private:
   // What is kept of slots that are others' now: subscribers, counters.
@@ -155,9 +153,9 @@ class ClusterState : public ClusterGate {
   void FindDownReason();
   void FinishRefresh();
   void FenceChanged();
-  bool IsHeld(const GateRequest& request, const Client& client, bool write) const;
-  slots::KeyPresence Presence(const GateRequest& request, const Client& client) const;
-  slots::KeyPresence PresenceOf(const GateRequest& request, Args args, const Command& command,
+  bool IsHeld(const SlotRequest& request, const Client& client, bool write) const;
+  slots::KeyPresence Presence(const SlotRequest& request, const Client& client) const;
+  slots::KeyPresence PresenceOf(const SlotRequest& request, Args args, const Command& command,
                                 int database) const;
 
   ControlLink& link_;

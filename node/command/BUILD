@@ -57,7 +57,6 @@ cc_library(
         "blocked_clients.h",
         "client.h",
         "client_table.h",
-        "cluster_gate.h",
         "owned_args.h",
         "replication_state.h",
     ],
@@ -89,12 +88,7 @@ cc_library(
 
 cc_library(
     name = "script_errors",
-    srcs = ["script_errors.cc"],
     hdrs = ["script_errors.h"],
-    deps = [
-        "//slots:router",
-        "//slots:strings",
-    ],
 )
 
 cc_library(
@@ -218,10 +212,9 @@ cc_library(
         "acl_commands.cc",
         "client_limit.cc",
         "dispatcher.cc",
-        "dispatcher_checks.cc",
+        "dispatcher_inner.cc",
         "dispatcher_messages.cc",
-        "dispatcher_module.cc",
-        "dispatcher_script.cc",
+        "dispatcher_refusals.cc",
         "dispatcher_slot_stats.cc",
         "dispatcher_waiters.cc",
         "hot_key_costs.cc",
@@ -229,6 +222,8 @@ cc_library(
         "keyspace_events.cc",
         "keyspace_listener.cc",
         "memory_limit.cc",
+        "refusal_wording.cc",
+        "request_checks.cc",
     ],
     hdrs = [
         "access_control.h",
@@ -245,9 +240,13 @@ cc_library(
         "memory_limit.h",
         "module_call.h",
         "notify.h",
+        "refusal.h",
+        "refusal_wording.h",
+        "request_checks.h",
         "request_filter.h",
         "script_run.h",
         "server_observer.h",
+        "shard_role.h",
     ],
     deps = [
         ":client",
@@ -279,7 +278,9 @@ cc_library(
         "//node/types:type_settings",
         "//slots:check",
         "//slots:hash_slot",
+        "//slots:ids",
         "//slots:key_spec",
+        "//slots:router",
         "//slots:slot_set",
         "//slots:strings",
         "@absl",

@@ -135,7 +135,7 @@ class Client {
   Client& operator=(const Client&) = delete;
 
   uint64_t id() const { return id_; }
-  ClientHost* host() { return host_; }
+  ClientHost* host() const { return host_; }
   Reply& reply() { return reply_; }
 
   OutputBuffer output;

@@ -7,9 +7,7 @@
 #include "node/command/request_filter.h"
 #include "node/command/script_run.h"
 #include "node/command/server_observer.h"
-#include "node/resp/errors.h"
 #include "node/resp/request_text.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {
@@ -22,41 +20,6 @@ bool WasCountedBefore(const Engine& engine, RequestOrigin origin) {
 
 // What such a command replies is held until it is safe, in synced mode (SAFETY 11).
 constexpr Flag kSeesData = Flag::kWrite | Flag::kReadOnly | Flag::kMayReplicate;
-
-// Which of the checks an origin's commands go through. Whoever made the request has done the
-// others, or they do not apply: what a primary or a file sends has happened already.
-struct OriginChecks {
-  bool access = false;  // Authentication and ACL.
-  bool routing = false;
-  bool state = false;     // Memory, disk, replicas, loading, pause.
-  bool queueing = false;  // MULTI.
-};
-
-constexpr OriginChecks ChecksOf(RequestOrigin origin) {
-  switch (origin) {
-    case RequestOrigin::kClient:
-      return {.access = true, .routing = true, .state = true, .queueing = true};
-    case RequestOrigin::kExec:
-      return {.access = true};
-    case RequestOrigin::kScript:  // ExecuteInScript
-    case RequestOrigin::kModule:  // ExecuteForModule
-    case RequestOrigin::kAof:
-    case RequestOrigin::kReplication:
-    case RequestOrigin::kMigration:
-      return {};
-  }
-  return {};
-}
-
-// A replica outside of clusters sends those on to its primary who understand it.
-bool IsSentOn(const Engine& engine, const Client& client, Flag flags) {
-  if (engine.gate != nullptr || !client.understands_redirect) return false;
-  return Has(flags, Flag::kWrite) || (Has(flags, Flag::kReadOnly) && !client.readonly);
-}
-
-std::string NotInTransaction(const Command& command) {
-  return StrCat("ERR Command '", command.full_name(), "' not allowed inside a transaction");
-}
 
 constexpr int64_t kMicrosPerMilli = 1000;
 constexpr int64_t kMillisPerSecond = 1000;
@@ -92,15 +55,9 @@ constexpr bool IsJournals(RequestOrigin origin) {
          origin == RequestOrigin::kMigration;
 }
 
-Dispatcher::Result Park(Engine& engine, Client& client, Args args, ParkReason reason,
-                        int slot = kNoSlot) {
-  engine.parking.Park(client, args, reason, slot, engine.now_ms);
-  return Dispatcher::Result::kWaits;
-}
-
 // A command has run: where replies wait until they are safe, it may have shown data.
 void NoteIfSeen(const Engine& engine, Client& client, const Command& command) {
-  if (engine.gate != nullptr && IsSynced(engine, client) && Has(command.flags(), kSeesData)) {
+  if (engine.role->in_cluster() && IsSynced(engine, client) && Has(command.flags(), kSeesData)) {
     client.saw_data = true;
   }
 }
@@ -141,16 +98,6 @@ inline void RunHandler(CommandContext& ctx, Args args, uint64_t reply_begin) {
   engine.running = outer;
   if (no_touch) [[unlikely]]
     engine.keyspace.set_touching(true);
-}
-
-// A replica's answer to a client that understands REDIRECT. False if the request must wait instead,
-// because the role is changing hands and the primary is not known yet.
-bool Redirect(Engine& engine, Client& client, Flag flags) {
-  const Pause& pause = engine.pause;
-  const bool fails_over = pause.purpose(engine.now_ms) == Pause::Purpose::kFailover;
-  if (fails_over || pause.Holds(flags, engine.now_ms)) return false;
-  client.reply().Error(StrCat("REDIRECT ", engine.replication.primary));
-  return true;
 }
 
 LatencyHistogram& LatencyOf(CommandStats& stats) {
@@ -258,63 +205,17 @@ Dispatcher::Result Dispatcher::ExecuteForReplica(Client& client, Args args, cons
 Dispatcher::Result Dispatcher::ExecuteAny(Client& client, Args args, const Plan& plan,
                                           RequestOrigin origin) {
   if (origin == RequestOrigin::kScript) return ExecuteInScript(client, args, plan);
-  const OriginChecks checks = ChecksOf(origin);
-  checked_client_ = client.id();
-  checked_args_ = args;
+  Request request = RequestOf(client, args, plan, origin);
+  const Verdict refusal = origin == RequestOrigin::kClient ? CheckClientRequest(request)
+                                                           : CheckReplayedCommand(request);
+  if (refusal) [[unlikely]]
+    return Refuse(request, *refusal);
   const Command* command = plan.command;
   const uint64_t reply_begin = client.output.end_position();
-  if (!CheckKnown(client, command, args, origin)) return Finish(client, reply_begin);
-  const bool in_transaction = checks.queueing && client.transaction.active;
-  if (in_transaction && Has(command->flags(), Flag::kNoMulti)) {
-    Reject(client, command, NotInTransaction(*command));
-    return Finish(client, reply_begin);
-  }
-  const bool queue = in_transaction && !Has(command->flags(), Flag::kTransactionControl);
-  if (checks.access && !MayRun(client, *command, args, origin)) return Finish(client, reply_begin);
-  int slot = kNoSlot;
-  if (checks.routing && engine_.gate != nullptr) {
-    switch (CheckRouting(client, *command, args, origin, plan, &slot)) {
-      case Admission::kServe:
-        break;
-      case Admission::kRefused:
-        return Finish(client, reply_begin);
-      case Admission::kPark:
-        return Park(engine_, client, args, ParkReason::kFence, slot);
-    }
-  }
-  if (engine_.replication.is_replica && checks.routing &&
-      IsSentOn(engine_, client, FlagsOf(client, *command, args))) [[unlikely]] {
-    if (!Redirect(engine_, client, FlagsOf(client, *command, args))) {
-      return Park(engine_, client, args, ParkReason::kPause);
-    }
-    EndRefused(client, *command);
-    return Finish(client, reply_begin);
-  }
-  if (checks.state) {
-    const Flag flags = FlagsOf(client, *command, args);
-    if (!CheckBusy(client, *command) || !CheckMemory(client, *command, flags, origin) ||
-        !CheckState(client, *command, flags)) {
-      return Finish(client, reply_begin);
-    }
-    if (engine_.pause.Holds(flags, engine_.now_ms)) {
-      return Park(engine_, client, args, ParkReason::kPause);
-    }
-  }
-  const bool runs = checks.state && !queue;
-  const bool can_wait = origin == RequestOrigin::kClient && client.host() != nullptr;
-  if (runs && engine_.held_keys.any() && ChangesHeldKey(client, *command, args)) [[unlikely]] {
-    if (can_wait) return Park(engine_, client, args, ParkReason::kHeldKey);
-    Reject(client, command, errors::kKeyHeld);
-    return Finish(client, reply_begin);
-  }
-  const bool snapshots = engine_.big_values != nullptr && engine_.big_values->active();
-  if (runs && can_wait && snapshots && ChangesUnsavedValue(client, *command, args)) [[unlikely]] {
-    return Park(engine_, client, args, ParkReason::kSavedValue);
-  }
   const bool outermost = engine_.messages.pushes.Begin(client);
   if (engine_.slot_stats != nullptr && engine_.slot_stats->active()) [[unlikely]] {
-    RunCounted(client, args, plan, origin, slot, queue);
-  } else if (queue) {
+    RunCounted(request);
+  } else if (request.is_queued()) {
     Queue(client, *command, args);
   } else {
     Call(client, *command, args, origin, plan.single_key());

@@ -1,9 +1,8 @@
 // The one way in: every command of every origin runs through here.
 //
-// Checks in the order of the cluster contract (unknown, arity, transaction, authentication, ACL,
-// slot, memory and state), queues inside MULTI, calls the handler, records statistics and gives the
-// effects to the journal. Engine thread only. Cost of a simple command: one registry probe, one
-// hash, two clock ticks, no allocation.
+// Runs the checks of the request's origin (request_checks.h), queues inside MULTI, calls the
+// handler, records statistics and appends the effects to the journal. Engine thread only. A simple
+// command costs one registry probe, one hash, two clock ticks and no allocation.
 #ifndef SLOTMESH_NODE_COMMAND_DISPATCHER_H_
 #define SLOTMESH_NODE_COMMAND_DISPATCHER_H_
 
@@ -15,10 +14,10 @@
 #include <utility>
 
 #include "absl/types/span.h"
-#include "node/acl/request.h"
 #include "node/command/client.h"
 #include "node/command/command_context.h"
 #include "node/command/engine.h"
+#include "node/command/request_checks.h"
 
 namespace slotmesh::node {
 
@@ -98,12 +97,8 @@ class Dispatcher {
   uint64_t Call(Client& client, const Command& command, Args args, RequestOrigin origin,
                 const HashedKey* prefetched = nullptr);
 
-  // The user may still run what its transaction has queued; else its error is in the reply.
+  // Checks a queued command when EXEC reaches it. On false, the error is in the reply.
   bool CheckQueued(Client& client, const Command& command, Args args);
-  // Than min-replicas-to-write wants.
-  bool TooFewReplicas() const;
-  // The client's writes are to be on more copies than are in sync (min-in-sync).
-  bool TooFewInSync(const Client& client) const;
   // Ends a transaction without running it, and its watches.
   void DiscardTransaction(Client& client);
 
@@ -130,57 +125,19 @@ class Dispatcher {
   // A replica gets a file and then the stream: whatever would have a reply closes its connection.
   Result ExecuteForReplica(Client& client, Args args, const Plan& plan, RequestOrigin origin);
   Result ExecuteInScript(Client& client, Args args, const Plan& plan);
-  // Each gives true if the request may go on; else the refusal stands in the reply.
-  bool CheckKnown(Client& client, const Command* command, Args args, RequestOrigin origin);
-  // By the client's user.
-  bool MayRun(Client& client, const Command& command, Args args, RequestOrigin origin);
-  bool CheckRules(Client& client, const Command& command, Args args, RequestOrigin origin);
-  bool CheckMemory(Client& client, const Command& command, Flag flags, RequestOrigin origin);
-  bool CheckState(Client& client, const Command& command, Flag flags);
-  // Why clients' writes are refused now; empty: they are not.
-  std::string_view WriteRefusal(const Client& client) const;
-  bool CheckForModule(Client& client, Args args, const Plan& plan, ModuleCall& call);
-  bool CheckRoutingForModule(Client& client, Args args, const Plan& plan, ModuleCall& call);
-  // As the last client's command found it, or now.
-  bool MemoryIsFull(bool measure = false) const;
-  // While a script is busy.
-  bool CheckBusy(Client& client, const Command& command);
-  // Of a script's inner command.
-  bool CheckInScript(Client& client, ScriptRun& run, Args args, const Plan& plan);
-  bool CheckRoutingInScript(Client& client, ScriptRun& run, Args args, const Plan& plan);
-  // A request's flags; with those of the queued commands if it runs them.
-  static Flag FlagsOf(const Client& client, const Command& command, Args args) {
-    const CommandSpec& row = command.spec();
-    if (row.request_flags != nullptr) [[unlikely]] {
-      return row.request_flags(command.family(), row.flags, args);
-    }
-    return Has(row.flags, Flag::kRunsTransaction) ? row.flags | client.transaction.flags
-                                                  : row.flags;
+  Request RequestOf(Client& client, Args args, const Plan& plan, RequestOrigin origin) {
+    return {engine_, client, plan.command, args, origin, plan.single_key()};
   }
-  Admission CheckRouting(Client& client, const Command& command, Args args, RequestOrigin origin,
-                         const Plan& plan, int* slot);
-  // The request would change a key that is held.
-  bool ChangesHeldKey(const Client& client, const Command& command, Args args) const;
-  // The request would change a big value that a snapshot is to save first.
-  bool ChangesUnsavedValue(const Client& client, const Command& command, Args args) const;
+  // Ends a request that a check has refused: parks the client, closes it, or replies the error.
+  Result Refuse(const Request& request, const Refusal& refusal);
+  // Writes the error, counts it, and makes an open transaction fail.
+  void ReplyRefusal(const Request& request, const Refusal& refusal);
   // Moves what the reply remembers of errors into the statistics. True if there were any.
   bool CountErrors(Client& client, const Command* command);
-  // `verdict` is set if the user's rules, or a missing login, are the cause.
-  void Reject(Client& client, const Command* command, std::string_view error,
-              const AclVerdict& verdict = {});
-  void ReportRejection(const Client& client, const Command* command, std::string_view error,
-                       const AclVerdict& verdict);
   void ReportResult(CommandContext& ctx, Args args, bool failed, uint64_t micros);
-  // A refusal by routing is in the reply: what it means for a transaction.
-  void EndRefused(Client& client, const Command& command);
-  // Of a request's keys; of EXEC those of all queued commands.
-  static slots::KeySlots SlotsOf(const Client& client, const Command& command, Args args,
-                                 const Plan& plan);
-  static void AddKeys(const Command& command, Args args, slots::KeySlots* slots);
   void Queue(Client& client, const Command& command, Args args);
-  // Queues or calls it while slots are counted (SlotStats). `slot` as the routing has it.
-  void RunCounted(Client& client, Args args, const Plan& plan, RequestOrigin origin, int slot,
-                  bool queue);
+  // Queues or calls the request, and adds its cost to the statistics of its slot (SlotStats).
+  void RunCounted(const Request& request);
   // What a request cost that is over now.
   void AddCost(Client& client);
   void AfterSlowCommand(CommandContext& ctx, Args args, uint64_t micros);
@@ -196,7 +153,7 @@ class Dispatcher {
   void EndPushes(Client& client, const Command& command);
   void ServeReadyKeysSlow();
   bool IsReady(const KeyWaiters::Waiter& waiter, int database, std::string_view key);
-  // Its slot has gone elsewhere: the reply says where.
+  // True if this node no longer serves the slot. The error is then in the reply.
   bool IsRedirected(const KeyWaiters::Waiter& waiter);
   void RunAgain(KeyWaiters::Turn turn);
   // A request is done: CLIENT REPLY SKIP begins or ends.
@@ -207,9 +164,6 @@ class Dispatcher {
   Engine& engine_;
   OnHttpClient on_http_client_;
   int64_t next_http_note_ms_ = 0;
-  // The client's request that is being checked, for ReportRejection.
-  uint64_t checked_client_ = 0;
-  Args checked_args_;
   bool serving_ = false;  // Within ServeReadyKeys: what is ready meanwhile is served there.
 };
 

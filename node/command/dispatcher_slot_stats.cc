@@ -20,23 +20,24 @@ bool RepliesLeave(const Client& client, RequestOrigin origin) {
 }  // namespace
 
 // The commands inside of a transaction, script or module are part of what runs them.
-void Dispatcher::RunCounted(Client& client, Args args, const Plan& plan, RequestOrigin origin,
-                            int slot, bool queue) {
-  const Command& command = *plan.command;
-  const HashedKey* key = plan.single_key();
+void Dispatcher::RunCounted(const Request& request) {
+  Client& client = request.client;
+  const Command& command = *request.command;
+  const Args args = request.args;
+  const RequestOrigin origin = request.origin;
+  const HashedKey* key = request.single_key;
   if (origin != RequestOrigin::kClient && origin != RequestOrigin::kReplication) {
     Call(client, command, args, origin, key);
     return;
   }
   // What a first run cost before it had to wait was kept.
   if (!client.rerun.active) {
-    if (slot == kNoSlot) slot = SlotsOf(client, command, args, plan).slot;
-    client.slot_cost = {.slot = slot};
+    client.slot_cost = {.slot = request.slot != kNoSlot ? request.slot : SlotsOf(request).slot};
     uint64_t& bytes_in = client.slot_cost.usage.bytes_in;
     bytes_in = client.inline_bytes != 0 ? client.inline_bytes : RequestLength(args);
     if (Has(command.flags(), Flag::kRunsTransaction)) bytes_in += kMultiBytes;
   }
-  if (queue) {
+  if (request.is_queued()) {
     Queue(client, command, args);
     return AddCost(client);
   }

@@ -31,23 +31,19 @@ bool Dispatcher::IsReady(const KeyWaiters::Waiter& waiter, int database, std::st
 }
 
 bool Dispatcher::IsRedirected(const KeyWaiters::Waiter& waiter) {
-  if (engine_.gate == nullptr) return false;
   Client& client = *waiter.client;
   client.asking = waiter.asking;
   const Args args = waiter.request.view();
-  checked_client_ = client.id();
-  checked_args_ = args;
   const Plan plan = MakePlan(args);
-  int slot = kNoSlot;
-  const uint64_t reply_begin = client.output.end_position();
-  if (plan.command == nullptr || CheckRouting(client, *plan.command, args, RequestOrigin::kClient,
-                                              plan, &slot) != Admission::kRefused) {
+  if (plan.command == nullptr) return false;
+  Request request = RequestOf(client, args, plan, RequestOrigin::kClient);
+  const Verdict refusal = CheckWaitingRequest(request);
+  // While the slot is still migrating the client waits on. It gets MOVED when the slot has left.
+  if (!refusal || refusal->code == RefusalCode::kWait || refusal->code == RefusalCode::kAsk) {
     return false;
   }
-  // While the slot is still migrating the client waits on. It gets MOVED when the slot has left.
-  if (client.reply().last_error_code() != "ASK") return true;
-  client.output.TruncateTo(reply_begin);
-  return false;
+  ReplyRefusal(request, *refusal);
+  return true;
 }
 
 void Dispatcher::ServeReadyKeysSlow() {

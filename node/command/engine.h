@@ -10,7 +10,6 @@
 
 #include "absl/random/bit_gen_ref.h"
 #include "node/command/blocked_clients.h"
-#include "node/command/cluster_gate.h"
 #include "node/command/held_keys.h"
 #include "node/command/key_waiters.h"
 #include "node/command/load_progress.h"
@@ -20,6 +19,7 @@
 #include "node/command/pause.h"
 #include "node/command/registry.h"
 #include "node/command/replication_state.h"
+#include "node/command/shard_role.h"
 #include "node/command/watch_table.h"
 #include "node/config/config.h"
 #include "node/journal/journal.h"
@@ -77,7 +77,8 @@ struct Engine {
   Clock& clock;
   double micros_per_tick;  // 1 / clock.ticks_per_micro()
   absl::BitGenRef random;
-  ClusterGate* gate = nullptr;  // Null outside cluster mode.
+  StandaloneRole standalone = {};
+  ShardRole* role = &standalone;  // Never null. A cluster member sets its own role while it exists.
   // Null: nothing is kept.
   LatencyMonitor* latency_monitor = nullptr;
   SlowLog* large_requests = nullptr;  // COMMANDLOG's other two; their amounts are bytes.

@@ -1,13 +1,10 @@
 // The texts with which a script's inner commands are refused; each is a whole wire error.
 //
-// Constants and pure functions; safe from any thread.
+// Constants; safe from any thread.
 #ifndef SLOTMESH_NODE_COMMAND_SCRIPT_ERRORS_H_
 #define SLOTMESH_NODE_COMMAND_SCRIPT_ERRORS_H_
 
-#include <string>
 #include <string_view>
-
-#include "slots/router.h"
 
 namespace slotmesh::node::errors {
 
@@ -29,10 +26,6 @@ inline constexpr std::string_view kScriptClusterDown =
 // What other clients hear while a script is busy.
 inline constexpr std::string_view kBusyFunction =
     "BUSY Redis is busy running a script. You can only call FUNCTION KILL or SHUTDOWN NOSAVE.";
-
-// Why a script's command is not served here, by the outcome of its routing. `full_name` as in
-// Command. REQUIRES: outcome is not kServe.
-std::string ScriptRouteError(slots::RouteOutcome outcome, std::string_view full_name);
 
 }  // namespace slotmesh::node::errors
 

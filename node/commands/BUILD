@@ -776,6 +776,19 @@ cc_test(
 )
 
 cc_test(
+    name = "refusals_test",
+    size = "small",
+    srcs = ["refusals_test.cc"],
+    deps = [
+        ":strings",
+        ":transactions",
+        "//node/command:dispatcher",
+        "//node/commands/testing:test_engine",
+        "@gtest",
+    ],
+)
+
+cc_test(
     name = "freeing_test",
     size = "small",
     srcs = ["freeing_test.cc"],

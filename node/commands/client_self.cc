@@ -69,7 +69,7 @@ void ClientWriteSafety(CommandContext& ctx, Args args) {
     ctx.client().write_safety = SafetyChoice::kAsync;
   } else if (!EqualsIgnoreCase(args[2], "synced")) {
     return ctx.reply().Error(errors::kSyntax);
-  } else if (ctx.engine().gate == nullptr) {
+  } else if (!ctx.engine().role->in_cluster()) {
     return ctx.reply().Error(errors::kSyncedNeedsCluster);
   } else {
     ctx.client().write_safety = SafetyChoice::kSynced;

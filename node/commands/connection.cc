@@ -155,7 +155,7 @@ void Hello(CommandContext& ctx, Args args) {
   reply.Bulk("id");
   reply.Integer(static_cast<int64_t>(client.id()));
   reply.Bulk("mode");
-  reply.Bulk(ctx.engine().gate != nullptr ? "cluster" : "standalone");
+  reply.Bulk(ctx.engine().role->in_cluster() ? "cluster" : "standalone");
   reply.Bulk("role");
   reply.Bulk(ctx.engine().replication.is_replica ? "replica" : "master");
   reply.Bulk("modules");
@@ -166,7 +166,7 @@ void Hello(CommandContext& ctx, Args args) {
 }
 
 void Asking(CommandContext& ctx, Args) {
-  if (ctx.engine().gate == nullptr) return ctx.reply().Error(errors::kClusterDisabled);
+  if (!ctx.engine().role->in_cluster()) return ctx.reply().Error(errors::kClusterDisabled);
   ctx.client().asking = ctx.client().asking_fresh = true;
   ctx.reply().Ok();
 }

@@ -85,7 +85,7 @@ void InfoServer(const InfoSource& source, InfoText& text) {
   text.Add("redis_git_sha1", "00000000");
   text.Add("redis_git_dirty", 0);
   text.Add("redis_build_id", "0");
-  text.Add("redis_mode", source.engine.gate != nullptr ? "cluster" : "standalone");
+  text.Add("redis_mode", source.engine.role->in_cluster() ? "cluster" : "standalone");
   text.Add("os", OperatingSystem());
   text.Add("arch_bits", 8 * sizeof(void*));
   text.Add("multiplexing_api", "epoll");
@@ -312,7 +312,7 @@ void InfoScriptingEngines(const InfoSource& source, InfoText& text) {
 
 void InfoCluster(const InfoSource& source, InfoText& text) {
   text.Section("Cluster");
-  text.Add("cluster_enabled", source.engine.gate != nullptr);
+  text.Add("cluster_enabled", source.engine.role->in_cluster());
 }
 
 }  // namespace slotmesh::node

@@ -271,7 +271,7 @@ bool Migrator::ReadValue(const Job& job, const std::string& key, MigrateExchange
 void Migrator::Remove(Job& job, const std::string& key) {
   if (job.task.copy) return;
   const HashedKey hashed = HashKey(engine_.keyspace, key);
-  if (engine_.gate != nullptr && !engine_.gate->MayChange(hashed.slot)) {
+  if (!engine_.role->MayChange(hashed.slot)) {
     job.kept = true;
     return;
   }

@@ -3,7 +3,7 @@
 // A client whose MIGRATE has begun waits (BlockedClients); its keys are held (HeldKeys), so their
 // values stay as they are until the target has confirmed them and they are removed here, or the
 // move has failed. A key is removed only when the target has said that it has it, and only while
-// this node may still change it (ClusterGate::MayChange): no acknowledged write is lost, at worst
+// this node may still change it (ShardRole::MayChange): no acknowledged write is lost, at worst
 // both sides have the key.
 //
 // One connection a target, used by one MIGRATE after the other and kept for kIdleMax, as Redis

@@ -55,7 +55,7 @@ void UnsubscribeFrom(CommandContext& ctx, Args names, ChannelKind kind) {
 
 void PublishTo(CommandContext& ctx, Args args, ChannelKind kind) {
   // In a cluster messages find their way by themselves.
-  if (ctx.engine().gate == nullptr && ctx.engine().journal.active()) {
+  if (!ctx.engine().role->in_cluster() && ctx.engine().journal.active()) {
     ctx.engine().journal.Append(
         {.database = ctx.client().database, .origin = Origin::kMessage, .argv = args});
   }

@@ -315,21 +315,21 @@ void Connection::HoldReplies() {
   client_.saw_data = false;
   Engine& engine = server_.engine();
   const uint64_t offset = engine.journal.data_offset();
-  if (engine.gate == nullptr || !engine.gate->HoldsReply(offset)) return held_.Pass(end);
+  if (!engine.role->HoldsReply(offset)) return held_.Pass(end);
   if (held_.Add(end, offset, client_.has_unsent_write)) AwaitSafety();
 }
 
 void Connection::AwaitSafety() {
-  if (awaits_safety_ || server_.engine().gate->IsSafe(held_.first().offset)) return;
+  if (awaits_safety_ || server_.engine().role->IsSafe(held_.first().offset)) return;
   awaits_safety_ = true;
   server_.SendWhenSafe(shared_from_this(), held_.first().offset);
 }
 
 bool Connection::ReleaseReplies() {
-  ClusterGate* gate = server_.engine().gate;
-  while (!held_.empty() && gate->IsSafe(held_.first().offset)) {
-    if (!gate->MayAcknowledge()) return false;
-    if (held_.first().wrote && !gate->EnoughInSync()) return false;
+  ShardRole& role = *server_.engine().role;
+  while (!held_.empty() && role.IsSafe(held_.first().offset)) {
+    if (!role.MayAcknowledge()) return false;
+    if (held_.first().wrote && !role.EnoughInSync()) return false;
     held_.PopFirst();
   }
   if (!held_.empty()) AwaitSafety();
@@ -399,8 +399,7 @@ void Connection::Send() {
   }
   if (client_.has_unsent_write) {
     client_.has_unsent_write = false;
-    ClusterGate* gate = server_.engine().gate;
-    if (gate != nullptr && !gate->MayAcknowledge()) return Shut();
+    if (!server_.engine().role->MayAcknowledge()) return Shut();
     if (!server_.writes_are_kept()) return Shut();
   }
   if (!held_.empty() && !ReleaseReplies()) return Shut();

@@ -341,7 +341,7 @@ void Server::SendWhenSafe(std::shared_ptr<Connection> connection, uint64_t offse
 }
 
 void Server::SendSafe() {
-  while (!held_.empty() && engine_.gate->IsSafe(held_.begin()->first)) {
+  while (!held_.empty() && engine_.role->IsSafe(held_.begin()->first)) {
     const std::shared_ptr<Connection> connection = held_.begin()->second.lock();
     held_.erase(held_.begin());
     if (connection == nullptr || connection->closed()) continue;

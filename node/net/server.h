@@ -89,7 +89,7 @@ class Server : private ReadySockets::Turns {
   void WriteSoon(Connection& connection);
   // Replies that arose elsewhere: they leave at the end of the turn.
   void DeferWrite(std::shared_ptr<Connection> connection);
-  // It is written again once the gate calls what the journal has up to `offset` safe.
+  // It is written again once the shard role calls what the journal has up to `offset` safe.
   void SendWhenSafe(std::shared_ptr<Connection> connection, uint64_t offset);
   // More is safe than before.
   void SendSafe();

@@ -253,7 +253,9 @@ void AofFiles::Tick() {
   if (!log_.on()) return;
   const int64_t rest = spoilt_.ok() ? kRetryMillis : kRetryWhileRefusingMillis;
   if (!last_rewrite_ok_ && env_.engine.now_ms - last_failure_ms_ < rest) return;
-  const bool waits = env_.stages_moves != nullptr && env_.stages_moves();
+  // Staged data of a slot move is in the file but not in the keyspace. A new base would have to
+  // write all of it again.
+  const bool waits = env_.engine.role->StagesMoves();
   if (!spoilt_.ok() || (!waits && HasGrown())) (void)Rewrite();
 }
 

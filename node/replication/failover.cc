@@ -42,7 +42,7 @@ Replica* Failover::FindTarget() const {
     // What was said to replicas since they were asked (GETACK itself) is nothing that could be
     // lost.
     if (online && replica->acknowledged() >= env_.engine.journal.data_offset() &&
-        env_.may_take_over(address)) {
+        env_.engine.role->MayTakeOver(address)) {
       return replica;
     }
   }

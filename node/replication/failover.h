@@ -26,11 +26,7 @@ namespace slotmesh::node {
 class Failover {
  public:
   enum class State : uint8_t { kNone = 0, kWaitsForSync = 1, kInProgress = 2 };
-  struct Target {
-    std::string host;
-    uint16_t port = 0;
-    slots::NodeId node;  // In a cluster; zero if it does not say.
-  };
+  using Target = ReplicaAddress;
   struct Request {
     std::optional<Target> target;  // Nothing: whoever has all first.
     int64_t timeout_ms = 0;        // 0: as long as it takes.
@@ -45,8 +41,6 @@ class Failover {
     std::function<void()> on_begin;
     // Replies wait for other replicas than the one that takes over: closed connections, else.
     std::function<bool()> holds_replies;
-    // It would be let take over: in a cluster's synced shard, it is in sync.
-    std::function<bool(const Target&)> may_take_over;
     // Follows that replica, which is asked to take over; and is a primary again.
     std::function<void(const Target&)> follow;
     std::function<void()> lead;

@@ -211,7 +211,7 @@ bool PrimaryLink::OnSyncReply(std::string_view line) {
     return true;
   }
   Drop(StrCat("unexpected reply to PSYNC: ", line));
-  const bool soon = env_.engine.gate != nullptr && line.starts_with("-NOMASTERLINK");
+  const bool soon = env_.engine.role->in_cluster() && line.starts_with("-NOMASTERLINK");
   if (soon && soon_tries_++ < kSoonTriesMax) {
     next_try_ms_ = env_.engine.now_ms + kSoonMillis;
     env_.owner.WakeSoon(kSoonMillis);

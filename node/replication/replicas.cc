@@ -151,7 +151,7 @@ bool Replicas::HasSuccessor(const Replica& replica) const {
 
 // Members of the cluster say which process they are.
 bool Replicas::IsOutside(const Replica& replica) const {
-  return env_.engine.gate != nullptr && replica.options().boot == 0;
+  return env_.engine.role->in_cluster() && replica.options().boot == 0;
 }
 
 bool Replicas::MayForget(const Replica& replica) const {

@@ -48,23 +48,20 @@ Replication::Replication(const Environment& environment)
                        env_.post([this] { StepFailover(); });
                      },
                  .holds_replies =
-                     [this] { return env_.holds_replies != nullptr && env_.holds_replies(); },
-                 .may_take_over =
-                     [this](const Failover::Target& target) {
-                       return env_.may_take_over == nullptr || env_.may_take_over(target);
+                     [this] {
+                       return (env_.holds_replies != nullptr && env_.holds_replies()) ||
+                              env_.engine.role->AwaitsReplicas();
                      },
                  .follow =
                      [this](const Failover::Target& target) {
-                       if (env_.engine.gate != nullptr) {
-                         return env_.hand_over(target,
-                                               [this](bool done) { failover_.OnAnswer(done); });
-                       }
+                       const auto done = [this](bool taken) { failover_.OnAnswer(taken); };
+                       if (env_.engine.role->HandOver(target, done)) return;
                        (void)FollowBySetting(target.host, target.port);
                        link_->AskToMakeWay();
                      },
                  .lead =
                      [this] {
-                       if (env_.engine.gate == nullptr) FollowNobodyBySetting();
+                       if (!env_.engine.role->in_cluster()) FollowNobodyBySetting();
                      }}) {
   env_.settings.OnChange({"appendonly"}, [this](const Config& changed) {
     if (!changed.appendonly) replicas_.waits().EndLocal();
@@ -99,13 +96,13 @@ void Replication::EndPrimaryWaits() {
   engine.key_waiters.ForEach([&](const KeyWaiters::Waiter& waiter) {
     const Client& client = *waiter.client;
     const bool reads = client.readonly && !Has(client.last_command->flags(), Flag::kWrite);
-    if (reads || (engine.gate != nullptr && waiter.attempt == nullptr)) staying.insert(&client);
+    if (reads || (engine.role->in_cluster() && waiter.attempt == nullptr)) staying.insert(&client);
   });
   const std::string redirect = StrCat("REDIRECT ", engine.replication.primary);
   engine.blocked.EndAllBut([&](const Client& client) { return staying.contains(&client); },
                            [&](Client& client) {
                              const bool redirects =
-                                 client.understands_redirect && engine.gate == nullptr;
+                                 client.understands_redirect && !engine.role->in_cluster();
                              client.reply().Error(redirects ? redirect : errors::kReplicaUnblocked);
                            });
 }
@@ -140,7 +137,7 @@ bool Replication::Follow(const std::string& host, uint16_t port) {
   SetRole(/*replica=*/true);
   // FAILOVER may still be aborted, so its clients wait until the target has answered.
   const bool tentative =
-      env_.engine.gate == nullptr && failover_.state() == Failover::State::kInProgress;
+      !env_.engine.role->in_cluster() && failover_.state() == Failover::State::kInProgress;
   if (was_primary && !tentative) EndPrimaryWaits();
   // They are to hear of the new history.
   replicas_.Disconnect();
@@ -196,7 +193,7 @@ bool Replication::FollowNobody() {
 FileNotes Replication::Notes() const {
   if (!replicas_.streaming()) return {};
   // Who goes on from such a file would lack what is kept aside.
-  if (env_.stages_moves != nullptr && env_.stages_moves()) return {};
+  if (env_.engine.role->StagesMoves()) return {};
   const int database = link_ != nullptr ? link_->database() : env_.engine.journal.stream_database();
   return {{std::string(kDatabaseNote), StrCat(database)},
           {std::string(kHistoryNote), replicas_.history().id},
@@ -222,7 +219,7 @@ void Replication::Begin(const FileNotes& notes) {
       has_history_ = true;
     }
   }
-  if (known && env_.engine.gate != nullptr) {
+  if (known && env_.engine.role->in_cluster()) {
     loaded_ = PrimaryLink::Place{std::string(id), static_cast<uint64_t>(*offset)};
     loaded_database_ = DatabaseOf(notes);
   }
@@ -238,7 +235,7 @@ void Replication::Begin(const FileNotes& notes) {
 // so: replicas that go on from the file still have it. In a cluster this node may find that it is a
 // replica now.
 void Replication::RemoveExpired() {
-  if (env_.engine.gate != nullptr) return;
+  if (env_.engine.role->in_cluster()) return;
   for (int i = 0; i < env_.engine.keyspace.database_count(); ++i) {
     Database& database = env_.engine.keyspace.database(i);
     // Fields of values are left to the timer.
@@ -310,7 +307,7 @@ std::optional<OldData> Replication::WayToLoad(const PrimaryLink::Place& place) c
 void Replication::LeaveHistory() {
   replicas_.Disconnect();
   has_history_ = false;
-  if (env_.drop_staged != nullptr) env_.drop_staged();
+  env_.engine.role->DropStaged();
 }
 
 CopiedData* Replication::BeginArriving(const PrimaryLink::Place& place, uint64_t total) {

@@ -3,6 +3,8 @@
 // Ties the primary's side (Replicas) to the replica's (PrimaryLink), and says to the rest of the
 // engine what the role means: who removes keys whose time has come, whose writes are refused.
 //
+// The cluster's say in all this comes through Engine::role (shard_role.h).
+//
 // Engine thread only. Borrows all it is given; it goes before the snapshots.
 #ifndef SLOTMESH_NODE_REPLICATION_REPLICATION_H_
 #define SLOTMESH_NODE_REPLICATION_REPLICATION_H_
@@ -45,27 +47,14 @@ class Replication : public ReplicationView, private PrimaryLink::Owner {
     CopiedData& data;
     std::function<void(std::function<void()>)> post;  // As BackgroundSave has it.
     std::function<void(std::chrono::nanoseconds, std::function<void()>)> post_after;
-    std::function<int()> port;             // That this node listens on.
-    std::function<bool()> gives_copies;    // Whether replicas may have this node's data.
-    std::function<std::string()> process;  // As PrimaryLink::Owner has it.
-    // Whether what modules keep besides keys can be loaded beside what they have. Null: it can.
+    std::function<int()> port;  // The port that this node listens on.
+    // True if all modules can load a copy beside the data that they serve. Null means true.
     std::function<bool()> modules_load_beside;
-    // Slots on their way here have data aside, which no file of a copy holds; a copy of another
-    // node's data takes its place. Null: there are none.
-    std::function<bool()> stages_moves;
-    std::function<void()> drop_staged;
-    // Replies wait for replicas that have not got all yet (write-safety synced).
+    // True while the server holds back replies until replicas acknowledge them. Null means false.
     std::function<bool()> holds_replies;
-    // Of a cluster's shard whose primary this is: how many have what is acknowledged as synced,
-    // this node among them. 0: it is no primary there.
-    std::function<int64_t()> in_sync_copies;
-    // Ends the process with a report of the cause. Null: it goes on.
+    // Ends the process with a report of the cause. If null, the process continues.
     std::function<void(const char* why)> fail;
-    // In a cluster: the replica could be made primary. Null: any could.
-    std::function<bool(const Failover::Target&)> may_take_over;
-    // In a cluster: the replica is made primary; `done` says whether it was.
-    std::function<void(const Failover::Target&, std::function<void(bool)> done)> hand_over;
-    // The engine is a replica's now, or a primary's. Null: nobody wants to know.
+    // Called when the node becomes a replica or a primary. May be null.
     std::function<void(bool is_replica)> on_role;
     SlotCommands* slot_commands = nullptr;  // As StreamReader has it.
   };
@@ -106,7 +95,6 @@ class Replication : public ReplicationView, private PrimaryLink::Owner {
   Failover& failover() { return failover_; }
   // CLUSTER FAILOVER on this replica: its primary is asked to make way. False if there is no link.
   bool AskPrimaryToMakeWay();
-  bool gives_copies() const { return env_.gives_copies(); }
   // Null for a primary.
   const PrimaryLink* link() const { return link_.get(); }
   Engine& engine() { return env_.engine; }
@@ -152,9 +140,7 @@ class Replication : public ReplicationView, private PrimaryLink::Owner {
     if (env_.fail != nullptr) env_.fail(why.c_str());
   }
   int port() const override { return env_.port(); }
-  std::string process() const override {
-    return env_.process == nullptr ? std::string() : env_.process();
-  }
+  std::string process() const override { return env_.engine.role->ProcessName(); }
 
   void StepFailover();
   // Nothing: by a file.

@@ -73,7 +73,7 @@ void Role(CommandContext& ctx, Args) {
 }
 
 void ReplicaOf(CommandContext& ctx, Args args) {
-  if (ctx.engine().gate != nullptr) return ctx.reply().Error(kInCluster);
+  if (ctx.engine().role->in_cluster()) return ctx.reply().Error(kInCluster);
   auto& replication = ctx.family<Replication>();
   if (replication.failover().under_way()) {
     return ctx.reply().Error("ERR REPLICAOF not allowed while failing over.");
@@ -240,7 +240,7 @@ void Acknowledge(CommandContext& ctx, Args words) {
 void MakeWay(CommandContext& ctx) {
   auto& replication = ctx.family<Replication>();
   const Replica* replica = replication.replicas().Find(ctx.client());
-  if (replica == nullptr || !ctx.client().is_replica || ctx.engine().gate == nullptr) return;
+  if (replica == nullptr || !ctx.client().is_replica || !ctx.engine().role->in_cluster()) return;
   const std::string error = replication.failover().Begin(
       {.target = AddressOfReplica(*replica),
        .timeout_ms = ctx.engine().config.cluster_manual_failover_timeout});
@@ -270,7 +270,7 @@ bool MaySync(CommandContext& ctx) {
   if (ctx.client().is_replica) return false;
   auto& replication = ctx.family<Replication>();
   const bool waits = replication.link() != nullptr && !replication.link()->connected();
-  if (waits || !replication.gives_copies()) {
+  if (waits || !ctx.engine().role->GivesCopies()) {
     ctx.reply().Error(kNoLink);
     return false;
   }
@@ -354,7 +354,7 @@ std::optional<Failover::Request> ParseFailover(CommandContext& ctx, Args args) {
 }
 
 void FailoverCommand(CommandContext& ctx, Args args) {
-  if (ctx.engine().gate != nullptr) {
+  if (ctx.engine().role->in_cluster()) {
     return ctx.reply().Error("ERR FAILOVER not allowed in cluster mode.");
   }
   Failover& failover = ctx.family<Replication>().failover();

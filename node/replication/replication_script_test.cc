@@ -55,8 +55,7 @@ struct Alone {
                      .log = log,
                      .data = data,
                      .post = [](const std::function<void()>&) {},
-                     .port = [] { return 6379; },
-                     .gives_copies = [] { return true; }}) {}
+                     .port = [] { return 6379; }}) {}
 
   Snapshots snapshots;
   NoNetwork network;

@@ -29,13 +29,17 @@ bool IsCode(std::string_view word) {
 
 }  // namespace
 
+std::string UnknownCommandName(std::string_view name) {
+  return StrCat("ERR unknown command '", Shown(name), "'");
+}
+
 std::string UnknownCommand(Args args) {
   std::string shown;
   for (size_t i = 1; i < args.size() && shown.size() < kShownMax; ++i) {
     shown += StrCat("'", Shown(args[i], kShownMax - shown.size()), "' ");
   }
-  return StrCat("ERR unknown command '", args.empty() ? std::string_view() : Shown(args[0]),
-                "', with args beginning with: ", shown);
+  return StrCat(UnknownCommandName(args.empty() ? std::string_view() : args[0]),
+                ", with args beginning with: ", shown);
 }
 
 std::string WrongArity(std::string_view full_name) {

@@ -138,6 +138,8 @@ inline constexpr std::string_view kTryAgain =
 // "ERR unknown command 'x', with args beginning with: 'a' 'b' ": the name and the arguments are
 // each cut at 128 bytes.
 std::string UnknownCommand(Args args);
+// The same error without the list of arguments.
+std::string UnknownCommandName(std::string_view name);
 // "ERR wrong number of arguments for 'get' command"; a subcommand's name is "config|get".
 std::string WrongArity(std::string_view full_name);
 // "ERR unknown subcommand 'x'. Try CONFIG HELP.": `command` in any case.

@@ -162,7 +162,6 @@ TestNode::TestNode(World& world, int number, std::string config) : number_(numbe
              .post = [&tasks = world.tasks()](
                          std::function<void()> task) { tasks.Post(std::move(task)); },
              .port = [number] { return number; },
-             .gives_copies = [] { return true; },
              .fail = [this](const char* why) { failures.emplace_back(why); }});
          return std::shared_ptr<void>(replication_.get(), [](void*) {});
        }});

@@ -159,7 +159,7 @@ MoveNode::MoveNode(FakeControl& control, FakeControlLink& link, uint64_t hash_se
       state(link, engine_.engine()),
       snapshots(engine_.engine().keyspace, engine_.engine().journal),
       staged(engine_.engine(), log, &reclaimer_) {
-  engine().gate = &state;
+  engine().role = &role;
   keyspace().set_reclaimer(&reclaimer_);
   engine().big_values = &snapshots;
   snapshots.set_on_released([this] {

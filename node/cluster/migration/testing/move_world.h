@@ -71,6 +71,21 @@ class MoveClient : public ClientHost {
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };
 
+// Routes as a cluster member does. The rest of a member's role needs a running node.
+class RoutingRole : public StandaloneRole {
+ public:
+  explicit RoutingRole(ClusterState& state) : StandaloneRole(/*in_cluster=*/true), state_(state) {}
+
+  Verdict Admit(const SlotRequest& request, const Client& client) override {
+    return state_.Admit(request, client);
+  }
+  bool MayAcknowledge() override { return state_.MayAcknowledge(); }
+  bool MayChange(slots::Slot slot) override { return state_.MayChange(slot); }
+
+ private:
+  ClusterState& state_;
+};
+
 class MoveNode {
  public:
   MoveNode(FakeControl& control, FakeControlLink& link, uint64_t hash_seed);
@@ -103,6 +118,7 @@ class MoveNode {
 
  public:
   ClusterState state;
+  RoutingRole role{state};
   Snapshots snapshots;
   MigrationBook book;
   MemoryLog log;

@@ -1,0 +1,298 @@
+#include "node/app/cluster_node.h"
+
+#include <chrono>
+#include <thread>
+#include <utility>
+
+#include "boost/asio/post.hpp"
+#include "node/app/bus_access.h"
+#include "node/app/cluster_metrics.h"
+#include "node/app/cluster_settings.h"
+#include "node/app/synced_wiring.h"
+#include "slots/hash_slot.h"
+#include "slots/strings.h"
+
+namespace slotmesh::node {
+namespace {
+
+constexpr std::chrono::milliseconds kMigrationTick(10);
+
+}  // namespace
+
+absl::StatusOr<std::unique_ptr<ClusterNode>> ClusterNode::Start(const Environment& environment) {
+  std::unique_ptr<ClusterNode> node(new ClusterNode(environment));
+  const absl::Status status = node->Open();
+  if (!status.ok()) return status;
+  return node;
+}
+
+ClusterNode::~ClusterNode() {
+  if (admin_ != nullptr) admin_->Stop();
+  env_.engine.messages.pubsub.set_remote(nullptr);
+  role_.reset();
+  migrations_.reset();
+  staged_.reset();
+  driver_.reset();
+}
+
+bus::Authenticator::Sources ClusterNode::AuthSources() {
+  return {.now = [this] { return absl::FromUnixMicros(env_.engine.clock.WallMicros()); },
+          .random = [this] { return Unpredictable(); }};
+}
+
+uint64_t ClusterNode::Unpredictable() {
+  const std::lock_guard<std::mutex> lock(entropy_mutex_);
+  return (uint64_t{entropy_()} << 32) | entropy_();
+}
+
+absl::Status ClusterNode::MakeAuthenticator(const std::vector<std::string>& binds) {
+  absl::StatusOr<bus::SecurityOptions> security = BusSecurity(env_.engine.config);
+  if (!security.ok()) return security.status();
+  absl::StatusOr<std::unique_ptr<bus::Authenticator>> auth =
+      bus::Authenticator::Create(*std::move(security), binds, AuthSources());
+  if (!auth.ok()) return auth.status();
+  auth_ = *std::move(auth);
+  env_.settings.set_value_in_force("cluster-secret", [this] {
+    // Tools that know a secret want every member to prove it.
+    return auth_->asks_for_secret() ? auth_->secret() : "";
+  });
+  return absl::OkStatus();
+}
+
+void ClusterNode::MakeAdministration(uint64_t seed, slots::BootId boot) {
+  control_ = ClusterAdmin::Make({.io = env_.io,
+                                 .engine = env_.engine,
+                                 .clients = env_.clients,
+                                 .log = env_.log,
+                                 .restart = env_.restart,
+                                 .seed = seed});
+  admin::AdminServiceOptions service;
+  service.self = [this, boot] {
+    bus::Sender self;
+    self.boot = boot;
+    if (driver_ != nullptr) self.node = driver_->self_now();
+    return self;
+  };
+  service.now = [this] { return absl::FromUnixMicros(env_.engine.clock.WallMicros()); };
+  service.sleep = [](absl::Duration duration) {
+    std::this_thread::sleep_for(absl::ToChronoMicroseconds(duration));
+  };
+  admin_ = admin::MakeAdminService(control_.get(), auth_.get(), std::move(service));
+}
+
+absl::Status ClusterNode::Open() {
+  const Config& config = env_.engine.config;
+  std::mt19937_64 random(env_.seed);
+  const absl::StatusOr<ControlOptions> options = ControlOptionsOf(config, random() | 1);
+  if (!options.ok()) return options.status();
+  if (absl::Milliseconds(config.cluster_node_timeout) < options->node_timeout) {
+    env_.log.Warning(StrCat(
+        "cluster-node-timeout is ", config.cluster_node_timeout, ": failures are looked for at ",
+        absl::ToInt64Milliseconds(options->node_timeout), " milliseconds, the shortest there is"));
+  }
+  const absl::StatusOr<uint16_t> port = BusPort(config);
+  if (!port.ok()) return port.status();
+  const std::vector<std::string> binds = BusBinds(config, *port);
+  absl::Status status = MakeAuthenticator(binds);
+  if (!status.ok()) return status;
+
+  MakeAdministration(random(), options->boot);
+  ControlEnvironment control{.log = env_.log, .clock = env_.engine.clock, .auth = *auth_};
+  control.post_to_engine = [this](std::function<void()> task) {
+    boost::asio::post(env_.io, std::move(task));
+  };
+  control.on_fatal = env_.on_fatal;
+  control.unpredictable = [this] { return Unpredictable(); };
+  control.prove_passwords = [this] { return ProvePasswords(env_.engine, AuthSources()); };
+  control.proves_administrator = [this](const std::vector<std::string>& proofs) {
+    return ProvesAdministrator(env_.engine, proofs, AuthSources());
+  };
+  control.seed = random();
+  control.node_file = config.cluster_config_file;
+  control.binds = binds;
+  control.services = {admin_->service()};
+  absl::StatusOr<std::unique_ptr<ControlDriver>> driver = ControlDriver::Start(*options, control);
+  if (!driver.ok()) return driver.status();
+  driver_ = *std::move(driver);
+  StartShard();
+  RunMigrations();
+  StartRelay();
+  control_->SetFamily(&family_);
+  env_.settings.OnChange(kAnnounced, [this](const Config& changed) {
+    const absl::StatusOr<slots::NodeInfo> info = WhatToAnnounce(changed);
+    if (info.ok()) driver_->Announce(*info);
+    return info.status();
+  });
+  driver_->OnPicture([this] { TakePicture(); });
+  return absl::OkStatus();
+}
+
+void ClusterNode::StartShard() {
+  state_ = std::make_unique<ClusterState>(*driver_, env_.engine);
+  synced_writes_ = std::make_unique<SyncedWrites>(*state_, env_.engine, env_.log);
+  family_.state = state_.get();
+  own_proposals_ = std::make_unique<OwnProposals>(*state_, env_.engine, env_.log);
+  family_.migrations = &book_;
+  family_.held_slots = &own_proposals_->held_slots();
+  staged_ = std::make_unique<StagedMoves>(env_.engine, env_.log, &env_.reclaimer);
+  family_.staged = staged_.get();
+  migrations_ = std::make_unique<MigrationManager>(MigrationManager::Parts{
+      .engine = env_.engine,
+      .dispatcher = env_.dispatcher,
+      .state = *state_,
+      .snapshots = env_.snapshots,
+      .book = book_,
+      .staged = *staged_,
+      .log = env_.log,
+      .reclaimer = &env_.reclaimer,
+      .post = [this](std::function<void()> task) { boost::asio::post(env_.io, std::move(task)); },
+      .is_kept = [this](uint64_t offset) { return IsKept(offset); }});
+  synced_writes_->set_on_progress([this] { migrations_->Look(); });
+  family_.handover = &migrations_->handover();
+  family_.bus_stats = [this] { return driver_->bus_stats(); };
+  role_ = std::make_unique<MemberRole>(MemberRole::Dependencies{.engine = env_.engine,
+                                                                .state = *state_,
+                                                                .driver = *driver_,
+                                                                .synced_writes = *synced_writes_,
+                                                                .staged = *staged_,
+                                                                .migrations = *migrations_,
+                                                                .replication = env_.replication});
+}
+
+void ClusterNode::StartRelay() {
+  RelayNetwork& network = *this;
+  module_view_ = std::make_unique<ModuleCluster>(
+      *state_, env_.engine, env_.settings,
+      [this](const slots::NodeId& to, std::string frame) { return Send(to, std::move(frame)); });
+  relay_ = std::make_unique<PubSubRelay>(env_.engine.messages.pubsub, network);
+  env_.engine.messages.pubsub.set_remote(relay_.get());
+  family_.relay = relay_.get();
+  driver_->SetPubSubHandlers(
+      {.on_frame =
+           [this](const slots::NodeId& from, slots::BootId boot, std::string_view payload) {
+             if (module_view_->OnFrame(from, payload)) return;
+             if (scripts_ != nullptr && scripts_->OnFrame(from, payload)) return;
+             relay_->OnFrame(from, boot, payload, env_.engine.now_ms);
+           },
+       .on_lost =
+           [this](const slots::NodeId& peer) {
+             relay_->OnLost(peer);
+             if (scripts_ != nullptr) scripts_->OnLost(peer);
+           }});
+}
+
+void ClusterNode::ForEachTarget(ChannelKind kind, std::string_view channel,
+                                absl::FunctionRef<void(const slots::NodeId&)> visit) {
+  const slots::SlotMap& map = state_->map();
+  const auto reach = [&](const slots::NodeId& node) {
+    if (node != state_->self_id() && state_->IsUp(node)) visit(node);
+  };
+  if (kind != ChannelKind::kShard) {
+    for (const slots::NodeInfo& node : map.data().nodes) reach(node.id);
+    return;
+  }
+  const slots::ShardInfo* shard = map.Owner(slots::HashSlot(channel));
+  if (shard == nullptr) return;
+  reach(shard->primary);
+  for (const slots::NodeId& replica : shard->replicas) reach(replica);
+}
+
+bool ClusterNode::Send(const slots::NodeId& to, std::string frame) {
+  const bus::SendResult result = driver_->SendPubSub(to, std::move(frame));
+  return result == bus::SendResult::kQueued || result == bus::SendResult::kQueuedDroppedOldest;
+}
+
+bool ClusterNode::IsMember(const slots::NodeId& node) {
+  return state_->map().FindNode(node) != nullptr;
+}
+
+void ClusterNode::WantSpread() {
+  boost::asio::post(env_.io, [this, alive = std::weak_ptr<bool>(alive_)] {
+    if (!alive.expired()) relay_->Spread(env_.engine.now_ms);
+  });
+}
+
+void ClusterNode::TakePicture() {
+  env_.dispatcher.BeginTurn();
+  state_->Refresh();
+  role_->FollowMap();
+  // A new primary acknowledges nothing before those who are gone are out of the in-sync set.
+  synced_writes_->Tick();
+  if (libraries_ != nullptr) libraries_->Follow();
+}
+
+void ClusterNode::OnLoaded(bool had_files) {
+  if (had_files) {
+    if (state_->IsPrimary()) {
+      env_.log.Warning(
+          "Serving this node's slots with what its files held: writes that came after them are "
+          "lost.");
+    }
+    state_->link().AcceptData();
+  }
+  StartLibraries();
+  control_->SetModules(env_.modules);
+  family_.ask_primary_to_make_way = [this] { return env_.replication.AskPrimaryToMakeWay(); };
+  family_.has_copy = [this] { return env_.replication.copied_offset() > 0; };
+  WireSyncedWrites(*synced_writes_, env_.replication, env_.server, env_.settings);
+  files_ready_ = true;
+  migrations_->Look();
+  role_->OnLoaded();
+}
+
+void ClusterNode::StartLibraries() {
+  functions::Functions& functions = env_.functions;
+  const std::string hidden = WarningOfHiddenConfig(env_.engine);  // Users and names are known now.
+  if (!hidden.empty()) env_.log.Warning(hidden);
+  if (env_.engine.config.cluster_functions) {
+    libraries_ = std::make_unique<functions::ClusterLibraries>(functions, *state_);
+    functions.set_authority(libraries_.get());
+    scripts_ = std::make_unique<ScriptSharing>(
+        functions, *state_,
+        [this](const slots::NodeId& to, std::string frame) { return Send(to, std::move(frame)); });
+  }
+  control_->SetLibraries(&functions, libraries_.get());
+}
+
+void ClusterNode::RunMigrations() {
+  state_->EndWaitForLease();
+  state_->RunLater();
+  if (migrations_->active()) {
+    env_.dispatcher.BeginTurn();
+    migrations_->Tick();
+  }
+  migration_timer_.expires_after(kMigrationTick);
+  migration_timer_.async_wait([this](const boost::system::error_code& error) {
+    if (!error) RunMigrations();
+  });
+}
+
+// True if the files (as appendfsync requires) and all in-sync replicas have `offset` (SAFETY 20).
+bool ClusterNode::IsKept(uint64_t offset) {
+  return files_ready_ && env_.files.Flush() && synced_writes_->AllHave(offset);
+}
+
+void ClusterNode::Tick() {
+  role_->EngineTurned();
+  LocalState local;
+  const uint64_t offset = role_->OfferedOffset();
+  local.replication_offset = offset;
+  if (const slots::ShardInfo* shard = state_->self_shard()) local.primary = shard->primary;
+  control_->SetOffset(offset);
+  local.has_keys = env_.engine.keyspace.size() > 0 || env_.engine.loading.active;
+  local.wants_secret = WantsSecret(env_.engine);
+  local.has_unowned_keys = own_proposals_->HoldsUnownedKeys();
+  driver_->Report(local);
+  state_->EndWaitForLease();
+  synced_writes_->Tick();
+  own_proposals_->Tick(/*has_loaded=*/files_ready_);
+  relay_->Tick(env_.engine.now_ms);
+  if (libraries_ != nullptr) libraries_->Tick();
+  if (scripts_ != nullptr) scripts_->Tick();
+}
+
+admin::ClusterMetrics ClusterNode::Metrics() const {
+  return GatherClusterMetrics(env_.engine, *state_, book_, driver_->bus_stats());
+}
+
+}  // namespace slotmesh::node

@@ -1,0 +1,132 @@
+// Builds and owns what a node has in cluster mode only: the control thread with the bus, the
+// cluster state, slot moves, the Pub/Sub relay and the admin service.
+//
+// Only the composition root uses this class. The engine sees the cluster through MemberRole.
+// Engine thread only.
+#ifndef SLOTMESH_NODE_APP_CLUSTER_NODE_H_
+#define SLOTMESH_NODE_APP_CLUSTER_NODE_H_
+
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <random>
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "admin/metrics.h"
+#include "admin/service.h"
+#include "boost/asio/io_context.hpp"
+#include "boost/asio/steady_timer.hpp"
+#include "functions/cluster_libraries.h"
+#include "functions/functions.h"
+#include "gossip/bus/auth.h"
+#include "modules/modules.h"
+#include "node/app/cluster_admin.h"
+#include "node/app/log_ring.h"
+#include "node/app/member_role.h"
+#include "node/app/module_cluster.h"
+#include "node/app/own_proposals.h"
+#include "node/app/script_sharing.h"
+#include "node/cluster/cluster_family.h"
+#include "node/cluster/pubsub/relay.h"
+#include "node/config/config_store.h"
+#include "node/net/server.h"
+#include "node/persist/data_files.h"
+
+namespace slotmesh::node {
+
+class ClusterNode : private RelayNetwork {
+ public:
+  // Everything here outlives the ClusterNode.
+  struct Environment {
+    boost::asio::io_context& io;
+    Engine& engine;
+    Dispatcher& dispatcher;
+    ClientTable& clients;
+    LogRing& log;
+    Snapshots& snapshots;
+    Reclaimer& reclaimer;
+    ConfigStore& settings;
+    Server& server;
+    DataFiles& files;
+    Replication& replication;
+    functions::Functions& functions;
+    const modules::Modules& modules;
+    uint64_t seed = 0;
+    // Starts a restart of the process, or returns why it cannot restart.
+    std::function<absl::Status()> restart;
+    // Ends the process. Called when the cluster's state can no longer be stored.
+    std::function<void(const absl::Status&)> on_fatal;
+  };
+
+  // Opens the cluster's files and the bus. Call before clients are served. An error's message is
+  // ready for the log.
+  static absl::StatusOr<std::unique_ptr<ClusterNode>> Start(const Environment& environment);
+  ~ClusterNode() override;
+
+  // Starts the work that needs the data: libraries, replication and slot moves. Call once, after
+  // the data is loaded and Replication::Begin() has run.
+  void OnLoaded(bool had_files);
+  // Call `hz` times a second.
+  void Tick();
+
+  ClusterFamily& family() { return family_; }
+  BusFaults& bus_faults() { return *driver_; }
+  modules::ClusterView& module_view() { return *module_view_; }
+  const slots::NodeId& id() const { return state_->self_id(); }
+  // The data of the status page.
+  admin::ClusterView Look() { return control_->Look(*state_); }
+  admin::ClusterMetrics Metrics() const;
+  // Slots that other shards own and of which this node still has keys.
+  slots::SlotSet LeftoverSlots() const { return own_proposals_->LeftoverSlots(); }
+
+ private:
+  explicit ClusterNode(const Environment& env) : env_(env), migration_timer_(env.io) {}
+
+  absl::Status Open();
+  bus::Authenticator::Sources AuthSources();
+  uint64_t Unpredictable();  // Any thread.
+  absl::Status MakeAuthenticator(const std::vector<std::string>& binds);
+  void MakeAdministration(uint64_t seed, slots::BootId boot);
+  void StartShard();
+  void StartRelay();
+  void StartLibraries();
+  void TakePicture();
+  void RunMigrations();
+  bool IsKept(uint64_t offset);
+
+  // RelayNetwork.
+  bool Send(const slots::NodeId& to, std::string frame) override;
+  void ForEachTarget(ChannelKind kind, std::string_view channel,
+                     absl::FunctionRef<void(const slots::NodeId&)> visit) override;
+  bool IsMember(const slots::NodeId& node) override;
+  void WantSpread() override;
+
+  Environment env_;
+  std::random_device entropy_;
+  std::mutex entropy_mutex_;
+  std::unique_ptr<bus::Authenticator> auth_;
+  std::unique_ptr<ClusterAdmin> control_;
+  std::unique_ptr<admin::AdminService> admin_;
+  std::unique_ptr<ControlDriver> driver_;
+  std::unique_ptr<ClusterState> state_;
+  std::unique_ptr<SyncedWrites> synced_writes_;
+  std::unique_ptr<functions::ClusterLibraries> libraries_;
+  std::unique_ptr<ScriptSharing> scripts_;  // Null: each node has its own.
+  std::unique_ptr<PubSubRelay> relay_;
+  std::unique_ptr<ModuleCluster> module_view_;
+  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  MigrationBook book_;
+  std::unique_ptr<OwnProposals> own_proposals_;
+  std::unique_ptr<StagedMoves> staged_;
+  std::unique_ptr<MigrationManager> migrations_;
+  std::unique_ptr<MemberRole> role_;
+  boost::asio::steady_timer migration_timer_;
+  ClusterFamily family_;
+  bool files_ready_ = false;  // The node's files are loaded and accept writes.
+};
+
+}  // namespace slotmesh::node
+
+#endif  // SLOTMESH_NODE_APP_CLUSTER_NODE_H_

@@ -1,0 +1,79 @@
+// The ShardRole of a cluster member. It answers the engine from the current picture of the cluster,
+// and makes replication follow the primary that the slot map names.
+//
+// Engine thread only. Borrows all its dependencies.
+#ifndef SLOTMESH_NODE_APP_MEMBER_ROLE_H_
+#define SLOTMESH_NODE_APP_MEMBER_ROLE_H_
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "node/cluster/cluster_state.h"
+#include "node/cluster/migration/migration_manager.h"
+#include "node/cluster/migration/staged_moves.h"
+#include "node/cluster/net/control_driver.h"
+#include "node/cluster/synced_writes.h"
+#include "node/command/shard_role.h"
+#include "node/replication/replication.h"
+
+namespace slotmesh::node {
+
+class MemberRole final : public ShardRole {
+ public:
+  struct Dependencies {
+    Engine& engine;
+    ClusterState& state;
+    ControlDriver& driver;
+    SyncedWrites& synced_writes;
+    StagedMoves& staged;
+    MigrationManager& migrations;
+    Replication& replication;
+  };
+  // Is Engine::role from construction to destruction.
+  explicit MemberRole(const Dependencies& dependencies);
+  ~MemberRole() override;
+
+  // Call once, after the node's files are loaded. Until then FollowMap() does nothing.
+  void OnLoaded();
+  // Makes this node a primary or a replica, as the current slot map says.
+  void FollowMap();
+  // The replication offset by which the cluster ranks this node in a failover. 0 if the node must
+  // not be promoted.
+  uint64_t OfferedOffset() const;
+
+  Verdict Admit(const SlotRequest& request, const Client& client) override {
+    return state_.Admit(request, client);
+  }
+  bool MayAcknowledge() override { return state_.MayAcknowledge(); }
+  bool MayChange(slots::Slot slot) override { return state_.MayChange(slot); }
+  bool HoldsReply(uint64_t offset) override { return state_.HoldsReply(offset); }
+  bool IsSafe(uint64_t offset) override { return state_.IsSafe(offset); }
+  bool EnoughInSync() override { return state_.EnoughInSync(); }
+  bool AwaitsReplicas() const override { return deps_.synced_writes.in_sync().open(); }
+  int64_t InSyncCopies() const override;
+  bool PromisesSyncedWrites() const override;
+  bool GivesCopies() const override;
+  std::string ProcessName() const override;
+  bool MayTakeOver(const ReplicaAddress& replica) const override;
+  bool HandOver(const ReplicaAddress& replica, std::function<void(bool)> done) override;
+  bool StagesMoves() const override;
+  void DropStaged() override { deps_.staged.Clear(); }
+  bool ServesSlots() const override;
+  std::string_view DownReason() const override { return state_.down_reason(); }
+  void EngineTurned() override;
+
+ private:
+  // Null if this node is in no shard.
+  const ledger::InSyncSet* OwnInSyncSet() const;
+  std::optional<ledger::NodeBoot> FindReplica(const ReplicaAddress& replica) const;
+
+  const Dependencies deps_;
+  ClusterState& state_;
+  bool loaded_ = false;
+};
+
+}  // namespace slotmesh::node
+
+#endif  // SLOTMESH_NODE_APP_MEMBER_ROLE_H_

@@ -1,0 +1,475 @@
+#include "node/command/request_checks.h"
+
+#include <algorithm>
+#include <vector>
+
+#include "absl/functional/function_ref.h"
+#include "node/command/access_control.h"
+#include "node/command/client_limit.h"
+#include "node/command/command_context.h"
+#include "node/command/memory_limit.h"
+#include "node/command/module_call.h"
+#include "node/command/script_errors.h"
+#include "node/command/script_run.h"
+#include "node/resp/errors.h"
+#include "slots/hash_slot.h"
+#include "slots/strings.h"
+
+namespace slotmesh::node {
+namespace {
+
+using Code = RefusalCode;
+using KeyPredicate = absl::FunctionRef<bool(std::string_view)>;
+constexpr std::nullopt_t kPass = std::nullopt;
+constexpr Flag kHasEffects = Flag::kWrite | Flag::kMayReplicate;
+
+// These two are cold, so that the compiler moves every refusing branch off the path of a request
+// that passes.
+[[gnu::cold, gnu::noinline]] Verdict Refuse(Code code, std::string_view text) {
+  return Refusal(code, text);
+}
+[[gnu::cold, gnu::noinline]] Verdict Wait(ParkReason reason) { return Refusal::Wait(reason); }
+
+// True if `test` holds for the command. For EXEC, also if it holds for any queued command.
+template <typename Test>
+bool AnyCommand(const Request& r, Test test) {
+  if (test(*r.command, r.args)) return true;
+  if (!Has(r.command->flags(), Flag::kRunsTransaction)) return false;
+  const std::vector<QueuedCommand>& queued = r.client.transaction.queued;
+  return std::any_of(queued.begin(), queued.end(),
+                     [&](const QueuedCommand& one) { return test(*one.command, one.args.view()); });
+}
+
+[[gnu::noinline]] bool AnyHas(const Request& r, Flag flag) {
+  return AnyCommand(r, [flag](const Command& command, Args) { return Has(command.flags(), flag); });
+}
+
+[[gnu::noinline]] bool AnyLacks(const Request& r, Flag flag) {
+  return AnyCommand(r,
+                    [flag](const Command& command, Args) { return !Has(command.flags(), flag); });
+}
+
+// Empty if the arguments are malformed. The handler reports that.
+[[gnu::noinline]] slots::KeyRefs KeysOf(const Command& command, Args args) {
+  slots::KeyRefs keys;
+  if (slots::FindKeys(command.spec().keys, command.spec().get_keys, slots::KeyDetail::kPositions,
+                      args, &keys) != slots::KeyStatus::kOk) {
+    keys.clear();
+  }
+  return keys;
+}
+
+// True if the request changes a key that `matches`. `if_all` is the result for commands that
+// change all keys, such as FLUSHALL.
+[[gnu::noinline]] bool ChangesKey(const Request& r, bool if_all, KeyPredicate matches) {
+  return AnyCommand(r, [&](const Command& command, Args args) {
+    const Flag flags = command.flags();
+    if (!Has(flags, kHasEffects) || Has(flags, Flag::kShardPubSub)) return false;
+    if (command.changes_all_keys()) return if_all;
+    if (!command.has_keys()) return false;
+    const slots::KeyRefs keys = KeysOf(command, args);
+    return std::any_of(keys.begin(), keys.end(),
+                       [&](const slots::KeyRef& key) { return matches(args[key.word]); });
+  });
+}
+
+bool CanWait(const Request& r) {
+  return r.origin == RequestOrigin::kClient && r.client.host() != nullptr;
+}
+
+// --- The form of the request. These checks come first, because the others need the command. ---
+
+Verdict CommandExists(Request& r) {
+  if (r.command != nullptr) return kPass;
+  return Refuse(Code::kUnknownCommand, UnknownCommand(r.args));
+}
+
+Verdict CommandIsVisible(Request& r) {
+  if (r.client.Sees(*r.command)) return kPass;
+  return Refuse(Code::kUnknownCommand, UnknownCommand(r.args));
+}
+
+// A container accepts no arguments except subcommands, even if it also works alone (COMMAND).
+Verdict SubcommandExists(Request& r) {
+  const Command& command = *r.command;
+  if (!command.subcommands().empty() && r.args.size() >= 2) {
+    return Refuse(Code::kUnknownSubcommand, UnknownSubcommand(command.full_name(), r.args[1]));
+  }
+  if (command.spec().handler != nullptr) return kPass;
+  return Refuse(Code::kMissingSubcommand, WrongArity(command.full_name()));
+}
+
+Verdict ArityFits(Request& r) {
+  if (r.command->spec().arity.Accepts(r.args.size())) return kPass;
+  return Refuse(Code::kWrongArity, WrongArity(r.command->full_name()));
+}
+
+// --- The caller. ---
+
+Verdict AllowedInTransaction(Request& r) {
+  if (!r.client.transaction.active || !Has(r.command->flags(), Flag::kNoMulti)) return kPass;
+  return Refuse(Code::kNotInThisState, StrCat("ERR Command '", r.command->full_name(),
+                                              "' not allowed inside a transaction"));
+}
+
+Verdict AllowedWhileSubscribed(Request& r) {
+  if (r.client.subscriptions == nullptr || r.client.reply().resp3() ||
+      Has(r.command->flags(), Flag::kWhileSubscribed)) {
+    return kPass;
+  }
+  return Refuse(Code::kNotInThisState, NotWhileSubscribed(r.command->full_name()));
+}
+
+// Redis treats a monitor as a kind of replica and uses the same error for both.
+Verdict AllowedForReplicas(Request& r) {
+  if (!r.client.monitor && !r.client.is_replica) return kPass;
+  if (!Has(r.command->flags(), kHasEffects | Flag::kReadOnly)) return kPass;
+  return Refuse(Code::kNotInThisState, "ERR Replica can't interact with the keyspace");
+}
+
+Verdict AllowedInScripts(Request& r) {
+  if (!Has(r.flags(), Flag::kNoScript) || r.engine.scripts_unrestricted) return kPass;
+  return Refuse(Code::kNotForScripts, errors::kNotFromScript);
+}
+
+Verdict LoggedIn(Request& r) {
+  if (!NeedsLogin(r.engine, r.client, r.command)) return kPass;
+  Refusal refusal(Code::kLoginNeeded, errors::kNoAuth);
+  refusal.acl.denial = AclDenial::kAuth;
+  return refusal;
+}
+
+AclLog::Context AclContextOf(const Request& r) {
+  if (r.origin == RequestOrigin::kScript) return AclLog::Context::kLua;
+  if (r.origin == RequestOrigin::kModule) {
+    // A module's scripting language calls from inside EVAL or FCALL, which are not its commands.
+    const CommandContext* caller = r.engine.running.context;
+    const bool script = r.engine.script != nullptr && caller != nullptr &&
+                        !Has(caller->command().flags(), Flag::kModule);
+    return script ? AclLog::Context::kScript : AclLog::Context::kModule;
+  }
+  const bool multi = r.origin == RequestOrigin::kExec || r.client.transaction.active;
+  return multi ? AclLog::Context::kMulti : AclLog::Context::kTopLevel;
+}
+
+// Also records a denial in the ACL LOG.
+Verdict UserMayRun(Request& r) {
+  const AclUser* user = r.client.user.get();
+  if (user == nullptr || user->unrestricted()) return kPass;
+  const AclVerdict acl =
+      AccessControl::Check(*user, *r.command, r.args, r.client.DatabaseOf(r.origin));
+  if (acl.allowed()) return kPass;
+  r.engine.access.Report(r.client, acl, *r.command, r.args, AclContextOf(r));
+  Refusal refusal(Code::kAccessDenied,
+                  AccessControl::Explain(acl, *user, *r.command, r.args, /*detail=*/false));
+  refusal.acl = acl;
+  return refusal;
+}
+
+Verdict ScriptMayWrite(Request& r) {
+  if (r.script == nullptr || !r.script->read_only || !Has(r.flags(), kHasEffects)) return kPass;
+  return Refuse(Code::kCallerMayNotWrite, errors::kScriptReadOnly);
+}
+
+Verdict ModuleMayHaveEffects(Request& r) {
+  if (!r.call->no_effects || !Has(r.flags(), kHasEffects | Flag::kNoScript)) return kPass;
+  return Refuse(Code::kCallerMayNotWrite, StrCat("ERR Command '", r.command->full_name(),
+                                                 "' was called while a key is being removed."));
+}
+
+Verdict ModuleMayWrite(Request& r) {
+  if (!r.call->no_writes || !Has(r.flags(), Flag::kWrite)) return kPass;
+  return Refuse(Code::kCallerMayNotWrite, StrCat("ERR Write command '", r.command->full_name(),
+                                                 "' was called while write is not allowed."));
+}
+
+// --- Routing. ---
+
+Verdict SlotIsServed(Request& r) {
+  // A standalone server skips the search for the keys.
+  if (!r.engine.role->in_cluster()) return kPass;
+  const SlotRequest request{.command = *r.command,
+                            .args = r.args,
+                            .flags = r.flags(),
+                            .keys = SlotsOf(r),
+                            .origin = r.origin,
+                            .now_ms = r.engine.now_ms};
+  r.slot = request.keys.slot;
+  if (r.slot == kNoSlot && !Has(request.flags, Flag::kWrite)) return kPass;
+  return r.engine.role->Admit(request, r.client);
+}
+
+// The first key that a script uses fixes its slot, unless it declared keys.
+Verdict ScriptStaysInSlot(Request& r) {
+  if (r.script == nullptr || r.slot == kNoSlot) return kPass;
+  if (r.script->slot == kNoSlot) r.script->slot = r.slot;
+  if (!r.script->one_slot || r.script->slot == r.slot) return kPass;
+  return Refuse(Code::kOtherSlotInScript, errors::kScriptOtherSlot);
+}
+
+// Outside cluster mode, a replica redirects the clients that declared CLIENT CAPA redirect.
+Verdict NotForThePrimary(Request& r) {
+  const Engine& engine = r.engine;
+  if (!engine.replication.is_replica || !r.client.understands_redirect ||
+      engine.role->in_cluster()) {
+    return kPass;
+  }
+  const Flag flags = r.flags();
+  if (!Has(flags, Flag::kWrite) && (!Has(flags, Flag::kReadOnly) || r.client.readonly))
+    return kPass;
+  // During a failover the next primary is not known yet.
+  const bool fails_over = engine.pause.purpose(engine.now_ms) == Pause::Purpose::kFailover;
+  if (fails_over || engine.pause.Holds(flags, engine.now_ms)) {
+    return Wait(ParkReason::kPause);
+  }
+  return Refuse(Code::kRedirect, StrCat("REDIRECT ", engine.replication.primary));
+}
+
+// --- Memory. ---
+
+// Runs before eviction, so that no key is evicted to make room for a client that will be closed.
+Verdict ClientFitsLimit(Request& r) {
+  if (r.engine.client_limit == nullptr) return kPass;
+  r.engine.client_limit->Update(r.client);
+  r.engine.client_limit->Enforce();
+  if (!r.client.close_now) return kPass;
+  return Refuse(Code::kClosed, {});
+}
+
+// Without `evict`, returns what the last eviction found.
+bool MemoryIsFull(Engine& engine, bool evict) {
+  if (engine.config.maxmemory == 0 || engine.memory_limit == nullptr) return false;
+  MemoryLimit& limit = *engine.memory_limit;
+  return (evict ? limit.Enforce() : limit.state()) == MemoryLimit::State::kFull;
+}
+
+// Every request triggers eviction, except while a script runs. Reads and deletes always pass,
+// because clients use them to make room.
+Verdict MemoryAfterEviction(Request& r) {
+  Engine& engine = r.engine;
+  if (engine.replication.is_replica && engine.config.replica_ignore_maxmemory) return kPass;
+  if (!MemoryIsFull(engine, /*evict=*/engine.script == nullptr)) return kPass;
+  if (!Has(r.flags(), Flag::kDenyOom)) return kPass;
+  return Refuse(Code::kOutOfMemory, errors::kOom);
+}
+
+// A script that has written may exceed maxmemory, because a half-applied script is worse.
+Verdict MemoryForInnerCall(Request& r) {
+  const bool limited = (r.call != nullptr && r.call->respect_memory) ||
+                       (r.script != nullptr && !r.script->allow_oom && !r.script->wrote);
+  if (!limited || !Has(r.flags(), Flag::kDenyOom)) return kPass;
+  if (!MemoryIsFull(r.engine, /*evict=*/r.call != nullptr && r.call->measure_memory)) return kPass;
+  return Refuse(Code::kOutOfMemory, errors::kOom);
+}
+
+// --- The state of the server. ---
+
+Verdict NoScriptIsBusy(Request& r) {
+  const ScriptRun* run = r.engine.script;
+  if (run == nullptr || !run->busy || Has(r.command->flags(), Flag::kAllowBusy)) return kPass;
+  // While a script from the append-only file runs, clients get LOADING from DataIsLoaded.
+  if (r.engine.loading.active && !Has(r.command->flags(), Flag::kLoading)) return kPass;
+  if (!run->busy_error.empty()) return Refuse(Code::kBusy, run->busy_error);
+  return Refuse(Code::kBusy, run->eval ? errors::kBusyScript : errors::kBusyFunction);
+}
+
+Verdict ServerTakesWrites(Request& r) {
+  if (!Has(r.flags(), Flag::kWrite)) return kPass;
+  const Engine& engine = r.engine;
+  if (!engine.disk_refusal.empty()) return Refuse(Code::kWritesRefused, engine.disk_refusal);
+  if (engine.replication.is_replica) {
+    if (!engine.config.replica_read_only) return kPass;
+    return Refuse(Code::kWritesRefused, errors::kReadOnly);
+  }
+  if (TooFewReplicas(engine)) return Refuse(Code::kWritesRefused, errors::kNoReplicas);
+  if (TooFewInSync(engine, r.client)) return Refuse(Code::kWritesRefused, errors::kNotEnoughInSync);
+  return kPass;
+}
+
+Verdict DataIsNotStale(Request& r) {
+  if (!r.engine.replication.stale || r.engine.config.replica_serve_stale_data) return kPass;
+  // The flags of a script call depend on the script, and only modules are judged by those.
+  const bool refused =
+      r.call != nullptr ? !Has(r.flags(), Flag::kStale) : AnyLacks(r, Flag::kStale);
+  if (!refused) return kPass;
+  return Refuse(Code::kStale, errors::kMasterDown);
+}
+
+Verdict DataIsLoaded(Request& r) {
+  const LoadProgress& loading = r.engine.loading;
+  if (!loading.any()) return kPass;
+  if (loading.beside ? !AnyHas(r, Flag::kNoAsyncLoading) : !AnyLacks(r, Flag::kLoading)) {
+    return kPass;
+  }
+  return Refuse(Code::kLoading, errors::kLoading);
+}
+
+Verdict NotPaused(Request& r) {
+  if (!r.engine.pause.Holds(r.flags(), r.engine.now_ms)) return kPass;
+  return Wait(ParkReason::kPause);
+}
+
+Verdict NoKeyIsHeld(Request& r) {
+  const HeldKeys& held = r.engine.held_keys;
+  if (!held.any() || r.is_queued()) return kPass;
+  const auto is_held = [&held](std::string_view key) { return held.Contains(key); };
+  if (!ChangesKey(r, /*if_all=*/true, is_held)) return kPass;
+  return CanWait(r) ? Wait(ParkReason::kHeldKey) : Refuse(Code::kKeyHeld, errors::kKeyHeld);
+}
+
+// A writer waits until the running snapshot has saved the big values that it would change.
+// FLUSHALL does not wait, because the snapshot keeps the tables that it needs.
+Verdict BigValuesAreSaved(Request& r) {
+  BigValueGate* snapshot = r.engine.big_values;
+  if (snapshot == nullptr || !snapshot->active() || r.is_queued() || !CanWait(r)) return kPass;
+  const auto is_unsaved = [&](std::string_view key) {
+    return snapshot->MustWait(HashKey(r.engine.keyspace, key));
+  };
+  if (!ChangesKey(r, /*if_all=*/false, is_unsaved)) return kPass;
+  return Wait(ParkReason::kSavedValue);
+}
+
+// Never refuses. After its first write a script cannot be killed, even if routing refuses the
+// write.
+Verdict NoteScriptWrite(Request& r) {
+  if (Has(r.flags(), Flag::kWrite)) r.script->wrote = true;
+  return kPass;
+}
+
+// --- Lists. They are template arguments, so that the compiler can inline every check. ---
+
+template <auto kFirst, auto... kRest>
+Verdict InOrder(Request& r) {
+  if (Verdict verdict = kFirst(r)) [[unlikely]]
+    return verdict;
+  if constexpr (sizeof...(kRest) == 0) {
+    return kPass;
+  } else {
+    return InOrder<kRest...>(r);
+  }
+}
+
+template <auto kCondition, auto... kChecks>
+Verdict If(Request& r) {
+  if (!kCondition(r)) return kPass;
+  return InOrder<kChecks...>(r);
+}
+
+bool IsWrite(const Request& r) { return Has(r.flags(), Flag::kWrite); }
+bool BeforeFirstWrite(const Request& r) { return !r.script->wrote; }
+bool ByScriptRules(const Request& r) { return r.call->script_rules; }
+bool AsUser(const Request& r) { return r.call->check_access; }
+bool ObeysRouting(const Request& r) { return r.call->obeys_routing; }
+
+}  // namespace
+
+// The order decides which error a caller sees when several apply. It follows Redis for each origin.
+// The hot lists are flattened, because a call for each check measurably slows a pipelined GET.
+// clang-format off
+[[gnu::flatten]] Verdict CheckClientRequest(Request& request) {
+  return InOrder<CommandExists,
+                 CommandIsVisible,
+                 SubcommandExists,
+                 ArityFits,
+                 AllowedInTransaction,
+                 LoggedIn,
+                 UserMayRun,
+                 SlotIsServed,
+                 NotForThePrimary,
+                 NoScriptIsBusy,
+                 ClientFitsLimit,
+                 MemoryAfterEviction,
+                 ServerTakesWrites,
+                 AllowedWhileSubscribed,
+                 AllowedForReplicas,
+                 DataIsNotStale,
+                 DataIsLoaded,
+                 NotPaused,
+                 NoKeyIsHeld,
+                 BigValuesAreSaved>(request);
+}
+
+// EXEC has passed the client's list with the flags and keys of all queued commands.
+Verdict CheckQueuedCommand(Request& request) {
+  return InOrder<UserMayRun>(request);
+}
+
+[[gnu::flatten]] Verdict CheckScriptCall(Request& request) {
+  return InOrder<CommandExists,
+                 SubcommandExists,
+                 ArityFits,
+                 AllowedInScripts,
+                 LoggedIn,
+                 UserMayRun,
+                 ScriptMayWrite,
+                 DataIsNotStale,
+                 If<BeforeFirstWrite, ServerTakesWrites>,
+                 MemoryForInnerCall,
+                 NoKeyIsHeld,
+                 NoteScriptWrite,
+                 SlotIsServed,
+                 ScriptStaysInSlot>(request);
+}
+
+[[gnu::flatten]] Verdict CheckModuleCall(Request& request) {
+  return InOrder<CommandExists,
+                 SubcommandExists,
+                 CommandIsVisible,
+                 ArityFits,
+                 If<ByScriptRules, AllowedInScripts>,
+                 MemoryForInnerCall,
+                 ModuleMayHaveEffects,
+                 ScriptMayWrite,
+                 ModuleMayWrite,
+                 If<ByScriptRules, ServerTakesWrites, DataIsNotStale>,
+                 If<AsUser, LoggedIn, UserMayRun>,
+                 If<IsWrite, NoKeyIsHeld>,
+                 If<ObeysRouting, SlotIsServed, ScriptStaysInSlot>>(request);
+}
+
+// The command was admitted where it first ran. To refuse it here would make the copies differ.
+[[gnu::flatten]] Verdict CheckReplayedCommand(Request& request) {
+  return InOrder<CommandExists,
+                 SubcommandExists,
+                 ArityFits>(request);
+}
+
+Verdict CheckWaitingRequest(Request& request) {
+  return InOrder<SlotIsServed>(request);
+}
+// clang-format on
+
+slots::KeySlots SlotsOf(const Request& request) {
+  slots::KeySlots slots;
+  const auto add = [&slots](const Command& command, Args args) {
+    for (const slots::KeyRef& key : KeysOf(command, args)) {
+      slots.Add(slots::HashSlot(args[key.word]));
+    }
+  };
+  const Transaction& transaction = request.client.transaction;
+  if (request.single_key != nullptr) {
+    slots.Add(static_cast<slots::Slot>(request.single_key->slot));
+  } else if (Has(request.command->flags(), Flag::kRunsTransaction) && transaction.active) {
+    for (const QueuedCommand& queued : transaction.queued) add(*queued.command, queued.args.view());
+  } else if (request.command->has_keys()) {
+    add(*request.command, request.args);
+  }
+  return slots;
+}
+
+bool NeedsLogin(const Engine& engine, const Client& client, const Command* command) {
+  return !client.authenticated && (command == nullptr || !Has(command->flags(), Flag::kNoAuth)) &&
+         engine.access.default_needs_login();
+}
+
+bool TooFewReplicas(const Engine& engine) {
+  const Config& config = engine.config;
+  return config.min_replicas_to_write > 0 && config.min_replicas_max_lag > 0 &&
+         engine.replication.good_replicas < config.min_replicas_to_write;
+}
+
+bool TooFewInSync(const Engine& engine, const Client& client) {
+  return IsSynced(engine, client) && !engine.role->EnoughInSync();
+}
+
+}  // namespace slotmesh::node
