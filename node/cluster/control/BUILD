@@ -113,12 +113,152 @@ cc_library(
 )
 
 cc_library(
+    name = "control_io",
+    srcs = ["control_io.cc"],
+    hdrs = ["control_io.h"],
+    deps = [
+        ":agreed_secret",
+        "//gossip/bus:transport",
+        "//node/cluster:library_digest",
+        "//slots:ids",
+        "//slots:slot_map",
+        "//slots:strings",
+        "//slots/ledger:entry",
+        "//slots/ledger:state",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "control_facts",
+    srcs = ["control_facts.cc"],
+    hdrs = ["control_facts.h"],
+    deps = [
+        ":control_io",
+        "//gossip:machine",
+        "//slots:ids",
+        "//slots:slot_map",
+        "//slots:strings",
+        "//slots/ledger",
+        "//slots/ledger:view",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "machine_sim",
+    testonly = True,
+    srcs = ["machine_sim.cc"],
+    hdrs = ["machine_sim.h"],
+    deps = [
+        ":control_facts",
+        "//slots:check",
+        "//slots/ledger:state",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "failover_machine",
+    srcs = ["failover_machine.cc"],
+    hdrs = ["failover_machine.h"],
+    deps = [
+        ":control_facts",
+        ":control_io",
+        "//slots:strings",
+        "//slots/ledger:entry",
+        "//slots/ledger:state",
+        "@absl",
+    ],
+)
+
+cc_test(
+    name = "failover_machine_sim_test",
+    size = "small",
+    srcs = ["failover_machine_sim_test.cc"],
+    deps = [
+        ":failover_machine",
+        ":machine_sim",
+        "@absl",
+        "@gtest",
+    ],
+)
+
+cc_library(
+    name = "lease_machine",
+    srcs = ["lease_machine.cc"],
+    hdrs = ["lease_machine.h"],
+    deps = [
+        ":control_facts",
+        ":control_io",
+        "//slots:slot_map",
+        "//slots:slot_set",
+        "//slots/ledger:view",
+        "@absl",
+    ],
+)
+
+cc_test(
+    name = "lease_machine_sim_test",
+    size = "small",
+    srcs = ["lease_machine_sim_test.cc"],
+    deps = [
+        ":lease_machine",
+        ":machine_sim",
+        "@absl",
+        "@gtest",
+    ],
+)
+
+cc_library(
+    name = "peer_addresses",
+    srcs = ["peer_addresses.cc"],
+    hdrs = ["peer_addresses.h"],
+    deps = [
+        ":control_facts",
+        ":control_io",
+        ":node_record",
+        "//slots:strings",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "membership_machine",
+    srcs = [
+        "membership_answers.cc",
+        "membership_logs.cc",
+        "membership_machine.cc",
+    ],
+    hdrs = ["membership_machine.h"],
+    deps = [
+        ":control_facts",
+        ":control_io",
+        ":failover_machine",
+        ":join",
+        ":node_record",
+        ":peer_addresses",
+        "//slots:strings",
+        "//slots/ledger",
+        "@absl",
+    ],
+)
+
+cc_test(
+    name = "membership_machine_sim_test",
+    size = "small",
+    srcs = ["membership_machine_sim_test.cc"],
+    deps = [
+        ":machine_sim",
+        ":membership_machine",
+        "@absl",
+        "@gtest",
+    ],
+)
+
+cc_library(
     name = "control_node",
     srcs = [
-        "control_join.cc",
-        "control_failover.cc",
-        "control_lease.cc",
-        "control_recovery.cc",
         "control_ledger.cc",
         "control_libraries.cc",
         "control_node.cc",
@@ -128,8 +268,13 @@ cc_library(
     hdrs = ["control_node.h"],
     deps = [
         ":agreed_secret",
+        ":control_facts",
+        ":control_io",
+        ":failover_machine",
         ":join",
+        ":lease_machine",
         ":library_courier",
+        ":membership_machine",
         ":node_record",
         ":secret_agreement",
         "//gossip:machine",

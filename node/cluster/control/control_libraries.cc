@@ -6,7 +6,7 @@
 namespace slotmesh::node {
 
 LibraryCourier::Own ControlNode::CourierOwn() const {
-  return {record_.id, ledger_->log(), &ledger_->view(), has_majority_};
+  return {self(), ledger_->log(), &ledger_->view(), has_majority()};
 }
 
 absl::Status ControlNode::On(const ChangeLibraries& input, ControlOutput*) {
@@ -26,16 +26,13 @@ absl::Status ControlNode::AnswerCourier(const AskedBy& input, ControlOutput* out
 absl::Status ControlNode::MindLibraries(ControlOutput* out) {
   const std::shared_ptr<const LibraryTexts> before = libraries_->texts();
   LibraryCourier::Output done;
-  const absl::Status status = courier_->Step(CourierOwn(), now_, &next_ask_, &done);
+  const absl::Status status = courier_->Step(CourierOwn(), now_, &last_ask_, &done);
   if (!status.ok()) return status;
   for (LibraryCourier::Ask& ask : done.asks) {
     out->asks.push_back(
         {ask.ask, std::move(ask.address), std::move(ask.method), std::move(ask.payload)});
   }
-  if (libraries_->texts() != before) {
-    picture_dirty_ = true;
-    picture_at_ = absl::InfinitePast();
-  }
+  if (libraries_->texts() != before) MarkPictureUrgent();
   for (auto& [ticket, failure] : done.failed) out->decided.push_back({ticket, std::move(failure)});
   if (!done.ready.empty()) Publish(/*now=*/true, out);  // With the texts, before their entry.
   for (auto& [ticket, change] : done.ready) {

@@ -4,119 +4,99 @@
 #include <utility>
 
 #include "gossip/bus/codec.h"
-#include "slots/ledger/ledger_driver.h"
-#include "slots/ledger/map_codec.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
+namespace {
 
-ControlNode::ControlNode(const ControlOptions& options, const Files& files, absl::Time now,
-                         absl::BitGenRef random)
-    : options_(options),
-      file_(files.file),
-      storage_(files.storage),
-      library_disk_(files.libraries),
-      secret_file_(files.secret),
-      make_secret_(files.make_secret),
-      random_(random),
-      now_(now),
-      began_(now) {}
-
-absl::StatusOr<std::unique_ptr<ControlNode>> ControlNode::Open(const ControlOptions& options,
-                                                               const Files& files, absl::Time now,
-                                                               absl::BitGenRef random,
-                                                               ControlOutput* out) {
-  std::unique_ptr<ControlNode> node(new ControlNode(options, files, now, random));
-  const absl::Status status = node->Begin(now, out);
-  if (!status.ok()) return status;
-  return node;
-}
-
-absl::Status ControlNode::Begin(absl::Time now, ControlOutput* out) {
-  absl::StatusOr<std::optional<NodeRecord>> record = file_.Load();
-  if (!record.ok()) return record.status();
-  const absl::StatusOr<ledger::StoredLog> stored = storage_.Load();
+// Loads the node's record and checks it against the stored log. A new node gets a new record.
+absl::StatusOr<NodeRecord> LoadRecord(const ControlNode::Files& files, absl::BitGenRef random,
+                                      ControlOutput* out) {
+  absl::StatusOr<std::optional<NodeRecord>> saved_record = files.file.Load();
+  if (!saved_record.ok()) return saved_record.status();
+  const absl::StatusOr<ledger::StoredLog> stored = files.storage.Load();
   if (!stored.ok()) return stored.status();
   const bool empty = stored->server == 0;
-  if (record->has_value()) {
-    record_ = **std::move(record);
+  NodeRecord record;
+  if (saved_record->has_value()) {
+    record = **std::move(saved_record);
   } else if (!empty) {
     return absl::DataLossError(
         StrCat("the ledger's folder holds log ", stored->log.ToHex(),
                ", but the file that says which node this is is missing. Restore it from a copy, or "
                "take the node out of its cluster, empty its directory and let it join anew."));
   } else {
-    record_.id = slots::NodeId::Random(random_);
-    record_.log = slots::LogId::Random(random_);
-    record_.founder = true;
-    const absl::Status saved = file_.Save(record_);
+    record.id = slots::NodeId::Random(random);
+    record.log = slots::LogId::Random(random);
+    record.founder = true;
+    const absl::Status saved = files.file.Save(record);
     if (!saved.ok()) return saved;
-    out->notes.push_back(StrCat("No cluster configuration found, I'm ", record_.id.ToHex()));
+    out->notes.push_back(StrCat("No cluster configuration found, I'm ", record.id.ToHex()));
   }
-  if (record_.founder && record_.begun && (empty || stored->log != record_.log)) {
-    // The log goes on elsewhere, or nowhere: it cannot be begun a second time (SAFETY 10).
-    if (record_.peers.empty()) {
+  if (record.founder && record.begun && (empty || stored->log != record.log)) {
+    // The log may still exist on other nodes, so this node must not create it again (SAFETY 10).
+    if (record.peers.empty()) {
       return absl::DataLossError(StrCat(
-          "the ledger's folder does not hold log ", record_.log.ToHex(),
+          "the ledger's folder does not hold log ", record.log.ToHex(),
           ", which this node began. Restore it from a copy, or empty the node's directory."));
     }
-    record_.founder = false;
+    record.founder = false;
   }
-  options_.info.id = record_.id;
+  return record;
+}
+
+}  // namespace
+
+ControlNode::ControlNode(const ControlOptions& options, const Files& files, NodeRecord record,
+                         absl::Time now, absl::BitGenRef random, ControlOutput* out)
+    : options_(options),
+      files_(files),
+      random_(random),
+      now_(now),
+      failover_(options, now),
+      lease_(options),
+      membership_(options, std::move(record), random, last_ask_, out) {}
+
+absl::StatusOr<std::unique_ptr<ControlNode>> ControlNode::Open(const ControlOptions& options,
+                                                               const Files& files, absl::Time now,
+                                                               absl::BitGenRef random,
+                                                               ControlOutput* out) {
+  absl::StatusOr<NodeRecord> record = LoadRecord(files, random, out);
+  if (!record.ok()) return record.status();
+  std::unique_ptr<ControlNode> node(
+      new ControlNode(options, files, *std::move(record), now, random, out));
+  const absl::Status status = node->Begin(out);
+  if (!status.ok()) return status;
+  return node;
+}
+
+absl::Status ControlNode::Begin(ControlOutput* out) {
   absl::StatusOr<std::unique_ptr<LibraryStore>> libraries =
-      LibraryStore::Open(library_disk_, &out->notes);
+      LibraryStore::Open(files_.libraries, &out->notes);
   if (!libraries.ok()) return libraries.status();
   libraries_ = *std::move(libraries);
   courier_ = std::make_unique<LibraryCourier>(*libraries_, random_);
-  const absl::Status secret = OpenSecret(out);
-  if (!secret.ok()) return secret;
-  OpenGossip(now);
-  join_ = std::make_unique<Join>(record_.id, own_address());
-  peers_ = record_.peers;
-  for (const KnownPeer& peer : peers_) out->peers.push_back({peer.node, peer.address, true});
-  absl::Status status = OpenLog(now, out);
+  absl::Status status = OpenSecret(out);
+  if (!status.ok()) return status;
+  OpenGossip();
+  status = OpenLog(out);
   if (!status.ok()) return status;
   status = TakeMap(out);
   if (!status.ok()) return status;
-  return Step(now, TimePassed{}, out);
+  return Step(now_, TimePassed{}, out);
 }
 
-void ControlNode::OpenGossip(absl::Time now) {
-  gossip::Options gossip;
-  gossip.self = record_.id;
-  gossip.boot = options_.boot;
-  gossip.first_incarnation = std::max<int64_t>(1, absl::ToUnixMillis(now));
-  gossip.node_timeout = options_.node_timeout;
-  gossip.protocol = options_.protocol;
-  gossip_ = std::make_unique<gossip::Machine>(gossip, now, random_);
-}
-
-absl::Status ControlNode::OpenLog(absl::Time now, ControlOutput* out) {
-  ledger::LedgerOptions options;
-  options.self = record_.id;
-  options.boot = options_.boot;
-  options.node_timeout = options_.node_timeout;
-  options.info = options_.info;
-  options.protocol = options_.protocol;
-  options.created = absl::FromUnixMicros(
-      absl::ToUnixMicros(std::max(now, created_after_ + absl::Microseconds(1))));
-  if (ledger_ != nullptr) options.tickets_used = ledger_->last_ticket();
-  options.mode = record_.founder ? ledger::Mode::kCreate : ledger::Mode::kFollow;
-  for (const KnownPeer& peer : record_.peers) options.seeds.push_back(peer.node);
-  for (int attempt = 0; attempt < 2; ++attempt) {
-    std::vector<std::string> notes;
-    absl::StatusOr<std::unique_ptr<ledger::Ledger>> opened =
-        ledger::OpenLedger(options, record_.log, storage_, now, random_, &notes);
-    out->notes.insert(out->notes.end(), notes.begin(), notes.end());
-    if (!opened.ok()) return opened.status();
-    ledger_ = *std::move(opened);
-    if (ledger_->log() == record_.log) break;
-    // A crash came between noting the log to be of and giving up the one before.
-    const absl::Status discarded = storage_.Discard();
-    if (!discarded.ok()) return discarded;
-  }
-  out->log = ledger_->log();
-  return absl::OkStatus();
+ControlFacts ControlNode::Facts() const {
+  return {.now = now_,
+          .self = self(),
+          .log = ledger_->log(),
+          .view = ledger_->view(),
+          .map = map(),
+          .leadership = ledger_->leadership(),
+          .peers = reports_,
+          .local = local_,
+          .has_majority = has_majority(),
+          .proposals_open = !waiting_.empty()};
 }
 
 absl::Status ControlNode::Step(absl::Time now, const ControlInput& input, ControlOutput* out) {
@@ -139,39 +119,61 @@ absl::Status ControlNode::StepAll(const ControlInput& input, ControlOutput* out)
   if (!status.ok()) return status;
   status = StepLedger(ledger::TickInput{}, out);
   if (!status.ok()) return status;
-  status = MindGeneration(out);
+  if (ledger_->is_left_behind()) status = Perform(membership_.OnGenerationAbandoned(out), out);
   if (!status.ok()) return status;
   StepGossip(gossip::Tick{}, out);
   if (newer_map_.has_value()) {
     status = StepLedger(*std::exchange(newer_map_, std::nullopt), out);
     if (!status.ok()) return status;
   }
-  std::vector<JoinAction> actions;
-  join_->Step(OwnLog(), now_, &actions);
-  status = RunJoin(std::move(actions), out);
+  status = StepMembership(out);
   if (!status.ok()) return status;
-  status = MindVoters(out);
-  if (!status.ok()) return status;
-  status = MindSelf(out);
-  if (!status.ok()) return status;
-  status = MindFailover(out);
+  status = StepFailover(out);
   if (!status.ok()) return status;
   status = MindLibraries(out);
   if (!status.ok()) return status;
   MindSecret(out);
-  MindMembership(out);
-  MindLease(out);
-  MindMajority(out);
+  membership_.StepSearch(Facts(), out);
+  StepLease(out);
   if (gossip_->view().isolated()) picture_dirty_ = true;
   Publish(/*now=*/false, out);
   return ledger_->status();
 }
 
+absl::Status ControlNode::StepMembership(ControlOutput* out) {
+  absl::Status status = Perform(membership_.StepJoin(Facts(), out), out);
+  if (!status.ok()) return status;
+  if (std::optional<ledger::VoterHealth> health = membership_.StepVoters(Facts())) {
+    status = StepLedger(*std::move(health), out);
+    if (!status.ok()) return status;
+  }
+  const ControlFacts facts = Facts();
+  if (failover_.UpdateDataMissing(facts, out)) MarkPictureUrgent();
+  return Perform(membership_.StepOwnEntry(facts, failover_.OfferToResume(facts), out), out);
+}
+
+absl::Status ControlNode::StepFailover(ControlOutput* out) {
+  const std::vector<ledger::PrimaryChanged> promotions = failover_.Step(Facts(), out);
+  for (const ledger::PrimaryChanged& promotion : promotions) {
+    absl::Status proposed = Propose(promotion, ForFailover{promotion.shard}, out);
+    if (!proposed.ok()) return proposed;
+  }
+  return absl::OkStatus();
+}
+
+void ControlNode::StepLease(ControlOutput* out) {
+  const LeaseInput input{.map = known_map_,
+                         .view = known_view_,
+                         .lease_deadline = ledger_->lease_deadline(),
+                         .is_voter = ledger_->is_voter(),
+                         .majority_round = ledger_->majority_round()};
+  if (lease_.Step(Facts(), input, out)) MarkPictureUrgent();
+}
+
 absl::Time ControlNode::NextDeadline() const {
   absl::Time next = secrets_ == nullptr ? absl::InfiniteFuture() : secrets_->NextDeadline();
-  next = std::min({next, ledger_->NextDeadline(), gossip_->NextDeadline(), join_->NextDeadline(),
-                   courier_->NextDeadline(), voters_at_, membership_at_, failover_at_});
-  if (has_majority_) next = std::min(next, majority_seen_ + options_.node_timeout);
+  next = std::min({next, ledger_->NextDeadline(), gossip_->NextDeadline(), courier_->NextDeadline(),
+                   failover_.NextDeadline(), lease_.NextDeadline(), membership_.NextDeadline()});
   if (picture_dirty_) next = std::min(next, picture_at_ + kPictureInterval);
   return next;
 }
@@ -186,11 +188,7 @@ absl::Status ControlNode::On(const FrameCame& input, ControlOutput* out) {
       if (!message.ok()) break;
       picture_dirty_ = true;
       StepGossip(gossip::Received{input.sender.node, *std::move(message)}, out);
-      // A member that has not been heard of yet may be whom the voters' leader waits for.
-      if (ledger_->leadership().leader == record_.id && map().FindNode(input.sender.node) &&
-          !std::binary_search(told_alive_.begin(), told_alive_.end(), input.sender.node)) {
-        voters_at_ = now_;
-      }
+      membership_.OnHeard(Facts(), input.sender.node);
       return absl::OkStatus();
     }
     case bus::FrameKind::kLedger:
@@ -223,34 +221,8 @@ absl::Status ControlNode::On(const LinkChanged& input, ControlOutput* out) {
 }
 
 absl::Status ControlNode::On(const AskedBy& input, ControlOutput* out) {
-  const auto answer = [&](absl::StatusOr<std::string> text) {
-    out->answers.push_back({input.call, std::move(text)});
-    return absl::OkStatus();
-  };
-  if (input.method == kAskHello) {
-    const absl::StatusOr<HelloRequest> request = DecodeHelloRequest(input.payload);
-    if (!request.ok()) return answer(request.status());
-    // Who is of the same log only wants to know that this node is here.
-    if (ledger_->map()->version().log.is_zero() && request->log != ledger_->log()) {
-      return answer(absl::UnavailableError("this node knows nothing of its cluster yet"));
-    }
-    if (request->log != ledger_->log()) ++meets_received_;
-    return answer(Encode(AnswerHello(*request)));
-  }
-  if (input.method == kAskMeet) {
-    const absl::StatusOr<MeetRequest> request = DecodeMeetRequest(input.payload);
-    if (!request.ok()) return answer(request.status());
-    if (!request->wanted.is_zero() && request->wanted != record_.id) {
-      return answer(absl::FailedPreconditionError("another node is meant"));
-    }
-    if (!request->only_follow) ++meets_received_;
-    const absl::Status accepted = join_->Meet(request->address, request->only_follow, now_);
-    return accepted.ok() ? answer(std::string()) : answer(accepted);
-  }
-  if (input.method == kAskJoin) {
-    const absl::StatusOr<JoinRequest> request = DecodeJoinRequest(input.payload);
-    if (!request.ok()) return answer(request.status());
-    return AnswerJoin(input.call, *request, out);
+  if (input.method == kAskHello || input.method == kAskMeet || input.method == kAskJoin) {
+    return Perform(membership_.OnAsked(Facts(), input, out), out);
   }
   if (input.method == kAskSecret || input.method == kAskIntroduce) {
     return AnswerAboutSecret(input, out);
@@ -258,7 +230,9 @@ absl::Status ControlNode::On(const AskedBy& input, ControlOutput* out) {
   if (input.method == kAskKeepLibraries || input.method == kAskLibrary) {
     return AnswerCourier(input, out);
   }
-  return answer(absl::UnimplementedError(StrCat("unknown question: ", input.method)));
+  out->answers.push_back(
+      {input.call, absl::UnimplementedError(StrCat("unknown question: ", input.method))});
+  return absl::OkStatus();
 }
 
 absl::Status ControlNode::On(const Answered& input, ControlOutput* out) {
@@ -269,69 +243,50 @@ absl::Status ControlNode::On(const Answered& input, ControlOutput* out) {
     NoteSecretDisk(disk, out);
     return absl::OkStatus();
   }
-  if (input.ask != join_ask_ || join_ask_ == 0) return absl::OkStatus();
-  join_ask_ = 0;
-  std::vector<JoinAction> actions;
-  join_->OnAnswer(OwnLog(), now_, input.answer, &actions);
-  return RunJoin(std::move(actions), out);
+  return Perform(membership_.OnAnswered(Facts(), input, out), out);
 }
 
 absl::Status ControlNode::On(const ProposeChange& input, ControlOutput* out) {
-  NoteOffer(input);
+  lease_.OnProposed(Facts(), input);
   return Propose(input.change, ForCaller{input.ticket}, out);
 }
 
 absl::Status ControlNode::On(const MeetNode& input, ControlOutput* out) {
-  ++meets_sent_;
   if (secrets_ != nullptr) secrets_->Introduce(input.address, input.proofs, now_);
-  const absl::Status accepted = join_->Meet(input.address, /*only_follow=*/false, now_);
-  if (!accepted.ok()) out->notes.push_back(std::string(ToStd(accepted.message())));
+  membership_.Meet(now_, input.address, out);
   return absl::OkStatus();
 }
 
 absl::Status ControlNode::On(const ResetNode& input, ControlOutput* out) {
-  const ledger::View& view = ledger_->view();
-  const slots::BootId boot = view.BootOf(record_.id);
-  // A cluster that cannot decide keeps nobody from becoming another node: for it this one is dead.
-  if (input.hard && !has_majority_ && !view.members.empty()) {
-    const absl::Status anew = BeginAnew(/*hard=*/true, out);
-    if (anew.ok()) out->decided.push_back({input.ticket, absl::OkStatus()});
-    return anew;
-  }
-  if (view.members.size() > 1 && boot != 0) {
-    return Propose(ledger::MemberLeft{{record_.id, boot}, /*forget=*/false},
-                   ForReset{input.ticket, input.hard}, out);
-  }
-  // A log that has only just been begun, after it was forgotten maybe, has nobody else.
-  if (view.members.empty() && record_.founder && !record_.begun) {
-    const absl::Status anew = input.hard ? BeginAnew(/*hard=*/true, out) : absl::OkStatus();
-    if (anew.ok()) out->decided.push_back({input.ticket, absl::OkStatus()});
-    return anew;
-  }
-  const bool sealed = view.seal.has_value() && !input.hard;
-  if (view.members.empty() || sealed || !ledger_->leadership().settled) {
-    out->decided.push_back(
-        {input.ticket,
-         absl::AbortedError("ERR This node's cluster is just forming or joining another one: try "
-                            "again")});
+  return Perform(membership_.Reset(Facts(), input, out), out);
+}
+
+absl::Status ControlNode::On(const RecoverQuorum& input, ControlOutput* out) {
+  const absl::Status possible = membership_.MayRecover(Facts());
+  if (!possible.ok()) {
+    out->decided.push_back({input.ticket, possible});
     return absl::OkStatus();
   }
-  const absl::Status anew = BeginAnew(input.hard, out);
-  if (anew.ok()) out->decided.push_back({input.ticket, absl::OkStatus()});
-  return anew;
+  const ledger::Recovery recovery = ledger_->Recover(random_);
+  absl::Status status = files_.storage.Replace(recovery.server, recovery.persist);
+  if (status.ok()) status = Reopen(out);
+  if (!status.ok()) return status;
+  out->notes.push_back(
+      StrCat("The majority of the voters was given up: this node is the only voter of the log's "
+             "generation ",
+             ledger_->view().map.version.generation));
+  out->decided.push_back({input.ticket, absl::OkStatus()});
+  return absl::OkStatus();
 }
 
 absl::Status ControlNode::On(const AnnounceSelf& input, ControlOutput*) {
-  options_.info = input.info;
-  options_.info.id = record_.id;
-  join_->AddressChanged(own_address());
-  self_proposal_after_ = absl::InfinitePast();
+  membership_.Announce(input.info);
   return absl::OkStatus();
 }
 
 absl::Status ControlNode::On(const LocalState& input, ControlOutput* out) {
   local_ = input;
-  TellOfSelf(out);
+  UpdateOwnBeat(out);
   return absl::OkStatus();
 }
 
@@ -354,8 +309,8 @@ absl::Status ControlNode::On(const LeaseGivenUp& input, ControlOutput* out) {
 }
 
 absl::Status ControlNode::On(const DataAccepted&, ControlOutput*) {
-  data_accepted_ = true;
-  self_proposal_after_ = absl::InfinitePast();
+  failover_.AcceptData();
+  membership_.SkipOwnEntryDelay();
   return absl::OkStatus();
 }
 

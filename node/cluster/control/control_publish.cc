@@ -8,10 +8,31 @@
 
 namespace slotmesh::node {
 
-std::string ControlNode::Describe(const slots::NodeId& node) const {
-  const slots::NodeInfo* info = map().FindNode(node);
-  const bool named = info != nullptr && !info->labels.human_name.empty();
-  return named ? StrCat(node.ToHex(), " (", info->labels.human_name, ")") : node.ToHex();
+void ControlNode::OpenGossip() {
+  gossip::Options gossip;
+  gossip.self = self();
+  gossip.boot = options_.boot;
+  gossip.first_incarnation = std::max<int64_t>(1, absl::ToUnixMillis(now_));
+  gossip.node_timeout = options_.node_timeout;
+  gossip.protocol = options_.protocol;
+  gossip_ = std::make_unique<gossip::Machine>(gossip, now_, random_);
+}
+
+void ControlNode::SendFrame(const slots::NodeId& to, bus::FrameKind kind, std::string payload,
+                            ControlOutput* out) {
+  bus::Frame frame;
+  frame.kind = kind;
+  frame.log = ledger_->log();
+  frame.payload = std::move(payload);
+  out->sends.push_back({to, std::move(frame)});
+}
+
+// Sets the values that this node's gossip beats report about it.
+void ControlNode::UpdateOwnBeat(ControlOutput* out) {
+  const ControlFacts facts = Facts();
+  StepGossip(gossip::LocalChange{facts.leadership.term, FailoverMachine::OwnOffset(facts),
+                                 local_.load_permille},
+             out);
 }
 
 void ControlNode::StepGossip(const gossip::Input& input, ControlOutput* out) {
@@ -21,28 +42,28 @@ void ControlNode::StepGossip(const gossip::Input& input, ControlOutput* out) {
     SendFrame(send.to, bus::FrameKind::kGossip, bus::EncodeGossip(send.message), out);
   }
   for (const gossip::Report& report : said.reports) {
-    out->details.push_back(StrCat("Node ", Describe(report.reporter), " reported node ",
-                                  Describe(report.node), " as not reachable."));
+    out->details.push_back(StrCat("Node ", DescribeNode(map(), report.reporter), " reported node ",
+                                  DescribeNode(map(), report.node), " as not reachable."));
   }
   for (const gossip::StateChange& change : said.changes) {
-    picture_dirty_ = true;
-    picture_at_ = absl::InfinitePast();
+    MarkPictureUrgent();
     if (change.after == gossip::State::kDead) {
-      out->notes.push_back(StrCat("Node ", Describe(change.node), " is taken for failed"));
+      out->notes.push_back(
+          StrCat("Node ", DescribeNode(map(), change.node), " is taken for failed"));
     } else if (change.before == gossip::State::kDead && change.after == gossip::State::kAlive) {
-      out->notes.push_back(StrCat("Node ", Describe(change.node), " is reachable again"));
+      out->notes.push_back(
+          StrCat("Node ", DescribeNode(map(), change.node), " is reachable again"));
     }
   }
-  if (said.links.has_value()) {
-    kept_ = *std::move(said.links);
-    for (const KnownPeer& peer : peers_) {
-      const bool keep = std::binary_search(kept_.begin(), kept_.end(), peer.node);
-      out->peers.push_back({peer.node, peer.address, keep});
-    }
-  }
+  if (said.links.has_value()) membership_.OnLinksWanted(*std::move(said.links), out);
   if (said.newer_map.has_value()) {
     newer_map_ = ledger::VersionHeard{said.newer_map->peer, said.newer_map->version};
   }
+}
+
+void ControlNode::MarkPictureUrgent() {
+  picture_dirty_ = true;
+  picture_at_ = absl::InfinitePast();
 }
 
 void ControlNode::Publish(bool now, ControlOutput* out) {
@@ -53,21 +74,21 @@ void ControlNode::Publish(bool now, ControlOutput* out) {
   picture->map = known_map_;
   picture->decided = known_view_;
   picture->libraries = libraries_->texts();
-  const ledger::Leadership leadership = ledger_->leadership();
-  picture->leader = leadership.leader;
-  picture->ledger_term = leadership.term;
+  const ControlFacts facts = Facts();
+  picture->leader = facts.leadership.leader;
+  picture->ledger_term = facts.leadership.term;
   picture->ledger_index = ledger_->applied_index();
-  picture->has_majority = has_majority_;
-  picture->lease_tenure = lease_tenure_;
-  picture->data_missing = LacksData();
+  picture->has_majority = has_majority();
+  picture->lease_tenure = lease_.tenure();
+  picture->data_missing = failover_.LacksData(facts);
   picture->messages_sent = gossip_->stats().messages_sent;
   picture->messages_received = gossip_->stats().messages_received;
-  picture->meets_sent = meets_sent_;
-  picture->meets_received = meets_received_;
+  picture->meets_sent = membership_.meets_sent();
+  picture->meets_received = membership_.meets_received();
   const gossip::View view = gossip_->view();
   for (uint32_t i = 0; i < view.size(); ++i) {
     const gossip::MemberView member = view[i];
-    if (member.member->id == record_.id) continue;
+    if (member.member->id == self()) continue;
     PeerHealth& peer = picture->peers.emplace_back();
     peer.node = member.member->id;
     peer.state = member.state;
@@ -83,7 +104,7 @@ void ControlNode::Publish(bool now, ControlOutput* out) {
         view.isolated() && heard != absl::InfinitePast() && now_ - heard >= options_.node_timeout;
     if (missed && peer.state == gossip::State::kAlive) peer.state = gossip::State::kSuspect;
     if (heard != absl::InfinitePast()) peer.pong_received_ms = absl::ToUnixMillis(heard);
-    peer.replication_offset = OffsetOf(member).value_or(0);
+    peer.replication_offset = failover_.OffsetOf(facts, member).value_or(0);
   }
   out->picture = std::move(picture);
 }

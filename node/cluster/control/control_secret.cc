@@ -7,23 +7,24 @@
 namespace slotmesh::node {
 
 absl::Status ControlNode::OpenSecret(ControlOutput* out) {
-  if (secret_file_ == nullptr) return absl::OkStatus();
-  absl::StatusOr<AgreedSecret> secret = secret_file_->Load();
+  if (files_.secret == nullptr) return absl::OkStatus();
+  absl::StatusOr<AgreedSecret> secret = files_.secret->Load();
   if (!secret.ok()) return secret.status();
   out->secret = told_secret_ = *secret;
-  secrets_ = std::make_unique<SecretAgreement>(*secret_file_, *std::move(secret), make_secret_);
+  secrets_ =
+      std::make_unique<SecretAgreement>(*files_.secret, *std::move(secret), files_.make_secret);
   return absl::OkStatus();
 }
 
 SecretAgreement::Own ControlNode::SecretOwn() const {
   const ledger::Leadership leadership = ledger_->leadership();
-  return {.self = record_.id,
+  return {.self = self(),
           .log = ledger_->log(),
           .view = &ledger_->view(),
           .leader = leadership.leader,
           .leads = leadership.settled,
-          .bare = IsBare(OwnLog()),
-          .joining = !join_->idle(),
+          .bare = membership_.IsBare(Facts()),
+          .joining = membership_.joining(),
           .wanted = local_.wants_secret};
 }
 
@@ -52,7 +53,7 @@ void ControlNode::MindSecret(ControlOutput* out) {
   if (secrets_ == nullptr) return;
   if (now_ >= secrets_->NextDeadline()) {
     SecretAgreement::Output done;
-    NoteSecretDisk(secrets_->Step(SecretOwn(), now_, &next_ask_, &done), out);
+    NoteSecretDisk(secrets_->Step(SecretOwn(), now_, &last_ask_, &done), out);
     for (SecretAgreement::Ask& ask : done.asks) {
       out->asks.push_back(
           {ask.ask, std::move(ask.address), std::move(ask.method), std::move(ask.payload)});

@@ -1,0 +1,24 @@
+#include "node/cluster/control/control_io.h"
+
+#include "slots/strings.h"
+
+namespace slotmesh::node {
+
+absl::Status StatusOfOutcome(const ledger::ApplyResult& result) {
+  if (result.ok()) return absl::OkStatus();
+  if (result.refusal == ledger::Refusal::kUnknownOutcome) {
+    return absl::UnavailableError(
+        "CLUSTERDOWN The cluster could not decide in time: no majority of the voters answers. It "
+        "may still happen");
+  }
+  const std::string message = StrCat("ERR ", result.message);
+  // These refusals are temporary: the log is being created, or is joining another log.
+  if (result.refusal == ledger::Refusal::kSealed || result.refusal == ledger::Refusal::kNoLog) {
+    return absl::AbortedError(message);
+  }
+  if (result.refusal == ledger::Refusal::kUnknownLibrary) return absl::NotFoundError(message);
+  if (result.refusal == ledger::Refusal::kTooMany) return absl::ResourceExhaustedError(message);
+  return absl::FailedPreconditionError(message);
+}
+
+}  // namespace slotmesh::node

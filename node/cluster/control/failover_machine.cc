@@ -1,0 +1,244 @@
+#include "node/cluster/control/failover_machine.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "slots/strings.h"
+
+namespace slotmesh::node {
+namespace {
+
+// In synced mode only members of the in-sync set have every acknowledged write (SAFETY 13). A
+// replica can also opt out with cluster-replica-no-failover.
+bool MayBePromoted(const ControlFacts& facts, const slots::ShardInfo& shard,
+                   const ledger::NodeBoot& replica) {
+  const slots::NodeInfo* node = facts.map.FindNode(replica.node);
+  if (node != nullptr && node->labels.no_failover) return false;
+  const ledger::InSyncSet* set = facts.view.FindInSync(shard.id);
+  return !set->synced || set->Has(replica);
+}
+
+// The in-sync set with which `next` starts as primary.
+//
+// Synced mode keeps the current set, except for processes that have been replaced. An unreachable
+// member, such as the old primary, may hold the last copy of acknowledged writes, because `next`
+// may have just died. If `next` is alive, it removes unreachable members itself before it
+// acknowledges a write (SAFETY 12).
+//
+// Async mode keeps only live members. A member that returns has to catch up first.
+std::vector<ledger::NodeBoot> InSyncWith(const ControlFacts& facts, const slots::ShardInfo& shard,
+                                         const ledger::NodeBoot& next) {
+  const ledger::InSyncSet& current = *facts.view.FindInSync(shard.id);
+  const auto is_alive = [&](const slots::NodeId& node) {
+    if (node == shard.primary) return false;
+    const std::optional<gossip::MemberView> seen = facts.peers.Find(node);
+    return node == facts.self || (seen.has_value() && seen->state == gossip::State::kAlive);
+  };
+  std::vector<ledger::NodeBoot> set = {next};
+  for (const ledger::NodeBoot& member : current.members) {
+    if (member.node == next.node || member.boot != facts.view.BootOf(member.node)) continue;
+    if (current.synced || is_alive(member.node)) set.push_back(member);
+  }
+  return set;
+}
+
+}  // namespace
+
+FailoverMachine::FailoverMachine(const ControlOptions& options, absl::Time started)
+    : boot_(options.boot),
+      node_timeout_(options.node_timeout),
+      keeps_every_write_(options.keeps_every_write),
+      started_(started) {}
+
+void FailoverMachine::OnMap(std::shared_ptr<const slots::SlotMap> map) {
+  std::map<slots::NodeId, uint64_t> since;
+  const bool same_log = map_ != nullptr && map_->version().log == map->version().log;
+  for (const slots::ShardInfo& shard : map->data().shards) {
+    const slots::ShardInfo* before = same_log ? map_->FindShard(shard.id) : nullptr;
+    for (const slots::NodeId& id : shard.replicas) {
+      const bool stays =
+          before != nullptr && std::count(before->replicas.begin(), before->replicas.end(), id) > 0;
+      const auto known = replica_since_.find(id);
+      since[id] = stays && known != replica_since_.end() ? known->second : map->version().sequence;
+    }
+  }
+  replica_since_ = std::move(since);
+  map_ = std::move(map);
+}
+
+std::vector<ledger::PrimaryChanged> FailoverMachine::Step(const ControlFacts& facts,
+                                                          ControlOutput* out) {
+  if (facts.now < next_check_) return {};
+  next_check_ = facts.now + node_timeout_ / 10;
+  NoteElection(facts, out);
+  if (!facts.leadership.settled || facts.view.seal.has_value() || facts.peers.isolated()) return {};
+  std::vector<ledger::PrimaryChanged> promotions;
+  for (const slots::ShardInfo& shard : facts.view.map.shards) {
+    if (proposed_.size() >= kFailoversMax) break;
+    if (shard.replicas.empty() || proposed_.contains(shard.id)) continue;
+    if (!HasLostItsPrimary(facts, shard)) continue;
+    const std::optional<ledger::NodeBoot> next = BestReplica(facts, shard);
+    if (!next.has_value()) continue;
+    out->notes.push_back(StrCat("The primary of shard ", shard.id.ToHex(), ", ",
+                                shard.primary.ToHex(), ", is gone: its replica ",
+                                next->node.ToHex(), " is to take over"));
+    proposed_.insert(shard.id);
+    promotions.push_back({.shard = shard.id,
+                          .expected_epoch = shard.epoch,
+                          .expected_in_sync_version = shard.in_sync_version,
+                          .primary = *next,
+                          .in_sync = InSyncWith(facts, shard, *next),
+                          .outside_set = !facts.view.FindInSync(shard.id)->synced});
+  }
+  return promotions;
+}
+
+void FailoverMachine::OnDecided(const slots::ShardId& shard, const ledger::ApplyResult& result,
+                                ControlOutput* out) {
+  proposed_.erase(shard);
+  if (result.ok()) {
+    next_check_ = absl::InfinitePast();  // Other shards may be waiting because of kFailoversMax.
+  } else {
+    out->notes.push_back(StrCat("No failover: ", result.message));
+  }
+}
+
+uint64_t FailoverMachine::OwnOffset(const ControlFacts& facts) {
+  const slots::ShardInfo* shard = facts.map.ShardOf(facts.self);
+  const bool current = shard != nullptr && shard->primary == facts.local.primary;
+  return current ? facts.local.replication_offset : 0;
+}
+
+std::optional<uint64_t> FailoverMachine::OffsetOf(const ControlFacts& facts,
+                                                  const gossip::MemberView& member) const {
+  if (member.heard == nullptr) return std::nullopt;
+  const gossip::Beat& beat = member.heard->beat;
+  const auto since = replica_since_.find(member.member->id);
+  const bool outdated = since != replica_since_.end() &&
+                        (beat.map.log != map_->version().log || beat.map.sequence < since->second);
+  if (outdated || beat.boot != facts.view.BootOf(member.member->id)) return std::nullopt;
+  return beat.replication_offset;
+}
+
+// A primary is lost if gossip declares it dead. It is also lost if it has restarted and the new
+// process has not resumed within T/2.
+bool FailoverMachine::HasLostItsPrimary(const ControlFacts& facts,
+                                        const slots::ShardInfo& shard) const {
+  if (shard.primary == facts.self) {
+    return shard.primary_boot != boot_ && !keeps_every_write_ &&
+           facts.now >= started_ + node_timeout_ / 2;
+  }
+  const std::optional<gossip::MemberView> member = facts.peers.Find(shard.primary);
+  if (!member.has_value()) return false;
+  if (member->state == gossip::State::kDead) return true;
+  const slots::BootId known = facts.view.BootOf(shard.primary);
+  return known != shard.primary_boot && member->boot == known &&
+         facts.now >= member->since + node_timeout_ / 2;
+}
+
+// The replica with the highest offset among those that are alive, have a copy and may be promoted.
+std::optional<ledger::NodeBoot> FailoverMachine::BestReplica(const ControlFacts& facts,
+                                                             const slots::ShardInfo& shard) const {
+  std::optional<ledger::NodeBoot> best;
+  uint64_t highest = 0;
+  for (const slots::NodeId& id : shard.replicas) {
+    const slots::BootId boot = facts.view.BootOf(id);
+    if (!MayBePromoted(facts, shard, {id, boot})) continue;
+    uint64_t offset = 0;
+    if (id == facts.self) {
+      if (boot == boot_) offset = OwnOffset(facts);
+    } else if (const std::optional<gossip::MemberView> member = facts.peers.Find(id)) {
+      if (member->state == gossip::State::kAlive) offset = OffsetOf(facts, *member).value_or(0);
+    }
+    if (offset <= highest) continue;
+    highest = offset;
+    best = ledger::NodeBoot{id, boot};
+  }
+  return best;
+}
+
+// A replica that loses its primary logs once how its offset ranks among the shard's replicas.
+void FailoverMachine::NoteElection(const ControlFacts& facts, ControlOutput* out) {
+  const slots::ShardInfo* shard = facts.map.ShardOf(facts.self);
+  const bool lost =
+      shard != nullptr && shard->primary != facts.self && HasLostItsPrimary(facts, *shard);
+  const slots::NodeId primary = lost ? shard->primary : slots::NodeId();
+  if (std::exchange(lost_primary_, primary) == primary || !lost) return;
+  const uint64_t own = OwnOffset(facts);
+  const auto rank =
+      std::count_if(shard->replicas.begin(), shard->replicas.end(), [&](const slots::NodeId& id) {
+        const std::optional<gossip::MemberView> other = facts.peers.Find(id);
+        return id != facts.self && other.has_value() && OffsetOf(facts, *other).value_or(0) > own;
+      });
+  out->notes.push_back(StrCat("My primary ", primary.ToHex(),
+                              " is gone. Start of election by the ledger's leader: I am of rank #",
+                              rank, " with offset ", own));
+}
+
+bool FailoverMachine::LacksData(const ControlFacts& facts) const {
+  const slots::ShardInfo* shard = facts.map.ShardOf(facts.self);
+  return shard != nullptr && shard->primary == facts.self && shard->primary_boot != boot_ &&
+         !shard->slots.empty() && !data_accepted_;
+}
+
+bool FailoverMachine::UpdateDataMissing(const ControlFacts& facts, ControlOutput* out) {
+  const bool missing = LacksData(facts);
+  if (std::exchange(data_missing_, missing) == missing) return false;
+  if (missing) {
+    out->notes.push_back(
+        "This node came up without the data of its slots and does not serve them. If the data is "
+        "lost for good, say so with 'slotmesh accept-empty --node' and this node's address.");
+  }
+  return true;
+}
+
+ResumeOffer FailoverMachine::OfferToResume(const ControlFacts& facts) const {
+  const slots::ShardInfo* shard = facts.map.ShardOf(facts.self);
+  const bool restarted =
+      shard != nullptr && shard->primary == facts.self && shard->primary_boot != boot_;
+  if (!restarted || LacksData(facts)) return {};
+  if (!MayResume(facts, *shard)) return {.waits = true};
+  const ledger::NodeBoot self{facts.self, boot_};
+  return {.entry = ledger::PrimaryBooted{shard->id, shard->epoch, shard->in_sync_version, self,
+                                         InSyncWith(facts, *shard, self)}};
+}
+
+// A restarted primary leaves its shard to a replica, which may have writes that the primary's files
+// lack. In async mode the primary resumes if no replica takes over in time. In synced mode it waits
+// until each other member of the in-sync set has restarted or has left the cluster, unless one of
+// them is promoted first.
+bool FailoverMachine::MayResume(const ControlFacts& facts, const slots::ShardInfo& shard) const {
+  if (shard.replicas.empty() || keeps_every_write_) return true;
+  const ledger::InSyncSet& set = *facts.view.FindInSync(shard.id);
+  if (set.synced) {
+    return std::none_of(
+        set.members.begin(), set.members.end(), [&](const ledger::NodeBoot& member) {
+          return member.node != facts.self && member.boot == facts.view.BootOf(member.node);
+        });
+  }
+  const absl::Duration waited = facts.now - started_;
+  return waited >= 3 * node_timeout_ ||
+         (waited >= node_timeout_ / 2 && NoReplicaHasMore(facts, shard));
+}
+
+// True if each replica that may be promoted is dead or reports that it has no copy.
+bool FailoverMachine::NoReplicaHasMore(const ControlFacts& facts,
+                                       const slots::ShardInfo& shard) const {
+  return std::all_of(shard.replicas.begin(), shard.replicas.end(), [&](const slots::NodeId& id) {
+    if (!MayBePromoted(facts, shard, {id, facts.view.BootOf(id)})) return true;
+    const std::optional<gossip::MemberView> member = facts.peers.Find(id);
+    if (!member.has_value()) return false;
+    return member->state == gossip::State::kDead || OffsetOf(facts, *member) == uint64_t{0};
+  });
+}
+
+void FailoverMachine::NoteWaitForSet(absl::Time now, ControlOutput* out) {
+  if (wait_noted_ || now < started_ + 3 * node_timeout_) return;
+  wait_noted_ = true;
+  out->notes.push_back(
+      "This primary was restarted, and waits for a replica that was in sync with it: its own files "
+      "may lack writes that were acknowledged. If those replicas are lost for good, take them out "
+      "of the cluster (CLUSTER FORGET), and it goes on with what its files have.");
+}
+
+}  // namespace slotmesh::node
