@@ -194,6 +194,7 @@ cc_library(
         "//node/cluster:cluster_state",
         "//node/cluster:library_digest",
         "//node/journal",
+        "//node/resp:errors",
         "//slots:strings",
         "@absl",
     ],

@@ -4,6 +4,7 @@
 
 #include "functions/library_dump.h"
 #include "node/journal/journal.h"
+#include "node/resp/errors.h"
 #include "slots/strings.h"
 
 namespace slotmesh::functions {
@@ -50,6 +51,12 @@ absl::Status ForClient(const absl::Status& status) {
   return absl::Status(status.code(), StrCat("ERR ", status.message()));
 }
 
+// LibraryAuthority::Done takes the text of the reply. A reply without a code gets ERR, so only the
+// CLUSTERDOWN of a missing majority has to be added here.
+absl::Status OutcomeForClient(const absl::Status& status) {
+  return absl::IsUnavailable(status) ? absl::UnavailableError(node::WireText(status)) : status;
+}
+
 constexpr char kOvertaken[] =
     "ERR Another node has done this already, and the function libraries have been changed again "
     "since. Repeat the command if it is still wanted.";
@@ -83,7 +90,7 @@ void ClusterLibraries::Propose(ledger::LibrariesChanged change, Prepared librari
 void ClusterLibraries::Decided(const absl::Status& status, const Done& done) {
   Follow();
   if (--proposals_ == 0) prepared_.clear();
-  BetweenScripts([status, done] { done(status); });
+  BetweenScripts([status, done] { done(OutcomeForClient(status)); });
 }
 
 void ClusterLibraries::BetweenScripts(std::function<void()> task) {
@@ -95,7 +102,7 @@ void ClusterLibraries::CatchUp(const Done& then) {
   // A change of nothing takes its place in the ledger behind all others.
   state_.link().ChangeLibraries({}, {}, [this, then](const absl::Status& status) {
     Follow();
-    BetweenScripts([status, then] { then(status); });
+    BetweenScripts([status, then] { then(OutcomeForClient(status)); });
   });
 }
 

@@ -425,10 +425,13 @@ absl::Status Admin::ChangeLibraries(Decide decide, absl::Duration timeout) {
         decide(state, *shared_libraries_, std::move(done));
       },
       timeout);
-  // Clients' errors have a code in front.
-  const size_t blank = status.message().find(' ');
-  if (status.ok() || !ToStd(status.message()).starts_with("ERR ")) return status;
-  return absl::Status(status.code(), status.message().substr(blank + 1));
+  // ClusterLibraries words its errors for RESP clients. Operators get them without the code.
+  for (const std::string_view code : {"ERR ", "CLUSTERDOWN "}) {
+    if (ToStd(status.message()).starts_with(code)) {
+      return absl::Status(status.code(), status.message().substr(code.size()));
+    }
+  }
+  return status;
 }
 
 absl::StatusOr<std::string> Admin::LoadLibrary(const std::string& text, bool replace,

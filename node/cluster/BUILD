@@ -178,7 +178,9 @@ cc_library(
     deps = [
         ":cluster_state",
         ":slot_release",
+        "//node/cluster/control:decision_status",
         "//node/cluster/migration:frames",
+        "//node/resp:errors",
         "//slots:strings",
         "@absl",
     ],
@@ -211,6 +213,7 @@ cc_library(
         ":held_slots",
         ":slot_handover",
         ":slot_release",
+        "//node/cluster/control:decision_status",
         "//node/cluster/migration:migration_book",
         "//node/cluster/migration:slot_commands",
         "//node/cluster/pubsub:relay",

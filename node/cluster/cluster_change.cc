@@ -59,8 +59,7 @@ absl::StatusOr<Proposing> AddTo(ClusterState& state, SlotSet slots, const SlotSe
     slots -= again ? own : own & claimed;
   }
   const int busy = FirstOf(state, slots, true);
-  if (busy >= 0)
-    return absl::FailedPreconditionError(StrCat("ERR Slot ", busy, " is already busy"));
+  if (busy >= 0) return absl::FailedPreconditionError(StrCat("Slot ", busy, " is already busy"));
   const absl::StatusOr<const slots::ShardInfo*> shard = OwnShard(state);
   if (!shard.ok()) return shard.status();
   if (slots.empty()) return Proposing();
@@ -97,7 +96,7 @@ absl::StatusOr<Proposing> RemoveFrom(ClusterState& state, const SlotSet& slots, 
   if (!shard.ok()) return shard.status();
   const int free = FirstOf(state, slots, false);
   if (free >= 0 && !again) {
-    return absl::FailedPreconditionError(StrCat("ERR Slot ", free, " is already unassigned"));
+    return absl::FailedPreconditionError(StrCat("Slot ", free, " is already unassigned"));
   }
   // To others' slots this node has no claim that it could give up.
   const SlotSet mine = slots & (*shard)->slots;
@@ -125,13 +124,13 @@ void Remove(CommandContext& ctx, const std::optional<SlotSet>& slots) {
 absl::StatusOr<Proposing> ReplicaOf(ClusterState& state, Engine& engine,
                                     const slots::NodeId& primary) {
   const auto refuse = [](std::string_view why) {
-    return absl::FailedPreconditionError(StrCat("ERR ", why));
+    return absl::FailedPreconditionError(ToAbsl(why));
   };
   if (primary == state.self_id()) return refuse("Can't replicate myself");
   const slots::ShardInfo* shard = state.map().ShardOf(primary);
   if (shard == nullptr && state.map().FindNode(primary) != nullptr &&
       !state.map().FindNode(primary)->arbiter) {
-    return absl::AbortedError("ERR That node has no shard yet: it is still joining, try again");
+    return absl::AbortedError("That node has no shard yet: it is still joining, try again");
   }
   if (shard == nullptr || shard->primary != primary) {
     return refuse("I can only replicate a master, not a replica.");
@@ -168,13 +167,13 @@ absl::StatusOr<Proposing> Detach(ClusterState& state, Engine& engine, const slot
 absl::StatusOr<Proposing> FirstEpoch(ClusterState& state, slots::Epoch epoch, bool again) {
   if (state.map().data().nodes.size() > 1) {
     return absl::FailedPreconditionError(
-        "ERR The user can assign a config epoch only when the node does not know any other node.");
+        "The user can assign a config epoch only when the node does not know any other node.");
   }
   const absl::StatusOr<const slots::ShardInfo*> shard = OwnShard(state);
   if (!shard.ok()) return shard.status();
   if ((*shard)->epoch == epoch && (again || epoch == 0)) return Proposing();
   if ((*shard)->epoch != 0) {
-    return absl::FailedPreconditionError("ERR Node config epoch is already non-zero");
+    return absl::FailedPreconditionError("Node config epoch is already non-zero");
   }
   return [&state, change = ledger::ConfigEpochSet{(*shard)->id, epoch}](ControlLink::Done done) {
     state.link().Propose(change, std::move(done));
@@ -187,12 +186,12 @@ absl::StatusOr<Proposing> Leave(ClusterState& state, bool hard, Engine& engine) 
   const bool primary = shard == nullptr || shard->primary == state.self_id();
   if (primary && engine.keyspace.size() > 0) {
     return absl::FailedPreconditionError(
-        "ERR CLUSTER RESET can't be called with master nodes containing keys");
+        "CLUSTER RESET can't be called with master nodes containing keys");
   }
   // The ledger would refuse it, too, but only after the shard has lost its slots.
   if (primary && shard != nullptr && !shard->slots.empty() && !shard->replicas.empty()) {
     return absl::FailedPreconditionError(
-        "ERR CLUSTER RESET can't be called on a primary that has replicas. Reset them first, or "
+        "CLUSTER RESET can't be called on a primary that has replicas. Reset them first, or "
         "send CLUSTER FAILOVER to one of them");
   }
   const SlotSet slots = primary && shard != nullptr ? shard->slots : SlotSet();
@@ -268,7 +267,7 @@ void Meet(CommandContext& ctx, Args args) {
   if (absl::IsInvalidArgument(status)) {
     return ctx.reply().Error(StrCat("Invalid node address specified: ", args[2], ":", args[3]));
   }
-  if (!status.ok()) return ctx.reply().Error(ToStd(status.message()));
+  if (!status.ok()) return ctx.reply().Error(status);
   ctx.reply().Ok();
 }
 
@@ -376,7 +375,7 @@ void BumpEpoch(CommandContext& ctx, Args) {
   state->link().Propose(ledger::EpochBumped{shard->id, before}, [&blocked, state, ticket, before](
                                                                     const absl::Status& status) {
     blocked.Complete(ticket, [&](Client& client) {
-      if (!status.ok()) return client.reply().Error(ToStd(status.message()));
+      if (!status.ok()) return client.reply().Error(status);
       state->Refresh();
       const slots::ShardInfo* now = state->self_shard();
       const slots::Epoch epoch = now == nullptr ? before : now->epoch;

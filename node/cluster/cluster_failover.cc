@@ -80,13 +80,13 @@ void Failover(CommandContext& ctx, Args args) {
   if (args.size() > 3 && !wish.accept_data_loss) return ctx.reply().Error(errors::kSyntax);
   const ClusterFamily& family = ctx.family<ClusterFamily>();
   const absl::Status possible = CheckFailover(family, wish);
-  if (!possible.ok()) return ctx.reply().Error(ToStd(possible.message()));
+  if (!possible.ok()) return ctx.reply().Error(possible);
   if (wish.force) {
     if (RefusedWhereItCannotWait(ctx)) return;
     return BeginFailover(family, wish, ReplyWhenDecided(ctx));
   }
   BeginFailover(family, wish, [&ctx](const absl::Status& status) {  // Comes before it returns.
-    status.ok() ? ctx.reply().Ok() : ctx.reply().Error(ToStd(status.message()));
+    status.ok() ? ctx.reply().Ok() : ctx.reply().Error(status);
   });
 }
 

@@ -9,6 +9,7 @@
 
 #include "node/cluster/cluster_family.h"
 #include "node/cluster/cluster_propose.h"
+#include "node/cluster/control/decision_status.h"
 #include "node/cluster/migration/migration_book.h"
 #include "node/resp/errors.h"
 #include "node/resp/numbers.h"
@@ -18,14 +19,14 @@ namespace slotmesh::node {
 
 absl::StatusOr<ledger::MoveSide> SideOfMove(ClusterState& state, const slots::ShardId& shard) {
   const slots::ShardInfo* side = state.map().FindShard(shard);
-  if (side == nullptr) return absl::NotFoundError("ERR There is no such shard any more");
+  if (side == nullptr) return absl::NotFoundError("There is no such shard any more");
   // Of itself a node knows it before the ledger does.
   const slots::BootId boot = side->primary == state.self_id()
                                  ? state.link().boot()
                                  : state.picture().decided->BootOf(side->primary);
   if (side->primary_boot != boot) {
-    return absl::AbortedError(StrCat("ERR Node ", side->primary.ToHex(),
-                                     " was restarted and does not lead its shard yet"));
+    return absl::AbortedError(
+        StrCat("Node ", side->primary.ToHex(), " was restarted and does not lead its shard yet"));
   }
   return ledger::MoveSide{side->id, side->epoch, boot};
 }
@@ -207,7 +208,7 @@ absl::StatusOr<std::vector<ledger::Change>> PlansOf(ClusterState& state,
 Proposing ProposingOnce(ClusterState& state, std::vector<ledger::Change> plans) {
   return [&state, plans = std::move(plans)](const ControlLink::Done& done) {
     const auto answer = [done](const absl::Status& status) {
-      done(status.ok() ? status : absl::InternalError(status.message()));
+      done(status.ok() ? status : WithStatusCode(absl::StatusCode::kInternal, status));
     };
     ProposeNext(
         std::make_shared<Proposals>(Proposals{state.link(), answer, plans, /*all_or_none=*/true}));

@@ -13,7 +13,7 @@ namespace slotmesh::node {
 
 // A shard as the plan of a move names it. Aborted while its primary has been restarted and the
 // ledger has not given the shard to the new process yet: when it does, that calls the shard's moves
-// off (SAFETY 19), so it is worth asking again. Errors' messages are ready for clients.
+// off (SAFETY 19), so it is worth asking again.
 absl::StatusOr<ledger::MoveSide> SideOfMove(ClusterState& state, const slots::ShardId& shard);
 
 }  // namespace slotmesh::node

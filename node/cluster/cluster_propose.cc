@@ -46,7 +46,7 @@ void TryAgain(const std::shared_ptr<Pending>& pending, bool again) {
 void ProposeOnceFormed(CommandContext& ctx, ClusterState& state, Attempt attempt) {
   const absl::StatusOr<Proposing> first = attempt(/*again=*/false);
   if (!first.ok() && !absl::IsAborted(first.status())) {
-    return ctx.reply().Error(ToStd(first.status().message()));
+    return ctx.reply().Error(first.status());
   }
   if (first.ok() && *first == nullptr) return ctx.reply().Ok();
   if (RefusedWhereItCannotWait(ctx)) return;
@@ -63,7 +63,7 @@ ControlLink::Done ReplyWhenDecided(CommandContext& ctx) {
   return [&blocked, ticket](const absl::Status& status) {
     blocked.Complete(ticket, [&](Client& client) {
       if (status.ok()) return client.reply().Ok();
-      client.reply().Error(ToStd(status.message()));
+      client.reply().Error(status);
     });
   };
 }
@@ -84,7 +84,7 @@ bool RefusedWhileFenced(CommandContext& ctx, const ClusterState& state,
                         const slots::SlotSet& slots) {
   if (RefusedWhereItCannotWait(ctx)) return true;
   const absl::Status free = CheckFenced(state, slots);
-  if (!free.ok()) ctx.reply().Error(ToStd(free.message()));
+  if (!free.ok()) ctx.reply().Error(free);
   return !free.ok();
 }
 
@@ -92,22 +92,21 @@ absl::Status CheckFenced(const ClusterState& state, const slots::SlotSet& slots)
   const slots::SlotSet busy = state.fenced() & slots;
   if (busy.empty()) return absl::OkStatus();
   return absl::FailedPreconditionError(
-      StrCat("ERR Slot ", *busy.First(), " is changing hands already: try again"));
+      StrCat("Slot ", *busy.First(), " is changing hands already: try again"));
 }
 
 absl::StatusOr<const slots::ShardInfo*> OwnShard(const ClusterState& state) {
   const slots::ShardInfo* shard = state.self_shard();
   const slots::NodeInfo* self = state.self();
   if (shard == nullptr && self != nullptr && self->arbiter) {
-    return absl::FailedPreconditionError(
-        "ERR This node is an arbiter: it holds no data and no slots");
+    return absl::FailedPreconditionError("This node is an arbiter: it holds no data and no slots");
   }
   if (shard == nullptr) {
     return absl::AbortedError(
-        "ERR This node has no shard yet: its cluster is still forming, try again");
+        "This node has no shard yet: its cluster is still forming, try again");
   }
   if (shard->primary != state.self_id()) {
-    return absl::FailedPreconditionError("ERR This node is a replica: ask its primary");
+    return absl::FailedPreconditionError("This node is a replica: ask its primary");
   }
   return shard;
 }
@@ -115,7 +114,7 @@ absl::StatusOr<const slots::ShardInfo*> OwnShard(const ClusterState& state) {
 const slots::ShardInfo* ShardOrRefuse(CommandContext& ctx, const ClusterState& state) {
   const absl::StatusOr<const slots::ShardInfo*> shard = OwnShard(state);
   if (shard.ok()) return *shard;
-  ctx.reply().Error(ToStd(shard.status().message()));
+  ctx.reply().Error(shard.status());
   return nullptr;
 }
 

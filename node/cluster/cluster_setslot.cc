@@ -76,7 +76,7 @@ void SetOwner(CommandContext& ctx, ClusterState& state, slots::Slot slot, std::s
   SlotHandover* handover = ctx.family<ClusterFamily>().handover;
   if (state.IsMine(slot) && (handover == nullptr || !state.fenced().Contains(slot))) {
     const absl::Status refusal = CheckRelease(ctx.engine(), state, slot);
-    if (!refusal.ok()) return ctx.reply().Error(ToStd(refusal.message()));
+    if (!refusal.ok()) return ctx.reply().Error(refusal);
     return ReleaseSlot(state, slot, *target, ReplyWhenDecided(ctx));
   }
   if (handover != nullptr && state.IsUp(owner->primary)) {

@@ -25,7 +25,7 @@ constexpr char kUnknownArgument[] = "unknown argument";
 
 // The one shard that has all these slots, or why they cannot move here.
 absl::StatusOr<const slots::ShardInfo*> SourceOf(const ClusterState& state, const SlotSet& slots) {
-  const auto refuse = [](std::string why) { return absl::FailedPreconditionError("ERR " + why); };
+  const auto refuse = [](const std::string& why) { return absl::FailedPreconditionError(why); };
   const slots::ShardInfo* own = state.self_shard();
   if (own == nullptr || own->primary != state.self_id()) {
     return refuse("slot migration not allowed on replica.");
@@ -71,7 +71,7 @@ void Import(CommandContext& ctx, ClusterState& state, Args ranges) {
   if (!slots.has_value()) return;
   const ledger::PlanId plan = ledger::PlanId::Random(ctx.random());
   const absl::StatusOr<ledger::MovePlanned> planned = PlanImport(state, *slots, plan);
-  if (!planned.ok()) return ctx.reply().Error(ToStd(planned.status().message()));
+  if (!planned.ok()) return ctx.reply().Error(planned.status());
   if (RefusedWhereItCannotWait(ctx)) return;
   BlockedClients& blocked = ctx.engine().blocked;
   const BlockedClients::Ticket ticket = blocked.Block(ctx.client());
@@ -79,7 +79,7 @@ void Import(CommandContext& ctx, ClusterState& state, Args ranges) {
     state.Refresh();  // STATUS shows it from now on.
     blocked.Complete(ticket, [&](Client& client) {
       if (status.ok()) return client.reply().Bulk(plan.ToHex());
-      client.reply().Error(ToStd(status.message()));
+      client.reply().Error(status);
     });
   });
 }

@@ -3,7 +3,9 @@
 #include <utility>
 #include <vector>
 
+#include "node/cluster/control/decision_status.h"
 #include "node/cluster/slot_release.h"
+#include "node/resp/errors.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -27,7 +29,7 @@ SlotHandover::~SlotHandover() { *alive_ = false; }
 void SlotHandover::Ask(slots::Slot slot, const slots::NodeId& target, ControlLink::Done done) {
   if (asks_.size() >= kAsksMax) {
     return done(absl::ResourceExhaustedError(
-        StrCat("ERR ", kAsksMax, " slots are being asked for already: try again")));
+        StrCat(kAsksMax, " slots are being asked for already: try again")));
   }
   const absl::Time now = Now();
   asks_.emplace(slots::PlanId::Random(engine_.random),
@@ -61,14 +63,14 @@ bool SlotHandover::StepOne(const slots::PlanId& id, Asking& ask, absl::Status* r
   const slots::ShardInfo* owner = state_.map().Owner(ask.slot);
   const slots::ShardInfo* target = ShardOfPrimary(state_.map(), ask.target);
   if (target == nullptr && !ask.target.is_zero()) {
-    *result = absl::FailedPreconditionError("ERR Target node is not a master");
+    *result = absl::FailedPreconditionError("Target node is not a master");
     return true;
   }
   if (owner == target) return true;
   const absl::Time now = Now();
   if (now >= ask.deadline) {
     *result = absl::DeadlineExceededError(StrCat(
-        "ERR The owner of slot ", ask.slot, " did not give it away in time. It may still happen"));
+        "The owner of slot ", ask.slot, " did not give it away in time. It may still happen"));
     return true;
   }
   if (ask.given || owner == nullptr || now < ask.next_send) return false;
@@ -121,11 +123,12 @@ void SlotHandover::OnGive(const slots::NodeId& from, const MigrationFrame& frame
   }
   const absl::Status refusal =
       target == nullptr ? absl::OkStatus() : CheckRelease(engine_, state_, slot);
-  if (!refusal.ok()) return Reply(from, id, Answer::kRefused, ToStd(refusal.message()));
+  if (!refusal.ok()) return Reply(from, id, Answer::kRefused, WireText(refusal));
   giving_.insert(id);
   const ControlLink::Done done = [this, from, id, alive = alive_](const absl::Status& status) {
     if (!*alive || giving_.erase(id) == 0) return;
-    Reply(from, id, status.ok() ? Answer::kDone : Answer::kRefused, ToStd(status.message()));
+    if (status.ok()) return Reply(from, id, Answer::kDone, "");
+    Reply(from, id, Answer::kRefused, WireText(status));
   };
   if (target != nullptr) return ReleaseSlot(state_, slot, *target, done);
   const slots::SlotSet slots = slots::SlotSet::Of(slot, slot);
@@ -143,7 +146,9 @@ void SlotHandover::OnGiven(const MigrationFrame& frame) {
     case Answer::kRefused: {
       const Asking ask = std::move(found->second);
       asks_.erase(found);
-      return End(ask, absl::FailedPreconditionError(ToAbsl(frame.bytes)));
+      // The frame carries the owner's refusal with its RESP error code.
+      return End(ask,
+                 WithStatusCode(absl::StatusCode::kFailedPrecondition, WireStatus(frame.bytes)));
     }
     case Answer::kNotNow:
       return;  // It is asked again: one of the two pictures is about to change.

@@ -57,11 +57,11 @@ void GiveAway(ClusterState& state, const ledger::Change& change, const slots::Sl
 absl::Status CheckRelease(Engine& engine, const ClusterState& state, slots::Slot slot) {
   if (state.fenced().Contains(slot)) {
     return absl::FailedPreconditionError(
-        StrCat("ERR Slot ", slot, " is changing hands already: try again"));
+        StrCat("Slot ", slot, " is changing hands already: try again"));
   }
   if (state.picture().data_missing || HoldsKeys(engine, slot)) {
     return absl::FailedPreconditionError(
-        StrCat("ERR Can't assign hashslot ", slot,
+        StrCat("Can't assign hashslot ", slot,
                " to a different node while I still hold keys for this hash slot."));
   }
   return absl::OkStatus();

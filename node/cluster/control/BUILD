@@ -90,6 +90,28 @@ cc_library(
 )
 
 cc_library(
+    name = "decision_status",
+    srcs = ["decision_status.cc"],
+    hdrs = ["decision_status.h"],
+    deps = [
+        "//node/resp:errors",
+        "//slots:strings",
+        "@absl",
+    ],
+)
+
+cc_test(
+    name = "decision_status_test",
+    size = "small",
+    srcs = ["decision_status_test.cc"],
+    deps = [
+        ":decision_status",
+        "//node/resp:errors",
+        "@gtest",
+    ],
+)
+
+cc_library(
     name = "library_courier",
     srcs = [
         "library_courier.cc",
@@ -100,6 +122,7 @@ cc_library(
         "library_store.h",
     ],
     deps = [
+        ":decision_status",
         ":node_record",
         "//node/cluster:library_digest",
         "//slots:ids",
@@ -118,11 +141,11 @@ cc_library(
     hdrs = ["control_io.h"],
     deps = [
         ":agreed_secret",
+        ":decision_status",
         "//gossip/bus:transport",
         "//node/cluster:library_digest",
         "//slots:ids",
         "//slots:slot_map",
-        "//slots:strings",
         "//slots/ledger:entry",
         "//slots/ledger:state",
         "@absl",
@@ -428,6 +451,7 @@ cc_test(
     srcs = ["control_libraries_test.cc"],
     deps = [
         ":control_sim",
+        "//node/resp:errors",
         "//slots:strings",
         "@absl",
         "@gtest",

@@ -1,17 +1,17 @@
 #include "node/cluster/control/control_io.h"
 
-#include "slots/strings.h"
+#include "node/cluster/control/decision_status.h"
 
 namespace slotmesh::node {
 
 absl::Status StatusOfOutcome(const ledger::ApplyResult& result) {
   if (result.ok()) return absl::OkStatus();
   if (result.refusal == ledger::Refusal::kUnknownOutcome) {
-    return absl::UnavailableError(
-        "CLUSTERDOWN The cluster could not decide in time: no majority of the voters answers. It "
+    return NoMajorityError(
+        "The cluster could not decide in time: no majority of the voters answers. It "
         "may still happen");
   }
-  const std::string message = StrCat("ERR ", result.message);
+  const std::string& message = result.message;
   // These refusals are temporary: the log is being created, or is joining another log.
   if (result.refusal == ledger::Refusal::kSealed || result.refusal == ledger::Refusal::kNoLog) {
     return absl::AbortedError(message);

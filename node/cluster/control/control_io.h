@@ -162,7 +162,7 @@ struct ControlOutput {
   std::vector<std::string> details;               // Log lines of level verbose.
 };
 
-// The outcome of a proposal, as ControlOutput::Decided reports it.
+// The outcome of a proposal, as ControlOutput::Decided reports it (decision_status.h).
 absl::Status StatusOfOutcome(const ledger::ApplyResult& result);
 
 }  // namespace slotmesh::node

@@ -8,6 +8,7 @@
 
 #include "gtest/gtest.h"
 #include "node/cluster/control/control_sim.h"
+#include "node/resp/errors.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -123,7 +124,7 @@ TEST(ControlLibraries, WithoutAMajorityNothingChanges) {
   const auto outcome = cluster.Change(2, library);
   ASSERT_TRUE(cluster.Until([&] { return outcome->has_value(); }));
   EXPECT_TRUE(absl::IsUnavailable(**outcome));
-  EXPECT_EQ((*outcome)->message(),
+  EXPECT_EQ(WireText(**outcome),
             "CLUSTERDOWN The function libraries were not changed: no majority of the voters "
             "answers");
   cluster.sim().Heal();
@@ -143,7 +144,7 @@ TEST(ControlLibraries, OfTwoLoadsWithoutReplaceOneIsTold) {
   ASSERT_TRUE(cluster.Until([&] { return first->has_value() && second->has_value(); }));
   EXPECT_NE((*first)->ok(), (*second)->ok());
   const absl::Status& refused = (*first)->ok() ? **second : **first;
-  EXPECT_EQ(refused.message(), "ERR Library 'a' already exists");
+  EXPECT_EQ(WireText(refused), "ERR Library 'a' already exists");
   EXPECT_TRUE(cluster.Until([&] { return cluster.Complete(); }));
 }
 

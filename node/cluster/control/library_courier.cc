@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/random/distributions.h"
+#include "node/cluster/control/decision_status.h"
 #include "node/cluster/control/node_record.h"
 #include "slots/ledger/wire.h"
 #include "slots/strings.h"
@@ -52,8 +53,8 @@ size_t ParcelSize(const std::vector<LibraryText>& texts, size_t from) {
 }
 
 absl::Status NoMajority() {
-  return absl::UnavailableError(
-      "CLUSTERDOWN The function libraries were not changed: no majority of the voters answers");
+  return NoMajorityError(
+      "The function libraries were not changed: no majority of the voters answers");
 }
 
 }  // namespace

@@ -109,7 +109,7 @@ MembershipOrders MembershipMachine::Reset(const ControlFacts& facts, const Reset
     orders.decided.push_back(
         {reset.ticket,
          absl::AbortedError(
-             "ERR This node's cluster is just forming or joining another one: try again")});
+             "This node's cluster is just forming or joining another one: try again")});
     return orders;
   }
   if (reset.hard || !fresh) CreateLog(facts, reset.hard, &orders, out);
