@@ -8,7 +8,7 @@ import urllib.request
 from harness import metrics
 from harness.ports import lease_port
 from harness.process import Process, run
-from harness.suite import ClusterTest, slotmesh_only
+from harness.suite import ClusterTest, FreshClusterTest, slotmesh_only
 from harness.waits import wait_until
 
 KEYS = 1000
@@ -94,6 +94,12 @@ class MetricsTest(ClusterTest):
             text = metrics.fetch(node.metrics_address)
             self.assertEqual(run(["promtool", "check", "metrics"], stdin=text).strip(), "")
 
+    def test_build_info_names_the_node(self):
+        for node in self.cluster.nodes:
+            text = metrics.fetch(node.metrics_address)
+            own_id = node.call("CLUSTER", "MYID").decode()
+            self.assertEqual(metrics.total(text, "slotmesh_build_info", node=own_id), 1)
+
     def test_the_pages_hold_what_operators_ask_for(self):
         """A sample of each promised group; units are in the names."""
         text = metrics.fetch(self.cluster.nodes[0].metrics_address)
@@ -103,6 +109,22 @@ class MetricsTest(ClusterTest):
         ):
             self.assertTrue(any(part in name for name in names), part)
         self.assertTrue(all(name.startswith(("slotmesh_", "process_")) for name in names), names)
+
+
+@slotmesh_only("metrics")
+class ElectionMetricsTest(FreshClusterTest):
+    def total(self, name, nodes):
+        return sum(metrics.total(metrics.fetch(node.metrics_address), name) for node in nodes)
+
+    def test_the_survivors_count_the_election_after_the_leader_dies(self):
+        nodes = self.cluster.nodes
+        wait_until(lambda: self.total("slotmesh_ledger_voter", nodes) == 3, 30, "all nodes vote")
+        survivors = [node for node in nodes if not self.total("slotmesh_ledger_leader", [node])]
+        before = self.total("slotmesh_ledger_elections_total", survivors)
+        (leader,) = [node for node in nodes if node not in survivors]
+        leader.kill()
+        wait_until(lambda: self.total("slotmesh_ledger_elections_total", survivors) > before, 30,
+                   "a survivor counts an election")
 
 
 if __name__ == "__main__":

@@ -128,9 +128,9 @@ class ControlLink {
   // Proposes a change to the ledger. Who proposes to take slots from this node's own shard
   // (SlotsUnassigned, SlotsReassigned) holds their writes back until it has taken up the picture
   // that comes with the outcome (SAFETY 8); this node's other slots then go on without a gap.
-  // `done` gets OK when it has been applied here (picture() shows it), the refusal of the state
-  // (failed precondition, its message ready for the client), or unavailable when there is no
-  // majority within `kProposalTimeout` (it may still happen later).
+  // `done` gets OK once picture() shows the change. Otherwise it gets the ledger's refusal, or
+  // unavailable if no majority decides in time; the change may then still be committed later. The
+  // messages are plain sentences without a RESP error code.
   virtual void Propose(ledger::Change change, Done done) = 0;
   // Proposes a change of function libraries, with the texts of those that it declares: they are
   // brought to a majority of the voters first. `done` as Propose's; if that majority is not there

@@ -78,6 +78,7 @@ void ControlNode::Publish(bool now, ControlOutput* out) {
   picture->leader = facts.leadership.leader;
   picture->ledger_term = facts.leadership.term;
   picture->ledger_index = ledger_->applied_index();
+  picture->ledger_elections = ledger_elections();
   picture->has_majority = has_majority();
   picture->lease_tenure = lease_.tenure();
   picture->data_missing = failover_.LacksData(facts);
