@@ -75,6 +75,32 @@ cc_library(
 )
 
 cc_library(
+    name = "staged_phase",
+    hdrs = ["staged_phase.h"],
+)
+
+cc_test(
+    name = "staged_phase_test",
+    size = "small",
+    srcs = [
+        "manager_moves.h",
+        "staged_phase_test.cc",
+    ],
+    deps = [
+        ":migration_manager",
+        ":records",
+        ":slot_commands",
+        ":staged_phase",
+        ":staging",
+        "//node/cluster/migration/testing:move_world",
+        "//node/codec:dump",
+        "//slots:hash_slot",
+        "//slots:strings",
+        "@gtest",
+    ],
+)
+
+cc_library(
     name = "staging",
     srcs = [
         "staged_moves.cc",
@@ -90,6 +116,7 @@ cc_library(
         ":machines",
         ":records",
         ":slot_journal",
+        ":staged_phase",
         "//node/codec:dump",
         "//node/codec:rdb_reader",
         "//node/command:dispatcher",
@@ -196,6 +223,7 @@ cc_library(
         ":machines",
         ":migration_book",
         ":slot_journal",
+        ":staged_phase",
         ":staging",
         "//node/cluster:cluster_state",
         "//node/cluster:slot_handover",

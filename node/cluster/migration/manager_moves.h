@@ -1,15 +1,18 @@
-// One move under way, as the manager keeps it: the step machine and what it acts on. Internal to
-// the manager.
+// The two ends of a running slot move: each is a step machine and the state that its outputs act
+// on. Internal to MigrationManager. Engine thread only.
 #ifndef SLOTMESH_NODE_CLUSTER_MIGRATION_MANAGER_MOVES_H_
 #define SLOTMESH_NODE_CLUSTER_MIGRATION_MANAGER_MOVES_H_
 
+#include <cstdint>
 #include <memory>
 #include <optional>
+#include <string>
 #include <utility>
 
 #include "node/cluster/migration/entry_parts.h"
 #include "node/cluster/migration/migration_manager.h"
 #include "node/cluster/migration/slot_journal.h"
+#include "node/cluster/migration/staged_phase.h"
 
 namespace slotmesh::node {
 
@@ -28,26 +31,26 @@ class MigrationManager::Export : public SnapshotConsumer {
   bool OnPart(const SnapshotItem& item) override { return manager_.TakePart(*this, parts, item); }
   void OnEncoded(EncodedPiece piece) override { manager_.TakeEncoded(*this, piece); }
   void OnAwaited() override { manager_.Schedule(); }
-  // Clients that wait for a big value are not to wait for the network, too.
+  // A client that waits for a big value must not wait for the network as well.
   bool WantsMore() const override {
     return machine.wants_entries(/*awaited=*/walk != nullptr && walk->waited_for());
   }
 
   MigrationSource machine;
   slots::NodeId target;
-  const StagedPlan leaving;  // As the journal has it.
-  // The journal has it, for copies that began up to this one (Journal::copies).
-  std::optional<uint64_t> said;
-  EntryParts parts;  // Of the big value that goes now.
+  const StagedPlan leaving;  // The arguments of LEAVE.
+  StagedState state;         // kNone or kLeaveJournaled.
+  uint64_t copies = 0;       // Journal::copies() at the last LEAVE. Later copies lack the LEAVE.
+  EntryParts parts;          // Splits the big value that is being sent.
   std::unique_ptr<SnapshotWalk> walk;
-  bool wants_walk = false;     // It is to begin as soon as no other one is in the way.
-  bool sent_ahead = false;     // Modules have had their chance to send commands ahead of the keys.
-  bool feeding = false;        // Effects are taken: since the walk began.
-  bool copy_ended = false;     // Walk and effects are not needed any more.
-  bool slows_writers = false;  // To its slots, at the moment.
-  std::optional<int64_t> fenced_ns;  // Monotonic time.
-  std::optional<int64_t> complete_ns;
-  bool committed = false;  // When it has ended.
+  bool wants_walk = false;           // The walk starts as soon as no other snapshot has the slots.
+  bool sent_ahead = false;           // Modules were asked for commands to send ahead of the keys.
+  bool feeding = false;              // The walk has started, so writes are forwarded to the target.
+  bool copy_ended = false;           // The machine needs no more keys or writes.
+  bool slows_writers = false;        // Writes to the slots are being throttled.
+  std::optional<int64_t> fenced_ns;  // Monotonic time at which writes were fenced.
+  std::optional<int64_t> complete_ns;  // Monotonic time at which reads were fenced too.
+  bool committed = false;              // Valid once the ledger has decided.
   std::string end_reason;
 
  private:
@@ -63,17 +66,16 @@ class MigrationManager::Import {
 
   MigrationTarget machine;
   slots::NodeId source;
-  const StagedPlan staged;           // As the journal has it.
-  std::unique_ptr<Staging> staging;  // From the first frame to the end.
-  bool expected = false;             // Complete: requests for its slots wait here.
-  bool began = false;  // The journal has had its chance to hear the stream from its begin.
-  // The journal has all that is staged, for copies that began up to this one (Journal::copies).
-  std::optional<uint64_t> said;
-  // Says it again for a later one.
-  std::unique_ptr<StagingWalk> walk;
-  uint64_t walk_copies = 0;
-  std::optional<uint64_t> stored_offset;  // Behind it, once all is staged.
-  uint64_t kept_mark = 0;                 // Of the journal (Journal::data_offset), not long ago.
+  const StagedPlan staged;  // The arguments of BEGIN.
+  StagedState state;        // kNone, kJournaled, kBackfilling or kRejournaling.
+  uint64_t copies = 0;      // Journal::copies() at the last BEGIN. Later copies lack the BEGIN.
+  std::unique_ptr<Staging> staging;   // Null before the first data frame and after a failure.
+  std::unique_ptr<StagingWalk> walk;  // Not null in kBackfilling and kRejournaling.
+  bool expected = false;  // The import is complete, so requests for its slots wait here.
+  // Journal::data_offset() after the final record. Files and in-sync replicas must reach it.
+  std::optional<uint64_t> stored_offset;
+  // A recent Journal::data_offset(). Staging pauses if files or replicas lag behind it.
+  uint64_t kept_mark = 0;
 };
 
 }  // namespace slotmesh::node

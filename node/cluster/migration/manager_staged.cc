@@ -1,5 +1,5 @@
-// What moves stage, in the node's files and replicas, and what becomes of it when another process
-// takes over (SAFETY 20).
+// Journals the slot moves of this process for its files and replicas, and settles the moves that an
+// earlier primary left in the journal (SAFETY 20). staged_phase.h lists the phases.
 #include <algorithm>
 #include <utility>
 
@@ -9,22 +9,25 @@
 
 namespace slotmesh::node {
 
-// This process is the primary of its shard.
+// True if `map` names this process, not only this node, as the primary of its shard.
 bool MigrationManager::Leads(const slots::SlotMap& map) const {
   const slots::ShardInfo* shard = map.ShardOf(parts_.state.self_id());
   return shard != nullptr && shard->primary == parts_.state.self_id() &&
          shard->primary_boot == parts_.state.link().boot();
 }
 
-// --- Of this process's own exports. ---
+// --- Exports of this process. ---
 
-// Before the ledger may commit, for whoever comes after this process (SettleLeaving), with a copy
-// that was begun meanwhile too.
-void MigrationManager::SayLeaving(Export& moving) {
+// Journals LEAVE when the fence is raised, and once more for each later copy. The fence precedes
+// the commit, so a successor learns which keys it may have to remove (SettleLeaving).
+void MigrationManager::JournalLeaveOnce(Export& moving) {
+  if (!moving.fenced_ns) return;
   const uint64_t copies = parts_.engine.journal.copies();
-  if (!moving.fenced_ns || moving.said == copies) return;
+  const bool due = moving.state.Apply(StagedEvent::kFence) ||
+                   (moving.copies != copies && moving.state.Apply(StagedEvent::kNewCopy));
+  if (!due) return;
   JournalLeaving(parts_.engine, moving.leaving);
-  moving.said = copies;
+  moving.copies = copies;
 }
 
 void MigrationManager::RemoveKeys(const slots::SlotSet& slots) {
@@ -33,15 +36,16 @@ void MigrationManager::RemoveKeys(const slots::SlotSet& slots) {
   FlushKeysOfSlots(parts_.engine, slots);
 }
 
-// --- Of this process's own imports. ---
+// --- Imports of this process. ---
 
-// Whoever reads the journal, or began to copy this node, has all that is staged.
-bool MigrationManager::IsSaid(const Import& import) const {
+// True if every reader of the journal, the newest copy included, gets all that is staged so far.
+bool MigrationManager::IsJournaled(const Import& import) const {
   const Journal& journal = parts_.engine.journal;
-  return !journal.streams() || import.said == journal.copies();
+  if (!journal.streams()) return true;
+  return import.state.phase() == StagedPhase::kJournaled && import.copies == journal.copies();
 }
 
-// Files and replicas have to get on before more is staged.
+// True if staging must pause until the files and the in-sync replicas catch up.
 bool MigrationManager::IsAheadOfCopies(Import& import) {
   if (parts_.is_kept == nullptr || !parts_.engine.journal.streams()) return false;
   const uint64_t offset = parts_.engine.journal.data_offset();
@@ -54,35 +58,35 @@ bool MigrationManager::IsAheadOfCopies(Import& import) {
 void MigrationManager::JournalStaged(Import& import, const std::vector<std::string>& pieces) {
   const Journal& journal = parts_.engine.journal;
   if (pieces.empty() || !journal.streams()) return;
-  // The first piece is the stream's begin if nothing has been acknowledged before.
-  if (!import.began) {
+  if (import.state.Apply(StagedEvent::kPiece)) {
     JournalStagingBegin(parts_.engine, import.staged);
-    import.said = journal.copies();
+    import.copies = journal.copies();
   }
-  import.began = true;
-  // Else a copy lacks the begin: all is said once it is there.
-  if (!IsSaid(import)) return;
+  // If a copy lacks the BEGIN, Rejournal writes everything after the final record is staged.
+  if (!IsJournaled(import)) return;
   for (const std::string& piece : pieces) JournalStagingData(parts_.engine, import.staged, piece);
 }
 
-// True when all is said.
-bool MigrationManager::SayAgain(Import& import, absl::FunctionRef<bool()> out_of_time) {
+// Journals the whole staging area in slices. Restarts if another copy begins. True when done.
+bool MigrationManager::Rejournal(Import& import, absl::FunctionRef<bool()> out_of_time) {
   const uint64_t copies = parts_.engine.journal.copies();
-  if (import.walk == nullptr || import.walk_copies != copies) {
+  if (import.walk == nullptr || import.copies != copies) {
+    import.state.Apply(StagedEvent::kNewCopy);
     import.walk =
         std::make_unique<StagingWalk>(import.staged, import.staging->keyspace(), parts_.part_sizes);
-    import.walk_copies = copies;
+    import.copies = copies;
   }
   if (!import.walk->Step(parts_.engine, out_of_time)) return false;
   import.walk.reset();
-  import.said = copies;
+  import.state.Apply(StagedEvent::kWalkDone);
   import.stored_offset.reset();
   return true;
 }
 
-// True if there is more to do at once.
+// Reports the import as complete once the files and the in-sync replicas have all of it. Returns
+// true if it needs another slice at once.
 bool MigrationManager::StepStoring(Import& import, absl::FunctionRef<bool()> out_of_time) {
-  if (!IsSaid(import) && !SayAgain(import, out_of_time)) return true;
+  if (!IsJournaled(import) && !Rejournal(import, out_of_time)) return true;
   if (!import.stored_offset) import.stored_offset = parts_.engine.journal.data_offset();
   if (parts_.is_kept != nullptr && !parts_.is_kept(*import.stored_offset)) return false;
   MigrationTarget::Output out;
@@ -91,7 +95,8 @@ bool MigrationManager::StepStoring(Import& import, absl::FunctionRef<bool()> out
   return false;
 }
 
-void MigrationManager::Adopt(Import& import) {
+// Makes the staged keys live. `journaled`: every reader of the journal has staged them too.
+void MigrationManager::Adopt(Import& import, bool journaled) {
   const slots::SlotSet& slots = import.staged.slots;
   uint64_t leftover = 0;
   const Keyspace& keyspace = parts_.engine.keyspace;
@@ -102,28 +107,29 @@ void MigrationManager::Adopt(Import& import) {
     parts_.log.Warning(StrCat("Slots ", slots.ToString(), " have come to this node: the ", leftover,
                               " keys that it still had of them from before are replaced"));
   }
-  JournalDeparture(parts_.engine, slots);  // What is left over from an earlier owner's time.
+  JournalDeparture(parts_.engine, slots);  // Readers remove the leftover keys too.
   import.staging->AdoptInto(parts_.engine.keyspace);
-  // Save points count keys that were written.
+  // The adopted keys count as changes for the save points.
   parts_.engine.stats.keyspace_changes += std::max<uint64_t>(import.staging->entries(), 1);
-  if (IsSaid(import)) {
+  if (journaled) {
     JournalStagingEnd(parts_.engine, import.staged, StagedEnd::kAdopt);
   } else {
     JournalArrival(parts_.engine, slots);
-    // Some readers may have it staged as well.
+    // Readers that got the BEGIN must discard their staging area.
     JournalStagingEnd(parts_.engine, import.staged, StagedEnd::kDrop);
   }
 }
 
-// --- Of what other processes staged. ---
+// --- Moves that an earlier primary journaled. ---
 
 void MigrationManager::Look() {
   HoldStaged(parts_.state.map());
   if (active()) Schedule();
 }
 
-// Who asks a new primary for what may be its own waits until it knows. So it is with a restarted
-// one that the ledger holds for the process before: it does not write yet, but it is read.
+// Fences the slots of complete moves until this primary knows whether it owns them. This includes a
+// restarted primary whose previous boot is still in the map. It accepts no writes yet, but it
+// serves reads.
 void MigrationManager::HoldStaged(const slots::SlotMap& map) {
   slots::SlotSet held;
   const slots::ShardInfo* shard = map.ShardOf(parts_.state.self_id());
@@ -138,8 +144,8 @@ void MigrationManager::HoldStaged(const slots::SlotMap& map) {
   if (!less.empty()) parts_.state.LiftFence(less);
 }
 
-// The ledger's word, as far as it can be told from the picture here: one from before the plan says
-// nothing of it.
+// The ledger's decision as the current picture shows it. A picture that is older than the plan
+// gives kRunning. If the ledger has forgotten the plan, the ownership of the slots decides.
 MigrationManager::Outcome MigrationManager::FindOutcomeOf(const slots::PlanId& plan,
                                                           const StagedMoves::Move& move) const {
   const ClusterPicture& picture = parts_.state.picture();
@@ -156,6 +162,7 @@ MigrationManager::Outcome MigrationManager::FindOutcomeOf(const slots::PlanId& p
   return owns ? Outcome::kCommitted : Outcome::kAborted;
 }
 
+// Settles every decided move, once this process is a primary that has loaded its data.
 void MigrationManager::SettleStaged() {
   const bool ready =
       !parts_.engine.loading.active && !parts_.engine.replication.is_replica && !data_missing_;
@@ -174,22 +181,22 @@ void MigrationManager::SettleStaged() {
 void MigrationManager::Settle(const slots::PlanId& plan, const StagedMoves::Move& move,
                               Outcome outcome) {
   const StagedPlan staged{plan, move.slots, move.known_at};
-  if (move.leaving) return SettleLeaving(staged);
+  if (move.state.phase() == StagedPhase::kLeaving) return SettleLeaving(staged);
   const std::string what = StrCat("slots ", staged.slots.ToString(), ", plan ", plan.ToHex());
   if (outcome == Outcome::kAborted) {
     parts_.staged.Drop(plan);
-    // An import of this process has said it anew.
+    // A DROP would also discard what a running import of the same plan has journaled.
     if (!imports_.contains(plan)) JournalStagingEnd(parts_.engine, staged, StagedEnd::kDrop);
     return parts_.log.Notice(StrCat("Dropped what was staged before this node led: ", what));
   }
-  const bool said = move.copies == parts_.engine.journal.copies();
-  if (move.complete) JournalDeparture(parts_.engine, staged.slots);
+  const bool journaled = move.copies == parts_.engine.journal.copies();
+  if (move.complete()) JournalDeparture(parts_.engine, staged.slots);
   if (parts_.staged.Adopt(plan).ok()) {
-    if (!said) JournalArrival(parts_.engine, staged.slots);
-    JournalStagingEnd(parts_.engine, staged, said ? StagedEnd::kAdopt : StagedEnd::kDrop);
+    if (!journaled) JournalArrival(parts_.engine, staged.slots);
+    JournalStagingEnd(parts_.engine, staged, journaled ? StagedEnd::kAdopt : StagedEnd::kDrop);
     return parts_.log.Notice(StrCat("Took over what was staged before this node led: ", what));
   }
-  // The source commits only what was complete in the files and the replicas in sync.
+  // This is a defect: the source commits only after the files and in-sync replicas have all data.
   parts_.state.RefuseSlots(staged.slots);
   parts_.log.Warning(
       StrCat("DATA MISSING: the ledger gave this node ", what,
@@ -197,7 +204,7 @@ void MigrationManager::Settle(const slots::PlanId& plan, const StagedMoves::Move
              "have another owner or this node is restarted"));
 }
 
-// The process before this one did not live to remove what had moved away.
+// Removes the keys of slots that moved away. The previous primary stopped before it could do so.
 void MigrationManager::SettleLeaving(const StagedPlan& plan) {
   slots::SlotSet gone;
   plan.slots.ForEach([&](slots::Slot slot) {

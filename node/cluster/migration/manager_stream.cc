@@ -29,7 +29,7 @@ void MigrationManager::RaiseFence(Export& moving, Fence fence) {
   const int64_t now_ns = parts_.engine.clock.MonotonicNanos();
   if (!moving.fenced_ns) moving.fenced_ns = now_ns;
   if (fence == Fence::kWritesAndReads) moving.complete_ns = now_ns;
-  SayLeaving(moving);
+  JournalLeaveOnce(moving);
 }
 
 void MigrationManager::SlowWriters(Export& moving) {
@@ -184,7 +184,7 @@ void MigrationManager::TakeEncoded(Export& moving, const EncodedPiece& piece) {
 
 void MigrationManager::OnUnit(const JournalUnit& unit) {
   for (const Effect& effect : unit.effects) {
-    if (effect.origin == Origin::kMigration) continue;  // Said here, of moves.
+    if (effect.origin == Origin::kMigration) continue;  // A move journaled it.
     if (effect.slot != kNoSlot) {
       if (leaving_.Contains(static_cast<slots::Slot>(effect.slot))) TakeEffect(effect);
     } else if (effect.changes_data()) {
@@ -335,9 +335,9 @@ bool MigrationManager::StepExport(Export& moving, absl::FunctionRef<bool()> out_
 bool MigrationManager::StepImport(Import& moving, absl::FunctionRef<bool()> out_of_time) {
   const MigrationTarget::Phase phase = moving.machine.phase();
   if (phase == MigrationTarget::Phase::kStoring) return StepStoring(moving, out_of_time);
-  if (phase == MigrationTarget::Phase::kComplete && !IsSaid(moving)) {
-    // The commit may be on its way: who takes a copy now is to have this, too, and before the copy.
-    SayAgain(moving, [] { return false; });
+  if (phase == MigrationTarget::Phase::kComplete && !IsJournaled(moving)) {
+    // The ledger may commit at any moment, so the new copy needs all staged keys at once.
+    Rejournal(moving, [] { return false; });
     if (parts_.is_kept != nullptr) (void)parts_.is_kept(parts_.engine.journal.data_offset());
   }
   // Tick, and news of what is kept, come back to it.

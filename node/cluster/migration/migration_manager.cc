@@ -163,7 +163,7 @@ void MigrationManager::EndExports(const ClusterPicture& next) {
     moving.machine.OnDecided();
     moving.committed = outcome == Outcome::kCommitted;
     if (moving.committed) RemoveKeys(plan.slots);
-    if (moving.said && Leads(*next.map)) {
+    if (moving.state.Apply(StagedEvent::kDecided) && Leads(*next.map)) {
       JournalStagingEnd(parts_.engine, moving.leaving, StagedEnd::kDrop);
     }
     leaving_ -= plan.slots;
@@ -190,19 +190,22 @@ void MigrationManager::EndImport(Import& import, Outcome outcome, const std::str
   const ledger::MovePlan& plan = import.machine.plan();
   const bool complete = import.machine.phase() == MigrationTarget::Phase::kComplete;
   import.machine.OnDecided();
+  const bool backfilling = import.state.phase() == StagedPhase::kBackfilling;
+  const bool journaled = IsJournaled(import);
+  const bool needs_drop = import.state.Apply(StagedEvent::kDecided) && !backfilling;
   if (import.expected) settled_ |= plan.slots;
   const std::string what = StrCat("slots ", plan.slots.ToString(), " from ", import.source.ToHex(),
                                   ", plan ", plan.plan.ToHex());
   const bool leads = Leads(*next.map);
   if (outcome == Outcome::kAborted) {
-    if (leads && import.said.has_value()) {
+    if (leads && needs_drop) {
       JournalStagingEnd(parts_.engine, import.staged, StagedEnd::kDrop);
     }
     EndRecord(plan.plan, EndOf(false, reason), reason);
     parts_.log.Warning(StrCat("Not taken over: ", what, ": ", reason));
   } else if (complete) {
     if (leads) {
-      Adopt(import);
+      Adopt(import, journaled);
     } else {
       // The shard has another primary already, whose stream says when.
       parts_.staged.Keep(plan.plan, import.staged.known_at, plan.slots, std::move(import.staging));
@@ -346,7 +349,7 @@ void MigrationManager::Tick() {
     moving->machine.set_held(parts_.engine.holds_slot_moves);
     moving->machine.Tick(Now(), &out);
     Perform(*moving, out);
-    SayLeaving(*moving);
+    JournalLeaveOnce(*moving);
   }
   FreeWriters();
   for (const auto& [plan, moving] : imports_) {

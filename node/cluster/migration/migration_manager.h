@@ -95,6 +95,8 @@ class MigrationManager : private JournalSink, private PictureFollower {
   void CheckInvariants() const;
 
  private:
+  friend class StagedPhasePeer;  // Lets staged_phase_test read the phases.
+
   class Export;
   class Import;
   enum class Outcome { kRunning, kCommitted, kAborted };
@@ -118,7 +120,7 @@ class MigrationManager : private JournalSink, private PictureFollower {
   void EndImports(const ClusterPicture& next);
   void EndImport(Import& import, Outcome outcome, const std::string& reason,
                  const ClusterPicture& next);
-  void Adopt(Import& import);
+  void Adopt(Import& import, bool journaled);
   void BeginMoves(const ClusterPicture& next);
   void BeginExport(const ledger::MovePlan& plan, const slots::NodeId& target,
                    const slots::MapVersion& known_at);
@@ -164,13 +166,13 @@ class MigrationManager : private JournalSink, private PictureFollower {
   void UpdateBook();
 
   // manager_staged.cc
-  void SayLeaving(Export& moving);
+  void JournalLeaveOnce(Export& moving);
   void RemoveKeys(const slots::SlotSet& slots);
   bool Leads(const slots::SlotMap& map) const;
-  bool IsSaid(const Import& import) const;
+  bool IsJournaled(const Import& import) const;
   bool IsAheadOfCopies(Import& import);
   void JournalStaged(Import& import, const std::vector<std::string>& pieces);
-  bool SayAgain(Import& import, absl::FunctionRef<bool()> out_of_time);
+  bool Rejournal(Import& import, absl::FunctionRef<bool()> out_of_time);
   bool StepStoring(Import& import, absl::FunctionRef<bool()> out_of_time);
   void HoldStaged(const slots::SlotMap& map);
   Outcome FindOutcomeOf(const slots::PlanId& plan, const StagedMoves::Move& move) const;
@@ -186,7 +188,7 @@ class MigrationManager : private JournalSink, private PictureFollower {
   // Decided by the picture that is being taken up; their fences fall once it is.
   std::vector<std::unique_ptr<Export>> ended_exports_;
   slots::SlotSet leaving_;  // Of all exports.
-  slots::SlotSet held_;     // Staged by another process, and not decided as far as known here.
+  slots::SlotSet held_;     // Fenced by HoldStaged: complete, but the outcome is unknown here.
   slots::SlotSet settled_;  // Of imports that the picture being taken up has ended.
   std::shared_ptr<const ledger::View> decided_;
   bool data_missing_ = false;

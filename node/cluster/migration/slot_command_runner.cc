@@ -151,15 +151,15 @@ void SlotCommandRunner::EndMoves() {
   for (const auto& [plan, move] : staged_.moves()) plans.push_back(plan);
   for (const slots::PlanId& plan : plans) {
     const StagedMoves::Move& move = staged_.moves().at(plan);
-    const StagedPlan said{plan, move.slots, move.known_at};
-    if (!move.complete) {
+    const StagedPlan journaled{plan, move.slots, move.known_at};
+    if (!move.complete()) {
       staged_.Drop(plan);
     } else if (staged_.Adopt(plan).ok()) {
-      log_.Notice(StrCat("Took the keys of slots ", said.slots.ToString(),
+      log_.Notice(StrCat("Took the keys of slots ", journaled.slots.ToString(),
                          ", which had all come when this data was written"));
     }
-    // Else the next process would do the same over what is written from now on.
-    JournalStagingEnd(engine_, said, StagedEnd::kDrop);
+    // Without the DROP, the next process would adopt these keys again, over newer writes.
+    JournalStagingEnd(engine_, journaled, StagedEnd::kDrop);
   }
 }
 

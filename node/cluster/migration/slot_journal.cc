@@ -16,7 +16,7 @@ namespace slotmesh::node {
 namespace {
 
 constexpr size_t kAll = std::numeric_limits<size_t>::max();
-// What is said again of a staging area goes in pieces of about so much.
+// StagingWalk journals pieces of about this size.
 constexpr size_t kPieceBytes = 64 << 10;
 
 void Append(Engine& engine, int database, int slot, std::initializer_list<std::string_view> words) {
@@ -111,20 +111,20 @@ bool StagingWalk::FindTable() {
   return false;
 }
 
-void StagingWalk::Say(const Entry& entry) {
+void StagingWalk::AppendKey(const Entry& entry) {
   if (parts_.Takes(entry)) return big_.push_back(&entry);
   const std::string payload = DumpEntry(entry, /*compress=*/false, database_);
   AppendEntry(&bytes_, RecordOf(database_, entry, payload));
 }
 
-bool StagingWalk::SayMore() {
+bool StagingWalk::AppendMore() {
   if (!big_.empty()) {
     if (parts_.Append(big_database_, *big_.front(), &bytes_)) big_.pop_front();
     return true;
   }
   if (!FindTable()) return false;
   big_database_ = database_;
-  cursor_ = staged_.database(database_).Scan(cursor_, slot_, [&](const Entry& e) { Say(e); });
+  cursor_ = staged_.database(database_).Scan(cursor_, slot_, [&](const Entry& e) { AppendKey(e); });
   if (cursor_ == 0) ++slot_;
   return true;
 }
@@ -132,7 +132,7 @@ bool StagingWalk::SayMore() {
 bool StagingWalk::Step(Engine& engine, absl::FunctionRef<bool()> out_of_time) {
   if (!begun_) JournalStagingBegin(engine, plan_);
   begun_ = true;
-  while (SayMore()) {
+  while (AppendMore()) {
     if (bytes_.size() < kPieceBytes) continue;
     JournalStagingData(engine, plan_, bytes_);
     bytes_.clear();

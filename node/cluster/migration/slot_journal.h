@@ -16,7 +16,7 @@
 //   CLUSTER STAGED <plan> LEAVE <map version> <slots>   until DROP
 //
 // A copy of this node's data that is begun in the midst (a rewritten append-only file, a replica's
-// full copy) has nothing of what was journalled before: it is all said again (StagingWalk).
+// full copy) has nothing of what was journalled before: StagingWalk journals it all again.
 //
 // Engine thread only; not within a command. Cost: nothing without files and replicas.
 #ifndef SLOTMESH_NODE_CLUSTER_MIGRATION_SLOT_JOURNAL_H_
@@ -70,9 +70,9 @@ class StagingWalk {
  private:
   // The next table that has keys; false if there is none.
   bool FindTable();
-  void Say(const Entry& entry);
+  void AppendKey(const Entry& entry);
   // A part of a big value, or the next bucket; false if there is none.
-  bool SayMore();
+  bool AppendMore();
 
   const StagedPlan plan_;
   const Keyspace& staged_;

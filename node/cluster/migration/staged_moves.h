@@ -1,24 +1,27 @@
-// What this node has, hidden, of slot moves to its shard of which it is not the target's own
-// process: as a replica of the target, or as the process that came after it on the same files.
+// The slot moves that this node knows from a journal: as a replica of one end of the move, or as
+// the process that restarted on that end's files. staged_phase.h lists their phases.
 //
-// Before a move commits the target's files and in-sync replicas have its slots' data (SAFETY 20):
-// the target journals what it stages (slot_journal.h), and whoever reads that journal stages it
-// here. Nothing of it shows. What becomes of it the journal says, too; whoever has become primary
-// before it did asks the ledger (MigrationManager::SettleStaged).
+// The target journals what it stages (slot_journal.h), so that its files and in-sync replicas have
+// the data before the move commits (SAFETY 20). A reader of that journal stages the same keys here.
+// Clients do not see them. The journal later tells the reader to adopt or to drop them. A reader
+// that becomes primary before that asks the ledger (MigrationManager::SettleStaged).
 //
-// The same goes for the other side: of a move from its shard it has the slots, whose keys are to go
-// if the ledger has committed it.
+// For a move away from this node's shard, only the slots are recorded. Their keys must be removed
+// if the ledger commits the move.
 //
-// Engine thread only. Borrows the live engine; owns the staged keys. Bound: what the target stages.
+// Engine thread only. Borrows the live engine. Owns the staged keys, which are at most those that
+// the target stages.
 #ifndef SLOTMESH_NODE_CLUSTER_MIGRATION_STAGED_MOVES_H_
 #define SLOTMESH_NODE_CLUSTER_MIGRATION_STAGED_MOVES_H_
 
+#include <cstdint>
 #include <map>
 #include <memory>
 #include <string_view>
 
 #include "absl/status/status.h"
 #include "node/cluster/migration/records.h"
+#include "node/cluster/migration/staged_phase.h"
 #include "node/cluster/migration/staging.h"
 #include "node/command/engine.h"
 #include "node/command/server_observer.h"
@@ -32,50 +35,56 @@ namespace slotmesh::node {
 class StagedMoves {
  public:
   struct Move {
-    slots::MapVersion known_at;  // A map that had the plan under way.
+    bool complete() const { return state.phase() == StagedPhase::kComplete; }
+
+    StagedState state;           // A reader's phase other than kNone.
+    slots::MapVersion known_at;  // Version of a map in which the plan was running.
     slots::SlotSet slots;
-    std::unique_ptr<Staging> staging;
+    uint64_t copies = 0;               // Journal::copies() at BEGIN. Later copies lack the BEGIN.
+    std::unique_ptr<Staging> staging;  // Null in kBroken and kLeaving.
     RecordReader reader;
-    bool complete = false;   // Its final record has been read.
-    uint64_t copies = 0;     // Journal::copies() when it began: later ones lack the begin.
-    bool broken = false;     // What came is no stream; it never gets complete.
-    bool leaving = false;    // From here, not to here: nothing is staged.
-    bool announced = false;  // Modules got its start and not its end.
+    bool announced = false;  // Modules were notified of the start, and not yet of the end.
   };
 
-  // `reclaimer` frees what is dropped; null: on the spot.
+  // `reclaimer` frees dropped keys. If it is null, they are freed at once.
   StagedMoves(Engine& live, Log& log, Reclaimer* reclaimer)
       : live_(live), log_(log), reclaimer_(reclaimer) {}
 
   const std::map<slots::PlanId, Move>& moves() const { return moves_; }
   bool empty() const { return moves_.empty(); }
-  // Of all that is complete.
+  // The slots of all moves in kComplete.
   slots::SlotSet complete_slots() const;
 
-  // --- The journal. ---
+  // --- Commands of the journal. ---
 
-  // In place of what is there of this plan.
+  // Starts an empty staging area. Replaces any earlier state of the plan.
   void Begin(const slots::PlanId& plan, const slots::MapVersion& known_at, slots::SlotSet slots);
-  // These slots' keys may belong to another shard soon.
+  // Records that another shard may soon own `slots`. Replaces any earlier state of the plan.
   void Leave(const slots::PlanId& plan, const slots::MapVersion& known_at, slots::SlotSet slots);
-  // The next piece of the record stream. A plan that never began is passed over: its beginning
-  // comes again.
+  // Stages the next piece of the record stream. Ignores a plan without a BEGIN, because the writer
+  // journals such a plan again from its start.
   void Add(const slots::PlanId& plan, std::string_view bytes);
-  // Its keys become the node's own, in place of what is there in these slots. On a server alone
-  // they take the place of keys of the same names, and the journal hears of each. Failed
-  // precondition if they are not all there; what there is is dropped then. REQUIRES: no unit of the
-  // journal has effects.
+  // Makes the staged keys live. In a cluster they replace all keys of their slots. On a server
+  // without a cluster they replace keys of the same names, and each is journaled. If the move is
+  // not complete, drops it and returns FailedPrecondition.
+  // REQUIRES: no open unit of the journal has effects.
   absl::Status Adopt(const slots::PlanId& plan);
+  // Discards the move and its staged keys. Ignores an unknown plan.
   void Drop(const slots::PlanId& plan);
 
-  // The target's own staging area, whole, when its process is the target no longer.
+  // Takes over the complete staging area of an import whose process is the primary no longer.
   void Keep(const slots::PlanId& plan, const slots::MapVersion& known_at,
             const slots::SlotSet& slots, std::unique_ptr<Staging> staging);
-  // The node's data becomes a copy of another's.
+  // Drops all moves. Called when another node's data replaces this node's.
   void Clear();
 
  private:
-  // Sends modules the start of an import, or its end if they got its start.
+  // Applies kBegin, kLeave or kKeep, and resets the data of the move.
+  Move& Replace(const slots::PlanId& plan, StagedEvent event, const slots::MapVersion& known_at,
+                slots::SlotSet slots);
+  // Applies kAdopt or kDrop, and forgets the move.
+  void Remove(const slots::PlanId& plan, StagedEvent event);
+  // Notifies modules of the start of an import, or of its end if they were notified of the start.
   void Announce(const slots::PlanId& plan, Move& move, SlotMoveEvent::Step step);
 
   Engine& live_;
