@@ -67,10 +67,11 @@ class MigrationManager::Import {
   MigrationTarget machine;
   slots::NodeId source;
   const StagedPlan staged;  // The arguments of BEGIN.
-  StagedState state;        // kNone, kJournaled, kBackfilling or kRejournaling.
+  StagedState state;        // kNone, kJournaled or kRejournaling.
   uint64_t copies = 0;      // Journal::copies() at the last BEGIN. Later copies lack the BEGIN.
   std::unique_ptr<Staging> staging;   // Null before the first data frame and after a failure.
-  std::unique_ptr<StagingWalk> walk;  // Not null in kBackfilling and kRejournaling.
+  std::unique_ptr<StagingWalk> walk;  // Not null in kRejournaling.
+  bool skipped_pieces = false;        // Pieces were staged while the journal had no reader.
   bool expected = false;  // The import is complete, so requests for its slots wait here.
   // Journal::data_offset() after the final record. Files and in-sync replicas must reach it.
   std::optional<uint64_t> stored_offset;

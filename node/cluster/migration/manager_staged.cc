@@ -57,7 +57,10 @@ bool MigrationManager::IsAheadOfCopies(Import& import) {
 
 void MigrationManager::JournalStaged(Import& import, const std::vector<std::string>& pieces) {
   const Journal& journal = parts_.engine.journal;
-  if (pieces.empty() || !journal.streams()) return;
+  if (pieces.empty()) return;
+  if (!journal.streams()) import.skipped_pieces = true;
+  // A reader that attaches now cannot use the rest of the stream. Rejournal writes all of it.
+  if (import.skipped_pieces) return;
   if (import.state.Apply(StagedEvent::kPiece)) {
     JournalStagingBegin(parts_.engine, import.staged);
     import.copies = journal.copies();

@@ -190,9 +190,8 @@ void MigrationManager::EndImport(Import& import, Outcome outcome, const std::str
   const ledger::MovePlan& plan = import.machine.plan();
   const bool complete = import.machine.phase() == MigrationTarget::Phase::kComplete;
   import.machine.OnDecided();
-  const bool backfilling = import.state.phase() == StagedPhase::kBackfilling;
   const bool journaled = IsJournaled(import);
-  const bool needs_drop = import.state.Apply(StagedEvent::kDecided) && !backfilling;
+  const bool needs_drop = import.state.Apply(StagedEvent::kDecided);
   if (import.expected) settled_ |= plan.slots;
   const std::string what = StrCat("slots ", plan.slots.ToString(), " from ", import.source.ToHex(),
                                   ", plan ", plan.plan.ToHex());

@@ -44,16 +44,12 @@ enum class StagedPhase : uint8_t {
   // Crash: the successor is in kComplete if it has the final record. Otherwise it is in kReceiving,
   //   or in kNone if it lacks the BEGIN.
   kJournaled,
-  // The target got its first file or replica after it had staged everything. A StagingWalk journals
-  // the staging area.
-  // Journal: BEGIN, then DATA without the final record. An abort journals no DROP in this phase.
+  // A copy began after the target had staged its first piece. The copy may be the target's first
+  // file or replica. A StagingWalk journals the whole staging area.
+  // Journal: any earlier commands, a new BEGIN, then DATA without the final record.
   // Held: as in kJournaled.
-  // Crash: the successor is in kReceiving, or in kNone if it lacks the BEGIN.
-  kBackfilling,
-  // A copy began after BEGIN. A StagingWalk journals the staging area again.
-  // Journal: the earlier commands, a new BEGIN, then DATA without the final record.
-  // Held: as in kJournaled.
-  // Crash: the successor is in kReceiving if it has the new BEGIN. Otherwise as in kJournaled.
+  // Crash: the successor is in kReceiving if it has the new BEGIN. Otherwise it is as after a crash
+  //   in the previous phase.
   kRejournaling,
 
   // --- A reader. After its own crash it restores the phase by replaying the journal. ---
@@ -82,7 +78,7 @@ enum class StagedPhase : uint8_t {
 enum class StagedEvent : uint8_t {
   // --- The writer. ---
   kFence,     // The source raises or tightens its fence.
-  kPiece,     // The target, which has files or replicas, stages a piece of the record stream.
+  kPiece,     // The target stages a piece, and has had files or replicas since its first piece.
   kNewCopy,   // The writer notices that a copy lacks its BEGIN or LEAVE.
   kWalkDone,  // The StagingWalk has journaled the final record.
   kDecided,   // The ledger has committed or aborted the plan.
@@ -129,10 +125,9 @@ constexpr std::optional<StagedPhase> NextPhase(StagedPhase phase, StagedEvent ev
       {{kLeaveJournaled}, kDecided, kNone},
       // The writer at the target.
       {{kNone}, kPiece, kJournaled},
-      {{kNone, kBackfilling}, kNewCopy, kBackfilling},
-      {{kJournaled, kRejournaling}, kNewCopy, kRejournaling},
-      {{kBackfilling, kRejournaling}, kWalkDone, kJournaled},
-      {{kJournaled, kBackfilling, kRejournaling}, kDecided, kNone},
+      {{kNone, kJournaled, kRejournaling}, kNewCopy, kRejournaling},
+      {{kRejournaling}, kWalkDone, kJournaled},
+      {{kJournaled, kRejournaling}, kDecided, kNone},
       // A reader. The first three rows replace whatever it had of the plan.
       {{kNone, kReceiving, kComplete, kBroken, kLeaving}, kBegin, kReceiving},
       {{kNone, kReceiving, kComplete, kBroken, kLeaving}, kLeave, kLeaving},

@@ -32,6 +32,11 @@ class StagedPhasePeer {
     return !manager.imports_.empty() &&
            manager.imports_.begin()->second->machine.phase() == MigrationTarget::Phase::kStoring;
   }
+  static uint64_t StagedKeys(const MigrationManager& manager) {
+    if (manager.imports_.empty()) return 0;
+    const std::unique_ptr<Staging>& staging = manager.imports_.begin()->second->staging;
+    return staging == nullptr ? 0 : staging->entries();
+  }
   static bool FencesReads(const MigrationManager& manager) {
     return !manager.exports_.empty() && manager.exports_.begin()->second->complete_ns.has_value();
   }
@@ -42,8 +47,7 @@ namespace {
 using enum StagedPhase;
 using enum StagedEvent;
 
-constexpr StagedPhase kWriterPhases[] = {kNone, kLeaveJournaled, kJournaled, kBackfilling,
-                                         kRejournaling};
+constexpr StagedPhase kWriterPhases[] = {kNone, kLeaveJournaled, kJournaled, kRejournaling};
 constexpr StagedPhase kReaderPhases[] = {kNone, kReceiving, kComplete, kBroken, kLeaving};
 constexpr StagedEvent kWriterEvents[] = {kFence, kPiece, kNewCopy, kWalkDone, kDecided};
 constexpr StagedEvent kReaderEvents[] = {kBegin,   kLeave, kData,  kFinal,
@@ -215,11 +219,15 @@ struct Target {
 // A running move, and one of its two ends as the writer under test.
 class Writer {
  public:
+  static constexpr uint64_t kKeys = 1000;
+
   explicit Writer(bool exporting) : exporting_(exporting) {
     world_.Settle();
     // Long names make a stream of many pieces without values that are sent in parts.
     const std::unique_ptr<MoveClient> client = world_.node(1).Connect();
-    for (int i = 0; i < 1000; ++i) client->Run(StrCat("SET {a}", i, std::string(2000, 'k'), " v"));
+    for (uint64_t i = 0; i < kKeys; ++i) {
+      client->Run(StrCat("SET {a}", i, std::string(2000, 'k'), " v"));
+    }
     plan_ = world_.Plan(MovingSlots(), 1, 2);
     RunUntil([this] { return manager().active(); });
   }
@@ -236,7 +244,13 @@ class Writer {
   void Reach(StagedPhase goal) {
     if (goal == kLeaveJournaled) Raise(kFence);
     if (goal == kJournaled || goal == kRejournaling) Raise(kPiece);
-    if (goal == kBackfilling || goal == kRejournaling) Raise(kNewCopy);
+    if (goal == kRejournaling) Raise(kNewCopy);
+  }
+
+  // Stages some keys before the target has any reader, and returns how many.
+  uint64_t StageSome() {
+    RunUntil([this] { return StagedPhasePeer::StagedKeys(manager()) >= kKeys / 4; });
+    return StagedPhasePeer::StagedKeys(manager());
   }
 
   // Runs the cluster until the writer has seen `event`. REQUIRES: it is a writer's event.
@@ -297,12 +311,9 @@ constexpr WriterStep kWriterSteps[] = {
     {true, kLeaveJournaled, kNewCopy, kLeaveJournaled, "LEAVE", kLeaving},
     {true, kLeaveJournaled, kDecided, kNone, "DROP", kNone},
     {false, kNone, kPiece, kJournaled, "BEGIN", kReceiving},
-    {false, kNone, kNewCopy, kBackfilling, "BEGIN", kReceiving},
+    {false, kNone, kNewCopy, kRejournaling, "BEGIN", kReceiving},
     {false, kJournaled, kNewCopy, kRejournaling, "BEGIN", kReceiving},
     {false, kJournaled, kDecided, kNone, "DROP", kNone},
-    {false, kBackfilling, kNewCopy, kBackfilling, "BEGIN", kReceiving},
-    {false, kBackfilling, kWalkDone, kJournaled, "", kComplete},
-    {false, kBackfilling, kDecided, kNone, "", kReceiving},
     {false, kRejournaling, kNewCopy, kRejournaling, "BEGIN", kReceiving},
     {false, kRejournaling, kWalkDone, kJournaled, "", kComplete},
     {false, kRejournaling, kDecided, kNone, "DROP", kNone},
@@ -325,6 +336,16 @@ TEST(StagedPhaseTest, AWriterFollowsTheTableAndLeavesItsSuccessorTheDocumentedPh
     EXPECT_EQ(writer.successor().commands, step.commands);
     EXPECT_EQ(writer.successor().reader.phase(), step.successor);
   }
+}
+
+TEST(StagedPhaseTest, AFirstReplicaThatAttachesDuringAnImportGetsAllKeys) {
+  Writer writer(/*exporting=*/false);
+  ASSERT_LT(writer.StageSome(), Writer::kKeys);
+  writer.successor().BeginCopy();
+  writer.Raise(kWalkDone);
+  const auto& moves = writer.successor().reader.staged.moves();
+  ASSERT_EQ(writer.successor().reader.phase(), kComplete);
+  EXPECT_EQ(moves.begin()->second.staging->entries(), Writer::kKeys);
 }
 
 TEST(StagedPhaseTest, TheWriterStepsCoverEveryTransitionOfAWriter) {
