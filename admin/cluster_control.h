@@ -99,6 +99,8 @@ struct LogEntry {
   std::string text;
 };
 
+// A method that no test calls on FakeControl returns Unimplemented() by default, so that the fake
+// needs no entry for it. The node overrides every method.
 class ClusterControl {
  public:
   virtual ~ClusterControl() = default;
@@ -135,11 +137,11 @@ class ClusterControl {
   // with `accept_data_loss` though acknowledged writes are lost by it (SAFETY 17). OK means that it
   // was made so, or without `force` that the primary has been asked to make way.
   virtual absl::Status Failover(bool force, bool accept_data_loss, absl::Duration timeout) = 0;
-  // The majority of the voters is lost for good: the asked node decides alone from now on, with
-  // what it knows. FAILED_PRECONDITION if it is there, or if another node knows more.
-  virtual absl::Status RecoverQuorum(absl::Duration timeout) = 0;
-  // The asked node ends as SHUTDOWN does, and starts anew. OK means that it is about to.
-  virtual absl::Status Restart() = 0;
+  // Makes the asked node the only voter, after a majority of the voters is lost permanently.
+  // FAILED_PRECONDITION if a majority is reachable, or if another node has a newer ledger.
+  virtual absl::Status RecoverQuorum(absl::Duration /*timeout*/) { return Unimplemented(); }
+  // The asked node stops as on SHUTDOWN and starts again. OK means that the restart is imminent.
+  virtual absl::Status Restart() { return Unimplemented(); }
 
   // The asked node came up without the data of its slots (they are lost for good): it serves them
   // empty from now on (SAFETY 14). Harmless where nothing is missing.
@@ -156,6 +158,11 @@ class ClusterControl {
 
   // Entries after number `after`, oldest first, at most `limit` of the latest.
   virtual std::vector<LogEntry> Logs(uint64_t after, size_t limit) = 0;
+
+ private:
+  static absl::Status Unimplemented() {
+    return absl::UnimplementedError("this node does not support the operation");
+  }
 };
 
 }  // namespace slotmesh::admin

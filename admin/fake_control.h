@@ -26,8 +26,7 @@ class FakeControl : public ClusterControl {
     view.ok = view.map->assigned_slots() == slots::kSlotCount;
     if (!view.ok) view.reason = "not all slots are assigned";
     for (const slots::NodeInfo& node : data_.nodes) {
-      NodeState state{
-          .id = node.id, .boot = boots_[node.id], .map_sequence = data_.version.sequence};
+      NodeState state{.id = node.id, .map_sequence = data_.version.sequence};
       state.measured = true;
       state.version = "0.1.0";
       state.keys = 1000 * (node.port - 6999);
@@ -60,19 +59,6 @@ class FakeControl : public ClusterControl {
       shard.in_sync = {TestNode(1)};
       ++data_.version.sequence;
     }
-    return absl::OkStatus();
-  }
-
-  absl::Status RecoverQuorum(absl::Duration) override {
-    absl::MutexLock lock(&mu_);
-    if (health_.empty()) return absl::FailedPreconditionError("the voters are there");
-    ++data_.version.generation;
-    return absl::OkStatus();
-  }
-
-  absl::Status Restart() override {
-    absl::MutexLock lock(&mu_);
-    ++boots_[TestNode(1)];
     return absl::OkStatus();
   }
 
@@ -236,7 +222,6 @@ class FakeControl : public ClusterControl {
   int restarting_ = 0;   // So many moves cannot begin, behind those.
   bool forget_moves_ = false;
   bool keeps_primary_ = false;  // A primary that is asked to make way does not.
-  std::map<slots::NodeId, slots::BootId> boots_;
 
  private:
   std::vector<LibraryState>::iterator FindLibrary(const std::string& name) {

@@ -57,9 +57,11 @@ cc_library(
         "//admin:admin_proto",
         "//gossip/bus:auth",
         "//gossip/bus:grpc_call",
+        "//slots:check",
         "//slots:slot_set",
         "@absl",
         "@grpc",
+        "@protobuf",
     ],
 )
 
@@ -84,18 +86,24 @@ cc_library(
     name = "cli",
     srcs = [
         "cli.cc",
-        "commands.cc",
         "completion.cc",
+        "dev_commands.cc",
+        "file_commands.cc",
         "functions_commands.cc",
         "import_commands.cc",
+        "invocation.cc",
+        "layout_commands.cc",
         "member_commands.cc",
         "modules_commands.cc",
         "recovery_commands.cc",
+        "view_commands.cc",
     ],
     hdrs = [
         "cli.h",
         "commands.h",
         "completion.h",
+        "invocation.h",
+        "subcommand.h",
     ],
     deps = [
         ":dev",
@@ -205,6 +213,7 @@ cc_test(
         ":fake_node_lib",
         ":render",
         ":session",
+        "//admin:admin_proto",
         "@gtest",
     ],
 )

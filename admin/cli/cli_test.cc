@@ -10,12 +10,14 @@
 #include <filesystem>
 #include <fstream>
 #include <map>
+#include <set>
 
 #include "absl/strings/str_cat.h"
 #include "absl/time/clock.h"
-#include "admin/cli/commands.h"
+#include "admin/admin.pb.h"
 #include "admin/cli/dev.h"
 #include "admin/cli/fake_node.h"
+#include "admin/cli/invocation.h"
 #include "admin/cli/locate.h"
 #include "admin/cli/process.h"
 #include "admin/cli/table.h"
@@ -54,6 +56,16 @@ class CliTest : public testing::Test {
       },
       .own_path = "/nowhere/slotmesh"};
 };
+
+// AdminClient finds the RPC to call by the type of the request.
+TEST(AdminProto, EveryRpcHasItsOwnRequestType) {
+  const auto* const service = wire::StatusRequest::descriptor()->file()->FindServiceByName("Admin");
+  std::set<std::string> requests;
+  for (int i = 0; i < service->method_count(); ++i) {
+    const auto* const method = service->method(i);
+    EXPECT_TRUE(requests.insert(method->input_type()->name()).second) << method->name();
+  }
+}
 
 TEST_F(CliTest, SecretComesFromTheNodeOrTheUser) {
   FakeNode open({.secret = "0123456789abcdef"}, TestMapData({"0-16383"}));

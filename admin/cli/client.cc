@@ -1,146 +1,99 @@
 #include "admin/cli/client.h"
 
+#include <google/protobuf/descriptor.h>
+#include <grpcpp/channel.h>
+#include <grpcpp/client_context.h>
 #include <grpcpp/create_channel.h>
+#include <grpcpp/impl/client_unary_call.h>
+#include <grpcpp/impl/codegen/proto_utils.h>
+#include <grpcpp/impl/rpc_method.h>
+#include <grpcpp/support/sync_stream.h>
 
 #include <utility>
 
-#include "admin/admin.grpc.pb.h"
+#include "absl/strings/str_cat.h"
 #include "gossip/bus/grpc_call.h"
+#include "slots/check.h"
 
 namespace slotmesh::admin {
 namespace {
 
+using google::protobuf::MessageLite;
+// The generated stubs are thin wrappers around these three. The public generic stub cannot block.
+using grpc::internal::BlockingUnaryCall;
+using grpc::internal::ClientReaderFactory;
+using grpc::internal::RpcMethod;
+
+// Returns the path of the RPC that takes `request`, such as "/slotmesh.admin.wire.Admin/Status".
+std::string PathOf(const AdminClient::Message& request, const AdminClient::Message& reply,
+                   bool streams) {
+  const auto* const service = wire::StatusRequest::descriptor()->file()->FindServiceByName("Admin");
+  const google::protobuf::MethodDescriptor* method = nullptr;
+  for (int i = 0; i < service->method_count(); ++i) {
+    if (service->method(i)->input_type() == request.GetDescriptor()) method = service->method(i);
+  }
+  CHECK(method != nullptr);
+  CHECK(method->output_type() == reply.GetDescriptor());
+  CHECK(method->server_streaming() == streams);
+  return absl::StrCat("/", service->full_name(), "/", method->name());
+}
+
 class AdminClientImpl final : public AdminClient {
  public:
-  AdminClientImpl(const std::shared_ptr<grpc::Channel>& channel, bus::Authenticator* auth,
+  AdminClientImpl(std::shared_ptr<grpc::Channel> channel, bus::Authenticator* auth,
                   absl::Duration timeout)
-      : stub_(wire::Admin::NewStub(channel)), auth_(*auth), timeout_(timeout) {}
-
-  absl::StatusOr<wire::ClusterStatus> Status() override {
-    return Ask<wire::ClusterStatus>("Status", &wire::Admin::Stub::Status, wire::StatusRequest());
-  }
-  absl::StatusOr<wire::CheckReply> Check() override {
-    return Ask<wire::CheckReply>("Check", &wire::Admin::Stub::Check, wire::CheckRequest());
-  }
-  absl::Status AcceptEmpty() override {
-    return Ask<wire::AcceptEmptyReply>("AcceptEmpty", &wire::Admin::Stub::AcceptEmpty,
-                                       wire::AcceptEmptyRequest())
-        .status();
-  }
-  absl::Status RecoverQuorum() override {
-    return Ask<wire::RecoverQuorumReply>("RecoverQuorum", &wire::Admin::Stub::RecoverQuorum,
-                                         wire::RecoverQuorumRequest())
-        .status();
-  }
-  absl::Status Restart() override {
-    return Ask<wire::RestartReply>("Restart", &wire::Admin::Stub::Restart, wire::RestartRequest())
-        .status();
-  }
-  absl::Status Drain(const wire::DrainRequest& request, const OnProgress& on_progress) override {
-    return Change("Drain", &wire::Admin::Stub::Drain, request, on_progress);
-  }
-  absl::Status Failover(const wire::FailoverRequest& request,
-                        const OnProgress& on_progress) override {
-    return Change("Failover", &wire::Admin::Stub::Failover, request, on_progress);
-  }
-  absl::StatusOr<wire::ModulesReply> Modules() override {
-    return Ask<wire::ModulesReply>("Modules", &wire::Admin::Stub::Modules, wire::ModulesRequest());
-  }
-  absl::StatusOr<wire::LibrariesReply> Libraries() override {
-    return Ask<wire::LibrariesReply>("Libraries", &wire::Admin::Stub::Libraries,
-                                     wire::LibrariesRequest());
-  }
-  absl::StatusOr<wire::LoadLibraryReply> LoadLibrary(
-      const wire::LoadLibraryRequest& request) override {
-    return Ask<wire::LoadLibraryReply>("LoadLibrary", &wire::Admin::Stub::LoadLibrary, request);
-  }
-  absl::Status DeleteLibrary(const wire::DeleteLibraryRequest& request) override {
-    return Ask<wire::DeleteLibraryReply>("DeleteLibrary", &wire::Admin::Stub::DeleteLibrary,
-                                         request)
-        .status();
-  }
-  absl::Status Watch(const wire::WatchRequest& request,
-                     const std::function<bool(const wire::ClusterStatus&)>& on_status) override {
-    return Read<wire::ClusterStatus>("Watch", &wire::Admin::Stub::Watch, request, on_status);
-  }
-  absl::Status Form(const wire::FormRequest& request, const OnProgress& on_progress) override {
-    return Change("Form", &wire::Admin::Stub::Form, request, on_progress);
-  }
-  absl::Status AddNode(const wire::AddNodeRequest& request,
-                       const OnProgress& on_progress) override {
-    return Change("AddNode", &wire::Admin::Stub::AddNode, request, on_progress);
-  }
-  absl::Status RemoveNode(const wire::RemoveNodeRequest& request,
-                          const OnProgress& on_progress) override {
-    return Change("RemoveNode", &wire::Admin::Stub::RemoveNode, request, on_progress);
-  }
-  absl::Status Reshard(const wire::ReshardRequest& request,
-                       const OnProgress& on_progress) override {
-    return Change("Reshard", &wire::Admin::Stub::Reshard, request, on_progress);
-  }
-  absl::Status Rebalance(const wire::RebalanceRequest& request,
-                         const OnProgress& on_progress) override {
-    return Change("Rebalance", &wire::Admin::Stub::Rebalance, request, on_progress);
-  }
-  absl::Status Logs(const wire::LogsRequest& request,
-                    const std::function<void(const wire::LogLine&)>& on_line) override {
-    return Read<wire::LogLine>("Logs", &wire::Admin::Stub::Logs, request,
-                               [&](const wire::LogLine& line) {
-                                 on_line(line);
-                                 return true;
-                               });
-  }
+      : channel_(std::move(channel)), auth_(*auth), timeout_(timeout) {}
 
  private:
-  std::string Prove(const char* method, grpc::ClientContext* context) {
-    // The command line is no node: its id is zero.
-    return bus::AddCaller(auth_, (std::string("/slotmesh.admin.wire.Admin/") + method).c_str(),
-                          bus::Sender(), bus::Channel::kControl, context);
+  absl::Status CallInto(const Message& request, Message* reply) override {
+    const std::string path = PathOf(request, *reply, /*streams=*/false);
+    absl::Status status = CallOnce(path, request, reply);
+    return ShouldRetry(status) ? CallOnce(path, request, reply) : status;
+  }
+
+  absl::Status StreamInto(const Message& request, Message* reply,
+                          absl::FunctionRef<bool()> on_reply) override {
+    const std::string path = PathOf(request, *reply, /*streams=*/true);
+    bool begun = false;
+    absl::Status status = StreamOnce(path, request, reply, on_reply, &begun);
+    if (begun || !ShouldRetry(status)) return status;
+    return StreamOnce(path, request, reply, on_reply, &begun);
+  }
+
+  // A member may have started to require a secret since the last call. True if the member refused
+  // the call and the authenticator has now found a secret.
+  bool ShouldRetry(const absl::Status& status) {
+    return absl::IsUnauthenticated(status) && auth_.FindSecret();
+  }
+
+  std::string Prove(const std::string& path, grpc::ClientContext* context) {
+    // The command line is not a node, so its id is zero.
+    return bus::AddCaller(auth_, path.c_str(), bus::Sender(), bus::Channel::kControl, context);
   }
   absl::Status CheckAnswer(const std::string& proof, const grpc::ClientContext& context) const {
     return bus::CheckAnswerer(auth_, bus::Sender(), proof, context).status();
   }
 
-  // Members may have begun to ask for a secret since the last call.
-  template <typename Reply, typename Request, typename Method>
-  absl::StatusOr<Reply> Ask(const char* name, Method method, const Request& request) {
-    absl::StatusOr<Reply> reply = AskOnce<Reply>(name, method, request);
-    if (!absl::IsUnauthenticated(reply.status()) || !auth_.FindSecret()) return reply;
-    return AskOnce<Reply>(name, method, request);
-  }
-
-  template <typename Reply, typename Request, typename Method>
-  absl::StatusOr<Reply> AskOnce(const char* name, Method method, const Request& request) {
+  absl::Status CallOnce(const std::string& path, const MessageLite& request, MessageLite* reply) {
     grpc::ClientContext context;
     context.set_deadline(
         gpr_time_add(gpr_now(GPR_CLOCK_MONOTONIC),
                      gpr_time_from_millis(absl::ToInt64Milliseconds(timeout_), GPR_TIMESPAN)));
-    const std::string proof = Prove(name, &context);
-    Reply reply;
-    const grpc::Status status = (stub_.get()->*method)(&context, request, &reply);
-    if (!status.ok()) return bus::FromGrpc(status);
-    if (auto checked = CheckAnswer(proof, context); !checked.ok()) return checked;
-    return reply;
+    const std::string proof = Prove(path, &context);
+    const RpcMethod method(path.c_str(), RpcMethod::NORMAL_RPC);
+    const grpc::Status status = BlockingUnaryCall(channel_.get(), method, &context, request, reply);
+    return status.ok() ? CheckAnswer(proof, context) : bus::FromGrpc(status);
   }
 
-  template <typename Reply, typename Request, typename Method>
-  absl::Status Read(const char* name, Method method, const Request& request,
-                    const std::function<bool(const Reply&)>& on_reply) {
-    bool begun = false;
-    const absl::Status status = ReadOnce<Reply>(name, method, request, on_reply, &begun);
-    if (begun || !absl::IsUnauthenticated(status) || !auth_.FindSecret()) return status;
-    return ReadOnce<Reply>(name, method, request, on_reply, &begun);
-  }
-
-  // Leaves in *begun whether a reply has come from a node that may give it.
-  template <typename Reply, typename Request, typename Method>
-  absl::Status ReadOnce(const char* name, Method method, const Request& request,
-                        const std::function<bool(const Reply&)>& on_reply, bool* begun) {
+  // Sets *begun when the first reply has arrived and its sender is authenticated.
+  absl::Status StreamOnce(const std::string& path, const MessageLite& request, MessageLite* reply,
+                          absl::FunctionRef<bool()> on_reply, bool* begun) {
     grpc::ClientContext context;
-    const std::string proof = Prove(name, &context);
-    std::unique_ptr<grpc::ClientReader<Reply>> reader = (stub_.get()->*method)(&context, request);
-    Reply reply;
-    while (reader->Read(&reply)) {
+    const std::string proof = Prove(path, &context);
+    const RpcMethod method(path.c_str(), RpcMethod::SERVER_STREAMING);
+    const std::unique_ptr<grpc::ClientReader<MessageLite>> reader(
+        ClientReaderFactory<MessageLite>::Create(channel_.get(), method, &context, request));
+    while (reader->Read(reply)) {
       if (!*begun) {
         if (auto status = CheckAnswer(proof, context); !status.ok()) {
           context.TryCancel();
@@ -149,7 +102,7 @@ class AdminClientImpl final : public AdminClient {
         }
         *begun = true;
       }
-      if (on_reply(reply)) continue;
+      if (on_reply()) continue;
       context.TryCancel();
       (void)reader->Finish();
       return absl::OkStatus();
@@ -157,27 +110,23 @@ class AdminClientImpl final : public AdminClient {
     return bus::FromGrpc(reader->Finish());
   }
 
-  template <typename Request, typename Method>
-  absl::Status Change(const char* name, Method method, const Request& request,
-                      const OnProgress& on_progress) {
-    bool finished = false;
-    const absl::Status status =
-        Read<wire::Progress>(name, method, request, [&](const wire::Progress& progress) {
-          finished = finished || progress.finished();
-          on_progress(progress);
-          return true;
-        });
-    if (status.ok() && !finished)
-      return absl::UnavailableError("the node ended the work without a result");
-    return status;
-  }
-
-  const std::unique_ptr<wire::Admin::Stub> stub_;
+  const std::shared_ptr<grpc::Channel> channel_;
   bus::Authenticator& auth_;
   const absl::Duration timeout_;
 };
 
 }  // namespace
+
+absl::Status AdminClient::Change(const Message& request, const OnProgress& on_progress) {
+  bool finished = false;
+  absl::Status status = Stream<wire::Progress>(request, [&](const wire::Progress& progress) {
+    finished = finished || progress.finished();
+    on_progress(progress);
+    return true;
+  });
+  if (!status.ok() || finished) return status;
+  return absl::UnavailableError("the node ended the work without a result");
+}
 
 absl::StatusOr<std::unique_ptr<AdminClient>> MakeAdminClient(const std::string& bus_address,
                                                              bus::Authenticator* auth,
@@ -188,7 +137,7 @@ absl::StatusOr<std::unique_ptr<AdminClient>> MakeAdminClient(const std::string& 
   arguments.SetInt(GRPC_ARG_ENABLE_HTTP_PROXY, 0);
   arguments.SetInt(GRPC_ARG_USE_LOCAL_SUBCHANNEL_POOL, 1);
   auto channel = grpc::CreateCustomChannel(bus_address, *credentials, arguments);
-  return std::make_unique<AdminClientImpl>(channel, auth, timeout);
+  return std::make_unique<AdminClientImpl>(std::move(channel), auth, timeout);
 }
 
 }  // namespace slotmesh::admin

@@ -1,6 +1,8 @@
 // The Admin service's client: one connection to one member's bus.
 //
-// Blocking. Neither gRPC nor the generated stubs show here. Thread-compatible.
+// The type of the request selects the RPC of admin.proto, so a new RPC needs no code here. A CHECK
+// fails if no RPC takes that request, or if the caller expects another reply than the RPC returns.
+// Calls block. Thread-compatible.
 #ifndef SLOTMESH_ADMIN_CLI_CLIENT_H_
 #define SLOTMESH_ADMIN_CLI_CLIENT_H_
 
@@ -8,6 +10,7 @@
 #include <memory>
 #include <string>
 
+#include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
@@ -18,37 +21,40 @@ namespace slotmesh::admin {
 
 class AdminClient {
  public:
+  using Message = google::protobuf::Message;
   using OnProgress = std::function<void(const wire::Progress&)>;
 
   virtual ~AdminClient() = default;
 
-  virtual absl::StatusOr<wire::ClusterStatus> Status() = 0;
-  virtual absl::StatusOr<wire::CheckReply> Check() = 0;
-  virtual absl::Status AcceptEmpty() = 0;
-  virtual absl::Status RecoverQuorum() = 0;
-  virtual absl::Status Restart() = 0;
-  virtual absl::StatusOr<wire::LibrariesReply> Libraries() = 0;
-  virtual absl::StatusOr<wire::ModulesReply> Modules() = 0;
-  virtual absl::StatusOr<wire::LoadLibraryReply> LoadLibrary(
-      const wire::LoadLibraryRequest& request) = 0;
-  virtual absl::Status DeleteLibrary(const wire::DeleteLibraryRequest& request) = 0;
-  // Until `on_status` gives false.
-  virtual absl::Status Watch(const wire::WatchRequest& request,
-                             const std::function<bool(const wire::ClusterStatus&)>& on_status) = 0;
-  virtual absl::Status Form(const wire::FormRequest& request, const OnProgress& on_progress) = 0;
-  virtual absl::Status AddNode(const wire::AddNodeRequest& request,
-                               const OnProgress& on_progress) = 0;
-  virtual absl::Status RemoveNode(const wire::RemoveNodeRequest& request,
-                                  const OnProgress& on_progress) = 0;
-  virtual absl::Status Drain(const wire::DrainRequest& request, const OnProgress& on_progress) = 0;
-  virtual absl::Status Failover(const wire::FailoverRequest& request,
-                                const OnProgress& on_progress) = 0;
-  virtual absl::Status Reshard(const wire::ReshardRequest& request,
-                               const OnProgress& on_progress) = 0;
-  virtual absl::Status Rebalance(const wire::RebalanceRequest& request,
-                                 const OnProgress& on_progress) = 0;
-  virtual absl::Status Logs(const wire::LogsRequest& request,
-                            const std::function<void(const wire::LogLine&)>& on_line) = 0;
+  // Calls an RPC that has a single reply.
+  template <typename Reply>
+  absl::StatusOr<Reply> Call(const Message& request) {
+    Reply reply;
+    if (absl::Status status = CallInto(request, &reply); !status.ok()) return status;
+    return reply;
+  }
+
+  // Calls an RPC that streams replies. Cancels it and returns OK when `on_reply` returns false.
+  template <typename Reply>
+  absl::Status Stream(const Message& request, absl::FunctionRef<bool(const Reply&)> on_reply) {
+    Reply reply;
+    return StreamInto(request, &reply, [&] { return on_reply(reply); });
+  }
+
+  // Calls an RPC that changes the cluster and streams its progress. UNAVAILABLE if the stream ends
+  // without a result.
+  absl::Status Change(const Message& request, const OnProgress& on_progress);
+
+  // What this member knows about the cluster.
+  absl::StatusOr<wire::ClusterStatus> Status() {
+    return Call<wire::ClusterStatus>(wire::StatusRequest());
+  }
+
+ private:
+  virtual absl::Status CallInto(const Message& request, Message* reply) = 0;
+  // Reads each reply into *reply, then calls `on_reply`.
+  virtual absl::Status StreamInto(const Message& request, Message* reply,
+                                  absl::FunctionRef<bool()> on_reply) = 0;
 };
 
 // Does not connect yet. `timeout` bounds single answers, not streams. INVALID_ARGUMENT for

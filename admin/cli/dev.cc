@@ -131,7 +131,8 @@ absl::Status GoOnEmpty(const std::vector<DevNode>& nodes, const CliEnvironment& 
   for (const DevNode& node : nodes) {
     auto session = Connect({.node = absl::StrCat(kHost, ":", node.port)}, environment);
     if (!session.ok()) return session.status();
-    const absl::Status accepted = session->client->AcceptEmpty();
+    const absl::Status accepted =
+        session->client->Call<wire::AcceptEmptyReply>(wire::AcceptEmptyRequest()).status();
     if (!accepted.ok()) return accepted;
   }
   return absl::OkStatus();
@@ -158,7 +159,7 @@ absl::Status FormIfNeeded(const std::vector<DevNode>& nodes, int replicas, bool 
     if (!address.ok()) return address.status();
     *request.add_others() = *std::move(address);
   }
-  return session->client->Form(request, [](const wire::Progress&) {});
+  return session->client->Change(request, [](const wire::Progress&) {});
 }
 
 void PrintNextSteps(const std::vector<DevNode>& nodes, const fs::path& directory,

@@ -1,6 +1,7 @@
 // slotmesh functions: the cluster's function libraries.
 #include <fstream>
 #include <iterator>
+#include <memory>
 #include <set>
 #include <utility>
 
@@ -12,6 +13,8 @@
 
 namespace slotmesh::admin {
 namespace {
+
+using MemberLibraries = Members::Answer<wire::LibrariesReply>;
 
 // A library's text is at most 1 MiB; a file beyond this is not read to its end.
 constexpr size_t kFileBytesMax = size_t{2} << 20;
@@ -35,7 +38,7 @@ const wire::Library* Find(const wire::LibrariesReply& reply, const std::string& 
   return nullptr;
 }
 
-// What `reply` has that `cluster`, the newest that anybody knows, does not say so.
+// Appends to `drift` each library in which `reply` differs from `cluster`, the newest known state.
 void Compare(const wire::LibrariesReply& cluster, const wire::LibrariesReply& reply,
              const std::string& node, std::vector<LibraryDrift>* drift) {
   std::set<std::string> names;
@@ -59,9 +62,9 @@ void Compare(const wire::LibrariesReply& cluster, const wire::LibrariesReply& re
   }
 }
 
-LibraryDiff DiffOf(const std::vector<Members::MemberLibraries>& members) {
+LibraryDiff DiffOf(const std::vector<MemberLibraries>& members) {
   const wire::LibrariesReply* cluster = nullptr;
-  for (const Members::MemberLibraries& member : members) {
+  for (const MemberLibraries& member : members) {
     if (!member.reply.ok() || !member.reply->clustered()) continue;
     if (cluster == nullptr || member.reply->version() > cluster->version()) {
       cluster = &*member.reply;
@@ -75,7 +78,7 @@ LibraryDiff DiffOf(const std::vector<Members::MemberLibraries>& members) {
   if (cluster != nullptr) decided.set_version(cluster->version());
   diff.version = decided.version();
   diff.libraries = static_cast<size_t>(decided.libraries_size());
-  for (const Members::MemberLibraries& member : members) {
+  for (const MemberLibraries& member : members) {
     const std::string node =
         ToText({member.node->host(), static_cast<uint16_t>(member.node->port())});
     const size_t before = diff.drift.size();
@@ -90,52 +93,105 @@ LibraryDiff DiffOf(const std::vector<Members::MemberLibraries>& members) {
   return diff;
 }
 
+struct LoadLibraryArguments {
+  std::string file;
+  bool replace = false;
+};
+
+int LoadLibrary(const Invocation& cli, const LoadLibraryArguments& args) {
+  wire::LoadLibraryRequest request;
+  auto text = ReadText(args.file);
+  if (!text.ok()) return cli.Fail(text.status());
+  request.set_text(*std::move(text));
+  request.set_replace(args.replace);
+  const auto session = cli.Connect();
+  if (!session.ok()) return cli.Fail(session.status());
+  const auto reply = session->client->Call<wire::LoadLibraryReply>(request);
+  if (!reply.ok()) return cli.Fail(reply.status());
+  cli.environment.out(cli.json
+                          ? absl::StrCat("{\"loaded\": \"", reply->name(), "\"}\n")
+                          : absl::StrCat("Library '", reply->name(), "' is the cluster's now.\n"));
+  return kExitOk;
+}
+
+Subcommand LoadLibraryCommand() {
+  const auto args = std::make_shared<LoadLibraryArguments>();
+  return {
+      .name = "load",
+      .summary = "Make a file a library on every node",
+      .options = {{.name = "file",
+                   .value = &args->file,
+                   .help = "\"#!lua name=...\" and what follows",
+                   .required = true},
+                  {.name = "--replace",
+                   .value = &args->replace,
+                   .help = "In place of the library of the same name"}},
+      .action = WithArguments(&LoadLibrary, args),
+  };
+}
+
+int ListLibraries(const Invocation& cli) {
+  const auto session = cli.Connect();
+  if (!session.ok()) return cli.Fail(session.status());
+  const auto reply = session->client->Call<wire::LibrariesReply>(wire::LibrariesRequest());
+  if (!reply.ok()) return cli.Fail(reply.status());
+  cli.environment.out(cli.json ? LibrariesJson(*reply) : LibrariesText(*reply));
+  return kExitOk;
+}
+
+struct DeleteLibraryArguments {
+  std::string name;
+};
+
+int DeleteLibrary(const Invocation& cli, const DeleteLibraryArguments& args) {
+  const auto session = cli.Connect();
+  if (!session.ok()) return cli.Fail(session.status());
+  wire::DeleteLibraryRequest request;
+  request.set_name(args.name);
+  const absl::Status deleted = session->client->Call<wire::DeleteLibraryReply>(request).status();
+  if (!deleted.ok()) return cli.Fail(deleted);
+  cli.environment.out(cli.json ? absl::StrCat("{\"deleted\": \"", args.name, "\"}\n")
+                               : absl::StrCat("Library '", args.name, "' is gone.\n"));
+  return kExitOk;
+}
+
+Subcommand DeleteLibraryCommand() {
+  const auto args = std::make_shared<DeleteLibraryArguments>();
+  return {
+      .name = "delete",
+      .summary = "Remove a library everywhere",
+      .options = {{.name = "name", .value = &args->name, .help = "Its name", .required = true}},
+      .action = WithArguments(&DeleteLibrary, args),
+  };
+}
+
+// Returns kExitFailed if a member does not answer, or has other libraries than the cluster.
+int DiffLibraries(const Invocation& cli) {
+  const auto session = cli.Connect();
+  if (!session.ok()) return cli.Fail(session.status());
+  const auto status = session->client->Status();
+  if (!status.ok()) return cli.Fail(status.status());
+  const LibraryDiff diff = DiffOf(
+      Members(*session->auth).AskAll<wire::LibrariesReply>(*status, wire::LibrariesRequest()));
+  cli.environment.out(cli.json ? DiffJson(diff) : DiffText(diff));
+  return diff.drift.empty() ? kExitOk : kExitFailed;
+}
+
 }  // namespace
 
-int Commands::LoadLibrary(const std::string& file, bool replace) {
-  wire::LoadLibraryRequest request;
-  auto text = ReadText(file);
-  if (!text.ok()) return Fail(text.status());
-  request.set_text(*std::move(text));
-  request.set_replace(replace);
-  const auto session = Connect(connect_, environment_);
-  if (!session.ok()) return Fail(session.status());
-  const auto reply = session->client->LoadLibrary(request);
-  if (!reply.ok()) return Fail(reply.status());
-  environment_.out(json_ ? absl::StrCat("{\"loaded\": \"", reply->name(), "\"}\n")
-                         : absl::StrCat("Library '", reply->name(), "' is the cluster's now.\n"));
-  return kExitOk;
-}
-
-int Commands::ListLibraries() {
-  const auto session = Connect(connect_, environment_);
-  if (!session.ok()) return Fail(session.status());
-  const auto reply = session->client->Libraries();
-  if (!reply.ok()) return Fail(reply.status());
-  environment_.out(json_ ? LibrariesJson(*reply) : LibrariesText(*reply));
-  return kExitOk;
-}
-
-int Commands::DeleteLibrary(const std::string& name) {
-  const auto session = Connect(connect_, environment_);
-  if (!session.ok()) return Fail(session.status());
-  wire::DeleteLibraryRequest request;
-  request.set_name(name);
-  const absl::Status deleted = session->client->DeleteLibrary(request);
-  if (!deleted.ok()) return Fail(deleted);
-  environment_.out(json_ ? absl::StrCat("{\"deleted\": \"", name, "\"}\n")
-                         : absl::StrCat("Library '", name, "' is gone.\n"));
-  return kExitOk;
-}
-
-int Commands::DiffLibraries() {
-  const auto session = Connect(connect_, environment_);
-  if (!session.ok()) return Fail(session.status());
-  const auto status = session->client->Status();
-  if (!status.ok()) return Fail(status.status());
-  const LibraryDiff diff = DiffOf(Members(*session->auth).AskLibraries(*status));
-  environment_.out(json_ ? DiffJson(diff) : DiffText(diff));
-  return diff.drift.empty() ? kExitOk : kExitFailed;
+std::vector<Subcommand> FunctionsCommands() {
+  return {{
+      .name = "functions",
+      .summary = "The cluster's function libraries (FUNCTION, FCALL)",
+      .subcommands = {LoadLibraryCommand(),
+                      {.name = "list",
+                       .summary = "All libraries, with what --node has of them",
+                       .action = &ListLibraries},
+                      DeleteLibraryCommand(),
+                      {.name = "diff",
+                       .summary = "Where nodes have other libraries than the cluster (exit code 1)",
+                       .action = &DiffLibraries}},
+  }};
 }
 
 }  // namespace slotmesh::admin

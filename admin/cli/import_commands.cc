@@ -1,4 +1,5 @@
 // slotmesh import.
+#include <memory>
 #include <string>
 
 #include "absl/strings/str_cat.h"
@@ -20,7 +21,7 @@ std::string LineOf(const ImportProgress& progress) {
                          progress.copied, progress.changed, progress.behind);
 }
 
-// One line that is rewritten on a terminal, and a line now and then elsewhere.
+// Shows progress. Rewrites one line on a terminal, and prints a line every kLineInterval elsewhere.
 class ImportLine {
  public:
   explicit ImportLine(const CliEnvironment& environment) : environment_(environment) {}
@@ -46,46 +47,84 @@ class ImportLine {
   bool copied_ = false;
 };
 
-}  // namespace
+struct ImportArguments {
+  std::string source;
+  ClientLogin login;  // For the source, which may differ from the cluster's.
+  bool tls = false;
+  std::string tls_ca_file;  // Empty: the cluster's.
+  bool replace = false;
+  bool once = false;
+};
 
-int Commands::Import(const ImportOptions& options) {
-  const auto source = ParseHostPort(options.source);
-  if (!source.ok()) return Fail(source.status());
-  const auto member = ParseHostPort(connect_.node);
-  if (!member.ok()) return Fail(member.status());
-  const auto open_member = ClientPorts(connect_);
-  if (!open_member.ok()) return Fail(open_member.status());
-  ConnectOptions of_source = connect_;
-  of_source.login = options.login;
-  of_source.tls = options.tls;
-  if (!options.tls_ca_file.empty()) of_source.tls_ca_file = options.tls_ca_file;
+int RunImport(const Invocation& cli, const ImportArguments& args) {
+  const auto source = ParseHostPort(args.source);
+  if (!source.ok()) return cli.Fail(source.status());
+  const auto member = ParseHostPort(cli.connect.node);
+  if (!member.ok()) return cli.Fail(member.status());
+  const auto open_member = ClientPorts(cli.connect);
+  if (!open_member.ok()) return cli.Fail(open_member.status());
+  ConnectOptions of_source = cli.connect;
+  of_source.login = args.login;
+  of_source.tls = args.tls;
+  if (!args.tls_ca_file.empty()) of_source.tls_ca_file = args.tls_ca_file;
   if (of_source.login.password.empty()) {
-    of_source.login.password = environment_.getenv("SLOTMESH_SOURCE_PASSWORD").value_or("");
+    of_source.login.password = cli.environment.getenv("SLOTMESH_SOURCE_PASSWORD").value_or("");
   }
   const auto open_source = ClientPorts(of_source);
-  if (!open_source.ok()) return Fail(open_source.status());
+  if (!open_source.ok()) return cli.Fail(open_source.status());
 
-  ImportLine line(environment_);
+  ImportLine line(cli.environment);
   ImportProgress last;
   bool ends = false;
   const absl::Status done =
-      admin::Import({*source,
-                     *open_source,
-                     {*member, *open_member, environment_.now, environment_.sleep},
-                     options.replace},
-                    [&](const ImportProgress& progress) {
-                      last = progress;
-                      if (!json_) line.Show(progress);
-                      const bool interrupted = environment_.interrupted();
-                      ends = ends || interrupted || (options.once && progress.copying == 0);
-                      return !ends;
-                    });
-  if (!json_) line.Close();
-  if (!done.ok()) return Fail(done);
-  environment_.out(
-      json_ ? absl::StrFormat("{\"copied\": %d, \"changed\": %d}\n", last.copied, last.changed)
-            : "The cluster has what the source had when it was last written to.\n");
+      Import({*source,
+              *open_source,
+              {*member, *open_member, cli.environment.now, cli.environment.sleep},
+              args.replace},
+             [&](const ImportProgress& progress) {
+               last = progress;
+               if (!cli.json) line.Show(progress);
+               const bool interrupted = cli.environment.interrupted();
+               ends = ends || interrupted || (args.once && progress.copying == 0);
+               return !ends;
+             });
+  if (!cli.json) line.Close();
+  if (!done.ok()) return cli.Fail(done);
+  cli.environment.out(
+      cli.json ? absl::StrFormat("{\"copied\": %d, \"changed\": %d}\n", last.copied, last.changed)
+               : "The cluster has what the source had when it was last written to.\n");
   return kExitOk;
 }
+
+Subcommand ImportCommand() {
+  const auto args = std::make_shared<ImportArguments>();
+  return {
+      .name = "import",
+      .summary = "Copy the data of a running Redis or Valkey, and go on with what changes",
+      .options = {{.name = "source",
+                   .value = &args->source,
+                   .help = "HOST:PORT of the server, or of any in its cluster",
+                   .required = true},
+                  {.name = "--once",
+                   .value = &args->once,
+                   .help = "End when all is copied, instead of following until Ctrl-C"},
+                  {.name = "--replace",
+                   .value = &args->replace,
+                   .help = "Also into a cluster that has keys"},
+                  {.name = "--source-user", .value = &args->login.user, .help = "User there"},
+                  {.name = "--source-password",
+                   .value = &args->login.password,
+                   .help = "Password there (or SLOTMESH_SOURCE_PASSWORD)"},
+                  {.name = "--source-tls", .value = &args->tls, .help = "The source speaks TLS"},
+                  {.name = "--source-tls-ca",
+                   .value = &args->tls_ca_file,
+                   .help = "Certificate of its authority, if it is not the cluster's (PEM)"}},
+      .action = WithArguments(&RunImport, args),
+  };
+}
+
+}  // namespace
+
+std::vector<Subcommand> ImportCommands() { return {ImportCommand()}; }
 
 }  // namespace slotmesh::admin

@@ -15,6 +15,7 @@
 
 #include "absl/time/clock.h"
 #include "admin/cli/cli.h"
+#include "admin/cli/commands.h"
 #include "node/persist/check_tools.h"
 #include "slots/check.h"
 

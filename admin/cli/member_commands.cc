@@ -1,7 +1,8 @@
-// slotmesh add-node, drain, remove-node, replace-node, failover, rolling-restart.
+// slotmesh drain, remove-node, replace-node, failover, rolling-restart.
 #include <sys/wait.h>
 
 #include <cstdlib>
+#include <memory>
 #include <string>
 #include <utility>
 #include <vector>
@@ -11,7 +12,6 @@
 #include "admin/cli/choose.h"
 #include "admin/cli/commands.h"
 #include "admin/cli/members.h"
-#include "admin/cli/newcomer.h"
 #include "admin/cli/render.h"
 #include "admin/cli/rolling_restart.h"
 
@@ -38,7 +38,7 @@ absl::Status Ask(Members& members, const wire::Node& node, wire::ClusterStatus* 
   });
 }
 
-// The cluster as any member of `known` but one tells of it.
+// Returns the status from the first member of `known` that answers, skipping the id `without`.
 absl::StatusOr<wire::ClusterStatus> LookFromElsewhere(Members& members,
                                                       const wire::ClusterStatus& known,
                                                       const std::string& without) {
@@ -52,110 +52,85 @@ absl::StatusOr<wire::ClusterStatus> LookFromElsewhere(Members& members,
   return last;
 }
 
-// The new node is empty, or a member already.
-absl::Status Prepare(const std::string& node, const ConnectOptions& connect,
-                     const wire::ClusterStatus& cluster, bool accept_data_loss) {
-  const auto address = ParseHostPort(node);
-  if (!address.ok()) return address.status();
-  const auto open = ClientPorts(connect);
-  if (!open.ok()) return open.status();
-  std::vector<std::string> members;
-  for (const wire::Node& member : cluster.nodes()) members.push_back(member.id());
-  return CheckJoiner(*address, *open, members, accept_data_loss);
-}
+struct MemberArguments {
+  std::string member;
+};
 
-}  // namespace
-
-int Commands::AddNode(const std::string& node, const std::string& replica_of,
-                      bool accept_data_loss) {
-  const auto session = Connect(connect_, environment_);
-  if (!session.ok()) return Fail(session.status());
-  const auto before = session->client->Status();
-  if (!before.ok()) return Fail(before.status());
-  if (auto ready = Prepare(node, connect_, *before, accept_data_loss); !ready.ok()) {
-    return Fail(ready);
-  }
-  wire::AddNodeRequest request;
-  auto address = LocateForJoin(node, connect_);
-  if (!address.ok()) return Fail(address.status());
-  *request.mutable_node() = *std::move(address);
-  request.set_replica_of(replica_of);
-  return Run([&](const AdminClient::OnProgress& on_progress) {
-    return session->client->AddNode(request, on_progress);
-  });
-}
-
-int Commands::Drain(const std::string& node) {
-  const auto session = Connect(connect_, environment_);
-  if (!session.ok()) return Fail(session.status());
+int Drain(const Invocation& cli, const MemberArguments& args) {
+  const auto session = cli.Connect();
+  if (!session.ok()) return cli.Fail(session.status());
   wire::DrainRequest request;
-  request.set_node(node);
-  return Run([&](const AdminClient::OnProgress& on_progress) {
-    return session->client->Drain(request, on_progress);
+  request.set_node(args.member);
+  return cli.ShowProgress([&](const AdminClient::OnProgress& on_progress) {
+    return session->client->Change(request, on_progress);
   });
 }
 
-int Commands::RemoveNode(const std::string& node) {
-  const auto session = Connect(connect_, environment_);
-  if (!session.ok()) return Fail(session.status());
+Subcommand DrainCommand() {
+  const auto args = std::make_shared<MemberArguments>();
+  return {
+      .name = "drain",
+      .summary = "Move a node's slots to the other shards",
+      .options = {{.name = "member", .value = &args->member, .help = "The node", .required = true}},
+      .action = WithArguments(&Drain, args),
+  };
+}
+
+int RemoveNode(const Invocation& cli, const MemberArguments& args) {
+  const auto session = cli.Connect();
+  if (!session.ok()) return cli.Fail(session.status());
   wire::RemoveNodeRequest request;
-  request.set_node(node);
-  return Run([&](const AdminClient::OnProgress& on_progress) {
-    return session->client->RemoveNode(request, on_progress);
+  request.set_node(args.member);
+  return cli.ShowProgress([&](const AdminClient::OnProgress& on_progress) {
+    return session->client->Change(request, on_progress);
   });
 }
 
-int Commands::Failover(const std::string& name, bool force, bool accept_data_loss) {
-  const auto session = Connect(connect_, environment_);
-  if (!session.ok()) return Fail(session.status());
-  const auto status = session->client->Status();
-  if (!status.ok()) return Fail(status.status());
-  const auto named = FindMember(*status, name);
-  if (!named.ok()) return Fail(named.status());
-  const wire::Node* next = *named;
-  if (next->role() == "primary") next = BestReplica(*status, next->shard());
-  if (next == nullptr || next->role() != "replica") {
-    return Fail(absl::FailedPreconditionError(
-        absl::StrCat(NodeName(*status, (*named)->id()), " has no replica that could take over")));
-  }
-  Members members(*session->auth);
-  wire::FailoverRequest request;
-  request.set_force(force);
-  request.set_accept_data_loss(accept_data_loss);
-  return Run([&](const AdminClient::OnProgress& on_progress) {
-    return members.With(*next,
-                        [&](AdminClient& client) { return client.Failover(request, on_progress); });
-  });
+Subcommand RemoveNodeCommand() {
+  const auto args = std::make_shared<MemberArguments>();
+  return {
+      .name = "remove-node",
+      .summary = "Take a member out of the cluster, its slots moved to the others first",
+      .options =
+          {{.name = "member", .value = &args->member, .help = "The member", .required = true}},
+      .action = WithArguments(&RemoveNode, args),
+  };
 }
 
-// The new node copies the old one's shard, takes over if the old one is its primary, and is then
-// asked to take the old one out.
-int Commands::ReplaceNode(const std::string& old_name, const std::string& new_address,
-                          bool accept_data_loss) {
-  const auto session = Connect(connect_, environment_);
-  if (!session.ok()) return Fail(session.status());
+struct ReplaceNodeArguments {
+  std::string member;
+  std::string new_address;
+  bool accept_data_loss = false;
+};
+
+// The new node joins the old node's shard as a replica, and takes over if the old node is the
+// primary. The new node then removes the old one from the cluster.
+int ReplaceNode(const Invocation& cli, const ReplaceNodeArguments& args) {
+  const auto session = cli.Connect();
+  if (!session.ok()) return cli.Fail(session.status());
   const auto before = session->client->Status();
-  if (!before.ok()) return Fail(before.status());
-  const auto found = FindMember(*before, old_name);
-  if (!found.ok()) return Fail(found.status());
+  if (!before.ok()) return cli.Fail(before.status());
+  const auto found = FindMember(*before, args.member);
+  if (!found.ok()) return cli.Fail(found.status());
   const wire::Node& old = **found;
   if (old.role() == "primary" && old.slot_count() > 0 && old.health() == "failed") {
-    return Fail(absl::FailedPreconditionError(
+    return cli.Fail(absl::FailedPreconditionError(
         absl::StrCat(NodeName(*before, old.id()),
                      " is down: a replica has to take over first (slotmesh failover --force)")));
   }
-  if (auto ready = Prepare(new_address, connect_, *before, accept_data_loss); !ready.ok()) {
-    return Fail(ready);
+  if (auto ready = PrepareJoiner(args.new_address, cli.connect, *before, args.accept_data_loss);
+      !ready.ok()) {
+    return cli.Fail(ready);
   }
-  auto address = LocateForJoin(new_address, connect_);
-  if (!address.ok()) return Fail(address.status());
+  auto address = LocateForJoin(args.new_address, cli.connect);
+  if (!address.ok()) return cli.Fail(address.status());
   Members members(*session->auth);
   const auto work = [&](const AdminClient::OnProgress& on_progress) -> absl::Status {
     wire::AddNodeRequest add;
     *add.mutable_node() = *address;
     const wire::Node* const primary = PrimaryOf(*before, old.shard());
     if (primary != nullptr) add.set_replica_of(primary->id());
-    if (auto done = session->client->AddNode(add, on_progress); !done.ok()) return done;
+    if (auto done = session->client->Change(add, on_progress); !done.ok()) return done;
     const auto now = session->client->Status();
     if (!now.ok()) return now.status();
     const auto joined = FindMember(*now, absl::StrCat(address->host(), ":", address->port()));
@@ -163,57 +138,166 @@ int Commands::ReplaceNode(const std::string& old_name, const std::string& new_ad
     const wire::Node* const leaving = FindById(*now, old.id());
     if (leaving != nullptr && leaving->role() == "primary" && primary != nullptr) {
       auto done = members.With(**joined, [&](AdminClient& client) {
-        return client.Failover(wire::FailoverRequest(), on_progress);
+        return client.Change(wire::FailoverRequest(), on_progress);
       });
       if (!done.ok()) return done;
     }
     wire::RemoveNodeRequest remove;
     remove.set_node(old.id());
-    return members.With(
-        **joined, [&](AdminClient& client) { return client.RemoveNode(remove, on_progress); });
+    return members.With(**joined,
+                        [&](AdminClient& client) { return client.Change(remove, on_progress); });
   };
-  return Run(work);
+  return cli.ShowProgress(work);
 }
 
-int Commands::RollingRestart(const RestartOptions& options) {
-  const auto session = Connect(connect_, environment_);
-  if (!session.ok()) return Fail(session.status());
-  auto known = session->client->Status();
-  if (!known.ok()) return Fail(known.status());
+Subcommand ReplaceNodeCommand() {
+  const auto args = std::make_shared<ReplaceNodeArguments>();
+  return {
+      .name = "replace-node",
+      .summary = "Put a fresh node in a member's place, with its data and its slots",
+      .options = {{.name = "member",
+                   .value = &args->member,
+                   .help = "The member that goes",
+                   .required = true},
+                  {.name = "new",
+                   .value = &args->new_address,
+                   .help = "HOST:PORT of the new node",
+                   .required = true},
+                  {.name = "--accept-data-loss",
+                   .value = &args->accept_data_loss,
+                   .help = "Remove the keys that the new node holds"}},
+      .action = WithArguments(&ReplaceNode, args),
+  };
+}
+
+struct FailoverArguments {
+  std::string member;  // A replica, or a primary whose best replica takes over.
+  bool force = false;
+  bool accept_data_loss = false;
+};
+
+int Failover(const Invocation& cli, const FailoverArguments& args) {
+  const auto session = cli.Connect();
+  if (!session.ok()) return cli.Fail(session.status());
+  const auto status = session->client->Status();
+  if (!status.ok()) return cli.Fail(status.status());
+  const auto named = FindMember(*status, args.member);
+  if (!named.ok()) return cli.Fail(named.status());
+  const wire::Node* next = *named;
+  if (next->role() == "primary") next = BestReplica(*status, next->shard());
+  if (next == nullptr || next->role() != "replica") {
+    return cli.Fail(absl::FailedPreconditionError(
+        absl::StrCat(NodeName(*status, (*named)->id()), " has no replica that could take over")));
+  }
   Members members(*session->auth);
-  RestartWorld world;
-  world.look = [&](const std::string& without) {
+  wire::FailoverRequest request;
+  request.set_force(args.force);
+  request.set_accept_data_loss(args.accept_data_loss);
+  return cli.ShowProgress([&](const AdminClient::OnProgress& on_progress) {
+    return members.With(*next,
+                        [&](AdminClient& client) { return client.Change(request, on_progress); });
+  });
+}
+
+Subcommand FailoverCommand() {
+  const auto args = std::make_shared<FailoverArguments>();
+  return {
+      .name = "failover",
+      .summary = "Make a replica its shard's primary, without losing a write",
+      .options = {{.name = "member",
+                   .value = &args->member,
+                   .help = "The replica, or the primary that makes way",
+                   .required = true},
+                  {.name = "--force",
+                   .value = &args->force,
+                   .help = "Do not ask the primary; what it wrote last may be lost"},
+                  {.name = "--accept-data-loss",
+                   .value = &args->accept_data_loss,
+                   .help = "Also where writes that were acknowledged as synced are lost",
+                   .needs = "--force"}},
+      .action = WithArguments(&Failover, args),
+  };
+}
+
+struct RollingRestartArguments {
+  std::string command;  // Empty: each node restarts itself.
+  bool allow_gaps = false;
+  double seconds_per_node = 600;
+};
+
+int RollingRestart(const Invocation& cli, const RollingRestartArguments& args) {
+  const auto session = cli.Connect();
+  if (!session.ok()) return cli.Fail(session.status());
+  auto known = session->client->Status();
+  if (!known.ok()) return cli.Fail(known.status());
+  Members members(*session->auth);
+  RestartEnvironment environment;
+  environment.look = [&](const std::string& without) {
     auto status = LookFromElsewhere(members, *known, without);
     if (status.ok()) known = status;
     return status;
   };
-  world.serves = [&](const wire::Node& node) {
+  environment.serves = [&](const wire::Node& node) {
     wire::ClusterStatus status;
     return Ask(members, node, &status).ok() && status.state() == "ok";
   };
-  world.fail_over = [&](const wire::Node& node) {
+  environment.fail_over = [&](const wire::Node& node) {
     return members.With(node, [](AdminClient& client) {
-      return client.Failover(wire::FailoverRequest(), [](const wire::Progress&) {});
+      return client.Change(wire::FailoverRequest(), [](const wire::Progress&) {});
     });
   };
-  world.restart = [&](const wire::Node& node) {
-    if (!options.command.empty()) return RunCommand(options.command, node);
-    return members.With(node, [](AdminClient& client) { return client.Restart(); });
+  environment.restart = [&](const wire::Node& node) {
+    if (!args.command.empty()) return RunCommand(args.command, node);
+    return members.With(node, [](AdminClient& client) {
+      return client.Call<wire::RestartReply>(wire::RestartRequest()).status();
+    });
   };
-  world.now = environment_.now;
-  world.sleep = environment_.sleep;
-  world.report = [&](const std::string& line) {
-    (json_ ? environment_.err : environment_.out)(line + "\n");
+  environment.now = cli.environment.now;
+  environment.sleep = cli.environment.sleep;
+  environment.report = [&](const std::string& line) {
+    (cli.json ? cli.environment.err : cli.environment.out)(line + "\n");
   };
-  const absl::Time start = environment_.now();
-  const auto restarted =
-      RestartAll(world, {.allow_gaps = options.allow_gaps,
-                         .timeout_per_node = absl::Seconds(options.seconds_per_node)});
-  if (!restarted.ok()) return Fail(restarted.status());
-  const double seconds = absl::ToDoubleSeconds(environment_.now() - start);
-  environment_.out(json_ ? RestartedJson(*restarted, seconds)
-                         : absl::StrCat("All ", restarted->size(), " nodes were restarted.\n"));
+  const absl::Time start = cli.environment.now();
+  const auto restarted = RestartAll(
+      environment,
+      {.allow_gaps = args.allow_gaps, .timeout_per_node = absl::Seconds(args.seconds_per_node)});
+  if (!restarted.ok()) return cli.Fail(restarted.status());
+  const double seconds = absl::ToDoubleSeconds(cli.environment.now() - start);
+  cli.environment.out(cli.json
+                          ? RestartedJson(*restarted, seconds)
+                          : absl::StrCat("All ", restarted->size(), " nodes were restarted.\n"));
   return kExitOk;
+}
+
+Subcommand RollingRestartCommand() {
+  const auto args = std::make_shared<RollingRestartArguments>();
+  return {
+      .name = "rolling-restart",
+      .summary = "Restart all nodes, one by one, while clients go on",
+      .options =
+          {{.name = "--command",
+            .value = &args->command,
+            .help =
+                "Shell command that restarts {host}:{port} ({id}); else the node does it itself"},
+           {.name = "--allow-gaps",
+            .value = &args->allow_gaps,
+            .help = "Also primaries without a replica, whose slots nobody serves meanwhile"},
+           {.name = "--node-timeout",
+            .value = &args->seconds_per_node,
+            .help = "Seconds that each node has to come back",
+            .range = Option::Range{1, 1e6},
+            .shows_default = true}},
+      .action = WithArguments(&RollingRestart, args),
+  };
+}
+
+}  // namespace
+
+std::vector<Subcommand> MemberCommands() {
+  return {
+      DrainCommand(),    RemoveNodeCommand(),     ReplaceNodeCommand(),
+      FailoverCommand(), RollingRestartCommand(),
+  };
 }
 
 }  // namespace slotmesh::admin

@@ -41,38 +41,6 @@ absl::Status Members::With(const wire::Node& node,
   return absl::UnavailableError(ToText(address) + " cannot be reached");
 }
 
-template <typename Reply>
-std::vector<Members::Answer<Reply>> Members::AskAll(
-    const wire::ClusterStatus& status, absl::StatusOr<Reply> (AdminClient::*question)(),
-    bool online_only) {
-  std::vector<Answer<Reply>> members;
-  for (const wire::Node& node : status.nodes()) {
-    const bool asked = !online_only || node.health() == "online";
-    if (asked && node.bus_port() != 0) members.push_back({.node = &node});
-  }
-  std::vector<std::thread> askers;
-  for (Answer<Reply>& member : members) {
-    AdminClient* const client = ClientOf(*member.node);
-    if (client == nullptr) continue;
-    askers.emplace_back([&member, client, question] { member.reply = (client->*question)(); });
-  }
-  for (std::thread& asker : askers) asker.join();
-  return members;
-}
-
-std::vector<Members::MemberLibraries> Members::AskLibraries(const wire::ClusterStatus& status) {
-  return AskAll(status, &AdminClient::Libraries);
-}
-
-std::vector<Members::Answer<wire::ClusterStatus>> Members::AskStatus(
-    const wire::ClusterStatus& status) {
-  return AskAll(status, &AdminClient::Status, /*online_only=*/false);
-}
-
-std::vector<Members::MemberModules> Members::AskModules(const wire::ClusterStatus& status) {
-  return AskAll(status, &AdminClient::Modules);
-}
-
 void Members::Complete(wire::ClusterStatus* status) {
   std::vector<std::thread> askers;
   for (wire::Node& node : *status->mutable_nodes()) {

@@ -8,6 +8,7 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include "absl/functional/function_ref.h"
@@ -26,23 +27,36 @@ class Members {
   // at the same time.
   void Complete(wire::ClusterStatus* status);
 
-  // What each online member has of the function libraries, in the order of `status`; an error for
-  // one that does not answer. Members that are not online are left out.
   template <typename Reply>
   struct Answer {
-    const wire::Node* node = nullptr;  // Of `status`.
+    const wire::Node* node = nullptr;  // Points into the `status` that AskAll() received.
     absl::StatusOr<Reply> reply = absl::UnknownError("");
   };
-  using MemberLibraries = Answer<wire::LibrariesReply>;
-  std::vector<MemberLibraries> AskLibraries(const wire::ClusterStatus& status);
-  // What each that answers knows of the cluster, also those that `status` does not hold to be
-  // online.
-  std::vector<Answer<wire::ClusterStatus>> AskStatus(const wire::ClusterStatus& status);
-  // The same of the modules that they have loaded.
   using MemberModules = Answer<wire::ModulesReply>;
-  std::vector<MemberModules> AskModules(const wire::ClusterStatus& status);
 
-  // `call` with a client of the member; UNAVAILABLE if its address makes none.
+  // Sends `request` to all members at the same time. Returns their answers in the order of
+  // `status`, with an error for a member that does not answer. With `online_only`, skips the
+  // members that `status` does not show as online.
+  template <typename Reply>
+  std::vector<Answer<Reply>> AskAll(const wire::ClusterStatus& status,
+                                    const AdminClient::Message& request, bool online_only = true) {
+    std::vector<Answer<Reply>> members;
+    for (const wire::Node& node : status.nodes()) {
+      const bool asked = !online_only || node.health() == "online";
+      if (asked && node.bus_port() != 0) members.push_back({.node = &node});
+    }
+    std::vector<std::thread> askers;
+    for (Answer<Reply>& member : members) {
+      AdminClient* const client = ClientOf(*member.node);
+      if (client == nullptr) continue;
+      askers.emplace_back(
+          [&member, client, &request] { member.reply = client->Call<Reply>(request); });
+    }
+    for (std::thread& asker : askers) asker.join();
+    return members;
+  }
+
+  // Runs `call` with a client of the member. UNAVAILABLE if no client can be made for its address.
   absl::Status With(const wire::Node& node, absl::FunctionRef<absl::Status(AdminClient&)> call);
 
  private:
@@ -51,10 +65,7 @@ class Members {
   // Null if the address makes no client.
   AdminClient* ClientOf(const wire::Node& node);
   void Ask(wire::Node* node, AdminClient& client);
-  template <typename Reply>
-  std::vector<Answer<Reply>> AskAll(const wire::ClusterStatus& status,
-                                    absl::StatusOr<Reply> (AdminClient::*question)(),
-                                    bool online_only = true);
+
   bus::Authenticator& auth_;
   std::map<std::string, std::unique_ptr<AdminClient>> clients_;  // By bus address.
 };

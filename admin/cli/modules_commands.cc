@@ -6,15 +6,27 @@
 #include "admin/cli/render.h"
 
 namespace slotmesh::admin {
+namespace {
 
-int Commands::ListModules() {
-  const auto session = Connect(connect_, environment_);
-  if (!session.ok()) return Fail(session.status());
+int ListModules(const Invocation& cli) {
+  const auto session = cli.Connect();
+  if (!session.ok()) return cli.Fail(session.status());
   const auto status = session->client->Status();
-  if (!status.ok()) return Fail(status.status());
-  const ModuleReport report = ReportOf(Members(*session->auth).AskModules(*status));
-  environment_.out(json_ ? ModulesJson(report) : ModulesText(report));
+  if (!status.ok()) return cli.Fail(status.status());
+  const ModuleReport report =
+      ReportOf(Members(*session->auth).AskAll<wire::ModulesReply>(*status, wire::ModulesRequest()));
+  cli.environment.out(cli.json ? ModulesJson(report) : ModulesText(report));
   return report.warnings.empty() ? kExitOk : kExitFailed;
+}
+
+}  // namespace
+
+std::vector<Subcommand> ModulesCommands() {
+  return {
+      {.name = "modules",
+       .summary = "Which node has which module; exit code 1 where they differ",
+       .action = &ListModules},
+  };
 }
 
 }  // namespace slotmesh::admin

@@ -1,4 +1,5 @@
 // slotmesh recover-quorum.
+#include <memory>
 #include <tuple>
 
 #include "absl/strings/str_cat.h"
@@ -10,25 +11,28 @@
 namespace slotmesh::admin {
 namespace {
 
-// How much of what was decided a member knows.
+// Orders members by how much of the ledger they have.
 auto KnowledgeOf(const wire::ClusterStatus& status) {
   return std::make_tuple(status.generation(), status.sequence(), status.index());
 }
 
-}  // namespace
+struct RecoverQuorumArguments {
+  bool yes = false;
+};
 
-// The survivor that knows most becomes the only voter; the others follow it.
-int Commands::RecoverQuorum(bool yes) {
-  if (!yes && (json_ || !environment_.in_terminal)) {
-    return Fail(absl::InvalidArgumentError(
+// The survivor with the newest ledger becomes the only voter. The other survivors follow it.
+int RecoverQuorum(const Invocation& cli, const RecoverQuorumArguments& args) {
+  if (!args.yes && (cli.json || !cli.environment.in_terminal)) {
+    return cli.Fail(absl::InvalidArgumentError(
         "there is no terminal to ask on: add --yes if the lost voters never come back"));
   }
-  const auto session = Connect(connect_, environment_);
-  if (!session.ok()) return Fail(session.status());
+  const auto session = cli.Connect();
+  if (!session.ok()) return cli.Fail(session.status());
   const auto status = session->client->Status();
-  if (!status.ok()) return Fail(status.status());
+  if (!status.ok()) return cli.Fail(status.status());
   Members members(*session->auth);
-  const auto answers = members.AskStatus(*status);
+  const auto answers =
+      members.AskAll<wire::ClusterStatus>(*status, wire::StatusRequest(), /*online_only=*/false);
   const Members::Answer<wire::ClusterStatus>* best = nullptr;
   std::vector<std::string> lost;
   size_t voters = 0;
@@ -41,29 +45,44 @@ int Commands::RecoverQuorum(bool yes) {
     }
   }
   if (best == nullptr || lost.size() <= (voters - 1) / 2) {
-    return Fail(absl::FailedPreconditionError(
+    return cli.Fail(absl::FailedPreconditionError(
         absl::StrCat(voters - lost.size(), " of ", voters,
                      " voters answer: the cluster can decide, or soon will")));
   }
   const std::string name = NodeName(*status, best->node->id());
   const std::string gone = absl::StrJoin(lost, ", ");
-  if (!json_) {
-    environment_.out(absl::StrCat(
+  if (!cli.json) {
+    cli.environment.out(absl::StrCat(
         "These voters do not answer: ", gone, "\n", name,
         " knows most of what was decided. It will decide alone, without what only they knew.\n"
         "They must not run any more: start them again only with empty directories.\n"));
   }
-  if (!yes && !Confirm("Are they lost for good?")) {
-    return Fail(absl::CancelledError("nothing was changed"));
+  if (!args.yes && !cli.Confirm("Are they lost for good?")) {
+    return cli.Fail(absl::CancelledError("nothing was changed"));
   }
-  const absl::Status done =
-      members.With(*best->node, [](AdminClient& client) { return client.RecoverQuorum(); });
-  if (!done.ok()) return Fail(done);
-  environment_.out(json_ ? "{\"recovered\": true}\n"
-                         : absl::StrCat(name,
-                                        " decides; take the lost members out with slotmesh "
-                                        "remove-node, once replicas have their slots.\n"));
+  const absl::Status done = members.With(*best->node, [](AdminClient& client) {
+    return client.Call<wire::RecoverQuorumReply>(wire::RecoverQuorumRequest()).status();
+  });
+  if (!done.ok()) return cli.Fail(done);
+  cli.environment.out(cli.json ? "{\"recovered\": true}\n"
+                               : absl::StrCat(name,
+                                              " decides; take the lost members out with slotmesh "
+                                              "remove-node, once replicas have their slots.\n"));
   return kExitOk;
 }
+
+Subcommand RecoverQuorumCommand() {
+  const auto args = std::make_shared<RecoverQuorumArguments>();
+  return {
+      .name = "recover-quorum",
+      .summary = "Let the survivors decide alone, when a majority of the voters is lost for good",
+      .options = {{.name = "--yes", .value = &args->yes, .help = "Do not ask"}},
+      .action = WithArguments(&RecoverQuorum, args),
+  };
+}
+
+}  // namespace
+
+std::vector<Subcommand> RecoveryCommands() { return {RecoverQuorumCommand()}; }
 
 }  // namespace slotmesh::admin

@@ -26,11 +26,11 @@ std::string ProblemOf(const wire::ClusterStatus& status) {
 
 class Roll {
  public:
-  Roll(const RestartWorld& world, const RollingRestartOptions& options)
-      : world_(world), options_(options) {}
+  Roll(const RestartEnvironment& environment, const RollingRestartOptions& options)
+      : environment_(environment), options_(options) {}
 
   absl::StatusOr<std::vector<std::string>> Run() {
-    const absl::StatusOr<wire::ClusterStatus> status = world_.look("");
+    const absl::StatusOr<wire::ClusterStatus> status = environment_.look("");
     if (!status.ok()) return status.status();
     if (const std::string problem = ProblemOf(*status); !problem.empty()) {
       return absl::FailedPreconditionError(
@@ -45,20 +45,20 @@ class Roll {
 
  private:
   absl::Status RestartOne(const std::string& id) {
-    absl::StatusOr<wire::ClusterStatus> status = world_.look("");
+    absl::StatusOr<wire::ClusterStatus> status = environment_.look("");
     if (!status.ok()) return status.status();
     const wire::Node* node = FindById(*status, id);
     if (node == nullptr) return absl::OkStatus();  // It left meanwhile.
     const std::string name = NodeName(*status, id);
     if (absl::Status free = HandSlotsOver(*status, *node); !free.ok()) return free;
     const uint64_t boot = node->boot();
-    world_.report(absl::StrCat("restarting ", name));
-    const absl::Time start = world_.now();
-    if (absl::Status begun = world_.restart(*node); !begun.ok()) return Named(begun, name);
+    environment_.report(absl::StrCat("restarting ", name));
+    const absl::Time start = environment_.now();
+    if (absl::Status begun = environment_.restart(*node); !begun.ok()) return Named(begun, name);
     if (absl::Status back = WaitFor(id, boot, name); !back.ok()) return back;
-    world_.report(absl::StrCat(
+    environment_.report(absl::StrCat(
         name, " is back after ",
-        absl::FormatDuration(absl::Trunc(world_.now() - start, absl::Milliseconds(10)))));
+        absl::FormatDuration(absl::Trunc(environment_.now() - start, absl::Milliseconds(10)))));
     return absl::OkStatus();
   }
 
@@ -74,17 +74,17 @@ class Roll {
                        " slots meanwhile (--allow-gaps restarts it all the "
                        "same)"));
     }
-    world_.report(absl::StrCat(NodeName(status, replica->id()), " takes over from ", name));
-    return Named(world_.fail_over(*replica), name);
+    environment_.report(absl::StrCat(NodeName(status, replica->id()), " takes over from ", name));
+    return Named(environment_.fail_over(*replica), name);
   }
 
   // Until the member is back and all is well, as another member sees it and it does itself.
   absl::Status WaitFor(const std::string& id, uint64_t old_boot, const std::string& name) {
-    const absl::Time end = world_.now() + options_.timeout_per_node;
+    const absl::Time end = environment_.now() + options_.timeout_per_node;
     std::string problem = "it has not come back";
     uint64_t wanted_offset = 0;
-    for (; world_.now() < end; world_.sleep(kPollEvery)) {
-      const absl::StatusOr<wire::ClusterStatus> status = world_.look(id);
+    for (; environment_.now() < end; environment_.sleep(kPollEvery)) {
+      const absl::StatusOr<wire::ClusterStatus> status = environment_.look(id);
       if (!status.ok()) {
         problem = std::string(status.status().message());
         continue;
@@ -98,7 +98,7 @@ class Roll {
       problem = "it does not have all data yet";
       if (node->role() == "replica" && node->replication_offset() < wanted_offset) continue;
       problem = "it does not serve yet";
-      if (world_.serves(*node)) return absl::OkStatus();
+      if (environment_.serves(*node)) return absl::OkStatus();
     }
     return absl::DeadlineExceededError(absl::StrCat(name, " was restarted, but within ",
                                                     absl::FormatDuration(options_.timeout_per_node),
@@ -111,16 +111,16 @@ class Roll {
                                         " nodes were restarted before it)")};
   }
 
-  const RestartWorld& world_;
+  const RestartEnvironment& environment_;
   const RollingRestartOptions& options_;
   std::vector<std::string> restarted_;
 };
 
 }  // namespace
 
-absl::StatusOr<std::vector<std::string>> RestartAll(const RestartWorld& world,
+absl::StatusOr<std::vector<std::string>> RestartAll(const RestartEnvironment& environment,
                                                     const RollingRestartOptions& options) {
-  return Roll(world, options).Run();
+  return Roll(environment, options).Run();
 }
 
 }  // namespace slotmesh::admin

@@ -3,7 +3,8 @@
 // Replicas before their primary; a primary with slots first hands them to a replica. The next
 // member's turn comes when the last one is there again, as a new process, with the data that its
 // primary had when it came back, and all of the cluster is well. What fails ends the whole with the
-// rest as it was; it can be run again. Blocking; touches the outside through RestartWorld only.
+// rest as it was; it can be run again. Blocking; touches the outside through RestartEnvironment
+// only.
 #ifndef SLOTMESH_ADMIN_CLI_ROLLING_RESTART_H_
 #define SLOTMESH_ADMIN_CLI_ROLLING_RESTART_H_
 
@@ -18,7 +19,7 @@
 
 namespace slotmesh::admin {
 
-struct RestartWorld {
+struct RestartEnvironment {
   // What a member other than the one with this id (if not empty) knows of the cluster.
   std::function<absl::StatusOr<wire::ClusterStatus>(const std::string& without)> look;
   // Whether this member itself says that it serves.
@@ -39,7 +40,7 @@ struct RollingRestartOptions {
 };
 
 // The ids of the members that were restarted, in that order.
-absl::StatusOr<std::vector<std::string>> RestartAll(const RestartWorld& world,
+absl::StatusOr<std::vector<std::string>> RestartAll(const RestartEnvironment& environment,
                                                     const RollingRestartOptions& options);
 
 }  // namespace slotmesh::admin

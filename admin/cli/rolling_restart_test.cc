@@ -81,7 +81,7 @@ class RollingRestartTest : public testing::Test {
   }
 
   wire::ClusterStatus status_;
-  RestartWorld world_;
+  RestartEnvironment world_;
   std::vector<std::string> events_;
   std::string down_;
   int looks_ = 0;

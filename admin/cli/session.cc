@@ -2,9 +2,11 @@
 
 #include <fstream>
 #include <utility>
+#include <vector>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
+#include "admin/cli/newcomer.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -95,6 +97,17 @@ absl::StatusOr<wire::Address> LocateForJoin(const std::string& node,
   result.set_port(address->port);
   result.set_bus_port(location->bus_port);
   return result;
+}
+
+absl::Status PrepareJoiner(const std::string& node, const ConnectOptions& options,
+                           const wire::ClusterStatus& cluster, bool accept_data_loss) {
+  const auto address = ParseHostPort(node);
+  if (!address.ok()) return address.status();
+  const auto open = ClientPorts(options);
+  if (!open.ok()) return open.status();
+  std::vector<std::string> members;
+  for (const wire::Node& member : cluster.nodes()) members.push_back(member.id());
+  return CheckJoiner(*address, *open, members, accept_data_loss);
 }
 
 }  // namespace slotmesh::admin

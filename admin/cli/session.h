@@ -44,6 +44,11 @@ absl::StatusOr<Session> Connect(const ConnectOptions& options, const CliEnvironm
 // Where `node` has its bus, with the options' login and timeout.
 absl::StatusOr<wire::Address> LocateForJoin(const std::string& node, const ConnectOptions& options);
 
+// Checks that `node` is empty or already a member of `cluster`. With `accept_data_loss`, removes
+// the node's keys instead of failing.
+absl::Status PrepareJoiner(const std::string& node, const ConnectOptions& options,
+                           const wire::ClusterStatus& cluster, bool accept_data_loss);
+
 }  // namespace slotmesh::admin
 
 #endif  // SLOTMESH_ADMIN_CLI_SESSION_H_

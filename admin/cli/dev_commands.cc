@@ -1,0 +1,74 @@
+// slotmesh dev up, dev down.
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "admin/cli/commands.h"
+#include "admin/cli/dev.h"
+
+namespace slotmesh::admin {
+namespace {
+
+int Up(const Invocation& cli, const DevOptions& args) {
+  const absl::Status status = DevUp(args, cli.environment);
+  return status.ok() ? kExitOk : cli.Fail(status);
+}
+
+Subcommand UpCommand(const std::string& directory_help) {
+  const auto args = std::make_shared<DevOptions>();
+  return {
+      .name = "up",
+      .summary = "Start it, or find it running",
+      .options = {{.name = "--primaries",
+                   .value = &args->primaries,
+                   .help = "How many primaries",
+                   .shows_default = true},
+                  {.name = "--replicas",
+                   .value = &args->replicas,
+                   .help = "Replicas for each primary",
+                   .shows_default = true},
+                  {.name = "--port",
+                   .value = &args->port,
+                   .help = "The first node's port; the others follow",
+                   .shows_default = true},
+                  {.name = "--dir", .value = &args->directory, .help = directory_help},
+                  {.name = "--server-binary",
+                   .value = &args->server_binary,
+                   .help = "The slotmesh-node program"},
+                  {.name = "--server-arg",
+                   .value = &args->server_arguments,
+                   .help = "Further argument for every node",
+                   .one_value_each = true}},
+      .action = WithArguments(&Up, args),
+  };
+}
+
+int Down(const Invocation& cli, const DevOptions& args) {
+  const absl::Status status = DevDown(args, cli.environment);
+  return status.ok() ? kExitOk : cli.Fail(status);
+}
+
+Subcommand DownCommand(const std::string& directory_help) {
+  const auto args = std::make_shared<DevOptions>();
+  return {
+      .name = "down",
+      .summary = "Stop it; its data stays",
+      .options = {{.name = "--dir", .value = &args->directory, .help = directory_help},
+                  {.name = "--wipe", .value = &args->wipe, .help = "Remove the data too"}},
+      .action = WithArguments(&Down, args),
+  };
+}
+
+}  // namespace
+
+std::vector<Subcommand> DevCommands(const CliEnvironment& environment) {
+  const std::string directory_help =
+      "Where its data is (default: " + DefaultDevDirectory(environment) + ")";
+  return {{
+      .name = "dev",
+      .summary = "A cluster on this machine, for trying things out",
+      .subcommands = {UpCommand(directory_help), DownCommand(directory_help)},
+  }};
+}
+
+}  // namespace slotmesh::admin

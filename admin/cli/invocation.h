@@ -1,0 +1,42 @@
+// One run of the `slotmesh` program as a subcommand sees it: the options that all subcommands take,
+// the outside world, and the shared ways to connect, ask, show progress and fail.
+#ifndef SLOTMESH_ADMIN_CLI_INVOCATION_H_
+#define SLOTMESH_ADMIN_CLI_INVOCATION_H_
+
+#include <string>
+
+#include "absl/functional/function_ref.h"
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "admin/cli/client.h"
+#include "admin/cli/environment.h"
+#include "admin/cli/session.h"
+
+namespace slotmesh::admin {
+
+enum ExitCode {
+  kExitOk = 0,
+  kExitFailed = 1,       // The work was not done, or `check` found errors.
+  kExitUsage = 2,        // Wrong arguments, or an impossible request.
+  kExitUnreachable = 3,  // No node answered.
+  kExitRefused = 4,      // The node refused the secret, password or certificates.
+};
+
+struct Invocation {
+  const ConnectOptions& connect;
+  const CliEnvironment& environment;
+  bool json = false;  // --output json
+
+  // Connects to the member that --node names.
+  absl::StatusOr<Session> Connect() const { return admin::Connect(connect, environment); }
+  // Prints the error and advice on what to do next. Returns the error's exit code.
+  int Fail(const absl::Status& status) const;
+  // Asks the user. True if the answer is yes.
+  bool Confirm(const std::string& question) const;
+  // Runs `change` and prints its progress and its result. Returns the exit code.
+  int ShowProgress(absl::FunctionRef<absl::Status(const AdminClient::OnProgress&)> change) const;
+};
+
+}  // namespace slotmesh::admin
+
+#endif  // SLOTMESH_ADMIN_CLI_INVOCATION_H_

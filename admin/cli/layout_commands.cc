@@ -1,0 +1,250 @@
+// slotmesh create, add-node, reshard, rebalance: form a cluster, grow it, distribute its slots.
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_cat.h"
+#include "admin/cli/commands.h"
+#include "admin/cli/newcomer.h"
+#include "admin/cli/render.h"
+
+namespace slotmesh::admin {
+namespace {
+
+struct CreateArguments {
+  std::vector<std::string> nodes;
+  int replicas = 0;
+};
+
+int Create(const Invocation& cli, const CreateArguments& args) {
+  ConnectOptions connect = cli.connect;
+  connect.node = args.nodes[0];
+  const auto session = Connect(connect, cli.environment);
+  if (!session.ok()) return cli.Fail(session.status());
+  const auto open = ClientPorts(cli.connect);
+  if (!open.ok()) return cli.Fail(open.status());
+  std::vector<HostPort> founders;
+  for (const std::string& node : args.nodes) {
+    const auto address = ParseHostPort(node);
+    if (!address.ok()) return cli.Fail(address.status());
+    founders.push_back(*address);
+  }
+  if (auto fit = CheckFounders(founders, *open, cli.environment.sleep); !fit.ok()) {
+    return cli.Fail(fit);
+  }
+  wire::FormRequest request;
+  request.set_replicas(static_cast<uint32_t>(args.replicas));
+  for (size_t i = 1; i < args.nodes.size(); ++i) {
+    auto address = LocateForJoin(args.nodes[i], cli.connect);
+    if (!address.ok()) return cli.Fail(address.status());
+    *request.add_others() = *std::move(address);
+  }
+  return cli.ShowProgress([&](const AdminClient::OnProgress& on_progress) {
+    return session->client->Change(request, on_progress);
+  });
+}
+
+Subcommand CreateCommand() {
+  const auto args = std::make_shared<CreateArguments>();
+  return {
+      .name = "create",
+      .summary =
+          "Form a cluster of fresh nodes, or of one that has an old server's data and fresh ones",
+      .options = {{.name = "nodes",
+                   .value = &args->nodes,
+                   .help = "HOST:PORT of each node",
+                   .required = true},
+                  {.name = "--replicas",
+                   .value = &args->replicas,
+                   .help = "Replicas for each primary",
+                   .shows_default = true}},
+      .action = WithArguments(&Create, args),
+  };
+}
+
+struct AddNodeArguments {
+  std::string node;
+  std::string replica_of;
+  bool accept_data_loss = false;
+};
+
+int AddNode(const Invocation& cli, const AddNodeArguments& args) {
+  const auto session = cli.Connect();
+  if (!session.ok()) return cli.Fail(session.status());
+  const auto before = session->client->Status();
+  if (!before.ok()) return cli.Fail(before.status());
+  if (auto ready = PrepareJoiner(args.node, cli.connect, *before, args.accept_data_loss);
+      !ready.ok()) {
+    return cli.Fail(ready);
+  }
+  wire::AddNodeRequest request;
+  auto address = LocateForJoin(args.node, cli.connect);
+  if (!address.ok()) return cli.Fail(address.status());
+  *request.mutable_node() = *std::move(address);
+  request.set_replica_of(args.replica_of);
+  return cli.ShowProgress([&](const AdminClient::OnProgress& on_progress) {
+    return session->client->Change(request, on_progress);
+  });
+}
+
+Subcommand AddNodeCommand() {
+  const auto args = std::make_shared<AddNodeArguments>();
+  return {
+      .name = "add-node",
+      .summary = "Join a fresh node to the cluster",
+      .options = {{.name = "new",
+                   .value = &args->node,
+                   .help = "HOST:PORT of the new node",
+                   .required = true},
+                  {.name = "--replica-of",
+                   .value = &args->replica_of,
+                   .help = "A member of the shard that it becomes a replica of (else: a primary)"},
+                  {.name = "--accept-data-loss",
+                   .value = &args->accept_data_loss,
+                   .help = "Remove the keys that the new node holds"}},
+      .action = WithArguments(&AddNode, args),
+  };
+}
+
+struct ReshardArguments {
+  std::string to;
+  int slots = 0;
+  std::vector<std::string> from;
+  bool yes = false;
+  bool dry_run = false;
+};
+
+int Reshard(const Invocation& cli, const ReshardArguments& args) {
+  const bool ask = !args.yes && !args.dry_run;
+  if (ask && (cli.json || !cli.environment.in_terminal)) {
+    return cli.Fail(
+        absl::InvalidArgumentError("there is no terminal to ask on: add --yes to move the slots, "
+                                   "or --dry-run to see the plan"));
+  }
+  const auto session = cli.Connect();
+  if (!session.ok()) return cli.Fail(session.status());
+  const auto names = session->client->Status();
+  if (!names.ok()) return cli.Fail(names.status());
+  wire::ReshardRequest request;
+  request.set_to(args.to);
+  request.set_slots(static_cast<uint32_t>(args.slots));
+  for (const std::string& from : args.from) request.add_from(from);
+  request.set_dry_run(true);
+  wire::Progress plan;
+  const absl::Status planned =
+      session->client->Change(request, [&](const wire::Progress& progress) {
+        if (progress.phase() == "plan") plan = progress;
+      });
+  if (!planned.ok()) return cli.Fail(planned);
+  if (args.dry_run && cli.json) cli.environment.out(PlanJson(plan));
+  if (!cli.json) cli.environment.out(PlanText(plan, *names));
+  if (args.dry_run) return kExitOk;
+  if (ask && !cli.Confirm(absl::StrCat("Move ", plan.slots_total(), " slots?"))) {
+    return cli.Fail(absl::CancelledError("nothing was moved"));
+  }
+  request.set_dry_run(false);
+  return cli.ShowProgress([&](const AdminClient::OnProgress& on_progress) {
+    return session->client->Change(request, on_progress);
+  });
+}
+
+Subcommand ReshardCommand() {
+  const auto args = std::make_shared<ReshardArguments>();
+  return {
+      .name = "reshard",
+      .summary = "Move slots to a node while clients go on",
+      .options = {{.name = "--to",
+                   .value = &args->to,
+                   .help = "The node that gets them",
+                   .required = true},
+                  {.name = "--slots",
+                   .value = &args->slots,
+                   .help = "How many",
+                   .required = true,
+                   .range = Option::Range{1, 16384}},
+                  {.name = "--from",
+                   .value = &args->from,
+                   .help = "The nodes that give them (all others, if not named)",
+                   .comma_separated = true},
+                  {.name = "--yes", .value = &args->yes, .help = "Do not ask"},
+                  {.name = "--dry-run", .value = &args->dry_run, .help = "Show the plan only"}},
+      .action = WithArguments(&Reshard, args),
+  };
+}
+
+struct RebalanceArguments {
+  std::vector<std::string> weights;  // Each is "NODE=WEIGHT".
+  double threshold_percent = 2;
+  bool dry_run = false;
+};
+
+int Rebalance(const Invocation& cli, const RebalanceArguments& args) {
+  wire::RebalanceRequest request;
+  request.set_threshold_percent(args.threshold_percent);
+  request.set_dry_run(args.dry_run);
+  for (const std::string& text : args.weights) {
+    wire::Weight* const weight = request.add_weights();
+    const size_t equals = text.rfind('=');
+    double value = 0;
+    if (equals == std::string::npos || !absl::SimpleAtod(text.substr(equals + 1), &value)) {
+      return cli.Fail(
+          absl::InvalidArgumentError(absl::StrCat("not a weight: ", text, " (NODE=NUMBER)")));
+    }
+    weight->set_node(text.substr(0, equals));
+    weight->set_weight(value);
+  }
+  const auto session = cli.Connect();
+  if (!session.ok()) return cli.Fail(session.status());
+  const auto names = session->client->Status();
+  if (!names.ok()) return cli.Fail(names.status());
+  bool planned = false;
+  const auto rebalance = [&](const AdminClient::OnProgress& on_progress) {
+    return session->client->Change(request, [&](const wire::Progress& progress) {
+      if (progress.phase() == "plan" && !progress.plan().empty()) {
+        planned = true;
+        if (cli.json && args.dry_run) cli.environment.out(PlanJson(progress));
+        if (!cli.json) cli.environment.out(PlanText(progress, *names));
+      }
+      on_progress(progress);
+    });
+  };
+  if (!cli.json || !args.dry_run) return cli.ShowProgress(rebalance);
+  const absl::Status status = rebalance([](const wire::Progress&) {});
+  if (!status.ok()) return cli.Fail(status);
+  if (!planned) cli.environment.out(PlanJson(wire::Progress()));
+  return kExitOk;
+}
+
+Subcommand RebalanceCommand() {
+  const auto args = std::make_shared<RebalanceArguments>();
+  return {
+      .name = "rebalance",
+      .summary = "Even out the slots, by weight",
+      .options = {{.name = "--weight",
+                   .value = &args->weights,
+                   .help = "NODE=WEIGHT; 1 where none is given, 0 empties a node",
+                   .comma_separated = true},
+                  {.name = "--threshold",
+                   .value = &args->threshold_percent,
+                   .help = "Do nothing if no node is off by more percent",
+                   .range = Option::Range{0, 100},
+                   .shows_default = true},
+                  {.name = "--dry-run", .value = &args->dry_run, .help = "Show the plan only"}},
+      .action = WithArguments(&Rebalance, args),
+  };
+}
+
+}  // namespace
+
+std::vector<Subcommand> LayoutCommands() {
+  return {
+      CreateCommand(),
+      AddNodeCommand(),
+      ReshardCommand(),
+      RebalanceCommand(),
+  };
+}
+
+}  // namespace slotmesh::admin

@@ -1,0 +1,63 @@
+// The declaration of one `slotmesh` subcommand: its name, its options and its action.
+//
+// Declarations are plain data. Only cli.cc includes the argument parser, which is slow to compile.
+#ifndef SLOTMESH_ADMIN_CLI_SUBCOMMAND_H_
+#define SLOTMESH_ADMIN_CLI_SUBCOMMAND_H_
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "admin/cli/invocation.h"
+
+namespace slotmesh::admin {
+
+struct Option {
+  struct Range {
+    double min = 0;
+    double max = 0;  // Inclusive.
+  };
+
+  std::string name;  // "--lines", "-f,--follow", or "member" for a positional argument.
+  // Where the parser stores the value. A bool makes the option a flag.
+  std::variant<bool*, int*, double*, std::string*, std::vector<std::string>*> value;
+  std::string help;
+  bool required = false;
+  std::optional<Range> range;    // For numbers.
+  bool non_negative = false;     // For numbers.
+  bool shows_default = false;    // The help shows the initial value.
+  bool comma_separated = false;  // For lists: "a,b" is two values.
+  bool one_value_each = false;   // For lists: each occurrence of the option takes one value.
+  std::string needs;             // An earlier option that must be given with this one.
+  std::string excludes;          // An earlier option that must not be given with this one.
+};
+
+// Prints the subcommand's result and returns its ExitCode.
+using Action = std::function<int(const Invocation&)>;
+
+// Has either an action or subcommands of its own, such as `dev` with `up` and `down`.
+struct Subcommand {
+  std::string name;
+  std::string summary;
+  std::vector<Option> options;
+  Action action;
+  std::vector<Subcommand> subcommands;
+};
+
+// Returns an action that calls `run` with the parsed `arguments`. The action keeps `arguments`
+// alive, so the options of the same subcommand may point into it.
+template <typename Arguments>
+Action WithArguments(int (*run)(const Invocation&, const Arguments&),
+                     std::shared_ptr<Arguments> arguments) {
+  return [run, arguments = std::move(arguments)](const Invocation& cli) {
+    return run(cli, *arguments);
+  };
+}
+
+}  // namespace slotmesh::admin
+
+#endif  // SLOTMESH_ADMIN_CLI_SUBCOMMAND_H_
