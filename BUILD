@@ -1,6 +1,10 @@
 package(default_visibility = ["//visibility:public"])
 
-exports_files([".clang-format"])
+exports_files([
+    ".clang-format",
+    ".clang-tidy",
+    "ruff.toml",
+])
 
 # Clusters under virtual time, network and disks. gossip/sim/seeds.h says how to let them run for a
 # night.

@@ -142,7 +142,7 @@ def text(results: Results) -> str:
     lines = [f"{'':22}{'longest round trip, ms':>24}{'peak memory, x':>18}"]
     for what, by_server in results.items():
         for name, rounds in by_server.items():
-            waits, peaks = zip(*rounds)
+            waits, peaks = zip(*rounds, strict=True)
             lines.append(
                 f"{what:12}{name:10}{statistics.median(waits):15.1f} ({max(waits):6.1f})"
                 f"{statistics.median(peaks):11.2f} ({max(peaks):.2f})"

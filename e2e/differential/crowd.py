@@ -122,7 +122,7 @@ class _Side:
         """Takes what has come for each client since the last forget()."""
         for _ in range(_SETTLED):
             self.control.call("PING")
-        for client, heard in zip(self.clients, self.heard):
+        for client, heard in zip(self.clients, self.heard, strict=True):
             try:
                 heard += client.read_available()
             except (OSError, ValueError):
@@ -189,14 +189,14 @@ class Crowd:
             if same and over:
                 return None
             # Of an answer that is there and differs, nothing more will come.
-            complete = over and all(len(a) == len(b) for a, b in zip(theirs, ours))
+            complete = over and all(len(a) == len(b) for a, b in zip(theirs, ours, strict=False))
             if complete or time.monotonic() > deadline:
                 return None if same else _difference(command, theirs, ours)
 
     def _same(self, command, theirs, ours):
         return len(theirs) == len(ours) and all(
             self._exceptions.same(command, a.replace(*_NULL), b.replace(*_NULL))
-            for a, b in zip(theirs, ours)
+            for a, b in zip(theirs, ours, strict=True)
         )
 
     def run(self, seed, count):
@@ -239,6 +239,6 @@ def _ends_soon(command):
 
 
 def _difference(command, theirs, ours):
-    at = next(i for i, (a, b) in enumerate(zip(theirs, ours)) if a != b)
+    at = next(i for i, (a, b) in enumerate(zip(theirs, ours, strict=False)) if a != b)
     what = b" ".join([command[0], b"heard by client %d" % at])
     return Difference(what, b"".join(theirs[at]) or b"silence", b"".join(ours[at]) or b"silence")

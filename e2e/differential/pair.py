@@ -24,7 +24,7 @@ class Pair:
         names = self._control[0].call("COMMAND", "LIST")
         self.supported = {name.upper() for name in names}
         words = self._control[0].call(*_DEFAULTS)
-        self._defaults = dict(zip(words[::2], words[1::2]))
+        self._defaults = dict(zip(words[::2], words[1::2], strict=True))
         self._changed = set()
 
     def close(self):

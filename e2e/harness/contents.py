@@ -22,7 +22,7 @@ def contents(node: Node) -> Digests:
             keys = connection.call("KEYS", "*")
             digests = connection.call("DEBUG", "DIGEST-VALUE", *keys) if keys else []
             types = connection.pipeline([("TYPE", key) for key in keys])
-            for key, digest, type_ in zip(keys, digests, types):
+            for key, digest, type_ in zip(keys, digests, types, strict=True):
                 sorted_set = type_ == "zset"
                 value = _of_sorted_set(connection, key) if sorted_set else (type_, digest)
                 held[database, key] = value

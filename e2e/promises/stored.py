@@ -91,7 +91,7 @@ def _plain(value: typing.Any) -> typing.Any:
     """As JSON has it; numbers that are written in another way are equal."""
     if isinstance(value, list):
         words = [_plain(one) for one in value]
-        pairs = dict(zip(words[::2], words[1::2])) if _is_record(words) else None
+        pairs = dict(zip(words[::2], words[1::2], strict=False)) if _is_record(words) else None
         return words if pairs is None else {k: v for k, v in pairs.items() if k not in _PASSING}
     return value.decode("latin-1") if isinstance(value, bytes) else value
 
@@ -108,13 +108,14 @@ def _read(connection, key: str) -> dict[str, typing.Any]:
         if kind == "set":
             value.sort()
         elif kind == "zset":
-            value = [[member, float(score)] for member, score in zip(value[::2], value[1::2])]
+            pairs = zip(value[::2], value[1::2], strict=False)
+            value = [[member, float(score)] for member, score in pairs]
         elif kind == "vectorset" and isinstance(value, list):
             value = [round(float(number), 5) for number in value]
         elif kind == "hash":
             names = value[::2]
             times = connection.call("HPEXPIRETIME", key, "FIELDS", len(names), *names)
-            value = sorted([*row] for row in zip(names, value[1::2], times))
+            value = sorted([*row] for row in zip(names, value[1::2], times, strict=False))
         elif read.startswith("XPENDING"):
             value = [[entry, consumer, count] for entry, consumer, _, count in value]
         found[read] = value
@@ -150,7 +151,7 @@ def lost(expected: typing.Any, found: typing.Any, where: str = "") -> list[str]:
         return [line for name, value in expected.items()
                 for line in lost(value, found.get(name), f"{where}/{name}")]
     if isinstance(expected, list) and isinstance(found, list) and len(expected) == len(found):
-        return [line for at, both in enumerate(zip(expected, found))
+        return [line for at, both in enumerate(zip(expected, found, strict=True))
                 for line in lost(*both, f"{where}/{at}")]
     return [] if expected == found else [f"{where}: {expected!r} is {found!r} now"]
 

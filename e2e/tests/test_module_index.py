@@ -13,7 +13,7 @@ OPTIONS = {"loadmodule": module("index"), "repl-diskless-sync-delay": "0"}
 
 def indexed(node):
     words = node.call("index.all")
-    return dict(zip(words[::2], words[1::2]))
+    return dict(zip(words[::2], words[1::2], strict=True))
 
 
 def primary_port(node):
@@ -131,7 +131,7 @@ class MoveEventsTest(FreshClusterTest):
         self.await_notes(source, "moves.notes", ["key_trimmed:k"])
         self.assertEqual([node.call("moves.access", "k") for node in (source, target)], [0, 1])
         ends = target.call("moves.ranges")
-        self.assertIn((slot, slot), zip(ends[::2], ends[1::2]))
+        self.assertIn((slot, slot), zip(ends[::2], ends[1::2], strict=True))
         self.assertEqual(target.call("labels.get", "k"), 7)
         self.assertEqual(source.call("labels.notes"), b"7")
 

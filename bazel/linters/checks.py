@@ -1,0 +1,123 @@
+"""Builds the linters' command lines for a set of files, and runs them."""
+
+import dataclasses
+import functools
+import hashlib
+import os
+import re
+import subprocess
+from collections.abc import Iterator
+from pathlib import Path
+
+import tools
+from selection import INCLUDE_FOLDERS, Includes, Language, is_test, language_of
+
+_CLANG_TIDY = "clang-tidy-14"
+_COMPILER_FLAGS = [f"-I{folder}" for folder in INCLUDE_FOLDERS]
+_COMPILER_FLAGS += ["-isystem/usr/include/luajit-2.1", "-Wreserved-identifier"]
+_LANGUAGE_FLAGS = {
+    Language.C: ["-std=gnu11"],
+    # Most of the time goes to the libraries' templates. The flag skips those that nothing uses.
+    Language.CXX: ["-std=c++20", "-fdelayed-template-parsing"],
+    Language.HEADER: ["-xc++-header", "-std=c++20"],
+}
+_FLAKE8 = ("/usr/bin/flake8", "--max-line-length=100", "--extend-ignore=E203")
+_MYPY = ("/usr/bin/mypy", "--config-file=bazel/linters/mypy.ini")
+
+
+@dataclasses.dataclass(frozen=True)
+class Check:
+    """One run of one linter, with the repository's root as its working folder."""
+
+    linter: str
+    paths: tuple[str, ...]
+    command: tuple[str, ...]
+    # All project files that decide the result. Empty if the result is not cached.
+    inputs: tuple[str, ...] = ()
+
+
+def plan(root: Path, paths: list[str]) -> list[Check]:
+    """The checks that cover `paths`. They report nothing about other files."""
+    files: dict[Language | None, list[str]] = {language: [] for language in (*Language, None)}
+    for path in paths:
+        files[language_of(root, path)].append(path)
+    return [*_script_checks(files), *_clang_tidy_checks(root, files)]
+
+
+def _script_checks(files: dict[Language | None, list[str]]) -> Iterator[Check]:
+    if python := tuple(files[Language.PYTHON]):
+        if ruff := tools.ruff():
+            yield Check("ruff", python, (ruff, "check", "--no-cache", "--quiet", *python))
+        else:
+            yield Check("flake8", python, (*_FLAKE8, *python))
+    # One run of mypy takes each module name once, and names repeat only across folders.
+    typed = [path for path in python if not is_test(path)]
+    for folder in sorted({os.path.dirname(path) for path in typed}):
+        group = tuple(path for path in typed if os.path.dirname(path) == folder)
+        cache = f"--cache-dir={tools.CACHE / 'mypy' / folder}"
+        yield Check("mypy", group, (*_MYPY, cache, *group))
+    if scripts := tuple(files[Language.JAVASCRIPT]):
+        eslint = str(tools.node_modules() / ".bin" / "eslint")
+        options = ("--config=bazel/linters/eslint.config.js", "--max-warnings=0")
+        yield Check("eslint", scripts, (eslint, *options, *scripts))
+    if scripts := tuple(files[Language.SHELL]):
+        yield Check("shellcheck", scripts, ("shellcheck", "--external-sources", *scripts))
+
+
+def _clang_tidy_checks(root: Path, files: dict[Language | None, list[str]]) -> Iterator[Check]:
+    """Each source is checked together with the new headers that it includes. A header gets a run
+    of its own only if no earlier run includes it."""
+    includes = Includes(root)
+    headers = set(files[Language.HEADER])
+    covered: set[str] = set()
+    for language, flags in _LANGUAGE_FLAGS.items():
+        closures = {path: includes.closure(path) for path in files[language]}
+        # A header that includes another has the larger closure, so it runs first.
+        for path, closure in sorted(closures.items(), key=lambda item: -len(item[1])):
+            if path in covered:
+                continue
+            covered |= closure
+            own = sorted((closure & headers) - {path})
+            pattern = "|".join(re.escape(header) for header in own or [path])
+            command = (_CLANG_TIDY, "--quiet", f"--header-filter=(^|/)({pattern})$", path, "--")
+            inputs = (".clang-tidy", *sorted(closure))
+            yield Check("clang-tidy", (path, *own), (*command, *flags, *_COMPILER_FLAGS), inputs)
+
+
+@functools.cache
+def _version(program: str) -> bytes:
+    output = subprocess.run([program, "--version"], capture_output=True, check=True).stdout
+    return b"".join(line for line in output.splitlines() if b"version" in line)
+
+
+def _key(root: Path, check: Check) -> str:
+    digest = hashlib.sha256(_version(check.command[0]))
+    digest.update(repr((check.command, check.inputs)).encode())
+    for path in check.inputs:
+        digest.update(hashlib.sha256((root / path).read_bytes()).digest())
+    return digest.hexdigest()
+
+
+def run(root: Path, check: Check, passed: Path) -> str | None:
+    """Returns the linter's output if the check fails, else None. A missing linter fails.
+
+    The folder `passed` gets an empty file for each cacheable check that passed. Such a check does
+    not run again until its linter, its command or one of its inputs changes.
+    """
+    try:
+        mark = passed / _key(root, check) if check.inputs else None
+        if mark and mark.exists():
+            return None
+        environment = {**os.environ, "NODE_PATH": str(tools.node_modules())}
+        result = subprocess.run(
+            check.command, cwd=root, env=environment, capture_output=True, text=True, check=False
+        )
+    except FileNotFoundError as error:
+        return str(error)
+    if result.returncode != 0:
+        return result.stdout + result.stderr
+    # A file that was edited during the run must be checked again.
+    if mark and mark.name == _key(root, check):
+        passed.mkdir(parents=True, exist_ok=True)
+        mark.touch()
+    return None

@@ -1,0 +1,12 @@
+// For new files: see bazel/lint, which points NODE_PATH at the packages of package-lock.json.
+
+const js = require("@eslint/js");
+const globals = require("globals");
+
+module.exports = [
+  js.configs.recommended,
+  { languageOptions: { globals: globals.node } },
+  { files: ["**/*.js"], languageOptions: { sourceType: "commonjs" } },
+  // Scripts that have a shebang line and no suffix.
+  { files: ["**/!(*.*)"], languageOptions: { sourceType: "commonjs" } },
+];
