@@ -19,7 +19,7 @@ _LANGUAGE_FLAGS = {
     Language.C: ["-std=gnu11"],
     # Most of the time goes to the libraries' templates. The flag skips those that nothing uses.
     Language.CXX: ["-std=c++20", "-fdelayed-template-parsing"],
-    Language.HEADER: ["-xc++-header", "-std=c++20"],
+    Language.HEADER: ["-xc++", "-std=c++20"],
 }
 _FLAKE8 = ("/usr/bin/flake8", "--max-line-length=100", "--extend-ignore=E203")
 _MYPY = ("/usr/bin/mypy", "--config-file=bazel/linters/mypy.ini")

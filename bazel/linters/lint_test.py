@@ -107,6 +107,12 @@ class Linters(Tree):
             self.assert_finds("clang-tidy", path, _GOOD_C, _BAD_C, "bugprone-integer-division")
         self.assert_finds("clang-tidy", "a.cc", "", "int _Name;\n", "reserved-identifier")
 
+    def test_clang_tidy_reads_a_lone_header_as_cxx20(self) -> None:
+        _needs("clang-tidy-14")
+        self.write("old/a.h", "template <typename T>\nconcept Any = true;\n")
+        self.write("new/b.h", '#include "old/a.h"\n')
+        self.assertEqual(self.failures("clang-tidy"), "")
+
     def test_clang_tidy_reports_new_headers_only(self) -> None:
         _needs("clang-tidy-14")
         self.write("old/a.h", _BAD_C.replace("Half", "Old"))
