@@ -14,7 +14,8 @@ using Answer = LibraryEchoes::Answer;
 slots::LibraryDigest Digest(char c) { return slots::LibraryDigest::FromBytes(std::string(20, c)); }
 
 // Names, the first bytes of digests, versions.
-ledger::View ViewOf(std::vector<std::pair<std::string, char>> libraries, uint64_t version = 1) {
+ledger::View ViewOf(const std::vector<std::pair<std::string, char>>& libraries,
+                    uint64_t version = 1) {
   ledger::View view;
   for (const auto& [name, digest] : libraries) {
     ledger::LibraryRecord& record = view.libraries.emplace_back();

@@ -139,6 +139,7 @@ TEST_F(SharedScriptsTest, WhatWasLostComesLater) {
 TEST_F(SharedScriptsTest, ANodeThatStartsAgainGetsAllAndKeepsItsOwn) {
   std::vector<std::string> hashes;
   const std::string large(SharedScripts::kFrameTextBytes / 2, 'x');
+  hashes.reserve(9);
   for (int i = 0; i < 9; ++i) hashes.push_back(members_[0].Load(StrCat("f", i, large), now_ms_));
   Settle();
   members_[0].Flush(now_ms_);

@@ -66,7 +66,7 @@ absl::StatusOr<bool> ShardCopy::Reopen() {
 
 absl::Status ShardCopy::Work(bool* scans) {
   if (*scans) {
-    const absl::Status copied = CopyAll();
+    absl::Status copied = CopyAll();
     if (!copied.ok()) return copied;
     *scans = false;
   }
@@ -74,18 +74,18 @@ absl::Status ShardCopy::Work(bool* scans) {
 }
 
 absl::Status ShardCopy::CopyAll() {
-  if (const absl::Status noted = NoteDatabases(); !noted.ok()) return noted;
+  if (absl::Status noted = NoteDatabases(); !noted.ok()) return noted;
   // Keys that come into others from now on are told as changes.
   for (const int database : std::set<int>(databases_)) {
     std::string cursor = "0";
     do {
       const absl::StatusOr<std::vector<std::string>> keys = source_->Scan(database, &cursor);
       if (!keys.ok()) return keys.status();
-      if (const absl::Status done = Copy(database, *keys, &shared_.copied); !done.ok()) return done;
-      if (const absl::Status noted = NoteChanged(absl::ZeroDuration()); !noted.ok()) return noted;
+      if (absl::Status done = Copy(database, *keys, &shared_.copied); !done.ok()) return done;
+      if (absl::Status noted = NoteChanged(absl::ZeroDuration()); !noted.ok()) return noted;
       // In between, lest the list of them grow as long as the source's.
       const bool many = changed_.size() >= keys->size();
-      if (const absl::Status done = many ? CopyChanged() : absl::OkStatus(); !done.ok()) {
+      if (absl::Status done = many ? CopyChanged() : absl::OkStatus(); !done.ok()) {
         return done;
       }
       if (shared_.round > 0 || shared_.ends) {
@@ -118,12 +118,12 @@ absl::Status ShardCopy::Follow() {
     if (round > 0 && std::exchange(noted_all_, true)) {
       sleep_(kPause);
     } else {
-      const absl::Status noted = NoteChanged(round > 0 ? absl::InfiniteDuration() : kSilence);
+      absl::Status noted = NoteChanged(round > 0 ? absl::InfiniteDuration() : kSilence);
       if (!noted.ok()) return noted;
     }
     TakeInbox();
-    if (const absl::Status done = CopyChanged(); !done.ok()) return done;
-    if (const absl::Status done = CopyMovedSlots(); !done.ok()) return done;
+    if (absl::Status done = CopyChanged(); !done.ok()) return done;
+    if (absl::Status done = CopyMovedSlots(); !done.ok()) return done;
     ++steps_;
     absl::MutexLock lock(&mutex_);
     copying_ = !moved_.empty();
@@ -177,11 +177,11 @@ void ShardCopy::TakeInbox() {
 // Nobody says in which database it was.
 absl::Status ShardCopy::CopyChanged() {
   if (changed_.empty()) return absl::OkStatus();
-  if (const absl::Status noted = NoteDatabases(); !noted.ok()) return noted;
+  if (absl::Status noted = NoteDatabases(); !noted.ok()) return noted;
   const std::vector<std::string> keys(changed_.begin(), changed_.end());
   changed_.clear();
   for (const int database : databases_) {
-    if (const absl::Status done = Copy(database, keys, nullptr); !done.ok()) return done;
+    if (absl::Status done = Copy(database, keys, nullptr); !done.ok()) return done;
   }
   shared_.changed += keys.size();
   behind_ = changed_.size();
@@ -210,9 +210,9 @@ absl::Status ShardCopy::CopyMovedSlots() {
     });
   }
   if (slots.empty()) return absl::OkStatus();
-  if (const absl::Status noted = NoteDatabases(); !noted.ok()) return noted;
+  if (absl::Status noted = NoteDatabases(); !noted.ok()) return noted;
   for (const int database : std::set<int>(databases_)) {
-    if (const absl::Status done = CopySlotsOf(database, slots); !done.ok()) return done;
+    if (absl::Status done = CopySlotsOf(database, slots); !done.ok()) return done;
   }
   return absl::OkStatus();
 }
@@ -226,20 +226,19 @@ absl::Status ShardCopy::CopySlotsOf(int database, const slots::SlotSet& slots) {
     std::erase_if(*keys,
                   [&](const std::string& key) { return !slots.Contains(slots::HashSlot(key)); });
     for (const std::string& key : *keys) there.insert(HashOf(key));
-    if (const absl::Status done = Copy(database, *keys, &shared_.changed); !done.ok()) return done;
-    if (const absl::Status noted = NoteChanged(absl::ZeroDuration()); !noted.ok()) return noted;
+    if (absl::Status done = Copy(database, *keys, &shared_.changed); !done.ok()) return done;
+    if (absl::Status noted = NoteChanged(absl::ZeroDuration()); !noted.ok()) return noted;
   } while (cursor != "0");
   // Those that were removed while nobody listened.
   std::vector<std::string> gone;
-  const absl::Status listed =
-      writer_.ForEachKey(database, [&](absl::Span<const node::ReplyValue> keys) {
-        for (const node::ReplyValue& key : keys) {
-          const size_t name = HashOf(key.text);
-          if (slots.Contains(slots::HashSlot(key.text)) && !there.contains(name) && Known(name)) {
-            gone.push_back(key.text);
-          }
-        }
-      });
+  absl::Status listed = writer_.ForEachKey(database, [&](absl::Span<const node::ReplyValue> keys) {
+    for (const node::ReplyValue& key : keys) {
+      const size_t name = HashOf(key.text);
+      if (slots.Contains(slots::HashSlot(key.text)) && !there.contains(name) && Known(name)) {
+        gone.push_back(key.text);
+      }
+    }
+  });
   if (!listed.ok()) return listed;
   // Keys of a slot that is on its way here may be with the server before: that one says.
   return Copy(database, gone, &shared_.changed, /*asks=*/false);
@@ -262,7 +261,7 @@ absl::Status ShardCopy::Copy(int database, absl::Span<const std::string> keys,
       absl::MutexLock lock(&shared_.mutex);
       for (const KeyState& state : taken->states) shared_.names.insert(HashOf(state.key));
     }
-    if (const absl::Status done = writer_.Write(std::move(taken->states)); !done.ok()) return done;
+    if (absl::Status done = writer_.Write(std::move(taken->states)); !done.ok()) return done;
     std::move(taken->elsewhere.begin(), taken->elsewhere.end(), std::back_inserter(elsewhere));
     keys.remove_prefix(taken->count);
     if (count != nullptr) *count += taken->count;
@@ -284,7 +283,7 @@ absl::Status ShardCopy::Redirect(std::vector<Source::Elsewhere> elsewhere) {
     }
   }
   for (auto& [name, given] : by_server) {
-    const absl::Status handed = shared_.hand_over(given.first, std::move(given.second));
+    absl::Status handed = shared_.hand_over(given.first, std::move(given.second));
     if (!handed.ok()) return handed;
   }
   return absl::OkStatus();

@@ -22,7 +22,7 @@ std::vector<std::pair<slots::Slot, HostPort>> LeavingSlots(const std::string& cl
     const std::vector<std::string> words = absl::StrSplit(line, ' ');
     if (words.size() < 8) continue;
     std::string address = words[1].substr(0, words[1].find('@'));
-    if (absl::StartsWith(address, ":")) address = asked.host + address;
+    if (absl::StartsWith(address, ":")) address.insert(0, asked.host);
     if (const auto parsed = ParseHostPort(address); parsed.ok()) nodes[words[0]] = *parsed;
     if (!absl::StrContains(words[2], "myself")) continue;
     for (size_t i = 8; i < words.size(); ++i) {

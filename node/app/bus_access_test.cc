@@ -36,7 +36,7 @@ class BusAccessTest : public testing::Test {
  protected:
   // A node with that configuration, whose user `name` has these rules.
   std::unique_ptr<TestEngine> Make(const std::string& config, std::string_view name,
-                                   std::vector<std::string_view> rules) {
+                                   const std::vector<std::string_view>& rules) {
     auto engine = std::make_unique<TestEngine>(
         TestEngine::Options{.families = {{.rows = kConfig}}, .config = config});
     EXPECT_TRUE(engine->engine().access.SetUser(name, rules).ok());
@@ -89,8 +89,8 @@ TEST_F(BusAccessTest, ProofsHoldForAWhile) {
 }
 
 TEST_F(BusAccessTest, ASecretIsWantedWhereAdministratorsNeedAPassword) {
-  const auto wants = [&](std::vector<std::string_view> rules) {
-    return WantsSecret(Make("", "default", std::move(rules))->engine());
+  const auto wants = [&](const std::vector<std::string_view>& rules) {
+    return WantsSecret(Make("", "default", rules)->engine());
   };
   EXPECT_FALSE(wants({}));
   EXPECT_TRUE(wants({"resetpass", ">secret"}));

@@ -47,7 +47,7 @@ class MemoryTest : public testing::Test {
 
   std::string Ask(const std::vector<std::string_view>& words) {
     engine_.dispatcher().Execute(client_, words, RequestOrigin::kClient);
-    const std::string reply = client_.output.ToString();
+    std::string reply = client_.output.ToString();
     client_.output.Clear();
     return reply;
   }

@@ -149,6 +149,7 @@ cc_test(
         ":plain_stream",
         "//node/persist:aof_commands",
         "//node/resp:request_text",
+        "@absl",
         "@gtest",
     ],
 )

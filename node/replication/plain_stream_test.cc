@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/strings/str_cat.h"
 #include "node/persist/aof_commands.h"
 #include "node/resp/request_text.h"
 
@@ -62,7 +63,7 @@ TEST(PlainStreamTest, SlotsThatComeOrGoNeedACopy) {
        {Request({"CLUSTER", "FLUSHSLOT", "7"}),
         Request({"CLUSTER", "STAGED", std::string(40, 'a'), "ADOPT"})}) {
     PlainStream stream;
-    EXPECT_EQ(stream.Take(set + command + set), set);
+    EXPECT_EQ(stream.Take(absl::StrCat(set, command, set)), set);
     EXPECT_TRUE(stream.needs_copy());
     EXPECT_EQ(stream.Take(set), "");
   }
