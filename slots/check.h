@@ -1,5 +1,5 @@
-// CHECK macros for programmer errors, on in release builds too (STYLE 20). Bytes from outside never
-// reach one.
+// CHECK macros for programmer errors, on in release builds too (style rule 20 in CONTRIBUTING.md).
+// Bytes from outside never reach one.
 #ifndef SLOTMESH_SLOTS_CHECK_H_
 #define SLOTMESH_SLOTS_CHECK_H_
 

@@ -4,7 +4,7 @@ load("//bazel:python.bzl", "python_test")
 
 MODULES = glob(
     ["*.py"],
-    exclude = ["tidy_unit_test.py"],
+    exclude = ["*_unit_test.py"],
 )
 
 python_test(
@@ -23,4 +23,11 @@ python_test(
     size = "small",
     srcs = MODULES,
     main = "tidy_unit_test.py",
+)
+
+python_test(
+    name = "references_unit_test",
+    size = "small",
+    srcs = MODULES,
+    main = "references_unit_test.py",
 )

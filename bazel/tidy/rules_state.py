@@ -1,4 +1,4 @@
-"""No state outside of objects, and time and chance only from outside (STYLE 4 and 7).
+"""No state outside of objects, and time and chance only from outside (style rules 4 and 7).
 
 Heuristics on words and declarations: thread_local, mutable variables at namespace level, static
 members and locals that can change, Instance() accessors; clocks, sleeps and random sources.
@@ -14,6 +14,9 @@ _NOT_A_VARIABLE = re.compile(
 )
 _CONSTANT = re.compile(r"\b(?:const|constexpr|consteval|kCorpus)\b")
 _LOCAL_STATIC = re.compile(r"(?<![\w:])static\s+(?!assert|cast)([^;={(]*)[;={(]")
+_RULE_4 = "(style rule 4 in CONTRIBUTING.md)"
+_RULE_7 = "(style rule 7 in CONTRIBUTING.md)"
+_SINGLETON = re.compile(r"\b(?:Get)?(?:Instance|Singleton)\s*\(\s*\)")
 _CLOCK = re.compile(
     r"absl::Now\s*\(|absl::GetCurrentTimeNanos|\b\w*_clock::now\b|\bgettimeofday\s*\(|"
     r"\bclock_gettime\s*\(|(?<![\w.>:])(?:std::|::)?time\s*\(\s*(?:nullptr|NULL|0|&)|"
@@ -27,11 +30,11 @@ _SLEEP = re.compile(
     r"\bsleep_for\b|\bsleep_until\b|absl::SleepFor\b|\b(?:u|nano)sleep\s*\(|(?<![\w.>:])sleep\s*\("
 )
 _WORDS = (
-    ("clock", _CLOCK, "reads a clock: take absl::Time or an injected Clock (STYLE 7)"),
-    ("random", _RANDOM, "draws its own randomness: take absl::BitGenRef (STYLE 7)"),
+    ("clock", _CLOCK, "reads a clock: take absl::Time or an injected Clock " + _RULE_7),
+    ("random", _RANDOM, "draws its own randomness: take absl::BitGenRef " + _RULE_7),
     ("sleep", _SLEEP, "sleeps: wait for the event itself"),
-    ("thread-local", re.compile(r"\bthread_local\b"), "STYLE 4"),
-    ("singleton", re.compile(r"\b(?:Get)?(?:Instance|Singleton)\s*\(\s*\)"), "STYLE 4"),
+    ("thread-local", re.compile(r"\bthread_local\b"), "is hidden state " + _RULE_4),
+    ("singleton", _SINGLETON, "is hidden state " + _RULE_4),
 )
 
 
@@ -48,7 +51,7 @@ def check(source):
     for statement in scan.statements:
         if _is_mutable_variable(statement):
             yield source.finding(
-                statement.line, "mutable-global", f"`{statement.text[:60]}` can change (STYLE 4)"
+                statement.line, "mutable-global", f"`{statement.text[:60]}` can change {_RULE_4}"
             )
     for function in scan.functions:
         body = code[function.body_start : function.body_end]

@@ -1,7 +1,10 @@
 #!/usr/bin/python3
-"""The style test (STYLE 5): prints one line per finding and fails if there is any.
+"""The style test (style rule 5): prints one line per finding and fails if there is any.
 
     tidy.py [ROOT]      ROOT is the repository, by default the one that this file stands in.
+    tidy.py --references [ROOT]     runs only the rule on names in comments and pages.
+
+CONTRIBUTING.md lists the style rules by number.
 
 Rules stand in rules_*.py and formatting.py. allow.txt lists the exceptions, each with its reason;
 an exception that nothing needs is a finding too. A file that was clean is not looked at again until
@@ -19,6 +22,7 @@ import formatting
 import rules_build
 import rules_functions
 import rules_include
+import rules_references
 import rules_state
 import rules_text
 from sources import Finding, read_tree
@@ -124,19 +128,29 @@ def run(root):
             cache.keep(source)
     cache.save()
     findings += rules_build.check_all(sources)
+    findings += rules_references.check_all(sources)
     with open(f"{root}/{_ALLOW_FILE}", encoding="utf-8") as file:
         allowances = Allowances(file.read())
     left = [finding for finding in findings if not allowances.covers(finding)]
     return sorted(left + allowances.bad + list(allowances.unused())), len(sources)
 
 
+def run_references(root: str) -> tuple[list[Finding], int]:
+    """Like run(), with the rule on references alone."""
+    sources = read_tree(root)
+    return sorted(rules_references.check_all(sources)), len(sources)
+
+
 def main(arguments):
+    runner = run
+    if arguments[:1] == ["--references"]:
+        runner, arguments = run_references, arguments[1:]
     if len(arguments) > 1:
         print(__doc__)
         return 2
     root = os.path.realpath(arguments[0] if arguments else os.path.join(_HERE, "..", ".."))
     start = time.monotonic()
-    findings, count = run(root)
+    findings, count = runner(root)
     for finding in findings:
         print(finding)
     print(f"{count} files, {len(findings)} findings, {time.monotonic() - start:.1f} s")

@@ -1,5 +1,5 @@
 // Memory: the process's own allocator, so that what modules, the server and the C++ runtime hand to
-// each other can be freed by anybody (reference: module-abi.md, "Linking the server").
+// each other can be freed by anybody.
 #include <malloc.h>
 
 #include <cstdlib>

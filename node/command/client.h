@@ -29,7 +29,7 @@ namespace slotmesh::node {
 class AclUser;
 class Client;
 
-// Who a request comes from; says which checks apply (origin_checks.h).
+// Where a request comes from. The dispatcher selects its checks by this.
 enum class RequestOrigin : uint8_t {
   kClient = 0,
   kExec = 1,  // A queued command of a transaction.
@@ -188,7 +188,7 @@ class Client {
   bool is_primary = false;     // This server's own: its requests are the replication stream.
 
   // A request that waits for a condition and then runs from its start (see
-  // Dispatcher::Result::kParked).
+  // Dispatcher::Result::kWaits).
   OwnedArgs parked;
   // The ticket of a command whose reply comes later (BlockedClients), 0 if there is none.
   uint64_t blocked = 0;

@@ -36,7 +36,7 @@ struct Arity {
   }
 };
 
-// Explicit bits; the names in COMMAND INFO stand in command_flags.cc.
+// Explicit bits; command_info.cc has the names that COMMAND INFO shows.
 enum class Flag : uint64_t {
   kNone = 0,
   kWrite = 1u << 0,

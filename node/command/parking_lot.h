@@ -17,7 +17,7 @@ namespace slotmesh::node {
 enum class ParkReason : uint8_t {
   kPause = 0,       // CLIENT PAUSE
   kFence = 1,       // Its slot is about to change hands (SAFETY 20, 22).
-  kSavedValue = 2,  // A big value is half saved (DESIGN section 5).
+  kSavedValue = 2,  // It would change a big value that a snapshot has saved only in part.
   kHeldKey = 3,     // A key of it is on the way to another server (HeldKeys).
 };
 

@@ -103,7 +103,7 @@ class Database {
 
   // --- Any kind. ---
 
-  // Takes an entry made by Entry::New... whose key is key.bytes. REQUIRES: the key is absent
+  // Takes an entry made by Entry::New* whose key is key.bytes. REQUIRES: the key is absent
   // (FindWrite said so).
   EntryRef Insert(const HashedKey& key, Entry* entry, UnixMillis now);
   // The same whatever the key holds, which goes.
