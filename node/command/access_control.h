@@ -3,7 +3,7 @@
 //
 // Engine thread only. Borrows the engine (which it is part of) and the table of clients. A client
 // without a user is the server itself: nothing is refused to it. Cost for a user that may do
-// everything: none of this is called (Dispatcher::MayRun).
+// everything: none of this is called (request_checks.cc).
 #ifndef SLOTMESH_NODE_COMMAND_ACCESS_CONTROL_H_
 #define SLOTMESH_NODE_COMMAND_ACCESS_CONTROL_H_
 

@@ -49,9 +49,9 @@ struct Request {
 Verdict CheckClientRequest(Request& request);
 // Runs for each queued command when EXEC reaches it.
 Verdict CheckQueuedCommand(Request& request);
-// REQUIRES: request.script is set.
+// REQUIRES: the request has a script.
 Verdict CheckScriptCall(Request& request);
-// REQUIRES: request.call is set.
+// REQUIRES: the request has a call.
 Verdict CheckModuleCall(Request& request);
 // For a primary's stream, an append-only file, a slot move, or a module call that has passed its
 // dry run.

@@ -106,7 +106,7 @@ struct Introduction {
   slots::LogId log;
   AgreedSecret secret;              // None unless the asker's bus asks for it.
   bool alone = false;               // The asker is its cluster's only member.
-  std::vector<std::string> proofs;  // Of passwords that the asker knows (password_proof.h).
+  std::vector<std::string> proofs;  // Of passwords that the asker knows (bus_access.h).
   friend bool operator==(const Introduction&, const Introduction&) = default;
 };
 

@@ -41,7 +41,7 @@ std::string TroubleOf(const absl::Status& status) {
 
 absl::Status SecretAgreement::Take(AgreedSecret secret) {
   if (secret == secret_) return absl::OkStatus();
-  const absl::Status saved = file_.Save(secret);
+  absl::Status saved = file_.Save(secret);
   if (!saved.ok()) return saved;
   secret_ = std::move(secret);
   members_.clear();  // What they have confirmed was another one.
@@ -105,7 +105,7 @@ absl::Status SecretAgreement::Lead(const Own& own, absl::Time now, uint64_t* nex
     const bool wanted = own.wanted || now < wanted_until_;
     if (own.bare || !wanted || now - quiet_since_ < kQuiet) return absl::OkStatus();
     if (secret_.secret.empty()) {
-      const absl::Status made = Take({make_secret_(), false});
+      absl::Status made = Take({make_secret_(), false});
       if (!made.ok()) return made;
     }
   }
@@ -117,7 +117,7 @@ absl::Status SecretAgreement::Lead(const Own& own, absl::Time now, uint64_t* nex
 
 absl::Status SecretAgreement::Require(const Own& own, Output* out) {
   // A node alone has nobody who would have to know it: nobody else may have heard the new one.
-  const absl::Status taken = Take({IsAlone(own) ? make_secret_() : secret_.secret, true});
+  absl::Status taken = Take({IsAlone(own) ? make_secret_() : secret_.secret, true});
   if (!taken.ok()) return taken;
   had_it_.clear();
   for (const ledger::NodeBoot& member : own.view->members) had_it_.insert(member.node);

@@ -1,7 +1,7 @@
 // What CLUSTER GETSLOTMIGRATIONS, administration and metrics show of this node's slot moves:
 // running ones, those that ended lately, and totals since the start.
 //
-// Engine thread only. Owns plain records; at most kMigrationsRunningMax running and
+// Engine thread only. Owns plain records: one for each running move, and at most
 // kMigrationsKeptMax ended ones.
 #ifndef SLOTMESH_NODE_CLUSTER_MIGRATION_MIGRATION_BOOK_H_
 #define SLOTMESH_NODE_CLUSTER_MIGRATION_MIGRATION_BOOK_H_

@@ -41,7 +41,7 @@ absl::StatusOr<bool> SlotCommandRunner::Take(Args words) {
   constexpr std::string_view kTrim = "trimslots";
   const size_t length = words[0].size();
   if (length == kCluster.size() && EqualsIgnoreCase(words[0], kCluster) && words.size() > 2) {
-    const absl::StatusOr<bool> taken = TakeCluster(words);
+    absl::StatusOr<bool> taken = TakeCluster(words);
     if (!taken.ok() || *taken) return taken;
   } else if (length == kTrim.size() && EqualsIgnoreCase(words[0], kTrim)) {
     const absl::Status status = Trim(words);
