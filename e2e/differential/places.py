@@ -7,8 +7,8 @@ _PLACES = {
     b"p6": (b"2.35", b"48.85"), b"p7": (b"-122.4", b"37.7"), b"p8": (b"10", b"84"),
     b"p9": (b"11", b"-84"), b"edge": (b"180", b"0"), b"pole": (b"20", b"85.05112878"),
 }
-# Of polygons. None is a place, and all are far from the poles and the antimeridian: Valkey misses
-# places in polygons that reach there.
+# Corners of the search polygons. No corner is a stored place. All are far from the poles and the
+# antimeridian, because Valkey misses places in polygons that reach there.
 _CORNERS = [(b"-5", b"-6"), (b"25", b"-4"), (b"27", b"55"), (b"-7", b"53"), (b"14", b"30"),
             (b"14.5", b"45"), (b"5", b"41")]
 _BAD_POSITIONS = [(b"181", b"0"), (b"0", b"86"), (b"x", b"0"), (b"0", b"nan"), (b"inf", b"0")]
