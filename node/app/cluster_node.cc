@@ -235,7 +235,6 @@ void ClusterNode::OnLoaded(bool had_files) {
   family_.ask_primary_to_make_way = [this] { return env_.replication.AskPrimaryToMakeWay(); };
   family_.has_copy = [this] { return env_.replication.copied_offset() > 0; };
   WireSyncedWrites(*synced_writes_, env_.replication, env_.server, env_.settings);
-  files_ready_ = true;
   migrations_->Look();
   role_->OnLoaded();
 }
@@ -269,7 +268,7 @@ void ClusterNode::RunMigrations() {
 
 // True if the files (as appendfsync requires) and all in-sync replicas have `offset` (SAFETY 20).
 bool ClusterNode::IsKept(uint64_t offset) {
-  return files_ready_ && env_.files.Flush() && synced_writes_->AllHave(offset);
+  return role_->loaded() && env_.files.Flush() && synced_writes_->AllHave(offset);
 }
 
 void ClusterNode::Tick() {
@@ -285,7 +284,7 @@ void ClusterNode::Tick() {
   driver_->Report(local);
   state_->EndWaitForLease();
   synced_writes_->Tick();
-  own_proposals_->Tick(/*has_loaded=*/files_ready_);
+  own_proposals_->Tick(/*has_loaded=*/role_->loaded());
   relay_->Tick(env_.engine.now_ms);
   if (libraries_ != nullptr) libraries_->Tick();
   if (scripts_ != nullptr) scripts_->Tick();

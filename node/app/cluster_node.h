@@ -124,7 +124,6 @@ class ClusterNode : private RelayNetwork {
   std::unique_ptr<MemberRole> role_;
   boost::asio::steady_timer migration_timer_;
   ClusterFamily family_;
-  bool files_ready_ = false;  // The node's files are loaded and accept writes.
 };
 
 }  // namespace slotmesh::node

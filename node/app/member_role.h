@@ -37,6 +37,7 @@ class MemberRole final : public ShardRole {
 
   // Call once, after the node's files are loaded. Until then FollowMap() does nothing.
   void OnLoaded();
+  bool loaded() const { return loaded_; }
   // Makes this node a primary or a replica, as the current slot map says.
   void FollowMap();
   // The replication offset by which the cluster ranks this node in a failover. 0 if the node must
@@ -48,9 +49,9 @@ class MemberRole final : public ShardRole {
   }
   bool MayAcknowledge() override { return state_.MayAcknowledge(); }
   bool MayChange(slots::Slot slot) override { return state_.MayChange(slot); }
-  bool HoldsReply(uint64_t offset) override { return state_.HoldsReply(offset); }
-  bool IsSafe(uint64_t offset) override { return state_.IsSafe(offset); }
-  bool EnoughInSync() override { return state_.EnoughInSync(); }
+  bool HoldsReply(uint64_t offset) override { return deps_.synced_writes.HoldsReply(offset); }
+  bool IsSafe(uint64_t offset) override { return deps_.synced_writes.IsSafe(offset); }
+  bool EnoughInSync() override { return deps_.synced_writes.EnoughInSync(); }
   bool AwaitsReplicas() const override { return deps_.synced_writes.in_sync().open(); }
   int64_t InSyncCopies() const override;
   bool PromisesSyncedWrites() const override;

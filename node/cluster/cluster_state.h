@@ -45,13 +45,10 @@ class PictureFollower {
   virtual void AfterPicture() = 0;
 };
 
-// Decides which replies may be sent in synced mode. ShardRole documents the first three methods.
+// Tracks which replies may be sent in synced mode. It needs each picture that is taken up.
 class ReplySafety {
  public:
   virtual ~ReplySafety() = default;
-  virtual bool HoldsReply(uint64_t offset) = 0;
-  virtual bool IsSafe(uint64_t offset) = 0;
-  virtual bool EnoughInSync() = 0;
   // A new picture has been taken up.
   virtual void OnPicture() = 0;
 };
@@ -141,9 +138,6 @@ class ClusterState {
   Verdict Admit(const SlotRequest& request, const Client& client);
   bool MayAcknowledge();
   bool MayChange(slots::Slot slot);
-  bool HoldsReply(uint64_t offset) { return safety_ != nullptr && safety_->HoldsReply(offset); }
-  bool IsSafe(uint64_t offset) { return safety_ == nullptr || safety_->IsSafe(offset); }
-  bool EnoughInSync() { return safety_ == nullptr || safety_->EnoughInSync(); }
 
  private:
   // What is kept of slots that are others' now: subscribers, counters.

@@ -46,10 +46,12 @@ class SyncedWrites : public ReplySafety, public ReplicaWatcher {
   // Called when a replica has said how far it is, or the set has changed.
   void set_on_progress(std::function<void()> on_progress) { on_progress_ = std::move(on_progress); }
 
+  // ShardRole documents these three methods.
+  bool HoldsReply(uint64_t offset);
+  bool IsSafe(uint64_t offset) { return in_sync_.IsSafe(offset); }
+  bool EnoughInSync();
+
   // ReplySafety.
-  bool HoldsReply(uint64_t offset) override;
-  bool IsSafe(uint64_t offset) override { return in_sync_.IsSafe(offset); }
-  bool EnoughInSync() override;
   void OnPicture() override;
 
   // ReplicaWatcher.
