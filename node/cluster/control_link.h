@@ -48,6 +48,11 @@ struct ClusterPicture {
   // Texts of function libraries that this node keeps, those among them that `decided` declares (as
   // far as they have come). Never null.
   std::shared_ptr<const LibraryTexts> libraries = std::make_shared<LibraryTexts>();
+  // The newest map in this node's files, until the ledger gives the restarted node a current one;
+  // null from then on. It is for display and recovery only, never for votes, leases or serving.
+  std::shared_ptr<const slots::SlotMap> remembered;
+  // This node's record names a cluster, but its ledger folder is gone and no member has answered.
+  bool ledger_missing = false;
   std::vector<PeerHealth> peers;  // Sorted by node; without this node.
   slots::NodeId leader;           // Of the ledger; zero if none is known.
   // The oldest protocol version (gossip/bus/frame.h) among the members that this node has heard.
