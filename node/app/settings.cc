@@ -36,6 +36,7 @@ absl::Status Settings::Begin() {
   WarnOfInert();
   absl::Status status = CheckCpuLists();
   if (!status.ok()) return status;
+  engine_.certificates = &tls_.certificates();
   FollowTls();
   FollowPorts();
   FollowProcess();

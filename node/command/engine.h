@@ -43,6 +43,7 @@ class RequestFilter;
 class ServerObserver;
 class UnitEnd;
 class MemoryLimit;
+struct Certificates;
 struct ScriptRun;
 
 // A key with its hash, and in cluster mode its slot.
@@ -109,6 +110,8 @@ struct Engine {
   std::string_view disk_refusal;
   SlotStats* slot_stats = nullptr;  // Null outside cluster mode.
   HotKeys* hot_keys = nullptr;      // Null: nobody looks for them.
+  // The loaded TLS certificates (node/tls/certificates.h); a reload updates them. Null in tests.
+  const Certificates* certificates = nullptr;
   ReplicationState replication;
   LoadProgress loading;
   int64_t turn_ns = 0;  // Monotonic time at the turn's begin.
