@@ -9,6 +9,28 @@ cc_library(
 )
 
 cc_library(
+    name = "seed_address",
+    srcs = ["seed_address.cc"],
+    hdrs = ["seed_address.h"],
+    deps = [
+        "//node/resp:numbers",
+        "//slots:strings",
+        "@absl",
+    ],
+)
+
+cc_test(
+    name = "seed_address_test",
+    size = "small",
+    srcs = ["seed_address_test.cc"],
+    deps = [
+        ":directives",
+        ":seed_address",
+        "@gtest",
+    ],
+)
+
+cc_library(
     name = "directives",
     srcs = [
         "directive.cc",
@@ -19,6 +41,7 @@ cc_library(
     hdrs = ["directives.h"],
     deps = [
         ":config",
+        ":seed_address",
         "//node/resp:numbers",
         "//node/resp:split_args",
         "//slots:strings",

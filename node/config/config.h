@@ -295,6 +295,7 @@ struct Config {
   int64_t cluster_ping_interval = 1000;                           // Milliseconds.
   int64_t cluster_port = 0;                                       // 0: port + 10000.
   std::vector<std::string> cluster_bind = {"127.0.0.1", "-::1"};  // Where the bus listens.
+  std::vector<std::string> cluster_seeds;                         // Valid words of seed_address.h.
   std::string cluster_secret;
   std::string cluster_announce_ip, cluster_announce_hostname, cluster_announce_human_nodename;
   std::string cluster_announce_client_ipv4, cluster_announce_client_ipv6;

@@ -382,7 +382,7 @@ constexpr Directive kTable[] = {
     // Cluster.
     Bool("cluster-enabled", "", kImmutable, kLive, &Config::cluster_enabled),
     Bool("arbiter", "", kImmutable, kLive, &Config::arbiter),
-    Text("cluster-config-file", "", kImmutable, kNever, &Config::cluster_config_file),
+    Text("cluster-config-file", "", kImmutable, kLive, &Config::cluster_config_file),
     Int("cluster-node-timeout", "", 0, kLive, &Config::cluster_node_timeout, 0, kLongMax),
     // Nodes hear of each other ten times in a cluster-node-timeout, whatever it is.
     Int("cluster-ping-interval", "", kHidden, kNever, &Config::cluster_ping_interval, 1, kIntMax),
@@ -390,6 +390,7 @@ constexpr Directive kTable[] = {
     Int("cluster-port", "", kImmutable, kLive, &Config::cluster_port, 0, kPortMax),
     Special("cluster-bind", "", kMultiArg | kImmutable, kLive,
             fields::kList<&Config::cluster_bind>),
+    Special("cluster-seeds", "", kMultiArg, kLive, fields::kSeeds),
     Text("cluster-secret", "", kImmutable | kSensitive, kLive, &Config::cluster_secret),
     Text("cluster-announce-ip", "", 0, kLive, &Config::cluster_announce_ip),
     Text("cluster-announce-hostname", "", 0, kLive, &Config::cluster_announce_hostname,

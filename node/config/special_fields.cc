@@ -11,6 +11,7 @@
 #include <optional>
 #include <utility>
 
+#include "node/config/seed_address.h"
 #include "node/resp/numbers.h"
 #include "node/resp/split_args.h"
 #include "slots/strings.h"
@@ -389,6 +390,22 @@ std::vector<std::string> ListLines(const Config& config) {
   return {text.empty() ? "\"\"" : text};
 }
 
+// The lines of one start-up add up, as those of `save` do.
+absl::Status SetSeeds(DirectiveWords words, bool append, Config* config) {
+  std::vector<std::string> seeds;
+  if (!IsOneEmpty(words)) {
+    if (append) seeds = config->cluster_seeds;
+    for (const std::string_view word : words) {
+      const absl::Status valid = ParseSeedAddress(word).status();
+      if (!valid.ok()) return valid;
+      seeds.emplace_back(word);
+    }
+  }
+  if (seeds.size() > kSeedsMax) return Bad(StrCat("at most ", kSeedsMax, " seeds are allowed"));
+  config->cluster_seeds = std::move(seeds);
+  return absl::OkStatus();
+}
+
 // shutdown-on-sigterm and -sigint: a set of words.
 
 template <uint32_t Config::*kField>
@@ -433,6 +450,8 @@ template std::vector<std::string> ListLines<&Config::http_bind>(const Config&);
 template std::string GetList<&Config::cluster_bind>(const Config&);
 template absl::Status SetList<&Config::cluster_bind>(DirectiveWords, bool, Config*);
 template std::vector<std::string> ListLines<&Config::cluster_bind>(const Config&);
+template std::string GetList<&Config::cluster_seeds>(const Config&);
+template std::vector<std::string> ListLines<&Config::cluster_seeds>(const Config&);
 template std::string GetList<&Config::rdma_bind>(const Config&);
 template absl::Status SetList<&Config::rdma_bind>(DirectiveWords, bool, Config*);
 template std::vector<std::string> ListLines<&Config::rdma_bind>(const Config&);

@@ -37,6 +37,7 @@ std::string GetHz(const Config& config);
 absl::Status SetHz(DirectiveWords words, bool append, Config* config);
 std::string GetSlotStats(const Config& config);
 absl::Status SetSlotStats(DirectiveWords words, bool append, Config* config);
+absl::Status SetSeeds(DirectiveWords words, bool append, Config* config);
 std::string GetNothing(const Config& config);
 absl::Status AddUser(DirectiveWords words, bool append, Config* config);
 absl::Status AddModule(DirectiveWords words, bool append, Config* config);
@@ -71,6 +72,8 @@ inline constexpr SpecialField kModules = {&GetNothing, &AddModule, nullptr};
 inline constexpr SpecialField kRenames = {&GetNothing, &AddRename, nullptr};
 template <std::vector<std::string> Config::*kField>
 inline constexpr SpecialField kList = {&GetList<kField>, &SetList<kField>, &ListLines<kField>};
+inline constexpr SpecialField kSeeds = {&GetList<&Config::cluster_seeds>, &SetSeeds,
+                                        &ListLines<&Config::cluster_seeds>};
 template <uint32_t Config::*kField>
 inline constexpr SpecialField kShutdown = {&GetShutdown<kField>, &SetShutdown<kField>, nullptr};
 
