@@ -211,7 +211,8 @@ Message Machine::MakeMessage(Kind kind, const slots::NodeId& to) {
                   .view_digest = table_.digest(),
                   .replication_offset = local_.replication_offset,
                   .load_permille = local_.load_permille,
-                  .protocol = options_.protocol};
+                  .protocol = options_.protocol,
+                  .held_keys = local_.held_keys};
   if (IsLinked(to)) AddUpdates(to, &message);
   return message;
 }

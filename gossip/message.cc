@@ -28,7 +28,7 @@ size_t SizeOf(const Beat& beat) {
          VarintField(beat.number) + VarintField(beat.ledger_term) + Nested(map) +
          Fixed64Field(beat.map_digest) + Fixed64Field(beat.view_digest) +
          VarintField(beat.replication_offset) + VarintField(beat.load_permille) +
-         VarintField(beat.protocol);
+         VarintField(beat.protocol) + (beat.held_keys ? 1 + VarintSize(*beat.held_keys) : 0);
 }
 
 size_t SizeOf(const MemberRecord& record) {

@@ -8,6 +8,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string_view>
 #include <vector>
 
@@ -45,6 +46,9 @@ struct Beat {
   uint64_t replication_offset = 0;
   uint32_t load_permille = 0;  // How busy the engine thread is.
   uint32_t protocol = 1;       // The newest version that the sender speaks (bus/frame.h).
+  // Keys of its shard on a replica whose `replication_offset` is 0. Absent on every other node,
+  // while the replica loads data, and before protocol 3.
+  std::optional<uint64_t> held_keys = std::nullopt;
 };
 
 // What a node holds of one member.

@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -37,6 +38,7 @@ struct PeerHealth {
   int64_t ping_sent_ms = 0;      // Of a probe that awaits its answer, else 0.
   int64_t pong_received_ms = 0;  // The last sign of life.
   uint64_t replication_offset = 0;
+  std::optional<uint64_t> held_keys = std::nullopt;  // See gossip::Beat. Of the current process.
 };
 
 // One immutable picture of the cluster, published whole whenever something in it changes.
