@@ -1,3 +1,4 @@
+load("//bazel:fuzz.bzl", "fuzz_test")
 load("//bazel:proto.bzl", "cc_grpc_library")
 
 package(default_visibility = ["//admin:__subpackages__"])
@@ -8,10 +9,58 @@ cc_grpc_library(
 )
 
 cc_library(
+    name = "health_report",
+    srcs = ["health_report.cc"],
+    hdrs = ["health_report.h"],
+    visibility = ["//visibility:public"],
+    deps = [
+        "//slots:ids",
+        "//slots/ledger:wire",
+        "@absl",
+    ],
+)
+
+cc_test(
+    name = "health_report_test",
+    size = "small",
+    srcs = ["health_report_test.cc"],
+    deps = [
+        ":health_report",
+        "//gossip:message",
+        "@gtest",
+    ],
+)
+
+fuzz_test(
+    name = "health_report_fuzz_test",
+    srcs = ["health_report_fuzz_test.cc"],
+    corpus = ["corpus/health_report.bin"],
+    deps = [
+        ":health_report",
+        "//slots:check",
+    ],
+)
+
+cc_library(
+    name = "cluster_view",
+    srcs = ["cluster_view.cc"],
+    hdrs = ["cluster_view.h"],
+    visibility = ["//visibility:public"],
+    deps = [
+        ":health_report",
+        "//slots:ids",
+        "//slots:slot_map",
+        "//slots:slot_set",
+        "@absl",
+    ],
+)
+
+cc_library(
     name = "cluster_control",
     hdrs = ["cluster_control.h"],
     visibility = ["//visibility:public"],
     deps = [
+        ":cluster_view",
         "//slots:ids",
         "//slots:slot_map",
         "//slots:slot_set",
@@ -61,6 +110,7 @@ cc_library(
     name = "check",
     srcs = ["check.cc"],
     hdrs = ["check.h"],
+    visibility = ["//visibility:public"],
     deps = [
         ":cluster_control",
         "//slots:slot_map",

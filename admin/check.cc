@@ -65,6 +65,7 @@ class Checker {
         case NodeHealth::kSuspected:
           Add(Severity::kWarning, StrCat(NameOf(node.id), " does not answer at the moment"), "");
           break;
+        case NodeHealth::kUnreachable:
         case NodeHealth::kFailed:
           Add(Severity::kError, StrCat(NameOf(node.id), " has failed"),
               StrCat("start it again with its directory, or take it out: slotmesh remove-node ",

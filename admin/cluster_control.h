@@ -14,59 +14,12 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
+#include "admin/cluster_view.h"
 #include "slots/ids.h"
 #include "slots/slot_map.h"
 #include "slots/slot_set.h"
 
 namespace slotmesh::admin {
-
-enum class NodeHealth { kOnline, kSuspected, kFailed, kJoining };
-
-// What is known about a member besides its entry in the slot map.
-struct NodeState {
-  slots::NodeId id;
-  slots::BootId boot = 0;  // 0: unknown.
-  NodeHealth health = NodeHealth::kOnline;
-  bool measured = false;  // The next five are known: each member knows its own.
-  std::string version;
-  uint64_t keys = 0;
-  uint64_t memory_bytes = 0;
-  uint64_t clients = 0;
-  double commands_per_second = 0;
-  absl::Duration heard_ago;  // Since the last sign of life.
-  uint64_t replication_offset = 0;
-  uint64_t map_sequence = 0;  // Of the map that it follows.
-};
-
-enum class MoveStage { kPlanned, kCopying, kFenced, kCommitted, kAborted };
-
-struct MoveState {
-  std::string id;
-  slots::ShardId from;
-  slots::ShardId to;
-  slots::SlotSet slots;
-  MoveStage stage = MoveStage::kPlanned;
-  uint64_t keys = 0;  // Sent so far.
-  uint64_t bytes = 0;
-  absl::Duration age;
-  std::string error;  // kAborted: why.
-};
-
-struct LedgerState {
-  slots::NodeId leader;  // Zero if unknown.
-  uint64_t term = 0;
-  uint64_t index = 0;  // Committed.
-};
-
-struct ClusterView {
-  slots::NodeId myself;
-  std::shared_ptr<const slots::SlotMap> map;  // Never null.
-  bool ok = false;                            // cluster_state.
-  std::string reason;                         // Why it is not ok.
-  std::vector<NodeState> nodes;  // Sorted by id; members that are joining may stand here only.
-  std::vector<MoveState> moves;  // Running, and those that ended lately.
-  LedgerState ledger;
-};
 
 // A function library, as the cluster has decided and as the node that answers has it.
 struct LibraryState {

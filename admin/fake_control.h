@@ -27,18 +27,21 @@ class FakeControl : public ClusterControl {
     if (!view.ok) view.reason = "not all slots are assigned";
     for (const slots::NodeInfo& node : data_.nodes) {
       NodeState state{.id = node.id, .map_sequence = data_.version.sequence};
+      const uint64_t number = node.port - 6999;
+      state.report = {.version = "0.1.0",
+                      .keys = 1000 * number,
+                      .memory_bytes = 1'500'000 * number,
+                      .clients = 5,
+                      .commands_per_second = 1234};
       state.measured = true;
-      state.version = "0.1.0";
-      state.keys = 1000 * (node.port - 6999);
-      state.memory_bytes = 1'500'000 * (node.port - 6999);
-      state.clients = 5;
-      state.commands_per_second = 1234.5;
       state.heard_ago = absl::Milliseconds(350);
       if (std::count(copied_.begin(), copied_.end(), node.id) > 0) state.replication_offset = 100;
       if (const auto health = health_.find(node.id); health != health_.end())
         state.health = health->second;
       view.nodes.push_back(state);
     }
+    std::sort(view.nodes.begin(), view.nodes.end(),
+              [](const NodeState& a, const NodeState& b) { return a.id < b.id; });
     for (auto& [id, move] : moves_) {
       if (move.stage == MoveStage::kCopying) view.moves.push_back(move);
     }

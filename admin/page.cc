@@ -47,26 +47,10 @@ std::string Escape(std::string_view text) {
 
 std::string Megabytes(uint64_t bytes) { return StrCat((bytes + 500'000) / 1'000'000, " MB"); }
 
-const char* Health(NodeHealth health) {
-  switch (health) {
-    case NodeHealth::kOnline:
-      return "<span class=ok>online</span>";
-    case NodeHealth::kSuspected:
-      return "<span class=bad>suspected</span>";
-    case NodeHealth::kFailed:
-      return "<span class=bad>failed</span>";
-    case NodeHealth::kJoining:
-      return "joining";
-  }
-  return "";
-}
-
 std::string Row(const ClusterView& view, const slots::NodeInfo& node) {
   const slots::ShardInfo* const shard = view.map->ShardOf(node.id);
   const bool primary = shard != nullptr && shard->primary == node.id;
-  const auto found = std::find_if(view.nodes.begin(), view.nodes.end(),
-                                  [&](const NodeState& state) { return state.id == node.id; });
-  const NodeState state = found == view.nodes.end() ? NodeState{} : *found;
+  const NodeState& state = view.StateOf(node.id);
   std::string slots = primary ? shard->slots.ToString() : "";
   if (slots.size() > 60) slots.replace(57, std::string::npos, "...");
   return StrCat("<tr><td>", Escape(AddressOf(node)), node.id == view.myself ? " (this node)" : "",
@@ -74,10 +58,10 @@ std::string Row(const ClusterView& view, const slots::NodeInfo& node) {
                 node.arbiter ? "arbiter"
                 : primary    ? "primary"
                              : "replica",
-                node.voter ? ", voter" : "", "</td><td>", Health(state.health), "</td><td class=n>",
+                node.voter ? ", voter" : "", "</td><td>", NameOf(state.health), "</td><td class=n>",
                 primary ? shard->slots.count() : 0, "</td><td>", slots, "</td><td class=n>",
-                state.measured ? StrCat(state.keys) : "", "</td><td class=n>",
-                state.measured ? Megabytes(state.memory_bytes) : "", "</td></tr>\n");
+                state.report ? StrCat(state.report->keys) : "", "</td><td class=n>",
+                state.report ? Megabytes(state.report->memory_bytes) : "", "</td></tr>\n");
 }
 
 }  // namespace

@@ -1,6 +1,6 @@
 #include "admin/wire.h"
 
-#include <algorithm>
+#include <string>
 
 namespace slotmesh::admin {
 namespace {
@@ -8,21 +8,7 @@ namespace {
 using slots::NodeInfo;
 using slots::ShardInfo;
 
-const char* NameOf(NodeHealth health) {
-  switch (health) {
-    case NodeHealth::kOnline:
-      return "online";
-    case NodeHealth::kSuspected:
-      return "suspected";
-    case NodeHealth::kFailed:
-      return "failed";
-    case NodeHealth::kJoining:
-      return "joining";
-  }
-  return "unknown";
-}
-
-const char* NameOf(MoveStage stage) {
+const char* StageName(MoveStage stage) {
   switch (stage) {
     case MoveStage::kPlanned:
       return "planned";
@@ -44,24 +30,19 @@ const char* RoleOf(const NodeInfo& node, const ShardInfo* shard) {
   return shard->primary == node.id ? "primary" : "replica";
 }
 
-void AddState(const ClusterView& view, wire::Node* out, const slots::NodeId& id) {
-  const auto found = std::find_if(view.nodes.begin(), view.nodes.end(),
-                                  [&](const NodeState& state) { return state.id == id; });
-  if (found == view.nodes.end()) {
-    out->set_health(NameOf(NodeHealth::kOnline));
-    return;
-  }
-  out->set_health(NameOf(found->health));
-  out->set_boot(found->boot);
-  out->set_version(found->version);
-  out->set_keys(found->keys);
-  out->set_memory_bytes(found->memory_bytes);
-  out->set_clients(found->clients);
-  out->set_commands_per_second(found->commands_per_second);
-  out->set_heard_ms(absl::ToDoubleMilliseconds(found->heard_ago));
-  out->set_replication_offset(found->replication_offset);
-  out->set_map_sequence(found->map_sequence);
-  out->set_measured(found->measured);
+void AddState(const NodeState& state, wire::Node* out) {
+  out->set_health(std::string(NameOf(state.health)));
+  out->set_boot(state.boot);
+  out->set_heard_ms(absl::ToDoubleMilliseconds(state.heard_ago));
+  out->set_replication_offset(state.replication_offset);
+  out->set_map_sequence(state.map_sequence);
+  if (!state.report.has_value()) return;
+  out->set_measured(state.measured);
+  out->set_version(state.report->version);
+  out->set_keys(state.report->keys);
+  out->set_memory_bytes(state.report->memory_bytes);
+  out->set_clients(state.report->clients);
+  out->set_commands_per_second(static_cast<double>(state.report->commands_per_second));
 }
 
 void AddNode(const ClusterView& view, const NodeInfo& node, wire::ClusterStatus* status) {
@@ -71,6 +52,7 @@ void AddNode(const ClusterView& view, const NodeInfo& node, wire::ClusterStatus*
   out->set_shard(node.shard.ToHex());
   out->set_host(node.ip);
   out->set_port(node.port);
+  out->set_tls_port(node.tls_port);
   out->set_bus_port(node.bus_port);
   out->set_http_port(node.http_port);
   out->set_role(RoleOf(node, shard));
@@ -83,9 +65,13 @@ void AddNode(const ClusterView& view, const NodeInfo& node, wire::ClusterStatus*
     if (shard->primary == node.id) {
       out->set_slots(shard->slots.ToString());
       out->set_slot_count(shard->slots.count());
+    } else {
+      out->set_primary(shard->primary.ToHex());
+      out->set_link(std::string(view.LinkOf(node.id)));
+      out->set_lag_bytes(view.LagOf(node.id));
     }
   }
-  AddState(view, out, node.id);
+  AddState(view.StateOf(node.id), out);
 }
 
 std::string PrimaryOf(const slots::SlotMap& map, const slots::ShardId& id) {
@@ -99,6 +85,7 @@ wire::ClusterStatus ToWire(const ClusterView& view) {
   wire::ClusterStatus status;
   status.set_state(view.ok ? "ok" : "fail");
   status.set_reason(view.reason);
+  status.set_remembered(view.remembered);
   status.set_assigned_slots(view.map->assigned_slots());
   status.set_log(view.map->version().log.ToHex());
   status.set_generation(view.map->version().generation);
@@ -113,7 +100,7 @@ wire::ClusterStatus ToWire(const ClusterView& view) {
     wire::Node* const out = status.add_nodes();
     out->set_id(state.id.ToHex());
     out->set_role("none");
-    AddState(view, out, state.id);
+    AddState(state, out);
   }
   for (const MoveState& move : view.moves) {
     wire::Migration* const out = status.add_migrations();
@@ -122,7 +109,7 @@ wire::ClusterStatus ToWire(const ClusterView& view) {
     out->set_target(PrimaryOf(*view.map, move.to));
     out->set_slots(move.slots.ToString());
     out->set_slot_count(move.slots.count());
-    out->set_state(NameOf(move.stage));
+    out->set_state(StageName(move.stage));
     out->set_keys(move.keys);
     out->set_bytes(move.bytes);
     out->set_seconds(absl::ToDoubleSeconds(move.age));

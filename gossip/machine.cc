@@ -212,7 +212,8 @@ Message Machine::MakeMessage(Kind kind, const slots::NodeId& to) {
                   .replication_offset = local_.replication_offset,
                   .load_permille = local_.load_permille,
                   .protocol = options_.protocol,
-                  .held_keys = local_.held_keys};
+                  .held_keys = local_.held_keys,
+                  .report = local_.report};
   if (IsLinked(to)) AddUpdates(to, &message);
   return message;
 }

@@ -63,6 +63,7 @@ struct LocalChange {
   uint64_t replication_offset = 0;
   uint32_t load_permille = 0;
   std::optional<uint64_t> held_keys = std::nullopt;
+  std::string report = {};
 };
 // A stream to or from the peer stands, or has ended. One per peer counts, whoever opened it.
 struct LinkUp {

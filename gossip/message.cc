@@ -28,7 +28,8 @@ size_t SizeOf(const Beat& beat) {
          VarintField(beat.number) + VarintField(beat.ledger_term) + Nested(map) +
          Fixed64Field(beat.map_digest) + Fixed64Field(beat.view_digest) +
          VarintField(beat.replication_offset) + VarintField(beat.load_permille) +
-         VarintField(beat.protocol) + (beat.held_keys ? 1 + VarintSize(*beat.held_keys) : 0);
+         VarintField(beat.protocol) + (beat.held_keys ? 1 + VarintSize(*beat.held_keys) : 0) +
+         (beat.report.empty() ? 0 : Nested(beat.report.size()));
 }
 
 size_t SizeOf(const MemberRecord& record) {
@@ -89,6 +90,9 @@ absl::Status Validate(const Message& message) {
   if (message.beat.boot == 0) return absl::InvalidArgumentError("the sender's boot id is missing");
   if (message.beat.incarnation == 0 || message.beat.incarnation > kIncarnationMax) {
     return absl::InvalidArgumentError("the sender's incarnation is out of range");
+  }
+  if (message.beat.report.size() > kReportBytesMax) {
+    return absl::InvalidArgumentError("the sender's report is too long");
   }
   const size_t limit = message.kind == Kind::kSyncRecords ? kSyncRecordsMax : kPiggybackMax;
   if (message.updates.size() > limit) return absl::InvalidArgumentError("too many updates");

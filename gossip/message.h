@@ -9,6 +9,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -33,6 +34,9 @@ std::string_view StateName(State state);
 using Incarnation = uint64_t;
 inline constexpr Incarnation kIncarnationMax = uint64_t{1} << 62;
 
+inline constexpr size_t kReportBytesMax = 512;
+inline constexpr size_t kReportBytesTypical = 40;  // Simulations that count bytes use this size.
+
 // The head of every message.
 struct Beat {
   slots::NodeId node;
@@ -49,6 +53,8 @@ struct Beat {
   // Keys of its shard on a replica whose `replication_offset` is 0. Absent on every other node,
   // while the replica loads data, and before protocol 3.
   std::optional<uint64_t> held_keys = std::nullopt;
+  // The sender's condition, for operators. Gossip does not read it. At most kReportBytesMax.
+  std::string report = {};
 };
 
 // What a node holds of one member.

@@ -46,6 +46,7 @@ void Write(const gossip::Beat& beat, wire::GossipBeat* out) {
   out->set_replication_offset(beat.replication_offset);
   out->set_load_permille(beat.load_permille);
   out->set_protocol(beat.protocol);
+  out->set_report(beat.report);
   if (beat.held_keys.has_value()) out->set_held_keys(*beat.held_keys);
 }
 
@@ -60,6 +61,7 @@ bool Read(const wire::GossipBeat& in, gossip::Beat* beat) {
   beat->view_digest = in.view_digest();
   beat->replication_offset = in.replication_offset();
   beat->load_permille = in.load_permille();
+  beat->report = in.report();
   beat->protocol = std::max<uint32_t>(1, in.protocol());
   if (in.has_held_keys()) beat->held_keys = in.held_keys();
   return ReadId(in.node(), &beat->node) && ReadId(in.map().log(), &beat->map.log);

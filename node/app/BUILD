@@ -233,6 +233,58 @@ cc_library(
 )
 
 cc_library(
+    name = "own_health",
+    srcs = ["own_health.cc"],
+    hdrs = ["own_health.h"],
+    deps = [
+        ":version",
+        "//admin:health_report",
+        "//node/cluster:cluster_state",
+        "//node/cluster/migration:migration_book",
+        "//node/command:dispatcher",
+        "//node/persist:data_files",
+        "//node/replication",
+        "//node/tls:certificates",
+    ],
+)
+
+cc_library(
+    name = "peer_conditions",
+    srcs = ["peer_conditions.cc"],
+    hdrs = ["peer_conditions.h"],
+    deps = [
+        "//admin:cluster_view",
+        "//admin:health_report",
+        "//node/cluster:cluster_state",
+        "//slots:ids",
+        "@absl",
+    ],
+)
+
+cc_test(
+    name = "peer_conditions_test",
+    size = "small",
+    srcs = ["peer_conditions_test.cc"],
+    deps = [
+        ":peer_conditions",
+        "@gtest",
+    ],
+)
+
+cc_library(
+    name = "cluster_observer",
+    srcs = ["cluster_observer.cc"],
+    hdrs = ["cluster_observer.h"],
+    deps = [
+        ":member_role",
+        ":own_health",
+        ":peer_conditions",
+        "//admin:cluster_view",
+        "//gossip/bus:transport",
+    ],
+)
+
+cc_library(
     name = "cluster_node",
     srcs = [
         "cluster_admin.cc",
@@ -250,6 +302,7 @@ cc_library(
     deps = [
         ":bus_access",
         ":cluster_metrics",
+        ":cluster_observer",
         ":cluster_settings",
         ":log_ring",
         ":member_role",

@@ -12,10 +12,8 @@
 
 #include "boost/asio/post.hpp"
 #include "functions/flags.h"
-#include "node/app/version.h"
 #include "node/cluster/cluster_failover.h"
 #include "node/cluster/cluster_migrations.h"
-#include "node/stats/memory.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -26,20 +24,6 @@ using admin::MoveState;
 
 constexpr absl::Duration kAnswerMax = absl::Seconds(10);
 constexpr absl::Duration kPoll = absl::Milliseconds(20);
-
-admin::NodeHealth HealthOf(const ClusterState& state, const slots::NodeId& node) {
-  const PeerHealth* peer = state.FindPeer(node);
-  if (peer == nullptr) return admin::NodeHealth::kOnline;
-  switch (peer->state) {
-    case gossip::State::kAlive:
-      return admin::NodeHealth::kOnline;
-    case gossip::State::kSuspect:
-      return admin::NodeHealth::kSuspected;
-    case gossip::State::kDead:
-      return admin::NodeHealth::kFailed;
-  }
-  return admin::NodeHealth::kOnline;
-}
 
 // The IPv4 or IPv6 address of a host name.
 absl::StatusOr<std::string> Resolve(const std::string& host) {
@@ -65,14 +49,12 @@ class Admin : public ClusterAdmin {
     family_ = family;
     state_ = family->state;
   }
-  void SetOffset(uint64_t offset) override { offset_ = offset; }
   void SetLibraries(const functions::Functions* functions,
                     functions::ClusterLibraries* shared) override {
     functions_ = functions;
     shared_libraries_ = shared;
   }
   void SetModules(const modules::Modules& modules) override { modules_ = &modules; }
-  admin::ClusterView Look(ClusterState& state) const override;
 
   absl::StatusOr<admin::ClusterView> View() override;
   absl::Status Meet(const std::string& host, uint16_t port, uint16_t bus_port,
@@ -119,7 +101,6 @@ class Admin : public ClusterAdmin {
   // Engine thread, all of these.
   const ClusterFamily* family_ = nullptr;
   ClusterState* state_ = nullptr;
-  uint64_t offset_ = 0;
   const functions::Functions* functions_ = nullptr;
   functions::ClusterLibraries* shared_libraries_ = nullptr;
   const modules::Modules* modules_ = nullptr;
@@ -171,46 +152,7 @@ absl::Status Admin::Propose(std::function<absl::StatusOr<ledger::Change>(Cluster
 }
 
 absl::StatusOr<admin::ClusterView> Admin::View() {
-  return OnEngine<admin::ClusterView>([this](ClusterState& state) { return Look(state); });
-}
-
-admin::ClusterView Admin::Look(ClusterState& state) const {
-  const ClusterPicture& picture = state.picture();
-  admin::ClusterView view;
-  view.myself = state.self_id();
-  view.map = picture.map;
-  view.ok = state.ok();
-  view.reason = state.down_reason();
-  for (const slots::NodeInfo& node : picture.map->data().nodes) {
-    admin::NodeState& out = view.nodes.emplace_back();
-    out.id = node.id;
-    out.boot = picture.decided->BootOf(node.id);
-    out.health = HealthOf(state, node.id);
-    out.map_sequence = picture.map->version().sequence;
-    if (const PeerHealth* peer = state.FindPeer(node.id)) {
-      const int64_t wall_ms = env_.engine.clock.WallMicros() / 1000;
-      out.heard_ago = absl::Milliseconds(std::max<int64_t>(0, wall_ms - peer->pong_received_ms));
-      out.replication_offset = peer->replication_offset;
-    }
-    if (node.id != view.myself) continue;
-    out.measured = true;
-    out.replication_offset = offset_;
-    out.version = std::string(kVersion);
-    out.keys = env_.engine.keyspace.size();
-    out.memory_bytes = env_.engine.used_memory_bytes;
-    out.clients = env_.clients.size();
-    out.commands_per_second = env_.engine.stats.command_rate.per_second();
-  }
-  for (const ledger::MovePlan& plan : picture.decided->moves) {
-    MoveState& move = view.moves.emplace_back();
-    move.id = plan.plan.ToHex();
-    move.from = plan.source.shard;
-    move.to = plan.target.shard;
-    move.slots = plan.slots;
-    move.stage = MoveStage::kCopying;
-  }
-  view.ledger = {picture.leader, picture.ledger_term, picture.ledger_index};
-  return view;
+  return OnEngine<admin::ClusterView>([this](ClusterState&) { return env_.look(); });
 }
 
 absl::Status Admin::Meet(const std::string& host, uint16_t port, uint16_t bus_port,

@@ -12,7 +12,6 @@
 #include "node/app/log_ring.h"
 #include "node/cluster/cluster_family.h"
 #include "node/cluster/cluster_state.h"
-#include "node/command/client_table.h"
 #include "node/command/engine.h"
 
 namespace slotmesh::node {
@@ -22,10 +21,11 @@ class ClusterAdmin : public admin::ClusterControl {
   struct Environment {
     boost::asio::io_context& io;  // The engine's.
     Engine& engine;
-    ClientTable& clients;
     LogRing& log;
     // Begins to end the process, to start it anew; an error if it cannot be. Engine thread.
     std::function<absl::Status()> restart;
+    // Returns the current view. Called on the engine thread, and only after SetFamily().
+    std::function<admin::ClusterView()> look;
     uint64_t seed = 0;
   };
 
@@ -33,15 +33,11 @@ class ClusterAdmin : public admin::ClusterControl {
 
   // The service starts before there is a state: until then every call is UNAVAILABLE.
   virtual void SetFamily(const ClusterFamily* family) = 0;
-  // How far this node's own data is, as MemberRole::OfferedOffset() reports it.
-  virtual void SetOffset(uint64_t offset) = 0;
   // `shared` is null where the node decides alone. Borrowed; engine thread.
   virtual void SetLibraries(const functions::Functions* functions,
                             functions::ClusterLibraries* shared) = 0;
   // Borrowed; engine thread.
   virtual void SetModules(const modules::Modules& modules) = 0;
-  // What View() gives, on the engine thread itself.
-  virtual admin::ClusterView Look(ClusterState& state) const = 0;
 };
 
 }  // namespace slotmesh::node

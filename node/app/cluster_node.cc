@@ -29,6 +29,7 @@ absl::StatusOr<std::unique_ptr<ClusterNode>> ClusterNode::Start(const Environmen
 ClusterNode::~ClusterNode() {
   if (admin_ != nullptr) admin_->Stop();
   env_.engine.messages.pubsub.set_remote(nullptr);
+  observer_.reset();
   role_.reset();
   migrations_.reset();
   staged_.reset();
@@ -62,9 +63,9 @@ absl::Status ClusterNode::MakeAuthenticator(const std::vector<std::string>& bind
 void ClusterNode::MakeAdministration(uint64_t seed, slots::BootId boot) {
   control_ = ClusterAdmin::Make({.io = env_.io,
                                  .engine = env_.engine,
-                                 .clients = env_.clients,
                                  .log = env_.log,
                                  .restart = env_.restart,
+                                 .look = [this] { return Look(); },
                                  .seed = seed});
   admin::AdminServiceOptions service;
   service.self = [this, boot] {
@@ -157,6 +158,13 @@ void ClusterNode::StartShard() {
                                                                 .staged = *staged_,
                                                                 .migrations = *migrations_,
                                                                 .replication = env_.replication});
+  observer_ = std::make_unique<ClusterObserver>(HealthSources{.engine = env_.engine,
+                                                              .clients = env_.clients,
+                                                              .files = env_.files,
+                                                              .replication = env_.replication,
+                                                              .state = *state_,
+                                                              .moves = book_},
+                                                *role_);
 }
 
 void ClusterNode::StartRelay() {
@@ -277,11 +285,12 @@ void ClusterNode::Tick() {
   const uint64_t offset = role_->OfferedOffset();
   local.replication_offset = offset;
   if (const slots::ShardInfo* shard = state_->self_shard()) local.primary = shard->primary;
-  control_->SetOffset(offset);
   local.has_keys = env_.engine.keyspace.size() > 0 || env_.engine.loading.active;
   local.wants_secret = WantsSecret(env_.engine);
   local.has_unowned_keys = own_proposals_->HoldsUnownedKeys();
+  local.report = observer_->OwnReport();
   driver_->Report(local);
+  observer_->Tick();
   state_->EndWaitForLease();
   synced_writes_->Tick();
   own_proposals_->Tick(/*has_loaded=*/role_->loaded());

@@ -23,6 +23,7 @@
 #include "gossip/bus/auth.h"
 #include "modules/modules.h"
 #include "node/app/cluster_admin.h"
+#include "node/app/cluster_observer.h"
 #include "node/app/log_ring.h"
 #include "node/app/member_role.h"
 #include "node/app/module_cluster.h"
@@ -75,8 +76,7 @@ class ClusterNode : private RelayNetwork {
   BusFaults& bus_faults() { return *driver_; }
   modules::ClusterView& module_view() { return *module_view_; }
   const slots::NodeId& id() const { return state_->self_id(); }
-  // The data of the status page.
-  admin::ClusterView Look() { return control_->Look(*state_); }
+  admin::ClusterView Look() const { return observer_->Look(); }
   admin::ClusterMetrics Metrics() const;
   // Slots that other shards own and of which this node still has keys.
   slots::SlotSet LeftoverSlots() const { return own_proposals_->LeftoverSlots(); }
@@ -122,6 +122,7 @@ class ClusterNode : private RelayNetwork {
   std::unique_ptr<StagedMoves> staged_;
   std::unique_ptr<MigrationManager> migrations_;
   std::unique_ptr<MemberRole> role_;
+  std::unique_ptr<ClusterObserver> observer_;
   boost::asio::steady_timer migration_timer_;
   ClusterFamily family_;
 };

@@ -7,6 +7,7 @@
 #define SLOTMESH_NODE_CLUSTER_CLUSTER_FAMILY_H_
 
 #include <functional>
+#include <string>
 
 #include "absl/types/span.h"
 #include "gossip/bus/transport.h"
@@ -37,6 +38,8 @@ struct ClusterFamily {
   std::function<bool()> has_copy;
   // What has gone over the bus between nodes. May be null.
   std::function<bus::TransportStats()> bus_stats;
+  // The diagnosis as lines for CLUSTER INFO. May be null.
+  std::function<std::string()> health_fields;
 };
 
 absl::Span<const CommandSpec> ClusterCommands();

@@ -39,6 +39,8 @@ struct PeerHealth {
   int64_t pong_received_ms = 0;  // The last sign of life.
   uint64_t replication_offset = 0;
   std::optional<uint64_t> held_keys = std::nullopt;  // See gossip::Beat. Of the current process.
+  uint32_t protocol = 0;    // The newest that the member speaks. 0 if it was never heard.
+  std::string report = {};  // From its latest gossip::Beat.
 };
 
 // One immutable picture of the cluster, published whole whenever something in it changes.

@@ -88,6 +88,7 @@ struct LocalState {
   // This node is alone and has keys in slots that no shard owns. It must not join a cluster until
   // the keys are claimed or removed, because another node would get their slots.
   bool has_unowned_keys = false;
+  std::string report = {};  // For gossip::Beat.
   // Keys of the shard's slots on a replica whose `replication_offset` is 0. Absent on every other
   // node, and while the replica loads data.
   std::optional<uint64_t> held_keys = std::nullopt;

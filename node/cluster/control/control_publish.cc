@@ -30,8 +30,10 @@ void ControlNode::SendFrame(const slots::NodeId& to, bus::FrameKind kind, std::s
 // Sets the values that this node's gossip beats report about it.
 void ControlNode::UpdateOwnBeat(ControlOutput* out) {
   const ControlFacts facts = Facts();
-  StepGossip(gossip::LocalChange{facts.leadership.term, FailoverMachine::OwnOffset(facts),
-                                 local_.load_permille},
+  StepGossip(gossip::LocalChange{.ledger_term = facts.leadership.term,
+                                 .replication_offset = FailoverMachine::OwnOffset(facts),
+                                 .load_permille = local_.load_permille,
+                                 .report = local_.report},
              out);
 }
 
@@ -95,6 +97,8 @@ void ControlNode::Publish(bool now, ControlOutput* out) {
     peer.state = member.state;
     if (member.heard != nullptr) {
       picture->protocol = std::min(picture->protocol, member.heard->beat.protocol);
+      peer.protocol = member.heard->beat.protocol;
+      peer.report = member.heard->beat.report;
     }
     const auto since = linked_since_.find(peer.node);
     peer.connected = since != linked_since_.end();

@@ -1,0 +1,46 @@
+#include "admin/cluster_view.h"
+
+#include <algorithm>
+
+namespace slotmesh::admin {
+
+std::string_view NameOf(NodeHealth health) {
+  switch (health) {
+    case NodeHealth::kOnline:
+      return "online";
+    case NodeHealth::kSuspected:
+      return "suspected";
+    case NodeHealth::kFailed:
+      return "failed";
+    case NodeHealth::kJoining:
+      return "joining";
+    case NodeHealth::kUnreachable:
+      return "unreachable";
+  }
+  return "unknown";
+}
+
+const NodeState& ClusterView::StateOf(const slots::NodeId& id) const {
+  static const NodeState kUnknown;
+  const auto found = std::lower_bound(
+      nodes.begin(), nodes.end(), id,
+      [](const NodeState& state, const slots::NodeId& wanted) { return state.id < wanted; });
+  return found != nodes.end() && found->id == id ? *found : kUnknown;
+}
+
+std::string_view ClusterView::LinkOf(const slots::NodeId& replica) const {
+  const NodeState& state = StateOf(replica);
+  if (state.health != NodeHealth::kOnline || !state.report.has_value()) return "";
+  if (state.report->Has(Symptom::kLinkDown)) return "down";
+  return state.report->Has(Symptom::kLinkSyncing) ? "syncing" : "up";
+}
+
+uint64_t ClusterView::LagOf(const slots::NodeId& replica) const {
+  const slots::ShardInfo* const shard = map->ShardOf(replica);
+  if (shard == nullptr) return 0;
+  // A node with a copy reports an offset of at least 1, even if nothing was ever written.
+  const uint64_t copied = std::max<uint64_t>(StateOf(replica).replication_offset, 1);
+  return std::max(StateOf(shard->primary).replication_offset, copied) - copied;
+}
+
+}  // namespace slotmesh::admin

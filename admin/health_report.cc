@@ -1,0 +1,39 @@
+#include "admin/health_report.h"
+
+#include <algorithm>
+
+#include "absl/strings/ascii.h"
+#include "slots/ledger/wire.h"
+
+namespace slotmesh::admin {
+
+// ledger::Writer and ledger::Reader find these two by argument-dependent lookup.
+template <typename Archive>
+void Fields(Archive& a, MoveReport& x) {
+  a(x.plan, x.keys, x.bytes, x.age_seconds, x.stalled);
+}
+
+template <typename Archive>
+void Fields(Archive& a, HealthReport& x) {
+  a(x.version, x.symptoms, x.keys, x.memory_bytes, x.memory_limit_bytes, x.clients,
+    x.commands_per_second, x.wall_seconds, x.certificate_expiry_seconds, x.moves);
+}
+
+std::string EncodeHealthReport(const HealthReport& report) {
+  ledger::Writer writer;
+  writer(report);
+  return writer.Take();
+}
+
+std::optional<HealthReport> DecodeHealthReport(std::string_view bytes) {
+  ledger::Reader reader(bytes);
+  HealthReport report;
+  reader(report);
+  const bool valid = reader.ok() && report.moves.size() <= HealthReport::kMovesMax &&
+                     report.version.size() <= HealthReport::kVersionBytesMax &&
+                     std::all_of(report.version.begin(), report.version.end(), absl::ascii_isgraph);
+  if (!valid) return std::nullopt;
+  return report;
+}
+
+}  // namespace slotmesh::admin

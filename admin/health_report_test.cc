@@ -1,0 +1,75 @@
+#include "admin/health_report.h"
+
+#include <string>
+
+#include "gossip/message.h"
+#include "gtest/gtest.h"
+
+namespace slotmesh::admin {
+namespace {
+
+HealthReport Typical() {
+  return {.version = "0.1.0",
+          .keys = 5'000'000,
+          .memory_bytes = 900'000'000,
+          .memory_limit_bytes = 2'000'000'000,
+          .clients = 100,
+          .commands_per_second = 100'000,
+          .wall_seconds = 1'800'000'000,
+          .certificate_expiry_seconds = 1'810'000'000};
+}
+
+TEST(HealthReport, SurvivesEncoding) {
+  HealthReport report = Typical();
+  report.Set(Symptom::kMemoryFull);
+  report.Set(Symptom::kSaveFailed, false);
+  report.moves = {{.plan = slots::PlanId::FromBytes(std::string(20, 'p')),
+                   .keys = 1,
+                   .bytes = 2,
+                   .age_seconds = 3,
+                   .stalled = true}};
+  EXPECT_EQ(DecodeHealthReport(EncodeHealthReport(report)), report);
+  EXPECT_TRUE(report.Has(Symptom::kMemoryFull));
+  EXPECT_FALSE(report.Has(Symptom::kSaveFailed));
+}
+
+TEST(HealthReport, SkipsFieldsOfLaterVersions) {
+  EXPECT_EQ(DecodeHealthReport(EncodeHealthReport(Typical()) + "later"), Typical());
+}
+
+TEST(HealthReport, RefusesEveryTruncation) {
+  const std::string bytes = EncodeHealthReport(Typical());
+  for (size_t size = 0; size < bytes.size(); ++size) {
+    EXPECT_EQ(DecodeHealthReport(bytes.substr(0, size)), std::nullopt) << size;
+  }
+}
+
+TEST(HealthReport, RefusesControlCharactersAndOversizedParts) {
+  HealthReport report = Typical();
+  report.version = "1\x1b[2J";
+  EXPECT_EQ(DecodeHealthReport(EncodeHealthReport(report)), std::nullopt);
+  report.version.assign(HealthReport::kVersionBytesMax + 1, '1');
+  EXPECT_EQ(DecodeHealthReport(EncodeHealthReport(report)), std::nullopt);
+  report = Typical();
+  report.moves.resize(HealthReport::kMovesMax + 1);
+  EXPECT_EQ(DecodeHealthReport(EncodeHealthReport(report)), std::nullopt);
+}
+
+TEST(HealthReport, FitsAGossipMessage) {
+  EXPECT_LE(EncodeHealthReport(Typical()).size(), gossip::kReportBytesTypical);
+  constexpr uint64_t kMost = UINT64_MAX;
+  HealthReport largest{std::string(HealthReport::kVersionBytesMax, '1'),
+                       kMost,
+                       kMost,
+                       kMost,
+                       kMost,
+                       kMost,
+                       kMost,
+                       UINT32_MAX,
+                       UINT32_MAX};
+  largest.moves.assign(HealthReport::kMovesMax, {{}, kMost, kMost, UINT32_MAX, true});
+  EXPECT_LE(EncodeHealthReport(largest).size(), gossip::kReportBytesMax);
+}
+
+}  // namespace
+}  // namespace slotmesh::admin

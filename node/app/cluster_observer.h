@@ -1,0 +1,42 @@
+// Combines the cluster's picture, this node's condition and its peers' reports into the view that
+// operators see.
+//
+// Engine thread only. Borrows its sources. Look() costs time linear in the number of members.
+#ifndef SLOTMESH_NODE_APP_CLUSTER_OBSERVER_H_
+#define SLOTMESH_NODE_APP_CLUSTER_OBSERVER_H_
+
+#include <string>
+
+#include "admin/cluster_view.h"
+#include "node/app/member_role.h"
+#include "node/app/own_health.h"
+#include "node/app/peer_conditions.h"
+
+namespace slotmesh::node {
+
+class ClusterObserver {
+ public:
+  ClusterObserver(const HealthSources& sources, const MemberRole& role)
+      : sources_(sources), role_(role) {}
+
+  // Takes up the reports in the current picture. Call several times a second.
+  void Tick();
+  // This node's report, encoded for gossip.
+  std::string OwnReport() const;
+  admin::ClusterView Look() const;
+
+ private:
+  absl::Time Wall() const;
+  absl::Duration Uptime() const;
+  admin::NodeState OwnState() const;
+  admin::NodeState PeerState(const slots::NodeId& id, bool remembered) const;
+  void AddMoves(admin::ClusterView* view) const;
+
+  const HealthSources sources_;
+  const MemberRole& role_;
+  PeerConditions reports_;
+};
+
+}  // namespace slotmesh::node
+
+#endif  // SLOTMESH_NODE_APP_CLUSTER_OBSERVER_H_

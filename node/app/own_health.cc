@@ -1,0 +1,119 @@
+#include "node/app/own_health.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "node/app/version.h"
+#include "node/command/memory_limit.h"
+#include "node/command/request_checks.h"
+#include "node/tls/certificates.h"
+
+namespace slotmesh::node {
+namespace {
+
+using admin::HealthReport;
+using admin::Symptom;
+
+constexpr uint64_t kNearlyFullPercent = 90;
+// Node timeouts without progress after which a slot move counts as stalled.
+constexpr int64_t kStalledTimeouts = 3;
+
+uint32_t ClampSeconds(int64_t seconds) {
+  return static_cast<uint32_t>(std::clamp<int64_t>(seconds, 0, UINT32_MAX));
+}
+
+void AddFiles(const HealthSources& sources, HealthReport* report) {
+  const AofStatus aof = sources.files.StatusOfAof();
+  report->Set(Symptom::kLoading, sources.engine.loading.active);
+  report->Set(Symptom::kSaveFailed, !sources.files.Status().last_background_ok);
+  report->Set(Symptom::kAofWriteFailed, aof.on && !aof.last_write_ok);
+  report->Set(Symptom::kAofRewriteFailed, aof.on && !aof.last_rewrite_ok);
+  report->Set(Symptom::kDiskRefusesWrites, !sources.engine.disk_refusal.empty());
+}
+
+// A cache that evicts is full by design, and shows no symptom as long as it finds keys to evict.
+void AddMemory(const Engine& engine, HealthReport* report) {
+  const Config& config = engine.config;
+  report->memory_bytes = engine.used_memory_bytes;
+  report->memory_limit_bytes = config.maxmemory;
+  const bool exempt = engine.replication.is_replica && config.replica_ignore_maxmemory;
+  if (config.maxmemory == 0 || exempt || engine.memory_limit == nullptr) return;
+  const MemoryLimit& limit = *engine.memory_limit;
+  const uint64_t used = limit.used_bytes();
+  const uint64_t counted = used - std::min(used, limit.uncounted_bytes());
+  const bool evicts = config.maxmemory_policy != MaxmemoryPolicy::kNoEviction;
+  const bool refused_last = limit.state() == MemoryLimit::State::kFull;
+  report->Set(Symptom::kMemoryFull, counted > config.maxmemory && (refused_last || !evicts));
+  report->Set(Symptom::kMemoryNearlyFull,
+              !evicts && counted > config.maxmemory / 100 * kNearlyFullPercent);
+}
+
+void AddReplication(const HealthSources& sources, HealthReport* report) {
+  const Engine& engine = sources.engine;
+  const PrimaryLink* const link = sources.replication.link();
+  if (link != nullptr && !link->connected()) {
+    const bool copying = link->state() == PrimaryLink::State::kReceiving ||
+                         link->state() == PrimaryLink::State::kLoading;
+    const bool recent = engine.now_ms - link->down_since_ms() < engine.config.cluster_node_timeout;
+    report->Set(copying || recent ? Symptom::kLinkSyncing : Symptom::kLinkDown);
+  }
+  if (!engine.role->ServesSlots()) return;
+  report->Set(Symptom::kDataMissing, sources.state.picture().data_missing);
+  report->Set(Symptom::kTooFewReplicas, TooFewReplicas(engine));
+  const bool synced =
+      engine.config.write_safety == WriteSafety::kSynced || engine.role->PromisesSyncedWrites();
+  report->Set(Symptom::kTooFewInSync, synced && !engine.role->EnoughInSync());
+}
+
+uint32_t FirstExpiry(const Certificates* certificates) {
+  if (certificates == nullptr) return 0;
+  uint32_t first = 0;
+  for (const std::optional<Certificate>* certificate :
+       {&certificates->server, &certificates->client, &certificates->authority}) {
+    if (!certificate->has_value()) continue;
+    const uint32_t expiry = std::max<uint32_t>(ClampSeconds((*certificate)->expires_s), 1);
+    if (first == 0 || expiry < first) first = expiry;
+  }
+  return first;
+}
+
+void AddMoves(const HealthSources& sources, HealthReport* report) {
+  if (sources.moves.running() == 0) return;
+  const int64_t now_ms = sources.engine.now_ms;
+  const int64_t stalled_ms = kStalledTimeouts * sources.engine.config.cluster_node_timeout;
+  const auto& records = sources.moves.records();
+  for (auto move = records.rbegin(); move != records.rend(); ++move) {
+    if (!move->exporting || HasEnded(move->stage)) continue;
+    if (report->moves.size() == HealthReport::kMovesMax) return;
+    // Only the copy takes long. In every other stage, progress means a change of stage.
+    const bool copying = move->stage == MoveStage::kCopying;
+    const int64_t progress_ms = std::max(move->updated_ms, copying ? move->last_ack_ms : 0);
+    report->moves.push_back({.plan = move->plan,
+                             .keys = move->keys,
+                             .bytes = move->bytes,
+                             .age_seconds = ClampSeconds((now_ms - move->created_ms) / 1000),
+                             .stalled = now_ms - progress_ms > stalled_ms});
+  }
+}
+
+}  // namespace
+
+HealthReport GatherOwnHealth(const HealthSources& sources) {
+  const Engine& engine = sources.engine;
+  HealthReport report{
+      .version = std::string(kVersion),
+      .keys = engine.keyspace.size(),
+      .clients = sources.clients.size(),
+      .commands_per_second = static_cast<uint64_t>(engine.stats.command_rate.per_second()),
+      .wall_seconds = ClampSeconds(engine.clock.WallMicros() / 1'000'000),
+      .certificate_expiry_seconds = FirstExpiry(engine.certificates)};
+  AddFiles(sources, &report);
+  AddMemory(engine, &report);
+  AddReplication(sources, &report);
+  AddMoves(sources, &report);
+  return report;
+}
+
+}  // namespace slotmesh::node
