@@ -171,6 +171,9 @@ class Server final : public HttpServer {
     listener->acceptor.open(endpoint.protocol(), error);
     if (!error) listener->acceptor.set_option(tcp::acceptor::reuse_address(true), error);
     if (!error && ip.is_v6()) listener->acceptor.set_option(asio::ip::v6_only(true), error);
+    // Otherwise Asio handles ECONNABORTED and EPROTO by waiting until the next client connects.
+    if (!error)
+      listener->acceptor.set_option(tcp::acceptor::enable_connection_aborted(true), error);
     if (!error) listener->acceptor.bind(endpoint, error);
     if (!error) listener->acceptor.listen(asio::socket_base::max_listen_connections, error);
     if (error) {

@@ -18,6 +18,9 @@ std::string AddressesOf(const Client& client) {
 }  // namespace
 
 void LogConnectionFaults(Server& server, Log& log) {
+  server.set_on_accept_failure([&log](const std::string& why) {
+    log.Warning(StrCat("Accepting client connection: ", why, ". New clients wait for a retry."));
+  });
   server.set_on_tls_failure([&log](const Client& client, const std::string& why) {
     log.Warning(StrCat("Error accepting a client connection: ", why, " ", AddressesOf(client)));
   });

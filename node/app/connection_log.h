@@ -7,8 +7,8 @@
 
 namespace slotmesh::node {
 
-// Covers failed TLS handshakes, HTTP requests and malformed requests. `log` must outlive `server`.
-// Engine thread only.
+// Covers failures of accept() and of TLS handshakes, HTTP requests and malformed requests. `log`
+// must outlive `server`. Engine thread only.
 void LogConnectionFaults(Server& server, Log& log);
 
 }  // namespace slotmesh::node

@@ -30,6 +30,7 @@ using boost::asio::generic::stream_protocol;
 using boost::asio::ip::tcp;
 
 constexpr int64_t kNanosPerMicro = 1000;
+constexpr int64_t kAcceptReportMillis = 10'000;
 constexpr int64_t kQueryIdleMillis = 2000;
 constexpr int64_t kRefusedIdleMillis = 5000;  // Who is to be told so may take to ask.
 
@@ -83,6 +84,11 @@ class Server::Listener : private ReadySockets::Watcher {
   Listener& operator=(const Listener&) = delete;
 
   bool Start() { return server_.ready_sockets_.Add(acceptor_.native_handle(), *this); }
+  // Accepts again if a failure has paused this listener.
+  void Resume() {
+    if (!std::exchange(paused_, false)) return;
+    server_.ready_sockets_.TellAgain(acceptor_.native_handle(), *this);
+  }
   bool is_unix() const {
     boost::system::error_code ignored;
     return acceptor_.local_endpoint(ignored).data()->sa_family == AF_UNIX;
@@ -99,8 +105,11 @@ class Server::Listener : private ReadySockets::Watcher {
       StreamSocket socket(server_.io_.get_executor());
       acceptor_.accept(socket, error);
       if (error == boost::asio::error::would_block) return;
-      // Out of descriptors and the like pass by themselves.
-      if (error) break;
+      if (error) {
+        // An immediate retry would spin for as long as the process has no free descriptor.
+        paused_ = true;
+        return server_.NoteAcceptFailure(error.message());
+      }
       server_.Admit(std::move(socket), tls_);
     }
     server_.ready_sockets_.TellAgain(acceptor_.native_handle(), *this);
@@ -109,6 +118,7 @@ class Server::Listener : private ReadySockets::Watcher {
   Server& server_;
   Acceptor acceptor_;
   bool tls_;
+  bool paused_ = false;  // Until the next Housekeep() or the next new connection.
 };
 
 Server::Server(boost::asio::io_context& io, Engine& engine, Dispatcher& dispatcher,
@@ -244,6 +254,8 @@ absl::Status Server::Open(const stream_protocol::endpoint& endpoint, const std::
     return absl::NotFoundError(StrCat(name, ": ", error.message()));
   if (!error) acceptor.listen(static_cast<int>(engine_.config.tcp_backlog), error);
   if (!error) acceptor.non_blocking(true, error);
+  // Otherwise Asio handles ECONNABORTED and EPROTO by blocking until the next client connects.
+  if (!error) acceptor.set_option(boost::asio::socket_base::enable_connection_aborted(true), error);
   if (error) return absl::UnavailableError(StrCat(name, ": ", error.message()));
   const stream_protocol::endpoint local = acceptor.local_endpoint(error);
   if (family != AF_UNIX) {
@@ -255,6 +267,12 @@ absl::Status Server::Open(const stream_protocol::endpoint& endpoint, const std::
   if (!listener->Start()) return absl::UnavailableError(StrCat(name, ": cannot be watched"));
   listeners_.push_back(std::move(listener));
   return absl::OkStatus();
+}
+
+void Server::NoteAcceptFailure(const std::string& why) {
+  if (engine_.now_ms < next_accept_report_ms_ || !on_accept_failure_) return;
+  next_accept_report_ms_ = engine_.now_ms + kAcceptReportMillis;
+  on_accept_failure_(why);
 }
 
 void Server::Admit(StreamSocket socket, bool tls) {
@@ -424,6 +442,7 @@ void Server::Forget(Connection& connection) {
 
 void Server::Housekeep() {
   BeginTurn();
+  for (const auto& listener : listeners_) listener->Resume();
   const int64_t now = engine_.now_ms;
   const int64_t timeout_ms = engine_.config.timeout * 1000;
   std::vector<std::shared_ptr<Connection>> looked_at;

@@ -54,6 +54,9 @@ class Server : private ReadySockets::Turns {
   // (their connections are closed), because what they promise is not on disk.
   void set_before_replies(std::function<bool()> before) { before_replies_ = std::move(before); }
   bool writes_are_kept() const { return writes_are_kept_; }
+  // Called with the system's reason when accept() fails, at most once in ten seconds.
+  using OnAcceptFailure = std::function<void(const std::string& why)>;
+  void set_on_accept_failure(OnAcceptFailure call) { on_accept_failure_ = std::move(call); }
   // Told why a client could not go on with TLS.
   using OnTlsFailure = std::function<void(const Client& client, const std::string& why)>;
   void set_on_tls_failure(OnTlsFailure told) { on_tls_failure_ = std::move(told); }
@@ -118,6 +121,7 @@ class Server : private ReadySockets::Turns {
   absl::Status ListenUnix();
   absl::Status Open(const boost::asio::generic::stream_protocol::endpoint& endpoint,
                     const std::string& name, bool tls);
+  void NoteAcceptFailure(const std::string& why);
   void Admit(StreamSocket socket, bool tls);
   std::string_view ReasonToRefuse(bool loopback) const;
   static void TellRefusal(StreamSocket& socket, std::string_view reason);
@@ -140,6 +144,7 @@ class Server : private ReadySockets::Turns {
   ReadAhead read_ahead_;
   std::function<bool()> before_replies_;
   bool writes_are_kept_ = true;
+  OnAcceptFailure on_accept_failure_;
   OnTlsFailure on_tls_failure_;
   OnProtocolError on_protocol_error_;
   OnTlsOpen on_tls_open_;
@@ -150,6 +155,7 @@ class Server : private ReadySockets::Turns {
   std::multimap<uint64_t, std::weak_ptr<Connection>> held_;
   uint16_t port_ = 0;
   int64_t reply_idle_ms_ = kReplyIdleMillis;
+  int64_t next_accept_report_ms_ = 0;
   int64_t turn_begin_ns_ = 0;
   uint64_t commands_before_turn_ = 0;
   uint64_t housekeeping_at_ = 0;  // Client id where the next slice goes on.
