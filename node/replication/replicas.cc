@@ -387,7 +387,9 @@ AckCounts Replicas::CountAcks(const AckWish& wish) const {
 void Replicas::DropSilent() {
   const int64_t limit = env_.engine.config.repl_timeout * kMillisPerSecond;
   for (const auto& [id, replica] : replicas_) {
-    const bool silent = env_.engine.now_ms - replica->last_ack_ms() > limit;
+    // A replica that loads its copy sends newlines instead of acknowledgements.
+    const int64_t heard = std::max(replica->last_ack_ms(), replica->client().last_interaction_ms);
+    const bool silent = env_.engine.now_ms - heard > limit;
     if (replica->state() < Replica::State::kSending || !silent || replica->options().old_style) {
       continue;
     }
