@@ -9,6 +9,29 @@ cc_library(
 )
 
 cc_library(
+    name = "version_line",
+    srcs = ["version_line.cc"],
+    hdrs = ["version_line.h"],
+    deps = [
+        ":version",
+        "//node/commands:server",
+        "//node/config",
+        "//node/stats:memory",
+        "//slots:strings",
+    ],
+)
+
+cc_library(
+    name = "pid_file",
+    srcs = ["pid_file.cc"],
+    hdrs = ["pid_file.h"],
+    deps = [
+        "//node/stats:log",
+        "//slots:strings",
+    ],
+)
+
+cc_library(
     name = "file_log",
     srcs = ["file_log.cc"],
     hdrs = ["file_log.h"],
@@ -652,10 +675,12 @@ cc_binary(
         ":file_log",
         ":node",
         ":open_files",
+        ":pid_file",
         ":process_title",
         ":stop_signals",
         ":supervisor",
         ":version",
+        ":version_line",
         "//node/config:config_store",
         "//node/persist:check_tools",
         "//node/stats:memory",

@@ -1,11 +1,21 @@
 #include "node/app/file_log.h"
 
+#include <fcntl.h>
+#include <sys/stat.h>
 #include <syslog.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstring>
+#include <filesystem>
+#include <mutex>
+#include <system_error>
+#include <utility>
 
 #include "nlohmann/json.hpp"
 #include "slots/strings.h"
 #include "spdlog/pattern_formatter.h"
-#include "spdlog/sinks/basic_file_sink.h"
+#include "spdlog/sinks/base_sink.h"
 #include "spdlog/sinks/stdout_sinks.h"
 #include "spdlog/spdlog.h"
 
@@ -67,6 +77,63 @@ class Flag : public spdlog::custom_flag_formatter {
   const Add add_;
 };
 
+// Appends to the file that currently has the path. Debian's logrotate renames the file and sends no
+// signal, so the sink checks the path before each line.
+class PathSink final : public spdlog::sinks::base_sink<std::mutex> {
+ public:
+  explicit PathSink(std::filesystem::path path) : path_(std::move(path)) {}
+  ~PathSink() override {
+    if (file_ >= 0) close(file_);
+  }
+
+  // Returns false and sets errno if the path cannot be opened. The previous file then stays open.
+  bool Open() {
+    constexpr mode_t kMode = 0666;
+    const int file = open(path_.c_str(), O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, kMode);
+    if (file < 0) return false;
+    if (file_ >= 0) close(file_);
+    file_ = file;
+    fstat(file_, &opened_);
+    return true;
+  }
+
+ private:
+  bool Replaced() const {
+    struct stat named = {};
+    return stat(path_.c_str(), &named) != 0 || named.st_dev != opened_.st_dev ||
+           named.st_ino != opened_.st_ino;
+  }
+
+  void sink_it_(const spdlog::details::log_msg& message) override {
+    spdlog::memory_buf_t line;
+    formatter_->format(message, line);
+    if (Replaced()) Open();
+    std::string_view rest(line.data(), line.size());
+    while (!rest.empty()) {
+      const ssize_t written = write(file_, rest.data(), rest.size());
+      if (written < 0 && errno == EINTR) continue;
+      if (written <= 0) return;  // There is no other place to report this.
+      rest.remove_prefix(static_cast<size_t>(written));
+    }
+  }
+  void flush_() override {}
+
+  const std::filesystem::path path_;
+  int file_ = -1;
+  struct stat opened_ = {};
+};
+
+absl::StatusOr<spdlog::sink_ptr> OpenSink(const std::string& path) {
+  if (path.empty()) return std::make_shared<spdlog::sinks::stdout_sink_mt>();
+  std::error_code ignored;  // Open() reports the consequence.
+  // CONFIG SET dir changes the working directory.
+  const std::filesystem::path absolute = std::filesystem::absolute(path, ignored);
+  std::filesystem::create_directories(absolute.parent_path(), ignored);
+  auto sink = std::make_shared<PathSink>(absolute);
+  if (sink->Open()) return sink;
+  return absl::NotFoundError(StrCat("Can't open the log file: ", path, ": ", std::strerror(errno)));
+}
+
 std::string_view TimePattern(LogTimestamp timestamp) {
   switch (timestamp) {
     case LogTimestamp::kLegacy:
@@ -96,17 +163,9 @@ std::string LinePattern(LogFormat format, std::string_view time, bool is_replica
 }  // namespace
 
 absl::StatusOr<std::unique_ptr<FileLog>> FileLog::Open(const std::string& path) {
-  spdlog::sink_ptr sink;
-  if (path.empty()) {
-    sink = std::make_shared<spdlog::sinks::stdout_sink_mt>();
-  } else {
-    try {
-      sink = std::make_shared<spdlog::sinks::basic_file_sink_mt>(path);
-    } catch (const spdlog::spdlog_ex& error) {
-      return absl::NotFoundError(StrCat("Can't open the log file: ", std::string(error.what())));
-    }
-  }
-  auto logger = std::make_shared<spdlog::logger>("slotmesh", std::move(sink));
+  absl::StatusOr<spdlog::sink_ptr> sink = OpenSink(path);
+  if (!sink.ok()) return sink.status();
+  auto logger = std::make_shared<spdlog::logger>("slotmesh", *std::move(sink));
   logger->set_level(spdlog::level::trace);
   logger->flush_on(spdlog::level::trace);
   return std::unique_ptr<FileLog>(new FileLog(std::move(logger)));

@@ -5,7 +5,8 @@
 //   pid=1234 role=primary timestamp="21 Nov 2026 09:14:47.123" level=notice message="Ready to ..."
 //
 // Write is thread-safe; the rest is for one thread. A file is appended to and flushed line by line.
-// One per process uses the system's log.
+// If the file is renamed or removed, the next line goes to a new file at the same path. One per
+// process uses the system's log.
 #ifndef SLOTMESH_NODE_APP_FILE_LOG_H_
 #define SLOTMESH_NODE_APP_FILE_LOG_H_
 

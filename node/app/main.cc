@@ -7,7 +7,6 @@
 #include <cstdio>
 #include <cstring>
 #include <filesystem>
-#include <fstream>
 #include <functional>
 #include <iostream>
 #include <iterator>
@@ -21,10 +20,12 @@
 #include "node/app/file_log.h"
 #include "node/app/node.h"
 #include "node/app/open_files.h"
+#include "node/app/pid_file.h"
 #include "node/app/process_title.h"
 #include "node/app/stop_signals.h"
 #include "node/app/supervisor.h"
 #include "node/app/version.h"
+#include "node/app/version_line.h"
 #include "node/config/config_store.h"
 #include "node/persist/check_tools.h"
 #include "node/stats/memory.h"
@@ -76,7 +77,7 @@ void Daemonize() {
   dup2(null, STDERR_FILENO);
 }
 
-std::string PidFile(const Config& config, bool daemon) {
+std::string PidPath(const Config& config, bool daemon) {
   if (!config.pidfile.empty()) return config.pidfile;
   return daemon ? "/var/run/slotmesh.pid" : "";
 }
@@ -129,7 +130,7 @@ std::optional<int> RunWithoutNode(const std::string& called_as,
                              }});
   }
   if (args.size() == 1 && (args[0] == "--version" || args[0] == "-v")) {
-    std::printf("slotmesh server v=%s\n", std::string(kVersion).c_str());
+    std::puts(VersionLine(called_as).c_str());
     return 0;
   }
   if (args.size() == 1 && (args[0] == "--help" || args[0] == "-h")) {
@@ -221,16 +222,15 @@ int Main(int argc, char** argv) {
   }
   Supervisor supervisor(config.supervised);
   const bool daemon = config.daemonize && !supervisor.present();
+  // A daemon has no standard error on which it could report that the log cannot be opened.
+  absl::StatusOr<std::unique_ptr<FileLog>> log = OpenLog(config);
+  if (!log.ok()) return Refuse(ToStd(log.status().message()));
   if (daemon) Daemonize();
   if (config.disable_thp) AvoidHugePages(true);
   StopSignals::Block();
-  absl::StatusOr<std::unique_ptr<FileLog>> log = OpenLog(config);
-  if (!log.ok()) return Refuse(ToStd(log.status().message()));
   FileLog& file_log = **log;
   CrashReport crash_report(config, std::string(kVersion));
   FollowSettings(settings, file_log, crash_report);
-  const std::string pid_file = PidFile(config, daemon);
-  if (!pid_file.empty()) std::ofstream(pid_file) << getpid() << "\n";
   LogStart(file_log, config);
   supervisor.Begin(file_log);
   ShowTitle(settings, title, called_as);
@@ -257,10 +257,11 @@ int Main(int argc, char** argv) {
     (*log)->Warning(ToStd(node.status().message()));
     return 1;
   }
+  // Only now, so that a second start that finds the port in use leaves the first one's file alone.
+  const PidFile pid_file(PidPath(config, daemon), file_log);
   const int code = RunReported(**node, crash_report);
   const bool again = (*node)->wants_restart();
   node->reset();
-  if (!pid_file.empty()) unlink(pid_file.c_str());
   if (again) {
     file_log.Notice("Starting again.");
     if (config.disable_thp || config.activedefrag) AvoidHugePages(false);  // Both may change.

@@ -21,6 +21,7 @@ sigset_t Signals() {
 void StopSignals::Block() {
   std::signal(SIGHUP, SIG_IGN);
   std::signal(SIGPIPE, SIG_IGN);  // Modules write to sockets, too.
+  std::signal(SIGUSR2, SIG_IGN);  // Redis and Valkey survive it.
   const sigset_t set = Signals();
   pthread_sigmask(SIG_BLOCK, &set, nullptr);
 }

@@ -20,8 +20,8 @@ class StopSignals {
     std::function<void()> on_insisting;
   };
 
-  // Threads that are begun from now on leave the signals to Watch()'s. A terminal or a connection
-  // that closes (SIGHUP, SIGPIPE) ends nothing any more.
+  // Threads that are begun from now on leave the signals to Watch()'s. The process ignores
+  // SIGHUP, SIGPIPE and SIGUSR2 from now on.
   static void Block();
 
   StopSignals() = default;

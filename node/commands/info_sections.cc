@@ -17,8 +17,6 @@ namespace slotmesh::node {
 namespace {
 
 constexpr int64_t kMillisPerSecond = 1000;
-// The Valkey whose commands and replies clients may expect.
-constexpr std::string_view kValkeyVersion = "9.1.0";
 constexpr int64_t kSecondsPerDay = 86400;
 
 constexpr InfoSection kSections[] = {

@@ -32,6 +32,9 @@ namespace slotmesh::node {
 class BusFaults;
 struct Certificates;
 
+// The Valkey whose commands and replies clients may expect.
+inline constexpr std::string_view kValkeyVersion = "9.1.0";
+
 // What stays the same from a node's start to its end.
 struct ServerIdentity {
   std::string version;     // Of slotmesh.

@@ -1,0 +1,30 @@
+#include "node/app/version_line.h"
+
+#include "node/app/version.h"
+#include "node/commands/server.h"
+#include "node/config/config.h"
+#include "node/stats/memory.h"
+#include "slots/strings.h"
+
+namespace slotmesh::node {
+namespace {
+
+// The values of sha and build are those of redis_git_sha1 and redis_build_id in INFO.
+std::string Line(std::string_view product, std::string_view version) {
+  return StrCat(product, " server v=", version, " sha=00000000:0 malloc=", AllocatorName(),
+                " bits=", 8 * sizeof(void*), " build=0");
+}
+
+}  // namespace
+
+std::string VersionLine(std::string_view called_as) {
+  const std::string_view program = called_as.substr(called_as.rfind('/') + 1);
+  const std::string own = StrCat(" (slotmesh ", kVersion, ")");
+  if (program.starts_with("redis-server")) {
+    return Line("Redis", Config().reported_redis_version) + own;
+  }
+  if (program.starts_with("valkey-server")) return Line("Valkey", kValkeyVersion) + own;
+  return Line("slotmesh", kVersion);
+}
+
+}  // namespace slotmesh::node
