@@ -76,6 +76,10 @@ struct ClusterPicture {
   uint64_t meets_sent = 0;
   uint64_t meets_received = 0;
 
+  // The map to display. While `remembered` is set, `map` is empty and `peers` covers the remembered
+  // members.
+  const slots::SlotMap& Shown() const { return remembered != nullptr ? *remembered : *map; }
+
   // Who is suspected or taken for failed.
   std::vector<slots::NodeId> Missed() const {
     std::vector<slots::NodeId> missed;
@@ -152,8 +156,8 @@ class ControlLink {
   // CLUSTER RESET: this node leaves its cluster (where it must own no slots and have no replicas)
   // and begins one of its own, `hard`: under a new id. `done` as Propose's.
   virtual void Reset(bool hard, Done done) = 0;
-  // The majority of the voters is lost for good: this node decides alone from now on (SAFETY 2).
-  // `done` gets failed precondition if there still is one, or another node knows more.
+  // Declares the majority of the voters permanently lost. The reachable member that has most of the
+  // ledger becomes the only voter (SAFETY 2). `done` gets failed precondition if a majority exists.
   virtual void RecoverQuorum(Done done) = 0;
   // This node may serve its slots with what it has: it has loaded its files, or the operator says
   // that their data is lost for good (SAFETY 14).
