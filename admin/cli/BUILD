@@ -57,6 +57,7 @@ cc_library(
         "//admin:admin_proto",
         "//gossip/bus:auth",
         "//gossip/bus:grpc_call",
+        "//gossip/bus:grpc_credentials",
         "//slots:check",
         "//slots:slot_set",
         "@absl",

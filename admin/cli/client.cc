@@ -13,6 +13,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "gossip/bus/grpc_call.h"
+#include "gossip/bus/grpc_credentials.h"
 #include "slots/check.h"
 
 namespace slotmesh::admin {
@@ -131,12 +132,11 @@ absl::Status AdminClient::Change(const Message& request, const OnProgress& on_pr
 absl::StatusOr<std::unique_ptr<AdminClient>> MakeAdminClient(const std::string& bus_address,
                                                              bus::Authenticator* auth,
                                                              absl::Duration timeout) {
-  auto credentials = bus::MakeChannelCredentials(auth->options());
-  if (!credentials.ok()) return credentials.status();
+  const auto credentials = bus::MakeChannelCredentials(auth->certificates().get());
   grpc::ChannelArguments arguments;
   arguments.SetInt(GRPC_ARG_ENABLE_HTTP_PROXY, 0);
   arguments.SetInt(GRPC_ARG_USE_LOCAL_SUBCHANNEL_POOL, 1);
-  auto channel = grpc::CreateCustomChannel(bus_address, *credentials, arguments);
+  auto channel = grpc::CreateCustomChannel(bus_address, credentials, arguments);
   return std::make_unique<AdminClientImpl>(std::move(channel), auth, timeout);
 }
 

@@ -37,7 +37,10 @@ cc_test(
 cc_library(
     name = "auth",
     srcs = ["auth.cc"],
-    hdrs = ["auth.h"],
+    hdrs = [
+        "auth.h",
+        "certificates.h",
+    ],
     visibility = ["//visibility:public"],
     deps = [
         "//slots:strings",
@@ -93,6 +96,19 @@ cc_library(
 )
 
 cc_library(
+    name = "grpc_credentials",
+    srcs = ["grpc_credentials.cc"],
+    hdrs = ["grpc_credentials.h"],
+    visibility = ["//admin:__subpackages__"],
+    deps = [
+        ":auth",
+        "//slots:check",
+        "@absl",
+        "@grpc",
+    ],
+)
+
+cc_library(
     name = "grpc_transport",
     srcs = [
         "grpc_answers.cc",
@@ -109,6 +125,7 @@ cc_library(
         ":auth",
         ":bus_proto",
         ":grpc_call",
+        ":grpc_credentials",
         ":inbox",
         ":outbox",
         ":transport",

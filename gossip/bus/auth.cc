@@ -1,11 +1,15 @@
 #include "gossip/bus/auth.h"
 
 #include <openssl/crypto.h>
+#include <openssl/err.h>
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
+#include <openssl/pem.h>
+#include <openssl/x509.h>
 
 #include <array>
 #include <fstream>
+#include <sstream>
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/numbers.h"
@@ -29,37 +33,69 @@ bool SameInConstantTime(std::string_view a, std::string_view b) {
   return a.size() == b.size() && CRYPTO_memcmp(a.data(), b.data(), a.size()) == 0;
 }
 
-absl::Status CheckReadable(std::string_view what, const std::string& path) {
-  if (path.empty()) {
+absl::Status CheckSet(std::string_view what, const std::string& path) {
+  if (!path.empty()) return absl::OkStatus();
+  return absl::InvalidArgumentError(
+      StrCat("TLS on the bus needs a certificate, its key and the authority's certificate: no ",
+             what, " is set"));
+}
+
+absl::Status ReadPem(std::string_view what, const std::string& path, std::string* text) {
+  if (auto status = CheckSet(what, path); !status.ok()) return status;
+  const std::ifstream file(path, std::ios::binary);
+  std::ostringstream content;
+  if (!(content << file.rdbuf())) {
     return absl::InvalidArgumentError(
-        StrCat("TLS on the bus needs a certificate, its key and the authority's certificate: no ",
-               what, " is set"));
+        StrCat("cannot read the ", what, " ", path, file.is_open() ? ": it has no content" : ""));
   }
-  if (!std::ifstream(path).good()) {
-    return absl::InvalidArgumentError(StrCat("cannot read the ", what, " ", path));
-  }
+  *text = content.str();
   return absl::OkStatus();
 }
 
-absl::Status CheckOptions(const SecurityOptions& options) {
-  if (!options.secret.empty() && options.secret.size() < kSecretBytesMin) {
-    return absl::InvalidArgumentError(
-        StrCat("cluster-secret is too short: at least ", kSecretBytesMin,
-               " characters, better 32 random ones (openssl rand -hex 16)"));
-  }
-  if (!options.tls()) return absl::OkStatus();
-  if (auto status = CheckReadable("certificate", options.certificate_file); !status.ok())
-    return status;
-  if (auto status = CheckReadable("key", options.key_file); !status.ok()) return status;
-  if (auto status = CheckReadable("authority's certificate (ca)", options.ca_file); !status.ok()) {
-    return status;
-  }
-  if (options.client_certificate_file.empty()) return absl::OkStatus();
-  if (auto status = CheckReadable("client's certificate", options.client_certificate_file);
-      !status.ok()) {
-    return status;
-  }
-  return CheckReadable("client's key", options.client_key_file);
+// gRPC reports an unusable certificate only as a port that cannot be bound, or as a failed call.
+bool BelongTogether(const CertificateTexts::Identity& identity) {
+  using Bio = std::unique_ptr<BIO, int (*)(BIO*)>;
+  const Bio certificate_text(BIO_new_mem_buf(identity.certificate.c_str(), -1), &BIO_free);
+  const Bio key_text(BIO_new_mem_buf(identity.key.c_str(), -1), &BIO_free);
+  std::string no_password;  // Keeps OpenSSL from asking for one at the terminal.
+  const std::unique_ptr<X509, void (*)(X509*)> certificate(
+      PEM_read_bio_X509_AUX(certificate_text.get(), nullptr, nullptr, no_password.data()),
+      &X509_free);
+  const std::unique_ptr<EVP_PKEY, void (*)(EVP_PKEY*)> key(
+      PEM_read_bio_PrivateKey(key_text.get(), nullptr, nullptr, no_password.data()),
+      &EVP_PKEY_free);
+  const bool match = certificate != nullptr && key != nullptr &&
+                     X509_check_private_key(certificate.get(), key.get()) == 1;
+  ERR_clear_error();
+  return match;
+}
+
+absl::Status ReadIdentity(std::string_view whose, const std::string& certificate_file,
+                          const std::string& key_file, CertificateTexts::Identity* identity) {
+  absl::Status status = CheckSet(StrCat(whose, "certificate"), certificate_file);
+  status.Update(CheckSet(StrCat(whose, "key"), key_file));
+  status.Update(ReadPem(StrCat(whose, "certificate"), certificate_file, &identity->certificate));
+  status.Update(ReadPem(StrCat(whose, "key"), key_file, &identity->key));
+  if (!status.ok() || BelongTogether(*identity)) return status;
+  return absl::InvalidArgumentError(
+      StrCat("the ", whose, "certificate ", certificate_file, " and the key ", key_file,
+             " do not belong together, or are not PEM files without a password"));
+}
+
+absl::Status ReadCertificates(const SecurityOptions& files, CertificateTexts* texts) {
+  absl::Status status = ReadIdentity("", files.certificate_file, files.key_file, &texts->server);
+  status.Update(ReadPem("authority's certificate (ca)", files.ca_file, &texts->authority));
+  texts->client = texts->server;
+  if (!status.ok() || files.client_certificate_file.empty()) return status;
+  return ReadIdentity("client's ", files.client_certificate_file, files.client_key_file,
+                      &texts->client);
+}
+
+absl::Status CheckSecret(const std::string& secret) {
+  if (secret.empty() || secret.size() >= kSecretBytesMin) return absl::OkStatus();
+  return absl::InvalidArgumentError(
+      StrCat("cluster-secret is too short: at least ", kSecretBytesMin,
+             " characters, better 32 random ones (openssl rand -hex 16)"));
 }
 
 // The MAC of a proof (`role` "caller") or of an answer.
@@ -121,8 +157,29 @@ absl::StatusOr<std::unique_ptr<Authenticator>> Authenticator::Create(
 
 absl::StatusOr<std::unique_ptr<Authenticator>> Authenticator::CreateForCaller(
     SecurityOptions options, Sources sources) {
-  if (auto status = CheckOptions(options); !status.ok()) return status;
-  return std::unique_ptr<Authenticator>(new Authenticator(std::move(options), std::move(sources)));
+  if (auto status = CheckSecret(options.secret); !status.ok()) return status;
+  std::unique_ptr<Authenticator> auth(new Authenticator(std::move(options), std::move(sources)));
+  if (!auth->options_.tls()) return auth;
+  if (auto status = auth->LoadCertificates(auth->options_); !status.ok()) return status;
+  return auth;
+}
+
+std::shared_ptr<const CertificateTexts> Authenticator::certificates() const {
+  const absl::MutexLock lock(&mu_);
+  return certificates_;
+}
+
+absl::Status Authenticator::ReloadCertificates(const SecurityOptions& files) {
+  if (!options_.tls()) return absl::FailedPreconditionError("the bus was started without TLS");
+  return LoadCertificates(files);
+}
+
+absl::Status Authenticator::LoadCertificates(const SecurityOptions& files) {
+  auto texts = std::make_shared<CertificateTexts>();
+  if (auto status = ReadCertificates(files, texts.get()); !status.ok()) return status;
+  const absl::MutexLock lock(&mu_);
+  certificates_ = std::move(texts);
+  return absl::OkStatus();
 }
 
 void Authenticator::SetAgreed(std::string secret, bool required) {

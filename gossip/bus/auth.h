@@ -38,6 +38,7 @@
 #include "absl/status/statusor.h"
 #include "absl/synchronization/mutex.h"
 #include "absl/time/time.h"
+#include "gossip/bus/certificates.h"
 
 namespace slotmesh::bus {
 
@@ -92,7 +93,14 @@ class Authenticator {
   absl::Status CheckAnswer(std::string_view proof, std::string_view subject,
                            std::string_view answer) const;
 
+  // As given at creation; ReloadCertificates() may have read other files since.
   const SecurityOptions& options() const { return options_; }
+
+  // Null without TLS. Each successful ReloadCertificates() yields another object.
+  std::shared_ptr<const CertificateTexts> certificates() const;
+  // Reads the files that `files` names, for new connections. An error changes nothing.
+  // FAILED_PRECONDITION if the authenticator was created without TLS.
+  absl::Status ReloadCertificates(const SecurityOptions& files);
 
   // The secret that stands in for one that is not configured; empty: none. `required`: callers and
   // answerers have to prove it.
@@ -109,11 +117,13 @@ class Authenticator {
   Authenticator(SecurityOptions options, Sources sources)
       : options_(std::move(options)), sources_(std::move(sources)) {}
 
+  absl::Status LoadCertificates(const SecurityOptions& files);
   absl::Status RememberNonce(std::string_view nonce, absl::Time now);
 
   const SecurityOptions options_;
   const Sources sources_;
   mutable absl::Mutex mu_;
+  std::shared_ptr<const CertificateTexts> certificates_ ABSL_GUARDED_BY(mu_);
   std::string agreed_ ABSL_GUARDED_BY(mu_);
   bool agreed_required_ ABSL_GUARDED_BY(mu_) = false;
   absl::flat_hash_set<std::string> nonces_ ABSL_GUARDED_BY(mu_);

@@ -1,13 +1,7 @@
 #include "gossip/bus/grpc_call.h"
 
-#include <grpcpp/security/tls_certificate_provider.h>
-#include <grpcpp/security/tls_credentials_options.h>
-
 #include <algorithm>
-#include <fstream>
-#include <iterator>
 #include <optional>
-#include <vector>
 
 #include "absl/strings/numbers.h"
 #include "slots/strings.h"
@@ -113,26 +107,6 @@ absl::StatusOr<Caller> ParseCaller(const Metadata& metadata, const Sender& self)
   return Caller{.sender = *sender, .channel = *channel, .proof = ""};
 }
 
-absl::StatusOr<std::string> ReadFile(const std::string& path) {
-  std::ifstream file(path, std::ios::binary);
-  std::string text{std::istreambuf_iterator<char>(file), std::istreambuf_iterator<char>()};
-  if (!file.good() && !file.eof()) return absl::InvalidArgumentError("cannot read " + path);
-  if (text.empty()) return absl::InvalidArgumentError(path + " is empty");
-  return text;
-}
-
-absl::StatusOr<std::shared_ptr<grpc::experimental::CertificateProviderInterface>> MakeProvider(
-    const SecurityOptions& options) {
-  auto ca = ReadFile(options.ca_file);
-  auto key = ReadFile(options.key_file);
-  auto certificate = ReadFile(options.certificate_file);
-  for (const auto* text : {&ca, &key, &certificate}) {
-    if (!text->ok()) return text->status();
-  }
-  const std::vector<grpc::experimental::IdentityKeyCertPair> pairs = {{*key, *certificate}};
-  return std::make_shared<grpc::experimental::StaticDataCertificateProvider>(*ca, pairs);
-}
-
 }  // namespace
 
 std::string AddCaller(Authenticator& auth, const char* method, const Sender& self, Channel channel,
@@ -192,40 +166,6 @@ grpc::Status ToGrpc(const absl::Status& status) {
 
 absl::Status FromGrpc(const grpc::Status& status) {
   return {static_cast<absl::StatusCode>(status.error_code()), status.error_message()};
-}
-
-absl::StatusOr<std::shared_ptr<grpc::ServerCredentials>> MakeServerCredentials(
-    const SecurityOptions& options) {
-  if (!options.tls()) return grpc::InsecureServerCredentials();
-  auto provider = MakeProvider(options);
-  if (!provider.ok()) return provider.status();
-  grpc::experimental::TlsServerCredentialsOptions tls(*provider);
-  tls.watch_root_certs();
-  tls.watch_identity_key_cert_pairs();
-  tls.set_cert_request_type(GRPC_SSL_REQUEST_AND_REQUIRE_CLIENT_CERTIFICATE_AND_VERIFY);
-  return grpc::experimental::TlsServerCredentials(tls);
-}
-
-absl::StatusOr<std::shared_ptr<grpc::ChannelCredentials>> MakeChannelCredentials(
-    const SecurityOptions& options) {
-  if (!options.tls()) return grpc::InsecureChannelCredentials();
-  SecurityOptions caller = options;
-  if (!options.client_certificate_file.empty()) {
-    caller.certificate_file = options.client_certificate_file;
-    caller.key_file = options.client_key_file;
-  }
-  auto provider = MakeProvider(caller);
-  if (!provider.ok()) return provider.status();
-  grpc::experimental::TlsChannelCredentialsOptions tls;
-  tls.set_certificate_provider(*provider);
-  tls.watch_root_certs();
-  tls.watch_identity_key_cert_pairs();
-  tls.set_verify_server_certs(true);
-  // Members are known by their authority: nodes move between addresses, so host names prove
-  // nothing.
-  tls.set_check_call_host(false);
-  tls.set_certificate_verifier(std::make_shared<grpc::experimental::NoOpCertificateVerifier>());
-  return grpc::experimental::TlsCredentials(tls);
 }
 
 }  // namespace slotmesh::bus

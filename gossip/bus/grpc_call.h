@@ -1,5 +1,4 @@
-// What every gRPC call of slotmesh carries: who calls, who answers, the proofs, and the credentials
-// below.
+// What every gRPC call of slotmesh carries: who calls, who answers, and the proofs.
 //
 // Shared by the bus and the administrative service, which stand on one gRPC server. Functions only;
 // the Authenticator is thread-safe.
@@ -7,12 +6,9 @@
 #define SLOTMESH_GOSSIP_BUS_GRPC_CALL_H_
 
 #include <grpcpp/client_context.h>
-#include <grpcpp/security/credentials.h>
-#include <grpcpp/security/server_credentials.h>
 #include <grpcpp/server_context.h>
 
 #include <map>
-#include <memory>
 #include <string>
 
 #include "absl/status/status.h"
@@ -52,12 +48,6 @@ absl::StatusOr<Sender> CheckAnswerer(const Authenticator& auth, const Sender& se
 
 grpc::Status ToGrpc(const absl::Status& status);
 absl::Status FromGrpc(const grpc::Status& status);
-
-// INVALID_ARGUMENT if a certificate file cannot be read.
-absl::StatusOr<std::shared_ptr<grpc::ServerCredentials>> MakeServerCredentials(
-    const SecurityOptions& options);
-absl::StatusOr<std::shared_ptr<grpc::ChannelCredentials>> MakeChannelCredentials(
-    const SecurityOptions& options);
 
 }  // namespace slotmesh::bus
 

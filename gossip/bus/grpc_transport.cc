@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "gossip/bus/grpc_credentials.h"
 #include "gossip/bus/grpc_transport_impl.h"
 #include "slots/check.h"
 
@@ -49,17 +50,12 @@ GrpcTransportImpl::GrpcTransportImpl(GrpcTransportOptions options, Authenticator
 }
 
 absl::Status GrpcTransportImpl::Start() {
-  auto server_credentials = MakeServerCredentials(auth_->options());
-  if (!server_credentials.ok()) return server_credentials.status();
-  auto channel_credentials = MakeChannelCredentials(auth_->options());
-  if (!channel_credentials.ok()) return channel_credentials.status();
-  channel_credentials_ = *channel_credentials;
-
+  server_credentials_ = MakeServerCredentials(*auth_);
   service_ = std::make_unique<Service>(this);
   grpc::ServerBuilder builder;
   std::vector<int> ports(options_.binds.size());
   for (size_t i = 0; i < options_.binds.size(); ++i) {
-    builder.AddListeningPort(options_.binds[i], *server_credentials, &ports[i]);
+    builder.AddListeningPort(options_.binds[i], server_credentials_, &ports[i]);
   }
   builder.RegisterService(service_.get());
   for (grpc::Service* const service : options_.services) builder.RegisterService(service);
@@ -187,7 +183,8 @@ SendResult GrpcTransportImpl::Send(const slots::NodeId& to, Channel channel, Fra
   return result;
 }
 
-std::shared_ptr<grpc::Channel> GrpcTransportImpl::MakeChannel(const std::string& address) const {
+std::shared_ptr<grpc::Channel> GrpcTransportImpl::MakeChannel(
+    const std::string& address, const CertificateTexts* certificates) {
   grpc::ChannelArguments arguments;
   arguments.SetInt(GRPC_ARG_USE_LOCAL_SUBCHANNEL_POOL, 1);  // A connection of its own.
   arguments.SetInt(GRPC_ARG_ENABLE_HTTP_PROXY, 0);
@@ -199,13 +196,17 @@ std::shared_ptr<grpc::Channel> GrpcTransportImpl::MakeChannel(const std::string&
   arguments.SetInt(GRPC_ARG_KEEPALIVE_TIMEOUT_MS, kKeepaliveTimeoutMs);
   arguments.SetInt(GRPC_ARG_HTTP2_MAX_PINGS_WITHOUT_DATA, 0);
   arguments.SetMaxReceiveMessageSize(kMessageBytesMax);
-  return grpc::CreateCustomChannel(address, channel_credentials_, arguments);
+  return grpc::CreateCustomChannel(address, MakeChannelCredentials(certificates), arguments);
 }
 
 void GrpcTransportImpl::Dial(Peer& peer, Channel channel) {
   if (stopping_) return;
   ChannelState& state = peer.state(channel);
-  if (state.grpc_channel == nullptr) state.grpc_channel = MakeChannel(peer.address);
+  std::shared_ptr<const CertificateTexts> certificates = auth_->certificates();
+  if (state.grpc_channel == nullptr || state.certificates != certificates) {
+    state.grpc_channel = MakeChannel(peer.address, certificates.get());
+    state.certificates = std::move(certificates);
+  }
   auto* const link =
       new DialedLink(this, next_id_++, peer.id, channel);  // OnLinkDone() takes it back.
   link->started = link->last_used = options_.now();
@@ -323,7 +324,7 @@ void GrpcTransportImpl::Call(std::string address, std::string method, std::strin
   }
   const uint64_t id = next_id_++;
   Ask& ask = *asks_.emplace(id, std::make_unique<Ask>()).first->second;
-  ask.stub = wire::Bus::NewStub(MakeChannel(address));
+  ask.stub = wire::Bus::NewStub(MakeChannel(address, auth_->certificates().get()));
   ask.request.set_method(std::move(method));
   ask.request.set_payload(std::move(payload));
   ask.done = std::move(done);

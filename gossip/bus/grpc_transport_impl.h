@@ -57,7 +57,8 @@ class GrpcTransportImpl final : public GrpcTransport, public LinkOwner {
     Outbox outbox;
     DialedLink* dialed = nullptr;
     Link* accepted = nullptr;
-    std::shared_ptr<grpc::Channel> grpc_channel;  // Kept between dials.
+    std::shared_ptr<grpc::Channel> grpc_channel;           // Kept between dials.
+    std::shared_ptr<const CertificateTexts> certificates;  // Those that grpc_channel uses.
     absl::Time next_dial = absl::InfinitePast();
     absl::Duration backoff = kRedialMin;
     bool up = false;  // As the owner was told.
@@ -105,7 +106,8 @@ class GrpcTransportImpl final : public GrpcTransport, public LinkOwner {
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   void FinishAsk(uint64_t id, const grpc::Status& status);
 
-  std::shared_ptr<grpc::Channel> MakeChannel(const std::string& address) const;
+  static std::shared_ptr<grpc::Channel> MakeChannel(const std::string& address,
+                                                    const CertificateTexts* certificates);
   void Dial(Peer& peer, Channel channel) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   Peer* FindPeer(const slots::NodeId& id) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   Peer* FindOrAddPeer(const slots::NodeId& id) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
@@ -134,7 +136,7 @@ class GrpcTransportImpl final : public GrpcTransport, public LinkOwner {
   const Handlers handlers_;
   const std::shared_ptr<Inbox> inbox_;
   const std::shared_ptr<Answers> answers_ = std::make_shared<Answers>();
-  std::shared_ptr<grpc::ChannelCredentials> channel_credentials_;
+  std::shared_ptr<grpc::ServerCredentials> server_credentials_;  // Outlives server_.
   std::unique_ptr<Service> service_;
   std::unique_ptr<grpc::Server> server_;
   int port_ = 0;

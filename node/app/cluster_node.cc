@@ -60,6 +60,15 @@ absl::Status ClusterNode::MakeAuthenticator(const std::vector<std::string>& bind
   return absl::OkStatus();
 }
 
+void ClusterNode::ReloadCertificates() {
+  if (!env_.engine.config.tls_cluster) return;
+  const absl::StatusOr<bus::SecurityOptions> files = BusSecurity(env_.engine.config);
+  const absl::Status status = files.ok() ? auth_->ReloadCertificates(*files) : files.status();
+  if (status.ok()) return;
+  env_.log.Warning(
+      StrCat("The cluster bus keeps its old certificates: ", ToStd(status.message()), "."));
+}
+
 void ClusterNode::MakeAdministration(uint64_t seed, slots::BootId boot) {
   control_ = ClusterAdmin::Make({.io = env_.io,
                                  .engine = env_.engine,

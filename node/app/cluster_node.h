@@ -71,6 +71,8 @@ class ClusterNode : private RelayNetwork {
   void OnLoaded(bool had_files);
   // Call `hz` times a second.
   void Tick();
+  // Makes new connections of the bus use the files that the tls-* directives name now.
+  void ReloadCertificates();
 
   ClusterFamily& family() { return family_; }
   BusFaults& bus_faults() { return *driver_; }

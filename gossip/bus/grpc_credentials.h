@@ -1,0 +1,26 @@
+// gRPC's credentials for the bus: mutual TLS if the node has certificates, clear text otherwise.
+//
+// Thread-safe. Connections that are open keep the certificates that they began with.
+#ifndef SLOTMESH_GOSSIP_BUS_GRPC_CREDENTIALS_H_
+#define SLOTMESH_GOSSIP_BUS_GRPC_CREDENTIALS_H_
+
+#include <grpcpp/security/credentials.h>
+#include <grpcpp/security/server_credentials.h>
+
+#include <memory>
+
+#include "gossip/bus/auth.h"
+#include "gossip/bus/certificates.h"
+
+namespace slotmesh::bus {
+
+// Each handshake uses the certificates that `auth` has at that time. `auth` must outlive the
+// result, and the result must outlive the server.
+std::shared_ptr<grpc::ServerCredentials> MakeServerCredentials(const Authenticator& auth);
+
+// A channel keeps these certificates, also when it reconnects. Null: clear text.
+std::shared_ptr<grpc::ChannelCredentials> MakeChannelCredentials(const CertificateTexts* texts);
+
+}  // namespace slotmesh::bus
+
+#endif  // SLOTMESH_GOSSIP_BUS_GRPC_CREDENTIALS_H_
