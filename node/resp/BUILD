@@ -241,3 +241,13 @@ cc_library(
     hdrs = ["text_lines.h"],
     deps = ["@absl"],
 )
+
+cc_test(
+    name = "text_lines_test",
+    size = "small",
+    srcs = ["text_lines_test.cc"],
+    deps = [
+        ":text_lines",
+        "@gtest",
+    ],
+)

@@ -2,15 +2,39 @@
 
 #include <algorithm>
 
+#include "absl/strings/ascii.h"
+
 namespace slotmesh::node {
+namespace {
+
+bool IsComment(std::string_view line) {
+  const size_t first = line.find_first_not_of(" \t");
+  return first != std::string_view::npos && line[first] == '#';
+}
+
+// The length of the first line of `text`.
+size_t LineLength(std::string_view text, bool has_line_feeds) {
+  const bool every_return_ends = !has_line_feeds || IsComment(text);
+  for (size_t at = 0; at < text.size(); ++at) {
+    if (text[at] == '\n') return at;
+    if (text[at] != '\r') continue;
+    if (at + 1 == text.size()) return at;
+    const char next = text[at + 1];
+    if (next == '\n') continue;
+    if (every_return_ends || next == '#' || absl::ascii_isalpha(next)) return at;
+  }
+  return text.size();
+}
+
+}  // namespace
 
 std::vector<std::string_view> TextLines(std::string_view text) {
   constexpr std::string_view kByteOrderMark = "\xef\xbb\xbf";
   if (text.starts_with(kByteOrderMark)) text.remove_prefix(kByteOrderMark.size());
-  const char separator = text.find('\n') == std::string_view::npos ? '\r' : '\n';
+  const bool has_line_feeds = text.find('\n') != std::string_view::npos;
   std::vector<std::string_view> lines;
   while (!text.empty()) {
-    const size_t end = std::min(text.find(separator), text.size());
+    const size_t end = LineLength(text, has_line_feeds);
     lines.push_back(text.substr(0, end));
     text.remove_prefix(std::min(end + 1, text.size()));
   }

@@ -9,9 +9,12 @@
 
 namespace slotmesh::node {
 
-// The lines point into `text`. They exclude the line feed and a UTF-8 byte order mark at the start
-// of the text. The last line needs no line feed. Carriage returns separate lines only in a text
-// without any line feed; otherwise they stay in their lines.
+// The lines point into `text`. They exclude a UTF-8 byte order mark at the start of the text. A
+// line ends with a line feed or a carriage return, or with the text. The carriage return of a CRLF
+// stays in its line.
+//
+// In a text that has line feeds, a carriage return also stays if a value seems to continue behind
+// it. A template leaves one there when it inserts a password from a file with CRLF.
 std::vector<std::string_view> TextLines(std::string_view text);
 
 // Refuses UTF-16, which Windows PowerShell writes by default. The message says how to fix the file.
