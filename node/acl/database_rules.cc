@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "absl/strings/strip.h"
 #include "node/acl/texts.h"
 #include "slots/strings.h"
 
@@ -18,7 +19,8 @@ void AclDatabaseRules::Reset(bool all) {
 
 absl::Status AclDatabaseRules::AllowOnly(std::string_view list) {
   std::set<int> allowed;
-  for (const absl::string_view number : absl::StrSplit(ToAbsl(list), ',')) {
+  for (absl::string_view number : absl::StrSplit(ToAbsl(list), ',')) {
+    absl::ConsumePrefix(&number, "+");
     int index = 0;
     const auto [end, error] = std::from_chars(number.begin(), number.end(), index);
     if (number.empty() || end != number.end()) return absl::InvalidArgumentError(kAclSyntax);

@@ -532,6 +532,7 @@ cc_library(
         ":open_files",
         "//node/command:dispatcher",
         "//node/command:engine_settings",
+        "//node/command:ignored_password",
         "//node/config:config_store",
         "//node/net",
         "//node/stats:allocator_mover",

@@ -9,6 +9,7 @@
 #include "node/app/cpu_list.h"
 #include "node/app/open_files.h"
 #include "node/command/engine_settings.h"
+#include "node/command/ignored_password.h"
 #include "node/stats/allocator_mover.h"
 #include "node/stats/memory.h"
 #include "slots/strings.h"
@@ -34,6 +35,9 @@ absl::Status CheckClients(const Config& config) {
 
 absl::Status Settings::Begin() {
   WarnOfInert();
+  WarnOfBusTls();
+  const std::string ignored_password = WarningOfIgnoredPassword(engine_);
+  if (!ignored_password.empty()) log_.Warning(ignored_password);
   absl::Status status = CheckCpuLists();
   if (!status.ok()) return status;
   engine_.certificates = &tls_.certificates();
@@ -88,7 +92,9 @@ absl::Status Settings::ApplyTls(const Config& config) {
   // Before they are read: what changes meanwhile is read again.
   std::string files = DescribeTlsFiles(config);
   const absl::Status status = tls_.Apply(config);
-  if (status.ok()) tls_files_ = std::move(files);
+  if (!status.ok()) return status;
+  tls_files_ = std::move(files);
+  on_tls_loaded_();
   return status;
 }
 
@@ -104,7 +110,7 @@ void Settings::ReloadTls() {
   if (files == tls_files_) return;
   // Those that cannot be used are not looked at again until they have changed.
   tls_files_ = std::move(files);
-  const absl::Status status = tls_.Apply(config);
+  const absl::Status status = ApplyTls(config);
   if (status.ok()) return log_.Notice("TLS files have changed: new connections use them.");
   log_.Warning(StrCat("TLS files have changed, but cannot be used: ", ToStd(status.message())));
 }
@@ -154,10 +160,35 @@ absl::Status Settings::CheckCpuLists() const {
   return absl::OkStatus();
 }
 
-void Settings::WarnOfInert() const {
-  for (const Directive* directive : store_.Inert()) {
-    log_.Warning(StrCat("The directive '", directive->name, "' has no effect",
-                        directive->effect == DirectiveEffect::kLater ? " yet." : "."));
+void Settings::WarnOfInert() {
+  const auto warn = [this](const Directive& directive) {
+    log_.Warning(StrCat("The directive '", directive.name, "' has no effect",
+                        directive.effect == DirectiveEffect::kLater ? " yet." : "."));
+  };
+  for (const Directive* directive : store_.Inert()) warn(*directive);
+  for (const Directive& directive : AllDirectives()) {
+    if (directive.effect == DirectiveEffect::kLive) continue;
+    store_.OnChange({directive.name}, [warn, &directive](const Config&) {
+      warn(directive);
+      return absl::OkStatus();
+    });
+  }
+}
+
+// gRPC offers no way to choose protocols or ciphers, or to read a folder of authorities.
+void Settings::WarnOfBusTls() {
+  if (!store_.config().cluster_enabled || !store_.config().tls_cluster) return;
+  for (const std::string_view name :
+       {"tls-protocols", "tls-ciphers", "tls-ciphersuites", "tls-ca-cert-dir"}) {
+    const auto warn = [this, name](const Config&) {
+      if (store_.Value(name).empty()) return absl::OkStatus();
+      log_.Warning(StrCat("The directive '", name,
+                          "' has no effect on the cluster bus. The bus accepts TLS 1.2 and 1.3 "
+                          "with gRPC's ciphers, and trusts only tls-ca-cert-file."));
+      return absl::OkStatus();
+    };
+    warn(store_.config()).IgnoreError();
+    store_.OnChange({name}, warn);
   }
 }
 

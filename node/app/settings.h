@@ -6,7 +6,9 @@
 #define SLOTMESH_NODE_APP_SETTINGS_H_
 
 #include <cstdint>
+#include <functional>
 #include <string>
+#include <utility>
 
 #include "node/app/oom_score.h"
 #include "node/command/engine.h"
@@ -29,9 +31,13 @@ class Settings {
   void Tick() { ReloadTls(); }
   // The engine is a replica's now, or a primary's.
   void FollowRole() { SetOomScore().IgnoreError(); }
+  // `loaded` runs whenever the node has loaded its TLS files again.
+  void set_on_tls_loaded(std::function<void()> loaded) { on_tls_loaded_ = std::move(loaded); }
 
  private:
-  void WarnOfInert() const;
+  // Each logs its warning now, and again when CONFIG SET gives cause for it.
+  void WarnOfInert();
+  void WarnOfBusTls();
   absl::Status CheckCpuLists() const;
   void FollowTls();
   absl::Status ApplyTls(const Config& config);
@@ -48,6 +54,7 @@ class Settings {
   Log& log_;
   std::string tls_files_;  // As TLS has them (DescribeTlsFiles).
   int64_t tls_files_looked_at_s_ = 0;
+  std::function<void()> on_tls_loaded_ = [] {};
   OomScore oom_score_;
 };
 

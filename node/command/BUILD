@@ -205,6 +205,16 @@ cc_library(
 )
 
 cc_library(
+    name = "ignored_password",
+    srcs = ["ignored_password.cc"],
+    hdrs = ["ignored_password.h"],
+    deps = [
+        ":dispatcher",
+        "//slots:strings",
+    ],
+)
+
+cc_library(
     name = "dispatcher",
     srcs = [
         "access_changes.cc",

@@ -2,10 +2,10 @@
 #include <string.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <fstream>
 #include <set>
-#include <sstream>
 #include <utility>
 
 #include "node/acl/users_text.h"
@@ -131,13 +131,19 @@ void AccessControl::Replace(const std::vector<AclUser>& users) {
 
 absl::Status AccessControl::LoadFile(const std::string& path) {
   std::ifstream file(path, std::ios::binary);
-  std::stringstream text;
-  if (file.is_open()) text << file.rdbuf();
+  // Unlike a copy of rdbuf(), read() reports errors. A folder or a failing disk must not look like
+  // an empty file, which would leave the user `default` without a password.
+  std::string text;
+  std::array<char, 4096> chunk;
+  while (file.good()) {
+    file.read(chunk.data(), chunk.size());
+    text.append(chunk.data(), static_cast<size_t>(file.gcount()));
+  }
   if (!file.is_open() || file.bad()) {
     return absl::UnavailableError(
         StrCat("Error loading ACLs, opening file '", path, "': ", strerror(errno)));
   }
-  const absl::StatusOr<std::vector<AclUser>> users = ReadUsers(text.str(), path, environment_);
+  const absl::StatusOr<std::vector<AclUser>> users = ReadUsers(text, path, environment_);
   if (!users.ok()) return users.status();
   Replace(*users);
   return absl::OkStatus();

@@ -2,8 +2,22 @@
 
 #include <algorithm>
 
+#include "slots/strings.h"
+
 namespace slotmesh::node {
 namespace {
+
+// Valkey has these subcommands, so its ACL files may name them. Clients cannot run them here, and
+// a rule on one of them has no effect.
+constexpr std::string_view kOnlyInValkey[] = {"cluster|syncslots"};
+
+std::optional<AclCommands::Named> FindInValkey(std::string_view name) {
+  for (const std::string_view full_name : kOnlyInValkey) {
+    if (!EqualsIgnoreCase(name, full_name)) continue;
+    return AclCommands::Named{.full_name = std::string(full_name), .is_subcommand = true};
+  }
+  return std::nullopt;
+}
 
 // With the subcommands that it has.
 void AddIds(const Command& command, std::vector<uint32_t>* ids) {
@@ -15,7 +29,7 @@ void AddIds(const Command& command, std::vector<uint32_t>* ids) {
 
 std::optional<AclCommands::Named> RegistryAclCommands::Find(std::string_view name) const {
   const Command* command = registry_.FindOriginal(name);
-  if (command == nullptr) return std::nullopt;
+  if (command == nullptr) return FindInValkey(name);
   Named named{.full_name = command->full_name(),
               .is_subcommand = command->parent() != nullptr,
               .has_subcommands = !command->subcommands().empty()};

@@ -473,6 +473,7 @@ cc_library(
         ":help",
         "//node/acl:users",
         "//node/command:dispatcher",
+        "//node/command:ignored_password",
         "//node/command:spec",
         "//node/resp:errors",
         "//node/resp:numbers",

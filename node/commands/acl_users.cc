@@ -4,6 +4,7 @@
 
 #include "node/acl/users.h"
 #include "node/command/access_control.h"
+#include "node/command/ignored_password.h"
 #include "node/commands/acl.h"
 #include "node/commands/acl_handlers.h"
 #include "slots/strings.h"
@@ -120,6 +121,8 @@ void AclLoad(CommandContext& ctx, Args) {
   Engine& engine = ctx.engine();
   const absl::Status status = engine.access.LoadFile(engine.config.aclfile);
   if (!status.ok()) return ctx.reply().Error(StrCat("ERR ", ToStd(status.message())));
+  const std::string warning = WarningOfIgnoredPassword(engine);
+  if (!warning.empty()) ctx.family<AclFamily>().log.Warning(warning);
   ctx.reply().Ok();
 }
 

@@ -85,6 +85,13 @@ constexpr Directive AlwaysNo(std::string_view name) {
                  {[](const Config&) { return std::string("no"); }, set, nullptr});
 }
 
+std::vector<std::string> NoLines(const Config&) { return {}; }
+
+constexpr Directive AlwaysEmpty(std::string_view name) {
+  const auto set = [](DirectiveWords, bool, Config*) { return absl::OkStatus(); };
+  return Special(name, "", kHidden, kNever, {&fields::GetNothing, set, &NoLines});
+}
+
 constexpr EnumName kLogLevels[] = {
     {"debug", 0}, {"verbose", 1}, {"notice", 2}, {"warning", 3}, {"nothing", 4}};
 constexpr EnumName kLogFormats[] = {{"legacy", 0}, {"logfmt", 1}, {"json", 2}};
@@ -217,6 +224,7 @@ constexpr Directive kTable[] = {
     Bool("crash-memcheck-enabled", "", 0, kNever, &Config::crash_memcheck_enabled),
     Bool("use-exit-on-panic", "", kHidden, kNever, &Config::use_exit_on_panic),
     Bool("enable-debug-assert", "", kImmutable | kHidden, kNever, &Config::enable_debug_assert),
+    AlwaysEmpty("debug-context"),
     Int("watchdog-period", "", kHidden, kLive, &Config::watchdog_period, 0, kIntMax),
     Text("ignore-warnings", "", 0, kNever, &Config::ignore_warnings),
     Text("locale-collate", "", 0, kLive, &Config::locale_collate, &fields::Locale),
@@ -385,7 +393,7 @@ constexpr Directive kTable[] = {
     Text("cluster-config-file", "", kImmutable, kLive, &Config::cluster_config_file),
     Int("cluster-node-timeout", "", 0, kLive, &Config::cluster_node_timeout, 0, kLongMax),
     // Nodes hear of each other ten times in a cluster-node-timeout, whatever it is.
-    Int("cluster-ping-interval", "", kHidden, kNever, &Config::cluster_ping_interval, 1, kIntMax),
+    Int("cluster-ping-interval", "", kHidden, kNever, &Config::cluster_ping_interval, 0, kLongMax),
     Always<10, 1, 100>("cluster-message-gossip-perc"),
     Int("cluster-port", "", kImmutable, kLive, &Config::cluster_port, 0, kPortMax),
     Special("cluster-bind", "", kMultiArg | kImmutable, kLive,
