@@ -3,6 +3,7 @@
 #include <prometheus/metric_family.h>
 #include <prometheus/text_serializer.h>
 
+#include <algorithm>
 #include <limits>
 #include <map>
 #include <utility>
@@ -79,6 +80,14 @@ void AddProcess(const MetricsSnapshot& s, Page* page) {
               s.memory_resident_bytes);
   page->Gauge("slotmesh_memory_max_bytes", "The maxmemory setting; 0 is no limit.",
               s.memory_max_bytes);
+  page->Gauge("slotmesh_memory_counted_bytes",
+              "Memory that counts against maxmemory. Replica and AOF buffers do not count.",
+              s.memory_counted_bytes);
+  for (const CertificateMetrics& certificate : *s.certificates) {
+    page->Gauge("slotmesh_tls_certificate_expires_in_seconds",
+                "Time until a loaded certificate expires. Negative once it has expired.",
+                certificate.expires_in_seconds, {{"certificate", certificate.use}});
+  }
 }
 
 void AddClients(const MetricsSnapshot& s, Page* page) {
@@ -108,9 +117,11 @@ void AddClients(const MetricsSnapshot& s, Page* page) {
     page->Counter("slotmesh_command_failed_total", "Commands that ran and gave an error.",
                   command.failed, {{"command", command.name}});
   }
+  // An alert watches this code. Prometheus sees no increase in a series that starts above 0.
+  page->Counter("slotmesh_error_replies_total", "Error replies by their first word.", 0,
+                {{"code", "OOM"}});
   for (const ErrorMetrics& error : *s.errors) {
-    page->Counter("slotmesh_error_replies_total", "Error replies by their first word.", error.count,
-                  {{"code", error.code}});
+    page->Counter("slotmesh_error_replies_total", "", error.count, {{"code", error.code}});
   }
   for (const ErrorMetrics& denial : *s.acl_denials) {
     page->Counter("slotmesh_acl_denied_total", "What users' rules refused.", denial.count,
@@ -127,6 +138,8 @@ void AddKeyspace(const MetricsSnapshot& s, Page* page) {
     page->Gauge("slotmesh_expiring_keys", "Keys with a time to live, by database.",
                 database.expiring_keys, {{"database", std::to_string(*database.database)}});
   }
+  page->Gauge("slotmesh_evictable_keys", "Keys that maxmemory-policy allows this node to evict.",
+              s.evictable_keys);
   page->Counter("slotmesh_expired_keys_total", "Keys removed because their time had come.",
                 s.expired_keys);
   page->Counter("slotmesh_evicted_keys_total", "Keys removed to stay below maxmemory.",
@@ -142,6 +155,66 @@ void AddKeyspace(const MetricsSnapshot& s, Page* page) {
                 s.discarded_commands);
 }
 
+void AddPersistence(const PersistenceMetrics& p, Page* page) {
+  page->Gauge("slotmesh_rdb_save_in_progress", "1 while a background save runs.", p.saving);
+  page->Gauge("slotmesh_rdb_last_save_ok",
+              "0 from a failed background save until the next successful save.", p.last_save_ok);
+  page->Gauge("slotmesh_rdb_last_save_timestamp_seconds",
+              "Unix time of the last successful save, or of the start if there was none.",
+              p.last_save_unix_seconds);
+  page->Counter("slotmesh_rdb_saves_total", "Successful saves of the RDB file.", p.saves);
+  page->Gauge("slotmesh_rdb_unsaved_changes", "Changes that the RDB file does not contain.",
+              p.unsaved_changes);
+  page->Gauge("slotmesh_aof_enabled", "1 if the node writes an append-only file.", p.aof_enabled);
+  page->Gauge("slotmesh_aof_last_write_ok",
+              "0 while writes or fsyncs of the append-only file fail.", p.aof_last_write_ok);
+  page->Gauge("slotmesh_aof_last_rewrite_ok",
+              "0 if the last rewrite of the append-only file failed.", p.aof_last_rewrite_ok);
+  page->Gauge("slotmesh_aof_size_bytes", "Size of the append-only file.", p.aof_bytes);
+  page->Gauge("slotmesh_aof_buffered_bytes",
+              "Bytes that wait to be written to the append-only file.", p.aof_buffered_bytes);
+  page->Counter("slotmesh_aof_rewrites_total", "Rewrites of the append-only file.", p.aof_rewrites);
+  page->Counter("slotmesh_aof_delayed_fsyncs_total", "Writes that had to wait for a slow fsync.",
+                p.aof_delayed_fsyncs);
+}
+
+void AddReplication(const ReplicationMetrics& r, Page* page) {
+  const std::optional<bool>& link_up = r.link_up;
+  page->Gauge("slotmesh_replication_is_replica", "1 on a replica, 0 on a primary.",
+              link_up.has_value());
+  if (link_up.has_value()) {
+    page->Gauge("slotmesh_replication_link_up",
+                "1 while this replica receives its primary's stream. Absent on a primary.",
+                *link_up);
+  }
+  page->Gauge("slotmesh_replication_offset_bytes", "This node's offset in the replication stream.",
+              r.offset);
+  page->Gauge("slotmesh_replicas", "Replicas that are connected to this node, by state.",
+              r.replicas->size(), {{"state", "online"}});
+  page->Gauge("slotmesh_replicas", "", r.replicas_copying, {{"state", "copying"}});
+  for (const ReplicaMetrics& replica : *r.replicas) {
+    page->Gauge("slotmesh_replica_offset_bytes", "The offset that a replica has acknowledged.",
+                replica.offset, {{"replica", replica.address}});
+  }
+  for (const ReplicaMetrics& replica : *r.replicas) {
+    page->Gauge("slotmesh_replica_lag_bytes",
+                "Bytes of the stream that a replica has not acknowledged.",
+                *r.offset - std::min(*r.offset, *replica.offset), {{"replica", replica.address}});
+  }
+  for (const ReplicaMetrics& replica : *r.replicas) {
+    page->Gauge("slotmesh_replica_lag_seconds", "Time since a replica's last acknowledgement.",
+                replica.seconds_since_ack, {{"replica", replica.address}});
+  }
+}
+
+void AddWriteRefusals(const WriteRefusalMetrics& refused, Page* page) {
+  page->Gauge("slotmesh_writes_refused", "1 while this node refuses all writes for this reason.",
+              refused.disk, {{"reason", "disk"}});
+  page->Gauge("slotmesh_writes_refused", "", refused.min_replicas,
+              {{"reason", "min-replicas-to-write"}});
+  page->Gauge("slotmesh_writes_refused", "", refused.min_in_sync, {{"reason", "min-in-sync"}});
+}
+
 void AddCluster(const ClusterMetrics& c, Page* page) {
   page->Gauge("slotmesh_cluster_ok", "1 if this node sees the cluster as able to serve every slot.",
               c.ok);
@@ -149,9 +222,17 @@ void AddCluster(const ClusterMetrics& c, Page* page) {
   page->Gauge("slotmesh_cluster_nodes", kNodesHelp, c.nodes_online, {{"health", "online"}});
   page->Gauge("slotmesh_cluster_nodes", kNodesHelp, c.nodes_suspected, {{"health", "suspected"}});
   page->Gauge("slotmesh_cluster_nodes", kNodesHelp, c.nodes_failed, {{"health", "failed"}});
-  page->Gauge("slotmesh_cluster_shards", "Shards that own slots.", c.shards);
+  page->Gauge("slotmesh_cluster_shards", "Shards in the slot map.", c.shards);
   page->Gauge("slotmesh_cluster_slots_assigned", "Slots that some shard owns.", c.slots_assigned);
-  page->Gauge("slotmesh_cluster_slots_owned", "Slots that this node serves.", c.slots_owned);
+  page->Gauge("slotmesh_cluster_slots_owned", "Slots of which this node is the primary.",
+              c.slots_owned);
+  if (const std::optional<ShardMetrics>& shard = *c.shard) {
+    page->Gauge("slotmesh_shard_members", "Nodes in this primary's shard, including the primary.",
+                shard->members);
+    page->Gauge("slotmesh_shard_in_sync_copies",
+                "Nodes in the in-sync set of this primary's shard, including the primary.",
+                shard->in_sync_copies);
+  }
   page->Gauge("slotmesh_cluster_epoch", "The greatest shard epoch given out.", c.current_epoch);
   page->Gauge("slotmesh_cluster_map_sequence",
               "The version of the slot map that this node follows.", c.map_sequence);
@@ -215,9 +296,11 @@ void AddBus(const bus::TransportStats& stats, Page* page) {
                 stats.disconnects);
   page->Counter("slotmesh_bus_malformed_frames_total", "Frames that could not be read.",
                 stats.malformed_frames);
+  // An alert watches this reason. Prometheus sees no increase in a series that starts above 0.
+  page->Counter("slotmesh_bus_refused_total", "Connections and calls turned away.", 0,
+                {{"reason", "unauthenticated"}});
   for (const auto& [reason, count] : stats.refused) {
-    page->Counter("slotmesh_bus_refused_total", "Connections and calls turned away.", count,
-                  {{"reason", reason}});
+    page->Counter("slotmesh_bus_refused_total", "", count, {{"reason", reason}});
   }
 }
 
@@ -228,6 +311,9 @@ std::string RenderMetrics(const MetricsSnapshot& snapshot) {
   AddProcess(snapshot, &page);
   AddClients(snapshot, &page);
   AddKeyspace(snapshot, &page);
+  AddPersistence(snapshot.persistence, &page);
+  AddReplication(snapshot.replication, &page);
+  AddWriteRefusals(snapshot.writes_refused, &page);
   if (const std::optional<ClusterMetrics>& cluster = *snapshot.cluster) {
     AddCluster(*cluster, &page);
     AddMigrations(*cluster, &page);

@@ -64,6 +64,54 @@ struct ErrorMetrics {
   Required<uint64_t> count;
 };
 
+struct PersistenceMetrics {
+  Required<bool> saving;
+  Required<bool> last_save_ok;  // Of the last background save.
+  Required<int64_t> last_save_unix_seconds;
+  Required<uint64_t> saves;
+  Required<uint64_t> unsaved_changes;
+
+  Required<bool> aof_enabled;
+  Required<bool> aof_last_write_ok;
+  Required<bool> aof_last_rewrite_ok;
+  Required<uint64_t> aof_bytes;
+  Required<uint64_t> aof_buffered_bytes;
+  Required<uint64_t> aof_rewrites;
+  Required<uint64_t> aof_delayed_fsyncs;
+};
+
+// A replica that receives this node's replication stream.
+struct ReplicaMetrics {
+  Required<std::string> address;  // The host and port that the replica announces.
+  Required<uint64_t> offset;      // The highest offset that the replica has acknowledged.
+  Required<double> seconds_since_ack;
+};
+
+struct ReplicationMetrics {
+  Required<std::optional<bool>> link_up;  // Empty on a primary.
+  Required<uint64_t> offset;
+  Required<std::vector<ReplicaMetrics>> replicas;
+  Required<uint64_t> replicas_copying;  // Replicas that await or receive a full copy.
+};
+
+// The conditions under which the node refuses every write.
+struct WriteRefusalMetrics {
+  Required<bool> disk;          // A save or a write to the append-only file failed.
+  Required<bool> min_replicas;  // min-replicas-to-write is not met.
+  Required<bool> min_in_sync;   // min-in-sync is not met under `write-safety synced`.
+};
+
+struct CertificateMetrics {
+  Required<std::string> use;             // "server", "client" or "ca"
+  Required<int64_t> expires_in_seconds;  // Negative once the certificate has expired.
+};
+
+// The copies of a shard's data. Both numbers include the primary.
+struct ShardMetrics {
+  Required<uint64_t> members;
+  Required<uint64_t> in_sync_copies;
+};
+
 struct ClusterMetrics {
   Required<bool> ok;
   Required<uint64_t> nodes_online;
@@ -71,7 +119,8 @@ struct ClusterMetrics {
   Required<uint64_t> nodes_failed;
   Required<uint64_t> shards;
   Required<uint64_t> slots_assigned;
-  Required<uint64_t> slots_owned;  // Slots of this node's shard.
+  Required<uint64_t> slots_owned;               // 0 on a replica.
+  Required<std::optional<ShardMetrics>> shard;  // Empty unless this node is a primary with slots.
   Required<uint64_t> current_epoch;
   Required<uint64_t> map_sequence;
   Required<bool> holds_lease;
@@ -119,7 +168,9 @@ struct MetricsSnapshot {
   Required<uint64_t> memory_used_bytes;
   Required<uint64_t> memory_peak_bytes;
   Required<uint64_t> memory_resident_bytes;
-  Required<uint64_t> memory_max_bytes;  // 0: no limit.
+  Required<uint64_t> memory_max_bytes;      // 0: no limit.
+  Required<uint64_t> memory_counted_bytes;  // The part of the used memory that maxmemory limits.
+  Required<uint64_t> evictable_keys;        // Keys that maxmemory-policy allows to evict.
 
   Required<std::vector<DatabaseMetrics>> databases;
   Required<uint64_t> expired_keys;
@@ -129,6 +180,11 @@ struct MetricsSnapshot {
   // Writes that this node discarded because its new primary's history lacks them.
   Required<uint64_t> discarded_bytes;
   Required<uint64_t> discarded_commands;
+
+  Required<PersistenceMetrics> persistence;
+  Required<ReplicationMetrics> replication;
+  Required<WriteRefusalMetrics> writes_refused;
+  Required<std::vector<CertificateMetrics>> certificates;
 
   Required<std::optional<ClusterMetrics>> cluster;  // Empty outside cluster mode.
 };

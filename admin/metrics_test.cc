@@ -41,6 +41,12 @@ static_assert(AllFieldsRequired<CommandMetrics>());
 static_assert(AllFieldsRequired<DatabaseMetrics>());
 static_assert(AllFieldsRequired<ErrorMetrics>());
 static_assert(AllFieldsRequired<LatencySnapshot>());
+static_assert(AllFieldsRequired<PersistenceMetrics>());
+static_assert(AllFieldsRequired<ReplicaMetrics>());
+static_assert(AllFieldsRequired<ReplicationMetrics>());
+static_assert(AllFieldsRequired<WriteRefusalMetrics>());
+static_assert(AllFieldsRequired<CertificateMetrics>());
+static_assert(AllFieldsRequired<ShardMetrics>());
 
 struct PlainFieldFirst {
   int plain = 0;
@@ -77,6 +83,7 @@ ClusterMetrics FullCluster() {
       .shards = 0,
       .slots_assigned = 0,
       .slots_owned = 5461,
+      .shard = ShardMetrics{.members = 3, .in_sync_copies = 2},
       .current_epoch = 0,
       .map_sequence = 0,
       .holds_lease = false,
@@ -97,6 +104,30 @@ ClusterMetrics FullCluster() {
       .fence = EmptyLatency(),
       .bus = bus,
   };
+}
+
+PersistenceMetrics FullPersistence() {
+  return {
+      .saving = false,
+      .last_save_ok = false,
+      .last_save_unix_seconds = 1'700'000'001,
+      .saves = 2,
+      .unsaved_changes = 3,
+      .aof_enabled = true,
+      .aof_last_write_ok = true,
+      .aof_last_rewrite_ok = false,
+      .aof_bytes = 4,
+      .aof_buffered_bytes = 5,
+      .aof_rewrites = 6,
+      .aof_delayed_fsyncs = 7,
+  };
+}
+
+// A replica that has a replica of its own.
+ReplicationMetrics FullReplication() {
+  const ReplicaMetrics replica{.address = "10.0.0.2:6379", .offset = 900, .seconds_since_ack = 1.5};
+  return {
+      .link_up = false, .offset = 1000, .replicas = std::vector{replica}, .replicas_copying = 2};
 }
 
 // The snapshot that every test starts from.
@@ -130,6 +161,8 @@ MetricsSnapshot Full() {
       .memory_peak_bytes = 0,
       .memory_resident_bytes = 0,
       .memory_max_bytes = 0,
+      .memory_counted_bytes = 77,
+      .evictable_keys = 7,
       .databases = std::vector<DatabaseMetrics>{{0, 100, 7}, {3, 1, 0}},
       .expired_keys = 0,
       .evicted_keys = 0,
@@ -137,6 +170,11 @@ MetricsSnapshot Full() {
       .keyspace_misses = 0,
       .discarded_bytes = 0,
       .discarded_commands = 0,
+      .persistence = FullPersistence(),
+      .replication = FullReplication(),
+      .writes_refused =
+          WriteRefusalMetrics{.disk = false, .min_replicas = false, .min_in_sync = true},
+      .certificates = std::vector<CertificateMetrics>{{"server", -60}, {"ca", 3600}},
       .cluster = FullCluster(),
   };
 }
@@ -157,11 +195,71 @@ TEST(Metrics, NumbersStandUnderTheirNamesAndLabels) {
   EXPECT_THAT(text, HasSubstr("slotmesh_memory_used_bytes 1099511627776\n"));
   EXPECT_THAT(text, HasSubstr("slotmesh_keys{database=\"3\"} 1\n"));
   EXPECT_THAT(text, HasSubstr("slotmesh_cluster_slots_owned 5461\n"));
+  EXPECT_THAT(text, HasSubstr("slotmesh_shard_members 3\n"));
+  EXPECT_THAT(text, HasSubstr("slotmesh_shard_in_sync_copies 2\n"));
   EXPECT_THAT(text,
               HasSubstr("slotmesh_bus_bytes_total{kind=\"gossip\",direction=\"sent\"} 4096\n"));
   EXPECT_THAT(text, HasSubstr("slotmesh_bus_refused_total{reason=\"unauthenticated\"} 9\n"));
   EXPECT_THAT(text, HasSubstr("slotmesh_acl_denied_total{reason=\"key\"} 5\n"));
   EXPECT_THAT(text, HasSubstr("slotmesh_error_replies_total{code=\"we\\\"ird\\n\"} 1\n"));
+}
+
+TEST(Metrics, ASingleServerReportsPersistenceReplicationMemoryAndCertificates) {
+  MetricsSnapshot snapshot = Full();
+  snapshot.cluster->reset();
+  const std::string text = RenderMetrics(snapshot);
+  for (const std::string line : {
+           "rdb_save_in_progress 0",
+           "rdb_last_save_ok 0",
+           "rdb_last_save_timestamp_seconds 1700000001",
+           "rdb_saves_total 2",
+           "rdb_unsaved_changes 3",
+           "aof_enabled 1",
+           "aof_last_write_ok 1",
+           "aof_last_rewrite_ok 0",
+           "aof_size_bytes 4",
+           "aof_buffered_bytes 5",
+           "aof_rewrites_total 6",
+           "aof_delayed_fsyncs_total 7",
+           "replication_is_replica 1",
+           "replication_link_up 0",
+           "replication_offset_bytes 1000",
+           "replicas{state=\"online\"} 1",
+           "replicas{state=\"copying\"} 2",
+           "replica_offset_bytes{replica=\"10.0.0.2:6379\"} 900",
+           "replica_lag_bytes{replica=\"10.0.0.2:6379\"} 100",
+           "replica_lag_seconds{replica=\"10.0.0.2:6379\"} 1.5",
+           "writes_refused{reason=\"disk\"} 0",
+           "writes_refused{reason=\"min-in-sync\"} 1",
+           "memory_counted_bytes 77",
+           "evictable_keys 7",
+           "tls_certificate_expires_in_seconds{certificate=\"server\"} -60",
+           "tls_certificate_expires_in_seconds{certificate=\"ca\"} 3600",
+       }) {
+    EXPECT_THAT(text, HasSubstr("\nslotmesh_" + line + "\n"));
+  }
+}
+
+TEST(Metrics, APrimaryHasNoLinkMetric) {
+  MetricsSnapshot snapshot = Full();
+  snapshot.replication->link_up->reset();
+  const std::string text = RenderMetrics(snapshot);
+  EXPECT_THAT(text, HasSubstr("\nslotmesh_replication_is_replica 0\n"));
+  EXPECT_THAT(text, Not(HasSubstr("slotmesh_replication_link_up")));
+}
+
+TEST(Metrics, AReplicaThatAcknowledgesTooMuchHasNoLag) {
+  MetricsSnapshot snapshot = Full();
+  snapshot.replication->offset = 800;
+  EXPECT_THAT(RenderMetrics(snapshot), HasSubstr("lag_bytes{replica=\"10.0.0.2:6379\"} 0\n"));
+}
+
+TEST(Metrics, CountersThatAlertsWatchStartAtZero) {
+  MetricsSnapshot snapshot = Full();
+  (*snapshot.cluster)->bus->refused.clear();
+  const std::string text = RenderMetrics(snapshot);
+  EXPECT_THAT(text, HasSubstr("slotmesh_error_replies_total{code=\"OOM\"} 0\n"));
+  EXPECT_THAT(text, HasSubstr("slotmesh_bus_refused_total{reason=\"unauthenticated\"} 0\n"));
 }
 
 TEST(Metrics, LabelsAreUtf8AndStandOnce) {

@@ -373,8 +373,11 @@ cc_library(
         ":version",
         "//admin:metrics",
         "//node/command:dispatcher",
+        "//node/commands:persistence",
         "//node/replication",
         "//node/stats:memory",
+        "//node/tls:certificates",
+        "//slots:strings",
     ],
 )
 

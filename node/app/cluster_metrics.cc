@@ -1,6 +1,7 @@
 #include "node/app/cluster_metrics.h"
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "node/cluster/control_link.h"
@@ -22,13 +23,21 @@ uint64_t CountRedirects(const ServerStats& stats) {
   return redirects;
 }
 
+// Returns nothing unless this node is a primary with slots.
+std::optional<admin::ShardMetrics> GatherShard(const Engine& engine, const ClusterState& state) {
+  if (!engine.role->ServesSlots()) return std::nullopt;
+  return admin::ShardMetrics{
+      .members = state.self_shard()->replicas.size() + 1,
+      .in_sync_copies = engine.role->InSyncCopies(),
+  };
+}
+
 }  // namespace
 
 admin::ClusterMetrics GatherClusterMetrics(const Engine& engine, const ClusterState& state,
                                            const MigrationBook& book, bus::TransportStats bus) {
   const ClusterPicture& picture = state.picture();
   const slots::SlotMapData& map = picture.map->data();
-  const slots::ShardInfo* const shard = state.self_shard();
   const MigrationTotals& moved = book.totals();
   return {
       .ok = state.ok(),
@@ -37,7 +46,8 @@ admin::ClusterMetrics GatherClusterMetrics(const Engine& engine, const ClusterSt
       .nodes_failed = CountPeers(picture, gossip::State::kDead),
       .shards = map.shards.size(),
       .slots_assigned = picture.map->assigned_slots(),
-      .slots_owned = shard != nullptr ? shard->slots.count() : 0,
+      .slots_owned = state.IsPrimary() ? state.self_shard()->slots.count() : 0,
+      .shard = GatherShard(engine, state),
       .current_epoch = map.current_epoch,
       .map_sequence = map.version.sequence,
       .holds_lease = state.HasLease(engine.clock.MonotonicNanos()),

@@ -2,14 +2,20 @@
 
 #include <sys/resource.h>
 
+#include <algorithm>
 #include <utility>
 #include <vector>
 
 #include "node/app/version.h"
+#include "node/command/memory_limit.h"
+#include "node/command/request_checks.h"
 #include "node/stats/memory.h"
+#include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {
+
+constexpr int64_t kMicrosPerSecond = 1'000'000;
 
 double Seconds(const timeval& time) {
   return static_cast<double>(time.tv_sec) + static_cast<double>(time.tv_usec) / 1e6;
@@ -59,6 +65,104 @@ std::vector<admin::DatabaseMetrics> GatherDatabases(const Engine& engine) {
   return databases;
 }
 
+uint64_t CountEvictableKeys(const Engine& engine) {
+  if (engine.config.import_mode) return 0;  // The source of the import decides which keys go.
+  switch (engine.config.maxmemory_policy) {
+    case MaxmemoryPolicy::kNoEviction:
+      return 0;
+    case MaxmemoryPolicy::kAllkeysLru:
+    case MaxmemoryPolicy::kAllkeysLfu:
+    case MaxmemoryPolicy::kAllkeysRandom:
+      return engine.keyspace.size();
+    case MaxmemoryPolicy::kVolatileLru:
+    case MaxmemoryPolicy::kVolatileLfu:
+    case MaxmemoryPolicy::kVolatileRandom:
+    case MaxmemoryPolicy::kVolatileTtl:
+      break;
+  }
+  uint64_t expiring = 0;
+  for (int i = 0; i < engine.keyspace.database_count(); ++i) {
+    expiring += engine.keyspace.database(i).expiring();
+  }
+  return expiring;
+}
+
+uint64_t CountedMemoryBytes(const Engine& engine) {
+  const uint64_t used = engine.memory_limit->used_bytes();
+  return used - std::min(used, engine.memory_limit->uncounted_bytes());
+}
+
+admin::PersistenceMetrics GatherPersistence(const Engine& engine, const Persistence& persistence) {
+  const PersistenceStatus rdb = persistence.Status();
+  const AofStatus aof = persistence.StatusOfAof();
+  return {
+      .saving = rdb.saving,
+      .last_save_ok = rdb.last_background_ok,
+      .last_save_unix_seconds = rdb.last_save_s,
+      .saves = rdb.saves,
+      .unsaved_changes = engine.stats.keyspace_changes,
+      .aof_enabled = aof.on,
+      .aof_last_write_ok = aof.last_write_ok,
+      .aof_last_rewrite_ok = aof.last_rewrite_ok,
+      .aof_bytes = aof.bytes,
+      .aof_buffered_bytes = aof.buffered_bytes,
+      .aof_rewrites = aof.rewrites,
+      .aof_delayed_fsyncs = aof.syncs_awaited,
+  };
+}
+
+admin::ReplicationMetrics GatherReplication(const Engine& engine, const Replication& replication) {
+  std::vector<admin::ReplicaMetrics> online;
+  uint64_t copying = 0;
+  for (const Replica* replica : replication.replicas().List()) {
+    // Backup tools never acknowledge, so they would appear to lag.
+    if (replica->options().old_style || replica->options().only_file) continue;
+    if (replica->state() != Replica::State::kOnline) {
+      ++copying;
+      continue;
+    }
+    const Failover::Target address = AddressOfReplica(*replica);
+    online.push_back({
+        .address = StrCat(address.host, ":", address.port),
+        .offset = replica->acknowledged(),
+        .seconds_since_ack = static_cast<double>(engine.now_ms - replica->last_ack_ms()) / 1e3,
+    });
+  }
+  const PrimaryLink* const link = replication.link();
+  return {
+      .link_up = link != nullptr ? std::optional(link->connected()) : std::nullopt,
+      .offset = replication.replicas().streaming() ? engine.journal.offset() : 0,
+      .replicas = std::move(online),
+      .replicas_copying = copying,
+  };
+}
+
+admin::WriteRefusalMetrics GatherWriteRefusals(const Engine& engine) {
+  const ShardRole& role = *engine.role;
+  // The minimum numbers of copies do not matter on a node to which clients cannot write anyway.
+  const bool writable = role.in_cluster() ? role.ServesSlots() : !engine.replication.is_replica;
+  const bool synced = engine.config.write_safety == WriteSafety::kSynced;
+  return {
+      .disk = !engine.disk_refusal.empty(),
+      .min_replicas = writable && TooFewReplicas(engine),
+      .min_in_sync = writable && synced && !engine.role->EnoughInSync(),
+  };
+}
+
+std::vector<admin::CertificateMetrics> GatherCertificates(const Engine& engine,
+                                                          const Certificates& loaded) {
+  const int64_t now_s = engine.clock.WallMicros() / kMicrosPerSecond;
+  std::vector<admin::CertificateMetrics> certificates;
+  const auto add = [&](const char* use, const std::optional<Certificate>& certificate) {
+    if (!certificate.has_value()) return;
+    certificates.push_back({.use = use, .expires_in_seconds = certificate->expires_s - now_s});
+  };
+  add("server", loaded.server);
+  add("client", loaded.client);
+  add("ca", loaded.authority);
+  return certificates;
+}
+
 }  // namespace
 
 admin::MetricsSnapshot GatherMetrics(MetricsSources sources) {
@@ -90,6 +194,8 @@ admin::MetricsSnapshot GatherMetrics(MetricsSources sources) {
       .memory_peak_bytes = stats.peak_memory_bytes,
       .memory_resident_bytes = ProcessResidentBytes(),
       .memory_max_bytes = engine.config.maxmemory,
+      .memory_counted_bytes = CountedMemoryBytes(engine),
+      .evictable_keys = CountEvictableKeys(engine),
       .databases = GatherDatabases(engine),
       .expired_keys = keys.expired,
       .evicted_keys = keys.evicted,
@@ -97,6 +203,10 @@ admin::MetricsSnapshot GatherMetrics(MetricsSources sources) {
       .keyspace_misses = keys.misses,
       .discarded_bytes = sources.replication.discarded().bytes,
       .discarded_commands = sources.replication.discarded().commands,
+      .persistence = GatherPersistence(engine, sources.persistence),
+      .replication = GatherReplication(engine, sources.replication),
+      .writes_refused = GatherWriteRefusals(engine),
+      .certificates = GatherCertificates(engine, sources.certificates),
       .cluster = std::move(sources.cluster),
   };
 }

@@ -9,7 +9,9 @@
 #include "admin/metrics.h"
 #include "node/command/client_table.h"
 #include "node/command/engine.h"
+#include "node/commands/persistence.h"
 #include "node/replication/replication.h"
+#include "node/tls/certificates.h"
 
 namespace slotmesh::node {
 
@@ -17,6 +19,8 @@ struct MetricsSources {
   const Engine& engine;
   const ClientTable& clients;
   const Replication& replication;
+  const Persistence& persistence;
+  const Certificates& certificates;
   int64_t start_micros;  // Wall-clock time at which the process started.
   std::string node_id;
   std::optional<admin::ClusterMetrics> cluster;  // Empty outside cluster mode.

@@ -92,6 +92,7 @@ class Replication : public ReplicationView, private PrimaryLink::Owner {
   void Tick();
 
   Replicas& replicas() { return replicas_; }
+  const Replicas& replicas() const { return replicas_; }
   Failover& failover() { return failover_; }
   // CLUSTER FAILOVER on this replica: its primary is asked to make way. False if there is no link.
   bool AskPrimaryToMakeWay();
