@@ -22,6 +22,12 @@ std::optional<uint16_t> ParsePort(std::string_view text) {
   return static_cast<uint16_t>(*port);
 }
 
+absl::Status Invalid(std::string_view word, std::string_view problem) {
+  return absl::InvalidArgumentError(StrCat("the seed '", word, "' ", problem));
+}
+
+}  // namespace
+
 std::optional<std::string> ParseHost(std::string_view text) {
   if (text.empty() || text.size() > kHostBytesMax) return std::nullopt;
   if (text.starts_with('[') && text.ends_with(']')) {
@@ -38,12 +44,6 @@ std::optional<std::string> ParseHost(std::string_view text) {
   if (!is_name) return std::nullopt;
   return std::string(text);
 }
-
-absl::Status Invalid(std::string_view word, std::string_view problem) {
-  return absl::InvalidArgumentError(StrCat("the seed '", word, "' ", problem));
-}
-
-}  // namespace
 
 absl::StatusOr<SeedAddress> ParseSeedAddress(std::string_view word) {
   constexpr std::string_view kForm =

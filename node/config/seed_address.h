@@ -6,6 +6,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -23,6 +24,9 @@ struct SeedAddress {
 
   friend bool operator==(const SeedAddress&, const SeedAddress&) = default;
 };
+
+// The host without brackets. Absent if `text` is neither a name nor an address.
+std::optional<std::string> ParseHost(std::string_view text);
 
 // The message of an error quotes the word and states the expected form.
 absl::StatusOr<SeedAddress> ParseSeedAddress(std::string_view word);

@@ -247,6 +247,20 @@ cc_library(
 )
 
 cc_library(
+    name = "member_search",
+    srcs = ["member_search.cc"],
+    hdrs = ["member_search.h"],
+    deps = [
+        ":control_facts",
+        ":control_io",
+        ":join",
+        ":peer_addresses",
+        "//slots:strings",
+        "@absl",
+    ],
+)
+
+cc_library(
     name = "membership_machine",
     srcs = [
         "membership_answers.cc",
@@ -259,6 +273,7 @@ cc_library(
         ":control_io",
         ":failover_machine",
         ":join",
+        ":member_search",
         ":node_record",
         ":peer_addresses",
         "//slots:strings",

@@ -117,11 +117,26 @@ struct LeaseGivenUp {
 struct EngineSilent {
   bool silent = true;
 };
+// A place where a member may be (member_search.h).
+struct AddressHint {
+  slots::NodeId node;  // Zero for a seed, at which any member may be.
+  std::string host;    // A name or an IP address.
+  uint16_t bus_port = 0;
+};
+// Replaces the seeds and the hints from this node's files.
+struct SetHints {
+  std::vector<AddressHint> hints;
+};
+// The result for one of ControlOutput::lookups.
+struct Resolved {
+  std::string host;
+  absl::StatusOr<std::vector<std::string>> ips = absl::UnknownError("");
+};
 
 using ControlInput =
     std::variant<TimePassed, FrameCame, LinkChanged, AskedBy, Answered, ProposeChange,
                  ChangeLibraries, MeetNode, ResetNode, LocalState, DataAccepted, LeaseGivenUp,
-                 RecoverQuorum, AnnounceSelf, EngineSilent>;
+                 RecoverQuorum, AnnounceSelf, EngineSilent, SetHints, Resolved>;
 
 // The driver performs these effects in field order.
 struct ControlOutput {
@@ -139,6 +154,7 @@ struct ControlOutput {
     std::string address;
     std::string method;
     std::string payload;
+    slots::NodeId node = {};  // Unless it is zero, an answer of another node becomes an error.
   };
   struct Answer {
     uint64_t call = 0;
@@ -159,6 +175,7 @@ struct ControlOutput {
   std::vector<slots::NodeId> removed;  // Nodes that are no longer peers.
   std::vector<Send> sends;
   std::vector<Ask> asks;
+  std::vector<std::string> lookups;  // Host names. Each gets one Resolved.
   std::vector<Answer> answers;
   std::shared_ptr<const ClusterPicture> picture;  // Null unless the picture has changed.
   std::optional<Lease> lease;                     // Absent unless the lease has changed.

@@ -23,8 +23,7 @@ absl::StatusOr<NodeRecord> LoadRecord(const ControlNode::Files& files, absl::Bit
   } else if (!empty) {
     return absl::DataLossError(
         StrCat("the ledger's folder holds log ", stored->log.ToHex(),
-               ", but the file that says which node this is is missing. Restore it from a copy, or "
-               "take the node out of its cluster, empty its directory and let it join anew."));
+               ", but the node's record is missing. Restore it from a backup. ", kStartAsNewNode));
   } else {
     record.id = slots::NodeId::Random(random);
     record.log = slots::LogId::Random(random);
@@ -36,9 +35,9 @@ absl::StatusOr<NodeRecord> LoadRecord(const ControlNode::Files& files, absl::Bit
   if (record.founder && record.begun && (empty || stored->log != record.log)) {
     // The log may still exist on other nodes, so this node must not create it again (SAFETY 10).
     if (record.peers.empty()) {
-      return absl::DataLossError(StrCat(
-          "the ledger's folder does not hold log ", record.log.ToHex(),
-          ", which this node began. Restore it from a copy, or empty the node's directory."));
+      return absl::DataLossError(
+          StrCat("the ledger's folder does not hold log ", record.log.ToHex(),
+                 ", which this node created. Restore the folder from a backup. ", kStartAsNewNode));
     }
     record.founder = false;
   }
@@ -210,6 +209,7 @@ absl::Status ControlNode::On(const FrameCame& input, ControlOutput* out) {
 
 absl::Status ControlNode::On(const LinkChanged& input, ControlOutput* out) {
   picture_dirty_ = true;
+  membership_.OnLink(input);
   if (input.up) {
     linked_since_.emplace(input.peer, now_);
     StepGossip(gossip::LinkUp{input.peer}, out);
@@ -281,6 +281,16 @@ absl::Status ControlNode::On(const RecoverQuorum& input, ControlOutput* out) {
 
 absl::Status ControlNode::On(const AnnounceSelf& input, ControlOutput*) {
   membership_.Announce(input.info);
+  return absl::OkStatus();
+}
+
+absl::Status ControlNode::On(const SetHints& input, ControlOutput*) {
+  membership_.ReplaceHints(input.hints);
+  return absl::OkStatus();
+}
+
+absl::Status ControlNode::On(const Resolved& input, ControlOutput* out) {
+  membership_.OnResolved(input, out);
   return absl::OkStatus();
 }
 

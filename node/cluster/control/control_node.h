@@ -137,6 +137,8 @@ class ControlNode {
   absl::Status On(const RecoverQuorum& input, ControlOutput* out);
   absl::Status On(const AnnounceSelf& input, ControlOutput* out);
   absl::Status On(const EngineSilent& input, ControlOutput* out);
+  absl::Status On(const SetHints& input, ControlOutput* out);
+  absl::Status On(const Resolved& input, ControlOutput* out);
   absl::Status StepAll(const ControlInput& input, ControlOutput* out);
   absl::Status StepMembership(ControlOutput* out);
   absl::Status StepFailover(ControlOutput* out);

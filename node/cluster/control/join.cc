@@ -76,13 +76,16 @@ void Join::Step(const Own& own, absl::Time now, std::vector<JoinAction>* out) {
     }
     return over;
   });
-  for (const Target& target : targets_) {
-    if (now < target.next_try) continue;
-    current_ = target.address;
-    only_follow_ = target.only_follow;
-    stage_ = Stage::kHello;
-    return SayHello(own, current_, out);
-  }
+  // The target that has waited longest goes first. Otherwise two addresses that never answer would
+  // take turns and block all others.
+  const auto target =
+      std::min_element(targets_.begin(), targets_.end(),
+                       [](const Target& a, const Target& b) { return a.next_try < b.next_try; });
+  if (target == targets_.end() || now < target->next_try) return;
+  current_ = target->address;
+  only_follow_ = target->only_follow;
+  stage_ = Stage::kHello;
+  SayHello(own, current_, out);
 }
 
 void Join::SayHello(const Own& own, const std::string& address, std::vector<JoinAction>* out) {
@@ -103,6 +106,7 @@ void Join::OnAnswer(const Own& own, absl::Time now, const absl::StatusOr<std::st
     if (joined.ok()) OnJoinAnswer(now, *joined, out);
     return;
   }
+  if (stage == Stage::kHello) NoteReach(answer.status(), out);
   const bool hello_due = stage == Stage::kHello || stage == Stage::kCheckingKeys;
   const absl::StatusOr<Hello> hello =
       answer.ok() && hello_due ? DecodeHello(*answer) : absl::UnknownError("");
@@ -266,6 +270,22 @@ void Join::ExtendDeadlines(absl::Time now) {
   for (Target& target : targets_) {
     if (!target.only_follow) target.give_up = now + kGiveUpAfter;
   }
+}
+
+// Logs one line for a MEET whose target does not answer. A single quick failure is normal while the
+// target starts, or while the two nodes exchange the secret of the bus.
+void Join::NoteReach(const absl::Status& status, std::vector<JoinAction>* out) {
+  Target* target = FindTarget(current_);
+  if (target == nullptr || target->only_follow) return;
+  const bool failed_before = std::exchange(target->failed, !status.ok());
+  if (status.ok() || !(failed_before || absl::IsDeadlineExceeded(status))) return;
+  if (std::exchange(target->noted, true)) return;
+  out->push_back(NoteAction{
+      StrCat("CLUSTER MEET cannot reach the cluster bus at ", current_, ": ",
+             ToStd(status.message()),
+             ". The bus listens only on loopback unless cluster-bind is set. Across hosts, set "
+             "cluster-bind and the same cluster-secret on every node, and open the bus port"),
+      /*warning=*/true});
 }
 
 void Join::TryLater(absl::Time now) {

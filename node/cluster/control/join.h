@@ -63,6 +63,7 @@ struct FoundAction {
 };
 struct NoteAction {
   std::string line;
+  bool warning = false;
 };
 using JoinAction = std::variant<AskAction, ProposeAction, FollowAction, RenewAction, LeaveAction,
                                 FoundAction, NoteAction>;
@@ -128,6 +129,8 @@ class Join {
     bool only_follow = false;
     absl::Time give_up;
     absl::Time next_try = absl::InfinitePast();
+    bool failed = false;  // The last hello got no answer.
+    bool noted = false;   // The log has a line about such a failure.
   };
 
   bool deciding() const { return stage_ == Stage::kSealing || stage_ == Stage::kUnsealing; }
@@ -143,6 +146,7 @@ class Join {
   void OnJoinAnswer(absl::Time now, const JoinAnswer& answer, std::vector<JoinAction>* out);
   Target* FindTarget(const std::string& address);
   void ExtendDeadlines(absl::Time now);
+  void NoteReach(const absl::Status& status, std::vector<JoinAction>* out);
   void TryLater(absl::Time now);
   void AskToMeet(const Hello& hello, std::vector<JoinAction>* out);
   void DropTarget() { DropTarget(current_); }

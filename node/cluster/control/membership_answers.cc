@@ -52,7 +52,11 @@ absl::StatusOr<std::string> MembershipMachine::AnswerMeet(absl::Time now,
   if (!request->wanted.is_zero() && request->wanted != record_.id) {
     return absl::FailedPreconditionError("another node is meant");
   }
-  if (!request->only_follow) ++meets_received_;
+  if (request->only_follow) {
+    search_.Verify(request->address);
+  } else {
+    ++meets_received_;
+  }
   const absl::Status accepted = join_.Meet(request->address, request->only_follow, now);
   if (!accepted.ok()) return accepted;
   return std::string();
@@ -119,15 +123,18 @@ std::string MembershipMachine::EncodeJoinAnswer(const ControlFacts& facts,
   return Encode(answer);
 }
 
-// At most kNamedPeersMax members: this node, then the voters, then the others.
+// At most kNamedPeersMax members: this node, the voters, the members that have moved, the others.
 std::vector<KnownPeer> MembershipMachine::NamedPeers(const ControlFacts& facts) const {
+  const auto rank_of = [&](const KnownPeer& peer) {
+    const slots::NodeInfo* node = facts.map.FindNode(peer.node);
+    if (node != nullptr && node->voter) return 0;
+    return peers_.HasMoved(peer.node) ? 1 : 2;
+  };
   std::vector<KnownPeer> peers = {{record_.id, BusAddress(info_)}};
-  for (const bool voters : {true, false}) {
-    for (const slots::NodeInfo& node : facts.map.data().nodes) {
+  for (const int rank : {0, 1, 2}) {
+    for (const KnownPeer& peer : peers_.all()) {
       if (peers.size() >= kNamedPeersMax) return peers;
-      if (node.id != record_.id && node.voter == voters) {
-        peers.push_back({node.id, BusAddress(node)});
-      }
+      if (peer.node != record_.id && rank_of(peer) == rank) peers.push_back(peer);
     }
   }
   return peers;

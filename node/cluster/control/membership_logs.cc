@@ -33,6 +33,10 @@ MembershipOrders MembershipMachine::StepJoin(const ControlFacts& facts, ControlO
 
 MembershipOrders MembershipMachine::OnAnswered(const ControlFacts& facts, const Answered& answer,
                                                ControlOutput* out) {
+  if (const auto address = search_.OnAnswered(facts, BusAddress(info_), answer, out)) {
+    // If join_ has no room for this target, the next round of the search offers it again.
+    join_.Meet(*address, /*only_follow=*/true, facts.now).IgnoreError();
+  }
   if (answer.ask != join_ask_ || join_ask_ == 0) return {};
   join_ask_ = 0;
   std::vector<JoinAction> actions;
@@ -56,7 +60,7 @@ MembershipOrders MembershipMachine::RunJoin(const ControlFacts& facts,
     } else if (const auto* found = std::get_if<FoundAction>(&action)) {
       peers_.OnFound(facts, found->peer, out);
     } else if (const auto* note = std::get_if<NoteAction>(&action)) {
-      out->notes.push_back(note->line);
+      (note->warning ? out->warnings : out->notes).push_back(note->line);
     } else if (const auto* renew = std::get_if<RenewAction>(&action)) {
       created_after_ = renew->than;
       CreateLog(facts, /*hard=*/false, &orders, out);
@@ -186,6 +190,7 @@ MembershipOrders MembershipMachine::OnGenerationAbandoned(ControlOutput* out) {
 // A voter hears every live member, so it sends its address to members that it has never heard. A
 // node without a majority asks a random peer which log that peer follows.
 void MembershipMachine::StepSearch(const ControlFacts& facts, ControlOutput* out) {
+  search_.Step(facts, out);
   if (facts.now < search_at_) return;
   search_at_ = facts.now + kSearchInterval * absl::Uniform<double>(random_, 0.8, 1.2);
   std::vector<const slots::NodeInfo*> unheard;

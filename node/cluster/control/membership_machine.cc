@@ -23,7 +23,7 @@ MembershipMachine::MembershipMachine(const ControlOptions& options, NodeRecord r
 }
 
 absl::Time MembershipMachine::NextDeadline() const {
-  return std::min({join_.NextDeadline(), voters_at_, search_at_});
+  return std::min({join_.NextDeadline(), search_.NextDeadline(), voters_at_, search_at_});
 }
 
 void MembershipMachine::Announce(const slots::NodeInfo& info) {
@@ -106,8 +106,8 @@ MembershipOrders MembershipMachine::StepOwnEntry(const ControlFacts& facts,
   const slots::ShardInfo* shard = facts.map.ShardOf(record_.id);
   if (shard != nullptr && info_.arbiter && !std::exchange(no_arbiter_noted_, true)) {
     out->notes.push_back(
-        "This node is of a shard, and so no arbiter, whatever its configuration says: take it out "
-        "of the cluster (slotmesh remove-node) and start it again with an empty directory.");
+        "This node belongs to a shard, so it ignores the directive arbiter. To make it an arbiter, "
+        "run slotmesh remove-node for it, then start it with a new dir.");
   }
   std::optional<ledger::Change> change;
   if (std::optional<ledger::Change> update = OwnInfoUpdate(facts, *self)) {

@@ -2,7 +2,8 @@
 //
 // The machine joins other clusters (join.h) and answers the nodes that want to join this one. It
 // creates a new log after CLUSTER RESET or CLUSTER FORGET. It reports live members to the ledger,
-// whose leader chooses the voters from them.
+// whose leader chooses the voters from them. It looks for members that have moved
+// (member_search.h).
 //
 // Inputs: ControlFacts, each new map, the operator's commands, requests and answers of other nodes,
 // the outcomes of its proposals, and the ResumeOffer of FailoverMachine.
@@ -40,6 +41,7 @@
 #include "node/cluster/control/control_io.h"
 #include "node/cluster/control/failover_machine.h"
 #include "node/cluster/control/join.h"
+#include "node/cluster/control/member_search.h"
 #include "node/cluster/control/node_record.h"
 #include "node/cluster/control/peer_addresses.h"
 #include "slots/ledger/ledger.h"
@@ -79,6 +81,8 @@ class MembershipMachine {
   // Appends the peers of `record` to *out.
   MembershipMachine(const ControlOptions& options, NodeRecord record, absl::BitGenRef random,
                     uint64_t& last_ask, ControlOutput* out);
+  MembershipMachine(const MembershipMachine&) = delete;
+  MembershipMachine& operator=(const MembershipMachine&) = delete;
 
   // The periodic steps. The caller runs them in this order, each with fresh facts.
   MembershipOrders StepJoin(const ControlFacts& facts, ControlOutput* out);
@@ -88,7 +92,7 @@ class MembershipMachine {
   // such proposal is open. Leaves the log if this node is no longer a member.
   MembershipOrders StepOwnEntry(const ControlFacts& facts, const ResumeOffer& resume,
                                 ControlOutput* out);
-  // Searches for members that missed a switch of logs.
+  // Searches for members that have moved or that missed a switch of logs.
   void StepSearch(const ControlFacts& facts, ControlOutput* out);
   absl::Time NextDeadline() const;
 
@@ -109,8 +113,13 @@ class MembershipMachine {
   void OnLinksWanted(std::vector<slots::NodeId> nodes, ControlOutput* out) {
     peers_.Keep(std::move(nodes), out);
   }
+  void OnLink(const LinkChanged& link) { peers_.OnLink(link.peer, link.up); }
+  void OnResolved(const Resolved& resolved, ControlOutput* out) {
+    search_.OnResolved(resolved, out);
+  }
 
   // Commands of the operator and the engine.
+  void ReplaceHints(std::vector<AddressHint> hints) { search_.ReplaceHints(std::move(hints)); }
   void Meet(absl::Time now, const std::string& address, ControlOutput* out);
   MembershipOrders Reset(const ControlFacts& facts, const ResetNode& reset, ControlOutput* out);
   void Announce(const slots::NodeInfo& info);
@@ -180,6 +189,7 @@ class MembershipMachine {
   NodeRecord record_;
   slots::NodeInfo info_;  // What this node announces about itself.
   PeerAddresses peers_;
+  MemberSearch search_{peers_, last_ask_, boot_};
   std::map<uint64_t, Purpose> open_;  // Open proposals, by id.
   uint64_t last_proposal_ = 0;
 

@@ -23,24 +23,15 @@ class DiskNodeFile : public NodeFile {
     if (!bytes.ok()) return bytes.status();
     absl::StatusOr<NodeRecord> record = DecodeNodeRecord(*bytes);
     if (!record.ok()) {
-      return absl::DataLossError(
-          StrCat(name_, " in ", folder_.name(), ": ", ToStd(record.status().message()),
-                 ". Restore the file from a copy, or take the node out of its cluster, empty its "
-                 "directory and let it join anew."));
+      return absl::DataLossError(StrCat(name_, " in ", folder_.name(), ": ",
+                                        ToStd(record.status().message()),
+                                        ". Restore the file from a backup. ", kStartAsNewNode));
     }
     return std::optional<NodeRecord>(*std::move(record));
   }
 
   absl::Status Save(const NodeRecord& record) override {
-    const std::string fresh = name_ + ".new";
-    // What a crash left there.
-    absl::Status status = folder_.Remove(fresh);
-    if (!status.ok() && !absl::IsNotFound(status)) return status;
-    status = folder_.Append(fresh, EncodeNodeRecord(record));
-    if (status.ok()) status = folder_.Fsync(fresh);
-    if (status.ok()) status = folder_.Rename(fresh, name_);
-    if (status.ok()) status = folder_.SyncDir();
-    return status;
+    return ReplaceDiskFile(folder_, name_, EncodeNodeRecord(record));
   }
 
  private:
@@ -67,9 +58,11 @@ void Fields(Archive& a, NodeRecord& x) {
   a(x.id, x.log, x.founder, x.begun, x.member_since, x.peers, x.ended);
 }
 
-std::string BusAddress(const slots::NodeInfo& node) {
-  const bool v6 = node.ip.find(':') != std::string::npos;
-  return v6 ? StrCat("[", node.ip, "]:", node.bus_port) : StrCat(node.ip, ":", node.bus_port);
+std::string BusAddress(const slots::NodeInfo& node) { return BusAddress(node.ip, node.bus_port); }
+
+std::string BusAddress(const std::string& ip, uint16_t bus_port) {
+  const bool v6 = ip.find(':') != std::string::npos;
+  return v6 ? StrCat("[", ip, "]:", bus_port) : StrCat(ip, ":", bus_port);
 }
 
 std::string EncodeNodeRecord(const NodeRecord& record) {
@@ -100,6 +93,18 @@ absl::StatusOr<NodeRecord> DecodeNodeRecord(std::string_view bytes) {
   const absl::Status whole = reader.Finish("node record");
   if (!whole.ok()) return whole;
   return record;
+}
+
+absl::Status ReplaceDiskFile(ledger::LogDisk& folder, const std::string& name,
+                             std::string_view bytes) {
+  const std::string fresh = name + ".new";
+  absl::Status status = folder.Remove(fresh);  // A crash may have left one.
+  if (!status.ok() && !absl::IsNotFound(status)) return status;
+  status = folder.Append(fresh, bytes);
+  if (status.ok()) status = folder.Fsync(fresh);
+  if (status.ok()) status = folder.Rename(fresh, name);
+  if (status.ok()) status = folder.SyncDir();
+  return status;
 }
 
 std::unique_ptr<NodeFile> MakeNodeFile(ledger::LogDisk& folder, std::string name) {

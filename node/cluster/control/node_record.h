@@ -1,5 +1,5 @@
-// What a node knows of itself from one start to the next, besides the ledger: its id, which log it
-// is of and where that log's members were last.
+// The node's own record, stored in nodes.conf.record: its id, its log, and the last addresses of
+// that log's members.
 //
 // The file is replaced whole: written beside, fsynced, renamed, folder fsynced. Encoding as the
 // ledger's (wire.h): version byte, fields, checksum. A damaged file is data loss, naming the file
@@ -25,6 +25,11 @@ namespace slotmesh::node {
 // Logs given up that a record remembers.
 inline constexpr size_t kEndedLogsMax = 256;
 
+// The last advice in errors about a damaged or missing record or ledger.
+inline constexpr std::string_view kStartAsNewNode =
+    "Without a backup, move the cluster-config-file (nodes.conf) and the ledger's folder out of "
+    "the directory. The node then starts under a new id and keeps its data files.";
+
 // A member and its bus address, "ip:port".
 struct KnownPeer {
   slots::NodeId node;
@@ -39,6 +44,7 @@ void Fields(Archive& a, KnownPeer& x) {
 
 // Where the node's bus is: "ip:port", an IPv6 address in brackets.
 std::string BusAddress(const slots::NodeInfo& node);
+std::string BusAddress(const std::string& ip, uint16_t bus_port);
 
 struct NodeRecord {
   slots::NodeId id;
@@ -66,6 +72,10 @@ class NodeFile {
   // Durable when it returns OK.
   virtual absl::Status Save(const NodeRecord& record) = 0;
 };
+
+// Replaces the file `name` atomically and durably, by way of the file `name`.new.
+absl::Status ReplaceDiskFile(ledger::LogDisk& folder, const std::string& name,
+                             std::string_view bytes);
 
 // The file `name` of that folder, which is borrowed.
 std::unique_ptr<NodeFile> MakeNodeFile(ledger::LogDisk& folder, std::string name);

@@ -18,6 +18,20 @@ void PeerAddresses::Add(const std::vector<KnownPeer>& peers, ControlOutput* out)
 
 void PeerAddresses::Clear(ControlOutput* out) {
   for (const KnownPeer& peer : std::exchange(peers_, {})) out->removed.push_back(peer.node);
+  moved_.clear();
+  linked_.clear();
+}
+
+std::string PeerAddresses::AddressOf(const ControlFacts& facts, const slots::NodeInfo& member) {
+  std::string address = BusAddress(member);
+  const auto found = moved_.find(member.id);
+  if (found == moved_.end()) return address;
+  Moved& moved = found->second;
+  const slots::BootId boot = facts.view.BootOf(member.id);
+  if (moved.boot == 0) moved.boot = boot;
+  if (moved.from == address && moved.boot == boot) return moved.to;
+  moved_.erase(found);
+  return address;
 }
 
 void PeerAddresses::OnMap(const ControlFacts& facts, ControlOutput* out) {
@@ -27,9 +41,7 @@ void PeerAddresses::OnMap(const ControlFacts& facts, ControlOutput* out) {
   for (const KnownPeer& peer : before) addresses.emplace(peer.node, &peer.address);
   for (const slots::NodeInfo& node : facts.map.data().nodes) {
     if (node.id == facts.self) continue;
-    std::string address = BusAddress(node);
-    const auto moved = moved_.find(node.id);
-    if (moved != moved_.end() && moved->second.from == address) address = moved->second.to;
+    std::string address = AddressOf(facts, node);
     const auto known = addresses.find(node.id);
     if (known == addresses.end() || *known->second != address) {
       out->peers.push_back({node.id, address, IsKept(node.id)});
@@ -37,7 +49,10 @@ void PeerAddresses::OnMap(const ControlFacts& facts, ControlOutput* out) {
     peers_.push_back({node.id, std::move(address)});
   }
   for (const KnownPeer& peer : before) {
-    if (facts.map.FindNode(peer.node) == nullptr) out->removed.push_back(peer.node);
+    if (facts.map.FindNode(peer.node) != nullptr) continue;
+    out->removed.push_back(peer.node);
+    moved_.erase(peer.node);
+    linked_.erase(peer.node);
   }
 }
 
@@ -46,7 +61,9 @@ void PeerAddresses::OnFound(const ControlFacts& facts, const KnownPeer& found, C
     if (peer.node != found.node || peer.address == found.address) continue;
     out->notes.push_back(StrCat("Node ", DescribeNode(facts.map, peer.node), " is at ",
                                 found.address, " now, and not at ", peer.address));
-    moved_[peer.node] = {peer.address, found.address};
+    Moved& moved = moved_.try_emplace(peer.node, Moved{.from = peer.address}).first->second;
+    moved.to = found.address;
+    moved.boot = facts.view.BootOf(peer.node);
     peer.address = found.address;
     out->peers.push_back({peer.node, peer.address, IsKept(peer.node) || !facts.has_majority});
   }
@@ -57,6 +74,20 @@ void PeerAddresses::Keep(std::vector<slots::NodeId> nodes, ControlOutput* out) {
   for (const KnownPeer& peer : peers_) {
     out->peers.push_back({peer.node, peer.address, IsKept(peer.node)});
   }
+}
+
+void PeerAddresses::OnLink(const slots::NodeId& node, bool up) {
+  if (up) {
+    linked_.insert(node);
+  } else {
+    linked_.erase(node);
+  }
+}
+
+const KnownPeer* PeerAddresses::Find(const slots::NodeId& node) const {
+  const auto found = std::find_if(peers_.begin(), peers_.end(),
+                                  [&](const KnownPeer& peer) { return peer.node == node; });
+  return found == peers_.end() ? nullptr : &*found;
 }
 
 bool PeerAddresses::IsKept(const slots::NodeId& node) const {

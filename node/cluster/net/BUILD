@@ -5,20 +5,19 @@ cc_library(
     srcs = ["control_driver.cc"],
     hdrs = ["control_driver.h"],
     deps = [
-        ":node_folders",
+        ":node_directory",
         ":packet_filter",
+        ":resolver",
         "//gossip/bus:auth",
         "//gossip/bus:grpc_transport",
         "//gossip/bus:transport",
         "//node/cluster:cluster_state",
-        "//node/cluster/control:agreed_secret",
         "//node/cluster/control:control_node",
         "//node/cluster/control:join",
         "//node/command:bus_faults",
         "//node/stats:clock",
         "//node/stats:log",
         "//slots:strings",
-        "//slots/ledger:storage",
         "@absl",
         "@boost",
     ],
@@ -29,6 +28,7 @@ cc_library(
     srcs = ["node_folders.cc"],
     hdrs = ["node_folders.h"],
     deps = [
+        ":nodes_conf_start",
         "//node/cluster/control:node_record",
         "//slots:strings",
         "//slots/ledger:storage",
@@ -64,4 +64,75 @@ cc_test(
         ":packet_filter",
         "@gtest",
     ],
+)
+
+cc_library(
+    name = "node_directory",
+    srcs = ["node_directory.cc"],
+    hdrs = ["node_directory.h"],
+    deps = [
+        ":node_folders",
+        ":nodes_conf_start",
+        ":nodes_conf_writer",
+        "//node/cluster/control:agreed_secret",
+        "//node/cluster/control:control_io",
+        "//node/cluster/control:control_node",
+        "//node/cluster/control:node_record",
+        "//node/config:seed_address",
+        "//node/stats:log",
+        "//slots/ledger:storage",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "nodes_conf_text",
+    srcs = ["nodes_conf_text.cc"],
+    hdrs = ["nodes_conf_text.h"],
+    deps = [
+        "//node/config:seed_address",
+        "//node/resp:numbers",
+        "//node/resp:text_lines",
+        "//slots:ids",
+        "//slots:slot_map",
+        "//slots:strings",
+        "//slots/ledger:view",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "nodes_conf_start",
+    srcs = ["nodes_conf_start.cc"],
+    hdrs = ["nodes_conf_start.h"],
+    deps = [
+        ":nodes_conf_text",
+        "//node/cluster/control:node_record",
+        "//slots:strings",
+        "//slots/ledger:storage",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "nodes_conf_writer",
+    srcs = ["nodes_conf_writer.cc"],
+    hdrs = ["nodes_conf_writer.h"],
+    deps = [
+        ":nodes_conf_text",
+        "//node/cluster:cluster_state",
+        "//node/cluster/control:node_record",
+        "//node/stats:log",
+        "//slots:slot_map",
+        "//slots:strings",
+        "//slots/ledger:storage",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "resolver",
+    srcs = ["resolver.cc"],
+    hdrs = ["resolver.h"],
+    deps = ["@absl"],
 )

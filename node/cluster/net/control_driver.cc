@@ -15,11 +15,10 @@
 #include "boost/asio/post.hpp"
 #include "boost/asio/steady_timer.hpp"
 #include "gossip/bus/grpc_transport.h"
-#include "node/cluster/control/agreed_secret.h"
 #include "node/cluster/control/questions.h"
-#include "node/cluster/net/node_folders.h"
+#include "node/cluster/net/node_directory.h"
 #include "node/cluster/net/packet_filter.h"
-#include "slots/ledger/log_disk.h"
+#include "node/cluster/net/resolver.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -80,6 +79,10 @@ class Driver : public ControlDriver {
   bool KillLinks(const slots::NodeId& node) override;
 
   void Report(const LocalState& local) override;
+  void SetSeeds(const std::vector<std::string>& seeds) override {
+    boost::asio::post(io_, [this, hints = directory_->Hints(seeds)] { Step(SetHints{hints}); });
+  }
+  absl::Status SaveNodesConf() override { return directory_->nodes_conf().Save(); }
   void EngineTurned(absl::Duration again_within) override {
     engine_due_ns_.store(env_.clock.MonotonicNanos() + absl::ToInt64Nanoseconds(again_within));
   }
@@ -140,11 +143,7 @@ class Driver : public ControlDriver {
   std::shared_ptr<std::atomic<bool>> alive_ = std::make_shared<std::atomic<bool>>(true);
 
   // Control thread.
-  std::unique_ptr<ledger::LogDisk> disk_;
-  std::unique_ptr<ledger::LogDisk> library_disk_;
-  std::unique_ptr<ledger::FileStorage> storage_;
-  std::unique_ptr<NodeFile> file_;
-  std::unique_ptr<SecretFile> secret_file_;  // Null if the secret is configured.
+  std::unique_ptr<NodeDirectory> directory_;
   std::unique_ptr<ControlNode> node_;
   // Replaced on the control thread alone, under the mutex for the others that use it.
   PacketFilter filter_;  // Set on the engine thread.
@@ -157,6 +156,9 @@ class Driver : public ControlDriver {
   bool failed_ = false;
   bool engine_silent_ = false;
   uint64_t tenure_ = 0;
+  Resolver resolver_{[this](const std::string& host, IpAddresses ips) {
+    boost::asio::post(io_, [this, host, ips = std::move(ips)] { Step(Resolved{host, ips}); });
+  }};
 
   LeaseClock lease_;
   std::atomic<size_t> pubsub_waiting_bytes_{0};
@@ -173,17 +175,13 @@ class Driver : public ControlDriver {
 };
 
 absl::Status Driver::Open() {
-  const NodeFolders folders = FindNodeFolders(env_.node_file);
-  absl::StatusOr<std::unique_ptr<ledger::LogDisk>> disk = ledger::OpenLogDisk(folders.ledger);
-  if (!disk.ok()) return disk.status();
-  disk_ = *std::move(disk);
-  storage_ = std::make_unique<ledger::FileStorage>(*disk_);
-  disk = ledger::OpenLogDisk(folders.libraries);
-  if (!disk.ok()) return disk.status();
-  library_disk_ = *std::move(disk);
-  absl::StatusOr<std::unique_ptr<NodeFile>> file = OpenNodeFile(env_.node_file);
-  if (!file.ok()) return file.status();
-  file_ = *std::move(file);
+  absl::StatusOr<std::unique_ptr<NodeDirectory>> directory =
+      NodeDirectory::Open({.node_file = env_.node_file,
+                           .stores_secret = env_.auth.options().secret.empty(),
+                           .tls_first = env_.auth.options().tls()},
+                          env_.log);
+  if (!directory.ok()) return directory.status();
+  directory_ = *std::move(directory);
   ControlOutput out;
   const absl::Status node = OpenNode(&out);
   if (!node.ok()) return node;
@@ -191,29 +189,29 @@ absl::Status Driver::Open() {
   own_info_ = options_.info;
   own_info_.id = self_;
   if (out.picture != nullptr) picture_ = out.picture;
+  if (picture_->remembered != nullptr) directory_->AddHostnames(*picture_->remembered);
+  directory_->nodes_conf().SetId(self_);
+  directory_->nodes_conf().SetAddresses(own_info_);
+  directory_->nodes_conf().SetPicture(*picture_);
+  directory_->nodes_conf().Save().IgnoreError();  // The writer logs a failure and retries.
   const absl::Status opened = OpenTransport();
   if (!opened.ok()) return opened;
   boost::asio::post(io_, [this, out = std::make_shared<ControlOutput>(std::move(out))] {
     Perform(std::move(*out));
     Arm();
   });
+  SetSeeds({});
   thread_ = std::thread([this] { io_.run(); });
   return absl::OkStatus();
 }
 
 absl::Status Driver::OpenNode(ControlOutput* out) {
-  ControlNode::Files files{*file_, *storage_, *library_disk_};
-  if (env_.auth.options().secret.empty()) {
-    absl::StatusOr<std::unique_ptr<SecretFile>> secret = OpenSecretFile(env_.node_file + ".secret");
-    if (!secret.ok()) return secret.status();
-    secret_file_ = *std::move(secret);
-    files.secret = secret_file_.get();
-    files.make_secret = [random = env_.unpredictable] {
-      std::string secret;
-      for (int i = 0; i < 4; ++i) absl::StrAppend(&secret, absl::Hex(random(), absl::kZeroPad16));
-      return secret;
-    };
-  }
+  ControlNode::Files files = directory_->files();
+  files.make_secret = [random = env_.unpredictable] {
+    std::string secret;
+    for (int i = 0; i < 4; ++i) absl::StrAppend(&secret, absl::Hex(random(), absl::kZeroPad16));
+    return secret;
+  };
   absl::StatusOr<std::unique_ptr<ControlNode>> node =
       ControlNode::Open(options_, files, Now(), random_, out);
   if (!node.ok()) return node.status();
@@ -297,6 +295,7 @@ void Driver::Fail(const absl::Status& status) {
 
 // The bus says who this node is when it connects: it begins anew.
 absl::Status Driver::BecomeNode(const slots::NodeId& self) {
+  directory_->nodes_conf().SetId(self);
   ToEngine([this, self] { own_info_.id = self_ = self; });
   CloseTransport();
   // The old listener can hold the port a little longer: gRPC closes it on a thread of its own, and
@@ -345,6 +344,7 @@ void Driver::Perform(ControlOutput out) {
                        });
                      });
   }
+  for (const std::string& host : out.lookups) resolver_.Resolve(host);
   for (ControlOutput::Answer& answer : out.answers) {
     const auto found = calls_.find(answer.call);
     if (found == calls_.end()) continue;
@@ -357,6 +357,7 @@ void Driver::Perform(ControlOutput out) {
     lease_.Set(tenure_, any ? ToMonotonicNanos(out.lease->until) : 0);
   }
   if (out.picture != nullptr) {
+    directory_->nodes_conf().SetPicture(*out.picture);
     ToEngine([this, picture = std::move(out.picture)] {
       picture_ = picture;
       if (on_picture_) on_picture_();
@@ -503,6 +504,7 @@ void Driver::Reset(bool hard, Done done) {
 void Driver::Announce(const slots::NodeInfo& info) {
   own_info_ = info;
   own_info_.id = self_;
+  directory_->nodes_conf().SetAddresses(info);
   boost::asio::post(io_, [this, info] { Step(AnnounceSelf{info}); });
 }
 

@@ -57,6 +57,10 @@ class ControlDriver : public ControlLink, public BusFaults {
 
   // Figures for heartbeats and joins. Engine thread.
   virtual void Report(const LocalState& local) = 0;
+  // Replaces the words of cluster-seeds. Engine thread.
+  virtual void SetSeeds(const std::vector<std::string>& seeds) = 0;
+  // CLUSTER SAVECONFIG. Blocks until nodes.conf is on disk.
+  virtual absl::Status SaveNodesConf() = 0;
   // The engine lives, and says so again within that time; or it is taken for dead (EngineSilent).
   virtual void EngineTurned(absl::Duration again_within) = 0;
   virtual bus::TransportStats bus_stats() const = 0;

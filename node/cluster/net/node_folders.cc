@@ -7,6 +7,7 @@
 #include <system_error>
 
 #include "node/cluster/control/node_record.h"
+#include "node/cluster/net/nodes_conf_start.h"
 #include "slots/ledger/log_disk.h"
 #include "slots/ledger/storage.h"
 #include "slots/strings.h"
@@ -61,10 +62,10 @@ bool AnyRecordIsOf(const slots::LogId& log) {
 bool UsesDefaults(const std::string& node_file) {
   if (!Exists(kDefaultLedger)) return false;
   const std::optional<slots::LogId> log = LogIn(kDefaultLedger);
-  if (Exists(node_file)) {
-    const std::optional<NodeRecord> record = ReadRecord(node_file);
-    return !log.has_value() || !record.has_value() || IsOf(*record, *log);
-  }
+  // Release 537e48f keeps the record in the cluster-config-file itself.
+  std::optional<NodeRecord> record = ReadRecord(node_file);
+  if (!record.has_value()) record = ReadRecord(RecordFileOf(node_file));
+  if (record.has_value()) return !log.has_value() || IsOf(*record, *log);
   // Whose are they? If nobody's, this node has lost its file, which is an error that names them.
   return log.has_value() && !AnyRecordIsOf(*log);
 }
