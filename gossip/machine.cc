@@ -126,7 +126,7 @@ void Machine::On(const MapChange& change, Output* out) {
     suspicions_stale_ = true;
     UpdateOverlay(out);
   }
-  PushToAll(out);
+  if (change.announce) PushToAll(out);
 }
 
 // Whoever shows at least this version already is left out.

@@ -56,6 +56,8 @@ struct MapChange {
   slots::MapVersion version;
   uint64_t digest = 0;
   std::shared_ptr<const Members> members;
+  // False if the peers receive the map another way. Only the regular beats then show its version.
+  bool announce = true;
 };
 // What this node's beats say about itself. No beat is sent for it.
 struct LocalChange {

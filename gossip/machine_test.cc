@@ -377,6 +377,11 @@ TEST_F(MachineTest, MapsOfAnotherLogAreNotNamed) {
   EXPECT_FALSE(Step(Received{ids_[3], message}).newer_map) << "nor those of a lower generation";
 }
 
+TEST_F(MachineTest, AMapThatPeersReceiveAnotherWayIsNotPushed) {
+  const Output out = Step(MapChange{Version(6), 66, Members::Make(members_), /*announce=*/false});
+  for (const int peer : {1, 2, 3, 4, 5}) EXPECT_EQ(FindSend(out, ids_[peer], Kind::kBeat), nullptr);
+}
+
 TEST_F(MachineTest, ANewMapIsPushedToAllWhoDoNotShowIt) {
   Message knowing = From(3);
   knowing.beat.map = Version(6);

@@ -118,17 +118,19 @@ absl::Status SlotMap::IndexShard(uint16_t index) {
                      ", which is not of the shard");
     }
   }
-  absl::Status status;
-  shard.slots.ForEach([&](Slot slot) {
-    uint16_t& owner = owner_[slot];
-    if (owner != kNoOwner && status.ok()) {
-      status = Invalid("slot ", slot, " is claimed by the shards ", data_->shards[owner].id.ToHex(),
-                       " and ", name);
+  // Every change of the map runs this on every node, so it works on ranges.
+  for (const SlotRange& range : shard.slots.Ranges()) {
+    const auto first = owner_.begin() + range.first;
+    const auto end = first + range.size();
+    const auto taken = std::find_if(first, end, [](uint16_t owner) { return owner != kNoOwner; });
+    if (taken != end) {
+      return Invalid("slot ", taken - owner_.begin(), " is claimed by the shards ",
+                     data_->shards[*taken].id.ToHex(), " and ", name);
     }
-    owner = index;
-    ++assigned_slots_;
-  });
-  return status;
+    std::fill(first, end, index);
+    assigned_slots_ += range.size();
+  }
+  return absl::OkStatus();
 }
 
 const NodeInfo* SlotMap::FindNode(const NodeId& id) const {

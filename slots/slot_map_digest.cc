@@ -1,5 +1,6 @@
 #include "slots/slot_map_digest.h"
 
+#include <bit>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -33,7 +34,8 @@ class Layout {
     for (const NodeId& id : ids) Add(id);
   }
   void Add(const SlotSet& slots) {
-    for (uint64_t word : slots.words()) Add(word);
+    static_assert(std::endian::native == std::endian::little);
+    bytes_.append(reinterpret_cast<const char*>(slots.words().data()), sizeof(slots.words()));
   }
   void Add(const NodeInfo& node) {
     Add(node.id);

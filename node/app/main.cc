@@ -16,6 +16,7 @@
 #include <system_error>
 #include <vector>
 
+#include "absl/synchronization/mutex.h"
 #include "node/app/crash_report.h"
 #include "node/app/file_log.h"
 #include "node/app/node.h"
@@ -210,6 +211,8 @@ int Main(int argc, char** argv) {
   const std::string called_as = argv[0];
   const std::vector<std::string> args(argv + 1, argv + argc);
   if (const std::optional<int> code = RunWithoutNode(called_as, args)) return *code;
+  // Debian builds Abseil with deadlock detection, which slows every lock of gRPC and of the bus.
+  absl::SetMutexDeadlockDetectionMode(absl::OnDeadlockCycle::kIgnore);
   ProcessTitle title(argc, argv, environ);
   ConfigStore settings{std::string(kVersion), &ReadStdin};
   const absl::Status loaded = settings.LoadArguments(args);

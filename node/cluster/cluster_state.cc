@@ -113,8 +113,10 @@ void ClusterState::ForgetSlots() {
   engine_.messages.pubsub.CloseShardChannels(
       [this](std::string_view channel) { return !IsMine(slots::HashSlot(channel)); });
   if (engine_.slot_stats == nullptr) return;
-  for (int slot = 0; slot < slots::kSlotCount; ++slot) {
-    if (!IsMine(static_cast<slots::Slot>(slot))) engine_.slot_stats->Reset(slot);
+  const slots::SlotSet own = self_shard() == nullptr ? slots::SlotSet() : self_shard()->slots;
+  SlotStats& stats = *engine_.slot_stats;
+  for (const slots::SlotRange& range : own.Complement().Ranges()) {
+    for (int slot = range.first; slot <= range.last; ++slot) stats.Reset(slot);
   }
 }
 

@@ -277,6 +277,7 @@ cc_library(
     name = "ledger",
     srcs = [
         "ledger.cc",
+        "ledger_delivery.cc",
         "ledger_impl.h",
         "ledger_leases.cc",
         "ledger_recovery.cc",
@@ -343,6 +344,18 @@ cc_library(
         "//gossip/sim:scheduler",
         "//slots:check",
         "@absl",
+    ],
+)
+
+cc_test(
+    name = "ledger_delivery_test",
+    size = "small",
+    srcs = ["ledger_delivery_test.cc"],
+    copts = SIMULATED,
+    deps = [
+        ":cluster_sim",
+        "@absl",
+        "@gtest",
     ],
 )
 

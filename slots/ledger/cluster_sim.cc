@@ -294,6 +294,12 @@ void SimCluster::CheckNode(int host, const LedgerOutput& out) {
   }
 }
 
+uint64_t SimCluster::messages_sent() const {
+  uint64_t sent = 0;
+  for (int host = 0; host < size(); ++host) sent += network_.traffic(host).messages_sent;
+  return sent;
+}
+
 int SimCluster::Leader() {
   int leader = -1;
   Term term = 0;

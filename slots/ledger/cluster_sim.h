@@ -70,6 +70,7 @@ class SimCluster {
   uint64_t leases_seen() const { return leases_seen_; }
   uint64_t takeovers() const { return takeovers_; }
   uint64_t changes_pulled() const { return changes_pulled_; }  // LedgerStats'.
+  uint64_t messages_sent() const;
   // The log as far as anybody has applied it, applied.
   const State& reference() const { return reference_; }
 

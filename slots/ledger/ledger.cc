@@ -170,8 +170,8 @@ void Ledger::Impl::ApplyProposal(const LogEntry& logged, LedgerOutput* out) {
   ++stats_.entries_applied;
   in_log_.erase(entry->proposal);
   NoteLeases(*entry, result);
-  TellNewPrimary(*entry, result, logged.index, out);
-  Answer(entry->proposal, result, out);
+  Deliver(*entry, result, logged, out);
+  if (!AnswersItself(*entry)) Answer(entry->proposal, result, out);
 }
 
 void Ledger::Impl::NoteChange(const ApplyResult& result, const std::string& entry) {
@@ -286,6 +286,9 @@ uint64_t Ledger::last_ticket() const { return impl_->last_ticket(); }
 const View& Ledger::view() const { return impl_->view(); }
 std::shared_ptr<const View> Ledger::SharedView() const { return impl_->SharedView(); }
 const std::shared_ptr<const slots::SlotMap>& Ledger::map() const { return impl_->map_; }
+bool Ledger::IsDeliveredSince(const slots::MapVersion& version) const {
+  return impl_->IsDeliveredSince(version);
+}
 const LogId& Ledger::log() const { return impl_->log_; }
 ServerId Ledger::server() const { return impl_->server_; }
 bool Ledger::is_voter() const { return impl_->raft_.is_voter(); }

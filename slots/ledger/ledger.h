@@ -18,6 +18,9 @@
 // ones, as far as it is told who is alive (VoterHealth; without it nobody's vote changes). A member
 // that is to leave loses its vote first, its MemberLeft waits for that.
 //
+// Delivery: tools change slots one at a time and wait for each change, so the leader sends the
+// entries of a key-by-key move straight to the members that need them (ledger_delivery.cc).
+//
 // Non-voters are no servers of the log: they ask for the view (each T/2, and at once when they hear
 // of a newer version), from the leader if they know it, else from any member. A view of another log
 // or of an older version is not taken. Who has a recent view gets what was decided behind it.
@@ -167,6 +170,9 @@ class Ledger {
   const View& view() const;
   std::shared_ptr<const View> SharedView() const;  // The same, to keep.
   const std::shared_ptr<const slots::SlotMap>& map() const;
+  // True if the leader delivers every change after `version`, so that gossip need not announce
+  // them. False if this node does not know those changes.
+  bool IsDeliveredSince(const slots::MapVersion& version) const;
   const LogId& log() const;
   ServerId server() const;
   bool is_voter() const;

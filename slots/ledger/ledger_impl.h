@@ -27,6 +27,7 @@ class Ledger::Impl {
   void ReleaseLease(absl::Time now, LedgerOutput* out);
   Recovery Recover(absl::BitGenRef random) const;  // ledger_recovery.cc
   bool is_left_behind() const;
+  bool IsDeliveredSince(const slots::MapVersion& version) const;  // ledger_delivery.cc
 
   const View& view() const { return pulled_is_newer() ? *pulled_ : state_.view(); }
   std::shared_ptr<const View> SharedView() const {
@@ -59,6 +60,7 @@ class Ledger::Impl {
     absl::Time deadline;
     std::optional<ApplyResult> result;  // Waits for the view to have it.
     bool internal = false;              // Nobody asked for an answer.
+    bool may_guess = false;             // The presumed leader has had its chance to answer.
   };
 
   // ledger.cc
@@ -105,8 +107,21 @@ class Ledger::Impl {
                 Index index, LedgerOutput* out);
   void TickPull(absl::Time now, LedgerOutput* out);
   void TickVoters(absl::Time now, LedgerOutput* out);
-  NodeId LeaderOrGuess(absl::Time now);
+  // With `trust_hint`, the result is never a guess if another node has named a leader.
+  NodeId LeaderOrGuess(absl::Time now, bool trust_hint = false);
   void RememberServer(ServerId server, const NodeId& node);
+
+  // ledger_delivery.cc
+  // Appends the entry, whose encoding is `bytes`, to the leader's log.
+  Index Append(absl::Time now, const Entry& entry, const std::string& bytes, RaftOutput* out);
+  // Sends an applied entry to the non-voters that need it at once.
+  void Deliver(const Entry& entry, const ApplyResult& result, const LogEntry& logged,
+               LedgerOutput* out) const;
+  // The frame that brings a non-voter the view after `logged`, the entry that was applied last.
+  LedgerBody NewestChanges(const LogEntry& logged) const;
+  // True if the proposer is another voter, which learns the result by applying the entry.
+  bool AnswersItself(const Entry& entry) const;
+  bool IsVoter(const NodeId& node) const;
 
   // ledger_leases.cc
   void UpdateTerms();
@@ -114,8 +129,6 @@ class Ledger::Impl {
   bool KnowsItsLosses(const LeaseAskFrame& frame) const;
   bool WaitsForLease(absl::Time now, const Entry& entry);
   void NoteLeases(const Entry& entry, const ApplyResult& result);
-  void TellNewPrimary(const Entry& entry, const ApplyResult& result, Index index,
-                      LedgerOutput* out) const;
   void On(absl::Time now, const NodeId& from, const LeaseAskFrame& frame, LedgerOutput* out);
   void On(absl::Time now, const NodeId& from, const LeaseGrantFrame& frame, LedgerOutput* out);
   void On(absl::Time now, const NodeId& from, const UnstampedReleaseFrame& frame,

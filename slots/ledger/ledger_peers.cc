@@ -34,11 +34,11 @@ void Ledger::Impl::On(absl::Time now, const NodeId& from, const ConsensusFrame& 
   }
 }
 
-NodeId Ledger::Impl::LeaderOrGuess(absl::Time now) {
+NodeId Ledger::Impl::LeaderOrGuess(absl::Time now, bool trust_hint) {
   const NodeId leader = NodeOf(raft_.leader());
   if (!leader.is_zero() && raft_.HearsLeader(now)) return leader;
   const bool hinted = !leader_hint_.is_zero() && leader_hint_ != options_.self;
-  if (hinted && absl::Bernoulli(random_, 0.8)) return leader_hint_;
+  if (hinted && (trust_hint || absl::Bernoulli(random_, 0.8))) return leader_hint_;
   // Who voted when this node last knew, by its view or by its log; else anybody.
   std::vector<NodeId> known = view().voters;
   for (const Server& voter : raft_.configuration().voters) known.push_back(voter.node);
@@ -90,33 +90,6 @@ void Ledger::Impl::On(absl::Time now, const NodeId& from, const MapRequestFrame&
   SendTo(from,
          MapChangesFrame{leader, index, frame.generation, frame.sequence, *std::move(changes),
                          map_->digest()},
-         out);
-}
-
-// A new primary that is no voter would hear of it by gossip only, while nobody writes.
-void Ledger::Impl::TellNewPrimary(const Entry& entry, const ApplyResult& result, Index index,
-                                  LedgerOutput* out) const {
-  const auto* changed = std::get_if<PrimaryChanged>(&entry.change);
-  if (changed == nullptr || !result.changed || !raft_.is_settled_leader()) return;
-  const std::vector<Server>& voters = raft_.configuration().voters;
-  const bool votes = std::any_of(voters.begin(), voters.end(), [&](const Server& voter) {
-    return voter.node == changed->primary.node;
-  });
-  if (votes) return;
-  const View& view = state_.view();
-  const slots::MapVersion& version = view.map.version;
-  if (cluster_protocol_ < MapChangesFrame::kSince) {
-    return SendTo(changed->primary.node, MapReplyFrame{options_.self, index, EncodeView(view)},
-                  out);
-  }
-  // If it lacks more than this it asks for it.
-  SendTo(changed->primary.node,
-         MapChangesFrame{options_.self,
-                         index,
-                         version.generation,
-                         version.sequence - 1,
-                         {EncodeEntry(entry)},
-                         state_.map()->digest()},
          out);
 }
 

@@ -45,7 +45,9 @@ uint64_t Ledger::Impl::OpenProposal(absl::Time now, const Change& change, bool i
 void Ledger::Impl::SendProposal(absl::Time now, Open& open, LedgerOutput* out) {
   open.next_send = now + retry();
   if (raft_.role() == Role::kLeader) return Lead(now, open.entry, options_.self, out);
-  SendTo(LeaderOrGuess(now), ProposeFrame{open.entry}, out);
+  // A wrong guess costs a whole retry interval, so only a repeated proposal guesses.
+  const bool trust_hint = !std::exchange(open.may_guess, true);
+  SendTo(LeaderOrGuess(now, trust_hint), ProposeFrame{open.entry}, out);
 }
 
 void Ledger::Impl::TickProposals(absl::Time now, LedgerOutput* out) {
@@ -120,7 +122,7 @@ void Ledger::Impl::Lead(absl::Time now, const std::string& bytes, const NodeId& 
     return;
   }
   RaftOutput raft_out;
-  in_log_[entry->proposal] = raft_.Propose(now, bytes, &raft_out);
+  in_log_[entry->proposal] = Append(now, *entry, bytes, &raft_out);
   Absorb(std::move(raft_out), out);
 }
 
@@ -180,6 +182,7 @@ void Ledger::Impl::On(absl::Time now, const NodeId& from, const NotLeaderFrame& 
   }
   if (frame.leader == leader_hint_ || frame.leader == options_.self) return;
   leader_hint_ = frame.leader;
+  found->second.may_guess = false;
   SendProposal(now, found->second, out);
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <functional>
 #include <iterator>
+#include <tuple>
 #include <utility>
 
 #include "slots/check.h"
@@ -165,6 +166,7 @@ void Raft::OnAppend(absl::Time now, const RaftMessage& message) {
   TakeEntries(message);
   const Index agreed = message.index + message.entries.size();
   commit_ = std::max(commit_, std::min(message.commit, agreed));
+  if (message.round == kNoRound && message.entries.empty()) return;
   reply.ok = true;
   reply.index = std::max(agreed, commit_);
   Send(std::move(reply), /*after_writing=*/true);
@@ -216,7 +218,7 @@ void Raft::OnAppendReply(absl::Time now, const RaftMessage& message) {
     if (news) progress.snapshot_resend = absl::InfinitePast();
     progress.match = std::max(progress.match, message.index);
     progress.next = std::max(progress.next, progress.match + 1);
-    if (progress.next <= log_.last_index()) SendAppend(now, *server);
+    if (progress.next <= log_.last_index()) SendAppend(now, *server, round_);
     if (news) AdvanceCommit(now);  // Last: it may end the leading.
     return;
   }
@@ -225,10 +227,10 @@ void Raft::OnAppendReply(absl::Time now, const RaftMessage& message) {
   // acknowledged says so, too: it is not to be argued with at the speed of the network.)
   if (next >= progress.next || next <= progress.match) return;
   progress.next = next;
-  SendAppend(now, *server);
+  SendAppend(now, *server, round_);
 }
 
-void Raft::SendAppend(absl::Time now, const Server& to) {
+void Raft::SendAppend(absl::Time now, const Server& to, uint64_t round) {
   Progress& progress = progress_[to.id];
   const std::optional<Term> before = log_.TermAt(progress.next - 1);
   if (!before.has_value() || progress.next < log_.first_index()) {
@@ -248,7 +250,7 @@ void Raft::SendAppend(absl::Time now, const Server& to) {
   message.index = progress.next - 1;
   message.log_term = *before;
   message.commit = commit_;
-  message.round = round_;
+  message.round = round;
   if (progress.next - progress.match <= kInFlightMax) {
     message.entries = log_.Slice(progress.next, kAppendBytesMax);
     progress.next += message.entries.size();
@@ -261,7 +263,7 @@ void Raft::Broadcast(absl::Time now) {
   ++round_;
   rounds_.push_back(now);
   if (rounds_.size() > kRoundsMax) rounds_.pop_front();
-  for (const Server& peer : Peers()) SendAppend(now, peer);
+  for (const Server& peer : Peers()) SendAppend(now, peer, round_);
   UpdateRounds();
 }
 
@@ -289,6 +291,7 @@ absl::Time Raft::majority_round() const {
 void Raft::AppendOwn(LogKind kind, std::string data) {
   const Index index = log_.last_index() + 1;
   if (unwritten_from_ == 0) unwritten_from_ = index;
+  awaited_by_all_ = index;
   log_.Append({.index = index, .term = hard_.term, .kind = kind, .data = std::move(data)});
 }
 
@@ -299,6 +302,39 @@ Index Raft::Propose(absl::Time now, std::string entry, RaftOutput* out) {
   Broadcast(now);
   Flush(out);
   return index;
+}
+
+Index Raft::ProposeFor(absl::Time now, std::string entry, const std::set<NodeId>& audience,
+                       RaftOutput* out) {
+  if (role_ != Role::kLeader) return 0;
+  const Index awaited_by_all = awaited_by_all_;
+  AppendOwn(LogKind::kEntry, std::move(entry));
+  awaited_by_all_ = awaited_by_all;
+  const Index index = log_.last_index();
+  for (const Server& peer : FirstRecipients(audience)) {
+    if (audience.contains(peer.node)) progress_[peer.id].awaited = index;
+    SendAppend(now, peer, round_);
+  }
+  Flush(out);
+  return index;
+}
+
+std::vector<Server> Raft::FirstRecipients(const std::set<NodeId>& audience) {
+  // A voter that has missed two rounds may be down, so it comes last.
+  const auto rank = [&](const Server& peer) {
+    const Progress& progress = progress_[peer.id];
+    return std::tuple(configuration().IsVoter(peer.id), progress.round + 1 >= round_,
+                      audience.contains(peer.node), progress.match, peer.id);
+  };
+  std::vector<Server> peers = Peers();
+  std::sort(peers.begin(), peers.end(),
+            [&](const Server& a, const Server& b) { return rank(a) > rank(b); });
+  const size_t needed = configuration().majority() - (is_voter() ? 1 : 0);
+  std::vector<Server> recipients;
+  for (const Server& peer : peers) {
+    if (recipients.size() < needed || audience.contains(peer.node)) recipients.push_back(peer);
+  }
+  return recipients;
 }
 
 bool Raft::may_stand() const { return log_.IsVoterSince(commit_, options_.self); }
@@ -348,9 +384,12 @@ void Raft::AdvanceCommit(absl::Time now) {
   const Index agreed = matches[configuration().majority() - 1];
   // What earlier terms left is committed only together with an entry of this one (Ongaro 3.6.2).
   if (agreed <= commit_ || log_.TermAt(agreed) != hard_.term) return;
-  commit_ = agreed;
+  const Index before = std::exchange(commit_, agreed);
   const bool removed = log_.configuration_index() <= commit_ && !is_voter();
-  Broadcast(now);
+  for (const Server& peer : Peers()) {
+    const Index awaited = std::max(awaited_by_all_, progress_[peer.id].awaited);
+    if (awaited > before) SendAppend(now, peer, kNoRound);
+  }
   if (removed) BecomeFollower(now, hard_.term, 0);
 }
 

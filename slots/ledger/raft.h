@@ -82,6 +82,11 @@ class Raft {
   void Stored(absl::Time now, uint64_t id, RaftOutput* out);
   // The index that the entry will have if this server goes on leading; 0 if it does not lead.
   Index Propose(absl::Time now, std::string entry, RaftOutput* out);
+  // As Propose, for an entry that only the nodes of `audience` need at once. The leader sends it to
+  // them and to as many other voters as a majority needs. The remaining servers receive it with the
+  // next heartbeat, or with the next entry that they need.
+  Index ProposeFor(absl::Time now, std::string entry, const std::set<NodeId>& audience,
+                   RaftOutput* out);
   // False if this server does not lead, has committed nothing in its term yet, has another change
   // under way, or the change is of more than one voter.
   bool ProposeConfiguration(absl::Time now, const Configuration& next, RaftOutput* out);
@@ -125,10 +130,14 @@ class Raft {
   void CheckInvariants() const;
 
  private:
+  // Marks an append that only announces a commit. A follower whose log matches does not answer it.
+  static constexpr uint64_t kNoRound = 0;
+
   struct Progress {
     Index next = 1;
     Index match = 0;
     uint64_t round = 0;          // The last that it answered.
+    Index awaited = 0;           // The last entry whose commit it must learn at once.
     absl::Time snapshot_resend;  // A snapshot is under way until then.
   };
   struct Held {
@@ -170,7 +179,10 @@ class Raft {
   void OnAppendReply(absl::Time now, const RaftMessage& message);
   void OnSnapshot(absl::Time now, const RaftMessage& message);
   void Broadcast(absl::Time now);
-  void SendAppend(absl::Time now, const Server& to);
+  // `round` is what the answer will acknowledge: round_, or kNoRound.
+  void SendAppend(absl::Time now, const Server& to, uint64_t round);
+  // The servers of `audience`, and the voters that complete a majority with them.
+  std::vector<Server> FirstRecipients(const std::set<NodeId>& audience);
   void AppendOwn(LogKind kind, std::string data);
   void AdvanceCommit(absl::Time now);
   void UpdateRounds();
@@ -201,6 +213,7 @@ class Raft {
   uint64_t round_ = 0;             // The last that was sent.
   std::deque<absl::Time> rounds_;  // When the last ones were sent: round_ is the back.
   absl::Time majority_round_ = absl::InfinitePast();
+  Index awaited_by_all_ = 0;  // The last entry whose commit every server must learn at once.
 
   // Writing.
   uint64_t persist_issued_ = 0;

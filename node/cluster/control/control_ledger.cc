@@ -172,6 +172,7 @@ absl::Status ControlNode::TakeMap(ControlOutput* out) {
   if (map == known_map_) return absl::OkStatus();
   // After a switch of logs, the picture keeps the old map until the new log's first map arrives.
   if (map->version().log.is_zero() && known_map_ != nullptr) return absl::OkStatus();
+  const bool announce = known_map_ == nullptr || !ledger_->IsDeliveredSince(known_map_->version());
   known_map_ = map;
   known_view_ = ledger_->SharedView();
   picture_dirty_ = true;
@@ -179,7 +180,7 @@ absl::Status ControlNode::TakeMap(ControlOutput* out) {
   const MembershipOrders orders = membership_.OnMap(Facts(), out);
   // The offset is updated first, so that no beat pairs the new map with an offset of the old role.
   UpdateOwnBeat(out);
-  StepGossip(gossip::MapChange{map->version(), map->digest(), MembersOf(*map)}, out);
+  StepGossip(gossip::MapChange{map->version(), map->digest(), MembersOf(*map), announce}, out);
   const absl::Status saved = Perform(orders, out);
   if (!saved.ok()) return saved;
   Publish(/*now=*/true, out);
