@@ -118,6 +118,8 @@ cc_library(
         "grpc_transport.cc",
         "grpc_transport_impl.h",
         "grpc_transport_links.cc",
+        "listeners.cc",
+        "listeners.h",
     ],
     hdrs = ["grpc_transport.h"],
     visibility = ["//visibility:public"],

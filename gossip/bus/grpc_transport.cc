@@ -4,6 +4,7 @@
 #include <grpcpp/create_channel.h>
 #include <grpcpp/server_builder.h>
 
+#include <cstring>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -49,14 +50,29 @@ GrpcTransportImpl::GrpcTransportImpl(GrpcTransportOptions options, Authenticator
   CHECK(options_.post && options_.now && options_.random && handlers_.on_frame && auth_ != nullptr);
 }
 
+absl::Status GrpcTransportImpl::Bind() {
+  listeners_.emplace(absl::Milliseconds(kKeepaliveTimeoutMs));
+  for (const std::string& address : options_.binds) {
+    const absl::StatusOr<int> port = listeners_->Add(address);
+    if (!port.ok()) {
+      return absl::UnavailableError(absl::StrCat("cannot bind the cluster bus to ", address, ": ",
+                                                 port.status().message(),
+                                                 ". Check cluster-bind and cluster-port."));
+    }
+    if (port_ == 0) port_ = *port;
+  }
+  return absl::OkStatus();
+}
+
 absl::Status GrpcTransportImpl::Start() {
+  if (absl::Status bound = Bind(); !bound.ok()) return bound;
   server_credentials_ = MakeServerCredentials(*auth_);
   service_ = std::make_unique<Service>(this);
   grpc::ServerBuilder builder;
-  std::vector<int> ports(options_.binds.size());
-  for (size_t i = 0; i < options_.binds.size(); ++i) {
-    builder.AddListeningPort(options_.binds[i], server_credentials_, &ports[i]);
-  }
+  const std::shared_ptr<grpc::experimental::ExternalConnectionAcceptor> acceptor =
+      builder.experimental().AddExternalConnectionAcceptor(
+          grpc::ServerBuilder::experimental_type::ExternalConnectionType::FROM_FD,
+          server_credentials_);
   builder.RegisterService(service_.get());
   for (grpc::Service* const service : options_.services) builder.RegisterService(service);
   // For the further services, which may block a thread for each call: few threads wait for new
@@ -64,7 +80,6 @@ absl::Status GrpcTransportImpl::Start() {
   builder.SetSyncServerOption(grpc::ServerBuilder::SyncServerOption::NUM_CQS, 1);
   builder.SetSyncServerOption(grpc::ServerBuilder::SyncServerOption::MAX_POLLERS, 1);
   builder.SetMaxReceiveMessageSize(kMessageBytesMax);
-  builder.AddChannelArgument(GRPC_ARG_ALLOW_REUSEPORT, 0);  // A taken port is an error.
   builder.AddChannelArgument(GRPC_ARG_MAX_CONCURRENT_STREAMS, kStreamsPerConnection);
   builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_TIME_MS, kKeepaliveMs);
   builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_TIMEOUT_MS, kKeepaliveTimeoutMs);
@@ -72,19 +87,27 @@ absl::Status GrpcTransportImpl::Start() {
   builder.AddChannelArgument(GRPC_ARG_HTTP2_MIN_RECV_PING_INTERVAL_WITHOUT_DATA_MS,
                              kKeepaliveMs / 2);
   server_ = builder.BuildAndStart();
-  for (size_t i = 0; i < ports.size(); ++i) {
-    if (server_ != nullptr && ports[i] != 0) continue;
-    return absl::UnavailableError(
-        absl::StrCat("cannot bind the cluster bus to ", options_.binds[i],
-                     ": is the port in use, or the address not this machine's?"));
-  }
   if (server_ == nullptr) return absl::UnavailableError("the cluster bus could not start");
-  port_ = ports.empty() ? 0 : ports[0];
+  absl::Status started = listeners_->Start(
+      {.on_connection =
+           [acceptor](int listener, int socket) {
+             grpc::experimental::ExternalConnectionAcceptor::NewConnectionParameters connection;
+             connection.listener_fd = listener;
+             connection.fd = socket;
+             acceptor->HandleNewConnection(&connection);
+           },
+       .on_failure =
+           [this](int error) {
+             const Locked locked(*this);
+             Refuse("accept", "a connection", absl::UnavailableError(std::strerror(error)));
+           }});
+  if (!started.ok()) return started;
   ticker_ = std::thread([this] { RunTicks(); });
   return absl::OkStatus();
 }
 
 GrpcTransportImpl::~GrpcTransportImpl() {
+  listeners_.reset();
   inbox_->Close();
   {
     absl::MutexLock lock(&mu_);

@@ -23,6 +23,7 @@
 #include "gossip/bus/grpc_links.h"
 #include "gossip/bus/grpc_transport.h"
 #include "gossip/bus/inbox.h"
+#include "gossip/bus/listeners.h"
 #include "gossip/bus/outbox.h"
 
 namespace slotmesh::bus {
@@ -129,6 +130,7 @@ class GrpcTransportImpl final : public GrpcTransport, public LinkOwner {
   // Whether a stream that we have opened is not needed (any more).
   bool IsSuperfluous(const Link& link, absl::Time now) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   void Tick() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  absl::Status Bind();
   void RunTicks();
 
   const GrpcTransportOptions options_;
@@ -139,6 +141,7 @@ class GrpcTransportImpl final : public GrpcTransport, public LinkOwner {
   std::shared_ptr<grpc::ServerCredentials> server_credentials_;  // Outlives server_.
   std::unique_ptr<Service> service_;
   std::unique_ptr<grpc::Server> server_;
+  std::optional<Listeners> listeners_;
   int port_ = 0;
 
   mutable absl::Mutex mu_;
