@@ -61,6 +61,14 @@ TEST_F(AuthTest, ShortSecretAndMissingTlsFilesAreRefused) {
   EXPECT_THAT(std::string(unreadable.status().message()), HasSubstr("/does/not/exist"));
 }
 
+TEST_F(AuthTest, FilesThatAreNoCertificateAndKeyAreRefusedByName) {
+  const std::string path = testing::TempDir() + "/not-pem";
+  std::ofstream(path) << "text";
+  auto made = Authenticator::Create({.certificate_file = path, .key_file = path, .ca_file = path},
+                                    {}, Sources());
+  EXPECT_THAT(std::string(made.status().message()), HasSubstr(path + " do not belong together"));
+}
+
 TEST_F(AuthTest, LoopbackBusTakesLoopbackCallersOnly) {
   auto auth = Make("", "127.0.0.1:17000");
   EXPECT_EQ(auth->Prove("m", "s"), "");

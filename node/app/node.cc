@@ -147,6 +147,7 @@ absl::Status Node::Parts::StartCluster() {
   server_family.bus_faults = &cluster->bus_faults();
   messages.pubsub.set_slot_stats(&slot_stats);
   cron.OnTick([this] { cluster->Tick(); });
+  settings.set_on_tls_loaded([this] { cluster->ReloadCertificates(); });
   return absl::OkStatus();
 }
 
