@@ -79,8 +79,7 @@ std::string NodeLine(const ClusterState& state, const NodeInfo& member, slots::I
 }
 
 // The metadata that the preferred endpoint leaves out: the other names of the node.
-// It also holds the zone. CLUSTER SHARDS omits the zone, because go-redis rejects unknown fields
-// there.
+// It also holds the zone.
 void WriteMetadata(CommandContext& ctx, const NodeInfo& node) {
   Reply& reply = ctx.reply();
   const slots::EndpointType type = Endpoints(ctx);
@@ -166,7 +165,9 @@ void WriteShardNode(CommandContext& ctx, const ClusterState& state, const ShardI
   Reply& reply = ctx.reply();
   const PeerHealth* peer = state.FindPeer(node.id);
   const bool hostname = !node.hostname.empty();
-  reply.Map(6 + (hostname ? 1 : 0) + (node.port != 0 ? 1 : 0) + (node.tls_port != 0 ? 1 : 0));
+  const bool zone = !node.zone.empty();
+  reply.Map(6 + (hostname ? 1 : 0) + (zone ? 1 : 0) + (node.port != 0 ? 1 : 0) +
+            (node.tls_port != 0 ? 1 : 0));
   reply.Bulk("id");
   reply.Bulk(node.id.ToHex());
   if (node.port != 0) {
@@ -192,6 +193,10 @@ void WriteShardNode(CommandContext& ctx, const ClusterState& state, const ShardI
                                 : static_cast<int64_t>(peer->replication_offset));
   reply.Bulk("health");
   reply.Bulk(HealthOf(ctx, state, shard, node.id));
+  if (zone) {
+    reply.Bulk("availability-zone");
+    reply.Bulk(node.zone);
+  }
 }
 
 std::vector<const NodeInfo*> AllMembers(const slots::SlotMap& map, const ShardInfo& shard) {

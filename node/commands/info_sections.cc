@@ -83,7 +83,10 @@ void InfoServer(const InfoSource& source, InfoText& text) {
   text.Add("redis_git_sha1", "00000000");
   text.Add("redis_git_dirty", 0);
   text.Add("redis_build_id", "0");
-  text.Add("redis_mode", source.engine.role->in_cluster() ? "cluster" : "standalone");
+  // Tools that find valkey_version expect Valkey's name for this field.
+  for (const std::string_view field : {"redis_mode", "server_mode"}) {
+    text.Add(field, source.engine.role->in_cluster() ? "cluster" : "standalone");
+  }
   text.Add("os", OperatingSystem());
   text.Add("arch_bits", 8 * sizeof(void*));
   text.Add("multiplexing_api", "epoll");
