@@ -122,8 +122,20 @@ cc_library(
 
 cc_library(
     name = "member_name",
+    srcs = ["member_name.cc"],
     hdrs = ["member_name.h"],
     deps = ["@absl"],
+)
+
+cc_test(
+    name = "member_name_test",
+    size = "small",
+    srcs = ["member_name_test.cc"],
+    deps = [
+        ":member_name",
+        "@absl",
+        "@gtest",
+    ],
 )
 
 cc_library(

@@ -70,17 +70,20 @@ bool Owns(const SlotMap& map, const ShardId& shard, const SlotSet& slots) {
 std::string ToText(const NodeAddress& address) { return StrCat(address.host, ":", address.port); }
 
 absl::StatusOr<NodeInfo> FindMember(const SlotMap& map, const std::string& name) {
-  const auto found = FindNamed(
-      map.data().nodes, name, [](const NodeInfo& node) { return node.id.ToHex(); },
-      [&](const NodeInfo& node) {
-        const ShardInfo* const shard = map.FindShard(node.shard);
-        const bool is_shard =
-            shard != nullptr && shard->primary == node.id && shard->id.ToHex() == name;
-        return is_shard || AddressOf(node) == name ||
-               (!node.hostname.empty() && StrCat(node.hostname, ":", node.port) == name);
-      });
-  if (!found.ok()) return found.status();
-  return **found;
+  std::vector<MemberNames> members;
+  for (const NodeInfo& node : map.data().nodes) {
+    const ShardInfo* const shard = map.FindShard(node.shard);
+    const bool primary = shard != nullptr && shard->primary == node.id;
+    members.push_back({.id = node.id.ToHex(),
+                       .shard = primary ? shard->id.ToHex() : "",
+                       .ip = node.ip,
+                       .hostname = node.hostname,
+                       .port = node.port,
+                       .tls_port = node.tls_port});
+  }
+  const absl::StatusOr<size_t> index = FindNamed(members, name);
+  if (!index.ok()) return index.status();
+  return map.data().nodes[*index];
 }
 
 void Operations::Report(std::string phase, std::string text, bool finished) {

@@ -1,6 +1,28 @@
 package(default_visibility = ["//admin:__subpackages__"])
 
 cc_library(
+    name = "choose",
+    srcs = ["choose.cc"],
+    hdrs = ["choose.h"],
+    deps = [
+        "//admin:admin_proto",
+        "//admin:member_name",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "render_reply",
+    srcs = ["render_reply.cc"],
+    hdrs = ["render_reply.h"],
+    deps = [
+        "//node/resp:reply_reader",
+        "@absl",
+        "@nlohmann_json",
+    ],
+)
+
+cc_library(
     name = "render",
     srcs = [
         "progress.cc",
@@ -14,6 +36,7 @@ cc_library(
         "table.h",
     ],
     deps = [
+        ":choose",
         "//admin:admin_proto",
         "//slots:check",
         "//slots:slot_set",
@@ -39,13 +62,16 @@ cc_library(
     name = "session",
     srcs = [
         "client.cc",
+        "connect.cc",
         "locate.cc",
         "members.cc",
         "newcomer.cc",
         "session.cc",
     ],
     hdrs = [
+        "advice.h",
         "client.h",
+        "connect.h",
         "environment.h",
         "locate.h",
         "members.h",
@@ -53,8 +79,10 @@ cc_library(
         "session.h",
     ],
     deps = [
+        ":choose",
         ":resp_client",
         "//admin:admin_proto",
+        "//admin:member_name",
         "//gossip/bus:auth",
         "//gossip/bus:grpc_call",
         "//gossip/bus:grpc_credentials",
@@ -86,11 +114,16 @@ cc_library(
 cc_library(
     name = "cli",
     srcs = [
+        "arguments.cc",
+        "call_commands.cc",
         "cli.cc",
+        "commands.cc",
         "completion.cc",
+        "completion_commands.cc",
         "dev_commands.cc",
         "file_commands.cc",
         "functions_commands.cc",
+        "global_options.cc",
         "import_commands.cc",
         "invocation.cc",
         "layout_commands.cc",
@@ -100,19 +133,24 @@ cc_library(
         "view_commands.cc",
     ],
     hdrs = [
+        "arguments.h",
         "cli.h",
         "commands.h",
         "completion.h",
+        "global_options.h",
         "invocation.h",
         "subcommand.h",
     ],
     deps = [
+        ":choose",
         ":dev",
         ":module_report",
         ":render",
+        ":render_reply",
         ":rolling_restart",
         ":session",
         "//admin/import",
+        "//node/app:version",
         "//node/persist:check_tools",
         "@absl",
         "@cli11",
@@ -124,6 +162,7 @@ cc_library(
     srcs = ["module_report.cc"],
     hdrs = ["module_report.h"],
     deps = [
+        ":choose",
         ":render",
         ":session",
         "@absl",
@@ -132,18 +171,12 @@ cc_library(
 
 cc_library(
     name = "rolling_restart",
-    srcs = [
-        "choose.cc",
-        "rolling_restart.cc",
-    ],
-    hdrs = [
-        "choose.h",
-        "rolling_restart.h",
-    ],
+    srcs = ["rolling_restart.cc"],
+    hdrs = ["rolling_restart.h"],
     deps = [
+        ":choose",
         ":render",
         "//admin:admin_proto",
-        "//admin:member_name",
         "@absl",
     ],
 )
@@ -153,6 +186,7 @@ cc_test(
     size = "small",
     srcs = ["rolling_restart_test.cc"],
     deps = [
+        ":choose",
         ":rolling_restart",
         "@absl",
         "@gtest",

@@ -4,20 +4,33 @@
 #include <tuple>
 
 #include "absl/strings/str_cat.h"
-#include "admin/cli/render.h"
-#include "admin/member_name.h"
 
 namespace slotmesh::admin {
 
+uint32_t ClientPort(const wire::Node& node) {
+  return node.port() != 0 ? node.port() : node.tls_port();
+}
+
+std::string AddressText(const wire::Node& node) {
+  if (ClientPort(node) == 0) return node.id();
+  const bool v6 = node.host().find(':') != std::string::npos;
+  return absl::StrCat(v6 ? "[" : "", node.host(), v6 ? "]" : "", ":", ClientPort(node));
+}
+
 absl::StatusOr<const wire::Node*> FindMember(const wire::ClusterStatus& status,
-                                             const std::string& name) {
-  return FindNamed(
-      status.nodes(), name, [](const wire::Node& node) { return node.id(); },
-      [&](const wire::Node& node) {
-        return NodeName(status, node.id()) == name ||
-               (!node.hostname().empty() &&
-                absl::StrCat(node.hostname(), ":", node.port()) == name);
-      });
+                                             const std::string& name, const ResolveHost& resolve) {
+  std::vector<MemberNames> members;
+  for (const wire::Node& node : status.nodes()) {
+    members.push_back({.id = node.id(),
+                       .shard = node.role() == "primary" ? node.shard() : "",
+                       .ip = node.host(),
+                       .hostname = node.hostname(),
+                       .port = static_cast<uint16_t>(node.port()),
+                       .tls_port = static_cast<uint16_t>(node.tls_port())});
+  }
+  const absl::StatusOr<size_t> index = FindNamed(members, name, resolve);
+  if (!index.ok()) return index.status();
+  return &status.nodes(static_cast<int>(*index));
 }
 
 const wire::Node* FindById(const wire::ClusterStatus& status, const std::string& id) {
@@ -32,6 +45,13 @@ const wire::Node* PrimaryOf(const wire::ClusterStatus& status, const std::string
     if (node.shard() == shard && node.role() == "primary") return &node;
   }
   return nullptr;
+}
+
+std::string PrimaryIdOf(const wire::ClusterStatus& status, const wire::Node& node) {
+  if (node.role() != "replica") return "";
+  const wire::Node* primary = FindById(status, node.primary());
+  if (primary == nullptr) primary = PrimaryOf(status, node.shard());  // Older nodes omit the field.
+  return primary == nullptr ? "" : primary->id();
 }
 
 const wire::Node* BestReplica(const wire::ClusterStatus& status, const std::string& shard) {

@@ -7,15 +7,21 @@
 #include <variant>
 
 #include "absl/strings/str_cat.h"
+#include "admin/cli/advice.h"
+#include "admin/cli/arguments.h"
 #include "admin/cli/commands.h"
-#include "admin/cli/completion.h"
+#include "admin/cli/connect.h"
+#include "admin/cli/global_options.h"
+#include "admin/cli/render.h"
 #include "admin/cli/subcommand.h"
+#include "node/app/version.h"
 
 namespace slotmesh::admin {
 namespace {
 
 constexpr char kFooter[] = R"(
-Nodes are named by HOST:PORT (their client port), by id, or by the start of an id.
+Name a member by HOST:PORT (its client or TLS port), by its port or host alone, by its id, or by
+the start of its id.
 The secret comes from --secret-file, else SLOTMESH_SECRET, else the node itself (its
 CONFIG GET cluster-secret).
 
@@ -38,6 +44,7 @@ CLI::Option* AddValue(const Option& option, T* value, CLI::App* app) {
 }
 
 CLI::Option* AddValue(const Option& option, bool* value, CLI::App* app) {
+  if (value == nullptr) return app->add_flag(option.name)->description(option.help);
   return app->add_flag(option.name, *value, option.help);
 }
 
@@ -48,6 +55,9 @@ void AddOption(const Option& option, CLI::App* app) {
   if (option.non_negative) added->check(CLI::NonNegativeNumber);
   if (option.shows_default) added->capture_default_str();
   if (option.comma_separated) added->delimiter(',');
+  if (option.comma_separated && std::holds_alternative<std::string*>(option.value))
+    added->join(',');
+  if (!option.choices.empty()) added->check(CLI::IsMember(option.choices));
   if (option.one_value_each) added->allow_extra_args(false);
   if (!option.needs.empty()) added->needs(app->get_option(option.needs));
   if (!option.excludes.empty()) added->excludes(app->get_option(option.excludes));
@@ -56,37 +66,44 @@ void AddOption(const Option& option, CLI::App* app) {
 class Cli {
  public:
   explicit Cli(const CliEnvironment& environment)
-      : environment_(environment), groups_(CommandGroups(environment)) {
+      : environment_(environment), commands_(AllCommands(environment)) {
     app_.footer(kFooter);
     app_.require_subcommand(1);
     app_.fallthrough();
-    AddConnectOptions();
-    for (const std::vector<Subcommand>& group : groups_) {
-      for (const Subcommand& subcommand : group) Add(subcommand, &app_);
-    }
-    AddCompletion();
+    app_.set_version_flag("--version", std::string(node::kVersion), "Print the version and exit");
+    for (const Option& option : global_options_) AddOption(option, &app_);
+    for (const Subcommand& subcommand : commands_) Add(subcommand, &app_);
   }
 
-  int Run(std::vector<std::string> arguments) {
-    std::reverse(arguments.begin(), arguments.end());  // CLI11 reads a vector from its end.
+  int Run(const std::vector<std::string>& arguments) {
+    ScannedArguments scanned = ScanArguments(arguments, global_options_, commands_);
+    Invocation cli{.connect = global_.connect, .environment = environment_, .json = scanned.json};
+    // CLI11 reads a vector from its end.
+    std::reverse(scanned.for_parser.begin(), scanned.for_parser.end());
     try {
-      app_.parse(arguments);
+      app_.parse(scanned.for_parser);
     } catch (const CLI::CallForHelp&) {
-      environment_.out(HelpOf());
+      environment_.out(cli.json ? FieldsJson({{"help", HelpOf()}}) : HelpOf());
+      return kExitOk;
+    } catch (const CLI::CallForVersion&) {
+      const std::string version(node::kVersion);
+      environment_.out(cli.json ? FieldsJson({{"version", version}})
+                                : absl::StrCat("slotmesh ", version, "\n"));
       return kExitOk;
     } catch (const CLI::ParseError& error) {
       const std::vector<std::string> unknown = app_.remaining();
       const std::string what = unknown.empty()
                                    ? error.what()
                                    : absl::StrCat("there is no command or option ", unknown[0]);
-      environment_.err(
-          absl::StrCat("slotmesh: ", what, "\nslotmesh --help shows what there is.\n"));
-      return kExitUsage;
+      return cli.Fail(
+          WithAdvice(absl::InvalidArgumentError(what), "slotmesh --help shows what there is."));
     }
-    if (connect_.login.password.empty()) {
-      connect_.login.password = environment_.getenv("SLOTMESH_PASSWORD").value_or("");
+    if (scanned.verbatim_option != nullptr) {
+      *std::get<std::vector<std::string>*>(scanned.verbatim_option->value) = scanned.verbatim;
     }
-    return chosen_({.connect = connect_, .environment = environment_, .json = output_ == "json"});
+    ReadVariables();
+    cli.json = global_.output == "json";
+    return chosen_(cli);
   }
 
  private:
@@ -108,30 +125,17 @@ class Cli {
     return app->help(before);
   }
 
-  void AddConnectOptions() {
-    app_.add_option("--node", connect_.node, "Any member of the cluster, by its client port")
-        ->capture_default_str();
-    app_.add_option("-o,--output", output_, "table or json")
-        ->check(CLI::IsMember({"table", "json"}))
-        ->capture_default_str();
-    app_.add_option("--secret-file", connect_.secret_file,
-                    "File whose first line is the cluster's secret");
-    app_.add_option("--secret", connect_.secret,
-                    "The cluster's secret (other users can see it in the process list)");
-    app_.add_option("--user", connect_.login.user, "User for the node's client port");
-    app_.add_option("--password", connect_.login.password,
-                    "Password for the node's client port (or SLOTMESH_PASSWORD)");
-    app_.add_option("--bus", connect_.bus,
-                    "The member's bus address, instead of asking its client port");
-    app_.add_flag("--tls", connect_.tls, "The node's client port speaks TLS (tls-port)");
-    app_.add_option("--tls-cert", connect_.tls_certificate_file,
-                    "Certificate for the bus, and for --tls (PEM)");
-    app_.add_option("--tls-key", connect_.tls_key_file, "Its key (PEM)");
-    app_.add_option("--tls-ca", connect_.tls_ca_file,
-                    "Certificate of the cluster's authority (PEM)");
-    app_.add_option("--timeout", connect_.timeout_seconds, "Seconds to wait for a single answer")
-        ->check(CLI::Range(0.1, 3600.0))
-        ->capture_default_str();
+  // Environment variables stand in for the options that the user has not given.
+  void ReadVariables() {
+    ConnectOptions& connect = global_.connect;
+    if (connect.login.password.empty()) {
+      connect.login.password = environment_.getenv("SLOTMESH_PASSWORD").value_or("");
+    }
+    connect.node_given = app_.count("--node") > 0;
+    const std::string nodes = environment_.getenv("SLOTMESH_NODE").value_or("");
+    if (connect.node_given || SplitNodes(nodes).empty()) return;
+    connect.node = nodes;
+    connect.node_given = true;
   }
 
   void Add(const Subcommand& subcommand, CLI::App* parent) {
@@ -142,51 +146,18 @@ class Cli {
     for (const Subcommand& inner : subcommand.subcommands) Add(inner, app);
   }
 
-  // `completion` is in no group, because it reads the parser's own list of words.
-  void AddCompletion() {
-    CLI::App* const completion = app_.add_subcommand(
-        "completion", "Print a shell's completion script: eval \"$(slotmesh completion bash)\"");
-    completion->add_option("shell", shell_, "bash or zsh")
-        ->required()
-        ->check(CLI::IsMember({"bash", "zsh"}));
-    On(completion, [this](const Invocation&) {
-      environment_.out(CompletionScript(Words(), shell_));
-      return kExitOk;
-    });
-  }
-
-  // Every subcommand ("", "status", "dev up") with the words that may follow it.
-  std::vector<CompletionEntry> Words() { return WordsOf(&app_, ""); }
-  std::vector<CompletionEntry> WordsOf(CLI::App* app, const std::string& name) {
-    CompletionEntry entry{name, {}};
-    std::vector<CompletionEntry> entries;
-    for (CLI::App* const each : app->get_subcommands([](CLI::App*) { return true; })) {
-      entry.words.push_back(each->get_name());
-      const auto inner =
-          WordsOf(each, name.empty() ? each->get_name() : name + " " + each->get_name());
-      entries.insert(entries.end(), inner.begin(), inner.end());
-    }
-    for (const CLI::Option* const option : app->get_options()) {
-      for (const std::string& word : option->get_lnames()) entry.words.push_back("--" + word);
-    }
-    if (name == "completion") entry.words = {"bash", "zsh"};
-    entries.insert(entries.begin(), entry);
-    return entries;
-  }
-
   const CliEnvironment& environment_;
-  const std::vector<std::vector<Subcommand>> groups_;  // Owns the values that app_ parses into.
-  ConnectOptions connect_;
-  std::string output_ = "table";
-  std::string shell_;
+  const std::vector<Subcommand> commands_;  // Owns the values that app_ parses into.
+  GlobalArguments global_;
+  const std::vector<Option> global_options_ = GlobalOptions(&global_);
   CLI::App app_{"Forms, watches and changes slotmesh clusters.", "slotmesh"};
   Action chosen_;
 };
 
 }  // namespace
 
-int RunCli(std::vector<std::string> arguments, const CliEnvironment& environment) {
-  return Cli(environment).Run(std::move(arguments));
+int RunCli(const std::vector<std::string>& arguments, const CliEnvironment& environment) {
+  return Cli(environment).Run(arguments);
 }
 
 }  // namespace slotmesh::admin

@@ -10,7 +10,7 @@
 namespace slotmesh::admin {
 
 // `arguments` without the program's name.
-int RunCli(std::vector<std::string> arguments, const CliEnvironment& environment);
+int RunCli(const std::vector<std::string>& arguments, const CliEnvironment& environment);
 
 }  // namespace slotmesh::admin
 

@@ -41,9 +41,12 @@ std::string PathOf(const AdminClient::Message& request, const AdminClient::Messa
 
 class AdminClientImpl final : public AdminClient {
  public:
-  AdminClientImpl(std::shared_ptr<grpc::Channel> channel, bus::Authenticator* auth,
-                  absl::Duration timeout)
-      : channel_(std::move(channel)), auth_(*auth), timeout_(timeout) {}
+  AdminClientImpl(std::string address, std::shared_ptr<grpc::Channel> channel,
+                  bus::Authenticator* auth, absl::Duration timeout)
+      : address_(std::move(address)),
+        channel_(std::move(channel)),
+        auth_(*auth),
+        timeout_(timeout) {}
 
  private:
   absl::Status CallInto(const Message& request, Message* reply) override {
@@ -75,6 +78,17 @@ class AdminClientImpl final : public AdminClient {
     return bus::CheckAnswerer(auth_, bus::Sender(), proof, context).status();
   }
 
+  // gRPC's own messages for a member that does not answer name no address.
+  absl::Status ErrorOf(const grpc::Status& status) const {
+    absl::Status error = bus::FromGrpc(status);
+    const bool connected = channel_->GetState(/*try_to_connect=*/false) == GRPC_CHANNEL_READY;
+    const bool silent = (absl::IsUnavailable(error) && !connected) ||
+                        (absl::IsDeadlineExceeded(error) && error.message() == "Deadline Exceeded");
+    if (!silent) return error;
+    return {error.code(),
+            absl::StrCat("the bus at ", address_, " does not answer (", error.message(), ")")};
+  }
+
   absl::Status CallOnce(const std::string& path, const MessageLite& request, MessageLite* reply) {
     grpc::ClientContext context;
     context.set_deadline(
@@ -83,7 +97,7 @@ class AdminClientImpl final : public AdminClient {
     const std::string proof = Prove(path, &context);
     const RpcMethod method(path.c_str(), RpcMethod::NORMAL_RPC);
     const grpc::Status status = BlockingUnaryCall(channel_.get(), method, &context, request, reply);
-    return status.ok() ? CheckAnswer(proof, context) : bus::FromGrpc(status);
+    return status.ok() ? CheckAnswer(proof, context) : ErrorOf(status);
   }
 
   // Sets *begun when the first reply has arrived and its sender is authenticated.
@@ -108,9 +122,10 @@ class AdminClientImpl final : public AdminClient {
       (void)reader->Finish();
       return absl::OkStatus();
     }
-    return bus::FromGrpc(reader->Finish());
+    return ErrorOf(reader->Finish());
   }
 
+  const std::string address_;
   const std::shared_ptr<grpc::Channel> channel_;
   bus::Authenticator& auth_;
   const absl::Duration timeout_;
@@ -137,7 +152,7 @@ absl::StatusOr<std::unique_ptr<AdminClient>> MakeAdminClient(const std::string& 
   arguments.SetInt(GRPC_ARG_ENABLE_HTTP_PROXY, 0);
   arguments.SetInt(GRPC_ARG_USE_LOCAL_SUBCHANNEL_POOL, 1);
   auto channel = grpc::CreateCustomChannel(bus_address, credentials, arguments);
-  return std::make_unique<AdminClientImpl>(std::move(channel), auth, timeout);
+  return std::make_unique<AdminClientImpl>(bus_address, std::move(channel), auth, timeout);
 }
 
 }  // namespace slotmesh::admin

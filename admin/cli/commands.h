@@ -17,18 +17,16 @@ std::vector<Subcommand> ViewCommands();
 std::vector<Subcommand> LayoutCommands();
 std::vector<Subcommand> MemberCommands();
 std::vector<Subcommand> RecoveryCommands();
+std::vector<Subcommand> CallCommands();
 std::vector<Subcommand> ImportCommands();
 std::vector<Subcommand> FunctionsCommands();
 std::vector<Subcommand> ModulesCommands();
 std::vector<Subcommand> DevCommands(const CliEnvironment& environment);
 std::vector<Subcommand> FileCommands();
+std::vector<Subcommand> CompletionCommands();
 
-// All groups, in the order in which --help lists them.
-inline std::vector<std::vector<Subcommand>> CommandGroups(const CliEnvironment& environment) {
-  return {ViewCommands(),     LayoutCommands(),         MemberCommands(),
-          RecoveryCommands(), ImportCommands(),         FunctionsCommands(),
-          ModulesCommands(),  DevCommands(environment), FileCommands()};
-}
+// The subcommands of all groups, in the order in which --help lists them.
+std::vector<Subcommand> AllCommands(const CliEnvironment& environment);
 
 // Runs the RDB or AOF checker under the name `program`, with the arguments `words`. Returns the
 // exit code.

@@ -1,19 +1,20 @@
-// Completion scripts for shells, from the words that each subcommand takes. Pure functions.
+// Writes the completion script for a shell from the declarations of the subcommands.
+//
+// The script completes subcommands, options, fixed values and file names by itself. For members it
+// runs `slotmesh completion --members` with the connection options typed so far. Pure functions.
 #ifndef SLOTMESH_ADMIN_CLI_COMPLETION_H_
 #define SLOTMESH_ADMIN_CLI_COMPLETION_H_
 
 #include <string>
 #include <vector>
 
+#include "admin/cli/subcommand.h"
+
 namespace slotmesh::admin {
 
-struct CompletionEntry {
-  std::string command;  // "", "status", "dev up"
-  std::vector<std::string> words;
-};
-
 // `shell` is "bash" or "zsh" (which runs the bash script through bashcompinit).
-std::string CompletionScript(const std::vector<CompletionEntry>& entries, const std::string& shell);
+std::string CompletionScript(const std::vector<Option>& global_options,
+                             const std::vector<Subcommand>& commands, const std::string& shell);
 
 }  // namespace slotmesh::admin
 

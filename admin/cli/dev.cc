@@ -30,6 +30,7 @@ constexpr absl::Duration kRecallMax = absl::Seconds(10);
 struct DevNode {
   int port = 0;
   std::string directory;
+  HostPort address() const { return {kHost, static_cast<uint16_t>(port)}; }
   std::string log_path() const { return directory + "/node.log"; }
   std::string pid_path() const { return directory + "/node.pid"; }
 };
@@ -129,7 +130,7 @@ absl::Status WaitForAnswer(const DevNode& node, const std::vector<std::string>& 
 // development cluster it goes on without them.
 absl::Status GoOnEmpty(const std::vector<DevNode>& nodes, const CliEnvironment& environment) {
   for (const DevNode& node : nodes) {
-    auto session = Connect({.node = absl::StrCat(kHost, ":", node.port)}, environment);
+    auto session = ConnectTo(node.address(), {}, environment);
     if (!session.ok()) return session.status();
     const absl::Status accepted =
         session->client->Call<wire::AcceptEmptyReply>(wire::AcceptEmptyRequest()).status();
@@ -142,7 +143,7 @@ absl::Status GoOnEmpty(const std::vector<DevNode>& nodes, const CliEnvironment& 
 // again what the cluster has decided.
 absl::Status FormIfNeeded(const std::vector<DevNode>& nodes, int replicas, bool began_before,
                           const CliEnvironment& environment) {
-  auto session = Connect({.node = absl::StrCat(kHost, ":", nodes[0].port)}, environment);
+  auto session = ConnectTo(nodes[0].address(), {}, environment);
   if (!session.ok()) return session.status();
   const absl::Time end = environment.now() + (began_before ? kRecallMax : absl::ZeroDuration());
   for (;;) {
@@ -209,7 +210,7 @@ std::string DefaultDevDirectory(const CliEnvironment& environment) {
   return environment.getenv("HOME").value_or(".") + "/.local/state/slotmesh/dev";
 }
 
-absl::Status DevUp(const DevOptions& options, const CliEnvironment& environment) {
+absl::StatusOr<DevCluster> DevUp(const DevOptions& options, const CliEnvironment& environment) {
   if (auto status = CheckOptions(options); !status.ok()) return status;
   const fs::path directory = DirectoryOf(options, environment);
   const auto binary = FindServer(options.server_binary, environment.own_path,
@@ -243,10 +244,12 @@ absl::Status DevUp(const DevOptions& options, const CliEnvironment& environment)
     if (!status.ok()) return status;
   }
   PrintNextSteps(nodes, directory, options, environment);
-  return absl::OkStatus();
+  DevCluster cluster{.directory = directory.string()};
+  for (const DevNode& node : nodes) cluster.nodes.push_back(ToText(node.address()));
+  return cluster;
 }
 
-absl::Status DevDown(const DevOptions& options, const CliEnvironment& environment) {
+absl::StatusOr<DevCluster> DevDown(const DevOptions& options, const CliEnvironment& environment) {
   const fs::path directory = DirectoryOf(options, environment);
   std::error_code error;
   std::vector<std::pair<DevNode, pid_t>> running;
@@ -273,7 +276,10 @@ absl::Status DevDown(const DevOptions& options, const CliEnvironment& environmen
                          options.wipe
                              ? "; the data is gone.\n"
                              : absl::StrCat("; the data stays in ", directory.string(), ".\n")));
-  return absl::OkStatus();
+  DevCluster stopped{.directory = directory.string()};
+  for (const auto& [node, pid] : running) stopped.nodes.push_back(ToText(node.address()));
+  std::sort(stopped.nodes.begin(), stopped.nodes.end());
+  return stopped;
 }
 
 }  // namespace slotmesh::admin

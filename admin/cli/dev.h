@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "absl/status/status.h"
+#include "absl/status/statusor.h"
 #include "admin/cli/environment.h"
 
 namespace slotmesh::admin {
@@ -31,8 +31,14 @@ struct DevOptions {
 // $XDG_STATE_HOME/slotmesh/dev, or ~/.local/state/slotmesh/dev.
 std::string DefaultDevDirectory(const CliEnvironment& environment);
 
-absl::Status DevUp(const DevOptions& options, const CliEnvironment& environment);
-absl::Status DevDown(const DevOptions& options, const CliEnvironment& environment);
+struct DevCluster {
+  std::string directory;
+  std::vector<std::string> nodes;  // Addresses of the nodes that run (up) or were stopped (down).
+};
+
+// Both print their result for people.
+absl::StatusOr<DevCluster> DevUp(const DevOptions& options, const CliEnvironment& environment);
+absl::StatusOr<DevCluster> DevDown(const DevOptions& options, const CliEnvironment& environment);
 
 }  // namespace slotmesh::admin
 

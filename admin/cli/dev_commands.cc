@@ -5,13 +5,23 @@
 
 #include "admin/cli/commands.h"
 #include "admin/cli/dev.h"
+#include "admin/cli/render.h"
 
 namespace slotmesh::admin {
 namespace {
 
+// `key` names the list of nodes in the JSON output.
+int Finish(const Invocation& cli, const absl::StatusOr<DevCluster>& cluster, const char* key) {
+  if (!cluster.ok()) return cli.Fail(cluster.status());
+  if (cli.json) {
+    cli.environment.out(
+        FieldsJson({{"ok", true}, {"directory", cluster->directory}, {key, cluster->nodes}}));
+  }
+  return kExitOk;
+}
+
 int Up(const Invocation& cli, const DevOptions& args) {
-  const absl::Status status = DevUp(args, cli.environment);
-  return status.ok() ? kExitOk : cli.Fail(status);
+  return Finish(cli, DevUp(args, cli.ForText()), "nodes");
 }
 
 Subcommand UpCommand(const std::string& directory_help) {
@@ -31,10 +41,14 @@ Subcommand UpCommand(const std::string& directory_help) {
                    .value = &args->port,
                    .help = "The first node's port; the others follow",
                    .shows_default = true},
-                  {.name = "--dir", .value = &args->directory, .help = directory_help},
+                  {.name = "--dir",
+                   .value = &args->directory,
+                   .help = directory_help,
+                   .completes = Completes::kDirectory},
                   {.name = "--server-binary",
                    .value = &args->server_binary,
-                   .help = "The slotmesh-node program"},
+                   .help = "The slotmesh-node program",
+                   .completes = Completes::kFile},
                   {.name = "--server-arg",
                    .value = &args->server_arguments,
                    .help = "Further argument for every node",
@@ -44,8 +58,7 @@ Subcommand UpCommand(const std::string& directory_help) {
 }
 
 int Down(const Invocation& cli, const DevOptions& args) {
-  const absl::Status status = DevDown(args, cli.environment);
-  return status.ok() ? kExitOk : cli.Fail(status);
+  return Finish(cli, DevDown(args, cli.ForText()), "stopped");
 }
 
 Subcommand DownCommand(const std::string& directory_help) {
@@ -53,7 +66,10 @@ Subcommand DownCommand(const std::string& directory_help) {
   return {
       .name = "down",
       .summary = "Stop it; its data stays",
-      .options = {{.name = "--dir", .value = &args->directory, .help = directory_help},
+      .options = {{.name = "--dir",
+                   .value = &args->directory,
+                   .help = directory_help,
+                   .completes = Completes::kDirectory},
                   {.name = "--wipe", .value = &args->wipe, .help = "Remove the data too"}},
       .action = WithArguments(&Down, args),
   };

@@ -6,6 +6,7 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "absl/time/time.h"
 
@@ -26,6 +27,8 @@ struct CliEnvironment {
   std::function<uint64_t()> random;  // Unpredictable.
   std::function<std::optional<std::string>(const char*)> getenv;
   std::string own_path;  // Of this program's file.
+  // Returns the IP addresses of a host name. Null: host names are not resolved.
+  std::function<std::vector<std::string>(const std::string&)> resolve;
 };
 
 }  // namespace slotmesh::admin

@@ -1,20 +1,48 @@
 // slotmesh check-rdb, check-aof.
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
+#include "absl/strings/str_split.h"
 #include "admin/cli/commands.h"
+#include "admin/cli/render.h"
 #include "node/persist/check_tools.h"
 
 namespace slotmesh::admin {
 namespace {
+
+// Runs a checker whose last argument is the file. With `yes`, confirms the checker's question.
+int RunChecker(const Invocation& cli, node::CheckTool tool, const std::string& program,
+               const std::vector<std::string>& words, bool yes) {
+  CliEnvironment environment = cli.ForText();
+  std::string output;
+  environment.out = [&output, print = environment.out](const std::string& text) {
+    output += text;
+    print(text);
+  };
+  if (yes) {
+    environment.read_line = [&environment] {
+      environment.out("y\n");
+      return "y";
+    };
+  }
+  const int code = CheckFile(tool, program, words, environment);
+  if (!cli.json) return code;
+  const std::vector<std::string> lines = absl::StrSplit(output, '\n', absl::SkipEmpty());
+  std::vector<std::pair<std::string, JsonValue>> fields = {
+      {"ok", code == kExitOk}, {"file", words.back()}, {"output", lines}};
+  if (code != kExitOk) fields.emplace_back("error", words.back() + " did not pass the check");
+  cli.environment.out(FieldsJson(fields));
+  return code;
+}
 
 struct CheckRdbArguments {
   std::string file;
 };
 
 int CheckRdb(const Invocation& cli, const CheckRdbArguments& args) {
-  return CheckFile(node::CheckTool::kRdb, "slotmesh check-rdb", {args.file}, cli.environment);
+  return RunChecker(cli, node::CheckTool::kRdb, "slotmesh check-rdb", {args.file}, /*yes=*/false);
 }
 
 Subcommand CheckRdbCommand() {
@@ -22,14 +50,17 @@ Subcommand CheckRdbCommand() {
   return {
       .name = "check-rdb",
       .summary = "Whether an RDB file is in order",
-      .options = {{.name = "file", .value = &args->file, .required = true}},
+      .options =
+          {{.name = "file", .value = &args->file, .required = true, .completes = Completes::kFile}},
       .action = WithArguments(&CheckRdb, args),
+      .read_only = true,
   };
 }
 
 struct CheckAofArguments {
   std::string file;
   bool fix = false;
+  bool yes = false;
   std::string truncate_to;  // Unix seconds. Empty: no truncation.
 };
 
@@ -40,7 +71,7 @@ int CheckAof(const Invocation& cli, const CheckAofArguments& args) {
     words.insert(words.end(), {"--truncate-to-timestamp", args.truncate_to});
   }
   words.push_back(args.file);
-  return CheckFile(node::CheckTool::kAof, "slotmesh check-aof", words, cli.environment);
+  return RunChecker(cli, node::CheckTool::kAof, "slotmesh check-aof", words, args.yes);
 }
 
 Subcommand CheckAofCommand() {
@@ -51,14 +82,16 @@ Subcommand CheckAofCommand() {
       .options = {{.name = "file",
                    .value = &args->file,
                    .help = "A manifest, for all that it names, or one file",
-                   .required = true},
+                   .required = true,
+                   .completes = Completes::kFile},
                   {.name = "--fix",
                    .value = &args->fix,
                    .help = "Cut off what is not in order at the end"},
                   {.name = "--truncate-to-timestamp",
                    .value = &args->truncate_to,
                    .help = "Cut off what was noted to be later (Unix seconds)",
-                   .excludes = "--fix"}},
+                   .excludes = "--fix"},
+                  {.name = "--yes", .value = &args->yes, .help = "Do not ask"}},
       .action = WithArguments(&CheckAof, args),
   };
 }

@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "admin/cli/choose.h"
 #include "admin/cli/commands.h"
-#include "admin/cli/locate.h"
 #include "admin/cli/members.h"
 #include "admin/cli/render.h"
 
@@ -79,8 +79,7 @@ LibraryDiff DiffOf(const std::vector<MemberLibraries>& members) {
   diff.version = decided.version();
   diff.libraries = static_cast<size_t>(decided.libraries_size());
   for (const MemberLibraries& member : members) {
-    const std::string node =
-        ToText({member.node->host(), static_cast<uint16_t>(member.node->port())});
+    const std::string node = AddressText(*member.node);
     const size_t before = diff.drift.size();
     if (!member.reply.ok()) {
       const std::string why(member.reply.status().message());
@@ -109,7 +108,7 @@ int LoadLibrary(const Invocation& cli, const LoadLibraryArguments& args) {
   const auto reply = session->client->Call<wire::LoadLibraryReply>(request);
   if (!reply.ok()) return cli.Fail(reply.status());
   cli.environment.out(cli.json
-                          ? absl::StrCat("{\"loaded\": \"", reply->name(), "\"}\n")
+                          ? FieldsJson({{"loaded", reply->name()}})
                           : absl::StrCat("Library '", reply->name(), "' is the cluster's now.\n"));
   return kExitOk;
 }
@@ -122,7 +121,8 @@ Subcommand LoadLibraryCommand() {
       .options = {{.name = "file",
                    .value = &args->file,
                    .help = "\"#!lua name=...\" and what follows",
-                   .required = true},
+                   .required = true,
+                   .completes = Completes::kFile},
                   {.name = "--replace",
                    .value = &args->replace,
                    .help = "In place of the library of the same name"}},
@@ -150,7 +150,7 @@ int DeleteLibrary(const Invocation& cli, const DeleteLibraryArguments& args) {
   request.set_name(args.name);
   const absl::Status deleted = session->client->Call<wire::DeleteLibraryReply>(request).status();
   if (!deleted.ok()) return cli.Fail(deleted);
-  cli.environment.out(cli.json ? absl::StrCat("{\"deleted\": \"", args.name, "\"}\n")
+  cli.environment.out(cli.json ? FieldsJson({{"deleted", args.name}})
                                : absl::StrCat("Library '", args.name, "' is gone.\n"));
   return kExitOk;
 }
@@ -186,11 +186,13 @@ std::vector<Subcommand> FunctionsCommands() {
       .subcommands = {LoadLibraryCommand(),
                       {.name = "list",
                        .summary = "All libraries, with what --node has of them",
-                       .action = &ListLibraries},
+                       .action = &ListLibraries,
+                       .read_only = true},
                       DeleteLibraryCommand(),
                       {.name = "diff",
                        .summary = "Where nodes have other libraries than the cluster (exit code 1)",
-                       .action = &DiffLibraries}},
+                       .action = &DiffLibraries,
+                       .read_only = true}},
   }};
 }
 

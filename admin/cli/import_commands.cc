@@ -6,6 +6,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/time/time.h"
 #include "admin/cli/commands.h"
+#include "admin/cli/progress.h"
 #include "admin/import/import.h"
 
 namespace slotmesh::admin {
@@ -30,7 +31,7 @@ class ImportLine {
     const std::string line = LineOf(progress);
     const bool copied = progress.copying == 0;
     if (environment_.out_terminal) {
-      environment_.out(absl::StrCat("\r\x1b[K", line));
+      environment_.out(RewriteLine(line, environment_.width));
     } else if (copied != copied_ || environment_.now() - shown_ >= kLineInterval) {
       environment_.out(absl::StrCat(line, "\n"));
       shown_ = environment_.now();
@@ -59,7 +60,7 @@ struct ImportArguments {
 int RunImport(const Invocation& cli, const ImportArguments& args) {
   const auto source = ParseHostPort(args.source);
   if (!source.ok()) return cli.Fail(source.status());
-  const auto member = ParseHostPort(cli.connect.node);
+  const auto member = ChooseNode(cli.connect, cli.environment);
   if (!member.ok()) return cli.Fail(member.status());
   const auto open_member = ClientPorts(cli.connect);
   if (!open_member.ok()) return cli.Fail(open_member.status());
@@ -118,7 +119,8 @@ Subcommand ImportCommand() {
                   {.name = "--source-tls", .value = &args->tls, .help = "The source speaks TLS"},
                   {.name = "--source-tls-ca",
                    .value = &args->tls_ca_file,
-                   .help = "Certificate of its authority, if it is not the cluster's (PEM)"}},
+                   .help = "Certificate of its authority, if it is not the cluster's (PEM)",
+                   .completes = Completes::kFile}},
       .action = WithArguments(&RunImport, args),
   };
 }

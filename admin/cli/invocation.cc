@@ -2,6 +2,8 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
+#include "admin/cli/advice.h"
+#include "admin/cli/choose.h"
 #include "admin/cli/progress.h"
 #include "admin/cli/render.h"
 
@@ -28,17 +30,44 @@ int ExitCodeOf(const absl::Status& status) {
 
 }  // namespace
 
+absl::StatusOr<const wire::Node*> Invocation::FindMember(const wire::ClusterStatus& status,
+                                                         const std::string& name) const {
+  auto found = admin::FindMember(status, name, environment.resolve);
+  const std::optional<AddressParts> address = SplitAddress(name);
+  if (!absl::IsNotFound(found.status()) || !address || address->host.empty() ||
+      address->port == 0) {
+    return found;
+  }
+  const auto open = ClientPorts(connect);
+  if (!open.ok()) return found;
+  const auto location = Locate({address->host, address->port}, *open, /*want_secret=*/false);
+  const wire::Node* const member = location.ok() ? FindById(status, location->id) : nullptr;
+  if (member == nullptr) return found;
+  return member;
+}
+
+absl::Status Invocation::ToId(const wire::ClusterStatus& status, std::string* name) const {
+  const auto found = FindMember(status, *name);
+  if (found.ok()) *name = (*found)->id();
+  return found.status();
+}
+
+CliEnvironment Invocation::ForText() const {
+  CliEnvironment text = environment;
+  if (json) text.out = environment.err;
+  return text;
+}
+
 int Invocation::Fail(const absl::Status& status) const {
   const std::string text(status.message());
-  const int code = ExitCodeOf(status);
-  if (json) environment.out(ErrorJson(text));
-  environment.err(absl::StrCat("slotmesh: ", text, "\n"));
-  if (code == kExitUnreachable) {
-    environment.err(
-        "Is it running? --node HOST:PORT names any member; slotmesh dev up starts a cluster on "
-        "this machine.\n");
+  std::string advice = AdviceOf(status);
+  if (advice.empty() && IsUnreachable(status)) {
+    advice =
+        "Check that the node runs and is reachable. slotmesh check shows what the members see.";
   }
-  return code;
+  if (json) environment.out(ErrorJson(text, advice));
+  environment.err(absl::StrCat("slotmesh: ", text, "\n", advice, advice.empty() ? "" : "\n"));
+  return ExitCodeOf(status);
 }
 
 bool Invocation::Confirm(const std::string& question) const {

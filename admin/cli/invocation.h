@@ -9,6 +9,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "admin/cli/client.h"
+#include "admin/cli/connect.h"
 #include "admin/cli/environment.h"
 #include "admin/cli/session.h"
 
@@ -27,8 +28,17 @@ struct Invocation {
   const CliEnvironment& environment;
   bool json = false;  // --output json
 
-  // Connects to the member that --node names.
+  // Connects to the first member of --node that answers.
   absl::StatusOr<Session> Connect() const { return admin::Connect(connect, environment); }
+  // Finds the member `name` in `status`. If no member has the address `name`, asks the node at that
+  // address for its id: it may listen on several addresses, or behind a port forwarding.
+  absl::StatusOr<const wire::Node*> FindMember(const wire::ClusterStatus& status,
+                                               const std::string& name) const;
+  // Replaces *name by the id of the member that FindMember() finds.
+  absl::Status ToId(const wire::ClusterStatus& status, std::string* name) const;
+  // Returns the environment for code that prints text only. With JSON output, that text goes to
+  // standard error.
+  CliEnvironment ForText() const;
   // Prints the error and advice on what to do next. Returns the error's exit code.
   int Fail(const absl::Status& status) const;
   // Asks the user. True if the answer is yes.

@@ -19,21 +19,21 @@ struct CreateArguments {
 };
 
 int Create(const Invocation& cli, const CreateArguments& args) {
-  ConnectOptions connect = cli.connect;
-  connect.node = args.nodes[0];
-  const auto session = Connect(connect, cli.environment);
-  if (!session.ok()) return cli.Fail(session.status());
-  const auto open = ClientPorts(cli.connect);
-  if (!open.ok()) return cli.Fail(open.status());
+  const ConnectOptions connect = ForNewcomer(cli.connect);
   std::vector<HostPort> founders;
   for (const std::string& node : args.nodes) {
     const auto address = ParseHostPort(node);
     if (!address.ok()) return cli.Fail(address.status());
     founders.push_back(*address);
   }
+  const auto session = ConnectTo(founders[0], connect, cli.environment);
+  if (!session.ok()) return cli.Fail(session.status());
+  const auto open = ClientPorts(connect);
+  if (!open.ok()) return cli.Fail(open.status());
   if (auto fit = CheckFounders(founders, *open, cli.environment.sleep); !fit.ok()) {
     return cli.Fail(fit);
   }
+  for (const std::string& node : args.nodes) WarnIfOpen(node, cli.connect, cli.environment);
   wire::FormRequest request;
   request.set_replicas(static_cast<uint32_t>(args.replicas));
   for (size_t i = 1; i < args.nodes.size(); ++i) {
@@ -75,15 +75,20 @@ int AddNode(const Invocation& cli, const AddNodeArguments& args) {
   if (!session.ok()) return cli.Fail(session.status());
   const auto before = session->client->Status();
   if (!before.ok()) return cli.Fail(before.status());
+  wire::AddNodeRequest request;
+  if (!args.replica_of.empty()) {
+    const auto member = cli.FindMember(*before, args.replica_of);
+    if (!member.ok()) return cli.Fail(member.status());
+    request.set_replica_of((*member)->id());
+  }
   if (auto ready = PrepareJoiner(args.node, cli.connect, *before, args.accept_data_loss);
       !ready.ok()) {
     return cli.Fail(ready);
   }
-  wire::AddNodeRequest request;
+  WarnIfOpen(args.node, cli.connect, cli.environment);
   auto address = LocateForJoin(args.node, cli.connect);
   if (!address.ok()) return cli.Fail(address.status());
   *request.mutable_node() = *std::move(address);
-  request.set_replica_of(args.replica_of);
   return cli.ShowProgress([&](const AdminClient::OnProgress& on_progress) {
     return session->client->Change(request, on_progress);
   });
@@ -100,7 +105,8 @@ Subcommand AddNodeCommand() {
                    .required = true},
                   {.name = "--replica-of",
                    .value = &args->replica_of,
-                   .help = "A member of the shard that it becomes a replica of (else: a primary)"},
+                   .help = "A member of the shard that it becomes a replica of (else: a primary)",
+                   .completes = Completes::kMember},
                   {.name = "--accept-data-loss",
                    .value = &args->accept_data_loss,
                    .help = "Remove the keys that the new node holds"}},
@@ -129,8 +135,12 @@ int Reshard(const Invocation& cli, const ReshardArguments& args) {
   if (!names.ok()) return cli.Fail(names.status());
   wire::ReshardRequest request;
   request.set_to(args.to);
+  if (auto named = cli.ToId(*names, request.mutable_to()); !named.ok()) return cli.Fail(named);
   request.set_slots(static_cast<uint32_t>(args.slots));
-  for (const std::string& from : args.from) request.add_from(from);
+  for (std::string from : args.from) {
+    if (auto named = cli.ToId(*names, &from); !named.ok()) return cli.Fail(named);
+    request.add_from(from);
+  }
   request.set_dry_run(true);
   wire::Progress plan;
   const absl::Status planned =
@@ -158,7 +168,8 @@ Subcommand ReshardCommand() {
       .options = {{.name = "--to",
                    .value = &args->to,
                    .help = "The node that gets them",
-                   .required = true},
+                   .required = true,
+                   .completes = Completes::kMember},
                   {.name = "--slots",
                    .value = &args->slots,
                    .help = "How many",
@@ -167,7 +178,8 @@ Subcommand ReshardCommand() {
                   {.name = "--from",
                    .value = &args->from,
                    .help = "The nodes that give them (all others, if not named)",
-                   .comma_separated = true},
+                   .comma_separated = true,
+                   .completes = Completes::kMember},
                   {.name = "--yes", .value = &args->yes, .help = "Do not ask"},
                   {.name = "--dry-run", .value = &args->dry_run, .help = "Show the plan only"}},
       .action = WithArguments(&Reshard, args),
@@ -199,6 +211,9 @@ int Rebalance(const Invocation& cli, const RebalanceArguments& args) {
   if (!session.ok()) return cli.Fail(session.status());
   const auto names = session->client->Status();
   if (!names.ok()) return cli.Fail(names.status());
+  for (wire::Weight& weight : *request.mutable_weights()) {
+    if (auto named = cli.ToId(*names, weight.mutable_node()); !named.ok()) return cli.Fail(named);
+  }
   bool planned = false;
   const auto rebalance = [&](const AdminClient::OnProgress& on_progress) {
     return session->client->Change(request, [&](const wire::Progress& progress) {
@@ -225,7 +240,8 @@ Subcommand RebalanceCommand() {
       .options = {{.name = "--weight",
                    .value = &args->weights,
                    .help = "NODE=WEIGHT; 1 where none is given, 0 empties a node",
-                   .comma_separated = true},
+                   .comma_separated = true,
+                   .completes = Completes::kMember},
                   {.name = "--threshold",
                    .value = &args->threshold_percent,
                    .help = "Do nothing if no node is off by more percent",

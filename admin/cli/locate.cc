@@ -7,6 +7,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
+#include "admin/member_name.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -38,17 +39,13 @@ std::string ToText(const HostPort& address) {
   return absl::StrCat(v6 ? "[" : "", address.host, v6 ? "]" : "", ":", address.port);
 }
 
+absl::Status About(const HostPort& node, const absl::Status& status) {
+  return {status.code(), absl::StrCat(ToText(node), ": ", status.message())};
+}
+
 absl::StatusOr<HostPort> ParseHostPort(const std::string& text) {
-  HostPort address{.host = "127.0.0.1"};
-  if (ParsePort(text, &address.port)) return address;
-  const size_t colon = text.rfind(':');
-  if (colon != std::string::npos && colon > 0 && ParsePort(text.substr(colon + 1), &address.port)) {
-    address.host = text.substr(0, colon);
-    const bool brackets =
-        address.host.size() > 2 && address.host.front() == '[' && address.host.back() == ']';
-    if (brackets) address.host = address.host.substr(1, address.host.size() - 2);
-    const bool plain = address.host.find_first_of(":[]") == std::string::npos;
-    if (brackets || plain) return address;
+  if (const auto parts = SplitAddress(text); parts && parts->port != 0) {
+    return HostPort{parts->host.empty() ? "127.0.0.1" : parts->host, parts->port};
   }
   return absl::InvalidArgumentError(
       absl::StrCat("not an address: ", text, " (HOST:PORT, a node's client port)"));
@@ -76,9 +73,15 @@ absl::StatusOr<RespClient> OpenClient(const HostPort& node, const ClientLogin& l
   if (!login.user.empty()) auth.push_back(login.user);
   auth.push_back(login.password);
   const auto reply = client->Ask(auth);
-  if (!reply.ok()) return reply.status();
-  if (reply->is_error()) return FromError(node, reply->text);
-  return client;
+  if (!reply.ok()) return About(node, reply.status());
+  if (!reply->is_error() || absl::StrContains(reply->text, "without any password configured")) {
+    return client;
+  }
+  if (login.optional) {
+    const auto pong = client->Ask({"PING"});
+    if (pong.ok() && !pong->is_error()) return client;
+  }
+  return FromError(node, reply->text);
 }
 
 absl::StatusOr<NodeLocation> Locate(const HostPort& node, const OpenConnection& open,
@@ -86,7 +89,7 @@ absl::StatusOr<NodeLocation> Locate(const HostPort& node, const OpenConnection& 
   auto client = open(node);
   if (!client.ok()) return client.status();
   const auto nodes = client->Ask({"CLUSTER", "NODES"});
-  if (!nodes.ok()) return nodes.status();
+  if (!nodes.ok()) return About(node, nodes.status());
   if (nodes->is_error()) return FromError(node, nodes->text);
   auto location = ParseMyself(nodes->text);
   if (!location.ok()) {

@@ -20,10 +20,13 @@ struct HostPort {
 // "host:port", "[v6]:port" or "port" (then 127.0.0.1). INVALID_ARGUMENT otherwise.
 absl::StatusOr<HostPort> ParseHostPort(const std::string& text);
 std::string ToText(const HostPort& address);
+// Returns the error `status` with `node` at the start of its message.
+absl::Status About(const HostPort& node, const absl::Status& status);
 
 struct ClientLogin {
   std::string user;
-  std::string password;  // Empty: none is sent.
+  std::string password;   // Empty: none is sent.
+  bool optional = false;  // If the node refuses the login, continue if it needs none.
 };
 
 // A connection with a client port, on which its user is logged in. Errors: those of

@@ -1,8 +1,10 @@
 // The `slotmesh` program: the real environment for the command line.
+#include <netdb.h>
 #include <openssl/rand.h>
 #include <sys/ioctl.h>
 #include <unistd.h>
 
+#include <array>
 #include <atomic>
 #include <csignal>
 #include <cstdio>
@@ -11,7 +13,9 @@
 #include <functional>
 #include <iostream>
 #include <memory>
+#include <string>
 #include <thread>
+#include <vector>
 
 #include "absl/time/clock.h"
 #include "admin/cli/cli.h"
@@ -61,6 +65,22 @@ std::function<bool()> Interrupted() {
   };
 }
 
+std::vector<std::string> Resolve(const std::string& host) {
+  addrinfo hints{};
+  hints.ai_socktype = SOCK_STREAM;
+  addrinfo* found = nullptr;
+  if (getaddrinfo(host.c_str(), nullptr, &hints, &found) != 0) return {};
+  std::vector<std::string> ips;
+  for (const addrinfo* each = found; each != nullptr; each = each->ai_next) {
+    std::array<char, NI_MAXHOST> ip{};
+    const int error = getnameinfo(each->ai_addr, each->ai_addrlen, ip.data(), ip.size(), nullptr, 0,
+                                  NI_NUMERICHOST);
+    if (error == 0) ips.emplace_back(ip.data());
+  }
+  freeaddrinfo(found);
+  return ips;
+}
+
 CliEnvironment MakeEnvironment() {
   std::error_code ignored;
   return {.out = [](const std::string& text) { Print(stdout, text); },
@@ -87,7 +107,8 @@ CliEnvironment MakeEnvironment() {
             const char* const value = std::getenv(name);
             return value == nullptr ? std::nullopt : std::optional<std::string>(value);
           },
-          .own_path = std::filesystem::read_symlink("/proc/self/exe", ignored).string()};
+          .own_path = std::filesystem::read_symlink("/proc/self/exe", ignored).string(),
+          .resolve = Resolve};
 }
 
 }  // namespace

@@ -18,12 +18,12 @@
 namespace slotmesh::admin {
 namespace {
 
-// Runs the user's command for one node.
-absl::Status RunCommand(const std::string& command, const wire::Node& node) {
+// Runs the user's command for one node. With `json`, its output goes to standard error.
+absl::Status RunCommand(const std::string& command, const wire::Node& node, bool json) {
   const std::string line = absl::StrReplaceAll(
       command,
-      {{"{host}", node.host()}, {"{port}", absl::StrCat(node.port())}, {"{id}", node.id()}});
-  const int ended = std::system(line.c_str());
+      {{"{host}", node.host()}, {"{port}", absl::StrCat(ClientPort(node))}, {"{id}", node.id()}});
+  const int ended = std::system(absl::StrCat(json ? "exec >&2\n" : "", line).c_str());
   if (ended == 0) return absl::OkStatus();
   const std::string how =
       WIFEXITED(ended) ? absl::StrCat("exit code ", WEXITSTATUS(ended)) : "a signal ended it";
@@ -59,8 +59,12 @@ struct MemberArguments {
 int Drain(const Invocation& cli, const MemberArguments& args) {
   const auto session = cli.Connect();
   if (!session.ok()) return cli.Fail(session.status());
+  const auto status = session->client->Status();
+  if (!status.ok()) return cli.Fail(status.status());
+  const auto member = cli.FindMember(*status, args.member);
+  if (!member.ok()) return cli.Fail(member.status());
   wire::DrainRequest request;
-  request.set_node(args.member);
+  request.set_node((*member)->id());
   return cli.ShowProgress([&](const AdminClient::OnProgress& on_progress) {
     return session->client->Change(request, on_progress);
   });
@@ -71,7 +75,11 @@ Subcommand DrainCommand() {
   return {
       .name = "drain",
       .summary = "Move a node's slots to the other shards",
-      .options = {{.name = "member", .value = &args->member, .help = "The node", .required = true}},
+      .options = {{.name = "member",
+                   .value = &args->member,
+                   .help = "The node",
+                   .required = true,
+                   .completes = Completes::kMember}},
       .action = WithArguments(&Drain, args),
   };
 }
@@ -79,8 +87,12 @@ Subcommand DrainCommand() {
 int RemoveNode(const Invocation& cli, const MemberArguments& args) {
   const auto session = cli.Connect();
   if (!session.ok()) return cli.Fail(session.status());
+  const auto status = session->client->Status();
+  if (!status.ok()) return cli.Fail(status.status());
+  const auto member = cli.FindMember(*status, args.member);
+  if (!member.ok()) return cli.Fail(member.status());
   wire::RemoveNodeRequest request;
-  request.set_node(args.member);
+  request.set_node((*member)->id());
   return cli.ShowProgress([&](const AdminClient::OnProgress& on_progress) {
     return session->client->Change(request, on_progress);
   });
@@ -91,8 +103,11 @@ Subcommand RemoveNodeCommand() {
   return {
       .name = "remove-node",
       .summary = "Take a member out of the cluster, its slots moved to the others first",
-      .options =
-          {{.name = "member", .value = &args->member, .help = "The member", .required = true}},
+      .options = {{.name = "member",
+                   .value = &args->member,
+                   .help = "The member",
+                   .required = true,
+                   .completes = Completes::kMember}},
       .action = WithArguments(&RemoveNode, args),
   };
 }
@@ -110,7 +125,7 @@ int ReplaceNode(const Invocation& cli, const ReplaceNodeArguments& args) {
   if (!session.ok()) return cli.Fail(session.status());
   const auto before = session->client->Status();
   if (!before.ok()) return cli.Fail(before.status());
-  const auto found = FindMember(*before, args.member);
+  const auto found = cli.FindMember(*before, args.member);
   if (!found.ok()) return cli.Fail(found.status());
   const wire::Node& old = **found;
   if (old.role() == "primary" && old.slot_count() > 0 && old.health() == "failed") {
@@ -122,7 +137,9 @@ int ReplaceNode(const Invocation& cli, const ReplaceNodeArguments& args) {
       !ready.ok()) {
     return cli.Fail(ready);
   }
-  auto address = LocateForJoin(args.new_address, cli.connect);
+  WarnIfOpen(args.new_address, cli.connect, cli.environment);
+  std::string new_id;  // The new node may have the address of the old one.
+  auto address = LocateForJoin(args.new_address, cli.connect, &new_id);
   if (!address.ok()) return cli.Fail(address.status());
   Members members(*session->auth);
   const auto work = [&](const AdminClient::OnProgress& on_progress) -> absl::Status {
@@ -133,7 +150,7 @@ int ReplaceNode(const Invocation& cli, const ReplaceNodeArguments& args) {
     if (auto done = session->client->Change(add, on_progress); !done.ok()) return done;
     const auto now = session->client->Status();
     if (!now.ok()) return now.status();
-    const auto joined = FindMember(*now, absl::StrCat(address->host(), ":", address->port()));
+    const auto joined = FindMember(*now, new_id);
     if (!joined.ok()) return joined.status();
     const wire::Node* const leaving = FindById(*now, old.id());
     if (leaving != nullptr && leaving->role() == "primary" && primary != nullptr) {
@@ -158,7 +175,8 @@ Subcommand ReplaceNodeCommand() {
       .options = {{.name = "member",
                    .value = &args->member,
                    .help = "The member that goes",
-                   .required = true},
+                   .required = true,
+                   .completes = Completes::kMember},
                   {.name = "new",
                    .value = &args->new_address,
                    .help = "HOST:PORT of the new node",
@@ -181,7 +199,7 @@ int Failover(const Invocation& cli, const FailoverArguments& args) {
   if (!session.ok()) return cli.Fail(session.status());
   const auto status = session->client->Status();
   if (!status.ok()) return cli.Fail(status.status());
-  const auto named = FindMember(*status, args.member);
+  const auto named = cli.FindMember(*status, args.member);
   if (!named.ok()) return cli.Fail(named.status());
   const wire::Node* next = *named;
   if (next->role() == "primary") next = BestReplica(*status, next->shard());
@@ -207,7 +225,8 @@ Subcommand FailoverCommand() {
       .options = {{.name = "member",
                    .value = &args->member,
                    .help = "The replica, or the primary that makes way",
-                   .required = true},
+                   .required = true,
+                   .completes = Completes::kMember},
                   {.name = "--force",
                    .value = &args->force,
                    .help = "Do not ask the primary; what it wrote last may be lost"},
@@ -247,7 +266,7 @@ int RollingRestart(const Invocation& cli, const RollingRestartArguments& args) {
     });
   };
   environment.restart = [&](const wire::Node& node) {
-    if (!args.command.empty()) return RunCommand(args.command, node);
+    if (!args.command.empty()) return RunCommand(args.command, node, cli.json);
     return members.With(node, [](AdminClient& client) {
       return client.Call<wire::RestartReply>(wire::RestartRequest()).status();
     });

@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "admin/cli/choose.h"
 #include "admin/cli/locate.h"
 
 namespace slotmesh::admin {
@@ -37,14 +38,13 @@ absl::Status Members::With(const wire::Node& node,
                            absl::FunctionRef<absl::Status(AdminClient&)> call) {
   AdminClient* const client = ClientOf(node);
   if (client != nullptr) return call(*client);
-  const HostPort address{node.host(), static_cast<uint16_t>(node.port())};
-  return absl::UnavailableError(ToText(address) + " cannot be reached");
+  return absl::UnavailableError(AddressText(node) + " cannot be reached");
 }
 
 void Members::Complete(wire::ClusterStatus* status) {
   std::vector<std::thread> askers;
   for (wire::Node& node : *status->mutable_nodes()) {
-    if (node.measured() || node.health() != "online" || node.bus_port() == 0) continue;
+    if (node.myself() || node.health() != "online" || node.bus_port() == 0) continue;
     AdminClient* const client = ClientOf(node);
     if (client == nullptr) continue;
     askers.emplace_back([this, &node, client] { Ask(&node, *client); });

@@ -23,8 +23,8 @@ class Members {
   // `auth` outlives this.
   explicit Members(bus::Authenticator& auth) : auth_(auth) {}
 
-  // Fills in the rows of all online members that answer; the others stay unmeasured. All are asked
-  // at the same time.
+  // Fills in the rows of all online members that answer. The others keep the numbers that `status`
+  // has. All are asked at the same time, so silent members cost kTimeout together.
   void Complete(wire::ClusterStatus* status);
 
   template <typename Reply>

@@ -7,7 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "admin/cli/locate.h"
+#include "admin/cli/choose.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -43,8 +43,7 @@ ModuleReport ReportOf(const std::vector<Members::MemberModules>& members) {
   std::map<std::string, std::map<int64_t, Nodes>> modules;
   Nodes answering;
   for (const Members::MemberModules& member : members) {
-    const std::string node =
-        ToText({member.node->host(), static_cast<uint16_t>(member.node->port())});
+    const std::string node = AddressText(*member.node);
     if (!member.reply.ok()) {
       report.warnings.push_back(absl::StrCat(
           "warning: ", node, " does not answer: ", std::string(member.reply.status().message())));

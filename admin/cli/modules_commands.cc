@@ -25,7 +25,8 @@ std::vector<Subcommand> ModulesCommands() {
   return {
       {.name = "modules",
        .summary = "Which node has which module; exit code 1 where they differ",
-       .action = &ListModules},
+       .action = &ListModules,
+       .read_only = true},
   };
 }
 

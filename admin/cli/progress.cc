@@ -1,6 +1,7 @@
 #include "admin/cli/progress.h"
 
 #include <algorithm>
+#include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
@@ -14,21 +15,30 @@ constexpr int kBarMin = 5;
 
 }  // namespace
 
+std::string RewriteLine(const std::string& text, int width) {
+  return absl::StrCat("\r\x1b[K", text.substr(0, static_cast<size_t>(std::max(0, width - 1))));
+}
+
 std::string ProgressLine::Bar(const wire::Progress& progress, absl::Time now) const {
   const double share =
       static_cast<double>(progress.slots_done()) / std::max(1u, progress.slots_total());
   const absl::Duration spent = now - std::max(start_, move_start_);
   const double rate =
       spent > absl::ZeroDuration() ? progress.slots_done() / absl::ToDoubleSeconds(spent) : 0;
-  std::string tail = absl::StrFormat("%3.0f%%  %d/%d slots", 100 * share, progress.slots_done(),
-                                     progress.slots_total());
+  std::vector<std::string> parts = {
+      absl::StrFormat("%d/%d slots", progress.slots_done(), progress.slots_total())};
   if (rate > 0) {
     const double left = (progress.slots_total() - progress.slots_done()) / rate;
-    absl::StrAppend(&tail, "  ", HumanCount(rate), " slots/s  ", HumanTime(absl::Seconds(left)),
-                    " left");
+    parts.push_back(HumanCount(rate) + " slots/s");
+    parts.push_back(HumanTime(absl::Seconds(left)) + " left");
   }
-  absl::StrAppend(&tail, "  ", HumanCount(static_cast<double>(progress.keys())), " keys  ",
-                  HumanBytes(progress.bytes()));
+  parts.push_back(HumanCount(static_cast<double>(progress.keys())) + " keys");
+  parts.push_back(HumanBytes(progress.bytes()));
+  std::string tail = absl::StrFormat("%3.0f%%", 100 * share);
+  for (const std::string& part : parts) {
+    if (terminal_ && static_cast<int>(tail.size() + 2 + part.size()) >= width_) return tail;
+    absl::StrAppend(&tail, "  ", part);
+  }
   const int bar = std::min(kBarMax, width_ - static_cast<int>(tail.size()) - 5);
   if (!terminal_ || bar < kBarMin) return tail;
   const int full = static_cast<int>(share * bar);
@@ -46,7 +56,7 @@ std::string ProgressLine::Update(const wire::Progress& progress, absl::Time now)
   if (move_start_ == absl::InfinitePast()) move_start_ = now;
   if (terminal_) {
     open_ = true;
-    return absl::StrCat("\r\x1b[K", Bar(progress, now));
+    return RewriteLine(Bar(progress, now), width_);
   }
   const int tenth =
       static_cast<int>(10 * progress.slots_done() / std::max(1u, progress.slots_total()));

@@ -13,6 +13,10 @@
 
 namespace slotmesh::admin {
 
+// Returns what replaces the current line of a terminal by the ASCII `text`. Cuts `text` to fewer
+// than `width` columns: a line that wraps would leave its first part behind.
+std::string RewriteLine(const std::string& text, int width);
+
 class ProgressLine {
  public:
   // `width` is the terminal's; not used where there is none.

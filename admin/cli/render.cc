@@ -5,9 +5,13 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/strip.h"
+#include "absl/time/time.h"
+#include "admin/cli/choose.h"
 #include "admin/cli/table.h"
 #include "slots/slot_set.h"
 
@@ -15,12 +19,10 @@ namespace slotmesh::admin {
 namespace {
 
 constexpr size_t kShownSlots = 48;
+constexpr char kRemembered[] =
+    "remembered from the asked node's files: it has not reached a majority since it started";
 
-std::string AddressText(const wire::Node& node) {
-  if (node.port() == 0) return node.id();
-  const bool v6 = node.host().find(':') != std::string::npos;
-  return absl::StrCat(v6 ? "[" : "", node.host(), v6 ? "]" : "", ":", node.port());
-}
+using Findings = google::protobuf::RepeatedPtrField<wire::Finding>;
 
 std::string Shortened(const std::string& text) {
   return text.size() <= kShownSlots ? text : text.substr(0, kShownSlots - 3).append("...");
@@ -31,7 +33,7 @@ std::vector<const wire::Node*> Sorted(const wire::ClusterStatus& status) {
   std::vector<const wire::Node*> nodes;
   for (const wire::Node& node : status.nodes()) nodes.push_back(&node);
   std::stable_sort(nodes.begin(), nodes.end(), [](const wire::Node* a, const wire::Node* b) {
-    return std::make_pair(a->host(), a->port()) < std::make_pair(b->host(), b->port());
+    return std::make_pair(a->host(), ClientPort(*a)) < std::make_pair(b->host(), ClientPort(*b));
   });
   return nodes;
 }
@@ -40,28 +42,99 @@ std::string HealthSummary(const wire::ClusterStatus& status) {
   std::map<std::string, int> counts;
   for (const wire::Node& node : status.nodes()) ++counts[node.health()];
   std::vector<std::string> parts;
-  for (const char* health : {"online", "suspected", "failed", "joining"}) {
+  for (const char* health : {"online", "suspected", "failed", "unreachable", "joining"}) {
     if (counts[health] > 0) parts.push_back(absl::StrCat(counts[health], " ", health));
   }
   return absl::StrJoin(parts, ", ");
 }
 
-// A line about shards whose data is in one place only; none, if the cluster never had more.
-std::string LoneCopies(const wire::ClusterStatus& status) {
-  std::map<std::string, int> copies;
-  bool any_replica = false;
+// True if the node's version, keys and memory are known, from itself or from its last report.
+bool HasNumbers(const wire::Node& node) { return node.measured() || !node.version().empty(); }
+
+std::string KeysSummary(const wire::ClusterStatus& status) {
+  uint64_t keys = 0;
+  int uncounted = 0;
   for (const wire::Node& node : status.nodes()) {
-    const bool replica = node.role() == "replica";
-    any_replica |= replica;
-    copies[node.shard()] += replica && node.health() == "online" && node.replication_offset() > 0;
+    if (node.role() != "primary") continue;
+    keys += node.keys();
+    uncounted += !HasNumbers(node) && node.slot_count() > 0 ? 1 : 0;
   }
-  std::vector<std::string> lone;
-  for (const wire::Node* const node : Sorted(status)) {
-    const bool serves = node->role() == "primary" && node->slot_count() > 0;
-    if (serves && copies[node->shard()] == 0) lone.push_back(AddressText(*node));
+  if (uncounted == 0) return absl::StrCat(keys);
+  return absl::StrCat(keys, ", without those of ", uncounted,
+                      uncounted == 1 ? " primary" : " primaries");
+}
+
+// A table of members. If there are replicas, three more columns describe them. These columns come
+// last, so that the others have the same positions in every cluster.
+class MemberTable {
+ public:
+  MemberTable(const wire::ClusterStatus& status, std::vector<std::string> titles)
+      : status_(status),
+        has_replicas_(std::any_of(status.nodes().begin(), status.nodes().end(),
+                                  [](const wire::Node& node) { return node.role() == "replica"; })),
+        table_(Extended(std::move(titles), {"PRIMARY", "LINK", ">LAG"})) {}
+
+  void Add(const wire::Node& node, std::vector<std::string> cells) {
+    std::vector<std::string> more(3);
+    if (node.role() == "replica") {
+      const bool known = !node.link().empty();
+      more = {NodeName(status_, PrimaryIdOf(status_, node)), known ? node.link() : "-",
+              known ? HumanBytes(node.lag_bytes()) : "-"};
+    }
+    table_.Add(Extended(std::move(cells), more));
   }
-  if (!any_replica || lone.empty()) return "";
-  return absl::StrCat("copies   no second copy of the data of ", absl::StrJoin(lone, ", "), "\n");
+  std::string Render() const { return table_.Render(); }
+
+ private:
+  std::vector<std::string> Extended(std::vector<std::string> cells,
+                                    const std::vector<std::string>& more) const {
+    if (has_replicas_) cells.insert(cells.end(), more.begin(), more.end());
+    return cells;
+  }
+
+  const wire::ClusterStatus& status_;
+  const bool has_replicas_;
+  Table table_;
+};
+
+std::string RememberedNote(const wire::ClusterStatus& status) {
+  return status.remembered() ? absl::StrCat("This map is ", kRemembered, ".\n") : "";
+}
+
+const char* SeverityWord(wire::Finding::Severity severity) {
+  return severity == wire::Finding::ERROR     ? "error"
+         : severity == wire::Finding::WARNING ? "warning"
+                                              : "note";
+}
+
+// The command stands alone on its line, so that the user can copy it.
+std::string FindingsText(const Findings& findings) {
+  std::string text;
+  for (const wire::Finding& finding : findings) {
+    absl::StrAppendFormat(&text, "%-9s%s%s%s\n", SeverityWord(finding.severity()), finding.state(),
+                          finding.state().empty() ? "" : ": ", finding.text());
+    const std::string prose(
+        absl::StripTrailingAsciiWhitespace(absl::StripSuffix(finding.advice(), finding.command())));
+    for (const std::string& line : {finding.consequence(), prose}) {
+      if (!line.empty()) absl::StrAppend(&text, "         ", line, "\n");
+    }
+    if (!finding.command().empty()) absl::StrAppend(&text, "           ", finding.command(), "\n");
+  }
+  return text;
+}
+
+// A line such as "findings 1 error, 2 notes (see below)". Empty if there are no findings.
+std::string FindingsSummary(const Findings& findings) {
+  std::vector<std::string> parts;
+  for (const auto severity : {wire::Finding::ERROR, wire::Finding::WARNING, wire::Finding::INFO}) {
+    const auto count = std::count_if(findings.begin(), findings.end(), [&](const auto& finding) {
+      return finding.severity() == severity;
+    });
+    if (count == 0) continue;
+    parts.push_back(absl::StrCat(count, " ", SeverityWord(severity), count == 1 ? "" : "s"));
+  }
+  if (parts.empty()) return "";
+  return absl::StrCat("findings ", absl::StrJoin(parts, ", "), " (see below)\n");
 }
 
 std::string MovesText(const wire::ClusterStatus& status) {
@@ -86,43 +159,51 @@ std::string NodeName(const wire::ClusterStatus& status, const std::string& id) {
 
 std::string StatusText(const wire::ClusterStatus& status) {
   int voters = 0;
-  uint64_t keys = 0;
-  Table table({"NODE", "ROLE", "HEALTH", ">SLOTS", ">KEYS", ">MEMORY", ">CLIENTS", ">OPS/S"});
+  MemberTable table(status,
+                    {"NODE", "ROLE", "HEALTH", ">SLOTS", ">KEYS", ">MEMORY", ">CLIENTS", ">OPS/S"});
   for (const wire::Node* const node : Sorted(status)) {
     voters += node->voter() ? 1 : 0;
-    keys += node->role() == "primary" ? node->keys() : 0;
-    const auto measured = [&](std::string text) { return node->measured() ? text : "-"; };
-    table.Add({AddressText(*node), node->role(), node->health(), absl::StrCat(node->slot_count()),
-               measured(absl::StrCat(node->keys())), measured(HumanBytes(node->memory_bytes())),
-               measured(absl::StrCat(node->clients())),
-               measured(HumanCount(node->commands_per_second()))});
+    const auto known = [&](const std::string& text) { return HasNumbers(*node) ? text : "-"; };
+    // The last report of a member that is down says nothing about its clients now.
+    const bool live = node->health() == "online";
+    const auto current = [&](const std::string& text) { return live ? known(text) : "-"; };
+    table.Add(
+        *node,
+        {AddressText(*node), node->role(), node->health(), absl::StrCat(node->slot_count()),
+         known(absl::StrCat(node->keys())), known(HumanBytes(node->memory_bytes())),
+         current(absl::StrCat(node->clients())), current(HumanCount(node->commands_per_second()))});
   }
   std::string text = absl::StrCat("cluster  ", status.state());
   if (!status.reason().empty()) absl::StrAppend(&text, " (", status.reason(), ")");
   absl::StrAppend(&text, ", ", status.assigned_slots(), " of ", slots::kSlotCount,
                   " slots assigned\n");
   absl::StrAppend(&text, "map      version ", status.sequence(), ", epoch ", status.epoch(), "\n");
+  if (status.remembered()) absl::StrAppend(&text, "         ", kRemembered, "\n");
   absl::StrAppend(&text, "ledger   leader ",
                   status.leader().empty() ? "unknown" : NodeName(status, status.leader()),
                   ", term ", status.term(), ", index ", status.index(), ", ", voters,
                   voters == 1 ? " voter\n" : " voters\n");
   absl::StrAppend(&text, "nodes    ", HealthSummary(status), "\n");
-  absl::StrAppend(&text, LoneCopies(status));
-  absl::StrAppend(&text, "keys     ", keys, "\n\n", table.Render(), MovesText(status));
+  absl::StrAppend(&text, "keys     ", KeysSummary(status), "\n",
+                  FindingsSummary(status.findings()));
+  absl::StrAppend(&text, "\n", table.Render(), MovesText(status));
+  if (!status.findings().empty()) absl::StrAppend(&text, "\n", FindingsText(status.findings()));
   return text;
 }
 
 std::string NodesText(const wire::ClusterStatus& status) {
-  Table table({"ID", "ADDRESS", "ROLE", "HEALTH", "VOTER", ">EPOCH", ">HEARD", "BUS", "HTTP",
-               "VERSION", "SLOTS"});
+  MemberTable table(status, {"ID", "ADDRESS", "ROLE", "HEALTH", "VOTER", ">EPOCH", ">HEARD", "BUS",
+                             "HTTP", "VERSION", "SLOTS"});
   for (const wire::Node* const node : Sorted(status)) {
-    table.Add({node->id(), AddressText(*node) + (node->myself() ? "*" : ""), node->role(),
-               node->health(), node->voter() ? "yes" : "no", absl::StrCat(node->epoch()),
-               node->myself() ? "-" : absl::StrFormat("%.1f s ago", node->heard_ms() / 1000),
-               absl::StrCat(node->bus_port()), absl::StrCat(node->http_port()),
-               node->measured() ? node->version() : "-", Shortened(node->slots())});
+    table.Add(*node, {node->id(), AddressText(*node) + (node->myself() ? "*" : ""), node->role(),
+                      node->health(), node->voter() ? "yes" : "no", absl::StrCat(node->epoch()),
+                      node->myself() || node->health() == "unreachable"
+                          ? "-"
+                          : absl::StrFormat("%.1f s ago", node->heard_ms() / 1000),
+                      absl::StrCat(node->bus_port()), absl::StrCat(node->http_port()),
+                      HasNumbers(*node) ? node->version() : "-", Shortened(node->slots())});
   }
-  return table.Render() + "* answered\n";
+  return table.Render() + "* answered\n" + RememberedNote(status);
 }
 
 namespace {
@@ -160,26 +241,26 @@ std::string SlotsText(const wire::ClusterStatus& status) {
                owned.owner == nullptr ? "nobody" : AddressText(*owned.owner),
                owned.owner == nullptr ? "-" : owned.owner->id()});
   }
-  return table.Render();
+  return table.Render() + RememberedNote(status);
 }
 
 std::string CheckText(const wire::CheckReply& reply) {
-  std::string text;
-  int serious = 0;
-  for (const wire::Finding& finding : reply.findings()) {
-    const char* const word = finding.severity() == wire::Finding::ERROR     ? "error  "
-                             : finding.severity() == wire::Finding::WARNING ? "warning"
-                                                                            : "note   ";
-    serious += finding.severity() == wire::Finding::INFO ? 0 : 1;
-    absl::StrAppend(&text, word, "  ", finding.text(), "\n");
-    if (!finding.advice().empty()) absl::StrAppend(&text, "         ", finding.advice(), "\n");
-  }
-  if (serious == 0) {
+  std::string text = FindingsText(reply.findings());
+  const auto is_note = [](const auto& finding) {
+    return finding.severity() == wire::Finding::INFO;
+  };
+  if (std::all_of(reply.findings().begin(), reply.findings().end(), is_note)) {
     absl::StrAppend(&text, "ok: ", reply.nodes(), reply.nodes() == 1 ? " node, " : " nodes, ",
                     reply.assigned_slots(), " of ", slots::kSlotCount,
                     " slots assigned, nothing wrong\n");
   }
   return text;
+}
+
+std::string LogLineText(const wire::LogLine& line) {
+  const std::string time = absl::FormatTime(
+      "%Y-%m-%d %H:%M:%E3S", absl::FromUnixMillis(line.unix_ms()), absl::UTCTimeZone());
+  return absl::StrCat(time, " ", line.level(), "  ", line.text(), "\n");
 }
 
 std::string PlanText(const wire::Progress& plan, const wire::ClusterStatus& status) {

@@ -7,6 +7,8 @@
 
 #include <cstdint>
 #include <string>
+#include <utility>
+#include <variant>
 #include <vector>
 
 #include "admin/admin.pb.h"
@@ -61,7 +63,16 @@ std::string PlanJson(const wire::Progress& plan);
 // The end of a change.
 std::string ResultJson(const wire::Progress& last, double seconds);
 std::string RestartedJson(const std::vector<std::string>& ids, double seconds);
-std::string ErrorJson(const std::string& text);
+// `advice` may be empty.
+std::string ErrorJson(const std::string& text, const std::string& advice);
+
+// One line for each log entry, so that a script can read the entries while they arrive.
+std::string LogLineText(const wire::LogLine& line);
+std::string LogLineJson(const wire::LogLine& line);
+
+// A small result as one object on one line.
+using JsonValue = std::variant<bool, int64_t, std::string, std::vector<std::string>>;
+std::string FieldsJson(const std::vector<std::pair<std::string, JsonValue>>& fields);
 
 // "127.0.0.1:7000", for the id of a node that `status` knows; else the id.
 std::string NodeName(const wire::ClusterStatus& status, const std::string& id);

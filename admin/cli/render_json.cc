@@ -1,6 +1,10 @@
 // The JSON half of render.h.
 #include <nlohmann/json.hpp>
 
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "absl/time/time.h"
+#include "admin/cli/choose.h"
 #include "admin/cli/render.h"
 #include "slots/slot_set.h"
 
@@ -13,7 +17,11 @@ std::string Dump(const Json& json) {
   return json.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
 }
 
-Json NodeObject(const wire::Node& node) {
+std::string DumpOnOneLine(const Json& json) {
+  return json.dump(-1, ' ', false, Json::error_handler_t::replace);
+}
+
+Json NodeObject(const wire::ClusterStatus& status, const wire::Node& node) {
   return {{"id", node.id()},
           {"shard", node.shard()},
           {"host", node.host()},
@@ -36,12 +44,18 @@ Json NodeObject(const wire::Node& node) {
           {"commands_per_second", node.commands_per_second()},
           {"heard_ms", node.heard_ms()},
           {"replication_offset", node.replication_offset()},
-          {"map_sequence", node.map_sequence()}};
+          {"map_sequence", node.map_sequence()},
+          {"address", AddressText(node)},
+          {"hostname", node.hostname()},
+          {"tls_port", node.tls_port()},
+          {"primary", PrimaryIdOf(status, node)},
+          {"link", node.link()},
+          {"lag_bytes", node.lag_bytes()}};
 }
 
 Json NodeList(const wire::ClusterStatus& status) {
   Json nodes = Json::array();
-  for (const wire::Node& node : status.nodes()) nodes.push_back(NodeObject(node));
+  for (const wire::Node& node : status.nodes()) nodes.push_back(NodeObject(status, node));
   return nodes;
 }
 
@@ -60,6 +74,23 @@ Json MoveList(const wire::ClusterStatus& status) {
                      {"error", move.error()}});
   }
   return moves;
+}
+
+Json FindingList(const google::protobuf::RepeatedPtrField<wire::Finding>& findings) {
+  Json list = Json::array();
+  for (const wire::Finding& finding : findings) {
+    const char* const severity = finding.severity() == wire::Finding::ERROR     ? "error"
+                                 : finding.severity() == wire::Finding::WARNING ? "warning"
+                                                                                : "info";
+    list.push_back({{"severity", severity},
+                    {"state", finding.state()},
+                    {"text", finding.text()},
+                    {"consequence", finding.consequence()},
+                    {"advice", finding.advice()},
+                    {"command", finding.command()},
+                    {"node", finding.node()}});
+  }
+  return list;
 }
 
 Json PlanList(const wire::Progress& plan) {
@@ -129,11 +160,13 @@ std::string StatusJson(const wire::ClusterStatus& status) {
                {"term", status.term()},
                {"index", status.index()},
                {"nodes", NodeList(status)},
-               {"migrations", MoveList(status)}});
+               {"migrations", MoveList(status)},
+               {"remembered", status.remembered()},
+               {"findings", FindingList(status.findings())}});
 }
 
 std::string NodesJson(const wire::ClusterStatus& status) {
-  return Dump({{"nodes", NodeList(status)}});
+  return Dump({{"nodes", NodeList(status)}, {"remembered", status.remembered()}});
 }
 
 std::string SlotsJson(const wire::ClusterStatus& status) {
@@ -147,27 +180,24 @@ std::string SlotsJson(const wire::ClusterStatus& status) {
                       {"host", node.host()},
                       {"port", node.port()},
                       {"slots", node.slots()},
-                      {"slot_count", node.slot_count()}});
+                      {"slot_count", node.slot_count()},
+                      {"address", AddressText(node)},
+                      {"tls_port", node.tls_port()}});
   }
-  return Dump({{"shards", shards}, {"unassigned", owned.Complement().ToString()}});
+  return Dump({{"shards", shards},
+               {"unassigned", owned.Complement().ToString()},
+               {"remembered", status.remembered()}});
 }
 
 std::string CheckJson(const wire::CheckReply& reply) {
-  Json findings = Json::array();
   bool ok = true;
   for (const wire::Finding& finding : reply.findings()) {
-    const bool error = finding.severity() == wire::Finding::ERROR;
-    ok = ok && !error;
-    const char* const severity = error                                          ? "error"
-                                 : finding.severity() == wire::Finding::WARNING ? "warning"
-                                                                                : "info";
-    findings.push_back(
-        {{"severity", severity}, {"text", finding.text()}, {"advice", finding.advice()}});
+    ok = ok && finding.severity() != wire::Finding::ERROR;
   }
   return Dump({{"ok", ok},
                {"nodes", reply.nodes()},
                {"assigned_slots", reply.assigned_slots()},
-               {"findings", findings}});
+               {"findings", FindingList(reply.findings())}});
 }
 
 std::string PlanJson(const wire::Progress& plan) {
@@ -187,6 +217,27 @@ std::string RestartedJson(const std::vector<std::string>& ids, double seconds) {
   return Dump({{"restarted", ids}, {"seconds", seconds}});
 }
 
-std::string ErrorJson(const std::string& text) { return Dump({{"ok", false}, {"error", text}}); }
+std::string ErrorJson(const std::string& text, const std::string& advice) {
+  return Dump({{"ok", false}, {"error", text}, {"advice", advice}});
+}
+
+std::string LogLineJson(const wire::LogLine& line) {
+  const std::string time = absl::FormatTime(
+      "%Y-%m-%dT%H:%M:%E3SZ", absl::FromUnixMillis(line.unix_ms()), absl::UTCTimeZone());
+  return FieldsJson({{"time", time},
+                     {"unix_ms", line.unix_ms()},
+                     {"level", line.level()},
+                     {"text", line.text()}});
+}
+
+std::string FieldsJson(const std::vector<std::pair<std::string, JsonValue>>& fields) {
+  std::vector<std::string> parts;
+  parts.reserve(fields.size());
+  for (const auto& [name, value] : fields) {
+    const Json json = std::visit([](const auto& each) { return Json(each); }, value);
+    parts.push_back(absl::StrCat(DumpOnOneLine(name), ": ", DumpOnOneLine(json)));
+  }
+  return absl::StrCat("{", absl::StrJoin(parts, ", "), "}\n");
+}
 
 }  // namespace slotmesh::admin

@@ -75,8 +75,8 @@ absl::StatusOr<RespClient> RespClient::Connect(const std::string& host, uint16_t
   }
   RespClient client(fd, std::move(tls));
   const absl::Status status = client.tls_ == nullptr ? absl::OkStatus() : client.ShakeHands();
-  if (!status.ok()) return status;
-  return client;
+  if (status.ok()) return client;
+  return absl::Status(status.code(), StrCat(host, ":", port, ": ", ToStd(status.message())));
 }
 
 RespClient::RespClient(RespClient&& other) noexcept

@@ -50,7 +50,7 @@ class RespClient {
 
   int fd_;
   std::unique_ptr<node::TlsSession> tls_;
-  node::ReplyReader reader_{{.depth = 8, .elements = 1 << 20}};
+  node::ReplyReader reader_{{.elements = 1 << 20}};
 };
 
 }  // namespace slotmesh::admin

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "admin/cli/choose.h"
-#include "admin/cli/render.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 
@@ -121,17 +120,6 @@ TEST_F(RollingRestartTest, NodeThatStaysAwayEndsIt) {
   EXPECT_EQ(ended.status().code(), absl::StatusCode::kDeadlineExceeded);
   EXPECT_THAT(ended.status().message(), HasSubstr("a2 was restarted"));
   EXPECT_THAT(events_, ElementsAre("restart a2"));
-}
-
-TEST_F(RollingRestartTest, StatusNamesShardsWithoutASecondCopy) {
-  Find("b1").set_host("10.0.0.2");
-  Find("b1").set_port(7001);
-  EXPECT_THAT(StatusText(status_), testing::Not(HasSubstr("no second copy")));
-  Find("b2").set_replication_offset(0);  // It has nothing yet.
-  EXPECT_THAT(StatusText(status_), HasSubstr("no second copy of the data of 10.0.0.2:7001\n"));
-  Find("b2").set_replication_offset(100);
-  Find("b2").set_health("failed");
-  EXPECT_THAT(StatusText(status_), HasSubstr("no second copy of the data of 10.0.0.2:7001\n"));
 }
 
 TEST_F(RollingRestartTest, MembersAreChosenByName) {

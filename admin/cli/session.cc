@@ -57,19 +57,18 @@ absl::StatusOr<OpenConnection> ClientPorts(const ConnectOptions& options) {
   };
 }
 
-absl::StatusOr<Session> Connect(const ConnectOptions& options, const CliEnvironment& environment) {
-  auto node = ParseHostPort(options.node);
-  if (!node.ok()) return node.status();
+absl::StatusOr<Session> ConnectTo(const HostPort& node, const ConnectOptions& options,
+                                  const CliEnvironment& environment) {
   auto secret = FindSecret(options, environment);
   if (!secret.ok()) return secret.status();
   std::string bus = options.bus;
   if (bus.empty()) {
-    const auto location = Ask(*node, options, secret->empty());
+    const auto location = Ask(node, options, secret->empty());
     if (!location.ok()) return location.status();
     if (secret->empty()) *secret = location->secret;
-    bus = ToText({node->host, location->bus_port});
+    bus = ToText({node.host, location->bus_port});
   }
-  const auto find_secret = [node = *node, options] {
+  const auto find_secret = [node, options] {
     const auto location = Ask(node, options, /*want_secret=*/true);
     return location.ok() ? location->secret : "";
   };
@@ -82,15 +81,34 @@ absl::StatusOr<Session> Connect(const ConnectOptions& options, const CliEnvironm
   if (!auth.ok()) return auth.status();
   auto client = MakeAdminClient(bus, auth->get(), options.timeout());
   if (!client.ok()) return client.status();
-  return Session{*std::move(node), *std::move(auth), *std::move(client)};
+  return Session{node, *std::move(auth), *std::move(client)};
 }
 
-absl::StatusOr<wire::Address> LocateForJoin(const std::string& node,
-                                            const ConnectOptions& options) {
+ConnectOptions ForNewcomer(ConnectOptions options) {
+  options.login.optional = true;
+  return options;
+}
+
+void WarnIfOpen(const std::string& node, const ConnectOptions& options,
+                const CliEnvironment& environment) {
+  const auto address = ParseHostPort(node);
+  if (options.login.password.empty() || !address.ok()) return;
+  ConnectOptions anonymous = options;
+  anonymous.login = {};
+  if (!Ask(*address, anonymous, /*want_secret=*/false).ok()) return;
+  environment.err(absl::StrCat(
+      "slotmesh: warning: ", ToText(*address),
+      " serves clients without a password. Give it the requirepass or the users of the other "
+      "members.\n"));
+}
+
+absl::StatusOr<wire::Address> LocateForJoin(const std::string& node, const ConnectOptions& options,
+                                            std::string* id) {
   const auto address = ParseHostPort(node);
   if (!address.ok()) return address.status();
-  const auto location = Ask(*address, options, /*want_secret=*/false);
+  const auto location = Ask(*address, ForNewcomer(options), /*want_secret=*/false);
   if (!location.ok()) return location.status();
+  if (id != nullptr) *id = location->id;
   wire::Address result;
   // The asked member resolves nothing: names that mean this machine become its address.
   result.set_host(address->host == "localhost" ? "127.0.0.1" : address->host);
@@ -103,7 +121,7 @@ absl::Status PrepareJoiner(const std::string& node, const ConnectOptions& option
                            const wire::ClusterStatus& cluster, bool accept_data_loss) {
   const auto address = ParseHostPort(node);
   if (!address.ok()) return address.status();
-  const auto open = ClientPorts(options);
+  const auto open = ClientPorts(ForNewcomer(options));
   if (!open.ok()) return open.status();
   std::vector<std::string> members;
   for (const wire::Node& member : cluster.nodes()) members.push_back(member.id());

@@ -14,9 +14,12 @@
 
 namespace slotmesh::admin {
 
+inline constexpr char kDefaultNode[] = "127.0.0.1:7000";
+
 struct ConnectOptions {
-  std::string node = "127.0.0.1:7000";  // A client port.
-  std::string bus;                      // Its bus, if the user names that himself.
+  std::string node = kDefaultNode;  // Names of members, separated by commas.
+  bool node_given = false;          // `node` is from --node or SLOTMESH_NODE.
+  std::string bus;                  // The member's bus address, if the user gives it.
   std::string secret;
   std::string secret_file;
   ClientLogin login;
@@ -38,11 +41,22 @@ struct Session {
 // Opens client ports with the options' TLS, login and timeout. Thread-safe.
 absl::StatusOr<OpenConnection> ClientPorts(const ConnectOptions& options);
 
+// Connects to the node whose client port is `node`, or to options.bus. Ignores options.node.
 // The secret comes from the options, else the file, else SLOTMESH_SECRET, else the node itself.
-absl::StatusOr<Session> Connect(const ConnectOptions& options, const CliEnvironment& environment);
+absl::StatusOr<Session> ConnectTo(const HostPort& node, const ConnectOptions& options,
+                                  const CliEnvironment& environment);
 
-// Where `node` has its bus, with the options' login and timeout.
-absl::StatusOr<wire::Address> LocateForJoin(const std::string& node, const ConnectOptions& options);
+// Returns the options for a node that is about to join. It may not have the cluster's login yet.
+ConnectOptions ForNewcomer(ConnectOptions options);
+
+// Where the newcomer `node` has its bus, with the options' login and timeout. Stores its id in
+// *id, unless `id` is null.
+absl::StatusOr<wire::Address> LocateForJoin(const std::string& node, const ConnectOptions& options,
+                                            std::string* id = nullptr);
+
+// Warns on standard error if the user has given a password and the newcomer `node` needs none.
+void WarnIfOpen(const std::string& node, const ConnectOptions& options,
+                const CliEnvironment& environment);
 
 // Checks that `node` is empty or already a member of `cluster`. With `accept_data_loss`, removes
 // the node's keys instead of failing.

@@ -4,6 +4,7 @@
 #ifndef SLOTMESH_ADMIN_CLI_SUBCOMMAND_H_
 #define SLOTMESH_ADMIN_CLI_SUBCOMMAND_H_
 
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -12,9 +13,13 @@
 #include <variant>
 #include <vector>
 
+#include "absl/strings/str_split.h"
 #include "admin/cli/invocation.h"
 
 namespace slotmesh::admin {
+
+// What a shell's completion offers as the value of an option.
+enum class Completes : uint8_t { kNothing, kFile, kDirectory, kMember };
 
 struct Option {
   struct Range {
@@ -23,17 +28,26 @@ struct Option {
   };
 
   std::string name;  // "--lines", "-f,--follow", or "member" for a positional argument.
-  // Where the parser stores the value. A bool makes the option a flag.
+  // Where the parser stores the value. A bool makes the option a flag. A null bool, the default,
+  // makes it a flag that is accepted and ignored.
   std::variant<bool*, int*, double*, std::string*, std::vector<std::string>*> value;
   std::string help;
   bool required = false;
-  std::optional<Range> range;    // For numbers.
-  bool non_negative = false;     // For numbers.
-  bool shows_default = false;    // The help shows the initial value.
-  bool comma_separated = false;  // For lists: "a,b" is two values.
-  bool one_value_each = false;   // For lists: each occurrence of the option takes one value.
-  std::string needs;             // An earlier option that must be given with this one.
-  std::string excludes;          // An earlier option that must not be given with this one.
+  std::optional<Range> range;        // For numbers.
+  bool non_negative = false;         // For numbers.
+  bool shows_default = false;        // The help shows the initial value.
+  bool comma_separated = false;      // For lists: "a,b" is two values.
+  bool one_value_each = false;       // For lists: each occurrence of the option takes one value.
+  std::string needs;                 // An earlier option that must be given with this one.
+  std::string excludes;              // An earlier option that must not be given with this one.
+  std::vector<std::string> choices;  // For strings: the only values that are accepted.
+  Completes completes = Completes::kNothing;
+  // For a list that is the last option and the second positional argument: its words reach the
+  // action unchanged, even if they start with a dash.
+  bool verbatim = false;
+
+  std::vector<std::string> names() const { return absl::StrSplit(name, ','); }
+  bool is_flag() const { return std::holds_alternative<bool*>(value); }
 };
 
 // Prints the subcommand's result and returns its ExitCode.
@@ -46,6 +60,7 @@ struct Subcommand {
   std::vector<Option> options;
   Action action;
   std::vector<Subcommand> subcommands;
+  bool read_only = false;  // It changes nothing. All other subcommands accept --yes.
 };
 
 // Returns an action that calls `run` with the parsed `arguments`. The action keeps `arguments`

@@ -1,9 +1,10 @@
 // slotmesh status, nodes, slots, accept-empty, check, watch, logs.
+#include <cstdint>
 #include <memory>
 #include <string>
 #include <vector>
 
-#include "absl/strings/str_cat.h"
+#include "admin/cli/advice.h"
 #include "admin/cli/commands.h"
 #include "admin/cli/members.h"
 #include "admin/cli/render.h"
@@ -15,13 +16,24 @@ constexpr char kClearScreen[] = "\x1b[H\x1b[2J\x1b[3J";
 
 using Renderer = std::string (*)(const wire::ClusterStatus&);
 
-// Prints the cluster's status, completed with the numbers that each member reports for itself.
+// Returns the status with the numbers that each member reports for itself.
+absl::StatusOr<wire::ClusterStatus> Look(const Session& session, Members& members) {
+  auto status = session.client->Status();
+  if (!status.ok()) return status;
+  if (status->findings().empty()) {  // An older node sends its findings only to Check.
+    const auto check = session.client->Call<wire::CheckReply>(wire::CheckRequest());
+    if (check.ok()) *status->mutable_findings() = check->findings();
+  }
+  members.Complete(&*status);
+  return status;
+}
+
 int ShowStatus(const Invocation& cli, Renderer as_text, Renderer as_json) {
   const auto session = cli.Connect();
   if (!session.ok()) return cli.Fail(session.status());
-  auto status = session->client->Status();
+  Members members(*session->auth);
+  const auto status = Look(*session, members);
   if (!status.ok()) return cli.Fail(status.status());
-  Members(*session->auth).Complete(&*status);
   cli.environment.out(cli.json ? as_json(*status) : as_text(*status));
   return kExitOk;
 }
@@ -30,16 +42,38 @@ int Status(const Invocation& cli) { return ShowStatus(cli, &StatusText, &StatusJ
 int Nodes(const Invocation& cli) { return ShowStatus(cli, &NodesText, &NodesJson); }
 int Slots(const Invocation& cli) { return ShowStatus(cli, &SlotsText, &SlotsJson); }
 
-int AcceptEmpty(const Invocation& cli) {
-  const auto session = cli.Connect();
+// The positional argument of a command that acts on one node itself.
+Option OwnMemberOption(std::string* member) {
+  return {.name = "member",
+          .value = member,
+          .help = "The node (default: --node, which must then name only one)",
+          .completes = Completes::kMember};
+}
+
+struct AcceptEmptyArguments {
+  std::string member;
+};
+
+int AcceptEmpty(const Invocation& cli, const AcceptEmptyArguments& args) {
+  const auto session = ConnectToNamed(args.member, cli.connect, cli.environment);
   if (!session.ok()) return cli.Fail(session.status());
   const absl::Status accepted =
       session->client->Call<wire::AcceptEmptyReply>(wire::AcceptEmptyRequest()).status();
   if (!accepted.ok()) return cli.Fail(accepted);
   cli.environment.out(cli.json
-                          ? "{\"accepted\": true}\n"
+                          ? FieldsJson({{"accepted", true}})
                           : "The node serves its slots from now on, without what was in them.\n");
   return kExitOk;
+}
+
+Subcommand AcceptEmptyCommand() {
+  const auto args = std::make_shared<AcceptEmptyArguments>();
+  return {
+      .name = "accept-empty",
+      .summary = "Let a node serve its slots although it came up without their data",
+      .options = {OwnMemberOption(&args->member)},
+      .action = WithArguments(&AcceptEmpty, args),
+  };
 }
 
 int Check(const Invocation& cli) {
@@ -59,28 +93,31 @@ struct WatchArguments {
   int count = 0;  // 0: until interrupted.
 };
 
+// Shows the status until the count is reached or the member fails. Counts the looks in *seen.
+// Each look is a call with a timeout, so a member that hangs cannot leave an old status on display.
+absl::Status WatchMember(const Invocation& cli, const Session& session, const WatchArguments& args,
+                         int64_t* seen) {
+  Members members(*session.auth);
+  for (;;) {
+    const auto status = Look(session, members);
+    if (!status.ok()) return status.status();
+    const char* const before = cli.environment.out_terminal ? kClearScreen : *seen > 0 ? "\n" : "";
+    cli.environment.out(cli.json ? StatusJson(*status) : before + StatusText(*status));
+    if (++*seen == args.count) return absl::OkStatus();
+    cli.environment.sleep(absl::Seconds(args.interval_seconds));
+  }
+}
+
+// Continues with the next member of --node when the watched one stops answering.
 int Watch(const Invocation& cli, const WatchArguments& args) {
-  const auto session = cli.Connect();
-  if (!session.ok()) return cli.Fail(session.status());
-  wire::WatchRequest request;
-  request.set_interval_ms(static_cast<uint32_t>(args.interval_seconds * 1000));
-  int seen = 0;
-  Members members(*session->auth);
-  const auto status =
-      session->client->Stream<wire::ClusterStatus>(request, [&](const wire::ClusterStatus& heard) {
-        wire::ClusterStatus now = heard;
-        members.Complete(&now);
-        if (cli.json) {
-          cli.environment.out(StatusJson(now));
-        } else {
-          cli.environment.out(absl::StrCat(cli.environment.out_terminal ? kClearScreen
-                                           : seen > 0                   ? "\n"
-                                                                        : "",
-                                           StatusText(now)));
-        }
-        return ++seen != args.count;
-      });
-  return status.ok() ? kExitOk : cli.Fail(status);
+  for (int64_t seen = 0;;) {
+    const auto session = cli.Connect();
+    if (!session.ok()) return cli.Fail(session.status());
+    const int64_t seen_before = seen;
+    const absl::Status status = WatchMember(cli, *session, args, &seen);
+    if (status.ok()) return kExitOk;
+    if (seen == seen_before || !IsUnreachable(status)) return cli.Fail(status);
+  }
 }
 
 Subcommand WatchCommand() {
@@ -98,26 +135,25 @@ Subcommand WatchCommand() {
                    .help = "Stop after so many looks (0: never)",
                    .non_negative = true}},
       .action = WithArguments(&Watch, args),
+      .read_only = true,
   };
 }
 
 struct LogsArguments {
+  std::string member;
   int lines = 100;
   bool follow = false;
 };
 
 int Logs(const Invocation& cli, const LogsArguments& args) {
-  const auto session = cli.Connect();
+  const auto session = ConnectToNamed(args.member, cli.connect, cli.environment);
   if (!session.ok()) return cli.Fail(session.status());
   wire::LogsRequest request;
   request.set_lines(static_cast<uint32_t>(args.lines));
   request.set_follow(args.follow);
   const auto status =
       session->client->Stream<wire::LogLine>(request, [&](const wire::LogLine& line) {
-        cli.environment.out(absl::StrCat(
-            absl::FormatTime("%Y-%m-%d %H:%M:%E3S", absl::FromUnixMillis(line.unix_ms()),
-                             absl::UTCTimeZone()),
-            " ", line.level(), "  ", line.text(), "\n"));
+        cli.environment.out(cli.json ? LogLineJson(line) : LogLineText(line));
         return true;
       });
   return status.ok() ? kExitOk : cli.Fail(status);
@@ -128,13 +164,15 @@ Subcommand LogsCommand() {
   return {
       .name = "logs",
       .summary = "A member's latest log lines",
-      .options = {{.name = "--lines",
+      .options = {OwnMemberOption(&args->member),
+                  {.name = "--lines",
                    .value = &args->lines,
                    .help = "How many",
                    .range = Option::Range{1, 10'000},
                    .shows_default = true},
                   {.name = "-f,--follow", .value = &args->follow, .help = "And those to come"}},
       .action = WithArguments(&Logs, args),
+      .read_only = true,
   };
 }
 
@@ -142,13 +180,17 @@ Subcommand LogsCommand() {
 
 std::vector<Subcommand> ViewCommands() {
   return {
-      {.name = "status", .summary = "The cluster at a glance", .action = &Status},
-      {.name = "nodes", .summary = "All members", .action = &Nodes},
-      {.name = "slots", .summary = "Who owns which slots", .action = &Slots},
-      {.name = "accept-empty",
-       .summary = "Lets --node serve its slots although it came up without their data",
-       .action = &AcceptEmpty},
-      {.name = "check", .summary = "What is wrong, and what to do about it", .action = &Check},
+      {.name = "status",
+       .summary = "The cluster at a glance",
+       .action = &Status,
+       .read_only = true},
+      {.name = "nodes", .summary = "All members", .action = &Nodes, .read_only = true},
+      {.name = "slots", .summary = "Who owns which slots", .action = &Slots, .read_only = true},
+      AcceptEmptyCommand(),
+      {.name = "check",
+       .summary = "What is wrong, and what to do about it",
+       .action = &Check,
+       .read_only = true},
       WatchCommand(),
       LogsCommand(),
   };

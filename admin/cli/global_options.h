@@ -1,0 +1,23 @@
+// The options that every `slotmesh` subcommand takes.
+#ifndef SLOTMESH_ADMIN_CLI_GLOBAL_OPTIONS_H_
+#define SLOTMESH_ADMIN_CLI_GLOBAL_OPTIONS_H_
+
+#include <string>
+#include <vector>
+
+#include "admin/cli/session.h"
+#include "admin/cli/subcommand.h"
+
+namespace slotmesh::admin {
+
+struct GlobalArguments {
+  ConnectOptions connect;
+  std::string output = "table";
+};
+
+// The options point into `args`.
+std::vector<Option> GlobalOptions(GlobalArguments* args);
+
+}  // namespace slotmesh::admin
+
+#endif  // SLOTMESH_ADMIN_CLI_GLOBAL_OPTIONS_H_

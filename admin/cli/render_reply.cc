@@ -1,0 +1,93 @@
+#include "admin/cli/render_reply.h"
+
+#include <nlohmann/json.hpp>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/escaping.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+
+namespace slotmesh::admin {
+namespace {
+
+using Json = nlohmann::ordered_json;
+using node::ReplyKind;
+using node::ReplyValue;
+
+bool IsList(const ReplyValue& reply) {
+  return reply.kind == ReplyKind::kArray || reply.kind == ReplyKind::kMap ||
+         reply.kind == ReplyKind::kSet || reply.kind == ReplyKind::kPush;
+}
+
+std::string ScalarText(const ReplyValue& reply) {
+  if (reply.is_null()) return "(nil)";
+  if (reply.is_error()) return "(error) " + reply.text;
+  if (reply.kind == ReplyKind::kInteger) return absl::StrCat(reply.integer);
+  if (reply.kind == ReplyKind::kBool) return reply.integer != 0 ? "(true)" : "(false)";
+  return IsList(reply) ? "(empty array)" : reply.text;
+}
+
+// The reply reader bounds the depth of the recursion.
+void AppendReply(const ReplyValue& reply, size_t indent, std::string* text) {
+  if (reply.elements.empty()) {
+    const std::string scalar = ScalarText(reply);
+    absl::StrAppend(text, scalar, scalar.ends_with('\n') ? "" : "\n");
+    return;
+  }
+  const int digits = static_cast<int>(absl::StrCat(reply.elements.size()).size());
+  for (size_t i = 0; i < reply.elements.size(); ++i) {
+    const std::string label = absl::StrFormat("%*d) ", digits, i + 1);
+    absl::StrAppend(text, std::string(i == 0 ? 0 : indent, ' '), label);
+    AppendReply(reply.elements[i], indent + label.size(), text);
+  }
+}
+
+std::string EscapeControls(const std::string& text) {
+  std::string escaped;
+  for (size_t i = 0; i < text.size(); ++i) {
+    const char c = text[i];
+    const bool layout = c == '\n' || c == '\t' || (c == '\r' && text[i + 1] == '\n');
+    if (absl::ascii_iscntrl(c) && !layout) {
+      absl::StrAppendFormat(&escaped, "\\x%02x", c);
+    } else {
+      escaped += c;
+    }
+  }
+  return escaped;
+}
+
+// The two error handlers give the same text only if there is no invalid byte to handle.
+bool IsUtf8(const Json& text) {
+  return text.dump(-1, ' ', false, Json::error_handler_t::replace) ==
+         text.dump(-1, ' ', false, Json::error_handler_t::ignore);
+}
+
+Json ToJson(const ReplyValue& reply) {
+  if (reply.is_null()) return nullptr;
+  if (reply.is_error()) return {{"error", reply.text}};
+  if (reply.kind == ReplyKind::kInteger) return reply.integer;
+  if (reply.kind == ReplyKind::kBool) return reply.integer != 0;
+  if (IsList(reply)) {
+    Json list = Json::array();
+    for (const ReplyValue& element : reply.elements) list.push_back(ToJson(element));
+    return list;
+  }
+  Json text = reply.text;
+  if (IsUtf8(text)) return text;
+  return {{"base64", absl::Base64Escape(reply.text)}};
+}
+
+}  // namespace
+
+std::string ReplyText(const ReplyValue& reply, bool terminal) {
+  std::string text;
+  AppendReply(reply, 0, &text);
+  return terminal ? EscapeControls(text) : text;
+}
+
+std::string ReplyJson(const std::string& address, const ReplyValue& reply) {
+  const Json json = {{"ok", true}, {"node", address}, {"reply", ToJson(reply)}};
+  return json.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
+}
+
+}  // namespace slotmesh::admin

@@ -1,0 +1,21 @@
+// A node's reply to a client command, as text for people and as JSON for scripts. Pure functions.
+#ifndef SLOTMESH_ADMIN_CLI_RENDER_REPLY_H_
+#define SLOTMESH_ADMIN_CLI_RENDER_REPLY_H_
+
+#include <string>
+
+#include "node/resp/reply_reader.h"
+
+namespace slotmesh::admin {
+
+// Prints a string without quotes, and the elements of an array as numbered lines. For a `terminal`,
+// control characters are written as \xNN.
+std::string ReplyText(const node::ReplyValue& reply, bool terminal);
+
+// {"ok": true, "node": ..., "reply": ...}. A string that is not UTF-8 becomes {"base64": ...}. An
+// error inside an array becomes {"error": ...}. A RESP3 map is a list of keys and values.
+std::string ReplyJson(const std::string& address, const node::ReplyValue& reply);
+
+}  // namespace slotmesh::admin
+
+#endif  // SLOTMESH_ADMIN_CLI_RENDER_REPLY_H_
