@@ -1,5 +1,6 @@
 #include "gossip/bus/auth.h"
 
+#include <fstream>
 #include <string>
 
 #include "absl/strings/str_cat.h"
