@@ -107,16 +107,59 @@ cc_test(
 )
 
 cc_library(
+    name = "finding",
+    srcs = ["finding.cc"],
+    hdrs = ["finding.h"],
+    visibility = ["//visibility:public"],
+    deps = [
+        "//slots:ids",
+        "//slots:strings",
+        "@absl",
+    ],
+)
+
+cc_library(
     name = "check",
-    srcs = ["check.cc"],
+    srcs = [
+        "check.cc",
+        "check_ledger.cc",
+        "check_members.cc",
+        "check_parts.h",
+        "check_shards.cc",
+        "check_slots.cc",
+        "check_words.cc",
+    ],
     hdrs = ["check.h"],
     visibility = ["//visibility:public"],
     deps = [
-        ":cluster_control",
+        ":cluster_view",
+        ":finding",
         "//slots:slot_map",
-        "//slots/ledger:voter_policy",
         "//slots:strings",
+        "//slots/ledger:voter_policy",
         "@absl",
+    ],
+)
+
+cc_library(
+    name = "test_view",
+    testonly = True,
+    hdrs = ["test_view.h"],
+    deps = [
+        ":cluster_view",
+        ":testing",
+    ],
+)
+
+cc_test(
+    name = "check_test",
+    size = "small",
+    srcs = ["check_test.cc"],
+    deps = [
+        ":check",
+        ":test_view",
+        "//slots:strings",
+        "@gtest",
     ],
 )
 
@@ -240,6 +283,7 @@ cc_library(
     hdrs = ["metrics.h"],
     visibility = ["//visibility:public"],
     deps = [
+        ":finding",
         ":label_text",
         ":required",
         "//gossip/bus:transport",
@@ -278,8 +322,10 @@ cc_test(
     size = "small",
     srcs = ["page_test.cc"],
     deps = [
+        ":check",
         ":fake_control",
         ":page",
+        ":test_view",
         "@gtest",
     ],
 )

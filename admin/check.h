@@ -1,22 +1,19 @@
-// What is wrong with a cluster, in words, and what to do about it. A pure function of a view.
+// The diagnosis of a cluster: a pure function of what one member knows.
+//
+// `slotmesh check`, `slotmesh status`, the status page, /healthz, the metrics and CLUSTER INFO all
+// show its result. For n members it costs O(n log n), plus O(n) for each member that is down.
 #ifndef SLOTMESH_ADMIN_CHECK_H_
 #define SLOTMESH_ADMIN_CHECK_H_
 
 #include <string>
 #include <vector>
 
-#include "admin/cluster_control.h"
+#include "admin/cluster_view.h"
+#include "admin/finding.h"
 
 namespace slotmesh::admin {
 
-struct Finding {
-  enum class Severity { kInfo, kWarning, kError };
-  Severity severity = Severity::kInfo;
-  std::string text;
-  std::string advice;  // May be empty.
-};
-
-// Most serious first. Empty: nothing is wrong.
+// Most serious first. Empty if nothing is wrong. If `view.ok` is false, the first is an error.
 std::vector<Finding> Check(const ClusterView& view);
 
 // How people and scripts name a node: "127.0.0.1:7000", or its id if it has no port.

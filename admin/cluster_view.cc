@@ -28,6 +28,16 @@ const NodeState& ClusterView::StateOf(const slots::NodeId& id) const {
   return found != nodes.end() && found->id == id ? *found : kUnknown;
 }
 
+bool ClusterView::IsSynced(const slots::ShardInfo& shard) const {
+  return std::binary_search(synced_shards.begin(), synced_shards.end(), shard.id);
+}
+
+bool ClusterView::LacksSyncedWrites(const slots::ShardInfo& shard,
+                                    const slots::NodeId& replica) const {
+  return IsSynced(shard) &&
+         !std::binary_search(shard.in_sync.begin(), shard.in_sync.end(), replica);
+}
+
 std::string_view ClusterView::LinkOf(const slots::NodeId& replica) const {
   const NodeState& state = StateOf(replica);
   if (state.health != NodeHealth::kOnline || !state.report.has_value()) return "";

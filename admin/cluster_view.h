@@ -81,10 +81,14 @@ struct ClusterView {
   std::vector<NodeState> nodes;  // Sorted by id; members that are joining may stand here only.
   std::vector<MoveState> moves;  // Running, and those that ended lately.
   slots::SlotSet open_slots;     // Moving key by key (CLUSTER SETSLOT).
+  std::vector<slots::ShardId> synced_shards;  // Those with write-safety synced. Sorted.
   LedgerState ledger;
 
   // The member's entry in `nodes`. Without an entry it counts as online, and has no report.
   const NodeState& StateOf(const slots::NodeId& id) const;
+  bool IsSynced(const slots::ShardInfo& shard) const;
+  // True if the shard is synced and the replica is outside its in-sync set (SAFETY 13).
+  bool LacksSyncedWrites(const slots::ShardInfo& shard, const slots::NodeId& replica) const;
   // The state of a replica's link to its primary: "up", "syncing" or "down". Empty if unknown.
   std::string_view LinkOf(const slots::NodeId& replica) const;
   // Bytes of its primary's stream that a replica lacks. Both offsets travel by gossip, so under

@@ -215,7 +215,19 @@ void AddWriteRefusals(const WriteRefusalMetrics& refused, Page* page) {
   page->Gauge("slotmesh_writes_refused", "", refused.min_in_sync, {{"reason", "min-in-sync"}});
 }
 
+void AddFindings(const std::vector<Finding>& findings, Page* page) {
+  std::map<std::pair<std::string, std::string>, int> counts;
+  for (const Finding& finding : findings) {
+    ++counts[{std::string(NameOf(finding.state)), std::string(NameOf(finding.severity))}];
+  }
+  for (const auto& [kind, count] : counts) {
+    page->Gauge("slotmesh_cluster_findings", "Findings that slotmesh check reports on this node.",
+                count, {{"state", kind.first}, {"severity", kind.second}});
+  }
+}
+
 void AddCluster(const ClusterMetrics& c, Page* page) {
+  AddFindings(*c.findings, page);
   page->Gauge("slotmesh_cluster_ok", "1 if this node sees the cluster as able to serve every slot.",
               c.ok);
   constexpr char kNodesHelp[] = "Members by health, as this node sees them.";

@@ -15,6 +15,7 @@
 #include <string>
 #include <vector>
 
+#include "admin/finding.h"
 #include "admin/required.h"
 #include "gossip/bus/transport.h"
 
@@ -114,6 +115,7 @@ struct ShardMetrics {
 
 struct ClusterMetrics {
   Required<bool> ok;
+  Required<std::vector<Finding>> findings;
   Required<uint64_t> nodes_online;
   Required<uint64_t> nodes_suspected;
   Required<uint64_t> nodes_failed;

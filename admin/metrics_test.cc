@@ -77,6 +77,8 @@ ClusterMetrics FullCluster() {
   bus.refused["unauthenticated"] = 9;
   return {
       .ok = true,
+      .findings = std::vector<Finding>(
+          2, {.severity = Finding::Severity::kError, .state = ClusterCondition::kNodeDown}),
       .nodes_online = 0,
       .nodes_suspected = 0,
       .nodes_failed = 0,
@@ -196,6 +198,8 @@ TEST(Metrics, NumbersStandUnderTheirNamesAndLabels) {
   EXPECT_THAT(text, HasSubstr("slotmesh_keys{database=\"3\"} 1\n"));
   EXPECT_THAT(text, HasSubstr("slotmesh_cluster_slots_owned 5461\n"));
   EXPECT_THAT(text, HasSubstr("slotmesh_shard_members 3\n"));
+  EXPECT_THAT(text,
+              HasSubstr(R"(slotmesh_cluster_findings{state="node-down",severity="error"} 2)"));
   EXPECT_THAT(text, HasSubstr("slotmesh_shard_in_sync_copies 2\n"));
   EXPECT_THAT(text,
               HasSubstr("slotmesh_bus_bytes_total{kind=\"gossip\",direction=\"sent\"} 4096\n"));

@@ -1,6 +1,5 @@
 #include "admin/operations.h"
 
-#include "admin/check.h"
 #include "admin/fake_control.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
@@ -243,31 +242,6 @@ TEST_F(OperationsTest, MembersAreFoundByAllTheirNames) {
   EXPECT_EQ(FindMember(*map, "1111").status().code(), absl::StatusCode::kInvalidArgument);
   EXPECT_EQ(FindMember(*map, "111").status().code(), absl::StatusCode::kNotFound);
   EXPECT_EQ(FindMember(*map, "").status().code(), absl::StatusCode::kNotFound);
-}
-
-TEST_F(OperationsTest, HealthyClusterHasNoFindings) {
-  FakeControl control(TestMapData({"0-5460", "5461-10921", "10922-16383"}));
-  EXPECT_TRUE(Check(*control.View()).empty());
-}
-
-TEST_F(OperationsTest, CheckNamesWhatIsWrongMostSeriousFirst) {
-  slots::SlotMapData data = TestMapData({"0-12000", "12001-16000", "16001-16382"});
-  data.shards[2].primary = {};
-  data.shards[2].in_sync = {};
-  data.shards[2].replicas = {TestNode(3)};
-  FakeControl control(data);
-  control.health_[TestNode(2)] = NodeHealth::kFailed;
-  control.health_[TestNode(3)] = NodeHealth::kSuspected;
-  const auto findings = Check(*control.View());
-  std::string all;
-  for (const Finding& finding : findings) all += finding.text + "\n";
-  EXPECT_EQ(findings.front().severity, Finding::Severity::kError);
-  EXPECT_THAT(all, HasSubstr("1 slots are owned by nobody: 16383"));
-  EXPECT_THAT(all, HasSubstr("127.0.0.1:7001 has failed"));
-  EXPECT_THAT(all, HasSubstr("127.0.0.1:7002 does not answer"));
-  EXPECT_THAT(all, HasSubstr("has no primary"));
-  EXPECT_THAT(all, HasSubstr("only 1 of 3 voters are alive, 2 are needed"));
-  EXPECT_EQ(findings.back().severity, Finding::Severity::kInfo);
 }
 
 }  // namespace

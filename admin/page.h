@@ -1,11 +1,14 @@
-// The status page that a node serves at "/": the cluster at a glance, without scripts, reloading
-// itself.
+// The diagnosis as a node shows it: the status page at "/", /healthz, and fields of CLUSTER INFO.
+// The status page has no scripts and reloads itself. All functions are pure.
 #ifndef SLOTMESH_ADMIN_PAGE_H_
 #define SLOTMESH_ADMIN_PAGE_H_
 
 #include <string>
+#include <string_view>
+#include <vector>
 
-#include "admin/cluster_control.h"
+#include "admin/cluster_view.h"
+#include "admin/finding.h"
 
 namespace slotmesh::admin {
 
@@ -13,6 +16,15 @@ namespace slotmesh::admin {
 std::string RenderPage(const ClusterView& view);
 
 inline constexpr char kPageContentType[] = "text/html; charset=utf-8";
+
+// The body of /healthz. Its first line is `down_reason`, or "ok" or "degraded" if that is empty. A
+// second line names the states, if there are any. The page needs no password, so it shows no
+// address.
+std::string RenderHealth(std::string_view down_reason, const std::vector<Finding>& findings);
+
+// The lines of CLUSTER INFO. They hold only the names of the states, because redis-py fails on a
+// value with a colon, such as an address.
+std::string RenderInfoFields(const std::vector<Finding>& findings);
 
 }  // namespace slotmesh::admin
 

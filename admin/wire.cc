@@ -74,6 +74,17 @@ void AddNode(const ClusterView& view, const NodeInfo& node, wire::ClusterStatus*
   AddState(view.StateOf(node.id), out);
 }
 
+void AddFinding(const Finding& finding, wire::Finding* out) {
+  static_assert(static_cast<int>(Finding::Severity::kError) == wire::Finding::ERROR);
+  out->set_severity(static_cast<wire::Finding::Severity>(finding.severity));
+  out->set_state(std::string(NameOf(finding.state)));
+  out->set_text(finding.cause);
+  out->set_consequence(finding.consequence);
+  out->set_advice(AdviceWithCommand(finding));
+  out->set_command(finding.command);
+  if (!finding.node.is_zero()) out->set_node(finding.node.ToHex());
+}
+
 std::string PrimaryOf(const slots::SlotMap& map, const slots::ShardId& id) {
   const ShardInfo* const shard = map.FindShard(id);
   return shard == nullptr ? "" : shard->primary.ToHex();
@@ -115,6 +126,7 @@ wire::ClusterStatus ToWire(const ClusterView& view) {
     out->set_seconds(absl::ToDoubleSeconds(move.age));
     out->set_error(move.error);
   }
+  for (const Finding& finding : Check(view)) AddFinding(finding, status.add_findings());
   return status;
 }
 
@@ -122,15 +134,9 @@ wire::CheckReply ToWire(const ClusterView& view, const std::vector<Finding>& fin
   wire::CheckReply reply;
   reply.set_nodes(static_cast<uint32_t>(view.map->data().nodes.size()));
   reply.set_assigned_slots(view.map->assigned_slots());
-  for (const Finding& finding : findings) {
-    wire::Finding* const out = reply.add_findings();
-    out->set_severity(static_cast<wire::Finding::Severity>(finding.severity));
-    out->set_text(finding.text);
-    out->set_advice(finding.advice);
-  }
+  for (const Finding& finding : findings) AddFinding(finding, reply.add_findings());
   return reply;
 }
-static_assert(static_cast<int>(Finding::Severity::kError) == wire::Finding::ERROR);
 
 wire::Progress ToWire(const ProgressReport& report, const slots::SlotMap& map) {
   wire::Progress out;

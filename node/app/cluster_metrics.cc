@@ -35,12 +35,14 @@ std::optional<admin::ShardMetrics> GatherShard(const Engine& engine, const Clust
 }  // namespace
 
 admin::ClusterMetrics GatherClusterMetrics(const Engine& engine, const ClusterState& state,
-                                           const MigrationBook& book, bus::TransportStats bus) {
+                                           const MigrationBook& book, bus::TransportStats bus,
+                                           std::vector<admin::Finding> findings) {
   const ClusterPicture& picture = state.picture();
   const slots::SlotMapData& map = picture.map->data();
   const MigrationTotals& moved = book.totals();
   return {
       .ok = state.ok(),
+      .findings = std::move(findings),
       .nodes_online = CountPeers(picture, gossip::State::kAlive) + 1,  // Includes this node.
       .nodes_suspected = CountPeers(picture, gossip::State::kSuspect),
       .nodes_failed = CountPeers(picture, gossip::State::kDead),

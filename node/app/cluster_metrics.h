@@ -11,7 +11,8 @@
 namespace slotmesh::node {
 
 admin::ClusterMetrics GatherClusterMetrics(const Engine& engine, const ClusterState& state,
-                                           const MigrationBook& book, bus::TransportStats bus);
+                                           const MigrationBook& book, bus::TransportStats bus,
+                                           std::vector<admin::Finding> findings);
 
 }  // namespace slotmesh::node
 

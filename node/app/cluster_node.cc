@@ -4,6 +4,8 @@
 #include <thread>
 #include <utility>
 
+#include "admin/check.h"
+#include "admin/page.h"
 #include "boost/asio/post.hpp"
 #include "node/app/bus_access.h"
 #include "node/app/cluster_metrics.h"
@@ -159,6 +161,7 @@ void ClusterNode::StartShard() {
       .is_kept = [this](uint64_t offset) { return IsKept(offset); }});
   synced_writes_->set_on_progress([this] { migrations_->Look(); });
   family_.handover = &migrations_->handover();
+  family_.health_fields = [this] { return admin::RenderInfoFields(Findings()); };
   family_.bus_stats = [this] { return driver_->bus_stats(); };
   role_ = std::make_unique<MemberRole>(MemberRole::Dependencies{.engine = env_.engine,
                                                                 .state = *state_,
@@ -308,8 +311,10 @@ void ClusterNode::Tick() {
   if (scripts_ != nullptr) scripts_->Tick();
 }
 
+std::vector<admin::Finding> ClusterNode::Findings() const { return admin::Check(Look()); }
+
 admin::ClusterMetrics ClusterNode::Metrics() const {
-  return GatherClusterMetrics(env_.engine, *state_, book_, driver_->bus_stats());
+  return GatherClusterMetrics(env_.engine, *state_, book_, driver_->bus_stats(), Findings());
 }
 
 }  // namespace slotmesh::node

@@ -79,6 +79,7 @@ class ClusterNode : private RelayNetwork {
   modules::ClusterView& module_view() { return *module_view_; }
   const slots::NodeId& id() const { return state_->self_id(); }
   admin::ClusterView Look() const { return observer_->Look(); }
+  std::vector<admin::Finding> Findings() const;
   admin::ClusterMetrics Metrics() const;
   // Slots that other shards own and of which this node still has keys.
   slots::SlotSet LeftoverSlots() const { return own_proposals_->LeftoverSlots(); }

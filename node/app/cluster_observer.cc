@@ -113,6 +113,9 @@ admin::ClusterView ClusterObserver::Look() const {
     out.boot = picture.decided->BootOf(node.id);
     out.map_sequence = view.map->version().sequence;
   }
+  for (const ledger::InSyncSet& set : picture.decided->in_sync) {
+    if (set.synced) view.synced_shards.push_back(set.shard);
+  }
   AddMoves(&view);
   return view;
 }

@@ -179,8 +179,10 @@ absl::Status Node::Parts::StartHttp() {
   routes["/healthz"] = [this] {
     if (engine.loading.active) return admin::HttpResponse{.status = 503, .body = "loading\n"};
     const std::string_view down = engine.role->DownReason();
-    if (down.empty()) return admin::HttpResponse{.body = "ok\n"};
-    return admin::HttpResponse{.status = 503, .body = StrCat(down, "\n")};
+    const auto findings = cluster != nullptr ? cluster->Findings() : std::vector<admin::Finding>();
+    // A node that serves answers 200 despite findings, or a probe would take it out of service.
+    return admin::HttpResponse{.status = down.empty() ? 200 : 503,
+                               .body = admin::RenderHealth(down, findings)};
   };
   if (cluster != nullptr) {
     routes["/"] = [this] {

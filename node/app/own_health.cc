@@ -69,14 +69,8 @@ void AddReplication(const HealthSources& sources, HealthReport* report) {
 
 uint32_t FirstExpiry(const Certificates* certificates) {
   if (certificates == nullptr) return 0;
-  uint32_t first = 0;
-  for (const std::optional<Certificate>* certificate :
-       {&certificates->server, &certificates->client, &certificates->authority}) {
-    if (!certificate->has_value()) continue;
-    const uint32_t expiry = std::max<uint32_t>(ClampSeconds((*certificate)->expires_s), 1);
-    if (first == 0 || expiry < first) first = expiry;
-  }
-  return first;
+  const std::optional<int64_t> first = certificates->FirstExpiry();
+  return first.has_value() ? std::max<uint32_t>(ClampSeconds(*first), 1) : 0;
 }
 
 void AddMoves(const HealthSources& sources, HealthReport* report) {

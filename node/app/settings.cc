@@ -101,10 +101,11 @@ absl::Status Settings::ApplyTls(const Config& config) {
 void Settings::ReloadTls() {
   const Config& config = store_.config();
   const int64_t now_s = engine_.clock.MonotonicNanos() / 1'000'000'000;
-  if (config.tls_auto_reload_interval == 0 ||
-      now_s - tls_files_looked_at_s_ < config.tls_auto_reload_interval) {
-    return;
-  }
+  // An expired certificate locks out the operator, who then cannot ask the node to reload.
+  const bool expired =
+      tls_.certificates().FirstExpiry().value_or(INT64_MAX) <= engine_.now_ms / 1000;
+  const int64_t interval_s = expired ? 1 : config.tls_auto_reload_interval;
+  if (interval_s == 0 || now_s - tls_files_looked_at_s_ < interval_s) return;
   tls_files_looked_at_s_ = now_s;
   std::string files = DescribeTlsFiles(config);
   if (files == tls_files_) return;

@@ -147,6 +147,7 @@ void Info(CommandContext& ctx, Args) {
                  ModuleFields("sent", ctx.engine().stats.module_sent),
                  ModuleFields("received", ctx.engine().stats.module_received),
                  MigrationFields(ctx.family<ClusterFamily>().migrations), "cluster_enabled:1\r\n");
+  if (const auto& fields = ctx.family<ClusterFamily>().health_fields) text += fields();
   ctx.reply().Verbatim("txt", text);
 }
 

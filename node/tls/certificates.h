@@ -18,6 +18,15 @@ struct Certificates {
   std::optional<Certificate> server;     // tls-cert-file
   std::optional<Certificate> client;     // tls-client-cert-file
   std::optional<Certificate> authority;  // The one in tls-ca-cert-file that expires first.
+
+  // Unix time at which the first of them expires. Absent if there is none.
+  std::optional<int64_t> FirstExpiry() const {
+    std::optional<int64_t> first;
+    for (const std::optional<Certificate>* one : {&server, &client, &authority}) {
+      if (one->has_value() && (!first || (*one)->expires_s < *first)) first = (*one)->expires_s;
+    }
+    return first;
+  }
 };
 
 }  // namespace slotmesh::node

@@ -1,0 +1,158 @@
+// Findings from the reports of live members: disks, memory, certificates, clocks and versions.
+#include <algorithm>
+#include <map>
+
+#include "admin/check_parts.h"
+#include "slots/strings.h"
+
+namespace slotmesh::admin::check {
+namespace {
+
+using slots::NodeId;
+
+constexpr absl::Duration kCertificateNotice = absl::Hours(14 * 24);
+// Offsets are measured to about a second, plus the delay of a report on a busy node.
+constexpr absl::Duration kClockOffsetMax = absl::Seconds(10);
+constexpr uint64_t kMebibyte = uint64_t{1} << 20;
+
+void CheckDisk(const ClusterView& view, const NodeId& id, const HealthReport& report,
+               Findings* out) {
+  const bool refuses = report.Has(Symptom::kDiskRefusesWrites);
+  const auto add = [&](std::string_view what, std::string_view then, std::string_view command) {
+    out->push_back(
+        {.severity = Severity::kError,
+         .state = State::kSaveFailing,
+         .node = id,
+         .cause = StrCat(Address(view, id), " cannot ", what),
+         .consequence = refuses ? "Writes to it fail with MISCONF."
+                                : "Its files are out of date, so a restart may lose writes.",
+         .advice = StrCat("Free space on its disk, or repair its directory. Its log names the "
+                          "reason. ",
+                          then),
+         .command = command.empty() ? "" : Call(view, id, command)});
+  };
+  if (report.Has(Symptom::kSaveFailed)) add("save its RDB file", "Then save", "BGSAVE SCHEDULE");
+  if (report.Has(Symptom::kAofWriteFailed)) {
+    add("write its append-only file", "The node retries by itself.", "");
+  } else if (report.Has(Symptom::kAofRewriteFailed)) {
+    add("rewrite its append-only file", "Then rewrite the file", "BGREWRITEAOF");
+  }
+}
+
+void CheckMemory(const ClusterView& view, const NodeId& id, const HealthReport& report,
+                 Findings* out) {
+  const bool full = report.Has(Symptom::kMemoryFull);
+  if (!full && !report.Has(Symptom::kMemoryNearlyFull)) return;
+  const uint64_t used_mb = report.memory_bytes / kMebibyte;
+  const uint64_t limit_mb = report.memory_limit_bytes / kMebibyte;
+  const uint64_t advised_mb = (std::max(used_mb, limit_mb) + 1) * 3 / 2;
+  out->push_back(
+      {.severity = full ? Severity::kError : Severity::kWarning,
+       .state = State::kMemoryFull,
+       .node = id,
+       .cause = StrCat(Address(view, id), " uses ", used_mb, " MiB with a maxmemory of ", limit_mb,
+                       " MiB, and cannot evict keys"),
+       .consequence = full ? "Writes to it that need memory fail with OOM."
+                           : "Writes to it will fail with OOM when it reaches the limit.",
+       .advice = "Delete keys, add a shard, or set an evicting maxmemory-policy. If its machine "
+                 "has memory to spare, raise the limit",
+       .command = Call(view, id, StrCat("CONFIG SET maxmemory ", advised_mb, "mb"))});
+}
+
+void CheckCertificate(const ClusterView& view, const NodeId& id, const HealthReport& report,
+                      Findings* out) {
+  const absl::Time expiry = absl::FromUnixSeconds(report.certificate_expiry_seconds);
+  if (report.certificate_expiry_seconds == 0 || expiry - view.now > kCertificateNotice) return;
+  const std::string subject = StrCat("a TLS certificate of ", Address(view, id));
+  const std::string date = absl::FormatTime("%Y-%m-%d %H:%M UTC", expiry, absl::UTCTimeZone());
+  if (expiry <= view.now) {
+    out->push_back({.severity = Severity::kError,
+                    .state = State::kCertificateExpired,
+                    .node = id,
+                    .cause = StrCat(subject, " expired on ", date),
+                    .consequence = "New TLS connections to it fail. Open connections continue.",
+                    .advice = "Replace its certificate files. It loads them within seconds."});
+    return;
+  }
+  out->push_back({.severity = Severity::kWarning,
+                  .state = State::kCertificateExpiring,
+                  .node = id,
+                  .cause = StrCat(subject, " expires on ", date),
+                  .consequence = "From then on, new TLS connections to it will fail.",
+                  .advice = "Replace its certificate files, and let it check for new ones",
+                  .command = Call(view, id, "CONFIG SET tls-auto-reload-interval 60")});
+}
+
+// The median clock is taken to be right, so the asked node can be the one that is wrong.
+void CheckClocks(const ClusterView& view, Findings* out) {
+  std::vector<std::pair<absl::Duration, NodeId>> offsets;
+  for (const NodeState& member : view.nodes) {
+    if (member.clock_offset.has_value()) offsets.emplace_back(*member.clock_offset, member.id);
+  }
+  if (offsets.size() < 2) return;
+  std::sort(offsets.begin(), offsets.end());
+  const absl::Duration median = offsets[(offsets.size() - 1) / 2].first;
+  for (const auto& [offset, id] : offsets) {
+    const absl::Duration skew = absl::Trunc(offset - median, absl::Seconds(1));
+    const slots::NodeInfo* const node = view.map->FindNode(id);
+    if (absl::AbsDuration(skew) <= kClockOffsetMax || node == nullptr) continue;
+    const bool ahead = skew > absl::ZeroDuration();
+    out->push_back({.severity = Severity::kWarning,
+                    .state = State::kClockSkew,
+                    .node = id,
+                    .cause = StrCat("the clock of ", Address(view, id), " is ",
+                                    absl::FormatDuration(absl::AbsDuration(skew)),
+                                    ahead ? " ahead of" : " behind", " the other members"),
+                    .consequence = "Keys expire too early or too late when they move to or from "
+                                   "it, and after a failover. Leases are not affected.",
+                    .advice = "Correct the time of its machine. If that runs chrony",
+                    .command = StrCat("ssh -- ", ShellWord(node->ip), " sudo chronyc makestep")});
+  }
+}
+
+void CheckVersions(const ClusterView& view, Findings* out) {
+  std::map<std::string, std::vector<NodeId>> members_by_version;
+  for (const NodeState& member : view.nodes) {
+    if (member.health != NodeHealth::kOnline) continue;
+    if (member.older_protocol) {
+      members_by_version["an older release"].push_back(member.id);
+    } else if (member.report.has_value()) {
+      members_by_version[member.report->version].push_back(member.id);
+    }
+  }
+  if (members_by_version.size() < 2) return;
+  std::string cause = "members run different versions";
+  for (const auto& [version, members] : members_by_version) {
+    cause += StrCat("; ", version, " on ", Addresses(view, members));
+  }
+  const std::vector<slots::ShardInfo>& shards = view.map->data().shards;
+  const bool gaps = std::any_of(shards.begin(), shards.end(), [](const slots::ShardInfo& shard) {
+    return !shard.slots.empty() && shard.replicas.empty();
+  });
+  out->push_back(
+      {.severity = Severity::kWarning,
+       .state = State::kVersionsMixed,
+       .cause = std::move(cause),
+       .consequence = "Features of the newer version stay off until every member runs it.",
+       .advice = StrCat("Install one version on every machine. ",
+                        gaps ? "Primaries without a replica pause during their restart, and keep "
+                               "only what they save. "
+                             : "",
+                        "Then restart the members one by one"),
+       .command = Slotmesh(view, gaps ? "rolling-restart --allow-gaps" : "rolling-restart")});
+}
+
+}  // namespace
+
+void CheckMembers(const ClusterView& view, Findings* out) {
+  for (const NodeState& member : view.nodes) {
+    if (member.health != NodeHealth::kOnline || !member.report.has_value()) continue;
+    CheckDisk(view, member.id, *member.report, out);
+    CheckMemory(view, member.id, *member.report, out);
+    CheckCertificate(view, member.id, *member.report, out);
+  }
+  CheckClocks(view, out);
+  CheckVersions(view, out);
+}
+
+}  // namespace slotmesh::admin::check

@@ -1,0 +1,55 @@
+// The parts of Check(), and the words that they share. Only the check*.cc files include this.
+#ifndef SLOTMESH_ADMIN_CHECK_PARTS_H_
+#define SLOTMESH_ADMIN_CHECK_PARTS_H_
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "admin/check.h"
+
+namespace slotmesh::admin::check {
+
+using Severity = Finding::Severity;
+using State = ClusterCondition;
+using Findings = std::vector<Finding>;
+
+// Each part appends its findings to `out`.
+
+// Returns false if the ledger cannot decide. The map is then out of date, and no command that
+// changes it can work.
+bool CheckLedger(const ClusterView& view, Findings* out);
+// Reports members that are down, and shards that cannot serve or lack copies.
+void CheckShards(const ClusterView& view, Findings* out);
+// Reports slots that are unassigned, moving or unevenly spread.
+void CheckSlots(const ClusterView& view, Findings* out);
+// Reports what live members say about themselves: disks, memory, certificates, clocks, versions.
+void CheckMembers(const ClusterView& view, Findings* out);
+
+bool IsOnline(const ClusterView& view, const slots::NodeId& id);
+// True if the member is online and reports the symptom.
+bool Shows(const ClusterView& view, const slots::NodeId& id, Symptom symptom);
+// The member's current address, as AddressOf() writes it.
+std::string Address(const ClusterView& view, const slots::NodeId& id);
+// "A, B and C". A long list ends with "and N more".
+std::string Addresses(const ClusterView& view, const std::vector<slots::NodeId>& ids);
+// "1 slot (5)" or "7 slots (0-5,9)". A long list of ranges is cut.
+std::string SlotsText(const slots::SlotSet& slots);
+// The consequence of slots that no node serves.
+std::string Unserved(const ClusterView& view, const slots::SlotSet& slots);
+
+// `text` as one shell word. Members announce their own addresses, so these may contain anything.
+std::string ShellWord(std::string_view text);
+// "slotmesh WORDS --node THIS_NODE". `words` are already quoted.
+std::string Slotmesh(const ClusterView& view, std::string_view words);
+// "slotmesh VERB MEMBER FLAGS --node THIS_NODE".
+std::string Slotmesh(const ClusterView& view, std::string_view verb, const slots::NodeId& member,
+                     std::string_view flags = "");
+// "slotmesh VERB --node MEMBER", for commands that act on the node that they ask.
+std::string AskMember(const ClusterView& view, std::string_view verb, const slots::NodeId& member);
+// "slotmesh call MEMBER COMMAND". `command` is already quoted.
+std::string Call(const ClusterView& view, const slots::NodeId& member, std::string_view command);
+
+}  // namespace slotmesh::admin::check
+
+#endif  // SLOTMESH_ADMIN_CHECK_PARTS_H_

@@ -1,0 +1,254 @@
+#include "admin/check.h"
+
+#include <random>
+#include <set>
+
+#include "admin/test_view.h"
+#include "gmock/gmock.h"
+#include "gtest/gtest.h"
+#include "slots/strings.h"
+
+namespace slotmesh::admin {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+
+// Each finding as "severity state: command".
+std::vector<std::string> Brief(TestView& test) {
+  std::vector<std::string> lines;
+  for (const Finding& finding : Check(test.Build())) {
+    lines.push_back(StrCat(NameOf(finding.severity), " ", NameOf(finding.state),
+                           finding.command.empty() ? "" : ": ", finding.command));
+  }
+  return lines;
+}
+
+Finding First(TestView& test) { return Check(test.Build()).at(0); }
+
+std::string Asked(std::string_view start) { return StrCat(start, " --node 127.0.0.1:7000"); }
+
+TEST(Check, AHealthyClusterHasNoFindings) {
+  for (const bool replicas : {false, true}) {
+    TestView test(replicas);
+    EXPECT_THAT(Brief(test), IsEmpty());
+  }
+}
+
+TEST(Check, ADeadReplicaIsRemovedWithoutDataLoss) {
+  TestView test(/*replicas=*/true);
+  test.node(5).health = NodeHealth::kFailed;
+  EXPECT_THAT(Brief(test),
+              ElementsAre(Asked("error node-down: slotmesh remove-node 127.0.0.1:7004")));
+  EXPECT_EQ(First(test).consequence, "The shard of 127.0.0.1:7001 has one copy less.");
+}
+
+TEST(Check, ADeadMemberIsNamedByIdIfAnotherHasItsAddress) {
+  TestView test(/*replicas=*/true);
+  test.node(5).health = NodeHealth::kFailed;
+  test.map.nodes[5].port = test.map.nodes[4].port;
+  EXPECT_EQ(First(test).command, Asked("slotmesh remove-node " + TestNode(5).ToHex()));
+}
+
+TEST(Check, GivingUpADeadShardNamesTheNumberOfKeys) {
+  TestView test(/*replicas=*/false);
+  test.node(2).health = NodeHealth::kFailed;
+  EXPECT_THAT(
+      Brief(test),
+      ElementsAre(Asked("error shard-down: slotmesh remove-node 127.0.0.1:7001 --accept-data-loss"),
+                  "warning few-voters"));
+  EXPECT_THAT(First(test).advice, HasSubstr("give up its 100 keys"));
+}
+
+TEST(Check, DataIsNeverGivenUpWhileALiveReplicaHasACopy) {
+  TestView test(/*replicas=*/true);
+  test.node(2).health = NodeHealth::kFailed;
+  EXPECT_EQ(Brief(test).at(0), "error failover-pending");
+  test.map.nodes[4].labels.no_failover = true;
+  EXPECT_EQ(First(test).command, Asked("slotmesh failover 127.0.0.1:7004 --force"));
+  test.view.synced_shards = {TestShard(2)};
+  const std::string lossy = Asked("slotmesh failover 127.0.0.1:7004 --force --accept-data-loss");
+  EXPECT_EQ(First(test).command, lossy);
+  test.view.synced_shards.clear();
+  test.node(5).replication_offset = 0;
+  EXPECT_EQ(First(test).command, lossy);
+  test.report(5).keys = 0;
+  EXPECT_EQ(First(test).state, ClusterCondition::kShardDown);
+}
+
+TEST(Check, AnEmptyPrimaryWaitsForItsReplicasBeforeItIsAccepted) {
+  TestView test(/*replicas=*/true);
+  test.report(2).Set(Symptom::kDataMissing);
+  EXPECT_THAT(Brief(test), ElementsAre("error failover-pending"));
+  test.node(5).health = NodeHealth::kFailed;
+  EXPECT_EQ(Brief(test).at(0),
+            Asked("error data-missing: slotmesh remove-node 127.0.0.1:7004 --accept-data-loss"));
+  test.node(5) = {.id = TestNode(5)};
+  EXPECT_THAT(Brief(test),
+              ElementsAre("error data-missing: slotmesh accept-empty --node 127.0.0.1:7001"));
+}
+
+TEST(Check, APrimaryThatLoadsIsNotTakenForEmpty) {
+  TestView test(/*replicas=*/false);
+  test.report(2).Set(Symptom::kDataMissing);
+  test.report(2).Set(Symptom::kLoading);
+  EXPECT_THAT(Brief(test), ElementsAre("error loading"));
+}
+
+TEST(Check, WithoutAMajorityNoChangeOfTheMapIsAdvised) {
+  TestView test(/*replicas=*/false);
+  test.view.remembered = true;
+  test.node(2).health = test.node(3).health = NodeHealth::kUnreachable;
+  test.report(1).Set(Symptom::kAofWriteFailed);
+  EXPECT_THAT(Brief(test), ElementsAre(Asked("error majority-away: slotmesh recover-quorum"),
+                                       "error save-failing"));
+  EXPECT_THAT(First(test).advice, HasSubstr("Start 127.0.0.1:7001 and 127.0.0.1:7002 again"));
+}
+
+TEST(Check, ANodeThatHasMovedAdvisesSeedsBeforeRecovery) {
+  TestView test(/*replicas=*/false);
+  test.node(2).health = test.node(3).health = NodeHealth::kUnreachable;
+  test.view.own_info = test.map.nodes[0];
+  test.view.own_info.ip = "10.0.0.9";
+  EXPECT_THAT(Brief(test),
+              ElementsAre("error address-changed: slotmesh call 10.0.0.9:7000 CONFIG SET "
+                          "cluster-seeds '10.0.0.9:7001@17001 10.0.0.9:7002@17002'",
+                          "error majority-away: slotmesh recover-quorum --node 10.0.0.9:7000"));
+}
+
+TEST(Check, RecoveryIsNotAdvisedWhileAMajorityAnswers) {
+  TestView test(/*replicas=*/false);
+  test.view.ledger.has_majority = false;
+  EXPECT_THAT(Brief(test), ElementsAre(Asked("error no-leader: slotmesh logs")));
+}
+
+TEST(Check, OnlyAClusterWithoutAnySlotIsToldToForm) {
+  TestView test(/*replicas=*/false);
+  test.map.shards[2].slots.Remove(16383);
+  EXPECT_THAT(Brief(test), ElementsAre(Asked("error slots-unassigned: slotmesh rebalance")));
+  EXPECT_EQ(First(test).cause, "no shard owns 1 slot (16383)");
+  for (slots::ShardInfo& shard : test.map.shards) shard.slots = {};
+  EXPECT_THAT(Brief(test), ElementsAre("error not-formed"));
+}
+
+TEST(Check, EachSpareMemberIsOfferedOnce) {
+  TestView test(/*replicas=*/false);
+  test.AddReplica(4, /*of=*/1);
+  test.AddReplica(5, /*of=*/1);
+  EXPECT_THAT(Brief(test), ElementsAre("warning shard-without-copy: slotmesh call 127.0.0.1:7003 "
+                                       "CLUSTER REPLICATE " +
+                                           TestNode(2).ToHex(),
+                                       "warning shard-without-copy"));
+}
+
+TEST(Check, TheAdvisedMemoryLimitIsAboveUseAndLimit) {
+  TestView test(/*replicas=*/false);
+  test.report(3).memory_bytes = 95 << 20;
+  test.report(3).memory_limit_bytes = 99 << 20;
+  test.report(3).Set(Symptom::kMemoryNearlyFull);
+  EXPECT_THAT(
+      Brief(test),
+      ElementsAre("warning memory-full: slotmesh call 127.0.0.1:7002 CONFIG SET maxmemory 150mb"));
+  test.report(3).Set(Symptom::kMemoryFull);
+  EXPECT_EQ(First(test).severity, Finding::Severity::kError);
+}
+
+TEST(Check, CertificatesAreReportedTwoWeeksAhead) {
+  TestView test(/*replicas=*/false);
+  const auto expire_in = [&](int days) {
+    test.report(2).certificate_expiry_seconds =
+        absl::ToUnixSeconds(test.view.now) + days * int64_t{86400};
+  };
+  expire_in(15);
+  EXPECT_THAT(Brief(test), IsEmpty());
+  expire_in(13);
+  EXPECT_EQ(First(test).state, ClusterCondition::kCertificateExpiring);
+  expire_in(-1);
+  EXPECT_THAT(Brief(test), ElementsAre("error certificate-expired"));
+}
+
+TEST(Check, TheAskedNodeIsBlamedIfItsClockDiffersFromAllOthers) {
+  TestView test(/*replicas=*/false);
+  test.node(2).clock_offset = test.node(3).clock_offset = absl::Seconds(9);
+  EXPECT_THAT(Brief(test), IsEmpty());
+  test.node(2).clock_offset = test.node(3).clock_offset = absl::Hours(-1);
+  EXPECT_EQ(Check(test.Build()).size(), 1u);
+  EXPECT_EQ(First(test).cause, "the clock of 127.0.0.1:7000 is 1h ahead of the other members");
+}
+
+TEST(Check, AReleaseWithoutReportsCountsAsAnotherVersion) {
+  TestView test(/*replicas=*/true);
+  test.node(6).report.reset();
+  EXPECT_THAT(Brief(test), IsEmpty());
+  test.node(6).older_protocol = true;
+  EXPECT_THAT(Brief(test), ElementsAre(Asked("warning versions-mixed: slotmesh rolling-restart")));
+  EXPECT_THAT(First(test).cause, HasSubstr("an older release on 127.0.0.1:7005"));
+}
+
+TEST(Check, AMoveIsAWarningOnlyWhenItStallsOrTakesLong) {
+  TestView test(/*replicas=*/false);
+  test.view.moves = {
+      {.from = TestShard(2), .to = TestShard(3), .slots = *slots::SlotSet::Parse("6000")}};
+  EXPECT_THAT(Brief(test), ElementsAre("info slots-moving"));
+  const std::string cancel = ": slotmesh call 127.0.0.1:7001 CLUSTER CANCELSLOTMIGRATIONS";
+  test.view.moves[0].age = absl::Minutes(11);
+  EXPECT_THAT(Brief(test), ElementsAre("warning slots-moving" + cancel));
+  test.view.moves[0].stalled = true;
+  EXPECT_THAT(Brief(test), ElementsAre("warning move-stalled" + cancel));
+}
+
+TEST(Check, AnAnnouncedAddressCannotInjectACommand) {
+  TestView test(/*replicas=*/false);
+  test.map.nodes[1].ip = "x'; touch y; '";
+  test.report(2).Set(Symptom::kSaveFailed);
+  EXPECT_EQ(First(test).command, R"(slotmesh call 'x'\''; touch y; '\'':7001' BGSAVE SCHEDULE)");
+}
+
+TEST(Check, EveryStateHasItsOwnName) {
+  std::set<std::string_view> names;
+  constexpr int kLast = static_cast<int>(ClusterCondition::kLast);
+  for (int i = 0; i <= kLast; ++i) names.insert(NameOf(static_cast<ClusterCondition>(i)));
+  EXPECT_EQ(names.size(), size_t{kLast + 1});
+}
+
+// Damages the view at random, in combinations that no other test tries.
+void Damage(std::mt19937& random, TestView* test) {
+  const auto rarely = [&] { return random() % 6 == 0; };
+  test->view.ok = !rarely();
+  test->view.reason = test->view.ok ? "" : "a reason";
+  test->view.ledger.has_majority = !rarely();
+  for (int number = 1; number <= static_cast<int>(test->map.nodes.size()); ++number) {
+    NodeState& node = test->node(number);
+    if (number > 1 && rarely())
+      node.health = rarely() ? NodeHealth::kSuspected : NodeHealth::kFailed;
+    if (rarely()) node.boot = 2;
+    if (rarely()) node.replication_offset = 0;
+    if (rarely()) test->report(number).symptoms = random();
+    if (rarely()) node.report.reset();
+  }
+}
+
+TEST(Check, AnyDamageIsExplainedAndNeverContradictsTheRouter) {
+  for (uint32_t seed = 0; seed < 2000; ++seed) {
+    SCOPED_TRACE(seed);
+    std::mt19937 random(seed);
+    TestView test(/*replicas=*/seed % 2 == 0);
+    Damage(random, &test);
+    const ClusterView view = test.Build();
+    const std::vector<Finding> findings = Check(view);
+    const bool any_failed = std::any_of(view.nodes.begin(), view.nodes.end(), [](const auto& node) {
+      return node.health == NodeHealth::kFailed;
+    });
+    ASSERT_TRUE((view.ok && !any_failed) || HealthOf(findings) == "error");
+    for (const Finding& finding : findings) {
+      ASSERT_NE(finding.cause, "");
+      if (finding.severity != Finding::Severity::kError) continue;
+      ASSERT_NE(finding.consequence, "");
+      ASSERT_NE(finding.advice, "");
+    }
+  }
+}
+
+}  // namespace
+}  // namespace slotmesh::admin

@@ -1,0 +1,97 @@
+// How findings name members, slots and commands.
+#include <algorithm>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_replace.h"
+#include "admin/check_parts.h"
+#include "slots/strings.h"
+
+namespace slotmesh::admin::check {
+namespace {
+
+constexpr size_t kAddressesShownMax = 10;
+constexpr size_t kRangesBytesMax = 60;
+
+}  // namespace
+
+bool IsOnline(const ClusterView& view, const slots::NodeId& id) {
+  return view.StateOf(id).health == NodeHealth::kOnline;
+}
+
+bool Shows(const ClusterView& view, const slots::NodeId& id, Symptom symptom) {
+  const std::optional<HealthReport>& report = view.StateOf(id).report;
+  return IsOnline(view, id) && report.has_value() && report->Has(symptom);
+}
+
+std::string Address(const ClusterView& view, const slots::NodeId& id) {
+  if (id == view.myself && !view.own_info.ip.empty()) return AddressOf(view.own_info);
+  const slots::NodeInfo* const node = view.map->FindNode(id);
+  return node == nullptr ? id.ToHex() : AddressOf(*node);
+}
+
+std::string Addresses(const ClusterView& view, const std::vector<slots::NodeId>& ids) {
+  std::vector<std::string> names;
+  names.reserve(ids.size());
+  for (const slots::NodeId& id : ids) names.push_back(Address(view, id));
+  std::sort(names.begin(), names.end());
+  if (names.size() > kAddressesShownMax) {
+    names.resize(kAddressesShownMax);
+    names.push_back(StrCat(ids.size() - kAddressesShownMax, " more"));
+  }
+  std::string text;
+  for (size_t i = 0; i < names.size(); ++i) {
+    if (i > 0) text += i + 1 == names.size() ? " and " : ", ";
+    text += names[i];
+  }
+  return text;
+}
+
+std::string SlotsText(const slots::SlotSet& slots) {
+  std::string ranges = slots.ToString();
+  if (ranges.size() > kRangesBytesMax) {
+    ranges.replace(ranges.rfind(',', kRangesBytesMax), std::string::npos, ",...");
+  }
+  return StrCat(slots.count(), slots.count() == 1 ? " slot (" : " slots (", ranges, ")");
+}
+
+std::string Unserved(const ClusterView& view, const slots::SlotSet& slots) {
+  return view.ok ? StrCat("Requests for ", SlotsText(slots), " fail.")
+                 : StrCat("No node serves ", SlotsText(slots), ". Clients get CLUSTERDOWN.");
+}
+
+std::string ShellWord(std::string_view text) {
+  const auto is_plain = [](char c) {
+    return absl::ascii_isalnum(c) || std::string_view("_-.:/@").find(c) != std::string_view::npos;
+  };
+  if (!text.empty() && std::all_of(text.begin(), text.end(), is_plain)) return std::string(text);
+  return StrCat("'", absl::StrReplaceAll(ToAbsl(text), {{"'", "'\\''"}}), "'");
+}
+
+std::string Slotmesh(const ClusterView& view, std::string_view words) {
+  return AskMember(view, words, view.myself);
+}
+
+std::string Slotmesh(const ClusterView& view, std::string_view verb, const slots::NodeId& member,
+                     std::string_view flags) {
+  // A fresh node may have joined at a dead member's address. Then only the id tells them apart.
+  const std::string address = Address(view, member);
+  const slots::NodeInfo* const named = view.map->FindNode(member);
+  const auto& nodes = view.map->data().nodes;
+  const bool ambiguous =
+      named != nullptr && std::any_of(nodes.begin(), nodes.end(), [&](const slots::NodeInfo& node) {
+        return node.id != member && node.port == named->port && node.tls_port == named->tls_port &&
+               node.ip == named->ip;
+      });
+  return Slotmesh(view, StrCat(verb, " ", ambiguous ? member.ToHex() : ShellWord(address),
+                               flags.empty() ? "" : " ", flags));
+}
+
+std::string AskMember(const ClusterView& view, std::string_view verb, const slots::NodeId& member) {
+  return StrCat("slotmesh ", verb, " --node ", ShellWord(Address(view, member)));
+}
+
+std::string Call(const ClusterView& view, const slots::NodeId& member, std::string_view command) {
+  return StrCat("slotmesh call ", ShellWord(Address(view, member)), " ", command);
+}
+
+}  // namespace slotmesh::admin::check
