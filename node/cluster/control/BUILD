@@ -335,6 +335,7 @@ cc_library(
     testonly = True,
     srcs = [
         "control_sim.cc",
+        "control_sim_addresses.cc",
         "control_sim_check.cc",
         "control_sim_form.cc",
     ],
@@ -503,6 +504,32 @@ cc_test(
     deps = [
         ":join",
         "//slots/ledger:state",
+        "@gtest",
+    ],
+)
+
+cc_test(
+    name = "control_addresses_sim_test",
+    srcs = ["control_addresses_sim_test.cc"],
+    size = "medium",
+    deps = [
+        ":control_sim",
+        "//gossip/sim:scheduler",
+        "//slots:strings",
+        "@absl",
+        "@gtest",
+    ],
+)
+
+cc_test(
+    name = "member_search_test",
+    size = "small",
+    srcs = ["member_search_test.cc"],
+    deps = [
+        ":machine_sim",
+        ":member_search",
+        "//slots:strings",
+        "@absl",
         "@gtest",
     ],
 )

@@ -30,7 +30,7 @@ absl::Status ControlNode::MindLibraries(ControlOutput* out) {
   if (!status.ok()) return status;
   for (LibraryCourier::Ask& ask : done.asks) {
     out->asks.push_back(
-        {ask.ask, std::move(ask.address), std::move(ask.method), std::move(ask.payload)});
+        {ask.ask, std::move(ask.address), std::move(ask.method), std::move(ask.payload), ask.node});
   }
   if (libraries_->texts() != before) MarkPictureUrgent();
   for (auto& [ticket, failure] : done.failed) out->decided.push_back({ticket, std::move(failure)});

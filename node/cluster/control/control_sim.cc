@@ -9,18 +9,8 @@ namespace slotmesh::node {
 namespace {
 
 constexpr absl::Duration kReconnectInterval = absl::Milliseconds(200);
-constexpr uint16_t kBusPort = 17000;
-
-std::string IpOf(int host) { return StrCat("10.0.", host / 200, ".", host % 200 + 1); }
 
 }  // namespace
-
-std::string ControlSim::AddressOf(int host) { return StrCat(IpOf(host), ":", kBusPort); }
-
-int ControlSim::HostAt(const std::string& address) const {
-  const auto found = addresses_.find(address);
-  return found == addresses_.end() ? -1 : found->second;
-}
 
 ControlSim::ControlSim(const ControlSimOptions& options)
     : options_(options),
@@ -40,6 +30,7 @@ ControlSim::ControlSim(const ControlSimOptions& options)
     library_disks_.push_back(std::make_unique<sim::SimDisk>(scheduler_.random().Fork(200 + label)));
     processes_.emplace_back();
     addresses_[AddressOf(host)] = host;
+    places_.push_back(host);
   }
   if (options.shard_size > 0) Form();
   hosts_.OnCrash([this](int host) { Stop(host); });
@@ -51,15 +42,6 @@ ControlSim::ControlSim(const ControlSimOptions& options)
 }
 
 ControlSim::~ControlSim() = default;
-
-slots::NodeInfo ControlSim::InfoOf(int host) const {
-  slots::NodeInfo info;
-  info.ip = IpOf(host);
-  info.port = 7000;
-  info.bus_port = kBusPort;
-  info.arbiter = host >= options_.nodes - options_.arbiters;
-  return info;
-}
 
 uint32_t ControlSim::ProtocolOf(int host) const {
   return bus::kProtocolVersion - (host >= options_.nodes - options_.old_hosts ? 1 : 0);
@@ -100,6 +82,7 @@ void ControlSim::Start(int host) {
   scheduler_.Trace(static_cast<uint64_t>(host), boots_);
   Perform(host, std::move(out));
   ScheduleTick(host);
+  GiveHints(host);
   hosts_.After(host, kReconnectInterval * random_.Fraction(), [this, host] { Connect(host); });
 }
 
@@ -111,6 +94,7 @@ void ControlSim::Stop(int host) {
       if (random_.Percent(70)) Transmit(host, other, ResetMessage{processes_[host]->id});
     }
     ids_.erase(processes_[host]->id);
+    KeepHostnames(host);
   }
   processes_[host] = nullptr;
   checked_[host] = {};
@@ -324,6 +308,7 @@ void ControlSim::Perform(int host, ControlOutput out) {
     Transmit(host, to, FrameMessage{sender, send.to, std::move(send.frame)});
   }
   for (const ControlOutput::Ask& ask : out.asks) PerformAsk(host, ask);
+  for (const std::string& name : out.lookups) PerformLookup(host, name);
   for (ControlOutput::Answer& answer : out.answers) {
     const auto call = process.calls.find(answer.call);
     if (call == process.calls.end()) continue;
@@ -387,7 +372,7 @@ void ControlSim::PerformAsk(int host, const ControlOutput::Ask& ask) {
   }
   hosts_.After(host, ControlNode::kAskTimeout,
                [fail] { fail(absl::DeadlineExceededError("no answer")); });
-  Transmit(host, to, AskMessage{ask.ask, ask.method, ask.payload});
+  Transmit(host, to, AskMessage{ask.ask, ask.method, ask.payload, ask.node});
 }
 
 void ControlSim::TakePicture(int host, std::shared_ptr<const ClusterPicture> picture) {
@@ -462,7 +447,11 @@ void ControlSim::On(int, int to, FrameMessage message) {
 void ControlSim::On(int from, int to, AskMessage message) {
   Process& process = *processes_[to];
   const uint64_t call = ++process.next_call;
-  process.calls[call] = {from, message.ask};
+  if (message.node.is_zero() || message.node == process.id) {
+    process.calls[call] = {from, message.ask};
+  } else {
+    Transmit(to, from, AnswerMessage{message.ask, absl::UnavailableError("another node answers")});
+  }
   Step(to, AskedBy{call, std::move(message.method), std::move(message.payload)});
 }
 

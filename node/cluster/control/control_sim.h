@@ -47,6 +47,7 @@ struct ControlSimOptions {
   int old_hosts = 0;               // The last ones speak the protocol version before the newest.
   bool boots_repeat = false;       // SAFETY 1 left out: a host's processes are one to all others.
   bool keeps_every_write = false;  // As with appendfsync always.
+  bool hostnames = false;          // Each host announces the name "host-<number>".
   // How late an engine takes up a picture, at most.
   absl::Duration engine_lag_max = absl::Milliseconds(20);
 };
@@ -66,7 +67,8 @@ class ControlSim {
 
   // Null while the host is down.
   ControlNode* node(int host) { return processes_[host] ? processes_[host]->node.get() : nullptr; }
-  static std::string AddressOf(int host);
+  // The bus address of a place. A host starts at the place with its own number.
+  static std::string AddressOf(int place);
   // The host that is this node now, -1 if none is.
   int HostOf(const slots::NodeId& node) const;
 
@@ -79,7 +81,7 @@ class ControlSim {
 
   // Commands of the engine's. Each does nothing while the host is not running.
   void Meet(int host, const std::string& address);
-  void Meet(int host, int other) { Meet(host, AddressOf(other)); }
+  void Meet(int host, int other) { Meet(host, AddressOf(places_[other])); }
   void Propose(int host, const ledger::Change& change, Done done);
   // Takes slots from the host's own shard: their writes are held until the outcome is known.
   void GiveAway(int host, const ledger::Change& change, const slots::SlotSet& slots);
@@ -107,6 +109,16 @@ class ControlSim {
   const slots::ShardInfo* ShardAdmitted(int host);
   // The slots whose writes the host's engine would admit now.
   slots::SlotSet Admitted(int host);
+
+  // control_sim_addresses.cc. A name "host-<number>" resolves to that host's current address, and
+  // kServiceName to the addresses of all hosts.
+  static constexpr std::string_view kServiceName = "service";
+  // Puts each host at places[host]. REQUIRES: the places differ, and the hosts that move are down.
+  void Relocate(std::vector<int> places);
+  const std::vector<int>& places() const { return places_; }
+  // Gives this seed to the host's later processes.
+  void AddSeed(int host, std::string_view name);
+  uint64_t lookups() const { return lookups_; }
 
   // The process dies (at once, or at the n-th disk call from now on), the machine loses its power.
   void CrashFor(int host, absl::Duration time);
@@ -138,6 +150,7 @@ class ControlSim {
     uint64_t ask = 0;
     std::string method;
     std::string payload;
+    slots::NodeId node;  // ControlOutput::Ask::node.
   };
   struct AnswerMessage {
     uint64_t ask = 0;
@@ -190,6 +203,10 @@ class ControlSim {
     sim::EventId tick;
   };
 
+  static std::string IpOf(int place);
+  void KeepHostnames(int host);
+  void GiveHints(int host);
+  void PerformLookup(int host, const std::string& name);
   slots::NodeInfo InfoOf(int host) const;
   uint32_t ProtocolOf(int host) const;
   bool Runs(int host) const { return hosts_.IsRunning(host) && processes_[host] != nullptr; }
@@ -248,6 +265,10 @@ class ControlSim {
   std::map<slots::LogId, uint64_t> sealed_;
   std::vector<slots::MapVersion> checked_;  // By host.
   std::map<std::string, int> addresses_;
+  std::vector<int> places_;  // By host.
+  std::map<int, std::vector<AddressHint>> seeds_;
+  std::map<int, std::vector<AddressHint>> hostnames_;  // Stands for nodes.conf.
+  uint64_t lookups_ = 0;
   std::map<slots::NodeId, int> ids_;  // Of processes that run.
   std::function<void(int, const slots::MapVersion&)> on_map_;
   uint64_t leases_seen_ = 0;

@@ -485,5 +485,33 @@ TEST_F(JoinTest, NoMoreTargetsThanTheBound) {
   EXPECT_TRUE(join_.Meet("10.1.0.3", false, now_).ok()) << "a known one is no further one";
 }
 
+TEST_F(JoinTest, AMeetWithoutAnAnswerIsLoggedOnce) {
+  Meet();
+  for (int failure = 1; failure <= 4; ++failure) {
+    ExpectAsk(kAskHello);
+    Answer(absl::UnavailableError("Connection refused"));
+    if (failure == 2) {
+      const std::string line = Expect<NoteAction>().line;
+      EXPECT_NE(line.find(kAddress + ": Connection refused"), std::string::npos) << line;
+    }
+    EXPECT_TRUE(out_.empty()) << failure;
+    now_ += Join::kRetry;
+    join_.Step(Own(), now_, &out_);
+  }
+}
+
+TEST_F(JoinTest, TargetsThatTimeOutDoNotStarveOthers) {
+  for (const char* address : {"a:1", "b:1", "c:1"}) {
+    ASSERT_TRUE(join_.Meet(address, /*only_follow=*/false, now_).ok());
+  }
+  for (const char* address : {"a:1", "b:1", "c:1", "a:1"}) {
+    out_.clear();
+    join_.Step(Own(), now_, &out_);
+    ExpectAsk(kAskHello, address);
+    now_ += absl::Seconds(5);
+    Answer(absl::DeadlineExceededError("no answer"));
+  }
+}
+
 }  // namespace
 }  // namespace slotmesh::node

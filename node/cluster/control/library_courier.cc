@@ -134,7 +134,7 @@ void LibraryCourier::GiveOut(const Own& own, absl::Time now, Offered& offer, uin
     target.asked = ParcelSize(offer.texts, target.given);
     target.ask = ++*next_ask;
     out->asks.push_back({target.ask, BusAddress(node), std::string(kAskKeepLibraries),
-                         EncodeParcel(own.log, offer.texts, target.given, target.asked)});
+                         EncodeParcel(own.log, offer.texts, target.given, target.asked), node.id});
   }
 }
 

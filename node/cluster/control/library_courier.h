@@ -67,6 +67,7 @@ class LibraryCourier {
     std::string address;
     std::string method;
     std::string payload;
+    slots::NodeId node = {};  // The member whose answer counts. Zero: any node.
   };
   struct Output {
     std::vector<Ask> asks;

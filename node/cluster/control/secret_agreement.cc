@@ -148,7 +148,7 @@ void SecretAgreement::AskMembers(const Own& own, absl::Time now, uint64_t* next_
     member.ask = ++*next_ask;
     ++open;
     out->asks.push_back(
-        {member.ask, BusAddress(node), std::string(kAskSecret), Encode(RequestTo(own))});
+        {member.ask, BusAddress(node), std::string(kAskSecret), Encode(RequestTo(own)), node.id});
   }
 }
 
@@ -215,7 +215,7 @@ void SecretAgreement::TellLeader(const Own& own, absl::Time now, uint64_t* next_
   request.wanted = wanted;
   if (!mine_is_better_) request.secret.clear();
   told_ = ++*next_ask;
-  out->asks.push_back({told_, BusAddress(*leader), std::string(kAskSecret), Encode(request)});
+  out->asks.push_back({told_, BusAddress(*leader), std::string(kAskSecret), Encode(request), leader->id});
 }
 
 absl::StatusOr<std::string> SecretAgreement::AnswerRequest(const Own& own, absl::Time now,

@@ -76,6 +76,7 @@ class SecretAgreement {
     std::string address;
     std::string method;
     std::string payload;
+    slots::NodeId node = {};  // The member whose answer counts. Zero: any node.
   };
   struct Output {
     std::vector<Ask> asks;

@@ -1,3 +1,5 @@
+load("//bazel:fuzz.bzl", "fuzz_test")
+
 package(default_visibility = ["//node:__subpackages__"])
 
 cc_library(
@@ -135,4 +137,61 @@ cc_library(
     srcs = ["resolver.cc"],
     hdrs = ["resolver.h"],
     deps = ["@absl"],
+)
+
+cc_test(
+    name = "nodes_conf_text_test",
+    size = "small",
+    srcs = ["nodes_conf_text_test.cc"],
+    deps = [
+        ":nodes_conf_text",
+        "//slots:strings",
+        "@absl",
+        "@gtest",
+    ],
+)
+
+fuzz_test(
+    name = "nodes_conf_text_fuzz_test",
+    srcs = ["nodes_conf_text_fuzz_test.cc"],
+    corpus = ["corpus/nodes.conf"],
+    deps = [
+        ":nodes_conf_text",
+        "//slots:check",
+    ],
+)
+
+cc_test(
+    name = "nodes_conf_start_test",
+    size = "small",
+    srcs = ["nodes_conf_start_test.cc"],
+    deps = [
+        ":nodes_conf_start",
+        "//gossip/sim:disk",
+        "//node/cluster/control:node_record",
+        "//slots/ledger:log_disk_sim",
+        "@gtest",
+    ],
+)
+
+cc_test(
+    name = "nodes_conf_writer_test",
+    size = "small",
+    srcs = ["nodes_conf_writer_test.cc"],
+    deps = [
+        ":nodes_conf_writer",
+        "@absl",
+        "@gtest",
+    ],
+)
+
+cc_test(
+    name = "resolver_test",
+    size = "small",
+    srcs = ["resolver_test.cc"],
+    deps = [
+        ":resolver",
+        "@absl",
+        "@gtest",
+    ],
 )

@@ -61,6 +61,14 @@ TEST_F(NodeFoldersTest, ANodeOfAnEarlierVersionGoesOnWithItsFolders) {
   EXPECT_EQ(FindNodeFolders("nodes-7002.conf"), second);
 }
 
+TEST_F(NodeFoldersTest, TheFoldersStayTheSameAfterTheRecordHasMovedToItsOwnFile) {
+  PutRecord("nodes-7001.conf.record", 1);
+  PutLedger("ledger", 1);
+  EXPECT_EQ(FindNodeFolders("nodes-7001.conf"), kDefaults);
+  const NodeFolders second{"nodes-7002.conf.ledger", "nodes-7002.conf.functions"};
+  EXPECT_EQ(FindNodeFolders("nodes-7002.conf"), second);
+}
+
 TEST_F(NodeFoldersTest, ALedgerWithoutAnyFileIsTakenForTheNodesOwn) {
   PutLedger("ledger", 1);
   EXPECT_EQ(FindNodeFolders("nodes-7001.conf"), kDefaults);
