@@ -4,6 +4,7 @@ package(default_visibility = ["//visibility:private"])
 
 cc_library(
     name = "version",
+    srcs = ["version.cc"],
     hdrs = ["version.h"],
     visibility = ["//visibility:public"],
 )

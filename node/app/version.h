@@ -6,7 +6,7 @@
 
 namespace slotmesh::node {
 
-inline constexpr std::string_view kVersion = "0.1.0";
+extern const std::string_view kVersion;  // Such as "1.4.0".
 
 }  // namespace slotmesh::node
 
