@@ -334,7 +334,7 @@ grpc::ServerUnaryReactor* GrpcTransportImpl::Answer(grpc::CallbackServerContext*
   return reactor;
 }
 
-void GrpcTransportImpl::Call(std::string address, std::string method, std::string payload,
+void GrpcTransportImpl::CallNode(const slots::NodeId& node, std::string address, std::string method, std::string payload,
                              absl::Duration timeout,
                              std::function<void(absl::StatusOr<std::string>)> done) {
   Locked locked(*this);
@@ -350,6 +350,7 @@ void GrpcTransportImpl::Call(std::string address, std::string method, std::strin
   ask.stub = wire::Bus::NewStub(MakeChannel(address, auth_->certificates().get()));
   ask.request.set_method(std::move(method));
   ask.request.set_payload(std::move(payload));
+  ask.node = node;
   ask.done = std::move(done);
   ask.context.set_deadline(
       gpr_time_add(gpr_now(GPR_CLOCK_MONOTONIC),
@@ -374,6 +375,10 @@ void GrpcTransportImpl::FinishAsk(uint64_t id, const grpc::Status& status) {
         CheckAnswerer(*auth_, options_.self, ask->proof, ask->context);
     answer = answerer.ok() ? absl::StatusOr<std::string>(std::move(*ask->reply.mutable_payload()))
                            : answerer.status();
+    if (answerer.ok() && !ask->node.is_zero() && answerer->node != ask->node) {
+      answer = absl::UnavailableError(
+          absl::StrCat("node ", answerer->node.ToHex(), " answers at that address"));
+    }
   }
   inbox_->Add([done = std::move(ask->done), answer = std::move(answer)] { done(answer); });
 }

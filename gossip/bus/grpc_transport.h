@@ -56,6 +56,11 @@ class GrpcTransport : public Transport {
  public:
   // The port of the first bind.
   virtual int port() const = 0;
+  // Like Call, but `done` gets UNAVAILABLE if a node other than `node` answers. That node has still
+  // received the question. A zero `node` stands for any node.
+  virtual void CallNode(const slots::NodeId& node, std::string address, std::string method,
+                        std::string payload, absl::Duration timeout,
+                        std::function<void(absl::StatusOr<std::string>)> done) = 0;
 };
 
 // Binds and starts serving. UNAVAILABLE if an address cannot be bound, INVALID_ARGUMENT if a

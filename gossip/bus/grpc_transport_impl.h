@@ -40,7 +40,12 @@ class GrpcTransportImpl final : public GrpcTransport, public LinkOwner {
   void SetLog(const slots::LogId& log) override;
   SendResult Send(const slots::NodeId& to, Channel channel, Frame frame) override;
   void Call(std::string address, std::string method, std::string payload, absl::Duration timeout,
-            std::function<void(absl::StatusOr<std::string>)> done) override;
+            std::function<void(absl::StatusOr<std::string>)> done) override {
+    CallNode({}, std::move(address), std::move(method), std::move(payload), timeout, std::move(done));
+  }
+  void CallNode(const slots::NodeId& node, std::string address, std::string method,
+                std::string payload, absl::Duration timeout,
+                std::function<void(absl::StatusOr<std::string>)> done) override;
   bool IsConnected(const slots::NodeId& peer, Channel channel) const override;
   TransportStats stats() const override;
 
@@ -82,6 +87,7 @@ class GrpcTransportImpl final : public GrpcTransport, public LinkOwner {
     wire::CallRequest request;
     wire::CallReply reply;
     std::string proof;
+    slots::NodeId node;  // Who must answer; zero for any node.
     std::function<void(absl::StatusOr<std::string>)> done;
   };
   struct Ended {

@@ -19,11 +19,11 @@ Frame Text(std::string payload, FrameKind kind = FrameKind::kGossip, uint64_t st
 
 absl::StatusOr<std::string> Ask(TestNode& node, const std::string& address,
                                 const std::string& method,
-                                absl::Duration timeout = absl::Seconds(10)) {
+                                absl::Duration timeout = absl::Seconds(10), const slots::NodeId& answerer = {}) {
   absl::Mutex mu;
   bool done = false;
   absl::StatusOr<std::string> result;
-  node->Call(address, method, "payload", timeout, [&](absl::StatusOr<std::string> answer) {
+  node->CallNode(answerer, address, method, "payload", timeout, [&](absl::StatusOr<std::string> answer) {
     absl::MutexLock lock(&mu);
     result = std::move(answer);
     done = true;
@@ -136,6 +136,13 @@ TEST(GrpcTransport, OwnIdAtTheOtherEndIsRefused) {
   a->SetPeer(TestNodeId(7), twin.address(), true);
   ASSERT_TRUE(twin.WaitFor([&] { return !twin.log_lines.empty(); }));
   EXPECT_THAT(twin.log_lines[0], HasSubstr("own id"));
+}
+
+TEST(GrpcTransport, TheAnswerOfAnotherNodeThanTheNamedOneIsAnError) {
+  TestNode a({.number = 1}), b({.number = 2});
+  EXPECT_TRUE(Ask(a, b.address(), "join", absl::Seconds(10), b.id()).ok());
+  EXPECT_EQ(Ask(a, b.address(), "join", absl::Seconds(10), TestNodeId(3)).status().code(),
+            absl::StatusCode::kUnavailable);
 }
 
 TEST(GrpcTransport, QuestionsAreAnsweredFailedDroppedOrTimedOut) {

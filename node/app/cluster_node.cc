@@ -135,6 +135,11 @@ absl::Status ClusterNode::Open() {
     if (info.ok()) driver_->Announce(*info);
     return info.status();
   });
+  driver_->SetSeeds(config.cluster_seeds);
+  env_.settings.OnChange(kSeedDirectives, [this](const Config& changed) {
+    driver_->SetSeeds(changed.cluster_seeds);
+    return absl::OkStatus();
+  });
   driver_->OnPicture([this] { TakePicture(); });
   return absl::OkStatus();
 }
@@ -162,6 +167,7 @@ void ClusterNode::StartShard() {
   synced_writes_->set_on_progress([this] { migrations_->Look(); });
   family_.handover = &migrations_->handover();
   family_.health_fields = [this] { return admin::RenderInfoFields(Findings()); };
+  family_.save_nodes_conf = [this] { return driver_->SaveNodesConf(); };
   family_.bus_stats = [this] { return driver_->bus_stats(); };
   role_ = std::make_unique<MemberRole>(MemberRole::Dependencies{.engine = env_.engine,
                                                                 .state = *state_,

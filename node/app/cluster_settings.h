@@ -41,6 +41,8 @@ inline constexpr std::string_view kAnnounced[] = {
     "tls-port",
 };
 
+inline constexpr std::string_view kSeedDirectives[] = {"cluster-seeds"};
+
 // The addresses, names and labels that this node announces to the cluster.
 absl::StatusOr<slots::NodeInfo> WhatToAnnounce(const Config& config);
 

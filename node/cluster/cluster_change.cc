@@ -399,8 +399,11 @@ void Reset(CommandContext& ctx, Args args) {
 }
 
 void SaveConfig(CommandContext& ctx, Args) {
-  // What the ledger decides is on disk before it is acted upon: there is nothing left to save.
-  if (StateOrRefuse(ctx) != nullptr) ctx.reply().Ok();
+  if (StateOrRefuse(ctx) == nullptr) return;
+  const auto& save = ctx.family<ClusterFamily>().save_nodes_conf;
+  const absl::Status saved = save == nullptr ? absl::OkStatus() : save();
+  if (saved.ok()) return ctx.reply().Ok();
+  ctx.reply().Error(StrCat("error saving the cluster node config: ", ToStd(saved.message())));
 }
 
 void Replicate(CommandContext& ctx, Args args) {

@@ -38,6 +38,8 @@ struct ClusterFamily {
   std::function<bool()> has_copy;
   // What has gone over the bus between nodes. May be null.
   std::function<bus::TransportStats()> bus_stats;
+  // Writes nodes.conf and waits for the disk. May be null.
+  std::function<absl::Status()> save_nodes_conf;
   // The diagnosis as lines for CLUSTER INFO. May be null.
   std::function<std::string()> health_fields;
 };

@@ -129,6 +129,10 @@ void PrimaryLink::SendHandshake() {
     SendCommand({"REPLCONF", "process", process});
     ++options_due_;
   }
+  if (!env_.owner.primary_id().empty()) {
+    SendCommand({"REPLCONF", "primary-id", env_.owner.primary_id()});
+    ++options_due_;
+  }
 }
 
 void PrimaryLink::SendSync() {
@@ -165,6 +169,11 @@ bool PrimaryLink::OnLine(std::string_view line) {
       step_ = Step::kOption;
       return true;
     case Step::kOption:
+      if (line.starts_with("-WRONGNODE")) {
+        Drop(StrCat("another node answers at ", host_, ":", port_,
+                    ", so this replica keeps its data and retries"));
+        return false;
+      }
       if (error) env_.log.Verbose(StrCat("The primary does not understand REPLCONF: ", line));
       if (--options_due_ == 0) SendSync();
       return true;

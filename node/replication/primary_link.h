@@ -72,6 +72,8 @@ class PrimaryLink : private PeerConnection::Listener, private ClientHost {
     virtual int port() const = 0;
     // Which of a cluster's processes this is, for REPLCONF process; empty outside of clusters.
     virtual std::string process() const = 0;
+    // The node id that the primary must have, for REPLCONF primary-id; empty outside of clusters.
+    virtual const std::string& primary_id() const = 0;
 
    protected:
     ~Owner() = default;

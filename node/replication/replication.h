@@ -15,6 +15,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
@@ -63,6 +64,9 @@ class Replication : public ReplicationView, private PrimaryLink::Owner {
 
   // False if it follows that one already.
   bool Follow(const std::string& host, uint16_t port);
+  // In a cluster: later connections copy data only from the node with this id. Another node may
+  // have taken over the primary's address.
+  void set_primary_id(std::string id) { primary_id_ = std::move(id); }
   // Becomes a primary, with the data that is there. False if it was one.
   bool FollowNobody();
 
@@ -142,6 +146,7 @@ class Replication : public ReplicationView, private PrimaryLink::Owner {
   }
   int port() const override { return env_.port(); }
   std::string process() const override { return env_.engine.role->ProcessName(); }
+  const std::string& primary_id() const override { return primary_id_; }
 
   void StepFailover();
   // Nothing: by a file.
@@ -166,6 +171,7 @@ class Replication : public ReplicationView, private PrimaryLink::Owner {
   const Environment env_;
   Replicas replicas_;
   std::unique_ptr<PrimaryLink> link_;
+  std::string primary_id_;
   Failover failover_;
   Discarded discarded_;
   std::pair<std::string, uint64_t> diverged_;  // History and offset that were counted last.

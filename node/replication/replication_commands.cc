@@ -169,6 +169,13 @@ bool SetContent(CommandContext& ctx, Replica::Options& options, std::string_view
   return true;
 }
 
+// A replica in a cluster names the node that it expects at this address.
+bool CheckOwnId(CommandContext& ctx, std::string_view id) {
+  if (ctx.engine().role->ProcessName().starts_with(StrCat(id, ":"))) return true;
+  ctx.reply().Error("WRONGNODE This node has another id");
+  return false;
+}
+
 // One option that a replica states of itself. False, with the error replied, if it is wrong.
 bool SetOption(CommandContext& ctx, Replica::Options& options, std::string_view name,
                std::string_view value) {
@@ -212,6 +219,8 @@ bool SetOption(CommandContext& ctx, Replica::Options& options, std::string_view 
     }
     options.node = *node;
     options.boot = boot;
+  } else if (EqualsIgnoreCase(name, "primary-id")) {
+    return CheckOwnId(ctx, value);
   } else if (EqualsIgnoreCase(name, "version")) {
     options.valkey_version = ParseInt64(value.substr(0, value.find('.'))).value_or(0);
   } else {

@@ -86,7 +86,8 @@ class World {
   }
   bool Knows(const ControlNode& node, int other) {
     const slots::NodeInfo* member = node.map().FindNode(ids_[other]);
-    return member != nullptr && BusAddress(*member) == ControlSim::AddressOf(sim_.places()[other]) &&
+    return member != nullptr &&
+           BusAddress(*member) == ControlSim::AddressOf(sim_.places()[other]) &&
            node.ledger().view().BootOf(ids_[other]) == sim_.BootOf(other);
   }
 
@@ -139,8 +140,9 @@ TEST(ControlAddressesSim, OneMemberWithSeedsIsEnough) {
 }
 
 TEST(ControlAddressesSim, OneMemberThatKeepsItsAddressIsEnough) {
-  ForEachSeed(/*hostnames=*/false,
-              [](World& world) { MoveThreeTimes(world, {world.Pick(7), 7 + world.Pick(3)}); });
+  ForEachSeed(/*hostnames=*/false, [](World& world) {
+    MoveThreeTimes(world, {world.Pick(7), 7 + world.Pick(3)});
+  });
 }
 
 TEST(ControlAddressesSim, AHealthyClusterResolvesNoNames) {

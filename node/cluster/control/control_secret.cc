@@ -55,8 +55,8 @@ void ControlNode::MindSecret(ControlOutput* out) {
     SecretAgreement::Output done;
     NoteSecretDisk(secrets_->Step(SecretOwn(), now_, &last_ask_, &done), out);
     for (SecretAgreement::Ask& ask : done.asks) {
-      out->asks.push_back(
-          {ask.ask, std::move(ask.address), std::move(ask.method), std::move(ask.payload), ask.node});
+      out->asks.push_back({ask.ask, std::move(ask.address), std::move(ask.method),
+                           std::move(ask.payload), ask.node});
     }
     for (std::string& note : done.notes) out->notes.push_back(std::move(note));
     for (std::string& warning : done.warnings) out->warnings.push_back(std::move(warning));

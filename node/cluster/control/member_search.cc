@@ -123,7 +123,8 @@ void MemberSearch::OnResolved(const Resolved& resolved, ControlOutput* out) {
   // Each round starts further on, because the queue may not have room for all addresses.
   const std::vector<std::string>& ips = *resolved.ips;
   for (size_t i = 0; i < ips.size(); ++i) {
-    const std::string& ip = ips[(first_turn_ % ips.size() + searches_ * kProbesPerRoundMax + i) % ips.size()];
+    const std::string& ip =
+        ips[(first_turn_ % ips.size() + searches_ * kProbesPerRoundMax + i) % ips.size()];
     for (const uint16_t port : lookup.mapped()) Enqueue(BusAddress(ip, port));
   }
 }

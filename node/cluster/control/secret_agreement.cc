@@ -215,7 +215,8 @@ void SecretAgreement::TellLeader(const Own& own, absl::Time now, uint64_t* next_
   request.wanted = wanted;
   if (!mine_is_better_) request.secret.clear();
   told_ = ++*next_ask;
-  out->asks.push_back({told_, BusAddress(*leader), std::string(kAskSecret), Encode(request), leader->id});
+  out->asks.push_back(
+      {told_, BusAddress(*leader), std::string(kAskSecret), Encode(request), leader->id});
 }
 
 absl::StatusOr<std::string> SecretAgreement::AnswerRequest(const Own& own, absl::Time now,

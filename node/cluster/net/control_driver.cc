@@ -148,7 +148,7 @@ class Driver : public ControlDriver {
   // Replaced on the control thread alone, under the mutex for the others that use it.
   PacketFilter filter_;  // Set on the engine thread.
   mutable std::mutex transport_mutex_;
-  std::shared_ptr<bus::Transport> transport_;
+  std::shared_ptr<bus::GrpcTransport> transport_;
   slots::NodeId transport_self_;
   std::map<slots::NodeId, ControlOutput::Peer> peers_;  // As the transport was told.
   std::map<uint64_t, bus::CallReply> calls_;
@@ -200,7 +200,6 @@ absl::Status Driver::Open() {
     Perform(std::move(*out));
     Arm();
   });
-  SetSeeds({});
   thread_ = std::thread([this] { io_.run(); });
   return absl::OkStatus();
 }
@@ -257,7 +256,7 @@ absl::Status Driver::OpenTransport() {
 
 void Driver::CloseTransport() {
   peers_.clear();
-  std::shared_ptr<bus::Transport> closing;
+  std::shared_ptr<bus::GrpcTransport> closing;
   const std::lock_guard<std::mutex> lock(transport_mutex_);
   closing.swap(transport_);
 }
@@ -337,7 +336,7 @@ void Driver::Perform(ControlOutput out) {
     transport_->Send(send.to, Channel::kControl, std::move(send.frame));
   }
   for (const ControlOutput::Ask& ask : out.asks) {
-    transport_->Call(ask.address, ask.method, ask.payload, ControlNode::kAskTimeout,
+    transport_->CallNode(ask.node, ask.address, ask.method, ask.payload, ControlNode::kAskTimeout,
                      [this, id = ask.ask](absl::StatusOr<std::string> answer) {
                        boost::asio::post(io_, [this, id, answer = std::move(answer)] {
                          Step(Answered{id, answer});
@@ -537,7 +536,7 @@ bus::SendResult Driver::SendPubSub(const slots::NodeId& to, std::string payload)
 }
 
 bus::SendResult Driver::SendNow(const slots::NodeId& to, Channel channel, bus::Frame frame) {
-  std::shared_ptr<bus::Transport> transport;
+  std::shared_ptr<bus::GrpcTransport> transport;
   {
     const std::lock_guard<std::mutex> lock(transport_mutex_);
     transport = transport_;

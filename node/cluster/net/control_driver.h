@@ -57,7 +57,8 @@ class ControlDriver : public ControlLink, public BusFaults {
 
   // Figures for heartbeats and joins. Engine thread.
   virtual void Report(const LocalState& local) = 0;
-  // Replaces the words of cluster-seeds. Engine thread.
+  // Passes the words of cluster-seeds and the hints from the files to the member search. Call it
+  // after Start, and after each change. Engine thread.
   virtual void SetSeeds(const std::vector<std::string>& seeds) = 0;
   // CLUSTER SAVECONFIG. Blocks until nodes.conf is on disk.
   virtual absl::Status SaveNodesConf() = 0;

@@ -28,17 +28,18 @@ std::string WithIds(std::string text) {
 std::shared_ptr<const slots::SlotMap> ExampleMap() {
   slots::SlotMapData data{.current_epoch = 7};
   const auto shard = IdOf<slots::ShardId>('a');
-  data.nodes = {{.id = IdOf('1'), .shard = shard, .ip = "10.0.0.1", .port = 1, .bus_port = 2},
-                {.id = IdOf('2'),
-                 .shard = shard,
-                 .ip = "fd00::2",
-                 .hostname = "db-2",
-                 .port = 7000,
-                 .tls_port = 7443,
-                 .bus_port = 17000,
-                 .zone = "z1",
-                 .labels = {.human_name = "blue", .client_ipv4 = "192.0.2.2", .no_failover = true}},
-                {.id = IdOf('3'), .ip = "10.0.0.3", .bus_port = 4, .zone = "a b,c", .arbiter = true}};
+  data.nodes = {
+      {.id = IdOf('1'), .shard = shard, .ip = "10.0.0.1", .port = 1, .bus_port = 2},
+      {.id = IdOf('2'),
+       .shard = shard,
+       .ip = "fd00::2",
+       .hostname = "db-2",
+       .port = 7000,
+       .tls_port = 7443,
+       .bus_port = 17000,
+       .zone = "z1",
+       .labels = {.human_name = "blue", .client_ipv4 = "192.0.2.2", .no_failover = true}},
+      {.id = IdOf('3'), .ip = "10.0.0.3", .bus_port = 4, .zone = "a b,c", .arbiter = true}};
   data.shards = {{.id = shard,
                   .epoch = 5,
                   .primary = IdOf('1'),
@@ -54,14 +55,15 @@ TEST(NodesConfTextTest, TheTextHasValkeysFormat) {
       {.slot = 5, .shard = IdOf<slots::ShardId>('a'), .migrating_to = IdOf('3')},
       {.slot = 6, .shard = IdOf<slots::ShardId>('b'), .importing_from = IdOf('1')}};
   const std::vector<slots::NodeId> failed = {IdOf('2')};
-  EXPECT_EQ(FormatNodesConf({.self = self, .map = *ExampleMap(), .opened = opened, .failed = failed}),
-            WithIds("<1> 10.0.0.9:7000@17000,,tls-port=0,shard-id=<a> myself,master - 0 0 5 "
-                    "connected 0-99 200 [5->-<3>]\n"
-                    "<2> fd00::2:7000@17000,db-2,availability-zone=z1,client-ipv4=192.0.2.2,"
-                    "tls-port=7443,nodename=blue,shard-id=<a> slave,fail,nofailover <1> 0 0 5 "
-                    "disconnected\n"
-                    "<3> 10.0.0.3:0@4,,tls-port=0 master - 0 0 0 connected\n"
-                    "vars currentEpoch 7 lastVoteEpoch 0\n"));
+  EXPECT_EQ(
+      FormatNodesConf({.self = self, .map = *ExampleMap(), .opened = opened, .failed = failed}),
+      WithIds("<1> 10.0.0.9:7000@17000,,tls-port=0,shard-id=<a> myself,master - 0 0 5 "
+              "connected 0-99 200 [5->-<3>]\n"
+              "<2> fd00::2:7000@17000,db-2,availability-zone=z1,client-ipv4=192.0.2.2,"
+              "tls-port=7443,nodename=blue,shard-id=<a> slave,fail,nofailover <1> 0 0 5 "
+              "disconnected\n"
+              "<3> 10.0.0.3:0@4,,tls-port=0 master - 0 0 0 connected\n"
+              "vars currentEpoch 7 lastVoteEpoch 0\n"));
 }
 
 TEST(NodesConfTextTest, ATlsClusterListsTheTlsPortFirst) {
