@@ -240,7 +240,13 @@ cc_binary(
 cc_test(
     name = "cli_test",
     size = "small",
-    srcs = ["cli_test.cc"],
+    srcs = [
+        "cli_test.cc",
+        "cli_testing.h",
+        "commands_test.cc",
+        "completion_test.cc",
+        "connect_test.cc",
+    ],
     data = [":fake_node"],
     deps = [
         ":cli",
@@ -249,7 +255,22 @@ cc_test(
         ":render",
         ":session",
         "//admin:admin_proto",
+        "@absl",
         "@gtest",
+        "@nlohmann_json",
+    ],
+)
+
+cc_test(
+    name = "render_test",
+    size = "small",
+    srcs = ["render_test.cc"],
+    deps = [
+        ":render",
+        ":render_reply",
+        "@absl",
+        "@gtest",
+        "@nlohmann_json",
     ],
 )
 

@@ -5,6 +5,8 @@
 // A script: "# cluster SLOTS|SLOTS..." makes a fresh node with that map (SLOTS "-" for none), "#
 // KEY VALUE" sets something about it, "$ slotmesh ..." runs a command, what follows up to an empty
 // "." line is its output. Ports that differ from run to run are written {node}, {node1}, {node2}.
+// {dead} is an address that refuses connections, and {bus} is any bus port.
+#include <atomic>
 #include <cstdlib>
 #include <fstream>
 #include <iterator>
@@ -68,7 +70,7 @@ class ScriptRunner {
       terminal_ = value == "yes";
     } else if (words[0] == "env") {
       const std::vector<std::string> parts = absl::StrSplit(value, '=');
-      env_[parts[0]] = parts[1];
+      env_[parts[0]] = Actual(parts[1]);
     }
   }
 
@@ -92,7 +94,7 @@ class ScriptRunner {
   }
 
   std::vector<std::pair<std::string, std::string>> Names() const {
-    std::vector<std::pair<std::string, std::string>> names;
+    std::vector<std::pair<std::string, std::string>> names = {{"{dead}", dead_.address()}};
     const auto address = [](const FakeNode& node) {
       return absl::StrCat("127.0.0.1:", node.port());
     };
@@ -106,6 +108,12 @@ class ScriptRunner {
   std::string Named(const std::string& text) const {
     auto names = Names();
     for (auto& [name, address] : names) std::swap(name, address);
+    if (node_ == nullptr) return absl::StrReplaceAll(text, names);
+    // A bare number could be part of another one, so each replacement has some context.
+    for (const int port : {node_->bus_port(), node_->dead_port()}) {
+      names.emplace_back(absl::StrCat("\"bus_port\": ", port), "\"bus_port\": {bus}");
+      names.emplace_back(absl::StrCat(port, "  3700"), "{bus}  3700");
+    }
     return absl::StrReplaceAll(text, names);
   }
 
@@ -117,7 +125,7 @@ class ScriptRunner {
     }
     std::string output;
     const absl::Time start = absl::Now();
-    int looks = 0;
+    std::atomic<int> looks = 0;
     const CliEnvironment environment{
         .out = [&](const std::string& text) { output += text; },
         .err = [&](const std::string& text) { output += text; },
@@ -145,13 +153,14 @@ class ScriptRunner {
     return code == 0 ? output : absl::StrCat(output, "[exit code ", code, "]\n");
   }
 
+  const DeadPort dead_;
   FakeNodeOptions options_;
   std::unique_ptr<FakeNode> node_;
   std::vector<std::unique_ptr<FakeNode>> others_;
   std::map<std::string, std::string> env_ = {{"HOME", "/example/user"}};
   std::string answer_;
   bool terminal_ = false;
-  uint64_t nonce_ = 0;
+  std::atomic<uint64_t> nonce_ = 0;
 };
 
 std::string ReadFile(const std::string& path) {
@@ -176,7 +185,8 @@ TEST_P(CliScript, OutputsAreAsWritten) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Scripts, CliScript,
-                         testing::Values("views", "changes", "functions", "errors", "help"),
+                         testing::Values("views", "changes", "functions", "names", "call", "errors",
+                                         "help"),
                          [](const auto& info) { return std::string(info.param); });
 
 }  // namespace

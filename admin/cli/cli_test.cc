@@ -1,20 +1,19 @@
-// What scripts cannot show: passwords and secrets, completion, and the small parts.
+// What scripts cannot show: passwords and secrets, and the small parts.
 #include "admin/cli/cli.h"
 
 #include <arpa/inet.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include <atomic>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
-#include <map>
 #include <set>
 
 #include "absl/strings/str_cat.h"
 #include "absl/time/clock.h"
 #include "admin/admin.pb.h"
+#include "admin/cli/cli_testing.h"
 #include "admin/cli/dev.h"
 #include "admin/cli/fake_node.h"
 #include "admin/cli/invocation.h"
@@ -28,34 +27,6 @@ namespace slotmesh::admin {
 namespace {
 
 using testing::HasSubstr;
-
-class CliTest : public testing::Test {
- protected:
-  int Run(std::vector<std::string> arguments, const FakeNode* node = nullptr) {
-    if (node != nullptr) {
-      arguments.push_back("--node");
-      arguments.push_back(absl::StrCat(node->port()));
-    }
-    out_.clear();
-    err_.clear();
-    return RunCli(arguments, environment_);
-  }
-  std::map<std::string, std::string> env_ = {{"HOME", testing::TempDir()}};
-  std::string out_, err_;
-  std::atomic<uint64_t> nonce_ = 0;
-  const CliEnvironment environment_{
-      .out = [this](const std::string& text) { out_ += text; },
-      .err = [this](const std::string& text) { err_ += text; },
-      .read_line = [] { return ""; },
-      .now = [] { return absl::Now(); },
-      .sleep = [](absl::Duration duration) { absl::SleepFor(duration); },
-      .random = [this] { return ++nonce_; },
-      .getenv = [this](const char* name) -> std::optional<std::string> {
-        const auto found = env_.find(name);
-        return found == env_.end() ? std::nullopt : std::optional(found->second);
-      },
-      .own_path = "/nowhere/slotmesh"};
-};
 
 // AdminClient finds the RPC to call by the type of the request.
 TEST(AdminProto, EveryRpcHasItsOwnRequestType) {
@@ -90,6 +61,8 @@ TEST_F(CliTest, NodeThatDoesNotKnowTheSecretIsNotBelieved) {
   EXPECT_EQ(Run({"status", "--secret", "0123456789abcdef"}, &impostor), kExitRefused);
   EXPECT_THAT(err_, HasSubstr("did not prove"));
   EXPECT_EQ(Run({"watch", "--secret", "0123456789abcdef"}, &impostor), kExitRefused);
+  impostor.control().logs_ = {{1, absl::UnixEpoch(), "notice", "ready"}};
+  EXPECT_EQ(Run({"logs", "--secret", "0123456789abcdef"}, &impostor), kExitRefused);
   EXPECT_EQ(out_, "");
 }
 
@@ -101,6 +74,43 @@ TEST_F(CliTest, PasswordOfTheClientPort) {
   EXPECT_EQ(Run({"status", "--password", "pw"}, &node), kExitOk) << err_;
   env_["SLOTMESH_PASSWORD"] = "pw";
   EXPECT_EQ(Run({"status", "--user", "default"}, &node), kExitOk) << err_;
+}
+
+TEST_F(CliTest, FreshNodeNeedsNotHaveTheClustersLogin) {
+  for (const char* user : {"", "admin"}) {
+    FakeNode member({.password = "pw"}, TestMapData({"0-16383"}));
+    FakeNode fresh({}, TestMapData({""}));
+    slots::NodeInfo info = TestMapData({"", ""}).nodes[1];
+    info.port = static_cast<uint16_t>(fresh.port());
+    info.bus_port = static_cast<uint16_t>(fresh.bus_port());
+    member.control().reachable_.push_back(info);
+    EXPECT_EQ(Run({"add-node", fresh.address(), "--user", user, "--password", "pw"}, &member),
+              kExitOk)
+        << err_;
+    EXPECT_THAT(err_, HasSubstr(fresh.address() + " serves clients without a password"));
+  }
+}
+
+TEST_F(CliTest, RefusedLoginIsAnErrorUnlessTheNodeIsFreshAndOpen) {
+  FakeNode member({.password = "pw"}, TestMapData({"0-16383"}));
+  FakeNode other({.password = "another"}, TestMapData({""}));
+  EXPECT_EQ(Run({"add-node", other.address(), "--password", "pw"}, &member), kExitRefused);
+  // The command must not run as the default user instead.
+  FakeNode open({}, TestMapData({"0-16383"}));
+  EXPECT_EQ(Run({"call", open.address(), "PING", "--user", "admin", "--password", "pw"}),
+            kExitRefused);
+}
+
+// Released versions of `slotmesh watch` use this RPC.
+TEST_F(CliTest, WatchRpcRepeatsTheStatus) {
+  FakeNode node({}, TestMapData({"0-16383"}));
+  const auto session = Connect({.node = node.address()}, environment_);
+  ASSERT_TRUE(session.ok()) << session.status();
+  int seen = 0;
+  const absl::Status status = session->client->Stream<wire::ClusterStatus>(
+      wire::WatchRequest(), [&](const auto& now) { return now.state() == "ok" && ++seen < 2; });
+  EXPECT_TRUE(status.ok()) << status;
+  EXPECT_EQ(seen, 2);
 }
 
 TEST_F(CliTest, BusAddressCanBeGivenDirectly) {
@@ -138,18 +148,6 @@ TEST_F(CliTest, SecondChangeAtATimeIsRefused) {
   EXPECT_EQ(Run({"rebalance"}, &node), kExitFailed);
   EXPECT_THAT(err_, HasSubstr("already changing"));
   first.join();
-}
-
-TEST_F(CliTest, CompletionScriptsAreValidAndComplete) {
-  ASSERT_EQ(Run({"completion", "bash"}), kExitOk);
-  const std::string path = testing::TempDir() + "/completion.bash";
-  std::ofstream(path) << out_ << "COMP_WORDS=(slotmesh dev up --pri); COMP_CWORD=3; _slotmesh\n"
-                      << "[ \"${COMPREPLY[*]}\" = --primaries ] || exit 1\n"
-                      << "COMP_WORDS=(slotmesh --node x reb); COMP_CWORD=3; _slotmesh\n"
-                      << "[ \"${COMPREPLY[*]}\" = rebalance ] || exit 2\n";
-  EXPECT_EQ(std::system(("bash " + path).c_str()), 0);
-  ASSERT_EQ(Run({"completion", "zsh"}), kExitOk);
-  EXPECT_THAT(out_, HasSubstr("bashcompinit"));
 }
 
 TEST(ParseHostPort, TakesTheUsualForms) {

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "absl/time/clock.h"
+#include "slots/check.h"
 #include "slots/strings.h"
 
 namespace slotmesh::admin {
@@ -19,6 +20,19 @@ uint64_t NoRandom() { return 0; }
 std::string Bulk(const std::string& text) { return StrCat("$", text.size(), "\r\n", text, "\r\n"); }
 
 }  // namespace
+
+DeadPort::DeadPort(Kind kind) : fd_(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)) {
+  sockaddr_in address{};
+  address.sin_family = AF_INET;
+  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+  socklen_t size = sizeof(address);
+  CHECK(bind(fd_, reinterpret_cast<sockaddr*>(&address), size) == 0);
+  CHECK(getsockname(fd_, reinterpret_cast<sockaddr*>(&address), &size) == 0);
+  port_ = ntohs(address.sin_port);
+  if (kind == Kind::kStaysSilent) CHECK(listen(fd_, 16) == 0);
+}
+
+DeadPort::~DeadPort() { close(fd_); }
 
 FakeNode::FakeNode(FakeNodeOptions options, slots::SlotMapData map)
     : options_(std::move(options)), control_(std::move(map)) {
@@ -45,6 +59,9 @@ FakeNode::FakeNode(FakeNodeOptions options, slots::SlotMapData map)
   status_ = transport.status();
   if (!status_.ok()) return;
   transport_ = *std::move(transport);
+  for (slots::NodeInfo& node : control_.data_.nodes) {
+    node.bus_port = node.id == TestNode(1) ? static_cast<uint16_t>(bus_port()) : dead_.port();
+  }
   status_ = ListenForClients();
   if (status_.ok()) thread_ = std::thread([this] { AcceptClients(); });
 }
@@ -105,12 +122,22 @@ std::string FakeNode::Answer(const node::ReplyValue& request, bool* authenticate
   for (const node::ReplyValue& word : request.elements)
     command += (command.empty() ? "" : " ") + word.text;
   if (command.starts_with("AUTH ")) {
+    if (options_.password.empty() && request.elements.size() == 2) {
+      return "-ERR AUTH <password> called without any password configured for the default "
+             "user.\r\n";
+    }
+    if (options_.password.empty()) return "-WRONGPASS there is no such user\r\n";
     *authenticated = request.elements.back().text == options_.password;
     return *authenticated ? "+OK\r\n"
                           : "-WRONGPASS invalid username-password pair or user is disabled.\r\n";
   }
   if (!*authenticated) return "-NOAUTH Authentication required.\r\n";
   if (command == "PING") return "+PONG\r\n";
+  if (command.starts_with("ECHO ")) {  // Returns all the words, as they arrived.
+    std::string words = StrCat("*", request.elements.size(), "\r\n");
+    for (const node::ReplyValue& word : request.elements) words += Bulk(word.text);
+    return words;
+  }
   if (command == "CONFIG GET cluster-secret") {
     return options_.tells_secret ? "*2\r\n" + Bulk("cluster-secret") + Bulk(options_.secret)
                                  : "*0\r\n";

@@ -5,6 +5,7 @@
 #ifndef SLOTMESH_ADMIN_CLI_FAKE_NODE_H_
 #define SLOTMESH_ADMIN_CLI_FAKE_NODE_H_
 
+#include <cstdint>
 #include <memory>
 #include <string>
 #include <thread>
@@ -29,6 +30,25 @@ struct FakeNodeOptions {
   bool cluster_enabled = true;
 };
 
+// A loopback port that the test owns and on which no node answers.
+class DeadPort {
+ public:
+  enum class Kind : uint8_t { kRefuses, kStaysSilent };
+
+  explicit DeadPort(Kind kind = Kind::kRefuses);
+  ~DeadPort();
+  DeadPort(const DeadPort&) = delete;
+  DeadPort& operator=(const DeadPort&) = delete;
+
+  uint16_t port() const { return port_; }
+  std::string address() const { return "127.0.0.1:" + std::to_string(port_); }
+
+ private:
+  const int fd_;
+  uint16_t port_ = 0;
+};
+
+// In its map, the node itself has its real bus port. The other members have a DeadPort.
 class FakeNode {
  public:
   FakeNode(FakeNodeOptions options, slots::SlotMapData map);
@@ -37,6 +57,8 @@ class FakeNode {
   const absl::Status& status() const { return status_; }
   int port() const { return port_; }
   int bus_port() const { return transport_ == nullptr ? 0 : transport_->port(); }
+  int dead_port() const { return dead_.port(); }
+  std::string address() const { return "127.0.0.1:" + std::to_string(port_); }
   FakeControl& control() { return control_; }
 
  private:
@@ -46,6 +68,7 @@ class FakeNode {
   std::string Answer(const node::ReplyValue& request, bool* authenticated) const;
 
   const FakeNodeOptions options_;
+  const DeadPort dead_;
   FakeControl control_;
   absl::Status status_;
   int port_ = 0;

@@ -1,0 +1,101 @@
+// What holds for every subcommand. The tests walk the declarations, so they cover new ones.
+#include "admin/cli/commands.h"
+
+#include <nlohmann/json.hpp>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "absl/strings/str_join.h"
+#include "admin/cli/cli_testing.h"
+#include "gmock/gmock.h"
+#include "gtest/gtest.h"
+
+namespace slotmesh::admin {
+namespace {
+
+using Json = nlohmann::json;
+using Words = std::vector<std::string>;
+
+struct Leaf {
+  Words path;
+  Subcommand command;
+};
+
+std::vector<Leaf> LeavesOf(const std::vector<Subcommand>& commands, const Words& before = {}) {
+  std::vector<Leaf> leaves;
+  for (const Subcommand& command : commands) {
+    Words path = before;
+    path.push_back(command.name);
+    if (command.subcommands.empty()) leaves.push_back({path, command});
+    for (const Leaf& inner : LeavesOf(command.subcommands, path)) leaves.push_back(inner);
+  }
+  return leaves;
+}
+
+Words Plus(Words words, const Words& more) {
+  words.insert(words.end(), more.begin(), more.end());
+  return words;
+}
+
+class CommandsTest : public CliTest {
+ protected:
+  // The command with a value for each required option. No node answers at any address in it.
+  Words Minimal(const Leaf& leaf) const {
+    Words words = leaf.path;
+    for (const Option& option : leaf.command.options) {
+      if (!option.required) continue;
+      if (option.name.starts_with('-')) words.push_back(option.names().back());
+      words.push_back(std::holds_alternative<int*>(option.value) ? "1" : dead_.address());
+    }
+    return words;
+  }
+  // The output as JSON. Not an object if the output is anything but one object.
+  Json Output() const { return Json::parse(out_, nullptr, /*allow_exceptions=*/false); }
+
+  const std::vector<Leaf> leaves_ = LeavesOf(AllCommands(environment_));
+};
+
+TEST_F(CommandsTest, EveryCommandPrintsOneJsonObjectWhenNoNodeAnswers) {
+  ASSERT_GT(leaves_.size(), 25);
+  for (const Leaf& leaf : leaves_) {
+    SCOPED_TRACE(absl::StrJoin(leaf.path, " "));
+    const int code = Run(Plus(Minimal(leaf), {"-o", "json"}));
+    ASSERT_TRUE(Output().is_object()) << out_;
+    EXPECT_EQ(Output().value("ok", true), code == kExitOk) << out_;
+    EXPECT_EQ(Output().value("error", "").empty(), code == kExitOk) << out_;
+  }
+}
+
+TEST_F(CommandsTest, EveryCommandReportsWrongArgumentsAsJson) {
+  for (const Leaf& leaf : leaves_) {
+    for (const Words& json : {Words{"-o", "json"}, Words{"--output=json"}, Words{"-ojson"}}) {
+      EXPECT_EQ(Run(Plus(Plus(Minimal(leaf), {"--no-such-option"}), json)), kExitUsage);
+      ASSERT_TRUE(Output().is_object()) << leaf.command.name << ": " << out_;
+      EXPECT_THAT(Output().value("error", ""), testing::HasSubstr("--no-such-option"));
+    }
+  }
+}
+
+TEST_F(CommandsTest, EveryCommandThatChangesSomethingAcceptsYes) {
+  std::set<std::string> refusing;
+  for (const Leaf& leaf : leaves_) {
+    Run(Plus(Minimal(leaf), {"--yes"}));
+    if (err_.find("option --yes") != std::string::npos) {
+      refusing.insert(absl::StrJoin(leaf.path, " "));
+    }
+  }
+  EXPECT_THAT(refusing, testing::UnorderedElementsAre("status", "nodes", "slots", "check", "watch",
+                                                      "logs", "modules", "functions list",
+                                                      "functions diff", "check-rdb", "completion"));
+}
+
+TEST_F(CommandsTest, NamesInJsonAreEscaped) {
+  FakeNode node({}, TestMapData({"0-16383"}));
+  node.control().libraries_.libraries.push_back({.name = "a\"b\\"});
+  EXPECT_EQ(Run({"functions", "delete", "a\"b\\", "-o", "json"}, &node), kExitOk) << err_;
+  EXPECT_EQ(Output(), Json({{"deleted", "a\"b\\"}}));
+}
+
+}  // namespace
+}  // namespace slotmesh::admin
