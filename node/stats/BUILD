@@ -17,6 +17,18 @@ cc_library(
     deps = [":clock"],
 )
 
+cc_test(
+    name = "system_clock_test",
+    size = "small",
+    srcs = ["system_clock_test.cc"],
+    # The sanitizers replace clock_gettime themselves.
+    tags = ["no-sanitizer"],
+    deps = [
+        ":system_clock",
+        "@gtest",
+    ],
+)
+
 cc_library(
     name = "latency_histogram",
     srcs = ["latency_histogram.cc"],

@@ -50,7 +50,9 @@ SystemClock::SystemClock() {
 }
 
 int64_t SystemClock::WallMicros() { return Nanos(CLOCK_REALTIME) / 1000; }
-int64_t SystemClock::MonotonicNanos() { return Nanos(CLOCK_MONOTONIC); }
+// CLOCK_MONOTONIC stops while the machine is suspended, so a lease would outlast its successor's
+// start. CLOCK_BOOTTIME counts that time. Linux reads both without a system call.
+int64_t SystemClock::MonotonicNanos() { return Nanos(CLOCK_BOOTTIME); }
 uint64_t SystemClock::Ticks() { return __rdtsc(); }
 
 }  // namespace slotmesh::node
