@@ -51,10 +51,12 @@ void TakeOver(ClusterState* state, bool may_lose, int tries, const ControlLink::
 }  // namespace
 
 absl::Status CheckFailover(const ClusterFamily& family, const FailoverWish& wish) {
-  const slots::ShardInfo* shard = family.state->self_shard();
+  const ClusterPicture& picture = family.state->picture();
+  const slots::ShardInfo* shard = picture.Shown().ShardOf(family.state->self_id());
   if (shard == nullptr || shard->primary == family.state->self_id()) {
     return Refused("You should send CLUSTER FAILOVER to a replica");
   }
+  if (!picture.has_majority) return cluster_commands::MajorityMissing();
   if (family.has_copy == nullptr || !family.has_copy()) {
     return Refused("This replica has no copy of its primary's data yet");
   }
@@ -63,7 +65,12 @@ absl::Status CheckFailover(const ClusterFamily& family, const FailoverWish& wish
 }
 
 void BeginFailover(const ClusterFamily& family, const FailoverWish& wish, ControlLink::Done done) {
-  if (wish.force) return TakeOver(family.state, wish.accept_data_loss, kTries, done);
+  if (wish.force) {
+    ClusterState* state = family.state;
+    const auto lost = [state] { return !state->picture().has_majority; };
+    return TakeOver(state, wish.accept_data_loss, kTries,
+                    cluster_commands::UnlessGivenUp(*state, lost, std::move(done)));
+  }
   if (family.ask_primary_to_make_way()) return done(absl::OkStatus());
   done(Refused("Master is down or failed, please use CLUSTER FAILOVER FORCE"));
 }

@@ -1,8 +1,10 @@
 #include "node/cluster/cluster_propose.h"
 
+#include <algorithm>
 #include <memory>
 #include <utility>
 
+#include "node/cluster/control/decision_status.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node::cluster_commands {
@@ -41,7 +43,38 @@ void TryAgain(const std::shared_ptr<Pending>& pending, bool again) {
   Try(pending, *proposing);
 }
 
+constexpr std::string_view kMajorityAdvice =
+    "Start the missing nodes, or run 'slotmesh recover-quorum' if they are permanently lost";
+
+struct Awaited {
+  ClusterState& state;
+  std::function<bool()> give_up;
+  ControlLink::Done done;  // Null once it has run.
+};
+
+void Watch(const std::shared_ptr<Awaited>& awaited) {
+  awaited->state.Later([awaited] {
+    if (awaited->done == nullptr) return;
+    if (!awaited->give_up()) return Watch(awaited);
+    std::exchange(awaited->done, nullptr)(NoMajorityError(StrCat(
+        "No majority of the voters is reachable. The change may still happen. ", kMajorityAdvice)));
+  });
+}
+
 }  // namespace
+
+absl::Status MajorityMissing() {
+  return NoMajorityError(StrCat("No majority of the voters is reachable. ", kMajorityAdvice));
+}
+
+ControlLink::Done UnlessGivenUp(ClusterState& state, std::function<bool()> give_up,
+                                ControlLink::Done done) {
+  auto awaited = std::make_shared<Awaited>(Awaited{state, std::move(give_up), std::move(done)});
+  Watch(awaited);
+  return [awaited](const absl::Status& status) {
+    if (awaited->done != nullptr) std::exchange(awaited->done, nullptr)(status);
+  };
+}
 
 void ProposeOnceFormed(CommandContext& ctx, ClusterState& state, Attempt attempt) {
   const absl::StatusOr<Proposing> first = attempt(/*again=*/false);
@@ -60,12 +93,18 @@ void ProposeOnceFormed(CommandContext& ctx, ClusterState& state, Attempt attempt
 ControlLink::Done ReplyWhenDecided(CommandContext& ctx) {
   BlockedClients& blocked = ctx.engine().blocked;
   const BlockedClients::Ticket ticket = blocked.Block(ctx.client());
-  return [&blocked, ticket](const absl::Status& status) {
+  ClusterState& state = *ctx.family<ClusterFamily>().state;
+  auto give_up = [&state, &engine = ctx.engine(), seen_ms = ctx.engine().now_ms]() mutable {
+    if (state.picture().has_majority) seen_ms = engine.now_ms;
+    return engine.now_ms - seen_ms >=
+           std::max<int64_t>(kMajorityWaitMillis, engine.config.cluster_node_timeout);
+  };
+  return UnlessGivenUp(state, give_up, [&blocked, ticket](const absl::Status& status) {
     blocked.Complete(ticket, [&](Client& client) {
       if (status.ok()) return client.reply().Ok();
       client.reply().Error(status);
     });
-  };
+  });
 }
 
 bool RefusedWhereItCannotWait(CommandContext& ctx) {

@@ -11,6 +11,15 @@
 
 namespace slotmesh::node::cluster_commands {
 
+// The refusal of a change while no majority of the voters is reachable. It names the way out.
+absl::Status MajorityMissing();
+// Wraps the callback of a proposal, which the ledger keeps open for 30 s without a majority. `done`
+// runs once: with the outcome, or with an error as soon as `give_up` returns true. The proposal may
+// still be committed after that error.
+ControlLink::Done UnlessGivenUp(ClusterState& state, std::function<bool()> give_up,
+                                ControlLink::Done done);
+// How long a client waits for a majority that is missing, unless the node timeout is longer.
+inline constexpr int64_t kMajorityWaitMillis = 5'000;
 // The way back to a client whose reply waits for the ledger.
 ControlLink::Done ReplyWhenDecided(CommandContext& ctx);
 // The ledger decides later; where a command cannot wait for its reply it cannot be given.
