@@ -13,6 +13,7 @@ test_suite(
     tests = [
         "//gossip:chaos_sim_test",
         "//node/cluster:reshard_sim_test",
+        "//node/cluster/control:control_memory_test",
         "//node/cluster/control:control_sim_test",
         "//node/cluster/control:synced_sim_test",
         "//node/cluster/migration:move_sim_test",

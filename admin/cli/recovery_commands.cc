@@ -1,6 +1,7 @@
 // slotmesh recover-quorum.
 #include <memory>
-#include <tuple>
+#include <string>
+#include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
@@ -11,16 +12,43 @@
 namespace slotmesh::admin {
 namespace {
 
-// Orders members by how much of the ledger they have.
-auto KnowledgeOf(const wire::ClusterStatus& status) {
-  return std::make_tuple(status.generation(), status.sequence(), status.index());
+// The voters that do not answer. Fails if a majority answers, so that the operator is not asked in
+// vain. A restarted voter may have lost its ledger, which only the node's own survey can tell.
+absl::StatusOr<std::vector<std::string>> FindLostVoters(const wire::ClusterStatus& status,
+                                                        Members& members) {
+  std::vector<std::string> lost;
+  size_t voters = 0;
+  size_t intact = 0;
+  for (const auto& answer :
+       members.AskAll<wire::ClusterStatus>(status, wire::StatusRequest(), /*online_only=*/false)) {
+    if (!answer.node->voter()) continue;
+    ++voters;
+    if (!answer.reply.ok()) {
+      lost.push_back(NodeName(status, answer.node->id()));
+    } else if (!answer.reply->remembered() && answer.reply->log() == status.log()) {
+      ++intact;
+    }
+  }
+  if (intact <= voters / 2) return lost;
+  return absl::FailedPreconditionError(
+      absl::StrCat(intact, " of ", voters, " voters answer: the cluster can decide, or soon will"));
+}
+
+std::string Explanation(const std::vector<std::string>& lost) {
+  constexpr char kEffect[] =
+      "The reachable member that has most of the ledger becomes the only voter.\n"
+      "Changes that only unreachable members knew are lost. Start every member that still exists "
+      "first.\n";
+  if (lost.empty()) return kEffect;
+  return absl::StrCat("These voters do not answer: ", absl::StrJoin(lost, ", "), "\n", kEffect,
+                      "Never start the lost voters with their old ledger again.\n");
 }
 
 struct RecoverQuorumArguments {
   bool yes = false;
 };
 
-// The survivor with the newest ledger becomes the only voter. The other survivors follow it.
+// The asked node finds the survivor that has most of the ledger, and passes the request to it.
 int RecoverQuorum(const Invocation& cli, const RecoverQuorumArguments& args) {
   if (!args.yes && (cli.json || !cli.environment.in_terminal)) {
     return cli.Fail(absl::InvalidArgumentError(
@@ -31,43 +59,17 @@ int RecoverQuorum(const Invocation& cli, const RecoverQuorumArguments& args) {
   const auto status = session->client->Status();
   if (!status.ok()) return cli.Fail(status.status());
   Members members(*session->auth);
-  const auto answers =
-      members.AskAll<wire::ClusterStatus>(*status, wire::StatusRequest(), /*online_only=*/false);
-  const Members::Answer<wire::ClusterStatus>* best = nullptr;
-  std::vector<std::string> lost;
-  size_t voters = 0;
-  for (const auto& answer : answers) {
-    voters += answer.node->voter() ? 1 : 0;
-    if (!answer.reply.ok()) {
-      if (answer.node->voter()) lost.push_back(NodeName(*status, answer.node->id()));
-    } else if (best == nullptr || KnowledgeOf(*answer.reply) > KnowledgeOf(*best->reply)) {
-      best = &answer;
-    }
-  }
-  if (best == nullptr || lost.size() <= (voters - 1) / 2) {
-    return cli.Fail(absl::FailedPreconditionError(
-        absl::StrCat(voters - lost.size(), " of ", voters,
-                     " voters answer: the cluster can decide, or soon will")));
-  }
-  const std::string name = NodeName(*status, best->node->id());
-  const std::string gone = absl::StrJoin(lost, ", ");
-  if (!cli.json) {
-    cli.environment.out(absl::StrCat(
-        "These voters do not answer: ", gone, "\n", name,
-        " knows most of what was decided. It will decide alone, without what only they knew.\n"
-        "They must not run any more: start them again only with empty directories.\n"));
-  }
+  const auto lost = FindLostVoters(*status, members);
+  if (!lost.ok()) return cli.Fail(lost.status());
+  if (!cli.json) cli.environment.out(Explanation(*lost));
   if (!args.yes && !cli.Confirm("Are they lost for good?")) {
     return cli.Fail(absl::CancelledError("nothing was changed"));
   }
-  const absl::Status done = members.With(*best->node, [](AdminClient& client) {
-    return client.Call<wire::RecoverQuorumReply>(wire::RecoverQuorumRequest()).status();
-  });
-  if (!done.ok()) return cli.Fail(done);
+  const auto done = session->client->Call<wire::RecoverQuorumReply>(wire::RecoverQuorumRequest());
+  if (!done.ok()) return cli.Fail(done.status());
   cli.environment.out(cli.json ? "{\"recovered\": true}\n"
-                               : absl::StrCat(name,
-                                              " decides; take the lost members out with slotmesh "
-                                              "remove-node, once replicas have their slots.\n"));
+                               : "The cluster decides again. Replicas replace lost primaries. "
+                                 "Then run slotmesh check for the next step.\n");
   return kExitOk;
 }
 

@@ -45,7 +45,7 @@ struct Health {
 Health HealthOf(const ClusterState& state) {
   Health health;
   for (const PeerHealth& peer : state.picture().peers) health.nodes.Add(peer.state, 1);
-  for (const slots::ShardInfo& shard : state.map().data().shards) {
+  for (const slots::ShardInfo& shard : state.picture().Shown().data().shards) {
     if (shard.slots.empty()) continue;
     const PeerHealth* peer = state.FindPeer(shard.primary);
     const gossip::State seen = peer == nullptr ? gossip::State::kAlive : peer->state;
@@ -127,9 +127,9 @@ std::optional<slots::Slot> ParseSlot(CommandContext& ctx, std::string_view word)
 void Info(CommandContext& ctx, Args) {
   const ClusterState* state = StateOrRefuse(ctx);
   if (state == nullptr) return;
-  const slots::SlotMap& map = state->map();
+  const slots::SlotMap& map = state->picture().Shown();
   const Health health = HealthOf(*state);
-  const slots::ShardInfo* shard = state->self_shard();
+  const slots::ShardInfo* shard = map.ShardOf(state->self_id());
   std::string text = StrCat("cluster_state:", state->ok() ? "ok" : "fail",
                             "\r\ncluster_slots_assigned:", map.assigned_slots(),
                             "\r\ncluster_slots_ok:", health.slots.alive,
@@ -159,7 +159,7 @@ void MyId(CommandContext& ctx, Args) {
 void MyShardId(CommandContext& ctx, Args) {
   ClusterState* state = StateOrRefuse(ctx);
   if (state == nullptr) return;
-  const slots::ShardInfo* shard = state->self_shard();
+  const slots::ShardInfo* shard = state->picture().Shown().ShardOf(state->self_id());
   ctx.reply().Bulk((shard == nullptr ? slots::ShardId() : shard->id).ToHex());
 }
 

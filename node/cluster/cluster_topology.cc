@@ -1,4 +1,5 @@
-// CLUSTER subcommands that describe members and slots.
+// CLUSTER subcommands that describe members and slots. A restarted node that has not reached a
+// majority describes the map that it remembers.
 #include <algorithm>
 #include <string>
 #include <vector>
@@ -61,7 +62,7 @@ void AppendOpenSlots(const ClusterState& state, std::string* line) {
 std::string NodeLine(const ClusterState& state, const NodeInfo& member, slots::IpFamily family,
                      bool tls) {
   const NodeInfo& node = state.Shown(member);
-  const ShardInfo* shard = state.map().ShardOf(node.id);
+  const ShardInfo* shard = state.picture().Shown().ShardOf(node.id);
   const bool primary = shard == nullptr || shard->primary == node.id;
   const PeerHealth* peer = state.FindPeer(node.id);
   std::string line = StrCat(node.id.ToHex(), " ", slots::ClientIp(node, family), ":",
@@ -142,9 +143,10 @@ bool LacksCopy(const ClusterState& state, const slots::NodeId& replica) {
 // A shard's members that a client may use, the primary first; replicas that are down are left out.
 std::vector<const NodeInfo*> UsableMembers(const ClusterState& state, const ShardInfo& shard) {
   std::vector<const NodeInfo*> members;
-  if (const NodeInfo* primary = state.map().FindNode(shard.primary)) members.push_back(primary);
+  if (const NodeInfo* primary = state.picture().Shown().FindNode(shard.primary))
+    members.push_back(primary);
   for (const slots::NodeId& replica : shard.replicas) {
-    const NodeInfo* node = state.map().FindNode(replica);
+    const NodeInfo* node = state.picture().Shown().FindNode(replica);
     if (node == nullptr || !state.IsUp(replica) || LacksCopy(state, replica)) continue;
     members.push_back(node);
   }
@@ -156,6 +158,9 @@ std::string_view HealthOf(CommandContext& ctx, const ClusterState& state, const 
                           const slots::NodeId& node) {
   if (node == state.self_id() && ctx.engine().loading.active) return "loading";
   if (!state.IsUp(node)) return "fail";
+  // Without a majority nobody declares a member dead.
+  const bool remembered = state.picture().remembered != nullptr;
+  if (remembered && StateOf(state, node) != gossip::State::kAlive) return "fail";
   return node != shard.primary && LacksCopy(state, node) ? "loading" : "online";
 }
 
@@ -215,8 +220,11 @@ void Nodes(CommandContext& ctx, Args) {
   std::string text;
   const slots::IpFamily family = FamilyOf(ctx.client());
   const bool tls = ctx.client().tls;
-  if (state->self() == nullptr) text += NodeLine(*state, state->own_info(), family, tls);
-  for (const NodeInfo& node : state->map().data().nodes) {
+  const slots::SlotMap& map = state->picture().Shown();
+  if (map.FindNode(state->self_id()) == nullptr) {
+    text += NodeLine(*state, state->own_info(), family, tls);
+  }
+  for (const NodeInfo& node : map.data().nodes) {
     text += NodeLine(*state, node, family, tls);
   }
   ctx.reply().Verbatim("txt", text);
@@ -225,7 +233,7 @@ void Nodes(CommandContext& ctx, Args) {
 void Slots(CommandContext& ctx, Args) {
   const ClusterState* state = StateOrRefuse(ctx);
   if (state == nullptr) return;
-  const std::vector<ServedRange> served = ServedRanges(state->map());
+  const std::vector<ServedRange> served = ServedRanges(state->picture().Shown());
   ctx.reply().Array(served.size());
   for (const ServedRange& part : served) {
     const std::vector<const NodeInfo*> members = UsableMembers(*state, *part.shard);
@@ -240,8 +248,8 @@ void Shards(CommandContext& ctx, Args) {
   const ClusterState* state = StateOrRefuse(ctx);
   if (state == nullptr) return;
   Reply& reply = ctx.reply();
-  reply.Array(state->map().data().shards.size());
-  for (const ShardInfo& shard : state->map().data().shards) {
+  reply.Array(state->picture().Shown().data().shards.size());
+  for (const ShardInfo& shard : state->picture().Shown().data().shards) {
     reply.Map(2);
     reply.Bulk("slots");
     const std::vector<slots::SlotRange> ranges = shard.slots.Ranges();
@@ -251,7 +259,7 @@ void Shards(CommandContext& ctx, Args) {
       reply.Integer(range.last);
     }
     reply.Bulk("nodes");
-    const std::vector<const NodeInfo*> members = AllMembers(state->map(), shard);
+    const std::vector<const NodeInfo*> members = AllMembers(state->picture().Shown(), shard);
     reply.Array(members.size());
     for (const NodeInfo* node : members) WriteShardNode(ctx, *state, shard, *node);
   }
@@ -290,8 +298,8 @@ void Replicas(CommandContext& ctx, Args args) {
   const ClusterState* state = StateOrRefuse(ctx);
   if (state == nullptr) return;
   const std::optional<slots::NodeId> id = slots::NodeId::FromHex(args[2]);
-  const ShardInfo* shard = id.has_value() ? state->map().ShardOf(*id) : nullptr;
-  if (!id.has_value() || state->map().FindNode(*id) == nullptr) {
+  const ShardInfo* shard = id.has_value() ? state->picture().Shown().ShardOf(*id) : nullptr;
+  if (!id.has_value() || state->picture().Shown().FindNode(*id) == nullptr) {
     return ctx.reply().Error(StrCat("Unknown node ", args[2]));
   }
   if (shard == nullptr || shard->primary != *id) {
@@ -299,7 +307,7 @@ void Replicas(CommandContext& ctx, Args args) {
   }
   ctx.reply().Array(shard->replicas.size());
   for (const slots::NodeId& replica : shard->replicas) {
-    const NodeInfo* node = state->map().FindNode(replica);
+    const NodeInfo* node = state->picture().Shown().FindNode(replica);
     ctx.reply().Bulk(
         node == nullptr ? "" : NodeLine(*state, *node, FamilyOf(ctx.client()), ctx.client().tls));
   }

@@ -274,6 +274,26 @@ cc_library(
 )
 
 cc_library(
+    name = "standing",
+    srcs = ["standing.cc"],
+    hdrs = ["standing.h"],
+    deps = [
+        ":raft",
+        "//slots:ids",
+    ],
+)
+
+cc_test(
+    name = "standing_test",
+    size = "small",
+    srcs = ["standing_test.cc"],
+    deps = [
+        ":standing",
+        "@gtest",
+    ],
+)
+
+cc_library(
     name = "ledger",
     srcs = [
         "ledger.cc",
@@ -293,8 +313,10 @@ cc_library(
         ":map_codec",
         ":raft",
         ":recent_changes",
+        ":standing",
         ":state",
         ":voter_policy",
+        ":wire",
         "//slots:check",
         "//slots:slot_map",
         "@absl",

@@ -301,6 +301,8 @@ absl::Time Ledger::majority_round() const { return impl_->raft_.majority_round()
 absl::Time Ledger::leader_since() const { return impl_->raft_.leader_since(); }
 Index Ledger::applied_index() const { return impl_->raft_.applied_index(); }
 const Configuration& Ledger::configuration() const { return impl_->raft_.configuration(); }
+bool Ledger::has_log() const { return impl_->raft_.log().last_index() > 0; }
+bool Ledger::HearsLeader(absl::Time now) const { return impl_->raft_.HearsLeader(now); }
 Index Ledger::MatchOf(ServerId server) const { return impl_->raft_.MatchOf(server); }
 const absl::Status& Ledger::status() const { return impl_->status_; }
 const LedgerStats& Ledger::stats() const { return impl_->stats_; }

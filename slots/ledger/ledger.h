@@ -45,6 +45,7 @@
 #include "absl/time/time.h"
 #include "slots/ledger/entry.h"
 #include "slots/ledger/raft_types.h"
+#include "slots/ledger/standing.h"
 #include "slots/ledger/state.h"
 #include "slots/slot_map.h"
 
@@ -191,12 +192,21 @@ class Ledger {
   Index applied_index() const;
   // Of consensus, for status pages and tests.
   const Configuration& configuration() const;
-  Index MatchOf(ServerId server) const;  // 0 unless this node leads.
-  // After the majority of the voters was lost for good: the log's next generation (SAFETY 2), which
-  // begins with the newest view that is known here and has this node, as a new server, as its only
-  // voter. What was decided and never reached this node is lost. Nothing changes until a ledger is
-  // opened on it. REQUIRES: view() has this node as a member.
-  Recovery Recover(absl::BitGenRef random) const;
+  Index MatchOf(ServerId server) const;    // 0 unless this node leads.
+  bool has_log() const;                    // This server stores entries or a snapshot.
+  bool HearsLeader(absl::Time now) const;  // Also true on the leader.
+  // Makes `node` send a short reply if it has a view.
+  void Ping(const NodeId& node, LedgerOutput* out) const;
+
+  // The next three methods serve display and recovery, and change nothing. `stored` is a committed
+  // view from the node's files, or null. They start from the newer of `stored` and view(). If the
+  // log yields that view, they also replay the rest of the log, committed or not. Each call costs
+  // one State::Apply for each entry that is not applied yet.
+  std::shared_ptr<const View> NewestView(const std::shared_ptr<const View>& stored) const;
+  Standing StandingWith(const std::shared_ptr<const View>& stored) const;
+  // The log's next generation (SAFETY 2). It begins with NewestView, and this node is its only
+  // voter, as a new server. REQUIRES: NewestView has this node as a member.
+  Recovery Recover(const std::shared_ptr<const View>& stored, absl::BitGenRef random) const;
   // This server is of a generation that was given up: its log and its votes count no more.
   bool is_left_behind() const;
   // Not OK: this replica has stopped, for that reason.

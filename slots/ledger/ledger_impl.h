@@ -6,6 +6,7 @@
 #include <set>
 #include <string>
 
+#include "absl/functional/function_ref.h"
 #include "slots/ledger/lease.h"
 #include "slots/ledger/ledger.h"
 #include "slots/ledger/ledger_messages.h"
@@ -25,8 +26,14 @@ class Ledger::Impl {
   absl::Time NextDeadline() const;
   uint64_t last_ticket() const { return last_ticket_; }
   void ReleaseLease(absl::Time now, LedgerOutput* out);
-  Recovery Recover(absl::BitGenRef random) const;  // ledger_recovery.cc
+
+  // ledger_recovery.cc
+  std::shared_ptr<const View> NewestView(const std::shared_ptr<const View>& stored) const;
+  Standing StandingWith(const std::shared_ptr<const View>& stored) const;
+  Recovery Recover(const std::shared_ptr<const View>& stored, absl::BitGenRef random) const;
   bool is_left_behind() const;
+  void Ping(const NodeId& node, LedgerOutput* out) const;
+
   bool IsDeliveredSince(const slots::MapVersion& version) const;  // ledger_delivery.cc
 
   const View& view() const { return pulled_is_newer() ? *pulled_ : state_.view(); }
@@ -110,6 +117,13 @@ class Ledger::Impl {
   // With `trust_hint`, the result is never a guess if another node has named a leader.
   NodeId LeaderOrGuess(absl::Time now, bool trust_hint = false);
   void RememberServer(ServerId server, const NodeId& node);
+
+  // ledger_recovery.cc
+  std::shared_ptr<const View> CommittedView(const std::shared_ptr<const View>& stored) const;
+  // The state after the whole log. Absent if the log does not yield `committed` on the way. Calls
+  // `on_later` with each view after `committed`.
+  std::optional<State> Replay(const View& committed,
+                              absl::FunctionRef<void(const View&)> on_later) const;
 
   // ledger_delivery.cc
   // Appends the entry, whose encoding is `bytes`, to the leader's log.

@@ -295,10 +295,61 @@ cc_test(
 )
 
 cc_library(
+    name = "view_file",
+    srcs = ["view_file.cc"],
+    hdrs = ["view_file.h"],
+    deps = [
+        ":node_record",
+        "//slots:strings",
+        "//slots/ledger:map_codec",
+        "//slots/ledger:storage",
+        "//slots/ledger:view",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "map_memory",
+    srcs = ["map_memory.cc"],
+    hdrs = ["map_memory.h"],
+    deps = [
+        ":control_io",
+        "//slots:slot_map",
+        "//slots:strings",
+        "//slots/ledger:entry",
+        "//slots/ledger:view",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "recovery_machine",
+    srcs = [
+        "recovery_machine.cc",
+        "recovery_questions.cc",
+    ],
+    hdrs = [
+        "recovery_machine.h",
+        "recovery_questions.h",
+    ],
+    deps = [
+        ":control_facts",
+        ":control_io",
+        ":node_record",
+        "//slots:ids",
+        "//slots:strings",
+        "//slots/ledger:standing",
+        "//slots/ledger:wire",
+        "@absl",
+    ],
+)
+
+cc_library(
     name = "control_node",
     srcs = [
         "control_ledger.cc",
         "control_libraries.cc",
+        "control_memory.cc",
         "control_node.cc",
         "control_publish.cc",
         "control_secret.cc",
@@ -312,8 +363,10 @@ cc_library(
         ":join",
         ":lease_machine",
         ":library_courier",
+        ":map_memory",
         ":membership_machine",
         ":node_record",
+        ":recovery_machine",
         ":secret_agreement",
         "//gossip:machine",
         "//gossip:members",
@@ -558,6 +611,27 @@ cc_library(
 )
 
 cc_test(
+    name = "control_memory_test",
+    size = "medium",
+    srcs = ["control_memory_test.cc"],
+    deps = [
+        ":control_safety_fixture",
+        "//gossip/sim:scheduler",
+        "@gtest",
+    ],
+)
+
+fuzz_test(
+    name = "recovery_questions_fuzz_test",
+    srcs = ["recovery_questions_fuzz_test.cc"],
+    corpus = ["corpus/standing.bin"],
+    deps = [
+        ":recovery_machine",
+        "//slots:check",
+    ],
+)
+
+cc_test(
     name = "control_silence_test",
     size = "small",
     srcs = ["control_silence_test.cc"],
@@ -588,6 +662,7 @@ cc_test(
     deps = [
         ":join",
         ":node_record",
+        ":recovery_machine",
         "//bazel:corpus",
         "@gtest",
     ],

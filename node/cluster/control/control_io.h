@@ -102,8 +102,8 @@ struct DataAccepted {};
 struct AnnounceSelf {
   slots::NodeInfo info;
 };
-// The operator declares the majority of the voters permanently lost. This node becomes the only
-// voter (SAFETY 2). The outcome appears in ControlOutput::decided.
+// The operator declares the majority of the voters permanently lost. The survivor that has most of
+// the ledger becomes the only voter (SAFETY 2). The outcome appears in ControlOutput::decided.
 struct RecoverQuorum {
   uint64_t ticket = 0;
 };
@@ -177,6 +177,9 @@ struct ControlOutput {
   std::vector<Ask> asks;
   std::vector<std::string> lookups;  // Host names. Each gets one Resolved.
   std::vector<Answer> answers;
+  // A newer committed view for the view file, or null. The driver may write it later, and may skip
+  // it for a newer one.
+  std::shared_ptr<const ledger::View> store;
   std::shared_ptr<const ClusterPicture> picture;  // Null unless the picture has changed.
   std::optional<Lease> lease;                     // Absent unless the lease has changed.
   std::vector<Decided> decided;                   // `picture` already shows their effects.

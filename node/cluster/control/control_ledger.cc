@@ -21,6 +21,10 @@ std::shared_ptr<const gossip::Members> MembersOf(const slots::SlotMap& map) {
   return gossip::Members::Make(std::move(members));
 }
 
+bool IsDecision(const ledger::ProposalAnswer& answer) {
+  return answer.result.refusal != ledger::Refusal::kUnknownOutcome;
+}
+
 }  // namespace
 
 absl::Status ControlNode::OpenLog(ControlOutput* out) {
@@ -113,6 +117,10 @@ absl::Status ControlNode::Perform(ledger::LedgerOutput* done, ControlOutput* out
     UpdateOwnBeat(out);
   }
   if (done->answers.empty()) return absl::OkStatus();
+  if (std::any_of(done->answers.begin(), done->answers.end(), IsDecision)) {
+    picture_dirty_ |= memory_.map() != nullptr;
+    memory_.StopWaiting();
+  }
   // Whoever is told of an outcome finds it in the picture.
   Publish(/*now=*/true, out);
   const slots::LogId log = ledger_->log();
@@ -140,7 +148,10 @@ absl::Status ControlNode::Perform(const MembershipOrders& orders, ControlOutput*
   if (orders.log != MembershipOrders::Log::kKeep) {
     status = files_.storage.Discard();
     if (!status.ok()) return status;
-    if (orders.log == MembershipOrders::Log::kSwitch) courier_->LogChanged();
+    if (orders.log == MembershipOrders::Log::kSwitch) {
+      courier_->LogChanged();
+      ForgetCluster();
+    }
     status = Reopen(out);
     if (!status.ok()) return status;
   }
@@ -177,7 +188,11 @@ absl::Status ControlNode::TakeMap(ControlOutput* out) {
   known_view_ = ledger_->SharedView();
   picture_dirty_ = true;
   failover_.OnMap(map);
-  const MembershipOrders orders = membership_.OnMap(Facts(), out);
+  memory_.OnView(known_view_, out);
+  // A restarted voter passes through old maps, whose members and addresses are obsolete.
+  const bool obsolete = memory_.committed() != nullptr &&
+                        slots::IsNewer(memory_.committed()->map.version, map->version());
+  const MembershipOrders orders = obsolete ? MembershipOrders() : membership_.OnMap(Facts(), out);
   // The offset is updated first, so that no beat pairs the new map with an offset of the old role.
   UpdateOwnBeat(out);
   StepGossip(gossip::MapChange{map->version(), map->digest(), MembersOf(*map), announce}, out);

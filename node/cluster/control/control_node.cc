@@ -11,12 +11,13 @@ namespace {
 
 // Loads the node's record and checks it against the stored log. A new node gets a new record.
 absl::StatusOr<NodeRecord> LoadRecord(const ControlNode::Files& files, absl::BitGenRef random,
-                                      ControlOutput* out) {
+                                      bool* ledger_was_empty, ControlOutput* out) {
   absl::StatusOr<std::optional<NodeRecord>> saved_record = files.file.Load();
   if (!saved_record.ok()) return saved_record.status();
   const absl::StatusOr<ledger::StoredLog> stored = files.storage.Load();
   if (!stored.ok()) return stored.status();
   const bool empty = stored->server == 0;
+  *ledger_was_empty = empty;
   NodeRecord record;
   if (saved_record->has_value()) {
     record = **std::move(saved_record);
@@ -32,9 +33,13 @@ absl::StatusOr<NodeRecord> LoadRecord(const ControlNode::Files& files, absl::Bit
     if (!saved.ok()) return saved;
     out->notes.push_back(StrCat("No cluster configuration found, I'm ", record.id.ToHex()));
   }
-  if (record.founder && record.begun && (empty || stored->log != record.log)) {
+  // An earlier start may have replaced a lost folder with one that has no entries.
+  const bool has_entries = stored->snapshot != nullptr || !stored->entries.empty();
+  if (record.founder && record.begun && (!has_entries || stored->log != record.log)) {
     // The log may still exist on other nodes, so this node must not create it again (SAFETY 10).
-    if (record.peers.empty()) {
+    const bool has_map =
+        files.stored_view != nullptr && files.stored_view->map.version.log == record.log;
+    if (record.peers.empty() && !has_map) {
       return absl::DataLossError(
           StrCat("the ledger's folder does not hold log ", record.log.ToHex(),
                  ", which this node created. Restore the folder from a backup. ", kStartAsNewNode));
@@ -54,22 +59,25 @@ ControlNode::ControlNode(const ControlOptions& options, const Files& files, Node
       now_(now),
       failover_(options, now),
       lease_(options),
-      membership_(options, std::move(record), random, last_ask_, out) {}
+      membership_(options, std::move(record), random, last_ask_, out),
+      recovery_(options, now, random, last_ask_),
+      memory_(options, self(), now) {}
 
 absl::StatusOr<std::unique_ptr<ControlNode>> ControlNode::Open(const ControlOptions& options,
                                                                const Files& files, absl::Time now,
                                                                absl::BitGenRef random,
                                                                ControlOutput* out) {
-  absl::StatusOr<NodeRecord> record = LoadRecord(files, random, out);
+  bool ledger_was_empty = false;
+  absl::StatusOr<NodeRecord> record = LoadRecord(files, random, &ledger_was_empty, out);
   if (!record.ok()) return record.status();
   std::unique_ptr<ControlNode> node(
       new ControlNode(options, files, *std::move(record), now, random, out));
-  const absl::Status status = node->Begin(out);
+  const absl::Status status = node->Begin(ledger_was_empty, out);
   if (!status.ok()) return status;
   return node;
 }
 
-absl::Status ControlNode::Begin(ControlOutput* out) {
+absl::Status ControlNode::Begin(bool ledger_was_empty, ControlOutput* out) {
   absl::StatusOr<std::unique_ptr<LibraryStore>> libraries =
       LibraryStore::Open(files_.libraries, &out->notes);
   if (!libraries.ok()) return libraries.status();
@@ -80,6 +88,7 @@ absl::Status ControlNode::Begin(ControlOutput* out) {
   OpenGossip();
   status = OpenLog(out);
   if (!status.ok()) return status;
+  OpenMemory(ledger_was_empty, out);
   status = TakeMap(out);
   if (!status.ok()) return status;
   return Step(now_, TimePassed{}, out);
@@ -125,7 +134,11 @@ absl::Status ControlNode::StepAll(const ControlInput& input, ControlOutput* out)
     status = StepLedger(*std::exchange(newer_map_, std::nullopt), out);
     if (!status.ok()) return status;
   }
+  status = StepRecovery(out);
+  if (!status.ok()) return status;
   status = StepMembership(out);
+  if (!status.ok()) return status;
+  status = StepMemory(out);
   if (!status.ok()) return status;
   status = StepFailover(out);
   if (!status.ok()) return status;
@@ -173,12 +186,16 @@ absl::Time ControlNode::NextDeadline() const {
   absl::Time next = secrets_ == nullptr ? absl::InfiniteFuture() : secrets_->NextDeadline();
   next = std::min({next, ledger_->NextDeadline(), gossip_->NextDeadline(), courier_->NextDeadline(),
                    failover_.NextDeadline(), lease_.NextDeadline(), membership_.NextDeadline()});
+  next = std::min({next, recovery_.NextDeadline(), memory_.NextDeadline()});
   if (picture_dirty_) next = std::min(next, picture_at_ + kPictureInterval);
   return next;
 }
 
 absl::Status ControlNode::On(const FrameCame& input, ControlOutput* out) {
   const bus::Frame& frame = input.frame;
+  if (frame.log == ledger_->log() && memory_.OnHeard(now_, input.sender.node)) {
+    picture_dirty_ = true;
+  }
   switch (frame.kind) {
     case bus::FrameKind::kGossip: {
       // Whoever is of another log is not there for this one: neither side may count on the other.
@@ -227,6 +244,10 @@ absl::Status ControlNode::On(const AskedBy& input, ControlOutput* out) {
   if (input.method == kAskSecret || input.method == kAskIntroduce) {
     return AnswerAboutSecret(input, out);
   }
+  if (input.method == kAskStanding || input.method == kAskRecover) {
+    recovery_.OnAsked(RecoveryOwn(), input, out);
+    return absl::OkStatus();
+  }
   if (input.method == kAskKeepLibraries || input.method == kAskLibrary) {
     return AnswerCourier(input, out);
   }
@@ -237,6 +258,7 @@ absl::Status ControlNode::On(const AskedBy& input, ControlOutput* out) {
 
 absl::Status ControlNode::On(const Answered& input, ControlOutput* out) {
   if (courier_->OnAnswer(now_, input.ask, input.answer)) return absl::OkStatus();
+  if (recovery_.OnAnswered(now_, input, out)) return absl::OkStatus();
   absl::Status disk;
   if (secrets_ != nullptr &&
       secrets_->OnAnswer(SecretOwn(), now_, input.ask, input.answer, &disk)) {
@@ -259,24 +281,6 @@ absl::Status ControlNode::On(const MeetNode& input, ControlOutput* out) {
 
 absl::Status ControlNode::On(const ResetNode& input, ControlOutput* out) {
   return Perform(membership_.Reset(Facts(), input, out), out);
-}
-
-absl::Status ControlNode::On(const RecoverQuorum& input, ControlOutput* out) {
-  const absl::Status possible = membership_.MayRecover(Facts());
-  if (!possible.ok()) {
-    out->decided.push_back({input.ticket, possible});
-    return absl::OkStatus();
-  }
-  const ledger::Recovery recovery = ledger_->Recover(random_);
-  absl::Status status = files_.storage.Replace(recovery.server, recovery.persist);
-  if (status.ok()) status = Reopen(out);
-  if (!status.ok()) return status;
-  out->notes.push_back(
-      StrCat("The majority of the voters was given up: this node is the only voter of the log's "
-             "generation ",
-             ledger_->view().map.version.generation));
-  out->decided.push_back({input.ticket, absl::OkStatus()});
-  return absl::OkStatus();
 }
 
 absl::Status ControlNode::On(const AnnounceSelf& input, ControlOutput*) {

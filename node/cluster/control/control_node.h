@@ -1,8 +1,9 @@
 // One node's control plane. It owns the ledger, gossip, the function libraries and the secret of
-// the bus, and it publishes the picture. Three step machines make the decisions:
+// the bus, and it publishes the picture. Four step machines make the decisions:
 //   FailoverMachine    which process leads a shard after its primary has died or restarted
 //   LeaseMachine       which lease the engine may use, and whether the ledger has a majority
 //   MembershipMachine  which log this node belongs to, and what that log records about the node
+//   RecoveryMachine    which survivor continues the log after the majority is lost
 // ControlNode passes ControlFacts to the machines and performs what they return.
 //
 // It owns no thread, socket or clock. ControlDriver runs it on the control thread, and the
@@ -35,8 +36,10 @@
 #include "node/cluster/control/lease_machine.h"
 #include "node/cluster/control/library_courier.h"
 #include "node/cluster/control/library_store.h"
+#include "node/cluster/control/map_memory.h"
 #include "node/cluster/control/membership_machine.h"
 #include "node/cluster/control/node_record.h"
+#include "node/cluster/control/recovery_machine.h"
 #include "node/cluster/control/secret_agreement.h"
 #include "node/cluster/control_link.h"
 #include "slots/ledger/ledger.h"
@@ -58,6 +61,8 @@ class ControlNode {
     // Null: the members do not agree on a secret by themselves (it is configured).
     SecretFile* secret = nullptr;
     std::function<std::string()> make_secret = nullptr;  // Random text that nobody can guess.
+    // The last ControlOutput::store that an earlier process wrote. Null if there is none.
+    std::shared_ptr<const ledger::View> stored_view = nullptr;
   };
   // Goes on with what the files hold, or begins a node and a log of its own. Errors are those of
   // the files: they name what is damaged and what to do.
@@ -117,7 +122,7 @@ class ControlNode {
 
   ControlNode(const ControlOptions& options, const Files& files, NodeRecord record, absl::Time now,
               absl::BitGenRef random, ControlOutput* out);
-  absl::Status Begin(ControlOutput* out);
+  absl::Status Begin(bool ledger_was_empty, ControlOutput* out);
   // Valid until the ledger or gossip is stepped.
   ControlFacts Facts() const;
 
@@ -134,7 +139,6 @@ class ControlNode {
   absl::Status On(const LocalState& input, ControlOutput* out);
   absl::Status On(const DataAccepted& input, ControlOutput* out);
   absl::Status On(const LeaseGivenUp& input, ControlOutput* out);
-  absl::Status On(const RecoverQuorum& input, ControlOutput* out);
   absl::Status On(const AnnounceSelf& input, ControlOutput* out);
   absl::Status On(const EngineSilent& input, ControlOutput* out);
   absl::Status On(const SetHints& input, ControlOutput* out);
@@ -154,6 +158,16 @@ class ControlNode {
   absl::Status Settle(const Waiting& waiting, const ledger::ApplyResult& result,
                       ControlOutput* out);
   absl::Status TakeMap(ControlOutput* out);
+
+  // control_memory.cc: the remembered map and the recovery of a quorum.
+  void OpenMemory(bool ledger_was_empty, ControlOutput* out);
+  absl::Status StepMemory(ControlOutput* out);
+  void ForgetCluster();
+  void KeepLinks(ControlOutput* out);
+  void ShowMemory(ClusterPicture* picture) const;
+  RecoveryMachine::Own RecoveryOwn() const;
+  absl::Status On(const RecoverQuorum& input, ControlOutput* out);
+  absl::Status StepRecovery(ControlOutput* out);
 
   // control_libraries.cc
   absl::Status MindLibraries(ControlOutput* out);
@@ -188,6 +202,8 @@ class ControlNode {
   FailoverMachine failover_;
   LeaseMachine lease_;
   MembershipMachine membership_;
+  RecoveryMachine recovery_;
+  MapMemory memory_;
 
   std::unique_ptr<ledger::Ledger> ledger_;
   std::map<uint64_t, Waiting> waiting_;  // By the ledger's ticket.
@@ -197,6 +213,8 @@ class ControlNode {
   const GossipReports reports_{*this};
   std::optional<ledger::VersionHeard> newer_map_;
   std::map<slots::NodeId, absl::Time> linked_since_;
+  std::vector<slots::NodeId> gossip_links_;  // The members to which gossip wants streams.
+  bool links_widened_ = false;               // Streams are kept to all remembered members too.
   uint64_t bad_frames_ = 0;
 
   std::unique_ptr<LibraryStore> libraries_;
@@ -206,6 +224,9 @@ class ControlNode {
 
   std::shared_ptr<const slots::SlotMap> known_map_;  // The map that the picture shows.
   std::shared_ptr<const ledger::View> known_view_;   // The view of known_map_.
+  // The picture has these in place of known_map_ and known_view_ while it shows a remembered map.
+  const std::shared_ptr<const slots::SlotMap> no_map_ = slots::SlotMap::Empty();
+  const std::shared_ptr<const ledger::View> no_view_ = std::make_shared<ledger::View>();
   bool picture_dirty_ = true;
   absl::Time picture_at_ = absl::InfinitePast();
 };

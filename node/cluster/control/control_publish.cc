@@ -57,7 +57,10 @@ void ControlNode::StepGossip(const gossip::Input& input, ControlOutput* out) {
           StrCat("Node ", DescribeNode(map(), change.node), " is reachable again"));
     }
   }
-  if (said.links.has_value()) membership_.OnLinksWanted(*std::move(said.links), out);
+  if (said.links.has_value()) {
+    gossip_links_ = *std::move(said.links);
+    KeepLinks(out);
+  }
   if (said.newer_map.has_value()) {
     newer_map_ = ledger::VersionHeard{said.newer_map->peer, said.newer_map->version};
   }
@@ -111,6 +114,7 @@ void ControlNode::Publish(bool now, ControlOutput* out) {
     if (heard != absl::InfinitePast()) peer.pong_received_ms = absl::ToUnixMillis(heard);
     peer.replication_offset = failover_.OffsetOf(facts, member).value_or(0);
   }
+  ShowMemory(picture.get());
   out->picture = std::move(picture);
 }
 

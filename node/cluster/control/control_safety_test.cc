@@ -41,7 +41,8 @@ TEST_F(ControlSafety, Safety02And09LostMajorityIsGivenUpWhenAnOperatorSaysSo) {
   absl::Status answer;
   const auto recover = [&](int host) {
     sim_->RecoverQuorum(host, [&](const absl::Status& status) { answer = status; });
-    Run(absl::Milliseconds(100));
+    answer = absl::UnknownError("no answer");
+    Until([&] { return !absl::IsUnknown(answer); });
     return answer;
   };
   EXPECT_TRUE(absl::IsFailedPrecondition(recover(0))) << "all are there";

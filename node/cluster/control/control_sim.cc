@@ -9,6 +9,7 @@ namespace slotmesh::node {
 namespace {
 
 constexpr absl::Duration kReconnectInterval = absl::Milliseconds(200);
+constexpr absl::Duration kStoreDelay = absl::Milliseconds(100);
 
 }  // namespace
 
@@ -67,9 +68,10 @@ void ControlSim::Start(int host) {
   options.protocol = ProtocolOf(host);
   options.keeps_every_write = options_.keeps_every_write;
   ControlOutput out;
+  ControlNode::Files files{*process->file, *process->storage, *process->library_disk};
+  files.stored_view = stored_views_[host];
   absl::StatusOr<std::unique_ptr<ControlNode>> node =
-      ControlNode::Open(options, {*process->file, *process->storage, *process->library_disk},
-                        hosts_.LocalNow(host), process->random, &out);
+      ControlNode::Open(options, files, hosts_.LocalNow(host), process->random, &out);
   // It is started again until there is room.
   if (absl::IsResourceExhausted(node.status())) return DieSoon(host, absl::Milliseconds(200));
   if (!node.ok()) return Finding(host, node.status().ToString());
@@ -111,7 +113,21 @@ void ControlSim::CrashFor(int host, absl::Duration time) {
 void ControlSim::LoseDisksFor(int host, absl::Duration time) {
   hosts_.Crash(host);
   for (auto* disks : {&ledger_disks_, &file_disks_, &library_disks_}) (*disks)[host]->Wipe();
+  stored_views_.erase(host);
   scheduler_.After(time, [this, host] { hosts_.Start(host); });
+}
+
+void ControlSim::LoseLedgerFor(int host, absl::Duration time) {
+  CrashFor(host, time);
+  ledger_disks_[host]->Wipe();
+}
+
+// As in a real node, the write comes late. A crash before it leaves the older view.
+void ControlSim::StoreView(int host, std::shared_ptr<const ledger::View> view) {
+  if (std::exchange(processes_[host]->unstored, std::move(view)) != nullptr) return;
+  hosts_.After(host, kStoreDelay, [this, host] {
+    stored_views_[host] = std::exchange(processes_[host]->unstored, nullptr);
+  });
 }
 
 void ControlSim::AddDisksTo(sim::Chaos& chaos) {
@@ -295,6 +311,7 @@ void ControlSim::Perform(int host, ControlOutput out) {
   for (std::string& note : out.notes) {
     Note(host, note);
   }
+  for (const std::string& warning : out.warnings) Note(host, warning);
   PerformPeers(host, out);
   for (ControlOutput::Send& send : out.sends) {
     const auto linked = process.linked.find(send.to);
@@ -316,6 +333,7 @@ void ControlSim::Perform(int host, ControlOutput out) {
              AnswerMessage{call->second.second, std::move(answer.answer)});
     process.calls.erase(call);
   }
+  if (out.store != nullptr) StoreView(host, out.store);
   if (out.picture != nullptr) TakePicture(host, out.picture);
   if (out.lease.has_value()) {
     const bool any = out.lease->until != absl::InfinitePast();

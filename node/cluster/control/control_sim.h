@@ -14,6 +14,7 @@
 #include <memory>
 #include <set>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -125,6 +126,8 @@ class ControlSim {
   void CrashAtDiskCall(int host, uint64_t calls);
   // All that the host had on its disks is gone: it comes back as a new node.
   void LoseDisksFor(int host, absl::Duration time);
+  // Only the ledger's folder is gone.
+  void LoseLedgerFor(int host, absl::Duration time);
   void AddDisksTo(sim::Chaos& chaos);
   // No more faults: everybody up and connected, messages arrive.
   void Heal();
@@ -200,6 +203,7 @@ class ControlSim {
     std::map<uint64_t, Done> proposals;
     uint64_t next_proposal = 0;
     uint64_t pictures = 0;
+    std::shared_ptr<const ledger::View> unstored;  // Waits for StoreView.
     sim::EventId tick;
   };
 
@@ -227,6 +231,7 @@ class ControlSim {
   void PerformAsk(int host, const ControlOutput::Ask& ask);
   void ProposeGiving(int host, const ledger::Change& change, const slots::SlotSet& slots);
   void TakePicture(int host, std::shared_ptr<const ClusterPicture> picture);
+  void StoreView(int host, std::shared_ptr<const ledger::View> view);
   void ScheduleTick(int host);
   void Connect(int host);
   void Unlink(int host, const slots::NodeId& peer);
@@ -240,6 +245,7 @@ class ControlSim {
 
   void CheckNode(int host);
   void CheckDecided(int host);
+  void CheckRemembered(int host);
   void CheckAdmitted(int host);
   void CheckAdmitted(int host, int other, const slots::SlotSet& mine);
   void Finding(int host, const std::string& what);
@@ -254,12 +260,13 @@ class ControlSim {
   std::vector<std::unique_ptr<sim::SimDisk>> ledger_disks_;
   std::vector<std::unique_ptr<sim::SimDisk>> file_disks_;
   std::vector<std::unique_ptr<sim::SimDisk>> library_disks_;
+  std::map<int, std::shared_ptr<const ledger::View>> stored_views_;  // The view files, by host.
   std::vector<std::unique_ptr<Process>> processes_;
   slots::BootId boots_ = 0;
   bool healed_ = false;
 
-  // What everybody must agree on: for each log and sequence, the hash of all that is decided.
-  std::map<std::pair<slots::LogId, uint64_t>, uint64_t> decided_;
+  // What everybody must agree on: the hash of the view for each log, generation and sequence.
+  std::map<std::tuple<slots::LogId, uint64_t, uint64_t>, uint64_t> decided_;
   // Logs that another log has taken in, and how far each log was ever seen to go sealed.
   std::map<slots::LogId, uint64_t> joined_;
   std::map<slots::LogId, uint64_t> sealed_;

@@ -19,7 +19,17 @@ void ControlSim::Note(int host, const std::string& what) {
 
 void ControlSim::CheckNode(int host) {
   CheckDecided(host);
+  CheckRemembered(host);
   CheckAdmitted(host);
+}
+
+// A picture with a remembered map gives the engine nothing to serve by (SAFETY 27).
+void ControlSim::CheckRemembered(int host) {
+  const ClusterPicture& shown = picture(host);
+  if (shown.remembered == nullptr) return;
+  if (shown.has_majority || !shown.map->data().nodes.empty() || !shown.decided->members.empty()) {
+    Finding(host, "has a map or a majority while it shows a remembered map");
+  }
 }
 
 // What one log has decided by one sequence is one thing, whoever says it (so that a slot has one
@@ -31,7 +41,7 @@ void ControlSim::CheckDecided(int host) {
   const uint64_t sequence = view.map.version.sequence;
   const slots::MapVersion before = checked_[host];
   if (log.is_zero() || before == view.map.version) return;
-  if (before.log == log && before.sequence > sequence) {
+  if (slots::IsNewer(before, view.map.version)) {
     Finding(host, StrCat("went back from ", before.sequence, " to ", sequence));
   }
   checked_[host] = view.map.version;
@@ -51,7 +61,8 @@ void ControlSim::CheckDecided(int host) {
   const uint64_t hash =
       all ? ledger::Checksum(ledger::EncodeView(view)) : process.node->map().digest();
   scheduler_.Trace(static_cast<uint64_t>(host), sequence, hash);
-  const auto [known, fresh] = decided_.emplace(std::make_pair(log, sequence), hash);
+  const auto [known, fresh] =
+      decided_.emplace(std::make_tuple(log, view.map.version.generation, sequence), hash);
   if (!fresh && known->second != hash) {
     Finding(host, StrCat("has decided something else as ", sequence, " of log ", log.ToHex()));
   }

@@ -5,6 +5,7 @@
 #include "gtest/gtest.h"
 #include "node/cluster/control/node_record.h"
 #include "node/cluster/control/questions.h"
+#include "node/cluster/control/recovery_questions.h"
 
 namespace slotmesh::node {
 namespace {
@@ -30,6 +31,8 @@ absl::StatusOr<std::string> ReadAndWrite(const std::string& name, const std::str
   if (name == "secret_answer") return Again(DecodeSecretAnswer(bytes));
   if (name == "introduction") return Again(DecodeIntroduction(bytes));
   if (name == "introduced") return Again(DecodeIntroduced(bytes));
+  if (name == "recovery_request") return Again(DecodeRecoveryRequest(bytes));
+  if (name == "standing") return Again(DecodeStandingAnswer(bytes));
   const absl::StatusOr<NodeRecord> record = DecodeNodeRecord(bytes);
   if (!record.ok()) return record.status();
   return EncodeNodeRecord(*record);
@@ -51,6 +54,9 @@ TEST(ControlCorpus, WhatEachVersionSaidIsUnderstood) {
   corpus.today["secret_answer"] = Encode(SecretAnswer{true, true, true});
   corpus.today["introduction"] = Encode(Introduction{log, {"secret", true}, true, {"proof"}});
   corpus.today["introduced"] = Encode(Introduced{{"secret", true}, true});
+  corpus.today["recovery_request"] = Encode(RecoveryRequest{node, log});
+  corpus.today["standing"] =
+      Encode(StandingAnswer{{node, 7, true, 1, 300, {5, 6}, 2, 9, {{7, node}}}, true, false});
   corpus.today["nodes_conf"] = EncodeNodeRecord({.id = node,
                                                  .log = log,
                                                  .founder = true,

@@ -182,31 +182,4 @@ void MembershipMachine::OnHeard(const ControlFacts& facts, const slots::NodeId& 
   }
 }
 
-absl::Status MembershipMachine::MayRecover(const ControlFacts& facts) const {
-  const ledger::View& view = facts.view;
-  if (view.BootOf(record_.id) == 0) {
-    return absl::FailedPreconditionError("this node is no member of a cluster, as far as it knows");
-  }
-  // Gossip's states do not help here, because an isolated node stops updating them.
-  const auto is_heard = [&](const slots::NodeId& node) {
-    return node == record_.id || facts.peers.LastHeard(node) > facts.now - node_timeout_;
-  };
-  const auto heard =
-      static_cast<size_t>(std::count_if(view.voters.begin(), view.voters.end(), is_heard));
-  if (facts.has_majority || heard > view.voters.size() / 2) {
-    return absl::FailedPreconditionError(
-        ToAbsl(StrCat(heard, " of the ", view.voters.size(),
-                      " voters are there: the cluster can decide, or soon will")));
-  }
-  for (uint32_t i = 0; i < facts.peers.size(); ++i) {
-    const gossip::MemberView member = facts.peers.At(i);
-    if (member.heard == nullptr || !is_heard(member.member->id)) continue;
-    if (slots::IsNewer(member.heard->beat.map, view.map.version)) {
-      return absl::FailedPreconditionError(ToAbsl(
-          StrCat("node ", member.member->id.ToHex(), " knows more than this one: ask it instead")));
-    }
-  }
-  return absl::OkStatus();
-}
-
 }  // namespace slotmesh::node

@@ -12,8 +12,7 @@
 //
 // Rules (node/cluster/SAFETY.md):
 //   1   A new process registers its boot id before it proposes anything else about itself.
-//   2   A node recovers a lost quorum only if it hears neither a majority nor a newer map.
-//       A node of an abandoned generation discards its log.
+//   2   A node of an abandoned generation discards its log.
 //   10  A node never creates the same log twice. It saves its record before it discards a log.
 //   14  A restarted primary resumes only with the entry that FailoverMachine offers.
 //   23  The younger of two logs is sealed before the older one takes it in. A refusal is final only
@@ -125,9 +124,6 @@ class MembershipMachine {
   void Announce(const slots::NodeInfo& info);
   // Lets the next StepOwnEntry propose without waiting for kOwnEntryRetry.
   void SkipOwnEntryDelay() { own_entry_after_ = absl::InfinitePast(); }
-  // OK if this node may make itself the only voter. Only the operator knows whether the missing
-  // voters will stay away.
-  absl::Status MayRecover(const ControlFacts& facts) const;
 
   const NodeRecord& record() const { return record_; }
   const slots::NodeInfo& info() const { return info_; }
@@ -135,6 +131,7 @@ class MembershipMachine {
   absl::Time created_after() const { return created_after_; }
   // True if this node is alone and has neither slots nor keys.
   bool IsBare(const ControlFacts& facts) const { return node::IsBare(OwnLog(facts)); }
+  const std::vector<KnownPeer>& peers() const { return peers_.all(); }
   bool joining() const { return !join_.idle(); }
   uint64_t meets_sent() const { return meets_sent_; }
   uint64_t meets_received() const { return meets_received_; }

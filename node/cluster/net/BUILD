@@ -10,6 +10,7 @@ cc_library(
         ":node_directory",
         ":packet_filter",
         ":resolver",
+        ":view_writer",
         "//gossip/bus:auth",
         "//gossip/bus:grpc_transport",
         "//gossip/bus:transport",
@@ -47,6 +48,31 @@ cc_test(
         "//node/cluster/control:node_record",
         "//slots/ledger:storage",
         "@absl",
+        "@gtest",
+    ],
+)
+
+cc_library(
+    name = "view_writer",
+    srcs = ["view_writer.cc"],
+    hdrs = ["view_writer.h"],
+    deps = [
+        "//node/cluster/control:view_file",
+        "//node/stats:log",
+        "//slots:strings",
+        "//slots/ledger:storage",
+        "//slots/ledger:view",
+        "@absl",
+    ],
+)
+
+cc_test(
+    name = "view_writer_test",
+    size = "small",
+    srcs = ["view_writer_test.cc"],
+    deps = [
+        ":view_writer",
+        "//slots/ledger:map_codec",
         "@gtest",
     ],
 )

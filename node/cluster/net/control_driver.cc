@@ -19,6 +19,7 @@
 #include "node/cluster/net/node_directory.h"
 #include "node/cluster/net/packet_filter.h"
 #include "node/cluster/net/resolver.h"
+#include "node/cluster/net/view_writer.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -144,6 +145,7 @@ class Driver : public ControlDriver {
 
   // Control thread.
   std::unique_ptr<NodeDirectory> directory_;
+  std::unique_ptr<ViewWriter> views_;
   std::unique_ptr<ControlNode> node_;
   // Replaced on the control thread alone, under the mutex for the others that use it.
   PacketFilter filter_;  // Set on the engine thread.
@@ -206,6 +208,10 @@ absl::Status Driver::Open() {
 
 absl::Status Driver::OpenNode(ControlOutput* out) {
   ControlNode::Files files = directory_->files();
+  absl::StatusOr<std::unique_ptr<ViewWriter>> views = ViewWriter::Open(env_.node_file, env_.log);
+  if (!views.ok()) return views.status();
+  views_ = *std::move(views);
+  files.stored_view = views_->found();
   files.make_secret = [random = env_.unpredictable] {
     std::string secret;
     for (int i = 0; i < 4; ++i) absl::StrAppend(&secret, absl::Hex(random(), absl::kZeroPad16));
@@ -350,6 +356,7 @@ void Driver::Perform(ControlOutput out) {
     found->second(std::move(answer.answer));
     calls_.erase(found);
   }
+  if (out.store != nullptr) views_->Store(std::move(out.store));
   if (out.lease.has_value()) {
     const bool any = out.lease->until != absl::InfinitePast();
     tenure_ = out.lease->tenure;

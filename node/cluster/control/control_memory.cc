@@ -1,0 +1,114 @@
+// ControlNode: the remembered map (map_memory.h) and the recovery of a lost quorum
+// (recovery_machine.h).
+#include <algorithm>
+#include <utility>
+
+#include "node/cluster/control/control_node.h"
+#include "slots/strings.h"
+
+namespace slotmesh::node {
+
+void ControlNode::OpenMemory(bool ledger_was_empty, ControlOutput* out) {
+  MapMemory::Found found{.stored = files_.stored_view};
+  if (found.stored != nullptr && found.stored->map.version.log != ledger_->log()) {
+    found.stored = nullptr;
+  }
+  found.newest = ledger_->NewestView(found.stored);
+  // An earlier start may have created the folder again. A voter's log is never empty.
+  const std::vector<slots::NodeId>& voters = found.newest->voters;
+  const bool voted = std::binary_search(voters.begin(), voters.end(), self());
+  found.ledger_missing =
+      membership_.record().begun && !ledger_->has_log() && (ledger_was_empty || voted);
+  memory_.Restore(std::move(found), out);
+}
+
+absl::Status ControlNode::StepMemory(ControlOutput* out) {
+  if (links_widened_ != (memory_.map() != nullptr)) KeepLinks(out);
+  if (!memory_.Step(now_, out)) return absl::OkStatus();
+  picture_dirty_ = true;
+  // Members with a view reply. Members without one are waiting too, and send their own pings.
+  ledger::LedgerOutput pings;
+  for (const auto& [node, since] : linked_since_) ledger_->Ping(node, &pings);
+  return Perform(&pings, out);
+}
+
+// The node switches logs. If it was waiting, the engine must not get the old log's map now.
+void ControlNode::ForgetCluster() {
+  if (memory_.map() != nullptr) {
+    known_map_ = no_map_;
+    known_view_ = no_view_;
+  }
+  memory_.StopWaiting();
+}
+
+// Gossip chooses links from the ledger's view, which is empty or old while the node waits.
+void ControlNode::KeepLinks(ControlOutput* out) {
+  links_widened_ = memory_.map() != nullptr;
+  std::vector<slots::NodeId> nodes = gossip_links_;
+  if (links_widened_) {
+    for (const slots::NodeInfo& node : memory_.map()->data().nodes) nodes.push_back(node.id);
+    std::sort(nodes.begin(), nodes.end());
+  }
+  membership_.OnLinksWanted(std::move(nodes), out);
+}
+
+// The engine gets no map while the node waits. The ledger's view may be as old as its snapshot.
+void ControlNode::ShowMemory(ClusterPicture* picture) const {
+  picture->ledger_missing = memory_.ledger_missing();
+  picture->remembered = memory_.map();
+  if (picture->remembered == nullptr) return;
+  picture->map = no_map_;
+  picture->decided = no_view_;
+  picture->has_majority = false;
+  picture->data_missing = false;
+  const std::vector<PeerHealth> gossiped = std::exchange(picture->peers, {});
+  auto known = gossiped.begin();
+  for (const slots::NodeInfo& node : picture->remembered->data().nodes) {
+    if (node.id == self()) continue;
+    while (known != gossiped.end() && known->node < node.id) ++known;
+    PeerHealth& peer = picture->peers.emplace_back();
+    if (known != gossiped.end() && known->node == node.id) peer = *known;
+    peer.node = node.id;
+    peer.state = memory_.Hears(now_, node.id) ? gossip::State::kAlive : gossip::State::kSuspect;
+    const auto since = linked_since_.find(node.id);
+    peer.connected = since != linked_since_.end();
+    if (peer.connected) peer.connected_since_ms = absl::ToUnixMillis(since->second);
+    const absl::Time heard = memory_.LastHeard(node.id);
+    if (heard != absl::InfinitePast()) peer.pong_received_ms = absl::ToUnixMillis(heard);
+  }
+}
+
+RecoveryMachine::Own ControlNode::RecoveryOwn() const {
+  const auto standing = [this] {
+    // A non-voter's has_majority is no evidence, because the voters may have lost their logs.
+    return StandingAnswer{.standing = ledger_->StandingWith(memory_.committed()),
+                          .saw_majority = ledger_->AdmitsWrites(now_) ||
+                                          ledger_->HearsLeader(now_) ||
+                                          (ledger_->is_voter() && has_majority())};
+  };
+  const auto hears = [this](const slots::NodeId& node) {
+    return memory_.Hears(now_, node) || reports_.LastHeard(node) > now_ - options_.node_timeout;
+  };
+  return {Facts(), standing, [this] { return membership_.peers(); }, hears};
+}
+
+absl::Status ControlNode::On(const RecoverQuorum& input, ControlOutput* out) {
+  recovery_.Request(now_, input, out);
+  return absl::OkStatus();
+}
+
+absl::Status ControlNode::StepRecovery(ControlOutput* out) {
+  if (now_ < recovery_.NextDeadline() || !recovery_.Step(RecoveryOwn(), out)) {
+    return absl::OkStatus();
+  }
+  const ledger::Recovery recovery = ledger_->Recover(memory_.committed(), random_);
+  absl::Status status = files_.storage.Replace(recovery.server, recovery.persist);
+  if (status.ok()) status = Reopen(out);
+  if (!status.ok()) return status;
+  out->notes.push_back(StrCat("Recovered the quorum. This node is the only voter of generation ",
+                              map().version().generation, " of the ledger"));
+  recovery_.Finish(absl::OkStatus(), out);
+  return absl::OkStatus();
+}
+
+}  // namespace slotmesh::node

@@ -1,0 +1,85 @@
+#include "node/cluster/control/map_memory.h"
+
+#include <utility>
+
+#include "slots/strings.h"
+
+namespace slotmesh::node {
+namespace {
+
+constexpr int kPingsPerNodeTimeout = 3;
+
+std::string MissingLedgerAdvice(bool has_map) {
+  return StrCat(
+      "This node is a member of a cluster, but its ledger folder is missing or empty. If the "
+      "folder still exists elsewhere, stop the node and put it back. Otherwise the node joins "
+      "again "
+      "by itself once a majority of the voters runs. If most voters have lost their ledger too, ",
+      has_map ? "run 'slotmesh recover-quorum' on this node, which continues from the stored map."
+              : "run 'slotmesh recover-quorum' on a member that has its ledger or its stored map. "
+                "If no member has either, form a new cluster: stop all nodes, move their "
+                "cluster-config-file and ledger folder away, and keep the data files.");
+}
+
+}  // namespace
+
+void MapMemory::Restore(Found found, ControlOutput* out) {
+  committed_ = std::move(found.stored);
+  Display(found.newest);
+  ledger_missing_ = found.ledger_missing;
+  if (ledger_missing_) out->warnings.push_back(MissingLedgerAdvice(map_ != nullptr));
+}
+
+void MapMemory::OnView(const std::shared_ptr<const ledger::View>& view, ControlOutput* out) {
+  const slots::MapVersion& version = view->map.version;
+  if (version.log.is_zero()) return;
+  // A restarted voter passes through old views while it applies its log.
+  if (committed_ == nullptr || committed_->map.version.log != version.log ||
+      slots::IsNewer(version, committed_->map.version)) {
+    out->store = committed_ = view;
+  }
+  if (view->BootOf(process_.node) == process_.boot) StopWaiting();
+  if (waiting_) Display(view);
+}
+
+void MapMemory::Display(const std::shared_ptr<const ledger::View>& view) {
+  if (view->BootOf(process_.node) == 0) return;
+  if (map_ != nullptr && !slots::IsNewer(view->map.version, map_->version())) return;
+  absl::StatusOr<std::shared_ptr<const slots::SlotMap>> map = ledger::BuildMap(view);
+  if (map.ok()) map_ = *std::move(map);
+}
+
+void MapMemory::StopWaiting() {
+  waiting_ = false;
+  ledger_missing_ = false;
+  map_ = nullptr;
+  heard_.clear();
+}
+
+bool MapMemory::OnHeard(absl::Time now, const slots::NodeId& node) {
+  if (map_ == nullptr || map_->FindNode(node) == nullptr) return false;
+  const bool before = Hears(now, node);
+  heard_[node] = now;
+  return !before;
+}
+
+absl::Time MapMemory::LastHeard(const slots::NodeId& node) const {
+  const auto found = heard_.find(node);
+  return found == heard_.end() ? absl::InfinitePast() : found->second;
+}
+
+bool MapMemory::Step(absl::Time now, ControlOutput* out) {
+  if (now < NextDeadline()) return false;
+  ping_at_ = now + node_timeout_ / kPingsPerNodeTimeout;
+  if (now >= started_ + node_timeout_ && !std::exchange(wait_logged_, true)) {
+    out->warnings.push_back(StrCat(
+        "This node has not reached a majority of the voters since it started, and serves nothing. "
+        "Its files list ",
+        map_->data().nodes.size(),
+        " members. Start the missing ones. If they are permanently lost, run 'slotmesh "
+        "recover-quorum'."));
+  }
+  return true;
+}
+
+}  // namespace slotmesh::node

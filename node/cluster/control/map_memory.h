@@ -1,0 +1,80 @@
+// What a node remembers about its cluster across a restart.
+//
+// The node stores each newer committed view. A restarted node is *waiting* until the ledger has
+// decided a proposal of the new process, which proves that a majority exists. While it waits, it
+// displays the newest map that it has, and tracks which members it hears. Votes, leases and routing
+// never read this class (SAFETY 27).
+//
+// Thread-compatible. No I/O and no clock.
+#ifndef SLOTMESH_NODE_CLUSTER_CONTROL_MAP_MEMORY_H_
+#define SLOTMESH_NODE_CLUSTER_CONTROL_MAP_MEMORY_H_
+
+#include <map>
+#include <memory>
+
+#include "absl/time/time.h"
+#include "node/cluster/control/control_io.h"
+#include "slots/ledger/entry.h"
+#include "slots/ledger/view.h"
+#include "slots/slot_map.h"
+
+namespace slotmesh::node {
+
+class MapMemory {
+ public:
+  struct Found {
+    std::shared_ptr<const ledger::View> stored;  // From the view file, if it is of the node's log.
+    std::shared_ptr<const ledger::View> newest;  // Ledger::NewestView; not null.
+    bool ledger_missing = false;
+  };
+
+  MapMemory(const ControlOptions& options, const slots::NodeId& self, absl::Time started)
+      : process_{self, options.boot},
+        node_timeout_(options.node_timeout),
+        started_(started),
+        ping_at_(started) {}
+
+  // Call once, before any other method, with what the node's files hold.
+  void Restore(Found found, ControlOutput* out);
+  // Call with each view of the ledger. Sets out->store if the view is newer than committed().
+  void OnView(const std::shared_ptr<const ledger::View>& view, ControlOutput* out);
+  // The ledger has decided a proposal of this process, or the node has left its log.
+  void StopWaiting();
+  // A frame of this node's log has arrived. Returns true if `node` was not heard before.
+  bool OnHeard(absl::Time now, const slots::NodeId& node);
+  // Returns true every third of a node timeout while map() is set. The caller then pings the
+  // members and publishes a picture.
+  [[nodiscard]] bool Step(absl::Time now, ControlOutput* out);
+  absl::Time NextDeadline() const { return map_ == nullptr ? absl::InfiniteFuture() : ping_at_; }
+
+  // The map to display. Null unless the node waits and has a map that lists it.
+  const std::shared_ptr<const slots::SlotMap>& map() const { return map_; }
+  // The newest view that the node knows to be committed. Null if it knows none.
+  const std::shared_ptr<const ledger::View>& committed() const { return committed_; }
+  // The node waits, and it has lost the ledger's folder.
+  bool ledger_missing() const { return ledger_missing_; }
+  // When a frame of `node` last arrived while map() was set. InfinitePast if never.
+  absl::Time LastHeard(const slots::NodeId& node) const;
+  bool Hears(absl::Time now, const slots::NodeId& node) const {
+    return LastHeard(node) > now - node_timeout_;
+  }
+
+ private:
+  void Display(const std::shared_ptr<const ledger::View>& view);
+
+  const ledger::NodeBoot process_;
+  const absl::Duration node_timeout_;
+  const absl::Time started_;
+
+  std::shared_ptr<const ledger::View> committed_;
+  bool waiting_ = true;
+  bool ledger_missing_ = false;
+  std::shared_ptr<const slots::SlotMap> map_;
+  std::map<slots::NodeId, absl::Time> heard_;  // Members of map_ only.
+  absl::Time ping_at_;
+  bool wait_logged_ = false;
+};
+
+}  // namespace slotmesh::node
+
+#endif  // SLOTMESH_NODE_CLUSTER_CONTROL_MAP_MEMORY_H_
