@@ -334,9 +334,9 @@ grpc::ServerUnaryReactor* GrpcTransportImpl::Answer(grpc::CallbackServerContext*
   return reactor;
 }
 
-void GrpcTransportImpl::CallNode(const slots::NodeId& node, std::string address, std::string method, std::string payload,
-                             absl::Duration timeout,
-                             std::function<void(absl::StatusOr<std::string>)> done) {
+void GrpcTransportImpl::CallNode(const slots::NodeId& node, std::string address, std::string method,
+                                 std::string payload, absl::Duration timeout,
+                                 std::function<void(absl::StatusOr<std::string>)> done) {
   Locked locked(*this);
   if (stopping_) return;
   if (asks_.size() >= kCallsMax) {

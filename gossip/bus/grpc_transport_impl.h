@@ -41,7 +41,8 @@ class GrpcTransportImpl final : public GrpcTransport, public LinkOwner {
   SendResult Send(const slots::NodeId& to, Channel channel, Frame frame) override;
   void Call(std::string address, std::string method, std::string payload, absl::Duration timeout,
             std::function<void(absl::StatusOr<std::string>)> done) override {
-    CallNode({}, std::move(address), std::move(method), std::move(payload), timeout, std::move(done));
+    CallNode({}, std::move(address), std::move(method), std::move(payload), timeout,
+             std::move(done));
   }
   void CallNode(const slots::NodeId& node, std::string address, std::string method,
                 std::string payload, absl::Duration timeout,

@@ -19,15 +19,17 @@ Frame Text(std::string payload, FrameKind kind = FrameKind::kGossip, uint64_t st
 
 absl::StatusOr<std::string> Ask(TestNode& node, const std::string& address,
                                 const std::string& method,
-                                absl::Duration timeout = absl::Seconds(10), const slots::NodeId& answerer = {}) {
+                                absl::Duration timeout = absl::Seconds(10),
+                                const slots::NodeId& answerer = {}) {
   absl::Mutex mu;
   bool done = false;
   absl::StatusOr<std::string> result;
-  node->CallNode(answerer, address, method, "payload", timeout, [&](absl::StatusOr<std::string> answer) {
-    absl::MutexLock lock(&mu);
-    result = std::move(answer);
-    done = true;
-  });
+  node->CallNode(answerer, address, method, "payload", timeout,
+                 [&](absl::StatusOr<std::string> answer) {
+                   absl::MutexLock lock(&mu);
+                   result = std::move(answer);
+                   done = true;
+                 });
   absl::MutexLock lock(&mu);
   mu.Await(absl::Condition(&done));
   return result;

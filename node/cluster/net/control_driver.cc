@@ -343,11 +343,11 @@ void Driver::Perform(ControlOutput out) {
   }
   for (const ControlOutput::Ask& ask : out.asks) {
     transport_->CallNode(ask.node, ask.address, ask.method, ask.payload, ControlNode::kAskTimeout,
-                     [this, id = ask.ask](absl::StatusOr<std::string> answer) {
-                       boost::asio::post(io_, [this, id, answer = std::move(answer)] {
-                         Step(Answered{id, answer});
-                       });
-                     });
+                         [this, id = ask.ask](absl::StatusOr<std::string> answer) {
+                           boost::asio::post(io_, [this, id, answer = std::move(answer)] {
+                             Step(Answered{id, answer});
+                           });
+                         });
   }
   for (const std::string& host : out.lookups) resolver_.Resolve(host);
   for (ControlOutput::Answer& answer : out.answers) {
