@@ -137,7 +137,7 @@ class AddressesTest(E2eTest):
         self.start(nodes)
         self.expect_recovery(nodes)
 
-    def test_one_seed_at_one_member_is_enough_and_makes_no_fresh_node_join(self):
+    def test_seeds_at_one_member_are_enough_and_make_no_fresh_node_join(self):
         *nodes, fresh = self.nodes("127.0.1.1", "127.0.1.2", "127.0.1.3", "127.0.1.4")
         self.form(nodes)
         self.move(nodes, "127.0.2.1", "127.0.2.2", "127.0.2.3")

@@ -1,6 +1,7 @@
 // CLUSTER subcommands that describe members and slots. A restarted node that has not reached a
 // majority describes the map that it remembers.
 #include <algorithm>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -58,10 +59,37 @@ void AppendOpenSlots(const ClusterState& state, std::string* line) {
   }
 }
 
+// A node alone that announces no address knows only where its bus listens, which is usually
+// loopback. Like Valkey, it then shows an empty host, which means "the host that you connected to".
+std::optional<NodeInfo> WithoutHost(CommandContext& ctx, const ClusterState& state) {
+  const std::vector<NodeInfo>& members = state.picture().Shown().data().nodes;
+  const bool alone = members.size() == 1 && members[0].id == state.self_id();
+  if (!alone || !ctx.engine().config.cluster_announce_ip.empty()) return std::nullopt;
+  NodeInfo self = state.own_info();
+  self.ip.clear();
+  return self;
+}
+
+// CLUSTER NODES and CLUSTER SHARDS keep the host for clients that reach the node there, because
+// scripts read it.
+std::optional<NodeInfo> WithoutUselessHost(CommandContext& ctx, const ClusterState& state) {
+  std::optional<NodeInfo> self = WithoutHost(ctx, state);
+  if (!self.has_value()) return self;
+  const std::string& local = ctx.client().local_address;
+  const std::string& ip = state.own_info().ip;
+  const bool reaches = local.empty() || local.ends_with(":0") ||  // A Unix socket has port 0.
+                       local.starts_with(StrCat(ip, ":")) ||
+                       local.starts_with(StrCat("[", ip, "]"));
+  if (reaches) self.reset();
+  return self;
+}
+
 // One line of CLUSTER NODES.
-std::string NodeLine(const ClusterState& state, const NodeInfo& member, slots::IpFamily family,
-                     bool tls) {
-  const NodeInfo& node = state.Shown(member);
+std::string NodeLine(CommandContext& ctx, const ClusterState& state, const NodeInfo& member) {
+  const slots::IpFamily family = FamilyOf(ctx.client());
+  const bool tls = ctx.client().tls;
+  const std::optional<NodeInfo> lone = WithoutUselessHost(ctx, state);
+  const NodeInfo& node = lone.has_value() ? *lone : state.Shown(member);
   const ShardInfo* shard = state.picture().Shown().ShardOf(node.id);
   const bool primary = shard == nullptr || shard->primary == node.id;
   const PeerHealth* peer = state.FindPeer(node.id);
@@ -109,7 +137,8 @@ void WriteEndpoint(CommandContext& ctx, const NodeInfo& node) {
 }
 
 void WriteSlotsNode(CommandContext& ctx, const ClusterState& state, const NodeInfo& member) {
-  const NodeInfo& node = state.Shown(member);
+  const std::optional<NodeInfo> lone = WithoutHost(ctx, state);
+  const NodeInfo& node = lone.has_value() ? *lone : state.Shown(member);
   ctx.reply().Array(4);
   WriteEndpoint(ctx, node);
   ctx.reply().Integer(slots::ClientPort(node, ctx.client().tls));
@@ -166,7 +195,8 @@ std::string_view HealthOf(CommandContext& ctx, const ClusterState& state, const 
 
 void WriteShardNode(CommandContext& ctx, const ClusterState& state, const ShardInfo& shard,
                     const NodeInfo& member) {
-  const NodeInfo& node = state.Shown(member);
+  const std::optional<NodeInfo> lone = WithoutUselessHost(ctx, state);
+  const NodeInfo& node = lone.has_value() ? *lone : state.Shown(member);
   Reply& reply = ctx.reply();
   const PeerHealth* peer = state.FindPeer(node.id);
   const bool hostname = !node.hostname.empty();
@@ -218,14 +248,12 @@ void Nodes(CommandContext& ctx, Args) {
   const ClusterState* state = StateOrRefuse(ctx);
   if (state == nullptr) return;
   std::string text;
-  const slots::IpFamily family = FamilyOf(ctx.client());
-  const bool tls = ctx.client().tls;
   const slots::SlotMap& map = state->picture().Shown();
   if (map.FindNode(state->self_id()) == nullptr) {
-    text += NodeLine(*state, state->own_info(), family, tls);
+    text += NodeLine(ctx, *state, state->own_info());
   }
   for (const NodeInfo& node : map.data().nodes) {
-    text += NodeLine(*state, node, family, tls);
+    text += NodeLine(ctx, *state, node);
   }
   ctx.reply().Verbatim("txt", text);
 }
@@ -308,8 +336,7 @@ void Replicas(CommandContext& ctx, Args args) {
   ctx.reply().Array(shard->replicas.size());
   for (const slots::NodeId& replica : shard->replicas) {
     const NodeInfo* node = state->picture().Shown().FindNode(replica);
-    ctx.reply().Bulk(
-        node == nullptr ? "" : NodeLine(*state, *node, FamilyOf(ctx.client()), ctx.client().tls));
+    ctx.reply().Bulk(node == nullptr ? "" : NodeLine(ctx, *state, *node));
   }
 }
 

@@ -62,9 +62,8 @@ absl::Status FileStorage::Corrupt(const std::string& name, uint64_t offset,
                                   const std::string& what) const {
   return absl::DataLossError(absl::StrCat(
       disk_.name(), "/", name, " at offset ", offset, ": ", what,
-      ". Restore the folder from a copy of this very server; or, if that is lost, remove the "
-      "folder "
-      "and start again: the node comes back as a new server and takes the log from the others."));
+      ". Restore this folder from a backup of the same node. Without a backup, rename this folder "
+      "and start again. The node then keeps its data files and gets the log from other members."));
 }
 
 absl::Status FileStorage::Poison(absl::Status status) {

@@ -124,7 +124,7 @@ TEST(ControlAddressesSim, MembersFindEachOtherByHostName) {
   ForEachSeed(/*hostnames=*/true, [](World& world) { MoveThreeTimes(world); });
 }
 
-TEST(ControlAddressesSim, ASeedThatNamesAllHostsMergesNoClusters) {
+TEST(ControlAddressesSim, Safety28ASeedThatNamesAllHostsMergesNoClusters) {
   ForEachSeed(/*hostnames=*/false, [](World& world) {
     for (int host = 0; host < kHosts; ++host) world.sim().AddSeed(host, ControlSim::kServiceName);
     MoveThreeTimes(world);

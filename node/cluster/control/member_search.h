@@ -6,7 +6,7 @@
 // member that it finds. One member that the others can reach is therefore enough for all.
 //
 // An address is only a hint. It becomes a member's address when that member answers there with its
-// node id and with this node's log id. The machine never starts a join.
+// node id and with this node's log id. The machine never starts a join (SAFETY 28).
 //
 // A node without a majority searches in every round. With a majority, only the voters search, less
 // often, and only while a member is missing. A healthy cluster and a node alone send nothing.

@@ -60,7 +60,7 @@ absl::StatusOr<NodesConfAtStart> MoveRecord(ledger::LogDisk& folder, const std::
 absl::Status IsUnreadable(const std::string& name, std::string_view reason, bool has_record) {
   const std::string advice =
       has_record
-          ? StrCat("Repair it, or replace it with an empty file, which the node fills again.")
+          ? std::string("Repair it, or replace it with an empty file, which the node fills again.")
           : StrCat(
                 "Check cluster-config-file. If it names the right file, restore that file "
                 "from a backup. ",
