@@ -182,6 +182,33 @@ cc_test(
 )
 
 cc_library(
+    name = "shard_health",
+    srcs = ["shard_health.cc"],
+    hdrs = ["shard_health.h"],
+    deps = [
+        ":check",
+        ":cluster_view",
+        ":plan",
+        "//slots:strings",
+    ],
+)
+
+cc_library(
+    name = "peer_calls",
+    srcs = ["peer_calls.cc"],
+    hdrs = ["peer_calls.h"],
+    visibility = ["//node/app:__pkg__"],
+    deps = [
+        ":admin_proto",
+        ":cluster_control",
+        "//admin/cli:client",
+        "//gossip/bus:auth",
+        "//slots:strings",
+        "@absl",
+    ],
+)
+
+cc_library(
     name = "operations",
     srcs = [
         "member_operations.cc",
@@ -193,6 +220,7 @@ cc_library(
         ":cluster_control",
         ":member_name",
         ":plan",
+        ":shard_health",
         "//slots:slot_map",
         "//slots/ledger:voter_policy",
         "//slots:strings",
@@ -208,6 +236,17 @@ cc_library(
         ":cluster_control",
         ":testing",
         "@absl",
+    ],
+)
+
+cc_test(
+    name = "outage_operations_test",
+    size = "small",
+    srcs = ["outage_operations_test.cc"],
+    deps = [
+        ":fake_control",
+        ":operations",
+        "@gtest",
     ],
 )
 

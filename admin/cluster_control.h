@@ -21,6 +21,18 @@
 
 namespace slotmesh::admin {
 
+// The data of one member.
+struct Holdings {
+  uint64_t keys = 0;
+  bool lost_on_restart = false;  // It has keys, and no file keeps them.
+  slots::SlotSet unowned_slots;  // Slots without an owner of which it holds keys.
+};
+
+struct MoveTotals {
+  uint64_t keys = 0;
+  uint64_t bytes = 0;
+};
+
 // A function library, as the cluster has decided and as the node that answers has it.
 struct LibraryState {
   std::string name;
@@ -67,6 +79,11 @@ class ClusterControl {
                             absl::Duration timeout) = 0;
   // Takes a member without slots out of the cluster for good.
   virtual absl::Status Forget(const slots::NodeId& node, absl::Duration timeout) = 0;
+  // Frees the slots of a dead primary, and removes or reassigns its replicas. Their data is lost.
+  // FAILED_PRECONDITION while the primary is alive or a live replica may hold data.
+  virtual absl::Status GiveUpShard(const slots::NodeId& primary, absl::Duration timeout) = 0;
+  // Asks that member. Zero stands for this node. UNIMPLEMENTED if it runs an older release.
+  virtual absl::StatusOr<Holdings> HoldingsOf(const slots::NodeId& node) = 0;
   // Gives slots that nobody owns to shards, all in one entry of the ledger.
   virtual absl::Status AssignSlots(
       const std::vector<std::pair<slots::ShardId, slots::SlotSet>>& assignments,
@@ -84,6 +101,10 @@ class ClusterControl {
                                                 absl::Duration timeout) = 0;
   // NOT_FOUND for an id that is unknown or long over.
   virtual absl::StatusOr<MoveState> FindMove(const std::string& id) = 0;
+  // What the move has transferred, as `source` has counted it. Zero stands for this node. NOT_FOUND
+  // if that member does not know the move, UNIMPLEMENTED if it runs an older release.
+  virtual absl::StatusOr<MoveTotals> TotalsOf(const std::string& id,
+                                              const slots::NodeId& source) = 0;
   virtual absl::Status CancelMove(const std::string& id, absl::Duration timeout) = 0;
 
   // The asked node, a replica, becomes its shard's primary; with `force` without that one's help,
@@ -97,8 +118,11 @@ class ClusterControl {
   virtual absl::Status Restart() { return Unimplemented(); }
 
   // The asked node came up without the data of its slots (they are lost for good): it serves them
-  // empty from now on (SAFETY 14). Harmless where nothing is missing.
-  virtual absl::Status AcceptEmpty() = 0;
+  // empty from now on (SAFETY 14). Harmless where nothing is missing. Without `accept_data_loss` a
+  // live replica that holds keys takes over instead, and its id is returned; FAILED_PRECONDITION if
+  // only an operator may promote that replica.
+  virtual absl::StatusOr<slots::NodeId> AcceptEmpty(bool accept_data_loss,
+                                                    absl::Duration timeout) = 0;
 
   virtual absl::StatusOr<LibrariesState> Libraries() = 0;
   // Makes `text` a library of the cluster; its name. FAILED_PRECONDITION or INVALID_ARGUMENT with

@@ -65,7 +65,35 @@ class FakeControl : public ClusterControl {
     return absl::OkStatus();
   }
 
-  absl::Status AcceptEmpty() override { return absl::OkStatus(); }
+  absl::StatusOr<slots::NodeId> AcceptEmpty(bool, absl::Duration) override {
+    return slots::NodeId();
+  }
+
+  absl::Status GiveUpShard(const slots::NodeId& primary, absl::Duration) override {
+    absl::MutexLock lock(&mu_);
+    for (slots::ShardInfo& shard : data_.shards) {
+      if (shard.primary != primary) continue;
+      std::erase_if(data_.nodes, [&](const slots::NodeInfo& node) {
+        return node.shard == shard.id && node.id != primary;
+      });
+      shard.replicas.clear();
+      shard.slots = {};
+    }
+    return absl::OkStatus();
+  }
+
+  absl::StatusOr<Holdings> HoldingsOf(const slots::NodeId& node) override {
+    absl::MutexLock lock(&mu_);
+    return holdings_[node.is_zero() ? TestNode(1) : node];
+  }
+
+  absl::StatusOr<MoveTotals> TotalsOf(const std::string& id, const slots::NodeId& source) override {
+    absl::MutexLock lock(&mu_);
+    const MoveState& move = moves_[id];
+    if (source != Shard(move.from).primary) return absl::NotFoundError("no such move");
+    const auto count = static_cast<uint64_t>(move.slots.count());
+    return MoveTotals{10 * count, 1000 * count};
+  }
 
   absl::StatusOr<LibrariesState> Libraries() override {
     absl::MutexLock lock(&mu_);
@@ -125,6 +153,7 @@ class FakeControl : public ClusterControl {
     absl::MutexLock lock(&mu_);
     std::erase_if(data_.nodes, [&](const slots::NodeInfo& node) { return node.id == id; });
     std::erase_if(data_.shards, [&](const slots::ShardInfo& shard) { return shard.primary == id; });
+    for (slots::ShardInfo& shard : data_.shards) std::erase(shard.replicas, id);
     return absl::OkStatus();
   }
 
@@ -132,6 +161,7 @@ class FakeControl : public ClusterControl {
       const std::vector<std::pair<slots::ShardId, slots::SlotSet>>& assignments,
       absl::Duration) override {
     absl::MutexLock lock(&mu_);
+    if (std::exchange(fail_assignment_, false)) return absl::UnavailableError("no leader");
     for (const auto& [id, slots] : assignments) Shard(id).slots |= slots;
     return absl::OkStatus();
   }
@@ -215,6 +245,7 @@ class FakeControl : public ClusterControl {
   std::vector<slots::NodeInfo> reachable_;
   std::map<slots::NodeId, slots::SlotSet> joining_slots_;  // That nodes bring along.
   std::map<slots::NodeId, NodeHealth> health_;
+  std::map<slots::NodeId, Holdings> holdings_;
   std::map<std::string, MoveState> moves_;
   std::map<std::string, int> polls_left_;
   std::vector<LogEntry> logs_;
@@ -224,7 +255,8 @@ class FakeControl : public ClusterControl {
   int unavailable_ = 0;  // So many calls fail first.
   int restarting_ = 0;   // So many moves cannot begin, behind those.
   bool forget_moves_ = false;
-  bool keeps_primary_ = false;  // A primary that is asked to make way does not.
+  bool fail_assignment_ = false;  // The next assignment of slots fails.
+  bool keeps_primary_ = false;    // A primary that is asked to make way does not.
 
  private:
   std::vector<LibraryState>::iterator FindLibrary(const std::string& name) {

@@ -1,9 +1,12 @@
 // What happens to single members: they join, give their slots away, leave, take over.
 #include <algorithm>
 #include <optional>
+#include <string>
+#include <utility>
 
 #include "admin/check.h"
 #include "admin/operations.h"
+#include "admin/shard_health.h"
 #include "slots/strings.h"
 
 namespace slotmesh::admin {
@@ -14,12 +17,6 @@ using slots::NodeInfo;
 using slots::ShardId;
 using slots::ShardInfo;
 using slots::SlotMap;
-
-const NodeState* FindState(const ClusterView& view, const NodeId& node) {
-  const auto found = std::find_if(view.nodes.begin(), view.nodes.end(),
-                                  [&](const NodeState& state) { return state.id == node; });
-  return found == view.nodes.end() ? nullptr : &*found;
-}
 
 const NodeInfo* FindByAddress(const SlotMap& map, const NodeAddress& address) {
   for (const NodeInfo& node : map.data().nodes) {
@@ -33,22 +30,59 @@ bool IsPrimary(const ShardInfo* shard, const NodeId& node) {
   return shard != nullptr && shard->primary == node;
 }
 
-// Of the shards with slots, but for `without`, the one with the fewest replicas; null if there is
-// none.
-const ShardInfo* NeediestShard(const SlotMap& map, const ShardId& without) {
+// The shard with slots that has the fewest replicas. Shards whose primary serves come first. Null
+// if `without` is the only one.
+const ShardInfo* NeediestShard(const ClusterView& view, const ShardId& without) {
+  const auto rank = [&](const ShardInfo& shard) {
+    return std::pair(HealthOfPrimary(view, shard) != PrimaryHealth::kServing,
+                     shard.replicas.size());
+  };
   const ShardInfo* neediest = nullptr;
-  for (const ShardInfo& shard : map.data().shards) {
+  for (const ShardInfo& shard : view.map->data().shards) {
     if (shard.id == without || shard.slots.empty()) continue;
-    if (neediest == nullptr || shard.replicas.size() < neediest->replicas.size()) {
-      neediest = &shard;
-    }
+    if (neediest == nullptr || rank(shard) < rank(*neediest)) neediest = &shard;
   }
   return neediest;
 }
 
+// A replica other than `without` that has a reachable copy. Null if there is none.
+const NodeInfo* FindCopy(const ClusterView& view, const ShardInfo& shard,
+                         const NodeId& without = {}) {
+  for (const NodeId& id : shard.replicas) {
+    if (id != without && HasReachableCopy(view, id)) return view.map->FindNode(id);
+  }
+  return nullptr;
+}
+
+// The error for a shard whose slots cannot move, because its primary does not serve.
+absl::Status CannotDrain(const ClusterView& view, const ShardInfo& shard) {
+  const std::string name = AddressOf(*view.map->FindNode(shard.primary));
+  const std::string why = WhyNotServing(view, shard);
+  if (const NodeInfo* const replica = FindCopy(view, shard)) {
+    return absl::FailedPreconditionError(StrCat(
+        why, ". Its replica ", AddressOf(*replica),
+        " has a copy and must take over first. If it does not by itself, run: slotmesh failover ",
+        AddressOf(*replica), " --force"));
+  }
+  if (HealthOfPrimary(view, shard) == PrimaryHealth::kRestarted) {
+    return absl::FailedPreconditionError(StrCat(why, ", so its ", shard.slots.count(),
+                                                " slots cannot move; slotmesh check shows why"));
+  }
+  return absl::FailedPreconditionError(
+      StrCat(why, ". Its shard has ", DescribeKeys(view, shard), " in ", shard.slots.count(),
+             " slots, and no replica with a copy is reachable. Start the node again. If it is lost "
+             "for good, discard those keys with: slotmesh remove-node ",
+             name, " --accept-data-loss"));
+}
+
+bool IsUnreachable(PrimaryHealth health) {
+  return health == PrimaryHealth::kDown || health == PrimaryHealth::kSuspected;
+}
+
 }  // namespace
 
-absl::Status Operations::AddNode(const NodeAddress& node, const std::string& replica_of) {
+absl::Status Operations::AddNode(const NodeAddress& node, const std::string& replica_of,
+                                 bool accept_data_loss) {
   const absl::StatusOr<ClusterView> before = control_.View();
   if (!before.ok()) return before.status();
   std::optional<ShardId> shard;
@@ -75,6 +109,9 @@ absl::Status Operations::AddNode(const NodeAddress& node, const std::string& rep
            true);
     return absl::OkStatus();
   }
+  if (!accept_data_loss && before->map->FindNode(*joined) != nullptr) {
+    if (auto status = CheckMayFollow(*joined, *shard); !status.ok()) return status;
+  }
   if (auto status = MakeReplica(*joined, *shard); !status.ok()) return status;
   Report("done", StrCat(ToText(node), " is a replica and has a copy"), true);
   return absl::OkStatus();
@@ -88,33 +125,107 @@ absl::Status Operations::MakeReplica(const NodeId& node, const ShardId& shard) {
       "the copying",
       [&](const ClusterView& now) {
         const ShardInfo* const own = now.map->ShardOf(node);
-        const NodeState* const state = FindState(now, node);
-        return own != nullptr && own->id == shard && state != nullptr &&
-               state->replication_offset > 0;
+        return own != nullptr && own->id == shard && now.StateOf(node).replication_offset > 0;
       },
       kCopyTimeout);
 }
 
-absl::Status Operations::DrainShard(const ClusterView& view, const NodeInfo& node) {
-  const ShardInfo* const shard = view.map->ShardOf(node.id);
-  if (!IsPrimary(shard, node.id) || shard->slots.empty()) return absl::OkStatus();
-  const NodeState* const state = FindState(view, node.id);
-  if (state != nullptr && state->health == NodeHealth::kFailed) {
+absl::Status Operations::CheckCopySurvives(const NodeId& node) {
+  const auto is_last_copy = [&](const ClusterView& view) {
+    const ShardInfo* const shard = view.map->ShardOf(node);
+    return shard != nullptr && !shard->slots.empty() && !shard->primary.is_zero() &&
+           shard->primary != node && HealthOfPrimary(view, *shard) != PrimaryHealth::kServing &&
+           HasReachableCopy(view, node) && FindCopy(view, *shard, node) == nullptr;
+  };
+  absl::StatusOr<ClusterView> view = control_.View();
+  if (view.ok() && is_last_copy(*view)) view = SettledView();
+  if (!view.ok() || !is_last_copy(*view)) return view.status();
+  const ShardInfo& shard = *view->map->ShardOf(node);
+  const std::string name = AddressOf(*view->map->FindNode(node));
+  return absl::FailedPreconditionError(
+      StrCat(name, " has the only reachable copy of ", DescribeKeys(*view, shard),
+             ", because its primary ", WhyNotServing(*view, shard),
+             ". To keep them, promote it (slotmesh failover ", name,
+             " --force); to give them up, add --accept-data-loss"));
+}
+
+absl::Status Operations::CheckMayFollow(const NodeId& node, const ShardId& shard) {
+  // A primary that has just been drained may still report the keys that it had.
+  uint64_t keys = 0;
+  bool follows = false;
+  const auto has_no_own_keys = [&](const ClusterView& now) {
+    const ShardInfo* const own = now.map->ShardOf(node);
+    const std::optional<HealthReport>& report = now.StateOf(node).report;
+    follows = own != nullptr && own->id == shard;
+    const bool without_slots = IsPrimary(own, node) && own->slots.empty();
+    keys = without_slots && report.has_value() ? report->keys : 0;
+    return keys == 0;
+  };
+  absl::Status status = WaitUntil("the wait for its report", has_no_own_keys, kDoubtTimeout);
+  if (keys > 0) {
     return absl::FailedPreconditionError(
-        StrCat(AddressOf(node), " is down and owns ", shard->slots.count(),
-               " slots: their data is there or with a replica. Start it again, or let a replica "
-               "take over (slotmesh failover)"));
+        StrCat("the node holds ", keys,
+               " keys of slots that it does not own, and a replica discards its own keys. To "
+               "remove them, add --accept-data-loss"));
   }
-  const absl::StatusOr<Plan> plan = PlanDrain(*view.map, shard->id);
+  if (!status.ok() || follows) return status;
+  return CheckCopySurvives(node);
+}
+
+absl::Status Operations::DrainShard(const ClusterView& view, const ShardInfo& shard) {
+  if (HealthOfPrimary(view, shard) != PrimaryHealth::kServing) return CannotDrain(view, shard);
+  const absl::StatusOr<Plan> plan = PlanDrain(*view.map, shard.id, SkipDownShards(view));
   return plan.ok() ? RunPlan(*plan, /*dry_run=*/false) : plan.status();
 }
 
+// The primary stays a member until its slots have new owners, so a repeated command finds it.
+absl::Status Operations::GiveUpShard(const ClusterView& view, const ShardInfo& shard) {
+  if (!shard.slots.empty() && FindCopy(view, shard) != nullptr) return CannotDrain(view, shard);
+  const std::string keys = DescribeKeys(view, shard);
+  if (auto status = control_.GiveUpShard(shard.primary, kSettleTimeout); !status.ok())
+    return status;
+  if (!shard.slots.empty()) {
+    Report("discard",
+           StrCat("discarded the shard of ", AddressOf(*view.map->FindNode(shard.primary)), ": ",
+                  keys, " in ", shard.slots.count(), " slots"));
+  }
+  const absl::StatusOr<ClusterView> now = SettledView();
+  if (!now.ok()) return now.status();
+  for (const NodeId& id : shard.replicas) {
+    if (now->map->FindNode(id) != nullptr) continue;
+    Report("remove", StrCat("removed its dead replica ", AddressOf(*view.map->FindNode(id))));
+  }
+  const absl::StatusOr<Plan> plan = PlanAssign(*now->map, FindDownShards(*now));
+  return plan.ok() ? RunAssignments(*plan).status() : plan.status();
+}
+
+absl::Status Operations::EmptyShard(const NodeInfo& node, bool accept_data_loss) {
+  absl::Status drained;
+  // The second pass handles a primary whose failure only the aborted move has shown.
+  for (int pass = 0; pass < 2; ++pass) {
+    const absl::StatusOr<ClusterView> view = SettledView();
+    if (!view.ok()) return view.status();
+    const ShardInfo* const shard = view->map->ShardOf(node.id);
+    if (!IsPrimary(shard, node.id)) return absl::OkStatus();
+    const bool unreachable = IsUnreachable(HealthOfPrimary(*view, *shard));
+    if (unreachable && accept_data_loss) return GiveUpShard(*view, *shard);
+    if (shard->slots.empty()) return absl::OkStatus();
+    if (pass > 0 && !unreachable) break;
+    drained = DrainShard(*view, *shard);
+    if (!absl::IsAborted(drained)) break;
+  }
+  return drained;
+}
+
 absl::Status Operations::Drain(const std::string& name) {
-  const absl::StatusOr<ClusterView> view = control_.View();
+  const absl::StatusOr<ClusterView> view = SettledView();
   if (!view.ok()) return view.status();
   const absl::StatusOr<NodeInfo> node = FindMember(*view->map, name);
   if (!node.ok()) return node.status();
-  if (auto status = DrainShard(*view, *node); !status.ok()) return status;
+  const ShardInfo* const shard = view->map->ShardOf(node->id);
+  if (IsPrimary(shard, node->id) && !shard->slots.empty()) {
+    if (auto status = DrainShard(*view, *shard); !status.ok()) return status;
+  }
   Report("done", StrCat(AddressOf(*node), " owns no slots"), true);
   return absl::OkStatus();
 }
@@ -126,7 +237,7 @@ absl::Status Operations::DealOutReplicas(const NodeInfo& primary) {
     const ShardInfo* const shard = view->map->ShardOf(primary.id);
     if (!IsPrimary(shard, primary.id) || shard->replicas.empty()) return absl::OkStatus();
     const NodeId replica = shard->replicas.front();
-    const ShardInfo* const next = NeediestShard(*view->map, shard->id);
+    const ShardInfo* const next = NeediestShard(*view, shard->id);
     if (next == nullptr) return absl::OkStatus();
     Report("replicas", StrCat("giving ", AddressOf(*view->map->FindNode(replica)),
                               ", its replica, to another primary"));
@@ -140,12 +251,20 @@ absl::Status Operations::DealOutReplicas(const NodeInfo& primary) {
   }
 }
 
-absl::Status Operations::RemoveNode(const std::string& name) {
+absl::Status Operations::RemoveNode(const std::string& name, bool accept_data_loss) {
   const absl::StatusOr<ClusterView> view = control_.View();
   if (!view.ok()) return view.status();
   const absl::StatusOr<NodeInfo> node = FindMember(*view->map, name);
   if (!node.ok()) return node.status();
-  if (auto status = DrainShard(*view, *node); !status.ok()) return status;
+  if (!accept_data_loss) {
+    if (auto status = CheckCopySurvives(node->id); !status.ok()) return status;
+  }
+  // A replica may have been promoted while that check waited.
+  const absl::StatusOr<ClusterView> checked = control_.View();
+  if (!checked.ok()) return checked.status();
+  if (IsPrimary(checked->map->ShardOf(node->id), node->id)) {
+    if (auto status = EmptyShard(*node, accept_data_loss); !status.ok()) return status;
+  }
   if (auto status = DealOutReplicas(*node); !status.ok()) return status;
   Report("remove", StrCat("taking ", AddressOf(*node), " out"));
   if (auto status = control_.Forget(node->id, kStepTimeout); !status.ok()) return status;

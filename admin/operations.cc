@@ -5,6 +5,7 @@
 
 #include "admin/check.h"
 #include "admin/member_name.h"
+#include "admin/shard_health.h"
 #include "slots/ledger/voter_policy.h"
 #include "slots/strings.h"
 
@@ -36,6 +37,16 @@ std::vector<Move> Cut(const Move& move) {
     parts.back().slots.Add(slot);
   });
   return parts;
+}
+
+// For example "assign 10 slots without an owner and move 20 slots", with the two given verbs.
+std::string DescribePlan(const Plan& plan, std::string_view assign, std::string_view move) {
+  int unowned = 0;
+  for (const Move& step : plan) unowned += step.from.is_zero() ? step.slots.count() : 0;
+  const int moved = CountSlots(plan) - unowned;
+  std::string moves = StrCat(move, " ", moved, " slots");
+  if (unowned == 0) return moves;
+  return StrCat(assign, " ", unowned, " slots without an owner", moved == 0 ? "" : " and " + moves);
 }
 
 // Every replica has said that it has its primary's data.
@@ -150,7 +161,9 @@ absl::StatusOr<Operations::Parts> Operations::DealOut(const std::vector<NodeAddr
       });
   std::vector<Host> hosts;
   std::erase_if(parts.nodes, [](const NodeInfo& node) { return node.arbiter; });
-  for (const NodeInfo& node : parts.nodes) hosts.push_back({node.ip, node.zone});
+  for (const NodeInfo& node : parts.nodes) {
+    hosts.push_back({node.ip, node.zone, OwnsSlots(*view->map, node)});
+  }
   absl::StatusOr<Placement> placement = PlanPlacement(hosts, replicas);
   if (!placement.ok()) return placement.status();
   parts.placement = *std::move(placement);
@@ -267,34 +280,106 @@ absl::StatusOr<ShardId> Operations::FindShard(const SlotMap& map, const std::str
   return shard->id;
 }
 
+absl::StatusOr<ShardId> Operations::FindServingShard(const ClusterView& view,
+                                                     const std::string& name) const {
+  absl::StatusOr<ShardId> id = FindShard(*view.map, name);
+  if (!id.ok()) return id;
+  const ShardInfo& shard = *view.map->FindShard(*id);
+  if (shard.primary.is_zero() || HealthOfPrimary(view, shard) == PrimaryHealth::kServing) return id;
+  return absl::FailedPreconditionError(
+      StrCat(WhyNotServing(view, shard),
+             ", so no slots can move from it or to it; slotmesh check shows what to do"));
+}
+
+absl::StatusOr<ClusterView> Operations::SettledView() {
+  const auto is_settled = [](const ClusterView& now) {
+    const std::vector<ShardInfo>& shards = now.map->data().shards;
+    return std::all_of(shards.begin(), shards.end(), [&](const ShardInfo& shard) {
+      const PrimaryHealth health = HealthOfPrimary(now, shard);
+      return health == PrimaryHealth::kServing || health == PrimaryHealth::kDown;
+    });
+  };
+  const absl::Status status = WaitUntil("the wait for the primaries", is_settled, kDoubtTimeout);
+  if (absl::IsCancelled(status)) return status;
+  return control_.View();
+}
+
+DownShards Operations::SkipDownShards(const ClusterView& view) {
+  DownShards down = FindDownShards(view);
+  for (const ShardInfo& shard : view.map->data().shards) {
+    if (!down.contains(shard.id) || shard.primary.is_zero()) continue;
+    Report("skip", StrCat(WhyNotServing(view, shard), ": it is left out, and keeps its ",
+                          shard.slots.count(), " slots"));
+  }
+  return down;
+}
+
 absl::Status Operations::Reshard(const std::string& to, int slots,
                                  const std::vector<std::string>& from, bool dry_run) {
-  const absl::StatusOr<ClusterView> view = control_.View();
+  const absl::StatusOr<ClusterView> view = SettledView();
   if (!view.ok()) return view.status();
-  const absl::StatusOr<ShardId> target = FindShard(*view->map, to);
+  const absl::StatusOr<ShardId> target = FindServingShard(*view, to);
   if (!target.ok()) return target.status();
   std::vector<ShardId> sources;
   for (const std::string& name : from) {
-    const absl::StatusOr<ShardId> source = FindShard(*view->map, name);
+    const absl::StatusOr<ShardId> source = FindServingShard(*view, name);
     if (!source.ok()) return source.status();
     sources.push_back(*source);
   }
-  const absl::StatusOr<Plan> plan = PlanReshard(*view->map, *target, slots, sources);
+  const DownShards down = from.empty() ? SkipDownShards(*view) : DownShards();
+  const absl::StatusOr<Plan> plan = PlanReshard(*view->map, *target, slots, sources, down);
   return plan.ok() ? RunPlan(*plan, dry_run) : plan.status();
 }
 
 absl::Status Operations::Rebalance(const std::vector<std::pair<std::string, double>>& weights,
                                    double threshold_percent, bool dry_run) {
-  const absl::StatusOr<ClusterView> view = control_.View();
+  const absl::StatusOr<ClusterView> view = SettledView();
   if (!view.ok()) return view.status();
+  const SlotMap& map = *view->map;
   absl::flat_hash_map<ShardId, double> by_shard;
   for (const auto& [name, weight] : weights) {
-    const absl::StatusOr<ShardId> shard = FindShard(*view->map, name);
+    const absl::StatusOr<ShardId> shard = FindShard(map, name);
     if (!shard.ok()) return shard.status();
     by_shard[*shard] = weight;
   }
-  const absl::StatusOr<Plan> plan = PlanRebalance(*view->map, by_shard, threshold_percent);
+  // A fresh node that is alone waits for slotmesh create.
+  const bool formed = map.assigned_slots() > 0 || map.data().nodes.size() > 1;
+  RebalanceScope scope{.down = SkipDownShards(*view), .assigns_unowned = formed};
+  if (formed && map.assigned_slots() < slots::kSlotCount) {
+    if (auto status = FindHeldSlots(map, &scope); !status.ok()) return status;
+  }
+  const absl::StatusOr<Plan> plan = PlanRebalance(map, by_shard, threshold_percent, scope);
   return plan.ok() ? RunPlan(*plan, dry_run) : plan.status();
+}
+
+absl::Status Operations::FindHeldSlots(const SlotMap& map, RebalanceScope* scope) {
+  for (const ShardInfo& shard : map.data().shards) {
+    if (scope->down.contains(shard.id)) continue;
+    const absl::StatusOr<Holdings> holdings = control_.HoldingsOf(shard.primary);
+    if (absl::IsUnimplemented(holdings.status())) continue;
+    if (!holdings.ok()) {
+      return Prefixed(holdings.status(),
+                      StrCat("cannot ask ", AddressOf(*map.FindNode(shard.primary)),
+                             " for its keys in slots without an owner: "));
+    }
+    scope->held[shard.id] = holdings->unowned_slots;
+  }
+  return absl::OkStatus();
+}
+
+absl::StatusOr<int> Operations::RunAssignments(const Plan& plan) {
+  std::vector<std::pair<ShardId, SlotSet>> assignments;
+  SlotSet all;
+  for (const Move& move : plan) {
+    if (!move.from.is_zero()) continue;
+    assignments.emplace_back(move.to, move.slots);
+    all |= move.slots;
+  }
+  if (all.empty()) return 0;
+  Report("assign", StrCat("assigning ", all.count(), " slots that have no owner to ",
+                          assignments.size(), assignments.size() == 1 ? " shard" : " shards"));
+  if (auto status = control_.AssignSlots(assignments, kStepTimeout); !status.ok()) return status;
+  return all.count();
 }
 
 absl::Status Operations::RunPlan(const Plan& plan, bool dry_run) {
@@ -305,11 +390,14 @@ absl::Status Operations::RunPlan(const Plan& plan, bool dry_run) {
     return absl::OkStatus();
   }
   if (dry_run) {
-    Report("done", StrCat("would move ", total, " slots"), true);
+    Report("done", StrCat("would ", DescribePlan(plan, "assign", "move")), true);
     return absl::OkStatus();
   }
-  ProgressReport progress{.phase = "move", .slots_total = total};
+  const absl::StatusOr<int> assigned = RunAssignments(plan);
+  if (!assigned.ok()) return assigned.status();
+  ProgressReport progress{.phase = "move", .slots_done = *assigned, .slots_total = total};
   for (const Move& move : plan) {
+    if (move.from.is_zero()) continue;
     for (const Move& part : Cut(move)) {
       if (auto status = RunMove(part, &progress); !status.ok()) {
         return Prefixed(status, StrCat("after ", progress.slots_done, " of ", total, " slots: "));
@@ -319,7 +407,7 @@ absl::Status Operations::RunPlan(const Plan& plan, bool dry_run) {
     }
   }
   progress.phase = "done";
-  progress.text = StrCat("moved ", total, " slots");
+  progress.text = DescribePlan(plan, "assigned", "moved");
   progress.finished = true;
   environment_.report(progress);
   return absl::OkStatus();
@@ -337,17 +425,22 @@ absl::Status Operations::RunMove(const Move& move, ProgressReport* progress) {
     if (!passes || environment_.now() >= end) return id.status();
     environment_.sleep(10 * kPollEvery);
   }
+  const absl::StatusOr<ClusterView> view = control_.View();
+  const ShardInfo* const from = view.ok() ? view->map->FindShard(move.from) : nullptr;
+  const NodeId source = from == nullptr ? NodeId() : from->primary;
   const ProgressReport before = *progress;
-  if (auto status = WaitForMove(*id, move, before); !status.ok()) return status;
-  if (const auto state = control_.FindMove(*id); state.ok()) {
-    progress->keys = before.keys + state->keys;
-    progress->bytes = before.bytes + state->bytes;
+  if (auto status = WaitForMove(*id, move, progress); !status.ok()) return status;
+  // Reports lag behind, and a short move ends before its first one. The source has exact totals.
+  if (const absl::StatusOr<MoveTotals> totals = control_.TotalsOf(*id, source); totals.ok()) {
+    progress->keys = before.keys + totals->keys;
+    progress->bytes = before.bytes + totals->bytes;
   }
   return absl::OkStatus();
 }
 
 absl::Status Operations::WaitForMove(const std::string& id, const Move& move,
-                                     const ProgressReport& before) {
+                                     ProgressReport* progress) {
+  const ProgressReport before = *progress;
   for (;;) {
     if (environment_.cancelled()) {
       (void)control_.CancelMove(id, kStepTimeout);
@@ -368,10 +461,9 @@ absl::Status Operations::WaitForMove(const std::string& id, const Move& move,
             StrCat("moving slots ", move.slots.ToString(), " did not complete"));
     }
     if (state.ok()) {
-      ProgressReport progress = before;
-      progress.keys += state->keys;
-      progress.bytes += state->bytes;
-      environment_.report(progress);
+      progress->keys = std::max(progress->keys, before.keys + state->keys);
+      progress->bytes = std::max(progress->bytes, before.bytes + state->bytes);
+      environment_.report(*progress);
     }
     environment_.sleep(kPollEvery);
   }

@@ -30,6 +30,8 @@ inline constexpr absl::Duration kSettleTimeout =
 inline constexpr absl::Duration kCopyTimeout = absl::Hours(24);  // Of a shard's data.
 // Until a primary has made way.
 inline constexpr absl::Duration kFailoverTimeout = absl::Seconds(15);
+// How long a plan waits for a primary that is suspected or has just restarted.
+inline constexpr absl::Duration kDoubtTimeout = absl::Seconds(10);
 
 struct NodeAddress {
   std::string host;
@@ -39,7 +41,8 @@ struct NodeAddress {
 std::string ToText(const NodeAddress& address);  // "host:port"
 
 struct ProgressReport {
-  std::string phase;  // join, assign, replicas, settle, copy, plan, move, remove, failover, done
+  // join, assign, replicas, settle, copy, skip, plan, move, discard, remove, failover or done
+  std::string phase;
   std::string text;
   int slots_done = 0;
   int slots_total = 0;
@@ -69,16 +72,22 @@ class Operations {
   // Of fresh nodes. Those that own slots with keys keep them until the cluster serves all slots,
   // and then give the others their share.
   absl::Status Form(const std::vector<NodeAddress>& others, int replicas);
-  // `replica_of`: a member of the shard that it is to be a replica of; empty: none.
-  absl::Status AddNode(const NodeAddress& node, const std::string& replica_of);
+  // `replica_of`: a member of the shard that it is to be a replica of; empty: none. A node that
+  // is a member already discards keys that no other node has only with `accept_data_loss`.
+  absl::Status AddNode(const NodeAddress& node, const std::string& replica_of,
+                       bool accept_data_loss = false);
   // Its shard's slots go to the other shards.
   absl::Status Drain(const std::string& name);
-  // Drains it first; replicas that it has go to other shards.
-  absl::Status RemoveNode(const std::string& name);
+  // Drains it first; replicas that it has go to other shards. With `accept_data_loss` the shard
+  // of a dead primary is given up: its slots go empty to the other shards, and its dead replicas
+  // are removed too. Removing a shard's last reachable copy also needs `accept_data_loss`.
+  absl::Status RemoveNode(const std::string& name, bool accept_data_loss = false);
   // The node that does this, a replica, becomes its shard's primary.
   absl::Status Failover(bool force, bool accept_data_loss);
   absl::Status Reshard(const std::string& to, int slots, const std::vector<std::string>& from,
                        bool dry_run);
+  // Also gives an owner to slots that have none. A primary that still holds keys of such a slot
+  // gets it. Like Reshard and Drain, it leaves out primaries that do not serve.
   absl::Status Rebalance(const std::vector<std::pair<std::string, double>>& weights,
                          double threshold_percent, bool dry_run);
 
@@ -96,7 +105,22 @@ class Operations {
   absl::Status AssignSlots(const Parts& parts);
   // And waits until it has a copy.
   absl::Status MakeReplica(const slots::NodeId& node, const slots::ShardId& shard);
-  absl::Status DrainShard(const ClusterView& view, const slots::NodeInfo& node);
+  // OK if no keys are lost when the member discards its data or leaves the cluster.
+  absl::Status CheckCopySurvives(const slots::NodeId& node);
+  // OK if the member may become a replica of `shard`, which discards the keys that it has now.
+  absl::Status CheckMayFollow(const slots::NodeId& node, const slots::ShardId& shard);
+  // If `node` is a primary, its shard has no slots afterwards.
+  absl::Status EmptyShard(const slots::NodeInfo& node, bool accept_data_loss);
+  absl::Status DrainShard(const ClusterView& view, const slots::ShardInfo& shard);
+  absl::Status GiveUpShard(const ClusterView& view, const slots::ShardInfo& shard);
+  // The view once no primary is suspected or restarting, or after kDoubtTimeout.
+  absl::StatusOr<ClusterView> SettledView();
+  // Reports each primary that does not serve, and returns their shards.
+  DownShards SkipDownShards(const ClusterView& view);
+  // Asks the serving primaries for slots without an owner of which they hold keys.
+  absl::Status FindHeldSlots(const slots::SlotMap& map, RebalanceScope* scope);
+  // Performs the steps of `plan` that assign slots without an owner. Returns the number of slots.
+  absl::StatusOr<int> RunAssignments(const Plan& plan);
   // The replicas of a primary that goes become replicas of the others.
   absl::Status DealOutReplicas(const slots::NodeInfo& primary);
   // Until `holds`, polled, is true of the view; DEADLINE_EXCEEDED with `what` after `timeout`.
@@ -105,9 +129,13 @@ class Operations {
                          absl::Duration timeout = kSettleTimeout);
   absl::Status RunPlan(const Plan& plan, bool dry_run);
   absl::Status RunMove(const Move& move, ProgressReport* progress);
-  absl::Status WaitForMove(const std::string& id, const Move& move, const ProgressReport& before);
+  // Adds the keys and bytes of the move to *progress, as far as they were reported while it ran.
+  absl::Status WaitForMove(const std::string& id, const Move& move, ProgressReport* progress);
   absl::StatusOr<slots::ShardId> FindShard(const slots::SlotMap& map,
                                            const std::string& name) const;
+  // FAILED_PRECONDITION if the shard's primary does not serve.
+  absl::StatusOr<slots::ShardId> FindServingShard(const ClusterView& view,
+                                                  const std::string& name) const;
   void Report(std::string phase, std::string text, bool finished = false);
 
   ClusterControl& control_;

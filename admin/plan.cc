@@ -76,6 +76,56 @@ Plan Settle(std::vector<Account> accounts) {
   }
 }
 
+SlotSet Unowned(const SlotMap& map) {
+  SlotSet unowned = SlotSet::Of(0, kSlotCount - 1);
+  for (const ShardInfo& shard : map.data().shards) unowned -= shard.slots;
+  return unowned;
+}
+
+// Adds `unowned` to the accounts. A slot goes to the shard that holds its keys, otherwise to a
+// shard that has fewer than it wants. REQUIRES: the accounts want all of their slots and `unowned`.
+Plan AssignUnowned(SlotSet unowned, const absl::flat_hash_map<ShardId, SlotSet>& held,
+                   std::vector<Account>* accounts) {
+  std::vector<SlotSet> given;
+  for (const Account& account : *accounts) {
+    const auto own = held.find(account.shard);
+    given.push_back(own == held.end() ? SlotSet() : own->second & unowned);
+    unowned -= given.back();
+  }
+  Plan plan;
+  for (size_t i = 0; i < given.size(); ++i) {
+    Account& account = (*accounts)[i];
+    const int need = std::max(0, -account.surplus() - given[i].count());
+    given[i] |= TakeHighest(&unowned, std::min(need, unowned.count()));
+    account.slots |= given[i];
+    if (!given[i].empty()) plan.push_back({ShardId(), account.shard, given[i]});
+  }
+  CHECK(unowned.empty());
+  return plan;
+}
+
+// Gives all slots of `source` to the other shards that are up, starting with those that own least.
+absl::StatusOr<Plan> Spread(const SlotMap& map, const Account& source, const DownShards& down) {
+  if (source.slots.empty()) return Plan();
+  std::vector<Account> accounts = {source};
+  for (const ShardInfo& other : map.data().shards) {
+    if (other.id == source.shard || other.primary.is_zero() || down.contains(other.id)) continue;
+    accounts.push_back({other.id, other.slots, other.slots.count()});
+  }
+  if (accounts.size() < 2) {
+    return absl::FailedPreconditionError(
+        "there is no other shard that is up and could take the slots: add a node (slotmesh "
+        "add-node), then run the command again");
+  }
+  for (int left = source.slots.count(); left > 0; --left) {
+    auto least =
+        std::min_element(accounts.begin() + 1, accounts.end(),
+                         [](const Account& a, const Account& b) { return a.want < b.want; });
+    ++least->want;
+  }
+  return Settle(std::move(accounts));
+}
+
 // A shard's hosts, the primary first; or a list of primaries.
 using Group = std::vector<int>;
 constexpr int kPlacementPassesMax = 8;
@@ -158,8 +208,21 @@ absl::StatusOr<Placement> PlanPlacement(const std::vector<Host>& hosts, int repl
     return best;
   };
   Placement placement;
-  for (int i = 0; i < count / (replicas + 1); ++i)
+  const auto primaries = static_cast<size_t>(count / (replicas + 1));
+  for (int host = 0; host < count; ++host) {
+    if (!hosts[host].owns_slots) continue;
+    used[host] = true;
+    placement.primaries.push_back(host);
+  }
+  if (placement.primaries.size() > primaries) {
+    return absl::InvalidArgumentError(
+        StrCat(placement.primaries.size(), " nodes own slots, but ", count, " nodes with ",
+               replicas, " replicas for each primary make only ", primaries,
+               " primaries: add empty nodes, or ask for fewer replicas"));
+  }
+  while (placement.primaries.size() < primaries) {
     placement.primaries.push_back(take_best(placement.primaries));
+  }
   // One replica for each primary in turn; what is left over at the end goes round once more.
   std::vector<Group> groups;
   for (const int primary : placement.primaries) groups.push_back({primary});
@@ -177,12 +240,13 @@ absl::StatusOr<Placement> PlanPlacement(const std::vector<Host>& hosts, int repl
 }
 
 absl::StatusOr<Plan> PlanReshard(const SlotMap& map, const ShardId& to, int count,
-                                 const std::vector<ShardId>& from) {
+                                 const std::vector<ShardId>& from, const DownShards& down) {
   if (map.FindShard(to) == nullptr) return UnknownShard(to);
   std::vector<Account> sources;
   if (from.empty()) {
     for (const ShardInfo& shard : map.data().shards) {
-      if (shard.id != to && !shard.slots.empty()) sources.push_back({shard.id, shard.slots});
+      if (shard.id == to || shard.slots.empty() || down.contains(shard.id)) continue;
+      sources.push_back({shard.id, shard.slots});
     }
   }
   for (const ShardId& id : from) {
@@ -216,7 +280,7 @@ absl::StatusOr<Plan> PlanReshard(const SlotMap& map, const ShardId& to, int coun
 
 absl::StatusOr<Plan> PlanRebalance(const SlotMap& map,
                                    const absl::flat_hash_map<ShardId, double>& weights,
-                                   double threshold_percent) {
+                                   double threshold_percent, const RebalanceScope& scope) {
   for (const auto& [shard, weight] : weights) {
     if (map.FindShard(shard) == nullptr) return UnknownShard(shard);
     if (!(weight >= 0) || std::isinf(weight)) {
@@ -226,50 +290,39 @@ absl::StatusOr<Plan> PlanRebalance(const SlotMap& map,
   std::vector<Account> accounts;
   std::vector<double> shares;
   for (const ShardInfo& shard : map.data().shards) {
-    if (shard.primary.is_zero()) continue;
+    if (shard.primary.is_zero() || scope.down.contains(shard.id)) continue;
     const auto weight = weights.find(shard.id);
     accounts.push_back({shard.id, shard.slots});
     shares.push_back(weight == weights.end() ? 1.0 : weight->second);
   }
   if (std::accumulate(shares.begin(), shares.end(), 0.0) <= 0) {
-    return absl::InvalidArgumentError("no shard with a primary has a weight above 0");
+    return absl::InvalidArgumentError("no shard with a primary that is up has a weight above 0");
   }
-  int total = 0;
+  const SlotSet unowned = scope.assigns_unowned ? Unowned(map) : SlotSet();
+  int total = unowned.count();
   for (const Account& account : accounts) total += account.slots.count();
   const std::vector<int> wanted = Apportion(total, shares);
-  bool off = false;
-  for (size_t i = 0; i < accounts.size(); ++i) {
-    accounts[i].want = wanted[i];
-    const int distance = std::abs(accounts[i].surplus());
+  for (size_t i = 0; i < accounts.size(); ++i) accounts[i].want = wanted[i];
+  Plan plan = AssignUnowned(unowned, scope.held, &accounts);
+  const bool off = std::any_of(accounts.begin(), accounts.end(), [&](const Account& account) {
+    const int distance = std::abs(account.surplus());
     // A slot more or less is rounding, not imbalance; a shard to be emptied is never "nearly" so.
-    if (distance > 1 && distance * 100.0 > threshold_percent * wanted[i]) off = true;
-    if (wanted[i] == 0 && distance > 0) off = true;
-  }
-  return off ? Settle(std::move(accounts)) : Plan();
+    if (account.want == 0) return distance > 0;
+    return distance > 1 && distance * 100.0 > threshold_percent * account.want;
+  });
+  if (!off) return plan;
+  for (const Move& move : Settle(std::move(accounts))) plan.push_back(move);
+  return plan;
 }
 
-absl::StatusOr<Plan> PlanDrain(const SlotMap& map, const ShardId& shard) {
+absl::StatusOr<Plan> PlanDrain(const SlotMap& map, const ShardId& shard, const DownShards& down) {
   const ShardInfo* const source = map.FindShard(shard);
   if (source == nullptr) return UnknownShard(shard);
-  std::vector<Account> accounts = {{source->id, source->slots}};
-  for (const ShardInfo& other : map.data().shards) {
-    if (other.id != shard && !other.primary.is_zero()) accounts.push_back({other.id, other.slots});
-  }
-  if (source->slots.empty()) return Plan();
-  if (accounts.size() < 2) {
-    return absl::FailedPreconditionError("there is no other shard that could take the slots");
-  }
-  // Fill up from the one that owns least: nobody is asked to give, so wants never go below what is
-  // there.
-  for (Account& account : accounts) account.want = account.slots.count();
-  accounts[0].want = 0;
-  for (int left = source->slots.count(); left > 0; --left) {
-    auto least =
-        std::min_element(accounts.begin() + 1, accounts.end(),
-                         [](const Account& a, const Account& b) { return a.want < b.want; });
-    ++least->want;
-  }
-  return Settle(std::move(accounts));
+  return Spread(map, {source->id, source->slots}, down);
+}
+
+absl::StatusOr<Plan> PlanAssign(const SlotMap& map, const DownShards& down) {
+  return Spread(map, {ShardId(), Unowned(map)}, down);
 }
 
 }  // namespace slotmesh::admin

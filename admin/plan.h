@@ -1,8 +1,8 @@
 // Which slots should go where: plans for forming, resharding, rebalancing and emptying shards.
 //
-// Pure functions, the same plan for the same input. A plan says what to move, not how; moves of one
-// plan touch different slots, so that they can run in any order. Cost: O(slots + shards log
-// shards).
+// Pure functions, the same plan for the same input. A plan says what to move, not how. It starts
+// with the assignments of slots that have no owner. The moves after them touch different slots, so
+// they can run in any order. Cost: O(slots + shards log shards).
 #ifndef SLOTMESH_ADMIN_PLAN_H_
 #define SLOTMESH_ADMIN_PLAN_H_
 
@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
+#include "absl/container/flat_hash_set.h"
 #include "absl/status/statusor.h"
 #include "slots/ids.h"
 #include "slots/slot_map.h"
@@ -18,13 +19,16 @@
 namespace slotmesh::admin {
 
 struct Move {
-  slots::ShardId from;
+  slots::ShardId from;  // Zero: the slots have no owner, and `to` gets them without any keys.
   slots::ShardId to;
   slots::SlotSet slots;
 };
 using Plan = std::vector<Move>;
 
 int CountSlots(const Plan& plan);
+
+// Shards whose primary does not serve. A plan neither takes slots from them nor gives them any.
+using DownShards = absl::flat_hash_set<slots::ShardId>;
 
 // All slots in `primaries` consecutive ranges whose sizes differ by at most one.
 // INVALID_ARGUMENT unless 1 <= primaries <= kSlotCount.
@@ -34,6 +38,7 @@ absl::StatusOr<std::vector<slots::SlotSet>> PlanCreate(int primaries);
 struct Host {
   std::string ip;
   std::string zone;
+  bool owns_slots = false;  // It has data, so it is chosen as a primary before all others.
 };
 struct Placement {
   std::vector<int> primaries;  // Indices into the hosts; primaries spread over machines and zones.
@@ -42,25 +47,37 @@ struct Placement {
 };
 // Deals hosts out as primaries with `replicas` replicas each, so that a replica stands in another
 // zone, or else on another machine, than its primary and fellow replicas wherever possible.
-// INVALID_ARGUMENT if the hosts are not enough for one primary with its replicas.
+// INVALID_ARGUMENT if the hosts are not enough for one primary with its replicas, or if
+// more of them own slots than there are primaries.
 absl::StatusOr<Placement> PlanPlacement(const std::vector<Host>& hosts, int replicas);
 
 // Moves `count` slots to `to`, taken from each shard of `from` (all others, if empty) in proportion
-// to what it owns; from each its highest slots. INVALID_ARGUMENT if `to` or a source is no shard, a
-// source is `to`, or the sources own fewer slots.
+// to what it owns; from each its highest slots. "All others" excludes `down`. INVALID_ARGUMENT if
+// `to` or a source is no shard, a source is `to`, or the sources own fewer slots.
 absl::StatusOr<Plan> PlanReshard(const slots::SlotMap& map, const slots::ShardId& to, int count,
-                                 const std::vector<slots::ShardId>& from);
+                                 const std::vector<slots::ShardId>& from,
+                                 const DownShards& down = {});
 
+struct RebalanceScope {
+  DownShards down;
+  bool assigns_unowned = false;  // The plan also gives an owner to each slot that has none.
+  // Slots without an owner of which a shard still holds keys. That shard gets them.
+  absl::flat_hash_map<slots::ShardId, slots::SlotSet> held;
+};
 // Brings every shard with a primary to its share of the assigned slots by weight (1 where none is
 // given; 0 empties a shard). Empty if no shard is off by more than `threshold_percent` of its
 // share. INVALID_ARGUMENT for a negative weight, an unknown shard, or no weight above 0.
 absl::StatusOr<Plan> PlanRebalance(const slots::SlotMap& map,
                                    const absl::flat_hash_map<slots::ShardId, double>& weights,
-                                   double threshold_percent);
+                                   double threshold_percent, const RebalanceScope& scope = {});
 
 // Moves everything off `shard` to those that own least. FAILED_PRECONDITION if no other shard has a
-// primary.
-absl::StatusOr<Plan> PlanDrain(const slots::SlotMap& map, const slots::ShardId& shard);
+// primary that is up.
+absl::StatusOr<Plan> PlanDrain(const slots::SlotMap& map, const slots::ShardId& shard,
+                               const DownShards& down = {});
+
+// Gives the slots that have no owner to the shards that own least. Errors are those of PlanDrain.
+absl::StatusOr<Plan> PlanAssign(const slots::SlotMap& map, const DownShards& down);
 
 }  // namespace slotmesh::admin
 

@@ -57,9 +57,36 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
     });
   }
 
-  grpc::Status AcceptEmpty(grpc::ServerContext* context, const wire::AcceptEmptyRequest*,
-                           wire::AcceptEmptyReply*) override {
-    return Run(context, "AcceptEmpty", [&] { return control_.AcceptEmpty(); });
+  grpc::Status AcceptEmpty(grpc::ServerContext* context, const wire::AcceptEmptyRequest* request,
+                           wire::AcceptEmptyReply* reply) override {
+    return Run(context, "AcceptEmpty", [&]() -> absl::Status {
+      const auto successor = control_.AcceptEmpty(request->accept_data_loss(), kStepTimeout);
+      if (successor.ok() && !successor->is_zero()) reply->set_successor(successor->ToHex());
+      return successor.status();
+    });
+  }
+
+  grpc::Status Holdings(grpc::ServerContext* context, const wire::HoldingsRequest*,
+                        wire::HoldingsReply* reply) override {
+    return Run(context, "Holdings", [&]() -> absl::Status {
+      const auto holdings = control_.HoldingsOf(slots::NodeId());
+      if (!holdings.ok()) return holdings.status();
+      reply->set_keys(holdings->keys);
+      reply->set_lost_on_restart(holdings->lost_on_restart);
+      reply->set_unowned_slots(holdings->unowned_slots.ToString());
+      return absl::OkStatus();
+    });
+  }
+
+  grpc::Status MoveTotals(grpc::ServerContext* context, const wire::MoveTotalsRequest* request,
+                          wire::MoveTotalsReply* reply) override {
+    return Run(context, "MoveTotals", [&]() -> absl::Status {
+      const auto totals = control_.TotalsOf(request->id(), slots::NodeId());
+      if (!totals.ok()) return totals.status();
+      reply->set_keys(totals->keys);
+      reply->set_bytes(totals->bytes);
+      return absl::OkStatus();
+    });
   }
 
   grpc::Status RecoverQuorum(grpc::ServerContext* context, const wire::RecoverQuorumRequest*,
@@ -98,14 +125,16 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
                        grpc::ServerWriter<wire::Progress>* writer) override {
     return Change(context, "AddNode", writer, [&](Operations& operations) {
       const auto node = FromWire(request->node());
-      return node.ok() ? operations.AddNode(*node, request->replica_of()) : node.status();
+      if (!node.ok()) return node.status();
+      return operations.AddNode(*node, request->replica_of(), request->accept_data_loss());
     });
   }
 
   grpc::Status RemoveNode(grpc::ServerContext* context, const wire::RemoveNodeRequest* request,
                           grpc::ServerWriter<wire::Progress>* writer) override {
-    return Change(context, "RemoveNode", writer,
-                  [&](Operations& operations) { return operations.RemoveNode(request->node()); });
+    return Change(context, "RemoveNode", writer, [&](Operations& operations) {
+      return operations.RemoveNode(request->node(), request->accept_data_loss());
+    });
   }
 
   grpc::Status Drain(grpc::ServerContext* context, const wire::DrainRequest* request,

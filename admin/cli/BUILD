@@ -59,9 +59,24 @@ cc_library(
 )
 
 cc_library(
+    name = "client",
+    srcs = ["client.cc"],
+    hdrs = ["client.h"],
+    deps = [
+        "//admin:admin_proto",
+        "//gossip/bus:auth",
+        "//gossip/bus:grpc_call",
+        "//gossip/bus:grpc_credentials",
+        "//slots:check",
+        "@absl",
+        "@grpc",
+        "@protobuf",
+    ],
+)
+
+cc_library(
     name = "session",
     srcs = [
-        "client.cc",
         "connect.cc",
         "locate.cc",
         "members.cc",
@@ -70,7 +85,6 @@ cc_library(
     ],
     hdrs = [
         "advice.h",
-        "client.h",
         "connect.h",
         "environment.h",
         "locate.h",
@@ -80,6 +94,7 @@ cc_library(
     ],
     deps = [
         ":choose",
+        ":client",
         ":resp_client",
         "//admin:admin_proto",
         "//admin:member_name",

@@ -76,6 +76,7 @@ int AddNode(const Invocation& cli, const AddNodeArguments& args) {
   const auto before = session->client->Status();
   if (!before.ok()) return cli.Fail(before.status());
   wire::AddNodeRequest request;
+  request.set_accept_data_loss(args.accept_data_loss);
   if (!args.replica_of.empty()) {
     const auto member = cli.FindMember(*before, args.replica_of);
     if (!member.ok()) return cli.Fail(member.status());

@@ -84,7 +84,12 @@ Subcommand DrainCommand() {
   };
 }
 
-int RemoveNode(const Invocation& cli, const MemberArguments& args) {
+struct RemoveNodeArguments {
+  std::string member;
+  bool accept_data_loss = false;
+};
+
+int RemoveNode(const Invocation& cli, const RemoveNodeArguments& args) {
   const auto session = cli.Connect();
   if (!session.ok()) return cli.Fail(session.status());
   const auto status = session->client->Status();
@@ -92,6 +97,7 @@ int RemoveNode(const Invocation& cli, const MemberArguments& args) {
   const auto member = cli.FindMember(*status, args.member);
   if (!member.ok()) return cli.Fail(member.status());
   wire::RemoveNodeRequest request;
+  request.set_accept_data_loss(args.accept_data_loss);
   request.set_node((*member)->id());
   return cli.ShowProgress([&](const AdminClient::OnProgress& on_progress) {
     return session->client->Change(request, on_progress);
@@ -99,7 +105,7 @@ int RemoveNode(const Invocation& cli, const MemberArguments& args) {
 }
 
 Subcommand RemoveNodeCommand() {
-  const auto args = std::make_shared<MemberArguments>();
+  const auto args = std::make_shared<RemoveNodeArguments>();
   return {
       .name = "remove-node",
       .summary = "Take a member out of the cluster, its slots moved to the others first",
@@ -107,7 +113,10 @@ Subcommand RemoveNodeCommand() {
                    .value = &args->member,
                    .help = "The member",
                    .required = true,
-                   .completes = Completes::kMember}},
+                   .completes = Completes::kMember},
+                  {.name = "--accept-data-loss",
+                   .value = &args->accept_data_loss,
+                   .help = "If it is a dead primary: discard its keys, share out its slots empty"}},
       .action = WithArguments(&RemoveNode, args),
   };
 }
@@ -129,9 +138,11 @@ int ReplaceNode(const Invocation& cli, const ReplaceNodeArguments& args) {
   if (!found.ok()) return cli.Fail(found.status());
   const wire::Node& old = **found;
   if (old.role() == "primary" && old.slot_count() > 0 && old.health() == "failed") {
-    return cli.Fail(absl::FailedPreconditionError(
-        absl::StrCat(NodeName(*before, old.id()),
-                     " is down: a replica has to take over first (slotmesh failover --force)")));
+    const std::string name = NodeName(*before, old.id());
+    return cli.Fail(absl::FailedPreconditionError(absl::StrCat(
+        name, " is down: a replica has to take over first (slotmesh failover --force). If none is ",
+        "left, add the new node (slotmesh add-node), then run: slotmesh remove-node ", name,
+        " --accept-data-loss")));
   }
   if (auto ready = PrepareJoiner(args.new_address, cli.connect, *before, args.accept_data_loss);
       !ready.ok()) {
@@ -145,6 +156,7 @@ int ReplaceNode(const Invocation& cli, const ReplaceNodeArguments& args) {
   const auto work = [&](const AdminClient::OnProgress& on_progress) -> absl::Status {
     wire::AddNodeRequest add;
     *add.mutable_node() = *address;
+    add.set_accept_data_loss(args.accept_data_loss);
     const wire::Node* const primary = PrimaryOf(*before, old.shard());
     if (primary != nullptr) add.set_replica_of(primary->id());
     if (auto done = session->client->Change(add, on_progress); !done.ok()) return done;
@@ -238,9 +250,22 @@ Subcommand FailoverCommand() {
   };
 }
 
+// A member of an older release cannot say. It never serves empty by itself, so 0 is returned.
+absl::StatusOr<uint64_t> KeysLostOnRestart(Members& members, const wire::Node& node) {
+  uint64_t keys = 0;
+  const absl::Status asked = members.With(node, [&keys](AdminClient& client) {
+    const auto reply = client.Call<wire::HoldingsReply>(wire::HoldingsRequest());
+    if (reply.ok() && reply->lost_on_restart()) keys = reply->keys();
+    return reply.status();
+  });
+  if (!asked.ok() && !absl::IsUnimplemented(asked)) return asked;
+  return keys;
+}
+
 struct RollingRestartArguments {
   std::string command;  // Empty: each node restarts itself.
   bool allow_gaps = false;
+  bool accept_data_loss = false;
   double seconds_per_node = 600;
 };
 
@@ -271,15 +296,19 @@ int RollingRestart(const Invocation& cli, const RollingRestartArguments& args) {
       return client.Call<wire::RestartReply>(wire::RestartRequest()).status();
     });
   };
+  environment.keys_lost_on_restart = [&](const wire::Node& node) {
+    return KeysLostOnRestart(members, node);
+  };
   environment.now = cli.environment.now;
   environment.sleep = cli.environment.sleep;
   environment.report = [&](const std::string& line) {
     (cli.json ? cli.environment.err : cli.environment.out)(line + "\n");
   };
   const absl::Time start = cli.environment.now();
-  const auto restarted = RestartAll(
-      environment,
-      {.allow_gaps = args.allow_gaps, .timeout_per_node = absl::Seconds(args.seconds_per_node)});
+  const auto restarted =
+      RestartAll(environment, {.allow_gaps = args.allow_gaps,
+                               .accept_data_loss = args.accept_data_loss,
+                               .timeout_per_node = absl::Seconds(args.seconds_per_node)});
   if (!restarted.ok()) return cli.Fail(restarted.status());
   const double seconds = absl::ToDoubleSeconds(cli.environment.now() - start);
   cli.environment.out(cli.json
@@ -301,6 +330,9 @@ Subcommand RollingRestartCommand() {
            {.name = "--allow-gaps",
             .value = &args->allow_gaps,
             .help = "Also primaries without a replica, whose slots nobody serves meanwhile"},
+           {.name = "--accept-data-loss",
+            .value = &args->accept_data_loss,
+            .help = "Also such primaries without persistence, which lose their keys"},
            {.name = "--node-timeout",
             .value = &args->seconds_per_node,
             .help = "Seconds that each node has to come back",

@@ -266,8 +266,9 @@ std::string LogLineText(const wire::LogLine& line) {
 std::string PlanText(const wire::Progress& plan, const wire::ClusterStatus& status) {
   Table table({"FROM", "TO", ">COUNT", "SLOTS"});
   for (const wire::PlannedMove& move : plan.plan()) {
-    table.Add({NodeName(status, move.from_node()), NodeName(status, move.to_node()),
-               absl::StrCat(move.slot_count()), Shortened(move.slots())});
+    table.Add({move.from_node().empty() ? "(no owner)" : NodeName(status, move.from_node()),
+               NodeName(status, move.to_node()), absl::StrCat(move.slot_count()),
+               Shortened(move.slots())});
   }
   return table.Render();
 }

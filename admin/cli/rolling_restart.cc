@@ -67,7 +67,7 @@ class Roll {
     const std::string name = NodeName(status, node.id());
     const wire::Node* const replica = BestReplica(status, node.shard());
     if (replica == nullptr) {
-      if (options_.allow_gaps) return absl::OkStatus();
+      if (options_.allow_gaps) return Named(CheckKeysSurvive(node), name);
       return absl::FailedPreconditionError(
           absl::StrCat(name, " has no replica that could stand in for it: nobody would serve its ",
                        node.slot_count(),
@@ -76,6 +76,16 @@ class Roll {
     }
     environment_.report(absl::StrCat(NodeName(status, replica->id()), " takes over from ", name));
     return Named(environment_.fail_over(*replica), name);
+  }
+
+  absl::Status CheckKeysSurvive(const wire::Node& node) const {
+    if (options_.accept_data_loss) return absl::OkStatus();
+    const absl::StatusOr<uint64_t> keys = environment_.keys_lost_on_restart(node);
+    if (!keys.ok() || *keys == 0) return keys.status();
+    return absl::FailedPreconditionError(
+        absl::StrCat("it has neither a replica nor persistence, so a restart discards its ", *keys,
+                     " keys. To keep them, add a replica or turn persistence on; to discard them, "
+                     "add --accept-data-loss"));
   }
 
   // Until the member is back and all is well, as another member sees it and it does itself.

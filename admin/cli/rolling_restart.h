@@ -8,6 +8,7 @@
 #ifndef SLOTMESH_ADMIN_CLI_ROLLING_RESTART_H_
 #define SLOTMESH_ADMIN_CLI_ROLLING_RESTART_H_
 
+#include <cstdint>
 #include <functional>
 #include <string>
 #include <vector>
@@ -26,6 +27,8 @@ struct RestartEnvironment {
   std::function<bool(const wire::Node&)> serves;
   // This replica takes over from its primary; returns when it has.
   std::function<absl::Status(const wire::Node&)> fail_over;
+  // The number of keys of this member if no file keeps them, otherwise 0.
+  std::function<absl::StatusOr<uint64_t>(const wire::Node&)> keys_lost_on_restart;
   // Begins this member's restart.
   std::function<absl::Status(const wire::Node&)> restart;
   std::function<absl::Time()> now;
@@ -36,6 +39,8 @@ struct RestartEnvironment {
 struct RollingRestartOptions {
   // Restart primaries that no replica can stand in for: their slots have no owner meanwhile.
   bool allow_gaps = false;
+  // Restart such primaries even if they have no persistence and lose their keys.
+  bool accept_data_loss = false;
   absl::Duration timeout_per_node = absl::Minutes(10);
 };
 

@@ -33,6 +33,7 @@ class RollingRestartTest : public testing::Test {
       looks_ = 0;
       return absl::OkStatus();
     };
+    world_.keys_lost_on_restart = [](const wire::Node&) { return uint64_t{0}; };
     world_.now = [this] { return now_; };
     world_.sleep = [this](absl::Duration time) { now_ += time; };
     world_.report = [](const std::string&) {};
@@ -135,6 +136,15 @@ TEST_F(RollingRestartTest, MembersAreChosenByName) {
   EXPECT_EQ(FindMember(status_, "a").status().code(), absl::StatusCode::kNotFound);
   Find("b2").set_replication_offset(0);
   EXPECT_EQ(BestReplica(status_, "b"), nullptr);
+}
+
+TEST_F(RollingRestartTest, APrimaryThatWouldLoseItsKeysRestartsOnlyIfTheLossIsAccepted) {
+  status_.mutable_nodes()->RemoveLast();
+  world_.keys_lost_on_restart = [](const wire::Node&) { return uint64_t{42}; };
+  const absl::Status refused = RestartAll(world_, {.allow_gaps = true}).status();
+  EXPECT_THAT(std::string(refused.message()), HasSubstr("42 keys"));
+  EXPECT_EQ(Find("b1").boot(), 1U);
+  EXPECT_TRUE(RestartAll(world_, {.allow_gaps = true, .accept_data_loss = true}).ok());
 }
 
 }  // namespace

@@ -52,17 +52,27 @@ Option OwnMemberOption(std::string* member) {
 
 struct AcceptEmptyArguments {
   std::string member;
+  bool accept_data_loss = false;
 };
 
 int AcceptEmpty(const Invocation& cli, const AcceptEmptyArguments& args) {
   const auto session = ConnectToNamed(args.member, cli.connect, cli.environment);
   if (!session.ok()) return cli.Fail(session.status());
-  const absl::Status accepted =
-      session->client->Call<wire::AcceptEmptyReply>(wire::AcceptEmptyRequest()).status();
-  if (!accepted.ok()) return cli.Fail(accepted);
-  cli.environment.out(cli.json
-                          ? FieldsJson({{"accepted", true}})
-                          : "The node serves its slots from now on, without what was in them.\n");
+  wire::AcceptEmptyRequest request;
+  request.set_accept_data_loss(args.accept_data_loss);
+  const auto reply = session->client->Call<wire::AcceptEmptyReply>(request);
+  if (!reply.ok()) return cli.Fail(reply.status());
+  if (reply->successor().empty()) {
+    cli.environment.out(cli.json
+                            ? FieldsJson({{"accepted", true}})
+                            : "The node serves its slots from now on, without what was in them.\n");
+    return kExitOk;
+  }
+  const std::string name =
+      NodeName(session->client->Status().value_or(wire::ClusterStatus()), reply->successor());
+  cli.environment.out(cli.json ? FieldsJson({{"accepted", true}, {"successor", reply->successor()}})
+                               : "The replica " + name +
+                                     " still holds keys, so it has taken over the slots.\n");
   return kExitOk;
 }
 
@@ -71,7 +81,10 @@ Subcommand AcceptEmptyCommand() {
   return {
       .name = "accept-empty",
       .summary = "Let a node serve its slots although it came up without their data",
-      .options = {OwnMemberOption(&args->member)},
+      .options = {OwnMemberOption(&args->member),
+                  {.name = "--accept-data-loss",
+                   .value = &args->accept_data_loss,
+                   .help = "Even if a replica still holds keys, which it then discards"}},
       .action = WithArguments(&AcceptEmpty, args),
   };
 }

@@ -241,10 +241,26 @@ cc_library(
 )
 
 cc_library(
+    name = "holdings",
+    srcs = ["holdings.cc"],
+    hdrs = ["holdings.h"],
+    deps = [
+        "//admin:cluster_control",
+        "//node/command:dispatcher",
+        "//node/config",
+        "//node/persist:outdated_mark",
+        "//slots:slot_map",
+        "//slots:slot_set",
+        "//slots:strings",
+    ],
+)
+
+cc_library(
     name = "member_role",
     srcs = ["member_role.cc"],
     hdrs = ["member_role.h"],
     deps = [
+        ":holdings",
         "//node/cluster:cluster_state",
         "//node/cluster:synced_writes",
         "//node/cluster/migration:migration_manager",
@@ -328,6 +344,7 @@ cc_library(
         ":cluster_metrics",
         ":cluster_observer",
         ":cluster_settings",
+        ":holdings",
         ":log_ring",
         ":member_role",
         ":synced_wiring",
@@ -336,6 +353,7 @@ cc_library(
         "//admin:cluster_control",
         "//admin:metrics",
         "//admin:page",
+        "//admin:peer_calls",
         "//admin:service",
         "//functions",
         "//functions:cluster_libraries",
@@ -347,9 +365,13 @@ cc_library(
         "//node/cluster:cluster_commands",
         "//node/cluster:cluster_state",
         "//node/cluster:emptied_shard",
+        "//node/cluster:empty_primary",
         "//node/cluster:held_slots",
+        "//node/cluster:lost_shard",
+        "//node/cluster:peers",
         "//node/cluster:replica_migration",
         "//node/cluster:synced_writes",
+        "//node/cluster/migration:migration_book",
         "//node/cluster/net:control_driver",
         "//node/cluster/migration:migration_manager",
         "//node/cluster/pubsub:relay",

@@ -10,10 +10,16 @@
 #include <thread>
 #include <utility>
 
+#include "admin/peer_calls.h"
 #include "boost/asio/post.hpp"
 #include "functions/flags.h"
+#include "node/app/holdings.h"
 #include "node/cluster/cluster_failover.h"
 #include "node/cluster/cluster_migrations.h"
+#include "node/cluster/empty_primary.h"
+#include "node/cluster/lost_shard.h"
+#include "node/cluster/migration/migration_book.h"
+#include "node/cluster/peers.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -23,6 +29,8 @@ using admin::MoveStage;
 using admin::MoveState;
 
 constexpr absl::Duration kAnswerMax = absl::Seconds(10);
+// How long accept-empty waits on a node that has just started and has not heard its replicas yet.
+constexpr absl::Duration kReportsWait = absl::Seconds(3);
 constexpr absl::Duration kPoll = absl::Milliseconds(20);
 
 // The IPv4 or IPv6 address of a host name.
@@ -39,6 +47,17 @@ absl::StatusOr<std::string> Resolve(const std::string& host) {
   getnameinfo(found->ai_addr, found->ai_addrlen, text, sizeof(text), nullptr, 0, NI_NUMERICHOST);
   freeaddrinfo(found);
   return std::string(text);
+}
+
+absl::Status UnknownMove(const std::string& id) {
+  return absl::NotFoundError(StrCat("no move has the id ", id));
+}
+
+// False while a restarted node lacks the current map, or does not know what a replica holds.
+bool KnowsItsReplicas(ClusterState& state) {
+  const ClusterPicture& picture = state.picture();
+  if (picture.decided->BootOf(state.self_id()) != state.link().boot()) return false;
+  return !picture.data_missing || SurveyReplicas(picture, *state.self_shard()).unknown.is_zero();
 }
 
 class Admin : public ClusterAdmin {
@@ -73,7 +92,11 @@ class Admin : public ClusterAdmin {
   absl::Status Failover(bool force, bool accept_data_loss, absl::Duration timeout) override;
   absl::Status RecoverQuorum(absl::Duration timeout) override;
   absl::Status Restart() override;
-  absl::Status AcceptEmpty() override;
+  absl::StatusOr<slots::NodeId> AcceptEmpty(bool accept_data_loss, absl::Duration timeout) override;
+  absl::Status GiveUpShard(const slots::NodeId& primary, absl::Duration timeout) override;
+  absl::StatusOr<admin::Holdings> HoldingsOf(const slots::NodeId& node) override;
+  absl::StatusOr<admin::MoveTotals> TotalsOf(const std::string& id,
+                                             const slots::NodeId& source) override;
   absl::StatusOr<admin::LibrariesState> Libraries() override;
   absl::StatusOr<std::string> LoadLibrary(const std::string& text, bool replace,
                                           absl::Duration timeout) override;
@@ -82,10 +105,12 @@ class Admin : public ClusterAdmin {
   std::vector<admin::LogEntry> Logs(uint64_t after, size_t limit) override;
 
  private:
-  // Runs `ask` on the engine thread and waits for what it gives. The promise outlives a wait that
-  // was given up.
+  // Runs `ask` on the engine thread and waits for its result. After a timeout the caller returns,
+  // and `ask` still runs later. Every function that is passed to the helpers here must therefore
+  // own what it captures, except for `this`.
   template <typename T>
-  absl::StatusOr<T> OnEngine(std::function<T(ClusterState&)> ask);
+  absl::StatusOr<T> OnEngine(std::function<absl::StatusOr<T>(ClusterState&)> ask);
+  absl::Status RunOnEngine(std::function<absl::Status(ClusterState&)> run);
   // Begins on the engine thread what is decided later, and waits for that.
   using Begin = std::function<void(ClusterState&, ControlLink::Done)>;
   absl::Status AwaitDecision(Begin begin, absl::Duration timeout);
@@ -96,6 +121,9 @@ class Admin : public ClusterAdmin {
                                     functions::LibraryAuthority::Done)>;
   absl::Status ChangeLibraries(Decide decide, absl::Duration timeout);
   admin::LibrariesState LibrariesOf(const ClusterState& state) const;
+  // The entry of another member. Absent if `node` is zero or this node.
+  absl::StatusOr<std::optional<slots::NodeInfo>> FindOther(const slots::NodeId& node);
+  absl::Status ReplicaWouldLoseKeys(const ClusterState& state, const slots::NodeId& replica) const;
 
   Environment env_;
   // Engine thread, all of these.
@@ -108,7 +136,7 @@ class Admin : public ClusterAdmin {
 };
 
 template <typename T>
-absl::StatusOr<T> Admin::OnEngine(std::function<T(ClusterState&)> ask) {
+absl::StatusOr<T> Admin::OnEngine(std::function<absl::StatusOr<T>(ClusterState&)> ask) {
   auto answer = std::make_shared<std::promise<absl::StatusOr<T>>>();
   std::future<absl::StatusOr<T>> future = answer->get_future();
   boost::asio::post(env_.io, [this, answer, ask = std::move(ask)] {
@@ -122,6 +150,15 @@ absl::StatusOr<T> Admin::OnEngine(std::function<T(ClusterState&)> ask) {
     return absl::DeadlineExceededError("the node's engine is busy and did not answer in time");
   }
   return future.get();
+}
+
+absl::Status Admin::RunOnEngine(std::function<absl::Status(ClusterState&)> run) {
+  return OnEngine<bool>([run = std::move(run)](ClusterState& state) -> absl::StatusOr<bool> {
+           const absl::Status status = run(state);
+           if (!status.ok()) return status;
+           return true;
+         })
+      .status();
 }
 
 absl::Status Admin::AwaitDecision(Begin begin, absl::Duration timeout) {
@@ -161,15 +198,15 @@ absl::Status Admin::Meet(const std::string& host, uint16_t port, uint16_t bus_po
   if (!ip.ok()) return ip.status();
   Clock& clock = env_.engine.clock;  // Any thread may read it.
   const int64_t deadline_ns = clock.MonotonicNanos() + absl::ToInt64Nanoseconds(timeout);
-  absl::StatusOr<absl::Status> asked = OnEngine<absl::Status>(
-      [&](ClusterState& state) { return state.link().Meet(*ip, port, bus_port); });
-  if (!asked.ok()) return asked.status();
-  if (!asked->ok()) return *asked;
+  absl::Status asked = RunOnEngine([ip = *ip, port, bus_port](ClusterState& state) {
+    return state.link().Meet(ip, port, bus_port);
+  });
+  if (!asked.ok()) return asked;
   while (clock.MonotonicNanos() < deadline_ns) {
-    const absl::StatusOr<bool> joined = OnEngine<bool>([&](ClusterState& state) {
+    const absl::StatusOr<bool> joined = OnEngine<bool>([ip = *ip, bus_port](ClusterState& state) {
       const auto& nodes = state.map().data().nodes;
       return nodes.size() > 1 && std::any_of(nodes.begin(), nodes.end(), [&](const auto& node) {
-               return node.ip == *ip && node.bus_port == bus_port;
+               return node.ip == ip && node.bus_port == bus_port;
              });
     });
     if (!joined.ok()) return joined.status();
@@ -197,7 +234,7 @@ absl::Status Admin::AssignSlots(
   for (const auto& [shard, slots] : assignments) {
     if (slots.empty()) continue;
     const absl::Status status = Propose(
-        [&shard = shard, &slots = slots](ClusterState& state) -> absl::StatusOr<ledger::Change> {
+        [shard = shard, slots = slots](ClusterState& state) -> absl::StatusOr<ledger::Change> {
           const slots::ShardInfo* info = state.map().FindShard(shard);
           if (info == nullptr) return absl::NotFoundError("no such shard");
           return ledger::SlotsAssigned{shard, info->epoch, slots};
@@ -240,33 +277,66 @@ absl::StatusOr<std::string> Admin::StartMove(const slots::ShardId& from, const s
 
 absl::StatusOr<MoveState> Admin::FindMove(const std::string& id) {
   const std::optional<slots::PlanId> plan = slots::PlanId::FromHex(id);
-  if (!plan.has_value()) return absl::NotFoundError(StrCat("no move has the id ", id));
-  absl::StatusOr<absl::StatusOr<MoveState>> found =
-      OnEngine<absl::StatusOr<MoveState>>([&](ClusterState& state) -> absl::StatusOr<MoveState> {
-        const ledger::View& decided = *state.picture().decided;
-        MoveState move;
-        move.id = id;
-        if (const ledger::MovePlan* running = decided.FindMove(*plan)) {
-          move.from = running->source.shard;
-          move.to = running->target.shard;
-          move.slots = running->slots;
-          move.stage = MoveStage::kCopying;
-          return move;
-        }
-        if (const ledger::FinishedMove* finished = decided.FindFinished(*plan)) {
-          move.stage = finished->committed ? MoveStage::kCommitted : MoveStage::kAborted;
-          move.error = finished->reason;
-          return move;
-        }
-        return absl::NotFoundError(StrCat("no move has the id ", id));
+  if (!plan.has_value()) return UnknownMove(id);
+  return OnEngine<MoveState>([this,
+                              plan = *plan](ClusterState& state) -> absl::StatusOr<MoveState> {
+    const std::string hex = plan.ToHex();
+    if (const ledger::FinishedMove* finished = state.picture().decided->FindFinished(plan)) {
+      return MoveState{.id = hex,
+                       .stage = finished->committed ? MoveStage::kCommitted : MoveStage::kAborted,
+                       .error = finished->reason};
+    }
+    for (const MoveState& move : env_.look().moves) {
+      if (move.id == hex) return move;
+    }
+    return UnknownMove(hex);
+  });
+}
+
+absl::StatusOr<std::optional<slots::NodeInfo>> Admin::FindOther(const slots::NodeId& node) {
+  using Found = std::optional<slots::NodeInfo>;
+  return OnEngine<Found>([node](ClusterState& state) -> absl::StatusOr<Found> {
+    if (node.is_zero() || node == state.self_id()) return Found();
+    const slots::NodeInfo* info = state.map().FindNode(node);
+    if (info == nullptr) return absl::NotFoundError(StrCat("no member has the id ", node.ToHex()));
+    return Found(*info);
+  });
+}
+
+absl::StatusOr<admin::MoveTotals> Admin::TotalsOf(const std::string& id,
+                                                  const slots::NodeId& source) {
+  const std::optional<slots::PlanId> plan = slots::PlanId::FromHex(id);
+  if (!plan.has_value()) return UnknownMove(id);
+  const auto other = FindOther(source);
+  if (!other.ok()) return other.status();
+  if (other->has_value()) return admin::AskMoveTotals(env_.auth, **other, id);
+  return OnEngine<admin::MoveTotals>(
+      [this, plan = *plan](ClusterState&) -> absl::StatusOr<admin::MoveTotals> {
+        const MigrationRecord* record = family_->migrations->Find(plan);
+        if (record == nullptr) return UnknownMove(plan.ToHex());
+        return admin::MoveTotals{record->keys, record->bytes};
       });
-  if (!found.ok()) return found.status();
-  return *found;
+}
+
+absl::StatusOr<admin::Holdings> Admin::HoldingsOf(const slots::NodeId& node) {
+  const auto other = FindOther(node);
+  if (!other.ok()) return other.status();
+  if (other->has_value()) return admin::AskHoldings(env_.auth, **other);
+  return OnEngine<admin::Holdings>(
+      [this](ClusterState& state) { return GatherHoldings(env_.engine, state.map()); });
+}
+
+absl::Status Admin::GiveUpShard(const slots::NodeId& primary, absl::Duration timeout) {
+  return AwaitDecision(
+      [this, primary](ClusterState& state, ControlLink::Done done) {
+        node::GiveUpShard(state, env_.engine, primary, std::move(done));
+      },
+      timeout);
 }
 
 absl::Status Admin::CancelMove(const std::string& id, absl::Duration timeout) {
   const std::optional<slots::PlanId> plan = slots::PlanId::FromHex(id);
-  if (!plan.has_value()) return absl::NotFoundError(StrCat("no move has the id ", id));
+  if (!plan.has_value()) return UnknownMove(id);
   return Propose(
       [plan](ClusterState&) -> absl::StatusOr<ledger::Change> {
         return ledger::MoveAborted{*plan, "cancelled by an operator"};
@@ -292,17 +362,49 @@ absl::Status Admin::RecoverQuorum(absl::Duration timeout) {
 }
 
 absl::Status Admin::Restart() {
-  const absl::StatusOr<absl::Status> restarting =
-      OnEngine<absl::Status>([this](ClusterState&) { return env_.restart(); });
-  return restarting.ok() ? *restarting : restarting.status();
+  return RunOnEngine([this](ClusterState&) { return env_.restart(); });
 }
 
-absl::Status Admin::AcceptEmpty() {
-  return OnEngine<bool>([](ClusterState& state) {
-           state.link().AcceptData();
-           return true;
-         })
-      .status();
+absl::Status Admin::ReplicaWouldLoseKeys(const ClusterState& state,
+                                         const slots::NodeId& replica) const {
+  const std::optional<admin::HealthReport> report = env_.look().StateOf(replica).report;
+  const std::string name = NameOf(state.map(), replica);
+  return absl::FailedPreconditionError(StrCat(
+      "the replica ", name, " holds ", report.has_value() ? StrCat(report->keys, " keys") : "keys",
+      ", which it discards if this node serves empty. To keep them, run 'slotmesh failover ", name,
+      " --force --accept-data-loss'; to discard them, add --accept-data-loss"));
+}
+
+absl::StatusOr<slots::NodeId> Admin::AcceptEmpty(bool accept_data_loss, absl::Duration timeout) {
+  for (absl::Duration waited; !accept_data_loss && waited < kReportsWait; waited += kPoll) {
+    const absl::StatusOr<bool> known = OnEngine<bool>(&KnowsItsReplicas);
+    if (!known.ok()) return known.status();
+    if (*known) break;
+    std::this_thread::sleep_for(absl::ToChronoMilliseconds(kPoll));
+  }
+  auto successor = std::make_shared<slots::NodeId>();
+  const absl::Status status = AwaitDecision(
+      [this, accept_data_loss, successor](ClusterState& state, const ControlLink::Done& done) {
+        const ClusterPicture& picture = state.picture();
+        const bool empty = picture.data_missing && !env_.engine.loading.active;
+        const ReplicaCopies copies = empty && !accept_data_loss
+                                         ? SurveyReplicas(picture, *state.self_shard())
+                                         : ReplicaCopies();
+        // The ledger's leader promotes a current replica before this node resumes.
+        if (copies.current.is_zero() && !copies.older.is_zero()) {
+          *successor = copies.older;
+          return state.link().Propose(
+              HandOverTo(*picture.decided, *state.self_shard(), copies.older), done);
+        }
+        if (copies.current.is_zero() && !copies.barred.is_zero()) {
+          return done(ReplicaWouldLoseKeys(state, copies.barred));
+        }
+        state.link().AcceptData();
+        done(absl::OkStatus());
+      },
+      timeout);
+  if (!status.ok()) return status;
+  return *successor;
 }
 
 admin::LibrariesState Admin::LibrariesOf(const ClusterState& state) const {

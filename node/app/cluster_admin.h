@@ -8,6 +8,7 @@
 #include "admin/cluster_control.h"
 #include "boost/asio/io_context.hpp"
 #include "functions/cluster_libraries.h"
+#include "gossip/bus/auth.h"
 #include "modules/modules.h"
 #include "node/app/log_ring.h"
 #include "node/cluster/cluster_family.h"
@@ -22,6 +23,7 @@ class ClusterAdmin : public admin::ClusterControl {
     boost::asio::io_context& io;  // The engine's.
     Engine& engine;
     LogRing& log;
+    bus::Authenticator& auth;  // For questions to other members.
     // Begins to end the process, to start it anew; an error if it cannot be. Engine thread.
     std::function<absl::Status()> restart;
     // Returns the current view. Called on the engine thread, and only after SetFamily().

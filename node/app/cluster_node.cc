@@ -10,6 +10,7 @@
 #include "node/app/bus_access.h"
 #include "node/app/cluster_metrics.h"
 #include "node/app/cluster_settings.h"
+#include "node/app/holdings.h"
 #include "node/app/synced_wiring.h"
 #include "slots/hash_slot.h"
 #include "slots/strings.h"
@@ -75,6 +76,7 @@ void ClusterNode::MakeAdministration(uint64_t seed, slots::BootId boot) {
   control_ = ClusterAdmin::Make({.io = env_.io,
                                  .engine = env_.engine,
                                  .log = env_.log,
+                                 .auth = *auth_,
                                  .restart = env_.restart,
                                  .look = [this] { return Look(); },
                                  .seed = seed});
@@ -255,11 +257,14 @@ void ClusterNode::OnLoaded(bool had_files) {
           "lost.");
     }
     state_->link().AcceptData();
+  } else if (KeepsNoFiles(env_.engine.config)) {
+    own_proposals_->NoteStartWithoutPersistence();
   }
   StartLibraries();
   control_->SetModules(env_.modules);
   family_.ask_primary_to_make_way = [this] { return env_.replication.AskPrimaryToMakeWay(); };
   family_.has_copy = [this] { return env_.replication.copied_offset() > 0; };
+  family_.held_keys = [this] { return role_->HeldKeys().value_or(0); };
   WireSyncedWrites(*synced_writes_, env_.replication, env_.server, env_.settings);
   migrations_->Look();
   role_->OnLoaded();
@@ -302,6 +307,7 @@ void ClusterNode::Tick() {
   LocalState local;
   const uint64_t offset = role_->OfferedOffset();
   local.replication_offset = offset;
+  local.held_keys = role_->HeldKeys();
   if (const slots::ShardInfo* shard = state_->self_shard()) local.primary = shard->primary;
   local.has_keys = env_.engine.keyspace.size() > 0 || env_.engine.loading.active;
   local.wants_secret = WantsSecret(env_.engine);

@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "node/app/holdings.h"
 #include "slots/redirect.h"
 #include "slots/strings.h"
 
@@ -63,6 +64,16 @@ uint64_t MemberRole::OfferedOffset() const {
   const int64_t valid_ms =
       config.cluster_node_timeout * factor + config.repl_ping_replica_period * 1000;
   return factor == 0 || down_ms <= valid_ms ? replication.copied_offset() : 0;
+}
+
+std::optional<uint64_t> MemberRole::HeldKeys() const {
+  const slots::ShardInfo* shard = state_.self_shard();
+  const PrimaryLink* link = deps_.replication.link();
+  if (!loaded_ || shard == nullptr || link == nullptr || OfferedOffset() > 0) return std::nullopt;
+  const bool copying = link->state() == PrimaryLink::State::kReceiving ||
+                       link->state() == PrimaryLink::State::kLoading;
+  if (copying || deps_.engine.loading.active) return std::nullopt;
+  return CountKeys(deps_.engine.keyspace, shard->slots);
 }
 
 int64_t MemberRole::InSyncCopies() const {

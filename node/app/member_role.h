@@ -43,6 +43,9 @@ class MemberRole final : public ShardRole {
   // The replication offset by which the cluster ranks this node in a failover. 0 if the node must
   // not be promoted.
   uint64_t OfferedOffset() const;
+  // The keys of its shard's slots on a replica that offers no offset. Absent on every other node,
+  // and while data is loaded or received.
+  std::optional<uint64_t> HeldKeys() const;
 
   Verdict Admit(const SlotRequest& request, const Client& client) override {
     return state_.Admit(request, client);

@@ -7,9 +7,16 @@
 
 namespace slotmesh::node {
 
+OwnProposals::OwnProposals(ClusterState& state, Engine& engine, Log& log)
+    : state_(state), engine_(engine), log_(log) {
+  const ClusterPicture& picture = state_.picture();
+  held_slots_.NoteStartingMap(picture.remembered != nullptr ? *picture.remembered : *picture.map);
+}
+
 void OwnProposals::Tick(bool has_loaded) {
   FollowSlots();
   MigrateReplica();
+  ResumeEmpty();
   if (has_loaded && !engine_.loading.active) SettleKeys();
   leftover_ = LookAtKeys().slots;
   if (!leftover_.empty()) leftover_ = LeftoverSlots();
@@ -38,6 +45,15 @@ void OwnProposals::MigrateReplica() {
   log_.Notice(StrCat("The primary of shard ", move->shard.ToHex(),
                      " has no replica any more: this node becomes one"));
   state_.link().Propose(*move, [](const absl::Status&) {});
+}
+
+void OwnProposals::ResumeEmpty() {
+  if (!empty_primary_.has_value()) return;
+  const EmptyPrimary::Output out = empty_primary_->Step(
+      state_.picture(), {state_.self_id(), state_.link().boot()}, engine_.now_ms);
+  if (!out.note.empty()) log_.Warning(out.note);
+  if (out.serve) state_.link().AcceptData();
+  if (out.hand_over.has_value()) state_.link().Propose(*out.hand_over, [](const absl::Status&) {});
 }
 
 void OwnProposals::SettleKeys() {

@@ -1,12 +1,16 @@
 // Changes of the cluster that a node proposes by itself: it follows the slots that its shard has
-// lost, covers a primary without a replica, and claims the slots of the keys that it has loaded.
+// lost, covers a primary without a replica, and claims the slots of the keys that it has loaded. A
+// primary without persistence also resumes or hands over its shard after a restart.
 //
 // Engine thread only.
 #ifndef SLOTMESH_NODE_APP_OWN_PROPOSALS_H_
 #define SLOTMESH_NODE_APP_OWN_PROPOSALS_H_
 
+#include <optional>
+
 #include "node/cluster/cluster_state.h"
 #include "node/cluster/emptied_shard.h"
+#include "node/cluster/empty_primary.h"
 #include "node/cluster/held_slots.h"
 #include "node/cluster/replica_migration.h"
 #include "node/command/engine.h"
@@ -18,9 +22,10 @@ namespace slotmesh::node {
 class OwnProposals {
  public:
   // Borrows all.
-  OwnProposals(ClusterState& state, Engine& engine, Log& log)
-      : state_(state), engine_(engine), log_(log) {}
+  OwnProposals(ClusterState& state, Engine& engine, Log& log);
 
+  // This process has found no data files, and its configuration keeps none.
+  void NoteStartWithoutPersistence() { empty_primary_.emplace(); }
   // `hz` times a second. `has_loaded`: the node's files have been.
   void Tick(bool has_loaded);
 
@@ -35,6 +40,7 @@ class OwnProposals {
   void FollowSlots();
   void MigrateReplica();
   void SettleKeys();
+  void ResumeEmpty();
   HeldSlots::Held LookAtKeys() const;
   bool IsElsewhere(slots::Slot slot) const;
 
@@ -44,6 +50,7 @@ class OwnProposals {
   EmptiedShard emptied_shard_;
   ReplicaMigration replica_migration_;
   HeldSlots held_slots_;
+  std::optional<EmptyPrimary> empty_primary_;
   slots::SlotSet leftover_;  // As of the last tick.
 };
 

@@ -125,6 +125,64 @@ cc_test(
 )
 
 cc_library(
+    name = "peers",
+    hdrs = ["peers.h"],
+    deps = [
+        ":cluster_state",
+        "//slots:slot_map",
+        "//slots:strings",
+    ],
+)
+
+cc_library(
+    name = "empty_primary",
+    srcs = ["empty_primary.cc"],
+    hdrs = ["empty_primary.h"],
+    deps = [
+        ":cluster_state",
+        ":peers",
+        "//slots:strings",
+        "//slots/ledger:entry",
+    ],
+)
+
+cc_test(
+    name = "empty_primary_test",
+    size = "small",
+    srcs = ["empty_primary_test.cc"],
+    deps = [
+        ":empty_primary",
+        "//node/cluster/testing:picture_maker",
+        "@gtest",
+    ],
+)
+
+cc_library(
+    name = "lost_shard",
+    srcs = ["lost_shard.cc"],
+    hdrs = ["lost_shard.h"],
+    deps = [
+        ":cluster_state",
+        ":empty_primary",
+        ":peers",
+        "//slots:strings",
+        "//slots/ledger:entry",
+        "@absl",
+    ],
+)
+
+cc_test(
+    name = "lost_shard_test",
+    size = "small",
+    srcs = ["lost_shard_test.cc"],
+    deps = [
+        ":lost_shard",
+        "//node/cluster/testing:picture_maker",
+        "@gtest",
+    ],
+)
+
+cc_library(
     name = "replica_migration",
     srcs = ["replica_migration.cc"],
     hdrs = ["replica_migration.h"],
@@ -211,6 +269,7 @@ cc_library(
     deps = [
         ":cluster_state",
         ":held_slots",
+        ":lost_shard",
         ":slot_handover",
         ":slot_release",
         "//node/cluster/control:decision_status",

@@ -7,6 +7,7 @@
 
 #include "node/cluster/cluster_propose.h"
 #include "node/cluster/held_slots.h"
+#include "node/cluster/lost_shard.h"
 #include "node/cluster/slot_handover.h"
 #include "node/cluster/slot_release.h"
 #include "node/command/flush.h"
@@ -219,6 +220,17 @@ absl::StatusOr<Proposing> Leave(ClusterState& state, bool hard, Engine& engine) 
   };
 }
 
+void RemoveMember(ClusterState& state, const slots::NodeId& node, ControlLink::Done done) {
+  const slots::BootId boot = state.picture().decided->BootOf(node);
+  state.link().Propose(ledger::MemberLeft{{node, boot}, /*forget=*/true},
+                       [&state, node, done = std::move(done)](const absl::Status& status) {
+                         state.Refresh();
+                         // Another node was told the same, and this one had not heard of it yet.
+                         const bool gone = state.map().FindNode(node) == nullptr;
+                         done(gone ? absl::OkStatus() : status);
+                       });
+}
+
 }  // namespace
 
 std::optional<SlotSet> ParseSlotRanges(CommandContext& ctx, Args words) {
@@ -274,6 +286,10 @@ void Meet(CommandContext& ctx, Args args) {
 void Forget(CommandContext& ctx, Args args) {
   ClusterState* state = StateOrRefuse(ctx);
   if (state == nullptr) return;
+  const bool accept_data_loss = args.size() == 4 && EqualsIgnoreCase(args[3], "ACCEPT-DATA-LOSS");
+  if (args.size() > 3 && !accept_data_loss) {
+    return ctx.reply().Error(WrongArity(ctx.command().full_name()));
+  }
   const std::optional<slots::NodeId> id = slots::NodeId::FromHex(args[2]);
   if (id.has_value() && *id == state->self_id()) {
     return ctx.reply().Error("I tried hard but I can't forget myself...");
@@ -283,14 +299,20 @@ void Forget(CommandContext& ctx, Args args) {
   const slots::NodeInfo* node = MemberOrRefuse(ctx, *state, args[2]);
   if (node == nullptr) return;
   if (RefusedWhereItCannotWait(ctx)) return;
-  const slots::BootId boot = state->picture().decided->BootOf(node->id);
-  state->link().Propose(ledger::MemberLeft{{node->id, boot}, /*forget=*/true},
-                        [state, id, reply = ReplyWhenDecided(ctx)](const absl::Status& status) {
-                          state->Refresh();
-                          // Another node was told the same, and this one had not heard of it yet.
-                          const bool gone = state->map().FindNode(*id) == nullptr;
-                          reply(gone ? absl::OkStatus() : status);
-                        });
+  const slots::ShardInfo* shard = state->map().ShardOf(node->id);
+  const bool lost = shard != nullptr && shard->primary == node->id && !state->IsUp(node->id);
+  if (lost && !accept_data_loss && !shard->slots.empty()) {
+    return ctx.reply().Error(StrCat("node ", args[2], " is down and still owns ",
+                                    shard->slots.count(),
+                                    " slots. If it is lost for good and no replica can take over, "
+                                    "add ACCEPT-DATA-LOSS to discard their keys"));
+  }
+  if (!accept_data_loss) return RemoveMember(*state, node->id, ReplyWhenDecided(ctx));
+  GiveUpShard(
+      *state, ctx.engine(), node->id,
+      [state, member = node->id, reply = ReplyWhenDecided(ctx)](const absl::Status& status) {
+        status.ok() ? RemoveMember(*state, member, reply) : reply(status);
+      });
 }
 
 void AddSlots(CommandContext& ctx, Args args) {

@@ -58,7 +58,13 @@ absl::Status CheckFailover(const ClusterFamily& family, const FailoverWish& wish
   }
   if (!picture.has_majority) return cluster_commands::MajorityMissing();
   if (family.has_copy == nullptr || !family.has_copy()) {
-    return Refused("This replica has no copy of its primary's data yet");
+    const uint64_t keys = family.held_keys == nullptr ? 0 : family.held_keys();
+    if (keys == 0) return Refused("This replica has no copy of its primary's data yet");
+    if (!wish.force || !wish.accept_data_loss) {
+      return Refused(StrCat("This replica has no copy of its primary's data yet, only ", keys,
+                            " keys from an earlier time. To serve those and discard all later "
+                            "writes, use FORCE with ACCEPT-DATA-LOSS"));
+    }
   }
   if (wish.force || family.state->IsUp(shard->primary)) return absl::OkStatus();
   return Refused("Master is down or failed, please use CLUSTER FAILOVER FORCE");

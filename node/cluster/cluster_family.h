@@ -36,6 +36,8 @@ struct ClusterFamily {
   // cannot be asked), and says whether this node has a copy of its data.
   std::function<bool()> ask_primary_to_make_way;
   std::function<bool()> has_copy;
+  // Keys of the shard on a replica without a copy, such as those of its own files. May be null.
+  std::function<uint64_t()> held_keys;
   // What has gone over the bus between nodes. May be null.
   std::function<bus::TransportStats()> bus_stats;
   // Writes nodes.conf and waits for the disk. May be null.

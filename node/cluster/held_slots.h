@@ -44,6 +44,11 @@ class HeldSlots {
     std::string note;                            // For the log; empty if there is nothing to say.
   };
 
+  // The map with which the process starts. A member that learns of its removal while it still loads
+  // its files then does not claim its old slots in a cluster of its own.
+  void NoteStartingMap(const slots::SlotMap& map) {
+    if (map.data().nodes.size() > 1) member_of_ = map.version().log;
+  }
   // To be called now and then, not while the node's files are being loaded. `look` is called only
   // where its answer matters.
   Output Step(const Input& input, absl::FunctionRef<Held()> look);

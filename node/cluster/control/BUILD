@@ -642,6 +642,20 @@ cc_test(
 )
 
 cc_test(
+    name = "lost_data_sim_test",
+    size = "small",
+    srcs = ["lost_data_sim_test.cc"],
+    deps = [
+        ":control_safety_fixture",
+        "//gossip/sim:scheduler",
+        "//node/cluster:empty_primary",
+        "//node/cluster:lost_shard",
+        "@absl",
+        "@gtest",
+    ],
+)
+
+cc_test(
     name = "control_safety_test",
     size = "small",
     srcs = ["control_safety_test.cc"],

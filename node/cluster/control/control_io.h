@@ -92,8 +92,6 @@ struct LocalState {
   // Keys of the shard's slots on a replica whose `replication_offset` is 0. Absent on every other
   // node, and while the replica loads data.
   std::optional<uint64_t> held_keys = std::nullopt;
-  // This process found no data files, and its configuration keeps none (SAFETY 14).
-  bool started_without_persistence = false;
 };
 // This process may serve its slots with the data that it has. Either it has loaded its files, or
 // the operator has declared their data lost (SAFETY 14).

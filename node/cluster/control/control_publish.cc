@@ -33,6 +33,7 @@ void ControlNode::UpdateOwnBeat(ControlOutput* out) {
   StepGossip(gossip::LocalChange{.ledger_term = facts.leadership.term,
                                  .replication_offset = FailoverMachine::OwnOffset(facts),
                                  .load_permille = local_.load_permille,
+                                 .held_keys = FailoverMachine::OwnHeldKeys(facts),
                                  .report = local_.report},
              out);
 }
@@ -113,6 +114,7 @@ void ControlNode::Publish(bool now, ControlOutput* out) {
     if (missed && peer.state == gossip::State::kAlive) peer.state = gossip::State::kSuspect;
     if (heard != absl::InfinitePast()) peer.pong_received_ms = absl::ToUnixMillis(heard);
     peer.replication_offset = failover_.OffsetOf(facts, member).value_or(0);
+    peer.held_keys = failover_.HeldKeysOf(facts, member);
   }
   ShowMemory(picture.get());
   out->picture = std::move(picture);

@@ -258,11 +258,12 @@ void ControlSim::SetEngineSilent(int host, bool silent) {
   if (Runs(host)) Step(host, EngineSilent{silent});
 }
 
-void ControlSim::SetOffset(int host, uint64_t offset) {
+void ControlSim::SetOffset(int host, uint64_t offset, std::optional<uint64_t> held_keys) {
   if (!Runs(host)) return;
   LocalState local;
   local.has_keys = processes_[host]->engine.has_keys;
   local.replication_offset = offset;
+  local.held_keys = held_keys;
   const slots::ShardInfo* shard =
       processes_[host]->engine.picture->map->ShardOf(processes_[host]->id);
   if (shard != nullptr) local.primary = shard->primary;

@@ -12,6 +12,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <tuple>
@@ -97,7 +98,7 @@ class ControlSim {
   // The host's engine is at one thing for long, or goes on.
   void SetEngineSilent(int host, bool silent);
   // How far the host's data is in its shard's stream; 0: it has no copy.
-  void SetOffset(int host, uint64_t offset);
+  void SetOffset(int host, uint64_t offset, std::optional<uint64_t> held_keys = std::nullopt);
   // What the engine goes by.
   const ClusterPicture& picture(int host) const { return *processes_[host]->engine.picture; }
   std::shared_ptr<const ClusterPicture> shared_picture(int host) const {

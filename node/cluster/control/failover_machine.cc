@@ -120,6 +120,17 @@ std::optional<uint64_t> FailoverMachine::OffsetOf(const ControlFacts& facts,
   return beat.replication_offset;
 }
 
+std::optional<uint64_t> FailoverMachine::OwnHeldKeys(const ControlFacts& facts) {
+  const slots::ShardInfo* shard = facts.map.ShardOf(facts.self);
+  const bool current = shard != nullptr && shard->primary == facts.local.primary;
+  return current ? facts.local.held_keys : std::nullopt;
+}
+
+std::optional<uint64_t> FailoverMachine::HeldKeysOf(const ControlFacts& facts,
+                                                    const gossip::MemberView& member) const {
+  return OffsetOf(facts, member).has_value() ? member.heard->beat.held_keys : std::nullopt;
+}
+
 // A primary is lost if gossip declares it dead. It is also lost if it has restarted and the new
 // process has not resumed within T/2.
 bool FailoverMachine::HasLostItsPrimary(const ControlFacts& facts,
@@ -238,7 +249,7 @@ void FailoverMachine::NoteWaitForSet(absl::Time now, ControlOutput* out) {
   out->notes.push_back(
       "This primary was restarted, and waits for a replica that was in sync with it: its own files "
       "may lack writes that were acknowledged. If those replicas are lost for good, take them out "
-      "of the cluster (CLUSTER FORGET), and it goes on with what its files have.");
+      "of the cluster (slotmesh remove-node), and it goes on with what its files have.");
 }
 
 }  // namespace slotmesh::node

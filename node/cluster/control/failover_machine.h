@@ -67,6 +67,10 @@ class FailoverMachine {
   // the map that made the member a replica.
   std::optional<uint64_t> OffsetOf(const ControlFacts& facts,
                                    const gossip::MemberView& member) const;
+  // The same two for LocalState::held_keys.
+  static std::optional<uint64_t> OwnHeldKeys(const ControlFacts& facts);
+  std::optional<uint64_t> HeldKeysOf(const ControlFacts& facts,
+                                     const gossip::MemberView& member) const;
 
   // The rest concerns a restart of this node.
   void AcceptData() { data_accepted_ = true; }

@@ -17,3 +17,12 @@ cc_library(
         "//slots/ledger:state",
     ],
 )
+
+cc_library(
+    name = "picture_maker",
+    hdrs = ["picture_maker.h"],
+    deps = [
+        "//node/cluster:cluster_state",
+        "//node/cluster/control:machine_sim",
+    ],
+)
