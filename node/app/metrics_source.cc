@@ -10,6 +10,7 @@
 #include "node/command/memory_limit.h"
 #include "node/command/request_checks.h"
 #include "node/stats/memory.h"
+#include "node/tls/certificates.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -149,8 +150,8 @@ admin::WriteRefusalMetrics GatherWriteRefusals(const Engine& engine) {
   };
 }
 
-std::vector<admin::CertificateMetrics> GatherCertificates(const Engine& engine,
-                                                          const Certificates& loaded) {
+std::vector<admin::CertificateMetrics> GatherCertificates(const Engine& engine) {
+  const Certificates& loaded = *engine.certificates;
   const int64_t now_s = engine.clock.WallMicros() / kMicrosPerSecond;
   std::vector<admin::CertificateMetrics> certificates;
   const auto add = [&](const char* use, const std::optional<Certificate>& certificate) {
@@ -206,7 +207,7 @@ admin::MetricsSnapshot GatherMetrics(MetricsSources sources) {
       .persistence = GatherPersistence(engine, sources.persistence),
       .replication = GatherReplication(engine, sources.replication),
       .writes_refused = GatherWriteRefusals(engine),
-      .certificates = GatherCertificates(engine, sources.certificates),
+      .certificates = GatherCertificates(engine),
       .cluster = std::move(sources.cluster),
   };
 }

@@ -11,7 +11,6 @@
 #include "node/command/engine.h"
 #include "node/commands/persistence.h"
 #include "node/replication/replication.h"
-#include "node/tls/certificates.h"
 
 namespace slotmesh::node {
 
@@ -20,7 +19,6 @@ struct MetricsSources {
   const ClientTable& clients;
   const Replication& replication;
   const Persistence& persistence;
-  const Certificates& certificates;
   int64_t start_micros;  // Wall-clock time at which the process started.
   std::string node_id;
   std::optional<admin::ClusterMetrics> cluster;  // Empty outside cluster mode.
