@@ -24,17 +24,16 @@ scrape_configs:
 
 
 class Prometheus:
-    """Debian's prometheus with an empty data base, scraping `targets` (host:port)."""
+    """Debian's prometheus with an empty database. `configuration` is its file's text."""
 
-    def __init__(self, folder, targets):
+    def __init__(self, folder, configuration):
         self._lease = lease_port()
         self.port = self._lease.port
         words = ["prometheus", "--config.file=prometheus.yml", "--storage.tsdb.path=data"]
         words.append(f"--web.listen-address=127.0.0.1:{self.port}")
         self._process = Process(words, folder, "prometheus.log")
-        names = ", ".join(f"'{target}'" for target in targets)
         with open(f"{folder}/prometheus.yml", "w", encoding="utf-8") as file:
-            file.write(CONFIGURATION.format(targets=names))
+            file.write(configuration)
 
     def start(self):
         self._process.start()
@@ -68,8 +67,8 @@ class MetricsTest(ClusterTest):
         self.flush()
         words = ["redis-cli", "-c", "-p", self.cluster.nodes[0].port]
         run(words, stdin="".join(f"SET key:{i} {i}\n" for i in range(KEYS)))
-        addresses = [node.metrics_address for node in self.cluster.nodes]
-        prometheus = Prometheus(self.folder, addresses)
+        targets = ", ".join(f"'{node.metrics_address}'" for node in self.cluster.nodes)
+        prometheus = Prometheus(self.folder, CONFIGURATION.format(targets=targets))
         self.addCleanup(prometheus.release)
         prometheus.start()
         wait_until(lambda: prometheus.number("sum(up)") == 3, SCRAPE_SECONDS, "all nodes are up")
