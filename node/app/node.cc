@@ -152,8 +152,7 @@ absl::Status Node::Parts::StartCluster() {
 }
 
 admin::MetricsSnapshot Node::Parts::Metrics() const {
-  MetricsSources sources{engine,      clients, replication, data_files, tls.certificates(),
-                         start_micros};
+  MetricsSources sources{engine, clients, replication, data_files, start_micros};
   if (cluster != nullptr) {
     sources.node_id = cluster->id().ToHex();
     sources.cluster = cluster->Metrics();
