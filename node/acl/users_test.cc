@@ -78,6 +78,13 @@ TEST_F(AclUsersTest, OnlyTheSavedFormOfAnEmptyNameGivesOne) {
   EXPECT_TRUE(read->back().enabled());
 }
 
+TEST_F(AclUsersTest, AnErrorNamesACharacterThatEditorsDoNotShow) {
+  EXPECT_THAT(ErrorOf("user a on\xc2\xa0+get\n"), HasSubstr("no-break space"));
+  EXPECT_THAT(ErrorOf("\x1b[1muser a on\n"), HasSubstr("control character"));
+  EXPECT_THAT(ErrorOf("user a\n\xef\xbb\xbfuser b\n"), HasSubstr("byte order mark"));
+  EXPECT_EQ(ErrorOf("user a on >x\xc2\xa0y\n"), "");
+}
+
 TEST_F(AclUsersTest, AllThatIsWrongWithAFileIsTold) {
   EXPECT_EQ(ErrorOf("\n  \r\nuser a on\n"), "");
   const std::string error = ErrorOf(
@@ -94,7 +101,8 @@ TEST_F(AclUsersTest, AllThatIsWrongWithAFileIsTold) {
   EXPECT_THAT(error, HasSubstr("users.acl:5: Error in applying operation '+nosuch': Unknown"));
   EXPECT_THAT(error, HasSubstr("users.acl:5: Error in applying operation '-nosuch2': Unknown"));
   EXPECT_THAT(error, HasSubstr("users.acl:6: Unmatched parenthesis"));
-  EXPECT_THAT(error, HasSubstr("users.acl:7: Syntax error. WARNING: ACL errors detected"));
+  EXPECT_THAT(error,
+              HasSubstr("users.acl:7: Syntax error. See rule 1 after the user's name. WARN"));
   EXPECT_EQ(error.find("secret"), std::string::npos);
 }
 

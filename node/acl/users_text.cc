@@ -69,8 +69,8 @@ void Reader::ReadLine(std::string_view line, size_t number) {
   ApplyRules(users.back(), absl::MakeConstSpan(words).subspan(2), place);
 }
 
-// Commands that are not known are all named; of other errors the first one, and without its rule,
-// which may be a secret.
+// Commands that are not known are all named; of other errors the first one, by its position,
+// because the rule may be a secret.
 void Reader::ApplyRules(AclUser& user, absl::Span<const std::string_view> rules,
                         std::string_view place) {
   const absl::StatusOr<std::vector<std::string>> joined = JoinSelectors(rules);
@@ -79,14 +79,17 @@ void Reader::ApplyRules(AclUser& user, absl::Span<const std::string_view> rules,
     return;
   }
   bool told = false;
+  size_t position = 0;
   for (const std::string& rule : *joined) {
+    ++position;
     const absl::Status status = user.Apply(rule);
     if (status.ok()) continue;
     if (absl::IsNotFound(status)) {
       errors += StrCat(place, ": Error in applying operation '", rule,
                        "': ", ToStd(status.message()), ". ");
     } else if (!std::exchange(told, true)) {
-      errors += StrCat(place, ": ", ToStd(status.message()), ". ");
+      errors += StrCat(place, ": ", ToStd(status.message()), ". See rule ", position,
+                       " after the user's name. ");
     }
   }
 }
@@ -102,7 +105,11 @@ absl::StatusOr<std::vector<AclUser>> ReadUsers(std::string_view text, std::strin
   Reader reader(file, environment);
   size_t number = 0;
   for (const std::string_view line : TextLines(text)) {
+    const size_t errors_before = reader.errors.size();
     reader.ReadLine(ToStd(absl::StripAsciiWhitespace(ToAbsl(line))), ++number);
+    if (reader.errors.size() == errors_before) continue;
+    const std::string_view hint = InvisibleCharacterIn(line);
+    if (!hint.empty()) reader.errors += StrCat(hint, " ");
   }
   if (reader.errors.empty()) return std::move(reader.users);
   return absl::InvalidArgumentError(StrCat(reader.errors, kNothingChanged));

@@ -146,10 +146,11 @@ absl::Status ConfigStore::LoadLines(std::string_view text, std::string_view sour
     if (absl::StartsWith(status.message(), "***")) return status;  // An included file's.
     const Directive* directive = words.has_value() ? FindDirective((*words)[0]) : nullptr;
     const bool secret = directive != nullptr && directive->Has(kSensitive);
+    const std::string_view hint = InvisibleCharacterIn(line);
     const absl::Status fatal =
         Fatal(StrCat("Reading ", source, ", at line ", number, "\n>>> '",
                      secret ? StrCat(directive->name, " (value not shown)") : std::string(line),
-                     "'\n", ToStd(status.message())));
+                     "'\n", ToStd(status.message()), hint.empty() ? "" : "\n", hint));
     if (directive != nullptr || !absl::IsNotFound(status) || words->size() < 2) return fatal;
     // A module may register a setting without its prefix, and its loadmodule line may come later.
     unknown_.emplace((*words)[0], fatal);

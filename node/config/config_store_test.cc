@@ -57,6 +57,7 @@ TEST(ConfigStoreTest, ErrorsNameSourceLineAndReason) {
             std::string::npos);
   EXPECT_NE(LoadError("port \"1\n").find("Unbalanced quotes in configuration line"),
             std::string::npos);
+  EXPECT_NE(LoadError("save\xc2\xa0-1 1\n").find("no-break space"), std::string::npos);
   EXPECT_NE(LoadError("port\n").find("wrong number of arguments"), std::string::npos);
   EXPECT_NE(LoadError("a.b\n").find("Module config specified without value"), std::string::npos);
   EXPECT_NE(LoadError("user a\nuser a\n").find("Duplicate user found"), std::string::npos);

@@ -41,6 +41,21 @@ std::vector<std::string_view> TextLines(std::string_view text) {
   return lines;
 }
 
+std::string_view InvisibleCharacterIn(std::string_view line) {
+  const auto has = [line](std::string_view part) { return line.find(part) != line.npos; };
+  if (has("\xc2\xa0") || has("\xe2\x80\xaf")) {
+    return "The line contains a no-break space; replace it with an ordinary space.";
+  }
+  if (has("\xe2\x80\x8b") || has("\xef\xbb\xbf")) {
+    return "The line contains a zero-width space or a byte order mark; remove it.";
+  }
+  const auto is_control = [](char c) { return absl::ascii_iscntrl(c) && !absl::ascii_isspace(c); };
+  if (std::any_of(line.begin(), line.end(), is_control)) {
+    return "The line contains a control character, such as a colour code; remove it.";
+  }
+  return "";
+}
+
 absl::Status CheckTextEncoding(std::string_view text) {
   // Without a byte order mark, one of the two bytes of a leading ASCII character is zero.
   const bool utf16 = text.starts_with("\xff\xfe") || text.starts_with("\xfe\xff") ||

@@ -17,6 +17,10 @@ namespace slotmesh::node {
 // it. A template leaves one there when it inserts a password from a file with CRLF.
 std::vector<std::string_view> TextLines(std::string_view text);
 
+// For the error about a line: a sentence that names a character in it which an editor does not
+// show, such as a no-break space copied from a web page. Empty if the line has none.
+std::string_view InvisibleCharacterIn(std::string_view line);
+
 // Refuses UTF-16, which Windows PowerShell writes by default. The message says how to fix the file.
 absl::Status CheckTextEncoding(std::string_view text);
 
