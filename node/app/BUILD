@@ -715,5 +715,6 @@ cc_binary(
         "//node/stats:memory",
         "//node/stats:system_clock",
         "//slots:strings",
+        "@absl",
     ],
 )

@@ -1,0 +1,55 @@
+"""A primary that is asked to stop lets a replica take over before it exits."""
+
+import contextlib
+import json
+import unittest
+
+from harness.cluster import Cluster
+from harness.counting_client import KEY
+from harness.suite import E2eTest, slotmesh_only
+from harness.synced_shard import form_shard
+from harness.waits import wait_until
+
+WRITES = 2000
+
+
+def voters(cluster):
+    rows = json.loads(cluster.slotmesh("nodes", "-o", "json"))["nodes"]
+    return sum(row["voter"] for row in rows)
+
+
+@slotmesh_only("Debian's Redis has no SHUTDOWN FAILOVER")
+class ShutdownFailoverTest(E2eTest):
+    def check_handover(self, stop, options=None):
+        # Without a handover, the replica could take over only after this timeout.
+        options = {"cluster-node-timeout": 60_000, "repl-diskless-sync-delay": 0, **(options or {})}
+        cluster = Cluster(self.settings, self.path(self._testMethodName), 3, options)
+        self.addCleanup(cluster.close)
+        cluster.start()
+        form_shard(cluster, 2)
+        primary, replica, other = cluster.nodes
+        wait_until(lambda: replica.info("replication")["master_link_status"] == "up", 30,
+                   "the replica has its copy")
+        wait_until(lambda: voters(cluster) == 3, 30, "all three nodes vote")
+        with primary.connect() as connection:
+            self.assertEqual(connection.pipeline([("INCR", KEY)] * WRITES)[-1], WRITES)
+        stop(primary)
+        wait_until(lambda: not primary.is_running(), 20, "the primary has exited")
+        self.assertEqual(primary.process.exit_code(), 0)
+        wait_until(lambda: set(cluster.owners(other).values()) == {replica.port}, 1,
+                   "the replica owns the slots")
+        self.assertEqual(replica.call("GET", KEY), str(WRITES).encode())
+
+    def test_shutdown_failover_promotes_the_replica_first(self):
+        def stop(primary):
+            with contextlib.suppress(OSError):
+                primary.call("SHUTDOWN", "FAILOVER")
+
+        self.check_handover(stop)
+
+    def test_shutdown_on_sigterm_failover_promotes_the_replica_first(self):
+        self.check_handover(lambda primary: primary.stop(), {"shutdown-on-sigterm": "failover"})
+
+
+if __name__ == "__main__":
+    unittest.main()

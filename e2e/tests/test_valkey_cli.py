@@ -1,0 +1,157 @@
+"""Every `--cluster` subcommand of valkey-cli 9.1, with atomic and with key-by-key moves."""
+
+import glob
+import os
+import pathlib
+import re
+import unittest
+
+from harness.cluster import Cluster
+from harness.node import Node
+from harness.process import run
+from harness.settings import VALKEY_FOLDER, valkey_binary
+from harness.slot_moves import migrations, preload
+from harness.slots import SLOT_COUNT, hash_slot
+from harness.suite import E2eTest, slotmesh_only
+from harness.waits import wait_until
+
+ATOMIC = "--cluster-use-atomic-slot-migration"
+OPTIONS = {"repl-diskless-sync-delay": 0}
+
+
+class ConfigFileNode(Node):
+    """A node with a configuration file, which `set-timeout` rewrites."""
+
+    def command(self):
+        os.makedirs(self.folder, exist_ok=True)
+        pathlib.Path(self.folder, "node.conf").touch()
+        program, *directives = super().command()
+        return [program, os.path.join(self.folder, "node.conf"), *directives]
+
+
+def valkey(program, *words):
+    return run([os.path.join(VALKEY_FOLDER, "bin", program), *words], stdin="")
+
+
+def tool(*words):
+    """The output of a subcommand. valkey-cli prints some failures and still exits with 0."""
+    text = valkey("valkey-cli", "--cluster", *words, "--cluster-yes")
+    assert not re.search(r"(?<!0 )ERR|[Ee]rror|failed|has slots in", text), text
+    return text
+
+
+@slotmesh_only("Debian's Redis has no atomic moves")
+@unittest.skipUnless(valkey_binary(), "e2e/install_valkey installs valkey-cli")
+class ValkeyCliTest(E2eTest):
+    """The tests share a cluster of three shards with one replica each and one key in each slot."""
+
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        cls.cluster = Cluster(cls.settings, cls.folder, 6, OPTIONS,
+                              lambda _, *arguments: ConfigFileNode(*arguments))
+        cls.addClassCleanup(cls.cluster.close)
+        cls.cluster.start()
+        tool("create", *(node.address for node in cls.cluster.nodes), "--cluster-replicas", 1)
+        cls.cluster.wait_healthy()
+        cls.primaries = cls.cluster.nodes[:3]
+        cls.address = cls.primaries[0].address
+        for primary in cls.primaries:
+            wait_until(lambda one=primary: cls.cluster.replica_of(one), 30, "it has a replica")
+        preload(Cluster.of(cls.settings, cls.primaries), per_slot=1)
+
+    def tearDown(self):
+        self.cluster.wait_healthy()
+        self.assertIn(f"[OK] All {SLOT_COUNT} slots covered.", tool("check", self.address))
+        self.assertIn(f"[OK] {SLOT_COUNT} keys in 3 primaries.", tool("info", self.address))
+
+    def new_node(self, **keywords):
+        node = Node(self.settings, self.folder, OPTIONS, **keywords)
+        self.addCleanup(node.release)
+        node.start()
+        return node
+
+    def add_node(self, *words):
+        node = self.new_node()
+        tool("add-node", node.address, self.address, *words)
+        self.cluster.wait_healthy(nodes=[*self.cluster.nodes, node])
+        return node
+
+    def del_node(self, node):
+        tool("del-node", self.address, node.node_id())
+        for member in self.cluster.nodes:
+            wait_until(lambda one=member: one.cluster_info()["cluster_known_nodes"] == "6", 30,
+                       f"{member} has forgotten {node}")
+
+    def reshard(self, source, target, count, *words):
+        """Returns the number of atomic moves that the source made."""
+        slots, moves = target.call("DBSIZE"), len(migrations(source))
+        tool("reshard", self.address, "--cluster-from", source.node_id(), "--cluster-to",
+             target.node_id(), "--cluster-slots", count, *words)
+        self.cluster.wait_healthy()
+        self.assertEqual(len(self.cluster.slots_of(target)), slots + count)
+        self.assertEqual(target.call("DBSIZE"), slots + count)
+        return len(migrations(source)) - moves
+
+    def test_reshard_moves_slots_atomically(self):
+        self.assertEqual(self.reshard(*self.primaries[:2], 500, ATOMIC), 1)
+
+    def test_reshard_moves_slots_key_by_key(self):
+        self.assertEqual(self.reshard(*self.primaries[1:], 20), 0)
+
+    def test_rebalance_fills_and_empties_an_added_primary_atomically(self):
+        added = self.add_node()
+        tool("rebalance", self.address, "--cluster-use-empty-primaries", ATOMIC)
+        self.cluster.wait_healthy()
+        self.assertEqual(added.call("DBSIZE"), SLOT_COUNT // 4)
+        self.assertEqual([row["state"] for row in migrations(added)], ["success"] * 3)
+        tool("rebalance", self.address, "--cluster-weight", f"{added.node_id()}=0", ATOMIC)
+        self.cluster.wait_healthy()
+        self.assertEqual(self.cluster.slots_of(added), [])
+        self.del_node(added)
+
+    def test_add_node_adds_a_replica(self):
+        primary = self.primaries[2]
+        added = self.add_node("--cluster-replica", "--cluster-master-id", primary.node_id())
+        wait_until(lambda: added.call("DBSIZE") == primary.call("DBSIZE"), 30, "it has the keys")
+        self.del_node(added)
+
+    def test_fix_closes_an_open_slot(self):
+        source, target, _ = self.primaries
+        slot = self.cluster.slots_of(source)[0]
+        target.call("CLUSTER", "SETSLOT", slot, "IMPORTING", source.node_id())
+        source.call("CLUSTER", "SETSLOT", slot, "MIGRATING", target.node_id())
+        valkey("valkey-cli", "--cluster", "fix", self.address, "--cluster-yes")
+        self.assertEqual(target.call("CLUSTER", "COUNTKEYSINSLOT", slot), 1)
+
+    def test_call_reaches_every_node(self):
+        self.assertEqual(tool("call", self.address, "ping").count("PONG"), 6)
+        replies = tool("call", self.address, "ping", "--cluster-only-replicas")
+        self.assertEqual(replies.count("PONG"), 3)
+
+    def test_set_timeout_rewrites_every_configuration_file(self):
+        timeout = int(self.primaries[0].options["cluster-node-timeout"]) + 1
+        self.assertIn("6 OK, 0 ERR", tool("set-timeout", self.address, timeout))
+        for node in self.cluster.nodes:
+            text = pathlib.Path(node.folder, "node.conf").read_text(encoding="utf-8")
+            self.assertIn(f"cluster-node-timeout {timeout}", text)
+
+    def test_import_copies_the_keys_of_a_single_node(self):
+        single = self.new_node(cluster=False)
+        single.call("SET", "imported", "value")
+        tool("import", self.address, "--cluster-from", single.address, "--cluster-copy")
+        owner = self.cluster.node_of(self.cluster.owners()[hash_slot("imported")])
+        self.assertEqual(owner.call("GETDEL", "imported"), b"value")
+
+    def test_backup_writes_a_file_for_each_shard(self):
+        folder = self.path("backup")
+        os.mkdir(folder)
+        tool("backup", self.address, folder)
+        files = glob.glob(os.path.join(folder, "*.rdb"))
+        self.assertEqual(len(files), 3)
+        for path in files:
+            self.assertIn("RDB looks OK", valkey("valkey-check-rdb", path))
+
+
+if __name__ == "__main__":
+    unittest.main()
