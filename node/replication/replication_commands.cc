@@ -278,8 +278,14 @@ void ReplConf(CommandContext& ctx, Args args) {
 bool MaySync(CommandContext& ctx) {
   if (ctx.client().is_replica) return false;
   auto& replication = ctx.family<Replication>();
-  const bool waits = replication.link() != nullptr && !replication.link()->connected();
-  if (waits || !ctx.engine().role->GivesCopies()) {
+  const PrimaryLink* const link = replication.link();
+  const bool waits = link != nullptr && !link->connected();
+  // A cluster's replica serves backup tools and outside replicas. Members, which state a boot id,
+  // copy only from their primary.
+  const auto serves_outsider = [&] {
+    return link != nullptr && replication.replicas().Of(ctx.client()).options().boot == 0;
+  };
+  if (waits || !(ctx.engine().role->GivesCopies() || serves_outsider())) {
     ctx.reply().Error(kNoLink);
     return false;
   }
