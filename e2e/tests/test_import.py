@@ -28,17 +28,27 @@ def contents_of(nodes):
     return held
 
 
+def primaries_of(cluster):
+    """In the order of their first slots, as the last node sees them."""
+    owners = cluster.owners(cluster.nodes[-1])
+    ports = dict.fromkeys(owners[slot] for slot in sorted(owners))
+    return [cluster.node_of(port) for port in ports]
+
+
 @slotmesh_only("it is our command")
-class ImportTest(E2eTest):
+class ImportCase(E2eTest):
+    replicas = 1  # Of each of the target's three primaries.
+
     def setUp(self):
         folder = os.path.join(self.folder, self._testMethodName)
         self.redis = dataclasses.replace(self.settings, kind="redis")
         self.source_folder = os.path.join(folder, "source")
         options = {**DEBUG, "cluster-databases": 16}
-        self.cluster = Cluster(self.settings, os.path.join(folder, "cluster"), 6, options)
+        size = 3 * (1 + self.replicas)
+        self.cluster = Cluster(self.settings, os.path.join(folder, "cluster"), size, options)
         self.addCleanup(self.cluster.close)
         self.cluster.start()
-        self.cluster.form(replicas=1)
+        self.cluster.form(self.replicas)
 
     def alone(self):
         source = Node(self.redis, self.source_folder, DEBUG, cluster=False)
@@ -63,13 +73,102 @@ class ImportTest(E2eTest):
         return tool.exit_code(), tool.log()
 
     def primaries(self):
-        ports = set(self.cluster.owners(self.cluster.nodes[-1]).values())
-        return [self.cluster.node_of(port) for port in ports]
+        return primaries_of(self.cluster)
 
     def await_same(self, nodes, source):
         # Keys may expire between two looks.
         wait_until(lambda: contents_of(nodes) == contents_of(source), SYNC_SECONDS,
                    "both have the same data")
+
+    def write(self, source, seed):
+        connections = {node.port: node.connect() for node in source.nodes}
+        owners = source.owners()
+        for i in range(5000):
+            key = f"{seed}:{i % 500}"
+            connections[owners[hash_slot(key)]].call("INCRBY", key, i)
+
+    def source_cluster(self, settings, replicas=0):
+        source = Cluster(settings, self.source_folder, 3 * (1 + replicas), DEBUG)
+        self.addCleanup(source.close)
+        source.start()
+        source.form(replicas)
+        if replicas:
+            for node in source.nodes:
+                wait_until(lambda one=node: one.info("replication").get("master_link_status", "up")
+                           == "up", SYNC_SECONDS, f"{node} has its copy")
+        return source
+
+    def move_under_import(self, source):
+        """Slots go from node to node of the source while keys are copied and changed."""
+        self.owners = source.owners()
+        first, second, third = primaries = primaries_of(source)
+        for i in range(6000):
+            key = f"key:{i}"
+            source.node_of(self.owners[hash_slot(key)]).call("SET", key, i)
+        writer = threading.Thread(target=self.write, args=(source, 1))
+        tool = self.begin(source.nodes[0])
+        for _ in range(2):
+            source.reshard(first, second, 1000)
+            source.reshard(second, third, 1500)
+        self.owners = source.owners()
+        writer.start()
+        self.await_copied(tool)
+        writer.join()
+        # Of a slot that has moved, while nobody listens to its new owner maybe.
+        for i in range(0, 6000, 7):
+            key = f"key:{i}"
+            source.node_of(self.owners[hash_slot(key)]).call("DEL", key)
+        self.assertEqual(tool.stop(), 0, tool.log())
+        self.await_same(self.primaries(), primaries)
+
+    def fail_over_under_import(self, source):
+        owners = source.owners()
+        for i in range(3000):
+            key = f"key:{i}"
+            source.node_of(owners[hash_slot(key)]).call("SET", key, i)
+        tool = self.begin(source.nodes[0])
+        self.await_copied(tool)
+        lost = source.node_of(owners[0])
+        lost.kill()
+        alive = [node for node in source.nodes if node is not lost]
+        # Until the failure is noticed, the others look healthy and name the lost one.
+        wait_until(lambda: lost.port not in source.owners(alive[0]).values(), SYNC_SECONDS,
+                   "a replica takes over")
+        source.wait_healthy(nodes=alive)
+        owners = source.owners(alive[0])
+        for i in range(0, 3000, 3):
+            key = f"key:{i}"
+            source.node_of(owners[hash_slot(key)]).call("DEL", key)
+        self.assertEqual(tool.stop(), 0, tool.log())
+        self.await_same(self.primaries(), [source.node_of(port) for port in set(owners.values())])
+
+    def refuse_itself(self):
+        member, *others = self.cluster.nodes
+        options = {"replicaof": f"{member.host} {member.port}"}
+        replica = Node(self.redis, self.source_folder, options, cluster=False)
+        self.addCleanup(replica.release)
+        replica.start()
+        for source in (member, *others, replica):
+            code, says = self.import_once(source, "--replace")
+            self.assertEqual(code, 1, says)
+            self.assertIn("the same server", says)
+
+    def write_until_the_test_ends(self, node, key):
+        done = threading.Event()
+
+        def write():
+            with node.connect() as connection:
+                while not done.is_set():
+                    connection.pipeline([("INCR", f"{{{key}}}{i}") for i in range(20)])
+
+        writer = threading.Thread(target=write)
+        writer.start()
+        self.addCleanup(writer.join)
+        self.addCleanup(done.set)
+
+
+class ImportTest(ImportCase):
+    """The target has six nodes."""
 
     def test_a_server_moves_in_under_writes_while_a_primary_dies(self):
         source = self.alone()
@@ -98,103 +197,6 @@ class ImportTest(E2eTest):
             writer.join()
         self.assertEqual(tool.stop(), 0, tool.log())
         self.await_same(self.primaries(), source.nodes)
-
-    def write(self, source, seed):
-        connections = {node.port: node.connect() for node in source.nodes}
-        owners = source.owners()
-        for i in range(5000):
-            key = f"{seed}:{i % 500}"
-            connections[owners[hash_slot(key)]].call("INCRBY", key, i)
-
-    def source_cluster(self, settings, size=3):
-        source = Cluster(settings, self.source_folder, size, DEBUG)
-        self.addCleanup(source.close)
-        source.start()
-        source.form()
-        return source
-
-    def move_under_import(self, source):
-        """Slots go from node to node of the source while keys are copied and changed."""
-        for i in range(6000):
-            key = f"key:{i}"
-            source.node_of(self.owners[hash_slot(key)]).call("SET", key, i)
-        writer = threading.Thread(target=self.write, args=(source, 1))
-        tool = self.begin(source.nodes[0])
-        for _ in range(2):
-            source.reshard(source.nodes[0], source.nodes[1], 1000)
-            source.reshard(source.nodes[1], source.nodes[2], 1500)
-        self.owners = source.owners()
-        writer.start()
-        self.await_copied(tool)
-        writer.join()
-        # Of a slot that has moved, while nobody listens to its new owner maybe.
-        for i in range(0, 6000, 7):
-            key = f"key:{i}"
-            source.node_of(self.owners[hash_slot(key)]).call("DEL", key)
-        self.assertEqual(tool.stop(), 0, tool.log())
-        self.await_same(self.primaries(), source.nodes)
-
-    def test_slots_of_the_source_move_whole(self):
-        source = self.source_cluster(self.settings)
-        self.owners = source.owners()
-        self.move_under_import(source)
-
-    def test_slots_of_the_source_move_key_by_key(self):
-        source = self.source_cluster(self.redis)
-        self.owners = source.owners()
-        self.move_under_import(source)
-
-    def test_a_primary_of_the_source_is_replaced(self):
-        source = Cluster(self.settings, self.source_folder, 6, DEBUG)
-        self.addCleanup(source.close)
-        source.start()
-        source.form(replicas=1)
-        owners = source.owners()
-        for i in range(3000):
-            key = f"key:{i}"
-            source.node_of(owners[hash_slot(key)]).call("SET", key, i)
-        tool = self.begin(source.nodes[0])
-        self.await_copied(tool)
-        lost = source.node_of(owners[0])
-        lost.kill()
-        alive = [node for node in source.nodes if node is not lost]
-        # Until the failure is noticed, the others look healthy and name the lost one.
-        wait_until(lambda: lost.port not in source.owners(alive[0]).values(), SYNC_SECONDS,
-                   "a replica takes over")
-        source.wait_healthy(nodes=alive)
-        owners = source.owners(alive[0])
-        for i in range(0, 3000, 3):
-            key = f"key:{i}"
-            source.node_of(owners[hash_slot(key)]).call("DEL", key)
-        self.assertEqual(tool.stop(), 0, tool.log())
-        self.await_same(self.primaries(), [source.node_of(port) for port in set(owners.values())])
-
-    def test_a_cluster_is_not_copied_into_itself(self):
-        member, other = self.cluster.nodes[:2]
-        options = {"replicaof": f"{member.host} {member.port}"}
-        replica = Node(self.redis, self.source_folder, options, cluster=False)
-        self.addCleanup(replica.release)
-        replica.start()
-        for source in (member, other, replica):
-            code, says = self.import_once(source, "--replace")
-            self.assertEqual(code, 1, says)
-            self.assertIn("the same server", says)
-
-    def test_once_ends_while_the_source_is_written_to(self):
-        source = self.alone()
-        done = threading.Event()
-
-        def write():
-            with source.connect() as connection:
-                while not done.is_set():
-                    connection.call("INCR", "count")
-
-        writer = threading.Thread(target=write)
-        writer.start()
-        self.addCleanup(writer.join)
-        self.addCleanup(done.set)
-        code, says = self.import_once(source)
-        self.assertEqual(code, 0, says)
 
     def test_a_second_signal_ends_it_while_the_source_hangs(self):
         source = self.source_cluster(self.redis)
@@ -239,3 +241,52 @@ class ImportTest(E2eTest):
         code, says = self.import_once(source, "--replace")
         self.assertEqual(code, 0, says)
         self.assertEqual(owner.call("GET", "both"), b"new")
+
+    def test_slots_of_the_source_move_whole(self):
+        self.move_under_import(self.source_cluster(self.settings))
+
+    def test_slots_of_the_source_move_key_by_key(self):
+        self.move_under_import(self.source_cluster(self.redis))
+
+    def test_a_primary_of_the_source_is_replaced(self):
+        self.fail_over_under_import(self.source_cluster(self.settings, replicas=1))
+
+    def test_a_cluster_is_not_copied_into_itself(self):
+        self.refuse_itself()
+
+    def test_once_ends_while_the_source_is_written_to(self):
+        source = self.alone()
+        self.write_until_the_test_ends(source, "count")
+        code, says = self.import_once(source)
+        self.assertEqual(code, 0, says)
+
+
+class ImportIntoThreeTest(ImportCase):
+    replicas = 0
+
+    def test_slots_of_a_source_of_six_move_whole(self):
+        self.move_under_import(self.source_cluster(self.settings, replicas=1))
+
+    def test_slots_of_a_source_of_six_move_key_by_key(self):
+        self.move_under_import(self.source_cluster(self.redis, replicas=1))
+
+    def test_a_primary_of_a_redis_cluster_is_replaced(self):
+        self.fail_over_under_import(self.source_cluster(self.redis, replicas=1))
+
+    def test_a_cluster_is_not_copied_into_itself(self):
+        self.refuse_itself()
+
+    def test_once_and_the_first_signal_end_it_while_a_cluster_is_written_to(self):
+        source = self.source_cluster(self.redis)
+        owner = source.node_of(source.owners()[hash_slot("count")])
+        self.write_until_the_test_ends(owner, "count")
+        tool = self.begin(source.nodes[0])
+        self.await_copied(tool)
+        written = int(owner.call("GET", "{count}0"))
+        os.kill(tool.pid, signal.SIGINT)
+        wait_until(lambda: not tool.is_running(), IMPORT_SECONDS, "the import ends")
+        self.assertEqual(tool.exit_code(), 0, tool.log())
+        target = self.cluster.node_of(self.cluster.owners()[hash_slot("count")])
+        self.assertGreaterEqual(int(target.call("GET", "{count}0")), written)
+        code, says = self.import_once(source.nodes[0], "--replace")
+        self.assertEqual(code, 0, says)

@@ -6,6 +6,7 @@ import os
 from harness.cluster import Cluster
 from harness.node import Node
 from harness.settings import ROOT
+from harness.slots import hash_slot
 from harness.suite import E2eTest, slotmesh_only
 from harness.waits import wait_until
 from tests.test_rdb import fill
@@ -79,3 +80,28 @@ class ServiceTest(E2eTest):
         first, second, _ = cluster.nodes
         cluster.reshard(first, second, 100)
         self.assertTrue(all(node.is_running() for node in cluster.nodes))
+
+    def test_members_resolve_names_fail_over_and_restart(self):
+        options = {"appendonly": "yes", "cluster-announce-hostname": "localhost",
+                   "logfile": "server.log", "repl-diskless-sync-delay": 0}
+        cluster = Cluster(self.settings, self.path("six"), 6, options,
+                          make_node=lambda i, *of_node: FilteredNode(*of_node))
+        self.addCleanup(cluster.close)
+        for node in cluster.nodes:
+            node.options["cluster-seeds"] = f"localhost:{cluster.nodes[0].port}"
+        cluster.start()
+        cluster.form(replicas=1)
+        primary = cluster.node_of(cluster.owners()[hash_slot("key")])
+        primary.call("SET", "key", "value")
+        replica = wait_until(lambda: cluster.replica_of(primary), 10, "there is a replica")
+        wait_until(lambda: replica.call("DBSIZE") == 1, 20, "the replica has the key")
+        cluster.slotmesh("failover", replica.address)
+        cluster.slotmesh("status")
+        for node in cluster.nodes:
+            self.assertEqual(node.stop(), 0)
+        cluster.start()
+        cluster.wait_healthy()
+        owner = cluster.node_of(cluster.owners()[hash_slot("key")])
+        self.assertEqual(owner.call("GET", "key"), b"value")
+        for node in cluster.nodes:
+            self.assertEqual(node.stop(), 0)

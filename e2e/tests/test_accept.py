@@ -1,0 +1,95 @@
+"""The client port, the bus and the HTTP port all continue after accept() has failed."""
+
+import errno
+import os
+import resource
+import socket
+import time
+
+from harness.node import Node
+from harness.process import run
+from harness.settings import E2E
+from harness.suite import E2eTest, cases, expand_cases, slotmesh_only
+from harness.waits import PATIENCE, wait_until
+
+# For each listener: its distance from the client port, and a request that it answers.
+LISTENERS = {
+    "clients": (0, b"PING\r\n"),
+    "bus": (10000, b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"),
+    "http": (30000, b"GET /healthz HTTP/1.1\r\nHost: localhost\r\n\r\n"),
+}
+ERRORS = (errno.ECONNABORTED, errno.EPROTO)
+
+
+@slotmesh_only("its three listeners")
+@expand_cases
+class AcceptTest(E2eTest):
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        cls.library = os.path.join(cls.folder, "failing_accept.so")
+        source = os.path.join(E2E, "harness", "failing_accept.c")
+        run(["gcc", "-O1", "-Wall", "-shared", "-fPIC", "-o", cls.library, source])
+
+    def setUp(self):
+        self.node = Node(self.settings, self.path(self._testMethodName))
+        self.addCleanup(self.node.release)
+        self.node.environment = {
+            **os.environ, "LD_PRELOAD": self.library, "FAILING_ACCEPT": self.node.folder}
+        self.node.start()
+
+    def ask(self, listener):
+        offset, request = LISTENERS[listener]
+        peer = socket.create_connection((self.node.host, self.node.port + offset), 2 * PATIENCE)
+        self.addCleanup(peer.close)
+        peer.sendall(request)
+        return peer
+
+    def fail_next(self, listener, error):
+        """Returns a file that exists until the failure has happened."""
+        path = os.path.join(self.node.folder, str(self.node.port + LISTENERS[listener][0]))
+        with open(path, "w", encoding="ascii") as file:
+            file.write(str(error))
+        return path
+
+    def test_connected_clients_are_served_after_an_aborted_connection(self):
+        with self.node.connect(timeout=10) as connection:
+            connection.call("PING")
+            for error in ERRORS:
+                due = self.fail_next("clients", error)
+                self.ask("clients")
+                wait_until(lambda due=due: not os.path.exists(due), 5, "accept() has failed")
+                self.assertEqual(connection.call("PING"), "PONG")
+
+    @cases(*LISTENERS)
+    def test_the_connection_behind_an_aborted_one_is_accepted(self, listener):
+        for error in ERRORS:
+            due = self.fail_next(listener, error)
+            self.node.process.pause()
+            os.waitid(os.P_PID, self.node.process.pid, os.WSTOPPED)
+            self.ask(listener)
+            second = self.ask(listener)
+            self.node.process.resume()
+            self.assertTrue(second.recv(100))
+            self.assertFalse(os.path.exists(due))
+
+    def test_listeners_pause_while_no_descriptor_is_free(self):
+        pid = self.node.process.pid
+        with self.node.connect() as connection:
+
+            def loop_passes():
+                info = connection.call("INFO", "stats").decode()
+                return int(info.split("eventloop_cycles:")[1].split()[0])
+
+            before = loop_passes()
+            limits = resource.prlimit(pid, resource.RLIMIT_NOFILE)
+            resource.prlimit(pid, resource.RLIMIT_NOFILE, (3, limits[1]))
+            peers = [self.ask(listener) for listener in LISTENERS]
+            time.sleep(0.5)  # A loop without a pause makes tens of thousands of passes.
+            resource.prlimit(pid, resource.RLIMIT_NOFILE, limits)
+            for peer in peers:
+                self.assertTrue(peer.recv(100))
+            self.assertLess(loop_passes() - before, 500)
+        log = self.node.process.log()
+        self.assertEqual(log.count("Accepting client connection: Too many open files"), 1, log)
+        self.assertIn("bus: refused a connection: Too many open files", log)
