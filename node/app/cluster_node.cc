@@ -211,9 +211,12 @@ void ClusterNode::StartRelay() {
 
 void ClusterNode::ForEachTarget(ChannelKind kind, std::string_view channel,
                                 absl::FunctionRef<void(const slots::NodeId&)> visit) {
-  const slots::SlotMap& map = state_->map();
+  const slots::SlotMap& map = state_->picture().Shown();
+  const bool remembered = state_->picture().remembered != nullptr;
   const auto reach = [&](const slots::NodeId& node) {
-    if (node != state_->self_id() && state_->IsUp(node)) visit(node);
+    if (node == state_->self_id() || !state_->IsUp(node)) return;
+    const PeerHealth* peer = remembered ? state_->FindPeer(node) : nullptr;
+    if (peer == nullptr || peer->connected) visit(node);
   };
   if (kind != ChannelKind::kShard) {
     for (const slots::NodeInfo& node : map.data().nodes) reach(node.id);
@@ -231,7 +234,7 @@ bool ClusterNode::Send(const slots::NodeId& to, std::string frame) {
 }
 
 bool ClusterNode::IsMember(const slots::NodeId& node) {
-  return state_->map().FindNode(node) != nullptr;
+  return state_->picture().Shown().FindNode(node) != nullptr;
 }
 
 void ClusterNode::WantSpread() {
