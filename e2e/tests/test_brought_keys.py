@@ -54,6 +54,31 @@ class BroughtKeysTest(E2eTest):
             text = cluster.redis_cli("-c", "-p", cluster.nodes[0].port, "get", f"key:{i}")
             self.assertEqual(text.strip(), str(i))
 
+    def test_a_cluster_with_replicas_begins_with_the_data_of_its_last_node(self):
+        for size in (2, 6):
+            with self.subTest(size):
+                cluster = self.nodes(*[None] * (size - 1), self.old_dump())
+                cluster.form(replicas=1)
+                primaries = [cluster.node_of(port) for port in set(cluster.owners().values())]
+                self.assertEqual(len(primaries), size // 2)
+                self.assertEqual(sum(keys_of(primaries)), KEYS)
+                wait_until(lambda nodes=cluster.nodes: sum(keys_of(nodes)) == 2 * KEYS, SECONDS,
+                           "each replica has a copy")
+                self.doCleanups()
+
+    def test_a_node_with_keys_joins_a_cluster_of_six_as_a_replica_only_emptied(self):
+        cluster = self.nodes(*[None] * 6)
+        cluster.form(replicas=1)
+        late = self.node(self.old_dump())
+        member = cluster.nodes[0].address
+        for words in (("add-node", late.address, "--replica-of", member),
+                      ("replace-node", member, late.address)):
+            with self.assertRaisesRegex(AssertionError, f"{KEYS} keys.*--accept-data-loss"):
+                cluster.slotmesh(*words)
+        self.assertEqual(late.call("DBSIZE"), KEYS)
+        cluster.slotmesh("add-node", late.address, "--replica-of", member, "--accept-data-loss")
+        self.assertEqual(keys_of([*cluster.nodes, late]), [0] * 7)
+
     def test_two_old_servers_cannot_begin_one_cluster(self):
         dump = self.old_dump()
         cluster = self.nodes(dump, dump, None)

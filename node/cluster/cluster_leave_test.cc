@@ -121,6 +121,18 @@ TEST_F(ClusterLeave, ForgetOfOneWithSlotsIsRefused) {
   EXPECT_EQ(view().members.size(), 3u);
 }
 
+TEST_F(ClusterLeave, ForgetFreesTheSlotsOfADeadPrimaryOnlyIfTheLossIsAccepted) {
+  const std::string forget = StrCat("CLUSTER FORGET ", IdOf(3));
+  EXPECT_NE(Run(forget + " ACCEPT-DATA-LOSS").find("not marked as failed"), std::string::npos);
+  world.control().SetHealth(FakeControl::NodeIdOf(3), gossip::State::kDead);
+  world.Settle();
+  EXPECT_NE(Run(forget).find("add ACCEPT-DATA-LOSS"), std::string::npos);
+  EXPECT_TRUE(Run(forget + " PLEASE").starts_with("-ERR wrong number of arguments"));
+  EXPECT_EQ(view().members.size(), 3u);
+  EXPECT_EQ(Run(forget + " accept-data-loss"), "+OK\r\n");
+  EXPECT_EQ(view().members.size(), 2u);
+}
+
 TEST_F(ClusterLeave, ForgetRefusesItselfAndStrangers) {
   EXPECT_EQ(Run(StrCat("CLUSTER FORGET ", IdOf(1))),
             "-ERR I tried hard but I can't forget myself...\r\n");
