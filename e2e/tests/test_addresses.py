@@ -117,7 +117,8 @@ class AddressesTest(E2eTest):
 
     def expect_recovery(self, nodes, value="v"):
         self.await_together(nodes)
-        self.assertEqual(wait_until(lambda: nodes[0].call("GET", KEY), 30, "a read"), value.encode())
+        found = wait_until(lambda: nodes[0].call("GET", KEY), 30, "the cluster serves reads")
+        self.assertEqual(found, value.encode())
         wait_until(lambda: nodes[0].call("SET", KEY, value), 30, "the cluster takes writes")
 
     def move(self, nodes, *hosts):
