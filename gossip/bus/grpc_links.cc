@@ -1,5 +1,7 @@
 #include "gossip/bus/grpc_links.h"
 
+#include <grpcpp/channel.h>
+
 namespace slotmesh::bus {
 
 void DialedLink::Dial(Authenticator& auth, const Sender& self,
