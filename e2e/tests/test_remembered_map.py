@@ -161,7 +161,7 @@ class RememberedMapTest(E2eTest):
             self.assert_serves(node)
             self.assertEqual(self.cluster.owners(node), self.owners)
 
-    def test_restarted_replicas_replace_lost_primaries_after_a_recovery(self):
+    def test_a_restarted_replica_can_replace_its_lost_primary_after_a_recovery(self):
         self.form(6, replicas=1)
         primaries = [self.cluster.node_of(port) for port in sorted(set(self.owners.values()))]
         replicas = {primary: self.cluster.replica_of(primary) for primary in primaries}
@@ -174,6 +174,9 @@ class RememberedMapTest(E2eTest):
         survivor = replicas[primary]
         survivor.start()
         self.recover(survivor)
+        # Its files may lack acknowledged writes, so the cluster does not promote it by itself.
+        wait_until(lambda: survivor.call("CLUSTER", "FAILOVER", "FORCE", "ACCEPT-DATA-LOSS"), 20,
+                   "the replica takes over")
         self.assert_serves(survivor, self.keys_of(primary))
 
     def test_a_node_without_its_ledger_says_so_and_joins_again(self):
