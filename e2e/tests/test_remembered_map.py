@@ -233,8 +233,9 @@ class RememberedMapTest(E2eTest):
             replica.call("CLUSTER", "FORGET", self.ids[lost])
         replica.kill()
         replica.start()
-        with self.assertRaisesRegex(RespError, "^CLUSTERDOWN.*slotmesh recover-quorum"):
-            replica.call("CLUSTER", "FAILOVER", "TAKEOVER")
+        for words in (["FAILOVER", "TAKEOVER"], ["FORGET", self.ids[lost]]):
+            with self.assertRaisesRegex(RespError, "^CLUSTERDOWN.*slotmesh recover-quorum"):
+                replica.call("CLUSTER", *words)
 
 
 if __name__ == "__main__":

@@ -161,8 +161,13 @@ const slots::NodeInfo* MemberOrRefuse(CommandContext& ctx, const ClusterState& s
                                       std::string_view word, std::string_view unknown) {
   const std::optional<slots::NodeId> id = slots::NodeId::FromHex(word);
   const slots::NodeInfo* node = id.has_value() ? state.map().FindNode(*id) : nullptr;
-  if (node == nullptr) ctx.reply().Error(StrCat(unknown, word));
-  return node;
+  if (node != nullptr) return node;
+  if (id.has_value() && state.picture().Shown().FindNode(*id) != nullptr) {
+    ctx.reply().Error(MajorityMissing());
+  } else {
+    ctx.reply().Error(StrCat(unknown, word));
+  }
+  return nullptr;
 }
 
 }  // namespace slotmesh::node::cluster_commands

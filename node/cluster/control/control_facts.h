@@ -42,6 +42,7 @@ struct ControlFacts {
   const LocalState& local;
   bool has_majority = false;    // See LeaseMachine::has_majority.
   bool proposals_open = false;  // A proposal of this node awaits its outcome.
+  bool stranded = false;        // See MapMemory::IsStranded.
 };
 
 // The node's id for log lines, followed by its human-readable name if it has one.

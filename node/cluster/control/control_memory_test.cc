@@ -126,6 +126,17 @@ TEST_F(Memory, ARestartedNodeHearsMembersThatKeptRunning) {
   EXPECT_EQ(Heard(others_[0]), (std::set<int>{voters_[3], voters_[4], others_[1]}));
 }
 
+TEST_F(Memory, AHardResetFreesANodeWhoseClusterIsGone) {
+  FormAndSort(3);
+  StopAll();
+  Start({0});
+  Run(kLong);
+  sim_->Reset(0, /*hard=*/true, nullptr);
+  Run(absl::Seconds(1));
+  EXPECT_EQ(sim_->picture(0).remembered, nullptr);
+  EXPECT_EQ(sim_->picture(0).map->data().nodes.size(), 1u);
+}
+
 TEST_F(Memory, ALoneNonVoterRecoversAndDeclaresTheOthersDead) {
   FormAndSort(6);
   StopAll();
@@ -212,7 +223,8 @@ TEST_F(Memory, Safety02ARestartedVoterDiscardsTheAbandonedGeneration) {
   for (const int host : {0, 1}) EXPECT_FALSE(old.contains(sim_->node(host)->ledger().server()));
 }
 
-// Host 0 or another one has created the log. It finds an empty folder at its second start.
+// Each host takes its turn, so the log's founder is among them. At its second start, a host finds
+// the empty folder that it created at the first.
 TEST_F(Memory, Safety10ANodeThatLostItsLedgerNeverCreatesTheLogAgain) {
   FormAndSort(3);
   for (int round = 0; round < 3; ++round) {

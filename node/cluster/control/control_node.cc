@@ -104,7 +104,8 @@ ControlFacts ControlNode::Facts() const {
           .peers = reports_,
           .local = local_,
           .has_majority = has_majority(),
-          .proposals_open = !waiting_.empty()};
+          .proposals_open = !waiting_.empty(),
+          .stranded = memory_.IsStranded(now_)};
 }
 
 absl::Status ControlNode::Step(absl::Time now, const ControlInput& input, ControlOutput* out) {

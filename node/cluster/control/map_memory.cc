@@ -71,7 +71,7 @@ absl::Time MapMemory::LastHeard(const slots::NodeId& node) const {
 bool MapMemory::Step(absl::Time now, ControlOutput* out) {
   if (now < NextDeadline()) return false;
   ping_at_ = now + node_timeout_ / kPingsPerNodeTimeout;
-  if (now >= started_ + node_timeout_ && !std::exchange(wait_logged_, true)) {
+  if (IsStranded(now) && !std::exchange(wait_logged_, true)) {
     out->warnings.push_back(StrCat(
         "This node has not reached a majority of the voters since it started, and serves nothing. "
         "Its files list ",

@@ -53,6 +53,8 @@ class MapMemory {
   const std::shared_ptr<const ledger::View>& committed() const { return committed_; }
   // The node waits, and it has lost the ledger's folder.
   bool ledger_missing() const { return ledger_missing_; }
+  // The node has waited for a node timeout since it started.
+  bool IsStranded(absl::Time now) const { return waiting_ && now >= started_ + node_timeout_; }
   // When a frame of `node` last arrived while map() was set. InfinitePast if never.
   absl::Time LastHeard(const slots::NodeId& node) const;
   bool Hears(absl::Time now, const slots::NodeId& node) const {

@@ -101,7 +101,8 @@ MembershipOrders MembershipMachine::Reset(const ControlFacts& facts, const Reset
   const ledger::View& view = facts.view;
   const slots::BootId boot = view.BootOf(record_.id);
   // A hard reset needs no majority. The old cluster then treats the old id as dead.
-  const bool forced = reset.hard && !facts.has_majority && !view.members.empty();
+  const bool forced =
+      reset.hard && (facts.stranded || (!facts.has_majority && !view.members.empty()));
   if (!forced && view.members.size() > 1 && boot != 0) {
     Propose(ledger::MemberLeft{{record_.id, boot}, /*forget=*/false}, reset, &orders);
     return orders;
