@@ -133,7 +133,8 @@ TEST_F(RollingRestartTest, MembersAreChosenByName) {
   ASSERT_TRUE(FindMember(status_, "two.example:7003").ok());
   EXPECT_EQ((*FindMember(status_, "two.example:7003"))->id(), "b2");
   EXPECT_FALSE(FindMember(status_, "two.example:7000").ok());
-  EXPECT_EQ(FindMember(status_, "a").status().code(), absl::StatusCode::kNotFound);
+  EXPECT_EQ((*FindMember(status_, "a"))->id(), "a1");  // A shard id means its primary.
+  EXPECT_EQ(FindMember(status_, "c").status().code(), absl::StatusCode::kNotFound);
   Find("b2").set_replication_offset(0);
   EXPECT_EQ(BestReplica(status_, "b"), nullptr);
 }
