@@ -80,6 +80,8 @@ int AddNode(const Invocation& cli, const AddNodeArguments& args) {
   if (!args.replica_of.empty()) {
     const auto member = cli.FindMember(*before, args.replica_of);
     if (!member.ok()) return cli.Fail(member.status());
+    const absl::Status able = CheckCanReplicate(args.node, **member, cli.connect);
+    if (!able.ok()) return cli.Fail(able);
     request.set_replica_of((*member)->id());
   }
   if (auto ready = PrepareJoiner(args.node, cli.connect, *before, args.accept_data_loss);

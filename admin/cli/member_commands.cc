@@ -144,6 +144,11 @@ int ReplaceNode(const Invocation& cli, const ReplaceNodeArguments& args) {
         "left, add the new node (slotmesh add-node), then run: slotmesh remove-node ", name,
         " --accept-data-loss")));
   }
+  const wire::Node* const primary = PrimaryOf(*before, old.shard());
+  if (primary != nullptr) {
+    const absl::Status able = CheckCanReplicate(args.new_address, *primary, cli.connect);
+    if (!able.ok()) return cli.Fail(able);
+  }
   if (auto ready = PrepareJoiner(args.new_address, cli.connect, *before, args.accept_data_loss);
       !ready.ok()) {
     return cli.Fail(ready);
@@ -157,7 +162,6 @@ int ReplaceNode(const Invocation& cli, const ReplaceNodeArguments& args) {
     wire::AddNodeRequest add;
     *add.mutable_node() = *address;
     add.set_accept_data_loss(args.accept_data_loss);
-    const wire::Node* const primary = PrimaryOf(*before, old.shard());
     if (primary != nullptr) add.set_replica_of(primary->id());
     if (auto done = session->client->Change(add, on_progress); !done.ok()) return done;
     const auto now = session->client->Status();

@@ -6,6 +6,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
+#include "admin/cli/advice.h"
 #include "admin/cli/newcomer.h"
 
 namespace slotmesh::admin {
@@ -100,6 +101,34 @@ void WarnIfOpen(const std::string& node, const ConnectOptions& options,
       "slotmesh: warning: ", ToText(*address),
       " serves clients without a password. Give it the requirepass or the users of the other "
       "members.\n"));
+}
+
+absl::Status CheckCanReplicate(const std::string& node, const wire::Node& primary,
+                               const ConnectOptions& options) {
+  const auto address = ParseHostPort(node);
+  const auto open = ClientPorts(ForNewcomer(options));
+  // With TLS, the replica's certificate may log it in.
+  if (options.login.password.empty() || options.tls || !address.ok() || !open.ok()) {
+    return absl::OkStatus();
+  }
+  auto client = (*open)(*address);
+  if (!client.ok()) return absl::OkStatus();
+  const auto setting = client->Ask({"CONFIG", "GET", "masterauth"});
+  if (!setting.ok() || setting->elements.size() != 2 || !setting->elements[1].text.empty()) {
+    return absl::OkStatus();
+  }
+  const HostPort source{primary.host(), static_cast<uint16_t>(primary.port())};
+  auto anonymous = OpenClient(source, {}, options.timeout(), /*tls=*/nullptr);
+  if (!anonymous.ok()) return absl::OkStatus();
+  const auto pong = anonymous->Ask({"PING"});
+  if (!pong.ok() || !pong->text.starts_with("NOAUTH")) return absl::OkStatus();
+  return WithAdvice(
+      absl::FailedPreconditionError(absl::StrCat(ToText(*address),
+                                                 " has no masterauth, and its primary ",
+                                                 ToText(source), " needs a password")),
+      absl::StrCat(
+          "Set masterauth in its configuration file and restart it, or run: slotmesh call ",
+          ToText(*address), " CONFIG SET masterauth PASSWORD"));
 }
 
 absl::StatusOr<wire::Address> LocateForJoin(const std::string& node, const ConnectOptions& options,

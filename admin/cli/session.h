@@ -58,6 +58,11 @@ absl::StatusOr<wire::Address> LocateForJoin(const std::string& node, const Conne
 void WarnIfOpen(const std::string& node, const ConnectOptions& options,
                 const CliEnvironment& environment);
 
+// FAILED_PRECONDITION if `primary` needs a password and the newcomer `node` has no masterauth. Its
+// first copy would never finish. Returns OK if either fact cannot be established.
+absl::Status CheckCanReplicate(const std::string& node, const wire::Node& primary,
+                               const ConnectOptions& options);
+
 // Checks that `node` is empty or already a member of `cluster`. With `accept_data_loss`, removes
 // the node's keys instead of failing.
 absl::Status PrepareJoiner(const std::string& node, const ConnectOptions& options,

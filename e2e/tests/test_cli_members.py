@@ -158,6 +158,18 @@ class OwnClusterTest(CliTest):
         self.assertIn(f"{fresh.address} serves clients without a password", added.stderr)
         self.assertEqual(self.row(fresh, *login)["id"], fresh.node_id())
 
+    def test_fresh_replica_is_refused_until_it_can_log_in_to_its_primary(self):
+        member = self.start(PasswordNode(self.settings, self.folder, OPTIONS))
+        fresh = self.start(Node(self.settings, self.folder, OPTIONS))
+        self.variables = {"SLOTMESH_NODE": member.address, "SLOTMESH_PASSWORD": member.password}
+        self.cli("create", member.address)
+        self.cli("replace-node", member.port, fresh.address, code=1)
+        add = ["add-node", fresh.address, "--replica-of", member.port]
+        advised = self.json(*add, code=1)["advice"].partition("run: slotmesh ")[2]
+        self.cli(*advised.replace("PASSWORD", member.password).split())
+        self.cli(*add)
+        self.await_replica(fresh, member)
+
     def test_status_shows_the_findings_of_check_while_most_members_hang(self):
         cluster = Cluster(self.settings, self.folder, 3)
         self.addCleanup(cluster.close)
