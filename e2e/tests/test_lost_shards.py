@@ -171,9 +171,11 @@ class LostShardTest(ShardsTest):
             self.slotmesh("reshard", "--to", dead.address, "--slots", 5, "--yes")
         # The asked node takes no part in the moves.
         weights = f"{first.address}=1,{second.address}=0,{third.address}=2"
-        result = self.slotmesh("rebalance", "--weight", weights, "-o", "json", node=first)
-        self.assertEqual(json.loads(result)["keys"], KEYS)
-        self.assertGreater(json.loads(result)["bytes"], 0)
+        output = self.slotmesh("rebalance", "--weight", weights, "-o", "json", node=first)
+        self.assertIn(f"{dead.address} is down: it is left out", output)
+        result = json.loads(output[output.index("{"):])  # Progress lines come first.
+        self.assertEqual(result["keys"], KEYS)
+        self.assertGreater(result["bytes"], 0)
         self.assertEqual(third.call("DBSIZE"), 2 * KEYS)
         self.assertEqual(len(self.cluster.slots_of(dead)), count)
 
