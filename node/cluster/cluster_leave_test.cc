@@ -122,14 +122,16 @@ TEST_F(ClusterLeave, ForgetOfOneWithSlotsIsRefused) {
 }
 
 TEST_F(ClusterLeave, ForgetFreesTheSlotsOfADeadPrimaryOnlyIfTheLossIsAccepted) {
-  const std::string forget = StrCat("CLUSTER FORGET ", IdOf(3));
-  EXPECT_NE(Run(forget + " ACCEPT-DATA-LOSS").find("not marked as failed"), std::string::npos);
-  world.control().SetHealth(FakeControl::NodeIdOf(3), gossip::State::kDead);
+  const auto forget = [&](std::string_view word) {
+    return Run(StrCat("CLUSTER FORGET ", IdOf(1), word), 2);
+  };
+  EXPECT_NE(forget(" ACCEPT-DATA-LOSS").find("not marked as failed"), std::string::npos);
+  world.control().SetHealth(FakeControl::NodeIdOf(1), gossip::State::kDead);
   world.Settle();
-  EXPECT_NE(Run(forget).find("add ACCEPT-DATA-LOSS"), std::string::npos);
-  EXPECT_TRUE(Run(forget + " PLEASE").starts_with("-ERR wrong number of arguments"));
+  EXPECT_NE(forget("").find("add ACCEPT-DATA-LOSS"), std::string::npos);
+  EXPECT_TRUE(forget(" PLEASE").starts_with("-ERR wrong number of arguments"));
   EXPECT_EQ(view().members.size(), 3u);
-  EXPECT_EQ(Run(forget + " accept-data-loss"), "+OK\r\n");
+  EXPECT_EQ(forget(" accept-data-loss"), "+OK\r\n");
   EXPECT_EQ(view().members.size(), 2u);
 }
 

@@ -58,7 +58,9 @@ TEST_P(LostDataSim, Safety08AGivenUpShardStopsBeforeItsSlotsAreServedAgain) {
   Claim(heir, victim);
   ASSERT_TRUE(Until([&] { return Admits(heir, victim); }));
   EXPECT_TRUE(sim_->Admitted(victim).empty());
-  if (Pick(2) == 0) EXPECT_EQ(Decide(heir, ledger::MemberLeft{process, true}), absl::OkStatus());
+  if (Pick(2) == 0) {
+    EXPECT_EQ(Decide(heir, ledger::MemberLeft{process, true}), absl::OkStatus());
+  }
 
   const bool restarts = Pick(2) == 0;
   if (restarts) sim_->CrashFor(victim, UpTo(1000));
