@@ -254,7 +254,7 @@ Subcommand FailoverCommand() {
   };
 }
 
-// A member of an older release cannot say. It never serves empty by itself, so 0 is returned.
+// Returns 0 for a member of an older release, which cannot say whether its files keep its keys.
 absl::StatusOr<uint64_t> KeysLostOnRestart(Members& members, const wire::Node& node) {
   uint64_t keys = 0;
   const absl::Status asked = members.With(node, [&keys](AdminClient& client) {

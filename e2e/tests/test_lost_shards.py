@@ -107,6 +107,12 @@ class LostShardTest(ShardsTest):
         with self.assertRaisesRegex(RespError, "^CLUSTERDOWN"):
             lost.call("SET", self.key(lost), "2")
 
+    def test_a_primary_is_given_up_before_its_failure_is_detected(self):
+        lost = self.form(3)[2]
+        lost.kill()
+        self.slotmesh("remove-node", lost.address, "--accept-data-loss")
+        self.assert_healthy(2 * KEYS)
+
     def test_forget_frees_the_slots_and_rebalance_assigns_them(self):
         first, _, lost = self.form(3)
         lost_id, count = lost.node_id(), len(self.cluster.slots_of(lost))
