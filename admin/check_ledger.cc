@@ -129,7 +129,9 @@ bool CheckLedger(const ClusterView& view, Findings* out) {
     return false;
   }
   const bool decides = view.ledger.has_majority && !view.remembered;
-  if (!decides || view.ledger.leader.is_zero()) {
+  // A member without a vote follows the map by gossip, and need not know the leader.
+  const NodeInfo* const self = view.map->FindNode(view.myself);
+  if (!decides || (view.ledger.leader.is_zero() && self != nullptr && self->voter)) {
     out->push_back(NoLeader(view, decides));
   } else {
     CheckReserve(view, attendance, out);

@@ -123,6 +123,14 @@ TEST(Check, RecoveryIsNotAdvisedWhileAMajorityAnswers) {
   EXPECT_THAT(Brief(test), ElementsAre(Asked("error no-leader: slotmesh logs")));
 }
 
+TEST(Check, OnlyAVoterNeedsToKnowTheLeader) {
+  TestView test(/*replicas=*/true);
+  test.view.ledger.leader = {};
+  EXPECT_THAT(Brief(test), ElementsAre(Asked("warning no-leader: slotmesh logs")));
+  test.view.myself = TestNode(4);
+  EXPECT_THAT(Brief(test), IsEmpty());
+}
+
 TEST(Check, OnlyAClusterWithoutAnySlotIsToldToForm) {
   TestView test(/*replicas=*/false);
   test.map.shards[2].slots.Remove(16383);
