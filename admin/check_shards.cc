@@ -123,7 +123,10 @@ std::optional<Finding> CheckPrimary(const ClusterView& view, const ShardInfo& sh
   } else {
     return std::nullopt;
   }
-  if (const std::optional<NodeId> replica = BestCopy(view, shard)) {
+  // A live primary with its files resumes by itself, so no lossy failover is advised against it.
+  const bool has_files = !failed && !Shows(view, shard.primary, Symptom::kDataMissing);
+  const std::optional<NodeId> replica = BestCopy(view, shard);
+  if (replica.has_value() && (!has_files || IsPromotedUnasked(view, shard, *replica))) {
     AdviseFailover(view, shard, *replica, &finding);
   } else if (failed) {
     AdviseOnDeadShard(view, shard, &finding);

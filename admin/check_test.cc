@@ -89,6 +89,14 @@ TEST(Check, AnEmptyPrimaryWaitsForItsReplicasBeforeItIsAccepted) {
               ElementsAre("error data-missing: slotmesh accept-empty --node 127.0.0.1:7001"));
 }
 
+TEST(Check, AShardThatRestartsFromItsFilesNeedsNoCommand) {
+  TestView test(/*replicas=*/true);
+  test.node(2).boot = test.node(5).boot = 2;
+  test.node(5).replication_offset = 0;
+  EXPECT_THAT(Brief(test), ElementsAre("error failover-pending"));
+  EXPECT_EQ(First(test).advice, "It resumes from its files within seconds.");
+}
+
 TEST(Check, APrimaryThatLoadsIsNotTakenForEmpty) {
   TestView test(/*replicas=*/false);
   test.report(2).Set(Symptom::kDataMissing);
