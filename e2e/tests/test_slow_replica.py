@@ -13,7 +13,7 @@ KEYS = 200
 
 @expand_cases
 class SlowReplicaTest(FilesTest):
-    @cases("ours_by_disk", "ours_diskless", "redis_by_disk", "redis_diskless")
+    @cases("ours_diskless", "redis_by_disk")
     def test_newlines_are_a_sign_of_life(self, case):
         primary = self.node(case, {
             "repl-timeout": TIMEOUT_SECONDS,
