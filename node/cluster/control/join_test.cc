@@ -456,6 +456,7 @@ TEST_F(JoinTest, TargetsDoNotWaitForOneAnotherAndAreGivenUp) {
   join_.Step(Own(), now_, &out_);
   ExpectAsk(kAskHello);
   Answer(absl::DeadlineExceededError("late"));
+  EXPECT_TRUE(Expect<NoteAction>().warning);
   now_ += Join::kGiveUpAfter;
   join_.Step(Own(), now_, &out_);
   ASSERT_EQ(out_.size(), 2u);

@@ -17,7 +17,9 @@ std::string Record(char log) {
   return EncodeNodeRecord({.id = slots::NodeId::FromBytes(std::string(20, 'n')),
                            .log = slots::LogId::FromBytes(std::string(20, log))});
 }
-std::string Text() { return std::string(40, '1') + " 10.0.0.1:7000@17000 myself,master\n"; }
+std::string Text() {
+  return "1111111111111111111111111111111111111111 10.0.0.1:7000@17000 myself,master\n";
+}
 
 struct Folder {
   explicit Folder(uint64_t seed = 1) : disk(sim::Random(seed)) {}
