@@ -13,6 +13,11 @@ bool IsIpAddress(const std::string& host) {
          host.find_first_not_of("0123456789.") == std::string::npos;
 }
 
+bool IsVoter(const ControlFacts& facts) {
+  const slots::NodeInfo* own = facts.map.FindNode(facts.self);
+  return own != nullptr && own->voter;
+}
+
 // The entries of `source` whose turn it is. Consecutive turns cover all entries.
 template <typename T>
 std::vector<T> Slice(const std::vector<T>& source, uint64_t turn) {
@@ -48,7 +53,7 @@ void MemberSearch::Step(const ControlFacts& facts, ControlOutput* out) {
     if (wanted.empty()) {
       std::erase_if(queue_, [](const Probe& probe) { return probe.searches; });
       reported_.clear();
-    } else if (!facts.has_majority || round_ % kRoundsPerSearchWithMajority == 0) {
+    } else if (IsDue(facts)) {
       StartRound(facts, wanted, out);
     }
   }
@@ -61,13 +66,22 @@ std::set<slots::NodeId> MemberSearch::Wanted(const ControlFacts& facts) const {
     for (const KnownPeer& peer : peers_.all()) wanted.insert(peer.node);
     return wanted;
   }
-  const slots::NodeInfo* own = facts.map.FindNode(facts.self);
-  for (uint32_t i = 0; own != nullptr && own->voter && i < facts.peers.size(); ++i) {
+  // Only a voter hears every live member.
+  const bool voter = IsVoter(facts);
+  for (uint32_t i = 0; i < facts.peers.size(); ++i) {
     const gossip::MemberView member = facts.peers.At(i);
-    const bool missing = member.incarnation == 0 || member.state == gossip::State::kDead;
+    const bool missing = member.state == gossip::State::kDead || (voter && member.incarnation == 0);
     if (missing && member.member->id != facts.self) wanted.insert(member.member->id);
   }
   return wanted;
+}
+
+// Members that do not vote search too, because they may be the only ones that have seeds.
+bool MemberSearch::IsDue(const ControlFacts& facts) const {
+  if (!facts.has_majority) return true;
+  uint64_t rounds = kRoundsPerSearchWithMajority;
+  if (!IsVoter(facts)) rounds = std::max(rounds, peers_.all().size() / kSearchingNonVoters);
+  return (first_turn_ + round_) % rounds == 0;
 }
 
 void MemberSearch::StartRound(const ControlFacts& facts, const std::set<slots::NodeId>& wanted,

@@ -8,8 +8,8 @@
 // An address is only a hint. It becomes a member's address when that member answers there with its
 // node id and with this node's log id. The machine never starts a join (SAFETY 28).
 //
-// A node without a majority searches in every round. With a majority, only the voters search, less
-// often, and only while a member is missing. A healthy cluster and a node alone send nothing.
+// A node without a majority searches in every round. A node with a majority searches less often,
+// and only while a member is missing. A healthy cluster and a node alone send nothing.
 //
 // Thread-compatible. No I/O and no clock.
 #ifndef SLOTMESH_NODE_CLUSTER_CONTROL_MEMBER_SEARCH_H_
@@ -35,8 +35,10 @@ namespace slotmesh::node {
 class MemberSearch {
  public:
   static constexpr absl::Duration kRoundInterval = absl::Seconds(1);
-  // A voter with a majority searches in every so many rounds.
+  // A node with a majority searches in every so many rounds.
   static constexpr uint64_t kRoundsPerSearchWithMajority = 5;
+  // In a large cluster the members that do not vote wait longer. About this many search in a round.
+  static constexpr uint64_t kSearchingNonVoters = 4;
   // A round takes this many entries from each source. The next round continues after them.
   static constexpr size_t kPerSourceMax = 8;
   static constexpr size_t kLookupsOpenMax = 3 * kPerSourceMax;
@@ -73,6 +75,7 @@ class MemberSearch {
 
   // The members to look for. Empty if this node has no reason to search.
   std::set<slots::NodeId> Wanted(const ControlFacts& facts) const;
+  bool IsDue(const ControlFacts& facts) const;
   void StartRound(const ControlFacts& facts, const std::set<slots::NodeId>& wanted,
                   ControlOutput* out);
   void Try(const AddressHint& hint, ControlOutput* out);

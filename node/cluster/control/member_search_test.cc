@@ -159,6 +159,25 @@ TEST_F(MemberSearchTest, EachRoundResolvesANameAgainAndAFailureIsLoggedOnce) {
   }
 }
 
+TEST_F(MemberSearchTest, WithAMajorityANodeSearchesRarelyAndOnlyWhileAMemberIsDead) {
+  has_majority_ = true;
+  search_.ReplaceHints({{.host = "db", .bus_port = 1}});
+  const auto lookups_in_two_periods = [this] {
+    size_t lookups = 0;
+    for (uint64_t i = 0; i < 2 * MemberSearch::kRoundsPerSearchWithMajority; ++i) {
+      Round();
+      lookups += out_.lookups.size();
+      search_.OnResolved({"db", std::vector<std::string>()}, &out_);
+    }
+    return lookups;
+  };
+  ASSERT_FALSE(Facts().map.FindNode(NodeOf(0))->voter);
+  reports_.Hear(now_, {.node = NodeOf(1)});
+  EXPECT_EQ(lookups_in_two_periods(), 0U);
+  reports_.DeclareDead(now_, NodeOf(1));
+  EXPECT_EQ(lookups_in_two_periods(), 2U);
+}
+
 TEST_F(MemberSearchTest, ANodeAloneIgnoresItsSeeds) {
   peers_.Clear(&out_);
   search_.ReplaceHints({{.host = "db", .bus_port = 1}, {.host = "192.0.2.7", .bus_port = 1}});
