@@ -19,7 +19,7 @@
 // that is to leave loses its vote first, its MemberLeft waits for that.
 //
 // Delivery: tools change slots one at a time and wait for each change, so the leader sends the
-// entries of a key-by-key move straight to the members that need them (ledger_delivery.cc).
+// entries of such changes straight to the members that need them (ledger_delivery.cc).
 //
 // Non-voters are no servers of the log: they ask for the view (each T/2, and at once when they hear
 // of a newer version), from the leader if they know it, else from any member. A view of another log

@@ -1,11 +1,13 @@
 // Decides which members the leader informs of an entry at once.
 //
 // By default the leader sends an entry to all voters, and non-voters hear of the new map through
-// gossip. A key-by-key move commits three entries for each slot and waits for each of them. The
-// leader therefore delivers these entries itself:
+// gossip. redis-cli commits two or three entries for each slot that it moves or assigns, and waits
+// for each of them. The leader therefore delivers these entries itself:
 //
 //   SlotOpened        to the members of the shard, because no other node acts on it
 //   SlotsReassigned   to all members, because the tool visits every primary next
+//   SlotsAssigned     to all members
+//   EpochBumped       to all members; redis-cli bumps an epoch for each slot that it assigns
 //
 // A member that misses a delivery catches up with the next heartbeat or gossip beat.
 #include <algorithm>
@@ -26,9 +28,14 @@ namespace {
 // number covers the three entries of one slot. A recipient that lacks more asks for them.
 constexpr uint64_t kDeliveredChanges = 3;
 
+bool IsDeliveredToAll(const Change& change) {
+  return std::holds_alternative<SlotsReassigned>(change) ||
+         std::holds_alternative<SlotsAssigned>(change) ||
+         std::holds_alternative<EpochBumped>(change);
+}
+
 bool IsDelivered(const Change& change) {
-  return std::holds_alternative<SlotOpened>(change) ||
-         std::holds_alternative<SlotsReassigned>(change);
+  return std::holds_alternative<SlotOpened>(change) || IsDeliveredToAll(change);
 }
 
 std::set<NodeId> MembersOfShard(const View& view, const ShardId& id) {
@@ -47,7 +54,7 @@ std::set<NodeId> Recipients(const View& view, const Change& change) {
   // Nobody writes to the shard until its new primary knows its role.
   if (const auto* changed = std::get_if<PrimaryChanged>(&change)) return {changed->primary.node};
   std::set<NodeId> recipients;
-  if (std::holds_alternative<SlotsReassigned>(change)) {
+  if (IsDeliveredToAll(change)) {
     for (const NodeBoot& member : view.members) recipients.insert(member.node);
   }
   return recipients;

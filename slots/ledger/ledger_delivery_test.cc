@@ -144,7 +144,21 @@ TEST_F(LedgerDeliveryTest, AnOpenSlotSurvivesTheLeaderThatSentItToOneVoter) {
   }
 }
 
-TEST_F(LedgerDeliveryTest, OnlyTheEntriesOfAKeyByKeyMoveCountAsDelivered) {
+TEST_F(LedgerDeliveryTest, AllMembersLearnOfAnAssignedSlotAndABumpedEpochAtOnce) {
+  Form(8);
+  MakeTarget(Hosts(/*voters=*/false).front());
+  const slots::SlotSet slot = slots::SlotSet::Of(9, 9);
+  Do(0, SlotsUnassigned{Shard(1), EpochOf(1), slot});
+  Settle();
+  Do(target_, SlotsAssigned{Shard(2), EpochOf(2), slot}, kPrompt);
+  EXPECT_TRUE(Until([this] { return cluster_->Agreed(); }, kPrompt));
+  const Epoch before = EpochOf(1);
+  Do(0, EpochBumped{Shard(1), before}, kPrompt);
+  EXPECT_GT(EpochOf(1), before);
+  EXPECT_TRUE(Until([this] { return cluster_->Agreed(); }, kPrompt));
+}
+
+TEST_F(LedgerDeliveryTest, OtherEntriesDoNotCountAsDelivered) {
   Form(3);
   MakeTarget(1);
   const Ledger& leader = *cluster_->ledger(0);
@@ -152,7 +166,6 @@ TEST_F(LedgerDeliveryTest, OnlyTheEntriesOfAKeyByKeyMoveCountAsDelivered) {
   Migrate(7);
   Reassign(7);
   EXPECT_TRUE(leader.IsDeliveredSince(before));
-  Do(0, EpochBumped{Shard(1), EpochOf(1)});
   Do(0, SlotsUnassigned{Shard(1), EpochOf(1), slots::SlotSet::Of(9, 9)});
   Migrate(8);
   EXPECT_FALSE(leader.IsDeliveredSince(before));

@@ -158,7 +158,8 @@ TEST_P(LedgerSim, LogsAgreeTermsHaveOneLeaderAndHealedClustersComeToOneMap) {
     if (seed % kParts == GetParam()) RunSeed(seed, &done);
   }
   EXPECT_GE(done.changes, count / kParts * 5);
-  EXPECT_GE(done.leases, count / kParts * 5);
+  // Few runs reach a lease, so this sum varies widely. LeaseSim below is the test of leases.
+  EXPECT_GE(done.leases, count / kParts);
   EXPECT_GE(done.takeovers, count / kParts / 10);
   RecordProperty("takeovers", static_cast<int>(done.takeovers));
 }

@@ -126,7 +126,7 @@ TEST_F(LedgerTest, ANewerVersionThatIsHeardOfIsPulledAtOnce) {
   int host = 6;
   while (cluster_->ledger(host)->is_voter()) --host;
   const uint64_t before = cluster_->ledger(host)->map()->version().sequence;
-  Do(0, SlotsAssigned{Shard(1), shard().epoch, slots::SlotSet::Of(7, 9)});
+  Do(0, ShardCreated{Shard(2), Process(2)});
   ASSERT_EQ(cluster_->ledger(host)->map()->version().sequence, before);
   LedgerOutput out;
   cluster_->ledger(host)->Step(
@@ -141,8 +141,7 @@ TEST_F(LedgerTest, WhoHasTheViewBeforeGetsWhatChangedOnlyIfItUnderstandsThat) {
   int host = 6;
   while (cluster_->ledger(host)->is_voter()) --host;
   const slots::MapVersion before = cluster_->ledger(host)->map()->version();
-  for (int i = 0; i < 3; ++i) Do(0, EpochBumped{Shard(1), shard().epoch});
-  Do(0, SlotsAssigned{Shard(1), shard().epoch, slots::SlotSet::Of(7, 9)});
+  for (const int other : {2, 3, 4}) Do(0, ShardCreated{Shard(other), Process(other)});
   const std::string request = EncodeLedgerMessage(
       {testing::Log(1), MapRequestFrame{before.generation, before.sequence, 1}});
   const auto answer_to = [&](uint32_t protocol) {
