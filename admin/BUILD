@@ -155,6 +155,7 @@ cc_test(
     name = "check_test",
     size = "small",
     srcs = ["check_test.cc"],
+    data = ["OUTAGES.md"],
     deps = [
         ":check",
         ":test_view",

@@ -35,14 +35,22 @@ Attendance TakeAttendance(const ClusterView& view) {
 }
 
 Finding LedgerMissing(const ClusterView& view) {
-  return {.severity = Severity::kError,
-          .state = State::kLedgerMissing,
-          .node = view.myself,
-          .cause = StrCat(Address(view, view.myself),
-                          " belongs to a cluster, but its ledger folder is gone"),
-          .consequence = "This node serves nothing until another member sends it the ledger.",
-          .advice = "Start the other members, and this node rejoins by itself. Its log names them",
-          .command = Slotmesh(view, "logs")};
+  Finding finding{
+      .severity = Severity::kError,
+      .state = State::kLedgerMissing,
+      .node = view.myself,
+      .cause = StrCat(Address(view, view.myself),
+                      " belongs to a cluster, but its ledger folder is gone"),
+      .consequence = "This node serves nothing until another member sends it the ledger.",
+      .advice = "Start the other members, and this node rejoins by itself. "};
+  if (view.remembered) {
+    finding.advice += "Only if most voters have lost their ledger, continue from the stored maps";
+    finding.command = Slotmesh(view, "recover-quorum");
+  } else {
+    finding.advice += "If they are lost too, the log says how to form a new cluster";
+    finding.command = Slotmesh(view, "logs");
+  }
+  return finding;
 }
 
 // Members that shared this node's old IP address have probably moved with it, as when a machine
@@ -76,8 +84,8 @@ Finding AddressChanged(const ClusterView& view, const NodeInfo& before,
 Finding MajorityAway(const ClusterView& view, const Attendance& attendance) {
   return {.severity = Severity::kError,
           .state = State::kMajorityAway,
-          .cause = StrCat("only ", attendance.voters_online, " of ", attendance.voters,
-                          " voters answer this node, and ", attendance.majority(), " are needed"),
+          .cause = StrCat("this node reaches ", attendance.voters_online, " of ", attendance.voters,
+                          " voters, and a majority is ", attendance.majority()),
           .consequence = std::string(kFrozen),
           .advice = StrCat("Start ", Addresses(view, attendance.absent),
                            " again, or repair the network to them. Only if they are lost for good"),

@@ -110,6 +110,28 @@ void CheckClocks(const ClusterView& view, Findings* out) {
   }
 }
 
+// A rolling restart refuses to start unless every member is online and every replica has a copy.
+void AdviseRollingRestart(const ClusterView& view, Finding* finding) {
+  bool ready =
+      view.ok && std::all_of(view.nodes.begin(), view.nodes.end(), [](const NodeState& node) {
+        return node.health == NodeHealth::kOnline;
+      });
+  bool gaps = false;
+  for (const slots::ShardInfo& shard : view.map->data().shards) {
+    gaps = gaps || (!shard.slots.empty() && shard.replicas.empty());
+    for (const NodeId& id : shard.replicas)
+      ready = ready && view.StateOf(id).replication_offset > 0;
+  }
+  finding->advice = "Install one version on every machine. ";
+  if (!ready) {
+    finding->advice += "A rolling restart can begin once all members are up and have their data.";
+    return;
+  }
+  if (gaps) finding->advice += "Primaries without a replica will pause during their restart. ";
+  finding->advice += "Then restart the members one by one";
+  finding->command = Slotmesh(view, gaps ? "rolling-restart --allow-gaps" : "rolling-restart");
+}
+
 void CheckVersions(const ClusterView& view, Findings* out) {
   std::map<std::string, std::vector<NodeId>> members_by_version;
   for (const NodeState& member : view.nodes) {
@@ -125,21 +147,13 @@ void CheckVersions(const ClusterView& view, Findings* out) {
   for (const auto& [version, members] : members_by_version) {
     cause += StrCat("; ", version, " on ", Addresses(view, members));
   }
-  const std::vector<slots::ShardInfo>& shards = view.map->data().shards;
-  const bool gaps = std::any_of(shards.begin(), shards.end(), [](const slots::ShardInfo& shard) {
-    return !shard.slots.empty() && shard.replicas.empty();
-  });
-  out->push_back(
-      {.severity = Severity::kWarning,
-       .state = State::kVersionsMixed,
-       .cause = std::move(cause),
-       .consequence = "Features of the newer version stay off until every member runs it.",
-       .advice = StrCat("Install one version on every machine. ",
-                        gaps ? "Primaries without a replica pause during their restart, and keep "
-                               "only what they save. "
-                             : "",
-                        "Then restart the members one by one"),
-       .command = Slotmesh(view, gaps ? "rolling-restart --allow-gaps" : "rolling-restart")});
+  Finding finding{
+      .severity = Severity::kWarning,
+      .state = State::kVersionsMixed,
+      .cause = std::move(cause),
+      .consequence = "Features of the newer version stay off until every member runs it."};
+  AdviseRollingRestart(view, &finding);
+  out->push_back(std::move(finding));
 }
 
 }  // namespace

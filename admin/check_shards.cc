@@ -69,7 +69,8 @@ void AdviseOnDeadShard(const ClusterView& view, const ShardInfo& shard, Finding*
   finding->cause += ", and no live replica has a copy of its data";
   finding->advice =
       StrCat("Start ", Addresses(view, down), " again. If the data is lost for good, give up ",
-             counted ? StrCat("its ", KeysOf(view, shard.primary), " keys") : "its keys",
+             counted ? StrCat("the ", KeysOf(view, shard.primary), " keys that it last reported")
+                     : "its keys",
              " and serve the slots empty");
   finding->command = Slotmesh(view, "remove-node", shard.primary, "--accept-data-loss");
 }

@@ -1,7 +1,9 @@
 #include "admin/check.h"
 
+#include <fstream>
 #include <random>
 #include <set>
+#include <sstream>
 
 #include "admin/test_view.h"
 #include "gmock/gmock.h"
@@ -58,7 +60,7 @@ TEST(Check, GivingUpADeadShardNamesTheNumberOfKeys) {
       Brief(test),
       ElementsAre(Asked("error shard-down: slotmesh remove-node 127.0.0.1:7001 --accept-data-loss"),
                   "warning few-voters"));
-  EXPECT_THAT(First(test).advice, HasSubstr("give up its 100 keys"));
+  EXPECT_THAT(First(test).advice, HasSubstr("give up the 100 keys that it last reported"));
 }
 
 TEST(Check, DataIsNeverGivenUpWhileALiveReplicaHasACopy) {
@@ -95,6 +97,13 @@ TEST(Check, AShardThatRestartsFromItsFilesNeedsNoCommand) {
   test.node(5).replication_offset = 0;
   EXPECT_THAT(Brief(test), ElementsAre("error failover-pending"));
   EXPECT_EQ(First(test).advice, "It resumes from its files within seconds.");
+}
+
+TEST(Check, AReplicaWithoutACopyDoesNotShowItsLinkAsUp) {
+  TestView test(/*replicas=*/true);
+  test.node(5).replication_offset = 0;
+  EXPECT_EQ(test.Build().LinkOf(TestNode(4)), "up");
+  EXPECT_EQ(test.Build().LinkOf(TestNode(5)), "");
 }
 
 TEST(Check, APrimaryThatLoadsIsNotTakenForEmpty) {
@@ -200,6 +209,8 @@ TEST(Check, AReleaseWithoutReportsCountsAsAnotherVersion) {
   test.node(6).older_protocol = true;
   EXPECT_THAT(Brief(test), ElementsAre(Asked("warning versions-mixed: slotmesh rolling-restart")));
   EXPECT_THAT(First(test).cause, HasSubstr("an older release on 127.0.0.1:7005"));
+  test.node(6).replication_offset = 0;
+  EXPECT_THAT(Brief(test), ElementsAre("warning versions-mixed"));
 }
 
 TEST(Check, AMoveIsAWarningOnlyWhenItStallsOrTakesLong) {
@@ -221,11 +232,15 @@ TEST(Check, AnAnnouncedAddressCannotInjectACommand) {
   EXPECT_EQ(First(test).command, R"(slotmesh call 'x'\''; touch y; '\'':7001' BGSAVE SCHEDULE)");
 }
 
-TEST(Check, EveryStateHasItsOwnName) {
+TEST(Check, EveryStateHasItsOwnNameAndIsInTheManual) {
+  std::stringstream manual;
+  manual << std::ifstream("admin/OUTAGES.md").rdbuf();
   std::set<std::string_view> names;
   constexpr int kLast = static_cast<int>(ClusterCondition::kLast);
   for (int i = 0; i <= kLast; ++i) names.insert(NameOf(static_cast<ClusterCondition>(i)));
   EXPECT_EQ(names.size(), size_t{kLast + 1});
+  for (const std::string_view name : names)
+    EXPECT_THAT(manual.str(), HasSubstr(StrCat("`", name, "`")));
 }
 
 // Damages the view at random, in combinations that no other test tries.

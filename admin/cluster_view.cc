@@ -42,7 +42,9 @@ std::string_view ClusterView::LinkOf(const slots::NodeId& replica) const {
   const NodeState& state = StateOf(replica);
   if (state.health != NodeHealth::kOnline || !state.report.has_value()) return "";
   if (state.report->Has(Symptom::kLinkDown)) return "down";
-  return state.report->Has(Symptom::kLinkSyncing) ? "syncing" : "up";
+  if (state.report->Has(Symptom::kLinkSyncing)) return "syncing";
+  // A replica that has restarted without a majority has neither a link nor a symptom.
+  return state.replication_offset > 0 ? "up" : "";
 }
 
 uint64_t ClusterView::LagOf(const slots::NodeId& replica) const {
