@@ -1,0 +1,120 @@
+"""An operator who reads the diagnosis of a cluster and runs what it advises, as it is printed."""
+
+import json
+import os
+import pty
+import subprocess
+import urllib.error
+import urllib.request
+from typing import Any
+
+from harness import metrics
+from harness.node import Node
+from harness.process import die_with_parent, run
+from harness.settings import Settings
+from harness.waits import PATIENCE, wait_until
+
+Finding = dict[str, Any]
+_SECONDS = 15
+
+
+def page(node: Node, path: str) -> tuple[int, str]:
+    """The status and the body of one of the node's HTTP pages."""
+    try:
+        with urllib.request.urlopen(f"http://{node.metrics_address}{path}", timeout=10) as response:
+            return response.status, response.read().decode()
+    except urllib.error.HTTPError as error:
+        return error.code, error.read().decode()
+
+
+class Operator:
+    """Works in a shell whose PATH starts with `folder`, where `slotmesh` is installed."""
+
+    def __init__(self, settings: Settings, folder: str) -> None:
+        self.folder = os.path.join(folder, "bin")
+        os.makedirs(self.folder)
+        self._cli = os.path.join(self.folder, "slotmesh")
+        os.symlink(os.path.abspath(settings.cli_binary), self._cli)
+
+    def findings(self, node: Node, command: str = "check") -> list[Finding]:
+        """The errors and warnings that `slotmesh check` or `slotmesh status` shows."""
+        words = [self._cli, command, "--node", node.address, "-o", "json"]
+        shown = json.loads(run(words, check=False))
+        return [one for one in shown["findings"] if one["severity"] in ("error", "warning")]
+
+    def await_state(
+        self, node: Node, state: str, first: bool = False, command: bool = False
+    ) -> Finding:
+        """Waits until everything that shows the node's diagnosis names the state.
+
+        With `first`, no other finding may come before it. With `command`, it must advise one.
+        Returns its finding.
+        """
+
+        def shown() -> Finding:
+            findings = self.findings(node)
+            matching = [one for one in findings[: 1 if first else None] if one["state"] == state]
+            assert matching and (matching[0]["command"] or not command), findings
+            self._assert_shown_everywhere(node, matching[0])
+            return matching[0]
+
+        return wait_until(shown, _SECONDS, f"{node} shows {state}", pause=0.1)
+
+    def _assert_shown_everywhere(self, node: Node, finding: Finding) -> None:
+        state, severity = finding["state"], finding["severity"]
+        words = [self._cli, "check", "--node", node.address]
+        text = subprocess.run(words, capture_output=True, text=True, check=False, timeout=60)
+        assert severity != "error" or text.returncode != 0, text
+        lines = [line.strip() for line in text.stdout.splitlines()]
+        assert not finding["command"] or finding["command"] in lines, text
+        assert state in [one["state"] for one in self.findings(node, "status")], "status"
+        assert f"{severity} {state}</b>" in page(node, "/")[1], "status page"
+        assert state in page(node, "/healthz")[1].splitlines()[-1].split(","), "/healthz"
+        assert state in node.cluster_info()["cluster_findings"].split(","), "CLUSTER INFO"
+        scrape = metrics.fetch(node.metrics_address)
+        counted = metrics.total(scrape, "slotmesh_cluster_findings", state=state, severity=severity)
+        assert counted > 0, "metrics"
+
+    def type_command(self, command: str) -> str:
+        """Runs a command line at a terminal, and answers its questions with yes."""
+        assert command, "the finding has no command"
+        environment = dict(os.environ, PATH=self.folder + os.pathsep + os.environ["PATH"])
+        keyboard, terminal = pty.openpty()
+        try:
+            os.write(keyboard, b"yes\n" * 3)
+            done = subprocess.run(
+                ["sh", "-c", command],
+                stdin=terminal,
+                stdout=subprocess.PIPE,
+                stderr=subprocess.STDOUT,
+                text=True,
+                env=environment,
+                timeout=60 * PATIENCE,
+                check=False,
+                preexec_fn=die_with_parent,
+            )
+        finally:
+            os.close(keyboard)
+            os.close(terminal)
+        assert done.returncode == 0, f"{command} gave {done.returncode}:\n{done.stdout}"
+        return done.stdout
+
+    def follow(self, node: Node, state: str) -> Finding:
+        """Waits until the state is the node's first finding, and runs the advised command."""
+        finding = self.await_state(node, state, first=True, command=True)
+        self.type_command(finding["command"])
+        wait_until(
+            lambda: finding not in self.findings(node), _SECONDS, f"{finding} is gone", pause=0.1
+        )
+        return finding
+
+    def await_healthy(self, nodes: list[Node]) -> None:
+        """Waits until none of the nodes shows an error or a warning anywhere."""
+
+        def healthy() -> bool:
+            for node in nodes:
+                assert node.cluster_info()["cluster_health"] == "ok", (node, self.findings(node))
+                assert page(node, "/healthz") == (200, "ok\n"), node
+            return not self.findings(nodes[0])
+
+        wait_until(healthy, _SECONDS, "the cluster is healthy", pause=0.1)

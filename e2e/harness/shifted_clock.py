@@ -1,0 +1,26 @@
+"""A wall clock for one node that a test can set while the node runs (shifted_clock.c)."""
+
+import os
+import struct
+
+from harness.process import run
+from harness.settings import E2E
+
+
+class ShiftedClock:
+    """Keeps its files in `folder`. Start the node with `environment`."""
+
+    def __init__(self, folder: str) -> None:
+        os.makedirs(folder, exist_ok=True)
+        self.file = os.path.join(folder, "clock")
+        with open(self.file, "wb") as file:
+            file.write(struct.pack("q", 0))
+        library = os.path.join(folder, "shifted_clock.so")
+        source = os.path.join(E2E, "harness", "shifted_clock.c")
+        run(["gcc", "-O1", "-Wall", "-shared", "-fPIC", "-o", library, source, "-ldl"])
+        self.environment = dict(os.environ, LD_PRELOAD=library, SHIFTED_CLOCK=self.file)
+
+    def shift(self, seconds: int) -> None:
+        """Sets how far the clock is ahead of the machine's."""
+        with open(self.file, "r+b") as file:
+            file.write(struct.pack("q", seconds))

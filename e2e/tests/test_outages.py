@@ -1,0 +1,257 @@
+"""Each state of admin/OUTAGES.md happens, is described, and ends by the command that is advised."""
+
+import os
+import re
+import shutil
+import ssl
+
+import redis
+
+from harness.on_call import page
+from harness.outages import KEYS, PERSISTENT, YEAR, OutageTest
+from harness.resp import Connection, RespError
+from harness.slots import hash_slot
+from harness.suite import slotmesh_only
+from harness.waits import wait_until
+
+
+@slotmesh_only("the diagnosis")
+class LostNodesTest(OutageTest):
+    def test_node_down_ends_when_it_starts_again(self):
+        first, second, _ = self.form(replicas=1)
+        replica = self.cluster.replica_of(second)
+        replica.kill()
+        finding = self.operator.await_state(first, "node-down", first=True)
+        self.assertEqual(finding["text"], f"{replica.address} has failed")
+        self.assertEqual(page(first, "/healthz")[0], 200)
+        replica.start()
+        self.assert_healthy()
+
+    def test_disk_lost_with_the_identity_of_a_primary_that_has_a_replica(self):
+        first, second, _ = self.form(replicas=1)
+        second.kill()
+        shutil.rmtree(second.folder)
+        second.start()
+        self.assertIn("add-node", self.operator.await_state(second, "not-formed")["advice"])
+        self.operator.follow(first, "node-down")
+        self.add_advised_replica(first, second)
+        self.assert_healthy()
+
+    def test_disk_lost_with_the_data_of_a_primary_without_a_replica(self):
+        first, second, _ = self.form(**PERSISTENT)
+        self.lose_data_files(second)
+        self.operator.await_state(second, "data-missing", first=True)
+        self.operator.await_state(first, "data-missing", first=True)
+        self.assertEqual(page(first, "/healthz")[0], 503)
+        self.operator.follow(first, "data-missing")
+        self.assert_healthy(lost=(second,))
+
+    def test_shard_down(self):
+        first, second, _ = self.form()
+        keys = second.call("DBSIZE")
+        reported = f"{second.address}</td>.*>{keys}</td>"
+        wait_until(lambda: re.search(reported, page(first, "/")[1]), 5, "the count has spread")
+        second.kill()
+        finding = self.operator.follow(first, "shard-down")
+        self.assertIn(f"give up the {keys} keys", finding["advice"])
+        self.assert_healthy(lost=(second,))
+
+    def test_failover_pending_for_a_replica_that_is_not_promoted_automatically(self):
+        first, second, _ = self.form(replicas=1, **{"cluster-replica-no-failover": "yes"})
+        second.kill()
+        self.operator.follow(first, "failover-pending")
+        second.start()
+        self.assert_healthy()
+
+
+@slotmesh_only("the diagnosis")
+class LostMajorityTest(OutageTest):
+    def test_majority_away_ends_when_the_named_nodes_start(self):
+        first, *others = self.form(**PERSISTENT)
+        for node in self.nodes:
+            node.kill()
+        first.start()
+        advice = self.operator.await_state(first, "majority-away", first=True)["advice"]
+        self.assertNotIn("create", advice)
+        for node in others:
+            self.assertIn(node.address, advice)
+            node.start()
+        self.assert_healthy()
+
+    def test_majority_away_for_good(self):
+        first, *others = self.form(**PERSISTENT)
+        for node in others:
+            node.kill()
+        self.operator.follow(first, "majority-away")
+        self.operator.follow(first, "shard-down")
+        self.operator.follow(first, "shard-down")
+        self.assert_healthy(lost=tuple(others))
+
+    def test_address_changed_on_one_node_needs_no_command(self):
+        _, second, _ = self.form(**PERSISTENT)
+        second.kill()
+        second.move_to("127.0.0.2")
+        second.start()
+        self.assert_healthy()
+
+    def test_address_changed_on_all_nodes(self):
+        first, _, _ = self.form(**PERSISTENT)
+        for node in self.nodes:
+            node.kill()
+        for node in self.nodes:
+            node.move_to("127.0.0.2")
+            node.start()
+        self.operator.follow(first, "address-changed")
+        self.assert_healthy()
+
+    def test_ledger_missing_on_one_node_ends_when_the_others_start(self):
+        first, *others = self.form(**PERSISTENT)
+        for node in self.nodes:
+            node.kill()
+        shutil.rmtree(os.path.join(first.folder, "ledger"))
+        first.start()
+        self.operator.await_state(first, "ledger-missing", first=True)
+        for node in others:
+            node.start()
+        self.assert_healthy()
+
+    def test_ledger_missing_on_all_nodes(self):
+        first, _, _ = self.form(**PERSISTENT)
+        for node in self.nodes:
+            node.call("CLUSTER", "SAVECONFIG")
+            node.stop()
+        for node in self.nodes:
+            shutil.rmtree(os.path.join(node.folder, "ledger"))
+            node.start()
+        self.operator.follow(first, "ledger-missing")
+        self.assert_healthy()
+
+
+@slotmesh_only("the diagnosis")
+class CopiesTest(OutageTest):
+    def test_shard_without_copy(self):
+        first, second, _ = self.form(replicas=1)
+        self.cluster.replica_of(second).call("CLUSTER", "REPLICATE", "NO", "ONE")
+        self.operator.follow(first, "shard-without-copy")
+        self.assert_healthy()
+
+    def test_too_few_copies(self):
+        first, second, _ = self.form()
+        second.call("CONFIG", "SET", "min-replicas-to-write", 1)
+        self.operator.follow(first, "too-few-copies")
+        self.assert_healthy()
+
+    def test_replica_link_down(self):
+        first, second, _ = self.form(replicas=1)
+        replica = self.cluster.replica_of(second)
+        second.call("ACL", "SETUSER", "default", "-psync", "-sync")
+        second.call("CLIENT", "KILL", "TYPE", "replica")
+        finding = self.operator.await_state(first, "replica-link-down", first=True)
+        self.assertIn(replica.address, finding["text"])
+        self.assertIn("NOPERM", self.operator.type_command(finding["command"]))
+        self.assertIn("link down", page(first, "/")[1])
+        second.call("ACL", "SETUSER", "default", "+@all")
+        self.assert_healthy()
+
+
+@slotmesh_only("the diagnosis")
+class ResourcesTest(OutageTest):
+    def test_save_failing(self):
+        first, second, _ = self.form()
+        self.break_saving(second)
+        finding = self.operator.await_state(first, "save-failing", first=True)
+        self.assertIn("MISCONF", finding["consequence"])
+        self.assertRaisesRegex(RespError, "MISCONF", second.call, "SET", self.key_of(second), 1)
+        with redis.Redis(first.host, first.port) as client:
+            self.assertEqual(client.execute_command("CLUSTER INFO")["cluster_health"], "error")
+        self.repair_saving(second)
+        self.operator.follow(first, "save-failing")
+        self.assert_healthy()
+
+    def test_memory_full(self):
+        first, second, _ = self.form()
+        self.fill_memory(second)
+        self.assertRaisesRegex(RespError, "OOM", second.call, "SET", self.key_of(second), 1)
+        self.assertEqual(self.operator.follow(first, "memory-full")["severity"], "error")
+        self.assert_healthy()
+
+    def test_a_cache_that_is_full_by_design_is_healthy(self):
+        _, second, _ = self.form(**{"maxmemory-policy": "allkeys-lru"})
+        second.call("CONFIG", "SET", "maxmemory", int(second.info()["used_memory"]) + 2_000_000)
+        tag = self.key_of(second)
+        with second.connect() as connection:
+            for number in range(200):
+                connection.call("SET", f"{{{tag}}}:{number}", "x" * 50_000)
+                self.assertIn(b"cluster_health:ok", connection.call("CLUSTER", "INFO"))
+        self.assertGreater(int(second.info("stats")["evicted_keys"]), 0)
+
+    def test_clock_jumped(self):
+        jumping = self.make_node_with_own_clock()
+        _, second, _ = self.form()
+        self.clock.shift(3600)
+        for node in (jumping, second):
+            finding = self.operator.await_state(node, "clock-skew", first=True)
+            self.assertRegex(finding["text"], f"the clock of {jumping.address} is .* ahead of")
+        self.assertEqual(jumping.call("SET", self.key_of(jumping), self.key_of(jumping)), "OK")
+        self.operator.type_command(finding["command"])
+        self.assert_healthy()
+
+    def test_certificate_expiring(self):
+        first, second, _ = self.form()
+        self.open_tls_port(second, seconds_left=86400)
+        self.operator.await_state(first, "certificate-expiring", first=True)
+        self.issue_certificate(YEAR)
+        self.operator.follow(first, "certificate-expiring")
+        self.assert_healthy()
+
+    def test_certificate_expired(self):
+        first, second, _ = self.form()
+        port = self.open_tls_port(second, seconds_left=3)
+
+        def ping():
+            tls = ssl.create_default_context(cafile=self.certificate)
+            with Connection(port, second.host, 10, 2, tls) as connection:
+                return connection.call("PING")
+
+        def is_refused():
+            self.assertRaisesRegex(ssl.SSLError, "expired", ping)
+            return True
+
+        self.assertEqual(self.operator.await_state(first, "certificate-expired")["command"], "")
+        wait_until(is_refused, 2, "a client refuses the certificate")
+        self.issue_certificate(YEAR)
+        self.assert_healthy()
+        self.assertEqual(ping(), "PONG")
+
+    def test_versions_mixed(self):
+        first, second, _ = self.form(replicas=1)
+        odd = self.cluster.replica_of(second)
+        self.run_another_version(odd)
+        finding = self.operator.follow(first, "versions-mixed")
+        self.assertRegex(finding["text"], rf"9\.\S+ on {odd.address}")
+        self.assert_healthy()
+
+
+@slotmesh_only("the diagnosis")
+class SlotsTest(OutageTest):
+    def test_slots_moving_without_progress(self):
+        first, second, third = self.form()
+        self.stall_move(second, third)
+        finding = self.operator.follow(first, "move-stalled")
+        self.assertRegex(finding["text"], r"has sent [1-9]\d* keys in [1-9]")
+        self.assert_healthy()
+
+    def test_slots_open(self):
+        first, second, third = self.form()
+        slot = hash_slot(self.key_of(second))
+        third.call("CLUSTER", "SETSLOT", slot, "IMPORTING", second.node_id())
+        second.call("CLUSTER", "SETSLOT", slot, "MIGRATING", third.node_id())
+        self.operator.follow(first, "slots-open")
+        self.assert_healthy()
+
+    def test_slots_unassigned(self):
+        first, second, _ = self.form()
+        used = {hash_slot(key) for key in KEYS}
+        second.call("CLUSTER", "DELSLOTS", min(set(self.cluster.slots_of(second)) - used))
+        self.operator.follow(first, "slots-unassigned")
+        self.assert_healthy()
