@@ -27,7 +27,7 @@ bool IsPromotedUnasked(const ClusterView& view, const ShardInfo& shard, const No
          !view.LacksSyncedWrites(shard, replica);
 }
 
-// The live replica with the most data, or nothing if no live replica has any.
+// The live replica with the most data, or nothing if no live replica has finished loading any.
 std::optional<NodeId> BestCopy(const ClusterView& view, const ShardInfo& shard) {
   const auto rank = [&](const NodeId& id) {
     return std::tuple(IsPromotedUnasked(view, shard, id), view.StateOf(id).replication_offset,
@@ -36,7 +36,8 @@ std::optional<NodeId> BestCopy(const ClusterView& view, const ShardInfo& shard) 
   std::optional<NodeId> best;
   for (const NodeId& id : shard.replicas) {
     const bool has_data = view.StateOf(id).replication_offset > 0 || KeysOf(view, id) > 0;
-    if (IsOnline(view, id) && has_data && (!best || rank(id) > rank(*best))) best = id;
+    const bool usable = IsOnline(view, id) && has_data && !Shows(view, id, Symptom::kLoading);
+    if (usable && (!best || rank(id) > rank(*best))) best = id;
   }
   return best;
 }
@@ -127,8 +128,15 @@ std::optional<Finding> CheckPrimary(const ClusterView& view, const ShardInfo& sh
   // A live primary with its files resumes by itself, so no lossy failover is advised against it.
   const bool has_files = !failed && !Shows(view, shard.primary, Symptom::kDataMissing);
   const std::optional<NodeId> replica = BestCopy(view, shard);
+  const auto loading =
+      std::find_if(shard.replicas.begin(), shard.replicas.end(),
+                   [&](const NodeId& id) { return Shows(view, id, Symptom::kLoading); });
   if (replica.has_value() && (!has_files || IsPromotedUnasked(view, shard, *replica))) {
     AdviseFailover(view, shard, *replica, &finding);
+  } else if (loading != shard.replicas.end()) {
+    finding.state = State::kLoading;
+    finding.advice =
+        StrCat("Wait until its replica ", Address(view, *loading), " has loaded its data.");
   } else if (failed) {
     AdviseOnDeadShard(view, shard, &finding);
   } else {

@@ -77,6 +77,8 @@ TEST(Check, DataIsNeverGivenUpWhileALiveReplicaHasACopy) {
   EXPECT_EQ(First(test).command, lossy);
   test.report(5).keys = 0;
   EXPECT_EQ(First(test).state, ClusterCondition::kShardDown);
+  test.report(5).Set(Symptom::kLoading);
+  EXPECT_EQ(Brief(test).at(0), "error loading");
 }
 
 TEST(Check, AnEmptyPrimaryWaitsForItsReplicasBeforeItIsAccepted) {
