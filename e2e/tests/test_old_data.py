@@ -58,3 +58,12 @@ class OldDataTest(SyncedShardTest):
                 node.start()
                 self.assertNotIn(b"100", self.balance_after_restart(node))
                 self.assertIn("dump.rdb is older than this node's last writes", node.process.log())
+
+    def test_a_synced_shard_does_not_load_a_saved_file_that_writes_have_passed(self):
+        primary, _ = self.shard(2, voters=1, options={"write-safety": "synced", "save": ""})
+        self.write(primary, "100")
+        primary.call("SAVE")
+        self.write(primary, "5")
+        primary.stop()
+        primary.start()
+        self.assertIn("It is not loaded", primary.process.log())

@@ -81,8 +81,14 @@ int64_t MemberRole::InSyncCopies() const {
   return in_sync.decided().primary ? in_sync.copies() : 0;
 }
 
+// A restarted node asks this before it has reached a majority, to decide which files it may load.
 bool MemberRole::PromisesSyncedWrites() const {
   const ledger::InSyncSet* set = OwnInSyncSet();
+  const ledger::View* const stored = deps_.driver.stored_view();
+  if (state_.picture().remembered != nullptr && stored != nullptr) {
+    const slots::ShardInfo* const shard = state_.picture().remembered->ShardOf(state_.self_id());
+    if (shard != nullptr) set = stored->FindInSync(shard->id);
+  }
   return set != nullptr && set->synced;
 }
 

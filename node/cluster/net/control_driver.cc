@@ -87,6 +87,7 @@ class Driver : public ControlDriver {
   void EngineTurned(absl::Duration again_within) override {
     engine_due_ns_.store(env_.clock.MonotonicNanos() + absl::ToInt64Nanoseconds(again_within));
   }
+  const ledger::View* stored_view() const override { return views_->found().get(); }
   bus::TransportStats bus_stats() const override {
     const std::lock_guard<std::mutex> lock(transport_mutex_);
     return transport_ == nullptr ? bus::TransportStats{} : transport_->stats();

@@ -64,6 +64,8 @@ class ControlDriver : public ControlLink, public BusFaults {
   virtual absl::Status SaveNodesConf() = 0;
   // The engine lives, and says so again within that time; or it is taken for dead (EngineSilent).
   virtual void EngineTurned(absl::Duration again_within) = 0;
+  // The view that this node's files held when the process started. Null if they held none.
+  virtual const ledger::View* stored_view() const = 0;
   virtual bus::TransportStats bus_stats() const = 0;
   // self() for other threads.
   virtual slots::NodeId self_now() const = 0;
