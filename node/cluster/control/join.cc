@@ -5,6 +5,16 @@
 #include "slots/strings.h"
 
 namespace slotmesh::node {
+namespace {
+
+// True if a map of this sequence would list `self`, unless the cluster has removed it. A node that
+// was removed while its old log joined has no view of the new log, and may never receive one.
+bool IsLaterThanMembership(const Join::Own& own, const slots::NodeId& self, uint64_t sequence) {
+  if (own.view->members.empty()) return own.member_since != 0 && sequence >= own.member_since;
+  return own.view->BootOf(self) != 0 && sequence > own.view->map.version.sequence;
+}
+
+}  // namespace
 bool IsBare(const Join::Own& own) {
   if (own.view->members.size() != 1 || own.has_keys || own.view->seal.has_value()) return false;
   return std::all_of(own.view->map.shards.begin(), own.view->map.shards.end(),
@@ -118,10 +128,8 @@ void Join::OnAnswer(const Own& own, absl::Time now, const absl::StatusOr<std::st
 void Join::OnHello(const Own& own, absl::Time now, const Hello& hello,
                    std::vector<JoinAction>* out) {
   if (hello.node == self_) return DropTarget();
-  const bool was_member = own.view->BootOf(self_) != 0;
   if (hello.log == own.log) {
-    const bool later = hello.sequence > own.view->map.version.sequence;
-    if (!hello.member && was_member && later) {
+    if (!hello.member && IsLaterThanMembership(own, self_, hello.sequence)) {
       out->push_back(LeaveAction{});
     } else {
       out->push_back(FoundAction{{hello.node, current_}});

@@ -315,6 +315,24 @@ TEST_F(JoinTest, WhoIsNoMemberInALaterMapLeaves) {
   Expect<LeaveAction>();
 }
 
+TEST_F(JoinTest, ANodeThatWasRemovedBeforeItsFirstViewLeaves) {
+  const ledger::View none;
+  const Join::Own own{.view = &none, .log = kOwnLog, .member_since = 20};
+  Hello hello = OtherHello();
+  hello.log = kOwnLog;
+  const auto answer_with = [&](uint64_t sequence) {
+    hello.sequence = sequence;
+    ASSERT_TRUE(join_.Meet(kAddress, /*only_follow=*/true, now_).ok());
+    join_.Step(own, now_, &out_);
+    ExpectAsk(kAskHello);
+    join_.OnAnswer(own, now_, Encode(hello), &out_);
+  };
+  answer_with(19);
+  Expect<FoundAction>();  // That map is from before the join.
+  answer_with(20);
+  Expect<LeaveAction>();
+}
+
 TEST_F(JoinTest, WhoseLogWasTakenInFollowsOrLeavesIfTakenOutSince) {
   Hello hello = OtherHello();
   hello.joined = true;

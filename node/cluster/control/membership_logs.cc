@@ -16,7 +16,8 @@ Join::Own MembershipMachine::OwnLog(const ControlFacts& facts) const {
           .busy = facts.proposals_open,
           .begins = !carried_libraries_.empty() || facts.view.members.empty(),
           .settled = facts.leadership.settled,
-          .ended = &record_.ended};
+          .ended = &record_.ended,
+          .member_since = record_.member_since};
 }
 
 void MembershipMachine::Meet(absl::Time now, const std::string& address, ControlOutput* out) {
