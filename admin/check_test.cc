@@ -146,7 +146,7 @@ TEST(Check, OnlyAVoterNeedsToKnowTheLeader) {
   TestView test(/*replicas=*/true);
   test.view.ledger.leader = {};
   EXPECT_THAT(Brief(test), ElementsAre(Asked("warning no-leader: slotmesh logs")));
-  test.view.myself = TestNode(4);
+  test.view.myself = TestNode(6);
   EXPECT_THAT(Brief(test), IsEmpty());
 }
 

@@ -1,7 +1,7 @@
 // Builds views for the tests of the diagnosis: a healthy cluster that a test then damages.
 //
-// Nodes 1 to 3 are primaries and voters, and node 1 is the asked one. With replicas, node n + 3 is
-// the replica of node n. Node n has port 6999 + n.
+// Nodes 1 to 3 are primaries, and node 1 is the asked one. With replicas, node n + 3 is the replica
+// of node n. Nodes 1 to 5 vote. Node n has port 6999 + n.
 #ifndef SLOTMESH_ADMIN_TEST_VIEW_H_
 #define SLOTMESH_ADMIN_TEST_VIEW_H_
 
@@ -23,7 +23,8 @@ class TestView {
                          .shard = TestShard(of),
                          .ip = "127.0.0.1",
                          .port = static_cast<uint16_t>(6999 + number),
-                         .bus_port = static_cast<uint16_t>(16999 + number)});
+                         .bus_port = static_cast<uint16_t>(16999 + number),
+                         .voter = number <= 5});
     map.shards[of - 1].replicas.push_back(TestNode(number));
   }
 
