@@ -65,7 +65,7 @@ class StorageTest : public ::testing::Test {
     const std::string text = status.ToString();
     EXPECT_THAT(text, HasSubstr("ledger/" + file + " at offset"));
     EXPECT_THAT(text, HasSubstr(what));
-    EXPECT_THAT(text, HasSubstr("comes back as a new server"));
+    EXPECT_THAT(text, HasSubstr("gets the log from other members"));
   }
 
   sim::SimDisk disk_{sim::Random(1)};
