@@ -4,6 +4,7 @@
 #include <thread>
 #include <utility>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
@@ -25,8 +26,15 @@ struct Candidate {
   bool timed_out = true;  // True until it has answered or refused.
 };
 
-absl::Status WithStartAdvice(const absl::Status& status) {
+absl::Status WithConnectAdvice(const absl::Status& status) {
   if (!IsUnreachable(status)) return status;
+  // OpenSSL's words for the node's certificate, and for the node's verdict on the caller's.
+  if (absl::StrContains(status.message(), "certificate has expired") ||
+      absl::StrContains(status.message(), "certificate expired")) {
+    return WithAdvice(status,
+                      "Replace the certificate files of the node, or those of --tls-cert. A node "
+                      "with an expired certificate loads new files within seconds.");
+  }
   return WithAdvice(status,
                     "Start the nodes with their data directories, or name a running member with "
                     "--node HOST:PORT or SLOTMESH_NODE.\n"
@@ -65,8 +73,8 @@ absl::Status NoneAnswers(const std::vector<Candidate>& candidates) {
     if (!IsUnreachable(candidate.answer)) return candidate.answer;
     reasons.emplace_back(candidate.answer.message());
   }
-  if (candidates.size() == 1) return WithStartAdvice(candidates[0].answer);
-  return WithStartAdvice(absl::UnavailableError(absl::StrCat(
+  if (candidates.size() == 1) return WithConnectAdvice(candidates[0].answer);
+  return WithConnectAdvice(absl::UnavailableError(absl::StrCat(
       "none of the ", candidates.size(), " members answers: ", absl::StrJoin(reasons, "; "))));
 }
 
@@ -176,7 +184,7 @@ absl::StatusOr<Session> Connect(const ConnectOptions& options, const CliEnvironm
   }
   if (!node.ok()) return node.status();
   auto session = ConnectTo(*node, options, environment);
-  if (!session.ok()) return WithStartAdvice(session.status());
+  if (!session.ok()) return WithConnectAdvice(session.status());
   return session;
 }
 

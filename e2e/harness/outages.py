@@ -1,7 +1,6 @@
 """The base class of the outage tests: a cluster with data, and ways to make each state happen."""
 
 import functools
-import glob
 import os
 import re
 import shutil
@@ -12,17 +11,16 @@ from harness.cluster import Cluster
 from harness.node import HostNode, Node
 from harness.on_call import Operator
 from harness.ports import lease_port
-from harness.process import run
 from harness.shifted_clock import ShiftedClock
 from harness.slot_moves import begin_move
 from harness.slots import hash_slot
 from harness.suite import E2eTest
+from harness.tls import DAY, issue_certificate
 from harness.waits import node_timeout, wait_until
 
 KEYS = [f"key:{number}" for number in range(60)]
 PERSISTENT = {"appendonly": "yes", "appendfsync": "always"}
-YEAR = 365 * 86400
-_DAY = 86400
+YEAR = 365 * DAY
 
 
 class OutageTest(E2eTest):
@@ -123,25 +121,14 @@ class OutageTest(E2eTest):
         """Gives the node a TLS port with a certificate that expires soon. Returns the port."""
         lease = lease_port()
         self.addCleanup(lease.release)
-        self.issue_certificate(seconds_left)
-        node.call(
-            "CONFIG", "SET", "tls-port", lease.port, "tls-auth-clients", "no",
-            "tls-cert-file", self.certificate, "tls-key-file", self.certificate + ".key",
-        )  # fmt: skip
+        settings: dict[str, object] = {"tls-port": lease.port, "tls-auth-clients": "no"}
+        settings.update(self.issue_certificate(seconds_left))
+        node.call("CONFIG", "SET", *(word for pair in settings.items() for word in pair))
         return lease.port
 
-    @property
-    def certificate(self) -> str:
-        return os.path.join(self.home, "node.crt")
-
-    def issue_certificate(self, seconds_left: int) -> None:
-        """openssl counts whole days, so it runs with a clock that is set back."""
-        days = seconds_left // _DAY + 2
-        clock = [f"LD_PRELOAD={_faketime()}", f"FAKETIME=-{days * _DAY - seconds_left}"]
-        request = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=node"
-        files = ["-keyout", self.certificate + ".key", "-out", self.certificate]
-        names = ["-addext", "subjectAltName=IP:127.0.0.1"]
-        run(["env", *clock, "openssl", *request.split(), "-days", days, *names, *files])
+    def issue_certificate(self, seconds_left: int) -> dict[str, str]:
+        """Replaces the files that open_tls_port() uses."""
+        return issue_certificate(os.path.join(self.home, "node"), seconds_left)
 
     def make_node_with_own_clock(self) -> HostNode:
         """Its wall clock is self.clock. A mock of `ssh` stands in for its machine's time daemon."""
@@ -153,10 +140,6 @@ class OutageTest(E2eTest):
         script = f"#!/bin/sh\n{asked} && {reset}\n"
         _write_program(os.path.join(self.operator.folder, "ssh"), script.encode())
         return node
-
-
-def _faketime() -> str:
-    return glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")[0]
 
 
 def _write_program(path: str, content: bytes) -> None:

@@ -1,5 +1,6 @@
 """An authority with one certificate for everybody, and nodes that are reached by TLS alone."""
 
+import glob
 import os
 import ssl
 
@@ -15,6 +16,22 @@ echo subjectAltName=IP:127.0.0.1 > names
 openssl x509 -req -in node.csr -CA ca.crt -CAkey ca.key -CAcreateserial -days 2 -extfile names \
   -out node.crt
 """
+DAY = 86400
+
+
+def issue_certificate(stem: str, seconds_left: int) -> dict[str, str]:
+    """Writes the self-signed STEM.crt for 127.0.0.1 and STEM.key, and returns their directives.
+
+    `seconds_left` may be negative. openssl counts whole days, so it runs with an earlier clock.
+    """
+    days = max(seconds_left // DAY, 0) + 2
+    library = glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")[0]
+    clock = [f"LD_PRELOAD={library}", f"FAKETIME=-{days * DAY - seconds_left}"]
+    request = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes".split()
+    names = ["-subj", f"/CN={os.path.basename(stem)}", "-addext", "subjectAltName=IP:127.0.0.1"]
+    files = ["-keyout", f"{stem}.key", "-out", f"{stem}.crt"]
+    run(["env", *clock, "openssl", *request, "-days", days, *names, *files])
+    return {"tls-cert-file": f"{stem}.crt", "tls-key-file": f"{stem}.key"}
 
 
 class Certificates:

@@ -4,7 +4,6 @@ harness/recording.py explains how minutes pass in seconds.
 """
 
 import functools
-import glob
 import os
 import unittest
 
@@ -16,6 +15,7 @@ from harness.resp import RespError
 from harness.settings import E2E
 from harness.suite import E2eTest, slotmesh_only
 from harness.synced_shard import form_shard
+from harness.tls import DAY, issue_certificate
 from harness.waits import node_timeout, wait_until
 
 MEGABYTE = 1 << 20
@@ -274,13 +274,8 @@ class ServerAlertsTest(AlertTest):
         folder = self.path("certificates")
         os.mkdir(folder)
 
-        def issue(name, days, issued="-1h"):
-            (library,) = glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")
-            clock = [f"LD_PRELOAD={library}", f"FAKETIME={issued}"]
-            request = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes".split()
-            run(["env", *clock, "openssl", *request, "-subj", f"/CN={name}", "-days", days,
-                 "-keyout", f"{name}.key", "-out", f"{name}.crt"], folder=folder)
-            return {"tls-cert-file": f"{folder}/{name}.crt", "tls-key-file": f"{folder}/{name}.key"}
+        def issue(name, days):
+            return issue_certificate(os.path.join(folder, name), int(days * DAY))
 
         def load(files):
             node.call("CONFIG", "SET", *(word for pair in files.items() for word in pair))
@@ -296,12 +291,12 @@ class ServerAlertsTest(AlertTest):
         recording.fires("SlotmeshCertificateExpiresSoon", node, certificate="ca")
         recording.silent("SlotmeshCertificateExpiresNow")
 
-        load({**issue("short", 1), **authority})
+        load({**issue("short", 0.5), **authority})
         recording.passes(1)
         recording.fires("SlotmeshCertificateExpiresNow", node, certificate="server")
         recording.silent("SlotmeshCertificateExpiresSoon")
 
-        load(issue("expired", 1, issued="-2d"))
+        load(issue("expired", -1))
         left = value(node, "slotmesh_tls_certificate_expires_in_seconds", certificate="server")
         self.assertAlmostEqual(left, -86400, delta=600)
         recording.passes(1)

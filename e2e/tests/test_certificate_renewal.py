@@ -10,11 +10,10 @@ from harness.cluster import Cluster
 from harness.process import run
 from harness.resp import RespError
 from harness.suite import E2eTest, slotmesh_only
-from harness.tls import Certificates, TlsNode
+from harness.tls import DAY, Certificates, TlsNode, issue_certificate
 from harness.waits import wait_until
 
 BUS_OFFSET = 10000
-DAY = 86400
 
 
 def renew(files, days):
@@ -93,6 +92,30 @@ class RenewalTest(E2eTest):
         move = ["--from", source.node_id(), "--to", target.node_id(), "--slots", 10, "--yes"]
         cluster.slotmesh("reshard", *words, *move)
         self.assertEqual(len(cluster.slots_of(target)), before + 10)
+
+    def test_a_cluster_whose_certificates_have_expired_needs_only_new_files(self):
+        cluster = self.start(3, {"appendonly": "yes"})
+        words = ["--tls", "--tls-cert", self.files.certificate]
+        words += ["--tls-key", self.files.key, "--tls-ca", self.files.ca]
+        run([self.settings.cli_binary, "create", *(node.address for node in cluster.nodes), *words])
+        cluster.wait_healthy()
+
+        def install(seconds_left):
+            issue_certificate(os.path.join(self.files.folder, "node"), seconds_left)
+            shutil.copy(self.files.certificate, self.files.ca)
+
+        def check():
+            command = [self.settings.cli_binary, "check", "--node", cluster.nodes[0].address]
+            return run([*command, *words], check=False)
+
+        connections = [node.connect() for node in cluster.nodes]
+        install(seconds_left=-60)
+        for connection in connections:
+            with connection:
+                connection.call("CONFIG", "SET", "tls-cert-file", self.files.certificate)
+        self.assertRegex(check(), r"(?s)has expired.*Replace the certificate files")
+        install(seconds_left=90 * DAY)
+        wait_until(lambda: "nothing wrong" in check(), 15, "the cluster is healthy", pause=0.1)
 
     def test_a_restriction_that_the_bus_cannot_apply_is_logged(self):
         (node,) = self.start(1, {"tls-protocols": "TLSv1.3"}).nodes

@@ -209,7 +209,7 @@ class ResourcesTest(OutageTest):
         port = self.open_tls_port(second, seconds_left=3)
 
         def ping():
-            tls = ssl.create_default_context(cafile=self.certificate)
+            tls = ssl.create_default_context(cafile=os.path.join(self.home, "node.crt"))
             with Connection(port, second.host, 10, 2, tls) as connection:
                 return connection.call("PING")
 

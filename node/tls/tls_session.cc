@@ -77,6 +77,9 @@ void TlsSession::Follow(int result) {
       state_ = State::kEnded;
     } else if (why != SSL_ERROR_WANT_READ) {
       error_ = TakeReason();
+      if (const long verdict = SSL_get_verify_result(ssl_); verdict != X509_V_OK) {
+        error_.append(": ").append(X509_verify_cert_error_string(verdict));
+      }
       state_ = State::kFailed;
     }
   }
