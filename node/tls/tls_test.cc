@@ -120,7 +120,7 @@ TEST_F(TlsTest, AStrangerIsNotTrusted) {
   const auto client = stranger.Connect();
   Carry(*client, *server);
   EXPECT_EQ(client->state(), State::kFailed);
-  EXPECT_EQ(client->error(), "certificate verify failed");
+  EXPECT_THAT(client->error(), testing::StartsWith("certificate verify failed: "));
   EXPECT_EQ(server->state(), State::kFailed);
 }
 
