@@ -33,7 +33,10 @@ Budget MeasureBudget(int nodes, double seconds, double loss_percent, uint64_t se
   cluster.OnChange(
       [&](int, const StateChange& change) { budget.deaths += change.after == State::kDead; });
   for (int i = 0; i < nodes; ++i) {
-    cluster.SetLocal(i, {.ledger_term = 7, .replication_offset = 1ull << 40, .load_permille = 250});
+    cluster.SetLocal(i, {.ledger_term = 7,
+                         .replication_offset = 1ull << 40,
+                         .load_permille = 250,
+                         .report = std::string(kReportBytesTypical, 'r')});
   }
   cluster.scheduler().RunUntil([&] { return cluster.Converged(); }, absl::Seconds(30),
                                absl::Milliseconds(500));

@@ -28,7 +28,8 @@ Message Full(Kind kind) {
                            .replication_offset = uint64_t{1} << 40,
                            .load_permille = 250,
                            .protocol = 3,
-                           .held_keys = 0},
+                           .held_keys = 0,
+                           .report = "report"},
                   .probe = 300,
                   .target = Node('t'),
                   .wanted_buckets = 0xffff0000};
@@ -54,6 +55,7 @@ void ExpectSame(const Message& a, const Message& b) {
   EXPECT_EQ(a.beat.load_permille, b.beat.load_permille);
   EXPECT_EQ(a.beat.protocol, b.beat.protocol);
   EXPECT_EQ(a.beat.held_keys, b.beat.held_keys);
+  EXPECT_EQ(a.beat.report, b.beat.report);
   EXPECT_EQ(a.probe, b.probe);
   EXPECT_EQ(a.target, b.target);
   EXPECT_EQ(a.updates, b.updates);
