@@ -8,7 +8,7 @@ from pathlib import Path, PurePosixPath
 # The output of `git ls-tree -r --name-only 537e48f`. Never add a line to it.
 OLD_FILES = "bazel/linters/old_files.txt"
 
-_SKIPPED_FOLDERS = {".git", "node_modules", "__pycache__"}
+_SKIPPED_FOLDERS = {".git", "dist", "node_modules", "__pycache__"}
 _TEST_FOLDERS = ("e2e/differential/", "e2e/harness/", "e2e/promises/", "e2e/tests/")
 _INCLUDE = re.compile(rb'^[ \t]*#[ \t]*include[ \t]*["<]([^">\n]+)[">]', re.MULTILINE)
 # bazel-bin holds the generated headers.

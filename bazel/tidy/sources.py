@@ -102,7 +102,7 @@ def read_tree(root):
             name
             for name in folders
             if name not in _SKIPPED_FOLDERS
-            and not (folder == root and name.startswith("bazel-"))
+            and not (folder == root and (name.startswith("bazel-") or name == "dist"))
         ]
         for name in names:
             full = os.path.join(folder, name)

@@ -258,7 +258,9 @@ GeoShape GeoPolygon(std::vector<GeoPoint> corners) {
     z += std::sin(latitude);
   }
   GeoShape shape = {.kind = GeoShape::Kind::kPolygon};
-  shape.center = {ToDegrees(std::atan2(y, x)), ToDegrees(std::atan2(z, std::hypot(x, y)))};
+  // A call of hypot would make the program require glibc 2.35. The squares cannot overflow here.
+  const double equatorial = std::sqrt(x * x + y * y);
+  shape.center = {ToDegrees(std::atan2(y, x)), ToDegrees(std::atan2(z, equatorial))};
   shape.corners = std::move(corners);
   return shape;
 }

@@ -1,0 +1,62 @@
+"""Generates the manual pages from the programs' --help, so that the two cannot disagree."""
+
+import re
+import time
+from pathlib import Path
+
+from release import Release, run
+
+# A line of a list: a term, and perhaps its description after at least two spaces.
+_ITEM = re.compile(r"  (\S.*?)(?:  +(.*))?")
+
+
+def _help(program: Path, *words: str) -> str:
+    # The defaults in the text must not name the builder's home folder.
+    return run(program, *words, "--help", HOME="~", XDG_STATE_HOME="")
+
+
+def _escape(text: str) -> str:
+    return "\\&" + text.replace("\\", "\\e").replace("-", "\\-").replace("'", "\\(aq")
+
+
+def _roff(text: str) -> list[str]:
+    lines = []
+    for line in text.strip().splitlines():
+        if item := _ITEM.fullmatch(line):
+            lines += [".TP", f"\\fB{_escape(item[1])}\\fR"]
+            lines += [_escape(item[2])] if item[2] else []
+        elif line.startswith("Usage:") or line.lstrip().startswith("slotmesh-node "):
+            lines += [".br", _escape(line.strip())]
+        elif line:
+            lines.append(_escape(line.strip()))
+        elif lines[-1] != ".PP":
+            lines.append(".PP")
+    return lines
+
+
+def _subcommands(cli: Path, *words: str) -> list[str]:
+    """A section for each subcommand below `words`."""
+    listed = _help(cli, *words).partition("\nSubcommands:\n")[2].partition("\n\n")[0]
+    lines = []
+    for name in re.findall(r"^  (\S+)", listed, re.M):
+        own = _help(cli, *words, name).partition("slotmesh --help shows")[0]
+        lines += [f".SS {_escape(' '.join((*words, name)))}", *_roff(own)]
+        lines += _subcommands(cli, *words, name)
+    return lines
+
+
+def _page(release: Release, name: str, summary: str, body: list[str], other: str) -> str:
+    date = time.strftime("%Y-%m-%d", time.gmtime(release.time))
+    head = [f'.TH {name.upper()} 1 {date} "slotmesh {release.version}"', ".nh", ".ad l"]
+    head += [".SH NAME", f"{name} \\- {summary}", ".SH DESCRIPTION"]
+    return "\n".join([*head, *body, ".SH SEE ALSO", f".BR {other} (1)", ""])
+
+
+def pages(release: Release) -> dict[str, str]:
+    """The text of each page by the program's name."""
+    tool = [*_roff(_help(release.cli)), ".SH SUBCOMMANDS", *_subcommands(release.cli)]
+    node = _roff(_help(release.node))
+    return {
+        "slotmesh": _page(release, "slotmesh", "administer a cluster", tool, "slotmesh-node"),
+        "slotmesh-node": _page(release, "slotmesh-node", "in-memory data server", node, "slotmesh"),
+    }

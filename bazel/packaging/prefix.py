@@ -1,0 +1,68 @@
+"""Lays out the files that every kind of package has, as they stand under a prefix such as /usr.
+
+The programs find their private libraries by a relative path, so the prefix can move.
+"""
+
+from collections.abc import Sequence
+from pathlib import Path
+
+import files
+import libraries
+import manual
+from release import Release, run
+
+LIBRARIES = "lib/slotmesh"
+LICENSES = "share/doc/slotmesh/licenses"
+_COMMIT_STAMP = b"@(#)commit 00000000:0"  # Defined in node/app/version_line.cc.
+
+
+def add_programs(
+    release: Release,
+    prefix: Path,
+    from_system: Sequence[str] = libraries.GLIBC,
+    runtime: Path | None = None,
+    also_licensed: Sequence[Path] = (),
+) -> None:
+    """Adds the programs, their libraries except `from_system`, and the licences.
+
+    `runtime` is a folder whose C++ runtime replaces Debian's. `also_licensed` lists the files of
+    Debian that the caller ships besides.
+    """
+    stamp = f"@(#)commit {release.commit}:{int(release.changed)}".encode()
+    for name, program in (("slotmesh-node", release.node), ("slotmesh", release.cli)):
+        target = prefix / "bin" / name
+        files.write(target, program.read_bytes().replace(_COMMIT_STAMP, stamp), 0o755)
+        if program == release.cli:  # The node keeps its symbols for its crash report.
+            run("strip", target)
+        run("patchelf", "--set-rpath", f"$ORIGIN/../{LIBRARIES}", target)
+    from_debian = list(also_licensed)
+    for name, source in libraries.needed_by(release.node, release.cli).items():
+        if name in from_system:
+            continue
+        target = prefix / LIBRARIES / name
+        if runtime and name in libraries.CXX_RUNTIME:
+            files.copy(runtime / "lib" / name, target)
+            run("strip", "--strip-unneeded", target)
+        else:
+            files.copy(source, target)
+            from_debian.append(source)
+        # A program's search path does not apply to the dependencies of its libraries.
+        run("patchelf", "--set-rpath", "$ORIGIN", target)
+    libraries.write_licenses(prefix / LICENSES, from_debian, runtime)
+
+
+def add_help(release: Release, prefix: Path, zsh_folder: str) -> None:
+    """Adds the manual pages and the shells' completion."""
+    share = prefix / "share"
+    for name, text in manual.pages(release).items():
+        files.write_gzip(share / "man/man1" / f"{name}.1.gz", text)
+    bash, zsh = (run(release.cli, "completion", shell) for shell in ("bash", "zsh"))
+    files.write(share / "bash-completion/completions/slotmesh", bash)
+    # zsh runs this file as the function _slotmesh at the first completion. The script defines a
+    # function of that name for bash's interface, and the last line calls it through zsh's adapter.
+    zsh = f"#compdef slotmesh\n{zsh}_bash_complete -F _slotmesh\n"
+    files.write(share / "zsh" / zsh_folder / "_slotmesh", zsh)
+
+
+def glibc_needed(prefix: Path) -> str:
+    return libraries.glibc_needed_by([*(prefix / "bin").iterdir(), *(prefix / LIBRARIES).iterdir()])

@@ -1,0 +1,44 @@
+"""The files that ./package builds, and the README's commands that install them."""
+
+import fcntl
+import glob
+import os
+import re
+
+from harness.installed import read_file
+from harness.process import run
+from harness.settings import ROOT
+
+ARCHIVE = "slotmesh-*-x86_64.tar.gz"
+
+
+def package(settings, output, *kinds, environment=(), check=True):
+    """Runs ./package on the programs under test. Returns what it prints."""
+    return run(["env", *environment, os.path.join(ROOT, "package"), *kinds, "--output", output,
+                "--node-binary", settings.node_binary, "--cli-binary", settings.cli_binary],
+               check=check)
+
+
+def find(folder, pattern):
+    (path,) = glob.glob(os.path.join(glob.escape(folder), pattern))
+    return path
+
+
+def built(test, pattern):
+    """The path of one file. The first test class that asks builds the files for the whole run."""
+    folder = os.path.join(os.path.dirname(test.settings.logs) or test.folder, "dist")
+    with open(f"{folder}.lock", "w", encoding="ascii") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not os.path.exists(os.path.join(folder, "SHA256SUMS")):
+            package(test.settings, folder)
+    return find(folder, pattern)
+
+
+def readme_commands():
+    """The lines of each block on the README's first screen, by the bold words before the block."""
+    screen = read_file(os.path.join(ROOT, "README.md")).partition("\n## ")[0]
+    commands = {}
+    for text, block in re.findall(r"(.*?)```\n(.*?)```\n", screen, re.DOTALL):
+        label = "".join(re.findall(r"\*\*(.*?)\.?\*\*", text)[-1:])
+        commands.setdefault(label, []).extend(block.splitlines())
+    return commands

@@ -1,0 +1,124 @@
+"""Clean Debian systems for the tests of installation.
+
+mmdebstrap builds each system once, from the mirror in this machine's apt configuration. A test
+unpacks it into memory, in mount and process namespaces of its own. No folder of this machine is
+mounted there. The kernel discards the files and the processes when the test closes the sandbox.
+"""
+
+import fcntl
+import hashlib
+import os
+import shutil
+import subprocess
+import unittest
+
+from harness.process import children_of, die_with_parent, run
+
+SUITES = {12: "bookworm", 13: "trixie"}
+HOME = "/user"  # The home folder of each system's ordinary user, who is named `user`.
+_CACHE = os.path.join(
+    os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache"), "slotmesh-roots"
+)
+# The system keeps apt's lists and these downloads, so that apt later needs no network.
+_OPTIONS = (
+    "--variant=apt",
+    "--mode=root",
+    "--skip=cleanup/apt",
+    '--customize-hook=chroot "$1" apt-get install -y --download-only adduser debconf libssl3',
+    f'--customize-hook=echo "user:x:1000:1000::{HOME}:/bin/sh" >>"$1/etc/passwd"',
+    '--customize-hook=echo "user:x:1000:" >>"$1/etc/group"',
+    f'--customize-hook=install -d -o 1000 -g 1000 "$1{HOME}"',
+)
+_UNSHARE = ("unshare", "--mount", "--propagation=private", "--pid", "--fork", "--kill-child")
+# Process 1 waits, so that it collects the daemons that exit.
+_PROCESS_1 = "echo ready; while :; do sleep 3600 & wait; done"
+_UNPACK = """
+mount -t tmpfs -o mode=755 root "$2"
+tar -xf "$3" -C "$2"
+mount -t proc proc "$2/proc"
+mount -t devpts terminals "$2/dev/pts"
+exec chroot "$2" sh -c "$1"
+"""
+
+
+def require(*programs):
+    """Skips the test unless this process can create namespaces and finds `programs`."""
+    if os.geteuid() != 0:
+        raise unittest.SkipTest("mount and process namespaces need root")
+    for program in programs:
+        if not shutil.which(program):
+            raise unittest.SkipTest(f"{program} is missing: install the packages of ./test")
+    if refusal := run([*_UNSHARE, "--mount-proc", "true"], check=False):
+        raise unittest.SkipTest(f"no namespaces can be made here: {refusal.strip()}")
+
+
+def _mirror():
+    found = run(["apt-get", "indextargets", "--format", "$(REPO_URI)", "Label: Debian"]).split()
+    if not found:
+        raise unittest.SkipTest("apt knows no Debian mirror here: run apt-get update")
+    return found[0]
+
+
+def image(version):
+    """The path of a tar file with Debian `version`. The first call needs the network."""
+    require("mmdebstrap")
+    key = hashlib.sha256(repr(_OPTIONS).encode()).hexdigest()[:8]
+    path = os.path.join(_CACHE, f"{SUITES[version]}-{key}.tar")
+    os.makedirs(_CACHE, exist_ok=True)
+    with open(f"{path}.lock", "w", encoding="ascii") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not os.path.exists(path):
+            sources = f"deb {_mirror()} {SUITES[version]} main"
+            run([*_UNSHARE, "--mount-proc", "mmdebstrap", *_OPTIONS, "--format=tar",
+                 SUITES[version], f"{path}.new", sources])
+            os.rename(f"{path}.new", path)
+    return path
+
+
+class Sandbox:
+    """Mount and process namespaces that the shell script `boot` prepares.
+
+    The script ends by running its first argument as a script. The sandbox shares the caller's
+    network. Commands start in the folder `home`.
+    """
+
+    def __init__(self, home, boot, *arguments):
+        self._home = home
+        self._holder = subprocess.Popen(
+            [*_UNSHARE, "sh", "-ec", boot, "boot", _PROCESS_1, *arguments],
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            preexec_fn=die_with_parent,
+        )
+        line = self._holder.stdout.readline()
+        if line != b"ready\n":
+            self.close()
+            raise AssertionError(f"the sandbox did not start: {line!r}")
+        (self._pid,) = children_of(self._holder.pid)
+
+    def close(self):
+        self._holder.kill()
+        self._holder.communicate()
+
+    def path(self, inside):
+        """The path by which this process reaches a file of the sandbox."""
+        return f"/proc/{self._pid}/root{inside}"
+
+    def command(self, script, user="root"):
+        """The words that run a shell script in the sandbox."""
+        return [
+            "nsenter", f"--target={self._pid}", "--mount", "--pid", "--root", "--wd",
+            "env", "-i", "PATH=/usr/local/bin:/usr/sbin:/usr/bin",
+            f"HOME={self._home}", "DEBIAN_FRONTEND=noninteractive",
+            "setpriv", f"--reuid={user}", f"--regid={user}", "--clear-groups",
+            "bash", "-ec", f"cd; {script}",
+        ]
+
+    def run(self, script, user="root", check=True):
+        return run(self.command(script, user), check=check, stdin="").strip()
+
+
+def start(tar, folder):
+    """A Sandbox whose root is a copy of `tar`."""
+    os.makedirs(folder)
+    return Sandbox(HOME, _UNPACK, folder, tar)
