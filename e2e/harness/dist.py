@@ -10,6 +10,7 @@ from harness.process import run
 from harness.settings import ROOT
 
 ARCHIVE = "slotmesh-*-x86_64.tar.gz"
+DEB = "slotmesh_*_amd64.deb"
 
 
 def package(settings, output, *kinds, environment=(), check=True):
