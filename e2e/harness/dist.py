@@ -11,6 +11,7 @@ from harness.settings import ROOT
 
 ARCHIVE = "slotmesh-*-x86_64.tar.gz"
 DEB = "slotmesh_*_amd64.deb"
+IMAGE = "slotmesh-*-image.tar"
 
 
 def package(settings, output, *kinds, environment=(), check=True):

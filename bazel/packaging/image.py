@@ -1,0 +1,87 @@
+"""Builds the container image from this machine's Debian packages, with no registry and no root.
+
+The result has the layout of `docker save`, which podman and Docker both load. Unlike the OCI
+layout, it can carry a health check. The image has glibc and dash besides slotmesh.
+"""
+
+import hashlib
+import json
+import time
+from pathlib import Path
+
+import files
+import libraries
+import prefix
+from release import SOURCES, Release
+
+_USER = 999  # As in the images of Redis and Valkey, so that their volumes remain writable.
+_SECOND = 10**9  # A health check's durations are in nanoseconds.
+_SHELL = Path("/bin/dash")
+# Modules that were built for a glibc before 2.34 name the last three.
+_GLIBC = (*libraries.GLIBC, "libpthread.so.0", "libdl.so.2", "librt.so.1")
+
+
+def _fill(release: Release, root: Path) -> None:
+    system = [Path("/lib/x86_64-linux-gnu", name) for name in _GLIBC]
+    system.append(Path("/lib64/ld-linux-x86-64.so.2"))
+    for path in system:
+        files.copy(path, root / path.relative_to("/"), 0o755)
+    files.copy(_SHELL, root / "bin/sh", 0o755)
+    prefix.add_programs(release, root / "usr", also_licensed=[*system, _SHELL])
+    for script in ("slotmesh-entrypoint", "slotmesh-health"):
+        files.copy(SOURCES / "container" / script, root / "usr/bin" / script, 0o755)
+    files.write(root / "etc/passwd", f"root:x:0:0::/:\nslotmesh:x:{_USER}:{_USER}::/data:\n")
+    files.write(root / "etc/group", f"root:x:0:\nslotmesh:x:{_USER}:\n")
+    files.write(root / "etc/nsswitch.conf", "hosts: files dns\n")
+    for folder, mode in (("data", 0o755), ("tmp", 0o1777)):
+        (root / folder).mkdir()
+        (root / folder).chmod(mode)
+
+
+def _configuration(release: Release, layer_digest: str) -> dict[str, object]:
+    created = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(release.time))
+    return {
+        "architecture": "amd64",
+        "os": "linux",
+        "created": created,
+        "history": [{"created": created, "created_by": "./package"}],
+        "rootfs": {"type": "layers", "diff_ids": [f"sha256:{layer_digest}"]},
+        "config": {
+            "User": f"{_USER}:{_USER}",
+            "Env": ["PATH=/usr/bin:/bin"],
+            "Entrypoint": ["/usr/bin/slotmesh-entrypoint"],
+            "WorkingDir": "/data",
+            "Volumes": {"/data": {}},
+            "ExposedPorts": {"6379/tcp": {}},
+            "StopSignal": "SIGTERM",
+            "Healthcheck": {
+                "Test": ["CMD", "/usr/bin/slotmesh-health"],
+                "Interval": 10 * _SECOND,
+                "Timeout": 5 * _SECOND,
+                "StartPeriod": 300 * _SECOND,
+                "Retries": 3,
+            },
+            "Labels": {
+                "org.opencontainers.image.title": "slotmesh",
+                "org.opencontainers.image.version": release.version,
+                "org.opencontainers.image.revision": release.commit,
+            },
+        },
+    }
+
+
+def build(release: Release, scratch: Path) -> Path:
+    root, content = scratch / "root", scratch / "content"
+    _fill(release, root)
+    layer = scratch / "layer.tar"
+    files.tar(root, layer, release.time, owners={"data": _USER})
+    digest = hashlib.sha256(layer.read_bytes()).hexdigest()
+    files.write(content / "config.json", json.dumps(_configuration(release, digest)))
+    # Only the layer is compressed, because podman 4.3 fails to load this archive through gzip.
+    files.compress(layer, content / "layer.tar.gz")
+    tags = [f"localhost/slotmesh:{tag}" for tag in (release.version, "latest")]
+    manifest = [{"Config": "config.json", "RepoTags": tags, "Layers": ["layer.tar.gz"]}]
+    files.write(content / "manifest.json", json.dumps(manifest))
+    result = scratch / f"slotmesh-{release.version}-image.tar"
+    files.tar(content, result, release.time)
+    return result
