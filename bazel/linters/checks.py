@@ -5,6 +5,7 @@ import functools
 import hashlib
 import os
 import re
+import shutil
 import subprocess
 from collections.abc import Iterator
 from pathlib import Path
@@ -12,7 +13,8 @@ from pathlib import Path
 import tools
 from selection import INCLUDE_FOLDERS, Includes, Language, is_test, language_of
 
-_CLANG_TIDY = "clang-tidy-14"
+# Debian 12 has version 14, and Debian 13 has version 19.
+_CLANG_TIDY = next(filter(shutil.which, ("clang-tidy-14", "clang-tidy-19")), "clang-tidy-14")
 _COMPILER_FLAGS = [f"-I{folder}" for folder in INCLUDE_FOLDERS]
 _COMPILER_FLAGS += ["-isystem/usr/include/luajit-2.1", "-Wreserved-identifier"]
 _LANGUAGE_FLAGS = {

@@ -8,7 +8,7 @@ import subprocess
 
 from sources import Finding
 
-PROGRAMS = ("clang-format-14",)
+PROGRAMS = ("clang-format-14", "clang-format-19")  # Of Debian 12 and 13.
 _BATCH = 8
 _WARNING = re.compile(r"^(?P<path>[^:\n]+):(?P<line>\d+):\d+: \w+: code should be")
 
