@@ -76,7 +76,15 @@ std::vector<std::string> BusBinds(const Config& config, uint16_t port) {
 
 std::string WarningOfUnreachableBus(const Config& config) {
   const std::string& announced = config.cluster_announce_ip;
-  if (announced.empty()) return "";
+  if (announced.empty()) {
+    const auto is_wildcard = [](const std::string& bind) {
+      return bind == "0.0.0.0" || bind == "*";
+    };
+    const std::vector<std::string>& binds = config.cluster_bind;
+    if (binds.empty() || !std::all_of(binds.begin(), binds.end(), is_wildcard)) return "";
+    return "The cluster bus listens on all addresses, but this node announces 127.0.0.1. Nodes on "
+           "other hosts cannot reach it until you set cluster-announce-ip.";
+  }
   for (const std::string_view address : BusAddresses(config)) {
     const bool loopback = address.starts_with("127.") || address == "::1";
     if (!loopback || address == announced) return "";

@@ -25,7 +25,7 @@ inline constexpr size_t kPasswordProofsMax = 8;
 
 // "ip:port" of the addresses that the bus listens on.
 std::vector<std::string> BusBinds(const Config& config, uint16_t port);
-// Empty unless the node announces an address at which its bus cannot be listening.
+// Empty unless the node announces an address at which other hosts cannot reach its bus.
 std::string WarningOfUnreachableBus(const Config& config);
 
 // INVALID_ARGUMENT if the key of the certificate cannot be used.

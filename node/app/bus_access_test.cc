@@ -125,6 +125,14 @@ TEST(BusBinds, IncludeAnOptionalAddressThatIsAnnounced) {
   EXPECT_EQ(WarningOfUnreachableBus(config), "");
 }
 
+TEST(BusBinds, OnAllAddressesAreWarnedOfUnlessOneIsAnnounced) {
+  Config config;
+  config.cluster_bind = {"0.0.0.0"};
+  EXPECT_THAT(WarningOfUnreachableBus(config), testing::HasSubstr("set cluster-announce-ip"));
+  config.cluster_announce_ip = "192.0.2.1";
+  EXPECT_EQ(WarningOfUnreachableBus(config), "");
+}
+
 TEST(BusBinds, OnLoopbackAloneAreWarnedOfWhenAnotherAddressIsAnnounced) {
   Config config;
   EXPECT_EQ(WarningOfUnreachableBus(config), "");
