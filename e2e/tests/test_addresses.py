@@ -124,7 +124,7 @@ class AddressesTest(E2eTest):
     def move(self, nodes, *hosts):
         for node in nodes:
             node.stop()
-        for node, host in zip(nodes, hosts):
+        for node, host in zip(nodes, hosts, strict=True):
             node.move_to(host)
 
     def start(self, nodes):
@@ -188,7 +188,7 @@ class AddressesTest(E2eTest):
         self.form(nodes)
         self.move(nodes, *new)
         for node in nodes:
-            pairs = [host for pair in zip(old, new) for host in pair]
+            pairs = [host for pair in zip(old, new, strict=True) for host in pair]
             run(["bash", "-c", REPLACE_ADDRESSES, "bash", conf_of(node), *pairs])
         # The script does not repeat its edits, so they must survive a start without a majority.
         for node in nodes:

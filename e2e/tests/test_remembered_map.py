@@ -32,7 +32,7 @@ def ports_with(flag, node):
 
 def shard_health(node):
     """The health of each member in CLUSTER SHARDS, by port."""
-    members = [dict(zip(one[::2], one[1::2]))
+    members = [dict(zip(one[::2], one[1::2], strict=True))
                for shard in node.call("CLUSTER", "SHARDS") for one in shard[3]]
     return {member[b"port"]: member[b"health"].decode() for member in members}
 

@@ -2,7 +2,7 @@
 //
 // Tools such as RLTest choose the server's options by the number after "v=". Under the name
 // redis-server or valkey-server, the program therefore prints the version that it is compatible
-// with. The line contains no commit id, so that a commit alone causes no rebuild. Thread-safe.
+// with. Only a packaged program shows a commit id after "sha=". Thread-safe.
 #ifndef SLOTMESH_NODE_APP_VERSION_LINE_H_
 #define SLOTMESH_NODE_APP_VERSION_LINE_H_
 
