@@ -14,6 +14,15 @@ namespace {
 constexpr int kTransmissionsPerLog = 3;
 constexpr size_t kUpdatesUsual = 6;  // More only if many wait.
 
+// A voter exchanges beats with every member, so a large cluster sends its reports less often.
+constexpr size_t kMembersWithEveryReport = 100;
+constexpr int64_t kRoundsPerReport = 3;
+
+bool IsReportDue(size_t members, absl::Time now, absl::Duration beat_interval) {
+  const int64_t round = (now - absl::UnixEpoch()) / beat_interval;
+  return members <= kMembersWithEveryReport || round % kRoundsPerReport == 0;
+}
+
 uint32_t AccuserHash(const slots::NodeId& node) {
   uint32_t hash = 2166136261u;
   for (const char c : node.bytes()) hash = (hash ^ static_cast<unsigned char>(c)) * 16777619u;
@@ -212,8 +221,10 @@ Message Machine::MakeMessage(Kind kind, const slots::NodeId& to) {
                   .replication_offset = local_.replication_offset,
                   .load_permille = local_.load_permille,
                   .protocol = options_.protocol,
-                  .held_keys = local_.held_keys,
-                  .report = local_.report};
+                  .held_keys = local_.held_keys};
+  if (IsReportDue(table_.members().size(), now_, options_.beat_interval())) {
+    message.beat.report = local_.report;
+  }
   if (IsLinked(to)) AddUpdates(to, &message);
   return message;
 }

@@ -65,7 +65,12 @@ bool Machine::HearFrom(uint32_t index, const Beat& beat, Output* out) {
   Heard& heard = table_.heard(index);
   heard.last = now_;
   const bool other_process = is_first || heard.beat.boot != beat.boot;
-  if (other_process || beat.number >= heard.beat.number) heard.beat = beat;
+  if (other_process || beat.number >= heard.beat.number) {
+    // A message without a report leaves the same process's last report in place.
+    std::string report = beat.report.empty() && !other_process ? heard.beat.report : beat.report;
+    heard.beat = beat;
+    heard.beat.report = std::move(report);
+  }
   if (Supersedes(head, table_.Record(index))) Accept(index, head, out);
   return true;
 }

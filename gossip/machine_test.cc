@@ -377,6 +377,20 @@ TEST_F(MachineTest, MapsOfAnotherLogAreNotNamed) {
   EXPECT_FALSE(Step(Received{ids_[3], message}).newer_map) << "nor those of a lower generation";
 }
 
+TEST_F(MachineTest, AReportStaysUntilItsProcessSendsAnotherOrEnds) {
+  const auto hear = [&](std::string report, Incarnation incarnation) {
+    Message message = From(1);
+    message.beat.report = std::move(report);
+    message.beat.boot = message.beat.incarnation = incarnation;
+    Step(Received{ids_[1], message});
+    return machine_->view().Find(ids_[1])->heard->beat.report;
+  };
+  EXPECT_EQ(hear("first", 100), "first");
+  EXPECT_EQ(hear("", 100), "first");
+  EXPECT_EQ(hear("second", 100), "second");
+  EXPECT_EQ(hear("", 200), "");
+}
+
 TEST_F(MachineTest, AMapThatPeersReceiveAnotherWayIsNotPushed) {
   const Output out = Step(MapChange{Version(6), 66, Members::Make(members_), /*announce=*/false});
   for (const int peer : {1, 2, 3, 4, 5}) EXPECT_EQ(FindSend(out, ids_[peer], Kind::kBeat), nullptr);
