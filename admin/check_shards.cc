@@ -85,7 +85,7 @@ void AdviseOnRestartedPrimary(const ClusterView& view, const ShardInfo& shard, F
   if (down != shard.replicas.end()) {
     finding->advice = StrCat("Start its replica ", Address(view, *down),
                              ", which may hold a newer copy. If that replica is lost for good");
-    finding->command = Slotmesh(view, "remove-node", *down, "--accept-data-loss");
+    finding->command = Slotmesh(view, "remove-node", *down);
   } else if (empty) {
     finding->advice =
         "Stop the node, restore its data files and start it again. If the data is lost for good, "

@@ -86,8 +86,7 @@ TEST(Check, AnEmptyPrimaryWaitsForItsReplicasBeforeItIsAccepted) {
   test.report(2).Set(Symptom::kDataMissing);
   EXPECT_THAT(Brief(test), ElementsAre("error failover-pending"));
   test.node(5).health = NodeHealth::kFailed;
-  EXPECT_EQ(Brief(test).at(0),
-            Asked("error data-missing: slotmesh remove-node 127.0.0.1:7004 --accept-data-loss"));
+  EXPECT_EQ(Brief(test).at(0), Asked("error data-missing: slotmesh remove-node 127.0.0.1:7004"));
   test.node(5) = {.id = TestNode(5)};
   EXPECT_THAT(Brief(test),
               ElementsAre("error data-missing: slotmesh accept-empty --node 127.0.0.1:7001"));
