@@ -33,6 +33,7 @@ absl::Status Join::Meet(const std::string& address, bool only_follow, absl::Time
   if (Target* target = FindTarget(address)) {
     target->give_up = std::max(target->give_up, give_up);
     target->only_follow = target->only_follow && only_follow;
+    if (!only_follow) target->stranger = {};
     return absl::OkStatus();
   }
   if (targets_.size() >= kTargetsMax) {
@@ -79,6 +80,11 @@ void Join::Step(const Own& own, absl::Time now, std::vector<JoinAction>* out) {
     const std::vector<std::string>& addresses = own.view->seal->addresses;
     return AskToBeTaken(own, addresses[next_address_++ % addresses.size()], out);
   }
+  // A MEET ends when its node is a member. It would otherwise bring that node back after a removal.
+  const auto has_joined = [&](const Target& target) {
+    return own.view->BootOf(target.stranger) != 0;
+  };
+  if (std::erase_if(targets_, has_joined) > 0) ExtendDeadlines(now);
   std::erase_if(targets_, [&](const Target& target) {
     const bool over = now >= target.give_up;
     if (over && !target.only_follow) {
@@ -136,6 +142,9 @@ void Join::OnHello(const Own& own, absl::Time now, const Hello& hello,
       if (!only_follow_) ExtendDeadlines(now);
     }
     return DropTarget();
+  }
+  if (Target* target = FindTarget(current_); target != nullptr && !target->only_follow) {
+    target->stranger = own.view->BootOf(hello.node) == 0 ? hello.node : slots::NodeId();
   }
   if (hello.ended) {
     out->push_back(LeaveAction{});

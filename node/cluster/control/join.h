@@ -130,8 +130,9 @@ class Join {
     bool only_follow = false;
     absl::Time give_up;
     absl::Time next_try = absl::InfinitePast();
-    bool failed = false;  // The last hello got no answer.
-    bool noted = false;   // The log has a line about such a failure.
+    bool failed = false;     // The last hello got no answer.
+    bool noted = false;      // The log has a line about such a failure.
+    slots::NodeId stranger;  // The node of another log that has answered there; zero if none.
   };
 
   bool deciding() const { return stage_ == Stage::kSealing || stage_ == Stage::kUnsealing; }

@@ -210,6 +210,20 @@ TEST_F(JoinTest, AMemberLeftBehindInALogThatEndedIsCalledAndLeavesIt) {
   Expect<LeaveAction>();
 }
 
+TEST_F(JoinTest, AMeetEndsWhenItsNodeHasJoinedEvenIfThatNodeNeverAnswersAgain) {
+  OwnSlots();
+  Meet();
+  ExpectAsk(kAskHello);
+  Answer(Encode(OtherHello(300)));
+  ExpectAsk(kAskMeet);
+  Answer(std::string());
+  Apply(ledger::MemberJoined{Info(kOther, 9), kBoot});
+  now_ += Join::kRetry;
+  join_.Step(Own(), now_, &out_);
+  EXPECT_FALSE(One().has_value());
+  EXPECT_TRUE(join_.idle());
+}
+
 TEST_F(JoinTest, AMemberOfALogThatWasTakenInByOneThatEndedLeavesInsteadOfGoingOn) {
   OwnSlots();
   MeetUntilSealed();
