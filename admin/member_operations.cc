@@ -100,7 +100,9 @@ absl::Status Operations::AddNode(const NodeAddress& node, const std::string& rep
     for (const NodeInfo& each : now.map->data().nodes) {
       if (!joined.has_value() && before->map->FindNode(each.id) == nullptr) joined = each.id;
     }
-    return joined.has_value();
+    // A node that joins just after its start creates its shard only afterwards.
+    const NodeInfo* const member = joined.has_value() ? now.map->FindNode(*joined) : nullptr;
+    return member != nullptr && (member->arbiter || !member->shard.is_zero());
   };
   if (auto status = WaitUntil("the joining", is_member); !status.ok()) return status;
   if (!shard.has_value()) {

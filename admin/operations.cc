@@ -221,7 +221,11 @@ absl::Status Operations::Form(const std::vector<NodeAddress>& others, int replic
   }
   Report("settle", "waiting until all members know each other");
   auto status = WaitUntil("the joining", [&](const ClusterView& now) {
-    return now.map->data().nodes.size() >= members;
+    // A node that joins just after its start creates its shard only afterwards.
+    const std::vector<NodeInfo>& nodes = now.map->data().nodes;
+    return nodes.size() >= members &&
+           std::all_of(nodes.begin(), nodes.end(),
+                       [](const NodeInfo& node) { return node.arbiter || !node.shard.is_zero(); });
   });
   if (!status.ok()) return status;
   const absl::StatusOr<Parts> parts = DealOut(others, replicas);

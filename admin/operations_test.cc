@@ -41,6 +41,35 @@ TEST_F(OperationsTest, FormJoinsAllAndDealsTheSlotsOutInTheOrderGiven) {
   EXPECT_THAT(reports_.back().text, HasSubstr("already"));
 }
 
+// The second member has no shard in the first views that list it.
+class LateShardControl : public FakeControl {
+ public:
+  using FakeControl::FakeControl;
+
+  absl::StatusOr<ClusterView> View() override {
+    ClusterView view = *FakeControl::View();
+    slots::SlotMapData data = view.map->data();
+    if (data.nodes.size() < 2 || late_views_-- <= 0) return view;
+    data.nodes[1].shard = {};
+    data.shards.pop_back();
+    view.map = TestMap(data);
+    return view;
+  }
+
+  int late_views_ = 5;
+};
+
+TEST_F(OperationsTest, FormAndAddNodeWaitUntilTheNewMemberHasItsShard) {
+  for (const bool form : {true, false}) {
+    LateShardControl control(TestMapData({""}));
+    control.reachable_ = {TestMapData({"", ""}).nodes[1]};
+    const NodeAddress node{"127.0.0.1", 7001};
+    EXPECT_EQ(form ? Make(control).Form({node}, 0) : Make(control).AddNode(node, "", false),
+              absl::OkStatus());
+    EXPECT_LT(control.late_views_, 0);
+  }
+}
+
 TEST_F(OperationsTest, FormGivesEachPrimaryItsReplicas) {
   FakeControl control(TestMapData({""}));
   slots::SlotMapData all = TestMapData({"", "", "", ""});
