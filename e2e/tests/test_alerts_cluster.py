@@ -25,7 +25,9 @@ class ClusterAlertsTest(AlertTest):
 
     def await_leader(self, nodes):
         def leader():
-            return next((node for node in nodes if value(node, "slotmesh_ledger_leader")), None)
+            # A leader that has just resumed does not know yet that it was replaced.
+            leaders = [node for node in nodes if value(node, "slotmesh_ledger_leader")]
+            return leaders[0] if len(leaders) == 1 else None
 
         return wait_until(leader, 30, f"one of {nodes} leads the ledger")
 
