@@ -159,7 +159,11 @@ std::optional<ledger::NodeBoot> FailoverMachine::BestReplica(const ControlFacts&
     if (id == facts.self) {
       if (boot == boot_) offset = OwnOffset(facts);
     } else if (const std::optional<gossip::MemberView> member = facts.peers.Find(id)) {
-      if (member->state == gossip::State::kAlive) offset = OffsetOf(facts, *member).value_or(0);
+      // A replica that died with its primary is not yet declared dead when that primary restarts.
+      const bool heard = facts.peers.LastHeard(id) > facts.now - node_timeout_ / 2;
+      if (heard && member->state == gossip::State::kAlive) {
+        offset = OffsetOf(facts, *member).value_or(0);
+      }
     }
     if (offset <= highest) continue;
     highest = offset;

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <map>
 #include <random>
+#include <set>
 #include <vector>
 
 #include "absl/random/distributions.h"
@@ -52,8 +53,18 @@ class Leader {
     offsets_.erase(NodeOf(node));
   }
 
+  // The node stops beating, but gossip does not declare it dead.
+  void Silence(int node) {
+    silent_.insert(NodeOf(node));
+    offsets_.erase(NodeOf(node));
+  }
+
   void Tick() {
     now_ += kTick;
+    for (int node = 0; node < nodes_; ++node) {  // Live nodes repeat their last beat.
+      const gossip::Beat beat = peers_.Find(NodeOf(node))->heard->beat;
+      if (!IsDead(beat.node) && !silent_.contains(beat.node)) peers_.Hear(now_, beat);
+    }
     ControlFacts facts = log_.Facts(now_, NodeOf(200), peers_, local_);
     facts.leadership.settled = leads_;
     ControlOutput out;
@@ -148,6 +159,7 @@ class Leader {
   FailoverMachine machine_{{.boot = 1, .node_timeout = kNodeTimeout}, kStart};
   // The offsets that count: those that a live process has reported in its current role.
   std::map<slots::NodeId, uint64_t> offsets_;
+  std::set<slots::NodeId> silent_;
   std::vector<ledger::PrimaryChanged> open_;
   int promoted_ = 0;
 };
@@ -165,6 +177,16 @@ TEST(FailoverMachineSim, PromotesTheBestEligibleReplicaOfEachLostPrimary) {
     promoted += leader.promoted();
   }
   EXPECT_GT(promoted, 100);
+}
+
+TEST(FailoverMachineSim, DoesNotPromoteAReplicaThatHasFallenSilent) {
+  Leader leader(/*seed=*/1, /*shards=*/1);
+  leader.Silence(1);
+  leader.Silence(2);
+  for (absl::Duration time; time < kNodeTimeout / 2; time += kTick) leader.Tick();
+  leader.Kill(0);
+  leader.Tick();
+  EXPECT_EQ(leader.open(), 0u);
 }
 
 TEST(FailoverMachineSim, BoundsOpenPromotionsAndProposesTheRestLater) {
