@@ -141,6 +141,21 @@ class CopiesTest(OutageTest):
         self.operator.follow(first, "too-few-copies")
         self.assert_healthy()
 
+    def test_a_replica_that_waits_for_a_delayed_copy_is_no_warning(self):
+        first, _, _ = self.form(**{"repl-diskless-sync-delay": 3})
+        new = self.make_node(**{"repl-diskless-sync-delay": 3})
+        new.start()
+        self.cluster.slotmesh("add-node", new.address)
+        wait_until(lambda: new.call("CLUSTER", "REPLICATE", first.node_id()), 5, "it follows")
+        seen = set()
+
+        def linked():
+            seen.update(new.cluster_info()["cluster_findings"].split(","))
+            return new.info("replication").get("master_link_status") == "up"
+
+        wait_until(linked, 10, "the replica has its copy")
+        self.assertNotIn("replica-link-down", seen)
+
     def test_replica_link_down(self):
         first, second, _ = self.form(replicas=1)
         replica = self.cluster.replica_of(second)

@@ -56,7 +56,11 @@ void AddReplication(const HealthSources& sources, HealthReport* report) {
   if (link != nullptr && !link->connected()) {
     const bool copying = link->state() == PrimaryLink::State::kReceiving ||
                          link->state() == PrimaryLink::State::kLoading;
-    const bool recent = engine.now_ms - link->down_since_ms() < engine.config.cluster_node_timeout;
+    // A primary delays a full copy by repl-diskless-sync-delay, during the handshake.
+    const bool greeting = link->state() == PrimaryLink::State::kHandshake;
+    const int64_t delay_ms = greeting ? engine.config.repl_diskless_sync_delay * 1000 : 0;
+    const bool recent =
+        engine.now_ms - link->down_since_ms() < engine.config.cluster_node_timeout + delay_ms;
     report->Set(copying || recent ? Symptom::kLinkSyncing : Symptom::kLinkDown);
   }
   if (!engine.role->ServesSlots()) return;
