@@ -160,8 +160,9 @@ std::optional<ledger::NodeBoot> FailoverMachine::BestReplica(const ControlFacts&
       if (boot == boot_) offset = OwnOffset(facts);
     } else if (const std::optional<gossip::MemberView> member = facts.peers.Find(id)) {
       // A replica that died with its primary is not yet declared dead when that primary restarts.
-      const bool heard = facts.peers.LastHeard(id) > facts.now - node_timeout_ / 2;
-      if (heard && member->state == gossip::State::kAlive) {
+      const bool restarted = facts.view.BootOf(shard.primary) != shard.primary_boot;
+      const bool silent = facts.peers.LastHeard(id) <= facts.now - node_timeout_ / 2;
+      if (!(restarted && silent) && member->state == gossip::State::kAlive) {
         offset = OffsetOf(facts, *member).value_or(0);
       }
     }

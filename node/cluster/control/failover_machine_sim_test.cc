@@ -53,6 +53,11 @@ class Leader {
     offsets_.erase(NodeOf(node));
   }
 
+  void Restart(int node) {
+    log_.Restart(node);
+    machine_.OnMap(log_.state().map());
+    Beat(node, 0);
+  }
   // The node stops beating, but gossip does not declare it dead.
   void Silence(int node) {
     silent_.insert(NodeOf(node));
@@ -179,13 +184,12 @@ TEST(FailoverMachineSim, PromotesTheBestEligibleReplicaOfEachLostPrimary) {
   EXPECT_GT(promoted, 100);
 }
 
-TEST(FailoverMachineSim, DoesNotPromoteAReplicaThatHasFallenSilent) {
+TEST(FailoverMachineSim, ASilentReplicaDoesNotReplaceARestartedPrimary) {
   Leader leader(/*seed=*/1, /*shards=*/1);
   leader.Silence(1);
   leader.Silence(2);
-  for (absl::Duration time; time < kNodeTimeout / 2; time += kTick) leader.Tick();
-  leader.Kill(0);
-  leader.Tick();
+  leader.Restart(0);
+  for (absl::Duration time; time < kNodeTimeout; time += kTick) leader.Tick();
   EXPECT_EQ(leader.open(), 0u);
 }
 
