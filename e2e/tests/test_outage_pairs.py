@@ -95,6 +95,8 @@ class NodeDownPairsTest(OutageTest):
         self.operator.await_state(first, "versions-mixed", first=True)
         third.kill()
         self.operator.follow(first, "shard-down")
+        # The rolling restart asks this member too.
+        self.operator.await_state(second, "versions-mixed", first=True, command=True)
         self.operator.follow(first, "versions-mixed")
         self.assert_healthy(lost=(third,))
 
