@@ -75,6 +75,8 @@ class AcceptTest(E2eTest):
 
     def test_listeners_pause_while_no_descriptor_is_free(self):
         pid = self.node.process.pid
+        # A node that cannot write its first record exits. A committed change comes after that.
+        wait_until(lambda: self.node.call("CLUSTER", "ADDSLOTS", 0), 5, "the ledger has begun")
         with self.node.connect() as connection:
 
             def loop_passes():
