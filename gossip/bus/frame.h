@@ -21,7 +21,8 @@ namespace slotmesh::bus {
 //   2  a new map travels as what was changed, to who has the one before; who gives a lease up says
 //      which it means
 //   3  members agree on a secret for their bus; module values store signed numbers under opcode
-//      2, and slot moves send module values in parts
+//      2; slot moves send module values in parts; members answer the survey of `recover-quorum`;
+//      gossip carries health reports
 inline constexpr uint32_t kProtocolVersion = 3;
 inline constexpr uint32_t kProtocolOldest = 1;  // That this build still speaks.
 
