@@ -296,6 +296,10 @@ struct Config {
   int64_t cluster_port = 0;                                       // 0: port + 10000.
   std::vector<std::string> cluster_bind = {"127.0.0.1", "-::1"};  // Where the bus listens.
   std::vector<std::string> cluster_seeds;                         // Valid words of seed_address.h.
+  int64_t cluster_primaries = 0;  // The declared size. 0: operators form and change the cluster.
+  int64_t cluster_replicas = 0;   // Declared replicas of each primary.
+  bool cluster_auto_rebalance = false;
+  std::string cluster_machine;  // The host of this node's container. Empty: the announced address.
   std::string cluster_secret;
   std::string cluster_announce_ip, cluster_announce_hostname, cluster_announce_human_nodename;
   std::string cluster_announce_client_ipv4, cluster_announce_client_ipv6;
