@@ -475,6 +475,23 @@ cc_test(
 )
 
 cc_library(
+    name = "signal_context",
+    srcs = ["signal_context.cc"],
+    hdrs = ["signal_context.h"],
+    deps = ["@absl"],
+)
+
+cc_test(
+    name = "signal_context_test",
+    size = "small",
+    srcs = ["signal_context_test.cc"],
+    deps = [
+        ":signal_context",
+        "@gtest",
+    ],
+)
+
+cc_library(
     name = "crash_report",
     srcs = ["crash_report.cc"],
     hdrs = ["crash_report.h"],
@@ -482,6 +499,7 @@ cc_library(
         ":datagram",
         ":elf_symbols",
         ":mapped_files",
+        ":signal_context",
         "//node/command:argument_notation",
         "//node/command:dispatcher",
         "//node/commands:server",

@@ -5,7 +5,6 @@
 #include <sys/prctl.h>
 #include <sys/time.h>
 #include <syslog.h>
-#include <ucontext.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -19,6 +18,7 @@
 
 #include "node/app/datagram.h"
 #include "node/app/mapped_files.h"
+#include "node/app/signal_context.h"
 #include "node/command/argument_notation.h"
 #include "node/commands/server.h"
 #include "slots/strings.h"
@@ -50,17 +50,6 @@ void UseDefault(int signal) {
   action.sa_handler = SIG_DFL;
   sigaction(signal, &action, nullptr);
 }
-
-struct Register {
-  const char* name;
-  int index;
-};
-constexpr Register kRegisters[] = {
-    {"RIP", REG_RIP}, {"RSP", REG_RSP}, {"RBP", REG_RBP}, {"EFL", REG_EFL}, {"RAX", REG_RAX},
-    {"RBX", REG_RBX}, {"RCX", REG_RCX}, {"RDX", REG_RDX}, {"RDI", REG_RDI}, {"RSI", REG_RSI},
-    {"R8", REG_R8},   {"R9", REG_R9},   {"R10", REG_R10}, {"R11", REG_R11}, {"R12", REG_R12},
-    {"R13", REG_R13}, {"R14", REG_R14}, {"R15", REG_R15},
-};
 
 bool HasToken(const std::vector<Argument>& arguments, std::string_view word) {
   return std::any_of(arguments.begin(), arguments.end(), [word](const Argument& one) {
@@ -255,8 +244,7 @@ void CrashReport::WriteCause(Text& text, int signal, const siginfo_t& info,
   if (signal == SIGALRM) {
     text.Line(late ? "\n--- WATCHDOG TIMER EXPIRED ---" : "Received SIGALRM");
   } else {
-    const auto at =
-        static_cast<uintptr_t>(static_cast<const ucontext_t*>(context)->uc_mcontext.gregs[REG_RIP]);
+    const uintptr_t at = InstructionAddress(context);
     text.Line("slotmesh %s crashed by signal: %d, si_code: %d", version_.c_str(), signal,
               info.si_code);
     text.Line("Crashed running the instruction at: 0x%llx", static_cast<unsigned long long>(at));
@@ -316,10 +304,9 @@ void CrashReport::WriteForeignFrame(Text& text, int number, uintptr_t address) c
 
 void CrashReport::WriteRegisters(Text& text, const void* context) const {
   text.Line("\n------ REGISTERS ------");
-  const auto& registers = static_cast<const ucontext_t*>(context)->uc_mcontext.gregs;
-  for (const Register& one : kRegisters) {
-    text.Line("%s:%016llx", one.name, static_cast<unsigned long long>(registers[one.index]));
-  }
+  ForEachRegister(context, [&text](const char* name, uint64_t value) {
+    text.Line("%s:%016llx", name, static_cast<unsigned long long>(value));
+  });
 }
 
 void CrashReport::WriteServer(Text& text) const {

@@ -54,9 +54,14 @@ struct alignas(64) Bucket {
     const __m128i equal = _mm_cmpeq_epi8(all, _mm_set1_epi8(static_cast<char>(tag)));
     return static_cast<uint32_t>(_mm_movemask_epi8(equal)) & 0x7f;
 #else
-    uint32_t mask = 0;
-    for (int i = 0; i < kPlaces; ++i) mask |= static_cast<uint32_t>(tags[i] == tag) << i;
-    return mask;
+    // Compares all bytes of one little-endian word. Byte i of `equal` is 0x80 if tag i matches,
+    // else 0. The multiplication collects these bits in the top byte.
+    constexpr uint64_t kLow7 = 0x7f7f7f7f7f7f7f7f;
+    uint64_t all;
+    std::memcpy(&all, this, sizeof all);
+    const uint64_t difference = all ^ (uint64_t{0x0101010101010101} * tag);
+    const uint64_t equal = ~(((difference & kLow7) + kLow7) | difference | kLow7);
+    return static_cast<uint32_t>((equal * 0x0002040810204081) >> 56) & 0x7f;
 #endif
   }
   uint32_t Used() const { return ~Match(0) & 0x7f; }

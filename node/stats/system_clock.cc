@@ -1,9 +1,12 @@
 #include "node/stats/system_clock.h"
 
 #include <time.h>
-#include <x86intrin.h>
 
 #include <cstdint>
+
+#if defined(__x86_64__)
+#include <x86intrin.h>
+#endif
 
 namespace slotmesh::node {
 namespace {
@@ -14,6 +17,19 @@ int64_t Nanos(clockid_t id) {
   timespec now;
   clock_gettime(id, &now);
   return int64_t{now.tv_sec} * 1'000'000'000 + now.tv_nsec;
+}
+
+// The processor's counter, which runs at a constant rate.
+uint64_t ReadCounter() {
+#if defined(__x86_64__)
+  return __rdtsc();
+#elif defined(__aarch64__)
+  uint64_t ticks;
+  asm volatile("mrs %0, cntvct_el0" : "=r"(ticks));
+  return ticks;
+#else
+#error "slotmesh supports x86-64 and arm64."
+#endif
 }
 
 struct Reading {
@@ -28,9 +44,9 @@ Reading ReadBoth() {
   Reading best;
   uint64_t shortest = UINT64_MAX;
   for (int i = 0; i < kTries; ++i) {
-    const uint64_t before = __rdtsc();
+    const uint64_t before = ReadCounter();
     const int64_t nanos = Nanos(CLOCK_MONOTONIC);
-    const uint64_t after = __rdtsc();
+    const uint64_t after = ReadCounter();
     if (after - before >= shortest) continue;
     shortest = after - before;
     best = {before + (after - before) / 2, nanos};
@@ -53,6 +69,6 @@ int64_t SystemClock::WallMicros() { return Nanos(CLOCK_REALTIME) / 1000; }
 // CLOCK_MONOTONIC stops while the machine is suspended, so a lease would outlast its successor's
 // start. CLOCK_BOOTTIME counts that time. Linux reads both without a system call.
 int64_t SystemClock::MonotonicNanos() { return Nanos(CLOCK_BOOTTIME); }
-uint64_t SystemClock::Ticks() { return __rdtsc(); }
+uint64_t SystemClock::Ticks() { return ReadCounter(); }
 
 }  // namespace slotmesh::node
