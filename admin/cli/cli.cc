@@ -63,6 +63,18 @@ void AddOption(const Option& option, CLI::App* app) {
   if (!option.excludes.empty()) added->excludes(app->get_option(option.excludes));
 }
 
+// A packaged program adds its commit as redis-cli does: "slotmesh 1.4.0 (git:0123abcd-dirty)".
+std::string VersionOutput(bool json) {
+  const std::string version(node::kVersion);
+  const node::SourceCommit commit = node::PackagedCommit();
+  if (!commit.known()) {
+    return json ? FieldsJson({{"version", version}}) : absl::StrCat("slotmesh ", version, "\n");
+  }
+  const std::string id = absl::StrCat(commit.id, commit.changed ? "-dirty" : "");
+  return json ? FieldsJson({{"version", version}, {"commit", id}})
+              : absl::StrCat("slotmesh ", version, " (git:", id, ")\n");
+}
+
 class Cli {
  public:
   explicit Cli(const CliEnvironment& environment)
@@ -86,9 +98,7 @@ class Cli {
       environment_.out(cli.json ? FieldsJson({{"help", HelpOf()}}) : HelpOf());
       return kExitOk;
     } catch (const CLI::CallForVersion&) {
-      const std::string version(node::kVersion);
-      environment_.out(cli.json ? FieldsJson({{"version", version}})
-                                : absl::StrCat("slotmesh ", version, "\n"));
+      environment_.out(VersionOutput(cli.json));
       return kExitOk;
     } catch (const CLI::ParseError& error) {
       const std::vector<std::string> unknown = app_.remaining();

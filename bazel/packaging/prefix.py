@@ -13,7 +13,7 @@ from release import Release, run
 
 LIBRARIES = "lib/slotmesh"
 LICENSES = "share/doc/slotmesh/licenses"
-_COMMIT_STAMP = b"@(#)commit 00000000:0"  # Defined in node/app/version_line.cc.
+_COMMIT_STAMP = b"@(#)commit 00000000:0"  # Defined in node/app/version.cc.
 
 
 def add_programs(

@@ -44,7 +44,7 @@ class Release:
     @staticmethod
     def of(node: Path, cli: Path) -> "Release":
         node, cli = node.resolve(strict=True), cli.resolve(strict=True)
-        version = run(cli, "--version").strip().removeprefix("slotmesh ")
+        version = run(cli, "--version").removeprefix("slotmesh ").partition(" ")[0].strip()
         if not run(node, "--version").startswith(f"slotmesh server v={version} "):
             raise PackageError(f"{node} and {cli} are not the server and the tool of one version")
         time = os.environ.get("SOURCE_DATE_EPOCH") or _git("log", "-1", "--format=%ct")

@@ -9,21 +9,10 @@
 namespace slotmesh::node {
 namespace {
 
-// ./package overwrites the zeros in its copy of the program, so a commit causes no rebuild. They
-// become the commit's id, and 1 if the checkout had changes.
-constexpr std::string_view kCommitStamp = "@(#)commit 00000000:0";
-
-std::string Commit() {
-  // Volatile reads keep the compiler from copying the zeros into the code.
-  const volatile char* const stamp = kCommitStamp.data();
-  std::string commit;
-  for (size_t i = kCommitStamp.find(' ') + 1; i < kCommitStamp.size(); ++i) commit += stamp[i];
-  return commit;
-}
-
 std::string Line(std::string_view product, std::string_view version) {
-  return StrCat(product, " server v=", version, " sha=", Commit(), " malloc=", AllocatorName(),
-                " bits=", 8 * sizeof(void*), " build=0");
+  const SourceCommit commit = PackagedCommit();
+  return StrCat(product, " server v=", version, " sha=", commit.id, commit.changed ? ":1" : ":0",
+                " malloc=", AllocatorName(), " bits=", 8 * sizeof(void*), " build=0");
 }
 
 }  // namespace
