@@ -51,6 +51,7 @@ class MemberRole final : public ShardRole {
     return state_.Admit(request, client);
   }
   bool MayAcknowledge() override { return state_.MayAcknowledge(); }
+  int64_t LeaseEndNanos() const override { return state_.LeaseEndNanos(); }
   bool MayChange(slots::Slot slot) override { return state_.MayChange(slot); }
   bool HoldsReply(uint64_t offset) override { return deps_.synced_writes.HoldsReply(offset); }
   bool IsSafe(uint64_t offset) override { return deps_.synced_writes.IsSafe(offset); }

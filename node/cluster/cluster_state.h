@@ -137,6 +137,7 @@ class ClusterState {
   // ShardRole documents these methods. MemberRole forwards them here.
   Verdict Admit(const SlotRequest& request, const Client& client);
   bool MayAcknowledge();
+  int64_t LeaseEndNanos() const { return link_.lease().EndOf(picture_->lease_tenure); }
   bool MayChange(slots::Slot slot);
 
  private:

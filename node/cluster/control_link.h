@@ -106,11 +106,13 @@ class LeaseClock {
     }
     until_ns_.store(until_ns);
   }
-  bool Holds(uint64_t tenure, int64_t now_ns) const {
-    if (tenure_.load() != tenure) return false;
+  // Returns 0 if the current lease is of another tenure.
+  int64_t EndOf(uint64_t tenure) const {
+    if (tenure_.load() != tenure) return 0;
     const int64_t until_ns = until_ns_.load();
-    return now_ns < until_ns && tenure_.load() == tenure;
+    return tenure_.load() == tenure ? until_ns : 0;
   }
+  bool Holds(uint64_t tenure, int64_t now_ns) const { return now_ns < EndOf(tenure); }
 
  private:
   std::atomic<uint64_t> tenure_{0};

@@ -53,6 +53,9 @@ class ShardRole {
   // True while replies to writes may be sent (SAFETY 7). Otherwise the caller closes the connection
   // (SAFETY 16).
   virtual bool MayAcknowledge() = 0;
+  // The monotonic time from which MayAcknowledge() is false unless the lease is renewed. The thread
+  // that sends a reply compares it with the clock.
+  virtual int64_t LeaseEndNanos() const = 0;
   // True if keys of the slot may be removed now outside a request.
   virtual bool MayChange(slots::Slot slot) = 0;
 
@@ -114,6 +117,7 @@ class StandaloneRole : public ShardRole {
 
   Verdict Admit(const SlotRequest&, const Client&) override { return std::nullopt; }
   bool MayAcknowledge() override { return true; }
+  int64_t LeaseEndNanos() const override { return INT64_MAX; }
   bool MayChange(slots::Slot) override { return true; }
   bool HoldsReply(uint64_t) override { return false; }
   bool IsSafe(uint64_t) override { return true; }

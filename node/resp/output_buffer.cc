@@ -31,6 +31,8 @@ OutputBuffer& OutputBuffer::operator=(OutputBuffer&& other) noexcept {
   next_chunk_ = other.next_chunk_;
   limit_ = other.limit_;
   overflowed_ = std::exchange(other.overflowed_, false);
+  loan_ = std::exchange(other.loan_, Loan::kNone);
+  dropped_ = std::exchange(other.dropped_, std::vector<Part>());
   return *this;
 }
 
@@ -48,12 +50,20 @@ void OutputBuffer::SealTail() {
   }
 }
 
-// The content is as if it had been consumed: positions in the stream stay what they were.
 void OutputBuffer::Overflow() {
   overflowed_ = true;
+  DropContent();
+}
+
+// The content counts as consumed, so positions in the stream stay what they were.
+void OutputBuffer::DropContent() {
   SealTail();
   consumed_ += sealed_size_;
   sealed_size_ = memory_ = 0;
+  if (loan_ == Loan::kOfContent) {
+    loan_ = Loan::kOfDropped;
+    dropped_.swap(parts_);
+  }
   parts_.clear();
   first_ = 0;
 }
@@ -196,6 +206,11 @@ void OutputBuffer::Consume(size_t n) {
     parts_.erase(parts_.begin(), parts_.begin() + static_cast<ptrdiff_t>(first_));
     first_ = 0;
   }
+}
+
+void OutputBuffer::EndLoan(size_t sent) {
+  if (std::exchange(loan_, Loan::kNone) == Loan::kOfContent) return Consume(sent);
+  dropped_ = std::vector<Part>();
 }
 
 // The tail is empty: its chunk serves again from the start, unless it is larger than usual.

@@ -2,8 +2,8 @@
 // gathering write per loop turn.
 //
 //   std::string_view parts[OutputBuffer::kPartsMax];
-//   size_t n = buffer.Peek(parts);       // -> iovecs
-//   buffer.Consume(bytes_written);
+//   size_t n = buffer.Lend(parts);       // -> iovecs, which another thread may send
+//   buffer.EndLoan(bytes_written);
 //
 // Thread-compatible. Owns its chunks and what AppendOwned/AppendShared were given; views from
 // Peek() are valid until the next non-const call. Cost: appending copies into chunks of kChunkSize,
@@ -102,12 +102,21 @@ class OutputBuffer {
   // Fills `parts` with the first parts of the content, in order; returns how many. All are
   // non-empty.
   size_t Peek(absl::Span<std::string_view> parts) const;
-  // REQUIRES: n <= size().
+  // REQUIRES: n <= size(), and no loan.
   void Consume(size_t n);
+  // Like Peek(), but the views stay valid and unchanged until EndLoan(), even if the buffer grows,
+  // overflows or is cleared. REQUIRES: no loan; TruncateTo() does not cut into the lent bytes.
+  size_t Lend(absl::Span<std::string_view> parts) {
+    loan_ = Loan::kOfContent;
+    return Peek(parts);
+  }
+  // Consumes the first `sent` bytes of the loan, unless the content was dropped meanwhile.
+  void EndLoan(size_t sent);
   // Drops everything after end position `position` (CLIENT REPLY OFF, a reply that is replaced).
   // REQUIRES: consumed bytes <= position <= end_position().
   void TruncateTo(uint64_t position);
   void Clear() {
+    if (loan_ != Loan::kNone) return DropContent();
     if (parts_.size() != 1 || cursor_ == nullptr || parts_[0].chunk.capacity() > kChunkSize) {
       return Consume(size());
     }
@@ -138,6 +147,8 @@ class OutputBuffer {
     OwnedBytes chunk;       // The memory behind data, or
     std::shared_ptr<const void> owner;
   };
+  enum class Loan : uint8_t { kNone, kOfContent, kOfDropped };
+
   void NewChunk(size_t min);
   void AppendSlow(std::string_view bytes);
   void SealTail();
@@ -145,6 +156,7 @@ class OutputBuffer {
   void DropTail();
   Part& Attach(const char* data, size_t size);
   void Overflow();
+  void DropContent();
 
   std::vector<Part>
       parts_;  // [first_, parts_.size()): content; the last one is the tail if cursor_ is set.
@@ -159,6 +171,8 @@ class OutputBuffer {
   size_t next_chunk_ = kChunkSize;
   size_t limit_ = 0;
   bool overflowed_ = false;
+  Loan loan_ = Loan::kNone;
+  std::vector<Part> dropped_;  // Lent parts that are no longer content. EndLoan() frees them.
 };
 
 }  // namespace slotmesh::node

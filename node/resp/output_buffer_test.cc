@@ -258,5 +258,39 @@ TEST(OutputBufferTest, ASmallChunkIsGivenBackBetweenRepliesALargeOneIsKept) {
   EXPECT_EQ(buffer.ToString(), "z");
 }
 
+TEST(OutputBufferTest, RepliesAppendedDuringALoanFollowTheUnsentBytes) {
+  OutputBuffer buffer;
+  buffer.Append("first");
+  std::string_view lent[1];
+  ASSERT_EQ(buffer.Lend(lent), 1u);
+  const std::string more(3 * OutputBuffer::kChunkSize, 'm');
+  buffer.Append(more);
+  EXPECT_EQ(lent[0], "first");
+  buffer.EndLoan(3);
+  EXPECT_EQ(buffer.ToString(), "st" + more);
+}
+
+TEST(OutputBufferTest, LentBytesOutliveAnOverflowAndAClear) {
+  for (const bool overflows : {false, true}) {
+    OutputBuffer buffer;
+    buffer.set_limit(4 * OutputBuffer::kChunkSize);
+    auto payload = std::make_shared<const std::string>(OutputBuffer::kAttachMin, 'p');
+    buffer.Append("head");
+    buffer.AppendShared(payload, *payload);
+    std::string_view lent[2];
+    ASSERT_EQ(buffer.Lend(lent), 2u);
+    if (overflows) buffer.Append(std::string(8 * OutputBuffer::kChunkSize, 'o'));
+    EXPECT_EQ(buffer.overflowed(), overflows);
+    buffer.Clear();
+    buffer.Release();
+    buffer.Append("next");
+    EXPECT_EQ(lent[0], "head");
+    EXPECT_EQ(payload.use_count(), 2);
+    buffer.EndLoan(4);
+    EXPECT_EQ(payload.use_count(), 1);
+    EXPECT_EQ(buffer.ToString(), "next");
+  }
+}
+
 }  // namespace
 }  // namespace slotmesh::node

@@ -26,6 +26,13 @@ size_t ReadSize(const char* name) {
   return mallctl(name, &value, &size, nullptr, 0) == 0 ? value : 0;
 }
 
+// Returns a counter of the calling thread, or null if the allocator has none.
+const uint64_t* ThreadCounter(const char* name) {
+  uint64_t* counter = nullptr;
+  size_t size = sizeof(counter);
+  return mallctl != nullptr && mallctl(name, &counter, &size, nullptr, 0) == 0 ? counter : nullptr;
+}
+
 // jemalloc's statistics are a copy that is renewed when its epoch is written.
 void RefreshStatistics() {
   uint64_t epoch = 1;
@@ -138,15 +145,23 @@ void PurgeMemory() {
   mallctl("arena.4096.purge", nullptr, nullptr, nullptr, 0);
 }
 
+AllocatorGauge::Reporter::Reporter(AllocatorGauge& gauge)
+    : gauge_(gauge),
+      allocated_(ThreadCounter("thread.allocatedp")),
+      freed_(ThreadCounter("thread.deallocatedp")) {}
+
+void AllocatorGauge::Reporter::Report() {
+  if (allocated_ == nullptr || freed_ == nullptr) return;
+  const uint64_t net = *allocated_ - *freed_;
+  if (net == reported_) return;
+  gauge_.reported_.fetch_add(static_cast<int64_t>(net - reported_), std::memory_order_relaxed);
+  reported_ = net;
+}
+
 void AllocatorGauge::FollowThisThread() {
-  if (mallctl == nullptr) return;
-  uint64_t* allocated = nullptr;
-  uint64_t* freed = nullptr;
-  size_t size = sizeof(allocated);
-  if (mallctl("thread.allocatedp", &allocated, &size, nullptr, 0) != 0 ||
-      mallctl("thread.deallocatedp", &freed, &size, nullptr, 0) != 0) {
-    return;
-  }
+  const uint64_t* allocated = ThreadCounter("thread.allocatedp");
+  const uint64_t* freed = ThreadCounter("thread.deallocatedp");
+  if (allocated == nullptr || freed == nullptr) return;
   const size_t place = count_.fetch_add(1);
   if (place >= kThreadsMax) return;
   threads_[place].freed.store(freed);
@@ -155,7 +170,7 @@ void AllocatorGauge::FollowThisThread() {
 
 // Each counter is a word that its own thread alone writes.
 int64_t AllocatorGauge::NetOfThreads() const {
-  int64_t net = 0;
+  int64_t net = reported_.load(std::memory_order_relaxed);
   const size_t count = std::min(count_.load(std::memory_order_acquire), kThreadsMax);
   for (size_t i = 0; i < count; ++i) {
     const uint64_t* allocated = threads_[i].allocated.load(std::memory_order_acquire);

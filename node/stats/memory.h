@@ -58,6 +58,21 @@ class AllocatorGauge : public MemoryGauge {
  public:
   static constexpr size_t kThreadsMax = 16;
 
+  // Counts the allocations of a thread that may end before the gauge does. Any number of threads
+  // may have one, at no cost for used_bytes(). Only the constructing thread uses it.
+  class Reporter {
+   public:
+    explicit Reporter(AllocatorGauge& gauge);
+    // Adds what the thread has allocated and freed since the last call to the gauge.
+    void Report();
+
+   private:
+    AllocatorGauge& gauge_;
+    const uint64_t* allocated_;  // The thread's counters. Null if the allocator has none.
+    const uint64_t* freed_;
+    uint64_t reported_ = 0;
+  };
+
   // No effect for more threads than kThreadsMax.
   void FollowThisThread();
   void Refresh();
@@ -72,6 +87,7 @@ class AllocatorGauge : public MemoryGauge {
 
   std::array<Thread, kThreadsMax> threads_;
   std::atomic<size_t> count_{0};
+  std::atomic<int64_t> reported_{0};  // The sum of all reporters, in bytes.
   int64_t others_ = 0;  // In use at the last Refresh() that the threads have not allocated.
 };
 

@@ -57,6 +57,22 @@ TEST(AllocatorGaugeTest, WhatAnotherThreadFreesCountsOnceFollowedOrRefreshed) {
   }).join();
 }
 
+TEST(AllocatorGaugeTest, KeepsWhatAThreadReportedBeforeItEnded) {
+  AllocatorGauge gauge;
+  gauge.Refresh();
+  const int64_t before = Used(gauge);
+  std::vector<void*> blocks;
+  std::thread([&] {
+    AllocatorGauge::Reporter reporter(gauge);
+    blocks = Blocks();
+    reporter.Report();
+    reporter.Report();
+  }).join();
+  const auto vector = static_cast<int64_t>(blocks.capacity() * sizeof(void*));
+  EXPECT_NEAR(Used(gauge) - before, kBlock * kBlocks + vector, 8192);
+  for (void* block : blocks) std::free(block);
+}
+
 TEST(ReadMemoryUseTest, LeavesOutWhatThreadsKeepInCaches) {
   const auto before = static_cast<int64_t>(ReadMemoryUse().allocated_bytes);
   for (void* block : Blocks()) std::free(block);

@@ -80,6 +80,7 @@ class RoutingRole : public StandaloneRole {
     return state_.Admit(request, client);
   }
   bool MayAcknowledge() override { return state_.MayAcknowledge(); }
+  int64_t LeaseEndNanos() const override { return state_.LeaseEndNanos(); }
   bool MayChange(slots::Slot slot) override { return state_.MayChange(slot); }
 
  private:
