@@ -86,14 +86,27 @@ void CheckCertificate(const ClusterView& view, const NodeId& id, const HealthRep
 // The median clock is taken to be right, so the asked node can be the one that is wrong.
 void CheckClocks(const ClusterView& view, Findings* out) {
   std::vector<std::pair<absl::Duration, NodeId>> offsets;
+  bool complete = true;
   for (const NodeState& member : view.nodes) {
-    if (member.clock_offset.has_value()) offsets.emplace_back(*member.clock_offset, member.id);
+    if (member.clock_offset.has_value()) {
+      offsets.emplace_back(*member.clock_offset, member.id);
+    } else if (member.health == NodeHealth::kOnline && !member.older_protocol) {
+      complete = false;
+    }
   }
   if (offsets.size() < 2) return;
   std::sort(offsets.begin(), offsets.end());
   const absl::Duration median = offsets[(offsets.size() - 1) / 2].first;
+  const auto skew_of = [median](absl::Duration offset) {
+    return absl::Trunc(offset - median, absl::Seconds(1));
+  };
+  const size_t agreeing = std::count_if(offsets.begin(), offsets.end(), [&](const auto& clock) {
+    return absl::AbsDuration(skew_of(clock.first)) <= kClockOffsetMax;
+  });
+  // The reports that are still missing may show which side of a tie is right.
+  if (!complete && 2 * agreeing <= offsets.size()) return;
   for (const auto& [offset, id] : offsets) {
-    const absl::Duration skew = absl::Trunc(offset - median, absl::Seconds(1));
+    const absl::Duration skew = skew_of(offset);
     const slots::NodeInfo* const node = view.map->FindNode(id);
     if (absl::AbsDuration(skew) <= kClockOffsetMax || node == nullptr) continue;
     const bool ahead = skew > absl::ZeroDuration();

@@ -38,7 +38,7 @@ absl::Duration ClusterObserver::Uptime() const {
   return absl::Nanoseconds(sources_.engine.clock.MonotonicNanos());
 }
 
-void ClusterObserver::Tick() { reports_.Update(sources_.state.picture().peers, Wall(), Uptime()); }
+void ClusterObserver::Tick() { reports_.Update(sources_.state.picture().peers, Uptime()); }
 
 std::string ClusterObserver::OwnReport() const {
   return admin::EncodeHealthReport(GatherOwnHealth(sources_));
@@ -62,7 +62,7 @@ admin::NodeState ClusterObserver::PeerState(const slots::NodeId& id, bool rememb
   }
   state.replication_offset = peer->replication_offset;
   state.older_protocol = peer->protocol != 0 && peer->protocol < bus::kProtocolVersion;
-  reports_.Fill(Uptime(), &state);
+  reports_.Fill(Wall(), Uptime(), &state);
   return state;
 }
 

@@ -4,8 +4,7 @@
 
 namespace slotmesh::node {
 
-void PeerConditions::Update(const std::vector<PeerHealth>& peers, absl::Time wall,
-                            absl::Duration uptime) {
+void PeerConditions::Update(const std::vector<PeerHealth>& peers, absl::Duration uptime) {
   for (const PeerHealth& peer : peers) {
     Entry& entry = entries_[peer.node];
     if (entry.bytes == peer.report) continue;
@@ -15,7 +14,7 @@ void PeerConditions::Update(const std::vector<PeerHealth>& peers, absl::Time wal
              .changed_at = uptime,
              .report = admin::DecodeHealthReport(peer.report)};
     if (fresh && entry.report.has_value()) {
-      entry.clock_offset = absl::FromUnixSeconds(entry.report->wall_seconds) - wall;
+      entry.wall_at_start = absl::FromUnixSeconds(entry.report->wall_seconds) - uptime;
     }
   }
   if (entries_.size() == peers.size()) return;
@@ -25,14 +24,16 @@ void PeerConditions::Update(const std::vector<PeerHealth>& peers, absl::Time wal
   });
 }
 
-void PeerConditions::Fill(absl::Duration uptime, admin::NodeState* state) const {
+void PeerConditions::Fill(absl::Time wall, absl::Duration uptime, admin::NodeState* state) const {
   const auto found = entries_.find(state->id);
   if (found == entries_.end()) return;
   const Entry& entry = found->second;
   const bool online = state->health == admin::NodeHealth::kOnline;
   if (online && uptime - entry.changed_at > kStale) return;
   state->report = entry.report;
-  if (online) state->clock_offset = entry.clock_offset;
+  if (online && entry.wall_at_start.has_value()) {
+    state->clock_offset = *entry.wall_at_start + uptime - wall;
+  }
 }
 
 }  // namespace slotmesh::node

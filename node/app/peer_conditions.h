@@ -25,16 +25,18 @@ class PeerConditions {
   static constexpr absl::Duration kStale = absl::Minutes(1);
 
   // `uptime` is from a monotonic clock, because the wall clock may jump.
-  void Update(const std::vector<PeerHealth>& peers, absl::Time wall, absl::Duration uptime);
+  void Update(const std::vector<PeerHealth>& peers, absl::Duration uptime);
   // Sets `report` and `clock_offset` of `state`. REQUIRES: its id and health are set.
-  void Fill(absl::Duration uptime, admin::NodeState* state) const;
+  void Fill(absl::Time wall, absl::Duration uptime, admin::NodeState* state) const;
 
  private:
   struct Entry {
     std::string bytes;
     absl::Duration changed_at;  // The uptime at which `bytes` last changed.
     std::optional<admin::HealthReport> report;
-    std::optional<absl::Duration> clock_offset;
+    // The peer's wall clock at uptime zero. A jump of this node's wall clock does not change it,
+    // so that such a jump shifts the offsets of all peers at once.
+    std::optional<absl::Time> wall_at_start;
   };
 
   std::map<slots::NodeId, Entry> entries_;

@@ -12,16 +12,16 @@ class PeerConditionsTest : public testing::Test {
   // The peer's report with this time arrives when this node's clocks show `second`.
   void Receive(uint32_t peer_seconds, int second) {
     const admin::HealthReport report{.version = "1.0", .keys = 7, .wall_seconds = peer_seconds};
-    reports_.Update({{.node = peer_, .report = EncodeHealthReport(report)}},
-                    absl::FromUnixSeconds(second), absl::Seconds(second));
+    reports_.Update({{.node = peer_, .report = EncodeHealthReport(report)}}, absl::Seconds(second));
   }
   admin::NodeState Look(int second, NodeHealth health = NodeHealth::kOnline) {
     admin::NodeState state{.id = peer_, .health = health};
-    reports_.Fill(absl::Seconds(second), &state);
+    reports_.Fill(absl::FromUnixSeconds(second) + own_jump_, absl::Seconds(second), &state);
     return state;
   }
 
   slots::NodeId peer_ = slots::NodeId::FromBytes(std::string(20, 'p'));
+  absl::Duration own_jump_;
   PeerConditions reports_;
 };
 
@@ -40,6 +40,13 @@ TEST_F(PeerConditionsTest, APeerThatRepeatsItsReportDoesNotSeemToFallBehind) {
   EXPECT_EQ(Look(140).clock_offset, absl::ZeroDuration());
 }
 
+TEST_F(PeerConditionsTest, AJumpOfTheOwnClockChangesTheOffsetBeforeTheNextReport) {
+  Receive(100, 100);
+  Receive(101, 101);
+  own_jump_ = absl::Hours(1);
+  EXPECT_EQ(Look(101).clock_offset, absl::Hours(-1));
+}
+
 TEST_F(PeerConditionsTest, OnlyAFailedPeerKeepsAStaleReport) {
   Receive(100, 100);
   EXPECT_EQ(Look(161).report, std::nullopt);
@@ -48,10 +55,10 @@ TEST_F(PeerConditionsTest, OnlyAFailedPeerKeepsAStaleReport) {
 
 TEST_F(PeerConditionsTest, APeerThatLeavesOrStopsReportingIsForgotten) {
   Receive(100, 100);
-  reports_.Update({{.node = peer_}}, absl::FromUnixSeconds(101), absl::Seconds(101));
+  reports_.Update({{.node = peer_}}, absl::Seconds(101));
   EXPECT_EQ(Look(101).report, std::nullopt);
   Receive(102, 102);
-  reports_.Update({}, absl::FromUnixSeconds(103), absl::Seconds(103));
+  reports_.Update({}, absl::Seconds(103));
   EXPECT_EQ(Look(103).report, std::nullopt);
 }
 
