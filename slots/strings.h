@@ -34,6 +34,12 @@ std::string StrCat(const Parts&... parts) {
   return absl::StrCat(AbslArgument(parts)...);
 }
 
+// A number with its noun, such as "1 key" or "2 keys". The noun's plural must end in "s".
+template <std::integral Number>
+std::string Counted(Number count, std::string_view noun) {
+  return StrCat(count, " ", noun, count == 1 ? "" : "s");
+}
+
 inline bool EqualsIgnoreCase(std::string_view a, std::string_view b) {
   return absl::EqualsIgnoreCase(ToAbsl(a), ToAbsl(b));
 }

@@ -247,6 +247,7 @@ void ClusterNode::TakePicture() {
   env_.dispatcher.BeginTurn();
   state_->Refresh();
   role_->FollowMap();
+  own_proposals_->SettleKeys(/*has_loaded=*/role_->loaded());
   // A new primary acknowledges nothing before those who are gone are out of the in-sync set.
   synced_writes_->Tick();
   if (libraries_ != nullptr) libraries_->Follow();

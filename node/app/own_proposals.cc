@@ -17,7 +17,7 @@ void OwnProposals::Tick(bool has_loaded) {
   FollowSlots();
   MigrateReplica();
   ResumeEmpty();
-  if (has_loaded && !engine_.loading.active) SettleKeys();
+  SettleKeys(has_loaded);
   leftover_ = LookAtKeys().slots;
   if (!leftover_.empty()) leftover_ = LeftoverSlots();
 }
@@ -56,7 +56,8 @@ void OwnProposals::ResumeEmpty() {
   if (out.hand_over.has_value()) state_.link().Propose(*out.hand_over, [](const absl::Status&) {});
 }
 
-void OwnProposals::SettleKeys() {
+void OwnProposals::SettleKeys(bool has_loaded) {
+  if (!has_loaded || engine_.loading.active) return;
   const ClusterPicture& picture = state_.picture();
   const slots::ShardInfo* shard = state_.self_shard();
   const HeldSlots::Output out =

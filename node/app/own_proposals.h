@@ -28,6 +28,9 @@ class OwnProposals {
   void NoteStartWithoutPersistence() { empty_primary_.emplace(); }
   // `hz` times a second. `has_loaded`: the node's files have been.
   void Tick(bool has_loaded);
+  // Call for each new picture too, because a node may become a replica, take its copy and be
+  // removed between two ticks.
+  void SettleKeys(bool has_loaded);
 
   // This node is alone in its cluster, and has keys of slots that it does not own, or may have once
   // its files are loaded.
@@ -39,7 +42,6 @@ class OwnProposals {
  private:
   void FollowSlots();
   void MigrateReplica();
-  void SettleKeys();
   void ResumeEmpty();
   HeldSlots::Held LookAtKeys() const;
   bool IsElsewhere(slots::Slot slot) const;

@@ -182,7 +182,14 @@ absl::StatusOr<Proposing> FirstEpoch(ClusterState& state, slots::Epoch epoch, bo
 }
 
 // CLUSTER RESET. Slots of the node, which hold no keys, go back to nobody first.
-absl::StatusOr<Proposing> Leave(ClusterState& state, bool hard, Engine& engine) {
+absl::StatusOr<Proposing> Leave(const ClusterFamily& family, bool hard, Engine& engine) {
+  ClusterState& state = *family.state;
+  // `redis-cli --cluster del-node` resets a replica right after the others have forgotten it.
+  if (family.held_slots != nullptr && engine.keyspace.size() > 0 &&
+      family.held_slots->IsAboutToDropCopy(state.map(), *state.picture().decided,
+                                           state.self_id())) {
+    return absl::AbortedError("This removed replica is about to discard its copy: try again");
+  }
   const slots::ShardInfo* shard = state.self_shard();
   const bool primary = shard == nullptr || shard->primary == state.self_id();
   if (primary && engine.keyspace.size() > 0) {
@@ -415,9 +422,10 @@ void Reset(CommandContext& ctx, Args args) {
   } else if (args.size() > 3 || (args.size() == 3 && !EqualsIgnoreCase(args[2], "SOFT"))) {
     return ctx.reply().Error(errors::kSyntax);
   }
-  ProposeOnceFormed(ctx, *state, [state, hard, &engine = ctx.engine()](bool) {
-    return Leave(*state, hard, engine);
-  });
+  ProposeOnceFormed(ctx, *state,
+                    [&family = ctx.family<ClusterFamily>(), hard, &engine = ctx.engine()](bool) {
+                      return Leave(family, hard, engine);
+                    });
 }
 
 void SaveConfig(CommandContext& ctx, Args) {

@@ -16,9 +16,7 @@ HeldSlots::Output HeldSlots::Step(const Input& input, absl::FunctionRef<Held()> 
   // A replica's keys are its primary's. A restarted primary first resumes its shard.
   if (own->primary != input.self.node) settled_ = true;
   if (own->primary != input.self.node || own->primary_boot != input.self.boot) return {};
-  const bool left = !member_of_.is_zero() && member_of_ != log &&
-                    input.map.data().nodes.size() == 1 && !input.decided.HasJoined(member_of_);
-  if (left) {
+  if (HasLeft(input.map, input.decided)) {
     member_of_ = {};
     settled_ = true;
     return Leave(*own, look());
@@ -28,18 +26,30 @@ HeldSlots::Output HeldSlots::Step(const Input& input, absl::FunctionRef<Held()> 
   return Claim(input, *own, look());
 }
 
+bool HeldSlots::HasLeft(const slots::SlotMap& map, const ledger::View& decided) const {
+  return !member_of_.is_zero() && member_of_ != map.version().log && map.data().nodes.size() == 1 &&
+         !decided.HasJoined(member_of_);
+}
+
+bool HeldSlots::IsAboutToDropCopy(const slots::SlotMap& map, const ledger::View& decided,
+                                  const slots::NodeId& self) const {
+  if (member_of_.is_zero() || !copied_ || !primary_up_) return false;
+  return map.FindNode(self) == nullptr || (HasLeft(map, decided) && map.assigned_slots() == 0);
+}
+
 HeldSlots::Output HeldSlots::Leave(const slots::ShardInfo& own, const Held& held) {
   Output out;
   if (held.keys == 0 || !own.slots.empty()) return out;
   out.drop_copy = copied_ && primary_up_;
   if (out.drop_copy) {
     out.note = StrCat("This node is no member of its cluster any more: it removes its copy of ",
-                      held.keys, " keys, which its former primary has");
+                      Counted(held.keys, "key"), ", which its former primary has");
   } else {
-    out.note = StrCat(
-        "This node is no member of its cluster any more, and still holds ", held.keys,
-        " keys, which it does not serve. FLUSHALL removes them; a restart makes it the owner of "
-        "their slots in a cluster of its own");
+    out.note =
+        StrCat("This node is no member of its cluster any more, and still holds ",
+               Counted(held.keys, "key"),
+               ", which it does not serve. FLUSHALL removes them; a restart makes it the owner of "
+               "their slots in a cluster of its own");
   }
   return out;
 }

@@ -53,10 +53,15 @@ class HeldSlots {
   // where its answer matters.
   Output Step(const Input& input, absl::FunctionRef<Held()> look);
 
+  // True from the moment the map shows this replica's removal until Step() drops its copy.
+  bool IsAboutToDropCopy(const slots::SlotMap& map, const ledger::View& decided,
+                         const slots::NodeId& self) const;
+
   // Slots that the node has claimed for the keys of its files. ADDSLOTS may name them again.
   const slots::SlotSet& claimed() const { return claimed_; }
 
  private:
+  bool HasLeft(const slots::SlotMap& map, const ledger::View& decided) const;
   Output Claim(const Input& input, const slots::ShardInfo& own, const Held& held);
   Output Leave(const slots::ShardInfo& own, const Held& held);
 

@@ -67,6 +67,10 @@ class HeldSlotsTest : public ::testing::Test {
                          });
   }
 
+  bool IsAboutToDropCopy() {
+    return machine_.IsAboutToDropCopy(**slots::SlotMap::Build(view_.map), view_, Node('a'));
+  }
+
   HeldSlots machine_;
   ledger::View view_;
   std::string held_;
@@ -121,6 +125,21 @@ TEST_F(HeldSlotsTest, RemovedReplicaDropsItsCopyIfThePrimaryLives) {
   EXPECT_FALSE(Step().drop_copy);
 }
 
+TEST_F(HeldSlotsTest, AnnouncesTheDropFromTheRemovalUntilTheNextStep) {
+  held_ = "0-9";
+  Be(Log('1'), {{'a', ""}, {'b', "0-16383"}});
+  CopyOf('b');
+  Step();
+  EXPECT_FALSE(IsAboutToDropCopy());
+  Be(Log('2'), {});  // The node has not created its own shard yet.
+  EXPECT_FALSE(Step().drop_copy);
+  EXPECT_TRUE(IsAboutToDropCopy());
+  Be(Log('2'), {{'a', ""}});
+  EXPECT_TRUE(IsAboutToDropCopy());
+  EXPECT_TRUE(Step().drop_copy);
+  EXPECT_FALSE(IsAboutToDropCopy());
+}
+
 TEST_F(HeldSlotsTest, RemovedReplicaKeepsTheOnlyCopyAndSaysSo) {
   held_ = "0-9";
   Be(Log('1'), {{'a', ""}, {'b', "0-16383"}});
@@ -128,6 +147,7 @@ TEST_F(HeldSlotsTest, RemovedReplicaKeepsTheOnlyCopyAndSaysSo) {
   primary_up_ = false;
   Step();
   Be(Log('2'), {{'a', ""}});
+  EXPECT_FALSE(IsAboutToDropCopy());
   const HeldSlots::Output out = Step();
   EXPECT_FALSE(out.drop_copy);
   EXPECT_THAT(out.note, HasSubstr("still holds 100 keys"));
