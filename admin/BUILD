@@ -51,6 +51,7 @@ cc_library(
         "//slots:ids",
         "//slots:slot_map",
         "//slots:slot_set",
+        "//slots:strings",
         "@absl",
     ],
 )
@@ -134,6 +135,7 @@ cc_library(
     deps = [
         ":cluster_view",
         ":finding",
+        ":shard_health",
         "//slots:slot_map",
         "//slots:strings",
         "//slots/ledger:voter_policy",
@@ -187,7 +189,6 @@ cc_library(
     srcs = ["shard_health.cc"],
     hdrs = ["shard_health.h"],
     deps = [
-        ":check",
         ":cluster_view",
         ":plan",
         "//slots:strings",

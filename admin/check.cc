@@ -3,16 +3,8 @@
 #include <algorithm>
 
 #include "admin/check_parts.h"
-#include "slots/strings.h"
 
 namespace slotmesh::admin {
-
-std::string AddressOf(const slots::NodeInfo& node) {
-  const uint16_t port = node.port != 0 ? node.port : node.tls_port;
-  if (port == 0) return node.id.ToHex();
-  const bool v6 = node.ip.find(':') != std::string::npos;
-  return v6 ? StrCat("[", node.ip, "]:", port) : StrCat(node.ip, ":", port);
-}
 
 std::vector<Finding> Check(const ClusterView& view) {
   std::vector<Finding> findings;

@@ -5,7 +5,6 @@
 #ifndef SLOTMESH_ADMIN_CHECK_H_
 #define SLOTMESH_ADMIN_CHECK_H_
 
-#include <string>
 #include <vector>
 
 #include "admin/cluster_view.h"
@@ -15,9 +14,6 @@ namespace slotmesh::admin {
 
 // Most serious first. Empty if nothing is wrong. If `view.ok` is false, the first is an error.
 std::vector<Finding> Check(const ClusterView& view);
-
-// How people and scripts name a node: "127.0.0.1:7000", or its id if it has no port.
-std::string AddressOf(const slots::NodeInfo& node);
 
 }  // namespace slotmesh::admin
 

@@ -3,6 +3,7 @@
 #include <optional>
 
 #include "admin/check_parts.h"
+#include "admin/shard_health.h"
 #include "slots/strings.h"
 
 namespace slotmesh::admin::check {
@@ -35,8 +36,7 @@ std::optional<NodeId> BestCopy(const ClusterView& view, const ShardInfo& shard) 
   };
   std::optional<NodeId> best;
   for (const NodeId& id : shard.replicas) {
-    const bool has_data = view.StateOf(id).replication_offset > 0 || KeysOf(view, id) > 0;
-    const bool usable = IsOnline(view, id) && has_data && !Shows(view, id, Symptom::kLoading);
+    const bool usable = HasReachableCopy(view, id) && !Shows(view, id, Symptom::kLoading);
     if (usable && (!best || rank(id) > rank(*best))) best = id;
   }
   return best;
@@ -68,11 +68,12 @@ void AdviseOnDeadShard(const ClusterView& view, const ShardInfo& shard, Finding*
   const bool counted = view.StateOf(shard.primary).report.has_value();
   finding->state = State::kShardDown;
   finding->cause += ", and no live replica has a copy of its data";
-  finding->advice =
-      StrCat("Start ", Addresses(view, down), " again. If the data is lost for good, give up ",
-             counted ? StrCat("the ", KeysOf(view, shard.primary), " keys that it last reported")
-                     : "its keys",
-             " and serve the slots empty");
+  finding->advice = StrCat(
+      "Start ", Addresses(view, down), " again. If the data is lost for good, give up ",
+      counted
+          ? StrCat("the ", Counted(KeysOf(view, shard.primary), "key"), " that it last reported")
+          : "its keys",
+      " and serve the slots empty");
   finding->command = Slotmesh(view, "remove-node", shard.primary, "--accept-data-loss");
 }
 
@@ -108,8 +109,8 @@ std::optional<Finding> CheckPrimary(const ClusterView& view, const ShardInfo& sh
     return finding;
   }
   const std::string name = Address(view, shard.primary);
-  const bool failed = HasFailed(view, shard.primary);
-  const slots::BootId boot = view.StateOf(shard.primary).boot;
+  const PrimaryHealth health = HealthOfPrimary(view, shard);
+  const bool failed = health == PrimaryHealth::kDown;
   if (!failed && Shows(view, shard.primary, Symptom::kLoading)) {
     finding.state = State::kLoading;
     finding.cause = StrCat(name, " is loading its data");
@@ -120,7 +121,7 @@ std::optional<Finding> CheckPrimary(const ClusterView& view, const ShardInfo& sh
     finding.cause = StrCat(name, " has failed");
   } else if (Shows(view, shard.primary, Symptom::kDataMissing)) {
     finding.cause = StrCat(name, " came back without the data of its slots");
-  } else if (boot != 0 && boot != shard.primary_boot) {
+  } else if (health == PrimaryHealth::kRestarted) {
     finding.cause = StrCat(name, " has restarted, and its files may lack recent writes");
   } else {
     return std::nullopt;

@@ -47,8 +47,8 @@ void CheckMove(const ClusterView& view, const MoveState& move, Findings* out) {
       .node = source->primary,
       .cause =
           StrCat("the move of ", SlotsText(move.slots), " from ", Address(view, source->primary),
-                 " to ", Address(view, target->primary), " has sent ", move.keys, " keys in ",
-                 absl::FormatDuration(absl::Trunc(move.age, absl::Seconds(1))))};
+                 " to ", Address(view, target->primary), " has sent ", Counted(move.keys, "key"),
+                 " in ", absl::FormatDuration(absl::Trunc(move.age, absl::Seconds(1))))};
   if (move.stalled) {
     finding.state = State::kMoveStalled;
     finding.cause += ", and makes no progress";

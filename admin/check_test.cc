@@ -61,6 +61,8 @@ TEST(Check, GivingUpADeadShardNamesTheNumberOfKeys) {
       ElementsAre(Asked("error shard-down: slotmesh remove-node 127.0.0.1:7001 --accept-data-loss"),
                   "warning few-voters"));
   EXPECT_THAT(First(test).advice, HasSubstr("give up the 100 keys that it last reported"));
+  test.report(2).keys = 1;
+  EXPECT_THAT(First(test).advice, HasSubstr("give up the 1 key that it last reported"));
 }
 
 TEST(Check, DataIsNeverGivenUpWhileALiveReplicaHasACopy) {
@@ -201,6 +203,70 @@ TEST(Check, TheAskedNodeIsBlamedIfItsClockDiffersFromAllOthers) {
   test.node(2).clock_offset = test.node(3).clock_offset = absl::Hours(-1);
   EXPECT_EQ(Check(test.Build()).size(), 1u);
   EXPECT_EQ(First(test).cause, "the clock of 127.0.0.1:7000 is 1h ahead of the other members");
+}
+
+TEST(Check, ATieBetweenClocksWaitsForTheMissingReport) {
+  TestView test(/*replicas=*/false);
+  test.node(2).clock_offset = absl::Hours(1);
+  test.node(3).clock_offset.reset();
+  EXPECT_THAT(Brief(test), IsEmpty());
+  test.node(3).clock_offset = absl::Hours(1);
+  EXPECT_EQ(First(test).cause, "the clock of 127.0.0.1:7000 is 1h behind the other members");
+}
+
+TEST(Check, ATieBetweenClocksIsReportedIfNoOtherReportCanArrive) {
+  TestView test(/*replicas=*/false);
+  test.node(2).clock_offset = absl::Hours(1);
+  test.node(3) = {.id = TestNode(3), .older_protocol = true};
+  EXPECT_EQ(First(test).state, ClusterCondition::kClockSkew);
+}
+
+TEST(Check, ASuspectedMemberIsAWarningWithoutACommand) {
+  for (const int number : {2, 5}) {  // A primary and a replica.
+    TestView test(/*replicas=*/true);
+    test.node(number).health = NodeHealth::kSuspected;
+    EXPECT_THAT(Brief(test), ElementsAre("warning node-suspected"));
+    EXPECT_EQ(First(test).node, TestNode(number));
+  }
+}
+
+TEST(Check, AJoiningMemberIsANoteEvenBeforeItIsInTheMap) {
+  TestView test(/*replicas=*/false);
+  ClusterView view = test.Build();
+  view.nodes.push_back({.id = TestNode(4), .health = NodeHealth::kJoining});
+  const std::vector<Finding> findings = Check(view);
+  ASSERT_EQ(findings.size(), 1u);
+  EXPECT_EQ(findings[0].state, ClusterCondition::kNodeJoining);
+  EXPECT_EQ(findings[0].cause, TestNode(4).ToHex() + " is joining");
+  EXPECT_EQ(HealthOf(findings), "ok");
+}
+
+TEST(Check, SlotsAreUnevenFromAFifthOffTheMean) {
+  TestView test(/*replicas=*/false);
+  const auto split_at = [&](int slot) {
+    test.map.shards[0].slots = *slots::SlotSet::Parse(StrCat("0-", slot - 1));
+    test.map.shards[1].slots = *slots::SlotSet::Parse(StrCat(slot, "-11500"));
+    test.map.shards[2].slots = *slots::SlotSet::Parse("11501-16383");
+  };
+  split_at(6553);
+  EXPECT_THAT(Brief(test), IsEmpty());
+  split_at(6554);
+  EXPECT_THAT(Brief(test), ElementsAre(Asked("info slots-uneven: slotmesh rebalance --dry-run")));
+  EXPECT_EQ(First(test).cause, "127.0.0.1:7000 owns 6554 slots, the mean is 5461");
+}
+
+TEST(Check, AFailedWriteOfTheAppendOnlyFileHidesAFailedRewrite) {
+  TestView test(/*replicas=*/false);
+  test.report(2).Set(Symptom::kAofRewriteFailed);
+  EXPECT_THAT(Brief(test),
+              ElementsAre("error save-failing: slotmesh call 127.0.0.1:7001 BGREWRITEAOF"));
+  EXPECT_EQ(First(test).cause, "127.0.0.1:7001 cannot rewrite its append-only file");
+  EXPECT_THAT(First(test).consequence, HasSubstr("a restart may lose writes"));
+  test.report(2).Set(Symptom::kAofWriteFailed);
+  test.report(2).Set(Symptom::kDiskRefusesWrites);
+  EXPECT_THAT(Brief(test), ElementsAre("error save-failing"));
+  EXPECT_EQ(First(test).cause, "127.0.0.1:7001 cannot write its append-only file");
+  EXPECT_THAT(First(test).consequence, HasSubstr("MISCONF"));
 }
 
 TEST(Check, AReleaseWithoutReportsCountsAsAnotherVersion) {

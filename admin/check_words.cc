@@ -51,7 +51,7 @@ std::string SlotsText(const slots::SlotSet& slots) {
   if (ranges.size() > kRangesBytesMax) {
     ranges.replace(ranges.rfind(',', kRangesBytesMax), std::string::npos, ",...");
   }
-  return StrCat(slots.count(), slots.count() == 1 ? " slot (" : " slots (", ranges, ")");
+  return StrCat(Counted(slots.count(), "slot"), " (", ranges, ")");
 }
 
 std::string Unserved(const ClusterView& view, const slots::SlotSet& slots) {

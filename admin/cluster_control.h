@@ -101,8 +101,8 @@ class ClusterControl {
                                                 absl::Duration timeout) = 0;
   // NOT_FOUND for an id that is unknown or long over.
   virtual absl::StatusOr<MoveState> FindMove(const std::string& id) = 0;
-  // What the move has transferred, as `source` has counted it. Zero stands for this node. NOT_FOUND
-  // if that member does not know the move, UNIMPLEMENTED if it runs an older release.
+  // Returns the move's keys and bytes as `source` has counted them. Zero stands for this node.
+  // NOT_FOUND if that member does not know the move, UNIMPLEMENTED if it runs an older release.
   virtual absl::StatusOr<MoveTotals> TotalsOf(const std::string& id,
                                               const slots::NodeId& source) = 0;
   virtual absl::Status CancelMove(const std::string& id, absl::Duration timeout) = 0;

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "slots/strings.h"
+
 namespace slotmesh::admin {
 
 std::string_view NameOf(NodeHealth health) {
@@ -18,6 +20,13 @@ std::string_view NameOf(NodeHealth health) {
       return "unreachable";
   }
   return "unknown";
+}
+
+std::string AddressOf(const slots::NodeInfo& node) {
+  const uint16_t port = node.port != 0 ? node.port : node.tls_port;
+  if (port == 0) return node.id.ToHex();
+  const bool v6 = node.ip.find(':') != std::string::npos;
+  return v6 ? StrCat("[", node.ip, "]:", port) : StrCat(node.ip, ":", port);
 }
 
 const NodeState& ClusterView::StateOf(const slots::NodeId& id) const {

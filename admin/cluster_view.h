@@ -29,7 +29,10 @@ enum class NodeHealth {
 };
 std::string_view NameOf(NodeHealth health);
 
-// What is known about a member besides its entry in the slot map.
+// How people and scripts name a node: "127.0.0.1:7000", or its id if it has no port.
+std::string AddressOf(const slots::NodeInfo& node);
+
+// The state of a member, besides its entry in the slot map.
 struct NodeState {
   slots::NodeId id;
   slots::BootId boot = 0;  // 0: unknown.

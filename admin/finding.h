@@ -57,7 +57,7 @@ struct Finding {
   slots::NodeId node;  // The member concerned. Zero for the whole cluster.
   std::string cause;
   std::string consequence;
-  // What to do. If there is a command, the last sentence leads up to it and has no full stop.
+  // The next step. If there is a command, the last sentence leads up to it and has no full stop.
   std::string advice;
   // A shell command without placeholders. Empty if no command can end the state.
   std::string command;

@@ -166,8 +166,8 @@ absl::Status Operations::CheckMayFollow(const NodeId& node, const ShardId& shard
   absl::Status status = WaitUntil("the wait for its report", has_no_own_keys, kDoubtTimeout);
   if (keys > 0) {
     return absl::FailedPreconditionError(
-        StrCat("the node holds ", keys,
-               " keys of slots that it does not own, and a replica discards its own keys. To "
+        StrCat("the node holds ", Counted(keys, "key"),
+               " of slots that it does not own, and a replica discards its own keys. To "
                "remove them, add --accept-data-loss"));
   }
   if (!status.ok() || follows) return status;

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <optional>
 
-#include "admin/check.h"
 #include "slots/strings.h"
 
 namespace slotmesh::admin {
@@ -44,7 +43,7 @@ std::string DescribeKeys(const ClusterView& view, const slots::ShardInfo& shard)
     if (!state.report.has_value() || view.map->ShardOf(state.id) != &shard) continue;
     keys = std::max(keys.value_or(0), state.report->keys);
   }
-  return keys.has_value() ? StrCat(*keys, " keys") : "an unknown number of keys";
+  return keys.has_value() ? Counted(*keys, "key") : "an unknown number of keys";
 }
 
 }  // namespace slotmesh::admin

@@ -1,4 +1,4 @@
-// What a ClusterView says about the primaries and copies of shards. Pure functions.
+// Pure functions that judge the primaries and copies of shards from a ClusterView.
 #ifndef SLOTMESH_ADMIN_SHARD_HEALTH_H_
 #define SLOTMESH_ADMIN_SHARD_HEALTH_H_
 

@@ -127,6 +127,7 @@ wire::ClusterStatus ToWire(const ClusterView& view) {
     out->set_error(move.error);
   }
   for (const Finding& finding : Check(view)) AddFinding(finding, status.add_findings());
+  status.set_diagnosed(true);
   return status;
 }
 

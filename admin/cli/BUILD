@@ -103,6 +103,7 @@ cc_library(
         "//gossip/bus:grpc_credentials",
         "//slots:check",
         "//slots:slot_set",
+        "//slots:strings",
         "@absl",
         "@grpc",
         "@protobuf",
@@ -192,6 +193,7 @@ cc_library(
         ":choose",
         ":render",
         "//admin:admin_proto",
+        "//slots:strings",
         "@absl",
     ],
 )
@@ -223,6 +225,7 @@ cc_library(
     srcs = ["main.cc"],
     deps = [
         ":cli",
+        "//node/cluster/net:resolver",
         "//slots:check",
         "@absl",
         "@openssl",

@@ -1,4 +1,4 @@
-// What scripts cannot show: passwords and secrets, and the small parts.
+// Tests passwords, secrets and small parts that the golden scripts cannot show.
 #include "admin/cli/cli.h"
 
 #include <arpa/inet.h>

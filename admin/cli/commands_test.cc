@@ -1,4 +1,4 @@
-// What holds for every subcommand. The tests walk the declarations, so they cover new ones.
+// Tests the rules for every subcommand. The tests walk the declarations, so they cover new ones.
 #include "admin/cli/commands.h"
 
 #include <nlohmann/json.hpp>

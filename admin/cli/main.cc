@@ -1,10 +1,8 @@
 // The `slotmesh` program: the real environment for the command line.
-#include <netdb.h>
 #include <openssl/rand.h>
 #include <sys/ioctl.h>
 #include <unistd.h>
 
-#include <array>
 #include <atomic>
 #include <csignal>
 #include <cstdio>
@@ -20,6 +18,7 @@
 #include "absl/time/clock.h"
 #include "admin/cli/cli.h"
 #include "admin/cli/commands.h"
+#include "node/cluster/net/resolver.h"
 #include "node/persist/check_tools.h"
 #include "slots/check.h"
 
@@ -66,19 +65,7 @@ std::function<bool()> Interrupted() {
 }
 
 std::vector<std::string> Resolve(const std::string& host) {
-  addrinfo hints{};
-  hints.ai_socktype = SOCK_STREAM;
-  addrinfo* found = nullptr;
-  if (getaddrinfo(host.c_str(), nullptr, &hints, &found) != 0) return {};
-  std::vector<std::string> ips;
-  for (const addrinfo* each = found; each != nullptr; each = each->ai_next) {
-    std::array<char, NI_MAXHOST> ip{};
-    const int error = getnameinfo(each->ai_addr, each->ai_addrlen, ip.data(), ip.size(), nullptr, 0,
-                                  NI_NUMERICHOST);
-    if (error == 0) ips.emplace_back(ip.data());
-  }
-  freeaddrinfo(found);
-  return ips;
+  return node::LookUpHost(host).value_or(std::vector<std::string>());
 }
 
 CliEnvironment MakeEnvironment() {

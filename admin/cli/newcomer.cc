@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "slots/strings.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -41,7 +42,7 @@ bool IsAlone(const Newcomer& node) { return node.members.size() <= 1; }
 
 absl::Status CannotJoin(const Newcomer& node, absl::string_view why) {
   return absl::FailedPreconditionError(
-      absl::StrCat(ToText(node.address), " holds ", node.keys, " keys", why));
+      absl::StrCat(ToText(node.address), " holds ", Counted(node.keys, "key"), why));
 }
 
 absl::Status Empty(const Newcomer& node, const OpenConnection& open) {

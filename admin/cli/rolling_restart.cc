@@ -3,6 +3,7 @@
 #include "absl/strings/str_cat.h"
 #include "admin/cli/choose.h"
 #include "admin/cli/render.h"
+#include "slots/strings.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -83,8 +84,9 @@ class Roll {
     const absl::StatusOr<uint64_t> keys = environment_.keys_lost_on_restart(node);
     if (!keys.ok() || *keys == 0) return keys.status();
     return absl::FailedPreconditionError(
-        absl::StrCat("it has neither a replica nor persistence, so a restart discards its ", *keys,
-                     " keys. To keep them, add a replica or turn persistence on; to discard them, "
+        absl::StrCat("it has neither a replica nor persistence, so a restart discards its ",
+                     Counted(*keys, "key"),
+                     ". To keep them, add a replica or turn persistence on; to discard them, "
                      "add --accept-data-loss"));
   }
 

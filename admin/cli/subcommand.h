@@ -18,7 +18,7 @@
 
 namespace slotmesh::admin {
 
-// What a shell's completion offers as the value of an option.
+// The kind of value that a shell's completion offers for an option.
 enum class Completes : uint8_t { kNothing, kFile, kDirectory, kMember };
 
 struct Option {

@@ -20,7 +20,7 @@ using Renderer = std::string (*)(const wire::ClusterStatus&);
 absl::StatusOr<wire::ClusterStatus> Look(const Session& session, Members& members) {
   auto status = session.client->Status();
   if (!status.ok()) return status;
-  if (status->findings().empty()) {  // An older node sends its findings only to Check.
+  if (!status->diagnosed()) {
     const auto check = session.client->Call<wire::CheckReply>(wire::CheckRequest());
     if (check.ok()) *status->mutable_findings() = check->findings();
   }

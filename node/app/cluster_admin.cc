@@ -1,7 +1,5 @@
 #include "node/app/cluster_admin.h"
 
-#include <netdb.h>
-
 #include <algorithm>
 #include <chrono>
 #include <future>
@@ -19,6 +17,7 @@
 #include "node/cluster/empty_primary.h"
 #include "node/cluster/lost_shard.h"
 #include "node/cluster/migration/migration_book.h"
+#include "node/cluster/net/resolver.h"
 #include "node/cluster/peers.h"
 #include "slots/strings.h"
 
@@ -33,20 +32,12 @@ constexpr absl::Duration kAnswerMax = absl::Seconds(10);
 constexpr absl::Duration kReportsWait = absl::Seconds(3);
 constexpr absl::Duration kPoll = absl::Milliseconds(20);
 
-// The IPv4 or IPv6 address of a host name.
+// The first IPv4 or IPv6 address of a host name.
 absl::StatusOr<std::string> Resolve(const std::string& host) {
-  addrinfo* found = nullptr;
-  addrinfo hints{};
-  hints.ai_socktype = SOCK_STREAM;
-  const int error = getaddrinfo(host.c_str(), nullptr, &hints, &found);
-  if (error != 0) {
-    return absl::InvalidArgumentError(
-        StrCat("cannot resolve ", host, ": ", std::string(gai_strerror(error))));
-  }
-  char text[NI_MAXHOST] = "";
-  getnameinfo(found->ai_addr, found->ai_addrlen, text, sizeof(text), nullptr, 0, NI_NUMERICHOST);
-  freeaddrinfo(found);
-  return std::string(text);
+  const IpAddresses ips = LookUpHost(host);
+  if (ips.ok() && !ips->empty()) return ips->front();
+  return absl::InvalidArgumentError(StrCat(
+      "cannot resolve ", host, ": ", ips.ok() ? "it has no address" : ips.status().message()));
 }
 
 absl::Status UnknownMove(const std::string& id) {
@@ -370,7 +361,7 @@ absl::Status Admin::ReplicaWouldLoseKeys(const ClusterState& state,
   const std::optional<admin::HealthReport> report = env_.look().StateOf(replica).report;
   const std::string name = NameOf(state.map(), replica);
   return absl::FailedPreconditionError(StrCat(
-      "the replica ", name, " holds ", report.has_value() ? StrCat(report->keys, " keys") : "keys",
+      "the replica ", name, " holds ", report.has_value() ? Counted(report->keys, "key") : "keys",
       ", which it discards if this node serves empty. To keep them, run 'slotmesh failover ", name,
       " --force --accept-data-loss'; to discard them, add --accept-data-loss"));
 }

@@ -1,4 +1,4 @@
-// What data a node holds, and whether its files keep it.
+// Describes the data that a node holds, and whether its files keep it.
 //
 // Engine thread only. A walk over the slots costs one look-up for each slot and database.
 #ifndef SLOTMESH_NODE_APP_HOLDINGS_H_

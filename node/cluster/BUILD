@@ -33,6 +33,7 @@ cc_library(
     hdrs = [
         "cluster_state.h",
         "control_link.h",
+        "peers.h",
     ],
     deps = [
         ":library_digest",
@@ -125,22 +126,11 @@ cc_test(
 )
 
 cc_library(
-    name = "peers",
-    hdrs = ["peers.h"],
-    deps = [
-        ":cluster_state",
-        "//slots:slot_map",
-        "//slots:strings",
-    ],
-)
-
-cc_library(
     name = "empty_primary",
     srcs = ["empty_primary.cc"],
     hdrs = ["empty_primary.h"],
     deps = [
         ":cluster_state",
-        ":peers",
         "//slots:strings",
         "//slots/ledger:entry",
     ],
@@ -164,7 +154,6 @@ cc_library(
     deps = [
         ":cluster_state",
         ":empty_primary",
-        ":peers",
         "//slots:strings",
         "//slots/ledger:entry",
         "@absl",

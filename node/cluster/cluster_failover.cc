@@ -61,8 +61,9 @@ absl::Status CheckFailover(const ClusterFamily& family, const FailoverWish& wish
     const uint64_t keys = family.held_keys == nullptr ? 0 : family.held_keys();
     if (keys == 0) return Refused("This replica has no copy of its primary's data yet");
     if (!wish.force || !wish.accept_data_loss) {
-      return Refused(StrCat("This replica has no copy of its primary's data yet, only ", keys,
-                            " keys from an earlier time. To serve those and discard all later "
+      return Refused(StrCat("This replica has no copy of its primary's data yet, only ",
+                            Counted(keys, "key"),
+                            " from an earlier time. To serve those and discard all later "
                             "writes, use FORCE with ACCEPT-DATA-LOSS"));
     }
   }

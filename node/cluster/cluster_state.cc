@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/cluster/peers.h"
 #include "node/resp/errors.h"
 #include "slots/hash_slot.h"
 #include "slots/key_spec.h"
@@ -167,17 +168,11 @@ void ClusterState::TakeOpenSlots() {
 }
 
 const PeerHealth* ClusterState::FindPeer(const slots::NodeId& node) const {
-  const std::vector<PeerHealth>& peers = picture_->peers;
-  const auto at = std::lower_bound(
-      peers.begin(), peers.end(), node,
-      [](const PeerHealth& peer, const slots::NodeId& id) { return peer.node < id; });
-  return at != peers.end() && at->node == node ? &*at : nullptr;
+  return slotmesh::node::FindPeer(*picture_, node);
 }
 
 bool ClusterState::IsUp(const slots::NodeId& node) const {
-  if (node == link_.self()) return true;
-  const PeerHealth* peer = FindPeer(node);
-  return peer == nullptr || peer->state != gossip::State::kDead;
+  return node == link_.self() || !IsDead(*picture_, node);
 }
 
 bool ClusterState::WasForgotten(const slots::NodeId& node) const {

@@ -18,7 +18,7 @@
 
 namespace slotmesh::node {
 
-// What the replicas of a shard hold. Each field names one such replica, or is zero.
+// A shard's replicas, by the data that they hold. Each field names one such replica, or is zero.
 struct ReplicaCopies {
   // It is alive and reports an offset. The ledger's leader promotes it or a better one.
   slots::NodeId current;

@@ -1,4 +1,4 @@
-// What a node remembers about its cluster across a restart.
+// Keeps a node's knowledge of its cluster across a restart.
 //
 // The node stores each newer committed view. A restarted node is *waiting* until the ledger has
 // decided a proposal of the new process, which proves that a majority exists. While it waits, it

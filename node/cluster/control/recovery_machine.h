@@ -43,7 +43,7 @@ class RecoveryMachine {
   static constexpr size_t kOpenQuestionsMax = 64;
   static constexpr size_t kRequestsMax = 16;
 
-  // What the machine reads about its node. The functions may be expensive.
+  // The machine's inputs from its node. The functions may be expensive.
   struct Own {
     ControlFacts facts;
     std::function<StandingAnswer()> standing;

@@ -162,6 +162,10 @@ cc_library(
     name = "resolver",
     srcs = ["resolver.cc"],
     hdrs = ["resolver.h"],
+    visibility = [
+        "//admin/cli:__pkg__",
+        "//node:__subpackages__",
+    ],
     deps = ["@absl"],
 )
 

@@ -27,7 +27,7 @@ namespace slotmesh::node {
 // The name or path of the record that belongs to a cluster-config-file.
 inline std::string RecordFileOf(const std::string& nodes_conf) { return nodes_conf + ".record"; }
 
-// What nodes.conf holds after the preparation.
+// The content of nodes.conf after the preparation.
 struct NodesConfAtStart {
   std::string text;
   ListedNodes nodes;

@@ -69,7 +69,7 @@ class NodesConfWriter {
   const Options options_;
 
   absl::Mutex file_mutex_;                         // Held during a write, and taken before mutex_.
-  std::string text_ ABSL_GUARDED_BY(file_mutex_);  // What the file holds.
+  std::string text_ ABSL_GUARDED_BY(file_mutex_);  // The file's content.
   bool failing_ ABSL_GUARDED_BY(file_mutex_) = false;
   bool had_map_ ABSL_GUARDED_BY(file_mutex_) = false;
 

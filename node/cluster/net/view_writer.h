@@ -32,7 +32,7 @@ class ViewWriter {
   ViewWriter(const ViewWriter&) = delete;
   ViewWriter& operator=(const ViewWriter&) = delete;
 
-  // What the file held at the start. Null if it was absent or damaged. Damage is logged.
+  // The file's view at the start. Null if it was absent or damaged. Damage is logged.
   const std::shared_ptr<const ledger::View>& found() const { return found_; }
   // Never blocks on the disk. The writer retries a failed write, and logs the first failure.
   void Store(std::shared_ptr<const ledger::View> view);

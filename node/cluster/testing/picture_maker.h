@@ -12,7 +12,7 @@ namespace slotmesh::node {
 class PictureMaker {
  public:
   machine_sim::Log& log() { return log_; }
-  // What all other nodes know of this one. By default it is alive and has reported nothing.
+  // The node's state as all others see it. By default it is alive and has reported nothing.
   PeerHealth& peer(int node) { return peers_[machine_sim::NodeOf(node)]; }
   void Kill(int node) { peer(node).state = gossip::State::kDead; }
 
