@@ -26,7 +26,7 @@ def _read(path):
 class Server:
     """One of the two programs, pinned to a core, with an empty database at each start()."""
 
-    def __init__(self, name, binary, core, folder, modules=()):
+    def __init__(self, name, binary, core, folder, modules=(), arguments=()):
         self.name = name
         self._lease = lease_port()
         self.port = self._lease.port
@@ -34,7 +34,7 @@ class Server:
         command = ["taskset", "-c", core, binary, "--port", self.port, "--bind", "127.0.0.1"]
         command += ["--save", "", "--appendonly", "no", "--dir", self._folder]
         command += [word for path in modules for word in ("--loadmodule", path)]
-        self._process = Process(command, self._folder)
+        self._process = Process([*command, *arguments], self._folder)
 
     def start(self):
         self._process.start()
@@ -162,10 +162,10 @@ def _calibrated(options, servers, test, pipeline):
     return max(first, int(slowest * options.seconds))
 
 
-def measure_memory(options, servers):
+def measure_memory(options, servers, cases=MEMORY):
     """{what: {server name: (bytes by used_memory, by resident memory)}}"""
     results = {}
-    for case in MEMORY:
+    for case in cases:
         count = options.keys // case.per
         results[case.what] = {}
         for server in servers:

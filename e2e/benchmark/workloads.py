@@ -61,6 +61,10 @@ def _ranges(keys):
     )
 
 
+def _large(keys):
+    return (("SET", f"{size} bytes", "x" * size) for size in (100_000, 1_000_000))
+
+
 _GET = "return redis.call('GET', KEYS[1])"
 _LOOP = "local sum = 0 for i = 1, 10000 do sum = sum + i % 7 * 3 end return sum"
 _LIBRARY = f"""#!lua name=measured
@@ -88,6 +92,7 @@ DATA = {
     "streams": _streams,
     "big zset": _big_zset,
     "ranges": _ranges,
+    "large": _large,
     "scripts": _scripts,
 }
 
@@ -113,6 +118,8 @@ WORKLOADS = {
     "lrange600": Workload(["LRANGE", "600 elements", "0", "-1"], "ranges"),
     "smembers1000": Workload(["SMEMBERS", "1000 members"], "ranges"),
     "hgetall1000": Workload(["HGETALL", "1000 fields"], "ranges"),
+    "get100k": Workload(["GET", "100000 bytes"], "large"),
+    "get1m": Workload(["GET", "1000000 bytes"], "large"),
     "fcall": Workload(["FCALL", "get", "1", _STRING], "scripts"),
     "evalsha": Workload(["EVALSHA", _sha1(_GET), "1", _STRING], "scripts"),
     "fcall_loop": Workload(["FCALL", "loop", "0"], "scripts"),
@@ -149,13 +156,16 @@ def _small_hashes(value):
     return commands
 
 
+SMALL_HASH = MemoryCase(
+    "hash of 10 words of 8 bytes", _small_hashes(lambda n: f"v{n:07d}"), _FIELDS
+)
 MEMORY = (
     MemoryCase("16-byte key, 8-byte value", _strings),
     MemoryCase(
         "16-byte key, 32-byte value, expiry",
         lambda count: (("SET", f"key:{i:012d}", "x" * 32, "EX", 100000) for i in range(count)),
     ),
-    MemoryCase("hash of 10 words of 8 bytes", _small_hashes(lambda n: f"v{n:07d}"), _FIELDS),
+    SMALL_HASH,
     MemoryCase("hash of 10 numbers of 8 digits", _small_hashes(lambda n: 10**7 + n), _FIELDS),
     MemoryCase("member of one zset", _in_one("ZADD", lambda i: (i, f"m:{i:012d}"))),
     MemoryCase("member of one set", _in_one("SADD", lambda i: (f"m:{i:012d}",))),

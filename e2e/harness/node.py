@@ -37,6 +37,8 @@ class Node:
             } if cluster else {}),
             **(options or {}),
         }
+        if settings.kind == "slotmesh" and settings.io_threads != 1:
+            self.options.setdefault("io-threads", settings.io_threads)
         self.environment = None  # Of the process, if not this one's.
         self.node_binary = settings.node_binary
         self._process = None

@@ -7,13 +7,17 @@ ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.realpath(__file__
 E2E = os.path.join(ROOT, "e2e")
 _NODE_PLACES = ("bazel-bin/node/slotmesh-node", "bazel-bin/node/app/slotmesh-node")
 _CLI_PLACES = ("bazel-bin/admin/slotmesh", "bazel-bin/admin/cli/slotmesh")
+
+
+def conda_folder(package):
+    """Where harness.conda installs a package of conda-forge, given as "name=version"."""
+    cache = os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache")
+    return os.path.join(cache, "slotmesh-peers", package.replace("=", "-"))
+
+
 # The peer of the differential test, as conda-forge names it; e2e/install_valkey puts it here.
 VALKEY_PACKAGE = "valkey-server=9.1.0"
-VALKEY_FOLDER = os.path.join(
-    os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache"),
-    "slotmesh-peers",
-    VALKEY_PACKAGE.replace("=", "-"),
-)
+VALKEY_FOLDER = conda_folder(VALKEY_PACKAGE)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -26,6 +30,7 @@ class Settings:
     logs: str  # Folder for the servers' folders.
     old_node_binary: str = ""  # Of an earlier release, for tests that upgrade a cluster.
     redis_binary: str = "redis-server"
+    io_threads: int = 1  # Of each slotmesh node whose test does not set the directive.
 
 
 def rounds(few, nightly):
@@ -46,6 +51,7 @@ def from_environment():
         cli_binary=os.environ.get("SLOTMESH_E2E_CLI") or _first_existing(_CLI_PLACES),
         logs=os.environ.get("SLOTMESH_E2E_LOGS", ""),
         old_node_binary=os.environ.get("SLOTMESH_E2E_OLD_NODE", ""),
+        io_threads=int(os.environ.get("SLOTMESH_E2E_IO_THREADS", "1")),
     )
 
 

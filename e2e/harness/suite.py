@@ -1,5 +1,6 @@
 """Base classes of the tests: a class has one folder and, where it asks for one, one cluster."""
 
+import dataclasses
 import functools
 import os
 import tempfile
@@ -18,10 +19,13 @@ class E2eTest(unittest.TestCase):
     """A test with a folder. The runner keeps the folders of classes that failed."""
 
     maxDiff = 4000
+    io_threads = None  # If set, it replaces the number that e2e/run --io-threads gave.
 
     @classmethod
     def setUpClass(cls):
         cls.settings = from_environment()
+        if cls.io_threads:
+            cls.settings = dataclasses.replace(cls.settings, io_threads=cls.io_threads)
         cls.folder = tempfile.mkdtemp(prefix=f"{cls.__name__}-", dir=cls.settings.logs or None)
 
     def path(self, name):

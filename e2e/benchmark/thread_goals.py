@@ -1,0 +1,157 @@
+"""The goals of `e2e/bench --threads`, and its report. benchmark/threads.py measures them."""
+
+import dataclasses
+import math
+import statistics
+
+# The servers. slotmesh runs twice, so that no measurement follows a change of io-threads.
+SINGLE = "slotmesh"
+THREADED = "slotmesh-threads"
+VALKEY = "valkey"
+REDIS = "redis-threads"
+BASELINE = "baseline"
+_LABELS = {
+    SINGLE: "slotmesh, 1",
+    THREADED: "slotmesh, 2",
+    VALKEY: "Valkey, 1",
+    REDIS: "Redis, 2",
+    BASELINE: "baseline, 1",
+}
+
+HASH_ROW = "hash"
+_HASH_BYTES_MAX = 190
+_ESTIMATED_CORES = 16
+# One core runs the engine. One is left to the control thread and the background threads.
+_ESTIMATED_IO_THREADS = _ESTIMATED_CORES - 2
+
+# A workload's name and a pipeline depth.
+Cell = tuple[str, int]
+# Cell -> server -> the figures of each round.
+Speeds = dict[Cell, dict[str, list[dict[str, float]]]]
+
+
+@dataclasses.dataclass(frozen=True)
+class Goal:
+    """A bound on the ratio of one figure of two servers."""
+
+    row: str  # The name for --rows.
+    cell: Cell
+    figure: str
+    ours: str
+    theirs: str
+    bound: float  # A lower bound for requests a second, otherwise an upper bound.
+
+    def is_met(self, ratio: float) -> bool:
+        return ratio >= self.bound if self.figure == "rps" else ratio <= self.bound
+
+
+def _goals(
+    row: str, cells: list[Cell], figure: str, servers: tuple[str, str], bound: float
+) -> list[Goal]:
+    return [Goal(row, cell, figure, *servers, bound) for cell in cells]
+
+
+def _cells(tests: str, *pipelines: int) -> list[Cell]:
+    return [(test, pipeline) for pipeline in pipelines for test in tests.split()]
+
+
+GOALS = (
+    *_goals("engine", _cells("get set", 1, 10), "engine_us", (THREADED, REDIS), 0.5),
+    *_goals("total", _cells("get set", 1), "cpu_us", (THREADED, SINGLE), 1.15),
+    *_goals("rate", _cells("get set", 1), "rps", (SINGLE, VALKEY), 1.05),
+    *_goals("deep", _cells("get set hset", 100), "cpu_us", (SINGLE, VALKEY), 0.4),
+    *_goals("shallow", _cells("get set hset", 16), "cpu_us", (SINGLE, VALKEY), 0.65),
+    *_goals("large", _cells("get100k get1m", 10), "cpu_us", (SINGLE, VALKEY), 1.0),
+    *_goals("baseline", _cells("get set", 1, 16, 100), "cpu_us", (SINGLE, BASELINE), 1.0),
+)
+_TITLES = {
+    "engine": "us of the engine thread a request, io-threads 2, beside Redis with io-threads 2",
+    "total": "us of all threads a request, io-threads 2, beside slotmesh with io-threads 1",
+    "rate": "requests a second, io-threads 1, beside Valkey",
+    "deep": "us of all threads a request, io-threads 1, beside Valkey",
+    "shallow": "us of all threads a request, io-threads 1, beside Valkey",
+    "large": "us of all threads a GET of 100 kB and 1 MB, io-threads 1, beside Valkey",
+    "baseline": "us of all threads a request, io-threads 1, beside the build of --baseline",
+    HASH_ROW: "bytes of a hash with 10 fields of 8 bytes, beside Valkey",
+}
+ROWS = tuple(_TITLES)
+
+
+def _median(speeds: Speeds, cell: Cell, server: str, figure: str) -> float:
+    return statistics.median(row[figure] for row in speeds[cell][server])
+
+
+def _name(cell: Cell) -> str:
+    return f"  {cell[0]:8}{cell[1]:>8}"
+
+
+def _verdict(met: bool) -> str:
+    return "met" if met else "MISSED"
+
+
+def measurements_text(speeds: Speeds) -> str:
+    """One line for each cell and server: the medians, and the range of the CPU time."""
+    lines = [
+        f"  {'test':8}{'pipeline':>8}  {'io-threads':13}{'engine us':>10}{'I/O us':>10}"
+        f"{'all us':>10}{'(range)':>22}{'requests/s':>12}{'load us':>10}"
+    ]
+    for cell, by_server in speeds.items():
+        for server, rounds in by_server.items():
+            engine, io, cpu, rps, load = (
+                _median(speeds, cell, server, figure)
+                for figure in ("engine_us", "io_us", "cpu_us", "rps", "load_us")
+            )
+            all_us = [row["cpu_us"] for row in rounds]
+            spread = f"({min(all_us):.3f} to {max(all_us):.3f})"
+            lines.append(
+                f"{_name(cell)}  {_LABELS[server]:13}{engine:10.3f}{io:10.3f}{cpu:10.3f}"
+                f"{spread:>22}{rps:12.0f}{load:10.3f}"
+            )
+    return "\n".join(lines)
+
+
+def goals_text(goals: list[Goal], speeds: Speeds, hash_bytes: dict[str, float]) -> str:
+    """One line for each goal: both medians, their ratio, and whether the goal is met."""
+    lines = [f"  {'test':8}{'pipeline':>8}{'slotmesh':>12}{'other':>12}{'ratio':>8}  goal"]
+    row = None
+    for goal in goals:
+        if goal.row != row:
+            row = goal.row
+            lines.append(f"{row}: {_TITLES[row]}")
+        ours = _median(speeds, goal.cell, goal.ours, goal.figure)
+        theirs = _median(speeds, goal.cell, goal.theirs, goal.figure)
+        digits, bound = (0, "at least") if goal.figure == "rps" else (3, "at most")
+        lines.append(
+            f"{_name(goal.cell)}{ours:12.{digits}f}{theirs:12.{digits}f}{ours / theirs:8.2f}"
+            f"  {f'{bound} {goal.bound:g}':20}{_verdict(goal.is_met(ours / theirs))}"
+        )
+    if hash_bytes:
+        ours, theirs = hash_bytes[SINGLE], hash_bytes[VALKEY]
+        lines.append(f"{HASH_ROW}: {_TITLES[HASH_ROW]}")
+        lines.append(
+            f"{'':18}{ours:12.1f}{theirs:12.1f}{ours / theirs:8.2f}"
+            f"  {f'at most {_HASH_BYTES_MAX} bytes':20}{_verdict(ours <= _HASH_BYTES_MAX)}"
+        )
+    return "\n".join(lines)
+
+
+def estimate_text(speeds: Speeds) -> str:
+    """The rate on a larger machine: that of the engine, or of all I/O threads if it is lower."""
+    lines = []
+    for cell, by_server in speeds.items():
+        for server in (name for name in (THREADED, REDIS) if name in by_server):
+            engine, io = (_median(speeds, cell, server, part) for part in ("engine_us", "io_us"))
+            threads = min(_ESTIMATED_IO_THREADS, math.ceil(io / engine))
+            limit = "the engine" if io / threads <= engine else "the I/O threads"
+            lines.append(
+                f"{_name(cell)}  {_LABELS[server].partition(',')[0]:10}"
+                f"{1e6 / max(engine, io / threads):12.0f} requests a second"
+                f" with io-threads {threads + 1}, limited by {limit}"
+            )
+    if not lines:
+        return ""
+    title = (
+        f"computed, not measured: {_ESTIMATED_CORES} cores with at most {_ESTIMATED_IO_THREADS} I/O"
+        " threads,\nif each thread's time a request stays as above and the clients run elsewhere"
+    )
+    return "\n".join([title, *lines])
