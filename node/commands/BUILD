@@ -74,6 +74,7 @@ cc_library(
 cc_library(
     name = "strings",
     srcs = [
+        "string_reply.h",
         "strings_change.cc",
         "strings_handlers.h",
         "strings_increx.cc",

@@ -7,6 +7,7 @@
 #include "node/commands/lookup.h"
 #include "node/commands/prefetch.h"
 #include "node/commands/string_comparison.h"
+#include "node/commands/string_reply.h"
 #include "node/commands/strings_handlers.h"
 
 namespace slotmesh::node {
@@ -16,8 +17,7 @@ void Get(CommandContext& ctx, Args args) {
   const Entry* entry = nullptr;
   if (!FindString(ctx, ctx.Key(1), &entry)) return;
   if (entry == nullptr) return ctx.reply().Null();
-  IntText scratch;
-  ctx.reply().Bulk(entry->string_bytes(scratch));
+  ReplyString(ctx.reply(), *entry);
 }
 
 // MGET key ...: the values; nil for a key that is absent or no string.
@@ -26,8 +26,7 @@ void MGet(CommandContext& ctx, Args args) {
   ForEachKeyAhead(ctx, args, /*first=*/1, /*step=*/1, [&](const HashedKey& key, size_t) {
     const Entry* entry = FindForReading(ctx, key, ClientLookup(ctx));
     if (entry == nullptr || !entry->is_string()) return ctx.reply().Null();
-    IntText scratch;
-    ctx.reply().Bulk(entry->string_bytes(scratch));
+    ReplyString(ctx.reply(), *entry);
   });
 }
 
@@ -72,7 +71,7 @@ void GetRange(CommandContext& ctx, Args args) {
   if (!FindString(ctx, ctx.Key(1), &entry)) return;
   if (entry == nullptr) return ctx.reply().Bulk("");
   IntText scratch;
-  ctx.reply().Bulk(SubRange(entry->string_bytes(scratch), *start, *end));
+  ReplyStringRange(ctx.reply(), *entry, SubRange(entry->string_bytes(scratch), *start, *end));
 }
 
 }  // namespace slotmesh::node

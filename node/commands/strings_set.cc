@@ -8,6 +8,7 @@
 #include "node/commands/lookup.h"
 #include "node/commands/prefetch.h"
 #include "node/commands/string_comparison.h"
+#include "node/commands/string_reply.h"
 #include "node/commands/strings_handlers.h"
 #include "slots/strings.h"
 
@@ -63,10 +64,9 @@ bool ConditionHolds(const SetRequest& request, const EntryRef& ref) {
   return request.comparison.Holds(ref->string_bytes(scratch));
 }
 
-void ReplyString(CommandContext& ctx, const EntryRef& ref) {
+void ReplyOldValue(CommandContext& ctx, const EntryRef& ref) {
   if (!ref) return ctx.reply().Null();
-  IntText scratch;
-  ctx.reply().Bulk(ref->string_bytes(scratch));
+  ReplyString(ctx.reply(), *ref);
 }
 
 // Tells everyone of a value that SET or a relative has set. With an expiry copies get it as a point
@@ -104,7 +104,7 @@ bool ReplyBeforeSet(CommandContext& ctx, const SetRequest& request, const EntryR
     ctx.reply().Error(StringComparison::kBadDigest);
     return false;
   }
-  if (request.get) ReplyString(ctx, ref);
+  if (request.get) ReplyOldValue(ctx, ref);
   if (ConditionHolds(request, ref)) return true;
   if (request.get) return false;
   how == SetReply::kOkOrNull ? ctx.reply().Null() : ctx.reply().Integer(0);
@@ -179,7 +179,7 @@ void GetSet(CommandContext& ctx, Args args) {
   const HashedKey key = ctx.Key(1);
   EntryRef ref = FindToSet(ctx, /*reads=*/true, key);
   if (ref && !ref->is_string()) return ctx.reply().Error(errors::kWrongType);
-  ReplyString(ctx, ref);
+  ReplyOldValue(ctx, ref);
   PutString(ctx, ref, key, args[2], {});
   ctx.MarkChanged();
   ctx.Notify(kNotifyString, "set", key.bytes);

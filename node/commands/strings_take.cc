@@ -6,6 +6,7 @@
 #include "node/commands/expiry_option.h"
 #include "node/commands/lookup.h"
 #include "node/commands/string_comparison.h"
+#include "node/commands/string_reply.h"
 #include "node/commands/strings_handlers.h"
 #include "slots/strings.h"
 
@@ -47,8 +48,7 @@ void GetDel(CommandContext& ctx, Args args) {
   const Entry* entry = nullptr;
   if (!FindString(ctx, key, &entry)) return;
   if (entry == nullptr) return ctx.reply().Null();
-  IntText scratch;
-  ctx.reply().Bulk(entry->string_bytes(scratch));
+  ReplyString(ctx.reply(), *entry);
   DeleteKey(ctx, key);
 }
 
@@ -65,8 +65,7 @@ void GetEx(CommandContext& ctx, Args args) {
   const Entry* entry = nullptr;
   if (!FindString(ctx, key, &entry)) return;
   if (entry == nullptr) return ctx.reply().Null();
-  IntText scratch;
-  ctx.reply().Bulk(entry->string_bytes(scratch));
+  ReplyString(ctx.reply(), *entry);
   if (expiry && request.expiry.is_absolute() && IsPast(ctx, *expiry)) {
     return DeleteExpired(ctx, key);
   }

@@ -54,7 +54,11 @@ cc_library(
 
 cc_library(
     name = "entry",
-    srcs = ["entry.cc"],
+    srcs = [
+        "entry.cc",
+        "string_buffer.cc",
+        "string_buffer.h",
+    ],
     hdrs = ["entry.h"],
     deps = [
         "//node/data:memory_mover",

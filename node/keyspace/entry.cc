@@ -4,6 +4,7 @@
 #include <charconv>
 #include <cstdlib>
 
+#include "node/keyspace/string_buffer.h"
 #include "node/types/module_values.h"
 #include "slots/check.h"
 
@@ -13,14 +14,10 @@ namespace {
 // Strings grow by doubling up to this step.
 constexpr size_t kGrowthStepMax = size_t{1} << 20;
 
-// `zero`: its bytes are; those of a big one cost nothing then before they are touched.
-StringBuffer* NewBuffer(size_t capacity, bool zero = false) {
-  const size_t bytes = RoundToSizeClass(sizeof(StringBuffer) + capacity);
-  auto* buffer = static_cast<StringBuffer*>(zero ? std::calloc(bytes, 1) : std::malloc(bytes));
-  CHECK(buffer != nullptr);
-  buffer->capacity = bytes - sizeof(StringBuffer);
-  return buffer;
-}
+// A pin is refused if the buffer is more than this many times larger than the bytes needed. This
+// bounds the copy that a later write makes, and the memory that output limits do not see. The whole
+// of a string that has just grown always qualifies.
+constexpr size_t kPinnedPerNeededMax = 3;
 
 }  // namespace
 
@@ -169,9 +166,9 @@ void Entry::SetString(std::string_view value) {
     std::memcpy(base() + key_offset() + key_size(), value.data(), value.size());
     return;
   }
-  StringBuffer* buffer = NewBuffer(value.size());
-  buffer->length = value.size();
-  std::memcpy(buffer->bytes, value.data(), value.size());
+  StringBuffer* buffer = StringBuffer::New(value.size());
+  buffer->set_length(value.size());
+  std::memcpy(buffer->bytes(), value.data(), value.size());
   Store(word_offset(), buffer);
 }
 
@@ -257,7 +254,7 @@ Entry* Entry::CopyToKey(const Entry& entry, std::string_view key, int from_datab
 }
 
 void Entry::ReleaseValue() {
-  if (placement() == Placement::kBuffer) std::free(buffer());
+  if (placement() == Placement::kBuffer) buffer()->Release();
   if (placement() == Placement::kObject) object()->type->Free(object());
 }
 
@@ -302,7 +299,7 @@ size_t Entry::string_length() const {
       return FormatInt(integer(), scratch).size();
     }
     case Placement::kBuffer:
-      return buffer()->length;
+      return buffer()->length();
     case Placement::kObject:
       break;
   }
@@ -310,20 +307,20 @@ size_t Entry::string_length() const {
   return 0;
 }
 
-std::string_view Entry::string_bytes(IntText& scratch) const {
-  switch (placement()) {
-    case Placement::kEmbedded:
-      return {base() + key_offset() + key_size(), value_length_};
-    case Placement::kInteger:
-      return FormatInt(integer(), scratch);
-    case Placement::kBuffer:
-      return {buffer()->bytes, buffer()->length};
-    case Placement::kObject:
-      break;
-  }
+std::string_view Entry::UnembeddedBytes(IntText& scratch) const {
+  if (is_integer()) return FormatInt(integer(), scratch);
   CHECK(is_string());
-  return {};
+  return {buffer()->bytes(), buffer()->length()};
 }
+
+std::shared_ptr<const void> Entry::PinString(size_t needed) const {
+  if (placement() != Placement::kBuffer || needed < buffer()->capacity() / kPinnedPerNeededMax) {
+    return nullptr;
+  }
+  return buffer()->Pin();
+}
+
+bool Entry::is_pinned() const { return placement() == Placement::kBuffer && buffer()->pinned(); }
 
 Entry* Entry::WithString(Entry* entry, std::string_view value, UnixMillis expiry) {
   const StringForm form = FormOf(value);
@@ -371,11 +368,12 @@ Entry* Entry::WithLength(Entry* entry, size_t length) {
   IntText scratch;
   const std::string_view old = entry->string_bytes(scratch);
   Shape shape = entry->shape();
-  if (shape.placement == Placement::kBuffer && length <= entry->buffer()->capacity) {
+  const bool fits = shape.placement == Placement::kBuffer && length <= entry->buffer()->capacity();
+  if (fits && !entry->buffer()->pinned()) {
     if (length > old.size()) {
-      std::memset(entry->buffer()->bytes + old.size(), 0, length - old.size());
+      std::memset(entry->buffer()->bytes() + old.size(), 0, length - old.size());
     }
-    entry->buffer()->length = length;
+    entry->buffer()->set_length(length);
     return entry;
   }
   if (shape.placement == Placement::kEmbedded && length <= UINT16_MAX) {
@@ -391,11 +389,13 @@ Entry* Entry::WithLength(Entry* entry, size_t length) {
   }
   // What outgrows its place will probably grow again: leave room, unless it is only being made.
   const size_t room = old.empty() ? 0 : std::min(length, kGrowthStepMax);
-  StringBuffer* buffer = NewBuffer(length + room, /*zero=*/old.empty());
+  // The copy of a pinned buffer keeps the capacity.
+  const size_t capacity = fits ? entry->buffer()->capacity() : length + room;
+  StringBuffer* buffer = StringBuffer::New(capacity, /*zero=*/old.empty());
   const size_t kept = std::min(old.size(), length);
-  std::memcpy(buffer->bytes, old.data(), kept);
-  if (!old.empty()) std::memset(buffer->bytes + kept, 0, length - kept);
-  buffer->length = length;
+  std::memcpy(buffer->bytes(), old.data(), kept);
+  if (!old.empty()) std::memset(buffer->bytes() + kept, 0, length - kept);
+  buffer->set_length(length);
   entry->ReleaseValue();
   shape.placement = Placement::kBuffer;
   shape.embedded = 0;
@@ -407,12 +407,12 @@ Entry* Entry::WithLength(Entry* entry, size_t length) {
 
 char* Entry::mutable_bytes() {
   CHECK(placement() == Placement::kEmbedded || placement() == Placement::kBuffer);
-  return placement() == Placement::kBuffer ? buffer()->bytes : base() + key_offset() + key_size();
+  return placement() == Placement::kBuffer ? buffer()->bytes() : base() + key_offset() + key_size();
 }
 
 size_t Entry::MemoryUsage(size_t samples, int database) const {
   size_t bytes = shape().Bytes();
-  if (placement() == Placement::kBuffer) bytes += sizeof(StringBuffer) + buffer()->capacity;
+  if (placement() == Placement::kBuffer) bytes += sizeof(StringBuffer) + buffer()->capacity();
   if (placement() == Placement::kObject) {
     bytes += object()->type->MemoryUsageAt(*object(), samples, {key(), database});
   }
@@ -430,14 +430,16 @@ void Entry::RelocateValue(MemoryMover& mover, RelocationPlace* place, int databa
           object()->type->Relocate(object(), mover, place, {.key = key(), .database = database}));
     return;
   }
-  if (placement() == Placement::kBuffer) Store(word_offset(), mover.Move(buffer()));
+  if (placement() == Placement::kBuffer && !buffer()->pinned()) {
+    Store(word_offset(), mover.Move(buffer()));
+  }
   place->done = true;
 }
 
 void Entry::CheckInvariants() const {
   CHECK_EQ(is_string(), placement() != Placement::kObject);
   CHECK_EQ((flags_ & kLongKey) != 0, key_size() > 255);
-  if (placement() == Placement::kBuffer) CHECK_LE(buffer()->length, buffer()->capacity);
+  if (placement() == Placement::kBuffer) CHECK_LE(buffer()->length(), buffer()->capacity());
   if (is_string()) CHECK_EQ(is_integer(), encoding() == Encoding::kInt);
 }
 

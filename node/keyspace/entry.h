@@ -14,6 +14,9 @@
 // ENCODING says is independent of that: int, embstr up to 44 bytes, raw above or after a change in
 // place.
 //
+// A reply may pin a StringBuffer (PinString). A change in place then copies the buffer first, and
+// defragmentation skips it. If the entry releases a pinned buffer, the last pin frees it.
+//
 // Ownership: whoever holds the Entry* (a Database's table) owns it, its buffer and its object; Free
 // releases all. Functions that may move an entry take it by pointer and return where it is now; the
 // old pointer is dead. Engine thread only, apart from Free of an unreachable entry. No invariants
@@ -24,6 +27,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <cstring>
+#include <memory>
 #include <optional>
 #include <string_view>
 
@@ -35,6 +39,7 @@
 namespace slotmesh::node {
 
 class KeyMetadata;
+class StringBuffer;
 
 // Longest string that is reported as embstr.
 inline constexpr size_t kEmbstrMax = 44;
@@ -44,13 +49,6 @@ inline constexpr size_t kEmbeddedValueMax = 1024;
 // Text of an int64 for callers that need a string's bytes: "-9223372036854775808" is the longest.
 struct IntText {
   char bytes[24];
-};
-
-// A string of its own, able to grow. `bytes` has room for `capacity`.
-struct StringBuffer {
-  size_t length;
-  size_t capacity;
-  char bytes[];
 };
 
 // The int64 that `text` is the canonical form of ("0", "-1", "12"; not "+1", "01", "-0", " 1"), if
@@ -118,14 +116,22 @@ class Entry {
   // STRLEN.
   size_t string_length() const;
   // The bytes of the string; an integer is written to `scratch`. Valid until the entry changes.
-  std::string_view string_bytes(IntText& scratch) const;
+  std::string_view string_bytes(IntText& scratch) const {
+    if (placement() != Placement::kEmbedded) return UnembeddedBytes(scratch);
+    return {base() + word_offset() + key_size(), value_length_};
+  }
+  // Keeps the present string_bytes() valid and unchanged while the result lives, whatever happens
+  // to the entry. The engine thread must destroy the result. The caller needs `needed` of the
+  // bytes. Returns null if it should copy them instead, because the string has no buffer or the
+  // buffer is much larger than that.
+  std::shared_ptr<const void> PinString(size_t needed) const;
   // Replaces value and expiry, in place if the allocation fits. Any kind of value may be replaced.
   static Entry* WithString(Entry* entry, std::string_view value, UnixMillis expiry);
   static Entry* WithInteger(Entry* entry, int64_t value);
   // Makes the string `length` bytes long (new bytes are zero), encoding raw, so that
   // mutable_bytes() may be written. Growth is amortised (the buffer doubles up to 1 MiB at a time).
   static Entry* WithLength(Entry* entry, size_t length);
-  // REQUIRES: the last change was WithLength (the string is not an integer).
+  // REQUIRES: the last change was WithLength, and the string was not pinned since.
   char* mutable_bytes();
 
   // --- Other kinds. REQUIRES: !is_string(). ---
@@ -136,6 +142,10 @@ class Entry {
     if (placement() != Placement::kObject) return kNoExpiry;
     return object()->type->NextDue(*object());
   }
+
+  // True while a result of PinString holds the present value. Freeing the entry then returns
+  // almost no memory.
+  bool is_pinned() const;
 
   // Bytes allocated: entry, buffer, object (see ValueType::MemoryUsage for `samples`).
   size_t MemoryUsage(size_t samples, int database = -1) const;
@@ -165,6 +175,7 @@ class Entry {
   void ReleaseMetadata();
   void StoreMetadata(const Shape& shape);
   void SetString(std::string_view value);
+  std::string_view UnembeddedBytes(IntText& scratch) const;
 
   Placement placement() const { return static_cast<Placement>(flags_ & kPlacementMask); }
   char* base() { return reinterpret_cast<char*>(this); }

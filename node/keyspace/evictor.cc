@@ -20,25 +20,29 @@ void Evictor::set_settings(const EvictionSettings& settings) {
 
 Evictor::Outcome Evictor::EvictOne(UnixMillis now, absl::BitGenRef random,
                                    absl::FunctionRef<void(bool gone)> around) {
-  switch (settings_.order) {
-    case EvictionOrder::kNone:
-      return Outcome::kNothing;
-    case EvictionOrder::kRandom:
-      return EvictAny(now, random, around);
-    case EvictionOrder::kLru:
-    case EvictionOrder::kLfu:
-    case EvictionOrder::kTtl:
-      return EvictBest(now, random, around);
-  }
-  return Outcome::kNothing;
+  if (settings_.order == EvictionOrder::kNone) return Outcome::kNothing;
+  const Outcome outcome = settings_.order == EvictionOrder::kRandom
+                              ? EvictAny(now, random, around)
+                              : EvictBest(now, random, around);
+  const bool all_pinned = outcome == Outcome::kSearching && pinned_samples_ >= kPinnedSamplesMax;
+  return all_pinned ? Outcome::kNothing : outcome;
 }
 
 void Evictor::Sample(Database& db, absl::BitGenRef random, size_t count,
-                     absl::FunctionRef<void(int slot, const Entry&)> visit) const {
+                     absl::FunctionRef<void(int slot, const Entry&)> visit) {
+  const auto filter = [&](int slot, const Entry& entry) {
+    if (keyspace_.IsFrozen(slot)) return;
+    if (entry.is_pinned()) {
+      ++pinned_samples_;
+      return;
+    }
+    pinned_samples_ = 0;
+    visit(slot, entry);
+  };
   if (settings_.expiring_only) {
-    db.SampleExpiring(random, count, kBucketsPerSearch, visit);
+    db.SampleExpiring(random, count, kBucketsPerSearch, filter);
   } else {
-    db.Sample(random, count, visit);
+    db.Sample(random, count, filter);
   }
 }
 
@@ -58,7 +62,6 @@ uint64_t Evictor::Score(const Entry& entry, UnixMillis now) const {
 }
 
 void Evictor::Offer(const Database& db, int slot, const Entry& entry, UnixMillis now) {
-  if (keyspace_.IsFrozen(slot)) return;
   const uint64_t score = Score(entry, now);
   if (pool_.size() == kPoolSize && score <= pool_.front().score) return;
   for (const Candidate& known : pool_) {
@@ -77,7 +80,7 @@ bool Evictor::Evict(const Candidate& candidate, UnixMillis now,
   const HashedKey key = keyspace_.Hash(candidate.key, candidate.slot);
   const Entry* entry = db.FindRaw(key);
   if (entry == nullptr || (settings_.expiring_only && !entry->has_expiry())) return false;
-  if (Score(*entry, now) < candidate.score) return false;
+  if (entry->is_pinned() || Score(*entry, now) < candidate.score) return false;
   return db.Evict(key, settings_.lazy, around);
 }
 
@@ -113,7 +116,6 @@ Evictor::Outcome Evictor::EvictAny(UnixMillis now, absl::BitGenRef random,
     Candidate chosen;
     size_t seen = 0;
     Sample(db, random, kNeighbours, [&](int slot, const Entry& entry) {
-      if (keyspace_.IsFrozen(slot)) return;
       const size_t place = absl::uniform_int_distribution<size_t>(0, seen++)(random);
       if (place == 0) chosen = {0, db.index(), slot, std::string(entry.key())};
     });

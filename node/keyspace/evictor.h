@@ -6,6 +6,9 @@
 // pool between calls, the best of the pool goes. A key that was used or changed since it came into
 // the pool is not taken for what it was. In slots that are frozen nothing goes.
 //
+// A key whose value a reply has pinned is skipped, because evicting it would free no memory. If
+// kPinnedSamplesMax samples in a row are pinned, the evictor reports that no key may go.
+//
 // Engine thread only. Borrows the keyspace. Reads no clock and makes no randomness. Invariants: the
 // pool is sorted and holds at most kPoolSize candidates. Cost per key: about a microsecond; where
 // few keys expire a search looks at kBucketsPerSearch buckets and goes on with the next call.
@@ -42,6 +45,7 @@ class Evictor {
  public:
   static constexpr size_t kPoolSize = 16;
   static constexpr uint64_t kBucketsPerSearch = 512;
+  static constexpr uint64_t kPinnedSamplesMax = 1024;
 
   enum class Outcome : uint8_t {
     kEvicted = 0,
@@ -73,8 +77,9 @@ class Evictor {
   uint64_t CandidatesIn(const Database& db) const {
     return settings_.expiring_only ? db.expiring() : db.size();
   }
+  // Visits the sampled keys that are neither pinned nor in a frozen slot.
   void Sample(Database& db, absl::BitGenRef random, size_t count,
-              absl::FunctionRef<void(int slot, const Entry&)> visit) const;
+              absl::FunctionRef<void(int slot, const Entry&)> visit);
   uint64_t Score(const Entry& entry, UnixMillis now) const;
   void Offer(const Database& db, int slot, const Entry& entry, UnixMillis now);
   // False if the candidate is not what it was.
@@ -88,6 +93,7 @@ class Evictor {
   EvictionSettings settings_;
   std::vector<Candidate> pool_;  // By score, the best last.
   int next_database_ = 0;        // For the order at random.
+  uint64_t pinned_samples_ = 0;  // Since the last sampled key that could be evicted.
 };
 
 }  // namespace slotmesh::node
