@@ -58,6 +58,10 @@ class Connection:
         self._socket.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
         self._socket.close()
 
+    def half_close(self):
+        """Ends the sending direction of TCP. Replies can still be read, also through TLS."""
+        socket.socket.shutdown(self._socket, socket.SHUT_WR)
+
     def settimeout(self, seconds):
         self._socket.settimeout(seconds)
 
