@@ -143,6 +143,30 @@ cc_binary(
 )
 
 cc_library(
+    name = "pair_pack",
+    srcs = ["pair_pack.cc"],
+    hdrs = ["pair_pack.h"],
+    deps = [
+        ":listpack",
+        ":memory_mover",
+        ":prefetch",
+        ":size_class",
+        "//slots:check",
+    ],
+)
+
+cc_test(
+    name = "pair_pack_test",
+    size = "small",
+    srcs = ["pair_pack_test.cc"],
+    deps = [
+        ":listpack",
+        ":pair_pack",
+        "@gtest",
+    ],
+)
+
+cc_library(
     name = "ziplist_reader",
     srcs = ["ziplist_reader.cc"],
     hdrs = ["ziplist_reader.h"],

@@ -378,6 +378,7 @@ cc_library(
         "//node/data:hash",
         "//node/data:hash_table",
         "//node/data:listpack",
+        "//node/data:pair_pack",
         "//node/data:size_class",
         "//node/data:ziplist_reader",
         "//slots:check",

@@ -36,7 +36,7 @@ class HashType final : public ValueType {
   }
   void Prefetch(const Object& object) const override {
     const Hash& hash = static_cast<const Hash&>(object);
-    return table_ ? node::Prefetch(hash.table_) : hash.listpack_.Prefetch();
+    return table_ ? node::Prefetch(hash.table_) : hash.pack_.Prefetch();
   }
   // Only a hash with fields that expire needs a form that older readers do not know.
   RdbType RdbTypeOf(const Object& object) const override {
@@ -51,7 +51,7 @@ class HashType final : public ValueType {
                      RdbWriter& writer) const override {
     const auto& hash = static_cast<const Hash&>(object);
     if (!table_) {
-      writer.String(hash.listpack_.raw());
+      writer.String(hash.pack_.ToListpack());
       return true;
     }
     constexpr uint32_t kAhead = 2;
@@ -89,7 +89,7 @@ class HashType final : public ValueType {
     if (table_) {
       place->done = hash->table_->fields.RelocateSome(&place->next, mover);
     } else {
-      hash->listpack_.Relocate(mover);
+      hash->pack_.Relocate(mover);
       place->done = true;
     }
     return hash;
@@ -104,22 +104,24 @@ class HashType final : public ValueType {
 
 namespace {
 
-const HashType kListpackType(false);
+const HashType kPackType(false);
 const HashType kTableType(true);
 
 }  // namespace
 
-const ValueType& HashTypeOf(bool table) { return table ? kTableType : kListpackType; }
+const ValueType& HashTypeOf(bool table) { return table ? kTableType : kPackType; }
 
-Hash::Hash() : Object(kListpackType) { new (&listpack_) Listpack(); }
+Hash::Hash() : Object(kPackType) { new (&pack_) PairPack(); }
 
-Hash::Hash(std::string_view valid_listpack) : Object(kListpackType) {
-  new (&listpack_) Listpack(valid_listpack);
+Hash::Hash(std::string_view valid_listpack) : Object(kPackType) {
+  new (&pack_) PairPack(ListpackView(reinterpret_cast<const uint8_t*>(valid_listpack.data())));
 }
+
+Hash::Hash(const PairPack& pack) : Object(kPackType) { new (&pack_) PairPack(pack); }
 
 Hash::~Hash() {
   if (!is_table()) {
-    listpack_.~Listpack();
+    pack_.~PairPack();
     return;
   }
   while (!table_->fields.Drain(64, &HashField::Free)) continue;
@@ -128,7 +130,7 @@ Hash::~Hash() {
 
 bool Hash::is_table() const { return static_cast<const HashType*>(type)->is_table(); }
 
-uint64_t Hash::size() const { return is_table() ? table_->fields.size() : listpack_.count() / 2; }
+uint64_t Hash::size() const { return is_table() ? table_->fields.size() : pack_.count(); }
 
 uint64_t Hash::CountVisible(const FieldClock& clock) const {
   if (!clock.hide_expired || expiring() == 0) return size();
@@ -149,8 +151,8 @@ FieldTable::Position Hash::FindInTable(std::string_view field, uint64_t hash,
 bool Hash::Find(std::string_view field, const FieldClock& clock, Scratch& scratch,
                 Pair* pair) const {
   if (!is_table()) {
-    const ListpackPos at = FindInListpack(field);
-    if (at != nullptr) *pair = PairAt(at, listpack_, scratch);
+    const PairPack::Position at = pack_.Find(field);
+    if (at != nullptr) *pair = PairAt(at, scratch);
     return at != nullptr;
   }
   const FieldTable::Position at =
@@ -160,7 +162,7 @@ bool Hash::Find(std::string_view field, const FieldClock& clock, Scratch& scratc
 }
 
 bool Hash::Contains(std::string_view field, const FieldClock& clock) const {
-  if (!is_table()) return FindInListpack(field) != nullptr;
+  if (!is_table()) return pack_.Find(field) != nullptr;
   return static_cast<bool>(FindInTable(field, HashBytes(field, table_->fields.seed()), clock));
 }
 
@@ -171,25 +173,14 @@ bool Hash::Put(std::string_view field, std::string_view value, const PutOptions&
   if (!is_table()) {
     const uint64_t longest = settings.hash_max_listpack_value;
     if (options.expiry == kNoExpiry && field.size() <= longest && value.size() <= longest &&
-        listpack_.CanGrow(field.size() + value.size() + 2 * kListpackOverheadMax)) {
-      return PutInListpack(field, value, settings);
+        pack_.CanGrow(field.size() + value.size())) {
+      if (!pack_.Put(field, value)) return false;
+      if (size() > settings.hash_max_listpack_entries) ConvertToTable(settings.hash_seed);
+      return true;
     }
     ConvertToTable(settings.hash_seed);
   }
   return PutInTable(field, value, options, clock);
-}
-
-bool Hash::PutInListpack(std::string_view field, std::string_view value,
-                         const TypeSettings& settings) {
-  const ListpackItem items[] = {field, value};
-  const ListpackPos at = listpack_.Find(items[0], listpack_.First(), 1);
-  if (at != nullptr) {
-    listpack_.Replace(listpack_.Next(at), items[1]);
-    return false;
-  }
-  listpack_.Splice(listpack_.end(), 0, items);
-  if (size() > settings.hash_max_listpack_entries) ConvertToTable(settings.hash_seed);
-  return true;
 }
 
 bool Hash::PutInTable(std::string_view field, std::string_view value, const PutOptions& options,
@@ -227,8 +218,8 @@ void Hash::Erase(uint64_t hash, FieldTable::Position at) {
 
 bool Hash::Remove(std::string_view field, const FieldClock& clock) {
   if (!is_table()) {
-    const ListpackPos at = FindInListpack(field);
-    if (at != nullptr) listpack_.Erase(at, 2);
+    const PairPack::Position at = pack_.Find(field);
+    if (at != nullptr) pack_.Erase(at);
     return at != nullptr;
   }
   const uint64_t hash = HashBytes(field, table_->fields.seed());
@@ -245,7 +236,7 @@ void Hash::ConvertToTable(uint64_t seed) {
     if (table->fields.Find(hash, pair.field)) return;
     table->fields.Insert(hash, HashField::New(pair.field, pair.value, kNoExpiry));
   });
-  listpack_.~Listpack();
+  pack_.~PairPack();
   table_ = table;
   type = &kTableType;
 }
@@ -363,8 +354,8 @@ bool Hash::Random(absl::BitGenRef random, const FieldClock& clock, Scratch& scra
                   Pair* pair) const {
   if (empty()) return false;
   if (!is_table()) {
-    const auto index = static_cast<int64_t>(Below(random, size()));
-    *pair = PairAt(listpack_.At(2 * index), listpack_, scratch);
+    const auto index = static_cast<uint32_t>(Below(random, size()));
+    *pair = PairAt(pack_.At(index), scratch);
     return true;
   }
   for (int i = 0; i < kRandomTriesMax; ++i) {
@@ -377,7 +368,7 @@ bool Hash::Random(absl::BitGenRef random, const FieldClock& clock, Scratch& scra
 }
 
 Hash* Hash::Copy() const {
-  if (!is_table()) return new Hash(listpack_.raw());
+  if (!is_table()) return new Hash(pack_);
   auto* copy = new Hash();
   const uint64_t seed = table_->fields.seed();
   copy->ConvertToTable(seed);
@@ -398,7 +389,7 @@ Hash* Hash::Copy() const {
 }
 
 size_t Hash::MemoryUsage(size_t samples) const {
-  if (!is_table()) return sizeof(Hash) + listpack_.MemoryUsage();
+  if (!is_table()) return sizeof(Hash) + pack_.MemoryUsage();
   const FieldTable& fields = table_->fields;
   const uint64_t looked_max = samples == 0 ? size() : samples;
   uint64_t looked = 0;
@@ -416,8 +407,7 @@ size_t Hash::MemoryUsage(size_t samples) const {
 
 void Hash::CheckInvariants() const {
   if (!is_table()) {
-    listpack_.CheckInvariants();
-    CHECK_EQ(listpack_.count() % 2, 0);
+    pack_.CheckInvariants();
     absl::flat_hash_set<std::string> seen;
     ForEach({}, [&](const Pair& pair) { CHECK(seen.emplace(pair.field).second); });
     return;

@@ -1,14 +1,15 @@
-// Hash: fields with values, in a listpack (field, value, field, value, ...) while it is small, then
-// in a table with one allocation per field.
+// Hash: fields with values, in a PairPack while it is small, then in a table with one allocation
+// per field. OBJECT ENCODING and the directives call the small form "listpack", and files hold it
+// as one.
 //
 // It becomes a table as hash-max-listpack-entries and hash-max-listpack-value say, or when a field
 // is to expire, and never goes back. Fields that expire stay until somebody removes them
 // (RemoveDue); until then a FieldClock says whether they are still seen. size() counts them.
 //
-// Fields are handed out as texts; `scratch` holds them where the listpack keeps integers, so a text
+// Fields are handed out as texts; `scratch` holds them where the pack keeps integers, so a text
 // is valid until the next change or the next use of the same scratch. Thread-compatible; owns all
 // it holds. 16 bytes, which form it is in says its ValueType. Cost: O(1) in a table, O(n) in a
-// listpack; 47 to 48 bytes per field of 14 bytes with a value of 16 in a table. Expiry costs 8
+// pack; 47 to 48 bytes per field of 14 bytes with a value of 16 in a table. Expiry costs 8
 // bytes for each field that has one, and no index: a field's note in the table says roughly when it
 // is due, and a sweep reads notes alone.
 #ifndef SLOTMESH_NODE_TYPES_HASH_H_
@@ -26,6 +27,7 @@
 #include "absl/status/statusor.h"
 #include "node/codec/rdb_reader.h"
 #include "node/data/listpack.h"
+#include "node/data/pair_pack.h"
 #include "node/types/hash_field.h"
 #include "node/types/type_settings.h"
 #include "node/types/value_loader.h"
@@ -50,10 +52,7 @@ class Hash : public Object {
     std::string_view value;
     UnixMillis expiry = kNoExpiry;
   };
-  struct Scratch {
-    ListpackText field;
-    ListpackText value;
-  };
+  using Scratch = PairPack::Scratch;
 
   // Empty.
   Hash();
@@ -79,7 +78,7 @@ class Hash : public Object {
   bool Put(std::string_view field, std::string_view value, const PutOptions& options,
            const FieldClock& clock, const TypeSettings& settings);
   // `fields` more are about to be put in by one request: becomes a table now if these alone are too
-  // many for a listpack.
+  // many for a pack.
   void Expect(uint64_t fields, const TypeSettings& settings);
   // False if it was not there.
   bool Remove(std::string_view field, const FieldClock& clock);
@@ -95,7 +94,7 @@ class Hash : public Object {
       return false;
     });
   }
-  // One step of a scan, as HashTable::Scan; a listpack comes in one step.
+  // One step of a scan, as HashTable::Scan; a pack comes in one step.
   template <typename Visit>
   uint64_t Scan(uint64_t cursor, const FieldClock& clock, Visit&& visit) const;
   // A field that is seen, each equally likely. False if none was met (in kRandomTriesMax draws,
@@ -156,17 +155,15 @@ class Hash : public Object {
   static Pair PairOf(const HashField& field) {
     return {field.name(), field.value(), field.expiry()};
   }
-  static Pair PairAt(ListpackPos at, const ListpackView& listpack, Scratch& scratch) {
-    const ListpackPos value = listpack.Next(at);
-    return {ListpackView::Get(at).Text(scratch.field),
-            ListpackView::Get(value).Text(scratch.value)};
-  }
-  ListpackPos FindInListpack(std::string_view field) const {
-    return listpack_.Find(field, listpack_.First(), 1);
+  explicit Hash(const PairPack& pack);
+
+  static Pair PairAt(PairPack::Position at, Scratch& scratch) {
+    PairPack::Pair pair;
+    PairPack::Read(at, scratch, &pair);
+    return {pair.field, pair.value};
   }
   FieldTable::Position FindInTable(std::string_view field, uint64_t hash,
                                    const FieldClock& clock) const;
-  bool PutInListpack(std::string_view field, std::string_view value, const TypeSettings& settings);
   bool PutInTable(std::string_view field, std::string_view value, const PutOptions& options,
                   const FieldClock& clock);
   // The element at the position has another expiry than before.
@@ -178,7 +175,7 @@ class Hash : public Object {
   void ConvertToTable(uint64_t seed);
 
   union {
-    Listpack listpack_;
+    PairPack pack_;
     Table* table_;
   };
 };
@@ -195,13 +192,10 @@ template <typename Visit>
 bool Hash::ForEachUntil(const FieldClock& clock, Visit&& visit) const {
   if (!is_table()) {
     Scratch scratch;
-    for (ListpackPos at = listpack_.First(); at != nullptr;) {
-      const ListpackPos value = listpack_.Next(at);
-      if (visit(Pair{ListpackView::Get(at).Text(scratch.field),
-                     ListpackView::Get(value).Text(scratch.value)})) {
-        return true;
-      }
-      at = listpack_.Next(value);
+    PairPack::Pair pair;
+    for (PairPack::Position at = pack_.begin(), end = pack_.end(); at != end;) {
+      at = PairPack::Read(at, scratch, &pair);
+      if (visit(Pair{pair.field, pair.value})) return true;
     }
     return false;
   }
