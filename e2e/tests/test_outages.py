@@ -253,7 +253,7 @@ class SlotsTest(OutageTest):
         first, second, third = self.form()
         self.stall_move(second, third)
         finding = self.operator.follow(first, "move-stalled")
-        self.assertRegex(finding["text"], r"has sent [1-9]\d* keys in [1-9]")
+        self.assertRegex(finding["text"], r"has sent [1-9]\d* keys? in [1-9]")
         self.assert_healthy()
 
     def test_slots_open(self):
