@@ -5,9 +5,20 @@ import socket
 import threading
 import unittest
 
+from harness.ports import lease_port
 from harness.resp import Connection, Push, RespError, encode, parse
 from harness.slots import crc16, hash_slot, tag_of_each_slot
 from harness.waits import Timeout, wait_until
+
+
+class Ports(unittest.TestCase):
+    def test_a_released_port_is_not_leased_again_soon(self):
+        ports = []
+        for _ in range(300):
+            lease = lease_port()
+            ports.append(lease.port)
+            lease.release()
+        self.assertEqual(len(set(ports)), len(ports))
 
 
 class Slots(unittest.TestCase):

@@ -5,6 +5,7 @@ P is below 2768, so that the HTTP port stays below the kernel's range for outgoi
 """
 
 import fcntl
+import itertools
 import os
 import random
 import socket
@@ -18,6 +19,10 @@ _LAST = 2760
 FIXED = range(1100, _FIRST)
 _FIXED_SECONDS = 600  # As long as another run of the same test may take.
 _OFFSETS = (0, 10000, 30000)
+# A node's folder is named after its port. A process uses every port before it repeats one, so that
+# a new node does not find the files of an earlier test.
+_COUNT = _LAST + 1 - _FIRST
+_CANDIDATES = itertools.cycle(random.sample(range(_FIRST, _LAST + 1), _COUNT))
 
 
 class PortLease:
@@ -35,9 +40,7 @@ class PortLease:
 
 def lease_port():
     """A PortLease whose ports nobody listens on."""
-    candidates = list(range(_FIRST, _LAST + 1))
-    random.shuffle(candidates)
-    for port in candidates:
+    for port in itertools.islice(_CANDIDATES, _COUNT):
         lease = _try_lease(port)
         if lease:
             return lease
