@@ -207,7 +207,10 @@ void CheckWriteMinimum(const ClusterView& view, const ShardInfo& shard, Findings
          .command = Call(view, shard.primary, StrCat("CONFIG SET ", directive, " ", value))});
   };
   if (Shows(view, shard.primary, Symptom::kTooFewInSync)) {
-    add("Synced writes", "min-in-sync", std::max<size_t>(shard.in_sync.size(), 1));
+    // The primary's report may arrive before the map in which a dead replica has left the set.
+    const size_t alive = std::count_if(shard.in_sync.begin(), shard.in_sync.end(),
+                                       [&](const NodeId& id) { return IsOnline(view, id); });
+    add("Synced writes", "min-in-sync", std::max<size_t>(alive, 1));
   }
   if (Shows(view, shard.primary, Symptom::kTooFewReplicas)) {
     add("Writes", "min-replicas-to-write",

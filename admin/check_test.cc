@@ -170,6 +170,14 @@ TEST(Check, EachSpareMemberIsOfferedOnce) {
                                        "warning shard-without-copy"));
 }
 
+TEST(Check, TheAdvisedMinimumOfCopiesLeavesOutADeadMemberOfTheSet) {
+  TestView test(/*replicas=*/true);
+  test.map.shards[1].in_sync = {TestNode(2), TestNode(5)};
+  test.node(5).health = NodeHealth::kFailed;
+  test.report(2).Set(Symptom::kTooFewInSync);
+  EXPECT_EQ(First(test).command, "slotmesh call 127.0.0.1:7001 CONFIG SET min-in-sync 1");
+}
+
 TEST(Check, TheAdvisedMemoryLimitIsAboveUseAndLimit) {
   TestView test(/*replicas=*/false);
   test.report(3).memory_bytes = 95 << 20;

@@ -9,6 +9,8 @@ namespace slotmesh::admin {
 namespace {
 
 constexpr absl::Duration kPollEvery = absl::Milliseconds(100);
+// The asked member may learn of a recent change later than the member that an operator has checked.
+constexpr absl::Duration kSettleTime = absl::Seconds(3);
 
 // What of the cluster is not well; empty if nothing.
 std::string ProblemOf(const wire::ClusterStatus& status) {
@@ -31,7 +33,7 @@ class Roll {
       : environment_(environment), options_(options) {}
 
   absl::StatusOr<std::vector<std::string>> Run() {
-    const absl::StatusOr<wire::ClusterStatus> status = environment_.look("");
+    const absl::StatusOr<wire::ClusterStatus> status = SettledStatus();
     if (!status.ok()) return status.status();
     if (const std::string problem = ProblemOf(*status); !problem.empty()) {
       return absl::FailedPreconditionError(
@@ -45,8 +47,17 @@ class Roll {
   }
 
  private:
+  // Returns the first status without a problem, or the last one after kSettleTime.
+  absl::StatusOr<wire::ClusterStatus> SettledStatus() const {
+    const absl::Time end = environment_.now() + kSettleTime;
+    for (;; environment_.sleep(kPollEvery)) {
+      absl::StatusOr<wire::ClusterStatus> status = environment_.look("");
+      if (!status.ok() || ProblemOf(*status).empty() || environment_.now() >= end) return status;
+    }
+  }
+
   absl::Status RestartOne(const std::string& id) {
-    absl::StatusOr<wire::ClusterStatus> status = environment_.look("");
+    const absl::StatusOr<wire::ClusterStatus> status = SettledStatus();
     if (!status.ok()) return status.status();
     const wire::Node* node = FindById(*status, id);
     if (node == nullptr) return absl::OkStatus();  // It left meanwhile.

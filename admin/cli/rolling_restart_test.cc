@@ -106,6 +106,15 @@ TEST_F(RollingRestartTest, NothingIsRestartedWhereSomethingIsWrong) {
   EXPECT_TRUE(events_.empty());
 }
 
+TEST_F(RollingRestartTest, WaitsForAReportThatTheAskedMemberStillLacks) {
+  Find("b2").set_replication_offset(0);
+  world_.sleep = [this](absl::Duration time) {
+    now_ += time;
+    if (events_.empty()) Find("b2").set_replication_offset(100);
+  };
+  EXPECT_TRUE(RestartAll(world_, {}).ok());
+}
+
 TEST_F(RollingRestartTest, PrimaryWithoutReplicaIsRestartedOnlyWhereGapsAreAllowed) {
   status_.mutable_nodes()->RemoveLast();
   const auto refused = RestartAll(world_, {});
