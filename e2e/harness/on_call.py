@@ -3,6 +3,7 @@
 import json
 import os
 import pty
+import re
 import subprocess
 import urllib.error
 import urllib.request
@@ -25,6 +26,16 @@ def page(node: Node, path: str) -> tuple[int, str]:
             return response.status, response.read().decode()
     except urllib.error.HTTPError as error:
         return error.code, error.read().decode()
+
+
+def await_reported_keys(observer: Node, member: Node, count: int) -> None:
+    """Waits until gossip has brought the member's number of keys to `observer`.
+
+    `slotmesh status` cannot show this, because it asks each member directly.
+    """
+    row = rf"<td>{re.escape(member.address)}[ <].*<td class=n>{count}</td><td class=n>\d+ MB"
+    wait_until(lambda: re.search(row, page(observer, "/")[1]), _SECONDS,
+               f"{observer} knows that {member} has {count} keys")
 
 
 class Operator:

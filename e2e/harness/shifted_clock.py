@@ -3,8 +3,7 @@
 import os
 import struct
 
-from harness.process import run
-from harness.settings import E2E
+from harness.preloads import build_preload
 
 
 class ShiftedClock:
@@ -15,9 +14,7 @@ class ShiftedClock:
         self.file = os.path.join(folder, "clock")
         with open(self.file, "wb") as file:
             file.write(struct.pack("q", 0))
-        library = os.path.join(folder, "shifted_clock.so")
-        source = os.path.join(E2E, "harness", "shifted_clock.c")
-        run(["gcc", "-O1", "-Wall", "-shared", "-fPIC", "-o", library, source, "-ldl"])
+        library = build_preload("shifted_clock", folder)
         self.environment = dict(os.environ, LD_PRELOAD=library, SHIFTED_CLOCK=self.file)
 
     def shift(self, seconds: int) -> None:

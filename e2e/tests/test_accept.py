@@ -7,8 +7,7 @@ import socket
 import time
 
 from harness.node import Node
-from harness.process import run
-from harness.settings import E2E
+from harness.preloads import build_preload
 from harness.suite import E2eTest, cases, expand_cases, slotmesh_only
 from harness.waits import PATIENCE, wait_until
 
@@ -19,6 +18,8 @@ LISTENERS = {
     "http": (30000, b"GET /healthz HTTP/1.1\r\nHost: localhost\r\n\r\n"),
 }
 ERRORS = (errno.ECONNABORTED, errno.EPROTO)
+CLIENT_REFUSAL = "Accepting client connection: Too many open files"
+BUS_REFUSAL = "bus: refused a connection: Too many open files"
 
 
 @slotmesh_only("its three listeners")
@@ -27,9 +28,7 @@ class AcceptTest(E2eTest):
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
-        cls.library = os.path.join(cls.folder, "failing_accept.so")
-        source = os.path.join(E2E, "harness", "failing_accept.c")
-        run(["gcc", "-O1", "-Wall", "-shared", "-fPIC", "-o", cls.library, source])
+        cls.library = build_preload("failing_accept", cls.folder)
 
     def setUp(self):
         self.node = Node(self.settings, self.path(self._testMethodName))
@@ -83,15 +82,16 @@ class AcceptTest(E2eTest):
                 info = connection.call("INFO", "stats").decode()
                 return int(info.split("eventloop_cycles:")[1].split()[0])
 
-            before = loop_passes()
             limits = resource.prlimit(pid, resource.RLIMIT_NOFILE)
             resource.prlimit(pid, resource.RLIMIT_NOFILE, (3, limits[1]))
             peers = [self.ask(listener) for listener in LISTENERS]
+            for line in (CLIENT_REFUSAL, BUS_REFUSAL):
+                wait_until(lambda text=line: text in self.node.process.log(), 5, f"it logs {line}")
+            before = loop_passes()
             time.sleep(0.5)  # A loop without a pause makes tens of thousands of passes.
+            self.assertLess(loop_passes() - before, 500)
             resource.prlimit(pid, resource.RLIMIT_NOFILE, limits)
             for peer in peers:
                 self.assertTrue(peer.recv(100))
-            self.assertLess(loop_passes() - before, 500)
         log = self.node.process.log()
-        self.assertEqual(log.count("Accepting client connection: Too many open files"), 1, log)
-        self.assertIn("bus: refused a connection: Too many open files", log)
+        self.assertEqual(log.count(CLIENT_REFUSAL), 1, log)

@@ -9,10 +9,9 @@ import unittest
 
 from harness.cluster import Cluster
 from harness.node import Node
-from harness.process import run
+from harness.preloads import build_preload
 from harness.recording import Recording, await_value, value
 from harness.resp import RespError
-from harness.settings import E2E
 from harness.suite import E2eTest, slotmesh_only
 from harness.synced_shard import form_shard
 from harness.tls import DAY, issue_certificate
@@ -140,8 +139,7 @@ class DiskAlertsTest(AlertTest):
 
     @causes("SlotmeshAofWriteFailing", "SlotmeshWritesRefused")
     def test_the_disk_of_the_append_only_file_fails(self):
-        library = self.path("failing_disk.so")
-        run(["gcc", "-shared", "-fPIC", "-o", library, f"{E2E}/harness/failing_disk.c", "-ldl"])
+        library = build_preload("failing_disk", self.folder)
         node = self.server({"appendonly": "yes"}, start=False)
         disk = f"{node.folder}/disk"
         os.makedirs(disk)
@@ -339,6 +337,7 @@ class ReplicationAlertsTest(AlertTest):
         primary, replica = self.server({"repl-ping-replica-period": 3600}), self.server()
         replica.call("REPLICAOF", primary.host, primary.port)
         await_replica(primary)
+        await_value(replica, "slotmesh_replication_link_up", 1)
         return primary, replica
 
     @causes("SlotmeshReplicaLinkDown", "SlotmeshWritesRefused")

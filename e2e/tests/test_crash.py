@@ -5,13 +5,13 @@ e2e/run --nightly --filter crash repeats each as often as releases want it.
 
 import os
 import random
-import subprocess
 import threading
 import time
 import unittest
 
+from harness.preloads import build_preload
 from harness.resp import RespError
-from harness.settings import E2E, rounds
+from harness.settings import rounds
 from harness.suite import cases, expand_cases
 from harness.waits import wait_until
 from tests.test_rdb import FilesTest, fill
@@ -80,10 +80,7 @@ class CrashTest(FilesTest):
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
-        cls.library = os.path.join(cls.folder, "failing_disk.so")
-        source = os.path.join(E2E, "harness", "failing_disk.c")
-        command = ["gcc", "-O1", "-Wall", "-shared", "-fPIC", "-o", cls.library, source]
-        subprocess.run([*command, "-ldl"], check=True)
+        cls.library = build_preload("failing_disk", cls.folder)
 
     def start(self, mode):
         """A node and the folder through which its disk is told to fail."""

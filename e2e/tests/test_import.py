@@ -144,10 +144,13 @@ class ImportCase(E2eTest):
 
     def refuse_itself(self):
         member, *others = self.cluster.nodes
+        member.call("CONFIG", "SET", "repl-diskless-sync-delay", 0)
         options = {"replicaof": f"{member.host} {member.port}"}
         replica = Node(self.redis, self.source_folder, options, cluster=False)
         self.addCleanup(replica.release)
         replica.start()
+        wait_until(lambda: replica.info("replication")["master_link_status"] == "up", SYNC_SECONDS,
+                   "the replica has its copy")
         for source in (member, *others, replica):
             code, says = self.import_once(source, "--replace")
             self.assertEqual(code, 1, says)

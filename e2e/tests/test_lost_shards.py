@@ -5,6 +5,7 @@ import os
 import shutil
 
 from harness.cluster import Cluster
+from harness.on_call import await_reported_keys
 from harness.resp import RespError
 from harness.slot_moves import begin_move
 from harness.slots import SLOT_COUNT, hash_slot, tag_of_each_slot
@@ -34,8 +35,7 @@ class ShardsTest(E2eTest):
             if replicas:
                 replica = self.cluster.replica_of(node)
                 wait_until(lambda r=replica: r.call("DBSIZE") == KEYS, SECONDS, "it has a copy")
-        wait_until(lambda: all(self.row(node)["keys"] == KEYS for node in self.first_slots),
-                   SECONDS, "all keys are counted")
+            await_reported_keys(self.cluster.nodes[0], node, KEYS)
         return list(self.first_slots)
 
     def key(self, primary, number=0):
@@ -71,8 +71,8 @@ class ShardsTest(E2eTest):
         """The running nodes are the whole cluster, and their primaries hold so many keys."""
         nodes = self.running()
         self.cluster.wait_healthy(nodes=nodes)
-        wait_until(lambda: nodes[0].cluster_info()["cluster_known_nodes"] == str(len(nodes)),
-                   SECONDS, "no other member is left")
+        wait_until(lambda: {node.cluster_info()["cluster_known_nodes"] for node in nodes}
+                   == {str(len(nodes))}, SECONDS, "no other member is left")
         primaries = [self.cluster.node_of(p) for p in set(self.cluster.owners(nodes[0]).values())]
         self.assertEqual(sum(node.call("DBSIZE") for node in primaries), keys)
 
@@ -88,8 +88,6 @@ class LostShardTest(ShardsTest):
         lost_id = lost.node_id()
         with self.assertRaisesRegex(RespError, "is not marked as failed"):
             first.call("CLUSTER", "FORGET", lost_id, "ACCEPT-DATA-LOSS")
-        # The reports of the lost node must have reached the node that is asked.
-        self.cluster.reshard(lost, first, 1)
         self.lose(lost)
         with self.assertRaisesRegex(RespError, "add ACCEPT-DATA-LOSS"):
             first.call("CLUSTER", "FORGET", lost_id)
@@ -182,6 +180,7 @@ class LostShardTest(ShardsTest):
         result = json.loads(output[output.index("{"):])  # Progress lines come first.
         self.assertEqual(result["keys"], KEYS)
         self.assertGreater(result["bytes"], 0)
+        self.cluster.wait_agreed([first, second, third])
         self.assertEqual(third.call("DBSIZE"), 2 * KEYS)
         self.assertEqual(len(self.cluster.slots_of(dead)), count)
 

@@ -64,7 +64,8 @@ class MemberFileTest(ClusterTest):
         os.remove(path_of(node))
         self.assertEqual(node.call("CLUSTER", "SAVECONFIG"), "OK")
         self.assertEqual(len(roles_in(read(path_of(node)))), 3)
-        os.mkdir(path_of(node, "nodes.conf.new"))
+        wait_until(lambda: os.mkdir(path_of(node, "nodes.conf.new")) is None, 5,
+                   "no write of the file is under way")
         self.addCleanup(os.rmdir, path_of(node, "nodes.conf.new"))
         with self.assertRaisesRegex(RespError, "error saving the cluster node config"):
             node.call("CLUSTER", "SAVECONFIG")
@@ -123,7 +124,7 @@ class StartTest(E2eTest):
         shutil.move(path_of(node, "ledger"), self.path("old-ledger"))
         node.start()
         self.assertNotEqual(node.node_id(), name)
-        self.assertIn(node.node_id().encode(), read(path_of(node)))
+        wait_until(lambda: node.node_id().encode() in read(path_of(node)), 20, "it writes its id")
         self.assertEqual(node.call("DBSIZE"), 1)
 
     def test_the_advice_for_the_folders_of_a_redis_cluster_moves_its_keys_in(self):

@@ -1,13 +1,12 @@
 """Each state of admin/OUTAGES.md happens, is described, and ends by the command that is advised."""
 
 import os
-import re
 import shutil
 import ssl
 
 import redis
 
-from harness.on_call import page
+from harness.on_call import await_reported_keys, page
 from harness.outages import KEYS, PERSISTENT, YEAR, OutageTest
 from harness.resp import Connection, RespError
 from harness.slots import hash_slot
@@ -49,8 +48,7 @@ class LostNodesTest(OutageTest):
     def test_shard_down(self):
         first, second, _ = self.form()
         keys = second.call("DBSIZE")
-        reported = f"{second.address}</td>.*>{keys}</td>"
-        wait_until(lambda: re.search(reported, page(first, "/")[1]), 5, "the count has spread")
+        await_reported_keys(first, second, keys)
         second.kill()
         finding = self.operator.follow(first, "shard-down")
         self.assertIn(f"give up the {keys} keys", finding["advice"])
@@ -163,8 +161,10 @@ class CopiesTest(OutageTest):
         second.call("CLIENT", "KILL", "TYPE", "replica")
         finding = self.operator.await_state(first, "replica-link-down", first=True)
         self.assertIn(replica.address, finding["text"])
+        wait_until(lambda: "NOPERM" in replica.process.log(), 5, "the replica has been refused")
         self.assertIn("NOPERM", self.operator.type_command(finding["command"]))
-        self.assertIn("link down", page(first, "/")[1])
+        # During each new handshake, the link shows as syncing.
+        wait_until(lambda: "link down" in page(first, "/")[1], 10, "the page shows the link")
         second.call("ACL", "SETUSER", "default", "+@all")
         self.assert_healthy()
 

@@ -113,8 +113,10 @@ class PackagesTest(E2eTest):
             run([*tool, "--start", "--", config])
             self.assertEqual(wait_until(lambda: node.call("INCR", "starts"), 20, "serves"), count)
             run([*tool, "--status"])
+            program = f"/proc/{int(read_file(node.pid_file))}/exe"
             run([*tool, "--stop"])
-            wait_until(lambda: not os.path.exists(node.pid_file), 10, "the daemon has exited")
+            wait_until(lambda path=program: not os.path.exists(path), 10, "the daemon has exited")
+            self.assertFalse(os.path.exists(node.pid_file))
 
     def test_a_daemon_that_cannot_open_its_log_fails_to_start(self):
         node = self.node()

@@ -182,6 +182,7 @@ class RememberedMapTest(E2eTest):
     def test_a_node_without_its_ledger_says_so_and_joins_again(self):
         self.form(3)
         node = self.cluster.nodes[0]
+        node.stop()  # A killed node may not have stored its newest map.
         self.stop_all()
         self.lose_ledger(node)
         node.start()

@@ -98,6 +98,7 @@ class ServiceTest(E2eTest):
         cluster.slotmesh("failover", replica.address)
         cluster.slotmesh("status")
         for node in cluster.nodes:
+            node.await_idle()  # A replica refuses to stop before its first rewrite has ended.
             self.assertEqual(node.stop(), 0)
         cluster.start()
         cluster.wait_healthy()

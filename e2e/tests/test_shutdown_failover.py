@@ -36,8 +36,9 @@ class ShutdownFailoverTest(E2eTest):
         stop(primary)
         wait_until(lambda: not primary.is_running(), 20, "the primary has exited")
         self.assertEqual(primary.process.exit_code(), 0)
-        wait_until(lambda: set(cluster.owners(other).values()) == {replica.port}, 1,
-                   "the replica owns the slots")
+        for node in (replica, other):
+            wait_until(lambda one=node: set(cluster.owners(one).values()) == {replica.port}, 1,
+                       f"{node} knows that the replica owns the slots")
         self.assertEqual(replica.call("GET", KEY), str(WRITES).encode())
 
     def test_shutdown_failover_promotes_the_replica_first(self):

@@ -7,7 +7,8 @@ from harness.suite import cases, expand_cases
 from harness.waits import SLOWNESS, wait_until
 from tests.test_rdb import FilesTest
 
-TIMEOUT_SECONDS = round(2 * SLOWNESS)
+# A loading replica sends one newline a second, and may be late on a busy machine.
+TIMEOUT_SECONDS = round(3 * SLOWNESS)
 KEYS = 200
 
 

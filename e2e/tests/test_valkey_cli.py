@@ -40,6 +40,16 @@ def tool(*words):
     return text
 
 
+def shard_members(node):
+    """The number of members that `node` knows with their shards."""
+    return sum(len(shard[3]) for shard in node.call("CLUSTER", "SHARDS"))
+
+
+def await_copy(replica):
+    wait_until(lambda: replica.info("replication")["master_link_status"] == "up", 30,
+               f"{replica} has its copy")
+
+
 @slotmesh_only("Debian's Redis has no atomic moves")
 @unittest.skipUnless(valkey_binary(), "e2e/install_valkey installs valkey-cli")
 class ValkeyCliTest(E2eTest):
@@ -56,8 +66,8 @@ class ValkeyCliTest(E2eTest):
         cls.cluster.wait_healthy()
         cls.primaries = cls.cluster.nodes[:3]
         cls.address = cls.primaries[0].address
-        for primary in cls.primaries:
-            wait_until(lambda one=primary: cls.cluster.replica_of(one), 30, "it has a replica")
+        for replica in cls.cluster.nodes[3:]:
+            await_copy(replica)
         preload(Cluster.of(cls.settings, cls.primaries), per_slot=1)
 
     def tearDown(self):
@@ -71,17 +81,23 @@ class ValkeyCliTest(E2eTest):
         node.start()
         return node
 
+    def await_members(self, *added):
+        """Waits until all members know each other, and agree on the owners."""
+        members = [*self.cluster.nodes, *added]
+        for member in members:
+            wait_until(lambda one=member: shard_members(one) == len(members), 30,
+                       f"{member} knows {len(members)} members")
+        self.cluster.wait_healthy(nodes=members)
+
     def add_node(self, *words):
         node = self.new_node()
         tool("add-node", node.address, self.address, *words)
-        self.cluster.wait_healthy(nodes=[*self.cluster.nodes, node])
+        self.await_members(node)
         return node
 
     def del_node(self, node):
         tool("del-node", self.address, node.node_id())
-        for member in self.cluster.nodes:
-            wait_until(lambda one=member: one.cluster_info()["cluster_known_nodes"] == "6", 30,
-                       f"{member} has forgotten {node}")
+        self.await_members()
 
     def reshard(self, source, target, count, *words):
         """Returns the number of atomic moves that the source made."""
@@ -102,12 +118,14 @@ class ValkeyCliTest(E2eTest):
     def test_rebalance_fills_and_empties_an_added_primary_atomically(self):
         added = self.add_node()
         tool("rebalance", self.address, "--cluster-use-empty-primaries", ATOMIC)
-        self.cluster.wait_healthy()
+        self.await_members(added)
         self.assertEqual(added.call("DBSIZE"), SLOT_COUNT // 4)
         self.assertEqual([row["state"] for row in migrations(added)], ["success"] * 3)
         tool("rebalance", self.address, "--cluster-weight", f"{added.node_id()}=0", ATOMIC)
-        self.cluster.wait_healthy()
+        self.await_members(added)
         self.assertEqual(self.cluster.slots_of(added), [])
+        # The emptied primary becomes a replica, and refuses CLUSTER RESET while it loads.
+        await_copy(added)
         self.del_node(added)
 
     def test_add_node_adds_a_replica(self):
@@ -115,6 +133,17 @@ class ValkeyCliTest(E2eTest):
         added = self.add_node("--cluster-replica", "--cluster-master-id", primary.node_id())
         wait_until(lambda: added.call("DBSIZE") == primary.call("DBSIZE"), 30, "it has the keys")
         self.del_node(added)
+
+    def test_a_replica_that_already_knows_of_its_removal_accepts_the_reset_of_del_node(self):
+        words = ("--cluster-replica", "--cluster-master-id", self.primaries[2].node_id())
+        added = self.add_node(*words)
+        await_copy(added)
+        added.call("CONFIG", "SET", "hz", 1)  # No periodic task may be needed to drop the copy.
+        self.primaries[0].call("CLUSTER", "FORGET", added.node_id())
+        wait_until(lambda: shard_members(added) <= 1, 30, "it has left", pause=0.001)
+        self.assertEqual(added.call("CLUSTER", "RESET", "SOFT"), "OK")
+        self.assertEqual(added.call("DBSIZE"), 0)
+        self.await_members()
 
     def test_fix_closes_an_open_slot(self):
         source, target, _ = self.primaries
