@@ -36,7 +36,7 @@ void HashChange::Commit(std::initializer_list<std::string_view> events, const Ev
   const bool emptied = hash_->empty();
   if (made_ == nullptr) {
     if (changed_) {
-      ctx_.db().PartsChanged(ref_, had_expiring_);
+      if (had_expiring_ || hash_->expiring() > 0) ctx_.db().PartsChanged(ref_, had_expiring_);
       ctx_.db().SignalModified(key_);
       if (emptied) ctx_.db().Delete(key_, ctx_.now_ms());
     }

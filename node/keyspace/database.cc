@@ -54,7 +54,7 @@ SlotTable& Database::TableFor(int slot) {
 
 // --- Looking up ---
 
-EntryRef Database::Locate(const HashedKey& key) const {
+[[gnu::flatten]] EntryRef Database::Locate(const HashedKey& key) const {
   SlotTable* table = this->table(key.slot);
   if (table == nullptr) return {};
   const EntryTable::Position at = table->Find(key.hash, key.bytes);
@@ -95,7 +95,8 @@ void Database::Touch(Entry& entry, UnixMillis now) {
   if (entry.access_clock() != clock) entry.set_access_clock(clock);
 }
 
-const Entry* Database::FindRead(const HashedKey& key, UnixMillis now, Lookup how) {
+// FindRead and FindWrite are flattened, so that the look-up keeps its result in registers.
+[[gnu::flatten]] const Entry* Database::FindRead(const HashedKey& key, UnixMillis now, Lookup how) {
   const EntryRef ref = FindLive(key, now);
   if (!ref) {
     shared_.stats.misses += how.count;
@@ -106,7 +107,7 @@ const Entry* Database::FindRead(const HashedKey& key, UnixMillis now, Lookup how
   return ref.entry;
 }
 
-EntryRef Database::FindWrite(const HashedKey& key, UnixMillis now) {
+[[gnu::flatten]] EntryRef Database::FindWrite(const HashedKey& key, UnixMillis now) {
   now_ = now;
   EntryRef ref = FindLive(key, now);
   if (!ref) return {};
@@ -195,7 +196,7 @@ void Database::TellDepartureSlow(EntryRef& ref, const HashedKey& key, Departure 
   CHECK(ref);
 }
 
-void Database::RemoveExpired(EntryRef& ref, const HashedKey& key) {
+[[gnu::noinline]] void Database::RemoveExpired(EntryRef& ref, const HashedKey& key) {
   TellDeparture(ref, key, Departure::kExpired);
   SaveBeforeChange(*ref.table, key.hash);
   Entry* entry = Remove(ref, key);

@@ -3,6 +3,29 @@
 #include "node/keyspace/database.h"
 
 namespace slotmesh::node {
+namespace {
+
+[[gnu::noinline]] const Entry* FindInChain(const SlotTable& table, const HashedKey& key) {
+  const EntryTable::Position at = table.Find(key.hash, key.bytes);
+  return at ? EntryTable::At(at) : nullptr;
+}
+
+// Visits the entries that hold an object and probably have this key. `table` may be null.
+template <typename Visit>
+void ForEachLikelyObject(const SlotTable* table, const HashedKey& key, Visit visit) {
+  if (table == nullptr) return;
+  bool found = false;
+  const auto candidate = [&](const Entry& entry) {
+    found = true;
+    if (!entry.is_string()) visit(entry);
+  };
+  table->ForEachCandidate(key.hash, candidate);
+  if (found) return;
+  // Up to a tenth of the keys are in the second bucket, which PrefetchEntry has requested.
+  if (const Entry* entry = FindInChain(*table, key); entry != nullptr) candidate(*entry);
+}
+
+}  // namespace
 
 void Database::PrefetchTable(const HashedKey& key) const {
   if (SlotTable* table = this->table(key.slot); table != nullptr) Prefetch(table);
@@ -17,19 +40,16 @@ void Database::PrefetchEntry(const HashedKey& key) const {
 }
 
 void Database::PrefetchObject(const HashedKey& key) const {
-  const SlotTable* table = this->table(key.slot);
-  if (table == nullptr) return;
-  table->ForEachCandidate(key.hash, [](const Entry& entry) {
-    if (!entry.is_string()) Prefetch(entry.object());
+  ForEachLikelyObject(table(key.slot), key, [](const Entry& entry) {
+    Prefetch(entry.object());
+    // The key may end in the entry's second cache line.
+    Prefetch(entry.key().data() + entry.key().size() - 1);
   });
 }
 
 void Database::PrefetchValue(const HashedKey& key) const {
-  const SlotTable* table = this->table(key.slot);
-  if (table == nullptr) return;
-  table->ForEachCandidate(key.hash, [](const Entry& entry) {
-    if (!entry.is_string()) entry.object()->type->Prefetch(*entry.object());
-  });
+  ForEachLikelyObject(table(key.slot), key,
+                      [](const Entry& entry) { entry.object()->type->Prefetch(*entry.object()); });
 }
 
 }  // namespace slotmesh::node
