@@ -67,11 +67,12 @@ RedisModuleCallReply::RedisModuleCallReply(std::string bytes, slotmesh::node::Pr
 
 RedisModuleCallReply::RedisModuleCallReply(std::unique_ptr<slotmesh::node::Client> writer)
     : resp3(writer->reply().resp3()), root_(this), writer_(std::move(writer)) {
-  const slotmesh::node::OutputBuffer& output = writer_->output;
+  slotmesh::node::OutputBuffer& output = writer_->output;
   std::string_view bytes = output.contiguous();
   if (bytes.empty()) {
     bytes_ = output.ToString();
     bytes = bytes_;
+    output.Clear();  // A module may keep the reply for long, and the output may pin a value.
   }
   if (!ReadShortString(bytes) && !Read(bytes)) type = REDISMODULE_REPLY_UNKNOWN;
 }

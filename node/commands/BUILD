@@ -791,6 +791,24 @@ cc_test(
 )
 
 cc_test(
+    name = "pinned_reply_test",
+    size = "small",
+    srcs = ["pinned_reply_test.cc"],
+    deps = [
+        ":data_families",
+        ":generic",
+        "//node/commands/testing:server_family",
+        "//node/commands/testing:test_engine",
+        "//node/keyspace:reclaimers",
+        "//node/keyspace:relocator",
+        "//node/resp:split_args",
+        "//node/snapshot",
+        "//slots:strings",
+        "@gtest",
+    ],
+)
+
+cc_test(
     name = "freeing_test",
     size = "small",
     srcs = ["freeing_test.cc"],
