@@ -8,7 +8,7 @@ from harness.cluster import Cluster
 from harness.counting_client import KEY
 from harness.suite import E2eTest, slotmesh_only
 from harness.synced_shard import form_shard
-from harness.waits import wait_until
+from harness.waits import node_timeout, wait_until
 
 WRITES = 2000
 
@@ -22,7 +22,8 @@ def voters(cluster):
 class ShutdownFailoverTest(E2eTest):
     def check_handover(self, stop, options=None):
         # Without a handover, the replica could take over only after this timeout.
-        options = {"cluster-node-timeout": 60_000, "repl-diskless-sync-delay": 0, **(options or {})}
+        options = {"cluster-node-timeout": node_timeout(60_000), "repl-diskless-sync-delay": 0,
+                   **(options or {})}
         cluster = Cluster(self.settings, self.path(self._testMethodName), 3, options)
         self.addCleanup(cluster.close)
         cluster.start()
@@ -36,8 +37,10 @@ class ShutdownFailoverTest(E2eTest):
         stop(primary)
         wait_until(lambda: not primary.is_running(), 20, "the primary has exited")
         self.assertEqual(primary.process.exit_code(), 0)
+        # If the primary led the ledger, the others may learn of the commit only after an election.
+        # That takes up to a quarter of the node timeout, and this wait ends after half of it.
         for node in (replica, other):
-            wait_until(lambda one=node: set(cluster.owners(one).values()) == {replica.port}, 1,
+            wait_until(lambda one=node: set(cluster.owners(one).values()) == {replica.port}, 5,
                        f"{node} knows that the replica owns the slots")
         self.assertEqual(replica.call("GET", KEY), str(WRITES).encode())
 
