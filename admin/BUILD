@@ -204,6 +204,7 @@ cc_library(
         ":admin_proto",
         ":cluster_control",
         "//admin/cli:client",
+        "//admin/declared:standing",
         "//gossip/bus:auth",
         "//slots:strings",
         "@absl",
@@ -273,6 +274,7 @@ cc_library(
         ":check",
         ":cluster_control",
         ":operations",
+        "//admin/declared:standing",
     ],
 )
 

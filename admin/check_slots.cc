@@ -32,6 +32,9 @@ void CheckCoverage(const ClusterView& view, Findings* out) {
     finding.advice =
         StrCat("To form a new cluster, run slotmesh create HOST:PORT... To join an existing one, ",
                "run slotmesh add-node ", ShellWord(Address(view, view.myself)), " --node MEMBER");
+    if (!view.activity.empty()) {
+      finding.advice = StrCat("The cluster forms itself. At the moment: ", view.activity, ".");
+    }
     finding.command.clear();
   }
   out->push_back(std::move(finding));

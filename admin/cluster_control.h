@@ -21,6 +21,9 @@
 
 namespace slotmesh::admin {
 
+// A scale-down ends after this time, unless its caller repeats the request.
+inline constexpr absl::Duration kScaleDownLease = absl::Seconds(30);
+
 // The data of one member.
 struct Holdings {
   uint64_t keys = 0;
@@ -116,6 +119,16 @@ class ClusterControl {
   virtual absl::Status RecoverQuorum(absl::Duration /*timeout*/) { return Unimplemented(); }
   // The asked node stops as on SHUTDOWN and starts again. OK means that the restart is imminent.
   virtual absl::Status Restart() { return Unimplemented(); }
+
+  // The asked node, a replica, discards its copy and becomes a primary without slots.
+  // FAILED_PRECONDITION if its shard has slots and its primary is down.
+  virtual absl::Status Detach(absl::Duration /*timeout*/) { return Unimplemented(); }
+  // The asked node leaves its log under a new id. FAILED_PRECONDITION if it has keys, or knows of
+  // a slot that has an owner.
+  virtual absl::Status StartOver(absl::Duration /*timeout*/) { return Unimplemented(); }
+  // The asked node reports HealthReport::ordinal_limit for kScaleDownLease. 0 ends the report.
+  // FAILED_PRECONDITION if the node has no declared size, or if the limit does not include it.
+  virtual absl::Status ScaleDown(uint32_t /*ordinal_limit*/) { return Unimplemented(); }
 
   // The asked node came up without the data of its slots (they are lost for good): it serves them
   // empty from now on (SAFETY 14). Harmless where nothing is missing. Without `accept_data_loss` a

@@ -42,6 +42,7 @@ struct NodeState {
   bool measured = false;     // `report` was taken for this view, and did not travel by gossip.
   absl::Duration heard_ago;  // Since the last sign of life.
   uint64_t replication_offset = 0;
+  bool in_sync = false;         // Its current process is in its shard's in-sync set.
   uint64_t map_sequence = 0;    // Of the map that it follows.
   bool older_protocol = false;  // It runs a release with an older bus protocol than this node's.
   // The member's wall clock minus this node's, to about a second. Absent if unknown.
@@ -86,6 +87,8 @@ struct ClusterView {
   slots::SlotSet open_slots;     // Moving key by key (CLUSTER SETSLOT).
   std::vector<slots::ShardId> synced_shards;  // Those with write-safety synced. Sorted.
   LedgerState ledger;
+  // What this node does, or waits for, to make the cluster match its declared size. May be empty.
+  std::string activity;
 
   // The member's entry in `nodes`. Without an entry it counts as online, and has no report.
   const NodeState& StateOf(const slots::NodeId& id) const;

@@ -16,7 +16,8 @@ void Fields(Archive& a, MoveReport& x) {
 template <typename Archive>
 void Fields(Archive& a, HealthReport& x) {
   a(x.version, x.symptoms, x.keys, x.memory_bytes, x.memory_limit_bytes, x.clients,
-    x.commands_per_second, x.wall_seconds, x.certificate_expiry_seconds, x.moves);
+    x.commands_per_second, x.wall_seconds, x.certificate_expiry_seconds, x.moves, x.machine,
+    x.ordinal_limit);
 }
 
 std::string EncodeHealthReport(const HealthReport& report) {

@@ -1,8 +1,8 @@
 // A member's report of its own condition, which every gossip message carries to the other members.
 //
-// Reports are for people: no decision about ownership or failover depends on one. The encoding is
-// that of slots/ledger/wire.h and takes about 35 bytes while no slots move. A later version may
-// append fields, which this version skips. All functions are pure.
+// Reports inform operators and the planner of a declared cluster. No lease or failover depends on
+// one. The encoding is that of slots/ledger/wire.h and takes about 35 bytes while no slots move. A
+// later version may append fields, which this version skips. All functions are pure.
 #ifndef SLOTMESH_ADMIN_HEALTH_REPORT_H_
 #define SLOTMESH_ADMIN_HEALTH_REPORT_H_
 
@@ -59,6 +59,9 @@ struct HealthReport {
   // Unix time at which the first of its TLS certificates expires. 0: it has none.
   uint32_t certificate_expiry_seconds = 0;
   std::vector<MoveReport> moves;  // The oldest kMovesMax moves of which it is the source.
+  uint32_t machine = 0;           // A hash of cluster-machine. 0: the directive is not set.
+  // During a scale-down, the members with this ordinal or a higher one leave. 0 at other times.
+  uint32_t ordinal_limit = 0;
 
   bool Has(Symptom symptom) const { return (symptoms >> static_cast<int>(symptom) & 1) != 0; }
   void Set(Symptom symptom, bool present = true) {

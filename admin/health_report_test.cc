@@ -21,6 +21,8 @@ HealthReport Typical() {
 
 TEST(HealthReport, SurvivesEncoding) {
   HealthReport report = Typical();
+  report.machine = 0xfedc'ba98;
+  report.ordinal_limit = 6;
   report.Set(Symptom::kMemoryFull);
   report.Set(Symptom::kSaveFailed, false);
   report.moves = {{.plan = slots::PlanId::FromBytes(std::string(20, 'p')),

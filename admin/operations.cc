@@ -20,23 +20,10 @@ using slots::SlotMap;
 using slots::SlotSet;
 
 constexpr uint16_t kBusPortOffset = 10000;
-// How far a new cluster's primaries may be from their even share.
-constexpr double kEvenPercent = 2;
 
 // The status with `prefix` before its message.
 absl::Status Prefixed(const absl::Status& status, const std::string& prefix) {
   return {status.code(), absl::StrCat(prefix, status.message())};
-}
-
-// Cut into parts of at most kSlotsPerMove slots.
-std::vector<Move> Cut(const Move& move) {
-  std::vector<Move> parts;
-  move.slots.ForEach([&](slots::Slot slot) {
-    if (parts.empty() || parts.back().slots.count() == kSlotsPerMove)
-      parts.push_back({move.from, move.to, {}});
-    parts.back().slots.Add(slot);
-  });
-  return parts;
 }
 
 // For example "assign 10 slots without an owner and move 20 slots", with the two given verbs.
@@ -77,6 +64,16 @@ bool Owns(const SlotMap& map, const ShardId& shard, const SlotSet& slots) {
 }
 
 }  // namespace
+
+std::vector<Move> CutMove(const Move& move) {
+  std::vector<Move> parts;
+  move.slots.ForEach([&](slots::Slot slot) {
+    if (parts.empty() || parts.back().slots.count() == kSlotsPerMove)
+      parts.push_back({move.from, move.to, {}});
+    parts.back().slots.Add(slot);
+  });
+  return parts;
+}
 
 std::string ToText(const NodeAddress& address) { return StrCat(address.host, ":", address.port); }
 
@@ -402,7 +399,7 @@ absl::Status Operations::RunPlan(const Plan& plan, bool dry_run) {
   ProgressReport progress{.phase = "move", .slots_done = *assigned, .slots_total = total};
   for (const Move& move : plan) {
     if (move.from.is_zero()) continue;
-    for (const Move& part : Cut(move)) {
+    for (const Move& part : CutMove(move)) {
       if (auto status = RunMove(part, &progress); !status.ok()) {
         return Prefixed(status, StrCat("after ", progress.slots_done, " of ", total, " slots: "));
       }

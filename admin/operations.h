@@ -33,6 +33,12 @@ inline constexpr absl::Duration kFailoverTimeout = absl::Seconds(15);
 // How long a plan waits for a primary that is suspected or has just restarted.
 inline constexpr absl::Duration kDoubtTimeout = absl::Seconds(10);
 
+// How far a primary may be from its even share before slots move without being asked to.
+inline constexpr double kEvenPercent = 2;
+
+// Splits `move` into parts of at most kSlotsPerMove slots.
+std::vector<Move> CutMove(const Move& move);
+
 struct NodeAddress {
   std::string host;
   uint16_t port = 0;
@@ -90,6 +96,8 @@ class Operations {
   // gets it. Like Reshard and Drain, it leaves out primaries that do not serve.
   absl::Status Rebalance(const std::vector<std::pair<std::string, double>>& weights,
                          double threshold_percent, bool dry_run);
+  // Performs a plan of plan.h, or a part of one.
+  absl::Status RunPlan(const Plan& plan, bool dry_run);
 
  private:
   absl::Status Join(const NodeAddress& node);
@@ -127,7 +135,6 @@ class Operations {
   absl::Status WaitUntil(const std::string& what,
                          const std::function<bool(const ClusterView&)>& holds,
                          absl::Duration timeout = kSettleTimeout);
-  absl::Status RunPlan(const Plan& plan, bool dry_run);
   absl::Status RunMove(const Move& move, ProgressReport* progress);
   // Adds the keys and bytes of the move to *progress, as far as they were reported while it ran.
   absl::Status WaitForMove(const std::string& id, const Move& move, ProgressReport* progress);

@@ -1,5 +1,8 @@
 #include "admin/peer_calls.h"
 
+#include <memory>
+#include <optional>
+
 #include "admin/admin.pb.h"
 #include "admin/cli/client.h"
 #include "slots/strings.h"
@@ -7,12 +10,19 @@
 namespace slotmesh::admin {
 namespace {
 
+// A survey waits for its slowest seed, and a seed's machine may be gone.
+constexpr absl::Duration kStandingTimeout = absl::Seconds(2);
+
+absl::StatusOr<std::unique_ptr<AdminClient>> Dial(bus::Authenticator& auth, const std::string& ip,
+                                                  uint16_t bus_port, absl::Duration timeout) {
+  const bool ipv6 = ip.find(':') != std::string::npos;
+  return MakeAdminClient(StrCat(ipv6 ? StrCat("[", ip, "]") : ip, ":", bus_port), &auth, timeout);
+}
+
 template <typename Reply>
 absl::StatusOr<Reply> Ask(bus::Authenticator& auth, const slots::NodeInfo& member,
                           const AdminClient::Message& request) {
-  const bool ipv6 = member.ip.find(':') != std::string::npos;
-  const std::string host = ipv6 ? StrCat("[", member.ip, "]") : member.ip;
-  const auto client = MakeAdminClient(StrCat(host, ":", member.bus_port), &auth, kPeerCallTimeout);
+  const auto client = Dial(auth, member.ip, member.bus_port, kPeerCallTimeout);
   if (!client.ok()) return client.status();
   return (*client)->Call<Reply>(request);
 }
@@ -34,6 +44,35 @@ absl::StatusOr<MoveTotals> AskMoveTotals(bus::Authenticator& auth, const slots::
   const auto reply = Ask<wire::MoveTotalsReply>(auth, member, request);
   if (!reply.ok()) return reply.status();
   return MoveTotals{reply->keys(), reply->bytes()};
+}
+
+absl::StatusOr<Standing> AskStanding(bus::Authenticator& auth, const std::string& ip,
+                                     uint16_t bus_port) {
+  const auto client = Dial(auth, ip, bus_port, kStandingTimeout);
+  if (!client.ok()) return client.status();
+  const auto reply = (*client)->Call<wire::StandingReply>(wire::StandingRequest());
+  if (!reply.ok()) return reply.status();
+  const std::optional<slots::LogId> log = slots::LogId::FromHex(reply->log());
+  if (!log.has_value() || reply->history() > static_cast<uint32_t>(History::kFormed)) {
+    return absl::DataLossError("its answer is malformed");
+  }
+  return Standing{.hostname = reply->hostname(),
+                  .history = static_cast<History>(reply->history()),
+                  .log = *log,
+                  .decides = reply->decides(),
+                  .arbiter = reply->arbiter()};
+}
+
+absl::Status AskToDetach(bus::Authenticator& auth, const slots::NodeInfo& replica) {
+  wire::DetachRequest request;
+  request.set_node(replica.id.ToHex());
+  return Ask<wire::DetachReply>(auth, replica, request).status();
+}
+
+absl::Status AskToTakeOver(bus::Authenticator& auth, const slots::NodeInfo& replica) {
+  wire::TakeOverRequest request;
+  request.set_node(replica.id.ToHex());
+  return Ask<wire::TakeOverReply>(auth, replica, request).status();
 }
 
 }  // namespace slotmesh::admin

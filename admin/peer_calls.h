@@ -5,11 +5,13 @@
 #ifndef SLOTMESH_ADMIN_PEER_CALLS_H_
 #define SLOTMESH_ADMIN_PEER_CALLS_H_
 
+#include <cstdint>
 #include <string>
 
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
 #include "admin/cluster_control.h"
+#include "admin/declared/standing.h"
 #include "gossip/bus/auth.h"
 
 namespace slotmesh::admin {
@@ -19,6 +21,13 @@ inline constexpr absl::Duration kPeerCallTimeout = absl::Seconds(5);
 absl::StatusOr<Holdings> AskHoldings(bus::Authenticator& auth, const slots::NodeInfo& member);
 absl::StatusOr<MoveTotals> AskMoveTotals(bus::Authenticator& auth, const slots::NodeInfo& member,
                                          const std::string& id);
+// The node at this address need not be a member.
+absl::StatusOr<Standing> AskStanding(bus::Authenticator& auth, const std::string& ip,
+                                     uint16_t bus_port);
+// Runs ClusterControl::Detach on `replica`.
+absl::Status AskToDetach(bus::Authenticator& auth, const slots::NodeInfo& replica);
+// Runs Operations::Failover on `replica`, without force. It continues after a timeout.
+absl::Status AskToTakeOver(bus::Authenticator& auth, const slots::NodeInfo& replica);
 
 }  // namespace slotmesh::admin
 

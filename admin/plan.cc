@@ -130,14 +130,11 @@ absl::StatusOr<Plan> Spread(const SlotMap& map, const Account& source, const Dow
 using Group = std::vector<int>;
 constexpr int kPlacementPassesMax = 8;
 
-// How bad it is for `host` to stand with those of `group`: the same machine counts more than the
-// same zone.
+// The SharedRisk of `host` with the other hosts of `group`.
 int CostOf(const std::vector<Host>& hosts, int host, const Group& group) {
   int cost = 0;
   for (const int other : group) {
-    if (other == host) continue;
-    if (hosts[host].ip == hosts[other].ip) cost += 1000;
-    if (hosts[host].zone == hosts[other].zone) cost += 1;
+    if (other != host) cost += SharedRisk(hosts[host], hosts[other]);
   }
   return cost;
 }
@@ -189,6 +186,10 @@ absl::StatusOr<std::vector<SlotSet>> PlanCreate(int primaries) {
     parts.push_back(SlotSet::Of(static_cast<Slot>(first), static_cast<Slot>(last)));
   }
   return parts;
+}
+
+int SharedRisk(const Host& a, const Host& b) {
+  return (a.ip == b.ip ? 1000 : 0) + (a.zone == b.zone ? 1 : 0);
 }
 
 absl::StatusOr<Placement> PlanPlacement(const std::vector<Host>& hosts, int replicas) {

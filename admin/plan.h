@@ -40,6 +40,9 @@ struct Host {
   std::string zone;
   bool owns_slots = false;  // It has data, so it is chosen as a primary before all others.
 };
+// How bad it is for two copies of a shard to be on these hosts. One machine is worse than one zone.
+int SharedRisk(const Host& a, const Host& b);
+
 struct Placement {
   std::vector<int> primaries;  // Indices into the hosts; primaries spread over machines and zones.
   std::vector<int>

@@ -66,6 +66,46 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
     });
   }
 
+  grpc::Status Standing(grpc::ServerContext* context, const wire::StandingRequest*,
+                        wire::StandingReply* reply) override {
+    return Run(context, "Standing", [&]() -> absl::Status {
+      const auto view = control_.View();
+      if (view.ok()) *reply = ToWire(StandingOf(*view));
+      return view.status();
+    });
+  }
+
+  grpc::Status Detach(grpc::ServerContext* context, const wire::DetachRequest* request,
+                      wire::DetachReply*) override {
+    return Run(context, "Detach", [&] {
+      const absl::Status meant = CheckIsSelf(request->node());
+      return meant.ok() ? control_.Detach(kStepTimeout) : meant;
+    });
+  }
+
+  grpc::Status TakeOver(grpc::ServerContext* context, const wire::TakeOverRequest* request,
+                        wire::TakeOverReply*) override {
+    return Run(context, "TakeOver", [&] {
+      Operations operations(control_,
+                            {.now = options_.now,
+                             .sleep = options_.sleep,
+                             .cancelled = [&] { return stopping_ || context->IsCancelled(); },
+                             .report = [](const ProgressReport&) {}});
+      const absl::Status meant = CheckIsSelf(request->node());
+      return meant.ok() ? operations.Failover(/*force=*/false, /*accept_data_loss=*/false) : meant;
+    });
+  }
+
+  grpc::Status ScaleDown(grpc::ServerContext* context, const wire::ScaleDownRequest* request,
+                         wire::ScaleDownReply* reply) override {
+    return Run(context, "ScaleDown", [&]() -> absl::Status {
+      if (auto status = control_.ScaleDown(request->ordinal_limit()); !status.ok()) return status;
+      const auto view = control_.View();
+      if (view.ok()) reply->set_left(StandingOf(*view).history == History::kFresh);
+      return view.status();
+    });
+  }
+
   grpc::Status Holdings(grpc::ServerContext* context, const wire::HoldingsRequest*,
                         wire::HoldingsReply* reply) override {
     return Run(context, "Holdings", [&]() -> absl::Status {
@@ -228,6 +268,11 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
     const auto view = control_.View();
     if (view.ok()) *status = ToWire(*view);
     return view.status();
+  }
+
+  absl::Status CheckIsSelf(const std::string& id) const {
+    if (options_.self().node.ToHex() == id) return absl::OkStatus();
+    return absl::FailedPreconditionError(StrCat("another node has taken the address of ", id));
   }
 
   // False if the caller has gone or the service stops meanwhile.

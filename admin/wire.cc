@@ -160,6 +160,16 @@ wire::Progress ToWire(const ProgressReport& report, const slots::SlotMap& map) {
   return out;
 }
 
+wire::StandingReply ToWire(const Standing& standing) {
+  wire::StandingReply reply;
+  reply.set_hostname(standing.hostname);
+  reply.set_history(static_cast<uint32_t>(standing.history));
+  reply.set_log(standing.log.ToHex());
+  reply.set_decides(standing.decides);
+  reply.set_arbiter(standing.arbiter);
+  return reply;
+}
+
 wire::LibrariesReply ToWire(const LibrariesState& libraries) {
   wire::LibrariesReply reply;
   reply.set_clustered(libraries.clustered);

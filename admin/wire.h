@@ -5,11 +5,13 @@
 #include "admin/admin.pb.h"
 #include "admin/check.h"
 #include "admin/cluster_control.h"
+#include "admin/declared/standing.h"
 #include "admin/operations.h"
 
 namespace slotmesh::admin {
 
 wire::ClusterStatus ToWire(const ClusterView& view);
+wire::StandingReply ToWire(const Standing& standing);
 wire::LibrariesReply ToWire(const LibrariesState& libraries);
 wire::ModulesReply ToWire(const std::vector<ModuleState>& modules);
 wire::CheckReply ToWire(const ClusterView& view, const std::vector<Finding>& findings);

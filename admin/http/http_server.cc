@@ -3,12 +3,15 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/ip/v6_only.hpp>
+#include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/beast/core.hpp>
 #include <boost/beast/http.hpp>
 #include <chrono>
 #include <optional>
 #include <set>
+#include <stdexcept>
+#include <thread>
 #include <utility>
 
 #include "slots/strings.h"
@@ -24,14 +27,32 @@ using boost::system::error_code;
 
 constexpr auto kAcceptRetry = std::chrono::milliseconds(200);  // When files run out.
 
-class Server;
+// What the server shows. The server and its sessions share it.
+struct Pages {
+  HttpResponse Show(const std::string& path, std::string_view authorization) const {
+    if (guard != nullptr) {
+      std::optional<HttpResponse> refusal = guard(path, authorization);
+      if (refusal.has_value()) return *std::move(refusal);
+    }
+    const auto route = routes.find(path);
+    if (route == routes.end()) return {.status = 404, .body = "no such page\n"};
+    return route->second();
+  }
+
+  asio::io_context& io;  // The server's.
+  HttpRoutes routes;
+  HttpGuard guard;
+  HttpOwner owner = {};  // Without `post`, the server's thread calls `routes` and `guard`.
+};
 
 // One connection; kept alive by its running operation, known to the server while it lives.
 class Session : public std::enable_shared_from_this<Session> {
  public:
-  Session(tcp::socket socket, const HttpRoutes* routes, const HttpGuard* guard,
-          std::set<Session*>* sessions)
-      : stream_(std::move(socket)), routes_(*routes), guard_(*guard), sessions_(sessions) {
+  Session(tcp::socket socket, std::shared_ptr<const Pages> pages, std::set<Session*>* sessions)
+      : stream_(std::move(socket)),
+        wait_(pages->io),
+        pages_(std::move(pages)),
+        sessions_(sessions) {
     sessions_->insert(this);
   }
   ~Session() { Forget(); }
@@ -71,25 +92,39 @@ class Session : public std::enable_shared_from_this<Session> {
     }
     if (error) return Finish();
     const bool keep = parser_->get().keep_alive() && ++requests_ < kHttpRequestsMax;
-    Reply(Answer(), keep);
+    Answer(keep);
   }
 
-  HttpResponse Answer() const {
+  void Answer(bool keep) {
     const http::verb method = parser_->get().method();
     if (method != http::verb::get && method != http::verb::head) {
-      return {.status = 405, .body = "GET and HEAD only\n"};
+      return Reply({.status = 405, .body = "GET and HEAD only\n"}, keep);
     }
     const std::string target(parser_->get().target());
     const std::string path = target.substr(0, target.find('?'));
-    if (guard_ != nullptr) {
-      const auto authorization = parser_->get()[http::field::authorization];
-      std::optional<HttpResponse> refusal =
-          guard_(path, {authorization.data(), authorization.size()});
-      if (refusal.has_value()) return *std::move(refusal);
-    }
-    const auto route = routes_.find(path);
-    if (route == routes_.end()) return {.status = 404, .body = "no such page\n"};
-    return route->second();
+    const std::string authorization(parser_->get()[http::field::authorization]);
+    if (pages_->owner.post == nullptr) return Reply(pages_->Show(path, authorization), keep);
+    const auto direct = pages_->owner.direct.find(path);
+    if (direct != pages_->owner.direct.end()) return Reply(direct->second(), keep);
+    AskOwner(path, authorization, keep);
+  }
+
+  // Only `wait_` keeps the session alive meanwhile, because the owner's task may outlive the
+  // server.
+  void AskOwner(const std::string& path, const std::string& authorization, bool keep) {
+    wait_.expires_after(absl::ToChronoMilliseconds(kHttpTimeout));
+    wait_.async_wait([self = shared_from_this()](error_code error) {
+      if (!error) self->Finish();
+    });
+    pages_->owner.post([weak_pages = std::weak_ptr(pages_), session = weak_from_this(), path,
+                        authorization, keep] {
+      const std::shared_ptr<const Pages> pages = weak_pages.lock();
+      if (pages == nullptr) return;
+      asio::post(pages->io, [session, keep, answer = pages->Show(path, authorization)]() mutable {
+        const std::shared_ptr<Session> self = session.lock();
+        if (self != nullptr && self->wait_.cancel() > 0) self->Reply(std::move(answer), keep);
+      });
+    });
   }
 
   void Reply(HttpResponse answer, bool keep) {
@@ -134,8 +169,8 @@ class Session : public std::enable_shared_from_this<Session> {
   std::optional<http::request_parser<http::empty_body>> parser_;
   http::response<http::string_body> response_;
   std::optional<http::response_serializer<http::string_body>> serializer_;
-  const HttpRoutes& routes_;
-  const HttpGuard& guard_;
+  asio::steady_timer wait_;  // For the owner's answer.
+  const std::shared_ptr<const Pages> pages_;
   std::set<Session*>* sessions_;  // Null once the server has gone.
   int requests_ = 0;
 };
@@ -150,8 +185,7 @@ struct Listener {
 
 class Server final : public HttpServer {
  public:
-  Server(asio::io_context* io, HttpRoutes routes, HttpGuard guard)
-      : io_(*io), routes_(std::move(routes)), guard_(std::move(guard)) {}
+  explicit Server(Pages pages) : io_(pages.io), pages_(std::make_shared<Pages>(std::move(pages))) {}
   ~Server() override {
     for (const auto& listener : listeners_) {
       listener->stopped = true;
@@ -195,7 +229,7 @@ class Server final : public HttpServer {
       if (listener->stopped || error == asio::error::operation_aborted) return;
       if (error) return RetryAccept(listener);
       if (sessions_.size() < kHttpConnectionsMax) {
-        std::make_shared<Session>(std::move(socket), &routes_, &guard_, &sessions_)->Read();
+        std::make_shared<Session>(std::move(socket), pages_, &sessions_)->Read();
       }  // Else the socket is closed.
       Accept(listener);
     });
@@ -209,10 +243,39 @@ class Server final : public HttpServer {
   }
 
   asio::io_context& io_;
-  const HttpRoutes routes_;
-  const HttpGuard guard_;
+  const std::shared_ptr<const Pages> pages_;
   std::vector<std::shared_ptr<Listener>> listeners_;
   std::set<Session*> sessions_;
+};
+
+absl::StatusOr<std::unique_ptr<HttpServer>> Start(const std::vector<std::string>& addresses,
+                                                  uint16_t port, Pages pages) {
+  if (addresses.empty())
+    return absl::InvalidArgumentError("the HTTP server has no address to listen on");
+  auto server = std::make_unique<Server>(std::move(pages));
+  for (const std::string& address : addresses) {
+    if (auto status = server->Listen(address, port); !status.ok()) return status;
+    port = server->port();  // A free port that was taken for the first serves all.
+  }
+  return std::unique_ptr<HttpServer>(std::move(server));
+}
+
+class ServerThread final : public HttpServer {
+ public:
+  ServerThread(std::unique_ptr<asio::io_context> io, std::unique_ptr<HttpServer> server)
+      : io_(std::move(io)), server_(std::move(server)), thread_([this] { io_->run(); }) {}
+  ~ServerThread() override {
+    io_->stop();
+    thread_.join();
+  }
+
+  uint16_t port() const override { return server_->port(); }
+  size_t connections() const override { return server_->connections(); }
+
+ private:
+  const std::unique_ptr<asio::io_context> io_;
+  const std::unique_ptr<HttpServer> server_;
+  std::thread thread_;
 };
 
 }  // namespace
@@ -220,14 +283,21 @@ class Server final : public HttpServer {
 absl::StatusOr<std::unique_ptr<HttpServer>> StartHttpServer(
     asio::io_context* io, const std::vector<std::string>& addresses, uint16_t port,
     HttpRoutes routes, HttpGuard guard) {
-  if (addresses.empty())
-    return absl::InvalidArgumentError("the HTTP server has no address to listen on");
-  auto server = std::make_unique<Server>(io, std::move(routes), std::move(guard));
-  for (const std::string& address : addresses) {
-    if (auto status = server->Listen(address, port); !status.ok()) return status;
-    port = server->port();  // A free port that was taken for the first serves all.
+  return Start(addresses, port, {*io, std::move(routes), std::move(guard)});
+}
+
+absl::StatusOr<std::unique_ptr<HttpServer>> StartHttpThread(
+    const std::vector<std::string>& addresses, uint16_t port, HttpRoutes routes, HttpGuard guard,
+    HttpOwner owner) {
+  try {
+    auto io = std::make_unique<asio::io_context>(/*concurrency_hint=*/1);
+    auto server =
+        Start(addresses, port, {*io, std::move(routes), std::move(guard), std::move(owner)});
+    if (!server.ok()) return server;
+    return std::make_unique<ServerThread>(std::move(io), *std::move(server));
+  } catch (const std::runtime_error& error) {  // The process has no descriptor or thread left.
+    return absl::UnavailableError(StrCat("cannot start the HTTP server: ", error.what()));
   }
-  return std::unique_ptr<HttpServer>(std::move(server));
 }
 
 }  // namespace slotmesh::admin

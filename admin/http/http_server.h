@@ -1,4 +1,4 @@
-// A small HTTP server for a node's own pages: /metrics, /healthz and the status page.
+// A small HTTP server for a node's own pages: /metrics, the probes and the status page.
 //
 // Runs on the caller's io_context, one thread's: handlers are called there and the server is to be
 // destroyed there, or when the io_context runs no more. GET and HEAD only. Bounds:
@@ -58,6 +58,19 @@ class HttpServer {
 absl::StatusOr<std::unique_ptr<HttpServer>> StartHttpServer(
     boost::asio::io_context* io, const std::vector<std::string>& addresses, uint16_t port,
     HttpRoutes routes, HttpGuard guard = nullptr);
+
+// The owner of the routes of a server that has its own thread.
+struct HttpOwner {
+  std::function<void(std::function<void()>)> post;  // Runs a task on the owner's thread.
+  // Routes that the server's thread answers without the guard, even while the owner is busy.
+  HttpRoutes direct;
+};
+
+// As StartHttpServer, but the sockets are served by a new thread. `routes` and `guard` run on the
+// owner's thread. Destroy the server there. connections() is not thread-safe.
+absl::StatusOr<std::unique_ptr<HttpServer>> StartHttpThread(
+    const std::vector<std::string>& addresses, uint16_t port, HttpRoutes routes, HttpGuard guard,
+    HttpOwner owner);
 
 }  // namespace slotmesh::admin
 

@@ -256,10 +256,21 @@ cc_library(
 )
 
 cc_library(
+    name = "engine_pulse",
+    hdrs = ["engine_pulse.h"],
+    deps = [
+        "//node/config",
+        "//node/stats:clock",
+        "@absl",
+    ],
+)
+
+cc_library(
     name = "member_role",
     srcs = ["member_role.cc"],
     hdrs = ["member_role.h"],
     deps = [
+        ":engine_pulse",
         ":holdings",
         "//node/cluster:cluster_state",
         "//node/cluster:synced_writes",
@@ -285,6 +296,7 @@ cc_library(
         "//node/persist:data_files",
         "//node/replication",
         "//node/tls:certificates",
+        "//slots/ledger:wire",
     ],
 )
 
@@ -319,8 +331,28 @@ cc_library(
         ":member_role",
         ":own_health",
         ":peer_conditions",
+        "//admin:cluster_control",
         "//admin:cluster_view",
         "//gossip/bus:transport",
+    ],
+)
+
+cc_library(
+    name = "declared_cluster",
+    srcs = ["declared_cluster.cc"],
+    hdrs = ["declared_cluster.h"],
+    deps = [
+        "//admin:cluster_control",
+        "//admin:peer_calls",
+        "//admin/declared:declaration",
+        "//admin/declared:forming",
+        "//admin/declared:reconciler",
+        "//gossip/bus:auth",
+        "//node/cluster/net:resolver",
+        "//node/config",
+        "//node/config:seed_address",
+        "//node/stats:clock",
+        "@absl",
     ],
 )
 
@@ -344,6 +376,7 @@ cc_library(
         ":cluster_metrics",
         ":cluster_observer",
         ":cluster_settings",
+        ":declared_cluster",
         ":holdings",
         ":log_ring",
         ":member_role",
@@ -355,6 +388,9 @@ cc_library(
         "//admin:page",
         "//admin:peer_calls",
         "//admin:service",
+        "//admin/declared:declaration",
+        "//admin/declared:readiness",
+        "//admin/declared:standing",
         "//functions",
         "//functions:cluster_libraries",
         "//functions:flags",
@@ -632,6 +668,7 @@ cc_library(
         ":cpu_list",
         ":cron",
         ":defragmentation",
+        ":engine_pulse",
         ":file_claims",
         ":file_libraries",
         ":http_access",

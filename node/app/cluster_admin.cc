@@ -1,6 +1,7 @@
 #include "node/app/cluster_admin.h"
 
 #include <algorithm>
+#include <atomic>
 #include <chrono>
 #include <future>
 #include <map>
@@ -8,6 +9,8 @@
 #include <thread>
 #include <utility>
 
+#include "admin/declared/declaration.h"
+#include "admin/declared/standing.h"
 #include "admin/peer_calls.h"
 #include "boost/asio/post.hpp"
 #include "functions/flags.h"
@@ -40,6 +43,8 @@ absl::StatusOr<std::string> Resolve(const std::string& host) {
       "cannot resolve ", host, ": ", ips.ok() ? "it has no address" : ips.status().message()));
 }
 
+absl::Status Stopping() { return absl::UnavailableError("the node is stopping"); }
+
 absl::Status UnknownMove(const std::string& id) {
   return absl::NotFoundError(StrCat("no move has the id ", id));
 }
@@ -55,6 +60,7 @@ class Admin : public ClusterAdmin {
  public:
   explicit Admin(const Environment& env) : env_(env), random_(env.seed) {}
 
+  void Stop() override { stopped_ = true; }
   void SetFamily(const ClusterFamily* family) override {
     family_ = family;
     state_ = family->state;
@@ -83,6 +89,9 @@ class Admin : public ClusterAdmin {
   absl::Status Failover(bool force, bool accept_data_loss, absl::Duration timeout) override;
   absl::Status RecoverQuorum(absl::Duration timeout) override;
   absl::Status Restart() override;
+  absl::Status Detach(absl::Duration timeout) override;
+  absl::Status StartOver(absl::Duration timeout) override;
+  absl::Status ScaleDown(uint32_t ordinal_limit) override;
   absl::StatusOr<slots::NodeId> AcceptEmpty(bool accept_data_loss, absl::Duration timeout) override;
   absl::Status GiveUpShard(const slots::NodeId& primary, absl::Duration timeout) override;
   absl::StatusOr<admin::Holdings> HoldingsOf(const slots::NodeId& node) override;
@@ -96,6 +105,9 @@ class Admin : public ClusterAdmin {
   std::vector<admin::LogEntry> Logs(uint64_t after, size_t limit) override;
 
  private:
+  // False if `timeout` passes, or Stop() is called, before the result arrives.
+  template <typename T>
+  bool Await(const std::future<T>& result, absl::Duration timeout) const;
   // Runs `ask` on the engine thread and waits for its result. After a timeout the caller returns,
   // and `ask` still runs later. Every function that is passed to the helpers here must therefore
   // own what it captures, except for `this`.
@@ -117,6 +129,7 @@ class Admin : public ClusterAdmin {
   absl::Status ReplicaWouldLoseKeys(const ClusterState& state, const slots::NodeId& replica) const;
 
   Environment env_;
+  std::atomic<bool> stopped_ = false;
   // Engine thread, all of these.
   const ClusterFamily* family_ = nullptr;
   ClusterState* state_ = nullptr;
@@ -125,6 +138,15 @@ class Admin : public ClusterAdmin {
   const modules::Modules* modules_ = nullptr;
   std::mt19937_64 random_;  // Engine thread.
 };
+
+template <typename T>
+bool Admin::Await(const std::future<T>& result, absl::Duration timeout) const {
+  for (absl::Duration waited; waited < timeout && !stopped_; waited += kPoll) {
+    if (result.wait_for(absl::ToChronoMilliseconds(kPoll)) == std::future_status::ready)
+      return true;
+  }
+  return false;
+}
 
 template <typename T>
 absl::StatusOr<T> Admin::OnEngine(std::function<absl::StatusOr<T>(ClusterState&)> ask) {
@@ -137,10 +159,9 @@ absl::StatusOr<T> Admin::OnEngine(std::function<absl::StatusOr<T>(ClusterState&)
       answer->set_value(ask(*state_));
     }
   });
-  if (future.wait_for(absl::ToChronoMilliseconds(kAnswerMax)) != std::future_status::ready) {
-    return absl::DeadlineExceededError("the node's engine is busy and did not answer in time");
-  }
-  return future.get();
+  if (Await(future, kAnswerMax)) return future.get();
+  if (stopped_) return Stopping();
+  return absl::DeadlineExceededError("the node's engine is busy and did not answer in time");
 }
 
 absl::Status Admin::RunOnEngine(std::function<absl::Status(ClusterState&)> run) {
@@ -161,9 +182,8 @@ absl::Status Admin::AwaitDecision(Begin begin, absl::Duration timeout) {
     }
     begin(*state_, [answer](const absl::Status& status) { answer->set_value(status); });
   });
-  if (decision.wait_for(absl::ToChronoMilliseconds(timeout)) == std::future_status::ready) {
-    return decision.get();
-  }
+  if (Await(decision, timeout)) return decision.get();
+  if (stopped_) return Stopping();
   return absl::DeadlineExceededError(
       "the cluster did not decide in time: is a majority of the voters up? It may still happen");
 }
@@ -354,6 +374,50 @@ absl::Status Admin::RecoverQuorum(absl::Duration timeout) {
 
 absl::Status Admin::Restart() {
   return RunOnEngine([this](ClusterState&) { return env_.restart(); });
+}
+
+absl::Status Admin::Detach(absl::Duration timeout) {
+  return AwaitDecision(
+      [this](ClusterState& state, const ControlLink::Done& done) {
+        const slots::ShardInfo* const shard = state.self_shard();
+        if (shard == nullptr || state.IsPrimary()) return done(absl::OkStatus());
+        if (!shard->slots.empty() && !state.IsUp(shard->primary)) {
+          return done(absl::FailedPreconditionError(
+              "its primary is down, so it may have the only copy of their shard"));
+        }
+        DetachReplica(state, env_.engine, slots::ShardId::Random(random_), done);
+      },
+      timeout);
+}
+
+absl::Status Admin::StartOver(absl::Duration timeout) {
+  return AwaitDecision(
+      [this](ClusterState& state, const ControlLink::Done& done) {
+        if (admin::StandingOf(env_.look()).history != admin::History::kFresh) {
+          return done(absl::FailedPreconditionError("the node has keys, or knows a cluster"));
+        }
+        state.link().Reset(/*hard=*/true, done);
+      },
+      timeout);
+}
+
+absl::Status Admin::ScaleDown(uint32_t ordinal_limit) {
+  return RunOnEngine([this, ordinal_limit](ClusterState&) {
+    const Config& config = env_.engine.config;
+    if (config.cluster_primaries == 0) {
+      return absl::FailedPreconditionError(
+          "the node has no cluster-primaries, so it does not leave by itself; run slotmesh "
+          "remove-node");
+    }
+    const std::string_view name = admin::NameIn(config.cluster_announce_hostname);
+    if (admin::OrdinalOf(name).value_or(0) < ordinal_limit) {
+      return absl::FailedPreconditionError(
+          StrCat("the node's name is ", name, ", which does not end in an ordinal of ",
+                 ordinal_limit, " or more; start cluster-announce-hostname with the pod's name"));
+    }
+    env_.report_scale_down(ordinal_limit);
+    return absl::OkStatus();
+  });
 }
 
 absl::Status Admin::ReplicaWouldLoseKeys(const ClusterState& state,

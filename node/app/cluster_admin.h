@@ -28,10 +28,15 @@ class ClusterAdmin : public admin::ClusterControl {
     std::function<absl::Status()> restart;
     // Returns the current view. Called on the engine thread, and only after SetFamily().
     std::function<admin::ClusterView()> look;
+    // Makes this node's reports carry HealthReport::ordinal_limit. Engine thread.
+    std::function<void(uint32_t)> report_scale_down;
     uint64_t seed = 0;
   };
 
   static std::unique_ptr<ClusterAdmin> Make(const Environment& environment);
+
+  // Makes running and later calls fail without waiting for the engine, which has stopped.
+  virtual void Stop() = 0;
 
   // The service starts before there is a state: until then every call is UNAVAILABLE.
   virtual void SetFamily(const ClusterFamily* family) = 0;

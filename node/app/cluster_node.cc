@@ -31,6 +31,8 @@ absl::StatusOr<std::unique_ptr<ClusterNode>> ClusterNode::Start(const Environmen
 
 ClusterNode::~ClusterNode() {
   if (admin_ != nullptr) admin_->Stop();
+  if (control_ != nullptr) control_->Stop();
+  declared_.reset();
   env_.engine.messages.pubsub.set_remote(nullptr);
   observer_.reset();
   role_.reset();
@@ -73,13 +75,15 @@ void ClusterNode::ReloadCertificates() {
 }
 
 void ClusterNode::MakeAdministration(uint64_t seed, slots::BootId boot) {
-  control_ = ClusterAdmin::Make({.io = env_.io,
-                                 .engine = env_.engine,
-                                 .log = env_.log,
-                                 .auth = *auth_,
-                                 .restart = env_.restart,
-                                 .look = [this] { return Look(); },
-                                 .seed = seed});
+  control_ = ClusterAdmin::Make(
+      {.io = env_.io,
+       .engine = env_.engine,
+       .log = env_.log,
+       .auth = *auth_,
+       .restart = env_.restart,
+       .look = [this] { return Look(); },
+       .report_scale_down = [this](uint32_t limit) { observer_->ReportScaleDown(limit); },
+       .seed = seed});
   admin::AdminServiceOptions service;
   service.self = [this, boot] {
     bus::Sender self;
@@ -96,6 +100,7 @@ void ClusterNode::MakeAdministration(uint64_t seed, slots::BootId boot) {
 
 absl::Status ClusterNode::Open() {
   const Config& config = env_.engine.config;
+  if (absl::Status declared = CheckDeclaration(config); !declared.ok()) return declared;
   std::mt19937_64 random(env_.seed);
   const absl::StatusOr<ControlOptions> options = ControlOptionsOf(config, random() | 1);
   if (!options.ok()) return options.status();
@@ -272,6 +277,24 @@ void ClusterNode::OnLoaded(bool had_files) {
   WireSyncedWrites(*synced_writes_, env_.replication, env_.server, env_.settings);
   migrations_->Look();
   role_->OnLoaded();
+  if (env_.engine.config.cluster_primaries > 0) StartReconciler();
+}
+
+void ClusterNode::StartReconciler() {
+  const auto on_activity = [this](const std::string& text) {
+    boost::asio::post(env_.io, [this, text, alive = std::weak_ptr<bool>(alive_)] {
+      if (alive.expired()) return;
+      if (!text.empty()) env_.log.Notice(StrCat("Declared cluster: ", text));
+      observer_->set_activity(text);
+    });
+  };
+  declared_ = std::make_unique<DeclaredCluster>(
+      DeclaredCluster::Environment{*control_, *auth_, env_.engine.clock, on_activity},
+      env_.engine.config);
+  env_.settings.OnChange({"cluster-seeds", "cluster-auto-rebalance"}, [this](const Config& now) {
+    declared_->Follow(now);
+    return absl::OkStatus();
+  });
 }
 
 void ClusterNode::StartLibraries() {

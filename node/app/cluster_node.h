@@ -11,9 +11,11 @@
 #include <mutex>
 #include <random>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "admin/declared/readiness.h"
 #include "admin/metrics.h"
 #include "admin/service.h"
 #include "boost/asio/io_context.hpp"
@@ -24,6 +26,7 @@
 #include "modules/modules.h"
 #include "node/app/cluster_admin.h"
 #include "node/app/cluster_observer.h"
+#include "node/app/declared_cluster.h"
 #include "node/app/log_ring.h"
 #include "node/app/member_role.h"
 #include "node/app/module_cluster.h"
@@ -81,6 +84,10 @@ class ClusterNode : private RelayNetwork {
   admin::ClusterView Look() const { return observer_->Look(); }
   std::vector<admin::Finding> Findings() const;
   admin::ClusterMetrics Metrics() const;
+  // Empty if this member is ready (admin/declared/readiness.h).
+  std::string_view WhyNotReady() {
+    return readiness_.Check(DeclarationOf(env_.engine.config), Look());
+  }
   // Slots that other shards own and of which this node still has keys.
   slots::SlotSet LeftoverSlots() const { return own_proposals_->LeftoverSlots(); }
 
@@ -95,6 +102,7 @@ class ClusterNode : private RelayNetwork {
   void StartShard();
   void StartRelay();
   void StartLibraries();
+  void StartReconciler();
   void TakePicture();
   void RunMigrations();
   bool IsKept(uint64_t offset);
@@ -128,6 +136,8 @@ class ClusterNode : private RelayNetwork {
   std::unique_ptr<ClusterObserver> observer_;
   boost::asio::steady_timer migration_timer_;
   ClusterFamily family_;
+  admin::Readiness readiness_;
+  std::unique_ptr<DeclaredCluster> declared_;  // Null without cluster-primaries.
 };
 
 }  // namespace slotmesh::node

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "admin/cluster_control.h"
 #include "gossip/bus/frame.h"
 
 namespace slotmesh::node {
@@ -40,13 +41,22 @@ absl::Duration ClusterObserver::Uptime() const {
 
 void ClusterObserver::Tick() { reports_.Update(sources_.state.picture().peers, Uptime()); }
 
-std::string ClusterObserver::OwnReport() const {
-  return admin::EncodeHealthReport(GatherOwnHealth(sources_));
+void ClusterObserver::ReportScaleDown(uint32_t ordinal_limit) {
+  ordinal_limit_ = ordinal_limit;
+  ordinal_limit_until_ = Uptime() + admin::kScaleDownLease;
 }
+
+admin::HealthReport ClusterObserver::OwnHealth() const {
+  admin::HealthReport report = GatherOwnHealth(sources_);
+  if (Uptime() < ordinal_limit_until_) report.ordinal_limit = ordinal_limit_;
+  return report;
+}
+
+std::string ClusterObserver::OwnReport() const { return admin::EncodeHealthReport(OwnHealth()); }
 
 admin::NodeState ClusterObserver::OwnState() const {
   return {.id = sources_.state.self_id(),
-          .report = GatherOwnHealth(sources_),
+          .report = OwnHealth(),
           .measured = true,
           .replication_offset = role_.OfferedOffset(),
           .clock_offset = absl::ZeroDuration()};
@@ -106,11 +116,14 @@ admin::ClusterView ClusterObserver::Look() const {
                                      .term = picture.ledger_term,
                                      .index = picture.ledger_index,
                                      .has_majority = picture.has_majority,
-                                     .missing = picture.ledger_missing}};
+                                     .missing = picture.ledger_missing},
+                          .activity = activity_};
   for (const slots::NodeInfo& node : view.map->data().nodes) {
     admin::NodeState& out = view.nodes.emplace_back(
         node.id == view.myself ? OwnState() : PeerState(node.id, remembered));
     out.boot = picture.decided->BootOf(node.id);
+    const ledger::InSyncSet* const set = picture.decided->FindInSync(node.shard);
+    out.in_sync = set != nullptr && set->Has({node.id, out.boot});
     out.map_sequence = view.map->version().sequence;
   }
   for (const ledger::InSyncSet& set : picture.decided->in_sync) {

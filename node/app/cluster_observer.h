@@ -5,7 +5,9 @@
 #ifndef SLOTMESH_NODE_APP_CLUSTER_OBSERVER_H_
 #define SLOTMESH_NODE_APP_CLUSTER_OBSERVER_H_
 
+#include <cstdint>
 #include <string>
+#include <utility>
 
 #include "admin/cluster_view.h"
 #include "node/app/member_role.h"
@@ -25,9 +27,15 @@ class ClusterObserver {
   std::string OwnReport() const;
   admin::ClusterView Look() const;
 
+  // See ClusterControl::ScaleDown.
+  void ReportScaleDown(uint32_t ordinal_limit);
+  // See ClusterView::activity.
+  void set_activity(std::string activity) { activity_ = std::move(activity); }
+
  private:
   absl::Time Wall() const;
   absl::Duration Uptime() const;
+  admin::HealthReport OwnHealth() const;
   admin::NodeState OwnState() const;
   admin::NodeState PeerState(const slots::NodeId& id, bool remembered) const;
   void AddMoves(admin::ClusterView* view) const;
@@ -35,6 +43,9 @@ class ClusterObserver {
   const HealthSources sources_;
   const MemberRole& role_;
   PeerConditions reports_;
+  uint32_t ordinal_limit_ = 0;
+  absl::Duration ordinal_limit_until_;  // Of Uptime().
+  std::string activity_;
 };
 
 }  // namespace slotmesh::node

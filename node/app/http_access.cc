@@ -15,7 +15,6 @@ namespace slotmesh::node {
 namespace {
 
 constexpr std::string_view kScheme = "basic ";
-constexpr std::string_view kOpenPath = "/healthz";
 
 struct Credentials {
   std::string user;
@@ -44,7 +43,7 @@ bool MayRunInfo(const Engine& engine, const AclUser& user) {
 
 std::optional<admin::HttpResponse> RefuseHttp(Engine& engine, std::string_view path,
                                               std::string_view authorization) {
-  if (!engine.config.http_auth || path == kOpenPath) return std::nullopt;
+  if (!engine.config.http_auth || path == "/healthz" || path == "/readyz") return std::nullopt;
   const std::optional<Credentials> given = ParseBasic(authorization);
   if (!given.has_value()) {
     return admin::HttpResponse{.status = 401,

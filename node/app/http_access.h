@@ -16,8 +16,8 @@ namespace slotmesh::node {
 // Absent if the request may see the page, else the response to send instead. With http-auth a page
 // needs the name and password of a user who may run INFO, in the request's `authorization` header
 // (HTTP basic authentication; an empty name is the default user's). Users without a password get
-// nothing. /healthz is for everybody: probes have no password. It shows only whether the node
-// serves, and the names of the diagnosed states. Wrong passwords are in ACL LOG.
+// nothing. /healthz and /readyz are for everybody, because probes have no password. They show no
+// address. Wrong passwords are in ACL LOG.
 std::optional<admin::HttpResponse> RefuseHttp(Engine& engine, std::string_view path,
                                               std::string_view authorization);
 

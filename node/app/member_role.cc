@@ -1,20 +1,14 @@
 #include "node/app/member_role.h"
 
-#include <algorithm>
 #include <utility>
 #include <vector>
 
+#include "node/app/engine_pulse.h"
 #include "node/app/holdings.h"
 #include "slots/redirect.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
-namespace {
-
-// Node timeouts after which a stuck engine thread counts as dead.
-constexpr int64_t kEngineSilenceTimeouts = 5;
-
-}  // namespace
 
 MemberRole::MemberRole(const Dependencies& dependencies)
     : ShardRole(/*in_cluster=*/true), deps_(dependencies), state_(dependencies.state) {
@@ -164,14 +158,9 @@ bool MemberRole::ServesSlots() const {
   return state_.IsPrimary() && !state_.self_shard()->slots.empty();
 }
 
-// A slow command must not cause a failover. A script calls this only after it has run for
-// busy-reply-threshold, so the allowed silence exceeds that.
+// A slow command must not cause a failover.
 void MemberRole::EngineTurned() {
-  const Config& config = deps_.engine.config;
-  const int64_t timeout_ms = config.cluster_node_timeout;
-  const int64_t script_ms = std::max<int64_t>(config.busy_reply_threshold, 0) + timeout_ms;
-  deps_.driver.EngineTurned(
-      absl::Milliseconds(std::max(kEngineSilenceTimeouts * timeout_ms, script_ms)));
+  deps_.driver.EngineTurned(EngineSilenceMax(deps_.engine.config));
 }
 
 }  // namespace slotmesh::node

@@ -160,17 +160,7 @@ admin::MetricsSnapshot Node::Parts::Metrics() const {
   return GatherMetrics(std::move(sources));
 }
 
-// The pages for people and Prometheus. A node alone goes on without them where their port would not
-// exist; any node does for as long as somebody has it (it lies among those that systems give to
-// outgoing connections).
-absl::Status Node::Parts::StartHttp() {
-  if (config().http_port < 0 || BasePort(config()) == 0) return absl::OkStatus();
-  const int64_t port =
-      config().http_port != 0 ? config().http_port : BasePort(config()) + kHttpPortOffset;
-  if (port > UINT16_MAX) {
-    log.Warning(StrCat("No metrics page: its port would be ", port, "; set http-port"));
-    return absl::OkStatus();
-  }
+admin::HttpRoutes Node::Parts::Pages() {
   admin::HttpRoutes routes;
   routes["/metrics"] = [this] {
     return admin::HttpResponse{200, admin::kMetricsContentType, admin::RenderMetrics(Metrics())};
@@ -183,11 +173,36 @@ absl::Status Node::Parts::StartHttp() {
     return admin::HttpResponse{.status = down.empty() ? 200 : 503,
                                .body = admin::RenderHealth(down, findings)};
   };
+  routes["/readyz"] = [this] {
+    std::string_view reason = engine.loading.active ? "loading" : "";
+    if (reason.empty() && cluster != nullptr) reason = cluster->WhyNotReady();
+    if (reason.empty()) return admin::HttpResponse{.body = "ready\n"};
+    return admin::HttpResponse{.status = 503, .body = StrCat(reason, "\n")};
+  };
   if (cluster != nullptr) {
     routes["/"] = [this] {
       return admin::HttpResponse{200, admin::kPageContentType, admin::RenderPage(cluster->Look())};
     };
   }
+  return routes;
+}
+
+// The pages for people and Prometheus. A node alone goes on without them where their port would not
+// exist; any node does for as long as somebody has it (it lies among those that systems give to
+// outgoing connections).
+absl::Status Node::Parts::StartHttp() {
+  if (config().http_port < 0 || BasePort(config()) == 0) return absl::OkStatus();
+  const int64_t port =
+      config().http_port != 0 ? config().http_port : BasePort(config()) + kHttpPortOffset;
+  if (port > UINT16_MAX) {
+    log.Warning(StrCat("No metrics page: its port would be ", port, "; set http-port"));
+    return absl::OkStatus();
+  }
+  admin::HttpOwner owner{.post = Poster()};
+  owner.direct["/livez"] = [this] {
+    if (pulse.IsAlive()) return admin::HttpResponse{.body = "alive\n"};
+    return admin::HttpResponse{.status = 503, .body = "the engine is stuck\n"};
+  };
   std::vector<std::string> addresses;
   for (const std::string& address : config().http_bind) {
     if (!address.starts_with('-')) addresses.push_back(address);
@@ -195,9 +210,9 @@ absl::Status Node::Parts::StartHttp() {
   const auto guard = [this](std::string_view path, std::string_view authorization) {
     return RefuseHttp(engine, path, authorization);
   };
-  open_http = [this, addresses, port, routes, guard] {
+  open_http = [this, addresses, port, guard, owner] {
     absl::StatusOr<std::unique_ptr<admin::HttpServer>> started =
-        admin::StartHttpServer(&io, addresses, static_cast<uint16_t>(port), routes, guard);
+        admin::StartHttpThread(addresses, static_cast<uint16_t>(port), Pages(), guard, owner);
     if (!started.ok()) return started.status();
     http = *std::move(started);
     return absl::OkStatus();
@@ -329,6 +344,7 @@ void Node::Parts::HandleSignals() {
 void Node::Parts::ServeOthers() {
   server.ServeOthers();
   engine.role->EngineTurned();
+  pulse.Beat(config());
 }
 
 void Node::Parts::Stop(int signal) {
@@ -416,6 +432,7 @@ int Node::Run() {
   const CpuScope place(parts_->config().server_cpulist);
   parts_->cron.OnTick([parts = parts_.get()] {
     parts->env.on_tick();
+    parts->pulse.Beat(parts->config());
     parts->env.supervisor.SetStatus(parts->Condition());
     parts->shutdown.Tick();
     Tell(parts->engine, &ServerObserver::OnCron);

@@ -19,6 +19,7 @@
 #include "node/app/cluster_node.h"
 #include "node/app/cron.h"
 #include "node/app/defragmentation.h"
+#include "node/app/engine_pulse.h"
 #include "node/app/file_claims.h"
 #include "node/app/file_libraries.h"
 #include "node/app/log_ring.h"
@@ -92,6 +93,7 @@ struct Node::Parts {
   absl::Status LoadUsers();
   absl::Status StartCluster();
   admin::MetricsSnapshot Metrics() const;
+  admin::HttpRoutes Pages();
   absl::Status StartHttp();
   void RetryHttp();
   void BeginLoading();
@@ -164,6 +166,7 @@ struct Node::Parts {
   std::unique_ptr<FileClaims> file_claims;  // Null outside cluster mode.
   ClusterFamily no_cluster;
   std::unique_ptr<ClusterNode> cluster;  // Null outside cluster mode.
+  EnginePulse pulse{engine.clock};
   std::unique_ptr<admin::HttpServer> http;
   StopSignals signals;                      // Goes before what it tells.
   std::function<absl::Status()> open_http;  // Null: there is to be none.

@@ -4,11 +4,13 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "node/app/version.h"
 #include "node/command/memory_limit.h"
 #include "node/command/request_checks.h"
 #include "node/tls/certificates.h"
+#include "slots/ledger/wire.h"
 
 namespace slotmesh::node {
 namespace {
@@ -77,6 +79,10 @@ uint32_t FirstExpiry(const Certificates* certificates) {
   return first.has_value() ? std::max<uint32_t>(ClampSeconds(*first), 1) : 0;
 }
 
+uint32_t HashOfMachine(std::string_view name) {
+  return name.empty() ? 0 : static_cast<uint32_t>(ledger::Checksum(name)) | 1;
+}
+
 void AddMoves(const HealthSources& sources, HealthReport* report) {
   if (sources.moves.running() == 0) return;
   const int64_t now_ms = sources.engine.now_ms;
@@ -106,7 +112,8 @@ HealthReport GatherOwnHealth(const HealthSources& sources) {
       .clients = sources.clients.size(),
       .commands_per_second = static_cast<uint64_t>(engine.stats.command_rate.per_second()),
       .wall_seconds = ClampSeconds(engine.clock.WallMicros() / 1'000'000),
-      .certificate_expiry_seconds = FirstExpiry(engine.certificates)};
+      .certificate_expiry_seconds = FirstExpiry(engine.certificates),
+      .machine = HashOfMachine(engine.config.cluster_machine)};
   AddFiles(sources, &report);
   AddMemory(engine, &report);
   AddReplication(sources, &report);

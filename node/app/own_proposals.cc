@@ -26,9 +26,12 @@ void OwnProposals::Tick(bool has_loaded) {
 void OwnProposals::FollowSlots() {
   if (!state_.ok()) return;
   const ClusterPicture& picture = state_.picture();
+  // In a declared cluster, the leader decides where the members of a drained shard go.
+  const bool follows =
+      engine_.config.cluster_allow_replica_migration && engine_.config.cluster_primaries == 0;
   const EmptiedShard::Output out =
       emptied_shard_.Step(*picture.map, *picture.decided, {state_.self_id(), state_.link().boot()},
-                          engine_.config.cluster_allow_replica_migration, engine_.now_ms);
+                          follows, engine_.now_ms);
   if (!out.note.empty()) log_.Notice(out.note);
   if (out.move.has_value()) state_.link().Propose(*out.move, [](const absl::Status&) {});
 }
@@ -65,7 +68,8 @@ void OwnProposals::SettleKeys(bool has_loaded) {
                         .decided = *picture.decided,
                         .self = {state_.self_id(), state_.link().boot()},
                         .primary_up = shard != nullptr && state_.IsUp(shard->primary),
-                        .now_ms = engine_.now_ms},
+                        .now_ms = engine_.now_ms,
+                        .declared = engine_.config.cluster_primaries > 0},
                        [this] { return LookAtKeys(); });
   if (!out.note.empty()) log_.Warning(out.note);
   if (out.claim.has_value()) state_.link().Propose(*out.claim, [](const absl::Status&) {});

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "node/cluster/cluster_failover.h"
 #include "node/cluster/cluster_propose.h"
 #include "node/cluster/held_slots.h"
 #include "node/cluster/lost_shard.h"
@@ -154,12 +155,8 @@ absl::StatusOr<Proposing> Detach(ClusterState& state, Engine& engine, const slot
   // An earlier try was committed, although its answer was lost.
   if (own != nullptr && own->id == fresh) RemoveAllKeys(engine);
   if (own == nullptr || own->primary == state.self_id()) return Proposing();
-  const ledger::ShardCreated change{fresh, {state.self_id(), state.link().boot()}};
-  return [&state, &engine, change](ControlLink::Done done) {
-    state.link().Propose(change, [&engine, done = std::move(done)](const absl::Status& status) {
-      if (status.ok()) RemoveAllKeys(engine);
-      done(status);
-    });
+  return [&state, &engine, fresh](ControlLink::Done done) {
+    DetachReplica(state, engine, fresh, std::move(done));
   };
 }
 

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "node/cluster/cluster_propose.h"
+#include "node/command/flush.h"
 #include "node/resp/errors.h"
 #include "slots/strings.h"
 
@@ -80,6 +81,15 @@ void BeginFailover(const ClusterFamily& family, const FailoverWish& wish, Contro
   }
   if (family.ask_primary_to_make_way()) return done(absl::OkStatus());
   done(Refused("Master is down or failed, please use CLUSTER FAILOVER FORCE"));
+}
+
+void DetachReplica(ClusterState& state, Engine& engine, const slots::ShardId& fresh,
+                   ControlLink::Done done) {
+  state.link().Propose(ledger::ShardCreated{fresh, {state.self_id(), state.link().boot()}},
+                       [&engine, done = std::move(done)](const absl::Status& status) {
+                         if (status.ok()) RemoveAllKeys(engine);
+                         done(status);
+                       });
 }
 
 namespace cluster_commands {

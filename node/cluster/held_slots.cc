@@ -19,7 +19,7 @@ HeldSlots::Output HeldSlots::Step(const Input& input, absl::FunctionRef<Held()> 
   if (HasLeft(input.map, input.decided)) {
     member_of_ = {};
     settled_ = true;
-    return Leave(*own, look());
+    return Leave(input, *own, look());
   }
   if (settled_ || input.decided.seal.has_value() || input.now_ms < next_ms_) return {};
   next_ms_ = input.now_ms + kRetryMillis;
@@ -37,13 +37,15 @@ bool HeldSlots::IsAboutToDropCopy(const slots::SlotMap& map, const ledger::View&
   return map.FindNode(self) == nullptr || (HasLeft(map, decided) && map.assigned_slots() == 0);
 }
 
-HeldSlots::Output HeldSlots::Leave(const slots::ShardInfo& own, const Held& held) {
+HeldSlots::Output HeldSlots::Leave(const Input& input, const slots::ShardInfo& own,
+                                   const Held& held) {
   Output out;
   if (held.keys == 0 || !own.slots.empty()) return out;
-  out.drop_copy = copied_ && primary_up_;
+  out.drop_copy = copied_ ? primary_up_ : input.declared;
   if (out.drop_copy) {
     out.note = StrCat("This node is no member of its cluster any more: it removes its copy of ",
-                      Counted(held.keys, "key"), ", which its former primary has");
+                      Counted(held.keys, "key"),
+                      copied_ ? ", which its former primary has" : ", which is out of date");
   } else {
     out.note =
         StrCat("This node is no member of its cluster any more, and still holds ",

@@ -4,8 +4,9 @@
 // A node that starts from the files of another server owns nothing yet: it claims the slots of its
 // keys, as Redis and Valkey do, so that they are served and no later step takes them for leftovers.
 // A replica that is taken out of its cluster removes its copy if the primary that it copied is
-// alive. In all other cases the keys stay, and the log says how many there are. A step machine of
-// the engine thread, without clock and I/O.
+// alive. So does a node that a declared cluster removed while it was down, so that it can rejoin.
+// In all other cases the keys stay, and the log says how many there are. A step machine of the
+// engine thread, without clock and I/O.
 #ifndef SLOTMESH_NODE_CLUSTER_HELD_SLOTS_H_
 #define SLOTMESH_NODE_CLUSTER_HELD_SLOTS_H_
 
@@ -37,6 +38,7 @@ class HeldSlots {
     ledger::NodeBoot self;
     bool primary_up = false;  // Of this node's shard, as far as is known.
     int64_t now_ms = 0;
+    bool declared = false;  // The cluster has a declared size, and this node is to rejoin it.
   };
   struct Output {
     std::optional<ledger::SlotsAssigned> claim;  // To be proposed now.
@@ -63,7 +65,7 @@ class HeldSlots {
  private:
   bool HasLeft(const slots::SlotMap& map, const ledger::View& decided) const;
   Output Claim(const Input& input, const slots::ShardInfo& own, const Held& held);
-  Output Leave(const slots::ShardInfo& own, const Held& held);
+  Output Leave(const Input& input, const slots::ShardInfo& own, const Held& held);
 
   bool settled_ = false;     // The keys of the files are accounted for.
   slots::LogId member_of_;   // Of the last cluster of several nodes; zero if there was none.

@@ -1,0 +1,107 @@
+#include "admin/declared/forming.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "slots/strings.h"
+
+namespace slotmesh::admin {
+namespace {
+
+using Kind = FormingStep::Kind;
+
+FormingStep Wait(std::string text) { return {.kind = Kind::kWait, .text = std::move(text)}; }
+
+FormingStep Meet(const SeedAnswer& seed, std::string_view purpose) {
+  return {.kind = Kind::kMeet,
+          .text = StrCat("joining ", seed.standing->hostname, purpose),
+          .host = seed.host,
+          .bus_port = seed.bus_port};
+}
+
+// A stale DNS record can lead to a node of another cluster, whose host names differ (SAFETY 28).
+bool IsStranger(const Standing& own, const Standing& other) {
+  return DomainIn(own.hostname) != DomainIn(other.hostname);
+}
+
+// Why the surveyed nodes must not form a cluster now. Empty if they may.
+std::string Obstacle(const Declaration& declared, const Standing& own, const Survey& survey) {
+  std::set<std::string_view> names;
+  for (const SeedAnswer& seed : survey) {
+    if (!seed.standing.has_value()) {
+      return StrCat("the seed ", seed.host, " does not answer (", seed.error, ")");
+    }
+    const Standing& node = *seed.standing;
+    if (IsStranger(own, node)) {
+      return StrCat("the seed ", seed.host, " has the host name '", node.hostname,
+                    "', which is not in this node's domain");
+    }
+    switch (node.history) {
+      case History::kUnknown:
+        return StrCat(node.hostname, " does not know its cluster yet");
+      case History::kOwnData:
+        return StrCat(node.hostname, " holds keys from elsewhere. To form the cluster with them, ",
+                      "run slotmesh create");
+      case History::kFormed:
+        return StrCat(node.hostname, " remembers the cluster, but reaches no majority of its ",
+                      "voters. Run slotmesh check on that node");
+      case History::kFresh:
+        if (!node.arbiter) names.insert(NameIn(node.hostname));
+    }
+  }
+  if (std::cmp_greater_equal(names.size(), declared.members())) return "";
+  return StrCat("the seeds name only ", names.size(), " of the ", declared.members(),
+                " declared nodes");
+}
+
+// REQUIRES: the survey has no obstacle.
+FormingStep Gather(const Standing& own, const Survey& survey) {
+  if (!own.decides) return Wait("the nodes that have met so far have no majority");
+  const auto by_name = [](const SeedAnswer& a, const SeedAnswer& b) {
+    return a.standing->hostname < b.standing->hostname;
+  };
+  const SeedAnswer& first = *std::min_element(survey.begin(), survey.end(), by_name);
+  if (first.standing->log != own.log) return Meet(first, " to form the cluster");
+  const auto outside = std::find_if(survey.begin(), survey.end(), [&](const SeedAnswer& seed) {
+    return seed.standing->log != own.log;
+  });
+  if (outside != survey.end()) return Wait(StrCat(outside->standing->hostname, " has not joined"));
+  return {.kind = Kind::kForm, .text = "all nodes have joined, and get their roles"};
+}
+
+}  // namespace
+
+FormingStep FormingMachine::Step(const Declaration& declared, const Standing& own,
+                                 const Survey& survey, absl::Time now) {
+  const absl::Time stuck_since = std::exchange(stuck_since_, absl::InfiniteFuture());
+  const bool same_log = std::exchange(log_, own.log) == own.log;
+  if (own.history == History::kUnknown) return Wait("this node does not know its cluster yet");
+  if (own.history == History::kOwnData) {
+    return Wait(
+        "this node holds keys from elsewhere. To form a cluster with them, run slotmesh create. To "
+        "discard them and join, start the node with an empty directory");
+  }
+  std::vector<const SeedAnswer*> members;
+  for (const SeedAnswer& seed : survey) {
+    const std::optional<Standing>& node = seed.standing;
+    if (!node.has_value() || node->history != History::kFormed || IsStranger(own, *node)) continue;
+    if (node->log == own.log) return Wait("the cluster is formed, and this node awaits its map");
+    if (node->decides) members.push_back(&seed);
+  }
+  if (members.empty()) {
+    std::string obstacle = Obstacle(declared, own, survey);
+    if (!obstacle.empty()) return Wait(std::move(obstacle));
+  }
+  FormingStep step = members.empty()
+                         ? Gather(own, survey)
+                         : Meet(*members[meets_++ % members.size()], " of the formed cluster");
+  if (step.kind != Kind::kMeet && own.decides) return step;
+  stuck_since_ = same_log ? std::min(stuck_since, now) : now;
+  if (now - stuck_since_ < kStuckAfter) return step;
+  stuck_since_ = absl::InfiniteFuture();
+  return {.kind = Kind::kStartOver,
+          .text = "starting over under a new id, because an earlier join did not complete"};
+}
+
+}  // namespace slotmesh::admin

@@ -1,0 +1,31 @@
+// Decides whether a member is ready, for the page /readyz.
+//
+// Kubernetes stops the next pod of an update or a drain as soon as this one is ready. A member is
+// therefore ready only when it has restored what its absence took from the cluster: a copy of its
+// shard, and a vote. Forming and joining never depend on readiness.
+//
+// No I/O and no clock. Thread-compatible.
+#ifndef SLOTMESH_ADMIN_DECLARED_READINESS_H_
+#define SLOTMESH_ADMIN_DECLARED_READINESS_H_
+
+#include <string_view>
+
+#include "admin/cluster_view.h"
+#include "admin/declared/declaration.h"
+
+namespace slotmesh::admin {
+
+class Readiness {
+ public:
+  // Returns why the member is not ready, or nothing. The text names no address, because the page
+  // needs no password.
+  std::string_view Check(const Declaration& declared, const ClusterView& view);
+
+ private:
+  // The voters matter only until then. Later, a missing vote is another member's absence.
+  bool was_ready_ = false;
+};
+
+}  // namespace slotmesh::admin
+
+#endif  // SLOTMESH_ADMIN_DECLARED_READINESS_H_
