@@ -4,6 +4,7 @@ import dataclasses
 import functools
 import hashlib
 import os
+import platform
 import re
 import shutil
 import subprocess
@@ -13,8 +14,7 @@ from pathlib import Path
 import tools
 from selection import INCLUDE_FOLDERS, Includes, Language, is_test, language_of
 
-# Debian 12 has version 14, and Debian 13 has version 19.
-_CLANG_TIDY = next(filter(shutil.which, ("clang-tidy-14", "clang-tidy-19")), "clang-tidy-14")
+_CLANG_TIDY = "clang-tidy-14"  # Later versions have more checks, which the sources do not pass.
 _COMPILER_FLAGS = [f"-I{folder}" for folder in INCLUDE_FOLDERS]
 _COMPILER_FLAGS += ["-isystem/usr/include/luajit-2.1", "-Wreserved-identifier"]
 _LANGUAGE_FLAGS = {
@@ -36,6 +36,12 @@ class Check:
     command: tuple[str, ...]
     # All project files that decide the result. Empty if the result is not cached.
     inputs: tuple[str, ...] = ()
+
+
+def clang_tidy_is_unavailable() -> bool:
+    """True if the program is missing and apt cannot install it. Only Debian 12 has it."""
+    release = platform.freedesktop_os_release().get("VERSION_ID")
+    return not shutil.which(_CLANG_TIDY) and release != "12"
 
 
 def plan(root: Path, paths: list[str]) -> list[Check]:

@@ -2,32 +2,41 @@
 
 import concurrent.futures
 import os
+import platform
 import re
 import shutil
 import subprocess
 
 from sources import Finding
 
-PROGRAMS = ("clang-format-14", "clang-format-19")  # Of Debian 12 and 13.
+PROGRAM = "clang-format-14"  # Other versions format some code differently.
 _BATCH = 8
 _WARNING = re.compile(r"^(?P<path>[^:\n]+):(?P<line>\d+):\d+: \w+: code should be")
 
 
+def is_installed():
+    return bool(shutil.which(PROGRAM, path="/usr/bin:/bin"))
+
+
+def is_unavailable():
+    """True if the program is missing and apt cannot install it. Only Debian 12 has it."""
+    return not is_installed() and platform.freedesktop_os_release().get("VERSION_ID") != "12"
+
+
 def check_all(root, paths):
     """The first finding of each of `paths` (relative to `root`). One program runs per core."""
-    if not paths:
+    if not paths or is_unavailable():
         return []
-    program = next((p for p in PROGRAMS if shutil.which(p, path="/usr/bin:/bin")), None)
-    if program is None:
-        return [Finding(".clang-format", 0, "format", f"{PROGRAMS[0]} is missing: run ./test")]
+    if not is_installed():
+        return [Finding(".clang-format", 0, "format", f"{PROGRAM} is missing: run ./test")]
     batches = [paths[start : start + _BATCH] for start in range(0, len(paths), _BATCH)]
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count() or 1) as pool:
-        results = pool.map(lambda batch: _run(root, program, batch), batches)
+        results = pool.map(lambda batch: _run(root, batch), batches)
     return [finding for result in results for finding in result]
 
 
-def _run(root, program, paths):
-    command = [f"/usr/bin/{program}", "--style=file", "--dry-run", "--ferror-limit=0", "--Werror"]
+def _run(root, paths):
+    command = [f"/usr/bin/{PROGRAM}", "--style=file", "--dry-run", "--ferror-limit=0", "--Werror"]
     done = subprocess.run(
         command + paths, cwd=root, capture_output=True, text=True, check=False, timeout=120
     )
@@ -38,5 +47,5 @@ def _run(root, program, paths):
             first.setdefault(match.group("path"), int(match.group("line")))
     if done.returncode != 0 and not first:
         return [Finding(paths[0], 0, "format", done.stderr.strip()[:200] or "clang-format failed")]
-    text = f"not as {program} writes it: {program} -i <file>"
+    text = f"not as {PROGRAM} writes it: {PROGRAM} -i <file>"
     return [Finding(path, line, "format", text) for path, line in first.items()]

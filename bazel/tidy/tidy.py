@@ -142,6 +142,8 @@ def run_references(root: str) -> tuple[list[Finding], int]:
 
 
 def main(arguments):
+    if formatting.is_unavailable():
+        print(f"Formatting is not checked, because only Debian 12 has {formatting.PROGRAM}.")
     runner = run
     if arguments[:1] == ["--references"]:
         runner, arguments = run_references, arguments[1:]

@@ -225,6 +225,7 @@ class Whole(unittest.TestCase):
         self.assertTrue(allowances.covers(found))
         self.assertEqual([entry.line for entry in allowances.unused()], [4])
 
+    @unittest.skipIf(formatting.is_unavailable(), "this release of Debian lacks the formatter")
     def test_a_badly_formatted_file_is_found_and_others_are_not(self):
         with tempfile.TemporaryDirectory() as root:
             os.makedirs(f"{root}/slots")

@@ -1,6 +1,7 @@
 #include "node/app/cpu_list.h"
 
 #include <charconv>
+#include <cstdint>
 
 namespace slotmesh::node {
 namespace {
