@@ -125,9 +125,14 @@ def _read(connection, key: str) -> dict[str, typing.Any]:
 def keys_of(node: Node) -> dict[str, typing.Any]:
     """All keys with their values."""
     with node.connect() as connection:
-        connection.try_call("READONLY")
-        return {key.decode(): _read(connection, key.decode())
-                for key in sorted(connection.call("KEYS", "*"))}
+        return keys_on(connection)
+
+
+def keys_on(connection) -> dict[str, typing.Any]:
+    """The result of keys_of for a server that the harness did not start."""
+    connection.try_call("READONLY")
+    return {key.decode(): _read(connection, key.decode())
+            for key in sorted(connection.call("KEYS", "*"))}
 
 
 def contents(nodes: list[Node]) -> dict[str, typing.Any]:

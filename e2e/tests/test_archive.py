@@ -2,12 +2,14 @@
 
 import filecmp
 import glob
+import json
 import os
 import re
 import shutil
 import unittest
 
-from harness import dist, network, roots
+from harness import dist, roots
+from harness.clean_system import CleanSystem
 from harness.modules import module
 from harness.process import run
 from harness.resp import Connection
@@ -38,10 +40,16 @@ class PackageScriptTest(E2eTest):
         run(["sha256sum", "--check", "--strict", "SHA256SUMS"], folder=again)
 
     @unittest.skipUnless(os.path.exists(f"{ROOT}/.git"), "the sources are not a git checkout")
-    def test_the_node_reports_the_version_and_the_commit(self):
+    def test_both_programs_report_the_version_and_the_commit(self):
         version = os.path.basename(self.top).removeprefix("slotmesh-")
         commit = run(["git", "-C", ROOT, "rev-parse", "HEAD"])[:8]
-        self.assertIn(f" v={version} sha={commit}:", run([f"{self.top}/bin/slotmesh-node", "-v"]))
+        changed = bool(run(["git", "-C", ROOT, "status", "--porcelain", "--untracked-files=no"]))
+        node, tool = f"{self.top}/bin/slotmesh-node", f"{self.top}/bin/slotmesh"
+        self.assertIn(f" v={version} sha={commit}:{int(changed)} ", run([node, "-v"]))
+        commit += "-dirty" if changed else ""
+        self.assertEqual(run([tool, "--version"]), f"slotmesh {version} (git:{commit})\n")
+        self.assertEqual(json.loads(run([tool, "-o", "json", "--version"])),
+                         {"version": version, "commit": commit})
 
     @unittest.skipUnless(shutil.which("micromamba"), "the portable C++ runtime needs micromamba")
     def test_no_file_needs_more_than_glibc_2_34(self):
@@ -64,30 +72,19 @@ class PackageScriptTest(E2eTest):
     def test_wrong_arguments_are_explained(self):
         output = self.path("refused")
         self.assertIn("unknown kind rpm", dist.package(self.settings, output, "rpm", check=False))
-        swapped = ["--node-binary", self.settings.cli_binary,
-                   "--cli-binary", self.settings.node_binary]
-        self.assertIn("are not the server and the tool",
-                      run([f"{ROOT}/package", "--output", output, *swapped], check=False))
+        for node, tool, cause in (
+            (self.settings.cli_binary, self.settings.node_binary, "not the server and the tool"),
+            (self.settings.node_binary, f"{ROOT}/up", "programs for x86-64 or for arm64"),
+        ):
+            words = ["--output", output, "--node-binary", node, "--cli-binary", tool]
+            self.assertIn(cause, run([f"{ROOT}/package", *words], check=False))
         self.assertFalse(os.path.exists(output))
 
 
-class _Archive:
+class _Archive(CleanSystem):
     """The tests for one version of Debian."""
 
-    @classmethod
-    def setUpClass(cls):
-        super().setUpClass()
-        cls.image = roots.image(cls.debian)
-        cls.archive = dist.built(cls, dist.ARCHIVE)
-        network.join()
-
-    def setUp(self):
-        self.root = roots.start(self.image, self.path(self._testMethodName))
-        self.addCleanup(self.root.close)
-        shutil.copy(self.archive, self.root.path(roots.HOME))
-
-    def shell(self, script, check=True):
-        return self.root.run(script, "user", check)
+    pattern = dist.ARCHIVE
 
     def test_the_readme_forms_a_cluster_of_three(self):
         for line in dist.readme_commands()["The archive"]:

@@ -7,7 +7,8 @@ import os
 import shutil
 import unittest
 
-from harness import dist, network, roots
+from harness import dist, roots
+from harness.clean_system import CleanSystem
 from harness.installed import write_file
 from harness.process import run
 from harness.settings import ROOT
@@ -32,27 +33,17 @@ class ReadmeTest(unittest.TestCase):
         )
 
 
-class _Up:
+class _Up(CleanSystem):
     """The tests for one version of Debian."""
 
-    @classmethod
-    def setUpClass(cls):
-        super().setUpClass()
-        cls.image = roots.image(cls.debian)
-        cls.archive = dist.built(cls, dist.ARCHIVE)
-        network.join()
+    pattern = dist.ARCHIVE
 
     def setUp(self):
-        self.root = roots.start(self.image, self.path(self._testMethodName))
-        self.addCleanup(self.root.close)
+        super().setUp()
         home = self.root.path(roots.HOME)
         for name in ("up", "bazel/binaries.sh", "bazel/install_packages", *LISTS):
             os.makedirs(os.path.dirname(f"{home}/{name}"), exist_ok=True)
             shutil.copy(f"{ROOT}/{name}", f"{home}/{name}")
-        shutil.copy(self.archive, home)
-
-    def shell(self, script, check=True):
-        return self.root.run(script, "user", check)
 
     def test_apt_can_install_all_listed_packages(self):
         names = self.shell(f"bazel/install_packages --names {' '.join(LISTS)}").split()
@@ -62,7 +53,7 @@ class _Up:
     def test_a_ready_archive_replaces_the_build(self):
         refusal = self.shell("SLOTMESH_DIST=up ./up", check=False)
         self.assertIn("SLOTMESH_DIST must name a file", refusal)
-        self.shell(f"cd bazel; SLOTMESH_DIST=../{os.path.basename(self.archive)} ../up")
+        self.shell(f"cd bazel; SLOTMESH_DIST=../{os.path.basename(self.file)} ../up")
         self.assertEqual(run(["redis-cli", "-p", 7005, "ping"]), "PONG\n")
         self.shell("./up --down")
         self.assertIn("refused", run(["redis-cli", "-p", 7005, "ping"], check=False))
