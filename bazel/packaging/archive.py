@@ -10,14 +10,14 @@ from release import SOURCES, Release
 
 def build(release: Release, scratch: Path) -> Path:
     top = scratch / "content" / f"slotmesh-{release.version}"
-    runtime = libraries.portable_runtime()
+    runtime = None if release.architecture.foreign else libraries.portable_runtime()
     if not runtime:
-        print("Without micromamba, the archive has Debian's C++ runtime and needs a newer glibc.")
+        print("The archive has Debian's C++ runtime, because micromamba provided no portable one.")
     prefix.add_programs(release, top, runtime=runtime)
     prefix.add_help(release, top, "site-functions")
     files.copy(SOURCES / "install.sh", top / "install.sh", 0o755)
     print(f"The archive runs with glibc {prefix.glibc_needed(top)} or later.")
-    result = scratch / f"{top.name}-x86_64.tar.gz"
+    result = scratch / f"{top.name}-{release.architecture.name}.tar.gz"
     files.tar(top.parent, scratch / "plain.tar", release.time)
     files.compress(scratch / "plain.tar", result)
     return result

@@ -62,7 +62,7 @@ def _add_documents(release: Release, root: Path, version: str, maintainer: str) 
     files.copy(_DEBIAN / "lintian-overrides", root / "usr/share/lintian/overrides/slotmesh")
 
 
-def _add_control(root: Path, version: str, maintainer: str) -> None:
+def _add_control(release: Release, root: Path, version: str, maintainer: str) -> None:
     content = {
         str(path.relative_to(root)): path.read_bytes()
         for path in sorted(root.rglob("*"))
@@ -70,6 +70,7 @@ def _add_control(root: Path, version: str, maintainer: str) -> None:
     }
     control = (_DEBIAN / "control").read_text(encoding="utf-8").format(
         version=version,
+        architecture=release.architecture.debian,
         maintainer=maintainer,
         kilobytes=sum(len(data) // 1024 + 1 for data in content.values()),
         glibc=prefix.glibc_needed(root / "usr"),
@@ -96,10 +97,10 @@ def build(release: Release, scratch: Path) -> Path:
     prefix.add_help(release, root / "usr", "vendor-completions")
     _add_service(root)
     _add_documents(release, root, version, maintainer)
-    _add_control(root, version, maintainer)
+    _add_control(release, root, version, maintainer)
     for path in (root, *root.rglob("*")):
         os.utime(path, (release.time, release.time))
-    result = scratch / f"slotmesh_{release.version}_amd64.deb"
+    result = scratch / f"slotmesh_{release.version}_{release.architecture.debian}.deb"
     run("dpkg-deb", "--root-owner-group", "-Zgzip", "-z6", "--build", root, result,
         SOURCE_DATE_EPOCH=str(release.time))
     return result

@@ -22,11 +22,13 @@ _GLIBC = (*libraries.GLIBC, "libpthread.so.0", "libdl.so.2", "librt.so.1")
 
 
 def _fill(release: Release, root: Path) -> None:
-    system = [Path("/lib/x86_64-linux-gnu", name) for name in _GLIBC]
-    system.append(Path("/lib64/ld-linux-x86-64.so.2"))
+    architecture = release.architecture
+    system = [*(Path("/lib", architecture.triplet, name) for name in _GLIBC), architecture.loader]
     for path in system:
         files.copy(path, root / path.relative_to("/"), 0o755)
-    files.copy(_SHELL, root / "bin/sh", 0o755)
+    # bazel/arm64 unpacks the foreign shell there.
+    shell = Path("/usr", architecture.triplet, "bin/dash") if architecture.foreign else _SHELL
+    files.copy(shell, root / "bin/sh", 0o755)
     prefix.add_programs(release, root / "usr", also_licensed=[*system, _SHELL])
     for script in ("slotmesh-entrypoint", "slotmesh-health"):
         files.copy(SOURCES / "container" / script, root / "usr/bin" / script, 0o755)
@@ -41,7 +43,7 @@ def _fill(release: Release, root: Path) -> None:
 def _configuration(release: Release, layer_digest: str) -> dict[str, object]:
     created = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(release.time))
     return {
-        "architecture": "amd64",
+        "architecture": release.architecture.debian,
         "os": "linux",
         "created": created,
         "history": [{"created": created, "created_by": "./package"}],

@@ -8,7 +8,7 @@ from collections.abc import Iterable
 from pathlib import Path
 
 import files
-from release import PackageError, run
+from release import PackageError, Release, run
 
 # The parts of glibc. They must match the system's dynamic loader.
 GLIBC = ("libc.so.6", "libm.so.6")
@@ -21,12 +21,15 @@ _HEADERS = ("boost/asio.hpp", "CLI/CLI.hpp", "nlohmann/json.hpp")
 _PORTABLE_VERSION = "15.2.0"
 
 
-def needed_by(*programs: Path) -> dict[str, Path]:
+def needed_by(release: Release) -> dict[str, Path]:
     """The files of the direct and indirect dependencies, by the name that the loader looks for."""
-    listing = run("ldd", *programs, LD_LIBRARY_PATH="", LD_PRELOAD="")
-    if missing := re.findall(r"(\S+) => not found", listing):
-        raise PackageError(f"{missing[0]} is missing: install bazel/packages.txt")
-    return {name: Path(path) for name, path in sorted(re.findall(r"(\S+) => (/\S+)", listing))}
+    # ldd runs the loader in the same way, but cannot use an emulator.
+    listing = "".join(
+        release.run(release.architecture.loader, "--list", p, LD_LIBRARY_PATH="", LD_PRELOAD="")
+        for p in (release.node, release.cli)
+    )
+    found = re.findall(r"^\s*([^/\s]+) => (/\S+)", listing, re.M)
+    return {name: Path(path) for name, path in sorted(found)}
 
 
 def glibc_needed_by(paths: Iterable[Path]) -> str:

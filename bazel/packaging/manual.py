@@ -4,15 +4,15 @@ import re
 import time
 from pathlib import Path
 
-from release import Release, run
+from release import Release
 
 # A line of a list: a term, and perhaps its description after at least two spaces.
 _ITEM = re.compile(r"  (\S.*?)(?:  +(.*))?")
 
 
-def _help(program: Path, *words: str) -> str:
+def _help(release: Release, program: Path, *words: str) -> str:
     # The defaults in the text must not name the builder's home folder.
-    return run(program, *words, "--help", HOME="~", XDG_STATE_HOME="")
+    return release.run(program, *words, "--help", HOME="~", XDG_STATE_HOME="")
 
 
 def _escape(text: str) -> str:
@@ -34,14 +34,15 @@ def _roff(text: str) -> list[str]:
     return lines
 
 
-def _subcommands(cli: Path, *words: str) -> list[str]:
+def _subcommands(release: Release, *words: str) -> list[str]:
     """A section for each subcommand below `words`."""
-    listed = _help(cli, *words).partition("\nSubcommands:\n")[2].partition("\n\n")[0]
+    text = _help(release, release.cli, *words)
+    listed = text.partition("\nSubcommands:\n")[2].partition("\n\n")[0]
     lines = []
     for name in re.findall(r"^  (\S+)", listed, re.M):
-        own = _help(cli, *words, name).partition("slotmesh --help shows")[0]
+        own = _help(release, release.cli, *words, name).partition("slotmesh --help shows")[0]
         lines += [f".SS {_escape(' '.join((*words, name)))}", *_roff(own)]
-        lines += _subcommands(cli, *words, name)
+        lines += _subcommands(release, *words, name)
     return lines
 
 
@@ -54,8 +55,8 @@ def _page(release: Release, name: str, summary: str, body: list[str], other: str
 
 def pages(release: Release) -> dict[str, str]:
     """The text of each page by the program's name."""
-    tool = [*_roff(_help(release.cli)), ".SH SUBCOMMANDS", *_subcommands(release.cli)]
-    node = _roff(_help(release.node))
+    tool = [*_roff(_help(release, release.cli)), ".SH SUBCOMMANDS", *_subcommands(release)]
+    node = _roff(_help(release, release.node))
     return {
         "slotmesh": _page(release, "slotmesh", "administer a cluster", tool, "slotmesh-node"),
         "slotmesh-node": _page(release, "slotmesh-node", "in-memory data server", node, "slotmesh"),

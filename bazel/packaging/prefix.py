@@ -29,20 +29,21 @@ def add_programs(
     Debian that the caller ships besides.
     """
     stamp = f"@(#)commit {release.commit}:{int(release.changed)}".encode()
+    strip = f"{release.architecture.triplet}-strip"
     for name, program in (("slotmesh-node", release.node), ("slotmesh", release.cli)):
         target = prefix / "bin" / name
         files.write(target, program.read_bytes().replace(_COMMIT_STAMP, stamp), 0o755)
         if program == release.cli:  # The node keeps its symbols for its crash report.
-            run("strip", target)
+            run(strip, target)
         run("patchelf", "--set-rpath", f"$ORIGIN/../{LIBRARIES}", target)
     from_debian = list(also_licensed)
-    for name, source in libraries.needed_by(release.node, release.cli).items():
+    for name, source in libraries.needed_by(release).items():
         if name in from_system:
             continue
         target = prefix / LIBRARIES / name
         if runtime and name in libraries.CXX_RUNTIME:
             files.copy(runtime / "lib" / name, target)
-            run("strip", "--strip-unneeded", target)
+            run(strip, "--strip-unneeded", target)
         else:
             files.copy(source, target)
             from_debian.append(source)
@@ -56,7 +57,7 @@ def add_help(release: Release, prefix: Path, zsh_folder: str) -> None:
     share = prefix / "share"
     for name, text in manual.pages(release).items():
         files.write_gzip(share / "man/man1" / f"{name}.1.gz", text)
-    bash, zsh = (run(release.cli, "completion", shell) for shell in ("bash", "zsh"))
+    bash, zsh = (release.run(release.cli, "completion", shell) for shell in ("bash", "zsh"))
     files.write(share / "bash-completion/completions/slotmesh", bash)
     # zsh runs this file as the function _slotmesh at the first completion. The script defines a
     # function of that name for bash's interface, and the last line calls it through zsh's adapter.

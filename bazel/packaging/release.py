@@ -6,6 +6,8 @@ import shutil
 import subprocess
 from pathlib import Path
 
+from architecture import Architecture, architecture_of
+
 SOURCES = Path(__file__).resolve().parent
 ROOT = SOURCES.parent.parent
 
@@ -36,6 +38,7 @@ def _git(*words: str) -> str:
 class Release:
     node: Path
     cli: Path
+    architecture: Architecture
     version: str  # As the programs report it. It is stored in node/app/version.cc.
     commit: str  # Eight digits, all zero outside a git checkout.
     changed: bool  # True if tracked files differ from the commit.
@@ -44,8 +47,12 @@ class Release:
     @staticmethod
     def of(node: Path, cli: Path) -> "Release":
         node, cli = node.resolve(strict=True), cli.resolve(strict=True)
-        version = run(cli, "--version").removeprefix("slotmesh ").partition(" ")[0].strip()
-        if not run(node, "--version").startswith(f"slotmesh server v={version} "):
+        architecture = architecture_of(node)
+        if not architecture or architecture != architecture_of(cli):
+            raise PackageError(f"{node} and {cli} must both be programs for x86-64 or for arm64")
+        of_node, of_cli = (run(*architecture.emulator, p, "--version").split() for p in (node, cli))
+        version = "".join(of_cli[1:2])
+        if of_node[:3] != ["slotmesh", "server", f"v={version}"]:
             raise PackageError(f"{node} and {cli} are not the server and the tool of one version")
         time = os.environ.get("SOURCE_DATE_EPOCH") or _git("log", "-1", "--format=%ct")
         if time and not time.isdecimal():
@@ -53,8 +60,13 @@ class Release:
         return Release(
             node=node,
             cli=cli,
+            architecture=architecture,
             version=version,
             commit=_git("rev-parse", "HEAD")[:8] or "00000000",
             changed=bool(_git("status", "--porcelain", "--untracked-files=no")),
             time=int(time or (ROOT / "node/app/version.cc").stat().st_mtime),
         )
+
+    def run(self, program: Path, *words: str | Path, **environment: str) -> str:
+        """Runs a program of the release's architecture, and returns its standard output."""
+        return run(*self.architecture.emulator, program, *words, **environment)
