@@ -1,0 +1,33 @@
+# Clients connect here first. They then learn the pods' addresses from the cluster.
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "slotmesh.metadata" . | nindent 2 }}
+spec:
+  selector:
+    {{- include "slotmesh.labels" . | nindent 4 }}
+  ports:
+    - name: client
+      port: 6379
+      targetPort: client
+---
+# The members find each other by this name, before any of them is ready.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ .Release.Name }}-members
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- include "slotmesh.labels" . | nindent 4 }}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector:
+    {{- include "slotmesh.labels" . | nindent 4 }}
+  ports:
+    - name: client
+      port: 6379
+      targetPort: client
+    - name: bus
+      port: 16379
+      targetPort: bus

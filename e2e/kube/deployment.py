@@ -1,0 +1,116 @@
+"""One slotmesh cluster on the test's Kubernetes, and the conditions that tests wait for."""
+
+import base64
+import collections
+import contextlib
+import json
+from collections.abc import Iterator
+from typing import Any
+
+from harness.waits import PATIENCE, SLOWNESS, wait_until
+from kube.api import Object
+from kube.client import Client, connect
+from kube.cluster import Cluster
+from kube.kubelet import zone_of
+from kube.pod import Pod
+from kube.probes import READINESS
+from kube.traffic import Traffic
+
+_PORT = 6379
+
+
+def pod_name(member: Object) -> str:
+    return member["hostname"].partition(".")[0]
+
+
+def _require(condition: object, complaint: object) -> None:
+    if not condition:
+        raise AssertionError(complaint)
+
+
+class Deployment:
+    """REQUIRES: the release's Secret exists. A member is a node of `slotmesh status -o json`."""
+
+    def __init__(self, cluster: Cluster, name: str, namespace: str, shard_size: int) -> None:
+        self._cluster, self._shard_size = cluster, shard_size
+        self.name, self.namespace = name, namespace
+        secret = cluster.api.get(f"/api/v1/namespaces/{namespace}/secrets/{name}")
+        self.password = base64.b64decode(secret["data"]["password"]).decode()
+        self._traffic = Traffic(cluster.shared.tasks)
+        self._log_id = ""  # Of the first cluster that settled.
+
+    def pods(self) -> dict[str, Pod]:
+        return {name: pod for name, pod in self._cluster.kubelet.pods().items()
+                if pod.item["metadata"]["namespace"] == self.namespace}
+
+    def call(self, address: str, *words: object) -> Any:
+        with connect((address, _PORT), self.password, 10 * PATIENCE) as connection:
+            return connection.call(*words)
+
+    def slotmesh(self, pod: Pod, subcommand: str) -> Object:
+        """Runs the command line in a pod. This costs less CPU than `kubectl exec`."""
+        assert pod.container
+        output, _ = pod.container.spawn(["slotmesh", subcommand, "-o", "json"]).communicate()
+        return json.loads(output)
+
+    def client(self, timeout: float = 10 * PATIENCE) -> Client:
+        return Client(lambda: self._cluster.endpoints(self.name, self.namespace), self.password,
+                      timeout)
+
+    def await_writes(self) -> None:
+        self._traffic.await_writes()
+
+    @contextlib.contextmanager
+    def under_traffic(self, planned: bool) -> Iterator[None]:
+        """Fails if an acknowledged write is lost, or if a planned step causes an error.
+
+        REQUIRES: the cluster has settled when the block ends.
+        """
+        # After an unplanned loss, only a timeout ends the wait for a silent pod.
+        with self._traffic.running(self.client if planned else lambda: self.client(SLOWNESS)):
+            yield
+        errors, missed = self._traffic.errors, self._traffic.missed
+        _require(not missed, f"reads missed acknowledged writes: {missed[:10]}")
+        _require(not (planned and errors), f"clients got {len(errors)} errors: {errors[:10]}")
+        lost = self._traffic.lost(self.client())
+        _require(not lost, f"acknowledged writes are lost: {lost}")
+
+    def settle(self, size: int) -> dict[str, Object]:
+        """Waits until `size` pods are one healthy cluster. Returns its members by pod name."""
+        status = wait_until(lambda: self._settled(size), 30, f"{size} pods have settled", pause=0.2)
+        self._log_id = self._log_id or status["log"]
+        _require(status["log"] == self._log_id, "the pods have formed a second cluster")
+        return {pod_name(member): member for member in status["nodes"]}
+
+    def _settled(self, size: int) -> Object:
+        """The cluster's status. Raises the first reason why the cluster has not settled."""
+        pods = self.pods()
+        _require(set(pods) == {f"{self.name}-{n}" for n in range(size)}, f"pods: {sorted(pods)}")
+        serving = {host for host, _ in self._cluster.endpoints(self.name, self.namespace)}
+        for name, pod in pods.items():
+            _require(pod.address in serving, f"{name} is not an endpoint of the service")
+            _require(pod.probes and pod.probes.passes(READINESS), f"{name} is not ready")
+        status = self.slotmesh(pods[f"{self.name}-0"], "status")
+        self._check_members(status["nodes"], pods)
+        self._check_shards(status["nodes"])
+        for name, pod in pods.items():
+            findings = self.slotmesh(pod, "check")["findings"]
+            _require(not findings, f"{name} finds {findings}")
+        return status
+
+    def _check_members(self, members: list[Object], pods: dict[str, Pod]) -> None:
+        found = sorted((pod_name(m), m["host"], m["zone"], m["health"]) for m in members)
+        due = sorted((name, pod.address, zone_of(pod.node), "online") for name, pod in pods.items())
+        _require(found == due, f"the members are {found}, not {due}")
+        votes = collections.Counter(member["zone"] for member in members if member["voter"])
+        _require(2 * max(votes.values()) < votes.total(), f"one zone has a majority: {votes}")
+
+    def _check_shards(self, members: list[Object]) -> None:
+        zones = collections.defaultdict(list)
+        for member in members:
+            zones[member["shard"]].append(member["zone"])
+        slots = [member["slot_count"] for member in members if member["role"] == "primary"]
+        _require(len(slots) == len(members) // self._shard_size, f"primaries' slots: {slots}")
+        _require(max(slots) < 1.1 * min(slots), f"the slots are uneven: {slots}")
+        _require(all(len(set(shard)) >= self._shard_size for shard in zones.values()),
+                 f"a shard lacks a copy in another zone: {list(zones.values())}")
