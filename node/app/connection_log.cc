@@ -21,9 +21,9 @@ void LogConnectionFaults(Server& server, Log& log) {
   server.set_on_accept_failure([&log](const std::string& why) {
     log.Warning(StrCat("Accepting client connection: ", why, ". New clients wait for a retry."));
   });
-  server.set_on_tls_failure([&log](const Client& client, const std::string& why) {
+  server.hooks().on_tls_failure = [&log](const Client& client, const std::string& why) {
     log.Warning(StrCat("Error accepting a client connection: ", why, " ", AddressesOf(client)));
-  });
+  };
   server.dispatcher().set_on_http_client([&log](const Client& client) {
     log.Warning(
         StrCat("Possible SECURITY ATTACK detected: a client sent POST or Host:, as a browser does "
@@ -31,15 +31,15 @@ void LogConnectionFaults(Server& server, Log& log) {
                AddressesOf(client)));
   });
   // The error's text can quote a byte of the input, so it is escaped, too.
-  server.set_on_protocol_error([&log, &config = server.engine().config](const Client& client,
-                                                                        std::string_view error,
-                                                                        std::string_view input) {
+  server.hooks().on_protocol_error = [&log, &config = server.engine().config](
+                                         const Client& client, std::string_view error,
+                                         std::string_view input) {
     const std::string shown = config.hide_user_data_from_log
                                   ? "*redacted*"
                                   : absl::CHexEscape(ToAbsl(input.substr(0, kInputShownMax)));
     log.Verbose(StrCat(absl::CHexEscape(ToAbsl(error)), " ", AddressesOf(client),
                        ". Query buffer: ", shown));
-  });
+  };
 }
 
 }  // namespace slotmesh::node

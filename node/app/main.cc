@@ -110,7 +110,7 @@ void LogStart(Log& log, const Config& config) {
 
 // For maxclients, as far as the system lets.
 void MakeRoom(const Config& config, Log& log) {
-  const int64_t room = MakeRoomForClients(config.maxclients);
+  const int64_t room = MakeRoomForClients(config.maxclients, config.io_threads);
   if (room == config.maxclients) return;
   log.Warning(StrCat("The limit of open files leaves room for ", room,
                      " clients only, not for maxclients ", config.maxclients, "."));

@@ -341,6 +341,12 @@ void Node::Parts::HandleSignals() {
            }});
 }
 
+// The I/O threads share the engine's processors.
+absl::Status Node::Parts::StartIoThreads() {
+  const CpuScope place(config().server_cpulist);
+  return server.FollowIoThreads();
+}
+
 void Node::Parts::ServeOthers() {
   server.ServeOthers();
   engine.role->EngineTurned();
@@ -408,12 +414,15 @@ absl::StatusOr<std::unique_ptr<Node>> Node::Create(const Environment& environmen
   if (!status.ok()) return status;
   parts->SetLimits();
   LogConnectionFaults(parts->server, parts->log);
-  parts->server.set_on_tls_open([parts = parts.get()](Client& client, const TlsSession& session) {
+  parts->server.hooks().on_tls_open = [parts = parts.get()](Client& client,
+                                                            const TlsSession& session) {
     LogInByCertificate(parts->engine, parts->log, client,
                        session.PeerNames(parts->config().tls_auth_clients_user));
-  });
+  };
   parts->cron.OnTick([parts = parts.get()] { parts->settings.Tick(); });
-  status = parts->server.Listen();
+  status = parts->server.listeners().Open();
+  if (!status.ok()) return status;
+  status = parts->StartIoThreads();
   if (!status.ok()) return status;
   status = parts->StartHttp();
   if (!status.ok()) return status;

@@ -53,7 +53,7 @@ Node::Parts::Parts(const Environment& environment)
       keyspace_events(messages.pubsub, config()),
       snapshots(keyspace, journal),
       reclaimer([this] { gauge.FollowThisThread(); }),
-      server(io, engine, dispatcher, clients, tls),
+      server(io, engine, dispatcher, clients, tls, gauge),
       cron(io, engine, server, gauge),
       rdb_files({.engine = engine,
                  .snapshots = snapshots,
@@ -96,7 +96,8 @@ Node::Parts::Parts(const Environment& environment)
                    .port =
                        [this] {
                          const int64_t tls_port = config().tls_replication ? config().tls_port : 0;
-                         return tls_port != 0 ? static_cast<int>(tls_port) : server.port();
+                         return tls_port != 0 ? static_cast<int>(tls_port)
+                                              : server.listeners().port();
                        },
                    .modules_load_beside = [this] { return modules.AllHandleAsyncLoad(); },
                    .holds_replies = [this] { return server.holds_replies(); },

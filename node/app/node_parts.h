@@ -94,6 +94,7 @@ struct Node::Parts {
   absl::Status StartCluster();
   admin::MetricsSnapshot Metrics() const;
   admin::HttpRoutes Pages();
+  absl::Status StartIoThreads();
   absl::Status StartHttp();
   void RetryHttp();
   void BeginLoading();

@@ -6,12 +6,9 @@
 
 namespace slotmesh::node {
 
-// Descriptors that are not clients: listeners, files, the bus.
-inline constexpr int64_t kReservedFiles = 128;
-
 // Raises the limit so that `clients` fit, as far as the system lets. How many fit then: `clients`
-// or fewer.
-int64_t MakeRoomForClients(int64_t clients);
+// or fewer. `io_threads` is the directive's value.
+int64_t MakeRoomForClients(int64_t clients, int64_t io_threads);
 
 }  // namespace slotmesh::node
 

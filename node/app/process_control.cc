@@ -9,7 +9,7 @@ namespace slotmesh::node {
 
 void ProcessControl::Shutdown() {
   // Who comes from now on is refused, also while a script still runs.
-  server_.StopListening();
+  server_.listeners().Close();
   // Behind the writes that this turn has posted.
   boost::asio::post(io_, [this] { io_.stop(); });
 }

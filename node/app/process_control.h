@@ -31,7 +31,7 @@ class ProcessControl : public ServerControl {
   void SetReplyIdle(std::optional<int64_t> millis) override {
     server_.set_reply_idle_ms(millis.value_or(Server::kReplyIdleMillis));
   }
-  int port() const override { return server_.port(); }
+  int port() const override { return server_.listeners().port(); }
 
  private:
   boost::asio::io_context& io_;

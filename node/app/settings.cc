@@ -23,7 +23,7 @@ absl::Status ChangeDirectory(const Config& config) {
 }
 
 absl::Status CheckClients(const Config& config) {
-  const int64_t room = MakeRoomForClients(config.maxclients);
+  const int64_t room = MakeRoomForClients(config.maxclients, config.io_threads);
   if (room == config.maxclients) return absl::OkStatus();
   return absl::ResourceExhaustedError(
       StrCat("The operating system is not able to handle the specified number of clients, try "
@@ -55,6 +55,10 @@ absl::Status Settings::Begin() {
   FollowSlotStats(store_, engine_);
   store_.OnChange({"dir"}, &ChangeDirectory);
   store_.OnChange({"maxclients"}, &CheckClients);
+  store_.OnChange({"io-threads"}, [this](const Config& config) {
+    MakeRoomForClients(config.maxclients, config.io_threads);
+    return server_.FollowIoThreads();
+  });
   store_.OnChange({"activedefrag"}, [](const Config& config) {
     if (!config.activedefrag || AllocatorMover().able()) return absl::OkStatus();
     return absl::UnimplementedError(
@@ -118,11 +122,11 @@ void Settings::ReloadTls() {
 
 void Settings::FollowPorts() {
   store_.OnChange({"port", "tls-port"}, [this](const Config&) {
-    if (server_.Relisten().ok()) return absl::OkStatus();
+    if (server_.listeners().ReopenTcp().ok()) return absl::OkStatus();
     return absl::UnavailableError("Unable to listen on this port. Check server logs.");
   });
   store_.OnChange({"bind"}, [this](const Config&) {
-    if (server_.Relisten().ok()) return absl::OkStatus();
+    if (server_.listeners().ReopenTcp().ok()) return absl::OkStatus();
     return absl::UnavailableError("Failed to bind to specified addresses.");
   });
 }

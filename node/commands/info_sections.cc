@@ -103,7 +103,7 @@ void InfoServer(const InfoSource& source, InfoText& text) {
   text.Add("lru_clock", LruClock(now_ms));
   text.Add("executable", identity.executable);
   text.Add("config_file", source.family.settings.file());
-  text.Add("io_threads_active", 0);
+  text.Add("io_threads_active", source.engine.config.io_threads > 1 ? 1 : 0);
   // A line break in the configured text would add a field.
   text.Add("availability_zone",
            absl::StrReplaceAll(source.engine.config.availability_zone, {{"\r", " "}, {"\n", " "}}));

@@ -143,7 +143,7 @@ constexpr Directive kTable[] = {
     Int("proto-max-bulk-len", "", 0, kLive, &Config::proto_max_bulk_len, kMib, kLongMax,
         NumberUnit::kMemory),
     Int("client-default-resp", "", kImmutable, kLive, &Config::client_default_resp, 2, 3),
-    Int("io-threads", "", kImmutable, kLater, &Config::io_threads, 1, 256),
+    Int("io-threads", "", 0, kLive, &Config::io_threads, 1, 256),
     Bool("io-threads-do-reads", "", kImmutable, kNever, &Config::io_threads_do_reads),
     Int("events-per-io-thread", "", kHidden, kNever, &Config::events_per_io_thread, 0, kIntMax),
     AlwaysNo("io-threads-always-active"),

@@ -1,31 +1,119 @@
 package(default_visibility = ["//node:__subpackages__"])
 
 cc_library(
-    name = "net",
+    name = "poller",
+    srcs = ["poller.cc"],
+    hdrs = ["poller.h"],
+    deps = ["//slots:check"],
+)
+
+cc_library(
+    name = "turn_trigger",
+    srcs = ["turn_trigger.cc"],
+    hdrs = ["turn_trigger.h"],
+    deps = [
+        ":poller",
+        "@boost",
+    ],
+)
+
+cc_library(
+    name = "message_queue",
+    hdrs = ["message_queue.h"],
+    deps = ["@boost"],
+)
+
+# The I/O side. It depends on nothing of the engine.
+cc_library(
+    name = "sockets",
     srcs = [
-        "connection.cc",
-        "read_ahead.cc",
-        "ready_sockets.cc",
-        "server.cc",
+        "client_socket.cc",
+        "io_thread.cc",
+        "lanes.cc",
         "socket_stream.cc",
     ],
     hdrs = [
-        "connection.h",
-        "held_output.h",
-        "read_ahead.h",
-        "ready_sockets.h",
-        "server.h",
+        "client_socket.h",
+        "io_thread.h",
+        "lane.h",
+        "lanes.h",
+        "socket_home.h",
+        "socket_loop.h",
+        "socket_messages.h",
         "socket_stream.h",
     ],
     deps = [
-        ":open_socket",
+        ":message_queue",
+        ":poller",
+        "//node/resp:parser",
+        "//node/stats:clock",
+        "//node/stats:memory",
+        "//node/tls",
+        "//slots:strings",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "connection",
+    srcs = [
+        "connection.cc",
+        "output_limits.cc",
+        "reply_writer.cc",
+        "run_queue.cc",
+    ],
+    hdrs = [
+        "agenda.h",
+        "connection.h",
+        "held_output.h",
+        "output_limits.h",
+        "reply_writer.h",
+        "run_queue.h",
+    ],
+    deps = [
+        ":sockets",
         "//node/command:client",
         "//node/command:dispatcher",
         "//node/command:fetch_ahead",
-        "//node/resp:errors",
-        "//node/resp:parser",
         "//node/tls",
-        "//slots:check",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "listeners",
+    srcs = [
+        "accepted_socket.cc",
+        "listeners.cc",
+    ],
+    hdrs = [
+        "accepted_socket.h",
+        "listeners.h",
+    ],
+    deps = [
+        ":open_socket",
+        ":poller",
+        "//node/config",
+        "//slots:strings",
+        "@absl",
+        "@boost",
+    ],
+)
+
+cc_library(
+    name = "net",
+    srcs = ["server.cc"],
+    hdrs = ["server.h"],
+    deps = [
+        ":connection",
+        ":listeners",
+        ":sockets",
+        ":turn_trigger",
+        "//node/command:client",
+        "//node/command:dispatcher",
+        "//node/resp:errors",
+        "//node/stats:memory",
+        "//node/tls",
         "//slots:strings",
         "@absl",
         "@boost",
@@ -65,12 +153,34 @@ cc_library(
 )
 
 cc_test(
-    name = "ready_sockets_test",
+    name = "turn_trigger_test",
     size = "small",
-    srcs = ["ready_sockets_test.cc"],
+    srcs = ["turn_trigger_test.cc"],
     deps = [
-        ":net",
+        ":turn_trigger",
         "@boost",
+        "@gtest",
+    ],
+)
+
+cc_test(
+    name = "message_queue_test",
+    size = "small",
+    srcs = ["message_queue_test.cc"],
+    deps = [
+        ":message_queue",
+        "@gtest",
+    ],
+)
+
+cc_test(
+    name = "io_threads_test",
+    size = "small",
+    srcs = ["io_threads_test.cc"],
+    deps = [
+        "//node/command:dispatcher",
+        "//node/net/testing:local_server",
+        "//slots:strings",
         "@gtest",
     ],
 )
@@ -91,9 +201,9 @@ cc_test(
 )
 
 cc_test(
-    name = "read_ahead_test",
+    name = "run_queue_test",
     size = "small",
-    srcs = ["read_ahead_test.cc"],
+    srcs = ["run_queue_test.cc"],
     deps = [
         "//node/net/testing:local_server",
         "//slots:strings",

@@ -1,57 +1,106 @@
-// One client's socket: bytes in, requests to the dispatcher, replies out.
+// The engine's side of one client: it runs the requests that the socket has parsed.
 //
-// Engine thread only. Kept alive by its pending socket operations and by the server's table. A read
-// is parsed into a batch, executed, and answered with one write in the same turn; a client that
-// waits (parked) keeps its order: what it sends meanwhile stays in the socket. Bounds: requests of
-// one turn (RequestBatch::kRequestsMax), the query buffer (ParserLimits), replies
-// (client-output-buffer-limit).
+// A connection has three small states. ClientSocket has that of reading, ReplyWriter that of
+// writing, and this class that of running. The socket parses no further requests until the
+// connection has run a batch, so a client that waits keeps its order and takes bounded memory.
+// Engine thread only. The server owns the connection until report::Closed.
+//
+// Running:
+//
+//   state      event                                 next state
+//   kIdle      report::Requests                      kQueued
+//   kQueued    Run()                                 kRunning
+//   kRunning   the batch is done                     kIdle, or kHeldBack if too much is held
+//   kRunning   a request parks or blocks             kWaiting
+//   kWaiting   RunResumed()                          kRunning
+//   kHeldBack  Write() releases held replies         kIdle
+//   others     Shut()                                kClosed
+//
+// A long script lets the server serve other clients, so reports can arrive in kRunning. The
+// connection then leaves its output alone. Shut() in kQueued or kRunning takes effect afterwards.
 #ifndef SLOTMESH_NODE_NET_CONNECTION_H_
 #define SLOTMESH_NODE_NET_CONNECTION_H_
 
+#include <cstddef>
 #include <cstdint>
-#include <list>
+#include <functional>
 #include <memory>
+#include <string>
 #include <string_view>
-#include <utility>
 
-#include "boost/asio/basic_stream_socket.hpp"
-#include "boost/asio/generic/stream_protocol.hpp"
-#include "boost/asio/io_context.hpp"
 #include "node/command/client.h"
+#include "node/command/client_table.h"
 #include "node/command/dispatcher.h"
+#include "node/command/engine.h"
 #include "node/command/fetch_ahead.h"
-#include "node/command/owned_args.h"
-#include "node/net/held_output.h"
-#include "node/net/ready_sockets.h"
-#include "node/net/socket_stream.h"
-#include "node/resp/parser.h"
+#include "node/net/agenda.h"
+#include "node/net/lane.h"
+#include "node/net/output_limits.h"
+#include "node/net/reply_writer.h"
+#include "node/net/socket_messages.h"
+#include "node/tls/tls.h"
 
 namespace slotmesh::node {
 
-class Server;
+// Any of the callbacks may be empty.
+struct ConnectionHooks {
+  // Called after a handshake, before the client's first request.
+  std::function<void(Client& client, const TlsSession& session)> on_tls_open;
+  std::function<void(const Client& client, const std::string& why)> on_tls_failure;
+  // Called before a client is closed for a malformed request. `input` begins at the fault.
+  std::function<void(const Client& client, std::string_view error, std::string_view input)>
+      on_protocol_error;
+};
 
-// Without the type-erased executor, whose calls show in a profile of small requests.
-using StreamSocket = boost::asio::basic_stream_socket<boost::asio::generic::stream_protocol,
-                                                      boost::asio::io_context::executor_type>;
-
-class Connection : public ClientHost,
-                   public std::enable_shared_from_this<Connection>,
-                   private ReadySockets::Watcher {
+class Connection final : public ClientHost {
  public:
-  // `tls`: null for a client in clear text.
-  Connection(Server& server, StreamSocket socket, uint64_t id, std::unique_ptr<TlsSession> tls);
-  ~Connection() override;
+  // What all connections of a server share. It outlives them.
+  struct Context {
+    Engine& engine;
+    Dispatcher& dispatcher;
+    ClientTable& clients;
+    Agenda& agenda;
+    ConnectionHooks hooks;
+  };
+
+  // Takes ownership of the descriptor. `tls` is null for a client in clear text.
+  Connection(Context& context, Lane& lane, int descriptor, std::unique_ptr<TlsSession> tls);
 
   Client& client() { return client_; }
-  RequestParser& parser() { return parser_; }
-  bool closed() const { return closed_; }
+  SocketLink& link() { return link_; }
+  ReplyWriter& writer() { return writer_; }
+  bool queued() const { return running_ == Running::kQueued; }
+  bool closed() const { return running_ == Running::kClosed; }
+  bool in_agenda() const { return in_agenda_; }
 
-  // False if the system cannot watch one more socket; the connection is closed then.
-  bool Start();
-  // The first request is answered with `error`, whatever it is, and the connection closed: by TLS
-  // nothing can be said sooner.
-  void Refuse(std::string_view error) { refusal_ = error; }
-  bool refused() const { return !refusal_.empty(); }
+  // Enters the client in the engine's tables and lets the socket read. With a `refusal`, the first
+  // request gets that error and the connection closes, because TLS cannot say anything sooner.
+  void Open(std::string_view refusal);
+
+  // The reports of the socket. After report::Requests the caller must call Run() if queued().
+  void On(const report::TlsOpened& opened);
+  void On(const report::Requests& requests);
+  void On(const report::Sent& sent);
+  void On(const report::Writable& writable);
+  void On(const report::Ended& ended);
+
+  // REQUIRES: queued().
+  size_t request_count() const { return count_; }
+  // REQUIRES: queued(), and request_count() is not 0.
+  UpcomingRequest first_request() const {
+    return {client_.database, link_.socket().batch().args(0)};
+  }
+  void Run();
+
+  // The server calls these for the entries of the agenda. See ReplyWriter::Send for the argument.
+  void RunResumed();
+  void Write(bool writes_are_kept);
+
+  // Applies the idle timeout and the output limits, and frees buffers that the client does not
+  // need. A reply buffer goes after `reply_idle_ms`, or never if that is negative.
+  void Housekeep(int64_t reply_idle_ms);
+  // Removes the client from all tables and closes the socket, without sending further replies.
+  void Shut();
 
   // ClientHost.
   void Resume(Client& client) override;
@@ -59,120 +108,38 @@ class Connection : public ClientHost,
   void Close(Client& client, bool after_replies) override;
   void MeasureBuffers(Client& client) override;
 
-  // The first of the requests that have been read and are to run in RunRead().
-  UpcomingRequest upcoming() const { return {client_.database, batch_.args(0)}; }
-  // Runs them, unless the connection has been closed meanwhile. Called by ReadAhead.
-  void RunRead();
-
-  // Sends what is buffered, and has the client's memory counted. Called by the server at the end of
-  // a turn, or right after a batch.
-  void Write();
-  // What requests have put out since the last call may have to wait for replicas (write-safety
-  // synced). Called after each batch, before other clients' requests run.
-  void HoldReplies();
-  bool holds_replies() const { return !held_.empty(); }
-  // The server's list (SendWhenSafe) has let it go.
-  void EndAwaitSafety() { awaits_safety_ = false; }
-  // It will be written at the end of the turn. False if that was so already.
-  bool MarkDeferred() { return !std::exchange(deferred_, true); }
-  // Each packet leaves at once, as it does at first; if not, the system may wait for more to send.
-  void SetNoDelay(bool on);
-  // Closes now: the client leaves every table. Idempotent.
-  void Shut();
-  // Closes a client that is past client-output-buffer-limit, or past the fixed limit for clients
-  // that have yet to log in. Returns true if it closed the client.
-  bool EnforceOutputLimit(int64_t now_ms);
-  // Gives back buffers that are not needed: of a client that has been quiet for `query_idle` or
-  // `reply_idle`, or larger than its requests since the last call.
-  void Tidy(bool query_idle, bool reply_idle);
-
  private:
-  // ReadySockets::Watcher.
-  void OnReadable(bool ended) override;
-  void Read(bool ended);
-  void Send();
-  // Sends what the socket takes of the output and of what feeds it. True if there is nothing left
-  // that could be sent now.
-  bool SendAll();
-  // True if the socket has all that was sent; on an error the connection is closed.
-  bool HasSent();
-  OutputClass output_class() const;
-  // Of client-output-buffer-limit; 0: none. A replica may always lag as far as the backlog is kept
-  // for it: it would only come back to be closed again.
-  uint64_t HardLimit() const;
-  bool PastLimitBeforeLogin() const;
-  // What counts for client-output-buffer-limit.
-  size_t LimitedBytes() const;
-  // The replies may not be sent, and the client goes, because they are past the hard limit.
-  bool PastHardLimit() const;
-  // While parked nothing is read; only the other end's closing is told.
-  void SetWaiting(bool waits);
-  void OnRead(size_t bytes);
-  // Asks to be told of what a read left in the socket, once what was read is done with.
+  enum class Running : uint8_t { kIdle, kQueued, kRunning, kWaiting, kHeldBack, kClosed };
+
+  void CountInput(size_t bytes);
+  Dispatcher::Result RunBatch();
+  void EndRun(Dispatcher::Result result);
+  void EndBatch();
   void ReadOn();
-  // The same of what TLS has taken out of the socket already.
-  void ReadUnread();
-  // Parses what is buffered into batch_.
-  void Parse();
-  // Parses and executes until nothing complete is left, the client parks or a turn's share is done.
-  void Process();
-  // The part of Process() behind Parse().
-  void RunParsed();
-  // The requests are few, so they may run with those of others.
-  bool MayRunLater() const;
-  void BorrowBuffer();
-  void GiveBackBuffer();
-  // While one of its own requests runs the connection reads and writes nothing: a script may let
-  // others be served meanwhile.
-  class Running;
-
-  // Runs batch requests from next_ on. False if the client parked or is closing.
-  bool RunBatch();
-  void NoteInlineBytes(size_t request);
-  Dispatcher::Result RunParked();
-  void RunBacklog();
-  void KeepRestOfBatch();
-  void ProtocolError();
-  // Answers with the error alone, and closes.
   void CloseWith(std::string_view error);
-  // Closes, for the socket gives no more.
-  void Fail();
-  void UpdateLimits();
-  void ContinueLater();
-  // Lets go what is safe by now. False: it may not leave any more, the connection is to be closed.
-  bool ReleaseReplies();
-  // The server writes it again when the first of what is held is safe.
-  void AwaitSafety();
-  // So much of the output is held that no more requests are read until some of it has left.
-  bool HoldsTooMuch();
+  // True if EndRun() is still to come, and no reply may leave before it.
+  bool RunEndsLater() const;
+  void WriteSoon();
+  // True if the connection has nothing left to do but close.
+  bool IsFinished() const;
+  void ShutForOutputLimit();
+  void CountMemory();
+  void SetNoDelay(bool on);
 
-  Server& server_;
-  StreamSocket socket_;
-  SocketStream stream_;  // Of socket_.
+  Context& context_;
   Client client_;
-  RequestParser parser_;
-  RequestBatch batch_;
-  ParseStatus parsed_ = ParseStatus::kNeedMore;  // What ended batch_.
-  size_t next_ = 0;                              // In batch_: the first request not yet run.
-  std::list<OwnedArgs> backlog_;                 // Requests of the batch behind a parked one.
-  HeldOutput held_;
-  bool awaits_safety_ = false;  // Stands in the server's list.
-  bool held_back_ = false;      // HoldsTooMuch() stopped the reading.
-  bool running_ = false;
-  bool runs_later_ = false;  // RunRead() is to come.
-  bool shakes_hands_;        // TLS does, still.
-  bool borrows_ = false;     // The parser has a buffer of ReadAhead's.
-  bool waits_ = false;
-  bool unread_ = false;        // There may be more in the socket.
-  bool reads_unread_ = false;  // ReadUnread() is to come.
-  bool continues_ = false;     // Goes on with what is buffered before it reads more.
-  bool writing_ = false;       // Waits for the socket to take more.
-  bool closed_ = false;
-  bool no_delay_ = true;
-  bool deferred_ = false;     // Stands in the server's list.
-  std::string_view refusal_;  // See Refuse().
-  int64_t over_soft_limit_since_ms_ = 0;
-  size_t query_peak_ = 0;  // Most that was read at a time, since the last Tidy().
+  SocketLink link_;
+  ReplyWriter writer_;
+  OutputLimits output_limits_;
+  Running running_ = Running::kIdle;
+  // Of the lent batch: the first request that has not run, the size, and what follows it.
+  uint32_t next_ = 0;
+  uint32_t count_ = 0;
+  ParseStatus status_ = ParseStatus::kNeedMore;
+  bool in_agenda_ = false;  // The connection is in Agenda::writes.
+  bool ended_ = false;      // The peer has hung up, so replies get one attempt and no waiting.
+  bool no_delay_ = true;    // The socket's TCP_NODELAY.
+  std::string_view refusal_;
 };
 
 }  // namespace slotmesh::node

@@ -89,7 +89,8 @@ class Sockets : private PeerConnection::Listener {
   TestEngine engine_;
   boost::asio::io_context io_;
   Tls tls_;
-  Server server_{io_, engine_.engine(), engine_.dispatcher(), engine_.clients(), tls_};
+  AllocatorGauge gauge_;
+  Server server_{io_, engine_.engine(), engine_.dispatcher(), engine_.clients(), tls_, gauge_};
   PeerConnections peers_;
   std::vector<std::unique_ptr<PeerConnection>> connections_;
 };
@@ -98,7 +99,7 @@ std::string ErrorOf(const absl::Status& status) { return std::string(status.mess
 
 TEST(ServerTest, ReplicasMayGetTheirPacketsLater) {
   Sockets sockets("");
-  ASSERT_EQ(ErrorOf(sockets.server().Listen()), "");
+  ASSERT_EQ(ErrorOf(sockets.server().listeners().Open()), "");
   sockets.Connect();
   Client& client = sockets.AwaitClient();
   ASSERT_TRUE(sockets.engine().settings().Set({"repl-disable-tcp-nodelay", "yes"}).ok());
@@ -114,7 +115,7 @@ TEST(ServerTest, ReplicasMayGetTheirPacketsLater) {
 
 TEST(ServerTest, FewNewClientsComeInAtATime) {
   Sockets sockets("max-new-connections-per-cycle 2\n");
-  ASSERT_EQ(ErrorOf(sockets.server().Listen()), "");
+  ASSERT_EQ(ErrorOf(sockets.server().listeners().Open()), "");
   boost::asio::io_context io;
   std::vector<boost::asio::ip::tcp::socket> peers;
   for (int i = 0; i < 10; ++i) {
@@ -128,7 +129,7 @@ TEST(ServerTest, FewNewClientsComeInAtATime) {
 
 TEST(ServerTest, ConnectionsTakeSeveralPathsWhereBothSidesCan) {
   Sockets sockets("mptcp yes\n", {.mptcp = true});
-  const absl::Status listens = sockets.server().Listen();
+  const absl::Status listens = sockets.server().listeners().Open();
   if (!listens.ok()) {
     EXPECT_THAT(ErrorOf(listens), HasSubstr("'mptcp' cannot be had from this system"));
     GTEST_SKIP() << listens;
@@ -139,7 +140,7 @@ TEST(ServerTest, ConnectionsTakeSeveralPathsWhereBothSidesCan) {
 
 TEST(ServerTest, SocketsAreMarked) {
   Sockets sockets("socket-mark-id 77\n");
-  const absl::Status listens = sockets.server().Listen();
+  const absl::Status listens = sockets.server().listeners().Open();
   if (!listens.ok()) {
     EXPECT_THAT(ErrorOf(listens), HasSubstr("'socket-mark-id' cannot be had from this system"));
     GTEST_SKIP() << listens;
@@ -162,11 +163,11 @@ TEST(ServerTest, ACertificateIsKnownBeforeTheFirstRequest) {
   ASSERT_TRUE(tls.Apply(settings.config()).ok());
   Sockets sockets(files, {}, {.begin = [&tls] { return tls.Connect(); }});
   std::vector<std::string> names;
-  sockets.server().set_on_tls_open([&](Client& client, const TlsSession& session) {
+  sockets.server().hooks().on_tls_open = [&](Client& client, const TlsSession& session) {
     EXPECT_EQ(&client, &sockets.AwaitClient());
     names = session.PeerNames(TlsUser::kCommonName);
-  });
-  ASSERT_EQ(ErrorOf(sockets.server().Listen()), "");
+  };
+  ASSERT_EQ(ErrorOf(sockets.server().listeners().Open()), "");
   sockets.Connect();
   (void)sockets.AwaitClient();
   while (names.empty() && !HasFailure()) sockets.Loop();
@@ -176,7 +177,7 @@ TEST(ServerTest, ACertificateIsKnownBeforeTheFirstRequest) {
 TEST(ServerTest, TheGroupOfTheUnixSocketMustExist) {
   Sockets sockets(StrCat("unixsocket /tmp/slotmesh-server-test-", getpid(),
                          "\nunixsocketgroup no-such-group\n"));
-  EXPECT_THAT(ErrorOf(sockets.server().Listen()), HasSubstr("no group 'no-such-group'"));
+  EXPECT_THAT(ErrorOf(sockets.server().listeners().Open()), HasSubstr("no group 'no-such-group'"));
 }
 
 }  // namespace

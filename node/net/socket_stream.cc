@@ -18,6 +18,7 @@ constexpr size_t kEncryptedAtOnceMax = 256 * 1024;
 }  // namespace
 
 ssize_t SocketStream::ReceiveTls(absl::Span<char> space) {
+  emptied_ = false;  // Records that the session still holds say nothing about the socket.
   for (int reads = 0; reads < kSilentReadsMax; ++reads) {
     const size_t bytes = tls_->Read(space);
     // The handshake's own answers; if the socket is full they go with the next reply.

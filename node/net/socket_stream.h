@@ -1,6 +1,6 @@
 // The bytes of one client's socket, in clear or by TLS.
 //
-// Engine thread only. Never blocks: results are those of recv and send, with errno; EPROTO if the
+// Thread-compatible. Never blocks: results are those of recv and send, with errno; EPROTO if the
 // other side breaks the TLS protocol or is not trusted.
 #ifndef SLOTMESH_NODE_NET_SOCKET_STREAM_H_
 #define SLOTMESH_NODE_NET_SOCKET_STREAM_H_

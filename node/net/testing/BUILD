@@ -9,6 +9,7 @@ cc_library(
         "//node/commands/testing:server_family",
         "//node/commands/testing:test_engine",
         "//node/net",
+        "//node/stats:memory",
         "//node/tls",
         "//slots:strings",
         "@boost",

@@ -1,6 +1,6 @@
 // A server on a unix socket with an engine in memory, and clients of it, for tests of connections.
 //
-// All on the test's thread: Loop() runs what there is to run. Not thread-safe.
+// The engine is on the test's thread: Loop() runs what there is to run. Not thread-safe.
 #ifndef SLOTMESH_NODE_NET_TESTING_LOCAL_SERVER_H_
 #define SLOTMESH_NODE_NET_TESTING_LOCAL_SERVER_H_
 
@@ -39,6 +39,7 @@ class LocalPeer {
     ASSERT_EQ(send(socket_, bytes.data(), bytes.size(), MSG_NOSIGNAL),
               static_cast<ssize_t>(bytes.size()));
   }
+  void EndSending() { shutdown(socket_, SHUT_WR); }
   // What has come so far; "closed" at the end.
   std::string Receive() {
     char bytes[4096];
@@ -53,7 +54,7 @@ class LocalPeer {
 
 class LocalServerTest : public testing::Test {
  protected:
-  LocalServerTest() { EXPECT_TRUE(server_.Listen().ok()); }
+  LocalServerTest() { EXPECT_TRUE(server_.listeners().Open().ok()); }
   ~LocalServerTest() override { server_.Stop(); }
 
   // A socket's path has at most 107 bytes, fewer than a test's own folder may have.
@@ -85,7 +86,8 @@ class LocalServerTest : public testing::Test {
   TestEngine engine_{Options()};
   boost::asio::io_context io_;
   Tls tls_;
-  Server server_{io_, engine_.engine(), engine_.dispatcher(), engine_.clients(), tls_};
+  AllocatorGauge gauge_;
+  Server server_{io_, engine_.engine(), engine_.dispatcher(), engine_.clients(), tls_, gauge_};
 };
 
 }  // namespace slotmesh::node

@@ -11,10 +11,10 @@
 namespace slotmesh::node {
 namespace {
 
-using ReadAheadTest = LocalServerTest;
+using RunQueueTest = LocalServerTest;
 using Peer = LocalPeer;
 
-TEST_F(ReadAheadTest, ManyRunInTheOrderInWhichTheySent) {
+TEST_F(RunQueueTest, ManyRunInTheOrderInWhichTheySent) {
   std::vector<std::unique_ptr<Peer>> peers;
   for (int i = 0; i < 35; ++i) peers.push_back(Connect());
   for (int round = 0; round < 3; ++round) {
@@ -31,7 +31,7 @@ TEST_F(ReadAheadTest, ManyRunInTheOrderInWhichTheySent) {
   }
 }
 
-TEST_F(ReadAheadTest, NobodyWaitsIfTheBatchIsOfOne) {
+TEST_F(RunQueueTest, NobodyWaitsIfTheBatchIsOfOne) {
   for (const char* most : {"0", "1"}) {
     ASSERT_TRUE(engine_.settings().Set({"prefetch-batch-max-size", most}).ok());
     const auto first = Connect();
@@ -45,7 +45,7 @@ TEST_F(ReadAheadTest, NobodyWaitsIfTheBatchIsOfOne) {
   EXPECT_EQ(engine_.engine().stats.prefetch_batches, 0u);
 }
 
-TEST_F(ReadAheadTest, WhoIsKilledBeforeItsTurnRunsNothing) {
+TEST_F(RunQueueTest, WhoIsKilledBeforeItsTurnRunsNothing) {
   const auto killer = Connect();
   const auto victim = Connect();
   victim->Send("CLIENT ID\r\n");
@@ -61,7 +61,7 @@ TEST_F(ReadAheadTest, WhoIsKilledBeforeItsTurnRunsNothing) {
   EXPECT_EQ(killer->Receive(), "$-1\r\n");
 }
 
-TEST_F(ReadAheadTest, RestsOfRequestsAreKept) {
+TEST_F(RunQueueTest, RestsOfRequestsAreKept) {
   const auto first = Connect();
   const auto second = Connect();
   first->Send("SET a 1\r\nGET ");

@@ -1,0 +1,135 @@
+#include "node/net/io_thread.h"
+
+#include <sys/eventfd.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <csignal>
+#include <cstring>
+
+#include "slots/strings.h"
+
+namespace slotmesh::node {
+namespace {
+
+// Signals that are sent to the process, such as the watchdog's, must reach the engine thread.
+sigset_t AllButFaults() {
+  sigset_t set;
+  sigfillset(&set);
+  for (const int fault : {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT, SIGTRAP})
+    sigdelset(&set, fault);
+  return set;
+}
+
+absl::Status CannotStart(int error) {
+  return absl::ResourceExhaustedError(StrCat("Cannot start an I/O thread: ", std::strerror(error)));
+}
+
+}  // namespace
+
+IoThread::IoThread(const Environment& environment)
+    : env_(environment),
+      doorbell_(eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC)),
+      loop_(environment.limits, environment.clock) {}
+
+absl::StatusOr<std::unique_ptr<IoThread>> IoThread::Create(const Environment& environment) {
+  std::unique_ptr<IoThread> thread(new IoThread(environment));
+  Poller& poller = thread->loop_.poller();
+  if (thread->doorbell_ < 0 || poller.descriptor() < 0 || !poller.Add(thread->doorbell_, *thread)) {
+    return CannotStart(errno);
+  }
+  return thread;
+}
+
+IoThread::~IoThread() {
+  if (doorbell_ >= 0) close(doorbell_);
+}
+
+absl::Status IoThread::Start(size_t number) {
+  const auto run = [](void* self) -> void* {
+    static_cast<IoThread*>(self)->Run();
+    return nullptr;
+  };
+  const sigset_t blocked = AllButFaults();
+  sigset_t before;
+  pthread_sigmask(SIG_SETMASK, &blocked, &before);
+  pthread_t thread{};
+  const int error = pthread_create(&thread, nullptr, run, this);
+  pthread_sigmask(SIG_SETMASK, &before, nullptr);
+  if (error != 0) return CannotStart(error);
+  pthread_setname_np(thread, StrCat("io_thd_", number).c_str());
+  thread_ = thread;
+  return absl::OkStatus();
+}
+
+void IoThread::Stop(std::deque<Report>& inbox) {
+  if (thread_.has_value()) {
+    stops_ = true;
+    Wake();
+    pthread_join(*thread_, nullptr);
+    thread_.reset();
+  }
+  ObeyOrders();
+  for (const Order& order : waiting_orders_) loop_.Give(order);
+  waiting_orders_.clear();
+  CollectReports(inbox);
+  inbox.insert(inbox.end(), loop_.reports().begin(), loop_.reports().end());
+  loop_.reports().clear();
+}
+
+void IoThread::PublishOrders() {
+  if (waiting_orders_.empty()) return;
+  orders_.Publish(waiting_orders_);
+  Wake();
+}
+
+void IoThread::CollectReports(std::deque<Report>& inbox) {
+  if (reports_.Consume([&inbox](const Report& report) { inbox.push_back(report); })) Wake();
+}
+
+void IoThread::Wake() {
+  if (alertness_.exchange(Alertness::kWoken) == Alertness::kSleeping) eventfd_write(doorbell_, 1);
+}
+
+void IoThread::Run() {
+  AllocatorGauge::Reporter memory(env_.gauge);
+  bool polled = false;
+  while (true) {
+    // From here on, a Wake() prevents the next sleep.
+    alertness_.exchange(Alertness::kWorking);
+    if (stops_) return;
+    // The engine wakes this thread when it has made room for the reports that are left.
+    const bool backed_up = !PublishReports();
+    const bool obeyed = ObeyOrders();
+    if (!backed_up) {
+      // Requests that arrived while the replies left share one wake-up with the reports of these.
+      if (obeyed || !polled) loop_.poller().Poll();
+      for (size_t reads = 0; reads < kReadsAtOnceMax && loop_.ReadNext();) ++reads;
+    }
+    memory.Report();
+    const bool idle = !PublishReports() || loop_.ready_count() == 0;
+    polled = idle && Sleep();
+  }
+}
+
+bool IoThread::PublishReports() {
+  std::deque<Report>& reports = loop_.reports();
+  if (reports.empty()) return true;
+  reports_.Publish(reports);
+  env_.wake_engine();
+  return reports.empty();
+}
+
+bool IoThread::ObeyOrders() {
+  if (orders_.empty()) return false;
+  if (orders_.Consume([this](const Order& order) { loop_.Give(order); })) env_.wake_engine();
+  return true;
+}
+
+bool IoThread::Sleep() {
+  if (alertness_.exchange(Alertness::kSleeping) == Alertness::kWoken) return false;
+  loop_.poller().Wait();
+  return true;
+}
+
+}  // namespace slotmesh::node

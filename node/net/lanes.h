@@ -1,0 +1,58 @@
+// The threads that serve the clients' sockets, as `io-threads` sets them.
+//
+// Engine thread only. The engine has a SocketLoop of its own, which has clients only while there is
+// no I/O thread. The report list of that loop is the inbox for the reports of all lanes.
+#ifndef SLOTMESH_NODE_NET_LANES_H_
+#define SLOTMESH_NODE_NET_LANES_H_
+
+#include <cstddef>
+#include <deque>
+#include <memory>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "absl/types/span.h"
+#include "node/net/io_thread.h"
+#include "node/net/lane.h"
+#include "node/net/socket_loop.h"
+#include "node/net/socket_messages.h"
+
+namespace slotmesh::node {
+
+class Lanes {
+ public:
+  explicit Lanes(const IoThread::Environment& environment)
+      : env_(environment), own_(environment.limits, environment.clock) {}
+
+  // Replaces the I/O threads and spreads the sockets over the new ones. `links` are all that exist.
+  // After an error the sockets are served by the old threads or by the engine.
+  // REQUIRES: a call with `count` 0 precedes the destruction.
+  absl::Status SetThreads(size_t count, absl::Span<SocketLink* const> links);
+  size_t thread_count() const { return threads_.size(); }
+
+  // The lane for a new socket.
+  Lane& LeastUsed();
+  SocketLoop& own() { return own_; }
+  std::deque<Report>& inbox() { return own_.reports(); }
+
+  void CollectReports() {
+    for (const auto& thread : threads_) thread->CollectReports(inbox());
+  }
+  void PublishOrders() {
+    for (const auto& thread : threads_) thread->PublishOrders();
+  }
+
+ private:
+  using Threads = std::vector<std::unique_ptr<IoThread>>;
+
+  // Leaves the new threads stopped.
+  void Replace(Threads threads, absl::Span<SocketLink* const> links);
+
+  const IoThread::Environment env_;
+  SocketLoop own_;
+  Threads threads_;
+};
+
+}  // namespace slotmesh::node
+
+#endif  // SLOTMESH_NODE_NET_LANES_H_

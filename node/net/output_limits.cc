@@ -1,0 +1,59 @@
+#include "node/net/output_limits.h"
+
+#include <algorithm>
+#include <cstddef>
+
+#include "node/command/access_control.h"
+
+namespace slotmesh::node {
+namespace {
+
+constexpr int64_t kMillisPerSecond = 1000;
+// Unsent replies to a client that has yet to log in. Without a limit, anybody who reaches the port
+// could fill the node's memory with NOAUTH errors by sending requests and never reading.
+constexpr size_t kUnsentBeforeLoginMax = size_t{64} * 1024;
+
+const OutputLimit& LimitOf(const Engine& engine, const Client& client) {
+  const auto& limits = engine.config.client_output_buffer_limit;
+  if (client.is_replica) return limits[kOutputReplica];
+  return limits[client.subscriptions == nullptr ? kOutputNormal : kOutputPubsub];
+}
+
+size_t LimitedBytes(const Client& client) {
+  const size_t fed = client.feed == nullptr ? 0 : client.feed->waiting_bytes();
+  return client.output.limited_bytes() + fed;
+}
+
+bool PastLimitBeforeLogin(const Engine& engine, const Client& client) {
+  return !client.authenticated && !client.ever_authenticated &&
+         client.output.size() > kUnsentBeforeLoginMax && engine.access.default_needs_login();
+}
+
+}  // namespace
+
+// A replica may always lag by the size of the backlog. If it were closed sooner, it would resume
+// from the backlog and be closed again.
+uint64_t OutputLimits::Hard(const Engine& engine, const Client& client) {
+  const uint64_t hard = LimitOf(engine, client).hard_bytes;
+  if (hard == 0 || !client.is_replica) return hard;
+  return std::max(hard, engine.config.repl_backlog_size);
+}
+
+bool OutputLimits::PastHard(const Engine& engine, const Client& client) {
+  if (client.output.overflowed()) return true;
+  const uint64_t hard = Hard(engine, client);
+  return hard != 0 && LimitedBytes(client) > hard;
+}
+
+bool OutputLimits::PastAny(const Engine& engine, const Client& client) {
+  if (PastHard(engine, client) || PastLimitBeforeLogin(engine, client)) return true;
+  const OutputLimit& limit = LimitOf(engine, client);
+  if (limit.soft_bytes == 0 || LimitedBytes(client) <= limit.soft_bytes) {
+    over_soft_since_ms_ = 0;
+    return false;
+  }
+  if (over_soft_since_ms_ == 0) over_soft_since_ms_ = engine.now_ms;
+  return engine.now_ms - over_soft_since_ms_ > limit.soft_seconds * kMillisPerSecond;
+}
+
+}  // namespace slotmesh::node

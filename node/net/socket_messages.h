@@ -1,0 +1,100 @@
+// The messages between the engine and the thread that owns a client's socket.
+//
+// The engine gives orders, and the socket answers with reports. Both arrive in the order in which
+// they were made. A message carries no request or reply bytes. It lends them:
+//
+//   report::Requests   lends the socket's batch       until order::Read, Pause or Close
+//   report::TlsOpened  lends the socket's TLS session until order::Read or Close
+//   order::Send        lends the client's replies     until report::Sent
+//
+// So each buffer is freed by the side that allocated it, and only a few messages of one connection
+// can be under way.
+#ifndef SLOTMESH_NODE_NET_SOCKET_MESSAGES_H_
+#define SLOTMESH_NODE_NET_SOCKET_MESSAGES_H_
+
+#include <sys/uio.h>
+
+#include <cstddef>
+#include <cstdint>
+#include <variant>
+
+#include "absl/types/span.h"
+#include "node/resp/parser.h"
+
+namespace slotmesh::node {
+
+class ClientSocket;
+class Connection;
+
+namespace order {
+
+// The first order of a socket.
+struct Open {
+  bool authenticated = false;  // See ParserLimits.
+};
+// Asks for the next report::Requests.
+struct Read {
+  bool authenticated = false;
+};
+// The client waits. Until order::Read, the socket reads nothing and reports only a hang-up.
+struct Pause {
+  bool keeps_batch = false;  // Some requests of the batch have yet to run.
+};
+// Asks for one attempt to send. The socket never keeps replies, apart from TLS records.
+struct Send {
+  absl::Span<iovec> pieces;
+  int64_t lease_end_ns = INT64_MAX;  // From this monotonic time on, the attempt fails (SAFETY 7).
+};
+// Frees a query buffer that is much larger than the requests since the last such order.
+struct Tidy {
+  bool idle = false;  // The client is quiet, so a buffer of any size is freed.
+};
+// The last order of a socket.
+struct Close {};
+
+}  // namespace order
+
+struct Order {
+  ClientSocket* socket = nullptr;
+  std::variant<order::Open, order::Read, order::Pause, order::Send, order::Tidy, order::Close> what;
+};
+
+namespace report {
+
+// The handshake is complete, and no request has been parsed.
+struct TlsOpened {
+  size_t bytes_read = 0;  // Of requests that came with the end of the handshake.
+};
+// The batch is empty if only a part of a request has arrived.
+struct Requests {
+  size_t bytes_read = 0;  // 0 if the requests were buffered.
+  uint32_t count = 0;
+  ParseStatus status = ParseStatus::kNeedMore;
+};
+struct Sent {
+  enum class Outcome : uint8_t {
+    kComplete,
+    kSocketFull,  // report::Writable follows.
+    kFailed,
+  };
+  size_t bytes = 0;
+  Outcome outcome = Outcome::kComplete;
+};
+struct Writable {};
+// No further request will come. The peer may still receive replies.
+struct Ended {};
+// The last report of a socket. The engine may now destroy it.
+struct Closed {};
+
+}  // namespace report
+
+struct Report {
+  Connection* connection = nullptr;  // Only the engine follows this pointer.
+  std::variant<report::TlsOpened, report::Requests, report::Sent, report::Writable, report::Ended,
+               report::Closed>
+      what;
+};
+
+}  // namespace slotmesh::node
+
+#endif  // SLOTMESH_NODE_NET_SOCKET_MESSAGES_H_
