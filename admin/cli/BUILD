@@ -145,6 +145,7 @@ cc_library(
         "layout_commands.cc",
         "member_commands.cc",
         "modules_commands.cc",
+        "pod_commands.cc",
         "recovery_commands.cc",
         "view_commands.cc",
     ],
@@ -160,16 +161,44 @@ cc_library(
     deps = [
         ":choose",
         ":dev",
+        ":kubernetes",
         ":module_report",
+        ":pod_stop",
         ":render",
         ":render_reply",
         ":rolling_restart",
         ":session",
+        "//admin/declared:declaration",
         "//admin/import",
         "//node/app:version",
         "//node/persist:check_tools",
         "@absl",
         "@cli11",
+    ],
+)
+
+cc_library(
+    name = "kubernetes",
+    srcs = ["kubernetes.cc"],
+    hdrs = ["kubernetes.h"],
+    deps = [
+        ":session",
+        "//admin/http:https_get",
+        "//slots:strings",
+        "@absl",
+        "@nlohmann_json",
+    ],
+)
+
+cc_library(
+    name = "pod_stop",
+    srcs = ["pod_stop.cc"],
+    hdrs = ["pod_stop.h"],
+    deps = [
+        ":choose",
+        "//admin:admin_proto",
+        "//slots:strings",
+        "@absl",
     ],
 )
 

@@ -17,6 +17,7 @@ std::vector<Subcommand> ViewCommands();
 std::vector<Subcommand> LayoutCommands();
 std::vector<Subcommand> MemberCommands();
 std::vector<Subcommand> RecoveryCommands();
+std::vector<Subcommand> PodCommands();
 std::vector<Subcommand> CallCommands();
 std::vector<Subcommand> ImportCommands();
 std::vector<Subcommand> FunctionsCommands();

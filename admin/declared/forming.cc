@@ -25,6 +25,18 @@ bool IsStranger(const Standing& own, const Standing& other) {
   return DomainIn(own.hostname) != DomainIn(other.hostname);
 }
 
+// Pods without an address are in no survey. If they hold the cluster, the pods of a scale-up could
+// be enough to form another one. Numbered nodes therefore form only with the first numbers.
+std::string MissingName(const Declaration& declared, std::string_view own,
+                        const std::set<std::string_view>& names) {
+  if (!OrdinalOf(own).has_value()) return "";
+  for (int ordinal = 0; ordinal < declared.members(); ++ordinal) {
+    std::string name = StrCat(own.substr(0, own.rfind('-') + 1), ordinal);
+    if (!names.contains(name)) return name;
+  }
+  return "";
+}
+
 // Why the surveyed nodes must not form a cluster now. Empty if they may.
 std::string Obstacle(const Declaration& declared, const Standing& own, const Survey& survey) {
   std::set<std::string_view> names;
@@ -50,9 +62,12 @@ std::string Obstacle(const Declaration& declared, const Standing& own, const Sur
         if (!node.arbiter) names.insert(NameIn(node.hostname));
     }
   }
-  if (std::cmp_greater_equal(names.size(), declared.members())) return "";
-  return StrCat("the seeds name only ", names.size(), " of the ", declared.members(),
-                " declared nodes");
+  const std::string missing = MissingName(declared, NameIn(own.hostname), names);
+  if (std::cmp_less(names.size(), declared.members())) {
+    return StrCat("the seeds name only ", names.size(), " of the ", declared.members(),
+                  " declared nodes", missing.empty() ? "" : ", and not ", missing);
+  }
+  return missing.empty() ? "" : StrCat("the seeds do not name ", missing);
 }
 
 // REQUIRES: the survey has no obstacle.

@@ -3,8 +3,8 @@
 // The input is a survey: the answer, or the silence, of every address that cluster-seeds resolves
 // to. A fresh node joins a formed cluster that any answer names. Otherwise the fresh nodes gather
 // in the log of the node with the lowest name, and that log's leader gives out the slots. Both
-// steps need a survey in which all addresses answer, all are fresh, and the declared number is
-// reached (SAFETY 29). Silence never counts as consent, so no timeout forms a cluster.
+// steps need a survey in which all addresses answer, all are fresh, and the declared nodes are
+// among them (SAFETY 29). Silence never counts as consent, so no timeout forms a cluster.
 //
 // A step machine without I/O or clock. Thread-compatible.
 #ifndef SLOTMESH_ADMIN_DECLARED_FORMING_H_

@@ -22,3 +22,16 @@ cc_test(
         "@gtest",
     ],
 )
+
+cc_library(
+    name = "https_get",
+    srcs = ["https_get.cc"],
+    hdrs = ["https_get.h"],
+    visibility = ["//admin/cli:__pkg__"],
+    deps = [
+        "//slots:strings",
+        "@absl",
+        "@boost",
+        "@openssl",
+    ],
+)

@@ -5,6 +5,7 @@ import os
 import re
 import subprocess
 
+from harness.api_server import ApiServer
 from harness.cluster import Cluster
 from harness.node import Node, PasswordNode
 from harness.ports import lease_port
@@ -230,6 +231,7 @@ class JsonTest(CliTest):
         self.succeeds("completion", "bash")
         self.succeeds("call", second.port, "PING")
         self.run_functions()
+        self.run_pod_commands()
         self.run_files()
         self.succeeds("reshard", "--to", first.port, "--slots", 1, "--yes")
         self.succeeds("rebalance", "--yes")
@@ -244,6 +246,14 @@ class JsonTest(CliTest):
         self.succeeds("functions load", file.name, "--yes")
         self.succeeds("functions list")
         self.succeeds("functions delete", "one", "--yes")
+
+    def run_pod_commands(self):
+        """The pod is within the StatefulSet's size and has no replica, so nothing changes."""
+        api = ApiServer(self.path("account"), replicas=2)
+        self.addCleanup(api.close)
+        self.variables.update(api.variables)
+        self.succeeds("pod-zone", "machine-a", *api.options)
+        self.succeeds("pod-stop", "--pod", "db-0", "--linger", 0, *api.options)
 
     def run_files(self):
         old = self.start(Node(self.settings, self.folder, {"appendonly": "yes"}, cluster=False))

@@ -46,12 +46,12 @@ void Insert(std::vector<Server>& list, const Server& server) {
   list.insert(std::upper_bound(list.begin(), list.end(), server), server);
 }
 
-// The member that is best as one more voter, null if there is none.
-const slots::NodeInfo* BestCandidate(const VoterFacts& facts) {
+// The member that is best as one more voter beside `learners`, null if there is none.
+const slots::NodeInfo* BestCandidate(const VoterFacts& facts, const std::vector<Server>& learners) {
   std::set<NodeId> taken;
   std::set<std::string> hosts;
-  std::set<std::string> zones;
-  for (const auto* servers : {&facts.configuration->voters, &facts.configuration->learners}) {
+  std::multiset<std::string> zones;
+  for (const auto* servers : {&facts.configuration->voters, &learners}) {
     for (const Server& server : *servers) {
       if (!IsGood(facts, server)) continue;
       taken.insert(server.node);
@@ -74,6 +74,35 @@ const slots::NodeInfo* BestCandidate(const VoterFacts& facts) {
   return best;
 }
 
+size_t VotersInZoneOf(const VoterFacts& facts, const NodeId& node) {
+  const auto zone_of = [&facts](const NodeId& id) {
+    const std::vector<slots::NodeInfo>& nodes = facts.map->nodes;
+    const auto found =
+        std::find_if(nodes.begin(), nodes.end(), [&id](const auto& info) { return info.id == id; });
+    return found == nodes.end() ? std::string() : found->zone;
+  };
+  const std::string zone = zone_of(node);
+  const std::vector<Server>& voters = facts.configuration->voters;
+  return std::count_if(voters.begin(), voters.end(),
+                       [&](const Server& voter) { return zone_of(voter.node) == zone; });
+}
+
+// The last voter of the zone that has most voters. REQUIRES: there is a voter.
+const Server& MostCrowded(const VoterFacts& facts) {
+  const std::vector<Server>& voters = facts.configuration->voters;
+  return *std::max_element(voters.rbegin(), voters.rend(), [&](const Server& a, const Server& b) {
+    return VotersInZoneOf(facts, a.node) < VotersInZoneOf(facts, b.node);
+  });
+}
+
+// True if one zone holds a majority, and one of its votes should go to the best candidate.
+bool ShouldSpread(const VoterFacts& facts) {
+  const size_t most = VotersInZoneOf(facts, MostCrowded(facts).node);
+  if (most < facts.configuration->majority()) return false;
+  const slots::NodeInfo* const candidate = BestCandidate(facts, /*learners=*/{});
+  return candidate != nullptr && VotersInZoneOf(facts, candidate->id) + 1 < most;
+}
+
 // The voter to go, null if all are to stay.
 const Server* Superfluous(const VoterFacts& facts, size_t wanted, size_t good) {
   const std::vector<Server>& voters = facts.configuration->voters;
@@ -83,7 +112,7 @@ const Server* Superfluous(const VoterFacts& facts, size_t wanted, size_t good) {
     const bool leaves = facts.leaving.count(voter.node) > 0 || !IsMember(facts, voter.node);
     if (leaves || good >= wanted) return &voter;
   }
-  return voters.size() > wanted && good > wanted ? &voters.back() : nullptr;
+  return voters.size() > wanted && good > wanted ? &MostCrowded(facts) : nullptr;
 }
 
 }  // namespace
@@ -102,7 +131,8 @@ VoterStep NextVoterStep(const VoterFacts& facts) {
   const auto good = static_cast<size_t>(
       std::count_if(now.voters.begin(), now.voters.end(),
                     [&facts](const Server& voter) { return IsGood(facts, voter); }));
-  const size_t missing = wanted > good ? wanted - good : 0;
+  size_t missing = wanted > good ? wanted - good : 0;
+  if (good > 0 && good == wanted && good == now.voters.size() && ShouldSpread(facts)) missing = 1;
   const bool odd_and_whole = good == now.voters.size() && good % 2 == 1;
   const size_t together = std::min<size_t>(missing, odd_and_whole ? 2 : 1);
   for (const Server& learner : now.learners) {
@@ -111,7 +141,7 @@ VoterStep NextVoterStep(const VoterFacts& facts) {
   if (now.learners.size() > together) return Change(facts, Without(now, now.learners.back().id));
   // First in, then out: replacing one of five means six for a moment.
   if (now.learners.size() < together && now.voters.size() <= kVotersMax) {
-    if (const slots::NodeInfo* node = BestCandidate(facts)) {
+    if (const slots::NodeInfo* node = BestCandidate(facts, now.learners)) {
       const auto server = facts.servers.find(node->id);
       if (server == facts.servers.end()) return InviteNode{node->id};
       Configuration next = now;

@@ -70,6 +70,26 @@ TEST_F(VoterPolicyTest, OneOrTwoMembersHaveOneVoterThreeHaveThreeManyHaveFive) {
   }
 }
 
+TEST_F(VoterPolicyTest, NoZoneOfThreeKeepsAMajority) {
+  Members(9);
+  for (size_t i = 0; i < map_.nodes.size(); ++i) map_.nodes[i].zone = absl::StrCat("zone", i / 3);
+  const auto most_in_one_zone = [&] {
+    std::map<ServerId, int> votes;
+    int most = 0;
+    for (const ServerId id : Ids()) most = std::max(most, ++votes[(id - 1) / 3]);
+    return most;
+  };
+  Voters({1, 2, 3, 4, 5});
+  for (const uint64_t id : {7, 8, 9}) facts_.alive.erase(Node(id));
+  Settle();
+  EXPECT_EQ(Ids(), (std::vector<ServerId>{1, 2, 3, 4, 5}));
+  for (const uint64_t id : {7, 8, 9}) facts_.alive.insert(Node(id));
+  Settle();
+  EXPECT_EQ(Ids().size(), 5u);
+  EXPECT_EQ(most_in_one_zone(), 2);
+  EXPECT_EQ(most_, 6);
+}
+
 TEST_F(VoterPolicyTest, ArbiterVotesBeforeOthers) {
   Members(6);
   map_.nodes.back().arbiter = true;
