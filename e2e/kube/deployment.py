@@ -17,6 +17,7 @@ from kube.probes import READINESS
 from kube.traffic import Traffic
 
 _PORT = 6379
+_TIMEOUT_SECONDS = 10 * PATIENCE
 
 
 def pod_name(member: Object) -> str:
@@ -44,7 +45,7 @@ class Deployment:
                 if pod.item["metadata"]["namespace"] == self.namespace}
 
     def call(self, address: str, *words: object) -> Any:
-        with connect((address, _PORT), self.password, 10 * PATIENCE) as connection:
+        with connect((address, _PORT), self.password, _TIMEOUT_SECONDS) as connection:
             return connection.call(*words)
 
     def slotmesh(self, pod: Pod, subcommand: str) -> Object:
@@ -53,7 +54,7 @@ class Deployment:
         output, _ = pod.container.spawn(["slotmesh", subcommand, "-o", "json"]).communicate()
         return json.loads(output)
 
-    def client(self, timeout: float = 10 * PATIENCE) -> Client:
+    def client(self, timeout: float = _TIMEOUT_SECONDS) -> Client:
         return Client(lambda: self._cluster.endpoints(self.name, self.namespace), self.password,
                       timeout)
 
@@ -67,7 +68,8 @@ class Deployment:
         REQUIRES: the cluster has settled when the block ends.
         """
         # After an unplanned loss, only a timeout ends the wait for a silent pod.
-        with self._traffic.running(self.client if planned else lambda: self.client(SLOWNESS)):
+        timeout = _TIMEOUT_SECONDS if planned else SLOWNESS
+        with self._traffic.running(lambda: self.client(timeout)):
             yield
         errors, missed = self._traffic.errors, self._traffic.missed
         _require(not missed, f"reads missed acknowledged writes: {missed[:10]}")

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from harness import dist
-from harness.settings import ROOT
+from harness.settings import ROOT, Settings
 from harness.suite import E2eTest
 from harness.waits import node_timeout, wait_until
 from kube import page
@@ -23,6 +23,8 @@ _CONFIG = "/api/v1/namespaces/default/configmaps/slotmesh"
 
 
 class KubernetesSuite(E2eTest):
+    settings: Settings
+    folder: str
     cluster: Cluster
     image: str  # The archive's path.
     _healthy: Deployment | None = None

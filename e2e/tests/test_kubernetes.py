@@ -57,7 +57,7 @@ class KubernetesTest(KubernetesSuite):
         mesh = self.install_held()
         for count, number in enumerate((4, 0, 5, 2, 3), 1):
             self.shared.held.remove(PODS[number])
-            pod = self.assert_waits(PODS[number], rf"\b{count} of 6\b")
+            pod = self.assert_waits(PODS[number], f"{count} of the 6")
             self.assertEqual(mesh.call(pod.address, "CLUSTER", "SLOTS"), [])
         self.assertEqual(self.cluster.endpoints("slotmesh", "default"), [])
         self.assertIn("not-formed", str(mesh.slotmesh(pod, "check")))
