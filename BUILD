@@ -11,6 +11,8 @@ exports_files([
 test_suite(
     name = "simulations",
     tests = [
+        "//admin/declared:forming_test",
+        "//admin/declared:layout_test",
         "//gossip:chaos_sim_test",
         "//node/cluster:reshard_sim_test",
         "//node/cluster/control:control_memory_test",

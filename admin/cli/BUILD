@@ -202,6 +202,16 @@ cc_library(
     ],
 )
 
+cc_test(
+    name = "pod_stop_test",
+    size = "small",
+    srcs = ["pod_stop_test.cc"],
+    deps = [
+        ":pod_stop",
+        "@gtest",
+    ],
+)
+
 cc_library(
     name = "module_report",
     srcs = ["module_report.cc"],

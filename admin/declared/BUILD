@@ -98,3 +98,33 @@ cc_library(
         "@absl",
     ],
 )
+
+cc_test(
+    name = "forming_test",
+    size = "small",
+    srcs = ["forming_test.cc"],
+    deps = [
+        ":forming",
+        "//gossip/sim:scheduler",
+        "//slots:strings",
+        "@gtest",
+    ],
+)
+
+cc_test(
+    name = "layout_test",
+    size = "small",
+    srcs = [
+        "layout_test.cc",
+        "test_cluster.h",
+    ],
+    deps = [
+        ":layout",
+        ":readiness",
+        "//admin:cluster_view",
+        "//admin:testing",
+        "//gossip/sim:scheduler",
+        "//slots:strings",
+        "@gtest",
+    ],
+)

@@ -58,7 +58,8 @@ class HeldSlotsTest : public ::testing::Test {
                           .decided = view_,
                           .self = Process('a'),
                           .primary_up = primary_up_,
-                          .now_ms = now_ms_},
+                          .now_ms = now_ms_,
+                          .declared = declared_},
                          [this] {
                            HeldSlots::Held held;
                            held.slots = *slots::SlotSet::Parse(held_);
@@ -74,6 +75,7 @@ class HeldSlotsTest : public ::testing::Test {
   HeldSlots machine_;
   ledger::View view_;
   std::string held_;
+  bool declared_ = false;
   bool primary_up_ = true;
   int64_t now_ms_ = 0;
 };
@@ -151,6 +153,17 @@ TEST_F(HeldSlotsTest, RemovedReplicaKeepsTheOnlyCopyAndSaysSo) {
   const HeldSlots::Output out = Step();
   EXPECT_FALSE(out.drop_copy);
   EXPECT_THAT(out.note, HasSubstr("still holds 100 keys"));
+}
+
+TEST_F(HeldSlotsTest, NodeThatADeclaredClusterRemovedWhileItWasDownDropsItsKeys) {
+  held_ = "0-9";
+  declared_ = true;
+  Be(Log('1'), {{'a', "0-9"}, {'b', "10-16383"}});
+  machine_.NoteStartingMap(**slots::SlotMap::Build(view_.map));
+  Be(Log('2'), {{'a', ""}});
+  const HeldSlots::Output out = Step();
+  EXPECT_TRUE(out.drop_copy);
+  EXPECT_FALSE(out.claim.has_value());
 }
 
 TEST_F(HeldSlotsTest, JoiningOrLeadingAnotherClusterIsNoRemoval) {
