@@ -15,6 +15,11 @@ constexpr int64_t kForever = std::numeric_limits<int64_t>::max();
 constexpr int64_t kMillisPerSecond = 1000;
 constexpr std::string_view kFailed = "ERR Errors trying to SHUTDOWN. Check logs.";
 
+void PauseWrites(Engine& engine) {
+  engine.pause.Start(Pause::Purpose::kShutdown, Pause::Kind::kWrite, kForever, engine.now_ms);
+  FollowPause(engine);
+}
+
 }  // namespace
 
 bool ShutdownSequence::ReplicasHaveAll() const {
@@ -44,9 +49,7 @@ ShutdownSequence::Outcome ShutdownSequence::Begin(const ShutdownRequest& request
   hands_over_ = BeginHandOver();
   if (hands_over_) return Outcome::kWaits;
   if (NeededByCluster(request) || !NeedsToWait(request)) return Finish();
-  env_.engine.pause.Start(Pause::Purpose::kShutdown, Pause::Kind::kWrite, kForever,
-                          env_.engine.now_ms);
-  FollowPause(env_.engine);
+  PauseWrites(env_.engine);
   // Replicas say how far they are once a second. To be asked would be one command more in a stream
   // whose last file may be written already: after a restart they could not go on where they are.
   env_.log.Notice("Waiting for replicas before shutting down.");
@@ -156,6 +159,8 @@ ShutdownSequence::Outcome ShutdownSequence::Finish() {
   if (LeaveCluster() && GiveUpRewrite() && SaveData()) {
     const bool restart = waiting_->restart;
     waiting_.reset();
+    // Requests still run until the loop stops. The last save lacks their writes.
+    PauseWrites(env_.engine);
     env_.exit(restart);
     return Outcome::kEnds;
   }
