@@ -211,7 +211,7 @@ void Connection::Write(bool writes_are_kept) {
 bool Connection::IsFinished() const {
   switch (writer_.state()) {
     case Writing::kIdle:
-      return ended_ || (client_.close_after_reply && !writer_.holds_replies());
+      return client_.close_after_reply && !writer_.holds_replies();
     case Writing::kSending:
       return false;
     case Writing::kSocketFull:

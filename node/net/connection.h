@@ -137,7 +137,7 @@ class Connection final : public ClientHost {
   uint32_t count_ = 0;
   ParseStatus status_ = ParseStatus::kNeedMore;
   bool in_agenda_ = false;  // The connection is in Agenda::writes.
-  bool ended_ = false;      // The peer has hung up, so replies get one attempt and no waiting.
+  bool ended_ = false;      // The peer has hung up, so replies do not wait for room in the socket.
   bool no_delay_ = true;    // The socket's TCP_NODELAY.
   std::string_view refusal_;
 };
