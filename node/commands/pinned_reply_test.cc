@@ -202,7 +202,8 @@ TEST_F(PinnedReplyTest, AHyperLogLogIsCopiedBeforeItChanges) {
   // Only a sparse one with a byte for each register is large enough. Its cached count is invalid.
   const std::string sparse =
       StrCat(std::string_view("HYLL\1\0\0\0\0\0\0\0\0\0\0\x80", 16), std::string(16384, '\x80'));
-  for (const char* request : {"PFCOUNT k", "PFADD k a b c d e f g h", "PFMERGE k k"}) {
+  Ask("PFADD other a b c d e f g h");
+  for (const char* request : {"PFCOUNT k", "PFADD k a b c d e f g h", "PFMERGE k other"}) {
     SCOPED_TRACE(request);
     Pin(sparse);
     ASSERT_NE(Ask(request)[0], '-');
