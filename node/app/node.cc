@@ -451,6 +451,7 @@ int Node::Run() {
     parts->data_files.Tick();
   });
   parts_->env.on_tick();
+  parts_->pulse.Beat(parts_->config());
   parts_->cron.Start();
   parts_->BeginLoading();
   parts_->io.run();
