@@ -269,7 +269,11 @@ absl::Status Operations::RemoveNode(const std::string& name, bool accept_data_lo
   }
   if (auto status = DealOutReplicas(*node); !status.ok()) return status;
   Report("remove", StrCat("taking ", AddressOf(*node), " out"));
-  if (auto status = control_.Forget(node->id, kStepTimeout); !status.ok()) return status;
+  if (auto refused = control_.Forget(node->id, kStepTimeout); !refused.ok()) {
+    // The leader of a declared cluster may have removed the member first.
+    const absl::StatusOr<ClusterView> now = control_.View();
+    if (!now.ok() || now->map->FindNode(node->id) != nullptr) return refused;
+  }
   auto status = WaitUntil("the removal", [&](const ClusterView& now) {
     return now.map->FindNode(node->id) == nullptr || now.myself == node->id;
   });

@@ -21,7 +21,7 @@ struct Facts {
   const Declaration& declared;
   const ClusterView& view;
   const Roster& roster;
-  bool members_settled = false;  // No member has joined or left for kSpareWait.
+  bool members_settled = false;  // No member has joined for kSpareWait.
   bool owners_settled = false;   // No slot has changed its primary for kRedirectTime.
 };
 
@@ -160,13 +160,15 @@ LayoutStep Retire(const Facts& facts, const Member& member) {
   return facts.owners_settled ? Remove(member) : WaitStep("clients are learning the new layout");
 }
 
-// Dead members go first, because only the live ones report that the cluster is scaled down.
+// Only the members that run a stop hook report the scale-down, so they are removed last.
 MaybeStep RetireLeavers(const Facts& facts) {
   MaybeStep wait;
-  for (const bool online : {false, true}) {
+  for (const bool reporters : {false, true}) {
+    const bool others_remain = wait.has_value();
     for (const Member& member : facts.roster.members()) {
-      if (member.fate != Member::Fate::kLeaves || member.online != online) continue;
+      if (member.fate != Member::Fate::kLeaves || member.reports_limit != reporters) continue;
       LayoutStep step = Retire(facts, member);
+      if (step.kind == Kind::kRemove && others_remain) continue;
       if (step.kind != Kind::kWait) return step;
       if (!wait.has_value()) wait = std::move(step);
     }
@@ -194,7 +196,7 @@ LayoutStep AssignFirstSlots(const Facts& facts) {
   const auto shares = PlanCreate(static_cast<int>(groups.size()));
   if (!shares.ok()) return WaitStep(std::string(shares.status().message()));
   LayoutStep step{.kind = Kind::kRunPlan,
-                  .text = StrCat("forming the cluster with ", groups.size(), " primaries")};
+                  .text = StrCat("forming the cluster with ", Counted(groups.size(), "shard"))};
   for (size_t i = 0; i < groups.size(); ++i) {
     step.plan.push_back({.from = {}, .to = groups[i].shard->id, .slots = (*shares)[i]});
   }
@@ -230,7 +232,10 @@ MaybeStep EvenOut(const Facts& facts) {
 void LayoutPlanner::Observe(const slots::SlotMap& map, absl::Time now) {
   std::vector<slots::NodeId> members;
   for (const slots::NodeInfo& node : map.data().nodes) members.push_back(node.id);
-  if (std::exchange(members_, members) != members) members_since_ = now;
+  if (!std::includes(members_.begin(), members_.end(), members.begin(), members.end())) {
+    joined_at_ = now;
+  }
+  members_ = std::move(members);
   std::vector<std::pair<slots::NodeId, int>> owners;
   for (const slots::ShardInfo& shard : map.data().shards) {
     if (!shard.slots.empty()) owners.emplace_back(shard.primary, shard.slots.count());
@@ -245,8 +250,11 @@ LayoutStep LayoutPlanner::Step(const Declaration& declared, const ClusterView& v
   const Facts facts{.declared = declared,
                     .view = view,
                     .roster = roster,
-                    .members_settled = now - members_since_ >= kSpareWait,
+                    .members_settled = now - joined_at_ >= kSpareWait,
                     .owners_settled = now - owners_since_ >= kRedirectTime};
+  if (view.map->assigned_slots() < slots::kSlotCount && !facts.owners_settled) {
+    return WaitStep("an operator may be assigning slots");
+  }
   if (MaybeStep step = RemoveReplaced(facts)) return *std::move(step);
   if (view.map->assigned_slots() == 0 && !may_form) return WaitStep("the cluster may not form yet");
   if (!view.moves.empty() || !view.open_slots.empty()) return WaitStep("slots are moving");

@@ -11,7 +11,7 @@
 // No operation discards the last copy of a slot, so a lost shard waits for an operator (SAFETY 30).
 //
 // Each plan follows from the view alone, so a new leader continues where the last one stopped. The
-// planner only remembers for how long the members and the slot owners have been the same.
+// planner only remembers when a member last joined, and when a slot last changed its primary.
 //
 // A step machine without I/O or clock. Thread-compatible.
 #ifndef SLOTMESH_ADMIN_DECLARED_LAYOUT_H_
@@ -42,10 +42,10 @@ class LayoutPlanner {
  private:
   void Observe(const slots::SlotMap& map, absl::Time now);
 
-  std::vector<slots::NodeId> members_;
-  absl::Time members_since_;
+  std::vector<slots::NodeId> members_;  // Sorted.
+  absl::Time joined_at_ = absl::InfinitePast();
   std::vector<std::pair<slots::NodeId, int>> owners_;  // Each primary with its number of slots.
-  absl::Time owners_since_;
+  absl::Time owners_since_ = absl::InfinitePast();
 };
 
 }  // namespace slotmesh::admin

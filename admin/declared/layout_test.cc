@@ -86,8 +86,9 @@ TEST(Layout, CompletesAnInterruptedFormingButNotAnOperatorsWork) {
   Grow(cluster, "abcabc");
   cluster.map.shards[0].slots -= slots::SlotSet::Of(*cluster.map.shards[0].slots.First(),
                                                     *cluster.map.shards[0].slots.First());
-  EXPECT_EQ(cluster.Next().kind, Kind::kWait);
+  EXPECT_EQ(cluster.Settle().kind, Kind::kWait);
   cluster.map.shards[0].slots = {};
+  EXPECT_EQ(cluster.Step().kind, Kind::kWait);
   EXPECT_EQ(cluster.Next().kind, Kind::kRebalance);
 }
 
@@ -158,6 +159,15 @@ TEST(Layout, AMemberThatDiesWhileLeavingIsStillRemoved) {
   const NodeId last = Grow(cluster, "abcabca").back();
   cluster.ScaleDown(6);
   cluster.Fail(last);
+  cluster.Settle();
+  ExpectLayout(cluster, 6);
+}
+
+TEST(Layout, AMemberWithoutAStopHookIsRemovedBeforeTheOneThatReports) {
+  TestCluster cluster(kThreePairs);
+  const NodeId last = Grow(cluster, "abcabcab").back();
+  cluster.ScaleDown(6);
+  cluster.states[last].report->ordinal_limit = 0;
   cluster.Settle();
   ExpectLayout(cluster, 6);
 }

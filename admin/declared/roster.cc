@@ -47,11 +47,13 @@ std::vector<Member> Classify(const ClusterView& view) {
   for (const slots::NodeInfo& node : view.map->data().nodes) {
     const NodeState& state = view.StateOf(node.id);
     const slots::ShardInfo* const shard = view.map->FindShard(node.shard);
+    const bool online = state.health == NodeHealth::kOnline;
     const uint32_t machine = state.report.has_value() ? state.report->machine : 0;
     members.push_back({.node = &node,
                        .host = {.ip = machine == 0 ? node.ip : StrCat(machine), .zone = node.zone},
                        .fate = FateOf(node, state, live_limit, live_names),
-                       .online = state.health == NodeHealth::kOnline,
+                       .online = online,
+                       .reports_limit = online && LimitOf(state) != kNoLimit,
                        .primary = shard != nullptr && shard->primary == node.id,
                        .has_data = HasShardData(view, node.id)});
   }

@@ -25,6 +25,7 @@ struct Member {
   Host host;
   Fate fate = Fate::kStays;
   bool online = false;
+  bool reports_limit = false;  // It is online, and its stop hook reports the scale-down.
   bool primary = false;
   bool has_data = false;  // It is a serving primary, or a connected replica in the in-sync set.
 

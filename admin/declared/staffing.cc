@@ -93,7 +93,7 @@ LayoutStep GroupSpares(const Declaration& declared, const MemberList& spares) {
   const absl::StatusOr<Placement> placement = PlanPlacement(hosts, declared.replicas);
   if (!placement.ok()) return WaitStep(std::string(placement.status().message()));
   LayoutStep step{.kind = Kind::kReplicate,
-                  .text = StrCat("building ", placement->primaries.size(), " shards of ",
+                  .text = StrCat("building ", Counted(placement->primaries.size(), "shard"), " of ",
                                  spares.size(), " new members")};
   for (size_t i = 0; i < spares.size(); ++i) {
     const Member* const primary = spares[placement->primary_of[i]];
