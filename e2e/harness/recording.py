@@ -61,6 +61,15 @@ def _scrape(node: Node, job: str) -> dict[str, float]:
     return {**found, _series("up", target): 1}
 
 
+def _scrape_at_zero(node: Node, job: str, gauge: str) -> dict[str, float]:
+    def scrape() -> dict[str, float] | None:
+        samples = _scrape(node, job)
+        raised = any(number for series, number in samples.items() if series.startswith(gauge + "{"))
+        return None if raised else samples
+
+    return wait_until(scrape, _STATE_SECONDS, f"{gauge} is 0 on {node}")
+
+
 @dataclasses.dataclass
 class _Phase:
     steps: int
@@ -85,11 +94,17 @@ class Recording:
         self._phases: list[_Phase] = []
         self._checks: list[dict[str, typing.Any]] = []
 
-    def passes(self, minutes: float, between: typing.Callable[[], object] = lambda: None) -> None:
-        """Scrapes all targets, and lets the result last. Calls `between` after each target."""
+    def passes(self, minutes: float, between: typing.Callable[[], object] = lambda: None,
+               zero: str = "") -> None:
+        """Scrapes all targets, and lets the result last. Calls `between` after each target.
+
+        `zero` names a gauge that may rise for a moment at any time. Such a moment must not stand
+        for minutes, so each target is scraped when that gauge is zero.
+        """
         samples: dict[str, float] = {}
         for node in self.targets:
-            samples.update(_scrape(node, self._job))
+            samples.update(_scrape_at_zero(node, self._job, zero) if zero
+                           else _scrape(node, self._job))
             between()
         self._phases.append(_Phase(max(1, round(minutes * 60 / self._step_seconds)), samples))
 

@@ -271,9 +271,8 @@ class HealthyCacheTest(AlertTest):
         for number in range(3):
             for primary, tag in tags.items():
                 self.use(primary, tag, number)
-            for primary in tags:
-                await_replica(primary)
-            recording.passes(10)
+            # A full primary may evict at any time, and its replica acknowledges once a second.
+            recording.passes(10, zero="slotmesh_replica_lag_bytes")
         for primary in tags:
             self.check_full(primary)
         recording.never_fired()
