@@ -180,27 +180,21 @@ uint8_t* WritePair(const Element& field, const Element& value, uint8_t* out) {
   return value.Write(field.Write(out + 1));
 }
 
-template <typename Visit>
-void ForEachPair(const ListpackView& listpack, Visit visit) {
-  for (ListpackPos field = listpack.First(); field != nullptr;) {
-    const ListpackPos value = listpack.Next(field);
-    visit(Element(ListpackView::Get(field)), Element(ListpackView::Get(value)));
-    field = listpack.Next(value);
-  }
-}
-
 }  // namespace
 
 PairPack::PairPack() { Allocate(0, 0); }
 
 PairPack::PairPack(const ListpackView& listpack) {
-  size_t size = 0;
-  ForEachPair(listpack,
-              [&](const Element& field, const Element& value) { size += PairSize(field, value); });
-  uint8_t* out = Allocate(size, listpack.count() / 2);
-  ForEachPair(listpack, [&](const Element& field, const Element& value) {
-    out = WritePair(field, value, out);
-  });
+  // Each element is at least one byte shorter than in the listpack, which pays for the codes.
+  std::string pairs(listpack.size_bytes(), '\0');
+  auto* const first = reinterpret_cast<uint8_t*>(pairs.data());
+  uint8_t* out = first;
+  for (ListpackPos field = listpack.First(); field != nullptr;) {
+    const ListpackPos value = listpack.Next(field);
+    out = WritePair(Element(ListpackView::Get(field)), Element(ListpackView::Get(value)), out);
+    field = listpack.Next(value);
+  }
+  std::memcpy(Allocate(out - first, listpack.count() / 2), first, out - first);
 }
 
 PairPack::PairPack(const PairPack& other) {
