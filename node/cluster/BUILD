@@ -356,6 +356,17 @@ cc_test(
 )
 
 cc_test(
+    name = "cluster_state_test",
+    size = "small",
+    srcs = ["cluster_state_test.cc"],
+    deps = [
+        "//node/cluster/migration/testing:move_world",
+        "@absl",
+        "@gtest",
+    ],
+)
+
+cc_test(
     name = "cluster_leave_test",
     size = "small",
     srcs = ["cluster_leave_test.cc"],

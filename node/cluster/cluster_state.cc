@@ -136,7 +136,9 @@ void ClusterState::EndWaitForLease() {
   if (lease_awaited_until_ms_ == 0) return;
   const bool late = engine_.now_ms >= lease_awaited_until_ms_ || !IsPrimary();
   if (!late && !HasLease(engine_.clock.MonotonicNanos())) return;
-  lease_awaited_until_ms_ = 0;
+  // A lease that holds now does not end the period. After AwaitHandOver(), the control thread may
+  // not have given it up yet.
+  if (late) lease_awaited_until_ms_ = 0;
   engine_.parking.Release([this](const ParkingLot::Place& place) {
     const auto slot = static_cast<slots::Slot>(place.slot);
     return place.reason == ParkReason::kFence && place.slot >= 0 &&

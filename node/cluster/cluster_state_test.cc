@@ -1,0 +1,31 @@
+// Requests that arrive while a primary hands its shard over.
+#include <memory>
+
+#include "absl/time/time.h"
+#include "gtest/gtest.h"
+#include "node/cluster/migration/testing/move_world.h"
+
+namespace slotmesh::node {
+namespace {
+
+TEST(HandOver, RequestsWaitAlsoIfTheLeaseEndsAfterTheNextTick) {
+  MoveWorld world{3, 1};
+  MoveNode& node = world.node(1);
+  const std::unique_ptr<MoveClient> client = node.Connect();
+  ASSERT_EQ(client->Run("SET key 1"), "+OK\r\n");
+
+  node.state.AwaitHandOver();
+  node.state.EndWaitForLease();
+  static_cast<FakeControlLink&>(node.state.link()).lease().Set(/*tenure=*/0, /*until_ns=*/0);
+  EXPECT_EQ(client->Run("SET key 2"), "");
+  ASSERT_TRUE(client->waits());
+
+  world.Advance(absl::Milliseconds(node.engine().config.cluster_node_timeout));
+  node.Connect()->Run("PING");  // Updates the engine's time.
+  node.state.EndWaitForLease();
+  ASSERT_TRUE(world.RunUntil([&] { return !client->waits(); }));
+  EXPECT_EQ(client->TakeReply(), "-CLUSTERDOWN The cluster is down\r\n");
+}
+
+}  // namespace
+}  // namespace slotmesh::node
