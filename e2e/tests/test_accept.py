@@ -82,6 +82,7 @@ class AcceptTest(E2eTest):
                 info = connection.call("INFO", "stats").decode()
                 return int(info.split("eventloop_cycles:")[1].split()[0])
 
+            connection.call("PING")  # The node must accept this connection before the limit falls.
             limits = resource.prlimit(pid, resource.RLIMIT_NOFILE)
             resource.prlimit(pid, resource.RLIMIT_NOFILE, (3, limits[1]))
             peers = [self.ask(listener) for listener in LISTENERS]
