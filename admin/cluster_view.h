@@ -69,6 +69,7 @@ struct LedgerState {
   uint64_t term = 0;
   uint64_t index = 0;        // Committed.
   bool has_majority = true;  // The ledger has been able to decide within the node timeout.
+  bool sealed = false;       // The log is joining another one, and cannot change (SAFETY 23).
   bool missing = false;      // This node's ledger folder is gone, and no member has answered.
 };
 

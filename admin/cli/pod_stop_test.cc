@@ -21,6 +21,7 @@ class PodStopTest : public testing::Test {
   PodStopTest() {
     for (const char* role : {"primary", "replica"}) {
       wire::Node& node = *status_.add_nodes();
+      node.set_id(role);
       node.set_role(role);
       node.set_myself(node.role() == "primary");
       node.set_health("online");

@@ -121,6 +121,7 @@ cc_test(
     deps = [
         ":layout",
         ":readiness",
+        ":standing",
         "//admin:cluster_view",
         "//admin:testing",
         "//gossip/sim:scheduler",

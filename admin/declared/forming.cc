@@ -72,7 +72,7 @@ std::string Obstacle(const Declaration& declared, const Standing& own, const Sur
 
 // REQUIRES: the survey has no obstacle.
 FormingStep Gather(const Standing& own, const Survey& survey) {
-  if (!own.decides) return Wait("the nodes that have met so far have no majority");
+  if (!own.decides) return Wait("a join is under way, or the nodes that have met lack a majority");
   const auto by_name = [](const SeedAnswer& a, const SeedAnswer& b) {
     return a.standing->hostname < b.standing->hostname;
   };
@@ -89,8 +89,8 @@ FormingStep Gather(const Standing& own, const Survey& survey) {
 
 FormingStep FormingMachine::Step(const Declaration& declared, const Standing& own,
                                  const Survey& survey, absl::Time now) {
-  const absl::Time stuck_since = std::exchange(stuck_since_, absl::InfiniteFuture());
-  const bool same_log = std::exchange(log_, own.log) == own.log;
+  const std::optional<absl::Time> stuck_at = std::exchange(stuck_at_, std::nullopt);
+  if (std::exchange(log_, own.log) != own.log) stuck_for_ = absl::ZeroDuration();
   if (own.history == History::kUnknown) return Wait("this node does not know its cluster yet");
   if (own.history == History::kOwnData) {
     return Wait(
@@ -111,10 +111,13 @@ FormingStep FormingMachine::Step(const Declaration& declared, const Standing& ow
   FormingStep step = members.empty()
                          ? Gather(own, survey)
                          : Meet(*members[meets_++ % members.size()], " of the formed cluster");
-  if (step.kind != Kind::kMeet && own.decides) return step;
-  stuck_since_ = same_log ? std::min(stuck_since, now) : now;
-  if (now - stuck_since_ < kStuckAfter) return step;
-  stuck_since_ = absl::InfiniteFuture();
+  if (step.kind != Kind::kMeet && own.decides) {
+    stuck_for_ = absl::ZeroDuration();
+    return step;
+  }
+  stuck_for_ += now - stuck_at.value_or(now);
+  stuck_at_ = now;
+  if (stuck_for_ < kStuckAfter) return step;
   return {.kind = Kind::kStartOver,
           .text = "starting over under a new id, because an earlier join did not complete"};
 }

@@ -44,7 +44,7 @@ struct FormingStep {
 
 class FormingMachine {
  public:
-  // How long a fresh node's log may lack a majority, or fail to join, before the node starts over.
+  // How long a fresh node's log may fail to decide or to join before the node starts over.
   static constexpr absl::Duration kStuckAfter = absl::Seconds(30);
 
   // REQUIRES: own.history is not kFormed.
@@ -53,7 +53,10 @@ class FormingMachine {
 
  private:
   slots::LogId log_;
-  absl::Time stuck_since_ = absl::InfiniteFuture();
+  // Time spent stuck in `log_`. A survey with an obstacle pauses the count and does not reset it,
+  // because other nodes are obstacles for a moment whenever they start over.
+  absl::Duration stuck_for_;
+  std::optional<absl::Time> stuck_at_;  // Of the last step, if the node was stuck then.
   size_t meets_ = 0;  // Selects the member to meet, so that a retry asks another one.
 };
 

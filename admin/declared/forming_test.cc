@@ -78,6 +78,22 @@ TEST(Forming, ANodeWithKeysNeverJoins) {
             Kind::kWait);
 }
 
+TEST(Forming, AStuckNodeStartsOverAlthoughOthersInterruptItsWait) {
+  const Survey stuck = {Seed(0, 0, History::kFresh, /*decides=*/false), Seed(1, 1), Seed(2, 2),
+                        Seed(3, 3)};
+  Survey interrupted = stuck;
+  interrupted[1].standing->history = History::kUnknown;
+  FormingMachine machine;
+  const auto step = [&](const Survey& survey, int second) {
+    return machine.Step(kDeclared, *stuck[0].standing, survey, absl::FromUnixSeconds(second)).kind;
+  };
+  EXPECT_EQ(step(stuck, 0), Kind::kWait);
+  EXPECT_EQ(step(stuck, 20), Kind::kWait);
+  EXPECT_EQ(step(interrupted, 21), Kind::kWait);
+  EXPECT_EQ(step(stuck, 100), Kind::kWait);
+  EXPECT_EQ(step(stuck, 110), Kind::kStartOver);
+}
+
 // Four nodes. A survey collects one answer at a time, so its answers may be out of date.
 class Model {
  public:

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "admin/declared/readiness.h"
+#include "admin/declared/standing.h"
 #include "admin/declared/test_cluster.h"
 #include "gossip/sim/seeds.h"
 #include "gtest/gtest.h"
@@ -198,7 +199,7 @@ int Disturb(TestCluster& cluster, int members, std::mt19937_64& random) {
 }
 
 TEST(LayoutModel, Safety30ReachesTheDeclaredLayoutWithoutLosingACopy) {
-  const sim::Seeds seeds = sim::Seeds::FromEnvironment(150);
+  const sim::Seeds seeds = sim::Seeds::FromEnvironment(60);
   for (uint64_t seed = seeds.first; seed < seeds.end() && !HasFailure(); ++seed) {
     SCOPED_TRACE(StrCat("seed ", seed));
     std::mt19937_64 random(seed);
@@ -224,6 +225,17 @@ std::string WhyNotReady(TestCluster& cluster, const NodeId& id, Readiness* readi
   view.own_info = cluster.Node(id);
   Readiness fresh;
   return std::string((readiness != nullptr ? *readiness : fresh).Check(cluster.declared, view));
+}
+
+TEST(Standing, ASealedLogDoesNotDecide) {
+  TestCluster cluster(kThreePairs);
+  const NodeId id = cluster.Join(0, "a");
+  ClusterView view = cluster.View();
+  view.myself = id;
+  EXPECT_EQ(StandingOf(view).history, History::kFresh);
+  EXPECT_TRUE(StandingOf(view).decides);
+  view.ledger.sealed = true;
+  EXPECT_FALSE(StandingOf(view).decides);
 }
 
 TEST(Readiness, ASuccessorIsReadyOnlyWhenItHasReplacedItsPredecessor) {

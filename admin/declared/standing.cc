@@ -21,7 +21,8 @@ Standing StandingOf(const ClusterView& view) {
   return {.hostname = view.own_info.hostname,
           .history = HistoryOf(view),
           .log = view.map->version().log,
-          .decides = view.ledger.has_majority && !view.remembered && !view.ledger.missing,
+          .decides = view.ledger.has_majority && !view.remembered && !view.ledger.missing &&
+                     !view.ledger.sealed,
           .arbiter = view.own_info.arbiter};
 }
 

@@ -22,7 +22,7 @@ struct Standing {
   std::string hostname;
   History history = History::kUnknown;
   slots::LogId log;
-  bool decides = false;  // The node reaches a majority of its cluster's voters.
+  bool decides = false;  // The node reaches a majority of the voters, and its log is not sealed.
   bool arbiter = false;
 };
 

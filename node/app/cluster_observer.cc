@@ -116,6 +116,7 @@ admin::ClusterView ClusterObserver::Look() const {
                                      .term = picture.ledger_term,
                                      .index = picture.ledger_index,
                                      .has_majority = picture.has_majority,
+                                     .sealed = picture.decided->seal.has_value(),
                                      .missing = picture.ledger_missing},
                           .activity = activity_};
   for (const slots::NodeInfo& node : view.map->data().nodes) {
