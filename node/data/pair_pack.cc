@@ -180,6 +180,19 @@ uint8_t* WritePair(const Element& field, const Element& value, uint8_t* out) {
   return value.Write(field.Write(out + 1));
 }
 
+// Equals ListpackItem::Encode. Short strings skip that call, because a snapshot converts every
+// small hash on the engine thread.
+inline uint8_t* WriteToListpack(const ListpackValue& value, uint8_t* out) {
+  constexpr uint32_t kOneByteLengthMax = 63;
+  if (value.is_integer() || value.length > kOneByteLengthMax) {
+    return ListpackItem(value).Encode(out);
+  }
+  *out++ = static_cast<uint8_t>(0x80 | value.length);
+  out = std::copy_n(reinterpret_cast<const uint8_t*>(value.text), value.length, out);
+  *out++ = static_cast<uint8_t>(1 + value.length);
+  return out;
+}
+
 }  // namespace
 
 PairPack::PairPack() { Allocate(0, 0); }
@@ -287,8 +300,8 @@ std::string PairPack::ToListpack() const {
   uint8_t* out = first + kListpackHeaderSize;
   for (Position at = begin(), last = end(); at != last;) {
     const uint8_t head = *at++;
-    out = ListpackItem(ReadElement(FieldCode(head), at)).Encode(out);
-    out = ListpackItem(ReadElement(ValueCode(head), at)).Encode(out);
+    out = WriteToListpack(ReadElement(FieldCode(head), at), out);
+    out = WriteToListpack(ReadElement(ValueCode(head), at), out);
   }
   *out++ = ListpackView::kEnd;
   const auto total = static_cast<uint32_t>(out - first);

@@ -46,7 +46,7 @@ std::vector<std::string> BoundaryTexts() {
     }
   }
   texts.insert(texts.end(), {"9223372036854775807", "9223372036854775808", "-9223372036854775808"});
-  for (const size_t length : {0, 1, 10, 11, 12, 127, 128, 4096, 16383, 16384}) {
+  for (const size_t length : {0, 1, 10, 11, 12, 63, 64, 127, 128, 4096, 16383, 16384}) {
     texts.emplace_back(length, 'x');
   }
   return texts;
