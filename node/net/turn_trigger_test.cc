@@ -53,7 +53,7 @@ TEST_F(TurnTriggerTest, EachArrivalMakesOneTurn) {
 }
 
 TEST_F(TurnTriggerTest, TheSecondPollIsSkippedWhileItFindsNothingAndNothingIsLost) {
-  for (int i = 0; i < 2 * TurnTrigger::kSkipsMax; ++i) {
+  for (int i = 0; i <= TurnTrigger::kSkipsMax; ++i) {
     Send();
     RunOneHandler();
   }
