@@ -23,7 +23,8 @@ bool IsLineEnd(const char* p) { return p[0] == '\r' && p[1] == '\n'; }
 
 // Reads "<kind><up to 9 digits>\r\n" at *p and steps over it. False if that is not what stands
 // there, whole: then the slow path finds out what does.
-bool FastLength(const char** p, const char* end, char kind, uint32_t* value) {
+[[gnu::always_inline]] inline bool FastLength(const char** p, const char* end, char kind,
+                                              uint32_t* value) {
   const char* q = *p;
   if (end - q < 4 || *q != kind) return false;
   uint32_t number = static_cast<unsigned char>(q[1]) - '0';
@@ -379,7 +380,7 @@ void RequestParser::SplitInline(std::string_view line, RequestBatch* batch) {
   batch->owned_.push_back(std::move(block));
 }
 
-void RequestParser::Emit(RequestBatch* batch, size_t first_arg, bool is_inline) {
+inline void RequestParser::Emit(RequestBatch* batch, size_t first_arg, bool is_inline) {
   const uint64_t wire = request_bytes_ + pos_;
   batch->requests_.push_back({static_cast<uint32_t>(first_arg),
                               static_cast<uint32_t>(batch->args_.size() - first_arg), wire,
