@@ -10,8 +10,8 @@ from harness.tls import Certificates, TlsNode
 from harness.waits import SLOWNESS, node_timeout, wait_until
 
 # The tests act within a lease, so it must outlast the delays of a busy machine.
-LEASE_MILLISECONDS = 2000
-SLEEP_SECONDS = 2.5 * SLOWNESS
+LEASE_MILLISECONDS = 3000
+SLEEP_SECONDS = 3 * SLOWNESS
 
 
 class Leases:
