@@ -3,7 +3,9 @@
 import fcntl
 import glob
 import os
+import platform
 import re
+import unittest
 
 from harness.installed import read_file
 from harness.process import run
@@ -28,6 +30,8 @@ def find(folder, pattern):
 
 def built(test, pattern):
     """The path of one file. The first test class that asks builds the files for the whole run."""
+    if pattern != IMAGE and platform.freedesktop_os_release().get("VERSION_ID") != "12":
+        raise unittest.SkipTest("the archive and the package are portable only from Debian 12")
     folder = os.path.join(os.path.dirname(test.settings.logs) or test.folder, "dist")
     with open(f"{folder}.lock", "w", encoding="ascii") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
