@@ -77,7 +77,11 @@ FormingStep Gather(const Standing& own, const Survey& survey) {
     return a.standing->hostname < b.standing->hostname;
   };
   const SeedAnswer& first = *std::min_element(survey.begin(), survey.end(), by_name);
-  if (first.standing->log != own.log) return Meet(first, " to form the cluster");
+  if (first.standing->log != own.log) {
+    return first.standing->decides
+               ? Meet(first, " to form the cluster")
+               : Wait(StrCat(first.standing->hostname, " cannot take nodes in yet"));
+  }
   const auto outside = std::find_if(survey.begin(), survey.end(), [&](const SeedAnswer& seed) {
     return seed.standing->log != own.log;
   });

@@ -43,6 +43,9 @@ TEST(Forming, FreshNodesGatherAtTheLowestNameAndThenForm) {
   EXPECT_EQ(StepOf(0, apart).kind, Kind::kMeet);
   EXPECT_EQ(StepOf(0, apart).host, "0");
   EXPECT_EQ(StepOf(1, apart).kind, Kind::kWait);
+  Survey sealed = apart;
+  sealed[1].standing->decides = false;
+  EXPECT_EQ(StepOf(0, sealed).kind, Kind::kWait);
   EXPECT_EQ(StepOf(0, {Seed(0, 0), Seed(1, 0), Seed(2, 0), Seed(3, 0)}).kind, Kind::kForm);
 }
 

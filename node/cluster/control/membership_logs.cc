@@ -102,8 +102,10 @@ MembershipOrders MembershipMachine::Reset(const ControlFacts& facts, const Reset
   const ledger::View& view = facts.view;
   const slots::BootId boot = view.BootOf(record_.id);
   // A hard reset needs no majority. The old cluster then treats the old id as dead.
-  const bool forced =
-      reset.hard && (facts.stranded || (!facts.has_majority && !view.members.empty()));
+  // A sealed log commits nothing either, and stays sealed if the log that it joins is lost.
+  const bool frozen = (!facts.has_majority && !view.members.empty()) ||
+                      (view.seal.has_value() && facts.map.assigned_slots() == 0);
+  const bool forced = reset.hard && (facts.stranded || frozen);
   if (!forced && view.members.size() > 1 && boot != 0) {
     Propose(ledger::MemberLeft{{record_.id, boot}, /*forget=*/false}, reset, &orders);
     return orders;
