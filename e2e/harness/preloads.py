@@ -7,7 +7,7 @@ from harness.settings import E2E
 
 
 def build_preload(name: str, folder: str) -> str:
-    """Compiles harness/NAME.c into `folder`, and returns the path of the library."""
+    """Compiles the C file called `name` into `folder`, and returns the library's path."""
     library = os.path.join(folder, f"{name}.so")
     source = os.path.join(E2E, "harness", f"{name}.c")
     run(["gcc", "-O1", "-Wall", "-shared", "-fPIC", "-o", library, source, "-ldl"])
