@@ -40,7 +40,8 @@ absl::Duration Reconciler::Form(const Declaration& declared) {
   const absl::StatusOr<ClusterView> view = control_.View();
   if (!view.ok()) return kInterval;
   const Standing own = StandingOf(*view);
-  if (own.history == History::kFormed) return absl::ZeroDuration();
+  // The view before the survey lacks this node's report if the node was between two logs.
+  if (own.history == History::kFormed || IsLeaving(*view)) return absl::ZeroDuration();
   const FormingStep step = forming_.Step(declared, own, survey, env_.now());
   const absl::Duration pause = std::max(kInterval, kIntervalPerSeed * survey.size());
   if (step.kind == FormingStep::Kind::kForm && Leads(*view)) {
