@@ -42,6 +42,12 @@ bool ChangesAllKeys(const SlotRequest& request, const Client& client) {
                      [](const QueuedCommand& one) { return one.command->changes_all_keys(); });
 }
 
+// A shutdown that hands over has a pause of its own, which hides that of the failover.
+bool IsPausedForFailover(const Engine& engine) {
+  return engine.pause.active(engine.now_ms) != Pause::Kind::kNone &&
+         engine.pause.purpose(engine.now_ms) != Pause::Purpose::kClients;
+}
+
 slots::KeyPresence Combine(slots::KeyPresence a, slots::KeyPresence b) {
   return a == b ? a : slots::KeyPresence::kSome;
 }
@@ -302,11 +308,14 @@ Verdict ClusterState::Admit(const SlotRequest& request, const Client& client) {
     }
     // What a synced connection reads must be the newest there is (SAFETY 11).
     const bool needs_lease = write || (IsSynced(engine_, client) && IsPrimary());
-    if (needs_lease && !HasLease(engine_.turn_ns)) [[unlikely]] {
-      if (engine_.now_ms < lease_awaited_until_ms_ && client.host() != nullptr &&
-          request.origin == RequestOrigin::kClient) {
+    if (needs_lease && engine_.now_ms < lease_awaited_until_ms_) [[unlikely]] {
+      // In a hand-over, a lease that still holds may end before the reply leaves.
+      const bool usable = HasLease(engine_.turn_ns) && !IsPausedForFailover(engine_);
+      if (!usable && client.host() != nullptr && request.origin == RequestOrigin::kClient) {
         return Refusal::Wait(ParkReason::kFence);
       }
+    }
+    if (needs_lease && !HasLease(engine_.turn_ns)) [[unlikely]] {
       return Refusal(RefusalCode::kClusterDown, errors::kClusterDown);
     }
   }

@@ -1,4 +1,5 @@
 // Requests that arrive while a primary hands its shard over.
+#include <cstdint>
 #include <memory>
 
 #include "absl/time/time.h"
@@ -25,6 +26,25 @@ TEST(HandOver, RequestsWaitAlsoIfTheLeaseEndsAfterTheNextTick) {
   node.state.EndWaitForLease();
   ASSERT_TRUE(world.RunUntil([&] { return !client->waits(); }));
   EXPECT_EQ(client->TakeReply(), "-CLUSTERDOWN The cluster is down\r\n");
+}
+
+TEST(HandOver, SyncedReadsWaitWhileTheLeaseStillHolds) {
+  MoveWorld world{3, 1};
+  MoveNode& node = world.node(1);
+  Engine& engine = node.engine();
+  const std::unique_ptr<MoveClient> client = node.Connect();
+  ASSERT_EQ(client->Run("SET key 1"), "+OK\r\n");
+  ASSERT_EQ(client->Run("CLIENT WRITE-SAFETY synced"), "+OK\r\n");
+
+  engine.pause.Start(Pause::Purpose::kFailover, Pause::Kind::kWrite, INT64_MAX, engine.now_ms);
+  node.state.AwaitHandOver();
+  EXPECT_EQ(client->Run("GET key"), "");
+  ASSERT_TRUE(client->waits());
+
+  engine.pause.Lift(Pause::Purpose::kFailover);
+  node.state.EndWaitForLease();
+  ASSERT_TRUE(world.RunUntil([&] { return !client->waits(); }));
+  EXPECT_EQ(client->TakeReply(), "$1\r\n1\r\n");
 }
 
 }  // namespace
