@@ -7,6 +7,7 @@ import json
 from collections.abc import Iterator
 from typing import Any
 
+from harness.resp import Connection
 from harness.waits import PATIENCE, SLOWNESS, wait_until
 from kube.api import Object
 from kube.client import Client, connect
@@ -44,8 +45,11 @@ class Deployment:
         return {name: pod for name, pod in self._cluster.kubelet.pods().items()
                 if pod.item["metadata"]["namespace"] == self.namespace}
 
+    def connect(self, address: str) -> Connection:
+        return connect((address, _PORT), self.password, _TIMEOUT_SECONDS)
+
     def call(self, address: str, *words: object) -> Any:
-        with connect((address, _PORT), self.password, _TIMEOUT_SECONDS) as connection:
+        with self.connect(address) as connection:
             return connection.call(*words)
 
     def slotmesh(self, pod: Pod, subcommand: str) -> Object:

@@ -68,7 +68,8 @@ class KubernetesSuite(E2eTest):
         type(self)._healthy = None
         if self.cluster.api.items("/api/v1/secrets"):
             self.cluster.shell(
-                "kubectl delete statefulsets,secrets --all --all-namespaces\n"
+                "kubectl delete statefulsets --all --all-namespaces --cascade=orphan\n"
+                "kubectl delete controllerrevisions,secrets --all --all-namespaces\n"
                 "kubectl delete --ignore-not-found -f admin/kubernetes/slotmesh.yaml\n"
                 "kubectl delete pods --all --all-namespaces --force\n"
                 "kubectl delete pvc --all --all-namespaces\n"

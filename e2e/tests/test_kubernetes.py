@@ -95,7 +95,8 @@ class KubernetesTest(KubernetesSuite):
     def test_a_lost_zone_leaves_every_slot_served(self):
         with self.scenario(planned=False) as mesh:
             members = mesh.settle(SIZE)
-            leader = mesh.slotmesh(mesh.pods()[PODS[0]], "status")["leader"]
+            leader = wait_until(lambda: mesh.slotmesh(mesh.pods()[PODS[0]], "status")["leader"],
+                                20, "the ledger has a leader")
             (zone,) = (member["zone"] for member in members.values() if member["id"] == leader)
             # The zone of the ledger's leader may have no primary, so a second zone follows.
             for lost in dict.fromkeys((zone, members[first_primary(members)]["zone"])):
@@ -134,7 +135,11 @@ class KubernetesTest(KubernetesSuite):
     def test_a_pod_that_loads_is_alive_but_not_ready(self):
         with self.scenario(planned=True) as mesh:
             name = first_primary(mesh.settle(SIZE))
-            usual = self.configure("key-load-delay 20000",
+            # The pod owns a third of these keys, so the delay makes it load for 100 s.
+            with mesh.connect(mesh.pods()[name].address) as connection:
+                for batch in range(30):
+                    connection.pipeline([("SET", f"load:{batch}:{n}", n) for n in range(1000)])
+            usual = self.configure("key-load-delay 10000",
                                    "loading-process-events-interval-bytes 1024")
             self.cluster.shell(f"kubectl delete pod {name}")
             pod = self.await_alive(name)
@@ -246,7 +251,7 @@ class KubernetesTest(KubernetesSuite):
             self.cluster.shell("kubectl rollout status statefulset/carts --namespace shop")
             self.assertEqual(mesh.pods(), pods)
 
-    def test_removing_leaves_nothing(self):
+    def test_when_it_is_removed_nothing_is_left(self):
         self.take_installation()
         self.follow_page("Removing")
         left = self.cluster.shell("kubectl get all,pvc,secrets,pdb,clusterroles -o name")

@@ -34,7 +34,8 @@ TEST(HandOver, SyncedReadsWaitWhileTheLeaseStillHolds) {
   Engine& engine = node.engine();
   const std::unique_ptr<MoveClient> client = node.Connect();
   ASSERT_EQ(client->Run("SET key 1"), "+OK\r\n");
-  ASSERT_EQ(client->Run("CLIENT WRITE-SAFETY synced"), "+OK\r\n");
+  // This world has neither CONFIG nor CLIENT.
+  const_cast<Config&>(engine.config).write_safety = WriteSafety::kSynced;
 
   engine.pause.Start(Pause::Purpose::kFailover, Pause::Kind::kWrite, INT64_MAX, engine.now_ms);
   node.state.AwaitHandOver();
