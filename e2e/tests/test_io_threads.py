@@ -112,6 +112,7 @@ class Threads:
         blocked.send("BLPOP", "list", 0)
         self.await_number("blocked_clients", 1)
         blocked.send("PING")
+        self.connect().send_raw(b"*2\r\n$4\r\nECHO\r\n")
         pid = self.node.process.pid
 
         def engine_runs():
@@ -128,7 +129,7 @@ class Threads:
 
         for count in (4, 1):
             self.set_threads(count)
-            wait_until(slept, 5, f"the threads sleep with io-threads {count}")
+            wait_until(slept, 10, f"the threads sleep with io-threads {count}")
 
 
 class ThreadsTest(Threads, ConnectionTest):

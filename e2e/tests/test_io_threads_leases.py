@@ -61,6 +61,12 @@ class Leases:
         self.pause(replica)
         self.write_and_await_execution(writers, observer)
         writers[0].half_close()
+        # A blocked client that leaves while its reply is held must not get the value below.
+        leaver = self.connect(primary)
+        send_all(leaver, [("SET", "{w}:k", "v"), ("BLPOP", "{w}:list", 0)])
+        wait_until(lambda: observer.call("EXISTS", "{w}:k") == 1, 10, "the write has run")
+        leaver.half_close()
+        self.assertEqual(read_until_closed(leaver), [])
         # During the sleep both requests arrive, so the pop blocks and is served in one turn.
         observer.send("DEBUG", "SLEEP", 0.2)
         popper.send("BLPOP", "{w}:list", 0)

@@ -97,8 +97,8 @@ void Connection::On(const report::Ended& /*ended*/) {
   const std::string& failure = link_.socket().failure();
   const auto& on_failure = context_.hooks.on_tls_failure;
   if (!failure.empty() && on_failure) on_failure(client_, failure);
-  // A blocked client leaves at once, so that no later request of this turn pops a value for it.
-  if (client_.output.empty()) return Shut();
+  // A blocked client must not linger, because a later request would pop a value for it.
+  if (client_.output.empty() || (client_.waits() && writer_.holds_replies())) return Shut();
   ended_ = true;
   Close(client_, /*after_replies=*/true);
 }
@@ -287,11 +287,16 @@ void Connection::Housekeep(int64_t reply_idle_ms) {
   }
   if (output_limits_.PastAny(engine, client_)) return ShutForOutputLimit();
   if (client_.is_replica) SetNoDelay(!engine.config.repl_disable_tcp_nodelay);
-  if (link_.socket().memory_bytes() > 0) {
-    link_.Give(order::Tidy{.idle = idle_ms > kQueryIdleMillis});
-  }
+  TidyQueryBuffer(idle_ms > kQueryIdleMillis);
   if (reply_idle_ms >= 0 && idle_ms > reply_idle_ms) client_.output.Release();
   CountMemory();
+}
+
+// A quiet client may keep half a request for ever. Its I/O thread must not wake at each tick.
+void Connection::TidyQueryBuffer(bool idle) {
+  const size_t bytes = link_.socket().memory_bytes();
+  if (bytes > 0 && (!idle || bytes != idle_query_bytes_)) link_.Give(order::Tidy{.idle = idle});
+  idle_query_bytes_ = idle ? bytes : 0;
 }
 
 // The descriptor stays open until this connection gives order::Close.

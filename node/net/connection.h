@@ -124,6 +124,7 @@ class Connection final : public ClientHost {
   bool IsFinished() const;
   void ShutForOutputLimit();
   void CountMemory();
+  void TidyQueryBuffer(bool idle);
   void SetNoDelay(bool on);
 
   Context& context_;
@@ -139,6 +140,7 @@ class Connection final : public ClientHost {
   bool in_agenda_ = false;  // The connection is in Agenda::writes.
   bool ended_ = false;      // The peer has hung up, so replies do not wait for room in the socket.
   bool no_delay_ = true;    // The socket's TCP_NODELAY.
+  size_t idle_query_bytes_ = 0;  // The query memory at the last tick, if the client was quiet.
   std::string_view refusal_;
 };
 
