@@ -101,7 +101,7 @@ cc_library(
 
 cc_test(
     name = "forming_test",
-    size = "medium",
+    size = "small",
     srcs = ["forming_test.cc"],
     deps = [
         ":forming",
@@ -113,7 +113,7 @@ cc_test(
 
 cc_test(
     name = "layout_test",
-    size = "medium",
+    size = "small",
     srcs = [
         "layout_test.cc",
         "test_cluster.h",
