@@ -243,7 +243,10 @@ void Acknowledge(CommandContext& ctx, Args words) {
   replication.replicas().Acknowledge(
       *replica, static_cast<uint64_t>(*offset),
       static_cast<uint64_t>(std::max<int64_t>(0, synced.value_or(0))));
-  if (failover.under_way()) replication.failover().Tick();
+  // In a cluster, the replies that this acknowledgement has released need the lease until the turn
+  // ends. The failover's own timer then takes the next step.
+  const bool in_cluster = ctx.engine().role->in_cluster();
+  if (failover.under_way() && !in_cluster) replication.failover().Tick();
 }
 
 void MakeWay(CommandContext& ctx) {
