@@ -92,13 +92,12 @@ MaybeStep RemoveReplaced(const Facts& facts) {
 
 // The first kSlotsPerMove slots of `move`. Other work can then run between two moves.
 LayoutStep MovePart(const ClusterView& view, const Move& move) {
-  Move part = CutMove(move).front();
   const auto primary_of = [&](const slots::ShardId& shard) {
     return view.map->PrimaryOf(*view.map->FindShard(shard))->hostname;
   };
   return {.kind = Kind::kRunPlan,
           .text = StrCat("moving slots from ", primary_of(move.from), " to ", primary_of(move.to)),
-          .plan = {std::move(part)}};
+          .plan = {CutMove(move).front()}};
 }
 
 // The moves that give each of `owners` an even share, and all other shards nothing.
