@@ -2,11 +2,13 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
+#include <memory>
 #include <type_traits>
 #include <utility>
 #include <variant>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
 #include "admin/cli/advice.h"
 #include "admin/cli/arguments.h"
 #include "admin/cli/commands.h"
@@ -32,12 +34,34 @@ Exit codes:
   3  no node answered
   4  not let in: secret, password or certificates)";
 
+// Shows a default as "=VALUE" with every version of CLI11. That of Debian 13 writes " [VALUE] ".
+class HelpFormatter : public CLI::Formatter {
+ public:
+  std::string make_option_opts(const CLI::Option* option) const override {
+    const std::string value = option->get_default_str();
+    return absl::StrReplaceAll(CLI::Formatter::make_option_opts(option),
+                               {{absl::StrCat(" [", value, "] "), absl::StrCat("=", value)}});
+  }
+};
+
+// CLI::Range with a message that is the same in every version of CLI11.
+template <typename T>
+CLI::Validator InRange(T min, T max) {
+  const CLI::Range range(min, max);
+  const auto check = [=](std::string& input) {
+    if (range(input).empty()) return std::string();
+    return absl::StrCat("Value ", input, " not in range ", std::to_string(min), " to ",
+                        std::to_string(max));
+  };
+  return CLI::Validator(check, range.get_description());
+}
+
 template <typename T>
 CLI::Option* AddValue(const Option& option, T* value, CLI::App* app) {
   CLI::Option* const added = app->add_option(option.name, *value, option.help);
   if constexpr (std::is_arithmetic_v<T>) {
     if (const auto& range = option.range) {
-      added->check(CLI::Range(static_cast<T>(range->min), static_cast<T>(range->max)));
+      added->check(InRange(static_cast<T>(range->min), static_cast<T>(range->max)));
     }
   }
   return added;
@@ -79,6 +103,7 @@ class Cli {
  public:
   explicit Cli(const CliEnvironment& environment)
       : environment_(environment), commands_(AllCommands(environment)) {
+    app_.formatter(std::make_shared<HelpFormatter>());
     app_.footer(kFooter);
     app_.require_subcommand(1);
     app_.fallthrough();
