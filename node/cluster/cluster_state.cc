@@ -134,8 +134,10 @@ void ClusterState::AwaitLease(const ClusterPicture& before) {
   lease_awaited_until_ms_ = engine_.now_ms + engine_.config.cluster_node_timeout;
 }
 
+// If the ledger has just lost its leader, the next one commits the hand-over only a node timeout
+// after its election (SAFETY 6).
 void ClusterState::AwaitHandOver() {
-  lease_awaited_until_ms_ = engine_.now_ms + engine_.config.cluster_node_timeout;
+  lease_awaited_until_ms_ = engine_.now_ms + 2 * engine_.config.cluster_node_timeout;
 }
 
 void ClusterState::EndWaitForLease() {

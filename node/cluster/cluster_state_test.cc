@@ -21,9 +21,13 @@ TEST(HandOver, RequestsWaitAlsoIfTheLeaseEndsAfterTheNextTick) {
   EXPECT_EQ(client->Run("SET key 2"), "");
   ASSERT_TRUE(client->waits());
 
-  world.Advance(absl::Milliseconds(node.engine().config.cluster_node_timeout));
-  node.Connect()->Run("PING");  // Updates the engine's time.
-  node.state.EndWaitForLease();
+  for (int timeouts = 0; timeouts < 2; ++timeouts) {
+    world.Settle();
+    ASSERT_TRUE(client->waits());
+    world.Advance(absl::Milliseconds(node.engine().config.cluster_node_timeout));
+    node.Connect()->Run("PING");  // Updates the engine's time.
+    node.state.EndWaitForLease();
+  }
   ASSERT_TRUE(world.RunUntil([&] { return !client->waits(); }));
   EXPECT_EQ(client->TakeReply(), "-CLUSTERDOWN The cluster is down\r\n");
 }
