@@ -39,7 +39,8 @@ TEST(SettingsTest, RenewedTlsFilesAreReadOnceTheyCanBeUsed) {
                                       certificate, "\n")});
   boost::asio::io_context io;
   Tls tls;
-  Server server(io, engine.engine(), engine.dispatcher(), engine.clients(), tls);
+  AllocatorGauge gauge;
+  Server server(io, engine.engine(), engine.dispatcher(), engine.clients(), tls, gauge);
   LineLog log;
   Settings settings(engine.settings(), engine.engine(), tls, server, log);
   ASSERT_TRUE(settings.Begin().ok());
