@@ -29,8 +29,8 @@ def _name(v):
 
 def _library(v):
     name = _name(v).decode()
-    head = v.random.choice([f"#!lua name={name}"] * 12 + ["#!lua", "#!js name=x", "", "#!lua name=",
-                            "#!lua name=a-b", f"#!lua name={name} more=1"])
+    bad = ["#!lua", "#!js name=x", "", "#!lua name=", "#!lua name=a-b", f"#!lua name={name} more=1"]
+    head = v.random.choice([f"#!lua name={name}"] * 12 + bad)
     return f"{head}\n{v.random.choice(_BODIES)}".encode()
 
 
