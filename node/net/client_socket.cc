@@ -168,7 +168,7 @@ void ClientSocket::Obey(const order::Send& send) {
   const auto bytes = static_cast<size_t>(std::max<ssize_t>(result, 0));
   size_t wanted = 0;
   for (const iovec& piece : send.pieces) wanted += piece.iov_len;
-  if (bytes == wanted && stream_.flushed()) return Tell(report::Sent{.bytes = bytes});
+  if (bytes == wanted && stream_.flushed()) return Tell(report::Sent{.bytes = bytes}, send.awaited);
   Tell(report::Sent{.bytes = bytes, .outcome = Outcome::kSocketFull});
   AwaitRoom();
 }

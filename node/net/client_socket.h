@@ -45,6 +45,7 @@ class ClientSocket final : private Poller::Watcher {
   void Obey(const order::Read& read);
   void Obey(const order::Pause& pause);
   void Obey(const order::Send& send);
+  void Obey(const order::Await& /*await*/) { home_->wakes_engine = true; }
   void Obey(const order::Tidy& tidy);
   void Obey(const order::Close& close);
   // Reads once and parses. REQUIRES: the caller has taken the socket from its home's ready list.
@@ -88,8 +89,9 @@ class ClientSocket final : private Poller::Watcher {
   void MeasureBuffers();
   void End();
   template <typename What>
-  void Tell(const What& what) {
+  void Tell(const What& what, bool awaited = true) {
     home_->reports.push_back({&connection_, what});
+    if (awaited) home_->wakes_engine = true;
   }
 
   Connection& connection_;

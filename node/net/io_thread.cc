@@ -6,6 +6,7 @@
 #include <cerrno>
 #include <csignal>
 #include <cstring>
+#include <utility>
 
 #include "slots/strings.h"
 
@@ -100,10 +101,9 @@ void IoThread::Run() {
     if (stops_) return;
     // The engine wakes this thread when it has made room for the reports that are left.
     const bool backed_up = !PublishReports();
-    const bool obeyed = ObeyOrders();
+    ObeyOrders();
     if (!backed_up) {
-      // Requests that arrived while the replies left share one wake-up with the reports of these.
-      if (obeyed || !polled) loop_.poller().Poll();
+      if (!polled) loop_.poller().Poll();
       for (size_t reads = 0; reads < kReadsAtOnceMax && loop_.ReadNext();) ++reads;
     }
     memory.Report();
@@ -114,16 +114,13 @@ void IoThread::Run() {
 
 bool IoThread::PublishReports() {
   std::deque<Report>& reports = loop_.reports();
-  if (reports.empty()) return true;
-  reports_.Publish(reports);
-  env_.wake_engine();
+  if (!reports.empty()) reports_.Publish(reports);
+  if (std::exchange(loop_.home().wakes_engine, false) || !reports.empty()) env_.wake_engine();
   return reports.empty();
 }
 
-bool IoThread::ObeyOrders() {
-  if (orders_.empty()) return false;
+void IoThread::ObeyOrders() {
   if (orders_.Consume([this](const Order& order) { loop_.Give(order); })) env_.wake_engine();
-  return true;
 }
 
 bool IoThread::Sleep() {

@@ -57,6 +57,7 @@ class IoThread final : public Lane, private Poller::Watcher {
 
   // Hands the orders since the last call to the thread.
   void PublishOrders();
+  bool has_reports() const { return !reports_.empty(); }
   void CollectReports(std::deque<Report>& inbox);
 
  private:
@@ -68,8 +69,7 @@ class IoThread final : public Lane, private Poller::Watcher {
   void Wake();
   // These run on the I/O thread.
   void Run();
-  // Returns false if there were no orders.
-  bool ObeyOrders();
+  void ObeyOrders();
   // Returns false if some reports did not fit.
   bool PublishReports();
   // Waits in the poller. Returns false at once if the engine has called Wake() in this round.

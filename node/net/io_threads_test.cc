@@ -5,6 +5,8 @@
 #include <memory>
 #include <random>
 #include <string>
+#include <thread>
+#include <utility>
 #include <vector>
 
 #include "node/command/shard_role.h"
@@ -33,14 +35,14 @@ class IoThreadsTest : public LocalServerTest, public testing::WithParamInterface
     ASSERT_TRUE(engine_.settings().Set({"io-threads", std::to_string(count)}).ok());
     ASSERT_TRUE(server_.FollowIoThreads().ok());
   }
-  // Runs the engine until the peer has `size` bytes or is closed. A report follows each send and
-  // each close, so the engine never sleeps through them.
+  // Runs the engine until the peer has `size` bytes or is closed. The engine does not block,
+  // because a short send does not wake it.
   std::string Await(LocalPeer& peer, size_t size) {
     std::string received;
     while (received.size() < size && !received.ends_with("closed")) {
       const std::string more = peer.Receive();
       received += more;
-      if (more.empty()) io_.run_one();
+      if (more.empty() && io_.poll_one() == 0) std::this_thread::yield();
     }
     return received;
   }
@@ -63,7 +65,10 @@ TEST_P(IoThreadsTest, ThreadsDoTheReadingAndWritingIfThereAreAny) {
   peer->Send("PING\r\n");
   Expect(*peer, "+PONG\r\n");
   const ServerStats& stats = engine_.engine().stats;
-  while (stats.writes == 0) io_.run_one();
+  while (stats.writes == 0) {
+    server_.Housekeep();
+    Loop();
+  }
   EXPECT_EQ(stats.threaded_reads, GetParam() > 1 ? 1U : 0U);
   EXPECT_EQ(stats.threaded_writes, stats.threaded_reads);
   EXPECT_EQ(stats.net_input_bytes, 6U);
@@ -75,6 +80,26 @@ TEST_P(IoThreadsTest, APeerThatHasEndedItsRequestsGetsItsReplies) {
   peer->Send("SET a 1\r\nGET a\r\n");
   peer->EndSending();
   Expect(*peer, "+OK\r\n$1\r\n1\r\nclosed");
+}
+
+// Nothing but the second message makes the engine look for the report of the first.
+TEST_P(IoThreadsTest, MessagesThatFollowAnUnreportedSendLeave) {
+  const auto peer = Connect();
+  peer->Send("PING\r\n");
+  Expect(*peer, "+PONG\r\n");
+  Client* found = nullptr;
+  engine_.clients().ForEach([&found](Client& one) {
+    if (one.socket >= 0) found = &one;
+  });
+  Client& client = *found;
+  std::string messages;
+  for (int i = 0; i < 2000; ++i) {
+    client.output.Append("m");
+    messages += "m";
+    client.host()->Flush(client);
+    io_.poll_one();
+    if (i % 2 == 1) Expect(*peer, std::exchange(messages, ""));
+  }
 }
 
 TEST_P(IoThreadsTest, Safety07TheSocketChecksTheLeaseBeforeAWritesReplyLeaves) {

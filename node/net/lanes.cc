@@ -31,6 +31,11 @@ void Lanes::Replace(Threads threads, absl::Span<SocketLink* const> links) {
   env_.wake_engine();
 }
 
+bool Lanes::has_reports() {
+  return !inbox().empty() || std::any_of(threads_.begin(), threads_.end(),
+                                         [](const auto& thread) { return thread->has_reports(); });
+}
+
 Lane& Lanes::LeastUsed() {
   if (threads_.empty()) return own_;
   return **std::min_element(threads_.begin(), threads_.end(), [](const auto& a, const auto& b) {

@@ -35,6 +35,8 @@ class Lanes {
   SocketLoop& own() { return own_; }
   std::deque<Report>& inbox() { return own_.reports(); }
 
+  // True if CollectReports() would find one, or the inbox has one.
+  bool has_reports();
   void CollectReports() {
     for (const auto& thread : threads_) thread->CollectReports(inbox());
   }

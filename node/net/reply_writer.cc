@@ -9,6 +9,8 @@ namespace slotmesh::node {
 namespace {
 
 constexpr uint64_t kHeldBytesMax = uint64_t{1} << 20;
+// The engine frees replies of this size as soon as they have left, and smaller ones at its leisure.
+constexpr size_t kAwaitedBytesMin = OutputBuffer::kChunkSize;
 
 }  // namespace
 
@@ -33,6 +35,7 @@ void ReplyWriter::AwaitSafety() {
 
 void ReplyWriter::Send(bool writes_are_kept) {
   DropSentBytes();
+  if (state_ == Writing::kSending && !std::exchange(awaited_, true)) link_.Give(order::Await{});
   if (state_ != Writing::kIdle) return;
   order::Send send;
   if (!CheckNewWrites(writes_are_kept, send) || !ReleaseSafeReplies(send)) {
@@ -43,6 +46,9 @@ void ReplyWriter::Send(bool writes_are_kept) {
   if (!LendPieces()) return;
   state_ = Writing::kSending;
   send.pieces = absl::MakeSpan(pieces_);
+  send.awaited = awaited_ = client_.output.size() >= kAwaitedBytesMin ||
+                            pieces_.size() == OutputBuffer::kPartsMax || client_.feed != nullptr ||
+                            client_.close_after_reply;
   link_.Give(send);
 }
 

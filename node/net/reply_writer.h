@@ -74,6 +74,7 @@ class ReplyWriter {
   SocketLink& link_;
   Writing state_ = Writing::kIdle;
   bool awaits_safety_ = false;  // The client is in Agenda::held.
+  bool awaited_ = false;        // The report of the current send will wake the engine.
   HeldOutput held_;
   absl::InlinedVector<iovec, 1> pieces_;  // The socket reads them while the state is kSending.
   std::optional<size_t> sent_bytes_;      // Set between OnSent() and DropSentBytes().

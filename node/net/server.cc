@@ -253,6 +253,8 @@ void Server::Housekeep() {
   }
   lanes_.PublishOrders();
   AskForTurnIfNeeded();
+  // Some reports wake nobody, and the node may have no further request.
+  if (lanes_.has_reports()) trigger_.Wake();
 }
 
 }  // namespace slotmesh::node

@@ -63,6 +63,7 @@ struct SocketHome {
   SpareBuffers buffers;
   std::deque<ClientSocket*> ready;  // Sockets that have something to read or to parse.
   std::deque<Report> reports;       // Reports that the engine has yet to get.
+  bool wakes_engine = false;  // The engine awaits a report that was made since its last wake-up.
 };
 
 }  // namespace slotmesh::node

@@ -44,7 +44,11 @@ struct Pause {
 struct Send {
   absl::Span<iovec> pieces;
   int64_t lease_end_ns = INT64_MAX;  // From this monotonic time on, the attempt fails (SAFETY 7).
+  // If false, the report of a complete send wakes nobody. The engine finds it in its next turn.
+  bool awaited = false;
 };
+// The engine now awaits the report of the last order::Send.
+struct Await {};
 // Frees a query buffer that is much larger than the requests since the last such order.
 struct Tidy {
   bool idle = false;  // The client is quiet, so a buffer of any size is freed.
@@ -56,7 +60,9 @@ struct Close {};
 
 struct Order {
   ClientSocket* socket = nullptr;
-  std::variant<order::Open, order::Read, order::Pause, order::Send, order::Tidy, order::Close> what;
+  std::variant<order::Open, order::Read, order::Pause, order::Send, order::Await, order::Tidy,
+               order::Close>
+      what;
 };
 
 namespace report {
