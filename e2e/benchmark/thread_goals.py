@@ -4,17 +4,22 @@ import dataclasses
 import math
 import statistics
 
-# The servers. slotmesh runs twice, so that no measurement follows a change of io-threads.
+# The servers. slotmesh runs several times, so that no measurement follows a change of io-threads.
 SINGLE = "slotmesh"
 THREADED = "slotmesh-threads"
 VALKEY = "valkey"
 REDIS = "redis-threads"
+# These two have both threads on one core, so that the load generator can keep them busy.
+THREADED_ONE_CORE = "slotmesh-one-core"
+REDIS_ONE_CORE = "redis-one-core"
 BASELINE = "baseline"
 _LABELS = {
     SINGLE: "slotmesh, 1",
-    THREADED: "slotmesh, 2",
+    THREADED: "slotmesh, 2 apart",
+    THREADED_ONE_CORE: "slotmesh, 2",
     VALKEY: "Valkey, 1",
-    REDIS: "Redis, 2",
+    REDIS: "Redis, 2 apart",
+    REDIS_ONE_CORE: "Redis, 2",
     BASELINE: "baseline, 1",
 }
 
@@ -56,7 +61,10 @@ def _cells(tests: str, *pipelines: int) -> list[Cell]:
 
 
 GOALS = (
-    *_goals("engine", _cells("get set", 1, 10), "engine_us", (THREADED, REDIS), 0.5),
+    *_goals(
+        "engine", _cells("get set", 1, 10), "engine_us", (THREADED_ONE_CORE, REDIS_ONE_CORE), 0.5
+    ),
+    *_goals("apart", _cells("get set", 1, 10), "engine_us", (THREADED, REDIS), 0.5),
     *_goals("total", _cells("get set", 1), "cpu_us", (THREADED, SINGLE), 1.15),
     *_goals("rate", _cells("get set", 1), "rps", (SINGLE, VALKEY), 1.05),
     *_goals("deep", _cells("get set hset", 100), "cpu_us", (SINGLE, VALKEY), 0.4),
@@ -65,7 +73,8 @@ GOALS = (
     *_goals("baseline", _cells("get set", 1, 16, 100), "cpu_us", (SINGLE, BASELINE), 1.0),
 )
 _TITLES = {
-    "engine": "us of the engine thread a request, io-threads 2, beside Redis with io-threads 2",
+    "engine": "us of the engine thread a request, io-threads 2 on one core, beside Redis",
+    "apart": "us of the engine thread a request, io-threads 2 on two cores, beside Redis",
     "total": "us of all threads a request, io-threads 2, beside slotmesh with io-threads 1",
     "rate": "requests a second, io-threads 1, beside Valkey",
     "deep": "us of all threads a request, io-threads 1, beside Valkey",
@@ -92,7 +101,7 @@ def _verdict(met: bool) -> str:
 def measurements_text(speeds: Speeds) -> str:
     """One line for each cell and server: the medians, and the range of the CPU time."""
     lines = [
-        f"  {'test':8}{'pipeline':>8}  {'io-threads':13}{'engine us':>10}{'I/O us':>10}"
+        f"  {'test':8}{'pipeline':>8}  {'io-threads':18}{'engine us':>10}{'I/O us':>10}"
         f"{'all us':>10}{'(range)':>22}{'requests/s':>12}{'load us':>10}"
     ]
     for cell, by_server in speeds.items():
@@ -104,7 +113,7 @@ def measurements_text(speeds: Speeds) -> str:
             all_us = [row["cpu_us"] for row in rounds]
             spread = f"({min(all_us):.3f} to {max(all_us):.3f})"
             lines.append(
-                f"{_name(cell)}  {_LABELS[server]:13}{engine:10.3f}{io:10.3f}{cpu:10.3f}"
+                f"{_name(cell)}  {_LABELS[server]:18}{engine:10.3f}{io:10.3f}{cpu:10.3f}"
                 f"{spread:>22}{rps:12.0f}{load:10.3f}"
             )
     return "\n".join(lines)
@@ -139,7 +148,7 @@ def estimate_text(speeds: Speeds) -> str:
     """The rate on a larger machine: that of the engine, or of all I/O threads if it is lower."""
     lines = []
     for cell, by_server in speeds.items():
-        for server in (name for name in (THREADED, REDIS) if name in by_server):
+        for server in (name for name in (THREADED_ONE_CORE, REDIS_ONE_CORE) if name in by_server):
             engine, io = (_median(speeds, cell, server, part) for part in ("engine_us", "io_us"))
             threads = min(_ESTIMATED_IO_THREADS, math.ceil(io / engine))
             limit = "the engine" if io / threads <= engine else "the I/O threads"

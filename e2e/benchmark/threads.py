@@ -1,9 +1,9 @@
 """CPU time of each thread, with and without I/O threads, beside Valkey and Redis.
 
 The servers take turns, and those that wait are stopped. With io-threads 1, the server has one core
-and the load generator has another. With io-threads 2, the I/O thread has a third core. If there is
-no third core, the I/O thread takes the load generator's, and the load generator shares the
-engine's.
+and the load generator has another. So it is with io-threads 2 in the row `engine`. In the other rows
+the two threads are apart, and the I/O thread has a third core. If there is no third core, the I/O
+thread takes the load generator's, and the load generator shares the engine's.
 """
 
 import argparse
@@ -16,15 +16,28 @@ from collections.abc import Iterator
 
 from benchmark import measure, thread_goals
 from benchmark.measure import Server
-from benchmark.thread_goals import BASELINE, REDIS, SINGLE, THREADED, VALKEY, Cell, Goal, Speeds
+from benchmark.thread_goals import (
+    BASELINE,
+    REDIS,
+    REDIS_ONE_CORE,
+    SINGLE,
+    THREADED,
+    THREADED_ONE_CORE,
+    VALKEY,
+    Cell,
+    Goal,
+    Speeds,
+)
 from benchmark.workloads import DATA, SMALL_HASH, WORKLOADS
 from harness import conda
 from harness.settings import VALKEY_PACKAGE
 from harness.threads import Thread, io_threads, threads_of
 from harness.waits import wait_until
 
-_PACKAGES = {VALKEY: VALKEY_PACKAGE, REDIS: "redis-server=8.8.0"}
-_WITH_IO_THREAD = (THREADED, REDIS)
+_REDIS_PACKAGE = "redis-server=8.8.0"
+_PACKAGES = {VALKEY: VALKEY_PACKAGE, REDIS: _REDIS_PACKAGE, REDIS_ONE_CORE: _REDIS_PACKAGE}
+_THREADS_APART = (THREADED, REDIS)
+_WITH_IO_THREAD = (*_THREADS_APART, THREADED_ONE_CORE, REDIS_ONE_CORE)
 # Calibration lengthens a run until it takes this share of --seconds.
 _CALIBRATION_SHARE = 0.15
 # The load generator measures whole milliseconds, so the first run must take several.
@@ -71,7 +84,7 @@ def _binary(name: str, ours: str, options: argparse.Namespace) -> str:
 def _prepare(server: Server, tests: set[str], options: argparse.Namespace) -> None:
     """Starts, pins and fills the server, and leaves it stopped."""
     server.start()
-    if server.name in _WITH_IO_THREAD:
+    if server.name in _THREADS_APART:
         started = wait_until(lambda: io_threads(server.pid), 1, f"{server.name} has an I/O thread")
         for thread in started:
             os.sched_setaffinity(thread.id, {_threaded_cores(options).io})
@@ -89,7 +102,7 @@ def _run(
     server: Server, cell: Cell, requests: int, options: argparse.Namespace
 ) -> dict[str, float]:
     """One run of the load generator. Times are in microseconds a request."""
-    if server.name in _WITH_IO_THREAD:
+    if server.name in _THREADS_APART:
         core = _threaded_cores(options).load
         options = argparse.Namespace(**{**vars(options), "client_core": core})
     server.resume()
@@ -178,9 +191,9 @@ def run(options: argparse.Namespace, ours: str, folder: str) -> str:
             json.dump({"speed": cells, "hash_bytes": hash_bytes}, file, indent=1)
     setting = (
         f"\nmedian of {options.rounds} rounds, {options.keys} keys, {options.clients} clients,"
-        f" peers {' and '.join(_PACKAGES.values())}\n"
-        f"io-threads 1: server on core {options.server_core}, load on {options.client_core}\n"
-        f"io-threads 2: {_threaded_cores(options)}"
+        f" peers {VALKEY_PACKAGE} and {_REDIS_PACKAGE}\n"
+        f"server on core {options.server_core}, load on {options.client_core}\n"
+        f"threads apart: {_threaded_cores(options)}"
     )
     parts = [
         setting,
