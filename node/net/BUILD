@@ -3,7 +3,10 @@ package(default_visibility = ["//node:__subpackages__"])
 cc_library(
     name = "poller",
     srcs = ["poller.cc"],
-    hdrs = ["poller.h"],
+    hdrs = [
+        "doorbell.h",
+        "poller.h",
+    ],
     deps = ["//slots:check"],
 )
 
@@ -13,6 +16,7 @@ cc_library(
     hdrs = ["turn_trigger.h"],
     deps = [
         ":poller",
+        "//slots:check",
         "@boost",
     ],
 )

@@ -1,8 +1,5 @@
 #include "node/net/io_thread.h"
 
-#include <sys/eventfd.h>
-#include <unistd.h>
-
 #include <cerrno>
 #include <csignal>
 #include <cstring>
@@ -29,21 +26,12 @@ absl::Status CannotStart(int error) {
 }  // namespace
 
 IoThread::IoThread(const Environment& environment)
-    : env_(environment),
-      doorbell_(eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC)),
-      loop_(environment.limits, environment.clock) {}
+    : env_(environment), loop_(environment.limits, environment.clock) {}
 
 absl::StatusOr<std::unique_ptr<IoThread>> IoThread::Create(const Environment& environment) {
   std::unique_ptr<IoThread> thread(new IoThread(environment));
-  Poller& poller = thread->loop_.poller();
-  if (thread->doorbell_ < 0 || poller.descriptor() < 0 || !poller.Add(thread->doorbell_, *thread)) {
-    return CannotStart(errno);
-  }
+  if (!thread->doorbell_.AddTo(thread->loop_.poller())) return CannotStart(errno);
   return thread;
-}
-
-IoThread::~IoThread() {
-  if (doorbell_ >= 0) close(doorbell_);
 }
 
 absl::Status IoThread::Start(size_t number) {
@@ -66,7 +54,7 @@ absl::Status IoThread::Start(size_t number) {
 void IoThread::Stop(std::deque<Report>& inbox) {
   if (thread_.has_value()) {
     stops_ = true;
-    Wake();
+    doorbell_.Ring();
     pthread_join(*thread_, nullptr);
     thread_.reset();
   }
@@ -81,23 +69,19 @@ void IoThread::Stop(std::deque<Report>& inbox) {
 void IoThread::PublishOrders() {
   if (waiting_orders_.empty()) return;
   orders_.Publish(waiting_orders_);
-  Wake();
+  doorbell_.Ring();
 }
 
 void IoThread::CollectReports(std::deque<Report>& inbox) {
-  if (reports_.Consume([&inbox](const Report& report) { inbox.push_back(report); })) Wake();
-}
-
-void IoThread::Wake() {
-  if (alertness_.exchange(Alertness::kWoken) == Alertness::kSleeping) eventfd_write(doorbell_, 1);
+  if (reports_.Consume([&inbox](const Report& report) { inbox.push_back(report); }))
+    doorbell_.Ring();
 }
 
 void IoThread::Run() {
   AllocatorGauge::Reporter memory(env_.gauge);
   bool polled = false;
   while (true) {
-    // From here on, a Wake() prevents the next sleep.
-    alertness_.exchange(Alertness::kWorking);
+    doorbell_.BeginWork();
     if (stops_) return;
     // The engine wakes this thread when it has made room for the reports that are left.
     const bool backed_up = !PublishReports();
@@ -108,7 +92,8 @@ void IoThread::Run() {
     }
     memory.Report();
     const bool idle = !PublishReports() || loop_.ready_count() == 0;
-    polled = idle && Sleep();
+    polled = idle && doorbell_.EndWork();
+    if (polled) loop_.poller().Wait();
   }
 }
 
@@ -121,12 +106,6 @@ bool IoThread::PublishReports() {
 
 void IoThread::ObeyOrders() {
   if (orders_.Consume([this](const Order& order) { loop_.Give(order); })) env_.wake_engine();
-}
-
-bool IoThread::Sleep() {
-  if (alertness_.exchange(Alertness::kSleeping) == Alertness::kWoken) return false;
-  loop_.poller().Wait();
-  return true;
 }
 
 }  // namespace slotmesh::node

@@ -10,7 +10,6 @@
 
 #include <atomic>
 #include <cstddef>
-#include <cstdint>
 #include <deque>
 #include <functional>
 #include <memory>
@@ -18,9 +17,9 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "node/net/doorbell.h"
 #include "node/net/lane.h"
 #include "node/net/message_queue.h"
-#include "node/net/poller.h"
 #include "node/net/socket_home.h"
 #include "node/net/socket_loop.h"
 #include "node/net/socket_messages.h"
@@ -29,7 +28,7 @@
 
 namespace slotmesh::node {
 
-class IoThread final : public Lane, private Poller::Watcher {
+class IoThread final : public Lane {
  public:
   // Everything here outlives the thread.
   struct Environment {
@@ -42,7 +41,7 @@ class IoThread final : public Lane, private Poller::Watcher {
   // The thread is stopped at first. Fails if the process has no two free descriptors.
   static absl::StatusOr<std::unique_ptr<IoThread>> Create(const Environment& environment);
   // REQUIRES: the thread is stopped.
-  ~IoThread() override;
+  ~IoThread() override = default;
   IoThread(const IoThread&) = delete;
   IoThread& operator=(const IoThread&) = delete;
 
@@ -66,28 +65,20 @@ class IoThread final : public Lane, private Poller::Watcher {
 
   explicit IoThread(const Environment& environment);
 
-  void Wake();
   // These run on the I/O thread.
   void Run();
   void ObeyOrders();
   // Returns false if some reports did not fit.
   bool PublishReports();
-  // Waits in the poller. Returns false at once if the engine has called Wake() in this round.
-  bool Sleep();
-  // The doorbell only ends the wait. Nobody reads its counter, because each write makes an edge.
-  void OnReady(Poller::Ready /*ready*/) override {}
 
   const Environment env_;
-  const int doorbell_;  // An eventfd.
   std::optional<pthread_t> thread_;
   std::deque<Order> waiting_orders_;
 
   MessageQueue<Order> orders_;
   MessageQueue<Report> reports_;
   std::atomic<bool> stops_{false};
-  // Wake() sets it to kWoken, and Sleep() to kSleeping. Both exchange, so no wake-up is lost.
-  enum class Alertness : uint8_t { kWorking, kWoken, kSleeping };
-  std::atomic<Alertness> alertness_{Alertness::kWorking};
+  Doorbell doorbell_;
 
   alignas(64) SocketLoop loop_;
 };

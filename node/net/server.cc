@@ -28,12 +28,12 @@ constexpr int kSendRoundsMax = 16;
 Server::Server(boost::asio::io_context& io, Engine& engine, Dispatcher& dispatcher,
                ClientTable& clients, const Tls& tls, AllocatorGauge& gauge)
     : tls_(tls),
-      agenda_{.ask_for_turn = [this] { trigger_.Wake(); }},
+      agenda_{.ask_for_turn = [this] { trigger_.Post(); }},
       context_{.engine = engine, .dispatcher = dispatcher, .clients = clients, .agenda = agenda_},
       lanes_({.limits = limits_,
               .clock = engine.clock,
               .gauge = gauge,
-              .wake_engine = [this] { trigger_.Wake(); }}),
+              .wake_engine = [this] { trigger_.Ring(); }}),
       trigger_(io, lanes_.own().poller(), [this] { RunTurn(); }),
       listeners_(io, lanes_.own().poller(), engine.config,
                  {.on_client = [this](int descriptor, bool tls) { Admit(descriptor, tls); },
@@ -138,7 +138,7 @@ void Server::ServeOthers() {
   lanes_.own().poller().Poll();
   RunRequests();
   SendReplies();
-  AskForTurnIfNeeded();
+  trigger_.Post();
 }
 
 // Each socket reads at most once in a turn. Reports that arrived before a new client come first, so
@@ -210,7 +210,7 @@ void Server::AskForTurnIfNeeded() {
   const bool has_work = !agenda_.writes.empty() || !agenda_.resumes.empty() ||
                         !lanes_.inbox().empty() || lanes_.own().ready_count() > 0 ||
                         listeners_.ready();
-  if (has_work) trigger_.Wake();
+  if (has_work) trigger_.Post();
 }
 
 Connection* Server::Find(uint64_t client_id) const {
@@ -254,7 +254,7 @@ void Server::Housekeep() {
   lanes_.PublishOrders();
   AskForTurnIfNeeded();
   // Some reports wake nobody, and the node may have no further request.
-  if (lanes_.has_reports()) trigger_.Wake();
+  if (lanes_.has_reports()) trigger_.Post();
 }
 
 }  // namespace slotmesh::node

@@ -4,24 +4,31 @@
 #include <utility>
 
 #include "boost/asio/post.hpp"
+#include "slots/check.h"
 
 namespace slotmesh::node {
 
 TurnTrigger::TurnTrigger(boost::asio::io_context& io, Poller& poller, std::function<void()> turn)
     : set_(io.get_executor(), poller.descriptor()), poller_(poller), turn_(std::move(turn)) {
+  CHECK(doorbell_.AddTo(poller));
   AwaitPoller();
 }
 
 // The poller closes the descriptor.
 TurnTrigger::~TurnTrigger() { set_.release(); }
 
-void TurnTrigger::Wake() {
-  if (posted_.exchange(true)) return;
+void TurnTrigger::Post() {
+  if (std::exchange(posted_, true)) return;
   boost::asio::post(set_.get_executor(), [this] {
-    // The exchange makes the work of each Wake() that saw `true` visible to this turn.
-    posted_.exchange(false);
-    turn_();
+    posted_ = false;
+    Turn();
   });
+}
+
+void TurnTrigger::Turn() {
+  doorbell_.BeginWork();
+  turn_();
+  if (!doorbell_.EndWork()) Post();
 }
 
 void TurnTrigger::AwaitPoller() {
@@ -35,7 +42,7 @@ void TurnTrigger::AwaitPoller() {
 
 bool TurnTrigger::PollAndTurn() {
   if (!poller_.Poll()) return false;
-  turn_();
+  Turn();
   return true;
 }
 

@@ -6,15 +6,15 @@
 // A second poll right after a turn saves three system calls if it finds something, and wastes one
 // if it does not. So the trigger skips it ever more often while it finds nothing.
 //
-// Engine thread only, apart from Wake().
+// Engine thread only, apart from Ring().
 #ifndef SLOTMESH_NODE_NET_TURN_TRIGGER_H_
 #define SLOTMESH_NODE_NET_TURN_TRIGGER_H_
 
-#include <atomic>
 #include <functional>
 
 #include "boost/asio/io_context.hpp"
 #include "boost/asio/posix/basic_stream_descriptor.hpp"
+#include "node/net/doorbell.h"
 #include "node/net/poller.h"
 
 namespace slotmesh::node {
@@ -32,12 +32,16 @@ class TurnTrigger {
   TurnTrigger(const TurnTrigger&) = delete;
   TurnTrigger& operator=(const TurnTrigger&) = delete;
 
-  // Makes a turn begin after this call. Any thread may call it. Asio makes a system call only if
-  // the engine sleeps.
-  void Wake();
+  // Queues a turn behind the handlers that Asio has already.
+  void Post();
+  // Makes a turn begin after this call, for any thread. It bypasses Asio, which holds a mutex while
+  // it wakes the engine, so that the engine would block again at once.
+  // REQUIRES: whoever polls outside a turn then calls Post(), because that poll can take the ring.
+  void Ring() { doorbell_.Ring(); }
 
  private:
   void AwaitPoller();
+  void Turn();
   // Both return false if no turn ran.
   bool PollAndTurn();
   bool PollAgain();
@@ -47,7 +51,8 @@ class TurnTrigger {
   const std::function<void()> turn_;
   int skips_left_ = 0;
   int skips_ = 0;  // The last value that skips_left_ started from.
-  std::atomic<bool> posted_{false};
+  bool posted_ = false;
+  Doorbell doorbell_;
 };
 
 }  // namespace slotmesh::node

@@ -75,21 +75,32 @@ TEST_F(TurnTriggerTest, AsioRunsBetweenTheTurnsOfBusySockets) {
   EXPECT_EQ(turns_, TurnTrigger::kTurnsMax);
 }
 
-TEST_F(TurnTriggerTest, WakesShareATurnUnlessItHasBegun) {
+TEST_F(TurnTriggerTest, PostsShareATurnUnlessItHasBegun) {
   in_turn_ = [this] {
-    if (turns_ == 1) trigger_.Wake();
+    if (turns_ == 1) trigger_.Post();
   };
-  trigger_.Wake();
-  trigger_.Wake();
+  trigger_.Post();
+  trigger_.Post();
   io_.poll();
   EXPECT_EQ(turns_, 2);
 }
 
 TEST_F(TurnTriggerTest, AnotherThreadWakesASleepingLoop) {
-  std::thread other([this] { trigger_.Wake(); });
+  std::thread other([this] { trigger_.Ring(); });
   io_.run_one();
   other.join();
   EXPECT_EQ(turns_, 1);
+}
+
+TEST_F(TurnTriggerTest, ARingDuringATurnMakesAnotherWithoutTheEventfd) {
+  in_turn_ = [this] {
+    if (turns_ > 1) return;
+    trigger_.Ring();
+    EXPECT_FALSE(poller_.Poll());
+  };
+  trigger_.Ring();
+  io_.poll();
+  EXPECT_EQ(turns_, 2);
 }
 
 TEST_F(TurnTriggerTest, AHangUpIsToldWithTheBytesBeforeIt) {

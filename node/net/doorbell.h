@@ -1,0 +1,54 @@
+// Lets any thread wake one thread that waits in a Poller. It costs a system call only while that
+// thread is between EndWork() and BeginWork().
+//
+// Every step exchanges one atomic. So the owner sees all that preceded a ring, and no ring is lost.
+#ifndef SLOTMESH_NODE_NET_DOORBELL_H_
+#define SLOTMESH_NODE_NET_DOORBELL_H_
+
+#include <sys/eventfd.h>
+#include <unistd.h>
+
+#include <atomic>
+#include <cstdint>
+
+#include "node/net/poller.h"
+
+namespace slotmesh::node {
+
+class Doorbell final : private Poller::Watcher {
+ public:
+  Doorbell() = default;
+  ~Doorbell() {
+    if (descriptor_ >= 0) close(descriptor_);
+  }
+  Doorbell(const Doorbell&) = delete;
+  Doorbell& operator=(const Doorbell&) = delete;
+
+  // Returns false if the system refuses, with the cause in errno. REQUIRES: the poller is not used
+  // after the doorbell's destruction.
+  bool AddTo(Poller& poller) {
+    return descriptor_ >= 0 && poller.descriptor() >= 0 && poller.Add(descriptor_, *this);
+  }
+
+  void Ring() {
+    if (state_.exchange(State::kRung) == State::kWaiting) eventfd_write(descriptor_, 1);
+  }
+
+  // The owner calls this before it looks for work, after each poll that may have told of a ring.
+  void BeginWork() { state_.exchange(State::kWorking); }
+  // Returns false if somebody has rung since BeginWork(). The owner must then work again.
+  [[nodiscard]] bool EndWork() { return state_.exchange(State::kWaiting) != State::kRung; }
+
+ private:
+  enum class State : uint8_t { kWaiting, kRung, kWorking };
+
+  // Nobody reads the eventfd's counter, because each write makes an edge.
+  void OnReady(Poller::Ready /*ready*/) override {}
+
+  const int descriptor_ = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
+  std::atomic<State> state_{State::kWaiting};
+};
+
+}  // namespace slotmesh::node
+
+#endif  // SLOTMESH_NODE_NET_DOORBELL_H_
