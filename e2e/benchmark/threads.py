@@ -1,9 +1,9 @@
 """CPU time of each thread, with and without I/O threads, beside Valkey and Redis.
 
 The servers take turns, and those that wait are stopped. With io-threads 1, the server has one core
-and the load generator has another. So it is with io-threads 2 in the row `engine`. In the other rows
-the two threads are apart, and the I/O thread has a third core. If there is no third core, the I/O
-thread takes the load generator's, and the load generator shares the engine's.
+and the load generator has another. The row `engine` uses that layout with io-threads 2. In the
+other rows the two threads are apart, and the I/O thread has a third core. If there is no third
+core, the I/O thread takes the load generator's, and the load generator shares the engine's.
 """
 
 import argparse

@@ -73,8 +73,8 @@ void IoThread::PublishOrders() {
 }
 
 void IoThread::CollectReports(std::deque<Report>& inbox) {
-  if (reports_.Consume([&inbox](const Report& report) { inbox.push_back(report); }))
-    doorbell_.Ring();
+  const auto take = [&inbox](const Report& report) { inbox.push_back(report); };
+  if (reports_.Consume(take)) doorbell_.Ring();
 }
 
 void IoThread::Run() {

@@ -15,8 +15,8 @@ using RunQueueTest = LocalServerTest;
 using Peer = LocalPeer;
 
 TEST_F(RunQueueTest, ManyRunInTheOrderInWhichTheySent) {
-  std::vector<std::unique_ptr<Peer>> peers;
-  for (int i = 0; i < 35; ++i) peers.push_back(Connect());
+  std::vector<std::unique_ptr<Peer>> peers(35);
+  for (auto& peer : peers) peer = Connect();
   for (int round = 0; round < 3; ++round) {
     const uint64_t batches = engine_.engine().stats.prefetch_batches;
     const uint64_t entries = engine_.engine().stats.prefetch_entries;
