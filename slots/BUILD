@@ -17,6 +17,12 @@ cc_library(
 )
 
 cc_library(
+    name = "whole_slots",
+    hdrs = ["whole_slots.h"],
+    deps = [":ids"],
+)
+
+cc_library(
     name = "slot_set",
     srcs = ["slot_set.cc"],
     hdrs = ["slot_set.h"],
