@@ -1,4 +1,5 @@
-"""Free ports for a node: client port P, bus P+10000, HTTP P+30000, kept from other test processes.
+"""Free ports for a node, kept from other test processes: client port P, bus P+10000, single port
+P+20000, HTTP P+30000.
 
 P is below 2768, so that the HTTP port stays below the kernel's range for outgoing connections
 (32768 by default): otherwise any client on the machine may sit on it by chance.
@@ -18,7 +19,8 @@ _LAST = 2760
 # Of clusters whose files name their addresses: nobody else gets them from here.
 FIXED = range(1100, _FIRST)
 _FIXED_SECONDS = 600  # As long as another run of the same test may take.
-_OFFSETS = (0, 10000, 30000)
+SINGLE_PORT_OFFSET = 20000
+_OFFSETS = (0, 10000, SINGLE_PORT_OFFSET, 30000)
 # A node's folder is named after its port. A process uses every port before it repeats one, so that
 # a new node does not find the files of an earlier test.
 _COUNT = _LAST + 1 - _FIRST
