@@ -52,6 +52,7 @@ cc_library(
         "//slots:slot_map",
         "//slots:slot_set",
         "//slots:strings",
+        "//slots:whole_slots",
         "@absl",
     ],
 )
@@ -65,6 +66,7 @@ cc_library(
         "//slots:ids",
         "//slots:slot_map",
         "//slots:slot_set",
+        "//slots:whole_slots",
         "@absl",
     ],
 )

@@ -18,6 +18,7 @@
 #include "slots/ids.h"
 #include "slots/slot_map.h"
 #include "slots/slot_set.h"
+#include "slots/whole_slots.h"
 
 namespace slotmesh::admin {
 
@@ -29,6 +30,18 @@ struct Holdings {
   uint64_t keys = 0;
   bool lost_on_restart = false;  // It has keys, and no file keeps them.
   slots::SlotSet unowned_slots;  // Slots without an owner of which it holds keys.
+};
+
+struct DatabaseSize {
+  slots::Slot slot = 0;
+  uint64_t keys = 0;
+  uint64_t bytes = 0;
+};
+
+// The data in one member's memory. Bytes are estimates, except for databases with a limit.
+struct DataSizes {
+  uint64_t hash_slot_bytes = 0;         // Of all keys outside whole databases.
+  std::vector<DatabaseSize> databases;  // Whole databases. One that is not listed is empty.
 };
 
 struct MoveTotals {
@@ -136,6 +149,27 @@ class ClusterControl {
   // only an operator may promote that replica.
   virtual absl::StatusOr<slots::NodeId> AcceptEmpty(bool accept_data_loss,
                                                     absl::Duration timeout) = 0;
+
+  // These three return once every live member knows the change. A zero `shard` stands for the
+  // shard with the least load. ALREADY_EXISTS if the name is taken.
+  virtual absl::Status CreateDatabase(const slots::DatabaseName& /*name*/,
+                                      const slots::DatabaseLimit& /*limit*/,
+                                      const slots::ShardId& /*shard*/, absl::Duration /*timeout*/) {
+    return Unimplemented();
+  }
+  // Gives the database with this slot and name this limit.
+  virtual absl::Status LimitDatabase(const slots::WholeDatabase& /*database*/,
+                                     absl::Duration /*timeout*/) {
+    return Unimplemented();
+  }
+  virtual absl::Status DeleteDatabase(const slots::WholeDatabase& /*database*/,
+                                      absl::Duration /*timeout*/) {
+    return Unimplemented();
+  }
+  // Asks that member. Zero stands for this node. UNIMPLEMENTED if it runs an older release.
+  virtual absl::StatusOr<DataSizes> SizesOf(const slots::NodeId& /*node*/) {
+    return Unimplemented();
+  }
 
   virtual absl::StatusOr<LibrariesState> Libraries() = 0;
   // Makes `text` a library of the cluster; its name. FAILED_PRECONDITION or INVALID_ARGUMENT with

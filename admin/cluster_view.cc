@@ -37,6 +37,16 @@ const NodeState& ClusterView::StateOf(const slots::NodeId& id) const {
   return found != nodes.end() && found->id == id ? *found : kUnknown;
 }
 
+const slots::WholeDatabase* ClusterView::FindDatabase(slots::Slot slot) const {
+  const auto found = std::ranges::lower_bound(databases, slot, {}, &slots::WholeDatabase::slot);
+  return found != databases.end() && found->slot == slot ? &*found : nullptr;
+}
+
+const slots::WholeDatabase* ClusterView::FindDatabase(const slots::DatabaseName& name) const {
+  const auto found = std::ranges::find(databases, name, &slots::WholeDatabase::name);
+  return found == databases.end() ? nullptr : &*found;
+}
+
 bool ClusterView::IsSynced(const slots::ShardInfo& shard) const {
   return std::binary_search(synced_shards.begin(), synced_shards.end(), shard.id);
 }

@@ -17,6 +17,7 @@
 #include "slots/ids.h"
 #include "slots/slot_map.h"
 #include "slots/slot_set.h"
+#include "slots/whole_slots.h"
 
 namespace slotmesh::admin {
 
@@ -86,13 +87,17 @@ struct ClusterView {
   std::vector<NodeState> nodes;  // Sorted by id; members that are joining may stand here only.
   std::vector<MoveState> moves;  // Running, and those that ended lately.
   slots::SlotSet open_slots;     // Moving key by key (CLUSTER SETSLOT).
-  std::vector<slots::ShardId> synced_shards;  // Those with write-safety synced. Sorted.
+  std::vector<slots::WholeDatabase> databases;  // Sorted by slot. Empty in a remembered map.
+  std::vector<slots::ShardId> synced_shards;    // Those with write-safety synced. Sorted.
   LedgerState ledger;
   // What this node does, or waits for, to make the cluster match its declared size. May be empty.
   std::string activity;
 
   // The member's entry in `nodes`. Without an entry it counts as online, and has no report.
   const NodeState& StateOf(const slots::NodeId& id) const;
+  // Null if there is no such database.
+  const slots::WholeDatabase* FindDatabase(slots::Slot slot) const;
+  const slots::WholeDatabase* FindDatabase(const slots::DatabaseName& name) const;
   bool IsSynced(const slots::ShardInfo& shard) const;
   // True if the shard is synced and the replica is outside its in-sync set (SAFETY 13).
   bool LacksSyncedWrites(const slots::ShardInfo& shard, const slots::NodeId& replica) const;
