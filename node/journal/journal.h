@@ -57,10 +57,13 @@ constexpr bool Includes(Audience all, Audience one) {
 
 // No slot: the effect concerns all (FLUSHALL, SWAPDB, SCRIPT, FUNCTION) or none (kControl).
 inline constexpr int kNoSlot = -1;
+// In place of a slot: the effect is a FLUSHDB that found an ordinary database empty.
+inline constexpr int kEmptyFlush = -2;
 
 // One command with its arguments. Views are valid during the call that passes them.
 struct Effect {
   int database = 0;
+  // The hash slot of its keys, also in a whole database. A FLUSHDB there has the database's slot.
   int slot = kNoSlot;
   Origin origin = Origin::kClient;
   absl::Span<const std::string_view> argv;
