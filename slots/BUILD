@@ -29,6 +29,7 @@ cc_library(
     deps = [
         ":check",
         ":ids",
+        ":whole_slots",
     ],
 )
 

@@ -50,7 +50,7 @@ absl::Status SlotMap::Index() {
   if (!IsSorted(data_->shards, [](const ShardInfo& shard) { return shard.id; })) {
     return Invalid("shards are not sorted by id, or one stands there twice");
   }
-  owner_.assign(kSlotCount, kNoOwner);
+  owner_.assign(kAllSlotCount, kNoOwner);
   primary_.assign(data_->shards.size(), nullptr);
   node_shard_.assign(data_->nodes.size(), nullptr);
   for (size_t i = 0; i < data_->shards.size(); ++i) {
@@ -128,8 +128,8 @@ absl::Status SlotMap::IndexShard(uint16_t index) {
                      data_->shards[*taken].id.ToHex(), " and ", name);
     }
     std::fill(first, end, index);
-    assigned_slots_ += range.size();
   }
+  assigned_slots_ += shard.slots.HashSlots().count();
   return absl::OkStatus();
 }
 

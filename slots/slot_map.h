@@ -69,7 +69,7 @@ struct ShardInfo {
   std::vector<NodeId> replicas;  // Without the primary, in any order.
   std::vector<NodeId> in_sync;   // With the primary; sorted.
   uint64_t in_sync_version = 0;
-  SlotSet slots;
+  SlotSet slots;  // With the slots of its whole databases, which clients must not see.
 
   friend bool operator==(const ShardInfo&, const ShardInfo&) = default;
 };
@@ -89,7 +89,7 @@ class SlotMap {
   // Invalid argument (naming what is wrong) if an id is zero or repeats; nodes, shards or an
   // in-sync set are not sorted; a shard and its members do not name each other, or an arbiter is
   // among them; two shards claim a slot; or a shard's epoch is above current_epoch. Costs a hash
-  // over all fields and 32 KB.
+  // over all fields and 34 KB.
   static absl::StatusOr<std::shared_ptr<const SlotMap>> Build(SlotMapData data);
   // The same without a copy of what others hold, too. REQUIRES: not null, and never changed.
   static absl::StatusOr<std::shared_ptr<const SlotMap>> Build(
@@ -102,7 +102,7 @@ class SlotMap {
   const SlotMapData& data() const { return *data_; }
   const MapVersion& version() const { return data_->version; }
 
-  // The shard that owns `slot`, null if none does. REQUIRES: slot < kSlotCount.
+  // The shard that owns `slot`, null if none does. REQUIRES: slot < kAllSlotCount.
   const ShardInfo* Owner(Slot slot) const {
     const uint16_t index = owner_[slot];
     return index == kNoOwner ? nullptr : &data_->shards[index];
@@ -116,7 +116,7 @@ class SlotMap {
   const ShardInfo* FindShard(const ShardId& id) const;  // Null if unknown.
   const NodeInfo* PrimaryOf(const ShardInfo& shard) const { return FindNode(shard.primary); }
   const ShardInfo* ShardOf(const NodeId& node) const;  // Null if not a member or without a shard.
-  int assigned_slots() const { return assigned_slots_; }
+  int assigned_slots() const { return assigned_slots_; }  // Counts hash slots only.
   // The same for equal content, over all fields: what heartbeats compare.
   uint64_t digest() const { return digest_; }
 

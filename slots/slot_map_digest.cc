@@ -35,7 +35,10 @@ class Layout {
   }
   void Add(const SlotSet& slots) {
     static_assert(std::endian::native == std::endian::little);
-    bytes_.append(reinterpret_cast<const char*>(slots.words().data()), sizeof(slots.words()));
+    // Builds that know no whole slots compute the same digest while there are none.
+    const size_t words =
+        slots.NextFrom(kSlotCount).has_value() ? SlotSet::kWords : SlotSet::kHashWords;
+    bytes_.append(reinterpret_cast<const char*>(slots.words().data()), words * sizeof(uint64_t));
   }
   void Add(const NodeInfo& node) {
     Add(node.id);

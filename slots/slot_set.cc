@@ -1,5 +1,6 @@
 #include "slots/slot_set.h"
 
+#include <algorithm>
 #include <charconv>
 
 namespace slotmesh::slots {
@@ -10,7 +11,7 @@ std::optional<Slot> TakeSlot(std::string_view* text) {
   int value = 0;
   const char* const end = text->data() + text->size();
   const auto [rest, error] = std::from_chars(text->data(), end, value);
-  if (error != std::errc() || text->front() == '-' || value >= kSlotCount) return std::nullopt;
+  if (error != std::errc() || text->front() == '-' || value >= kAllSlotCount) return std::nullopt;
   if (text->front() == '0' && rest - text->data() > 1) return std::nullopt;
   text->remove_prefix(rest - text->data());
   return static_cast<Slot>(value);
@@ -33,6 +34,12 @@ SlotSet SlotSet::Of(Slot first, Slot last) {
 }
 
 std::optional<SlotSet> SlotSet::Parse(std::string_view text) {
+  const std::optional<SlotSet> set = ParseAny(text);
+  if (set.has_value() && set->NextFrom(kSlotCount).has_value()) return std::nullopt;
+  return set;
+}
+
+std::optional<SlotSet> SlotSet::ParseAny(std::string_view text) {
   SlotSet set;
   if (text.empty()) return set;
   do {
@@ -53,7 +60,7 @@ std::optional<SlotSet> SlotSet::Parse(std::string_view text) {
 
 void SlotSet::AddRange(Slot first, Slot last) {
   CHECK_LE(first, last);
-  CHECK_LT(last, kSlotCount);
+  CHECK_LT(last, kAllSlotCount);
   const int first_word = first / 64;
   const int last_word = last / 64;
   for (int w = first_word; w <= last_word; ++w) {
@@ -79,7 +86,7 @@ bool SlotSet::empty() const {
 std::optional<Slot> SlotSet::First() const { return NextFrom(0); }
 
 std::optional<Slot> SlotSet::NextFrom(int from) const {
-  CHECK(from >= 0 && from <= kSlotCount);
+  CHECK(from >= 0 && from <= kAllSlotCount);
   for (int w = from / 64; w < kWords; ++w) {
     uint64_t bits = words_[w];
     if (w == from / 64) bits &= ~uint64_t{0} << (from % 64);
@@ -105,7 +112,19 @@ SlotSet& SlotSet::operator-=(const SlotSet& other) {
 
 SlotSet SlotSet::Complement() const {
   SlotSet result;
-  for (int w = 0; w < kWords; ++w) result.words_[w] = ~words_[w];
+  for (int w = 0; w < kHashWords; ++w) result.words_[w] = ~words_[w];
+  return result;
+}
+
+SlotSet SlotSet::HashSlots() const {
+  SlotSet result;
+  std::copy_n(words_.begin(), kHashWords, result.words_.begin());
+  return result;
+}
+
+SlotSet SlotSet::WholeSlots() const {
+  SlotSet result;
+  std::copy(words_.begin() + kHashWords, words_.end(), result.words_.begin() + kHashWords);
   return result;
 }
 
@@ -123,11 +142,11 @@ bool SlotSet::ContainsAll(const SlotSet& other) const {
 
 std::vector<SlotRange> SlotSet::Ranges() const {
   std::vector<SlotRange> ranges;
-  const SlotSet holes = Complement();
+  const SlotSet holes = Of(0, kAllSlotCount - 1) - *this;
   std::optional<Slot> first = First();
   while (first.has_value()) {
     const std::optional<Slot> hole = holes.NextFrom(*first);
-    const int end = hole.has_value() ? *hole : kSlotCount;
+    const int end = hole.has_value() ? *hole : kAllSlotCount;
     ranges.push_back({*first, static_cast<Slot>(end - 1)});
     first = NextFrom(end);
   }

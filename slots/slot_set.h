@@ -1,8 +1,9 @@
-// A set of hash slots: one bit for each of the 16384, 2 KB in all, never a heap allocation.
+// A set of slots: one bit for each hash slot and each slot of a whole database (whole_slots.h),
+// about 2 KB in all, never a heap allocation.
 //
 // A plain value: copyable, comparable, hashable; const access is safe from any thread. Every Slot
-// that is handed in must be below kSlotCount (checked); text from outside goes through Parse. Add,
-// Remove and Contains are one word; everything over the whole set touches 256 words.
+// that is handed in must be below kAllSlotCount (checked); text from outside goes through Parse.
+// Add, Remove and Contains are one word; everything over the whole set touches kWords words.
 #ifndef SLOTMESH_SLOTS_SLOT_SET_H_
 #define SLOTMESH_SLOTS_SLOT_SET_H_
 
@@ -18,6 +19,7 @@
 
 #include "slots/check.h"
 #include "slots/ids.h"
+#include "slots/whole_slots.h"
 
 namespace slotmesh::slots {
 
@@ -32,19 +34,22 @@ struct SlotRange {
 
 class SlotSet {
  public:
-  static constexpr int kWords = kSlotCount / 64;
+  static constexpr int kWords = kAllSlotCount / 64;
+  static constexpr int kHashWords = kSlotCount / 64;  // The first words hold the hash slots.
 
-  constexpr SlotSet() = default;  // The empty set.
-  static SlotSet All();
+  constexpr SlotSet() = default;             // The empty set.
+  static SlotSet All();                      // All hash slots, and no whole slot.
   static SlotSet Of(Slot first, Slot last);  // REQUIRES: first <= last.
   // Reads what ToString writes: "0-5,7,100-16383" in any order, overlaps allowed; "" is the empty
   // set. Absent if `text` is anything else (a slot past 16383, a range turned round, blanks).
   static std::optional<SlotSet> Parse(std::string_view text);
+  // Like Parse, but also accepts whole slots. For text that a node wrote, not a user.
+  static std::optional<SlotSet> ParseAny(std::string_view text);
 
   void Add(Slot slot) { Word(slot) |= Bit(slot); }
   void Remove(Slot slot) { Word(slot) &= ~Bit(slot); }
   bool Contains(Slot slot) const {
-    CHECK_LT(slot, kSlotCount);
+    CHECK_LT(slot, kAllSlotCount);
     return (words_[slot / 64] & Bit(slot)) != 0;
   }
   void AddRange(Slot first, Slot last);  // REQUIRES: first <= last.
@@ -53,7 +58,8 @@ class SlotSet {
   int count() const;
   bool empty() const;
   std::optional<Slot> First() const;  // The lowest; absent if the set is empty.
-  // The lowest slot that is at least `from`; absent if there is none. `from` may be kSlotCount.
+  // The lowest slot that is at least `from`; absent if there is none.
+  // REQUIRES: from <= kAllSlotCount.
   std::optional<Slot> NextFrom(int from) const;
 
   SlotSet& operator|=(const SlotSet& other);  // Union.
@@ -62,7 +68,9 @@ class SlotSet {
   friend SlotSet operator|(SlotSet a, const SlotSet& b) { return a |= b; }
   friend SlotSet operator&(SlotSet a, const SlotSet& b) { return a &= b; }
   friend SlotSet operator-(SlotSet a, const SlotSet& b) { return a -= b; }
-  SlotSet Complement() const;
+  SlotSet Complement() const;  // The hash slots that are not in the set.
+  SlotSet HashSlots() const;   // The members below kSlotCount: all that cluster clients may see.
+  SlotSet WholeSlots() const;  // The other members.
   bool Intersects(const SlotSet& other) const;
   bool ContainsAll(const SlotSet& other) const;
 
@@ -75,7 +83,7 @@ class SlotSet {
       }
     }
   }
-  // The maximal ranges, rising; no two of them touch.
+  // The maximal ranges, rising; no two of them touch. A range may span hash slots and whole slots.
   std::vector<SlotRange> Ranges() const;
   std::vector<Slot> ToVector() const;
   std::string ToString() const;  // Its ranges: "0-5,7". "" if empty.
@@ -93,7 +101,7 @@ class SlotSet {
  private:
   static constexpr uint64_t Bit(Slot slot) { return uint64_t{1} << (slot % 64); }
   uint64_t& Word(Slot slot) {
-    CHECK_LT(slot, kSlotCount);
+    CHECK_LT(slot, kAllSlotCount);
     return words_[slot / 64];
   }
 

@@ -30,6 +30,7 @@ cc_library(
         "//slots:ids",
         "//slots:slot_map",
         "//slots:slot_set",
+        "//slots:whole_slots",
         "@absl",
     ],
 )
@@ -52,6 +53,7 @@ cc_library(
     deps = [
         ":entry",
         "//slots:slot_map",
+        "//slots:whole_slots",
         "@absl",
     ],
 )
@@ -84,6 +86,7 @@ cc_library(
         "apply.cc",
         "apply.h",
         "state.cc",
+        "state_databases.cc",
         "state_join.cc",
         "state_libraries.cc",
         "state_members.cc",
@@ -101,6 +104,7 @@ cc_library(
         ":wire",
         "//slots:check",
         "//slots:slot_map",
+        "//slots:whole_slots",
         "@absl",
     ],
 )

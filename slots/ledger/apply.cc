@@ -52,6 +52,7 @@ void EraseShard(View& view, ShardId shard, std::string_view reason) {
   std::erase_if(view.map.shards, is_it);
   std::erase_if(view.in_sync, [&shard](const InSyncSet& set) { return set.shard == shard; });
   std::erase_if(view.opened, [&shard](const OpenedSlot& open) { return open.shard == shard; });
+  std::erase_if(view.leftovers, [&shard](const Leftover& left) { return left.shard == shard; });
 }
 
 void SetInSync(View& view, slots::ShardInfo& shard, std::vector<NodeBoot> members) {

@@ -57,6 +57,11 @@ Verdict Apply(View& view, const InSyncChanged& change);
 Verdict Apply(View& view, const WriteSafetyChanged& change);
 Verdict Apply(View& view, const ConfigEpochSet& change);
 Verdict Apply(View& view, const EpochBumped& change);
+// state_databases.cc
+Verdict Apply(View& view, const DatabaseCreated& change);
+Verdict Apply(View& view, const DatabaseDeleted& change);
+Verdict Apply(View& view, const DatabaseLimited& change);
+Verdict Apply(View& view, const DatabaseDropped& change);
 // state_libraries.cc
 Verdict Apply(View& view, const LibrariesChanged& change);
 // state_join.cc

@@ -27,6 +27,7 @@
 #include "slots/ids.h"
 #include "slots/slot_map.h"
 #include "slots/slot_set.h"
+#include "slots/whole_slots.h"
 
 namespace slotmesh::ledger {
 
@@ -121,7 +122,7 @@ struct ReplicaAssigned {
   friend bool operator==(const ReplicaAssigned&, const ReplicaAssigned&) = default;
 };
 
-// Slots that nobody owns get an owner.
+// Hash slots that nobody owns get an owner.
 struct SlotsAssigned {
   static constexpr uint32_t kTag = 7;
   ShardId shard;
@@ -359,12 +360,59 @@ struct LibrariesChanged {
   friend bool operator==(const LibrariesChanged&, const LibrariesChanged&) = default;
 };
 
+// The protocol version that brought whole databases.
+inline constexpr uint32_t kDatabasesSince = 3;
+
+// Creates a whole database and gives its slot to `shard`. Refused with kDatabaseExists if the name
+// is taken.
+struct DatabaseCreated {
+  static constexpr uint32_t kTag = 29;
+  static constexpr uint32_t kSince = kDatabasesSince;
+  slots::DatabaseName name;
+  slots::DatabaseLimit limit;
+  ShardId shard;
+  // 0 lets the ledger pick the lowest slot that was never used, or else the oldest retired slot
+  // whose keys are gone. Any other slot must never have been used: it adopts restored keys.
+  slots::Slot slot = 0;
+  friend bool operator==(const DatabaseCreated&, const DatabaseCreated&) = default;
+};
+
+// Deletes a whole database and retires its slot. Aborts a move that includes the slot. The name
+// keeps a late entry from deleting another database that reuses the slot.
+struct DatabaseDeleted {
+  static constexpr uint32_t kTag = 30;
+  static constexpr uint32_t kSince = kDatabasesSince;
+  slots::Slot slot = 0;
+  slots::DatabaseName name;
+  friend bool operator==(const DatabaseDeleted&, const DatabaseDeleted&) = default;
+};
+
+// Replaces the memory limit and the eviction policy of a whole database.
+struct DatabaseLimited {
+  static constexpr uint32_t kTag = 31;
+  static constexpr uint32_t kSince = kDatabasesSince;
+  slots::Slot slot = 0;
+  slots::DatabaseName name;
+  slots::DatabaseLimit limit;
+  friend bool operator==(const DatabaseLimited&, const DatabaseLimited&) = default;
+};
+
+// The last owner of a deleted database has dropped its keys, so that the slot may be reused.
+struct DatabaseDropped {
+  static constexpr uint32_t kTag = 32;
+  static constexpr uint32_t kSince = kDatabasesSince;
+  slots::Slot slot = 0;
+  uint64_t deleted_at = 0;  // Leftover::deleted_at. A late entry confirms no newer deletion.
+  friend bool operator==(const DatabaseDropped&, const DatabaseDropped&) = default;
+};
+
 using Change = std::variant<LogCreated, MemberJoined, MemberUpdated, MemberLeft, ShardCreated,
                             ReplicaAssigned, SlotsAssigned, SlotsUnassigned, SlotsReassigned,
                             MovePlanned, MoveCommitted, MoveAborted, PrimaryBooted, PrimaryChanged,
                             InSyncChanged, VotersChanged, LogSealed, LogUnsealed, ConfigEpochSet,
                             EpochBumped, GenerationRaised, JoinCancelled, SlotOpened,
-                            LibrariesChanged, LogJoined, WriteSafetyChanged, MemberLabelled>;
+                            LibrariesChanged, LogJoined, WriteSafetyChanged, MemberLabelled,
+                            DatabaseCreated, DatabaseDeleted, DatabaseLimited, DatabaseDropped>;
 
 struct Entry {
   ProposalId

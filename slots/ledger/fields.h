@@ -22,6 +22,16 @@ void Fields(Archive& a, NodeLabels& n) {
   a(n.human_name, n.client_ipv4, n.client_ipv6, n.no_failover);
 }
 
+template <typename Archive>
+void Fields(Archive& a, DatabaseName& x) {
+  a(x.user, x.number);
+}
+
+template <typename Archive>
+void Fields(Archive& a, DatabaseLimit& x) {
+  a(x.maxmemory, x.policy);
+}
+
 }  // namespace slotmesh::slots
 
 namespace slotmesh::ledger {
@@ -172,6 +182,22 @@ void Fields(Archive& a, GenerationRaised& x) {
 template <typename Archive>
 void Fields(Archive& a, SlotOpened& x) {
   a(x.slot, x.shard, x.expected_epoch, x.migrating_to, x.importing_from);
+}
+template <typename Archive>
+void Fields(Archive& a, DatabaseCreated& x) {
+  a(x.name, x.limit, x.shard, x.slot);
+}
+template <typename Archive>
+void Fields(Archive& a, DatabaseDeleted& x) {
+  a(x.slot, x.name);
+}
+template <typename Archive>
+void Fields(Archive& a, DatabaseLimited& x) {
+  a(x.slot, x.name, x.limit);
+}
+template <typename Archive>
+void Fields(Archive& a, DatabaseDropped& x) {
+  a(x.slot, x.deleted_at);
 }
 
 }  // namespace slotmesh::ledger

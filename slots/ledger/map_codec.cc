@@ -1,6 +1,7 @@
 #include "slots/ledger/map_codec.h"
 
 #include <algorithm>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -21,6 +22,10 @@ void Fields(Archive& a, ShardInfo& x) {
 template <typename Archive>
 void Fields(Archive& a, SlotMapData& x) {
   a(x.version, x.current_epoch, x.nodes, x.shards);
+}
+template <typename Archive>
+void Fields(Archive& a, WholeDatabase& x) {
+  a(x.slot, x.name, x.limit);
 }
 
 }  // namespace slotmesh::slots
@@ -51,7 +56,11 @@ template <typename Archive>
 void Fields(Archive& a, LibraryRecord& x) {
   a(x.declared, x.version);
 }
-// A member's labels, behind all else.
+template <typename Archive>
+void Fields(Archive& a, Leftover& x) {
+  a(x.slot, x.shard, x.deleted_at);
+}
+// A member's labels, which follow the view's own fields.
 struct Labelled {
   NodeId node;
   slots::NodeLabels labels;
@@ -72,6 +81,9 @@ namespace {
 constexpr uint8_t kVersion = 4;
 // With a list of labels at the end. What has none is written without, for builds that know none.
 constexpr uint8_t kVersionWithLabels = 5;
+// A view with a list of labels, which may be empty, and then the whole databases. A view that never
+// had a database keeps an older version, which older builds read.
+constexpr uint8_t kVersionWithDatabases = 6;
 enum class Kind : uint8_t { kMap = 1, kView = 2 };
 
 slots::SlotMapData& MapOf(slots::SlotMapData& map) { return map; }
@@ -87,11 +99,20 @@ std::vector<Labelled> LabelsOf(const slots::SlotMapData& map) {
   return labels;
 }
 
+uint8_t VersionOf(const slots::SlotMapData& map) {
+  const auto labelled = [](const slots::NodeInfo& node) { return !node.labels.empty(); };
+  return std::any_of(map.nodes.begin(), map.nodes.end(), labelled) ? kVersionWithLabels : kVersion;
+}
+
+uint8_t VersionOf(const View& view) {
+  if (view.databases.empty() && view.retired.empty()) return VersionOf(view.map);
+  return kVersionWithDatabases;
+}
+
 // REQUIRES: the map's nodes are as they were read, maybe in no order.
 void ReadLabels(Reader& reader, slots::SlotMapData& map) {
   std::vector<Labelled> list;
   reader(list);
-  if (reader.ok() && list.empty()) reader.Fail("its version has labels, and it has none");
   auto node = map.nodes.begin();
   for (Labelled& labelled : list) {
     node = std::find_if(node, map.nodes.end(),
@@ -104,10 +125,13 @@ void ReadLabels(Reader& reader, slots::SlotMapData& map) {
 
 template <typename T>
 std::string Encode(Kind kind, const T& value) {
-  const std::vector<Labelled> labels = LabelsOf(MapOf(value));
+  const uint8_t version = VersionOf(value);
   Writer writer;
-  writer(labels.empty() ? kVersion : kVersionWithLabels, static_cast<uint8_t>(kind), value);
-  if (!labels.empty()) writer(labels);
+  writer(version, static_cast<uint8_t>(kind), value);
+  if (version >= kVersionWithLabels) writer(LabelsOf(MapOf(value)));
+  if constexpr (std::is_same_v<T, View>) {
+    if (version >= kVersionWithDatabases) writer(value.databases, value.retired, value.leftovers);
+  }
   writer.PutChecksum();
   return writer.Take();
 }
@@ -128,16 +152,20 @@ absl::StatusOr<T> Decode(Kind kind, const char* what, std::string_view bytes) {
   if (reader.ok() && version < kVersion) {
     return absl::UnimplementedError(
         absl::StrCat(what, ": it was written by an older version of slotmesh (format ", version,
-                     ", this one reads ", kVersion, " and ", kVersionWithLabels, ")"));
+                     ", this one reads ", kVersion, " to ", kVersionWithDatabases, ")"));
   }
-  if (version != kVersion && version != kVersionWithLabels) {
+  if (version < kVersion || version > kVersionWithDatabases) {
     return absl::UnimplementedError(
         absl::StrCat(what, ": format version ", version, " is not known to this build"));
   }
   if (found != static_cast<uint8_t>(kind)) reader.Fail("it is of another kind");
   T value{};
   reader(value);
-  if (version == kVersionWithLabels) ReadLabels(reader, MapOf(value));
+  if (version >= kVersionWithLabels) ReadLabels(reader, MapOf(value));
+  if constexpr (std::is_same_v<T, View>) {
+    if (version >= kVersionWithDatabases) reader(value.databases, value.retired, value.leftovers);
+  }
+  if (version != VersionOf(value)) reader.Fail("its version does not fit its content");
   if (absl::Status status = reader.Finish(what); !status.ok()) return status;
   return value;
 }

@@ -47,8 +47,8 @@ slots::SlotSet RandomEntries::AnySlots() {
   if (Percent(10)) return slots::SlotSet::All();
   slots::SlotSet set;
   for (uint64_t i = Below(6); i > 0; --i) {
-    const auto a = static_cast<slots::Slot>(Below(slots::kSlotCount));
-    const auto b = static_cast<slots::Slot>(Below(slots::kSlotCount));
+    const auto a = static_cast<slots::Slot>(Below(slots::kAllSlotCount));
+    const auto b = static_cast<slots::Slot>(Below(slots::kAllSlotCount));
     set.AddRange(std::min(a, b), std::min<slots::Slot>(std::min(a, b) + 100, std::max(a, b)));
   }
   return set;
@@ -151,6 +151,15 @@ void RandomEntries::Fill(LibrariesChanged& x) {
   for (uint64_t i = Below(3); i > 0; --i) x.declared.push_back(AnyLibrary());
   x.replace = Percent(50);
 }
+
+void RandomEntries::Fill(DatabaseCreated& x) {
+  x = {AnyName(), AnyLimit(), AnyId<ShardId>(), static_cast<slots::Slot>(Next())};
+}
+void RandomEntries::Fill(DatabaseDeleted& x) { x = {static_cast<slots::Slot>(Next()), AnyName()}; }
+void RandomEntries::Fill(DatabaseLimited& x) {
+  x = {static_cast<slots::Slot>(Next()), AnyName(), AnyLimit()};
+}
+void RandomEntries::Fill(DatabaseDropped& x) { x = {static_cast<slots::Slot>(Next()), Next()}; }
 
 template <size_t I>
 Change RandomEntries::AnyChange(size_t index) {
@@ -269,6 +278,24 @@ Change RandomEntries::LibraryChange(const View& view) {
   return change;
 }
 
+// Few names and slots, so that entries conflict.
+Change RandomEntries::DatabaseChange(const View& view, const slots::ShardInfo& shard) {
+  const slots::DatabaseName name{Percent(50) ? "" : "app", static_cast<uint32_t>(Below(4))};
+  const slots::DatabaseLimit limit{Below(3) << 20, Percent(50) ? "" : "allkeys-lru"};
+  if (!view.leftovers.empty() && Percent(20)) {
+    const Leftover& leftover = view.leftovers[Below(view.leftovers.size())];
+    return DatabaseDropped{leftover.slot, leftover.deleted_at - (Percent(10) ? 1 : 0)};
+  }
+  if (view.databases.empty() || Percent(50)) {
+    const auto slot = static_cast<slots::Slot>(Percent(80) ? 0 : slots::kSlotCount + Below(64));
+    return DatabaseCreated{name, limit, shard.id, slot};
+  }
+  const slots::WholeDatabase& database = view.databases[Below(view.databases.size())];
+  const slots::DatabaseName& expected = Percent(90) ? database.name : name;
+  if (Percent(50)) return DatabaseLimited{database.slot, expected, limit};
+  return DatabaseDeleted{database.slot, expected};
+}
+
 Change RandomEntries::MoveChange(const View& view, const slots::ShardInfo& source) {
   if (Percent(40)) return OpenChange(view, source);
   if (!view.moves.empty() && Percent(70)) {
@@ -278,8 +305,10 @@ Change RandomEntries::MoveChange(const View& view, const slots::ShardInfo& sourc
   }
   const slots::ShardInfo& target = view.map.shards[Below(view.map.shards.size())];
   const auto first = static_cast<slots::Slot>(Below(40) * 400);
+  slots::SlotSet moved = slots::SlotSet::Of(first, first + 199) & source.slots;
+  if (Percent(30)) moved |= source.slots.WholeSlots();
   return MovePlanned{Plan(Next()),
-                     slots::SlotSet::Of(first, first + 199) & source.slots,
+                     moved,
                      {source.id, source.epoch, source.primary_boot},
                      {target.id, target.epoch, target.primary_boot}};
 }
@@ -289,6 +318,7 @@ Change RandomEntries::Sensible(const View& view, uint64_t nodes) {
   if (Percent(8)) return LibraryChange(view);
   if (view.map.shards.empty() || Percent(30)) return MemberChange(view, nodes);
   const slots::ShardInfo& shard = view.map.shards[Below(view.map.shards.size())];
+  if (Percent(10)) return DatabaseChange(view, shard);
   Change change;
   switch (Below(3)) {
     case 0:

@@ -52,6 +52,8 @@ class RandomEntries {
   NodeBoot AnyProcess() { return {AnyId<NodeId>(), Next()}; }
   std::vector<NodeBoot> AnyProcesses();
   LibraryDeclaration AnyLibrary();
+  slots::DatabaseName AnyName() { return {AnyText(), static_cast<uint32_t>(Next())}; }
+  slots::DatabaseLimit AnyLimit() { return {Next() >> Below(64), AnyText()}; }
   MoveSide AnySide() { return {AnyId<ShardId>(), Next() >> Below(64), Next()}; }
   template <size_t I = 0>
   Change AnyChange(size_t index);
@@ -82,12 +84,17 @@ class RandomEntries {
   void Fill(JoinCancelled& x);
   void Fill(SlotOpened& x);
   void Fill(LibrariesChanged& x);
+  void Fill(DatabaseCreated& x);
+  void Fill(DatabaseDeleted& x);
+  void Fill(DatabaseLimited& x);
+  void Fill(DatabaseDropped& x);
 
   Change MemberChange(const View& view, uint64_t nodes);
   Change SlotChange(const View& view, const slots::ShardInfo& shard);
   Change ShardChange(const View& view, const slots::ShardInfo& shard);
   Change OpenChange(const View& view, const slots::ShardInfo& shard);
   Change LibraryChange(const View& view);
+  Change DatabaseChange(const View& view, const slots::ShardInfo& shard);
   Change MoveChange(const View& view, const slots::ShardInfo& source);
   std::vector<NodeBoot> SomeInSync(const View& view, const slots::ShardInfo& shard,
                                    NodeBoot primary);

@@ -41,8 +41,10 @@ enum class Refusal : uint8_t {
   kLibraryExists = 29,
   kFunctionExists = 30,  // In another library.
   kUnknownLibrary = 31,
+  kDatabaseExists = 32,  // A whole database has that name.
+  kUnknownDatabase = 33,
 };
-inline constexpr uint8_t kRefusalMax = 31;
+inline constexpr uint8_t kRefusalMax = 33;
 
 std::string_view RefusalName(Refusal refusal);  // E.g. "EpochMoved"; "None".
 

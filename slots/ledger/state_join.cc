@@ -115,6 +115,11 @@ Verdict Apply(View& view, const LogSealed& change) {
   if (!view.moves.empty()) {
     return Refuse(Refusal::kSlotMoving, view.moves.size(), " moves of slots are under way");
   }
+  // Both logs number their whole slots from the same start, and a database cannot change its slot.
+  if (!view.databases.empty() || !view.leftovers.empty()) {
+    return Refuse(Refusal::kConflict,
+                  "a cluster that has whole databases cannot be joined into another");
+  }
   if (view.members.size() > 1 && change.owns_keys) {
     return Refuse(Refusal::kConflict, "a cluster of ", view.members.size(),
                   " members that owns keys cannot be joined into another");

@@ -1,5 +1,6 @@
 // Who owns which slot.
 #include <algorithm>
+#include <optional>
 
 #include "slots/ledger/apply.h"
 
@@ -20,6 +21,13 @@ Verdict ExpectOwned(const View& view, const slots::ShardInfo& shard, const slots
                   move->plan.ToHex());
   }
   return Unchanged();
+}
+
+// Only DatabaseCreated and DatabaseDeleted decide whether a whole slot has an owner.
+Verdict ExpectHashSlots(const slots::SlotSet& slots) {
+  const std::optional<slots::Slot> whole = slots.NextFrom(slots::kSlotCount);
+  if (!whole.has_value()) return Unchanged();
+  return Refuse(Refusal::kInvalid, "slot ", *whole, " is not a hash slot");
 }
 
 // The side's shard, if epoch and process are those; else null and *why.
@@ -54,6 +62,7 @@ const MovePlan* ExpectMove(const View& view, const PlanId& plan, Verdict* why) {
 }  // namespace
 
 Verdict Apply(View& view, const SlotsAssigned& change) {
+  if (Verdict bad = ExpectHashSlots(change.slots); !bad.ok()) return bad;
   Verdict why;
   slots::ShardInfo* shard = ExpectShard(view, change.shard, change.expected_epoch, &why);
   if (shard == nullptr) return why;
@@ -69,6 +78,7 @@ Verdict Apply(View& view, const SlotsAssigned& change) {
 }
 
 Verdict Apply(View& view, const SlotsUnassigned& change) {
+  if (Verdict bad = ExpectHashSlots(change.slots); !bad.ok()) return bad;
   Verdict why;
   slots::ShardInfo* shard = ExpectShard(view, change.shard, change.expected_epoch, &why);
   if (shard == nullptr) return why;

@@ -5,6 +5,7 @@
 #include <tuple>
 #include <utility>
 
+#include "absl/container/flat_hash_set.h"
 #include "absl/strings/str_cat.h"
 
 namespace slotmesh::ledger {
@@ -115,6 +116,45 @@ absl::Status CheckLibraries(const View& view) {
   return absl::OkStatus();
 }
 
+absl::Status CheckDatabases(const View& view) {
+  if (!Rises(view.databases, &slots::WholeDatabase::slot)) {
+    return Wrong("databases are out of order");
+  }
+  slots::SlotSet recorded;
+  absl::flat_hash_set<std::pair<std::string_view, uint32_t>> names;
+  for (const slots::WholeDatabase& database : view.databases) {
+    if (!slots::IsWholeSlot(database.slot)) return Wrong("a database has slot ", database.slot);
+    if (!names.emplace(database.name.user, database.name.number).second) {
+      return Wrong("two databases have one name");
+    }
+    recorded.Add(database.slot);
+  }
+  slots::SlotSet owned;
+  for (const slots::ShardInfo& shard : view.map.shards) owned |= shard.slots;
+  if (owned.WholeSlots() != recorded) return Wrong("databases and owned whole slots differ");
+  return absl::OkStatus();
+}
+
+absl::Status CheckRetired(const View& view) {
+  slots::SlotSet retired;
+  for (const slots::Slot slot : view.retired) {
+    if (!slots::IsWholeSlot(slot) || retired.Contains(slot) || view.FindDatabase(slot) != nullptr) {
+      return Wrong("slot ", slot, " cannot be retired");
+    }
+    retired.Add(slot);
+  }
+  if (!Rises(view.leftovers, &Leftover::slot)) return Wrong("leftovers are out of order");
+  for (const Leftover& leftover : view.leftovers) {
+    if (!slots::IsWholeSlot(leftover.slot) || !retired.Contains(leftover.slot)) {
+      return Wrong("slot ", leftover.slot, " has leftovers and is not retired");
+    }
+    if (view.FindShard(leftover.shard) == nullptr) {
+      return Wrong("the leftovers of slot ", leftover.slot, " outlived their shard");
+    }
+  }
+  return absl::OkStatus();
+}
+
 }  // namespace
 
 bool InSyncSet::Has(const NodeBoot& process) const {
@@ -152,6 +192,28 @@ const LibraryRecord* View::FindLibrary(std::string_view name) const {
   return found == libraries.end() || found->declared.name != name ? nullptr : &*found;
 }
 
+const slots::WholeDatabase* View::FindDatabase(slots::Slot slot) const {
+  return FindSorted(databases, slot, &slots::WholeDatabase::slot);
+}
+
+const slots::WholeDatabase* View::FindDatabase(const slots::DatabaseName& name) const {
+  const auto found =
+      std::find_if(databases.begin(), databases.end(),
+                   [&name](const slots::WholeDatabase& database) { return database.name == name; });
+  return found == databases.end() ? nullptr : &*found;
+}
+
+bool View::IsRetired(slots::Slot slot) const {
+  return std::find(retired.begin(), retired.end(), slot) != retired.end();
+}
+
+slots::SlotSet View::NeverUsedSlots() const {
+  slots::SlotSet unused = slots::SlotSet::Of(slots::kSlotCount, slots::kAllSlotCount - 1);
+  for (const slots::WholeDatabase& database : databases) unused.Remove(database.slot);
+  for (const slots::Slot slot : retired) unused.Remove(slot);
+  return unused;
+}
+
 bool View::HasJoined(const LogId& log) const {
   return std::find(joined.begin(), joined.end(), log) != joined.end();
 }
@@ -166,7 +228,8 @@ bool IsOlderLog(absl::Time a_created, const LogId& a, absl::Time b_created, cons
 }
 
 absl::Status CheckView(const View& view) {
-  for (const auto check : {CheckMembers, CheckInSync, CheckMoves, CheckOpened, CheckLibraries}) {
+  for (const auto check : {CheckMembers, CheckInSync, CheckMoves, CheckOpened, CheckLibraries,
+                           CheckDatabases, CheckRetired}) {
     if (absl::Status status = check(view); !status.ok()) return status;
   }
   return absl::OkStatus();

@@ -19,6 +19,7 @@
 #include "slots/ids.h"
 #include "slots/ledger/entry.h"
 #include "slots/slot_map.h"
+#include "slots/whole_slots.h"
 
 namespace slotmesh::ledger {
 
@@ -34,6 +35,7 @@ inline constexpr size_t kLibrariesMax = 4096;
 inline constexpr uint64_t kLibraryBytesMax = 1 << 20;       // Of one library's text.
 inline constexpr uint64_t kLibrariesBytesMax = 64 << 20;    // Of all texts.
 inline constexpr size_t kLibraryNamesBytesMax = 256 << 10;  // Of all names, functions' too.
+inline constexpr size_t kDatabaseTextBytesMax = 256;  // Of a database's user, and of its policy.
 
 struct MovePlan {
   PlanId plan;
@@ -82,6 +84,15 @@ struct InSyncSet {
   friend bool operator==(const InSyncSet&, const InSyncSet&) = default;
 };
 
+// A deleted database whose keys `shard` may still hold. Its slot is not reused until the shard
+// confirms that they are gone (DatabaseDropped), or until the shard itself is gone.
+struct Leftover {
+  slots::Slot slot = 0;
+  ShardId shard;
+  uint64_t deleted_at = 0;  // The map's sequence, with the deletion in it.
+  friend bool operator==(const Leftover&, const Leftover&) = default;
+};
+
 struct View {
   slots::SlotMapData map;  // version.log is zero before the log's first entry.
   absl::Time created;
@@ -97,6 +108,10 @@ struct View {
   std::vector<CancelledJoin> cancelled;  // The last kJoinedLogsMax, each log once, in order.
   std::vector<LibraryRecord> libraries;  // Sorted by name. No two have a function in common.
   uint64_t libraries_version = 0;        // The map's sequence of their last change; 0: none ever.
+  // Sorted by slot. A database exists exactly while a shard owns its slot.
+  std::vector<slots::WholeDatabase> databases;
+  std::vector<slots::Slot> retired;  // The slots of deleted databases, oldest first.
+  std::vector<Leftover> leftovers;   // Sorted by slot. Each slot is in `retired`.
 
   // Present process of a member, 0 if it is none.
   BootId BootOf(const NodeId& node) const;
@@ -106,6 +121,12 @@ struct View {
   const MovePlan* FindMove(const PlanId& plan) const;
   const FinishedMove* FindFinished(const PlanId& plan) const;
   const LibraryRecord* FindLibrary(std::string_view name) const;
+  const slots::WholeDatabase* FindDatabase(slots::Slot slot) const;
+  // Takes time in proportion to the number of databases.
+  const slots::WholeDatabase* FindDatabase(const slots::DatabaseName& name) const;
+  bool IsRetired(slots::Slot slot) const;
+  // The whole slots that no database of this log ever had.
+  slots::SlotSet NeverUsedSlots() const;
   bool HasJoined(const LogId& log) const;  // That log became part of this one.
 
   friend bool operator==(const View&, const View&) = default;

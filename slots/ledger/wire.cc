@@ -116,8 +116,8 @@ void Reader::Get(slots::SlotSet& value) {
     const uint64_t gap = GetVarint();
     const uint64_t more = GetVarint();
     if (!ok()) return;
-    if (gap >= slots::kSlotCount || more >= slots::kSlotCount ||
-        next + gap + more >= slots::kSlotCount || (i > 0 && gap == 0)) {
+    if (gap >= slots::kAllSlotCount || more >= slots::kAllSlotCount ||
+        next + gap + more >= slots::kAllSlotCount || (i > 0 && gap == 0)) {
       return Fail("a range of slots is malformed");
     }
     value.AddRange(static_cast<slots::Slot>(next + gap),
