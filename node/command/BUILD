@@ -187,6 +187,16 @@ cc_test(
 )
 
 cc_library(
+    name = "all_nodes",
+    hdrs = ["all_nodes.h"],
+    deps = [
+        "//node/resp:args",
+        "//slots:ids",
+        "//slots:slot_map",
+    ],
+)
+
+cc_library(
     name = "bus_faults",
     hdrs = ["bus_faults.h"],
     deps = ["//slots:ids"],
