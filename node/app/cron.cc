@@ -5,6 +5,7 @@
 
 #include "boost/asio/post.hpp"
 #include "node/command/expiry_role.h"
+#include "node/command/memory_limit.h"
 #include "node/command/request_filter.h"
 #include "node/commands/field_expiry.h"
 
@@ -63,6 +64,7 @@ void Cron::Tick() {
   server_.dispatcher().ServeReadyKeys();
   expiry_budget_micros_ = PeriodMicros() / kExpiryShare;
   if (active_expiry_ && MayExpire()) ExpirySlice();
+  if (engine_.memory_limit != nullptr) engine_.memory_limit->EnforceDatabases();
 }
 
 // While clients wait nothing may change, so that another node can take over; nor while the data is
@@ -98,7 +100,8 @@ uint64_t Cron::ExpireFields(int database, std::string_view key) {
   // What is left is met again by the sweep's next round; so is a value that a snapshot has in part,
   // the rest of which would have to be saved at once.
   BigValueGate* const gate = engine_.big_values;
-  if (gate != nullptr && gate->active() && gate->MustWait(HashKey(engine_.keyspace, key))) return 0;
+  if (gate != nullptr && gate->active() && gate->MustWait(database, HashKey(engine_.keyspace, key)))
+    return 0;
   bool done;
   return ExpireFieldsOf(engine_, database, key,
                         {.fields_max = kExpiryFieldsPerKey, .buckets_max = kExpiryBucketsPerKey},
@@ -122,7 +125,8 @@ void Cron::ExpirySlice() {
   server_.BeginTurn();
   const auto due =
       engine_.notifier.modules_hear(kNotifyExpired) ? Database::Due::kName : Database::Due::kRemove;
-  for (int looked = 0; looked < engine_.keyspace.database_count(); ++looked) {
+  const int first = expiry_database_;
+  do {
     Database& db = engine_.keyspace.database(expiry_database_);
     if (db.expiring() + db.with_expiring_parts() > 0) {
       const Database::ExpiryStep step = db.ExpireSome(
@@ -134,8 +138,8 @@ void Cron::ExpirySlice() {
       buckets += step.buckets;
       if (spent() >= kExpirySliceMicros || buckets >= kExpiryBucketsPerSlice) break;
     }
-    expiry_database_ = (expiry_database_ + 1) % engine_.keyspace.database_count();
-  }
+    expiry_database_ = std::max(engine_.keyspace.NextIndex(expiry_database_), 0);
+  } while (expiry_database_ != first);
   const int64_t micros = spent();
   expiry_budget_micros_ -= std::max<int64_t>(micros, 1);
   engine_.stats.expiry_micros += micros;

@@ -66,28 +66,6 @@ std::vector<admin::DatabaseMetrics> GatherDatabases(const Engine& engine) {
   return databases;
 }
 
-uint64_t CountEvictableKeys(const Engine& engine) {
-  if (engine.config.import_mode) return 0;  // The source of the import decides which keys go.
-  switch (engine.config.maxmemory_policy) {
-    case MaxmemoryPolicy::kNoEviction:
-      return 0;
-    case MaxmemoryPolicy::kAllkeysLru:
-    case MaxmemoryPolicy::kAllkeysLfu:
-    case MaxmemoryPolicy::kAllkeysRandom:
-      return engine.keyspace.size();
-    case MaxmemoryPolicy::kVolatileLru:
-    case MaxmemoryPolicy::kVolatileLfu:
-    case MaxmemoryPolicy::kVolatileRandom:
-    case MaxmemoryPolicy::kVolatileTtl:
-      break;
-  }
-  uint64_t expiring = 0;
-  for (int i = 0; i < engine.keyspace.database_count(); ++i) {
-    expiring += engine.keyspace.database(i).expiring();
-  }
-  return expiring;
-}
-
 uint64_t CountedMemoryBytes(const Engine& engine) {
   const uint64_t used = engine.memory_limit->used_bytes();
   return used - std::min(used, engine.memory_limit->uncounted_bytes());
@@ -196,7 +174,7 @@ admin::MetricsSnapshot GatherMetrics(MetricsSources sources) {
       .memory_resident_bytes = ProcessResidentBytes(),
       .memory_max_bytes = engine.config.maxmemory,
       .memory_counted_bytes = CountedMemoryBytes(engine),
-      .evictable_keys = CountEvictableKeys(engine),
+      .evictable_keys = engine.memory_limit->EvictableKeys(),
       .databases = GatherDatabases(engine),
       .expired_keys = keys.expired,
       .evicted_keys = keys.evicted,

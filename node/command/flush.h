@@ -36,7 +36,7 @@ inline void FlushKeyspace(Engine& engine, bool in_background) {
 // The keys of `slots` go from all databases. Nothing is journaled. REQUIRES: cluster mode.
 inline void FlushKeysOfSlots(Engine& engine, const slots::SlotSet& slots) {
   Tell(engine, &ServerObserver::OnKeysLeaving, engine.keyspace, slots);
-  for (int i = 0; i < engine.keyspace.database_count(); ++i) {
+  for (const int i : engine.keyspace.indexes()) {
     Database& database = engine.keyspace.database(i);
     if (database.size() > 0) database.FlushSlots(slots);
   }

@@ -5,6 +5,7 @@
 #include <limits>
 
 #include "absl/status/status.h"
+#include "node/command/evictors.h"
 #include "node/command/request_filter.h"
 
 namespace slotmesh::node {
@@ -20,34 +21,9 @@ constexpr int64_t kMicrosPerTenacity = 50;
 constexpr double kGrowthPerTenacity = 1.15;
 constexpr int64_t kNoLimitTenacity = 100;
 
-EvictionSettings SettingsOf(const Config& config) {
-  EvictionSettings settings;
-  settings.samples = static_cast<size_t>(config.maxmemory_samples);
-  settings.lazy = config.lazyfree_lazy_eviction;
-  const auto choose = [&](EvictionOrder order, bool expiring_only) {
-    settings.order = order;
-    settings.expiring_only = expiring_only;
-    return settings;
-  };
-  switch (config.maxmemory_policy) {
-    case MaxmemoryPolicy::kVolatileLru:
-      return choose(EvictionOrder::kLru, true);
-    case MaxmemoryPolicy::kVolatileLfu:
-      return choose(EvictionOrder::kLfu, true);
-    case MaxmemoryPolicy::kVolatileRandom:
-      return choose(EvictionOrder::kRandom, true);
-    case MaxmemoryPolicy::kVolatileTtl:
-      return choose(EvictionOrder::kTtl, true);
-    case MaxmemoryPolicy::kAllkeysLru:
-      return choose(EvictionOrder::kLru, false);
-    case MaxmemoryPolicy::kAllkeysLfu:
-      return choose(EvictionOrder::kLfu, false);
-    case MaxmemoryPolicy::kAllkeysRandom:
-      return choose(EvictionOrder::kRandom, false);
-    case MaxmemoryPolicy::kNoEviction:
-      break;
-  }
-  return choose(EvictionOrder::kNone, false);
+bool ExceedsOwnLimit(const Database& database) {
+  const uint64_t limit = database.limit().maxmemory;
+  return limit != 0 && database.size() > 0 && database.bytes() > limit;
 }
 
 }  // namespace
@@ -60,20 +36,33 @@ int64_t EvictionBudgetMicros(int64_t tenacity) {
       most * std::pow(kGrowthPerTenacity, static_cast<double>(tenacity - kLinearTenacityMax)));
 }
 
+MemoryLimit::MemoryLimit(Engine& engine, const MemoryGauge& gauge)
+    : engine_(engine),
+      gauge_(gauge),
+      evictors_(std::make_unique<Evictors>(engine.keyspace, engine.config)) {}
+
+MemoryLimit::~MemoryLimit() = default;
+
 void MemoryLimit::FollowSettings(ConfigStore& store) {
-  evictor_.set_settings(SettingsOf(store.config()));
+  evictors_->Configure(store.config());
   store.OnChange({"maxmemory-policy", "maxmemory-samples", "lazyfree-lazy-eviction"},
                  [this](const Config& config) {
-                   evictor_.set_settings(SettingsOf(config));
+                   evictors_->Configure(config);
                    return absl::OkStatus();
                  });
   store.OnChange({"maxmemory"}, [this](const Config& config) {
-    if (config.maxmemory != 0 && wake_ && !in_background_) {
-      in_background_ = true;
-      wake_();
-    }
+    if (config.maxmemory != 0) Wake();
     return absl::OkStatus();
   });
+}
+
+MaxmemoryPolicy MemoryLimit::PolicyOf(int database) const {
+  return EvictionPolicyOf(std::as_const(engine_.keyspace).database(database), engine_.config);
+}
+
+uint64_t MemoryLimit::EvictableKeys() const {
+  // The source of an import decides which keys go.
+  return engine_.config.import_mode ? 0 : evictors_->EvictableKeys();
 }
 
 uint64_t MemoryLimit::uncounted_bytes() const {
@@ -107,9 +96,34 @@ MemoryLimit::State MemoryLimit::Enforce() {
   return state_;
 }
 
+MemoryLimit::State MemoryLimit::DatabaseState(int database) const {
+  const Database& db = std::as_const(engine_.keyspace).database(database);
+  // A frozen database is changing hands. Its writes wait, and the next owner applies the limit.
+  if (!ExceedsOwnLimit(db) || !MayEvict() || engine_.keyspace.IsFrozen(database)) {
+    return State::kFits;
+  }
+  const bool can_evict = !engine_.config.import_mode && evictors_->Of(db).Candidates() > 0;
+  return can_evict ? State::kEvicting : State::kFull;
+}
+
+MemoryLimit::State MemoryLimit::EnforceDatabase(int database) {
+  if (const State state = DatabaseState(database); state != State::kEvicting) return state;
+  const Database& db = engine_.keyspace.database(database);
+  uint64_t freed = 0;
+  const State state = EvictUntil([&] { return EvictOne(evictors_->Of(db), &freed); },
+                                 [&](bool) { return !ExceedsOwnLimit(db); });
+  if (state == State::kEvicting) Wake();
+  return state;
+}
+
+void MemoryLimit::EnforceDatabases() {
+  for (const int index : engine_.keyspace.whole_indexes()) EnforceDatabase(index);
+}
+
 void MemoryLimit::Continue() {
   in_background_ = false;
   Enforce();
+  EnforceDatabases();
 }
 
 bool MemoryLimit::MayEvict() const {
@@ -119,50 +133,59 @@ bool MemoryLimit::MayEvict() const {
   return engine_.role->MayAcknowledge();
 }
 
-MemoryLimit::State MemoryLimit::Evict(uint64_t excess) {
+MemoryLimit::State MemoryLimit::EvictUntil(absl::FunctionRef<Evictor::Outcome()> evict_one,
+                                           absl::FunctionRef<bool(bool look)> fits) {
   const int64_t begin = engine_.clock.MonotonicNanos();
   const int64_t budget_ns =
       EvictionBudgetMicros(engine_.config.maxmemory_eviction_tenacity) * kNanosPerMicro;
   const auto spent = [&] { return engine_.clock.MonotonicNanos() - begin; };
-  const bool lazy = evictor_.settings().lazy;
   State state = State::kFits;
-  uint64_t freed = 0;
   uint64_t searches = 0;
-  for (uint64_t rounds = 1; freed < excess; ++rounds) {
-    const Evictor::Outcome outcome = EvictOne(&freed);
-    if (outcome == Evictor::Outcome::kNothing) {
-      const bool more_to_come = pending_frees_ && pending_frees_() > 0;
-      state = more_to_come ? State::kEvicting : State::kFull;
-      break;
-    }
+  for (uint64_t rounds = 1; state == State::kFits; ++rounds) {
+    const Evictor::Outcome outcome = evict_one();
+    const bool look = rounds % kKeysPerLook == 0;
     searches = outcome == Evictor::Outcome::kSearching ? searches + 1 : 0;
-    if (rounds % kKeysPerLook != 0) continue;
-    // What is freed in the background was not seen by `freed`.
-    if (lazy && counted_bytes() <= engine_.config.maxmemory) break;
-    if (searches >= kSearchesMax || spent() > budget_ns) {
-      state = State::kEvicting;
+    if (outcome == Evictor::Outcome::kNothing) {
+      state = State::kFull;
+    } else if (fits(look)) {
       break;
+    } else if (look && (searches >= kSearchesMax || spent() > budget_ns)) {
+      state = State::kEvicting;
     }
   }
   AddLatency("eviction-cycle", spent());
   return state;
 }
 
-Evictor::Outcome MemoryLimit::EvictOne(uint64_t* freed) {
+MemoryLimit::State MemoryLimit::Evict(uint64_t excess) {
+  uint64_t freed = 0;
+  const auto evict_one = [&] {
+    return evictors_->ForNode(engine_.random,
+                              [&](Evictor& evictor) { return EvictOne(evictor, &freed); });
+  };
+  const State state = EvictUntil(evict_one, [&](bool look) {
+    // `freed` misses the values that are freed in the background.
+    return freed >= excess || (look && engine_.config.lazyfree_lazy_eviction &&
+                               counted_bytes() <= engine_.config.maxmemory);
+  });
+  const bool more_to_come = state == State::kFull && pending_frees_ && pending_frees_() > 0;
+  return more_to_come ? State::kEvicting : state;
+}
+
+Evictor::Outcome MemoryLimit::EvictOne(Evictor& evictor, uint64_t* freed) {
   const bool timed = engine_.config.latency_monitor_threshold != 0;
   const int64_t begin = timed ? engine_.clock.MonotonicNanos() : 0;
   uint64_t before = 0;
   // What modules do about it goes out with it.
   const JournalScope unit(engine_.journal);
-  const Evictor::Outcome outcome =
-      evictor_.EvictOne(engine_.now_ms, engine_.random, [&](bool gone) {
-        if (!gone) {
-          before = gauge_.used_bytes();
-        } else {
-          *freed += before - std::min(before, gauge_.used_bytes());
-          if (timed) AddLatency("eviction-del", engine_.clock.MonotonicNanos() - begin);
-        }
-      });
+  const Evictor::Outcome outcome = evictor.EvictOne(engine_.now_ms, engine_.random, [&](bool gone) {
+    if (!gone) {
+      before = gauge_.used_bytes();
+    } else {
+      *freed += before - std::min(before, gauge_.used_bytes());
+      if (timed) AddLatency("eviction-del", engine_.clock.MonotonicNanos() - begin);
+    }
+  });
   const bool outermost = engine_.journal.depth() == 1;
   if (outermost && engine_.unit_end != nullptr && engine_.unit_end->pending()) {
     engine_.unit_end->Run();
@@ -185,7 +208,11 @@ void MemoryLimit::NoteState(State state) {
     return;
   }
   if (exceeded_since_ns_ == 0) exceeded_since_ns_ = engine_.clock.MonotonicNanos();
-  if (state != State::kEvicting || in_background_ || !wake_) return;
+  if (state == State::kEvicting) Wake();
+}
+
+void MemoryLimit::Wake() {
+  if (in_background_ || !wake_) return;
   in_background_ = true;
   wake_();
 }

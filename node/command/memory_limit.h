@@ -8,22 +8,30 @@
 // evicting keys would make them larger). Nothing is evicted while a pause of clients lasts, where
 // another node decides what keys there are, or without the lease that a change needs.
 //
+// A whole database may have a limit and a policy of its own. Its limit applies before each command
+// in that database. Its policy also decides which of its keys may go when the node is over
+// maxmemory.
+//
 // Engine thread only. Borrows the engine and the gauge. Cost under the limit: two loads.
 #ifndef SLOTMESH_NODE_COMMAND_MEMORY_LIMIT_H_
 #define SLOTMESH_NODE_COMMAND_MEMORY_LIMIT_H_
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "node/command/engine.h"
 #include "node/config/config_store.h"
 #include "node/keyspace/evictor.h"
 #include "node/stats/memory_gauge.h"
 
 namespace slotmesh::node {
+
+class Evictors;
 
 class MemoryLimit {
  public:
@@ -38,8 +46,8 @@ class MemoryLimit {
     kFull = 2,      // Over the limit, and nothing may be evicted.
   };
 
-  MemoryLimit(Engine& engine, const MemoryGauge& gauge)
-      : engine_(engine), gauge_(gauge), evictor_(engine.keyspace) {}
+  MemoryLimit(Engine& engine, const MemoryGauge& gauge);
+  ~MemoryLimit();
   MemoryLimit(const MemoryLimit&) = delete;
   MemoryLimit& operator=(const MemoryLimit&) = delete;
 
@@ -60,6 +68,19 @@ class MemoryLimit {
   // What the last Enforce() said: for commands inside of scripts and modules.
   State state() const { return state_; }
 
+  // Enforces the own limit of a whole database before a command in it. Returns kFits for a database
+  // without such a limit.
+  State EnforceDatabase(int database);
+  // The state of that limit without evicting, for commands inside of scripts and modules.
+  State DatabaseState(int database) const;
+  // Enforces the own limits of all whole databases. The timer calls it, because a limit may be
+  // lowered, or a replica promoted, while no client sends commands.
+  void EnforceDatabases();
+  // The eviction policy that applies to the database's keys.
+  MaxmemoryPolicy PolicyOf(int database) const;
+  // The number of keys that the policies allow to evict, in all databases.
+  uint64_t EvictableKeys() const;
+
   uint64_t used_bytes() const { return gauge_.used_bytes(); }
   uint64_t uncounted_bytes() const;
   // Time spent over the limit: since it was passed (0 if it is not), and altogether before.
@@ -70,14 +91,19 @@ class MemoryLimit {
  private:
   uint64_t counted_bytes() const;
   bool MayEvict() const;
+  // Calls `evict_one` until `fits` returns true, no key may go, or the time is used up. The
+  // argument of `fits` is true once in kKeysPerLook calls, when it may take a costly look.
+  State EvictUntil(absl::FunctionRef<Evictor::Outcome()> evict_one,
+                   absl::FunctionRef<bool(bool look)> fits);
   State Evict(uint64_t excess);
-  Evictor::Outcome EvictOne(uint64_t* freed);
+  Evictor::Outcome EvictOne(Evictor& evictor, uint64_t* freed);
+  void Wake();
   void AddLatency(std::string_view event, int64_t nanos) const;
   void NoteState(State state);
 
   Engine& engine_;
   const MemoryGauge& gauge_;
-  Evictor evictor_;
+  std::unique_ptr<Evictors> evictors_;
   std::function<void()> wake_;
   std::function<uint64_t()> pending_frees_;
   std::vector<std::function<uint64_t()>> uncounted_;

@@ -237,10 +237,16 @@ Verdict ClientFitsLimit(Request& r) {
 }
 
 // Without `evict`, returns what the last eviction found.
-bool MemoryIsFull(Engine& engine, bool evict) {
-  if (engine.config.maxmemory == 0 || engine.memory_limit == nullptr) return false;
-  MemoryLimit& limit = *engine.memory_limit;
-  return (evict ? limit.Enforce() : limit.state()) == MemoryLimit::State::kFull;
+bool MemoryIsFull(const Request& r, bool evict) {
+  if (r.engine.memory_limit == nullptr) return false;
+  MemoryLimit& limit = *r.engine.memory_limit;
+  constexpr auto kFull = MemoryLimit::State::kFull;
+  const int database = r.client.database;
+  const bool database_full =
+      r.engine.keyspace.IsWhole(database) &&
+      (evict ? limit.EnforceDatabase(database) : limit.DatabaseState(database)) == kFull;
+  if (r.engine.config.maxmemory == 0) return database_full;
+  return (evict ? limit.Enforce() : limit.state()) == kFull || database_full;
 }
 
 // Every request triggers eviction, except while a script runs. Reads and deletes always pass,
@@ -248,7 +254,7 @@ bool MemoryIsFull(Engine& engine, bool evict) {
 Verdict MemoryAfterEviction(Request& r) {
   Engine& engine = r.engine;
   if (engine.replication.is_replica && engine.config.replica_ignore_maxmemory) return kPass;
-  if (!MemoryIsFull(engine, /*evict=*/engine.script == nullptr)) return kPass;
+  if (!MemoryIsFull(r, /*evict=*/engine.script == nullptr)) return kPass;
   if (!Has(r.flags(), Flag::kDenyOom)) return kPass;
   return Refuse(Code::kOutOfMemory, errors::kOom);
 }
@@ -258,7 +264,7 @@ Verdict MemoryForInnerCall(Request& r) {
   const bool limited = (r.call != nullptr && r.call->respect_memory) ||
                        (r.script != nullptr && !r.script->allow_oom && !r.script->wrote);
   if (!limited || !Has(r.flags(), Flag::kDenyOom)) return kPass;
-  if (!MemoryIsFull(r.engine, /*evict=*/r.call != nullptr && r.call->measure_memory)) return kPass;
+  if (!MemoryIsFull(r, /*evict=*/r.call != nullptr && r.call->measure_memory)) return kPass;
   return Refuse(Code::kOutOfMemory, errors::kOom);
 }
 
@@ -323,7 +329,7 @@ Verdict BigValuesAreSaved(Request& r) {
   BigValueGate* snapshot = r.engine.big_values;
   if (snapshot == nullptr || !snapshot->active() || r.is_queued() || !CanWait(r)) return kPass;
   const auto is_unsaved = [&](std::string_view key) {
-    return snapshot->MustWait(HashKey(r.engine.keyspace, key));
+    return snapshot->MustWait(r.client.database, HashKey(r.engine.keyspace, key));
   };
   if (!ChangesKey(r, /*if_all=*/false, is_unsaved)) return kPass;
   return Wait(ParkReason::kSavedValue);

@@ -49,6 +49,16 @@ cc_library(
     ],
 )
 
+cc_library(
+    name = "maxmemory_policy",
+    srcs = ["maxmemory_policy.cc"],
+    hdrs = ["maxmemory_policy.h"],
+    deps = [
+        ":config",
+        ":directives",
+    ],
+)
+
 cc_test(
     name = "directives_test",
     size = "small",

@@ -28,19 +28,20 @@ cc_library(
         "database.cc",
         "database_batches.cc",
         "database_invariants.cc",
+        "database_slots.cc",
         "keyspace.cc",
     ],
     hdrs = [
         "access_clock.h",
         "big_value_gate.h",
         "database.h",
-        "hashed_key.h",
         "keyspace.h",
         "observer.h",
         "shared_state.h",
     ],
     deps = [
         ":entry",
+        ":hashed_key",
         ":slot_index",
         ":slot_table",
         "//node/data:hash",
@@ -48,6 +49,7 @@ cc_library(
         "//slots:check",
         "//slots:ids",
         "//slots:slot_set",
+        "//slots:whole_slots",
         "@absl",
     ],
 )
@@ -81,12 +83,28 @@ cc_library(
 )
 
 cc_library(
+    name = "hashed_key",
+    hdrs = ["hashed_key.h"],
+)
+
+cc_library(
     name = "slot_table",
-    hdrs = ["slot_table.h"],
+    srcs = [
+        "byte_account.cc",
+        "slot_table.cc",
+    ],
+    hdrs = [
+        "byte_account.h",
+        "slot_table.h",
+        "whole_table.h",
+    ],
     deps = [
         ":entry",
+        ":hashed_key",
         "//node/data:hash",
         "//node/data:hash_table",
+        "//slots:whole_slots",
+        "@absl",
     ],
 )
 

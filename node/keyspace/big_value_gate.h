@@ -11,9 +11,10 @@ namespace slotmesh::node {
 class BigValueGate {
  public:
   virtual ~BigValueGate() = default;
-  // The name stands, in some database, for a big value that a snapshot has still to save, at least
-  // in part: who changes it now makes everybody wait for the rest. It is saved next.
-  virtual bool MustWait(const HashedKey& key) = 0;
+  // True if the key holds a big value that a snapshot has not saved completely. A change now would
+  // block the engine for the rest, so the snapshot saves that value next. For an ordinary
+  // `database` the gate checks the key in all ordinary ones.
+  virtual bool MustWait(int database, const HashedKey& key) = 0;
   // Otherwise there is no need to ask.
   bool active() const { return active_; }
 

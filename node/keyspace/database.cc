@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
 #include "absl/random/uniform_int_distribution.h"
+#include "node/keyspace/whole_table.h"
 #include "node/types/expiry_note.h"
 #include "slots/check.h"
 #include "slots/ids.h"
@@ -32,30 +34,53 @@ uint16_t NoteOf(const Entry& entry, UnixMillis now) {
 
 }  // namespace
 
-Database::Database(int index, SharedState& shared)
+Database::Database(int index, SharedState& shared, bool whole)
     : index_(index),
-      slot_count_(shared.cluster ? slots::kSlotCount : 1),
+      first_slot_(whole ? index : 0),
+      slot_count_(shared.cluster && !whole ? slots::kSlotCount : 1),
+      access_policy_(shared.access_policy),
       shared_(shared),
       index_of_slots_(slot_count_),
       index_of_expiring_(slot_count_) {}
 
 Database::~Database() = default;
 
-SlotTable& Database::TableFor(int slot) {
+void Database::set_record(std::optional<slots::WholeDatabase> record) {
+  CHECK(whole());
+  record_ = std::move(record);
+  UpdateAccessPolicy();
+}
+
+void Database::UpdateAccessPolicy() {
+  access_policy_ = shared_.access_policy;
+  if (limit().policy.empty()) return;
+  access_policy_ = limit().policy.ends_with("-lfu") ? AccessPolicy::kLfu : AccessPolicy::kLru;
+}
+
+SlotTable& Database::TableFor(const HashedKey& key) {
   if (tables_.empty()) tables_.resize(slot_count_);
-  std::unique_ptr<SlotTable>& table = tables_[slot];
+  std::unique_ptr<SlotTable>& table = tables_[PositionOf(key)];
   if (table == nullptr) {
-    table = std::make_unique<SlotTable>(shared_.hash_seed);
-    table->slot = static_cast<uint16_t>(slot);
+    CHECK_LT(first_slot_, slots::kAllSlotCount);  // Nobody may write to the absent database.
+    table = whole() ? std::make_unique<WholeTable>(shared_.hash_seed)
+                    : std::make_unique<SlotTable>(shared_.hash_seed);
+    table->slot = static_cast<uint16_t>(SlotOf(key));
     table->walk_epoch = shared_.walk_epoch;
   }
   return *table;
 }
 
+inline void Database::BeforeChange(SlotTable& table, const HashedKey& key, const Entry* entry) {
+  if (shared_.change_guard != nullptr) [[unlikely]] {
+    shared_.change_guard->BeforeChange(*this, table, key.hash);
+  }
+  if (whole()) WholeTable::Of(table).account.Open(key, entry);
+}
+
 // --- Looking up ---
 
 [[gnu::flatten]] EntryRef Database::Locate(const HashedKey& key) const {
-  SlotTable* table = this->table(key.slot);
+  SlotTable* table = TableOf(key);
   if (table == nullptr) return {};
   const EntryTable::Position at = table->Find(key.hash, key.bytes);
   if (!at) return {};
@@ -67,7 +92,7 @@ EntryRef Database::FindLive(const HashedKey& key, UnixMillis now) {
   if (!ref || !ref->has_expiry() || !ref->IsExpired(now)) return ref;
   switch (shared_.expiry_mode) {
     case ExpiryMode::kDelete:
-      if (!shared_.IsFrozen(key.slot)) RemoveExpired(ref, key);
+      if (!shared_.IsFrozen(SlotOf(key))) RemoveExpired(ref, key);
       return {};
     case ExpiryMode::kHide:
       return {};
@@ -81,7 +106,7 @@ void Database::Touch(Entry& entry, UnixMillis now) {
   if (!shared_.touching) [[unlikely]]
     return;
   uint32_t clock;
-  if (shared_.access_policy == AccessPolicy::kLru) [[likely]] {
+  if (access_policy_ == AccessPolicy::kLru) [[likely]] {
     clock = LruClock(now);
   } else {
     // xorshift64*
@@ -111,7 +136,7 @@ void Database::Touch(Entry& entry, UnixMillis now) {
   now_ = now;
   EntryRef ref = FindLive(key, now);
   if (!ref) return {};
-  SaveBeforeChange(*ref.table, key.hash);
+  BeforeChange(*ref.table, key, ref.entry);
   Touch(*ref, now);
   return ref;
 }
@@ -123,12 +148,12 @@ const Entry* Database::FindRaw(const HashedKey& key) const { return Locate(key).
 // --- Putting in and taking out ---
 
 EntryRef Database::InsertNew(const HashedKey& key, Entry* entry) {
-  SlotTable& table = TableFor(key.slot);
-  SaveBeforeChange(table, key.hash);
-  entry->set_access_clock(
-      shared_.access_policy == AccessPolicy::kLru ? LruClock(now_) : LfuClock(kLfuInitial, now_));
+  SlotTable& table = TableFor(key);
+  BeforeChange(table, key, nullptr);
+  entry->set_access_clock(access_policy_ == AccessPolicy::kLru ? LruClock(now_)
+                                                               : LfuClock(kLfuInitial, now_));
   const auto at = table.Insert(key.hash, entry, NoteOf(*entry, now_));
-  index_of_slots_.Add(key.slot, 1);
+  index_of_slots_.Add(PositionOf(key), 1);
   Count(table, {false, false}, KindsOf(*entry));
   return {entry, &table, at};
 }
@@ -145,7 +170,7 @@ void Database::SignalOverwritten(const HashedKey& key, bool type_changed) {
 void Database::Count(SlotTable& table, Kinds before, Kinds after) {
   const int expiring = static_cast<int>(after.expires) - static_cast<int>(before.expires);
   table.expiring += expiring;
-  if (expiring != 0) index_of_expiring_.Add(table.slot, expiring);
+  if (expiring != 0) index_of_expiring_.Add(PositionOf(table), expiring);
   const int with_parts =
       static_cast<int>(after.has_expiring_parts) - static_cast<int>(before.has_expiring_parts);
   table.with_expiring_parts += with_parts;
@@ -174,9 +199,9 @@ void Database::Place(EntryRef& ref, Entry* entry, Kinds before) {
 Entry* Database::Remove(EntryRef& ref, const HashedKey& key) {
   SlotTable* table = ref.table;
   Entry* entry = table->Erase(key.hash, ref.position);
-  index_of_slots_.Add(key.slot, -1);
+  index_of_slots_.Add(PositionOf(key), -1);
   Count(*table, KindsOf(*entry), {false, false});
-  if (table->size() == 0 && !table->walking()) tables_[key.slot].reset();
+  if (table->size() == 0 && !table->walking()) tables_[PositionOf(key)].reset();
   ref = {};
   return entry;
 }
@@ -198,7 +223,7 @@ void Database::TellDepartureSlow(EntryRef& ref, const HashedKey& key, Departure 
 
 [[gnu::noinline]] void Database::RemoveExpired(EntryRef& ref, const HashedKey& key) {
   TellDeparture(ref, key, Departure::kExpired);
-  SaveBeforeChange(*ref.table, key.hash);
+  BeforeChange(*ref.table, key, ref.entry);
   Entry* entry = Remove(ref, key);
   ++shared_.stats.expired;
   if (shared_.touch_listener != nullptr) {
@@ -224,7 +249,7 @@ void Database::SetString(const HashedKey& key, std::string_view value, const Set
     SignalCreated(key);
     return;
   }
-  SaveBeforeChange(*ref.table, key.hash);
+  BeforeChange(*ref.table, key, ref.entry);
   SetString(ref, key, value, options);
   Touch(*ref, now);
 }
@@ -323,9 +348,9 @@ Entry* Database::Extract(EntryRef& ref, const HashedKey& key) {
 
 bool Database::Evict(const HashedKey& key, bool lazy, absl::FunctionRef<void(bool gone)> around) {
   EntryRef ref = Locate(key);
-  if (!ref || shared_.IsFrozen(key.slot)) return false;
+  if (!ref || shared_.IsFrozen(SlotOf(key))) return false;
   TellDeparture(ref, key, Departure::kEvicted);
-  SaveBeforeChange(*ref.table, key.hash);
+  BeforeChange(*ref.table, key, ref.entry);
   around(false);
   Release(Remove(ref, key), lazy);
   around(true);
@@ -339,82 +364,13 @@ bool Database::Evict(const HashedKey& key, bool lazy, absl::FunctionRef<void(boo
   return true;
 }
 
-// --- The whole ---
-
-uint64_t Database::slot_size(int slot) const {
-  CHECK(slot >= 0 && slot < slot_count_);
-  return index_of_slots_.Count(slot);
-}
-
-void Database::DetachTable(int slot) {
-  if (tables_.empty() || tables_[slot] == nullptr) return;
-  std::unique_ptr<SlotTable> table = std::move(tables_[slot]);
-  index_of_slots_.Add(slot, -static_cast<int64_t>(table->size()));
-  index_of_expiring_.Add(slot, -static_cast<int64_t>(table->expiring));
-  with_expiring_parts_ -= table->with_expiring_parts;
-  if (shared_.change_guard != nullptr) shared_.change_guard->OnDetached(*this, table);
-  if (table != nullptr && shared_.reclaimer != nullptr) {
-    shared_.reclaimer->TakeTable(std::move(table));
-  }
-}
-
-void Database::Flush() {
-  if (shared_.touch_listener != nullptr) shared_.touch_listener->OnFlush(index_);
-  for (int slot = 0; slot < slot_count_; ++slot) DetachTable(slot);
-}
-
-void Database::FlushSlot(int slot) {
-  CHECK(slot >= 0 && slot < slot_count_);
-  DetachTable(slot);
-  if (shared_.touch_listener != nullptr) shared_.touch_listener->OnAllTouched(index_, slot);
-}
-
-void Database::FlushSlots(const slots::SlotSet& slots) {
-  slots.ForEach([this](slots::Slot slot) { DetachTable(slot); });
-  if (shared_.touch_listener != nullptr) shared_.touch_listener->OnSlotsTouched(index_, slots);
-}
-
-std::unique_ptr<SlotTable> Database::TakeSlot(int slot) {
-  if (table(slot) == nullptr) return nullptr;
-  std::unique_ptr<SlotTable> table = std::move(tables_[slot]);
-  CHECK(!table->walking());
-  index_of_slots_.Add(slot, -static_cast<int64_t>(table->size()));
-  index_of_expiring_.Add(slot, -static_cast<int64_t>(table->expiring));
-  with_expiring_parts_ -= table->with_expiring_parts;
-  return table;
-}
-
-void Database::AdoptSlot(std::unique_ptr<SlotTable> table) {
-  CHECK_EQ(table->seed(), shared_.hash_seed);
-  CHECK(table->slot < slot_count_ && !table->walking());
-  if (tables_.empty()) tables_.resize(slot_count_);
-  const int slot = table->slot;
-  DetachTable(slot);
-  table->walk_epoch = shared_.walk_epoch;  // No walk that runs looks at it.
-  index_of_slots_.Add(slot, static_cast<int64_t>(table->size()));
-  index_of_expiring_.Add(slot, static_cast<int64_t>(table->expiring));
-  with_expiring_parts_ += table->with_expiring_parts;
-  tables_[slot] = std::move(table);
-}
-
-void Database::KeysInSlot(int slot, size_t max, UnixMillis now,
-                          absl::FunctionRef<void(const Entry&)> visit) const {
-  const SlotTable* table = this->table(slot);
-  if (table == nullptr || max == 0) return;
-  uint64_t cursor = 0;
-  do {
-    cursor = table->Scan(cursor, [&](const Entry& entry) {
-      if (max == 0 || entry.IsExpired(now)) return;
-      --max;
-      visit(entry);
-    });
-  } while (cursor != 0 && max > 0);
-}
+// --- All keys ---
 
 uint64_t Database::Scan(uint64_t cursor, int slot,
                         absl::FunctionRef<void(const Entry&)> visit) const {
+  if (slot >= 0 && !HasSlot(slot) && shared_.cluster) return 0;
   if (slot_count_ == 1) {
-    const SlotTable* table = this->table(0);
+    const SlotTable* table = TableAt(0);
     return table == nullptr ? 0 : table->Scan(cursor, visit);
   }
   // Low bits: the slot. Above them: the table's cursor.
@@ -437,7 +393,7 @@ const Entry* Database::RandomKey(absl::BitGenRef random) const {
   const auto below = [&](uint64_t n) {
     return absl::uniform_int_distribution<uint64_t>(0, n - 1)(random);
   };
-  return table(index_of_slots_.SlotOfRank(below(size())))->Sample(below);
+  return TableAt(index_of_slots_.SlotOfRank(below(size())))->Sample(below);
 }
 
 void Database::Sample(absl::BitGenRef random, size_t count,
@@ -446,7 +402,7 @@ void Database::Sample(absl::BitGenRef random, size_t count,
   absl::uniform_int_distribution<uint64_t> rank(0, size() - 1);
   absl::uniform_int_distribution<uint64_t> any;
   while (count > 0) {
-    const int slot = index_of_slots_.SlotOfRank(rank(random));
+    const int slot = first_slot_ + index_of_slots_.SlotOfRank(rank(random));
     table(slot)->Scan(any(random), [&](const Entry& entry) {
       if (count == 0) return;
       --count;
@@ -461,10 +417,10 @@ void Database::SampleExpiring(absl::BitGenRef random, size_t count, uint64_t buc
     return absl::uniform_int_distribution<uint64_t>(0, n - 1)(random);
   };
   while (count > 0 && expiring() > 0) {
-    SlotTable* table = sample_slot_ < 0 ? nullptr : this->table(sample_slot_);
+    SlotTable* table = sample_position_ < 0 ? nullptr : TableAt(sample_position_);
     if (table == nullptr || table->expiring == 0) {
-      sample_slot_ = index_of_expiring_.SlotOfRank(below(expiring()));
-      table = this->table(sample_slot_);
+      sample_position_ = index_of_expiring_.SlotOfRank(below(expiring()));
+      table = TableAt(sample_position_);
       sample_bucket_ = static_cast<uint32_t>(below(table->bucket_count()));
     }
     bool found = false;
@@ -476,17 +432,16 @@ void Database::SampleExpiring(absl::BitGenRef random, size_t count, uint64_t buc
         if (!entry.has_expiry()) return;
         --count;
         found = true;
-        visit(sample_slot_, entry);
+        visit(table->slot, entry);
       });
     }
     if (!found) return;
-    sample_slot_ = -1;
+    sample_position_ = -1;
   }
 }
 
 void Database::ForEach(absl::FunctionRef<void(int slot, const Entry&)> visit) const {
-  for (int slot = index_of_slots_.NextNonEmpty(0); slot >= 0;
-       slot = index_of_slots_.NextNonEmpty(slot + 1)) {
+  for (int slot = NextSlotWithKeys(0); slot >= 0; slot = NextSlotWithKeys(slot + 1)) {
     table(slot)->ForEach([&](const Entry& entry) { visit(slot, entry); });
   }
 }
@@ -549,13 +504,13 @@ Database::ExpiryStep Database::ExpireSome(UnixMillis now, uint64_t max_buckets,
   now_ = now;
   while (expiring() + with_expiring_parts_ > 0 && step.buckets < max_buckets &&
          step.due_parts.size() < kDuePartsMax && step.due_keys.size() < kDuePartsMax) {
-    SlotTable* table = this->table(expiry_slot_);
+    SlotTable* table = TableAt(expiry_position_);
     if (table == nullptr || table->expiring + table->with_expiring_parts == 0 ||
-        expiry_bucket_ >= table->bucket_count() || shared_.IsFrozen(expiry_slot_)) {
+        expiry_bucket_ >= table->bucket_count() || shared_.IsFrozen(table->slot)) {
       expiry_bucket_ = 0;
-      expiry_slot_ = index_of_slots_.NextNonEmpty(expiry_slot_ + 1);
-      if (expiry_slot_ >= 0) continue;
-      expiry_slot_ = 0;
+      expiry_position_ = index_of_slots_.NextNonEmpty(expiry_position_ + 1);
+      if (expiry_position_ >= 0) continue;
+      expiry_position_ = 0;
       step.wrapped = true;
       break;
     }

@@ -8,6 +8,9 @@
 // SignalModified afterwards. Journal entries and keyspace notifications are the command's own
 // affair, except for expired and evicted keys, which go to the RemovalListener.
 //
+// A whole database (slots/whole_slots.h) keeps all its keys in one table, whose slot is the
+// database's index. Methods that take a slot treat the slots of other databases as empty.
+//
 // Engine thread only. Owns its entries. Invariants: each key is in the table of its slot; the
 // counts per slot, expiring keys and the slot index agree with the tables; an entry's note in the
 // table says roughly when it expires (see node/types/expiry_note.h). A look-up costs two dependent
@@ -19,6 +22,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -32,6 +36,7 @@
 #include "node/keyspace/slot_index.h"
 #include "node/keyspace/slot_table.h"
 #include "slots/slot_set.h"
+#include "slots/whole_slots.h"
 
 namespace slotmesh::node {
 
@@ -55,12 +60,23 @@ struct EntryRef {
 class Database {
  public:
   // `shared` outlives the database.
-  Database(int index, SharedState& shared);
+  Database(int index, SharedState& shared, bool whole = false);
   ~Database();
   Database(const Database&) = delete;
   Database& operator=(const Database&) = delete;
 
   int index() const { return index_; }
+  bool whole() const { return first_slot_ != 0; }
+  // The name and limit of a whole database, if this node knows them. SWAPDB leaves the record with
+  // the index.
+  const std::optional<slots::WholeDatabase>& record() const { return record_; }
+  // The record's limit, or no limit and no policy if there is no record.
+  const slots::DatabaseLimit& limit() const { return record_ ? record_->limit : shared_.no_limit; }
+  // REQUIRES: whole().
+  void set_record(std::optional<slots::WholeDatabase> record);
+  // The meaning of the entries' access clocks. It follows the record's eviction policy if there is
+  // one, else the keyspace's setting.
+  AccessPolicy access_policy() const { return access_policy_; }
 
   // --- Looking up. An expired key is treated as the keyspace's ExpiryMode says. ---
 
@@ -149,17 +165,28 @@ class Database {
   void PrefetchObject(const HashedKey& key) const;
   void PrefetchValue(const HashedKey& key) const;
 
-  // --- The whole. ---
+  // --- All keys. ---
 
   // DBSIZE: keys, expired ones not yet removed included.
   uint64_t size() const { return index_of_slots_.total(); }
   uint64_t expiring() const { return index_of_expiring_.total(); }
   // Keys of whose values parts expire (hashes with such fields).
   uint64_t with_expiring_parts() const { return with_expiring_parts_; }
-  // In cluster mode, keys of one slot. REQUIRES: 0 <= slot < slot_count().
+  // Bytes of the keys, values and table of a whole database (see byte_account.h). An ordinary
+  // database counts no bytes and returns 0. The cost does not grow with the number of keys.
+  uint64_t bytes() const;
+  // Keys of one slot. Any slot is allowed.
   uint64_t slot_size(int slot) const;
-  // 1 or 16384.
+  // The database has the slots from first_slot() to before end_slot(): slot 0 without cluster mode,
+  // the 16384 hash slots with it, and its own slot if it is whole.
+  int first_slot() const { return first_slot_; }
+  int end_slot() const { return first_slot_ + slot_count_; }
   int slot_count() const { return slot_count_; }
+  bool HasSlot(int slot) const { return slot >= first_slot() && slot < end_slot(); }
+  // The slot in which this database keeps the key.
+  int SlotOf(const HashedKey& key) const { return first_slot_ + PositionOf(key); }
+  // The first slot at or after `slot` that has keys, or -1. Any slot is allowed.
+  int NextSlotWithKeys(int slot) const;
   // CLUSTER GETKEYSINSLOT: up to `max` keys of the slot, in no order; expired ones are left out.
   void KeysInSlot(int slot, size_t max, UnixMillis now,
                   absl::FunctionRef<void(const Entry&)> visit) const;
@@ -171,6 +198,7 @@ class Database {
   void FlushSlots(const slots::SlotSet& slots);
   // Moving a slot between databases that share hash seed and cluster mode, without a look at its
   // keys: takes it out (null if it has none), and puts it in instead of what is there.
+  // AdoptSlot REQUIRES: HasSlot(table->slot).
   std::unique_ptr<SlotTable> TakeSlot(int slot);
   void AdoptSlot(std::unique_ptr<SlotTable> table);
 
@@ -219,16 +247,27 @@ class Database {
 
   // --- For node/snapshot and node/keyspace. ---
   bool never_used() const { return tables_.empty(); }
-  SlotTable* table(int slot) const { return tables_.empty() ? nullptr : tables_[slot].get(); }
+  SlotTable* table(int slot) const {
+    const auto position = static_cast<size_t>(slot - first_slot_);
+    return position < tables_.size() ? tables_[position].get() : nullptr;
+  }
 
  private:
   friend class Keyspace;
 
-  SlotTable& TableFor(int slot);
-  void SaveBeforeChange(SlotTable& table, uint64_t hash) {
-    if (shared_.change_guard != nullptr) [[unlikely]]
-      shared_.change_guard->BeforeChange(*this, table, hash);
+  // A slot's position is its index in `tables_` and in the two SlotIndexes.
+  int PositionOf(const HashedKey& key) const { return key.slot & (slot_count_ - 1); }
+  int PositionOf(const SlotTable& table) const { return table.slot - first_slot_; }
+  SlotTable* TableAt(int position) const {
+    return tables_.empty() ? nullptr : tables_[position].get();
   }
+  SlotTable* TableOf(const HashedKey& key) const { return TableAt(PositionOf(key)); }
+  SlotTable& TableFor(const HashedKey& key);
+  // Notifies snapshots and the byte account. `entry` is null if the key is absent.
+  void BeforeChange(SlotTable& table, const HashedKey& key, const Entry* entry);
+  // Gives the database another index. A whole database's table gets that slot.
+  void Renumber(int index);
+  void UpdateAccessPolicy();
   EntryRef Locate(const HashedKey& key) const;
   EntryRef FindLive(const HashedKey& key, UnixMillis now);
   void Touch(Entry& entry, UnixMillis now);
@@ -254,11 +293,15 @@ class Database {
   void TellDepartureSlow(EntryRef& ref, const HashedKey& key, Departure why);
   void Release(Entry* entry, bool lazy);
   void RemoveExpired(EntryRef& ref, const HashedKey& key);
+  // Takes the slot's table out of the counts. Null if there is none.
+  std::unique_ptr<SlotTable> Unlink(int slot);
   void DetachTable(int slot);
   uint64_t SweepBucket(SlotTable& table, uint32_t bucket, Due due_keys, ExpiryStep& step);
 
   int index_;
-  int slot_count_;
+  int first_slot_;
+  int slot_count_;  // A power of two.
+  AccessPolicy access_policy_;
   SharedState& shared_;
   std::vector<std::unique_ptr<SlotTable>> tables_;  // Empty until the first key.
   SlotIndex index_of_slots_;
@@ -266,11 +309,12 @@ class Database {
   uint64_t with_expiring_parts_ = 0;
   UnixMillis now_ = 0;  // Of the last operation that changes something.
   // Where active expiry goes on.
-  int expiry_slot_ = 0;
+  int expiry_position_ = 0;
   uint32_t expiry_bucket_ = 0;
-  // Where a search for keys that expire goes on; slot -1: anywhere.
-  int sample_slot_ = -1;
+  // Where a search for keys that expire goes on; position -1: anywhere.
+  int sample_position_ = -1;
   uint32_t sample_bucket_ = 0;
+  std::optional<slots::WholeDatabase> record_;
 };
 
 }  // namespace slotmesh::node

@@ -28,19 +28,19 @@ void ForEachLikelyObject(const SlotTable* table, const HashedKey& key, Visit vis
 }  // namespace
 
 void Database::PrefetchTable(const HashedKey& key) const {
-  if (SlotTable* table = this->table(key.slot); table != nullptr) Prefetch(table);
+  if (SlotTable* table = TableOf(key); table != nullptr) Prefetch(table);
 }
 
 void Database::PrefetchBucket(const HashedKey& key) const {
-  if (SlotTable* table = this->table(key.slot); table != nullptr) table->PrefetchBucket(key.hash);
+  if (SlotTable* table = TableOf(key); table != nullptr) table->PrefetchBucket(key.hash);
 }
 
 void Database::PrefetchEntry(const HashedKey& key) const {
-  if (SlotTable* table = this->table(key.slot); table != nullptr) table->PrefetchElement(key.hash);
+  if (SlotTable* table = TableOf(key); table != nullptr) table->PrefetchElement(key.hash);
 }
 
 void Database::PrefetchObject(const HashedKey& key) const {
-  ForEachLikelyObject(table(key.slot), key, [](const Entry& entry) {
+  ForEachLikelyObject(TableOf(key), key, [](const Entry& entry) {
     Prefetch(entry.object());
     // The key may end in the entry's second cache line.
     Prefetch(entry.key().data() + entry.key().size() - 1);
@@ -48,7 +48,7 @@ void Database::PrefetchObject(const HashedKey& key) const {
 }
 
 void Database::PrefetchValue(const HashedKey& key) const {
-  ForEachLikelyObject(table(key.slot), key,
+  ForEachLikelyObject(TableOf(key), key,
                       [](const Entry& entry) { entry.object()->type->Prefetch(*entry.object()); });
 }
 

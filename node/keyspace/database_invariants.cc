@@ -11,11 +11,11 @@ void Database::CheckInvariants() const {
   uint64_t size = 0;
   uint64_t expiring = 0;
   uint64_t with_parts = 0;
-  for (size_t slot = 0; slot < tables_.size(); ++slot) {
-    const SlotTable* table = tables_[slot].get();
-    CHECK_EQ(index_of_slots_.Count(static_cast<int>(slot)), table == nullptr ? 0 : table->size());
+  for (int position = 0; position < static_cast<int>(tables_.size()); ++position) {
+    const SlotTable* table = TableAt(position);
+    CHECK_EQ(index_of_slots_.Count(position), table == nullptr ? 0 : table->size());
     if (table == nullptr) continue;
-    CHECK_EQ(table->slot, slot);
+    CHECK_EQ(PositionOf(*table), position);
     table->CheckInvariants();
     uint64_t here = 0;
     uint64_t with_parts_here = 0;
@@ -31,7 +31,7 @@ void Database::CheckInvariants() const {
       });
     }
     CHECK_EQ(here, uint64_t{table->expiring});
-    CHECK_EQ(here, index_of_expiring_.Count(static_cast<int>(slot)));
+    CHECK_EQ(here, index_of_expiring_.Count(position));
     CHECK_EQ(with_parts_here, uint64_t{table->with_expiring_parts});
     size += table->size();
     expiring += here;

@@ -28,6 +28,23 @@ Evictor::Outcome Evictor::EvictOne(UnixMillis now, absl::BitGenRef random,
   return all_pinned ? Outcome::kNothing : outcome;
 }
 
+uint64_t Evictor::CandidatesIn(const Database& db) const {
+  if (!only_ && !db.limit().policy.empty()) return 0;
+  return settings_.expiring_only ? db.expiring() : db.size();
+}
+
+uint64_t Evictor::Candidates() const {
+  if (settings_.order == EvictionOrder::kNone) return 0;
+  if (only_) return CandidatesIn(keyspace_.database(*only_));
+  uint64_t keys = 0;
+  for (const int index : keyspace_.indexes()) keys += CandidatesIn(keyspace_.database(index));
+  return keys;
+}
+
+int Evictor::After(int database) const {
+  return only_ ? *only_ : std::max(keyspace_.NextIndex(database), 0);
+}
+
 void Evictor::Sample(Database& db, absl::BitGenRef random, size_t count,
                      absl::FunctionRef<void(int slot, const Entry&)> visit) {
   const auto filter = [&](int slot, const Entry& entry) {
@@ -77,6 +94,7 @@ void Evictor::Offer(const Database& db, int slot, const Entry& entry, UnixMillis
 bool Evictor::Evict(const Candidate& candidate, UnixMillis now,
                     absl::FunctionRef<void(bool gone)> around) {
   Database& db = keyspace_.database(candidate.database);
+  if (CandidatesIn(db) == 0) return false;
   const HashedKey key = keyspace_.Hash(candidate.key, candidate.slot);
   const Entry* entry = db.FindRaw(key);
   if (entry == nullptr || (settings_.expiring_only && !entry->has_expiry())) return false;
@@ -87,13 +105,15 @@ bool Evictor::Evict(const Candidate& candidate, UnixMillis now,
 Evictor::Outcome Evictor::EvictBest(UnixMillis now, absl::BitGenRef random,
                                     absl::FunctionRef<void(bool gone)> around) {
   bool any = false;
-  for (int i = 0; i < keyspace_.database_count(); ++i) {
-    Database& db = keyspace_.database(i);
+  const int first = only_.value_or(0);
+  int index = first;
+  do {
+    Database& db = keyspace_.database(std::exchange(index, After(index)));
     if (CandidatesIn(db) == 0) continue;
     any = true;
     Sample(db, random, settings_.samples,
            [&](int slot, const Entry& entry) { Offer(db, slot, entry, now); });
-  }
+  } while (index != first);
   if (!any) return Outcome::kNothing;
   while (!pool_.empty()) {
     const Candidate best = std::move(pool_.back());
@@ -108,9 +128,9 @@ Evictor::Outcome Evictor::EvictAny(UnixMillis now, absl::BitGenRef random,
   // A sample begins with the same ones of a bucket each time: any of them is to go.
   constexpr size_t kNeighbours = 7;
   bool any = false;
-  for (int i = 0; i < keyspace_.database_count(); ++i) {
-    Database& db = keyspace_.database(next_database_);
-    next_database_ = (next_database_ + 1) % keyspace_.database_count();
+  const int first = next_database_;
+  do {
+    Database& db = keyspace_.database(std::exchange(next_database_, After(next_database_)));
     if (CandidatesIn(db) == 0) continue;
     any = true;
     Candidate chosen;
@@ -120,7 +140,7 @@ Evictor::Outcome Evictor::EvictAny(UnixMillis now, absl::BitGenRef random,
       if (place == 0) chosen = {0, db.index(), slot, std::string(entry.key())};
     });
     if (seen > 0 && Evict(chosen, now, around)) return Outcome::kEvicted;
-  }
+  } while (next_database_ != first);
   return any ? Outcome::kSearching : Outcome::kNothing;
 }
 

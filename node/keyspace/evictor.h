@@ -6,6 +6,8 @@
 // pool between calls, the best of the pool goes. A key that was used or changed since it came into
 // the pool is not taken for what it was. In slots that are frozen nothing goes.
 //
+// An evictor serves either one whole database, or all databases that have no policy of their own.
+//
 // A key whose value a reply has pinned is skipped, because evicting it would free no memory. If
 // kPinnedSamplesMax samples in a row are pinned, the evictor reports that no key may go.
 //
@@ -17,6 +19,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -53,12 +56,19 @@ class Evictor {
     kSearching = 2,  // None was met this time.
   };
 
+  // Evicts from the ordinary databases, and from the whole ones whose record names no policy.
   explicit Evictor(Keyspace& keyspace) : keyspace_(keyspace) {}
+  // Evicts only from the database with this index.
+  Evictor(Keyspace& keyspace, int database)
+      : keyspace_(keyspace), only_(database), next_database_(database) {}
   Evictor(const Evictor&) = delete;
   Evictor& operator=(const Evictor&) = delete;
 
   void set_settings(const EvictionSettings& settings);
   const EvictionSettings& settings() const { return settings_; }
+
+  // The number of keys that the settings allow to evict, frozen and pinned ones included.
+  uint64_t Candidates() const;
 
   // Removes one key, which the keyspace's listeners hear; `around` as of Database::Evict.
   Outcome EvictOne(UnixMillis now, absl::BitGenRef random,
@@ -74,9 +84,10 @@ class Evictor {
     std::string key;
   };
 
-  uint64_t CandidatesIn(const Database& db) const {
-    return settings_.expiring_only ? db.expiring() : db.size();
-  }
+  // Returns 0 for a database that this evictor does not serve.
+  uint64_t CandidatesIn(const Database& db) const;
+  // The database to look at after this one. The last is followed by the first.
+  int After(int database) const;
   // Visits the sampled keys that are neither pinned nor in a frozen slot.
   void Sample(Database& db, absl::BitGenRef random, size_t count,
               absl::FunctionRef<void(int slot, const Entry&)> visit);
@@ -90,6 +101,7 @@ class Evictor {
                    absl::FunctionRef<void(bool gone)> around);
 
   Keyspace& keyspace_;
+  std::optional<int> only_;
   EvictionSettings settings_;
   std::vector<Candidate> pool_;  // By score, the best last.
   int next_database_ = 0;        // For the order at random.

@@ -11,7 +11,7 @@ namespace slotmesh::node {
 struct HashedKey {
   std::string_view bytes;
   uint64_t hash = 0;
-  int slot = 0;  // The key's hash slot in cluster mode, 0 otherwise.
+  int slot = 0;  // The key's hash slot in cluster mode, 0 otherwise. Whole databases ignore it.
 };
 
 }  // namespace slotmesh::node

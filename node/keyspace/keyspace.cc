@@ -1,5 +1,6 @@
 #include "node/keyspace/keyspace.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "node/data/hash.h"
@@ -7,7 +8,7 @@
 
 namespace slotmesh::node {
 
-Keyspace::Keyspace(const Options& options) {
+Keyspace::Keyspace(const Options& options) : database_count_(options.databases) {
   CHECK_GT(options.databases, 0);
   shared_.cluster = options.cluster;
   shared_.hash_seed = options.hash_seed;
@@ -15,6 +16,46 @@ Keyspace::Keyspace(const Options& options) {
   for (int i = 0; i < options.databases; ++i) {
     databases_.push_back(std::make_unique<Database>(i, shared_));
   }
+  if (options.cluster && options.databases <= slots::kSlotCount) {
+    absent_ = std::make_unique<Database>(kAbsentDatabase, shared_, /*whole=*/true);
+  }
+}
+
+std::unique_ptr<Database>& Keyspace::OwnerOf(int index) {
+  CHECK(Has(index));
+  if (index < database_count_) return databases_[index];
+  const auto position = static_cast<size_t>(index - slots::kSlotCount);
+  if (position >= whole_.size()) whole_.resize(position + 1);
+  return whole_[position];
+}
+
+Database& Keyspace::Whole(int index) {
+  CHECK(IsWhole(index));
+  if (index == kAbsentDatabase) return *absent_;
+  std::unique_ptr<Database>& database = OwnerOf(index);
+  if (database == nullptr) database = std::make_unique<Database>(index, shared_, /*whole=*/true);
+  return *database;
+}
+
+const Database& Keyspace::Whole(int index) const {
+  CHECK(IsWhole(index));
+  const auto position = static_cast<size_t>(index - slots::kSlotCount);
+  return position < whole_.size() && whole_[position] != nullptr ? *whole_[position] : *absent_;
+}
+
+int Keyspace::NextIndex(int index) const {
+  if (index + 1 < database_count_) return index + 1;
+  const auto first = static_cast<size_t>(std::max(index + 1 - slots::kSlotCount, 0));
+  for (size_t position = first; position < whole_.size(); ++position) {
+    if (whole_[position] != nullptr) return whole_[position]->index();
+  }
+  return -1;
+}
+
+void Keyspace::set_access_policy(AccessPolicy policy) {
+  shared_.access_policy = policy;
+  for (const int index : indexes()) database(index).UpdateAccessPolicy();
+  if (absent_ != nullptr) absent_->UpdateAccessPolicy();
 }
 
 HashedKey Keyspace::Hash(std::string_view key, int slot) const {
@@ -22,13 +63,13 @@ HashedKey Keyspace::Hash(std::string_view key, int slot) const {
 }
 
 void Keyspace::Flush() {
-  for (const auto& database : databases_) database->Flush();
+  for (const int index : indexes()) database(index).Flush();
 }
 
 void Keyspace::LeaveToSystem() {
 #ifndef __SANITIZE_ADDRESS__  // It would call them leaks.
-  for (const auto& database : databases_) {
-    for (std::unique_ptr<SlotTable>& table : database->tables_) (void)table.release();
+  for (const int index : indexes()) {
+    for (std::unique_ptr<SlotTable>& table : database(index).tables_) (void)table.release();
   }
 #endif
 }
@@ -36,12 +77,13 @@ void Keyspace::LeaveToSystem() {
 void Keyspace::TakeAll(Keyspace& from) {
   CHECK_EQ(from.database_count(), database_count());
   Flush();
-  for (int i = 0; i < database_count(); ++i) {
+  for (const int i : from.indexes()) {
     Database& source = from.database(i);
+    if (source.record() && !database(i).record()) database(i).set_record(source.record());
     if (source.size() == 0) continue;
-    for (int slot = 0; slot < source.slot_count(); ++slot) {
+    for (int slot = source.first_slot(); slot < source.end_slot(); ++slot) {
       if (std::unique_ptr<SlotTable> table = source.TakeSlot(slot)) {
-        databases_[i]->AdoptSlot(std::move(table));
+        database(i).AdoptSlot(std::move(table));
       }
     }
     if (shared_.touch_listener != nullptr) shared_.touch_listener->OnAllTouched(i, -1);
@@ -49,14 +91,24 @@ void Keyspace::TakeAll(Keyspace& from) {
 }
 
 void Keyspace::Swap(int a, int b) {
-  CHECK(a >= 0 && a < database_count() && b >= 0 && b < database_count());
+  CHECK(Has(a) && Has(b) && IsWhole(a) == IsWhole(b));
+  Database& first = database(a);
+  Database& second = database(b);
   if (shared_.touch_listener != nullptr) shared_.touch_listener->OnSwap(a, b);
-  std::swap(databases_[a], databases_[b]);
-  databases_[a]->index_ = a;
-  databases_[b]->index_ = b;
+  std::swap(OwnerOf(a), OwnerOf(b));
+  first.Renumber(b);
+  second.Renumber(a);
+  std::swap(first.record_, second.record_);
+  std::swap(first.access_policy_, second.access_policy_);
 }
 
 uint64_t Keyspace::size() const {
+  uint64_t size = ordinary_size();
+  for (const int index : whole_indexes()) size += database(index).size();
+  return size;
+}
+
+uint64_t Keyspace::ordinary_size() const {
   uint64_t size = 0;
   for (const auto& database : databases_) size += database->size();
   return size;
@@ -65,8 +117,8 @@ uint64_t Keyspace::size() const {
 std::optional<uint16_t> Keyspace::NextWalkEpoch(bool others_run) {
   if (shared_.walk_epoch == UINT16_MAX) {
     if (others_run) return std::nullopt;
-    for (const auto& database : databases_) {
-      for (const auto& table : database->tables_) {
+    for (const int index : indexes()) {
+      for (const auto& table : database(index).tables_) {
         if (table != nullptr) table->walk_epoch = 0;
       }
     }
@@ -80,9 +132,9 @@ void Keyspace::Reclaim(std::unique_ptr<SlotTable> table) {
 }
 
 void Keyspace::CheckInvariants() const {
-  for (size_t i = 0; i < databases_.size(); ++i) {
-    CHECK_EQ(databases_[i]->index(), static_cast<int>(i));
-    databases_[i]->CheckInvariants();
+  for (const int index : indexes()) {
+    CHECK_EQ(database(index).index(), index);
+    database(index).CheckInvariants();
   }
 }
 

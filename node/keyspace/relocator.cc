@@ -1,5 +1,7 @@
 #include "node/keyspace/relocator.h"
 
+#include <algorithm>
+
 namespace slotmesh::node {
 
 bool Relocator::Step(MemoryMover& mover, absl::FunctionRef<bool()> out_of_time) {
@@ -19,9 +21,10 @@ bool Relocator::Step(MemoryMover& mover, absl::FunctionRef<bool()> out_of_time) 
 
 // The one of the next bucket; null at the end of the round.
 SlotTable* Relocator::NextTable() {
-  for (; database_ < keyspace_.database_count(); ++database_) {
+  for (; database_ >= 0; database_ = keyspace_.NextIndex(database_)) {
     const Database& database = keyspace_.database(database_);
-    for (; database.size() > 0 && slot_ < database.slot_count(); ++slot_) {
+    slot_ = std::max(slot_, database.first_slot());
+    for (; database.size() > 0 && slot_ < database.end_slot(); ++slot_) {
       SlotTable* table = database.table(slot_);
       if (table != nullptr && bucket_ < table->bucket_count()) return table;
       bucket_ = 0;
@@ -56,7 +59,7 @@ void Relocator::StepBucket(SlotTable& table, MemoryMover& mover) {
 void Relocator::StepBig(MemoryMover& mover) {
   Big& big = big_.back();
   const HashedKey key = keyspace_.Hash(big.key, big.slot);
-  const SlotTable* table = keyspace_.database(big.database).table(key.slot);
+  const SlotTable* table = keyspace_.database(big.database).table(big.slot);
   const EntryTable::Position at =
       table == nullptr ? EntryTable::Position() : table->Find(key.hash, key.bytes);
   Entry* entry = at ? EntryTable::At(at) : nullptr;

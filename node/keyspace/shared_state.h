@@ -8,6 +8,7 @@
 #include "node/keyspace/access_clock.h"
 #include "node/keyspace/observer.h"
 #include "slots/slot_set.h"
+#include "slots/whole_slots.h"
 
 namespace slotmesh::node {
 
@@ -51,6 +52,7 @@ struct SharedState {
   Reclaimer* reclaimer = nullptr;
   slots::SlotSet frozen;  // In these nothing expires or is evicted: they only hide what is due.
   bool any_frozen = false;
+  const slots::DatabaseLimit no_limit = {};  // For Database::limit().
 
   bool IsFrozen(int slot) const {
     return any_frozen && frozen.Contains(static_cast<slots::Slot>(slot));

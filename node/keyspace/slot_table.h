@@ -1,4 +1,4 @@
-// SlotTable: the entries of one slot of one database (of the whole database without cluster mode).
+// SlotTable: the entries of one slot of one database (all its entries without cluster mode).
 //
 // A HashTable that owns its entries and knows how many of them expire. One cache line, so that a
 // look-up in cluster mode pays one miss for it. Engine thread only, apart from destruction once it
@@ -7,6 +7,7 @@
 #define SLOTMESH_NODE_KEYSPACE_SLOT_TABLE_H_
 
 #include <cstdint>
+#include <new>
 #include <string_view>
 
 #include "node/data/hash.h"
@@ -27,6 +28,9 @@ struct alignas(64) SlotTable : EntryTable {
   ~SlotTable() {
     while (!Drain(64, &Entry::Free)) continue;
   }
+  // Destroys the table of a whole slot as the WholeTable that it is. A virtual destructor would
+  // need a second cache line.
+  static void operator delete(SlotTable* table, std::destroying_delete_t);
 
   uint16_t slot = 0;
   // The last walk that was begun here, or the one under way when the table was made. For

@@ -19,7 +19,7 @@ absl::StatusOr<std::unique_ptr<SnapshotWalk>> Snapshots::Begin(std::optional<slo
   CHECK(!journal_.in_unit());
   CHECK(!slots || keyspace_.cluster());
   for (const SnapshotWalk* walk : walks_) {
-    if (!slots || !walk->slots_ || slots->Intersects(*walk->slots_)) {
+    if (Overlaps(*walk, slots)) {
       return absl::UnavailableError("a snapshot of some of these slots is under way");
     }
   }
@@ -33,26 +33,37 @@ absl::StatusOr<std::unique_ptr<SnapshotWalk>> Snapshots::Begin(std::optional<slo
   return walk;
 }
 
-SnapshotWalk* Snapshots::WalkOf(int slot) const {
+bool Snapshots::Overlaps(const SnapshotWalk& walk,
+                         const std::optional<slots::SlotSet>& slots) const {
+  if (!slots || !walk.slots_ || slots->Intersects(*walk.slots_)) return true;
+  // SWAPDB may have given one of the walk's whole databases another slot.
+  return std::any_of(walk.databases_.begin(), walk.databases_.end(), [&](const auto& home) {
+    return home.database->whole() &&
+           slots->Contains(static_cast<slots::Slot>(home.database->first_slot()));
+  });
+}
+
+SnapshotWalk* Snapshots::WalkOf(const Database& database, int slot) const {
   for (SnapshotWalk* walk : walks_) {
-    if (walk->Covers(slot)) return walk;
+    if (walk->Covers(database, slot)) return walk;
   }
   return nullptr;
 }
 
 void Snapshots::BeforeChange(const Database& database, SlotTable& table, uint64_t hash) {
-  if (SnapshotWalk* walk = WalkOf(table.slot)) {
+  if (SnapshotWalk* walk = WalkOf(database, table.slot)) {
     walk->Save(database, table, hash, /*in_parts=*/false);
   }
 }
 
-bool Snapshots::MustWait(const HashedKey& key) {
-  SnapshotWalk* walk = WalkOf(key.slot);
-  return walk != nullptr && walk->MustWait(key);
+bool Snapshots::MustWait(int database, const HashedKey& key) {
+  const Database& home = std::as_const(keyspace_).database(database);
+  SnapshotWalk* walk = WalkOf(home, key.slot);
+  return walk != nullptr && walk->MustWait(home, key);
 }
 
 void Snapshots::OnDetached(const Database& database, std::unique_ptr<SlotTable>& table) {
-  if (SnapshotWalk* walk = WalkOf(table->slot)) walk->Adopt(database, table);
+  if (SnapshotWalk* walk = WalkOf(database, table->slot)) walk->Adopt(database, table);
 }
 
 void Snapshots::Remove(SnapshotWalk* walk) {
@@ -71,17 +82,30 @@ SnapshotWalk::SnapshotWalk(Snapshots& owner, std::optional<slots::SlotSet> slots
       consumer_(consumer),
       epoch_(epoch),
       begin_offset_(owner.journal_.offset()) {
-  for (int i = 0; i < owner.keyspace_.database_count(); ++i) {
-    databases_.push_back(&owner.keyspace_.database(i));
+  for (const int index : owner.keyspace_.indexes()) {
+    Database& database = owner.keyspace_.database(index);
+    if (database.whole() && slots_ && !slots_->Contains(static_cast<slots::Slot>(index))) continue;
+    databases_.push_back({&database, index});
   }
 }
 
 SnapshotWalk::~SnapshotWalk() { Abort(); }
 
+bool SnapshotWalk::Covers(const Database& database, int slot) const {
+  if (database.whole()) return FindHome(database) != nullptr;
+  return !slots_ || slots_->Contains(static_cast<slots::Slot>(slot));
+}
+
+const SnapshotWalk::Home* SnapshotWalk::FindHome(const Database& database) const {
+  const auto at = std::find_if(databases_.begin(), databases_.end(),
+                               [&](const Home& home) { return home.database == &database; });
+  return at == databases_.end() ? nullptr : &*at;
+}
+
 int SnapshotWalk::HomeOf(const Database& database) const {
-  const auto at = std::find(databases_.begin(), databases_.end(), &database);
-  CHECK(at != databases_.end());
-  return static_cast<int>(at - databases_.begin());
+  const Home* home = FindHome(database);
+  CHECK(home != nullptr);
+  return home->index;
 }
 
 // True if the table still has something that the walk must hand out.
@@ -96,11 +120,11 @@ bool SnapshotWalk::Join(SlotTable& table) {
 
 void SnapshotWalk::HandOut(int database, SlotTable& table, const Entry& entry, bool in_parts) {
   if (skips_modules_ && entry.kind() == ValueKind::kModule) return;
-  if (!in_parts || !consumer_.TakesInParts(entry)) {
-    return consumer_.OnEntry({database, table.slot, entry});
-  }
+  const int slot = owner_.keyspace_.IsWhole(database) ? database : table.slot;
+  if (!in_parts || !consumer_.TakesInParts(entry))
+    return consumer_.OnEntry({database, slot, entry});
   const uint64_t hash = owner_.keyspace_.Hash(entry.key(), table.slot).hash;
-  big_.push_back({database, table.slot, &table, hash, &entry});
+  big_.push_back({database, slot, &table, hash, &entry});
 }
 
 void SnapshotWalk::Save(const Database& database, SlotTable& table, uint64_t hash, bool in_parts) {
@@ -121,7 +145,7 @@ void SnapshotWalk::Save(const Database& database, SlotTable& table, uint64_t has
 
 void SnapshotWalk::SaveNow(int database, const HashedKey& key) {
   Database& home = owner_.keyspace_.database(database);
-  SlotTable* table = done_ || !Covers(key.slot) ? nullptr : home.table(key.slot);
+  SlotTable* table = done_ || !Covers(home, key.slot) ? nullptr : home.table(home.SlotOf(key));
   if (table != nullptr) Save(home, *table, key.hash, /*in_parts=*/false);
 }
 
@@ -162,8 +186,9 @@ void SnapshotWalk::ForEachModuleValue(absl::FunctionRef<void(const SnapshotItem&
   // Modules may open keys while they save. That must neither change the tables nor reach a walk.
   owner_.keyspace_.set_change_guard(nullptr);
   owner_.keyspace_.set_expiry_mode(ExpiryMode::kIgnore);
-  for (const Database* database : databases_) {
-    for (int slot = NextCovered(*database, 0); slot < database->slot_count();
+  for (const Home& home : databases_) {
+    const Database* database = home.database;
+    for (int slot = NextCovered(*database, 0); slot < database->end_slot();
          slot = NextCovered(*database, slot + 1)) {
       const SlotTable* table = database->table(slot);
       if (table == nullptr) continue;
@@ -190,22 +215,22 @@ void SnapshotWalk::Release() {
   if (owner_.on_released_ != nullptr) owner_.on_released_();
 }
 
-bool SnapshotWalk::MustWait(const HashedKey& key) {
+bool SnapshotWalk::MustWait(const Database& database, const HashedKey& key) {
   bool wait = false;
-  for (size_t home = 0; home < databases_.size() && !done_; ++home) {
-    SlotTable* table = databases_[home]->table(key.slot);
-    if (table != nullptr) wait |= PutForward(static_cast<int>(home), *table, key);
+  for (const Home& home : databases_) {
+    const bool asked = database.whole() ? home.database == &database : !home.database->whole();
+    if (asked && !done_) wait |= PutForward(*home.database, key);
   }
   if (wait && !std::exchange(waited_for_, true)) consumer_.OnAwaited();
   return wait;
 }
 
 // True if the key's value is big and still to be saved.
-bool SnapshotWalk::PutForward(int database, SlotTable& table, const HashedKey& key) {
-  const Database& home = *databases_[static_cast<size_t>(database)];
-  const Entry* entry = home.FindRaw(key);
+bool SnapshotWalk::PutForward(const Database& database, const HashedKey& key) {
+  const Entry* entry = database.FindRaw(key);
   if (entry == nullptr || !consumer_.TakesInParts(*entry)) return false;
-  Save(home, table, key.hash, /*in_parts=*/true);
+  SlotTable& table = *database.table(database.SlotOf(key));
+  Save(database, table, key.hash, /*in_parts=*/true);
   const auto big = FindBig(table, key.hash);
   if (big == big_.end()) return false;
   // Behind the one that is half saved, if any is.
@@ -224,7 +249,8 @@ void SnapshotWalk::Adopt(const Database& database, std::unique_ptr<SlotTable>& t
     return;
   }
   const int home = HomeOf(database);
-  const bool current = home == static_cast<int>(database_) && table->slot == slot_;
+  const bool current = database_ < databases_.size() && databases_[database_].index == home &&
+                       table->slot == database.first_slot() + slot_;
   detached_.push_back({std::move(table), home, current ? cursor_ : 0});
   if (current) cursor_ = 0;  // Another table may take its place.
 }
@@ -249,12 +275,12 @@ bool SnapshotWalk::StepDetached() {
   return true;
 }
 
-// The first slot of the walk at or after `slot`; slot_count() if there is none.
+// The first slot of the walk at or after `slot`; end_slot() if there is none.
 int SnapshotWalk::NextCovered(const Database& database, int slot) const {
-  if (database.never_used()) return database.slot_count();
-  if (!slots_) return slot;
+  if (database.never_used()) return database.end_slot();
+  if (!slots_ || database.whole()) return std::max(slot, database.first_slot());
   const std::optional<slots::Slot> next = slots_->NextFrom(slot);
-  return next ? *next : database.slot_count();
+  return next && database.HasSlot(*next) ? *next : database.end_slot();
 }
 
 // One bucket of the next table that has any, or past a number of slots without. False if there is
@@ -262,14 +288,17 @@ int SnapshotWalk::NextCovered(const Database& database, int slot) const {
 bool SnapshotWalk::StepTable() {
   constexpr int kSkippedPerStepMax = 512;
   for (int i = 0; i < kSkippedPerStepMax && database_ < databases_.size(); ++i) {
-    Database& database = *databases_[database_];
-    slot_ = NextCovered(database, slot_);
-    if (slot_ == database.slot_count()) {
+    const Home& home = databases_[database_];
+    Database& database = *home.database;
+    // `slot_` counts from the database's first slot, which SWAPDB may change between two steps.
+    const int slot = NextCovered(database, database.first_slot() + slot_);
+    slot_ = slot - database.first_slot();
+    if (slot == database.end_slot()) {
       ++database_;
       slot_ = 0;
       continue;
     }
-    SlotTable* table = database.table(slot_);
+    SlotTable* table = database.table(slot);
     if (table == nullptr || !Join(*table)) {
       ++slot_;
       cursor_ = 0;
@@ -277,7 +306,7 @@ bool SnapshotWalk::StepTable() {
     }
     cursor_ = table->WalkStep(cursor_, [&](const Entry& entry) {
       ++walked_;
-      HandOut(static_cast<int>(database_), *table, entry, /*in_parts=*/true);
+      HandOut(home.index, *table, entry, /*in_parts=*/true);
     });
     if (cursor_ == 0) {
       table->EndWalk(true);
@@ -317,8 +346,9 @@ void SnapshotWalk::Finish() {
 
 void SnapshotWalk::Abort() {
   if (done_) return;
-  for (Database* database : databases_) {
-    for (int slot = NextCovered(*database, 0); slot < database->slot_count();
+  for (const Home& home : databases_) {
+    const Database* database = home.database;
+    for (int slot = NextCovered(*database, 0); slot < database->end_slot();
          slot = NextCovered(*database, slot + 1)) {
       SlotTable* table = database->table(slot);
       if (table != nullptr && table->walking()) table->EndWalk(false);

@@ -17,6 +17,9 @@
 // out; for a writer that cannot wait the rest is handed out at once (SAFETY 26). A value that
 // nobody waits for takes its turn.
 //
+// A walk follows a whole database through SWAPDB. It reports the keys under the index and slot that
+// the database had at the cut.
+//
 // Several walks may run at a time if they share no slot; a caller that is refused tries again
 // later. While a walk runs, its tables grow but do not shrink.
 //
@@ -91,7 +94,7 @@ class Snapshots : public BigValueGate, private ChangeGuard {
   size_t running() const { return walks_.size(); }
 
   // BigValueGate.
-  bool MustWait(const HashedKey& key) override;
+  bool MustWait(int database, const HashedKey& key) override;
   // Called when those that wait may try again.
   void set_on_released(std::function<void()> on_released) { on_released_ = std::move(on_released); }
   // Called when a walk over all keys begins, whose consumer is about to read on in the journal,
@@ -103,7 +106,9 @@ class Snapshots : public BigValueGate, private ChangeGuard {
 
   void BeforeChange(const Database& database, SlotTable& table, uint64_t hash) override;
   void OnDetached(const Database& database, std::unique_ptr<SlotTable>& table) override;
-  SnapshotWalk* WalkOf(int slot) const;
+  // The walk that covers this slot of the database, or null.
+  SnapshotWalk* WalkOf(const Database& database, int slot) const;
+  bool Overlaps(const SnapshotWalk& walk, const std::optional<slots::SlotSet>& slots) const;
   void Remove(SnapshotWalk* walk);
 
   Keyspace& keyspace_;
@@ -156,6 +161,11 @@ class SnapshotWalk {
  private:
   friend class Snapshots;
 
+  // A database that the walk covers.
+  struct Home {
+    Database* database;
+    int index;  // At the cut.
+  };
   // A table that has left the keyspace.
   struct Detached {
     std::unique_ptr<SlotTable> table;
@@ -177,8 +187,11 @@ class SnapshotWalk {
 
   SnapshotWalk(Snapshots& owner, std::optional<slots::SlotSet> slots, SnapshotConsumer& consumer,
                uint16_t epoch);
-  bool Covers(int slot) const { return !slots_ || slots_->Contains(static_cast<uint16_t>(slot)); }
+  bool Covers(const Database& database, int slot) const;
   int NextCovered(const Database& database, int slot) const;
+  // Null for a whole database that the walk does not cover.
+  const Home* FindHome(const Database& database) const;
+  // The database's index at the cut. REQUIRES: the walk covers it.
   int HomeOf(const Database& database) const;
   bool Join(SlotTable& table);
   // What shares the bucket, early; with `in_parts` big values are only put in line.
@@ -190,8 +203,8 @@ class SnapshotWalk {
   // The child goes first, so that it shares memory for a short time. Only a big value may cut in.
   bool ChildIsNext() const { return child_ != nullptr && (child_within_value_ || big_.empty()); }
   void StepChild();
-  bool PutForward(int database, SlotTable& table, const HashedKey& key);
-  bool MustWait(const HashedKey& key);
+  bool PutForward(const Database& database, const HashedKey& key);
+  bool MustWait(const Database& database, const HashedKey& key);
   void Release();
   void Adopt(const Database& database, std::unique_ptr<SlotTable>& table);
   bool StepDetached();
@@ -203,8 +216,8 @@ class SnapshotWalk {
   SnapshotConsumer& consumer_;
   uint16_t epoch_;
   uint64_t begin_offset_;
-  std::vector<Database*> databases_;  // By their number when the walk began.
-  // Where the next step goes on.
+  std::vector<Home> databases_;
+  // Where the next step resumes. `database_` is a position in `databases_`.
   size_t database_ = 0;
   int slot_ = 0;
   uint64_t cursor_ = 0;

@@ -239,7 +239,7 @@ TEST(Snapshots, Safety26ValuesInPartsAreTheStateAtTheCut) {
       for (uint64_t i = writer.Random(3); i > 0; --i) {
         const HashedKey key = writer.RandomKey();
         const int before = collector.awaited;
-        if (snapshots.MustWait(key)) EXPECT_TRUE((*walk)->waited_for());
+        if (snapshots.MustWait(0, key)) EXPECT_TRUE((*walk)->waited_for());
         EXPECT_LE(collector.awaited, before + 1);
       }
       for (uint64_t i = writer.Random(writes_per_step + 1); i > 0; --i) writer.WriteOnce();
@@ -274,20 +274,20 @@ TEST(Snapshots, WhoWaitsForABigValueGetsItNextAndIsTold) {
   EXPECT_FALSE((*walk)->Step(Always));
   ASSERT_EQ(collector.in_parts, 0);
   // One is half done, then comes the one that is waited for.
-  EXPECT_TRUE(snapshots.MustWait(key(50)));
-  EXPECT_TRUE(snapshots.MustWait(key(50)));
+  EXPECT_TRUE(snapshots.MustWait(0, key(50)));
+  EXPECT_TRUE(snapshots.MustWait(0, key(50)));
   EXPECT_EQ(collector.awaited, 1);
   while (released == 0) ASSERT_FALSE((*walk)->Step(Always));
-  if (snapshots.MustWait(key(50))) {
+  if (snapshots.MustWait(0, key(50))) {
     while (released == 1) ASSERT_FALSE((*walk)->Step(Always));
   }
-  EXPECT_FALSE(snapshots.MustWait(key(50)));
+  EXPECT_FALSE(snapshots.MustWait(0, key(50)));
   EXPECT_LE(collector.in_parts, 2);
-  EXPECT_FALSE(snapshots.MustWait(keyspace.Hash("no such key")));
+  EXPECT_FALSE(snapshots.MustWait(0, keyspace.Hash("no such key")));
   // A writer that cannot wait.
-  EXPECT_TRUE(snapshots.MustWait(key(60)));
+  EXPECT_TRUE(snapshots.MustWait(0, key(60)));
   keyspace.database(0).SetString(key(60), "new", {}, kNow);
-  EXPECT_FALSE(snapshots.MustWait(key(60)));
+  EXPECT_FALSE(snapshots.MustWait(0, key(60)));
   EXPECT_EQ(collector.state.at({0, 0, "key60"}).first, value);
   walk->reset();
   EXPECT_FALSE(snapshots.active());
