@@ -41,6 +41,12 @@ inline std::optional<uint64_t> TakeVarint(std::string_view* bytes) {
   return std::nullopt;
 }
 
+// Appends the length as a varint, and then the bytes.
+inline void AppendBytes(std::string* out, std::string_view bytes) {
+  AppendVarint(out, bytes.size());
+  *out += bytes;
+}
+
 // Takes a varint length and as many bytes.
 inline std::optional<std::string_view> TakeBytes(std::string_view* bytes) {
   const std::optional<uint64_t> length = TakeVarint(bytes);

@@ -41,11 +41,6 @@ class Framed {
   size_t begin_;
 };
 
-void AppendBytes(std::string* out, std::string_view bytes) {
-  AppendVarint(out, bytes.size());
-  *out += bytes;
-}
-
 void AppendEntryBody(std::string* stream, const EntryRecord& entry) {
   AppendVarint(stream, static_cast<uint64_t>(entry.database));
   const bool expires = entry.expiry != kNoExpiry;

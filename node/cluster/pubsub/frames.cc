@@ -11,11 +11,6 @@ constexpr char kInterest = 2;
 constexpr char kChange = 3;
 constexpr size_t kHashBytes = 8;
 
-void AppendText(std::string* out, std::string_view text) {
-  AppendVarint(out, text.size());
-  *out += text;
-}
-
 void AppendHashes(std::string* out, const std::vector<uint64_t>& hashes) {
   AppendVarint(out, hashes.size());
   for (const uint64_t hash : hashes) AppendU64(out, hash);
@@ -38,8 +33,8 @@ std::string Encode(const MessageFrame& frame) {
   out += kMessage;
   out += static_cast<char>(frame.kind);
   AppendVarint(&out, frame.known_version);
-  AppendText(&out, frame.channel);
-  AppendText(&out, frame.message);
+  AppendBytes(&out, frame.channel);
+  AppendBytes(&out, frame.message);
   return out;
 }
 
@@ -49,7 +44,7 @@ std::string Encode(const InterestFrame& frame) {
   out += frame.everything ? '\1' : '\0';
   AppendHashes(&out, frame.hashes);
   AppendVarint(&out, frame.patterns.size());
-  for (const std::string_view pattern : frame.patterns) AppendText(&out, pattern);
+  for (const std::string_view pattern : frame.patterns) AppendBytes(&out, pattern);
   return out;
 }
 
