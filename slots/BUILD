@@ -34,6 +34,16 @@ cc_library(
 )
 
 cc_library(
+    name = "database_text",
+    hdrs = ["database_text.h"],
+    deps = [
+        ":slot_set",
+        ":strings",
+        ":whole_slots",
+    ],
+)
+
+cc_library(
     name = "slot_map",
     srcs = [
         "slot_map.cc",

@@ -51,9 +51,9 @@ int ValkeySubevent(const node::SlotMoveEvent& event) {
                          : VALKEYMODULE_SUBEVENT_ATOMIC_SLOT_MIGRATION_IMPORT_COMPLETED;
 }
 
-// The caller frees it.
+// The caller frees it. Modules see hash slots only.
 RedisModuleSlotRangeArray* NewRangeArray(const slots::SlotSet& slots) {
-  const std::vector<slots::SlotRange> ranges = slots.Ranges();
+  const std::vector<slots::SlotRange> ranges = slots.HashSlots().Ranges();
   auto* array = static_cast<RedisModuleSlotRangeArray*>(std::malloc(
       sizeof(RedisModuleSlotRangeArray) + ranges.size() * sizeof(RedisModuleSlotRange)));
   CHECK(array != nullptr);
@@ -137,6 +137,7 @@ const ApiEntry kFunctions[] = {
 ApiGroup SlotMoveFunctions() { return kFunctions; }
 
 void SlotMoveEvents::OnMove(const node::SlotMoveEvent& event) {
+  if (event.slots.HashSlots().empty()) return;  // Only whole databases move.
   if (event.step == Step::kCopyBegins) {
     FirePending();
     beginning_ = &event;
@@ -171,7 +172,7 @@ void SlotMoveEvents::FireForRedis(const node::SlotMoveEvent& event) {
 
 void SlotMoveEvents::FireForValkey(const node::SlotMoveEvent& event) {
   std::vector<ValkeyModuleSlotRange> ranges;
-  for (const slots::SlotRange& range : event.slots.Ranges()) {
+  for (const slots::SlotRange& range : event.slots.HashSlots().Ranges()) {
     ranges.push_back({range.first, range.last});
   }
   ValkeyModuleAtomicSlotMigrationInfo data{.version = kEventDataVersion,
@@ -183,6 +184,7 @@ void SlotMoveEvents::FireForValkey(const node::SlotMoveEvent& event) {
 }
 
 void FireTrim(Modules& modules, const slots::SlotSet& slots, int subevent) {
+  if (slots.HashSlots().empty()) return;
   RedisModuleClusterSlotMigrationTrimInfo data{kEventDataVersion, NewRangeArray(slots)};
   modules.part<EventListeners>().Fire(REDISMODULE_EVENT_CLUSTER_SLOT_MIGRATION_TRIM, subevent,
                                       &data);

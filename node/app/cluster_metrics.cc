@@ -48,7 +48,7 @@ admin::ClusterMetrics GatherClusterMetrics(const Engine& engine, const ClusterSt
       .nodes_failed = CountPeers(picture, gossip::State::kDead),
       .shards = map.shards.size(),
       .slots_assigned = picture.map->assigned_slots(),
-      .slots_owned = state.IsPrimary() ? state.self_shard()->slots.count() : 0,
+      .slots_owned = state.IsPrimary() ? state.self_shard()->slots.HashSlots().count() : 0,
       .shard = GatherShard(engine, state),
       .current_epoch = map.current_epoch,
       .map_sequence = map.version.sequence,

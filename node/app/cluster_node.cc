@@ -155,7 +155,8 @@ void ClusterNode::StartShard() {
   state_ = std::make_unique<ClusterState>(*driver_, env_.engine);
   synced_writes_ = std::make_unique<SyncedWrites>(*state_, env_.engine, env_.log);
   family_.state = state_.get();
-  own_proposals_ = std::make_unique<OwnProposals>(*state_, env_.engine, env_.log);
+  own_proposals_ = std::make_unique<OwnProposals>(
+      *state_, env_.engine, env_.log, [this](uint64_t offset) { return IsKept(offset); });
   family_.migrations = &book_;
   family_.held_slots = &own_proposals_->held_slots();
   staged_ = std::make_unique<StagedMoves>(env_.engine, env_.log, &env_.reclaimer);

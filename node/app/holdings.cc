@@ -9,6 +9,7 @@ namespace slotmesh::node {
 namespace {
 
 uint64_t CountKeysIn(const Keyspace& keyspace, slots::Slot slot) {
+  if (keyspace.IsWhole(slot)) return keyspace.database(slot).size();
   uint64_t keys = 0;
   for (int i = 0; i < keyspace.database_count(); ++i) keys += keyspace.database(i).slot_size(slot);
   return keys;

@@ -38,7 +38,7 @@ std::vector<modules::ClusterView::Node> ModuleCluster::Nodes() const {
 }
 
 slots::SlotSet ModuleCluster::LocalSlots() const {
-  return state_.self_shard() == nullptr ? slots::SlotSet() : state_.self_shard()->slots;
+  return state_.self_shard() == nullptr ? slots::SlotSet() : state_.self_shard()->slots.HashSlots();
 }
 
 bool ModuleCluster::HasKeysOf(slots::Slot slot) const {

@@ -1,14 +1,20 @@
 #include "node/app/own_proposals.h"
 
+#include <algorithm>
 #include <optional>
+#include <string>
+#include <utility>
 
+#include "node/app/holdings.h"
+#include "node/cluster/migration/slot_journal.h"
+#include "node/cluster/whole_keys.h"
 #include "node/command/flush.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
 
-OwnProposals::OwnProposals(ClusterState& state, Engine& engine, Log& log)
-    : state_(state), engine_(engine), log_(log) {
+OwnProposals::OwnProposals(ClusterState& state, Engine& engine, Log& log, IsKept is_kept)
+    : state_(state), engine_(engine), log_(log), is_kept_(std::move(is_kept)) {
   const ClusterPicture& picture = state_.picture();
   held_slots_.NoteStartingMap(picture.remembered != nullptr ? *picture.remembered : *picture.map);
 }
@@ -74,6 +80,40 @@ void OwnProposals::SettleKeys(bool has_loaded) {
   if (!out.note.empty()) log_.Warning(out.note);
   if (out.claim.has_value()) state_.link().Propose(*out.claim, [](const absl::Status&) {});
   if (out.drop_copy) RemoveAllKeys(engine_);
+  SettleDatabases();
+}
+
+void OwnProposals::SettleDatabases() {
+  // A hand-over pauses writes until a replica has the whole journal, which must then not grow.
+  if (engine_.replication.is_replica ||
+      engine_.pause.active(engine_.now_ms) != Pause::Kind::kNone) {
+    return;
+  }
+  const Keyspace& keyspace = engine_.keyspace;
+  const auto record_of = [&keyspace](slots::Slot slot) {
+    const std::optional<slots::WholeDatabase>& record = keyspace.database(slot).record();
+    return record.has_value() ? &*record : nullptr;
+  };
+  // A full copy, taken as a replica in the meantime, may have lowered the journal's offset.
+  const auto drops_are_kept = [this] {
+    return is_kept_(std::min(dropped_offset_, engine_.journal.data_offset()));
+  };
+  const ClusterPicture& picture = state_.picture();
+  const HeldDatabases::Output out =
+      held_databases_.Step({.map = *picture.map,
+                            .decided = *picture.decided,
+                            .self = {state_.self_id(), state_.link().boot()},
+                            .held = WholeSlotsWithKeys(keyspace),
+                            .record_of = record_of,
+                            .drops_are_kept = drops_are_kept,
+                            .now_ms = engine_.now_ms});
+  for (const std::string& warning : out.warnings) log_.Warning(warning);
+  if (out.proposal.has_value()) state_.link().Propose(*out.proposal, [](const absl::Status&) {});
+  if (out.drop.empty()) return;
+  log_.Notice(StrCat("Dropping the ", Counted(CountKeys(keyspace, out.drop), "key"),
+                     " of deleted whole databases (slots ", out.drop.ToString(), ")"));
+  RemoveKeysOfSlots(engine_, out.drop);
+  dropped_offset_ = engine_.journal.data_offset();
 }
 
 HeldSlots::Held OwnProposals::LookAtKeys() const {

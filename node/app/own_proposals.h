@@ -1,16 +1,20 @@
 // Changes of the cluster that a node proposes by itself: it follows the slots that its shard has
 // lost, covers a primary without a replica, and claims the slots of the keys that it has loaded. A
-// primary without persistence also resumes or hands over its shard after a restart.
+// primary without persistence also resumes or hands over its shard after a restart. A primary
+// drops the keys of deleted whole databases, and restores those that only its files know.
 //
 // Engine thread only.
 #ifndef SLOTMESH_NODE_APP_OWN_PROPOSALS_H_
 #define SLOTMESH_NODE_APP_OWN_PROPOSALS_H_
 
+#include <cstdint>
+#include <functional>
 #include <optional>
 
 #include "node/cluster/cluster_state.h"
 #include "node/cluster/emptied_shard.h"
 #include "node/cluster/empty_primary.h"
+#include "node/cluster/held_databases.h"
 #include "node/cluster/held_slots.h"
 #include "node/cluster/replica_migration.h"
 #include "node/command/engine.h"
@@ -21,8 +25,11 @@ namespace slotmesh::node {
 
 class OwnProposals {
  public:
-  // Borrows all.
-  OwnProposals(ClusterState& state, Engine& engine, Log& log);
+  // True if the files and all in-sync replicas have the journal up to that offset.
+  using IsKept = std::function<bool(uint64_t offset)>;
+
+  // Borrows the first three.
+  OwnProposals(ClusterState& state, Engine& engine, Log& log, IsKept is_kept);
 
   // This process has found no data files, and its configuration keeps none.
   void NoteStartWithoutPersistence() { empty_primary_.emplace(); }
@@ -32,8 +39,8 @@ class OwnProposals {
   // removed between two ticks.
   void SettleKeys(bool has_loaded);
 
-  // This node is alone in its cluster, and has keys of slots that it does not own, or may have once
-  // its files are loaded.
+  // This node is alone in its cluster, and has keys of hash slots that it does not own, or may have
+  // once its files are loaded.
   bool HoldsUnownedKeys() const;
   // Slots that other shards own, of which this node has keys all the same.
   slots::SlotSet LeftoverSlots() const;
@@ -43,15 +50,19 @@ class OwnProposals {
   void FollowSlots();
   void MigrateReplica();
   void ResumeEmpty();
+  void SettleDatabases();
   HeldSlots::Held LookAtKeys() const;
   bool IsElsewhere(slots::Slot slot) const;
 
   ClusterState& state_;
   Engine& engine_;
   Log& log_;
+  IsKept is_kept_;
   EmptiedShard emptied_shard_;
   ReplicaMigration replica_migration_;
   HeldSlots held_slots_;
+  HeldDatabases held_databases_;
+  uint64_t dropped_offset_ = 0;  // The journal offset after the last drop of a database.
   std::optional<EmptyPrimary> empty_primary_;
   slots::SlotSet leftover_;  // As of the last tick.
 };

@@ -103,6 +103,31 @@ cc_test(
 )
 
 cc_library(
+    name = "held_databases",
+    srcs = ["held_databases.cc"],
+    hdrs = ["held_databases.h"],
+    deps = [
+        "//slots:database_text",
+        "//slots:slot_map",
+        "//slots:slot_set",
+        "//slots:strings",
+        "//slots:whole_slots",
+        "//slots/ledger:entry",
+        "//slots/ledger:view",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "whole_keys",
+    hdrs = ["whole_keys.h"],
+    deps = [
+        "//node/keyspace",
+        "//slots:slot_set",
+    ],
+)
+
+cc_library(
     name = "emptied_shard",
     srcs = ["emptied_shard.cc"],
     hdrs = ["emptied_shard.h"],
@@ -131,6 +156,7 @@ cc_library(
     hdrs = ["empty_primary.h"],
     deps = [
         ":cluster_state",
+        "//slots:database_text",
         "//slots:strings",
         "//slots/ledger:entry",
     ],
@@ -261,9 +287,11 @@ cc_library(
         ":lost_shard",
         ":slot_handover",
         ":slot_release",
+        ":whole_keys",
         "//node/cluster/control:decision_status",
         "//node/cluster/migration:migration_book",
         "//node/cluster/migration:slot_commands",
+        "//node/cluster/migration:slot_journal",
         "//node/cluster/pubsub:relay",
         "//node/command:dispatcher",
         "//node/commands:key_scan",
@@ -271,6 +299,7 @@ cc_library(
         "//node/data:hash",
         "//node/resp:errors",
         "//node/resp:numbers",
+        "//slots:database_text",
         "//slots:hash_slot",
         "//slots:redirect",
         "//slots:slot_tag",

@@ -9,12 +9,15 @@
 #include "node/cluster/cluster_propose.h"
 #include "node/cluster/held_slots.h"
 #include "node/cluster/lost_shard.h"
+#include "node/cluster/migration/slot_journal.h"
 #include "node/cluster/slot_handover.h"
 #include "node/cluster/slot_release.h"
+#include "node/cluster/whole_keys.h"
 #include "node/command/flush.h"
 #include "node/command/server_observer.h"
 #include "node/resp/errors.h"
 #include "node/resp/numbers.h"
+#include "slots/database_text.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node::cluster_commands {
@@ -123,6 +126,27 @@ void Remove(CommandContext& ctx, const std::optional<SlotSet>& slots) {
   });
 }
 
+// Refuses `command` if this primary has whole databases that it would lose. FLUSHALL and CLUSTER
+// DELSLOTS do not remove them, so the message names the commands that do. `may_lose_empty` allows
+// databases without keys.
+absl::Status CheckNoWholeDatabases(const ClusterState& state, const Keyspace& keyspace,
+                                   std::string_view command, bool may_lose_empty) {
+  const SlotSet held = WholeSlotsWithKeys(keyspace);
+  SlotSet owned =
+      state.self_shard() == nullptr ? SlotSet() : state.self_shard()->slots.WholeSlots();
+  if (may_lose_empty) owned &= held;
+  if (!owned.empty()) {
+    return absl::FailedPreconditionError(
+        StrCat(command, " can't be called on a primary that has ", slots::DescribeOwned(owned),
+               ". Run 'slotmesh database list', then 'slotmesh database move' or 'slotmesh "
+               "database delete'"));
+  }
+  if (held.empty()) return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      StrCat(command, " can't be called on a primary that holds keys of whole databases which it ",
+             "does not serve. Remove them with CLUSTER FLUSHSLOT for the slots ", held.ToString()));
+}
+
 absl::StatusOr<Proposing> ReplicaOf(ClusterState& state, Engine& engine,
                                     const slots::NodeId& primary) {
   const auto refuse = [](std::string_view why) {
@@ -140,8 +164,13 @@ absl::StatusOr<Proposing> ReplicaOf(ClusterState& state, Engine& engine,
   const slots::ShardInfo* own = state.self_shard();
   if (own == shard) return Proposing();
   const bool leads = own != nullptr && own->primary == state.self_id();
-  if (leads && (!own->slots.empty() || engine.keyspace.size() > 0)) {
-    return refuse("To set a master the node must be empty and without assigned slots.");
+  if (leads) {
+    if (!own->slots.HashSlots().empty() || engine.keyspace.ordinary_size() > 0) {
+      return refuse("To set a master the node must be empty and without assigned slots.");
+    }
+    const absl::Status whole = CheckNoWholeDatabases(state, engine.keyspace, "CLUSTER REPLICATE",
+                                                     /*may_lose_empty=*/false);
+    if (!whole.ok()) return whole;
   }
   const ledger::NodeBoot self{state.self_id(), state.link().boot()};
   return [&state, change = ledger::ReplicaAssigned{self, shard->id, shard->epoch}](
@@ -189,9 +218,16 @@ absl::StatusOr<Proposing> Leave(const ClusterFamily& family, bool hard, Engine& 
   }
   const slots::ShardInfo* shard = state.self_shard();
   const bool primary = shard == nullptr || shard->primary == state.self_id();
-  if (primary && engine.keyspace.size() > 0) {
+  if (primary && engine.keyspace.ordinary_size() > 0) {
     return absl::FailedPreconditionError(
         "CLUSTER RESET can't be called with master nodes containing keys");
+  }
+  const bool alone = state.map().data().nodes.size() <= 1;
+  if (primary) {
+    // The last member ends its cluster, and the empty databases with it.
+    const absl::Status whole =
+        CheckNoWholeDatabases(state, engine.keyspace, "CLUSTER RESET", /*may_lose_empty=*/alone);
+    if (!whole.ok()) return whole;
   }
   // The ledger would refuse it, too, but only after the shard has lost its slots.
   if (primary && shard != nullptr && !shard->slots.empty() && !shard->replicas.empty()) {
@@ -202,7 +238,6 @@ absl::StatusOr<Proposing> Leave(const ClusterFamily& family, bool hard, Engine& 
   const SlotSet slots = primary && shard != nullptr ? shard->slots : SlotSet();
   const absl::Status busy = CheckFenced(state, slots);
   if (!busy.ok()) return busy;
-  const bool alone = state.map().data().nodes.size() <= 1;
   if (slots.empty() || alone) {
     return [&state, &engine, slots, hard, primary](ControlLink::Done done) {
       state.SetFence(slots, Fence::kWrites);
@@ -222,6 +257,13 @@ absl::StatusOr<Proposing> Leave(const ClusterFamily& family, bool hard, Engine& 
       state.link().Reset(hard, done);
     });
   };
+}
+
+// True if this node holds keys in that whole slot and does not serve them. Only then may CLUSTER
+// FLUSHSLOT name the slot, because no other command reaches these keys.
+bool HasUnservedDatabase(const ClusterState& state, const Keyspace& keyspace, int64_t slot) {
+  return keyspace.IsWhole(slot) && keyspace.database(static_cast<int>(slot)).size() > 0 &&
+         !state.IsMine(static_cast<slots::Slot>(slot));
 }
 
 void RemoveMember(ClusterState& state, const slots::NodeId& node, ControlLink::Done done) {
@@ -307,8 +349,8 @@ void Forget(CommandContext& ctx, Args args) {
   const bool lost = shard != nullptr && shard->primary == node->id && !state->IsUp(node->id);
   if (lost && !accept_data_loss && !shard->slots.empty()) {
     return ctx.reply().Error(StrCat("node ", args[2], " is down and still owns ",
-                                    shard->slots.count(),
-                                    " slots. If it is lost for good and no replica can take over, "
+                                    slots::DescribeOwned(shard->slots),
+                                    ". If it is lost for good and no replica can take over, "
                                     "add ACCEPT-DATA-LOSS to discard their keys"));
   }
   if (!accept_data_loss) return RemoveMember(*state, node->id, ReplyWhenDecided(ctx));
@@ -339,7 +381,8 @@ void FlushSlot(CommandContext& ctx, Args args) {
   ClusterState* state = StateOrRefuse(ctx);
   if (state == nullptr) return;
   const std::optional<int64_t> slot = ParseInt64(args[2]);
-  if (!slot.has_value() || *slot < 0 || *slot >= slots::kSlotCount) {
+  const bool whole = slot.has_value() && HasUnservedDatabase(*state, ctx.keyspace(), *slot);
+  if (!whole && (!slot.has_value() || *slot < 0 || *slot >= slots::kSlotCount)) {
     return ctx.reply().Error("Invalid or out of range slot");
   }
   const bool sync = args.size() == 4 && EqualsIgnoreCase(args[3], "SYNC");
@@ -354,6 +397,10 @@ void FlushSlot(CommandContext& ctx, Args args) {
   }
   slots::SlotSet flushed;
   flushed.Add(static_cast<slots::Slot>(*slot));
+  if (whole) {
+    RemoveKeysOfSlots(ctx.engine(), flushed);
+    return ctx.reply().Ok();
+  }
   Tell(ctx.engine(), &ServerObserver::OnKeysLeaving, ctx.keyspace(), flushed);
   for (int i = 0; i < ctx.keyspace().database_count(); ++i) {
     Database& db = ctx.keyspace().database(i);
@@ -366,14 +413,15 @@ void FlushSlot(CommandContext& ctx, Args args) {
 void FlushSlots(CommandContext& ctx, Args) {
   ClusterState* state = StateOrRefuse(ctx);
   if (state == nullptr) return;
-  if (ctx.keyspace().size() > 0) {
+  if (ctx.keyspace().ordinary_size() > 0) {
     return ctx.reply().Error("DB must be empty to perform CLUSTER FLUSHSLOTS.");
   }
   const slots::ShardInfo* shard = ShardOrRefuse(ctx, *state);
   if (shard == nullptr) return;
-  if (shard->slots.empty()) return ctx.reply().Ok();
-  if (RefusedWhileFenced(ctx, *state, shard->slots)) return;
-  GiveAway(*state, ledger::SlotsUnassigned{shard->id, shard->epoch, shard->slots}, shard->slots,
+  const SlotSet slots = shard->slots.HashSlots();
+  if (slots.empty()) return ctx.reply().Ok();
+  if (RefusedWhileFenced(ctx, *state, slots)) return;
+  GiveAway(*state, ledger::SlotsUnassigned{shard->id, shard->epoch, slots}, slots,
            ReplyWhenDecided(ctx));
 }
 

@@ -244,7 +244,7 @@ void ReplyRecord(Reply& reply, const MigrationRecord& record) {
 
 std::string RangesText(const SlotSet& slots) {
   std::string text;
-  for (const slots::SlotRange& range : slots.Ranges()) {
+  for (const slots::SlotRange& range : slots.HashSlots().Ranges()) {
     absl::StrAppend(&text, text.empty() ? "" : " ", range.first, "-", range.last);
   }
   return text;
@@ -275,7 +275,7 @@ void CancelSlotMigrations(CommandContext& ctx, Args) {
   if (own == nullptr) return;
   std::vector<ledger::Change> aborts;
   for (const ledger::MovePlan& move : state->picture().decided->moves) {
-    if (move.source.shard != own->id) continue;
+    if (move.source.shard != own->id || !MovesHashSlots(move)) continue;
     aborts.push_back(ledger::MoveAborted{move.plan, std::string(kCancelReason)});
   }
   if (aborts.empty()) return ctx.reply().Error("No migrations ongoing");
@@ -292,6 +292,7 @@ void GetSlotMigrations(CommandContext& ctx, Args) {
   int64_t ended_left = ctx.engine().config.cluster_slot_migration_log_max_len;
   size_t shown = 0;
   for (const MigrationRecord& record : book->records()) {
+    if (!MovesHashSlots(record)) continue;
     if (HasEnded(record.stage) && ended_left-- <= 0) continue;
     ReplyRecord(ctx.reply(), record);
     ++shown;

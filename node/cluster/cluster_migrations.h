@@ -16,6 +16,13 @@ namespace slotmesh::node {
 // off (SAFETY 19), so it is worth asking again.
 absl::StatusOr<ledger::MoveSide> SideOfMove(ClusterState& state, const slots::ShardId& shard);
 
+// False for a plan or a record that moves only whole databases. CLUSTER subcommands neither list
+// nor cancel such a move.
+template <typename Move>
+bool MovesHashSlots(const Move& move) {
+  return !move.slots.HashSlots().empty();
+}
+
 }  // namespace slotmesh::node
 
 #endif  // SLOTMESH_NODE_CLUSTER_CLUSTER_MIGRATIONS_H_

@@ -1,8 +1,10 @@
 // CLUSTER subcommands that read this node's own state.
+#include <algorithm>
 #include <string>
 
 #include "absl/strings/str_format.h"
 #include "node/cluster/cluster_family.h"
+#include "node/cluster/cluster_migrations.h"
 #include "node/cluster/migration/migration_book.h"
 #include "node/cluster/pubsub/relay.h"
 #include "node/resp/errors.h"
@@ -46,10 +48,11 @@ Health HealthOf(const ClusterState& state) {
   Health health;
   for (const PeerHealth& peer : state.picture().peers) health.nodes.Add(peer.state, 1);
   for (const slots::ShardInfo& shard : state.picture().Shown().data().shards) {
-    if (shard.slots.empty()) continue;
+    const int hash_slots = shard.slots.HashSlots().count();
+    if (hash_slots == 0) continue;
     const PeerHealth* peer = state.FindPeer(shard.primary);
     const gossip::State seen = peer == nullptr ? gossip::State::kAlive : peer->state;
-    health.slots.Add(seen, static_cast<uint64_t>(shard.slots.count()));
+    health.slots.Add(seen, static_cast<uint64_t>(hash_slots));
     health.primaries.Add(seen, 1);
   }
   return health;
@@ -95,13 +98,20 @@ std::string ModuleFields(std::string_view way, const ServerStats::ModuleTraffic&
 // Those of Redis by which programs wait until CLUSTER MIGRATION has ended. The keys of a slot that
 // has left are gone at once: no trim ever runs.
 std::string MigrationFields(const MigrationBook* book) {
-  return StrCat("cluster_slot_migration_active_tasks:", book == nullptr ? 0 : book->running(),
+  const auto runs = [](const MigrationRecord& record) {
+    return !HasEnded(record.stage) && MovesHashSlots(record);
+  };
+  const bool idle = book == nullptr || book->running() == 0;
+  return StrCat("cluster_slot_migration_active_tasks:",
+                idle ? 0 : std::count_if(book->records().begin(), book->records().end(), runs),
                 "\r\ncluster_slot_migration_active_trim_running:0\r\n");
 }
 
 int ShardsWithSlots(const slots::SlotMap& map) {
   int shards = 0;
-  for (const slots::ShardInfo& shard : map.data().shards) shards += shard.slots.empty() ? 0 : 1;
+  for (const slots::ShardInfo& shard : map.data().shards) {
+    shards += shard.slots.HashSlots().empty() ? 0 : 1;
+  }
   return shards;
 }
 

@@ -110,7 +110,7 @@ void Cancel(CommandContext& ctx, ClusterState& state, Args args) {
   for (const ledger::MovePlan& move : state.picture().decided->moves) {
     const bool ours = own != nullptr && own->primary == state.self_id() &&
                       (move.source.shard == own->id || move.target.shard == own->id);
-    if (!ours || (id.has_value() && *id != move.plan.ToHex())) continue;
+    if (!ours || !MovesHashSlots(move) || (id.has_value() && *id != move.plan.ToHex())) continue;
     aborts.push_back(ledger::MoveAborted{move.plan, std::string(kCancelReason)});
   }
   if (aborts.empty()) return ctx.reply().Integer(0);
@@ -191,6 +191,7 @@ void ShowTasks(CommandContext& ctx, Args args) {
   std::vector<const MigrationRecord*> records;
   if (const MigrationBook* book = ctx.family<ClusterFamily>().migrations; book != nullptr) {
     for (const MigrationRecord& record : book->records()) {
+      if (!MovesHashSlots(record)) continue;
       if (!id.has_value() || *id == record.plan.ToHex()) records.push_back(&record);
     }
   }

@@ -43,7 +43,7 @@ std::string FlagsOf(const ClusterState& state, const NodeInfo& node, bool primar
 }
 
 void AppendSlots(const ShardInfo& shard, std::string* line) {
-  for (const slots::SlotRange& range : shard.slots.Ranges()) {
+  for (const slots::SlotRange& range : shard.slots.HashSlots().Ranges()) {
     absl::StrAppend(line, " ", range.first);
     if (range.last != range.first) absl::StrAppend(line, "-", range.last);
   }
@@ -155,7 +155,8 @@ struct ServedRange {
 std::vector<ServedRange> ServedRanges(const slots::SlotMap& map) {
   std::vector<ServedRange> served;
   for (const ShardInfo& shard : map.data().shards) {
-    for (const slots::SlotRange& range : shard.slots.Ranges()) served.push_back({range, &shard});
+    for (const slots::SlotRange& range : shard.slots.HashSlots().Ranges())
+      served.push_back({range, &shard});
   }
   std::sort(served.begin(), served.end(), [](const ServedRange& a, const ServedRange& b) {
     return a.range.first < b.range.first;
@@ -280,7 +281,7 @@ void Shards(CommandContext& ctx, Args) {
   for (const ShardInfo& shard : state->picture().Shown().data().shards) {
     reply.Map(2);
     reply.Bulk("slots");
-    const std::vector<slots::SlotRange> ranges = shard.slots.Ranges();
+    const std::vector<slots::SlotRange> ranges = shard.slots.HashSlots().Ranges();
     reply.Array(ranges.size() * 2);
     for (const slots::SlotRange& range : ranges) {
       reply.Integer(range.first);

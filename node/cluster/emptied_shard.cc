@@ -16,7 +16,7 @@ bool GetsSlots(const ledger::View& decided, const slots::ShardId& shard) {
 
 void EmptiedShard::Watch(const slots::ShardInfo& shard) {
   shard_ = shard.id;
-  had_ = shard.slots;
+  had_ = shard.slots.HashSlots();  // A shard does not follow its last whole database.
   told_ = false;
   proposed_on_ = {};
 }

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "node/cluster/peers.h"
+#include "slots/database_text.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -60,7 +61,7 @@ EmptyPrimary::Output EmptyPrimary::Step(const ClusterPicture& picture, const led
     return {.serve = true,
             .note = StrCat("This node keeps no data files, and no replica holds a copy. It serves "
                            "its ",
-                           shard->slots.count(), " slots empty.")};
+                           slots::DescribeOwned(shard->slots), " empty.")};
   }
   if (now_ms < retry_at_ms_) return {};
   retry_at_ms_ = now_ms + kRetryMillis;

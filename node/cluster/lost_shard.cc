@@ -39,6 +39,19 @@ absl::Status CheckLost(const ClusterPicture& picture, const slots::NodeId& self,
   return absl::OkStatus();
 }
 
+// The live shard with the fewest replicas. Shards with slots come first. Null if there is none.
+const slots::ShardInfo* NewHome(const ClusterPicture& picture) {
+  const auto rank = [](const slots::ShardInfo& shard) {
+    return std::pair(shard.slots.empty(), shard.replicas.size());
+  };
+  const slots::ShardInfo* best = nullptr;
+  for (const slots::ShardInfo& shard : picture.map->data().shards) {
+    if (IsDead(picture, shard.primary)) continue;
+    if (best == nullptr || rank(shard) < rank(*best)) best = &shard;
+  }
+  return best;
+}
+
 Step FreeSlots(const ClusterPicture& picture, const slots::ShardInfo& shard) {
   const ledger::View& decided = *picture.decided;
   for (const ledger::MovePlan& move : decided.moves) {
@@ -55,21 +68,11 @@ Step FreeSlots(const ClusterPicture& picture, const slots::ShardInfo& shard) {
   if (importer != nullptr) {
     return ledger::SlotsReassigned{imported, shard.id, shard.epoch, importer->id, importer->epoch};
   }
-  if (shard.slots.empty()) return std::nullopt;
-  return ledger::SlotsUnassigned{shard.id, shard.epoch, shard.slots};
-}
-
-// The live shard with the fewest replicas. Shards with slots come first. Null if there is none.
-const slots::ShardInfo* NewHome(const ClusterPicture& picture) {
-  const auto rank = [](const slots::ShardInfo& shard) {
-    return std::pair(shard.slots.empty(), shard.replicas.size());
-  };
-  const slots::ShardInfo* best = nullptr;
-  for (const slots::ShardInfo& shard : picture.map->data().shards) {
-    if (IsDead(picture, shard.primary)) continue;
-    if (best == nullptr || rank(shard) < rank(*best)) best = &shard;
-  }
-  return best;
+  const slots::SlotSet hash_slots = shard.slots.HashSlots();
+  if (!hash_slots.empty()) return ledger::SlotsUnassigned{shard.id, shard.epoch, hash_slots};
+  const slots::ShardInfo* home = NewHome(picture);
+  if (shard.slots.empty() || home == nullptr) return std::nullopt;
+  return ledger::SlotsReassigned{shard.slots, shard.id, shard.epoch, home->id, home->epoch};
 }
 
 Step FreeReplicas(const ClusterPicture& picture, const slots::ShardInfo& shard) {

@@ -4,7 +4,8 @@
 // an interrupted run can be repeated, and members of older versions can apply it:
 //   1. The shard's moves are aborted.
 //   2. A slot that another shard imports key by key goes to that shard, which has some of its keys.
-//   3. All other slots lose their owner.
+//   3. All other hash slots lose their owner. Whole databases go to a live shard, empty. They keep
+//      their names and limits, so that their users do not end up in the shared databases.
 //   4. Dead replicas leave the cluster. Live replicas, which are empty, join other shards.
 // The primary stays a member without slots, which CLUSTER FORGET can remove.
 //

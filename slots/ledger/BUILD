@@ -103,6 +103,7 @@ cc_library(
         ":view",
         ":wire",
         "//slots:check",
+        "//slots:database_text",
         "//slots:slot_map",
         "//slots:whole_slots",
         "@absl",

@@ -1,20 +1,14 @@
-// Whole databases: their names, their limits, and the life of their slots (SAFETY 26).
+// Whole databases: their names, their limits, and the life of their slots (SAFETY 31 to 33).
 #include <algorithm>
 #include <optional>
-#include <string>
 #include <vector>
 
+#include "slots/database_text.h"
 #include "slots/ledger/apply.h"
 #include "slots/whole_slots.h"
 
 namespace slotmesh::ledger {
 namespace {
-
-// "database 5", or "database 5 of user 'celery'".
-std::string Describe(const slots::DatabaseName& name) {
-  if (name.user.empty()) return absl::StrCat("database ", name.number);
-  return absl::StrCat("database ", name.number, " of user '", name.user, "'");
-}
 
 Verdict CheckTexts(const slots::DatabaseName& name, const slots::DatabaseLimit& limit) {
   if (std::max(name.user.size(), limit.policy.size()) <= kDatabaseTextBytesMax) return Unchanged();

@@ -1,6 +1,7 @@
 // Who belongs to the cluster, and in which shard.
 #include <algorithm>
 
+#include "slots/database_text.h"
 #include "slots/ledger/apply.h"
 
 namespace slotmesh::ledger {
@@ -27,12 +28,9 @@ Verdict LeaveShard(View& view, slots::NodeInfo& node) {
   if (shard == nullptr) return Unchanged();
   if (shard->primary != node.id) {
     DropReplica(view, *shard, node.id);
-  } else if (const int owned = shard->slots.HashSlots().count(); owned > 0) {
-    return Refuse(Refusal::kNotEmpty, "node ", node.id.ToHex(), " still owns ", owned, " slots");
   } else if (!shard->slots.empty()) {
     return Refuse(Refusal::kNotEmpty, "node ", node.id.ToHex(), " still owns ",
-                  shard->slots.count(),
-                  " whole databases: move or delete them with `slotmesh database`");
+                  slots::DescribeOwned(shard->slots));
   } else if (!shard->replicas.empty()) {
     return Refuse(Refusal::kNotEmpty, "node ", node.id.ToHex(), " still has ",
                   shard->replicas.size(), " replicas");

@@ -16,7 +16,11 @@ absl::Status StatusOfOutcome(const ledger::ApplyResult& result) {
   if (result.refusal == ledger::Refusal::kSealed || result.refusal == ledger::Refusal::kNoLog) {
     return absl::AbortedError(message);
   }
-  if (result.refusal == ledger::Refusal::kUnknownLibrary) return absl::NotFoundError(message);
+  if (result.refusal == ledger::Refusal::kUnknownLibrary ||
+      result.refusal == ledger::Refusal::kUnknownDatabase) {
+    return absl::NotFoundError(message);
+  }
+  if (result.refusal == ledger::Refusal::kDatabaseExists) return absl::AlreadyExistsError(message);
   if (result.refusal == ledger::Refusal::kTooMany) return absl::ResourceExhaustedError(message);
   return absl::FailedPreconditionError(message);
 }

@@ -88,6 +88,7 @@ bool LeaseMachine::LostSlots(const slots::NodeId& self, const LeaseInput& input)
     return true;
   }
   slots::SlotSet lost = had->slots - has->slots;
+  for (const slots::Slot deleted : input.view->retired) lost.Remove(deleted);
   for (const auto& [ticket, offered] : offers_) lost -= offered;
   for (const ledger::MovePlan& plan : view_->moves) {
     const ledger::FinishedMove* finished = input.view->FindFinished(plan.plan);

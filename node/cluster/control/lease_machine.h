@@ -14,6 +14,8 @@
 //   9       The node reports no majority once T has passed since it last saw one.
 //   20, 22  Slots that this process gave away behind its own fence start no new tenure. The fence
 //           stays until the engine has the new map, so the other slots stay writable.
+//   32      The deletion of a whole database starts no new tenure, because no other shard gets its
+//           slot before this one has dropped the keys.
 //
 // Thread-compatible. No I/O, no clock and no randomness.
 #ifndef SLOTMESH_NODE_CLUSTER_CONTROL_LEASE_MACHINE_H_

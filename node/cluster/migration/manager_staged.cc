@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "node/cluster/migration/manager_moves.h"
-#include "node/command/flush.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -28,12 +27,6 @@ void MigrationManager::JournalLeaveOnce(Export& moving) {
   if (!due) return;
   JournalLeaving(parts_.engine, moving.leaving);
   moving.copies = copies;
-}
-
-void MigrationManager::RemoveKeys(const slots::SlotSet& slots) {
-  JournalDeparture(parts_.engine, slots);
-  ++parts_.engine.stats.keyspace_changes;
-  FlushKeysOfSlots(parts_.engine, slots);
 }
 
 // --- Imports of this process. ---
@@ -214,7 +207,7 @@ void MigrationManager::SettleLeaving(const StagedPlan& plan) {
     const slots::ShardInfo* owner = parts_.state.map().Owner(slot);
     if (owner != nullptr && owner != parts_.state.self_shard()) gone.Add(slot);
   });
-  RemoveKeys(gone);
+  RemoveKeysOfSlots(parts_.engine, gone);
   parts_.staged.Drop(plan.plan);
   JournalStagingEnd(parts_.engine, plan, StagedEnd::kDrop);
   if (gone.empty()) return;

@@ -162,7 +162,7 @@ void MigrationManager::EndExports(const ClusterPicture& next) {
     moving.walk.reset();
     moving.machine.OnDecided();
     moving.committed = outcome == Outcome::kCommitted;
-    if (moving.committed) RemoveKeys(plan.slots);
+    if (moving.committed) RemoveKeysOfSlots(parts_.engine, plan.slots);
     if (moving.state.Apply(StagedEvent::kDecided) && Leads(*next.map)) {
       JournalStagingEnd(parts_.engine, moving.leaving, StagedEnd::kDrop);
     }

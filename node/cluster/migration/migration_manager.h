@@ -167,7 +167,6 @@ class MigrationManager : private JournalSink, private PictureFollower {
 
   // manager_staged.cc
   void JournalLeaveOnce(Export& moving);
-  void RemoveKeys(const slots::SlotSet& slots);
   bool Leads(const slots::SlotMap& map) const;
   bool IsJournaled(const Import& import) const;
   bool IsAheadOfCopies(Import& import);

@@ -8,6 +8,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_split.h"
 #include "node/cluster/migration/records.h"
+#include "node/command/flush.h"
 #include "node/keyspace/entry_codec.h"
 #include "slots/hash_slot.h"
 #include "slots/strings.h"
@@ -64,6 +65,12 @@ void JournalDeparture(Engine& engine, const slots::SlotSet& slots) {
     }
     if (any) Append(engine, 0, slot, {"CLUSTER", "FLUSHSLOT", StrCat(slot)});
   });
+}
+
+void RemoveKeysOfSlots(Engine& engine, const slots::SlotSet& slots) {
+  JournalDeparture(engine, slots);
+  ++engine.stats.keyspace_changes;
+  FlushKeysOfSlots(engine, slots);
 }
 
 void JournalStagingBegin(Engine& engine, const StagedPlan& plan) {

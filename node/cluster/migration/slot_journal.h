@@ -42,6 +42,8 @@ void JournalKey(Engine& engine, int database, int slot, const Entry& entry);
 void JournalArrival(Engine& engine, const slots::SlotSet& slots);
 // These slots' keys, if there are any, are about to go.
 void JournalDeparture(Engine& engine, const slots::SlotSet& slots);
+// Journals the departure of these slots, and then removes their keys.
+void RemoveKeysOfSlots(Engine& engine, const slots::SlotSet& slots);
 
 struct StagedPlan {
   slots::PlanId plan;

@@ -124,7 +124,7 @@ void AppendLine(const NodesConfContent& content, const slots::NodeInfo& node, st
                   follows ? shard->primary.ToHex() : "-", " 0 0 ",
                   shard == nullptr ? 0 : shard->epoch, failed ? " disconnected" : " connected");
   if (primary && shard != nullptr) {
-    for (const slots::SlotRange& range : shard->slots.Ranges()) {
+    for (const slots::SlotRange& range : shard->slots.HashSlots().Ranges()) {
       absl::StrAppend(text, " ", range.first);
       if (range.last != range.first) absl::StrAppend(text, "-", range.last);
     }

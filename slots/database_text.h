@@ -1,0 +1,30 @@
+// Names whole databases in messages. Pure functions.
+#ifndef SLOTMESH_SLOTS_DATABASE_TEXT_H_
+#define SLOTMESH_SLOTS_DATABASE_TEXT_H_
+
+#include <string>
+
+#include "slots/slot_set.h"
+#include "slots/strings.h"
+#include "slots/whole_slots.h"
+
+namespace slotmesh::slots {
+
+// "database 5", or "database 5 of user 'celery'".
+inline std::string Describe(const DatabaseName& name) {
+  if (name.user.empty()) return StrCat("database ", name.number);
+  return StrCat("database ", name.number, " of user '", name.user, "'");
+}
+
+// "100 slots", "1 whole database", or "100 slots and 2 whole databases".
+inline std::string DescribeOwned(const SlotSet& owned) {
+  const int databases = owned.WholeSlots().count();
+  const int hash_slots = owned.count() - databases;
+  if (databases == 0) return StrCat(hash_slots, " slots");
+  const std::string whole = Counted(databases, "whole database");
+  return hash_slots == 0 ? whole : StrCat(hash_slots, " slots and ", whole);
+}
+
+}  // namespace slotmesh::slots
+
+#endif  // SLOTMESH_SLOTS_DATABASE_TEXT_H_
