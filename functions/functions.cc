@@ -56,7 +56,8 @@ std::string_view Functions::Refusal(node::CommandContext& ctx, const Invocation&
     return node::errors::kMasterDown;
   }
   if (Has(invocation.flags, ScriptFlag::kUndeclared)) return {};
-  if (Has(invocation.flags, ScriptFlag::kNoCluster) && engine.keyspace.cluster()) {
+  if (Has(invocation.flags, ScriptFlag::kNoCluster) && engine.keyspace.cluster() &&
+      !ctx.client().single_port) {
     return kNoCluster;
   }
   const bool read_only_form = node::Has(ctx.command().flags(), node::Flag::kReadOnly);
@@ -81,6 +82,9 @@ void Functions::PrepareInner(const node::Client& caller) {
   inner_.authenticated = caller.authenticated;
   inner_.tls = caller.tls;
   inner_.database = caller.database;
+  inner_.single_port = caller.single_port;
+  inner_.single.number = caller.single.number;
+  if (inner_.single.space != caller.single.space) inner_.single.space = caller.single.space;
   inner_.no_touch = caller.no_touch;
   inner_.import_source = caller.import_source;
   inner_.write_safety = caller.write_safety;
@@ -105,7 +109,8 @@ void Functions::Run(node::CommandContext& ctx, node::Args args, const Invocation
       .allow_oom = caller.ignores_memory || Has(invocation.flags, ScriptFlag::kAllowOom),
       .one_slot = !undeclared && !Has(invocation.flags, ScriptFlag::kAllowCrossSlotKeys),
   };
-  if (!keys.empty() && engine.keyspace.cluster()) run.slot = slots::HashSlot(keys[0]);
+  if (!keys.empty() && engine.keyspace.cluster() && !caller.single_port)
+    run.slot = slots::HashSlot(keys[0]);
   PrepareInner(caller);
   engine.script = &run;
   invocation.code.engine()->Call({.command = ctx,

@@ -35,7 +35,7 @@ absl::Status AclDatabaseRules::AllowOnly(std::string_view list) {
 AclVerdict AclDatabaseRules::Check(const AclRequest& request) const {
   if (all_) return {};
   const DatabaseSpec& spec = request.command().databases;
-  const int count = environment_->databases;
+  const int count = request.any_database_number() ? INT32_MAX : environment_->databases;
   if (spec.all) {
     const bool has_all = std::distance(allowed_.begin(), allowed_.lower_bound(count)) == count;
     return has_all ? AclVerdict{} : AclVerdict{AclDenial::kDatabase, 0};

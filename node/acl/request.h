@@ -65,6 +65,9 @@ class AclRequest {
   const Command& command() const { return command_; }
   Args args() const { return args_; }
   int database() const { return database_; }
+  // On the single port any number may name a database, not only those of the keyspace.
+  bool any_database_number() const { return any_database_number_; }
+  void set_any_database_number(bool any) { any_database_number_ = any; }
   const slots::KeyRefs& keys();
   // Those that are subscribed to or published on.
   const slots::KeyRefs& channels();
@@ -73,6 +76,7 @@ class AclRequest {
   Command command_;
   Args args_;
   int database_;
+  bool any_database_number_ = false;
   bool has_keys_ = false;
   bool has_channels_ = false;
   slots::KeyRefs keys_;

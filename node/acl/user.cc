@@ -17,6 +17,7 @@ std::vector<std::string_view> AclUser::flags() const {
   std::vector<std::string_view> flags = {enabled_ ? "on" : "off"};
   if (no_password_) flags.push_back("nopass");
   flags.push_back(skips_sanitizing_ ? "skip-sanitize-payload" : "sanitize-payload");
+  if (synced_writes_) flags.push_back("synced-writes");
   return flags;
 }
 
@@ -24,10 +25,13 @@ absl::Status AclUser::Apply(std::string_view rule) {
   const auto is = [rule](std::string_view word) { return EqualsIgnoreCase(rule, word); };
   absl::Status status;
   if (rule.empty()) return status;
+  ++revision_;
   if (is("on") || is("off")) {
     enabled_ = is("on");
   } else if (is("skip-sanitize-payload") || is("sanitize-payload")) {
     skips_sanitizing_ = is("skip-sanitize-payload");
+  } else if (is("synced-writes") || is("nosynced-writes")) {
+    synced_writes_ = is("synced-writes");
   } else if (is("nopass") || is("resetpass")) {
     no_password_ = is("nopass");
     passwords_.clear();
@@ -78,15 +82,17 @@ absl::Status AclUser::AddSelector(std::string_view rules) {
 }
 
 void AclUser::Reset() {
-  enabled_ = no_password_ = skips_sanitizing_ = false;
+  enabled_ = no_password_ = skips_sanitizing_ = synced_writes_ = false;
   passwords_.clear();
   selectors_.assign(1, AclSelector(*environment_));
 }
 
 void AclUser::TakeRules(const AclUser& other) {
   std::string name = std::move(name_);
+  const uint64_t revision = revision_;
   *this = other;
   name_ = std::move(name);
+  revision_ = revision + 1;
 }
 
 bool AclUser::Accepts(std::string_view password) const {

@@ -35,6 +35,11 @@ class AclUser {
   // What RESTORE is given is taken as it is.
   bool skips_sanitizing() const { return skips_sanitizing_; }
 
+  // The rule "synced-writes": the user's connections default to `write-safety synced`.
+  bool synced_writes() const { return synced_writes_; }
+  // Rises whenever the rules change.
+  uint64_t revision() const { return revision_; }
+
   // One rule of ACL SETUSER: "on", ">password", "reset", "(...)", or one of its own permissions.
   // Not found for an unknown command or category, else invalid argument; message() is the reason as
   // Redis words it. Then nothing has changed.
@@ -68,6 +73,8 @@ class AclUser {
   bool no_password_ = false;
   bool skips_sanitizing_ = false;
   bool unrestricted_ = false;
+  bool synced_writes_ = false;
+  uint64_t revision_ = 0;
   std::vector<std::string> passwords_;
   std::vector<AclSelector> selectors_;
 };

@@ -61,8 +61,8 @@ std::optional<admin::HttpResponse> RefuseHttp(Engine& engine, std::string_view p
 
 std::string WarningOfOpenPages(const Engine& engine) {
   const Config& config = engine.config;
-  const bool guarded =
-      engine.access.default_needs_login() || config.tls_port != 0 || config.tls_cluster;
+  const bool guarded = engine.access.default_needs_login() || config.tls_port != 0 ||
+                       config.single_tls_port != 0 || config.tls_cluster;
   if (config.http_auth || config.http_port < 0 || !guarded) return "";
   for (const std::string& address : config.http_bind) {
     if (address.starts_with('-') || bus::IsLoopback(address)) continue;

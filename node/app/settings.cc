@@ -78,18 +78,32 @@ absl::Status Settings::Begin() {
 }
 
 void Settings::FollowTls() {
-  store_.OnChange(
-      {"tls-port", "tls-cert-file", "tls-key-file", "tls-key-file-pass", "tls-client-cert-file",
-       "tls-client-key-file", "tls-client-key-file-pass", "tls-dh-params-file", "tls-ca-cert-file",
-       "tls-ca-cert-dir", "tls-protocols", "tls-ciphers", "tls-ciphersuites",
-       "tls-prefer-server-ciphers", "tls-session-caching", "tls-session-cache-size",
-       "tls-session-cache-timeout", "tls-auth-clients", "tls-replication"},
-      [this](const Config& config) {
-        const absl::Status status = ApplyTls(config);
-        if (status.ok()) return status;
-        return absl::InvalidArgumentError(
-            StrCat("Unable to update TLS configuration: ", ToStd(status.message())));
-      });
+  store_.OnChange({"tls-port",
+                   "single-tls-port",
+                   "tls-cert-file",
+                   "tls-key-file",
+                   "tls-key-file-pass",
+                   "tls-client-cert-file",
+                   "tls-client-key-file",
+                   "tls-client-key-file-pass",
+                   "tls-dh-params-file",
+                   "tls-ca-cert-file",
+                   "tls-ca-cert-dir",
+                   "tls-protocols",
+                   "tls-ciphers",
+                   "tls-ciphersuites",
+                   "tls-prefer-server-ciphers",
+                   "tls-session-caching",
+                   "tls-session-cache-size",
+                   "tls-session-cache-timeout",
+                   "tls-auth-clients",
+                   "tls-replication"},
+                  [this](const Config& config) {
+                    const absl::Status status = ApplyTls(config);
+                    if (status.ok()) return status;
+                    return absl::InvalidArgumentError(
+                        StrCat("Unable to update TLS configuration: ", ToStd(status.message())));
+                  });
 }
 
 absl::Status Settings::ApplyTls(const Config& config) {
@@ -121,7 +135,7 @@ void Settings::ReloadTls() {
 }
 
 void Settings::FollowPorts() {
-  store_.OnChange({"port", "tls-port"}, [this](const Config&) {
+  store_.OnChange({"port", "tls-port", "single-port", "single-tls-port"}, [this](const Config&) {
     if (server_.listeners().ReopenTcp().ok()) return absl::OkStatus();
     return absl::UnavailableError("Unable to listen on this port. Check server logs.");
   });

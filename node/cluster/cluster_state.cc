@@ -9,6 +9,7 @@
 #include "slots/key_spec.h"
 #include "slots/redirect.h"
 #include "slots/strings.h"
+#include "slots/whole_slots.h"
 
 namespace slotmesh::node {
 namespace {
@@ -217,6 +218,7 @@ void ClusterState::FindDownReason() {
 }
 
 void ClusterState::FinishRefresh() {
+  whole_view_.emplace(map(), link_.self(), open_slots_);
   view_->cluster_ok = down_reason_.empty();
   view_->allow_reads_when_down = engine_.config.cluster_allow_reads_when_down;
   view_->allow_pubsubshard_when_down = engine_.config.cluster_allow_pubsubshard_when_down;
@@ -278,16 +280,18 @@ bool ClusterState::IsHeld(const SlotRequest& request, const Client& client, bool
   const int slot = request.keys.slot;
   const slots::SlotSet& fenced = write ? fenced_writes_ : fenced_reads_;
   if (slot >= 0 && fenced.Contains(static_cast<slots::Slot>(slot))) return true;
-  return write && !fenced_writes_.empty() && ChangesAllKeys(request, client);
+  return write && !slots::IsWholeSlot(slot) && !fenced_writes_.empty() &&
+         ChangesAllKeys(request, client);
 }
 
 Verdict ClusterState::Admit(const SlotRequest& request, const Client& client) {
   const slots::RouteRequest route{.keys = request.keys,
                                   .traits = TraitsOf(request),
-                                  .readonly = client.readonly,
+                                  .readonly = client.readonly && !client.single_port,
                                   .asking = client.asking};
+  const bool whole = slots::IsWholeSlot(request.keys.slot);
   const slots::RouteDecision decision =
-      slots::Route(*view_, route, [&] { return Presence(request, client); });
+      slots::Route(whole ? *whole_view_ : *view_, route, [&] { return Presence(request, client); });
   // Who waits for a key waits on while the slot is open here: for the slot's new owner, or the key.
   const bool waits_on = client.rerun.active && IsMine(decision.slot) &&
                         (decision.outcome == slots::RouteOutcome::kAsk ||
@@ -308,8 +312,9 @@ Verdict ClusterState::Admit(const SlotRequest& request, const Client& client) {
     if (missing && IsMine(slot)) [[unlikely]] {
       return Refusal(RefusalCode::kSlotNotServed, errors::kSlotNotServed);
     }
-    // What a synced connection reads must be the newest there is (SAFETY 11).
-    const bool needs_lease = write || (IsSynced(engine_, client) && IsPrimary());
+    // What a synced connection reads must be the newest there is (SAFETY 11). So must what a client
+    // of the single port reads, because it cannot learn that its node is cut off.
+    const bool needs_lease = write || whole || (IsSynced(engine_, client) && IsPrimary());
     if (needs_lease && engine_.now_ms < lease_awaited_until_ms_) [[unlikely]] {
       // In a hand-over, a lease that still holds may end before the reply leaves.
       const bool usable = HasLease(engine_.turn_ns) && !IsPausedForFailover(engine_);

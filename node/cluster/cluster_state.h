@@ -159,6 +159,8 @@ class ClusterState {
   std::deque<slots::NodeId> forgotten_;
   slots::OpenSlots open_slots_;
   std::optional<slots::RoutingView> view_;
+  // Ignores cluster_state, because a whole database depends on no other shard.
+  std::optional<slots::RoutingView> whole_view_;
   std::string down_reason_;
   slots::SlotSet expected_;
   slots::SlotSet fenced_writes_;

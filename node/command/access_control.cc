@@ -73,6 +73,7 @@ void AccessControl::Welcome(Client& client) {
   client.authenticated = !default_needs_login();
   client.ever_authenticated |= client.authenticated;
   client.internal = false;
+  client.single.resolved_version = 0;
 }
 
 bool AccessControl::default_needs_login() const {
@@ -85,6 +86,7 @@ void AccessControl::Become(Client& client, std::shared_ptr<AclUser> user) {
   client.user = std::move(user);
   client.authenticated = client.ever_authenticated = true;
   client.internal = false;
+  client.single.resolved_version = 0;
 }
 
 void AccessControl::Dismiss(Client& client) {
@@ -134,9 +136,16 @@ AclVerdict AccessControl::Check(const AclUser& user, const Command& command, Arg
   return user.Check(request);
 }
 
+AclVerdict AccessControl::Check(const Client& client, const Command& command, Args args,
+                                RequestOrigin origin) {
+  AclRequest request = RequestOf(command, args, client.DatabaseOf(origin));
+  request.set_any_database_number(client.single_port);
+  return client.user->Check(request);
+}
+
 bool AccessControl::AllowsReadingAnyKey(const Client& client, const Command& command, Args args) {
   if (client.user == nullptr || client.user->unrestricted()) return true;
-  AclRequest request = RequestOf(command, args, client.database);
+  AclRequest request = RequestOf(command, args, client.ShownDatabase());
   return client.user->AllowsWithAnyKey(request, AclAccess::kRead);
 }
 

@@ -86,6 +86,9 @@ class AccessControl {
   // `database` is the one that is selected when the command runs.
   static AclVerdict Check(const AclUser& user, const Command& command, Args args,
                           int database = AclRequest::kNoDatabase);
+  // Checks a request of the client. REQUIRES: the client has a user.
+  static AclVerdict Check(const Client& client, const Command& command, Args args,
+                          RequestOrigin origin);
   // The command may run, and any key may be read by it (SORT BY, GET).
   static bool AllowsReadingAnyKey(const Client& client, const Command& command, Args args);
   // "User alice has no permissions to run the 'get' command"; with `detail`, which key it is.

@@ -20,6 +20,7 @@
 #include "node/command/command_spec.h"
 #include "node/command/owned_args.h"
 #include "node/command/registry.h"
+#include "node/command/single_port_state.h"
 #include "node/resp/output_buffer.h"
 #include "node/resp/reply.h"
 #include "node/stats/slot_stats.h"
@@ -40,10 +41,16 @@ enum class RequestOrigin : uint8_t {
   kMigration = 6,    // Staged slots.
 };
 
+// True if the request comes from a journal, this node's or another's.
+constexpr bool IsReplayed(RequestOrigin origin) {
+  return origin == RequestOrigin::kAof || origin == RequestOrigin::kReplication ||
+         origin == RequestOrigin::kMigration;
+}
+
 struct QueuedCommand {
   const Command* command = nullptr;
   OwnedArgs args;
-  int database = 0;  // The database that will be selected when the command runs.
+  int database = 0;  // Client::ShownDatabase() when the command runs.
 };
 
 struct Transaction {
@@ -52,7 +59,7 @@ struct Transaction {
   Flag flags = Flag::kNone;  // Of all queued commands together.
   size_t memory_bytes = 0;
   std::vector<QueuedCommand> queued;
-  int database = 0;  // The database that will be selected after the queued commands have run.
+  int database = 0;  // Client::ShownDatabase() after the queued commands have run.
   // EXEC runs and may wait between its commands: how many of them have begun.
   bool running = false;
   size_t begun = 0;
@@ -80,6 +87,24 @@ class ClientHost {
   virtual void Close(Client& client, bool after_replies) = 0;
   // Brings what the client says of its buffers up to date (CLIENT LIST).
   virtual void MeasureBuffers(Client& client) {}
+  // The client begins to wait for keys, and `request` will run when one is ready. Returns the
+  // deadline (wall time) that the wait gets.
+  virtual int64_t OnKeyWait(Args request, int64_t deadline_ms) { return deadline_ms; }
+  // Returns true if the host delivers this invalidation of CLIENT TRACKING itself. Null `keys`
+  // means all keys.
+  virtual bool TakeInvalidation(const Args* keys) { return false; }
+};
+
+// Takes a connection's requests in place of the dispatcher. The relay's links use it.
+class RequestTunnel {
+ public:
+  // May set Client::close_now. The words are valid during the call.
+  virtual void Take(Args words) = 0;
+  // The connection is going away.
+  virtual void OnGone() = 0;
+
+ protected:
+  ~RequestTunnel() = default;
 };
 
 // What a connection sends besides replies, made as fast as the socket takes it: a replica's file
@@ -156,11 +181,16 @@ class Client {
   // Another node's module has logged in with the cluster's internal secret.
   bool internal = false;
   bool Sees(const Command& command) const {
+    if (command.spec().place == CommandPlace::kOnlyOnSinglePort) return single_port;
     return internal || !Has(command.flags(), Flag::kInternal);
   }
+  // The client came in through the single port, or it runs requests for such a client.
+  bool single_port = false;
 
   // Modes.
-  int database = 0;
+  int database = 0;  // An index of the keyspace.
+  // The number of the selected database as the client knows it.
+  int ShownDatabase() const { return single_port ? single.number : database; }
   bool readonly = false;      // READONLY
   bool asking = false;        // ASKING: holds for the command after it, or the transaction.
   bool asking_fresh = false;  // That command is still to come.
@@ -184,8 +214,9 @@ class Client {
   std::unique_ptr<Subscriptions> subscriptions;  // Null while there are none.
   std::unique_ptr<TrackingMode> tracking;        // Null while it is off.
   bool monitor = false;
-  OutputFeed* feed = nullptr;  // Null: it gets nothing but replies. A replica has one.
-  bool is_primary = false;     // This server's own: its requests are the replication stream.
+  OutputFeed* feed = nullptr;       // Null: it gets nothing but replies. A replica has one.
+  RequestTunnel* tunnel = nullptr;  // Null unless the client is a link of the relay.
+  bool is_primary = false;          // This server's own: its requests are the replication stream.
 
   // A request that waits for a condition and then runs from its start (see
   // Dispatcher::Result::kWaits).
@@ -208,10 +239,11 @@ class Client {
     if (reply_mode == ReplyMode::kOff || reply_mode == ReplyMode::kSkip) output.TruncateTo(begin);
   }
   // Waits, either way: its next requests wait too.
-  bool waits() const { return blocked != 0 || !parked.empty(); }
-  // The database that a request will run in. Inside MULTI this follows the queued SELECTs.
+  bool waits() const { return blocked != 0 || !parked.empty() || single.relayed(); }
+  // ShownDatabase() when a request runs. Inside MULTI this follows the queued SELECTs.
   int DatabaseOf(RequestOrigin origin) const {
-    return origin == RequestOrigin::kClient && transaction.active ? transaction.database : database;
+    return origin == RequestOrigin::kClient && transaction.active ? transaction.database
+                                                                  : ShownDatabase();
   }
 
   // What a request that runs or waits has cost so far, for SlotStats; its slot is -1 if it is not
@@ -243,6 +275,8 @@ class Client {
   size_t argument_bytes = 0;
   size_t counted_bytes = 0;  // By ClientLimit.
   const Command* last_command = nullptr;
+
+  SinglePortState single;
 
  private:
   uint64_t id_;

@@ -15,13 +15,22 @@ namespace slotmesh::node {
 class ClientTable {
  public:
   uint64_t NextId() { return ++last_id_; }
-  void Add(Client& client) { clients_.emplace(client.id(), &client); }
-  void Remove(const Client& client) { clients_.erase(client.id()); }
+  // Clients of the single port count from a random base, so that their ids differ between nodes.
+  uint64_t NextSinglePortId() { return single_port_base_ + NextId(); }
+  void set_single_port_base(uint64_t base) { single_port_base_ = base; }
+
+  // A stand-in is not a connection, so only FindAny() finds it.
+  void Add(Client& client) { TableOf(client).emplace(client.id(), &client); }
+  void Remove(const Client& client) { TableOf(client).erase(client.id()); }
 
   // Null if there is none.
   Client* Find(uint64_t id) const {
     const auto found = clients_.find(id);
     return found == clients_.end() ? nullptr : found->second;
+  }
+  Client* FindAny(uint64_t id) const {
+    const auto found = stand_ins_.find(id);
+    return found == stand_ins_.end() ? Find(id) : found->second;
   }
   // `visit` may close clients (they stay in the table until the turn's end) but not add or remove
   // them.
@@ -37,8 +46,14 @@ class ClientTable {
   size_t size() const { return clients_.size(); }
 
  private:
+  using Clients = std::map<uint64_t, Client*>;
+
+  Clients& TableOf(const Client& client) { return client.single.stands_in ? stand_ins_ : clients_; }
+
   uint64_t last_id_ = 0;
-  std::map<uint64_t, Client*> clients_;
+  uint64_t single_port_base_ = 0;
+  Clients clients_;
+  Clients stand_ins_;
 };
 
 }  // namespace slotmesh::node

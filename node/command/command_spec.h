@@ -144,6 +144,16 @@ class RowList {
 // declares what it does). Gets the family's state and the row's flags.
 using RequestFlags = Flag (*)(void* family, Flag flags, Args args);
 
+// Where a command runs when a client of the single port sends it. A subcommand with kByData
+// follows its container.
+enum class CommandPlace : uint8_t {
+  kByData,  // On the owner of the selected database if it uses data, else on the client's node.
+  kOwner,   // Always on the owner.
+  kHere,    // It concerns the connection, so it runs only on the client's node.
+  kNotOnSinglePort,
+  kOnlyOnSinglePort,  // The command is unknown on the other ports.
+};
+
 struct HistoryEntry {
   std::string_view since;
   std::string_view change;  // Our own words.
@@ -155,6 +165,8 @@ struct CommandSpec {
   Handler handler = nullptr;  // Null for a container without a form of its own.
   Arity arity;
   Flag flags = Flag::kNone;
+  CommandPlace place = CommandPlace::kByData;
+  Handler on_single_port = nullptr;  // If set, it replaces `handler` for Client::single_port.
   DatabaseSpec databases;
   RowList<slots::KeySpec, 6> keys;
   RequestFlags request_flags = nullptr;  // Null: the row's flags hold for every request.

@@ -7,6 +7,7 @@
 #include "node/command/request_filter.h"
 #include "node/command/script_run.h"
 #include "node/command/server_observer.h"
+#include "node/command/single_port.h"
 #include "node/resp/request_text.h"
 
 namespace slotmesh::node {
@@ -49,12 +50,6 @@ constexpr Origin OriginOf(RequestOrigin origin) {
   return Origin::kClient;
 }
 
-// The request comes from a journal, this node's or another's.
-constexpr bool IsJournals(RequestOrigin origin) {
-  return origin == RequestOrigin::kAof || origin == RequestOrigin::kReplication ||
-         origin == RequestOrigin::kMigration;
-}
-
 // A command has run: where replies wait until they are safe, it may have shown data.
 void NoteIfSeen(const Engine& engine, Client& client, const Command& command) {
   if (engine.role->in_cluster() && IsSynced(engine, client) && Has(command.flags(), kSeesData)) {
@@ -90,7 +85,12 @@ inline void RunHandler(CommandContext& ctx, Args args, uint64_t reply_begin) {
   const ExpiryMode expiry = ExpiryModeOf(engine, client, ctx.command());
   if (expiry != usual_expiry) [[unlikely]]
     engine.keyspace.set_expiry_mode(expiry);
-  ctx.command().spec().handler(ctx, args);
+  const CommandSpec& row = ctx.command().spec();
+  if (client.single_port && row.on_single_port != nullptr) [[unlikely]] {
+    row.on_single_port(ctx, args);
+  } else {
+    row.handler(ctx, args);
+  }
   engine.notifier.TellNoted();
   // Restoring it always would undo the mode that a change of role has set.
   if (expiry != usual_expiry) [[unlikely]]
@@ -144,7 +144,7 @@ void Dispatcher::BeginTurn() {
 Dispatcher::Plan Dispatcher::MakePlan(Args args, RequestOrigin origin) {
   Plan plan;
   plan.command =
-      IsJournals(origin) ? engine_.registry.ResolveOriginal(args) : engine_.registry.Resolve(args);
+      IsReplayed(origin) ? engine_.registry.ResolveOriginal(args) : engine_.registry.Resolve(args);
   if (plan.command == nullptr) return plan;
   const size_t key = plan.command->first_key(args);
   if (key == 0) return plan;
@@ -165,11 +165,15 @@ Dispatcher::Result Dispatcher::Execute(Client& client, Args args, RequestOrigin 
 }
 
 bool Dispatcher::IsFiltered(const Client& client, RequestOrigin origin) {
-  return (origin == RequestOrigin::kClient && !client.rerun.active) ||
+  return (origin == RequestOrigin::kClient && !client.rerun.active && !client.single.stands_in) ||
          origin == RequestOrigin::kScript || origin == RequestOrigin::kReplication;
 }
 
 Dispatcher::Result Dispatcher::ExecuteParked(Client& client) {
+  if (client.single.relay == SinglePortState::Relay::kAnswered) {
+    client.single.relay = SinglePortState::Relay::kNone;
+    return client.close_after_reply ? Result::kClose : Result::kDone;
+  }
   if (client.parked.empty()) {
     // A wait has ended with the reply that was written meanwhile.
     NoteIfSeen(engine_, client, *client.last_command);
@@ -362,8 +366,11 @@ void Dispatcher::Queue(Client& client, const Command& command, Args args) {
   Transaction& transaction = client.transaction;
   transaction.queued.push_back({&command, OwnedArgs(args), transaction.database});
   if (const DatabaseSpec& spec = command.spec().databases; spec.selects) {
-    transaction.database = spec.NamedBy(args, spec.first, engine_.keyspace.database_count())
-                               .value_or(transaction.database);
+    const std::optional<int> named = spec.NamedBy(args, spec.first, INT32_MAX);
+    const bool valid = named.has_value() &&
+                       (client.single_port ? engine_.single_port->IsValidNumber(client, *named)
+                                           : *named < engine_.keyspace.database_count());
+    if (valid) transaction.database = *named;
   }
   transaction.flags = transaction.flags | FlagsOf(client, command, args);
   transaction.memory_bytes += transaction.queued.back().args.memory_bytes();

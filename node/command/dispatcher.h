@@ -70,6 +70,8 @@ class Dispatcher {
   // gives the words of the i-th of `count`.
   template <typename RequestAt>
   BatchResult ExecuteBatch(Client& client, size_t count, RequestAt request);
+  // Adds a command to the client's transaction without checks. EXEC checks it.
+  void Queue(Client& client, const Command& command, Args args);
 
   // Runs a command of a module's, whose client has no connection, by the rules of `call`. Exactly
   // one reply, refusals too (call.refusal says so); none of a dry run that would go.
@@ -113,6 +115,11 @@ class Dispatcher {
     const HashedKey* single_key() const { return is_single ? &key : nullptr; }
   };
 
+  template <typename RequestAt>
+  BatchResult ExecuteUntilWait(Client& client, size_t count, RequestAt request);
+  Result Relay(const Request& request);
+  // Relays the next request of a client that waits for relayed ones, if it goes the same way.
+  bool RelayToo(Client& client, Args args);
   Plan MakePlan(Args args, RequestOrigin origin = RequestOrigin::kClient);
   static bool IsFiltered(const Client& client, RequestOrigin origin);
   void EndUnitWork();
@@ -135,7 +142,6 @@ class Dispatcher {
   // Moves what the reply remembers of errors into the statistics. True if there were any.
   bool CountErrors(Client& client, const Command* command);
   void ReportResult(CommandContext& ctx, Args args, bool failed, uint64_t micros);
-  void Queue(Client& client, const Command& command, Args args);
   // Queues or calls the request, and adds its cost to the statistics of its slot (SlotStats).
   void RunCounted(const Request& request);
   // What a request cost that is over now.
@@ -169,6 +175,23 @@ class Dispatcher {
 
 template <typename RequestAt>
 Dispatcher::BatchResult Dispatcher::ExecuteBatch(Client& client, size_t count, RequestAt request) {
+  BatchResult done;
+  if (client.tunnel != nullptr) [[unlikely]] {
+    while (done.executed < count && !client.close_now)
+      client.tunnel->Take(request(done.executed++));
+    if (client.close_now) done.result = Result::kClose;
+    return done;
+  }
+  done = ExecuteUntilWait(client, count, request);
+  if (client.single.relayed()) [[unlikely]] {
+    while (done.executed < count && RelayToo(client, request(done.executed))) ++done.executed;
+  }
+  return done;
+}
+
+template <typename RequestAt>
+Dispatcher::BatchResult Dispatcher::ExecuteUntilWait(Client& client, size_t count,
+                                                     RequestAt request) {
   BatchResult done;
   if (count < kPrefetchFrom || engine_.request_filter != nullptr) {
     while (done.executed < count && done.result == Result::kDone) {

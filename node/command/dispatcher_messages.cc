@@ -2,6 +2,7 @@
 #include <vector>
 
 #include "node/command/dispatcher.h"
+#include "node/command/single_port.h"
 #include "slots/key_spec.h"
 #include "slots/strings.h"
 
@@ -29,7 +30,8 @@ void Dispatcher::TellMonitors(CommandContext& ctx, Args args) {
   const std::string path = client.unix_socket ? StrCat("unix:", engine_.config.unixsocket) : "";
   const std::string_view address = client.unix_socket ? path : client.address;
   engine_.messages.monitors.Show(engine_.clock.WallMicros(),
-                                 {client.database, script ? "lua" : address}, ctx.command(), words);
+                                 {client.ShownDatabase(), script ? "lua" : address}, ctx.command(),
+                                 words);
 }
 
 void Dispatcher::RememberRead(CommandContext& ctx, Args args) {
@@ -57,6 +59,7 @@ void Dispatcher::EndPushes(Client& client, const Command& command) {
   }
   if (client.tracking == nullptr) [[likely]]
     return;
+  if (client.single_port) engine_.single_port->FollowTracking(client);
   TrackingMode& mode = *client.tracking;
   if (mode.caching && !client.transaction.active && command.parent() != mode.caching_said_by) {
     mode.caching = false;

@@ -49,6 +49,7 @@ void ReportToModules(const Request& request, const Command* command, const Refus
 
 Dispatcher::Result Dispatcher::Refuse(const Request& request, const Refusal& refusal) {
   Client& client = request.client;
+  if (refusal.code == RefusalCode::kRelay) return Relay(request);
   if (refusal.code == RefusalCode::kWait) {
     const int slot = refusal.waits_for == ParkReason::kFence ? request.slot : kNoSlot;
     engine_.parking.Park(client, request.args, refusal.waits_for, slot, engine_.now_ms);
@@ -101,6 +102,8 @@ bool Dispatcher::CheckQueued(Client& client, const Command& command, Args args) 
 }
 
 void Dispatcher::RefuseParked(Client& client, std::string_view error) {
+  // Clients of the single port do not know TRYAGAIN, so their request waits on.
+  if (client.single_port) return client.host()->Resume(client);
   const OwnedArgs words = std::exchange(client.parked, OwnedArgs());
   const Request request{engine_, client, engine_.registry.Resolve(words.view()), words.view(),
                         RequestOrigin::kClient};

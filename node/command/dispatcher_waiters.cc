@@ -42,7 +42,12 @@ bool Dispatcher::IsRedirected(const KeyWaiters::Waiter& waiter) {
   if (!refusal || refusal->code == RefusalCode::kWait || refusal->code == RefusalCode::kAsk) {
     return false;
   }
-  ReplyRefusal(request, *refusal);
+  // A module's wait has state on this node, so it cannot follow its database.
+  if (refusal->code == RefusalCode::kRelay) {
+    client.host()->Close(client, /*after_replies=*/true);
+  } else {
+    ReplyRefusal(request, *refusal);
+  }
   return true;
 }
 

@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "absl/random/bit_gen_ref.h"
+#include "node/acl/user.h"
 #include "node/command/blocked_clients.h"
 #include "node/command/held_keys.h"
 #include "node/command/key_waiters.h"
@@ -36,11 +37,13 @@
 namespace slotmesh::node {
 
 class AccessControl;
+class AllNodes;
 class ClientLimit;
 class CommandContext;
 class HotKeys;
 class RequestFilter;
 class ServerObserver;
+class SinglePort;
 class UnitEnd;
 class MemoryLimit;
 struct Certificates;
@@ -80,6 +83,9 @@ struct Engine {
   absl::BitGenRef random;
   StandaloneRole standalone = {};
   ShardRole* role = &standalone;  // Never null. A cluster member sets its own role while it exists.
+  // Both are null outside cluster mode.
+  SinglePort* single_port = nullptr;
+  AllNodes* all_nodes = nullptr;
   // Null: nothing is kept.
   LatencyMonitor* latency_monitor = nullptr;
   SlowLog* large_requests = nullptr;  // COMMANDLOG's other two; their amounts are bytes.
@@ -121,7 +127,8 @@ struct Engine {
 // The client's replies wait for the replicas that are in sync (write-safety).
 inline bool IsSynced(const Engine& engine, const Client& client) {
   if (client.write_safety == SafetyChoice::kServers) {
-    return engine.config.write_safety == WriteSafety::kSynced;
+    return engine.config.write_safety == WriteSafety::kSynced ||
+           (client.user != nullptr && client.user->synced_writes());
   }
   return client.write_safety == SafetyChoice::kSynced;
 }

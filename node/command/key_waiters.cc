@@ -18,6 +18,8 @@ void KeyWaiters::Wait(Client& client, Args request, Args keys, Wish wish) {
   waiter.asking = client.asking;
   waiter.database = client.database;
   waiter.deadline_ms = again ? client.rerun.deadline_ms : wish.deadline_ms;
+  if (!again && !wish.attempt)
+    waiter.deadline_ms = client.host()->OnKeyWait(request, wish.deadline_ms);
   waiter.request = OwnedArgs(request);
   for (const std::string_view key : keys) waiter.keys.emplace_back(key);
   if (wish.attempt) waiter.attempt = std::make_shared<const Attempt>(std::move(wish.attempt));

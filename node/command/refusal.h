@@ -16,6 +16,7 @@ namespace slotmesh::node {
 
 enum class RefusalCode : uint8_t {
   kWait,    // The client is parked without a reply. Its request runs again from the start.
+  kRelay,   // The request goes to the owner of its whole database, and the client waits.
   kClosed,  // The connection is closing and gets no reply.
 
   kUnknownCommand,

@@ -9,11 +9,14 @@
 #include "node/command/command_context.h"
 #include "node/command/memory_limit.h"
 #include "node/command/module_call.h"
+#include "node/command/request_place.h"
 #include "node/command/script_errors.h"
 #include "node/command/script_run.h"
+#include "node/command/single_port.h"
 #include "node/resp/errors.h"
 #include "slots/hash_slot.h"
 #include "slots/strings.h"
+#include "slots/whole_slots.h"
 
 namespace slotmesh::node {
 namespace {
@@ -156,8 +159,7 @@ AclLog::Context AclContextOf(const Request& r) {
 Verdict UserMayRun(Request& r) {
   const AclUser* user = r.client.user.get();
   if (user == nullptr || user->unrestricted()) return kPass;
-  const AclVerdict acl =
-      AccessControl::Check(*user, *r.command, r.args, r.client.DatabaseOf(r.origin));
+  const AclVerdict acl = AccessControl::Check(r.client, *r.command, r.args, r.origin);
   if (acl.allowed()) return kPass;
   r.engine.access.Report(r.client, acl, *r.command, r.args, AclContextOf(r));
   Refusal refusal(Code::kAccessDenied,
@@ -199,9 +201,26 @@ Verdict SlotIsServed(Request& r) {
   return r.engine.role->Admit(request, r.client);
 }
 
+Verdict OfferedOnThisPort(Request& r) {
+  if (!r.client.single_port || PlaceOf(*r.command) != CommandPlace::kNotOnSinglePort) return kPass;
+  // Clients that probe for a cluster look for this very text.
+  if (r.command->spec().group == "cluster")
+    return Refuse(Code::kNotInThisState, errors::kClusterDisabled);
+  return Refuse(Code::kNotInThisState,
+                StrCat("ERR '", r.command->full_name(), "' is not available on the single port"));
+}
+
+// Never refuses. The checks and the handler need the index of the selected database.
+Verdict ResolveDatabase(Request& r) {
+  r.engine.single_port->Resolve(r.client);
+  return kPass;
+}
+
+Verdict OwnerIsHere(Request& r) { return r.engine.single_port->Admit(r); }
+
 // The first key that a script uses fixes its slot, unless it declared keys.
 Verdict ScriptStaysInSlot(Request& r) {
-  if (r.script == nullptr || r.slot == kNoSlot) return kPass;
+  if (r.script == nullptr || r.slot == kNoSlot || slots::IsWholeSlot(r.slot)) return kPass;
   if (r.script->slot == kNoSlot) r.script->slot = r.slot;
   if (!r.script->one_slot || r.script->slot == r.slot) return kPass;
   return Refuse(Code::kOtherSlotInScript, errors::kScriptOtherSlot);
@@ -367,12 +386,44 @@ bool ByScriptRules(const Request& r) { return r.call->script_rules; }
 bool AsUser(const Request& r) { return r.call->check_access; }
 bool ObeysRouting(const Request& r) { return r.call->obeys_routing; }
 
+// The state of the client's node does not matter to a request that uses no data or is only queued.
+// clang-format off
+[[gnu::flatten, gnu::noinline]] Verdict CheckSinglePortRequest(Request& request) {
+  if (Verdict verdict = InOrder<CommandExists,
+                                CommandIsVisible,
+                                SubcommandExists,
+                                ArityFits,
+                                AllowedInTransaction,
+                                LoggedIn,
+                                UserMayRun,
+                                OfferedOnThisPort,
+                                AllowedWhileSubscribed,
+                                AllowedForReplicas,
+                                ClientFitsLimit,
+                                ResolveDatabase>(request)) {
+    return verdict;
+  }
+  if (request.is_queued()) return kPass;
+  if (!IsForOwner(request.client, *request.command)) {
+    return InOrder<NoScriptIsBusy, NotPaused>(request);
+  }
+  return InOrder<OwnerIsHere,
+                 NoScriptIsBusy,
+                 MemoryAfterEviction,
+                 ServerTakesWrites,
+                 NotPaused,
+                 NoKeyIsHeld,
+                 BigValuesAreSaved>(request);
+}
+// clang-format on
+
 }  // namespace
 
 // The order decides which error a caller sees when several apply. It follows Redis for each origin.
 // The hot lists are flattened, because a call for each check measurably slows a pipelined GET.
 // clang-format off
 [[gnu::flatten]] Verdict CheckClientRequest(Request& request) {
+  if (request.client.single_port) [[unlikely]] return CheckSinglePortRequest(request);
   return InOrder<CommandExists,
                  CommandIsVisible,
                  SubcommandExists,
@@ -405,6 +456,7 @@ Verdict CheckQueuedCommand(Request& request) {
                  SubcommandExists,
                  ArityFits,
                  AllowedInScripts,
+                 OfferedOnThisPort,
                  LoggedIn,
                  UserMayRun,
                  ScriptMayWrite,
@@ -441,12 +493,30 @@ Verdict CheckQueuedCommand(Request& request) {
 }
 
 Verdict CheckWaitingRequest(Request& request) {
+  if (request.client.single_port) return InOrder<ResolveDatabase, OwnerIsHere>(request);
   return InOrder<SlotIsServed>(request);
 }
 // clang-format on
 
+bool MayRelayToo(Request& r) {
+  if (InOrder<CommandExists, CommandIsVisible, SubcommandExists, ArityFits, LoggedIn>(r)) {
+    return false;
+  }
+  const AclUser* user = r.client.user.get();
+  return IsForOwner(r.client, *r.command) &&
+         (user == nullptr ||
+          AccessControl::Check(r.client, *r.command, r.args, r.origin).allowed());
+}
+
 slots::KeySlots SlotsOf(const Request& request) {
   slots::KeySlots slots;
+  if (request.engine.keyspace.IsWhole(request.client.database)) [[unlikely]] {
+    const int slot = request.client.database;
+    if (slots::IsWholeSlot(slot) && PlaceOf(*request.command) == CommandPlace::kOwner) {
+      slots.Add(static_cast<slots::Slot>(slot));
+    }
+    return slots;
+  }
   const auto add = [&slots](const Command& command, Args args) {
     for (const slots::KeyRef& key : KeysOf(command, args)) {
       slots.Add(slots::HashSlot(args[key.word]));

@@ -47,6 +47,9 @@ struct Request {
 
 // Each function runs one origin's list and returns the first refusal.
 Verdict CheckClientRequest(Request& request);
+// True if a client whose earlier requests are being relayed may have this one relayed, too. It has
+// no effects, because a request that fails runs CheckClientRequest() later.
+bool MayRelayToo(Request& request);
 // Runs for each queued command when EXEC reaches it.
 Verdict CheckQueuedCommand(Request& request);
 // REQUIRES: the request has a script.

@@ -282,6 +282,7 @@ bool Tracking::Limit(uint64_t keys_max, absl::BitGenRef random) {
 }
 
 void Tracking::Send(Client& client, const absl::Span<const std::string_view>* keys) {
+  if (client.host() != nullptr && client.host()->TakeInvalidation(keys)) return;
   TrackingMode& mode = *client.tracking;
   Client* target = &client;
   if (mode.redirect != 0) {

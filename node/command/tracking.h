@@ -87,6 +87,9 @@ class Tracking {
   // Every key of a database. Told once however often it is said before SendFlush().
   void OnAllTouched();
 
+  // Sends one invalidation. Null `keys` means all keys. REQUIRES: the client tracks.
+  void Send(Client& client, const absl::Span<const std::string_view>* keys);
+
   // What a command has flushed. Right after it.
   bool flush_waits() const { return flush_waits_; }
   void SendFlush();
@@ -127,8 +130,6 @@ class Tracking {
   void Note(std::string_view key, const Client* by);
   void NoteUnder(Prefix& prefix, std::string_view key, const Client* by);
   void Wake();
-  // Without keys: all of them.
-  void Send(Client& client, const absl::Span<const std::string_view>* keys);
 
   Pushes& pushes_;
   const ClientTable& all_clients_;

@@ -11,6 +11,7 @@ void WatchTable::Watch(Client& client, int database, std::string_view key, bool 
 }
 
 void WatchTable::Forget(Client& client) {
+  client.single.watches_at_owner = false;
   if (!client.watching) return;
   client.watching = false;
   client.watch_broken = false;

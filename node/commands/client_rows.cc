@@ -309,6 +309,7 @@ constexpr CommandSpec kRows[] = {
     {
         .name = "client",
         .arity = Arity::AtLeast(2),
+        .place = CommandPlace::kHere,
         .group = "connection",
         .since = "2.4.0",
         .summary = "Commands about client connections.",

@@ -6,7 +6,9 @@
 
 #include "node/command/access_control.h"
 #include "node/command/command_context.h"
+#include "node/command/named_database.h"
 #include "node/command/server_observer.h"
+#include "node/command/single_port.h"
 #include "node/resp/errors.h"
 #include "node/resp/numbers.h"
 #include "slots/strings.h"
@@ -36,10 +38,18 @@ void Select(CommandContext& ctx, Args args) {
     return ctx.reply().Error(
         "ERR value is out of range, value must between -2147483648 and 2147483647");
   }
-  if (*index < 0 || *index >= ctx.keyspace().database_count()) {
-    return ctx.reply().Error(errors::kDbIndexOutOfRange);
+  Client& client = ctx.client();
+  // Outside a transaction or script, the next request goes to the database wherever it is.
+  if (client.single_port && ctx.origin() == RequestOrigin::kClient) {
+    if (!ctx.engine().single_port->IsValidNumber(client, *index)) {
+      return ctx.reply().Error(errors::kDbIndexOutOfRange);
+    }
+  } else if (const std::optional<int> database = NamedDatabaseOrReply(ctx, *index)) {
+    client.database = *database;
+  } else {
+    return;
   }
-  ctx.client().database = static_cast<int>(*index);
+  client.single.Select(static_cast<int>(*index));
   ctx.reply().Ok();
 }
 
@@ -53,6 +63,7 @@ void Reset(CommandContext& ctx, Args) {
   ctx.family<ConnectionFamily>().dispatcher.DiscardTransaction(client);
   ctx.engine().messages.Forget(client);
   client.database = 0;
+  client.single.Select(0);
   client.readonly = client.asking = client.no_evict = client.no_touch = false;
   client.reply_mode = ReplyMode::kOn;
   client.write_safety = SafetyChoice::kServers;
@@ -155,9 +166,9 @@ void Hello(CommandContext& ctx, Args args) {
   reply.Bulk("id");
   reply.Integer(static_cast<int64_t>(client.id()));
   reply.Bulk("mode");
-  reply.Bulk(ctx.engine().role->in_cluster() ? "cluster" : "standalone");
+  reply.Bulk(ctx.engine().role->in_cluster() && !client.single_port ? "cluster" : "standalone");
   reply.Bulk("role");
-  reply.Bulk(ctx.engine().replication.is_replica ? "replica" : "master");
+  reply.Bulk(ctx.engine().replication.is_replica && !client.single_port ? "replica" : "master");
   reply.Bulk("modules");
   reply.EmptyArray();
   if (zone.empty()) return;
@@ -242,6 +253,7 @@ constexpr CommandSpec kRows[] = {
      .handler = &Hello,
      .arity = Arity::AtLeast(1),
      .flags = kBeforeAuth | Flag::kSentinel,
+     .place = CommandPlace::kHere,
      .acl = Acl::kConnection,
      .group = "connection",
      .since = "6.0.0",
@@ -255,6 +267,7 @@ constexpr CommandSpec kRows[] = {
      .handler = &Auth,
      .arity = Arity::AtLeast(2),
      .flags = kBeforeAuth | Flag::kSentinel,
+     .place = CommandPlace::kHere,
      .acl = Acl::kConnection,
      .group = "connection",
      .since = "1.0.0",
@@ -266,6 +279,7 @@ constexpr CommandSpec kRows[] = {
      .handler = &Asking,
      .arity = Arity::Exactly(1),
      .flags = Flag::kFast,
+     .place = CommandPlace::kNotOnSinglePort,
      .acl = Acl::kConnection,
      .group = "cluster",
      .since = "3.0.0",

@@ -34,6 +34,7 @@ constexpr CommandSpec kRows[] = {
         .arity = Arity::AtLeast(2),
         .flags = Flag::kAdmin | Flag::kNoScript | Flag::kLoading | Flag::kStale | Flag::kProtected |
                  Flag::kSysCmd,
+        .place = CommandPlace::kOwner,
         .group = "server",
         .since = "1.0.0",
         .summary = "What tests and fault finding need.",
@@ -112,6 +113,7 @@ constexpr CommandSpec kRows[] = {
         .handler = &Monitor,
         .arity = Arity::Exactly(1),
         .flags = Flag::kAdmin | Flag::kNoScript | Flag::kLoading | Flag::kStale,
+        .place = CommandPlace::kHere,
         .group = "server",
         .since = "1.0.0",
         .summary = "Shows this connection every command that runs.",

@@ -11,7 +11,7 @@ namespace {
 
 void Multi(CommandContext& ctx, Args) {
   ctx.client().transaction.active = true;
-  ctx.client().transaction.database = ctx.client().database;
+  ctx.client().transaction.database = ctx.client().ShownDatabase();
   ctx.reply().Ok();
 }
 

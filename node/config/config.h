@@ -131,6 +131,8 @@ struct Config {
 
   // TLS.
   int64_t tls_port = 0;
+  int64_t single_port = 0;
+  int64_t single_tls_port = 0;
   std::string tls_cert_file, tls_key_file, tls_key_file_pass;
   std::string tls_client_cert_file, tls_client_key_file, tls_client_key_file_pass;
   std::string tls_dh_params_file, tls_ca_cert_file, tls_ca_cert_dir;

@@ -160,6 +160,8 @@ constexpr Directive kTable[] = {
 
     // TLS.
     Int("tls-port", "", kNeedsApply, kLive, &Config::tls_port, 0, kPortMax),
+    Int("single-port", "", kNeedsApply, kLive, &Config::single_port, 0, kPortMax),
+    Int("single-tls-port", "", kNeedsApply, kLive, &Config::single_tls_port, 0, kPortMax),
     Text("tls-cert-file", "", kNamesFile, kLive, &Config::tls_cert_file),
     Text("tls-key-file", "", kNamesFile, kLive, &Config::tls_key_file),
     Text("tls-key-file-pass", "", kSensitive, kLive, &Config::tls_key_file_pass),

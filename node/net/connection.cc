@@ -10,6 +10,7 @@
 #include "node/command/access_control.h"
 #include "node/command/client_limit.h"
 #include "node/command/server_observer.h"
+#include "node/command/single_port.h"
 
 namespace slotmesh::node {
 namespace {
@@ -23,10 +24,10 @@ constexpr int64_t kRefusedIdleMillis = 5000;
 
 }  // namespace
 
-Connection::Connection(Context& context, Lane& lane, int descriptor,
+Connection::Connection(Context& context, uint64_t client_id, Lane& lane, int descriptor,
                        std::unique_ptr<TlsSession> tls)
     : context_(context),
-      client_(context.clients.NextId(), this),
+      client_(client_id, this),
       link_(*this, lane, descriptor, std::move(tls)),
       writer_(context.engine, context.agenda, client_, link_) {
   client_.socket = descriptor;
@@ -39,6 +40,7 @@ void Connection::Open(std::string_view refusal) {
   refusal_ = refusal;
   client_.created_ms = client_.last_interaction_ms = engine.now_ms;
   engine.access.Welcome(client_);
+  if (client_.single_port) engine.single_port->Resolve(client_);
   context_.clients.Add(client_);
   Tell(engine, &ServerObserver::OnClient, client_, true);
   client_.output.set_limit(OutputLimits::Hard(engine, client_));
@@ -114,7 +116,9 @@ void Connection::Resume(Client& /*client*/) { context_.agenda.AddResume(client_.
 
 void Connection::RunResumed() {
   // Since the call of Resume(), the client may have run and begun another wait.
-  if (running_ != Running::kWaiting || client_.close_now || client_.blocked != 0) return;
+  if (running_ != Running::kWaiting || client_.close_now || client_.blocked != 0 ||
+      client_.single.relayed())
+    return;
   running_ = Running::kRunning;
   const Dispatcher::Result result = context_.dispatcher.ExecuteParked(client_);
   EndRun(result == Dispatcher::Result::kDone ? RunBatch() : result);
@@ -147,6 +151,9 @@ void Connection::EndRun(Dispatcher::Result result) {
     case Dispatcher::Result::kDone:
       return EndBatch();
     case Dispatcher::Result::kWaits:
+      // Relayed requests are answered soon, and a peer that has only half closed awaits the
+      // replies.
+      if (client_.single.relay == SinglePortState::Relay::kUnderWay) return;
       // A parser that has failed reports its error again after the wait.
       if (next_ == count_) status_ = ParseStatus::kNeedMore;
       return link_.Give(order::Pause{.keeps_batch = next_ < count_});
@@ -252,6 +259,8 @@ void Connection::Shut() {
   engine.blocked.Forget(client_);
   engine.messages.Forget(client_);
   if (client_.feed != nullptr) client_.feed->OnGone();
+  if (client_.tunnel != nullptr) client_.tunnel->OnGone();
+  if (client_.single_port) engine.single_port->Forget(client_);
   if (engine.client_limit != nullptr) engine.client_limit->Forget(client_);
   context_.clients.Remove(client_);
   link_.Give(order::Close{});
@@ -280,7 +289,8 @@ void Connection::Housekeep(int64_t reply_idle_ms) {
   const int64_t idle_ms = engine.now_ms - client_.last_interaction_ms;
   if (!refusal_.empty() && idle_ms > kRefusedIdleMillis) return Shut();
   const int64_t timeout_ms = engine.config.timeout * kMillisPerSecond;
-  const bool listens = client_.subscriptions != nullptr || client_.monitor || client_.is_replica;
+  const bool listens = client_.subscriptions != nullptr || client_.monitor || client_.is_replica ||
+                       client_.tunnel != nullptr;
   if (timeout_ms > 0 && idle_ms > timeout_ms && !client_.waits() && !listens) {
     ++engine.stats.timed_out_clients;
     return Shut();

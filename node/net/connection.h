@@ -11,7 +11,7 @@
 //   kIdle      report::Requests                      kQueued
 //   kQueued    Run()                                 kRunning
 //   kRunning   the batch is done                     kIdle, or kHeldBack if too much is held
-//   kRunning   a request parks or blocks             kWaiting
+//   kRunning   a request parks, blocks or is relayed kWaiting
 //   kWaiting   RunResumed()                          kRunning
 //   kHeldBack  Write() releases held replies         kIdle
 //   others     Shut()                                kClosed
@@ -64,7 +64,8 @@ class Connection final : public ClientHost {
   };
 
   // Takes ownership of the descriptor. `tls` is null for a client in clear text.
-  Connection(Context& context, Lane& lane, int descriptor, std::unique_ptr<TlsSession> tls);
+  Connection(Context& context, uint64_t client_id, Lane& lane, int descriptor,
+             std::unique_ptr<TlsSession> tls);
 
   Client& client() { return client_; }
   SocketLink& link() { return link_; }

@@ -44,8 +44,8 @@ absl::Status GiveToGroup(const std::string& path, const std::string& name) {
 struct Listeners::Listener final : Poller::Watcher {
   enum class State : uint8_t { kDrained, kReady, kPaused };
 
-  Listener(Poller& poller, Acceptor acceptor, bool tls, bool is_unix)
-      : poller(poller), acceptor(std::move(acceptor)), tls(tls), is_unix(is_unix) {}
+  Listener(Poller& poller, Acceptor acceptor, Entrance entrance, bool is_unix)
+      : poller(poller), acceptor(std::move(acceptor)), entrance(entrance), is_unix(is_unix) {}
   ~Listener() { poller.Remove(acceptor.native_handle()); }
   Listener(const Listener&) = delete;
   Listener& operator=(const Listener&) = delete;
@@ -54,7 +54,7 @@ struct Listeners::Listener final : Poller::Watcher {
 
   Poller& poller;
   Acceptor acceptor;
-  const bool tls;
+  const Entrance entrance;
   const bool is_unix;
   State state = State::kDrained;
 };
@@ -73,17 +73,17 @@ bool Listeners::ready() const {
 
 // The callbacks run modules, which may change the listeners. So the clients are accepted first.
 void Listeners::Accept() {
-  std::vector<std::pair<int, bool>> clients;
+  std::vector<std::pair<int, Entrance>> clients;
   for (const auto& listener : listeners_) {
     // A handshake costs much more than a connection in clear text.
-    int64_t left = listener->tls ? config_.max_new_tls_connections_per_cycle
-                                 : config_.max_new_connections_per_cycle;
+    int64_t left = listener->entrance.tls ? config_.max_new_tls_connections_per_cycle
+                                          : config_.max_new_connections_per_cycle;
     for (; left > 0 && listener->state == Listener::State::kReady; --left) {
       const int descriptor = AcceptOne(*listener);
-      if (descriptor >= 0) clients.emplace_back(descriptor, listener->tls);
+      if (descriptor >= 0) clients.emplace_back(descriptor, listener->entrance);
     }
   }
-  for (const auto& [descriptor, tls] : clients) callbacks_.on_client(descriptor, tls);
+  for (const auto& [descriptor, entrance] : clients) callbacks_.on_client(descriptor, entrance);
 }
 
 int Listeners::AcceptOne(Listener& listener) const {
@@ -131,19 +131,27 @@ absl::Status Listeners::CheckSockets() const {
 }
 
 absl::Status Listeners::ListenAllTcp() {
-  absl::Status status = ListenPort(config_.port, /*tls=*/false);
-  return status.ok() ? ListenPort(config_.tls_port, /*tls=*/true) : status;
+  const std::pair<int64_t, Entrance> ports[] = {
+      {config_.port, {}},
+      {config_.tls_port, {.tls = true}},
+      {config_.single_port, {.single_port = true}},
+      {config_.single_tls_port, {.tls = true, .single_port = true}}};
+  for (const auto& [port, entrance] : ports) {
+    absl::Status status = ListenPort(port, entrance);
+    if (!status.ok()) return status;
+  }
+  return absl::OkStatus();
 }
 
-absl::Status Listeners::ListenPort(int64_t port, bool tls) {
+absl::Status Listeners::ListenPort(int64_t port, Entrance entrance) {
   const std::vector<std::string>& addresses = config_.bind;
   // With an empty `bind`, only the Unix socket listens.
   if (port == 0 || addresses.empty()) return absl::OkStatus();
   const size_t before = listeners_.size();
   for (const std::string& entry : addresses) {
     const bool optional = entry.starts_with('-');
-    absl::Status status =
-        ListenTcp(optional ? entry.substr(1) : entry, static_cast<uint16_t>(port), optional, tls);
+    absl::Status status = ListenTcp(optional ? entry.substr(1) : entry, static_cast<uint16_t>(port),
+                                    optional, entrance);
     if (!status.ok()) return status;
   }
   if (listeners_.size() > before) return absl::OkStatus();
@@ -157,7 +165,7 @@ absl::Status Listeners::ReopenTcp() {
 }
 
 absl::Status Listeners::ListenTcp(const std::string& address, uint16_t port, bool optional,
-                                  bool tls) {
+                                  Entrance entrance) {
   tcp::endpoint endpoint;
   if (address == "*" || address == "0.0.0.0") {
     endpoint = tcp::endpoint(tcp::v4(), port);
@@ -176,12 +184,13 @@ absl::Status Listeners::ListenTcp(const std::string& address, uint16_t port, boo
     endpoint = found.begin()->endpoint();
   }
   absl::Status status =
-      Listen(stream_protocol::endpoint(endpoint), StrCat(address, ":", port), tls);
+      Listen(stream_protocol::endpoint(endpoint), StrCat(address, ":", port), entrance);
   // An address family or address that this machine lacks; a port in use is an error all the same.
   if (optional && absl::IsNotFound(status)) return absl::OkStatus();
   if (!status.ok()) {
-    return absl::UnavailableError(StrCat("Failed listening on port ", port,
-                                         tls ? " (tls): " : " (tcp): ", ToStd(status.message())));
+    return absl::UnavailableError(
+        StrCat("Failed listening on port ", port,
+               entrance.tls ? " (tls): " : " (tcp): ", ToStd(status.message())));
   }
   return status;
 }
@@ -194,7 +203,7 @@ absl::Status Listeners::ListenUnix() {
   unlink(config_.unixsocket.c_str());
   absl::Status status = Listen(
       stream_protocol::endpoint(boost::asio::local::stream_protocol::endpoint(config_.unixsocket)),
-      config_.unixsocket, /*tls=*/false);
+      config_.unixsocket, Entrance());
   if (!status.ok()) {
     return absl::UnavailableError(StrCat("Failed opening Unix socket: ", ToStd(status.message())));
   }
@@ -205,7 +214,7 @@ absl::Status Listeners::ListenUnix() {
 }
 
 absl::Status Listeners::Listen(const stream_protocol::endpoint& endpoint, const std::string& name,
-                               bool tls) {
+                               Entrance entrance) {
   Acceptor acceptor(io_.get_executor());
   boost::system::error_code error;
   const int family = endpoint.data()->sa_family;
@@ -231,9 +240,10 @@ absl::Status Listeners::Listen(const stream_protocol::endpoint& endpoint, const 
   if (family != AF_UNIX) {
     tcp::endpoint ip;
     std::memcpy(ip.data(), local.data(), std::min<size_t>(local.size(), ip.capacity()));
-    if (port_ == 0 || !tls) port_ = ip.port();
+    if (!entrance.single_port && (port_ == 0 || !entrance.tls)) port_ = ip.port();
   }
-  auto listener = std::make_unique<Listener>(poller_, std::move(acceptor), tls, family == AF_UNIX);
+  auto listener =
+      std::make_unique<Listener>(poller_, std::move(acceptor), entrance, family == AF_UNIX);
   if (!poller_.Add(listener->acceptor.native_handle(), *listener)) {
     return absl::UnavailableError(StrCat(name, ": cannot be watched"));
   }

@@ -1,4 +1,4 @@
-// The sockets on which clients connect, as port, tls-port, bind and unixsocket name them.
+// The sockets on which clients connect, as the ports, bind and unixsocket name them.
 //
 // Engine thread only. They stand in the engine's poller, so that clients also come in while a long
 // script runs.
@@ -19,11 +19,17 @@
 
 namespace slotmesh::node {
 
+// The kind of listener through which a client came in.
+struct Entrance {
+  bool tls = false;
+  bool single_port = false;
+};
+
 class Listeners {
  public:
   struct Callbacks {
     // Takes ownership of a non-blocking descriptor.
-    std::function<void(int descriptor, bool tls)> on_client;
+    std::function<void(int descriptor, Entrance entrance)> on_client;
     // Gets the system's reason when accept() fails. That listener pauses until Resume() or until
     // the next client connects.
     std::function<void(const std::string& why)> on_failure;
@@ -36,7 +42,7 @@ class Listeners {
 
   // An address that cannot be bound is an error, unless `bind` marks it as optional with '-'.
   absl::Status Open();
-  // Replaces the TCP listeners after a change of port, tls-port or bind. After an error, some or
+  // Replaces the TCP listeners after a change of a port or of bind. After an error, some or
   // all of them are missing until another call succeeds.
   absl::Status ReopenTcp();
   void Close();
@@ -47,7 +53,7 @@ class Listeners {
   void Accept();
   void Resume();
 
-  // The TCP port; the one in clear text if there are two.
+  // The ordinary TCP port; the one in clear text if there are two.
   uint16_t port() const { return port_; }
 
  private:
@@ -57,11 +63,12 @@ class Listeners {
   int AcceptOne(Listener& listener) const;
   absl::Status CheckSockets() const;
   absl::Status ListenAllTcp();
-  absl::Status ListenPort(int64_t port, bool tls);
-  absl::Status ListenTcp(const std::string& address, uint16_t port, bool optional, bool tls);
+  absl::Status ListenPort(int64_t port, Entrance entrance);
+  absl::Status ListenTcp(const std::string& address, uint16_t port, bool optional,
+                         Entrance entrance);
   absl::Status ListenUnix();
   absl::Status Listen(const boost::asio::generic::stream_protocol::endpoint& endpoint,
-                      const std::string& name, bool tls);
+                      const std::string& name, Entrance entrance);
 
   boost::asio::io_context& io_;
   Poller& poller_;

@@ -12,8 +12,14 @@ constexpr int64_t kMillisPerSecond = 1000;
 // Unsent replies to a client that has yet to log in. Without a limit, anybody who reaches the port
 // could fill the node's memory with NOAUTH errors by sending requests and never reading.
 constexpr size_t kUnsentBeforeLoginMax = size_t{64} * 1024;
+// Applies to the single port and to the relay's links if no hard limit is configured. It is twice
+// the largest string.
+constexpr uint64_t kSinglePortBytesMax = uint64_t{1} << 30;
 
 const OutputLimit& LimitOf(const Engine& engine, const Client& client) {
+  // A link carries the replies of many clients, whose own node applies the configured limits.
+  static constexpr OutputLimit kNone;
+  if (client.tunnel != nullptr) return kNone;
   const auto& limits = engine.config.client_output_buffer_limit;
   if (client.is_replica) return limits[kOutputReplica];
   return limits[client.subscriptions == nullptr ? kOutputNormal : kOutputPubsub];
@@ -35,6 +41,7 @@ bool PastLimitBeforeLogin(const Engine& engine, const Client& client) {
 // from the backlog and be closed again.
 uint64_t OutputLimits::Hard(const Engine& engine, const Client& client) {
   const uint64_t hard = LimitOf(engine, client).hard_bytes;
+  if (hard == 0 && (client.single_port || client.tunnel != nullptr)) return kSinglePortBytesMax;
   if (hard == 0 || !client.is_replica) return hard;
   return std::max(hard, engine.config.repl_backlog_size);
 }

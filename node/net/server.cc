@@ -35,9 +35,10 @@ Server::Server(boost::asio::io_context& io, Engine& engine, Dispatcher& dispatch
               .gauge = gauge,
               .wake_engine = [this] { trigger_.Ring(); }}),
       trigger_(io, lanes_.own().poller(), [this] { RunTurn(); }),
-      listeners_(io, lanes_.own().poller(), engine.config,
-                 {.on_client = [this](int descriptor, bool tls) { Admit(descriptor, tls); },
-                  .on_failure = [this](const std::string& why) { NoteAcceptFailure(why); }}),
+      listeners_(
+          io, lanes_.own().poller(), engine.config,
+          {.on_client = [this](int descriptor, Entrance entrance) { Admit(descriptor, entrance); },
+           .on_failure = [this](const std::string& why) { NoteAcceptFailure(why); }}),
       run_queue_(engine) {}
 
 Server::~Server() { Stop(); }
@@ -53,6 +54,13 @@ absl::Status Server::SetIoThreads(size_t count) {
   return lanes_.SetThreads(count, links);
 }
 
+void Server::SendLastReplies() {
+  for (Connection* connection : std::exchange(agenda_.writes, {})) {
+    connection->Write(/*writes_are_kept=*/false);
+  }
+  lanes_.PublishOrders();
+}
+
 void Server::Stop() {
   listeners_.Close();
   SetIoThreads(0).IgnoreError();  // Only starting a thread can fail.
@@ -64,7 +72,8 @@ void Server::Stop() {
 
 // --- New clients. ---
 
-void Server::Admit(int descriptor, bool tls) {
+void Server::Admit(int descriptor, Entrance entrance) {
+  const bool tls = entrance.tls;
   const Config& config = engine().config;
   std::optional<SocketAddresses> addresses = AddressesOf(descriptor);
   const std::string_view refusal = addresses ? ReasonToRefuse(addresses->loopback) : "";
@@ -83,11 +92,16 @@ void Server::Admit(int descriptor, bool tls) {
   } else {
     SetTcpOptions(descriptor, config.tcp_keepalive);
   }
-  auto owned =
-      std::make_unique<Connection>(context_, lanes_.LeastUsed(), descriptor, std::move(session));
+  // Outside cluster mode, the single port is one more ordinary port.
+  const bool single_port = entrance.single_port && engine().single_port != nullptr;
+  ClientTable& clients = context_.clients;
+  const uint64_t id = single_port ? clients.NextSinglePortId() : clients.NextId();
+  auto owned = std::make_unique<Connection>(context_, id, lanes_.LeastUsed(), descriptor,
+                                            std::move(session));
   Connection& connection = *owned;
   Client& client = connection.client();
   client.tls = tls;
+  client.single_port = single_port;
   client.unix_socket = addresses->unix_socket;
   client.address = std::move(addresses->remote);
   client.local_address = std::move(addresses->local);

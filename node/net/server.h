@@ -47,6 +47,8 @@ class Server {
   Listeners& listeners() { return listeners_; }
   // Starts or ends I/O threads to match `io-threads`. The connections stay. A request may call it.
   absl::Status FollowIoThreads();
+  // Tries once to send the replies that acknowledge no write. It runs no request.
+  void SendLastReplies();
   // Closes the listeners and the connections, and ends the I/O threads.
   void Stop();
 
@@ -81,7 +83,7 @@ class Server {
   size_t connection_count() const { return connections_.size(); }
 
  private:
-  void Admit(int descriptor, bool tls);
+  void Admit(int descriptor, Entrance entrance);
   // Returns an empty text if the client may come in.
   std::string_view ReasonToRefuse(bool loopback) const;
   void NoteAcceptFailure(const std::string& why);

@@ -237,7 +237,8 @@ absl::Status Tls::MakeContext(const Config& config, const Identity& identity, Co
 }
 
 absl::Status Tls::Apply(const Config& config) {
-  if (config.tls_port == 0 && !config.tls_replication && !config.tls_cluster) {
+  if (config.tls_port == 0 && config.single_tls_port == 0 && !config.tls_replication &&
+      !config.tls_cluster) {
     accepts_ = nullptr;
     connects_ = nullptr;
     certificates_ = {};

@@ -1,0 +1,53 @@
+// The interface between the engine and the single port, on which a cluster acts as one server.
+//
+// node/cluster/single implements it, and its README explains the design. Engine::single_port is
+// null outside cluster mode. Engine thread only.
+#ifndef SLOTMESH_NODE_COMMAND_SINGLE_PORT_H_
+#define SLOTMESH_NODE_COMMAND_SINGLE_PORT_H_
+
+#include <cstdint>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "node/command/client.h"
+#include "node/command/refusal.h"
+
+namespace slotmesh::node {
+
+struct Request;
+
+class SinglePort {
+ public:
+  // Brings Client::database and SinglePortState::space up to date. Client::database is
+  // kAbsentDatabase if the selected database does not exist yet.
+  virtual void Resolve(Client& client) = 0;
+  // True if SELECT accepts the number, whether or not that database exists yet.
+  virtual bool IsValidNumber(const Client& client, int64_t number) const = 0;
+  // The index of the client's database `number` if this node may change it now. Otherwise the
+  // message of the status is a wire error.
+  virtual absl::StatusOr<int> FindHere(const Client& client, int number) = 0;
+  // The same for all databases that the client sees.
+  virtual absl::StatusOr<std::vector<int>> FindAllHere(const Client& client) = 0;
+
+  // Decides whether a request that uses a database runs on this node now. RefusalCode::kRelay
+  // means that it does not. REQUIRES: the client is resolved.
+  virtual Verdict Admit(Request& request) = 0;
+  // Passes a request on to the owner of its database. The client waits until all its relayed
+  // requests are answered.
+  virtual void Relay(const Request& request) = 0;
+  // True if a waiting client's next request may follow those that it has relayed in this turn.
+  virtual bool RelaysMore(const Client& client) const = 0;
+  // CLIENT UNBLOCK for a client that waits at the owner. Returns false if it does not.
+  virtual bool Unblock(Client& client, bool with_error) = 0;
+  // Called after each local request of a client with CLIENT TRACKING.
+  virtual void FollowTracking(Client& client) = 0;
+  // The client is going away.
+  virtual void Forget(Client& client) = 0;
+
+ protected:
+  ~SinglePort() = default;
+};
+
+}  // namespace slotmesh::node
+
+#endif  // SLOTMESH_NODE_COMMAND_SINGLE_PORT_H_

@@ -1,0 +1,44 @@
+// The part of a Client that only matters on the single port (node/cluster/single/README.md).
+#ifndef SLOTMESH_NODE_COMMAND_SINGLE_PORT_STATE_H_
+#define SLOTMESH_NODE_COMMAND_SINGLE_PORT_STATE_H_
+
+#include <cstdint>
+#include <string>
+
+namespace slotmesh::node {
+
+struct SinglePortState {
+  // The state of the requests that this node has passed on to the owner of their database.
+  enum class Relay : uint8_t {
+    kNone,
+    kUnderWay,
+    kMayBlock,  // Like kUnderWay, and one of the requests is a blocking command.
+    kBlocked,   // The owner has reported that a request waits for a key.
+    kAnswered,  // All replies are in the output, and the client has yet to resume.
+  };
+
+  bool relayed() const { return relay != Relay::kNone && relay != Relay::kAnswered; }
+  // Makes the next request look up Client::database again.
+  void Select(int selected) {
+    number = selected;
+    resolved_version = 0;
+  }
+
+  int number = 0;     // The selected database, as the client names it.
+  std::string space;  // The user whose own databases the client sees. Empty for the shared ones.
+  // Client::database and `space` are valid for this version of the catalog. 0 matches none.
+  uint64_t resolved_version = 0;
+  Relay relay = Relay::kNone;
+  bool watches_at_owner = false;  // The client has relayed a WATCH that is still in force.
+
+  // The client runs requests on the owner for a client of another node. See stand_in.h.
+  bool stands_in = false;
+  // For a stand-in: a write waits for missing in-sync replicas instead of failing.
+  bool patient = true;
+  // For a stand-in: FLUSHALL covers only the selected database, because the relay sends it to each.
+  bool flushes_selected = false;
+};
+
+}  // namespace slotmesh::node
+
+#endif  // SLOTMESH_NODE_COMMAND_SINGLE_PORT_STATE_H_
