@@ -162,6 +162,7 @@ RedisModuleKey* OpenModuleKey(RedisModuleCtx& ctx, RedisModuleString* name, int 
 void CloseModuleKey(RedisModuleKey* key) {
   if (key->writable()) {
     RedisModuleCtx& ctx = *key->ctx;
+    key->db().Remeasure(key->key);
     const bool signals = ctx.module == nullptr || !ctx.module->HasOption(Module::kSignalsModified);
     if (signals) {
       key->db().SignalModified(key->key);

@@ -215,6 +215,7 @@ cc_library(
     visibility = ["//visibility:private"],
     deps = [
         ":memory_mover",
+        ":size_class",
         "//slots:check",
         "@absl",
     ],

@@ -3,6 +3,7 @@
 #include <cstring>
 #include <new>
 
+#include "node/data/size_class.h"
 #include "slots/check.h"
 
 namespace slotmesh::node {
@@ -74,14 +75,14 @@ OddBlocks::~OddBlocks() {
 void* OddBlocks::Allocate(size_t bytes) {
   const int kind = KindOf(bytes);
   if (kind >= 0) return Take(kind);
-  ++plain_;
+  plain_bytes_ += RoundToSizeClass(bytes);
   return ::operator new(bytes);
 }
 
 void OddBlocks::Free(void* block, size_t bytes) {
   const int kind = KindOf(bytes);
   if (kind >= 0) return Give(kind, block);
-  --plain_;
+  plain_bytes_ -= RoundToSizeClass(bytes);
   ::operator delete(block);
 }
 

@@ -42,8 +42,8 @@ class OddBlocks {
   // Whether blocks of this size come from the allocator: the owner then has to free each.
   static bool IsPlain(size_t bytes) { return KindOf(bytes) < 0; }
 
-  // How many blocks come from the allocator.
-  uint64_t plain_blocks() const { return plain_; }
+  // Bytes of the blocks that come from the allocator.
+  uint64_t plain_bytes() const { return plain_bytes_; }
 
   bool sparse() const;
   // Moves the blocks of one chunk: move(from, to) copies a block's bytes and changes whatever
@@ -83,7 +83,7 @@ class OddBlocks {
   static std::bitset<64> FreeIn(Chunk& chunk, int kind);
 
   std::array<Kind, kKinds> kinds_;
-  uint64_t plain_ = 0;
+  uint64_t plain_bytes_ = 0;
 };
 
 }  // namespace slotmesh::node

@@ -8,7 +8,7 @@
 namespace slotmesh::node {
 
 ScoreSet::~ScoreSet() {
-  if (blocks_.plain_blocks() == 0) return;  // All members go with their chunks.
+  if (blocks_.plain_bytes() == 0) return;  // All members go with their chunks.
   table_.ForEach([&](ScoredMember& member) {
     const size_t size = member.size();
     if (OddBlocks::IsPlain(size)) blocks_.Free(&member, size);
@@ -67,7 +67,8 @@ bool ScoreSet::RelocateSome(uint64_t* next, MemoryMover& mover) {
 }
 
 size_t ScoreSet::MemoryUsage() const {
-  return sizeof(*this) + blocks_.MemoryUsage() + table_.MemoryUsage() + tree_.MemoryUsage();
+  return sizeof(*this) + blocks_.MemoryUsage() + blocks_.plain_bytes() + table_.MemoryUsage() +
+         tree_.MemoryUsage();
 }
 
 void ScoreSet::CheckInvariants() const {

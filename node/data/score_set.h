@@ -68,12 +68,8 @@ class ScoreSet {
   // Defragmentation, as HashTable::RelocateSome. The tree's nodes stay.
   bool RelocateSome(uint64_t* next, MemoryMover& mover);
 
-  // Bytes of table and nodes, and those of members that share chunks; of the others, the caller
-  // adds up what it looks at.
+  // Bytes of table, nodes and members. O(1).
   size_t MemoryUsage() const;
-  static size_t MemoryOf(const ScoredMember& member) {
-    return OddBlocks::IsPlain(member.size()) ? member.size() : 0;
-  }
   // How many allocations there are.
   uint64_t Allocations() const { return tree_.nodes() + table_.bucket_count() + size(); }
   void CheckInvariants() const;

@@ -1,9 +1,14 @@
-// ByteAccount: the bytes that the entries of one table hold.
+// ByteAccount: the bytes that the entries of one table hold, as Entry::MemoryUsage reports them.
 //
-// Commands change values in place, so the account cannot see a change. It measures a key before the
-// change (Open), measures it again later, and adds the difference.
+// Commands change values in place, so the account cannot see a change. Open measures a key before
+// the change. The account measures it again when somebody asks for the total, or after several
+// other keys were opened, and adds the difference. Strings, lists, hashes, sets, sorted sets and
+// arrays count their bytes exactly. The other types estimate theirs from samples.
 //
-// Engine thread only. Borrows the table.
+// The size of a module's value or of a stream can also change while its key is not open. The
+// account remembers the size that it last added for those, so that errors do not accumulate.
+//
+// Engine thread only. Borrows the table. A write costs one more look-up and a copy of the key.
 #ifndef SLOTMESH_NODE_KEYSPACE_BYTE_ACCOUNT_H_
 #define SLOTMESH_NODE_KEYSPACE_BYTE_ACCOUNT_H_
 
@@ -12,6 +17,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/container/btree_map.h"
 #include "node/keyspace/hashed_key.h"
 #include "node/keyspace/slot_table.h"
 
@@ -19,23 +25,33 @@ namespace slotmesh::node {
 
 class ByteAccount {
  public:
+  // A key stays open until at least this many other keys were opened. A command may therefore find
+  // several keys for writing before it changes the first.
+  static constexpr size_t kKeptOpen = 8;
+
   explicit ByteAccount(const SlotTable& table) : table_(table) {}
 
   // Call before the key is created, changed or removed. `entry` is null if the key is absent.
   void Open(const HashedKey& key, const Entry* entry);
+  // Closes all keys. REQUIRES: no change of an open key is still to come.
   uint64_t Total();
 
  private:
   struct OpenKey {
     std::string name;
     uint64_t hash;
-    uint64_t bytes;
+    uint64_t counted;  // The key's share of `total_`.
   };
 
-  void Settle(OpenKey& key);
+  uint64_t Measure(const Entry& entry) const;
+  uint64_t CountedFor(uint64_t hash, const Entry& entry);
+  void CloseOldest(size_t count);
 
   const SlotTable& table_;
-  std::vector<OpenKey> open_;
+  std::vector<OpenKey> open_;  // Oldest first. At most 2 * kKeptOpen.
+  // The shares of closed keys with modules' values and streams, by the key's hash. A tree never
+  // pauses the engine to rehash.
+  absl::btree_map<uint64_t, uint64_t> remembered_;
   int64_t total_ = 0;
 };
 

@@ -149,6 +149,9 @@ class Database {
   // taken the last, or made one expire earlier; before the next call of any other method. `had`:
   // whether it had any before.
   void PartsChanged(EntryRef& ref, bool had);
+  // Makes bytes() measure the key again. Call after a module may have changed its own value, which
+  // it does without FindWrite.
+  void Remeasure(const HashedKey& key);
   // An Object was changed in place.
   void SignalModified(const HashedKey& key) {
     if (shared_.touch_listener != nullptr) [[unlikely]] {

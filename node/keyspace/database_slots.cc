@@ -14,6 +14,11 @@ uint64_t Database::bytes() const {
   return WholeTable::Of(*table).account.Total() + table->MemoryUsage();
 }
 
+void Database::Remeasure(const HashedKey& key) {
+  if (!whole()) return;
+  if (const Entry* entry = FindRaw(key)) WholeTable::Of(*TableAt(0)).account.Open(key, entry);
+}
+
 uint64_t Database::slot_size(int slot) const {
   return HasSlot(slot) ? index_of_slots_.Count(slot - first_slot_) : 0;
 }

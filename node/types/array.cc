@@ -11,6 +11,16 @@ namespace {
 uint64_t SliceOf(uint64_t index) { return index / Array::kSliceIndices; }
 uint32_t OffsetOf(uint64_t index) { return static_cast<uint32_t>(index % Array::kSliceIndices); }
 
+size_t BytesOf(const ArraySlice& slice) {
+  size_t bytes = slice.MemoryUsage();
+  slice.Walk(0, ArraySlice::kIndices - 1, /*backwards=*/false,
+             [&](uint32_t, const ArrayCell& cell) {
+               bytes += cell.MemoryUsage();
+               return true;
+             });
+  return bytes;
+}
+
 }  // namespace
 
 // --- One element ---
@@ -30,16 +40,30 @@ std::optional<std::string_view> Array::Get(uint64_t index, ArrayText& scratch) c
 }
 
 bool Array::Put(uint64_t index, ArrayCell cell) {
-  const bool is_new = slices_[SliceOf(index)].Put(OffsetOf(index), cell);
+  const auto [at, created] = slices_.try_emplace(SliceOf(index));
+  ArraySlice& slice = at->second;
+  if (!created) slice_bytes_ -= slice.MemoryUsage();
+  if (const ArrayCell* old = slice.Find(OffsetOf(index))) slice_bytes_ -= old->MemoryUsage();
+  const bool is_new = slice.Put(OffsetOf(index), cell);
+  slice_bytes_ += slice.MemoryUsage() + cell.MemoryUsage();
   count_ += is_new;
   return is_new;
+}
+
+ArrayCell Array::TakeFrom(ArraySlice& slice, uint32_t offset) {
+  slice_bytes_ -= slice.MemoryUsage();
+  const ArrayCell cell = slice.Take(offset);
+  if (slice.size() > 0) slice_bytes_ += slice.MemoryUsage();
+  if (cell.empty()) return cell;
+  slice_bytes_ -= cell.MemoryUsage();
+  --count_;
+  return cell;
 }
 
 ArrayCell Array::Take(uint64_t index) {
   const auto slice = slices_.find(SliceOf(index));
   if (slice == slices_.end()) return {};
-  const ArrayCell cell = slice->second.Take(OffsetOf(index));
-  count_ -= !cell.empty();
+  const ArrayCell cell = TakeFrom(slice->second, OffsetOf(index));
   if (slice->second.size() == 0) slices_.erase(slice);
   return cell;
 }
@@ -62,13 +86,12 @@ uint64_t Array::DeleteRange(uint64_t first, uint64_t last) {
     const uint32_t end = slice->first == SliceOf(last) ? OffsetOf(last) + 1 : kSliceIndices;
     if (begin == 0 && end == kSliceIndices) {
       count_ -= slice->second.size();
+      slice_bytes_ -= BytesOf(slice->second);
       slice = slices_.erase(slice);
       continue;
     }
     for (uint32_t offset = begin; offset < end && slice->second.size() > 0; ++offset) {
-      ArrayCell cell = slice->second.Take(offset);
-      count_ -= !cell.empty();
-      cell.Free();
+      TakeFrom(slice->second, offset).Free();
     }
     slice = slice->second.size() == 0 ? slices_.erase(slice) : std::next(slice);
   }
@@ -129,7 +152,7 @@ void Array::BecomeRing(uint64_t size) {
     at = at == 0 ? length - 1 : at - 1;
   }
   slices_.clear();
-  count_ = next_ = 0;
+  count_ = slice_bytes_ = next_ = 0;
   for (; !newest.empty(); newest.pop_back()) Put(next_++, newest.back());
 }
 
@@ -162,38 +185,30 @@ Array::Shape Array::shape() const {
 Array* Array::Copy() const {
   auto* copy = new Array;
   for (const auto& [number, slice] : slices_) {
-    copy->slices_.emplace_hint(copy->slices_.end(), number, slice.Copy());
+    const auto at = copy->slices_.emplace_hint(copy->slices_.end(), number, slice.Copy());
+    copy->slice_bytes_ += BytesOf(at->second);
   }
   copy->count_ = count_;
   copy->next_ = next_;
   return copy;
 }
 
-size_t Array::MemoryUsage(size_t samples) const {
+size_t Array::MemoryUsage() const {
   constexpr size_t kTreeEntry = sizeof(Slices::value_type) * 4 / 3;  // Nodes are not always full.
-  uint64_t seen = 0;
-  size_t bytes = 0;
-  for (const auto& [number, slice] : slices_) {
-    if (samples != 0 && seen >= samples) break;
-    bytes += kTreeEntry + slice.MemoryUsage();
-    slice.Walk(0, kSliceIndices - 1, /*backwards=*/false, [&](uint32_t, const ArrayCell& cell) {
-      bytes += cell.MemoryUsage();
-      return true;
-    });
-    seen += slice.size();
-  }
-  if (seen == 0) return sizeof(Array);
-  return sizeof(Array) + static_cast<size_t>(static_cast<double>(bytes) / seen * count_);
+  return sizeof(Array) + slices_.size() * kTreeEntry + slice_bytes_;
 }
 
 void Array::CheckInvariants() const {
   uint64_t count = 0;
+  uint64_t bytes = 0;
   for (const auto& [number, slice] : slices_) {
     slice.CheckInvariants();
     CHECK(slice.size() > 0);
     count += slice.size();
+    bytes += BytesOf(slice);
   }
   CHECK(count == count_);
+  CHECK_EQ(bytes, slice_bytes_);
 }
 
 }  // namespace slotmesh::node

@@ -85,8 +85,8 @@ class Array : public Object {
   uint64_t slice_count() const { return slices_.size(); }
 
   Array* Copy() const;
-  // Bytes allocated; looks at about `samples` elements (0: all).
-  size_t MemoryUsage(size_t samples) const;
+  // Bytes allocated. O(1).
+  size_t MemoryUsage() const;
   void CheckInvariants() const;
 
  private:
@@ -94,10 +94,13 @@ class Array : public Object {
 
   bool Put(uint64_t index, ArrayCell cell);
   ArrayCell Take(uint64_t index);
+  // The caller erases the slice if it is empty afterwards.
+  ArrayCell TakeFrom(ArraySlice& slice, uint32_t offset);
   void BecomeRing(uint64_t size);
 
   Slices slices_;
   uint64_t count_ = 0;
+  uint64_t slice_bytes_ = 0;  // Of all slices and their cells.
   uint64_t next_ = 0;
 };
 

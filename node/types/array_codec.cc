@@ -28,8 +28,8 @@ class ArrayValueType final : public ValueType {
   Encoding EncodingOf(const Object&) const override { return Encoding::kSlicedArray; }
   void Free(Object* object) const override { delete static_cast<Array*>(object); }
   size_t FreeEffort(const Object& object) const override { return AsArray(object).count(); }
-  size_t MemoryUsage(const Object& object, size_t samples) const override {
-    return AsArray(object).MemoryUsage(samples);
+  size_t MemoryUsage(const Object& object, size_t) const override {
+    return AsArray(object).MemoryUsage();
   }
   Object* Copy(const Object& object) const override { return AsArray(object).Copy(); }
   RdbType RdbTypeOf(const Object&) const override { return RdbType::kArray; }

@@ -144,7 +144,7 @@ TEST(ArrayTest, MemoryIsWhatElementsNeedAndNotWhereTheyAre) {
   const auto bytes_each = [](uint64_t step) {
     Array array;
     for (uint64_t i = 0; i < 10'000; ++i) array.Set(i * step, "short");
-    return array.MemoryUsage(0) / 10'000;
+    return array.MemoryUsage() / 10'000;
   };
   EXPECT_LT(bytes_each(1), 10u);
   EXPECT_LT(bytes_each(3), 20u);
@@ -156,7 +156,7 @@ TEST(ArrayTest, MostOfASliceGivesItsMemoryBackWhenItGoes) {
   Array array;
   for (uint64_t i = 0; i < 4096; ++i) array.Set(i, "x");
   array.DeleteRange(10, 4000);
-  EXPECT_LT(array.MemoryUsage(0), 5000u);
+  EXPECT_LT(array.MemoryUsage(), 5000u);
   array.CheckInvariants();
 }
 

@@ -28,8 +28,8 @@ class HashType final : public ValueType {
   size_t FreeEffort(const Object& object) const override {
     return table_ ? static_cast<const Hash&>(object).size() : 1;
   }
-  size_t MemoryUsage(const Object& object, size_t samples) const override {
-    return static_cast<const Hash&>(object).MemoryUsage(samples);
+  size_t MemoryUsage(const Object& object, size_t) const override {
+    return static_cast<const Hash&>(object).MemoryUsage();
   }
   Object* Copy(const Object& object) const override {
     return static_cast<const Hash&>(object).Copy();
@@ -183,6 +183,19 @@ bool Hash::Put(std::string_view field, std::string_view value, const PutOptions&
   return PutInTable(field, value, options, clock);
 }
 
+HashField* Hash::Table::NewField(std::string_view name, std::string_view value, UnixMillis expiry) {
+  HashField* field = HashField::New(name, value, expiry);
+  field_bytes += field->MemoryUsage();
+  return field;
+}
+
+HashField* Hash::Table::ChangeField(HashField* field, std::string_view value, UnixMillis expiry) {
+  field_bytes -= field->MemoryUsage();
+  field = HashField::With(field, value, expiry);
+  field_bytes += field->MemoryUsage();
+  return field;
+}
+
 bool Hash::PutInTable(std::string_view field, std::string_view value, const PutOptions& options,
                       const FieldClock& clock) {
   FieldTable& fields = table_->fields;
@@ -190,7 +203,7 @@ bool Hash::PutInTable(std::string_view field, std::string_view value, const PutO
   const FieldTable::Position at = fields.Find(hash, field);
   if (!at) {
     const FieldTable::Position place =
-        fields.Insert(hash, HashField::New(field, value, options.expiry));
+        fields.Insert(hash, table_->NewField(field, value, options.expiry));
     if (options.expiry != kNoExpiry) NoteExpiry(place, kNoExpiry, options.expiry, clock.now);
     return true;
   }
@@ -198,7 +211,7 @@ bool Hash::PutInTable(std::string_view field, std::string_view value, const PutO
   const bool was_hidden = clock.Hides(*old);
   const UnixMillis before = old->expiry();
   const UnixMillis after = options.keep_expiry && !was_hidden ? before : options.expiry;
-  HashField* changed = HashField::With(old, value, after);
+  HashField* changed = table_->ChangeField(old, value, after);
   if (changed != old) FieldTable::Replace(at, changed);
   if (before != after) NoteExpiry(at, before, after, clock.now);
   return was_hidden;
@@ -213,6 +226,7 @@ void Hash::Expect(uint64_t fields, const TypeSettings& settings) {
 void Hash::Erase(uint64_t hash, FieldTable::Position at) {
   HashField* field = table_->fields.Erase(hash, at);
   if (field->expires() && --table_->expiries->count == 0) table_->expiries.reset();
+  table_->field_bytes -= field->MemoryUsage();
   HashField::Free(field);
 }
 
@@ -234,7 +248,7 @@ void Hash::ConvertToTable(uint64_t seed) {
     const uint64_t hash = HashBytes(pair.field, seed);
     // A payload that was not checked in depth may hold a field twice: the first counts.
     if (table->fields.Find(hash, pair.field)) return;
-    table->fields.Insert(hash, HashField::New(pair.field, pair.value, kNoExpiry));
+    table->fields.Insert(hash, table->NewField(pair.field, pair.value, kNoExpiry));
   });
   pack_.~PairPack();
   table_ = table;
@@ -276,7 +290,7 @@ void Hash::SetExpiry(std::string_view field, UnixMillis expiry, const FieldClock
   HashField* old = FieldTable::At(at);
   const UnixMillis before = old->expiry();
   if (before == expiry) return;
-  HashField* changed = HashField::With(old, old->value(), expiry);
+  HashField* changed = table_->ChangeField(old, old->value(), expiry);
   if (changed != old) FieldTable::Replace(at, changed);
   NoteExpiry(at, before, expiry, clock.now);
 }
@@ -377,7 +391,7 @@ Hash* Hash::Copy() const {
     table_->fields.VisitBucket(i, [&](FieldTable::Position at) {
       const HashField& field = *FieldTable::At(at);
       to.Insert(HashBytes(field.name(), seed),
-                HashField::New(field.name(), field.value(), field.expiry()),
+                copy->table_->NewField(field.name(), field.value(), field.expiry()),
                 FieldTable::NoteAt(at));
     });
   }
@@ -388,20 +402,9 @@ Hash* Hash::Copy() const {
   return copy;
 }
 
-size_t Hash::MemoryUsage(size_t samples) const {
+size_t Hash::MemoryUsage() const {
   if (!is_table()) return sizeof(Hash) + pack_.MemoryUsage();
-  const FieldTable& fields = table_->fields;
-  const uint64_t looked_max = samples == 0 ? size() : samples;
-  uint64_t looked = 0;
-  uint64_t bytes = 0;
-  for (uint32_t i = 0; i < fields.bucket_count() && looked < looked_max; ++i) {
-    fields.VisitBucket(i, [&](FieldTable::Position at) {
-      ++looked;
-      bytes += FieldTable::At(at)->MemoryUsage();
-    });
-  }
-  const size_t all = looked == 0 ? 0 : bytes * size() / looked;
-  return sizeof(Hash) + sizeof(Table) + fields.MemoryUsage() + all +
+  return sizeof(Hash) + sizeof(Table) + table_->fields.MemoryUsage() + table_->field_bytes +
          (table_->expiries != nullptr ? sizeof(Expiries) : 0);
 }
 
@@ -413,14 +416,17 @@ void Hash::CheckInvariants() const {
     return;
   }
   table_->fields.CheckInvariants();
+  uint64_t field_bytes = 0;
   uint64_t expiring = 0;
   for (uint32_t i = 0; i < table_->fields.bucket_count(); ++i) {
     table_->fields.VisitBucket(i, [&](FieldTable::Position at) {
       const HashField& field = *FieldTable::At(at);
       CHECK_EQ(field.expires(), FieldTable::NoteAt(at) != kNoExpiryNote);
       expiring += field.expires();
+      field_bytes += field.MemoryUsage();
     });
   }
+  CHECK_EQ(field_bytes, table_->field_bytes);
   CHECK_EQ(expiring, this->expiring());
   CHECK_EQ(expiring == 0, table_->expiries == nullptr);
 }

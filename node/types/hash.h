@@ -125,8 +125,8 @@ class Hash : public Object {
                  absl::FunctionRef<void(std::string_view)> visit);
 
   Hash* Copy() const;
-  // Bytes allocated; looks at `samples` fields (0: all).
-  size_t MemoryUsage(size_t samples) const;
+  // Bytes allocated. O(1).
+  size_t MemoryUsage() const;
   void CheckInvariants() const;
 
  private:
@@ -145,7 +145,12 @@ class Hash : public Object {
   };
   struct Table {
     explicit Table(uint64_t seed) : fields(seed) {}
+    // These two keep `field_bytes` exact. The caller puts the result into `fields`.
+    HashField* NewField(std::string_view name, std::string_view value, UnixMillis expiry);
+    HashField* ChangeField(HashField* field, std::string_view value, UnixMillis expiry);
+
     FieldTable fields;
+    uint64_t field_bytes = 0;
     std::unique_ptr<Expiries> expiries;  // Null until a field is to expire.
   };
 

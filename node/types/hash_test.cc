@@ -342,7 +342,7 @@ TEST(HashTest, AMillionFieldsTake48BytesEach) {
     std::snprintf(field, sizeof(field), "field:%08d", i);
     ASSERT_TRUE(hash.Put(field, "sixteen bytes...", {}, kClock, {}));
   }
-  EXPECT_LE(hash.MemoryUsage(0), 49'000'000u);
+  EXPECT_LE(hash.MemoryUsage(), 49'000'000u);
 }
 
 }  // namespace

@@ -38,6 +38,29 @@ bool Fits(const ListNode& node, const ListpackItem& item, const NodeLimit& limit
 
 }  // namespace
 
+// Adds the change of a node's allocation to the list's count at the end of the full expression.
+class List::NodeChange {
+ public:
+  NodeChange(List& list, ListNode& node) : list_(list), node_(node), before_(node.allocated()) {}
+  ~NodeChange() { list_.buffer_bytes_ += node_.allocated() - before_; }
+  NodeChange(const NodeChange&) = delete;
+  NodeChange& operator=(const NodeChange&) = delete;
+
+  ListNode* operator->() const { return &node_; }
+  ListNode& operator*() const { return node_; }
+
+ private:
+  List& list_;
+  ListNode& node_;
+  size_t before_;
+};
+
+List::NodeChange List::Change(ListNode* node) { return {*this, *node}; }
+
+size_t List::MemoryUsage() const {
+  return sizeof(List) + buffer_bytes_ + (nodes_ - (first_used_ ? 1 : 0)) * sizeof(ListNode);
+}
+
 List::~List() {
   while (head_ != nullptr) Unlink(head_);
 }
@@ -56,6 +79,7 @@ void List::Unlink(ListNode* node) {
   (node->previous == nullptr ? head_ : node->previous->next) = node->next;
   (node->next == nullptr ? tail_ : node->next->previous) = node->previous;
   --nodes_;
+  buffer_bytes_ -= node->allocated();
   if (node == &first_) {
     first_.Clear();
     first_used_ = false;
@@ -101,7 +125,7 @@ void List::SettleAfterShrinking(const TypeSettings& settings) {
   if (!chain_ || nodes_ != 1) return;
   const NodeLimit limit = LimitOf(settings);
   chain_ = head_->bytes() > limit.bytes / 2 || size_ > limit.count / 2;
-  if (!chain_) head_->Decompress();
+  if (!chain_) Change(head_)->Decompress();
 }
 
 void List::SettleAfterLoading(const TypeSettings& settings) {
@@ -115,13 +139,13 @@ void List::Push(ListEnd end, const ListpackItem& item, const TypeSettings& setti
   if (node == nullptr || (chain_ && !Fits(*node, item, limit))) {
     ListNode* const before = node;
     node = NewNode(at_head ? nullptr : tail_);
-    if (before != nullptr) before->Trim();
+    if (before != nullptr) Change(before)->Trim();
     Recompress(nullptr, settings);
   }
   if (at_head) {
-    node->PushFront(item, limit.bytes);
+    Change(node)->PushFront(item, limit.bytes);
   } else {
-    node->PushBack(item, limit.bytes);
+    Change(node)->PushBack(item, limit.bytes);
   }
   ++size_;
 }
@@ -139,9 +163,9 @@ void List::Drop(ListEnd end, const TypeSettings& settings) {
     Unlink(node);
     Recompress(nullptr, settings);
   } else if (end == ListEnd::kHead) {
-    node->DropFront();
+    Change(node)->DropFront();
   } else {
-    node->DropBack();
+    Change(node)->DropBack();
   }
 }
 
@@ -173,16 +197,16 @@ bool List::Set(int64_t index, const ListpackItem& item, const TypeSettings& sett
   const Place place = Locate(index);
   const NodeLimit limit = LimitOf(settings);
   ListNode* const node = place.node;
-  node->Decompress();
+  Change(node)->Decompress();
   const ListpackPos at = node->view().At(static_cast<int64_t>(place.index));
   const size_t after = node->bytes() - ListpackView::ElementSize(at) + item.EncodedSize();
   if (!chain_ || node->count() == 1 || !limit.Exceeds(after, node->count())) {
-    node->Splice(at, 1, {&item, 1}, limit.bytes);
+    Change(node)->Splice(at, 1, {&item, 1}, limit.bytes);
     Recompress(node, settings);
     return true;
   }
   // It goes into a node that has room.
-  node->Splice(at, 1, {}, limit.bytes);
+  Change(node)->Splice(at, 1, {}, limit.bytes);
   --size_;
   const ListpackPos behind = node->view().At(static_cast<int64_t>(place.index));
   InsertAt(node, behind == nullptr ? node->view().end() : behind, item, settings);
@@ -194,29 +218,30 @@ void List::InsertAt(ListNode* node, ListpackPos at, const ListpackItem& item,
   const NodeLimit limit = LimitOf(settings);
   ++size_;
   if (!chain_ || Fits(*node, item, limit)) {
-    node->Splice(at, 0, {&item, 1}, limit.bytes);
+    Change(node)->Splice(at, 0, {&item, 1}, limit.bytes);
     return Recompress(node, settings);
   }
   const bool at_begin = at == node->view().First();
   const bool at_end = at == node->view().end();
   ListNode* neighbour = at_begin ? node->previous : (at_end ? node->next : nullptr);
   if (neighbour != nullptr && Fits(*neighbour, item, limit)) {
-    neighbour->Decompress();
-    at_begin ? neighbour->PushBack(item, limit.bytes) : neighbour->PushFront(item, limit.bytes);
+    Change(neighbour)->Decompress();
+    at_begin ? Change(neighbour)->PushBack(item, limit.bytes)
+             : Change(neighbour)->PushFront(item, limit.bytes);
     Recompress(neighbour, settings);
     return Recompress(node, settings);
   }
   ListNode* rest = nullptr;
   if (!at_begin && !at_end) {
     rest = NewNode(node);
-    node->MoveTail(at, *rest, limit.bytes);
+    Change(node)->MoveTail(at, *Change(rest), limit.bytes);
   }
   // What stands before it may have room now.
   ListNode* target = node;
   if (at_begin || !Fits(*node, item, limit)) target = NewNode(at_begin ? node->previous : node);
-  target->PushBack(item, limit.bytes);
+  Change(target)->PushBack(item, limit.bytes);
   if (rest != nullptr) {
-    node->Trim();
+    Change(node)->Trim();
     Merge(rest, settings);
   }
   Merge(target, settings);
@@ -230,9 +255,9 @@ void List::Merge(ListNode* node, const TypeSettings& settings) {
                           size_t{a->count()} + b->count());
   };
   const auto join = [&](ListNode* into, ListNode* from) {
-    into->Decompress();
-    from->Decompress();
-    from->MoveTail(from->view().First(), *into, limit.bytes);
+    Change(into)->Decompress();
+    Change(from)->Decompress();
+    Change(from)->MoveTail(from->view().First(), *Change(into), limit.bytes);
     Unlink(from);
     return into;
   };
@@ -249,7 +274,7 @@ bool List::Insert(const ListpackItem& pivot, bool before, const ListpackItem& it
     const ListpackPos found = seen.Find(pivot);
     if (found == nullptr) continue;
     const size_t offset = found - seen.bytes();
-    node->Decompress();
+    Change(node)->Decompress();
     ListpackPos at = node->view().bytes() + offset;
     if (!before) at += ListpackView::ElementSize(at);
     InsertAt(node, at, item, settings);
@@ -271,9 +296,9 @@ void List::Erase(uint64_t first, uint64_t count, const TypeSettings& settings) {
     if (here == node->count()) {
       Unlink(node);
     } else {
-      node->Decompress();
-      node->Splice(node->view().At(static_cast<int64_t>(place.index)), static_cast<uint32_t>(here),
-                   {}, LimitOf(settings).bytes);
+      Change(node)->Decompress();
+      Change(node)->Splice(node->view().At(static_cast<int64_t>(place.index)),
+                           static_cast<uint32_t>(here), {}, LimitOf(settings).bytes);
       shorter = node;
     }
     count -= here;
@@ -281,7 +306,7 @@ void List::Erase(uint64_t first, uint64_t count, const TypeSettings& settings) {
     node = next;
   }
   if (shorter != nullptr && chain_) {
-    shorter->Trim();
+    Change(shorter)->Trim();
     Merge(shorter, settings);
   } else {
     Recompress(nullptr, settings);
@@ -296,7 +321,7 @@ uint64_t List::Remove(const ListpackItem& item, uint64_t max, ListEnd from,
   for (ListNode* node = backwards ? tail_ : head_; node != nullptr && removed < max;) {
     ListNode* const following = backwards ? node->previous : node->next;
     if (node->View(scratch).Find(item) != nullptr) {
-      node->Decompress();
+      Change(node)->Decompress();
       const uint32_t before = node->count();
       ListpackView view = node->view();
       ListpackPos at = backwards ? view.Last() : view.First();
@@ -306,7 +331,7 @@ uint64_t List::Remove(const ListpackItem& item, uint64_t max, ListEnd from,
           continue;
         }
         // Taking out moves nothing that stands before it.
-        node->Splice(at, 1, {}, LimitOf(settings).bytes);
+        Change(node)->Splice(at, 1, {}, LimitOf(settings).bytes);
         ++removed;
         view = node->view();
         if (backwards) {
@@ -343,19 +368,19 @@ void List::Recompress(ListNode* changed, const TypeSettings& settings) {
   const int64_t depth = settings.list_compress_depth;
   if (head_ == nullptr) return;
   // The ends are read and written as they are, whatever the setting was when they were inside.
-  head_->Decompress();
-  tail_->Decompress();
+  Change(head_)->Decompress();
+  Change(tail_)->Decompress();
   if (depth <= 0 || !chain_) return;
   ListNode* from_head = head_;
   ListNode* from_tail = tail_;
   for (int64_t i = 0; i < depth && from_head != nullptr; ++i) {
-    from_head->Decompress();
-    from_tail->Decompress();
+    Change(from_head)->Decompress();
+    Change(from_tail)->Decompress();
     from_head = from_head->next;
     from_tail = from_tail->previous;
   }
   for (ListNode* node : {from_head, from_tail, changed}) {
-    if (node != nullptr && IsInterior(node, depth)) node->Compress();
+    if (node != nullptr && IsInterior(node, depth)) Change(node)->Compress();
   }
 }
 
@@ -370,7 +395,7 @@ void List::AppendNode(std::string_view listpack, const TypeSettings& settings) {
     }
     return;
   }
-  NewNode(tail_)->Assign(listpack, count);
+  Change(NewNode(tail_))->Assign(listpack, count);
   size_ += count;
   Recompress(nullptr, settings);
 }
@@ -379,8 +404,8 @@ List* List::Copy() const {
   List* const copy = new List;
   std::string scratch;
   for (const ListNode* node = head_; node != nullptr; node = node->next) {
-    copy->NewNode(copy->tail_)->Assign(node->View(scratch).raw(), node->count());
-    if (node->compressed()) copy->tail_->Compress();
+    copy->Change(copy->NewNode(copy->tail_))->Assign(node->View(scratch).raw(), node->count());
+    if (node->compressed()) copy->Change(copy->tail_)->Compress();
   }
   copy->size_ = size_;
   copy->chain_ = chain_;
@@ -389,6 +414,7 @@ List* List::Copy() const {
 
 void List::CheckInvariants() const {
   uint64_t elements = 0;
+  uint64_t buffer_bytes = 0;
   uint32_t nodes = 0;
   const ListNode* before = nullptr;
   for (const ListNode* node = head_; node != nullptr; node = node->next) {
@@ -396,11 +422,13 @@ void List::CheckInvariants() const {
     CHECK_GT(node->count(), 0u);
     node->CheckInvariants();
     elements += node->count();
+    buffer_bytes += node->allocated();
     ++nodes;
     before = node;
   }
   CHECK_EQ(tail_, before);
   CHECK_EQ(elements, size_);
+  CHECK_EQ(buffer_bytes, buffer_bytes_);
   CHECK_EQ(nodes, nodes_);
   if (head_ != nullptr) CHECK(!head_->compressed() && !tail_->compressed());
   if (!chain_) CHECK_LE(nodes_, 1u);

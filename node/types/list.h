@@ -88,6 +88,8 @@ class List : public Object {
   void SettleAfterLoading(const TypeSettings& settings);
 
   const ListNode* head() const { return head_; }
+  // Bytes allocated. O(1).
+  size_t MemoryUsage() const;
   List* Copy() const;
   // Defragmentation: the object itself; where it is now.
   List* Relocate(MemoryMover& mover);
@@ -98,13 +100,15 @@ class List : public Object {
   void CheckInvariants() const;
 
  private:
-  friend class ListValueType;
-
   struct Place {
     ListNode* node = nullptr;
     uint64_t index = 0;  // Within the node.
   };
 
+  class NodeChange;
+
+  // Every change of a node goes through this, so that `buffer_bytes_` stays exact.
+  NodeChange Change(ListNode* node);
   Place Locate(uint64_t index) const;
   ListNode* NewNode(ListNode* after);
   void Unlink(ListNode* node);
@@ -121,6 +125,7 @@ class List : public Object {
   ListNode* head_ = nullptr;
   ListNode* tail_ = nullptr;
   uint64_t size_ = 0;
+  uint64_t buffer_bytes_ = 0;  // The sum of the nodes' allocated().
   uint32_t nodes_ = 0;
   bool chain_ = false;
   bool first_used_ = false;

@@ -39,17 +39,8 @@ class ListValueType : public ValueType {
   }
   RdbType RdbTypeOf(const Object&) const override { return RdbType::kListQuicklist2; }
 
-  size_t MemoryUsage(const Object& object, size_t samples) const override {
-    const List& list = AsList(object);
-    size_t seen = 0;
-    size_t nodes = 0;
-    for (const ListNode* node = list.head_; node != nullptr; node = node->next) {
-      if (samples != 0 && seen >= samples) break;
-      nodes += node->allocated() + (node == &list.first_ ? 0 : sizeof(ListNode));
-      ++seen;
-    }
-    if (seen == 0) return sizeof(List);
-    return sizeof(List) + nodes * list.node_count() / seen;
+  size_t MemoryUsage(const Object& object, size_t) const override {
+    return AsList(object).MemoryUsage();
   }
 
   void Serialise(const Object& object, RdbWriter& writer) const override {

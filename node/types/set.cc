@@ -31,8 +31,8 @@ class SetType final : public ValueType {
   size_t FreeEffort(const Object& object) const override {
     return form_ == Set::Form::kTable ? static_cast<const Set&>(object).size() : 1;
   }
-  size_t MemoryUsage(const Object& object, size_t samples) const override {
-    return static_cast<const Set&>(object).MemoryUsage(samples);
+  size_t MemoryUsage(const Object& object, size_t) const override {
+    return static_cast<const Set&>(object).MemoryUsage();
   }
   Object* Copy(const Object& object) const override {
     return static_cast<const Set&>(object).Copy();
@@ -211,7 +211,7 @@ bool Set::Add(std::string_view member, const TypeSettings& settings) {
 bool Set::AddToTable(std::string_view member) {
   const uint64_t hash = HashBytes(member, table_->seed());
   if (table_->Find(hash, member)) return false;
-  table_->Insert(hash, SetMember::New(member));
+  table_->Add(hash, member);
   return true;
 }
 
@@ -268,7 +268,7 @@ bool Set::Remove(std::string_view member) {
   const uint64_t hash = HashBytes(member, table_->seed());
   const SetTable::Position at = table_->Find(hash, member);
   if (!at) return false;
-  SetMember::Free(table_->Erase(hash, at));
+  table_->Remove(hash, at);
   return true;
 }
 
@@ -287,7 +287,7 @@ void Set::ConvertToTable(uint64_t seed) {
   ForEach([&](std::string_view member) {
     const uint64_t hash = HashBytes(member, seed);
     // A payload that was not checked in depth may hold a member twice.
-    if (!table->Find(hash, member)) table->Insert(hash, SetMember::New(member));
+    if (!table->Find(hash, member)) table->Add(hash, member);
   });
   BecomeTable(table);
 }
@@ -346,14 +346,14 @@ Set* Set::Copy() const {
     case Form::kTable:
       table_->ForEach([&](const SetMember& member) {
         const std::string_view text = member.text();
-        copy->table_->Insert(HashBytes(text, settings.hash_seed), SetMember::New(text));
+        copy->table_->Add(HashBytes(text, settings.hash_seed), text);
       });
       break;
   }
   return copy;
 }
 
-size_t Set::MemoryUsage(size_t samples) const {
+size_t Set::MemoryUsage() const {
   switch (form()) {
     case Form::kIntset:
       return sizeof(Set) + intset_.MemoryUsage();
@@ -362,17 +362,7 @@ size_t Set::MemoryUsage(size_t samples) const {
     case Form::kTable:
       break;
   }
-  const uint64_t looked_max = samples == 0 ? size() : samples;
-  uint64_t looked = 0;
-  uint64_t bytes = 0;
-  for (uint32_t i = 0; i < table_->bucket_count() && looked < looked_max; ++i) {
-    table_->VisitBucket(i, [&](SetTable::Position at) {
-      ++looked;
-      bytes += SetTable::At(at)->MemoryUsage();
-    });
-  }
-  const size_t members = looked == 0 ? 0 : bytes * size() / looked;
-  return sizeof(Set) + sizeof(SetTable) + table_->MemoryUsage() + members;
+  return sizeof(Set) + sizeof(SetTable) + table_->MemoryUsage() + table_->member_bytes;
 }
 
 void Set::CheckInvariants() const {
@@ -385,8 +375,12 @@ void Set::CheckInvariants() const {
       ForEach([&](std::string_view member) { CHECK(seen.emplace(member).second); });
       return;
     }
-    case Form::kTable:
+    case Form::kTable: {
+      uint64_t member_bytes = 0;
+      table_->ForEach([&](const SetMember& member) { member_bytes += member.MemoryUsage(); });
+      CHECK_EQ(member_bytes, table_->member_bytes);
       return table_->CheckInvariants();
+    }
   }
 }
 

@@ -78,8 +78,8 @@ class Set : public Object {
   void Sample(uint64_t count, absl::BitGenRef random, Visit&& visit) const;
 
   Set* Copy() const;
-  // Bytes allocated; looks at `samples` members (0: all).
-  size_t MemoryUsage(size_t samples) const;
+  // Bytes allocated. O(1).
+  size_t MemoryUsage() const;
   void CheckInvariants() const;
 
  private:

@@ -71,7 +71,24 @@ struct SetMemberPolicy {
     return member.text() == text;
   }
 };
-using SetTable = HashTable<SetMemberPolicy>;
+
+struct SetTable : HashTable<SetMemberPolicy> {
+  using HashTable::HashTable;
+
+  // REQUIRES: the text is no member yet.
+  void Add(uint64_t hash, std::string_view text) {
+    SetMember* member = SetMember::New(text);
+    member_bytes += member->MemoryUsage();
+    Insert(hash, member);
+  }
+  void Remove(uint64_t hash, Position at) {
+    SetMember* member = Erase(hash, at);
+    member_bytes -= member->MemoryUsage();
+    SetMember::Free(member);
+  }
+
+  uint64_t member_bytes = 0;
+};
 
 }  // namespace slotmesh::node
 

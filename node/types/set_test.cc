@@ -248,11 +248,11 @@ TEST(SetTest, AMillionMembersOf14BytesTake30BytesEach) {
     std::snprintf(member, sizeof(member), "member:%07d", i);
     ASSERT_TRUE(set->Add(member, {}));
     if (i % 50'000 == 49'999) {
-      EXPECT_LE(set->MemoryUsage(1000), 30.5 * (i + 1)) << i;
+      EXPECT_LE(set->MemoryUsage(), 30.5 * (i + 1)) << i;
     }
   }
-  EXPECT_LE(set->MemoryUsage(0), 30'000'000u);
-  RecordProperty("bytes", static_cast<int>(set->MemoryUsage(0)));
+  EXPECT_LE(set->MemoryUsage(), 30'000'000u);
+  RecordProperty("bytes", static_cast<int>(set->MemoryUsage()));
 }
 
 }  // namespace

@@ -68,14 +68,30 @@ void Stream::Add(StreamId id, Words pairs, const TypeSettings& settings) {
     }
   }
   if (append) {
-    block->second.Append(block->first, id, pairs);
+    ChangeBlock(block->second, [&] { block->second.Append(block->first, id, pairs); });
   } else {
-    blocks_.try_emplace(blocks_.end(), id, id, pairs);
+    AppendBlock(id, StreamBlock(id, pairs));
   }
   ++size_;
   ++entries_added_;
   last_id_ = id;
   if (size_ == 1) first_id_ = id;
+}
+
+void Stream::AppendBlock(StreamId id, StreamBlock block) {
+  block_bytes_ += block.memory();
+  blocks_.try_emplace(blocks_.end(), id, std::move(block));
+}
+
+void Stream::EraseBlock(Blocks::iterator block) {
+  block_bytes_ -= block->second.memory();
+  blocks_.erase(block);
+}
+
+void Stream::ChangeBlock(StreamBlock& block, absl::FunctionRef<void()> change) {
+  block_bytes_ -= block.memory();
+  change();
+  block_bytes_ += block.memory();
 }
 
 Stream::Blocks::const_iterator Stream::BlockOf(StreamId id) const {
@@ -110,9 +126,9 @@ bool Stream::Delete(StreamId id) {
   StreamEntry entry;
   if (!Locate(id, &block, &entry)) return false;
   if (block->second.live() == 1) {
-    blocks_.erase(block);
+    EraseBlock(block);
   } else {
-    block->second.MarkDeleted(entry);
+    ChangeBlock(block->second, [&] { block->second.MarkDeleted(entry); });
   }
   --size_;
   max_deleted_id_ = std::max(max_deleted_id_, id);
@@ -140,11 +156,11 @@ uint64_t Stream::TrimBlock(Blocks::iterator at, const StreamTrim& trim) {
     if (entry.deleted) continue;
     // Only if what is behind it are marks alone; then the block goes.
     if (block.live() == 1) {
-      blocks_.erase(at);
+      EraseBlock(at);
       --size_;
       return removed + 1;
     }
-    block.MarkDeleted(entry);
+    ChangeBlock(block, [&] { block.MarkDeleted(entry); });
     // Marking may have moved the bytes.
     const StreamId marked = entry.id;
     more = block.First(id, &entry);
@@ -170,7 +186,7 @@ uint64_t Stream::Trim(const StreamTrim& trim) {
       whole = at->second.Last(at->first, &last) && last.id < trim.id_min;
     }
     if (whole) {
-      blocks_.erase(at);
+      EraseBlock(at);
       size_ -= live;
       removed += live;
       continue;
@@ -291,7 +307,7 @@ Stream* Stream::Copy() const {
   copy->max_deleted_id_ = max_deleted_id_;
   copy->entries_added_ = entries_added_;
   for (const auto& [id, block] : blocks_) {
-    copy->blocks_.try_emplace(copy->blocks_.end(), id, block.pack().raw());
+    copy->AppendBlock(id, StreamBlock(block.pack().raw()));
   }
   for (const auto& [name, group] : groups_) {
     copy->groups_.try_emplace(copy->groups_.end(), name, group->Copy());
@@ -309,21 +325,15 @@ bool Stream::RelocateSome(StreamId* next, MemoryMover& mover) {
 }
 
 size_t Stream::MemoryUsage(size_t samples) const {
-  size_t bytes = 0;
-  size_t seen = 0;
-  for (const auto& [id, block] : blocks_) {
-    if (samples != 0 && seen >= samples) break;
-    bytes += block.memory() + sizeof(Blocks::value_type);
-    ++seen;
-  }
-  if (seen > 0) bytes = bytes * blocks_.size() / seen;
-  for (const auto& [name, group] : groups_) bytes += name.size() + group->MemoryUsage();
+  size_t bytes = block_bytes_ + blocks_.size() * sizeof(Blocks::value_type);
+  for (const auto& [name, group] : groups_) bytes += name.size() + group->MemoryUsage(samples);
   if (producers_ != nullptr) bytes += producers_->MemoryUsage();
   return sizeof(Stream) + bytes;
 }
 
 void Stream::CheckInvariants() const {
   uint64_t live = 0;
+  uint64_t block_bytes = 0;
   std::optional<StreamId> first;
   std::optional<StreamId> last;
   for (const auto& [id, block] : blocks_) {
@@ -333,8 +343,10 @@ void Stream::CheckInvariants() const {
     if (!first.has_value()) first = summary.first;
     last = summary.last;
     live += summary.live;
+    block_bytes += block.memory();
   }
   CHECK_EQ(live, size_);
+  CHECK_EQ(block_bytes, block_bytes_);
   CHECK(first_id_ == first.value_or(StreamId{}));
   CHECK(last.value_or(StreamId{}) <= last_id_);
   for (const auto& [name, group] : groups_) group->CheckInvariants();

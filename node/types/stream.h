@@ -21,6 +21,7 @@
 #include <string_view>
 
 #include "absl/container/btree_map.h"
+#include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
 #include "node/codec/rdb_reader.h"
 #include "node/types/stream_block.h"
@@ -108,6 +109,7 @@ class Stream : public Object {
   // Defragmentation: some blocks from *next on. True when the last is done. What else there is
   // stays.
   bool RelocateSome(StreamId* next, MemoryMover& mover);
+  // Bytes allocated. Looks at each group, and at `samples` of its consumers (0: all).
   size_t MemoryUsage(size_t samples) const;
   void CheckInvariants() const;
 
@@ -120,6 +122,10 @@ class Stream : public Object {
   // Takes the block's entries from its start as far as `trim` wants; it keeps at least one.
   uint64_t TrimBlock(Blocks::iterator block, const StreamTrim& trim);
   void FindFirstId();
+  // All changes of blocks go through these, so that `block_bytes_` stays exact.
+  void AppendBlock(StreamId id, StreamBlock block);
+  void EraseBlock(Blocks::iterator block);
+  void ChangeBlock(StreamBlock& block, absl::FunctionRef<void()> change);
   // Entries from this id on may have been deleted.
   bool MayHaveGapsFrom(StreamId id) const;
 
@@ -129,6 +135,7 @@ class Stream : public Object {
   StreamId max_deleted_id_;
   uint64_t entries_added_ = 0;
   Blocks blocks_;
+  uint64_t block_bytes_ = 0;
   StreamGroups groups_;
   std::unique_ptr<StreamProducers> producers_;
 };

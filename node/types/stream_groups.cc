@@ -106,12 +106,16 @@ std::unique_ptr<StreamGroup> StreamGroup::Copy() const {
   return copy;
 }
 
-size_t StreamGroup::MemoryUsage() const {
-  size_t bytes = sizeof(StreamGroup);
+size_t StreamGroup::MemoryUsage(size_t samples) const {
+  size_t seen = 0;
+  size_t of_consumers = 0;
   for (const auto& [name, consumer] : consumers_) {
-    bytes += sizeof(StreamConsumer) + 2 * (sizeof(name) + name.size()) +
-             consumer->pending.size() * sizeof(StreamId);
+    of_consumers += sizeof(StreamConsumer) + 2 * (sizeof(name) + name.size());
+    if (++seen == samples) break;
   }
+  if (seen > 0) of_consumers = of_consumers * consumers_.size() / seen;
+  const size_t owned = pending_.size() - given_back_.size();
+  const size_t bytes = sizeof(StreamGroup) + of_consumers + owned * sizeof(StreamId);
   const size_t by_time = given_back_.size() + (by_delivery_ ? by_delivery_->size() : 0);
   return bytes + pending_.size() * sizeof(Pending::value_type) +
          by_time * sizeof(ByTime::value_type);

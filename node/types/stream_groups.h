@@ -98,7 +98,8 @@ class StreamGroup {
   bool RemovePending(StreamId id);
 
   std::unique_ptr<StreamGroup> Copy() const;
-  size_t MemoryUsage() const;
+  // Bytes allocated. Looks at `samples` consumers (0: all).
+  size_t MemoryUsage(size_t samples) const;
   void CheckInvariants() const;
 
  private:

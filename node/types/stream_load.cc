@@ -140,7 +140,7 @@ class StreamLoader final : public ValueLoader {
     if (stream.blocks_.empty()) stream.first_id_ = block->first;
     last_ = block->last;
     stream.size_ += block->live;
-    stream.blocks_.try_emplace(stream.blocks_.end(), id, bytes);
+    stream.AppendBlock(id, StreamBlock(bytes));
     return true;
   }
 

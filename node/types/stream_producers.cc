@@ -22,6 +22,7 @@ void StreamProducers::SetLimits(const Limits& limits) {
   limits_ = limits;
   producers_.clear();
   marks_.clear();
+  text_bytes_ = 0;
 }
 
 std::optional<StreamId> StreamProducers::Find(std::string_view producer,
@@ -35,7 +36,11 @@ std::optional<StreamId> StreamProducers::Find(std::string_view producer,
 
 void StreamProducers::Add(std::string_view producer, std::string_view id, StreamId entry) {
   auto at = producers_.find(producer);
-  if (at == producers_.end()) at = producers_.emplace(producer, Producer()).first;
+  if (at == producers_.end()) {
+    at = producers_.emplace(producer, Producer()).first;
+    text_bytes_ += producer.size();
+  }
+  text_bytes_ += id.size();
   marks_.push_back({at->first, std::string(id), entry});
   const auto mark = std::prev(marks_.cend());
   CHECK(at->second.by_id.emplace(mark->id, mark).second);
@@ -49,7 +54,11 @@ void StreamProducers::Forget(Marks::const_iterator mark) {
   CHECK(producer->second.in_order.front() == mark);
   producer->second.in_order.pop_front();
   producer->second.by_id.erase(mark->id);
-  if (producer->second.in_order.empty()) producers_.erase(producer);
+  text_bytes_ -= mark->id.size();
+  if (producer->second.in_order.empty()) {
+    text_bytes_ -= producer->first.size();
+    producers_.erase(producer);
+  }
   marks_.erase(mark);
 }
 
@@ -84,16 +93,13 @@ std::unique_ptr<StreamProducers> StreamProducers::Copy() const {
 }
 
 size_t StreamProducers::MemoryUsage() const {
-  size_t bytes = sizeof(StreamProducers);
-  for (const auto& [name, producer] : producers_) {
-    bytes += sizeof(Producers::value_type) + name.size();
-  }
-  for (const Mark& mark : marks_) bytes += 2 * sizeof(Mark) + mark.id.size();
-  return bytes;
+  return sizeof(StreamProducers) + producers_.size() * sizeof(Producers::value_type) +
+         marks_.size() * 2 * sizeof(Mark) + text_bytes_;
 }
 
 void StreamProducers::CheckInvariants() const {
   size_t count = 0;
+  size_t text_bytes = 0;
   for (const auto& [name, producer] : producers_) {
     CHECK(!producer.in_order.empty());
     CHECK_LE(producer.in_order.size(), limits_.marks);
@@ -101,10 +107,13 @@ void StreamProducers::CheckInvariants() const {
     for (const auto mark : producer.in_order) {
       CHECK(mark->producer == name);
       CHECK(producer.by_id.at(mark->id) == mark);
+      text_bytes += mark->id.size();
     }
+    text_bytes += name.size();
     count += producer.in_order.size();
   }
   CHECK_EQ(count, marks_.size());
+  CHECK_EQ(text_bytes, text_bytes_);
 }
 
 }  // namespace slotmesh::node

@@ -92,6 +92,7 @@ class StreamProducers {
   Limits limits_;
   Marks marks_;
   Producers producers_;
+  size_t text_bytes_ = 0;  // Of the producers' names and the marks' ids.
 };
 
 }  // namespace slotmesh::node

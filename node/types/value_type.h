@@ -204,8 +204,8 @@ class ValueType {
   virtual void Free(Object* object) const = 0;
   // About how many separate allocations Free releases: above a bound it is done in the background.
   virtual size_t FreeEffort(const Object& object) const = 0;
-  // Bytes allocated for the value (MEMORY USAGE). Looks at `samples` elements and extrapolates; 0
-  // means all.
+  // Bytes allocated for the value (MEMORY USAGE). A type that keeps no count of them looks at
+  // `samples` elements and extrapolates; 0 means all. Whole databases ask after each write.
   virtual size_t MemoryUsage(const Object& object, size_t samples) const = 0;
   // A deep copy for COPY; null if the type cannot be copied.
   virtual Object* Copy(const Object& object) const = 0;

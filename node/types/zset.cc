@@ -256,17 +256,8 @@ uint64_t Zset::Scan(uint64_t cursor, VisitMember visit) const {
 
 size_t Zset::Allocations() const { return is_small() ? 1 : big().Allocations(); }
 
-size_t Zset::MemoryUsage(size_t samples) const {
-  if (is_small()) return sizeof(*this) + small().MemoryUsage();
-  const uint64_t wanted = samples == 0 ? size() : std::min<uint64_t>(samples, size());
-  uint64_t bytes = 0;
-  uint64_t left = wanted;
-  for (ScoreTree::Place at = big().tree().Select(0); left > 0; ScoreTree::Next(&at), --left) {
-    bytes += ScoreSet::MemoryOf(*at.get());
-  }
-  const double each = wanted == 0 ? 0 : static_cast<double>(bytes) / static_cast<double>(wanted);
-  return sizeof(*this) + big().MemoryUsage() +
-         static_cast<size_t>(each * static_cast<double>(size()));
+size_t Zset::MemoryUsage() const {
+  return sizeof(*this) + (is_small() ? small().MemoryUsage() : big().MemoryUsage());
 }
 
 Zset* Zset::Copy() const {

@@ -127,7 +127,8 @@ class Zset final : public Object {
 
   // For ZsetType.
   size_t Allocations() const;
-  size_t MemoryUsage(size_t samples) const;
+  // Bytes allocated. O(1).
+  size_t MemoryUsage() const;
   Zset* Copy() const;
   // What the object owns, as ScoreSet::RelocateSome.
   bool RelocateSome(uint64_t* next, MemoryMover& mover) {

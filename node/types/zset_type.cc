@@ -25,8 +25,8 @@ class ZsetValueType final : public ValueType {
   void Prefetch(const Object& object) const override { Zset::Of(object).Prefetch(); }
   void Free(Object* object) const override { delete &Zset::Of(*object); }
   size_t FreeEffort(const Object& object) const override { return Zset::Of(object).Allocations(); }
-  size_t MemoryUsage(const Object& object, size_t samples) const override {
-    return Zset::Of(object).MemoryUsage(samples);
+  size_t MemoryUsage(const Object& object, size_t) const override {
+    return Zset::Of(object).MemoryUsage();
   }
   Object* Copy(const Object& object) const override { return Zset::Of(object).Copy(); }
   RdbType RdbTypeOf(const Object& object) const override {
