@@ -42,8 +42,15 @@ inline void FlushKeysOfSlots(Engine& engine, const slots::SlotSet& slots) {
   }
 }
 
-// FLUSHALL of the node's own accord: files and replicas hear of it.
+// Empties all databases of the node's own accord, and journals that. FLUSHALL spares whole
+// databases, so each of them needs a FLUSHDB.
 inline void RemoveAllKeys(Engine& engine) {
+  const JournalScope unit(engine.journal);
+  for (const int index : engine.keyspace.whole_indexes()) {
+    if (engine.keyspace.database(index).size() == 0) continue;
+    const std::string_view words[] = {"FLUSHDB", "ASYNC"};
+    engine.journal.Append({.database = index, .origin = Origin::kClient, .argv = words});
+  }
   FlushKeyspace(engine, /*in_background=*/true);
   const std::string_view words[] = {"FLUSHALL"};
   engine.journal.Append({.origin = Origin::kClient, .argv = words});

@@ -235,6 +235,12 @@ cc_library(
 )
 
 cc_library(
+    name = "other_database",
+    hdrs = ["other_database.h"],
+    deps = ["//node/command:dispatcher"],
+)
+
+cc_library(
     name = "generic",
     srcs = [
         "generic_dump.cc",
@@ -248,6 +254,7 @@ cc_library(
     ],
     hdrs = ["generic.h"],
     deps = [
+        ":other_database",
         ":random_key",
         ":expiry_option",
         ":key_scan",
@@ -692,6 +699,7 @@ cc_library(
     ],
     hdrs = ["server.h"],
     deps = [
+        ":other_database",
         ":generic",
         ":persistence",
         ":replication_view",

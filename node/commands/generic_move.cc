@@ -2,10 +2,13 @@
 #include <climits>
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
 
 #include "node/commands/generic_handlers.h"
 #include "node/commands/lookup.h"
+#include "node/commands/other_database.h"
+#include "node/keyspace/entry_codec.h"
 #include "node/types/module_values.h"
 #include "slots/strings.h"
 
@@ -51,12 +54,17 @@ bool ParseDatabase(CommandContext& ctx, std::string_view word, int* database) {
         StrCat("ERR value is out of range, value must between ", INT_MIN, " and ", INT_MAX));
     return false;
   }
-  if (*value < 0 || *value >= ctx.keyspace().database_count()) {
-    ctx.reply().Error(errors::kDbIndexOutOfRange);
-    return false;
-  }
-  *database = static_cast<int>(*value);
-  return true;
+  const std::optional<int> named = OtherDatabaseOrReply(ctx, *value);
+  if (named.has_value()) *database = *named;
+  return named.has_value();
+}
+
+// Journals the key's value, because a slot move may carry its database without the key's source.
+void JournalArrival(CommandContext& ctx, int database, const HashedKey& key, const Entry& entry) {
+  if (!ctx.wants_effects()) return;
+  const std::string expiry = entry.has_expiry() ? StrCat(entry.expiry()) : "0";
+  const std::string value = DumpEntry(entry, /*compress=*/false, database);
+  EffectIn(ctx, database, key.slot, {"RESTORE", key.bytes, expiry, value, "REPLACE", "ABSTTL"});
 }
 
 struct CopyRequest {
@@ -114,8 +122,14 @@ void Copy(CommandContext& ctx, Args args) {
   if (copy == nullptr) return ReplyNotCopied(ctx, *source);
   const ValueKind kind = source->kind();
   if (replaced) target.Delete(to, ctx.now_ms());
-  target.Insert(to, copy, ctx.now_ms());
+  const EntryRef placed = target.Insert(to, copy, ctx.now_ms());
   ctx.MarkChanged();
+  if (target.whole() && request.database != ctx.client().database) {
+    JournalArrival(ctx, request.database, to, *placed);
+  } else if (target.whole()) {
+    // The request may name the database by the client's number, which the journal does not use.
+    ctx.Effect({"COPY", from.bytes, to.bytes, "REPLACE"});
+  }
   ctx.engine().notifier.Notify(kNotifyGeneric, "copy_to", to.bytes, request.database);
   if (replaced) NotifyOverwritten(ctx, to, request.database, *replaced, kind);
   ctx.reply().Integer(1);
@@ -131,8 +145,13 @@ void Move(CommandContext& ctx, Args args) {
   EntryRef ref = ctx.db().FindWrite(key, ctx.now_ms());
   if (!ref || target.FindWrite(key, ctx.now_ms())) return ctx.reply().Integer(0);
   ref = ctx.db().FindWrite(key, ctx.now_ms());
-  target.Insert(key, ExtractFor({key.bytes, database}, ctx.db(), ref, key), ctx.now_ms());
+  const EntryRef placed =
+      target.Insert(key, ExtractFor({key.bytes, database}, ctx.db(), ref, key), ctx.now_ms());
   ctx.MarkChanged();
+  if (target.whole()) {
+    ctx.Effect({"UNLINK", key.bytes});
+    JournalArrival(ctx, database, key, *placed);
+  }
   ctx.Notify(kNotifyGeneric, "move_from", key.bytes);
   ctx.engine().notifier.Notify(kNotifyGeneric, "move_to", key.bytes, database);
   ctx.reply().Integer(1);

@@ -271,7 +271,8 @@ bool Migrator::ReadValue(const Job& job, const std::string& key, MigrateExchange
 void Migrator::Remove(Job& job, const std::string& key) {
   if (job.task.copy) return;
   const HashedKey hashed = HashKey(engine_.keyspace, key);
-  if (!engine_.role->MayChange(hashed.slot)) {
+  const int slot = engine_.keyspace.IsWhole(job.database) ? job.database : hashed.slot;
+  if (!engine_.role->MayChange(static_cast<slots::Slot>(slot))) {
     job.kept = true;
     return;
   }

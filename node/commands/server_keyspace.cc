@@ -1,8 +1,11 @@
 // FLUSHALL, FLUSHDB, SWAPDB.
 #include <optional>
+#include <vector>
 
 #include "node/command/flush.h"
+#include "node/command/named_database.h"
 #include "node/command/server_observer.h"
+#include "node/commands/other_database.h"
 #include "node/commands/server.h"
 #include "node/commands/server_handlers.h"
 #include "node/resp/errors.h"
@@ -25,11 +28,56 @@ std::optional<bool> IsSync(CommandContext& ctx, Args args) {
   return std::nullopt;
 }
 
-// A flush goes to copies even if there was nothing here.
-void Flushed(CommandContext& ctx, uint64_t keys) {
-  ctx.MarkChanged(static_cast<int64_t>(keys));
-  ctx.JournalVerbatim();
+// Returns the number of keys that it removed. Journals nothing.
+int64_t FlushDatabase(Engine& engine, int index, bool sync) {
+  const FreeingMode mode(engine.keyspace, sync);
+  Database& database = engine.keyspace.database(index);
+  const uint64_t keys = database.size();
+  Tell(engine, &ServerObserver::OnFlush, index, !sync, true);
+  database.Flush();
+  Tell(engine, &ServerObserver::OnFlush, index, !sync, false);
+  return static_cast<int64_t>(keys);
+}
+
+// The effect has the database's slot, so that a move of the database carries it.
+void FlushWhole(CommandContext& ctx, int index, bool sync) {
+  if (index == kAbsentDatabase) return;
+  ctx.MarkChanged(FlushDatabase(ctx.engine(), index, sync));
+  EffectIn(ctx, index, index, {"FLUSHDB", sync ? "SYNC" : "ASYNC"});
+}
+
+void FlushVisible(CommandContext& ctx, bool sync) {
+  const std::optional<std::vector<int>> visible = VisibleDatabasesOrReply(ctx);
+  if (!visible.has_value()) return;
+  for (const int index : *visible) FlushWhole(ctx, index, sync);
   ctx.reply().Ok();
+}
+
+// FLUSHALL on a node that has no keys outside its ordinary databases.
+void FlushEverything(CommandContext& ctx, bool sync) {
+  const FreeingMode mode(ctx.keyspace(), sync);
+  const uint64_t keys = ctx.keyspace().size();
+  FlushKeyspace(ctx.engine(), /*in_background=*/!sync);
+  auto& family = ctx.family<ServerFamily>();
+  // Nobody wants copies of what is gone, which keep its memory.
+  if (family.replication != nullptr) family.replication->CancelCopy();
+  Persistence& persistence = family.persistence;
+  (void)persistence.CancelBackgroundSave();
+  if (!persistence.has_save_points()) return ctx.MarkChanged(static_cast<int64_t>(keys));
+  // The file must not bring back at the next start what is gone now.
+  (void)persistence.Save();
+}
+
+// FLUSHALL beside whole databases with keys. Copies that are under way still need those keys, and
+// saving them in the foreground would stall their clients.
+void FlushOrdinary(CommandContext& ctx, bool sync) {
+  for (int index = 0; index < ctx.keyspace().database_count(); ++index) {
+    ctx.MarkChanged(FlushDatabase(ctx.engine(), index, sync));
+  }
+  Persistence& persistence = ctx.family<ServerFamily>().persistence;
+  if (ctx.changes() == 0 || !persistence.has_save_points() || ctx.engine().loading.active) return;
+  (void)persistence.CancelBackgroundSave();
+  (void)persistence.SaveInBackground();
 }
 
 // Nothing, with the error replied, if the word is no integer.
@@ -44,47 +92,50 @@ std::optional<int64_t> Index(CommandContext& ctx, std::string_view word, std::st
 
 }  // namespace
 
+// A flush goes to copies even if it found no keys here.
 void FlushAll(CommandContext& ctx, Args args) {
   const std::optional<bool> sync = IsSync(ctx, args);
   if (!sync.has_value()) return;
-  const FreeingMode mode(ctx.keyspace(), *sync);
-  const uint64_t keys = ctx.keyspace().size();
-  FlushKeyspace(ctx.engine(), /*in_background=*/!*sync);
-  auto& family = ctx.family<ServerFamily>();
-  // Nobody wants copies of what is gone, which keep its memory.
-  if (family.replication != nullptr) family.replication->CancelCopy();
-  Persistence& persistence = family.persistence;
-  (void)persistence.CancelBackgroundSave();
-  if (!persistence.has_save_points()) return Flushed(ctx, keys);
-  // The file must not bring back at the next start what is gone now.
-  (void)persistence.Save();
-  Flushed(ctx, 0);
+  if (ctx.db().whole()) return FlushVisible(ctx, *sync);
+  if (ctx.keyspace().size() == ctx.keyspace().ordinary_size()) {
+    FlushEverything(ctx, *sync);
+  } else {
+    FlushOrdinary(ctx, *sync);
+  }
+  ctx.JournalVerbatim();
+  ctx.reply().Ok();
 }
 
 void FlushDb(CommandContext& ctx, Args args) {
   const std::optional<bool> sync = IsSync(ctx, args);
   if (!sync.has_value()) return;
-  const FreeingMode mode(ctx.keyspace(), *sync);
-  const uint64_t keys = ctx.db().size();
-  const int database = ctx.client().database;
-  Tell(ctx.engine(), &ServerObserver::OnFlush, database, !*sync, true);
-  ctx.db().Flush();
-  Tell(ctx.engine(), &ServerObserver::OnFlush, database, !*sync, false);
-  Flushed(ctx, keys);
+  const int index = ctx.client().database;
+  if (ctx.db().whole()) {
+    FlushWhole(ctx, index, *sync);
+  } else {
+    const int64_t keys = FlushDatabase(ctx.engine(), index, *sync);
+    ctx.MarkChanged(keys);
+    ctx.Effect(args, keys == 0 ? kEmptyFlush : kNoSlot);
+  }
+  ctx.reply().Ok();
 }
 
 void SwapDb(CommandContext& ctx, Args args) {
-  if (ctx.keyspace().cluster()) return ctx.reply().Error(kSwapInCluster);
-  const std::optional<int64_t> a = Index(ctx, args[1], kFirstIndex);
+  const bool whole = ctx.db().whole();
+  if (ctx.keyspace().cluster() && !whole) return ctx.reply().Error(kSwapInCluster);
+  const std::optional<int64_t> first = Index(ctx, args[1], kFirstIndex);
+  if (!first.has_value()) return;
+  const std::optional<int64_t> second = Index(ctx, args[2], kSecondIndex);
+  if (!second.has_value()) return;
+  const std::optional<int> a = OtherDatabaseOrReply(ctx, *first);
   if (!a.has_value()) return;
-  const std::optional<int64_t> b = Index(ctx, args[2], kSecondIndex);
+  const std::optional<int> b = OtherDatabaseOrReply(ctx, *second);
   if (!b.has_value()) return;
-  const int64_t count = ctx.keyspace().database_count();
-  if (*a < 0 || *a >= count || *b < 0 || *b >= count) {
-    return ctx.reply().Error(errors::kDbIndexOutOfRange);
-  }
-  if (*a != *b) ctx.keyspace().Swap(static_cast<int>(*a), static_cast<int>(*b));
+  if (whole && *a == *b) return ctx.reply().Ok();
+  if (*a != *b) ctx.keyspace().Swap(*a, *b);
   ctx.MarkChanged();
+  // No slot move can carry this effect. It aborts the moves of the two databases.
+  if (whole) EffectIn(ctx, *a, kNoSlot, {"SWAPDB", StrCat(*a), StrCat(*b)});
   ctx.reply().Ok();
 }
 

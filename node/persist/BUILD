@@ -135,12 +135,27 @@ cc_library(
 )
 
 cc_library(
+    name = "whole_databases",
+    srcs = ["whole_databases.cc"],
+    hdrs = ["whole_databases.h"],
+    visibility = ["//node:__subpackages__"],
+    deps = [
+        "//node/keyspace",
+        "//node/resp:args",
+        "//slots:strings",
+        "//slots:whole_slots",
+        "@absl",
+    ],
+)
+
+cc_library(
     name = "rdb_load",
     srcs = ["rdb_load.cc"],
     hdrs = ["rdb_load.h"],
     deps = [
         ":mapped_file",
         ":rdb_file_reader",
+        ":whole_databases",
         "//node/keyspace",
         "//node/resp:numbers",
         "//slots:hash_slot",
@@ -225,6 +240,7 @@ cc_library(
         ":rdb_load",
         ":rdb_save",
         ":slot_commands",
+        ":whole_databases",
         "//node/command:dispatcher",
         "//node/commands:persistence",
         "//node/resp:errors",
@@ -370,6 +386,7 @@ cc_library(
         ":rdb_load",
         ":rdb_save",
         ":slot_commands",
+        ":whole_databases",
         "//node/codec:rdb_header",
         "//node/command:client",
         "//node/command:dispatcher",
@@ -527,6 +544,20 @@ cc_test(
         ":rdb_files",
         ":rdb_save",
         "//node/commands/testing:test_engine",
+        "//slots:strings",
+        "@gtest",
+    ],
+)
+
+cc_test(
+    name = "whole_databases_test",
+    size = "small",
+    srcs = ["whole_databases_test.cc"],
+    deps = [
+        ":memory_file",
+        ":rdb_load",
+        ":rdb_save",
+        ":whole_databases",
         "//slots:strings",
         "@gtest",
     ],

@@ -7,6 +7,7 @@
 #include "node/command/flush.h"
 #include "node/command/server_observer.h"
 #include "node/persist/output_file.h"
+#include "node/persist/whole_databases.h"
 #include "node/resp/errors.h"
 #include "slots/strings.h"
 
@@ -35,9 +36,12 @@ AofFiles::AofFiles(Environment environment)
 }
 
 RdbNotes AofFiles::Notes() const {
-  return {.aux = {{"redis-ver", std::string(kRdbWriter)}, {"redis-bits", "64"}, {"aof-base", "1"}},
-          .functions = env_.functions.Texts(),
-          .unix_seconds = env_.engine.config.aof_timestamp_enabled ? env_.engine.now_ms / 1000 : 0};
+  RdbNotes notes = {
+      .aux = {{"redis-ver", std::string(kRdbWriter)}, {"redis-bits", "64"}, {"aof-base", "1"}},
+      .functions = env_.functions.Texts(),
+      .unix_seconds = env_.engine.config.aof_timestamp_enabled ? env_.engine.now_ms / 1000 : 0};
+  AppendRecordNotes(env_.engine.keyspace, &notes.aux);
+  return notes;
 }
 
 SnapshotForm AofFiles::FormOfBase() const {

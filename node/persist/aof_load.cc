@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "node/codec/rdb_header.h"
+#include "node/persist/whole_databases.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -54,6 +55,7 @@ absl::Status AofLoader::Open() {
 }
 
 absl::Status AofLoader::Run(absl::Span<const std::string_view> words) {
+  if (absl::Status status = CheckSelect(engine_.keyspace, words); !status.ok()) return status;
   if (options_.slot_commands != nullptr) {
     const absl::StatusOr<bool> taken = options_.slot_commands->Take(words);
     if (taken.ok() && *taken) ++loaded_.commands;

@@ -82,6 +82,13 @@ TEST_F(AofLoadTest, AnEndThatCannotBeReadIsCutOffIfItIsSmallerThanAllowed) {
   EXPECT_TRUE(absl::IsDataLoss(Load({good_ + bad, good_}))) << "not the last file";
 }
 
+TEST_F(AofLoadTest, AWholeDatabaseThatTheServerLacksEndsTheLoadEvenIfErrorsAreIgnored) {
+  engine_.settings().Assign("propagation-error-behavior", {"ignore"});
+  const absl::Status status = Load({"*2\r\n$6\r\nSELECT\r\n$5\r\n16384\r\n" + good_});
+  EXPECT_NE(status.message().find("'databases 17408'"), std::string::npos) << status;
+  EXPECT_EQ(keys(), 0u);
+}
+
 TEST_F(AofLoadTest, ACommandThatEndsWithAnErrorEndsTheLoadWhereThatIsWanted) {
   const std::string wrong = "*3\r\n$5\r\nRPUSH\r\n$1\r\na\r\n$1\r\n1\r\n";
   const std::string more = "*3\r\n$3\r\nSET\r\n$1\r\nb\r\n$1\r\n1\r\n";

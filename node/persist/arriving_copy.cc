@@ -22,7 +22,7 @@ std::unique_ptr<Keyspace> NewBeside(const Keyspace& live) {
 // Modules cannot open a key while it is beside the data, so they are notified after the swap.
 void NotifyAllLoaded(Engine& engine) {
   if (!engine.notifier.modules_hear(kNotifyLoaded)) return;
-  for (int i = 0; i < engine.keyspace.database_count(); ++i) {
+  for (const int i : engine.keyspace.indexes()) {
     std::vector<std::string> keys;
     engine.keyspace.database(i).ForEach(
         [&](int, const Entry& entry) { keys.emplace_back(entry.key()); });
@@ -62,7 +62,8 @@ absl::StatusOr<size_t> ArrivingCopy::Take(std::string_view bytes) {
 void ArrivingCopy::PutInPlace() {
   CHECK(ended());
   if (beside_ != nullptr) {
-    Tell(engine_, &ServerObserver::OnKeysLeaving, engine_.keyspace, slots::SlotSet::All());
+    Tell(engine_, &ServerObserver::OnKeysLeaving, engine_.keyspace,
+         slots::SlotSet::Of(0, slots::kAllSlotCount - 1));
     engine_.keyspace.TakeAll(*beside_);
     NotifyAllLoaded(engine_);
   }

@@ -34,6 +34,12 @@ SaveOptions RdbOptionsOf(const Engine& engine) {
     case MaxmemoryPolicy::kNoEviction:
       break;
   }
+  for (const int index : engine.keyspace.whole_indexes()) {
+    const Database& database = engine.keyspace.database(index);
+    if (!database.record().has_value() || database.record()->limit.policy.empty()) continue;
+    const bool lfu = database.access_policy() == AccessPolicy::kLfu;
+    options.access.kinds[index] = lfu ? AccessNotes::Kind::kFrequency : AccessNotes::Kind::kIdle;
+  }
   return options;
 }
 

@@ -26,9 +26,10 @@ void RdbFileWriter::Begin(const RdbNotes& notes) {
   }
 }
 
-void RdbFileWriter::WriteAccess(const node::Entry& entry) {
+void RdbFileWriter::WriteAccess(int database, const node::Entry& entry) {
   const uint32_t clock = entry.access_clock();
-  switch (access_.kind) {
+  const auto own = access_.kinds.find(database);
+  switch (own == access_.kinds.end() ? access_.kind : own->second) {
     case AccessNotes::Kind::kNone:
       return;
     case AccessNotes::Kind::kIdle:
@@ -53,7 +54,7 @@ void RdbFileWriter::WriteHead(int database, const node::Entry& entry, RdbType fo
     writer_.Opcode(RdbOpcode::kExpireMillis);
     writer_.Millis(entry.expiry());
   }
-  WriteAccess(entry);
+  WriteAccess(database, entry);
   writer_.set_place({entry.key(), database});
   if (entry.has_metadata()) entry.metadata()->Serialise(writer_);
   if (writer_.for_redis() && form == RdbType::kHash2) form = RdbType::kHashExpiries;

@@ -9,6 +9,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -26,6 +27,8 @@ struct AccessNotes {
   Kind kind = Kind::kNone;
   UnixMillis now = 0;
   LfuSettings lfu;
+  // By index, the whole databases whose own eviction policy overrides `kind`.
+  std::map<int, Kind> kinds = {};
 };
 
 // Who is to read a file. Newer servers refuse forms in it that the other side, or a later version
@@ -56,7 +59,7 @@ class RdbFileWriter : public SnapshotWriter {
   void ForgetDatabase() override { database_ = -1; }
 
  private:
-  void WriteAccess(const node::Entry& entry);
+  void WriteAccess(int database, const node::Entry& entry);
   // All but the value.
   void WriteHead(int database, const node::Entry& entry, RdbType form);
   bool StringPart(int database, const node::Entry& entry);

@@ -7,6 +7,7 @@
 #include "absl/strings/str_format.h"
 #include "node/command/flush.h"
 #include "node/command/server_observer.h"
+#include "node/persist/whole_databases.h"
 #include "node/resp/errors.h"
 #include "slots/strings.h"
 
@@ -35,6 +36,7 @@ RdbNotes RdbFiles::Notes() const {
   if (env_.origin != nullptr) {
     for (auto& note : env_.origin()) notes.aux.push_back(std::move(note));
   }
+  AppendRecordNotes(env_.engine.keyspace, &notes.aux);
   notes.functions = env_.functions.Texts();
   return notes;
 }

@@ -6,6 +6,7 @@
 
 #include "node/keyspace/access_clock.h"
 #include "node/persist/mapped_file.h"
+#include "node/persist/whole_databases.h"
 #include "node/resp/numbers.h"
 #include "slots/hash_slot.h"
 #include "slots/strings.h"
@@ -17,15 +18,11 @@ constexpr size_t kProgressBytes = 2 << 20;
 
 }  // namespace
 
-absl::Status RdbLoader::OnDatabase(uint64_t index) {
-  if (index < static_cast<uint64_t>(keyspace_.database_count())) return absl::OkStatus();
-  return absl::DataLossError(StrCat("the file has keys in database ", index, ", this server has ",
-                                    keyspace_.database_count(),
-                                    " databases: see the directive databases"));
-}
+absl::Status RdbLoader::OnDatabase(uint64_t index) { return CheckDatabase(keyspace_, index); }
 
 void RdbLoader::OnAux(std::string_view name, std::string_view value) {
   loaded_.aux.emplace_back(name, value);
+  if (name == kDatabaseRecordNote) RestoreRecord(value, keyspace_);
   keep_expired_ = keep_expired_ || (!name.empty() && name == options_.keep_expired_with);
 }
 
@@ -80,15 +77,16 @@ absl::Status RdbLoader::Keep(const Waiting& waiting) {
     database.Delete(key, options_.now);
   }
   database.Insert(key, entry, options_.now);
-  SetAccessClock(notes, *entry);
+  SetAccessClock(database, notes, *entry);
   if (!HasExpired(*entry)) ++loaded_.keys;
   if (options_.on_key) options_.on_key(static_cast<int>(notes.database), key.bytes);
   return absl::OkStatus();
 }
 
 // What the file says counts only under the policy that it was written under.
-void RdbLoader::SetAccessClock(const RdbEntryNotes& notes, Entry& entry) const {
-  const bool lfu = keyspace_.access_policy() == AccessPolicy::kLfu;
+void RdbLoader::SetAccessClock(const Database& database, const RdbEntryNotes& notes,
+                               Entry& entry) const {
+  const bool lfu = database.access_policy() == AccessPolicy::kLfu;
   if (lfu && notes.frequency) {
     entry.set_access_clock(LfuClock(*notes.frequency, options_.now));
   } else if (!lfu && notes.idle_seconds) {

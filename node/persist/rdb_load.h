@@ -103,7 +103,7 @@ class RdbLoader : private RdbFileReader::Handler {
   absl::Status KeepFirst();
   absl::Status KeepAll();
   absl::Status Keep(const Waiting& waiting);
-  void SetAccessClock(const RdbEntryNotes& notes, Entry& entry) const;
+  void SetAccessClock(const Database& database, const RdbEntryNotes& notes, Entry& entry) const;
 
   Keyspace& keyspace_;
   const RdbLoadOptions options_;

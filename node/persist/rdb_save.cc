@@ -39,7 +39,7 @@ SnapshotForm FittingForm(const Keyspace& keyspace, const ModuleValues* modules,
   if (wanted == SnapshotForm::kCommands) return wanted;
   if (modules != nullptr && modules->has_key_metadata()) return SnapshotForm::kRedisRdb;
   if (wanted != SnapshotForm::kRdb) return wanted;
-  for (int i = 0; i < keyspace.database_count(); ++i) {
+  for (const int i : keyspace.indexes()) {
     if (keyspace.database(i).with_expiring_parts() > 0) return SnapshotForm::kValkeyRdb;
   }
   return wanted;
@@ -195,7 +195,7 @@ absl::Status SaveRdb(const Keyspace& keyspace, std::unique_ptr<OutputFile> file,
   writer->set_drain(drain);
   writer->Begin(notes);
   module_aux(ModuleValues::Part::kBeforeKeys);
-  for (int i = 0; i < keyspace.database_count(); ++i) {
+  for (const int i : keyspace.indexes()) {
     keyspace.database(i).ForEach([&](int, const Entry& entry) {
       writer->Entry(i, entry);
       if (writer->size() >= kChunkBytes) drain();

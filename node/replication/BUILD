@@ -124,6 +124,7 @@ cc_library(
         "//node/command:dispatcher",
         "//node/persist:aof_commands",
         "//node/persist:slot_commands",
+        "//node/persist:whole_databases",
         "//slots:strings",
         "@absl",
     ],

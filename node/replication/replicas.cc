@@ -216,7 +216,8 @@ void Replicas::OnUnit(const JournalUnit& unit) {
 void Replicas::CountSlots(SlotStats& stats, const JournalUnit& unit) const {
   const size_t replicas = count();
   for (const Effect& effect : unit.effects) {
-    if (effect.slot == kNoSlot || !effect.changes_data()) continue;
+    if (effect.slot < 0 || !effect.changes_data()) continue;
+    if (env_.engine.keyspace.IsWhole(effect.database)) continue;  // Its keys are in no hash slot.
     stats.AddBytesOut(effect.slot, replicas * RequestLength(effect.argv));
   }
 }

@@ -250,7 +250,7 @@ void Replication::RemoveExpired() {
 // That the stream was in when the file was made; where it does not say, the stream does.
 int Replication::DatabaseOf(const FileNotes& notes) const {
   const int64_t database = ParseInt64(Find(notes, kDatabaseNote)).value_or(0);
-  const bool exists = database >= 0 && database < env_.engine.keyspace.database_count();
+  const bool exists = env_.engine.keyspace.Has(database);
   return exists ? static_cast<int>(database) : 0;
 }
 

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "node/persist/whole_databases.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -87,7 +88,10 @@ absl::Status StreamReader::Read(std::string_view bytes) {
   const ExpiryMode mode = engine_.keyspace.expiry_mode();
   engine_.keyspace.set_expiry_mode(ExpiryMode::kIgnore);
   AofCommands::Step step = AofCommands::Step::kEnd;
+  absl::Status status;
   while ((step = commands.Next(&words)) == AofCommands::Step::kCommand) {
+    status = CheckSelect(engine_.keyspace, words);
+    if (!status.ok()) break;
     if (!in_transaction_ && IsGetAck(words)) {
       HandOn(applied);
       handlers_.on_get_ack();
@@ -107,9 +111,11 @@ absl::Status StreamReader::Read(std::string_view bytes) {
   parsed_ -= applied;
   missing_ = commands.missing();
   if (missing_.words > 0) missing_.position -= applied;
-  if (step != AofCommands::Step::kMalformed) return absl::OkStatus();
-  Reset();
-  return absl::DataLossError("what the primary sends is no stream of commands");
+  if (step == AofCommands::Step::kMalformed) {
+    status = absl::DataLossError("what the primary sends is no stream of commands");
+  }
+  if (!status.ok()) Reset();
+  return status;
 }
 
 }  // namespace slotmesh::node

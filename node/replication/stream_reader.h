@@ -38,7 +38,8 @@ class StreamReader {
   StreamReader(Engine& engine, Dispatcher& dispatcher, Client& client, Handlers handlers)
       : engine_(engine), dispatcher_(dispatcher), client_(client), handlers_(std::move(handlers)) {}
 
-  // DATA_LOSS if that is no stream: nothing after it was carried out.
+  // DATA_LOSS if that is no stream, or if it selects a whole database that this server cannot hold.
+  // Nothing after that place was carried out.
   // While clients are paused it is kept and nothing carried out.
   absl::Status Read(std::string_view bytes);
   // The connection is over: what has not taken effect is forgotten.

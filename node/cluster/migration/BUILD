@@ -121,6 +121,7 @@ cc_library(
         "//node/codec:rdb_reader",
         "//node/command:dispatcher",
         "//node/keyspace:entry_codec",
+        "//node/persist:whole_databases",
         "//node/stats:log",
         "//node/types:load_value",
         "//node/types:module_values",
@@ -263,6 +264,22 @@ cc_test(
     deps = [
         "//node/cluster/migration/testing:big_value_requests",
         "//node/cluster/migration/testing:move_writers",
+        "//slots:hash_slot",
+        "//slots:strings",
+        "@gtest",
+    ],
+)
+
+cc_test(
+    name = "whole_move_test",
+    size = "medium",
+    srcs = ["whole_move_test.cc"],
+    copts = ["-O1"],
+    deps = [
+        "//node/cluster/migration/testing:big_value_requests",
+        "//node/cluster/migration/testing:move_world",
+        "//node/cluster/migration/testing:move_writers",
+        "//node/command:dispatcher",
         "//slots:hash_slot",
         "//slots:strings",
         "@gtest",

@@ -15,8 +15,12 @@ constexpr std::string_view kTags[] = {"a", "b", "c"};
 constexpr uint64_t kSource = 1;
 constexpr uint64_t kTarget = 2;
 
-slots::SlotSet MovingSlots() {
+slots::SlotSet MovingSlots(int database) {
   slots::SlotSet slots;
+  if (slots::IsWholeSlot(database)) {
+    slots.Add(static_cast<slots::Slot>(database));
+    return slots;
+  }
   for (const std::string_view tag : kTags) slots.Add(slots::HashSlot(tag));
   return slots;
 }
@@ -131,14 +135,17 @@ class Party {
 
 enum class Victim { kSource, kTarget, kReplicaOfTarget, kLedgerLeader };
 
+enum class Cargo { kHashSlots, kWholeDatabase };
+
 class CrashSim {
  public:
-  CrashSim(uint64_t seed, Victim victim)
+  CrashSim(uint64_t seed, Victim victim, Cargo cargo)
       : world_(seed, 2),
+        database_(cargo == Cargo::kWholeDatabase ? world_.CreateDatabase(0, kSource) : 0),
         victim_(victim),
         source_(world_, kSource),
         target_(world_, kTarget),
-        writer_(source_.node().Connect()) {
+        writer_(source_.node().Connect(database_)) {
     world_.Settle();
   }
   ~CrashSim() {
@@ -151,11 +158,11 @@ class CrashSim {
     for (int i = 0; i < 200; ++i) Write();
     // One that goes in parts.
     for (int i = 0; i < 40; ++i) writer_->Run(StrCat("HSET {b}big field", i, " value", i));
-    model_[{0, "{b}big"}] = source_.node().ContentOf(MovingSlots()).at({0, "{b}big"});
+    model_[{database_, "{b}big"}] = source_.node().ContentOf(moving_).at({database_, "{b}big"});
   }
   // The move, up to the victim's end: often in the instants around the commit.
   void Move() {
-    plan_ = world_.Plan(MovingSlots(), kSource, kTarget);
+    plan_ = world_.Plan(moving_, kSource, kTarget);
     const uint32_t steps = world_.Below(400);
     const bool at_commit = world_.Below(3) != 0;
     if (at_commit && world_.Below(2) != 0) freeze_ = true;
@@ -195,13 +202,13 @@ class CrashSim {
     SCOPED_TRACE(testing::Message() << (committed() ? "committed" : "aborted") << Trace());
     MoveNode& owner = committed() ? target_.node() : source_.node();
     MoveNode& other = committed() ? source_.node() : target_.node();
-    const Content content = owner.ContentOf(slots::SlotSet::All());
+    const Content content = owner.ContentOf(slots::SlotSet::All() | moving_);
     EXPECT_EQ(content.size(), model_.size());
     EXPECT_TRUE(content == model_);
-    EXPECT_EQ(Describe(other.ContentOf(slots::SlotSet::All())), "");
+    EXPECT_EQ(Describe(other.ContentOf(slots::SlotSet::All() | moving_)), "");
     EXPECT_TRUE(owner.state.fenced().empty() && other.state.fenced().empty());
     EXPECT_FALSE(owner.log.Has("DATA MISSING"));
-    EXPECT_EQ(owner.Connect()->Run("SET {a}after 1"), "+OK\r\n");
+    EXPECT_EQ(owner.Connect(database_)->Run("SET {a}after 1"), "+OK\r\n");
     world_.CheckInvariants();
   }
   bool committed() const { return world_.FindFinished(plan_)->committed; }
@@ -229,7 +236,7 @@ class CrashSim {
     Note(writer_->Run({"SET", key, value}));
   }
   void Note(const std::string& reply) {
-    if (reply == "+OK\r\n") model_[{0, written_.first}] = {written_.second, kNoExpiry};
+    if (reply == "+OK\r\n") model_[{database_, written_.first}] = {written_.second, kNoExpiry};
   }
   void EndWriter() {
     if (writer_ != nullptr && !writer_->waits()) Note(writer_->TakeReply());
@@ -265,6 +272,8 @@ class CrashSim {
   }
 
   MoveWorld world_;
+  const int database_;
+  const slots::SlotSet moving_ = MovingSlots(database_);
   const Victim victim_;
   Party source_;
   Party target_;
@@ -278,11 +287,11 @@ class CrashSim {
 // How often a move ended so: by whom it went on, and whether it was committed.
 using Outcomes = std::map<std::pair<bool, bool>, int>;
 
-Outcomes RunSeeds(Victim victim, uint64_t seeds) {
+Outcomes RunSeeds(Victim victim, uint64_t seeds, Cargo cargo = Cargo::kHashSlots) {
   Outcomes seen;
   for (uint64_t seed = 1; seed <= seeds && !testing::Test::HasFailure(); ++seed) {
     SCOPED_TRACE(testing::Message() << "seed=" << seed);
-    CrashSim sim(seed, victim);
+    CrashSim sim(seed, victim, cargo);
     sim.Fill();
     sim.Move();
     sim.Crash();
@@ -303,6 +312,15 @@ TEST(Safety19Sim, ASourceThatDiesAtAnyMomentKeepsItsKeysOrLeavesNone) {
   Outcomes seen = RunSeeds(Victim::kSource, 300);
   for (const bool by_file : {false, true}) {
     for (const bool committed : {false, true}) EXPECT_GT((seen[{by_file, committed}]), 20);
+  }
+}
+
+TEST(CrashSim, AWholeDatabaseSurvivesTheCrashOfEitherEnd) {
+  for (const Victim victim : {Victim::kSource, Victim::kTarget}) {
+    Outcomes seen = RunSeeds(victim, 100, Cargo::kWholeDatabase);
+    for (const bool by_file : {false, true}) {
+      for (const bool committed : {false, true}) EXPECT_GT((seen[{by_file, committed}]), 3);
+    }
   }
 }
 

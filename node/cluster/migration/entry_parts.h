@@ -29,6 +29,8 @@ class EntryParts {
   explicit EntryParts(const PartSizes& sizes) : sizes_(sizes) {}
 
   bool Takes(const Entry& entry) const;
+  // True between the first and the last part of an entry.
+  bool begun() const { return place_.has_value(); }
   // Appends the records of the next part, from the first one on; true if it is the last. The entry
   // must not change between the parts. REQUIRES: Takes(entry).
   bool Append(int database, const Entry& entry, std::string* stream);

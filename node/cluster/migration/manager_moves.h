@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -26,9 +27,15 @@ class MigrationManager::Export : public SnapshotConsumer {
         parts(manager.parts_.part_sizes),
         manager_(manager) {}
 
-  void OnEntry(const SnapshotItem& item) override { manager_.TakeEntry(*this, item); }
+  void OnEntry(const SnapshotItem& item) override {
+    if (!flushed.contains(item.database)) manager_.TakeEntry(*this, item);
+  }
   bool TakesInParts(const Entry& entry) const override { return parts.Takes(entry); }
-  bool OnPart(const SnapshotItem& item) override { return manager_.TakePart(*this, parts, item); }
+  // The stream must end a value that it has begun. The target discards it if a flush came between.
+  bool OnPart(const SnapshotItem& item) override {
+    if (flushed.contains(item.database) && !parts.begun()) return true;
+    return manager_.TakePart(*this, parts, item);
+  }
   void OnEncoded(EncodedPiece piece) override { manager_.TakeEncoded(*this, piece); }
   void OnAwaited() override { manager_.Schedule(); }
   // A client that waits for a big value must not wait for the network as well.
@@ -43,6 +50,8 @@ class MigrationManager::Export : public SnapshotConsumer {
   uint64_t copies = 0;       // Journal::copies() at the last LEAVE. Later copies lack the LEAVE.
   EntryParts parts;          // Splits the big value that is being sent.
   std::unique_ptr<SnapshotWalk> walk;
+  // Whole databases whose FLUSHDB is in the stream. The walk still hands out their older keys.
+  std::set<int> flushed;
   bool wants_walk = false;           // The walk starts as soon as no other snapshot has the slots.
   bool sent_ahead = false;           // Modules were asked for commands to send ahead of the keys.
   bool feeding = false;              // The walk has started, so writes are forwarded to the target.
@@ -77,6 +86,8 @@ class MigrationManager::Import {
   std::optional<uint64_t> stored_offset;
   // A recent Journal::data_offset(). Staging pauses if files or replicas lag behind it.
   uint64_t kept_mark = 0;
+  // Ordinary databases that were empty here when a client flushed them during this move.
+  std::set<int> flushed;
 };
 
 }  // namespace slotmesh::node

@@ -96,7 +96,7 @@ void MigrationManager::Adopt(Import& import, bool journaled) {
   const slots::SlotSet& slots = import.staged.slots;
   uint64_t leftover = 0;
   const Keyspace& keyspace = parts_.engine.keyspace;
-  for (int i = 0; i < keyspace.database_count(); ++i) {
+  for (const int i : keyspace.indexes()) {
     slots.ForEach([&](slots::Slot slot) { leftover += keyspace.database(i).slot_size(slot); });
   }
   if (leftover > 0) {

@@ -1,4 +1,6 @@
 // The streams of moves: frames in and out, entries of the walk, effects of the journal.
+#include <algorithm>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -18,6 +20,20 @@ constexpr int64_t kNanosPerMicro = 1000;
 bool IsFull(Engine& engine) {
   return engine.memory_limit != nullptr &&
          engine.memory_limit->Enforce() == MemoryLimit::State::kFull;
+}
+
+// The slots in which `effect` changed keys. REQUIRES: command.changes_all_keys().
+slots::SlotSet SlotsChangedBy(const Keyspace& keyspace, const Command& command,
+                              const Effect& effect) {
+  if (!keyspace.IsWhole(effect.database)) return slots::SlotSet::All();
+  slots::SlotSet changed;
+  changed.Add(static_cast<slots::Slot>(effect.database));
+  for (size_t word = 1; word < effect.argv.size(); ++word) {
+    const std::optional<int> named =
+        command.spec().databases.NamedBy(effect.argv, word, slots::kAllSlotCount);
+    if (named.has_value()) changed.Add(static_cast<slots::Slot>(*named));
+  }
+  return changed;
 }
 
 }  // namespace
@@ -183,24 +199,30 @@ void MigrationManager::TakeEncoded(Export& moving, const EncodedPiece& piece) {
 }
 
 void MigrationManager::OnUnit(const JournalUnit& unit) {
+  const Keyspace& keyspace = parts_.engine.keyspace;
   for (const Effect& effect : unit.effects) {
     if (effect.origin == Origin::kMigration) continue;  // A move journaled it.
-    if (effect.slot != kNoSlot) {
-      if (leaving_.Contains(static_cast<slots::Slot>(effect.slot))) TakeEffect(effect);
+    if (effect.slot == kEmptyFlush) {
+      NoteEmptyFlush(effect.database);
+    } else if (effect.slot != kNoSlot) {
+      const auto slot = static_cast<slots::Slot>(keyspace.IsWhole(effect.database) ? effect.database
+                                                                                   : effect.slot);
+      if (leaving_.Contains(slot)) TakeEffect(effect, slot);
     } else if (effect.changes_data()) {
       const Command* command = parts_.engine.registry.ResolveOriginal(effect.argv);
       if (command != nullptr && command->changes_all_keys()) {
-        GiveUpAll(StrCat(command->full_name(), " came between"));
+        GiveUpMoves(SlotsChangedBy(keyspace, *command, effect),
+                    StrCat(command->full_name(), " came between"));
       }
     }
   }
 }
 
-void MigrationManager::TakeEffect(const Effect& effect) {
+void MigrationManager::TakeEffect(const Effect& effect, slots::Slot slot) {
   for (const auto& [plan, moving] : exports_) {
-    if (!moving->machine.plan().slots.Contains(static_cast<slots::Slot>(effect.slot))) continue;
+    if (!moving->machine.plan().slots.Contains(slot)) continue;
     if (!moving->feeding) return;
-    if (moving->walk != nullptr && !moving->copy_ended) SaveKeysOf(*moving, effect);
+    if (moving->walk != nullptr && !moving->copy_ended) PrepareWalkFor(*moving, effect);
     MigrationSource::Output out;
     moving->machine.AddEffect(effect.database, effect.argv, parts_.engine.now_ms, Now(), &out);
     Perform(*moving, out);
@@ -209,10 +231,11 @@ void MigrationManager::TakeEffect(const Effect& effect) {
 }
 
 // What a command changes has been handed out already; what it only reads (COPY's source) must be at
-// the target before the command is.
-void MigrationManager::SaveKeysOf(Export& moving, const Effect& effect) {
+// the target before the command is. No key from before a FLUSHDB may follow that command.
+void MigrationManager::PrepareWalkFor(Export& moving, const Effect& effect) {
   const Command* command = parts_.engine.registry.ResolveOriginal(effect.argv);
   if (command == nullptr || command->single_key() != 0) return;
+  if (FlushesSelectedDatabase(*command)) moving.flushed.insert(effect.database);
   slots::KeyRefs keys;
   if (slots::FindKeys(command->spec().keys, command->spec().get_keys, slots::KeyDetail::kPositions,
                       effect.argv, &keys) != slots::KeyStatus::kOk) {
@@ -223,13 +246,34 @@ void MigrationManager::SaveKeysOf(Export& moving, const Effect& effect) {
   }
 }
 
-void MigrationManager::GiveUpAll(std::string_view reason) {
+// A client flushes a database of the cluster on each primary in turn. If this node was first, the
+// keys of a move could escape the flush by arriving before the source's turn (SAFETY 21).
+void MigrationManager::NoteEmptyFlush(int database) {
+  for (const auto& [plan, moving] : imports_) {
+    moving->flushed.insert(database);
+    GiveUpIfFlushed(*moving);
+  }
+}
+
+void MigrationManager::GiveUpIfFlushed(Import& moving) {
+  if (moving.staging == nullptr) return;
+  const Keyspace& staged = moving.staging->keyspace();
+  const auto has_keys = [&](int database) { return staged.database(database).size() > 0; };
+  if (std::none_of(moving.flushed.begin(), moving.flushed.end(), has_keys)) return;
+  MigrationTarget::Output out;
+  moving.machine.GiveUp(Now(), "flushdb came between", &out);
+  Perform(moving, out);
+}
+
+void MigrationManager::GiveUpMoves(const slots::SlotSet& slots, std::string_view reason) {
   for (const auto& [plan, moving] : exports_) {
+    if (!moving->machine.plan().slots.Intersects(slots)) continue;
     MigrationSource::Output out;
     moving->machine.GiveUp(Now(), reason, &out);
     Perform(*moving, out);
   }
   for (const auto& [plan, moving] : imports_) {
+    if (!moving->machine.plan().slots.Intersects(slots)) continue;
     MigrationTarget::Output out;
     moving->machine.GiveUp(Now(), reason, &out);
     Perform(*moving, out);
@@ -354,6 +398,7 @@ bool MigrationManager::StepImport(Import& moving, absl::FunctionRef<bool()> out_
   }
   moving.machine.Apply(Now(), *moving.staging, out_of_time, &out);
   Perform(moving, out);
+  GiveUpIfFlushed(moving);
   return moving.machine.has_work() || moving.machine.phase() == MigrationTarget::Phase::kStoring;
 }
 

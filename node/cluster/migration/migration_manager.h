@@ -142,9 +142,12 @@ class MigrationManager : private JournalSink, private PictureFollower {
   void TakeEntry(Export& moving, const SnapshotItem& item);
   bool TakePart(Export& moving, EntryParts& parts, const SnapshotItem& item);
   void TakeEncoded(Export& moving, const EncodedPiece& piece);
-  void TakeEffect(const Effect& effect);
-  void SaveKeysOf(Export& moving, const Effect& effect);
-  void GiveUpAll(std::string_view reason);
+  void TakeEffect(const Effect& effect, slots::Slot slot);
+  void PrepareWalkFor(Export& moving, const Effect& effect);
+  void NoteEmptyFlush(int database);
+  void GiveUpIfFlushed(Import& moving);
+  // Aborts the moves, in both directions, that include one of `slots`.
+  void GiveUpMoves(const slots::SlotSet& slots, std::string_view reason);
 
   void Perform(Export& moving, MigrationSource::Output& out);
   void Perform(Import& moving, MigrationTarget::Output& out);

@@ -274,7 +274,7 @@ TEST_P(MoveSafetyFlush, Safety21ChangingAllKeysAtTheTargetAbortsTheMove) {
   ExpectAborted(plan, before);
 }
 
-INSTANTIATE_TEST_SUITE_P(Commands, MoveSafetyFlush, testing::Values("FLUSHALL", "SWAPDB 0 1"));
+INSTANTIATE_TEST_SUITE_P(Commands, MoveSafetyFlush, testing::Values("FLUSHALL", "FLUSHDB"));
 
 // --- SAFETY 22 ---
 

@@ -46,7 +46,7 @@ void JournalKey(Engine& engine, int database, int slot, const Entry& entry) {
 
 void JournalArrival(Engine& engine, const slots::SlotSet& slots) {
   if (!engine.journal.streams()) return;
-  for (int i = 0; i < engine.keyspace.database_count(); ++i) {
+  for (const int i : engine.keyspace.indexes()) {
     Database& db = engine.keyspace.database(i);
     if (db.size() == 0) continue;
     slots.ForEach([&](slots::Slot slot) {
@@ -58,7 +58,11 @@ void JournalArrival(Engine& engine, const slots::SlotSet& slots) {
 
 void JournalDeparture(Engine& engine, const slots::SlotSet& slots) {
   if (!engine.journal.streams()) return;
-  slots.ForEach([&](slots::Slot slot) {
+  for (const int i : engine.keyspace.whole_indexes()) {
+    if (!slots.Contains(static_cast<slots::Slot>(i))) continue;
+    if (engine.keyspace.database(i).size() > 0) Append(engine, i, i, {"FLUSHDB", "ASYNC"});
+  }
+  slots.HashSlots().ForEach([&](slots::Slot slot) {
     bool any = false;
     for (int i = 0; i < engine.keyspace.database_count(); ++i) {
       any = any || engine.keyspace.database(i).slot_size(slot) > 0;
@@ -109,11 +113,9 @@ std::optional<slots::MapVersion> ParseMapVersion(std::string_view text) {
 }
 
 bool StagingWalk::FindTable() {
-  for (; database_ < staged_.database_count(); ++database_, slot_ = 0) {
-    const Database& db = staged_.database(database_);
-    for (; db.size() > 0 && slot_ < slots::kSlotCount; ++slot_) {
-      if (db.slot_size(slot_) > 0) return true;
-    }
+  for (; database_ >= 0; database_ = staged_.NextIndex(database_), slot_ = 0) {
+    slot_ = staged_.database(database_).NextSlotWithKeys(slot_);
+    if (slot_ >= 0) return true;
   }
   return false;
 }

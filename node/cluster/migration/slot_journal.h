@@ -10,8 +10,9 @@
 //   CLUSTER STAGED <plan> ADOPT | DROP                  the ledger has decided
 //
 // What was not journalled so is, when it is adopted, as RESTORE of each key. CLUSTER FLUSHSLOT
-// stands for each slot that left. So that its keys do not outlive a source that dies before it can
-// say that, it says which slots may leave before the ledger decides:
+// stands for each hash slot that left, and FLUSHDB for each whole database. So that its keys do not
+// outlive a source that dies before it can say that, it says which slots may leave before the
+// ledger decides:
 //
 //   CLUSTER STAGED <plan> LEAVE <map version> <slots>   until DROP
 //
@@ -83,7 +84,7 @@ class StagingWalk {
   std::deque<const Entry*> big_;  // Of the bucket before; the first one goes in parts.
   int big_database_ = 0;
   bool begun_ = false;
-  int database_ = 0;
+  int database_ = 0;  // -1 after the last one.
   int slot_ = 0;
   uint64_t cursor_ = 0;
 };

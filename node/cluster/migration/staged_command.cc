@@ -15,7 +15,7 @@ absl::Status SyntaxError() { return absl::InvalidArgumentError(ToAbsl(errors::kS
 
 absl::Status Begin(const slots::PlanId& plan, Args words, bool leaving, StagedMoves& staged) {
   const std::optional<slots::MapVersion> version = ParseMapVersion(words[0]);
-  const std::optional<slots::SlotSet> slots = slots::SlotSet::Parse(words[1]);
+  const std::optional<slots::SlotSet> slots = slots::SlotSet::ParseAny(words[1]);
   if (!version.has_value() || !slots.has_value() || slots->empty()) return SyntaxError();
   if (leaving) {
     staged.Leave(plan, *version, *slots);

@@ -4,6 +4,7 @@
 
 #include "absl/status/statusor.h"
 #include "node/cluster/migration/slot_journal.h"
+#include "node/persist/whole_databases.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -25,6 +26,16 @@ absl::StatusOr<bool> StageRecords(StagedMoves::Move& move, std::string_view byte
     const absl::Status applied = move.staging->Apply(record);
     if (!applied.ok()) return applied;
   }
+}
+
+// A server alone may lack the database numbers under which whole databases are staged.
+absl::Status CheckDatabases(const Keyspace& staged, const Keyspace& live) {
+  absl::Status status;
+  for (const int index : staged.indexes()) {
+    if (staged.database(index).size() == 0) continue;
+    status.Update(CheckDatabase(live, static_cast<uint64_t>(index)));
+  }
+  return status;
 }
 
 }  // namespace
@@ -103,6 +114,11 @@ absl::Status StagedMoves::Adopt(const slots::PlanId& plan) {
   if (complete && live_.keyspace.cluster()) {
     found->second.staging->AdoptInto(live_.keyspace);
   } else if (complete) {
+    absl::Status fits = CheckDatabases(found->second.staging->keyspace(), live_.keyspace);
+    if (!fits.ok()) {
+      Drop(plan);
+      return fits;
+    }
     found->second.staging->AdoptEach(live_.keyspace, [this](int database, const Entry& entry) {
       JournalKey(live_, database, kNoSlot, entry);
     });

@@ -66,7 +66,8 @@ class StagedMoves {
   void Add(const slots::PlanId& plan, std::string_view bytes);
   // Makes the staged keys live. In a cluster they replace all keys of their slots. On a server
   // without a cluster they replace keys of the same names, and each is journaled. If the move is
-  // not complete, drops it and returns FailedPrecondition.
+  // not complete, drops it and returns FailedPrecondition. If the server has too few databases for
+  // the keys, drops it and returns DataLoss.
   // REQUIRES: no open unit of the journal has effects.
   absl::Status Adopt(const slots::PlanId& plan);
   // Discards the move and its staged keys. Ignores an unknown plan.

@@ -1,5 +1,6 @@
 #include "node/cluster/migration/staging.h"
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -27,13 +28,26 @@ bool IsStageable(const Command& command) {
          (Has(command.flags(), Flag::kWrite) && command.has_keys());
 }
 
+// A server alone may have so many databases that it reaches whole ones by their indexes. A staging
+// area keeps keys by slot, and needs these indexes for the whole databases themselves.
+int OrdinaryDatabases(const Keyspace& live, const slots::SlotSet& slots) {
+  if (slots.WholeSlots().empty()) return live.database_count();
+  return std::min(live.database_count(), slots::kSlotCount);
+}
+
 }  // namespace
+
+bool FlushesSelectedDatabase(const Command& command) {
+  const DatabaseSpec& databases = command.spec().databases;
+  return command.changes_all_keys() && !Has(command.flags(), Flag::kModule) && !databases.all &&
+         databases.first == 0;
+}
 
 Staging::Staging(Engine& live, const slots::SlotSet& slots, Reclaimer* reclaimer)
     : live_(live),
       slots_(slots),
       clock_(live.clock),
-      keyspace_({.databases = live.keyspace.database_count(),
+      keyspace_({.databases = OrdinaryDatabases(live.keyspace, slots),
                  .cluster = true,
                  .hash_seed = live.keyspace.hash_seed()}),
       engine_{.registry = live.registry,
@@ -65,6 +79,12 @@ Staging::Staging(Engine& live, const slots::SlotSet& slots, Reclaimer* reclaimer
   keyspace_.set_reclaimer(reclaimer);
   slow_log_.set_threshold(kNeverSlow);
   notifier_.set_classes(0);
+  // A database that arrives without keys must still replace leftover keys in AdoptInto.
+  slots.WholeSlots().ForEach([&](slots::Slot slot) {
+    Database& staged = keyspace_.database(slot);
+    // The record's policy decides what the access clocks of the staged keys mean.
+    if (live.keyspace.allows_whole()) staged.set_record(live.keyspace.database(slot).record());
+  });
 }
 
 Staging::~Staging() {
@@ -81,15 +101,17 @@ Entry* Staging::OpenValue::Release() {
 }
 
 // To where all garbage goes: they may be as big as any.
+void Staging::Discard(Entry* entry) {
+  if (keyspace_.reclaimer() != nullptr) {
+    keyspace_.reclaimer()->TakeEntry(entry);
+  } else {
+    Entry::Free(entry);
+  }
+}
+
 void Staging::DropOpenValues() {
   for (OpenValue& value : open_) {
-    Entry* const entry = value.Release();
-    if (entry == nullptr) continue;
-    if (keyspace_.reclaimer() != nullptr) {
-      keyspace_.reclaimer()->TakeEntry(entry);
-    } else {
-      Entry::Free(entry);
-    }
+    if (Entry* const entry = value.Release()) Discard(entry);
   }
   open_.clear();
 }
@@ -117,8 +139,13 @@ absl::Status Staging::Apply(const Record& record) {
 }
 
 bool Staging::IsPlaceOf(int database, std::string_view key) const {
-  const int slot = HashKey(keyspace_, key).slot;
-  return database < keyspace_.database_count() && slots_.Contains(static_cast<slots::Slot>(slot));
+  if (database >= keyspace_.database_count()) return StagesWhole(database);
+  return slots_.Contains(slots::HashSlot(key));
+}
+
+bool Staging::StagesWhole(int database) const {
+  return keyspace_.IsWhole(database) && keyspace_.Has(database) &&
+         slots_.Contains(static_cast<slots::Slot>(database));
 }
 
 // In place of what the key had.
@@ -182,21 +209,38 @@ absl::Status Staging::EndValue(uint64_t checksum) {
     return absl::DataLossError(
         StrCat("no module that is loaded here can read the value of ", whole.key));
   }
-  Insert(whole.database, entry, whole.access_clock);
+  if (whole.flushed) {
+    Discard(entry);
+  } else {
+    Insert(whole.database, entry, whole.access_clock);
+  }
   return absl::OkStatus();
+}
+
+// The keys go to the reclaimer even if the source freed them at once, because no client waits here.
+void Staging::FlushWhole(int database) {
+  for (OpenValue& value : open_) value.flushed = value.flushed || value.database == database;
+  const auto slot = static_cast<slots::Slot>(database);
+  Tell(live_, &ServerObserver::OnKeysLeaving, keyspace_, slots::SlotSet::Of(slot, slot));
+  keyspace_.database(database).Flush();
 }
 
 absl::Status Staging::ApplyEffect(int database, Args words) {
   const Command* command = engine_.registry.ResolveOriginal(words);
-  if (database >= keyspace_.database_count() || command == nullptr || !IsStageable(*command)) {
+  const bool whole = StagesWhole(database);
+  if (whole && command != nullptr && FlushesSelectedDatabase(*command)) {
+    FlushWhole(database);
+    return absl::OkStatus();
+  }
+  const bool known = whole || database < keyspace_.database_count();
+  if (!known || command == nullptr || !IsStageable(*command)) {
     return absl::InvalidArgumentError(
         StrCat("the source sent what changes no key of a slot: ", words[0].substr(0, 32)));
   }
   slots::KeyRefs keys;
   if (slots::FindKeys(command->spec().keys, command->spec().get_keys, slots::KeyDetail::kPositions,
                       words, &keys) != slots::KeyStatus::kOk ||
-      (keys.empty() ? command->has_keys()
-                    : !slots_.Contains(slots::HashSlot(words[keys[0].word])))) {
+      (keys.empty() ? command->has_keys() : !IsPlaceOf(database, words[keys[0].word]))) {
     return absl::InvalidArgumentError("the source sent a command on other slots");
   }
   client_.database = database;
@@ -211,7 +255,7 @@ absl::Status Staging::ApplyEffect(int database, Args words) {
 
 void Staging::AdoptInto(Keyspace& live) {
   Tell(live_, &ServerObserver::OnKeysLeaving, live, slots_);
-  for (int i = 0; i < keyspace_.database_count(); ++i) {
+  for (const int i : keyspace_.indexes()) {
     Database& from = keyspace_.database(i);
     Database& to = live.database(i);
     if (from.size() == 0 && to.size() == 0) continue;
@@ -225,8 +269,9 @@ void Staging::AdoptInto(Keyspace& live) {
 }
 
 void Staging::AdoptEach(Keyspace& live, absl::FunctionRef<void(int database, const Entry&)> told) {
-  for (int i = 0; i < keyspace_.database_count(); ++i) {
+  for (const int i : keyspace_.indexes()) {
     Database& from = keyspace_.database(i);
+    if (from.size() == 0) continue;
     Database& to = live.database(i);
     std::vector<std::string> names;
     from.ForEach([&names](int, const Entry& entry) { names.emplace_back(entry.key()); });

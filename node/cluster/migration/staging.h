@@ -29,6 +29,9 @@
 
 namespace slotmesh::node {
 
+// True for FLUSHDB, the one command without keys that travels with the move of a whole database.
+bool FlushesSelectedDatabase(const Command& command);
+
 class Staging : public RecordSink {
  public:
   // `reclaimer` frees what is dropped; null: on the spot.
@@ -77,15 +80,19 @@ class Staging : public RecordSink {
     ValueChecksum checksum;
     std::unique_ptr<StringArrival> string = nullptr;
     std::unique_ptr<ValueLoader> loader = nullptr;  // Of all others.
+    bool flushed = false;  // Its database was flushed after it began, so it is discarded.
   };
 
   bool IsPlaceOf(int database, std::string_view key) const;
+  bool StagesWhole(int database) const;
   void Insert(int database, Entry* entry, uint32_t access_clock);
   absl::Status ApplyEntry(const EntryRecord& entry);
   absl::Status BeginValue(const EntryRecord& entry, RdbType form);
   absl::Status AddPart(std::string_view elements);
   absl::Status EndValue(uint64_t checksum);
+  void Discard(Entry* entry);
   void DropOpenValues();
+  void FlushWhole(int database);
   absl::Status ApplyEffect(int database, Args words);
 
   const Engine& live_;

@@ -196,7 +196,7 @@ void ScriptRunner::ShowEffects(bool show) {
     if (unit.size() > 1) Print("journal> MULTI");
     for (const MemorySink::Seen& effect : unit) {
       const std::string slot =
-          options_.cluster && effect.slot != kNoSlot ? StrCat("[", effect.slot, "]") : "";
+          options_.cluster && effect.slot >= 0 ? StrCat("[", effect.slot, "]") : "";
       Print(StrCat("journal", slot, "> ", JoinWords(effect.argv)));
     }
     if (unit.size() > 1) Print("journal> EXEC");

@@ -180,7 +180,7 @@ std::string TestNode::Run(std::initializer_list<std::string_view> words) {
 std::string TestNode::Digest() {
   std::map<std::string, std::string> parts;
   Keyspace& keyspace = engine_->engine().keyspace;
-  for (int i = 0; i < keyspace.database_count(); ++i) {
+  for (const int i : keyspace.indexes()) {
     keyspace.database(i).ForEach([&](int, const Entry& entry) {
       node::Digest digest;
       MixValue(entry, &digest);

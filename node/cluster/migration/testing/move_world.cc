@@ -1,7 +1,6 @@
 #include "node/cluster/migration/testing/move_world.h"
 
 #include "absl/strings/str_split.h"
-#include "node/commands/connection.h"
 #include "node/commands/digest.h"
 #include "node/commands/generic.h"
 #include "node/commands/hashes.h"
@@ -10,6 +9,7 @@
 #include "node/commands/sets.h"
 #include "node/commands/streams.h"
 #include "node/commands/strings.h"
+#include "node/commands/testing/server_family.h"
 #include "node/commands/zsets.h"
 #include "node/keyspace/entry_codec.h"
 #include "slots/check.h"
@@ -17,38 +17,6 @@
 
 namespace slotmesh::node {
 namespace {
-
-// Rows with the shape of those that change all keys.
-void FlushAll(CommandContext& ctx, Args) {
-  ctx.keyspace().Flush();
-  ctx.MarkChanged();
-  ctx.reply().Ok();
-}
-void SwapDb(CommandContext& ctx, Args) {
-  ctx.keyspace().Swap(0, 1);
-  ctx.MarkChanged();
-  ctx.reply().Ok();
-}
-
-constexpr CommandSpec kAllKeysRows[] = {
-    {.name = "flushall",
-     .handler = &FlushAll,
-     .arity = Arity::AtLeast(1),
-     .flags = Flag::kWrite,
-     .acl = Acl::kKeyspace,
-     .group = "server",
-     .since = "1.0.0",
-     .summary = "Empties all databases."},
-    {.name = "swapdb",
-     .handler = &SwapDb,
-     .arity = Arity::Exactly(3),
-     .flags = Flag::kWrite,
-     .acl = Acl::kKeyspace,
-     .group = "server",
-     .since = "4.0.0",
-     .summary = "Exchanges two databases."},
-};
-static_assert(AllValid(kAllKeysRows));
 
 // Values of a few elements are big ones, of some parts, then.
 constexpr PartSizes kSmallParts = {.big_effort = 4, .big_string_bytes = 20, .part_bytes = 40};
@@ -67,18 +35,10 @@ TestEngine::Options OptionsOf(uint64_t hash_seed) {
       {SortedSetReadCommands()},
       {SortedSetWriteCommands()},
       {StreamCommands()},
-      {ConnectionCommands(),
-       [](TestEngine& engine) {
-         return std::make_shared<ConnectionFamily>(ConnectionFamily{engine.dispatcher()});
-       }},
-      {kAllKeysRows},
       {MigrateCommands(), [](TestEngine&) { return std::make_shared<MigrateFamily>(); }},
-      {TransactionCommands(),
-       [](TestEngine& engine) {
-         return std::make_shared<TransactionFamily>(TransactionFamily{engine.dispatcher()});
-       }},
       {ClusterCommands(), [](TestEngine&) { return std::make_shared<ClusterFamily>(); }},
   };
+  for (TestFamily& family : SessionFamilies()) options.families.push_back(std::move(family));
   options.cluster = true;
   options.databases = 3;
   options.hash_seed = hash_seed;
@@ -110,6 +70,13 @@ bool MemoryLog::Has(std::string_view part) const {
     if (line.find(part) != std::string::npos) return true;
   }
   return false;
+}
+
+Verdict RoutingRole::Admit(const SlotRequest& request, const Client& client) {
+  if (!slots::IsWholeSlot(client.database)) return state_.Admit(request, client);
+  SlotRequest whole = request;
+  whole.keys = {.slot = client.database};
+  return state_.Admit(whole, client);
 }
 
 // --- MoveClient ---
@@ -195,7 +162,7 @@ MoveNode::~MoveNode() {
 
 Content MoveNode::ContentOf(const slots::SlotSet& slots) {
   Content content;
-  for (int i = 0; i < keyspace().database_count(); ++i) {
+  for (const int i : keyspace().indexes()) {
     keyspace().database(i).ForEach([&](int slot, const Entry& entry) {
       if (!slots.Contains(static_cast<slots::Slot>(slot))) return;
       content[{i, std::string(entry.key())}] = {ValueOf(entry), entry.expiry()};
@@ -206,7 +173,7 @@ Content MoveNode::ContentOf(const slots::SlotSet& slots) {
 
 void MoveNode::Expire() {
   engine_.dispatcher().BeginTurn();
-  for (int i = 0; i < keyspace().database_count(); ++i) {
+  for (const int i : keyspace().indexes()) {
     keyspace().database(i).ExpireSome(engine().now_ms, UINT32_MAX, [] { return false; });
   }
 }
@@ -258,7 +225,7 @@ void KeptCopy::OnUnit(const JournalUnit& unit) {
 void KeptCopy::Cut() {
   Engine& engine = node_.engine();
   lines_.clear();
-  for (int i = 0; i < engine.keyspace.database_count(); ++i) {
+  for (const int i : engine.keyspace.indexes()) {
     engine.keyspace.database(i).ForEach([&](int, const Entry& entry) {
       lines_.push_back(
           {i,
@@ -297,6 +264,13 @@ MoveNode& MoveWorld::Add(uint64_t number, FakeControlLink& link) {
   static_cast<FakeClock&>(node->engine().clock).wall_micros =
       static_cast<FakeClock&>(nodes_.begin()->second->engine().clock).wall_micros;
   return *node;
+}
+
+int MoveWorld::CreateDatabase(uint32_t number, uint64_t node) {
+  const slots::DatabaseName name = {.number = number};
+  CHECK(control_.Apply(ledger::DatabaseCreated{name, {}, FakeControl::ShardIdOf(node)}).ok());
+  Settle();
+  return control_.state().view().FindDatabase(name)->slot;
 }
 
 slots::PlanId MoveWorld::Plan(const slots::SlotSet& slots, uint64_t from, uint64_t to) {

@@ -76,9 +76,8 @@ class RoutingRole : public StandaloneRole {
  public:
   explicit RoutingRole(ClusterState& state) : StandaloneRole(/*in_cluster=*/true), state_(state) {}
 
-  Verdict Admit(const SlotRequest& request, const Client& client) override {
-    return state_.Admit(request, client);
-  }
+  // A client whose selected database is a whole one is routed by that database's slot.
+  Verdict Admit(const SlotRequest& request, const Client& client) override;
   bool MayAcknowledge() override { return state_.MayAcknowledge(); }
   int64_t LeaseEndNanos() const override { return state_.LeaseEndNanos(); }
   bool MayChange(slots::Slot slot) override { return state_.MayChange(slot); }
@@ -176,6 +175,8 @@ class MoveWorld {
   std::mt19937_64& random() { return random_; }
   uint32_t Below(uint64_t n) { return static_cast<uint32_t>(random_() % n); }
 
+  // Creates a whole database on the shard of `node`, and returns its index.
+  int CreateDatabase(uint32_t number, uint64_t node);
   // A plan as CLUSTER MIGRATESLOTS proposes it, decided on the spot.
   slots::PlanId Plan(const slots::SlotSet& slots, uint64_t from, uint64_t to);
   const ledger::MovePlan* FindPlan(const slots::PlanId& plan) const {

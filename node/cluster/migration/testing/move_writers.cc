@@ -8,7 +8,6 @@
 namespace slotmesh::node {
 namespace {
 
-constexpr int kClients = 4;
 constexpr int kStepsMax = 200000;
 
 // One random thing.
@@ -29,9 +28,10 @@ void Happen(MoveWorld& world, MoveWriters& writers) {
 
 }  // namespace
 
-MoveWriters::MoveWriters(MoveWorld& world, std::vector<std::string_view> tags, Requests requests)
+MoveWriters::MoveWriters(MoveWorld& world, std::vector<std::string_view> tags, Requests requests,
+                         const std::vector<int>& databases)
     : world_(world), tags_(std::move(tags)), requests_(std::move(requests)) {
-  for (int i = 0; i < kClients; ++i) clients_.push_back(world.node(1).Connect(/*database=*/i % 2));
+  for (const int database : databases) clients_.push_back(world.node(1).Connect(database));
 }
 
 void MoveWriters::WriteOne() {

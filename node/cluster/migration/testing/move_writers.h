@@ -22,7 +22,9 @@ class MoveWriters {
   // A request on keys of this tag.
   using Requests = std::function<std::vector<std::string>(std::string_view tag, UnixMillis now)>;
 
-  MoveWriters(MoveWorld& world, std::vector<std::string_view> tags, Requests requests);
+  // Connects one client for each element of `databases`.
+  MoveWriters(MoveWorld& world, std::vector<std::string_view> tags, Requests requests,
+              const std::vector<int>& databases = {0, 1, 0, 1});
 
   // A request or a transaction, on one of the tags.
   void WriteOne();
