@@ -22,7 +22,7 @@ namespace slotmesh::bus {
 //      which it means
 //   3  members agree on a secret for their bus; module values store signed numbers under opcode
 //      2; slot moves send module values in parts; members answer the survey of `recover-quorum`;
-//      gossip carries health reports
+//      gossip carries health reports; the ledger records whole databases
 inline constexpr uint32_t kProtocolVersion = 3;
 inline constexpr uint32_t kProtocolOldest = 1;  // That this build still speaks.
 
