@@ -81,7 +81,44 @@ cc_library(
         "//slots:slot_map",
         "//slots:slot_set",
         "//slots:strings",
+        "//slots:whole_slots",
         "@absl",
+    ],
+)
+
+cc_library(
+    name = "database_plan",
+    srcs = ["database_plan.cc"],
+    hdrs = ["database_plan.h"],
+    deps = [
+        ":plan",
+        "//slots:ids",
+        "//slots:slot_map",
+        "//slots:whole_slots",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "ownership_text",
+    srcs = ["ownership_text.cc"],
+    hdrs = ["ownership_text.h"],
+    deps = [
+        ":cluster_view",
+        "//slots:database_text",
+        "//slots:slot_set",
+        "//slots:strings",
+        "//slots:whole_slots",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "wire_names",
+    hdrs = ["wire_names.h"],
+    deps = [
+        ":admin_proto",
+        "//slots:whole_slots",
     ],
 )
 
@@ -137,6 +174,7 @@ cc_library(
     deps = [
         ":cluster_view",
         ":finding",
+        ":ownership_text",
         ":shard_health",
         "//slots:slot_map",
         "//slots:strings",
@@ -194,6 +232,7 @@ cc_library(
         ":cluster_view",
         ":plan",
         "//slots:strings",
+        "@absl",
     ],
 )
 
@@ -216,6 +255,7 @@ cc_library(
 cc_library(
     name = "operations",
     srcs = [
+        "database_operations.cc",
         "member_operations.cc",
         "operations.cc",
     ],
@@ -223,12 +263,15 @@ cc_library(
     deps = [
         ":check",
         ":cluster_control",
+        ":database_plan",
         ":member_name",
+        ":ownership_text",
         ":plan",
         ":shard_health",
+        "//slots:database_text",
         "//slots:slot_map",
-        "//slots/ledger:voter_policy",
         "//slots:strings",
+        "//slots/ledger:voter_policy",
         "@absl",
     ],
 )
@@ -276,6 +319,7 @@ cc_library(
         ":check",
         ":cluster_control",
         ":operations",
+        ":wire_names",
         "//admin/declared:standing",
     ],
 )
@@ -290,7 +334,9 @@ cc_library(
         ":check",
         ":cluster_control",
         ":operations",
+        ":ownership_text",
         ":wire",
+        ":wire_names",
         "//gossip/bus:auth",
         "//gossip/bus:grpc_call",
         "//gossip/bus:transport",
@@ -358,6 +404,7 @@ cc_library(
     deps = [
         ":check",
         ":cluster_control",
+        ":ownership_text",
         "//slots:strings",
     ],
 )

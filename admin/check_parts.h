@@ -33,8 +33,6 @@ bool Shows(const ClusterView& view, const slots::NodeId& id, Symptom symptom);
 std::string Address(const ClusterView& view, const slots::NodeId& id);
 // "A, B and C". A long list ends with "and N more".
 std::string Addresses(const ClusterView& view, const std::vector<slots::NodeId>& ids);
-// "1 slot (5)" or "7 slots (0-5,9)". A long list of ranges is cut.
-std::string SlotsText(const slots::SlotSet& slots);
 // The consequence of slots that no node serves.
 std::string Unserved(const ClusterView& view, const slots::SlotSet& slots);
 

@@ -3,6 +3,7 @@
 #include <optional>
 
 #include "admin/check_parts.h"
+#include "admin/ownership_text.h"
 #include "admin/shard_health.h"
 #include "slots/strings.h"
 
@@ -202,7 +203,8 @@ void CheckWriteMinimum(const ClusterView& view, const ShardInfo& shard, Findings
          .node = shard.primary,
          .cause = StrCat(Address(view, shard.primary), " has fewer up-to-date replicas than ",
                          directive, " requires"),
-         .consequence = StrCat(writes, " to ", SlotsText(shard.slots), " fail with NOREPLICAS."),
+         .consequence =
+             StrCat(writes, " to ", NameOwned(view, shard.slots), " fail with NOREPLICAS."),
          .advice = "Start or add a replica. To accept writes with fewer copies until then",
          .command = Call(view, shard.primary, StrCat("CONFIG SET ", directive, " ", value))});
   };
@@ -238,13 +240,14 @@ std::vector<NodeId> SpareMembers(const ClusterView& view) {
 
 Finding WithoutCopy(const ClusterView& view, const ShardInfo& shard, std::vector<NodeId>* spares) {
   const std::string name = Address(view, shard.primary);
-  Finding finding{.severity = Severity::kWarning,
-                  .state = State::kShardWithoutCopy,
-                  .node = shard.primary,
-                  .cause = StrCat(name, " has no replica"),
-                  .consequence = StrCat("There is no second copy of ", SlotsText(shard.slots), "."),
-                  .advice = StrCat("Start an empty node NEW, and run ",
-                                   Slotmesh(view, "add-node NEW --replica-of", shard.primary))};
+  Finding finding{
+      .severity = Severity::kWarning,
+      .state = State::kShardWithoutCopy,
+      .node = shard.primary,
+      .cause = StrCat(name, " has no replica"),
+      .consequence = StrCat("There is no second copy of ", NameOwned(view, shard.slots), "."),
+      .advice = StrCat("Start an empty node NEW, and run ",
+                       Slotmesh(view, "add-node NEW --replica-of", shard.primary))};
   if (spares->empty()) return finding;
   finding.advice = StrCat("Make the spare member ", Address(view, spares->back()), " its replica");
   finding.command = Call(view, spares->back(), StrCat("CLUSTER REPLICATE ", shard.primary.ToHex()));

@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "admin/check_parts.h"
+#include "admin/ownership_text.h"
 #include "slots/strings.h"
 
 namespace slotmesh::admin::check {
@@ -23,11 +24,11 @@ void CheckCoverage(const ClusterView& view, Findings* out) {
   const SlotSet missing = owned.Complement();
   Finding finding{.severity = Severity::kError,
                   .state = State::kSlotsUnassigned,
-                  .cause = StrCat("no shard owns ", SlotsText(missing)),
+                  .cause = StrCat("no shard owns ", NameOwned(view, missing)),
                   .consequence = Unserved(view, missing),
                   .advice = "Give them to the live primaries",
                   .command = Slotmesh(view, "rebalance")};
-  if (owned.empty()) {
+  if (view.map->assigned_slots() == 0) {
     finding.state = State::kNotFormed;
     finding.advice =
         StrCat("To form a new cluster, run slotmesh create HOST:PORT... To join an existing one, ",
@@ -48,10 +49,10 @@ void CheckMove(const ClusterView& view, const MoveState& move, Findings* out) {
   Finding finding{
       .state = State::kSlotsMoving,
       .node = source->primary,
-      .cause =
-          StrCat("the move of ", SlotsText(move.slots), " from ", Address(view, source->primary),
-                 " to ", Address(view, target->primary), " has sent ", Counted(move.keys, "key"),
-                 " in ", absl::FormatDuration(absl::Trunc(move.age, absl::Seconds(1))))};
+      .cause = StrCat("the move of ", NameOwned(view, move.slots), " from ",
+                      Address(view, source->primary), " to ", Address(view, target->primary),
+                      " has sent ", Counted(move.keys, "key"), " in ",
+                      absl::FormatDuration(absl::Trunc(move.age, absl::Seconds(1))))};
   if (move.stalled) {
     finding.state = State::kMoveStalled;
     finding.cause += ", and makes no progress";
@@ -59,8 +60,12 @@ void CheckMove(const ClusterView& view, const MoveState& move, Findings* out) {
   if ((move.stalled || move.age > kLongMove) && IsOnline(view, source->primary)) {
     finding.severity = Severity::kWarning;
     finding.consequence = "The source still owns the slots. The target uses memory for their copy.";
-    finding.advice = "To cancel the moves of that source, which loses no key";
-    finding.command = Call(view, source->primary, "CLUSTER CANCELSLOTMIGRATIONS");
+    if (move.slots.HashSlots().empty()) {
+      finding.advice = "To cancel the move, interrupt the slotmesh command that runs it.";
+    } else {
+      finding.advice = "To cancel the moves of that source, which loses no key";
+      finding.command = Call(view, source->primary, "CLUSTER CANCELSLOTMIGRATIONS");
+    }
   }
   out->push_back(std::move(finding));
 }
@@ -70,7 +75,7 @@ void CheckOpenSlots(const ClusterView& view, Findings* out) {
   out->push_back(
       {.severity = Severity::kWarning,
        .state = State::kSlotsOpen,
-       .cause = StrCat("a key-by-key move of ", SlotsText(view.open_slots), " is open"),
+       .cause = StrCat("a key-by-key move of ", NameOwned(view, view.open_slots), " is open"),
        .consequence = "Clients get ASK and TRYAGAIN for keys in these slots.",
        .advice = "If no tool is moving them at the moment, finish the move",
        .command = StrCat("redis-cli --cluster fix ", ShellWord(Address(view, view.myself)))});
@@ -81,24 +86,30 @@ void CheckBalance(const ClusterView& view, Findings* out) {
   for (const ShardInfo& shard : view.map->data().shards) {
     if (!shard.primary.is_zero() && IsOnline(view, shard.primary)) shards.push_back(&shard);
   }
+  // With whole databases, rebalance evens out bytes and leaves the slots uneven on purpose. Only a
+  // shard that owns nothing then deserves a note.
+  if (!view.databases.empty() &&
+      std::ranges::none_of(shards, [](const ShardInfo* shard) { return shard->slots.empty(); })) {
+    return;
+  }
   int owned = 0;
-  for (const ShardInfo* const shard : shards) owned += shard->slots.count();
+  for (const ShardInfo* const shard : shards) owned += shard->slots.HashSlots().count();
   if (shards.size() < 2 || owned == 0) return;
   const double mean = static_cast<double>(owned) / static_cast<double>(shards.size());
   const auto distance = [mean](const ShardInfo* shard) {
-    return std::abs(shard->slots.count() - mean);
+    return std::abs(shard->slots.HashSlots().count() - mean);
   };
   const ShardInfo* const farthest = *std::max_element(
       shards.begin(), shards.end(),
       [&](const ShardInfo* a, const ShardInfo* b) { return distance(a) < distance(b); });
   if (100 * distance(farthest) / mean < kUnevenPercent) return;
-  out->push_back(
-      {.state = State::kSlotsUneven,
-       .node = farthest->primary,
-       .cause = StrCat(Address(view, farthest->primary), " owns ", farthest->slots.count(),
-                       " slots, the mean is ", static_cast<int>(mean)),
-       .advice = "To see the moves that would even it out",
-       .command = Slotmesh(view, "rebalance --dry-run")});
+  out->push_back({.state = State::kSlotsUneven,
+                  .node = farthest->primary,
+                  .cause = StrCat(Address(view, farthest->primary), " owns ",
+                                  farthest->slots.HashSlots().count(), " slots, the mean is ",
+                                  static_cast<int>(mean)),
+                  .advice = "To see the moves that would even it out",
+                  .command = Slotmesh(view, "rebalance --dry-run")});
 }
 
 }  // namespace

@@ -4,13 +4,13 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_replace.h"
 #include "admin/check_parts.h"
+#include "admin/ownership_text.h"
 #include "slots/strings.h"
 
 namespace slotmesh::admin::check {
 namespace {
 
 constexpr size_t kAddressesShownMax = 10;
-constexpr size_t kRangesBytesMax = 60;
 
 }  // namespace
 
@@ -46,17 +46,9 @@ std::string Addresses(const ClusterView& view, const std::vector<slots::NodeId>&
   return text;
 }
 
-std::string SlotsText(const slots::SlotSet& slots) {
-  std::string ranges = slots.ToString();
-  if (ranges.size() > kRangesBytesMax) {
-    ranges.replace(ranges.rfind(',', kRangesBytesMax), std::string::npos, ",...");
-  }
-  return StrCat(Counted(slots.count(), "slot"), " (", ranges, ")");
-}
-
 std::string Unserved(const ClusterView& view, const slots::SlotSet& slots) {
-  return view.ok ? StrCat("Requests for ", SlotsText(slots), " fail.")
-                 : StrCat("No node serves ", SlotsText(slots), ". Clients get CLUSTERDOWN.");
+  return view.ok ? StrCat("Requests for ", NameOwned(view, slots), " fail.")
+                 : StrCat("No node serves ", NameOwned(view, slots), ". Clients get CLUSTERDOWN.");
 }
 
 std::string ShellWord(std::string_view text) {

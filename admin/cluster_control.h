@@ -38,9 +38,9 @@ struct DatabaseSize {
   uint64_t bytes = 0;
 };
 
-// The data in one member's memory. Bytes are estimates, except for databases with a limit.
+// The data in one member's memory.
 struct DataSizes {
-  uint64_t hash_slot_bytes = 0;         // Of all keys outside whole databases.
+  uint64_t hash_slot_bytes = 0;         // An estimate for all keys outside whole databases.
   std::vector<DatabaseSize> databases;  // Whole databases. One that is not listed is empty.
 };
 
@@ -152,24 +152,16 @@ class ClusterControl {
 
   // These three return once every live member knows the change. A zero `shard` stands for the
   // shard with the least load. ALREADY_EXISTS if the name is taken.
-  virtual absl::Status CreateDatabase(const slots::DatabaseName& /*name*/,
-                                      const slots::DatabaseLimit& /*limit*/,
-                                      const slots::ShardId& /*shard*/, absl::Duration /*timeout*/) {
-    return Unimplemented();
-  }
+  virtual absl::Status CreateDatabase(const slots::DatabaseName& name,
+                                      const slots::DatabaseLimit& limit,
+                                      const slots::ShardId& shard, absl::Duration timeout) = 0;
   // Gives the database with this slot and name this limit.
-  virtual absl::Status LimitDatabase(const slots::WholeDatabase& /*database*/,
-                                     absl::Duration /*timeout*/) {
-    return Unimplemented();
-  }
-  virtual absl::Status DeleteDatabase(const slots::WholeDatabase& /*database*/,
-                                      absl::Duration /*timeout*/) {
-    return Unimplemented();
-  }
+  virtual absl::Status LimitDatabase(const slots::WholeDatabase& database,
+                                     absl::Duration timeout) = 0;
+  virtual absl::Status DeleteDatabase(const slots::WholeDatabase& database,
+                                      absl::Duration timeout) = 0;
   // Asks that member. Zero stands for this node. UNIMPLEMENTED if it runs an older release.
-  virtual absl::StatusOr<DataSizes> SizesOf(const slots::NodeId& /*node*/) {
-    return Unimplemented();
-  }
+  virtual absl::StatusOr<DataSizes> SizesOf(const slots::NodeId& node) = 0;
 
   virtual absl::StatusOr<LibrariesState> Libraries() = 0;
   // Makes `text` a library of the cluster; its name. FAILED_PRECONDITION or INVALID_ARGUMENT with

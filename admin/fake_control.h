@@ -45,6 +45,7 @@ class FakeControl : public ClusterControl {
     for (auto& [id, move] : moves_) {
       if (move.stage == MoveStage::kCopying) view.moves.push_back(move);
     }
+    view.databases = databases_;
     view.ledger = {.leader = TestNode(1), .term = 3, .index = 42};
     return view;
   }
@@ -77,6 +78,7 @@ class FakeControl : public ClusterControl {
         return node.shard == shard.id && node.id != primary;
       });
       shard.replicas.clear();
+      std::erase_if(databases_, [&](const auto& each) { return shard.slots.Contains(each.slot); });
       shard.slots = {};
     }
     return absl::OkStatus();
@@ -93,6 +95,41 @@ class FakeControl : public ClusterControl {
     if (source != Shard(move.from).primary) return absl::NotFoundError("no such move");
     const auto count = static_cast<uint64_t>(move.slots.count());
     return MoveTotals{10 * count, 1000 * count};
+  }
+
+  // The first shard counts as the one with the least load.
+  absl::Status CreateDatabase(const slots::DatabaseName& name, const slots::DatabaseLimit& limit,
+                              const slots::ShardId& shard, absl::Duration) override {
+    absl::MutexLock lock(&mu_);
+    databases_.push_back({next_whole_slot_, name, limit});
+    Shard(shard.is_zero() ? data_.shards[0].id : shard).slots.Add(next_whole_slot_++);
+    return absl::OkStatus();
+  }
+  absl::Status LimitDatabase(const slots::WholeDatabase& database, absl::Duration) override {
+    absl::MutexLock lock(&mu_);
+    *std::ranges::find(databases_, database.slot, &slots::WholeDatabase::slot) = database;
+    return absl::OkStatus();
+  }
+  absl::Status DeleteDatabase(const slots::WholeDatabase& database, absl::Duration) override {
+    absl::MutexLock lock(&mu_);
+    std::erase(databases_, database);
+    for (slots::ShardInfo& shard : data_.shards) shard.slots.Remove(database.slot);
+    return absl::OkStatus();
+  }
+  // Each key of a database has 1000 bytes.
+  absl::StatusOr<DataSizes> SizesOf(const slots::NodeId& node) override {
+    absl::MutexLock lock(&mu_);
+    DataSizes sizes;
+    for (const slots::ShardInfo& shard : data_.shards) {
+      if (shard.primary != (node.is_zero() ? TestNode(1) : node)) continue;
+      sizes.hash_slot_bytes = bytes_per_hash_slot_ * shard.slots.HashSlots().count();
+      for (const slots::WholeDatabase& database : databases_) {
+        const uint64_t bytes = database_bytes_[database.name.number];
+        if (bytes == 0 || !shard.slots.Contains(database.slot)) continue;
+        sizes.databases.push_back({database.slot, bytes / 1000, bytes});
+      }
+    }
+    return sizes;
   }
 
   absl::StatusOr<LibrariesState> Libraries() override {
@@ -246,6 +283,9 @@ class FakeControl : public ClusterControl {
   std::map<slots::NodeId, slots::SlotSet> joining_slots_;  // That nodes bring along.
   std::map<slots::NodeId, NodeHealth> health_;
   std::map<slots::NodeId, Holdings> holdings_;
+  std::vector<slots::WholeDatabase> databases_;
+  std::map<uint32_t, uint64_t> database_bytes_;  // By number.
+  uint64_t bytes_per_hash_slot_ = 0;
   std::map<std::string, MoveState> moves_;
   std::map<std::string, int> polls_left_;
   std::vector<LogEntry> logs_;
@@ -265,6 +305,7 @@ class FakeControl : public ClusterControl {
   }
 
   absl::Mutex mu_;
+  slots::Slot next_whole_slot_ = slots::kSlotCount;
 };
 
 }  // namespace slotmesh::admin

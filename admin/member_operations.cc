@@ -7,6 +7,7 @@
 #include "admin/check.h"
 #include "admin/operations.h"
 #include "admin/shard_health.h"
+#include "slots/database_text.h"
 #include "slots/strings.h"
 
 namespace slotmesh::admin {
@@ -17,6 +18,9 @@ using slots::NodeInfo;
 using slots::ShardId;
 using slots::ShardInfo;
 using slots::SlotMap;
+
+// A client can create a database on a shard while it is being drained.
+constexpr int kDrainPassesMax = 3;
 
 const NodeInfo* FindByAddress(const SlotMap& map, const NodeAddress& address) {
   for (const NodeInfo& node : map.data().nodes) {
@@ -65,14 +69,14 @@ absl::Status CannotDrain(const ClusterView& view, const ShardInfo& shard) {
         AddressOf(*replica), " --force"));
   }
   if (HealthOfPrimary(view, shard) == PrimaryHealth::kRestarted) {
-    return absl::FailedPreconditionError(StrCat(why, ", so its ", shard.slots.count(),
-                                                " slots cannot move; slotmesh check shows why"));
+    return absl::FailedPreconditionError(StrCat(why, ", so its ", slots::DescribeOwned(shard.slots),
+                                                " cannot move; slotmesh check shows why"));
   }
-  return absl::FailedPreconditionError(
-      StrCat(why, ". Its shard has ", DescribeKeys(view, shard), " in ", shard.slots.count(),
-             " slots, and no replica with a copy is reachable. Start the node again. If it is lost "
-             "for good, discard those keys with: slotmesh remove-node ",
-             name, " --accept-data-loss"));
+  return absl::FailedPreconditionError(StrCat(
+      why, ". Its shard has ", DescribeKeys(view, shard), " in ", slots::DescribeOwned(shard.slots),
+      ", and no replica with a copy is reachable. Start the node again. If it is lost "
+      "for good, discard those keys with: slotmesh remove-node ",
+      name, " --accept-data-loss"));
 }
 
 bool IsUnreachable(PrimaryHealth health) {
@@ -174,10 +178,35 @@ absl::Status Operations::CheckMayFollow(const NodeId& node, const ShardId& shard
   return CheckCopySurvives(node);
 }
 
-absl::Status Operations::DrainShard(const ClusterView& view, const ShardInfo& shard) {
+absl::StatusOr<Plan> Operations::PlanToEmpty(const ClusterView& view, const ShardInfo& shard) {
   if (HealthOfPrimary(view, shard) != PrimaryHealth::kServing) return CannotDrain(view, shard);
-  const absl::StatusOr<Plan> plan = PlanDrain(*view.map, shard.id, SkipDownShards(view));
-  return plan.ok() ? RunPlan(*plan, /*dry_run=*/false) : plan.status();
+  absl::StatusOr<Plan> plan = PlanDrain(*view.map, shard.id, SkipDownShards(view));
+  if (!plan.ok() || shard.slots.WholeSlots().empty()) return plan;
+  const absl::StatusOr<ClusterLoad> load = MeasureLoad(view);
+  if (!load.ok()) return load.status();
+  std::vector<ShardId> receivers;
+  for (const ShardLoad& other : *load) receivers.push_back(other.shard);
+  absl::StatusOr<Plan> databases = PlanDatabaseDrain(*load, shard.id, receivers);
+  if (!databases.ok()) return databases;
+  plan->insert(plan->end(), databases->begin(), databases->end());
+  return plan;
+}
+
+absl::Status Operations::DrainShard(const ShardId& id) {
+  for (int pass = 0;; ++pass) {
+    const absl::StatusOr<ClusterView> view = control_.View();
+    if (!view.ok()) return view.status();
+    const ShardInfo* const shard = view->map->FindShard(id);
+    if (shard == nullptr || shard->slots.empty()) return absl::OkStatus();
+    if (pass == kDrainPassesMax) {
+      return absl::FailedPreconditionError(StrCat("the shard has gained ",
+                                                  slots::DescribeOwned(shard->slots),
+                                                  " while it was drained; run the command again"));
+    }
+    const absl::StatusOr<Plan> plan = PlanToEmpty(*view, *shard);
+    if (!plan.ok()) return plan.status();
+    if (auto status = RunPlan(*plan, /*dry_run=*/false); !status.ok()) return status;
+  }
 }
 
 // The primary stays a member until its slots have new owners, so a repeated command finds it.
@@ -189,7 +218,7 @@ absl::Status Operations::GiveUpShard(const ClusterView& view, const ShardInfo& s
   if (!shard.slots.empty()) {
     Report("discard",
            StrCat("discarded the shard of ", AddressOf(*view.map->FindNode(shard.primary)), ": ",
-                  keys, " in ", shard.slots.count(), " slots"));
+                  keys, " in ", slots::DescribeOwned(shard.slots)));
   }
   const absl::StatusOr<ClusterView> now = SettledView();
   if (!now.ok()) return now.status();
@@ -213,7 +242,7 @@ absl::Status Operations::EmptyShard(const NodeInfo& node, bool accept_data_loss)
     if (unreachable && accept_data_loss) return GiveUpShard(*view, *shard);
     if (shard->slots.empty()) return absl::OkStatus();
     if (pass > 0 && !unreachable) break;
-    drained = DrainShard(*view, *shard);
+    drained = DrainShard(shard->id);
     if (!absl::IsAborted(drained)) break;
   }
   return drained;
@@ -226,7 +255,7 @@ absl::Status Operations::Drain(const std::string& name) {
   if (!node.ok()) return node.status();
   const ShardInfo* const shard = view->map->ShardOf(node->id);
   if (IsPrimary(shard, node->id) && !shard->slots.empty()) {
-    if (auto status = DrainShard(*view, *shard); !status.ok()) return status;
+    if (auto status = DrainShard(shard->id); !status.ok()) return status;
   }
   Report("done", StrCat(AddressOf(*node), " owns no slots"), true);
   return absl::OkStatus();

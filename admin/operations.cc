@@ -6,6 +6,7 @@
 #include "admin/check.h"
 #include "admin/member_name.h"
 #include "admin/shard_health.h"
+#include "slots/database_text.h"
 #include "slots/ledger/voter_policy.h"
 #include "slots/strings.h"
 
@@ -31,9 +32,16 @@ std::string DescribePlan(const Plan& plan, std::string_view assign, std::string_
   int unowned = 0;
   for (const Move& step : plan) unowned += step.from.is_zero() ? step.slots.count() : 0;
   const int moved = CountSlots(plan) - unowned;
-  std::string moves = StrCat(move, " ", moved, " slots");
+  const int databases = CountDatabases(plan);
+  std::string moves = StrCat(move, " ", slots::DescribeOwned(moved, databases));
   if (unowned == 0) return moves;
-  return StrCat(assign, " ", unowned, " slots without an owner", moved == 0 ? "" : " and " + moves);
+  return StrCat(assign, " ", unowned, " slots without an owner",
+                moved + databases == 0 ? "" : " and " + moves);
+}
+
+std::string CargoOf(const Move& move) {
+  return move.database.has_value() ? slots::Describe(*move.database)
+                                   : StrCat("slots ", move.slots.ToString());
 }
 
 // Every replica has said that it has its primary's data.
@@ -159,7 +167,9 @@ absl::StatusOr<Operations::Parts> Operations::DealOut(const std::vector<NodeAddr
   std::vector<Host> hosts;
   std::erase_if(parts.nodes, [](const NodeInfo& node) { return node.arbiter; });
   for (const NodeInfo& node : parts.nodes) {
-    hosts.push_back({node.ip, node.zone, OwnsSlots(*view->map, node)});
+    const bool has_data =
+        OwnsSlots(*view->map, node) || (replicas > 0 && HoldsDatabases(*view, node.id));
+    hosts.push_back({node.ip, node.zone, has_data});
   }
   absl::StatusOr<Placement> placement = PlanPlacement(hosts, replicas);
   if (!placement.ok()) return placement.status();
@@ -285,11 +295,8 @@ absl::StatusOr<ShardId> Operations::FindServingShard(const ClusterView& view,
                                                      const std::string& name) const {
   absl::StatusOr<ShardId> id = FindShard(*view.map, name);
   if (!id.ok()) return id;
-  const ShardInfo& shard = *view.map->FindShard(*id);
-  if (shard.primary.is_zero() || HealthOfPrimary(view, shard) == PrimaryHealth::kServing) return id;
-  return absl::FailedPreconditionError(
-      StrCat(WhyNotServing(view, shard),
-             ", so no slots can move from it or to it; slotmesh check shows what to do"));
+  if (auto status = CheckServing(view, *view.map->FindShard(*id)); !status.ok()) return status;
+  return id;
 }
 
 absl::StatusOr<ClusterView> Operations::SettledView() {
@@ -310,7 +317,7 @@ DownShards Operations::SkipDownShards(const ClusterView& view) {
   for (const ShardInfo& shard : view.map->data().shards) {
     if (!down.contains(shard.id) || shard.primary.is_zero()) continue;
     Report("skip", StrCat(WhyNotServing(view, shard), ": it is left out, and keeps its ",
-                          shard.slots.count(), " slots"));
+                          slots::DescribeOwned(shard.slots)));
   }
   return down;
 }
@@ -349,7 +356,14 @@ absl::Status Operations::Rebalance(const std::vector<std::pair<std::string, doub
   if (formed && map.assigned_slots() < slots::kSlotCount) {
     if (auto status = FindHeldSlots(map, &scope); !status.ok()) return status;
   }
-  const absl::StatusOr<Plan> plan = PlanRebalance(map, by_shard, threshold_percent, scope);
+  absl::StatusOr<Plan> plan;
+  if (view->databases.empty()) {
+    plan = PlanRebalance(map, by_shard, threshold_percent, scope);
+  } else {
+    const absl::StatusOr<ClusterLoad> load = MeasureLoad(*view);
+    if (!load.ok()) return load.status();
+    plan = PlanRebalanceByBytes(map, *load, by_shard, threshold_percent, scope);
+  }
   return plan.ok() ? RunPlan(*plan, dry_run) : plan.status();
 }
 
@@ -396,9 +410,20 @@ absl::Status Operations::RunPlan(const Plan& plan, bool dry_run) {
   }
   const absl::StatusOr<int> assigned = RunAssignments(plan);
   if (!assigned.ok()) return assigned.status();
-  ProgressReport progress{.phase = "move", .slots_done = *assigned, .slots_total = total};
+  ProgressReport progress{.slots_done = *assigned, .slots_total = total};
+  // Databases go first. A primary that lost its last hash slot before its database arrived would
+  // become a replica (cluster-allow-replica-migration).
   for (const Move& move : plan) {
-    if (move.from.is_zero()) continue;
+    if (!move.database.has_value()) continue;
+    if (auto status = RunDatabaseMove(move, &progress); !status.ok()) {
+      return Prefixed(status, StrCat("after ", progress.databases_done, " of ",
+                                     Counted(CountDatabases(plan), "database"), ": "));
+    }
+  }
+  progress.phase = "move";
+  progress.text.clear();
+  for (const Move& move : plan) {
+    if (move.from.is_zero() || move.database.has_value()) continue;
     for (const Move& part : CutMove(move)) {
       if (auto status = RunMove(part, &progress); !status.ok()) {
         return Prefixed(status, StrCat("after ", progress.slots_done, " of ", total, " slots: "));
@@ -450,7 +475,7 @@ absl::Status Operations::WaitForMove(const std::string& id, const Move& move,
     const absl::StatusOr<MoveState> state = control_.FindMove(id);
     if (state.ok() && state->stage == MoveStage::kCommitted) return absl::OkStatus();
     if (state.ok() && state->stage == MoveStage::kAborted) {
-      return absl::AbortedError(StrCat("moving slots ", move.slots.ToString(), " was aborted: ",
+      return absl::AbortedError(StrCat("moving ", CargoOf(move), " was aborted: ",
                                        state->error.empty() ? "no reason given" : state->error,
                                        " (nothing is lost; run the command again)"));
     }
@@ -458,8 +483,7 @@ absl::Status Operations::WaitForMove(const std::string& id, const Move& move,
       const absl::StatusOr<ClusterView> view = control_.View();
       if (view.ok() && Owns(*view->map, move.to, move.slots)) return absl::OkStatus();
       if (view.ok())
-        return absl::AbortedError(
-            StrCat("moving slots ", move.slots.ToString(), " did not complete"));
+        return absl::AbortedError(StrCat("moving ", CargoOf(move), " did not complete"));
     }
     if (state.ok()) {
       progress->keys = std::max(progress->keys, before.keys + state->keys);

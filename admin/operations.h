@@ -1,5 +1,5 @@
 // Changes of a cluster that take several steps: form, add, drain, remove, reshard, rebalance, fail
-// over.
+// over, and those of whole databases.
 //
 // Each runs on the calling thread until it is done, reports on the way, and can be repeated after a
 // failure: what has been done is found done. Slots move kSlotsPerMove at a time, one move after the
@@ -10,6 +10,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -18,6 +19,7 @@
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
 #include "admin/cluster_control.h"
+#include "admin/database_plan.h"
 #include "admin/plan.h"
 
 namespace slotmesh::admin {
@@ -47,11 +49,13 @@ struct NodeAddress {
 std::string ToText(const NodeAddress& address);  // "host:port"
 
 struct ProgressReport {
-  // join, assign, replicas, settle, copy, skip, plan, move, discard, remove, failover or done
+  // join, assign, replicas, settle, copy, skip, plan, move, database, discard, remove, failover or
+  // done
   std::string phase;
   std::string text;
   int slots_done = 0;
   int slots_total = 0;
+  int databases_done = 0;
   uint64_t keys = 0;
   uint64_t bytes = 0;
   bool finished = false;
@@ -82,7 +86,7 @@ class Operations {
   // is a member already discards keys that no other node has only with `accept_data_loss`.
   absl::Status AddNode(const NodeAddress& node, const std::string& replica_of,
                        bool accept_data_loss = false);
-  // Its shard's slots go to the other shards.
+  // Its shard's slots and databases go to the other shards.
   absl::Status Drain(const std::string& name);
   // Drains it first; replicas that it has go to other shards. With `accept_data_loss` the shard
   // of a dead primary is given up: its slots go empty to the other shards, and its dead replicas
@@ -93,11 +97,25 @@ class Operations {
   absl::Status Reshard(const std::string& to, int slots, const std::vector<std::string>& from,
                        bool dry_run);
   // Also gives an owner to slots that have none. A primary that still holds keys of such a slot
-  // gets it. Like Reshard and Drain, it leaves out primaries that do not serve.
+  // gets it. Like Reshard and Drain, it leaves out primaries that do not serve. It weighs bytes
+  // if the cluster has whole databases.
   absl::Status Rebalance(const std::vector<std::pair<std::string, double>>& weights,
                          double threshold_percent, bool dry_run);
   // Performs a plan of plan.h, or a part of one.
   absl::Status RunPlan(const Plan& plan, bool dry_run);
+
+  // `on` names a member of the shard that gets the database. Empty: the shard with the least load.
+  absl::Status CreateDatabase(const slots::DatabaseName& name, const slots::DatabaseLimit& limit,
+                              const std::string& on);
+  // An absent argument keeps its value.
+  absl::Status LimitDatabase(const slots::DatabaseName& name, std::optional<uint64_t> maxmemory,
+                             const std::optional<std::string>& policy);
+  absl::Status DeleteDatabase(const slots::DatabaseName& name);
+  absl::Status MoveDatabase(const slots::DatabaseName& name, const std::string& to);
+  // These two measure the databases, and run the plans of the same name in database_plan.h.
+  absl::Status DrainDatabases(const slots::ShardId& shard,
+                              const std::vector<slots::ShardId>& receivers);
+  absl::Status SpreadDatabases(const std::vector<slots::ShardId>& receivers);
 
  private:
   absl::Status Join(const NodeAddress& node);
@@ -107,6 +125,9 @@ class Operations {
     Placement placement;
   };
   absl::StatusOr<Parts> DealOut(const std::vector<NodeAddress>& order, int replicas);
+  // True for a primary that has loaded whole databases from a backup. The ledger may not list them
+  // yet.
+  bool HoldsDatabases(const ClusterView& view, const slots::NodeId& node);
   absl::Status AssignReplicas(const Parts& parts);
   absl::Status AssignEvenly(const Parts& parts);
   // All slots have an owner afterwards, and each primary its share: keys move with their slots.
@@ -119,7 +140,8 @@ class Operations {
   absl::Status CheckMayFollow(const slots::NodeId& node, const slots::ShardId& shard);
   // If `node` is a primary, its shard has no slots afterwards.
   absl::Status EmptyShard(const slots::NodeInfo& node, bool accept_data_loss);
-  absl::Status DrainShard(const ClusterView& view, const slots::ShardInfo& shard);
+  absl::Status DrainShard(const slots::ShardId& id);
+  absl::StatusOr<Plan> PlanToEmpty(const ClusterView& view, const slots::ShardInfo& shard);
   absl::Status GiveUpShard(const ClusterView& view, const slots::ShardInfo& shard);
   // The view once no primary is suspected or restarting, or after kDoubtTimeout.
   absl::StatusOr<ClusterView> SettledView();
@@ -127,6 +149,8 @@ class Operations {
   DownShards SkipDownShards(const ClusterView& view);
   // Asks the serving primaries for slots without an owner of which they hold keys.
   absl::Status FindHeldSlots(const slots::SlotMap& map, RebalanceScope* scope);
+  // Asks the serving primaries for the sizes of their data.
+  absl::StatusOr<ClusterLoad> MeasureLoad(const ClusterView& view);
   // Performs the steps of `plan` that assign slots without an owner. Returns the number of slots.
   absl::StatusOr<int> RunAssignments(const Plan& plan);
   // The replicas of a primary that goes become replicas of the others.
@@ -136,6 +160,7 @@ class Operations {
                          const std::function<bool(const ClusterView&)>& holds,
                          absl::Duration timeout = kSettleTimeout);
   absl::Status RunMove(const Move& move, ProgressReport* progress);
+  absl::Status RunDatabaseMove(const Move& move, ProgressReport* progress);
   // Adds the keys and bytes of the move to *progress, as far as they were reported while it ran.
   absl::Status WaitForMove(const std::string& id, const Move& move, ProgressReport* progress);
   absl::StatusOr<slots::ShardId> FindShard(const slots::SlotMap& map,

@@ -1,6 +1,7 @@
 #include "admin/page.h"
 
 #include "admin/check.h"
+#include "admin/ownership_text.h"
 #include "slots/strings.h"
 
 namespace slotmesh::admin {
@@ -53,7 +54,7 @@ std::string Role(const ClusterView& view, const slots::NodeInfo& node) {
   return primary == nullptr ? "replica" : StrCat("replica of ", Escape(AddressOf(*primary)));
 }
 
-// A primary's slots, or a replica's link and lag.
+// A primary's slots and databases, or a replica's link and lag.
 std::string Holding(const ClusterView& view, const slots::NodeInfo& node) {
   const slots::ShardInfo* const shard = view.map->ShardOf(node.id);
   if (shard == nullptr) return "";
@@ -61,9 +62,11 @@ std::string Holding(const ClusterView& view, const slots::NodeInfo& node) {
     const std::string_view link = view.LinkOf(node.id);
     return link.empty() ? "" : StrCat("link ", link, ", ", view.LagOf(node.id), " bytes behind");
   }
-  std::string ranges = shard->slots.ToString();
+  std::string ranges = shard->slots.HashSlots().ToString();
   if (ranges.size() > 60) ranges.replace(57, std::string::npos, "...");
-  return ranges;
+  const slots::SlotSet whole = shard->slots.WholeSlots();
+  if (whole.empty()) return ranges;
+  return StrCat(ranges, ranges.empty() ? "" : " and ", Escape(NameOwned(view, whole)));
 }
 
 std::string Row(const ClusterView& view, const slots::NodeInfo& node) {
@@ -74,10 +77,11 @@ std::string Row(const ClusterView& view, const slots::NodeInfo& node) {
                 "</td><td><code>", node.id.ToHex().substr(0, 8), "</code></td><td>",
                 Role(view, node), node.voter ? ", voter" : "",
                 "</td><td class=", state.health == NodeHealth::kOnline ? "ok" : "bad", ">",
-                NameOf(state.health), "</td><td class=n>", primary ? shard->slots.count() : 0,
-                "</td><td>", Holding(view, node), "</td><td class=n>",
-                state.report ? StrCat(state.report->keys) : "", "</td><td class=n>",
-                state.report ? Megabytes(state.report->memory_bytes) : "", "</td></tr>\n");
+                NameOf(state.health), "</td><td class=n>",
+                primary ? shard->slots.HashSlots().count() : 0, "</td><td>", Holding(view, node),
+                "</td><td class=n>", state.report ? StrCat(state.report->keys) : "",
+                "</td><td class=n>", state.report ? Megabytes(state.report->memory_bytes) : "",
+                "</td></tr>\n");
 }
 
 std::string Paragraph(const Finding& finding) {

@@ -37,6 +37,20 @@ absl::StatusOr<Holdings> AskHoldings(bus::Authenticator& auth, const slots::Node
   return Holdings{reply->keys(), reply->lost_on_restart(), *unowned};
 }
 
+absl::StatusOr<DataSizes> AskSizes(bus::Authenticator& auth, const slots::NodeInfo& member) {
+  const auto reply = Ask<wire::SizesReply>(auth, member, wire::SizesRequest());
+  if (!reply.ok()) return reply.status();
+  DataSizes sizes{.hash_slot_bytes = reply->hash_slot_bytes()};
+  for (const wire::DatabaseSize& database : reply->databases()) {
+    if (!slots::IsWholeSlot(static_cast<int>(database.slot()))) {
+      return absl::DataLossError("its answer names invalid slots");
+    }
+    sizes.databases.push_back(
+        {static_cast<slots::Slot>(database.slot()), database.keys(), database.bytes()});
+  }
+  return sizes;
+}
+
 absl::StatusOr<MoveTotals> AskMoveTotals(bus::Authenticator& auth, const slots::NodeInfo& member,
                                          const std::string& id) {
   wire::MoveTotalsRequest request;

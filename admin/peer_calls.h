@@ -19,6 +19,7 @@ namespace slotmesh::admin {
 inline constexpr absl::Duration kPeerCallTimeout = absl::Seconds(5);
 
 absl::StatusOr<Holdings> AskHoldings(bus::Authenticator& auth, const slots::NodeInfo& member);
+absl::StatusOr<DataSizes> AskSizes(bus::Authenticator& auth, const slots::NodeInfo& member);
 absl::StatusOr<MoveTotals> AskMoveTotals(bus::Authenticator& auth, const slots::NodeInfo& member,
                                          const std::string& id);
 // The node at this address need not be a member.

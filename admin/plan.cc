@@ -110,13 +110,10 @@ absl::StatusOr<Plan> Spread(const SlotMap& map, const Account& source, const Dow
   std::vector<Account> accounts = {source};
   for (const ShardInfo& other : map.data().shards) {
     if (other.id == source.shard || other.primary.is_zero() || down.contains(other.id)) continue;
-    accounts.push_back({other.id, other.slots, other.slots.count()});
+    const SlotSet owned = other.slots.HashSlots();
+    accounts.push_back({other.id, owned, owned.count()});
   }
-  if (accounts.size() < 2) {
-    return absl::FailedPreconditionError(
-        "there is no other shard that is up and could take the slots: add a node (slotmesh "
-        "add-node), then run the command again");
-  }
+  if (accounts.size() < 2) return NoShardToTake("slots");
   for (int left = source.slots.count(); left > 0; --left) {
     auto least =
         std::min_element(accounts.begin() + 1, accounts.end(),
@@ -170,8 +167,19 @@ absl::Status UnknownShard(const ShardId& shard) {
 
 int CountSlots(const Plan& plan) {
   int count = 0;
-  for (const Move& move : plan) count += move.slots.count();
+  for (const Move& move : plan) count += move.slots.HashSlots().count();
   return count;
+}
+
+int CountDatabases(const Plan& plan) {
+  return static_cast<int>(
+      std::ranges::count_if(plan, [](const Move& move) { return move.database.has_value(); }));
+}
+
+absl::Status NoShardToTake(std::string_view things) {
+  return absl::FailedPreconditionError(
+      StrCat("there is no other shard that is up and could take the ", things,
+             ": add a node (slotmesh add-node), then run the command again"));
 }
 
 absl::StatusOr<std::vector<SlotSet>> PlanCreate(int primaries) {
@@ -247,7 +255,7 @@ absl::StatusOr<Plan> PlanReshard(const SlotMap& map, const ShardId& to, int coun
   if (from.empty()) {
     for (const ShardInfo& shard : map.data().shards) {
       if (shard.id == to || shard.slots.empty() || down.contains(shard.id)) continue;
-      sources.push_back({shard.id, shard.slots});
+      sources.push_back({shard.id, shard.slots.HashSlots()});
     }
   }
   for (const ShardId& id : from) {
@@ -256,7 +264,7 @@ absl::StatusOr<Plan> PlanReshard(const SlotMap& map, const ShardId& to, int coun
     if (id == to) return absl::InvalidArgumentError("a shard cannot be source and target at once");
     const auto same = [&](const Account& source) { return source.shard == id; };
     if (std::any_of(sources.begin(), sources.end(), same)) continue;
-    sources.push_back({shard->id, shard->slots});
+    sources.push_back({shard->id, shard->slots.HashSlots()});
   }
   int available = 0;
   std::vector<double> owned;
@@ -279,25 +287,33 @@ absl::StatusOr<Plan> PlanReshard(const SlotMap& map, const ShardId& to, int coun
   return plan;
 }
 
-absl::StatusOr<Plan> PlanRebalance(const SlotMap& map,
-                                   const absl::flat_hash_map<ShardId, double>& weights,
-                                   double threshold_percent, const RebalanceScope& scope) {
+absl::Status CheckWeights(const SlotMap& map, const absl::flat_hash_map<ShardId, double>& weights,
+                          const DownShards& down) {
   for (const auto& [shard, weight] : weights) {
     if (map.FindShard(shard) == nullptr) return UnknownShard(shard);
     if (!(weight >= 0) || std::isinf(weight)) {
       return absl::InvalidArgumentError("a weight is a number of at least 0");
     }
   }
+  for (const ShardInfo& shard : map.data().shards) {
+    if (shard.primary.is_zero() || down.contains(shard.id)) continue;
+    const auto weight = weights.find(shard.id);
+    if (weight == weights.end() || weight->second > 0) return absl::OkStatus();
+  }
+  return absl::InvalidArgumentError("no shard with a primary that is up has a weight above 0");
+}
+
+absl::StatusOr<Plan> PlanRebalance(const SlotMap& map,
+                                   const absl::flat_hash_map<ShardId, double>& weights,
+                                   double threshold_percent, const RebalanceScope& scope) {
+  if (auto status = CheckWeights(map, weights, scope.down); !status.ok()) return status;
   std::vector<Account> accounts;
   std::vector<double> shares;
   for (const ShardInfo& shard : map.data().shards) {
     if (shard.primary.is_zero() || scope.down.contains(shard.id)) continue;
     const auto weight = weights.find(shard.id);
-    accounts.push_back({shard.id, shard.slots});
+    accounts.push_back({shard.id, shard.slots.HashSlots()});
     shares.push_back(weight == weights.end() ? 1.0 : weight->second);
-  }
-  if (std::accumulate(shares.begin(), shares.end(), 0.0) <= 0) {
-    return absl::InvalidArgumentError("no shard with a primary that is up has a weight above 0");
   }
   const SlotSet unowned = scope.assigns_unowned ? Unowned(map) : SlotSet();
   int total = unowned.count();
@@ -319,7 +335,7 @@ absl::StatusOr<Plan> PlanRebalance(const SlotMap& map,
 absl::StatusOr<Plan> PlanDrain(const SlotMap& map, const ShardId& shard, const DownShards& down) {
   const ShardInfo* const source = map.FindShard(shard);
   if (source == nullptr) return UnknownShard(shard);
-  return Spread(map, {source->id, source->slots}, down);
+  return Spread(map, {source->id, source->slots.HashSlots()}, down);
 }
 
 absl::StatusOr<Plan> PlanAssign(const SlotMap& map, const DownShards& down) {

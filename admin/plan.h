@@ -1,12 +1,16 @@
-// Which slots should go where: plans for forming, resharding, rebalancing and emptying shards.
+// Which hash slots should go where: plans for forming, resharding, rebalancing and emptying shards.
 //
 // Pure functions, the same plan for the same input. A plan says what to move, not how. It starts
 // with the assignments of slots that have no owner. The moves after them touch different slots, so
-// they can run in any order. Cost: O(slots + shards log shards).
+// they can run in any order. Cost: O(slots + shards log shards). database_plan.h places whole
+// databases.
 #ifndef SLOTMESH_ADMIN_PLAN_H_
 #define SLOTMESH_ADMIN_PLAN_H_
 
+#include <cstdint>
+#include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
@@ -15,17 +19,22 @@
 #include "slots/ids.h"
 #include "slots/slot_map.h"
 #include "slots/slot_set.h"
+#include "slots/whole_slots.h"
 
 namespace slotmesh::admin {
 
+// Moves either hash slots, or the slot of one whole database.
 struct Move {
   slots::ShardId from;  // Zero: the slots have no owner, and `to` gets them without any keys.
   slots::ShardId to;
   slots::SlotSet slots;
+  std::optional<slots::DatabaseName> database = {};
+  uint64_t bytes = 0;  // The size of `database`, if it was measured.
 };
 using Plan = std::vector<Move>;
 
-int CountSlots(const Plan& plan);
+int CountSlots(const Plan& plan);  // Hash slots only.
+int CountDatabases(const Plan& plan);
 
 // Shards whose primary does not serve. A plan neither takes slots from them nor gives them any.
 using DownShards = absl::flat_hash_set<slots::ShardId>;
@@ -67,15 +76,22 @@ struct RebalanceScope {
   // Slots without an owner of which a shard still holds keys. That shard gets them.
   absl::flat_hash_map<slots::ShardId, slots::SlotSet> held;
 };
+// INVALID_ARGUMENT for a negative weight, an unknown shard, or no weight above 0 outside `down`.
+absl::Status CheckWeights(const slots::SlotMap& map,
+                          const absl::flat_hash_map<slots::ShardId, double>& weights,
+                          const DownShards& down);
 // Brings every shard with a primary to its share of the assigned slots by weight (1 where none is
 // given; 0 empties a shard). Empty if no shard is off by more than `threshold_percent` of its
-// share. INVALID_ARGUMENT for a negative weight, an unknown shard, or no weight above 0.
+// share. Errors are those of CheckWeights.
 absl::StatusOr<Plan> PlanRebalance(const slots::SlotMap& map,
                                    const absl::flat_hash_map<slots::ShardId, double>& weights,
                                    double threshold_percent, const RebalanceScope& scope = {});
 
-// Moves everything off `shard` to those that own least. FAILED_PRECONDITION if no other shard has a
-// primary that is up.
+// The FAILED_PRECONDITION of a plan that finds no shard for `things`, such as "slots".
+absl::Status NoShardToTake(std::string_view things);
+
+// Moves all hash slots off `shard` to those that own least. FAILED_PRECONDITION if no other shard
+// has a primary that is up.
 absl::StatusOr<Plan> PlanDrain(const slots::SlotMap& map, const slots::ShardId& shard,
                                const DownShards& down = {});
 

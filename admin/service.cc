@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -9,7 +10,9 @@
 #include "admin/admin.grpc.pb.h"
 #include "admin/check.h"
 #include "admin/operations.h"
+#include "admin/ownership_text.h"
 #include "admin/wire.h"
+#include "admin/wire_names.h"
 #include "gossip/bus/grpc_call.h"
 #include "slots/strings.h"
 
@@ -20,7 +23,7 @@ constexpr uint32_t kPortMax = 65535;
 // A library's texts have to reach the voters.
 constexpr absl::Duration kLibrariesTimeout = absl::Seconds(30);
 
-absl::StatusOr<NodeAddress> FromWire(const wire::Address& address) {
+absl::StatusOr<NodeAddress> ReadAddress(const wire::Address& address) {
   if (address.host().empty() || address.port() == 0 || address.port() > kPortMax ||
       address.bus_port() > kPortMax) {
     return absl::InvalidArgumentError(
@@ -86,13 +89,9 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
   grpc::Status TakeOver(grpc::ServerContext* context, const wire::TakeOverRequest* request,
                         wire::TakeOverReply*) override {
     return Run(context, "TakeOver", [&] {
-      Operations operations(control_,
-                            {.now = options_.now,
-                             .sleep = options_.sleep,
-                             .cancelled = [&] { return stopping_ || context->IsCancelled(); },
-                             .report = [](const ProgressReport&) {}});
       const absl::Status meant = CheckIsSelf(request->node());
-      return meant.ok() ? operations.Failover(/*force=*/false, /*accept_data_loss=*/false) : meant;
+      return meant.ok() ? Silently(context).Failover(/*force=*/false, /*accept_data_loss=*/false)
+                        : meant;
     });
   }
 
@@ -153,7 +152,7 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
     return Change(context, "Form", writer, [&](Operations& operations) -> absl::Status {
       std::vector<NodeAddress> others;
       for (const wire::Address& address : request->others()) {
-        const auto other = FromWire(address);
+        const auto other = ReadAddress(address);
         if (!other.ok()) return other.status();
         others.push_back(*other);
       }
@@ -164,7 +163,7 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
   grpc::Status AddNode(grpc::ServerContext* context, const wire::AddNodeRequest* request,
                        grpc::ServerWriter<wire::Progress>* writer) override {
     return Change(context, "AddNode", writer, [&](Operations& operations) {
-      const auto node = FromWire(request->node());
+      const auto node = ReadAddress(request->node());
       if (!node.ok()) return node.status();
       return operations.AddNode(*node, request->replica_of(), request->accept_data_loss());
     });
@@ -208,6 +207,52 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
       for (const wire::Weight& weight : request->weights())
         weights.emplace_back(weight.node(), weight.weight());
       return operations.Rebalance(weights, request->threshold_percent(), request->dry_run());
+    });
+  }
+
+  grpc::Status CreateDatabase(grpc::ServerContext* context,
+                              const wire::CreateDatabaseRequest* request,
+                              wire::CreateDatabaseReply* reply) override {
+    return Run(context, "CreateDatabase", [&] {
+      const slots::DatabaseName name = FromWire(request->name());
+      const absl::Status created = Silently(context).CreateDatabase(
+          name, {request->maxmemory(), request->policy()}, request->on());
+      return created.ok() ? Fill(name, reply->mutable_database()) : created;
+    });
+  }
+
+  grpc::Status LimitDatabase(grpc::ServerContext* context,
+                             const wire::LimitDatabaseRequest* request,
+                             wire::LimitDatabaseReply* reply) override {
+    return Run(context, "LimitDatabase", [&] {
+      const slots::DatabaseName name = FromWire(request->name());
+      const absl::Status limited = Silently(context).LimitDatabase(
+          name, request->has_maxmemory() ? std::optional(request->maxmemory()) : std::nullopt,
+          request->has_policy() ? std::optional(request->policy()) : std::nullopt);
+      return limited.ok() ? Fill(name, reply->mutable_database()) : limited;
+    });
+  }
+
+  grpc::Status DeleteDatabase(grpc::ServerContext* context,
+                              const wire::DeleteDatabaseRequest* request,
+                              wire::DeleteDatabaseReply*) override {
+    return Run(context, "DeleteDatabase",
+               [&] { return Silently(context).DeleteDatabase(FromWire(request->name())); });
+  }
+
+  grpc::Status MoveDatabase(grpc::ServerContext* context, const wire::MoveDatabaseRequest* request,
+                            grpc::ServerWriter<wire::Progress>* writer) override {
+    return Change(context, "MoveDatabase", writer, [&](Operations& operations) {
+      return operations.MoveDatabase(FromWire(request->name()), request->to());
+    });
+  }
+
+  grpc::Status Sizes(grpc::ServerContext* context, const wire::SizesRequest*,
+                     wire::SizesReply* reply) override {
+    return Run(context, "Sizes", [&]() -> absl::Status {
+      const auto sizes = control_.SizesOf(slots::NodeId());
+      if (sizes.ok()) *reply = ToWire(*sizes);
+      return sizes.status();
     });
   }
 
@@ -268,6 +313,24 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
     const auto view = control_.View();
     if (view.ok()) *status = ToWire(*view);
     return view.status();
+  }
+
+  absl::Status Fill(const slots::DatabaseName& name, wire::Database* out) {
+    const auto view = control_.View();
+    if (!view.ok()) return view.status();
+    const slots::WholeDatabase* const database = view->FindDatabase(name);
+    if (database == nullptr) return NoSuchDatabase(name);
+    *out = ToWire(*database, *view->map);
+    return absl::OkStatus();
+  }
+
+  // Operations for an RPC that has a single reply, and therefore no progress.
+  Operations Silently(grpc::ServerContext* context) {
+    return Operations(control_,
+                      {.now = options_.now,
+                       .sleep = options_.sleep,
+                       .cancelled = [this, context] { return stopping_ || context->IsCancelled(); },
+                       .report = [](const ProgressReport&) {}});
   }
 
   absl::Status CheckIsSelf(const std::string& id) const {

@@ -23,6 +23,15 @@ std::string WhyNotServing(const ClusterView& view, const slots::ShardInfo& shard
   return StrCat(name, health == PrimaryHealth::kSuspected ? " does not answer" : " is down");
 }
 
+absl::Status CheckServing(const ClusterView& view, const slots::ShardInfo& shard) {
+  if (shard.primary.is_zero() || HealthOfPrimary(view, shard) == PrimaryHealth::kServing) {
+    return absl::OkStatus();
+  }
+  return absl::FailedPreconditionError(
+      StrCat(WhyNotServing(view, shard),
+             ", so no slots can move from it or to it; slotmesh check shows what to do"));
+}
+
 DownShards FindDownShards(const ClusterView& view) {
   DownShards down;
   for (const slots::ShardInfo& shard : view.map->data().shards) {

@@ -4,6 +4,7 @@
 
 #include <string>
 
+#include "absl/status/status.h"
 #include "admin/cluster_view.h"
 #include "admin/plan.h"
 
@@ -18,6 +19,8 @@ enum class PrimaryHealth {
 PrimaryHealth HealthOfPrimary(const ClusterView& view, const slots::ShardInfo& shard);
 // For example "127.0.0.1:7001 is down". REQUIRES: the shard has a primary that is not serving.
 std::string WhyNotServing(const ClusterView& view, const slots::ShardInfo& shard);
+// FAILED_PRECONDITION if the shard's primary does not serve, so that no data can move.
+absl::Status CheckServing(const ClusterView& view, const slots::ShardInfo& shard);
 // All shards whose primary is not serving.
 DownShards FindDownShards(const ClusterView& view);
 

@@ -43,7 +43,7 @@ inline slots::SlotMapData TestMapData(const std::vector<std::string>& slots_of_s
                            .primary = TestNode(number),
                            .primary_boot = 1,
                            .in_sync = {TestNode(number)},
-                           .slots = *slots::SlotSet::Parse(slots_of_shards[i])});
+                           .slots = *slots::SlotSet::ParseAny(slots_of_shards[i])});
   }
   return data;
 }

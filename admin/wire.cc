@@ -2,6 +2,8 @@
 
 #include <string>
 
+#include "admin/wire_names.h"
+
 namespace slotmesh::admin {
 namespace {
 
@@ -63,8 +65,9 @@ void AddNode(const ClusterView& view, const NodeInfo& node, wire::ClusterStatus*
   if (shard != nullptr) {
     out->set_epoch(shard->epoch);
     if (shard->primary == node.id) {
-      out->set_slots(shard->slots.ToString());
-      out->set_slot_count(shard->slots.count());
+      out->set_slots(shard->slots.HashSlots().ToString());
+      out->set_slot_count(shard->slots.HashSlots().count());
+      out->set_database_count(shard->slots.WholeSlots().count());
     } else {
       out->set_primary(shard->primary.ToHex());
       out->set_link(std::string(view.LinkOf(node.id)));
@@ -118,13 +121,19 @@ wire::ClusterStatus ToWire(const ClusterView& view) {
     out->set_id(move.id);
     out->set_source(PrimaryOf(*view.map, move.from));
     out->set_target(PrimaryOf(*view.map, move.to));
-    out->set_slots(move.slots.ToString());
-    out->set_slot_count(move.slots.count());
+    out->set_slots(move.slots.HashSlots().ToString());
+    out->set_slot_count(move.slots.HashSlots().count());
     out->set_state(StageName(move.stage));
     out->set_keys(move.keys);
     out->set_bytes(move.bytes);
     out->set_seconds(absl::ToDoubleSeconds(move.age));
     out->set_error(move.error);
+    for (const slots::WholeDatabase& database : view.databases) {
+      if (move.slots.Contains(database.slot)) *out->add_databases() = ToWire(database.name);
+    }
+  }
+  for (const slots::WholeDatabase& database : view.databases) {
+    *status.add_databases() = ToWire(database, *view.map);
   }
   for (const Finding& finding : Check(view)) AddFinding(finding, status.add_findings());
   status.set_diagnosed(true);
@@ -145,6 +154,7 @@ wire::Progress ToWire(const ProgressReport& report, const slots::SlotMap& map) {
   out.set_text(report.text);
   out.set_slots_done(report.slots_done);
   out.set_slots_total(report.slots_total);
+  out.set_databases_done(report.databases_done);
   out.set_keys(report.keys);
   out.set_bytes(report.bytes);
   out.set_finished(report.finished);
@@ -152,12 +162,39 @@ wire::Progress ToWire(const ProgressReport& report, const slots::SlotMap& map) {
     wire::PlannedMove* const planned = out.add_plan();
     planned->set_from(move.from.ToHex());
     planned->set_to(move.to.ToHex());
-    planned->set_slots(move.slots.ToString());
-    planned->set_slot_count(move.slots.count());
+    planned->set_slots(move.slots.HashSlots().ToString());
+    planned->set_slot_count(move.slots.HashSlots().count());
     planned->set_from_node(PrimaryOf(map, move.from));
     planned->set_to_node(PrimaryOf(map, move.to));
+    if (move.database.has_value()) *planned->mutable_database() = ToWire(*move.database);
+    planned->set_bytes(move.bytes);
   }
   return out;
+}
+
+wire::Database ToWire(const slots::WholeDatabase& database, const slots::SlotMap& map) {
+  wire::Database out;
+  *out.mutable_name() = ToWire(database.name);
+  out.set_slot(database.slot);
+  out.set_maxmemory(database.limit.maxmemory);
+  out.set_policy(database.limit.policy);
+  if (const ShardInfo* const shard = map.Owner(database.slot)) {
+    out.set_shard(shard->id.ToHex());
+    if (!shard->primary.is_zero()) out.set_node(shard->primary.ToHex());
+  }
+  return out;
+}
+
+wire::SizesReply ToWire(const DataSizes& sizes) {
+  wire::SizesReply reply;
+  reply.set_hash_slot_bytes(sizes.hash_slot_bytes);
+  for (const DatabaseSize& database : sizes.databases) {
+    wire::DatabaseSize* const out = reply.add_databases();
+    out->set_slot(database.slot);
+    out->set_keys(database.keys);
+    out->set_bytes(database.bytes);
+  }
+  return reply;
 }
 
 wire::StandingReply ToWire(const Standing& standing) {

@@ -12,6 +12,8 @@ namespace slotmesh::admin {
 
 wire::ClusterStatus ToWire(const ClusterView& view);
 wire::StandingReply ToWire(const Standing& standing);
+wire::Database ToWire(const slots::WholeDatabase& database, const slots::SlotMap& map);
+wire::SizesReply ToWire(const DataSizes& sizes);
 wire::LibrariesReply ToWire(const LibrariesState& libraries);
 wire::ModulesReply ToWire(const std::vector<ModuleState>& modules);
 wire::CheckReply ToWire(const ClusterView& view, const std::vector<Finding>& findings);

@@ -18,6 +18,11 @@ uint32_t ClientPort(const wire::Node& node);
 // "127.0.0.1:7000" or "[::1]:7000". The id if no port is known.
 std::string AddressText(const wire::Node& node);
 
+// True for a primary that owns hash slots or whole databases.
+inline bool OwnsData(const wire::Node& node) {
+  return node.slot_count() > 0 || node.database_count() > 0;
+}
+
 // Finds a member by any name that FindNamed() understands, and fails as FindNamed() does.
 absl::StatusOr<const wire::Node*> FindMember(const wire::ClusterStatus& status,
                                              const std::string& name,

@@ -23,8 +23,8 @@ void AcceptYes(Subcommand* command) {
 std::vector<Subcommand> AllCommands(const CliEnvironment& environment) {
   std::vector<Subcommand> all;
   for (const std::vector<Subcommand>& group :
-       {ViewCommands(), LayoutCommands(), MemberCommands(), RecoveryCommands(), PodCommands(),
-        CallCommands(), ImportCommands(), FunctionsCommands(), ModulesCommands(),
+       {ViewCommands(), LayoutCommands(), MemberCommands(), DatabaseCommands(), RecoveryCommands(),
+        PodCommands(), CallCommands(), ImportCommands(), FunctionsCommands(), ModulesCommands(),
         DevCommands(environment), FileCommands(), CompletionCommands()}) {
     all.insert(all.end(), group.begin(), group.end());
   }

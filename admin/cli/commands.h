@@ -16,6 +16,7 @@ namespace slotmesh::admin {
 std::vector<Subcommand> ViewCommands();
 std::vector<Subcommand> LayoutCommands();
 std::vector<Subcommand> MemberCommands();
+std::vector<Subcommand> DatabaseCommands();
 std::vector<Subcommand> RecoveryCommands();
 std::vector<Subcommand> PodCommands();
 std::vector<Subcommand> CallCommands();

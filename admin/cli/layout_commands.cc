@@ -239,7 +239,7 @@ Subcommand RebalanceCommand() {
   const auto args = std::make_shared<RebalanceArguments>();
   return {
       .name = "rebalance",
-      .summary = "Even out the slots, by weight",
+      .summary = "Even out the slots by weight, or the bytes if there are whole databases",
       .options = {{.name = "--weight",
                    .value = &args->weights,
                    .help = "NODE=WEIGHT; 1 where none is given, 0 empties a node",

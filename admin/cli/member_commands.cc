@@ -74,7 +74,7 @@ Subcommand DrainCommand() {
   const auto args = std::make_shared<MemberArguments>();
   return {
       .name = "drain",
-      .summary = "Move a node's slots to the other shards",
+      .summary = "Move a node's slots and databases to the other shards",
       .options = {{.name = "member",
                    .value = &args->member,
                    .help = "The node",
@@ -137,7 +137,7 @@ int ReplaceNode(const Invocation& cli, const ReplaceNodeArguments& args) {
   const auto found = cli.FindMember(*before, args.member);
   if (!found.ok()) return cli.Fail(found.status());
   const wire::Node& old = **found;
-  if (old.role() == "primary" && old.slot_count() > 0 && old.health() == "failed") {
+  if (OwnsData(old) && old.health() == "failed") {
     const std::string name = NodeName(*before, old.id());
     return cli.Fail(absl::FailedPreconditionError(absl::StrCat(
         name, " is down: a replica has to take over first (slotmesh failover --force). If none is ",

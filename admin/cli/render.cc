@@ -13,6 +13,8 @@
 #include "absl/time/time.h"
 #include "admin/cli/choose.h"
 #include "admin/cli/table.h"
+#include "admin/wire_names.h"
+#include "slots/database_text.h"
 #include "slots/slot_set.h"
 
 namespace slotmesh::admin {
@@ -57,7 +59,7 @@ std::string KeysSummary(const wire::ClusterStatus& status) {
   for (const wire::Node& node : status.nodes()) {
     if (node.role() != "primary") continue;
     keys += node.keys();
-    uncounted += !HasNumbers(node) && node.slot_count() > 0 ? 1 : 0;
+    uncounted += !HasNumbers(node) && OwnsData(node) ? 1 : 0;
   }
   if (uncounted == 0) return absl::StrCat(keys);
   return absl::StrCat(keys, ", without those of ", uncounted,
@@ -141,9 +143,12 @@ std::string MovesText(const wire::ClusterStatus& status) {
   if (status.migrations().empty()) return "";
   Table table({"MOVE", "FROM", "TO", ">SLOTS", "STATE", ">KEYS", ">BYTES", ">TIME"});
   for (const wire::Migration& move : status.migrations()) {
-    table.Add({move.id(), NodeName(status, move.source()), NodeName(status, move.target()),
-               absl::StrCat(move.slot_count()), move.state(), absl::StrCat(move.keys()),
-               HumanBytes(move.bytes()), HumanTime(absl::Seconds(move.seconds()))});
+    const std::string cargo = move.databases().empty()
+                                  ? absl::StrCat(move.slot_count())
+                                  : slots::Describe(FromWire(move.databases(0)));
+    table.Add({move.id(), NodeName(status, move.source()), NodeName(status, move.target()), cargo,
+               move.state(), absl::StrCat(move.keys()), HumanBytes(move.bytes()),
+               HumanTime(absl::Seconds(move.seconds()))});
   }
   return "\n" + table.Render();
 }
@@ -184,6 +189,10 @@ std::string StatusText(const wire::ClusterStatus& status) {
                   ", term ", status.term(), ", index ", status.index(), ", ", voters,
                   voters == 1 ? " voter\n" : " voters\n");
   absl::StrAppend(&text, "nodes    ", HealthSummary(status), "\n");
+  if (!status.databases().empty()) {
+    absl::StrAppend(&text, "single   ", slots::DescribeOwned(0, status.databases_size()),
+                    " (see slotmesh database list)\n");
+  }
   absl::StrAppend(&text, "keys     ", KeysSummary(status), "\n",
                   FindingsSummary(status.findings()));
   absl::StrAppend(&text, "\n", table.Render(), MovesText(status));
@@ -266,11 +275,38 @@ std::string LogLineText(const wire::LogLine& line) {
 std::string PlanText(const wire::Progress& plan, const wire::ClusterStatus& status) {
   Table table({"FROM", "TO", ">COUNT", "SLOTS"});
   for (const wire::PlannedMove& move : plan.plan()) {
+    const std::string cargo = move.has_database()
+                                  ? absl::StrCat(slots::Describe(FromWire(move.database())), " (",
+                                                 HumanBytes(move.bytes()), ")")
+                                  : Shortened(move.slots());
     table.Add({move.from_node().empty() ? "(no owner)" : NodeName(status, move.from_node()),
-               NodeName(status, move.to_node()), absl::StrCat(move.slot_count()),
-               Shortened(move.slots())});
+               NodeName(status, move.to_node()),
+               move.has_database() ? "-" : absl::StrCat(move.slot_count()), cargo});
   }
   return table.Render();
+}
+
+std::string DatabasesText(const std::vector<DatabaseRow>& rows, const wire::ClusterStatus& status) {
+  if (rows.empty()) return "no databases\n";
+  Table table({">DATABASE", "USER", "NODE", ">KEYS", ">MEMORY", ">MAXMEMORY", "POLICY"});
+  for (const auto& [database, size] : rows) {
+    const std::string& user = database.name().user();
+    table.Add({absl::StrCat(database.name().number()), user.empty() ? "-" : user,
+               NodeName(status, database.node()), size ? absl::StrCat(size->keys()) : "-",
+               size ? HumanBytes(size->bytes()) : "-",
+               database.maxmemory() == 0 ? "-" : HumanBytes(database.maxmemory()),
+               database.policy().empty() ? "-" : database.policy()});
+  }
+  return table.Render();
+}
+
+std::string DatabaseSentence(const wire::Database& database, const wire::ClusterStatus& status) {
+  const bool limited = database.maxmemory() != 0;
+  return absl::StrCat(
+      slots::Describe(FromWire(database.name())), " is on ", NodeName(status, database.node()),
+      ", with ", limited ? "maxmemory " + HumanBytes(database.maxmemory()) : "no limit of its own",
+      " and ", database.policy().empty() ? "the node's policy" : "policy " + database.policy(),
+      "\n");
 }
 
 namespace {

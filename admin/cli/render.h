@@ -6,6 +6,7 @@
 #define SLOTMESH_ADMIN_CLI_RENDER_H_
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <utility>
 #include <variant>
@@ -21,6 +22,17 @@ std::string SlotsText(const wire::ClusterStatus& status);
 std::string CheckText(const wire::CheckReply& reply);
 // `status` names the nodes.
 std::string PlanText(const wire::Progress& plan, const wire::ClusterStatus& status);
+
+struct DatabaseRow {
+  wire::Database database;
+  std::optional<wire::DatabaseSize> size = {};  // Absent if its primary did not answer.
+};
+// `status` names the nodes in these four.
+std::string DatabasesText(const std::vector<DatabaseRow>& rows, const wire::ClusterStatus& status);
+std::string DatabasesJson(const std::vector<DatabaseRow>& rows, const wire::ClusterStatus& status);
+// The node and the limit of one database.
+std::string DatabaseSentence(const wire::Database& database, const wire::ClusterStatus& status);
+std::string DatabaseJson(const wire::Database& database, const wire::ClusterStatus& status);
 
 std::string LibrariesText(const wire::LibrariesReply& libraries);
 

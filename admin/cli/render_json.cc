@@ -50,7 +50,22 @@ Json NodeObject(const wire::ClusterStatus& status, const wire::Node& node) {
           {"tls_port", node.tls_port()},
           {"primary", PrimaryIdOf(status, node)},
           {"link", node.link()},
-          {"lag_bytes", node.lag_bytes()}};
+          {"lag_bytes", node.lag_bytes()},
+          {"database_count", node.database_count()}};
+}
+
+Json NameObject(const wire::DatabaseName& name) {
+  return {{"number", name.number()}, {"user", name.user()}};
+}
+
+Json DatabaseObject(const wire::Database& database, const wire::ClusterStatus& status) {
+  Json object = NameObject(database.name());
+  object.update(Json{{"node", database.node()},
+                     {"address", database.node().empty() ? "" : NodeName(status, database.node())},
+                     {"shard", database.shard()},
+                     {"maxmemory", database.maxmemory()},
+                     {"maxmemory_policy", database.policy()}});
+  return object;
 }
 
 Json NodeList(const wire::ClusterStatus& status) {
@@ -62,6 +77,8 @@ Json NodeList(const wire::ClusterStatus& status) {
 Json MoveList(const wire::ClusterStatus& status) {
   Json moves = Json::array();
   for (const wire::Migration& move : status.migrations()) {
+    Json databases = Json::array();
+    for (const wire::DatabaseName& name : move.databases()) databases.push_back(NameObject(name));
     moves.push_back({{"id", move.id()},
                      {"source", move.source()},
                      {"target", move.target()},
@@ -71,7 +88,8 @@ Json MoveList(const wire::ClusterStatus& status) {
                      {"keys", move.keys()},
                      {"bytes", move.bytes()},
                      {"seconds", move.seconds()},
-                     {"error", move.error()}});
+                     {"error", move.error()},
+                     {"databases", std::move(databases)}});
   }
   return moves;
 }
@@ -100,11 +118,28 @@ Json PlanList(const wire::Progress& plan) {
                      {"to", move.to_node()},
                      {"slots", move.slots()},
                      {"slot_count", move.slot_count()}});
+    if (!move.has_database()) continue;
+    moves.back()["database"] = NameObject(move.database());
+    moves.back()["bytes"] = move.bytes();
   }
   return moves;
 }
 
 }  // namespace
+
+std::string DatabasesJson(const std::vector<DatabaseRow>& rows, const wire::ClusterStatus& status) {
+  Json databases = Json::array();
+  for (const auto& [database, size] : rows) {
+    Json& object = databases.emplace_back(DatabaseObject(database, status));
+    object["keys"] = size ? Json(size->keys()) : Json();
+    object["bytes"] = size ? Json(size->bytes()) : Json();
+  }
+  return Dump({{"databases", std::move(databases)}});
+}
+
+std::string DatabaseJson(const wire::Database& database, const wire::ClusterStatus& status) {
+  return Dump(DatabaseObject(database, status));
+}
 
 std::string LibrariesJson(const wire::LibrariesReply& reply) {
   Json libraries = Json::array();
@@ -208,6 +243,7 @@ std::string ResultJson(const wire::Progress& last, double seconds) {
   return Dump({{"ok", last.finished()},
                {"text", last.text()},
                {"moved_slots", last.slots_done()},
+               {"moved_databases", last.databases_done()},
                {"keys", last.keys()},
                {"bytes", last.bytes()},
                {"seconds", seconds}});

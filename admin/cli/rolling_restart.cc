@@ -3,6 +3,7 @@
 #include "absl/strings/str_cat.h"
 #include "admin/cli/choose.h"
 #include "admin/cli/render.h"
+#include "slots/database_text.h"
 #include "slots/strings.h"
 
 namespace slotmesh::admin {
@@ -75,16 +76,16 @@ class Roll {
   }
 
   absl::Status HandSlotsOver(const wire::ClusterStatus& status, const wire::Node& node) {
-    if (node.role() != "primary" || node.slot_count() == 0) return absl::OkStatus();
+    if (!OwnsData(node)) return absl::OkStatus();
     const std::string name = NodeName(status, node.id());
     const wire::Node* const replica = BestReplica(status, node.shard());
     if (replica == nullptr) {
       if (options_.allow_gaps) return Named(CheckKeysSurvive(node), name);
       return absl::FailedPreconditionError(
           absl::StrCat(name, " has no replica that could stand in for it: nobody would serve its ",
-                       node.slot_count(),
-                       " slots meanwhile (--allow-gaps restarts it all the "
-                       "same)"));
+                       slots::DescribeOwned(static_cast<int>(node.slot_count()),
+                                            static_cast<int>(node.database_count())),
+                       " meanwhile (--allow-gaps restarts it all the same)"));
     }
     environment_.report(absl::StrCat(NodeName(status, replica->id()), " takes over from ", name));
     return Named(environment_.fail_over(*replica), name);

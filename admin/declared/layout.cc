@@ -108,6 +108,13 @@ Plan PlanShares(const ClusterView& view, const std::vector<const Group*>& owners
   return PlanRebalance(*view.map, weights, kEvenPercent).value_or(Plan());
 }
 
+LayoutStep DrainDatabases(const Group& group, const std::vector<const Group*>& receivers) {
+  LayoutStep step = NodeStep(Kind::kDrainDatabases, *group.primary->node,
+                             StrCat("moving the databases of ", NameOf(*group.primary)));
+  for (const Group* receiver : receivers) step.receivers.push_back(receiver->shard->id);
+  return step;
+}
+
 // Only a scale-down takes the cluster below its declared number of primaries.
 MaybeStep Shrink(const Facts& facts) {
   const int least = AnyLeaves(facts.roster) ? 1 : facts.declared.primaries;
@@ -132,6 +139,7 @@ MaybeStep Shrink(const Facts& facts) {
   for (const Move& move : PlanShares(facts.view, kept)) {
     if (move.from == extra.shard->id) return MovePart(facts.view, move);
   }
+  if (extra.shard->slots.HashSlots().empty()) return DrainDatabases(extra, kept);
   return WaitStep(StrCat("no shard can take the slots of ", NameOf(*extra.primary)));
 }
 
@@ -223,7 +231,18 @@ MaybeStep EvenOut(const Facts& facts) {
   for (const Group& group : facts.roster.groups()) all.push_back(&group);
   const Plan plan = PlanShares(facts.view, all);
   if (plan.empty()) return std::nullopt;
-  return AwaitCopies(facts).value_or(MovePart(facts.view, plan.front()));
+  if (MaybeStep wait = AwaitCopies(facts)) return wait;
+  // Only a new shard receives databases, so a database stays where an operator has put it until the
+  // cluster changes its size. The step also gives slots to a new shard, so it is not repeated.
+  LayoutStep spread{.kind = Kind::kSpreadDatabases, .text = "moving databases to the new shards"};
+  for (const Move& move : plan) {
+    const bool is_new = facts.view.map->FindShard(move.to)->slots.empty();
+    if (!is_new || std::ranges::count(spread.receivers, move.to) > 0) continue;
+    spread.receivers.push_back(move.to);
+    spread.plan.push_back(CutMove(move).front());
+  }
+  const bool spreads = !facts.view.databases.empty() && !spread.receivers.empty();
+  return spreads ? spread : MovePart(facts.view, plan.front());
 }
 
 }  // namespace

@@ -15,14 +15,16 @@ namespace slotmesh::admin {
 
 struct LayoutStep {
   enum class Kind : uint8_t {
-    kNone,       // The cluster matches its declaration.
-    kWait,       // A step is due, but is not safe yet.
-    kReplicate,  // Make each node of `replicas` a replica of its shard.
-    kDetach,     // Make the replica `node` an empty primary.
-    kPromote,    // Let the replica `node` take over from its live primary.
-    kRemove,     // Remove `node`, which is not the primary of any slot.
-    kRunPlan,    // Assign or move the slots of `plan`.
-    kRebalance,  // Assign the slots that an interrupted forming has left without an owner.
+    kNone,             // The cluster matches its declaration.
+    kWait,             // A step is due, but is not safe yet.
+    kReplicate,        // Make each node of `replicas` a replica of its shard.
+    kDetach,           // Make the replica `node` an empty primary.
+    kPromote,          // Let the replica `node` take over from its live primary.
+    kRemove,           // Remove `node`, which is not the primary of any slot.
+    kRunPlan,          // Assign or move the slots of `plan`.
+    kRebalance,        // Assign the slots that an interrupted forming has left without an owner.
+    kDrainDatabases,   // Move the whole databases of the primary `node` to `receivers`.
+    kSpreadDatabases,  // Give `receivers` their share of the whole databases, then run `plan`.
   };
 
   Kind kind = Kind::kNone;
@@ -30,6 +32,7 @@ struct LayoutStep {
   slots::NodeInfo node = {};
   std::vector<std::pair<slots::NodeId, slots::ShardId>> replicas = {};
   Plan plan = {};
+  std::vector<slots::ShardId> receivers = {};
 };
 
 inline LayoutStep WaitStep(std::string text) {

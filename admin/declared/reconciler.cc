@@ -90,6 +90,11 @@ absl::Status Reconciler::Perform(const LayoutStep& step) {
       return operations.RunPlan(step.plan, /*dry_run=*/false);
     case LayoutStep::Kind::kRebalance:
       return operations.Rebalance({}, /*threshold_percent=*/100, /*dry_run=*/false);
+    case LayoutStep::Kind::kDrainDatabases:
+      return operations.DrainDatabases(step.node.shard, step.receivers);
+    case LayoutStep::Kind::kSpreadDatabases:
+      if (auto done = operations.SpreadDatabases(step.receivers); !done.ok()) return done;
+      return operations.RunPlan(step.plan, /*dry_run=*/false);
   }
   return absl::OkStatus();
 }

@@ -338,6 +338,47 @@ cc_library(
 )
 
 cc_library(
+    name = "used_bytes",
+    srcs = ["used_bytes.cc"],
+    hdrs = ["used_bytes.h"],
+    deps = [
+        "//admin:cluster_control",
+        "//admin:health_report",
+        "//node/cluster:cluster_state",
+        "//node/command:dispatcher",
+        "//node/keyspace",
+        "//slots:ids",
+    ],
+)
+
+cc_library(
+    name = "database_changes",
+    srcs = ["database_changes.cc"],
+    hdrs = ["database_changes.h"],
+    deps = [
+        ":used_bytes",
+        "//node/cluster:cluster_state",
+        "//node/command:all_nodes",
+        "//node/command:dispatcher",
+        "//node/config:maxmemory_policy",
+        "//slots:strings",
+    ],
+)
+
+cc_library(
+    name = "library_states",
+    srcs = ["library_states.cc"],
+    hdrs = ["library_states.h"],
+    deps = [
+        "//admin:cluster_control",
+        "//functions:cluster_libraries",
+        "//node/cluster:cluster_state",
+        "//node/cluster:library_digest",
+        "//slots/ledger:view",
+    ],
+)
+
+cc_library(
     name = "declared_cluster",
     srcs = ["declared_cluster.cc"],
     hdrs = ["declared_cluster.h"],
@@ -376,11 +417,14 @@ cc_library(
         ":cluster_metrics",
         ":cluster_observer",
         ":cluster_settings",
+        ":database_changes",
         ":declared_cluster",
         ":holdings",
+        ":library_states",
         ":log_ring",
         ":member_role",
         ":synced_wiring",
+        ":used_bytes",
         ":version",
         "//admin:check",
         "//admin:cluster_control",
@@ -395,9 +439,9 @@ cc_library(
         "//functions:cluster_libraries",
         "//functions:flags",
         "//functions:shared_scripts",
-        "//modules",
         "//gossip:machine",
         "//gossip/bus:auth",
+        "//modules",
         "//node/cluster:cluster_commands",
         "//node/cluster:cluster_state",
         "//node/cluster:emptied_shard",
@@ -414,12 +458,12 @@ cc_library(
         "//node/cluster/net:control_driver",
         "//node/cluster/net:resolver",
         "//node/cluster/pubsub:relay",
+        "//node/command:dispatcher",
         "//node/keyspace",
         "//node/keyspace:reclaimers",
         "//node/net",
         "//node/persist:data_files",
         "//node/snapshot",
-        "//node/command:dispatcher",
         "//node/stats:log",
         "//node/stats:memory",
         "//slots:redirect",

@@ -4,7 +4,6 @@
 #include <atomic>
 #include <chrono>
 #include <future>
-#include <map>
 #include <random>
 #include <thread>
 #include <utility>
@@ -14,7 +13,10 @@
 #include "admin/peer_calls.h"
 #include "boost/asio/post.hpp"
 #include "functions/flags.h"
+#include "node/app/database_changes.h"
 #include "node/app/holdings.h"
+#include "node/app/library_states.h"
+#include "node/app/used_bytes.h"
 #include "node/cluster/cluster_failover.h"
 #include "node/cluster/cluster_migrations.h"
 #include "node/cluster/empty_primary.h"
@@ -97,6 +99,17 @@ class Admin : public ClusterAdmin {
   absl::StatusOr<admin::Holdings> HoldingsOf(const slots::NodeId& node) override;
   absl::StatusOr<admin::MoveTotals> TotalsOf(const std::string& id,
                                              const slots::NodeId& source) override;
+  absl::Status CreateDatabase(const slots::DatabaseName& name, const slots::DatabaseLimit& limit,
+                              const slots::ShardId& shard, absl::Duration timeout) override {
+    return DecideDatabase(ledger::DatabaseCreated{name, limit, shard}, timeout);
+  }
+  absl::Status LimitDatabase(const slots::WholeDatabase& to, absl::Duration timeout) override {
+    return DecideDatabase(ledger::DatabaseLimited{to.slot, to.name, to.limit}, timeout);
+  }
+  absl::Status DeleteDatabase(const slots::WholeDatabase& which, absl::Duration timeout) override {
+    return DecideDatabase(ledger::DatabaseDeleted{which.slot, which.name}, timeout);
+  }
+  absl::StatusOr<admin::DataSizes> SizesOf(const slots::NodeId& node) override;
   absl::StatusOr<admin::LibrariesState> Libraries() override;
   absl::StatusOr<std::string> LoadLibrary(const std::string& text, bool replace,
                                           absl::Duration timeout) override;
@@ -123,7 +136,14 @@ class Admin : public ClusterAdmin {
   using Decide = std::function<void(ClusterState&, functions::ClusterLibraries&,
                                     functions::LibraryAuthority::Done)>;
   absl::Status ChangeLibraries(Decide decide, absl::Duration timeout);
-  admin::LibrariesState LibrariesOf(const ClusterState& state) const;
+  template <typename Change>
+  absl::Status DecideDatabase(Change change, absl::Duration timeout) {
+    return AwaitDecision(
+        [this, change = std::move(change)](ClusterState& state, ControlLink::Done done) {
+          ChangeDatabase(env_.engine, state, change, std::move(done));
+        },
+        timeout);
+  }
   // The entry of another member. Absent if `node` is zero or this node.
   absl::StatusOr<std::optional<slots::NodeInfo>> FindOther(const slots::NodeId& node);
   absl::Status ReplicaWouldLoseKeys(const ClusterState& state, const slots::NodeId& replica) const;
@@ -337,6 +357,14 @@ absl::StatusOr<admin::Holdings> Admin::HoldingsOf(const slots::NodeId& node) {
       [this](ClusterState& state) { return GatherHoldings(env_.engine, state.map()); });
 }
 
+absl::StatusOr<admin::DataSizes> Admin::SizesOf(const slots::NodeId& node) {
+  const auto other = FindOther(node);
+  if (!other.ok()) return other.status();
+  if (other->has_value()) return admin::AskSizes(env_.auth, **other);
+  return OnEngine<admin::DataSizes>(
+      [this](ClusterState&) { return MeasureData(env_.engine.keyspace); });
+}
+
 absl::Status Admin::GiveUpShard(const slots::NodeId& primary, absl::Duration timeout) {
   return AwaitDecision(
       [this, primary](ClusterState& state, ControlLink::Done done) {
@@ -462,41 +490,10 @@ absl::StatusOr<slots::NodeId> Admin::AcceptEmpty(bool accept_data_loss, absl::Du
   return *successor;
 }
 
-admin::LibrariesState Admin::LibrariesOf(const ClusterState& state) const {
-  admin::LibrariesState libraries;
-  libraries.clustered = shared_libraries_ != nullptr;
-  const ledger::View& decided = *state.picture().decided;
-  std::map<std::string, admin::LibraryState> by_name;
-  if (functions_ != nullptr) {
-    for (const auto& [name, library] : functions_->libraries().libraries()) {
-      admin::LibraryState& out = by_name[name];
-      out.here = LibraryDigestOf(library->text).ToHex();
-      out.bytes = library->text.size();
-      for (const auto& function : library->functions)
-        out.functions.push_back(function->loaded.name);
-    }
-  }
-  if (libraries.clustered) {
-    libraries.version = decided.libraries_version;
-    for (const ledger::LibraryRecord& record : decided.libraries) {
-      admin::LibraryState& out = by_name[record.declared.name];
-      out.version = record.version;
-      out.digest = record.declared.digest.ToHex();
-      out.bytes = record.declared.bytes;
-      out.functions = record.declared.functions;
-    }
-  }
-  for (auto& [name, library] : by_name) {
-    library.name = name;
-    if (libraries.clustered) library.problem = shared_libraries_->Problem(name);
-    libraries.libraries.push_back(std::move(library));
-  }
-  return libraries;
-}
-
 absl::StatusOr<admin::LibrariesState> Admin::Libraries() {
-  return OnEngine<admin::LibrariesState>(
-      [this](ClusterState& state) { return LibrariesOf(state); });
+  return OnEngine<admin::LibrariesState>([this](ClusterState& state) {
+    return GatherLibraries(*state.picture().decided, functions_, shared_libraries_);
+  });
 }
 
 absl::StatusOr<std::vector<admin::ModuleState>> Admin::Modules() {

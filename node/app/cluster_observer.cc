@@ -130,6 +130,7 @@ admin::ClusterView ClusterObserver::Look() const {
   for (const ledger::InSyncSet& set : picture.decided->in_sync) {
     if (set.synced) view.synced_shards.push_back(set.shard);
   }
+  if (!remembered) view.databases = picture.decided->databases;
   AddMoves(&view);
   return view;
 }

@@ -1,0 +1,267 @@
+// slotmesh database: the whole databases that clients of the single port use.
+#include <algorithm>
+#include <limits>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "admin/cli/choose.h"
+#include "admin/cli/commands.h"
+#include "admin/cli/members.h"
+#include "admin/cli/render.h"
+#include "admin/ownership_text.h"
+#include "admin/wire_names.h"
+#include "node/resp/numbers.h"
+#include "slots/database_text.h"
+#include "slots/strings.h"
+
+namespace slotmesh::admin {
+namespace {
+
+// The value of --maxmemory-policy that stands for the policy of the database's node.
+constexpr char kNodePolicy[] = "node";
+
+// Each subcommand uses some of these.
+struct DatabaseArguments {
+  int number = 0;
+  std::string user;
+  std::string member;
+  std::string maxmemory;
+  std::string policy;
+  bool yes = false;
+
+  slots::DatabaseName name() const { return {user, static_cast<uint32_t>(number)}; }
+};
+
+std::vector<Option> NameOptions(DatabaseArguments* args) {
+  return {{.name = "number",
+           .value = &args->number,
+           .help = "The number that clients SELECT",
+           .required = true,
+           .range = Option::Range{0, std::numeric_limits<int>::max()}},
+          {.name = "--user",
+           .value = &args->user,
+           .help = "The ACL user whose database it is (a --user for the login goes before "
+                   "'database')"}};
+}
+
+void AddLimitOptions(DatabaseArguments* args, std::vector<Option>* options) {
+  options->push_back({.name = "--maxmemory",
+                      .value = &args->maxmemory,
+                      .help = "Its memory limit, such as 2gb; 0 for none"});
+  options->push_back({.name = "--maxmemory-policy",
+                      .value = &args->policy,
+                      .help = "Such as noeviction or allkeys-lru; 'node' for the node's policy"});
+}
+
+// Copies the limit options that were given into a CreateDatabaseRequest or LimitDatabaseRequest.
+template <typename Request>
+absl::Status ReadLimit(const DatabaseArguments& args, Request* request) {
+  if (!args.policy.empty()) request->set_policy(args.policy == kNodePolicy ? "" : args.policy);
+  if (args.maxmemory.empty()) return absl::OkStatus();
+  const std::optional<uint64_t> bytes = node::ParseMemory(args.maxmemory);
+  if (!bytes.has_value()) {
+    return absl::InvalidArgumentError(
+        absl::StrCat("not a size: ", args.maxmemory, " (for example 512mb or 2gb)"));
+  }
+  request->set_maxmemory(*bytes);
+  return absl::OkStatus();
+}
+
+// All databases of `status` by user and number, with the sizes that their primaries report.
+std::vector<DatabaseRow> MeasureDatabases(const Session& session,
+                                          const wire::ClusterStatus& status) {
+  wire::ClusterStatus owners;
+  for (const wire::Node& node : status.nodes()) {
+    if (node.database_count() > 0) *owners.add_nodes() = node;
+  }
+  const auto answers =
+      Members(*session.auth).AskAll<wire::SizesReply>(owners, wire::SizesRequest());
+  std::vector<DatabaseRow> rows;
+  for (const wire::Database& database : status.databases()) {
+    DatabaseRow& row = rows.emplace_back(DatabaseRow{.database = database});
+    for (const auto& answer : answers) {
+      if (answer.node->id() != database.node() || !answer.reply.ok()) continue;
+      const auto& sizes = answer.reply->databases();
+      const auto size = std::find_if(sizes.begin(), sizes.end(), [&](const auto& each) {
+        return each.slot() == database.slot();
+      });
+      row.size = size == sizes.end() ? wire::DatabaseSize() : *size;
+    }
+  }
+  std::ranges::sort(rows, {}, [](const DatabaseRow& row) {
+    return std::pair(row.database.name().user(), row.database.name().number());
+  });
+  return rows;
+}
+
+int ShowDatabase(const Invocation& cli, const wire::Database& database,
+                 const wire::ClusterStatus& status) {
+  cli.environment.out(cli.json ? DatabaseJson(database, status)
+                               : DatabaseSentence(database, status));
+  return kExitOk;
+}
+
+int CreateDatabase(const Invocation& cli, const DatabaseArguments& args) {
+  wire::CreateDatabaseRequest request;
+  *request.mutable_name() = ToWire(args.name());
+  if (auto read = ReadLimit(args, &request); !read.ok()) return cli.Fail(read);
+  const auto session = cli.Connect();
+  if (!session.ok()) return cli.Fail(session.status());
+  const auto status = session->client->Status();
+  if (!status.ok()) return cli.Fail(status.status());
+  request.set_on(args.member);
+  if (!args.member.empty()) {
+    if (auto named = cli.ToId(*status, request.mutable_on()); !named.ok()) return cli.Fail(named);
+  }
+  const auto reply = session->client->Call<wire::CreateDatabaseReply>(request);
+  return reply.ok() ? ShowDatabase(cli, reply->database(), *status) : cli.Fail(reply.status());
+}
+
+Subcommand CreateDatabaseCommand() {
+  const auto args = std::make_shared<DatabaseArguments>();
+  std::vector<Option> options = NameOptions(args.get());
+  options.push_back({.name = "--on",
+                     .value = &args->member,
+                     .help = "A member of the shard that gets it (else: the least loaded shard)",
+                     .completes = Completes::kMember});
+  AddLimitOptions(args.get(), &options);
+  return {.name = "create",
+          .summary = "Create an empty database",
+          .options = std::move(options),
+          .action = WithArguments(&CreateDatabase, args)};
+}
+
+int ListDatabases(const Invocation& cli) {
+  const auto session = cli.Connect();
+  if (!session.ok()) return cli.Fail(session.status());
+  const auto status = session->client->Status();
+  if (!status.ok()) return cli.Fail(status.status());
+  if (status->remembered()) return cli.Fail(DatabasesUnknown());
+  const std::vector<DatabaseRow> rows = MeasureDatabases(*session, *status);
+  cli.environment.out(cli.json ? DatabasesJson(rows, *status) : DatabasesText(rows, *status));
+  return kExitOk;
+}
+
+int MoveDatabase(const Invocation& cli, const DatabaseArguments& args) {
+  const auto session = cli.Connect();
+  if (!session.ok()) return cli.Fail(session.status());
+  const auto status = session->client->Status();
+  if (!status.ok()) return cli.Fail(status.status());
+  wire::MoveDatabaseRequest request;
+  *request.mutable_name() = ToWire(args.name());
+  request.set_to(args.member);
+  if (auto named = cli.ToId(*status, request.mutable_to()); !named.ok()) return cli.Fail(named);
+  return cli.ShowProgress([&](const AdminClient::OnProgress& on_progress) {
+    return session->client->Change(request, on_progress);
+  });
+}
+
+Subcommand MoveDatabaseCommand() {
+  const auto args = std::make_shared<DatabaseArguments>();
+  std::vector<Option> options = NameOptions(args.get());
+  options.push_back({.name = "--to",
+                     .value = &args->member,
+                     .help = "A member of the shard that gets it",
+                     .required = true,
+                     .completes = Completes::kMember});
+  return {.name = "move",
+          .summary = "Move a database to another shard while clients use it",
+          .options = std::move(options),
+          .action = WithArguments(&MoveDatabase, args)};
+}
+
+int LimitDatabase(const Invocation& cli, const DatabaseArguments& args) {
+  if (args.maxmemory.empty() && args.policy.empty()) {
+    return cli.Fail(absl::InvalidArgumentError("add --maxmemory, --maxmemory-policy or both"));
+  }
+  wire::LimitDatabaseRequest request;
+  *request.mutable_name() = ToWire(args.name());
+  if (auto read = ReadLimit(args, &request); !read.ok()) return cli.Fail(read);
+  const auto session = cli.Connect();
+  if (!session.ok()) return cli.Fail(session.status());
+  const auto status = session->client->Status();
+  if (!status.ok()) return cli.Fail(status.status());
+  const auto reply = session->client->Call<wire::LimitDatabaseReply>(request);
+  return reply.ok() ? ShowDatabase(cli, reply->database(), *status) : cli.Fail(reply.status());
+}
+
+Subcommand LimitDatabaseCommand() {
+  const auto args = std::make_shared<DatabaseArguments>();
+  std::vector<Option> options = NameOptions(args.get());
+  AddLimitOptions(args.get(), &options);
+  return {.name = "set",
+          .summary = "Change the memory limit or the eviction policy of a database",
+          .options = std::move(options),
+          .action = WithArguments(&LimitDatabase, args)};
+}
+
+// Returns OK if the user agrees to lose the database's keys.
+absl::Status ConfirmDeletion(const Invocation& cli, const Session& session,
+                             const slots::DatabaseName& name) {
+  const auto status = session.client->Status();
+  if (!status.ok()) return status.status();
+  if (status->remembered()) return DatabasesUnknown();
+  for (const DatabaseRow& row : MeasureDatabases(session, *status)) {
+    if (FromWire(row.database.name()) != name) continue;
+    const std::string keys = row.size.has_value() ? Counted(row.size->keys(), "key") : "keys";
+    const bool agreed =
+        cli.Confirm(absl::StrCat("Delete ", slots::Describe(name), " and its ", keys, "?"));
+    return agreed ? absl::OkStatus() : absl::CancelledError("nothing was deleted");
+  }
+  return NoSuchDatabase(name);
+}
+
+int DeleteDatabase(const Invocation& cli, const DatabaseArguments& args) {
+  if (!args.yes && (cli.json || !cli.environment.in_terminal)) {
+    return cli.Fail(absl::InvalidArgumentError(
+        "there is no terminal to ask on: add --yes to delete the database and its keys"));
+  }
+  const auto session = cli.Connect();
+  if (!session.ok()) return cli.Fail(session.status());
+  if (!args.yes) {
+    if (auto agreed = ConfirmDeletion(cli, *session, args.name()); !agreed.ok()) {
+      return cli.Fail(agreed);
+    }
+  }
+  wire::DeleteDatabaseRequest request;
+  *request.mutable_name() = ToWire(args.name());
+  const absl::Status deleted = session->client->Call<wire::DeleteDatabaseReply>(request).status();
+  if (!deleted.ok()) return cli.Fail(deleted);
+  cli.environment.out(cli.json
+                          ? FieldsJson({{"deleted", int64_t{args.number}}, {"user", args.user}})
+                          : absl::StrCat(slots::Describe(args.name()), " is deleted\n"));
+  return kExitOk;
+}
+
+Subcommand DeleteDatabaseCommand() {
+  const auto args = std::make_shared<DatabaseArguments>();
+  std::vector<Option> options = NameOptions(args.get());
+  options.push_back({.name = "--yes", .value = &args->yes, .help = "Do not ask"});
+  return {.name = "delete",
+          .summary = "Delete a database and its keys",
+          .options = std::move(options),
+          .action = WithArguments(&DeleteDatabase, args)};
+}
+
+}  // namespace
+
+std::vector<Subcommand> DatabaseCommands() {
+  return {{
+      .name = "database",
+      .summary = "Whole databases, which clients of the single port use",
+      .subcommands = {CreateDatabaseCommand(),
+                      {.name = "list",
+                       .summary = "All databases, with their nodes, sizes and limits",
+                       .action = &ListDatabases,
+                       .read_only = true},
+                      MoveDatabaseCommand(),
+                      LimitDatabaseCommand(),
+                      DeleteDatabaseCommand()},
+  }};
+}
+
+}  // namespace slotmesh::admin

@@ -1,0 +1,74 @@
+#include "node/app/database_changes.h"
+
+#include <string>
+#include <utility>
+
+#include "node/command/all_nodes.h"
+#include "node/config/maxmemory_policy.h"
+#include "slots/strings.h"
+
+namespace slotmesh::node {
+namespace {
+
+absl::Status CheckPolicy(const std::string& policy) {
+  if (policy.empty() || ParseMaxmemoryPolicy(policy).has_value()) return absl::OkStatus();
+  return absl::InvalidArgumentError(
+      StrCat("not a value of maxmemory-policy: ", policy,
+             " (for example noeviction, allkeys-lru or volatile-ttl)"));
+}
+
+absl::Status CheckMayCreate(const Engine& engine, const ClusterState& state) {
+  if (!engine.keyspace.allows_whole()) {
+    return absl::FailedPreconditionError(
+        StrCat("whole databases need a cluster-databases of at most ", slots::kSlotCount));
+  }
+  // A node with a database could not join a cluster any more.
+  if (state.map().assigned_slots() == 0) {
+    return absl::FailedPreconditionError(
+        "the cluster is not formed yet: run slotmesh create first");
+  }
+  return absl::OkStatus();
+}
+
+slots::ShardId LeastLoadedShard(const ClusterState& state) {
+  const slots::ShardInfo* best = nullptr;
+  for (const slots::ShardInfo& shard : state.map().data().shards) {
+    if (shard.slots.empty()) continue;
+    if (best == nullptr || shard.slots.WholeSlots().count() < best->slots.WholeSlots().count()) {
+      best = &shard;
+    }
+  }
+  return best->id;
+}
+
+void ProposeAndSpread(Engine& engine, ClusterState& state, ledger::Change change,
+                      ControlLink::Done done) {
+  state.link().Propose(
+      std::move(change), [&engine, &state, done = std::move(done)](const absl::Status& status) {
+        if (!status.ok() || engine.all_nodes == nullptr) return done(status);
+        engine.all_nodes->AwaitMapKnown(state.map().version(), [done] { done(absl::OkStatus()); });
+      });
+}
+
+}  // namespace
+
+void ChangeDatabase(Engine& engine, ClusterState& state, ledger::DatabaseCreated change,
+                    ControlLink::Done done) {
+  if (auto status = CheckPolicy(change.limit.policy); !status.ok()) return done(status);
+  if (auto status = CheckMayCreate(engine, state); !status.ok()) return done(status);
+  if (change.shard.is_zero()) change.shard = LeastLoadedShard(state);
+  ProposeAndSpread(engine, state, std::move(change), std::move(done));
+}
+
+void ChangeDatabase(Engine& engine, ClusterState& state, ledger::DatabaseLimited change,
+                    ControlLink::Done done) {
+  if (auto status = CheckPolicy(change.limit.policy); !status.ok()) return done(status);
+  ProposeAndSpread(engine, state, std::move(change), std::move(done));
+}
+
+void ChangeDatabase(Engine& engine, ClusterState& state, ledger::DatabaseDeleted change,
+                    ControlLink::Done done) {
+  ProposeAndSpread(engine, state, std::move(change), std::move(done));
+}
+
+}  // namespace slotmesh::node
