@@ -101,15 +101,20 @@ class Server:
             return int(fields(connection.call("INFO", "memory"))["used_memory"])
 
     def fill(self, commands):
-        with Connection(self.port, timeout=120) as connection:
-            while batch := list(itertools.islice(commands, _FILL_BATCH)):
-                for reply in connection.pipeline(batch):
-                    if isinstance(reply, RespError):
-                        raise reply
+        fill(self.port, commands)
+
+
+def fill(port, commands):
+    """Sends the commands of an iterator in pipelines. Raises the first error reply."""
+    with Connection(port, timeout=120) as connection:
+        while batch := list(itertools.islice(commands, _FILL_BATCH)):
+            for reply in connection.pipeline(batch):
+                if isinstance(reply, RespError):
+                    raise reply
 
 
 def run_once(server, workload, pipeline, requests, options):
-    """One run of redis-benchmark: {"cpu_us", "rps", "seconds"}."""
+    """One run of redis-benchmark: {"cpu_us", "rps", "seconds", "p50_us"}."""
     before = server.cpu_seconds()
     words = ["taskset", "-c", options.client_core, "redis-benchmark", "-p", server.port, "-q"]
     words += ["-n", requests, "-P", pipeline, "-c", options.clients]
@@ -120,7 +125,12 @@ def run_once(server, workload, pipeline, requests, options):
     if not rates or "ERR" in text or "Error" in text:
         raise AssertionError(f"{server.name}: redis-benchmark said {text[-500:]}")
     rate = float(rates[-1])
-    return {"cpu_us": cpu / requests * 1e6, "rps": rate, "seconds": requests / max(rate, 1)}
+    return {
+        "cpu_us": cpu / requests * 1e6,
+        "rps": rate,
+        "seconds": requests / max(rate, 1),
+        "p50_us": float(re.findall(r"p50=([\d.]+) msec", text)[-1]) * 1000,
+    }
 
 
 def measure_speed(options, servers):
