@@ -161,6 +161,21 @@ def parse(data):
     return _parse(data, 0)[0]
 
 
+def parse_available(data):
+    """The values that are complete at the start of `data`, and the bytes after them."""
+    values, at = [], 0
+    while True:
+        try:
+            value, end = _parse(data, at)
+        except ValueError:
+            break
+        if end > len(data):
+            break
+        values.append(value)
+        at = end
+    return values, data[at:]
+
+
 _CONSTANTS = {b"_": None, b"#t": True, b"#f": False}
 
 
