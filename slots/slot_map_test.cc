@@ -152,6 +152,18 @@ TEST(SlotMap, TheErrorNamesWhoClaimsASlot) {
 }
 
 // Each field alone changes the digest, and none of the changes gives the digest of another.
+TEST(SlotMap, AWholeSlotHasOneOwnerAndIsNotCountedAsAssigned) {
+  constexpr Slot kLast = kAllSlotCount - 1;
+  SlotMapData data = Sample();
+  data.shards[1].slots.Add(kLast);
+  const auto map = Build(data);
+  EXPECT_EQ(map->PrimaryOf(kLast)->id, Node('d'));
+  EXPECT_EQ(map->Owner(kSlotCount), nullptr);
+  EXPECT_EQ(map->assigned_slots(), 20);
+  data.shards[0].slots.Add(kLast);
+  EXPECT_FALSE(SlotMap::Build(data).ok());
+}
+
 TEST(SlotMap, DigestCoversEveryField) {
   const std::vector<std::function<void(SlotMapData&)>> changes = {
       [](SlotMapData&) {},
@@ -172,6 +184,8 @@ TEST(SlotMap, DigestCoversEveryField) {
       [](SlotMapData& d) { d.nodes[4].arbiter = false; },
       [](SlotMapData& d) { d.nodes.pop_back(); },
       [](SlotMapData& d) { --d.shards[0].epoch; },
+      [](SlotMapData& d) { d.shards[0].slots.Add(kSlotCount); },
+      [](SlotMapData& d) { d.shards[0].slots.Add(kAllSlotCount - 1); },
       [](SlotMapData& d) { ++d.shards[0].primary_boot; },
       [](SlotMapData& d) { std::swap(d.shards[0].primary, d.shards[0].replicas[0]); },
       [](SlotMapData& d) { std::swap(d.shards[0].replicas[0], d.shards[0].replicas[1]); },

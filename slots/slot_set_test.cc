@@ -34,7 +34,7 @@ TEST(SlotSet, StartsEmpty) {
   EXPECT_EQ(set.ToString(), "");
   EXPECT_TRUE(set.Ranges().empty());
   EXPECT_FALSE(set.Contains(0));
-  EXPECT_EQ(sizeof(SlotSet), 2048u);
+  EXPECT_EQ(sizeof(SlotSet), 2176u);
 }
 
 TEST(SlotSet, AllHasEverySlotInOneRange) {
@@ -79,6 +79,23 @@ TEST(SlotSet, OtherTextIsAbsent) {
     EXPECT_EQ(SlotSet::Parse(text), std::nullopt) << text;
   }
   EXPECT_EQ(SlotSet::Parse(std::string_view("1\0", 2)), std::nullopt);
+}
+
+TEST(SlotSet, WholeSlotsAreMembersButNoPartOfAllOrOfAComplement) {
+  const SlotSet set = SlotSet::Of(16380, kAllSlotCount - 1);
+  EXPECT_EQ(set.ToString(), "16380-17407");
+  EXPECT_EQ(set.HashSlots().ToString(), "16380-16383");
+  EXPECT_EQ(set.WholeSlots().ToString(), "16384-17407");
+  EXPECT_EQ(set.Complement().ToString(), "0-16379");
+  EXPECT_EQ(SlotSet().Complement(), SlotSet::All());
+  EXPECT_EQ(set.NextFrom(kAllSlotCount), std::nullopt);
+}
+
+TEST(SlotSet, OnlyParseAnyReadsWholeSlots) {
+  const SlotSet set = SlotSet::Of(5, 5) | SlotSet::Of(16384, 17407);
+  EXPECT_EQ(SlotSet::ParseAny("5,16384-17407"), set);
+  EXPECT_EQ(SlotSet::Parse("5,17407"), std::nullopt);
+  EXPECT_EQ(SlotSet::ParseAny("17408"), std::nullopt);
 }
 
 TEST(SlotSet, HashTellsSetsApart) {

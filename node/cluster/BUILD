@@ -118,6 +118,17 @@ cc_library(
     ],
 )
 
+cc_test(
+    name = "held_databases_test",
+    size = "small",
+    srcs = ["held_databases_test.cc"],
+    deps = [
+        ":held_databases",
+        "//node/cluster/control:machine_sim",
+        "@gtest",
+    ],
+)
+
 cc_library(
     name = "whole_keys",
     hdrs = ["whole_keys.h"],
@@ -391,6 +402,17 @@ cc_test(
     deps = [
         "//node/cluster/migration/testing:move_world",
         "@absl",
+        "@gtest",
+    ],
+)
+
+cc_test(
+    name = "cluster_whole_slots_test",
+    size = "small",
+    srcs = ["cluster_whole_slots_test.cc"],
+    deps = [
+        "//node/cluster/migration/testing:move_world",
+        "//slots:strings",
         "@gtest",
     ],
 )

@@ -10,14 +10,7 @@ namespace {
 class ClusterLeave : public testing::Test {
  protected:
   std::string IdOf(uint64_t number) { return FakeControl::NodeIdOf(number).ToHex(); }
-  // The reply, also of a command that waits for the ledger.
-  std::string Run(std::string_view words, uint64_t node = 1) {
-    std::unique_ptr<MoveClient> client = world.node(node).Connect();
-    std::string reply = client->Run(words);
-    if (!client->waits()) return reply;
-    EXPECT_TRUE(world.RunUntil([&] { return !client->waits(); }));
-    return client->TakeReply();
-  }
+  std::string Run(std::string_view words, uint64_t node = 1) { return world.Call(node, words); }
   const ledger::View& view() { return world.control().state().view(); }
   // A key of a slot that the node owns.
   std::string KeyOf(uint64_t node) {

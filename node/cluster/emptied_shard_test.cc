@@ -79,6 +79,16 @@ TEST_F(EmptiedShardTest, ReplicaAndPrimaryFollowTheLastSlot) {
   EXPECT_EQ(MoveOf(primary, 'a'), ToTaker('a'));
 }
 
+TEST_F(EmptiedShardTest, AShardStaysForAWholeDatabaseAndDoesNotFollowIt) {
+  const slots::SlotSet database = slots::SlotSet::Of(slots::kSlotCount, slots::kSlotCount);
+  EmptiedShard replica;
+  MoveOf(replica, 'b');
+  SetSlots(database, slots::SlotSet::All());
+  EXPECT_EQ(MoveOf(replica, 'b'), Move());
+  SetSlots({}, slots::SlotSet::All() | database);
+  EXPECT_EQ(MoveOf(replica, 'b'), Move());
+}
+
 TEST_F(EmptiedShardTest, APrimaryTakesAlongWhoWouldStay) {
   EmptiedShard primary, replica;
   MoveOf(primary, 'a');

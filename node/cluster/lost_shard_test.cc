@@ -53,6 +53,24 @@ TEST_F(LostShard, SlotsLoseTheirOwnerAndDeadReplicasLeave) {
   EXPECT_EQ(log_.state().map()->assigned_slots(), 200);
 }
 
+TEST_F(LostShard, WholeDatabasesKeepTheirNamesAndLimitsOnALiveShard) {
+  const slots::WholeDatabase database{slots::kSlotCount, {"celery", 0}, {0, "noeviction"}};
+  log_.MustApply(ledger::DatabaseCreated{database.name, database.limit, ShardOf(1)});
+  cluster_.Kill(2);
+  GiveUp();
+  EXPECT_THAT(log_.view().databases, testing::ElementsAre(database));
+  EXPECT_EQ(log_.shard(0).slots.ToString(), "0-99,16384");
+}
+
+TEST_F(LostShard, WholeDatabasesStayWithAnEmptyReplicaIfNoOtherPrimaryIsAlive) {
+  log_.MustApply(ledger::DatabaseCreated{.shard = ShardOf(1)});
+  log_.AddReplica(3, 1);
+  cluster_.Kill(0);
+  cluster_.Kill(2);
+  GiveUp(/*self=*/3);
+  EXPECT_EQ(log_.state().map()->PrimaryOf(slots::Slot{slots::kSlotCount})->id, NodeOf(3));
+}
+
 TEST_F(LostShard, ALiveOrSuspectedPrimaryIsRefused) {
   for (const gossip::State state : {gossip::State::kAlive, gossip::State::kSuspect}) {
     cluster_.peer(1).state = state;

@@ -163,6 +163,28 @@ cc_test(
     ],
 )
 
+cc_library(
+    name = "state_fixture",
+    testonly = True,
+    hdrs = ["state_fixture.h"],
+    visibility = ["//visibility:private"],
+    deps = [
+        ":random_entries",
+        ":state",
+        "@gtest",
+    ],
+)
+
+cc_test(
+    name = "state_databases_test",
+    size = "small",
+    srcs = ["state_databases_test.cc"],
+    deps = [
+        ":state_fixture",
+        "@gtest",
+    ],
+)
+
 cc_test(
     name = "state_test",
     size = "small",
@@ -170,6 +192,7 @@ cc_test(
     deps = [
         ":random_entries",
         ":state",
+        ":state_fixture",
         "@gtest",
     ],
 )

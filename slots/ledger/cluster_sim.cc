@@ -12,7 +12,8 @@ namespace slotmesh::ledger {
 namespace {
 
 const LogId kLog = testing::Log(1);
-constexpr uint32_t kProtocol = MapChangesFrame::kSince;  // The newest that the ledger knows of.
+constexpr uint32_t kProtocol = kDatabasesSince;  // The newest that the ledger knows of.
+constexpr uint32_t kOldProtocol = MapChangesFrame::kSince - 1;
 
 sim::LinkFaults FaultsOf(const SimOptions& options) {
   sim::LinkFaults faults;
@@ -49,7 +50,7 @@ void SimCluster::AddDisksTo(sim::Chaos& chaos) {
 }
 
 uint32_t SimCluster::ProtocolOf(int host) const {
-  return host >= options_.nodes - options_.old_hosts ? kProtocol - 1 : kProtocol;
+  return host >= options_.nodes - options_.old_hosts ? kOldProtocol : kProtocol;
 }
 
 // A server that can write no more stops, and is started again until it can.
@@ -190,7 +191,7 @@ void SimCluster::ScheduleTick(int host) {
 // What gossip would say, now and then wrong.
 void SimCluster::SayWhoIsAlive(int host) {
   VoterHealth health;
-  health.protocol = options_.old_hosts > 0 ? kProtocol - 1 : kProtocol;
+  health.protocol = options_.old_hosts > 0 ? kOldProtocol : kProtocol;
   for (int other = 0; other < options_.nodes; ++other) {
     bool alive =
         hosts_.IsRunning(other) && !links_.IsCut(host, other) && !links_.IsCut(other, host);

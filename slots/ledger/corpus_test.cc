@@ -4,6 +4,8 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
+
 #include "gossip/sim/disk.h"
 #include "slots/ledger/ledger_messages.h"
 #include "slots/ledger/log_disk_sim.h"
@@ -21,6 +23,8 @@ using testing::Node;
 using testing::Shard;
 
 constexpr ServerId kServer = 42;
+// The stored entries of protocol 1 were drawn at random from this many kinds.
+constexpr size_t kKindsOfProtocol1 = 27;
 
 State SomeState() {
   State state;
@@ -131,6 +135,23 @@ void AddRaft(std::map<std::string, std::string>& messages) {
   add("snapshot", Type::kSnapshot);
 }
 
+void AddDatabases(std::map<std::string, std::string>& messages) {
+  constexpr slots::Slot kSlot = slots::kSlotCount;
+  const slots::DatabaseName name{"celery", 5};
+  State state = SomeState();
+  const auto add = [&](const Change& change) {
+    const Entry entry{{}, change};
+    EXPECT_TRUE(state.Apply(entry).changed) << ChangeName(change);
+    messages["entry." + std::string(ChangeName(change))] = EncodeEntry(entry);
+  };
+  add(DatabaseCreated{{"", 0}, {}, Shard(1)});
+  add(DatabaseCreated{name, {1 << 30, "noeviction"}, Shard(1), kSlot + 7});
+  add(DatabaseLimited{kSlot + 7, name, {1 << 20, "allkeys-lru"}});
+  add(DatabaseDeleted{kSlot, {"", 0}});
+  messages["view.databases"] = EncodeView(state.view());
+  add(DatabaseDropped{kSlot, state.view().map.version.sequence});
+}
+
 template <typename Value, typename Encode>
 absl::StatusOr<std::string> Again(const absl::StatusOr<Value>& value, Encode encode) {
   if (!value.ok()) return value.status();
@@ -152,9 +173,13 @@ TEST(LedgerCorpus, WhatEachVersionWroteIsUnderstood) {
   AddRaft(corpus.today);
   testing::RandomEntries random(1);
   for (int i = 0; i < 2000; ++i) {
-    const Entry entry = random.Any();
+    const Entry entry = random.Any(kKindsOfProtocol1);
     corpus.today.emplace("entry." + std::string(ChangeName(entry.change)), EncodeEntry(entry));
   }
+  AddDatabases(corpus.today);
+  const auto is_entry = [](const auto& message) { return message.first.starts_with("entry."); };
+  EXPECT_EQ(static_cast<size_t>(std::count_if(corpus.today.begin(), corpus.today.end(), is_entry)),
+            std::variant_size_v<Change>);
   corpus.today["view"] = EncodeView(SomeState().view());
   State labelled = SomeState();
   labelled.Apply({{}, MemberLabelled{{Node(1), 7}, {.human_name = "one", .no_failover = true}}});

@@ -127,6 +127,15 @@ State Grown(uint64_t seed) {
   return state;
 }
 
+View WithoutDatabases(View view) {
+  view.databases.clear();
+  view.retired.clear();
+  view.leftovers.clear();
+  view.moves.clear();
+  for (slots::ShardInfo& shard : view.map.shards) shard.slots = shard.slots.HashSlots();
+  return view;
+}
+
 TEST(MapCodecTest, MapsAndViewsComeBackAsTheyWere) {
   for (uint64_t seed = 1; seed <= 20; ++seed) {
     const State state = Grown(seed);
@@ -145,16 +154,15 @@ TEST(MapCodecTest, AnOlderVersionIsNamedSo) {
   body[0] = 3;
   EXPECT_EQ(
       DecodeView(WithChecksum(body)).status().message(),
-      "view: it was written by an older version of slotmesh (format 3, this one reads 4 and 5)");
-  body[0] = 6;
+      "view: it was written by an older version of slotmesh (format 3, this one reads 4 to 6)");
+  body[0] = 7;
   EXPECT_EQ(DecodeView(WithChecksum(body)).status().message(),
-            "view: format version 6 is not known to this build");
+            "view: format version 7 is not known to this build");
 }
 
 TEST(MapCodecTest, LabelsAreBehindWhatBuildsWithoutThemRead) {
-  State state = Grown(4);
-  ASSERT_FALSE(state.view().map.nodes.empty());
-  View view = state.view();
+  View view = WithoutDatabases(Grown(4).view());
+  ASSERT_FALSE(view.map.nodes.empty());
   for (slots::NodeInfo& node : view.map.nodes) node.labels = {};
   const std::string without = EncodeView(view);
   EXPECT_EQ(without[0], 4);
@@ -167,11 +175,41 @@ TEST(MapCodecTest, LabelsAreBehindWhatBuildsWithoutThemRead) {
   none[0] = 5;
   none.push_back(0);
   EXPECT_EQ(DecodeView(WithChecksum(none)).status().message(),
-            "view: its version has labels, and it has none");
+            "view: its version does not fit its content");
+}
+
+TEST(MapCodecTest, OnlyAViewThatEverHadADatabaseNeedsTheNewestFormat) {
+  View view = WithoutDatabases(Grown(4).view());
+  for (slots::NodeInfo& node : view.map.nodes) node.labels = {};
+  std::string empty_lists(BodyOf(EncodeView(view)));
+  EXPECT_EQ(empty_lists[0], 4);
+  empty_lists[0] = 6;
+  empty_lists.append(4, '\0');
+  EXPECT_EQ(DecodeView(WithChecksum(empty_lists)).status().message(),
+            "view: its version does not fit its content");
+  view.retired = {slots::kSlotCount};
+  EXPECT_EQ(EncodeView(view)[0], 6);
+  EXPECT_EQ(DecodeView(EncodeView(view)).value(), view);
+}
+
+TEST(MapCodecTest, SlotsEndWithTheLastWholeSlot) {
+  const auto reads = [](uint64_t first, uint64_t more) {
+    Writer writer;
+    writer(uint64_t{1}, first, more);
+    Reader reader(writer.bytes());
+    slots::SlotSet set;
+    reader(set);
+    return reader.Finish("slots").ok();
+  };
+  EXPECT_TRUE(reads(0, slots::kAllSlotCount - 1));
+  EXPECT_FALSE(reads(1, slots::kAllSlotCount - 1));
+  EXPECT_FALSE(reads(slots::kAllSlotCount, 0));
 }
 
 TEST(MapCodecTest, MalformedViewsAreRefusedOrHaveOneEncoding) {
-  const std::string bytes = EncodeView(Grown(4).view());
+  const View grown = Grown(4).view();
+  ASSERT_FALSE(grown.databases.empty() || grown.retired.empty());
+  const std::string bytes = EncodeView(grown);
   rc::check([&bytes](uint64_t seed) {
     RandomEntries random(seed);
     std::string body(BodyOf(bytes));

@@ -47,8 +47,8 @@ slots::SlotSet RandomEntries::AnySlots() {
   if (Percent(10)) return slots::SlotSet::All();
   slots::SlotSet set;
   for (uint64_t i = Below(6); i > 0; --i) {
-    const auto a = static_cast<slots::Slot>(Below(slots::kAllSlotCount));
-    const auto b = static_cast<slots::Slot>(Below(slots::kAllSlotCount));
+    const auto a = static_cast<slots::Slot>(Below(slots::kSlotCount));
+    const auto b = static_cast<slots::Slot>(Below(slots::kSlotCount));
     set.AddRange(std::min(a, b), std::min<slots::Slot>(std::min(a, b) + 100, std::max(a, b)));
   }
   return set;
@@ -171,8 +171,8 @@ Change RandomEntries::AnyChange(size_t index) {
   return change;
 }
 
-Entry RandomEntries::Any() {
-  Entry entry{.change = AnyChange(Below(std::variant_size_v<Change>))};
+Entry RandomEntries::Any(size_t kinds) {
+  Entry entry{.change = AnyChange(Below(kinds))};
   if (Percent(90)) entry.proposal = {AnyId<NodeId>(), Next(), Next() >> Below(64)};
   return entry;
 }

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <string>
+#include <variant>
 #include <vector>
 
 #include "slots/ledger/entry.h"
@@ -37,8 +38,8 @@ class RandomEntries {
   uint64_t Below(uint64_t bound) { return Next() % bound; }
   bool Percent(uint64_t percent) { return Below(100) < percent; }
 
-  // Of any kind, with any content that the encoding can hold.
-  Entry Any();
+  // Of one of the first `kinds` kinds, with any content that the encoding can hold.
+  Entry Any(size_t kinds = std::variant_size_v<Change>);
   // A change that `view` (of at most `nodes` nodes and shards) can often take; with preconditions
   // from it that are now and then wrong. Never seals nor joins.
   Change Sensible(const View& view, uint64_t nodes);

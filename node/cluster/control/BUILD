@@ -642,6 +642,16 @@ cc_test(
 )
 
 cc_test(
+    name = "databases_sim_test",
+    size = "small",
+    srcs = ["databases_sim_test.cc"],
+    deps = [
+        ":control_safety_fixture",
+        "@gtest",
+    ],
+)
+
+cc_test(
     name = "lost_data_sim_test",
     size = "small",
     srcs = ["lost_data_sim_test.cc"],

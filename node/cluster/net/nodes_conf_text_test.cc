@@ -46,6 +46,7 @@ std::shared_ptr<const slots::SlotMap> ExampleMap() {
                   .replicas = {IdOf('2')},
                   .slots = slots::SlotSet::Of(0, 99)}};
   data.shards[0].slots |= slots::SlotSet::Of(200, 200);
+  data.shards[0].slots.Add(slots::kSlotCount);  // The text omits whole databases.
   return slots::SlotMap::Build(data).value();
 }
 

@@ -314,6 +314,14 @@ bool MoveWorld::RunUntil(const std::function<bool()>& done, absl::Duration limit
   return done();
 }
 
+std::string MoveWorld::Call(uint64_t number, std::string_view words) {
+  const std::unique_ptr<MoveClient> client = node(number).Connect();
+  std::string reply = client->Run(words);
+  if (!client->waits()) return reply;
+  CHECK(RunUntil([&] { return !client->waits(); }));
+  return client->TakeReply();
+}
+
 void MoveWorld::CheckInvariants() {
   for (auto& [number, node] : nodes_) node->CheckInvariants();
 }

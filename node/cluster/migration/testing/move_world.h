@@ -190,6 +190,8 @@ class MoveWorld {
   void Tick();
   // Runs, with time going on, until `done`; false if that does not come within `limit`.
   bool RunUntil(const std::function<bool()>& done, absl::Duration limit = absl::Seconds(60));
+  // Runs a command on a new connection. Returns its reply, also if it has to wait for the ledger.
+  std::string Call(uint64_t number, std::string_view words);
   // Until nothing waits, without time going on.
   void Settle() {
     control_.RunUntil([] { return false; });
