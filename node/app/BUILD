@@ -408,6 +408,7 @@ cc_library(
     hdrs = [
         "cluster_admin.h",
         "cluster_node.h",
+        "member_network.h",
         "module_cluster.h",
         "own_proposals.h",
         "script_sharing.h",
@@ -453,6 +454,8 @@ cc_library(
         "//node/cluster:synced_writes",
         "//node/cluster:whole_keys",
         "//node/cluster/migration:migration_book",
+        "//node/cluster/all_nodes:exchange",
+        "//node/cluster/all_nodes:frames",
         "//node/cluster/migration:migration_manager",
         "//node/cluster/migration:slot_journal",
         "//node/cluster/net:control_driver",

@@ -34,6 +34,7 @@ ClusterNode::~ClusterNode() {
   if (control_ != nullptr) control_->Stop();
   declared_.reset();
   env_.engine.messages.pubsub.set_remote(nullptr);
+  env_.engine.all_nodes = nullptr;
   observer_.reset();
   role_.reset();
   migrations_.reset();
@@ -121,6 +122,7 @@ absl::Status ClusterNode::Open() {
     boost::asio::post(env_.io, std::move(task));
   };
   control.on_fatal = env_.on_fatal;
+  control.is_urgent = &all_nodes::IsUrgentFrame;
   control.unpredictable = [this] { return Unpredictable(); };
   control.prove_passwords = [this] { return ProvePasswords(env_.engine, AuthSources()); };
   control.proves_administrator = [this](const std::vector<std::string>& proofs) {
@@ -198,12 +200,16 @@ void ClusterNode::StartRelay() {
   module_view_ = std::make_unique<ModuleCluster>(
       *state_, env_.engine, env_.settings,
       [this](const slots::NodeId& to, std::string frame) { return Send(to, std::move(frame)); });
-  relay_ = std::make_unique<PubSubRelay>(env_.engine.messages.pubsub, network);
+  members_ = std::make_unique<MemberNetwork>(network, *state_, env_.engine);
+  all_nodes_ = std::make_unique<all_nodes::Exchange>(*members_, driver_->boot());
+  env_.engine.all_nodes = all_nodes_.get();
+  relay_ = std::make_unique<PubSubRelay>(env_.engine.messages.pubsub, network, *all_nodes_);
   env_.engine.messages.pubsub.set_remote(relay_.get());
   family_.relay = relay_.get();
   driver_->SetPubSubHandlers(
       {.on_frame =
            [this](const slots::NodeId& from, slots::BootId boot, std::string_view payload) {
+             if (all_nodes_->OnFrame({from, boot}, payload)) return;
              if (module_view_->OnFrame(from, payload)) return;
              if (scripts_ != nullptr && scripts_->OnFrame(from, payload)) return;
              relay_->OnFrame(from, boot, payload, env_.engine.now_ms);
@@ -211,6 +217,7 @@ void ClusterNode::StartRelay() {
        .on_lost =
            [this](const slots::NodeId& peer) {
              relay_->OnLost(peer);
+             all_nodes_->OnLost(peer);
              if (scripts_ != nullptr) scripts_->OnLost(peer);
            }});
 }
@@ -257,6 +264,7 @@ void ClusterNode::TakePicture() {
   // A new primary acknowledges nothing before those who are gone are out of the in-sync set.
   synced_writes_->Tick();
   if (libraries_ != nullptr) libraries_->Follow();
+  all_nodes_->Look();
 }
 
 void ClusterNode::OnLoaded(bool had_files) {
@@ -347,6 +355,7 @@ void ClusterNode::Tick() {
   synced_writes_->Tick();
   own_proposals_->Tick(/*has_loaded=*/role_->loaded());
   relay_->Tick(env_.engine.now_ms);
+  all_nodes_->Look();
   if (libraries_ != nullptr) libraries_->Tick();
   if (scripts_ != nullptr) scripts_->Tick();
 }

@@ -28,10 +28,12 @@
 #include "node/app/cluster_observer.h"
 #include "node/app/declared_cluster.h"
 #include "node/app/log_ring.h"
+#include "node/app/member_network.h"
 #include "node/app/member_role.h"
 #include "node/app/module_cluster.h"
 #include "node/app/own_proposals.h"
 #include "node/app/script_sharing.h"
+#include "node/cluster/all_nodes/exchange.h"
 #include "node/cluster/cluster_family.h"
 #include "node/cluster/pubsub/relay.h"
 #include "node/config/config_store.h"
@@ -74,6 +76,8 @@ class ClusterNode : private RelayNetwork {
   void OnLoaded(bool had_files);
   // Call `hz` times a second.
   void Tick();
+  // Call while a busy script keeps the event loop from running.
+  void AnswerUrgentQuestions() { driver_->DeliverUrgentFrames(); }
   // Makes new connections of the bus use the files that the tls-* directives name now.
   void ReloadCertificates();
 
@@ -125,6 +129,8 @@ class ClusterNode : private RelayNetwork {
   std::unique_ptr<SyncedWrites> synced_writes_;
   std::unique_ptr<functions::ClusterLibraries> libraries_;
   std::unique_ptr<ScriptSharing> scripts_;  // Null: each node has its own.
+  std::unique_ptr<MemberNetwork> members_;
+  std::unique_ptr<all_nodes::Exchange> all_nodes_;
   std::unique_ptr<PubSubRelay> relay_;
   std::unique_ptr<ModuleCluster> module_view_;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);

@@ -349,6 +349,7 @@ absl::Status Node::Parts::StartIoThreads() {
 
 void Node::Parts::ServeOthers() {
   server.ServeOthers();
+  if (cluster != nullptr) cluster->AnswerUrgentQuestions();
   engine.role->EngineTurned();
   pulse.Beat(config());
 }

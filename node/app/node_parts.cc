@@ -50,7 +50,7 @@ Node::Parts::Parts(const Environment& environment)
       client_limit(engine, clients),
       dispatcher(engine),
       listener(engine),
-      keyspace_events(messages.pubsub, config()),
+      keyspace_events(engine),
       snapshots(keyspace, journal),
       reclaimer([this] { gauge.FollowThisThread(); }),
       server(io, engine, dispatcher, clients, tls, gauge),

@@ -2,6 +2,7 @@
 
 #include <string>
 
+#include "node/command/engine.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -28,42 +29,64 @@ std::string ListOf(const EventFields& fields) {
 }  // namespace
 
 void KeyspaceEvents::OnEvent(const KeyEvent& event) {
-  const uint32_t wanted = config_.notify_keyspace_events;
-  if ((wanted & event.kind) == 0 || pubsub_.quiet()) return;
-  const std::string place = StrCat("@", event.database, "__:");
-  if ((wanted & kNotifyKeyspace) != 0) {
-    Publish(StrCat("__keyspace", place, event.key), event.name);
+  if ((engine_.config.notify_keyspace_events & event.kind) == 0) return;
+  if (!engine_.keyspace.IsWhole(event.database)) {
+    if (engine_.messages.pubsub.quiet()) return;
+    return PublishAll(event, static_cast<uint32_t>(event.database),
+                      {.port = Receivers::Port::kOrdinary, .space = {}});
   }
-  if ((wanted & kNotifyKeyevent) != 0) {
-    Publish(StrCat("__keyevent", place, event.name), event.key);
-  }
-  if (!event.fields.empty()) PublishFields(event, place);
+  // A replica or a file repeats writes whose events the primary has published.
+  if (engine_.replication.is_replica || engine_.loading.active) return;
+  const auto& record = engine_.keyspace.database(event.database).record();
+  if (!record.has_value()) return;
+  PublishAll(event, record->name.number,
+             {.port = Receivers::Port::kSingle, .space = record->name.user});
 }
 
-void KeyspaceEvents::PublishFields(const KeyEvent& event, std::string_view place) {
-  const uint32_t wanted = config_.notify_keyspace_events;
+void KeyspaceEvents::PublishAll(const KeyEvent& event, uint32_t number,
+                                const Receivers& receivers) {
+  const uint32_t wanted = engine_.config.notify_keyspace_events;
+  const std::string place = StrCat("@", number, "__:");
+  if ((wanted & kNotifyKeyspace) != 0) {
+    Publish(StrCat("__keyspace", place, event.key), event.name, receivers);
+  }
+  if ((wanted & kNotifyKeyevent) != 0) {
+    Publish(StrCat("__keyevent", place, event.name), event.key, receivers);
+  }
+  if (!event.fields.empty()) PublishFields(event, place, receivers);
+}
+
+void KeyspaceEvents::PublishFields(const KeyEvent& event, std::string_view place,
+                                   const Receivers& receivers) {
+  const uint32_t wanted = engine_.config.notify_keyspace_events;
   // Names that hold the separator would be ambiguous.
   const bool plain_name = event.name.find('|') == std::string_view::npos;
   if ((wanted & kNotifySubkeyspace) != 0 && plain_name) {
     Publish(StrCat("__subkeyspace", place, event.key),
-            StrCat(event.name, "|", ListOf(event.fields)));
+            StrCat(event.name, "|", ListOf(event.fields)), receivers);
   }
   if ((wanted & kNotifySubkeyevent) != 0) {
     Publish(StrCat("__subkeyevent", place, event.name),
-            StrCat(WithLength(event.key), "|", ListOf(event.fields)));
+            StrCat(WithLength(event.key), "|", ListOf(event.fields)), receivers);
   }
   if ((wanted & kNotifySubkeyspaceItem) != 0 && event.key.find('\n') == std::string_view::npos) {
     ForEach(event.fields, [&](std::string_view field) {
-      Publish(StrCat("__subkeyspaceitem", place, event.key, "\n", field), event.name);
+      Publish(StrCat("__subkeyspaceitem", place, event.key, "\n", field), event.name, receivers);
     });
   }
   if ((wanted & kNotifySubkeyspaceEvent) != 0 && plain_name) {
-    Publish(StrCat("__subkeyspaceevent", place, event.name, "|", event.key), ListOf(event.fields));
+    Publish(StrCat("__subkeyspaceevent", place, event.name, "|", event.key), ListOf(event.fields),
+            receivers);
   }
 }
 
-void KeyspaceEvents::Publish(std::string_view channel, std::string_view message) {
-  pubsub_.Deliver(ChannelKind::kChannel, channel, message);
+void KeyspaceEvents::Publish(std::string_view channel, std::string_view message,
+                             const Receivers& receivers) {
+  PubSub& pubsub = engine_.messages.pubsub;
+  pubsub.Deliver(ChannelKind::kChannel, channel, message, receivers);
+  if (receivers.port == Receivers::Port::kSingle && pubsub.remote() != nullptr) {
+    pubsub.remote()->PublishEvent(receivers.space, channel, message);
+  }
 }
 
 }  // namespace slotmesh::node

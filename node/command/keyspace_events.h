@@ -10,31 +10,37 @@
 //   I  __subkeyspaceitem@<db>__:<key>\n<field>   <event>, one message a field
 //   V  __subkeyspaceevent@<db>__:<event>|<key>   <fields>
 //
-// They stay on the node where they arise. Engine thread only; borrows both.
+// Events of an ordinary database reach the ordinary port of the node where they arise. Those of a
+// whole database come from its primary and carry the number that clients know. They reach the
+// single-port subscribers of all nodes that see the database. Engine thread only; borrows the
+// engine.
 #ifndef SLOTMESH_NODE_COMMAND_KEYSPACE_EVENTS_H_
 #define SLOTMESH_NODE_COMMAND_KEYSPACE_EVENTS_H_
 
+#include <cstdint>
 #include <string_view>
 
 #include "node/command/notify.h"
 #include "node/command/pubsub.h"
-#include "node/config/config.h"
 
 namespace slotmesh::node {
 
+struct Engine;
+
 class KeyspaceEvents : public NotifyListener {
  public:
-  KeyspaceEvents(PubSub& pubsub, const Config& config) : pubsub_(pubsub), config_(config) {}
+  explicit KeyspaceEvents(Engine& engine) : engine_(engine) {}
 
   void OnEvent(const KeyEvent& event) override;
 
  private:
+  // `number` is the database as the receivers know it.
+  void PublishAll(const KeyEvent& event, uint32_t number, const Receivers& receivers);
   // `place` is what stands between a channel's kind and its name.
-  void PublishFields(const KeyEvent& event, std::string_view place);
-  void Publish(std::string_view channel, std::string_view message);
+  void PublishFields(const KeyEvent& event, std::string_view place, const Receivers& receivers);
+  void Publish(std::string_view channel, std::string_view message, const Receivers& receivers);
 
-  PubSub& pubsub_;
-  const Config& config_;
+  Engine& engine_;
 };
 
 }  // namespace slotmesh::node

@@ -59,6 +59,7 @@ bool PubSub::Add(Table& table, Client& client, ChannelKind kind, std::string_vie
     ++clients_;
   }
   client.subscriptions->names[static_cast<size_t>(kind)].insert(found->first);
+  if (kind == ChannelKind::kShard && client.single_port) ++single_port_shard_subscriptions_;
   return true;
 }
 
@@ -67,6 +68,7 @@ bool PubSub::Remove(Table& table, Client& client, ChannelKind kind, std::string_
   const auto found = FindName(table, name);
   if (found == table.end() || found->second.erase(client.id()) == 0) return false;
   client.subscriptions->names[static_cast<size_t>(kind)].erase(found->first);
+  if (kind == ChannelKind::kShard && client.single_port) --single_port_shard_subscriptions_;
   if (found->second.empty()) {
     if (remote_ != nullptr) remote_->OnInterest(kind, found->first, /*present=*/false);
     table.erase(found);
@@ -110,28 +112,53 @@ void PubSub::CloseShardChannels(absl::FunctionRef<bool(std::string_view channel)
       continue;
     }
     const std::string_view name = at->first;
-    for (const auto& [id, client] : at->second) {
+    Subscribers& subscribers = at->second;
+    for (auto subscriber = subscribers.begin(); subscriber != subscribers.end();) {
+      Client* client = subscriber->second;
+      if (client->single_port) {
+        ++subscriber;
+        continue;
+      }
+      subscriber = subscribers.erase(subscriber);
       client->subscriptions->names[static_cast<size_t>(ChannelKind::kShard)].erase(name);
       const size_t left = SubscriptionCount(*client, ChannelKind::kShard);
       ForgetEmpty(*client);
       if (!Pushes::Wants(*client)) continue;
       WriteSubscription(pushes_.Open(*client), UnsubscribeVerb(ChannelKind::kShard), &name, left);
     }
+    if (!subscribers.empty()) {
+      ++at;
+      continue;
+    }
     if (remote_ != nullptr) remote_->OnInterest(ChannelKind::kShard, name, /*present=*/false);
     shard_channels_.erase(at++);
   }
 }
 
-int64_t PubSub::Deliver(ChannelKind kind, std::string_view channel, std::string_view message) {
-  int64_t receivers = 0;
+bool PubSub::IsAmong(Client& client, const Receivers& receivers) const {
+  switch (receivers.port) {
+    case Receivers::Port::kBoth:
+      return true;
+    case Receivers::Port::kOrdinary:
+      return !client.single_port;
+    case Receivers::Port::kSingle:
+      return client.single_port && receivers.space == (space_of_ ? space_of_(client) : "");
+  }
+  return false;
+}
+
+int64_t PubSub::Deliver(ChannelKind kind, std::string_view channel, std::string_view message,
+                        const Receivers& receivers) {
+  int64_t count = 0;
   uint64_t bytes = 0;
   const auto send = [&](const Subscribers& subscribers, const Encoded& encoded) {
     for (const auto& [id, client] : subscribers) {
+      if (!IsAmong(*client, receivers)) continue;
+      ++count;
       if (!Pushes::Wants(*client)) continue;
       encoded.Write(pushes_.Open(*client));
-      bytes += encoded.size();
+      if (!client->single_port) bytes += encoded.size();
     }
-    receivers += static_cast<int64_t>(subscribers.size());
   };
   const Channels& table = TableOf(kind);
   if (const auto found = FindName(table, channel); found != table.end()) {
@@ -142,13 +169,13 @@ int64_t PubSub::Deliver(ChannelKind kind, std::string_view channel, std::string_
     if (bytes > 0 && slot_stats_ != nullptr && slot_stats_->active()) {
       slot_stats_->AddBytesOut(slots::HashSlot(channel), bytes);
     }
-    return receivers;
+    return count;
   }
   for (const auto& [pattern, subscribers] : patterns_) {
     if (!GlobMatches(pattern, channel)) continue;
     send(subscribers, Encoded({"pmessage", pattern, channel, message}));
   }
-  return receivers;
+  return count;
 }
 
 size_t PubSub::names(ChannelKind kind) const {
@@ -174,6 +201,7 @@ std::vector<std::string_view> PubSub::Names(ChannelKind kind) const {
 
 void PubSub::CheckInvariants() const {
   std::map<const Client*, size_t> seen;
+  size_t single_port_shard = 0;
   const auto check = [&](const auto& table, ChannelKind kind) {
     for (const auto& [name, subscribers] : table) {
       CHECK(!subscribers.empty());
@@ -184,6 +212,7 @@ void PubSub::CheckInvariants() const {
         const auto own = names.find(name);
         CHECK(own != names.end() && own->data() == name.data());
         ++seen[client];
+        if (kind == ChannelKind::kShard && client->single_port) ++single_port_shard;
       }
     }
   };
@@ -191,6 +220,7 @@ void PubSub::CheckInvariants() const {
   check(patterns_, ChannelKind::kPattern);
   check(shard_channels_, ChannelKind::kShard);
   CHECK_EQ(seen.size(), clients_);
+  CHECK_EQ(single_port_shard, single_port_shard_subscriptions_);
   for (const auto& [client, count] : seen) CHECK_EQ(client->subscriptions->total(), count);
 }
 

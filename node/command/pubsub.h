@@ -1,19 +1,22 @@
 // Who has subscribed to which channels and patterns, and the delivery of what is published.
 //
 // Channels, patterns and shard channels are three name spaces. A shard channel belongs to the slot
-// of its name and lives where the slot is. Engine thread only. Clients are borrowed: Forget()
-// before one dies. Names are owned here; a client's Subscriptions hold views of them. Invariant: a
-// name stands in a table exactly while somebody is subscribed to it. Cost of publishing: a look-up,
-// a match per pattern, one encoding, and a copy (large messages: a reference) per receiver.
+// of its name and lives where the slot is, except for subscribers on the single port, which may be
+// on any node. Engine thread only. Clients are borrowed: Forget() before one dies. Names are owned
+// here; a client's Subscriptions hold views of them. Invariant: a name stands in a table exactly
+// while somebody is subscribed to it. Cost of publishing: a look-up, a match per pattern, one
+// encoding, and a copy (large messages: a reference) per receiver.
 #ifndef SLOTMESH_NODE_COMMAND_PUBSUB_H_
 #define SLOTMESH_NODE_COMMAND_PUBSUB_H_
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "absl/container/node_hash_map.h"
@@ -26,6 +29,15 @@ namespace slotmesh::node {
 
 enum class ChannelKind : uint8_t { kChannel = 0, kPattern = 1, kShard = 2 };
 
+// The subscribers that may receive a message.
+struct Receivers {
+  enum class Port : uint8_t { kBoth, kOrdinary, kSingle };
+
+  Port port = Port::kBoth;
+  // With kSingle, the DatabaseName::user of the databases that the subscriber must see.
+  std::string_view space;
+};
+
 // The other nodes of a cluster: they have subscribers, too.
 class RemotePublisher {
  public:
@@ -34,6 +46,17 @@ class RemotePublisher {
   virtual void Publish(ChannelKind kind, std::string_view channel, std::string_view message) = 0;
   // The first subscriber of a name has come, or the last has gone.
   virtual void OnInterest(ChannelKind kind, std::string_view name, bool present) = 0;
+
+  // Publishes for a client of the single port. Returns a ticket of AllNodes, whose answers each
+  // hold one word: the number of receivers on that node.
+  virtual uint64_t PublishCounted(ChannelKind kind, std::string_view channel,
+                                  std::string_view message) = 0;
+  // Publishes a keyspace event of a whole database to the single-port subscribers that see `space`.
+  virtual void PublishEvent(std::string_view space, std::string_view channel,
+                            std::string_view message) = 0;
+  // Returns a ticket of AllNodes that ends once no node withholds messages from the present
+  // subscribers of this node.
+  virtual uint64_t AnnounceInterest() = 0;
 };
 
 class PubSub {
@@ -44,6 +67,12 @@ class PubSub {
 
   // Borrowed; null for none.
   void set_remote(RemotePublisher* remote) { remote_ = remote; }
+  RemotePublisher* remote() const { return remote_; }
+  // Sets the function that returns the space (see Receivers) of a single-port client. Without one,
+  // every client has the empty space.
+  void set_space_of(std::function<std::string_view(Client&)> space_of) {
+    space_of_ = std::move(space_of);
+  }
   // Where messages of shard channels count for their slots. Borrowed; null for none.
   void set_slot_stats(SlotStats* stats) { slot_stats_ = stats; }
 
@@ -52,12 +81,14 @@ class PubSub {
   bool Unsubscribe(Client& client, ChannelKind kind, std::string_view name);
   // Of all kinds, without a word to the client.
   void Forget(Client& client);
-  // Takes everybody off the shard channels for which `lost` says so, with a message to each.
+  // Takes the clients of the ordinary port off the shard channels that `lost` selects, with a
+  // message to each.
   void CloseShardChannels(absl::FunctionRef<bool(std::string_view channel)> lost);
 
   // To subscribers here. How many got it; who has subscribed several times over is counted as
   // often. `kind` is kChannel (patterns included) or kShard.
-  int64_t Deliver(ChannelKind kind, std::string_view channel, std::string_view message);
+  int64_t Deliver(ChannelKind kind, std::string_view channel, std::string_view message,
+                  const Receivers& receivers = {});
   // To those here and on other nodes. How many here got it.
   int64_t Publish(ChannelKind kind, std::string_view channel, std::string_view message) {
     const int64_t receivers = Deliver(kind, channel, message);
@@ -73,6 +104,8 @@ class PubSub {
   // In order.
   std::vector<std::string_view> Names(ChannelKind kind) const;
   size_t clients() const { return clients_; }
+  // True if a client of the single port has subscribed to a shard channel.
+  bool has_single_port_shard_subscribers() const { return single_port_shard_subscriptions_ > 0; }
 
   void CheckInvariants() const;
 
@@ -87,6 +120,7 @@ class PubSub {
   template <typename Table>
   bool Remove(Table& table, Client& client, ChannelKind kind, std::string_view name);
   void ForgetEmpty(Client& client);
+  bool IsAmong(Client& client, const Receivers& receivers) const;
   const Channels& TableOf(ChannelKind kind) const {
     return kind == ChannelKind::kShard ? shard_channels_ : channels_;
   }
@@ -98,6 +132,8 @@ class PubSub {
   Channels shard_channels_;
   Patterns patterns_;
   size_t clients_ = 0;
+  size_t single_port_shard_subscriptions_ = 0;
+  std::function<std::string_view(Client&)> space_of_;
 };
 
 // The reply to one word of (P|S)(UN)SUBSCRIBE, and what the client hears when a channel is closed:

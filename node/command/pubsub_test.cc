@@ -31,6 +31,9 @@ class Recorder : public RemotePublisher {
       EXPECT_EQ(interest.erase(entry), 1u) << name;
     }
   }
+  uint64_t PublishCounted(ChannelKind, std::string_view, std::string_view) override { return 0; }
+  void PublishEvent(std::string_view, std::string_view, std::string_view) override {}
+  uint64_t AnnounceInterest() override { return 0; }
 
   std::vector<std::string> published;
   std::set<std::pair<ChannelKind, std::string>> interest;

@@ -133,6 +133,7 @@ struct Config {
   int64_t tls_port = 0;
   int64_t single_port = 0;
   int64_t single_tls_port = 0;
+  std::vector<std::string> sentinel_master_names = {"mymaster"};  // Listed by SENTINEL MASTERS.
   std::string tls_cert_file, tls_key_file, tls_key_file_pass;
   std::string tls_client_cert_file, tls_client_key_file, tls_client_key_file_pass;
   std::string tls_dh_params_file, tls_ca_cert_file, tls_ca_cert_dir;

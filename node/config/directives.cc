@@ -400,6 +400,7 @@ constexpr Directive kTable[] = {
     Int("cluster-port", "", kImmutable, kLive, &Config::cluster_port, 0, kPortMax),
     Special("cluster-bind", "", kMultiArg | kImmutable, kLive,
             fields::kList<&Config::cluster_bind>),
+    Special("sentinel-master-names", "", kMultiArg, kLive, fields::kMasterNames),
     Special("cluster-seeds", "", kMultiArg, kLive, fields::kSeeds),
     Int("cluster-primaries", "", kImmutable, kLive, &Config::cluster_primaries, 0, 1000),
     Int("cluster-replicas", "", kImmutable, kLive, &Config::cluster_replicas, 0, 100),

@@ -390,6 +390,11 @@ std::vector<std::string> ListLines(const Config& config) {
   return {text.empty() ? "\"\"" : text};
 }
 
+absl::Status SetMasterNames(DirectiveWords words, bool append, Config* config) {
+  config->sentinel_master_names = IsOneEmpty(words) ? std::vector<std::string>() : Copied(words);
+  return absl::OkStatus();
+}
+
 // The lines of one start-up add up, as those of `save` do.
 absl::Status SetSeeds(DirectiveWords words, bool append, Config* config) {
   std::vector<std::string> seeds;
@@ -452,6 +457,8 @@ template absl::Status SetList<&Config::cluster_bind>(DirectiveWords, bool, Confi
 template std::vector<std::string> ListLines<&Config::cluster_bind>(const Config&);
 template std::string GetList<&Config::cluster_seeds>(const Config&);
 template std::vector<std::string> ListLines<&Config::cluster_seeds>(const Config&);
+template std::string GetList<&Config::sentinel_master_names>(const Config&);
+template std::vector<std::string> ListLines<&Config::sentinel_master_names>(const Config&);
 template std::string GetList<&Config::rdma_bind>(const Config&);
 template absl::Status SetList<&Config::rdma_bind>(DirectiveWords, bool, Config*);
 template std::vector<std::string> ListLines<&Config::rdma_bind>(const Config&);

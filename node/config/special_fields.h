@@ -51,6 +51,8 @@ absl::Status SetList(DirectiveWords words, bool append, Config* config);
 template <std::vector<std::string> Config::*kField>
 Lines ListLines(const Config& config);
 
+absl::Status SetMasterNames(DirectiveWords words, bool append, Config* config);
+
 // Sets of ShutdownFlag.
 template <uint32_t Config::*kField>
 std::string GetShutdown(const Config& config);
@@ -72,6 +74,9 @@ inline constexpr SpecialField kModules = {&GetNothing, &AddModule, nullptr};
 inline constexpr SpecialField kRenames = {&GetNothing, &AddRename, nullptr};
 template <std::vector<std::string> Config::*kField>
 inline constexpr SpecialField kList = {&GetList<kField>, &SetList<kField>, &ListLines<kField>};
+inline constexpr SpecialField kMasterNames = {&GetList<&Config::sentinel_master_names>,
+                                              &SetMasterNames,
+                                              &ListLines<&Config::sentinel_master_names>};
 inline constexpr SpecialField kSeeds = {&GetList<&Config::cluster_seeds>, &SetSeeds,
                                         &ListLines<&Config::cluster_seeds>};
 template <uint32_t Config::*kField>

@@ -96,6 +96,7 @@ class Driver : public ControlDriver {
     const std::lock_guard<std::mutex> lock(transport_mutex_);
     return transport_self_;
   }
+  void DeliverUrgentFrames() override;
   uint64_t pubsub_overflows() const override { return pubsub_overflows_.load(); }
 
  private:
@@ -166,6 +167,8 @@ class Driver : public ControlDriver {
   LeaseClock lease_;
   std::atomic<size_t> pubsub_waiting_bytes_{0};
   std::atomic<uint64_t> pubsub_overflows_{0};
+  std::mutex urgent_mutex_;
+  std::vector<std::pair<bus::Sender, std::string>> urgent_;  // Counted in pubsub_waiting_bytes_.
 
   // Engine thread.
   slots::NodeInfo own_info_;
@@ -443,10 +446,25 @@ void Driver::OnPubSubFrame(const bus::Sender& sender, std::string payload) {
       if (pubsub_.on_lost) pubsub_.on_lost(peer);
     });
   }
+  if (env_.is_urgent != nullptr && env_.is_urgent(payload)) {
+    const std::lock_guard<std::mutex> lock(urgent_mutex_);
+    urgent_.emplace_back(sender, std::move(payload));
+    return ToEngine([this] { DeliverUrgentFrames(); });
+  }
   ToEngine([this, node = sender.node, boot = sender.boot, payload = std::move(payload)] {
     pubsub_waiting_bytes_.fetch_sub(payload.size());
     if (pubsub_.on_frame) pubsub_.on_frame(node, boot, payload);
   });
+}
+
+void Driver::DeliverUrgentFrames() {
+  std::unique_lock<std::mutex> lock(urgent_mutex_);
+  const auto frames = std::exchange(urgent_, {});
+  lock.unlock();
+  for (const auto& [sender, payload] : frames) {
+    pubsub_waiting_bytes_.fetch_sub(payload.size());
+    if (pubsub_.on_frame) pubsub_.on_frame(sender.node, sender.boot, payload);
+  }
 }
 
 // Only the engine knows passwords.

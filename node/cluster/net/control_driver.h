@@ -12,6 +12,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "absl/status/statusor.h"
@@ -36,6 +37,8 @@ struct ControlEnvironment {
   std::function<void(std::function<void()>)> post_to_engine;  // From any thread.
   std::function<void(const absl::Status&)> on_fatal;
   std::function<uint64_t()> unpredictable;  // From any thread.
+  // Selects the frames of the pub/sub channel for DeliverUrgentFrames(). Any thread; may be null.
+  bool (*is_urgent)(std::string_view payload) = nullptr;
   uint64_t seed = 0;
   // Engine thread; see node/app/bus_access.h. Proofs that this node knows its administrators'
   // passwords, and whether one of such proofs is of an administrator here.
@@ -69,6 +72,9 @@ class ControlDriver : public ControlLink, public BusFaults {
   virtual bus::TransportStats bus_stats() const = 0;
   // self() for other threads.
   virtual slots::NodeId self_now() const = 0;
+  // Passes the urgent frames that have arrived to the pub/sub handler, ahead of all posted tasks.
+  // Engine thread. The driver also posts this itself.
+  virtual void DeliverUrgentFrames() = 0;
   // Frames lost because the engine thread was too slow.
   virtual uint64_t pubsub_overflows() const = 0;
 };

@@ -17,10 +17,12 @@ cc_library(
     ],
     deps = [
         "//node/cluster:little_endian",
+        "//node/command:all_nodes",
         "//node/command:messages",
         "//node/data:hash",
         "//node/resp:glob",
         "//slots:ids",
+        "//slots:strings",
         "@absl",
     ],
 )

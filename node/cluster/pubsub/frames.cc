@@ -9,6 +9,7 @@ namespace {
 constexpr char kMessage = 1;
 constexpr char kInterest = 2;
 constexpr char kChange = 3;
+constexpr char kEvent = 6;  // Modules use 4, scripts 5, and AllNodes 7 and 8.
 constexpr size_t kHashBytes = 8;
 
 void AppendHashes(std::string* out, const std::vector<uint64_t>& hashes) {
@@ -55,6 +56,24 @@ std::string Encode(const ChangeFrame& frame) {
   AppendHashes(&out, frame.added);
   AppendHashes(&out, frame.removed);
   return out;
+}
+
+std::string Encode(const EventFrame& frame) {
+  std::string out(1, kEvent);
+  AppendVarint(&out, frame.known_version);
+  AppendBytes(&out, frame.space);
+  AppendBytes(&out, frame.channel);
+  AppendBytes(&out, frame.message);
+  return out;
+}
+
+std::optional<PubSubFrame> DecodeEvent(std::string_view bytes) {
+  const std::optional<uint64_t> known = TakeVarint(&bytes);
+  const std::optional<std::string_view> space = TakeBytes(&bytes);
+  const std::optional<std::string_view> channel = TakeBytes(&bytes);
+  const std::optional<std::string_view> message = TakeBytes(&bytes);
+  if (!known || !space || !channel || !message || !bytes.empty()) return std::nullopt;
+  return EventFrame{*known, *space, *channel, *message};
 }
 
 std::optional<PubSubFrame> DecodeMessage(std::string_view bytes) {
@@ -126,6 +145,7 @@ std::optional<PubSubFrame> DecodePubSub(std::string_view bytes) {
   if (kind == kMessage) return DecodeMessage(bytes);
   if (kind == kInterest) return DecodeInterest(bytes);
   if (kind == kChange) return DecodeChange(bytes);
+  if (kind == kEvent) return DecodeEvent(bytes);
   return std::nullopt;
 }
 

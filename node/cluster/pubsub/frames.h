@@ -4,6 +4,7 @@
 //             none), channel, message
 //   interest  2, version, everything?, hashes, patterns        all of it
 //   change    3, version before, version, hashes added, hashes removed
+//   event     6, version as in a message, space, channel, message        since protocol 3
 //
 // Numbers are varints, hashes 8 bytes, texts have their length before them. Pure; bytes from
 // outside give nothing, never a crash.
@@ -40,7 +41,14 @@ struct ChangeFrame {
   std::vector<uint64_t> added;
   std::vector<uint64_t> removed;
 };
-using PubSubFrame = std::variant<MessageFrame, InterestFrame, ChangeFrame>;
+// A keyspace event of a whole database, for the single-port subscribers that see `space`.
+struct EventFrame {
+  uint64_t known_version = 0;
+  std::string_view space;
+  std::string_view channel;
+  std::string_view message;
+};
+using PubSubFrame = std::variant<MessageFrame, InterestFrame, ChangeFrame, EventFrame>;
 
 std::string EncodePubSub(const PubSubFrame& frame);
 std::optional<PubSubFrame> DecodePubSub(std::string_view bytes);

@@ -1,24 +1,120 @@
 #include "node/cluster/pubsub/relay.h"
 
+#include <optional>
 #include <utility>
+#include <variant>
+
+#include "slots/strings.h"
 
 namespace slotmesh::node {
 
+PubSubRelay::PubSubRelay(PubSub& pubsub, RelayNetwork& network, AllNodes& all_nodes)
+    : pubsub_(pubsub), network_(network), all_nodes_(all_nodes) {
+  all_nodes.Serve(Topic::kPublish, std::bind_front(&PubSubRelay::AnswerPublish, this));
+  all_nodes.Serve(Topic::kInterest, std::bind_front(&PubSubRelay::AnswerInterest, this));
+}
+
+void PubSubRelay::Offer(const slots::NodeId& node, ChannelKind kind, std::string_view channel,
+                        absl::FunctionRef<bool(uint64_t known_version)> send) {
+  const auto found = heard_.find(node);
+  const bool known = found != heard_.end() && found->second.version != 0;
+  if (known && !found->second.interest.Wants(kind, channel)) {
+    ++stats_.spared;
+  } else if (send(known ? found->second.version : 0)) {
+    ++stats_.sent;
+  } else {
+    ++stats_.lost;
+  }
+}
+
 void PubSubRelay::Publish(ChannelKind kind, std::string_view channel, std::string_view message) {
+  const auto offer = [&](const slots::NodeId& node) {
+    Offer(node, kind, channel, [&](uint64_t known) {
+      return network_.Send(node, EncodePubSub(MessageFrame{kind, known, channel, message}));
+    });
+  };
+  if (kind != ChannelKind::kShard) return network_.ForEachTarget(kind, channel, offer);
   network_.ForEachTarget(kind, channel, [&](const slots::NodeId& node) {
-    const auto found = heard_.find(node);
-    const bool known = found != heard_.end() && found->second.version != 0;
-    if (known && !found->second.interest.Wants(kind, channel)) {
-      ++stats_.spared;
-      return;
-    }
-    const MessageFrame frame{kind, known ? found->second.version : 0, channel, message};
-    if (network_.Send(node, EncodePubSub(frame))) {
-      ++stats_.sent;
-    } else {
-      ++stats_.lost;
-    }
+    if (!any_shard_.contains(node)) offer(node);
   });
+  for (const slots::NodeId& node : any_shard_) {
+    if (all_nodes_.CanAsk(node)) offer(node);
+  }
+}
+
+uint64_t PubSubRelay::PublishCounted(ChannelKind kind, std::string_view channel,
+                                     std::string_view message) {
+  AllNodes::Ticket ticket = 0;
+  // A shard message, too, is offered to all nodes, so that it does not depend on the map.
+  network_.ForEachTarget(ChannelKind::kChannel, channel, [&](const slots::NodeId& node) {
+    Offer(node, kind, channel, [&](uint64_t known) {
+      std::string frame = EncodePubSub(MessageFrame{kind, known, channel, message});
+      if (!all_nodes_.CanAsk(node)) return network_.Send(node, std::move(frame));
+      return all_nodes_.AskOne(node, Topic::kPublish, {frame}, &ticket);
+    });
+  });
+  return ticket;
+}
+
+// The question is a message frame. The answer is the number of receivers.
+AllNodes::Answer PubSubRelay::AnswerPublish(const AllNodes::Asker& asker, Args question) {
+  const std::optional<PubSubFrame> frame =
+      question.size() == 1 ? DecodePubSub(question[0]) : std::nullopt;
+  const MessageFrame* message = frame ? std::get_if<MessageFrame>(&*frame) : nullptr;
+  if (message == nullptr) {
+    ++stats_.bad_frames;
+    return {};
+  }
+  NoteMessage(asker.node, asker.boot, message->known_version);
+  return {StrCat(pubsub_.Deliver(message->kind, message->channel, message->message))};
+}
+
+void PubSubRelay::PublishEvent(std::string_view space, std::string_view channel,
+                               std::string_view message) {
+  network_.ForEachTarget(ChannelKind::kChannel, channel, [&](const slots::NodeId& node) {
+    Offer(node, ChannelKind::kChannel, channel, [&](uint64_t known) {
+      return network_.Send(node, EncodePubSub(EventFrame{known, space, channel, message}));
+    });
+  });
+}
+
+uint64_t PubSubRelay::AnnounceInterest() {
+  Spread(now_ms_);
+  if (announced_.version != version_ ||
+      announced_.any_shard != pubsub_.has_single_port_shard_subscribers()) {
+    Announce();
+  }
+  return all_nodes_.IsPending(announced_.ticket) ? announced_.ticket : 0;
+}
+
+void PubSubRelay::Announce() {
+  const bool any_shard = pubsub_.has_single_port_shard_subscribers();
+  announced_ = {
+      .version = version_,
+      .any_shard = any_shard,
+      .ticket = all_nodes_.Ask(Topic::kInterest, {StrCat(version_), any_shard ? "1" : "0"}),
+      .at_ms = now_ms_};
+}
+
+// The question is the version of the asker's interest, and "1" if the asker may have subscribers of
+// any shard channel. The answer is empty.
+AllNodes::Answer PubSubRelay::AnswerInterest(const AllNodes::Asker& asker, Args question) {
+  if (question.size() != 2) {
+    ++stats_.bad_frames;
+    return {};
+  }
+  // If a change did not arrive, this node sends everything until it has the whole interest again.
+  const auto found = heard_.find(asker.node);
+  if (found != heard_.end() &&
+      (found->second.boot != asker.boot || StrCat(found->second.version) != question[0])) {
+    heard_.erase(found);
+  }
+  if (question[1] == "1") {
+    any_shard_.insert(asker.node);
+  } else {
+    any_shard_.erase(asker.node);
+  }
+  return {};
 }
 
 void PubSubRelay::OnInterest(ChannelKind kind, std::string_view name, bool present) {
@@ -33,6 +129,7 @@ void PubSubRelay::OnInterest(ChannelKind kind, std::string_view name, bool prese
 }
 
 void PubSubRelay::Spread(int64_t now_ms) {
+  now_ms_ = now_ms;
   spread_wanted_ = false;
   const bool everything = own_.everything();
   const bool same = everything && everything_;
@@ -54,7 +151,7 @@ void PubSubRelay::Spread(int64_t now_ms) {
   for (auto& [node, told] : told_) {
     if (told.version == 0) continue;
     if (whole || told.again || told.version != change.before) {
-      TellWhole(node, told, now_ms);
+      TellWhole(node, told);
     } else if (network_.Send(node, EncodePubSub(change))) {
       told.version = version_;
     } else {
@@ -74,36 +171,46 @@ std::string PubSubRelay::WholeFrame() const {
   return EncodePubSub(frame);
 }
 
-void PubSubRelay::TellWhole(const slots::NodeId& to, Told& told, int64_t now_ms) {
-  told.whole_at_ms = now_ms;
+void PubSubRelay::TellWhole(const slots::NodeId& to, Told& told) {
+  told.whole_at_ms = now_ms_;
   told.again = !network_.Send(to, WholeFrame());
   told.version = version_;
 }
 
 void PubSubRelay::OnFrame(const slots::NodeId& from, slots::BootId boot, std::string_view bytes,
                           int64_t now_ms) {
+  now_ms_ = now_ms;
   const std::optional<PubSubFrame> frame = DecodePubSub(bytes);
   if (!frame || !network_.IsMember(from)) {
     ++stats_.bad_frames;
     return;
   }
-  std::visit([&](const auto& one) { On(from, boot, one, now_ms); }, *frame);
+  std::visit([&](const auto& one) { On(from, boot, one); }, *frame);
 }
 
-void PubSubRelay::On(const slots::NodeId& from, slots::BootId boot, const MessageFrame& frame,
-                     int64_t now_ms) {
-  ++stats_.received;
+void PubSubRelay::On(const slots::NodeId& from, slots::BootId boot, const MessageFrame& frame) {
   pubsub_.Deliver(frame.kind, frame.channel, frame.message);
+  NoteMessage(from, boot, frame.known_version);
+}
+
+void PubSubRelay::On(const slots::NodeId& from, slots::BootId boot, const EventFrame& frame) {
+  pubsub_.Deliver(ChannelKind::kChannel, frame.channel, frame.message,
+                  {.port = Receivers::Port::kSingle, .space = frame.space});
+  NoteMessage(from, boot, frame.known_version);
+}
+
+void PubSubRelay::NoteMessage(const slots::NodeId& from, slots::BootId boot,
+                              uint64_t known_version) {
+  ++stats_.received;
   Told& told = told_[from];
   if (told.boot != boot) told = {.boot = boot};
   const bool first = told.version == 0;
-  if (!first && frame.known_version == told.version) return;
+  if (!first && known_version == told.version) return;
   // One that was under way when it was told is no reason to tell it once more.
-  if (first || now_ms - told.whole_at_ms >= kTellAgainMillis) TellWhole(from, told, now_ms);
+  if (first || now_ms_ - told.whole_at_ms >= kTellAgainMillis) TellWhole(from, told);
 }
 
-void PubSubRelay::On(const slots::NodeId& from, slots::BootId boot, const InterestFrame& frame,
-                     int64_t) {
+void PubSubRelay::On(const slots::NodeId& from, slots::BootId boot, const InterestFrame& frame) {
   Heard& heard = heard_[from];
   heard.boot = boot;
   heard.version = frame.version;
@@ -112,8 +219,7 @@ void PubSubRelay::On(const slots::NodeId& from, slots::BootId boot, const Intere
   heard.interest.patterns = {frame.patterns.begin(), frame.patterns.end()};
 }
 
-void PubSubRelay::On(const slots::NodeId& from, slots::BootId boot, const ChangeFrame& frame,
-                     int64_t) {
+void PubSubRelay::On(const slots::NodeId& from, slots::BootId boot, const ChangeFrame& frame) {
   Heard& heard = heard_[from];
   if (heard.boot != boot || heard.version != frame.before ||
       heard.interest.hashes.size() + frame.added.size() > kHashesMax) {
@@ -132,11 +238,14 @@ void PubSubRelay::OnLost(const slots::NodeId& peer) {
 }
 
 void PubSubRelay::Tick(int64_t now_ms) {
+  now_ms_ = now_ms;
+  std::erase_if(any_shard_, [&](const slots::NodeId& node) { return !network_.IsMember(node); });
   std::erase_if(heard_, [&](const auto& entry) { return !network_.IsMember(entry.first); });
   std::erase_if(told_, [&](const auto& entry) { return !network_.IsMember(entry.first); });
   for (auto& [node, told] : told_) {
-    if (told.again && now_ms - told.whole_at_ms >= kTellAgainMillis) TellWhole(node, told, now_ms);
+    if (told.again && now_ms - told.whole_at_ms >= kTellAgainMillis) TellWhole(node, told);
   }
+  if (announced_.any_shard && now_ms - announced_.at_ms >= kAnnounceAgainMillis) Announce();
 }
 
 }  // namespace slotmesh::node

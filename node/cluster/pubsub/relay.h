@@ -7,6 +7,11 @@
 // wanted, until the next answer. A subscription takes effect on another node that filters once the
 // change has reached it, about a round trip after the client's reply.
 //
+// Clients of the single port expect more, and get it through AllNodes. Their SUBSCRIBE waits until
+// every node has the change, and their PUBLISH learns how many subscribers each node had. They may
+// subscribe to a shard channel on any node. Such a node says so to all others, which then send it
+// shard messages as if it were in the channel's shard.
+//
 // Messages may be lost (a slow or broken connection); they are counted, not kept. Engine thread
 // only; what it sends goes to a transport whose queues are bounded. Borrows its parts.
 #ifndef SLOTMESH_NODE_CLUSTER_PUBSUB_RELAY_H_
@@ -15,12 +20,14 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 
 #include "absl/functional/function_ref.h"
 #include "node/cluster/pubsub/frames.h"
 #include "node/cluster/pubsub/interest.h"
+#include "node/command/all_nodes.h"
 #include "node/command/pubsub.h"
 #include "slots/ids.h"
 
@@ -47,11 +54,20 @@ class PubSubRelay : public RemotePublisher {
   // A change of more hashes than this is told as the whole.
   static constexpr size_t kChangesMax = 4096;
 
-  PubSubRelay(PubSub& pubsub, RelayNetwork& network) : pubsub_(pubsub), network_(network) {}
+  // A node with shard subscribers on its single port repeats that so often, for new processes.
+  static constexpr int64_t kAnnounceAgainMillis = 1000;
+
+  // Serves the topics kPublish and kInterest, so `all_nodes` must get no frame after this is gone.
+  PubSubRelay(PubSub& pubsub, RelayNetwork& network, AllNodes& all_nodes);
 
   // RemotePublisher.
   void Publish(ChannelKind kind, std::string_view channel, std::string_view message) override;
   void OnInterest(ChannelKind kind, std::string_view name, bool present) override;
+  uint64_t PublishCounted(ChannelKind kind, std::string_view channel,
+                          std::string_view message) override;
+  void PublishEvent(std::string_view space, std::string_view channel,
+                    std::string_view message) override;
+  uint64_t AnnounceInterest() override;
 
   // Tells those who are to know what has changed.
   void Spread(int64_t now_ms);
@@ -87,15 +103,35 @@ class PubSubRelay : public RemotePublisher {
     int64_t whole_at_ms = 0;
   };
 
-  void On(const slots::NodeId& from, slots::BootId boot, const MessageFrame& frame, int64_t now_ms);
-  void On(const slots::NodeId& from, slots::BootId boot, const InterestFrame& frame,
-          int64_t now_ms);
-  void On(const slots::NodeId& from, slots::BootId boot, const ChangeFrame& frame, int64_t now_ms);
-  void TellWhole(const slots::NodeId& to, Told& told, int64_t now_ms);
+  // What AnnounceInterest() said last.
+  struct Announced {
+    uint64_t version = 0;
+    bool any_shard = false;
+    AllNodes::Ticket ticket = 0;
+    int64_t at_ms = 0;
+  };
+
+  // Calls `send` with the known version of the node's interest, unless nobody there listens.
+  void Offer(const slots::NodeId& node, ChannelKind kind, std::string_view channel,
+             absl::FunctionRef<bool(uint64_t known_version)> send);
+  void Announce();
+  AllNodes::Answer AnswerPublish(const AllNodes::Asker& asker, Args question);
+  AllNodes::Answer AnswerInterest(const AllNodes::Asker& asker, Args question);
+  // Counts a message, and sends this node's interest if the sender's knowledge is out of date.
+  void NoteMessage(const slots::NodeId& from, slots::BootId boot, uint64_t known_version);
+  void On(const slots::NodeId& from, slots::BootId boot, const EventFrame& frame);
+  void On(const slots::NodeId& from, slots::BootId boot, const MessageFrame& frame);
+  void On(const slots::NodeId& from, slots::BootId boot, const InterestFrame& frame);
+  void On(const slots::NodeId& from, slots::BootId boot, const ChangeFrame& frame);
+  void TellWhole(const slots::NodeId& to, Told& told);
   std::string WholeFrame() const;
 
   PubSub& pubsub_;
   RelayNetwork& network_;
+  AllNodes& all_nodes_;
+  int64_t now_ms_ = 0;  // From the latest call that gave the time.
+  Announced announced_;
+  std::set<slots::NodeId> any_shard_;  // Nodes that may have subscribers of any shard channel.
   std::map<slots::NodeId, Heard> heard_;
   std::map<slots::NodeId, Told> told_;
   OwnInterest own_;

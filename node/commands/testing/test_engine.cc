@@ -35,7 +35,7 @@ TestEngine::TestEngine(const Options& options)
       memory_limit_(engine_, gauge_),
       client_limit_(engine_, clients_),
       listener_(engine_),
-      keyspace_events_(messages_.pubsub, settings_.config()),
+      keyspace_events_(engine_),
       dispatcher_(engine_) {
   CHECK(settings_.LoadText(options.config, "test").ok());
   FollowLogSettings(settings_, engine_);

@@ -1,0 +1,88 @@
+#include "node/cluster/all_nodes/map_waits.h"
+
+#include <utility>
+
+#include "node/cluster/all_nodes/frames.h"
+
+namespace slotmesh::node::all_nodes {
+namespace {
+
+bool Covers(const slots::MapVersion& version, const slots::MapVersion& wanted) {
+  return version == wanted || slots::IsNewer(version, wanted);
+}
+
+}  // namespace
+
+void MapWaits::Await(const slots::MapVersion& version, std::function<void()> done) {
+  Wait wait{.version = version,
+            .until_ms = network_.MonotonicMillis() + kNodeTimeoutsMax * network_.node_timeout_ms(),
+            .asked_ms = 0,
+            .done = std::move(done)};
+  if (IsOver(wait)) return wait.done();
+  AskLaggards(wait);
+  waits_.push_back(std::move(wait));
+}
+
+bool MapWaits::HasReported(const slots::NodeId& node, const slots::MapVersion& wanted) const {
+  const auto found = reported_.find(node);
+  return found != reported_.end() && Covers(found->second, wanted);
+}
+
+bool MapWaits::IsOver(const Wait& wait) const {
+  if (network_.MonotonicMillis() >= wait.until_ms) return true;
+  bool known = Covers(network_.map_version(), wait.version);
+  network_.ForEachLive(
+      [&](const slots::NodeId& node) { known = known && HasReported(node, wait.version); });
+  return known;
+}
+
+void MapWaits::AskLaggards(Wait& wait) {
+  wait.asked_ms = network_.MonotonicMillis();
+  network_.ForEachLive([&](const slots::NodeId& node) {
+    if (HasReported(node, wait.version)) return;
+    network_.Send(node, Encode(MapQuestionFrame{wait.version}));
+  });
+}
+
+void MapWaits::OnQuestion(const slots::NodeId& from, const slots::MapVersion& wanted) {
+  askers_[from] = wanted;
+  AnswerAskers();
+}
+
+void MapWaits::AnswerAskers() {
+  const slots::MapVersion own = network_.map_version();
+  std::erase_if(askers_, [&](const auto& asker) {
+    if (!Covers(own, asker.second)) return !network_.IsMember(asker.first);
+    network_.Send(asker.first, Encode(MapReportFrame{own}));
+    return true;
+  });
+}
+
+void MapWaits::OnReport(const slots::NodeId& from, const slots::MapVersion& version) {
+  reported_[from] = version;
+  Settle();
+}
+
+void MapWaits::Settle() {
+  // A callback may begin another wait.
+  std::vector<std::function<void()>> over;
+  for (Wait& wait : std::exchange(waits_, {})) {
+    if (IsOver(wait)) {
+      over.push_back(std::move(wait.done));
+    } else {
+      waits_.push_back(std::move(wait));
+    }
+  }
+  for (const std::function<void()>& done : over) done();
+}
+
+void MapWaits::Look() {
+  AnswerAskers();
+  std::erase_if(reported_, [&](const auto& entry) { return !network_.IsLive(entry.first); });
+  Settle();
+  for (Wait& wait : waits_) {
+    if (network_.MonotonicMillis() - wait.asked_ms >= kAskAgainMillis) AskLaggards(wait);
+  }
+}
+
+}  // namespace slotmesh::node::all_nodes
