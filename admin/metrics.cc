@@ -129,7 +129,22 @@ void AddClients(const MetricsSnapshot& s, Page* page) {
   }
 }
 
+void AddWholeDatabases(const std::vector<WholeDatabaseMetrics>& databases, Page* page) {
+  const auto add = [&](const char* name, const char* help, auto field) {
+    for (const WholeDatabaseMetrics& database : databases) {
+      page->Gauge(name, help, database.*field,
+                  {{"database", std::to_string(*database.number)}, {"user", *database.user}});
+    }
+  };
+  add("slotmesh_whole_database_keys", "Keys by whole database.", &WholeDatabaseMetrics::keys);
+  add("slotmesh_whole_database_bytes", "Memory of the keys and values, by whole database.",
+      &WholeDatabaseMetrics::bytes);
+  add("slotmesh_whole_database_max_bytes", "A whole database's own memory limit, or 0.",
+      &WholeDatabaseMetrics::max_bytes);
+}
+
 void AddKeyspace(const MetricsSnapshot& s, Page* page) {
+  AddWholeDatabases(*s.whole_databases, page);
   for (const DatabaseMetrics& database : *s.databases) {
     page->Gauge("slotmesh_keys", "Keys by database.", database.keys,
                 {{"database", std::to_string(*database.database)}});

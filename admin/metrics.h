@@ -60,6 +60,15 @@ struct DatabaseMetrics {
   Required<uint64_t> expiring_keys;
 };
 
+// A whole database of which this node has keys.
+struct WholeDatabaseMetrics {
+  Required<std::string> user;  // Empty for a shared database.
+  Required<uint32_t> number;
+  Required<uint64_t> keys;
+  Required<uint64_t> bytes;
+  Required<uint64_t> max_bytes;  // 0: it has no limit of its own.
+};
+
 struct ErrorMetrics {
   Required<std::string> code;  // "ERR", "MOVED"
   Required<uint64_t> count;
@@ -175,6 +184,7 @@ struct MetricsSnapshot {
   Required<uint64_t> evictable_keys;        // Keys that maxmemory-policy allows to evict.
 
   Required<std::vector<DatabaseMetrics>> databases;
+  Required<std::vector<WholeDatabaseMetrics>> whole_databases;
   Required<uint64_t> expired_keys;
   Required<uint64_t> evicted_keys;
   Required<uint64_t> keyspace_hits;

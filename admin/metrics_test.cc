@@ -39,6 +39,7 @@ static_assert(AllFieldsRequired<MetricsSnapshot>());
 static_assert(AllFieldsRequired<ClusterMetrics>());
 static_assert(AllFieldsRequired<CommandMetrics>());
 static_assert(AllFieldsRequired<DatabaseMetrics>());
+static_assert(AllFieldsRequired<WholeDatabaseMetrics>());
 static_assert(AllFieldsRequired<ErrorMetrics>());
 static_assert(AllFieldsRequired<LatencySnapshot>());
 static_assert(AllFieldsRequired<PersistenceMetrics>());
@@ -166,6 +167,7 @@ MetricsSnapshot Full() {
       .memory_counted_bytes = 77,
       .evictable_keys = 7,
       .databases = std::vector<DatabaseMetrics>{{0, 100, 7}, {3, 1, 0}},
+      .whole_databases = std::vector<WholeDatabaseMetrics>{{"shop", 5, 3, 4096, 8192}},
       .expired_keys = 0,
       .evicted_keys = 0,
       .keyspace_hits = 0,
@@ -237,6 +239,9 @@ TEST(Metrics, ASingleServerReportsPersistenceReplicationMemoryAndCertificates) {
            "writes_refused{reason=\"min-in-sync\"} 1",
            "memory_counted_bytes 77",
            "evictable_keys 7",
+           "whole_database_keys{database=\"5\",user=\"shop\"} 3",
+           "whole_database_bytes{database=\"5\",user=\"shop\"} 4096",
+           "whole_database_max_bytes{database=\"5\",user=\"shop\"} 8192",
            "tls_certificate_expires_in_seconds{certificate=\"server\"} -60",
            "tls_certificate_expires_in_seconds{certificate=\"ca\"} 3600",
        }) {

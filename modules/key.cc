@@ -155,7 +155,8 @@ RedisModuleKey* OpenModuleKey(RedisModuleCtx& ctx, RedisModuleString* name, int 
   const node::HashedKey key = HashName(ctx, *name);
   const Entry* entry = Find(ctx, key, mode);
   const bool writes = (mode & REDISMODULE_WRITE) != 0;
-  if (writes ? ctx.modules.read_only() : entry == nullptr) return nullptr;
+  const bool read_only = ctx.modules.read_only() || ctx.database == node::kAbsentDatabase;
+  if (writes ? read_only : entry == nullptr) return nullptr;
   return ctx.modules.keys().Take(ctx, name, key, mode, entry);
 }
 

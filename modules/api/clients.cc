@@ -108,7 +108,7 @@ RedisModuleClientInfoV1 InfoOf(const node::Client& client) {
   RedisModuleClientInfoV1 info{.version = kInfoVersion,
                                .flags = FlagsOf(client),
                                .id = client.id(),
-                               .db = static_cast<uint16_t>(client.database)};
+                               .db = static_cast<uint16_t>(client.ShownDatabase())};
   SplitAddress(client.address, &info);
   return info;
 }

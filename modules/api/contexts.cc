@@ -76,11 +76,18 @@ int GetTypeMethodVersion() noexcept { return kTypeMethodVersion; }
 
 int GetSelectedDb(RedisModuleCtx* ctx) noexcept { return ctx->database; }
 
-// The client keeps it after the command.
+// Modules name a whole database by its index, as events do. The client keeps the selection after
+// the command, so a module can neither take a client of the single port out of its database nor
+// put another client into a whole one.
 int SelectDb(RedisModuleCtx* ctx, int database) noexcept {
-  if (database < 0 || database >= ctx->engine().keyspace.database_count()) return REDISMODULE_ERR;
+  const node::Keyspace& keyspace = ctx->engine().keyspace;
+  node::Client* client = ctx->client;
+  const bool confined = client != nullptr && client->single_port;
+  if (confined ? database != client->database : !keyspace.Has(database)) return REDISMODULE_ERR;
   ctx->database = database;
-  if (ctx->client != nullptr) ctx->client->database = database;
+  if (client != nullptr && keyspace.IsWhole(database) == keyspace.IsWhole(client->database)) {
+    client->database = database;
+  }
   return REDISMODULE_OK;
 }
 

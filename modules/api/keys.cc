@@ -126,9 +126,7 @@ int SetAbsExpire(RedisModuleKey* key, mstime_t expire) noexcept { return ExpireA
 
 // --- When it was used last. ---
 
-bool IsLfu(RedisModuleKey* key) {
-  return key->ctx->engine().keyspace.access_policy() == node::AccessPolicy::kLfu;
-}
+bool IsLfu(RedisModuleKey* key) { return key->db().access_policy() == node::AccessPolicy::kLfu; }
 int SetClock(RedisModuleKey* key, uint32_t clock) {
   key->Write()->set_access_clock(clock);
   return REDISMODULE_OK;

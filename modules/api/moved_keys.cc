@@ -18,11 +18,11 @@ constexpr auto kDepartureClasses =
 
 void MovedKeys::Collect(const node::Keyspace& keyspace, const slots::SlotSet& slots,
                         std::deque<Key>* keys) {
-  for (int i = 0; i < keyspace.database_count(); ++i) {
+  for (const int i : keyspace.indexes()) {
     const node::Database& database = keyspace.database(i);
     if (database.size() == 0) continue;
     slots.ForEach([&](slots::Slot slot) {
-      const node::SlotTable* table = slot < database.slot_count() ? database.table(slot) : nullptr;
+      const node::SlotTable* table = database.table(slot);
       if (table == nullptr) return;
       table->ForEach([&](const node::Entry& entry) {
         keys->push_back({i, std::string(entry.key())});

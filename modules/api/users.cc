@@ -113,13 +113,15 @@ int ACLCheckPermissions(RedisModuleUser* user, RedisModuleString** argv, int arg
   const std::vector<std::string_view> words = ViewsOf(argv, argc);
   const node::Engine& engine = TheModules().engine();
   const node::Command* command = engine.registry.Resolve(words);
-  if (command == nullptr || !command->spec().arity.Accepts(words.size()) || database < 0 ||
-      database >= engine.keyspace.database_count()) {
+  if (command == nullptr || !command->spec().arity.Accepts(words.size()) ||
+      !engine.keyspace.Has(database)) {
     errno = EINVAL;
     return REDISMODULE_ERR;
   }
-  const node::AclVerdict verdict =
-      node::AccessControl::Check(*user->user, *command, words, database);
+  // Users' rules name a whole database by the number that its clients select.
+  const auto& record = std::as_const(engine.keyspace).database(database).record();
+  const int number = record ? static_cast<int>(record->name.number) : database;
+  const node::AclVerdict verdict = node::AccessControl::Check(*user->user, *command, words, number);
   if (verdict.allowed()) return REDISMODULE_OK;
   if (reason != nullptr) *reason = ReasonOf(verdict.denial);
   errno = EACCES;

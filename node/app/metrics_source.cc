@@ -55,13 +55,27 @@ std::vector<admin::ErrorMetrics> GatherAclDenials(const ServerStats::AclDenials&
           {"database", denials.database}, {"tls-cert", denials.certificate}};
 }
 
-// Returns database 0 and every other database that has keys.
+// Returns database 0 and every other ordinary database that has keys.
 std::vector<admin::DatabaseMetrics> GatherDatabases(const Engine& engine) {
   std::vector<admin::DatabaseMetrics> databases;
   for (int i = 0; i < engine.keyspace.database_count(); ++i) {
     const Database& db = engine.keyspace.database(i);
     if (db.size() == 0 && i != 0) continue;
     databases.push_back({.database = i, .keys = db.size(), .expiring_keys = db.expiring()});
+  }
+  return databases;
+}
+
+std::vector<admin::WholeDatabaseMetrics> GatherWholeDatabases(const Engine& engine) {
+  std::vector<admin::WholeDatabaseMetrics> databases;
+  for (const int index : engine.keyspace.whole_indexes()) {
+    const Database& db = engine.keyspace.database(index);
+    if (db.size() == 0 || !db.record().has_value()) continue;
+    databases.push_back({.user = db.record()->name.user,
+                         .number = db.record()->name.number,
+                         .keys = db.size(),
+                         .bytes = db.bytes(),
+                         .max_bytes = db.limit().maxmemory});
   }
   return databases;
 }
@@ -176,6 +190,7 @@ admin::MetricsSnapshot GatherMetrics(MetricsSources sources) {
       .memory_counted_bytes = CountedMemoryBytes(engine),
       .evictable_keys = engine.memory_limit->EvictableKeys(),
       .databases = GatherDatabases(engine),
+      .whole_databases = GatherWholeDatabases(engine),
       .expired_keys = keys.expired,
       .evicted_keys = keys.evicted,
       .keyspace_hits = keys.hits,

@@ -45,7 +45,9 @@ void AddMemory(const Engine& engine, HealthReport* report) {
   const MemoryLimit& limit = *engine.memory_limit;
   const uint64_t used = limit.used_bytes();
   const uint64_t counted = used - std::min(used, limit.uncounted_bytes());
-  const bool evicts = config.maxmemory_policy != MaxmemoryPolicy::kNoEviction;
+  // A whole database may evict by its own policy on a node whose policy is noeviction.
+  const bool evicts =
+      config.maxmemory_policy != MaxmemoryPolicy::kNoEviction || limit.EvictableKeys() > 0;
   const bool refused_last = limit.state() == MemoryLimit::State::kFull;
   report->Set(Symptom::kMemoryFull, counted > config.maxmemory && (refused_last || !evicts));
   report->Set(Symptom::kMemoryNearlyFull,

@@ -53,7 +53,8 @@ void Dispatcher::RunCounted(const Request& request) {
 void Dispatcher::AddCost(Client& client) {
   const Client::SlotCost cost = std::exchange(client.slot_cost, {});
   SlotStats* stats = engine_.slot_stats;
-  if (cost.slot != kNoSlot && stats != nullptr && stats->active()) {
+  const bool is_hash_slot = cost.slot != kNoSlot && cost.slot < slots::kSlotCount;
+  if (is_hash_slot && stats != nullptr && stats->active()) {
     stats->Add(cost.slot, cost.usage);
   }
 }

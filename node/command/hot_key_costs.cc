@@ -30,7 +30,8 @@ void AddHotKeyCosts(CommandContext& ctx, Args args, uint64_t ticks, uint64_t rep
     if (!Has(ref.flags, slots::KeyFlag::kNotKey)) keys.push_back(args[ref.word]);
   }
   if (keys.empty()) return;
-  const int slot = ctx.keyspace().cluster() ? slots::HashSlot(keys[0]) : kNoSlot;
+  const bool has_hash_slot = ctx.keyspace().cluster() && !ctx.db().whole();
+  const int slot = has_hash_slot ? slots::HashSlot(keys[0]) : kNoSlot;
   const int64_t ratio = engine.hot_keys->options().sample_ratio;
   const bool sampled =
       ratio == 1 || absl::uniform_int_distribution<int64_t>(1, ratio)(engine.random) == 1;

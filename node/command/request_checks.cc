@@ -9,6 +9,7 @@
 #include "node/command/command_context.h"
 #include "node/command/memory_limit.h"
 #include "node/command/module_call.h"
+#include "node/command/named_database.h"
 #include "node/command/request_place.h"
 #include "node/command/script_errors.h"
 #include "node/command/script_run.h"
@@ -217,6 +218,12 @@ Verdict ResolveDatabase(Request& r) {
 }
 
 Verdict OwnerIsHere(Request& r) { return r.engine.single_port->Admit(r); }
+
+// The single port creates a database only for a command that declares that it may write.
+Verdict DatabaseExists(Request& r) {
+  if (r.client.database != kAbsentDatabase) return kPass;
+  return Refuse(Code::kNotInThisState, kDatabaseIsAbsent);
+}
 
 // The first key that a script uses fixes its slot, unless it declared keys.
 Verdict ScriptStaysInSlot(Request& r) {
@@ -479,6 +486,7 @@ Verdict CheckQueuedCommand(Request& request) {
                  ModuleMayHaveEffects,
                  ScriptMayWrite,
                  ModuleMayWrite,
+                 If<IsWrite, DatabaseExists>,
                  If<ByScriptRules, ServerTakesWrites, DataIsNotStale>,
                  If<AsUser, LoggedIn, UserMayRun>,
                  If<IsWrite, NoKeyIsHeld>,

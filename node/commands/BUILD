@@ -786,6 +786,20 @@ cc_test(
 )
 
 cc_test(
+    name = "database_limits_test",
+    size = "small",
+    srcs = ["database_limits_test.cc"],
+    deps = [
+        ":generic",
+        ":lists",
+        ":strings",
+        "//node/commands/testing:reply_text",
+        "//node/commands/testing:server_family",
+        "@gtest",
+    ],
+)
+
+cc_test(
     name = "refusals_test",
     size = "small",
     srcs = ["refusals_test.cc"],

@@ -119,7 +119,7 @@ Entry* LoadPayload(CommandContext& ctx, std::string_view key, std::string_view p
 }
 
 void SetAccessClock(CommandContext& ctx, const RestoreRequest& request, EntryRef& ref) {
-  const bool lfu = ctx.keyspace().access_policy() == AccessPolicy::kLfu;
+  const bool lfu = ctx.db().access_policy() == AccessPolicy::kLfu;
   if (lfu && request.frequency) {
     ref->set_access_clock(LfuClock(static_cast<uint8_t>(*request.frequency), ctx.now_ms()));
   } else if (!lfu && request.idle_seconds) {

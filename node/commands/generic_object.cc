@@ -63,14 +63,14 @@ void ObjectRefCount(CommandContext& ctx, Args args) {
 void ObjectIdleTime(CommandContext& ctx, Args args) {
   const Entry* entry = FindObject(ctx, args);
   if (entry == nullptr) return;
-  if (ctx.keyspace().access_policy() == AccessPolicy::kLfu) return ctx.reply().Error(kNoLru);
+  if (ctx.db().access_policy() == AccessPolicy::kLfu) return ctx.reply().Error(kNoLru);
   ctx.reply().Integer(LruIdleSeconds(entry->access_clock(), ctx.now_ms()));
 }
 
 void ObjectFreq(CommandContext& ctx, Args args) {
   const Entry* entry = FindObject(ctx, args);
   if (entry == nullptr) return;
-  if (ctx.keyspace().access_policy() != AccessPolicy::kLfu) return ctx.reply().Error(kNoLfu);
+  if (ctx.db().access_policy() != AccessPolicy::kLfu) return ctx.reply().Error(kNoLfu);
   ctx.reply().Integer(
       LfuCounter(entry->access_clock(), ctx.now_ms(), ctx.keyspace().lfu_settings()));
 }

@@ -18,7 +18,8 @@
 namespace slotmesh::node {
 namespace {
 
-slots::SlotSet LeftoverOf(const CommandContext& ctx) {
+slots::SlotSet LeftoverOf(CommandContext& ctx) {
+  if (ctx.db().whole()) return {};  // Its keys are in no hash slot.
   const auto* family = static_cast<const GenericFamily*>(ctx.command().family());
   return family == nullptr || family->leftover == nullptr ? slots::SlotSet() : family->leftover();
 }

@@ -32,7 +32,7 @@ MemoryReport MeasureMemory(Engine& engine, const ServerFamily& family) {
     report.scripts = scripts.eval_cache_bytes;
     report.libraries = scripts.libraries_bytes;
   }
-  for (int i = 0; i < engine.keyspace.database_count(); ++i) {
+  for (const int i : engine.keyspace.indexes()) {
     report.tables += engine.keyspace.database(i).TableMemory();
   }
   report.uncounted = family.memory_limit.uncounted_bytes();

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "node/command/named_database.h"
 #include "node/commands/debug_bus.h"
 #include "node/commands/debug_protocol.h"
 #include "node/commands/digest.h"
@@ -206,7 +207,7 @@ void PauseCron(CommandContext& ctx, Args args) {
 
 void DigestAll(CommandContext& ctx, Args) {
   Digest all;
-  for (int i = 0; i < ctx.keyspace().database_count(); ++i) {
+  for (const int i : ctx.keyspace().indexes()) {
     const Database& db = ctx.keyspace().database(i);
     if (db.size() == 0) continue;
     const char index[4] = {0, 0, static_cast<char>(i >> 8), static_cast<char>(i)};
@@ -256,6 +257,7 @@ void Populate(CommandContext& ctx, Args args) {
       return ctx.reply().Error(errors::kMustBePositive);
     }
   }
+  if (ctx.client().database == kAbsentDatabase) return ctx.reply().Error(kDatabaseIsAbsent);
   for (int64_t i = 0; i < *count; ++i) {
     const std::string name = StrCat(prefix, ":", i);
     const HashedKey key = ctx.Hash(name);
@@ -270,10 +272,13 @@ void Populate(CommandContext& ctx, Args args) {
 void HashTableStats(CommandContext& ctx, Args args) {
   const std::optional<int64_t> index = ParseInt64(args[2]);
   if (!index.has_value()) return ctx.reply().Error(errors::kNotInteger);
-  if (*index < 0 || *index >= ctx.keyspace().database_count()) {
+  // A client of the single port may inspect only the database that it has selected.
+  const Client& client = ctx.client();
+  if (client.single_port ? *index != client.ShownDatabase() : !ctx.keyspace().Has(*index)) {
     return ctx.reply().Error("ERR Out of range database");
   }
-  const Database& db = ctx.keyspace().database(static_cast<int>(*index));
+  const Database& db =
+      client.single_port ? ctx.db() : ctx.keyspace().database(static_cast<int>(*index));
   ctx.reply().Verbatim(
       "txt", absl::StrFormat("[Dictionary HT]\n keys: %d\n expiring keys: %d\n"
                              " slots: %d\n table bytes: %d\n",

@@ -64,16 +64,19 @@ void ExcessPairs(Reply& reply, std::string_view name, uint64_t a, uint64_t b) {
   Difference(reply, StrCat(name, ".bytes"), a, b);
 }
 
-// Those with keys, and the client's own.
-bool IsShown(CommandContext& ctx, int database) {
-  return ctx.keyspace().database(database).size() > 0 || database == ctx.client().database;
+// The ordinary databases with keys, and the client's own. A client of the single port sees only its
+// own.
+bool IsShown(CommandContext& ctx, int index) {
+  if (index == ctx.client().database) return true;
+  const Database& db = ctx.keyspace().database(index);
+  return db.size() > 0 && !db.whole() && !ctx.client().single_port;
 }
 
 void ReplyDatabases(CommandContext& ctx) {
-  for (int i = 0; i < ctx.keyspace().database_count(); ++i) {
+  for (const int i : ctx.keyspace().indexes()) {
     const Database& db = ctx.keyspace().database(i);
     if (!IsShown(ctx, i)) continue;
-    ctx.reply().Bulk(absl::StrCat("db.", i));
+    ctx.reply().Bulk(absl::StrCat("db.", db.whole() ? ctx.client().ShownDatabase() : i));
     ctx.reply().Map(2);
     Pair(ctx.reply(), "overhead.hashtable.main", db.TableMemory());
     // Expiries stand in the entries themselves.
@@ -83,7 +86,7 @@ void ReplyDatabases(CommandContext& ctx) {
 
 size_t ShownDatabases(CommandContext& ctx) {
   size_t shown = 0;
-  for (int i = 0; i < ctx.keyspace().database_count(); ++i) shown += IsShown(ctx, i);
+  for (const int i : ctx.keyspace().indexes()) shown += IsShown(ctx, i);
   return shown;
 }
 

@@ -36,7 +36,8 @@ struct SortElement {
 
 // False, with the error replied, if the pattern may lead out of the key's slot.
 bool CheckSlot(CommandContext& ctx, const SortPattern& pattern, std::string_view option) {
-  if (!ctx.keyspace().cluster() || pattern.Slot() == ctx.Key(1).slot) return true;
+  if (!ctx.keyspace().cluster() || ctx.db().whole()) return true;
+  if (pattern.Slot() == ctx.Key(1).slot) return true;
   ctx.reply().Error(StrCat("ERR ", option,
                            " option of SORT denied in Cluster mode when keys formed by the "
                            "pattern may be in different slots."));

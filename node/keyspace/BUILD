@@ -206,6 +206,22 @@ cc_test(
 )
 
 cc_test(
+    name = "whole_database_test",
+    size = "small",
+    srcs = ["whole_database_test.cc"],
+    deps = [
+        ":keyspace",
+        ":reclaimers",
+        ":slot_table",
+        "//node/types:hash",
+        "//node/types:list",
+        "//node/types:stream",
+        "//slots:hash_slot",
+        "@gtest",
+    ],
+)
+
+cc_test(
     name = "memory_test",
     size = "small",
     srcs = ["memory_test.cc"],

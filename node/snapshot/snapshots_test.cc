@@ -16,6 +16,7 @@ namespace slotmesh::node {
 namespace {
 
 constexpr UnixMillis kNow = 1'700'000'000'000;
+constexpr slots::Slot kWhole = slots::kSlotCount;
 
 // (database, slot, key) -> (value, expiry)
 using State = std::map<std::tuple<int, int, std::string>, std::pair<std::string, UnixMillis>>;
@@ -30,7 +31,7 @@ void Put(State& state, int database, int slot, const Entry& entry) {
 
 State StateOf(const Keyspace& keyspace, const std::optional<slots::SlotSet>& slots) {
   State state;
-  for (int i = 0; i < keyspace.database_count(); ++i) {
+  for (const int i : keyspace.indexes()) {
     keyspace.database(i).ForEach([&](int slot, const Entry& entry) {
       if (!slots || slots->Contains(static_cast<uint16_t>(slot))) Put(state, i, slot, entry);
     });
@@ -92,6 +93,10 @@ class Writer {
   uint64_t Random(uint64_t below) { return random_() % below; }
   int slot_stride() const { return 600; }
 
+  // One of three ordinary databases, or in cluster mode of three whole ones too.
+  int RandomIndex() { return RandomIndex(keyspace_.cluster() && Random(2) == 0); }
+  int RandomIndex(bool whole) { return (whole ? kWhole : 0) + static_cast<int>(Random(3)); }
+
   // Valid until the next one.
   HashedKey RandomKey() {
     const uint64_t number = random_() % range_;
@@ -102,7 +107,7 @@ class Writer {
 
   void WriteOnce() {
     const HashedKey key = RandomKey();
-    Database& db = keyspace_.database(static_cast<int>(random_() % 3));
+    Database& db = keyspace_.database(RandomIndex());
     switch (random_() % 16) {
       case 0:
       case 1:
@@ -123,8 +128,8 @@ class Writer {
         break;
       case 9:
         if (random_() % 40 == 0) db.Flush();
-        if (random_() % 10 == 0) db.FlushSlot(key.slot);
-        if (random_() % 10 == 0) keyspace_.Swap(db.index(), static_cast<int>(random_() % 3));
+        if (random_() % 10 == 0) db.FlushSlot(db.SlotOf(key));
+        if (random_() % 10 == 0) keyspace_.Swap(db.index(), RandomIndex(db.whole()));
         break;
       default:
         ChangeInPlace(db, key);
@@ -153,7 +158,7 @@ class Writer {
         break;
       default: {
         Entry* moved = db.Extract(ref, key);
-        Database& other = keyspace_.database(static_cast<int>(random_() % 3));
+        Database& other = keyspace_.database(RandomIndex());
         if (other.FindWrite(key, kNow)) {
           Entry::Free(moved);
         } else {
@@ -194,7 +199,9 @@ TEST(Snapshots, Safety25SnapshotIsExactlyTheStateAtItsCut) {
     for (uint64_t i = writer.Random(1500); i > 0; --i) writer.WriteOnce();
     for (int round = 0; round < 3; ++round) {
       std::optional<slots::SlotSet> slots;
-      if (cluster && writer.Random(2) == 0) slots = slots::SlotSet::Of(0, 6000);
+      if (cluster && writer.Random(2) == 0) {
+        slots = slots::SlotSet::Of(0, 6000) | slots::SlotSet::Of(kWhole + 1, kWhole + 2);
+      }
       const State expected = StateOf(writer.keyspace(), slots);
       Collector collector;
       auto walk = snapshots.Begin(slots, collector);
@@ -239,7 +246,7 @@ TEST(Snapshots, Safety26ValuesInPartsAreTheStateAtTheCut) {
       for (uint64_t i = writer.Random(3); i > 0; --i) {
         const HashedKey key = writer.RandomKey();
         const int before = collector.awaited;
-        if (snapshots.MustWait(0, key)) EXPECT_TRUE((*walk)->waited_for());
+        if (snapshots.MustWait(writer.RandomIndex(), key)) EXPECT_TRUE((*walk)->waited_for());
         EXPECT_LE(collector.awaited, before + 1);
       }
       for (uint64_t i = writer.Random(writes_per_step + 1); i > 0; --i) writer.WriteOnce();
@@ -252,6 +259,21 @@ TEST(Snapshots, Safety26ValuesInPartsAreTheStateAtTheCut) {
   EXPECT_GT(in_parts, 1000);
   EXPECT_GT(awaited, 1000);
   EXPECT_EQ(released, awaited);
+}
+
+TEST(Snapshots, AWalkKeepsAWholeDatabaseThatIsSwapped) {
+  Keyspace keyspace({.databases = 1, .cluster = true, .hash_seed = 1});
+  Journal journal;
+  Snapshots snapshots(keyspace, journal);
+  keyspace.database(kWhole).SetString(keyspace.Hash("key", 7), "old", {}, kNow);
+  Collector collector;
+  auto walk = snapshots.Begin(slots::SlotSet::Of(kWhole, kWhole), collector);
+  keyspace.Swap(kWhole, kWhole + 1);
+  Collector other;
+  EXPECT_FALSE(snapshots.Begin(slots::SlotSet::Of(kWhole + 1, kWhole + 1), other).ok());
+  keyspace.database(kWhole + 1).SetString(keyspace.Hash("key", 7), "new", {}, kNow);
+  EXPECT_TRUE((*walk)->Step(Never));
+  EXPECT_EQ(collector.state, (State{{{kWhole, kWhole, "key"}, {"old", kNoExpiry}}}));
 }
 
 TEST(Snapshots, WhoWaitsForABigValueGetsItNextAndIsTold) {
