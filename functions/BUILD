@@ -115,6 +115,7 @@ cc_library(
         "//functions/lua:lua_engine",
         "//functions/lua:watchdog",
         "//node/command:dispatcher",
+        "//node/command:reply_from_all",
         "//node/command:script_errors",
         "//node/commands:help",
         "//node/commands:server",

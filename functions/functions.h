@@ -131,6 +131,9 @@ class Functions : public node::ScriptUsageSource {
   node::Client inner_;
 };
 
+// Answers the SCRIPT questions of other nodes. REQUIRES: cluster mode.
+void ServeScriptsToNodes(Functions& functions);
+
 }  // namespace slotmesh::functions
 
 #endif  // SLOTMESH_FUNCTIONS_FUNCTIONS_H_

@@ -3,6 +3,7 @@
 
 #include "functions/functions.h"
 #include "functions/handlers.h"
+#include "node/command/reply_from_all.h"
 #include "node/command/script_errors.h"
 #include "node/command/script_run.h"
 #include "node/commands/help.h"
@@ -18,21 +19,56 @@ constexpr std::string_view kUnkillable =
     "either wait the script termination or kill the server in a hard way using the SHUTDOWN NOSAVE "
     "command.";
 
-// A script is ended as a script, a function as a function.
-void Kill(node::CommandContext& ctx, bool eval) {
-  node::ScriptRun* run = ctx.engine().script;
-  if (run == nullptr) return ctx.reply().Error(kNotBusy);
-  if (run->wrote) return ctx.reply().Error(kUnkillable);
-  if (run->eval != eval) {
-    return ctx.reply().Error(run->eval ? node::errors::kBusyScript : node::errors::kBusyFunction);
-  }
+constexpr std::string_view kEval = "eval";
+
+// A script is ended as a script, a function as a function. Returns the error, which is empty if the
+// run ends.
+std::string_view Kill(node::ScriptRun* run, bool eval) {
+  if (run == nullptr) return kNotBusy;
+  if (run->wrote) return kUnkillable;
+  if (run->eval != eval) return run->eval ? node::errors::kBusyScript : node::errors::kBusyFunction;
   run->killed = true;
-  ctx.reply().Ok();
+  return {};
+}
+
+// The question is "eval" or "function". The answer is the result of Kill(), or empty if no script
+// of a single-port client runs.
+node::AllNodes::Answer AnswerKill(node::ScriptRun* run, node::Args question) {
+  if (question.size() != 1 || run == nullptr) return {};
+  if (run->caller == nullptr || !run->caller->single_port) return {};
+  return {std::string(Kill(run, question[0] == kEval))};
+}
+
+// A client of the single port kills on the other nodes if its own node runs no script.
+void KillAndReply(node::CommandContext& ctx, bool eval) {
+  node::ScriptRun* run = ctx.engine().script;
+  const bool elsewhere = run == nullptr && ctx.client().single_port;
+  const node::AllNodes::Ticket ticket =
+      elsewhere ? AskIfAwaitable(ctx, node::Topic::kScriptKill, {eval ? kEval : "function"}) : 0;
+  ReplyWhenAnswered(
+      ctx, ticket,
+      [here = Kill(run, eval)](node::Client& client, const node::AllNodes::Answers& answers) {
+        std::string_view error = here;
+        for (const node::AllNodes::Answer& answer : answers) {
+          if (!answer.empty() && !error.empty()) error = answer[0];
+        }
+        error.empty() ? client.reply().Ok() : client.reply().Error(error);
+      });
 }
 
 // Replies when the cluster's other nodes have followed; `hash`: empty for OK.
-void ReplyWhenShared(node::CommandContext& ctx, uint64_t ticket, const std::string& hash) {
+//
+// The sharer's `ticket` is not enough on the single port, where the next EVALSHA may run on any
+// node: the sharer sends a script only once, and it flushes only shared scripts. So such a client
+// waits for `question` instead, which every node gets each time.
+void ReplyWhenShared(node::CommandContext& ctx, uint64_t ticket, const std::string& hash,
+                     node::Topic topic, node::Args question) {
   const auto answer = [hash](node::Reply& reply) { hash.empty() ? reply.Ok() : reply.Bulk(hash); };
+  if (ctx.client().single_port) {
+    return ReplyWhenAnswered(
+        ctx, TellAllNodes(ctx, topic, question),
+        [answer](node::Client& client, const node::AllNodes::Answers&) { answer(client.reply()); });
+  }
   if (ticket == 0 || !ctx.may_block()) return answer(ctx.reply());
   node::BlockedClients& blocked = ctx.engine().blocked;
   ctx.family<Functions>().sharer()->Await(
@@ -43,13 +79,35 @@ void ReplyWhenShared(node::CommandContext& ctx, uint64_t ticket, const std::stri
 
 }  // namespace
 
+void ServeScriptsToNodes(Functions& functions) {
+  using node::AllNodes;
+  node::Engine& engine = functions.host().engine;
+  ScriptCache& scripts = functions.scripts();
+  // The question is the script's text, which has compiled on the asker. The answer is empty.
+  engine.all_nodes->Serve(node::Topic::kScriptLoad,
+                          [&scripts](const AllNodes::Asker&, node::Args question) {
+                            if (question.size() == 1) (void)scripts.Load(question[0], /*pin=*/true);
+                            return AllNodes::Answer();
+                          });
+  engine.all_nodes->Serve(node::Topic::kScriptFlush,
+                          [&scripts](const AllNodes::Asker&, node::Args) {
+                            scripts.Flush();
+                            return AllNodes::Answer();
+                          });
+  engine.all_nodes->Serve(node::Topic::kScriptKill,
+                          [&engine](const AllNodes::Asker&, node::Args question) {
+                            return AnswerKill(engine.script, question);
+                          });
+}
+
 void ScriptLoad(node::CommandContext& ctx, node::Args args) {
   Functions& functions = ctx.family<Functions>();
   const absl::StatusOr<Script*> script = functions.scripts().Load(args[2], /*pin=*/true);
   if (!script.ok()) return ctx.reply().Error(StrCat("ERR ", script.status().message()));
   ScriptSharer* sharer = functions.sharer();
   const uint64_t ticket = sharer == nullptr ? 0 : sharer->Share(**script, ctx.engine().now_ms);
-  ReplyWhenShared(ctx, ticket, std::string((*script)->name()));
+  ReplyWhenShared(ctx, ticket, std::string((*script)->name()), node::Topic::kScriptLoad,
+                  args.subspan(2));
 }
 
 void ScriptExists(node::CommandContext& ctx, node::Args args) {
@@ -74,7 +132,8 @@ void ScriptFlush(node::CommandContext& ctx, node::Args args) {
   Functions& functions = ctx.family<Functions>();
   functions.scripts().Flush();
   ScriptSharer* sharer = functions.sharer();
-  ReplyWhenShared(ctx, sharer == nullptr ? 0 : sharer->Flush(ctx.engine().now_ms), {});
+  ReplyWhenShared(ctx, sharer == nullptr ? 0 : sharer->Flush(ctx.engine().now_ms), {},
+                  node::Topic::kScriptFlush, {});
 }
 
 void ScriptDebug(node::CommandContext& ctx, node::Args args) {
@@ -85,9 +144,9 @@ void ScriptDebug(node::CommandContext& ctx, node::Args args) {
   ctx.reply().Error("ERR Use SCRIPT DEBUG YES/SYNC/NO");
 }
 
-void ScriptKill(node::CommandContext& ctx, node::Args) { Kill(ctx, /*eval=*/true); }
+void ScriptKill(node::CommandContext& ctx, node::Args) { KillAndReply(ctx, /*eval=*/true); }
 
-void FunctionKill(node::CommandContext& ctx, node::Args) { Kill(ctx, /*eval=*/false); }
+void FunctionKill(node::CommandContext& ctx, node::Args) { KillAndReply(ctx, /*eval=*/false); }
 
 void ScriptHelp(node::CommandContext& ctx, node::Args) {
   constexpr std::string_view kLines[] = {

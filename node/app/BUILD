@@ -746,6 +746,7 @@ cc_library(
         "//node/commands:generic",
         "//node/commands:migrate",
         "//node/commands:pubsub",
+        "//node/commands:sentinel",
         "//node/commands:server",
         "//node/commands:sort",
         "//node/commands:transactions",

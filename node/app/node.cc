@@ -21,6 +21,7 @@
 #include "node/commands/command_family.h"
 #include "node/commands/data_families.h"
 #include "node/commands/pubsub.h"
+#include "node/commands/sentinel.h"
 #include "node/commands/sort.h"
 #include "slots/strings.h"
 
@@ -50,6 +51,7 @@ absl::Status Node::Parts::AddFamilies() {
       {ClientCommands(), &client_family},
       {ServerContainerCommands(), &server_family},
       {ServerPlainCommands(), &server_family},
+      {SentinelCommands(), &server_family},
       {ReplicationCommands(), &replication},
       {CommandCommands(), &registry},
       {ClusterCommands(), cluster == nullptr ? &no_cluster : &cluster->family()},
@@ -146,6 +148,10 @@ absl::Status Node::Parts::StartCluster() {
   file_claims = *std::move(claimed);
   server_family.bus_faults = &cluster->bus_faults();
   messages.pubsub.set_slot_stats(&slot_stats);
+  ServePubSubToNodes(engine);
+  ServeClientsToNodes(engine, clients);
+  ServeServerToNodes(engine, server_family);
+  functions::ServeScriptsToNodes(functions);
   cron.OnTick([this] { cluster->Tick(); });
   settings.set_on_tls_loaded([this] { cluster->ReloadCertificates(); });
   return absl::OkStatus();

@@ -198,6 +198,16 @@ cc_library(
 )
 
 cc_library(
+    name = "reply_from_all",
+    hdrs = ["reply_from_all.h"],
+    deps = [
+        ":all_nodes",
+        ":dispatcher",
+        "//node/resp:numbers",
+    ],
+)
+
+cc_library(
     name = "bus_faults",
     hdrs = ["bus_faults.h"],
     deps = ["//slots:ids"],

@@ -8,12 +8,17 @@
 
 namespace slotmesh::node {
 
+struct Engine;
+
 struct ClientFamily {
   ClientTable& clients;
 };
 
 // Handlers expect a ClientFamily as their family's state.
 absl::Span<const CommandSpec> ClientCommands();
+
+// Answers the CLIENT questions of other nodes. REQUIRES: cluster mode.
+void ServeClientsToNodes(Engine& engine, ClientTable& clients);
 
 }  // namespace slotmesh::node
 

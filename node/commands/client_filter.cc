@@ -161,15 +161,6 @@ ClientType TypeOf(const Client& client) {
   return client.subscriptions != nullptr ? ClientType::kPubSub : ClientType::kNormal;
 }
 
-// Of "ip:port" or "[ip]:port"; empty for a Unix socket, whose port is 0.
-std::string_view IpOf(std::string_view address) {
-  const size_t colon = address.rfind(':');
-  if (colon == std::string_view::npos || address.substr(colon) == ":0") return {};
-  address = address.substr(0, colon);
-  if (!address.starts_with('[') || !address.ends_with(']')) return address;
-  return address.substr(1, address.size() - 2);
-}
-
 bool HasAll(std::string_view letters, std::string_view some) {
   return some.find_first_not_of(letters) == std::string_view::npos;
 }
@@ -203,7 +194,7 @@ Tally Compare(const ClientTraits& traits, const Client& client) {
   }
   add_text(traits.lib_name, client.lib_name);
   add_text(traits.lib_version, client.lib_version);
-  if (traits.database.has_value()) add(*traits.database == client.database);
+  if (traits.database.has_value()) add(*traits.database == client.ShownDatabase());
   return tally;
 }
 

@@ -27,9 +27,10 @@ void ClientGetRedir(CommandContext& ctx, Args args);
 void ClientInfo(CommandContext& ctx, Args args);
 void ClientList(CommandContext& ctx, Args args);
 void ClientKill(CommandContext& ctx, Args args);
+void ClientUnblock(CommandContext& ctx, Args args);
+// client_pause.cc
 void ClientPause(CommandContext& ctx, Args args);
 void ClientUnpause(CommandContext& ctx, Args args);
-void ClientUnblock(CommandContext& ctx, Args args);
 
 }  // namespace slotmesh::node
 

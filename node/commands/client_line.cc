@@ -29,6 +29,19 @@ int64_t Redirection(const Client& client) {
 
 }  // namespace
 
+std::string_view IpOf(std::string_view address) {
+  const size_t colon = address.rfind(':');
+  if (colon == std::string_view::npos || address.substr(colon) == ":0") return {};
+  address = address.substr(0, colon);
+  if (!address.starts_with('[') || !address.ends_with(']')) return address;
+  return address.substr(1, address.size() - 2);
+}
+
+bool ShowsAsBlocked(const Client& client) {
+  return client.blocked != 0 || !client.parked.empty() ||
+         client.single.relay == SinglePortState::Relay::kBlocked;
+}
+
 std::string ClientFlagLetters(const Client& client) {
   std::string letters;
   const auto add = [&](bool on, char letter) {
@@ -40,7 +53,7 @@ std::string ClientFlagLetters(const Client& client) {
   add(client.monitor, 'O');
   add(client.subscriptions != nullptr, 'P');
   add(client.transaction.active, 'x');
-  add(client.blocked != 0 || !client.parked.empty(), 'b');
+  add(ShowsAsBlocked(client), 'b');
   add(tracking != nullptr, 't');
   add(tracking != nullptr && tracking->broken_redirect, 'R');
   add(tracking != nullptr && tracking->broadcast, 'B');
@@ -62,12 +75,13 @@ std::string_view ClientCapabilityLetters(const Client& client) {
 std::string ClientLine(Client& client, size_t watched_keys, int64_t now_ms) {
   if (client.host() != nullptr) client.host()->MeasureBuffers(client);
   const size_t output = client.output.size();
-  std::string line = StrCat("id=", client.id(), " addr=", client.address,
-                            " laddr=", client.local_address, " fd=", client.socket,
-                            " name=", client.name, " age=", SecondsSince(client.created_ms, now_ms),
-                            " idle=", SecondsSince(client.last_interaction_ms, now_ms),
-                            " flags=", ClientFlagLetters(client),
-                            " capa=", ClientCapabilityLetters(client), " db=", client.database);
+  std::string line =
+      StrCat("id=", client.id(), " addr=", client.address, " laddr=", client.local_address,
+             " fd=", client.socket, " name=", client.name,
+             " age=", SecondsSince(client.created_ms, now_ms),
+             " idle=", SecondsSince(client.last_interaction_ms, now_ms),
+             " flags=", ClientFlagLetters(client), " capa=", ClientCapabilityLetters(client),
+             " db=", client.ShownDatabase());
   const Subscriptions none;
   const Subscriptions& subscriptions =
       client.subscriptions == nullptr ? none : *client.subscriptions;

@@ -11,6 +11,11 @@
 
 namespace slotmesh::node {
 
+// The IP of "ip:port" or "[ip]:port". Empty for a Unix socket, whose port is 0.
+std::string_view IpOf(std::string_view address);
+// True if the client waits here, or for a key at the owner of its database. A relayed request that
+// is only on its way does not count.
+bool ShowsAsBlocked(const Client& client);
 // The letters of the flags field: "N" for a client without any.
 std::string ClientFlagLetters(const Client& client);
 // The letters of the capa field: what the client has said that it understands.

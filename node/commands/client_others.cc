@@ -1,10 +1,18 @@
-// CLIENT's subcommands that look at or act on all connections.
+// CLIENT's subcommands that look at or act on other connections.
+//
+// On the ordinary port they cover all connections of this node. On the single port they cover the
+// single-port connections of all nodes, whose ids are unique in the cluster.
 #include <algorithm>
+#include <climits>
+#include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
+#include "absl/strings/str_join.h"
 #include "node/command/access_control.h"
-#include "node/command/expiry_role.h"
+#include "node/command/reply_from_all.h"
+#include "node/command/single_port.h"
 #include "node/commands/client.h"
 #include "node/commands/client_filter.h"
 #include "node/commands/client_handlers.h"
@@ -16,130 +24,155 @@
 namespace slotmesh::node {
 namespace {
 
-constexpr std::string_view kPauseMode = "ERR CLIENT PAUSE mode must be WRITE or ALL";
+using Answer = AllNodes::Answer;
+using Answers = AllNodes::Answers;
+
 constexpr std::string_view kUnblockReason = "ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR";
 
-std::string LineOf(CommandContext& ctx, Client& client) {
-  return ClientLine(client, ctx.engine().watches.CountOf(client), ctx.now_ms()) + "\n";
+// The connections of this node that a request covers.
+struct Scope {
+  Engine& engine;
+  ClientTable& clients;
+  bool single_port = false;
+  const Client* caller = nullptr;  // Null if the caller is on another node.
+
+  bool Covers(const Client& client) const { return !single_port || client.single_port; }
+};
+
+Scope ScopeOf(CommandContext& ctx) {
+  return {ctx.engine(), ctx.family<ClientFamily>().clients, ctx.client().single_port,
+          &ctx.client()};
 }
 
-absl::StatusOr<ClientFilter> FilterOf(CommandContext& ctx, Args words) {
-  const AclUsers& users = ctx.engine().access.users();
-  const auto is_user = [&](std::string_view name) { return users.Find(name) != nullptr; };
-  return ClientFilter::Parse(
-      words, {.is_user = is_user, .databases = ctx.engine().keyspace.database_count()});
+std::string LineOf(Engine& engine, Client& client) {
+  return ClientLine(client, engine.watches.CountOf(client), engine.now_ms) + "\n";
 }
 
-void Close(CommandContext& ctx, Client& client) {
-  if (client.host() == nullptr) return;
-  // One's own reply is still sent.
-  client.host()->Close(client, /*after_replies=*/&client == &ctx.client());
+absl::StatusOr<ClientFilter> FilterOf(const Scope& scope, Args words) {
+  // The caller's node has checked the user, whom this node need not know.
+  const auto is_user = [&](std::string_view name) {
+    return scope.caller == nullptr || scope.engine.access.users().Find(name) != nullptr;
+  };
+  const int databases = scope.single_port ? INT_MAX : scope.engine.keyspace.database_count();
+  return ClientFilter::Parse(words, {.is_user = is_user, .databases = databases});
 }
 
-// CLIENT KILL ip:port, the form from before there were options.
-void KillByAddress(CommandContext& ctx, std::string_view address) {
-  bool found = false;
-  ctx.family<ClientFamily>().clients.ForEach([&](Client& client) {
-    if (client.address != address) return;
-    Close(ctx, client);
-    found = true;
+// Visits nobody if the words are no filter. `skip_me` applies unless the filter has SKIPME.
+void ForEachMatch(const Scope& scope, Args words, bool skip_me,
+                  absl::FunctionRef<void(Client&)> visit) {
+  const absl::StatusOr<ClientFilter> filter = FilterOf(scope, words);
+  if (!filter.ok()) return;
+  scope.clients.ForEach([&](Client& client) {
+    if (&client == scope.caller && filter->skip_me.value_or(skip_me)) return;
+    if (scope.Covers(client) && filter->Matches(client, scope.engine.now_ms)) visit(client);
   });
-  if (!found) return ctx.reply().Error("ERR No such client");
-  ctx.reply().Ok();
 }
 
-// The end of a pause in wall time; nothing, with the error replied.
-std::optional<int64_t> PauseEnd(CommandContext& ctx, std::string_view word) {
-  const std::optional<int64_t> millis = ParseInt64(word);
-  int64_t end = 0;
-  if (!millis.has_value()) {
-    ctx.reply().Error(errors::kTimeoutNotInteger);
-    return std::nullopt;
-  }
-  if (*millis < 0) {
-    ctx.reply().Error(errors::kTimeoutNegative);
-    return std::nullopt;
-  }
-  if (__builtin_add_overflow(*millis, ctx.now_ms(), &end)) {
-    ctx.reply().Error("ERR timeout is out of range");
-    return std::nullopt;
-  }
-  return end;
+// The words of a question are a filter. The answer has one line for each client.
+Answer List(const Scope& scope, Args words) {
+  Answer lines;
+  ForEachMatch(scope, words, /*skip_me=*/false,
+               [&](Client& client) { lines.push_back(LineOf(scope.engine, client)); });
+  return lines;
+}
+
+// The words of a question are a filter. The answer is the number of closed connections.
+int64_t Kill(const Scope& scope, Args words) {
+  int64_t killed = 0;
+  ForEachMatch(scope, words, /*skip_me=*/true, [&](Client& client) {
+    ++killed;
+    // The caller still gets its reply.
+    if (client.host() != nullptr) client.host()->Close(client, &client == scope.caller);
+  });
+  return killed;
+}
+
+// The words of a question are an id, and "error" or "timeout". The answer is 1 or 0.
+int64_t Unblock(const Scope& scope, Args words) {
+  if (words.size() != 2) return 0;
+  Client* client = scope.clients.Find(ParseUint64(words[0]).value_or(0));
+  if (client == nullptr || !scope.Covers(*client)) return 0;
+  const bool with_error = EqualsIgnoreCase(words[1], "error");
+  if (client->single.relayed())
+    return scope.engine.single_port->Unblock(*client, with_error) ? 1 : 0;
+  return scope.engine.blocked.Unblock(*client, with_error) ? 1 : 0;
+}
+
+// Closes the connections here only after the other nodes have answered, because the caller's own
+// connection may be among them.
+void KillAndReply(CommandContext& ctx, Args filter, void (*write)(Reply& reply, int64_t killed)) {
+  const Scope scope = ScopeOf(ctx);
+  ReplyWhenAnswered(ctx, scope.single_port ? TellAllNodes(ctx, Topic::kClientKill, filter) : 0,
+                    [scope, write, words = std::make_shared<OwnedArgs>(filter)](
+                        Client& client, const Answers& answers) {
+                      write(client.reply(), Kill(scope, words->view()) + SumOfAnswers(answers));
+                    });
 }
 
 }  // namespace
 
+void ServeClientsToNodes(Engine& engine, ClientTable& clients) {
+  const Scope scope{engine, clients, /*single_port=*/true, /*caller=*/nullptr};
+  AllNodes& nodes = *engine.all_nodes;
+  nodes.Serve(Topic::kClientList,
+              [scope](const AllNodes::Asker&, Args words) { return List(scope, words); });
+  nodes.Serve(Topic::kClientKill, [scope](const AllNodes::Asker&, Args words) {
+    return Answer{StrCat(Kill(scope, words))};
+  });
+  nodes.Serve(Topic::kClientUnblock, [scope](const AllNodes::Asker&, Args words) {
+    return Answer{StrCat(Unblock(scope, words))};
+  });
+}
+
 void ClientInfo(CommandContext& ctx, Args) {
   // The line shows the command that is running, as in a list.
   ctx.client().last_command = &ctx.command();
-  ctx.reply().Verbatim("txt", LineOf(ctx, ctx.client()));
+  ctx.reply().Verbatim("txt", LineOf(ctx.engine(), ctx.client()));
 }
 
 void ClientList(CommandContext& ctx, Args args) {
-  const absl::StatusOr<ClientFilter> filter = FilterOf(ctx, args.subspan(2));
-  if (!filter.ok()) return ctx.reply().Error(filter.status());
+  const Scope scope = ScopeOf(ctx);
+  const Args words = args.subspan(2);
+  const absl::Status status = FilterOf(scope, words).status();
+  if (!status.ok()) return ctx.reply().Error(status);
   ctx.client().last_command = &ctx.command();
-  std::string text;
-  ctx.family<ClientFamily>().clients.ForEach([&](Client& client) {
-    if (&client == &ctx.client() && filter->skip_me.value_or(false)) return;
-    if (filter->Matches(client, ctx.now_ms())) text += LineOf(ctx, client);
-  });
-  ctx.reply().Verbatim("txt", text);
+  ReplyWhenAnswered(ctx, scope.single_port ? AskIfAwaitable(ctx, Topic::kClientList, words) : 0,
+                    [here = List(scope, words)](Client& client, const Answers& answers) {
+                      std::string text = absl::StrJoin(here, "");
+                      for (const Answer& lines : answers) text += absl::StrJoin(lines, "");
+                      client.reply().Verbatim("txt", text);
+                    });
 }
 
 void ClientKill(CommandContext& ctx, Args args) {
-  if (args.size() == 3) return KillByAddress(ctx, args[2]);
-  const absl::StatusOr<ClientFilter> filter = FilterOf(ctx, args.subspan(2));
-  if (!filter.ok()) return ctx.reply().Error(filter.status());
-  int64_t killed = 0;
-  ctx.family<ClientFamily>().clients.ForEach([&](Client& client) {
-    if (&client == &ctx.client() && filter->skip_me.value_or(true)) return;
-    if (!filter->Matches(client, ctx.now_ms())) return;
-    Close(ctx, client);
-    ++killed;
-  });
-  ctx.reply().Integer(killed);
-}
-
-void ClientPause(CommandContext& ctx, Args args) {
-  Pause::Kind kind = Pause::Kind::kAll;
-  if (args.size() > 4) return ctx.reply().Error(SubcommandSyntax("client", args[1]));
-  if (args.size() == 4) {
-    if (EqualsIgnoreCase(args[3], "write")) {
-      kind = Pause::Kind::kWrite;
-    } else if (!EqualsIgnoreCase(args[3], "all")) {
-      return ctx.reply().Error(kPauseMode);
-    }
+  // CLIENT KILL ip:port is the form from before there were options.
+  if (args.size() == 3) {
+    return KillAndReply(ctx, {"ADDR", args[2], "SKIPME", "no"}, [](Reply& reply, int64_t killed) {
+      killed > 0 ? reply.Ok() : reply.Error("ERR No such client");
+    });
   }
-  const std::optional<int64_t> end = PauseEnd(ctx, args[2]);
-  if (!end.has_value()) return;
-  ctx.engine().pause.Start(Pause::Purpose::kClients, kind, *end, ctx.now_ms());
-  FollowPause(ctx.engine());
-  ctx.reply().Ok();
-}
-
-void ClientUnpause(CommandContext& ctx, Args) {
-  ctx.engine().pause.Lift(Pause::Purpose::kClients);
-  FollowPause(ctx.engine());
-  ctx.engine().parking.Release(
-      [](const ParkingLot::Place& place) { return place.reason == ParkReason::kPause; });
-  ctx.reply().Ok();
+  const absl::Status status = FilterOf(ScopeOf(ctx), args.subspan(2)).status();
+  if (!status.ok()) return ctx.reply().Error(status);
+  KillAndReply(ctx, args.subspan(2), [](Reply& reply, int64_t killed) { reply.Integer(killed); });
 }
 
 void ClientUnblock(CommandContext& ctx, Args args) {
-  bool with_error = false;
   if (args.size() > 4) return ctx.reply().Error(SubcommandSyntax("client", args[1]));
-  if (args.size() == 4) {
-    with_error = EqualsIgnoreCase(args[3], "error");
-    if (!with_error && !EqualsIgnoreCase(args[3], "timeout")) {
-      return ctx.reply().Error(kUnblockReason);
-    }
+  const std::string_view reason = args.size() == 4 ? args[3] : "timeout";
+  if (!EqualsIgnoreCase(reason, "error") && !EqualsIgnoreCase(reason, "timeout")) {
+    return ctx.reply().Error(kUnblockReason);
   }
   const std::optional<int64_t> id = ParseInt64(args[2]);
   if (!id.has_value()) return ctx.reply().Error(errors::kNotInteger);
-  Client* client = ctx.family<ClientFamily>().clients.Find(static_cast<uint64_t>(*id));
-  const bool unblocked = client != nullptr && ctx.engine().blocked.Unblock(*client, with_error);
-  ctx.reply().Integer(unblocked ? 1 : 0);
+  const Scope scope = ScopeOf(ctx);
+  const std::string_view words[] = {args[2], reason};
+  if (!scope.single_port || scope.clients.Find(static_cast<uint64_t>(*id)) != nullptr) {
+    return ctx.reply().Integer(Unblock(scope, words));
+  }
+  ReplyWhenAnswered(ctx, TellAllNodes(ctx, Topic::kClientUnblock, words),
+                    [](Client& client, const Answers& answers) {
+                      client.reply().Integer(std::min<int64_t>(SumOfAnswers(answers), 1));
+                    });
 }
 
 }  // namespace slotmesh::node

@@ -48,7 +48,9 @@ std::string BinName(size_t bin) {
   return bin == 0 ? "0" : StrCat(1 << (bin - 1) % 10, kUnits[(bin - 1) / 10]);
 }
 
-void WriteDatabase(const Database& database, absl::BitGenRef random, InfoText& text) {
+}  // namespace
+
+void WriteKeySizes(Engine& engine, const Database& database, int64_t number, InfoText& text) {
   std::array<Histogram, kFields.size()> histograms = {};
   uint64_t counted = 0;
   const auto count = [&](int, const Entry& entry) {
@@ -58,7 +60,7 @@ void WriteDatabase(const Database& database, absl::BitGenRef random, InfoText& t
   if (database.size() <= kKeysCountedMax) {
     database.ForEach(count);
   } else {
-    database.Sample(random, kKeysCountedMax, count);
+    database.Sample(engine.random, kKeysCountedMax, count);
   }
   for (size_t type = 0; type < kFields.size(); ++type) {
     std::string bins;
@@ -68,17 +70,19 @@ void WriteDatabase(const Database& database, absl::BitGenRef random, InfoText& t
       bins += StrCat(bins.empty() ? "" : ",", BinName(bin), "=", keys);
     }
     if (bins.empty()) continue;
-    text.Add(StrCat("db", database.index(), "_distrib_", kFields[type]), std::string_view(bins));
+    text.Add(StrCat("db", number, "_distrib_", kFields[type]), std::string_view(bins));
   }
 }
 
-}  // namespace
-
 void InfoKeySizes(const InfoSource& source, InfoText& text) {
   text.Section("Keysizes");
+  if (source.single != nullptr) {
+    for (const auto& [number, lines] : source.single->databases) text.AddLines(lines.key_sizes);
+    return;
+  }
   for (int i = 0; i < source.engine.keyspace.database_count(); ++i) {
     const Database& database = source.engine.keyspace.database(i);
-    if (database.size() > 0) WriteDatabase(database, source.engine.random, text);
+    if (database.size() > 0) WriteKeySizes(source.engine, database, i, text);
   }
 }
 

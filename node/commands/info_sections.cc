@@ -22,7 +22,7 @@ constexpr int64_t kSecondsPerDay = 86400;
 constexpr InfoSection kSections[] = {
     {"server", true, &InfoServer},
     {"tls", false, &InfoTls},
-    {"clients", true, &InfoClients},
+    {"clients", true, &InfoClients, /*only_by_name=*/false, /*asks_nodes=*/true},
     {"memory", true, &InfoMemory},
     {"persistence", true, &InfoPersistence},
     {"stats", true, &InfoStats},
@@ -34,8 +34,8 @@ constexpr InfoSection kSections[] = {
     {"latencystats", false, &InfoLatencyStats},
     {"cluster", true, &InfoCluster},
     {"scriptingengines", false, &InfoScriptingEngines},
-    {"keyspace", true, &InfoKeyspace},
-    {"keysizes", false, &InfoKeySizes, /*only_by_name=*/true},
+    {"keyspace", true, &InfoKeyspace, /*only_by_name=*/false, /*asks_nodes=*/true},
+    {"keysizes", false, &InfoKeySizes, /*only_by_name=*/true, /*asks_nodes=*/true},
     {"debug", false, &InfoDebug, /*only_by_name=*/true},
 };
 
@@ -66,6 +66,34 @@ void Scripts(const ScriptUsage& usage, InfoText& text) {
   text.AddBytes("used_memory_scripts", scripts);
 }
 
+bool ShowsCluster(const InfoSource& source) {
+  return source.single == nullptr && source.engine.role->in_cluster();
+}
+
+ClientCounts CountsOf(const InfoSource& source, const ClientTotals& totals) {
+  if (source.single != nullptr) return source.single->clients;
+  const Engine& engine = source.engine;
+  return {.connected = static_cast<int64_t>(source.family.clients.size() - totals.replicas),
+          .blocked = static_cast<int64_t>(engine.blocked.with_connection() + engine.parking.size()),
+          .tracking = static_cast<int64_t>(engine.messages.tracking.clients()),
+          .subscribed = static_cast<int64_t>(engine.messages.pubsub.clients())};
+}
+
+// The single port is a primary without replicas, whatever this node is in its shard.
+void WriteLonePrimary(const ServerIdentity& identity, InfoText& text) {
+  text.Add("role", "master");
+  text.Add("connected_slaves", 0);
+  text.Add("master_failover_state", "no-failover");
+  text.Add("master_replid", identity.run_id);
+  text.Add("master_replid2", std::string(identity.run_id.size(), '0'));
+  text.Add("master_repl_offset", 0);
+  text.Add("second_repl_offset", -1);
+  for (const std::string_view field : {"repl_backlog_active", "repl_backlog_size",
+                                       "repl_backlog_first_byte_offset", "repl_backlog_histlen"}) {
+    text.Add(field, 0);
+  }
+}
+
 }  // namespace
 
 absl::Span<const InfoSection> InfoSections() { return kSections; }
@@ -85,7 +113,7 @@ void InfoServer(const InfoSource& source, InfoText& text) {
   text.Add("redis_build_id", "0");
   // Tools that find valkey_version expect Valkey's name for this field.
   for (const std::string_view field : {"redis_mode", "server_mode"}) {
-    text.Add(field, source.engine.role->in_cluster() ? "cluster" : "standalone");
+    text.Add(field, ShowsCluster(source) ? "cluster" : "standalone");
   }
   text.Add("os", OperatingSystem());
   text.Add("arch_bits", 8 * sizeof(void*));
@@ -94,7 +122,8 @@ void InfoServer(const InfoSource& source, InfoText& text) {
   text.Add("process_id", ProcessId());
   text.Add("process_supervised", identity.supervisor);
   text.Add("run_id", identity.run_id);
-  text.Add("tcp_port", source.family.control.port());
+  text.Add("tcp_port",
+           source.single != nullptr ? source.single->port : source.family.control.port());
   text.Add("server_time_usec", source.engine.clock.WallMicros());
   text.Add("uptime_in_seconds", uptime);
   text.Add("uptime_in_days", uptime / kSecondsPerDay);
@@ -143,15 +172,16 @@ void InfoClients(const InfoSource& source, InfoText& text) {
   const Engine& engine = source.engine;
   const ClientTotals totals = MeasureClients(engine, source.family.clients);
   const Pause::Kind pause = engine.pause.active(engine.now_ms);
+  const ClientCounts counts = CountsOf(source, totals);
   text.Section("Clients");
-  text.Add("connected_clients", source.family.clients.size() - totals.replicas);
+  text.Add("connected_clients", counts.connected);
   text.Add("cluster_connections", 0);
   text.Add("maxclients", engine.config.maxclients);
   text.Add("client_recent_max_input_buffer", totals.largest_input);
   text.Add("client_recent_max_output_buffer", totals.largest_output);
-  text.Add("blocked_clients", engine.blocked.with_connection() + engine.parking.size());
-  text.Add("tracking_clients", engine.messages.tracking.clients());
-  text.Add("pubsub_clients", engine.messages.pubsub.clients());
+  text.Add("blocked_clients", counts.blocked);
+  text.Add("tracking_clients", counts.tracking);
+  text.Add("pubsub_clients", counts.subscribed);
   text.Add("watching_clients", engine.watches.watching_clients());
   text.Add("clients_in_timeout_table", engine.blocked.with_deadline());
   text.Add("total_watched_keys", engine.watches.watched_keys());
@@ -186,7 +216,9 @@ void InfoMemory(const InfoSource& source, InfoText& text) {
   Scripts(source.family.scripts == nullptr ? ScriptUsage() : source.family.scripts->Measure(),
           text);
   text.AddBytes("maxmemory", engine.config.maxmemory);
-  text.Add("maxmemory_policy", source.family.settings.Value("maxmemory-policy"));
+  const bool own_policy = source.single != nullptr && !source.single->policy.empty();
+  text.Add("maxmemory_policy",
+           own_policy ? source.single->policy : source.family.settings.Value("maxmemory-policy"));
   Allocator(use, report.resident, text);
   text.Add("mem_not_counted_for_evict", report.uncounted);
   text.Add("mem_replication_backlog", report.backlog);
@@ -245,7 +277,9 @@ void WriteLoading(const LoadProgress& loading, int64_t now_ms, InfoText& text) {
 void InfoPersistence(const InfoSource& source, InfoText& text) {
   const PersistenceStatus status = source.family.persistence.Status();
   text.Section("Persistence");
-  WriteLoading(source.engine.loading, source.engine.now_ms, text);
+  // Clients wait while they see loading:1, but the single port relays to the primaries meanwhile.
+  WriteLoading(source.single != nullptr ? LoadProgress() : source.engine.loading,
+               source.engine.now_ms, text);
   text.Add("current_cow_peak", 0);
   text.Add("current_cow_size", 0);
   text.Add("current_cow_size_age", 0);
@@ -272,6 +306,7 @@ void InfoPersistence(const InfoSource& source, InfoText& text) {
 
 void InfoReplication(const InfoSource& source, InfoText& text) {
   text.Section("Replication");
+  if (source.single != nullptr) return WriteLonePrimary(source.family.identity, text);
   if (source.family.replication != nullptr) source.family.replication->WriteInfo(text);
 }
 
@@ -313,7 +348,7 @@ void InfoScriptingEngines(const InfoSource& source, InfoText& text) {
 
 void InfoCluster(const InfoSource& source, InfoText& text) {
   text.Section("Cluster");
-  text.Add("cluster_enabled", source.engine.role->in_cluster());
+  text.Add("cluster_enabled", ShowsCluster(source));
 }
 
 }  // namespace slotmesh::node

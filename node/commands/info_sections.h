@@ -6,6 +6,7 @@
 
 #include "absl/types/span.h"
 #include "node/command/engine.h"
+#include "node/commands/info_single_port.h"
 #include "node/commands/info_text.h"
 #include "node/commands/server.h"
 
@@ -15,6 +16,7 @@ namespace slotmesh::node {
 struct InfoSource {
   Engine& engine;
   ServerFamily& family;
+  const SinglePortInfo* single = nullptr;  // Null unless the client is on the single port.
 };
 
 struct InfoSection {
@@ -22,6 +24,8 @@ struct InfoSection {
   bool by_default;
   void (*write)(const InfoSource& source, InfoText& text);
   bool only_by_name = false;  // Not among "all" and "everything".
+  // On the single port, the section has figures of all nodes.
+  bool asks_nodes = false;
 };
 
 absl::Span<const InfoSection> InfoSections();
@@ -39,7 +43,10 @@ void InfoCluster(const InfoSource& source, InfoText& text);
 void InfoScriptingEngines(const InfoSource& source, InfoText& text);
 // info_key_sizes.cc
 void InfoKeySizes(const InfoSource& source, InfoText& text);
+// `number` is the database as the client knows it.
+void WriteKeySizes(Engine& engine, const Database& database, int64_t number, InfoText& text);
 // info_statistics.cc
+void WriteKeyCounts(Engine& engine, const Database& database, int64_t number, InfoText& text);
 void InfoDebug(const InfoSource& source, InfoText& text);
 void InfoStats(const InfoSource& source, InfoText& text);
 void InfoCommandStats(const InfoSource& source, InfoText& text);

@@ -203,14 +203,22 @@ void InfoLatencyStats(const InfoSource& source, InfoText& text) {
   });
 }
 
+void WriteKeyCounts(Engine& engine, const Database& database, int64_t number, InfoText& text) {
+  text.Add(StrCat("db", number),
+           StrCat("keys=", database.size(), ",expires=", database.expiring(),
+                  ",avg_ttl=", MeanTtl(engine, database),
+                  ",keys_with_volatile_items=", database.with_expiring_parts()));
+}
+
 void InfoKeyspace(const InfoSource& source, InfoText& text) {
   text.Section("Keyspace");
+  if (source.single != nullptr) {
+    for (const auto& [number, lines] : source.single->databases) text.AddLines(lines.keyspace);
+    return;
+  }
   for (int i = 0; i < source.engine.keyspace.database_count(); ++i) {
     const Database& db = source.engine.keyspace.database(i);
-    if (db.size() == 0) continue;
-    text.Add(absl::StrCat("db", i), StrCat("keys=", db.size(), ",expires=", db.expiring(),
-                                           ",avg_ttl=", MeanTtl(source.engine, db),
-                                           ",keys_with_volatile_items=", db.with_expiring_parts()));
+    if (db.size() > 0) WriteKeyCounts(source.engine, db, i, text);
   }
 }
 

@@ -49,6 +49,8 @@ class InfoText {
     Line(StrCat(name, "_human"), HumanBytes(bytes));
   }
 
+  // Lines that are written already, with their ends.
+  void AddLines(std::string_view lines) { text_ += lines; }
   // Sections that are written already.
   void AddSections(std::string_view sections) {
     if (sections.empty()) return;

@@ -7,8 +7,14 @@
 
 namespace slotmesh::node {
 
+struct Engine;
+
 // Handlers need no state of the family's.
 absl::Span<const CommandSpec> PubSubCommands();
+
+// Answers the PUBSUB questions of other nodes, and tells the engine's PubSub which databases a
+// subscriber sees. REQUIRES: cluster mode.
+void ServePubSubToNodes(Engine& engine);
 
 }  // namespace slotmesh::node
 

@@ -6,6 +6,7 @@
 
 namespace slotmesh::node {
 
+// pubsub.cc
 void Subscribe(CommandContext& ctx, Args args);
 void PSubscribe(CommandContext& ctx, Args args);
 void SSubscribe(CommandContext& ctx, Args args);
@@ -20,6 +21,17 @@ void PubSubNumPat(CommandContext& ctx, Args args);
 void PubSubShardChannels(CommandContext& ctx, Args args);
 void PubSubShardNumSub(CommandContext& ctx, Args args);
 void PubSubHelp(CommandContext& ctx, Args args);
+// pubsub_all_nodes.cc
+void SubscribeOnAllNodes(CommandContext& ctx, Args args);
+void PSubscribeOnAllNodes(CommandContext& ctx, Args args);
+void SSubscribeOnAllNodes(CommandContext& ctx, Args args);
+void PublishOnAllNodes(CommandContext& ctx, Args args);
+void SPublishOnAllNodes(CommandContext& ctx, Args args);
+void PubSubChannelsOnAllNodes(CommandContext& ctx, Args args);
+void PubSubNumSubOnAllNodes(CommandContext& ctx, Args args);
+void PubSubNumPatOnAllNodes(CommandContext& ctx, Args args);
+void PubSubShardChannelsOnAllNodes(CommandContext& ctx, Args args);
+void PubSubShardNumSubOnAllNodes(CommandContext& ctx, Args args);
 
 }  // namespace slotmesh::node
 

@@ -131,6 +131,9 @@ struct ServerFamily {
 absl::Span<const CommandSpec> ServerContainerCommands();
 absl::Span<const CommandSpec> ServerPlainCommands();
 
+// Answers the questions of other nodes for INFO and CONFIG SET. REQUIRES: cluster mode.
+void ServeServerToNodes(Engine& engine, ServerFamily& family);
+
 }  // namespace slotmesh::node
 
 #endif  // SLOTMESH_NODE_COMMANDS_SERVER_H_

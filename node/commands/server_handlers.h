@@ -9,6 +9,7 @@ namespace slotmesh::node {
 
 // server_info.cc
 void Info(CommandContext& ctx, Args args);
+void InfoOnAllNodes(CommandContext& ctx, Args args);
 // server_config.cc
 void ConfigGet(CommandContext& ctx, Args args);
 void ConfigSet(CommandContext& ctx, Args args);

@@ -76,6 +76,7 @@ constexpr CommandSpec kRows[] = {
         .handler = &Info,
         .arity = Arity::AtLeast(1),
         .flags = Flag::kLoading | Flag::kStale,
+        .on_single_port = &InfoOnAllNodes,
         .acl = Acl::kDangerous,
         .tips = {"nondeterministic_output", "request_policy:all_shards", "response_policy:special"},
         .group = "server",

@@ -42,6 +42,14 @@ std::string_view LinkStateName(PrimaryLink::State state) {
   return "unknown";
 }
 
+// The single port is a primary without replicas, whatever this node is in its shard.
+void RoleOnSinglePort(CommandContext& ctx, Args) {
+  ctx.reply().Array(3);
+  ctx.reply().Bulk("master");
+  ctx.reply().Integer(0);
+  ctx.reply().EmptyArray();
+}
+
 void Role(CommandContext& ctx, Args) {
   auto& replication = ctx.family<Replication>();
   Reply& reply = ctx.reply();
@@ -446,6 +454,7 @@ constexpr CommandSpec kRows[] = {
         .handler = &Role,
         .arity = Arity::Exactly(1),
         .flags = Flag::kNoScript | Flag::kLoading | Flag::kStale | Flag::kFast,
+        .on_single_port = &RoleOnSinglePort,
         .acl = Acl::kAdmin | Acl::kDangerous,
         .group = "server",
         .since = "2.8.12",

@@ -1,0 +1,68 @@
+// Lets a command of the single port ask the other nodes, and reply once they have answered.
+//
+//   ReplyWhenAnswered(ctx, AskIfAwaitable(ctx, Topic::kInfo, words),
+//                     [](Client& client, const AllNodes::Answers& answers) { ... });
+//
+// A command in a transaction or a script cannot wait, so it replies at once without any answers.
+// Engine thread only.
+#ifndef SLOTMESH_NODE_COMMAND_REPLY_FROM_ALL_H_
+#define SLOTMESH_NODE_COMMAND_REPLY_FROM_ALL_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <utility>
+
+#include "node/command/all_nodes.h"
+#include "node/command/command_context.h"
+#include "node/resp/numbers.h"
+
+namespace slotmesh::node {
+
+// A node reads no answers while a busy script runs.
+inline bool MayAwaitNodes(CommandContext& ctx) {
+  return ctx.may_block() && ctx.engine().script == nullptr;
+}
+
+// For a question with an effect, which the other nodes get even if the command cannot wait.
+inline AllNodes::Ticket TellAllNodes(CommandContext& ctx, Topic topic, Args question) {
+  AllNodes* nodes = ctx.engine().all_nodes;
+  return nodes == nullptr ? 0 : nodes->Ask(topic, question);
+}
+
+// For a question without an effect.
+inline AllNodes::Ticket AskIfAwaitable(CommandContext& ctx, Topic topic, Args question) {
+  return MayAwaitNodes(ctx) ? TellAllNodes(ctx, topic, question) : 0;
+}
+
+// Calls write(Client&, const AllNodes::Answers&), unless the client leaves first. That call may
+// come after the handler has returned, so `write` must own the words that it needs.
+template <typename Write>
+void ReplyWhenAnswered(CommandContext& ctx, AllNodes::Ticket ticket, Write write) {
+  if (ticket == 0 || !MayAwaitNodes(ctx)) return write(ctx.client(), AllNodes::Answers());
+  BlockedClients& blocked = ctx.engine().blocked;
+  const BlockedClients::Ticket wait = blocked.Block(ctx.client());
+  ctx.engine().all_nodes->Await(
+      ticket, [&blocked, wait, write = std::move(write)](const AllNodes::Answers& answers) {
+        blocked.Complete(wait, [&](Client& client) { write(client, answers); });
+      });
+}
+
+inline void ReplyOkWhenAnswered(CommandContext& ctx, AllNodes::Ticket ticket) {
+  ReplyWhenAnswered(ctx, ticket,
+                    [](Client& client, const AllNodes::Answers&) { client.reply().Ok(); });
+}
+
+// Adds up word `index` of all answers. A word that is missing or no count adds nothing.
+inline int64_t SumOfAnswers(const AllNodes::Answers& answers, size_t index = 0) {
+  int64_t sum = 0;
+  for (const AllNodes::Answer& answer : answers) {
+    const int64_t count = index < answer.size() ? ParseInt64(answer[index]).value_or(0) : 0;
+    // The upper bound keeps the sum from overflowing.
+    if (count > 0 && count <= UINT32_MAX) sum += count;
+  }
+  return sum;
+}
+
+}  // namespace slotmesh::node
+
+#endif  // SLOTMESH_NODE_COMMAND_REPLY_FROM_ALL_H_
