@@ -57,6 +57,7 @@ int ErrnoOf(Code refusal) {
     case Code::kWrongArity:
     // The checks of a module's call return none of the following.
     case Code::kWait:
+    case Code::kRelay:
     case Code::kClosed:
     case Code::kNotInThisState:
     case Code::kBusy:

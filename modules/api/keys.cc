@@ -225,10 +225,18 @@ RedisModuleString* RandomKey(RedisModuleCtx* ctx) noexcept {
   if (!key.has_value()) return nullptr;
   return TrackString(ctx, new RedisModuleString(*std::move(key)));
 }
-// Empties this node only. The module replicates the flush itself if it wants to.
+// Empties this node only. The module replicates the flush itself if it wants to. Whole databases
+// keep their keys, as they do on the replicas that get its FLUSHALL.
 void ResetDataset(int restart_aof, int async) noexcept {
   Modules& modules = TheModules();
-  node::FlushKeyspace(modules.engine(), /*in_background=*/async != 0);
+  const node::Keyspace& keyspace = modules.engine().keyspace;
+  if (keyspace.size() == keyspace.ordinary_size()) {
+    node::FlushKeyspace(modules.engine(), /*in_background=*/async != 0);
+  } else {
+    for (int index = 0; index < keyspace.database_count(); ++index) {
+      node::FlushDatabase(modules.engine(), index, /*sync=*/async == 0);
+    }
+  }
   modules.TouchKeyspace();
   if (restart_aof != 0 && modules.engine().config.appendonly) {
     (void)modules.host().persistence.RewriteAof();

@@ -2,6 +2,7 @@
 #ifndef SLOTMESH_NODE_COMMAND_FLUSH_H_
 #define SLOTMESH_NODE_COMMAND_FLUSH_H_
 
+#include <cstdint>
 #include <string_view>
 
 #include "node/command/engine.h"
@@ -31,6 +32,17 @@ inline void FlushKeyspace(Engine& engine, bool in_background) {
   Tell(engine, &ServerObserver::OnFlush, -1, in_background, true);
   engine.keyspace.Flush();
   Tell(engine, &ServerObserver::OnFlush, -1, in_background, false);
+}
+
+// Empties one database, and returns the number of keys that it removed. Journals nothing.
+inline int64_t FlushDatabase(Engine& engine, int index, bool sync) {
+  const FreeingMode mode(engine.keyspace, sync);
+  Database& database = engine.keyspace.database(index);
+  const uint64_t keys = database.size();
+  Tell(engine, &ServerObserver::OnFlush, index, !sync, true);
+  database.Flush();
+  Tell(engine, &ServerObserver::OnFlush, index, !sync, false);
+  return static_cast<int64_t>(keys);
 }
 
 // The keys of `slots` go from all databases. Nothing is journaled. REQUIRES: cluster mode.

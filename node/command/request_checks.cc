@@ -222,7 +222,7 @@ Verdict OwnerIsHere(Request& r) { return r.engine.single_port->Admit(r); }
 // The single port creates a database only for a command that declares that it may write.
 Verdict DatabaseExists(Request& r) {
   if (r.client.database != kAbsentDatabase) return kPass;
-  return Refuse(Code::kNotInThisState, kDatabaseIsAbsent);
+  return Refuse(Code::kCallerMayNotWrite, kDatabaseIsAbsent);
 }
 
 // The first key that a script uses fixes its slot, unless it declared keys.

@@ -28,17 +28,6 @@ std::optional<bool> IsSync(CommandContext& ctx, Args args) {
   return std::nullopt;
 }
 
-// Returns the number of keys that it removed. Journals nothing.
-int64_t FlushDatabase(Engine& engine, int index, bool sync) {
-  const FreeingMode mode(engine.keyspace, sync);
-  Database& database = engine.keyspace.database(index);
-  const uint64_t keys = database.size();
-  Tell(engine, &ServerObserver::OnFlush, index, !sync, true);
-  database.Flush();
-  Tell(engine, &ServerObserver::OnFlush, index, !sync, false);
-  return static_cast<int64_t>(keys);
-}
-
 // The effect has the database's slot, so that a move of the database carries it.
 void FlushWhole(CommandContext& ctx, int index, bool sync) {
   if (index == kAbsentDatabase) return;
