@@ -19,6 +19,7 @@ class MemberNetwork : public all_nodes::Network {
   MemberNetwork(RelayNetwork& channel, const ClusterState& state, Engine& engine)
       : channel_(channel), state_(state), engine_(engine) {}
 
+  slots::NodeId self() const override { return state_.self_id(); }
   bool Send(const slots::NodeId& to, std::string frame) override {
     return channel_.Send(to, std::move(frame));
   }

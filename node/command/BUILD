@@ -67,6 +67,7 @@ cc_library(
         "//node/resp:errors",
         "//node/resp:reply",
         "//node/stats:slot_stats",
+        "//slots:ids",
         "//slots:router",
         "@absl",
     ],

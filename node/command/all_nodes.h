@@ -47,10 +47,12 @@ class AllNodes {
     slots::BootId boot = 0;
   };
   // The question comes from outside, so the function must check its words. It runs between
-  // commands, or while a busy script lets the node serve others.
+  // commands. Only that of kScriptKill may also run while a script is busy.
   using Answerer = std::function<Answer(const Asker& asker, Args question)>;
 
   virtual ~AllNodes() = default;
+
+  virtual slots::NodeId self() const = 0;
 
   // A topic without a function has the empty answer.
   virtual void Serve(Topic topic, Answerer answerer) = 0;

@@ -24,6 +24,7 @@
 #include "node/resp/output_buffer.h"
 #include "node/resp/reply.h"
 #include "node/stats/slot_stats.h"
+#include "slots/ids.h"
 
 namespace slotmesh::node {
 
@@ -150,6 +151,7 @@ struct TrackingMode {
   const Command* caching_said_by = nullptr;  // Commands of this container do not end it.
   bool broken_redirect = false;              // It pointed to a client that has gone.
   uint64_t redirect = 0;                     // A client's id; 0: messages go to the client itself.
+  slots::NodeId redirect_node;               // The node of that client. Zero if it is this one.
   std::set<std::string, std::less<>> prefixes;  // None begins another, but for the empty one.
 };
 

@@ -112,6 +112,7 @@ absl::Status Tracking::Enable(Client& client, const Options& options) {
   mode.no_loop = options.no_loop;
   mode.broken_redirect = false;
   mode.redirect = options.redirect;
+  mode.redirect_node = options.redirect_node;
   if (!options.broadcast) return absl::OkStatus();
   for (const std::string_view prefix : options.prefixes) AddPrefix(client, prefix);
   if (options.prefixes.empty()) AddPrefix(client, "");
@@ -283,24 +284,28 @@ bool Tracking::Limit(uint64_t keys_max, absl::BitGenRef random) {
 
 void Tracking::Send(Client& client, const absl::Span<const std::string_view>* keys) {
   if (client.host() != nullptr && client.host()->TakeInvalidation(keys)) return;
-  TrackingMode& mode = *client.tracking;
-  Client* target = &client;
-  if (mode.redirect != 0) {
-    target = all_clients_.Find(mode.redirect);
-    if (target == nullptr) {
-      mode.broken_redirect = true;
-      if (!client.reply().resp3() || !Pushes::Wants(client)) return;
-      Reply& reply = pushes_.Open(client);
-      reply.Push(2);
-      reply.Bulk("tracking-redir-broken");
-      return reply.Integer(static_cast<int64_t>(mode.redirect));
-    }
-  }
-  if (!Pushes::Wants(*target)) return;
-  const bool resp3 = target->reply().resp3();
+  const TrackingMode& mode = *client.tracking;
+  if (!mode.redirect_node.is_zero()) return send_to_node_(client, keys);
+  Client* target = mode.redirect == 0 ? &client : all_clients_.Find(mode.redirect);
+  if (target == nullptr) return BreakRedirect(client);
+  Deliver(*target, /*redirected=*/mode.redirect != 0, keys);
+}
+
+void Tracking::BreakRedirect(Client& client) {
+  client.tracking->broken_redirect = true;
+  if (!client.reply().resp3() || !Pushes::Wants(client)) return;
+  Reply& reply = pushes_.Open(client);
+  reply.Push(2);
+  reply.Bulk("tracking-redir-broken");
+  reply.Integer(static_cast<int64_t>(client.tracking->redirect));
+}
+
+void Tracking::Deliver(Client& target, bool redirected, const Args* keys) {
+  if (!Pushes::Wants(target)) return;
+  const bool resp3 = target.reply().resp3();
   // Without RESP3 only subscribers can be told.
-  if (!resp3 && (mode.redirect == 0 || target->subscriptions == nullptr)) return;
-  Reply& reply = pushes_.Open(*target);
+  if (!resp3 && (!redirected || target.subscriptions == nullptr)) return;
+  Reply& reply = pushes_.Open(target);
   reply.Push(resp3 ? 2 : 3);
   reply.Bulk(resp3 ? "invalidate" : "message");
   if (!resp3) reply.Bulk(kRedirectChannel);

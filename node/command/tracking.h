@@ -58,6 +58,7 @@ class Tracking {
     bool opt_out = false;
     bool no_loop = false;
     uint64_t redirect = 0;
+    slots::NodeId redirect_node;  // See TrackingMode.
     std::vector<std::string_view> prefixes;
   };
   // An error is a wire error (errors.h): the options contradict each other or how the client tracks
@@ -89,6 +90,15 @@ class Tracking {
 
   // Sends one invalidation. Null `keys` means all keys. REQUIRES: the client tracks.
   void Send(Client& client, const absl::Span<const std::string_view>* keys);
+
+  // Sets the function that takes the invalidations of clients with a TrackingMode::redirect_node.
+  void set_send_to_node(std::function<void(Client& client, const Args* keys)> send) {
+    send_to_node_ = std::move(send);
+  }
+  // Writes an invalidation to `target`, which tracks itself unless `redirected` is true.
+  void Deliver(Client& target, bool redirected, const Args* keys);
+  // Notifies a tracking client that the target of its REDIRECT is gone.
+  void BreakRedirect(Client& client);
 
   // What a command has flushed. Right after it.
   bool flush_waits() const { return flush_waits_; }
@@ -134,6 +144,7 @@ class Tracking {
   Pushes& pushes_;
   const ClientTable& all_clients_;
   std::function<void()> wake_;
+  std::function<void(Client& client, const Args* keys)> send_to_node_;
   std::function<void(std::shared_ptr<void> garbage)> discard_;
   std::map<uint64_t, Client*> clients_;
   Keys keys_;

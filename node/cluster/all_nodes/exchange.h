@@ -42,6 +42,7 @@ class Exchange : public AllNodes {
       : network_(network), maps_(network), last_ticket_(boot / 2) {}
 
   // AllNodes.
+  slots::NodeId self() const override { return network_.self(); }
   void Serve(Topic topic, Answerer answerer) override { answerers_[topic] = std::move(answerer); }
   Ticket Ask(Topic topic, Args question) override;
   bool CanAsk(const slots::NodeId& node) const override { return network_.IsLive(node); }

@@ -17,6 +17,7 @@ class Network {
  public:
   virtual ~Network() = default;
 
+  virtual slots::NodeId self() const = 0;
   // Frames to one node arrive in order. Returns false if the connection is full or broken.
   virtual bool Send(const slots::NodeId& to, std::string frame) = 0;
   virtual bool IsMember(const slots::NodeId& node) const = 0;
