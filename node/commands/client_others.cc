@@ -17,6 +17,7 @@
 #include "node/commands/client_filter.h"
 #include "node/commands/client_handlers.h"
 #include "node/commands/client_line.h"
+#include "node/commands/client_redirect.h"
 #include "node/resp/errors.h"
 #include "node/resp/numbers.h"
 #include "slots/strings.h"
@@ -122,6 +123,7 @@ void ServeClientsToNodes(Engine& engine, ClientTable& clients) {
   nodes.Serve(Topic::kClientUnblock, [scope](const AllNodes::Asker&, Args words) {
     return Answer{StrCat(Unblock(scope, words))};
   });
+  ServeRedirects(engine, clients);
 }
 
 void ClientInfo(CommandContext& ctx, Args) {

@@ -1,9 +1,15 @@
 // CLIENT's subcommands about client side caching.
+#include <memory>
+#include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
+#include "node/command/reply_from_all.h"
+#include "node/command/single_port.h"
 #include "node/commands/client.h"
 #include "node/commands/client_handlers.h"
+#include "node/commands/client_redirect.h"
 #include "node/resp/errors.h"
 #include "node/resp/numbers.h"
 #include "slots/strings.h"
@@ -24,7 +30,8 @@ constexpr std::string_view kCachingNo =
     "ERR CLIENT CACHING NO is only valid when tracking is enabled in OPTOUT mode.";
 constexpr int64_t kNotRedirected = -1;
 
-// False, with the error replied, if the word is no other client's id.
+// False, with the error replied, if the word is no client's id. On the single port, the id may be
+// that of a client on another node.
 bool ParseRedirect(CommandContext& ctx, std::string_view word, uint64_t* redirect) {
   if (*redirect != 0) {
     ctx.reply().Error(kRedirectTwice);
@@ -37,6 +44,7 @@ bool ParseRedirect(CommandContext& ctx, std::string_view word, uint64_t* redirec
   }
   *redirect = static_cast<uint64_t>(*id);
   if (ctx.family<ClientFamily>().clients.Find(*redirect) != nullptr) return true;
+  if (ctx.client().single_port && *redirect != 0) return true;
   ctx.reply().Error(kNoSuchRedirect);
   return false;
 }
@@ -66,21 +74,43 @@ bool ParseOptions(CommandContext& ctx, Args words, Tracking::Options* options) {
   return true;
 }
 
+void EnableAndReply(Engine& engine, Client& client, const Tracking::Options& options) {
+  const absl::Status status = engine.messages.tracking.Enable(client, options);
+  if (!status.ok()) return client.reply().Error(status);
+  client.reply().Ok();
+}
+
+// Enables tracking once another node has reported that it has the target of REDIRECT.
+void EnableWithRemoteTarget(CommandContext& ctx, Tracking::Options options) {
+  Engine& engine = ctx.engine();
+  auto prefixes = std::make_shared<OwnedArgs>(options.prefixes);
+  options.prefixes.assign(prefixes->view().begin(), prefixes->view().end());
+  ReplyWhenAnswered(ctx, AskIfAwaitable(ctx, Topic::kClientExists, {StrCat(options.redirect)}),
+                    [&engine, options, prefixes](Client& client, const AllNodes::Answers& answers) {
+                      const std::optional<slots::NodeId> node = NodeOfClient(answers);
+                      if (!node.has_value()) return client.reply().Error(kNoSuchRedirect);
+                      Tracking::Options found = options;
+                      found.redirect_node = *node;
+                      EnableAndReply(engine, client, found);
+                      engine.single_port->FollowTracking(client);
+                    });
+}
+
 }  // namespace
 
 void ClientTracking(CommandContext& ctx, Args args) {
   Tracking::Options options;
   if (!ParseOptions(ctx, args.subspan(3), &options)) return;
-  Tracking& tracking = ctx.engine().messages.tracking;
-  if (EqualsIgnoreCase(args[2], "on")) {
-    const absl::Status status = tracking.Enable(ctx.client(), options);
-    if (!status.ok()) return ctx.reply().Error(status);
-  } else if (EqualsIgnoreCase(args[2], "off")) {
-    tracking.Disable(ctx.client());
-  } else {
-    return ctx.reply().Error(errors::kSyntax);
+  if (EqualsIgnoreCase(args[2], "off")) {
+    ctx.engine().messages.tracking.Disable(ctx.client());
+    return ctx.reply().Ok();
   }
-  ctx.reply().Ok();
+  if (!EqualsIgnoreCase(args[2], "on")) return ctx.reply().Error(errors::kSyntax);
+  if (options.redirect != 0 &&
+      ctx.family<ClientFamily>().clients.Find(options.redirect) == nullptr) {
+    return EnableWithRemoteTarget(ctx, std::move(options));
+  }
+  EnableAndReply(ctx.engine(), ctx.client(), options);
 }
 
 void ClientTrackingInfo(CommandContext& ctx, Args) {
