@@ -19,6 +19,7 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr char kHost[] = "127.0.0.1";
+constexpr int kSinglePortOffset = 20000;
 constexpr int kHttpOffset = 30000;
 constexpr int kPortMax = 65535 - kHttpOffset;
 constexpr int kPrimariesMax = 100;
@@ -31,6 +32,7 @@ struct DevNode {
   int port = 0;
   std::string directory;
   HostPort address() const { return {kHost, static_cast<uint16_t>(port)}; }
+  int single_port() const { return port + kSinglePortOffset; }
   std::string log_path() const { return directory + "/node.log"; }
   std::string pid_path() const { return directory + "/node.pid"; }
 };
@@ -84,6 +86,8 @@ absl::StatusOr<bool> StartNode(const DevNode& node, const std::string& binary,
   // Without a title the process shows its arguments, by which it is found again.
   std::vector<std::string> arguments = {"--port",
                                         std::to_string(node.port),
+                                        "--single-port",
+                                        std::to_string(node.single_port()),
                                         "--bind",
                                         kHost,
                                         "--dir",
@@ -179,8 +183,10 @@ void PrintNextSteps(const std::vector<DevNode>& nodes, const fs::path& directory
   environment.out(absl::StrCat(
       "A cluster of ", options.primaries, options.primaries == 1 ? " primary" : " primaries",
       replicas, " is up on ports ", absl::StrJoin(addresses, ", "), ".\n\n  redis-cli -c -p ", port,
-      "\n  slotmesh status", node, "\n  http://", kHost, ":", port + kHttpOffset,
-      "/         status page\n  http://", kHost, ":", port + kHttpOffset,
+      "\n  redis-cli -p ", nodes[0].single_port(),
+      "              the single port, for any client (each node's at its port + ",
+      kSinglePortOffset, ")\n  slotmesh status", node, "\n  http://", kHost, ":",
+      port + kHttpOffset, "/         status page\n  http://", kHost, ":", port + kHttpOffset,
       "/metrics  metrics (each node's at its port + ", kHttpOffset,
       ")\n\nData and logs: ", directory.string(), "\nStop it: slotmesh dev down", dir, "\n"));
 }
@@ -245,7 +251,10 @@ absl::StatusOr<DevCluster> DevUp(const DevOptions& options, const CliEnvironment
   }
   PrintNextSteps(nodes, directory, options, environment);
   DevCluster cluster{.directory = directory.string()};
-  for (const DevNode& node : nodes) cluster.nodes.push_back(ToText(node.address()));
+  for (const DevNode& node : nodes) {
+    cluster.nodes.push_back(ToText(node.address()));
+    cluster.single_ports.push_back(absl::StrCat(kHost, ":", node.single_port()));
+  }
   return cluster;
 }
 

@@ -34,6 +34,7 @@ std::string DefaultDevDirectory(const CliEnvironment& environment);
 struct DevCluster {
   std::string directory;
   std::vector<std::string> nodes;  // Addresses of the nodes that run (up) or were stopped (down).
+  std::vector<std::string> single_ports;  // Their addresses for clients without cluster support.
 };
 
 // Both print their result for people.

@@ -10,18 +10,16 @@
 namespace slotmesh::admin {
 namespace {
 
-// `key` names the list of nodes in the JSON output.
-int Finish(const Invocation& cli, const absl::StatusOr<DevCluster>& cluster, const char* key) {
+int Up(const Invocation& cli, const DevOptions& args) {
+  const absl::StatusOr<DevCluster> cluster = DevUp(args, cli.ForText());
   if (!cluster.ok()) return cli.Fail(cluster.status());
   if (cli.json) {
-    cli.environment.out(
-        FieldsJson({{"ok", true}, {"directory", cluster->directory}, {key, cluster->nodes}}));
+    cli.environment.out(FieldsJson({{"ok", true},
+                                    {"directory", cluster->directory},
+                                    {"nodes", cluster->nodes},
+                                    {"single_ports", cluster->single_ports}}));
   }
   return kExitOk;
-}
-
-int Up(const Invocation& cli, const DevOptions& args) {
-  return Finish(cli, DevUp(args, cli.ForText()), "nodes");
 }
 
 Subcommand UpCommand(const std::string& directory_help) {
@@ -58,7 +56,13 @@ Subcommand UpCommand(const std::string& directory_help) {
 }
 
 int Down(const Invocation& cli, const DevOptions& args) {
-  return Finish(cli, DevDown(args, cli.ForText()), "stopped");
+  const absl::StatusOr<DevCluster> cluster = DevDown(args, cli.ForText());
+  if (!cluster.ok()) return cli.Fail(cluster.status());
+  if (cli.json) {
+    cli.environment.out(
+        FieldsJson({{"ok", true}, {"directory", cluster->directory}, {"stopped", cluster->nodes}}));
+  }
+  return kExitOk;
 }
 
 Subcommand DownCommand(const std::string& directory_help) {

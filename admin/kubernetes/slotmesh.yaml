@@ -41,6 +41,7 @@ data:
     cluster-seeds slotmesh-members.default.svc:6379
     http-bind 0.0.0.0
     shutdown-on-sigterm failover
+    single-port 26379
     include /data/zone.conf
     appendonly yes
     cluster-auto-rebalance yes
@@ -151,6 +152,25 @@ spec:
       port: 16379
       targetPort: bus
 ---
+# Clients without cluster support connect here. Any pod serves them as one ordinary server.
+apiVersion: v1
+kind: Service
+metadata:
+  name: slotmesh-single
+  namespace: "default"
+  labels:
+    app.kubernetes.io/name: slotmesh
+    app.kubernetes.io/instance: "slotmesh"
+spec:
+  type: ClusterIP
+  selector:
+    app.kubernetes.io/name: slotmesh
+    app.kubernetes.io/instance: "slotmesh"
+  ports:
+    - name: single
+      port: 6379
+      targetPort: single
+---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -175,7 +195,7 @@ spec:
         app.kubernetes.io/instance: "slotmesh"
       annotations:
         kubectl.kubernetes.io/default-container: slotmesh
-        checksum/config: "2b6770bc2f014b5f5a6ffb17b6c705107e4789c35a6cca2a42f576fae0d79f1f"
+        checksum/config: "e27903b756d7e60d9c341d920502857c6f355f9b55f22a76cf2d8dddb7021c26"
     spec:
       serviceAccountName: slotmesh
       # A service named slotmesh would define SLOTMESH_PORT, which the image reads as its own port.
@@ -270,6 +290,7 @@ spec:
           ports:
             - {name: client, containerPort: 6379}
             - {name: bus, containerPort: 16379}
+            - {name: single, containerPort: 26379}
             - {name: http, containerPort: 36379}
           # Passes while the node loads or waits for its peers. Fails if its engine is stuck.
           livenessProbe:

@@ -16,13 +16,16 @@ class KubernetesFilesTest(E2eTest):
         path = f"{programs.folder(programs.HELM)}:{os.defpath}"
         return run(["env", "-i", f"PATH={path}", f"HOME={self.folder}", *words])
 
-    def rendered(self, values):
-        """The chart's objects for `values`, by kind."""
+    def objects(self, values):
         file = Path(self.path("values.yaml"))
         file.write_text(yaml.safe_dump(values))
         text = self.with_helm("sh", "-c", 'helm template one "$0" --values "$1" 2>/dev/null',
                               page.FOLDER / "chart", file)
-        return {item["kind"]: item for item in yaml.safe_load_all(text)}
+        return list(yaml.safe_load_all(text))
+
+    def rendered(self, values):
+        """The chart's objects for `values`, by kind."""
+        return {item["kind"]: item for item in self.objects(values)}
 
     def test_the_plain_manifests_are_the_rendering_of_the_chart(self):
         self.with_helm(page.FOLDER / "render", self.folder)
@@ -51,6 +54,18 @@ class KubernetesFilesTest(E2eTest):
         objects = self.rendered({"zoneFromNode": False})
         self.assertNotIn("ClusterRole", objects)
         self.assertNotIn("zone.conf", str(objects))
+
+    def test_the_single_service_leads_to_the_port_on_which_the_nodes_listen(self):
+        values = {"singlePort": {"serviceType": "LoadBalancer"}}
+        (service,) = (item["spec"] for item in self.objects(values)
+                      if item["metadata"]["name"] == "one-single")
+        self.assertEqual(service["type"], "LoadBalancer")
+        objects = self.rendered(values)
+        (container,) = objects["StatefulSet"]["spec"]["template"]["spec"]["containers"]
+        ports = {port["name"]: port["containerPort"] for port in container["ports"]}
+        self.assertIn(f"single-port {ports[service['ports'][0]['targetPort']]}\n",
+                      objects["ConfigMap"]["data"]["slotmesh.conf"])
+        self.assertNotIn("single", str(self.objects({"singlePort": {"enabled": False}})))
 
     def test_placement_values_reach_the_pods(self):
         values = {"imagePullSecrets": [{"name": "pull"}], "nodeSelector": {"pool": "memory"},

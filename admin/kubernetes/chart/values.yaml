@@ -12,6 +12,12 @@ secretName: ""
 primaries: 3
 replicasPerPrimary: 1
 
+# The Service RELEASE-single, for clients without cluster support. It also works from outside
+# Kubernetes, with the type LoadBalancer or NodePort.
+singlePort:
+  enabled: true
+  serviceType: ClusterIP
+
 # Directives of slotmesh-node. A list writes one line for each item, and null removes a default.
 # A change restarts the pods one by one.
 config:

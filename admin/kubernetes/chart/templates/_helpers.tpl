@@ -36,6 +36,9 @@ cluster-replicas {{ int .Values.replicasPerPrimary }}
 cluster-seeds {{ include "slotmesh.members" . }}:6379
 http-bind 0.0.0.0
 shutdown-on-sigterm failover
+{{- if .Values.singlePort.enabled }}
+single-port 26379
+{{- end }}
 {{- if .Values.zoneFromNode }}
 include /data/zone.conf
 {{- end }}

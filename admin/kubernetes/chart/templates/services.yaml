@@ -31,3 +31,22 @@ spec:
     - name: bus
       port: 16379
       targetPort: bus
+{{- if .Values.singlePort.enabled }}
+---
+# Clients without cluster support connect here. Any pod serves them as one ordinary server.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ .Release.Name }}-single
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- include "slotmesh.labels" . | nindent 4 }}
+spec:
+  type: {{ .Values.singlePort.serviceType }}
+  selector:
+    {{- include "slotmesh.labels" . | nindent 4 }}
+  ports:
+    - name: single
+      port: 6379
+      targetPort: single
+{{- end }}

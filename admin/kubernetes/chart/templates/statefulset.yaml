@@ -104,6 +104,9 @@ spec:
           ports:
             - {name: client, containerPort: 6379}
             - {name: bus, containerPort: 16379}
+            {{- if .Values.singlePort.enabled }}
+            - {name: single, containerPort: 26379}
+            {{- end }}
             - {name: http, containerPort: 36379}
           # Passes while the node loads or waits for its peers. Fails if its engine is stuck.
           livenessProbe:
