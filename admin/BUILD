@@ -99,6 +99,19 @@ cc_library(
     ],
 )
 
+cc_test(
+    name = "database_plan_test",
+    size = "small",
+    srcs = ["database_plan_test.cc"],
+    deps = [
+        ":database_plan",
+        ":testing",
+        "//gossip/sim:scheduler",
+        "//slots:strings",
+        "@gtest",
+    ],
+)
+
 cc_library(
     name = "ownership_text",
     srcs = ["ownership_text.cc"],
@@ -291,6 +304,17 @@ cc_test(
     name = "outage_operations_test",
     size = "small",
     srcs = ["outage_operations_test.cc"],
+    deps = [
+        ":fake_control",
+        ":operations",
+        "@gtest",
+    ],
+)
+
+cc_test(
+    name = "database_operations_test",
+    size = "small",
+    srcs = ["database_operations_test.cc"],
     deps = [
         ":fake_control",
         ":operations",

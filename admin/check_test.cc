@@ -4,6 +4,7 @@
 #include <random>
 #include <set>
 #include <sstream>
+#include <utility>
 
 #include "admin/test_view.h"
 #include "gmock/gmock.h"
@@ -36,6 +37,19 @@ TEST(Check, AHealthyClusterHasNoFindings) {
     TestView test(replicas);
     EXPECT_THAT(Brief(test), IsEmpty());
   }
+}
+
+TEST(Check, ADeadShardWithOnlyADatabaseIsDownAndNamesTheDatabase) {
+  TestView test(/*replicas=*/false);
+  test.map.shards[0].slots |= std::exchange(test.map.shards[1].slots, {});
+  test.map.shards[1].slots.Add(slots::kSlotCount);
+  test.view.databases = {{.slot = slots::kSlotCount, .name = {"shop", 5}}};
+  EXPECT_THAT(Brief(test), IsEmpty()) << "uneven slots are no finding beside databases";
+  test.node(2).health = NodeHealth::kFailed;
+  EXPECT_EQ(First(test).state, ClusterCondition::kShardDown);
+  EXPECT_EQ(First(test).consequence, "Requests for database 5 of user 'shop' fail.");
+  test.view.databases.clear();
+  EXPECT_EQ(First(test).consequence, "Requests for 1 whole database fail.");
 }
 
 TEST(Check, ADeadReplicaIsRemovedWithoutDataLoss) {

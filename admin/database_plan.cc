@@ -104,10 +104,11 @@ class Packing {
     return best;
   }
 
-  // Relieves the fullest bin from which a move pays. It picks the move that leaves the two bins
-  // most even, and of equal moves the smallest. Returns false if no move pays.
+  // Relieves the fullest bin from which a move pays. It prefers a move that does not make the
+  // target the fuller bin, so that small databases leave before a large one does. Next it prefers
+  // the move that leaves the two most even, then the smallest. Returns false if no move pays.
   bool Improve(double margin) {
-    std::tuple<double, double, double> best_rank;
+    std::tuple<double, bool, double, double> best_rank;
     Item* best = nullptr;
     size_t best_target = 0;
     for (Item& item : items_) {
@@ -117,7 +118,8 @@ class Packing {
       const Bin& source = bins_[item.bin];
       const double arrival = bins_[*target].LoadWith(size);
       if (arrival >= margin * source.LoadWith(0)) continue;
-      const std::tuple rank(-source.LoadWith(0), std::max(arrival, source.LoadWith(-size)), size);
+      const double rest = source.LoadWith(-size);
+      const std::tuple rank(-source.LoadWith(0), arrival > rest, std::max(arrival, rest), size);
       if (best != nullptr && rank >= best_rank) continue;
       best_rank = rank;
       best = &item;

@@ -78,8 +78,8 @@ class FakeControl : public ClusterControl {
         return node.shard == shard.id && node.id != primary;
       });
       shard.replicas.clear();
-      std::erase_if(databases_, [&](const auto& each) { return shard.slots.Contains(each.slot); });
-      shard.slots = {};
+      const slots::SlotSet databases = std::exchange(shard.slots, {}).WholeSlots();
+      Shard(TestShard(1)).slots |= databases;
     }
     return absl::OkStatus();
   }

@@ -33,6 +33,13 @@ TEST(Page, ShowsWhoseReplicaANodeIsWithItsLinkAndLag) {
   EXPECT_THAT(page, HasSubstr("link up, 120 bytes behind"));
 }
 
+TEST(Page, ShowsDatabasesByNameAndNotAsSlots) {
+  FakeControl control(TestMapData({"0-16383"}));
+  ASSERT_TRUE(control.CreateDatabase({"<b>", 5}, {}, TestShard(1), {}).ok());
+  EXPECT_THAT(RenderPage(*control.View()),
+              HasSubstr(">16384</td><td>0-16383 and database 5 of user '&lt;b&gt;'</td>"));
+}
+
 TEST(Page, ShortFormsNameOnlyTheStates) {
   TestView test(/*replicas=*/true);
   EXPECT_EQ(RenderHealth("", Check(test.Build())), "ok\n");

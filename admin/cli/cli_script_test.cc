@@ -64,6 +64,9 @@ class ScriptRunner {
       node_->control().health_[TestNode(std::stoi(value))] = NodeHealth::kFailed;
     } else if (words[0] == "abort") {
       node_->control().abort_move_ = std::stoi(value);
+    } else if (words[0] == "size") {
+      const std::vector<std::string> parts = absl::StrSplit(value, '=');
+      node_->control().database_bytes_[std::stoi(parts[0])] = std::stoull(parts[1]);
     } else if (words[0] == "answer") {
       answer_ = value;
     } else if (words[0] == "terminal") {
@@ -185,8 +188,8 @@ TEST_P(CliScript, OutputsAreAsWritten) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Scripts, CliScript,
-                         testing::Values("views", "changes", "functions", "names", "call", "errors",
-                                         "help"),
+                         testing::Values("views", "changes", "databases", "functions", "names",
+                                         "call", "errors", "help"),
                          [](const auto& info) { return std::string(info.param); });
 
 }  // namespace

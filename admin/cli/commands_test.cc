@@ -85,9 +85,10 @@ TEST_F(CommandsTest, EveryCommandThatChangesSomethingAcceptsYes) {
       refusing.insert(absl::StrJoin(leaf.path, " "));
     }
   }
-  EXPECT_THAT(refusing, testing::UnorderedElementsAre("status", "nodes", "slots", "check", "watch",
-                                                      "logs", "modules", "functions list",
-                                                      "functions diff", "check-rdb", "completion"));
+  EXPECT_THAT(refusing,
+              testing::UnorderedElementsAre("status", "nodes", "slots", "check", "watch", "logs",
+                                            "modules", "functions list", "functions diff",
+                                            "database list", "check-rdb", "completion"));
 }
 
 TEST_F(CommandsTest, NamesInJsonAreEscaped) {

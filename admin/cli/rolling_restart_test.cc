@@ -97,6 +97,13 @@ TEST_F(RollingRestartTest, ReplicasComeFirstAndPrimariesHandOver) {
                                    "failover b2", "restart b1"));
 }
 
+TEST_F(RollingRestartTest, APrimaryWithOnlyDatabasesHandsOverToo) {
+  Find("b1").set_slot_count(0);
+  Find("b1").set_database_count(1);
+  ASSERT_TRUE(RestartAll(world_, {}).ok());
+  EXPECT_THAT(events_, testing::Contains("failover b2"));
+}
+
 TEST_F(RollingRestartTest, NothingIsRestartedWhereSomethingIsWrong) {
   Find("b2").set_health("failed");
   EXPECT_THAT(RestartAll(world_, {}).status().message(), HasSubstr("b2 is failed"));

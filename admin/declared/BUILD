@@ -123,6 +123,7 @@ cc_test(
         ":readiness",
         ":standing",
         "//admin:cluster_view",
+        "//admin:database_plan",
         "//admin:testing",
         "//gossip/sim:scheduler",
         "//slots:strings",

@@ -74,6 +74,26 @@ TEST(Layout, SpreadsCopiesOverMachinesWithinOneZone) {
   }
 }
 
+TEST(Layout, DatabasesFollowAChangeOfSizeAndOtherwiseStay) {
+  TestCluster cluster(kThreePairs);
+  const NodeId first = Grow(cluster, "abcabc").front();
+  for (int i = 0; i < 4; ++i) cluster.AddDatabase(first);
+  EXPECT_EQ(cluster.Settle().kind, Kind::kNone);
+  EXPECT_EQ(cluster.moved_slots, 0);
+
+  const NodeId added = Grow(cluster, "ab").front();
+  ExpectLayout(cluster, 8);
+  EXPECT_EQ(cluster.ShardOf(first).slots.WholeSlots().count(), 2);
+  EXPECT_EQ(cluster.ShardOf(added).slots.WholeSlots().count(), 2);
+
+  cluster.ScaleDown(6);
+  EXPECT_EQ(cluster.Settle().kind, Kind::kNone);
+  ExpectLayout(cluster, 6);
+  for (const slots::WholeDatabase& database : cluster.databases) {
+    EXPECT_NE(cluster.View().map->Owner(database.slot), nullptr);
+  }
+}
+
 TEST(Layout, Safety29GivesNoSlotsWithoutTheSurvey) {
   TestCluster cluster(kThreePairs);
   cluster.may_form = false;

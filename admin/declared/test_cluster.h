@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "admin/cluster_view.h"
+#include "admin/database_plan.h"
 #include "admin/declared/layout.h"
 #include "admin/testing.h"
 #include "gtest/gtest.h"
@@ -50,6 +51,11 @@ class TestCluster {
       states[node.id].report->ordinal_limit = limit;
     }
   }
+  void AddDatabase(const slots::NodeId& member) {
+    const auto number = static_cast<uint32_t>(databases.size());
+    databases.push_back({static_cast<slots::Slot>(slots::kSlotCount + number), {.number = number}});
+    ShardOf(member).slots.Add(databases.back().slot);
+  }
   void FinishCopies() {
     for (auto& [id, state] : states) {
       state.in_sync = IsOnline(id) && IsOnline(ShardOf(id).primary);
@@ -59,7 +65,7 @@ class TestCluster {
 
   ClusterView View() {
     for (slots::ShardInfo& shard : map.shards) shard.in_sync = {shard.primary};
-    ClusterView view{.map = TestMap(map), .ok = true};
+    ClusterView view{.map = TestMap(map), .ok = true, .databases = databases};
     for (const auto& [id, state] : states) view.nodes.push_back(state);
     return view;
   }
@@ -106,6 +112,7 @@ class TestCluster {
   absl::Time now = absl::UnixEpoch();
   slots::SlotMapData map;
   std::map<slots::NodeId, NodeState> states;
+  std::vector<slots::WholeDatabase> databases;  // All are empty.
   int moved_slots = 0;
 
  private:
@@ -134,13 +141,30 @@ class TestCluster {
     EXPECT_TRUE(shard.slots.empty() && shard.replicas.empty());
     std::erase_if(map.shards, [&](const slots::ShardInfo& one) { return one.primary == id; });
   }
+  // The moves that the reconciler makes for the step.
+  Plan MovesOf(const LayoutStep& step) {
+    ClusterLoad load;
+    for (const slots::ShardInfo& shard : map.shards) {
+      load.push_back({.shard = shard.id});
+      for (const slots::WholeDatabase& one : databases) {
+        if (shard.slots.Contains(one.slot)) load.back().databases.push_back({one.slot, one.name});
+      }
+    }
+    if (step.kind == Kind::kDrainDatabases) {
+      return PlanDatabaseDrain(load, step.node.shard, step.receivers).value();
+    }
+    if (step.kind != Kind::kSpreadDatabases) return step.plan;
+    Plan plan = PlanDatabaseSpread(load, step.receivers, /*threshold_percent=*/0);
+    plan.insert(plan.end(), step.plan.begin(), step.plan.end());
+    return plan;
+  }
   void Apply(const LayoutStep& step) {
     for (const auto& [id, shard] : step.replicas) {
       LeaveShard(id);
       Node(id).shard = shard;
       Shard(shard).replicas.push_back(id);
     }
-    for (const Move& move : step.plan) {
+    for (const Move& move : MovesOf(step)) {
       Shard(move.to).slots |= move.slots;
       if (move.from.is_zero()) continue;
       EXPECT_TRUE(IsOnline(Shard(move.from).primary) && IsOnline(Shard(move.to).primary));

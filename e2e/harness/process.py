@@ -132,3 +132,21 @@ def run(command, timeout=120, check=True, stdin=None, folder=None):
     if check and done.returncode != 0:
         raise AssertionError(f"{' '.join(words)} gave {done.returncode}:\n{done.stdout}")
     return done.stdout
+
+
+def attempt(
+    *words: object, timeout: float = 120, environment: dict[str, str] | None = None
+) -> tuple[int, str]:
+    """Runs a program that may fail. Returns its exit code and both of its outputs."""
+    done = subprocess.run(
+        [str(word) for word in words],
+        stdin=subprocess.DEVNULL,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        text=True,
+        timeout=timeout,
+        check=False,
+        env=environment,
+        preexec_fn=die_with_parent,
+    )
+    return done.returncode, done.stdout

@@ -10,6 +10,7 @@ from harness.cluster import Cluster
 from harness.node import Node, PasswordNode
 from harness.ports import lease_port
 from harness.process import die_with_parent
+from harness.resp import Connection
 from harness.suite import E2eTest, slotmesh_only
 from harness.tls import Certificates, TlsNode
 from harness.waits import PATIENCE, wait_until
@@ -231,6 +232,7 @@ class JsonTest(CliTest):
         self.succeeds("completion", "bash")
         self.succeeds("call", second.port, "PING")
         self.run_functions()
+        self.run_databases(second)
         self.run_pod_commands()
         self.run_files()
         self.succeeds("reshard", "--to", first.port, "--slots", 1, "--yes")
@@ -246,6 +248,13 @@ class JsonTest(CliTest):
         self.succeeds("functions load", file.name, "--yes")
         self.succeeds("functions list")
         self.succeeds("functions delete", "one", "--yes")
+
+    def run_databases(self, node):
+        self.succeeds("database create", 1)
+        self.succeeds("database set", 1, "--maxmemory", "1gb")
+        self.succeeds("database move", 1, "--to", node.port)
+        self.succeeds("database list")
+        self.succeeds("database delete", 1, "--yes")
 
     def run_pod_commands(self):
         """The pod is within the StatefulSet's size and has no replica, so nothing changes."""
@@ -295,4 +304,8 @@ class JsonTest(CliTest):
         started = self.succeeds("dev up", *folder, "--primaries", 1, "--port",
                                 address.split(":")[1], "--server-binary", self.settings.node_binary)
         self.assertEqual(started["nodes"], [address])
+        (single,) = started["single_ports"]
+        with Connection(int(single.split(":")[1])) as connection:
+            connection.call("MSET", "a", 1, "b", 2)
+            self.assertEqual(connection.call("DBSIZE"), 2)
         self.assertEqual(self.succeeds("dev down", *folder)["stopped"], [address])

@@ -2,31 +2,14 @@
 
 import json
 import os
-import subprocess
 import unittest
 
 from harness.node import Node
 from harness.ports import lease_port
-from harness.process import die_with_parent
+from harness.process import attempt
 from harness.resp import Connection, RespError
 from harness.suite import ClusterTest, E2eTest, FreshClusterTest, slotmesh_only
 from harness.waits import wait_until
-
-
-def attempt(*words, timeout=120, environment=None):
-    """(exit code, output with errors) of a program that may fail."""
-    done = subprocess.run(
-        [str(word) for word in words],
-        stdin=subprocess.DEVNULL,
-        stdout=subprocess.PIPE,
-        stderr=subprocess.STDOUT,
-        text=True,
-        timeout=timeout,
-        check=False,
-        env=environment,
-        preexec_fn=die_with_parent,
-    )
-    return done.returncode, done.stdout
 
 
 @slotmesh_only("its command line")
