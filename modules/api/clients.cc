@@ -25,7 +25,7 @@ unsigned long long GetClientId(RedisModuleCtx* ctx) noexcept {
 }
 
 node::Client* FindClient(uint64_t id) {
-  node::Client* client = TheModules().host().clients.Find(id);
+  node::Client* client = TheModules().host().clients.FindAny(id);
   errno = client == nullptr ? ENOENT : 0;
   return client;
 }

@@ -33,7 +33,7 @@ RedisModuleString* GetCurrentUserName(RedisModuleCtx* ctx) noexcept {
 }
 
 RedisModuleString* GetClientUserNameById(RedisModuleCtx* ctx, uint64_t id) noexcept {
-  const node::Client* client = ctx->modules.host().clients.Find(id);
+  const node::Client* client = ctx->modules.host().clients.FindAny(id);
   const bool known = client != nullptr && client->user != nullptr;
   errno = known ? 0 : client == nullptr ? ENOENT : ENOTSUP;
   if (!known) return nullptr;

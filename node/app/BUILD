@@ -461,6 +461,8 @@ cc_library(
         "//node/cluster/net:control_driver",
         "//node/cluster/net:resolver",
         "//node/cluster/pubsub:relay",
+        "//node/cluster/single:placement",
+        "//node/cluster/single:single_address",
         "//node/command:dispatcher",
         "//node/keyspace",
         "//node/keyspace:reclaimers",

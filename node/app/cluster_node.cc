@@ -12,6 +12,7 @@
 #include "node/app/cluster_settings.h"
 #include "node/app/holdings.h"
 #include "node/app/synced_wiring.h"
+#include "node/app/used_bytes.h"
 #include "slots/hash_slot.h"
 #include "slots/strings.h"
 
@@ -33,6 +34,7 @@ ClusterNode::~ClusterNode() {
   if (admin_ != nullptr) admin_->Stop();
   if (control_ != nullptr) control_->Stop();
   declared_.reset();
+  single_.reset();
   env_.engine.messages.pubsub.set_remote(nullptr);
   env_.engine.all_nodes = nullptr;
   observer_.reset();
@@ -136,8 +138,9 @@ absl::Status ClusterNode::Open() {
   if (!driver.ok()) return driver.status();
   driver_ = *std::move(driver);
   StartShard();
-  RunMigrations();
   StartRelay();
+  StartSinglePort();
+  RunMigrations();
   control_->SetFamily(&family_);
   env_.settings.OnChange(kAnnounced, [this](const Config& changed) {
     const absl::StatusOr<slots::NodeInfo> info = WhatToAnnounce(changed);
@@ -222,6 +225,22 @@ void ClusterNode::StartRelay() {
            }});
 }
 
+void ClusterNode::StartSinglePort() {
+  single_ = std::make_unique<SingleAddress>(SingleAddress::Dependencies{
+      .engine = env_.engine,
+      .dispatcher = env_.dispatcher,
+      .clients = env_.clients,
+      .state = *state_,
+      .links = {.network = env_.network,
+                .clock = env_.engine.clock,
+                .log = env_.log,
+                .secret = [this] { return module_view_->InternalSecret(); }},
+      .bytes_of =
+          [this](const slots::NodeId& node) { return UsedBytesOf(env_.engine, *state_, node); },
+      .post = [this](std::function<void()> task) { boost::asio::post(env_.io, std::move(task)); }});
+  single_->OnPicture();
+}
+
 void ClusterNode::ForEachTarget(ChannelKind kind, std::string_view channel,
                                 absl::FunctionRef<void(const slots::NodeId&)> visit) {
   const slots::SlotMap& map = state_->picture().Shown();
@@ -264,6 +283,7 @@ void ClusterNode::TakePicture() {
   // A new primary acknowledges nothing before those who are gone are out of the in-sync set.
   synced_writes_->Tick();
   if (libraries_ != nullptr) libraries_->Follow();
+  single_->OnPicture();
   all_nodes_->Look();
 }
 
@@ -323,6 +343,7 @@ void ClusterNode::StartLibraries() {
 void ClusterNode::RunMigrations() {
   state_->EndWaitForLease();
   state_->RunLater();
+  single_->Tick();
   if (migrations_->active()) {
     env_.dispatcher.BeginTurn();
     migrations_->Tick();

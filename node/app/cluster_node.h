@@ -1,5 +1,5 @@
 // Builds and owns what a node has in cluster mode only: the control thread with the bus, the
-// cluster state, slot moves, the Pub/Sub relay and the admin service.
+// cluster state, slot moves, the Pub/Sub relay, the single port and the admin service.
 //
 // Only the composition root uses this class. The engine sees the cluster through MemberRole.
 // Engine thread only.
@@ -36,6 +36,7 @@
 #include "node/cluster/all_nodes/exchange.h"
 #include "node/cluster/cluster_family.h"
 #include "node/cluster/pubsub/relay.h"
+#include "node/cluster/single/single_address.h"
 #include "node/config/config_store.h"
 #include "node/net/server.h"
 #include "node/persist/data_files.h"
@@ -55,6 +56,7 @@ class ClusterNode : private RelayNetwork {
     Reclaimer& reclaimer;
     ConfigStore& settings;
     Server& server;
+    PeerNetwork& network;
     DataFiles& files;
     Replication& replication;
     functions::Functions& functions;
@@ -82,6 +84,7 @@ class ClusterNode : private RelayNetwork {
   void ReloadCertificates();
 
   ClusterFamily& family() { return family_; }
+  RelayHost& relay_host() { return single_->host(); }
   BusFaults& bus_faults() { return *driver_; }
   modules::ClusterView& module_view() { return *module_view_; }
   const slots::NodeId& id() const { return state_->self_id(); }
@@ -105,6 +108,7 @@ class ClusterNode : private RelayNetwork {
   void MakeAdministration(uint64_t seed, slots::BootId boot);
   void StartShard();
   void StartRelay();
+  void StartSinglePort();
   void StartLibraries();
   void StartReconciler();
   void TakePicture();
@@ -140,6 +144,7 @@ class ClusterNode : private RelayNetwork {
   std::unique_ptr<MigrationManager> migrations_;
   std::unique_ptr<MemberRole> role_;
   std::unique_ptr<ClusterObserver> observer_;
+  std::unique_ptr<SingleAddress> single_;
   boost::asio::steady_timer migration_timer_;
   ClusterFamily family_;
   admin::Readiness readiness_;

@@ -60,6 +60,10 @@ absl::Status Node::Parts::AddFamilies() {
     const absl::Status status = registry.AddFamily(rows, state);
     if (!status.ok()) return status;
   }
+  if (cluster != nullptr) {
+    const absl::Status status = registry.AddFamily(RelayCommands(), &cluster->relay_host());
+    if (!status.ok()) return status;
+  }
   for (const auto& [from, to] : config().rename_command) {
     const absl::Status status = registry.Rename(from, to);
     if (status.ok()) continue;
@@ -118,6 +122,7 @@ absl::Status Node::Parts::StartCluster() {
        .reclaimer = reclaimer,
        .settings = env.settings,
        .server = server,
+       .network = peer_connections,
        .files = data_files,
        .replication = replication,
        .functions = functions,
@@ -465,6 +470,10 @@ int Node::Run() {
   if (!parts_->restart) parts_->env.supervisor.TellStopping();
   Tell(parts_->engine, &ServerObserver::OnShutdown);
   parts_->cron.Stop();
+  if (parts_->cluster != nullptr) {
+    parts_->cluster->relay_host().SayGoodbye();
+    parts_->server.SendLastReplies();
+  }
   parts_->server.Stop();
   parts_->data_files.Close();
   parts_->http.reset();

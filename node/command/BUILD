@@ -271,6 +271,7 @@ cc_library(
         "engine.h",
         "expiry_role.h",
         "flush.h",
+        "forget_client.h",
         "keyspace_events.h",
         "keyspace_listener.h",
         "load_progress.h",

@@ -9,6 +9,7 @@
 
 #include "node/command/access_control.h"
 #include "node/command/client_limit.h"
+#include "node/command/forget_client.h"
 #include "node/command/server_observer.h"
 #include "node/command/single_port.h"
 
@@ -254,14 +255,7 @@ void Connection::Shut() {
   running_ = Running::kClosed;
   Engine& engine = context_.engine;
   Tell(engine, &ServerObserver::OnClient, client_, false);
-  engine.watches.Forget(client_);
-  engine.parking.Forget(client_);
-  engine.blocked.Forget(client_);
-  engine.messages.Forget(client_);
-  if (client_.feed != nullptr) client_.feed->OnGone();
-  if (client_.tunnel != nullptr) client_.tunnel->OnGone();
-  if (client_.single_port) engine.single_port->Forget(client_);
-  if (engine.client_limit != nullptr) engine.client_limit->Forget(client_);
+  ForgetClient(engine, client_);
   context_.clients.Remove(client_);
   link_.Give(order::Close{});
 }

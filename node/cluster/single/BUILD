@@ -1,0 +1,113 @@
+# The single port: whole databases reached through any node. README.md explains the design.
+package(default_visibility = ["//node:__subpackages__"])
+
+cc_library(
+    name = "frames",
+    srcs = ["frames.cc"],
+    hdrs = ["frames.h"],
+    deps = [
+        "//bazel/precompiled",
+        "//node/cluster:little_endian",
+        "//node/resp:args",
+        "//node/resp:request_text",
+    ],
+)
+
+cc_library(
+    name = "placement",
+    srcs = ["placement.cc"],
+    hdrs = ["placement.h"],
+    deps = ["//node/cluster:cluster_state"],
+)
+
+cc_library(
+    name = "admission",
+    srcs = [
+        "admission.cc",
+        "catalog.cc",
+        "named_numbers.cc",
+    ],
+    hdrs = [
+        "admission.h",
+        "catalog.h",
+        "named_numbers.h",
+    ],
+    deps = [
+        "//node/acl:users",
+        "//node/cluster:cluster_state",
+        "//node/command:all_nodes",
+        "//node/command:client",
+        "//node/command:dispatcher",
+        "//node/keyspace",
+        "//slots:slot_set",
+        "//slots:strings",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "relay",
+    srcs = [
+        "creator.cc",
+        "owner_link.cc",
+        "relay.cc",
+        "relayed_client.cc",
+    ],
+    hdrs = [
+        "creator.h",
+        "owner_link.h",
+        "relay.h",
+        "relayed_client.h",
+    ],
+    deps = [
+        ":admission",
+        ":frames",
+        ":placement",
+        "//node/cluster:cluster_state",
+        "//node/command:client",
+        "//node/command:dispatcher",
+        "//node/command:peer_connection",
+        "//node/resp:parser",
+        "//node/resp:request_text",
+        "//node/stats:clock",
+        "//node/stats:log",
+        "//slots:ids",
+        "//slots:redirect",
+        "//slots:strings",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "relay_host",
+    srcs = [
+        "relay_host.cc",
+        "stand_in.cc",
+    ],
+    hdrs = [
+        "relay_host.h",
+        "stand_in.h",
+    ],
+    deps = [
+        ":frames",
+        "//node/cluster:cluster_state",
+        "//node/command:client",
+        "//node/command:dispatcher",
+        "//node/command:spec",
+        "//slots:strings",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "single_address",
+    srcs = ["single_address.cc"],
+    hdrs = ["single_address.h"],
+    deps = [
+        ":admission",
+        ":relay",
+        ":relay_host",
+        "//node/command:dispatcher",
+        "@absl",
+    ],
+)

@@ -1,0 +1,293 @@
+#include "node/cluster/single/relay.h"
+
+#include <algorithm>
+#include <optional>
+#include <string>
+
+#include "node/cluster/single/named_numbers.h"
+#include "slots/redirect.h"
+#include "slots/strings.h"
+
+namespace slotmesh::node {
+namespace {
+
+using Role = RelayedRequest::Role;
+
+Role RoleOf(const Command& command) {
+  if (Has(command.flags(), Flag::kRunsTransaction)) return Role::kExec;
+  return Has(command.flags(), Flag::kTransactionControl) ? Role::kWatch : Role::kPlain;
+}
+
+// Takes the queued commands of EXEC out of the client's transaction.
+RelayedRequest Capture(const Request& request) {
+  Client& client = request.client;
+  RelayedRequest captured{
+      .role = RoleOf(*request.command),
+      .args = OwnedArgs(request.args),
+      .number = client.single.number,
+      .named = NamedNumbers(request),
+      .silent = client.reply_mode == ReplyMode::kOff || client.reply_mode == ReplyMode::kSkip,
+      .caching = client.tracking != nullptr && client.tracking->caching,
+      .watches_here = client.watching,
+      .watches_at_owner = client.single.watches_at_owner,
+      .waits_for_key = client.rerun.place != 0,
+      .deadline_ms = client.rerun.deadline_ms};
+  if (captured.role == Role::kExec) captured.queued = std::move(client.transaction.queued);
+  if (UsesOnlyNamedDatabases(*request.command) && !captured.named.empty()) {
+    captured.number = captured.named.front();
+  }
+  return captured;
+}
+
+bool Broadcasts(const Client& client) {
+  return client.tracking != nullptr && client.tracking->broadcast;
+}
+
+}  // namespace
+
+RequestRelay::RequestRelay(Dependencies dependencies)
+    : deps_(std::move(dependencies)),
+      engine_(deps_.engine),
+      creator_(deps_.state, engine_, deps_.bytes_of, [this] { RetryAll(); }) {}
+
+RelayedClient& RequestRelay::Of(Client& client) {
+  std::unique_ptr<RelayedClient>& relayed = clients_[client.id()];
+  if (relayed == nullptr) relayed = std::make_unique<RelayedClient>(engine_, client);
+  return *relayed;
+}
+
+RelayedClient* RequestRelay::Find(uint64_t id) const {
+  const auto found = clients_.find(id);
+  return found == clients_.end() ? nullptr : found->second.get();
+}
+
+// --- The engine's calls. ---
+
+void RequestRelay::Relay(const Request& request) {
+  RelayedClient& relayed = Of(request.client);
+  if (relayed.idle()) Schedule(relayed);
+  if (FlushesAllDatabases(*request.command)) return AddFlushes(relayed, Capture(request));
+  relayed.Add(Capture(request),
+              /*may_block=*/Has(request.command->flags(), Flag::kBlocking | Flag::kModule));
+}
+
+// FLUSHALL runs once for each database, wherever that is, so it is not atomic.
+void RequestRelay::AddFlushes(RelayedClient& relayed, RelayedRequest request) {
+  std::vector<int> numbers;
+  for (const auto& [number, slot] : deps_.catalog.SpaceOf(relayed.client()))
+    numbers.push_back(number);
+  if (!numbers.empty()) {
+    request.number = numbers.back();
+    numbers.pop_back();
+  }
+  for (const int number : numbers) {
+    relayed.Add({.role = Role::kFlushPart,
+                 .args = OwnedArgs(request.args.view()),
+                 .number = number,
+                 .watches_at_owner = request.watches_at_owner},
+                /*may_block=*/false);
+  }
+  request.role = Role::kFlushLast;
+  relayed.Add(std::move(request), /*may_block=*/false);
+}
+
+bool RequestRelay::RelaysMore(const Client& client) const {
+  const RelayedClient* relayed = Find(client.id());
+  return relayed != nullptr && relayed->takes_more();
+}
+
+bool RequestRelay::Unblock(Client& client, bool with_error) {
+  RelayedClient* relayed = Find(client.id());
+  if (relayed == nullptr || !relayed->Unblock(with_error)) return false;
+  PostWork();
+  return true;
+}
+
+void RequestRelay::FollowTracking(Client& client) {
+  if (Broadcasts(client) && Of(client).idle()) Schedule(Of(client));
+}
+
+void RequestRelay::Forget(Client& client) {
+  const auto found = clients_.find(client.id());
+  if (found == clients_.end()) return;
+  found->second->Detach();
+  clients_.erase(found);
+  retries_.erase(client.id());
+  PostWork();
+}
+
+// --- Scheduling. ---
+
+void RequestRelay::Schedule(RelayedClient& relayed) {
+  due_.push_back(relayed.client().id());
+  PostWork();
+}
+
+void RequestRelay::RetryLater(RelayedClient& relayed) {
+  const int64_t pause_ms = std::clamp<int64_t>(relayed.waited_ms() / 4, 0, kRetryMillisMax);
+  retries_[relayed.client().id()] = engine_.now_ms + pause_ms;
+}
+
+void RequestRelay::RetryAll() {
+  for (const auto& [id, due_ms] : std::exchange(retries_, {})) due_.push_back(id);
+  PostWork();
+}
+
+void RequestRelay::PostWork() {
+  if (std::exchange(work_posted_, true)) return;
+  deps_.post([this, alive = std::weak_ptr<bool>(alive_)] {
+    if (!alive.expired()) Work();
+  });
+}
+
+void RequestRelay::Work() {
+  work_posted_ = false;
+  for (const uint64_t id : std::exchange(due_, {})) {
+    if (RelayedClient* relayed = Find(id)) Advance(*relayed);
+  }
+  for (const auto& [key, link] : links_) link->Flush();
+}
+
+// Idle clients are looked at too, because a stand-in on a former owner tracks nothing.
+void RequestRelay::OnPicture() {
+  for (const auto& [id, relayed] : clients_) {
+    if (relayed->idle() && relayed->client().tracking != nullptr) due_.push_back(id);
+  }
+  RetryAll();
+}
+
+void RequestRelay::Tick() {
+  if (links_.empty() && retries_.empty()) return;
+  deps_.dispatcher.BeginTurn();
+  for (auto at = links_.begin(); at != links_.end();) {
+    OwnerLink& link = *at->second;
+    link.Tick();
+    if (IsDeserted(link)) link.Close();
+    const bool has_left = !link.open() && deps_.state.map().FindNode(link.owner()) == nullptr;
+    at = has_left ? links_.erase(at) : std::next(at);
+  }
+  for (auto at = retries_.begin(); at != retries_.end();) {
+    const auto retry = at++;
+    // The wall clock may have been set back.
+    if (retry->second > engine_.now_ms && retry->second <= engine_.now_ms + kRetryMillisMax)
+      continue;
+    due_.push_back(retry->first);
+    retries_.erase(retry);
+  }
+  if (!due_.empty()) Work();
+}
+
+// A link to a frozen or cut-off owner stays open for a long time. A primary that is only slow keeps
+// its link, because it is still the one place where the requests can run.
+bool RequestRelay::IsDeserted(const OwnerLink& link) const {
+  const int64_t silent_ms = link.silent_ms();
+  if (silent_ms <= OwnerLink::kPingMillis + engine_.config.cluster_node_timeout) return false;
+  const slots::ShardInfo* shard = deps_.state.map().ShardOf(link.owner());
+  const bool is_primary = shard != nullptr && shard->primary == link.owner();
+  return !link.open() || !is_primary || silent_ms > GiveUpMillis();
+}
+
+int64_t RequestRelay::GiveUpMillis() const {
+  return std::max(kGiveUpMillis, kGiveUpTimeouts * engine_.config.cluster_node_timeout);
+}
+
+bool RequestRelay::IsPatient(const RelayedClient& relayed) const {
+  const RelayedRequest* request = relayed.unsent();
+  return request->waits_for_key ||
+         relayed.waited_ms() < kPatienceTimeouts * engine_.config.cluster_node_timeout;
+}
+
+// --- Finding the owner. ---
+
+void RequestRelay::Advance(RelayedClient& relayed) {
+  Client& client = relayed.client();
+  if (client.close_after_reply) return;
+  deps_.catalog.Resolve(client);
+  if (relayed.idle()) return FollowOwner(relayed);
+  const RelayedRequest* request = relayed.unsent();
+  if (request == nullptr) return;
+  if (!request->waits_for_key && relayed.waited_ms() > GiveUpMillis()) return relayed.Abort();
+  if (!CreateDatabases(relayed, *request)) return RetryLater(relayed);
+  OwnerLink* link = OpenLink(client, request->number);
+  if (link == nullptr) return RetryLater(relayed);
+  relayed.Attach(*link);
+  relayed.SendRun(IsPatient(relayed));
+}
+
+// A client that tracks by broadcast needs a stand-in at the owner even if it sends no request.
+void RequestRelay::FollowOwner(RelayedClient& relayed) {
+  Client& client = relayed.client();
+  if (client.tracking == nullptr || client.database == kAbsentDatabase) return;
+  const slots::NodeInfo* owner =
+      deps_.state.map().PrimaryOf(static_cast<slots::Slot>(client.database));
+  if (relayed.link() != nullptr && (owner == nullptr || owner->id != relayed.link()->owner()))
+    relayed.Detach();
+  if (!Broadcasts(client) || (owner != nullptr && owner->id == deps_.state.self_id())) return;
+  OwnerLink* link = OpenLink(client, client.single.number);
+  if (link == nullptr) return RetryLater(relayed);
+  relayed.Attach(*link);
+}
+
+// The databases of one request are created on one shard.
+bool RequestRelay::CreateDatabases(RelayedClient& relayed, const RelayedRequest& request) {
+  const Client& client = relayed.client();
+  const slots::ShardInfo* shard = nullptr;
+  std::optional<int> missing;
+  const auto look = [&](int number) {
+    const std::optional<slots::Slot> slot = deps_.catalog.Find(client, number);
+    if (!slot.has_value() && !missing.has_value()) missing = number;
+    if (slot.has_value() && shard == nullptr) shard = deps_.state.map().Owner(*slot);
+  };
+  look(request.number);
+  for (const int number : request.named) look(number);
+  if (!missing.has_value()) return true;
+  if (!deps_.catalog.IsCurrent()) return false;
+  const std::string refusal =
+      creator_.Create({client.single.space, static_cast<uint32_t>(*missing)}, shard);
+  if (!refusal.empty() && !IsPatient(relayed)) {
+    relayed.Refuse(StrCat("ERR database ", *missing, " cannot be created: ", refusal));
+  }
+  return false;
+}
+
+OwnerLink* RequestRelay::OpenLink(const Client& client, int number) {
+  const std::optional<slots::Slot> slot = deps_.catalog.Find(client, number);
+  const slots::NodeInfo* owner = slot.has_value() ? deps_.state.map().PrimaryOf(*slot) : nullptr;
+  if (owner == nullptr) return nullptr;
+  std::unique_ptr<OwnerLink>& link = links_[{owner->id, IsSynced(engine_, client)}];
+  if (link == nullptr)
+    link = std::make_unique<OwnerLink>(deps_.links, static_cast<OwnerLink::Receiver&>(*this),
+                                       owner->id);
+  if (!link->open())
+    link->Connect(owner->ip, slots::ClientPort(*owner, engine_.config.tls_replication));
+  // A request to an owner that no longer answers would cost the client its connection.
+  const bool answers = link->silent_ms() <= 2 * OwnerLink::kPingMillis;
+  return link->open() && answers ? link.get() : nullptr;
+}
+
+// --- Links. ---
+
+void RequestRelay::OnOpen(OwnerLink& /*link*/) { RetryAll(); }
+
+// Frames for a client that has left the link may still be on their way.
+bool RequestRelay::OnFrame(OwnerLink& link, const RelayHead& head, Args words) {
+  RelayedClient* relayed = Find(head.client);
+  if (relayed == nullptr || relayed->link() != &link) return true;
+  if (!relayed->OnFrame(head, words)) return false;
+  if (head.kind == RelayKind::kReturned) {
+    RetryLater(*relayed);
+  } else if (head.kind == RelayKind::kClosed || relayed->unsent() != nullptr) {
+    Schedule(*relayed);
+  }
+  return true;
+}
+
+void RequestRelay::OnLost(OwnerLink& link, bool orderly) {
+  for (const auto& [id, relayed] : clients_) {
+    if (relayed->link() != &link) continue;
+    relayed->OnLinkLost(orderly);
+    Schedule(*relayed);
+  }
+}
+
+}  // namespace slotmesh::node

@@ -1,0 +1,100 @@
+// The client's end of the relay: it finds the owner for each client's requests, and retries until
+// an owner has run them.
+//
+// A node has up to two links to each owner, itself included. Synced clients use their own link,
+// because one held reply delays all that follow it on a link. Engine thread only.
+#ifndef SLOTMESH_NODE_CLUSTER_SINGLE_RELAY_H_
+#define SLOTMESH_NODE_CLUSTER_SINGLE_RELAY_H_
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <utility>
+#include <vector>
+
+#include "absl/container/flat_hash_map.h"
+#include "node/cluster/cluster_state.h"
+#include "node/cluster/single/catalog.h"
+#include "node/cluster/single/creator.h"
+#include "node/cluster/single/owner_link.h"
+#include "node/cluster/single/relayed_client.h"
+#include "node/command/dispatcher.h"
+
+namespace slotmesh::node {
+
+class RequestRelay final : private OwnerLink::Receiver {
+ public:
+  // A request that no owner has run for so long closes its client, and so does a link that is
+  // silent for so long. The time is at least kGiveUpTimeouts node timeouts.
+  static constexpr int64_t kGiveUpMillis = 30'000;
+  static constexpr int64_t kGiveUpTimeouts = 10;
+  // After so many node timeouts, missing replicas or a refused creation become an error reply.
+  static constexpr int64_t kPatienceTimeouts = 2;
+  // The pause before a retry is a quarter of the time waited, up to this bound.
+  static constexpr int64_t kRetryMillisMax = 200;
+
+  // Everything here outlives the relay.
+  struct Dependencies {
+    Engine& engine;
+    Dispatcher& dispatcher;
+    ClusterState& state;
+    Catalog& catalog;
+    OwnerLink::Dependencies links;
+    BytesOfNode bytes_of;
+    // Runs a task on the engine thread later, outside any command.
+    std::function<void(std::function<void()>)> post;
+  };
+
+  explicit RequestRelay(Dependencies dependencies);
+
+  // SinglePort documents these methods.
+  void Relay(const Request& request);
+  bool RelaysMore(const Client& client) const;
+  bool Unblock(Client& client, bool with_error);
+  void FollowTracking(Client& client);
+  void Forget(Client& client);
+
+  // Call after each new picture.
+  void OnPicture();
+  // Call every few milliseconds.
+  void Tick();
+
+ private:
+  // OwnerLink::Receiver.
+  void OnOpen(OwnerLink& link) override;
+  bool OnFrame(OwnerLink& link, const RelayHead& head, Args words) override;
+  void OnLost(OwnerLink& link, bool orderly) override;
+
+  RelayedClient& Of(Client& client);
+  RelayedClient* Find(uint64_t id) const;
+  void AddFlushes(RelayedClient& relayed, RelayedRequest request);
+  void Schedule(RelayedClient& relayed);
+  void RetryLater(RelayedClient& relayed);
+  void RetryAll();
+  void PostWork();
+  void Work();
+  void Advance(RelayedClient& relayed);
+  void FollowOwner(RelayedClient& relayed);
+  // Returns false if a database of the request is still missing.
+  bool CreateDatabases(RelayedClient& relayed, const RelayedRequest& request);
+  // Returns the link to the owner of the database if it is open, and else tries to open it.
+  OwnerLink* OpenLink(const Client& client, int number);
+  bool IsDeserted(const OwnerLink& link) const;
+  bool IsPatient(const RelayedClient& relayed) const;
+  int64_t GiveUpMillis() const;
+
+  const Dependencies deps_;
+  Engine& engine_;
+  DatabaseCreator creator_;
+  std::map<std::pair<slots::NodeId, bool>, std::unique_ptr<OwnerLink>> links_;  // By owner, synced.
+  absl::flat_hash_map<uint64_t, std::unique_ptr<RelayedClient>> clients_;       // By client id.
+  std::vector<uint64_t> due_;                       // Clients for the next Work().
+  absl::flat_hash_map<uint64_t, int64_t> retries_;  // When each waiting client is due, wall time.
+  bool work_posted_ = false;
+  const std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+};
+
+}  // namespace slotmesh::node
+
+#endif  // SLOTMESH_NODE_CLUSTER_SINGLE_RELAY_H_

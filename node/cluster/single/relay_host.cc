@@ -1,0 +1,128 @@
+#include "node/cluster/single/relay_host.h"
+
+#include <optional>
+#include <utility>
+
+#include "absl/container/flat_hash_map.h"
+#include "node/command/command_context.h"
+
+namespace slotmesh::node {
+
+class RelayHost::Link final : public RequestTunnel {
+ public:
+  Link(RelayHost& host, Client& client) : host_(host), client_(client) {}
+  ~Link() {
+    for (const auto& [id, stand_in] : stand_ins_) stand_in->Dismiss();
+  }
+  Link(const Link&) = delete;
+  Link& operator=(const Link&) = delete;
+
+  void Take(Args words) override {
+    const std::optional<RelayHead> head = DecodeRelayHead(words[0]);
+    if (head.has_value() && Obey(*head, words.subspan(1))) return;
+    ++host_.deps_.engine.stats.protocol_errors;
+    client_.close_now = true;
+  }
+
+  void OnGone() override {
+    client_.tunnel = nullptr;
+    host_.links_.erase(client_.id());
+  }
+
+  void SayGoodbye() {
+    for (const auto& [id, stand_in] : stand_ins_) {
+      if (stand_in->has_begun_request())
+        SendOnLink(client_, {.kind = RelayKind::kClosed, .client = id});
+    }
+    SendOnLink(client_, {.kind = RelayKind::kBye});
+  }
+
+ private:
+  // Returns false for a frame that a client's node never sends.
+  bool Obey(const RelayHead& head, Args words) {
+    if (head.kind == RelayKind::kPing) {
+      SendOnLink(client_, {.kind = RelayKind::kPong});
+      return true;
+    }
+    if (head.kind == RelayKind::kState)
+      return words.size() == 1 && Configure(head.client, words[0]);
+    const auto found = stand_ins_.find(head.client);
+    if (found == stand_ins_.end()) return false;
+    switch (head.kind) {
+      case RelayKind::kQueued:
+      case RelayKind::kRequest:
+        if (!words.empty()) found->second->Take(head, words);
+        return !words.empty();
+      case RelayKind::kUnblock:
+        found->second->Unblock(head.Has(RelayHead::kWithError));
+        return true;
+      case RelayKind::kGone:
+        found->second->Dismiss();
+        stand_ins_.erase(found);
+        return true;
+      default:
+        return false;
+    }
+  }
+
+  bool Configure(uint64_t id, std::string_view encoded) {
+    const std::optional<RelayedState> state = DecodeRelayedState(encoded);
+    if (!state.has_value()) return false;
+    std::shared_ptr<StandIn>& stand_in = stand_ins_[id];
+    if (stand_in == nullptr) stand_in = std::make_shared<StandIn>(host_.deps_, client_, id);
+    stand_in->Configure(*state);
+    return true;
+  }
+
+  RelayHost& host_;
+  Client& client_;
+  absl::flat_hash_map<uint64_t, std::shared_ptr<StandIn>> stand_ins_;  // By the client's own id.
+};
+
+RelayHost::RelayHost(const ClusterState& state, StandIn::Dependencies dependencies)
+    : state_(state), deps_(std::move(dependencies)) {}
+
+RelayHost::~RelayHost() = default;
+
+bool RelayHost::Accept(Client& client, std::string_view owner) {
+  if (slots::NodeId::FromHex(owner) != state_.self_id()) return false;
+  std::unique_ptr<Link>& link = links_[client.id()];
+  link = std::make_unique<Link>(*this, client);
+  client.tunnel = link.get();
+  client.name = "single-port-relay";
+  client.no_evict = true;
+  return true;
+}
+
+void RelayHost::SayGoodbye() {
+  for (const auto& [id, link] : links_) link->SayGoodbye();
+}
+
+namespace {
+
+void Relay(CommandContext& ctx, Args args) {
+  if (!ctx.may_block() || ctx.client().tunnel != nullptr)
+    return ctx.reply().Error("ERR RELAY needs a connection of its own");
+  if (ctx.family<RelayHost>().Accept(ctx.client(), args[1])) return ctx.reply().Ok();
+  ctx.reply().Error("ERR another node has this address");
+}
+
+constexpr CommandSpec kRows[] = {
+    {.name = "relay",
+     .handler = &Relay,
+     .arity = Arity::Exactly(2),
+     .flags = Flag::kInternal | Flag::kAdmin | Flag::kNoScript | Flag::kNoMulti | Flag::kLoading |
+              Flag::kStale | Flag::kAllowBusy,
+     .place = CommandPlace::kNotOnSinglePort,
+     .group = "server",
+     .since = "1.0.0",
+     .summary = "Turns another node's connection into a link for the clients of its single port.",
+     .complexity = "O(1)"},
+};
+static_assert(AllValid(kRows));
+
+}  // namespace
+
+absl::Span<const CommandSpec> RelayCommands() { return kRows; }
+
+}  // namespace slotmesh::node

@@ -1,0 +1,44 @@
+// The owner's end of the relay: it accepts links from other nodes and keeps their stand-ins.
+//
+// Engine thread only. The connections of the links close before the host is destroyed.
+#ifndef SLOTMESH_NODE_CLUSTER_SINGLE_RELAY_HOST_H_
+#define SLOTMESH_NODE_CLUSTER_SINGLE_RELAY_HOST_H_
+
+#include <cstdint>
+#include <map>
+#include <memory>
+
+#include "absl/types/span.h"
+#include "node/cluster/cluster_state.h"
+#include "node/cluster/single/stand_in.h"
+#include "node/command/command_spec.h"
+
+namespace slotmesh::node {
+
+class RelayHost {
+ public:
+  RelayHost(const ClusterState& state, StandIn::Dependencies dependencies);
+  ~RelayHost();
+  RelayHost(const RelayHost&) = delete;
+  RelayHost& operator=(const RelayHost&) = delete;
+
+  // Turns the client's connection into a link, if `owner` is this node's id.
+  bool Accept(Client& client, std::string_view owner);
+  // Tells the other nodes which requests have not run, so that they keep those clients. The caller
+  // then sends the links' output and runs no further request.
+  void SayGoodbye();
+
+ private:
+  class Link;
+
+  const ClusterState& state_;
+  const StandIn::Dependencies deps_;
+  std::map<uint64_t, std::unique_ptr<Link>> links_;  // By the id of the link's client.
+};
+
+// The row of RELAY. Its family is a RelayHost.
+absl::Span<const CommandSpec> RelayCommands();
+
+}  // namespace slotmesh::node
+
+#endif  // SLOTMESH_NODE_CLUSTER_SINGLE_RELAY_HOST_H_

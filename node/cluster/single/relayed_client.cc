@@ -1,0 +1,237 @@
+#include "node/cluster/single/relayed_client.h"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "slots/strings.h"
+
+namespace slotmesh::node {
+namespace {
+
+using Relay = SinglePortState::Relay;
+using Role = RelayedRequest::Role;
+
+uint8_t FlagIf(bool set, RelayHead::Flag flag) { return set ? flag : 0; }
+
+// The owner applies its own write-safety if this node's is async.
+uint8_t WriteSafetyOf(const Engine& engine, const Client& client) {
+  return static_cast<uint8_t>(IsSynced(engine, client) ? SafetyChoice::kSynced
+                                                       : client.write_safety);
+}
+
+bool IsSame(const std::optional<RelayedState::Tracking>& told, const TrackingMode* mode) {
+  if (!told.has_value() || mode == nullptr) return !told.has_value() && mode == nullptr;
+  return told->broadcast == mode->broadcast && told->opt_in == mode->opt_in &&
+         told->opt_out == mode->opt_out && told->no_loop == mode->no_loop &&
+         std::equal(told->prefixes.begin(), told->prefixes.end(), mode->prefixes.begin(),
+                    mode->prefixes.end());
+}
+
+std::string RulesWithoutPasswords(const AclUser& user) {
+  AclUser copy = user;
+  copy.Apply("resetpass").IgnoreError();
+  return copy.Describe();
+}
+
+}  // namespace
+
+// A run ends after a request that may block, so that a lost link leaves no doubt about later ones.
+// It also ends after EXEC, which may select another database.
+void RelayedClient::Add(RelayedRequest request, bool may_block) {
+  if (requests_.empty()) since_ms_ = engine_.now_ms;
+  takes_more_ = !may_block && request.role != Role::kExec;
+  client_.single.relay = may_block ? Relay::kMayBlock : Relay::kUnderWay;
+  if (request.waits_for_key) client_.single.relay = Relay::kBlocked;
+  requests_.push_back(std::move(request));
+}
+
+// --- The stand-in. ---
+
+void RelayedClient::Attach(OwnerLink& link) {
+  if (link_ != &link) Detach();
+  link_ = &link;
+  if (!KnowsState()) TellState();
+  if (std::exchange(misses_broadcasts_, false) && client_.tracking != nullptr) {
+    engine_.messages.tracking.Send(client_, nullptr);
+  }
+}
+
+bool RelayedClient::KnowsState() const {
+  return told_.has_value() && told_user_ == client_.user &&
+         (client_.user == nullptr || told_revision_ == client_.user->revision()) &&
+         told_->name == client_.name && told_->space == client_.single.space &&
+         told_->resp3 == client_.reply().resp3() && told_->no_touch == client_.no_touch &&
+         told_->write_safety == WriteSafetyOf(engine_, client_) &&
+         IsSame(told_->tracking, client_.tracking.get());
+}
+
+void RelayedClient::TellState() {
+  RelayedState state{.name = client_.name,
+                     .address = client_.address,
+                     .space = client_.single.space,
+                     .resp3 = client_.reply().resp3(),
+                     .no_touch = client_.no_touch,
+                     .write_safety = WriteSafetyOf(engine_, client_)};
+  told_user_ = client_.user;
+  if (told_user_ != nullptr) {
+    told_revision_ = told_user_->revision();
+    state.user = told_user_->name();
+    state.rules = RulesWithoutPasswords(*told_user_);
+  }
+  if (const TrackingMode* mode = client_.tracking.get()) {
+    state.tracking = {mode->broadcast,
+                      mode->opt_in,
+                      mode->opt_out,
+                      mode->no_loop,
+                      {mode->prefixes.begin(), mode->prefixes.end()}};
+  }
+  link_->Send({.kind = RelayKind::kState, .client = client_.id()}, {EncodeRelayedState(state)});
+  told_ = std::move(state);
+}
+
+void RelayedClient::Detach() {
+  if (link_ == nullptr) return;
+  link_->Send({.kind = RelayKind::kGone, .client = client_.id()});
+  ForgetStandIn();
+}
+
+// Nobody watches or tracks the client's keys any more, so it must assume that all have changed.
+void RelayedClient::ForgetStandIn() {
+  const bool tracked = told_.has_value() && told_->tracking.has_value();
+  misses_broadcasts_ = tracked && told_->tracking->broadcast;
+  link_ = nullptr;
+  told_.reset();
+  told_user_.reset();
+  if (watch_ == Watch::kHeld) watch_ = Watch::kLost;
+  if (tracked && client_.tracking != nullptr) engine_.messages.tracking.Send(client_, nullptr);
+}
+
+// --- Requests. ---
+
+void RelayedClient::SendRun(bool patient) {
+  takes_more_ = false;
+  const RelayedRequest& first = requests_.front();
+  const bool unwatched = watch_ != Watch::kNone && !first.watches_at_owner;
+  if (unwatched) watch_ = Watch::kNone;
+  uint8_t flags = RelayHead::kFirst | FlagIf(unwatched, RelayHead::kUnwatch);
+  for (const RelayedRequest& request : requests_) {
+    if (request.number != first.number || (sent_ > 0 && !request.named.empty())) break;
+    SendRequest(request, std::exchange(flags, 0) | FlagIf(patient, RelayHead::kPatient));
+    ++sent_;
+    if (request.role == Role::kFlushPart) break;
+  }
+}
+
+void RelayedClient::SendRequest(const RelayedRequest& request, uint8_t flags) {
+  RelayHead head{
+      .kind = RelayKind::kQueued, .flags = flags, .client = client_.id(), .number = request.number};
+  if (request.role == Role::kExec) {
+    const bool lost = request.watches_here || (request.watches_at_owner && watch_ != Watch::kHeld);
+    head.flags |= RelayHead::kTransaction | FlagIf(lost, RelayHead::kWatchLost);
+    for (const QueuedCommand& queued : request.queued) {
+      link_->Send(head, queued.args.view());
+      head.flags &= ~(RelayHead::kFirst | RelayHead::kUnwatch);
+    }
+  }
+  head.kind = RelayKind::kRequest;
+  head.flags |= FlagIf(request.caching, RelayHead::kCaching) |
+                FlagIf(request.role == Role::kFlushPart || request.role == Role::kFlushLast,
+                       RelayHead::kFlushesSelected);
+  if (request.deadline_ms != BlockedClients::kNoDeadline) {
+    head.wait_ms = std::max<int64_t>(request.deadline_ms - engine_.now_ms, 1);
+  }
+  link_->Send(head, request.args.view());
+}
+
+bool RelayedClient::Unblock(bool with_error) {
+  if (sent_ == 0 || client_.single.relay == Relay::kUnderWay) return false;
+  link_->Send({.kind = RelayKind::kUnblock,
+               .flags = FlagIf(with_error, RelayHead::kWithError),
+               .client = client_.id()});
+  return true;
+}
+
+void RelayedClient::Refuse(std::string_view error) { Answer(StrCat("-", error, "\r\n")); }
+
+void RelayedClient::Abort() {
+  requests_.clear();
+  sent_ = 0;
+  takes_more_ = owner_waits_ = false;
+  client_.host()->Close(client_, /*after_replies=*/true);
+  Detach();
+}
+
+// --- Frames from the owner. ---
+
+bool RelayedClient::OnFrame(const RelayHead& head, Args words) {
+  if (head.kind == RelayKind::kInvalidate) {
+    if (client_.tracking != nullptr)
+      engine_.messages.tracking.Send(client_, words.empty() ? nullptr : &words);
+    return true;
+  }
+  if (head.kind == RelayKind::kClosed) {
+    Abort();
+    return true;
+  }
+  if (sent_ == 0) return false;
+  owner_waits_ = head.kind == RelayKind::kWaiting;
+  RelayedRequest& oldest = requests_.front();
+  if (head.kind == RelayKind::kReply && words.size() == 1) {
+    OnReply(head, words[0]);
+  } else if (head.kind == RelayKind::kWaiting && !words.empty()) {
+    oldest.args = OwnedArgs(words);
+    oldest.waits_for_key = true;
+    oldest.deadline_ms = head.wait_ms == 0
+                             ? BlockedClients::kNoDeadline
+                             : engine_.now_ms + std::min(head.wait_ms, INT64_MAX - engine_.now_ms);
+    client_.single.relay = Relay::kBlocked;
+  } else if (head.kind == RelayKind::kReturned) {
+    sent_ = 0;
+    // The stand-in has discarded the transaction, and the watches with it.
+    if (oldest.role == Role::kExec && watch_ == Watch::kHeld) watch_ = Watch::kLost;
+  } else {
+    return false;
+  }
+  return true;
+}
+
+void RelayedClient::OnReply(const RelayHead& head, std::string_view reply) {
+  --sent_;
+  const RelayedRequest& request = requests_.front();
+  if (request.role == Role::kWatch && !reply.starts_with('-')) {
+    client_.single.watches_at_owner = true;
+    // Requests that were added before this reply must not make the stand-in forget the keys.
+    for (RelayedRequest& later : requests_) later.watches_at_owner = true;
+    if (watch_ == Watch::kNone) watch_ = Watch::kHeld;
+  } else if (request.role == Role::kExec) {
+    watch_ = Watch::kNone;
+    if (head.number != client_.single.number) client_.single.Select(head.number);
+  }
+  Answer(reply);
+}
+
+void RelayedClient::Answer(std::string_view reply) {
+  const bool failed = reply.starts_with('-');
+  while (failed && requests_.front().role == Role::kFlushPart) requests_.pop_front();
+  const RelayedRequest& request = requests_.front();
+  if (!request.silent && request.role != Role::kFlushPart) client_.output.Append(reply);
+  requests_.pop_front();
+  since_ms_ = client_.last_interaction_ms = engine_.now_ms;
+  if (!requests_.empty()) return client_.host()->Flush(client_);
+  takes_more_ = false;
+  client_.single.relay = Relay::kAnswered;
+  client_.host()->Resume(client_);
+}
+
+// A wait for keys may run again elsewhere. If it had just ended, its element is lost with the
+// reply.
+void RelayedClient::OnLinkLost(bool orderly) {
+  ForgetStandIn();
+  const bool in_doubt = sent_ > 0 && !orderly && !owner_waits_;
+  sent_ = 0;
+  owner_waits_ = false;
+  if (in_doubt) Abort();
+}
+
+}  // namespace slotmesh::node

@@ -1,0 +1,113 @@
+// One client of this node whose requests run at an owner: its unanswered requests, and what its
+// stand-in there knows.
+//
+// The client has at most one stand-in. The requests that it sends at once are a *run*: consecutive
+// requests to one database. The next run leaves only when the last one is answered or returned, so
+// a retry cannot overtake a request. Engine thread only. It holds one batch of requests at most.
+#ifndef SLOTMESH_NODE_CLUSTER_SINGLE_RELAYED_CLIENT_H_
+#define SLOTMESH_NODE_CLUSTER_SINGLE_RELAYED_CLIENT_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <memory>
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include "node/cluster/single/frames.h"
+#include "node/cluster/single/owner_link.h"
+#include "node/command/client.h"
+#include "node/command/engine.h"
+
+namespace slotmesh::node {
+
+struct RelayedRequest {
+  enum class Role : uint8_t {
+    kPlain,
+    kWatch,
+    kExec,
+    kFlushPart,  // FLUSHALL for one database that is not the last. Only an error is passed on.
+    kFlushLast,
+  };
+
+  Role role = Role::kPlain;
+  OwnedArgs args;
+  std::vector<QueuedCommand> queued;  // Of EXEC.
+  int number = 0;                     // The database that decides where the request runs.
+  std::vector<int> named;             // Further databases that must exist.
+  bool silent = false;                // CLIENT REPLY suppresses the reply.
+  bool caching = false;               // See TrackingMode::caching.
+  bool watches_here = false;          // EXEC depends on keys that were watched on this node.
+  bool watches_at_owner = false;
+  // The request has waited for a key. Any owner may then run it again, until `deadline_ms`.
+  bool waits_for_key = false;
+  int64_t deadline_ms = BlockedClients::kNoDeadline;
+};
+
+class RelayedClient {
+ public:
+  RelayedClient(Engine& engine, Client& client) : engine_(engine), client_(client) {}
+  RelayedClient(const RelayedClient&) = delete;
+  RelayedClient& operator=(const RelayedClient&) = delete;
+
+  Client& client() { return client_; }
+  // The link to the stand-in. Null if there is none.
+  OwnerLink* link() const { return link_; }
+  // The oldest request, if no run is under way. Otherwise null.
+  const RelayedRequest* unsent() const {
+    return sent_ == 0 && !requests_.empty() ? &requests_.front() : nullptr;
+  }
+  bool idle() const { return requests_.empty(); }
+  // The time since the oldest request came, or since an owner last ran it.
+  int64_t waited_ms() const { return engine_.now_ms - since_ms_; }
+  // True if the next request may join those that are still unsent.
+  bool takes_more() const { return takes_more_; }
+
+  void Add(RelayedRequest request, bool may_block);
+  // Moves the stand-in to `link` if it is elsewhere, and tells it the client's state.
+  // REQUIRES: the link is open, and no run is under way.
+  void Attach(OwnerLink& link);
+  // Sends a run. For `patient` see SinglePortState. REQUIRES: Attach() has just run, and unsent().
+  void SendRun(bool patient);
+  // Answers the oldest request with an error. REQUIRES: unsent().
+  void Refuse(std::string_view error);
+  bool Unblock(bool with_error);
+  // Drops all requests and closes the client, as a restarting server would.
+  void Abort();
+  // Ends the stand-in.
+  void Detach();
+
+  // Returns false for a frame that the owner cannot have sent in this state.
+  bool OnFrame(const RelayHead& head, Args words);
+  void OnLinkLost(bool orderly);
+
+ private:
+  // The state of the keys that the client has watched at an owner.
+  enum class Watch : uint8_t { kNone, kHeld, kLost };
+
+  bool KnowsState() const;
+  void TellState();
+  void SendRequest(const RelayedRequest& request, uint8_t flags);
+  void OnReply(const RelayHead& head, std::string_view reply);
+  void Answer(std::string_view reply);
+  void ForgetStandIn();
+
+  Engine& engine_;
+  Client& client_;
+  std::deque<RelayedRequest> requests_;
+  size_t sent_ = 0;  // So many of the oldest requests are under way.
+  bool takes_more_ = false;
+  bool owner_waits_ = false;  // The owner has reported that the oldest request waits for a key.
+  bool misses_broadcasts_ = false;  // The client tracks by broadcast, and has lost its stand-in.
+  int64_t since_ms_ = 0;
+  Watch watch_ = Watch::kNone;
+  OwnerLink* link_ = nullptr;
+  std::optional<RelayedState> told_;
+  std::shared_ptr<const AclUser> told_user_;
+  uint64_t told_revision_ = 0;
+};
+
+}  // namespace slotmesh::node
+
+#endif  // SLOTMESH_NODE_CLUSTER_SINGLE_RELAYED_CLIENT_H_

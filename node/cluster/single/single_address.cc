@@ -1,0 +1,66 @@
+#include "node/cluster/single/single_address.h"
+
+#include "absl/random/uniform_int_distribution.h"
+
+namespace slotmesh::node {
+namespace {
+
+// The ids of single-port clients start in this range. They stay above those of other clients, and
+// below 2^53, so that JavaScript and Lua can represent them.
+constexpr uint64_t kIdBaseMin = uint64_t{1} << 44;
+constexpr uint64_t kIdBaseMax = uint64_t{1} << 52;
+
+}  // namespace
+
+SingleAddress::SingleAddress(const Dependencies& dependencies)
+    : engine_(dependencies.engine),
+      dispatcher_(dependencies.dispatcher),
+      clients_(dependencies.clients),
+      catalog_(dependencies.state),
+      admission_(dependencies.state, engine_, catalog_),
+      relay_({.engine = engine_,
+              .dispatcher = dispatcher_,
+              .state = dependencies.state,
+              .catalog = catalog_,
+              .links = dependencies.links,
+              .bytes_of = dependencies.bytes_of,
+              .post = dependencies.post}),
+      host_(dependencies.state, {engine_, dispatcher_, clients_, dependencies.post}) {
+  clients_.set_single_port_base(
+      absl::uniform_int_distribution<uint64_t>(kIdBaseMin, kIdBaseMax)(engine_.random));
+  engine_.single_port = this;
+}
+
+SingleAddress::~SingleAddress() { engine_.single_port = nullptr; }
+
+void SingleAddress::OnPicture() {
+  if (admission_.OnPicture()) {
+    // A subscriber sends no request, but its space decides which keyspace events it gets.
+    clients_.ForEach([this](Client& client) {
+      if (client.single_port) catalog_.Resolve(client);
+    });
+  }
+  relay_.OnPicture();
+  // Clients that wait for keys of a database that has left follow it now.
+  dispatcher_.ServeReadyKeys();
+}
+
+bool SingleAddress::IsValidNumber(const Client& client, int64_t number) const {
+  if (number < 0 || number > INT32_MAX) return false;
+  return number < engine_.config.databases ||
+         catalog_.Find(client, static_cast<int>(number)).has_value();
+}
+
+// A stand-in relays nothing further. It returns the request to the client's own node.
+void SingleAddress::Relay(const Request& request) {
+  Client& client = request.client;
+  if (!client.single.stands_in) return relay_.Relay(request);
+  client.single.relay = SinglePortState::Relay::kUnderWay;
+  client.host()->Resume(client);
+}
+
+void SingleAddress::FollowTracking(Client& client) {
+  if (!client.single.stands_in) relay_.FollowTracking(client);
+}
+
+}  // namespace slotmesh::node

@@ -1,0 +1,76 @@
+// The single port of a cluster member. It owns the parts of this folder and offers them to the
+// engine. README.md explains how they work together.
+//
+// Engine thread only. All clients close before it is destroyed.
+#ifndef SLOTMESH_NODE_CLUSTER_SINGLE_SINGLE_ADDRESS_H_
+#define SLOTMESH_NODE_CLUSTER_SINGLE_SINGLE_ADDRESS_H_
+
+#include <cstdint>
+#include <functional>
+#include <vector>
+
+#include "node/cluster/single/admission.h"
+#include "node/cluster/single/catalog.h"
+#include "node/cluster/single/relay.h"
+#include "node/cluster/single/relay_host.h"
+#include "node/command/single_port.h"
+
+namespace slotmesh::node {
+
+class SingleAddress final : public SinglePort {
+ public:
+  // Everything here outlives the object.
+  struct Dependencies {
+    Engine& engine;
+    Dispatcher& dispatcher;
+    ClientTable& clients;
+    ClusterState& state;
+    OwnerLink::Dependencies links;
+    BytesOfNode bytes_of;
+    // Runs a task on the engine thread later, outside any command.
+    std::function<void(std::function<void()>)> post;
+  };
+
+  // Sets Engine::single_port for its lifetime.
+  explicit SingleAddress(const Dependencies& dependencies);
+  ~SingleAddress();
+  SingleAddress(const SingleAddress&) = delete;
+  SingleAddress& operator=(const SingleAddress&) = delete;
+
+  RelayHost& host() { return host_; }
+  // Call after each new picture, outside any command. REQUIRES: Engine::all_nodes is set.
+  void OnPicture();
+  // Call every few milliseconds.
+  void Tick() { relay_.Tick(); }
+
+  // SinglePort.
+  void Resolve(Client& client) override { catalog_.Resolve(client); }
+  bool IsValidNumber(const Client& client, int64_t number) const override;
+  absl::StatusOr<int> FindHere(const Client& client, int number) override {
+    return admission_.FindHere(client, number);
+  }
+  absl::StatusOr<std::vector<int>> FindAllHere(const Client& client) override {
+    return admission_.FindAllHere(client);
+  }
+  Verdict Admit(Request& request) override { return admission_.Admit(request); }
+  void Relay(const Request& request) override;
+  bool RelaysMore(const Client& client) const override { return relay_.RelaysMore(client); }
+  bool Unblock(Client& client, bool with_error) override {
+    return relay_.Unblock(client, with_error);
+  }
+  void FollowTracking(Client& client) override;
+  void Forget(Client& client) override { relay_.Forget(client); }
+
+ private:
+  Engine& engine_;
+  Dispatcher& dispatcher_;
+  ClientTable& clients_;
+  Catalog catalog_;
+  Admission admission_;
+  RequestRelay relay_;
+  RelayHost host_;
+};
+
+}  // namespace slotmesh::node
+
+#endif  // SLOTMESH_NODE_CLUSTER_SINGLE_SINGLE_ADDRESS_H_

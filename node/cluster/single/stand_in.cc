@@ -1,0 +1,265 @@
+#include "node/cluster/single/stand_in.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/str_split.h"
+#include "node/command/access_control.h"
+#include "node/command/forget_client.h"
+#include "slots/strings.h"
+
+namespace slotmesh::node {
+namespace {
+
+// Keeps a single reply below the output limit of a link, so that it closes only its own client.
+constexpr size_t kReplyBytesMax = size_t{768} << 20;
+
+}  // namespace
+
+void SendOnLink(Client& link, const RelayHead& head, Args words) {
+  std::string frame;
+  AppendRelayFrame(frame, head, words);
+  link.output.AppendOwned(std::move(frame));
+  link.host()->Flush(link);
+}
+
+StandIn::StandIn(const Dependencies& dependencies, Client& link, uint64_t remote_id)
+    : deps_(dependencies),
+      link_(&link),
+      remote_id_(remote_id),
+      client_(deps_.clients.NextId(), this) {
+  client_.single_port = client_.single.stands_in = client_.no_evict = true;
+  client_.created_ms = deps_.engine.now_ms;
+  client_.local_address = link.local_address;
+  // WAIT then covers what the client wrote through an earlier stand-in.
+  client_.write_offset = deps_.engine.journal.offset();
+  client_.output.Release();
+  client_.output.set_limit(kReplyBytesMax);
+  deps_.clients.Add(client_);
+}
+
+// --- State. ---
+
+void StandIn::Configure(const RelayedState& state) {
+  client_.name = state.name;
+  client_.address = state.address;
+  client_.single.space = state.space;
+  client_.single.resolved_version = 0;
+  client_.reply().set_protocol(state.resp3 ? Protocol::kResp3 : Protocol::kResp2);
+  client_.no_touch = state.no_touch;
+  client_.write_safety = static_cast<SafetyChoice>(state.write_safety);
+  SetUser(state);
+  SetTracking(state);
+}
+
+// A rule fails here only if it names a command or category that this node lacks. Such a rule can
+// neither allow nor forbid anything here.
+void StandIn::SetUser(const RelayedState& state) {
+  if (state.user.empty()) return client_.user.reset();
+  if (client_.user != nullptr && client_.user->name() == state.user && rules_ == state.rules)
+    return;
+  rules_ = state.rules;
+  client_.user = std::make_shared<AclUser>(state.user, deps_.engine.access.environment());
+  // A new user starts with the channels of this node's acl-pubsub-default.
+  client_.user->Apply("resetchannels").IgnoreError();
+  std::vector<std::string_view> words;
+  for (const absl::string_view word : absl::StrSplit(rules_, ' ')) words.push_back(ToStd(word));
+  for (const std::string& rule : JoinSelectors(words).value_or(std::vector<std::string>())) {
+    client_.user->Apply(rule).IgnoreError();
+  }
+}
+
+// The tracking table remembers the keys that the client has read under its id, so they stay.
+void StandIn::SetTracking(const RelayedState& state) {
+  Tracking& tracking = deps_.engine.messages.tracking;
+  if (!state.tracking.has_value()) return tracking.Disable(client_);
+  const RelayedState::Tracking& wanted = *state.tracking;
+  const Tracking::Options options{.broadcast = wanted.broadcast,
+                                  .opt_in = wanted.opt_in,
+                                  .opt_out = wanted.opt_out,
+                                  .no_loop = wanted.no_loop,
+                                  .prefixes = {wanted.prefixes.begin(), wanted.prefixes.end()}};
+  if (!wanted.broadcast && tracking.Enable(client_, options).ok()) return;
+  // Broadcasts that are still gathered would be lost with the old prefixes.
+  tracking.SendWaiting();
+  tracking.Disable(client_);
+  tracking.Enable(client_, options).IgnoreError();  // The client's own node has accepted them.
+}
+
+// --- Running. ---
+
+void StandIn::Take(const RelayHead& head, Args words) {
+  if (head.Has(RelayHead::kFirst)) skips_run_ = false;
+  if (skips_run_) return;
+  if (unanswered_) return backlog_.push_back({head, OwnedArgs(words)});
+  Guarded([&] { Run(head, words); });
+}
+
+void StandIn::Guarded(absl::FunctionRef<void()> work) {
+  const std::shared_ptr<StandIn> self = shared_from_this();
+  const bool outer = std::exchange(running_, true);
+  work();
+  running_ = outer;
+  if (link_ == nullptr && !running_) Leave();
+}
+
+void StandIn::Run(const RelayHead& head, Args words) {
+  if (head.number != client_.single.number) client_.single.Select(head.number);
+  if (head.Has(RelayHead::kUnwatch)) deps_.engine.watches.Forget(client_);
+  if (head.Has(RelayHead::kTransaction) && !client_.transaction.active) {
+    client_.transaction.active = true;
+    client_.transaction.database = head.number;
+  }
+  if (head.kind == RelayKind::kQueued) return Queue(words);
+  if (head.Has(RelayHead::kWatchLost)) client_.watching = client_.watch_broken = true;
+  if (client_.tracking != nullptr) client_.tracking->caching = head.Has(RelayHead::kCaching);
+  client_.single.patient = head.Has(RelayHead::kPatient);
+  client_.single.flushes_selected = head.Has(RelayHead::kFlushesSelected);
+  wait_ms_ = head.wait_ms;
+  unanswered_ = true;
+  Settle(deps_.dispatcher.Execute(client_, words, RequestOrigin::kClient));
+}
+
+// The other node has checked the command, but its modules may differ from those of this node.
+void StandIn::Queue(Args words) {
+  const Command* command = deps_.engine.registry.Resolve(words);
+  if (command == nullptr || command->spec().handler == nullptr ||
+      !command->spec().arity.Accepts(words.size()) ||
+      Has(command->flags(), Flag::kTransactionControl)) {
+    client_.transaction.poisoned = true;
+    return;
+  }
+  deps_.dispatcher.Queue(client_, *command, words);
+  client_.output.Clear();
+}
+
+void StandIn::Resume(Client& /*client*/) {
+  if (std::exchange(resumed_, true)) return;
+  deps_.post([weak = weak_from_this()] {
+    if (const std::shared_ptr<StandIn> self = weak.lock()) self->Continue();
+  });
+}
+
+void StandIn::RunAgain(Client& client, absl::FunctionRef<bool()> run) {
+  Guarded([&] {
+    waits_for_key_ = false;
+    if (run()) Resume(client);
+    waits_for_key_ = client_.blocked != 0;
+  });
+}
+
+void StandIn::Continue() {
+  // Since the call of Resume(), the request may have been answered or have begun another wait.
+  if (!std::exchange(resumed_, false) || !unanswered_ || client_.blocked != 0 || link_ == nullptr)
+    return;
+  deps_.dispatcher.BeginTurn();
+  Guarded([this] {
+    waits_for_key_ = false;
+    Settle(client_.single.relayed() ? Dispatcher::Result::kWaits
+                                    : deps_.dispatcher.ExecuteParked(client_));
+    while (!unanswered_ && !backlog_.empty() && link_ != nullptr) {
+      const Frame next = std::move(backlog_.front());
+      backlog_.pop_front();
+      Run(next.head, next.words.view());
+    }
+  });
+}
+
+void StandIn::Settle(Dispatcher::Result result) {
+  if (link_ == nullptr) return;
+  if (result == Dispatcher::Result::kClose) return Close(client_, /*after_replies=*/false);
+  if (client_.single.relayed()) {
+    client_.single.relay = SinglePortState::Relay::kNone;
+    resumed_ = false;
+    skips_run_ = true;
+    backlog_.clear();
+    Send(RelayKind::kReturned);
+  } else if (result == Dispatcher::Result::kDone) {
+    SendReply();
+  } else {
+    return;
+  }
+  unanswered_ = false;
+  for (const OwnedArgs& keys : std::exchange(invalidations_, {}))
+    Send(RelayKind::kInvalidate, keys.view());
+}
+
+void StandIn::Unblock(bool with_error) { deps_.engine.blocked.Unblock(client_, with_error); }
+
+int64_t StandIn::OnKeyWait(Args request, int64_t deadline_ms) {
+  const int64_t now_ms = deps_.engine.now_ms;
+  if (wait_ms_ != 0) deadline_ms = now_ms + std::min(wait_ms_, INT64_MAX - now_ms);
+  waits_for_key_ = true;
+  const bool endless = deadline_ms == BlockedClients::kNoDeadline;
+  Send(RelayKind::kWaiting, request, endless ? 0 : std::max<int64_t>(deadline_ms - now_ms, 1));
+  return deadline_ms;
+}
+
+bool StandIn::has_begun_request() const {
+  if (!unanswered_ || client_.single.relayed()) return false;
+  return client_.blocked != 0 ? !waits_for_key_ : client_.parked.empty();
+}
+
+// --- Frames. ---
+
+void StandIn::SendReply() {
+  OutputBuffer& reply = client_.output;
+  std::string head;
+  AppendRelayFrame(
+      head, {.kind = RelayKind::kReply, .client = remote_id_, .number = client_.single.number}, {},
+      /*more=*/1);
+  OutputBuffer& output = link_->output;
+  output.Append(head);
+  if (const std::string_view bytes = reply.contiguous(); bytes.size() == reply.size()) {
+    link_->reply().Bulk(bytes);
+    reply.Clear();
+  } else {
+    output.Append(StrCat("$", reply.size(), "\r\n"));
+    output.AppendBuffer(std::move(reply));
+    output.Append("\r\n");
+  }
+  client_.output.Release();
+  link_->has_unsent_write |= std::exchange(client_.has_unsent_write, false);
+  link_->saw_data |= std::exchange(client_.saw_data, false);
+  link_->host()->Flush(*link_);
+}
+
+void StandIn::Send(RelayKind kind, Args words, int64_t wait_ms) {
+  if (link_ != nullptr)
+    SendOnLink(*link_, {.kind = kind, .client = remote_id_, .wait_ms = wait_ms}, words);
+}
+
+bool StandIn::TakeInvalidation(const Args* keys) {
+  const Args changed = keys == nullptr ? Args() : *keys;
+  // The reply of a request that only waits will be newer than the change.
+  if (unanswered_ && (running_ || !client_.waits())) {
+    invalidations_.emplace_back(changed);
+  } else {
+    Send(RelayKind::kInvalidate, changed);
+  }
+  return true;
+}
+
+// --- Leaving. ---
+
+// The other node answers with kGone. Until then the stand-in runs nothing.
+void StandIn::Close(Client& /*client*/, bool /*after_replies*/) {
+  client_.close_now = true;
+  skips_run_ = unanswered_ = true;
+  backlog_.clear();
+  Send(RelayKind::kClosed);
+}
+
+void StandIn::Dismiss() {
+  link_ = nullptr;
+  client_.close_now = true;
+  if (!running_) Leave();
+}
+
+void StandIn::Leave() {
+  ForgetClient(deps_.engine, client_);
+  deps_.clients.Remove(client_);
+}
+
+}  // namespace slotmesh::node

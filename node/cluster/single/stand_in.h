@@ -1,0 +1,95 @@
+// A client without a socket that runs, on the owner, the requests of another node's client.
+//
+// It runs them through the dispatcher in the order of arrival, with all checks, and writes one
+// frame for each into the output of its link. The link's connection then applies the rules for
+// replies: the append-only file, the lease and the in-sync replicas (SAFETY 7, 11 and 16).
+//
+// Engine thread only. The other node sends one run at a time, which bounds the backlog. A long
+// script lets the link close meanwhile, so a stand-in keeps itself alive while a request runs.
+#ifndef SLOTMESH_NODE_CLUSTER_SINGLE_STAND_IN_H_
+#define SLOTMESH_NODE_CLUSTER_SINGLE_STAND_IN_H_
+
+#include <cstdint>
+#include <functional>
+#include <list>
+#include <memory>
+#include <string>
+
+#include "node/cluster/single/frames.h"
+#include "node/command/client_table.h"
+#include "node/command/dispatcher.h"
+
+namespace slotmesh::node {
+
+// Sends a frame to the other end of `link`.
+void SendOnLink(Client& link, const RelayHead& head, Args words = {});
+
+class StandIn final : public ClientHost, public std::enable_shared_from_this<StandIn> {
+ public:
+  // Everything here outlives the stand-in.
+  struct Dependencies {
+    Engine& engine;
+    Dispatcher& dispatcher;
+    ClientTable& clients;
+    // Runs a task on the engine thread later, outside any command.
+    std::function<void(std::function<void()>)> post;
+  };
+
+  // `link` stays valid until Dismiss(). `remote_id` is the client's id on its own node.
+  StandIn(const Dependencies& dependencies, Client& link, uint64_t remote_id);
+
+  // REQUIRES: no request is unanswered.
+  void Configure(const RelayedState& state);
+  // Takes a kQueued or kRequest frame. REQUIRES: `words` is not empty.
+  void Take(const RelayHead& head, Args words);
+  void Unblock(bool with_error);
+  // True if a request is unanswered that may have run in part or in full.
+  bool has_begun_request() const;
+  // Leaves all tables of the engine, at once or when the running request ends. Sends nothing more.
+  void Dismiss();
+
+  // ClientHost.
+  void Resume(Client& client) override;
+  void RunAgain(Client& client, absl::FunctionRef<bool()> run) override;
+  void Flush(Client& /*client*/) override {}
+  void Close(Client& client, bool after_replies) override;
+  int64_t OnKeyWait(Args request, int64_t deadline_ms) override;
+  bool TakeInvalidation(const Args* keys) override;
+
+ private:
+  struct Frame {
+    RelayHead head;
+    OwnedArgs words;
+  };
+
+  void SetUser(const RelayedState& state);
+  void SetTracking(const RelayedState& state);
+  // Runs `work`, during which Dismiss() takes effect only afterwards.
+  void Guarded(absl::FunctionRef<void()> work);
+  void Run(const RelayHead& head, Args words);
+  void Queue(Args words);
+  void Continue();
+  void Settle(Dispatcher::Result result);
+  void SendReply();
+  void Send(RelayKind kind, Args words = {}, int64_t wait_ms = 0);
+  void Leave();
+
+  const Dependencies& deps_;
+  Client* link_;  // Null after Dismiss().
+  const uint64_t remote_id_;
+  Client client_;
+  std::list<Frame> backlog_;  // Frames that came while a request was unanswered.
+  // Invalidations must follow the reply that they may concern. An empty list stands for all keys.
+  std::list<OwnedArgs> invalidations_;
+  std::string rules_;    // Of client_.user.
+  int64_t wait_ms_ = 0;  // RelayHead::wait_ms of the unanswered request.
+  bool unanswered_ = false;
+  bool waits_for_key_ = false;
+  bool running_ = false;
+  bool resumed_ = false;    // Continue() is posted.
+  bool skips_run_ = false;  // The current run was returned, so its further frames are dropped.
+};
+
+}  // namespace slotmesh::node
+
+#endif  // SLOTMESH_NODE_CLUSTER_SINGLE_STAND_IN_H_
