@@ -41,6 +41,12 @@ void CheckCoverage(const ClusterView& view, Findings* out) {
   out->push_back(std::move(finding));
 }
 
+std::string MoveDatabase(const ClusterView& view, const slots::DatabaseName& name,
+                         const slots::NodeId& to) {
+  const std::string user = name.user.empty() ? "" : StrCat(" --user ", ShellWord(name.user));
+  return Slotmesh(view, StrCat("database move ", name.number, user, " --to"), to);
+}
+
 void CheckMove(const ClusterView& view, const MoveState& move, Findings* out) {
   const ShardInfo* const source = view.map->FindShard(move.from);
   const ShardInfo* const target = view.map->FindShard(move.to);
@@ -60,8 +66,9 @@ void CheckMove(const ClusterView& view, const MoveState& move, Findings* out) {
   if ((move.stalled || move.age > kLongMove) && IsOnline(view, source->primary)) {
     finding.severity = Severity::kWarning;
     finding.consequence = "The source still owns the slots. The target uses memory for their copy.";
-    if (move.slots.HashSlots().empty()) {
-      finding.advice = "To cancel the move, interrupt the slotmesh command that runs it.";
+    if (const slots::WholeDatabase* database = view.FindDatabase(move.slots.First().value_or(0))) {
+      finding.advice = "To cancel the move, which loses no key";
+      finding.command = MoveDatabase(view, database->name, source->primary);
     } else {
       finding.advice = "To cancel the moves of that source, which loses no key";
       finding.command = Call(view, source->primary, "CLUSTER CANCELSLOTMIGRATIONS");

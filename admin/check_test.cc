@@ -52,6 +52,16 @@ TEST(Check, ADeadShardWithOnlyADatabaseIsDownAndNamesTheDatabase) {
   EXPECT_EQ(First(test).consequence, "Requests for 1 whole database fail.");
 }
 
+TEST(Check, AStalledMoveOfADatabaseIsCancelledByNamingItsOwner) {
+  TestView test(/*replicas=*/false);
+  const slots::SlotSet slot = slots::SlotSet::Of(slots::kSlotCount, slots::kSlotCount);
+  test.map.shards[1].slots |= slot;
+  test.view.databases = {{.slot = slots::kSlotCount, .name = {"a;b", 5}}};
+  test.view.moves = {{.from = TestShard(2), .to = TestShard(3), .slots = slot, .stalled = true}};
+  EXPECT_EQ(First(test).command,
+            Asked("slotmesh database move 5 --user 'a;b' --to 127.0.0.1:7001"));
+}
+
 TEST(Check, ADeadReplicaIsRemovedWithoutDataLoss) {
   TestView test(/*replicas=*/true);
   test.node(5).health = NodeHealth::kFailed;

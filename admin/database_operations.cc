@@ -72,12 +72,27 @@ absl::Status Operations::MoveDatabase(const DatabaseName& name, const std::strin
     if (auto status = CheckServing(*view, source); !status.ok()) return status;
     const Move move = MoveOf({.slot = database->slot, .name = name}, source.id, *target);
     if (auto status = RunDatabaseMove(move, &progress); !status.ok()) return status;
+  } else if (auto status = CancelMoveOf(*view, *database); !status.ok()) {
+    return status;
   }
   progress.phase = "done";
   progress.text = StrCat(slots::Describe(name), " is on ", PrimaryAddress(*view->map, *target));
   progress.finished = true;
   environment_.report(progress);
   return absl::OkStatus();
+}
+
+absl::Status Operations::CancelMoveOf(const ClusterView& view, const WholeDatabase& database) {
+  const auto move = std::ranges::find_if(
+      view.moves, [&](const MoveState& each) { return each.slots.Contains(database.slot); });
+  if (move == view.moves.end()) return absl::OkStatus();
+  Report("cancel", StrCat("cancelling its move to ", PrimaryAddress(*view.map, move->to)));
+  if (auto status = control_.CancelMove(move->id, kStepTimeout); !status.ok()) return status;
+  const absl::StatusOr<ClusterView> now = control_.View();
+  if (!now.ok()) return now.status();
+  const ShardInfo* const owner = now->map->Owner(database.slot);
+  if (owner != nullptr && owner->id == move->from) return absl::OkStatus();
+  return absl::AbortedError("the move has ended meanwhile; run the command again");
 }
 
 absl::Status Operations::RunDatabaseMove(const Move& move, ProgressReport* progress) {

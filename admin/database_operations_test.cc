@@ -77,6 +77,14 @@ TEST_F(DatabaseOperationsTest, AnAbortedMoveNamesTheDatabaseAndCanBeRepeated) {
   EXPECT_EQ(last_.slots_done, 0);
 }
 
+TEST_F(DatabaseOperationsTest, AMoveToTheOwnerCancelsTheMoveThatIsUnderWay) {
+  Create(5, 1);
+  const slots::SlotSet slot = control_.Shard(TestShard(1)).slots.WholeSlots();
+  const std::string id = control_.StartMove(TestShard(1), TestShard(2), slot, {}).value();
+  ASSERT_EQ(operations_.MoveDatabase({.number = 5}, "7000"), absl::OkStatus());
+  EXPECT_EQ(control_.moves_[id].stage, MoveStage::kAborted);
+}
+
 TEST_F(DatabaseOperationsTest, ReshardLeavesDatabasesWhereTheyAre) {
   Create(1, 2);
   ASSERT_EQ(operations_.Reshard("7000", 8192, {"7001"}, /*dry_run=*/false), absl::OkStatus());

@@ -49,8 +49,8 @@ struct NodeAddress {
 std::string ToText(const NodeAddress& address);  // "host:port"
 
 struct ProgressReport {
-  // join, assign, replicas, settle, copy, skip, plan, move, database, discard, remove, failover or
-  // done
+  // join, assign, replicas, settle, copy, skip, plan, move, database, cancel, discard, remove,
+  // failover or done
   std::string phase;
   std::string text;
   int slots_done = 0;
@@ -111,6 +111,7 @@ class Operations {
   absl::Status LimitDatabase(const slots::DatabaseName& name, std::optional<uint64_t> maxmemory,
                              const std::optional<std::string>& policy);
   absl::Status DeleteDatabase(const slots::DatabaseName& name);
+  // If `to` is in the database's own shard, this cancels a move of it that is under way.
   absl::Status MoveDatabase(const slots::DatabaseName& name, const std::string& to);
   // These two measure the databases, and run the plans of the same name in database_plan.h.
   absl::Status DrainDatabases(const slots::ShardId& shard,
@@ -161,6 +162,7 @@ class Operations {
                          absl::Duration timeout = kSettleTimeout);
   absl::Status RunMove(const Move& move, ProgressReport* progress);
   absl::Status RunDatabaseMove(const Move& move, ProgressReport* progress);
+  absl::Status CancelMoveOf(const ClusterView& view, const slots::WholeDatabase& database);
   // Adds the keys and bytes of the move to *progress, as far as they were reported while it ran.
   absl::Status WaitForMove(const std::string& id, const Move& move, ProgressReport* progress);
   absl::StatusOr<slots::ShardId> FindShard(const slots::SlotMap& map,

@@ -1,6 +1,7 @@
 #include "admin/cli/progress.h"
 
 #include <algorithm>
+#include <utility>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
@@ -48,6 +49,16 @@ std::string ProgressLine::Bar(const wire::Progress& progress, absl::Time now) co
 
 std::string ProgressLine::Update(const wire::Progress& progress, absl::Time now) {
   if (progress.phase() == "plan") return "";
+  if (progress.phase() == "database" && terminal_) {
+    // The keys and bytes are totals of all moves so far. Each database keeps its own line.
+    const bool is_next = std::exchange(last_text_, progress.text()) != progress.text();
+    const std::string end_of_previous = is_next ? Close() : "";
+    open_ = true;
+    const std::string line =
+        absl::StrCat(progress.text(), "  ", HumanCount(static_cast<double>(progress.keys())),
+                     " keys  ", HumanBytes(progress.bytes()));
+    return end_of_previous + RewriteLine(line, width_);
+  }
   if (progress.phase() != "move") {
     if (progress.text().empty() || progress.text() == last_text_) return "";
     last_text_ = progress.text();
