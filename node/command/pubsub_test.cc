@@ -110,6 +110,34 @@ TEST_F(PubSubTest, ChannelsOfLostSlotsAreClosedWithAMessage) {
 }
 
 // Against a model: who is subscribed to what, what is delivered, what other nodes are told.
+TEST_F(PubSubTest, ASubscriberOnTheSinglePortKeepsTheChannelOfALostSlot) {
+  b_.single_port = true;
+  for (Client* client : {&a_, &b_}) pubsub_.Subscribe(*client, ChannelKind::kShard, "news");
+  pubsub_.CloseShardChannels([](std::string_view) { return true; });
+  pubsub_.CheckInvariants();
+  EXPECT_EQ(a_.subscriptions, nullptr);
+  EXPECT_EQ(Take(b_), "");
+  EXPECT_EQ(pubsub_.Deliver(ChannelKind::kShard, "news", "x"), 1);
+  EXPECT_TRUE(pubsub_.has_single_port_shard_subscribers());
+  pubsub_.Forget(b_);
+  EXPECT_FALSE(pubsub_.has_single_port_shard_subscribers());
+}
+
+TEST_F(PubSubTest, ReceiversSelectByPortAndSpace) {
+  using Port = Receivers::Port;
+  b_.single_port = true;
+  pubsub_.set_space_of([](Client&) { return "app"; });
+  for (Client* client : {&a_, &b_}) pubsub_.Subscribe(*client, ChannelKind::kPattern, "*");
+  EXPECT_EQ(pubsub_.Deliver(ChannelKind::kChannel, "c", "x", {Port::kSingle, ""}), 0);
+  EXPECT_EQ(pubsub_.Deliver(ChannelKind::kChannel, "c", "x", {Port::kSingle, "app"}), 1);
+  EXPECT_EQ(Take(a_), "");
+  EXPECT_NE(Take(b_), "");
+  EXPECT_EQ(pubsub_.Deliver(ChannelKind::kChannel, "c", "x", {Port::kOrdinary, ""}), 1);
+  EXPECT_NE(Take(a_), "");
+  EXPECT_EQ(Take(b_), "");
+  EXPECT_EQ(pubsub_.Deliver(ChannelKind::kChannel, "c", "x"), 2);
+}
+
 TEST(PubSubModelTest, RandomSubscriptionsAgreeWithAModel) {
   std::mt19937 random(7);
   const auto below = [&](size_t n) { return random() % n; };

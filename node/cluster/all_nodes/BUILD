@@ -34,3 +34,62 @@ cc_library(
         "@absl",
     ],
 )
+
+cc_library(
+    name = "test_network",
+    testonly = True,
+    hdrs = ["test_network.h"],
+    deps = [":exchange"],
+)
+
+cc_test(
+    name = "exchange_test",
+    size = "small",
+    srcs = ["exchange_test.cc"],
+    deps = [
+        ":exchange",
+        ":test_network",
+        "@gtest",
+    ],
+)
+
+cc_test(
+    name = "commands_test",
+    size = "small",
+    srcs = ["commands_test.cc"],
+    deps = [
+        ":exchange",
+        ":test_network",
+        "//node/cluster/pubsub:relay",
+        "//node/command:dispatcher",
+        "//node/commands:client",
+        "//node/commands:pubsub",
+        "//node/commands/testing:test_engine",
+        "//slots:strings",
+        "@gtest",
+    ],
+)
+
+fuzz_test(
+    name = "frames_fuzz_test",
+    srcs = ["frames_fuzz_test.cc"],
+    corpus = glob(["corpus/*.bin"]),
+    deps = [
+        ":exchange",
+        ":frames",
+        ":test_network",
+        "//slots:check",
+    ],
+)
+
+cc_test(
+    name = "corpus_test",
+    size = "small",
+    srcs = ["corpus_test.cc"],
+    data = glob(["corpus/protocol*.txt"]),
+    deps = [
+        ":frames",
+        "//bazel:corpus",
+        "@gtest",
+    ],
+)

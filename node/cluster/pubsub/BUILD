@@ -33,6 +33,8 @@ cc_test(
     srcs = ["relay_test.cc"],
     deps = [
         ":relay",
+        "//node/cluster/all_nodes:exchange",
+        "//node/cluster/all_nodes:test_network",
         "//node/command:messages",
         "@gtest",
     ],
@@ -43,6 +45,7 @@ fuzz_test(
     srcs = ["frames_fuzz_test.cc"],
     corpus = [
         "corpus/change.bin",
+        "corpus/event.bin",
         "corpus/interest.bin",
         "corpus/message.bin",
     ],

@@ -12,6 +12,7 @@ TEST(PubSubCorpus, WhatEachVersionSaidIsUnderstood) {
   corpus.today["message"] = EncodePubSub(MessageFrame{ChannelKind::kChannel, 7, "news", "text"});
   corpus.today["interest"] = EncodePubSub(InterestFrame{8, true, {1, 2}, {"n*"}});
   corpus.today["change"] = EncodePubSub(ChangeFrame{7, 8, {3}, {4}});
+  corpus.today["event"] = EncodePubSub(EventFrame{7, "app", "__keyevent@0__:set", "k"});
   corpus.again = [](const std::string&, const std::string& bytes) -> absl::StatusOr<std::string> {
     const std::optional<PubSubFrame> frame = DecodePubSub(bytes);
     if (!frame.has_value()) return absl::InvalidArgumentError("no frame");

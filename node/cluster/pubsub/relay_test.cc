@@ -2,13 +2,14 @@
 
 #include <gtest/gtest.h>
 
-#include <deque>
 #include <map>
 #include <memory>
 #include <random>
 #include <string>
 #include <vector>
 
+#include "node/cluster/all_nodes/exchange.h"
+#include "node/cluster/all_nodes/test_network.h"
 #include "node/command/messages.h"
 
 namespace slotmesh::node {
@@ -16,25 +17,29 @@ namespace {
 
 constexpr ChannelKind kChannel = ChannelKind::kChannel;
 
-slots::NodeId IdOf(int number) {
-  return slots::NodeId::FromBytes(std::string(20, static_cast<char>(number)));
-}
-
-class World;
+using all_nodes::IdOf;
+using all_nodes::Wire;
 
 // One node: an engine's pub/sub with one client, and its relay.
 class Member : public RelayNetwork {
  public:
-  Member(World& world, int number, slots::BootId boot)
-      : world_(world), number_(number), boot_(boot), relay_(messages_.pubsub, *this) {
+  Member(Wire& wire, int number, slots::BootId boot)
+      : network_(wire, number, boot), exchange_(network_, boot) {
     messages_.pubsub.set_remote(&relay_);
   }
   ~Member() override { messages_.Forget(client_); }
 
-  bool Send(const slots::NodeId& to, std::string frame) override;
-  void ForEachTarget(ChannelKind kind, std::string_view channel,
-                     absl::FunctionRef<void(const slots::NodeId&)> visit) override;
-  bool IsMember(const slots::NodeId& node) override;
+  bool Send(const slots::NodeId& to, std::string frame) override {
+    return network_.Send(to, std::move(frame));
+  }
+  // Node 2 is the only one in the shard of every shard channel.
+  void ForEachTarget(ChannelKind kind, std::string_view,
+                     absl::FunctionRef<void(const slots::NodeId&)> visit) override {
+    network_.ForEachLive([&](const slots::NodeId& node) {
+      if (kind != ChannelKind::kShard || node == IdOf(2)) visit(node);
+    });
+  }
+  bool IsMember(const slots::NodeId& node) override { return network_.IsMember(node); }
   void WantSpread() override { wants_spread_ = true; }
 
   void Subscribe(ChannelKind kind, std::string_view name) {
@@ -61,18 +66,17 @@ class Member : public RelayNetwork {
     return count;
   }
 
-  World& world_;
-  const int number_;
-  const slots::BootId boot_;
+  all_nodes::TestNetwork network_;
+  all_nodes::Exchange exchange_;
   ClientTable clients_;
   Messages messages_{clients_};
   Client client_{1, nullptr};
-  PubSubRelay relay_;
+  PubSubRelay relay_{messages_.pubsub, *this, exchange_};
   bool wants_spread_ = false;
 };
 
 // Some nodes and the frames between them.
-class World {
+class World : public Wire {
  public:
   explicit World(int size) {
     for (int i = 1; i <= size; ++i) Start(i, /*boot=*/1);
@@ -84,18 +88,13 @@ class World {
 
   // All that is under way arrives.
   void Settle() {
-    for (bool any = true; any;) {
-      any = false;
-      for (auto& [id, member] : members_) member->EndTurn(now_ms);
-      while (!frames.empty()) {
-        any = true;
-        const Frame frame = std::move(frames.front());
-        frames.pop_front();
-        const auto to = members_.find(frame.to);
-        if (to == members_.end()) continue;
-        to->second->relay_.OnFrame(frame.from, frame.boot, frame.bytes, now_ms);
-      }
-    }
+    for (auto& [id, member] : members_) member->EndTurn(now_ms);
+    Deliver([&](const Frame& frame) {
+      const auto to = members_.find(frame.to);
+      if (to == members_.end()) return;
+      if (to->second->exchange_.OnFrame({frame.from, frame.boot}, frame.bytes)) return;
+      to->second->relay_.OnFrame(frame.from, frame.boot, frame.bytes, now_ms);
+    });
   }
   void Tick(int64_t millis) {
     now_ms += millis;
@@ -103,32 +102,8 @@ class World {
     Settle();
   }
 
-  struct Frame {
-    slots::NodeId from;
-    slots::NodeId to;
-    slots::BootId boot;
-    std::string bytes;
-  };
-  std::deque<Frame> frames;
   std::map<slots::NodeId, std::unique_ptr<Member>> members_;
-  int64_t now_ms = 1000;
-  bool full = false;  // Nothing can be sent.
 };
-
-bool Member::Send(const slots::NodeId& to, std::string frame) {
-  if (world_.full) return false;
-  world_.frames.push_back({IdOf(number_), to, boot_, std::move(frame)});
-  return true;
-}
-
-void Member::ForEachTarget(ChannelKind, std::string_view,
-                           absl::FunctionRef<void(const slots::NodeId&)> visit) {
-  for (const auto& [id, member] : world_.members_) {
-    if (member.get() != this) visit(id);
-  }
-}
-
-bool Member::IsMember(const slots::NodeId& node) { return world_.members_.contains(node); }
 
 TEST(Relay, AMessageReachesSubscribersOnOtherNodesAndLaterNobodyElse) {
   World world(3);
@@ -304,6 +279,58 @@ TEST(Relay, RandomSubscriptionsAndFaultsLoseNoMessageOnceSettled) {
       ASSERT_EQ(world[other].TakeMessages(), model[other].size()) << "step " << step;
     }
   }
+}
+
+TEST(Relay, AnAnnouncementMakesUpForALostChange) {
+  World world(2);
+  world[2].Publish("news", "teaches node 2 that nobody listens");
+  world.Settle();
+  world[1].Subscribe(kChannel, "news");
+  world[1].EndTurn(world.now_ms);
+  world.frames.clear();
+  const uint64_t ticket = world[1].relay_.AnnounceInterest();
+  EXPECT_NE(ticket, 0U);
+  EXPECT_EQ(world[1].relay_.AnnounceInterest(), ticket);
+  world.Settle();
+  EXPECT_EQ(world[1].relay_.AnnounceInterest(), 0U);
+  world[2].Publish("news", "arrives");
+  world.Settle();
+  EXPECT_EQ(world[1].TakeMessages(), 1U);
+}
+
+TEST(Relay, ShardMessagesLeaveTheirShardOnlyForSubscribersOfTheSinglePort) {
+  World world(3);
+  const auto publish = [&] {
+    world[2].messages_.pubsub.Publish(ChannelKind::kShard, "news", "x");
+    const size_t sent = world.frames.size();
+    world.Settle();
+    return sent;
+  };
+  EXPECT_EQ(publish(), 0U);
+  world[1].client_.single_port = true;
+  world[1].Subscribe(ChannelKind::kShard, "news");
+  world[1].relay_.AnnounceInterest();
+  world.Settle();
+  EXPECT_EQ(publish(), 1U);
+  world.Start(2, /*boot=*/2);
+  world.Tick(2 * PubSubRelay::kAnnounceAgainMillis);
+  EXPECT_EQ(publish(), 1U);
+  EXPECT_EQ(world[1].TakeMessages(), 2U);
+  world[1].Unsubscribe(ChannelKind::kShard, "news");
+  world.Tick(PubSubRelay::kAnnounceAgainMillis);
+  world[2].relay_.OnLost(IdOf(1));
+  EXPECT_EQ(publish(), 0U);
+}
+
+TEST(Relay, AnEventReachesOnlySinglePortSubscribersOfItsSpace) {
+  World world(3);
+  world[1].client_.single_port = true;
+  for (const int number : {1, 2}) world[number].Subscribe(kChannel, "event");
+  world[3].relay_.PublishEvent("", "event", "x");
+  world[3].relay_.PublishEvent("another user", "event", "x");
+  world.Settle();
+  EXPECT_EQ(world[1].TakeMessages(), 1U);
+  EXPECT_EQ(world[2].TakeMessages(), 0U);
 }
 
 }  // namespace

@@ -1,0 +1,252 @@
+#include "node/cluster/all_nodes/exchange.h"
+
+#include <deque>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "gmock/gmock.h"
+#include "gtest/gtest.h"
+#include "node/cluster/all_nodes/test_network.h"
+
+namespace slotmesh::node::all_nodes {
+namespace {
+
+using ::testing::ElementsAre;
+using ::testing::IsEmpty;
+using ::testing::Optional;
+using ::testing::SizeIs;
+using Answer = AllNodes::Answer;
+using Answers = AllNodes::Answers;
+
+// Answers kInfo with its number and the question's words.
+struct Member {
+  Member(Wire& wire, int number, slots::BootId boot)
+      : network(wire, number, boot), exchange(network, boot) {
+    exchange.Serve(Topic::kInfo, [this, number](const AllNodes::Asker&, Args question) {
+      ++asked;
+      Answer answer = {std::to_string(number)};
+      answer.insert(answer.end(), question.begin(), question.end());
+      return answer;
+    });
+  }
+
+  TestNetwork network;
+  Exchange exchange;
+  int asked = 0;
+};
+
+slots::MapVersion Version(uint64_t sequence) { return {slots::LogId(), 1, sequence}; }
+
+// Three members, of which the first one asks.
+class ExchangeTest : public testing::Test {
+ protected:
+  ExchangeTest() {
+    for (int number = 1; number <= 3; ++number) Start(number, /*boot=*/1000);
+  }
+  void Start(int number, slots::BootId boot) {
+    members_[IdOf(number)] = std::make_unique<Member>(wire_, number, boot);
+  }
+  Member& At(int number) { return *members_.at(IdOf(number)); }
+  Exchange& asker() { return At(1).exchange; }
+
+  // The result gets its value when the question ends.
+  const std::optional<Answers>& Ask(Topic topic = Topic::kInfo, Args question = {}) {
+    std::optional<Answers>& result = results_.emplace_back();
+    asker().Await(asker().Ask(topic, question), [&result](const Answers& answers) {
+      EXPECT_FALSE(result.has_value());
+      result = answers;
+    });
+    return result;
+  }
+  void Deliver() {
+    wire_.Deliver([&](const Wire::Frame& frame) {
+      EXPECT_TRUE(members_.at(frame.to)->exchange.OnFrame({frame.from, frame.boot}, frame.bytes));
+    });
+  }
+  void Pass(int64_t millis) {
+    wire_.now_ms += millis;
+    for (auto& [id, member] : members_) member->exchange.Look();
+    Deliver();
+  }
+  void AwaitMap(uint64_t sequence) {
+    asker().AwaitMapKnown(Version(sequence), [this] { ++maps_known_; });
+    Deliver();
+  }
+  void GiveMap(int number, uint64_t sequence) {
+    At(number).network.version = Version(sequence);
+    Pass(0);
+  }
+
+  Wire wire_;
+  std::map<slots::NodeId, std::unique_ptr<Member>> members_;
+  std::deque<std::optional<Answers>> results_;
+  int maps_known_ = 0;
+};
+
+TEST_F(ExchangeTest, EveryOtherMemberAnswersEachQuestion) {
+  const auto& first = Ask(Topic::kInfo, {"a", ""});
+  const auto& second = Ask(Topic::kInfo, {"b"});
+  EXPECT_FALSE(first.has_value());
+  Deliver();
+  EXPECT_THAT(first, Optional(ElementsAre(Answer{"2", "a", ""}, Answer{"3", "a", ""})));
+  EXPECT_THAT(second, Optional(ElementsAre(Answer{"2", "b"}, Answer{"3", "b"})));
+  EXPECT_EQ(At(1).asked, 0);
+}
+
+TEST_F(ExchangeTest, AnUnknownTopicHasTheEmptyAnswer) {
+  const auto& result = Ask(static_cast<Topic>(200));
+  Deliver();
+  EXPECT_THAT(result, Optional(ElementsAre(IsEmpty(), IsEmpty())));
+}
+
+TEST_F(ExchangeTest, NobodyIsAwaitedWhoIsDeadOrDidNotTakeTheQuestion) {
+  wire_.full = true;
+  EXPECT_EQ(asker().Ask(Topic::kInfo, {}), 0U);
+  wire_.full = false;
+  wire_.dead = {IdOf(2), IdOf(3)};
+  EXPECT_EQ(asker().Ask(Topic::kInfo, {}), 0U);
+  EXPECT_THAT(wire_.frames, IsEmpty());
+}
+
+TEST_F(ExchangeTest, ALostConnectionOrADeathEndsTheWait) {
+  wire_.frozen = {IdOf(2), IdOf(3)};
+  const auto& result = Ask();
+  asker().OnLost(IdOf(2));
+  Pass(0);
+  EXPECT_FALSE(result.has_value());
+  wire_.dead = {IdOf(3)};
+  Pass(0);
+  EXPECT_THAT(result, Optional(IsEmpty()));
+}
+
+TEST_F(ExchangeTest, AFrozenMemberDelaysOnlyTheFirstQuestionAndCountsAgainOnceItAnswers) {
+  wire_.frozen = {IdOf(3)};
+  const auto& first = Ask();
+  Pass(Exchange::kWaitMillis - 1);
+  EXPECT_FALSE(first.has_value());
+  Pass(1);
+  EXPECT_THAT(first, Optional(ElementsAre(Answer{"2"})));
+  const auto& second = Ask();
+  Deliver();
+  EXPECT_THAT(second, Optional(SizeIs(1)));
+  wire_.frozen.clear();
+  Deliver();
+  EXPECT_EQ(At(3).asked, 2);
+  const auto& third = Ask();
+  Deliver();
+  EXPECT_THAT(third, Optional(SizeIs(2)));
+}
+
+TEST_F(ExchangeTest, AnUrgentQuestionWaitsForASilentMemberToo) {
+  wire_.frozen = {IdOf(3)};
+  Ask();
+  Deliver();
+  Pass(Exchange::kWaitMillis);
+  const auto& result = Ask(Topic::kScriptKill);
+  EXPECT_TRUE(IsUrgentFrame(wire_.frames.back().bytes));
+  Deliver();
+  EXPECT_FALSE(result.has_value());
+}
+
+TEST_F(ExchangeTest, AnAnswerToAnEarlierProcessMatchesNoQuestion) {
+  Ask(Topic::kInfo, {"old"});
+  Start(1, /*boot=*/2000);
+  const auto& result = Ask(Topic::kInfo, {"new"});
+  Deliver();
+  EXPECT_THAT(result, Optional(ElementsAre(Answer{"2", "new"}, Answer{"3", "new"})));
+}
+
+TEST_F(ExchangeTest, StrangersAndDamagedFramesAreCountedAndOtherUsersFramesPassedOver) {
+  const std::string question = Encode(QuestionFrame{1, Topic::kInfo, {}});
+  EXPECT_TRUE(asker().OnFrame({IdOf(9), 1}, question));
+  EXPECT_TRUE(asker().OnFrame({IdOf(2), 1}, question + "x"));
+  // Only an urgent topic may be marked as urgent.
+  EXPECT_TRUE(asker().OnFrame({IdOf(2), 1}, "\x08" + question.substr(1)));
+  EXPECT_FALSE(asker().OnFrame({IdOf(2), 1}, "\x01"));
+  EXPECT_EQ(asker().bad_frames(), 3U);
+  EXPECT_EQ(At(1).asked, 0);
+}
+
+TEST_F(ExchangeTest, AnOverlongAnswerLosesItsLastWords) {
+  const std::string half(Exchange::kAnswerBytesMax / 2, 'x');
+  const auto& result = Ask(Topic::kInfo, {half, half});
+  Deliver();
+  EXPECT_THAT(result, Optional(ElementsAre(SizeIs(2), SizeIs(2))));
+}
+
+TEST_F(ExchangeTest, HeldAnswersAreBoundedAndReleased) {
+  const std::string word(Exchange::kAnswerBytesMax - 1000, 'x');
+  At(2).exchange.Serve(Topic::kInfo, [&](const AllNodes::Asker&, Args) { return Answer{word}; });
+  wire_.frozen = {IdOf(3)};
+  const size_t fitting = Exchange::kHeldBytesMax / word.size();
+  for (int round = 0; round < 2; ++round) {
+    size_t answered = 0;
+    for (size_t i = 0; i < fitting + 2; ++i) {
+      asker().Await(asker().Ask(Topic::kInfo, {}),
+                    [&](const Answers& answers) { answered += answers.size(); });
+      Deliver();
+    }
+    asker().OnLost(IdOf(3));
+    EXPECT_EQ(answered, fitting);
+  }
+}
+
+TEST_F(ExchangeTest, QuestionsBeyondTheLimitAreSentButNotAwaited) {
+  wire_.dead = {IdOf(3)};
+  for (size_t i = 0; i < Exchange::kPendingMax; ++i) ASSERT_NE(asker().Ask(Topic::kInfo, {}), 0U);
+  EXPECT_EQ(asker().Ask(Topic::kInfo, {}), 0U);
+  EXPECT_THAT(wire_.frames, SizeIs(Exchange::kPendingMax + 1));
+  Deliver();
+  EXPECT_NE(asker().Ask(Topic::kInfo, {}), 0U);
+}
+
+TEST_F(ExchangeTest, AMapIsKnownOnceEveryMemberHasItOrANewerOne) {
+  AwaitMap(5);
+  GiveMap(2, 6);
+  GiveMap(3, 4);
+  GiveMap(1, 5);
+  EXPECT_EQ(maps_known_, 0);
+  GiveMap(3, 5);
+  EXPECT_EQ(maps_known_, 1);
+  asker().AwaitMapKnown(Version(5), [this] { ++maps_known_; });
+  EXPECT_EQ(maps_known_, 2);
+  EXPECT_THAT(wire_.frames, IsEmpty());
+}
+
+TEST_F(ExchangeTest, AMapIsNotKnownBeforeTheAskerHasItItself) {
+  GiveMap(2, 5);
+  GiveMap(3, 5);
+  AwaitMap(5);
+  EXPECT_EQ(maps_known_, 0);
+  GiveMap(1, 5);
+  EXPECT_EQ(maps_known_, 1);
+}
+
+TEST_F(ExchangeTest, ALostMapQuestionIsRepeated) {
+  for (int number = 1; number <= 3; ++number) GiveMap(number, 5);
+  wire_.full = true;
+  AwaitMap(5);
+  wire_.full = false;
+  EXPECT_EQ(maps_known_, 0);
+  Pass(MapWaits::kAskAgainMillis);
+  EXPECT_EQ(maps_known_, 1);
+}
+
+TEST_F(ExchangeTest, AMemberWithoutTheMapIsAwaitedUntilItsDeathOrTheLimit) {
+  GiveMap(1, 5);
+  GiveMap(2, 5);
+  AwaitMap(5);
+  Pass(MapWaits::kNodeTimeoutsMax * Wire::kNodeTimeoutMillis - 1);
+  AwaitMap(5);
+  EXPECT_EQ(maps_known_, 0);
+  Pass(1);
+  EXPECT_EQ(maps_known_, 1);
+  wire_.dead = {IdOf(3)};
+  Pass(0);
+  EXPECT_EQ(maps_known_, 2);
+}
+
+}  // namespace
+}  // namespace slotmesh::node::all_nodes
