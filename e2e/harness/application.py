@@ -169,7 +169,7 @@ class Application:
                 newest = max(self.ran(), default=-1)
                 if sum(number > newest for number in self.acknowledged) < _AHEAD_MAX:
                     self._submit()
-        except (AssertionError, OSError) as error:
+        except (AssertionError, OSError, ValueError) as error:
             self._failure = error
 
     def _submit(self) -> None:

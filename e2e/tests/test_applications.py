@@ -6,6 +6,7 @@ and restarted, which shows that the same bounds on lost jobs hold there.
 """
 
 import contextlib
+import importlib.metadata
 import unittest
 
 from harness.application import PROJECTS, Application, jobs_named_in
@@ -36,6 +37,16 @@ ORDINARY_ERRORS = (
 
 def names(numbers):
     return ", ".join(f"job-{number:06d}" for number in sorted(numbers)) or "none"
+
+
+def unusable(settings):
+    """The projects that cannot run here, each with the reason."""
+    reasons = {}
+    if settings.kind != "slotmesh":
+        reasons["sentinel_client"] = "the peer is no Sentinel"
+    if importlib.metadata.version("redis") == "6.1.0":  # Debian 13 has this version.
+        reasons["celery"] = "a subscriber of redis-py 6.1.0 deadlocks when it reconnects"
+    return reasons
 
 
 class Run:
@@ -79,7 +90,7 @@ class Run:
             try:
                 if name not in self.failures:
                     step(application)
-            except AssertionError as error:
+            except (AssertionError, OSError, ValueError) as error:
                 self.failures[name] = f"in phase {self.log.phase}: {error}"
                 application.close()
 
@@ -135,7 +146,8 @@ class ApplicationTest(E2eTest):
         cls.outcome.finish()
 
     @classmethod
-    def start_applications(cls, ports, chosen):
+    def start_applications(cls, ports):
+        chosen = [name for name in PROJECTS if name not in unusable(cls.settings)]
         return Run(ports, chosen, lambda name: f"{cls.folder}/{name}", cls.addClassCleanup)
 
     @classmethod
@@ -145,7 +157,7 @@ class ApplicationTest(E2eTest):
         cluster.start()
         cluster.form(replicas=1)
         await_copies(cluster)
-        run = cls.start_applications([node.single_port for node in cluster.nodes], PROJECTS)
+        run = cls.start_applications([node.single_port for node in cluster.nodes])
         for _ in range(rounds(1, 10)):
             kill_each_primary(run, cluster)
             move_each_database(run, cluster)
@@ -160,8 +172,7 @@ class ApplicationTest(E2eTest):
         server = Node(as_valkey(cls.settings), cls.folder, options, cluster=False)
         cls.addClassCleanup(server.release)
         server.start()
-        chosen = [name for name in PROJECTS if name != "sentinel_client"]
-        run = cls.start_applications([server.port], chosen)
+        run = cls.start_applications([server.port])
         for _ in range(rounds(5, 50)):
             with run.phase("kill", [server.port]):
                 run.balancer.ports = []  # Until it has loaded its data.
@@ -172,8 +183,8 @@ class ApplicationTest(E2eTest):
 
     @cases(*PROJECTS)
     def test_runs_its_jobs_through_faults(self, name):
-        if name not in self.outcome.applications:
-            self.skipTest("the peer is no Sentinel")
+        if reason := unusable(self.settings).get(name):
+            self.skipTest(reason)
         application = self.outcome.applications[name]
         errors = self.events_of(application, self.outcome.log.errors)
         self.assertEqual([e for e in errors if not e.text.startswith(ORDINARY_ERRORS)][:5], [])

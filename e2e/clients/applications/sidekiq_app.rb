@@ -47,6 +47,8 @@ def wrong(numbers)
 end
 
 if $PROGRAM_NAME == __FILE__
-  $stdout.sync = true
-  $stdin.each_line { |line| puts send(*JSON.parse(line)).to_json }
+  answers = $stdout.dup
+  answers.sync = true
+  $stdout.reopen($stderr) # Sidekiq logs to standard output.
+  $stdin.each_line { |line| answers.puts send(*JSON.parse(line)).to_json }
 end
