@@ -69,7 +69,7 @@ class Debian12UpTest(_Up, E2eTest):
         up, *clients = dist.readme_commands()["From the sources"]
         self.assertRegex(self.shell(up), r"(?s)takes about \d+ minutes.*\[1 / 2\].*build took")
         # The system has no redis-cli. This machine's is in the same network.
-        self.assertEqual([run(["sh", "-c", line]) for line in clients], ["OK\n"])
+        self.assertEqual([run(["sh", "-c", line]) for line in clients], ["OK\n", "OK\n"])
         self.assertNotIn("first build", self.shell(up))
         self.shell("./up --down")
 

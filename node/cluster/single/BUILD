@@ -1,4 +1,6 @@
 # The single port: whole databases reached through any node. README.md explains the design.
+load("//bazel:fuzz.bzl", "fuzz_test")
+
 package(default_visibility = ["//node:__subpackages__"])
 
 cc_library(
@@ -109,5 +111,43 @@ cc_library(
         ":relay_host",
         "//node/command:dispatcher",
         "@absl",
+    ],
+)
+
+cc_test(
+    name = "frames_test",
+    size = "small",
+    srcs = ["frames_test.cc"],
+    data = glob(["corpus/protocol*.txt"]),
+    deps = [
+        ":frames",
+        "//bazel:corpus",
+        "//node/resp:parser",
+        "@gtest",
+    ],
+)
+
+fuzz_test(
+    name = "frames_fuzz_test",
+    srcs = ["frames_fuzz_test.cc"],
+    corpus = [
+        "corpus/head.bin",
+        "corpus/state.bin",
+    ],
+    deps = [
+        ":frames",
+        "//slots:check",
+    ],
+)
+
+cc_test(
+    name = "relayed_client_test",
+    size = "small",
+    srcs = ["relayed_client_test.cc"],
+    deps = [
+        ":relay",
+        "//node/commands/testing:test_engine",
+        "//slots:strings",
+        "@gtest",
     ],
 )

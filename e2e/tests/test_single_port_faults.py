@@ -1,0 +1,178 @@
+"""Clients of the single port while their database moves and its primary changes."""
+
+import threading
+
+from harness.resp import Push, RespError
+from harness.single_port import SinglePortTest
+from harness.waits import node_timeout, wait_until
+
+SECONDS = 30
+
+
+class Counter(threading.Thread):
+    """Counts on one connection by INCR, a transaction and a script, and checks every reply."""
+
+    def __init__(self, connection, key):
+        super().__init__()
+        self.connection, self.key = connection, key
+        self.count = 0
+        self.failure = None
+        self.stopping = threading.Event()
+
+    def run(self):
+        incr = ("INCR", self.key)
+        script = ("EVAL", "return redis.call('INCR', ARGV[1])", 0, self.key)
+        try:
+            while not self.stopping.wait(0.002):
+                n = self.count
+                replies = self.connection.pipeline([incr, script, ("MULTI",), incr, ("EXEC",)])
+                if replies != [n + 1, n + 2, "OK", "QUEUED", [n + 3]]:
+                    raise ValueError(f"after {n}: {replies}")
+                self.count += 3
+        except (OSError, ValueError) as error:
+            self.failure = error
+
+    def await_progress(self):
+        before = self.count
+        wait_until(lambda: self.failure or self.count > before + 6, SECONDS, f"{self.key} grows")
+
+
+class SinglePortFaultsTest(SinglePortTest):
+    replicas = 1
+    options = {"cluster-node-timeout": node_timeout(1000), "repl-diskless-sync-delay": "0",
+               "appendonly": "yes", "min-in-sync": "1"}
+
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        cls.cluster.create_database(0, cls.cluster.nodes[0])
+
+    def setUp(self):
+        super().setUp()
+        self.owner = self.cluster.owner_of(0)
+        self.replica = self.await_replica(self.owner)
+        self.far = next(node for node in self.cluster.primaries() if node is not self.owner)
+        self.far.call_single("FLUSHALL")
+
+    def await_replica(self, primary):
+        def in_sync():
+            replica = self.cluster.replica_of(primary)
+            return replica if primary.info("replication")["in_sync_copies"] == "2" else None
+
+        return wait_until(in_sync, SECONDS, "the primary has a replica in sync")
+
+    def restart(self, node):
+        node.kill()
+        node.start()
+        self.cluster.wait_healthy()
+
+    def start_counters(self, nodes):
+        counters = [Counter(self.connect(node), f"n{node.port}") for node in nodes]
+        for counter in counters:
+            counter.start()
+            self.addCleanup(counter.stopping.set)
+            counter.await_progress()
+        return counters
+
+    def assert_unbroken(self, counters):
+        for counter in counters:
+            counter.await_progress()
+            counter.stopping.set()
+            counter.join()
+        self.assertEqual([counter.failure for counter in counters], [None] * len(counters))
+
+    def start_waiters(self, nodes):
+        waiters = [self.connect(node) for node in nodes]
+        for waiter in waiters:
+            waiter.send("BLPOP", "jobs", "other", 0)
+        wait_until(lambda: self.owner.info("clients")["blocked_clients"] == str(len(nodes)),
+                   SECONDS, "the clients wait at the owner")
+        return waiters
+
+    def assert_served(self, waiters):
+        jobs = [b"%d" % number for number in range(len(waiters))]
+        self.far.call_single("RPUSH", "jobs", *jobs)
+        self.assertEqual(sorted(waiter.read() for waiter in waiters), [[b"jobs", job] for job in jobs])
+
+    def test_moves_are_invisible_on_every_node(self):
+        counters = self.start_counters(self.cluster.nodes)
+        waiters = self.start_waiters(self.cluster.nodes)
+        for target in (self.far, self.owner, self.far):
+            self.cluster.move_database(0, target)
+        self.assert_unbroken(counters)
+        self.assert_served(waiters)
+
+    def test_planned_failovers_are_invisible_on_every_node(self):
+        counters = self.start_counters(self.cluster.nodes)
+        waiters = self.start_waiters(self.cluster.nodes)
+        for successor in (self.replica, self.owner):
+            successor.call("CLUSTER", "FAILOVER")
+            wait_until(successor.is_primary, SECONDS, "the replica has taken over")
+            self.await_replica(successor)
+        self.assert_unbroken(counters)
+        self.assert_served(waiters)
+
+    def test_a_shutdown_that_hands_over_is_invisible_on_other_nodes(self):
+        counters = self.start_counters([self.replica, self.far])
+        waiters = self.start_waiters([self.replica, self.far])
+        self.owner.call("CONFIG", "SET", "shutdown-on-sigterm", "failover")
+        self.addCleanup(self.restart, self.owner)
+        self.owner.stop()
+        self.assert_unbroken(counters)
+        self.assert_served(waiters)
+
+    def test_a_move_breaks_a_watch_and_resets_tracking(self):
+        clients = [self.connect(node, protocol=3) for node in (self.owner, self.replica, self.far)]
+        caches = [self.connect(node, protocol=3) for node in (self.owner, self.replica, self.far)]
+        for client, cache in zip(clients, caches, strict=True):
+            client.pipeline([("WATCH", "w"), ("MULTI",), ("INCR", "n")])
+            cache.pipeline([("CLIENT", "TRACKING", "ON"), ("GET", "k")])
+        self.cluster.move_database(0, self.far)
+        self.far.call_single("SET", "k", 1)
+        self.assertEqual([client.call("EXEC") for client in clients], [None] * 3)
+        self.assertIsNone(self.far.call_single("GET", "n"))
+        for cache in caches:
+            self.assertIn(cache.read(), [Push([b"invalidate", keys]) for keys in (None, [b"k"])])
+
+    def test_a_death_closes_only_the_clients_whose_request_was_under_way(self):
+        self.far.call("ACL", "SETUSER", "careful", "on", "nopass", "~*", "+@all", "synced-writes")
+        idle, busy, reader = (self.connect(self.far) for _ in range(3))
+        idle.call("AUTH", "careful", "")
+        idle.call("XADD", "s", "1-1", "f", "old")
+        reader.send("XREAD", "BLOCK", 0, "STREAMS", "s", "$")
+        wait_until(lambda: self.owner.info("clients")["blocked_clients"] == "1", SECONDS, "it waits")
+        busy.call("SET", "ready", 1)
+        # This write is never acknowledged, because the replica does not answer.
+        self.replica.process.pause()
+        self.addCleanup(self.replica.process.resume)
+        busy.send_raw(b"CLIENT WRITE-SAFETY SYNCED\r\nINCR unsure\r\n")
+        self.assertEqual(busy.read(), "OK")
+        wait_until(lambda: self.owner.call_single("GET", "unsure"), SECONDS, "the write has run")
+        self.addCleanup(self.restart, self.owner)
+        self.owner.kill()
+        self.replica.process.resume()
+        self.assertRaises(ConnectionError, busy.read)
+        self.assertEqual(idle.call("XADD", "s", "2-1", "f", "new"), b"2-1")
+        self.assertEqual(reader.read(), [[b"s", [[b"2-1", [b"f", b"new"]]]]])
+        self.assertEqual(idle.call("XLEN", "s"), 2)
+
+    def test_a_frozen_owner_is_left_for_its_successor(self):
+        waiters = self.start_waiters([self.far, self.replica])
+        stuck = self.connect(self.far)
+        stuck.call("GET", "k")
+        self.addCleanup(self.cluster.wait_healthy)
+        self.addCleanup(self.owner.process.resume)
+        self.owner.process.pause()
+        stuck.send("INCR", "n")
+        self.assertRaises(ConnectionError, stuck.read)
+        self.assert_served(waiters)
+
+    def test_too_few_copies_become_an_error_after_a_while(self):
+        client = self.connect(self.far)
+        client.call("CLIENT", "WRITE-SAFETY", "SYNCED")
+        self.owner.call("CONFIG", "SET", "min-in-sync", 3)
+        self.addCleanup(self.owner.call, "CONFIG", "SET", "min-in-sync", 1)
+        reply = client.try_call("INCR", "n")
+        self.assertIsInstance(reply, RespError)
+        self.assertEqual(reply.code, "NOREPLICAS")
+        self.assertIsNone(client.call("GET", "n"))
