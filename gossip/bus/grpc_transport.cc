@@ -276,6 +276,12 @@ void GrpcTransportImpl::Register(AcceptedLink* link) {
   if (state.accepted != nullptr)
     state.accepted->Close(absl::UnavailableError("replaced by a newer stream"));
   state.accepted = link;
+  // The peer is evidently up. A backoff from its downtime would lose messages that its new
+  // subscribers already count on. gRPC's channel has a backoff of its own.
+  if (link->channel == Channel::kPubSub && state.dialed == nullptr) {
+    state.next_dial = absl::InfinitePast();
+    state.grpc_channel = nullptr;
+  }
   MaybeRead(link);
   Changed(peer, link->channel, "the peer was restarted");
 }

@@ -240,6 +240,23 @@ TEST(GrpcTransport, LostBulkStreamIsToldToTheReceivingSide) {
   EXPECT_EQ(b.events[0].channel, Channel::kBulk);
 }
 
+TEST(GrpcTransport, APubSubStreamFromThePeerEndsTheBackoffToIt) {
+  TestNode a({.number = 1});
+  auto b = std::make_unique<TestNode>(TestNodeOptions{.number = 2});
+  const int port = (*b)->port();
+  a.Knows(*b);
+  b = nullptr;
+  const Frame frame = Text("x", FrameKind::kPubSub);
+  ASSERT_EQ(a->Send(TestNodeId(2), Channel::kPubSub, frame), SendResult::kQueued);
+  ASSERT_TRUE(a.WaitForEvent(What::kDisconnected));
+  b = std::make_unique<TestNode>(TestNodeOptions{.number = 2, .port = port});
+  b->Knows(a);
+  (*b)->Send(a.id(), Channel::kPubSub, frame);
+  ASSERT_TRUE(a.WaitForFrames(1));
+  EXPECT_EQ(a->Send(b->id(), Channel::kPubSub, frame), SendResult::kQueued);
+  EXPECT_TRUE(b->WaitForFrames(1));
+}
+
 TEST(GrpcTransport, RemovedPeerIsForgotten) {
   TestNode a({.number = 1}), b({.number = 2});
   a.Knows(b, true);

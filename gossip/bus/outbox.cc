@@ -11,11 +11,12 @@ size_t Cost(const Frame& frame) { return frame.payload.size() + kFrameOverheadBy
 
 Outbox::Outbox(Channel channel)
     : drops_oldest_(channel == Channel::kControl),
+      frames_max_(channel == Channel::kPubSub ? SIZE_MAX : kPeerQueueMax),
       bytes_max_(channel == Channel::kControl ? kControlQueueBytesMax : kBulkQueueBytesMax) {}
 
 bool Outbox::HasRoomFor(size_t size) const {
   if (frames_.empty()) return true;
-  return frames_.size() < kPeerQueueMax && bytes_ + size <= bytes_max_;
+  return frames_.size() < frames_max_ && bytes_ + size <= bytes_max_;
 }
 
 void Outbox::DropOldest(Dropped* dropped) {
@@ -55,7 +56,7 @@ void Outbox::Clear(Dropped* dropped) {
 }
 
 bool Outbox::TakeWritable() {
-  if (!refused_ || frames_.size() > kPeerQueueMax / 2 || bytes_ > bytes_max_ / 2) return false;
+  if (!refused_ || frames_.size() > frames_max_ / 2 || bytes_ > bytes_max_ / 2) return false;
   refused_ = false;
   return true;
 }

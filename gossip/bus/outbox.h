@@ -2,7 +2,8 @@
 //
 // On kControl a full queue drops its oldest frame, because the newest heartbeat or ledger message
 // is the one that counts; on the other channels a full queue refuses, and says when there is room
-// again. Thread-compatible. Push and Pop are O(1) amortised.
+// again. Only its bytes bound the queue of kPubSub, because one command may publish thousands of
+// small messages. Thread-compatible. Push and Pop are O(1) amortised.
 #ifndef SLOTMESH_GOSSIP_BUS_OUTBOX_H_
 #define SLOTMESH_GOSSIP_BUS_OUTBOX_H_
 
@@ -44,6 +45,7 @@ class Outbox {
   void DropOldest(Dropped* dropped);
 
   const bool drops_oldest_;
+  const size_t frames_max_;
   const size_t bytes_max_;
   std::deque<Frame> frames_;
   size_t bytes_ = 0;

@@ -65,6 +65,15 @@ TEST(Outbox, BulkRefusesAtTheBoundAndSaysWhenHalfIsFree) {
   EXPECT_EQ(outbox.Pop()->stream, 4u);
 }
 
+TEST(Outbox, PubSubTakesSmallFramesUntilTheirBytesReachTheBound) {
+  Outbox outbox(Channel::kPubSub);
+  Outbox::Dropped dropped{};
+  while (outbox.Push(Numbered(0, kFrameOverheadBytes), &dropped) == SendResult::kQueued) {
+  }
+  EXPECT_GT(outbox.frames(), kPeerQueueMax);
+  EXPECT_EQ(outbox.bytes(), kBulkQueueBytesMax);
+}
+
 TEST(Outbox, FrameOverTheLimitIsRefusedAndOneAtTheLimitPasses) {
   Outbox outbox(Channel::kBulk);
   Outbox::Dropped dropped{};
