@@ -358,6 +358,7 @@ cc_library(
     deps = [
         ":used_bytes",
         "//node/cluster:cluster_state",
+        "//node/cluster/single:placement",
         "//node/command:all_nodes",
         "//node/command:dispatcher",
         "//node/config:maxmemory_policy",

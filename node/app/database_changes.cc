@@ -3,6 +3,8 @@
 #include <string>
 #include <utility>
 
+#include "node/app/used_bytes.h"
+#include "node/cluster/single/placement.h"
 #include "node/command/all_nodes.h"
 #include "node/config/maxmemory_policy.h"
 #include "slots/strings.h"
@@ -30,17 +32,6 @@ absl::Status CheckMayCreate(const Engine& engine, const ClusterState& state) {
   return absl::OkStatus();
 }
 
-slots::ShardId LeastLoadedShard(const ClusterState& state) {
-  const slots::ShardInfo* best = nullptr;
-  for (const slots::ShardInfo& shard : state.map().data().shards) {
-    if (shard.slots.empty()) continue;
-    if (best == nullptr || shard.slots.WholeSlots().count() < best->slots.WholeSlots().count()) {
-      best = &shard;
-    }
-  }
-  return best->id;
-}
-
 void ProposeAndSpread(Engine& engine, ClusterState& state, ledger::Change change,
                       ControlLink::Done done) {
   state.link().Propose(
@@ -56,7 +47,13 @@ void ChangeDatabase(Engine& engine, ClusterState& state, ledger::DatabaseCreated
                     ControlLink::Done done) {
   if (auto status = CheckPolicy(change.limit.policy); !status.ok()) return done(status);
   if (auto status = CheckMayCreate(engine, state); !status.ok()) return done(status);
-  if (change.shard.is_zero()) change.shard = LeastLoadedShard(state);
+  if (change.shard.is_zero()) {
+    const slots::ShardInfo* const shard = LeastLoadedShard(
+        state.picture(),
+        [&](const slots::NodeId& node) { return UsedBytesOf(engine, state, node); });
+    if (shard == nullptr) return done(absl::FailedPreconditionError("no shard has a live primary"));
+    change.shard = shard->id;
+  }
   ProposeAndSpread(engine, state, std::move(change), std::move(done));
 }
 
