@@ -20,6 +20,20 @@ void RunScript(node::CommandContext& ctx, node::Args args, Script& script, size_
                  .key_count = key_count});
 }
 
+// Clients such as ioredis send a script's text once on a connection, and only its hash from then
+// on. A connection to the single port outlives the owner of its database, so all nodes need the
+// script. The bound spares them the scripts of a program that generates one for each call.
+void ShareIfOnSinglePort(node::CommandContext& ctx, const Script& script) {
+  constexpr size_t kCachedScriptsMax = 1000;
+  Functions& functions = ctx.family<Functions>();
+  if (script.pinned || !ctx.client().single_port || functions.sharer() == nullptr ||
+      functions.scripts().size() > kCachedScriptsMax) {
+    return;
+  }
+  functions.scripts().Load(script.text, /*pin=*/true).IgnoreError();
+  functions.sharer()->Share(script, ctx.now_ms());
+}
+
 }  // namespace
 
 // EVAL script numkeys [key ...] [arg ...]
@@ -29,6 +43,7 @@ void Eval(node::CommandContext& ctx, node::Args args) {
   const absl::StatusOr<Script*> script =
       ctx.family<Functions>().scripts().Load(args[1], /*pin=*/false);
   if (!script.ok()) return ctx.reply().Error(StrCat("ERR ", script.status().message()));
+  ShareIfOnSinglePort(ctx, **script);
   RunScript(ctx, args, **script, *keys);
 }
 

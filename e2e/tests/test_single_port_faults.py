@@ -1,5 +1,6 @@
 """Clients of the single port while their database moves and its primary changes."""
 
+import hashlib
 import threading
 
 from harness.resp import Push, RespError
@@ -155,6 +156,25 @@ class SinglePortFaultsTest(SinglePortTest):
         self.assertEqual(idle.call("XADD", "s", "2-1", "f", "new"), b"2-1")
         self.assertEqual(reader.read(), [[b"s", [[b"2-1", [b"f", b"new"]]]]])
         self.assertEqual(idle.call("XLEN", "s"), 2)
+
+    def test_a_script_that_came_by_eval_stays_known_after_a_move(self):
+        client = self.connect(self.replica)
+        script = b"return 'known'"
+        client.call("EVAL", script, 0)
+        self.cluster.move_database(0, self.far)
+        self.assertEqual(client.call("EVALSHA", hashlib.sha1(script).hexdigest(), 0), b"known")
+
+    def test_the_waiters_of_a_frozen_node_take_no_job(self):
+        frozen = self.await_replica(self.far)
+        waiters = self.start_waiters([frozen])
+        self.addCleanup(frozen.process.resume)
+        frozen.process.pause()
+        wait_until(lambda: self.owner.info("clients")["blocked_clients"] == "0", SECONDS,
+                   "the owner has ended the wait")
+        self.far.call_single("RPUSH", "jobs", "kept")
+        self.assertEqual(self.far.call_single("LLEN", "jobs"), 1)
+        frozen.process.resume()
+        self.assertEqual(waiters[0].read(), [b"jobs", b"kept"])
 
     def test_a_frozen_owner_is_left_for_its_successor(self):
         waiters = self.start_waiters([self.far, self.replica])

@@ -98,6 +98,7 @@ cc_library(
         ":open_socket",
         ":poller",
         "//node/config",
+        "//slots:ids",
         "//slots:strings",
         "@absl",
         "@boost",

@@ -17,6 +17,7 @@
 #include "boost/asio/ip/v6_only.hpp"
 #include "boost/asio/local/stream_protocol.hpp"
 #include "node/net/open_socket.h"
+#include "slots/ids.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -131,6 +132,10 @@ absl::Status Listeners::CheckSockets() const {
 }
 
 absl::Status Listeners::ListenAllTcp() {
+  const bool has_single_port = config_.single_port != 0 || config_.single_tls_port != 0;
+  if (has_single_port && config_.cluster_enabled && config_.cluster_databases > slots::kSlotCount) {
+    return absl::InvalidArgumentError("The single port needs cluster-databases of at most 16384");
+  }
   const std::pair<int64_t, Entrance> ports[] = {
       {config_.port, {}},
       {config_.tls_port, {.tls = true}},

@@ -86,8 +86,7 @@ Verdict Admission::AdmitAbsent(const Request& request) const {
       Has(command.flags(), Flag::kReadOnly) &&
       !Has(command.flags(), Flag::kBlocking | Flag::kModule | Flag::kMayReplicate) &&
       command.spec().request_flags == nullptr && request.client.tracking == nullptr;
-  const bool known_absent =
-      !request.client.single.stands_in && catalog_.IsCurrent() && engine_.keyspace.allows_whole();
+  const bool known_absent = !request.client.single.stands_in && catalog_.IsCurrent();
   return plain_read && known_absent ? std::nullopt : Elsewhere();
 }
 

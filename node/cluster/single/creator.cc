@@ -6,7 +6,6 @@ namespace slotmesh::node {
 
 std::string DatabaseCreator::Create(const slots::DatabaseName& name,
                                     const slots::ShardInfo* shard) {
-  if (!engine_.keyspace.allows_whole()) return "cluster-databases is above 16384";
   // A log with databases cannot join another, so a cluster that is still forming must have none.
   const int assigned = state_.map().assigned_slots();
   if (assigned == 0 ||

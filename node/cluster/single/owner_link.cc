@@ -32,7 +32,7 @@ void OwnerLink::Connect(const std::string& host, uint16_t port) {
 void OwnerLink::OnConnected() {
   std::string login;
   AppendRequest(login, {"AUTH", "internal connection", deps_.secret()});
-  AppendRequest(login, {"RELAY", owner_.ToHex()});
+  AppendRequest(login, {"RELAY", owner_.ToHex(), self_.ToHex()});
   connection_->Send(std::move(login));
 }
 
@@ -42,6 +42,11 @@ void OwnerLink::OnBytes(std::string_view bytes) {
   if (state_ == State::kLoggingIn) return ReadLogin(bytes);
   parser_.Feed(bytes);
   ReadFrames();
+}
+
+void OwnerLink::OnClosed() {
+  if (open()) return Close();
+  Fail("the connection failed");
 }
 
 void OwnerLink::ReadLogin(std::string_view bytes) {

@@ -51,8 +51,9 @@ class OwnerLink final : private PeerConnection::Listener {
     std::function<std::string()> secret;
   };
 
-  OwnerLink(const Dependencies& dependencies, Receiver& receiver, const slots::NodeId& owner)
-      : deps_(dependencies), receiver_(receiver), owner_(owner) {}
+  OwnerLink(const Dependencies& dependencies, Receiver& receiver, const slots::NodeId& self,
+            const slots::NodeId& owner)
+      : deps_(dependencies), receiver_(receiver), self_(self), owner_(owner) {}
 
   const slots::NodeId& owner() const { return owner_; }
   bool open() const { return state_ == State::kOpen; }
@@ -75,7 +76,7 @@ class OwnerLink final : private PeerConnection::Listener {
   void OnConnected() override;
   void OnBytes(std::string_view bytes) override;
   void OnSent(size_t /*bytes*/) override {}
-  void OnClosed() override { Close(); }
+  void OnClosed() override;
 
   void ReadLogin(std::string_view bytes);
   void ReadFrames();
@@ -85,6 +86,7 @@ class OwnerLink final : private PeerConnection::Listener {
 
   const Dependencies& deps_;
   Receiver& receiver_;
+  const slots::NodeId self_;
   const slots::NodeId owner_;
   State state_ = State::kDown;
   std::unique_ptr<PeerConnection> connection_;

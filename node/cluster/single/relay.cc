@@ -257,7 +257,7 @@ OwnerLink* RequestRelay::OpenLink(const Client& client, int number) {
   std::unique_ptr<OwnerLink>& link = links_[{owner->id, IsSynced(engine_, client)}];
   if (link == nullptr)
     link = std::make_unique<OwnerLink>(deps_.links, static_cast<OwnerLink::Receiver&>(*this),
-                                       owner->id);
+                                       deps_.state.self_id(), owner->id);
   if (!link->open())
     link->Connect(owner->ip, slots::ClientPort(*owner, engine_.config.tls_replication));
   // A request to an owner that no longer answers would cost the client its connection.

@@ -10,7 +10,8 @@ namespace slotmesh::node {
 
 class RelayHost::Link final : public RequestTunnel {
  public:
-  Link(RelayHost& host, Client& client) : host_(host), client_(client) {}
+  Link(RelayHost& host, Client& client, const slots::NodeId& peer)
+      : host_(host), client_(client), peer_(peer) {}
   ~Link() {
     for (const auto& [id, stand_in] : stand_ins_) stand_in->Dismiss();
   }
@@ -27,6 +28,10 @@ class RelayHost::Link final : public RequestTunnel {
   void OnGone() override {
     client_.tunnel = nullptr;
     host_.links_.erase(client_.id());
+  }
+
+  void CloseIfPeerIsDead() {
+    if (!host_.state_.IsUp(peer_)) client_.host()->Close(client_, /*after_replies=*/false);
   }
 
   void SayGoodbye() {
@@ -76,6 +81,7 @@ class RelayHost::Link final : public RequestTunnel {
 
   RelayHost& host_;
   Client& client_;
+  const slots::NodeId peer_;
   absl::flat_hash_map<uint64_t, std::shared_ptr<StandIn>> stand_ins_;  // By the client's own id.
 };
 
@@ -84,14 +90,18 @@ RelayHost::RelayHost(const ClusterState& state, StandIn::Dependencies dependenci
 
 RelayHost::~RelayHost() = default;
 
-bool RelayHost::Accept(Client& client, std::string_view owner) {
+bool RelayHost::Accept(Client& client, std::string_view owner, const slots::NodeId& peer) {
   if (slots::NodeId::FromHex(owner) != state_.self_id()) return false;
   std::unique_ptr<Link>& link = links_[client.id()];
-  link = std::make_unique<Link>(*this, client);
+  link = std::make_unique<Link>(*this, client, peer);
   client.tunnel = link.get();
   client.name = "single-port-relay";
   client.no_evict = true;
   return true;
+}
+
+void RelayHost::OnPicture() {
+  for (const auto& [id, link] : links_) link->CloseIfPeerIsDead();
 }
 
 void RelayHost::SayGoodbye() {
@@ -100,17 +110,20 @@ void RelayHost::SayGoodbye() {
 
 namespace {
 
+// RELAY owner-id peer-id
 void Relay(CommandContext& ctx, Args args) {
+  const std::optional<slots::NodeId> peer = slots::NodeId::FromHex(args[2]);
+  if (!peer.has_value()) return ctx.reply().Error(errors::kSyntax);
   if (!ctx.may_block() || ctx.client().tunnel != nullptr)
     return ctx.reply().Error("ERR RELAY needs a connection of its own");
-  if (ctx.family<RelayHost>().Accept(ctx.client(), args[1])) return ctx.reply().Ok();
+  if (ctx.family<RelayHost>().Accept(ctx.client(), args[1], *peer)) return ctx.reply().Ok();
   ctx.reply().Error("ERR another node has this address");
 }
 
 constexpr CommandSpec kRows[] = {
     {.name = "relay",
      .handler = &Relay,
-     .arity = Arity::Exactly(2),
+     .arity = Arity::Exactly(3),
      .flags = Flag::kInternal | Flag::kAdmin | Flag::kNoScript | Flag::kNoMulti | Flag::kLoading |
               Flag::kStale | Flag::kAllowBusy,
      .place = CommandPlace::kNotOnSinglePort,

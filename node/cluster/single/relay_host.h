@@ -22,8 +22,10 @@ class RelayHost {
   RelayHost(const RelayHost&) = delete;
   RelayHost& operator=(const RelayHost&) = delete;
 
-  // Turns the client's connection into a link, if `owner` is this node's id.
-  bool Accept(Client& client, std::string_view owner);
+  // Turns the client's connection into a link from the node `peer`, if `owner` is this node's id.
+  bool Accept(Client& client, std::string_view owner, const slots::NodeId& peer);
+  // Closes the links of dead nodes. Their waiting stand-ins would pop elements for nobody.
+  void OnPicture();
   // Tells the other nodes which requests have not run, so that they keep those clients. The caller
   // then sends the links' output and runs no further request.
   void SayGoodbye();

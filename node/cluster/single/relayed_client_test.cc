@@ -78,7 +78,7 @@ class RelayedClientTest : public testing::Test,
   std::vector<std::string> warnings_;
   const OwnerLink::Dependencies dependencies_{*this, engine_.clock(), *this,
                                               [] { return "secret"; }};
-  OwnerLink link_{dependencies_, *this, slots::NodeId()};
+  OwnerLink link_{dependencies_, *this, slots::NodeId(), slots::NodeId()};
 
  private:
   struct Wire : PeerConnection {

@@ -41,6 +41,7 @@ void SingleAddress::OnPicture() {
     });
   }
   relay_.OnPicture();
+  host_.OnPicture();
   // Clients that wait for keys of a database that has left follow it now.
   dispatcher_.ServeReadyKeys();
 }
