@@ -164,8 +164,10 @@ node::Authenticator::Outcome UserPart::LogIn(node::CommandContext& ctx, node::Ar
                                              std::string_view user, std::string_view password,
                                              std::string* error) {
   node::Client& client = ctx.client();
-  // No ACL user can have this name, because it contains a space.
-  if (user == "internal connection" && !modules_.loaded().empty()) {
+  // No ACL user can have this name, because it contains a space. In a cluster, the links of the
+  // single port use it, too.
+  if (user == "internal connection" &&
+      (modules_.cluster() != nullptr || !modules_.loaded().empty())) {
     return LogInAsInternal(client, password, error);
   }
   if (callbacks_.empty() && !logins_.contains(client.id())) return Outcome::kNotMine;
