@@ -226,6 +226,17 @@ class SinglePortRelayTest(SinglePortTest):
         self.assertEqual(client.call("INCR", "k"), 1)
 
 
+class SinglePortRestrictedDefaultTest(SinglePortTest):
+    """The default user needs no password, but may not do everything."""
+
+    def test_the_relay_works_and_an_anonymous_client_cannot_pose_as_one(self):
+        for node in self.cluster.nodes:
+            node.call("ACL", "SETUSER", "default", "-flushall")
+        self.assertEqual([node.call_single("INCR", "n") for node in self.cluster.nodes], [1, 2, 3])
+        with self.assertRaisesRegex(RespError, "WRONGPASS"):
+            self.cluster.nodes[0].call("AUTH", "internal connection", "")
+
+
 @expand_cases
 class SinglePortDifferentialTest(SinglePortTest):
     """Random commands get the same replies through the relay as from a server alone."""

@@ -110,7 +110,13 @@ absl::StatusOr<bus::SecurityOptions> BusSecurity(const Config& config) {
   return security;
 }
 
-bool WantsSecret(const Engine& engine) { return NeedsPassword(engine) && ToolsFindConfig(engine); }
+// The links of the single port act for any user, so they need a secret as soon as an anonymous
+// client may not do everything.
+bool WantsSecret(const Engine& engine) {
+  const bool relays = engine.config.single_port != 0 || engine.config.single_tls_port != 0;
+  const bool guards_links = relays && !engine.access.users().default_user().unrestricted();
+  return (NeedsPassword(engine) || guards_links) && ToolsFindConfig(engine);
+}
 
 std::string WarningOfHiddenConfig(const Engine& engine) {
   const bool open = engine.config.cluster_secret.empty() && NeedsPassword(engine);

@@ -70,6 +70,10 @@ Verdict Admission::Admit(Request& request) {
       (FlushesAllDatabases(command) || UsesOnlyNamedDatabases(command))) {
     return Elsewhere();
   }
+  // Only the relay knows whether the stand-in still has the watched keys.
+  if (client.single.watches_at_owner && Has(command.flags(), Flag::kRunsTransaction)) {
+    return Elsewhere();
+  }
   if (client.database == kAbsentDatabase) [[unlikely]]
     return AdmitAbsent(request);
   if (Verdict verdict = AdmitSlot(request, static_cast<slots::Slot>(client.database)))

@@ -30,8 +30,11 @@ void OwnerLink::Connect(const std::string& host, uint16_t port) {
 
 // The owner checks its own id, because another node may have taken over the address (SAFETY 28).
 void OwnerLink::OnConnected() {
+  const std::string secret = deps_.secret();
+  if (secret.empty())
+    return Fail("the members have no secret yet. If this lasts, set cluster-secret");
   std::string login;
-  AppendRequest(login, {"AUTH", "internal connection", deps_.secret()});
+  AppendRequest(login, {"AUTH", "internal connection", secret});
   AppendRequest(login, {"RELAY", owner_.ToHex(), self_.ToHex()});
   connection_->Send(std::move(login));
 }
