@@ -176,9 +176,9 @@ class Tester:
         self.sent = 0
         self.compared = self.errors = 0  # Of the first time that each sequence was played.
 
-    def run(self, count):
-        """About `count` commands, in each of the family's ways."""
-        for way in OF_FAMILY.get(self._family, WAYS):
+    def run(self, count, ways=None):
+        """About `count` commands in each of `ways`, by default those of the family."""
+        for way in ways or OF_FAMILY.get(self._family, WAYS):
             if self._exceptions.holds("way", [way.name.encode()]):
                 continue
             for number in range(max(1, count // _SEQUENCE)):

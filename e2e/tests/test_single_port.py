@@ -8,6 +8,7 @@ from differential.commands import OF_REDIS
 from differential.compare import Exceptions
 from differential.driver import Tester
 from differential.pair import Pair
+from differential.ways import WAYS
 from harness.node import Node
 from harness.resp import Connection, Push, RespError, encode
 from harness.settings import rounds, valkey_binary
@@ -261,6 +262,7 @@ class SinglePortDifferentialTest(SinglePortTest):
     @cases(*(family for family in OF_REDIS if family != "clients"))
     def test_random_commands_for(self, family):
         tester = Tester(self.pair, self.exceptions, family, "1")
-        tester.run(COMMANDS)
+        # CONFIG SET does not reach the owner.
+        tester.run(COMMANDS, [way for way in WAYS if not way.directives])
         self.assertFalse(tester.reports, "\n\n".join(tester.reports.values()))
         self.assertGreater(tester.compared, tester.sent / 5)

@@ -59,11 +59,12 @@ void ConfigGet(CommandContext& ctx, Args args) {
 void ConfigSet(CommandContext& ctx, Args args) {
   const LoadProgress& loading = ctx.engine().loading;
   bool waits = false;
-  bool sets_events = false;
+  // The value as it was typed, because the directive's text form omits some classes beside "A".
+  std::optional<std::string_view> events;
   for (size_t i = 2; i + 1 < args.size(); i += 2) {
     const Directive* directive = FindDirective(args[i]);
     if (directive == nullptr) continue;
-    sets_events = sets_events || EqualsIgnoreCase(args[i], kEventsDirective);
+    if (EqualsIgnoreCase(args[i], kEventsDirective)) events = args[i + 1];
     if (directive->Has(kSensitive)) ctx.Redact(i + 1);
     waits = waits || (loading.any() && directive->Has(kNotWhileLoading)) ||
             (loading.beside && directive->Has(kNotWhileBeside));
@@ -72,9 +73,8 @@ void ConfigSet(CommandContext& ctx, Args args) {
   ConfigStore& settings = ctx.family<ServerFamily>().settings;
   const absl::Status status = settings.Set(args.subspan(2), IsLocalClient(ctx.client()));
   if (!status.ok()) return ctx.reply().Error(status);
-  if (!sets_events || !ctx.client().single_port) return ctx.reply().Ok();
-  ReplyOkWhenAnswered(ctx,
-                      TellAllNodes(ctx, Topic::kNotifyClasses, {settings.Value(kEventsDirective)}));
+  if (!events.has_value() || !ctx.client().single_port) return ctx.reply().Ok();
+  ReplyOkWhenAnswered(ctx, TellAllNodes(ctx, Topic::kNotifyClasses, {*events}));
 }
 
 void ConfigRewrite(CommandContext& ctx, Args) {
