@@ -12,6 +12,7 @@ from harness.node import Node
 from harness.on_call import page
 from harness.process import die_with_parent
 from harness.resp import RespError
+from harness.single_port import SinglePortNode
 from harness.suite import E2eTest, slotmesh_only
 from harness.tls import DAY, issue_certificate
 from harness.waits import PATIENCE, wait_until
@@ -19,7 +20,7 @@ from harness.waits import PATIENCE, wait_until
 KEYS = [f"key:{i}" for i in range(200)]
 
 
-class Pod(Node):
+class Pod(SinglePortNode):
     """A node named db-ORDINAL. It resolves no names, because its resolver reads only files."""
 
     def __init__(self, settings, folder, ordinal, options):
@@ -209,9 +210,14 @@ class DeclaredTest(CliTest):
     def test_scales_up_and_down_and_takes_old_volumes_back(self):
         pods = self.declare(primaries=2, replicas=1, extra=2)
         self.form(pods[:4], shards=2)
+        databases = range(6)
+        for number in databases:
+            pods[0].call_single("SET", "number", number, database=number)
         for pod in pods[4:]:
             pod.start()
         self.await_layout(pods, shards=3)
+        members = self.ask("nodes", pods[0])["nodes"]
+        self.assertEqual([row["database_count"] for row in members if row["slots"]], [2, 2, 2])
 
         # The last pod is down during the scale-down, and keeps its keys.
         api = self.api_server(replicas=3)
@@ -221,6 +227,8 @@ class DeclaredTest(CliTest):
                 self.assertIn("has left", said)
         self.await_layout(pods[:3], shards=1)
         self.expect_keys(pods[:3])
+        for number in databases:
+            self.assertEqual(int(pods[0].call_single("GET", "number", database=number)), number)
 
         for pod in pods[3:]:
             pod.start()
