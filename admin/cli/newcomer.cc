@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "absl/strings/strip.h"
 #include "slots/strings.h"
 
 namespace slotmesh::admin {
@@ -28,6 +29,18 @@ uint64_t SumOfKeys(const std::string& keyspace) {
   return sum;
 }
 
+// INFO keyspace leaves out whole databases, so CLUSTER INFO counts their keys. 0 if it does not.
+uint64_t WholeDatabaseKeys(const std::string& cluster_info) {
+  uint64_t keys = 0;
+  for (absl::string_view line : absl::StrSplit(cluster_info, "\r\n")) {
+    if (absl::ConsumePrefix(&line, "cluster_my_whole_database_keys:") &&
+        absl::SimpleAtoi(line, &keys)) {
+      return keys;
+    }
+  }
+  return 0;
+}
+
 // The words behind the eighth of a line of CLUSTER NODES; those in brackets are slots on their way.
 slots::SlotSet SlotsIn(const std::vector<std::string>& words) {
   std::vector<std::string> ranges;
@@ -41,8 +54,8 @@ slots::SlotSet SlotsIn(const std::vector<std::string>& words) {
 bool IsAlone(const Newcomer& node) { return node.members.size() <= 1; }
 
 absl::Status CannotJoin(const Newcomer& node, absl::string_view why) {
-  return absl::FailedPreconditionError(
-      absl::StrCat(ToText(node.address), " holds ", Counted(node.keys, "key"), why));
+  return absl::FailedPreconditionError(absl::StrCat(
+      ToText(node.address), " holds ", Counted(node.keys + node.whole_database_keys, "key"), why));
 }
 
 absl::Status Empty(const Newcomer& node, const OpenConnection& open) {
@@ -79,6 +92,9 @@ absl::StatusOr<Newcomer> LookAtNewcomer(const HostPort& address, const OpenConne
   const auto keyspace = client->Ask({"INFO", "keyspace"});
   if (!keyspace.ok()) return keyspace.status();
   if (!keyspace->is_error()) newcomer.keys = SumOfKeys(keyspace->text);
+  const auto cluster_info = client->Ask({"CLUSTER", "INFO"});
+  if (!cluster_info.ok()) return cluster_info.status();
+  newcomer.whole_database_keys = WholeDatabaseKeys(cluster_info->text);
   return newcomer;
 }
 
@@ -118,11 +134,17 @@ absl::Status CheckJoiner(const HostPort& node, const OpenConnection& open,
   const absl::StatusOr<Newcomer> newcomer = LookAtNewcomer(node, open);
   if (!newcomer.ok()) return newcomer.status();
   const bool member = std::find(known.begin(), known.end(), newcomer->id) != known.end();
-  if (member || newcomer->keys == 0) return absl::OkStatus();
+  if (member || newcomer->keys + newcomer->whole_database_keys == 0) return absl::OkStatus();
   if (!IsAlone(*newcomer)) {
     return CannotJoin(*newcomer, absl::StrCat(" of a cluster of ", newcomer->members.size(),
                                               " nodes: take it out of that one first (slotmesh "
                                               "remove-node)"));
+  }
+  if (newcomer->whole_database_keys > 0) {
+    return CannotJoin(*newcomer,
+                      ", including keys of whole databases, and a node joins empty. To keep them, "
+                      "form a new cluster with it (slotmesh create); to remove them, start it "
+                      "again with an empty directory");
   }
   if (accept_data_loss) return Empty(*newcomer, open);
   return CannotJoin(*newcomer,

@@ -21,8 +21,9 @@ struct Newcomer {
   HostPort address;
   std::string id;
   std::vector<std::string> members;  // Ids of its present cluster, its own among them.
-  uint64_t keys = 0;                 // In all databases; 0 if this user may not see how many.
-  slots::SlotSet slots;              // That it owns.
+  uint64_t keys = 0;                 // In ordinary databases; 0 if this user may not see them.
+  uint64_t whole_database_keys = 0;
+  slots::SlotSet slots;  // That it owns.
 };
 absl::StatusOr<Newcomer> LookAtNewcomer(const HostPort& address, const OpenConnection& open);
 
@@ -34,8 +35,8 @@ absl::Status CheckFounders(const std::vector<HostPort>& nodes, const OpenConnect
                            const std::function<void(absl::Duration)>& rest);
 
 // A node that joins a cluster with owners for its slots has to be empty. Else FAILED_PRECONDITION
-// with the number of keys, or with `accept_data_loss` they are removed. `known`: ids of the
-// cluster's members, of which it may be one already.
+// with the number of keys, or with `accept_data_loss` they are removed. Keys of whole databases
+// are never removed. `known`: ids of the cluster's members, of which it may be one already.
 absl::Status CheckJoiner(const HostPort& node, const OpenConnection& open,
                          const std::vector<std::string>& known, bool accept_data_loss);
 

@@ -1,10 +1,12 @@
 """`slotmesh database`, and the commands that change the nodes of a cluster with whole databases."""
 
 import json
+import os
+import shutil
 
 from harness.process import attempt
 from harness.resp import RespError
-from harness.single_port import SinglePortTest
+from harness.single_port import SinglePortNode, SinglePortTest
 from harness.slot_moves import preload
 from harness.waits import wait_until
 
@@ -98,6 +100,19 @@ class DatabaseCommandsTest(DatabaseCliTest):
         self.assertEqual([each.call("GET", "owner") for each in connections], [None] * 3)
         self.assertEqual({name: row["keys"] for name, row in self.rows().items()},
                          {(0, ""): 1, (0, "shop"): 0})
+
+    def test_a_node_that_has_loaded_a_database_may_not_join(self):
+        owner = self.cluster.nodes[0]
+        self.cluster.create_database(2, owner)
+        owner.call_single("SET", "key", "value", database=2)
+        owner.call("SAVE")
+        restored = SinglePortNode(self.settings, self.folder)
+        self.addCleanup(restored.release)
+        os.makedirs(restored.folder)
+        shutil.copy(f"{owner.folder}/dump.rdb", restored.folder)
+        restored.start()
+        self.assertIn("holds 1 key, including keys of whole databases",
+                      self.cli("add-node", restored.address, code=1))
 
     def test_new_databases_go_to_different_shards_and_never_show_as_slots(self):
         before = self.json("slots")

@@ -179,7 +179,12 @@ void ClusterNode::StartShard() {
       .is_kept = [this](uint64_t offset) { return IsKept(offset); }});
   synced_writes_->set_on_progress([this] { migrations_->Look(); });
   family_.handover = &migrations_->handover();
-  family_.health_fields = [this] { return admin::RenderInfoFields(Findings()); };
+  family_.health_fields = [this] {
+    const Keyspace& keyspace = env_.engine.keyspace;
+    return StrCat(admin::RenderInfoFields(Findings()),
+                  "cluster_my_whole_database_keys:", keyspace.size() - keyspace.ordinary_size(),
+                  "\r\n");
+  };
   family_.save_nodes_conf = [this] { return driver_->SaveNodesConf(); };
   family_.bus_stats = [this] { return driver_->bus_stats(); };
   role_ = std::make_unique<MemberRole>(MemberRole::Dependencies{.engine = env_.engine,
