@@ -333,3 +333,35 @@ class AllNodesFaultTest(SinglePortTest):
         wait_until(lambda: self.cluster.owners(first)[0] == second.port, 30, "the source knows")
         second.call("SPUBLISH", channel, "after")
         self.assertEqual([subscriber.read()[2] for subscriber in subscribers], [b"after"] * 2)
+
+
+class EventsFollowTheDatabaseTest(SinglePortTest):
+    primaries = 2
+    replicas = 1
+    options = {"notify-keyspace-events": "EA"}
+
+    def test_each_event_arrives_once_through_a_move_and_a_failover(self):
+        source, target = self.cluster.nodes[:2]
+        successor = self.cluster.replica_of(target)
+        self.cluster.create_database(3, source)
+        writer = self.connect(self.cluster.replica_of(source), database=3)
+        subscriber = self.connect(source)
+        subscriber.call("PSUBSCRIBE", "__key*")
+        sharded = self.connect(target)
+        sharded.call("SSUBSCRIBE", "a")  # Slot 15495 belongs to the second shard.
+
+        def check(key):
+            writer.call("SET", key, 1)
+            writer.call("SET", "brief", 1, "PX", 1)
+            events = [(b"set", key), (b"set", b"brief"), (b"expire", b"brief")]
+            for event, name in (*events, (b"expired", b"brief")):
+                self.assertEqual(subscriber.read()[2:], [b"__keyevent@3__:" + event, name])
+            self.assertEqual(writer.call("SPUBLISH", "a", key), 1)
+            self.assertEqual(sharded.read(), [b"smessage", b"a", key])
+
+        check(b"before")
+        self.cluster.move_database(3, target)
+        check(b"moved")
+        successor.call("CLUSTER", "FAILOVER")
+        wait_until(lambda: successor.is_primary() and not target.is_primary(), 30, "it took over")
+        check(b"failed over")
