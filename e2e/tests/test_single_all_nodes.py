@@ -2,7 +2,7 @@
 
 import redis.sentinel
 from harness.node import fields
-from harness.resp import RespError
+from harness.resp import RespError, encode
 from harness.single_port import SinglePortTest
 from harness.waits import node_timeout, wait_until
 
@@ -156,6 +156,17 @@ class AllNodesTest(SinglePortTest):
             self.assertEqual(subscriber.call(subscribe, channel)[0], subscribe.lower().encode())
             self.assertEqual(publisher.call(publish, channel, "done"), 1)
             self.assertEqual(subscriber.read()[-2:], [channel.encode(), b"done"])
+
+    def test_a_pipeline_runs_to_its_end_after_the_client_has_half_closed(self):
+        subscriber = self.connect(self.second)
+        subscriber.call("SUBSCRIBE", "news")
+        publisher = self.connect(self.first)
+        commands = [("INFO",), *(("PUBLISH", "news", number) for number in range(1000))]
+        publisher.send_raw(b"".join(encode(command) for command in commands))
+        publisher.half_close()
+        self.assertIn(b"role:master", publisher.read())
+        self.assertEqual([publisher.read() for _ in range(1000)], [1] * 1000)
+        self.assertEqual([int(subscriber.read()[2]) for _ in range(1000)], list(range(1000)))
 
     def test_pubsub_covers_all_nodes_and_both_ports(self):
         subscribers = [self.connect(self.second), self.connect_ordinary(self.replica)]

@@ -41,7 +41,7 @@ absl::Status Node::Parts::AddFamilies() {
       {GenericCommands(), &generic_family},
       {MigrateCommands(), &migrate_family},
       {SortCommands(), &sort_family},
-      {PubSubCommands(), nullptr},
+      {PubSubCommands(), &pubsub_family},
       {functions::ScriptCommands(), &functions},
       {functions::FunctionCommands(), &functions},
       {modules::ModuleCommands(), &modules},

@@ -42,6 +42,7 @@
 #include "node/commands/connection.h"
 #include "node/commands/generic.h"
 #include "node/commands/migrate.h"
+#include "node/commands/pubsub.h"
 #include "node/commands/server.h"
 #include "node/commands/sort.h"
 #include "node/commands/transactions.h"
@@ -159,6 +160,7 @@ struct Node::Parts {
   ConnectionFamily connection_family{dispatcher};
   AclFamily acl_family{log};
   ClientFamily client_family{clients};
+  PubSubFamily pubsub_family;
   ServerFamily server_family;
   functions::Functions functions;
   modules::AsioDescriptors module_descriptors{io};

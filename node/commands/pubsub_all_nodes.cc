@@ -73,9 +73,28 @@ void PublishAndCount(CommandContext& ctx, Args args, ChannelKind kind) {
   const int64_t here = pubsub.Deliver(kind, args[1], args[2]);
   const AllNodes::Ticket ticket =
       remote == nullptr ? 0 : remote->PublishCounted(kind, args[1], args[2]);
-  const bool wants_reply = ctx.client().reply_mode == ReplyMode::kOn;
-  ReplyWhenAnswered(ctx, wants_reply ? ticket : 0, [here](Client& client, const Answers& answers) {
-    client.reply().Integer(here + SumOfAnswers(answers));
+  Client& client = ctx.client();
+  if (ticket == 0 || !MayAwaitNodes(ctx) || client.reply_mode != ReplyMode::kOn) {
+    return ctx.reply().Integer(here);
+  }
+  auto& counts = ctx.family<PubSubFamily>().counts;
+  RemoteCount& last = counts[client.id() % counts.size()];
+  if (last.client == client.id() && last.input_bytes == client.input_bytes &&
+      last.next_command == client.commands && last.command == &ctx.command() &&
+      last.channel == args[1]) {
+    ++last.next_command;
+    return ctx.reply().Integer(here + last.receivers);
+  }
+  const bool keeps = args[1].size() <= PubSubFamily::kChannelBytesMax;
+  const RemoteCount asked{.client = client.id(),
+                          .input_bytes = client.input_bytes,
+                          .next_command = client.commands + 1,
+                          .command = keeps ? &ctx.command() : nullptr,
+                          .channel = std::string(keeps ? args[1] : "")};
+  ReplyWhenAnswered(ctx, ticket, [here, asked, &last](Client& waiter, const Answers& answers) {
+    last = asked;
+    last.receivers = SumOfAnswers(answers);
+    waiter.reply().Integer(here + last.receivers);
   });
 }
 

@@ -23,6 +23,14 @@ constexpr int64_t kQueryIdleMillis = 2000;
 // A refused TLS client has so long to send the request that its error answers.
 constexpr int64_t kRefusedIdleMillis = 5000;
 
+// True if a client of the single port waits only for other nodes to answer, as a client of one
+// server never does.
+bool AwaitsNodes(const Client& client) {
+  if (client.single.relay == SinglePortState::Relay::kUnderWay) return true;
+  return client.single_port && client.blocked != 0 &&
+         !Has(client.last_command->flags(), Flag::kBlocking | Flag::kModule);
+}
+
 }  // namespace
 
 Connection::Connection(Context& context, uint64_t client_id, Lane& lane, int descriptor,
@@ -152,9 +160,8 @@ void Connection::EndRun(Dispatcher::Result result) {
     case Dispatcher::Result::kDone:
       return EndBatch();
     case Dispatcher::Result::kWaits:
-      // Relayed requests are answered soon, and a peer that has only half closed awaits the
-      // replies.
-      if (client_.single.relay == SinglePortState::Relay::kUnderWay) return;
+      // Other nodes answer soon, and a peer that has only half closed awaits the replies.
+      if (AwaitsNodes(client_)) return;
       // A parser that has failed reports its error again after the wait.
       if (next_ == count_) status_ = ParseStatus::kNeedMore;
       return link_.Give(order::Pause{.keeps_batch = next_ < count_});

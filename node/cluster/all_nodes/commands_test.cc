@@ -43,7 +43,9 @@ TestEngine::Options EngineOptions() {
   const auto make_family = [](TestEngine& engine) {
     return std::make_shared<ClientFamily>(ClientFamily{engine.clients()});
   };
-  return {.families = {{PubSubCommands()}, {ClientCommands(), make_family}}};
+  return {
+      .families = {{PubSubCommands(), [](TestEngine&) { return std::make_shared<PubSubFamily>(); }},
+                   {ClientCommands(), make_family}}};
 }
 
 // A node with one client on its single port. The client's id is the node's number.
@@ -105,8 +107,11 @@ class AllNodesTest : public testing::Test {
     });
   }
   std::string Call(Member& member, Args words) {
+    ++member.client.input_bytes;
     member.Run(words);
+    const bool waited = member.client.waits();
     Deliver();
+    if (waited) member.test.dispatcher().ExecuteParked(member.client);
     return member.Sent();
   }
   void TrackWithRedirect() {
@@ -141,6 +146,25 @@ TEST_F(AllNodesTest, PublishDoesNotWaitForANodeWithoutSubscribers) {
   Call(two_, {"PUBLISH", "news", "first"});
   two_.Run({"PUBLISH", "news", "second"});
   EXPECT_EQ(two_.Sent(), ":0\r\n");
+}
+
+TEST_F(AllNodesTest, PipelinedPublishesToOneChannelWaitOnlyOnce) {
+  Call(one_, {"SUBSCRIBE", "news", "other"});
+  EXPECT_EQ(Call(two_, {"PUBLISH", "news", "first"}), ":1\r\n");
+  two_.Run({"PUBLISH", "news", "second"});
+  two_.Run({"PUBLISH", "news", "third"});
+  EXPECT_EQ(two_.Sent(), ":1\r\n:1\r\n");
+  two_.Run({"PUBLISH", "other", "fourth"});
+  EXPECT_TRUE(two_.client.waits());
+  Deliver();
+  EXPECT_THAT(one_.Sent(), HasSubstr("third"));
+}
+
+TEST_F(AllNodesTest, APublishThatArrivesLaterIsCountedAgain) {
+  Call(one_, {"SUBSCRIBE", "news"});
+  EXPECT_EQ(Call(two_, {"PUBLISH", "news", "first"}), ":1\r\n");
+  Call(one_, {"UNSUBSCRIBE"});
+  EXPECT_EQ(Call(two_, {"PUBLISH", "news", "second"}), ":0\r\n");
 }
 
 TEST_F(AllNodesTest, AClientMayLeaveWhileItAwaitsAnswers) {
