@@ -205,7 +205,7 @@ void ClusterState::FindDownReason() {
       return FinishRefresh();
     }
     for (const slots::ShardInfo& shard : map().data().shards) {
-      if (shard.slots.empty()) continue;
+      if (shard.slots.HashSlots().empty()) continue;
       if (!IsUp(shard.primary)) {
         down_reason_ = StrCat("the primary of shard ", shard.id.ToHex(), " is down");
       } else if (shard.primary_boot != picture_->decided->BootOf(shard.primary)) {

@@ -1,5 +1,8 @@
 #include "node/cluster/single/single_address.h"
 
+#include <string_view>
+#include <utility>
+
 #include "absl/random/uniform_int_distribution.h"
 
 namespace slotmesh::node {
@@ -16,6 +19,7 @@ SingleAddress::SingleAddress(const Dependencies& dependencies)
     : engine_(dependencies.engine),
       dispatcher_(dependencies.dispatcher),
       clients_(dependencies.clients),
+      state_(dependencies.state),
       catalog_(dependencies.state),
       admission_(dependencies.state, engine_, catalog_),
       relay_({.engine = engine_,
@@ -33,7 +37,24 @@ SingleAddress::SingleAddress(const Dependencies& dependencies)
 
 SingleAddress::~SingleAddress() { engine_.single_port = nullptr; }
 
+// Dropping a database's keys notifies their watchers, but a client may also depend on a key's being
+// absent, in a database that has no key to drop.
+void SingleAddress::ReleaseLostDatabases() {
+  const slots::ShardInfo* shard = state_.self_shard();
+  const slots::SlotSet own = shard == nullptr ? slots::SlotSet() : shard->slots.WholeSlots();
+  const slots::SlotSet lost = std::exchange(own_, own) - own;
+  if (lost.empty()) return;
+  lost.ForEach([this](slots::Slot slot) {
+    engine_.watches.TouchAll(slot, [](int, std::string_view) { return true; });
+  });
+  clients_.ForEach([this](Client& client) {
+    if (client.single_port && client.tracking != nullptr)
+      engine_.messages.tracking.Send(client, nullptr);
+  });
+}
+
 void SingleAddress::OnPicture() {
+  ReleaseLostDatabases();
   if (admission_.OnPicture()) {
     // A subscriber sends no request, but its space decides which keyspace events it gets.
     clients_.ForEach([this](Client& client) {

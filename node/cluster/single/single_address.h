@@ -62,9 +62,13 @@ class SingleAddress final : public SinglePort {
   void Forget(Client& client) override { relay_.Forget(client); }
 
  private:
+  void ReleaseLostDatabases();
+
   Engine& engine_;
   Dispatcher& dispatcher_;
   ClientTable& clients_;
+  const ClusterState& state_;
+  slots::SlotSet own_;  // The whole slots of this node's shard in the last picture.
   Catalog catalog_;
   Admission admission_;
   RequestRelay relay_;
