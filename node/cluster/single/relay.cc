@@ -162,8 +162,8 @@ void RequestRelay::Tick() {
   for (auto at = links_.begin(); at != links_.end();) {
     OwnerLink& link = *at->second;
     link.Tick();
-    if (IsDeserted(link)) link.Close();
-    const bool has_left = !link.open() && deps_.state.map().FindNode(link.owner()) == nullptr;
+    const bool has_left = deps_.state.map().FindNode(link.owner()) == nullptr;
+    if (has_left || IsDeserted(link)) link.Close();
     at = has_left ? links_.erase(at) : std::next(at);
   }
   for (auto at = retries_.begin(); at != retries_.end();) {
