@@ -1,5 +1,6 @@
 """Runs the programs of e2e/clients/applications, and keeps count of their jobs."""
 
+import contextlib
 import dataclasses
 import json
 import os
@@ -7,6 +8,7 @@ import re
 import select
 import subprocess
 import threading
+from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
@@ -17,9 +19,9 @@ from harness.waits import PATIENCE, wait_until
 _FOLDER = os.path.join(E2E, "clients", "applications")
 _PYTHON = "/usr/bin/python3"
 _ANSWER_SECONDS = 20
-_PROGRESS_SECONDS = 10
-_PAUSE_SECONDS = 0.05  # Between two jobs.
-_AHEAD_MAX = 30  # The producer pauses when it is so many jobs ahead of the worker.
+PROGRESS_SECONDS = 10
+_PAUSE_SECONDS = 0.1  # Between two jobs.
+_AHEAD_MAX = 8  # The producer pauses when it is so many jobs ahead of the worker.
 # Without these options, a worker of Celery 5.2 stops consuming after it reconnects to any Redis.
 _CELERY_ALONE = ("--without-gossip", "--without-heartbeat", "--without-mingle")
 
@@ -82,6 +84,7 @@ class Application:
         self.submitted = 0
         self.worker_exits = 0
         self.wrong_results: list[int] = []  # Set by finish().
+        self.failure = ""  # Why the application has stopped working, if it has.
         self._folder = Path(folder)
         self._runs = self._folder / "runs"
         url = f"redis://127.0.0.1:{port}/{database}"
@@ -92,7 +95,6 @@ class Application:
         self._producer: subprocess.Popen[str] | None = None
         self._ending = threading.Event()
         self._thread = threading.Thread(target=self._keep_submitting, daemon=True)
-        self._failure: Exception | None = None  # Of the thread.
 
     def start(self) -> None:
         self._folder.mkdir()
@@ -124,59 +126,57 @@ class Application:
             return set(self.acknowledged)
         return jobs_named_in(self._runs.read_text())
 
-    def await_jobs(self, first: int, count: int) -> None:
-        """Waits until `count` jobs from number `first` on have run."""
-
-        def done() -> bool:
-            self._supervise()
-            return bool(self._failure) or sum(number >= first for number in self.ran()) >= count
-
-        wait_until(done, _PROGRESS_SECONDS, f"{count} jobs from number {first} on have run")
-        if self._failure:
-            raise self._failure
-
-    def finish(self) -> None:
-        """Stops submitting, lets the worker run all that is left, and checks the stored results."""
-        self._ending.set()
-        self._thread.join()
-        if self._failure:
-            raise self._failure
-        # A job that the worker holds is in no backlog, and it may release further jobs.
-        while True:
-            before = self.ran()
-            wait_until(lambda: self._supervise() or self._ask("backlog") == 0, _PROGRESS_SECONDS,
-                       "no job waits")
-            last = self.submitted
-            self._submit()
-            self.await_jobs(last, 1)
-            if self.ran() == before | {last} and self._ask("backlog") == 0:
-                break
-        # The worker may still be storing the result of the last job.
-        self.wrong_results = self._ask("wrong", sorted(before.intersection(self.acknowledged)))
-
-    def _supervise(self) -> None:
+    def supervise(self) -> None:
+        """Starts a worker again that is meant to exit. Sets `failure` if another one has exited."""
         if not self.project.worker or self._worker.is_running():
             return
         if self.project.worker_exits:
             self.worker_exits += 1
             self._worker.start()
         else:
-            self._failure = AssertionError(f"the worker has exited:\n{self._worker.log()[-3000:]}")
+            self.failure = f"the worker has exited:\n{self._worker.log()[-3000:]}"
+
+    def finish(self) -> None:
+        """Stops submitting, lets the worker run all that is left, and checks the stored results."""
+        self._ending.set()
+        self._thread.join()
+        with self._noting_failure():
+            while not self.failure:
+                before = self.ran()
+                self._await(lambda: self._ask("backlog") == 0, "no job waits")
+                # A job that the worker holds is in no backlog, and it may release further jobs.
+                # It has ended when a later job has run.
+                last = self._submit()
+                self._await(lambda last=last: last in self.ran(), f"job {last} has run")
+                if self.ran() == before | {last} and self._ask("backlog") == 0:
+                    # The worker may still be storing the result of the last job.
+                    finished = sorted(before.intersection(self.acknowledged))
+                    self.wrong_results = self._ask("wrong", finished)
+                    return
+
+    def _await(self, condition: Callable[[], bool], what: str) -> None:
+        wait_until(lambda: self.supervise() or condition(), PROGRESS_SECONDS, what)
+
+    @contextlib.contextmanager
+    def _noting_failure(self) -> Iterator[None]:
+        try:
+            yield
+        except (AssertionError, OSError, ValueError) as error:
+            self.failure = self.failure or str(error)
 
     def _keep_submitting(self) -> None:
-        try:
+        with self._noting_failure():
             while not self._ending.wait(_PAUSE_SECONDS):
                 newest = max(self.ran(), default=-1)
                 if sum(number > newest for number in self.acknowledged) < _AHEAD_MAX:
                     self._submit()
-        except (AssertionError, OSError, ValueError) as error:
-            self._failure = error
 
-    def _submit(self) -> None:
+    def _submit(self) -> int:
         number = self.submitted
         self.submitted += 1
         if self._ask("submit", number):
             self.acknowledged.append(number)
+        return number
 
     def _ask(self, *request: object) -> Any:
         print(json.dumps(request), file=self._producer.stdin, flush=True)

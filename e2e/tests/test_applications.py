@@ -9,14 +9,14 @@ import contextlib
 import importlib.metadata
 import unittest
 
-from harness.application import PROJECTS, Application, jobs_named_in
+from harness.application import PROGRESS_SECONDS, PROJECTS, Application, jobs_named_in
 from harness.balancer import Balancer
 from harness.node import Node
 from harness.settings import rounds, valkey_binary
 from harness.single_port import SETTLE_SECONDS, SinglePortCluster
 from harness.suite import E2eTest, cases, expand_cases
 from harness.valkey import as_valkey
-from harness.waits import wait_until
+from harness.waits import Timeout, wait_until
 from harness.wire_log import WireLog
 
 OPTIONS = {
@@ -54,7 +54,6 @@ class Run:
 
     def __init__(self, ports, chosen, path, cleanup):
         self.log = WireLog({command for project in PROJECTS.values() for command in project.pops})
-        self.failures = {}
         # The ports whose connections may be closed, for each phase.
         self.may_cut = {self.log.phase: []}
         self.balancer = Balancer(ports, self.log)
@@ -70,29 +69,38 @@ class Run:
 
     @contextlib.contextmanager
     def phase(self, name, may_cut=()):
-        name = f"{len(self.may_cut)}: {name}"
-        self.may_cut[name] = may_cut
-        self.log.phase = name
+        self._begin(name, may_cut)
         yield
         self.await_progress()
 
+    def working(self):
+        return [one for one in self.applications.values() if not one.failure]
+
     def await_progress(self):
-        first = {application: application.submitted for application in self.applications.values()}
-        self._for_each(lambda one: one.await_jobs(first[one], JOBS_PER_PHASE))
+        """Waits until each application has run jobs that were submitted after this call."""
+        first = {one: one.submitted for one in self.working()}
+
+        def behind():
+            for one in self.working():
+                one.supervise()
+            new = {one: [n for n in one.ran() if n >= first[one]] for one in self.working()}
+            return [one for one, jobs in new.items() if len(jobs) < JOBS_PER_PHASE]
+
+        try:
+            wait_until(lambda: not behind(), PROGRESS_SECONDS, "it runs new jobs")
+        except Timeout as error:
+            for one in behind():
+                one.failure = f"in phase {self.log.phase}: {error}"
 
     def finish(self):
-        self.log.phase = "finish"
-        self.may_cut["finish"] = []
-        self._for_each(Application.finish)
+        self._begin("finish", ())
+        for one in self.working():
+            one.finish()
 
-    def _for_each(self, step):
-        for name, application in self.applications.items():
-            try:
-                if name not in self.failures:
-                    step(application)
-            except (AssertionError, OSError, ValueError) as error:
-                self.failures[name] = f"in phase {self.log.phase}: {error}"
-                application.close()
+    def _begin(self, name, may_cut):
+        name = f"{len(self.may_cut)}: {name}"
+        self.may_cut[name] = may_cut
+        self.log.phase = name
 
 
 def await_copies(cluster):
@@ -188,8 +196,8 @@ class ApplicationTest(E2eTest):
         application = self.outcome.applications[name]
         errors = self.events_of(application, self.outcome.log.errors)
         self.assertEqual([e for e in errors if not e.text.startswith(ORDINARY_ERRORS)][:5], [])
-        if name in self.outcome.failures:
-            self.fail(self.outcome.failures[name])
+        if application.failure:
+            self.fail(application.failure)
         self.check_jobs(application)
 
     def test_planned_changes_close_only_the_connections_of_a_stopping_node(self):
