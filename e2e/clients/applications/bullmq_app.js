@@ -34,8 +34,7 @@ async function produce() {
   const flows = logErrors(new FlowProducer({ connection }));
   const events = logErrors(new QueueEvents(QUEUE, { connection }));
 
-  // ioredis sends a request again after a disconnect, so no connection error arrives here.
-  async function submit(number) {
+  async function add(number) {
     const kind = number % 5;
     const data = { value: number, failsOnce: kind === 3 };
     const how = [{}, { delay: 300 }, { priority: 1 + (number % 7) }, { attempts: 2 }, {}][kind];
@@ -49,7 +48,18 @@ async function produce() {
     } else {
       await queue.add('double', data, opts);
     }
-    return true;
+  }
+
+  // After a disconnect, ioredis sends requests again. It aborts a pipeline that has some replies.
+  async function submit(number) {
+    try {
+      await add(number);
+      return true;
+    } catch (error) {
+      if (error.name !== 'AbortError') throw error;
+      console.error(`${nameOf(number)}: ${error}`);
+      return false;
+    }
   }
 
   const backlog = () => queue.getJobCountByTypes('waiting', 'prioritized', 'delayed', 'active');
