@@ -259,6 +259,18 @@ class WholeCopiesTest(SinglePortTest):
                 here.call(*command)
         self.assertEqual((here.call("DBSIZE"), there.call("DBSIZE")), (1, 0))
 
+    def test_move_and_copy_respect_the_limit_of_their_target(self):
+        source = self.create(10, self.first)
+        limit = ("--maxmemory", "1mb", "--maxmemory-policy", "noeviction")
+        self.cluster.create_database(11, self.first, *limit)
+        source.call("MSET", "big", "v" * (2 << 20), "small", "v")
+        self.assertEqual(source.call("MOVE", "big", 11), 1)
+        for command in (("MOVE", "small", 11), ("COPY", "small", "small", "DB", 11)):
+            with self.assertRaisesRegex(RespError, "^OOM"):
+                source.call(*command)
+        self.assertEqual(self.connect(self.first, 11).call("MOVE", "big", 10), 1)
+        self.assertEqual(source.call("MOVE", "small", 11), 1)
+
     def test_flushall_empties_only_the_databases_of_its_port(self):
         connections = [self.create(8, self.first), self.create(9, self.second)]
         for connection in connections:

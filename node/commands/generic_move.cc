@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 
+#include "node/command/memory_limit.h"
 #include "node/commands/generic_handlers.h"
 #include "node/commands/lookup.h"
 #include "node/commands/other_database.h"
@@ -59,8 +60,18 @@ bool ParseDatabase(CommandContext& ctx, std::string_view word, int* database) {
   return named.has_value();
 }
 
+// The dispatcher checks the memory limit of the selected database only.
+bool HasRoomOrReply(CommandContext& ctx, const Database& target) {
+  const MemoryLimit* limit = ctx.engine().memory_limit;
+  const bool applies = limit != nullptr && target.whole() && !IsReplayed(ctx.origin()) &&
+                       target.index() != ctx.client().database;
+  if (!applies || limit->DatabaseState(target.index()) != MemoryLimit::State::kFull) return true;
+  ctx.reply().Error(errors::kOom);
+  return false;
+}
+
 // Journals the key's value, because a slot move may carry its database without the key's source.
-void JournalArrival(CommandContext& ctx, int database, const HashedKey& key, const Entry& entry) {
+void JournalValue(CommandContext& ctx, int database, const HashedKey& key, const Entry& entry) {
   if (!ctx.wants_effects()) return;
   const std::string expiry = entry.has_expiry() ? StrCat(entry.expiry()) : "0";
   const std::string value = DumpEntry(entry, /*compress=*/false, database);
@@ -112,6 +123,7 @@ void Copy(CommandContext& ctx, Args args) {
   const HashedKey from = ctx.Hash(args[1]);
   const HashedKey to = ctx.Hash(args[2]);
   Database& target = ctx.keyspace().database(request.database);
+  if (!HasRoomOrReply(ctx, target)) return;
   if (FindForReading(ctx, from, ClientLookup(ctx)) == nullptr) return ctx.reply().Integer(0);
   std::optional<ValueKind> replaced;
   if (const EntryRef there = target.FindWrite(to, ctx.now_ms())) replaced = there->kind();
@@ -125,7 +137,7 @@ void Copy(CommandContext& ctx, Args args) {
   const EntryRef placed = target.Insert(to, copy, ctx.now_ms());
   ctx.MarkChanged();
   if (target.whole() && request.database != ctx.client().database) {
-    JournalArrival(ctx, request.database, to, *placed);
+    JournalValue(ctx, request.database, to, *placed);
   } else if (target.whole()) {
     // The request may name the database by the client's number, which the journal does not use.
     ctx.Effect({"COPY", from.bytes, to.bytes, "REPLACE"});
@@ -142,6 +154,7 @@ void Move(CommandContext& ctx, Args args) {
   if (database == ctx.client().database) return ctx.reply().Error(errors::kSameObject);
   const HashedKey key = ctx.Key(1);
   Database& target = ctx.keyspace().database(database);
+  if (!HasRoomOrReply(ctx, target)) return;
   EntryRef ref = ctx.db().FindWrite(key, ctx.now_ms());
   if (!ref || target.FindWrite(key, ctx.now_ms())) return ctx.reply().Integer(0);
   ref = ctx.db().FindWrite(key, ctx.now_ms());
@@ -150,7 +163,7 @@ void Move(CommandContext& ctx, Args args) {
   ctx.MarkChanged();
   if (target.whole()) {
     ctx.Effect({"UNLINK", key.bytes});
-    JournalArrival(ctx, database, key, *placed);
+    JournalValue(ctx, database, key, *placed);
   }
   ctx.Notify(kNotifyGeneric, "move_from", key.bytes);
   ctx.engine().notifier.Notify(kNotifyGeneric, "move_to", key.bytes, database);

@@ -276,6 +276,8 @@ cc_test(
     srcs = ["whole_move_test.cc"],
     copts = ["-O1"],
     deps = [
+        ":entry_parts",
+        ":records",
         "//node/cluster/migration/testing:big_value_requests",
         "//node/cluster/migration/testing:move_world",
         "//node/cluster/migration/testing:move_writers",

@@ -305,7 +305,10 @@ void MigrationManager::BeginExport(const ledger::MovePlan& plan, const slots::No
 void MigrationManager::BeginImport(const ledger::MovePlan& plan, const slots::NodeId& source,
                                    const slots::MapVersion& known_at) {
   const auto at = imports_.emplace(plan.plan, std::make_unique<Import>(plan, source, known_at));
-  const std::string reason = ReasonToRefuse();
+  std::string reason = ReasonToRefuse();
+  if (!plan.slots.WholeSlots().empty() && !parts_.engine.keyspace.allows_whole()) {
+    reason = StrCat("whole databases need 'cluster-databases' of at most ", slots::kSlotCount);
+  }
   if (reason.empty()) return;
   MigrationTarget::Output out;
   at.first->second->machine.GiveUp(Now(), reason, &out);

@@ -31,7 +31,7 @@ bool IsStageable(const Command& command) {
 // A server alone may have so many databases that it reaches whole ones by their indexes. A staging
 // area keeps keys by slot, and needs these indexes for the whole databases themselves.
 int OrdinaryDatabases(const Keyspace& live, const slots::SlotSet& slots) {
-  if (slots.WholeSlots().empty()) return live.database_count();
+  if (live.cluster() || slots.WholeSlots().empty()) return live.database_count();
   return std::min(live.database_count(), slots::kSlotCount);
 }
 
@@ -79,6 +79,7 @@ Staging::Staging(Engine& live, const slots::SlotSet& slots, Reclaimer* reclaimer
   keyspace_.set_reclaimer(reclaimer);
   slow_log_.set_threshold(kNeverSlow);
   notifier_.set_classes(0);
+  if (!keyspace_.allows_whole()) return;
   // A database that arrives without keys must still replace leftover keys in AdoptInto.
   slots.WholeSlots().ForEach([&](slots::Slot slot) {
     Database& staged = keyspace_.database(slot);

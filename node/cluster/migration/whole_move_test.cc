@@ -4,6 +4,8 @@
 #include <vector>
 
 #include "gtest/gtest.h"
+#include "node/cluster/migration/entry_parts.h"
+#include "node/cluster/migration/records.h"
 #include "node/cluster/migration/testing/big_value_requests.h"
 #include "node/cluster/migration/testing/move_world.h"
 #include "node/cluster/migration/testing/move_writers.h"
@@ -110,6 +112,27 @@ TEST_F(WholeMove, Safety21KeysFromBeforeAFlushDoNotReachTheTargetOrItsCopies) {
   EXPECT_EQ(target().ContentOf(Everything()), expected);
   EXPECT_EQ(Replayed(target_file), expected);
   EXPECT_EQ(Replayed(source_file), Content());
+}
+
+TEST_F(WholeMove, Safety21AValueThatBeganBeforeAFlushIsDiscardedAtItsEnd) {
+  const std::unique_ptr<MoveClient> writer = source().Connect(moving_);
+  ASSERT_EQ(writer->Run({"SET", "big", std::string(100, 'v')}), kOk);
+  const Entry& big =
+      *source().keyspace().database(moving_).FindRaw(source().keyspace().Hash("big"));
+  EntryParts parts({.big_string_bytes = 20, .part_bytes = 40});
+  std::string stream;
+  ASSERT_FALSE(parts.Append(moving_, big, &stream));
+  const std::string_view flush[] = {"FLUSHDB"};
+  AppendEffect(&stream, moving_, flush);
+  const std::string_view set[] = {"SET", "big", "newer"};
+  AppendEffect(&stream, moving_, set);
+  while (!parts.Append(moving_, big, &stream)) continue;
+  AppendFinal(&stream);
+
+  target().staged.Begin(plan_, {}, Only(moving_));
+  target().staged.Add(plan_, stream);
+  ASSERT_TRUE(target().staged.Adopt(plan_).ok());
+  EXPECT_EQ(target().ContentOf(Everything()), (Content{{{moving_, "big"}, {"newer"}}}));
 }
 
 TEST_F(WholeMove, Safety21FlushesOfOtherDatabasesDoNotAbortIt) {
