@@ -109,8 +109,8 @@ TEST(SlotSet, HashTellsSetsApart) {
 
 TEST(SlotSetDeathTest, SlotsPastTheLastAreAProgrammersError) {
   SlotSet set;
-  EXPECT_DEATH(set.Add(16384), "check failed");
-  EXPECT_DEATH(set.AddRange(5, 16384), "check failed");
+  EXPECT_DEATH(set.Add(kAllSlotCount), "check failed");
+  EXPECT_DEATH(set.AddRange(5, kAllSlotCount), "check failed");
   EXPECT_DEATH(set.AddRange(5, 4), "check failed");
   EXPECT_DEATH((void)set.Contains(65535), "check failed");
 }
