@@ -129,7 +129,7 @@ bool SimCluster::Propose(int host, const Change& change) {
   if (!hosts_.IsRunning(host) || nodes_[host] == nullptr) return false;
   LedgerOutput out;
   const auto ticket = ledger(host)->Propose(hosts_.LocalNow(host), change, &out);
-  if (ticket.ok()) nodes_[host]->open[*ticket] = true;
+  if (ticket.ok()) nodes_[host]->open[*ticket] = SinceProtocol(change);
   Perform(host, std::move(out));
   return ticket.ok();
 }
@@ -235,6 +235,9 @@ void SimCluster::CheckApplied(int host, const LogEntry& entry) {
       if (!outcomes_.emplace(decoded->proposal, result).second) {
         Finding(host, "a proposal was applied twice");
       }
+      if (options_.old_hosts > 0 && SinceProtocol(decoded->change) > kOldProtocol) {
+        Finding(host, "the log has an entry that a member does not know");
+      }
       changes_ += result.changed;
       takeovers_ += result.changed && std::holds_alternative<PrimaryChanged>(decoded->change);
     }
@@ -281,9 +284,15 @@ void SimCluster::CheckNode(int host, const LedgerOutput& out) {
     }
   }
   for (const ProposalAnswer& answer : out.answers) {
-    if (nodes_[host]->open.erase(answer.ticket) == 0) Finding(host, "an answer to nothing");
+    const auto ticket = nodes_[host]->open.extract(answer.ticket);
+    if (ticket.empty()) return Finding(host, "an answer to nothing");
     if (answer.result.refusal == Refusal::kUnknownOutcome) continue;
     ++answers_;
+    if (options_.old_hosts > 0 && ticket.mapped() > kOldProtocol) {
+      // The leader refuses such a change without a log entry.
+      if (answer.result.refusal != Refusal::kInvalid) Finding(host, "a new kind was not refused");
+      continue;
+    }
     const auto outcome = outcomes_.find({IdOf(host), nodes_[host]->boot, answer.ticket});
     if (outcome == outcomes_.end() || outcome->second.refusal != answer.result.refusal ||
         outcome->second.sequence != answer.result.sequence) {

@@ -96,7 +96,7 @@ class SimCluster {
     bool writing = false;
     sim::EventId tick;
     BootId boot = 0;
-    std::map<uint64_t, bool> open;  // Tickets.
+    std::map<uint64_t, uint32_t> open;  // The protocol version that each ticket's change needs.
   };
 
   uint32_t ProtocolOf(int host) const;

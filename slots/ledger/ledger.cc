@@ -96,6 +96,7 @@ void Ledger::Impl::OnInput(absl::Time now, const VoterHealth& input, LedgerOutpu
   alive_.insert(options_.self);
   alive_until_ = now + 2 * options_.node_timeout;
   cluster_protocol_ = std::min(input.protocol, options_.protocol);
+  awaits_member_ = input.awaits_member;
 }
 
 void Ledger::Impl::OnInput(absl::Time now, const VersionHeard& input, LedgerOutput* out) {

@@ -100,6 +100,8 @@ struct StoredInput {
 struct VoterHealth {
   std::vector<NodeId> alive;
   uint32_t protocol = 1;  // The newest that all members speak.
+  // True while a member is neither heard nor declared dead, so that `protocol` may still rise.
+  bool awaits_member = false;
 };
 // Somebody said which version it has.
 struct VersionHeard {

@@ -155,6 +155,7 @@ class Ledger::Impl {
   uint32_t peer_protocol_ = 1;     // Of the present message's sender.
   uint32_t grantor_protocol_ = 1;  // Of who gave this node its last lease.
   uint32_t cluster_protocol_ = 1;  // As VoterHealth says.
+  bool awaits_member_ = true;      // The same. True before the first VoterHealth.
   uint64_t last_ticket_ = 0;
   std::map<uint64_t, Open> open_;
   std::map<ProposalId, Index> in_log_;  // Leading: appended, not yet applied.

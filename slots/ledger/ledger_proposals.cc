@@ -10,6 +10,12 @@ namespace {
 
 bool MayBeProposed(const Change& change) { return !std::holds_alternative<VotersChanged>(change); }
 
+// The protocol version that all members must speak to read `view`. A leader that has never heard a
+// dead member learns from this that the member is not older.
+uint32_t ProtocolInUse(const View& view) {
+  return view.databases.empty() && view.retired.empty() ? 0 : kDatabasesSince;
+}
+
 }  // namespace
 
 absl::StatusOr<uint64_t> Ledger::Impl::Propose(absl::Time now, const Change& change,
@@ -107,12 +113,14 @@ void Ledger::Impl::Lead(absl::Time now, const std::string& bytes, const NodeId& 
   if (in_log_.count(entry->proposal) > 0) return;
   // What has to wait comes again.
   if (!raft_.is_settled_leader()) return;
-  if (SinceProtocol(entry->change) > cluster_protocol_) {
+  if (SinceProtocol(entry->change) > std::max(cluster_protocol_, ProtocolInUse(state_.view()))) {
+    if (awaits_member_) return;
     ApplyResult refused{.refusal = Refusal::kInvalid,
                         .sequence = state_.view().map.version.sequence};
     refused.message = absl::StrCat(
-        "a member of the cluster runs an older version of slotmesh, which does not know ",
-        std::string(ChangeName(entry->change)), ": upgrade all members first");
+        "a member of the cluster is down, or runs an older version of slotmesh, which does not "
+        "know ",
+        std::string(ChangeName(entry->change)), ": start and upgrade all members first");
     return Answer(entry->proposal, refused, out);
   }
   if (WaitsForVote(now, entry->change)) return;

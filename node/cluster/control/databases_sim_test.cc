@@ -42,6 +42,32 @@ TEST_F(DatabasesSim, CreationIsRefusedWhileAMemberIsOlder) {
   EXPECT_TRUE(ViewOf(0).databases.empty());
 }
 
+TEST_F(DatabasesSim, CreationRightAfterAJoinWaitsUntilTheNewMembersAreHeard) {
+  Begin(5);
+  for (int host = 1; host < 5; ++host) sim_->Meet(host, 0);
+  ASSERT_TRUE(Until([this] { return sim_->AllAgree(); }));
+  EXPECT_EQ(CreateOn(0), absl::OkStatus());
+}
+
+TEST_F(DatabasesSim, ALeaderThatNeverHeardADeadMemberStillChangesDatabases) {
+  Form(3);
+  ASSERT_TRUE(CreateOn(1).ok());
+  sim_->CrashFor(2, absl::Hours(1));
+  for (const int host : {0, 1}) sim_->CrashFor(host, absl::Seconds(1));
+  Run(absl::Seconds(30));
+  EXPECT_EQ(Decide(0, ledger::DatabaseDeleted{kSlot, {}}), absl::OkStatus());
+  EXPECT_EQ(CreateOn(1), absl::OkStatus());
+}
+
+TEST_F(DatabasesSim, TheFirstCreationIsRefusedIfTheLeaderNeverHeardADeadMember) {
+  Form(3);
+  sim_->CrashFor(2, absl::Hours(1));
+  for (const int host : {0, 1}) sim_->CrashFor(host, absl::Seconds(1));
+  Run(absl::Seconds(30));
+  const std::string message(CreateOn(1).message());
+  EXPECT_NE(message.find("a member of the cluster is down"), std::string::npos) << message;
+}
+
 TEST_F(DatabasesSim, Safety31ADatabaseHasOneWriterWhileItsOwnerIsCutOff) {
   Form(3);
   ASSERT_TRUE(CreateOn(1).ok());

@@ -168,6 +168,8 @@ std::optional<ledger::VoterHealth> MembershipMachine::StepVoters(const ControlFa
     // A voter hears every live member. It assumes the oldest protocol for a member it never heard.
     const uint32_t speaks = member.heard == nullptr ? 1 : member.heard->beat.protocol;
     health.protocol = std::min(health.protocol, speaks);
+    if (member.heard == nullptr && member.state != gossip::State::kDead)
+      health.awaits_member = true;
   }
   reported_alive_ = health.alive;
   std::sort(reported_alive_.begin(), reported_alive_.end());
