@@ -137,7 +137,8 @@ class SinglePortRelayTest(SinglePortTest):
         replies = client.pipeline([("MULTI",), ("SET", "k", 0), ("SELECT", 1), ("SET", "k", 1),
                                    ("EXEC",), ("GET", "k")])
         self.assertEqual(replies[-2:], [["OK"] * 3, b"1"])
-        for refused, reason in ((("SELECT", 2), "another shard"), (("CLIENT", "ID"), "cannot share")):
+        reasons = {("SELECT", 2): "another shard", ("CLIENT", "ID"): "cannot share"}
+        for refused, reason in reasons.items():
             replies = client.pipeline([("MULTI",), ("DEL", "k"), refused, ("EXEC",), ("GET", "k")])
             self.assert_error(replies[-2], f"EXECABORT.*{reason}")
             self.assertEqual(replies[-1], b"1")
@@ -195,13 +196,14 @@ class SinglePortRelayTest(SinglePortTest):
             ["OK", None, "OK", "OK", None, "RESET", b"shared"])
 
     def test_a_client_that_reads_nothing_is_closed_at_its_limit(self):
-        self.other.call("CONFIG", "SET", "client-output-buffer-limit", "normal 4mb 0 0")
-        self.addCleanup(self.other.call, "CONFIG", "SET", "client-output-buffer-limit", "normal 0 0 0")
+        set_limit = ("CONFIG", "SET", "client-output-buffer-limit")
+        self.other.call(*set_limit, "normal 4mb 0 0")
+        self.addCleanup(self.other.call, *set_limit, "normal 0 0 0")
         bystander, slow = self.at("other"), self.at("other")
         bystander.call("SET", "big", "x" * (1 << 20))
         slow.send_raw(b"GET big\r\n" * 60)
-        wait_until(lambda: self.other.info("stats")["client_output_buffer_limit_disconnections"] == "1",
-                   30, "the slow client is closed")
+        counter = "client_output_buffer_limit_disconnections"
+        wait_until(lambda: self.other.info("stats")[counter] == "1", 30, "the client is closed")
         self.assertEqual(bystander.call("STRLEN", "big"), 1 << 20)
 
     def test_the_port_changes_at_run_time_and_to_tls(self):

@@ -82,18 +82,22 @@ class SinglePortFaultsTest(SinglePortTest):
             counter.join()
         self.assertEqual([counter.failure for counter in counters], [None] * len(counters))
 
+    def await_blocked(self, count):
+        wait_until(lambda: self.owner.info("clients")["blocked_clients"] == str(count),
+                   SECONDS, f"{count} clients wait at the owner")
+
     def start_waiters(self, nodes):
         waiters = [self.connect(node) for node in nodes]
         for waiter in waiters:
             waiter.send("BLPOP", "jobs", "other", 0)
-        wait_until(lambda: self.owner.info("clients")["blocked_clients"] == str(len(nodes)),
-                   SECONDS, "the clients wait at the owner")
+        self.await_blocked(len(nodes))
         return waiters
 
     def assert_served(self, waiters):
         jobs = [b"%d" % number for number in range(len(waiters))]
         self.far.call_single("RPUSH", "jobs", *jobs)
-        self.assertEqual(sorted(waiter.read() for waiter in waiters), [[b"jobs", job] for job in jobs])
+        replies = sorted(waiter.read() for waiter in waiters)
+        self.assertEqual(replies, [[b"jobs", job] for job in jobs])
 
     def test_moves_are_invisible_on_every_node(self):
         counters = self.start_counters(self.cluster.nodes)
@@ -141,7 +145,7 @@ class SinglePortFaultsTest(SinglePortTest):
         idle.call("AUTH", "careful", "")
         idle.call("XADD", "s", "1-1", "f", "old")
         reader.send("XREAD", "BLOCK", 0, "STREAMS", "s", "$")
-        wait_until(lambda: self.owner.info("clients")["blocked_clients"] == "1", SECONDS, "it waits")
+        self.await_blocked(1)
         busy.call("SET", "ready", 1)
         # This write is never acknowledged, because the replica does not answer.
         self.replica.process.pause()
@@ -169,8 +173,7 @@ class SinglePortFaultsTest(SinglePortTest):
         waiters = self.start_waiters([frozen])
         self.addCleanup(frozen.process.resume)
         frozen.process.pause()
-        wait_until(lambda: self.owner.info("clients")["blocked_clients"] == "0", SECONDS,
-                   "the owner has ended the wait")
+        self.await_blocked(0)
         self.far.call_single("RPUSH", "jobs", "kept")
         self.assertEqual(self.far.call_single("LLEN", "jobs"), 1)
         frozen.process.resume()
