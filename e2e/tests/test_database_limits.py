@@ -1,6 +1,12 @@
 """Whole databases have memory limits of their own: a noeviction queue beside an LRU cache."""
 
+import random
+import re
+
+from differential.commands import FAMILIES, Generator
+from differential.values import Values
 from harness import metrics
+from harness.modules import module
 from harness.resp import RespError
 from harness.single_port import SETTLE_SECONDS, SinglePortTest
 from harness.waits import wait_until
@@ -10,6 +16,17 @@ LIMIT = 2 * MIB
 VALUE = b"v" * 4000
 # Writes whose values add up to twice the limit.
 OVERFLOW = 2 * LIMIT // len(VALUE)
+DATA_FAMILIES = (
+    "bitmaps", "hashes", "hyperloglogs", "keys", "lists", "places", "sets", "sorted_sets",
+    "streams", "strings",
+)
+# These would leave the database, reset its count, or create other databases.
+BEYOND_KEYS = {b"SELECT", b"MOVE", b"COPY", b"SWAPDB", b"FLUSHDB", b"FLUSHALL"}
+# Collections change to their large forms after a few elements.
+EARLY_CONVERSION = {
+    "list-max-listpack-size": 2, "list-compress-depth": 1, "hash-max-listpack-entries": 2,
+    "set-max-listpack-entries": 2, "zset-max-listpack-entries": 2, "stream-node-max-entries": 2,
+}
 
 
 def codes(replies):
@@ -140,3 +157,41 @@ class DatabaseLimitsTest(SinglePortTest):
         busiest = owner.call("CLUSTER", "SLOT-STATS", "ORDERBY", "network-bytes-in", "LIMIT", 1)
         usage = busiest[0][1]
         self.assertEqual(usage[usage.index(b"network-bytes-in") + 1], 0)
+
+
+class ByteCountTest(SinglePortTest):
+    """The running count of a database's bytes equals the sum over its keys."""
+
+    primaries = 1
+    options = {"enable-debug-command": "yes", "enable-module-command": "yes", **EARLY_CONVERSION}
+
+    def setUp(self):
+        self.node = self.cluster.nodes[0]
+        self.client = self.connect(self.node)
+        self.client.call("FLUSHDB")
+        # An empty database starts its count again, which would hide an error.
+        self.client.call("SET", "anchor", VALUE)
+
+    def assert_exact(self, after):
+        keys = self.client.call("KEYS", "*")
+        entries = sum(self.client.pipeline([("MEMORY", "USAGE", key) for key in keys]))
+        table = re.search(rb"table bytes: (\d+)", self.client.call("DEBUG", "HTSTATS", 0))
+        # DEBUG HTSTATS also counts the table's header and the pointer to it.
+        expected = entries + int(table.group(1)) - 72
+        self.assertEqual(gauge(self.node, "bytes", 0), expected, after)
+
+    def test_after_random_commands_of_every_family(self):
+        names = {name for family in DATA_FAMILIES for name in FAMILIES[family]} - BEYOND_KEYS
+        for seed, family in enumerate(DATA_FAMILIES):
+            commands = Generator(Values(random.Random(seed)), family, names)
+            for _ in range(5):
+                self.client.pipeline([commands.next() for _ in range(400)])
+                self.assert_exact(family)
+
+    def test_after_a_module_replaces_its_own_value(self):
+        self.node.call("MODULE", "LOAD", module("blobs"))
+        for size in (MIB, 1000, 2 * MIB):
+            self.client.call("blobs.make", "blob", size)
+            self.assert_exact("a module's write")
+        self.client.call("DEL", "blob")
+        self.assert_exact("the deletion")

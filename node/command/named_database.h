@@ -7,16 +7,11 @@
 
 #include <cstdint>
 #include <optional>
-#include <string_view>
 #include <vector>
 
 #include "node/command/command_context.h"
 
 namespace slotmesh::node {
-
-// The error for a write in kAbsentDatabase by a command that does not declare that it writes.
-inline constexpr std::string_view kDatabaseIsAbsent =
-    "ERR the selected database does not exist yet";
 
 // Returns the index of a database that the command may change, or replies an error.
 std::optional<int> NamedDatabaseOrReply(CommandContext& ctx, int64_t number);

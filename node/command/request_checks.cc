@@ -9,7 +9,6 @@
 #include "node/command/command_context.h"
 #include "node/command/memory_limit.h"
 #include "node/command/module_call.h"
-#include "node/command/named_database.h"
 #include "node/command/request_place.h"
 #include "node/command/script_errors.h"
 #include "node/command/script_run.h"
@@ -219,10 +218,10 @@ Verdict ResolveDatabase(Request& r) {
 
 Verdict OwnerIsHere(Request& r) { return r.engine.single_port->Admit(r); }
 
-// The single port creates a database only for a command that declares that it may write.
+// A module that is notified of a key miss may run in a database that does not exist yet.
 Verdict DatabaseExists(Request& r) {
   if (r.client.database != kAbsentDatabase) return kPass;
-  return Refuse(Code::kCallerMayNotWrite, kDatabaseIsAbsent);
+  return Refuse(Code::kCallerMayNotWrite, "ERR the selected database does not exist yet");
 }
 
 // The first key that a script uses fixes its slot, unless it declared keys.

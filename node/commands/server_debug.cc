@@ -10,7 +10,6 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
-#include "node/command/named_database.h"
 #include "node/commands/debug_bus.h"
 #include "node/commands/debug_protocol.h"
 #include "node/commands/digest.h"
@@ -257,7 +256,6 @@ void Populate(CommandContext& ctx, Args args) {
       return ctx.reply().Error(errors::kMustBePositive);
     }
   }
-  if (ctx.client().database == kAbsentDatabase) return ctx.reply().Error(kDatabaseIsAbsent);
   for (int64_t i = 0; i < *count; ++i) {
     const std::string name = StrCat(prefix, ":", i);
     const HashedKey key = ctx.Hash(name);

@@ -150,6 +150,17 @@ TEST_F(WholeDatabaseTest, ValuesThatWereFoundTogetherAreCountedWhenTheyChangeLat
   }
 }
 
+TEST_F(WholeDatabaseTest, RemeasureCountsAChangeThatNoLookUpAnnounced) {
+  Database& db = keyspace_.database(kFirst);
+  const HashedKey key = KeyOf(keyspace_, "stream");
+  auto& stream = FindOrCreate<Stream>(db, key);
+  const uint64_t before = db.bytes();
+  stream.Add(stream.NextId(kNow).value_or(StreamId{}), {"field", std::string(5000, 'x')}, {});
+  EXPECT_EQ(db.bytes(), before);
+  db.Remeasure(key);
+  EXPECT_EQ(db.bytes(), WalkedBytes(db));
+}
+
 // Applies random changes to two whole databases and to a model of their keys' kinds.
 class RandomChanges {
  public:

@@ -246,7 +246,9 @@ TEST(Snapshots, Safety26ValuesInPartsAreTheStateAtTheCut) {
       for (uint64_t i = writer.Random(3); i > 0; --i) {
         const HashedKey key = writer.RandomKey();
         const int before = collector.awaited;
-        if (snapshots.MustWait(writer.RandomIndex(), key)) EXPECT_TRUE((*walk)->waited_for());
+        if (snapshots.MustWait(writer.RandomIndex(), key)) {
+          EXPECT_TRUE((*walk)->waited_for());
+        }
         EXPECT_LE(collector.awaited, before + 1);
       }
       for (uint64_t i = writer.Random(writes_per_step + 1); i > 0; --i) writer.WriteOnce();
