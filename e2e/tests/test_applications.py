@@ -6,6 +6,7 @@ and restarted, which shows that the same bounds on lost jobs hold there.
 """
 
 import contextlib
+import dataclasses
 import importlib.metadata
 import unittest
 
@@ -49,13 +50,25 @@ def unusable(settings):
     return reasons
 
 
+@dataclasses.dataclass(frozen=True)
+class Phase:
+    """One fault, until all applications have recovered from it."""
+
+    name: str
+    stopped_port: int = 0
+    crash: bool = False
+
+    def explains(self, cut):
+        """After a crash, any node closes the connections that have a request under way."""
+        return cut.port == self.stopped_port or (self.crash and cut.command != "")
+
+
 class Run:
     """The applications behind one address. One that fails leaves the run, and the others stay."""
 
     def __init__(self, ports, chosen, path, cleanup):
         self.log = WireLog({command for project in PROJECTS.values() for command in project.pops})
-        # The ports whose connections may be closed, for each phase.
-        self.may_cut = {self.log.phase: []}
+        self.phases = {self.log.phase: Phase("start")}  # By the name that the log has.
         self.balancer = Balancer(ports, self.log)
         cleanup(self.balancer.close)
         self.applications = {
@@ -68,8 +81,8 @@ class Run:
         self.await_progress()
 
     @contextlib.contextmanager
-    def phase(self, name, may_cut=()):
-        self._begin(name, may_cut)
+    def during(self, phase):
+        self._begin(phase)
         yield
         self.await_progress()
 
@@ -93,13 +106,13 @@ class Run:
                 one.failure = f"in phase {self.log.phase}: {error}"
 
     def finish(self):
-        self._begin("finish", ())
+        self._begin(Phase("finish"))
         for one in self.working():
             one.finish()
 
-    def _begin(self, name, may_cut):
-        name = f"{len(self.may_cut)}: {name}"
-        self.may_cut[name] = may_cut
+    def _begin(self, phase):
+        name = f"{len(self.phases)}: {phase.name}"
+        self.phases[name] = phase
         self.log.phase = name
 
 
@@ -114,8 +127,7 @@ def await_copies(cluster):
 
 def kill_each_primary(run, cluster):
     for primary in cluster.primaries():
-        # Any node closes a connection whose request was under way at the dead primary.
-        with run.phase(f"kill {primary}", [node.single_port for node in cluster.nodes]):
+        with run.during(Phase(f"kill {primary}", primary.single_port, crash=True)):
             replica = cluster.replica_of(primary)
             primary.kill()
             run.log.note_crash()
@@ -127,8 +139,11 @@ def kill_each_primary(run, cluster):
 
 def move_each_database(run, cluster):
     primaries = cluster.primaries()
-    with run.phase("move the databases"):
-        for row in cluster.databases():
+    with run.during(Phase("move the databases")):
+        rows = cluster.databases()
+        if len(rows) < len(run.working()):
+            raise AssertionError(f"the list lacks the database of an application: {rows}")
+        for row in rows:
             source = cluster.owner_of(row["number"])
             target = primaries[primaries.index(source) - 1]
             cluster.move_database(row["number"], target)
@@ -138,7 +153,7 @@ def move_each_database(run, cluster):
 
 def restart_each_node(run, cluster):
     for node in cluster.nodes:
-        with run.phase(f"restart {node}", [node.single_port]):
+        with run.during(Phase(f"restart {node}", node.single_port)):
             if node.stop() != 0:
                 raise AssertionError(f"{node} did not stop cleanly:\n{node.process.log()[-3000:]}")
             node.start()
@@ -182,7 +197,7 @@ class ApplicationTest(E2eTest):
         server.start()
         run = cls.start_applications([server.port])
         for _ in range(rounds(5, 50)):
-            with run.phase("kill", [server.port]):
+            with run.during(Phase("kill", server.port, crash=True)):
                 run.balancer.ports = []  # Until it has loaded its data.
                 server.kill()
                 server.start()
@@ -200,10 +215,10 @@ class ApplicationTest(E2eTest):
             self.fail(application.failure)
         self.check_jobs(application)
 
-    def test_planned_changes_close_only_the_connections_of_a_stopping_node(self):
-        cuts, may_cut = self.outcome.log.cuts, self.outcome.may_cut
+    def test_running_nodes_close_only_connections_whose_request_met_a_crash(self):
+        cuts, phases = self.outcome.log.cuts, self.outcome.phases
         self.assertNotEqual(cuts, [])
-        self.assertEqual([cut for cut in cuts if cut.port not in may_cut[cut.phase]], [])
+        self.assertEqual([cut for cut in cuts if not phases[cut.phase].explains(cut)], [])
 
     def events_of(self, application, events):
         return [event for event in events if event.database == application.database]
