@@ -233,10 +233,11 @@ class ApplicationTest(E2eTest):
         missing = set(application.acknowledged) - application.ran()
         never_delivered = missing - delivered
         # The worker received these jobs. It then lost a connection, and gave up on them.
-        dropped = (missing & delivered) | set(application.wrong_results)
+        dropped = missing & delivered
         print(f"{len(application.acknowledged)} of {application.submitted} jobs acknowledged")
+        self.assertEqual(names(application.wrong_results), "none")
         if not pops:
-            self.assertEqual((names(missing), names(application.wrong_results)), ("none", "none"))
+            self.assertEqual(names(missing), "none")
             return
         print(f"lost with the replies of {cut_pops} interrupted pops: {names(never_delivered)}")
         print(f"dropped by the worker after {cuts} closed connections: {names(dropped)}")

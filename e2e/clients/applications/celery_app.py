@@ -1,6 +1,7 @@
 """A Celery project with plain tasks, countdowns and chords. Broker and results share a database."""
 
 import celery
+import celery.signals
 import kombu
 import producer
 import redis
@@ -22,20 +23,26 @@ def part(name: str, value: int) -> int:
 
 
 @app.task(name="total")
-def total(values: list[int], name: str) -> int:
-    producer.record_run(name)
+def total(values: list[int]) -> int:
     return sum(values)
+
+
+@celery.signals.task_success.connect
+def on_stored(sender: celery.Task, **_: object) -> None:
+    """Celery sends this signal after the server has acknowledged the result."""
+    if sender.name == "total":
+        producer.record_run(sender.request.id)
 
 
 def submit(number: int) -> None:
     name = producer.name_of(number)
     values = [number] * CHORD_PARTS
     if number % 4 == 0:
-        celery.chord(part.s(name, value) for value in values)(total.s(name).set(task_id=name))
+        celery.chord(part.s(name, value) for value in values)(total.s().set(task_id=name))
     elif number % 4 == 1:
-        total.apply_async((values, name), task_id=name, countdown=0.3)
+        total.apply_async((values,), task_id=name, countdown=0.3)
     else:
-        total.apply_async((values, name), task_id=name, priority=number % 10)
+        total.apply_async((values,), task_id=name, priority=number % 10)
 
 
 def backlog() -> int:

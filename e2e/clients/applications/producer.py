@@ -5,7 +5,7 @@ of JSON on standard output. The producers in Ruby and JavaScript follow the same
 
     ["submit", N]        true if the library acknowledged job N, false after a connection error
     ["backlog"]          the number of jobs that wait or run
-    ["wrong", [N, ...]]  those of the jobs whose stored result is missing or wrong
+    ["wrong", [N, ...]]  those of the jobs whose acknowledged result is missing or wrong
 
 Any other error ends the producer. The variable REDIS_URL is an application's only address. Its
 worker appends the name of each job that it runs to the file that RUNS_FILE names.

@@ -9,8 +9,8 @@ class DoubleJob
   include Sidekiq::Job
 
   def perform(name, value)
-    File.write(ENV.fetch("RUNS_FILE"), "#{name}\n", mode: "a")
     Sidekiq.redis { |redis| redis.hset("results", name, 2 * value) }
+    File.write(ENV.fetch("RUNS_FILE"), "#{name}\n", mode: "a")
   end
 end
 
