@@ -21,7 +21,10 @@ _PYTHON = "/usr/bin/python3"
 _ANSWER_SECONDS = 20
 PROGRESS_SECONDS = 10
 _PAUSE_SECONDS = 0.1  # Between two jobs.
-_AHEAD_MAX = 8  # The producer pauses when it is so many jobs ahead of the worker.
+# A producer that is so many jobs ahead of its worker makes the long pause. It never stops, because
+# those jobs may be lost.
+_AHEAD_MAX = 8
+_LONG_PAUSE_SECONDS = 2
 # Without these options, a worker of Celery 5.2 stops consuming after it reconnects to any Redis.
 _CELERY_ALONE = ("--without-gossip", "--without-heartbeat", "--without-mingle")
 
@@ -166,10 +169,13 @@ class Application:
 
     def _keep_submitting(self) -> None:
         with self._noting_failure():
-            while not self._ending.wait(_PAUSE_SECONDS):
-                newest = max(self.ran(), default=-1)
-                if sum(number > newest for number in self.acknowledged) < _AHEAD_MAX:
-                    self._submit()
+            while not self._ending.wait(self._pause()):
+                self._submit()
+
+    def _pause(self) -> float:
+        newest = max(self.ran(), default=-1)
+        ahead = sum(number > newest for number in self.acknowledged)
+        return _PAUSE_SECONDS if ahead < _AHEAD_MAX else _LONG_PAUSE_SECONDS
 
     def _submit(self) -> int:
         number = self.submitted
