@@ -64,7 +64,7 @@ class LossTest(E2eTest):
         old, new = self.cluster("old"), self.cluster("new")
         old.start()
         old.form()
-        for number, (source, heir) in enumerate(zip(old.nodes, new.nodes)):
+        for number, (source, heir) in enumerate(zip(old.nodes, new.nodes, strict=True)):
             old.create_database(number, source, "--maxmemory-policy", "allkeys-lfu")
             source.call_single("SET", "key", number, database=number)
             source.call("SAVE")
