@@ -240,6 +240,24 @@ class SinglePortRestrictedDefaultTest(SinglePortTest):
             self.cluster.nodes[0].call("AUTH", "internal connection", "")
 
 
+class SinglePortLoadingTest(SinglePortTest):
+    primaries = 1
+
+    def test_a_request_waits_for_the_files_and_save_does_not_replace_them(self):
+        (node,) = self.cluster.nodes
+        node.call_single("MSET", *(word for number in range(20_000) for word in (number, "v")))
+        node.call_single("SAVE")
+        node.stop()
+        node.options.update({"key-load-delay": 5000, "loading-process-events-interval-bytes": 1024})
+        node.start(loaded=False)
+        client = self.connect(node)
+        self.assertEqual(client.try_call("SAVE").code, "LOADING")
+        self.assertEqual(client.call("PING"), "PONG")
+        client.send("DBSIZE")
+        node.call("CONFIG", "SET", "key-load-delay", 0)
+        self.assertEqual(client.read(), 20_000)
+
+
 @expand_cases
 class SinglePortDifferentialTest(SinglePortTest):
     """Random commands get the same replies through the relay as from a server alone."""

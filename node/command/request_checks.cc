@@ -204,8 +204,9 @@ Verdict SlotIsServed(Request& r) {
 Verdict OfferedOnThisPort(Request& r) {
   if (!r.client.single_port || PlaceOf(*r.command) != CommandPlace::kNotOnSinglePort) return kPass;
   // Clients that probe for a cluster look for this very text.
-  if (r.command->spec().group == "cluster")
+  if (r.command->spec().group == "cluster") {
     return Refuse(Code::kNotInThisState, errors::kClusterDisabled);
+  }
   return Refuse(Code::kNotInThisState,
                 StrCat("ERR '", r.command->full_name(), "' is not available on the single port"));
 }
@@ -387,12 +388,14 @@ Verdict If(Request& r) {
 }
 
 bool IsWrite(const Request& r) { return Has(r.flags(), Flag::kWrite); }
+bool IsAdministrative(const Request& r) { return Has(r.flags(), Flag::kAdmin); }
 bool BeforeFirstWrite(const Request& r) { return !r.script->wrote; }
 bool ByScriptRules(const Request& r) { return r.call->script_rules; }
 bool AsUser(const Request& r) { return r.call->check_access; }
 bool ObeysRouting(const Request& r) { return r.call->obeys_routing; }
 
 // The state of the client's node does not matter to a request that uses no data or is only queued.
+// An exception is loading, during which SAVE would replace the file with a part of it.
 // clang-format off
 [[gnu::flatten, gnu::noinline]] Verdict CheckSinglePortRequest(Request& request) {
   if (Verdict verdict = InOrder<CommandExists,
@@ -411,7 +414,7 @@ bool ObeysRouting(const Request& r) { return r.call->obeys_routing; }
   }
   if (request.is_queued()) return kPass;
   if (!IsForOwner(request.client, *request.command)) {
-    return InOrder<NoScriptIsBusy, NotPaused>(request);
+    return InOrder<NoScriptIsBusy, If<IsAdministrative, DataIsLoaded>, NotPaused>(request);
   }
   return InOrder<OwnerIsHere,
                  NoScriptIsBusy,
