@@ -100,8 +100,12 @@ TEST_F(ClusterWholeSlots, TheLastMemberResetsDespiteEmptyDatabases) {
   world_.Settle();
   PutKey(1);
   EXPECT_THAT(Run("CLUSTER RESET"), HasSubstr("that has 1 whole database"));
+  // The fake cannot begin a new log, so the test ends where the command asks for one.
+  const auto& link = static_cast<FakeControlLink&>(world_.node(1).state.link());
+  EXPECT_TRUE(link.resets().empty());
   world_.node(1).keyspace().Flush();
-  EXPECT_EQ(Run("CLUSTER RESET"), kOk);
+  Run("CLUSTER RESET");
+  EXPECT_EQ(link.resets().size(), 1U);
 }
 
 TEST_F(ClusterWholeSlots, FlushSlotRemovesKeysThatTheNodeDoesNotServe) {
