@@ -196,7 +196,8 @@ class ServerAlertsTest(AlertTest):
 
         for node in nodes:
             limit = value(node, "slotmesh_memory_max_bytes")
-            while value(node, "slotmesh_memory_counted_bytes") < 0.93 * limit:
+            # Not by the metric: a page that was sent counts until the node next asks its allocator.
+            while int(node.info("memory")["used_memory"]) < 0.93 * limit:
                 self.assertEqual(write(node, numbered(node.call("DBSIZE"), 20)), [])
         recording.passes(6)
         recording.fires("SlotmeshMemoryNearlyFull", *nodes)
