@@ -248,6 +248,22 @@ class EmptyRestartTest(ShardsTest):
         replica.start()
         wait_until(lambda: self.row(replica)["health"] == "online", SECONDS, "both are back")
 
+    def assert_refusal_counts_keys(self, *words, node=None):
+        """Each attempt must be refused. The count comes by gossip, so early refusals lack it."""
+        refusals = []
+
+        def has_count():
+            try:
+                self.slotmesh(*words, node=node)
+            except AssertionError as error:
+                refusals.append(str(error))
+                return f"{KEYS} keys" in refusals[-1]
+            refusals.append("it was not refused")
+            return True
+
+        wait_until(has_count, SECONDS, "the refusal counts the replica's keys")
+        self.assertRegex(refusals[-1], f"{KEYS} keys.*--accept-data-loss")
+
     def test_accept_empty_hands_the_shard_to_a_replica_with_keys(self):
         primary, replica = self.shard({"appendonly": "yes"})
         self.lose_files(primary, replica)
@@ -257,10 +273,8 @@ class EmptyRestartTest(ShardsTest):
     def test_accept_empty_does_not_wipe_a_replica_that_only_an_operator_may_promote(self):
         primary, replica = self.shard({"appendonly": "yes", "cluster-replica-no-failover": "yes"})
         self.lose_files(primary, replica)
-        with self.assertRaisesRegex(AssertionError, f"{KEYS} keys.*--accept-data-loss"):
-            self.slotmesh("accept-empty", node=primary)
-        with self.assertRaisesRegex(AssertionError, f"{KEYS} keys.*--accept-data-loss"):
-            self.slotmesh("remove-node", replica.address)
+        self.assert_refusal_counts_keys("accept-empty", node=primary)
+        self.assert_refusal_counts_keys("remove-node", replica.address)
         with self.assertRaisesRegex(AssertionError, f"{KEYS} keys.*ACCEPT-DATA-LOSS"):
             self.slotmesh("failover", replica.address, "--force")
         self.slotmesh("failover", replica.address, "--force", "--accept-data-loss")
