@@ -89,6 +89,12 @@ class SinglePortRelayTest(SinglePortTest):
         self.assertEqual([reader.call("GET", "k") for reader in readers], [b"v"] * 3)
         self.assertIs(self.cluster.owner_of(7), self.other)  # It had no database yet.
 
+    def test_flushall_covers_a_database_that_its_own_pipeline_has_created(self):
+        client = self.at("other", 9)
+        self.addCleanup(self.cluster.database, "delete", 9, "--yes")
+        requests = [("SET", "k", "v"), ("FLUSHALL",), ("DBSIZE",)]
+        self.assertEqual(client.pipeline(requests), ["OK", "OK", 0])
+
     def test_a_pipeline_over_several_owners_keeps_its_order(self):
         commands = [command for step in range(900)
                     for command in (("SELECT", step % 3), ("INCR", "n"), ("INCR", "n"))]

@@ -14,6 +14,7 @@ namespace {
 using Role = RelayedRequest::Role;
 
 Role RoleOf(const Command& command) {
+  if (FlushesAllDatabases(command)) return Role::kFlushAll;
   if (Has(command.flags(), Flag::kRunsTransaction)) return Role::kExec;
   return Has(command.flags(), Flag::kTransactionControl) ? Role::kWatch : Role::kPlain;
 }
@@ -66,29 +67,8 @@ RelayedClient* RequestRelay::Find(uint64_t id) const {
 void RequestRelay::Relay(const Request& request) {
   RelayedClient& relayed = Of(request.client);
   if (relayed.idle()) Schedule(relayed);
-  if (FlushesAllDatabases(*request.command)) return AddFlushes(relayed, Capture(request));
   relayed.Add(Capture(request),
               /*may_block=*/Has(request.command->flags(), Flag::kBlocking | Flag::kModule));
-}
-
-// FLUSHALL runs once for each database, wherever that is, so it is not atomic.
-void RequestRelay::AddFlushes(RelayedClient& relayed, RelayedRequest request) {
-  std::vector<int> numbers;
-  for (const auto& [number, slot] : deps_.catalog.SpaceOf(relayed.client()))
-    numbers.push_back(number);
-  if (!numbers.empty()) {
-    request.number = numbers.back();
-    numbers.pop_back();
-  }
-  for (const int number : numbers) {
-    relayed.Add({.role = Role::kFlushPart,
-                 .args = OwnedArgs(request.args.view()),
-                 .number = number,
-                 .watches_at_owner = request.watches_at_owner},
-                /*may_block=*/false);
-  }
-  request.role = Role::kFlushLast;
-  relayed.Add(std::move(request), /*may_block=*/false);
 }
 
 bool RequestRelay::RelaysMore(const Client& client) const {
@@ -207,6 +187,10 @@ void RequestRelay::Advance(RelayedClient& relayed) {
   const RelayedRequest* request = relayed.unsent();
   if (request == nullptr) return;
   if (!request->waits_for_key && relayed.waited_ms() > GiveUpMillis()) return relayed.Abort();
+  if (request->role == Role::kFlushAll) {
+    if (!SplitFlush(relayed)) return RetryLater(relayed);
+    request = relayed.unsent();
+  }
   if (!CreateDatabases(relayed, *request)) return RetryLater(relayed);
   OwnerLink* link = OpenLink(client, request->number);
   if (link == nullptr) return RetryLater(relayed);
@@ -226,6 +210,18 @@ void RequestRelay::FollowOwner(RelayedClient& relayed) {
   OwnerLink* link = OpenLink(client, client.single.number);
   if (link == nullptr) return RetryLater(relayed);
   relayed.Attach(*link);
+}
+
+// FLUSHALL runs once for each database, wherever that is, so it is not atomic. The databases are
+// listed only now, because an earlier request of the pipeline may have created one.
+bool RequestRelay::SplitFlush(RelayedClient& relayed) {
+  if (!deps_.catalog.IsCurrent()) return false;
+  std::vector<int> numbers;
+  for (const auto& [number, slot] : deps_.catalog.SpaceOf(relayed.client())) {
+    numbers.push_back(number);
+  }
+  relayed.SplitFlush(std::move(numbers));
+  return true;
 }
 
 // The databases of one request are created on one shard.

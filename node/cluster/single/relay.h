@@ -68,7 +68,6 @@ class RequestRelay final : private OwnerLink::Receiver {
 
   RelayedClient& Of(Client& client);
   RelayedClient* Find(uint64_t id) const;
-  void AddFlushes(RelayedClient& relayed, RelayedRequest request);
   void Schedule(RelayedClient& relayed);
   void RetryLater(RelayedClient& relayed);
   void RetryAll();
@@ -76,6 +75,8 @@ class RequestRelay final : private OwnerLink::Receiver {
   void Work();
   void Advance(RelayedClient& relayed);
   void FollowOwner(RelayedClient& relayed);
+  // Returns false if this node may not know all databases yet.
+  bool SplitFlush(RelayedClient& relayed);
   // Returns false if a database of the request is still missing.
   bool CreateDatabases(RelayedClient& relayed, const RelayedRequest& request);
   // Returns the link to the owner of the database if it is open, and else tries to open it.

@@ -46,6 +46,20 @@ void RelayedClient::Add(RelayedRequest request, bool may_block) {
   requests_.push_back(std::move(request));
 }
 
+void RelayedClient::SplitFlush(std::vector<int> numbers) {
+  RelayedRequest& last = requests_.front();
+  last.role = Role::kFlushLast;
+  if (numbers.empty()) return;
+  last.number = numbers.back();
+  numbers.pop_back();
+  for (const int number : numbers) {
+    requests_.push_front({.role = Role::kFlushPart,
+                          .args = OwnedArgs(last.args.view()),
+                          .number = number,
+                          .watches_at_owner = last.watches_at_owner});
+  }
+}
+
 // --- The stand-in. ---
 
 void RelayedClient::Attach(OwnerLink& link) {
@@ -117,6 +131,7 @@ void RelayedClient::SendRun(bool patient) {
   uint8_t flags = RelayHead::kFirst | FlagIf(unwatched, RelayHead::kUnwatch);
   for (const RelayedRequest& request : requests_) {
     if (request.number != first.number || (sent_ > 0 && !request.named.empty())) break;
+    if (request.role == Role::kFlushAll) break;
     SendRequest(request, std::exchange(flags, 0) | FlagIf(patient, RelayHead::kPatient));
     ++sent_;
     if (request.role == Role::kFlushPart) break;

@@ -27,6 +27,7 @@ struct RelayedRequest {
     kPlain,
     kWatch,
     kExec,
+    kFlushAll,   // FLUSHALL before SplitFlush(). It is never sent.
     kFlushPart,  // FLUSHALL for one database that is not the last. Only an error is passed on.
     kFlushLast,
   };
@@ -65,6 +66,9 @@ class RelayedClient {
   bool takes_more() const { return takes_more_; }
 
   void Add(RelayedRequest request, bool may_block);
+  // Replaces the oldest request, a FLUSHALL, by one for each database in `numbers`. If there is
+  // none, the selected database stands for them. REQUIRES: unsent().
+  void SplitFlush(std::vector<int> numbers);
   // Moves the stand-in to `link` if it is elsewhere, and tells it the client's state.
   // REQUIRES: the link is open, and no run is under way.
   void Attach(OwnerLink& link);
