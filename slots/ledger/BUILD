@@ -59,6 +59,15 @@ cc_library(
 )
 
 cc_library(
+    name = "protocol_in_use",
+    hdrs = ["protocol_in_use.h"],
+    deps = [
+        ":entry",
+        ":view",
+    ],
+)
+
+cc_library(
     name = "map_codec",
     srcs = ["map_codec.cc"],
     hdrs = ["map_codec.h"],
@@ -339,6 +348,7 @@ cc_library(
         ":ledger_messages",
         ":lease",
         ":map_codec",
+        ":protocol_in_use",
         ":raft",
         ":recent_changes",
         ":standing",

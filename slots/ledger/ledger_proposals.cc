@@ -4,17 +4,12 @@
 
 #include "absl/strings/str_cat.h"
 #include "slots/ledger/ledger_impl.h"
+#include "slots/ledger/protocol_in_use.h"
 
 namespace slotmesh::ledger {
 namespace {
 
 bool MayBeProposed(const Change& change) { return !std::holds_alternative<VotersChanged>(change); }
-
-// The protocol version that all members must speak to read `view`. A leader that has never heard a
-// dead member learns from this that the member is not older.
-uint32_t ProtocolInUse(const View& view) {
-  return view.databases.empty() && view.retired.empty() ? 0 : kDatabasesSince;
-}
 
 }  // namespace
 
@@ -113,6 +108,7 @@ void Ledger::Impl::Lead(absl::Time now, const std::string& bytes, const NodeId& 
   if (in_log_.count(entry->proposal) > 0) return;
   // What has to wait comes again.
   if (!raft_.is_settled_leader()) return;
+  // The view proves the version of a dead member that this leader has never heard.
   if (SinceProtocol(entry->change) > std::max(cluster_protocol_, ProtocolInUse(state_.view()))) {
     if (awaits_member_) return;
     ApplyResult refused{.refusal = Refusal::kInvalid,

@@ -278,6 +278,7 @@ cc_library(
         ":peer_addresses",
         "//slots:strings",
         "//slots/ledger",
+        "//slots/ledger:protocol_in_use",
         "@absl",
     ],
 )

@@ -49,6 +49,7 @@ struct AskedBy {
   std::string method;
   std::string payload;
   bool proven = true;  // The caller has proved the cluster's secret, or none is required.
+  uint32_t protocol = bus::kProtocolVersion;  // The newest version that both nodes speak.
 };
 // The answer to one of ControlOutput::asks.
 struct Answered {

@@ -42,6 +42,20 @@ TEST_F(DatabasesSim, CreationIsRefusedWhileAMemberIsOlder) {
   EXPECT_TRUE(ViewOf(0).databases.empty());
 }
 
+TEST_F(DatabasesSim, AnOlderNodeCannotJoinEvenAfterTheLastDeletion) {
+  options_.old_hosts = 1;
+  Begin(3);
+  Claim(0, 0);
+  ASSERT_TRUE(CreateOn(0).ok());
+  ASSERT_TRUE(Decide(0, ledger::DatabaseDeleted{kSlot, {}}).ok());
+  for (const int host : {1, 2}) sim_->Meet(0, host);
+  EXPECT_TRUE(Until([this] { return sim_->WasNoted("Upgrade the joining node first"); }));
+  Run(absl::Seconds(30));
+  EXPECT_EQ(LogOf(1), LogOf(0));
+  EXPECT_EQ(ViewOf(0).members.size(), 2U);
+  EXPECT_FALSE(ViewOf(2).seal.has_value());
+}
+
 TEST_F(DatabasesSim, CreationRightAfterAJoinWaitsUntilTheNewMembersAreHeard) {
   Begin(5);
   for (int host = 1; host < 5; ++host) sim_->Meet(host, 0);

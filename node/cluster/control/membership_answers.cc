@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "node/cluster/control/membership_machine.h"
+#include "slots/ledger/protocol_in_use.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -87,8 +88,17 @@ MembershipOrders MembershipMachine::AnswerJoin(const ControlFacts& facts, const 
                                       "this node is of another log"};
     return answer(EncodeJoinAnswer(facts, refused, /*for_good=*/false));
   }
+  const ForJoiner joiner{asked.call, {join->log, join->sealed_at}};
+  // An older node could not read the ledger, yet it would count as a member and might get a vote.
+  if (asked.protocol < ledger::ProtocolInUse(facts.view) && !facts.view.HasJoined(join->log)) {
+    const ledger::ApplyResult refused{
+        ledger::Refusal::kInvalid,
+        "the cluster has had whole databases, which need a newer version of slotmesh. Upgrade the "
+        "joining node first"};
+    return OnJoinerDecided(facts, joiner, refused, out);
+  }
   MembershipOrders orders;
-  Propose(*join, ForJoiner{asked.call, {join->log, join->sealed_at}}, &orders);
+  Propose(*join, joiner, &orders);
   return orders;
 }
 

@@ -122,8 +122,9 @@ class Driver : public ControlDriver {
   void OnPeer(const PeerEvent& event);
   void OnFrame(const bus::Sender& sender, Channel channel, bus::Frame frame);
   void OnPubSubFrame(const bus::Sender& sender, std::string payload);
-  void OnCall(std::string method, std::string payload, bool proven, bus::CallReply reply);
-  void OnStranger(std::string method, std::string payload, bus::CallReply reply);
+  // Sets `question.call`.
+  void OnCall(AskedBy question, bus::CallReply reply);
+  void OnStranger(AskedBy question, bus::CallReply reply);
   absl::Status OpenNode(ControlOutput* out);
   void UseSecret(const ControlOutput& out);
   // Closes what is open to the node; it is dialed again.
@@ -252,8 +253,12 @@ absl::Status Driver::OpenTransport() {
   handlers.on_peer = [this](const PeerEvent& event) { OnPeer(event); };
   handlers.on_call = [this](const bus::Sender& sender, std::string method, std::string payload,
                             bus::CallReply reply) {
-    if (!sender.proven) return OnStranger(std::move(method), std::move(payload), std::move(reply));
-    OnCall(std::move(method), std::move(payload), /*proven=*/true, std::move(reply));
+    AskedBy question{.method = std::move(method),
+                     .payload = std::move(payload),
+                     .proven = sender.proven,
+                     .protocol = sender.protocol};
+    if (!sender.proven) return OnStranger(std::move(question), std::move(reply));
+    OnCall(std::move(question), std::move(reply));
   };
   absl::StatusOr<std::unique_ptr<bus::GrpcTransport>> transport =
       bus::MakeGrpcTransport(std::move(options), &env_.auth, std::move(handlers));
@@ -468,26 +473,25 @@ void Driver::DeliverUrgentFrames() {
 }
 
 // Only the engine knows passwords.
-void Driver::OnStranger(std::string method, std::string payload, bus::CallReply reply) {
-  ToEngine([this, method = std::move(method), payload = std::move(payload),
-            reply = std::move(reply)]() mutable {
-    const absl::StatusOr<Introduction> asker = DecodeIntroduction(payload);
-    const bool proven = asker.ok() && env_.proves_administrator(asker->proofs);
-    boost::asio::post(io_, [this, proven, method = std::move(method), payload = std::move(payload),
-                            reply = std::move(reply)]() mutable {
-      OnCall(std::move(method), std::move(payload), proven, std::move(reply));
-    });
+void Driver::OnStranger(AskedBy question, bus::CallReply reply) {
+  ToEngine([this, question = std::move(question), reply = std::move(reply)]() mutable {
+    const absl::StatusOr<Introduction> asker = DecodeIntroduction(question.payload);
+    question.proven = asker.ok() && env_.proves_administrator(asker->proofs);
+    boost::asio::post(io_,
+                      [this, question = std::move(question), reply = std::move(reply)]() mutable {
+                        OnCall(std::move(question), std::move(reply));
+                      });
   });
 }
 
-void Driver::OnCall(std::string method, std::string payload, bool proven, bus::CallReply reply) {
+void Driver::OnCall(AskedBy question, bus::CallReply reply) {
   if (filter_.DropsQuestions()) [[unlikely]]
     return;
-  const uint64_t call = ++next_call_;
+  question.call = ++next_call_;
   // Calls that nobody answered in time are dropped by their askers; here they leave in order.
   while (calls_.size() >= ControlNode::kOpenAsksMax) calls_.erase(calls_.begin());
-  calls_.emplace(call, std::move(reply));
-  Step(AskedBy{call, std::move(method), std::move(payload), proven});
+  calls_.emplace(question.call, std::move(reply));
+  Step(std::move(question));
 }
 
 void Driver::Propose(ledger::Change change, Done done) {

@@ -1,0 +1,19 @@
+// The protocol version (gossip/bus/frame.h) that a node must speak to read a view.
+#ifndef SLOTMESH_SLOTS_LEDGER_PROTOCOL_IN_USE_H_
+#define SLOTMESH_SLOTS_LEDGER_PROTOCOL_IN_USE_H_
+
+#include <cstdint>
+
+#include "slots/ledger/entry.h"
+#include "slots/ledger/view.h"
+
+namespace slotmesh::ledger {
+
+// Returns 0 if every version can read `view`.
+inline uint32_t ProtocolInUse(const View& view) {
+  return view.databases.empty() && view.retired.empty() ? 0 : kDatabasesSince;
+}
+
+}  // namespace slotmesh::ledger
+
+#endif  // SLOTMESH_SLOTS_LEDGER_PROTOCOL_IN_USE_H_
