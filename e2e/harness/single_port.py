@@ -66,6 +66,16 @@ class SinglePortCluster(Cluster):
         """The running nodes that are primaries now."""
         return [node for node in self.running() if node.is_primary()]
 
+    def await_replica(self, primary: Node) -> Node:
+        """Waits until the only replica of `primary` is in sync, and returns it."""
+
+        def in_sync() -> Node | None:
+            copies = primary.info("replication").get("in_sync_copies")
+            return self.replica_of(primary) if copies == "2" else None
+
+        found: Node = wait_until(in_sync, SETTLE_SECONDS, f"{primary} has a replica in sync")
+        return found
+
     def database(self, *arguments: object, check: bool = True) -> str:
         """Runs `slotmesh database ARGUMENTS` against a running node, and returns its output."""
         words = [self.settings.cli_binary, "database", *arguments]

@@ -51,16 +51,9 @@ class SinglePortFaultsTest(SinglePortTest):
     def setUp(self):
         super().setUp()
         self.owner = self.cluster.owner_of(0)
-        self.replica = self.await_replica(self.owner)
+        self.replica = self.cluster.await_replica(self.owner)
         self.far = next(node for node in self.cluster.primaries() if node is not self.owner)
         self.far.call_single("FLUSHALL")
-
-    def await_replica(self, primary):
-        def in_sync():
-            replica = self.cluster.replica_of(primary)
-            return replica if primary.info("replication")["in_sync_copies"] == "2" else None
-
-        return wait_until(in_sync, SECONDS, "the primary has a replica in sync")
 
     def restart(self, node):
         node.kill()
@@ -113,7 +106,7 @@ class SinglePortFaultsTest(SinglePortTest):
         for successor in (self.replica, self.owner):
             successor.call("CLUSTER", "FAILOVER")
             wait_until(successor.is_primary, SECONDS, "the replica has taken over")
-            self.await_replica(successor)
+            self.cluster.await_replica(successor)
         self.assert_unbroken(counters)
         self.assert_served(waiters)
 
@@ -169,7 +162,7 @@ class SinglePortFaultsTest(SinglePortTest):
         self.assertEqual(client.call("EVALSHA", hashlib.sha1(script).hexdigest(), 0), b"known")
 
     def test_the_waiters_of_a_frozen_node_take_no_job(self):
-        frozen = self.await_replica(self.far)
+        frozen = self.cluster.await_replica(self.far)
         waiters = self.start_waiters([frozen])
         self.addCleanup(frozen.process.resume)
         frozen.process.pause()
