@@ -12,11 +12,13 @@ REDIS = "redis-threads"
 # These two have both threads on one core, so that the load generator can keep them busy.
 THREADED_ONE_CORE = "slotmesh-one-core"
 REDIS_ONE_CORE = "redis-one-core"
+ALWAYS_ACTIVE = "slotmesh-always-active"  # Like THREADED_ONE_CORE, without pauses between polls.
 BASELINE = "baseline"
 _LABELS = {
     SINGLE: "slotmesh, 1",
     THREADED: "slotmesh, 2 apart",
     THREADED_ONE_CORE: "slotmesh, 2",
+    ALWAYS_ACTIVE: "slotmesh, 2 active",
     VALKEY: "Valkey, 1",
     REDIS: "Redis, 2 apart",
     REDIS_ONE_CORE: "Redis, 2",
@@ -66,6 +68,7 @@ GOALS = (
     ),
     *_goals("apart", _cells("get set", 1, 10), "engine_us", (THREADED, REDIS), 0.5),
     *_goals("total", _cells("get set", 1), "cpu_us", (THREADED, SINGLE), 1.15),
+    *_goals("pauses", _cells("get", 1), "engine_us", (THREADED_ONE_CORE, ALWAYS_ACTIVE), 1.0),
     *_goals("rate", _cells("get set", 1), "rps", (SINGLE, VALKEY), 1.05),
     *_goals("deep", _cells("get set hset", 100), "cpu_us", (SINGLE, VALKEY), 0.4),
     *_goals("shallow", _cells("get set hset", 16), "cpu_us", (SINGLE, VALKEY), 0.65),
@@ -76,6 +79,7 @@ _TITLES = {
     "engine": "us of the engine thread a request, io-threads 2 on one core, beside Redis",
     "apart": "us of the engine thread a request, io-threads 2 on two cores, beside Redis",
     "total": "us of all threads a request, io-threads 2, beside slotmesh with io-threads 1",
+    "pauses": "us of the engine thread a request, beside slotmesh with io-threads-always-active",
     "rate": "requests a second, io-threads 1, beside Valkey",
     "deep": "us of all threads a request, io-threads 1, beside Valkey",
     "shallow": "us of all threads a request, io-threads 1, beside Valkey",
@@ -102,19 +106,19 @@ def measurements_text(speeds: Speeds) -> str:
     """One line for each cell and server: the medians, and the range of the CPU time."""
     lines = [
         f"  {'test':8}{'pipeline':>8}  {'io-threads':18}{'engine us':>10}{'I/O us':>10}"
-        f"{'all us':>10}{'(range)':>22}{'requests/s':>12}{'load us':>10}"
+        f"{'all us':>10}{'(range)':>22}{'requests/s':>12}{'p50 us':>9}{'load us':>10}"
     ]
     for cell, by_server in speeds.items():
         for server, rounds in by_server.items():
-            engine, io, cpu, rps, load = (
+            engine, io, cpu, rps, latency, load = (
                 _median(speeds, cell, server, figure)
-                for figure in ("engine_us", "io_us", "cpu_us", "rps", "load_us")
+                for figure in ("engine_us", "io_us", "cpu_us", "rps", "p50_us", "load_us")
             )
             all_us = [row["cpu_us"] for row in rounds]
             spread = f"({min(all_us):.3f} to {max(all_us):.3f})"
             lines.append(
                 f"{_name(cell)}  {_LABELS[server]:18}{engine:10.3f}{io:10.3f}{cpu:10.3f}"
-                f"{spread:>22}{rps:12.0f}{load:10.3f}"
+                f"{spread:>22}{rps:12.0f}{latency:9.0f}{load:10.3f}"
             )
     return "\n".join(lines)
 

@@ -17,6 +17,7 @@ from collections.abc import Iterator
 from benchmark import measure, thread_goals
 from benchmark.measure import Server
 from benchmark.thread_goals import (
+    ALWAYS_ACTIVE,
     BASELINE,
     REDIS,
     REDIS_ONE_CORE,
@@ -37,7 +38,7 @@ from harness.waits import wait_until
 _REDIS_PACKAGE = "redis-server=8.8.0"
 _PACKAGES = {VALKEY: VALKEY_PACKAGE, REDIS: _REDIS_PACKAGE, REDIS_ONE_CORE: _REDIS_PACKAGE}
 _THREADS_APART = (THREADED, REDIS)
-_WITH_IO_THREAD = (*_THREADS_APART, THREADED_ONE_CORE, REDIS_ONE_CORE)
+_WITH_IO_THREAD = (*_THREADS_APART, THREADED_ONE_CORE, REDIS_ONE_CORE, ALWAYS_ACTIVE)
 # Calibration lengthens a run until it takes this share of --seconds.
 _CALIBRATION_SHARE = 0.15
 # The load generator measures whole milliseconds, so the first run must take several.
@@ -181,6 +182,8 @@ def run(options: argparse.Namespace, ours: str, folder: str) -> str:
         for name in sorted(names | ({SINGLE, VALKEY} if with_hash else set())):
             binary = _binary(name, ours, options)
             threads = ["--io-threads", 2 if name in _WITH_IO_THREAD else 1]
+            if name == ALWAYS_ACTIVE:
+                threads += ["--io-threads-always-active", "yes"]
             servers[name] = Server(name, binary, options.server_core, folder, arguments=threads)
             cleanup.callback(servers[name].release)
         hash_bytes = _measure_hash(servers, options) if with_hash else {}

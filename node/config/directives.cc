@@ -4,6 +4,7 @@
 #include <array>
 #include <limits>
 
+#include "absl/status/statusor.h"
 #include "node/config/special_fields.h"
 #include "slots/strings.h"
 
@@ -76,11 +77,17 @@ constexpr Directive Always(std::string_view name) {
                  {[](const Config&) { return StrCat(kValue); }, set, nullptr});
 }
 
+// Parses the value as any yes/no directive does, with the same error.
+absl::StatusOr<bool> ParseYesOrNo(DirectiveWords words) {
+  Config scratch;
+  absl::Status status =
+      Bool("", "", 0, kNever, &Config::daemonize).Set(words, /*append=*/false, &scratch);
+  if (!status.ok()) return status;
+  return scratch.daemonize;
+}
+
 constexpr Directive AlwaysNo(std::string_view name) {
-  const auto set = [](DirectiveWords words, bool append, Config*) {
-    Config unused;
-    return Bool("", "", 0, kNever, &Config::daemonize).Set(words, append, &unused);
-  };
+  const auto set = [](DirectiveWords words, bool, Config*) { return ParseYesOrNo(words).status(); };
   return Special(name, "", kHidden, kNever,
                  {[](const Config&) { return std::string("no"); }, set, nullptr});
 }
@@ -90,6 +97,22 @@ std::vector<std::string> NoLines(const Config&) { return {}; }
 constexpr Directive AlwaysEmpty(std::string_view name) {
   const auto set = [](DirectiveWords, bool, Config*) { return absl::OkStatus(); };
   return Special(name, "", kHidden, kNever, {&fields::GetNothing, set, &NoLines});
+}
+
+// `io-threads-always-active yes` is a second form of `events-per-io-thread 0`. CONFIG REWRITE
+// writes the latter.
+constexpr Directive AlwaysActive(std::string_view name) {
+  const auto get = [](const Config& config) {
+    return std::string(config.events_per_io_thread == 0 ? "yes" : "no");
+  };
+  const auto set = [](DirectiveWords words, bool, Config* config) {
+    const absl::StatusOr<bool> always = ParseYesOrNo(words);
+    if (always.ok() && *always != (config->events_per_io_thread == 0)) {
+      config->events_per_io_thread = *always ? 0 : Config().events_per_io_thread;
+    }
+    return always.status();
+  };
+  return Special(name, "", kHidden, kLive, {get, set, &NoLines});
 }
 
 constexpr EnumName kLogLevels[] = {
@@ -145,8 +168,8 @@ constexpr Directive kTable[] = {
     Int("client-default-resp", "", kImmutable, kLive, &Config::client_default_resp, 2, 3),
     Int("io-threads", "", 0, kLive, &Config::io_threads, 1, 256),
     Bool("io-threads-do-reads", "", kImmutable, kNever, &Config::io_threads_do_reads),
-    Int("events-per-io-thread", "", kHidden, kNever, &Config::events_per_io_thread, 0, kIntMax),
-    AlwaysNo("io-threads-always-active"),
+    Int("events-per-io-thread", "", kHidden, kLive, &Config::events_per_io_thread, 0, kIntMax),
+    AlwaysActive("io-threads-always-active"),
     // 0: replies have copies of the values.
     Always<0, 0, kIntMax>("min-io-threads-avoid-copy-reply"),
     Always<0, 0, kIntMax>("min-string-size-avoid-copy-reply"),

@@ -184,7 +184,19 @@ TEST(DirectivesTest, SettingsOfWhatIsNotHereAreCheckedAndChangeNothing) {
   EXPECT_EQ(Try("cluster-message-gossip-perc", "80"), "ok: 10");
   EXPECT_EQ(Try("cluster-message-gossip-perc", "101"),
             "error: argument must be between 1 and 100 inclusive");
-  EXPECT_EQ(Try("io-threads-always-active", "yes"), "ok: no");
+}
+
+TEST(DirectivesTest, AlwaysActiveThreadsAreThoseThatNeedNoEvents) {
+  const Directive& always = *FindDirective("io-threads-always-active");
+  Config config;
+  config.events_per_io_thread = 5;
+  ASSERT_TRUE(always.Set({"no"}, /*append=*/false, &config).ok());
+  EXPECT_EQ(config.events_per_io_thread, 5);
+  ASSERT_TRUE(always.Set({"yes"}, /*append=*/false, &config).ok());
+  EXPECT_EQ(config.events_per_io_thread, 0);
+  EXPECT_EQ(always.Get(config), "yes");
+  ASSERT_TRUE(always.Set({"no"}, /*append=*/false, &config).ok());
+  EXPECT_EQ(always.Get(config), "no");
   EXPECT_EQ(Try("io-threads-always-active", "maybe"), "error: argument must be 'yes' or 'no'");
 }
 

@@ -27,6 +27,11 @@ cc_library(
     deps = ["@boost"],
 )
 
+cc_library(
+    name = "poll_pacer",
+    hdrs = ["poll_pacer.h"],
+)
+
 # The I/O side. It depends on nothing of the engine.
 cc_library(
     name = "sockets",
@@ -48,6 +53,7 @@ cc_library(
     ],
     deps = [
         ":message_queue",
+        ":poll_pacer",
         ":poller",
         "//node/resp:parser",
         "//node/stats:clock",
@@ -117,6 +123,7 @@ cc_library(
         "//node/command:client",
         "//node/command:dispatcher",
         "//node/resp:errors",
+        "//node/stats:clock",
         "//node/stats:memory",
         "//node/tls",
         "//slots:strings",
@@ -179,10 +186,21 @@ cc_test(
 )
 
 cc_test(
+    name = "poll_pacer_test",
+    size = "small",
+    srcs = ["poll_pacer_test.cc"],
+    deps = [
+        ":poll_pacer",
+        "@gtest",
+    ],
+)
+
+cc_test(
     name = "io_threads_test",
     size = "small",
     srcs = ["io_threads_test.cc"],
     deps = [
+        ":poll_pacer",
         "//node/command:dispatcher",
         "//node/net/testing:local_server",
         "//slots:strings",

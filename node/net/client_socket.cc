@@ -40,6 +40,7 @@ void ClientSocket::Watch() {
 void ClientSocket::MoveTo(SocketHome& home) {
   if (watched_) home_->poller.Remove(descriptor_);
   home_ = &home;
+  tally_ = {};
   if (!watched_) return;
   Watch();
   if (reading_ == Reading::kReady) home_->ready.push_back(this);
@@ -79,6 +80,7 @@ void ClientSocket::ReadOn() {
 
 void ClientSocket::Read() {
   if (buffered_) return LendRequests(/*bytes_read=*/0);
+  home_->pacer.OnRead(tally_);
   BorrowBuffer();
   Receive();
   if (reading_ != Reading::kLent) ReturnBuffer();
@@ -105,7 +107,7 @@ void ClientSocket::Receive() {
 
 void ClientSocket::LendRequests(size_t bytes_read) {
   query_peak_ = std::max(query_peak_, parser_.pending_bytes());
-  home_->limits.CopyTo(parser_.limits());
+  home_->settings.CopyTo(parser_.limits());
   const ParseStatus status = parser_.Parse(&batch_);
   buffered_ = status != ParseStatus::kNeedMore;
   reading_ = Reading::kLent;

@@ -23,6 +23,7 @@
 #include <memory>
 #include <string>
 
+#include "node/net/poll_pacer.h"
 #include "node/net/poller.h"
 #include "node/net/socket_home.h"
 #include "node/net/socket_messages.h"
@@ -104,6 +105,7 @@ class ClientSocket final : private Poller::Watcher {
   bool shakes_hands_;         // report::TlsOpened is still to come.
   bool borrows_ = false;      // The parser has a spare buffer.
   bool buffered_ = false;     // The parser has more to say without a further read.
+  PollPacer::Tally tally_;
   SocketStream stream_;
   RequestParser parser_;
   size_t query_peak_ = 0;  // The most bytes that were buffered since the last order::Tidy.

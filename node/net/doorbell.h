@@ -1,15 +1,18 @@
-// Lets any thread wake one thread that waits in a Poller. It costs a system call only while that
-// thread is between EndWork() and BeginWork().
+// Lets any thread wake one thread that waits in a Poller or in Pause(). It costs a system call only
+// while that thread is not at work.
 //
 // Every step exchanges one atomic. So the owner sees all that preceded a ring, and no ring is lost.
 #ifndef SLOTMESH_NODE_NET_DOORBELL_H_
 #define SLOTMESH_NODE_NET_DOORBELL_H_
 
+#include <linux/futex.h>
 #include <sys/eventfd.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include <atomic>
 #include <cstdint>
+#include <ctime>
 
 #include "node/net/poller.h"
 
@@ -31,16 +34,26 @@ class Doorbell final : private Poller::Watcher {
   }
 
   void Ring() {
-    if (state_.exchange(State::kRung) == State::kWaiting) eventfd_write(descriptor_, 1);
+    const State before = state_.exchange(State::kRung);
+    if (before == State::kWaiting) eventfd_write(descriptor_, 1);
+    if (before == State::kPaused) syscall(SYS_futex, &state_, FUTEX_WAKE_PRIVATE, 1);
   }
 
   // The owner calls this before it looks for work, after each poll that may have told of a ring.
   void BeginWork() { state_.exchange(State::kWorking); }
   // Returns false if somebody has rung since BeginWork(). The owner must then work again.
   [[nodiscard]] bool EndWork() { return state_.exchange(State::kWaiting) != State::kRung; }
+  // Like EndWork(), but then sleeps until a ring or for `nanos`, whatever the poller has to report.
+  // REQUIRES: `nanos` is less than a second.
+  void Pause(int64_t nanos) {
+    if (state_.exchange(State::kPaused) == State::kRung) return;
+    const timespec timeout{.tv_sec = 0, .tv_nsec = nanos};
+    syscall(SYS_futex, &state_, FUTEX_WAIT_PRIVATE, State::kPaused, &timeout);
+  }
 
  private:
-  enum class State : uint8_t { kWaiting, kRung, kWorking };
+  // A futex has 32 bits.
+  enum class State : uint32_t { kWaiting, kRung, kWorking, kPaused };
 
   // Nobody reads the eventfd's counter, because each write makes an edge.
   void OnReady(Poller::Ready /*ready*/) override {}

@@ -1,5 +1,7 @@
 #include "node/net/io_thread.h"
 
+#include <sys/prctl.h>
+
 #include <cerrno>
 #include <csignal>
 #include <cstring>
@@ -9,6 +11,11 @@
 
 namespace slotmesh::node {
 namespace {
+
+// The kernel's default would lengthen each pause by 50 microseconds.
+constexpr int64_t kTimerSlackNanos = 1000;
+// A shorter pause would cost more than it saves.
+constexpr int64_t kPauseNanosMin = 10'000;
 
 // Signals that are sent to the process, such as the watchdog's, must reach the engine thread.
 sigset_t AllButFaults() {
@@ -26,7 +33,7 @@ absl::Status CannotStart(int error) {
 }  // namespace
 
 IoThread::IoThread(const Environment& environment)
-    : env_(environment), loop_(environment.limits, environment.clock) {}
+    : env_(environment), loop_(environment.settings, environment.clock) {}
 
 absl::StatusOr<std::unique_ptr<IoThread>> IoThread::Create(const Environment& environment) {
   std::unique_ptr<IoThread> thread(new IoThread(environment));
@@ -78,6 +85,7 @@ void IoThread::CollectReports(std::deque<Report>& inbox) {
 }
 
 void IoThread::Run() {
+  prctl(PR_SET_TIMERSLACK, kTimerSlackNanos);
   AllocatorGauge::Reporter memory(env_.gauge);
   bool polled = false;
   while (true) {
@@ -86,15 +94,27 @@ void IoThread::Run() {
     // The engine wakes this thread when it has made room for the reports that are left.
     const bool backed_up = !PublishReports();
     ObeyOrders();
-    if (!backed_up) {
-      if (!polled) loop_.poller().Poll();
-      for (size_t reads = 0; reads < kReadsAtOnceMax && loop_.ReadNext();) ++reads;
-    }
+    if (!backed_up && (loop_.ready_count() > 0 || PauseNanos() < kPauseNanosMin)) ReadSome(polled);
     memory.Report();
     const bool idle = !PublishReports() || loop_.ready_count() == 0;
-    polled = idle && doorbell_.EndWork();
+    const int64_t pause_ns = idle ? PauseNanos() : 0;
+    const bool pauses = pause_ns >= kPauseNanosMin;
+    if (pauses) doorbell_.Pause(pause_ns);
+    polled = idle && !pauses && doorbell_.EndWork();
     if (polled) loop_.poller().Wait();
   }
+}
+
+int64_t IoThread::PauseNanos() {
+  const PollPacer& pacer = loop_.home().pacer;
+  if (pacer.interval_ns() == 0 || !env_.settings.may_pause()) return 0;
+  return pacer.next_poll_ns() - env_.clock.MonotonicNanos();
+}
+
+void IoThread::ReadSome(bool polled) {
+  if (!polled) loop_.poller().Poll();
+  if (loop_.ready_count() > 0) loop_.home().pacer.OnPoll(env_.clock.MonotonicNanos());
+  for (size_t reads = 0; reads < kReadsAtOnceMax && loop_.ReadNext();) ++reads;
 }
 
 bool IoThread::PublishReports() {

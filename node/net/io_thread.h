@@ -2,7 +2,8 @@
 //
 // All public methods are for the engine thread. The I/O thread sleeps in epoll while it has no
 // work, and the engine makes a system call to wake it only then. While its reports do not fit into
-// their queue, the I/O thread reads no further requests.
+// their queue, the I/O thread reads no further requests. With many busy clients it pauses between
+// its polls (poll_pacer.h), and obeys orders meanwhile.
 #ifndef SLOTMESH_NODE_NET_IO_THREAD_H_
 #define SLOTMESH_NODE_NET_IO_THREAD_H_
 
@@ -10,6 +11,7 @@
 
 #include <atomic>
 #include <cstddef>
+#include <cstdint>
 #include <deque>
 #include <functional>
 #include <memory>
@@ -32,7 +34,7 @@ class IoThread final : public Lane {
  public:
   // Everything here outlives the thread.
   struct Environment {
-    const RequestLimits& limits;
+    const IoSettings& settings;
     Clock& clock;
     AllocatorGauge& gauge;
     std::function<void()> wake_engine;  // Called on the I/O thread.
@@ -68,6 +70,9 @@ class IoThread final : public Lane {
   // These run on the I/O thread.
   void Run();
   void ObeyOrders();
+  // The time until the next poll is due. At most 0 if it is due now.
+  int64_t PauseNanos();
+  void ReadSome(bool polled);
   // Returns false if some reports did not fit.
   bool PublishReports();
 

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "node/command/shard_role.h"
+#include "node/net/poll_pacer.h"
 #include "node/net/testing/local_server.h"
 #include "slots/strings.h"
 
@@ -54,6 +55,13 @@ class IoThreadsTest : public LocalServerTest, public testing::WithParamInterface
     while (peers.size() < count) peers.push_back(Connect());
     return peers;
   }
+  Client& NewestClient() {
+    Client* found = nullptr;
+    engine_.clients().ForEach([&found](Client& one) {
+      if (one.socket >= 0 && (found == nullptr || one.id() > found->id())) found = &one;
+    });
+    return *found;
+  }
 
   LeasedRole role_;
 };
@@ -87,11 +95,7 @@ TEST_P(IoThreadsTest, MessagesThatFollowAnUnreportedSendLeave) {
   const auto peer = Connect();
   peer->Send("PING\r\n");
   Expect(*peer, "+PONG\r\n");
-  Client* found = nullptr;
-  engine_.clients().ForEach([&found](Client& one) {
-    if (one.socket >= 0) found = &one;
-  });
-  Client& client = *found;
+  Client& client = NewestClient();
   std::string messages;
   for (int i = 0; i < 2000; ++i) {
     client.output.Append("m");
@@ -104,7 +108,7 @@ TEST_P(IoThreadsTest, MessagesThatFollowAnUnreportedSendLeave) {
 
 TEST_P(IoThreadsTest, Safety07TheSocketChecksTheLeaseBeforeAWritesReplyLeaves) {
   const auto peer = Connect();
-  role_.end_ns = engine_.engine().clock.MonotonicNanos() + 1;
+  role_.end_ns = socket_clock_.nanos + 1;
   peer->Send("SET a 1\r\n");
   Expect(*peer, "+OK\r\n");
   role_.end_ns -= 1;
@@ -158,6 +162,47 @@ TEST_P(IoThreadsTest, NoReplyIsLostOrReorderedWhileTheThreadsChange) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Threads, IoThreadsTest, testing::Values(1, 2, 4));
+
+// The clock stands still, so a pause lasts until the test ends it.
+class BusyIoThreadTest : public IoThreadsTest {
+ protected:
+  BusyIoThreadTest() {
+    for (int round = 0; round < 10; ++round) {
+      for (const auto& peer : peers_) Ping(*peer);
+    }
+    socket_clock_.nanos = PollPacer::kWindowNanos;
+    Ping(*peers_[0]);  // The poll for this request ends the window and starts the first pause.
+  }
+  void Ping(LocalPeer& peer) {
+    peer.Send("PING\r\n");
+    Expect(peer, "+PONG\r\n");
+  }
+
+  const std::vector<std::unique_ptr<LocalPeer>> peers_ = ConnectMany(40);
+};
+
+TEST_P(BusyIoThreadTest, RequestsGatherDuringAPauseWhileMessagesLeave) {
+  const uint64_t batches = engine_.engine().stats.prefetch_batches;
+  for (size_t i = 1; i <= 8; ++i) peers_[i]->Send("PING\r\n");
+  Client& client = NewestClient();
+  for (int message = 0; message < 3; ++message) {
+    client.output.Append("m");
+    client.host()->Flush(client);
+    Expect(*peers_.back(), "m");
+  }
+  EXPECT_EQ(engine_.engine().stats.commands_processed, 401U);
+  socket_clock_.nanos += PollPacer::kIntervalNanosMax;
+  for (size_t i = 1; i <= 8; ++i) Expect(*peers_[i], "+PONG\r\n");
+  EXPECT_EQ(engine_.engine().stats.prefetch_batches, batches + 1);
+}
+
+TEST_P(BusyIoThreadTest, AThreadThatIsAlwaysActiveDoesNotPause) {
+  ASSERT_TRUE(engine_.settings().Set({"io-threads-always-active", "yes"}).ok());
+  server_.Housekeep();
+  for (const auto& peer : peers_) Ping(*peer);
+}
+
+INSTANTIATE_TEST_SUITE_P(Threads, BusyIoThreadTest, testing::Values(2));
 
 }  // namespace
 }  // namespace slotmesh::node

@@ -22,13 +22,12 @@ namespace slotmesh::node {
 class Lanes {
  public:
   explicit Lanes(const IoThread::Environment& environment)
-      : env_(environment), own_(environment.limits, environment.clock) {}
+      : env_(environment), own_(environment.settings, environment.clock) {}
 
   // Replaces the I/O threads and spreads the sockets over the new ones. `links` are all that exist.
   // After an error the sockets are served by the old threads or by the engine.
   // REQUIRES: a call with `count` 0 precedes the destruction.
   absl::Status SetThreads(size_t count, absl::Span<SocketLink* const> links);
-  size_t thread_count() const { return threads_.size(); }
 
   // The lane for a new socket.
   Lane& LeastUsed();

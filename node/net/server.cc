@@ -26,12 +26,12 @@ constexpr int kSendRoundsMax = 16;
 }  // namespace
 
 Server::Server(boost::asio::io_context& io, Engine& engine, Dispatcher& dispatcher,
-               ClientTable& clients, const Tls& tls, AllocatorGauge& gauge)
+               ClientTable& clients, const Tls& tls, AllocatorGauge& gauge, Clock& socket_clock)
     : tls_(tls),
       agenda_{.ask_for_turn = [this] { trigger_.Post(); }},
       context_{.engine = engine, .dispatcher = dispatcher, .clients = clients, .agenda = agenda_},
-      lanes_({.limits = limits_,
-              .clock = engine.clock,
+      lanes_({.settings = settings_,
+              .clock = socket_clock,
               .gauge = gauge,
               .wake_engine = [this] { trigger_.Ring(); }}),
       trigger_(io, lanes_.own().poller(), [this] { RunTurn(); }),
@@ -158,7 +158,7 @@ void Server::ServeOthers() {
 // Each socket reads at most once in a turn. Reports that arrived before a new client come first, so
 // that a client which has left does not count against maxclients.
 void Server::RunRequests() {
-  ShareLimits();
+  ShareSettings();
   lanes_.CollectReports();
   HandleReports();
   SocketLoop& own = lanes_.own();
@@ -199,7 +199,7 @@ void Server::RunResumed() {
 
 // The replies of a turn leave together, so that the append-only file is flushed once for all.
 void Server::SendReplies() {
-  ShareLimits();
+  ShareSettings();
   std::deque<Connection*>& writes = agenda_.writes;
   for (int round = 0; round == 0 || (round < kSendRoundsMax && !writes.empty()); ++round) {
     const bool writes_are_kept = !before_replies_ || before_replies_();
@@ -216,8 +216,10 @@ void Server::SendReplies() {
   lanes_.PublishOrders();
 }
 
-void Server::ShareLimits() {
-  limits_.Set(engine().config.proto_max_bulk_len, engine().config.client_query_buffer_limit);
+void Server::ShareSettings() {
+  const Config& config = engine().config;
+  settings_.Set(config.proto_max_bulk_len, config.client_query_buffer_limit,
+                /*may_pause=*/config.events_per_io_thread != 0);
 }
 
 void Server::AskForTurnIfNeeded() {
@@ -255,7 +257,7 @@ void Server::CloseHeld() {
 
 void Server::Housekeep() {
   BeginTurn();
-  ShareLimits();
+  ShareSettings();
   listeners_.Resume();
   std::vector<uint64_t> ids;
   context_.clients.ForEachFrom(housekept_id_ + 1, kHousekeepingSlice,

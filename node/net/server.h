@@ -26,6 +26,7 @@
 #include "node/net/listeners.h"
 #include "node/net/run_queue.h"
 #include "node/net/turn_trigger.h"
+#include "node/stats/clock.h"
 #include "node/stats/memory.h"
 #include "node/tls/tls.h"
 
@@ -37,9 +38,10 @@ class Server {
   static constexpr int64_t kHousekeepingSlice = 1000;
   static constexpr int64_t kReplyIdleMillis = 5000;
 
-  // All arguments outlive the server. It starts without I/O threads.
+  // All arguments outlive the server. It starts without I/O threads. These will read
+  // `socket_clock`, which must therefore be thread-safe.
   Server(boost::asio::io_context& io, Engine& engine, Dispatcher& dispatcher, ClientTable& clients,
-         const Tls& tls, AllocatorGauge& gauge);
+         const Tls& tls, AllocatorGauge& gauge, Clock& socket_clock);
   ~Server();
   Server(const Server&) = delete;
   Server& operator=(const Server&) = delete;
@@ -94,12 +96,12 @@ class Server {
   void HandleReports();
   void RunResumed();
   void SendReplies();
-  void ShareLimits();
+  void ShareSettings();
   void AskForTurnIfNeeded();
   // Returns null if the client has gone.
   Connection* Find(uint64_t client_id) const;
 
-  RequestLimits limits_;
+  IoSettings settings_;
   const Tls& tls_;
   Agenda agenda_;
   Connection::Context context_;

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "node/net/poll_pacer.h"
 #include "node/net/poller.h"
 #include "node/net/socket_messages.h"
 #include "node/resp/parser.h"
@@ -17,22 +18,26 @@
 
 namespace slotmesh::node {
 
-// The directives that limit requests. The engine writes them, and any thread reads them.
-class RequestLimits {
+// The directives that concern sockets. The engine writes them, and any thread reads them.
+class IoSettings {
  public:
-  void Set(int64_t bulk_length, uint64_t query_buffer) {
+  void Set(int64_t bulk_length, uint64_t query_buffer, bool may_pause) {
     // A store of the same value would still take the cache line from the I/O threads.
     if (bulk_length_ != bulk_length) bulk_length_ = bulk_length;
     if (query_buffer_ != query_buffer) query_buffer_ = query_buffer;
+    if (may_pause_ != may_pause) may_pause_ = may_pause;
   }
   void CopyTo(ParserLimits& limits) const {
     limits.bulk_length = bulk_length_;
     limits.query_buffer = query_buffer_;
   }
+  // True if an I/O thread follows its PollPacer.
+  bool may_pause() const { return may_pause_; }
 
  private:
   alignas(64) std::atomic<int64_t> bulk_length_{ParserLimits().bulk_length};
   std::atomic<uint64_t> query_buffer_{ParserLimits().query_buffer};
+  std::atomic<bool> may_pause_{true};
 };
 
 // Query buffers for sockets that have none (RequestParser::Borrow), so that an idle client takes
@@ -57,9 +62,10 @@ class SpareBuffers {
 };
 
 struct SocketHome {
-  const RequestLimits& limits;
+  const IoSettings& settings;
   Clock& clock;
   Poller poller;
+  PollPacer pacer;  // The engine never pauses, so it ignores the pacer of its own sockets.
   SpareBuffers buffers;
   std::deque<ClientSocket*> ready;  // Sockets that have something to read or to parse.
   std::deque<Report> reports;       // Reports that the engine has yet to get.

@@ -20,7 +20,8 @@ namespace slotmesh::node {
 
 class SocketLoop final : public Lane {
  public:
-  SocketLoop(const RequestLimits& limits, Clock& clock) : home_{.limits = limits, .clock = clock} {}
+  SocketLoop(const IoSettings& settings, Clock& clock)
+      : home_{.settings = settings, .clock = clock} {}
 
   void Give(const Order& order) override {
     std::visit([&order](const auto& what) { order.socket->Obey(what); }, order.what);

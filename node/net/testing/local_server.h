@@ -9,6 +9,8 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include <atomic>
+#include <cstdint>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -52,6 +54,12 @@ class LocalPeer {
   const int socket_;
 };
 
+// A monotonic clock that the test sets while I/O threads read it.
+struct SocketClock : FakeClock {
+  int64_t MonotonicNanos() override { return nanos; }
+  std::atomic<int64_t> nanos{0};
+};
+
 class LocalServerTest : public testing::Test {
  protected:
   LocalServerTest() { EXPECT_TRUE(server_.listeners().Open().ok()); }
@@ -87,7 +95,9 @@ class LocalServerTest : public testing::Test {
   boost::asio::io_context io_;
   Tls tls_;
   AllocatorGauge gauge_;
-  Server server_{io_, engine_.engine(), engine_.dispatcher(), engine_.clients(), tls_, gauge_};
+  SocketClock socket_clock_;
+  Server server_{io_,  engine_.engine(), engine_.dispatcher(), engine_.clients(),
+                 tls_, gauge_,           socket_clock_};
 };
 
 }  // namespace slotmesh::node
