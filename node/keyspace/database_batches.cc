@@ -5,6 +5,9 @@
 namespace slotmesh::node {
 namespace {
 
+// The size of an entry's header and of a short value, in bytes.
+constexpr size_t kLikelyBytesBesideKey = 24;
+
 [[gnu::noinline]] const Entry* FindInChain(const SlotTable& table, const HashedKey& key) {
   const EntryTable::Position at = table.Find(key.hash, key.bytes);
   return at ? EntryTable::At(at) : nullptr;
@@ -36,7 +39,16 @@ void Database::PrefetchBucket(const HashedKey& key) const {
 }
 
 void Database::PrefetchEntry(const HashedKey& key) const {
-  if (SlotTable* table = TableOf(key); table != nullptr) table->PrefetchElement(key.hash);
+  const SlotTable* table = TableOf(key);
+  if (table == nullptr) return;
+  bool found = false;
+  table->ForEachCandidate(key.hash, [&](const Entry& entry) {
+    found = true;
+    Prefetch(&entry);
+    // A small entry often ends in a second cache line.
+    Prefetch(reinterpret_cast<const char*>(&entry) + key.bytes.size() + kLikelyBytesBesideKey);
+  });
+  if (!found) table->PrefetchElement(key.hash);
 }
 
 void Database::PrefetchObject(const HashedKey& key) const {
