@@ -312,8 +312,8 @@ Verdict ClusterState::Admit(const SlotRequest& request, const Client& client) {
     if (missing && IsMine(slot)) [[unlikely]] {
       return Refusal(RefusalCode::kSlotNotServed, errors::kSlotNotServed);
     }
-    // What a synced connection reads must be the newest there is (SAFETY 11). So must what a client
-    // of the single port reads, because it cannot learn that its node is cut off.
+    // A synced connection must never read stale data (SAFETY 11). The same holds for a client of
+    // the single port, because it cannot learn that its node is cut off.
     const bool needs_lease = write || whole || (IsSynced(engine_, client) && IsPrimary());
     if (needs_lease && engine_.now_ms < lease_awaited_until_ms_) [[unlikely]] {
       // In a hand-over, a lease that still holds may end before the reply leaves.

@@ -38,7 +38,7 @@ class RandomEntries {
   uint64_t Below(uint64_t bound) { return Next() % bound; }
   bool Percent(uint64_t percent) { return Below(100) < percent; }
 
-  // Of one of the first `kinds` kinds, with any content that the encoding can hold.
+  // An entry with any encodable content. Its change is one of the first `kinds` types of Change.
   Entry Any(size_t kinds = std::variant_size_v<Change>);
   // A change that `view` (of at most `nodes` nodes and shards) can often take; with preconditions
   // from it that are now and then wrong. Never seals nor joins.

@@ -103,7 +103,7 @@ class PubSubRelay : public RemotePublisher {
     int64_t whole_at_ms = 0;
   };
 
-  // What AnnounceInterest() said last.
+  // The last announcement of this node's subscriptions to the other nodes.
   struct Announced {
     uint64_t version = 0;
     bool any_shard = false;
