@@ -171,7 +171,7 @@ void ExpectRow(const CommandSpec& row, const std::string& name, const json& want
   std::string group = want["group"];
   std::replace(group.begin(), group.end(), '_', '-');
   EXPECT_EQ(row.group, group);
-  EXPECT_EQ(row.since, want["since"]);
+  EXPECT_EQ(row.since, want["since"].get<std::string>());
   EXPECT_EQ(row.deprecated_since, want.value("deprecated_since", ""));
   EXPECT_EQ(row.replaced_by.empty(), !want.contains("replaced_by"));
   EXPECT_FALSE(row.complexity.empty());
