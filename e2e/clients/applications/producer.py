@@ -37,11 +37,12 @@ def serve(
     connection_errors: tuple[type[Exception], ...] = (),
 ) -> None:
     """`connection_errors` are the library's own wrappers of redis-py's ConnectionError."""
+    lost: tuple[type[Exception], ...] = (redis.ConnectionError, *connection_errors)
 
     def try_submit(number: int) -> bool:
         try:
             submit(number)
-        except (redis.ConnectionError, *connection_errors) as error:
+        except lost as error:
             print(f"{name_of(number)}: {error!r}", file=sys.stderr)
             return False
         return True
