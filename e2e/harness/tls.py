@@ -7,10 +7,11 @@ import ssl
 from harness.node import Node
 from harness.process import run
 
-# As an operator would make them.
+# As an operator would make them. From version 3.13 on, Python demands the keyUsage of an authority.
 _MAKE = """
 cd "$0"
-openssl req -x509 -newkey rsa:2048 -nodes -days 2 -subj /CN=authority -keyout ca.key -out ca.crt
+openssl req -x509 -newkey rsa:2048 -nodes -days 2 -subj /CN=authority -keyout ca.key -out ca.crt \
+  -addext keyUsage=critical,keyCertSign,cRLSign
 openssl req -newkey rsa:2048 -nodes -subj /CN=node -keyout node.key -out node.csr
 echo subjectAltName=IP:127.0.0.1 > names
 openssl x509 -req -in node.csr -CA ca.crt -CAkey ca.key -CAcreateserial -days 2 -extfile names \
