@@ -5,9 +5,6 @@ _FILTERS = [
     [b"ID", b"999999"], [b"ID", b"x"], [b"ID", b"0"], [b"USER", b"nobody"], [b"USER", b"default"],
     [b"ADDR", b"1.2.3.4:5"], [b"LADDR", b"1.2.3.4:5"], [b"SKIPME", b"yes"], [b"SKIPME", b"maybe"],
     [b"MAXAGE", b"1000000"], [b"MAXAGE", b"x"], [b"MAXAGE", b"0"],
-]
-# Of Valkey 9.
-_NEWER_FILTERS = [
     [b"NAME", b"n1"], [b"NAME", b"nope"], [b"IDLE", b"1000000"], [b"IDLE", b"x"], [b"FLAGS", b"N"],
     [b"FLAGS", b"b"], [b"FLAGS", b"?"], [b"DB", b"0"], [b"DB", b"99"], [b"DB", b"x"],
     [b"IP", b"1.2.3.4"], [b"LIB-NAME", b"x"], [b"LIB-VER", b"1"], [b"CAPA", b"r"],
@@ -22,8 +19,7 @@ UNKNOWN = (b"NOSUCHCOMMAND", b"QUIT-IS-NOT-THIS")
 
 
 def _filters(v):
-    table = _FILTERS if v.old else _FILTERS + _NEWER_FILTERS
-    return [word for _ in range(v.random.randint(1, 2)) for word in v.random.choice(table)]
+    return [word for _ in range(v.random.randint(1, 2)) for word in v.random.choice(_FILTERS)]
 
 
 def _client(v):
@@ -37,11 +33,10 @@ def _client(v):
          [b"TRACKING", b"OFF"], [b"CACHING", b"YES"], [b"ID", b"x"], [b"TRACKINGINFO"],
          [b"TRACKING", b"ON", b"REDIRECT", b"999999"], [b"UNBLOCK", b"999999"],
          [b"UNBLOCK", b"x"], [b"UNBLOCK", b"999999", b"BAD"],
-         *([] if v.old else [
-             [b"SETINFO", b"LIB-NAME", v.word(b"lib", b"a b", b"")], [b"SETINFO", b"BAD", b"x"],
-             [b"SETINFO", b"LIB-VER", b"1.0"], [b"NO-TOUCH", v.word(b"ON", b"OFF", b"x")],
-             [b"CAPA", b"redirect"], [b"CAPA", b"nope"], [b"CAPA"],
-             [b"IMPORT-SOURCE", v.word(b"ON", b"OFF", b"x")]])]
+         [b"SETINFO", b"LIB-NAME", v.word(b"lib", b"a b", b"")], [b"SETINFO", b"BAD", b"x"],
+         [b"SETINFO", b"LIB-VER", b"1.0"], [b"NO-TOUCH", v.word(b"ON", b"OFF", b"x")],
+         [b"CAPA", b"redirect"], [b"CAPA", b"nope"], [b"CAPA"],
+         [b"IMPORT-SOURCE", v.word(b"ON", b"OFF", b"x")]]
     )
 
 

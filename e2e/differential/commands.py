@@ -54,8 +54,7 @@ FAMILIES = {
     "transactions": _TRANSACTIONS,
     "users": users.table({**_OTHERS, **_ALL}),
 }
-# Those in which Redis 7.0 is much the same.
-OF_REDIS = (*_DATA, "clients")
+DATA_FAMILIES = tuple(_DATA)
 # What each family's keys meet besides.
 _COMMON = {name: keys.COMMANDS[name] for name in (
     b"DEL", b"EXPIRE", b"PERSIST", b"PEXPIREAT", b"TYPE", b"RENAME", b"COPY", b"OBJECT", b"SET",

@@ -7,12 +7,10 @@ import re
 
 from harness.resp import RespError, parse
 
-_RULES = ("ignore", "close", "sorted", "kind", "unless-error", "end")
+_RULES = ("ignore", "close", "sorted", "kind", "end")
 # Those that hold besides the first of _RULES that matches, or are not about replies.
-_OTHERS = ("wording", "numbers", "form", "event", "skip", "way")
+_OTHERS = ("wording", "numbers", "form", "skip")
 _FORMS = re.compile(rb"\$\d\r\n(int|embstr|raw|listpack|skiplist)\r\n")
-_FOR_NOW = "for now"
-_ANY = "any peer"
 _SECONDS_APART = 3
 _MILLISECONDS_APART = 3000
 # Where an error comes from; Valkey 9.1 leaves out the name of the script.
@@ -24,30 +22,26 @@ _IN_SCRIPT = re.compile(rb" script: (?:\w+, )?on @user_(script|function):")
 
 
 class Exceptions:
-    """The lines of exceptions.txt that hold for a peer: those for now, its own, those for any."""
+    """The lines of exceptions.txt."""
 
-    def __init__(self, text, peer):
-        sections = {_FOR_NOW: [], peer: [], _ANY: []}
-        section = []
+    def __init__(self, text):
+        lines = []
         for number, line in enumerate(text.splitlines(), 1):
-            if line.startswith("["):
-                section = sections.setdefault(line.strip("[] "), [])
-            elif line.strip() and not line.startswith("#"):
+            if line.strip() and not line.startswith("#"):
                 rule_and_pattern, _, reason = line.partition("  #")
                 rule, _, pattern = rule_and_pattern.strip().partition(" ")
                 if rule not in (*_RULES, *_OTHERS) or not pattern or not reason.strip():
                     raise ValueError(f"exceptions.txt:{number}: want RULE PATTERN  # reason")
-                section.append((rule, pattern.upper()))
-        lines = sections[_FOR_NOW] + sections[peer] + sections[_ANY]
+                lines.append((rule, pattern.upper()))
         self._lines = [line for line in lines if line[0] in _RULES]
         self._others = {name: [pattern for rule, pattern in lines if rule == name]
                         for name in _OTHERS}
 
     @classmethod
-    def load(cls, peer):
+    def load(cls):
         path = os.path.join(os.path.dirname(os.path.realpath(__file__)), "exceptions.txt")
         with open(path, encoding="utf-8") as file:
-            return cls(file.read(), peer)
+            return cls(file.read())
 
     def rule(self, command):
         """The rule for a command (list of bytes), None if its replies must be equal."""
@@ -91,14 +85,14 @@ class Exceptions:
             return False
         return all(self.same(*one) for one in zip(commands, *parts))
 
-    def events(self, events):
-        """Those of a list of events (channel, text) that count.
 
-        Runs of misses are sorted, because SORT looks weights up in the order of a hash table.
-        """
-        counted = (event for event in events if not self.holds("event", event))
-        runs = itertools.groupby(counted, lambda event: b"keymiss" in b" ".join(event))
-        return [event for misses, run in runs for event in (sorted(run) if misses else run)]
+def comparable_events(events):
+    """A list of events (channel, text) with each run of misses sorted.
+
+    SORT looks weights up in the order of a hash table.
+    """
+    runs = itertools.groupby(events, lambda event: b"keymiss" in b" ".join(event))
+    return [event for misses, run in runs for event in (sorted(run) if misses else run)]
 
 
 def _form(match):
@@ -123,8 +117,6 @@ def same(rule, left, right):
     """Whether the raw replies agree under `rule` (None: byte by byte)."""
     if left == right or rule == "ignore":
         return True
-    if rule == "unless-error":
-        return b"-" in (left[:1], right[:1])
     if rule in (None, "end") or left[:1] != right[:1]:
         return False
     if rule == "kind":

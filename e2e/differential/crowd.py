@@ -223,7 +223,7 @@ class Crowd:
             reports[found.kind] = "\n".join([
                 f"several clients, {seed}.{number}: {found.what.decode('latin-1')}",
                 *(f"    client {step[0].decode()}: {show(step[1:])}" for step in found_steps[-12:]),
-                f"  {self._pair.name}: {found.theirs[:400]!r}",
+                f"  valkey-server: {found.theirs[:400]!r}",
                 f"  slotmesh-node: {found.ours[:400]!r}",
             ])
         return reports

@@ -7,6 +7,7 @@ import time
 
 from differential import server
 from differential.commands import Generator
+from differential.compare import comparable_events
 from differential.pair import exchange
 from differential.shrink import smallest, with_fewer_words
 from differential.values import Values
@@ -123,7 +124,7 @@ class Player:
                 if channel == _MARK:
                     break
                 events.append((channel, text))
-            lists.append(self._exceptions.events(events))
+            lists.append(comparable_events(events))
         theirs, ours = lists
         if theirs == ours:
             return None
@@ -179,14 +180,12 @@ class Tester:
     def run(self, count, ways=None):
         """About `count` commands in each of `ways`, by default those of the family."""
         for way in ways or OF_FAMILY.get(self._family, WAYS):
-            if self._exceptions.holds("way", [way.name.encode()]):
-                continue
             for number in range(max(1, count // _SEQUENCE)):
                 self._run_sequence(way, f"{self._family}, {way.name}, {self._seed}.{number}")
 
     def _run_sequence(self, way, name):
         chance = random.Random(name)
-        values = Values(chance, old=self._pair.name == "redis-server")
+        values = Values(chance)
         generator = Generator(values, self._family, self._pair.supported)
         commands = [generator.next() for _ in range(_SEQUENCE)]
         commands = [one for one in commands if not self._exceptions.holds("skip", one)]
@@ -220,7 +219,7 @@ class Tester:
         if sequence.events:
             lines.append(f"  (notify-keyspace-events {sequence.events.decode()})")
         lines += [f"    {show(command)[:300]}" for command in commands[-12:]]
-        lines.append(f"  {self._pair.name}: {found.theirs[:400]!r}")
+        lines.append(f"  valkey-server: {found.theirs[:400]!r}")
         lines.append(f"  slotmesh-node: {found.ours[:400]!r}")
         return "\n".join(lines)
 

@@ -15,11 +15,10 @@ _CLEAN = [
 
 
 class Pair:
-    """`peer` and `ours` are harness nodes. `name`: the peer's program."""
+    """`peer` and `ours` are harness nodes. The peer runs Valkey."""
 
-    def __init__(self, peer, ours, name):
+    def __init__(self, peer, ours):
         self.nodes = (peer, ours)
-        self.name = name
         self._control = [node.connect() for node in self.nodes]
         names = self._control[0].call("COMMAND", "LIST")
         self.supported = {name.upper() for name in names}

@@ -79,7 +79,7 @@ def _area(v):
     shape = v.random.choice([
         [v.word(b"BYRADIUS"), _length(v), _unit(v)],
         [v.word(b"BYBOX"), _length(v), _length(v), _unit(v)],
-        _polygon(v) if not v.old else [v.word(b"BYRADIUS"), _length(v), _unit(v)],
+        _polygon(v),
     ])
     words = center + shape + [v.word(b"ASC", b"DESC")]
     return words if v.random.random() < 0.95 else words[len(center):]

@@ -146,7 +146,7 @@ def _script_command(v):
     return v.random.choice(
         [[b"LOAD", text], [b"LOAD", text], [b"LOAD", text], [b"EXISTS", _sha1(text), b"x"],
          [b"FLUSH"], [b"FLUSH", v.word(b"SYNC", b"ASYNC", b"BAD")], [b"KILL"], [b"BAD"],
-         [b"EXISTS"], [b"DEBUG", b"x"], *([] if v.old else [[b"SHOW", _sha1(text)]])]
+         [b"EXISTS"], [b"DEBUG", b"x"], [b"SHOW", _sha1(text)]]
     )
 
 

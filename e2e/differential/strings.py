@@ -9,7 +9,7 @@ def _set(v):
     options = []
     if v.random.random() < 0.4:
         options = v.some(lambda: v.word(*_SET_OPTIONS), 1, 2)
-    options += v.newer(0.15, b"IFEQ", v.string())
+    options += v.maybe(0.15, b"IFEQ", v.string())
     if v.random.random() < 0.3:
         options += expiries.option(v)
     return [v.key(), v.string(), *options]

@@ -43,11 +43,10 @@ _ODD += [b"nan", b"-inf", b"\x00", b"-", b"(1", b"1.5", b"NX", b"COUNT", b"x" * 
 
 
 class Values:
-    """Draws arguments from one random.Random. `old`: the peer is Redis 7.0."""
+    """Draws arguments from one random.Random."""
 
-    def __init__(self, random, old=False):
+    def __init__(self, random):
         self.random = random
-        self.old = old
 
     def odd(self):
         """What hardly any command expects."""
@@ -107,7 +106,3 @@ class Values:
     def maybe(self, chance, *values):
         """The values with this chance, else nothing."""
         return list(values) if self.random.random() < chance else []
-
-    def newer(self, chance, *values):
-        """maybe(), of what Redis 7.0 does not know."""
-        return [] if self.old else self.maybe(chance, *values)

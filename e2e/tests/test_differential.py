@@ -1,18 +1,18 @@
-"""The same commands to a peer (Valkey, or else Debian's redis-server) and to slotmesh-node."""
+"""The same commands to Valkey and to slotmesh-node."""
 
-import dataclasses
 import os
 import random
 import unittest
 
 from differential import crowd, protocol
-from differential.commands import FAMILIES, OF_REDIS
+from differential.commands import FAMILIES
 from differential.compare import Exceptions
 from differential.driver import Tester
 from differential.pair import Pair
 from harness.node import Node
-from harness.settings import rounds, valkey_binary
+from harness.settings import rounds
 from harness.suite import E2eTest, cases, expand_cases, slotmesh_only
+from harness.valkey import as_valkey, needs_valkey
 
 # Commands of each family in each way, sequences of several clients, odd requests.
 COMMANDS = int(os.environ.get("SLOTMESH_COMMANDS") or rounds(500, nightly=40_000))
@@ -23,6 +23,7 @@ SEED = os.environ.get("SLOTMESH_SEED", "1")
 
 
 @slotmesh_only("it has a peer of its own")
+@needs_valkey
 @expand_cases
 class DifferentialTest(E2eTest):
     """SLOTMESH_SEED and SLOTMESH_COMMANDS give other sequences and longer runs."""
@@ -30,23 +31,18 @@ class DifferentialTest(E2eTest):
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
-        binary = valkey_binary() or "redis-server"
-        redis = dataclasses.replace(cls.settings, kind="redis", redis_binary=binary)
         options = {"enable-debug-command": "yes", "slowlog-log-slower-than": "-1"}
-        cls.peer = Node(redis, cls.folder, options, cluster=False)
+        cls.peer = Node(as_valkey(cls.settings), cls.folder, options, cluster=False)
         cls.ours = Node(cls.settings, cls.folder, options, cluster=False)
         for node in (cls.peer, cls.ours):
             cls.addClassCleanup(node.release)
             node.start()
-        name = os.path.basename(binary)
-        cls.exceptions = Exceptions.load(name)
-        cls.pair = Pair(cls.peer, cls.ours, name)
+        cls.exceptions = Exceptions.load()
+        cls.pair = Pair(cls.peer, cls.ours)
         cls.addClassCleanup(cls.pair.close)
 
     @cases(*FAMILIES)
     def test_random_commands_for(self, family):
-        if family not in OF_REDIS:
-            self.needs_valkey()
         tester = Tester(self.pair, self.exceptions, family, SEED)
         tester.run(COMMANDS)
         self.assert_none(tester.reports.values())
@@ -60,12 +56,7 @@ class DifferentialTest(E2eTest):
         if reports:
             self.fail("\n\n".join(reports))
 
-    def needs_valkey(self):
-        if self.pair.name == "redis-server":
-            self.skipTest("Redis 7.0 differs too much; e2e/install_valkey installs a newer peer")
-
     def test_several_clients_at_once(self):
-        self.needs_valkey()
         reports = crowd.Crowd(self.pair, self.exceptions).run(SEED, CROWDS)
         self.assert_none(reports.values())
 
@@ -77,7 +68,6 @@ class DifferentialTest(E2eTest):
 
     def test_odd_requests_get_the_same_answers_and_a_close(self):
         """Bytes that no client library sends, and those of other protocols."""
-        self.needs_valkey()
         chance = random.Random(SEED)
         differences = []
         for _ in range(REQUESTS):

@@ -1,20 +1,20 @@
 """The single port of a healthy cluster: a connection behaves alike on the owner and elsewhere."""
 
-import dataclasses
 import os
 import types
 
-from differential.commands import OF_REDIS
+from differential.commands import DATA_FAMILIES
 from differential.compare import Exceptions
 from differential.driver import Tester
 from differential.pair import Pair
 from differential.ways import WAYS
 from harness.node import Node
 from harness.resp import Connection, Push, RespError, encode
-from harness.settings import rounds, valkey_binary
+from harness.settings import rounds
 from harness.single_port import SinglePortTest
 from harness.suite import cases, expand_cases
 from harness.tls import Certificates
+from harness.valkey import as_valkey, needs_valkey
 from harness.waits import wait_until
 
 PLACES = ("owner", "other")
@@ -264,6 +264,7 @@ class SinglePortLoadingTest(SinglePortTest):
         self.assertEqual(client.read(), 20_000)
 
 
+@needs_valkey
 @expand_cases
 class SinglePortDifferentialTest(SinglePortTest):
     """Random commands get the same replies through the relay as from a server alone."""
@@ -274,18 +275,16 @@ class SinglePortDifferentialTest(SinglePortTest):
         owner, _, other = cls.cluster.nodes
         for number in range(16):
             cls.cluster.create_database(number, owner)
-        binary = valkey_binary() or "redis-server"
-        peer = Node(dataclasses.replace(cls.settings, kind="redis", redis_binary=binary),
-                    cls.folder, cluster=False)
+        peer = Node(as_valkey(cls.settings), cls.folder, cluster=False)
         cls.addClassCleanup(peer.release)
         peer.start()
         relayed = types.SimpleNamespace(port=other.single_port, host=other.host,
                                         connect=other.connect_single, is_running=other.is_running)
-        cls.exceptions = Exceptions.load(os.path.basename(binary))
-        cls.pair = Pair(peer, relayed, os.path.basename(binary))
+        cls.exceptions = Exceptions.load()
+        cls.pair = Pair(peer, relayed)
         cls.addClassCleanup(cls.pair.close)
 
-    @cases(*(family for family in OF_REDIS if family != "clients"))
+    @cases(*DATA_FAMILIES)
     def test_random_commands_for(self, family):
         tester = Tester(self.pair, self.exceptions, family, "1")
         # CONFIG SET does not reach the owner.
