@@ -73,7 +73,8 @@ class UsersTest(E2eTest):
             alice.get("other")
         with self.assertRaises(redis.exceptions.NoPermissionError):
             alice.delete("orders:1")
-        with self.assertRaisesRegex(redis.exceptions.ResponseError, "WRONGPASS"):
+        # The class of this error depends on the version of redis-py.
+        with self.assertRaisesRegex(redis.exceptions.RedisError, "invalid username-password pair"):
             self.client("alice", "wrong").ping()
         denied = self.node.info("stats")
         self.assertEqual(denied["acl_access_denied_auth"], "1")
