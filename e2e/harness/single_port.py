@@ -67,11 +67,14 @@ class SinglePortCluster(Cluster):
         return [node for node in self.running() if node.is_primary()]
 
     def await_replica(self, primary: Node) -> Node:
-        """Waits until the only replica of `primary` is in sync, and returns it."""
+        """Waits until the only replica of `primary` is connected and in sync, and returns it."""
 
+        # After a hand-over, the former primary counts as in sync before it has connected.
         def in_sync() -> Node | None:
+            replica = self.replica_of(primary)
+            connected = replica.info("replication").get("master_link_status") == "up"
             copies = primary.info("replication").get("in_sync_copies")
-            return self.replica_of(primary) if copies == "2" else None
+            return replica if connected and copies == "2" else None
 
         found: Node = wait_until(in_sync, SETTLE_SECONDS, f"{primary} has a replica in sync")
         return found
