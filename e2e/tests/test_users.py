@@ -74,10 +74,12 @@ class UsersTest(E2eTest):
         with self.assertRaises(redis.exceptions.NoPermissionError):
             alice.delete("orders:1")
         # The class of this error depends on the version of redis-py.
-        with self.assertRaisesRegex(redis.exceptions.RedisError, "invalid username-password pair"):
+        refused = (redis.exceptions.ResponseError, redis.exceptions.AuthenticationError)
+        with self.assertRaisesRegex(refused, "invalid username-password pair"):
             self.client("alice", "wrong").ping()
+        self.assertEqual(self.node.connect().try_call("AUTH", "alice", "wrong").code, "WRONGPASS")
         denied = self.node.info("stats")
-        self.assertEqual(denied["acl_access_denied_auth"], "1")
+        self.assertEqual(denied["acl_access_denied_auth"], "2")
         self.assertEqual(denied["acl_access_denied_key"], "1")
         line = self.node.call("CLIENT", "LIST").decode()
         self.assertIn(" user=alice ", line)
