@@ -53,7 +53,7 @@ Node::Parts::Parts(const Environment& environment)
       keyspace_events(engine),
       snapshots(keyspace, journal),
       reclaimer([this] { gauge.FollowThisThread(); }),
-      server(io, engine, dispatcher, clients, tls, gauge, engine.clock),
+      server(io, engine, dispatcher, clients, tls, gauge),
       cron(io, engine, server, gauge),
       rdb_files({.engine = engine,
                  .snapshots = snapshots,

@@ -40,8 +40,7 @@ TEST(SettingsTest, RenewedTlsFilesAreReadOnceTheyCanBeUsed) {
   boost::asio::io_context io;
   Tls tls;
   AllocatorGauge gauge;
-  Server server(io, engine.engine(), engine.dispatcher(), engine.clients(), tls, gauge,
-                engine.clock());
+  Server server(io, engine.engine(), engine.dispatcher(), engine.clients(), tls, gauge);
   LineLog log;
   Settings settings(engine.settings(), engine.engine(), tls, server, log);
   ASSERT_TRUE(settings.Begin().ok());

@@ -108,7 +108,7 @@ TEST_P(IoThreadsTest, MessagesThatFollowAnUnreportedSendLeave) {
 
 TEST_P(IoThreadsTest, Safety07TheSocketChecksTheLeaseBeforeAWritesReplyLeaves) {
   const auto peer = Connect();
-  role_.end_ns = socket_clock_.nanos + 1;
+  role_.end_ns = engine_.clock().MonotonicNanos() + 1;
   peer->Send("SET a 1\r\n");
   Expect(*peer, "+OK\r\n");
   role_.end_ns -= 1;
@@ -170,9 +170,10 @@ class BusyIoThreadTest : public IoThreadsTest {
     for (int round = 0; round < 10; ++round) {
       for (const auto& peer : peers_) Ping(*peer);
     }
-    socket_clock_.nanos = PollPacer::kWindowNanos;
+    Advance(PollPacer::kWindowNanos);
     Ping(*peers_[0]);  // The poll for this request ends the window and starts the first pause.
   }
+  void Advance(int64_t nanos) { engine_.clock().wall_micros += nanos / 1000; }
   void Ping(LocalPeer& peer) {
     peer.Send("PING\r\n");
     Expect(peer, "+PONG\r\n");
@@ -191,7 +192,7 @@ TEST_P(BusyIoThreadTest, RequestsGatherDuringAPauseWhileMessagesLeave) {
     Expect(*peers_.back(), "m");
   }
   EXPECT_EQ(engine_.engine().stats.commands_processed, 401U);
-  socket_clock_.nanos += PollPacer::kIntervalNanosMax;
+  Advance(PollPacer::kIntervalNanosMax);
   for (size_t i = 1; i <= 8; ++i) Expect(*peers_[i], "+PONG\r\n");
   EXPECT_EQ(engine_.engine().stats.prefetch_batches, batches + 1);
 }

@@ -26,12 +26,12 @@ constexpr int kSendRoundsMax = 16;
 }  // namespace
 
 Server::Server(boost::asio::io_context& io, Engine& engine, Dispatcher& dispatcher,
-               ClientTable& clients, const Tls& tls, AllocatorGauge& gauge, Clock& socket_clock)
+               ClientTable& clients, const Tls& tls, AllocatorGauge& gauge)
     : tls_(tls),
       agenda_{.ask_for_turn = [this] { trigger_.Post(); }},
       context_{.engine = engine, .dispatcher = dispatcher, .clients = clients, .agenda = agenda_},
       lanes_({.settings = settings_,
-              .clock = socket_clock,
+              .clock = engine.clock,
               .gauge = gauge,
               .wake_engine = [this] { trigger_.Ring(); }}),
       trigger_(io, lanes_.own().poller(), [this] { RunTurn(); }),

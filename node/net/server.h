@@ -26,7 +26,6 @@
 #include "node/net/listeners.h"
 #include "node/net/run_queue.h"
 #include "node/net/turn_trigger.h"
-#include "node/stats/clock.h"
 #include "node/stats/memory.h"
 #include "node/tls/tls.h"
 
@@ -38,10 +37,10 @@ class Server {
   static constexpr int64_t kHousekeepingSlice = 1000;
   static constexpr int64_t kReplyIdleMillis = 5000;
 
-  // All arguments outlive the server. It starts without I/O threads. These will read
-  // `socket_clock`, which must therefore be thread-safe.
+  // All arguments outlive the server. It starts without I/O threads. These will read the
+  // engine's clock, which must therefore be thread-safe.
   Server(boost::asio::io_context& io, Engine& engine, Dispatcher& dispatcher, ClientTable& clients,
-         const Tls& tls, AllocatorGauge& gauge, Clock& socket_clock);
+         const Tls& tls, AllocatorGauge& gauge);
   ~Server();
   Server(const Server&) = delete;
   Server& operator=(const Server&) = delete;

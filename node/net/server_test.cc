@@ -90,8 +90,7 @@ class Sockets : private PeerConnection::Listener {
   boost::asio::io_context io_;
   Tls tls_;
   AllocatorGauge gauge_;
-  Server server_{io_,  engine_.engine(), engine_.dispatcher(), engine_.clients(),
-                 tls_, gauge_,           engine_.clock()};
+  Server server_{io_, engine_.engine(), engine_.dispatcher(), engine_.clients(), tls_, gauge_};
   PeerConnections peers_;
   std::vector<std::unique_ptr<PeerConnection>> connections_;
 };

@@ -6,6 +6,7 @@
 #ifndef SLOTMESH_NODE_COMMANDS_TESTING_TEST_ENGINE_H_
 #define SLOTMESH_NODE_COMMANDS_TESTING_TEST_ENGINE_H_
 
+#include <atomic>
 #include <chrono>
 #include <cstdint>
 #include <functional>
@@ -35,23 +36,23 @@
 
 namespace slotmesh::node {
 
+// Any thread may read it while the test sets it.
 class FakeClock : public Clock {
  public:
   int64_t WallMicros() override { return wall_micros; }
   int64_t MonotonicNanos() override {
-    drift_nanos_ += nanos_per_look;
-    return (wall_micros - kStartMicros) * 1000 + drift_nanos_;
+    return (wall_micros - kStartMicros) * 1000 + (drift_nanos_ += nanos_per_look);
   }
   uint64_t Ticks() override { return ++ticks_; }
   double ticks_per_micro() const override { return 1000; }
 
   static constexpr int64_t kStartMicros = 1'700'000'000'000'000;
-  int64_t wall_micros = kStartMicros;
-  int64_t nanos_per_look = 0;  // By which monotonic time goes on whenever it is read.
+  std::atomic<int64_t> wall_micros = kStartMicros;
+  std::atomic<int64_t> nanos_per_look = 0;  // By which monotonic time goes on whenever it is read.
 
  private:
-  int64_t drift_nanos_ = 0;
-  uint64_t ticks_ = 0;
+  std::atomic<int64_t> drift_nanos_ = 0;
+  std::atomic<uint64_t> ticks_ = 0;
 };
 
 // A memory that is as full as a test says.

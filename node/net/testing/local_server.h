@@ -9,7 +9,6 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#include <atomic>
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -54,12 +53,6 @@ class LocalPeer {
   const int socket_;
 };
 
-// A monotonic clock that the test sets while I/O threads read it.
-struct SocketClock : FakeClock {
-  int64_t MonotonicNanos() override { return nanos; }
-  std::atomic<int64_t> nanos{0};
-};
-
 class LocalServerTest : public testing::Test {
  protected:
   LocalServerTest() { EXPECT_TRUE(server_.listeners().Open().ok()); }
@@ -95,9 +88,7 @@ class LocalServerTest : public testing::Test {
   boost::asio::io_context io_;
   Tls tls_;
   AllocatorGauge gauge_;
-  SocketClock socket_clock_;
-  Server server_{io_,  engine_.engine(), engine_.dispatcher(), engine_.clients(),
-                 tls_, gauge_,           socket_clock_};
+  Server server_{io_, engine_.engine(), engine_.dispatcher(), engine_.clients(), tls_, gauge_};
 };
 
 }  // namespace slotmesh::node

@@ -262,7 +262,7 @@ MoveNode& MoveWorld::Add(uint64_t number, FakeControlLink& link) {
   auto& node = nodes_[number] = std::make_unique<MoveNode>(control_, link, random_());
   static_cast<FakeClock&>(node->engine().clock).nanos_per_look = 20'000 + Below(600'000);
   static_cast<FakeClock&>(node->engine().clock).wall_micros =
-      static_cast<FakeClock&>(nodes_.begin()->second->engine().clock).wall_micros;
+      static_cast<FakeClock&>(nodes_.begin()->second->engine().clock).WallMicros();
   return *node;
 }
 
