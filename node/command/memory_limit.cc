@@ -21,11 +21,6 @@ constexpr int64_t kMicrosPerTenacity = 50;
 constexpr double kGrowthPerTenacity = 1.15;
 constexpr int64_t kNoLimitTenacity = 100;
 
-bool ExceedsOwnLimit(const Database& database) {
-  const uint64_t limit = database.limit().maxmemory;
-  return limit != 0 && database.size() > 0 && database.bytes() > limit;
-}
-
 }  // namespace
 
 int64_t EvictionBudgetMicros(int64_t tenacity) {

@@ -1,6 +1,7 @@
 // The memory limits and eviction policies of whole databases, as commands meet them.
 #include <gtest/gtest.h>
 
+#include <memory>
 #include <string>
 #include <utility>
 #include <vector>
@@ -84,6 +85,19 @@ TEST_F(DatabaseLimitsTest, EachEvictingPolicyKeepsTheDatabaseJustUnderItsLimit) 
     EXPECT_EQ(db(0).size() + db(kQueue).size(), 20);
     db(kCache).Flush();
   }
+}
+
+TEST_F(DatabaseLimitsTest, PinnedValuesAreEvictedToo) {
+  Limit(kCache, kLimit, "allkeys-lru");
+  const std::string big(kLimit / 2, 'v');
+  std::vector<std::shared_ptr<const void>> pins;
+  for (const char* key : {"a", "b", "c", "d"}) {
+    ASSERT_EQ(Ask(kCache, {"SET", key, big}), "OK");
+    const Entry* entry = db(kCache).FindRaw(HashKey(keyspace(), key));
+    pins.push_back(entry->PinString(big.size()));
+    ASSERT_TRUE(entry->is_pinned());
+  }
+  EXPECT_EQ(Ask(kCache, {"DBSIZE"}), "(integer) 1");
 }
 
 TEST_F(DatabaseLimitsTest, NoevictionRefusesWritesOnlyThereAndUntilThereIsRoom) {

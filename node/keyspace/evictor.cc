@@ -11,7 +11,16 @@ namespace {
 
 constexpr uint64_t kLfuCounterMax = 255;
 
+bool IsSkippedForPin(const Database& db, const Entry& entry) {
+  return entry.is_pinned() && !ExceedsOwnLimit(db);
+}
+
 }  // namespace
+
+bool ExceedsOwnLimit(const Database& database) {
+  const uint64_t limit = database.limit().maxmemory;
+  return limit != 0 && database.size() > 0 && database.bytes() > limit;
+}
 
 void Evictor::set_settings(const EvictionSettings& settings) {
   settings_ = settings;
@@ -49,7 +58,7 @@ void Evictor::Sample(Database& db, absl::BitGenRef random, size_t count,
                      absl::FunctionRef<void(int slot, const Entry&)> visit) {
   const auto filter = [&](int slot, const Entry& entry) {
     if (keyspace_.IsFrozen(slot)) return;
-    if (entry.is_pinned()) {
+    if (IsSkippedForPin(db, entry)) {
       ++pinned_samples_;
       return;
     }
@@ -98,7 +107,7 @@ bool Evictor::Evict(const Candidate& candidate, UnixMillis now,
   const HashedKey key = keyspace_.Hash(candidate.key, candidate.slot);
   const Entry* entry = db.FindRaw(key);
   if (entry == nullptr || (settings_.expiring_only && !entry->has_expiry())) return false;
-  if (entry->is_pinned() || Score(*entry, now) < candidate.score) return false;
+  if (IsSkippedForPin(db, *entry) || Score(*entry, now) < candidate.score) return false;
   return db.Evict(key, settings_.lazy, around);
 }
 

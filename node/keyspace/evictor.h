@@ -8,8 +8,9 @@
 //
 // An evictor serves either one whole database, or all databases that have no policy of their own.
 //
-// A key whose value a reply has pinned is skipped, because evicting it would free no memory. If
-// kPinnedSamplesMax samples in a row are pinned, the evictor reports that no key may go.
+// A key whose value is pinned is skipped, because evicting it would free no memory. If
+// kPinnedSamplesMax samples in a row are pinned, the evictor reports that no key may go. Pins do
+// not matter while a database exceeds its own limit, which counts only the bytes of its keys.
 //
 // Engine thread only. Borrows the keyspace. Reads no clock and makes no randomness. Invariants: the
 // pool is sorted and holds at most kPoolSize candidates. Cost per key: about a microsecond; where
@@ -43,6 +44,8 @@ struct EvictionSettings {
   size_t samples = 5;
   bool lazy = true;  // Big values are left to the Reclaimer.
 };
+
+bool ExceedsOwnLimit(const Database& database);
 
 class Evictor {
  public:
@@ -88,7 +91,7 @@ class Evictor {
   uint64_t CandidatesIn(const Database& db) const;
   // The database to look at after this one. The last is followed by the first.
   int After(int database) const;
-  // Visits the sampled keys that are neither pinned nor in a frozen slot.
+  // Visits the sampled keys that are neither skipped for a pin nor in a frozen slot.
   void Sample(Database& db, absl::BitGenRef random, size_t count,
               absl::FunctionRef<void(int slot, const Entry&)> visit);
   uint64_t Score(const Entry& entry, UnixMillis now) const;
