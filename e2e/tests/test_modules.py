@@ -47,6 +47,18 @@ class OwnNewTest(NodeTest):
         self.assertEqual(node.call("PING"), "PONG")
 
 
+class PipelineTest(NodeTest):
+    def test_a_request_sees_the_commands_that_its_predecessor_loaded_or_unloaded(self):
+        get = ("gets.key", "k")
+        load, unload = ("MODULE", "LOAD", module("gets")), ("MODULE", "UNLOAD", "gets")
+        connection = self.node.connect()
+        replies = connection.pipeline([("SET", "k", "v"), load, get, get])
+        self.assertEqual(replies, ["OK", "OK", b"v", b"v"])
+        replies = connection.pipeline([get, unload, get, ("PING",)])
+        self.assertIn("unknown command", str(replies.pop(2)))
+        self.assertEqual(replies, [b"v", "OK", "PONG"])
+
+
 @slotmesh_only("the log's words")
 class LoadErrorsTest(NodeTest):
     """What cannot be loaded is said with what to do about it; the server goes on."""

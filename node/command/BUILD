@@ -66,6 +66,7 @@ cc_library(
         ":spec",
         "//node/resp:errors",
         "//node/resp:reply",
+        "//node/resp:string_buffer",
         "//node/stats:slot_stats",
         "//slots:ids",
         "//slots:router",
@@ -215,13 +216,20 @@ cc_library(
 )
 
 cc_library(
-    name = "fetch_ahead",
-    srcs = ["fetch_ahead.cc"],
-    hdrs = ["fetch_ahead.h"],
+    name = "run_batch",
+    srcs = [
+        "lookahead.cc",
+        "run_batch.cc",
+    ],
+    hdrs = [
+        "lookahead.h",
+        "run_batch.h",
+    ],
     deps = [
+        ":client",
         ":dispatcher",
-        ":registry",
-        "//node/keyspace",
+        "//node/keyspace:key_prefetch",
+        "//node/resp:parser",
         "@absl",
     ],
 )
@@ -284,6 +292,7 @@ cc_library(
         "request_checks.h",
         "request_filter.h",
         "request_place.h",
+        "request_plan.h",
         "script_run.h",
         "server_observer.h",
         "shard_role.h",

@@ -23,6 +23,7 @@
 #include "node/command/single_port_state.h"
 #include "node/resp/output_buffer.h"
 #include "node/resp/reply.h"
+#include "node/resp/string_buffer.h"
 #include "node/stats/slot_stats.h"
 #include "slots/ids.h"
 
@@ -86,6 +87,9 @@ class ClientHost {
   // Closes the connection at the end of the turn, without (`kNow`) or after sending what is
   // buffered.
   virtual void Close(Client& client, bool after_replies) = 0;
+  // Returns a reference to the buffer that holds exactly this word of the running request, or null
+  // if there is none. The keyspace may store that buffer instead of a copy.
+  virtual StringBuffer::Reference TakeOver(std::string_view word) { return nullptr; }
   // Brings what the client says of its buffers up to date (CLIENT LIST).
   virtual void MeasureBuffers(Client& client) {}
   // The client begins to wait for keys, and `request` will run when one is ready. Returns the

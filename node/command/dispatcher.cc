@@ -141,18 +141,11 @@ void Dispatcher::BeginTurn() {
   engine_.turn_ns = engine_.clock.MonotonicNanos();
 }
 
-Dispatcher::Plan Dispatcher::MakePlan(Args args, RequestOrigin origin) {
-  Plan plan;
-  plan.command =
-      IsReplayed(origin) ? engine_.registry.ResolveOriginal(args) : engine_.registry.Resolve(args);
-  if (plan.command == nullptr) return plan;
-  const size_t key = plan.command->first_key(args);
-  if (key == 0) return plan;
-  plan.key = HashKey(engine_.keyspace, args[key]);
-  plan.hashed = true;
-  plan.is_single = plan.command->single_key() != 0;
-  plan.needs_object = plan.command->works_on_objects();
-  return plan;
+RequestPlan Dispatcher::MakePlan(Args args, RequestOrigin origin) {
+  const Registry& registry = engine_.registry;
+  const Command* command =
+      IsReplayed(origin) ? registry.ResolveOriginal(args) : registry.Resolve(args);
+  return {engine_.keyspace, command, args};
 }
 
 Dispatcher::Result Dispatcher::Execute(Client& client, Args args, RequestOrigin origin) {
@@ -195,7 +188,7 @@ Dispatcher::Result Dispatcher::ExecuteParked(Client& client) {
   return result;
 }
 
-Dispatcher::Result Dispatcher::ExecuteForReplica(Client& client, Args args, const Plan& plan,
+Dispatcher::Result Dispatcher::ExecuteForReplica(Client& client, Args args, const RequestPlan& plan,
                                                  RequestOrigin origin) {
   OutputBuffer stream = std::exchange(client.output, OutputBuffer());
   const Result result = ExecuteAny(client, args, plan, origin);
@@ -206,7 +199,7 @@ Dispatcher::Result Dispatcher::ExecuteForReplica(Client& client, Args args, cons
   return Result::kClose;
 }
 
-Dispatcher::Result Dispatcher::ExecuteAny(Client& client, Args args, const Plan& plan,
+Dispatcher::Result Dispatcher::ExecuteAny(Client& client, Args args, const RequestPlan& plan,
                                           RequestOrigin origin) {
   if (origin == RequestOrigin::kScript) return ExecuteInScript(client, args, plan);
   Request request = RequestOf(client, args, plan, origin);

@@ -6,8 +6,6 @@
 #ifndef SLOTMESH_NODE_COMMAND_DISPATCHER_H_
 #define SLOTMESH_NODE_COMMAND_DISPATCHER_H_
 
-#include <algorithm>
-#include <array>
 #include <cstdint>
 #include <functional>
 #include <string_view>
@@ -18,6 +16,7 @@
 #include "node/command/command_context.h"
 #include "node/command/engine.h"
 #include "node/command/request_checks.h"
+#include "node/command/request_plan.h"
 
 namespace slotmesh::node {
 
@@ -33,16 +32,6 @@ class Dispatcher {
     // The connection is to be closed (client.close_now or close_after_reply is set).
     kClose = 2,
   };
-  // A batch's requests pass through stages, each some requests behind the one before, so that what
-  // a stage needs has been fetched into the cache meanwhile: row and hash, bucket, entry,
-  // execution.
-  static constexpr size_t kBucketDelay = 12;
-  static constexpr size_t kEntryDelay = 26;
-  static constexpr size_t kObjectDelay = 32;
-  static constexpr size_t kValueDelay = 36;
-  static constexpr size_t kExecuteDelay = 40;
-  static constexpr size_t kPlans = 64;        // A power of two above kExecuteDelay.
-  static constexpr size_t kPrefetchFrom = 4;  // Shorter batches run without.
   // After a command of at least this length the time is read again.
   static constexpr uint64_t kSlowCommandMicros = 500;
   // Waits ended by one command; more go on with the next.
@@ -61,15 +50,14 @@ class Dispatcher {
 
   // Runs one request. REQUIRES: args is not empty.
   Result Execute(Client& client, Args args, RequestOrigin origin);
-
-  struct BatchResult {
-    size_t executed = 0;  // Requests done (or parked: the last one counts).
-    Result result = Result::kDone;
-  };
-  // Runs a client's pipelined requests in order. Stops early when one parks or closes. `request(i)`
-  // gives the words of the i-th of `count`.
-  template <typename RequestAt>
-  BatchResult ExecuteBatch(Client& client, size_t count, RequestAt request);
+  // Runs a client's own request. REQUIRES: `plan` is that of `args`, and still valid.
+  Result Execute(Client& client, Args args, const RequestPlan& plan) {
+    if (engine_.request_filter != nullptr) [[unlikely]]
+      return Execute(client, args, RequestOrigin::kClient);
+    return ExecutePlanned(client, args, plan, RequestOrigin::kClient);
+  }
+  // Relays the next request of a client that waits for relayed ones, if it goes the same way.
+  bool RelayToo(Client& client, Args args);
   // Adds a command to the client's transaction without checks. EXEC checks it.
   void Queue(Client& client, const Command& command, Args args);
 
@@ -105,34 +93,21 @@ class Dispatcher {
   void DiscardTransaction(Client& client);
 
  private:
-  struct Plan {
-    const Command* command = nullptr;
-    HashedKey key;              // The first one.
-    bool hashed = false;        // `key` is set.
-    bool is_single = false;     // There is no other key.
-    bool needs_object = false;  // The value is worth prefetching, too.
-
-    const HashedKey* single_key() const { return is_single ? &key : nullptr; }
-  };
-
-  template <typename RequestAt>
-  BatchResult ExecuteUntilWait(Client& client, size_t count, RequestAt request);
   Result Relay(const Request& request);
-  // Relays the next request of a client that waits for relayed ones, if it goes the same way.
-  bool RelayToo(Client& client, Args args);
-  Plan MakePlan(Args args, RequestOrigin origin = RequestOrigin::kClient);
+  RequestPlan MakePlan(Args args, RequestOrigin origin = RequestOrigin::kClient);
   static bool IsFiltered(const Client& client, RequestOrigin origin);
   void EndUnitWork();
-  Result ExecutePlanned(Client& client, Args args, const Plan& plan, RequestOrigin origin) {
+  Result ExecutePlanned(Client& client, Args args, const RequestPlan& plan, RequestOrigin origin) {
     if (client.is_replica) [[unlikely]]
       return ExecuteForReplica(client, args, plan, origin);
     return ExecuteAny(client, args, plan, origin);
   }
-  Result ExecuteAny(Client& client, Args args, const Plan& plan, RequestOrigin origin);
+  Result ExecuteAny(Client& client, Args args, const RequestPlan& plan, RequestOrigin origin);
   // A replica gets a file and then the stream: whatever would have a reply closes its connection.
-  Result ExecuteForReplica(Client& client, Args args, const Plan& plan, RequestOrigin origin);
-  Result ExecuteInScript(Client& client, Args args, const Plan& plan);
-  Request RequestOf(Client& client, Args args, const Plan& plan, RequestOrigin origin) {
+  Result ExecuteForReplica(Client& client, Args args, const RequestPlan& plan,
+                           RequestOrigin origin);
+  Result ExecuteInScript(Client& client, Args args, const RequestPlan& plan);
+  Request RequestOf(Client& client, Args args, const RequestPlan& plan, RequestOrigin origin) {
     return {engine_, client, plan.command, args, origin, plan.single_key()};
   }
   // Ends a request that a check has refused: parks the client, closes it, or replies the error.
@@ -172,60 +147,6 @@ class Dispatcher {
   int64_t next_http_note_ms_ = 0;
   bool serving_ = false;  // Within ServeReadyKeys: what is ready meanwhile is served there.
 };
-
-template <typename RequestAt>
-Dispatcher::BatchResult Dispatcher::ExecuteBatch(Client& client, size_t count, RequestAt request) {
-  BatchResult done;
-  if (client.tunnel != nullptr) [[unlikely]] {
-    while (done.executed < count && !client.close_now)
-      client.tunnel->Take(request(done.executed++));
-    if (client.close_now) done.result = Result::kClose;
-    return done;
-  }
-  done = ExecuteUntilWait(client, count, request);
-  if (client.single.relayed()) [[unlikely]] {
-    while (done.executed < count && RelayToo(client, request(done.executed))) ++done.executed;
-  }
-  return done;
-}
-
-template <typename RequestAt>
-Dispatcher::BatchResult Dispatcher::ExecuteUntilWait(Client& client, size_t count,
-                                                     RequestAt request) {
-  BatchResult done;
-  if (count < kPrefetchFrom || engine_.request_filter != nullptr) {
-    while (done.executed < count && done.result == Result::kDone) {
-      done.result = Execute(client, request(done.executed++), RequestOrigin::kClient);
-    }
-    return done;
-  }
-  std::array<Plan, kPlans> plans;
-  const Database& db = engine_.keyspace.database(client.database);
-  for (size_t turn = 0; done.executed < count; ++turn) {
-    if (turn < count) {
-      Plan& plan = plans[turn % kPlans] = MakePlan(request(turn));
-      if (plan.hashed) db.PrefetchTable(plan.key);
-    }
-    if (const size_t i = turn - kBucketDelay; turn >= kBucketDelay && i < count) {
-      if (plans[i % kPlans].hashed) db.PrefetchBucket(plans[i % kPlans].key);
-    }
-    if (const size_t i = turn - kEntryDelay; turn >= kEntryDelay && i < count) {
-      if (plans[i % kPlans].hashed) db.PrefetchEntry(plans[i % kPlans].key);
-    }
-    if (const size_t i = turn - kObjectDelay; turn >= kObjectDelay && i < count) {
-      if (plans[i % kPlans].needs_object) db.PrefetchObject(plans[i % kPlans].key);
-    }
-    if (const size_t i = turn - kValueDelay; turn >= kValueDelay && i < count) {
-      if (plans[i % kPlans].needs_object) db.PrefetchValue(plans[i % kPlans].key);
-    }
-    if (turn < kExecuteDelay) continue;
-    const size_t i = turn - kExecuteDelay;
-    done.executed = i + 1;
-    done.result = ExecutePlanned(client, request(i), plans[i % kPlans], RequestOrigin::kClient);
-    if (done.result != Result::kDone) return done;
-  }
-  return done;
-}
 
 }  // namespace slotmesh::node
 

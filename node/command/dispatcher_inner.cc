@@ -8,7 +8,7 @@
 
 namespace slotmesh::node {
 
-Dispatcher::Result Dispatcher::ExecuteInScript(Client& client, Args args, const Plan& plan) {
+Dispatcher::Result Dispatcher::ExecuteInScript(Client& client, Args args, const RequestPlan& plan) {
   CHECK(engine_.script != nullptr);
   ScriptRun& run = *engine_.script;
   if (engine_.role->in_cluster()) {
@@ -30,7 +30,7 @@ Dispatcher::Result Dispatcher::ExecuteInScript(Client& client, Args args, const 
 Dispatcher::Result Dispatcher::ExecuteForModule(Client& client, Args args, ModuleCall& call) {
   OwnedArgs held;
   if (engine_.request_filter != nullptr) args = engine_.request_filter->Apply(client, args, &held);
-  const Plan plan = MakePlan(args);
+  const RequestPlan plan = MakePlan(args);
   client.ignores_memory = !call.respect_memory;
   Request request = RequestOf(client, args, plan, RequestOrigin::kModule);
   request.script = call.script;

@@ -34,7 +34,7 @@ bool Dispatcher::IsRedirected(const KeyWaiters::Waiter& waiter) {
   Client& client = *waiter.client;
   client.asking = waiter.asking;
   const Args args = waiter.request.view();
-  const Plan plan = MakePlan(args);
+  const RequestPlan plan = MakePlan(args);
   if (plan.command == nullptr) return false;
   Request request = RequestOf(client, args, plan, RequestOrigin::kClient);
   const Verdict refusal = CheckWaitingRequest(request);

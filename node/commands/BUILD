@@ -17,6 +17,7 @@ cc_library(
     deps = [
         "//node/command:dispatcher",
         "//node/keyspace",
+        "//node/keyspace:key_prefetch",
         "//node/resp:errors",
         "//node/resp:numbers",
     ],

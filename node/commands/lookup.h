@@ -112,7 +112,8 @@ inline void PutString(CommandContext& ctx, EntryRef& ref, const HashedKey& key,
   if (ref) {
     ctx.db().SetString(ref, key, value, options);
   } else {
-    ref = ctx.db().Insert(key, Entry::NewString(key.bytes, value, options.expiry), ctx.now_ms());
+    Entry* const entry = Entry::NewString(key.bytes, value, options.expiry, options.source);
+    ref = ctx.db().Insert(key, entry, ctx.now_ms());
   }
 }
 

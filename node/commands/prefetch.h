@@ -1,5 +1,5 @@
 // Commands over many keys: what their look-ups need is fetched into the cache some keys ahead, as
-// the dispatcher does for requests with one key.
+// Lookahead does for requests with one key.
 //
 // Engine thread only.
 #ifndef SLOTMESH_NODE_COMMANDS_PREFETCH_H_
@@ -10,7 +10,7 @@
 #include <cstddef>
 
 #include "node/command/command_context.h"
-#include "node/keyspace/database.h"
+#include "node/keyspace/key_prefetch.h"
 
 namespace slotmesh::node {
 
@@ -20,16 +20,16 @@ namespace slotmesh::node {
 template <typename Each>
 void ForEachKeyAhead(CommandContext& ctx, Args args, size_t first, size_t step, Each each) {
   constexpr size_t kAhead = 32;
+  KeyPrefetch prefetch;
   std::array<HashedKey, kAhead> keys;
   const Database& db = ctx.db();
   for (size_t begin = first; begin < args.size(); begin += kAhead * step) {
     const size_t count = std::min(kAhead, (args.size() - begin + step - 1) / step);
     for (size_t i = 0; i < count; ++i) {
       keys[i] = ctx.Hash(args[begin + i * step]);
-      db.PrefetchTable(keys[i]);
+      prefetch.Add(db, keys[i]);
     }
-    for (size_t i = 0; i < count; ++i) db.PrefetchBucket(keys[i]);
-    for (size_t i = 0; i < count; ++i) db.PrefetchEntry(keys[i]);
+    prefetch.Run();
     for (size_t i = 0; i < count; ++i) each(keys[i], begin + i * step);
   }
 }

@@ -89,6 +89,13 @@ void AnnounceSet(CommandContext& ctx, std::string_view key, const SetRequest& re
   }
 }
 
+// Returns the buffer into which the connection has read this word, or null.
+StringBuffer::Reference SourceOf(CommandContext& ctx, std::string_view word) {
+  if (word.size() <= kEmbeddedValueMax) return nullptr;
+  ClientHost* const host = ctx.client().host();
+  return host == nullptr ? nullptr : host->TakeOver(word);
+}
+
 // What to reply besides values that GET asks for.
 enum class SetReply { kOkOrNull, kOneOrZero };
 
@@ -132,7 +139,9 @@ void SetValue(CommandContext& ctx, const SetRequest& request, SetReply how) {
   if (request.expiry && IsPast(ctx, *expiry)) [[unlikely]] {
     return SetInPast(ctx, request, key);
   }
-  const Database::SetOptions options = {.expiry = *expiry, .keep_ttl = request.keep_ttl};
+  const StringBuffer::Reference source = SourceOf(ctx, request.value);
+  const Database::SetOptions options = {
+      .expiry = *expiry, .keep_ttl = request.keep_ttl, .source = source.get()};
   if (!request.has_condition() && !request.get && !request.keep_ttl) {
     ctx.db().SetString(key, request.value, options, ctx.now_ms());
   } else {
@@ -180,7 +189,7 @@ void GetSet(CommandContext& ctx, Args args) {
   EntryRef ref = FindToSet(ctx, /*reads=*/true, key);
   if (ref && !ref->is_string()) return ctx.reply().Error(errors::kWrongType);
   ReplyOldValue(ctx, ref);
-  PutString(ctx, ref, key, args[2], {});
+  PutString(ctx, ref, key, args[2], {.source = SourceOf(ctx, args[2]).get()});
   ctx.MarkChanged();
   ctx.Notify(kNotifyString, "set", key.bytes);
   if (ctx.wants_effects()) ctx.Effect({"SET", key.bytes, args[2]});
@@ -189,9 +198,10 @@ void GetSet(CommandContext& ctx, Args args) {
 namespace {
 
 // Sets the keys in words first, first + 2, ... to the word behind each.
-void SetPairs(CommandContext& ctx, Args args, size_t first,
-              const Database::SetOptions& options = {}) {
+void SetPairs(CommandContext& ctx, Args args, size_t first, Database::SetOptions options = {}) {
   ForEachKeyAhead(ctx, args, first, /*step=*/2, [&](const HashedKey& key, size_t word) {
+    const StringBuffer::Reference source = SourceOf(ctx, args[word + 1]);
+    options.source = source.get();
     ctx.db().SetString(key, args[word + 1], options, ctx.now_ms());
     ctx.Notify(kNotifyString, "set", key.bytes);
     if (options.expiry != kNoExpiry) ctx.Notify(kNotifyGeneric, "expire", key.bytes);

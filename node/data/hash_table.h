@@ -105,24 +105,13 @@ class HashTable {
   // Forgets all elements.
   void Clear();
 
-  // For batches: brings the bucket into the cache; then, once that has arrived, the element.
-  void PrefetchBucket(uint64_t hash) const { Prefetch(buckets_.ForHash(hash)); }
-  // Visits elements of the hash's first bucket whose tags match: all that are likely to be the one,
-  // without a look at them.
-  template <typename Visit>
-  void ForEachCandidate(uint64_t hash, const Visit& visit) const {
-    const Bucket* bucket = buckets_.ForHash(hash);
-    for (uint32_t match = bucket->Match(TagOf(hash)); match != 0; match &= match - 1) {
-      visit(*Pointer(bucket->words[std::countr_zero(match)]));
-    }
-  }
-  void PrefetchElement(uint64_t hash) const {
-    const Bucket* bucket = buckets_.ForHash(hash);
-    uint32_t match = bucket->Match(TagOf(hash));
-    if (match == 0 && bucket->chained()) Prefetch(bucket->next());
-    for (; match != 0; match &= match - 1) {
-      Prefetch(Pointer(bucket->words[std::countr_zero(match)]));
-    }
+  // For prefetching: the first bucket of the hash's chain. This does not read the bucket.
+  const Bucket* HeadOf(uint64_t hash) const { return buckets_.ForHash(hash); }
+  // The bucket's first element whose tag fits the hash, or null. This does not read the element, so
+  // about one result in a hundred has another key.
+  static const Element* LikelyIn(const Bucket& bucket, uint64_t hash) {
+    const uint32_t match = bucket.Match(TagOf(hash));
+    return match == 0 ? nullptr : Pointer(bucket.words[std::countr_zero(match)]);
   }
 
   // One step of a scan from `cursor` (0 starts): visit(Element&) for each element of one bucket,

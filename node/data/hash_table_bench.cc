@@ -70,11 +70,9 @@ void BM_FindBatchOf100(benchmark::State& state) {
   for (auto _ : state) {
     for (uint64_t& key : keys) key = random() % size;
     for (int i = 0; i < kBatch; ++i) hashes[i] = HashOf(keys[i]);
-    for (int i = 0; i < 32; ++i) table.PrefetchBucket(hashes[i]);
-    for (int i = 0; i < 16; ++i) table.PrefetchElement(hashes[i]);
+    for (const uint64_t hash : hashes) Prefetch(table.HeadOf(hash));
+    for (const uint64_t hash : hashes) Prefetch(Table::LikelyIn(*table.HeadOf(hash), hash));
     for (int i = 0; i < kBatch; ++i) {
-      if (i + 32 < kBatch) table.PrefetchBucket(hashes[i + 32]);
-      if (i + 16 < kBatch) table.PrefetchElement(hashes[i + 16]);
       sum += Table::At(table.Find(hashes[i], keys[i]))->value;
     }
   }

@@ -26,7 +26,6 @@ cc_library(
     name = "keyspace",
     srcs = [
         "database.cc",
-        "database_batches.cc",
         "database_invariants.cc",
         "database_slots.cc",
         "keyspace.cc",
@@ -55,16 +54,27 @@ cc_library(
 )
 
 cc_library(
-    name = "entry",
-    srcs = [
-        "entry.cc",
-        "string_buffer.cc",
-        "string_buffer.h",
+    name = "key_prefetch",
+    srcs = ["key_prefetch.cc"],
+    hdrs = ["key_prefetch.h"],
+    deps = [
+        ":hashed_key",
+        ":keyspace",
+        ":slot_table",
+        "//node/data:prefetch",
+        "//slots:check",
+        "@absl",
     ],
+)
+
+cc_library(
+    name = "entry",
+    srcs = ["entry.cc"],
     hdrs = ["entry.h"],
     deps = [
         "//node/data:memory_mover",
         "//node/data:size_class",
+        "//node/resp:string_buffer",
         "//node/types:module_values",
         "//node/types:unix_millis",
         "//node/types:value_type",
@@ -158,6 +168,7 @@ cc_binary(
     testonly = True,
     srcs = ["keyspace_bench.cc"],
     deps = [
+        ":key_prefetch",
         ":keyspace",
         "@benchmark",
         "@jemalloc",
@@ -252,6 +263,18 @@ cc_test(
         ":keyspace",
         "//slots:hash_slot",
         "//slots:slot_set",
+        "@gtest",
+    ],
+)
+
+cc_test(
+    name = "key_prefetch_test",
+    size = "small",
+    srcs = ["key_prefetch_test.cc"],
+    deps = [
+        ":key_prefetch",
+        ":keyspace",
+        ":test_object",
         "@gtest",
     ],
 )

@@ -88,11 +88,12 @@ inline void Database::BeforeChange(SlotTable& table, const HashedKey& key, const
 }
 
 EntryRef Database::FindLive(const HashedKey& key, UnixMillis now) {
-  EntryRef ref = Locate(key);
+  const EntryRef ref = Locate(key);
   if (!ref || !ref->has_expiry() || !ref->IsExpired(now)) return ref;
   switch (shared_.expiry_mode) {
     case ExpiryMode::kDelete:
-      if (!shared_.IsFrozen(SlotOf(key))) RemoveExpired(ref, key);
+      // Passing `ref` itself would keep it in memory on the path of every look-up.
+      if (EntryRef expired = ref; !shared_.IsFrozen(SlotOf(key))) RemoveExpired(expired, key);
       return {};
     case ExpiryMode::kHide:
       return {};
@@ -245,7 +246,7 @@ void Database::SetString(const HashedKey& key, std::string_view value, const Set
     if (ref->IsExpired(now) && shared_.expiry_mode == ExpiryMode::kDelete) RemoveExpired(ref, key);
   }
   if (!ref) {
-    InsertNew(key, Entry::NewString(key.bytes, value, options.expiry));
+    InsertNew(key, Entry::NewString(key.bytes, value, options.expiry, options.source));
     SignalCreated(key);
     return;
   }
@@ -262,13 +263,13 @@ void Database::SetString(EntryRef& ref, const HashedKey& key, std::string_view v
   const UnixMillis expiry = options.keep_ttl ? ref->expiry() : options.expiry;
   if ((ref->has_metadata() && !options.in_place) || TakesLongToFree(*ref, index_)) [[unlikely]] {
     Entry* const old = ref.entry;
-    Entry* const entry = Entry::NewString(key.bytes, value, expiry);
+    Entry* const entry = Entry::NewString(key.bytes, value, expiry, options.source);
     entry->set_access_clock(old->access_clock());
     Place(ref, entry, before);
     Release(old, shared_.lazy_delete);
   } else {
     if (!was_string) ref->TellUnlinked(index_);
-    Place(ref, Entry::WithString(ref.entry, value, expiry), before);
+    Place(ref, Entry::WithString(ref.entry, value, expiry, options.source), before);
   }
   options.in_place ? SignalModified(key) : SignalOverwritten(key, !was_string);
 }

@@ -14,8 +14,8 @@
 // Engine thread only. Owns its entries. Invariants: each key is in the table of its slot; the
 // counts per slot, expiring keys and the slot index agree with the tables; an entry's note in the
 // table says roughly when it expires (see node/types/expiry_note.h). A look-up costs two dependent
-// cache misses (bucket, entry), in cluster mode one more (the table); PrefetchTable, PrefetchBucket
-// and PrefetchEntry, called some requests ahead, hide them.
+// cache misses (bucket, entry), in cluster mode one more (the table); KeyPrefetch overlaps those
+// of several keys.
 #ifndef SLOTMESH_NODE_KEYSPACE_DATABASE_H_
 #define SLOTMESH_NODE_KEYSPACE_DATABASE_H_
 
@@ -98,6 +98,8 @@ class Database {
     bool keep_ttl = false;
     // The string there changes (INCRBYFLOAT): nobody hears of an overwritten key.
     bool in_place = false;
+    // If set, it holds exactly the value. The key then shares it instead of copying the bytes.
+    StringBuffer* source = nullptr;
   };
   // Creates the key or replaces its value, of whatever kind; an expired key is removed first.
   // `value` is not part of this database.
@@ -159,14 +161,8 @@ class Database {
     }
   }
 
-  // --- Batches: call for a request some places ahead (for instance 40, 28 and 14). ---
-
-  void PrefetchTable(const HashedKey& key) const;
-  void PrefetchBucket(const HashedKey& key) const;
-  void PrefetchEntry(const HashedKey& key) const;
-  // For commands on other values than strings, after these: the object, then what it points to.
-  void PrefetchObject(const HashedKey& key) const;
-  void PrefetchValue(const HashedKey& key) const;
+  // For prefetching: the table that would hold the key. Null if its slot has none.
+  const SlotTable* FindTable(const HashedKey& key) const { return TableOf(key); }
 
   // --- All keys. ---
 

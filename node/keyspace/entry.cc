@@ -4,7 +4,7 @@
 #include <charconv>
 #include <cstdlib>
 
-#include "node/keyspace/string_buffer.h"
+#include "node/resp/string_buffer.h"
 #include "node/types/module_values.h"
 #include "slots/check.h"
 
@@ -18,6 +18,15 @@ constexpr size_t kGrowthStepMax = size_t{1} << 20;
 // bounds the copy that a later write makes, and the memory that output limits do not see. The whole
 // of a string that has just grown always qualifies.
 constexpr size_t kPinnedPerNeededMax = 3;
+
+size_t AllocatedForBuffer(size_t capacity) {
+  return RoundToSizeClass(sizeof(StringBuffer) + capacity);
+}
+
+// The buffer also gets the room that the allocator adds. The caller owns the reference.
+StringBuffer* NewBuffer(size_t capacity, bool zero = false) {
+  return StringBuffer::New(AllocatedForBuffer(capacity) - sizeof(StringBuffer), zero).release();
+}
 
 }  // namespace
 
@@ -159,20 +168,22 @@ StringForm FormOf(std::string_view value) {
 }  // namespace
 
 // Writes a string value into an entry whose shape has been made for it.
-void Entry::SetString(std::string_view value) {
+void Entry::SetString(std::string_view value, StringBuffer* source) {
   kind_ = static_cast<uint8_t>(ValueKind::kString);
   encoding_ = static_cast<uint8_t>(value.size() <= kEmbstrMax ? Encoding::kEmbstr : Encoding::kRaw);
   if (placement() == Placement::kEmbedded) {
     std::memcpy(base() + key_offset() + key_size(), value.data(), value.size());
     return;
   }
-  StringBuffer* buffer = StringBuffer::New(value.size());
+  if (source != nullptr) return Store(word_offset(), source->Share().release());
+  StringBuffer* buffer = NewBuffer(value.size());
   buffer->set_length(value.size());
   std::memcpy(buffer->bytes(), value.data(), value.size());
   Store(word_offset(), buffer);
 }
 
-Entry* Entry::NewString(std::string_view key, std::string_view value, UnixMillis expiry) {
+Entry* Entry::NewString(std::string_view key, std::string_view value, UnixMillis expiry,
+                        StringBuffer* source) {
   const StringForm form = FormOf(value);
   if (form.integer) return NewInteger(key, *form.integer, expiry);
   const Shape shape = {
@@ -183,7 +194,7 @@ Entry* Entry::NewString(std::string_view key, std::string_view value, UnixMillis
   };
   Entry* entry = Allocate(shape, key);
   if (shape.expires) entry->Store(sizeof(Entry), expiry);
-  entry->SetString(value);
+  entry->SetString(value, source);
   return entry;
 }
 
@@ -322,7 +333,8 @@ std::shared_ptr<const void> Entry::PinString(size_t needed) const {
 
 bool Entry::is_pinned() const { return placement() == Placement::kBuffer && buffer()->pinned(); }
 
-Entry* Entry::WithString(Entry* entry, std::string_view value, UnixMillis expiry) {
+Entry* Entry::WithString(Entry* entry, std::string_view value, UnixMillis expiry,
+                         StringBuffer* source) {
   const StringForm form = FormOf(value);
   // The usual case: a value like the one before.
   if (!form.integer && entry->placement() == Placement::kEmbedded &&
@@ -347,7 +359,7 @@ Entry* Entry::WithString(Entry* entry, std::string_view value, UnixMillis expiry
     entry->encoding_ = static_cast<uint8_t>(Encoding::kInt);
     entry->set_integer(*form.integer);
   } else {
-    entry->SetString(value);
+    entry->SetString(value, source);
   }
   return entry;
 }
@@ -391,7 +403,7 @@ Entry* Entry::WithLength(Entry* entry, size_t length) {
   const size_t room = old.empty() ? 0 : std::min(length, kGrowthStepMax);
   // The copy of a pinned buffer keeps the capacity.
   const size_t capacity = fits ? entry->buffer()->capacity() : length + room;
-  StringBuffer* buffer = StringBuffer::New(capacity, /*zero=*/old.empty());
+  StringBuffer* buffer = NewBuffer(capacity, /*zero=*/old.empty());
   const size_t kept = std::min(old.size(), length);
   std::memcpy(buffer->bytes(), old.data(), kept);
   if (!old.empty()) std::memset(buffer->bytes() + kept, 0, length - kept);
@@ -412,7 +424,7 @@ char* Entry::mutable_bytes() {
 
 size_t Entry::MemoryUsage(size_t samples, int database) const {
   size_t bytes = shape().Bytes();
-  if (placement() == Placement::kBuffer) bytes += sizeof(StringBuffer) + buffer()->capacity();
+  if (placement() == Placement::kBuffer) bytes += AllocatedForBuffer(buffer()->capacity());
   if (placement() == Placement::kObject) {
     bytes += object()->type->MemoryUsageAt(*object(), samples, {key(), database});
   }

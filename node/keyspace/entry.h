@@ -14,8 +14,9 @@
 // ENCODING says is independent of that: int, embstr up to 44 bytes, raw above or after a change in
 // place.
 //
-// A reply may pin a StringBuffer (PinString). A change in place then copies the buffer first, and
-// defragmentation skips it. If the entry releases a pinned buffer, the last pin frees it.
+// A StringBuffer is pinned while a reply (PinString) or the request that brought it holds it too. A
+// change in place then copies the buffer first, and defragmentation skips it. If the entry releases
+// a pinned buffer, the last pin frees it.
 //
 // Ownership: whoever holds the Entry* (a Database's table) owns it, its buffer and its object; Free
 // releases all. Functions that may move an entry take it by pointer and return where it is now; the
@@ -63,8 +64,9 @@ class Entry {
   Entry& operator=(const Entry&) = delete;
 
   // New entries. A string gets encoding int, embstr or raw as SET gives it. The key is shorter than
-  // 4 GiB.
-  static Entry* NewString(std::string_view key, std::string_view value, UnixMillis expiry);
+  // 4 GiB. A `source` holds exactly `value`, and the entry shares it instead of copying the bytes.
+  static Entry* NewString(std::string_view key, std::string_view value, UnixMillis expiry,
+                          StringBuffer* source = nullptr);
   static Entry* NewInteger(std::string_view key, int64_t value, UnixMillis expiry);
   // Takes ownership of `object`.
   static Entry* NewObject(std::string_view key, Object* object, UnixMillis expiry);
@@ -126,7 +128,9 @@ class Entry {
   // buffer is much larger than that.
   std::shared_ptr<const void> PinString(size_t needed) const;
   // Replaces value and expiry, in place if the allocation fits. Any kind of value may be replaced.
-  static Entry* WithString(Entry* entry, std::string_view value, UnixMillis expiry);
+  // See NewString for `source`.
+  static Entry* WithString(Entry* entry, std::string_view value, UnixMillis expiry,
+                           StringBuffer* source = nullptr);
   static Entry* WithInteger(Entry* entry, int64_t value);
   // Makes the string `length` bytes long (new bytes are zero), encoding raw, so that
   // mutable_bytes() may be written. Growth is amortised (the buffer doubles up to 1 MiB at a time).
@@ -143,8 +147,8 @@ class Entry {
     return object()->type->NextDue(*object());
   }
 
-  // True while a result of PinString holds the present value. Freeing the entry then returns
-  // almost no memory.
+  // True while a reply or a request holds the present value. Freeing the entry then returns almost
+  // no memory.
   bool is_pinned() const;
 
   // Bytes allocated: entry, buffer, object (see ValueType::MemoryUsage for `samples`).
@@ -174,7 +178,7 @@ class Entry {
   void ReleaseValue();
   void ReleaseMetadata();
   void StoreMetadata(const Shape& shape);
-  void SetString(std::string_view value);
+  void SetString(std::string_view value, StringBuffer* source = nullptr);
   std::string_view UnembeddedBytes(IntText& scratch) const;
 
   Placement placement() const { return static_cast<Placement>(flags_ & kPlacementMask); }

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "node/keyspace/key_prefetch.h"
 #include "node/keyspace/keyspace.h"
 
 namespace slotmesh::node {
@@ -67,16 +68,15 @@ void RunBatches(benchmark::State& state, Operation operation) {
   for (auto _ : state) {
     batch.Fill(fixture, random);
     HashedKey* keys = batch.key;
-    for (int i = 0; i < kBatch; ++i) {
-      keys[i] = fixture.Hash({batch.text[i], 16}, batch.number[i]);
-      fixture.db.PrefetchTable(keys[i]);
-    }
-    for (int i = 0; i < 32; ++i) fixture.db.PrefetchBucket(keys[i]);
-    for (int i = 0; i < 16; ++i) fixture.db.PrefetchEntry(keys[i]);
-    for (int i = 0; i < kBatch; ++i) {
-      if (i + 32 < kBatch) fixture.db.PrefetchBucket(keys[i + 32]);
-      if (i + 16 < kBatch) fixture.db.PrefetchEntry(keys[i + 16]);
-      operation(fixture.db, keys[i]);
+    constexpr int kGroup = kBatch / 2;
+    KeyPrefetch prefetch;
+    for (int begin = 0; begin < kBatch; begin += kGroup) {
+      for (int i = begin; i < begin + kGroup; ++i) {
+        keys[i] = fixture.Hash({batch.text[i], 16}, batch.number[i]);
+        prefetch.Add(fixture.db, keys[i]);
+      }
+      prefetch.Run();
+      for (int i = begin; i < begin + kGroup; ++i) operation(fixture.db, keys[i]);
     }
   }
   state.SetItemsProcessed(state.iterations() * kBatch);

@@ -84,7 +84,7 @@ cc_library(
         ":sockets",
         "//node/command:client",
         "//node/command:dispatcher",
-        "//node/command:fetch_ahead",
+        "//node/command:run_batch",
         "//node/tls",
         "@absl",
     ],
@@ -241,6 +241,17 @@ cc_test(
     deps = [
         "//node/net/testing:local_server",
         "//node/stats:memory",
+        "//slots:strings",
+        "@gtest",
+    ],
+)
+
+cc_test(
+    name = "big_argument_test",
+    size = "small",
+    srcs = ["big_argument_test.cc"],
+    deps = [
+        "//node/net/testing:local_server",
         "//slots:strings",
         "@gtest",
     ],

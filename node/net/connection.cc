@@ -10,6 +10,7 @@
 #include "node/command/access_control.h"
 #include "node/command/client_limit.h"
 #include "node/command/forget_client.h"
+#include "node/command/run_batch.h"
 #include "node/command/server_observer.h"
 #include "node/command/single_port.h"
 
@@ -116,9 +117,9 @@ void Connection::On(const report::Ended& /*ended*/) {
 
 // --- Running. ---
 
-void Connection::Run() {
+void Connection::Run(PlannedRequests planned) {
   running_ = Running::kRunning;
-  EndRun(client_.close_after_reply ? Dispatcher::Result::kClose : RunBatch());
+  EndRun(client_.close_after_reply ? Dispatcher::Result::kClose : RunRestOfBatch(planned));
 }
 
 void Connection::Resume(Client& /*client*/) { context_.agenda.AddResume(client_.id()); }
@@ -130,27 +131,23 @@ void Connection::RunResumed() {
     return;
   running_ = Running::kRunning;
   const Dispatcher::Result result = context_.dispatcher.ExecuteParked(client_);
-  EndRun(result == Dispatcher::Result::kDone ? RunBatch() : result);
+  EndRun(result == Dispatcher::Result::kDone ? RunRestOfBatch({}) : result);
 }
 
-Dispatcher::Result Connection::RunBatch() {
+Dispatcher::Result Connection::RunRestOfBatch(PlannedRequests planned) {
   if (next_ == count_) return Dispatcher::Result::kDone;
   const Engine& engine = context_.engine;
   client_.output.set_limit(OutputLimits::Hard(engine, client_));
-  const RequestBatch& batch = link_.socket().batch();
-  const size_t first = next_;
-  const bool counts = engine.slot_stats != nullptr && engine.slot_stats->active();
-  // The dispatcher's last call for a request comes right before that request runs.
-  const auto request_at = [&](size_t i) {
-    if (counts) [[unlikely]]
-      client_.inline_bytes = batch.is_inline(first + i) ? batch.wire_bytes(first + i) : 0;
-    return batch.args(first + i);
-  };
-  const Dispatcher::BatchResult done =
-      context_.dispatcher.ExecuteBatch(client_, count_ - first, request_at);
-  client_.inline_bytes = 0;
-  next_ += static_cast<uint32_t>(done.executed);
-  return done.result;
+  const BatchProgress progress =
+      RunBatch(engine, context_.dispatcher, client_, link_.socket().batch(), next_, planned);
+  next_ = static_cast<uint32_t>(progress.next);
+  return progress.result;
+}
+
+// A request that has waited may run when the batch is back with the socket's thread.
+StringBuffer::Reference Connection::TakeOver(std::string_view word) {
+  const bool lent = running_ == Running::kRunning && next_ < count_;
+  return lent ? link_.socket().batch().TakeOver(word) : nullptr;
 }
 
 void Connection::EndRun(Dispatcher::Result result) {

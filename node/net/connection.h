@@ -32,7 +32,7 @@
 #include "node/command/client_table.h"
 #include "node/command/dispatcher.h"
 #include "node/command/engine.h"
-#include "node/command/fetch_ahead.h"
+#include "node/command/lookahead.h"
 #include "node/net/agenda.h"
 #include "node/net/lane.h"
 #include "node/net/output_limits.h"
@@ -85,13 +85,12 @@ class Connection final : public ClientHost {
   void On(const report::Writable& writable);
   void On(const report::Ended& ended);
 
-  // REQUIRES: queued().
+  // These three require queued(). Run() takes the result of the last Plan().
   size_t request_count() const { return count_; }
-  // REQUIRES: queued(), and request_count() is not 0.
-  UpcomingRequest first_request() const {
-    return {client_.database, link_.socket().batch().args(0)};
+  PlannedRequests Plan(Lookahead& ahead) const {
+    return ahead.Add(client_.database, link_.socket().batch(), /*first=*/0);
   }
-  void Run();
+  void Run(PlannedRequests planned);
 
   // The server calls these for the entries of the agenda. See ReplyWriter::Send for the argument.
   void RunResumed();
@@ -107,13 +106,14 @@ class Connection final : public ClientHost {
   void Resume(Client& client) override;
   void Flush(Client& client) override;
   void Close(Client& client, bool after_replies) override;
+  StringBuffer::Reference TakeOver(std::string_view word) override;
   void MeasureBuffers(Client& client) override;
 
  private:
   enum class Running : uint8_t { kIdle, kQueued, kRunning, kWaiting, kHeldBack, kClosed };
 
   void CountInput(size_t bytes);
-  Dispatcher::Result RunBatch();
+  Dispatcher::Result RunRestOfBatch(PlannedRequests planned);
   void EndRun(Dispatcher::Result result);
   void EndBatch();
   void ReadOn();

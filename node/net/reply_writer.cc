@@ -1,9 +1,10 @@
 #include "node/net/reply_writer.h"
 
 #include <algorithm>
-#include <array>
 #include <string_view>
 #include <utility>
+
+#include "absl/container/inlined_vector.h"
 
 namespace slotmesh::node {
 namespace {
@@ -85,7 +86,8 @@ bool ReplyWriter::LendPieces() {
     if (bytes > 0) pieces_.push_back({const_cast<char*>(part.data()), bytes});
     left -= bytes;
   };
-  std::array<std::string_view, OutputBuffer::kPartsMax> parts;
+  absl::InlinedVector<std::string_view, 4> parts(
+      std::min(output.part_count(), OutputBuffer::kPartsMax));
   std::for_each_n(parts.begin(), output.Lend(absl::MakeSpan(parts)), add);
   return true;
 }

@@ -1,23 +1,28 @@
 #include "node/net/run_queue.h"
 
-#include "node/command/dispatcher.h"
-
 namespace slotmesh::node {
 
 void RunQueue::Add(Connection& connection) {
-  connections_.push_back(&connection);
-  // The dispatcher prefetches for a long batch itself.
-  if (connection.request_count() >= Dispatcher::kPrefetchFrom) return RunAll();
-  if (connection.request_count() > 0) upcoming_.push_back(connection.first_request());
+  waiting_.push_back({.connection = &connection});
+  requests_ += connection.request_count();
   const auto most = static_cast<size_t>(engine_.config.prefetch_batch_max_size);
-  if (connections_.size() - next_ >= most) RunAll();
+  if (requests_ >= kRequestsEnough || waiting_.size() - next_ >= most) RunAll();
 }
 
+// A nested call plans the remaining connections again, and leaves the queue empty.
 void RunQueue::RunAll() {
-  if (upcoming_.size() > 1) FetchAhead(engine_, upcoming_);
-  upcoming_.clear();
-  while (next_ < connections_.size()) connections_[next_++]->Run();
-  connections_.clear();
+  if (waiting_.empty()) return;
+  requests_ = 0;
+  Lookahead ahead(engine_);
+  for (size_t i = next_; i < waiting_.size(); ++i) {
+    waiting_[i].planned = waiting_[i].connection->Plan(ahead);
+  }
+  ahead.Prefetch();
+  while (next_ < waiting_.size()) {
+    const Waiting one = waiting_[next_++];
+    one.connection->Run(one.planned);
+  }
+  waiting_.clear();
   next_ = 0;
 }
 

@@ -1,4 +1,4 @@
-// Clients that send one request each, read together and run in order.
+// The requests of several clients are prefetched together and run in order.
 #include <gtest/gtest.h>
 
 #include <memory>
@@ -29,6 +29,58 @@ TEST_F(RunQueueTest, ManyRunInTheOrderInWhichTheySent) {
     EXPECT_EQ(engine_.engine().stats.prefetch_batches, batches + 3) << "of 16, 16 and 3";
     EXPECT_EQ(engine_.engine().stats.prefetch_entries, entries + 35);
   }
+}
+
+// Batches of 10 run four at a time. The batch of 150 joins the ninth, and needs three Lookaheads.
+TEST_F(RunQueueTest, PipelinesOfSeveralClientsArePrefetchedTogether) {
+  std::vector<std::unique_ptr<Peer>> peers(10);
+  for (auto& peer : peers) peer = Connect();
+  std::vector<std::string> replies(peers.size());
+  size_t number = 0;
+  for (size_t i = 0; i < peers.size(); ++i) {
+    std::string requests;
+    for (size_t left = i + 1 < peers.size() ? 10 : 150; left > 0; --left) {
+      requests += "INCR n\r\n";
+      replies[i] += StrCat(":", ++number, "\r\n");
+    }
+    peers[i]->Send(requests);
+  }
+  Loop();
+  for (size_t i = 0; i < peers.size(); ++i) EXPECT_EQ(peers[i]->Receive(), replies[i]);
+  EXPECT_EQ(engine_.engine().stats.prefetch_batches, 5U);
+  EXPECT_EQ(engine_.engine().stats.prefetch_entries, number);
+}
+
+// The callback removes GET, as the unloading of a module removes its commands.
+TEST_F(RunQueueTest, NoPlanOutlivesAChangeOfTheCommands) {
+  Registry& registry = engine_.engine().registry;
+  engine_.dispatcher().set_on_http_client(
+      [&](const Client& /*client*/) { registry.Remove(*registry.Find("get")); });
+  const auto before = Connect();
+  const auto remover = Connect();
+  const auto after = Connect();
+  before->Send("GET a\r\n");
+  remover->Send("POST\r\n");
+  after->Send("GET a\r\n");
+  Loop();
+  EXPECT_EQ(before->Receive(), "$-1\r\n");
+  EXPECT_TRUE(after->Receive().starts_with("-ERR unknown command 'GET'"));
+}
+
+// The callback serves the others in the middle of a request, as a long script does.
+TEST_F(RunQueueTest, ANestedTurnRunsThePlannedClientsOnce) {
+  const auto slow = Connect();
+  const auto planned = Connect();
+  engine_.dispatcher().set_on_http_client([&](const Client& /*client*/) {
+    server_.ServeOthers();
+    EXPECT_EQ(planned->Receive(), ":1\r\n:2\r\n");
+    planned->Send("GET a\r\n");
+    server_.ServeOthers();
+  });
+  slow->Send("POST\r\n");
+  planned->Send("INCR a\r\nINCR a\r\n");
+  Loop();
+  EXPECT_EQ(planned->Receive(), "$1\r\n2\r\n");
 }
 
 TEST_F(RunQueueTest, NobodyWaitsIfTheBatchIsOfOne) {

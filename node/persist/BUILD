@@ -156,6 +156,7 @@ cc_library(
         ":mapped_file",
         ":rdb_file_reader",
         ":whole_databases",
+        "//node/data:prefetch",
         "//node/keyspace",
         "//node/resp:numbers",
         "//slots:hash_slot",

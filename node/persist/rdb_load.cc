@@ -4,6 +4,7 @@
 #include <chrono>
 #include <thread>
 
+#include "node/data/prefetch.h"
 #include "node/keyspace/access_clock.h"
 #include "node/persist/mapped_file.h"
 #include "node/persist/whole_databases.h"
@@ -39,7 +40,8 @@ absl::Status RdbLoader::OnEntry(const RdbEntryNotes& notes, Entry* entry) {
     const std::string_view name = entry->key();
     const HashedKey key =
         keyspace_.Hash(name, keyspace_.cluster() ? static_cast<int>(slots::HashSlot(name)) : 0);
-    keyspace_.database(static_cast<int>(notes.database)).PrefetchBucket(key);
+    const SlotTable* table = keyspace_.database(static_cast<int>(notes.database)).FindTable(key);
+    if (table != nullptr) Prefetch(table->HeadOf(key.hash));
     waiting_[(first_ + waiting_count_++) % kWaitingMax] = {entry, notes, key};
   }
   if (key_delay_micros_ != 0) [[unlikely]]

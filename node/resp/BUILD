@@ -60,6 +60,13 @@ cc_test(
 )
 
 cc_library(
+    name = "string_buffer",
+    srcs = ["string_buffer.cc"],
+    hdrs = ["string_buffer.h"],
+    deps = ["//slots:check"],
+)
+
+cc_library(
     name = "parser",
     srcs = [
         "parser.cc",
@@ -74,6 +81,7 @@ cc_library(
         ":numbers",
         ":owned_bytes",
         ":split_args",
+        ":string_buffer",
         "//slots:check",
         "//slots:strings",
         "@absl",

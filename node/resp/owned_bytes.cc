@@ -23,14 +23,4 @@ OwnedBytes OwnedBytes::Copy(std::string_view source) {
   return bytes;
 }
 
-void OwnedBytes::Reallocate(size_t capacity) {
-  CHECK_GT(capacity, 0u);
-  char* moved = static_cast<char*>(std::realloc(data_.get(), capacity));
-  CHECK(moved != nullptr);
-  (void)data_.release();
-  data_.reset(moved);
-  capacity_ = capacity;
-  size_ = std::min(size_, capacity);
-}
-
 }  // namespace slotmesh::node

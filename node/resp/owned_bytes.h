@@ -1,6 +1,5 @@
-// A block of bytes from malloc with one owner: how a big argument travels from the socket into a
-// value, and a big value into a reply, without copies. Movable; thread-compatible. release() gives
-// the block to someone who frees it with free(3).
+// A block of bytes from malloc with one owner, for query buffers and replies. Movable;
+// thread-compatible.
 #ifndef SLOTMESH_NODE_RESP_OWNED_BYTES_H_
 #define SLOTMESH_NODE_RESP_OWNED_BYTES_H_
 
@@ -36,13 +35,6 @@ class OwnedBytes {
   std::string_view view() const { return {data_.get(), size_}; }
   // REQUIRES: size <= capacity().
   void set_size(size_t size) { size_ = size; }
-  // Keeps the first min(size, capacity) bytes.
-  void Reallocate(size_t capacity);
-  // The block; the caller frees it.
-  char* release() {
-    size_ = capacity_ = 0;
-    return data_.release();
-  }
 
  private:
   struct Free {

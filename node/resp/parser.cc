@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstring>
+#include <optional>
 #include <utility>
 
 #include "node/resp/numbers.h"
@@ -48,38 +49,39 @@ bool IsLineEnd(const char* p) { return p[0] == '\r' && p[1] == '\n'; }
 
 }  // namespace
 
-std::optional<OwnedBytes> RequestBatch::TakeOver(std::string_view arg) {
-  for (OwnedBytes& owned : owned_) {
-    if (owned.data() == arg.data() && owned.size() == arg.size() && owned.size() >= kBigArgument) {
-      return std::move(owned);
-    }
-  }
-  return std::nullopt;
+StringBuffer::Reference RequestBatch::TakeOver(std::string_view arg) const {
+  const auto found = big_.find(arg.data());
+  if (found == big_.end() || found->second->length() != arg.size()) return nullptr;
+  return found->second->Share();
 }
 
 size_t RequestBatch::owned_bytes() const {
   size_t bytes = 0;
-  for (const OwnedBytes& owned : owned_) bytes += owned.capacity();
+  for (const OwnedBytes& words : unquoted_) bytes += words.capacity();
+  for (const auto& [first_byte, buffer] : big_) bytes += buffer->capacity();
   return bytes;
 }
 
 void RequestBatch::Clear() {
   requests_.clear();
   args_.clear();
-  owned_.clear();
+  unquoted_.clear();
+  if (!big_.empty()) big_.clear();
   if (args_.capacity() > kBatchArgsKept) args_.shrink_to_fit();
 }
 
 absl::Span<char> RequestParser::PrepareRead() {
   if (!big_incomplete()) return buffer_.PrepareTail(kReadChunk);
-  if (big_filled_ == big_.capacity()) big_.Reallocate(std::min(big_size(), big_.capacity() * 2));
-  return absl::Span<char>(big_.data() + big_filled_, big_.capacity() - big_filled_);
+  if (big_filled_ == big_->capacity()) {
+    StringBuffer::Reallocate(big_, std::min(big_size(), big_filled_ * 2));
+  }
+  return absl::Span<char>(big_->bytes() + big_filled_, big_->capacity() - big_filled_);
 }
 
 void RequestParser::CommitRead(size_t n) {
   if (big_incomplete()) {
     big_filled_ += n;
-    CHECK_LE(big_filled_, big_.capacity());
+    CHECK_LE(big_filled_, big_->capacity());
   } else {
     buffer_.CommitTail(n);
   }
@@ -114,7 +116,7 @@ ParseStatus RequestParser::Parse(RequestBatch* batch, size_t max_requests) {
 }
 
 size_t RequestParser::memory_bytes() const {
-  return buffer_.capacity() + big_.capacity() + pending_owned_bytes_ +
+  return buffer_.capacity() + (big_ == nullptr ? 0 : big_->capacity()) + pending_owned_bytes_ +
          pending_.capacity() * sizeof(PendingArg);
 }
 
@@ -134,12 +136,12 @@ void RequestParser::ReleaseIdle() {
   // PrepareRead makes it larger again as bytes come.
   if (big_incomplete()) {
     const size_t kept = std::max(big_filled_, kReadChunk);
-    if (kept < big_.capacity()) big_.Reallocate(kept);
+    if (kept < big_->capacity()) StringBuffer::Reallocate(big_, kept);
   }
   if (pending_bytes() == 0 && args_left_ == 0) {
     buffer_.Release();
     pending_ = std::vector<PendingArg>();
-    pending_owned_ = std::vector<OwnedBytes>();
+    pending_owned_ = std::vector<StringBuffer::Reference>();
   }
 }
 
@@ -267,19 +269,18 @@ RequestParser::Step RequestParser::ReadBulkLength() {
 
 RequestParser::Step RequestParser::ReadBulk() {
   const size_t size = static_cast<size_t>(bulk_left_);
-  if (reading_big_) {
+  if (big_ != nullptr) {
     if (big_filled_ < big_size()) return Step::kIncomplete;
     if (pending_bytes() > limits_.query_buffer) {
       failed_ = ParseStatus::kBufferLimit;
       return Step::kFailed;
     }
-    if (CheckLineEnd(big_.data() + size) == Step::kFailed) return Step::kFailed;
-    big_.set_size(size);
+    if (CheckLineEnd(big_->bytes() + size) == Step::kFailed) return Step::kFailed;
+    big_->set_length(size);
     pending_.push_back({pending_owned_.size(), size, true});
     pending_owned_.push_back(std::move(big_));
     pending_owned_bytes_ += size;
     request_bytes_ += size + 2;
-    reading_big_ = false;
     big_filled_ = 0;
     return Step::kDone;
   }
@@ -293,23 +294,25 @@ RequestParser::Step RequestParser::ReadBulk() {
 // What has come of the argument moves to its own buffer, where reads go from now on.
 void RequestParser::StartBig() {
   const size_t have = buffer_.size() - pos_;
-  big_ = OwnedBytes::Allocate(std::min(big_size(), std::max(kEagerAllocationMax, have)));
-  if (have != 0) std::memcpy(big_.data(), buffer_.data() + pos_, have);
+  big_ = StringBuffer::New(std::min(big_size(), std::max(kEagerAllocationMax, have)));
+  if (have != 0) std::memcpy(big_->bytes(), buffer_.data() + pos_, have);
   // The buffer may become empty only if the request's earlier bytes are gone, which they are not:
   // its header is there.
   buffer_.DropTail(have);
   big_filled_ = have;
-  reading_big_ = true;
 }
 
 void RequestParser::TakePending(RequestBatch* batch) {
   const size_t first = batch->args_.size();
   const char* const begin = buffer_.data();
   for (const PendingArg& arg : pending_) {
-    const char* data = arg.owned ? pending_owned_[arg.offset].data() : begin + arg.offset;
+    const char* data = arg.owned ? pending_owned_[arg.offset]->bytes() : begin + arg.offset;
     batch->args_.emplace_back(data, arg.size);
   }
-  for (OwnedBytes& owned : pending_owned_) batch->owned_.push_back(std::move(owned));
+  for (StringBuffer::Reference& buffer : pending_owned_) {
+    const char* const first_byte = buffer->bytes();
+    batch->big_.emplace(first_byte, std::move(buffer));
+  }
   pending_.clear();
   if (pending_.capacity() > kBatchArgsKept) pending_.shrink_to_fit();
   pending_owned_.clear();
@@ -377,7 +380,7 @@ void RequestParser::SplitInline(std::string_view line, RequestBatch* batch) {
     batch->args_.emplace_back(p, word.size());
     p += word.size();
   }
-  batch->owned_.push_back(std::move(block));
+  batch->unquoted_.push_back(std::move(block));
 }
 
 inline void RequestParser::Emit(RequestBatch* batch, size_t first_arg, bool is_inline) {

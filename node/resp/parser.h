@@ -12,26 +12,27 @@
 // Thread-compatible. The parser owns the bytes; argument views point into them and stay valid until
 // the next PrepareRead(), Parse(), ReleaseIdle() or destruction, so a batch may be executed bit by
 // bit, but it must be finished (or copied) before more is read. A bulk string of at least
-// kBigArgument bytes that has not arrived whole is read straight into a buffer of its own, which a
-// handler may keep (RequestBatch::TakeOver). Cost: no allocation per request once buffers and batch
-// have grown to their working size; nothing is scanned twice, however the bytes are cut. Memory:
-// what was read and not yet executed, the announced size of at most one big argument (grown in
-// steps above kEagerAllocationMax), bounded by ParserLimits::query_buffer. Any bytes at all are
+// kBigArgument bytes that has not arrived whole is read straight into a buffer of its own, which
+// the keyspace may keep (RequestBatch::TakeOver). Cost: no allocation per request once buffers and
+// batch have grown to their working size; nothing is scanned twice, however the bytes are cut.
+// Memory: what was read and not yet executed, the announced size of at most one big argument (grown
+// in steps above kEagerAllocationMax), bounded by ParserLimits::query_buffer. Any bytes at all are
 // fine as input: they give requests or an error, never a crash.
 #ifndef SLOTMESH_NODE_RESP_PARSER_H_
 #define SLOTMESH_NODE_RESP_PARSER_H_
 
 #include <cstddef>
 #include <cstdint>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "absl/container/flat_hash_map.h"
 #include "absl/types/span.h"
 #include "node/resp/args.h"
 #include "node/resp/owned_bytes.h"
 #include "node/resp/query_buffer.h"
+#include "node/resp/string_buffer.h"
 
 namespace slotmesh::node {
 
@@ -76,13 +77,13 @@ class RequestBatch {
   // All arguments of all requests, in order.
   absl::Span<const std::string_view> all_args() const { return args_; }
 
-  // Memory of big arguments.
+  // Memory of the arguments that are not in the parser's buffer.
   size_t owned_bytes() const;
 
-  // Gives away the buffer behind an argument that was read into one of its own; nothing otherwise
-  // (then copy). The view stays valid as long as the new owner keeps the buffer. Cost: O(big
-  // arguments in the batch).
-  std::optional<OwnedBytes> TakeOver(std::string_view arg);
+  // Returns a reference to the buffer that holds exactly `arg`, or null if the argument has no
+  // buffer of its own. The batch keeps its reference until Clear(), so its views stay valid and
+  // unchanged whatever the new holder does.
+  StringBuffer::Reference TakeOver(std::string_view arg) const;
 
   void Clear();
 
@@ -96,7 +97,8 @@ class RequestBatch {
   };
   std::vector<Request> requests_;
   std::vector<std::string_view> args_;
-  std::vector<OwnedBytes> owned_;  // Big and unquoted inline arguments that args_ points to.
+  std::vector<OwnedBytes> unquoted_;  // The words of inline requests with quotes.
+  absl::flat_hash_map<const char*, StringBuffer::Reference> big_;  // By their first byte.
 };
 
 class RequestParser {
@@ -169,7 +171,7 @@ class RequestParser {
   void Skip();
   Step Fail(std::string text);
   size_t big_size() const { return static_cast<size_t>(bulk_left_) + 2; }
-  bool big_incomplete() const { return reading_big_ && big_filled_ < big_size(); }
+  bool big_incomplete() const { return big_ != nullptr && big_filled_ < big_size(); }
 
   ParserLimits limits_;
   QueryBuffer buffer_;      // From the start of the request that is not complete.
@@ -178,10 +180,9 @@ class RequestParser {
   int64_t args_left_ = 0;   // Of a multibulk request in progress; 0: between requests.
   int64_t bulk_left_ = -1;  // Length of the bulk string that comes next; -1: its header comes next.
   std::vector<PendingArg> pending_;
-  std::vector<OwnedBytes> pending_owned_;
+  std::vector<StringBuffer::Reference> pending_owned_;
   size_t pending_owned_bytes_ = 0;
-  bool reading_big_ = false;
-  OwnedBytes big_;  // Being read: bulk_left_ + 2 bytes in all.
+  StringBuffer::Reference big_;  // Null, or being read: bulk_left_ + 2 bytes in all.
   size_t big_filled_ = 0;
   uint64_t request_bytes_ = 0;  // Of the request in progress that are no longer counted in pos_.
   uint64_t consumed_ = 0;

@@ -221,13 +221,15 @@ TEST(RequestParserTest, BigArgumentIsReadInPlaceAndCanBeTakenOver) {
   const std::string_view arg = batch.args(0)[2];
   EXPECT_EQ(arg, value);
   EXPECT_EQ(batch.args(1)[1], "k");
-  EXPECT_FALSE(batch.TakeOver(batch.args(0)[1]).has_value());
-  const std::optional<OwnedBytes> taken = batch.TakeOver(arg);
-  ASSERT_TRUE(taken.has_value());
-  EXPECT_EQ(taken->data(), arg.data());
-  EXPECT_FALSE(batch.TakeOver(arg).has_value());
+  EXPECT_EQ(batch.TakeOver(batch.args(0)[1]), nullptr);
+  EXPECT_EQ(batch.TakeOver(arg.substr(0, arg.size() - 1)), nullptr);
+  const StringBuffer::Reference taken = batch.TakeOver(arg);
+  ASSERT_NE(taken, nullptr);
+  EXPECT_EQ(taken->bytes(), arg.data());
+  EXPECT_TRUE(taken->pinned());
   batch.Clear();
-  EXPECT_EQ(taken->view(), value);
+  EXPECT_FALSE(taken->pinned());
+  EXPECT_EQ(std::string_view(taken->bytes(), taken->length()), value);
 }
 
 TEST(RequestParserTest, SeveralBigArgumentsInAnyPieces) {

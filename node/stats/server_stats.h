@@ -91,7 +91,7 @@ struct ServerStats {
   uint64_t writes = 0;
   uint64_t threaded_reads = 0;  // The reads and writes that I/O threads made.
   uint64_t threaded_writes = 0;
-  uint64_t prefetch_batches = 0;   // Of requests that ran together (FetchAhead),
+  uint64_t prefetch_batches = 0;   // Of requests that ran together (Lookahead),
   uint64_t prefetch_entries = 0;   // and the keys of theirs that were fetched ahead.
   uint64_t expired_fields = 0;     // Of hashes.
   uint64_t expiry_slices_cut = 0;  // Slices of active expiry that ran out of time.

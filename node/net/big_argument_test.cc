@@ -1,0 +1,83 @@
+// The keyspace stores the buffer into which a connection has read a big value.
+#include <gtest/gtest.h>
+
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "node/net/testing/local_server.h"
+#include "slots/strings.h"
+
+namespace slotmesh::node {
+namespace {
+
+using Words = std::vector<std::string>;
+
+std::string Multibulk(const Words& words) {
+  std::string text = StrCat("*", words.size(), "\r\n");
+  for (const std::string& word : words) text += StrCat("$", word.size(), "\r\n", word, "\r\n");
+  return text;
+}
+
+class BigArgumentTest : public LocalServerTest {
+ protected:
+  const Entry& entry(std::string_view key) {
+    Keyspace& keyspace = engine_.engine().keyspace;
+    return *keyspace.database(0).FindRaw(keyspace.Hash(key));
+  }
+  std::string stored(std::string_view key) {
+    IntText scratch;
+    return std::string(entry(key).string_bytes(scratch));
+  }
+
+  const std::string value_ = std::string(kBigArgument + kReadChunk, 'v');
+  const std::unique_ptr<LocalPeer> peer_ = Connect();
+};
+
+// Only a buffer that the key shares with the batch is pinned.
+TEST_F(BigArgumentTest, EveryFormOfSetSharesTheBufferUntilTheNextRequest) {
+  for (const Words& request : std::vector<Words>{{"SETNX", "k", value_},
+                                                 {"SET", "k", value_},
+                                                 {"SET", "k", value_, "XX", "KEEPTTL"},
+                                                 {"SETEX", "k", "100", value_},
+                                                 {"MSET", "other", value_, "k", value_}}) {
+    SCOPED_TRACE(request[0]);
+    Ask(*peer_, Multibulk(request));
+    EXPECT_TRUE(entry("k").is_pinned());
+    Ask(*peer_, "PING\r\n");
+    EXPECT_FALSE(entry("k").is_pinned());
+    EXPECT_TRUE(stored("k") == value_);
+  }
+}
+
+TEST_F(BigArgumentTest, AQuietOrClosedConnectionReleasesTheBuffer) {
+  Ask(*peer_, Multibulk({"SET", "quiet", value_}));
+  server_.Housekeep();
+  server_.Housekeep();
+  EXPECT_FALSE(entry("quiet").is_pinned());
+  Ask(*Connect(), Multibulk({"SET", "closed", value_}));
+  Loop();
+  EXPECT_FALSE(entry("closed").is_pinned());
+  EXPECT_TRUE(stored("quiet") == value_ && stored("closed") == value_);
+}
+
+TEST_F(BigArgumentTest, AChangeOfASharedValueWorksOnACopy) {
+  Ask(*peer_, Multibulk({"SET", "k", value_}));
+  IntText scratch;
+  const std::string_view argument = entry("k").string_bytes(scratch);
+  Ask(*Connect(), "SETRANGE k 0 x\r\nAPPEND k y\r\n");
+  EXPECT_TRUE(argument == value_);
+  EXPECT_TRUE(stored("k") == StrCat("x", value_.substr(1), "y"));
+}
+
+TEST_F(BigArgumentTest, MemoryUsageIsThatOfACopiedValue) {
+  Ask(*peer_, Multibulk({"SET", "a", value_}));
+  Ask(*peer_, "MULTI\r\n" + Multibulk({"SET", "b", value_}) + "EXEC\r\n");
+  EXPECT_FALSE(entry("b").is_pinned()) << "a transaction queues copies";
+  EXPECT_TRUE(stored("b") == value_);
+  EXPECT_EQ(entry("a").MemoryUsage(0), entry("b").MemoryUsage(0));
+}
+
+}  // namespace
+}  // namespace slotmesh::node
