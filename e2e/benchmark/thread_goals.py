@@ -14,6 +14,7 @@ THREADED_ONE_CORE = "slotmesh-one-core"
 REDIS_ONE_CORE = "redis-one-core"
 ALWAYS_ACTIVE = "slotmesh-always-active"  # Like THREADED_ONE_CORE, without pauses between polls.
 BASELINE = "baseline"
+BARE = "bare"  # node/net/bare_server_bench.cc: sockets and parser, but no engine.
 _LABELS = {
     SINGLE: "slotmesh, 1",
     THREADED: "slotmesh, 2 apart",
@@ -23,6 +24,7 @@ _LABELS = {
     REDIS: "Redis, 2 apart",
     REDIS_ONE_CORE: "Redis, 2",
     BASELINE: "baseline, 1",
+    BARE: "no engine, 1",
 }
 
 HASH_ROW = "hash"
@@ -46,14 +48,23 @@ class Goal:
     figure: str
     ours: str
     theirs: str
-    bound: float  # A lower bound for requests a second, otherwise an upper bound.
+    # A lower bound for requests a second, otherwise an upper bound. None for a mere comparison.
+    bound: float | None
 
-    def is_met(self, ratio: float) -> bool:
-        return ratio >= self.bound if self.figure == "rps" else ratio <= self.bound
+    def verdict(self, ratio: float) -> str:
+        if self.bound is None:
+            return ""
+        if self.figure == "rps":
+            return _verdict(f"at least {self.bound:g}", ratio >= self.bound)
+        return _verdict(f"at most {self.bound:g}", ratio <= self.bound)
+
+
+def _verdict(bound: str, met: bool) -> str:
+    return f"  {bound:20}{'met' if met else 'MISSED'}"
 
 
 def _goals(
-    row: str, cells: list[Cell], figure: str, servers: tuple[str, str], bound: float
+    row: str, cells: list[Cell], figure: str, servers: tuple[str, str], bound: float | None
 ) -> list[Goal]:
     return [Goal(row, cell, figure, *servers, bound) for cell in cells]
 
@@ -62,6 +73,8 @@ def _cells(tests: str, *pipelines: int) -> list[Cell]:
     return [(test, pipeline) for pipeline in pipelines for test in tests.split()]
 
 
+_LARGE_GETS = _cells("get100k get1m", 10)
+_BASELINE_CELLS = _cells("get set", 1, 16, 100) + _cells("hset", 16, 100) + _cells("set1m", 1)
 GOALS = (
     *_goals(
         "engine", _cells("get set", 1, 10), "engine_us", (THREADED_ONE_CORE, REDIS_ONE_CORE), 0.5
@@ -72,8 +85,10 @@ GOALS = (
     *_goals("rate", _cells("get set", 1), "rps", (SINGLE, VALKEY), 1.05),
     *_goals("deep", _cells("get set hset", 100), "cpu_us", (SINGLE, VALKEY), 0.4),
     *_goals("shallow", _cells("get set hset", 16), "cpu_us", (SINGLE, VALKEY), 0.65),
-    *_goals("large", _cells("get100k get1m", 10), "cpu_us", (SINGLE, VALKEY), 1.0),
-    *_goals("baseline", _cells("get set", 1, 16, 100), "cpu_us", (SINGLE, BASELINE), 1.0),
+    *_goals("large", _LARGE_GETS, "cpu_us", (SINGLE, VALKEY), 1.0),
+    *_goals("bare-rate", _cells("get set", 1), "rps", (BARE, VALKEY), None),
+    *_goals("bare", _cells("get", 1, 16) + _LARGE_GETS, "cpu_us", (BARE, VALKEY), None),
+    *_goals("baseline", _BASELINE_CELLS, "cpu_us", (SINGLE, BASELINE), 1.0),
 )
 _TITLES = {
     "engine": "us of the engine thread a request, io-threads 2 on one core, beside Redis",
@@ -84,6 +99,8 @@ _TITLES = {
     "deep": "us of all threads a request, io-threads 1, beside Valkey",
     "shallow": "us of all threads a request, io-threads 1, beside Valkey",
     "large": "us of all threads a GET of 100 kB and 1 MB, io-threads 1, beside Valkey",
+    "bare-rate": "requests a second of a server without an engine, beside Valkey",
+    "bare": "us a request of a server without an engine, beside Valkey",
     "baseline": "us of all threads a request, io-threads 1, beside the build of --baseline",
     HASH_ROW: "bytes of a hash with 10 fields of 8 bytes, beside Valkey",
 }
@@ -94,12 +111,14 @@ def _median(speeds: Speeds, cell: Cell, server: str, figure: str) -> float:
     return statistics.median(row[figure] for row in speeds[cell][server])
 
 
+def _paired_ratio(speeds: Speeds, goal: Goal) -> float:
+    """The median of the rounds' own ratios, which cancels slow changes of the machine's speed."""
+    pairs = zip(speeds[goal.cell][goal.ours], speeds[goal.cell][goal.theirs], strict=True)
+    return statistics.median(ours[goal.figure] / theirs[goal.figure] for ours, theirs in pairs)
+
+
 def _name(cell: Cell) -> str:
     return f"  {cell[0]:8}{cell[1]:>8}"
-
-
-def _verdict(met: bool) -> str:
-    return "met" if met else "MISSED"
 
 
 def measurements_text(speeds: Speeds) -> str:
@@ -124,8 +143,10 @@ def measurements_text(speeds: Speeds) -> str:
 
 
 def goals_text(goals: list[Goal], speeds: Speeds, hash_bytes: dict[str, float]) -> str:
-    """One line for each goal: both medians, their ratio, and whether the goal is met."""
-    lines = [f"  {'test':8}{'pipeline':>8}{'slotmesh':>12}{'other':>12}{'ratio':>8}  goal"]
+    """One line for each goal: both medians, their ratio, and whether that ratio meets the goal."""
+    lines = [
+        f"  {'test':8}{'pipeline':>8}{'ours':>12}{'other':>12}{'ratio':>8}{'paired':>8}  goal"
+    ]
     row = None
     for goal in goals:
         if goal.row != row:
@@ -133,17 +154,17 @@ def goals_text(goals: list[Goal], speeds: Speeds, hash_bytes: dict[str, float]) 
             lines.append(f"{row}: {_TITLES[row]}")
         ours = _median(speeds, goal.cell, goal.ours, goal.figure)
         theirs = _median(speeds, goal.cell, goal.theirs, goal.figure)
-        digits, bound = (0, "at least") if goal.figure == "rps" else (3, "at most")
+        digits = 0 if goal.figure == "rps" else 3
         lines.append(
             f"{_name(goal.cell)}{ours:12.{digits}f}{theirs:12.{digits}f}{ours / theirs:8.2f}"
-            f"  {f'{bound} {goal.bound:g}':20}{_verdict(goal.is_met(ours / theirs))}"
+            f"{_paired_ratio(speeds, goal):8.2f}{goal.verdict(ours / theirs)}"
         )
     if hash_bytes:
         ours, theirs = hash_bytes[SINGLE], hash_bytes[VALKEY]
         lines.append(f"{HASH_ROW}: {_TITLES[HASH_ROW]}")
         lines.append(
-            f"{'':18}{ours:12.1f}{theirs:12.1f}{ours / theirs:8.2f}"
-            f"  {f'at most {_HASH_BYTES_MAX} bytes':20}{_verdict(ours <= _HASH_BYTES_MAX)}"
+            f"{'':18}{ours:12.1f}{theirs:12.1f}{ours / theirs:8.2f}{'':8}"
+            + _verdict(f"at most {_HASH_BYTES_MAX} bytes", ours <= _HASH_BYTES_MAX)
         )
     return "\n".join(lines)
 

@@ -18,6 +18,7 @@ from benchmark import measure, thread_goals
 from benchmark.measure import Server
 from benchmark.thread_goals import (
     ALWAYS_ACTIVE,
+    BARE,
     BASELINE,
     REDIS,
     REDIS_ONE_CORE,
@@ -31,12 +32,13 @@ from benchmark.thread_goals import (
 )
 from benchmark.workloads import DATA, SMALL_HASH, WORKLOADS
 from harness import conda
-from harness.settings import VALKEY_PACKAGE
+from harness.settings import ROOT, VALKEY_PACKAGE
 from harness.threads import Thread, io_threads, threads_of
 from harness.waits import wait_until
 
 _REDIS_PACKAGE = "redis-server=8.8.0"
 _PACKAGES = {VALKEY: VALKEY_PACKAGE, REDIS: _REDIS_PACKAGE, REDIS_ONE_CORE: _REDIS_PACKAGE}
+_BARE_BINARY = os.path.join(ROOT, "bazel-bin", "node", "net", "bare_server_bench")
 _THREADS_APART = (THREADED, REDIS)
 _WITH_IO_THREAD = (*_THREADS_APART, THREADED_ONE_CORE, REDIS_ONE_CORE, ALWAYS_ACTIVE)
 # Calibration lengthens a run until it takes this share of --seconds.
@@ -74,6 +76,10 @@ def _threaded_cores(options: argparse.Namespace) -> _Cores:
 
 
 def _binary(name: str, ours: str, options: argparse.Namespace) -> str:
+    if name == BARE:
+        if not os.path.exists(_BARE_BINARY):
+            raise SystemExit("the bare rows need: bazel build -c opt //node/net:bare_server_bench")
+        return _BARE_BINARY
     if name not in _PACKAGES:
         return os.path.realpath(options.baseline if name == BASELINE else ours)
     programs = conda.install(_PACKAGES[name])
@@ -89,8 +95,9 @@ def _prepare(server: Server, tests: set[str], options: argparse.Namespace) -> No
         started = wait_until(lambda: io_threads(server.pid), 1, f"{server.name} has an I/O thread")
         for thread in started:
             os.sched_setaffinity(thread.id, {_threaded_cores(options).io})
-    for data in sorted({WORKLOADS[test].data for test in tests}):
-        server.fill(DATA[data](options.keys))
+    if server.name != BARE:
+        for data in sorted({WORKLOADS[test].data for test in tests}):
+            server.fill(DATA[data](options.keys))
     server.pause()
 
 

@@ -120,6 +120,7 @@ WORKLOADS = {
     "hgetall1000": Workload(["HGETALL", "1000 fields"], "ranges"),
     "get100k": Workload(["GET", "100000 bytes"], "large"),
     "get1m": Workload(["GET", "1000000 bytes"], "large"),
+    "set1m": Workload(["-t", "set", "-d", "1000000"], "large", 10000),
     "fcall": Workload(["FCALL", "get", "1", _STRING], "scripts"),
     "evalsha": Workload(["EVALSHA", _sha1(_GET), "1", _STRING], "scripts"),
     "fcall_loop": Workload(["FCALL", "loop", "0"], "scripts"),

@@ -256,3 +256,17 @@ cc_test(
         "@gtest",
     ],
 )
+
+cc_binary(
+    name = "bare_server_bench",
+    testonly = True,
+    srcs = ["bare_server_bench.cc"],
+    deps = [
+        ":poller",
+        ":sockets",
+        "//node/resp:parser",
+        "//node/resp:reply",
+        "//slots:check",
+        "@jemalloc",
+    ],
+)
