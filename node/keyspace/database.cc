@@ -88,12 +88,11 @@ inline void Database::BeforeChange(SlotTable& table, const HashedKey& key, const
 }
 
 EntryRef Database::FindLive(const HashedKey& key, UnixMillis now) {
-  const EntryRef ref = Locate(key);
+  EntryRef ref = Locate(key);
   if (!ref || !ref->has_expiry() || !ref->IsExpired(now)) return ref;
   switch (shared_.expiry_mode) {
     case ExpiryMode::kDelete:
-      // Passing `ref` itself would keep it in memory on the path of every look-up.
-      if (EntryRef expired = ref; !shared_.IsFrozen(SlotOf(key))) RemoveExpired(expired, key);
+      if (!shared_.IsFrozen(SlotOf(key))) RemoveExpired(ref, key);
       return {};
     case ExpiryMode::kHide:
       return {};
