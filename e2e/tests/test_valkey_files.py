@@ -1,5 +1,6 @@
 """Configuration and ACL files as Valkey 9.1 and editors write them. Valkey generates its files."""
 
+import dataclasses
 import os
 import pathlib
 import unittest
@@ -32,7 +33,9 @@ def users_of(node):
 
 class FilesTest(E2eTest):
     def start(self, content=b"", options=None, valkey=False, cluster=False):
-        settings = as_valkey(self.settings) if valkey else self.settings
+        # The run's --io-threads would override the file's value.
+        ours = dataclasses.replace(self.settings, io_threads=1)
+        settings = as_valkey(ours) if valkey else ours
         node = FileNode(settings, self.folder, content, options, cluster)
         self.addCleanup(node.release)
         node.start()
