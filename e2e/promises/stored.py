@@ -1,75 +1,30 @@
-"""A small cluster whose files every later build must open: what is in it, and how it is read.
+"""Opens and reads a stored cluster, whose files every later build must open.
 
-Two primaries with an append-only file each, and a replica of the first. Their addresses are in the
-files, so the nodes have ports of their own (harness.ports.FIXED). A stored cluster is a folder with
-the folders of its nodes, and `contents.json`, which is what contents() gives for it.
+It has two primaries with an append-only file each, and a replica of the first. Their addresses are
+in the files, so the nodes have ports of their own (harness.ports.FIXED). A stored cluster is a
+folder with the folders of its nodes, and `contents.json`. That file holds the result of contents().
+If the release has whole databases, it also holds the entries that promises/whole.py describes.
 """
 
-import json
 import os
-import shutil
 import typing
 
-from harness.cluster import Cluster
 from harness.node import Node
 from harness.ports import FIXED
 from harness.settings import Settings
-from harness.slots import hash_slot
-from harness.waits import wait_until
 
 CLUSTERS = os.path.join(os.path.dirname(os.path.realpath(__file__)), "clusters")
 CONTENTS = "contents.json"
 _PORTS = FIXED[:3]
-_SMALL_MAX = 16  # Elements of a value in its small encoding.
+SMALL_MAX = 16  # Elements of a value in its small encoding.
 _OPTIONS = {
     "appendonly": "yes",
     "appendfsync": "always",
     "repl-diskless-sync-delay": "0",
-    **{name: _SMALL_MAX for name in (
+    **{name: SMALL_MAX for name in (
         "hash-max-listpack-entries", "list-max-listpack-size", "set-max-intset-entries",
         "set-max-listpack-entries", "zset-max-listpack-entries", "stream-node-max-entries",
     )},
-}
-_FAR = "4102444800123"  # In milliseconds of Unix time: the year 2100.
-_LIBRARY = """#!lua name=stored
-redis.register_function('greet', function(keys, args) return 'hello ' .. args[1] end)
-redis.register_function{function_name = 'length', flags = {'no-writes'},
-                        callback = function(keys) return redis.call('strlen', keys[1]) end}
-"""
-
-# Key: the commands that make it, the key left out. Every type, in a small and in a large encoding.
-_SMALL: dict[str, list[list[str]]] = {
-    "text": [["SET", "hello"]],
-    "number": [["SET", "-1234567890123"]],
-    "bytes": [["SET", "".join(map(chr, range(32, 127)))]],
-    "packs well": [["SET", "abc" * 300]],
-    "expires": [["SET", "x", "PXAT", _FAR]],
-    "bits": [["SETBIT", "7", "1"], ["SETBIT", "1000", "1"]],
-    "list": [["RPUSH", "a", "", "-5", "z" * 70]],
-    "integers": [["SADD", "1", "-2", "70000", "5000000000"]],
-    "set": [["SADD", "a", "1", "b"]],
-    "sorted set": [["ZADD", "0.1", "a", "-inf", "b", "1e300", "c", "123456789012345678", "d"]],
-    "places": [["GEOADD", "13.361389", "38.115556", "Palermo"]],
-    "hash": [["HSET", "field", "value", "n", "12"], ["PEXPIREAT", _FAR]],
-    "fields expire": [["HSET", "a", "1", "b", "2"], ["HPEXPIREAT", _FAR, "FIELDS", "1", "a"]],
-    "count": [["PFADD", "a", "b", "c"]],
-    "stream": [
-        *(["XADD", f"{i}-1", "field", str(i), "other", "x"] for i in range(1, 6)),
-        ["XDEL", "2-1"], ["XGROUP CREATE", "readers", "0"], ["XGROUP CREATE", "late", "$"],
-        ["XGROUP CREATECONSUMER", "readers", "idle"],
-        ["XREADGROUP GROUP readers me COUNT 2 STREAMS", ">"], ["XACK", "readers", "1-1"],
-    ],
-    "array": [["ARSET", "0", "a", "b"], ["ARSET", "1000000", "far"], ["ARSEEK", "7"]],
-    "vectors": [["VADD", "VALUES", "3", "1", "0.5", "-2", "a", "SETATTR", '{"year": 1999}'],
-                ["VADD", "VALUES", "3", "0", "1", "0", "b"]],
-}
-_NUMBERS = [str(i) for i in range(3 * _SMALL_MAX)]
-_LARGE: dict[str, list[list[str]]] = {
-    "large list": [["RPUSH", *_NUMBERS]],
-    "large set": [["SADD", *(f"member {i}" for i in _NUMBERS)]],
-    "large sorted set": [["ZADD", *(word for i in _NUMBERS for word in (i, f"m{i}"))]],
-    "large hash": [["HSET", *(word for i in _NUMBERS for word in (f"f{i}", i))],
-                   ["HPEXPIREAT", _FAR, "FIELDS", "2", "f1", "f40"]],
 }
 # How values of each type are read; * stands for the key.
 _READS = {
@@ -164,59 +119,3 @@ def lost(expected: typing.Any, found: typing.Any, where: str = "") -> list[str]:
 def nodes_in(settings: Settings, folder: str) -> list[Node]:
     """The three nodes of a stored cluster whose folders are in `folder`, not yet started."""
     return [Node(settings, folder, _OPTIONS, port=port) for port in _PORTS]
-
-
-def _write(cluster: Cluster, data: dict[str, list[list[str]]]) -> None:
-    owners = cluster.owners()
-    for key, commands in data.items():
-        with cluster.node_of(owners[hash_slot(key)]).connect() as connection:
-            for name, *words in commands:
-                connection.call(*name.split(" "), key, *words)
-
-
-def record(settings: Settings, folder: str, name: str) -> str:
-    """Makes such a cluster with the programs of `settings`, in `folder`, and stores it by name."""
-    ports = iter(_PORTS)
-    cluster = Cluster(settings, folder, len(_PORTS), _OPTIONS,
-                      lambda _, *of_node: Node(*of_node, port=next(ports)))
-    try:
-        cluster.start()
-        first, second, replica = cluster.nodes
-        cluster.slotmesh("create", first.address, second.address)
-        cluster.slotmesh("add-node", replica.address, "--replica-of", first.node_id())
-        cluster.wait_healthy()
-        _write(cluster, _LARGE)
-        first.call("FUNCTION", "LOAD", _LIBRARY)
-        for node in cluster.nodes:
-            node.call("BGREWRITEAOF")
-            wait_until(lambda node=node: _is_rewritten(node), 30, "the base file is written")
-        _write(cluster, _SMALL)
-        wait_until(lambda: keys_of(first) == keys_of(replica), 30, "the replica has all of it")
-        wait_until(lambda: all(node.call("FUNCTION", "LIST") for node in cluster.nodes), 30,
-                   "all nodes have the library")
-        found = contents(cluster.nodes)
-        for node in cluster.nodes:
-            node.call("SAVE")
-        for node in cluster.nodes:
-            node.stop()
-        target = os.path.join(CLUSTERS, name)
-        shutil.rmtree(target, ignore_errors=True)
-        shutil.copytree(folder, target, ignore=shutil.ignore_patterns("log"))
-    finally:
-        cluster.close()
-    with open(os.path.join(target, CONTENTS), "w", encoding="utf-8") as file:
-        file.write(_text(found) + "\n")
-    return target
-
-
-def _text(value: typing.Any, depth: int = 3) -> str:
-    """JSON with a line for each key."""
-    if depth == 0 or not isinstance(value, dict):
-        return json.dumps(value, sort_keys=True)
-    lines = (f"{json.dumps(name)}: {_text(one, depth - 1)}" for name, one in sorted(value.items()))
-    return "{\n" + ",\n".join(lines) + "\n}"
-
-
-def _is_rewritten(node: Node) -> bool:
-    fields = node.info("persistence")
-    return fields["aof_rewrite_in_progress"] == fields["aof_rewrite_scheduled"] == "0"

@@ -5,18 +5,24 @@
     directive maxmemory                  module OpenKey
     info clients connected_clients       lua redis.call
     metric slotmesh_slots state          slotmesh-node --version
+    cluster-info cluster_state           route /readyz
+    single-port info server tcp_port     chart image.tag
 """
 
+import contextlib
+import http.client
 import os
 import re
 import typing
 
+import yaml
 from harness import metrics
-from harness.cluster import Cluster
 from harness.node import Node
 from harness.process import run
 from harness.settings import ROOT, Settings
+from harness.single_port import SinglePortCluster, SinglePortNode
 from harness.synced_shard import form_shard
+from harness.tls import Certificates, TlsNode
 from harness.waits import wait_until
 
 from promises import descriptors
@@ -25,7 +31,12 @@ PATH = os.path.join(os.path.dirname(os.path.realpath(__file__)), "surface.txt")
 _SHOWS_SECONDS = 30  # INFO fields and metrics that need something to happen.
 _SDK = os.path.join(ROOT, "modules", "sdk")
 _PROTOCOLS = ("admin/admin.proto", "gossip/bus/bus.proto", "gossip/bus/gossip.proto")
+_ROUTES_SOURCE = os.path.join(ROOT, "node", "app", "node.cc")
+_CHART_VALUES = os.path.join(ROOT, "admin", "kubernetes", "chart", "values.yaml")
+_FOREIGN_VALUES = ("config", "resources")  # Their keys are directives, or belong to Kubernetes.
+_SECTIONS = ("everything", "keysizes", "debug")  # INFO shows the last two only by name.
 _ANY_NAME = ("cmdstat_", "errorstat_", "latency_percentiles_usec_", "db", "slave")
+_ARITY = re.compile(r"((?:single-port )?command \S+) arity (-?\d+)")
 _PARTS = re.compile(r"[\w.-]+=[^,=]*(,[\w.-]+=[^,=]*)*")
 # Walks through all tables that scripts see; a constant comes with its value.
 _LUA = """
@@ -56,6 +67,10 @@ for _, name in ipairs({'assert', 'collectgarbage', 'error', 'getmetatable', 'ipa
 end
 return found
 """
+_EACH_TYPE = (  # INFO keysizes has a field for each type that has a key.
+    ("SET", "{w}a", "1", "EX", "1000"), ("RPUSH", "{w}l", "a"), ("SADD", "{w}s", "a"),
+    ("ZADD", "{w}z", "1", "a"), ("HSET", "{w}h", "f", "v"),
+)
 _FOR_LIBRARIES = ("redis.register_function", "server.register_function")
 
 
@@ -75,15 +90,17 @@ def _info(text: str) -> typing.Iterator[str]:
     section = ""
     for line in text.splitlines():
         if line.startswith("# "):
-            section = line[2:].lower()
+            section = line[2:].lower().replace(" ", "")
         name, colon, value = line.partition(":")
         if not colon or line.startswith("#"):
             continue
         for prefix in _ANY_NAME:
             if re.fullmatch(prefix + (r"\d+" if prefix[-1] != "_" else ".+"), name):
                 name = prefix + "*"
+        name = re.sub(r"^db\d+_", "db*_", name)
         yield f"info {section} {name}"
-        if _PARTS.fullmatch(value):
+        # The parts of a histogram are named after the data.
+        if _PARTS.fullmatch(value) and section != "keysizes":
             for part in value.split(","):
                 yield f"info {section} {name} {part.partition('=')[0]}"
 
@@ -138,12 +155,41 @@ def _options(program: str, *command: str) -> typing.Iterator[str]:
             yield from (f"{title} {name}" for name in match.group(1).split(","))
 
 
+def _routes(node: Node, known: typing.Iterable[str]) -> typing.Iterator[str]:
+    """Which of the HTTP paths `known` (and those that the source declares) the node serves."""
+    with open(_ROUTES_SOURCE, encoding="utf-8") as file:
+        declared = re.findall(r'\["(/[^"]*)"\] =', file.read())
+    for path in {*declared, *known}:
+        connection = http.client.HTTPConnection(node.metrics_address, timeout=_SHOWS_SECONDS)
+        with contextlib.closing(connection):
+            connection.request("GET", path)
+            if connection.getresponse().status != http.HTTPStatus.NOT_FOUND:
+                yield f"route {path}"
+
+
+def _chart(values: dict[str, typing.Any], prefix: str = "") -> typing.Iterator[str]:
+    for name, value in values.items():
+        yield f"chart {prefix}{name}"
+        if isinstance(value, dict) and prefix + name not in _FOREIGN_VALUES:
+            yield from _chart(value, f"{prefix}{name}.")
+
+
+def _single_port_commands(node: SinglePortNode, known: set[str]) -> typing.Iterator[str]:
+    """The commands that only the single port has, or that only it had in a release."""
+    ordinary = {line.split(" ")[1] for line in _commands(node.call("COMMAND"))}
+    promised = {line.split(" ")[2] for line in known if line.startswith("single-port command ")}
+    for line in _commands(node.call_single("COMMAND")):
+        name = line.split(" ")[1]
+        if name in promised or name not in ordinary:
+            yield f"single-port {line}"
+
+
 def _use(node: Node, other: Node) -> None:
     """Something for each field and metric to show."""
     with node.connect() as connection:
         for command in (
             ("CONFIG", "SET", "latency-tracking-info-percentiles", "50 99"),
-            ("SET", "{w}a", "1", "EX", "1000"), ("HSET", "{w}h", "f", "v"), ("GET", "{w}nothing"),
+            *_EACH_TYPE, ("GET", "{w}nothing"),
             ("HEXPIRE", "{w}h", "1000", "FIELDS", "1", "f"), ("NOSUCHCOMMAND",),
             ("EVAL", "return 1", "0"), ("BGREWRITEAOF",),
         ):
@@ -153,21 +199,31 @@ def _use(node: Node, other: Node) -> None:
 
 
 def _shown(nodes: list[Node]) -> typing.Iterator[str]:
-    """INFO and /metrics."""
+    """INFO on both ports, CLUSTER INFO and /metrics."""
     for node in nodes:
-        yield from _info(node.call("INFO", "everything").decode())
+        yield from _info(node.call("INFO", *_SECTIONS).decode())
         yield from _metrics(metrics.fetch(node.metrics_address))
+        if isinstance(node, SinglePortNode):
+            yield from (f"cluster-info {name}" for name in node.cluster_info())
+            text = node.call_single("INFO", *_SECTIONS).decode()
+            yield from (f"single-port {line}" for line in _info(text))
 
 
-def _start(settings: Settings, folder: str, stack) -> tuple[Node, list[Node]]:
-    """A server alone, and all: it, its replica, a cluster's primary and replica."""
+def _start(
+    settings: Settings, folder: str, stack: contextlib.ExitStack
+) -> tuple[Node, SinglePortNode, list[Node]]:
+    """Returns a standalone server, a cluster's primary, and all nodes.
+
+    The other nodes are a replica of each, and a node with TLS that is in no cluster yet. Only that
+    node has metrics of certificates, and a finding that lasts.
+    """
     options = {"appendonly": "yes", "repl-diskless-sync-delay": "0", "enable-module-command": "yes"}
     alone, follower = (Node(settings, folder, options, cluster=False) for _ in range(2))
     for node in (alone, follower):
         stack.callback(node.release)
         node.start()
     follower.call("REPLICAOF", alone.host, alone.port)
-    cluster = Cluster(settings, folder, 2, options)
+    cluster = SinglePortCluster(settings, folder, 2, options)
     stack.callback(cluster.close)
     cluster.start()
     form_shard(cluster, 2)
@@ -177,7 +233,14 @@ def _start(settings: Settings, folder: str, stack) -> tuple[Node, list[Node]]:
         wait_until(lambda node=primary: node.call("SET", "{w}a", "1") == "OK", 30,
                    "it takes writes")
         _use(primary, replica)
-    return alone, [alone, follower, *cluster.nodes]
+    member = cluster.nodes[0]
+    cluster.await_replica(member)
+    for command in _EACH_TYPE:
+        member.call_single(*command)
+    unformed = TlsNode(Certificates(os.path.join(folder, "certificates")), settings, folder)
+    stack.callback(unformed.release)
+    unformed.start()
+    return alone, member, [alone, follower, *cluster.nodes, unformed]
 
 
 def released() -> set[str]:
@@ -196,10 +259,13 @@ def write(names: set[str]) -> None:
 def collect(settings: Settings, folder: str, stack, known: set[str]) -> set[str]:
     """The surface of the programs of `settings`, which run in `folder` until `stack` (an ExitStack)
     ends. Goes on looking for a while for those of `known` that show up late."""
-    alone, nodes = _start(settings, folder, stack)
+    alone, member, nodes = _start(settings, folder, stack)
     functions = [line.split(" ")[1] for line in known if line.startswith("module ")]
+    paths = [line.split(" ")[1] for line in known if line.startswith("route ")]
     found = {
         *_commands(alone.call("COMMAND")),
+        *_single_port_commands(member, known),
+        *_routes(member, paths),
         *(f"directive {name.decode()}" for name in alone.call("CONFIG", "GET", "*")[::2]),
         *_lua(alone),
         *_module(alone, folder, functions),
@@ -209,6 +275,8 @@ def collect(settings: Settings, folder: str, stack, known: set[str]) -> set[str]
     }
     with open(settings.node_binary, "rb") as file:
         found |= {f"protobuf {name}" for name in descriptors.names(file.read(), _PROTOCOLS)}
+    with open(_CHART_VALUES, encoding="utf-8") as file:
+        found.update(_chart(yaml.safe_load(file)))
 
     def complete():
         found.update(_shown(nodes))
@@ -223,14 +291,13 @@ def collect(settings: Settings, folder: str, stack, known: set[str]) -> set[str]
 
 def missing(released: set[str], found: set[str]) -> list[str]:
     """What was released and is not there any more. A command may take more than it did."""
-    arities = {words[1]: int(words[3]) for words in (line.split() for line in found)
-               if words[0] == "command" and words[2] == "arity"}
+    arities = {match[1]: int(match[2]) for match in map(_ARITY.fullmatch, found) if match}
 
     def kept(line: str) -> bool:
-        words = line.split()
-        if words[:1] != ["command"] or words[2] != "arity" or words[1] not in arities:
+        match = _ARITY.fullmatch(line)
+        if not match or match[1] not in arities:
             return False
-        before, now = int(words[3]), arities[words[1]]
+        before, now = int(match[2]), arities[match[1]]
         return now < 0 and -now <= abs(before)
 
     return sorted(line for line in released - found if not kept(line))

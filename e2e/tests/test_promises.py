@@ -7,12 +7,25 @@ import contextlib
 import json
 import os
 import shutil
+import typing
 import unittest
 
 from harness.cluster import Cluster
 from harness.node import Node
 from harness.suite import E2eTest, cases, expand_cases, slotmesh_only
-from promises import stored, surface
+from harness.waits import wait_until
+from promises import stored, surface, whole
+
+Contents = dict[str, typing.Any]
+
+
+def contents_of(release: str) -> Contents:
+    with open(os.path.join(stored.CLUSTERS, release, stored.CONTENTS), encoding="utf-8") as file:
+        return json.load(file)
+
+
+RELEASES = sorted(os.listdir(stored.CLUSTERS))
+WITH_DATABASES = [release for release in RELEASES if whole.DATABASES in contents_of(release)]
 
 
 @slotmesh_only("its own promises")
@@ -28,32 +41,100 @@ class SurfaceTest(E2eTest):
 @slotmesh_only("its own files")
 @expand_cases
 class StoredClusterTest(E2eTest):
-    def files(self, release):
-        """A copy of the cluster's folders, and what is in it."""
+    def assert_none(self, differences: list[str]) -> None:
+        self.assertEqual("\n".join(differences), "")
+
+    def open_cluster(self, release: str) -> Cluster:
+        """Starts a copy of the stored cluster."""
         folder = self.path(self._testMethodName)
         shutil.copytree(os.path.join(stored.CLUSTERS, release), folder)
-        with open(os.path.join(folder, stored.CONTENTS), encoding="utf-8") as file:
-            return folder, json.load(file)
-
-    @cases(*sorted(os.listdir(stored.CLUSTERS)))
-    def test_opens_whole(self, release):
-        folder, expected = self.files(release)
         cluster = Cluster.of(self.settings, stored.nodes_in(self.settings, folder))
         self.addCleanup(cluster.close)
         cluster.start()
         cluster.wait_healthy()
-        self.assertEqual("\n".join(stored.lost(expected, stored.contents(cluster.nodes))), "")
+        return cluster
 
-    @cases(*sorted(os.listdir(stored.CLUSTERS)))
-    def test_each_rdb_file_loads_alone(self, release):
-        folder, expected = self.files(release)
+    def load(
+        self, release: str, port: str, name: str, options: dict[str, object], cluster: bool = False
+    ) -> Node:
+        """Starts a new node that has only the file or folder `name` of a stored node."""
+        node = Node(self.settings, self.path(self._testMethodName), options, cluster)
+        self.addCleanup(node.release)
+        os.makedirs(node.folder)
+        source = os.path.join(stored.CLUSTERS, release, f"node-{port}", name)
+        copy = shutil.copytree if os.path.isdir(source) else shutil.copy
+        copy(source, os.path.join(node.folder, name))
+        node.start()
+        return node
+
+    def assert_loads_alone(self, release: str, name: str, options: dict[str, object]) -> None:
+        expected = contents_of(release)
+        if release in WITH_DATABASES:
+            options = {**options, "databases": whole.ALL_INDEXES}
         for port, keys in expected["keys"].items():
-            node = Node(self.settings, self.path(f"{release}-{port}"), cluster=False)
-            self.addCleanup(node.release)
-            os.makedirs(node.folder)
-            shutil.copy(os.path.join(folder, f"node-{port}", "dump.rdb"), node.folder)
-            node.start()
-            self.assertEqual("\n".join(stored.lost(keys, stored.keys_of(node), port)), "")
+            node = self.load(release, port, name, options)
+            self.assert_none(stored.lost(keys, stored.keys_of(node), port))
+            if release in WITH_DATABASES:
+                wanted = whole.stored_by_index(expected, port)
+                self.assert_none(whole.differences(wanted, whole.by_index(node), port))
+
+    @cases(*RELEASES)
+    def test_opens_whole(self, release: str) -> None:
+        cluster = self.open_cluster(release)
+        expected = contents_of(release)
+        databases = expected.pop(whole.DATABASES, None)
+        expected.pop(whole.INDEXES, None)
+        self.assert_none(stored.lost(expected, stored.contents(cluster.nodes)))
+        if databases is None:
+            return
+        whole.prepare(cluster.nodes, map(whole.name_of, databases.values()))
+        for node in cluster.nodes:
+            found = whole.databases(cluster, node)
+            self.assert_none(whole.differences(databases, found, str(node.port)))
+
+    @cases(*WITH_DATABASES)
+    def test_the_replica_takes_over_the_databases(self, release: str) -> None:
+        cluster = self.open_cluster(release)
+        first, _, replica = cluster.nodes
+        databases = contents_of(release)[whole.DATABASES]
+        whole.prepare(cluster.nodes, map(whole.name_of, databases.values()))
+        wait_until(lambda: replica.info("replication")["master_link_status"] == "up"
+                   and first.info("replication")["in_sync_copies"] == "2", 30,
+                   "the replica is in sync")
+        cluster.slotmesh("failover", replica.address, node=replica)
+        cluster.wait_healthy()
+        for database in databases.values():
+            if database["address"] == first.address:
+                database["address"] = replica.address
+        self.assert_none(whole.differences(databases, whole.databases(cluster, replica)))
+
+    @cases(*RELEASES)
+    def test_each_rdb_file_loads_alone(self, release: str) -> None:
+        self.assert_loads_alone(release, "dump.rdb", {})
+
+    @cases(*RELEASES)
+    def test_each_append_only_folder_loads_alone(self, release: str) -> None:
+        """In the cluster, a full copy from the primary could hide a loss in the replica's files."""
+        self.assert_loads_alone(release, "appendonlydir", {"appendonly": "yes"})
+
+    @cases(*WITH_DATABASES)
+    def test_a_new_cluster_restores_the_databases_of_each_rdb_file(self, release: str) -> None:
+        """Without the ledger, the names and limits come from the file's AUX fields.
+
+        A cluster need not restore a database that has no keys.
+        """
+        expected = contents_of(release)
+        for port, indexes in expected[whole.INDEXES].items():
+            node = self.load(release, port, "dump.rdb", {}, cluster=True)
+            cluster = Cluster.of(self.settings, [node])
+            cluster.form()
+            wanted = {name: {**expected[whole.DATABASES][name], "address": node.address}
+                      for name in indexes if expected[whole.DATABASES][name]["keys"]}
+            whole.prepare([node], map(whole.name_of, wanted.values()))
+            whole.await_count(cluster, len(wanted))
+            found = whole.databases(cluster, node)
+            filled = {name: database for name, database in found.items() if database["keys"]}
+            self.assert_none(whole.differences(wanted, filled, port))
 
 
 if __name__ == "__main__":
