@@ -55,7 +55,6 @@ system_library(
         "absl_synchronization",
         "absl_time",
     ],
-    deps = ["@slotmesh//bazel/precompiled"],
 )
 
 system_library(

@@ -1,4 +1,5 @@
 load("//bazel:fuzz.bzl", "fuzz_test")
+load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
 load("//bazel:proto.bzl", "cc_grpc_library")
 
 package(default_visibility = ["//admin:__subpackages__"])
@@ -253,6 +254,7 @@ cc_library(
     name = "peer_calls",
     srcs = ["peer_calls.cc"],
     hdrs = ["peer_calls.h"],
+    part = "server",
     visibility = ["//node/app:__pkg__"],
     deps = [
         ":admin_proto",
@@ -338,6 +340,7 @@ cc_library(
     name = "wire",
     srcs = ["wire.cc"],
     hdrs = ["wire.h"],
+    part = "server",
     deps = [
         ":admin_proto",
         ":check",
@@ -352,6 +355,7 @@ cc_library(
     name = "service",
     srcs = ["service.cc"],
     hdrs = ["service.h"],
+    part = "server",
     visibility = ["//visibility:public"],
     deps = [
         ":admin_proto",
@@ -374,7 +378,7 @@ cc_library(
     name = "label_text",
     srcs = ["label_text.cc"],
     hdrs = ["label_text.h"],
-    deps = ["//bazel/precompiled"],
+    part = "server",
 )
 
 cc_test(
@@ -396,6 +400,7 @@ cc_library(
     name = "metrics",
     srcs = ["metrics.cc"],
     hdrs = ["metrics.h"],
+    part = "server",
     visibility = ["//visibility:public"],
     deps = [
         ":finding",
@@ -424,6 +429,7 @@ cc_library(
     name = "page",
     srcs = ["page.cc"],
     hdrs = ["page.h"],
+    part = "server",
     visibility = ["//visibility:public"],
     deps = [
         ":check",
@@ -451,3 +457,5 @@ cc_binary(
     visibility = ["//visibility:public"],
     deps = ["//admin/cli:main"],
 )
+
+compile_in_groups()

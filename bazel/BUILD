@@ -4,7 +4,9 @@ package(default_visibility = ["//visibility:public"])
 
 exports_files([
     "binaries.sh",
+    "count_tests",
     "packages.txt",
+    "report_tests",
 ])
 
 # --config=fuzz: fuzz_test targets become libFuzzer programs.
@@ -19,6 +21,16 @@ config_setting(
     values = {"define": "malloc=libc"},
 )
 
+# --config=alone: each source is compiled by itself.
+config_setting(
+    name = "alone",
+    values = {"define": "groups=no"},
+)
+
+config_setting(
+    name = "optimised",
+    values = {"compilation_mode": "opt"},
+)
 
 cc_library(
     name = "shared_data",

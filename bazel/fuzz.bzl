@@ -6,6 +6,8 @@ The source defines `extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, s
     bazel run --config=fuzz //node/resp:parser_fuzz_test -- -max_total_time=600 [folder for finds]
 """
 
+load("//bazel/precompiled:options.bzl", "PRECOMPILED")
+
 def fuzz_test(
         name,
         srcs,
@@ -36,12 +38,13 @@ def fuzz_test(
             "//bazel:fuzz_mode": ["-seed_inputs=" + ",".join(seeds)] if seeds else [],
             "//conditions:default": ["--runs=%d" % runs] + seeds,
         }),
+        copts = PRECOMPILED.copts,
         data = corpus + data,
         linkopts = select({
             "//bazel:fuzz_mode": ["-fsanitize=fuzzer"],
             "//conditions:default": [],
         }),
-        deps = deps + select({
+        deps = deps + PRECOMPILED.deps + select({
             "//bazel:fuzz_mode": [],
             "//conditions:default": ["//bazel/fuzz:driver"],
         }),

@@ -1,5 +1,7 @@
 """C++ code from .proto files: messages and gRPC services, by the system's protoc."""
 
+load("//bazel:groups.bzl", "QUICK_TO_COMPILE")
+
 _SUFFIXES = [".pb.h", ".pb.cc", ".grpc.pb.h", ".grpc.pb.cc"]
 
 def cc_grpc_library(name, srcs, deps = [], **kwargs):
@@ -40,7 +42,7 @@ def cc_grpc_library(name, srcs, deps = [], **kwargs):
         name = name,
         srcs = [out for out in outs if out.endswith(".cc")],
         hdrs = [out for out in outs if out.endswith(".h")],
-        copts = ["-Wno-unused-parameter", "-Wno-deprecated-declarations"],
+        copts = ["-Wno-unused-parameter", "-Wno-deprecated-declarations"] + QUICK_TO_COMPILE,
         deps = deps + ["@grpc", "@protobuf"],
         **kwargs
     )

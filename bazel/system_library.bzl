@@ -11,7 +11,6 @@ cc_library(
     name = "{name}",
     defines = {defines},
     linkopts = {linkopts},
-    deps = {deps},
 )
 """
 
@@ -36,18 +35,15 @@ def _system_library_impl(ctx):
         name = ctx.name,
         defines = repr(defines),
         linkopts = repr(linkopts),
-        deps = repr(ctx.attr.deps),
     ))
 
 system_library = repository_rule(
     implementation = _system_library_impl,
     attrs = {
         "packages": attr.string_list(mandatory = True),
-        "deps": attr.string_list(),
     },
     local = True,
-    doc = """A library that pkg-config knows; `packages` are its module names, `deps` the targets
-    that come with it.""",
+    doc = "A library that pkg-config knows; `packages` are its module names.",
 )
 
 def _header_library_impl(ctx):
@@ -59,7 +55,6 @@ def _header_library_impl(ctx):
         name = ctx.name,
         defines = [],
         linkopts = repr(ctx.attr.link),
-        deps = [],
     ))
 
 header_library = repository_rule(

@@ -1,5 +1,6 @@
 # Scripts and functions: EVAL and FCALL, the libraries, the engines that run them.
 load("//bazel:fuzz.bzl", "fuzz_test")
+load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
 load("//node/commands/testing:scripts.bzl", "script_test")
 
 package(default_visibility = ["//functions:__subpackages__"])
@@ -8,6 +9,7 @@ cc_library(
     name = "flags",
     srcs = ["flags.cc"],
     hdrs = ["flags.h"],
+    part = "engine",
     visibility = [
         "//functions:__subpackages__",
         "//node/app:__subpackages__",
@@ -24,6 +26,7 @@ cc_library(
     name = "engine",
     srcs = ["engine.cc"],
     hdrs = ["engine.h"],
+    part = "engine",
     visibility = [
         "//functions:__subpackages__",
         "//modules:__subpackages__",
@@ -42,10 +45,8 @@ cc_library(
     name = "sha1_hex",
     srcs = ["sha1_hex.cc"],
     hdrs = ["sha1_hex.h"],
-    deps = [
-        "//bazel/precompiled",
-        "@openssl",
-    ],
+    part = "engine",
+    deps = ["@openssl"],
 )
 
 cc_library(
@@ -330,3 +331,5 @@ cc_test(
         "@nlohmann_json",
     ],
 )
+
+compile_in_groups()

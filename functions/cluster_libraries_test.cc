@@ -27,8 +27,8 @@ class NoLog : public node::Log {
   void Write(Severity, std::string_view) override {}
 };
 
-struct Member {
-  Member(node::FakeControl& control, uint64_t number, const std::vector<std::string>& files)
+struct LibraryMember {
+  LibraryMember(node::FakeControl& control, uint64_t number, const std::vector<std::string>& files)
       : link(control.AddNode(number)),
         engine({.cluster = true}),
         functions({.engine = engine.engine(),
@@ -65,8 +65,8 @@ struct Member {
 
 class ClusterLibrariesTest : public testing::Test {
  protected:
-  Member& Add(uint64_t number, const std::vector<std::string>& files = {}) {
-    members_.push_back(std::make_unique<Member>(control_, number, files));
+  LibraryMember& Add(uint64_t number, const std::vector<std::string>& files = {}) {
+    members_.push_back(std::make_unique<LibraryMember>(control_, number, files));
     return *members_.back();
   }
   void Settle() {
@@ -81,20 +81,20 @@ class ClusterLibrariesTest : public testing::Test {
     if (!outcome_.has_value()) return "nothing yet";
     return outcome_->ok() ? "OK" : std::string(ToStd(outcome_->message()));
   }
-  std::string Load(Member& member, const std::string& text, bool replace = false) {
+  std::string Load(LibraryMember& member, const std::string& text, bool replace = false) {
     member.libraries.LoadText(text, replace, Note());
     return Outcome();
   }
   const ledger::View& view() { return control_.state().view(); }
 
   node::FakeControl control_{1};
-  std::vector<std::unique_ptr<Member>> members_;
+  std::vector<std::unique_ptr<LibraryMember>> members_;
   std::optional<absl::Status> outcome_;
 };
 
 TEST_F(ClusterLibrariesTest, WhatOneLoadsAllHave) {
-  Member& one = Add(1);
-  Member& two = Add(2);
+  LibraryMember& one = Add(1);
+  LibraryMember& two = Add(2);
   EXPECT_EQ(Load(one, Text("a")), "OK");
   EXPECT_EQ(one.Names(), "a ");
   EXPECT_EQ(two.Names(), "a ");
@@ -107,7 +107,7 @@ TEST_F(ClusterLibrariesTest, WhatOneLoadsAllHave) {
 }
 
 TEST_F(ClusterLibrariesTest, AFailingLoadIsNeverProposed) {
-  Member& one = Add(1);
+  LibraryMember& one = Add(1);
   Add(2);
   EXPECT_EQ(Load(one, Text("a")), "OK");
   const uint64_t before = view().map.version.sequence;
@@ -121,8 +121,8 @@ TEST_F(ClusterLibrariesTest, AFailingLoadIsNeverProposed) {
 }
 
 TEST_F(ClusterLibrariesTest, ALoadThatCameSecondIsRefusedByTheLedger) {
-  Member& one = Add(1);
-  Member& two = Add(2);
+  LibraryMember& one = Add(1);
+  LibraryMember& two = Add(2);
   // Both look while neither knows of the other.
   one.libraries.LoadText(Text("a"), false, Note());
   std::optional<absl::Status> second;
@@ -135,8 +135,8 @@ TEST_F(ClusterLibrariesTest, ALoadThatCameSecondIsRefusedByTheLedger) {
 }
 
 TEST_F(ClusterLibrariesTest, RestoreIsOneChange) {
-  Member& one = Add(1);
-  Member& two = Add(2);
+  LibraryMember& one = Add(1);
+  LibraryMember& two = Add(2);
   EXPECT_EQ(Load(one, Text("a")), "OK");
   EXPECT_EQ(Load(one, Text("b", "g")), "OK");
   const std::string dump = DumpLibraries(one.functions.libraries());
@@ -151,8 +151,8 @@ TEST_F(ClusterLibrariesTest, RestoreIsOneChange) {
 }
 
 TEST_F(ClusterLibrariesTest, AFunctionMayMoveFromOneLibraryToAnother) {
-  Member& one = Add(1);
-  Member& two = Add(2);
+  LibraryMember& one = Add(1);
+  LibraryMember& two = Add(2);
   EXPECT_EQ(Load(one, Text("a", "f")), "OK");
   EXPECT_EQ(Load(one, Text("b", "g")), "OK");
   LibraryRegistry swapped;
@@ -163,18 +163,18 @@ TEST_F(ClusterLibrariesTest, AFunctionMayMoveFromOneLibraryToAnother) {
   }
   one.libraries.Restore(DumpLibraries(swapped), RestorePolicy::kReplace, Note());
   EXPECT_EQ(Outcome(), "OK");
-  for (Member* member : {&one, &two}) {
+  for (LibraryMember* member : {&one, &two}) {
     EXPECT_EQ(member->functions.libraries().FindFunction("f")->library->name, "b");
     EXPECT_EQ(member->functions.libraries().FindFunction("g")->library->name, "a");
   }
 }
 
 TEST_F(ClusterLibrariesTest, FilesAreDriftThatEnds) {
-  Member& one = Add(1);
+  LibraryMember& one = Add(1);
   Add(2);
   EXPECT_EQ(Load(one, Text("a")), "OK");
   EXPECT_EQ(Load(one, Text("b", "g", "2")), "OK");
-  Member& back = Add(3, {Text("b", "g", "1"), Text("old", "h")});
+  LibraryMember& back = Add(3, {Text("b", "g", "1"), Text("old", "h")});
   EXPECT_EQ(back.Names(), "b old ");
   Settle();
   EXPECT_EQ(back.Names(), "a b ");
@@ -183,7 +183,7 @@ TEST_F(ClusterLibrariesTest, FilesAreDriftThatEnds) {
 }
 
 TEST_F(ClusterLibrariesTest, AFileThatIsLoadedLaterIsDriftToo) {
-  Member& one = Add(1);
+  LibraryMember& one = Add(1);
   Add(2);
   EXPECT_EQ(Load(one, Text("a")), "OK");
   ASSERT_TRUE(one.functions.Load(Text("a", "f", "2"), true).ok());
@@ -194,7 +194,7 @@ TEST_F(ClusterLibrariesTest, AFileThatIsLoadedLaterIsDriftToo) {
 }
 
 TEST_F(ClusterLibrariesTest, ALoneNodeDeclaresTheLibrariesOfItsFilesOnce) {
-  Member& one = Add(1, {Text("a")});
+  LibraryMember& one = Add(1, {Text("a")});
   Settle();
   EXPECT_EQ(one.Names(), "a ");
   ASSERT_NE(view().FindLibrary("a"), nullptr);
@@ -206,8 +206,8 @@ TEST_F(ClusterLibrariesTest, ALoneNodeDeclaresTheLibrariesOfItsFilesOnce) {
 }
 
 TEST_F(ClusterLibrariesTest, LibrariesStayWhileAScriptRuns) {
-  Member& one = Add(1);
-  Member& two = Add(2);
+  LibraryMember& one = Add(1);
+  LibraryMember& two = Add(2);
   EXPECT_EQ(Load(one, Text("a")), "OK");
   node::ScriptRun run;
   two.engine.engine().script = &run;
@@ -291,38 +291,42 @@ TEST(ClusterLibrariesSimTest, AClientThatAsksEveryPrimaryAlwaysSucceeds) {
   for (uint64_t seed = 1; seed <= 100; ++seed) {
     SCOPED_TRACE(seed);
     node::FakeControl control(seed);
-    std::vector<std::unique_ptr<Member>> members;
+    std::vector<std::unique_ptr<LibraryMember>> members;
     for (uint64_t number = 1; number <= 4; ++number) {
-      members.push_back(std::make_unique<Member>(control, number, std::vector<std::string>()));
+      members.push_back(
+          std::make_unique<LibraryMember>(control, number, std::vector<std::string>()));
     }
     while (control.RunOne()) continue;
     int succeeded = 0;
-    const auto ask = [&](const std::function<void(Member&, LibraryAuthority::Done)>& request) {
-      succeeded = 0;
-      for (const auto& member : members) {
-        request(*member, [&](const absl::Status& status) { succeeded += status.ok() ? 1 : 0; });
-        // Some of them hear of the first decision before they are asked.
-        for (uint64_t i = 0; i < seed % 7; ++i) control.RunOne();
-      }
-      while (control.RunOne()) continue;
-      return succeeded;
-    };
+    const auto ask =
+        [&](const std::function<void(LibraryMember&, LibraryAuthority::Done)>& request) {
+          succeeded = 0;
+          for (const auto& member : members) {
+            request(*member, [&](const absl::Status& status) { succeeded += status.ok() ? 1 : 0; });
+            // Some of them hear of the first decision before they are asked.
+            for (uint64_t i = 0; i < seed % 7; ++i) control.RunOne();
+          }
+          while (control.RunOne()) continue;
+          return succeeded;
+        };
     for (int round = 0; round < 3; ++round) {
-      EXPECT_EQ(ask([](Member& member, auto done) {
+      EXPECT_EQ(ask([](LibraryMember& member, auto done) {
                   member.libraries.Load(Text("a"), false, std::move(done));
                 }),
                 4);
       for (const auto& member : members) EXPECT_EQ(member->Names(), "a ");
-      EXPECT_EQ(
-          ask([](Member& member, auto done) { member.libraries.Delete("a", std::move(done)); }), 4);
+      EXPECT_EQ(ask([](LibraryMember& member, auto done) {
+                  member.libraries.Delete("a", std::move(done));
+                }),
+                4);
       for (const auto& member : members) EXPECT_EQ(member->Names(), "");
     }
   }
 }
 
 TEST_F(ClusterLibrariesTest, ALateRequestNeitherRevivesNorRemovesWhatIsNewer) {
-  Member& one = Add(1);
-  Member& two = Add(2);
+  LibraryMember& one = Add(1);
+  LibraryMember& two = Add(2);
   Settle();
   const auto late = [](const std::string& outcome) {
     return outcome.starts_with("ERR Another node has done this already");
@@ -346,8 +350,8 @@ TEST_F(ClusterLibrariesTest, ALateRequestNeitherRevivesNorRemovesWhatIsNewer) {
 }
 
 TEST_F(ClusterLibrariesTest, AfterAWhileARequestIsANewOne) {
-  Member& one = Add(1);
-  Member& two = Add(2);
+  LibraryMember& one = Add(1);
+  LibraryMember& two = Add(2);
   Settle();
   one.libraries.Load(Text("a"), false, Note());
   EXPECT_EQ(Outcome(), "OK");
@@ -357,7 +361,7 @@ TEST_F(ClusterLibrariesTest, AfterAWhileARequestIsANewOne) {
 }
 
 TEST_F(ClusterLibrariesTest, WhatCannotBeLoadedHereIsTriedAgainNowAndThen) {
-  Member& one = Add(1);
+  LibraryMember& one = Add(1);
   Add(2);
   // Somebody else's machine was fast enough for it.
   const std::string text = StrCat("#!lua name=slow\n", kBusy);
@@ -373,8 +377,8 @@ TEST_F(ClusterLibrariesTest, WhatCannotBeLoadedHereIsTriedAgainNowAndThen) {
 }
 
 TEST_F(ClusterLibrariesTest, ChangesAreJournalled) {
-  Member& one = Add(1);
-  Member& two = Add(2);
+  LibraryMember& one = Add(1);
+  LibraryMember& two = Add(2);
   EXPECT_EQ(Load(one, Text("a")), "OK");
   EXPECT_EQ(Load(one, Text("b", "g")), "OK");
   one.libraries.Delete("a", Note());

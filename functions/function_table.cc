@@ -115,7 +115,7 @@ constexpr CommandSpec kFunction[] = {
 constexpr Flag kRunsFunction =
     Flag::kNoScript | Flag::kSkipMonitor | Flag::kNoMandatoryKeys | Flag::kStale;
 
-constexpr CommandSpec kRows[] = {
+constexpr CommandSpec kFunctionRows[] = {
     {.name = "fcall",
      .handler = &FCall,
      .arity = Arity::AtLeast(3),
@@ -148,10 +148,10 @@ constexpr CommandSpec kRows[] = {
      .complexity = "That of the subcommand.",
      .subcommands = kFunction},
 };
-static_assert(AllValid(kRows));
+static_assert(AllValid(kFunctionRows));
 
 }  // namespace
 
-absl::Span<const CommandSpec> FunctionCommands() { return kRows; }
+absl::Span<const CommandSpec> FunctionCommands() { return kFunctionRows; }
 
 }  // namespace slotmesh::functions

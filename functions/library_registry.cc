@@ -11,7 +11,7 @@
 namespace slotmesh::functions {
 namespace {
 
-size_t CostOf(const Library& library) {
+size_t LibraryCost(const Library& library) {
   size_t bytes = sizeof(Library) + library.name.size() + library.text.size();
   for (const auto& function : library.functions) {
     bytes += sizeof(Function) + function->loaded.name.size() + function->loaded.description.size();
@@ -118,7 +118,7 @@ absl::Status LibraryRegistry::AddAll(LibraryRegistry other, bool replace) {
 }
 
 void LibraryRegistry::Insert(std::unique_ptr<Library> library) {
-  memory_bytes_ += CostOf(*library);
+  memory_bytes_ += LibraryCost(*library);
   for (const auto& function : library->functions) {
     functions_.emplace(Lower(function->loaded.name), function.get());
   }
@@ -132,7 +132,7 @@ std::unique_ptr<Library> LibraryRegistry::Take(std::string_view name) {
   for (const auto& function : found->second->functions) {
     functions_.erase(Lower(function->loaded.name));
   }
-  memory_bytes_ -= CostOf(*found->second);
+  memory_bytes_ -= LibraryCost(*found->second);
   std::unique_ptr<Library> library = std::move(found->second);
   libraries_.erase(found);
   return library;

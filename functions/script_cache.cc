@@ -7,7 +7,9 @@
 namespace slotmesh::functions {
 namespace {
 
-size_t CostOf(const Script& script) { return sizeof(Script) + kSha1HexSize + script.text.size(); }
+size_t ScriptCost(const Script& script) {
+  return sizeof(Script) + kSha1HexSize + script.text.size();
+}
 
 }  // namespace
 
@@ -45,7 +47,7 @@ absl::StatusOr<Script*> ScriptCache::Load(std::string_view text, bool pin) {
     *known = {.hash = hash, .text = std::string(text), .flags = head->flags};
     known->code = *std::move(code);
     known->place = by_use_.insert(by_use_.end(), known);
-    memory_bytes_ += CostOf(*known);
+    memory_bytes_ += ScriptCost(*known);
     scripts_.emplace(std::string(known->name()), std::move(script));
   }
   if (pin && !known->pinned) {
@@ -62,7 +64,7 @@ void ScriptCache::Touch(Script& script) {
 void ScriptCache::Remove(Script& script) {
   if (!script.pinned) by_use_.erase(script.place);
   found_last_ = nullptr;
-  memory_bytes_ -= CostOf(script);
+  memory_bytes_ -= ScriptCost(script);
   scripts_.erase(ToAbsl(script.name()));
 }
 

@@ -93,7 +93,7 @@ constexpr CommandSpec kScript[] = {
 constexpr Flag kRunsScript =
     Flag::kNoScript | Flag::kSkipMonitor | Flag::kNoMandatoryKeys | Flag::kStale;
 
-constexpr CommandSpec kRows[] = {
+constexpr CommandSpec kScriptRows[] = {
     {.name = "eval",
      .handler = &Eval,
      .arity = Arity::AtLeast(3),
@@ -150,10 +150,10 @@ constexpr CommandSpec kRows[] = {
      .complexity = "That of the subcommand.",
      .subcommands = kScript},
 };
-static_assert(AllValid(kRows));
+static_assert(AllValid(kScriptRows));
 
 }  // namespace
 
-absl::Span<const CommandSpec> ScriptCommands() { return kRows; }
+absl::Span<const CommandSpec> ScriptCommands() { return kScriptRows; }
 
 }  // namespace slotmesh::functions

@@ -26,8 +26,8 @@ struct Wire {
   std::deque<Frame> frames;
 };
 
-struct Member : public ScriptNetwork {
-  Member(Wire& wire, char name) : id(IdOf(name)), wire(wire) { wire.nodes.push_back(id); }
+struct ScriptMember : public ScriptNetwork {
+  ScriptMember(Wire& wire, char name) : id(IdOf(name)), wire(wire) { wire.nodes.push_back(id); }
 
   bool SendScripts(const slots::NodeId& to, std::string frame) override {
     wire.frames.push_back({id, to, std::move(frame)});
@@ -74,7 +74,7 @@ class SharedScriptsTest : public testing::Test {
     while (!wire_.frames.empty()) {
       const Frame frame = std::move(wire_.frames.front());
       wire_.frames.pop_front();
-      for (Member& member : members_) {
+      for (ScriptMember& member : members_) {
         if (member.id != frame.to || old_ == member.id) continue;
         EXPECT_TRUE(member.shared->OnFrame(frame.from, frame.bytes));
         EXPECT_EQ(member.shared->bad_frames(), 0u);
@@ -84,7 +84,7 @@ class SharedScriptsTest : public testing::Test {
   void Pass(int seconds) {
     for (int i = 0; i < 10 * seconds; ++i) {
       now_ms_ += 100;
-      for (Member& member : members_) {
+      for (ScriptMember& member : members_) {
         if (old_ != member.id) member.shared->Tick(now_ms_);
       }
       Settle();
@@ -100,7 +100,7 @@ class SharedScriptsTest : public testing::Test {
   }
 
   Wire wire_;
-  std::deque<Member> members_;
+  std::deque<ScriptMember> members_;
   slots::NodeId old_;  // Of a release that knows nothing of this.
   int64_t now_ms_ = 0;
 };
@@ -165,7 +165,7 @@ TEST_F(SharedScriptsTest, AFlushEmptiesAllAndNothingComesBack) {
   Pass(3);
   EXPECT_EQ(Where(hash), "");
   // Clients send it to every node.
-  for (Member& member : members_) member.Flush(now_ms_);
+  for (ScriptMember& member : members_) member.Flush(now_ms_);
   const std::string next = members_[2].Load("g", now_ms_);
   Pass(1);
   EXPECT_EQ(Where(next), "abc");
@@ -183,7 +183,7 @@ TEST_F(SharedScriptsTest, NothingChangesWhileAScriptRuns) {
 
 TEST_F(SharedScriptsTest, ANodeOfAnEarlierReleaseIsLeftAlone) {
   members_[2].Restart();
-  for (Member& member : members_) member.shared->OnLost(members_[2].id);
+  for (ScriptMember& member : members_) member.shared->OnLost(members_[2].id);
   old_ = members_[2].id;
   Pass(1);
   members_[0].Load("f", now_ms_);

@@ -2,6 +2,7 @@
 # keep books (table, updates, probing, suspicion, overlay); the machine that decides; a simulated
 # cluster of machines for the tests.
 
+load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
 load("//gossip/sim:copts.bzl", "SIMULATED")
 
 package(default_visibility = ["//visibility:private"])
@@ -204,3 +205,5 @@ cc_test(
         "@gtest",
     ],
 )
+
+compile_in_groups()

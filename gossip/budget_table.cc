@@ -1,4 +1,4 @@
-// Prints what gossip costs an idle cluster: `bazel run -c opt //gossip:budget_table -- [nodes...]`.
+// Prints what gossip costs an idle cluster: `bazel run //gossip:budget_table -- [nodes...]`.
 #include <cstdio>
 #include <cstdlib>
 #include <vector>

@@ -13,7 +13,7 @@ namespace {
 
 constexpr int kSeeds = 1000;
 
-constexpr absl::Duration kT = absl::Seconds(1);
+constexpr absl::Duration kChaosTimeout = absl::Seconds(1);
 constexpr absl::Duration kChaosTime = absl::Seconds(20);
 constexpr absl::Duration kHealedWithin = absl::Seconds(7);  // 2 T + 5 s.
 
@@ -24,7 +24,7 @@ ClusterSimOptions OptionsFor(uint64_t seed) {
   options.nodes = 3 + static_cast<int>(random.Below(7));
   options.voters = random.Below(2) == 0 ? std::min(options.nodes, 5) : 3;
   options.shard_size = 1 + static_cast<int>(random.Below(3));
-  options.node_timeout = kT;
+  options.node_timeout = kChaosTimeout;
   options.faults = {.loss_percent = random.Fraction() * 3,
                     .duplicate_percent = random.Fraction() * 2,
                     .slow_percent = random.Fraction() * 2};
@@ -70,7 +70,7 @@ uint64_t RunSeed(uint64_t seed) {
   const ClusterSimOptions options = OptionsFor(seed);
   ClusterSim cluster(options);
   sim::Chaos chaos(cluster.hosts(), cluster.links(), ChaosFor(options));
-  cluster.scheduler().RunFor(2 * kT);
+  cluster.scheduler().RunFor(2 * kChaosTimeout);
   chaos.Begin();
   ScheduleMaps(cluster, 6);
   cluster.scheduler().RunFor(kChaosTime);
@@ -82,8 +82,8 @@ uint64_t RunSeed(uint64_t seed) {
     chaos.HealLinks();
     StartVoters(cluster);
   }
-  const bool converged =
-      cluster.scheduler().RunUntil([&] { return cluster.Converged(); }, kHealedWithin, kT / 10);
+  const bool converged = cluster.scheduler().RunUntil([&] { return cluster.Converged(); },
+                                                      kHealedWithin, kChaosTimeout / 10);
   EXPECT_TRUE(cluster.scheduler().status().ok()) << cluster.scheduler().status().message();
   EXPECT_TRUE(converged) << "not healed: " << cluster.Describe();
   return cluster.scheduler().trace_hash();

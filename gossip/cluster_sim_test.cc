@@ -9,7 +9,7 @@
 namespace slotmesh::gossip {
 namespace {
 
-constexpr absl::Duration kT = absl::Seconds(3);
+constexpr absl::Duration kClusterTimeout = absl::Seconds(3);
 
 testing::AssertionResult RunUntilConverged(ClusterSim& cluster, absl::Duration limit) {
   if (cluster.scheduler().RunUntil([&] { return cluster.Converged(); }, limit,
@@ -37,15 +37,15 @@ TEST(ClusterSimTest, ADeadNodeIsFoundAfterTAndSoonAfter) {
     cluster.scheduler().RunFor(absl::Seconds(10));
     const absl::Time start = cluster.scheduler().now();
     cluster.hosts().Crash(4);
-    ASSERT_TRUE(
-        cluster.scheduler().RunUntil([&] { return cluster.AllSee(4, State::kDead); }, 3 * kT))
+    ASSERT_TRUE(cluster.scheduler().RunUntil([&] { return cluster.AllSee(4, State::kDead); },
+                                             3 * kClusterTimeout))
         << cluster.Describe();
     times.push_back(cluster.scheduler().now() - start);
   }
   std::sort(times.begin(), times.end());
-  EXPECT_GE(times.front(), kT - kT / 10 - absl::Milliseconds(100));
-  EXPECT_LE(times[times.size() / 2], kT * 1.15);
-  EXPECT_LE(times.back(), kT * 1.4);
+  EXPECT_GE(times.front(), kClusterTimeout - kClusterTimeout / 10 - absl::Milliseconds(100));
+  EXPECT_LE(times[times.size() / 2], kClusterTimeout * 1.15);
+  EXPECT_LE(times.back(), kClusterTimeout * 1.4);
 }
 
 TEST(ClusterSimTest, NobodyAliveIsTakenForDeadUnderLoss) {
@@ -71,7 +71,7 @@ TEST(ClusterSimTest, BothSidesOfAPartitionAgreeAgainAfterHealing) {
     ClusterSim cluster({.seed = seed, .nodes = 6, .voters = 3, .shard_size = 2});
     cluster.scheduler().RunFor(absl::Seconds(5));
     cluster.links().Partition({0, 4}, {1, 2, 3, 5});
-    cluster.scheduler().RunFor(4 * kT);
+    cluster.scheduler().RunFor(4 * kClusterTimeout);
     for (const int observer : {1, 2, 3, 5}) {
       EXPECT_FALSE(cluster.view(observer).isolated());
       EXPECT_EQ(cluster.StateOf(observer, 0), State::kDead);
@@ -83,7 +83,7 @@ TEST(ClusterSimTest, BothSidesOfAPartitionAgreeAgainAfterHealing) {
     EXPECT_NE(cluster.StateOf(0, 1), State::kDead) << "the smaller side judges nobody";
     cluster.ChangeMap(1);
     cluster.links().HealAll();
-    EXPECT_TRUE(RunUntilConverged(cluster, kT)) << cluster.Describe();
+    EXPECT_TRUE(RunUntilConverged(cluster, kClusterTimeout)) << cluster.Describe();
   }
 }
 
@@ -96,7 +96,7 @@ TEST(ClusterSimTest, ANodeThatHearsNobodyBlamesNobody) {
     cluster.OnChange(
         [&](int, const StateChange& change) { deaths += change.after == State::kDead; });
     cluster.links().PartitionOneWay({1, 2, 3, 4}, {0});  // Deaf: it can still talk.
-    cluster.scheduler().RunFor(10 * kT);
+    cluster.scheduler().RunFor(10 * kClusterTimeout);
     EXPECT_EQ(deaths, 0);
     EXPECT_TRUE(cluster.view(0).isolated());
   }
@@ -112,13 +112,13 @@ TEST(ClusterSimTest, ALinkThatIsCutBetweenTwoNodesKillsNeither) {
     cluster.OnChange(
         [&](int, const StateChange& change) { blamed += change.after != State::kAlive; });
     seed % 2 == 0 ? cluster.links().CutBoth(0, 1) : cluster.links().Cut(0, 1);
-    cluster.scheduler().RunFor(10 * kT);
+    cluster.scheduler().RunFor(10 * kClusterTimeout);
     EXPECT_EQ(blamed, 0) << "not even suspected: " << cluster.Describe();
     EXPECT_EQ(cluster.StateOf(1, 0), State::kAlive);
     // What failover goes by is still the truth about the link.
     const absl::Time local_now = cluster.hosts().LocalNow(1);
-    EXPECT_GT(local_now - cluster.view(1).LastHeard(cluster.id(0)), 9 * kT);
-    EXPECT_LT(local_now - cluster.view(1).LastHeard(cluster.id(2)), kT / 2);
+    EXPECT_GT(local_now - cluster.view(1).LastHeard(cluster.id(0)), 9 * kClusterTimeout);
+    EXPECT_LT(local_now - cluster.view(1).LastHeard(cluster.id(2)), kClusterTimeout / 2);
   }
 }
 
@@ -129,7 +129,7 @@ TEST(ClusterSimTest, AStoppedProcessIsTakenForDeadAndRefutesWhenItGoesOn) {
     cluster.scheduler().RunFor(absl::Seconds(5));
     const Incarnation before = cluster.view(3).incarnation();
     cluster.hosts().Pause(3);
-    cluster.scheduler().RunFor(3 * kT);
+    cluster.scheduler().RunFor(3 * kClusterTimeout);
     EXPECT_TRUE(cluster.AllSee(3, State::kDead));
     int blamed = 0;
     cluster.OnChange([&](int observer, const StateChange& change) {
@@ -152,11 +152,12 @@ TEST(ClusterSimTest, ARestartedProcessIsKnownByItsNewBootIdWhateverItsClock) {
     cluster.scheduler().RunFor(absl::Seconds(5));
     const slots::BootId before = cluster.view(0).Find(cluster.id(3))->boot;
     cluster.hosts().Crash(3);
-    cluster.scheduler().RunFor(seed % 4 < 2 ? kT / 4 : 3 * kT);  // Unnoticed, or found dead.
+    cluster.scheduler().RunFor(seed % 4 < 2 ? kClusterTimeout / 4
+                                            : 3 * kClusterTimeout);  // Unnoticed, or found dead.
     cluster.hosts().Start(3);
     cluster.scheduler().RunFor(absl::Seconds(1));
     ASSERT_TRUE(RunUntilConverged(cluster, absl::Seconds(1)));
-    cluster.scheduler().RunFor(kT / 5);
+    cluster.scheduler().RunFor(kClusterTimeout / 5);
     for (int observer = 0; observer < 3; ++observer) {
       const MemberView member = *cluster.view(observer).Find(cluster.id(3));
       EXPECT_NE(member.boot, before);
@@ -175,9 +176,9 @@ TEST(ClusterSimTest, MembersComeAndGoWithTheMap) {
   EXPECT_FALSE(cluster.view(1).Find(cluster.id(4)).has_value());
   EXPECT_EQ(cluster.view(4).size(), 4u) << "the removed node learns that it is none";
   EXPECT_EQ(cluster.machine(4)->stats().bad_messages, 0u);
-  cluster.scheduler().RunFor(10 * kT);
+  cluster.scheduler().RunFor(10 * kClusterTimeout);
   cluster.ChangeMap(0, {0, 1, 2, 3, 4});
-  EXPECT_TRUE(RunUntilConverged(cluster, kT));
+  EXPECT_TRUE(RunUntilConverged(cluster, kClusterTimeout));
   EXPECT_EQ(cluster.view(4).size(), 5u);
 }
 
@@ -185,7 +186,7 @@ TEST(ClusterSimTest, BeatsCarryWhatANodeSaysAboutItself) {
   ClusterSim cluster({.nodes = 3});
   cluster.scheduler().RunFor(absl::Seconds(3));
   cluster.SetLocal(1, {.ledger_term = 9, .replication_offset = 12345, .load_permille = 250});
-  cluster.scheduler().RunFor(kT / 5);
+  cluster.scheduler().RunFor(kClusterTimeout / 5);
   const Beat& beat = cluster.view(0).Find(cluster.id(1))->heard->beat;
   EXPECT_EQ(beat.ledger_term, 9u);
   EXPECT_EQ(beat.replication_offset, 12345u);

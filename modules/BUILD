@@ -1,5 +1,6 @@
 # Redis modules: loading them, their commands, and the functions of the C interface (api/).
 load("//bazel:fuzz.bzl", "fuzz_test")
+load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
 load("//node/commands/testing:scripts.bzl", "script_test")
 
 package(default_visibility = ["//modules:__subpackages__"])
@@ -145,6 +146,7 @@ cc_library(
         "modules.cc",
     ],
     linkopts = ["-ldl"],
+    part = "host",
     visibility = [
         "//modules:__subpackages__",
         "//node/app:__pkg__",
@@ -322,3 +324,5 @@ fuzz_test(
         "//slots:check",
     ],
 )
+
+compile_in_groups()

@@ -11,7 +11,7 @@ namespace {
 using slotmesh::node::ParseInt64;
 
 constexpr std::string_view kLineEnd = "\r\n";
-constexpr int kDepthMax = 64;
+constexpr int kReplyDepthMax = 64;
 
 // A bulk string of `size` bytes and its line end stand at the start of `bytes`.
 bool EndsAt(std::string_view bytes, size_t size) {
@@ -22,7 +22,7 @@ bool EndsAt(std::string_view bytes, size_t size) {
 // it is cut short or is none.
 std::optional<size_t> SkipReply(std::string_view bytes, int depth = 0) {
   const size_t line_end = bytes.find(kLineEnd);
-  if (line_end == std::string_view::npos || line_end == 0 || depth > kDepthMax) {
+  if (line_end == std::string_view::npos || line_end == 0 || depth > kReplyDepthMax) {
     return std::nullopt;
   }
   const char kind = bytes[0];

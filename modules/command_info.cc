@@ -18,7 +18,7 @@ using slots::KeyFlag;
 using slots::KeySpec;
 
 // Deeper arguments are no description of a command.
-constexpr int kDepthMax = 16;
+constexpr int kArgumentDepthMax = 16;
 // Bytes of an argument's entry up to `display_text`, which callers of before 7.2 do not have.
 constexpr size_t kArgSizeWithoutDisplay = offsetof(RedisModuleCommandArg, display_text);
 
@@ -31,7 +31,7 @@ const T& At(const T* array, size_t size, size_t index) {
 }
 
 // The name that COMMAND DOCS shows; empty for an unknown type.
-std::string_view NameOf(RedisModuleCommandArgType type) {
+std::string_view ArgumentTypeName(RedisModuleCommandArgType type) {
   switch (type) {
     case REDISMODULE_ARG_TYPE_STRING:
       return "string";
@@ -56,9 +56,9 @@ std::string_view NameOf(RedisModuleCommandArgType type) {
 }
 
 // What is read of `info`.
-class Reader {
+class InfoReader {
  public:
-  Reader(const RedisModuleCommandInfo& info, RedisModuleCommand& command)
+  InfoReader(const RedisModuleCommandInfo& info, RedisModuleCommand& command)
       : info_(info), command_(command), row_(command.row) {}
 
   absl::Status Read() {
@@ -174,7 +174,7 @@ class Reader {
   absl::Status Arguments(const RedisModuleCommandArg* args, int depth,
                          std::vector<node::Argument>* out) {
     if (args == nullptr) return absl::OkStatus();
-    if (depth > kDepthMax) return Invalid("its arguments are nested too deeply");
+    if (depth > kArgumentDepthMax) return Invalid("its arguments are nested too deeply");
     for (size_t i = 0;; ++i) {
       const auto& arg = At(args, info_.version->sizeof_arg, i);
       if (arg.name == nullptr) return absl::OkStatus();
@@ -190,7 +190,7 @@ class Reader {
       return Invalid(StrCat("argument '", arg.name, "' ", what));
     };
     out->name = arg.name;
-    out->type = NameOf(arg.type);
+    out->type = ArgumentTypeName(arg.type);
     if (out->name.empty()) return invalid("has no name");
     if (out->type.empty()) return invalid("is of a type that is not known");
     if (arg.type == REDISMODULE_ARG_TYPE_PURE_TOKEN && arg.token == nullptr) {
@@ -226,7 +226,7 @@ class Reader {
 }  // namespace
 
 absl::Status FillIn(const RedisModuleCommandInfo& info, RedisModuleCommand& command) {
-  Reader reader(info, command);
+  InfoReader reader(info, command);
   const absl::Status status = reader.Read();
   if (status.ok()) reader.Commit();
   return status;

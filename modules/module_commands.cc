@@ -36,7 +36,7 @@ void Answer(CommandContext& ctx, const absl::Status& status) {
   ctx.reply().Error(status);
 }
 
-void Load(CommandContext& ctx, Args args) {
+void LoadCommand(CommandContext& ctx, Args args) {
   if (!IsAllowed(ctx)) return;
   LoadRequest request{.path = std::string(args[2])};
   for (const std::string_view word : args.subspan(3)) request.args.emplace_back(word);
@@ -124,7 +124,7 @@ constexpr CommandSpec kSubcommands[] = {
     },
     {
         .name = "load",
-        .handler = &Load,
+        .handler = &LoadCommand,
         .arity = Arity::AtLeast(3),
         .flags = kChanging,
         .group = "server",

@@ -28,7 +28,7 @@ absl::Status Hand(Call call) {
 }
 
 // Names of the bits, those of more bits first as the module lists them.
-std::string NameOf(const EnumConfig& config, int value, bool bits) {
+std::string EnumValueName(const EnumConfig& config, int value, bool bits) {
   std::string names;
   int rest = value;
   for (const auto& [name, number] : config.values) {
@@ -81,7 +81,7 @@ absl::Status ParseNumber(const NumberConfig<Number>& config, std::string_view te
   return Reason(StrCat("argument must be between ", config.min, " and ", config.max, " inclusive"));
 }
 
-struct Reader {
+struct ValueReader {
   const ModuleConfig& config;
 
   std::string operator()(const BoolConfig& kind) const {
@@ -96,8 +96,8 @@ struct Reader {
     return text == nullptr ? "" : std::string(text->view());
   }
   std::string operator()(const EnumConfig& kind) const {
-    return NameOf(kind, kind.get(config.name.c_str(), config.private_data),
-                  config.Has(REDISMODULE_CONFIG_BITFLAGS));
+    return EnumValueName(kind, kind.get(config.name.c_str(), config.private_data),
+                         config.Has(REDISMODULE_CONFIG_BITFLAGS));
   }
 };
 
@@ -111,7 +111,7 @@ struct Defaults {
   }
   std::string operator()(const StringConfig& kind) const { return kind.default_value; }
   std::string operator()(const EnumConfig& kind) const {
-    return NameOf(kind, kind.default_value, config.Has(REDISMODULE_CONFIG_BITFLAGS));
+    return EnumValueName(kind, kind.default_value, config.Has(REDISMODULE_CONFIG_BITFLAGS));
   }
 };
 
@@ -170,7 +170,7 @@ RedisModuleConfigType ModuleConfig::type() const {
   return REDISMODULE_CONFIG_TYPE_NUMERIC;
 }
 
-std::string ModuleConfig::Value() const { return std::visit(Reader{*this}, kind); }
+std::string ModuleConfig::Value() const { return std::visit(ValueReader{*this}, kind); }
 std::string ModuleConfig::Default() const { return std::visit(Defaults{*this}, kind); }
 absl::Status ModuleConfig::Set(std::string_view text) {
   return std::visit(Writer{*this, text}, kind);

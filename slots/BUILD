@@ -1,3 +1,5 @@
+load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
+
 package(default_visibility = ["//visibility:public"])
 
 cc_library(
@@ -316,3 +318,5 @@ cc_test(
         "@rapidcheck",
     ],
 )
+
+compile_in_groups()

@@ -110,22 +110,22 @@ constexpr Row kRows[] = {
     {kLmpop, "LMPOP 0", ""},
 };
 
-std::vector<std::string> Split(const char* line) {
+std::vector<std::string> SplitLine(const char* line) {
   std::vector<std::string> words = absl::StrSplit(line, ' ');
   for (std::string& word : words) word = word == "_" ? "" : word;
   return words;
 }
 
-std::vector<std::string_view> Views(const std::vector<std::string>& words) {
+std::vector<std::string_view> ViewsOf(const std::vector<std::string>& words) {
   return {words.begin(), words.end()};
 }
 
 TEST(MovableKeys, FindsWhatTheCommandItselfWouldUse) {
   for (const Row& row : kRows) {
-    const std::vector<std::string> words = Split(row.request);
+    const std::vector<std::string> words = SplitLine(row.request);
     KeyRefs keys;
     std::string text;
-    if (row.function(Views(words), &keys) != KeyStatus::kOk) {
+    if (row.function(ViewsOf(words), &keys) != KeyStatus::kOk) {
       EXPECT_TRUE(keys.empty()) << row.request;
       text = "invalid";
     }
@@ -144,7 +144,7 @@ RC_GTEST_PROP(MovableKeysProperty, AnyWordsGiveKeysAmongThem, ()) {
            &SortKeys, &SortReadOnlyKeys, &MigrateKeys, &SetKeys, &BitFieldKeys, &GeoRadiusKeys,
            &GeoRadiusByMemberKeys, &XReadKeys, &XReadGroupKeys, kZunionStore, kLmpop}) {
     KeyRefs keys;
-    const KeyStatus status = function(Views(words), &keys);
+    const KeyStatus status = function(ViewsOf(words), &keys);
     RC_ASSERT(status == KeyStatus::kOk || (status == KeyStatus::kInvalid && keys.empty()));
     for (const KeyRef& key : keys) RC_ASSERT(key.word >= 1 && key.word < words.size());
   }

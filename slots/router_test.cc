@@ -12,11 +12,11 @@
 namespace slotmesh::slots {
 namespace {
 
-NodeId Node(char c) { return NodeId::FromBytes(std::string(20, c)); }
-ShardId Shard(char c) { return ShardId::FromBytes(std::string(20, c)); }
+NodeId RoutedNode(char c) { return NodeId::FromBytes(std::string(20, c)); }
+ShardId RoutedShard(char c) { return ShardId::FromBytes(std::string(20, c)); }
 
 NodeInfo Member(char node, char shard) {
-  return {.id = Node(node), .shard = Shard(shard), .ip = std::string("10.0.0.") + node};
+  return {.id = RoutedNode(node), .shard = RoutedShard(shard), .ip = std::string("10.0.0.") + node};
 }
 
 // Nodes: a (primary) and b (replica) of A; c of B; d of C, which has no primary at the moment; e of
@@ -24,10 +24,11 @@ NodeInfo Member(char node, char shard) {
 std::shared_ptr<const SlotMap> TestMap() {
   SlotMapData data;
   data.nodes = {Member('a', 'A'), Member('b', 'A'), Member('c', 'B'), Member('d', 'C')};
-  data.nodes.push_back({.id = Node('e'), .ip = "10.0.0.e"});
-  data.shards.push_back({.id = Shard('A'), .primary = Node('a'), .replicas = {Node('b')}});
-  data.shards.push_back({.id = Shard('B'), .primary = Node('c')});
-  data.shards.push_back({.id = Shard('C'), .replicas = {Node('d')}});
+  data.nodes.push_back({.id = RoutedNode('e'), .ip = "10.0.0.e"});
+  data.shards.push_back(
+      {.id = RoutedShard('A'), .primary = RoutedNode('a'), .replicas = {RoutedNode('b')}});
+  data.shards.push_back({.id = RoutedShard('B'), .primary = RoutedNode('c')});
+  data.shards.push_back({.id = RoutedShard('C'), .replicas = {RoutedNode('d')}});
   data.shards[0].slots = SlotSet::Of(0, 99);
   data.shards[1].slots = SlotSet::Of(100, 199);
   data.shards[2].slots = SlotSet::Of(200, 299);
@@ -75,8 +76,8 @@ class Bench {
  public:
   Bench() {
     for (Slot slot : {5, 105, 205, 305}) {
-      migrating_.SetMigrating(slot, Node('c'));
-      importing_.SetImporting(slot, Node('c'));
+      migrating_.SetMigrating(slot, RoutedNode('c'));
+      importing_.SetImporting(slot, RoutedNode('c'));
     }
   }
 
@@ -84,7 +85,7 @@ class Bench {
     const OpenSlots& open = c.open == Open::kNo          ? closed_
                             : c.open == Open::kMigrating ? migrating_
                                                          : importing_;
-    RoutingView view(*map_, Node(c.self), open);
+    RoutingView view(*map_, RoutedNode(c.self), open);
     view.cluster_ok = !c.down;
     view.allow_reads_when_down = c.reads_when_down;
     view.allow_pubsubshard_when_down = c.pubsub_when_down;
@@ -250,7 +251,7 @@ TEST(Router, AsksForPresenceOnceAndOnlyIfTheOutcomeDependsOnIt) {
   EXPECT_GT(asked, 0);
 }
 
-struct Row {
+struct RouteRow {
   const char* claim;
   Case request;
   RouteOutcome outcome;
@@ -258,7 +259,7 @@ struct Row {
 };
 
 // The contract as documentation: one row a sentence. First what holds in any slot.
-std::vector<Row> ClosedSlotRows() {
+std::vector<RouteRow> ClosedSlotRows() {
   using enum RouteOutcome;
   return {
       {"own slot", {}, kServe},
@@ -304,7 +305,7 @@ std::vector<Row> ClosedSlotRows() {
 }
 
 // And what in a slot that is open.
-std::vector<Row> OpenSlotRows() {
+std::vector<RouteRow> OpenSlotRows() {
   using enum RouteOutcome;
   return {
       {"MOVE in a migrating slot", {.open = Open::kMigrating, .across_databases = true}, kTryAgain},
@@ -369,13 +370,13 @@ std::vector<Row> OpenSlotRows() {
 
 TEST(Router, Contract) {
   const Bench bench;
-  std::vector<Row> rows = ClosedSlotRows();
-  for (const Row& row : OpenSlotRows()) rows.push_back(row);
-  for (const Row& row : rows) {
+  std::vector<RouteRow> rows = ClosedSlotRows();
+  for (const RouteRow& row : OpenSlotRows()) rows.push_back(row);
+  for (const RouteRow& row : rows) {
     const RouteDecision decision = bench.Run(row.request).decision;
     EXPECT_EQ(decision.outcome, row.outcome) << row.claim;
     const NodeInfo* const target =
-        row.target == 0 ? nullptr : bench.map().FindNode(Node(row.target));
+        row.target == 0 ? nullptr : bench.map().FindNode(RoutedNode(row.target));
     EXPECT_EQ(decision.target, target) << row.claim;
     EXPECT_EQ(decision.slot, row.request.keys == Keys::kNone ? 0 : row.request.slot) << row.claim;
   }
@@ -384,8 +385,8 @@ TEST(Router, Contract) {
 TEST(Router, ASlotThatMigratesToANodeThatLeftSaysTryAgain) {
   const std::shared_ptr<const SlotMap> map = TestMap();
   OpenSlots open;
-  open.SetMigrating(5, Node('x'));
-  const RoutingView view(*map, Node('a'), open);
+  open.SetMigrating(5, RoutedNode('x'));
+  const RoutingView view(*map, RoutedNode('a'), open);
   RouteRequest request;
   request.keys.Add(5);
   EXPECT_EQ(Route(view, request, [] { return KeyPresence::kNone; }).outcome,
@@ -412,12 +413,12 @@ TEST(OpenSlots, ALaterWordReplacesTheEarlierOne) {
   OpenSlots open;
   EXPECT_TRUE(open.empty());
   EXPECT_EQ(open.Find(7), nullptr);
-  open.SetMigrating(7, Node('a'));
-  EXPECT_EQ(open.Find(7)->migrating_to, Node('a'));
-  open.SetImporting(7, Node('b'));
+  open.SetMigrating(7, RoutedNode('a'));
+  EXPECT_EQ(open.Find(7)->migrating_to, RoutedNode('a'));
+  open.SetImporting(7, RoutedNode('b'));
   EXPECT_TRUE(open.Find(7)->migrating_to.is_zero());
-  EXPECT_EQ(open.Find(7)->importing_from, Node('b'));
-  open.SetMigrating(3, Node('a'));
+  EXPECT_EQ(open.Find(7)->importing_from, RoutedNode('b'));
+  open.SetMigrating(3, RoutedNode('a'));
   EXPECT_EQ(open.all().size(), 2u);
   EXPECT_EQ(open.all().begin()->first, 3);
   open.Close(7);

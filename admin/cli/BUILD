@@ -1,9 +1,12 @@
+load("//bazel:groups.bzl", "QUICK_TO_COMPILE", "cc_library", "cc_test", "compile_in_groups")
+
 package(default_visibility = ["//admin:__subpackages__"])
 
 cc_library(
     name = "choose",
     srcs = ["choose.cc"],
     hdrs = ["choose.h"],
+    part = "session",
     deps = [
         "//admin:admin_proto",
         "//admin:member_name",
@@ -51,6 +54,7 @@ cc_library(
     name = "resp_client",
     srcs = ["resp_client.cc"],
     hdrs = ["resp_client.h"],
+    part = "session",
     deps = [
         "//node/resp:reply_reader",
         "//node/resp:request_text",
@@ -64,6 +68,7 @@ cc_library(
     name = "client",
     srcs = ["client.cc"],
     hdrs = ["client.h"],
+    part = "client",
     deps = [
         "//admin:admin_proto",
         "//gossip/bus:auth",
@@ -94,6 +99,7 @@ cc_library(
         "newcomer.h",
         "session.h",
     ],
+    part = "session",
     deps = [
         ":choose",
         ":client",
@@ -271,6 +277,7 @@ cc_test(
 cc_library(
     name = "main",
     srcs = ["main.cc"],
+    part = "entry",
     deps = [
         ":cli",
         "//node/cluster/net:resolver",
@@ -355,3 +362,5 @@ cc_test(
         "@gtest",
     ],
 )
+
+compile_in_groups(copts = QUICK_TO_COMPILE)

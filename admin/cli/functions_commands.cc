@@ -39,8 +39,8 @@ const wire::Library* Find(const wire::LibrariesReply& reply, const std::string& 
 }
 
 // Appends to `drift` each library in which `reply` differs from `cluster`, the newest known state.
-void Compare(const wire::LibrariesReply& cluster, const wire::LibrariesReply& reply,
-             const std::string& node, std::vector<LibraryDrift>* drift) {
+void CompareLibraries(const wire::LibrariesReply& cluster, const wire::LibrariesReply& reply,
+                      const std::string& node, std::vector<LibraryDrift>* drift) {
   std::set<std::string> names;
   for (const wire::Library& library : cluster.libraries()) names.insert(library.name());
   for (const wire::Library& library : reply.libraries()) names.insert(library.name());
@@ -85,7 +85,7 @@ LibraryDiff DiffOf(const std::vector<MemberLibraries>& members) {
       const std::string why(member.reply.status().message());
       diff.drift.push_back({.node = node, .problem = absl::StrCat("does not answer: ", why)});
     } else {
-      Compare(decided, *member.reply, node, &diff.drift);
+      CompareLibraries(decided, *member.reply, node, &diff.drift);
     }
     if (diff.drift.size() == before) ++diff.members;
   }

@@ -12,7 +12,7 @@
 namespace slotmesh::admin {
 namespace {
 
-using Json = nlohmann::json;
+using ApiJson = nlohmann::json;
 
 // True for the characters of object names and label values. They need no quoting.
 bool IsPlain(const std::string& text) {
@@ -36,7 +36,7 @@ absl::StatusOr<std::string> ReadAccountFile(const KubernetesAccess& access, cons
       StrCat("cannot read ", path, ": mount the pod's service account, or give --service-account"));
 }
 
-absl::StatusOr<Json> Get(const KubernetesAccess& access, const std::string& path) {
+absl::StatusOr<ApiJson> Get(const KubernetesAccess& access, const std::string& path) {
   const std::optional<std::string> host = access.environment.getenv("KUBERNETES_SERVICE_HOST");
   const std::optional<std::string> port = access.environment.getenv("KUBERNETES_SERVICE_PORT");
   if (!host.has_value() || !port.has_value()) {
@@ -59,14 +59,14 @@ absl::StatusOr<Json> Get(const KubernetesAccess& access, const std::string& path
         StrCat(answer, ": allow the pod's service account to get that object"));
   }
   if (reply->status != 200) return absl::UnavailableError(answer);
-  Json object = Json::parse(reply->body, nullptr, /*allow_exceptions=*/false);
+  ApiJson object = ApiJson::parse(reply->body, nullptr, /*allow_exceptions=*/false);
   if (!object.is_object()) return absl::UnavailableError(StrCat(answer, ", but not with JSON"));
   return object;
 }
 
 // Null if a step of the path is missing.
-Json At(const Json& object, std::initializer_list<const char*> path) {
-  const Json* at = &object;
+ApiJson At(const ApiJson& object, std::initializer_list<const char*> path) {
+  const ApiJson* at = &object;
   for (const char* key : path) {
     const auto found = at->find(key);
     if (found == at->end()) return nullptr;
@@ -75,7 +75,7 @@ Json At(const Json& object, std::initializer_list<const char*> path) {
   return *at;
 }
 
-bool IsInt32(const Json& value) { return value.is_number_unsigned() && value <= INT32_MAX; }
+bool IsInt32(const ApiJson& value) { return value.is_number_unsigned() && value <= INT32_MAX; }
 
 }  // namespace
 
@@ -84,11 +84,11 @@ absl::StatusOr<uint32_t> ReadOrdinalLimit(const KubernetesAccess& access,
   if (absl::Status named = CheckName(stateful_set); !named.ok()) return named;
   const absl::StatusOr<std::string> space = ReadAccountFile(access, "namespace");
   if (!space.ok()) return space.status();
-  const absl::StatusOr<Json> set =
+  const absl::StatusOr<ApiJson> set =
       Get(access, StrCat("/apis/apps/v1/namespaces/", *space, "/statefulsets/", stateful_set));
   if (!set.ok()) return set.status();
-  const Json replicas = At(*set, {"spec", "replicas"});
-  const Json start = At(*set, {"spec", "ordinals", "start"});
+  const ApiJson replicas = At(*set, {"spec", "replicas"});
+  const ApiJson start = At(*set, {"spec", "ordinals", "start"});
   if (!IsInt32(replicas) || !(start.is_null() || IsInt32(start))) {
     return absl::UnavailableError(StrCat("the StatefulSet ", stateful_set, " has no valid size"));
   }
@@ -98,9 +98,9 @@ absl::StatusOr<uint32_t> ReadOrdinalLimit(const KubernetesAccess& access,
 
 absl::StatusOr<std::string> ReadZone(const KubernetesAccess& access, const std::string& node) {
   if (absl::Status named = CheckName(node); !named.ok()) return named;
-  const absl::StatusOr<Json> object = Get(access, StrCat("/api/v1/nodes/", node));
+  const absl::StatusOr<ApiJson> object = Get(access, StrCat("/api/v1/nodes/", node));
   if (!object.ok()) return object.status();
-  const Json zone = At(*object, {"metadata", "labels", "topology.kubernetes.io/zone"});
+  const ApiJson zone = At(*object, {"metadata", "labels", "topology.kubernetes.io/zone"});
   if (zone.is_null()) return "";
   if (zone.is_string() && IsPlain(zone.get<std::string>())) return zone.get<std::string>();
   return absl::UnavailableError(StrCat("the zone label of the node ", node, " is malformed"));

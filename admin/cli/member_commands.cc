@@ -30,7 +30,7 @@ absl::Status RunCommand(const std::string& command, const wire::Node& node, bool
   return absl::AbortedError(absl::StrCat("the command failed (", how, "): ", line));
 }
 
-absl::Status Ask(Members& members, const wire::Node& node, wire::ClusterStatus* status) {
+absl::Status AskMember(Members& members, const wire::Node& node, wire::ClusterStatus* status) {
   return members.With(node, [status](AdminClient& client) {
     absl::StatusOr<wire::ClusterStatus> answer = client.Status();
     if (answer.ok()) *status = *std::move(answer);
@@ -46,7 +46,7 @@ absl::StatusOr<wire::ClusterStatus> LookFromElsewhere(Members& members,
   for (const wire::Node& node : known.nodes()) {
     if (node.id() == without) continue;
     wire::ClusterStatus status;
-    last = Ask(members, node, &status);
+    last = AskMember(members, node, &status);
     if (last.ok()) return status;
   }
   return last;
@@ -287,7 +287,7 @@ int RollingRestart(const Invocation& cli, const RollingRestartArguments& args) {
   };
   environment.serves = [&](const wire::Node& node) {
     wire::ClusterStatus status;
-    return Ask(members, node, &status).ok() && status.state() == "ok";
+    return AskMember(members, node, &status).ok() && status.state() == "ok";
   };
   environment.fail_over = [&](const wire::Node& node) {
     return members.With(node, [](AdminClient& client) {

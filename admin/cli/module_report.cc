@@ -12,11 +12,11 @@
 namespace slotmesh::admin {
 namespace {
 
-using Nodes = std::vector<std::string>;
+using NodeNames = std::vector<std::string>;
 
 // A slot may move to any node, and a replica may become a primary: all need the same modules.
-void Compare(const std::string& module, const std::map<int64_t, Nodes>& versions,
-             const Nodes& answering, std::vector<std::string>* warnings) {
+void CompareVersions(const std::string& module, const std::map<int64_t, NodeNames>& versions,
+                     const NodeNames& answering, std::vector<std::string>* warnings) {
   std::set<std::string> having;
   std::vector<std::string> spread;
   for (const auto& [version, nodes] : versions) {
@@ -27,7 +27,7 @@ void Compare(const std::string& module, const std::map<int64_t, Nodes>& versions
     warnings->push_back(absl::StrCat("warning: ", module,
                                      " has different versions: ", absl::StrJoin(spread, ", ")));
   }
-  Nodes missing;
+  NodeNames missing;
   for (const std::string& node : answering) {
     if (!having.contains(node)) missing.push_back(node);
   }
@@ -40,8 +40,8 @@ void Compare(const std::string& module, const std::map<int64_t, Nodes>& versions
 
 ModuleReport ReportOf(const std::vector<Members::MemberModules>& members) {
   ModuleReport report;
-  std::map<std::string, std::map<int64_t, Nodes>> modules;
-  Nodes answering;
+  std::map<std::string, std::map<int64_t, NodeNames>> modules;
+  NodeNames answering;
   for (const Members::MemberModules& member : members) {
     const std::string node = AddressText(*member.node);
     if (!member.reply.ok()) {
@@ -55,7 +55,7 @@ ModuleReport ReportOf(const std::vector<Members::MemberModules>& members) {
     }
   }
   for (auto& [name, versions] : modules) {
-    Compare(name, versions, answering, &report.warnings);
+    CompareVersions(name, versions, answering, &report.warnings);
     for (auto& [version, nodes] : versions) {
       report.loaded.push_back({.module = name, .version = version, .nodes = std::move(nodes)});
     }

@@ -16,7 +16,7 @@ bool IsTransient(const absl::Status& status) {
 }
 
 // The pods of a deleted StatefulSet keep their volumes, and may return as the same cluster.
-absl::StatusOr<uint32_t> ReadLimit(const PodStopEnvironment& env) {
+absl::StatusOr<uint32_t> ReadStopLimit(const PodStopEnvironment& env) {
   absl::StatusOr<uint32_t> limit = env.read_limit();
   if (absl::IsNotFound(limit.status())) return 0;
   return limit;
@@ -25,7 +25,7 @@ absl::StatusOr<uint32_t> ReadLimit(const PodStopEnvironment& env) {
 absl::StatusOr<uint32_t> AwaitLimit(const PodStopEnvironment& env) {
   const absl::Time end = env.now() + kApiPatience;
   for (;; env.sleep(kApiInterval)) {
-    absl::StatusOr<uint32_t> limit = ReadLimit(env);
+    absl::StatusOr<uint32_t> limit = ReadStopLimit(env);
     if (!IsTransient(limit.status()) || env.now() >= end) return limit;
   }
 }
@@ -50,7 +50,7 @@ absl::StatusOr<bool> Leave(uint32_t ordinal, const PodStopEnvironment& env) {
     }
     env.sleep(kPoll);
     if (env.now() - read_at < kApiInterval) continue;
-    limit = ReadLimit(env).value_or(limit);
+    limit = ReadStopLimit(env).value_or(limit);
     read_at = env.now();
   }
   // If this call fails, the node's report expires by itself.

@@ -119,7 +119,7 @@ absl::StatusOr<std::string> FindServer(const std::string& given, const std::stri
   }
   return absl::NotFoundError(
       absl::StrCat("slotmesh-node was not found next to ", own_path,
-                   " nor on PATH: build it (bazel build -c opt //node:slotmesh-node) or name "
+                   " nor on PATH: build it (bazel build //node:slotmesh-node) or name "
                    "it with --server-binary"));
 }
 

@@ -23,7 +23,7 @@ absl::Status Broken(const char* what) {
 }
 
 // A connected socket with its timeouts set, or -1 with errno.
-int ConnectTo(const addrinfo& address, absl::Duration timeout) {
+int ConnectSocket(const addrinfo& address, absl::Duration timeout) {
   const int fd = socket(address.ai_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
   if (fd < 0) return -1;
   int error = 0;
@@ -65,7 +65,7 @@ absl::StatusOr<RespClient> RespClient::Connect(const std::string& host, uint16_t
   }
   int fd = -1;
   for (const addrinfo* each = found; each != nullptr && fd < 0; each = each->ai_next) {
-    fd = ConnectTo(*each, timeout);
+    fd = ConnectSocket(*each, timeout);
   }
   const int error = errno;
   freeaddrinfo(found);

@@ -31,8 +31,8 @@ absl::StatusOr<std::string> FindSecret(const ConnectOptions& options,
 }
 
 // What the node says on its client port.
-absl::StatusOr<NodeLocation> Ask(const HostPort& node, const ConnectOptions& options,
-                                 bool want_secret) {
+absl::StatusOr<NodeLocation> AskLocation(const HostPort& node, const ConnectOptions& options,
+                                         bool want_secret) {
   const auto open = ClientPorts(options);
   if (!open.ok()) return open.status();
   return Locate(node, *open, want_secret);
@@ -64,13 +64,13 @@ absl::StatusOr<Session> ConnectTo(const HostPort& node, const ConnectOptions& op
   if (!secret.ok()) return secret.status();
   std::string bus = options.bus;
   if (bus.empty()) {
-    const auto location = Ask(node, options, secret->empty());
+    const auto location = AskLocation(node, options, secret->empty());
     if (!location.ok()) return location.status();
     if (secret->empty()) *secret = location->secret;
     bus = ToText({node.host, location->bus_port});
   }
   const auto find_secret = [node, options] {
-    const auto location = Ask(node, options, /*want_secret=*/true);
+    const auto location = AskLocation(node, options, /*want_secret=*/true);
     return location.ok() ? location->secret : "";
   };
   auto auth = bus::Authenticator::CreateForCaller(
@@ -96,7 +96,7 @@ void WarnIfOpen(const std::string& node, const ConnectOptions& options,
   if (options.login.password.empty() || !address.ok()) return;
   ConnectOptions anonymous = options;
   anonymous.login = {};
-  if (!Ask(*address, anonymous, /*want_secret=*/false).ok()) return;
+  if (!AskLocation(*address, anonymous, /*want_secret=*/false).ok()) return;
   environment.err(absl::StrCat(
       "slotmesh: warning: ", ToText(*address),
       " serves clients without a password. Give it the requirepass or the users of the other "
@@ -135,7 +135,7 @@ absl::StatusOr<wire::Address> LocateForJoin(const std::string& node, const Conne
                                             std::string* id) {
   const auto address = ParseHostPort(node);
   if (!address.ok()) return address.status();
-  const auto location = Ask(*address, ForNewcomer(options), /*want_secret=*/false);
+  const auto location = AskLocation(*address, ForNewcomer(options), /*want_secret=*/false);
   if (!location.ok()) return location.status();
   if (id != nullptr) *id = location->id;
   wire::Address result;

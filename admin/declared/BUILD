@@ -1,4 +1,6 @@
 # A cluster that forms, repairs and scales itself to match cluster-primaries and cluster-replicas.
+load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
+
 package(default_visibility = [
     "//admin:__subpackages__",
     "//node/app:__pkg__",
@@ -8,7 +10,6 @@ cc_library(
     name = "declaration",
     srcs = ["declaration.cc"],
     hdrs = ["declaration.h"],
-    deps = ["//bazel/precompiled"],
 )
 
 cc_library(
@@ -130,3 +131,5 @@ cc_test(
         "@gtest",
     ],
 )
+
+compile_in_groups()

@@ -9,12 +9,12 @@
 namespace slotmesh::admin {
 namespace {
 
-using Kind = FormingStep::Kind;
+using FormingKind = FormingStep::Kind;
 
-FormingStep Wait(std::string text) { return {.kind = Kind::kWait, .text = std::move(text)}; }
+FormingStep Wait(std::string text) { return {.kind = FormingKind::kWait, .text = std::move(text)}; }
 
 FormingStep Meet(const SeedAnswer& seed, std::string_view purpose) {
-  return {.kind = Kind::kMeet,
+  return {.kind = FormingKind::kMeet,
           .text = StrCat("joining ", seed.standing->hostname, purpose),
           .host = seed.host,
           .bus_port = seed.bus_port};
@@ -86,7 +86,7 @@ FormingStep Gather(const Standing& own, const Survey& survey) {
     return seed.standing->log != own.log;
   });
   if (outside != survey.end()) return Wait(StrCat(outside->standing->hostname, " has not joined"));
-  return {.kind = Kind::kForm, .text = "all nodes have joined, and get their roles"};
+  return {.kind = FormingKind::kForm, .text = "all nodes have joined, and get their roles"};
 }
 
 }  // namespace
@@ -115,14 +115,14 @@ FormingStep FormingMachine::Step(const Declaration& declared, const Standing& ow
   FormingStep step = members.empty()
                          ? Gather(own, survey)
                          : Meet(*members[meets_++ % members.size()], " of the formed cluster");
-  if (step.kind != Kind::kMeet && own.decides) {
+  if (step.kind != FormingKind::kMeet && own.decides) {
     stuck_for_ = absl::ZeroDuration();
     return step;
   }
   stuck_for_ += now - stuck_at.value_or(now);
   stuck_at_ = now;
   if (stuck_for_ < kStuckAfter) return step;
-  return {.kind = Kind::kStartOver,
+  return {.kind = FormingKind::kStartOver,
           .text = "starting over under a new id, because an earlier join did not complete"};
 }
 

@@ -18,7 +18,7 @@ namespace slotmesh::admin {
 namespace {
 
 using testing::HasSubstr;
-using Kind = FormingStep::Kind;
+using FormingKind = FormingStep::Kind;
 
 constexpr Declaration kDeclared{.primaries = 2, .replicas = 1};
 
@@ -40,13 +40,13 @@ FormingStep StepOf(size_t index, const Survey& survey) {
 
 TEST(Forming, FreshNodesGatherAtTheLowestNameAndThenForm) {
   const Survey apart = {Seed(2, 2), Seed(0, 0), Seed(1, 1), Seed(3, 3)};
-  EXPECT_EQ(StepOf(0, apart).kind, Kind::kMeet);
+  EXPECT_EQ(StepOf(0, apart).kind, FormingKind::kMeet);
   EXPECT_EQ(StepOf(0, apart).host, "0");
-  EXPECT_EQ(StepOf(1, apart).kind, Kind::kWait);
+  EXPECT_EQ(StepOf(1, apart).kind, FormingKind::kWait);
   Survey sealed = apart;
   sealed[1].standing->decides = false;
-  EXPECT_EQ(StepOf(0, sealed).kind, Kind::kWait);
-  EXPECT_EQ(StepOf(0, {Seed(0, 0), Seed(1, 0), Seed(2, 0), Seed(3, 0)}).kind, Kind::kForm);
+  EXPECT_EQ(StepOf(0, sealed).kind, FormingKind::kWait);
+  EXPECT_EQ(StepOf(0, {Seed(0, 0), Seed(1, 0), Seed(2, 0), Seed(3, 0)}).kind, FormingKind::kForm);
 }
 
 TEST(Forming, Safety29AnyDoubtPreventsForming) {
@@ -56,7 +56,7 @@ TEST(Forming, Safety29AnyDoubtPreventsForming) {
        {SeedAnswer{.host = "4"}, Seed(4, 4, History::kUnknown), Seed(4, 4, History::kOwnData),
         Seed(4, 4, History::kFormed, /*decides=*/false), stranger}) {
     const FormingStep step = StepOf(0, {Seed(0, 0), Seed(1, 0), Seed(2, 0), Seed(3, 0), fifth});
-    EXPECT_EQ(step.kind, Kind::kWait) << step.text;
+    EXPECT_EQ(step.kind, FormingKind::kWait) << step.text;
   }
 }
 
@@ -67,18 +67,18 @@ TEST(Forming, Safety29OnlyTheDeclaredNodesAreEnough) {
             "the seeds do not name db-0");
   Survey with_arbiter = {Seed(0, 0), Seed(1, 0), Seed(2, 0), Seed(3, 0)};
   with_arbiter[3].standing->arbiter = true;
-  EXPECT_EQ(StepOf(0, with_arbiter).kind, Kind::kWait);
+  EXPECT_EQ(StepOf(0, with_arbiter).kind, FormingKind::kWait);
 }
 
 TEST(Forming, OneMemberThatDecidesIsEnoughToJoin) {
   const FormingStep step = StepOf(0, {Seed(0, 0), {.host = "1"}, Seed(2, 9, History::kFormed)});
-  EXPECT_EQ(step.kind, Kind::kMeet);
+  EXPECT_EQ(step.kind, FormingKind::kMeet);
   EXPECT_EQ(step.host, "2");
 }
 
 TEST(Forming, ANodeWithKeysNeverJoins) {
   EXPECT_EQ(StepOf(0, {Seed(0, 0, History::kOwnData), Seed(1, 9, History::kFormed)}).kind,
-            Kind::kWait);
+            FormingKind::kWait);
 }
 
 TEST(Forming, AStuckNodeStartsOverAlthoughOthersInterruptItsWait) {
@@ -90,11 +90,11 @@ TEST(Forming, AStuckNodeStartsOverAlthoughOthersInterruptItsWait) {
   const auto step = [&](const Survey& survey, int second) {
     return machine.Step(kDeclared, *stuck[0].standing, survey, absl::FromUnixSeconds(second)).kind;
   };
-  EXPECT_EQ(step(stuck, 0), Kind::kWait);
-  EXPECT_EQ(step(stuck, 20), Kind::kWait);
-  EXPECT_EQ(step(interrupted, 21), Kind::kWait);
-  EXPECT_EQ(step(stuck, 100), Kind::kWait);
-  EXPECT_EQ(step(stuck, 110), Kind::kStartOver);
+  EXPECT_EQ(step(stuck, 0), FormingKind::kWait);
+  EXPECT_EQ(step(stuck, 20), FormingKind::kWait);
+  EXPECT_EQ(step(interrupted, 21), FormingKind::kWait);
+  EXPECT_EQ(step(stuck, 100), FormingKind::kWait);
+  EXPECT_EQ(step(stuck, 110), FormingKind::kStartOver);
 }
 
 // Four nodes. A survey collects one answer at a time, so its answers may be out of date.
@@ -185,15 +185,15 @@ class Model {
   }
   void Act(Node& node, const Survey& survey) {
     const FormingStep step = node.machine.Step(kDeclared, *AnswerOf(node).standing, survey, now_);
-    if (step.kind == Kind::kWait && Remembered()) ++refusals;
-    if (step.kind == Kind::kStartOver) {
+    if (step.kind == FormingKind::kWait && Remembered()) ++refusals;
+    if (step.kind == FormingKind::kStartOver) {
       ++start_overs;
       Wipe(node);
-    } else if (step.kind == Kind::kMeet) {
+    } else if (step.kind == FormingKind::kMeet) {
       const Node& other = nodes_[std::stoi(step.host)];
       const bool linked = node.state == State::kUp && other.state == State::kUp;
       if (linked && Decides(node) && Decides(other)) Merge(node.log, other.log);
-    } else if (step.kind == Kind::kForm && !formed_.contains(node.log)) {
+    } else if (step.kind == FormingKind::kForm && !formed_.contains(node.log)) {
       EXPECT_FALSE(Remembered()) << "a second cluster has formed";
       formed_.insert(node.log);
       node.remembers = true;

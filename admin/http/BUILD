@@ -1,3 +1,5 @@
+load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
+
 package(default_visibility = ["//visibility:private"])
 
 cc_library(
@@ -27,6 +29,7 @@ cc_library(
     name = "https_get",
     srcs = ["https_get.cc"],
     hdrs = ["https_get.h"],
+    part = "client",
     visibility = ["//admin/cli:__pkg__"],
     deps = [
         "//slots:strings",
@@ -35,3 +38,5 @@ cc_library(
         "@openssl",
     ],
 )
+
+compile_in_groups()

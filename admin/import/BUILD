@@ -1,3 +1,5 @@
+load("//bazel:groups.bzl", "cc_library", "compile_in_groups")
+
 package(default_visibility = ["//admin:__subpackages__"])
 
 cc_library(
@@ -31,3 +33,5 @@ cc_library(
         "@absl",
     ],
 )
+
+compile_in_groups()

@@ -14,7 +14,7 @@ namespace {
 
 // How long the source has to be silent before the copy looks elsewhere.
 constexpr absl::Duration kSilence = absl::Milliseconds(200);
-constexpr absl::Duration kPause = absl::Milliseconds(50);
+constexpr absl::Duration kCopyPause = absl::Milliseconds(50);
 
 size_t HashOf(const std::string& key) { return absl::Hash<std::string>()(key); }
 
@@ -59,7 +59,7 @@ absl::StatusOr<bool> ShardCopy::Reopen() {
       return absl::UnavailableError(absl::StrCat(
           "slots ", own.ToString(), " of the source are not copied: ", source.status().message()));
     }
-    sleep_(kPause);
+    sleep_(kCopyPause);
   }
   return false;
 }
@@ -116,7 +116,7 @@ absl::Status ShardCopy::Follow() {
     if (*replaced) return absl::OkStatus();
     const int round = shared_.round;
     if (round > 0 && std::exchange(noted_all_, true)) {
-      sleep_(kPause);
+      sleep_(kCopyPause);
     } else {
       absl::Status noted = NoteChanged(round > 0 ? absl::InfiniteDuration() : kSilence);
       if (!noted.ok()) return noted;

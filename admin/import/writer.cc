@@ -12,7 +12,7 @@
 namespace slotmesh::admin {
 namespace {
 
-constexpr absl::Duration kPause = absl::Milliseconds(100);
+constexpr absl::Duration kWriterPause = absl::Milliseconds(100);
 constexpr const char* kScannedAtOnce = "1000";
 constexpr std::string_view kNoCopies = "NOREPLICAS ";
 
@@ -143,7 +143,7 @@ absl::Status ClusterWriter::Write(std::vector<KeyState> states) {
     }
     if (why->starts_with(kNoCopies)) continue;
     // What was sent on connections that broke, or to old owners, is given up with them.
-    if (!why->starts_with("MOVED ")) env_.sleep(kPause);
+    if (!why->starts_with("MOVED ")) env_.sleep(kWriterPause);
     (void)Find();
   }
 }
@@ -173,7 +173,7 @@ absl::Status ClusterWriter::ForEachKey(
     absl::Status status = Find();
     if (status.ok()) status = ScanAll(database, visit);
     if (status.ok() || env_.now() - begin > kPatience) return status;
-    env_.sleep(kPause);
+    env_.sleep(kWriterPause);
   }
 }
 

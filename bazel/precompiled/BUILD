@@ -1,39 +1,7 @@
-# The standard library's and Abseil's headers, parsed once for all sources: nearly every target
-# depends on @absl, which brings `precompiled`, and .bazelrc includes it first in the packages that
-# it names. A target there that does without @absl depends on `precompiled` itself. Sources include
-# what they use all the same.
+# The headers of the standard library, Abseil and GoogleTest, parsed once for all sources. The macros
+# that compile C++ include them first. Sources include what they use all the same.
 
-# Compiled as any library is, so that GCC finds the flags it asks for; the object is the header.
-cc_library(
-    name = "header_object",
-    srcs = ["headers.cc"],
-    copts = [
-        "-x",
-        "c++-header",
-    ],
-    linkstatic = True,
-)
-
-filegroup(
-    name = "object_file",
-    srcs = [":header_object"],
-    output_group = "compilation_outputs",
-)
-
-genrule(
-    name = "text",
-    srcs = ["headers.cc"],
-    outs = ["headers.h"],
-    cmd = "cp $(location headers.cc) $(location headers.h)",
-)
-
-# GCC looks for x.h.gch beside x.h.
-genrule(
-    name = "parsed",
-    srcs = [":object_file"],
-    outs = ["headers.h.gch"],
-    cmd = "cp $(location :object_file) $(location headers.h.gch)",
-)
+load(":options.bzl", "precompiled_header")
 
 # GCC 12 crashes on some sources if it is to use them and to add a sanitizer's checks.
 config_setting(
@@ -41,11 +9,15 @@ config_setting(
     define_values = {"precompiled": "no"},
 )
 
-cc_library(
-    name = "precompiled",
-    hdrs = ["headers.h"] + select({
-        ":only_text": [],
-        "//conditions:default": ["headers.h.gch"],
-    }),
-    visibility = ["//visibility:public"],
+precompiled_header(
+    name = "headers",
+    deps = ["@absl"],
+)
+
+precompiled_header(
+    name = "test_headers",
+    deps = [
+        ":headers",
+        "@gtest",
+    ],
 )

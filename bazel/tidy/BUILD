@@ -11,6 +11,7 @@ python_test(
     name = "tidy_test",
     size = "small",
     srcs = MODULES,
+    args = [],
     main = "tidy.py",
     tags = [
         "external",
@@ -23,6 +24,13 @@ python_test(
     size = "small",
     srcs = MODULES,
     main = "tidy_unit_test.py",
+)
+
+python_test(
+    name = "names_unit_test",
+    size = "small",
+    srcs = MODULES,
+    main = "names_unit_test.py",
 )
 
 python_test(

@@ -39,6 +39,15 @@ class Statement:
     in_class: bool
 
 
+@dataclasses.dataclass
+class Declaration:
+    """A function, type or statement at namespace level, without its body or braced initialiser."""
+
+    head: str
+    line: int
+    is_local: bool  # It is static, or stands in an unnamed namespace.
+
+
 class Scan:
     """Functions and statements of one file. Bodies are not looked into: a lambda counts with its
     function."""
@@ -46,6 +55,7 @@ class Scan:
     def __init__(self, code):
         self.functions = []
         self.statements = []
+        self.declarations = []
         self._code = code
         self._line_starts = [0] + [match.end() for match in re.finditer(r"\n", code)]
         self._run()
@@ -62,7 +72,7 @@ class Scan:
 
     def _run(self):
         code = self._code
-        stack = []  # "namespace" or "class" of each open brace that is looked into.
+        stack = []  # "namespace", "unnamed" or "class" of each open brace that is looked into.
         head_start = 0
         position = 0
         while True:
@@ -72,6 +82,8 @@ class Scan:
             at = match.start()
             position = at + 1
             in_class = bool(stack) and stack[-1] == "class"
+            if match.group() != "}" and "class" not in stack:
+                self._add_declaration(head_start, at, "unnamed" in stack)
             if match.group() == ";":
                 self._add_statement(head_start, at, in_class)
             elif match.group() == "}":
@@ -79,7 +91,7 @@ class Scan:
                     stack.pop()
             else:
                 kind = self._classify(code[head_start:at], at)
-                if kind in ("namespace", "class"):
+                if kind in ("namespace", "unnamed", "class"):
                     stack.append(kind)
                 else:
                     position = closing_brace(code, at)
@@ -94,6 +106,8 @@ class Scan:
 
     def _classify(self, head, brace):
         text = strip_head(head)
+        if text == "namespace":
+            return "unnamed"
         if re.match(r"(?:inline\s+)?namespace\b", text) or re.match(r'extern\s+"[^"]*"\s*$', text):
             return "namespace"
         bare = outside_parentheses(text)
@@ -136,6 +150,13 @@ class Scan:
         if text:
             line = self.line(self._first_offset(head_start, end))
             self.statements.append(Statement(text, line, in_class))
+
+    def _add_declaration(self, head_start: int, end: int, in_unnamed: bool) -> None:
+        head = strip_head(self._code[head_start:end])
+        if head:
+            line = self.line(self._first_offset(head_start, end))
+            is_local = in_unnamed or head.startswith("static ")
+            self.declarations.append(Declaration(head, line, is_local))
 
     def _statement_end(self, position):
         """Past the `;` that ends an initialiser, so that it does not start the next head."""

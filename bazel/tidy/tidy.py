@@ -22,6 +22,7 @@ import formatting
 import rules_build
 import rules_functions
 import rules_include
+import rules_names
 import rules_references
 import rules_state
 import rules_text
@@ -128,6 +129,7 @@ def run(root):
             cache.keep(source)
     cache.save()
     findings += rules_build.check_all(sources)
+    findings += rules_names.check_all(sources)
     findings += rules_references.check_all(sources)
     with open(f"{root}/{_ALLOW_FILE}", encoding="utf-8") as file:
         allowances = Allowances(file.read())
@@ -143,7 +145,7 @@ def run_references(root: str) -> tuple[list[Finding], int]:
 
 def main(arguments):
     if formatting.is_unavailable():
-        print(f"Formatting is not checked, because only Debian 12 has {formatting.PROGRAM}.")
+        print(f"formatting ... skipped 'only Debian 12 has {formatting.PROGRAM}'")
     runner = run
     if arguments[:1] == ["--references"]:
         runner, arguments = run_references, arguments[1:]

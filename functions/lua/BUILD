@@ -1,5 +1,6 @@
 # Lua as a script engine.
 load("//bazel:fuzz.bzl", "fuzz_test")
+load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
 
 package(default_visibility = ["//functions:__subpackages__"])
 
@@ -169,3 +170,5 @@ cc_test(
         "@gtest",
     ],
 )
+
+compile_in_groups()

@@ -254,7 +254,7 @@ void PushPacked(lua_State* L, int index, int depth) {
   luaL_pushresult(&buffer);
 }
 
-int Pack(lua_State* L) {
+int PackMessage(lua_State* L) {
   const int count = lua_gettop(L);
   if (count == 0) return luaL_argerror(L, 0, "MessagePack pack needs input.");
   Pieces pieces(L);
@@ -409,7 +409,7 @@ int UnpackFrom(lua_State* L, int64_t limit, int64_t offset) {
   return lua_gettop(L) - 1;
 }
 
-int Unpack(lua_State* L) { return UnpackFrom(L, 0, 0); }
+int UnpackMessage(lua_State* L) { return UnpackFrom(L, 0, 0); }
 
 int UnpackOne(lua_State* L) {
   return UnpackFrom(L, 1, static_cast<int64_t>(luaL_optinteger(L, 2, 0)));
@@ -423,8 +423,8 @@ int UnpackLimit(lua_State* L) {
 }  // namespace
 
 int OpenMessagePack(lua_State* L) {
-  constexpr luaL_Reg kFunctions[] = {{"pack", &Pack},
-                                     {"unpack", &Unpack},
+  constexpr luaL_Reg kFunctions[] = {{"pack", &PackMessage},
+                                     {"unpack", &UnpackMessage},
                                      {"unpack_one", &UnpackOne},
                                      {"unpack_limit", &UnpackLimit}};
   lua_newtable(L);

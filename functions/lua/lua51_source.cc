@@ -113,9 +113,9 @@ struct Edit {
 };
 
 // Follows the blocks of a text, to find which function an `arg` belongs to.
-class Reader {
+class SourceReader {
  public:
-  explicit Reader(std::string_view source) : words_(source) { blocks_.emplace_back(); }
+  explicit SourceReader(std::string_view source) : words_(source) { blocks_.emplace_back(); }
 
   // What is to be changed, in order.
   std::vector<Edit> Read() {
@@ -231,7 +231,7 @@ std::optional<std::string> AdaptSource(std::string_view source) {
     return source.find(text) != std::string_view::npos;
   };
   if (!has("\\") && !(has(kArg) && has(kDots))) return std::nullopt;
-  const std::vector<Edit> edits = Reader(source).Read();
+  const std::vector<Edit> edits = SourceReader(source).Read();
   if (edits.empty()) return std::nullopt;
   std::string text;
   size_t copied = 0;

@@ -179,7 +179,7 @@ void AddNumber(lua_State* L, luaL_Buffer* out, const Item& item, int argument, b
   }
 }
 
-int Pack(lua_State* L) {
+int PackStruct(lua_State* L) {
   Format format(L, luaL_checkstring(L, 1));
   // The arguments stay below; the buffer has the top.
   lua_pushnil(L);
@@ -242,7 +242,7 @@ size_t PushText(lua_State* L, Item item, std::string_view rest) {
   return item.size;
 }
 
-int Unpack(lua_State* L) {
+int UnpackStruct(lua_State* L) {
   Format format(L, luaL_checkstring(L, 1));
   size_t length = 0;
   const char* data = luaL_checklstring(L, 2, &length);
@@ -289,7 +289,8 @@ int Size(lua_State* L) {
 }  // namespace
 
 int OpenStruct(lua_State* L) {
-  constexpr luaL_Reg kFunctions[] = {{"pack", &Pack}, {"unpack", &Unpack}, {"size", &Size}};
+  constexpr luaL_Reg kFunctions[] = {
+      {"pack", &PackStruct}, {"unpack", &UnpackStruct}, {"size", &Size}};
   lua_newtable(L);
   for (const luaL_Reg& function : kFunctions) {
     lua_pushcfunction(L, function.func);

@@ -19,9 +19,9 @@ int AppendTo(lua_State*, const void* bytes, size_t size, void* out) {
 }
 
 // Reads bytes and numbers of 7 bits a byte. Past the end it gives zeros and has failed.
-class Reader {
+class TailCallReader {
  public:
-  explicit Reader(std::string_view bytes) : bytes_(bytes) {}
+  explicit TailCallReader(std::string_view bytes) : bytes_(bytes) {}
 
   uint64_t Number() {
     uint64_t value = 0;
@@ -72,7 +72,7 @@ struct Code {
 };
 
 std::optional<Code> ReadFunction(std::string_view bytes) {
-  Reader reader(bytes);
+  TailCallReader reader(bytes);
   (void)reader.Take(4);   // Flags, parameters, frame, upvalues.
   (void)reader.Number();  // Constants that are objects,
   (void)reader.Number();  // and those that are numbers.
@@ -89,7 +89,7 @@ std::optional<Code> ReadFunction(std::string_view bytes) {
 }
 
 std::optional<Code> ReadDump(std::string_view dump) {
-  Reader reader(dump);
+  TailCallReader reader(dump);
   if (reader.Take(kMagic.size()) != kMagic) return std::nullopt;
   if ((reader.Number() & kStripped) != 0) return std::nullopt;
   (void)reader.Take(reader.Number());  // The chunk's name.

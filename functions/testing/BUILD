@@ -1,3 +1,5 @@
+load("//bazel:groups.bzl", "cc_library", "compile_in_groups")
+
 package(
     default_testonly = True,
     default_visibility = ["//functions:__subpackages__"],
@@ -22,3 +24,5 @@ cc_library(
         "//node/stats:log",
     ],
 )
+
+compile_in_groups()

@@ -1,4 +1,5 @@
 load("//bazel:fuzz.bzl", "fuzz_test")
+load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
 load("//bazel:proto.bzl", "cc_grpc_library")
 
 package(default_visibility = ["//visibility:private"])
@@ -223,3 +224,5 @@ cc_test(
         "@gtest",
     ],
 )
+
+compile_in_groups()

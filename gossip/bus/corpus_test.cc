@@ -10,11 +10,11 @@ namespace {
 
 using gossip::Kind;
 
-slots::NodeId Node(char c) { return slots::NodeId::FromBytes(std::string(20, c)); }
+slots::NodeId CorpusNode(char c) { return slots::NodeId::FromBytes(std::string(20, c)); }
 
 std::string SomeGossip(Kind kind) {
   gossip::Message message{.kind = kind,
-                          .beat = {.node = Node('a'),
+                          .beat = {.node = CorpusNode('a'),
                                    .boot = 5,
                                    .incarnation = 1'790'000'000'000,
                                    .number = 1000,
@@ -25,8 +25,8 @@ std::string SomeGossip(Kind kind) {
                                    .replication_offset = uint64_t{1} << 40,
                                    .load_permille = 250},
                           .probe = 300,
-                          .target = Node('t'),
-                          .updates = {{Node('b'), 5, 6, gossip::State::kSuspect, 9}},
+                          .target = CorpusNode('t'),
+                          .updates = {{CorpusNode('b'), 5, 6, gossip::State::kSuspect, 9}},
                           .wanted_buckets = 3};
   if (kind == Kind::kSyncRequest) message.buckets.assign(gossip::kBucketCount, 77);
   return EncodeGossip(message);

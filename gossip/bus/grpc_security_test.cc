@@ -20,7 +20,7 @@ namespace {
 using testing::HasSubstr;
 using What = PeerEvent::What;
 
-constexpr char kSecret[] = "0123456789abcdef";
+constexpr char kBusSecret[] = "0123456789abcdef";
 
 // A peer that speaks the protocol by hand.
 class RawPeer {
@@ -69,8 +69,8 @@ TEST(GrpcSecurity, TakenPortIsAnError) {
 }
 
 TEST(GrpcSecurity, SameSecretConnectsOnAnOpenBind) {
-  TestNode a({.number = 1, .security = {.secret = kSecret}, .bind_host = "0.0.0.0"});
-  TestNode b({.number = 2, .security = {.secret = kSecret}, .bind_host = "0.0.0.0"});
+  TestNode a({.number = 1, .security = {.secret = kBusSecret}, .bind_host = "0.0.0.0"});
+  TestNode b({.number = 2, .security = {.secret = kBusSecret}, .bind_host = "0.0.0.0"});
   ASSERT_TRUE(a.status().ok() && b.status().ok());
   a.Knows(b, true);
   EXPECT_TRUE(a.WaitForEvent(What::kConnected));
@@ -78,7 +78,7 @@ TEST(GrpcSecurity, SameSecretConnectsOnAnOpenBind) {
 
 TEST(GrpcSecurity, WrongSecretIsRefusedCountedAndLoggedOnce) {
   TestNode a({.number = 1, .security = {.secret = "another secret"}});
-  TestNode b({.number = 2, .security = {.secret = kSecret}});
+  TestNode b({.number = 2, .security = {.secret = kBusSecret}});
   a.Knows(b, true);
   ASSERT_TRUE(b.Poll([&] { return b->stats().refused["unauthenticated"] >= 3; }));  // It redials.
   absl::MutexLock lock(&b.mu);
@@ -88,7 +88,7 @@ TEST(GrpcSecurity, WrongSecretIsRefusedCountedAndLoggedOnce) {
 }
 
 TEST(GrpcSecurity, NodeWithoutTheSecretIsNotTrustedByTheDialer) {
-  TestNode a({.number = 1, .security = {.secret = kSecret}});
+  TestNode a({.number = 1, .security = {.secret = kBusSecret}});
   TestNode impostor({.number = 2});
   a.Knows(impostor, true);
   ASSERT_TRUE(a.WaitFor([&] { return !a.log_lines.empty(); }));
@@ -105,7 +105,7 @@ TEST(GrpcSecurity, NodeWithoutTheSecretIsNotTrustedByTheDialer) {
 }
 
 // The answer of `to` to a question of `from`.
-absl::StatusOr<std::string> Ask(TestNode& from, TestNode& to, const std::string& method) {
+absl::StatusOr<std::string> AskMethod(TestNode& from, TestNode& to, const std::string& method) {
   std::optional<absl::StatusOr<std::string>> answer;
   from->Call(to.address(), method, "x", absl::Seconds(20), [&](absl::StatusOr<std::string> said) {
     absl::MutexLock lock(&from.mu);
@@ -116,12 +116,12 @@ absl::StatusOr<std::string> Ask(TestNode& from, TestNode& to, const std::string&
 }
 
 TEST(GrpcSecurity, OneQuestionIsOpenToStrangersWhoAreNamedSo) {
-  TestNode a({.number = 1, .security = {.secret = kSecret}}), stranger({.number = 2});
-  EXPECT_EQ(Ask(stranger, a, "introduce").value_or("refused"), "introduce:x:stranger");
-  EXPECT_TRUE(absl::IsUnauthenticated(Ask(stranger, a, "join").status()));
+  TestNode a({.number = 1, .security = {.secret = kBusSecret}}), stranger({.number = 2});
+  EXPECT_EQ(AskMethod(stranger, a, "introduce").value_or("refused"), "introduce:x:stranger");
+  EXPECT_TRUE(absl::IsUnauthenticated(AskMethod(stranger, a, "join").status()));
   // Nor has the one who answers it to know the secret.
-  EXPECT_EQ(Ask(a, stranger, "introduce").value_or("refused"), "introduce:x:1");
-  EXPECT_TRUE(absl::IsUnauthenticated(Ask(a, stranger, "join").status()));
+  EXPECT_EQ(AskMethod(a, stranger, "introduce").value_or("refused"), "introduce:x:1");
+  EXPECT_TRUE(absl::IsUnauthenticated(AskMethod(a, stranger, "join").status()));
 }
 
 TEST(GrpcSecurity, StreamsFromBeforeTheSecretAreOpenedAgainByWhoHasIt) {
@@ -129,8 +129,8 @@ TEST(GrpcSecurity, StreamsFromBeforeTheSecretAreOpenedAgainByWhoHasIt) {
   member.Knows(a, true);
   stranger.Knows(a, true);
   ASSERT_TRUE(a.WaitForEvent(What::kConnected, 2));
-  member.auth().SetAgreed(kSecret, /*required=*/false);
-  a.auth().SetAgreed(kSecret, /*required=*/true);
+  member.auth().SetAgreed(kBusSecret, /*required=*/false);
+  a.auth().SetAgreed(kBusSecret, /*required=*/true);
   ASSERT_TRUE(a.WaitForEvent(What::kConnected, 3));
   ASSERT_TRUE(a.Poll([&] { return a->stats().refused["unauthenticated"] > 0; }));
   EXPECT_TRUE(a->IsConnected(member.id(), Channel::kControl));

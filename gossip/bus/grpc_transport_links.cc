@@ -9,7 +9,7 @@
 namespace slotmesh::bus {
 namespace {
 
-constexpr size_t kIdBytes = 20;
+constexpr size_t kPeerIdBytes = 20;
 // A link that lived this long was a real connection: the next dial starts with the shortest
 // backoff.
 constexpr absl::Duration kLivedLong = absl::Seconds(1);
@@ -153,8 +153,8 @@ void GrpcTransportImpl::Malformed(Link* link) {
 
 void GrpcTransportImpl::Deliver(Link* link) {
   wire::Envelope& in = link->in;
-  const bool log_fits = in.log().empty() || in.log().size() == kIdBytes;
-  if (in.kind() == wire::KIND_IDENTITY && in.log().size() == kIdBytes) {
+  const bool log_fits = in.log().empty() || in.log().size() == kPeerIdBytes;
+  if (in.kind() == wire::KIND_IDENTITY && in.log().size() == kPeerIdBytes) {
     link->sender.log = slots::LogId::FromBytes(in.log());
     return;
   }

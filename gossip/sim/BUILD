@@ -1,6 +1,7 @@
 # Simulated time, hosts, network and disks, for the tests of every protocol. Nothing here knows a
 # protocol.
 
+load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
 load("//gossip/sim:copts.bzl", "SIMULATED")
 
 package(default_visibility = ["//visibility:public"])
@@ -129,3 +130,5 @@ cc_test(
         "@gtest",
     ],
 )
+
+compile_in_groups()

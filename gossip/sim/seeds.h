@@ -1,6 +1,6 @@
 // Which seeds a simulation runs: those that its test names, or what the environment says, to go on
 // for a night or to replay one: SLOTMESH_SIM_SEEDS is how many, SLOTMESH_SIM_FIRST_SEED from which
-// on. `bazel test -c opt //:simulations --test_timeout=36000 --test_env=SLOTMESH_SIM_SEEDS=50000
+// on. `bazel test //:simulations --test_timeout=36000 --test_env=SLOTMESH_SIM_SEEDS=50000
 // --test_env=SLOTMESH_SIM_FIRST_SEED=5000` is a night's work. What a night finds becomes a test:
 // the seed's story in a file of its own, for the seed itself means another one after the next
 // change.

@@ -1,4 +1,6 @@
 # The functions that modules call, one file per group.
+load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
+
 package(default_visibility = ["//modules:__subpackages__"])
 
 cc_library(
@@ -97,6 +99,7 @@ cc_library(
         "//node/resp:numbers",
         "//node/resp:split_args",
         "//node/stats:latency_histogram",
+        "//node/stats:time_units",
         "//node/types:hash",
         "//node/types:list",
         "//node/types:set",
@@ -122,3 +125,5 @@ cc_test(
         "@gtest",
     ],
 )
+
+compile_in_groups()

@@ -14,14 +14,12 @@
 #include "modules/string.h"
 #include "node/journal/journal.h"
 #include "node/stats/latency_histogram.h"
+#include "node/stats/time_units.h"
 #include "slots/strings.h"
 
 namespace slotmesh::modules {
 namespace {
 
-constexpr int64_t kNanosPerMicro = 1000;
-constexpr int64_t kMicrosPerMilli = 1000;
-constexpr int64_t kMillisPerSecond = 1000;
 // Later than anybody waits, and nothing overflows.
 constexpr int64_t kTimeoutMillisMax = int64_t{1} << 52;
 
@@ -96,7 +94,7 @@ RedisModuleBlockedClient* BlockedClientPart::Block(RedisModuleCtx& ctx, const Ca
   if (blocked->in_notification) client.withheld_from = ctx.trigger->reply_begin;
   // Rounded up, so that a timer of the same length is due first.
   const int64_t now_ms =
-      (modules_.engine().clock.WallMicros() + kMicrosPerMilli - 1) / kMicrosPerMilli;
+      (modules_.engine().clock.WallMicros() + node::kMicrosPerMilli - 1) / node::kMicrosPerMilli;
   const int64_t deadline_ms = timeout_ms <= 0 ? node::BlockedClients::kNoDeadline
                                               : now_ms + std::min(timeout_ms, kTimeoutMillisMax);
   Wait(*blocked, deadline_ms, keys);
@@ -241,7 +239,7 @@ void BlockedClientPart::Account(RedisModuleBlockedClient& blocked, node::Client&
     engine.stats.CountError(reply->last_error_code(), /*made_up=*/false);
     reply->ClearErrors();
   }
-  const int64_t micros = blocked.measured_ns / kNanosPerMicro;
+  const int64_t micros = blocked.measured_ns / node::kNanosPerMicro;
   // The dispatcher has left it to this: a command is one in the histogram.
   if (stats.latency == nullptr) stats.latency = std::make_unique<node::LatencyHistogram>();
   stats.latency->Record(static_cast<uint64_t>(micros));
@@ -249,7 +247,7 @@ void BlockedClientPart::Account(RedisModuleBlockedClient& blocked, node::Client&
   stats.ticks += static_cast<uint64_t>(static_cast<double>(micros) / engine.micros_per_tick);
   if (engine.slow_log.Wants(micros)) {
     const node::Args words = blocked.request.view();
-    engine.slow_log.Add(words, micros, engine.now_ms / kMillisPerSecond, client.address,
+    engine.slow_log.Add(words, micros, engine.now_ms / node::kMillisPerSecond, client.address,
                         client.name);
   }
 }
@@ -410,7 +408,7 @@ int BlockedClientMeasureTimeEnd(RedisModuleBlockedClient* blocked) noexcept {
   return REDISMODULE_OK;
 }
 
-const ApiEntry kFunctions[] = {
+const ApiEntry kBlockedClientFunctions[] = {
     {"BlockClient", &BlockClient},
     {"BlockClientOnKeys", &BlockClientOnKeys},
     {"BlockClientOnKeysWithFlags", &BlockClientOnKeysWithFlags},
@@ -432,7 +430,7 @@ const ApiEntry kFunctions[] = {
 
 }  // namespace
 
-ApiGroup BlockedClientFunctions() { return kFunctions; }
+ApiGroup BlockedClientFunctions() { return kBlockedClientFunctions; }
 
 void AddBlockedClientPart(Modules& modules) {
   modules.AddPart(std::make_unique<BlockedClientPart>(modules));

@@ -221,7 +221,7 @@ void FreeCallReply(RedisModuleCallReply* reply) noexcept {
   FreeReply(reply);
 }
 
-int TypeOf(const RedisModuleCallReply* reply) {
+int ReplyTypeOf(const RedisModuleCallReply* reply) {
   return reply == nullptr ? REDISMODULE_REPLY_UNKNOWN : reply->type;
 }
 
@@ -229,7 +229,7 @@ int CallReplyType(RedisModuleCallReply* reply) noexcept {
   return reply == nullptr ? REDISMODULE_REPLY_UNKNOWN : reply->shown_type();
 }
 size_t CallReplyLength(RedisModuleCallReply* reply) noexcept {
-  switch (TypeOf(reply)) {
+  switch (ReplyTypeOf(reply)) {
     case REDISMODULE_REPLY_STRING:
     case REDISMODULE_REPLY_ERROR:
       return reply->text.size();
@@ -243,26 +243,26 @@ size_t CallReplyLength(RedisModuleCallReply* reply) noexcept {
   }
 }
 long long CallReplyInteger(RedisModuleCallReply* reply) noexcept {
-  return TypeOf(reply) == REDISMODULE_REPLY_INTEGER ? reply->integer : LLONG_MIN;
+  return ReplyTypeOf(reply) == REDISMODULE_REPLY_INTEGER ? reply->integer : LLONG_MIN;
 }
 double CallReplyDouble(RedisModuleCallReply* reply) noexcept {
-  return TypeOf(reply) == REDISMODULE_REPLY_DOUBLE ? reply->number : LLONG_MIN;
+  return ReplyTypeOf(reply) == REDISMODULE_REPLY_DOUBLE ? reply->number : LLONG_MIN;
 }
 int CallReplyBool(RedisModuleCallReply* reply) noexcept {
-  return TypeOf(reply) == REDISMODULE_REPLY_BOOL ? static_cast<int>(reply->integer) : INT_MIN;
+  return ReplyTypeOf(reply) == REDISMODULE_REPLY_BOOL ? static_cast<int>(reply->integer) : INT_MIN;
 }
 
 // The text of a reply of that type, else null.
 const char* TextOf(RedisModuleCallReply* reply, int type, size_t* size) {
-  if (TypeOf(reply) != type) return nullptr;
+  if (ReplyTypeOf(reply) != type) return nullptr;
   if (size != nullptr) *size = reply->text.size();
   return reply->text.data();
 }
 const char* CallReplyStringPtr(RedisModuleCallReply* reply, size_t* size) noexcept {
-  return TextOf(
-      reply,
-      TypeOf(reply) == REDISMODULE_REPLY_ERROR ? REDISMODULE_REPLY_ERROR : REDISMODULE_REPLY_STRING,
-      size);
+  return TextOf(reply,
+                ReplyTypeOf(reply) == REDISMODULE_REPLY_ERROR ? REDISMODULE_REPLY_ERROR
+                                                              : REDISMODULE_REPLY_STRING,
+                size);
 }
 const char* CallReplyBigNumber(RedisModuleCallReply* reply, size_t* size) noexcept {
   return TextOf(reply, REDISMODULE_REPLY_BIG_NUMBER, size);
@@ -279,15 +279,15 @@ const char* CallReplyProto(RedisModuleCallReply* reply, size_t* size) noexcept {
 }
 
 RedisModuleCallReply* CallReplyArrayElement(RedisModuleCallReply* reply, size_t index) noexcept {
-  return TypeOf(reply) == REDISMODULE_REPLY_ARRAY ? reply->Element(index) : nullptr;
+  return ReplyTypeOf(reply) == REDISMODULE_REPLY_ARRAY ? reply->Element(index) : nullptr;
 }
 RedisModuleCallReply* CallReplySetElement(RedisModuleCallReply* reply, size_t index) noexcept {
-  return TypeOf(reply) == REDISMODULE_REPLY_SET ? reply->Element(index) : nullptr;
+  return ReplyTypeOf(reply) == REDISMODULE_REPLY_SET ? reply->Element(index) : nullptr;
 }
 // Key and value of a pair; either may not be wanted.
 int Pair(RedisModuleCallReply* reply, int type, size_t index, RedisModuleCallReply** key,
          RedisModuleCallReply** value) {
-  if (TypeOf(reply) != type || index >= reply->size) return REDISMODULE_ERR;
+  if (ReplyTypeOf(reply) != type || index >= reply->size) return REDISMODULE_ERR;
   if (key != nullptr) *key = reply->Element(2 * index);
   if (value != nullptr) *value = reply->Element(2 * index + 1);
   return REDISMODULE_OK;
@@ -306,7 +306,7 @@ int CallReplyAttributeElement(RedisModuleCallReply* reply, size_t index, RedisMo
 
 RedisModuleString* CreateStringFromCallReply(RedisModuleCallReply* reply) noexcept {
   std::string text;
-  switch (TypeOf(reply)) {
+  switch (ReplyTypeOf(reply)) {
     case REDISMODULE_REPLY_STRING:
     case REDISMODULE_REPLY_ERROR:
       text = reply->text;
@@ -320,7 +320,7 @@ RedisModuleString* CreateStringFromCallReply(RedisModuleCallReply* reply) noexce
   return new RedisModuleString(std::move(text));
 }
 
-const ApiEntry kFunctions[] = {
+const ApiEntry kCallFunctions[] = {
     {"Call", &Call},
     {"FreeCallReply", &FreeCallReply},
     {"CallReplyType", &CallReplyType},
@@ -342,6 +342,6 @@ const ApiEntry kFunctions[] = {
 
 }  // namespace
 
-ApiGroup CallFunctions() { return kFunctions; }
+ApiGroup CallFunctions() { return kCallFunctions; }
 
 }  // namespace slotmesh::modules

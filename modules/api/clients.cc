@@ -30,7 +30,7 @@ node::Client* FindClient(uint64_t id) {
   return client;
 }
 
-uint64_t FlagsOf(const node::Client& client) {
+uint64_t ClientFlagsOf(const node::Client& client) {
   uint64_t flags = 0;
   if (client.subscriptions != nullptr) flags |= REDISMODULE_CLIENTINFO_FLAG_PUBSUB;
   if (client.blocked != 0) flags |= REDISMODULE_CLIENTINFO_FLAG_BLOCKED;
@@ -94,7 +94,7 @@ int SetClientNameById(uint64_t id, RedisModuleString* name) noexcept {
 // Clients bring none: connections are not encrypted here.
 RedisModuleString* GetClientCertificate(RedisModuleCtx*, uint64_t) noexcept { return nullptr; }
 
-const ApiEntry kFunctions[] = {
+const ApiEntry kClientFunctions[] = {
     {"GetClientId", &GetClientId},
     {"GetClientInfoById", &GetClientInfoById},
     {"GetClientNameById", &GetClientNameById},
@@ -106,13 +106,13 @@ const ApiEntry kFunctions[] = {
 
 RedisModuleClientInfoV1 InfoOf(const node::Client& client) {
   RedisModuleClientInfoV1 info{.version = kInfoVersion,
-                               .flags = FlagsOf(client),
+                               .flags = ClientFlagsOf(client),
                                .id = client.id(),
                                .db = static_cast<uint16_t>(client.ShownDatabase())};
   SplitAddress(client.address, &info);
   return info;
 }
 
-ApiGroup ClientFunctions() { return kFunctions; }
+ApiGroup ClientFunctions() { return kClientFunctions; }
 
 }  // namespace slotmesh::modules

@@ -158,7 +158,7 @@ void FreeClusterNodesList(char** ids) noexcept {
   std::free(ids);
 }
 
-int FlagsOf(const ClusterView::Node& node, const node::Config& config) {
+int NodeFlagsOf(const ClusterView::Node& node, const node::Config& config) {
   int flags = node.primary_id.empty() ? REDISMODULE_NODE_MASTER : REDISMODULE_NODE_SLAVE;
   if (node.self) flags |= REDISMODULE_NODE_MYSELF;
   if (node.suspected) flags |= REDISMODULE_NODE_PFAIL;
@@ -182,7 +182,7 @@ int GetClusterNodeInfo(RedisModuleCtx* ctx, const char* id, char* ip, char* prim
       std::memcpy(primary_id, node.primary_id.data(), node.primary_id.size());
     }
     if (port != nullptr) *port = node.port;
-    if (flags != nullptr) *flags = FlagsOf(node, ctx->engine().config);
+    if (flags != nullptr) *flags = NodeFlagsOf(node, ctx->engine().config);
     return REDISMODULE_OK;
   }
   return REDISMODULE_ERR;
@@ -240,7 +240,7 @@ unsigned int ClusterKeySlotC(const char* key, size_t size) noexcept {
   return slots::HashSlot({key, size});
 }
 
-const ApiEntry kFunctions[] = {
+const ApiEntry kClusterFunctions[] = {
     {"GetMyClusterID", &GetMyClusterID},
     {"GetClusterSize", &GetClusterSize},
     {"GetClusterNodesList", &GetClusterNodesList},
@@ -258,7 +258,7 @@ const ApiEntry kFunctions[] = {
 
 }  // namespace
 
-ApiGroup ClusterFunctions() { return kFunctions; }
+ApiGroup ClusterFunctions() { return kClusterFunctions; }
 
 void AddClusterPart(Modules& modules) { modules.AddPart(std::make_unique<ClusterPart>(modules)); }
 

@@ -143,7 +143,7 @@ unsigned long long CommandFilterGetClientId(RedisModuleCommandFilterCtx* request
   return request->client.id() == 0 ? kNoConnection : request->client.id();
 }
 
-const ApiEntry kFunctions[] = {
+const ApiEntry kCommandFilterFunctions[] = {
     {"RegisterCommandFilter", &RegisterCommandFilter},
     {"UnregisterCommandFilter", &UnregisterCommandFilter},
     {"CommandFilterArgsCount", &CommandFilterArgsCount},
@@ -156,7 +156,7 @@ const ApiEntry kFunctions[] = {
 
 }  // namespace
 
-ApiGroup CommandFilterFunctions() { return kFunctions; }
+ApiGroup CommandFilterFunctions() { return kCommandFilterFunctions; }
 
 void AddCommandFilterPart(Modules& modules) {
   modules.AddPart(std::make_unique<CommandFilterPart>(modules));

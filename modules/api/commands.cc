@@ -179,7 +179,7 @@ const char* GetCurrentCommandName(RedisModuleCtx* ctx) noexcept {
   return ctx->command == nullptr ? nullptr : ctx->command->command().full_name().c_str();
 }
 
-const ApiEntry kFunctions[] = {
+const ApiEntry kCommandFunctions[] = {
     {"CreateCommand", &CreateCommand},
     {"GetCommand", &GetCommand},
     {"CreateSubcommand", &CreateSubcommand},
@@ -198,6 +198,6 @@ const ApiEntry kFunctions[] = {
 
 }  // namespace
 
-ApiGroup CommandFunctions() { return kFunctions; }
+ApiGroup CommandFunctions() { return kCommandFunctions; }
 
 }  // namespace slotmesh::modules

@@ -22,7 +22,7 @@ namespace slotmesh::modules {
 namespace {
 
 // Nothing if there is no such setting.
-std::optional<RedisModuleConfigType> TypeOf(const char* name) {
+std::optional<RedisModuleConfigType> ConfigTypeOf(const char* name) {
   if (const ModuleConfig* config = FindModuleConfig(TheModules(), name)) return config->type();
   const node::Directive* directive = node::FindDirective(name);
   if (directive == nullptr || directive->Has(node::kRepeated)) return std::nullopt;
@@ -68,31 +68,32 @@ void ConfigIteratorRelease(RedisModuleCtx* ctx, RedisModuleConfigIterator* itera
 }
 
 int ConfigGetType(const char* name, RedisModuleConfigType* out) noexcept {
-  const std::optional<RedisModuleConfigType> type = TypeOf(name);
+  const std::optional<RedisModuleConfigType> type = ConfigTypeOf(name);
   if (!type.has_value()) return REDISMODULE_ERR;
   if (out != nullptr) *out = *type;
   return REDISMODULE_OK;
 }
 
 int ConfigGet(RedisModuleCtx* ctx, const char* name, RedisModuleString** out) noexcept {
-  if (!TypeOf(name).has_value()) return REDISMODULE_ERR;
+  if (!ConfigTypeOf(name).has_value()) return REDISMODULE_ERR;
   if (out != nullptr) *out = TrackString(ctx, new RedisModuleString(ValueOf(name)));
   return REDISMODULE_OK;
 }
 
 int ConfigGetEnum(RedisModuleCtx* ctx, const char* name, RedisModuleString** out) noexcept {
-  return TypeOf(name) == REDISMODULE_CONFIG_TYPE_ENUM ? ConfigGet(ctx, name, out) : REDISMODULE_ERR;
+  return ConfigTypeOf(name) == REDISMODULE_CONFIG_TYPE_ENUM ? ConfigGet(ctx, name, out)
+                                                            : REDISMODULE_ERR;
 }
 
 int ConfigGetBool(RedisModuleCtx*, const char* name, int* out) noexcept {
-  if (TypeOf(name) != REDISMODULE_CONFIG_TYPE_BOOL) return REDISMODULE_ERR;
+  if (ConfigTypeOf(name) != REDISMODULE_CONFIG_TYPE_BOOL) return REDISMODULE_ERR;
   if (out != nullptr) *out = ValueOf(name) == "yes" ? 1 : 0;
   return REDISMODULE_OK;
 }
 
 // A percentage is negative.
 int ConfigGetNumeric(RedisModuleCtx*, const char* name, long long* out) noexcept {
-  if (TypeOf(name) != REDISMODULE_CONFIG_TYPE_NUMERIC) return REDISMODULE_ERR;
+  if (ConfigTypeOf(name) != REDISMODULE_CONFIG_TYPE_NUMERIC) return REDISMODULE_ERR;
   if (out == nullptr) return REDISMODULE_OK;
   if (const auto* number = FieldOf<node::NumberField>(name)) {
     *out = TheModules().engine().config.*number->field;
@@ -105,14 +106,14 @@ int ConfigGetNumeric(RedisModuleCtx*, const char* name, long long* out) noexcept
 }
 
 // Without `type` any setting takes the text.
-int Set(RedisModuleCtx* ctx, const char* name, std::optional<RedisModuleConfigType> type,
-        std::string_view text, RedisModuleString** error) {
+int SetConfig(RedisModuleCtx* ctx, const char* name, std::optional<RedisModuleConfigType> type,
+              std::string_view text, RedisModuleString** error) {
   const auto refuse = [&](std::string_view why) {
     if (error != nullptr) *error = TrackString(ctx, new RedisModuleString(why));
     return REDISMODULE_ERR;
   };
-  if (!TypeOf(name).has_value()) return refuse("Config name not found");
-  if (type.has_value() && type != TypeOf(name)) return refuse("Config is of another type");
+  if (!ConfigTypeOf(name).has_value()) return refuse("Config name not found");
+  if (type.has_value() && type != ConfigTypeOf(name)) return refuse("Config is of another type");
   const bool local =
       ctx->client != nullptr && node::IsAllowed(node::ProtectedAction::kLocal, *ctx->client);
   const absl::Status status = ctx->modules.host().settings.Set({name, text}, local);
@@ -121,17 +122,17 @@ int Set(RedisModuleCtx* ctx, const char* name, std::optional<RedisModuleConfigTy
 
 int ConfigSet(RedisModuleCtx* ctx, const char* name, RedisModuleString* value,
               RedisModuleString** error) noexcept {
-  return Set(ctx, name, std::nullopt, value->view(), error);
+  return SetConfig(ctx, name, std::nullopt, value->view(), error);
 }
 
 int ConfigSetEnum(RedisModuleCtx* ctx, const char* name, RedisModuleString* value,
                   RedisModuleString** error) noexcept {
-  return Set(ctx, name, REDISMODULE_CONFIG_TYPE_ENUM, value->view(), error);
+  return SetConfig(ctx, name, REDISMODULE_CONFIG_TYPE_ENUM, value->view(), error);
 }
 
 int ConfigSetBool(RedisModuleCtx* ctx, const char* name, int value,
                   RedisModuleString** error) noexcept {
-  return Set(ctx, name, REDISMODULE_CONFIG_TYPE_BOOL, value != 0 ? "yes" : "no", error);
+  return SetConfig(ctx, name, REDISMODULE_CONFIG_TYPE_BOOL, value != 0 ? "yes" : "no", error);
 }
 
 int ConfigSetNumeric(RedisModuleCtx* ctx, const char* name, long long value,
@@ -145,10 +146,10 @@ int ConfigSetNumeric(RedisModuleCtx* ctx, const char* name, long long value,
   } else if (FieldOf<node::SizeField>(name) != nullptr) {
     text = StrCat(static_cast<uint64_t>(value));
   }
-  return Set(ctx, name, REDISMODULE_CONFIG_TYPE_NUMERIC, text, error);
+  return SetConfig(ctx, name, REDISMODULE_CONFIG_TYPE_NUMERIC, text, error);
 }
 
-const ApiEntry kFunctions[] = {
+const ApiEntry kConfigAccessFunctions[] = {
     {"ConfigIteratorCreate", &ConfigIteratorCreate},
     {"ConfigIteratorNext", &ConfigIteratorNext},
     {"ConfigIteratorRelease", &ConfigIteratorRelease},
@@ -165,6 +166,6 @@ const ApiEntry kFunctions[] = {
 
 }  // namespace
 
-ApiGroup ConfigAccessFunctions() { return kFunctions; }
+ApiGroup ConfigAccessFunctions() { return kConfigAccessFunctions; }
 
 }  // namespace slotmesh::modules

@@ -277,8 +277,8 @@ int Result(int error) {
   return error == 0 ? REDISMODULE_OK : REDISMODULE_ERR;
 }
 
-int Add(RedisModuleCtx* ctx, const char* name, unsigned int flags, ModuleConfig::Kind kind,
-        RedisModuleConfigApplyFunc apply, void* private_data) {
+int AddConfig(RedisModuleCtx* ctx, const char* name, unsigned int flags, ModuleConfig::Kind kind,
+              RedisModuleConfigApplyFunc apply, void* private_data) {
   ModuleConfig config;
   config.kind = std::move(kind);
   config.apply = apply;
@@ -289,15 +289,15 @@ int Add(RedisModuleCtx* ctx, const char* name, unsigned int flags, ModuleConfig:
 int RegisterBoolConfig(RedisModuleCtx* ctx, const char* name, int default_value, unsigned int flags,
                        RedisModuleConfigGetBoolFunc get, RedisModuleConfigSetBoolFunc set,
                        RedisModuleConfigApplyFunc apply, void* private_data) noexcept {
-  return Add(ctx, name, flags, BoolConfig{default_value != 0, get, set}, apply, private_data);
+  return AddConfig(ctx, name, flags, BoolConfig{default_value != 0, get, set}, apply, private_data);
 }
 
 int RegisterNumericConfig(RedisModuleCtx* ctx, const char* name, long long default_value,
                           unsigned int flags, long long min, long long max,
                           RedisModuleConfigGetNumericFunc get, RedisModuleConfigSetNumericFunc set,
                           RedisModuleConfigApplyFunc apply, void* private_data) noexcept {
-  return Add(ctx, name, flags, NumericConfig{default_value, min, max, get, set}, apply,
-             private_data);
+  return AddConfig(ctx, name, flags, NumericConfig{default_value, min, max, get, set}, apply,
+                   private_data);
 }
 
 int RegisterUnsignedNumericConfig(RedisModuleCtx* ctx, const char* name,
@@ -306,8 +306,8 @@ int RegisterUnsignedNumericConfig(RedisModuleCtx* ctx, const char* name,
                                   ValkeyModuleConfigGetUnsignedNumericFunc get,
                                   ValkeyModuleConfigSetUnsignedNumericFunc set,
                                   RedisModuleConfigApplyFunc apply, void* private_data) noexcept {
-  return Add(ctx, name, flags & ~VALKEYMODULE_CONFIG_UNSIGNED,
-             UnsignedConfig{default_value, min, max, get, set}, apply, private_data);
+  return AddConfig(ctx, name, flags & ~VALKEYMODULE_CONFIG_UNSIGNED,
+                   UnsignedConfig{default_value, min, max, get, set}, apply, private_data);
 }
 
 int RegisterStringConfig(RedisModuleCtx* ctx, const char* name, const char* default_value,
@@ -315,7 +315,7 @@ int RegisterStringConfig(RedisModuleCtx* ctx, const char* name, const char* defa
                          RedisModuleConfigSetStringFunc set, RedisModuleConfigApplyFunc apply,
                          void* private_data) noexcept {
   const std::string text = default_value == nullptr ? "" : default_value;
-  return Add(ctx, name, flags, StringConfig{text, get, set}, apply, private_data);
+  return AddConfig(ctx, name, flags, StringConfig{text, get, set}, apply, private_data);
 }
 
 int RegisterEnumConfig(RedisModuleCtx* ctx, const char* name, int default_value, unsigned int flags,
@@ -324,7 +324,7 @@ int RegisterEnumConfig(RedisModuleCtx* ctx, const char* name, int default_value,
                        RedisModuleConfigApplyFunc apply, void* private_data) noexcept {
   EnumConfig kind{.default_value = default_value, .get = get, .set = set};
   for (int i = 0; i < count; ++i) kind.values.emplace_back(enum_values[i], int_values[i]);
-  return Add(ctx, name, flags, std::move(kind), apply, private_data);
+  return AddConfig(ctx, name, flags, std::move(kind), apply, private_data);
 }
 
 int LoadConfigs(RedisModuleCtx* ctx) noexcept {
@@ -339,7 +339,7 @@ int LoadDefaultConfigs(RedisModuleCtx* ctx) noexcept {
   return loaded ? REDISMODULE_OK : REDISMODULE_ERR;
 }
 
-const ApiEntry kFunctions[] = {
+const ApiEntry kConfigFunctions[] = {
     {"RegisterBoolConfig", &RegisterBoolConfig},
     {"RegisterNumericConfig", &RegisterNumericConfig},
     {"RegisterStringConfig", &RegisterStringConfig},
@@ -351,7 +351,7 @@ const ApiEntry kFunctions[] = {
 
 }  // namespace
 
-ApiGroup ConfigFunctions() { return kFunctions; }
+ApiGroup ConfigFunctions() { return kConfigFunctions; }
 
 const ModuleConfig* FindModuleConfig(Modules& modules, std::string_view name) {
   return modules.part<ConfigPart>().Find(name);

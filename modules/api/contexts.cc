@@ -14,13 +14,12 @@
 #include "node/command/memory_limit.h"
 #include "node/commands/local_client.h"
 #include "node/resp/numbers.h"
+#include "node/stats/time_units.h"
 #include "slots/strings.h"
 
 namespace slotmesh::modules {
 namespace {
 
-constexpr int64_t kMicrosPerMilli = 1000;
-constexpr int64_t kNanosPerMicro = 1000;
 // The Valkey whose module interface is complete here: 9.1.0.
 constexpr int kValkeyVersion = 0x00090100;
 // Highest version of RedisModuleTypeMethods that is read.
@@ -185,10 +184,12 @@ int SignalModifiedKey(RedisModuleCtx* ctx, RedisModuleString* key) noexcept {
 // --- Time. ---
 
 ustime_t Microseconds() noexcept { return TheModules().engine().clock.WallMicros(); }
-mstime_t Milliseconds() noexcept { return Microseconds() / kMicrosPerMilli; }
-ustime_t CachedMicroseconds() noexcept { return TheModules().engine().now_ms * kMicrosPerMilli; }
+mstime_t Milliseconds() noexcept { return Microseconds() / node::kMicrosPerMilli; }
+ustime_t CachedMicroseconds() noexcept {
+  return TheModules().engine().now_ms * node::kMicrosPerMilli;
+}
 uint64_t MonotonicMicroseconds() noexcept {
-  return static_cast<uint64_t>(TheModules().engine().clock.MonotonicNanos() / kNanosPerMicro);
+  return static_cast<uint64_t>(TheModules().engine().clock.MonotonicNanos() / node::kNanosPerMicro);
 }
 
 // --- The log. ---
@@ -204,7 +205,7 @@ void Assert(const char* expression, const char* file, int line) noexcept {
   TheModules().host().fail(StrCat(file, ":", line, " '", expression, "' is not true").c_str());
 }
 
-const ApiEntry kFunctions[] = {
+const ApiEntry kContextFunctions[] = {
     {"IsModuleNameBusy", &IsModuleNameBusy},
     {"SetModuleAttribs", &SetModuleAttribs},
     {"SetModuleOptions", &SetModuleOptions},
@@ -227,6 +228,6 @@ const ApiEntry kFunctions[] = {
 
 }  // namespace
 
-ApiGroup ContextFunctions() { return kFunctions; }
+ApiGroup ContextFunctions() { return kContextFunctions; }
 
 }  // namespace slotmesh::modules

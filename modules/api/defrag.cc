@@ -53,7 +53,7 @@ const RedisModuleString* GetKeyNameFromDefragCtx(RedisModuleDefragCtx* ctx) noex
   return ctx->name.get();
 }
 
-const ApiEntry kFunctions[] = {
+const ApiEntry kDefragFunctions[] = {
     {"RegisterDefragFunc", &RegisterDefragFunc},
     {"RegisterDefragCallbacks", &RegisterDefragCallbacks},
     {"DefragAlloc", &DefragAlloc},
@@ -71,6 +71,6 @@ const ApiEntry kFunctions[] = {
 
 }  // namespace
 
-ApiGroup DefragFunctions() { return kFunctions; }
+ApiGroup DefragFunctions() { return kDefragFunctions; }
 
 }  // namespace slotmesh::modules

@@ -155,7 +155,7 @@ int DictIteratorReseek(RedisModuleDictIter* iterator, const char* op,
 }
 
 // The element that was found, at first; then the next, or the one before. Null at the end.
-void* Step(RedisModuleDictIter* iterator, bool backwards, void** value) {
+void* StepIterator(RedisModuleDictIter* iterator, bool backwards, void** value) {
   if (iterator->at_end) return nullptr;
   auto& entries = iterator->dict->entries;
   Place at;
@@ -172,13 +172,13 @@ void* Step(RedisModuleDictIter* iterator, bool backwards, void** value) {
   return iterator->key.data();
 }
 void* StepC(RedisModuleDictIter* iterator, bool backwards, size_t* size, void** value) {
-  void* key = Step(iterator, backwards, value);
+  void* key = StepIterator(iterator, backwards, value);
   if (key != nullptr && size != nullptr) *size = iterator->key.size();
   return key;
 }
 RedisModuleString* StepToString(RedisModuleCtx* ctx, RedisModuleDictIter* iterator, bool backwards,
                                 void** value) {
-  if (Step(iterator, backwards, value) == nullptr) return nullptr;
+  if (StepIterator(iterator, backwards, value) == nullptr) return nullptr;
   return TrackString(ctx, new RedisModuleString(std::string_view(iterator->key)));
 }
 void* DictNextC(RedisModuleDictIter* iterator, size_t* size, void** value) noexcept {
@@ -249,7 +249,7 @@ RedisModuleDict* DefragRedisModuleDict(RedisModuleDefragCtx* ctx, RedisModuleDic
   return relocated;
 }
 
-const ApiEntry kFunctions[] = {
+const ApiEntry kDictFunctions[] = {
     {"CreateDict", &CreateDict},
     {"FreeDict", &FreeDict},
     {"DictSize", &DictSize},
@@ -278,6 +278,6 @@ const ApiEntry kFunctions[] = {
 
 }  // namespace
 
-ApiGroup DictFunctions() { return kFunctions; }
+ApiGroup DictFunctions() { return kDictFunctions; }
 
 }  // namespace slotmesh::modules

@@ -12,12 +12,12 @@
 #include "modules/modules.h"
 #include "modules/process.h"
 #include "node/command/script_run.h"
+#include "node/stats/time_units.h"
 #include "slots/strings.h"
 
 namespace slotmesh::modules {
 namespace {
 
-constexpr int64_t kNanosPerMilli = 1'000'000;
 constexpr int64_t kNanosPerSecond = 1'000'000'000;
 constexpr int kDirections = REDISMODULE_EVENTLOOP_READABLE | REDISMODULE_EVENTLOOP_WRITABLE;
 static_assert(Descriptors::kReadable == REDISMODULE_EVENTLOOP_READABLE);
@@ -52,7 +52,7 @@ class EventLoopPart : public ModulePart {
   // busy-reply-threshold, and not all the time.
   void Yield(node::Client& caller, std::string_view busy) {
     node::Engine& engine = modules_.engine();
-    const int64_t patience_ns = engine.config.busy_reply_threshold * kNanosPerMilli;
+    const int64_t patience_ns = engine.config.busy_reply_threshold * node::kNanosPerMilli;
     if (engine.clock.MonotonicNanos() - engine.turn_ns < patience_ns || !IsTime()) return;
     const std::string error = StrCat("BUSY ", busy);
     node::ScriptRun run{.caller = &caller, .begin_ns = engine.turn_ns, .busy = true};
@@ -165,7 +165,7 @@ void Yield(RedisModuleCtx* ctx, int flags, const char* busy_reply) noexcept {
       busy_reply == nullptr ? "slotmesh is busy running a module command." : busy_reply);
 }
 
-const ApiEntry kFunctions[] = {
+const ApiEntry kEventLoopFunctions[] = {
     {"Yield", &Yield},
     {"EventLoopAdd", &EventLoopAdd},
     {"EventLoopDel", &EventLoopDel},
@@ -174,7 +174,7 @@ const ApiEntry kFunctions[] = {
 
 }  // namespace
 
-ApiGroup EventLoopFunctions() { return kFunctions; }
+ApiGroup EventLoopFunctions() { return kEventLoopFunctions; }
 
 void AddEventLoopPart(Modules& modules) {
   modules.AddPart(std::make_unique<EventLoopPart>(modules));

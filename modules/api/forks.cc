@@ -124,7 +124,7 @@ int KillForkChild(int child) noexcept {
   return TheModules().part<ForkPart>().Kill(child) ? REDISMODULE_OK : REDISMODULE_ERR;
 }
 
-const ApiEntry kFunctions[] = {
+const ApiEntry kForkFunctions[] = {
     {"Fork", &Fork<EEXIST>, &Fork<EALREADY>},
     {"SendChildHeartbeat", &SendChildHeartbeat},
     {"ExitFromChild", &ExitFromChild},
@@ -133,7 +133,7 @@ const ApiEntry kFunctions[] = {
 
 }  // namespace
 
-ApiGroup ForkFunctions() { return kFunctions; }
+ApiGroup ForkFunctions() { return kForkFunctions; }
 
 void AddForkPart(Modules& modules) { modules.AddPart(std::make_unique<ForkPart>(modules)); }
 

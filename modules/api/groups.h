@@ -3,6 +3,7 @@
 #ifndef SLOTMESH_MODULES_API_GROUPS_H_
 #define SLOTMESH_MODULES_API_GROUPS_H_
 
+#include <cerrno>
 #include <cstdint>
 #include <string_view>
 #include <vector>
@@ -88,6 +89,12 @@ void NotifyKeyTrimmed(Modules& modules, int database, std::string_view key);
 
 // The client has another user now, or none: the module that set its user is told.
 void TellUserChange(Modules& modules, uint64_t client_id);
+
+// Sets errno, and returns what a failed function of the API returns.
+inline int Fail(int why) {
+  errno = why;
+  return REDISMODULE_ERR;
+}
 
 }  // namespace slotmesh::modules
 

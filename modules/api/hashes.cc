@@ -160,7 +160,7 @@ int HashHasStringRef(RedisModuleKey* key, RedisModuleString*) noexcept {
   return key != nullptr && key->ReadOf<Hash>() != nullptr ? 0 : REDISMODULE_ERR;
 }
 
-const ApiEntry kFunctions[] = {
+const ApiEntry kHashFunctions[] = {
     {"HashSet", &HashSet},
     {"HashGet", &HashGet},
     {"HashFieldMinExpire", &HashFieldMinExpire},
@@ -170,6 +170,6 @@ const ApiEntry kFunctions[] = {
 
 }  // namespace
 
-ApiGroup HashFunctions() { return kFunctions; }
+ApiGroup HashFunctions() { return kHashFunctions; }
 
 }  // namespace slotmesh::modules

@@ -151,7 +151,7 @@ int InfoAddFieldULongLong(RedisModuleInfoCtx* ctx, const char* field,
   return AddField(ctx, field, StrCat(value));
 }
 
-const ApiEntry kFunctions[] = {
+const ApiEntry kInfoFunctions[] = {
     {"RegisterInfoFunc", &RegisterInfoFunc},
     {"InfoAddSection", &InfoAddSection},
     {"InfoBeginDictField", &InfoBeginDictField},
@@ -165,7 +165,7 @@ const ApiEntry kFunctions[] = {
 
 }  // namespace
 
-ApiGroup InfoFunctions() { return kFunctions; }
+ApiGroup InfoFunctions() { return kInfoFunctions; }
 
 void AddInfoPart(Modules& modules) { modules.AddPart(std::make_unique<InfoPart>()); }
 

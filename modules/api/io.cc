@@ -176,7 +176,7 @@ void LogIOError(RedisModuleIO* io, const char* level, const char* format, ...) n
   va_end(args);
 }
 
-const ApiEntry kFunctions[] = {
+const ApiEntry kIoFunctions[] = {
     {"SaveUnsigned", &SaveUnsigned},
     {"SaveSigned", &SaveSigned},
     {"SaveString", &SaveString},
@@ -201,6 +201,6 @@ const ApiEntry kFunctions[] = {
 
 }  // namespace
 
-ApiGroup IoFunctions() { return kFunctions; }
+ApiGroup IoFunctions() { return kIoFunctions; }
 
 }  // namespace slotmesh::modules

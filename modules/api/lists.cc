@@ -15,12 +15,7 @@ using node::ListEnd;
 // How many elements are read ahead for a module that goes through a list.
 constexpr uint64_t kReadAhead = 64;
 
-int Fail(int why) {
-  errno = why;
-  return REDISMODULE_ERR;
-}
-
-const node::TypeSettings& Settings(const RedisModuleKey* key) {
+const node::TypeSettings& TypeSettingsOf(const RedisModuleKey* key) {
   return key->ctx->engine().type_settings;
 }
 
@@ -53,8 +48,8 @@ int ListPush(RedisModuleKey* key, int where, RedisModuleString* element) noexcep
   if (element->view().size() > List::kElementMax) return Fail(EINVAL);
   CollectionChange<List> change(*key);
   if (change.object() == nullptr) change.Make(std::make_unique<List>());
-  change.object()->ExpectGrowth(element->view().size(), 1, Settings(key));
-  change.object()->Push(EndOf(where), element->view(), Settings(key));
+  change.object()->ExpectGrowth(element->view().size(), 1, TypeSettingsOf(key));
+  change.object()->Push(EndOf(where), element->view(), TypeSettingsOf(key));
   change.Commit();
   return REDISMODULE_OK;
 }
@@ -65,8 +60,8 @@ RedisModuleString* ListPop(RedisModuleKey* key, int where) noexcept {
   CollectionChange<List> change(*key);
   List& list = *change.object();
   auto* element = new RedisModuleString(list.Peek(EndOf(where)).ToString());
-  list.Drop(EndOf(where), Settings(key));
-  list.SettleAfterShrinking(Settings(key));
+  list.Drop(EndOf(where), TypeSettingsOf(key));
+  list.SettleAfterShrinking(TypeSettingsOf(key));
   change.Commit();
   return TrackString(key->ctx, element);
 }
@@ -117,8 +112,8 @@ int ListSet(RedisModuleKey* key, long index, RedisModuleString* value) noexcept 
   if (value == nullptr || value->view().size() > List::kElementMax) return Fail(EINVAL);
   if (ListWith(key, index, REDISMODULE_WRITE) == nullptr) return REDISMODULE_ERR;
   CollectionChange<List> change(*key);
-  change.object()->ExpectGrowth(value->view().size(), 1, Settings(key));
-  (void)change.object()->Set(index, value->view(), Settings(key));
+  change.object()->ExpectGrowth(value->view().size(), 1, TypeSettingsOf(key));
+  (void)change.object()->Set(index, value->view(), TypeSettingsOf(key));
   change.Commit();
   return REDISMODULE_OK;
 }
@@ -150,9 +145,9 @@ int ListInsert(RedisModuleKey* key, long index, RedisModuleString* value) noexce
   }
   if (ListWith(key, index, REDISMODULE_WRITE) == nullptr) return REDISMODULE_ERR;
   CollectionChange<List> change(*key);
-  change.object()->ExpectGrowth(value->view().size(), 1, Settings(key));
+  change.object()->ExpectGrowth(value->view().size(), 1, TypeSettingsOf(key));
   const long place = index < 0 ? index + size + 1 : index;
-  InsertAt(*change.object(), static_cast<uint64_t>(place), value, Settings(key));
+  InsertAt(*change.object(), static_cast<uint64_t>(place), value, TypeSettingsOf(key));
   change.Commit();
   return REDISMODULE_OK;
 }
@@ -163,19 +158,19 @@ int ListDelete(RedisModuleKey* key, long index) noexcept {
   List& list = *change.object();
   const auto place =
       static_cast<uint64_t>(index < 0 ? index + static_cast<long>(list.size()) : index);
-  list.Erase(place, 1, Settings(key));
-  list.SettleAfterShrinking(Settings(key));
+  list.Erase(place, 1, TypeSettingsOf(key));
+  list.SettleAfterShrinking(TypeSettingsOf(key));
   change.Commit();
   return REDISMODULE_OK;
 }
 
-const ApiEntry kFunctions[] = {
+const ApiEntry kListFunctions[] = {
     {"ListPush", &ListPush}, {"ListPop", &ListPop},       {"ListGet", &ListGet},
     {"ListSet", &ListSet},   {"ListInsert", &ListInsert}, {"ListDelete", &ListDelete},
 };
 
 }  // namespace
 
-ApiGroup ListFunctions() { return kFunctions; }
+ApiGroup ListFunctions() { return kListFunctions; }
 
 }  // namespace slotmesh::modules

@@ -71,7 +71,7 @@ float GetUsedMemoryRatio() noexcept {
 
 void AutoMemory(RedisModuleCtx* ctx) noexcept { ctx->auto_memory = true; }
 
-const ApiEntry kFunctions[] = {
+const ApiEntry kMemoryFunctions[] = {
     {"Alloc", &Alloc},
     {"TryAlloc", &TryAlloc},
     {"Calloc", &Calloc},
@@ -90,6 +90,6 @@ const ApiEntry kFunctions[] = {
 
 }  // namespace
 
-ApiGroup MemoryFunctions() { return kFunctions; }
+ApiGroup MemoryFunctions() { return kMemoryFunctions; }
 
 }  // namespace slotmesh::modules

@@ -57,7 +57,7 @@ int GetKeyMeta(int id, RedisModuleKey* key, uint64_t* value) noexcept {
   return REDISMODULE_OK;
 }
 
-const ApiEntry kFunctions[] = {
+const ApiEntry kMetadataFunctions[] = {
     {"CreateKeyMetaClass", &CreateKeyMetaClass},
     {"ReleaseKeyMetaClass", &ReleaseKeyMetaClass},
     {"SetKeyMeta", &SetKeyMeta},
@@ -66,6 +66,6 @@ const ApiEntry kFunctions[] = {
 
 }  // namespace
 
-ApiGroup MetadataFunctions() { return kFunctions; }
+ApiGroup MetadataFunctions() { return kMetadataFunctions; }
 
 }  // namespace slotmesh::modules

@@ -9,6 +9,7 @@
 #include "modules/shared_functions.h"
 #include "modules/string.h"
 #include "node/command/pubsub.h"
+#include "node/stats/time_units.h"
 
 namespace slotmesh::modules {
 namespace {
@@ -27,11 +28,10 @@ void GetRandomHexChars(char* out, size_t size) noexcept {
 }
 
 void LatencyAddSample(const char* event, mstime_t millis) noexcept {
-  constexpr int64_t kMillisPerSecond = 1000;
   node::Engine& engine = TheModules().engine();
   const int64_t threshold = engine.config.latency_monitor_threshold;
   if (threshold <= 0 || millis < threshold || engine.latency_monitor == nullptr) return;
-  engine.latency_monitor->Add(event, engine.now_ms / kMillisPerSecond, millis);
+  engine.latency_monitor->Add(event, engine.now_ms / node::kMillisPerSecond, millis);
 }
 
 // While clients' writes are paused nothing may reach replicas either.
@@ -77,7 +77,7 @@ int UpdateRuntimeArgs(RedisModuleCtx* ctx, RedisModuleString** argv, int argc) n
   return REDISMODULE_OK;
 }
 
-const ApiEntry kFunctions[] = {
+const ApiEntry kMiscFunctions[] = {
     {"GetRandomBytes", &GetRandomBytes},       {"GetRandomHexChars", &GetRandomHexChars},
     {"LatencyAddSample", &LatencyAddSample},   {"AvoidReplicaTraffic", &AvoidReplicaTraffic},
     {"PublishMessage", &PublishMessage},       {"PublishMessageShard", &PublishMessageShard},
@@ -87,6 +87,6 @@ const ApiEntry kFunctions[] = {
 
 }  // namespace
 
-ApiGroup MiscFunctions() { return kFunctions; }
+ApiGroup MiscFunctions() { return kMiscFunctions; }
 
 }  // namespace slotmesh::modules

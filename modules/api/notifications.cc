@@ -287,7 +287,7 @@ int AddPostNotificationJob(RedisModuleCtx* ctx, RedisModulePostNotificationJobFu
   return REDISMODULE_OK;
 }
 
-const ApiEntry kFunctions[] = {
+const ApiEntry kNotificationFunctions[] = {
     {"SubscribeToKeyspaceEvents", &SubscribeToKeyspaceEvents},
     {"NotifyKeyspaceEvent", &NotifyKeyspaceEvent},
     {"GetNotifyKeyspaceEvents", &GetNotifyKeyspaceEvents},
@@ -301,7 +301,7 @@ const ApiEntry kFunctions[] = {
 
 }  // namespace
 
-ApiGroup NotificationFunctions() { return kFunctions; }
+ApiGroup NotificationFunctions() { return kNotificationFunctions; }
 
 void NotifyModules(Modules& modules, const node::KeyEvent& event) {
   modules.part<NotificationPart>().OnEvent(event);

@@ -158,14 +158,14 @@ int CallReplyPromiseAbort(RedisModuleCallReply* reply, void** data) noexcept {
   return TheModules().part<PromisePart>().Abort(*reply, data) ? REDISMODULE_OK : REDISMODULE_ERR;
 }
 
-const ApiEntry kFunctions[] = {
+const ApiEntry kPromiseFunctions[] = {
     {"CallReplyPromiseSetUnblockHandler", &CallReplyPromiseSetUnblockHandler},
     {"CallReplyPromiseAbort", &CallReplyPromiseAbort},
 };
 
 }  // namespace
 
-ApiGroup PromiseFunctions() { return kFunctions; }
+ApiGroup PromiseFunctions() { return kPromiseFunctions; }
 
 void AddPromisePart(Modules& modules) { modules.AddPart(std::make_unique<PromisePart>(modules)); }
 

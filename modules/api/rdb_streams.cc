@@ -20,11 +20,6 @@ RedisModuleRdbStream* RdbStreamCreateFromFile(const char* path) noexcept {
 }
 void RdbStreamFree(RedisModuleRdbStream* stream) noexcept { delete stream; }
 
-int Fail(int why) {
-  errno = why;
-  return REDISMODULE_ERR;
-}
-
 int RdbSave(RedisModuleCtx* ctx, RedisModuleRdbStream* stream, int flags) noexcept {
   if (stream == nullptr || flags != 0) return Fail(EINVAL);
   const absl::Status status = ctx->modules.host().persistence.SaveTo(stream->path);
@@ -54,7 +49,7 @@ int RdbLoad(RedisModuleCtx* ctx, RedisModuleRdbStream* stream, int flags) noexce
   return REDISMODULE_OK;
 }
 
-const ApiEntry kFunctions[] = {
+const ApiEntry kRdbStreamFunctions[] = {
     {"RdbStreamCreateFromFile", &RdbStreamCreateFromFile},
     {"RdbStreamFree", &RdbStreamFree},
     {"RdbSave", &RdbSave},
@@ -63,6 +58,6 @@ const ApiEntry kFunctions[] = {
 
 }  // namespace
 
-ApiGroup RdbStreamFunctions() { return kFunctions; }
+ApiGroup RdbStreamFunctions() { return kRdbStreamFunctions; }
 
 }  // namespace slotmesh::modules

@@ -62,13 +62,13 @@ int ReplicateVerbatim(RedisModuleCtx* ctx) noexcept {
   return REDISMODULE_OK;
 }
 
-const ApiEntry kFunctions[] = {
+const ApiEntry kReplicationFunctions[] = {
     {"Replicate", &Replicate},
     {"ReplicateVerbatim", &ReplicateVerbatim},
 };
 
 }  // namespace
 
-ApiGroup ReplicationFunctions() { return kFunctions; }
+ApiGroup ReplicationFunctions() { return kReplicationFunctions; }
 
 }  // namespace slotmesh::modules

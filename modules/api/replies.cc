@@ -162,7 +162,7 @@ void ReplySetAttributeLength(RedisModuleCtx* ctx, long size) noexcept {
   if (ctx->reply() != nullptr && ctx->reply()->resp3()) End(ctx, size);
 }
 
-const ApiEntry kFunctions[] = {
+const ApiEntry kReplyFunctions[] = {
     {"WrongArity", &WrongArity},
     {"ReplyWithError", &ReplyWithError},
     {"ReplyWithErrorFormat", &ReplyWithErrorFormat},
@@ -196,6 +196,6 @@ const ApiEntry kFunctions[] = {
 
 }  // namespace
 
-ApiGroup ReplyFunctions() { return kFunctions; }
+ApiGroup ReplyFunctions() { return kReplyFunctions; }
 
 }  // namespace slotmesh::modules

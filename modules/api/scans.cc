@@ -112,7 +112,7 @@ int ScanKey(RedisModuleKey* key, RedisModuleScanCursor* cursor, RedisModuleScanK
   return Ended(cursor, next);
 }
 
-const ApiEntry kFunctions[] = {
+const ApiEntry kScanFunctions[] = {
     {"ScanCursorCreate", &ScanCursorCreate},
     {"ScanCursorDestroy", &ScanCursorDestroy},
     {"ScanCursorRestart", &ScanCursorRestart},
@@ -122,6 +122,6 @@ const ApiEntry kFunctions[] = {
 
 }  // namespace
 
-ApiGroup ScanFunctions() { return kFunctions; }
+ApiGroup ScanFunctions() { return kScanFunctions; }
 
 }  // namespace slotmesh::modules

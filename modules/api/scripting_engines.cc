@@ -16,6 +16,7 @@
 #include "modules/context.h"
 #include "modules/modules.h"
 #include "modules/process.h"
+#include "node/stats/time_units.h"
 #include "slots/strings.h"
 
 namespace slotmesh::modules {
@@ -44,7 +45,7 @@ Function As(auto function) {
   return reinterpret_cast<Function>(reinterpret_cast<void*>(function));
 }
 
-ScriptFlag FlagsOf(uint64_t flags) {
+ScriptFlag ScriptFlagsOf(uint64_t flags) {
   constexpr std::pair<uint64_t, ScriptFlag> kFlags[] = {
       {VMSE_SCRIPT_FLAG_NO_WRITES, ScriptFlag::kNoWrites},
       {VMSE_SCRIPT_FLAG_ALLOW_OOM, ScriptFlag::kAllowOom},
@@ -158,7 +159,7 @@ absl::StatusOr<std::vector<LoadedFunction>> ModuleEngine::LoadLibrary(std::strin
     if (compiled.name != nullptr) function.name = compiled.name->bytes;
     function.has_description = compiled.desc != nullptr;
     if (function.has_description) function.description = compiled.desc->bytes;
-    function.flags = FlagsOf(compiled.f_flags);
+    function.flags = ScriptFlagsOf(compiled.f_flags);
     function.code = std::move(code);
     functions.push_back(std::move(function));
   }
@@ -304,13 +305,12 @@ int UnregisterScriptingEngine(RedisModuleCtx* ctx, const char* name) noexcept {
 }
 
 RedisModuleScriptingEngineExecutionState GetFunctionExecutionState(void* call) noexcept {
-  constexpr int64_t kNanosPerMilli = 1'000'000;
   const auto& [host, request] = *static_cast<const RunningCall*>(call);
   const node::ScriptRun& run = request.run;
   const auto ends = [&run] { return run.killed || run.abandoned; };
   const int64_t threshold_ms = host.engine.config.busy_reply_threshold;
   const int64_t ran_ns = host.engine.clock.MonotonicNanos() - run.begin_ns;
-  if (!ends() && threshold_ms > 0 && ran_ns > threshold_ms * kNanosPerMilli) {
+  if (!ends() && threshold_ms > 0 && ran_ns > threshold_ms * node::kNanosPerMilli) {
     functions::ServeOthers(host, request);
   }
   return ends() ? VMSE_STATE_KILLED : VMSE_STATE_EXECUTING;
@@ -327,7 +327,7 @@ void ScriptingEngineDebuggerProcessCommands(int* disconnected, RedisModuleString
   *error = nullptr;
 }
 
-const ApiEntry kFunctions[] = {
+const ApiEntry kScriptingEngineFunctions[] = {
     {"RegisterScriptingEngine", &RegisterScriptingEngine},
     {"UnregisterScriptingEngine", &UnregisterScriptingEngine},
     {"GetFunctionExecutionState", &GetFunctionExecutionState},
@@ -340,7 +340,7 @@ const ApiEntry kFunctions[] = {
 
 }  // namespace
 
-ApiGroup ScriptingEngineFunctions() { return kFunctions; }
+ApiGroup ScriptingEngineFunctions() { return kScriptingEngineFunctions; }
 
 void AddScriptingEnginePart(Modules& modules) {
   modules.AddPart(std::make_unique<ScriptingEnginePart>(modules));

@@ -343,7 +343,7 @@ int IsSubEventSupported(RedisModuleEvent event, uint64_t subevent) noexcept {
   return subevent < SubeventsOf(EventOf(kLineage, event.id)) ? 1 : 0;
 }
 
-const ApiEntry kFunctions[] = {
+const ApiEntry kServerEventFunctions[] = {
     {"SubscribeToServerEvent", &SubscribeToServerEvent<Lineage::kRedis>,
      &SubscribeToServerEvent<Lineage::kValkey>},
     {"IsSubEventSupported", &IsSubEventSupported<Lineage::kRedis>,
@@ -352,7 +352,7 @@ const ApiEntry kFunctions[] = {
 
 }  // namespace
 
-ApiGroup ServerEventFunctions() { return kFunctions; }
+ApiGroup ServerEventFunctions() { return kServerEventFunctions; }
 
 void AddServerEventPart(Modules& modules) {
   // First, so that a module's subscriptions are gone when ServerEventPart forgets it.

@@ -96,7 +96,7 @@ double ServerInfoGetFieldDouble(RedisModuleServerInfoData* info, const char* fie
                           [](const char* text) { return node::ParseDouble(text); });
 }
 
-const ApiEntry kFunctions[] = {
+const ApiEntry kServerInfoFunctions[] = {
     {"GetServerInfo", &GetServerInfo},
     {"FreeServerInfo", &FreeServerInfo},
     {"ServerInfoGetFieldC", &ServerInfoGetFieldC},
@@ -108,6 +108,6 @@ const ApiEntry kFunctions[] = {
 
 }  // namespace
 
-ApiGroup ServerInfoFunctions() { return kFunctions; }
+ApiGroup ServerInfoFunctions() { return kServerInfoFunctions; }
 
 }  // namespace slotmesh::modules

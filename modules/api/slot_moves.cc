@@ -123,7 +123,7 @@ int ClusterEnableTrim(RedisModuleCtx*) noexcept {
   return TheModules().part<MovedKeys>().EnableTrim() ? REDISMODULE_OK : REDISMODULE_ERR;
 }
 
-const ApiEntry kFunctions[] = {
+const ApiEntry kSlotMoveFunctions[] = {
     {"ClusterGetLocalSlotRanges", &ClusterGetLocalSlotRanges},
     {"ClusterFreeSlotRanges", &ClusterFreeSlotRanges},
     {"ClusterCanAccessKeysInSlot", &ClusterCanAccessKeysInSlot},
@@ -134,7 +134,7 @@ const ApiEntry kFunctions[] = {
 
 }  // namespace
 
-ApiGroup SlotMoveFunctions() { return kFunctions; }
+ApiGroup SlotMoveFunctions() { return kSlotMoveFunctions; }
 
 void SlotMoveEvents::OnMove(const node::SlotMoveEvent& event) {
   if (event.slots.HashSlots().empty()) return;  // Only whole databases move.

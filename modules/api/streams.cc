@@ -17,11 +17,6 @@ using node::StreamId;
 StreamId IdOf(const RedisModuleStreamID& id) { return {id.ms, id.seq}; }
 RedisModuleStreamID IdOf(const StreamId& id) { return {id.ms, id.seq}; }
 
-int Fail(int why) {
-  errno = why;
-  return REDISMODULE_ERR;
-}
-
 // --- Changing. ---
 
 // The id of a new entry; errno says why there is none.
@@ -155,7 +150,7 @@ int StreamIteratorStop(RedisModuleKey* key) noexcept {
 }
 
 // Goes to the next entry, whose words are copied.
-bool Step(const Stream& stream, StreamWalk& walk) {
+bool StepWalk(const Stream& stream, StreamWalk& walk) {
   walk.current = {};
   walk.words.clear();
   walk.words_read = 0;
@@ -183,7 +178,7 @@ bool Step(const Stream& stream, StreamWalk& walk) {
 int StreamIteratorNextID(RedisModuleKey* key, RedisModuleStreamID* id, long* fields) noexcept {
   StreamWalk* walk = WalkOf(key);
   if (walk == nullptr) return REDISMODULE_ERR;
-  if (!Step(*key->ReadOf<Stream>(), *walk)) return Fail(ENOENT);
+  if (!StepWalk(*key->ReadOf<Stream>(), *walk)) return Fail(ENOENT);
   if (id != nullptr) *id = IdOf(walk->current);
   if (fields != nullptr) *fields = static_cast<long>(walk->words.size() / 2);
   return REDISMODULE_OK;
@@ -213,7 +208,7 @@ int StreamIteratorDelete(RedisModuleKey* key) noexcept {
   return removed ? REDISMODULE_OK : Fail(ENOENT);
 }
 
-const ApiEntry kFunctions[] = {
+const ApiEntry kStreamFunctions[] = {
     {"StreamAdd", &StreamAdd},
     {"StreamDelete", &StreamDelete},
     {"StreamTrimByLength", &StreamTrimByLength},
@@ -227,6 +222,6 @@ const ApiEntry kFunctions[] = {
 
 }  // namespace
 
-ApiGroup StreamFunctions() { return kFunctions; }
+ApiGroup StreamFunctions() { return kStreamFunctions; }
 
 }  // namespace slotmesh::modules

@@ -129,7 +129,7 @@ int StringAppendBuffer(RedisModuleCtx* ctx, RedisModuleString* string, const cha
   return REDISMODULE_OK;
 }
 
-const ApiEntry kFunctions[] = {
+const ApiEntry kStringFunctions[] = {
     {"CreateString", &CreateString},
     {"CreateStringFromString", &CreateStringFromString},
     {"CreateStringFromLongLong", &CreateStringFromLongLong},
@@ -154,6 +154,6 @@ const ApiEntry kFunctions[] = {
 
 }  // namespace
 
-ApiGroup StringFunctions() { return kFunctions; }
+ApiGroup StringFunctions() { return kStringFunctions; }
 
 }  // namespace slotmesh::modules

@@ -66,7 +66,7 @@ void ThreadSafeContextUnlock(RedisModuleCtx*) noexcept {
   TheModules().part<ThreadPart>().lock().Unlock();
 }
 
-const ApiEntry kFunctions[] = {
+const ApiEntry kThreadFunctions[] = {
     {"GetThreadSafeContext", &GetThreadSafeContext},
     {"GetDetachedThreadSafeContext", &GetDetachedThreadSafeContext},
     {"FreeThreadSafeContext", &FreeThreadSafeContext},
@@ -77,7 +77,7 @@ const ApiEntry kFunctions[] = {
 
 }  // namespace
 
-ApiGroup ThreadFunctions() { return kFunctions; }
+ApiGroup ThreadFunctions() { return kThreadFunctions; }
 
 void Modules::RunOnEngineThread(const std::function<void()>& work) {
   EngineLock& lock = part<ThreadPart>().lock();

@@ -111,7 +111,7 @@ RedisModuleString* SaveDataTypeToString(RedisModuleCtx* ctx, void* value,
   return TrackString(ctx, new RedisModuleString(std::move(bytes)));
 }
 
-const ApiEntry kFunctions[] = {
+const ApiEntry kTypeFunctions[] = {
     {"CreateDataType", &CreateDataType},
     {"ModuleTypeGetType", &ModuleTypeGetType},
     {"ModuleTypeGetValue", &ModuleTypeGetValue},
@@ -133,6 +133,6 @@ const ApiEntry kFunctions[] = {
 
 }  // namespace
 
-ApiGroup TypeFunctions() { return kFunctions; }
+ApiGroup TypeFunctions() { return kTypeFunctions; }
 
 }  // namespace slotmesh::modules

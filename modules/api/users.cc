@@ -270,7 +270,7 @@ int RedactClientCommandArgument(RedisModuleCtx* ctx, int position) noexcept {
   return REDISMODULE_OK;
 }
 
-const ApiEntry kFunctions[] = {
+const ApiEntry kUserFunctions[] = {
     {"GetCurrentUserName", &GetCurrentUserName},
     {"GetClientUserNameById", &GetClientUserNameById},
     {"SetContextUser", &SetContextUser},
@@ -299,6 +299,6 @@ const ApiEntry kFunctions[] = {
 
 }  // namespace
 
-ApiGroup UserFunctions() { return kFunctions; }
+ApiGroup UserFunctions() { return kUserFunctions; }
 
 }  // namespace slotmesh::modules

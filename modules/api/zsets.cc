@@ -26,8 +26,8 @@ struct Addition {
 };
 
 // REDISMODULE_ZADD_*, what was done; nothing if the score is no number. *score is the new one.
-std::optional<int> Add(RedisModuleKey* key, std::string_view member, const Addition& wish,
-                       double* score) {
+std::optional<int> AddMember(RedisModuleKey* key, std::string_view member, const Addition& wish,
+                             double* score) {
   if (std::isnan(wish.score)) return std::nullopt;
   CollectionChange<Zset> change(*key);
   *score = wish.score;
@@ -62,7 +62,7 @@ int AddOrIncrement(RedisModuleKey* key, RedisModuleString* member, Addition wish
   if (!MayHoldZset(key)) return REDISMODULE_ERR;
   if (flags != nullptr) wish.flags = *flags;
   double result = 0;
-  const std::optional<int> done = Add(key, member->view(), wish, &result);
+  const std::optional<int> done = AddMember(key, member->view(), wish, &result);
   if (flags != nullptr) *flags = done.value_or(0);
   if (done && score != nullptr && *done != REDISMODULE_ZADD_NOP) *score = result;
   return done ? REDISMODULE_OK : REDISMODULE_ERR;
@@ -171,7 +171,7 @@ int Go(RedisModuleKey* key, bool backwards) {
 int ZsetRangeNext(RedisModuleKey* key) noexcept { return Go(key, false); }
 int ZsetRangePrev(RedisModuleKey* key) noexcept { return Go(key, true); }
 
-const ApiEntry kFunctions[] = {
+const ApiEntry kZsetFunctions[] = {
     {"ZsetAdd", &ZsetAdd},
     {"ZsetIncrby", &ZsetIncrby},
     {"ZsetRem", &ZsetRem},
@@ -189,6 +189,6 @@ const ApiEntry kFunctions[] = {
 
 }  // namespace
 
-ApiGroup ZsetFunctions() { return kFunctions; }
+ApiGroup ZsetFunctions() { return kZsetFunctions; }
 
 }  // namespace slotmesh::modules

@@ -1,4 +1,6 @@
 # What modules' work needs of the loop itself.
+load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
+
 package(default_visibility = [
     "//modules:__subpackages__",
     "//node/app:__pkg__",
@@ -23,3 +25,5 @@ cc_test(
         "@gtest",
     ],
 )
+
+compile_in_groups()

@@ -1,4 +1,6 @@
 # What modules' background work stands on, apart from the C interface: lock, timers, descriptors.
+load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
+
 package(default_visibility = ["//modules:__subpackages__"])
 
 cc_library(
@@ -41,3 +43,5 @@ cc_library(
     name = "descriptors",
     hdrs = ["descriptors.h"],
 )
+
+compile_in_groups()

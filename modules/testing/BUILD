@@ -1,4 +1,5 @@
 # What tests of modules share: an engine in memory that loads them, and the modules that they load.
+load("//bazel:groups.bzl", "cc_library", "compile_in_groups")
 load("//modules/sdk:module.bzl", "slotmesh_module")
 
 package(
@@ -119,3 +120,5 @@ slotmesh_module(
         ":libbundled_library.so",
     ],
 )
+
+compile_in_groups()

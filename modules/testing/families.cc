@@ -49,8 +49,8 @@ class NoFiles : public node::Persistence {
   node::AofStatus StatusOfAof() const override { return {}; }
 };
 
-struct State {
-  State(node::TestEngine& engine, std::function<void()> serve_others)
+struct FamilyState {
+  FamilyState(node::TestEngine& engine, std::function<void()> serve_others)
       : functions({.engine = engine.engine(),
                    .dispatcher = engine.dispatcher(),
                    .log = log,
@@ -85,18 +85,18 @@ struct State {
 
 std::vector<node::TestFamily> ModuleFamilies(std::function<void()> serve_others) {
   // The families share one state, which goes with the engine.
-  const auto made = std::make_shared<std::weak_ptr<State>>();
+  const auto made = std::make_shared<std::weak_ptr<FamilyState>>();
   const auto state_of = [made, serve_others](node::TestEngine& engine) {
-    std::shared_ptr<State> state = made->lock();
-    if (state == nullptr) *made = state = std::make_shared<State>(engine, serve_others);
+    std::shared_ptr<FamilyState> state = made->lock();
+    if (state == nullptr) *made = state = std::make_shared<FamilyState>(engine, serve_others);
     return state;
   };
   const auto make_modules = [state_of](node::TestEngine& engine) -> std::shared_ptr<void> {
-    const std::shared_ptr<State> state = state_of(engine);
+    const std::shared_ptr<FamilyState> state = state_of(engine);
     return {state, &state->modules};
   };
   const auto make_functions = [state_of](node::TestEngine& engine) -> std::shared_ptr<void> {
-    const std::shared_ptr<State> state = state_of(engine);
+    const std::shared_ptr<FamilyState> state = state_of(engine);
     return {state, &state->functions};
   };
   return {{ModuleCommands(), make_modules},

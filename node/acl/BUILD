@@ -1,5 +1,6 @@
 # Users and their rules.
 load("//bazel:fuzz.bzl", "fuzz_test")
+load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
 
 package(default_visibility = [
     "//functions:__subpackages__",
@@ -134,3 +135,5 @@ cc_test(
         "@gtest",
     ],
 )
+
+compile_in_groups()

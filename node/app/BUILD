@@ -1,3 +1,4 @@
+load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
 load("//bazel:malloc.bzl", "MALLOC")
 
 package(default_visibility = ["//visibility:private"])
@@ -6,6 +7,7 @@ cc_library(
     name = "version",
     srcs = ["version.cc"],
     hdrs = ["version.h"],
+    part = "version",
     visibility = ["//visibility:public"],
 )
 
@@ -827,3 +829,5 @@ cc_binary(
         "@absl",
     ],
 )
+
+compile_in_groups()

@@ -29,7 +29,6 @@
 namespace slotmesh::node {
 namespace {
 
-using admin::MoveStage;
 using admin::MoveState;
 
 constexpr absl::Duration kAnswerMax = absl::Seconds(10);
@@ -309,19 +308,20 @@ absl::StatusOr<std::string> Admin::StartMove(const slots::ShardId& from, const s
 absl::StatusOr<MoveState> Admin::FindMove(const std::string& id) {
   const std::optional<slots::PlanId> plan = slots::PlanId::FromHex(id);
   if (!plan.has_value()) return UnknownMove(id);
-  return OnEngine<MoveState>([this,
-                              plan = *plan](ClusterState& state) -> absl::StatusOr<MoveState> {
-    const std::string hex = plan.ToHex();
-    if (const ledger::FinishedMove* finished = state.picture().decided->FindFinished(plan)) {
-      return MoveState{.id = hex,
-                       .stage = finished->committed ? MoveStage::kCommitted : MoveStage::kAborted,
-                       .error = finished->reason};
-    }
-    for (const MoveState& move : env_.look().moves) {
-      if (move.id == hex) return move;
-    }
-    return UnknownMove(hex);
-  });
+  return OnEngine<MoveState>(
+      [this, plan = *plan](ClusterState& state) -> absl::StatusOr<MoveState> {
+        const std::string hex = plan.ToHex();
+        if (const ledger::FinishedMove* finished = state.picture().decided->FindFinished(plan)) {
+          return MoveState{.id = hex,
+                           .stage = finished->committed ? admin::MoveStage::kCommitted
+                                                        : admin::MoveStage::kAborted,
+                           .error = finished->reason};
+        }
+        for (const MoveState& move : env_.look().moves) {
+          if (move.id == hex) return move;
+        }
+        return UnknownMove(hex);
+      });
 }
 
 absl::StatusOr<std::optional<slots::NodeInfo>> Admin::FindOther(const slots::NodeId& node) {

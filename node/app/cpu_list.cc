@@ -14,7 +14,7 @@ bool Take(char mark, std::string_view* text) {
 }
 
 // Takes a number off the front; -1 if there is none.
-int TakeNumber(std::string_view* text) {
+int TakeCpuNumber(std::string_view* text) {
   int number = -1;
   if (text->starts_with('-')) return number;
   const auto [end, error] = std::from_chars(text->data(), text->data() + text->size(), number);
@@ -28,9 +28,9 @@ std::optional<cpu_set_t> ParseCpuList(std::string_view text) {
   cpu_set_t set;
   CPU_ZERO(&set);
   do {
-    const int first = TakeNumber(&text);
-    const int last = Take('-', &text) ? TakeNumber(&text) : first;
-    const int step = Take(':', &text) ? TakeNumber(&text) : 1;
+    const int first = TakeCpuNumber(&text);
+    const int last = Take('-', &text) ? TakeCpuNumber(&text) : first;
+    const int step = Take(':', &text) ? TakeCpuNumber(&text) : 1;
     if (first < 0 || last < first || last >= CPU_SETSIZE || step < 1) return std::nullopt;
     for (int64_t cpu = first; cpu <= last; cpu += step) CPU_SET(cpu, &set);
   } while (Take(',', &text));

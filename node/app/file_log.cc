@@ -60,17 +60,17 @@ void AddJsonString(const spdlog::details::log_msg& message, spdlog::memory_buf_t
 }
 
 // What stands for %, and a character in a pattern.
-class Flag : public spdlog::custom_flag_formatter {
+class PatternFlag : public spdlog::custom_flag_formatter {
  public:
   using Add = void (*)(const spdlog::details::log_msg&, spdlog::memory_buf_t&);
 
-  explicit Flag(Add add) : add_(add) {}
+  explicit PatternFlag(Add add) : add_(add) {}
   void format(const spdlog::details::log_msg& message, const std::tm&,
               spdlog::memory_buf_t& out) override {
     add_(message, out);
   }
   std::unique_ptr<custom_flag_formatter> clone() const override {
-    return std::make_unique<Flag>(add_);
+    return std::make_unique<PatternFlag>(add_);
   }
 
  private:
@@ -198,8 +198,8 @@ void FileLog::SetRole(bool is_replica) {
 
 void FileLog::UpdatePattern() {
   auto formatter = std::make_unique<spdlog::pattern_formatter>();
-  formatter->add_flag<Flag>('*', &AddMark).add_flag<Flag>('&', &AddName);
-  formatter->add_flag<Flag>('~', &AddQuotable).add_flag<Flag>('j', &AddJsonString);
+  formatter->add_flag<PatternFlag>('*', &AddMark).add_flag<PatternFlag>('&', &AddName);
+  formatter->add_flag<PatternFlag>('~', &AddQuotable).add_flag<PatternFlag>('j', &AddJsonString);
   formatter->set_pattern(LinePattern(format_, TimePattern(timestamp_), is_replica_));
   logger_->set_formatter(std::move(formatter));
 }

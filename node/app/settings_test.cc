@@ -19,7 +19,7 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
 
-class LineLog : public Log {
+class SettingsLog : public Log {
  public:
   void Write(Severity severity, std::string_view line) override { lines.emplace_back(line); }
   std::vector<std::string> Take() { return std::exchange(lines, {}); }
@@ -41,7 +41,7 @@ TEST(SettingsTest, RenewedTlsFilesAreReadOnceTheyCanBeUsed) {
   Tls tls;
   AllocatorGauge gauge;
   Server server(io, engine.engine(), engine.dispatcher(), engine.clients(), tls, gauge);
-  LineLog log;
+  SettingsLog log;
   Settings settings(engine.settings(), engine.engine(), tls, server, log);
   ASSERT_TRUE(settings.Begin().ok());
   const auto after = [&](int64_t seconds) {

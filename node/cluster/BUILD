@@ -1,3 +1,5 @@
+load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
+
 package(default_visibility = ["//node:__subpackages__"])
 
 cc_library(
@@ -98,6 +100,7 @@ cc_test(
     srcs = ["held_slots_test.cc"],
     deps = [
         ":held_slots",
+        "//node/cluster/testing:ids",
         "@gtest",
     ],
 )
@@ -157,6 +160,7 @@ cc_test(
     srcs = ["emptied_shard_test.cc"],
     deps = [
         ":emptied_shard",
+        "//node/cluster/testing:ids",
         "@gtest",
     ],
 )
@@ -225,6 +229,7 @@ cc_test(
     srcs = ["replica_migration_test.cc"],
     deps = [
         ":replica_migration",
+        "//node/cluster/testing:ids",
         "@gtest",
     ],
 )
@@ -259,6 +264,7 @@ cc_library(
     name = "slot_handover",
     srcs = ["slot_handover.cc"],
     hdrs = ["slot_handover.h"],
+    part = "commands",
     deps = [
         ":cluster_state",
         ":slot_release",
@@ -292,6 +298,7 @@ cc_library(
         "cluster_family.h",
         "cluster_migrations.h",
     ],
+    part = "commands",
     deps = [
         ":cluster_state",
         ":held_slots",
@@ -428,3 +435,5 @@ cc_test(
         "@gtest",
     ],
 )
+
+compile_in_groups()

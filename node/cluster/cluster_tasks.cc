@@ -134,7 +134,7 @@ void Cancel(CommandContext& ctx, ClusterState& state, Args args) {
 
 // In the words of Redis, for the step that is nearest. An import that is "failed" there begins
 // again by itself. Here none does, so that whoever waits for its end reads "canceled".
-std::string_view StateOf(const MigrationRecord& record) {
+std::string_view TaskStateOf(const MigrationRecord& record) {
   switch (record.stage) {
     case MoveStage::kWaiting:
       return "connecting";
@@ -174,7 +174,7 @@ void ReplyTask(Reply& reply, const MigrationRecord& record) {
   text("source", record.source.ToHex());
   text("dest", record.target.ToHex());
   text("operation", record.exporting ? "migrate" : "import");
-  text("state", StateOf(record));
+  text("state", TaskStateOf(record));
   text("last_error", by_user ? "Cancelled due to user request" : record.message);
   number("retries", 0);
   number("create_time", record.created_ms);

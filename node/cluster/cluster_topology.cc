@@ -20,7 +20,7 @@ slots::EndpointType Endpoints(CommandContext& ctx) {
   return static_cast<slots::EndpointType>(ctx.engine().config.cluster_preferred_endpoint_type);
 }
 
-gossip::State StateOf(const ClusterState& state, const slots::NodeId& node) {
+gossip::State GossipStateOf(const ClusterState& state, const slots::NodeId& node) {
   const PeerHealth* peer = state.FindPeer(node);
   return peer == nullptr ? gossip::State::kAlive : peer->state;
 }
@@ -28,7 +28,7 @@ gossip::State StateOf(const ClusterState& state, const slots::NodeId& node) {
 std::string FlagsOf(const ClusterState& state, const NodeInfo& node, bool primary) {
   std::string flags = node.id == state.self_id() ? "myself," : "";
   absl::StrAppend(&flags, primary ? "master" : "slave");
-  switch (StateOf(state, node.id)) {
+  switch (GossipStateOf(state, node.id)) {
     case gossip::State::kAlive:
       break;
     case gossip::State::kSuspect:
@@ -184,13 +184,13 @@ std::vector<const NodeInfo*> UsableMembers(const ClusterState& state, const Shar
 }
 
 // Clients send no reads to a node that is "loading".
-std::string_view HealthOf(CommandContext& ctx, const ClusterState& state, const ShardInfo& shard,
-                          const slots::NodeId& node) {
+std::string_view NodeHealthOf(CommandContext& ctx, const ClusterState& state,
+                              const ShardInfo& shard, const slots::NodeId& node) {
   if (node == state.self_id() && ctx.engine().loading.active) return "loading";
   if (!state.IsUp(node)) return "fail";
   // Without a majority nobody declares a member dead.
   const bool remembered = state.picture().remembered != nullptr;
-  if (remembered && StateOf(state, node) != gossip::State::kAlive) return "fail";
+  if (remembered && GossipStateOf(state, node) != gossip::State::kAlive) return "fail";
   return node != shard.primary && LacksCopy(state, node) ? "loading" : "online";
 }
 
@@ -228,7 +228,7 @@ void WriteShardNode(CommandContext& ctx, const ClusterState& state, const ShardI
   reply.Integer(peer == nullptr ? static_cast<int64_t>(ctx.engine().journal.offset())
                                 : static_cast<int64_t>(peer->replication_offset));
   reply.Bulk("health");
-  reply.Bulk(HealthOf(ctx, state, shard, node.id));
+  reply.Bulk(NodeHealthOf(ctx, state, shard, node.id));
   if (zone) {
     reply.Bulk("availability-zone");
     reply.Bulk(node.zone);

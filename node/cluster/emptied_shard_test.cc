@@ -5,14 +5,16 @@
 #include <memory>
 #include <string>
 
+#include "node/cluster/testing/ids.h"
+
 namespace slotmesh::node {
 namespace {
 
-using Move = std::optional<ledger::ReplicaAssigned>;
+using Reassignment = std::optional<ledger::ReplicaAssigned>;
 
-slots::NodeId Node(char letter) { return *slots::NodeId::FromHex(std::string(40, letter)); }
-slots::ShardId Shard(char digit) { return *slots::ShardId::FromHex(std::string(40, digit)); }
-ledger::NodeBoot Process(char letter) { return {Node(letter), static_cast<uint64_t>(letter)}; }
+using test_ids::Node;
+using test_ids::Process;
+using test_ids::Shard;
 
 // Shard 1: primary a, replica b, one slot. Shard 2: primary c, all others.
 class EmptiedShardTest : public ::testing::Test {
@@ -55,7 +57,7 @@ class EmptiedShardTest : public ::testing::Test {
     EXPECT_TRUE(map.ok()) << map.status();
     return machine.Step(**map, view_, Process(letter), allowed, now_ms_);
   }
-  Move MoveOf(EmptiedShard& machine, char letter, bool allowed = true) {
+  Reassignment MoveOf(EmptiedShard& machine, char letter, bool allowed = true) {
     return Step(machine, letter, allowed).move;
   }
   static ledger::ReplicaAssigned ToTaker(char letter) { return {Process(letter), Shard('2'), 5}; }
@@ -66,15 +68,15 @@ class EmptiedShardTest : public ::testing::Test {
 
 TEST_F(EmptiedShardTest, ReplicaAndPrimaryFollowTheLastSlot) {
   EmptiedShard primary, replica;
-  EXPECT_EQ(MoveOf(primary, 'a'), Move());
-  EXPECT_EQ(MoveOf(replica, 'b'), Move());
+  EXPECT_EQ(MoveOf(primary, 'a'), Reassignment());
+  EXPECT_EQ(MoveOf(replica, 'b'), Reassignment());
   LoseLastSlot();
   EXPECT_EQ(MoveOf(replica, 'b'), ToTaker('b'));
   view_.map.nodes[1].shard = Shard('2');
   view_.map.shards[0].replicas = {};
   view_.map.shards[1].replicas = {Node('b')};
   EXPECT_EQ(MoveOf(primary, 'a'), ToTaker('a'));
-  EXPECT_EQ(MoveOf(primary, 'a'), Move()) << "it has just been proposed";
+  EXPECT_EQ(MoveOf(primary, 'a'), Reassignment()) << "it has just been proposed";
   now_ms_ += EmptiedShard::kRetryMillis;
   EXPECT_EQ(MoveOf(primary, 'a'), ToTaker('a'));
 }
@@ -84,9 +86,9 @@ TEST_F(EmptiedShardTest, AShardStaysForAWholeDatabaseAndDoesNotFollowIt) {
   EmptiedShard replica;
   MoveOf(replica, 'b');
   SetSlots(database, slots::SlotSet::All());
-  EXPECT_EQ(MoveOf(replica, 'b'), Move());
+  EXPECT_EQ(MoveOf(replica, 'b'), Reassignment());
   SetSlots({}, slots::SlotSet::All() | database);
-  EXPECT_EQ(MoveOf(replica, 'b'), Move());
+  EXPECT_EQ(MoveOf(replica, 'b'), Reassignment());
 }
 
 TEST_F(EmptiedShardTest, APrimaryTakesAlongWhoWouldStay) {
@@ -94,7 +96,7 @@ TEST_F(EmptiedShardTest, APrimaryTakesAlongWhoWouldStay) {
   MoveOf(primary, 'a');
   MoveOf(replica, 'b', /*allowed=*/false);
   LoseLastSlot();
-  EXPECT_EQ(MoveOf(replica, 'b', /*allowed=*/false), Move());
+  EXPECT_EQ(MoveOf(replica, 'b', /*allowed=*/false), Reassignment());
   EXPECT_EQ(MoveOf(primary, 'a'), ToTaker('b'));
   view_.map.nodes[1].shard = Shard('2');
   view_.map.shards[0].replicas = {};
@@ -107,7 +109,7 @@ TEST_F(EmptiedShardTest, WhereItIsNotAllowedThePrimaryStaysAndSaysSoOnce) {
   MoveOf(primary, 'a', /*allowed=*/false);
   LoseLastSlot();
   const EmptiedShard::Output out = Step(primary, 'a', /*allowed=*/false);
-  EXPECT_EQ(out.move, Move());
+  EXPECT_EQ(out.move, Reassignment());
   EXPECT_NE(out.note.find("empty primary"), std::string::npos);
   EXPECT_EQ(Step(primary, 'a', /*allowed=*/false).note, "");
 }
@@ -115,17 +117,17 @@ TEST_F(EmptiedShardTest, WhereItIsNotAllowedThePrimaryStaysAndSaysSoOnce) {
 TEST_F(EmptiedShardTest, WhoNeverHadSlotsWaitsForItsFirst) {
   LoseLastSlot();
   EmptiedShard primary;
-  EXPECT_EQ(MoveOf(primary, 'a'), Move());
-  EXPECT_EQ(MoveOf(primary, 'a'), Move());
+  EXPECT_EQ(MoveOf(primary, 'a'), Reassignment());
+  EXPECT_EQ(MoveOf(primary, 'a'), Reassignment());
 }
 
 TEST_F(EmptiedShardTest, SlotsThatWereGivenUpAreNotFollowed) {
   EmptiedShard primary;
   MoveOf(primary, 'a');
   SetSlots({}, slots::SlotSet::Of(1, 16383));
-  EXPECT_EQ(MoveOf(primary, 'a'), Move());
+  EXPECT_EQ(MoveOf(primary, 'a'), Reassignment());
   LoseLastSlot();
-  EXPECT_EQ(MoveOf(primary, 'a'), Move()) << "somebody took what was nobody's";
+  EXPECT_EQ(MoveOf(primary, 'a'), Reassignment()) << "somebody took what was nobody's";
 }
 
 TEST_F(EmptiedShardTest, WhoIsToGetSlotsStays) {
@@ -133,7 +135,7 @@ TEST_F(EmptiedShardTest, WhoIsToGetSlotsStays) {
   MoveOf(primary, 'a');
   LoseLastSlot();
   view_.moves.push_back({.source = {.shard = Shard('2')}, .target = {.shard = Shard('1')}});
-  EXPECT_EQ(MoveOf(primary, 'a'), Move());
+  EXPECT_EQ(MoveOf(primary, 'a'), Reassignment());
   view_.moves.clear();
   EXPECT_EQ(MoveOf(primary, 'a'), ToTaker('b'));
 }

@@ -7,15 +7,17 @@
 #include <utility>
 #include <vector>
 
+#include "node/cluster/testing/ids.h"
+
 namespace slotmesh::node {
 namespace {
 
 using ::testing::HasSubstr;
 
-slots::NodeId Node(char letter) { return *slots::NodeId::FromHex(std::string(40, letter)); }
-slots::ShardId Shard(char digit) { return *slots::ShardId::FromHex(std::string(40, digit)); }
+using test_ids::Node;
+using test_ids::Shard;
 slots::LogId Log(char digit) { return *slots::LogId::FromHex(std::string(40, digit)); }
-ledger::NodeBoot Process(char letter) { return {Node(letter), static_cast<uint64_t>(letter)}; }
+using test_ids::Process;
 
 // Node a, whose keys are in the slots of `held_`.
 class HeldSlotsTest : public ::testing::Test {

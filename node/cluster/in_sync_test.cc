@@ -9,13 +9,13 @@ using ledger::InSyncChanged;
 using ledger::NodeBoot;
 using ledger::WriteSafetyChanged;
 
-NodeBoot Process(char letter, slots::BootId boot = 1) {
+NodeBoot ProcessOf(char letter, slots::BootId boot = 1) {
   return {*slots::NodeId::FromHex(std::string(40, letter)), boot};
 }
 
-const NodeBoot kSelf = Process('a');
-const NodeBoot kB = Process('b');
-const NodeBoot kC = Process('c');
+const NodeBoot kSelf = ProcessOf('a');
+const NodeBoot kB = ProcessOf('b');
+const NodeBoot kC = ProcessOf('c');
 
 // A primary with replicas b and c, of which b is in sync, in synced mode; the test is the ledger.
 class InSyncTest : public ::testing::Test {
@@ -251,7 +251,7 @@ TEST_F(InSyncTest, WhoWasLateComesInThoughNothingIsWrittenAnyMore) {
 TEST_F(InSyncTest, Safety1ARestartedReplicaIsAnotherProcess) {
   written_ = 100;
   in_sync_.OnProgress(kB, 100, now_);
-  const NodeBoot restarted = Process('b', 2);
+  const NodeBoot restarted = ProcessOf('b', 2);
   decided_.replicas = {restarted, kC};
   Take();
   in_sync_.OnProgress(restarted, 200, now_);

@@ -5,11 +5,13 @@
 #include <set>
 #include <string>
 
+#include "node/cluster/testing/ids.h"
+
 namespace slotmesh::node {
 namespace {
 
-slots::NodeId Node(char letter) { return *slots::NodeId::FromHex(std::string(40, letter)); }
-slots::ShardId Shard(char letter) { return *slots::ShardId::FromHex(std::string(40, letter)); }
+using test_ids::Node;
+using test_ids::Shard;
 
 // Shard 1: primary a, replicas b, c, d. Shard 2: primary e, replica f. All slots are theirs.
 class ReplicaMigrationTest : public ::testing::Test {

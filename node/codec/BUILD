@@ -1,5 +1,6 @@
 # Values as bytes: RDB encoding, DUMP payloads, checksums.
 load("//bazel:fuzz.bzl", "fuzz_test")
+load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
 
 package(default_visibility = [
     "//functions:__subpackages__",
@@ -166,3 +167,5 @@ cc_test(
         "@gtest",
     ],
 )
+
+compile_in_groups()

@@ -1,4 +1,4 @@
-// bazel run -c opt //node/codec:codec_benchmark
+// bazel run //node/codec:codec_benchmark
 #include <benchmark/benchmark.h>
 
 #include <string>

@@ -139,6 +139,13 @@ enum class RdbOpcode : uint8_t {
   kEof = 255,
 };
 
+// Valkey 8 in cluster mode writes how many keys a slot has after this opcode.
+inline constexpr uint8_t kRdbSlotInfoOpcode = 244;
+
+// A file ends with a checksum from this version on.
+inline constexpr int kRdbFirstVersionWithChecksum = 5;
+inline constexpr int kRdbChecksumBytes = 8;
+
 // Forms of a string, in the low six bits of a length byte that starts with two set bits.
 enum class RdbStringForm : uint8_t { kInt8 = 0, kInt16 = 1, kInt32 = 2, kLzf = 3 };
 

@@ -1,3 +1,5 @@
+load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
+
 package(default_visibility = [
     "//functions:__subpackages__",
     "//modules:__subpackages__",
@@ -161,6 +163,7 @@ cc_library(
         "//node/resp:reply",
         "//node/resp:split_args",
         "//node/stats:slot_stats",
+        "//node/stats:time_units",
         "//slots:check",
         "//slots:hash_slot",
         "//slots:strings",
@@ -326,6 +329,7 @@ cc_library(
         "//node/stats:server_stats",
         "//node/stats:slot_stats",
         "//node/stats:slow_log",
+        "//node/stats:time_units",
         "//node/types:type_settings",
         "//slots:check",
         "//slots:hash_slot",
@@ -343,7 +347,6 @@ cc_library(
     name = "argument_notation",
     srcs = ["argument_notation.cc"],
     hdrs = ["argument_notation.h"],
-    deps = ["//bazel/precompiled"],
 )
 
 cc_test(
@@ -388,3 +391,5 @@ cc_library(
         "@absl",
     ],
 )
+
+compile_in_groups()

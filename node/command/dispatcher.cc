@@ -9,6 +9,7 @@
 #include "node/command/server_observer.h"
 #include "node/command/single_port.h"
 #include "node/resp/request_text.h"
+#include "node/stats/time_units.h"
 
 namespace slotmesh::node {
 namespace {
@@ -21,9 +22,6 @@ bool WasCountedBefore(const Engine& engine, RequestOrigin origin) {
 
 // What such a command replies is held until it is safe, in synced mode (SAFETY 11).
 constexpr Flag kSeesData = Flag::kWrite | Flag::kReadOnly | Flag::kMayReplicate;
-
-constexpr int64_t kMicrosPerMilli = 1000;
-constexpr int64_t kMillisPerSecond = 1000;
 
 // Its replies are push messages, which CLIENT REPLY does not hold back: SUBSCRIBE and the like.
 bool IsPushReply(const Command& command) {

@@ -7,13 +7,10 @@
 #include "absl/status/status.h"
 #include "node/command/evictors.h"
 #include "node/command/request_filter.h"
+#include "node/stats/time_units.h"
 
 namespace slotmesh::node {
 namespace {
-
-constexpr int64_t kNanosPerMicro = 1000;
-constexpr int64_t kMicrosPerMilli = 1000;
-constexpr int64_t kMillisPerSecond = 1000;
 
 // Up to a tenacity of 10 the budget grows by 50 us a step, above by 15 per cent.
 constexpr int64_t kLinearTenacityMax = 10;

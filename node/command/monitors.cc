@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_format.h"
 #include "node/resp/split_args.h"
+#include "node/stats/time_units.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -21,7 +22,6 @@ void Monitors::Forget(Client& client) {
 }
 
 void Monitors::Show(int64_t wall_micros, const Source& source, const Command& command, Args words) {
-  constexpr int64_t kMicrosPerSecond = 1'000'000;
   std::string line = absl::StrFormat("+%d.%06d [%d ", wall_micros / kMicrosPerSecond,
                                      wall_micros % kMicrosPerSecond, source.database);
   line += source.address;

@@ -28,7 +28,7 @@ constexpr Flag kHasEffects = Flag::kWrite | Flag::kMayReplicate;
 
 // These two are cold, so that the compiler moves every refusing branch off the path of a request
 // that passes.
-[[gnu::cold, gnu::noinline]] Verdict Refuse(Code code, std::string_view text) {
+[[gnu::cold, gnu::noinline]] Verdict Refused(Code code, std::string_view text) {
   return Refusal(code, text);
 }
 [[gnu::cold, gnu::noinline]] Verdict Wait(ParkReason reason) { return Refusal::Wait(reason); }
@@ -84,35 +84,35 @@ bool CanWait(const Request& r) {
 
 Verdict CommandExists(Request& r) {
   if (r.command != nullptr) return kPass;
-  return Refuse(Code::kUnknownCommand, UnknownCommand(r.args));
+  return Refused(Code::kUnknownCommand, UnknownCommand(r.args));
 }
 
 Verdict CommandIsVisible(Request& r) {
   if (r.client.Sees(*r.command)) return kPass;
-  return Refuse(Code::kUnknownCommand, UnknownCommand(r.args));
+  return Refused(Code::kUnknownCommand, UnknownCommand(r.args));
 }
 
 // A container accepts no arguments except subcommands, even if it also works alone (COMMAND).
 Verdict SubcommandExists(Request& r) {
   const Command& command = *r.command;
   if (!command.subcommands().empty() && r.args.size() >= 2) {
-    return Refuse(Code::kUnknownSubcommand, UnknownSubcommand(command.full_name(), r.args[1]));
+    return Refused(Code::kUnknownSubcommand, UnknownSubcommand(command.full_name(), r.args[1]));
   }
   if (command.spec().handler != nullptr) return kPass;
-  return Refuse(Code::kMissingSubcommand, WrongArity(command.full_name()));
+  return Refused(Code::kMissingSubcommand, WrongArity(command.full_name()));
 }
 
 Verdict ArityFits(Request& r) {
   if (r.command->spec().arity.Accepts(r.args.size())) return kPass;
-  return Refuse(Code::kWrongArity, WrongArity(r.command->full_name()));
+  return Refused(Code::kWrongArity, WrongArity(r.command->full_name()));
 }
 
 // --- The caller. ---
 
 Verdict AllowedInTransaction(Request& r) {
   if (!r.client.transaction.active || !Has(r.command->flags(), Flag::kNoMulti)) return kPass;
-  return Refuse(Code::kNotInThisState, StrCat("ERR Command '", r.command->full_name(),
-                                              "' not allowed inside a transaction"));
+  return Refused(Code::kNotInThisState, StrCat("ERR Command '", r.command->full_name(),
+                                               "' not allowed inside a transaction"));
 }
 
 Verdict AllowedWhileSubscribed(Request& r) {
@@ -120,19 +120,19 @@ Verdict AllowedWhileSubscribed(Request& r) {
       Has(r.command->flags(), Flag::kWhileSubscribed)) {
     return kPass;
   }
-  return Refuse(Code::kNotInThisState, NotWhileSubscribed(r.command->full_name()));
+  return Refused(Code::kNotInThisState, NotWhileSubscribed(r.command->full_name()));
 }
 
 // Redis treats a monitor as a kind of replica and uses the same error for both.
 Verdict AllowedForReplicas(Request& r) {
   if (!r.client.monitor && !r.client.is_replica) return kPass;
   if (!Has(r.command->flags(), kHasEffects | Flag::kReadOnly)) return kPass;
-  return Refuse(Code::kNotInThisState, "ERR Replica can't interact with the keyspace");
+  return Refused(Code::kNotInThisState, "ERR Replica can't interact with the keyspace");
 }
 
 Verdict AllowedInScripts(Request& r) {
   if (!Has(r.flags(), Flag::kNoScript) || r.engine.scripts_unrestricted) return kPass;
-  return Refuse(Code::kNotForScripts, errors::kNotFromScript);
+  return Refused(Code::kNotForScripts, errors::kNotFromScript);
 }
 
 Verdict LoggedIn(Request& r) {
@@ -170,19 +170,19 @@ Verdict UserMayRun(Request& r) {
 
 Verdict ScriptMayWrite(Request& r) {
   if (r.script == nullptr || !r.script->read_only || !Has(r.flags(), kHasEffects)) return kPass;
-  return Refuse(Code::kCallerMayNotWrite, errors::kScriptReadOnly);
+  return Refused(Code::kCallerMayNotWrite, errors::kScriptReadOnly);
 }
 
 Verdict ModuleMayHaveEffects(Request& r) {
   if (!r.call->no_effects || !Has(r.flags(), kHasEffects | Flag::kNoScript)) return kPass;
-  return Refuse(Code::kCallerMayNotWrite, StrCat("ERR Command '", r.command->full_name(),
-                                                 "' was called while a key is being removed."));
+  return Refused(Code::kCallerMayNotWrite, StrCat("ERR Command '", r.command->full_name(),
+                                                  "' was called while a key is being removed."));
 }
 
 Verdict ModuleMayWrite(Request& r) {
   if (!r.call->no_writes || !Has(r.flags(), Flag::kWrite)) return kPass;
-  return Refuse(Code::kCallerMayNotWrite, StrCat("ERR Write command '", r.command->full_name(),
-                                                 "' was called while write is not allowed."));
+  return Refused(Code::kCallerMayNotWrite, StrCat("ERR Write command '", r.command->full_name(),
+                                                  "' was called while write is not allowed."));
 }
 
 // --- Routing. ---
@@ -205,10 +205,10 @@ Verdict OfferedOnThisPort(Request& r) {
   if (!r.client.single_port || PlaceOf(*r.command) != CommandPlace::kNotOnSinglePort) return kPass;
   // Clients that probe for a cluster look for this very text.
   if (r.command->spec().group == "cluster") {
-    return Refuse(Code::kNotInThisState, errors::kClusterDisabled);
+    return Refused(Code::kNotInThisState, errors::kClusterDisabled);
   }
-  return Refuse(Code::kNotInThisState,
-                StrCat("ERR '", r.command->full_name(), "' is not available on the single port"));
+  return Refused(Code::kNotInThisState,
+                 StrCat("ERR '", r.command->full_name(), "' is not available on the single port"));
 }
 
 // Never refuses. The checks and the handler need the index of the selected database.
@@ -222,7 +222,7 @@ Verdict OwnerIsHere(Request& r) { return r.engine.single_port->Admit(r); }
 // A module that is notified of a key miss may run in a database that does not exist yet.
 Verdict DatabaseExists(Request& r) {
   if (r.client.database != kAbsentDatabase) return kPass;
-  return Refuse(Code::kCallerMayNotWrite, "ERR the selected database does not exist yet");
+  return Refused(Code::kCallerMayNotWrite, "ERR the selected database does not exist yet");
 }
 
 // The first key that a script uses fixes its slot, unless it declared keys.
@@ -230,7 +230,7 @@ Verdict ScriptStaysInSlot(Request& r) {
   if (r.script == nullptr || r.slot == kNoSlot || slots::IsWholeSlot(r.slot)) return kPass;
   if (r.script->slot == kNoSlot) r.script->slot = r.slot;
   if (!r.script->one_slot || r.script->slot == r.slot) return kPass;
-  return Refuse(Code::kOtherSlotInScript, errors::kScriptOtherSlot);
+  return Refused(Code::kOtherSlotInScript, errors::kScriptOtherSlot);
 }
 
 // Outside cluster mode, a replica redirects the clients that declared CLIENT CAPA redirect.
@@ -248,7 +248,7 @@ Verdict NotForThePrimary(Request& r) {
   if (fails_over || engine.pause.Holds(flags, engine.now_ms)) {
     return Wait(ParkReason::kPause);
   }
-  return Refuse(Code::kRedirect, StrCat("REDIRECT ", engine.replication.primary));
+  return Refused(Code::kRedirect, StrCat("REDIRECT ", engine.replication.primary));
 }
 
 // --- Memory. ---
@@ -259,7 +259,7 @@ Verdict ClientFitsLimit(Request& r) {
   r.engine.client_limit->Update(r.client);
   r.engine.client_limit->Enforce();
   if (!r.client.close_now) return kPass;
-  return Refuse(Code::kClosed, {});
+  return Refused(Code::kClosed, {});
 }
 
 // Without `evict`, returns what the last eviction found.
@@ -282,7 +282,7 @@ Verdict MemoryAfterEviction(Request& r) {
   if (engine.replication.is_replica && engine.config.replica_ignore_maxmemory) return kPass;
   if (!MemoryIsFull(r, /*evict=*/engine.script == nullptr)) return kPass;
   if (!Has(r.flags(), Flag::kDenyOom)) return kPass;
-  return Refuse(Code::kOutOfMemory, errors::kOom);
+  return Refused(Code::kOutOfMemory, errors::kOom);
 }
 
 // A script that has written may exceed maxmemory, because a half-applied script is worse.
@@ -291,7 +291,7 @@ Verdict MemoryForInnerCall(Request& r) {
                        (r.script != nullptr && !r.script->allow_oom && !r.script->wrote);
   if (!limited || !Has(r.flags(), Flag::kDenyOom)) return kPass;
   if (!MemoryIsFull(r, /*evict=*/r.call != nullptr && r.call->measure_memory)) return kPass;
-  return Refuse(Code::kOutOfMemory, errors::kOom);
+  return Refused(Code::kOutOfMemory, errors::kOom);
 }
 
 // --- The state of the server. ---
@@ -301,20 +301,21 @@ Verdict NoScriptIsBusy(Request& r) {
   if (run == nullptr || !run->busy || Has(r.command->flags(), Flag::kAllowBusy)) return kPass;
   // While a script from the append-only file runs, clients get LOADING from DataIsLoaded.
   if (r.engine.loading.active && !Has(r.command->flags(), Flag::kLoading)) return kPass;
-  if (!run->busy_error.empty()) return Refuse(Code::kBusy, run->busy_error);
-  return Refuse(Code::kBusy, run->eval ? errors::kBusyScript : errors::kBusyFunction);
+  if (!run->busy_error.empty()) return Refused(Code::kBusy, run->busy_error);
+  return Refused(Code::kBusy, run->eval ? errors::kBusyScript : errors::kBusyFunction);
 }
 
 Verdict ServerTakesWrites(Request& r) {
   if (!Has(r.flags(), Flag::kWrite)) return kPass;
   const Engine& engine = r.engine;
-  if (!engine.disk_refusal.empty()) return Refuse(Code::kWritesRefused, engine.disk_refusal);
+  if (!engine.disk_refusal.empty()) return Refused(Code::kWritesRefused, engine.disk_refusal);
   if (engine.replication.is_replica) {
     if (!engine.config.replica_read_only) return kPass;
-    return Refuse(Code::kWritesRefused, errors::kReadOnly);
+    return Refused(Code::kWritesRefused, errors::kReadOnly);
   }
-  if (TooFewReplicas(engine)) return Refuse(Code::kWritesRefused, errors::kNoReplicas);
-  if (TooFewInSync(engine, r.client)) return Refuse(Code::kWritesRefused, errors::kNotEnoughInSync);
+  if (TooFewReplicas(engine)) return Refused(Code::kWritesRefused, errors::kNoReplicas);
+  if (TooFewInSync(engine, r.client))
+    return Refused(Code::kWritesRefused, errors::kNotEnoughInSync);
   return kPass;
 }
 
@@ -324,7 +325,7 @@ Verdict DataIsNotStale(Request& r) {
   const bool refused =
       r.call != nullptr ? !Has(r.flags(), Flag::kStale) : AnyLacks(r, Flag::kStale);
   if (!refused) return kPass;
-  return Refuse(Code::kStale, errors::kMasterDown);
+  return Refused(Code::kStale, errors::kMasterDown);
 }
 
 Verdict DataIsLoaded(Request& r) {
@@ -333,7 +334,7 @@ Verdict DataIsLoaded(Request& r) {
   if (loading.beside ? !AnyHas(r, Flag::kNoAsyncLoading) : !AnyLacks(r, Flag::kLoading)) {
     return kPass;
   }
-  return Refuse(Code::kLoading, errors::kLoading);
+  return Refused(Code::kLoading, errors::kLoading);
 }
 
 Verdict NotPaused(Request& r) {
@@ -346,7 +347,7 @@ Verdict NoKeyIsHeld(Request& r) {
   if (!held.any() || r.is_queued()) return kPass;
   const auto is_held = [&held](std::string_view key) { return held.Contains(key); };
   if (!ChangesKey(r, /*if_all=*/true, is_held)) return kPass;
-  return CanWait(r) ? Wait(ParkReason::kHeldKey) : Refuse(Code::kKeyHeld, errors::kKeyHeld);
+  return CanWait(r) ? Wait(ParkReason::kHeldKey) : Refused(Code::kKeyHeld, errors::kKeyHeld);
 }
 
 // A writer waits until the running snapshot has saved the big values that it would change.

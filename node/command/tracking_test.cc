@@ -17,7 +17,7 @@ namespace {
 constexpr char kGoneA[] = ">2\r\n$10\r\ninvalidate\r\n*1\r\n$1\r\na\r\n";
 constexpr char kAllGone[] = ">2\r\n$10\r\ninvalidate\r\n_\r\n";
 
-std::string Take(Client& client) {
+std::string TakeOutput(Client& client) {
   std::string bytes = client.output.ToString();
   client.output.Clear();
   return bytes;
@@ -48,10 +48,10 @@ TEST_F(TrackingTest, AReaderIsToldOnceOfAChange) {
   ASSERT_TRUE(tracking_.Enable(a_, {}).ok());
   Read(a_, "a");
   tracking_.OnTouched("b");
-  EXPECT_EQ(Take(a_), "");
+  EXPECT_EQ(TakeOutput(a_), "");
   tracking_.OnTouched("a");
   tracking_.OnTouched("a");
-  EXPECT_EQ(Take(a_), kGoneA);
+  EXPECT_EQ(TakeOutput(a_), kGoneA);
   EXPECT_EQ(tracking_.keys(), 0u);
   EXPECT_EQ(tracking_.items(), 0u);
 }
@@ -62,12 +62,12 @@ TEST_F(TrackingTest, WithNoLoopOnesOwnChangesAreNotToldButExpiryIs) {
   messages_.pushes.Begin(a_);
   tracking_.OnTouched("a");
   messages_.pushes.End();
-  EXPECT_EQ(Take(a_), "");
+  EXPECT_EQ(TakeOutput(a_), "");
   Read(a_, "a");
   messages_.pushes.Begin(a_);
   tracking_.OnRemoved("a");
   messages_.pushes.End();
-  EXPECT_EQ(Take(a_), kGoneA);
+  EXPECT_EQ(TakeOutput(a_), kGoneA);
 }
 
 TEST_F(TrackingTest, BroadcastsAreGatheredByPrefix) {
@@ -81,12 +81,12 @@ TEST_F(TrackingTest, BroadcastsAreGatheredByPrefix) {
   tracking_.OnTouched("x");
   messages_.pushes.End();
   EXPECT_EQ(woken, 1);
-  EXPECT_EQ(Take(a_), "");
+  EXPECT_EQ(TakeOutput(a_), "");
   tracking_.SendWaiting();
-  EXPECT_EQ(Take(a_), kGoneA);
-  EXPECT_EQ(Take(b_), kGoneA);
+  EXPECT_EQ(TakeOutput(a_), kGoneA);
+  EXPECT_EQ(TakeOutput(b_), kGoneA);
   tracking_.SendWaiting();
-  EXPECT_EQ(Take(a_), "");
+  EXPECT_EQ(TakeOutput(a_), "");
 }
 
 TEST_F(TrackingTest, AFlushIsToldOnceAndForgetsAll) {
@@ -95,7 +95,7 @@ TEST_F(TrackingTest, AFlushIsToldOnceAndForgetsAll) {
   for (int database = 0; database < 16; ++database) tracking_.OnAllTouched();
   EXPECT_TRUE(tracking_.flush_waits());
   tracking_.SendFlush();
-  EXPECT_EQ(Take(a_), kAllGone);
+  EXPECT_EQ(TakeOutput(a_), kAllGone);
   EXPECT_EQ(tracking_.keys(), 0u);
 }
 
@@ -120,13 +120,13 @@ TEST_F(TrackingTest, AResp2ClientIsToldThroughASubscriberAndOfItsLoss) {
   ASSERT_TRUE(tracking_.Enable(b_, {.redirect = 7}).ok());
   Read(a_, "a");
   tracking_.OnTouched("a");
-  EXPECT_EQ(Take(*target),
+  EXPECT_EQ(TakeOutput(*target),
             "*3\r\n$7\r\nmessage\r\n$20\r\n__redis__:invalidate\r\n*1\r\n$1\r\na\r\n");
   messages_.Forget(*target);
   clients_.Remove(*target);
   Read(b_, "a");
   tracking_.OnTouched("a");
-  EXPECT_EQ(Take(b_), ">2\r\n$21\r\ntracking-redir-broken\r\n:7\r\n");
+  EXPECT_EQ(TakeOutput(b_), ">2\r\n$21\r\ntracking-redir-broken\r\n:7\r\n");
   EXPECT_TRUE(b_.tracking->broken_redirect);
 }
 
@@ -143,8 +143,8 @@ TEST_F(TrackingTest, RandomReadsAndChangesAgreeWithAModel) {
       model.emplace(client.id(), key);
     } else {
       tracking_.OnTouched(key);
-      EXPECT_EQ(!Take(a_).empty(), model.erase({1, key}) > 0);
-      EXPECT_EQ(!Take(b_).empty(), model.erase({2, key}) > 0);
+      EXPECT_EQ(!TakeOutput(a_).empty(), model.erase({1, key}) > 0);
+      EXPECT_EQ(!TakeOutput(b_).empty(), model.erase({2, key}) > 0);
     }
     ASSERT_EQ(tracking_.items(), model.size());
     tracking_.CheckInvariants();
@@ -204,7 +204,7 @@ TEST_F(TrackingTest, PrefixesThatOverlapAreRefusedAndKeysFindTheirs) {
     tracking_.SendWaiting();
     const bool told = std::any_of(words.begin(), words.end(),
                                   [&](const std::string& word) { return key.starts_with(word); });
-    ASSERT_EQ(!Take(a_).empty(), told) << key;
+    ASSERT_EQ(!TakeOutput(a_).empty(), told) << key;
     const std::string more = any();
     const bool fits = std::none_of(words.begin(), words.end(),
                                    [&](const std::string& word) { return overlap(word, more); });
@@ -223,8 +223,8 @@ TEST_F(TrackingTest, AChangeIsComparedWithFewOfManyPrefixes) {
   for (int i = 0; i < kMany; ++i) tracking_.OnTouched(words[i] + "name");
   EXPECT_LE(tracking_.steps(), 20u * kMany);
   tracking_.SendWaiting();
-  EXPECT_FALSE(Take(a_).empty());
-  EXPECT_FALSE(Take(b_).empty());
+  EXPECT_FALSE(TakeOutput(a_).empty());
+  EXPECT_FALSE(TakeOutput(b_).empty());
 }
 
 }  // namespace

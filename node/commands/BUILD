@@ -1,4 +1,5 @@
 # The command families, one library each; node/app says which of them a node serves.
+load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
 load("//node/commands/testing:scripts.bzl", "script_test")
 
 package(default_visibility = [
@@ -56,6 +57,7 @@ cc_library(
         "//node/command:dispatcher",
         "//node/keyspace",
         "//node/resp:errors",
+        "//node/stats:time_units",
         "//slots:strings",
     ],
 )
@@ -147,7 +149,6 @@ cc_library(
     srcs = ["text_order.cc"],
     hdrs = ["text_order.h"],
     visibility = ["//visibility:private"],
-    deps = ["//bazel/precompiled"],
 )
 
 cc_test(
@@ -490,6 +491,7 @@ cc_library(
         "//node/resp:errors",
         "//node/resp:numbers",
         "//node/stats:log",
+        "//node/stats:time_units",
         "//slots:strings",
         "@absl",
     ],
@@ -534,6 +536,7 @@ cc_library(
     deps = [
         "//node/command:client",
         "//node/command:dispatcher",
+        "//node/stats:time_units",
         "//slots:strings",
     ],
 )
@@ -549,6 +552,7 @@ cc_library(
         "//node/command:client",
         "//node/resp:errors",
         "//node/resp:numbers",
+        "//node/stats:time_units",
         "//slots:strings",
         "@absl",
     ],
@@ -603,6 +607,7 @@ cc_library(
     hdrs = ["info_text.h"],
     visibility = ["//visibility:private"],
     deps = [
+        "//node/stats:time_units",
         "//slots:strings",
         "@absl",
     ],
@@ -661,6 +666,7 @@ cc_library(
         ":replication_view",
         "//node/command:dispatcher",
         "//node/stats:log",
+        "//node/stats:time_units",
         "//slots:strings",
     ],
 )
@@ -740,6 +746,7 @@ cc_library(
         "//node/stats:memory",
         "//node/stats:process",
         "//node/stats:slow_log",
+        "//node/stats:time_units",
         "//node/tls:certificates",
         "//node/types:hash",
         "//node/types:list",
@@ -1268,3 +1275,5 @@ cc_library(
         "@absl",
     ],
 )
+
+compile_in_groups()

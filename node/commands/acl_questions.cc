@@ -10,6 +10,7 @@
 #include "node/commands/help.h"
 #include "node/resp/errors.h"
 #include "node/resp/numbers.h"
+#include "node/stats/time_units.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -19,7 +20,6 @@ constexpr int64_t kPasswordBits = 256;
 constexpr int64_t kPasswordBitsMax = 4096;
 constexpr int64_t kLogEntries = 10;
 constexpr size_t kShownNameMax = 128;
-constexpr double kMillisPerSecond = 1000;
 constexpr Acl kAllCategories = static_cast<Acl>(~uint64_t{0});
 
 void ReplyCategory(CommandContext& ctx, Acl category) {
@@ -34,7 +34,7 @@ void ReplyCategory(CommandContext& ctx, Acl category) {
   for (const Command* command : found) ctx.reply().Bulk(command->full_name());
 }
 
-void ReplyEntry(CommandContext& ctx, const AclLog::Entry& entry) {
+void ReplyLogEntry(CommandContext& ctx, const AclLog::Entry& entry) {
   Reply& reply = ctx.reply();
   reply.Map(10);
   reply.Bulk("count");
@@ -118,7 +118,7 @@ void AclShowLog(CommandContext& ctx, Args args) {
   if (!wanted.has_value()) return ctx.reply().Error(errors::kNotInteger);
   size_t left = std::min(static_cast<size_t>(std::max<int64_t>(*wanted, 0)), log.entries().size());
   ctx.reply().Array(left);
-  for (auto entry = log.entries().begin(); left > 0; ++entry, --left) ReplyEntry(ctx, *entry);
+  for (auto entry = log.entries().begin(); left > 0; ++entry, --left) ReplyLogEntry(ctx, *entry);
 }
 
 void AclHelp(CommandContext& ctx, Args) {

@@ -5,15 +5,15 @@
 namespace slotmesh::node {
 namespace {
 
-constexpr Flag kQuestion = Flag::kNoScript | Flag::kLoading | Flag::kStale | Flag::kSentinel;
-constexpr Flag kAdministration = kQuestion | Flag::kAdmin;
+constexpr Flag kAclQuestion = Flag::kNoScript | Flag::kLoading | Flag::kStale | Flag::kSentinel;
+constexpr Flag kAdministration = kAclQuestion | Flag::kAdmin;
 
 constexpr CommandSpec kAcl[] = {
     {
         .name = "cat",
         .handler = &AclCat,
         .arity = Arity::AtLeast(2),
-        .flags = kQuestion,
+        .flags = kAclQuestion,
         .group = "server",
         .since = "6.0.0",
         .summary = "The categories of commands, or the commands of one.",
@@ -47,7 +47,7 @@ constexpr CommandSpec kAcl[] = {
         .name = "genpass",
         .handler = &AclGenPass,
         .arity = Arity::AtLeast(2),
-        .flags = kQuestion,
+        .flags = kAclQuestion,
         .group = "server",
         .since = "6.0.0",
         .summary = "Makes a password that nobody can guess.",
@@ -148,7 +148,7 @@ constexpr CommandSpec kAcl[] = {
         .name = "whoami",
         .handler = &AclWhoAmI,
         .arity = Arity::Exactly(2),
-        .flags = kQuestion,
+        .flags = kAclQuestion,
         .group = "server",
         .since = "6.0.0",
         .summary = "The name of this connection's user.",
@@ -157,7 +157,7 @@ constexpr CommandSpec kAcl[] = {
 };
 static_assert(AllValid(kAcl));
 
-constexpr CommandSpec kRows[] = {
+constexpr CommandSpec kAclRows[] = {
     {
         .name = "acl",
         .arity = Arity::AtLeast(2),
@@ -169,10 +169,10 @@ constexpr CommandSpec kRows[] = {
         .subcommands = kAcl,
     },
 };
-static_assert(AllValid(kRows));
+static_assert(AllValid(kAclRows));
 
 }  // namespace
 
-absl::Span<const CommandSpec> AclCommandRows() { return kRows; }
+absl::Span<const CommandSpec> AclCommandRows() { return kAclRows; }
 
 }  // namespace slotmesh::node

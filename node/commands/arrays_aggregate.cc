@@ -16,19 +16,19 @@ constexpr std::string_view kMatchWithoutValue = "ERR MATCH requires a value argu
 
 enum class Counted : uint8_t { kAll = 0, kEqual = 1 };
 
-struct Operation {
+struct ArrayOperation {
   std::string_view name;
   std::variant<NumberFold, BitFold, Counted> result;
 };
 
-constexpr Operation kOperations[] = {
+constexpr ArrayOperation kOperations[] = {
     {"SUM", NumberFold::kSum}, {"MIN", NumberFold::kLeast}, {"MAX", NumberFold::kGreatest},
     {"AND", BitFold::kAnd},    {"OR", BitFold::kOr},        {"XOR", BitFold::kXor},
     {"USED", Counted::kAll},   {"MATCH", Counted::kEqual},
 };
 
-const Operation* OperationOrReply(CommandContext& ctx, Args args) {
-  for (const Operation& operation : kOperations) {
+const ArrayOperation* OperationOrReply(CommandContext& ctx, Args args) {
+  for (const ArrayOperation& operation : kOperations) {
     if (!EqualsIgnoreCase(args[4], operation.name)) continue;
     const Counted* counted = std::get_if<Counted>(&operation.result);
     const bool takes_value = counted != nullptr && *counted == Counted::kEqual;
@@ -58,7 +58,7 @@ void ArOp(CommandContext& ctx, Args args) {
   if (!first) return;
   const std::optional<uint64_t> last = ArrayIndexOrReply(ctx, args[3]);
   if (!last) return;
-  const Operation* operation = OperationOrReply(ctx, args);
+  const ArrayOperation* operation = OperationOrReply(ctx, args);
   if (operation == nullptr) return;
   const Array* array;
   if (!FindObject(ctx, ctx.Key(1), &array)) return;

@@ -30,17 +30,17 @@ std::optional<uint64_t> ParseIndex(std::string_view word, uint64_t max) {
   return index;
 }
 
-struct Range {
+struct IndexRange {
   uint64_t first;
   uint64_t last;
 };
 
-std::optional<Range> RangeOrReply(CommandContext& ctx, Args args) {
+std::optional<IndexRange> RangeOrReply(CommandContext& ctx, Args args) {
   const std::optional<uint64_t> first = ArrayIndexOrReply(ctx, args[2]);
   if (!first) return std::nullopt;
   const std::optional<uint64_t> last = ArrayIndexOrReply(ctx, args[3]);
   if (!last) return std::nullopt;
-  return Range{*first, *last};
+  return IndexRange{*first, *last};
 }
 
 void ReplyAverage(Reply& reply, std::string_view name, uint64_t sum, uint64_t count) {
@@ -114,7 +114,7 @@ void ArMGet(CommandContext& ctx, Args args) {
 // ARGETRANGE key start end: all that is there, and nil where nothing is; backwards if the end comes
 // first.
 void ArGetRange(CommandContext& ctx, Args args) {
-  const std::optional<Range> range = RangeOrReply(ctx, args);
+  const std::optional<IndexRange> range = RangeOrReply(ctx, args);
   if (!range) return;
   const Array* array;
   if (!FindObject(ctx, ctx.Key(1), &array)) return;
@@ -138,7 +138,7 @@ void ArGetRange(CommandContext& ctx, Args args) {
 
 // ARSCAN key start end [LIMIT limit]: what is there, with its indices.
 void ArScan(CommandContext& ctx, Args args) {
-  const std::optional<Range> range = RangeOrReply(ctx, args);
+  const std::optional<IndexRange> range = RangeOrReply(ctx, args);
   if (!range) return;
   uint64_t limit = UINT64_MAX;
   if (args.size() > 4) {

@@ -22,7 +22,7 @@ constexpr std::string_view kOnlyGet = "ERR BITFIELD_RO only supports the GET sub
 constexpr int kSignedBitsMax = 64;
 constexpr int kUnsignedBitsMax = 63;
 
-struct Operation {
+struct FieldOperation {
   enum class Kind : uint8_t { kGet, kSet, kIncrBy };
   Kind kind = Kind::kGet;
   BitField field;
@@ -50,15 +50,15 @@ std::optional<BitOverflow> ParseOverflow(std::string_view word) {
   return std::nullopt;
 }
 
-std::optional<Operation::Kind> ParseKind(std::string_view word) {
-  if (EqualsIgnoreCase(word, "GET")) return Operation::Kind::kGet;
-  if (EqualsIgnoreCase(word, "SET")) return Operation::Kind::kSet;
-  if (EqualsIgnoreCase(word, "INCRBY")) return Operation::Kind::kIncrBy;
+std::optional<FieldOperation::Kind> ParseKind(std::string_view word) {
+  if (EqualsIgnoreCase(word, "GET")) return FieldOperation::Kind::kGet;
+  if (EqualsIgnoreCase(word, "SET")) return FieldOperation::Kind::kSet;
+  if (EqualsIgnoreCase(word, "INCRBY")) return FieldOperation::Kind::kIncrBy;
   return std::nullopt;
 }
 
 // The operations from word 2 on. False, with the error replied, if one is malformed.
-bool ParseOperations(CommandContext& ctx, Args args, std::vector<Operation>* operations) {
+bool ParseOperations(CommandContext& ctx, Args args, std::vector<FieldOperation>* operations) {
   BitOverflow overflow = BitOverflow::kWrap;
   for (size_t i = 2; i < args.size();) {
     const size_t left = args.size() - i - 1;
@@ -72,8 +72,8 @@ bool ParseOperations(CommandContext& ctx, Args args, std::vector<Operation>* ope
       i += 2;
       continue;
     }
-    const std::optional<Operation::Kind> kind = ParseKind(args[i]);
-    const size_t words = kind == Operation::Kind::kGet ? 2 : 3;
+    const std::optional<FieldOperation::Kind> kind = ParseKind(args[i]);
+    const size_t words = kind == FieldOperation::Kind::kGet ? 2 : 3;
     if (!kind || left < words) {
       ctx.reply().Error(errors::kSyntax);
       return false;
@@ -85,8 +85,8 @@ bool ParseOperations(CommandContext& ctx, Args args, std::vector<Operation>* ope
     }
     const std::optional<uint64_t> at = BitOffset(ctx, args[i + 2], field->bits);
     if (!at) return false;
-    Operation operation{*kind, *field, *at, 0, overflow};
-    if (*kind != Operation::Kind::kGet) {
+    FieldOperation operation{*kind, *field, *at, 0, overflow};
+    if (*kind != FieldOperation::Kind::kGet) {
       const std::optional<int64_t> value = IntegerOrReply(ctx, args[i + 3]);
       if (!value) return false;
       operation.value = *value;
@@ -98,14 +98,14 @@ bool ParseOperations(CommandContext& ctx, Args args, std::vector<Operation>* ope
 }
 
 void ReplyFields(CommandContext& ctx, std::string_view bytes,
-                 const std::vector<Operation>& operations) {
+                 const std::vector<FieldOperation>& operations) {
   ctx.reply().Array(operations.size());
-  for (const Operation& operation : operations) {
+  for (const FieldOperation& operation : operations) {
     ctx.reply().Integer(operation.field.Load(bytes, operation.at));
   }
 }
 
-void OnlyRead(CommandContext& ctx, const std::vector<Operation>& operations) {
+void OnlyRead(CommandContext& ctx, const std::vector<FieldOperation>& operations) {
   const Entry* entry = nullptr;
   if (!FindString(ctx, ctx.Key(1), &entry)) return;
   IntText scratch;
@@ -115,10 +115,10 @@ void OnlyRead(CommandContext& ctx, const std::vector<Operation>& operations) {
 
 // Does one operation that writes, and replies to it: whether the bits have changed, nothing if the
 // value does not fit and OVERFLOW FAIL left the bits alone.
-std::optional<bool> Write(CommandContext& ctx, const Operation& operation, char* bytes) {
+std::optional<bool> Write(CommandContext& ctx, const FieldOperation& operation, char* bytes) {
   const std::string_view readable(bytes, operation.last() / 8 + 1);
   const int64_t old = operation.field.Load(readable, operation.at);
-  const bool adds = operation.kind == Operation::Kind::kIncrBy;
+  const bool adds = operation.kind == FieldOperation::Kind::kIncrBy;
   const std::optional<int64_t> value =
       adds ? AddInField(operation.field, old, operation.value, operation.overflow)
            : FitInField(operation.field, operation.value, operation.overflow);
@@ -131,7 +131,8 @@ std::optional<bool> Write(CommandContext& ctx, const Operation& operation, char*
   return *value != old;
 }
 
-void ReadAndWrite(CommandContext& ctx, const std::vector<Operation>& operations, uint64_t last) {
+void ReadAndWrite(CommandContext& ctx, const std::vector<FieldOperation>& operations,
+                  uint64_t last) {
   const HashedKey key = ctx.Key(1);
   EntryRef ref;
   if (!FindStringToWrite(ctx, key, &ref)) return;
@@ -140,8 +141,8 @@ void ReadAndWrite(CommandContext& ctx, const std::vector<Operation>& operations,
   const size_t size = ref->string_length();
   int64_t changes = 0;
   ctx.reply().Array(operations.size());
-  for (const Operation& operation : operations) {
-    if (operation.kind == Operation::Kind::kGet) {
+  for (const FieldOperation& operation : operations) {
+    if (operation.kind == FieldOperation::Kind::kGet) {
       ctx.reply().Integer(operation.field.Load({bytes, size}, operation.at));
       continue;
     }
@@ -160,11 +161,11 @@ void ReadAndWrite(CommandContext& ctx, const std::vector<Operation>& operations,
 // BITFIELD key [GET type offset | [OVERFLOW WRAP|SAT|FAIL] SET type offset value |
 // INCRBY type offset increment ...]
 void BitFieldCommand(CommandContext& ctx, Args args) {
-  std::vector<Operation> operations;
+  std::vector<FieldOperation> operations;
   if (!ParseOperations(ctx, args, &operations)) return;
   std::optional<uint64_t> last;
-  for (const Operation& operation : operations) {
-    if (operation.kind != Operation::Kind::kGet)
+  for (const FieldOperation& operation : operations) {
+    if (operation.kind != FieldOperation::Kind::kGet)
       last = std::max(last.value_or(0), operation.last());
   }
   if (!last) return OnlyRead(ctx, operations);
@@ -172,10 +173,10 @@ void BitFieldCommand(CommandContext& ctx, Args args) {
 }
 
 void BitFieldReadOnly(CommandContext& ctx, Args args) {
-  std::vector<Operation> operations;
+  std::vector<FieldOperation> operations;
   if (!ParseOperations(ctx, args, &operations)) return;
-  for (const Operation& operation : operations) {
-    if (operation.kind != Operation::Kind::kGet) return ctx.reply().Error(kOnlyGet);
+  for (const FieldOperation& operation : operations) {
+    if (operation.kind != FieldOperation::Kind::kGet) return ctx.reply().Error(kOnlyGet);
   }
   OnlyRead(ctx, operations);
 }

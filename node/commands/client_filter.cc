@@ -6,12 +6,12 @@
 #include "node/commands/client_line.h"
 #include "node/resp/errors.h"
 #include "node/resp/numbers.h"
+#include "node/stats/time_units.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {
 
-constexpr int64_t kMillisPerSecond = 1000;
 constexpr std::string_view kFlagLetters = "OSMPxbtRBdcuAUreTIiEN";
 constexpr std::string_view kCapabilityLetters = "r";
 using Known = ClientFilter::Known;
@@ -72,8 +72,8 @@ absl::Status CheckLetters(std::string_view letters, std::string_view allowed, st
   return WireStatus(StrCat("ERR Unknown ", what, " found in the ", place, " filter: ", letters));
 }
 
-absl::Status ParseDatabase(std::string_view word, std::string_view option, int databases,
-                           std::optional<int>* database) {
+absl::Status ParseDatabaseFilter(std::string_view word, std::string_view option, int databases,
+                                 std::optional<int>* database) {
   const std::optional<int64_t> number = ParseInt64(word);
   if (!number.has_value() || *number < std::numeric_limits<int>::min() ||
       *number > std::numeric_limits<int>::max()) {
@@ -132,14 +132,15 @@ absl::Status ParseTrait(std::string_view option, std::string_view value, bool ne
     return CheckLetters(value, kCapabilityLetters, "capa", negated ? "NOT-CAPA" : "provided");
   }
   if (EqualsIgnoreCase(option, "DB")) {
-    return ParseDatabase(value, negated ? "NOT-DB" : "DB", known.databases, &traits->database);
+    return ParseDatabaseFilter(value, negated ? "NOT-DB" : "DB", known.databases,
+                               &traits->database);
   }
   return WireStatus(errors::kSyntax);
 }
 
 // One option with one value.
-absl::Status ParseOption(std::string_view option, std::string_view value, bool negated,
-                         const Known& known, ClientFilter* filter) {
+absl::Status ParseFilterOption(std::string_view option, std::string_view value, bool negated,
+                               const Known& known, ClientFilter* filter) {
   if (negated) return ParseTrait(option, value, negated, known, &filter->unwanted);
   if (EqualsIgnoreCase(option, "SKIPME")) {
     filter->skip_me = EqualsIgnoreCase(value, "yes");
@@ -219,7 +220,7 @@ absl::StatusOr<ClientFilter> ClientFilter::Parse(Args words, const Known& known)
       continue;
     }
     if (i + 1 >= words.size()) return WireStatus(errors::kSyntax);
-    const absl::Status status = ParseOption(option, words[i + 1], negated, known, &filter);
+    const absl::Status status = ParseFilterOption(option, words[i + 1], negated, known, &filter);
     if (!status.ok()) return status;
     i += 2;
   }

@@ -4,12 +4,12 @@
 
 #include "node/command/access_control.h"
 #include "node/command/client_limit.h"
+#include "node/stats/time_units.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {
 
-constexpr int64_t kMillisPerSecond = 1000;
 constexpr int64_t kNoTransaction = -1;
 constexpr int64_t kNoRedirection = -1;
 

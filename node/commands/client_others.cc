@@ -70,7 +70,7 @@ void ForEachMatch(const Scope& scope, Args words, bool skip_me,
 }
 
 // The words of a question are a filter. The answer has one line for each client.
-Answer List(const Scope& scope, Args words) {
+Answer ListClients(const Scope& scope, Args words) {
   Answer lines;
   ForEachMatch(scope, words, /*skip_me=*/false,
                [&](Client& client) { lines.push_back(LineOf(scope.engine, client)); });
@@ -116,7 +116,7 @@ void ServeClientsToNodes(Engine& engine, ClientTable& clients) {
   const Scope scope{engine, clients, /*single_port=*/true, /*caller=*/nullptr};
   AllNodes& nodes = *engine.all_nodes;
   nodes.Serve(Topic::kClientList,
-              [scope](const AllNodes::Asker&, Args words) { return List(scope, words); });
+              [scope](const AllNodes::Asker&, Args words) { return ListClients(scope, words); });
   nodes.Serve(Topic::kClientKill, [scope](const AllNodes::Asker&, Args words) {
     return Answer{StrCat(Kill(scope, words))};
   });
@@ -139,7 +139,7 @@ void ClientList(CommandContext& ctx, Args args) {
   if (!status.ok()) return ctx.reply().Error(status);
   ctx.client().last_command = &ctx.command();
   ReplyWhenAnswered(ctx, scope.single_port ? AskIfAwaitable(ctx, Topic::kClientList, words) : 0,
-                    [here = List(scope, words)](Client& client, const Answers& answers) {
+                    [here = ListClients(scope, words)](Client& client, const Answers& answers) {
                       std::string text = absl::StrJoin(here, "");
                       for (const Answer& lines : answers) text += absl::StrJoin(lines, "");
                       client.reply().Verbatim("txt", text);

@@ -26,7 +26,7 @@ AllNodes::Answer AnswerInvalidate(Tracking& tracking, const ClientTable& clients
   return {"1"};
 }
 
-void Close(Client& client) {
+void CloseRedirected(Client& client) {
   if (client.host() != nullptr) client.host()->Close(client, /*after_replies=*/true);
 }
 
@@ -37,12 +37,12 @@ void Forward(Engine& engine, ClientTable& clients, Client& client, const Args* k
   if (keys != nullptr) question.insert(question.end(), keys->begin(), keys->end());
   AllNodes::Ticket ticket = 0;
   engine.all_nodes->AskOne(client.tracking->redirect_node, Topic::kInvalidate, question, &ticket);
-  if (ticket == 0) return Close(client);
+  if (ticket == 0) return CloseRedirected(client);
   engine.all_nodes->Await(
       ticket, [&engine, &clients, id = client.id(), target](const AllNodes::Answers& answers) {
         Client* tracker = clients.Find(id);
         if (tracker == nullptr || tracker->tracking == nullptr) return;
-        if (answers.empty()) return Close(*tracker);
+        if (answers.empty()) return CloseRedirected(*tracker);
         if (SumOfAnswers(answers) == 0 && tracker->tracking->redirect == target) {
           engine.messages.tracking.BreakRedirect(*tracker);
         }

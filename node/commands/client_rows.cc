@@ -5,7 +5,7 @@
 namespace slotmesh::node {
 namespace {
 
-constexpr CommandSpec kSubcommands[] = {
+constexpr CommandSpec kClientSubcommands[] = {
     {
         .name = "caching",
         .handler = &ClientCaching,
@@ -303,9 +303,9 @@ constexpr CommandSpec kSubcommands[] = {
         .arguments = "mode<!ASYNC|!SYNCED>",
     },
 };
-static_assert(AllValid(kSubcommands));
+static_assert(AllValid(kClientSubcommands));
 
-constexpr CommandSpec kRows[] = {
+constexpr CommandSpec kClientRows[] = {
     {
         .name = "client",
         .arity = Arity::AtLeast(2),
@@ -314,13 +314,13 @@ constexpr CommandSpec kRows[] = {
         .since = "2.4.0",
         .summary = "Commands about client connections.",
         .complexity = "Depends on subcommand.",
-        .subcommands = kSubcommands,
+        .subcommands = kClientSubcommands,
     },
 };
-static_assert(AllValid(kRows));
+static_assert(AllValid(kClientRows));
 
 }  // namespace
 
-absl::Span<const CommandSpec> ClientCommands() { return kRows; }
+absl::Span<const CommandSpec> ClientCommands() { return kClientRows; }
 
 }  // namespace slotmesh::node

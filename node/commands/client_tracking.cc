@@ -50,7 +50,7 @@ bool ParseRedirect(CommandContext& ctx, std::string_view word, uint64_t* redirec
 }
 
 // False with the error replied.
-bool ParseOptions(CommandContext& ctx, Args words, Tracking::Options* options) {
+bool ParseTrackingOptions(CommandContext& ctx, Args words, Tracking::Options* options) {
   for (size_t i = 0; i < words.size(); ++i) {
     const auto is = [&](std::string_view option) { return EqualsIgnoreCase(words[i], option); };
     const bool more = i + 1 < words.size();
@@ -100,7 +100,7 @@ void EnableWithRemoteTarget(CommandContext& ctx, Tracking::Options options) {
 
 void ClientTracking(CommandContext& ctx, Args args) {
   Tracking::Options options;
-  if (!ParseOptions(ctx, args.subspan(3), &options)) return;
+  if (!ParseTrackingOptions(ctx, args.subspan(3), &options)) return;
   if (EqualsIgnoreCase(args[2], "off")) {
     ctx.engine().messages.tracking.Disable(ctx.client());
     return ctx.reply().Ok();

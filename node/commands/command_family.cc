@@ -177,7 +177,7 @@ void CommandHelp(CommandContext& ctx, Args args) {
   for (const std::string_view line : kLines) ctx.reply().Simple(line);
 }
 
-constexpr CommandSpec kSubcommands[] = {
+constexpr CommandSpec kCommandSubcommands[] = {
     {
         .name = "count",
         .handler = &CommandCount,
@@ -265,7 +265,7 @@ constexpr CommandSpec kSubcommands[] = {
         .arguments = "[FILTERBY=filterby<MODULE=module-name|ACLCAT=category|PATTERN=pattern>]",
     },
 };
-static_assert(AllValid(kSubcommands));
+static_assert(AllValid(kCommandSubcommands));
 
 constexpr CommandSpec kCommands[] = {
     {
@@ -279,7 +279,7 @@ constexpr CommandSpec kCommands[] = {
         .since = "2.8.13",
         .summary = "Arity, flags, key positions and categories of all commands.",
         .complexity = "O(N) for N commands.",
-        .subcommands = kSubcommands,
+        .subcommands = kCommandSubcommands,
     },
 };
 static_assert(AllValid(kCommands));

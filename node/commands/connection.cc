@@ -196,7 +196,7 @@ void ReadWrite(CommandContext& ctx, Args) {
 constexpr Flag kAnytime = Flag::kLoading | Flag::kStale | Flag::kFast;
 constexpr Flag kBeforeAuth = kAnytime | Flag::kNoScript | Flag::kNoAuth | Flag::kAllowBusy;
 
-constexpr CommandSpec kRows[] = {
+constexpr CommandSpec kConnectionRows[] = {
     {.name = "ping",
      .handler = &Ping,
      .arity = Arity::AtLeast(1),
@@ -304,11 +304,11 @@ constexpr CommandSpec kRows[] = {
      .summary = "Ends READONLY: a replica redirects this connection's reads again.",
      .complexity = "O(1)"},
 };
-static_assert(AllValid(kRows));
+static_assert(AllValid(kConnectionRows));
 
 }  // namespace
 
-absl::Span<const CommandSpec> ConnectionCommands() { return kRows; }
+absl::Span<const CommandSpec> ConnectionCommands() { return kConnectionRows; }
 
 bool IsClientName(std::string_view name) {
   return std::all_of(name.begin(), name.end(), [](char c) { return c >= '!' && c <= '~'; });

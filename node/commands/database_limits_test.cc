@@ -20,7 +20,7 @@ constexpr slots::Slot kCache = slots::kSlotCount + 1;
 constexpr uint64_t kLimit = 100'000;
 constexpr size_t kValueBytes = 1000;
 constexpr uint64_t kGaugeBytesPerKey = 100;
-constexpr char kOom[] = "(error) OOM command not allowed when used memory > 'maxmemory'.";
+constexpr char kDatabaseOom[] = "(error) OOM command not allowed when used memory > 'maxmemory'.";
 
 class DatabaseLimitsTest : public testing::Test {
  protected:
@@ -106,7 +106,7 @@ TEST_F(DatabaseLimitsTest, NoevictionRefusesWritesOnlyThereAndUntilThereIsRoom) 
   for (int i = 0; i < 5000; ++i) Ask(kQueue, {"RPUSH", "jobs", "small"});
   const std::string huge(kLimit, 'h');
   EXPECT_EQ(Ask(kQueue, {"RPUSH", "jobs", huge}), "(integer) 5001");
-  EXPECT_EQ(Ask(kQueue, {"RPUSH", "jobs", "small"}), kOom);
+  EXPECT_EQ(Ask(kQueue, {"RPUSH", "jobs", "small"}), kDatabaseOom);
   EXPECT_EQ(Ask(kQueue, {"LLEN", "jobs"}), "(integer) 5001");
   EXPECT_EQ(Fill(0, 1) + Fill(kCache, 1), 2);
   Ask(kQueue, {"RPOP", "jobs"});

@@ -8,11 +8,11 @@
 namespace slotmesh::node {
 namespace {
 
-using Hash = std::array<uint8_t, Digest::kSize>;
+using DigestBytes = std::array<uint8_t, Digest::kSize>;
 static_assert(Digest::kSize == SHA_DIGEST_LENGTH);
 
-Hash HashOf(std::string_view bytes) {
-  Hash hash;
+DigestBytes HashOf(std::string_view bytes) {
+  DigestBytes hash;
   SHA1(reinterpret_cast<const unsigned char*>(bytes.data()), bytes.size(), hash.data());
   return hash;
 }
@@ -41,7 +41,7 @@ class MixingSink : public DigestSink {
 }  // namespace
 
 void Digest::Xor(std::string_view bytes) {
-  const Hash hash = HashOf(bytes);
+  const DigestBytes hash = HashOf(bytes);
   for (size_t i = 0; i < kSize; ++i) bytes_[i] ^= hash[i];
 }
 

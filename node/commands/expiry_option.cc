@@ -2,12 +2,12 @@
 
 #include "node/commands/lookup.h"
 #include "node/resp/errors.h"
+#include "node/stats/time_units.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {
 
-constexpr int64_t kMillisPerSecond = 1000;
 constexpr int64_t kHalfSecond = 500;
 
 }  // namespace

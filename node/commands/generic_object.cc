@@ -21,7 +21,7 @@ constexpr std::string_view kNoLru =
     "switching between policies at runtime LRU and LFU data will take some time to adjust.";
 
 // The entry of word 2. Null, with nil replied, if the key is absent.
-const Entry* FindObject(CommandContext& ctx, Args args) {
+const Entry* FindInspectedEntry(CommandContext& ctx, Args args) {
   const Entry* entry = ctx.db().FindRead(ctx.Key(2), ctx.now_ms(), kPeek);
   if (entry == nullptr) ctx.reply().Null();
   return entry;
@@ -48,12 +48,12 @@ bool SharesIntegers(const Config& config) {
 }  // namespace
 
 void ObjectEncoding(CommandContext& ctx, Args args) {
-  const Entry* entry = FindObject(ctx, args);
+  const Entry* entry = FindInspectedEntry(ctx, args);
   if (entry != nullptr) ctx.reply().Bulk(EncodingName(entry->encoding()));
 }
 
 void ObjectRefCount(CommandContext& ctx, Args args) {
-  const Entry* entry = FindObject(ctx, args);
+  const Entry* entry = FindInspectedEntry(ctx, args);
   if (entry == nullptr) return;
   const bool shared = entry->is_string() && entry->is_integer() && entry->integer() >= 0 &&
                       entry->integer() < kSharedIntegers && SharesIntegers(ctx.engine().config);
@@ -61,14 +61,14 @@ void ObjectRefCount(CommandContext& ctx, Args args) {
 }
 
 void ObjectIdleTime(CommandContext& ctx, Args args) {
-  const Entry* entry = FindObject(ctx, args);
+  const Entry* entry = FindInspectedEntry(ctx, args);
   if (entry == nullptr) return;
   if (ctx.db().access_policy() == AccessPolicy::kLfu) return ctx.reply().Error(kNoLru);
   ctx.reply().Integer(LruIdleSeconds(entry->access_clock(), ctx.now_ms()));
 }
 
 void ObjectFreq(CommandContext& ctx, Args args) {
-  const Entry* entry = FindObject(ctx, args);
+  const Entry* entry = FindInspectedEntry(ctx, args);
   if (entry == nullptr) return;
   if (ctx.db().access_policy() != AccessPolicy::kLfu) return ctx.reply().Error(kNoLfu);
   ctx.reply().Integer(

@@ -18,11 +18,11 @@ constexpr std::string_view kFewCorners = "ERR GEOSEARCH BYPOLYGON must have at l
 // Members that are looked at between two checks whether there are enough.
 constexpr uint64_t kSlice = 64;
 
-enum class Kind : uint8_t { kRadius, kByMember, kSearch, kSearchStore };
+enum class GeoSearchKind : uint8_t { kRadius, kByMember, kSearch, kSearchStore };
 enum class Order : uint8_t { kNone, kNear, kFar };
 
-struct Request {
-  Kind kind = Kind::kSearch;
+struct GeoRequest {
+  GeoSearchKind kind = GeoSearchKind::kSearch;
   bool may_store = false;  // STORE and STOREDIST of GEORADIUS.
   size_t source_at = 1;
 
@@ -43,7 +43,9 @@ struct Request {
   size_t store_at = 0;  // The word with the destination, 0: none.
   bool store_distance = false;
 
-  bool is_search() const { return kind == Kind::kSearch || kind == Kind::kSearchStore; }
+  bool is_search() const {
+    return kind == GeoSearchKind::kSearch || kind == GeoSearchKind::kSearchStore;
+  }
 };
 
 struct Found {
@@ -61,7 +63,7 @@ std::optional<double> ParseLength(CommandContext& ctx, std::string_view word,
 
 // radius unit
 bool ParseRadius(CommandContext& ctx, std::string_view radius, std::string_view unit,
-                 Request* request) {
+                 GeoRequest* request) {
   const auto length = ParseLength(ctx, radius, "ERR need numeric radius");
   if (!length) return false;
   if (*length < 0) {
@@ -77,7 +79,7 @@ bool ParseRadius(CommandContext& ctx, std::string_view radius, std::string_view 
 }
 
 // width height unit
-bool ParseBox(CommandContext& ctx, Args words, Request* request) {
+bool ParseBox(CommandContext& ctx, Args words, GeoRequest* request) {
   const auto width = ParseLength(ctx, words[0], "ERR need numeric width");
   if (!width) return false;
   const auto height = ParseLength(ctx, words[1], "ERR need numeric height");
@@ -96,7 +98,7 @@ bool ParseBox(CommandContext& ctx, Args words, Request* request) {
 }
 
 // count longitude latitude ..., and perhaps more words; *taken: how many of them it took.
-bool ParsePolygon(CommandContext& ctx, Args words, Request* request, size_t* taken) {
+bool ParsePolygon(CommandContext& ctx, Args words, GeoRequest* request, size_t* taken) {
   const std::optional<int64_t> count = ParseInt64(words[0]);
   if (!count || *count < INT32_MIN || *count > INT32_MAX) {
     ctx.reply().Error("ERR invalid number of vertices");
@@ -120,7 +122,7 @@ bool ParsePolygon(CommandContext& ctx, Args words, Request* request, size_t* tak
 }
 
 // The centre is where a member is. Without a source there is nothing to find, and no error.
-bool CenterOnMember(CommandContext& ctx, std::string_view member, Request* request) {
+bool CenterOnMember(CommandContext& ctx, std::string_view member, GeoRequest* request) {
   if (request->source == nullptr) return true;
   const Zset::Spot spot = request->source->Find(member);
   if (!spot.found()) {
@@ -132,10 +134,10 @@ bool CenterOnMember(CommandContext& ctx, std::string_view member, Request* reque
 }
 
 // What GEORADIUS and GEORADIUSBYMEMBER have at fixed places; *at: where options begin.
-bool ParseFixed(CommandContext& ctx, Args args, Request* request, size_t* at) {
+bool ParseFixed(CommandContext& ctx, Args args, GeoRequest* request, size_t* at) {
   *at = request->source_at + 1;
   if (request->is_search()) return true;
-  if (request->kind == Kind::kRadius) {
+  if (request->kind == GeoSearchKind::kRadius) {
     *at = 6;
     const std::optional<GeoPoint> center = ParseGeoPoint(ctx, args[2], args[3]);
     if (!center) return false;
@@ -147,12 +149,12 @@ bool ParseFixed(CommandContext& ctx, Args args, Request* request, size_t* at) {
   return CenterOnMember(ctx, args[2], request) && ParseRadius(ctx, args[3], args[4], request);
 }
 
-bool* PlainOption(Request& request, std::string_view word) {
+bool* PlainOption(GeoRequest& request, std::string_view word) {
   if (EqualsIgnoreCase(word, "WITHDIST")) return &request.with_distance;
   if (EqualsIgnoreCase(word, "WITHHASH")) return &request.with_hash;
   if (EqualsIgnoreCase(word, "WITHCOORD")) return &request.with_coordinates;
   if (EqualsIgnoreCase(word, "ANY")) return &request.any;
-  if (request.kind == Kind::kSearchStore && EqualsIgnoreCase(word, "STOREDIST")) {
+  if (request.kind == GeoSearchKind::kSearchStore && EqualsIgnoreCase(word, "STOREDIST")) {
     return &request.store_distance;
   }
   return nullptr;
@@ -163,7 +165,7 @@ enum class Parsed : uint8_t { kNo, kYes, kFailed };
 Parsed FromBool(bool ok) { return ok ? Parsed::kYes : Parsed::kFailed; }
 
 // FROMMEMBER, FROMLONLAT, BYRADIUS, BYBOX, BYPOLYGON: takes the words behind it.
-Parsed ParseSearchOption(CommandContext& ctx, Args words, Request* request, size_t* taken) {
+Parsed ParseSearchOption(CommandContext& ctx, Args words, GeoRequest* request, size_t* taken) {
   const std::string_view word = words[0];
   // A polygon has its own centre.
   if (request->by_polygon && !EqualsIgnoreCase(word, "BYPOLYGON")) return Parsed::kNo;
@@ -200,7 +202,8 @@ Parsed ParseSearchOption(CommandContext& ctx, Args words, Request* request, size
 }
 
 // The option at word `at`; *taken: how many words behind it belong to it.
-Parsed ParseOption(CommandContext& ctx, Args args, size_t at, Request* request, size_t* taken) {
+Parsed ParseGeoOption(CommandContext& ctx, Args args, size_t at, GeoRequest* request,
+                      size_t* taken) {
   const std::string_view word = args[at];
   const bool has_value = at + 1 < args.size();
   if (bool* const option = PlainOption(*request, word); option != nullptr) {
@@ -233,10 +236,10 @@ Parsed ParseOption(CommandContext& ctx, Args args, size_t at, Request* request, 
   return ParseSearchOption(ctx, args.subspan(at), request, taken);
 }
 
-bool ParseOptions(CommandContext& ctx, Args args, size_t at, Request* request) {
+bool ParseGeoOptions(CommandContext& ctx, Args args, size_t at, GeoRequest* request) {
   for (; at < args.size(); ++at) {
     size_t taken = 0;
-    const Parsed parsed = ParseOption(ctx, args, at, request, &taken);
+    const Parsed parsed = ParseGeoOption(ctx, args, at, request, &taken);
     if (parsed == Parsed::kNo) ctx.reply().Error(errors::kSyntax);
     if (parsed != Parsed::kYes) return false;
     at += taken;
@@ -260,7 +263,7 @@ bool ParseOptions(CommandContext& ctx, Args args, size_t at, Request* request) {
   return error.empty();
 }
 
-std::vector<Found> Find(const Request& request) {
+std::vector<Found> Find(const GeoRequest& request) {
   std::vector<Found> found;
   const uint64_t enough = request.any ? request.count : UINT64_MAX;
   for (const GeoInterval& cell : CellsAround(request.shape)) {
@@ -280,7 +283,7 @@ std::vector<Found> Find(const Request& request) {
 }
 
 // The wanted number of places, in the wanted order.
-void Arrange(const Request& request, std::vector<Found>* found) {
+void ArrangeFound(const GeoRequest& request, std::vector<Found>* found) {
   Order order = request.order;
   // The first so many are meant to be the nearest.
   if (request.count != 0 && order == Order::kNone && !request.any) order = Order::kNear;
@@ -298,7 +301,7 @@ void Arrange(const Request& request, std::vector<Found>* found) {
   found->resize(wanted);
 }
 
-void ReplyFound(CommandContext& ctx, const Request& request, const std::vector<Found>& found) {
+void ReplyFound(CommandContext& ctx, const GeoRequest& request, const std::vector<Found>& found) {
   Reply& reply = ctx.reply();
   reply.Array(found.size());
   const size_t extras = static_cast<size_t>(request.with_distance) +
@@ -313,16 +316,16 @@ void ReplyFound(CommandContext& ctx, const Request& request, const std::vector<F
   }
 }
 
-void Run(CommandContext& ctx, Args args, Request request) {
+void RunGeoSearch(CommandContext& ctx, Args args, GeoRequest request) {
   if (!FindObject(ctx, ctx.Key(request.source_at), &request.source)) return;
-  if (request.kind == Kind::kSearchStore) request.store_at = 1;
+  if (request.kind == GeoSearchKind::kSearchStore) request.store_at = 1;
   size_t options_at;
   if (!ParseFixed(ctx, args, &request, &options_at)) return;
-  if (!ParseOptions(ctx, args, options_at, &request)) return;
+  if (!ParseGeoOptions(ctx, args, options_at, &request)) return;
   std::vector<Found> found;
   if (request.source != nullptr) {
     found = Find(request);
-    Arrange(request, &found);
+    ArrangeFound(request, &found);
   }
   if (request.store_at == 0) return ReplyFound(ctx, request, found);
   std::vector<MemberScore> members;
@@ -341,28 +344,32 @@ void Run(CommandContext& ctx, Args args, Request request) {
 
 // GEORADIUS key longitude latitude radius unit [options] [STORE|STOREDIST destination]
 void GeoRadius(CommandContext& ctx, Args args) {
-  Run(ctx, args, {.kind = Kind::kRadius, .may_store = true});
+  RunGeoSearch(ctx, args, {.kind = GeoSearchKind::kRadius, .may_store = true});
 }
 
-void GeoRadiusRo(CommandContext& ctx, Args args) { Run(ctx, args, {.kind = Kind::kRadius}); }
+void GeoRadiusRo(CommandContext& ctx, Args args) {
+  RunGeoSearch(ctx, args, {.kind = GeoSearchKind::kRadius});
+}
 
 // GEORADIUSBYMEMBER key member radius unit [options] [STORE|STOREDIST destination]
 void GeoRadiusByMember(CommandContext& ctx, Args args) {
-  Run(ctx, args, {.kind = Kind::kByMember, .may_store = true});
+  RunGeoSearch(ctx, args, {.kind = GeoSearchKind::kByMember, .may_store = true});
 }
 
 void GeoRadiusByMemberRo(CommandContext& ctx, Args args) {
-  Run(ctx, args, {.kind = Kind::kByMember});
+  RunGeoSearch(ctx, args, {.kind = GeoSearchKind::kByMember});
 }
 
 // GEOSEARCH key FROMMEMBER m|FROMLONLAT x y BYRADIUS r unit|BYBOX w h unit [ASC|DESC]
 // [COUNT n [ANY]] [WITHCOORD] [WITHDIST] [WITHHASH], or BYPOLYGON n x y ... instead of both from
 // and by
-void GeoSearch(CommandContext& ctx, Args args) { Run(ctx, args, {.kind = Kind::kSearch}); }
+void GeoSearch(CommandContext& ctx, Args args) {
+  RunGeoSearch(ctx, args, {.kind = GeoSearchKind::kSearch});
+}
 
 // GEOSEARCHSTORE destination source ... [STOREDIST]
 void GeoSearchStore(CommandContext& ctx, Args args) {
-  Run(ctx, args, {.kind = Kind::kSearchStore, .source_at = 2});
+  RunGeoSearch(ctx, args, {.kind = GeoSearchKind::kSearchStore, .source_at = 2});
 }
 
 }  // namespace slotmesh::node

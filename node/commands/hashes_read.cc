@@ -15,8 +15,8 @@
 namespace slotmesh::node {
 namespace {
 
-void ReplyValue(CommandContext& ctx, const Hash* hash, std::string_view field,
-                const FieldClock& clock) {
+void ReplyFieldValue(CommandContext& ctx, const Hash* hash, std::string_view field,
+                     const FieldClock& clock) {
   Hash::Scratch scratch;
   Hash::Pair pair;
   if (hash == nullptr || !hash->Find(field, clock, scratch, &pair)) return ctx.reply().Null();
@@ -47,7 +47,7 @@ void ReplyAll(CommandContext& ctx) {
 void HGet(CommandContext& ctx, Args args) {
   const Hash* hash;
   if (!FindObject(ctx, ctx.Key(1), &hash)) return;
-  ReplyValue(ctx, hash, args[2], FieldClockOf(ctx));
+  ReplyFieldValue(ctx, hash, args[2], FieldClockOf(ctx));
 }
 
 // HMGET key field ...: the value of each, or nil.
@@ -56,7 +56,7 @@ void HMGet(CommandContext& ctx, Args args) {
   if (!FindObject(ctx, ctx.Key(1), &hash)) return;
   const FieldClock clock = FieldClockOf(ctx);
   ctx.reply().Array(args.size() - 2);
-  for (const std::string_view field : args.subspan(2)) ReplyValue(ctx, hash, field, clock);
+  for (const std::string_view field : args.subspan(2)) ReplyFieldValue(ctx, hash, field, clock);
 }
 
 // HGETALL, HKEYS, HVALS key

@@ -16,7 +16,7 @@ namespace {
 
 // Sets fields and values from word 2 on. Returns how many fields are new; nothing with the error
 // replied.
-std::optional<int64_t> SetPairs(CommandContext& ctx, Args args) {
+std::optional<int64_t> SetFields(CommandContext& ctx, Args args) {
   if (args.size() % 2 != 0) {
     ctx.reply().Error(WrongArity(ctx.command().full_name()));
     return std::nullopt;
@@ -44,13 +44,13 @@ void EndChange(CommandContext& ctx, HashChange& change, Args args, std::string_v
 
 // HSET key field value ...: how many fields are new.
 void HSet(CommandContext& ctx, Args args) {
-  const std::optional<int64_t> added = SetPairs(ctx, args);
+  const std::optional<int64_t> added = SetFields(ctx, args);
   if (added) ctx.reply().Integer(*added);
 }
 
 // HMSET key field value ...
 void HMSet(CommandContext& ctx, Args args) {
-  if (SetPairs(ctx, args)) ctx.reply().Ok();
+  if (SetFields(ctx, args)) ctx.reply().Ok();
 }
 
 // HSETNX key field value: 1 if the field was absent and is set.

@@ -11,12 +11,12 @@
 #include "node/keyspace/access_clock.h"
 #include "node/stats/memory.h"
 #include "node/stats/process.h"
+#include "node/stats/time_units.h"
 #include "node/tls/certificates.h"
 
 namespace slotmesh::node {
 namespace {
 
-constexpr int64_t kMillisPerSecond = 1000;
 constexpr int64_t kSecondsPerDay = 86400;
 
 constexpr InfoSection kSections[] = {
@@ -256,7 +256,6 @@ void WriteAof(const AofStatus& aof, InfoText& text) {
 }
 
 void WriteLoading(const LoadProgress& loading, int64_t now_ms, InfoText& text) {
-  constexpr int64_t kMillisPerSecond = 1000;
   text.Add("loading", loading.active ? 1 : 0);
   text.Add("async_loading", loading.beside ? 1 : 0);
   if (!loading.any()) return;

@@ -4,6 +4,7 @@
 
 #include "absl/functional/function_ref.h"
 #include "node/commands/info_sections.h"
+#include "node/stats/time_units.h"
 
 namespace slotmesh::node {
 namespace {
@@ -11,13 +12,12 @@ namespace {
 // Entries looked at for a database's mean time to live.
 constexpr size_t kTtlSamples = 64;
 constexpr double kBytesPerKilobyte = 1024;
-constexpr int64_t kMicrosPerMilli = 1000;
 
-void ForEachCommand(const std::vector<std::unique_ptr<Command>>& commands,
-                    absl::FunctionRef<void(const Command&)> visit) {
+void ForEachCountedCommand(const std::vector<std::unique_ptr<Command>>& commands,
+                           absl::FunctionRef<void(const Command&)> visit) {
   for (const auto& command : commands) {
     visit(*command);
-    ForEachCommand(command->subcommands(), visit);
+    ForEachCountedCommand(command->subcommands(), visit);
   }
 }
 
@@ -46,8 +46,8 @@ int64_t MeanTtl(Engine& engine, const Database& db) {
 
 uint64_t CommandMicros(const Engine& engine) {
   uint64_t ticks = 0;
-  ForEachCommand(engine.registry.commands(),
-                 [&](const Command& command) { ticks += command.stats().ticks; });
+  ForEachCountedCommand(engine.registry.commands(),
+                        [&](const Command& command) { ticks += command.stats().ticks; });
   return static_cast<uint64_t>(static_cast<double>(ticks) * engine.micros_per_tick);
 }
 
@@ -168,7 +168,7 @@ void InfoStats(const InfoSource& source, InfoText& text) {
 void InfoCommandStats(const InfoSource& source, InfoText& text) {
   text.Section("Commandstats");
   const double micros_per_tick = source.engine.micros_per_tick;
-  ForEachCommand(source.engine.registry.commands(), [&](const Command& command) {
+  ForEachCountedCommand(source.engine.registry.commands(), [&](const Command& command) {
     const CommandStats& stats = command.stats();
     if (stats.calls == 0 && stats.rejected == 0 && stats.failed == 0) return;
     const double micros = static_cast<double>(stats.ticks) * micros_per_tick;
@@ -190,7 +190,7 @@ void InfoErrorStats(const InfoSource& source, InfoText& text) {
 void InfoLatencyStats(const InfoSource& source, InfoText& text) {
   text.Section("Latencystats");
   if (!source.engine.config.latency_tracking) return;
-  ForEachCommand(source.engine.registry.commands(), [&](const Command& command) {
+  ForEachCountedCommand(source.engine.registry.commands(), [&](const Command& command) {
     const LatencyHistogram* histogram = command.stats().latency.get();
     if (histogram == nullptr || histogram->count() == 0) return;
     std::string values;

@@ -1,6 +1,7 @@
 #include "node/commands/info_text.h"
 
 #include "absl/strings/str_format.h"
+#include "node/stats/time_units.h"
 
 namespace slotmesh::node {
 
@@ -20,7 +21,6 @@ std::string HumanBytes(uint64_t bytes) {
 std::string FixedPoint(double value, int digits) { return absl::StrFormat("%.*f", digits, value); }
 
 std::string SecondsOfMicros(int64_t micros) {
-  constexpr int64_t kMicrosPerSecond = 1'000'000;
   return absl::StrFormat("%d.%06d", micros / kMicrosPerSecond, micros % kMicrosPerSecond);
 }
 

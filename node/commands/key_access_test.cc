@@ -25,7 +25,7 @@
 namespace slotmesh::node {
 namespace {
 
-using Words = std::vector<std::string>;
+using RequestWords = std::vector<std::string>;
 using Names = std::set<std::string, std::less<>>;
 
 constexpr int kDatabases = 3;
@@ -67,15 +67,15 @@ class KeyAccessTest : public testing::Test {
 
   // A request of the row, at times with the options of another one behind its own, or with the name
   // of an option instead of some word.
-  Words Next(size_t which) {
+  RequestWords Next(size_t which) {
     const RandomRequests::Row& row = requests_.rows()[which];
     Names tokens;
     AddTokens(row.arguments, &tokens);
-    Words words = requests_.Next(which);
+    RequestWords words = requests_.Next(which);
     if (tokens.empty()) return words;
     const auto is_token = [&](const std::string& word) { return tokens.contains(word); };
     if (random_() % 2 == 0) {
-      const Words other = requests_.Next(which);
+      const RequestWords other = requests_.Next(which);
       std::vector<size_t> places;
       for (size_t i = row.name.size(); i < other.size(); ++i) {
         if (is_token(other[i])) places.push_back(i);
@@ -103,7 +103,7 @@ class KeyAccessTest : public testing::Test {
   }
 
   // Runs the request; the keys that were read, changed, made, removed or missed by it.
-  Names Run(const Words& words) {
+  Names Run(const RequestWords& words) {
     constexpr int64_t kClockStep = 1000;  // Milliseconds after which access clocks differ.
     engine_.AdvanceMillis(kClockStep);
     (void)engine_.TakeEvents();
@@ -122,7 +122,7 @@ class KeyAccessTest : public testing::Test {
   }
 
   // What access rules look at.
-  Names SeenByRules(const CommandSpec& row, const Words& words) {
+  Names SeenByRules(const CommandSpec& row, const RequestWords& words) {
     const std::vector<std::string_view> args(words.begin(), words.end());
     AclRequest request({.specs = row.keys, .get_keys = row.get_keys}, args);
     Names keys;
@@ -146,7 +146,7 @@ TEST_F(KeyAccessTest, RulesSeeWhateverACommandTouches) {
     for (size_t which = 0; which < requests_.rows().size(); ++which) {
       const CommandSpec& row = *requests_.rows()[which].spec;
       if (!slots::MayHaveKeys(row.keys, row.get_keys)) continue;
-      const Words words = Next(which);
+      const RequestWords words = Next(which);
       const Names seen = SeenByRules(row, words);
       const Names touched = Run(words);
       std::string text;

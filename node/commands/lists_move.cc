@@ -17,7 +17,7 @@ struct MoveRequest {
 };
 
 // True if it replied; false if there is nothing to move.
-bool Move(CommandContext& ctx, const MoveRequest& request) {
+bool MoveElement(CommandContext& ctx, const MoveRequest& request) {
   const HashedKey from = ctx.Hash(request.from);
   const HashedKey to = ctx.Hash(request.to);
   EntryRef ref;
@@ -48,7 +48,7 @@ bool Move(CommandContext& ctx, const MoveRequest& request) {
 
 // As BLMOVE does when it finds something; what goes into the journal does not wait.
 void MoveOrWait(CommandContext& ctx, Args args, const MoveRequest& request, int64_t deadline) {
-  if (!Move(ctx, request)) {
+  if (!MoveElement(ctx, request)) {
     if (!ctx.may_block()) return ctx.reply().Null();
     // An array, though an element would come as a string: so it is defined.
     return WaitForKeys(ctx, args, args.subspan(1, 1),
@@ -63,7 +63,7 @@ void MoveOrWait(CommandContext& ctx, Args args, const MoveRequest& request, int6
   ctx.Effect({"LMOVE", request.from, request.to, name(request.from_end), name(request.to_end)});
 }
 
-bool ParseEnds(CommandContext& ctx, Args args, MoveRequest* request) {
+bool ParseListEnds(CommandContext& ctx, Args args, MoveRequest* request) {
   const std::optional<ListEnd> from = EndOrReply(ctx, args[3]);
   if (!from) return false;
   const std::optional<ListEnd> to = EndOrReply(ctx, args[4]);
@@ -77,19 +77,19 @@ bool ParseEnds(CommandContext& ctx, Args args, MoveRequest* request) {
 // LMOVE source destination LEFT|RIGHT LEFT|RIGHT: the element, null without one.
 void LMove(CommandContext& ctx, Args args) {
   MoveRequest request;
-  if (!ParseEnds(ctx, args, &request)) return;
-  if (!Move(ctx, request)) ctx.reply().Null();
+  if (!ParseListEnds(ctx, args, &request)) return;
+  if (!MoveElement(ctx, request)) ctx.reply().Null();
 }
 
 // RPOPLPUSH source destination
 void RPopLPush(CommandContext& ctx, Args args) {
-  if (!Move(ctx, {args[1], args[2], ListEnd::kTail, ListEnd::kHead})) ctx.reply().Null();
+  if (!MoveElement(ctx, {args[1], args[2], ListEnd::kTail, ListEnd::kHead})) ctx.reply().Null();
 }
 
 // BLMOVE source destination LEFT|RIGHT LEFT|RIGHT timeout
 void BLMove(CommandContext& ctx, Args args) {
   MoveRequest request;
-  if (!ParseEnds(ctx, args, &request)) return;
+  if (!ParseListEnds(ctx, args, &request)) return;
   const std::optional<int64_t> deadline = DeadlineOfSeconds(ctx, args[5]);
   if (deadline) MoveOrWait(ctx, args, request, *deadline);
 }

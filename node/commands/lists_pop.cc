@@ -13,7 +13,7 @@
 namespace slotmesh::node {
 namespace {
 
-void PopOne(CommandContext& ctx, const HashedKey& key, List& list, ListEnd end) {
+void PopElement(CommandContext& ctx, const HashedKey& key, List& list, ListEnd end) {
   ReplyElement(ctx.reply(), list.Peek(end));
   list.Drop(end, ctx.engine().type_settings);
   EndShrinking(ctx, key, list, PopEvent(end));
@@ -21,8 +21,8 @@ void PopOne(CommandContext& ctx, const HashedKey& key, List& list, ListEnd end) 
 }
 
 // Replies and removes up to `count` elements, as an array.
-int64_t PopSome(CommandContext& ctx, const HashedKey& key, List& list, ListEnd end,
-                uint64_t count) {
+int64_t PopElements(CommandContext& ctx, const HashedKey& key, List& list, ListEnd end,
+                    uint64_t count) {
   const uint64_t size = list.size();
   count = std::min(count, size);
   const bool backwards = end == ListEnd::kTail;
@@ -42,7 +42,7 @@ int64_t PopSome(CommandContext& ctx, const HashedKey& key, List& list, ListEnd e
   return static_cast<int64_t>(count);
 }
 
-void Pop(CommandContext& ctx, Args args, ListEnd end) {
+void ListPop(CommandContext& ctx, Args args, ListEnd end) {
   if (args.size() > 3) return ctx.reply().Error(WrongArity(ctx.command().full_name()));
   const HashedKey key = ctx.Key(1);
   std::optional<int64_t> count;
@@ -54,9 +54,9 @@ void Pop(CommandContext& ctx, Args args, ListEnd end) {
   List* list = nullptr;
   if (!FindObjectToWrite(ctx, key, &ref, &list)) return;
   if (list == nullptr) return count ? ctx.reply().NullArray() : ctx.reply().Null();
-  if (!count) return PopOne(ctx, key, *list, end);
+  if (!count) return PopElement(ctx, key, *list, end);
   if (*count == 0) return ctx.reply().EmptyArray();
-  PopSome(ctx, key, *list, end, static_cast<uint64_t>(*count));
+  PopElements(ctx, key, *list, end, static_cast<uint64_t>(*count));
 }
 
 // The first of the keys that holds a list. False, with WRONGTYPE replied, if one before it (or the
@@ -80,7 +80,7 @@ bool MultiPop(CommandContext& ctx, const MultiPopRequest& request) {
   ctx.reply().Array(2);
   ctx.reply().Bulk(key.bytes);
   const ListEnd end = request.from_end ? ListEnd::kTail : ListEnd::kHead;
-  const int64_t count = PopSome(ctx, key, *list, end, request.count);
+  const int64_t count = PopElements(ctx, key, *list, end, request.count);
   ctx.Effect({end == ListEnd::kHead ? "LPOP" : "RPOP", key.bytes, IntegerWord(count)});
   return true;
 }
@@ -91,7 +91,7 @@ KeyWaiters::Wish WaitForList(int64_t deadline) {
           }};
 }
 
-void BlockingPop(CommandContext& ctx, Args args, ListEnd end) {
+void BlockingListPop(CommandContext& ctx, Args args, ListEnd end) {
   const std::optional<int64_t> deadline = DeadlineOfSeconds(ctx, args.back());
   if (!deadline) return;
   const Args keys = args.subspan(1, args.size() - 2);
@@ -101,16 +101,16 @@ void BlockingPop(CommandContext& ctx, Args args, ListEnd end) {
   if (list == nullptr) return WaitForKeys(ctx, args, keys, WaitForList(*deadline));
   ctx.reply().Array(2);
   ctx.reply().Bulk(key.bytes);
-  PopOne(ctx, key, *list, end);
+  PopElement(ctx, key, *list, end);
   ctx.Effect({end == ListEnd::kHead ? "LPOP" : "RPOP", key.bytes});
 }
 
 }  // namespace
 
 // LPOP key [count]
-void LPop(CommandContext& ctx, Args args) { Pop(ctx, args, ListEnd::kHead); }
+void LPop(CommandContext& ctx, Args args) { ListPop(ctx, args, ListEnd::kHead); }
 // RPOP key [count]
-void RPop(CommandContext& ctx, Args args) { Pop(ctx, args, ListEnd::kTail); }
+void RPop(CommandContext& ctx, Args args) { ListPop(ctx, args, ListEnd::kTail); }
 
 // LMPOP numkeys key [key ...] LEFT|RIGHT [COUNT count]: of the first key that holds a list.
 void LMPop(CommandContext& ctx, Args args) {
@@ -120,9 +120,9 @@ void LMPop(CommandContext& ctx, Args args) {
 }
 
 // BLPOP key [key ...] timeout
-void BLPop(CommandContext& ctx, Args args) { BlockingPop(ctx, args, ListEnd::kHead); }
+void BLPop(CommandContext& ctx, Args args) { BlockingListPop(ctx, args, ListEnd::kHead); }
 // BRPOP key [key ...] timeout
-void BRPop(CommandContext& ctx, Args args) { BlockingPop(ctx, args, ListEnd::kTail); }
+void BRPop(CommandContext& ctx, Args args) { BlockingListPop(ctx, args, ListEnd::kTail); }
 
 // BLMPOP timeout numkeys key [key ...] LEFT|RIGHT [COUNT count]
 void BLMPop(CommandContext& ctx, Args args) {

@@ -124,6 +124,12 @@ inline bool IsFromAnotherCopy(RequestOrigin origin) {
          origin == RequestOrigin::kMigration;
 }
 
+// Replies with the error and returns false, as a parser of arguments does when it fails.
+inline bool Refuse(CommandContext& ctx, std::string_view error = errors::kSyntax) {
+  ctx.reply().Error(error);
+  return false;
+}
+
 // The integer, or nothing with the error replied.
 inline std::optional<int64_t> IntegerOrReply(CommandContext& ctx, std::string_view word,
                                              std::string_view error = errors::kNotInteger) {

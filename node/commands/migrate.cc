@@ -24,7 +24,7 @@ constexpr std::string_view kCannotWait =
     "ERR MIGRATE is not allowed inside a transaction or script";
 
 // Options and keys. False with the refusal in the reply.
-bool ParseOptions(CommandContext& ctx, Args args, MigrateTask* task, Args* keys) {
+bool ParseMigrateOptions(CommandContext& ctx, Args args, MigrateTask* task, Args* keys) {
   *keys = args.subspan(kKeyWord, 1);
   for (size_t i = kOptionsAt; i < args.size(); ++i) {
     const size_t left = args.size() - i - 1;
@@ -59,7 +59,7 @@ bool ParseOptions(CommandContext& ctx, Args args, MigrateTask* task, Args* keys)
 void Migrate(CommandContext& ctx, Args args) {
   MigrateTask task;
   Args keys;
-  if (!ParseOptions(ctx, args, &task, &keys)) return;
+  if (!ParseMigrateOptions(ctx, args, &task, &keys)) return;
   const std::optional<int64_t> timeout = IntegerOrReply(ctx, args[5]);
   if (!timeout) return;
   const std::optional<int64_t> database = IntegerOrReply(ctx, args[4]);
@@ -83,7 +83,7 @@ void Migrate(CommandContext& ctx, Args args) {
   migrator->Begin(ctx.client(), std::move(task));
 }
 
-constexpr CommandSpec kRows[] = {{
+constexpr CommandSpec kMigrateRows[] = {{
     .name = "migrate",
     .handler = &Migrate,
     .arity = Arity::AtLeast(6),
@@ -108,10 +108,10 @@ constexpr CommandSpec kRows[] = {{
                  "[authentication<AUTH=auth{password}@4.0.7|AUTH2=auth2(username password)@6.0.0>] "
                  "[KEYS=keys:key#1{key}@3.0.6+]",
 }};
-static_assert(AllValid(kRows));
+static_assert(AllValid(kMigrateRows));
 
 }  // namespace
 
-absl::Span<const CommandSpec> MigrateCommands() { return kRows; }
+absl::Span<const CommandSpec> MigrateCommands() { return kMigrateRows; }
 
 }  // namespace slotmesh::node

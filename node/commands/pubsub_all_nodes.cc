@@ -101,7 +101,7 @@ void PublishAndCount(CommandContext& ctx, Args args, ChannelKind kind) {
 using WriteNames = void (*)(Reply& reply, const std::set<std::string_view>& names);
 
 // `pattern` has one word or none.
-void ReplyNames(CommandContext& ctx, ChannelKind kind, Args pattern, WriteNames write) {
+void ReplyChannelNames(CommandContext& ctx, ChannelKind kind, Args pattern, WriteNames write) {
   const std::vector<std::string_view> question = QuestionAbout(kind, pattern);
   ReplyWhenAnswered(ctx, AskIfAwaitable(ctx, Topic::kChannels, question),
                     [here = AnswerChannels(ctx.engine().messages.pubsub, question), write](
@@ -113,15 +113,16 @@ void ReplyNames(CommandContext& ctx, ChannelKind kind, Args pattern, WriteNames 
                     });
 }
 
-void ListChannels(CommandContext& ctx, Args args, ChannelKind kind) {
+void ListChannelsOfAllNodes(CommandContext& ctx, Args args, ChannelKind kind) {
   if (args.size() > 3) return ctx.reply().Error(SubcommandSyntax("pubsub", args[1]));
-  ReplyNames(ctx, kind, args.subspan(2), [](Reply& reply, const std::set<std::string_view>& names) {
-    reply.Array(names.size());
-    for (const std::string_view name : names) reply.Bulk(name);
-  });
+  ReplyChannelNames(ctx, kind, args.subspan(2),
+                    [](Reply& reply, const std::set<std::string_view>& names) {
+                      reply.Array(names.size());
+                      for (const std::string_view name : names) reply.Bulk(name);
+                    });
 }
 
-void CountSubscribers(CommandContext& ctx, Args args, ChannelKind kind) {
+void CountSubscribersOfAllNodes(CommandContext& ctx, Args args, ChannelKind kind) {
   const PubSub& pubsub = ctx.engine().messages.pubsub;
   const Args names = args.subspan(2);
   ReplyWhenAnswered(ctx, AskIfAwaitable(ctx, Topic::kSubscribers, QuestionAbout(kind, names)),
@@ -171,23 +172,23 @@ void SPublishOnAllNodes(CommandContext& ctx, Args args) {
 }
 
 void PubSubChannelsOnAllNodes(CommandContext& ctx, Args args) {
-  ListChannels(ctx, args, ChannelKind::kChannel);
+  ListChannelsOfAllNodes(ctx, args, ChannelKind::kChannel);
 }
 void PubSubShardChannelsOnAllNodes(CommandContext& ctx, Args args) {
-  ListChannels(ctx, args, ChannelKind::kShard);
+  ListChannelsOfAllNodes(ctx, args, ChannelKind::kShard);
 }
 void PubSubNumSubOnAllNodes(CommandContext& ctx, Args args) {
-  CountSubscribers(ctx, args, ChannelKind::kChannel);
+  CountSubscribersOfAllNodes(ctx, args, ChannelKind::kChannel);
 }
 void PubSubShardNumSubOnAllNodes(CommandContext& ctx, Args args) {
-  CountSubscribers(ctx, args, ChannelKind::kShard);
+  CountSubscribersOfAllNodes(ctx, args, ChannelKind::kShard);
 }
 
 void PubSubNumPatOnAllNodes(CommandContext& ctx, Args) {
-  ReplyNames(ctx, ChannelKind::kPattern, {},
-             [](Reply& reply, const std::set<std::string_view>& names) {
-               reply.Integer(static_cast<int64_t>(names.size()));
-             });
+  ReplyChannelNames(ctx, ChannelKind::kPattern, {},
+                    [](Reply& reply, const std::set<std::string_view>& names) {
+                      reply.Integer(static_cast<int64_t>(names.size()));
+                    });
 }
 
 }  // namespace slotmesh::node

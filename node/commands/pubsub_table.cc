@@ -12,13 +12,13 @@ constexpr Flag kSubscription =
     Flag::kPubSub | Flag::kNoScript | Flag::kLoading | Flag::kStale | Flag::kWhileSubscribed;
 constexpr Flag kPublication =
     Flag::kPubSub | Flag::kLoading | Flag::kStale | Flag::kFast | Flag::kMayReplicate;
-constexpr Flag kQuestion = Flag::kPubSub | Flag::kLoading | Flag::kStale;
+constexpr Flag kPubSubQuestion = Flag::kPubSub | Flag::kLoading | Flag::kStale;
 
 constexpr CommandSpec kQuestions[] = {
     {.name = "channels",
      .handler = &PubSubChannels,
      .arity = Arity::AtLeast(2),
-     .flags = kQuestion,
+     .flags = kPubSubQuestion,
      .on_single_port = &PubSubChannelsOnAllNodes,
      .group = "pubsub",
      .since = "2.8.0",
@@ -37,7 +37,7 @@ constexpr CommandSpec kQuestions[] = {
     {.name = "numpat",
      .handler = &PubSubNumPat,
      .arity = Arity::Exactly(2),
-     .flags = kQuestion,
+     .flags = kPubSubQuestion,
      .on_single_port = &PubSubNumPatOnAllNodes,
      .group = "pubsub",
      .since = "2.8.0",
@@ -46,7 +46,7 @@ constexpr CommandSpec kQuestions[] = {
     {.name = "numsub",
      .handler = &PubSubNumSub,
      .arity = Arity::AtLeast(2),
-     .flags = kQuestion,
+     .flags = kPubSubQuestion,
      .on_single_port = &PubSubNumSubOnAllNodes,
      .group = "pubsub",
      .since = "2.8.0",
@@ -56,7 +56,7 @@ constexpr CommandSpec kQuestions[] = {
     {.name = "shardchannels",
      .handler = &PubSubShardChannels,
      .arity = Arity::AtLeast(2),
-     .flags = kQuestion,
+     .flags = kPubSubQuestion,
      .on_single_port = &PubSubShardChannelsOnAllNodes,
      .group = "pubsub",
      .since = "7.0.0",
@@ -67,7 +67,7 @@ constexpr CommandSpec kQuestions[] = {
     {.name = "shardnumsub",
      .handler = &PubSubShardNumSub,
      .arity = Arity::AtLeast(2),
-     .flags = kQuestion,
+     .flags = kPubSubQuestion,
      .on_single_port = &PubSubShardNumSubOnAllNodes,
      .group = "pubsub",
      .since = "7.0.0",
@@ -77,7 +77,7 @@ constexpr CommandSpec kQuestions[] = {
      .arguments = "[shardchannel+]"},
 };
 
-constexpr CommandSpec kRows[] = {
+constexpr CommandSpec kPubSubRows[] = {
     {.name = "psubscribe",
      .handler = &PSubscribe,
      .arity = Arity::AtLeast(2),
@@ -174,10 +174,10 @@ constexpr CommandSpec kRows[] = {
      .complexity = "O(N) where N is the number of channels to unsubscribe.",
      .arguments = "[channel+]"},
 };
-static_assert(AllValid(kRows));
+static_assert(AllValid(kPubSubRows));
 
 }  // namespace
 
-absl::Span<const CommandSpec> PubSubCommands() { return kRows; }
+absl::Span<const CommandSpec> PubSubCommands() { return kPubSubRows; }
 
 }  // namespace slotmesh::node

@@ -37,11 +37,6 @@ bool IsBuiltInTypeName(std::string_view word) {
   });
 }
 
-bool Refuse(CommandContext& ctx, std::string_view error = errors::kSyntax) {
-  ctx.reply().Error(error);
-  return false;
-}
-
 // SLOT n of CLUSTERSCAN.
 bool ParseSlot(CommandContext& ctx, std::string_view word, ScanRequest* request) {
   if (request->slot) return Refuse(ctx, "ERR SLOT option can only be specified once");

@@ -14,13 +14,13 @@
 namespace slotmesh::node {
 namespace {
 
-struct Address {
+struct PrimaryAddress {
   std::string_view ip;
   std::string_view port;
 };
 
 // The address at which the client has reached this node, unless the node announces another IP.
-Address OwnAddress(CommandContext& ctx) {
+PrimaryAddress OwnAddress(CommandContext& ctx) {
   const std::string_view local = ctx.client().local_address;
   const std::string_view announced = ctx.engine().config.cluster_announce_ip;
   return {.ip = announced.empty() ? IpOf(local) : announced,
@@ -31,7 +31,7 @@ using Fields = std::initializer_list<std::pair<std::string_view, std::string_vie
 
 // `role` is "master", "slave" or "sentinel". `more` has the fields that only this role has.
 void WriteInstance(CommandContext& ctx, std::string_view name, std::string_view role, Fields more) {
-  const Address address = OwnAddress(ctx);
+  const PrimaryAddress address = OwnAddress(ctx);
   const std::string timeout = StrCat(ctx.engine().config.cluster_node_timeout);
   const Fields common = {{"name", name},
                          {"ip", address.ip},
@@ -65,7 +65,7 @@ void WritePrimary(CommandContext& ctx, std::string_view name) {
 }
 
 void GetPrimaryAddress(CommandContext& ctx, Args) {
-  const Address address = OwnAddress(ctx);
+  const PrimaryAddress address = OwnAddress(ctx);
   ctx.reply().BulkStrings({address.ip, address.port});
 }
 
@@ -78,7 +78,7 @@ void Primaries(CommandContext& ctx, Args) {
 }
 
 void Replicas(CommandContext& ctx, Args) {
-  const Address address = OwnAddress(ctx);
+  const PrimaryAddress address = OwnAddress(ctx);
   ctx.reply().Array(1);
   WriteInstance(ctx, StrCat(address.ip, ":", address.port), "slave",
                 {{"role-reported", "slave"},
@@ -96,7 +96,7 @@ void Sentinels(CommandContext& ctx, Args) {
                 {{"last-hello-message", "0"}});
 }
 
-void Help(CommandContext& ctx, Args) {
+void SentinelHelp(CommandContext& ctx, Args) {
   constexpr std::string_view kLines[] = {
       "GET-MASTER-ADDR-BY-NAME <name>",
       "    The IP and the port of this node, for any name. Also GET-PRIMARY-ADDR-BY-NAME.",
@@ -133,10 +133,10 @@ constexpr std::string_view kPrimary = "Describes this node as the primary of a s
 constexpr std::string_view kPrimaries = "Describes this node as the primary of each service.";
 constexpr std::string_view kReplicas = "Describes this node as the replica of a service.";
 
-constexpr CommandSpec kSubcommands[] = {
+constexpr CommandSpec kSentinelSubcommands[] = {
     Row("get-master-addr-by-name", &GetPrimaryAddress, true, "2.8.4", kAddress),
     Row("get-primary-addr-by-name", &GetPrimaryAddress, true, "8.0.0", kAddress),
-    Row("help", &Help, false, "6.2.0", "Lists the subcommands."),
+    Row("help", &SentinelHelp, false, "6.2.0", "Lists the subcommands."),
     Row("master", &Primary, true, "2.8.4", kPrimary),
     Row("masters", &Primaries, false, "2.8.4", kPrimaries),
     Row("primaries", &Primaries, false, "8.0.0", kPrimaries),
@@ -146,7 +146,7 @@ constexpr CommandSpec kSubcommands[] = {
     Row("slaves", &Replicas, true, "2.8.0", kReplicas),
 };
 
-constexpr CommandSpec kRows[] = {
+constexpr CommandSpec kSentinelRows[] = {
     {.name = "sentinel",
      .arity = Arity::AtLeast(2),
      .place = CommandPlace::kOnlyOnSinglePort,
@@ -154,12 +154,12 @@ constexpr CommandSpec kRows[] = {
      .since = "2.8.4",
      .summary = "Directs clients that are configured for Sentinel to this node.",
      .complexity = "Depends on subcommand.",
-     .subcommands = kSubcommands},
+     .subcommands = kSentinelSubcommands},
 };
-static_assert(AllValid(kRows));
+static_assert(AllValid(kSentinelRows));
 
 }  // namespace
 
-absl::Span<const CommandSpec> SentinelCommands() { return kRows; }
+absl::Span<const CommandSpec> SentinelCommands() { return kSentinelRows; }
 
 }  // namespace slotmesh::node

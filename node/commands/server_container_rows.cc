@@ -390,7 +390,7 @@ constexpr CommandSpec kHotKeys[] = {
 };
 static_assert(AllValid(kHotKeys));
 
-constexpr CommandSpec kRows[] = {
+constexpr CommandSpec kContainerRows[] = {
     {
         .name = "commandlog",
         .arity = Arity::AtLeast(2),
@@ -449,10 +449,10 @@ constexpr CommandSpec kRows[] = {
         .subcommands = kSlowLog,
     },
 };
-static_assert(AllValid(kRows));
+static_assert(AllValid(kContainerRows));
 
 }  // namespace
 
-absl::Span<const CommandSpec> ServerContainerCommands() { return kRows; }
+absl::Span<const CommandSpec> ServerContainerCommands() { return kContainerRows; }
 
 }  // namespace slotmesh::node

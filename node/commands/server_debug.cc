@@ -23,6 +23,7 @@
 #include "node/resp/glob.h"
 #include "node/resp/numbers.h"
 #include "node/stats/memory.h"
+#include "node/stats/time_units.h"
 #include "node/types/list.h"
 #include "node/types/list_node.h"
 #include "slots/hash_slot.h"
@@ -38,7 +39,6 @@ constexpr std::string_view kNotAllowed =
 constexpr std::string_view kPackedThreshold =
     "ERR argument must be a memory value bigger than 1 and smaller than 4gb";
 constexpr uint64_t kPackedThresholdMax = uint64_t{4} << 30;
-constexpr double kMicrosPerSecond = 1e6;
 constexpr double kSleepSecondsMax = 86400;
 constexpr int64_t kGlobLengthMax = int64_t{1} << 30;
 
@@ -353,7 +353,7 @@ void Abort(CommandContext&, Args) { std::abort(); }
 
 void SegmentationFault(CommandContext&, Args) { std::raise(SIGSEGV); }
 
-void Help(CommandContext& ctx, Args) {
+void DebugHelp(CommandContext& ctx, Args) {
   constexpr std::string_view kLines[] = {
       "AOF-FLUSH-SLEEP <microseconds>",
       "    Each write of the append-only file waits that long first.",
@@ -424,7 +424,7 @@ struct DebugCommand {
 };
 constexpr size_t kAnyNumber = SIZE_MAX;
 
-constexpr DebugCommand kCommands[] = {
+constexpr DebugCommand kDebugCommands[] = {
     {"allocsize-slots-assert", 3, 3, &Accept},
     {"aof-flush-sleep", 3, 3, &DelayAof},
     {"assert", 2, 2, &Abort},
@@ -440,7 +440,7 @@ constexpr DebugCommand kCommands[] = {
     {"drop-cluster-packet-filter", 3, 3, &DebugDropPackets},
     {"enable-keymeta-runtime-registration", 3, 3, &SetLateMetadataClasses},
     {"error", 3, 3, &ReplyError},
-    {"help", 2, 2, &Help},
+    {"help", 2, 2, &DebugHelp},
     {"htstats", 3, 4, &HashTableStats},
     {"htstats-key", 3, 4, &HashTableStatsOfKey, /*touches_data=*/true},
     {"internal_secret", 2, 2, &InternalSecretChecksum},
@@ -475,7 +475,7 @@ void Debug(CommandContext& ctx, Args args) {
   if (!IsAllowed(ctx.engine().config.enable_debug_command, ctx.client())) {
     return ctx.reply().Error(kNotAllowed);
   }
-  for (const DebugCommand& command : kCommands) {
+  for (const DebugCommand& command : kDebugCommands) {
     if (!EqualsIgnoreCase(command.name, args[1])) continue;
     if (args.size() < command.words_min || args.size() > command.words_max) break;
     if (command.touches_data && ctx.engine().loading.active) {

@@ -9,6 +9,7 @@
 #include "node/resp/errors.h"
 #include "node/resp/numbers.h"
 #include "node/stats/hot_keys.h"
+#include "node/stats/time_units.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -17,13 +18,6 @@ namespace {
 constexpr int64_t kMetricsMax = 2;
 constexpr int64_t kShownMax = 64;
 constexpr int64_t kSecondsMax = 1'000'000;
-constexpr int64_t kMillisPerSecond = 1000;
-constexpr int64_t kMicrosPerMilli = 1000;
-
-bool Refuse(CommandContext& ctx, std::string_view error) {
-  ctx.reply().Error(error);
-  return false;
-}
 
 // METRICS count [CPU] [NET], which comes first. *next is the word behind it.
 bool ParseMetrics(CommandContext& ctx, Args args, HotKeys::Options* options, size_t* next) {
@@ -78,7 +72,7 @@ bool ParseSlots(CommandContext& ctx, Args words, HotKeys::Options* options, size
   return true;
 }
 
-bool ParseOptions(CommandContext& ctx, Args args, HotKeys::Options* options) {
+bool ParseHotKeysOptions(CommandContext& ctx, Args args, HotKeys::Options* options) {
   size_t next = 0;
   if (!ParseMetrics(ctx, args, options, &next)) return false;
   while (next < args.size()) {
@@ -198,7 +192,7 @@ bool IsActive(CommandContext& ctx) {
 void HotKeysStart(CommandContext& ctx, Args args) {
   if (IsActive(ctx)) return ctx.reply().Error("ERR hotkey tracking session already in progress");
   HotKeys::Options options;
-  if (!ParseOptions(ctx, args, &options)) return;
+  if (!ParseHotKeysOptions(ctx, args, &options)) return;
   std::unique_ptr<HotKeys>& own = ctx.family<ServerFamily>().hot_keys;
   own = std::make_unique<HotKeys>(options, ctx.now_ms());
   ctx.engine().hot_keys = own.get();

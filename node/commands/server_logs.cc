@@ -19,7 +19,7 @@ constexpr std::string_view kTypeError =
     "ERR type should be one of the following: slow, large-request, large-reply";
 
 // Nothing, with the error replied, for a bad word.
-std::optional<int64_t> Count(CommandContext& ctx, std::string_view word) {
+std::optional<int64_t> ParseEntryCount(CommandContext& ctx, std::string_view word) {
   const std::optional<int64_t> count = ParseInt64(word);
   if (count.has_value() && *count >= kAllEntries) return count;
   ctx.reply().Error(kCountError);
@@ -59,7 +59,7 @@ void ReplyEntries(Reply& reply, const SlowLog& log, int64_t count) {
 void SlowLogGet(CommandContext& ctx, Args args) {
   if (args.size() > 3) return ctx.reply().Error(SubcommandSyntax("slowlog", args[1]));
   const std::optional<int64_t> count =
-      args.size() == 2 ? std::optional(kDefaultCount) : Count(ctx, args[2]);
+      args.size() == 2 ? std::optional(kDefaultCount) : ParseEntryCount(ctx, args[2]);
   if (count.has_value()) ReplyEntries(ctx.reply(), ctx.engine().slow_log, *count);
 }
 
@@ -86,7 +86,7 @@ void SlowLogHelp(CommandContext& ctx, Args) {
 }
 
 void CommandLogGet(CommandContext& ctx, Args args) {
-  const std::optional<int64_t> count = Count(ctx, args[2]);
+  const std::optional<int64_t> count = ParseEntryCount(ctx, args[2]);
   if (!count.has_value()) return;
   const SlowLog* log = LogOf(ctx, args[3]);
   if (log != nullptr) ReplyEntries(ctx.reply(), *log, *count);

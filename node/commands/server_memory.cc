@@ -53,7 +53,7 @@ void RatioPair(Reply& reply, std::string_view name, double value) {
   reply.Double(value);
 }
 
-void Difference(Reply& reply, std::string_view name, uint64_t a, uint64_t b) {
+void ReplyDifference(Reply& reply, std::string_view name, uint64_t a, uint64_t b) {
   reply.Bulk(name);
   reply.Integer(static_cast<int64_t>(a) - static_cast<int64_t>(b));
 }
@@ -61,7 +61,7 @@ void Difference(Reply& reply, std::string_view name, uint64_t a, uint64_t b) {
 // "<name>.ratio" and "<name>.bytes" of what a has more than b.
 void ExcessPairs(Reply& reply, std::string_view name, uint64_t a, uint64_t b) {
   RatioPair(reply, StrCat(name, ".ratio"), Ratio(a, b));
-  Difference(reply, StrCat(name, ".bytes"), a, b);
+  ReplyDifference(reply, StrCat(name, ".bytes"), a, b);
 }
 
 // The ordinary databases with keys, and the client's own. A client of the single port sees only its
@@ -72,7 +72,7 @@ bool IsShown(CommandContext& ctx, int index) {
   return db.size() > 0 && !db.whole() && !ctx.client().single_port;
 }
 
-void ReplyDatabases(CommandContext& ctx) {
+void ReplyDatabaseOverheads(CommandContext& ctx) {
   for (const int i : ctx.keyspace().indexes()) {
     const Database& db = ctx.keyspace().database(i);
     if (!IsShown(ctx, i)) continue;
@@ -141,7 +141,7 @@ void MemoryStats(CommandContext& ctx, Args) {
   Pair(reply, "aof.buffer", report.aof_buffer);
   Pair(reply, "lua.caches", report.scripts);
   Pair(reply, "functions.caches", report.libraries);
-  ReplyDatabases(ctx);
+  ReplyDatabaseOverheads(ctx);
   Pair(reply, "overhead.db.hashtable.lut", report.tables);
   // Tables grow bucket by bucket: there is never a second one.
   Pair(reply, "overhead.db.hashtable.rehashing", 0);
@@ -160,7 +160,7 @@ void MemoryStats(CommandContext& ctx, Args) {
   ExcessPairs(reply, "allocator-rss", memory.resident_bytes, memory.active_bytes);
   ExcessPairs(reply, "rss-overhead", report.resident, memory.resident_bytes);
   RatioPair(reply, "fragmentation", Ratio(report.resident, report.used()));
-  Difference(reply, "fragmentation.bytes", report.resident, report.used());
+  ReplyDifference(reply, "fragmentation.bytes", report.resident, report.used());
 }
 
 void MemoryDoctor(CommandContext& ctx, Args) {

@@ -9,14 +9,10 @@
 #include "node/commands/server_handlers.h"
 #include "node/resp/errors.h"
 #include "node/resp/numbers.h"
+#include "node/stats/time_units.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
-namespace {
-
-constexpr int64_t kMicrosPerSecond = 1'000'000;
-
-}  // namespace
 
 void Time(CommandContext& ctx, Args) {
   int64_t micros = ctx.engine().clock.WallMicros();

@@ -5,7 +5,7 @@
 namespace slotmesh::node {
 namespace {
 
-constexpr CommandSpec kRows[] = {
+constexpr CommandSpec kServerRows[] = {
     {
         .name = "bgrewriteaof",
         .handler = &BgRewriteAof,
@@ -172,10 +172,10 @@ constexpr CommandSpec kRows[] = {
         .complexity = "O(1)",
     },
 };
-static_assert(AllValid(kRows));
+static_assert(AllValid(kServerRows));
 
 }  // namespace
 
-absl::Span<const CommandSpec> ServerPlainCommands() { return kRows; }
+absl::Span<const CommandSpec> ServerPlainCommands() { return kServerRows; }
 
 }  // namespace slotmesh::node

@@ -36,7 +36,7 @@ void JournalRemovals(CommandContext& ctx, const HashedKey& key,
   }
 }
 
-void PopOne(CommandContext& ctx, const HashedKey& key, Set& set) {
+void PopMember(CommandContext& ctx, const HashedKey& key, Set& set) {
   ListpackText scratch;
   const std::string member(set.Random(ctx.random(), scratch));
   ctx.reply().Bulk(member);
@@ -57,7 +57,7 @@ void PopAll(CommandContext& ctx, const HashedKey& key, const Set& set) {
   if (ctx.wants_effects()) ctx.Effect({lazy ? "UNLINK" : "DEL", key.bytes});
 }
 
-void PopSome(CommandContext& ctx, const HashedKey& key, Set& set, uint64_t count) {
+void PopMembers(CommandContext& ctx, const HashedKey& key, Set& set, uint64_t count) {
   std::vector<std::string> copies;
   set.Sample(count, ctx.random(), [&](std::string_view member) { copies.emplace_back(member); });
   const std::vector<std::string_view> members(copies.begin(), copies.end());
@@ -84,10 +84,10 @@ void SPop(CommandContext& ctx, Args args) {
   EntryRef ref;
   Set* set;
   if (!FindObjectToWrite(ctx, key, &ref, &set)) return;
-  if (!count) return set == nullptr ? ctx.reply().Null() : PopOne(ctx, key, *set);
+  if (!count) return set == nullptr ? ctx.reply().Null() : PopMember(ctx, key, *set);
   if (set == nullptr || *count == 0) return ctx.reply().Set(0);
   if (static_cast<uint64_t>(*count) >= set->size()) return PopAll(ctx, key, *set);
-  PopSome(ctx, key, *set, static_cast<uint64_t>(*count));
+  PopMembers(ctx, key, *set, static_cast<uint64_t>(*count));
 }
 
 // SRANDMEMBER key [count]: members by chance; different ones, or with a negative count any.

@@ -6,13 +6,13 @@
 #include <utility>
 
 #include "node/command/expiry_role.h"
+#include "node/stats/time_units.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {
 
 constexpr int64_t kForever = std::numeric_limits<int64_t>::max();
-constexpr int64_t kMillisPerSecond = 1000;
 constexpr std::string_view kFailed = "ERR Errors trying to SHUTDOWN. Check logs.";
 
 void PauseWrites(Engine& engine) {

@@ -35,7 +35,7 @@ class FakePersistence : public Persistence {
   bool beginning = false;
 };
 
-class FakeReplicas : public ReplicationView {
+class HandOverReplicas : public ReplicationView {
  public:
   void WriteInfo(InfoText&) const override {}
   size_t backlog_bytes() const override { return 0; }
@@ -103,7 +103,7 @@ class ShutdownTest : public testing::Test {
 
   TestEngine engine_;
   FakePersistence persistence_;
-  FakeReplicas replicas_;
+  HandOverReplicas replicas_;
   LineLog log_;
   Host host_;
   Client client_;

@@ -71,7 +71,7 @@ bool ParseGet(CommandContext& ctx, Args args, std::string_view word, SortRequest
   return true;
 }
 
-bool ParseLimit(CommandContext& ctx, Args args, SortRequest* request) {
+bool ParseSortLimit(CommandContext& ctx, Args args, SortRequest* request) {
   const std::optional<int64_t> offset = IntegerOrReply(ctx, args[0]);
   if (!offset) return false;
   const std::optional<int64_t> count = IntegerOrReply(ctx, args[1]);
@@ -92,7 +92,7 @@ bool ParseSort(CommandContext& ctx, Args args, bool may_store, SortRequest* requ
     } else if (EqualsIgnoreCase(word, "ALPHA")) {
       request->alpha = true;
     } else if (EqualsIgnoreCase(word, "LIMIT") && left >= 2) {
-      if (!ParseLimit(ctx, args.subspan(i + 1, 2), request)) return false;
+      if (!ParseSortLimit(ctx, args.subspan(i + 1, 2), request)) return false;
       i += 2;
     } else if (EqualsIgnoreCase(word, "STORE") && left >= 1 && may_store) {
       request->store = args[++i];
@@ -139,8 +139,8 @@ bool IsBefore(const SortRequest& request, const SortElement& a, const SortElemen
 
 // From the source's elements those that the request wants, in its order. `ordered`: the source has
 // an order of its own. False, with the error replied, if they cannot be sorted.
-bool Arrange(CommandContext& ctx, const SortRequest& request, bool ordered,
-             std::vector<SortElement>& elements) {
+bool ArrangeElements(CommandContext& ctx, const SortRequest& request, bool ordered,
+                     std::vector<SortElement>& elements) {
   if (!request.keep_order) {
     if (!Weigh(ctx, request, elements)) {
       ctx.reply().Error(kNotNumbers);
@@ -256,7 +256,7 @@ void SortKey(CommandContext& ctx, Args args, bool may_store) {
   // What is stored is to be the same on copies, whose language may be another.
   if (request.alpha && !request.store) request.language = &ctx.family<SortFamily>().texts;
   const bool ordered = entry != nullptr && entry->kind() != ValueKind::kSet;
-  if (!Arrange(ctx, request, ordered, elements)) return;
+  if (!ArrangeElements(ctx, request, ordered, elements)) return;
   request.store ? StoreResults(ctx, request, elements) : ReplyResults(ctx, request, elements);
 }
 

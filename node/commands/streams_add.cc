@@ -32,11 +32,6 @@ struct AddRequest {
   std::string mark;
 };
 
-bool Refuse(CommandContext& ctx, std::string_view error) {
-  ctx.reply().Error(error);
-  return false;
-}
-
 // MAXLEN|MINID [=|~] threshold, whose first word is args[*at]; *at is then the last.
 bool ParseThreshold(CommandContext& ctx, Args args, size_t* at, StreamTrim* trim) {
   if (trim->by != StreamTrim::By::kNothing) {
@@ -59,7 +54,7 @@ bool ParseThreshold(CommandContext& ctx, Args args, size_t* at, StreamTrim* trim
   return true;
 }
 
-bool ParseLimit(CommandContext& ctx, std::string_view word, AddRequest* request) {
+bool ParseTrimLimit(CommandContext& ctx, std::string_view word, AddRequest* request) {
   const std::optional<int64_t> limit = IntegerOrReply(ctx, word);
   if (!limit) return false;
   if (*limit < 0) return Refuse(ctx, "ERR The LIMIT argument must be >= 0.");
@@ -127,7 +122,7 @@ bool SettleLimit(CommandContext& ctx, bool add, AddRequest* request) {
 }
 
 // Options, and for XADD the id, from word 2 on.
-bool ParseOptions(CommandContext& ctx, Args args, bool add, AddRequest* request) {
+bool ParseAddOptions(CommandContext& ctx, Args args, bool add, AddRequest* request) {
   size_t i = 2;
   for (; i < args.size(); ++i) {
     const std::string_view word = args[i];
@@ -136,7 +131,7 @@ bool ParseOptions(CommandContext& ctx, Args args, bool add, AddRequest* request)
     if (more && (EqualsIgnoreCase(word, "maxlen") || EqualsIgnoreCase(word, "minid"))) {
       if (!ParseThreshold(ctx, args, &i, &request->trim)) return false;
     } else if (more && EqualsIgnoreCase(word, "limit")) {
-      if (!ParseLimit(ctx, args[++i], request)) return false;
+      if (!ParseTrimLimit(ctx, args[++i], request)) return false;
     } else if (ParseReferences(word, &request->references)) {
       continue;
     } else if (add && ((more && EqualsIgnoreCase(word, "idmpauto")) ||
@@ -279,7 +274,7 @@ bool ReplySentBefore(CommandContext& ctx, Stream* stream, const AddRequest& requ
 // [MAXLEN|MINID [=|~] threshold [LIMIT count]] *|id field value [...]
 void XAdd(CommandContext& ctx, Args args) {
   AddRequest request;
-  if (!ParseOptions(ctx, args, /*add=*/true, &request)) return;
+  if (!ParseAddOptions(ctx, args, /*add=*/true, &request)) return;
   const size_t before_pairs = request.id_word + 1;
   if (args.size() < before_pairs + 2 || (args.size() - before_pairs) % 2 != 0) {
     return ctx.reply().Error(WrongArity(ctx.command().full_name()));
@@ -324,7 +319,7 @@ void XAdd(CommandContext& ctx, Args args) {
 // went.
 void XTrim(CommandContext& ctx, Args args) {
   AddRequest request;
-  if (!ParseOptions(ctx, args, /*add=*/false, &request)) return;
+  if (!ParseAddOptions(ctx, args, /*add=*/false, &request)) return;
   const HashedKey key = ctx.Key(1);
   EntryRef ref;
   Stream* stream = nullptr;

@@ -24,7 +24,7 @@ struct GroupOptions {
 };
 
 // [MKSTREAM] [ENTRIESREAD count] from word 5 on; the first only for CREATE.
-bool ParseOptions(CommandContext& ctx, Args args, bool create, GroupOptions* options) {
+bool ParseGroupOptions(CommandContext& ctx, Args args, bool create, GroupOptions* options) {
   for (size_t i = 5; i < args.size(); ++i) {
     if (create && EqualsIgnoreCase(args[i], "MKSTREAM")) {
       options->make_stream = true;
@@ -49,7 +49,7 @@ int64_t EntriesRead(const GroupOptions& options, const Stream& stream) {
   return std::min(options.entries_read, static_cast<int64_t>(stream.entries_added()));
 }
 
-bool FindStream(CommandContext& ctx, const HashedKey& key, Stream** stream) {
+bool FindStreamOfGroup(CommandContext& ctx, const HashedKey& key, Stream** stream) {
   EntryRef ref;
   if (!FindObjectToWrite(ctx, key, &ref, stream)) return false;
   if (*stream != nullptr) return true;
@@ -60,7 +60,7 @@ bool FindStream(CommandContext& ctx, const HashedKey& key, Stream** stream) {
 // The group named by word 3 of the key's stream. False, with the error replied, if it is not there.
 bool FindGroup(CommandContext& ctx, Args args, const HashedKey& key, StreamGroup** group) {
   Stream* stream = nullptr;
-  if (!FindStream(ctx, key, &stream)) return false;
+  if (!FindStreamOfGroup(ctx, key, &stream)) return false;
   *group = stream->FindGroup(args[3]);
   if (*group != nullptr) return true;
   ReplyNoGroupOfKey(ctx, args[2], args[3]);
@@ -77,7 +77,7 @@ void Changed(CommandContext& ctx, const HashedKey& key, std::string_view event) 
 // XGROUP CREATE key group id|$ [MKSTREAM] [ENTRIESREAD count]
 void XGroupCreate(CommandContext& ctx, Args args) {
   GroupOptions options;
-  if (!ParseOptions(ctx, args, /*create=*/true, &options)) return;
+  if (!ParseGroupOptions(ctx, args, /*create=*/true, &options)) return;
   const HashedKey key = ctx.Hash(args[2]);
   EntryRef ref;
   Stream* stream = nullptr;
@@ -108,10 +108,10 @@ void XGroupCreate(CommandContext& ctx, Args args) {
 // XGROUP SETID key group id|$ [ENTRIESREAD count]
 void XGroupSetId(CommandContext& ctx, Args args) {
   GroupOptions options;
-  if (!ParseOptions(ctx, args, /*create=*/false, &options)) return;
+  if (!ParseGroupOptions(ctx, args, /*create=*/false, &options)) return;
   const HashedKey key = ctx.Hash(args[2]);
   Stream* stream = nullptr;
-  if (!FindStream(ctx, key, &stream)) return;
+  if (!FindStreamOfGroup(ctx, key, &stream)) return;
   StreamGroup* const group = stream->FindGroup(args[3]);
   if (group == nullptr) return ReplyNoGroupOfKey(ctx, args[2], args[3]);
   if (args.size() > 7) return ReplySyntax(ctx, args);
@@ -129,7 +129,7 @@ void XGroupSetId(CommandContext& ctx, Args args) {
 void XGroupDestroy(CommandContext& ctx, Args args) {
   const HashedKey key = ctx.Hash(args[2]);
   Stream* stream = nullptr;
-  if (!FindStream(ctx, key, &stream)) return;
+  if (!FindStreamOfGroup(ctx, key, &stream)) return;
   if (!stream->RemoveGroup(args[3])) return ctx.reply().Integer(0);
   ctx.reply().Integer(1);
   Changed(ctx, key, "xgroup-destroy");

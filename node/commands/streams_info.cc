@@ -14,7 +14,7 @@ void BulkId(Reply& reply, std::string_view name, StreamId id) {
   reply.Bulk(StreamIdText(id));
 }
 
-void Number(Reply& reply, std::string_view name, uint64_t value) {
+void ReplyNumberField(Reply& reply, std::string_view name, uint64_t value) {
   reply.Bulk(name);
   reply.Integer(static_cast<int64_t>(value));
 }
@@ -30,22 +30,22 @@ constexpr size_t kOverviewSize = 13;
 
 void ReplyOverview(CommandContext& ctx, const Stream& stream) {
   Reply& reply = ctx.reply();
-  Number(reply, "length", stream.size());
-  Number(reply, "radix-tree-keys", stream.blocks().size());
-  Number(reply, "radix-tree-nodes", stream.RadixNodes());
+  ReplyNumberField(reply, "length", stream.size());
+  ReplyNumberField(reply, "radix-tree-keys", stream.blocks().size());
+  ReplyNumberField(reply, "radix-tree-nodes", stream.RadixNodes());
   BulkId(reply, "last-generated-id", stream.last_id());
   BulkId(reply, "max-deleted-entry-id", stream.max_deleted_id());
-  Number(reply, "entries-added", stream.entries_added());
+  ReplyNumberField(reply, "entries-added", stream.entries_added());
   BulkId(reply, "recorded-first-entry-id", stream.first_id());
   const StreamProducers none;
   const StreamProducers& producers = stream.producers() == nullptr ? none : *stream.producers();
   const StreamProducers::Tracked tracked = producers.TrackedAt(ctx.now_ms());
-  Number(reply, "idmp-duration", producers.limits().seconds);
-  Number(reply, "idmp-maxsize", producers.limits().marks);
-  Number(reply, "pids-tracked", tracked.producers);
-  Number(reply, "iids-tracked", tracked.marks);
-  Number(reply, "iids-added", producers.added);
-  Number(reply, "iids-duplicates", producers.duplicates);
+  ReplyNumberField(reply, "idmp-duration", producers.limits().seconds);
+  ReplyNumberField(reply, "idmp-maxsize", producers.limits().marks);
+  ReplyNumberField(reply, "pids-tracked", tracked.producers);
+  ReplyNumberField(reply, "iids-tracked", tracked.marks);
+  ReplyNumberField(reply, "iids-added", producers.added);
+  ReplyNumberField(reply, "iids-duplicates", producers.duplicates);
 }
 
 void ReplyEdge(Reply& reply, const Stream& stream, bool last) {
@@ -84,7 +84,7 @@ void ReplyConsumerInFull(Reply& reply, const StreamGroup& group, const StreamCon
   reply.Integer(consumer.seen_ms);
   reply.Bulk("active-time");
   reply.Integer(consumer.active_ms);
-  Number(reply, "pel-count", consumer.pending.size());
+  ReplyNumberField(reply, "pel-count", consumer.pending.size());
   reply.Bulk("pending");
   size_t left = Shown(consumer.pending.size(), count);
   reply.Array(left);
@@ -104,8 +104,8 @@ void ReplyGroupInFull(Reply& reply, const Stream& stream, const std::string& nam
   reply.Bulk(name);
   BulkId(reply, "last-delivered-id", group.last_id);
   ReplyProgress(reply, stream, group);
-  Number(reply, "pel-count", group.pending().size());
-  Number(reply, "nacked-count", group.given_back().size());
+  ReplyNumberField(reply, "pel-count", group.pending().size());
+  ReplyNumberField(reply, "nacked-count", group.given_back().size());
   reply.Bulk("pending");
   size_t left = Shown(group.pending().size(), count);
   reply.Array(left);
@@ -153,7 +153,7 @@ void XInfoStream(CommandContext& ctx, Args args) {
   if (args.size() == 3) {
     reply.Map(kOverviewSize + 3);
     ReplyOverview(ctx, *stream);
-    Number(reply, "groups", stream->groups().size());
+    ReplyNumberField(reply, "groups", stream->groups().size());
     reply.Bulk("first-entry");
     ReplyEdge(reply, *stream, /*last=*/false);
     reply.Bulk("last-entry");
@@ -183,8 +183,8 @@ void XInfoGroups(CommandContext& ctx, Args args) {
     reply.Map(6);
     reply.Bulk("name");
     reply.Bulk(name);
-    Number(reply, "consumers", group->consumers().size());
-    Number(reply, "pending", group->pending().size());
+    ReplyNumberField(reply, "consumers", group->consumers().size());
+    ReplyNumberField(reply, "pending", group->pending().size());
     BulkId(reply, "last-delivered-id", group->last_id);
     ReplyProgress(reply, *stream, *group);
   }
@@ -203,7 +203,7 @@ void XInfoConsumers(CommandContext& ctx, Args args) {
     reply.Map(4);
     reply.Bulk("name");
     reply.Bulk(name);
-    Number(reply, "pending", consumer->pending.size());
+    ReplyNumberField(reply, "pending", consumer->pending.size());
     reply.Bulk("idle");
     reply.Integer(since(consumer->seen_ms));
     reply.Bulk("inactive");

@@ -9,7 +9,7 @@ namespace {
 using Limits = StreamProducers::Limits;
 
 // The key's stream. False, with the error replied, if there is none.
-bool FindStream(CommandContext& ctx, const HashedKey& key, Stream** stream) {
+bool FindStreamToWrite(CommandContext& ctx, const HashedKey& key, Stream** stream) {
   EntryRef ref;
   if (!FindObjectToWrite(ctx, key, &ref, stream)) return false;
   if (*stream == nullptr) ctx.reply().Error(errors::kNoSuchKey);
@@ -25,7 +25,8 @@ struct LimitOption {
   bool given = false;
 };
 
-bool ParseLimit(CommandContext& ctx, std::string_view word, LimitOption* option, Limits* limits) {
+bool ParseProducerLimit(CommandContext& ctx, std::string_view word, LimitOption* option,
+                        Limits* limits) {
   if (option->given) {
     ctx.reply().Error(StrCat("ERR ", option->name, " specified multiple times"));
     return false;
@@ -60,7 +61,7 @@ bool ParseLimits(CommandContext& ctx, Args args, Limits* limits) {
       ctx.reply().Error(errors::kSyntax);
       return false;
     }
-    if (!ParseLimit(ctx, args[i + 1], named, limits)) return false;
+    if (!ParseProducerLimit(ctx, args[i + 1], named, limits)) return false;
   }
   return true;
 }
@@ -71,7 +72,7 @@ bool ParseLimits(CommandContext& ctx, Args args, Limits* limits) {
 void XCfgSet(CommandContext& ctx, Args args) {
   const HashedKey key = ctx.Key(1);
   Stream* stream = nullptr;
-  if (!FindStream(ctx, key, &stream)) return;
+  if (!FindStreamToWrite(ctx, key, &stream)) return;
   const Limits before = stream->producers() == nullptr ? Limits() : stream->producers()->limits();
   Limits limits = before;
   if (!ParseLimits(ctx, args, &limits)) return;
@@ -89,7 +90,7 @@ void XIdmpRecord(CommandContext& ctx, Args args) {
   if (args[3].empty()) return ctx.reply().Error("ERR idempotent ID must be non-empty");
   const HashedKey key = ctx.Key(1);
   Stream* stream = nullptr;
-  if (!FindStream(ctx, key, &stream)) return;
+  if (!FindStreamToWrite(ctx, key, &stream)) return;
   if (!stream->Contains(entry)) return ctx.reply().Error("ERR No such message in stream");
   std::optional<StreamId> known;
   if (stream->producers() != nullptr) known = stream->producers()->Find(args[2], args[3]);

@@ -6,7 +6,7 @@
 namespace slotmesh::node {
 namespace {
 
-void Range(CommandContext& ctx, Args args, bool backwards) {
+void RunStreamRange(CommandContext& ctx, Args args, bool backwards) {
   StreamId first;
   StreamId last;
   if (!IntervalIdOrReply(ctx, args[backwards ? 3 : 2], IntervalEnd::kStart, &first) ||
@@ -46,8 +46,8 @@ void XLen(CommandContext& ctx, Args args) {
 }
 
 // XRANGE key start end [COUNT count]
-void XRange(CommandContext& ctx, Args args) { Range(ctx, args, /*backwards=*/false); }
+void XRange(CommandContext& ctx, Args args) { RunStreamRange(ctx, args, /*backwards=*/false); }
 // XREVRANGE key end start [COUNT count]
-void XRevRange(CommandContext& ctx, Args args) { Range(ctx, args, /*backwards=*/true); }
+void XRevRange(CommandContext& ctx, Args args) { RunStreamRange(ctx, args, /*backwards=*/true); }
 
 }  // namespace slotmesh::node

@@ -27,11 +27,6 @@ struct ReadRequest {
   absl::InlinedVector<StreamId, 8> behind;
 };
 
-bool Refuse(CommandContext& ctx, std::string_view error) {
-  ctx.reply().Error(error);
-  return false;
-}
-
 bool OnlyOfGroups(CommandContext& ctx, const ReadRequest& request, std::string_view option) {
   return request.of_group ||
          Refuse(ctx, StrCat("ERR The ", option,
@@ -49,7 +44,7 @@ bool ParseCount(CommandContext& ctx, std::string_view word, ReadRequest* request
   return count.has_value();
 }
 
-bool ParseClaim(CommandContext& ctx, std::string_view word, ReadRequest* request) {
+bool ParseClaimOption(CommandContext& ctx, std::string_view word, ReadRequest* request) {
   if (!OnlyOfGroups(ctx, *request, "CLAIM")) return false;
   request->claim_ms =
       IntegerOrReply(ctx, word, "ERR min-idle-time is not an integer or out of range");
@@ -70,7 +65,7 @@ bool ParseStreams(CommandContext& ctx, Args args, size_t first_key, ReadRequest*
   return true;
 }
 
-bool ParseOptions(CommandContext& ctx, Args args, ReadRequest* request) {
+bool ParseReadOptions(CommandContext& ctx, Args args, ReadRequest* request) {
   for (size_t i = 1; i < args.size() && request->first_key == 0; ++i) {
     const size_t more = args.size() - i - 1;
     if (more >= 1 && EqualsIgnoreCase(args[i], "BLOCK")) {
@@ -78,7 +73,7 @@ bool ParseOptions(CommandContext& ctx, Args args, ReadRequest* request) {
     } else if (more >= 1 && EqualsIgnoreCase(args[i], "COUNT")) {
       if (!ParseCount(ctx, args[++i], request)) return false;
     } else if (more >= 1 && EqualsIgnoreCase(args[i], "CLAIM")) {
-      if (!ParseClaim(ctx, args[++i], request)) return false;
+      if (!ParseClaimOption(ctx, args[++i], request)) return false;
     } else if (more >= 1 && EqualsIgnoreCase(args[i], "STREAMS")) {
       if (!ParseStreams(ctx, args, i + 1, request)) return false;
     } else if (more >= 2 && EqualsIgnoreCase(args[i], "GROUP")) {
@@ -234,8 +229,8 @@ std::vector<StreamId> Claimable(CommandContext& ctx, const GroupInUse& use,
 }
 
 // The consumer has them then. Says how many that were.
-int64_t ReplyClaimed(CommandContext& ctx, const GroupInUse& use, StreamConsumer* consumer,
-                     const std::vector<StreamId>& ids) {
+int64_t ReplyClaimedEntries(CommandContext& ctx, const GroupInUse& use, StreamConsumer* consumer,
+                            const std::vector<StreamId>& ids) {
   for (const StreamId id : ids) {
     const StreamPending before = *use.group->FindPending(id);
     const int64_t idle = ctx.now_ms() - (before.given_back() ? 0 : before.delivered_ms);
@@ -314,7 +309,7 @@ void ServeGroup(CommandContext& ctx, Args args, const ReadRequest& request, size
   streams.Begin(name);
   if (claims > 0 || !request.no_ack) consumer->active_ms = ctx.now_ms();
   const Reply::Deferred array = ctx.reply().DeferArray();
-  int64_t shown = ReplyClaimed(ctx, use, consumer, claimable);
+  int64_t shown = ReplyClaimedEntries(ctx, use, consumer, claimable);
   const int64_t left = request.count == 0 ? 0 : request.count - shown;
   if (reads_new) shown += ReplyNew(ctx, use, consumer, request, left);
   ctx.reply().Finish(array, static_cast<size_t>(shown));
@@ -354,7 +349,7 @@ void Wait(CommandContext& ctx, Args args, const ReadRequest& request) {
 
 void Read(CommandContext& ctx, Args args, bool of_group) {
   ReadRequest request = {.of_group = of_group};
-  if (!ParseOptions(ctx, args, &request) || !ParsePositions(ctx, args, &request)) return;
+  if (!ParseReadOptions(ctx, args, &request) || !ParsePositions(ctx, args, &request)) return;
   StreamsReply streams(ctx.reply());
   for (size_t i = 0; i < request.streams; ++i) {
     of_group ? ServeGroup(ctx, args, request, i, streams) : Serve(ctx, args, request, i, streams);

@@ -44,7 +44,7 @@ bool IntervalIdOrReply(CommandContext& ctx, std::string_view word, IntervalEnd e
 
 namespace {
 
-void ReplyValue(Reply& reply, const ListpackValue& value) {
+void ReplyListpackValue(Reply& reply, const ListpackValue& value) {
   if (value.is_integer()) return reply.BulkInt(value.integer);
   reply.Bulk({value.text, value.length});
 }
@@ -60,8 +60,8 @@ void ReplyIdAndPairs(Reply& reply, const StreamBlock& block, const StreamEntry& 
   reply.Bulk(StreamIdText(entry.id));
   reply.Array(uint64_t{2} * entry.fields);
   block.ForEachPair(entry, [&](const ListpackValue& field, const ListpackValue& value) {
-    ReplyValue(reply, field);
-    ReplyValue(reply, value);
+    ReplyListpackValue(reply, field);
+    ReplyListpackValue(reply, value);
   });
 }
 

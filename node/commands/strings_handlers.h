@@ -13,7 +13,7 @@ void StrLen(CommandContext& ctx, Args args);
 void DigestOf(CommandContext& ctx, Args args);
 void GetRange(CommandContext& ctx, Args args);
 // strings_set.cc
-void Set(CommandContext& ctx, Args args);
+void SetCommand(CommandContext& ctx, Args args);
 void SetEx(CommandContext& ctx, Args args);
 void PSetEx(CommandContext& ctx, Args args);
 void SetNx(CommandContext& ctx, Args args);

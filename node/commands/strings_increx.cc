@@ -124,8 +124,10 @@ bool Add(long double a, long double b, long double* sum) {
   *sum = a + b;
   return std::isfinite(*sum);
 }
-bool Subtract(int64_t a, int64_t b, int64_t* rest) { return !__builtin_sub_overflow(a, b, rest); }
-bool Subtract(long double a, long double b, long double* rest) { return Add(a, -b, rest); }
+bool SubtractChecked(int64_t a, int64_t b, int64_t* rest) {
+  return !__builtin_sub_overflow(a, b, rest);
+}
+bool SubtractChecked(long double a, long double b, long double* rest) { return Add(a, -b, rest); }
 
 // *value plus `by` where the bounds allow it, else the bound that is in the way. True if they do.
 template <typename Number>
@@ -169,8 +171,8 @@ void ReplyChange(CommandContext& ctx, Number value, Number applied) {
 
 // Sets the key to the new value, with the expiry that is asked for, and tells everyone. Copies get
 // what came of it.
-void Store(CommandContext& ctx, EntryRef& ref, const HashedKey& key, std::string_view text,
-           const IncrExRequest& request, UnixMillis expiry) {
+void StoreNumber(CommandContext& ctx, EntryRef& ref, const HashedKey& key, std::string_view text,
+                 const IncrExRequest& request, UnixMillis expiry) {
   const bool had_expiry = ref && ref->has_expiry();
   const bool expires = request.expiry && !(request.only_first_expiry && had_expiry);
   if (expires && IsPast(ctx, expiry)) {
@@ -212,14 +214,14 @@ void Increment(CommandContext& ctx, const IncrExRequest& request, Number by) {
     return ReplyChange<Number>(ctx, old, 0);
   }
   Number applied;
-  if (!Subtract(value, old, &applied)) {
+  if (!SubtractChecked(value, old, &applied)) {
     return ctx.reply().Error(kIsFloat<Number> ? "ERR applied increment would be Infinity"
                                               : "ERR applied increment would overflow");
   }
   if constexpr (kIsFloat<Number>) {
-    Store(ctx, ref, key, LongDoubleText(value), request, *expiry);
+    StoreNumber(ctx, ref, key, LongDoubleText(value), request, *expiry);
   } else {
-    Store(ctx, ref, key, IntegerWord(value), request, *expiry);
+    StoreNumber(ctx, ref, key, IntegerWord(value), request, *expiry);
   }
   ReplyChange(ctx, value, applied);
 }

@@ -97,12 +97,12 @@ StringBuffer::Reference SourceOf(CommandContext& ctx, std::string_view word) {
 }
 
 // What to reply besides values that GET asks for.
-enum class SetReply { kOkOrNull, kOneOrZero };
+enum class SetReplyForm { kOkOrNull, kOneOrZero };
 
 // What GET asks for, or the refusal of a condition. False if that was the reply and the value is
 // not to be set.
 bool ReplyBeforeSet(CommandContext& ctx, const SetRequest& request, const EntryRef& ref,
-                    SetReply how) {
+                    SetReplyForm how) {
   if ((request.get || request.comparison) && ref && !ref->is_string()) {
     ctx.reply().Error(errors::kWrongType);
     return false;
@@ -114,7 +114,7 @@ bool ReplyBeforeSet(CommandContext& ctx, const SetRequest& request, const EntryR
   if (request.get) ReplyOldValue(ctx, ref);
   if (ConditionHolds(request, ref)) return true;
   if (request.get) return false;
-  how == SetReply::kOkOrNull ? ctx.reply().Null() : ctx.reply().Integer(0);
+  how == SetReplyForm::kOkOrNull ? ctx.reply().Null() : ctx.reply().Integer(0);
   return false;
 }
 
@@ -127,12 +127,12 @@ EntryRef FindToSet(CommandContext& ctx, bool reads, const HashedKey& key) {
 // The value would be over as soon as it is set: nothing is left of the key.
 void SetInPast(CommandContext& ctx, const SetRequest& request, const HashedKey& key) {
   const EntryRef ref = FindToSet(ctx, request.get, key);
-  if (!ReplyBeforeSet(ctx, request, ref, SetReply::kOkOrNull)) return;
+  if (!ReplyBeforeSet(ctx, request, ref, SetReplyForm::kOkOrNull)) return;
   if (ref) DeleteExpired(ctx, key);
   if (!request.get) ctx.reply().Ok();
 }
 
-void SetValue(CommandContext& ctx, const SetRequest& request, SetReply how) {
+void SetValue(CommandContext& ctx, const SetRequest& request, SetReplyForm how) {
   const std::optional<UnixMillis> expiry = ExpiryOrReply(ctx, request.expiry);
   if (!expiry) return;
   const HashedKey key = ctx.Key(1);
@@ -151,36 +151,36 @@ void SetValue(CommandContext& ctx, const SetRequest& request, SetReply how) {
   }
   AnnounceSet(ctx, key.bytes, request, *expiry);
   if (request.get) return;
-  return how == SetReply::kOkOrNull ? ctx.reply().Ok() : ctx.reply().Integer(1);
+  return how == SetReplyForm::kOkOrNull ? ctx.reply().Ok() : ctx.reply().Integer(1);
 }
 
 }  // namespace
 
 // SET key value [NX | XX | IFEQ value | IFNE value | IFDEQ digest | IFDNE digest] [GET] [EX s | PX
 // ms | EXAT s | PXAT ms | KEEPTTL]
-void Set(CommandContext& ctx, Args args) {
+void SetCommand(CommandContext& ctx, Args args) {
   SetRequest request = {.value = args[2]};
   if (args.size() > 3 && !ParseSetOptions(args.subspan(3), &request)) {
     return ctx.reply().Error(errors::kSyntax);
   }
-  SetValue(ctx, request, SetReply::kOkOrNull);
+  SetValue(ctx, request, SetReplyForm::kOkOrNull);
 }
 
 // SETEX key seconds value
 void SetEx(CommandContext& ctx, Args args) {
   SetValue(ctx, {.value = args[3], .expiry = {ExpiryOption::Kind::kEx, args[2]}},
-           SetReply::kOkOrNull);
+           SetReplyForm::kOkOrNull);
 }
 
 // PSETEX key milliseconds value
 void PSetEx(CommandContext& ctx, Args args) {
   SetValue(ctx, {.value = args[3], .expiry = {ExpiryOption::Kind::kPx, args[2]}},
-           SetReply::kOkOrNull);
+           SetReplyForm::kOkOrNull);
 }
 
 // SETNX key value: 1 if it was set.
 void SetNx(CommandContext& ctx, Args args) {
-  SetValue(ctx, {.value = args[2], .if_absent = true}, SetReply::kOneOrZero);
+  SetValue(ctx, {.value = args[2], .if_absent = true}, SetReplyForm::kOneOrZero);
 }
 
 // GETSET key value: the old value.

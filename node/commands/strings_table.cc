@@ -316,7 +316,7 @@ constexpr CommandSpec kStringCommands[] = {
     },
     {
         .name = "set",
-        .handler = &Set,
+        .handler = &SetCommand,
         .arity = Arity::AtLeast(3),
         .flags = Flag::kWrite | Flag::kDenyOom,
         .keys = {KeySpec::At(

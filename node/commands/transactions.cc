@@ -123,7 +123,7 @@ void Unwatch(CommandContext& ctx, Args) {
 constexpr Flag kAlways =
     Flag::kNoScript | Flag::kLoading | Flag::kStale | Flag::kFast | Flag::kAllowBusy;
 
-constexpr CommandSpec kRows[] = {
+constexpr CommandSpec kTransactionRows[] = {
     {.name = "multi",
      .handler = &Multi,
      .arity = Arity::Exactly(1),
@@ -173,10 +173,10 @@ constexpr CommandSpec kRows[] = {
      .summary = "Forgets the keys that this connection watches.",
      .complexity = "O(1)"},
 };
-static_assert(AllValid(kRows));
+static_assert(AllValid(kTransactionRows));
 
 }  // namespace
 
-absl::Span<const CommandSpec> TransactionCommands() { return kRows; }
+absl::Span<const CommandSpec> TransactionCommands() { return kTransactionRows; }
 
 }  // namespace slotmesh::node

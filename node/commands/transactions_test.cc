@@ -41,12 +41,13 @@ class FullMemory : public testing::Test {
   Client client_;
 };
 
-constexpr char kOom[] = "(error) OOM command not allowed when used memory > 'maxmemory'.";
+constexpr char kTransactionOom[] =
+    "(error) OOM command not allowed when used memory > 'maxmemory'.";
 
 TEST_F(FullMemory, RefusesAWriteWhileQueueingAndThenExec) {
   FillMemory();
   EXPECT_EQ(Ask({"MULTI"}), "OK");
-  EXPECT_EQ(Ask({"SET", "k", "v"}), kOom);
+  EXPECT_EQ(Ask({"SET", "k", "v"}), kTransactionOom);
   EXPECT_EQ(Ask({"GET", "k"}), "QUEUED");
   EXPECT_EQ(Ask({"EXEC"}), "(error) EXECABORT Transaction discarded because of previous errors.");
 }

@@ -48,7 +48,7 @@ bool ParseVectorAndElement(CommandContext& ctx, Args args, size_t* at, VAddReque
 
 // [CAS] [NOQUANT | Q8 | BIN] [EF n] [SETATTR text] [M n]. CAS asks for a thread, which is not
 // needed here.
-bool ParseOptions(CommandContext& ctx, Args args, VAddRequest* request) {
+bool ParseVAddOptions(CommandContext& ctx, Args args, VAddRequest* request) {
   for (size_t at = 0; at < args.size(); ++at) {
     const std::string_view option = args[at];
     const bool has_more = at + 1 < args.size();
@@ -115,7 +115,7 @@ void VAdd(CommandContext& ctx, Args args) {
   VAddRequest request;
   size_t at = 2;
   if (!ParseVectorAndElement(ctx, args, &at, &request)) return;
-  if (!ParseOptions(ctx, args.subspan(at), &request)) return;
+  if (!ParseVAddOptions(ctx, args.subspan(at), &request)) return;
   const HashedKey key = ctx.Key(1);
   EntryRef ref;
   VectorSet* set;

@@ -87,7 +87,7 @@ std::optional<bool> ParseValue(CommandContext& ctx, std::string_view option, std
   return std::nullopt;
 }
 
-bool ParseOptions(CommandContext& ctx, Args args, VSimRequest* request) {
+bool ParseVSimOptions(CommandContext& ctx, Args args, VSimRequest* request) {
   for (size_t at = 0; at < args.size(); ++at) {
     if (EqualsIgnoreCase(args[at], "WITHSCORES")) {
       request->with_scores = true;
@@ -158,7 +158,7 @@ void VSim(CommandContext& ctx, Args args) {
   const std::optional<VectorSet::Coded> query = ParseQuery(ctx, args, &at, *set);
   if (!query) return;
   VSimRequest request;
-  if (!ParseOptions(ctx, args.subspan(at), &request)) return;
+  if (!ParseVSimOptions(ctx, args.subspan(at), &request)) return;
   ReplyHits(ctx.reply(), *set, Search(*set, *query, request), request);
 }
 

@@ -20,7 +20,7 @@ namespace {
 constexpr std::string_view kWeightNotFloat = "ERR weight value is not a float";
 constexpr std::string_view kLimitNegative = "ERR LIMIT can't be negative";
 
-enum class Operation : uint8_t { kUnion, kIntersection, kDifference };
+enum class CombineOperation : uint8_t { kUnion, kIntersection, kDifference };
 enum class Aggregate : uint8_t { kSum, kMin, kMax, kCount };  // kCount: all scores are 1.
 
 // One of the sets that are combined: absent, a sorted set or a set.
@@ -45,8 +45,8 @@ struct Source {
   }
 };
 
-struct Request {
-  Operation operation = Operation::kUnion;
+struct CombineRequest {
+  CombineOperation operation = CombineOperation::kUnion;
   bool store = false;
   bool cardinality = false;
 
@@ -78,7 +78,7 @@ double Combine(Aggregate aggregate, double a, double b) {
   return std::isnan(sum) ? 0 : sum;
 }
 
-bool FindSources(CommandContext& ctx, Args args, size_t count_at, Request* request) {
+bool FindSources(CommandContext& ctx, Args args, size_t count_at, CombineRequest* request) {
   const std::optional<int64_t> count = IntegerOrReply(ctx, args[count_at]);
   if (!count) return false;
   if (*count < 1) {
@@ -107,7 +107,7 @@ bool FindSources(CommandContext& ctx, Args args, size_t count_at, Request* reque
 }
 
 // WEIGHTS, with the weights behind it.
-bool ParseWeights(CommandContext& ctx, Args words, Request* request) {
+bool ParseWeights(CommandContext& ctx, Args words, CombineRequest* request) {
   for (size_t i = 0; i < request->sources.size(); ++i) {
     const std::optional<double> weight = ParseDouble(words[i]);
     if (!weight) {
@@ -134,8 +134,8 @@ bool ParseAggregate(std::string_view word, Aggregate* aggregate) {
   return true;
 }
 
-bool ParseOptions(CommandContext& ctx, Args args, size_t at, Request* request) {
-  const bool scored = request->operation != Operation::kDifference && !request->cardinality;
+bool ParseCombineOptions(CommandContext& ctx, Args args, size_t at, CombineRequest* request) {
+  const bool scored = request->operation != CombineOperation::kDifference && !request->cardinality;
   while (at < args.size()) {
     const size_t left = args.size() - at;
     if (scored && left > request->sources.size() && EqualsIgnoreCase(args[at], "WEIGHTS")) {
@@ -164,7 +164,7 @@ bool ParseOptions(CommandContext& ctx, Args args, size_t at, Request* request) {
   return true;
 }
 
-Result Union(const Request& request) {
+Result Union(const CombineRequest& request) {
   Result result;
   absl::flat_hash_map<std::string, double> scores;
   for (const Source& source : request.sources) {
@@ -180,8 +180,8 @@ Result Union(const Request& request) {
 }
 
 // Calls found(member, score) for each common member until it returns false.
-void Intersect(const Request& request,
-               absl::FunctionRef<bool(std::string_view member, double score)> found) {
+void IntersectSources(const CombineRequest& request,
+                      absl::FunctionRef<bool(std::string_view member, double score)> found) {
   const Source& first = request.sources[0];
   bool more = true;
   first.Visit([&](std::string_view member, double score) {
@@ -197,7 +197,7 @@ void Intersect(const Request& request,
   });
 }
 
-Result Difference(const Request& request) {
+Result Difference(const CombineRequest& request) {
   Result result;
   request.sources[0].Visit([&](std::string_view member, double score) {
     for (size_t i = 1; i < request.sources.size(); ++i) {
@@ -208,24 +208,24 @@ Result Difference(const Request& request) {
   return result;
 }
 
-Result Evaluate(Request& request) {
+Result Evaluate(CombineRequest& request) {
   // Small ones first, as sums of scores may depend on the order.
-  if (request.operation != Operation::kDifference) {
+  if (request.operation != CombineOperation::kDifference) {
     std::stable_sort(request.sources.begin(), request.sources.end(),
                      [](const Source& a, const Source& b) { return a.size() < b.size(); });
   }
   Result result;
   switch (request.operation) {
-    case Operation::kUnion:
+    case CombineOperation::kUnion:
       result = Union(request);
       break;
-    case Operation::kIntersection:
-      Intersect(request, [&](std::string_view member, double score) {
+    case CombineOperation::kIntersection:
+      IntersectSources(request, [&](std::string_view member, double score) {
         result.emplace_back(member, score);
         return true;
       });
       break;
-    case Operation::kDifference:
+    case CombineOperation::kDifference:
       result = Difference(request);
       break;
   }
@@ -235,19 +235,19 @@ Result Evaluate(Request& request) {
   return result;
 }
 
-void ReplyCardinality(CommandContext& ctx, Request& request) {
+void ReplyCardinality(CommandContext& ctx, CombineRequest& request) {
   std::stable_sort(request.sources.begin(), request.sources.end(),
                    [](const Source& a, const Source& b) { return a.size() < b.size(); });
   uint64_t count = 0;
-  Intersect(request, [&](std::string_view, double) { return ++count != request.limit; });
+  IntersectSources(request, [&](std::string_view, double) { return ++count != request.limit; });
   ctx.reply().Integer(static_cast<int64_t>(count));
 }
 
 // The number of sources is word `count_at`; the destination, if there is one, word 1.
-void Run(CommandContext& ctx, Args args, size_t count_at, Request request,
-         std::string_view event = {}) {
+void RunCombine(CommandContext& ctx, Args args, size_t count_at, CombineRequest request,
+                std::string_view event = {}) {
   if (!FindSources(ctx, args, count_at, &request)) return;
-  if (!ParseOptions(ctx, args, count_at + 1 + request.sources.size(), &request)) return;
+  if (!ParseCombineOptions(ctx, args, count_at + 1 + request.sources.size(), &request)) return;
   if (request.cardinality) return ReplyCardinality(ctx, request);
   const Result result = Evaluate(request);
   if (!request.store) {
@@ -267,34 +267,36 @@ void Run(CommandContext& ctx, Args args, size_t count_at, Request request,
 }  // namespace
 
 // ZUNION numkeys key ... [WEIGHTS w ...] [AGGREGATE SUM|MIN|MAX|COUNT] [WITHSCORES]
-void ZUnion(CommandContext& ctx, Args args) { Run(ctx, args, 1, {}); }
+void ZUnion(CommandContext& ctx, Args args) { RunCombine(ctx, args, 1, {}); }
 
 // ZUNIONSTORE destination numkeys key ... [WEIGHTS w ...] [AGGREGATE SUM|MIN|MAX|COUNT]
 void ZUnionStore(CommandContext& ctx, Args args) {
-  Run(ctx, args, 2, {.store = true}, "zunionstore");
+  RunCombine(ctx, args, 2, {.store = true}, "zunionstore");
 }
 
 void ZInter(CommandContext& ctx, Args args) {
-  Run(ctx, args, 1, {.operation = Operation::kIntersection});
+  RunCombine(ctx, args, 1, {.operation = CombineOperation::kIntersection});
 }
 
 void ZInterStore(CommandContext& ctx, Args args) {
-  Run(ctx, args, 2, {.operation = Operation::kIntersection, .store = true}, "zinterstore");
+  RunCombine(ctx, args, 2, {.operation = CombineOperation::kIntersection, .store = true},
+             "zinterstore");
 }
 
 // ZINTERCARD numkeys key ... [LIMIT limit]
 void ZInterCard(CommandContext& ctx, Args args) {
-  Run(ctx, args, 1, {.operation = Operation::kIntersection, .cardinality = true});
+  RunCombine(ctx, args, 1, {.operation = CombineOperation::kIntersection, .cardinality = true});
 }
 
 // ZDIFF numkeys key ... [WITHSCORES]
 void ZDiff(CommandContext& ctx, Args args) {
-  Run(ctx, args, 1, {.operation = Operation::kDifference});
+  RunCombine(ctx, args, 1, {.operation = CombineOperation::kDifference});
 }
 
 // ZDIFFSTORE destination numkeys key ...
 void ZDiffStore(CommandContext& ctx, Args args) {
-  Run(ctx, args, 2, {.operation = Operation::kDifference, .store = true}, "zdiffstore");
+  RunCombine(ctx, args, 2, {.operation = CombineOperation::kDifference, .store = true},
+             "zdiffstore");
 }
 
 }  // namespace slotmesh::node

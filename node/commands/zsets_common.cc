@@ -40,19 +40,20 @@ struct AddResult {
   int64_t added = 0;
   int64_t updated = 0;
   bool nan = false;
-  // Of the last member, unless a condition kept it as it was.
-  std::optional<double> score;
+  double score = 0;       // Of the last member, if `accepted`.
+  bool accepted = false;  // False if a condition kept the last member as it was.
 };
 
 void AddOne(CommandContext& ctx, Zset& zset, const ZsetAddition& request, std::string_view member,
             double score, AddResult* result) {
   const Zset::Spot spot = zset.Find(member);
-  result->score.reset();
+  result->accepted = false;
   if (!spot.found()) {
     if (request.xx) return;
     zset.Insert(spot, score, ctx.engine().type_settings);
     ++result->added;
     result->score = score;
+    result->accepted = true;
     return;
   }
   if (request.nx) return;
@@ -64,6 +65,7 @@ void AddOne(CommandContext& ctx, Zset& zset, const ZsetAddition& request, std::s
   }
   if ((request.lt && score >= old) || (request.gt && score <= old)) return;
   result->score = score;
+  result->accepted = true;
   if (score == old) return;
   zset.SetScore(spot, score);
   ++result->updated;
@@ -150,8 +152,8 @@ void AddToZset(CommandContext& ctx, const HashedKey& key, const ZsetAddition& re
   if (!request.increment) {
     return ctx.reply().Integer(result.added + (request.changed ? result.updated : 0));
   }
-  if (!result.score) return ctx.reply().Null();
-  ctx.reply().Double(*result.score);
+  if (!result.accepted) return ctx.reply().Null();
+  ctx.reply().Double(result.score);
 }
 
 std::optional<ScoreRange> ParseScoreRange(std::string_view min, std::string_view max) {

@@ -14,7 +14,7 @@ namespace {
 
 enum class End : uint8_t { kMin, kMax };
 
-std::string_view EventOf(End end) { return end == End::kMin ? "zpopmin" : "zpopmax"; }
+std::string_view PopEventOf(End end) { return end == End::kMin ? "zpopmin" : "zpopmax"; }
 
 // How what was popped is replied.
 enum class Form : uint8_t {
@@ -55,7 +55,7 @@ void PopFrom(CommandContext& ctx, const HashedKey& key, Zset& zset, End end, uin
     reply.Double(score);
   });
   ctx.MarkChanged(static_cast<int64_t>(popped));
-  RemoveRanks(ctx, key, zset, range, EventOf(end));
+  RemoveRanks(ctx, key, zset, range, PopEventOf(end));
   if (form == Form::kFlat || form == Form::kPairs || !ctx.wants_effects()) return;
   const std::string_view command = end == End::kMin ? "ZPOPMIN" : "ZPOPMAX";
   if (form == Form::kKeyed) {
@@ -79,7 +79,7 @@ bool PopFirst(CommandContext& ctx, size_t first_key, size_t keys, End end, uint6
   return false;
 }
 
-void Pop(CommandContext& ctx, Args args, End end) {
+void ZsetPop(CommandContext& ctx, Args args, End end) {
   if (args.size() > 3) return ctx.reply().Error(errors::kSyntax);
   uint64_t count = 1;
   if (args.size() == 3) {
@@ -109,15 +109,15 @@ void PopOrWait(CommandContext& ctx, Args args, size_t timeout_at, size_t first_k
                .on_timeout = [](Client& client) { client.reply().NullArray(); }});
 }
 
-void BlockingPop(CommandContext& ctx, Args args, End end) {
+void BlockingZsetPop(CommandContext& ctx, Args args, End end) {
   PopOrWait(ctx, args, args.size() - 1, 1, args.size() - 2, end, 1, Form::kKeyed);
 }
 
 }  // namespace
 
 // ZPOPMIN key [count]
-void ZPopMin(CommandContext& ctx, Args args) { Pop(ctx, args, End::kMin); }
-void ZPopMax(CommandContext& ctx, Args args) { Pop(ctx, args, End::kMax); }
+void ZPopMin(CommandContext& ctx, Args args) { ZsetPop(ctx, args, End::kMin); }
+void ZPopMax(CommandContext& ctx, Args args) { ZsetPop(ctx, args, End::kMax); }
 
 // ZMPOP numkeys key ... MIN|MAX [COUNT count]
 void ZMPop(CommandContext& ctx, Args args) {
@@ -129,8 +129,8 @@ void ZMPop(CommandContext& ctx, Args args) {
 }
 
 // BZPOPMIN key ... timeout: key, member and score; null after the timeout.
-void BZPopMin(CommandContext& ctx, Args args) { BlockingPop(ctx, args, End::kMin); }
-void BZPopMax(CommandContext& ctx, Args args) { BlockingPop(ctx, args, End::kMax); }
+void BZPopMin(CommandContext& ctx, Args args) { BlockingZsetPop(ctx, args, End::kMin); }
+void BZPopMax(CommandContext& ctx, Args args) { BlockingZsetPop(ctx, args, End::kMax); }
 
 // BZMPOP timeout numkeys key ... MIN|MAX [COUNT count]
 void BZMPop(CommandContext& ctx, Args args) {

@@ -36,7 +36,7 @@ struct RangeRequest {
 };
 
 // Options from word `at` on.
-bool ParseOptions(CommandContext& ctx, Args args, size_t at, RangeRequest* request) {
+bool ParseRangeOptions(CommandContext& ctx, Args args, size_t at, RangeRequest* request) {
   // Earlier versions took REV, BYLEX and BYSCORE more than once, so a journal may have them.
   const bool may_repeat = IsFromAnotherCopy(ctx.origin());
   const bool open = request->by == By::kAny;
@@ -73,8 +73,8 @@ bool ParseOptions(CommandContext& ctx, Args args, size_t at, RangeRequest* reque
   return error.empty();
 }
 
-bool ParseEnds(CommandContext& ctx, std::string_view min, std::string_view max,
-               RangeRequest* request) {
+bool ParseRangeEnds(CommandContext& ctx, std::string_view min, std::string_view max,
+                    RangeRequest* request) {
   if (request->by == By::kRank) {
     const std::optional<int64_t> first = IntegerOrReply(ctx, min);
     if (!first) return false;
@@ -107,7 +107,7 @@ RankInterval Limited(RankInterval found, const RangeRequest& request) {
   return {found.begin + offset, found.begin + offset + size};
 }
 
-RankInterval Select(const Zset& zset, const RangeRequest& request) {
+RankInterval SelectRanks(const Zset& zset, const RangeRequest& request) {
   if (request.by == By::kScore) return Limited(zset.Within(request.scores), request);
   if (request.by == By::kLex) return Limited(zset.Within(request.names), request);
   const RankInterval ranks = RankRange(request.first, request.last, zset.size());
@@ -116,12 +116,12 @@ RankInterval Select(const Zset& zset, const RangeRequest& request) {
 }
 
 // The key is word `key_at`, the ends follow it.
-void Range(CommandContext& ctx, Args args, size_t key_at, RangeRequest request) {
-  if (!ParseOptions(ctx, args, key_at + 3, &request)) return;
-  if (!ParseEnds(ctx, args[key_at + 1], args[key_at + 2], &request)) return;
+void RunZsetRange(CommandContext& ctx, Args args, size_t key_at, RangeRequest request) {
+  if (!ParseRangeOptions(ctx, args, key_at + 3, &request)) return;
+  if (!ParseRangeEnds(ctx, args[key_at + 1], args[key_at + 2], &request)) return;
   const Zset* zset;
   if (!FindObject(ctx, ctx.Key(key_at), &zset)) return;
-  const RankInterval found = zset != nullptr ? Select(*zset, request) : RankInterval{};
+  const RankInterval found = zset != nullptr ? SelectRanks(*zset, request) : RankInterval{};
   if (!request.store) {
     MemberReply reply(ctx.reply(), request.with_scores);
     reply.Begin(found.size());
@@ -144,34 +144,34 @@ void Range(CommandContext& ctx, Args args, size_t key_at, RangeRequest request) 
 }  // namespace
 
 // ZRANGE key first last [BYSCORE|BYLEX] [REV] [LIMIT offset count] [WITHSCORES]
-void ZRange(CommandContext& ctx, Args args) { Range(ctx, args, 1, {}); }
+void ZRange(CommandContext& ctx, Args args) { RunZsetRange(ctx, args, 1, {}); }
 
 // ZRANGESTORE destination key first last [BYSCORE|BYLEX] [REV] [LIMIT offset count]
-void ZRangeStore(CommandContext& ctx, Args args) { Range(ctx, args, 2, {.store = true}); }
+void ZRangeStore(CommandContext& ctx, Args args) { RunZsetRange(ctx, args, 2, {.store = true}); }
 
 // ZREVRANGE key first last [WITHSCORES]
 void ZRevRange(CommandContext& ctx, Args args) {
-  Range(ctx, args, 1, {.by = By::kRank, .reverse_fixed = true, .reverse = true});
+  RunZsetRange(ctx, args, 1, {.by = By::kRank, .reverse_fixed = true, .reverse = true});
 }
 
 // ZRANGEBYSCORE key min max [WITHSCORES] [LIMIT offset count]
 void ZRangeByScore(CommandContext& ctx, Args args) {
-  Range(ctx, args, 1, {.by = By::kScore, .reverse_fixed = true});
+  RunZsetRange(ctx, args, 1, {.by = By::kScore, .reverse_fixed = true});
 }
 
 // ZREVRANGEBYSCORE key max min [WITHSCORES] [LIMIT offset count]
 void ZRevRangeByScore(CommandContext& ctx, Args args) {
-  Range(ctx, args, 1, {.by = By::kScore, .reverse_fixed = true, .reverse = true});
+  RunZsetRange(ctx, args, 1, {.by = By::kScore, .reverse_fixed = true, .reverse = true});
 }
 
 // ZRANGEBYLEX key min max [LIMIT offset count]
 void ZRangeByLex(CommandContext& ctx, Args args) {
-  Range(ctx, args, 1, {.by = By::kLex, .reverse_fixed = true});
+  RunZsetRange(ctx, args, 1, {.by = By::kLex, .reverse_fixed = true});
 }
 
 // ZREVRANGEBYLEX key max min [LIMIT offset count]
 void ZRevRangeByLex(CommandContext& ctx, Args args) {
-  Range(ctx, args, 1, {.by = By::kLex, .reverse_fixed = true, .reverse = true});
+  RunZsetRange(ctx, args, 1, {.by = By::kLex, .reverse_fixed = true, .reverse = true});
 }
 
 }  // namespace slotmesh::node

@@ -33,7 +33,7 @@ void Rank(CommandContext& ctx, Args args, bool reverse) {
 }
 
 template <typename Range>
-void Count(CommandContext& ctx, const Range& range) {
+void CountInRange(CommandContext& ctx, const Range& range) {
   const Zset* zset;
   if (!FindObject(ctx, ctx.Key(1), &zset)) return;
   ctx.reply().Integer(zset == nullptr ? 0 : static_cast<int64_t>(zset->Within(range).size()));
@@ -116,14 +116,14 @@ void ZRevRank(CommandContext& ctx, Args args) { Rank(ctx, args, /*reverse=*/true
 void ZCount(CommandContext& ctx, Args args) {
   const std::optional<ScoreRange> range = ParseScoreRange(args[2], args[3]);
   if (!range) return ctx.reply().Error(errors::kMinOrMaxNotFloat);
-  Count(ctx, *range);
+  CountInRange(ctx, *range);
 }
 
 // ZLEXCOUNT key min max
 void ZLexCount(CommandContext& ctx, Args args) {
   const std::optional<LexRange> range = ParseLexRange(args[2], args[3]);
   if (!range) return ctx.reply().Error(errors::kMinOrMaxNotString);
-  Count(ctx, *range);
+  CountInRange(ctx, *range);
 }
 
 // ZRANDMEMBER key [count [WITHSCORES]]: a negative count allows repetitions.

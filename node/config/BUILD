@@ -1,5 +1,6 @@
 # Settings: redis.conf files, command-line arguments, CONFIG.
 load("//bazel:fuzz.bzl", "fuzz_test")
+load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
 
 package(default_visibility = ["//visibility:public"])
 
@@ -157,3 +158,5 @@ fuzz_test(
         "//slots:check",
     ],
 )
+
+compile_in_groups()

@@ -63,7 +63,7 @@ void ReplaceLines(const std::vector<size_t>& numbers, const std::vector<std::str
   }
 }
 
-absl::Status Failed(int error) {
+absl::Status RewriteFailed(int error) {
   return absl::UnavailableError(StrCat("Rewriting config file: ", strerror(error)));
 }
 
@@ -177,7 +177,7 @@ absl::Status ConfigStore::Rewrite(RewriteExtent extent) const {
     content << file.rdbuf();
     old_text = content.str();
   } else if (errno != ENOENT) {
-    return Failed(errno);
+    return RewriteFailed(errno);
   }
   const absl::Status written = ReplaceFile(file_, RewriteText(old_text, extent));
   if (written.ok()) return written;

@@ -5,6 +5,7 @@
 #include <limits>
 
 #include "absl/status/statusor.h"
+#include "node/config/seed_address.h"
 #include "node/config/special_fields.h"
 #include "slots/strings.h"
 
@@ -16,7 +17,6 @@ constexpr int64_t kIntMax = std::numeric_limits<int32_t>::max();
 constexpr int64_t kUintMax = std::numeric_limits<uint32_t>::max();
 constexpr int64_t kLongMax = std::numeric_limits<int64_t>::max();
 constexpr uint64_t kULongMax = std::numeric_limits<uint64_t>::max();
-constexpr int64_t kPortMax = 65535;
 constexpr int64_t kMib = 1024 * 1024;
 
 constexpr DirectiveEffect kLive = DirectiveEffect::kLive;

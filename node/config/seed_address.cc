@@ -13,7 +13,6 @@
 namespace slotmesh::node {
 namespace {
 
-constexpr int64_t kPortMax = 65535;
 constexpr size_t kHostBytesMax = 255;
 
 std::optional<uint16_t> ParsePort(std::string_view text) {

@@ -14,6 +14,7 @@
 
 namespace slotmesh::node {
 
+inline constexpr int64_t kPortMax = 65535;
 inline constexpr size_t kSeedsMax = 256;
 // The bus port is the client port plus this, unless it is set.
 inline constexpr int kSeedBusPortOffset = 10000;

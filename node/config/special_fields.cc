@@ -21,9 +21,10 @@ namespace {
 
 constexpr size_t kBindMax = 16;
 constexpr int64_t kOomScoreMax = 2000;
-constexpr int64_t kPortMax = 65535;
 
-absl::Status Bad(std::string_view reason) { return absl::InvalidArgumentError(ToAbsl(reason)); }
+absl::Status BadField(std::string_view reason) {
+  return absl::InvalidArgumentError(ToAbsl(reason));
+}
 
 bool IsOneEmpty(DirectiveWords words) { return words.size() == 1 && words[0].empty(); }
 
@@ -99,12 +100,12 @@ absl::Status SetSave(DirectiveWords words, bool append, Config* config) {
     append = false;
     words = {};
   }
-  if (words.size() % 2 != 0) return Bad("Invalid save parameters");
+  if (words.size() % 2 != 0) return BadField("Invalid save parameters");
   for (size_t i = 0; i < words.size(); i += 2) {
     const std::optional<int64_t> seconds = ParseInt64(words[i]);
     const std::optional<int64_t> changes = ParseInt64(words[i + 1]);
     if (!seconds.has_value() || *seconds < 1 || !changes.has_value() || *changes < 0) {
-      return Bad("Invalid save parameters");
+      return BadField("Invalid save parameters");
     }
     points.push_back({*seconds, *changes});
   }
@@ -132,19 +133,19 @@ std::string GetOutputLimits(const Config& config) {
 
 absl::Status SetOutputLimits(DirectiveWords words, bool append, Config* config) {
   if (words.size() % 4 != 0) {
-    return Bad("Wrong number of arguments in buffer limit configuration.");
+    return BadField("Wrong number of arguments in buffer limit configuration.");
   }
   auto limits = config->client_output_buffer_limit;
   for (size_t i = 0; i < words.size(); i += 4) {
     const std::optional<OutputClass> which = ParseOutputClass(words[i]);
     if (!which.has_value()) {
-      return Bad("Invalid client class specified in buffer limit configuration.");
+      return BadField("Invalid client class specified in buffer limit configuration.");
     }
     const std::optional<uint64_t> hard = ParseMemory(words[i + 1]);
     const std::optional<uint64_t> soft = ParseMemory(words[i + 2]);
     const std::optional<int64_t> seconds = ParseInt64(words[i + 3]);
     if (!hard.has_value() || !soft.has_value() || !seconds.has_value() || *seconds < 0) {
-      return Bad("Error in hard, soft or soft_seconds setting in buffer limit configuration.");
+      return BadField("Error in hard, soft or soft_seconds setting in buffer limit configuration.");
     }
     limits[*which] = {*hard, *soft, *seconds};
   }
@@ -191,7 +192,7 @@ absl::Status SetNotify(DirectiveWords words, bool append, Config* config) {
     } else if (found != std::end(kEventLetters)) {
       flags |= found->second;
     } else {
-      return Bad("Invalid event class character. Use 'Ag$lshzxeKEtmdnocaSTIV'.");
+      return BadField("Invalid event class character. Use 'Ag$lshzxeKEtmdnocaSTIV'.");
     }
   }
   config->notify_keyspace_events = flags;
@@ -219,9 +220,10 @@ absl::Status SetPercentiles(DirectiveWords words, bool append, Config* config) {
   if (IsOneEmpty(words)) words = {};
   for (const std::string_view word : words) {
     const std::optional<double> value = ParseDouble(word);
-    if (!value.has_value()) return Bad("Invalid latency-tracking-info-percentiles parameters");
+    if (!value.has_value()) return BadField("Invalid latency-tracking-info-percentiles parameters");
     if (*value < 0 || *value > 100) {
-      return Bad("latency-tracking-info-percentiles parameters should sit between [0.0,100.0]");
+      return BadField(
+          "latency-tracking-info-percentiles parameters should sit between [0.0,100.0]");
     }
     percentiles.push_back(*value);
   }
@@ -243,11 +245,11 @@ std::string GetOomValues(const Config& config) {
 
 absl::Status SetOomValues(DirectiveWords words, bool append, Config* config) {
   auto values = config->oom_score_adj_values;
-  if (words.size() != values.size()) return Bad("wrong number of arguments");
+  if (words.size() != values.size()) return BadField("wrong number of arguments");
   for (size_t i = 0; i < values.size(); ++i) {
     const std::optional<int64_t> value = ParseInt64(words[i]);
     if (!value.has_value() || *value < -kOomScoreMax || *value > kOomScoreMax) {
-      return Bad("Invalid oom-score-adj-values, elements must be between -2000 and 2000.");
+      return BadField("Invalid oom-score-adj-values, elements must be between -2000 and 2000.");
     }
     values[i] = *value;
   }
@@ -268,14 +270,14 @@ Lines ReplicaOfLines(const Config& config) {
 }
 
 absl::Status SetReplicaOf(DirectiveWords words, bool append, Config* config) {
-  if (words.size() != 2) return Bad("wrong number of arguments");
+  if (words.size() != 2) return BadField("wrong number of arguments");
   if (EqualsIgnoreCase(words[0], "no") && EqualsIgnoreCase(words[1], "one")) {
     config->replicaof_host.clear();
     config->replicaof_port = 0;
     return absl::OkStatus();
   }
   const std::optional<int64_t> port = ParseInt64(words[1]);
-  if (!port.has_value() || *port < 0 || *port > kPortMax) return Bad("Invalid primary port");
+  if (!port.has_value() || *port < 0 || *port > kPortMax) return BadField("Invalid primary port");
   config->replicaof_host = std::string(words[0]);
   config->replicaof_port = *port;
   return absl::OkStatus();
@@ -291,10 +293,10 @@ absl::Status SetDir(DirectiveWords words, bool append, Config* config) {
     path = StrCat(config->dir, config->dir.empty() ? "" : "/", path);
   }
   struct stat info;
-  if (stat(path.c_str(), &info) != 0) return Bad(strerror(errno));
-  if (!S_ISDIR(info.st_mode)) return Bad(strerror(ENOTDIR));
+  if (stat(path.c_str(), &info) != 0) return BadField(strerror(errno));
+  if (!S_ISDIR(info.st_mode)) return BadField(strerror(ENOTDIR));
   char resolved[PATH_MAX];
-  if (realpath(path.c_str(), resolved) == nullptr) return Bad(strerror(errno));
+  if (realpath(path.c_str(), resolved) == nullptr) return BadField(strerror(errno));
   config->dir = resolved;
   return absl::OkStatus();
 }
@@ -308,9 +310,9 @@ std::string GetHz(const Config& config) { return StrCat(config.hz); }
 absl::Status SetHz(DirectiveWords words, bool append, Config* config) {
   constexpr int64_t kMax = 500;
   const std::optional<int64_t> value = ParseInt64(words[0]);
-  if (!value.has_value()) return Bad("argument couldn't be parsed into an integer");
+  if (!value.has_value()) return BadField("argument couldn't be parsed into an integer");
   if (*value < 0 || *value > INT_MAX) {
-    return Bad(StrCat("argument must be between 0 and ", INT_MAX, " inclusive"));
+    return BadField(StrCat("argument must be between 0 and ", INT_MAX, " inclusive"));
   }
   config->hz = std::clamp<int64_t>(*value, 1, kMax);
   return absl::OkStatus();
@@ -327,12 +329,12 @@ absl::Status SetSlotStats(DirectiveWords words, bool append, Config* config) {
   constexpr std::string_view kOn[] = {"yes", "cpu", "net", "mem"};
   constexpr std::string_view kUsage =
       "argument(s) must be one of the following: no, yes, cpu, net, mem";
-  if (words.empty()) return Bad(kUsage);
+  if (words.empty()) return BadField(kUsage);
   bool on = false;
   for (const std::string_view word : words) {
     if (EqualsIgnoreCase(word, "no")) continue;
     const auto is_word = [&](std::string_view name) { return EqualsIgnoreCase(name, word); };
-    if (std::none_of(std::begin(kOn), std::end(kOn), is_word)) return Bad(kUsage);
+    if (std::none_of(std::begin(kOn), std::end(kOn), is_word)) return BadField(kUsage);
     on = true;
   }
   config->cluster_slot_stats_enabled = on;
@@ -344,10 +346,10 @@ absl::Status SetSlotStats(DirectiveWords words, bool append, Config* config) {
 std::string GetNothing(const Config& config) { return ""; }
 
 absl::Status AddUser(DirectiveWords words, bool append, Config* config) {
-  if (words.empty()) return Bad("Bad directive or wrong number of arguments");
+  if (words.empty()) return BadField("Bad directive or wrong number of arguments");
   for (const std::vector<std::string>& user : config->user) {
     if (user[0] == words[0]) {
-      return Bad(
+      return BadField(
           StrCat("Error in user declaration '", words[0],
                  "': Duplicate user found. A user can only be defined once in config files"));
     }
@@ -357,13 +359,13 @@ absl::Status AddUser(DirectiveWords words, bool append, Config* config) {
 }
 
 absl::Status AddModule(DirectiveWords words, bool append, Config* config) {
-  if (words.empty()) return Bad("Bad directive or wrong number of arguments");
+  if (words.empty()) return BadField("Bad directive or wrong number of arguments");
   config->loadmodule.push_back(Copied(words));
   return absl::OkStatus();
 }
 
 absl::Status AddRename(DirectiveWords words, bool append, Config* config) {
-  if (words.size() != 2) return Bad("Bad directive or wrong number of arguments");
+  if (words.size() != 2) return BadField("Bad directive or wrong number of arguments");
   config->rename_command.emplace_back(words[0], words[1]);
   return absl::OkStatus();
 }
@@ -379,7 +381,7 @@ std::string GetList(const Config& config) {
 
 template <std::vector<std::string> Config::*kField>
 absl::Status SetList(DirectiveWords words, bool append, Config* config) {
-  if (words.size() > kBindMax) return Bad("Too many bind addresses specified.");
+  if (words.size() > kBindMax) return BadField("Too many bind addresses specified.");
   config->*kField = IsOneEmpty(words) ? std::vector<std::string>() : Copied(words);
   return absl::OkStatus();
 }
@@ -406,7 +408,8 @@ absl::Status SetSeeds(DirectiveWords words, bool append, Config* config) {
       seeds.emplace_back(word);
     }
   }
-  if (seeds.size() > kSeedsMax) return Bad(StrCat("at most ", kSeedsMax, " seeds are allowed"));
+  if (seeds.size() > kSeedsMax)
+    return BadField(StrCat("at most ", kSeedsMax, " seeds are allowed"));
   config->cluster_seeds = std::move(seeds);
   return absl::OkStatus();
 }
@@ -435,12 +438,12 @@ absl::Status SetShutdown(DirectiveWords words, bool append, Config* config) {
     flags |= static_cast<uint32_t>(found->value);
   }
   if (!known) {
-    return Bad(
+    return BadField(
         "argument(s) must be one of the following: default, save, nosave, now, force, safe, "
         "failover");
   }
   if ((flags & kShutdownSave) != 0 && (flags & kShutdownNoSave) != 0) {
-    return Bad("shutdown options SAVE and NOSAVE can't be used simultaneously");
+    return BadField("shutdown options SAVE and NOSAVE can't be used simultaneously");
   }
   config->*kField = flags;
   return absl::OkStatus();

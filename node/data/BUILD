@@ -1,4 +1,5 @@
 load("//bazel:fuzz.bzl", "fuzz_test")
+load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
 
 package(default_visibility = [
     "//functions:__subpackages__",
@@ -266,6 +267,7 @@ cc_test(
     size = "small",
     srcs = ["score_set_memory_test.cc"],
     # The sanitizers bring an allocator of their own.
+    program = "jemalloc",
     tags = ["no-sanitizer"],
     deps = [
         ":score_set",
@@ -342,3 +344,5 @@ cc_test(
         "@gtest",
     ],
 )
+
+compile_in_groups()

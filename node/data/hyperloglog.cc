@@ -30,7 +30,7 @@ constexpr int kValuesMax = 4;
 // After a change so many runs, from the one before it on, are looked at for joining.
 constexpr int kJoinMax = 5;
 
-uint64_t Load64(const char* bytes) {
+uint64_t LoadLittleEndian64(const char* bytes) {
   static_assert(std::endian::native == std::endian::little);
   uint64_t word;
   std::memcpy(&word, bytes, sizeof(word));
@@ -44,7 +44,7 @@ uint64_t MurmurHash64A(std::string_view bytes, uint64_t seed) {
   uint64_t hash = seed ^ (bytes.size() * kMultiplier);
   size_t at = 0;
   for (; at + 8 <= bytes.size(); at += 8) {
-    uint64_t word = Load64(bytes.data() + at) * kMultiplier;
+    uint64_t word = LoadLittleEndian64(bytes.data() + at) * kMultiplier;
     word ^= word >> kShift;
     hash = (hash ^ (word * kMultiplier)) * kMultiplier;
   }
@@ -291,7 +291,7 @@ void CacheHllCount(char* bytes, uint64_t count) {
 
 std::optional<uint64_t> CachedHllCount(std::string_view bytes) {
   if ((static_cast<uint8_t>(bytes[kCountTopAt]) & kOutOfDate) != 0) return std::nullopt;
-  return Load64(bytes.data() + kCountAt);
+  return LoadLittleEndian64(bytes.data() + kCountAt);
 }
 
 bool MergeHll(std::string_view bytes, HllRegisters* registers) {

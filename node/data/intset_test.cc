@@ -9,7 +9,7 @@
 namespace slotmesh::node {
 namespace {
 
-std::string Hex(std::string_view bytes) {
+std::string IntsetHex(std::string_view bytes) {
   constexpr char kDigits[] = "0123456789abcdef";
   std::string out;
   for (const char c : bytes) {
@@ -31,16 +31,16 @@ void ExpectSame(const Intset& set, const std::set<int64_t>& model) {
 
 TEST(IntsetTest, BytesAreThoseOfTheFormat) {
   Intset set;
-  EXPECT_EQ(Hex(set.raw()), "0200000000000000");
+  EXPECT_EQ(IntsetHex(set.raw()), "0200000000000000");
   EXPECT_TRUE(set.Add(3));
   EXPECT_TRUE(set.Add(-1));
   EXPECT_FALSE(set.Add(3));
-  EXPECT_EQ(Hex(set.raw()), "0200000002000000ffff0300");
+  EXPECT_EQ(IntsetHex(set.raw()), "0200000002000000ffff0300");
   EXPECT_TRUE(set.Add(70000));
-  EXPECT_EQ(Hex(set.raw()), "0400000003000000ffffffff0300000070110100");
+  EXPECT_EQ(IntsetHex(set.raw()), "0400000003000000ffffffff0300000070110100");
   EXPECT_TRUE(set.Remove(70000));
   // Nothing narrows.
-  EXPECT_EQ(Hex(set.raw()), "0400000002000000ffffffff03000000");
+  EXPECT_EQ(IntsetHex(set.raw()), "0400000002000000ffffffff03000000");
   EXPECT_TRUE(set.Add(INT64_MIN));
   EXPECT_EQ(set.Min(), INT64_MIN);
   EXPECT_EQ(set.Max(), 3);

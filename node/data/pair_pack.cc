@@ -16,9 +16,9 @@ static_assert(std::endian::native == std::endian::little);
 
 constexpr unsigned kShortStringMax = 10;
 constexpr unsigned kInt8 = 11;
-constexpr unsigned kInt16 = 12;
-constexpr unsigned kInt32 = 13;
-constexpr unsigned kInt64 = 14;
+constexpr unsigned kInt16Code = 12;
+constexpr unsigned kInt32Code = 13;
+constexpr unsigned kInt64Code = 14;
 constexpr unsigned kLongString = 15;
 
 unsigned FieldCode(uint8_t head) { return head >> 4; }
@@ -73,13 +73,13 @@ inline const uint8_t* SkipPair(const uint8_t* at) {
   return SkipElement(ValueCode(*at), SkipElement(FieldCode(*at), at + 1));
 }
 
-int64_t LoadInteger(unsigned code, const uint8_t* at) {
+int64_t LoadCodedInteger(unsigned code, const uint8_t* at) {
   switch (code) {
     case kInt8:
       return Load<int8_t>(at);
-    case kInt16:
+    case kInt16Code:
       return Load<int16_t>(at);
-    case kInt32:
+    case kInt32Code:
       return Load<int32_t>(at);
     default:
       return Load<int64_t>(at);
@@ -89,7 +89,7 @@ int64_t LoadInteger(unsigned code, const uint8_t* at) {
 // Reads an element and advances `at` past it.
 inline ListpackValue ReadElement(unsigned code, const uint8_t*& at) {
   if (code > kShortStringMax && code != kLongString) {
-    const int64_t integer = LoadInteger(code, at);
+    const int64_t integer = LoadCodedInteger(code, at);
     at += kElementSize[code];
     return {nullptr, 0, integer};
   }
@@ -156,9 +156,9 @@ class Element {
   void SetInteger(int64_t value) {
     integer_ = value;
     code_ = value == static_cast<int8_t>(value)    ? kInt8
-            : value == static_cast<int16_t>(value) ? kInt16
-            : value == static_cast<int32_t>(value) ? kInt32
-                                                   : kInt64;
+            : value == static_cast<int16_t>(value) ? kInt16Code
+            : value == static_cast<int32_t>(value) ? kInt32Code
+                                                   : kInt64Code;
   }
   // The stored bytes, without a long string's length.
   std::string_view payload() const {

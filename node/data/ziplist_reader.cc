@@ -56,7 +56,7 @@ bool ReadInteger(Cursor& cursor, int bytes, ListpackValue* value) {
 }
 
 // The element behind the length of the one before.
-bool ReadElement(Cursor& cursor, ListpackValue* value) {
+bool ReadZiplistElement(Cursor& cursor, ListpackValue* value) {
   uint8_t head;
   if (!cursor.Byte(&head)) return false;
   uint64_t length = head & 0x3f;
@@ -120,7 +120,7 @@ bool ReadZiplist(std::string_view bytes, absl::FunctionRef<bool(const ListpackVa
     uint64_t told_previous;
     ListpackValue value;
     if (!ReadPreviousLength(cursor, &told_previous) || told_previous != previous_size ||
-        !ReadElement(cursor, &value) || cursor.remaining() == 0) {
+        !ReadZiplistElement(cursor, &value) || cursor.remaining() == 0) {
       return false;
     }
     if (!visit(value)) return false;

@@ -1,3 +1,5 @@
+load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
+
 package(default_visibility = [
     "//functions:__subpackages__",
     "//modules:__subpackages__",
@@ -39,3 +41,5 @@ cc_test(
         "@gtest",
     ],
 )
+
+compile_in_groups()

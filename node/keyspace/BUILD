@@ -1,3 +1,5 @@
+load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
+
 package(default_visibility = [
     "//functions:__subpackages__",
     "//modules:__subpackages__",
@@ -86,10 +88,7 @@ cc_library(
     name = "slot_index",
     srcs = ["slot_index.cc"],
     hdrs = ["slot_index.h"],
-    deps = [
-        "//bazel/precompiled",
-        "//slots:check",
-    ],
+    deps = ["//slots:check"],
 )
 
 cc_library(
@@ -237,6 +236,7 @@ cc_test(
     size = "small",
     srcs = ["memory_test.cc"],
     # The sanitizers bring an allocator of their own.
+    program = "jemalloc",
     tags = ["no-sanitizer"],
     deps = [
         ":keyspace",
@@ -278,3 +278,5 @@ cc_test(
         "@gtest",
     ],
 )
+
+compile_in_groups()

@@ -45,7 +45,8 @@ class ByteAccount {
 
   uint64_t Measure(const Entry& entry) const;
   uint64_t CountedFor(uint64_t hash, const Entry& entry);
-  void CloseOldest(size_t count);
+  // Inlined into a write, it makes GCC 12 warn about array bounds in Abseil's B-tree.
+  [[gnu::noinline]] void CloseOldest(size_t count);
 
   const SlotTable& table_;
   std::vector<OpenKey> open_;  // Oldest first. At most 2 * kKeptOpen.

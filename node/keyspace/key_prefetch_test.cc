@@ -13,7 +13,7 @@
 namespace slotmesh::node {
 namespace {
 
-constexpr UnixMillis kNow = 1'700'000'000'000;
+constexpr UnixMillis kPrefetchNow = 1'700'000'000'000;
 constexpr size_t kKeys = 100 * KeyPrefetch::kKeysMax;
 
 struct WatchedType : TestValueType {
@@ -26,7 +26,7 @@ class KeyPrefetchTest : public testing::Test {
   const Object* Insert(int database, const std::string& name) {
     auto* object = new TestObject(type_, alive_);
     keyspace_.database(database).Insert(keyspace_.Hash(name),
-                                        Entry::NewObject(name, object, kNoExpiry), kNow);
+                                        Entry::NewObject(name, object, kNoExpiry), kPrefetchNow);
     return object;
   }
   void Add(int database, const std::string& name, bool wants_object = true) {
@@ -43,7 +43,7 @@ TEST_F(KeyPrefetchTest, ReachesOnlyTheObjectsThatAreWanted) {
   const Object* first = Insert(0, "a");
   const Object* second = Insert(1, "a");
   Insert(0, "unwanted");
-  keyspace_.database(0).SetString(keyspace_.Hash("string"), "v", {}, kNow);
+  keyspace_.database(0).SetString(keyspace_.Hash("string"), "v", {}, kPrefetchNow);
   Add(0, "a");
   Add(1, "a");
   Add(2, "in an empty database");

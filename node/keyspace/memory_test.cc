@@ -10,7 +10,7 @@
 namespace slotmesh::node {
 namespace {
 
-constexpr UnixMillis kNow = 1'700'000'000'000;
+constexpr UnixMillis kMeasuredAt = 1'700'000'000'000;
 
 size_t Allocated() {
   uint64_t epoch = 1;
@@ -33,7 +33,8 @@ double WorstBytesPerKey(bool cluster, std::string_view value, UnixMillis expiry)
     const std::string digits = std::to_string(count);
     key.replace(16 - digits.size(), digits.size(), digits);
     const int slot = static_cast<int>(count * 2654435761u >> 9 & 16383);
-    keyspace.database(0).SetString(keyspace.Hash(key, slot), value, {.expiry = expiry}, kNow);
+    keyspace.database(0).SetString(keyspace.Hash(key, slot), value, {.expiry = expiry},
+                                   kMeasuredAt);
     if (count + 1 >= first && (count + 1) % (first / 8) == 0) {
       worst = std::max(worst, static_cast<double>(Allocated() - before) / (count + 1));
     }
@@ -50,7 +51,7 @@ TEST(Memory, SmallKeyTakesAtMost50Bytes) {
 
 TEST(Memory, ExpiringKeyWith32ByteValueTakesAtMost90Bytes) {
   const double bytes =
-      WorstBytesPerKey(false, "abcdefghabcdefghabcdefghabcdefgh", kNow + 1'000'000);
+      WorstBytesPerKey(false, "abcdefghabcdefghabcdefghabcdefgh", kMeasuredAt + 1'000'000);
   std::printf("16-byte key, 32-byte value, expiry: %.1f bytes\n", bytes);
   EXPECT_LE(bytes, 90.0);
 }

@@ -11,7 +11,7 @@
 namespace slotmesh::node {
 namespace {
 
-constexpr UnixMillis kNow = 1'000'000;
+constexpr UnixMillis kHandoverNow = 1'000'000;
 
 class SlotHandover : public testing::Test {
  protected:
@@ -22,9 +22,9 @@ class SlotHandover : public testing::Test {
     return keyspace.Hash(key, slots::HashSlot(key));
   }
   void Set(Keyspace& keyspace, std::string_view key, UnixMillis expiry = kNoExpiry) {
-    keyspace.database(0).SetString(Key(keyspace, key), "v", {.expiry = expiry}, kNow);
+    keyspace.database(0).SetString(Key(keyspace, key), "v", {.expiry = expiry}, kHandoverNow);
   }
-  bool Has(Keyspace& keyspace, std::string_view key, UnixMillis now = kNow) {
+  bool Has(Keyspace& keyspace, std::string_view key, UnixMillis now = kHandoverNow) {
     return keyspace.database(0).FindRead(Key(keyspace, key), now) != nullptr;
   }
   static slots::SlotSet SlotsOf(std::initializer_list<std::string_view> tags) {
@@ -39,7 +39,7 @@ class SlotHandover : public testing::Test {
 
 TEST_F(SlotHandover, TakenTablesLiveOnInTheDatabaseThatAdoptsThem) {
   for (int i = 0; i < 100; ++i)
-    Set(here_, "{a}" + std::to_string(i), i % 2 == 0 ? kNow + 5 : kNoExpiry);
+    Set(here_, "{a}" + std::to_string(i), i % 2 == 0 ? kHandoverNow + 5 : kNoExpiry);
   Set(here_, "{b}stays");
   Set(there_, "{a}leftover");
   const int slot = slots::HashSlot("a");
@@ -50,7 +50,7 @@ TEST_F(SlotHandover, TakenTablesLiveOnInTheDatabaseThatAdoptsThem) {
   EXPECT_EQ(here_.database(0).expiring(), 0);
   EXPECT_FALSE(Has(there_, "{a}leftover"));
   EXPECT_TRUE(Has(there_, "{a}99"));
-  EXPECT_FALSE(Has(there_, "{a}98", kNow + 6));
+  EXPECT_FALSE(Has(there_, "{a}98", kHandoverNow + 6));
   here_.CheckInvariants();
   there_.CheckInvariants();
   EXPECT_EQ(here_.database(0).TakeSlot(slot), nullptr);
@@ -58,18 +58,19 @@ TEST_F(SlotHandover, TakenTablesLiveOnInTheDatabaseThatAdoptsThem) {
 
 TEST_F(SlotHandover, AllOfAKeyspaceTakesThePlaceOfAnothers) {
   Set(there_, "gone");
-  Set(there_, "both", kNow + 5);
+  Set(there_, "both", kHandoverNow + 5);
   Set(here_, "both");
-  for (int i = 0; i < 100; ++i) Set(here_, std::to_string(i), i % 2 == 0 ? kNow + 5 : kNoExpiry);
-  here_.database(3).SetString(Key(here_, "elsewhere"), "v", {}, kNow);
+  for (int i = 0; i < 100; ++i)
+    Set(here_, std::to_string(i), i % 2 == 0 ? kHandoverNow + 5 : kNoExpiry);
+  here_.database(3).SetString(Key(here_, "elsewhere"), "v", {}, kHandoverNow);
   there_.TakeAll(here_);
   EXPECT_EQ(here_.size(), 0);
   EXPECT_EQ(there_.size(), 102);
   EXPECT_EQ(there_.database(0).expiring(), 50);
   EXPECT_FALSE(Has(there_, "gone"));
-  EXPECT_TRUE(Has(there_, "both", kNow + 6));
+  EXPECT_TRUE(Has(there_, "both", kHandoverNow + 6));
   EXPECT_EQ(there_.database(0).slot_size(slots::HashSlot("both")), 1);
-  EXPECT_NE(there_.database(3).FindRead(Key(there_, "elsewhere"), kNow), nullptr);
+  EXPECT_NE(there_.database(3).FindRead(Key(there_, "elsewhere"), kHandoverNow), nullptr);
   here_.CheckInvariants();
   there_.CheckInvariants();
 }
@@ -98,18 +99,18 @@ TEST_F(SlotHandover, FlushSlotsEmptiesThemAndTellsOnce) {
 }
 
 TEST_F(SlotHandover, FrozenSlotsHideWhatIsDueButKeepIt) {
-  Set(here_, "{a}due", kNow + 5);
-  Set(here_, "{b}due", kNow + 5);
+  Set(here_, "{a}due", kHandoverNow + 5);
+  Set(here_, "{b}due", kHandoverNow + 5);
   Set(here_, "{a}victim");
   here_.set_frozen(SlotsOf({"a"}));
-  EXPECT_FALSE(Has(here_, "{a}due", kNow + 6));
-  here_.database(0).ExpireSome(kNow + 2000, UINT32_MAX, [] { return false; });
+  EXPECT_FALSE(Has(here_, "{a}due", kHandoverNow + 6));
+  here_.database(0).ExpireSome(kHandoverNow + 2000, UINT32_MAX, [] { return false; });
   here_.database(0).Evict(Key(here_, "{a}victim"), false);
   EXPECT_EQ(here_.database(0).slot_size(slots::HashSlot("a")), 2);
   EXPECT_EQ(here_.database(0).slot_size(slots::HashSlot("b")), 0);
   here_.set_frozen({});
   here_.database(0).Evict(Key(here_, "{a}victim"), false);
-  EXPECT_FALSE(Has(here_, "{a}due", kNow + 2000));
+  EXPECT_FALSE(Has(here_, "{a}due", kHandoverNow + 2000));
   EXPECT_EQ(here_.size(), 0);
 }
 

@@ -19,7 +19,7 @@
 namespace slotmesh::node {
 namespace {
 
-constexpr UnixMillis kNow = 1'700'000'000'000;
+constexpr UnixMillis kWholeNow = 1'700'000'000'000;
 constexpr slots::Slot kFirst = slots::kSlotCount;
 constexpr slots::Slot kLast = slots::kAllSlotCount - 1;
 constexpr Keyspace::Options kCluster = {.databases = 2, .cluster = true, .hash_seed = 3};
@@ -44,9 +44,9 @@ uint64_t WalkedBytes(const Database& db) {
 
 template <typename Value>
 Value& FindOrCreate(Database& db, const HashedKey& key) {
-  EntryRef ref = db.FindWrite(key, kNow);
+  EntryRef ref = db.FindWrite(key, kWholeNow);
   if (!ref || ref->kind() != Value::kKind) {
-    ref = db.Replace(key, Entry::NewObject(key.bytes, new Value, kNoExpiry), kNow);
+    ref = db.Replace(key, Entry::NewObject(key.bytes, new Value, kNoExpiry), kWholeNow);
   }
   return static_cast<Value&>(*ref->object());
 }
@@ -54,7 +54,7 @@ Value& FindOrCreate(Database& db, const HashedKey& key) {
 class WholeDatabaseTest : public testing::Test {
  protected:
   void Set(int index, std::string_view name, UnixMillis expiry = kNoExpiry) {
-    keyspace_.database(index).SetString(KeyOf(keyspace_, name), "v", {.expiry = expiry}, kNow);
+    keyspace_.database(index).SetString(KeyOf(keyspace_, name), "v", {.expiry = expiry}, kWholeNow);
   }
 
   Keyspace keyspace_{kCluster};
@@ -73,7 +73,8 @@ TEST_F(WholeDatabaseTest, OnlyAClusterWithFreeIndexesHasThem) {
 
 TEST_F(WholeDatabaseTest, IndexesListOnlyDatabasesThatWereUsed) {
   EXPECT_EQ(std::as_const(keyspace_).database(kFirst).size(), 0);
-  EXPECT_EQ(keyspace_.database(kAbsentDatabase).FindRead(KeyOf(keyspace_, "a"), kNow), nullptr);
+  EXPECT_EQ(keyspace_.database(kAbsentDatabase).FindRead(KeyOf(keyspace_, "a"), kWholeNow),
+            nullptr);
   EXPECT_EQ(ListOf(keyspace_.indexes()), (std::vector{0, 1}));
   EXPECT_TRUE(ListOf(keyspace_.whole_indexes()).empty());
   Set(kLast, "a");
@@ -105,11 +106,11 @@ TEST_F(WholeDatabaseTest, EachDatabaseKnowsOnlyItsOwnSlots) {
 }
 
 TEST_F(WholeDatabaseTest, OnlyItsOwnSlotFreezesIt) {
-  Set(kFirst, "due", kNow + 1);
+  Set(kFirst, "due", kWholeNow + 1);
   Database& db = keyspace_.database(kFirst);
-  const auto expire = [&] { return db.ExpireSome(kNow + 60'000, 100, [] { return false; }); };
+  const auto expire = [&] { return db.ExpireSome(kWholeNow + 60'000, 100, [] { return false; }); };
   keyspace_.set_frozen(slots::SlotSet::Of(kFirst, kFirst));
-  EXPECT_EQ(db.FindRead(KeyOf(keyspace_, "due"), kNow + 2), nullptr);
+  EXPECT_EQ(db.FindRead(KeyOf(keyspace_, "due"), kWholeNow + 2), nullptr);
   EXPECT_FALSE(db.Evict(KeyOf(keyspace_, "due"), /*lazy=*/false));
   EXPECT_EQ(expire().removed, 0);
   EXPECT_EQ(db.size(), 1);
@@ -122,7 +123,7 @@ TEST_F(WholeDatabaseTest, TheRecordAndItsAccessPolicyStayWithTheIndex) {
   keyspace_.database(kFirst).set_record(record);
   Set(kFirst, "a");
   const Entry* entry = keyspace_.database(kFirst).FindRaw(KeyOf(keyspace_, "a"));
-  EXPECT_EQ(entry->access_clock(), LfuClock(kLfuInitial, kNow));
+  EXPECT_EQ(entry->access_clock(), LfuClock(kLfuInitial, kWholeNow));
   keyspace_.Swap(kFirst, kLast);
   keyspace_.set_access_policy(AccessPolicy::kLru);
   EXPECT_EQ(keyspace_.database(kLast).size(), 1);
@@ -155,7 +156,7 @@ TEST_F(WholeDatabaseTest, RemeasureCountsAChangeThatNoLookUpAnnounced) {
   const HashedKey key = KeyOf(keyspace_, "stream");
   auto& stream = FindOrCreate<Stream>(db, key);
   const uint64_t before = db.bytes();
-  stream.Add(stream.NextId(kNow).value_or(StreamId{}), {"field", std::string(5000, 'x')}, {});
+  stream.Add(stream.NextId(kWholeNow).value_or(StreamId{}), {"field", std::string(5000, 'x')}, {});
   EXPECT_EQ(db.bytes(), before);
   db.Remeasure(key);
   EXPECT_EQ(db.bytes(), WalkedBytes(db));
@@ -177,7 +178,7 @@ class RandomChanges {
     const HashedKey key = keyspace_.Hash(name, static_cast<int>(random_() % slots::kSlotCount));
     if (random_() % 4 == 0) {
       const bool lazy = random_() % 2 == 0;
-      const bool found = random_() % 2 == 0 ? db.Delete(key, kNow, lazy) : db.Evict(key, lazy);
+      const bool found = random_() % 2 == 0 ? db.Delete(key, kWholeNow, lazy) : db.Evict(key, lazy);
       EXPECT_EQ(found, model_[which].erase(name) == 1);
     } else {
       model_[which][name] = Write(db, key);
@@ -216,7 +217,7 @@ class RandomChanges {
         return ValueKind::kHash;
       case 2: {
         auto& stream = FindOrCreate<Stream>(db, key);
-        stream.Add(stream.NextId(kNow).value_or(StreamId{}), {"field", text}, {});
+        stream.Add(stream.NextId(kWholeNow).value_or(StreamId{}), {"field", text}, {});
         return ValueKind::kStream;
       }
       default:
@@ -226,11 +227,11 @@ class RandomChanges {
   }
 
   void WriteString(Database& db, const HashedKey& key, std::string_view text) {
-    db.SetString(key, text, {}, kNow);
+    db.SetString(key, text, {}, kWholeNow);
     if (random_() % 2 == 0) return;
-    EntryRef ref = db.FindWrite(key, kNow);
+    EntryRef ref = db.FindWrite(key, kWholeNow);
     db.AppendString(ref, key, text);
-    db.SetExpiry(ref, key, kNow + 1000);
+    db.SetExpiry(ref, key, kWholeNow + 1000);
   }
 
   void ChangeDatabase(size_t which) {

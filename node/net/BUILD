@@ -1,3 +1,5 @@
+load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
+
 package(default_visibility = ["//node:__subpackages__"])
 
 cc_library(
@@ -85,6 +87,7 @@ cc_library(
         "//node/command:client",
         "//node/command:dispatcher",
         "//node/command:run_batch",
+        "//node/stats:time_units",
         "//node/tls",
         "@absl",
     ],
@@ -125,6 +128,7 @@ cc_library(
         "//node/resp:errors",
         "//node/stats:clock",
         "//node/stats:memory",
+        "//node/stats:time_units",
         "//node/tls",
         "//slots:strings",
         "@absl",
@@ -270,3 +274,5 @@ cc_binary(
         "@jemalloc",
     ],
 )
+
+compile_in_groups()

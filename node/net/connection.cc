@@ -13,13 +13,13 @@
 #include "node/command/run_batch.h"
 #include "node/command/server_observer.h"
 #include "node/command/single_port.h"
+#include "node/stats/time_units.h"
 
 namespace slotmesh::node {
 namespace {
 
 using Writing = ReplyWriter::Writing;
 
-constexpr int64_t kMillisPerSecond = 1000;
 constexpr int64_t kQueryIdleMillis = 2000;
 // A refused TLS client has so long to send the request that its error answers.
 constexpr int64_t kRefusedIdleMillis = 5000;

@@ -4,11 +4,11 @@
 #include <cstddef>
 
 #include "node/command/access_control.h"
+#include "node/stats/time_units.h"
 
 namespace slotmesh::node {
 namespace {
 
-constexpr int64_t kMillisPerSecond = 1000;
 // Unsent replies to a client that has yet to log in. Without a limit, anybody who reaches the port
 // could fill the node's memory with NOAUTH errors by sending requests and never reading.
 constexpr size_t kUnsentBeforeLoginMax = size_t{64} * 1024;

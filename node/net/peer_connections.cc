@@ -15,7 +15,7 @@ namespace {
 using boost::asio::ip::tcp;
 using Error = boost::system::error_code;
 
-constexpr size_t kEncryptedAtOnceMax = 256 * 1024;
+constexpr size_t kPeerEncryptedAtOnceMax = 256 * 1024;
 
 class Link : public std::enable_shared_from_this<Link> {
  public:
@@ -153,7 +153,8 @@ class Link : public std::enable_shared_from_this<Link> {
       clear_ = std::exchange(waiting_, std::string());
       clear_at_ = 0;
     }
-    const std::string_view next = std::string_view(clear_).substr(clear_at_, kEncryptedAtOnceMax);
+    const std::string_view next =
+        std::string_view(clear_).substr(clear_at_, kPeerEncryptedAtOnceMax);
     if (tls_->Write(next)) {
       encrypted_ = next.size();
       clear_at_ += next.size();

@@ -13,12 +13,12 @@
 #include "node/command/server_observer.h"
 #include "node/net/accepted_socket.h"
 #include "node/resp/errors.h"
+#include "node/stats/time_units.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {
 
-constexpr int64_t kNanosPerMicro = 1000;
 constexpr int64_t kAcceptReportMillis = 10'000;
 // The most sends that one connection gets in a turn. It bounds the share of a fast replica.
 constexpr int kSendRoundsMax = 16;

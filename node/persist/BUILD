@@ -1,5 +1,6 @@
 # RDB files: when the data is saved to disk, and how it comes back.
 load("//bazel:fuzz.bzl", "fuzz_test")
+load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
 
 package(default_visibility = [
     "//node/app:__pkg__",
@@ -30,6 +31,7 @@ cc_library(
     name = "mapped_file",
     srcs = ["mapped_file.cc"],
     hdrs = ["mapped_file.h"],
+    part = "readers",
     deps = [
         "//slots:strings",
         "@absl",
@@ -56,6 +58,7 @@ cc_library(
     deps = [
         ":output_file",
         "//node/codec:crc64",
+        "//node/codec:rdb_format",
         "//node/codec:rdb_reader",
         "//node/codec:rdb_writer",
         "//node/data:listpack",
@@ -88,6 +91,7 @@ cc_library(
     name = "rdb_file_reader",
     srcs = ["rdb_file_reader.cc"],
     hdrs = ["rdb_file_reader.h"],
+    part = "readers",
     deps = [
         "//node/codec:crc64",
         "//node/codec:key_metadata",
@@ -97,6 +101,7 @@ cc_library(
         "//node/keyspace:entry_codec",
         "//node/resp:numbers",
         "//node/resp:split_args",
+        "//node/stats:time_units",
         "//node/types:load_value",
         "//node/types:module_values",
         "//slots:slot_set",
@@ -117,6 +122,7 @@ cc_library(
         "check_tools.h",
         "rdb_check.h",
     ],
+    part = "readers",
     visibility = [
         "//admin/cli:__pkg__",
         "//node/app:__pkg__",
@@ -212,6 +218,7 @@ cc_library(
         ":rdb_save",
         "//node/command:dispatcher",
         "//node/snapshot",
+        "//node/stats:time_units",
         "@absl",
     ],
 )
@@ -247,6 +254,7 @@ cc_library(
         "//node/resp:errors",
         "//node/snapshot",
         "//node/stats:log",
+        "//node/stats:time_units",
         "//slots:strings",
         "@absl",
     ],
@@ -278,7 +286,6 @@ cc_library(
     name = "file_remover",
     srcs = ["file_remover.cc"],
     hdrs = ["file_remover.h"],
-    deps = ["//bazel/precompiled"],
 )
 
 cc_test(
@@ -295,6 +302,7 @@ cc_library(
     name = "aof_manifest",
     srcs = ["aof_manifest.cc"],
     hdrs = ["aof_manifest.h"],
+    part = "readers",
     deps = [
         "//node/resp:numbers",
         "//node/resp:split_args",
@@ -333,6 +341,7 @@ cc_library(
     name = "aof_commands",
     srcs = ["aof_commands.cc"],
     hdrs = ["aof_commands.h"],
+    part = "readers",
     deps = [
         "//node/codec:crc64",
         "@absl",
@@ -359,6 +368,7 @@ cc_library(
         "//node/codec:crc64",
         "//node/config:config_store",
         "//node/journal",
+        "//node/stats:time_units",
         "@absl",
     ],
 )
@@ -622,3 +632,5 @@ fuzz_test(
         "//slots:check",
     ],
 )
+
+compile_in_groups()

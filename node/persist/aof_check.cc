@@ -22,9 +22,9 @@ namespace {
 
 constexpr std::string_view kTimeNote = "#TS:";
 
-class Checker {
+class AofChecker {
  public:
-  explicit Checker(const AofCheckOptions& options) : options_(options) {}
+  explicit AofChecker(const AofCheckOptions& options) : options_(options) {}
 
   enum class Result { kValid, kEmpty, kTruncated, kTimeTruncated, kBad };
   Result CheckFile(const std::string& path, const std::string& name, bool last);
@@ -52,7 +52,7 @@ class Checker {
 };
 
 // Between two commands there may be several notes.
-std::optional<size_t> Checker::FindLater(std::string_view bytes, size_t from, size_t to) const {
+std::optional<size_t> AofChecker::FindLater(std::string_view bytes, size_t from, size_t to) const {
   while (from < to && bytes[from] == '#') {
     const size_t end = bytes.find('\n', from);
     if (end == std::string_view::npos) return std::nullopt;
@@ -67,7 +67,7 @@ std::optional<size_t> Checker::FindLater(std::string_view bytes, size_t from, si
   return std::nullopt;
 }
 
-Checker::Extent Checker::Measure(std::string_view bytes, size_t begin) const {
+AofChecker::Extent AofChecker::Measure(std::string_view bytes, size_t begin) const {
   Extent extent{.good = begin};
   AofCommands commands(bytes, begin);
   std::vector<std::string_view> words;
@@ -115,14 +115,14 @@ Checker::Extent Checker::Measure(std::string_view bytes, size_t begin) const {
   }
 }
 
-bool Checker::Truncate(const std::string& path, const std::string& name, size_t size) {
+bool AofChecker::Truncate(const std::string& path, const std::string& name, size_t size) {
   if (truncate(path.c_str(), static_cast<off_t>(size)) == 0) return true;
   Print(StrCat("Failed to truncate AOF ", name, ": ", std::strerror(errno), "\n"));
   return false;
 }
 
-Checker::Result Checker::CutTo(const std::string& path, const std::string& name, bool last,
-                               const Extent& extent) {
+AofChecker::Result AofChecker::CutTo(const std::string& path, const std::string& name, bool last,
+                                     const Extent& extent) {
   const int64_t time = *options_.truncate_to;
   if (*extent.later == 0) {
     Print(StrCat("AOF ", name, " has nothing before timestamp ", time, ", aborting...\n"));
@@ -139,8 +139,8 @@ Checker::Result Checker::CutTo(const std::string& path, const std::string& name,
   return Truncate(path, name, *extent.later) ? Result::kTimeTruncated : Result::kBad;
 }
 
-Checker::Result Checker::Mend(const std::string& path, const std::string& name, size_t size,
-                              bool last, const Extent& extent) {
+AofChecker::Result AofChecker::Mend(const std::string& path, const std::string& name, size_t size,
+                                    bool last, const Extent& extent) {
   if (!options_.fix) {
     Print(StrCat("AOF ", name, " is not valid. Use the --fix option to try fixing it.\n"));
     return Result::kBad;
@@ -158,7 +158,8 @@ Checker::Result Checker::Mend(const std::string& path, const std::string& name, 
   return Truncate(path, name, extent.good) ? Result::kTruncated : Result::kBad;
 }
 
-Checker::Result Checker::CheckFile(const std::string& path, const std::string& name, bool last) {
+AofChecker::Result AofChecker::CheckFile(const std::string& path, const std::string& name,
+                                         bool last) {
   const absl::StatusOr<MappedFile> file = MappedFile::Open(path);
   if (!file.ok()) {
     Print(StrCat(ToStd(file.status().message()), ", aborting...\n"));
@@ -190,7 +191,7 @@ Checker::Result Checker::CheckFile(const std::string& path, const std::string& n
   return diff == 0 ? Result::kValid : Mend(path, name, bytes.size(), last, extent);
 }
 
-bool Checker::Say(Result result, std::string_view kind, const std::string& name) {
+bool AofChecker::Say(Result result, std::string_view kind, const std::string& name) {
   const std::string who = StrCat(kind, "AOF ", name);
   switch (result) {
     case Result::kValid:
@@ -212,7 +213,7 @@ bool Checker::Say(Result result, std::string_view kind, const std::string& name)
   return false;
 }
 
-bool Checker::CheckAll(const std::string& folder, const AofManifest& manifest) {
+bool AofChecker::CheckAll(const std::string& folder, const AofManifest& manifest) {
   Print("Start checking Multi Part AOF\n");
   bool cut = false;
   const auto check = [&](const AofFile& file, bool last, std::string_view kind) {
@@ -248,7 +249,7 @@ bool IsManifest(std::string_view bytes) {
 }  // namespace
 
 bool CheckAof(const std::string& path, const AofCheckOptions& options) {
-  Checker checker(options);
+  AofChecker checker(options);
   const absl::StatusOr<MappedFile> file = MappedFile::Open(path);
   if (!file.ok()) {
     checker.Print(StrCat("Cannot open file ", path, ": ", std::strerror(errno), "\n"));

@@ -6,7 +6,7 @@ namespace slotmesh::node {
 namespace {
 
 using Step = AofCommands::Step;
-using Words = std::vector<std::string_view>;
+using WordViews = std::vector<std::string_view>;
 
 TEST(AofCommands, ACommandInPiecesGoesOnWhereItWasCutShort) {
   const std::string bytes = "*1\r\n$4\r\nPING\r\n*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$2\r\n\r\n\r\n";
@@ -20,7 +20,7 @@ TEST(AofCommands, ACommandInPiecesGoesOnWhereItWasCutShort) {
       EXPECT_LE(missing.words, before);
       continue;
     }
-    Words words;
+    WordViews words;
     EXPECT_EQ(commands.Next(&words), Step::kCutShort) << size;
     missing = commands.missing();
   }
@@ -28,9 +28,9 @@ TEST(AofCommands, ACommandInPiecesGoesOnWhereItWasCutShort) {
   EXPECT_EQ(missing.position, bytes.size() - 8);
   AofCommands commands(bytes, begin);
   EXPECT_TRUE(commands.Complete(&missing));
-  Words words;
+  WordViews words;
   EXPECT_EQ(commands.Next(&words), Step::kCommand);
-  EXPECT_EQ(words, (Words{"SET", "k", "\r\n"}));
+  EXPECT_EQ(words, (WordViews{"SET", "k", "\r\n"}));
 }
 
 TEST(AofCommands, WhatIsMalformedIsNotWaitedFor) {

@@ -15,7 +15,7 @@ namespace slotmesh::node {
 namespace {
 
 constexpr size_t kReloadStepBytes = 4096;  // Between which progress is told.
-constexpr int64_t kRetryMillis = 10'000;
+constexpr int64_t kRewriteRetryMillis = 10'000;
 constexpr int64_t kRetryWhileRefusingMillis = 1000;
 
 // All files of a manifest, once another one takes its place.
@@ -255,7 +255,7 @@ void AofFiles::Tick() {
   (void)Flush();
   if (rewriting_ != nullptr) return rewriting_->save->StepSoon();
   if (!log_.on()) return;
-  const int64_t rest = spoilt_.ok() ? kRetryMillis : kRetryWhileRefusingMillis;
+  const int64_t rest = spoilt_.ok() ? kRewriteRetryMillis : kRetryWhileRefusingMillis;
   if (!last_rewrite_ok_ && env_.engine.now_ms - last_failure_ms_ < rest) return;
   // Staged data of a slot move is in the file but not in the keyspace. A new base would have to
   // write all of it again.

@@ -16,14 +16,14 @@
 namespace slotmesh::node {
 namespace {
 
-class NoLibraries : public FunctionTexts {
+class NoAofLibraries : public FunctionTexts {
  public:
   std::vector<std::string> Texts() const override { return {}; }
   void Clear() override {}
   absl::Status Load(absl::Span<const std::string>, bool) override { return absl::OkStatus(); }
 };
 
-std::vector<TestFamily> Families() {
+std::vector<TestFamily> AofFamilies() {
   std::vector<TestFamily> families = SessionFamilies();
   families.push_back({StringCommands()});
   families.push_back({ListCommands()});
@@ -58,8 +58,8 @@ class AofLoadTest : public testing::Test {
   uint64_t keys() { return engine_.engine().keyspace.size(); }
 
   const std::string good_ = "*3\r\n$3\r\nSET\r\n$1\r\na\r\n$1\r\n1\r\n";
-  TestEngine engine_{{.families = Families(), .config = "propagation-error-behavior panic\n"}};
-  NoLibraries libraries_;
+  TestEngine engine_{{.families = AofFamilies(), .config = "propagation-error-behavior panic\n"}};
+  NoAofLibraries libraries_;
   std::vector<std::string> errors_;
   AofLoadOptions options_{.directory = testing::TempDir(),
                           .on_error = [this](std::string_view command, std::string_view error) {

@@ -6,16 +6,16 @@
 #include "absl/strings/str_cat.h"
 #include "node/codec/crc64.h"
 #include "node/persist/aof_commands.h"
+#include "node/stats/time_units.h"
 
 namespace slotmesh::node {
 namespace {
 
-constexpr int64_t kMillisPerSecond = 1000;
 constexpr int64_t kSyncMillis = 1000;
 // A write to a file that is being synced would wait for it: it is put off so long.
 constexpr int64_t kPutOffMillis = 2000;
 // What the file says is summed up in pieces of that many bytes, or when so much time has passed.
-constexpr uint64_t kSumBytes = 64 << 10;
+constexpr uint64_t kAofSumBytes = 64 << 10;
 constexpr int64_t kSumMillis = 1000;
 
 }  // namespace
@@ -99,7 +99,7 @@ void AofLog::Write(int64_t now_ms) {
 
 bool AofLog::SumIsDue(int64_t now_ms) const {
   if (summed_bytes_ == 0) return false;
-  return summed_bytes_ >= kSumBytes || now_ms - summed_since_ms_ >= kSumMillis;
+  return summed_bytes_ >= kAofSumBytes || now_ms - summed_since_ms_ >= kSumMillis;
 }
 
 void AofLog::WriteSum() {

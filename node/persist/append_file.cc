@@ -13,10 +13,10 @@
 namespace slotmesh::node {
 namespace {
 
-class SystemFile : public AppendFile {
+class SystemAppendFile : public AppendFile {
  public:
-  SystemFile(int fd, uint64_t size) : fd_(fd), size_(size) {}
-  ~SystemFile() override { close(fd_); }
+  SystemAppendFile(int fd, uint64_t size) : fd_(fd), size_(size) {}
+  ~SystemAppendFile() override { close(fd_); }
 
   absl::Status Append(std::string_view bytes) override {
     std::string_view left = bytes;
@@ -50,7 +50,8 @@ class SystemFile : public AppendFile {
   uint64_t size_;
 };
 
-absl::StatusOr<std::shared_ptr<AppendFile>> Open(const std::string& path, int more_flags) {
+absl::StatusOr<std::shared_ptr<AppendFile>> OpenForAppending(const std::string& path,
+                                                             int more_flags) {
   const int fd = open(path.c_str(), O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC | more_flags, 0644);
   struct stat about {};
   if (fd < 0 || fstat(fd, &about) != 0) {
@@ -59,17 +60,17 @@ absl::StatusOr<std::shared_ptr<AppendFile>> Open(const std::string& path, int mo
     if (fd >= 0) close(fd);
     return status;
   }
-  return std::make_shared<SystemFile>(fd, static_cast<uint64_t>(about.st_size));
+  return std::make_shared<SystemAppendFile>(fd, static_cast<uint64_t>(about.st_size));
 }
 
 }  // namespace
 
 absl::StatusOr<std::shared_ptr<AppendFile>> OpenAppendFile(const std::string& path) {
-  return Open(path, 0);
+  return OpenForAppending(path, 0);
 }
 
 absl::StatusOr<std::shared_ptr<AppendFile>> CreateAppendFile(const std::string& path) {
-  return Open(path, O_TRUNC);
+  return OpenForAppending(path, O_TRUNC);
 }
 
 SyncThread::SyncThread() : thread_([this] { Run(); }) {}

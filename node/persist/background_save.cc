@@ -2,11 +2,12 @@
 
 #include <utility>
 
+#include "node/stats/time_units.h"
+
 namespace slotmesh::node {
 namespace {
 
-constexpr int64_t kMillisPerSecond = 1000;
-constexpr int64_t kSliceNanos = 250'000;
+constexpr int64_t kSaveSliceNanos = 250'000;
 // So many times as long as a slice takes, clients are served in between.
 constexpr int64_t kRestShare = 3;
 
@@ -117,7 +118,7 @@ void BackgroundSave::Step() {
     save_->set_key_delay(env_.engine.config.rdb_key_save_delay);
     Clock& clock = env_.engine.clock;
     const int64_t begin = clock.MonotonicNanos();
-    if (!save_->Step([&] { return clock.MonotonicNanos() >= begin + kSliceNanos; })) {
+    if (!save_->Step([&] { return clock.MonotonicNanos() >= begin + kSaveSliceNanos; })) {
       if (save_->has_work()) GoOn(clock.MonotonicNanos() - begin);
       return;
     }

@@ -45,7 +45,7 @@ constexpr char kSmallForms[] =
     "zset-max-listpack-entries 2\nlist-max-listpack-size 2\nstream-node-max-entries 2\n";
 
 // All that keys can be written with, but for MIGRATE, which wants another server.
-std::vector<absl::Span<const CommandSpec>> AllTypes() {
+std::vector<absl::Span<const CommandSpec>> AllTypeTables() {
   return {StringCommands(), GenericCommands(), ListCommands(),
           SetCommands(),    HashCommands(),    SortedSetReadCommands(),
           StreamCommands(), BitmapCommands(),  SortedSetWriteCommands(),
@@ -55,7 +55,7 @@ std::vector<absl::Span<const CommandSpec>> AllTypes() {
 
 TestEngine::Options Options(uint64_t seed, const char* config = kSmallForms) {
   TestEngine::Options options{.families = SessionFamilies(), .hash_seed = seed, .config = config};
-  for (const auto& rows : AllTypes()) options.families.push_back({rows});
+  for (const auto& rows : AllTypeTables()) options.families.push_back({rows});
   return options;
 }
 
@@ -91,10 +91,10 @@ class Person : private ClientHost {
   bool resumed_ = false;
 };
 
-using Contents = std::map<std::string, std::string>;
+using KeyDigests = std::map<std::string, std::string>;
 
-Contents ContentsOf(const Keyspace& keyspace) {
-  Contents contents;
+KeyDigests KeyDigestsOf(const Keyspace& keyspace) {
+  KeyDigests contents;
   for (int i = 0; i < keyspace.database_count(); ++i) {
     keyspace.database(i).ForEach([&](int, const Entry& entry) {
       Digest digest;
@@ -119,7 +119,7 @@ class World {
       engine.parking.Release(
           [](const ParkingLot::Place& place) { return place.reason == ParkReason::kSavedValue; });
     });
-    for (const auto& rows : AllTypes()) requests_.Add(rows);
+    for (const auto& rows : AllTypeTables()) requests_.Add(rows);
     requests_.Add(ServerPlainCommands());  // FLUSHALL and its like.
     for (uint64_t n = random_() % 1500; n > 0; --n) Write(hasty_);
   }
@@ -129,8 +129,8 @@ class World {
   const std::vector<RandomRequests::Row>& rows() const { return requests_.rows(); }
 
   // The file, and what it has to hold.
-  void Save(SnapshotForm form, std::string* bytes, Contents* expected, Written* written) {
-    *expected = ContentsOf(engine_.engine().keyspace);
+  void Save(SnapshotForm form, std::string* bytes, KeyDigests* expected, Written* written) {
+    *expected = KeyDigestsOf(engine_.engine().keyspace);
     written_ = written;
     written_->resize(rows().size());
     std::unique_ptr<OutputFile> file = std::make_unique<MemoryFile>(bytes);
@@ -201,7 +201,7 @@ class World {
   int waits_ = 0;
 };
 
-Contents Loaded(SnapshotForm form, const std::string& bytes) {
+KeyDigests Loaded(SnapshotForm form, const std::string& bytes) {
   TestEngine engine(Options(7));
   Keyspace& keyspace = engine.engine().keyspace;
   if (form == SnapshotForm::kCommands) {
@@ -213,14 +213,14 @@ Contents Loaded(SnapshotForm form, const std::string& bytes) {
       loader.Run(Words(words.begin(), words.end()), RequestOrigin::kAof);
     }
     EXPECT_EQ(commands.position(), bytes.size());
-    return ContentsOf(keyspace);
+    return KeyDigestsOf(keyspace);
   }
   const RdbLoadOptions options{.type_settings = engine.engine().type_settings,
                                .now = engine.engine().now_ms,
                                .keep_expired = true};
   const absl::StatusOr<RdbLoaded> loaded = LoadRdb(bytes, keyspace, options, [](size_t) {});
   EXPECT_TRUE(loaded.ok()) << loaded.status();
-  return ContentsOf(keyspace);
+  return KeyDigestsOf(keyspace);
 }
 
 // SAFETY 25 and 26.
@@ -237,7 +237,7 @@ TEST(SnapshotFileTest, Safety26TheFileIsTheStateAtItsStartWhateverIsWritten) {
     const SnapshotForm form = seed % 3 == 0 ? SnapshotForm::kCommands : SnapshotForm::kRdb;
     World world(seed);
     std::string bytes;
-    Contents expected;
+    KeyDigests expected;
     world.Save(form, &bytes, &expected, &written);
     ASSERT_EQ(Loaded(form, bytes), expected);
     waits += world.waits();

@@ -17,7 +17,7 @@ constexpr int64_t kAofRetryMillis = 1000;
 // After a file could not be marked.
 constexpr int64_t kMarkRetryMillis = 1000;
 constexpr uint64_t kUnseen = std::numeric_limits<uint64_t>::max();
-constexpr int64_t kSliceNanos = 10'000'000;
+constexpr int64_t kLoadSliceNanos = 10'000'000;
 constexpr uint64_t kBytesPerClockCheck = 64 << 10;
 
 }  // namespace
@@ -123,7 +123,7 @@ absl::StatusOr<bool> DataFiles::StepLoading() {
     const absl::StatusOr<bool> done = from_aof_ ? aof_.StepLoading(bytes) : rdb_.StepLoading(bytes);
     if (!done.ok() || *done) return done;
     left -= bytes;
-    if (left == 0 || engine_.clock.MonotonicNanos() - begin >= kSliceNanos) return false;
+    if (left == 0 || engine_.clock.MonotonicNanos() - begin >= kLoadSliceNanos) return false;
   }
 }
 

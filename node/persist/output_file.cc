@@ -34,14 +34,14 @@ absl::Status SyncDirectoryOf(const std::string& path) {
   return SystemError("cannot sync directory", directory);
 }
 
-class SystemFile : public OutputFile {
+class SystemOutputFile : public OutputFile {
  public:
-  SystemFile(int fd, std::string path, std::string temporary, bool sync_as_it_grows)
+  SystemOutputFile(int fd, std::string path, std::string temporary, bool sync_as_it_grows)
       : fd_(fd),
         path_(std::move(path)),
         temporary_(std::move(temporary)),
         sync_as_it_grows_(sync_as_it_grows) {}
-  ~SystemFile() override {
+  ~SystemOutputFile() override {
     if (fd_ < 0) return;
     close(fd_);
     unlink(temporary_.c_str());
@@ -89,7 +89,7 @@ absl::StatusOr<std::unique_ptr<OutputFile>> CreateOutputFile(const std::string& 
                                                              bool sync_as_it_grows) {
   const int fd = open(temporary.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
   if (fd < 0) return SystemError("cannot create", temporary);
-  return std::make_unique<SystemFile>(fd, path, temporary, sync_as_it_grows);
+  return std::make_unique<SystemOutputFile>(fd, path, temporary, sync_as_it_grows);
 }
 
 }  // namespace slotmesh::node

@@ -30,10 +30,10 @@ std::string_view NameOf(RdbFileReader::Doing doing) {
   return "unknown";
 }
 
-class Checker : private RdbFileReader::Handler {
+class RdbChecker : private RdbFileReader::Handler {
  public:
-  Checker(std::string_view bytes, UnixMillis now,
-          const std::function<void(const std::string&)>& print)
+  RdbChecker(std::string_view bytes, UnixMillis now,
+             const std::function<void(const std::string&)>& print)
       : now_(now), print_(print), reader_(bytes, {settings_}, *this) {}
 
   bool Run(size_t size, bool may_go_on);
@@ -73,14 +73,14 @@ class Checker : private RdbFileReader::Handler {
   uint64_t functions_ = 0;
 };
 
-void Checker::SayCounts() {
+void RdbChecker::SayCounts() {
   print_(StrCat("[info] ", keys_, " keys read\n[info] ", expiring_, " expires\n[info] ", expired_,
                 " already expired\n"));
   if (empty_ > 0) print_(StrCat("[info] ", empty_, " empty keys, which loading leaves out\n"));
   if (functions_ > 0) print_(StrCat("[info] ", functions_, " function libraries\n"));
 }
 
-void Checker::SayError(std::string_view what) {
+void RdbChecker::SayError(std::string_view what) {
   print_("--- RDB ERROR DETECTED ---\n");
   Say(std::string(what));
   print_(StrCat("[additional info] While doing: ", NameOf(reader_.doing()), "\n"));
@@ -93,7 +93,7 @@ void Checker::SayError(std::string_view what) {
   }
 }
 
-bool Checker::Run(size_t size, bool may_go_on) {
+bool RdbChecker::Run(size_t size, bool may_go_on) {
   absl::StatusOr<bool> done = false;
   while (done.ok() && !*done) done = reader_.Step(kStepBytes);
   bool well = done.ok();
@@ -117,7 +117,7 @@ bool Checker::Run(size_t size, bool may_go_on) {
 RdbChecked CheckRdb(std::string_view bytes, const std::string& name, UnixMillis now, bool may_go_on,
                     const std::function<void(const std::string&)>& print) {
   print(StrCat("[offset 0] Checking RDB file ", name, "\n"));
-  Checker checker(bytes, now, print);
+  RdbChecker checker(bytes, now, print);
   const bool well = checker.Run(bytes.size(), may_go_on);
   return {well, checker.position()};
 }

@@ -4,9 +4,11 @@
 
 #include "node/codec/crc64.h"
 #include "node/codec/key_metadata.h"
+#include "node/codec/rdb_format.h"
 #include "node/codec/rdb_header.h"
 #include "node/resp/numbers.h"
 #include "node/resp/split_args.h"
+#include "node/stats/time_units.h"
 #include "node/types/load_value.h"
 #include "node/types/module_values.h"
 #include "slots/strings.h"
@@ -14,13 +16,8 @@
 namespace slotmesh::node {
 namespace {
 
-constexpr int kFirstVersionWithChecksum = 5;
-constexpr int kChecksumBytes = 8;
 // Summed up while they are still in the cache.
 constexpr size_t kSumBytes = 64 << 10;
-constexpr int64_t kMillisPerSecond = 1000;
-// Valkey 8 in cluster mode writes how many keys a slot has.
-constexpr uint8_t kSlotInfo = 244;
 constexpr int kSlotInfoNumbers = 3;
 
 }  // namespace
@@ -146,9 +143,9 @@ bool RdbFileReader::Frequency() {
 
 std::optional<RdbFileReader::Part> RdbFileReader::Opcode(uint8_t byte) {
   const auto other = [](bool read) { return read ? std::optional(Part::kOther) : std::nullopt; };
-  if (byte == kSlotInfo) return other(Skip(kSlotInfoNumbers));
+  if (byte == kRdbSlotInfoOpcode) return other(Skip(kSlotInfoNumbers));
   if (byte == kRdbMetadataOrSlotImport) return other(valkey_ ? SlotImport() : Metadata());
-  if (byte < kSlotInfo) return Part::kEntry;
+  if (byte < kRdbSlotInfoOpcode) return Part::kEntry;
   switch (static_cast<RdbOpcode>(byte)) {
     case RdbOpcode::kFunction2:
       return other(Function());
@@ -229,13 +226,13 @@ void RdbFileReader::SumUp() {
 // Behind the end, from version 5 on; 0 if the writer was told not to sum up.
 bool RdbFileReader::Checksum() {
   SumUp();
-  without_checksum_ = version_ < kFirstVersionWithChecksum;
+  without_checksum_ = version_ < kRdbFirstVersionWithChecksum;
   if (without_checksum_) return true;
   doing_ = Doing::kChecksum;
   std::string_view raw;
-  if (!reader_.Raw(kChecksumBytes, &raw)) return false;
+  if (!reader_.Raw(kRdbChecksumBytes, &raw)) return false;
   uint64_t expected = 0;
-  for (int i = 0; i < kChecksumBytes; ++i) {
+  for (int i = 0; i < kRdbChecksumBytes; ++i) {
     expected |= uint64_t{static_cast<uint8_t>(raw[i])} << (8 * i);
   }
   without_checksum_ = expected == 0;

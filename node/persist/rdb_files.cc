@@ -9,14 +9,14 @@
 #include "node/command/server_observer.h"
 #include "node/persist/whole_databases.h"
 #include "node/resp/errors.h"
+#include "node/stats/time_units.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {
 
-constexpr int64_t kMillisPerSecond = 1000;
 // A save point is not tried again sooner after a failure.
-constexpr int64_t kRetryMillis = 5000;
+constexpr int64_t kSaveRetryMillis = 5000;
 
 }  // namespace
 
@@ -277,7 +277,7 @@ bool RdbFiles::has_save_points() const { return !env_.engine.config.save.empty()
 bool RdbFiles::SavePointReached() const {
   const int64_t since_s = (env_.engine.now_ms - last_save_ms_) / kMillisPerSecond;
   const uint64_t changes = env_.engine.stats.keyspace_changes;
-  if (!last_background_ok_ && env_.engine.now_ms - last_try_ms_ < kRetryMillis) return false;
+  if (!last_background_ok_ && env_.engine.now_ms - last_try_ms_ < kSaveRetryMillis) return false;
   for (const SavePoint& point : env_.engine.config.save) {
     if (changes >= static_cast<uint64_t>(point.changes) && since_s >= point.seconds) return true;
   }

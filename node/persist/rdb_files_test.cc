@@ -35,7 +35,7 @@ class FakeLibraries : public FunctionTexts {
   Libraries texts_;
 };
 
-class LogLines : public Log {
+class SaveLog : public Log {
  public:
   void Write(Severity, std::string_view line) override { lines.emplace_back(line); }
   std::vector<std::string> lines;
@@ -53,13 +53,13 @@ class NotedImports : public SlotCommands {
   std::vector<std::string> imports;
 };
 
-void Set(Keyspace& keyspace, std::string_view key) {
+void SetKey(Keyspace& keyspace, std::string_view key) {
   keyspace.database(0).SetString(keyspace.Hash(key), "v", {}, 0);
 }
 
 std::string CopyWith(const Libraries& libraries) {
   TestEngine primary({});
-  Set(primary.engine().keyspace, "new");
+  SetKey(primary.engine().keyspace, "new");
   std::string bytes;
   EXPECT_TRUE(SaveRdb(primary.engine().keyspace, std::make_unique<MemoryFile>(&bytes),
                       {.functions = libraries}, {})
@@ -70,7 +70,7 @@ std::string CopyWith(const Libraries& libraries) {
 class RdbFilesTest : public testing::Test {
  protected:
   RdbFilesTest() {
-    Set(engine().keyspace, "old");
+    SetKey(engine().keyspace, "old");
     EXPECT_TRUE(libraries_.Load(Libraries{"old"}, false).ok());
   }
   Engine& engine() { return engine_.engine(); }
@@ -88,7 +88,7 @@ class RdbFilesTest : public testing::Test {
   Snapshots snapshots_{engine().keyspace, engine().journal};
   DiskRefusal refusal_{engine()};
   FakeLibraries libraries_;
-  LogLines log_;
+  SaveLog log_;
   NotedImports slot_commands_;
   RdbFiles files_{{.engine = engine(),
                    .snapshots = snapshots_,

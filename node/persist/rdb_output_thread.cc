@@ -7,14 +7,11 @@
 #include <utility>
 
 #include "node/codec/crc64.h"
+#include "node/codec/rdb_format.h"
 #include "node/stats/process.h"
 
 namespace slotmesh::node {
-namespace {
-
-constexpr int kChecksumBytes = 8;
-
-}  // namespace
+namespace {}  // namespace
 
 RdbOutputThread::RdbOutputThread(std::unique_ptr<OutputFile> file, Options options,
                                  std::function<void()> on_idle)
@@ -139,7 +136,7 @@ void RdbOutputThread::Linger(const RdbChunk& chunk) {
 
 absl::Status RdbOutputThread::WriteEnd() {
   std::string footer;
-  for (int i = 0; options_.rdb && i < kChecksumBytes; ++i)
+  for (int i = 0; options_.rdb && i < kRdbChecksumBytes; ++i)
     footer.push_back(static_cast<char>(checksum_ >> (8 * i)));
   absl::Status status = file_->Write(footer);
   if (status.ok()) status = file_->Commit();

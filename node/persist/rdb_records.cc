@@ -19,12 +19,10 @@ constexpr const char* kHeader = "h";
 constexpr const char* kEndWithChecksum = "8";
 constexpr const char* kEndWithout = "";
 
-constexpr int kFirstVersionWithChecksum = 5;
 // The longest that has to be here as a whole: three lengths, before an array's elements.
 constexpr size_t kHeadMax = 3 * kRdbLengthMax;
 // Old scores: lengths from here on stand for values and have nothing behind them.
 constexpr uint8_t kTextScoreNames = 253;
-constexpr uint8_t kSlotInfo = 244;
 
 const char* ShapeOfNote(RdbOpcode opcode) {
   switch (opcode) {
@@ -191,14 +189,14 @@ bool RdbRecords::BeginRecord(std::string_view rest) {
   const auto kind = static_cast<uint8_t>(rest[0]);
   last_ = kind == static_cast<uint8_t>(RdbOpcode::kEof);
   if (last_) {
-    shape_ = version_ < kFirstVersionWithChecksum ? kEndWithout : kEndWithChecksum;
-  } else if (kind == kSlotInfo) {
+    shape_ = version_ < kRdbFirstVersionWithChecksum ? kEndWithout : kEndWithChecksum;
+  } else if (kind == kRdbSlotInfoOpcode) {
     shape_ = "lll";
   } else if (kind == kRdbMetadataOrSlotImport) {
     shape_ = valkey_ ? "s(ll)" : "(4m)";
   } else {
-    shape_ = kind < kSlotInfo ? RdbFormOf(static_cast<RdbType>(kind)).shape
-                              : ShapeOfNote(static_cast<RdbOpcode>(kind));
+    shape_ = kind < kRdbSlotInfoOpcode ? RdbFormOf(static_cast<RdbType>(kind)).shape
+                                       : ShapeOfNote(static_cast<RdbOpcode>(kind));
   }
   shapeless_ = shape_ == nullptr;
   return !shapeless_ && Go(1);

@@ -32,7 +32,7 @@ std::string File() {
   return bytes;
 }
 
-absl::Status Load(Keyspace& keyspace) {
+absl::Status LoadWhole(Keyspace& keyspace) {
   const TypeSettings settings;
   return LoadRdb(File(), keyspace, {.type_settings = settings}, [](size_t) {}).status();
 }
@@ -52,7 +52,7 @@ TEST(WholeDatabases, MalformedRecordsAreRefused) {
 
 TEST(WholeDatabases, AClusterNodeLoadsKeysAndRecord) {
   Keyspace keyspace({.cluster = true});
-  ASSERT_TRUE(Load(keyspace).ok());
+  ASSERT_TRUE(LoadWhole(keyspace).ok());
   EXPECT_EQ(keyspace.database(kSlot).slot_size(kSlot), 1);
   EXPECT_EQ(keyspace.database(kSlot).record(), Record());
   keyspace.CheckInvariants();
@@ -63,15 +63,15 @@ TEST(WholeDatabases, AFileDoesNotReplaceTheLedgersRecord) {
   slots::WholeDatabase newer = Record();
   newer.limit = {};
   keyspace.database(kSlot).set_record(newer);
-  ASSERT_TRUE(Load(keyspace).ok());
+  ASSERT_TRUE(LoadWhole(keyspace).ok());
   EXPECT_EQ(keyspace.database(kSlot).record(), newer);
 }
 
 TEST(WholeDatabases, AServerAloneLoadsTheFileOnlyWithEnoughDatabases) {
   Keyspace few({});
-  EXPECT_THAT(ToStd(Load(few).message()), HasSubstr("'databases 17408' and SELECT 16387"));
+  EXPECT_THAT(ToStd(LoadWhole(few).message()), HasSubstr("'databases 17408' and SELECT 16387"));
   Keyspace enough({.databases = slots::kAllSlotCount});
-  ASSERT_TRUE(Load(enough).ok());
+  ASSERT_TRUE(LoadWhole(enough).ok());
   EXPECT_EQ(enough.database(kSlot).size(), 1);
 }
 

@@ -1,4 +1,5 @@
 # Replication: the stream of a primary, those who follow it, and this node when it follows.
+load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
 load("//node/commands/testing:scripts.bzl", "script_test")
 
 package(default_visibility = ["//node/app:__pkg__"])
@@ -7,10 +8,7 @@ cc_library(
     name = "backlog",
     srcs = ["backlog.cc"],
     hdrs = ["backlog.h"],
-    deps = [
-        "//bazel/precompiled",
-        "//slots:check",
-    ],
+    deps = ["//slots:check"],
 )
 
 cc_library(
@@ -76,6 +74,7 @@ cc_library(
         "//node/resp:request_text",
         "//node/snapshot",
         "//node/stats:log",
+        "//node/stats:time_units",
         "//slots:strings",
         "@absl",
     ],
@@ -200,6 +199,7 @@ cc_library(
         "//node/resp:request_text",
         "//node/snapshot",
         "//node/stats:log",
+        "//node/stats:time_units",
         "//slots:strings",
         "@absl",
     ],
@@ -281,3 +281,5 @@ cc_test(
         "@nlohmann_json",
     ],
 )
+
+compile_in_groups()

@@ -11,12 +11,12 @@
 #include "node/replication/history.h"
 #include "node/resp/numbers.h"
 #include "node/resp/request_text.h"
+#include "node/stats/time_units.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {
 
-constexpr int64_t kMillisPerSecond = 1000;
 constexpr int64_t kRetryMillis = 1000;
 constexpr int64_t kUnsavedNoteMillis = 10'000;
 // In a cluster: who is to be the primary has not heard of it yet.

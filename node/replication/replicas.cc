@@ -8,12 +8,11 @@
 #include "absl/random/distributions.h"
 #include "node/command/server_observer.h"
 #include "node/resp/request_text.h"
+#include "node/stats/time_units.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {
-
-constexpr int64_t kMillisPerSecond = 1000;
 
 bool HasAsked(const Replica& replica) { return replica.state() != Replica::State::kOptions; }
 

@@ -1,11 +1,10 @@
 // INFO replication.
 #include "node/replication/replication.h"
+#include "node/stats/time_units.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {
-
-constexpr int64_t kMillisPerSecond = 1000;
 
 // Of a copy that is sent while it is made, tools expect to hear that it is being made.
 std::string_view StateName(const Replica& replica) {

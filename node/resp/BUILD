@@ -1,5 +1,6 @@
 # RESP2/RESP3 on bytes: requests in, replies out. Knows no commands and no sockets.
 load("//bazel:fuzz.bzl", "fuzz_test")
+load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
 
 package(default_visibility = ["//visibility:public"])
 
@@ -46,7 +47,10 @@ cc_library(
     name = "numbers",
     srcs = ["numbers.cc"],
     hdrs = ["numbers.h"],
-    deps = ["@absl"],
+    deps = [
+        ":split_args",
+        "@absl",
+    ],
 )
 
 cc_test(
@@ -259,3 +263,5 @@ cc_test(
         "@gtest",
     ],
 )
+
+compile_in_groups()

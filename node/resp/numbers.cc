@@ -11,6 +11,8 @@
 #include <iterator>
 #include <limits>
 
+#include "node/resp/split_args.h"
+
 namespace slotmesh::node {
 namespace {
 
@@ -47,8 +49,6 @@ std::optional<uint64_t> ParseDigits(std::string_view text, uint64_t max) {
   if (value > max) return std::nullopt;
   return value;
 }
-
-bool IsSpace(char c) { return c == ' ' || (c >= '\t' && c <= '\r'); }
 
 double StringTo(const char* text, char** end, double) { return std::strtod(text, end); }
 long double StringTo(const char* text, char** end, long double) { return std::strtold(text, end); }

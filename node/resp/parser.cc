@@ -17,7 +17,6 @@ namespace {
 constexpr size_t kBatchArgsKept = 16 * 1024;
 
 // White space before a word is more than what ends one, as in SplitArgs.
-bool IsSpace(char c) { return c == ' ' || (c >= '\t' && c <= '\r'); }
 bool EndsWord(char c) { return c == ' ' || c == '\n' || c == '\r' || c == '\t'; }
 
 bool IsLineEnd(const char* p) { return p[0] == '\r' && p[1] == '\n'; }

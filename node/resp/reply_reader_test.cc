@@ -11,8 +11,8 @@ namespace slotmesh::node {
 namespace {
 
 // All replies in `bytes`, fed in pieces of `piece` bytes; an error as "error: ...".
-std::vector<std::string> Read(std::string_view bytes, size_t piece,
-                              const ReplyLimits& limits = {}) {
+std::vector<std::string> ReadReplies(std::string_view bytes, size_t piece,
+                                     const ReplyLimits& limits = {}) {
   ReplyReader reader(limits);
   std::vector<std::string> texts;
   while (!bytes.empty()) {
@@ -43,7 +43,7 @@ TEST(ReplyReaderTest, AllTypesInAnyPieces) {
       "1.5", "inf",           "true",         "false",     "12345", "\"ab\"", "(error) ERR y",
       "[]",  "[1, [x]]",      "{k: ~{1, 2}}", ">[p, 1]",   "[3]"};
   for (size_t piece = 1; piece <= bytes.size(); ++piece) {
-    ASSERT_EQ(Read(bytes, piece), expected) << piece;
+    ASSERT_EQ(ReadReplies(bytes, piece), expected) << piece;
   }
 }
 
@@ -62,7 +62,7 @@ TEST(ReplyReaderTest, BadBytesAreErrors) {
   for (const char* bad :
        {"\r\n", "?x\r\n", ":x\r\n", "$x\r\n", "$-2\r\n", "$1\r\nabc", "*x\r\n", "*-2\r\n", ",x\r\n",
         "#x\r\n", "_x\r\n", "=2\r\nab\r\n", "%-1\r\n", "$?\r\n"}) {
-    const std::vector<std::string> texts = Read(bad, 1);
+    const std::vector<std::string> texts = ReadReplies(bad, 1);
     ASSERT_EQ(texts.size(), 1u) << bad;
     EXPECT_EQ(texts[0].substr(0, 17), "error: bad reply:") << bad;
   }
@@ -71,15 +71,18 @@ TEST(ReplyReaderTest, BadBytesAreErrors) {
 TEST(ReplyReaderTest, DepthAndSizesAreBounded) {
   std::string deep;
   for (int i = 0; i < 100; ++i) deep += "*1\r\n";
-  EXPECT_EQ(Read(deep, 1000).back(), "error: bad reply: nested too deeply");
+  EXPECT_EQ(ReadReplies(deep, 1000).back(), "error: bad reply: nested too deeply");
   ReplyLimits limits;
   limits.elements = 10;
   limits.bulk_bytes = 5;
   limits.line_bytes = 20;
-  EXPECT_EQ(Read("*11\r\n", 100, limits).back(), "error: bad reply: invalid aggregate length");
-  EXPECT_EQ(Read("*6\r\n*6\r\n", 100, limits).back(), "error: bad reply: invalid aggregate length");
-  EXPECT_EQ(Read("$6\r\n", 100, limits).back(), "error: bad reply: invalid bulk length");
-  EXPECT_EQ(Read("+" + std::string(30, 'x'), 1, limits).back(), "error: bad reply: line too long");
+  EXPECT_EQ(ReadReplies("*11\r\n", 100, limits).back(),
+            "error: bad reply: invalid aggregate length");
+  EXPECT_EQ(ReadReplies("*6\r\n*6\r\n", 100, limits).back(),
+            "error: bad reply: invalid aggregate length");
+  EXPECT_EQ(ReadReplies("$6\r\n", 100, limits).back(), "error: bad reply: invalid bulk length");
+  EXPECT_EQ(ReadReplies("+" + std::string(30, 'x'), 1, limits).back(),
+            "error: bad reply: line too long");
 }
 
 TEST(ReplyReaderTest, ReadsWhatReplyWrites) {
@@ -92,7 +95,7 @@ TEST(ReplyReaderTest, ReadsWhatReplyWrites) {
     reply.Double(0.5);
     reply.Null();
     reply.Bool(true);
-    const std::vector<std::string> texts = Read(buffer.ToString(), 7);
+    const std::vector<std::string> texts = ReadReplies(buffer.ToString(), 7);
     ASSERT_EQ(texts.size(), 1u);
     EXPECT_EQ(texts[0], protocol == Protocol::kResp2 ? "[\"key\", [\"0.5\", nil, 1]]"
                                                      : "{\"key\": [0.5, nil, true]}");

@@ -1,4 +1,4 @@
-// bazel run -c opt //node/resp:resp_benchmark
+// bazel run //node/resp:resp_benchmark
 #include <benchmark/benchmark.h>
 
 #include <string>

@@ -13,6 +13,9 @@
 
 namespace slotmesh::node {
 
+// White space as isspace() defines it in the C locale.
+constexpr bool IsSpace(char c) { return c == ' ' || (c >= '\t' && c <= '\r'); }
+
 // Absent for unbalanced quotes. An empty line gives no words.
 std::optional<std::vector<std::string>> SplitArgs(std::string_view line);
 

@@ -1,3 +1,5 @@
+load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
+
 package(default_visibility = ["//node:__subpackages__"])
 
 cc_library(
@@ -41,6 +43,7 @@ cc_test(
     name = "relocation_test",
     size = "small",
     srcs = ["relocation_test.cc"],
+    program = "relocation",
     deps = [
         ":snapshot",
         "//node/journal",
@@ -54,3 +57,5 @@ cc_test(
         "@gtest",
     ],
 )
+
+compile_in_groups()

@@ -27,7 +27,7 @@ extern "C" __attribute__((visibility("default"))) const char* __asan_default_opt
 namespace slotmesh::node {
 namespace {
 
-constexpr UnixMillis kNow = 1'700'000'000'000;
+constexpr UnixMillis kRelocationNow = 1'700'000'000'000;
 constexpr int kDatabases = 2;
 
 // Finds most allocations badly placed, so that whoever keeps an old pointer is found out.
@@ -69,9 +69,9 @@ class Elements : public DigestSink {
 };
 
 // (database, key) -> (value, expiry)
-using State = std::map<std::pair<int, std::string>, std::pair<std::string, UnixMillis>>;
+using RelocatedState = std::map<std::pair<int, std::string>, std::pair<std::string, UnixMillis>>;
 
-void Put(State& state, int database, const Entry& entry) {
+void PutRelocated(RelocatedState& state, int database, const Entry& entry) {
   std::string value;
   if (entry.is_string()) {
     IntText scratch;
@@ -85,18 +85,20 @@ void Put(State& state, int database, const Entry& entry) {
       state.try_emplace({database, std::string(entry.key())}, value, entry.expiry()).second);
 }
 
-State StateOf(const Keyspace& keyspace) {
-  State state;
+RelocatedState RelocatedStateOf(const Keyspace& keyspace) {
+  RelocatedState state;
   for (int i = 0; i < keyspace.database_count(); ++i) {
-    keyspace.database(i).ForEach([&](int, const Entry& entry) { Put(state, i, entry); });
+    keyspace.database(i).ForEach([&](int, const Entry& entry) { PutRelocated(state, i, entry); });
   }
   return state;
 }
 
-class Collector : public SnapshotConsumer {
+class RelocationCollector : public SnapshotConsumer {
  public:
-  void OnEntry(const SnapshotItem& item) override { Put(state, item.database, item.entry); }
-  State state;
+  void OnEntry(const SnapshotItem& item) override {
+    PutRelocated(state, item.database, item.entry);
+  }
+  RelocatedState state;
 };
 
 TypeSettings SmallForms() {
@@ -129,7 +131,7 @@ void ChangeObject(Object& object, uint64_t number, const TypeSettings& settings)
   const std::string element = (number % 3 == 0 ? "" : "element") + std::to_string(number % 61) +
                               std::string(number % 7 == 0 ? 70 : 0, 'x');
   const bool removes = number % 2 == 1;
-  const FieldClock clock = {.now = kNow};
+  const FieldClock clock = {.now = kRelocationNow};
   if (object.type->kind() == ValueKind::kHash) {
     auto& hash = static_cast<Hash&>(object);
     if (removes && hash.size() > 1) {
@@ -159,7 +161,7 @@ void ChangeObject(Object& object, uint64_t number, const TypeSettings& settings)
   } else {
     auto& stream = static_cast<Stream&>(object);
     const std::vector<std::string_view> pair = {"field", element};
-    stream.Add(*stream.NextId(kNow), pair, settings);
+    stream.Add(*stream.NextId(kRelocationNow), pair, settings);
     if (removes) stream.Trim({.by = StreamTrim::By::kLength, .length_max = number % 20 + 1});
   }
 }
@@ -175,21 +177,22 @@ void WriteOnce(Keyspace& keyspace, std::mt19937_64 random) {
                                   ValueKind::kList, ValueKind::kStream};
   const uint64_t what = random() % 32;
   if (what == 0) {
-    db.Delete(key, kNow);
+    db.Delete(key, kRelocationNow);
   } else if (what < 4) {
-    const UnixMillis expiry = random() % 2 == 0 ? kNoExpiry : kNow + 1'000'000;
-    db.SetString(key, std::string(random() % 3000, 'a' + what), {.expiry = expiry}, kNow);
+    const UnixMillis expiry = random() % 2 == 0 ? kNoExpiry : kRelocationNow + 1'000'000;
+    db.SetString(key, std::string(random() % 3000, 'a' + what), {.expiry = expiry}, kRelocationNow);
   } else if (what == 4 && random() % 50 == 0) {
     db.Flush();
   } else {
-    EntryRef ref = db.FindWrite(key, kNow);
+    EntryRef ref = db.FindWrite(key, kRelocationNow);
     if (!ref) {
-      ref = db.Insert(
-          key, Entry::NewObject(name, NewObject(kKinds[random() % 5], settings), kNoExpiry), kNow);
+      ref = db.Insert(key,
+                      Entry::NewObject(name, NewObject(kKinds[random() % 5], settings), kNoExpiry),
+                      kRelocationNow);
     }
     if (ref->is_string()) return db.AppendString(ref, key, "more");
     for (int i = 0; i < 6; ++i) ChangeObject(*ref->object(), random(), settings);
-    if (what == 5) db.SetExpiry(ref, key, kNow + 5'000'000);
+    if (what == 5) db.SetExpiry(ref, key, kRelocationNow + 5'000'000);
   }
 }
 
@@ -208,8 +211,8 @@ TEST_P(Relocation, ChangesNothing) {
   RestlessMover mover(GetParam());
   std::mt19937_64 random(GetParam());
   std::unique_ptr<SnapshotWalk> walk;
-  Collector collector;
-  State at_cut;
+  RelocationCollector collector;
+  RelocatedState at_cut;
   uint64_t rounds = 0;
   for (int i = 0; i < 5'000; ++i) {
     WriteOnce(moving, random);
@@ -225,18 +228,18 @@ TEST_P(Relocation, ChangesNothing) {
       }
     } else if (random() % 500 == 0) {
       collector.state.clear();
-      at_cut = StateOf(still);
+      at_cut = RelocatedStateOf(still);
       walk = *snapshots.Begin(std::nullopt, collector);
     }
     if (i % 1000 == 0) {
       moving.CheckInvariants();
-      ASSERT_EQ(StateOf(moving), StateOf(still)) << "after " << i;
+      ASSERT_EQ(RelocatedStateOf(moving), RelocatedStateOf(still)) << "after " << i;
     }
   }
   EXPECT_GT(rounds, 2u);
   EXPECT_GT(mover.moved(), 10'000u);
   walk.reset();
-  EXPECT_EQ(StateOf(moving), StateOf(still));
+  EXPECT_EQ(RelocatedStateOf(moving), RelocatedStateOf(still));
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, Relocation, testing::Range<uint64_t>(1, 5));
@@ -248,11 +251,11 @@ TEST(BigRelocation, ValueThatIsReplacedIsLeftAlone) {
   auto* set = new Set(Set::Form::kTable, settings);
   for (int i = 0; i < 5000; ++i) set->Add("member" + std::to_string(i), settings);
   const HashedKey key = keyspace.Hash("big");
-  keyspace.database(0).Insert(key, Entry::NewObject("big", set, kNoExpiry), kNow);
+  keyspace.database(0).Insert(key, Entry::NewObject("big", set, kNoExpiry), kRelocationNow);
   Relocator relocator(keyspace);
   RestlessMover mover(1);
   EXPECT_FALSE(relocator.Step(mover, [] { return true; }));
-  keyspace.database(0).SetString(key, "small", {}, kNow);
+  keyspace.database(0).SetString(key, "small", {}, kRelocationNow);
   EXPECT_TRUE(relocator.Step(mover, [] { return false; }));
   keyspace.CheckInvariants();
   IntText scratch;

@@ -1,3 +1,5 @@
+load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
+
 package(default_visibility = [
     "//admin:__subpackages__",
     "//functions:__subpackages__",
@@ -8,6 +10,11 @@ package(default_visibility = [
 cc_library(
     name = "clock",
     hdrs = ["clock.h"],
+)
+
+cc_library(
+    name = "time_units",
+    hdrs = ["time_units.h"],
 )
 
 cc_library(
@@ -22,6 +29,7 @@ cc_test(
     size = "small",
     srcs = ["system_clock_test.cc"],
     # The sanitizers replace clock_gettime themselves.
+    program = "system_clock",
     tags = ["no-sanitizer"],
     deps = [
         ":system_clock",
@@ -150,6 +158,7 @@ cc_test(
     size = "small",
     srcs = ["allocator_mover_test.cc"],
     # The sanitizers bring an allocator of their own.
+    program = "jemalloc",
     tags = ["no-sanitizer"],
     deps = [
         ":allocator_mover",
@@ -169,6 +178,7 @@ cc_test(
     size = "small",
     srcs = ["memory_test.cc"],
     # The sanitizers bring an allocator of their own.
+    program = "jemalloc",
     tags = ["no-sanitizer"],
     deps = [
         ":memory",
@@ -213,3 +223,5 @@ cc_library(
     srcs = ["process.cc"],
     hdrs = ["process.h"],
 )
+
+compile_in_groups()

@@ -1,3 +1,5 @@
+load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
+
 package(default_visibility = [
     "//admin/cli:__pkg__",
     "//node:__subpackages__",
@@ -36,3 +38,5 @@ cc_test(
         "@gtest",
     ],
 )
+
+compile_in_groups()

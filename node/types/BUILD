@@ -1,4 +1,5 @@
 load("//bazel:fuzz.bzl", "fuzz_test")
+load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
 
 package(default_visibility = [
     "//modules:__subpackages__",
@@ -314,7 +315,6 @@ cc_test(
     size = "small",
     srcs = ["expiry_note_test.cc"],
     deps = [
-        "//bazel/precompiled",
         ":expiry_note",
         "@gtest",
     ],
@@ -468,7 +468,7 @@ cc_library(
     srcs = ["vector_distance.cc"],
     hdrs = ["vector_distance.h"],
     copts = ["-O3"],  # Makes vector instructions of loops.
-    deps = ["//bazel/precompiled"],
+    part = "vector_distance",
 )
 
 cc_library(
@@ -552,3 +552,5 @@ cc_test(
         "@gtest",
     ],
 )
+
+compile_in_groups()

@@ -7,7 +7,7 @@
 namespace slotmesh::node {
 namespace {
 
-constexpr uint64_t kLast = Array::kIndexMax;
+constexpr uint64_t kLastIndex = Array::kIndexMax;
 
 void Fill(Array& array, absl::Span<const std::string_view> texts) {
   ASSERT_TRUE(array.Insert(texts));
@@ -17,24 +17,24 @@ std::vector<uint64_t> Found(const Array& array, std::vector<TextPredicate> predi
                             const ArraySearch::Options& options = {}) {
   absl::StatusOr<ArraySearch> search = ArraySearch::New(std::move(predicates), options);
   EXPECT_TRUE(search.ok());
-  return search->Run(array, 0, kLast).value();
+  return search->Run(array, 0, kLastIndex).value();
 }
 
 TEST(ArrayNumbersTest, TextsThatAreNoNumbersArePassedOver) {
   Array array;
   Fill(array, {"1", "x", "2.5", "", "0x10", "nan"});
-  EXPECT_EQ(FoldNumbers(array, 0, kLast, NumberFold::kSum), 19.5L);
-  EXPECT_EQ(FoldNumbers(array, 0, kLast, NumberFold::kLeast), 1.0L);
-  EXPECT_EQ(FoldNumbers(array, kLast, 0, NumberFold::kGreatest), 16.0L);
+  EXPECT_EQ(FoldNumbers(array, 0, kLastIndex, NumberFold::kSum), 19.5L);
+  EXPECT_EQ(FoldNumbers(array, 0, kLastIndex, NumberFold::kLeast), 1.0L);
+  EXPECT_EQ(FoldNumbers(array, kLastIndex, 0, NumberFold::kGreatest), 16.0L);
   EXPECT_EQ(FoldNumbers(array, 1, 1, NumberFold::kSum), std::nullopt);
 }
 
 TEST(ArrayNumbersTest, BitsAreThoseOfWholeParts) {
   Array array;
   Fill(array, {"7", "-2.9", "1e30", "9223372036854775808", "12"});
-  EXPECT_EQ(FoldBits(array, 0, kLast, BitFold::kAnd), 4);
+  EXPECT_EQ(FoldBits(array, 0, kLastIndex, BitFold::kAnd), 4);
   EXPECT_EQ(FoldBits(array, 0, 1, BitFold::kOr), -1);
-  EXPECT_EQ(FoldBits(array, 0, kLast, BitFold::kXor), 7 ^ -2 ^ 12);
+  EXPECT_EQ(FoldBits(array, 0, kLastIndex, BitFold::kXor), 7 ^ -2 ^ 12);
   EXPECT_EQ(FoldBits(array, 2, 3, BitFold::kOr), std::nullopt);
 }
 
@@ -69,7 +69,7 @@ TEST(ArraySearchTest, GivesUpWithAnExpressionThatTakesTooLong) {
   absl::StatusOr<ArraySearch> search =
       ArraySearch::New({{TextPredicate::Kind::kExpression, "(a+)+b"}}, {});
   ASSERT_TRUE(search.ok());
-  EXPECT_EQ(search->Run(array, 0, kLast), std::nullopt);
+  EXPECT_EQ(search->Run(array, 0, kLastIndex), std::nullopt);
 }
 
 }  // namespace

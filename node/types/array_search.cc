@@ -11,7 +11,7 @@ namespace slotmesh::node {
 namespace {
 
 // As std::string_view::find, but linear whatever the texts are.
-bool Has(std::string_view text, std::string_view part) {
+bool HasPart(std::string_view text, std::string_view part) {
   return part.empty() || memmem(text.data(), text.size(), part.data(), part.size()) != nullptr;
 }
 
@@ -40,7 +40,7 @@ std::optional<bool> ArraySearch::IsTrue(size_t predicate, std::string_view text)
     case TextPredicate::Kind::kEqual:
       return ignore_case ? lowered_text_ == lowered_[predicate] : text == wanted;
     case TextPredicate::Kind::kHas:
-      return ignore_case ? Has(lowered_text_, lowered_[predicate]) : Has(text, wanted);
+      return ignore_case ? HasPart(lowered_text_, lowered_[predicate]) : HasPart(text, wanted);
     case TextPredicate::Kind::kGlob:
       return ignore_case ? GlobMatchesIgnoreCase(wanted, text) : GlobMatches(wanted, text);
     case TextPredicate::Kind::kExpression:

@@ -35,7 +35,7 @@ std::string TextAt(const Array& array, uint64_t index) {
   return std::string(array.Get(index, scratch).value_or("(none)"));
 }
 
-std::string Serialised(const Array& array, size_t part_bytes = SIZE_MAX) {
+std::string SerialisedArray(const Array& array, size_t part_bytes = SIZE_MAX) {
   std::string out;
   RdbWriter writer(&out);
   SerialPlace place;
@@ -43,13 +43,13 @@ std::string Serialised(const Array& array, size_t part_bytes = SIZE_MAX) {
   return out;
 }
 
-ArrayPtr Load(std::string_view bytes) {
+ArrayPtr LoadedArray(std::string_view bytes) {
   RdbReader reader(bytes);
   const absl::StatusOr<Object*> loaded = LoadArray(reader);
   return ArrayPtr(loaded.ok() ? static_cast<Array*>(*loaded) : nullptr);
 }
 
-ArrayPtr LoadHex(const char* hex) { return Load(absl::HexStringToBytes(hex)); }
+ArrayPtr LoadHex(const char* hex) { return LoadedArray(absl::HexStringToBytes(hex)); }
 
 TEST(ArrayTest, TextsOfAllKindsComeBackAsTheyWere) {
   const std::vector<std::string> texts = {"",
@@ -73,7 +73,7 @@ TEST(ArrayTest, TextsOfAllKindsComeBackAsTheyWere) {
   for (size_t i = 0; i < texts.size(); ++i) EXPECT_TRUE(array.Set(i, texts[i]));
   for (size_t i = 0; i < texts.size(); ++i) EXPECT_EQ(TextAt(array, i), texts[i]);
   const ArrayPtr copy(array.Copy());
-  const ArrayPtr loaded = Load(Serialised(array));
+  const ArrayPtr loaded = LoadedArray(SerialisedArray(array));
   ASSERT_NE(loaded, nullptr);
   EXPECT_EQ(ElementsOf(*copy), ElementsOf(array));
   EXPECT_EQ(ElementsOf(*loaded), ElementsOf(array));
@@ -238,7 +238,7 @@ TEST(ArrayTest, PartsAreTheSameBytesAndCanBeLoadedAsTheyCome) {
   Array array;
   for (uint64_t i = 0; i < 1000; ++i) array.Set(i * i * i, std::string(i % 40, 'x'));
   array.Seek(77);
-  EXPECT_EQ(Serialised(array, 100), Serialised(array));
+  EXPECT_EQ(SerialisedArray(array, 100), SerialisedArray(array));
   const std::unique_ptr<ValueLoader> loader = NewArrayLoader();
   SerialPlace place;
   for (bool whole = false; !whole;) {

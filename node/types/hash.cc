@@ -105,11 +105,11 @@ class HashType final : public ValueType {
 namespace {
 
 const HashType kPackType(false);
-const HashType kTableType(true);
+const HashType kTableHashType(true);
 
 }  // namespace
 
-const ValueType& HashTypeOf(bool table) { return table ? kTableType : kPackType; }
+const ValueType& HashTypeOf(bool table) { return table ? kTableHashType : kPackType; }
 
 Hash::Hash() : Object(kPackType) { new (&pack_) PairPack(); }
 
@@ -252,7 +252,7 @@ void Hash::ConvertToTable(uint64_t seed) {
   });
   pack_.~PairPack();
   table_ = table;
-  type = &kTableType;
+  type = &kTableHashType;
 }
 
 // --- Expiry ---

@@ -11,16 +11,16 @@
 namespace slotmesh::node {
 namespace {
 
-constexpr const char* kTwice = "a field that a hash has twice";
+constexpr const char* kFieldTwice = "a field that a hash has twice";
 constexpr const char* kNoFields = "a hash without fields";
 constexpr const char* kBadExpiry = "a field's expiry that is no time";
 
-absl::Status Malformed(RdbReader& reader, const char* what) {
+absl::Status MalformedHash(RdbReader& reader, const char* what) {
   reader.Fail(what);
   return reader.status();
 }
 
-absl::Status Empty(RdbReader& reader) {
+absl::Status EmptyHash(RdbReader& reader) {
   reader.FailEmpty(kNoFields);
   return reader.status();
 }
@@ -67,7 +67,7 @@ class PairsLoader final : public ValueLoader {
     int64_t expiry = kRdbNoExpiry;
     if (form_ == RdbType::kHash2 && !part.Millis(&expiry)) return false;
     if (expiry != kRdbNoExpiry) pair.expiry = expiry;
-    return AddField(*hash_, pair, settings_) || part.Fail(kTwice);
+    return AddField(*hash_, pair, settings_) || part.Fail(kFieldTwice);
   }
 
   // One more than the milliseconds behind the hash's first expiry; 0 for a field that has none.
@@ -92,12 +92,13 @@ class PairsLoader final : public ValueLoader {
 };
 
 // The same in the form that the settings want. `hash` may hold a field twice.
-absl::StatusOr<Object*> Refill(const Hash& hash, RdbReader& reader, const TypeSettings& settings) {
+absl::StatusOr<Object*> RefillHash(const Hash& hash, RdbReader& reader,
+                                   const TypeSettings& settings) {
   auto filled = std::make_unique<Hash>();
   filled->Expect(hash.size(), settings);
   const bool twice = hash.ForEachUntil(
       {}, [&](const Hash::Pair& pair) { return !AddField(*filled, pair, settings); });
-  if (twice) return Malformed(reader, kTwice);
+  if (twice) return MalformedHash(reader, kFieldTwice);
   return filled.release();
 }
 
@@ -109,23 +110,23 @@ bool HasFieldTwice(const Hash& hash) {
 
 absl::StatusOr<Object*> LoadListpack(std::string_view bytes, RdbReader& reader,
                                      const TypeSettings& settings) {
-  if (!ListpackView::Valid(bytes, /*deep=*/true)) return Malformed(reader, "not a listpack");
+  if (!ListpackView::Valid(bytes, /*deep=*/true)) return MalformedHash(reader, "not a listpack");
   const ListpackView view(reinterpret_cast<const uint8_t*>(bytes.data()));
-  if (view.empty()) return Empty(reader);
-  if (view.count() % 2 != 0) return Malformed(reader, "a field without value");
+  if (view.empty()) return EmptyHash(reader);
+  if (view.count() % 2 != 0) return MalformedHash(reader, "a field without value");
   auto hash = std::make_unique<Hash>(bytes);
-  if (hash->size() > settings.hash_max_listpack_entries) return Refill(*hash, reader, settings);
-  if (settings.sanitize && HasFieldTwice(*hash)) return Malformed(reader, kTwice);
+  if (hash->size() > settings.hash_max_listpack_entries) return RefillHash(*hash, reader, settings);
+  if (settings.sanitize && HasFieldTwice(*hash)) return MalformedHash(reader, kFieldTwice);
   return hash.release();
 }
 
 // Field, value and expiry by turns; the expiry is 0 for a field that has none.
 absl::StatusOr<Object*> LoadListpackWithExpiries(std::string_view bytes, RdbReader& reader,
                                                  const TypeSettings& settings) {
-  if (!ListpackView::Valid(bytes, /*deep=*/true)) return Malformed(reader, "not a listpack");
+  if (!ListpackView::Valid(bytes, /*deep=*/true)) return MalformedHash(reader, "not a listpack");
   const ListpackView view(reinterpret_cast<const uint8_t*>(bytes.data()));
-  if (view.empty()) return Empty(reader);
-  if (view.count() % 3 != 0) return Malformed(reader, "a field without value or expiry");
+  if (view.empty()) return EmptyHash(reader);
+  if (view.count() % 3 != 0) return MalformedHash(reader, "a field without value or expiry");
   auto hash = std::make_unique<Hash>();
   for (ListpackPos at = view.First(); at != nullptr; at = view.Next(at)) {
     ListpackText field;
@@ -134,9 +135,9 @@ absl::StatusOr<Object*> LoadListpackWithExpiries(std::string_view bytes, RdbRead
     pair.field = ListpackView::Get(at).Text(field);
     pair.value = ListpackView::Get(at = view.Next(at)).Text(value);
     const ListpackValue expiry = ListpackView::Get(at = view.Next(at));
-    if (!expiry.is_integer() || expiry.integer < 0) return Malformed(reader, kBadExpiry);
+    if (!expiry.is_integer() || expiry.integer < 0) return MalformedHash(reader, kBadExpiry);
     if (expiry.integer > 0) pair.expiry = expiry.integer;
-    if (!AddField(*hash, pair, settings)) return Malformed(reader, kTwice);
+    if (!AddField(*hash, pair, settings)) return MalformedHash(reader, kFieldTwice);
   }
   return hash.release();
 }
@@ -147,8 +148,8 @@ absl::StatusOr<Object*> LoadZipmap(std::string_view bytes, RdbReader& reader,
   const bool read = ReadZipmap(bytes, [&](std::string_view field, std::string_view value) {
     return AddField(*hash, {field, value}, settings);
   });
-  if (!read) return Malformed(reader, "not a zipmap, or a field twice");
-  if (hash->empty()) return Empty(reader);
+  if (!read) return MalformedHash(reader, "not a zipmap, or a field twice");
+  if (hash->empty()) return EmptyHash(reader);
   return hash.release();
 }
 
@@ -169,10 +170,10 @@ absl::StatusOr<Object*> LoadZiplist(std::string_view bytes, RdbReader& reader,
     twice = !AddField(*hash, {field, value.Text(text)}, settings);
     return !twice;
   });
-  if (twice) return Malformed(reader, kTwice);
-  if (!read) return Malformed(reader, "not a ziplist");
-  if (has_field) return Malformed(reader, "a field without value");
-  if (hash->empty()) return Empty(reader);
+  if (twice) return MalformedHash(reader, kFieldTwice);
+  if (!read) return MalformedHash(reader, "not a ziplist");
+  if (has_field) return MalformedHash(reader, "a field without value");
+  if (hash->empty()) return EmptyHash(reader);
   return hash.release();
 }
 

@@ -26,10 +26,10 @@ struct Value {
   UnixMillis expiry = kNoExpiry;
   bool operator==(const Value&) const = default;
 };
-using Model = std::map<std::string, Value>;
+using HashModel = std::map<std::string, Value>;
 
-Model Contents(const Hash& hash, const FieldClock& clock = {.hide_expired = false}) {
-  Model model;
+HashModel Contents(const Hash& hash, const FieldClock& clock = {.hide_expired = false}) {
+  HashModel model;
   hash.ForEach(clock, [&](const Hash::Pair& pair) {
     EXPECT_TRUE(model.emplace(pair.field, Value{std::string(pair.value), pair.expiry}).second);
   });
@@ -42,15 +42,15 @@ std::string Get(const Hash& hash, std::string_view field, const FieldClock& cloc
   return hash.Find(field, clock, scratch, &pair) ? std::string(pair.value) : "(none)";
 }
 
-std::string Serialised(const Hash& hash) {
+std::string SerialisedHash(const Hash& hash) {
   std::string out;
   RdbWriter writer(&out);
   hash.type->Serialise(hash, writer);
   return out;
 }
 
-absl::StatusOr<Object*> Load(RdbType form, std::string_view bytes,
-                             const TypeSettings& settings = {}) {
+absl::StatusOr<Object*> LoadedHash(RdbType form, std::string_view bytes,
+                                   const TypeSettings& settings = {}) {
   RdbReader reader(bytes);
   return LoadHash(form, reader, settings);
 }
@@ -123,7 +123,7 @@ TEST(HashTest, PutRemovesAnExpiryUnlessItIsKept) {
   EXPECT_EQ(hash.expiring(), 0u);
 }
 
-std::string RandomText(std::mt19937_64& random) {
+std::string RandomFieldText(std::mt19937_64& random) {
   const uint64_t kind = random() % 10;
   if (kind < 4) return std::to_string(static_cast<int64_t>(random() % 200) - 100);
   if (kind < 9) return "f" + std::to_string(random() % 100);
@@ -132,8 +132,8 @@ std::string RandomText(std::mt19937_64& random) {
 
 // One random change to both.
 void Change(std::mt19937_64& random, const TypeSettings& settings, bool expiries, Hash& hash,
-            Model& model) {
-  const std::string field = RandomText(random);
+            HashModel& model) {
+  const std::string field = RandomFieldText(random);
   const uint64_t kind = random() % 10;
   if (kind < 3) {
     ASSERT_EQ(hash.Remove(field, kClock), model.erase(field) > 0);
@@ -142,7 +142,7 @@ void Change(std::mt19937_64& random, const TypeSettings& settings, bool expiries
     hash.SetExpiry(field, expiry, kClock, settings);
     model[field].expiry = expiry;
   } else {
-    const std::string value = RandomText(random);
+    const std::string value = RandomFieldText(random);
     const bool keep = random() % 2 == 0;
     const UnixMillis expiry =
         expiries && random() % 2 == 0 ? kNow + random() % 100'000'000 : kNoExpiry;
@@ -161,7 +161,7 @@ TEST(HashTest, AgreesWithStdMapInEveryForm) {
     settings.hash_seed = random();
     settings.sanitize = true;
     Hash hash;
-    Model model;
+    HashModel model;
     for (int i = 0; i < 600; ++i) {
       Change(random, settings, /*expiries=*/round % 2 == 0, hash, model);
       if (HasFatalFailure()) return;
@@ -173,7 +173,7 @@ TEST(HashTest, AgreesWithStdMapInEveryForm) {
     copy->CheckInvariants();
     ASSERT_EQ(Contents(*copy), model);
     const absl::StatusOr<Object*> loaded =
-        Load(hash.type->RdbTypeOf(hash), Serialised(hash), settings);
+        LoadedHash(hash.type->RdbTypeOf(hash), SerialisedHash(hash), settings);
     ASSERT_TRUE(loaded.ok()) << loaded.status();
     const HashPtr again(static_cast<Hash*>(*loaded));
     again->CheckInvariants();
@@ -186,14 +186,14 @@ TEST(HashTest, WhatIsDueIsRemovedInSlices) {
   std::mt19937_64 random(3);
   for (const bool loaded : {false, true}) {
     HashPtr hash(new Hash());
-    Model model;
+    HashModel model;
     for (int i = 0; i < 5000; ++i) {
       const std::string field = "f" + std::to_string(i);
       const UnixMillis expiry = i % 5 == 0 ? kNoExpiry : kNow + random() % 60'000;
       hash->Put(field, "v", {.expiry = expiry}, kClock, {});
       model[field] = {"v", expiry};
     }
-    if (loaded) hash.reset(static_cast<Hash*>(*Load(RdbType::kHash2, Serialised(*hash))));
+    if (loaded) hash.reset(static_cast<Hash*>(*LoadedHash(RdbType::kHash2, SerialisedHash(*hash))));
     for (UnixMillis now = kNow; now < kNow + 62'000; now += 500) {
       // Two calls with little, then as much as it takes.
       uint64_t removed = 0;
@@ -265,7 +265,7 @@ TEST(HashTest, ExpiriesAreWrittenAsRedisReadsThem) {
   RdbWriter writer(&bytes);
   writer.set_for_redis(true);
   hash.type->Serialise(hash, writer);
-  const absl::StatusOr<Object*> loaded = Load(RdbType::kHashExpiries, bytes);
+  const absl::StatusOr<Object*> loaded = LoadedHash(RdbType::kHashExpiries, bytes);
   ASSERT_TRUE(loaded.ok()) << loaded.status();
   const std::unique_ptr<Hash> same(static_cast<Hash*>(*loaded));
   EXPECT_EQ(Contents(*same), Contents(hash));
@@ -283,56 +283,57 @@ TEST(HashTest, MalformedBodiesAreRefused) {
   TypeSettings deep;
   deep.sanitize = true;
   const absl::StatusOr<Object*> good =
-      Load(RdbType::kHashListpack, listpack({"f", "1", "g", "2"}), deep);
+      LoadedHash(RdbType::kHashListpack, listpack({"f", "1", "g", "2"}), deep);
   ASSERT_TRUE(good.ok());
   EXPECT_EQ(HashPtr(static_cast<Hash*>(*good))->size(), 2u);
-  EXPECT_FALSE(Load(RdbType::kHashListpack, listpack({"f", "1", "f", "2"}), deep).ok());
-  EXPECT_FALSE(Load(RdbType::kHashListpack, listpack({"f", "1", "g"})).ok());
-  EXPECT_FALSE(Load(RdbType::kHashListpack, listpack({})).ok());
-  EXPECT_FALSE(Load(RdbType::kHashListpack,
-                    "\x03"
-                    "abc")
+  EXPECT_FALSE(LoadedHash(RdbType::kHashListpack, listpack({"f", "1", "f", "2"}), deep).ok());
+  EXPECT_FALSE(LoadedHash(RdbType::kHashListpack, listpack({"f", "1", "g"})).ok());
+  EXPECT_FALSE(LoadedHash(RdbType::kHashListpack, listpack({})).ok());
+  EXPECT_FALSE(LoadedHash(RdbType::kHashListpack,
+                          "\x03"
+                          "abc")
                    .ok());
-  EXPECT_FALSE(Load(RdbType::kHashZipmap,
-                    "\x03"
-                    "abc")
+  EXPECT_FALSE(LoadedHash(RdbType::kHashZipmap,
+                          "\x03"
+                          "abc")
                    .ok());
-  EXPECT_FALSE(Load(RdbType::kHash, std::string_view("\0", 1)).ok());
-  EXPECT_FALSE(Load(RdbType::kHash,
-                    "\x02\x01"
-                    "f\x01"
-                    "1\x01"
-                    "f\x01"
-                    "2")
+  EXPECT_FALSE(LoadedHash(RdbType::kHash, std::string_view("\0", 1)).ok());
+  EXPECT_FALSE(LoadedHash(RdbType::kHash,
+                          "\x02\x01"
+                          "f\x01"
+                          "1\x01"
+                          "f\x01"
+                          "2")
                    .ok());
-  EXPECT_FALSE(Load(RdbType::kHash,
-                    "\x02\x01"
-                    "f\x01"
-                    "1")
+  EXPECT_FALSE(LoadedHash(RdbType::kHash,
+                          "\x02\x01"
+                          "f\x01"
+                          "1")
                    .ok());
-  EXPECT_FALSE(Load(RdbType::kHash2,
-                    "\x01\x01"
-                    "f\x01"
-                    "1")
+  EXPECT_FALSE(LoadedHash(RdbType::kHash2,
+                          "\x01\x01"
+                          "f\x01"
+                          "1")
                    .ok());
-  const absl::StatusOr<Object*> zipmap = Load(RdbType::kHashZipmap, std::string_view("\x0a\x01\x03"
-                                                                                     "foo\x02\x00"
-                                                                                     "42\xff",
-                                                                                     11));
+  const absl::StatusOr<Object*> zipmap =
+      LoadedHash(RdbType::kHashZipmap, std::string_view("\x0a\x01\x03"
+                                                        "foo\x02\x00"
+                                                        "42\xff",
+                                                        11));
   ASSERT_TRUE(zipmap.ok());
   EXPECT_EQ(Get(*HashPtr(static_cast<Hash*>(*zipmap)), "foo"), "42");
-  const absl::StatusOr<Object*> ziplist = Load(
+  const absl::StatusOr<Object*> ziplist = LoadedHash(
       RdbType::kHashZiplist, std::string_view("\x10\x10\0\0\0\x0d\0\0\0\2\0\0\1a\3\xfd\xff", 17));
   ASSERT_TRUE(ziplist.ok());
   EXPECT_EQ(Get(*HashPtr(static_cast<Hash*>(*ziplist)), "a"), "12");
-  EXPECT_FALSE(Load(RdbType::kHashZiplist,
-                    "\x03"
-                    "abc")
+  EXPECT_FALSE(LoadedHash(RdbType::kHashZiplist,
+                          "\x03"
+                          "abc")
                    .ok());
   // The second would make a table of what the first thinks is a listpack with a field twice.
   TypeSettings few;
   few.hash_max_listpack_entries = 1;
-  EXPECT_FALSE(Load(RdbType::kHashListpack, listpack({"f", "1", "f", "2"}), few).ok());
+  EXPECT_FALSE(LoadedHash(RdbType::kHashListpack, listpack({"f", "1", "f", "2"}), few).ok());
 }
 
 TEST(HashTest, AMillionFieldsTake48BytesEach) {

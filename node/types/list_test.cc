@@ -26,14 +26,15 @@ std::vector<std::string> Texts(const List& list, bool backwards = false) {
   return texts;
 }
 
-std::string Serialised(const List& list) {
+std::string SerialisedList(const List& list) {
   std::string bytes;
   RdbWriter writer(&bytes);
   ListType().Serialise(list, writer);
   return bytes;
 }
 
-std::unique_ptr<List> Load(RdbType form, std::string_view bytes, const TypeSettings& settings) {
+std::unique_ptr<List> LoadedList(RdbType form, std::string_view bytes,
+                                 const TypeSettings& settings) {
   RdbReader reader(bytes);
   const absl::StatusOr<Object*> loaded = LoadList(form, reader, settings);
   if (!loaded.ok()) return nullptr;
@@ -72,33 +73,33 @@ TEST(ListTest, OneMillionElementsOf14BytesTakeAtMost17Each) {
 TEST(ListTest, EveryFormIsLoaded) {
   const std::vector<std::string> texts = {"a", "12"};
   const std::string ziplist = "\x10\0\0\0\x0d\0\0\0\2\0\0\1a\3\xfd\xff"s;
-  EXPECT_EQ(Texts(*Load(RdbType::kList,
-                        "\2\1a\2"
-                        "12"s,
-                        {})),
+  EXPECT_EQ(Texts(*LoadedList(RdbType::kList,
+                              "\2\1a\2"
+                              "12"s,
+                              {})),
             texts);
-  EXPECT_EQ(Texts(*Load(RdbType::kListZiplist, "\x10"s + ziplist, {})), texts);
-  const auto two = Load(RdbType::kListQuicklist, "\2\x10"s + ziplist + "\x10" + ziplist, {});
+  EXPECT_EQ(Texts(*LoadedList(RdbType::kListZiplist, "\x10"s + ziplist, {})), texts);
+  const auto two = LoadedList(RdbType::kListQuicklist, "\2\x10"s + ziplist + "\x10" + ziplist, {});
   EXPECT_EQ(two->size(), 4u);
   EXPECT_EQ(two->encoding(), Encoding::kListpack);
   const std::string listpack = "\x0c\0\0\0\2\0\x81\x61\2\x0c\1\xff"s;
-  EXPECT_EQ(Texts(*Load(RdbType::kListQuicklist2, "\1\2\x0c"s + listpack, {})), texts);
-  EXPECT_EQ(Texts(*Load(RdbType::kListQuicklist2,
-                        "\2\1\1a\1\2"
-                        "12"s,
-                        {})),
+  EXPECT_EQ(Texts(*LoadedList(RdbType::kListQuicklist2, "\1\2\x0c"s + listpack, {})), texts);
+  EXPECT_EQ(Texts(*LoadedList(RdbType::kListQuicklist2,
+                              "\2\1\1a\1\2"
+                              "12"s,
+                              {})),
             texts);
 }
 
 TEST(ListTest, DamagedAndEmptyOnesAreRefused) {
-  EXPECT_EQ(Load(RdbType::kList, "\0"s, {}), nullptr);
-  EXPECT_EQ(Load(RdbType::kList, "\2\1a"s, {}), nullptr);
-  EXPECT_EQ(Load(RdbType::kListQuicklist2, "\1\2\7\7\0\0\0\0\0\xff"s, {}), nullptr);
-  EXPECT_EQ(Load(RdbType::kListQuicklist2, "\1\3\1a"s, {}), nullptr);
-  EXPECT_EQ(Load(RdbType::kListQuicklist2, "\1\2\x0c\x0c\0\0\0\2\0\x82\x61\2\x0c\1\xff"s, {}),
+  EXPECT_EQ(LoadedList(RdbType::kList, "\0"s, {}), nullptr);
+  EXPECT_EQ(LoadedList(RdbType::kList, "\2\1a"s, {}), nullptr);
+  EXPECT_EQ(LoadedList(RdbType::kListQuicklist2, "\1\2\7\7\0\0\0\0\0\xff"s, {}), nullptr);
+  EXPECT_EQ(LoadedList(RdbType::kListQuicklist2, "\1\3\1a"s, {}), nullptr);
+  EXPECT_EQ(LoadedList(RdbType::kListQuicklist2, "\1\2\x0c\x0c\0\0\0\2\0\x82\x61\2\x0c\1\xff"s, {}),
             nullptr);
-  EXPECT_EQ(Load(RdbType::kListZiplist, "\x0b\x0b\0\0\0\x0a\0\0\0\0\0\xff"s, {}), nullptr);
-  EXPECT_EQ(Load(RdbType::kListZiplist, "\3abc"s, {}), nullptr);
+  EXPECT_EQ(LoadedList(RdbType::kListZiplist, "\x0b\x0b\0\0\0\x0a\0\0\0\0\0\xff"s, {}), nullptr);
+  EXPECT_EQ(LoadedList(RdbType::kListZiplist, "\3abc"s, {}), nullptr);
 }
 
 TEST(ListTest, InteriorNodesAreCompressed) {
@@ -123,7 +124,7 @@ TEST(ListTest, InteriorNodesAreCompressed) {
 }
 
 // A list and what it should be, changed alike.
-struct Pair {
+struct ListAndModel {
   TypeSettings settings;
   List list;
   std::deque<std::string> model;
@@ -136,7 +137,7 @@ struct Pair {
   }
 };
 
-std::string RandomText(std::mt19937_64& random) {
+std::string RandomElement(std::mt19937_64& random) {
   switch (random() % 6) {
     case 0:
       return std::to_string(random() % 50);
@@ -147,7 +148,7 @@ std::string RandomText(std::mt19937_64& random) {
   }
 }
 
-void PushOrPop(std::mt19937_64& random, Pair& pair) {
+void PushOrPop(std::mt19937_64& random, ListAndModel& pair) {
   const ListEnd end = random() % 2 == 0 ? ListEnd::kHead : ListEnd::kTail;
   if (random() % 3 == 0 && !pair.model.empty()) {
     std::string& expected = end == ListEnd::kHead ? pair.model.front() : pair.model.back();
@@ -157,15 +158,15 @@ void PushOrPop(std::mt19937_64& random, Pair& pair) {
     return pair.list.SettleAfterShrinking(pair.settings);
   }
   for (uint64_t n = random() % 5; n > 0; --n) {
-    const std::string text = RandomText(random);
+    const std::string text = RandomElement(random);
     pair.list.ExpectGrowth(text.size(), 1, pair.settings);
     pair.list.Push(end, text, pair.settings);
     end == ListEnd::kHead ? pair.model.push_front(text) : pair.model.push_back(text);
   }
 }
 
-void ChangeInside(std::mt19937_64& random, Pair& pair) {
-  const std::string text = RandomText(random);
+void ChangeInside(std::mt19937_64& random, ListAndModel& pair) {
+  const std::string text = RandomElement(random);
   if (pair.model.empty()) return;
   const size_t index = random() % pair.model.size();
   pair.list.ExpectGrowth(text.size(), 1, pair.settings);
@@ -189,7 +190,7 @@ void ChangeInside(std::mt19937_64& random, Pair& pair) {
   }
 }
 
-void TakeOut(std::mt19937_64& random, Pair& pair) {
+void TakeOut(std::mt19937_64& random, ListAndModel& pair) {
   if (pair.model.size() < 20) return;
   const size_t index = random() % pair.model.size();
   if (random() % 2 == 0) {
@@ -221,7 +222,7 @@ void TakeOut(std::mt19937_64& random, Pair& pair) {
 
 RC_GTEST_PROP(ListModelTest, BehavesLikeADequeOfStrings, (uint64_t seed)) {
   std::mt19937_64 random(seed);
-  Pair pair;
+  ListAndModel pair;
   pair.settings.list_max_listpack_size = std::array{-2, -1, 3, 8, 100}[random() % 5];
   pair.settings.list_compress_depth = static_cast<int64_t>(random() % 3);
   for (int step = 0; step < 150; ++step) {
@@ -240,13 +241,13 @@ RC_GTEST_PROP(ListModelTest, BehavesLikeADequeOfStrings, (uint64_t seed)) {
   }
   pair.Check();
   if (pair.model.empty()) return;
-  const std::string bytes = Serialised(pair.list);
-  const auto loaded = Load(RdbType::kListQuicklist2, bytes, pair.settings);
+  const std::string bytes = SerialisedList(pair.list);
+  const auto loaded = LoadedList(RdbType::kListQuicklist2, bytes, pair.settings);
   RC_ASSERT(loaded != nullptr);
   loaded->CheckInvariants();
   RC_ASSERT(Texts(*loaded) == Texts(pair.list));
   const std::unique_ptr<List> copy(pair.list.Copy());
-  RC_ASSERT(Serialised(*copy) == bytes);
+  RC_ASSERT(SerialisedList(*copy) == bytes);
 }
 
 }  // namespace

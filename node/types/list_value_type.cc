@@ -17,7 +17,7 @@ namespace {
 constexpr uint64_t kContainerPlain = 1;
 constexpr uint64_t kContainerPacked = 2;
 
-constexpr const char* kEmpty = "an empty list";
+constexpr const char* kEmptyList = "an empty list";
 
 const List& AsList(const Object& object) { return static_cast<const List&>(object); }
 
@@ -150,7 +150,7 @@ class NodesLoader final : public ValueLoader {
       if (!append_(*list_, part, settings_)) return false;
     }
     if (left_ > 0) return true;
-    if (list_->empty()) return part.FailEmpty(kEmpty);
+    if (list_->empty()) return part.FailEmpty(kEmptyList);
     list_->SettleAfterLoading(settings_);
     return true;
   }
@@ -180,7 +180,7 @@ absl::StatusOr<Object*> LoadList(RdbType form, RdbReader& reader, const TypeSett
   auto list = std::make_unique<List>();
   if (!AppendZiplist(*list, reader, settings)) return reader.status();
   if (list->empty()) {
-    reader.FailEmpty(kEmpty);
+    reader.FailEmpty(kEmptyList);
     return reader.status();
   }
   list->SettleAfterLoading(settings);

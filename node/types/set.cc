@@ -112,7 +112,7 @@ constexpr uint64_t kIntsetEntriesMax = uint64_t{1} << 30;
 
 const SetType kIntsetType(Set::Form::kIntset);
 const SetType kListpackType(Set::Form::kListpack);
-const SetType kTableType(Set::Form::kTable);
+const SetType kTableSetType(Set::Form::kTable);
 
 uint64_t IntsetMax(const TypeSettings& settings) {
   return std::min(settings.set_max_intset_entries, kIntsetEntriesMax);
@@ -122,7 +122,7 @@ uint64_t IntsetMax(const TypeSettings& settings) {
 
 const ValueType& SetTypeOf(Set::Form form) {
   if (form == Set::Form::kIntset) return kIntsetType;
-  return form == Set::Form::kListpack ? kListpackType : kTableType;
+  return form == Set::Form::kListpack ? kListpackType : kTableSetType;
 }
 
 Set::Set(Form form, const TypeSettings& settings) : Object(SetTypeOf(form)) {
@@ -295,7 +295,7 @@ void Set::ConvertToTable(uint64_t seed) {
 void Set::BecomeTable(SetTable* table) {
   Release();
   table_ = table;
-  type = &kTableType;
+  type = &kTableSetType;
 }
 
 void Set::NarrowToIntset(const TypeSettings& settings) {
@@ -388,15 +388,15 @@ void Set::CheckInvariants() const {
 
 namespace {
 
-constexpr const char* kTwice = "a member that a set has twice";
+constexpr const char* kMemberTwice = "a member that a set has twice";
 constexpr const char* kNoMembers = "a set without members";
 
-absl::Status Malformed(RdbReader& reader, const char* what) {
+absl::Status MalformedSet(RdbReader& reader, const char* what) {
   reader.Fail(what);
   return reader.status();
 }
 
-absl::Status Empty(RdbReader& reader) {
+absl::Status EmptySet(RdbReader& reader) {
   reader.FailEmpty(kNoMembers);
   return reader.status();
 }
@@ -415,7 +415,7 @@ class MembersLoader final : public ValueLoader {
     for (; left_ > 0 && !part.at_end(); --left_) {
       if (!part.String(&member, &scratch_)) return false;
       if (set_ == nullptr) set_.reset(Set::NewFor(member, left_, settings_));
-      if (!set_->Add(member, settings_)) return part.Fail(kTwice);
+      if (!set_->Add(member, settings_)) return part.Fail(kMemberTwice);
     }
     return true;
   }
@@ -431,15 +431,15 @@ class MembersLoader final : public ValueLoader {
 };
 
 // The members of a compact form that has been checked, in the form that the settings want.
-absl::StatusOr<Object*> Refill(std::unique_ptr<Set> set, RdbReader& reader,
-                               const TypeSettings& settings) {
+absl::StatusOr<Object*> RefillSet(std::unique_ptr<Set> set, RdbReader& reader,
+                                  const TypeSettings& settings) {
   std::unique_ptr<Set> filled;
   bool twice = false;
   set->ForEach([&](std::string_view member) {
     if (filled == nullptr) filled.reset(Set::NewFor(member, set->size(), settings));
     twice |= !filled->Add(member, settings);
   });
-  if (twice) return Malformed(reader, kTwice);
+  if (twice) return MalformedSet(reader, kMemberTwice);
   return filled.release();
 }
 
@@ -458,15 +458,15 @@ absl::StatusOr<Object*> LoadSet(RdbType form, RdbReader& reader, const TypeSetti
   std::string_view bytes;
   if (!reader.String(&bytes, &scratch)) return reader.status();
   if (form == RdbType::kSetIntset) {
-    if (!Intset::Valid(bytes, settings.sanitize)) return Malformed(reader, "not an intset");
+    if (!Intset::Valid(bytes, settings.sanitize)) return MalformedSet(reader, "not an intset");
     std::unique_ptr<Set> set(Set::FromBytes(Set::Form::kIntset, bytes, settings));
     if (set->size() <= IntsetMax(settings)) return set.release();
-    return Refill(std::move(set), reader, settings);
+    return RefillSet(std::move(set), reader, settings);
   }
-  if (!ListpackView::Valid(bytes, /*deep=*/true)) return Malformed(reader, "not a listpack");
+  if (!ListpackView::Valid(bytes, /*deep=*/true)) return MalformedSet(reader, "not a listpack");
   std::unique_ptr<Set> set(Set::FromBytes(Set::Form::kListpack, bytes, settings));
-  if (set->empty()) return Empty(reader);
-  return Refill(std::move(set), reader, settings);
+  if (set->empty()) return EmptySet(reader);
+  return RefillSet(std::move(set), reader, settings);
 }
 
 Set* Set::FromBytes(Form form, std::string_view valid_bytes, const TypeSettings& settings) {

@@ -21,21 +21,21 @@ SetPtr NewFor(std::string_view first, const TypeSettings& settings = {}) {
   return SetPtr(Set::NewFor(first, 1, settings));
 }
 
-std::set<std::string> Members(const Set& set) {
+std::set<std::string> SetMembers(const Set& set) {
   std::set<std::string> members;
   set.ForEach([&](std::string_view member) { EXPECT_TRUE(members.emplace(member).second); });
   return members;
 }
 
-std::string Serialised(const Set& set) {
+std::string SerialisedSet(const Set& set) {
   std::string out;
   RdbWriter writer(&out);
   set.type->Serialise(set, writer);
   return out;
 }
 
-absl::StatusOr<Object*> Load(RdbType form, std::string_view bytes,
-                             const TypeSettings& settings = {}) {
+absl::StatusOr<Object*> LoadedSet(RdbType form, std::string_view bytes,
+                                  const TypeSettings& settings = {}) {
   RdbReader reader(bytes);
   return LoadSet(form, reader, settings);
 }
@@ -58,7 +58,7 @@ TEST(SetTest, AWordAmongIntegersMakesAListpack) {
   set->Add("-77777777777", {});
   EXPECT_TRUE(set->Add("01", {}));
   EXPECT_EQ(set->form(), Set::Form::kListpack);
-  EXPECT_EQ(Members(*set), (std::set<std::string>{"-77777777777", "01", "1"}));
+  EXPECT_EQ(SetMembers(*set), (std::set<std::string>{"-77777777777", "01", "1"}));
 }
 
 TEST(SetTest, TooManyIntegersForAListpackMakeATable) {
@@ -106,17 +106,17 @@ TEST(SetTest, AgreesWithStdSetInEveryForm) {
     }
     set->CheckInvariants();
     ASSERT_EQ(set->size(), model.size());
-    ASSERT_EQ(Members(*set), model);
+    ASSERT_EQ(SetMembers(*set), model);
     for (const std::string& member : model) ASSERT_TRUE(set->Contains(member));
     ASSERT_FALSE(set->Contains("nothing"));
     const SetPtr copy(set->Copy());
-    ASSERT_EQ(Members(*copy), model);
+    ASSERT_EQ(SetMembers(*copy), model);
     if (model.empty()) continue;
     const RdbType form = set->type->RdbTypeOf(*set);
-    const absl::StatusOr<Object*> loaded = Load(form, Serialised(*set), settings);
+    const absl::StatusOr<Object*> loaded = LoadedSet(form, SerialisedSet(*set), settings);
     ASSERT_TRUE(loaded.ok()) << loaded.status();
     const SetPtr again(static_cast<Set*>(*loaded));
-    ASSERT_EQ(Members(*again), model);
+    ASSERT_EQ(SetMembers(*again), model);
   }
 }
 
@@ -191,12 +191,12 @@ TEST(SetTest, IntegersAloneNarrow) {
   set->Add("1", settings);
   set->NarrowToIntset(settings);
   EXPECT_EQ(set->form(), Set::Form::kIntset);
-  EXPECT_EQ(Members(*set), (std::set<std::string>{"1", "3"}));
+  EXPECT_EQ(SetMembers(*set), (std::set<std::string>{"1", "3"}));
   SetPtr table(new Set(Set::Form::kTable, settings));
   table->Add("7", settings);
   table->NarrowToIntset(settings);
   EXPECT_EQ(table->form(), Set::Form::kIntset);
-  EXPECT_EQ(Members(*table), (std::set<std::string>{"7"}));
+  EXPECT_EQ(SetMembers(*table), (std::set<std::string>{"7"}));
   SetPtr words = NewFor("x");
   words->Add("x", settings);
   words->NarrowToIntset(settings);
@@ -210,35 +210,35 @@ TEST(SetTest, MalformedBodiesAreRefused) {
   members.Append("a");
   members.Append("b");
   writer.String(members.raw());
-  const absl::StatusOr<Object*> loaded = Load(RdbType::kSetListpack, listpack);
+  const absl::StatusOr<Object*> loaded = LoadedSet(RdbType::kSetListpack, listpack);
   ASSERT_TRUE(loaded.ok());
   const SetPtr set(static_cast<Set*>(*loaded));
-  EXPECT_EQ(Members(*set), (std::set<std::string>{"a", "b"}));
+  EXPECT_EQ(SetMembers(*set), (std::set<std::string>{"a", "b"}));
   EXPECT_EQ(set->form(), Set::Form::kListpack);
 
   std::string twice;
   RdbWriter twice_writer(&twice);
   members.Append("a");
   twice_writer.String(members.raw());
-  EXPECT_FALSE(Load(RdbType::kSetListpack, twice).ok());
-  EXPECT_FALSE(Load(RdbType::kSet, std::string_view("\x02\x01x\x01x", 5)).ok());
-  EXPECT_FALSE(Load(RdbType::kSet, std::string_view("\0", 1)).ok());
-  EXPECT_FALSE(Load(RdbType::kSet, "\x02\x01x").ok());
-  EXPECT_FALSE(Load(RdbType::kSetIntset,
-                    "\x03"
-                    "abc")
+  EXPECT_FALSE(LoadedSet(RdbType::kSetListpack, twice).ok());
+  EXPECT_FALSE(LoadedSet(RdbType::kSet, std::string_view("\x02\x01x\x01x", 5)).ok());
+  EXPECT_FALSE(LoadedSet(RdbType::kSet, std::string_view("\0", 1)).ok());
+  EXPECT_FALSE(LoadedSet(RdbType::kSet, "\x02\x01x").ok());
+  EXPECT_FALSE(LoadedSet(RdbType::kSetIntset,
+                         "\x03"
+                         "abc")
                    .ok());
-  EXPECT_FALSE(Load(RdbType::kSetListpack,
-                    "\x03"
-                    "abc")
+  EXPECT_FALSE(LoadedSet(RdbType::kSetListpack,
+                         "\x03"
+                         "abc")
                    .ok());
   std::string empty;
   RdbWriter empty_writer(&empty);
   empty_writer.String(Listpack().raw());
-  EXPECT_FALSE(Load(RdbType::kSetListpack, empty).ok());
+  EXPECT_FALSE(LoadedSet(RdbType::kSetListpack, empty).ok());
   // A length beyond all bytes is no reason to allocate.
   EXPECT_FALSE(
-      Load(RdbType::kSet, std::string_view("\x81\x7f\xff\xff\xff\xff\xff\xff\xff", 9)).ok());
+      LoadedSet(RdbType::kSet, std::string_view("\x81\x7f\xff\xff\xff\xff\xff\xff\xff", 9)).ok());
 }
 
 TEST(SetTest, AMillionMembersOf14BytesTake30BytesEach) {

@@ -16,7 +16,7 @@ using Outcome = StreamRemoval::Outcome;
 constexpr std::string_view kName = "group";
 
 // Entries 1 to 9, two in a block. The group was given the first 8; 1, 6 and 7 are pending.
-std::unique_ptr<Stream> Sample() {
+std::unique_ptr<Stream> RemovalSample() {
   auto stream = std::make_unique<Stream>();
   const std::vector<std::string_view> pairs = {"field", "value"};
   for (uint64_t i = 1; i <= 9; ++i) stream->Add({i, 0}, pairs, {.stream_node_max_entries = 2});
@@ -26,7 +26,7 @@ std::unique_ptr<Stream> Sample() {
   return stream;
 }
 
-Ids Entries(const Stream& stream) {
+Ids EntryIds(const Stream& stream) {
   Ids ids;
   stream.Walk({}, kStreamIdMax, /*backwards=*/false,
               [&](const StreamBlock&, const StreamEntry& entry) {
@@ -49,7 +49,7 @@ Ids Milliseconds(const std::vector<StreamId>& from) {
 }
 
 TEST(StreamRemovalTest, RemovingHeedsWhatIsPending) {
-  const auto stream = Sample();
+  const auto stream = RemovalSample();
   StreamRemoval acked(*stream, StreamReferences::kAcked);
   EXPECT_EQ(acked.Remove({1, 0}), Outcome::kReferenced);
   EXPECT_EQ(acked.Remove({9, 0}), Outcome::kReferenced);  // Not read yet.
@@ -70,7 +70,7 @@ TEST(StreamRemovalTest, RemovingHeedsWhatIsPending) {
 }
 
 TEST(StreamRemovalTest, AcknowledgingComesFirst) {
-  const auto stream = Sample();
+  const auto stream = RemovalSample();
   StreamGroup& group = *stream->FindGroup(kName);
   StreamRemoval removal(*stream, StreamReferences::kAcked);
   EXPECT_EQ(removal.Acknowledge(kName, group, {2, 0}), Outcome::kAbsent);
@@ -80,7 +80,7 @@ TEST(StreamRemovalTest, AcknowledgingComesFirst) {
   StreamGroup* const other = stream->AddGroup("other", {8, 0}, 8);
   other->Assign({7, 0}, other->AddConsumer("consumer", 0), 0, 1);
   EXPECT_EQ(removal.Acknowledge(kName, group, {7, 0}), Outcome::kReferenced);
-  EXPECT_EQ(Entries(*stream), (Ids{2, 3, 4, 5, 7, 8, 9}));
+  EXPECT_EQ(EntryIds(*stream), (Ids{2, 3, 4, 5, 7, 8, 9}));
   EXPECT_EQ(Pending(*stream), Ids{});
 }
 
@@ -115,10 +115,10 @@ TEST(StreamRemovalTest, TrimmingHeedsWhatIsPending) {
   };
   for (const Case& each : cases) {
     SCOPED_TRACE(&each - cases);
-    const auto stream = Sample();
+    const auto stream = RemovalSample();
     StreamRemoval removal(*stream, each.references);
     EXPECT_EQ(removal.Trim(each.trim), 9 - each.left.size());
-    EXPECT_EQ(Entries(*stream), each.left);
+    EXPECT_EQ(EntryIds(*stream), each.left);
     EXPECT_EQ(Pending(*stream), each.pending);
     EXPECT_EQ(Milliseconds(removal.removed()), each.removed);
     EXPECT_TRUE(stream->max_deleted_id().is_zero());
@@ -127,14 +127,14 @@ TEST(StreamRemovalTest, TrimmingHeedsWhatIsPending) {
 }
 
 TEST(StreamRemovalTest, WhatGoesFromTheStartIsNotNoted) {
-  const auto stream = Sample();
+  const auto stream = RemovalSample();
   stream->FindGroup(kName)->RemovePending({1, 0});
   StreamRemoval removal(*stream, StreamReferences::kAcked);
   EXPECT_EQ(removal.Trim({.by = StreamTrim::By::kLength, .length_max = 5}), 4u);
   EXPECT_TRUE(removal.removed().empty());
   EXPECT_EQ(removal.Trim({.by = StreamTrim::By::kLength, .length_max = 0}), 2u);
   EXPECT_EQ(Milliseconds(removal.removed()), (Ids{8}));
-  EXPECT_EQ(Entries(*stream), (Ids{6, 7, 9}));
+  EXPECT_EQ(EntryIds(*stream), (Ids{6, 7, 9}));
 }
 
 }  // namespace

@@ -18,7 +18,7 @@ namespace slotmesh::node {
 namespace {
 
 using Pairs = std::vector<std::string>;
-using Model = std::map<StreamId, Pairs>;
+using StreamModel = std::map<StreamId, Pairs>;
 
 void Add(Stream& stream, StreamId id, const Pairs& pairs, const TypeSettings& settings = {}) {
   const std::vector<std::string_view> words(pairs.begin(), pairs.end());
@@ -41,14 +41,15 @@ std::vector<std::pair<StreamId, Pairs>> Entries(const Stream& stream, StreamId f
   return entries;
 }
 
-std::string Serialised(const Stream& stream) {
+std::string SerialisedStream(const Stream& stream) {
   std::string bytes;
   RdbWriter writer(&bytes);
   StreamType().Serialise(stream, writer);
   return bytes;
 }
 
-std::unique_ptr<Stream> Load(std::string_view bytes, RdbType form = RdbType::kStreamListpacks2) {
+std::unique_ptr<Stream> LoadedStream(std::string_view bytes,
+                                     RdbType form = RdbType::kStreamListpacks2) {
   RdbReader reader(bytes);
   const absl::StatusOr<Object*> loaded = LoadStream(form, reader, {});
   if (!loaded.ok()) return nullptr;
@@ -160,14 +161,14 @@ TEST(StreamTest, AGroupIsPastWhatWasTrimmedBeforeItReadOn) {
 
 TEST(StreamTest, WhatIsWrittenIsReadAgain) {
   for (const auto& stream : {Sample(), NewestSample()}) {
-    const auto copy = Load(Serialised(*stream), StreamType().RdbTypeOf(*stream));
+    const auto copy = LoadedStream(SerialisedStream(*stream), StreamType().RdbTypeOf(*stream));
     ASSERT_NE(copy, nullptr);
     copy->CheckInvariants();
-    EXPECT_EQ(Serialised(*copy), Serialised(*stream));
+    EXPECT_EQ(SerialisedStream(*copy), SerialisedStream(*stream));
     EXPECT_EQ(Entries(*copy), Entries(*stream));
     const std::unique_ptr<Stream> twin(stream->Copy());
     twin->CheckInvariants();
-    EXPECT_EQ(Serialised(*twin), Serialised(*stream));
+    EXPECT_EQ(SerialisedStream(*twin), SerialisedStream(*stream));
   }
 }
 
@@ -197,25 +198,26 @@ TEST(StreamTest, PartsOfAnySizeAreTheWhole) {
         ASSERT_TRUE(loader->Add(reader)) << reader.status();
         all += part;
       }
-      EXPECT_EQ(all, Serialised(*stream));
+      EXPECT_EQ(all, SerialisedStream(*stream));
       ASSERT_TRUE(loader->complete());
       const std::unique_ptr<Stream> copy(static_cast<Stream*>(loader->Release()));
-      EXPECT_EQ(Serialised(*copy), all);
+      EXPECT_EQ(SerialisedStream(*copy), all);
     }
   }
 }
 
 TEST(StreamTest, NoCutOrChangedByteIsMoreThanRefused) {
-  const std::string bytes = Serialised(*NewestSample());
+  const std::string bytes = SerialisedStream(*NewestSample());
   for (size_t size = 0; size < bytes.size(); ++size) {
-    EXPECT_EQ(Load(std::string_view(bytes).substr(0, size), RdbType::kStreamListpacks5), nullptr);
+    EXPECT_EQ(LoadedStream(std::string_view(bytes).substr(0, size), RdbType::kStreamListpacks5),
+              nullptr);
   }
   for (size_t at = 0; at < bytes.size(); ++at) {
     for (const int change : {1, 0x80, 0xff}) {
       std::string changed = bytes;
       changed[at] = static_cast<char>(changed[at] ^ change);
       for (const RdbType form : kForms) {
-        const auto stream = Load(changed, form);
+        const auto stream = LoadedStream(changed, form);
         if (stream == nullptr) continue;
         stream->CheckInvariants();
         Entries(*stream, {}, kStreamIdMax, /*backwards=*/true);
@@ -257,7 +259,7 @@ TEST(StreamTest, OlderAndNewerFormsAreRead) {
     return bytes;
   };
   for (const RdbType form : kForms) {
-    const auto stream = Load(body(form), form);
+    const auto stream = LoadedStream(body(form), form);
     ASSERT_NE(stream, nullptr);
     EXPECT_EQ(stream->entries_added(), 1u);
     const StreamGroup* group = stream->FindGroup("g");
@@ -268,10 +270,10 @@ TEST(StreamTest, OlderAndNewerFormsAreRead) {
 }
 
 // A stream and what it should be, changed alike.
-struct Pair {
+struct StreamAndModel {
   TypeSettings settings;
   Stream stream;
-  Model model;
+  StreamModel model;
 
   void Check(std::mt19937_64& random) {
     stream.CheckInvariants();
@@ -317,8 +319,9 @@ struct Pair {
 
 RC_GTEST_PROP(StreamProperty, BehavesAsAMap, (uint64_t seed)) {
   std::mt19937_64 random(seed);
-  Pair pair = {.settings = {.stream_node_max_bytes = 100 + random() % 400,
-                            .stream_node_max_entries = static_cast<int64_t>(random() % 8)}};
+  StreamAndModel pair = {
+      .settings = {.stream_node_max_bytes = 100 + random() % 400,
+                   .stream_node_max_entries = static_cast<int64_t>(random() % 8)}};
   for (int step = 0; step < 300; ++step) {
     const uint64_t choice = random() % 20;
     if (choice < 14) {
@@ -336,9 +339,9 @@ RC_GTEST_PROP(StreamProperty, BehavesAsAMap, (uint64_t seed)) {
     if (step % 10 == 0) pair.Check(random);
     RC_ASSERT(!testing::Test::HasFatalFailure());
   }
-  const auto loaded = Load(Serialised(pair.stream));
+  const auto loaded = LoadedStream(SerialisedStream(pair.stream));
   RC_ASSERT(loaded != nullptr);
-  RC_ASSERT(Serialised(*loaded) == Serialised(pair.stream));
+  RC_ASSERT(SerialisedStream(*loaded) == SerialisedStream(pair.stream));
 }
 
 TEST(StreamIdTest, WordsAreReadAsRedisReadsThem) {

@@ -17,7 +17,7 @@ namespace slotmesh::node {
 namespace {
 
 // 0 for what is not a number as a whole.
-double NumberIn(std::string_view text) {
+double FilterNumberIn(std::string_view text) {
   text.remove_prefix(std::min(text.find_first_not_of(" \t\r\n"), text.size()));
   return ParseDouble(text).value_or(0);
 }
@@ -47,7 +47,7 @@ class VectorFilter::Run {
   static Step Number(double number) { return {.kind = Kind::kNumber, .number = number}; }
   static double NumberOf(const Step& value) {
     if (value.kind == Kind::kNumber) return value.number;
-    return value.kind == Kind::kText ? NumberIn(value.text) : 0;
+    return value.kind == Kind::kText ? FilterNumberIn(value.text) : 0;
   }
   static bool IsTrue(const Step& value) {
     if (value.kind == Kind::kNumber) return value.number != 0;

@@ -8,11 +8,7 @@
 #include "slots/check.h"
 
 namespace slotmesh::node {
-namespace {
-
-constexpr float kInt8Max = 127;
-
-}  // namespace
+namespace {}  // namespace
 
 size_t VectorShape::plain_bytes() const {
   switch (form) {

@@ -21,6 +21,9 @@
 
 namespace slotmesh::node {
 
+// The code of the largest component of a vector that is quantised to 8 bits.
+inline constexpr float kInt8Max = 127;
+
 // How numbers are kept. On disk: never renumber.
 enum class VectorForm : uint8_t {
   kFloat = 0,

@@ -10,11 +10,7 @@
 #include "slots/check.h"
 
 namespace slotmesh::node {
-namespace {
-
-constexpr float kInt8Max = 127;
-
-}  // namespace
+namespace {}  // namespace
 
 VectorSet::VectorSet(const VectorShape& shape, uint32_t reduced_from)
     : Object(VectorSetType()),

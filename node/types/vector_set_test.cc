@@ -69,14 +69,14 @@ double Recall(const VectorSet& set, Vectors& vectors) {
   return static_cast<double>(found) / (kSearches * kNearest);
 }
 
-std::string Serialised(const VectorSet& set) {
+std::string SerialisedVectorSet(const VectorSet& set) {
   std::string bytes;
   RdbWriter writer(&bytes);
   set.type->Serialise(set, writer);
   return bytes;
 }
 
-std::unique_ptr<VectorSet> Load(std::string_view bytes) {
+std::unique_ptr<VectorSet> LoadedVectorSet(std::string_view bytes) {
   RdbReader reader(bytes);
   if (!IsVectorSet(reader)) return nullptr;
   const absl::StatusOr<Object*> loaded = LoadVectorSet(reader);
@@ -221,15 +221,15 @@ TEST(VectorSet, ComesBackFromItsSerialisedForm) {
       set.Put(NameOf(i), set.Encode(vectors.Draw()), kEffort, vectors.random());
     }
     set.SetAttributes(NameOf(7), R"({"year": 1999})");
-    const std::string bytes = Serialised(set);
-    const auto loaded = Load(bytes);
+    const std::string bytes = SerialisedVectorSet(set);
+    const auto loaded = LoadedVectorSet(bytes);
     ASSERT_NE(loaded, nullptr);
     loaded->CheckInvariants();
-    EXPECT_EQ(Serialised(*loaded), bytes);
+    EXPECT_EQ(SerialisedVectorSet(*loaded), bytes);
     EXPECT_EQ(loaded->with_attributes(), 1u);
     const std::unique_ptr<VectorSet> copy(loaded->Copy());
     copy->CheckInvariants();
-    EXPECT_EQ(Serialised(*copy), bytes);
+    EXPECT_EQ(SerialisedVectorSet(*copy), bytes);
   }
 }
 

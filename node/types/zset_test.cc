@@ -23,21 +23,22 @@ struct FreeObject {
 };
 using Owned = std::unique_ptr<Object, FreeObject>;
 
-std::vector<Scored> Members(const Zset& zset, RankInterval interval, bool reverse = false) {
+std::vector<Scored> ZsetMembers(const Zset& zset, RankInterval interval, bool reverse = false) {
   std::vector<Scored> members;
   zset.Visit(interval, reverse,
              [&](std::string_view member, double score) { members.emplace_back(score, member); });
   return members;
 }
 
-std::string Serialised(const Object& object) {
+std::string SerialisedZset(const Object& object) {
   std::string bytes;
   RdbWriter writer(&bytes);
   object.type->Serialise(object, writer);
   return bytes;
 }
 
-absl::StatusOr<Object*> Load(RdbType form, std::string_view bytes, const TypeSettings& settings) {
+absl::StatusOr<Object*> LoadedZset(RdbType form, std::string_view bytes,
+                                   const TypeSettings& settings) {
   RdbReader reader(bytes);
   return LoadZset(form, reader, settings);
 }
@@ -89,9 +90,9 @@ struct Twin {
       const bool below = range.max_exclusive ? scored.first < range.max : scored.first <= range.max;
       if (above && below) wanted.push_back(scored);
     }
-    EXPECT_EQ(Members(zset, zset.Within(range)), wanted);
+    EXPECT_EQ(ZsetMembers(zset, zset.Within(range)), wanted);
     std::reverse(wanted.begin(), wanted.end());
-    EXPECT_EQ(Members(zset, zset.Within(range), /*reverse=*/true), wanted);
+    EXPECT_EQ(ZsetMembers(zset, zset.Within(range), /*reverse=*/true), wanted);
   }
   std::vector<Scored> All() const { return {order.begin(), order.end()}; }
 
@@ -113,7 +114,7 @@ TEST(Zset, RandomOperationsAgreeWithModelInBothForms) {
       twin.Step();
       if (i % 20 != 0) continue;
       twin.zset.CheckInvariants();
-      ASSERT_EQ(Members(twin.zset, twin.zset.All()), twin.All());
+      ASSERT_EQ(ZsetMembers(twin.zset, twin.zset.All()), twin.All());
       twin.CompareRanges();
     }
     EXPECT_EQ(twin.zset.is_small(), seed % 3 == 0);
@@ -128,7 +129,7 @@ TEST(Zset, RandomOperationsAgreeWithModelInBothForms) {
       removed.emplace_back(score, member);
     });
     EXPECT_EQ(removed, gone);
-    EXPECT_EQ(Members(twin.zset, twin.zset.All()), left);
+    EXPECT_EQ(ZsetMembers(twin.zset, twin.zset.All()), left);
     twin.zset.CheckInvariants();
   }
 }
@@ -187,16 +188,16 @@ TEST(Zset, CopyAndSerialisedFormsAreTheSameSet) {
     Twin twin(99, settings);
     for (int i = 0; i < 300; ++i) twin.Step();
     const Owned copy(ZsetType().Copy(twin.zset));
-    EXPECT_EQ(Members(Zset::Of(*copy), {0, 1000}), twin.All());
-    const std::string bytes = Serialised(twin.zset);
+    EXPECT_EQ(ZsetMembers(Zset::Of(*copy), {0, 1000}), twin.All());
+    const std::string bytes = SerialisedZset(twin.zset);
     const RdbType form = ZsetType().RdbTypeOf(twin.zset);
     EXPECT_EQ(form, limit == 0 ? RdbType::kZset2 : RdbType::kZsetListpack);
     for (const uint64_t other_limit : {1000, 0}) {
       settings.zset_max_listpack_entries = other_limit;
-      const auto loaded = Load(form, bytes, settings);
+      const auto loaded = LoadedZset(form, bytes, settings);
       ASSERT_TRUE(loaded.ok()) << loaded.status();
       const Owned owned(*loaded);
-      EXPECT_EQ(Members(Zset::Of(*owned), {0, 1000}), twin.All());
+      EXPECT_EQ(ZsetMembers(Zset::Of(*owned), {0, 1000}), twin.All());
       EXPECT_EQ(Zset::Of(*owned).is_small(), other_limit == 1000);
       Zset::Of(*owned).CheckInvariants();
     }
@@ -212,10 +213,10 @@ TEST(Zset, ReadsScoresAsText) {
       "c\xff\x01"
       "d\x02"
       "-2");
-  const auto loaded = Load(RdbType::kZset, body, {});
+  const auto loaded = LoadedZset(RdbType::kZset, body, {});
   ASSERT_TRUE(loaded.ok()) << loaded.status();
   const Owned owned(*loaded);
-  EXPECT_EQ(Members(Zset::Of(*owned), {0, 10}),
+  EXPECT_EQ(ZsetMembers(Zset::Of(*owned), {0, 10}),
             (std::vector<Scored>{{-INFINITY, "c"}, {-2, "d"}, {1.5, "a"}, {INFINITY, "b"}}));
 }
 
@@ -227,10 +228,10 @@ TEST(Zset, ReadsZiplists) {
       "b\x03\x03"
       "2.5\xff",
       25);
-  const auto loaded = Load(RdbType::kZsetZiplist, body, {});
+  const auto loaded = LoadedZset(RdbType::kZsetZiplist, body, {});
   ASSERT_TRUE(loaded.ok()) << loaded.status();
   const Owned owned(*loaded);
-  EXPECT_EQ(Members(Zset::Of(*owned), {0, 10}), (std::vector<Scored>{{1, "a"}, {2.5, "b"}}));
+  EXPECT_EQ(ZsetMembers(Zset::Of(*owned), {0, 10}), (std::vector<Scored>{{1, "a"}, {2.5, "b"}}));
 }
 
 std::string PackedPairs(const std::vector<std::string>& words) {
@@ -244,7 +245,7 @@ std::string PackedPairs(const std::vector<std::string>& words) {
 
 TEST(Zset, MalformedFormsAreRefused) {
   const auto refused = [](RdbType form, const std::string& bytes) {
-    const auto loaded = Load(form, bytes, {});
+    const auto loaded = LoadedZset(form, bytes, {});
     if (loaded.ok()) (*loaded)->type->Free(*loaded);
     return loaded.status().code() == absl::StatusCode::kDataLoss;
   };

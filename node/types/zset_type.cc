@@ -119,7 +119,7 @@ bool ReadScore(RdbType form, RdbReader& reader, double* score) {
   return !std::isnan(*score) || reader.Fail("a score is not a number");
 }
 
-constexpr const char* kEmpty = "an empty sorted set";
+constexpr const char* kEmptyZset = "an empty sorted set";
 
 // Members one by one, in any order, behind their number.
 class ScoresLoader final : public ValueLoader {
@@ -139,7 +139,7 @@ class ScoresLoader final : public ValueLoader {
  private:
   bool Begin(RdbReader& part) {
     if (!part.Length(&left_)) return false;
-    if (left_ == 0) return part.FailEmpty(kEmpty);
+    if (left_ == 0) return part.FailEmpty(kEmptyZset);
     zset_ = std::make_unique<Zset>(settings_, left_, 0);
     return true;
   }
@@ -186,7 +186,7 @@ bool IsSortedSet(const ListpackView& pairs) {
 std::unique_ptr<Zset> FromListpack(Listpack pairs, RdbReader& reader,
                                    const TypeSettings& settings) {
   if (pairs.empty()) {
-    reader.FailEmpty(kEmpty);
+    reader.FailEmpty(kEmptyZset);
     return nullptr;
   }
   if (!IsSortedSet(pairs)) {

@@ -1,5 +1,6 @@
 # Who owns what, decided once: the replicated log of ownership changes.
 load("//bazel:fuzz.bzl", "fuzz_test")
+load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
 load("//gossip/sim:copts.bzl", "SIMULATED")
 
 package(default_visibility = ["//visibility:public"])
@@ -86,7 +87,6 @@ cc_library(
     srcs = ["refusal.cc"],
     hdrs = ["refusal.h"],
     copts = SIMULATED,
-    deps = ["//bazel/precompiled"],
 )
 
 cc_library(
@@ -539,3 +539,5 @@ cc_test(
         "@gtest",
     ],
 )
+
+compile_in_groups()

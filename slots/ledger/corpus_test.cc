@@ -22,7 +22,7 @@ using testing::Log;
 using testing::Node;
 using testing::Shard;
 
-constexpr ServerId kServer = 42;
+constexpr ServerId kCorpusServer = 42;
 // The stored entries of protocol 1 were drawn at random from this many kinds.
 constexpr size_t kKindsOfProtocol1 = 27;
 
@@ -41,7 +41,7 @@ SnapshotPtr SomeSnapshot() {
   auto snapshot = std::make_shared<Snapshot>();
   snapshot->index = 2;
   snapshot->term = 1;
-  snapshot->configuration = {{{kServer, Node(1)}}, {{43, Node(2)}}};
+  snapshot->configuration = {{{kCorpusServer, Node(1)}}, {{43, Node(2)}}};
   snapshot->data = SomeState().Serialize();
   return snapshot;
 }
@@ -60,8 +60,8 @@ std::string SomeFiles() {
   sim::SimDisk disk{sim::Random(1)};
   SimLogDisk files(disk);
   FileStorage storage(files);
-  EXPECT_TRUE(storage.Load().ok() && storage.Initialize(kServer, Log(1)).ok());
-  Persist step{.hard = {1, kServer}, .snapshot = SomeSnapshot()};
+  EXPECT_TRUE(storage.Load().ok() && storage.Initialize(kCorpusServer, Log(1)).ok());
+  Persist step{.hard = {1, kCorpusServer}, .snapshot = SomeSnapshot()};
   EXPECT_TRUE(storage.Write(step).ok());
   const std::string entry = EncodeEntry({{Node(1), 7, 5}, EpochBumped{Shard(1), 0}});
   step = {.hard = {2, 0}, .entries = {{3, 2, LogKind::kNoop, ""}, {4, 2, LogKind::kEntry, entry}}};

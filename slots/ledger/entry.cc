@@ -11,7 +11,7 @@ namespace {
 
 constexpr size_t kChecksumBytes = 4;
 
-constexpr std::string_view kNames[] = {
+constexpr std::string_view kEntryNames[] = {
     "LogCreated",       "MemberJoined",       "MemberUpdated",   "MemberLeft",
     "ShardCreated",     "ReplicaAssigned",    "SlotsAssigned",   "SlotsUnassigned",
     "SlotsReassigned",  "MovePlanned",        "MoveCommitted",   "MoveAborted",
@@ -21,7 +21,7 @@ constexpr std::string_view kNames[] = {
     "LogJoined",        "WriteSafetyChanged", "MemberLabelled",  "DatabaseCreated",
     "DatabaseDeleted",  "DatabaseLimited",    "DatabaseDropped",
 };
-static_assert(std::size(kNames) == std::variant_size_v<Change>);
+static_assert(std::size(kEntryNames) == std::variant_size_v<Change>);
 
 // A LogJoined without libraries. Never used again.
 constexpr uint64_t kRetiredTag = 19;
@@ -48,7 +48,7 @@ bool ReadChange(uint64_t tag, Reader& reader, Change& change) {
 
 }  // namespace
 
-std::string_view ChangeName(const Change& change) { return kNames[change.index()]; }
+std::string_view ChangeName(const Change& change) { return kEntryNames[change.index()]; }
 
 uint32_t SinceProtocol(const Change& change) { return SinceOf(change); }
 

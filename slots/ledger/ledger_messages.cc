@@ -9,7 +9,7 @@
 namespace slotmesh::ledger {
 namespace {
 
-constexpr uint8_t kVersion = 1;
+constexpr uint8_t kMessageVersion = 1;
 constexpr uint64_t kAgeMaxUs = 3600'000'000;
 
 template <typename Archive>
@@ -134,7 +134,7 @@ uint32_t SinceProtocol(const LedgerBody& body) { return SinceOf(body); }
 
 std::string EncodeLedgerMessage(const LedgerMessage& message) {
   Writer writer;
-  std::visit([&](const auto& body) { writer(kVersion, body.kKind, message.log, body); },
+  std::visit([&](const auto& body) { writer(kMessageVersion, body.kKind, message.log, body); },
              message.body);
   return writer.Take();
 }
@@ -146,7 +146,7 @@ absl::StatusOr<LedgerMessage> DecodeLedgerMessage(std::string_view bytes) {
   uint8_t kind = 0;
   LedgerMessage message;
   reader(version, kind, message.log);
-  if (reader.ok() && version != kVersion) {
+  if (reader.ok() && version != kMessageVersion) {
     return absl::UnimplementedError(
         absl::StrCat(kWhat, ": format version ", version, " is not known to this build"));
   }

@@ -78,7 +78,7 @@ void Fields(Archive& a, View& x) {
 namespace {
 
 // 2: a view without function libraries; 3: without write safety.
-constexpr uint8_t kVersion = 4;
+constexpr uint8_t kMapVersion = 4;
 // With a list of labels at the end. What has none is written without, for builds that know none.
 constexpr uint8_t kVersionWithLabels = 5;
 // A view with a list of labels, which may be empty, and then the whole databases. A view that never
@@ -101,7 +101,8 @@ std::vector<Labelled> LabelsOf(const slots::SlotMapData& map) {
 
 uint8_t VersionOf(const slots::SlotMapData& map) {
   const auto labelled = [](const slots::NodeInfo& node) { return !node.labels.empty(); };
-  return std::any_of(map.nodes.begin(), map.nodes.end(), labelled) ? kVersionWithLabels : kVersion;
+  return std::any_of(map.nodes.begin(), map.nodes.end(), labelled) ? kVersionWithLabels
+                                                                   : kMapVersion;
 }
 
 uint8_t VersionOf(const View& view) {
@@ -124,7 +125,7 @@ void ReadLabels(Reader& reader, slots::SlotMapData& map) {
 }
 
 template <typename T>
-std::string Encode(Kind kind, const T& value) {
+std::string EncodeMapPart(Kind kind, const T& value) {
   const uint8_t version = VersionOf(value);
   Writer writer;
   writer(version, static_cast<uint8_t>(kind), value);
@@ -137,7 +138,7 @@ std::string Encode(Kind kind, const T& value) {
 }
 
 template <typename T>
-absl::StatusOr<T> Decode(Kind kind, const char* what, std::string_view bytes) {
+absl::StatusOr<T> DecodeMapPart(Kind kind, const char* what, std::string_view bytes) {
   if (bytes.size() < 6 || bytes.size() > kViewBytesMax) {
     return absl::InvalidArgumentError(absl::StrCat(what, ": ", bytes.size(), " bytes long"));
   }
@@ -149,12 +150,12 @@ absl::StatusOr<T> Decode(Kind kind, const char* what, std::string_view bytes) {
   uint8_t version = 0;
   uint8_t found = 0;
   reader(version, found);
-  if (reader.ok() && version < kVersion) {
+  if (reader.ok() && version < kMapVersion) {
     return absl::UnimplementedError(
         absl::StrCat(what, ": it was written by an older version of slotmesh (format ", version,
-                     ", this one reads ", kVersion, " to ", kVersionWithDatabases, ")"));
+                     ", this one reads ", kMapVersion, " to ", kVersionWithDatabases, ")"));
   }
-  if (version < kVersion || version > kVersionWithDatabases) {
+  if (version < kMapVersion || version > kVersionWithDatabases) {
     return absl::UnimplementedError(
         absl::StrCat(what, ": format version ", version, " is not known to this build"));
   }
@@ -172,19 +173,20 @@ absl::StatusOr<T> Decode(Kind kind, const char* what, std::string_view bytes) {
 
 }  // namespace
 
-std::string EncodeMap(const slots::SlotMapData& map) { return Encode(Kind::kMap, map); }
+std::string EncodeMap(const slots::SlotMapData& map) { return EncodeMapPart(Kind::kMap, map); }
 
 absl::StatusOr<slots::SlotMapData> DecodeMap(std::string_view bytes) {
-  absl::StatusOr<slots::SlotMapData> map = Decode<slots::SlotMapData>(Kind::kMap, "map", bytes);
+  absl::StatusOr<slots::SlotMapData> map =
+      DecodeMapPart<slots::SlotMapData>(Kind::kMap, "map", bytes);
   if (!map.ok()) return map;
   if (const auto built = slots::SlotMap::Build(*map); !built.ok()) return built.status();
   return map;
 }
 
-std::string EncodeView(const View& view) { return Encode(Kind::kView, view); }
+std::string EncodeView(const View& view) { return EncodeMapPart(Kind::kView, view); }
 
 absl::StatusOr<View> DecodeView(std::string_view bytes) {
-  absl::StatusOr<View> view = Decode<View>(Kind::kView, "view", bytes);
+  absl::StatusOr<View> view = DecodeMapPart<View>(Kind::kView, "view", bytes);
   if (!view.ok()) return view;
   if (const auto built = slots::SlotMap::Build(view->map); !built.ok()) return built.status();
   if (const absl::Status status = CheckView(*view); !status.ok()) {

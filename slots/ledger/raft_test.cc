@@ -12,7 +12,7 @@
 namespace slotmesh::ledger {
 namespace {
 
-using Type = RaftMessage::Type;
+using MessageType = RaftMessage::Type;
 
 Configuration Voters(std::vector<uint64_t> ids) {
   Configuration configuration;
@@ -38,7 +38,7 @@ class RaftTest : public ::testing::Test {
     more.insert(more.begin(), ConfigurationEntry(1, 1, {1, 2, 3}));
     Start(hard, std::move(more));
   }
-  RaftMessage From(ServerId from, Type type, Term term) {
+  RaftMessage From(ServerId from, MessageType type, Term term) {
     RaftMessage message;
     message.type = type;
     message.from = from;
@@ -75,8 +75,8 @@ class RaftTest : public ::testing::Test {
     ASSERT_EQ(raft_->role(), Role::kPreCandidate);
     for (const bool pre : {true, false}) {
       for (int i = 0; i < votes; ++i) {
-        RaftMessage vote =
-            From(static_cast<ServerId>(2 + i), Type::kVoteReply, raft_->term() + (pre ? 1 : 0));
+        RaftMessage vote = From(static_cast<ServerId>(2 + i), MessageType::kVoteReply,
+                                raft_->term() + (pre ? 1 : 0));
         vote.pre = pre;
         vote.ok = true;
         Receive(vote);
@@ -86,7 +86,7 @@ class RaftTest : public ::testing::Test {
     Stored();
   }
   RaftMessage Ok(ServerId from, Index index, uint64_t round = 0) {
-    RaftMessage reply = From(from, Type::kAppendReply, raft_->term());
+    RaftMessage reply = From(from, MessageType::kAppendReply, raft_->term());
     reply.ok = true;
     reply.index = index;
     reply.round = round;
@@ -94,7 +94,7 @@ class RaftTest : public ::testing::Test {
   }
   RaftMessage Append(ServerId from, Term term, Index index, Term log_term,
                      std::vector<LogEntry> entries, Index commit = 0) {
-    RaftMessage message = From(from, Type::kAppend, term);
+    RaftMessage message = From(from, MessageType::kAppend, term);
     message.index = index;
     message.log_term = log_term;
     message.entries = std::move(entries);
@@ -102,7 +102,7 @@ class RaftTest : public ::testing::Test {
     return message;
   }
   RaftMessage Vote(ServerId from, Term term, Index index, Term log_term) {
-    RaftMessage vote = From(from, Type::kVote, term);
+    RaftMessage vote = From(from, MessageType::kVote, term);
     vote.index = index;
     vote.log_term = log_term;
     return vote;
@@ -230,7 +230,7 @@ TEST_F(RaftTest, AConfigurationThatIsDroppedGoesBackToTheSnapshots) {
 
 TEST_F(RaftTest, AnOldSnapshotDropsNothingThatWasPromised) {
   StartWithThree({3, 0}, {Data(2, 2), Data(3, 2)});
-  RaftMessage message = From(2, Type::kSnapshot, 3);
+  RaftMessage message = From(2, MessageType::kSnapshot, 3);
   auto snapshot = std::make_shared<Snapshot>();
   snapshot->index = 2;
   snapshot->term = 2;
@@ -343,9 +343,9 @@ TEST_F(RaftTest, AFollowerThatIsFarBehindGetsTheSnapshotOnceInAWhile) {
   refusal.hint = 0;
   const RaftOutput sent = Receive(refusal);
   ASSERT_EQ(sent.sends.size(), 1u);
-  EXPECT_EQ(sent.sends[0].type, Type::kSnapshot);
+  EXPECT_EQ(sent.sends[0].type, MessageType::kSnapshot);
   for (const RaftMessage& message : Tick(absl::Milliseconds(75)).sends) {
-    EXPECT_EQ(message.type, Type::kAppend);
+    EXPECT_EQ(message.type, MessageType::kAppend);
   }
 }
 

@@ -11,7 +11,7 @@
 namespace slotmesh::ledger {
 namespace {
 
-constexpr uint8_t kVersion = 1;
+constexpr uint8_t kRaftVersion = 1;
 constexpr size_t kServersMax = 64;
 
 bool IsSorted(const std::vector<Server>& list) {
@@ -67,15 +67,15 @@ void Fields(Archive& a, Snapshot& x) {
 namespace {
 
 template <typename T>
-std::string Encode(const T& value) {
+std::string EncodeRaftValue(const T& value) {
   Writer writer;
-  writer(kVersion, value);
+  writer(kRaftVersion, value);
   writer.PutChecksum();
   return writer.Take();
 }
 
 template <typename T>
-absl::StatusOr<T> Decode(const char* what, std::string_view bytes) {
+absl::StatusOr<T> DecodeRaftValue(const char* what, std::string_view bytes) {
   if (bytes.size() < 5) return absl::InvalidArgumentError(absl::StrCat(what, ": it is too short"));
   const std::string_view body = bytes.substr(0, bytes.size() - 4);
   if (Reader(bytes.substr(body.size())).GetFixed32() != static_cast<uint32_t>(Checksum(body))) {
@@ -84,7 +84,7 @@ absl::StatusOr<T> Decode(const char* what, std::string_view bytes) {
   Reader reader(body);
   uint8_t version = 0;
   reader(version);
-  if (version != kVersion) {
+  if (version != kRaftVersion) {
     return absl::UnimplementedError(
         absl::StrCat(what, ": format version ", version, " is not known to this build"));
   }
@@ -141,22 +141,22 @@ const Server* Configuration::Find(ServerId id) const {
 }
 
 std::string EncodeConfiguration(const Configuration& configuration) {
-  return Encode(configuration);
+  return EncodeRaftValue(configuration);
 }
 absl::StatusOr<Configuration> DecodeConfiguration(std::string_view bytes) {
-  return Decode<Configuration>("configuration", bytes);
+  return DecodeRaftValue<Configuration>("configuration", bytes);
 }
-std::string EncodeLogEntry(const LogEntry& entry) { return Encode(entry); }
+std::string EncodeLogEntry(const LogEntry& entry) { return EncodeRaftValue(entry); }
 absl::StatusOr<LogEntry> DecodeLogEntry(std::string_view bytes) {
-  return Decode<LogEntry>("log entry", bytes);
+  return DecodeRaftValue<LogEntry>("log entry", bytes);
 }
-std::string EncodeSnapshot(const Snapshot& snapshot) { return Encode(snapshot); }
+std::string EncodeSnapshot(const Snapshot& snapshot) { return EncodeRaftValue(snapshot); }
 absl::StatusOr<Snapshot> DecodeSnapshot(std::string_view bytes) {
-  return Decode<Snapshot>("snapshot", bytes);
+  return DecodeRaftValue<Snapshot>("snapshot", bytes);
 }
-std::string EncodeRaftMessage(const RaftMessage& message) { return Encode(message); }
+std::string EncodeRaftMessage(const RaftMessage& message) { return EncodeRaftValue(message); }
 absl::StatusOr<RaftMessage> DecodeRaftMessage(std::string_view bytes) {
-  return Decode<RaftMessage>("consensus message", bytes);
+  return DecodeRaftValue<RaftMessage>("consensus message", bytes);
 }
 
 }  // namespace slotmesh::ledger

@@ -5,7 +5,7 @@
 namespace slotmesh::ledger {
 namespace {
 
-constexpr std::string_view kNames[] = {
+constexpr std::string_view kRefusalNames[] = {
     "None",           "NoLog",           "LogExists",      "Sealed",          "UnknownMember",
     "MemberExists",   "UnknownShard",    "ShardExists",    "EpochMoved",      "InSyncMoved",
     "BootMoved",      "SlotBusy",        "SlotNotOwned",   "SlotMoving",      "UnknownPlan",
@@ -14,10 +14,12 @@ constexpr std::string_view kNames[] = {
     "Invalid",        "TooOld",          "UnknownOutcome", "Cancelled",       "LibraryExists",
     "FunctionExists", "UnknownLibrary",  "DatabaseExists", "UnknownDatabase",
 };
-static_assert(std::size(kNames) == kRefusalMax + 1);
+static_assert(std::size(kRefusalNames) == kRefusalMax + 1);
 
 }  // namespace
 
-std::string_view RefusalName(Refusal refusal) { return kNames[static_cast<uint8_t>(refusal)]; }
+std::string_view RefusalName(Refusal refusal) {
+  return kRefusalNames[static_cast<uint8_t>(refusal)];
+}
 
 }  // namespace slotmesh::ledger

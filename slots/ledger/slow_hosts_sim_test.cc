@@ -12,16 +12,16 @@
 namespace slotmesh::ledger {
 namespace {
 
-constexpr uint64_t kSeeds = 40;
+constexpr uint64_t kSlowSeeds = 40;
 constexpr int kNodes = 5;
-constexpr absl::Duration kNodeTimeout = absl::Seconds(1);
+constexpr absl::Duration kSlowNodeTimeout = absl::Seconds(1);
 // Several times the time in which one change is decided under that load.
 constexpr absl::Duration kDecidedWithin = absl::Seconds(30);
 
 class SlowHostsRun {
  public:
   explicit SlowHostsRun(uint64_t seed)
-      : cluster_({.seed = seed, .nodes = kNodes, .node_timeout = kNodeTimeout}),
+      : cluster_({.seed = seed, .nodes = kNodes, .node_timeout = kSlowNodeTimeout}),
         entries_(seed),
         random_(seed ^ 0x510e) {}
 
@@ -88,7 +88,7 @@ class SlowHostsRun {
 };
 
 TEST(SlowHostsSim, OverloadedMembersGoOnDecidingAfterACut) {
-  const sim::Seeds seeds = sim::Seeds::FromEnvironment(kSeeds);
+  const sim::Seeds seeds = sim::Seeds::FromEnvironment(kSlowSeeds);
   for (uint64_t seed = seeds.first; seed < seeds.end() && !::testing::Test::HasFailure(); ++seed) {
     SCOPED_TRACE(::testing::Message() << "SLOTMESH_SIM_FIRST_SEED=" << seed);
     SlowHostsRun run(seed);

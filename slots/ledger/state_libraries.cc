@@ -77,7 +77,7 @@ std::vector<LibraryRecord>::iterator PlaceOf(View& view, const std::string& name
 }
 
 // In its place in the order. REQUIRES: none of the name is there.
-void Insert(View& view, const LibraryDeclaration& library) {
+void InsertLibrary(View& view, const LibraryDeclaration& library) {
   view.libraries.insert(PlaceOf(view, library.name), {library, view.map.version.sequence + 1});
 }
 
@@ -85,7 +85,7 @@ Verdict Declare(View& view, const LibraryDeclaration& library, bool replace) {
   if (Verdict bad = CheckDeclaration(library); !bad.ok()) return bad;
   const auto place = PlaceOf(view, library.name);
   if (place == view.libraries.end() || place->declared.name != library.name) {
-    Insert(view, library);
+    InsertLibrary(view, library);
     return Changed();
   }
   if (!replace) {
@@ -134,7 +134,7 @@ Verdict JoinLibraries(View& view, const std::vector<LibraryDeclaration>& librari
     if (Verdict bad = CheckDeclaration(library); !bad.ok()) return bad;
     const LibraryRecord* here = view.FindLibrary(library.name);
     if (here == nullptr) {
-      Insert(view, library);
+      InsertLibrary(view, library);
       changed = true;
     } else if (here->declared != library) {
       return Refuse(Refusal::kConflict, "function library '", library.name,

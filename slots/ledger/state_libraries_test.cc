@@ -13,16 +13,18 @@ using testing::Library;
 using testing::Log;
 using testing::Node;
 
-constexpr BootId kBoot = 10;
+constexpr BootId kLibraryBoot = 10;
 
 // A log of one member, number `n`, created at second `n`.
 class Lone {
  public:
   explicit Lone(uint64_t n) : n_(n) {
     Must(LogCreated{Log(n), absl::FromUnixSeconds(static_cast<int64_t>(n)), 1});
-    Must(MemberJoined{Info(n), kBoot});
+    Must(MemberJoined{Info(n), kLibraryBoot});
   }
-  ApplyResult Do(Change change) { return state_.Apply({{Node(n_), kBoot, ++counter_}, change}); }
+  ApplyResult Do(Change change) {
+    return state_.Apply({{Node(n_), kLibraryBoot, ++counter_}, change});
+  }
   ApplyResult Declare(LibraryDeclaration library, bool replace = false) {
     return Do(LibrariesChanged{.declared = {std::move(library)}, .replace = replace});
   }

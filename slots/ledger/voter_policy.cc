@@ -27,7 +27,7 @@ bool IsGood(const VoterFacts& facts, const Server& server) {
 }
 
 // The change, unless it could not be committed: by those of the next voters who are there.
-VoterStep Change(const VoterFacts& facts, Configuration next) {
+VoterStep StepTo(const VoterFacts& facts, Configuration next) {
   const auto there = std::count_if(next.voters.begin(), next.voters.end(),
                                    [&facts](const Server& voter) { return Answers(facts, voter); });
   if (static_cast<size_t>(there) < next.majority()) return KeepVoters{};
@@ -136,9 +136,9 @@ VoterStep NextVoterStep(const VoterFacts& facts) {
   const bool odd_and_whole = good == now.voters.size() && good % 2 == 1;
   const size_t together = std::min<size_t>(missing, odd_and_whole ? 2 : 1);
   for (const Server& learner : now.learners) {
-    if (!IsGood(facts, learner)) return Change(facts, Without(now, learner.id));
+    if (!IsGood(facts, learner)) return StepTo(facts, Without(now, learner.id));
   }
-  if (now.learners.size() > together) return Change(facts, Without(now, now.learners.back().id));
+  if (now.learners.size() > together) return StepTo(facts, Without(now, now.learners.back().id));
   // First in, then out: replacing one of five means six for a moment.
   if (now.learners.size() < together && now.voters.size() <= kVotersMax) {
     if (const slots::NodeInfo* node = BestCandidate(facts, now.learners)) {
@@ -146,7 +146,7 @@ VoterStep NextVoterStep(const VoterFacts& facts) {
       if (server == facts.servers.end()) return InviteNode{node->id};
       Configuration next = now;
       Insert(next.learners, {server->second, node->id});
-      return Change(facts, std::move(next));
+      return StepTo(facts, std::move(next));
     }
   }
   if (!now.learners.empty()) {
@@ -158,10 +158,10 @@ VoterStep NextVoterStep(const VoterFacts& facts) {
     if (!ready) return KeepVoters{};
     Configuration next = Without(now, now.learners.front().id);
     Insert(next.voters, now.learners.front());
-    return Change(facts, std::move(next));
+    return StepTo(facts, std::move(next));
   }
   if (const Server* voter = Superfluous(facts, wanted, good)) {
-    return Change(facts, Without(now, voter->id));
+    return StepTo(facts, Without(now, voter->id));
   }
   return KeepVoters{};
 }

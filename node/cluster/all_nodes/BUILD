@@ -1,5 +1,6 @@
 # Questions to all members of a cluster, and their answers.
 load("//bazel:fuzz.bzl", "fuzz_test")
+load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
 
 package(default_visibility = ["//node:__subpackages__"])
 
@@ -93,3 +94,5 @@ cc_test(
         "@gtest",
     ],
 )
+
+compile_in_groups()

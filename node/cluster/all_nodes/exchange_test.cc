@@ -21,8 +21,8 @@ using Answer = AllNodes::Answer;
 using Answers = AllNodes::Answers;
 
 // Answers kInfo with its number and the question's words.
-struct Member {
-  Member(Wire& wire, int number, slots::BootId boot)
+struct ExchangeMember {
+  ExchangeMember(Wire& wire, int number, slots::BootId boot)
       : network(wire, number, boot), exchange(network, boot) {
     exchange.Serve(Topic::kInfo, [this, number](const AllNodes::Asker&, Args question) {
       ++asked;
@@ -46,9 +46,9 @@ class ExchangeTest : public testing::Test {
     for (int number = 1; number <= 3; ++number) Start(number, /*boot=*/1000);
   }
   void Start(int number, slots::BootId boot) {
-    members_[IdOf(number)] = std::make_unique<Member>(wire_, number, boot);
+    members_[IdOf(number)] = std::make_unique<ExchangeMember>(wire_, number, boot);
   }
-  Member& At(int number) { return *members_.at(IdOf(number)); }
+  ExchangeMember& At(int number) { return *members_.at(IdOf(number)); }
   Exchange& asker() { return At(1).exchange; }
 
   // The result gets its value when the question ends.
@@ -80,7 +80,7 @@ class ExchangeTest : public testing::Test {
   }
 
   Wire wire_;
-  std::map<slots::NodeId, std::unique_ptr<Member>> members_;
+  std::map<slots::NodeId, std::unique_ptr<ExchangeMember>> members_;
   std::deque<std::optional<Answers>> results_;
   int maps_known_ = 0;
 };

@@ -1,4 +1,5 @@
 load("//bazel:fuzz.bzl", "fuzz_test")
+load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
 load("//gossip/sim:copts.bzl", "SIMULATED")
 
 package(default_visibility = ["//node:__subpackages__"])
@@ -497,6 +498,7 @@ cc_test(
     deps = [
         ":library_courier",
         "//gossip/sim:disk",
+        "//node/cluster/testing:ids",
         "//slots:strings",
         "//slots/ledger:log_disk_sim",
         "@gtest",
@@ -535,6 +537,7 @@ cc_test(
     deps = [
         ":node_record",
         "//gossip/sim:disk",
+        "//node/cluster/testing:ids",
         "//slots:strings",
         "//slots/ledger:log_disk_sim",
         "@gtest",
@@ -547,6 +550,7 @@ cc_test(
     srcs = ["questions_test.cc"],
     deps = [
         ":join",
+        "//node/cluster/testing:ids",
         "@gtest",
     ],
 )
@@ -557,6 +561,7 @@ cc_test(
     srcs = ["join_test.cc"],
     deps = [
         ":join",
+        "//node/cluster/testing:ids",
         "//slots/ledger:state",
         "@gtest",
     ],
@@ -689,6 +694,9 @@ cc_test(
         ":node_record",
         ":recovery_machine",
         "//bazel:corpus",
+        "//node/cluster/testing:ids",
         "@gtest",
     ],
 )
+
+compile_in_groups()

@@ -14,7 +14,7 @@
 namespace slotmesh::node {
 namespace {
 
-uint64_t Seeds() {
+uint64_t LibrarySeeds() {
   const char* value = std::getenv("SLOTMESH_SIM_SEEDS");
   return value == nullptr ? 40 : std::strtoull(value, nullptr, 10);
 }
@@ -35,9 +35,9 @@ struct NewLibrary {
   ledger::LibrariesChanged change;
 };
 
-class Cluster {
+class LibraryCluster {
  public:
-  Cluster(int nodes, uint64_t seed = 1, sim::LinkFaults faults = {}) {
+  LibraryCluster(int nodes, uint64_t seed = 1, sim::LinkFaults faults = {}) {
     ControlSimOptions options;
     options.nodes = nodes;
     options.seed = seed;
@@ -87,7 +87,7 @@ class Cluster {
 };
 
 TEST(ControlLibraries, OneLoadReachesEveryNodeAlsoOneThatWasDown) {
-  Cluster cluster(5);
+  LibraryCluster cluster(5);
   cluster.Form();
   cluster.sim().hosts().Crash(4);
   const NewLibrary library("a", "1");
@@ -103,7 +103,7 @@ TEST(ControlLibraries, OneLoadReachesEveryNodeAlsoOneThatWasDown) {
 }
 
 TEST(ControlLibraries, WhoLoadedItMayDieAtOnce) {
-  Cluster cluster(5);
+  LibraryCluster cluster(5);
   cluster.Form();
   const NewLibrary library("a", "1");
   bool decided = false;
@@ -117,7 +117,7 @@ TEST(ControlLibraries, WhoLoadedItMayDieAtOnce) {
 }
 
 TEST(ControlLibraries, WithoutAMajorityNothingChanges) {
-  Cluster cluster(3);
+  LibraryCluster cluster(3);
   cluster.Form();
   cluster.sim().links().Isolate(2, 3);
   const NewLibrary library("a", "1");
@@ -135,7 +135,7 @@ TEST(ControlLibraries, WithoutAMajorityNothingChanges) {
 }
 
 TEST(ControlLibraries, OfTwoLoadsWithoutReplaceOneIsTold) {
-  Cluster cluster(3);
+  LibraryCluster cluster(3);
   cluster.Form();
   const NewLibrary one("a", "1", /*replace=*/false);
   const NewLibrary other("a", "2", /*replace=*/false);
@@ -149,7 +149,7 @@ TEST(ControlLibraries, OfTwoLoadsWithoutReplaceOneIsTold) {
 }
 
 TEST(ControlLibraries, AJoiningNodeBringsItsLibraryAndGetsTheOthers) {
-  Cluster cluster(3);
+  LibraryCluster cluster(3);
   const NewLibrary mine("mine", "1");
   const NewLibrary yours("yours", "2");
   const auto first = cluster.Change(0, mine);
@@ -164,7 +164,7 @@ TEST(ControlLibraries, AJoiningNodeBringsItsLibraryAndGetsTheOthers) {
 }
 
 TEST(ControlLibraries, ANodeWithAnotherLibraryOfTheSameNameIsNotJoined) {
-  Cluster cluster(2);
+  LibraryCluster cluster(2);
   const auto first = cluster.Change(0, NewLibrary("a", "1"));
   const auto second = cluster.Change(1, NewLibrary("a", "2"));
   ASSERT_TRUE(cluster.Until([&] { return first->has_value() && second->has_value(); }));
@@ -176,7 +176,7 @@ TEST(ControlLibraries, ANodeWithAnotherLibraryOfTheSameNameIsNotJoined) {
 }
 
 TEST(ControlLibraries, RestartedNodesKeepTheirTexts) {
-  Cluster cluster(1);
+  LibraryCluster cluster(1);
   const NewLibrary library("a", "1");
   const auto outcome = cluster.Change(0, library);
   ASSERT_TRUE(cluster.Until([&] { return outcome->has_value(); }));
@@ -185,7 +185,7 @@ TEST(ControlLibraries, RestartedNodesKeepTheirTexts) {
 }
 
 // Loads and deletions from everywhere, while nodes crash at any disk call and wires are cut.
-void Break(Cluster& cluster, sim::Random& random) {
+void Break(LibraryCluster& cluster, sim::Random& random) {
   const auto size = static_cast<uint64_t>(cluster.sim().size());
   const int host = static_cast<int>(random.Below(size));
   switch (random.Below(8)) {
@@ -202,12 +202,12 @@ void Break(Cluster& cluster, sim::Random& random) {
 
 TEST(ControlLibraries, WhateverFailsAllConvergeAndNoTextIsLost) {
   uint64_t decided = 0;
-  for (uint64_t seed = 1; seed <= Seeds(); ++seed) {
+  for (uint64_t seed = 1; seed <= LibrarySeeds(); ++seed) {
     SCOPED_TRACE(testing::Message() << "seed=" << seed);
     sim::Random random(seed ^ 0x11b);
     sim::LinkFaults faults;
     faults.loss_percent = random.Percent(50) ? 5 : 0;
-    Cluster cluster(static_cast<int>(3 + random.Below(4)), seed, faults);
+    LibraryCluster cluster(static_cast<int>(3 + random.Below(4)), seed, faults);
     cluster.Form();
     if (testing::Test::HasFatalFailure()) return;
     for (int i = 0; i < 60; ++i) {
@@ -227,7 +227,7 @@ TEST(ControlLibraries, WhateverFailsAllConvergeAndNoTextIsLost) {
     const absl::Status status = cluster.sim().scheduler().status();
     ASSERT_TRUE(status.ok()) << status << "\n" << cluster.sim().Describe();
   }
-  EXPECT_GT(decided, 10 * Seeds());
+  EXPECT_GT(decided, 10 * LibrarySeeds());
 }
 
 }  // namespace

@@ -32,7 +32,7 @@ std::vector<int> Sizes() {
   return sizes;
 }
 
-ControlSimOptions OptionsOf(int nodes, uint64_t seed) {
+ControlSimOptions ScaleOptionsOf(int nodes, uint64_t seed) {
   ControlSimOptions options;
   options.seed = seed;
   options.nodes = nodes;
@@ -51,7 +51,7 @@ class ControlScale : public testing::TestWithParam<int> {
  protected:
   // Everybody has the map, each shard takes writes, replicas have their data.
   void Begin(uint64_t seed) {
-    sim_ = std::make_unique<ControlSim>(OptionsOf(GetParam(), seed));
+    sim_ = std::make_unique<ControlSim>(ScaleOptionsOf(GetParam(), seed));
     ASSERT_TRUE(
         Until([this] { return Writable() == Shards() && HaveNewestMap(); }, absl::Seconds(60)))
         << Writable() << " of " << Shards() << " shards take writes";

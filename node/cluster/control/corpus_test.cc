@@ -6,14 +6,12 @@
 #include "node/cluster/control/node_record.h"
 #include "node/cluster/control/questions.h"
 #include "node/cluster/control/recovery_questions.h"
+#include "node/cluster/testing/ids.h"
 
 namespace slotmesh::node {
 namespace {
 
-template <typename Id>
-Id IdOf(char c) {
-  return Id::FromBytes(std::string(20, c));
-}
+using test_ids::IdOf;
 
 template <typename Value>
 absl::StatusOr<std::string> Again(const absl::StatusOr<Value>& value) {

@@ -13,7 +13,7 @@
 namespace slotmesh::node::machine_sim {
 namespace {
 
-constexpr absl::Duration kTick = absl::Milliseconds(300);  // A tenth of the node timeout.
+constexpr absl::Duration kFailoverTick = absl::Milliseconds(300);  // A tenth of the node timeout.
 
 // The ledger's leader watches shards of three members. The leader itself is in no shard.
 class Leader {
@@ -65,7 +65,7 @@ class Leader {
   }
 
   void Tick() {
-    now_ += kTick;
+    now_ += kFailoverTick;
     for (int node = 0; node < nodes_; ++node) {  // Live nodes repeat their last beat.
       const gossip::Beat beat = peers_.Find(NodeOf(node))->heard->beat;
       if (!IsDead(beat.node) && !silent_.contains(beat.node)) peers_.Hear(now_, beat);
@@ -189,7 +189,7 @@ TEST(FailoverMachineSim, ASilentReplicaDoesNotReplaceARestartedPrimary) {
   leader.Silence(1);
   leader.Silence(2);
   leader.Restart(0);
-  for (absl::Duration time; time < kNodeTimeout; time += kTick) leader.Tick();
+  for (absl::Duration time; time < kNodeTimeout; time += kFailoverTick) leader.Tick();
   EXPECT_EQ(leader.open(), 0u);
 }
 
@@ -232,7 +232,7 @@ absl::Duration TimeToResume(const Restart& restart) {
                       .map = log.view().map.version,
                       .replication_offset = restart.replica_offset});
   const LocalState local;
-  for (absl::Duration waited; waited < 10 * kNodeTimeout; waited += kTick) {
+  for (absl::Duration waited; waited < 10 * kNodeTimeout; waited += kFailoverTick) {
     if (waited == restart.accepts_after) machine.AcceptData();
     if (waited == restart.replica_restarts_after) log.Restart(1);
     machine.OnMap(log.state().map());

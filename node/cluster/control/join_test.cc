@@ -5,18 +5,14 @@
 #include <string>
 
 #include "gtest/gtest.h"
+#include "node/cluster/testing/ids.h"
 
 namespace slotmesh::node {
 namespace {
 
-using ledger::Refusal;
-
 constexpr slots::BootId kBoot = 5;
 
-template <typename Id>
-Id IdOf(char c) {
-  return Id::FromBytes(std::string(20, c));
-}
+using test_ids::IdOf;
 const slots::NodeId kSelf = IdOf<slots::NodeId>('s');
 const slots::NodeId kOther = IdOf<slots::NodeId>('o');
 const slots::LogId kOwnLog = IdOf<slots::LogId>('L');
@@ -229,7 +225,7 @@ TEST_F(JoinTest, AMemberOfALogThatWasTakenInByOneThatEndedLeavesInsteadOfGoingOn
   MeetUntilSealed();
   ExpectAsk(kAskJoin);
   JoinAnswer answer;
-  answer.refusal = Refusal::kCancelled;
+  answer.refusal = ledger::Refusal::kCancelled;
   answer.ended = true;
   Answer(Encode(answer));
   Expect<LeaveAction>();
@@ -381,7 +377,7 @@ TEST_F(JoinTest, ARefusalForGoodLiftsTheSealThatWasAskedFor) {
   ExpectAsk(kAskJoin);
   const uint64_t at = state_.view().seal->at;
   JoinAnswer refused;
-  refused.refusal = Refusal::kConflict;
+  refused.refusal = ledger::Refusal::kConflict;
   refused.for_good = true;
   refused.message = "slot 5 is taken";
   Answer(Encode(refused));
@@ -402,7 +398,7 @@ TEST_F(JoinTest, ARefusalForNowIsAskedAgainAtTheNextAddress) {
   join_.Step(Own(), now_, &out_);
   now_ += Join::kTakeOverAfter;
   JoinAnswer later;
-  later.refusal = Refusal::kSealed;
+  later.refusal = ledger::Refusal::kSealed;
   for (const std::string& address : {kAddress, second, kAddress}) {
     join_.Step(Own(), now_, &out_);
     ExpectAsk(kAskJoin, address);

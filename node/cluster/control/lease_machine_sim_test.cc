@@ -12,7 +12,7 @@
 namespace slotmesh::node::machine_sim {
 namespace {
 
-constexpr absl::Duration kTick = absl::Milliseconds(300);  // A tenth of the node timeout.
+constexpr absl::Duration kLeaseTick = absl::Milliseconds(300);  // A tenth of the node timeout.
 constexpr int kSlots = 16;
 
 // Node 0 leads shard 0, which exchanges slots with shard 1.
@@ -26,7 +26,7 @@ class Primary {
   }
 
   void Disturb() {
-    now_ += kTick;
+    now_ += kLeaseTick;
     const auto slot = static_cast<slots::Slot>(absl::Uniform(random_, 0, kSlots));
     const int event = absl::Uniform(random_, 0, 8);
     if (event == 0) {
@@ -138,7 +138,8 @@ TEST(LeaseMachineSim, Safety09NonVoterHasAMajorityWhileItHearsMostVoters) {
     std::mt19937_64 random(seed);
     Peers peers;
     LeaseMachine machine({.boot = 1, .node_timeout = kNodeTimeout});
-    for (absl::Time now = kStart; now < kStart + 500 * kTick && !HasFailure(); now += kTick) {
+    for (absl::Time now = kStart; now < kStart + 500 * kLeaseTick && !HasFailure();
+         now += kLeaseTick) {
       int heard = 0;
       for (const slots::NodeId& voter : log.view().voters) {
         if (absl::Bernoulli(random, 0.07)) peers.Hear(now, {.node = voter, .boot = 1});
@@ -163,7 +164,7 @@ TEST(LeaseMachineSim, Safety09LeaderLosesItsMajorityOneTimeoutAfterItsLastRound)
       .map = log.state().map(), .view = log.state().SharedView(), .majority_round = kStart};
   LeaseMachine machine({.boot = 1, .node_timeout = kNodeTimeout});
   ControlOutput out;
-  EXPECT_TRUE(machine.Step(log.Facts(kStart + kTick, NodeOf(0), peers, local), input, &out));
+  EXPECT_TRUE(machine.Step(log.Facts(kStart + kLeaseTick, NodeOf(0), peers, local), input, &out));
   EXPECT_EQ(machine.NextDeadline(), kStart + kNodeTimeout);
   EXPECT_TRUE(machine.Step(log.Facts(kStart + kNodeTimeout, NodeOf(0), peers, local), input, &out));
   EXPECT_FALSE(machine.has_majority());

@@ -12,13 +12,13 @@
 namespace slotmesh::node {
 namespace {
 
-constexpr uint8_t kVersion = 1;
+constexpr uint8_t kCourierVersion = 1;
 constexpr size_t kTextsMax = 1024;  // In a question.
 
 std::string EncodeParcel(const slots::LogId& log, const std::vector<LibraryText>& texts,
                          size_t from, size_t count) {
   ledger::Writer writer;
-  writer(kVersion, log);
+  writer(kCourierVersion, log);
   writer.PutVarint(count);
   for (size_t i = 0; i < count; ++i) writer.PutBlob(*texts[from + i]);
   return writer.Take();
@@ -28,7 +28,7 @@ absl::StatusOr<std::vector<LibraryText>> DecodeParcel(std::string_view bytes, sl
   ledger::Reader reader(bytes);
   uint8_t version = 0;
   reader(version, *log);
-  if (version != kVersion) reader.Fail("another version");
+  if (version != kCourierVersion) reader.Fail("another version");
   const uint64_t count = reader.GetVarint();
   if (count > kTextsMax) reader.Fail("too many texts");
   std::vector<LibraryText> texts;
@@ -226,7 +226,7 @@ void LibraryCourier::StepPulls(const Own& own, absl::Time now, uint64_t* next_as
     const auto& from = !voters.empty() && absl::Bernoulli(random_, 0.5) ? voters : others;
     const slots::NodeInfo& node = *from[absl::Uniform<size_t>(random_, 0, from.size())];
     ledger::Writer writer;
-    writer(kVersion, digest);
+    writer(kCourierVersion, digest);
     pull.ask = ++*next_ask;
     out->asks.push_back({pull.ask, BusAddress(node), std::string(kAskLibrary), writer.Take()});
     ++asked;
@@ -343,7 +343,7 @@ absl::StatusOr<std::string> LibraryCourier::AnswerGet(std::string_view payload) 
   uint8_t version = 0;
   slots::LibraryDigest digest;
   reader(version, digest);
-  if (version != kVersion) reader.Fail("another version");
+  if (version != kCourierVersion) reader.Fail("another version");
   const absl::Status status = reader.Finish("library");
   if (!status.ok()) return status;
   const auto found = store_.texts()->find(digest);

@@ -16,10 +16,10 @@
 namespace slotmesh::node::machine_sim {
 namespace {
 
-constexpr absl::Duration kTick = absl::Milliseconds(100);
-constexpr int kNodes = 5;
+constexpr absl::Duration kMembershipTick = absl::Milliseconds(100);
+constexpr int kMembers = 5;
 
-class Cluster {
+class MembershipCluster {
  public:
   struct Node {
     std::unique_ptr<MembershipMachine> machine;
@@ -32,8 +32,8 @@ class Cluster {
     std::map<uint64_t, absl::Status> decided;   // Outcomes of resets, by ticket.
   };
 
-  explicit Cluster(int seed) : random_(seed), nodes_(kNodes) {
-    for (int i = 0; i < kNodes; ++i) {
+  explicit MembershipCluster(int seed) : random_(seed), nodes_(kMembers) {
+    for (int i = 0; i < kMembers; ++i) {
       node(i).saved = {.id = NodeOf(i), .log = slots::LogId::Random(random_), .founder = true};
       Start(i);
       OpenLog(i);
@@ -83,10 +83,10 @@ class Cluster {
   }
   // Each node meets a random earlier one, in a random direction.
   bool Form() {
-    for (int i = 1; i < kNodes; ++i) Pick(2) == 0 ? Meet(i, Pick(i)) : Meet(Pick(i), i);
+    for (int i = 1; i < kMembers; ++i) Pick(2) == 0 ? Meet(i, Pick(i)) : Meet(Pick(i), i);
     return RunUntil([&] {
-      for (int i = 0; i < kNodes; ++i) {
-        if (node(i).log != node(0).log || !IsSettled(i, kNodes)) return false;
+      for (int i = 0; i < kMembers; ++i) {
+        if (node(i).log != node(0).log || !IsSettled(i, kMembers)) return false;
       }
       return true;
     });
@@ -97,8 +97,8 @@ class Cluster {
 
   bool Lost() { return absl::Bernoulli(random_, 0.1); }
   void Tick() {
-    now_ += kTick;
-    for (int i = 0; i < kNodes; ++i) {
+    now_ += kMembershipTick;
+    for (int i = 0; i < kMembers; ++i) {
       TakeMap(i);
       Call(i, [&](auto& m, auto* out) { return m.StepJoin(Facts(i), out); });
       Call(i, [&](auto& m, auto* out) { return m.StepOwnEntry(Facts(i), {}, out); });
@@ -189,7 +189,7 @@ class Cluster {
 
 class MembershipMachineSim : public testing::TestWithParam<int> {
  protected:
-  Cluster cluster_{GetParam()};
+  MembershipCluster cluster_{GetParam()};
 };
 
 TEST_P(MembershipMachineSim, Safety23NodesThatMeetEndInOneLog) { EXPECT_TRUE(cluster_.Form()); }
@@ -216,7 +216,7 @@ TEST_P(MembershipMachineSim, ResetNodeLeavesItsClusterForALogOfItsOwn) {
   EXPECT_EQ(cluster_.id(1) != before, hard);
   EXPECT_EQ(cluster_.log(0).view().BootOf(before), 0u);
   EXPECT_TRUE(cluster_.RunUntil(
-      [&] { return cluster_.IsSettled(1, 1) && cluster_.IsSettled(0, kNodes - 1); }));
+      [&] { return cluster_.IsSettled(1, 1) && cluster_.IsSettled(0, kMembers - 1); }));
 }
 
 TEST_P(MembershipMachineSim, ForgottenNodeKeepsItsIdAndCreatesALog) {
@@ -239,9 +239,9 @@ TEST_P(MembershipMachineSim, Safety01RestartedNodeRegistersItsProcessOneProposal
   facts.now += 2 * MembershipMachine::kOwnEntryRetry;
   EXPECT_TRUE(machine.StepOwnEntry(facts, resume, &out).proposals.empty());
   (void)machine.OnDecided(facts, first.proposals[0].id, {ledger::Refusal::kUnknownOutcome}, &out);
-  facts.now += MembershipMachine::kOwnEntryRetry - kTick;
+  facts.now += MembershipMachine::kOwnEntryRetry - kMembershipTick;
   EXPECT_TRUE(machine.StepOwnEntry(facts, resume, &out).proposals.empty());
-  EXPECT_TRUE(cluster_.RunUntil([&] { return cluster_.IsSettled(3, kNodes); }));
+  EXPECT_TRUE(cluster_.RunUntil([&] { return cluster_.IsSettled(3, kMembers); }));
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, MembershipMachineSim, testing::Range(1, 21));

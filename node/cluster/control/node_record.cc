@@ -9,7 +9,7 @@
 namespace slotmesh::node {
 namespace {
 
-constexpr uint8_t kVersion = 1;
+constexpr uint8_t kRecordVersion = 1;
 constexpr size_t kChecksumBytes = 4;
 
 class DiskNodeFile : public NodeFile {
@@ -67,7 +67,7 @@ std::string BusAddress(const std::string& ip, uint16_t bus_port) {
 
 std::string EncodeNodeRecord(const NodeRecord& record) {
   ledger::Writer writer;
-  writer(kVersion, record);
+  writer(kRecordVersion, record);
   writer.PutChecksum();
   return writer.Take();
 }
@@ -83,7 +83,7 @@ absl::StatusOr<NodeRecord> DecodeNodeRecord(std::string_view bytes) {
   uint8_t version = 0;
   NodeRecord record;
   reader(version);
-  if (version != kVersion) {
+  if (version != kRecordVersion) {
     return absl::InvalidArgumentError(
         StrCat("the file is of version ", version, ", which is not known to this build"));
   }

@@ -5,16 +5,14 @@
 
 #include "gossip/sim/disk.h"
 #include "gtest/gtest.h"
+#include "node/cluster/testing/ids.h"
 #include "slots/ledger/log_disk_sim.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {
 
-template <typename Id>
-Id IdOf(char c) {
-  return Id::FromBytes(std::string(20, c));
-}
+using test_ids::IdOf;
 
 NodeRecord Example() {
   NodeRecord record;

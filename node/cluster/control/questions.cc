@@ -59,12 +59,12 @@ void Fields(Archive& a, Introduced& x) {
 
 namespace {
 
-constexpr uint8_t kVersion = 1;
+constexpr uint8_t kQuestionVersion = 1;
 
 template <typename Question>
 std::string Write(const Question& question) {
   ledger::Writer writer;
-  writer(kVersion, question);
+  writer(kQuestionVersion, question);
   return writer.Take();
 }
 
@@ -73,7 +73,7 @@ absl::StatusOr<Question> Read(std::string_view bytes, std::string_view what) {
   ledger::Reader reader(bytes);
   uint8_t version = 0;
   reader(version);
-  if (version != kVersion) reader.Fail("another version");
+  if (version != kQuestionVersion) reader.Fail("another version");
   Question question;
   reader(question);
   const absl::Status status = reader.Finish(what);

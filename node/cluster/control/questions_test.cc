@@ -4,14 +4,12 @@
 #include <string>
 
 #include "gtest/gtest.h"
+#include "node/cluster/testing/ids.h"
 
 namespace slotmesh::node {
 namespace {
 
-template <typename Id>
-Id IdOf(char c) {
-  return Id::FromBytes(std::string(20, c));
-}
+using test_ids::IdOf;
 
 Hello ExampleHello() {
   Hello hello;

@@ -5,12 +5,12 @@
 namespace slotmesh::node {
 namespace {
 
-constexpr uint8_t kVersion = 1;
+constexpr uint8_t kRecoveryVersion = 1;
 
 void ReadVersion(ledger::Reader& reader) {
   uint8_t version = 0;
   reader(version);
-  if (version != kVersion) reader.Fail("the version is unknown");
+  if (version != kRecoveryVersion) reader.Fail("the version is unknown");
 }
 
 // All fields except the voters.
@@ -25,13 +25,13 @@ void AnswerFields(Archive& a, Answer& x) {
 
 std::string Encode(const RecoveryRequest& request) {
   ledger::Writer writer;
-  writer(kVersion, request.node, request.log);
+  writer(kRecoveryVersion, request.node, request.log);
   return writer.Take();
 }
 
 std::string Encode(const StandingAnswer& answer) {
   ledger::Writer writer;
-  writer(kVersion);
+  writer(kRecoveryVersion);
   AnswerFields(writer, answer);
   writer.PutVarint(answer.standing.voters.size());
   for (const ledger::Server& voter : answer.standing.voters) writer(voter.id, voter.node);

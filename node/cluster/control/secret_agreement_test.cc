@@ -31,7 +31,7 @@ class MemoryFile : public SecretFile {
   bool full = false;
 };
 
-slots::NodeId IdOf(size_t host) {
+slots::NodeId IdOfHost(size_t host) {
   return slots::NodeId::FromBytes(std::string(20, static_cast<char>('a' + host)));
 }
 
@@ -81,13 +81,13 @@ class SecretAgreementTest : public testing::Test {
     ledger::View& view = views_[host];
     view = {};
     view.map.version = {LogOf(cluster), 1, sequence_};
-    SecretAgreement::Own own{.self = IdOf(host), .log = LogOf(cluster), .view = &view};
+    SecretAgreement::Own own{.self = IdOfHost(host), .log = LogOf(cluster), .view = &view};
     for (size_t i = 0; i < hosts_.size(); ++i) {
       if (hosts_[i].cluster != cluster) continue;
-      view.members.push_back({IdOf(i), boots_[i]});
-      view.map.nodes.emplace_back().id = IdOf(i);
+      view.members.push_back({IdOfHost(i), boots_[i]});
+      view.map.nodes.emplace_back().id = IdOfHost(i);
       view.map.nodes.back().ip = StrCat(i);
-      if (hosts_[i].leads) own.leader = IdOf(i);
+      if (hosts_[i].leads) own.leader = IdOfHost(i);
     }
     own.leads = hosts_[host].leads;
     own.bare = hosts_[host].bare && view.members.size() == 1;

@@ -17,8 +17,8 @@
 namespace slotmesh::node {
 namespace {
 
-constexpr uint64_t kSeeds = 200;
-constexpr uint64_t kParts = 4;
+constexpr uint64_t kSyncedSeeds = 200;
+constexpr uint64_t kSyncedParts = 4;
 constexpr uint64_t kSeedsToShowMax = 60;  // Until a rule that is left out must have shown.
 constexpr uint64_t kStories = 10;  // Seeds of a story that is told with and without its rule.
 constexpr absl::Duration kTakenOverWithin = absl::Seconds(15);  // From who is cut off.
@@ -30,7 +30,7 @@ constexpr char kNobodyServes[] = "nobody serves again";
 constexpr char kLost[] = "which is lost";
 constexpr char kOutOfOrder[] = "had been told of before it was asked";
 
-SyncedSimOptions OptionsOf(uint64_t seed, Without without) {
+SyncedSimOptions SyncedOptionsOf(uint64_t seed, Without without) {
   sim::Random random(seed);
   SyncedSimOptions options;
   options.without = without;
@@ -45,7 +45,7 @@ SyncedSimOptions OptionsOf(uint64_t seed, Without without) {
   return options;
 }
 
-sim::ChaosOptions ChaosOf(SyncedSim& sim) {
+sim::ChaosOptions SyncedChaosOf(SyncedSim& sim) {
   sim::ChaosOptions chaos = sim::ChaosOptions::For(sim.control().options().node_timeout);
   chaos.interval_mean = absl::Seconds(1.7);
   chaos.duration_mean *= 2;  // Most are longer than it takes to be taken over from.
@@ -64,7 +64,7 @@ void RunOne(SyncedSim& sim, uint64_t seed) {
   sim.BeginLoad(kRequestsPerSecond);
   scheduler.RunFor(absl::Seconds(1));
   const absl::Time end = scheduler.now() + kFaultsTime;
-  sim::Chaos chaos(sim.control().hosts(), sim.control().links(), ChaosOf(sim));
+  sim::Chaos chaos(sim.control().hosts(), sim.control().links(), SyncedChaosOf(sim));
   sim.control().AddDisksTo(chaos);
   chaos.Begin();
   while (scheduler.now() < end && scheduler.status().ok()) {
@@ -90,11 +90,11 @@ void RunOne(SyncedSim& sim, uint64_t seed) {
 class SyncedSimPart : public testing::TestWithParam<uint64_t> {};
 
 TEST_P(SyncedSimPart, Safety11To16WhatClientsWereToldHoldsWhateverHappens) {
-  const sim::Seeds seeds = sim::Seeds::FromEnvironment(kSeeds);
+  const sim::Seeds seeds = sim::Seeds::FromEnvironment(kSyncedSeeds);
   uint64_t acknowledged = 0;
   uint64_t reads = 0;
-  for (uint64_t seed = seeds.first + GetParam(); seed < seeds.end(); seed += kParts) {
-    SyncedSim sim(OptionsOf(seed, Without::kNothing));
+  for (uint64_t seed = seeds.first + GetParam(); seed < seeds.end(); seed += kSyncedParts) {
+    SyncedSim sim(SyncedOptionsOf(seed, Without::kNothing));
     RunOne(sim, seed);
     const absl::Status status = sim.scheduler().status();
     ASSERT_TRUE(status.ok()) << "seed " << seed << ": " << status << "\n" << sim.Describe();
@@ -102,11 +102,11 @@ TEST_P(SyncedSimPart, Safety11To16WhatClientsWereToldHoldsWhateverHappens) {
     reads += sim.reads();
   }
   // The faults leave room for service.
-  EXPECT_GT(acknowledged, seeds.count / kParts * kRequestsPerSecond);
-  EXPECT_GT(reads, seeds.count / kParts * kRequestsPerSecond);
+  EXPECT_GT(acknowledged, seeds.count / kSyncedParts * kRequestsPerSecond);
+  EXPECT_GT(reads, seeds.count / kSyncedParts * kRequestsPerSecond);
 }
 
-INSTANTIATE_TEST_SUITE_P(Parts, SyncedSimPart, testing::Range<uint64_t>(0, kParts));
+INSTANTIATE_TEST_SUITE_P(Parts, SyncedSimPart, testing::Range<uint64_t>(0, kSyncedParts));
 
 bool EndsIn(std::string_view harm, const absl::Status& status) {
   return std::string(status.message()).find(harm) != std::string::npos;
@@ -115,7 +115,7 @@ bool EndsIn(std::string_view harm, const absl::Status& status) {
 // Some seed does so without the rule.
 bool EndsInWithout(Without rule, std::string_view harm) {
   for (uint64_t seed = 1; seed <= kSeedsToShowMax; ++seed) {
-    SyncedSim sim(OptionsOf(seed, rule));
+    SyncedSim sim(SyncedOptionsOf(seed, rule));
     RunOne(sim, seed);
     if (EndsIn(harm, sim.scheduler().status())) return true;
   }

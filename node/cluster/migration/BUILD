@@ -1,5 +1,6 @@
 # Slot moves: what the two ends say to each other, their step machines, and what drives them.
 load("//bazel:fuzz.bzl", "fuzz_test")
+load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
 
 package(default_visibility = ["//node:__subpackages__"])
 
@@ -48,7 +49,6 @@ cc_library(
     name = "out_stream",
     srcs = ["out_stream.cc"],
     hdrs = ["out_stream.h"],
-    deps = ["//bazel/precompiled"],
 )
 
 cc_library(
@@ -218,6 +218,7 @@ cc_library(
         "migration_manager.h",
         "peer_outbox.h",
     ],
+    part = "manager",
     deps = [
         ":entry_parts",
         ":frames",
@@ -235,6 +236,7 @@ cc_library(
         "//node/resp:errors",
         "//node/snapshot",
         "//node/stats:log",
+        "//node/stats:time_units",
         "//slots:check",
         "//slots:key_spec",
         "//slots:strings",
@@ -246,7 +248,6 @@ cc_test(
     name = "move_sim_test",
     size = "medium",
     srcs = ["move_sim_test.cc"],
-    copts = ["-O1"],
     shard_count = 2,
     deps = [
         "//node/cluster/migration/testing:move_writers",
@@ -260,7 +261,6 @@ cc_test(
     name = "big_value_sim_test",
     size = "medium",
     srcs = ["big_value_sim_test.cc"],
-    copts = ["-O1"],
     deps = [
         "//node/cluster/migration/testing:big_value_requests",
         "//node/cluster/migration/testing:move_writers",
@@ -274,7 +274,6 @@ cc_test(
     name = "whole_move_test",
     size = "medium",
     srcs = ["whole_move_test.cc"],
-    copts = ["-O1"],
     deps = [
         ":entry_parts",
         ":records",
@@ -308,7 +307,6 @@ cc_test(
     name = "crash_sim_test",
     size = "medium",
     srcs = ["crash_sim_test.cc"],
-    copts = ["-O1"],
     deps = [
         "//node/cluster/migration/testing:move_world",
         "//slots:hash_slot",
@@ -404,3 +402,5 @@ cc_test(
         "@gtest",
     ],
 )
+
+compile_in_groups()

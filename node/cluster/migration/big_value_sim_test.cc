@@ -9,7 +9,7 @@
 namespace slotmesh::node {
 namespace {
 
-slots::SlotSet MovingSlots() {
+slots::SlotSet BigValueSlots() {
   slots::SlotSet slots;
   slots.Add(slots::HashSlot("a"));
   slots.Add(slots::HashSlot("b"));
@@ -19,7 +19,7 @@ slots::SlotSet MovingSlots() {
 class BigValueSim : public testing::TestWithParam<int> {};
 
 // How many requests had to wait for a value.
-void MoveOnce(uint64_t seed, int* waits) {
+void MoveBigValueOnce(uint64_t seed, int* waits) {
   SCOPED_TRACE(testing::Message() << "seed=" << seed);
   MoveWorld world(seed);
   BigValueRequests requests(world.random());
@@ -27,7 +27,7 @@ void MoveOnce(uint64_t seed, int* waits) {
     return requests.Next(tag, now);
   });
   for (uint32_t i = world.Below(1500); i > 0; --i) writers.WriteOne();
-  MoveUnderWrites(world, writers, MovingSlots());
+  MoveUnderWrites(world, writers, BigValueSlots());
   *waits += writers.waits();
 }
 
@@ -35,7 +35,7 @@ TEST_P(BigValueSim, TargetHasExactlyWhatTheSourceHadAtTheFence) {
   constexpr uint64_t kSeedsPerCase = 50;
   int waits = 0;
   for (uint64_t i = 0; i < kSeedsPerCase; ++i) {
-    MoveOnce(static_cast<uint64_t>(GetParam()) * kSeedsPerCase + i, &waits);
+    MoveBigValueOnce(static_cast<uint64_t>(GetParam()) * kSeedsPerCase + i, &waits);
     if (HasFatalFailure() || HasNonfatalFailure()) return;
   }
   EXPECT_GT(waits, 0);
@@ -55,7 +55,7 @@ TEST(BigValueMove, AMoveGivenUpMidwayLetsThoseGoOnWhoWait) {
     const auto client = source.Connect();
     const auto admin = source.Connect();
     for (int i = 0; i < 300; ++i) client->Run(StrCat("HSET {a}h field", i, " value", i));
-    const slots::PlanId plan = world.Plan(MovingSlots(), 1, 2);
+    const slots::PlanId plan = world.Plan(BigValueSlots(), 1, 2);
     for (int i = 0; i < 200 && !client->waits(); ++i) {
       client->TakeReply();
       client->Run("HSET {a}h field0 new");
@@ -89,7 +89,7 @@ TEST(BigValueMove, TheStreamWaitsForFilesAndReplicas) {
   for (int i = 0; i < 2000; ++i) {
     client->Run(StrCat("HSET {a}h field", i, " ", std::string(1000, 'v')));
   }
-  const slots::PlanId plan = world.Plan(MovingSlots(), 1, 2);
+  const slots::PlanId plan = world.Plan(BigValueSlots(), 1, 2);
   const auto staged = [&] {
     size_t bytes = 0;
     for (const KeptCopy::Line& line : file.lines()) bytes += line.words.back().size();

@@ -15,7 +15,7 @@ constexpr std::string_view kTags[] = {"a", "b", "c"};
 constexpr uint64_t kSource = 1;
 constexpr uint64_t kTarget = 2;
 
-slots::SlotSet MovingSlots(int database) {
+slots::SlotSet MovingSlotsOf(int database) {
   slots::SlotSet slots;
   if (slots::IsWholeSlot(database)) {
     slots.Add(static_cast<slots::Slot>(database));
@@ -273,7 +273,7 @@ class CrashSim {
 
   MoveWorld world_;
   const int database_;
-  const slots::SlotSet moving_ = MovingSlots(database_);
+  const slots::SlotSet moving_ = MovingSlotsOf(database_);
   const Victim victim_;
   Party source_;
   Party target_;

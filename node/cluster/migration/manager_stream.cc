@@ -8,13 +8,12 @@
 #include "node/command/memory_limit.h"
 #include "node/command/server_observer.h"
 #include "node/keyspace/entry_codec.h"
+#include "node/stats/time_units.h"
 #include "slots/key_spec.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {
-
-constexpr int64_t kNanosPerMicro = 1000;
 
 // Evicts as a client's write would. True if the node is over maxmemory all the same.
 bool IsFull(Engine& engine) {

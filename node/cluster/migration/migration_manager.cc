@@ -6,13 +6,12 @@
 #include "node/cluster/migration/manager_moves.h"
 #include "node/cluster/migration/slot_journal.h"
 #include "node/resp/errors.h"
+#include "node/stats/time_units.h"
 #include "slots/check.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {
-
-constexpr int64_t kNanosPerMicro = 1000;
 
 MoveStage StageOf(const MigrationSource& source) {
   switch (source.phase()) {

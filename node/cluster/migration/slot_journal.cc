@@ -20,7 +20,8 @@ constexpr size_t kAll = std::numeric_limits<size_t>::max();
 // StagingWalk journals pieces of about this size.
 constexpr size_t kPieceBytes = 64 << 10;
 
-void Append(Engine& engine, int database, int slot, std::initializer_list<std::string_view> words) {
+void AppendToJournal(Engine& engine, int database, int slot,
+                     std::initializer_list<std::string_view> words) {
   engine.journal.Append({.database = database,
                          .slot = slot,
                          .origin = Origin::kMigration,
@@ -41,7 +42,8 @@ void JournalKey(Engine& engine, int database, int slot, const Entry& entry) {
   if (!engine.journal.streams()) return;
   const std::string expiry = entry.has_expiry() ? StrCat(entry.expiry()) : "0";
   const std::string value = DumpEntry(entry, engine.config.rdbcompression, database);
-  Append(engine, database, slot, {"RESTORE", entry.key(), expiry, value, "REPLACE", "ABSTTL"});
+  AppendToJournal(engine, database, slot,
+                  {"RESTORE", entry.key(), expiry, value, "REPLACE", "ABSTTL"});
 }
 
 void JournalArrival(Engine& engine, const slots::SlotSet& slots) {
@@ -60,14 +62,14 @@ void JournalDeparture(Engine& engine, const slots::SlotSet& slots) {
   if (!engine.journal.streams()) return;
   for (const int i : engine.keyspace.whole_indexes()) {
     if (!slots.Contains(static_cast<slots::Slot>(i))) continue;
-    if (engine.keyspace.database(i).size() > 0) Append(engine, i, i, {"FLUSHDB", "ASYNC"});
+    if (engine.keyspace.database(i).size() > 0) AppendToJournal(engine, i, i, {"FLUSHDB", "ASYNC"});
   }
   slots.HashSlots().ForEach([&](slots::Slot slot) {
     bool any = false;
     for (int i = 0; i < engine.keyspace.database_count(); ++i) {
       any = any || engine.keyspace.database(i).slot_size(slot) > 0;
     }
-    if (any) Append(engine, 0, slot, {"CLUSTER", "FLUSHSLOT", StrCat(slot)});
+    if (any) AppendToJournal(engine, 0, slot, {"CLUSTER", "FLUSHSLOT", StrCat(slot)});
   });
 }
 

@@ -57,7 +57,7 @@ std::string Name(StagedPhase phase, StagedEvent event) {
   return StrCat("phase ", static_cast<int>(phase), ", event ", static_cast<int>(event));
 }
 
-slots::SlotSet MovingSlots() {
+slots::SlotSet StagedSlots() {
   slots::SlotSet slots;
   slots.Add(slots::HashSlot("a"));
   return slots;
@@ -96,13 +96,13 @@ struct Reader {
     if (event == kFinal) AppendFinal(&bytes);
     if (event == kBadData) bytes.append(kRecordHeaderBytes, '\xff');
     if (event == kData || event == kFinal || event == kBadData) staged.Add(plan, bytes);
-    if (event == kBegin) staged.Begin(plan, {}, MovingSlots());
-    if (event == kLeave) staged.Leave(plan, {}, MovingSlots());
+    if (event == kBegin) staged.Begin(plan, {}, StagedSlots());
+    if (event == kLeave) staged.Leave(plan, {}, StagedSlots());
     if (event == kDrop) staged.Drop(plan);
     if (event == kAdopt) adopted = staged.Adopt(plan).ok();
     if (event != kKeep) return;
-    staged.Keep(plan, {}, MovingSlots(),
-                std::make_unique<Staging>(engine.engine(), MovingSlots(), nullptr));
+    staged.Keep(plan, {}, StagedSlots(),
+                std::make_unique<Staging>(engine.engine(), StagedSlots(), nullptr));
   }
 
   void Reach(StagedPhase goal) {
@@ -228,7 +228,7 @@ class Writer {
     for (uint64_t i = 0; i < kKeys; ++i) {
       client->Run(StrCat("SET {a}", i, std::string(2000, 'k'), " v"));
     }
-    plan_ = world_.Plan(MovingSlots(), 1, 2);
+    plan_ = world_.Plan(StagedSlots(), 1, 2);
     RunUntil([this] { return manager().active(); });
   }
 

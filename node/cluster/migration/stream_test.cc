@@ -11,7 +11,7 @@
 namespace slotmesh::node {
 namespace {
 
-slots::PlanId SomePlan() {
+slots::PlanId SomePlanId() {
   std::mt19937_64 random(1);
   return slots::PlanId::Random(random);
 }
@@ -20,19 +20,19 @@ TEST(Frames, ComeBackAsTheyWent) {
   for (const FrameKind kind :
        {FrameKind::kBegin, FrameKind::kReady, FrameKind::kData, FrameKind::kAck,
         FrameKind::kComplete, FrameKind::kStop, FrameKind::kGive, FrameKind::kGiven}) {
-    const std::string bytes = EncodeFrame({kind, SomePlan(), 0x0123456789abcdef, "some bytes"});
+    const std::string bytes = EncodeFrame({kind, SomePlanId(), 0x0123456789abcdef, "some bytes"});
     EXPECT_EQ(bytes.size(), kFrameHeaderBytes + 10);
     const absl::StatusOr<MigrationFrame> frame = DecodeFrame(bytes);
     ASSERT_TRUE(frame.ok()) << frame.status();
     EXPECT_EQ(frame->kind, kind);
-    EXPECT_EQ(frame->plan, SomePlan());
+    EXPECT_EQ(frame->plan, SomePlanId());
     EXPECT_EQ(frame->offset, 0x0123456789abcdef);
     EXPECT_EQ(frame->bytes, "some bytes");
   }
 }
 
 TEST(Frames, RefusesWhatIsNone) {
-  const std::string good = EncodeFrame({FrameKind::kAck, SomePlan(), 7});
+  const std::string good = EncodeFrame({FrameKind::kAck, SomePlanId(), 7});
   for (size_t length = 0; length < good.size(); ++length) {
     EXPECT_TRUE(
         absl::IsInvalidArgument(DecodeFrame(std::string_view(good).substr(0, length)).status()));

@@ -1,4 +1,5 @@
 load("//bazel:fuzz.bzl", "fuzz_test")
+load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
 
 package(default_visibility = ["//node:__subpackages__"])
 
@@ -162,6 +163,7 @@ cc_library(
     name = "resolver",
     srcs = ["resolver.cc"],
     hdrs = ["resolver.h"],
+    part = "resolver",
     visibility = [
         "//admin/cli:__pkg__",
         "//node:__subpackages__",
@@ -225,3 +227,5 @@ cc_test(
         "@gtest",
     ],
 )
+
+compile_in_groups()

@@ -12,7 +12,7 @@
 namespace slotmesh::node {
 namespace {
 
-slots::NodeId IdOf(char digit) { return *slots::NodeId::FromHex(std::string(40, digit)); }
+slots::NodeId NodeIdOf(char digit) { return *slots::NodeId::FromHex(std::string(40, digit)); }
 
 // Records each write and each log line. A test can make the disk hang or fail.
 class Surroundings final : public ledger::LogDisk, public Log {
@@ -59,7 +59,7 @@ class Surroundings final : public ledger::LogDisk, public Log {
 
 ClusterPicture Picture(slots::Epoch epoch, const std::string& peer_ip = "10.0.0.2") {
   slots::SlotMapData data{.current_epoch = epoch};
-  data.nodes = {{.id = IdOf('1')}, {.id = IdOf('2'), .ip = peer_ip}};
+  data.nodes = {{.id = NodeIdOf('1')}, {.id = NodeIdOf('2'), .ip = peer_ip}};
   return {.map = slots::SlotMap::Build(std::move(data)).value()};
 }
 
@@ -71,7 +71,7 @@ class NodesConfWriterTest : public testing::Test {
                                              .text = text,
                                              .listed = ParseNodesConf(text)->nodes,
                                              .interval = interval});
-    writer_->SetId(IdOf('1'));
+    writer_->SetId(NodeIdOf('1'));
   }
   std::string Saved() {
     EXPECT_TRUE(writer_->Save().ok());
@@ -105,7 +105,7 @@ TEST_F(NodesConfWriterTest, ANewAddressIsWrittenAtOnce) {
 }
 
 TEST_F(NodesConfWriterTest, EditsSurviveUntilTheNodeHasAMajority) {
-  const std::string edited = IdOf('2').ToHex() + " 10.9.9.9:1@2\n";
+  const std::string edited = NodeIdOf('2').ToHex() + " 10.9.9.9:1@2\n";
   Start(edited);
   ClusterPicture picture{.has_majority = false};
   writer_->SetPicture(picture);

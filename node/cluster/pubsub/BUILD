@@ -1,5 +1,6 @@
 # Publishing across a cluster: what nodes tell each other of their subscribers, and the messages.
 load("//bazel:fuzz.bzl", "fuzz_test")
+load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
 
 package(default_visibility = ["//node:__subpackages__"])
 
@@ -66,3 +67,5 @@ cc_test(
         "@gtest",
     ],
 )
+
+compile_in_groups()

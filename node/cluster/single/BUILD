@@ -1,5 +1,6 @@
 # The single port: whole databases reached through any node. README.md explains the design.
 load("//bazel:fuzz.bzl", "fuzz_test")
+load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
 
 package(default_visibility = ["//node:__subpackages__"])
 
@@ -8,7 +9,6 @@ cc_library(
     srcs = ["frames.cc"],
     hdrs = ["frames.h"],
     deps = [
-        "//bazel/precompiled",
         "//node/cluster:little_endian",
         "//node/resp:args",
         "//node/resp:request_text",
@@ -151,3 +151,5 @@ cc_test(
         "@gtest",
     ],
 )
+
+compile_in_groups()

@@ -111,7 +111,7 @@ void RelayHost::SayGoodbye() {
 namespace {
 
 // RELAY owner-id peer-id
-void Relay(CommandContext& ctx, Args args) {
+void RelayCommand(CommandContext& ctx, Args args) {
   const std::optional<slots::NodeId> peer = slots::NodeId::FromHex(args[2]);
   if (!peer.has_value()) return ctx.reply().Error(errors::kSyntax);
   if (!ctx.may_block() || ctx.client().tunnel != nullptr)
@@ -122,7 +122,7 @@ void Relay(CommandContext& ctx, Args args) {
 
 constexpr CommandSpec kRows[] = {
     {.name = "relay",
-     .handler = &Relay,
+     .handler = &RelayCommand,
      .arity = Arity::Exactly(3),
      .flags = Flag::kInternal | Flag::kAdmin | Flag::kNoScript | Flag::kNoMulti | Flag::kLoading |
               Flag::kStale | Flag::kAllowBusy,

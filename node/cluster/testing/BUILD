@@ -1,4 +1,6 @@
 # What tests of clusters share.
+load("//bazel:groups.bzl", "cc_library", "compile_in_groups")
+
 package(
     default_testonly = True,
     default_visibility = [
@@ -19,6 +21,15 @@ cc_library(
 )
 
 cc_library(
+    name = "ids",
+    hdrs = ["ids.h"],
+    deps = [
+        "//slots:ids",
+        "//slots/ledger:entry",
+    ],
+)
+
+cc_library(
     name = "picture_maker",
     hdrs = ["picture_maker.h"],
     deps = [
@@ -26,3 +37,5 @@ cc_library(
         "//node/cluster/control:machine_sim",
     ],
 )
+
+compile_in_groups()

@@ -1,4 +1,6 @@
 # What tests of commands share: an engine in memory, and golden scripts.
+load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
+
 package(
     default_testonly = True,
     default_visibility = [
@@ -101,3 +103,5 @@ cc_library(
         "@nlohmann_json",
     ],
 )
+
+compile_in_groups()

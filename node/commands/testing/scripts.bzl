@@ -1,5 +1,8 @@
 """Tests of golden scripts (script_runner.h)."""
 
+load("//bazel:groups.bzl", "QUICK_TO_COMPILE")
+load("//bazel/precompiled:options.bzl", "PRECOMPILED")
+
 def script_test(name, srcs, scripts, deps = [], data = [], **kwargs):
     """A cc_test that runs `scripts`; `bazel run :name -- --rewrite` accepts what came.
 
@@ -16,7 +19,8 @@ def script_test(name, srcs, scripts, deps = [], data = [], **kwargs):
         size = "small",
         srcs = srcs,
         args = ["$(location %s)" % script for script in scripts],
+        copts = PRECOMPILED.copts + QUICK_TO_COMPILE,
         data = scripts + data,
-        deps = deps + ["//node/commands/testing:script_runner"],
+        deps = deps + PRECOMPILED.deps + ["//node/commands/testing:script_runner"],
         **kwargs
     )

@@ -1,4 +1,6 @@
 # Nodes that move slots among each other in one process.
+load("//bazel:groups.bzl", "cc_library", "compile_in_groups")
+
 package(
     default_testonly = True,
     default_visibility = ["//node:__subpackages__"],
@@ -55,3 +57,5 @@ cc_library(
         "@absl",
     ],
 )
+
+compile_in_groups()

@@ -1,0 +1,17 @@
+// Factors between the units in which the engine counts time as integers.
+#ifndef SLOTMESH_NODE_STATS_TIME_UNITS_H_
+#define SLOTMESH_NODE_STATS_TIME_UNITS_H_
+
+#include <cstdint>
+
+namespace slotmesh::node {
+
+inline constexpr int64_t kMillisPerSecond = 1000;
+inline constexpr int64_t kMicrosPerMilli = 1000;
+inline constexpr int64_t kMicrosPerSecond = 1'000'000;
+inline constexpr int64_t kNanosPerMicro = 1000;
+inline constexpr int64_t kNanosPerMilli = 1'000'000;
+
+}  // namespace slotmesh::node
+
+#endif  // SLOTMESH_NODE_STATS_TIME_UNITS_H_
