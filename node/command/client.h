@@ -87,9 +87,9 @@ class ClientHost {
   // Closes the connection at the end of the turn, without (`kNow`) or after sending what is
   // buffered.
   virtual void Close(Client& client, bool after_replies) = 0;
-  // Returns a reference to the buffer that holds exactly this word of the running request, or null
-  // if there is none. The keyspace may store that buffer instead of a copy.
-  virtual StringBuffer::Reference TakeOver(std::string_view word) { return nullptr; }
+  // The buffer that holds exactly this word of the running request, or null if there is none. The
+  // caller borrows it for that request. The keyspace may share it instead of storing a copy.
+  virtual StringBuffer* BufferOf(std::string_view word) { return nullptr; }
   // Brings what the client says of its buffers up to date (CLIENT LIST).
   virtual void MeasureBuffers(Client& client) {}
   // The client begins to wait for keys, and `request` will run when one is ready. Returns the

@@ -1,4 +1,4 @@
-// What can be computed for a request before it runs: its command's row and its first key's hash.
+// RequestPlan holds a request's command row and first key's hash, computed before the request runs.
 #ifndef SLOTMESH_NODE_COMMAND_REQUEST_PLAN_H_
 #define SLOTMESH_NODE_COMMAND_REQUEST_PLAN_H_
 

@@ -90,10 +90,10 @@ void AnnounceSet(CommandContext& ctx, std::string_view key, const SetRequest& re
 }
 
 // Returns the buffer into which the connection has read this word, or null.
-StringBuffer::Reference SourceOf(CommandContext& ctx, std::string_view word) {
+StringBuffer* SourceOf(CommandContext& ctx, std::string_view word) {
   if (word.size() <= kEmbeddedValueMax) return nullptr;
   ClientHost* const host = ctx.client().host();
-  return host == nullptr ? nullptr : host->TakeOver(word);
+  return host == nullptr ? nullptr : host->BufferOf(word);
 }
 
 // What to reply besides values that GET asks for.
@@ -139,9 +139,8 @@ void SetValue(CommandContext& ctx, const SetRequest& request, SetReplyForm how) 
   if (request.expiry && IsPast(ctx, *expiry)) [[unlikely]] {
     return SetInPast(ctx, request, key);
   }
-  const StringBuffer::Reference source = SourceOf(ctx, request.value);
   const Database::SetOptions options = {
-      .expiry = *expiry, .keep_ttl = request.keep_ttl, .source = source.get()};
+      .expiry = *expiry, .keep_ttl = request.keep_ttl, .source = SourceOf(ctx, request.value)};
   if (!request.has_condition() && !request.get && !request.keep_ttl) {
     ctx.db().SetString(key, request.value, options, ctx.now_ms());
   } else {
@@ -189,7 +188,7 @@ void GetSet(CommandContext& ctx, Args args) {
   EntryRef ref = FindToSet(ctx, /*reads=*/true, key);
   if (ref && !ref->is_string()) return ctx.reply().Error(errors::kWrongType);
   ReplyOldValue(ctx, ref);
-  PutString(ctx, ref, key, args[2], {.source = SourceOf(ctx, args[2]).get()});
+  PutString(ctx, ref, key, args[2], {.source = SourceOf(ctx, args[2])});
   ctx.MarkChanged();
   ctx.Notify(kNotifyString, "set", key.bytes);
   if (ctx.wants_effects()) ctx.Effect({"SET", key.bytes, args[2]});
@@ -200,8 +199,7 @@ namespace {
 // Sets the keys in words first, first + 2, ... to the word behind each.
 void SetPairs(CommandContext& ctx, Args args, size_t first, Database::SetOptions options = {}) {
   ForEachKeyAhead(ctx, args, first, /*step=*/2, [&](const HashedKey& key, size_t word) {
-    const StringBuffer::Reference source = SourceOf(ctx, args[word + 1]);
-    options.source = source.get();
+    options.source = SourceOf(ctx, args[word + 1]);
     ctx.db().SetString(key, args[word + 1], options, ctx.now_ms());
     ctx.Notify(kNotifyString, "set", key.bytes);
     if (options.expiry != kNoExpiry) ctx.Notify(kNotifyGeneric, "expire", key.bytes);

@@ -256,6 +256,7 @@ cc_test(
     srcs = ["big_argument_test.cc"],
     deps = [
         "//node/net/testing:local_server",
+        "//node/resp:request_text",
         "//slots:strings",
         "@gtest",
     ],

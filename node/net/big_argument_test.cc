@@ -7,16 +7,17 @@
 #include <vector>
 
 #include "node/net/testing/local_server.h"
+#include "node/resp/request_text.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {
 
-using Words = std::vector<std::string>;
+using Words = std::vector<std::string_view>;
 
 std::string Multibulk(const Words& words) {
-  std::string text = StrCat("*", words.size(), "\r\n");
-  for (const std::string& word : words) text += StrCat("$", word.size(), "\r\n", word, "\r\n");
+  std::string text;
+  AppendRequest(text, words);
   return text;
 }
 
@@ -38,11 +39,15 @@ class BigArgumentTest : public LocalServerTest {
 // Only a buffer that the key shares with the batch is pinned.
 TEST_F(BigArgumentTest, EveryFormOfSetSharesTheBufferUntilTheNextRequest) {
   for (const Words& request : std::vector<Words>{{"SETNX", "k", value_},
+                                                 {"MSETNX", "k", value_},
                                                  {"SET", "k", value_},
                                                  {"SET", "k", value_, "XX", "KEEPTTL"},
                                                  {"SETEX", "k", "100", value_},
+                                                 {"GETSET", "k", value_},
+                                                 {"MSETEX", "1", "k", value_, "EX", "100"},
                                                  {"MSET", "other", value_, "k", value_}}) {
     SCOPED_TRACE(request[0]);
+    if (request[0].ends_with("NX")) Ask(*peer_, "DEL k\r\n");
     Ask(*peer_, Multibulk(request));
     EXPECT_TRUE(entry("k").is_pinned());
     Ask(*peer_, "PING\r\n");

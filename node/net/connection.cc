@@ -145,9 +145,9 @@ Dispatcher::Result Connection::RunRestOfBatch(PlannedRequests planned) {
 }
 
 // A request that has waited may run when the batch is back with the socket's thread.
-StringBuffer::Reference Connection::TakeOver(std::string_view word) {
+StringBuffer* Connection::BufferOf(std::string_view word) {
   const bool lent = running_ == Running::kRunning && next_ < count_;
-  return lent ? link_.socket().batch().TakeOver(word) : nullptr;
+  return lent ? link_.socket().batch().BufferOf(word) : nullptr;
 }
 
 void Connection::EndRun(Dispatcher::Result result) {

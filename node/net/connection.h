@@ -88,6 +88,7 @@ class Connection final : public ClientHost {
   // These three require queued(). Run() takes the result of the last Plan().
   size_t request_count() const { return count_; }
   PlannedRequests Plan(Lookahead& ahead) const {
+    if (client_.tunnel != nullptr) return {};  // A tunnel's frames are not commands.
     return ahead.Add(client_.database, link_.socket().batch(), /*first=*/0);
   }
   void Run(PlannedRequests planned);
@@ -106,7 +107,7 @@ class Connection final : public ClientHost {
   void Resume(Client& client) override;
   void Flush(Client& client) override;
   void Close(Client& client, bool after_replies) override;
-  StringBuffer::Reference TakeOver(std::string_view word) override;
+  StringBuffer* BufferOf(std::string_view word) override;
   void MeasureBuffers(Client& client) override;
 
  private:

@@ -48,10 +48,10 @@ bool IsLineEnd(const char* p) { return p[0] == '\r' && p[1] == '\n'; }
 
 }  // namespace
 
-StringBuffer::Reference RequestBatch::TakeOver(std::string_view arg) const {
+StringBuffer* RequestBatch::BufferOf(std::string_view arg) const {
   const auto found = big_.find(arg.data());
   if (found == big_.end() || found->second->length() != arg.size()) return nullptr;
-  return found->second->Share();
+  return found->second.get();
 }
 
 size_t RequestBatch::owned_bytes() const {

@@ -13,7 +13,7 @@
 // the next PrepareRead(), Parse(), ReleaseIdle() or destruction, so a batch may be executed bit by
 // bit, but it must be finished (or copied) before more is read. A bulk string of at least
 // kBigArgument bytes that has not arrived whole is read straight into a buffer of its own, which
-// the keyspace may keep (RequestBatch::TakeOver). Cost: no allocation per request once buffers and
+// the keyspace may keep (RequestBatch::BufferOf). Cost: no allocation per request once buffers and
 // batch have grown to their working size; nothing is scanned twice, however the bytes are cut.
 // Memory: what was read and not yet executed, the announced size of at most one big argument (grown
 // in steps above kEagerAllocationMax), bounded by ParserLimits::query_buffer. Any bytes at all are
@@ -80,10 +80,10 @@ class RequestBatch {
   // Memory of the arguments that are not in the parser's buffer.
   size_t owned_bytes() const;
 
-  // Returns a reference to the buffer that holds exactly `arg`, or null if the argument has no
-  // buffer of its own. The batch keeps its reference until Clear(), so its views stay valid and
-  // unchanged whatever the new holder does.
-  StringBuffer::Reference TakeOver(std::string_view arg) const;
+  // The buffer that holds exactly `arg`, or null if the argument has no buffer of its own. The
+  // caller may share it. The batch keeps its reference until Clear(), so its views stay valid and
+  // unchanged whatever another holder does.
+  StringBuffer* BufferOf(std::string_view arg) const;
 
   void Clear();
 

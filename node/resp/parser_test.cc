@@ -221,10 +221,10 @@ TEST(RequestParserTest, BigArgumentIsReadInPlaceAndCanBeTakenOver) {
   const std::string_view arg = batch.args(0)[2];
   EXPECT_EQ(arg, value);
   EXPECT_EQ(batch.args(1)[1], "k");
-  EXPECT_EQ(batch.TakeOver(batch.args(0)[1]), nullptr);
-  EXPECT_EQ(batch.TakeOver(arg.substr(0, arg.size() - 1)), nullptr);
-  const StringBuffer::Reference taken = batch.TakeOver(arg);
-  ASSERT_NE(taken, nullptr);
+  EXPECT_EQ(batch.BufferOf(batch.args(0)[1]), nullptr);
+  EXPECT_EQ(batch.BufferOf(arg.substr(0, arg.size() - 1)), nullptr);
+  ASSERT_NE(batch.BufferOf(arg), nullptr);
+  const StringBuffer::Reference taken = batch.BufferOf(arg)->Share();
   EXPECT_EQ(taken->bytes(), arg.data());
   EXPECT_TRUE(taken->pinned());
   batch.Clear();

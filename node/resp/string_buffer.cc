@@ -1,6 +1,5 @@
 #include "node/resp/string_buffer.h"
 
-#include <algorithm>
 #include <cstdlib>
 #include <new>
 
@@ -17,12 +16,10 @@ StringBuffer::Reference StringBuffer::New(size_t capacity, bool zero) {
 
 void StringBuffer::Reallocate(Reference& buffer, size_t capacity) {
   CHECK(!buffer->pinned());
-  const size_t length = std::min(buffer->length(), capacity);
   void* memory = buffer.release();
   memory = std::realloc(memory, sizeof(StringBuffer) + capacity);
   CHECK(memory != nullptr);
   buffer.reset(new (memory) StringBuffer(capacity));
-  buffer->set_length(length);
 }
 
 StringBuffer::Reference StringBuffer::Share() {

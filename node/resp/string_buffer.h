@@ -28,7 +28,7 @@ class StringBuffer {
   // An empty buffer with room for `capacity` bytes, which are zero if `zero` is set. Zero pages of
   // a large buffer use no memory until they are written.
   static Reference New(size_t capacity, bool zero = false);
-  // Keeps the bytes that fit, whatever length() says. REQUIRES: !buffer->pinned().
+  // Keeps the bytes that fit, and sets length() to 0. REQUIRES: !buffer->pinned().
   static void Reallocate(Reference& buffer, size_t capacity);
 
   Reference Share();
