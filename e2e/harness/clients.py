@@ -6,7 +6,7 @@ import subprocess
 
 from harness.process import die_with_parent
 from harness.settings import E2E
-from harness.waits import PATIENCE, SLOWNESS
+from harness.waits import PATIENCE
 
 LIBRARIES = ("redis_cli", "ioredis", "node_redis", "redis_py")
 _BASICS_SECONDS = 120
@@ -47,7 +47,6 @@ class Traffic:
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
             text=True,
-            env={**os.environ, "SLOTMESH_E2E_SLOWNESS": str(SLOWNESS)},
             preexec_fn=die_with_parent,
         )
         first = self._process.stdout.readline()

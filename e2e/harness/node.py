@@ -34,6 +34,7 @@ class Node:
             **({
                 "cluster-enabled": "yes",
                 "cluster-node-timeout": node_timeout(2000),
+                "repl-diskless-sync-delay": "0",  # The default makes each new replica wait 5 s.
             } if cluster else {}),
             **(options or {}),
         }

@@ -3,9 +3,9 @@
 import os
 import time
 
-# How many processes wanted each core when this one began: so much longer may everything take. Node
+# The factor by which other work on the machine slows a run down. e2e/run measures it once. Node
 # timeouts are longer by that, or nodes would take each other for dead.
-SLOWNESS = min(5.0, max(1.0, os.getloadavg()[0] / (os.cpu_count() or 1)))
+SLOWNESS = float(os.environ.get("SLOTMESH_E2E_SLOWNESS", "1"))
 # Limits are against hanging alone, and far above what is needed.
 PATIENCE = 6 * SLOWNESS
 
