@@ -3,6 +3,7 @@ workspace(name = "slotmesh")
 # Everything comes from Debian packages: the rule sets that Bazel itself asks for are local folders,
 # libraries are found through pkg-config. Nothing is downloaded.
 
+load("//bazel:peer_data.bzl", "peers")
 load("//bazel:shared.bzl", "shared_data")
 load("//bazel:system_library.bzl", "rapidcheck_library", "header_library", "system_library")
 
@@ -136,5 +137,7 @@ system_library(
     name = "luajit",
     packages = ["luajit"],
 )
+
+peers(name = "peers")
 
 shared_data(name = "shared")

@@ -37,11 +37,18 @@ cc_library(
     testonly = True,
     srcs = ["shared_data.cc"],
     hdrs = ["shared_data.h"],
-    data = [
-        "@shared//:rdb",
-        "@shared//:reference",
-    ],
+    data = ["@shared//:rdb"],
     visibility = ["//visibility:public"],
+    deps = ["@absl"],
+)
+
+cc_library(
+    name = "peer_data",
+    testonly = True,
+    srcs = ["peer_data.cc"],
+    hdrs = ["peer_data.h"],
+    visibility = ["//visibility:public"],
+    deps = ["@absl"],
 )
 
 cc_library(

@@ -1,35 +1,35 @@
-"""@shared: reference facts and data files that are kept beside the checkout, not in it.
+"""@shared: optional files of other projects, which stay outside the repository.
 
-The nearest folder `shared` above the workspace that holds reference/commands.json gives
-`:reference` and `:rdb`. In a checkout without one both are the single file `absent`; tests then
-skip what needs it and say so (bazel/shared_data.h).
+The nearest folder `shared` above the workspace gives `:rdb` from its data/rdb, and `:reference`
+from its reference. A target is empty if its folder is missing. The tests that need it then skip.
 """
 
 _BUILD = """
 package(default_visibility = ["//visibility:public"])
 
-filegroup(name = "reference", srcs = glob(["reference/**"]) or ["absent"])
+filegroup(name = "reference", srcs = glob(["reference/module-*.json"]))
 
-filegroup(name = "rdb", srcs = glob(["rdb/**"]) or ["absent"])
+filegroup(name = "rdb", srcs = glob(["rdb/*.rdb"]))
 """
 
 _MAX_DEPTH = 64
 
-def _shared_data_impl(ctx):
-    folder = ctx.path(Label("@//:WORKSPACE")).dirname
-    found = None
+def _nearest(workspace):
+    """Defaults to the place beside the workspace, where Bazel then notices a new folder."""
+    folder = workspace
     for _ in range(_MAX_DEPTH):
         if str(folder) == "/":
             break
         folder = folder.dirname
-        if folder.get_child("shared").get_child("reference").get_child("commands.json").exists:
-            found = folder.get_child("shared")
-            break
-    if found == None:
-        ctx.file("absent", "This checkout has no folder `shared` beside it.\n")
-    else:
-        ctx.symlink(found.get_child("reference"), "reference")
-        ctx.symlink(found.get_child("data").get_child("rdb"), "rdb")
+        shared = folder.get_child("shared")
+        if shared.get_child("reference").exists or shared.get_child("data").get_child("rdb").exists:
+            return shared
+    return (workspace.dirname or workspace).get_child("shared")
+
+def _shared_data_impl(ctx):
+    shared = _nearest(ctx.path(Label("@//:WORKSPACE")).dirname)
+    ctx.symlink(shared.get_child("reference"), "reference")
+    ctx.symlink(shared.get_child("data").get_child("rdb"), "rdb")
     ctx.file("BUILD", _BUILD)
 
 shared_data = repository_rule(

@@ -4,19 +4,20 @@
 #include <cstdlib>
 #include <filesystem>
 
+#include "absl/status/status.h"
+
 namespace slotmesh {
 
-std::optional<std::string> SharedFile(std::string_view name) {
+absl::StatusOr<std::string> SharedRdbFile(std::string_view name) {
   const char* const runfiles = std::getenv("TEST_SRCDIR");
   if (runfiles == nullptr) {
     std::fprintf(stderr, "TEST_SRCDIR is not set: run the test with `bazel test` or `bazel run`\n");
     std::abort();
   }
-  const std::filesystem::path folder = std::filesystem::path(runfiles) / "shared";
-  if (std::filesystem::exists(folder / "absent")) {
-    std::fprintf(stderr, "no shared files beside this checkout: not testing with %.*s\n",
-                 static_cast<int>(name.size()), name.data());
-    return std::nullopt;
+  const std::filesystem::path folder = std::filesystem::path(runfiles) / "shared" / "rdb";
+  if (!std::filesystem::exists(folder)) {
+    return absl::NotFoundError(
+        "optional: put the RDB files of Valkey's tests/assets in ../shared/data/rdb");
   }
   const std::filesystem::path file = folder / name;
   if (!std::filesystem::exists(file)) {

@@ -1,21 +1,20 @@
-// Where a test finds the reference facts and data files that are kept beside the checkout
+// Finds the optional RDB files of other projects, which stay outside the repository
 // (bazel/shared.bzl).
 //
-// For tests; they get the files by depending on //bazel:shared_data. Reads the environment that
-// Bazel gives.
+// For tests that Bazel runs. They get the files by depending on //bazel:shared_data.
 #ifndef SLOTMESH_BAZEL_SHARED_DATA_H_
 #define SLOTMESH_BAZEL_SHARED_DATA_H_
 
-#include <optional>
 #include <string>
 #include <string_view>
 
+#include "absl/status/statusor.h"
+
 namespace slotmesh {
 
-// The path of a file such as "reference/commands.json" or "rdb/redis70.rdb". Absent, having said so
-// on stderr, if this checkout has no shared files at all: then the test skips. A file that is
-// missing among shared files that are there ends the test's process.
-std::optional<std::string> SharedFile(std::string_view name);
+// The path of a file such as "encodings.rdb". If there are no such files at all, the error says
+// where to put them, and the test skips with that message. Aborts if only this file is missing.
+absl::StatusOr<std::string> SharedRdbFile(std::string_view name);
 
 }  // namespace slotmesh
 

@@ -1,6 +1,7 @@
 # End-to-end tests: real processes and real clients, run by e2e/run (./test does). Bazel runs only
-# the tests of the harness itself.
+# the tests of the harness itself, and the scripts that take reference data from the peers.
 
+load("//bazel:peer_data.bzl", "peer_data")
 load("//bazel:python.bzl", "python_test")
 
 filegroup(
@@ -16,4 +17,46 @@ python_test(
     size = "small",
     srcs = glob(["harness/*.py"]),
     main = "harness_test.py",
+)
+
+filegroup(
+    name = "peer_scripts",
+    srcs = glob(["peer_data/*.py"]) + [
+        "harness/__init__.py",
+        "harness/node.py",
+        "harness/ports.py",
+        "harness/process.py",
+        "harness/resp.py",
+        "harness/settings.py",
+        "harness/valkey.py",
+        "harness/waits.py",
+    ],
+)
+
+[
+    peer_data(
+        name = name,
+        files = [
+            "redis.json",
+            "valkey.json",
+        ],
+        peers = [
+            "redis",
+            "valkey",
+        ],
+    )
+    for name in [
+        "commands",
+        "directives",
+        "module_functions",
+    ]
+]
+
+peer_data(
+    name = "files",
+    files = [
+        "dump.rdb",
+        "expected.json",
+    ],
+    peers = ["debian_redis"],
 )

@@ -178,11 +178,12 @@ cc_test(
     name = "key_spec_commands_test",
     size = "small",
     srcs = ["key_spec_commands_test.cc"],
+    data = ["//e2e:peer_commands"],
     deps = [
         ":key_spec",
         ":movable_keys",
         ":sample_request",
-        "//bazel:shared_data",
+        "//bazel:peer_data",
         "@absl",
         "@gtest",
         "@nlohmann_json",

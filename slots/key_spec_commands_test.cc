@@ -1,14 +1,13 @@
-// Key specs of every command in reference/commands.json: read into KeySpec, and run over requests
+// Key specs of every command of the installed Valkey: read into KeySpec, and run over requests
 // that are made from the command's argument grammar, which marks its keys on its own.
 #include <algorithm>
 #include <fstream>
 #include <map>
-#include <optional>
 #include <random>
 #include <string>
 #include <vector>
 
-#include "bazel/shared_data.h"
+#include "bazel/peer_data.h"
 #include "gtest/gtest.h"
 #include "nlohmann/json.hpp"
 #include "slots/key_spec.h"
@@ -97,11 +96,11 @@ std::vector<uint32_t> WordsOf(const KeyRefs& keys) {
 class KeySpecCommandsTest : public testing::Test {
  protected:
   void SetUp() override {
-    const std::optional<std::string> path = SharedFile("reference/commands.json");
-    if (!path.has_value()) GTEST_SKIP() << "no shared files beside this checkout";
+    const absl::StatusOr<std::string> path = PeerFile("commands/valkey.json");
+    if (!path.ok()) GTEST_SKIP() << path.status().message();
     std::ifstream file(*path);
     commands_ = Json::parse(file);
-    ASSERT_EQ(commands_.size(), 405u);
+    ASSERT_EQ(commands_.size(), 425u);
   }
 
   std::vector<KeySpec> SpecsOf(const std::string& name) const {
@@ -165,14 +164,14 @@ TEST_F(KeySpecCommandsTest, EveryCommandsKeysAreThoseThatItsGrammarMarks) {
       if (HasFailure()) return;
     }
   }
-  EXPECT_EQ(with_specs, 193);
+  EXPECT_EQ(with_specs, 208);
 }
 
 TEST_F(KeySpecCommandsTest, ThoseWithoutSpecsHaveNoKeys) {
   for (const auto& [name, command] : commands_.items()) {
-    const bool not_only_channels = command.contains("key_specs") && name != "SPUBLISH" &&
-                                   name != "SSUBSCRIBE" && name != "SUNSUBSCRIBE";
-    EXPECT_EQ(MayHaveKeys(SpecsOf(name), FunctionOf(name)), not_only_channels) << name;
+    const bool has_keys = command.contains("key_specs") && name != "SPUBLISH" &&
+                          name != "SSUBSCRIBE" && name != "SUNSUBSCRIBE" && name != "CLUSTERSCAN";
+    EXPECT_EQ(MayHaveKeys(SpecsOf(name), FunctionOf(name)), has_keys) << name;
   }
 }
 

@@ -9,17 +9,19 @@ namespace {
 
 using Json = nlohmann::json;
 
-// Some flags stand there as the text "true".
-bool Flagged(const Json& argument, const char* name) {
-  const auto found = argument.find(name);
-  return found != argument.end() && (*found == true || *found == "true");
+bool Flagged(const Json& argument, const char* name) { return argument.value(name, false); }
+
+// True for a key, and for a block such as MSETEX's "key value".
+bool StartsWithKey(const Json& argument) {
+  const Json& type = argument.at("type");
+  return type == "key" || (type == "block" && StartsWithKey(argument.at("arguments").at(0)));
 }
 
 class Maker {
  public:
-  // `routes_channels`: the command's shard channels have specs, as keys do.
-  Maker(std::mt19937* random, bool routes_channels, SampleRequest* out)
-      : random_(*random), routes_channels_(routes_channels), out_(*out) {}
+  // `routed_name`: the argument that has a spec although it is no key, or empty.
+  Maker(std::mt19937* random, std::string routed_name, SampleRequest* out)
+      : random_(*random), routed_name_(std::move(routed_name)), out_(*out) {}
 
   void MakeAll(const Json& arguments) {
     for (const Json& argument : arguments) Make(argument);
@@ -33,12 +35,14 @@ class Maker {
     const std::string type = argument.at("type");
     int times = Flagged(argument, "multiple") ? Pick(1, 3) : 1;
     if (Flagged(argument, "optional") && Pick(0, 1) == 0) times = 0;
-    if (type == "key" && Flagged(argument, "multiple") && counted_keys_ >= 0) {
+    if (StartsWithKey(argument) && Flagged(argument, "multiple") && counted_keys_ >= 0) {
       times = counted_keys_;
       counted_keys_ = -1;
     }
     if (type == "key" && argument.value("token", "") == "KEYS") times = empty_key_ ? Pick(1, 3) : 0;
-    if (argument.value("name", "") == "ID" && stream_keys_ > 0) times = stream_keys_;
+    if (argument.at("name") == "id" && Flagged(argument, "multiple") && stream_keys_ > 0) {
+      times = stream_keys_;
+    }
     if (type == "key") stream_keys_ = times;
     for (int i = 0; i < times; ++i) MakeOnce(argument, type, i == 0);
   }
@@ -52,8 +56,7 @@ class Maker {
       Make(choices.at(Pick(0, static_cast<int>(choices.size()) - 1)));
     } else if (type == "block") {
       MakeAll(argument.at("arguments"));
-    } else if (type == "key" ||
-               (routes_channels_ && argument.value("name", "") == "shardchannel")) {
+    } else if (type == "key" || argument.at("name") == routed_name_) {
       out_.keys.emplace_back(out_.words.size(), argument.value("key_spec_index", 0));
       AddWord("key:" + std::to_string(out_.words.size()));
     } else if (argument.value("name", "") == "numkeys") {
@@ -79,7 +82,7 @@ class Maker {
   }
 
   std::mt19937& random_;
-  const bool routes_channels_;
+  const std::string routed_name_;
   SampleRequest& out_;
   int counted_keys_ = -1;   // What the last "numkeys" said, until its keys are made.
   int stream_keys_ = 0;     // As many IDs as keys.
@@ -91,7 +94,8 @@ class Maker {
 SampleRequest MakeSampleRequest(const std::string& name, const Json& command,
                                 std::mt19937* random) {
   SampleRequest request;
-  Maker maker(random, command.contains("key_specs"), &request);
+  const char* const routed_name = name == "CLUSTERSCAN" ? "cursor" : "shardchannel";
+  Maker maker(random, command.contains("key_specs") ? routed_name : "", &request);
   std::istringstream name_words(name);
   for (std::string word; name_words >> word;) maker.AddWord(word);
   maker.MakeAll(command.value("arguments", Json::array()));

@@ -1,6 +1,6 @@
 // Requests made up from the argument grammar of a command (COMMAND DOCS "arguments" as in
-// reference/commands.json), together with the words that this grammar says are keys. For tests: an
-// account of where keys are that does not go by key specs.
+// e2e/peer_data/commands.py), together with the words that this grammar says are keys. For tests:
+// an account of where keys are that does not go by key specs.
 #ifndef SLOTMESH_SLOTS_SAMPLE_REQUEST_H_
 #define SLOTMESH_SLOTS_SAMPLE_REQUEST_H_
 

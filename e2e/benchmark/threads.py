@@ -32,12 +32,11 @@ from benchmark.thread_goals import (
 )
 from benchmark.workloads import DATA, SMALL_HASH, WORKLOADS
 from harness import conda
-from harness.settings import ROOT, VALKEY_PACKAGE
+from harness.settings import REDIS_PACKAGE, ROOT, VALKEY_PACKAGE
 from harness.threads import Thread, io_threads, threads_of
 from harness.waits import wait_until
 
-_REDIS_PACKAGE = "redis-server=8.8.0"
-_PACKAGES = {VALKEY: VALKEY_PACKAGE, REDIS: _REDIS_PACKAGE, REDIS_ONE_CORE: _REDIS_PACKAGE}
+_PACKAGES = {VALKEY: VALKEY_PACKAGE, REDIS: REDIS_PACKAGE, REDIS_ONE_CORE: REDIS_PACKAGE}
 _BARE_BINARY = os.path.join(ROOT, "bazel-bin", "node", "net", "bare_server_bench")
 _THREADS_APART = (THREADED, REDIS)
 _WITH_IO_THREAD = (*_THREADS_APART, THREADED_ONE_CORE, REDIS_ONE_CORE, ALWAYS_ACTIVE)
@@ -201,7 +200,7 @@ def run(options: argparse.Namespace, ours: str, folder: str) -> str:
             json.dump({"speed": cells, "hash_bytes": hash_bytes}, file, indent=1)
     setting = (
         f"\nmedian of {options.rounds} rounds, {options.keys} keys, {options.clients} clients,"
-        f" peers {VALKEY_PACKAGE} and {_REDIS_PACKAGE}\n"
+        f" peers {VALKEY_PACKAGE} and {REDIS_PACKAGE}\n"
         f"server on core {options.server_core}, load on {options.client_core}\n"
         f"threads apart: {_threaded_cores(options)}"
     )

@@ -18,6 +18,8 @@ def conda_folder(package):
 # The peer of the differential test, as conda-forge names it; e2e/install_valkey puts it here.
 VALKEY_PACKAGE = "valkey-server=9.1.0"
 VALKEY_FOLDER = conda_folder(VALKEY_PACKAGE)
+# The newer Redis that benchmarks and e2e/peer_data use. e2e/install_valkey installs it too.
+REDIS_PACKAGE = "redis-server=8.8.0"
 
 
 @dataclasses.dataclass(frozen=True)

@@ -9,18 +9,18 @@ import random
 import shutil
 import signal
 import unittest
+from pathlib import Path
 
 from harness.contents import contents
 from harness.node import Node
 from harness.process import run
 from harness.resp import RespError
-from harness.settings import ROOT
 from harness.slots import hash_slot
 from harness.suite import ClusterTest, E2eTest
 from harness.waits import wait_until
+from peer_data.files import write_files
 
 LIBRARY = "#!lua name=kept\nredis.register_function('one', function() return 1 end)"
-SHARED = os.path.join(os.path.dirname(ROOT), "shared", "data", "rdb")
 
 
 def fill(connection):
@@ -215,16 +215,26 @@ class RdbTest(FilesTest):
         with open(f"{node.folder}/log", encoding="utf-8", errors="replace") as log:
             return log.read()
 
-    @unittest.skipUnless(os.path.isdir(SHARED), "no shared files beside this checkout")
-    def test_a_file_of_redis_7_0_has_what_is_expected_of_it(self):
-        node = self.node("redis70")
-        shutil.copy(f"{SHARED}/redis70.rdb", f"{node.folder}/dump.rdb")
+    def test_an_rdb_file_of_redis_holds_what_redis_reports(self):
+        self.check_files_of_redis("dump.rdb", {})
+
+    def test_an_append_only_folder_of_redis_holds_what_redis_reports(self):
+        self.check_files_of_redis("appendonlydir", {"appendonly": "yes"})
+
+    def check_files_of_redis(self, name, options):
+        written = Path(self.path("written"))
+        written.mkdir(parents=True, exist_ok=True)
+        write_files(shutil.which(self.settings.redis_binary), written)
+        node = self.node("reader", options)
+        shutil.move(written / name, node.folder)
         node.start()
-        with open(f"{SHARED}/redis70.expected.json", encoding="utf-8") as file:
-            databases = json.load(file)["databases"]
+        databases = json.loads((written / "expected.json").read_bytes())["databases"]
+        self.assertEqual(list(databases), ["0", "1", "9"])
+        self.assertEqual(node.call("FCALL_RO", "sample_one", 0), 1)
         with node.connect() as connection:
             for number, keys in databases.items():
                 connection.call("SELECT", number)
+                self.assertEqual(connection.call("DBSIZE"), len(keys))
                 for key, expected in keys.items():
                     with self.subTest(key):
                         self.check_key(connection, key, expected)

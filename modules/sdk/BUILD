@@ -61,6 +61,7 @@ python_test(
         "abi_constants.h",
         "api.inc",
         "api.txt",
+        "//e2e:peer_module_functions",
         "@shared//:reference",
     ],
     main = "api_test.py",

@@ -1,6 +1,9 @@
 #!/usr/bin/python3
-"""api.txt and the constants against what the reference says of the interface, and api.inc against
-api.txt."""
+"""Compares api.txt with the peers, and api.inc with api.txt.
+
+Only the peers' headers have the groups, versions and constants, and no package has those headers.
+The optional folder `shared` (bazel/shared.bzl) holds these facts.
+"""
 
 import importlib.machinery
 import importlib.util
@@ -8,9 +11,11 @@ import json
 import os
 import re
 import unittest
+from pathlib import Path
 
 FOLDER = os.path.dirname(os.path.abspath(__file__))
 REFERENCE = os.path.join("external", "shared", "reference")
+PEER_DATA = Path("e2e", "peer_data", "module_functions")
 # Valkey 8.1.0 has them, the list of the reference not yet.
 LATER_THAN_REFERENCE = {"GetFunctionExecutionState": ("scripting-engine", "valkey-8.1", "valkey")}
 # Strings, pointers and infinities: the reference has no numbers for them.
@@ -33,13 +38,9 @@ def text_of(name):
 
 
 def reference(case, name):
-    path = os.path.join(REFERENCE, name)
-    if not os.path.exists(path):
-        case.assertTrue(
-            os.path.exists(os.path.join("external", "shared", "absent")), f"{path} is missing"
-        )
-        case.skipTest("this checkout has no shared files")
-    with open(path, encoding="utf-8") as source:
+    if not os.path.isdir(REFERENCE):
+        case.skipTest(f"optional: put the headers' facts in ../shared/reference/{name}")
+    with open(os.path.join(REFERENCE, name), encoding="utf-8") as source:
         return json.load(source)
 
 
@@ -84,6 +85,18 @@ class GeneratedFile(unittest.TestCase):
             "SLOTMESH_MODULE_PRINTF(2, 3))\n",
             entries,
         )
+
+
+class AgainstPeers(unittest.TestCase):
+    def test_names_and_lineages(self) -> None:
+        if reason := (PEER_DATA / "skip_reason").read_text(encoding="utf-8"):
+            self.skipTest(reason)
+        wanted: dict[str, str] = {}
+        for peer in ("redis", "valkey"):
+            for name in json.loads((PEER_DATA / f"{peer}.json").read_bytes()):
+                wanted[name] = "both" if name in wanted else peer
+        listed = generator().read(text_of("api.txt"))
+        self.assertEqual({function.name: function.lineage for function in listed}, wanted)
 
 
 class AgainstReference(unittest.TestCase):

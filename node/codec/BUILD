@@ -117,10 +117,11 @@ cc_test(
     name = "dump_test",
     size = "small",
     srcs = ["dump_test.cc"],
+    data = ["//e2e:peer_files"],
     deps = [
         ":crc64",
         ":dump",
-        "//bazel:shared_data",
+        "//bazel:peer_data",
         "@absl",
         "@gtest",
         "@nlohmann_json",

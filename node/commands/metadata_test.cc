@@ -4,7 +4,6 @@
 #include <gtest/gtest.h>
 
 #include <nlohmann/json.hpp>
-#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -26,6 +25,7 @@
 #include "node/commands/sort.h"
 #include "node/commands/streams.h"
 #include "node/commands/strings.h"
+#include "node/commands/testing/reference_commands.h"
 #include "node/commands/transactions.h"
 #include "node/commands/zsets.h"
 
@@ -33,8 +33,8 @@ namespace slotmesh::node {
 namespace {
 
 TEST(Metadata, RowsAgreeWithTheReference) {
-  const std::optional<nlohmann::json> reference = LoadReference();
-  if (!reference) GTEST_SKIP();
+  const absl::StatusOr<nlohmann::json> reference = LoadReference();
+  if (!reference.ok()) GTEST_SKIP() << reference.status().message();
   size_t compared = 0;
   for (const auto rows : {StringCommands(), BitmapCommands(),          SetCommands(),
                           HashCommands(),   GenericCommands(),         MigrateCommands(),
@@ -49,8 +49,8 @@ TEST(Metadata, RowsAgreeWithTheReference) {
 }
 
 TEST(Metadata, AllCommandsOfTheGroupsAreHere) {
-  const std::optional<nlohmann::json> reference = LoadReference();
-  if (!reference) GTEST_SKIP();
+  const absl::StatusOr<nlohmann::json> reference = LoadReference();
+  if (!reference.ok()) GTEST_SKIP() << reference.status().message();
   const std::pair<std::string, std::vector<absl::Span<const CommandSpec>>> groups[] = {
       {"string", {StringCommands()}},
       {"set", {SetCommands()}},
@@ -60,7 +60,7 @@ TEST(Metadata, AllCommandsOfTheGroupsAreHere) {
       {"bitmap", {BitmapCommands()}},
       {"geo", {GeoCommands()}},
       {"hyperloglog", {HyperLogLogCommands()}},
-      {"sorted_set", {SortedSetReadCommands(), SortedSetWriteCommands()}},
+      {"sorted-set", {SortedSetReadCommands(), SortedSetWriteCommands()}},
   };
   for (const auto& [group, families] : groups) {
     ExpectGroupComplete(group, families, *reference);

@@ -64,12 +64,14 @@ cc_test(
     name = "directives_test",
     size = "small",
     srcs = ["directives_test.cc"],
+    data = ["//e2e:peer_directives"],
     deps = [
         ":directives",
-        "//bazel:shared_data",
+        "//bazel:peer_data",
         "//slots:strings",
         "@absl",
         "@gtest",
+        "@nlohmann_json",
     ],
 )
 

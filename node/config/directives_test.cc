@@ -3,13 +3,13 @@
 #include <gtest/gtest.h>
 
 #include <fstream>
-#include <optional>
+#include <nlohmann/json.hpp>
 #include <set>
 #include <sstream>
 #include <string>
 #include <vector>
 
-#include "bazel/shared_data.h"
+#include "bazel/peer_data.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -200,20 +200,29 @@ TEST(DirectivesTest, AlwaysActiveThreadsAreThoseThatNeedNoEvents) {
   EXPECT_EQ(Try("io-threads-always-active", "maybe"), "error: argument must be 'yes' or 'no'");
 }
 
-// Goal: every parameter that existing test suites use is known.
-TEST(DirectivesTest, AllReferenceParametersAreKnown) {
-  const std::optional<std::string> path = SharedFile("reference/config-parameters.txt");
-  if (!path.has_value()) GTEST_SKIP();
-  std::ifstream file(*path);
-  int known = 0;
-  for (std::string line; std::getline(file, line);) {
-    const std::string name = line.substr(0, line.find('\t'));
-    if (line.empty() || line[0] == '#') continue;
-    const Directive* directive = FindDirective(name);
-    EXPECT_NE(directive, nullptr) << name;
-    known += directive != nullptr ? 1 : 0;
+TEST(DirectivesTest, AllParametersOfThePeersAreKnown) {
+  // Redis 8.8 hides these from CONFIG GET *, and slotmesh lacks them.
+  const std::set<std::string> lacking = {"cluster-slot-migration-max-archived-tasks",
+                                         "cluster-slot-migration-sync-buffer-drain-timeout",
+                                         "lazyexpire-nested-arbitrary-keys"};
+  for (const char* peer : {"directives/valkey.json", "directives/redis.json"}) {
+    const absl::StatusOr<std::string> path = PeerFile(peer);
+    if (!path.ok()) GTEST_SKIP() << path.status().message();
+    std::ifstream file(*path);
+    const auto names = nlohmann::json::parse(file).get<std::vector<std::string>>();
+    for (const std::string& name : names) {
+      EXPECT_EQ(FindDirective(name) == nullptr, lacking.contains(name)) << name;
+    }
+    EXPECT_GE(names.size(), 230u) << peer;
   }
-  EXPECT_GE(known, 190);
+}
+
+// Valkey's test suite uses these. They exist only in files, older versions or special builds.
+TEST(DirectivesTest, ParametersThatNoPeerReportsAreKnown) {
+  for (const char* name : {"client-default-resp", "events-per-io-thread", "loadmodule",
+                           "rename-command", "req-res-logfile", "user"}) {
+    EXPECT_NE(FindDirective(name), nullptr) << name;
+  }
 }
 
 // A redis.conf that names one that is not known keeps the node from starting.

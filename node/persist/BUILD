@@ -578,7 +578,7 @@ cc_test(
     name = "rdb_test",
     size = "small",
     srcs = ["rdb_test.cc"],
-    data = glob(["testdata/*.rdb"]),
+    data = glob(["testdata/*.rdb"]) + ["//e2e:peer_files"],
     deps = [
         ":aof_commands",
         ":mapped_file",
@@ -586,6 +586,7 @@ cc_test(
         ":rdb_load",
         ":rdb_save",
         ":rdb_stream_loader",
+        "//bazel:peer_data",
         "//bazel:shared_data",
         "//node/codec:crc64",
         "//node/codec:rdb_format",

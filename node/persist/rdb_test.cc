@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "bazel/peer_data.h"
 #include "bazel/shared_data.h"
 #include "node/codec/crc64.h"
 #include "node/codec/rdb_format.h"
@@ -495,19 +496,30 @@ TEST(RdbTest, ArraysOfRedisLoad) {
   EXPECT_EQ(ContentsOf(read.engine().keyspace), ContentsOf(written.engine().keyspace));
 }
 
-TEST(RdbTest, FilesOfOthersLoad) {
-  for (const std::string_view name :
-       {"rdb/encodings.rdb", "rdb/hash-ziplist.rdb", "rdb/hash-zipmap.rdb",
-        "rdb/list-quicklist.rdb", "rdb/zset-ziplist.rdb", "rdb/redis70.rdb"}) {
-    const std::optional<std::string> path = SharedFile(name);
-    if (!path) return;
-    TestEngine engine({.families = AllTypes()});
-    const RdbLoadOptions options{.type_settings = engine.engine().type_settings};
-    const absl::StatusOr<RdbLoaded> loaded =
-        LoadRdbFile(*path, engine.engine().keyspace, options, [](size_t) {});
-    EXPECT_TRUE(loaded.ok()) << loaded.status();
-    LoadInPieces(MappedFile::Open(*path)->bytes(), engine, options, loaded);
-    EXPECT_GT(engine.engine().keyspace.size(), 0u) << name;
+void ExpectRdbFileLoads(const std::string& path) {
+  SCOPED_TRACE(path);
+  TestEngine engine({.families = AllTypes()});
+  const RdbLoadOptions options{.type_settings = engine.engine().type_settings};
+  const absl::StatusOr<RdbLoaded> loaded =
+      LoadRdbFile(path, engine.engine().keyspace, options, [](size_t) {});
+  EXPECT_TRUE(loaded.ok()) << loaded.status();
+  LoadInPieces(MappedFile::Open(path)->bytes(), engine, options, loaded);
+  EXPECT_GT(engine.engine().keyspace.size(), 0u);
+}
+
+TEST(RdbTest, FileOfTheInstalledRedisLoads) {
+  const absl::StatusOr<std::string> path = PeerFile("files/dump.rdb");
+  if (!path.ok()) GTEST_SKIP() << path.status().message();
+  ExpectRdbFileLoads(*path);
+}
+
+// No current server writes these encodings. The files come from Valkey's tests.
+TEST(RdbTest, FilesWithOldEncodingsLoad) {
+  for (const std::string_view name : {"encodings.rdb", "hash-ziplist.rdb", "hash-zipmap.rdb",
+                                      "list-quicklist.rdb", "zset-ziplist.rdb"}) {
+    const absl::StatusOr<std::string> path = SharedRdbFile(name);
+    if (!path.ok()) GTEST_SKIP() << path.status().message();
+    ExpectRdbFileLoads(*path);
   }
 }
 

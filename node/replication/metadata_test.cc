@@ -5,19 +5,19 @@
 #include <gtest/gtest.h>
 
 #include <nlohmann/json.hpp>
-#include <optional>
 
 #include "node/commands/generic.h"
 #include "node/commands/migrate.h"
 #include "node/commands/sort.h"
+#include "node/commands/testing/reference_commands.h"
 #include "node/replication/replication.h"
 
 namespace slotmesh::node {
 namespace {
 
 TEST(Metadata, RowsAgreeWithTheReference) {
-  const std::optional<nlohmann::json> reference = LoadReference();
-  if (!reference) GTEST_SKIP();
+  const absl::StatusOr<nlohmann::json> reference = LoadReference();
+  if (!reference.ok()) GTEST_SKIP() << reference.status().message();
   EXPECT_EQ(ExpectRowsAgree(ReplicationCommands(), *reference), 9u);
   ExpectGroupComplete("generic",
                       {GenericCommands(), MigrateCommands(), SortCommands(), ReplicationCommands()},

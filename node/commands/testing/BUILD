@@ -90,10 +90,17 @@ cc_library(
 
 cc_library(
     name = "metadata",
-    srcs = ["metadata.cc"],
-    hdrs = ["metadata.h"],
+    srcs = [
+        "metadata.cc",
+        "reference_commands.cc",
+    ],
+    hdrs = [
+        "metadata.h",
+        "reference_commands.h",
+    ],
+    data = ["//e2e:peer_commands"],
     deps = [
-        "//bazel:shared_data",
+        "//bazel:peer_data",
         "//node/command:argument_notation",
         "//node/command:command_info",
         "//node/command:spec",

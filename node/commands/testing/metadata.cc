@@ -4,11 +4,9 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
-#include <fstream>
 #include <nlohmann/json.hpp>
 #include <vector>
 
-#include "bazel/shared_data.h"
 #include "node/command/argument_notation.h"
 #include "node/command/command_info.h"
 #include "slots/strings.h"
@@ -33,13 +31,7 @@ std::string Upper(std::string_view text) {
   return upper;
 }
 
-std::vector<std::string> LowerAll(const json& list) {
-  std::vector<std::string> words;
-  for (const json& word : list) words.push_back(Lower(word));
-  return words;
-}
-
-// The reference is of version 8.1, so it lacks what came later.
+// After version 8.1, the rows merge the additions of Redis and Valkey, so no one peer has them.
 bool IsNewer(std::string_view since) { return since.substr(0, 3) > "8.1"; }
 
 // The row in the reference's form, as far as the reference says it.
@@ -81,8 +73,9 @@ json ArgumentsAsJson(const std::vector<Argument>& arguments) {
   json list = json::array();
   for (const Argument& argument : arguments) {
     if (IsNewer(argument.since)) continue;
-    json out = {{"name", argument.name}, {"type", std::string(argument.type)}};
-    if (!argument.token.empty()) out["token"] = std::string(argument.token);
+    // Valkey reports names in lower case and tokens in upper case.
+    json out = {{"name", Lower(argument.name)}, {"type", std::string(argument.type)}};
+    if (!argument.token.empty()) out["token"] = Upper(argument.token);
     if (argument.key_spec >= 0) out["key_spec_index"] = argument.key_spec;
     if (!argument.display.empty()) out["display"] = std::string(argument.display);
     if (!argument.since.empty()) out["since"] = std::string(argument.since);
@@ -98,29 +91,16 @@ json ArgumentsAsJson(const std::vector<Argument>& arguments) {
   return list;
 }
 
-// Without what the notation leaves out: summaries, and a display text that is the name.
-json WithoutTexts(json arguments) {
-  for (json& argument : arguments) {
-    argument.erase("summary");
-    // One row of the reference has it as a text.
-    if (argument.value("multiple", json()) == "true") argument["multiple"] = true;
-    if (argument.contains("display") && argument["display"] == argument["name"]) {
-      argument.erase("display");
-    }
+json WithoutNewerArguments(const json& arguments) {
+  json older = json::array();
+  for (json argument : arguments) {
+    if (IsNewer(argument.value("since", ""))) continue;
     if (argument.contains("arguments")) {
-      argument["arguments"] = WithoutTexts(argument["arguments"]);
+      argument["arguments"] = WithoutNewerArguments(argument["arguments"]);
     }
+    older.push_back(std::move(argument));
   }
-  return arguments;
-}
-
-// The reference's arguments as later versions have them, where more than an argument was added.
-json AsInLaterVersions(std::string_view name, json arguments) {
-  for (json& argument : arguments) {
-    // A polygon (9.0) has a centre of its own.
-    if (name.starts_with("GEOSEARCH") && argument["name"] == "from") argument["optional"] = true;
-  }
-  return arguments;
+  return older;
 }
 
 // The order of a key spec's flags says nothing.
@@ -134,21 +114,13 @@ json WithSortedFlags(json specs) {
 void ExpectFlags(const CommandSpec& row, const json& want) {
   std::vector<std::string> flags;
   for (const std::string_view flag : FlagNames(row)) flags.emplace_back(flag);
-  std::erase(flags, "movablekeys");
-  std::vector<std::string> wanted = LowerAll(want.value("command_flags", json::array()));
-  // Known to sentinels; COMMAND INFO does not show them.
-  std::erase(wanted, "sentinel");
-  std::erase(wanted, "only_sentinel");
-  // Since Valkey 9.1.
-  if (row.name == "reply" && want.value("container", "") == "CLIENT") {
-    wanted.emplace_back("no_multi");
-  }
-  EXPECT_THAT(flags, UnorderedElementsAreArray(wanted));
+  EXPECT_THAT(flags,
+              UnorderedElementsAreArray(want["command_flags"].get<std::vector<std::string>>()));
   const json doc_flags = want.value("doc_flags", json::array());
   EXPECT_EQ(Has(row.flags, Flag::kDeprecated),
-            std::find(doc_flags.begin(), doc_flags.end(), "DEPRECATED") != doc_flags.end());
+            std::find(doc_flags.begin(), doc_flags.end(), "deprecated") != doc_flags.end());
   EXPECT_EQ(Has(row.flags, Flag::kSysCmd),
-            std::find(doc_flags.begin(), doc_flags.end(), "SYSCMD") != doc_flags.end());
+            std::find(doc_flags.begin(), doc_flags.end(), "syscmd") != doc_flags.end());
 }
 
 void ExpectRow(const CommandSpec& row, const std::string& name, const json& want) {
@@ -156,21 +128,19 @@ void ExpectRow(const CommandSpec& row, const std::string& name, const json& want
   EXPECT_EQ(row.arity.value, want["arity"]);
   ExpectFlags(row, want);
   std::vector<std::string> categories;
-  for (const std::string_view category : AclCategories().NamesOf(row.acl)) {
+  for (const std::string_view category : AclCategories().NamesOf(row.acl | ImpliedAcl(row.flags))) {
     categories.emplace_back(category);
   }
   EXPECT_THAT(categories,
-              UnorderedElementsAreArray(LowerAll(want.value("acl_categories", json::array()))));
+              UnorderedElementsAreArray(want["acl_categories"].get<std::vector<std::string>>()));
   const std::vector<std::string> tips(row.tips.begin(), row.tips.end());
-  EXPECT_EQ(tips, LowerAll(want.value("command_tips", json::array())));
+  EXPECT_EQ(tips, want["command_tips"].get<std::vector<std::string>>());
   json keys = json::array();
   for (const KeySpec& spec : row.keys) {
     if (spec.is_routed()) keys.push_back(KeySpecAsJson(spec));
   }
   EXPECT_EQ(WithSortedFlags(keys), WithSortedFlags(want.value("key_specs", json::array())));
-  std::string group = want["group"];
-  std::replace(group.begin(), group.end(), '_', '-');
-  EXPECT_EQ(row.group, group);
+  EXPECT_EQ(row.group, want["group"].get<std::string>());
   EXPECT_EQ(row.since, want["since"].get<std::string>());
   EXPECT_EQ(row.deprecated_since, want.value("deprecated_since", ""));
   EXPECT_EQ(row.replaced_by.empty(), !want.contains("replaced_by"));
@@ -181,23 +151,17 @@ void ExpectRow(const CommandSpec& row, const std::string& name, const json& want
     EXPECT_FALSE(entry.change.empty());
   }
   std::vector<std::string> want_changed_in;
-  for (const json& entry : want.value("history", json::array()))
-    want_changed_in.push_back(entry[0]);
+  for (const json& entry : want.value("history", json::array())) {
+    if (!IsNewer(entry[0].get<std::string>())) want_changed_in.push_back(entry[0]);
+  }
   EXPECT_EQ(changed_in, want_changed_in);
   const auto arguments = ParseArguments(row.arguments);
   ASSERT_TRUE(arguments.has_value()) << row.arguments;
-  const json want_arguments = WithoutTexts(want.value("arguments", json::array()));
-  EXPECT_EQ(ArgumentsAsJson(*arguments), AsInLaterVersions(name, want_arguments));
+  EXPECT_EQ(ArgumentsAsJson(*arguments),
+            WithoutNewerArguments(want.value("arguments", json::array())));
 }
 
 }  // namespace
-
-std::optional<json> LoadReference() {
-  const auto path = SharedFile("reference/commands.json");
-  if (!path) return std::nullopt;
-  std::ifstream file(*path);
-  return json::parse(file);
-}
 
 void ForEachRow(absl::Span<const CommandSpec> rows, const std::string& parent,
                 const std::function<void(const CommandSpec&, const std::string&)>& visit) {
