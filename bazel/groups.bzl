@@ -38,6 +38,12 @@ QUICK_TO_COMPILE = select({
     "//conditions:default": [],
 })
 
+# For tests. It compiles in four fifths of the time of -O1. A test's own `copts` override it.
+_QUICKER_TO_COMPILE = select({
+    "//bazel:optimised": ["-Og"],
+    "//conditions:default": [],
+})
+
 def cc_library(name, srcs = [], hdrs = [], deps = [], copts = [], part = "main", **kwargs):
     """A library whose sources compile_in_groups() compiles.
 
@@ -81,8 +87,8 @@ def cc_test(name, srcs, deps, copts = [], linkopts = [], program = "unit", **kwa
       deps: its dependencies.
       copts: compiler options. They apply to all sources of the test's program.
       linkopts: linker options of that program.
-      program: tests with the same value share a program. Name another one for simulations, and
-        for a test that replaces malloc or another function of the whole process.
+      program: tests with the same value share a program. Name another one for tests with `copts`,
+        and for a test that replaces main, malloc or another function of the whole process.
       **kwargs: data, size, tags and the other attributes of any test.
     """
     native.cc_binary(
@@ -165,7 +171,7 @@ def _declare_program(name, tests):
     native.cc_binary(
         name = name,
         srcs = _declare_groups(name, _sources(files), _TEST_SOURCES_MAX),
-        copts = QUICK_TO_COMPILE + _union(tests, "copts") + _GROUP_COPTS,
+        copts = _QUICKER_TO_COMPILE + _union(tests, "copts") + _GROUP_COPTS,
         linkopts = _union(tests, "linkopts"),
         deps = _union(tests, "deps") + [name + ".files"],
         **common

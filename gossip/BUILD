@@ -160,6 +160,7 @@ cc_test(
     size = "small",
     srcs = ["cluster_sim_test.cc"],
     copts = SIMULATED,
+    program = "simulations",
     deps = [
         ":cluster_sim",
         "@gtest",
@@ -171,6 +172,7 @@ cc_test(
     size = "medium",
     srcs = ["chaos_sim_test.cc"],
     copts = SIMULATED,
+    program = "simulations",
     deps = [
         ":cluster_sim",
         "//gossip/sim:chaos",
@@ -199,6 +201,7 @@ cc_test(
     size = "medium",
     srcs = ["scale_sim_test.cc"],
     copts = SIMULATED,
+    program = "simulations",
     deps = [
         ":budget",
         ":cluster_sim",

@@ -355,6 +355,7 @@ cc_test(
         "testdata/*.lua",
         "testdata/*.script",
     ]),
+    program = "scripts",
     deps = [
         ":cli",
         ":fake_node_lib",

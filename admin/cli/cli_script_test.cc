@@ -197,7 +197,7 @@ INSTANTIATE_TEST_SUITE_P(Scripts, CliScript,
 
 int main(int argc, char** argv) {
   testing::InitGoogleTest(&argc, argv);
-  if (argc == 3 && std::string(argv[1]) == "--rewrite")
-    slotmesh::admin::rewrite_directory = argv[2];
+  if (argc >= 3 && std::string(argv[argc - 2]) == "--rewrite")
+    slotmesh::admin::rewrite_directory = argv[argc - 1];
   return RUN_ALL_TESTS();
 }

@@ -1,5 +1,5 @@
-# The headers of the standard library, Abseil and GoogleTest, parsed once for all sources. The macros
-# that compile C++ include them first. Sources include what they use all the same.
+# The headers of the standard library, Abseil and GoogleTest, parsed once for all sources. The
+# macros that compile C++ include them first. Sources include what they use all the same.
 
 load(":options.bzl", "precompiled_header")
 
@@ -11,11 +11,13 @@ config_setting(
 
 precompiled_header(
     name = "headers",
+    src = "headers.cc",
     deps = ["@absl"],
 )
 
 precompiled_header(
     name = "test_headers",
+    src = "test_headers.cc",
     deps = [
         ":headers",
         "@gtest",

@@ -10,18 +10,19 @@ PRECOMPILED = _options("headers")
 
 PRECOMPILED_FOR_TESTS = _options("test_headers")
 
-def precompiled_header(name, deps = []):
-    """A library with the header NAME.h, which has the text of NAME.cc, and its parsed form.
+def precompiled_header(name, src, deps = []):
+    """A library with a header of its own name, which has the text of `src`, and its parsed form.
 
     Args:
       name: the library.
+      src: the #include lines.
       deps: libraries whose macros the header needs. GCC ignores a parsed header if they differ.
     """
 
     # Compiled as any library is, so that GCC finds the flags it asks for; the object is the header.
     native.cc_library(
         name = name + "_object",
-        srcs = [name + ".cc"],
+        srcs = [src],
         copts = ["-x", "c++-header"],
         linkstatic = True,
         deps = deps,
@@ -33,7 +34,7 @@ def precompiled_header(name, deps = []):
     )
     native.genrule(
         name = name + "_text",
-        srcs = [name + ".cc"],
+        srcs = [src],
         outs = [name + ".h"],
         cmd = "cp $< $@",
     )

@@ -9,7 +9,6 @@ cc_library(
     srcs = ["main.cc"],
     visibility = ["//visibility:public"],
     deps = ["@gtest"],
-    alwayslink = True,
 )
 
 cc_binary(

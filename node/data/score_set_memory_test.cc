@@ -27,7 +27,7 @@ double BytesPerMember(uint64_t count, bool ascending) {
   const size_t before = Allocated();
   std::mt19937_64 random(3);
   ScoreSet set(1);
-  char name[15];
+  char name[32];
   for (uint64_t i = 0; i < count; ++i) {
     std::snprintf(name, sizeof(name), "member%08llu", static_cast<unsigned long long>(i));
     set.Insert(set.KeyOf({name, 14}),

@@ -32,7 +32,8 @@ class ByteAccount {
   explicit ByteAccount(const SlotTable& table) : table_(table) {}
 
   // Call before the key is created, changed or removed. `entry` is null if the key is absent.
-  void Open(const HashedKey& key, const Entry* entry);
+  // Not inlined, so that writes to a database without an account stay short.
+  [[gnu::noinline]] void Open(const HashedKey& key, const Entry* entry);
   // Closes all keys. REQUIRES: no change of an open key is still to come.
   uint64_t Total();
 
@@ -45,8 +46,7 @@ class ByteAccount {
 
   uint64_t Measure(const Entry& entry) const;
   uint64_t CountedFor(uint64_t hash, const Entry& entry);
-  // Inlined into a write, it makes GCC 12 warn about array bounds in Abseil's B-tree.
-  [[gnu::noinline]] void CloseOldest(size_t count);
+  void CloseOldest(size_t count);
 
   const SlotTable& table_;
   std::vector<OpenKey> open_;  // Oldest first. At most 2 * kKeptOpen.

@@ -47,7 +47,7 @@ TEST_F(BigArgumentTest, EveryFormOfSetSharesTheBufferUntilTheNextRequest) {
                                                  {"MSETEX", "1", "k", value_, "EX", "100"},
                                                  {"MSET", "other", value_, "k", value_}}) {
     SCOPED_TRACE(request[0]);
-    if (request[0].ends_with("NX")) Ask(*peer_, "DEL k\r\n");
+    if (request[0].ends_with("NX")) Ask(*peer_, "SET k small\r\nGETDEL k\r\n");
     Ask(*peer_, Multibulk(request));
     EXPECT_TRUE(entry("k").is_pinned());
     Ask(*peer_, "PING\r\n");

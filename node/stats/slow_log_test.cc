@@ -13,7 +13,7 @@ TEST(SlowLogTest, LongRequestsAreCutAndSayByHowMuch) {
   log.Add(words, 20'000, 1, "127.0.0.1:1", "");
   const SlowLog::Entry& entry = log.entries().front();
   ASSERT_EQ(entry.words.size(), 32u);
-  EXPECT_EQ(entry.words[1], std::string(128, 'x') + "... (72 more bytes)");
+  EXPECT_EQ(entry.words[1], std::string(128, 'x').append("... (72 more bytes)"));
   EXPECT_EQ(entry.words.back(), "... (9 more arguments)");
 }
 

@@ -412,6 +412,7 @@ cc_test(
     size = "small",
     srcs = ["ledger_delivery_test.cc"],
     copts = SIMULATED,
+    program = "simulations",
     deps = [
         ":cluster_sim",
         "@absl",
@@ -424,6 +425,7 @@ cc_test(
     size = "medium",
     srcs = ["ledger_sim_test.cc"],
     copts = SIMULATED,
+    program = "simulations",
     shard_count = 4,
     deps = [
         ":cluster_sim",
@@ -439,6 +441,7 @@ cc_test(
     size = "small",
     srcs = ["slow_hosts_sim_test.cc"],
     copts = SIMULATED,
+    program = "simulations",
     deps = [
         ":cluster_sim",
         "//gossip/sim:scheduler",

@@ -436,6 +436,7 @@ cc_test(
     name = "synced_sim_test",
     size = "medium",
     srcs = ["synced_sim_test.cc"],
+    program = "simulations",
     shard_count = 4,
     deps = [
         ":synced_sim",
@@ -451,6 +452,7 @@ cc_test(
     name = "control_sim_test",
     size = "medium",
     srcs = ["control_sim_test.cc"],
+    program = "simulations",
     shard_count = 4,
     deps = [
         ":control_sim",
@@ -467,6 +469,7 @@ cc_test(
     size = "medium",
     srcs = ["control_scale_sim_test.cc"],
     copts = SIMULATED,
+    program = "simulations",
     deps = [
         ":control_sim",
         "//slots:strings",
@@ -482,6 +485,7 @@ cc_test(
     srcs = ["control_scale_sim_test.cc"],
     copts = SIMULATED,
     env = {"SLOTMESH_SIM_NODES": "1000,2000"},
+    program = "simulations",
     tags = ["manual"],
     deps = [
         ":control_sim",
@@ -521,6 +525,7 @@ cc_test(
     name = "control_libraries_test",
     size = "medium",
     srcs = ["control_libraries_test.cc"],
+    program = "simulations",
     deps = [
         ":control_sim",
         "//node/resp:errors",
@@ -571,6 +576,7 @@ cc_test(
     name = "control_addresses_sim_test",
     srcs = ["control_addresses_sim_test.cc"],
     size = "medium",
+    program = "simulations",
     deps = [
         ":control_sim",
         "//gossip/sim:scheduler",
@@ -620,6 +626,7 @@ cc_test(
     name = "control_memory_test",
     size = "medium",
     srcs = ["control_memory_test.cc"],
+    program = "simulations",
     deps = [
         ":control_safety_fixture",
         "//gossip/sim:scheduler",
@@ -661,6 +668,7 @@ cc_test(
     name = "lost_data_sim_test",
     size = "small",
     srcs = ["lost_data_sim_test.cc"],
+    program = "simulations",
     deps = [
         ":control_safety_fixture",
         "//gossip/sim:scheduler",

@@ -248,6 +248,8 @@ cc_test(
     name = "move_sim_test",
     size = "medium",
     srcs = ["move_sim_test.cc"],
+    copts = ["-O1"],
+    program = "simulations",
     shard_count = 2,
     deps = [
         "//node/cluster/migration/testing:move_writers",
@@ -261,6 +263,8 @@ cc_test(
     name = "big_value_sim_test",
     size = "medium",
     srcs = ["big_value_sim_test.cc"],
+    copts = ["-O1"],
+    program = "simulations",
     deps = [
         "//node/cluster/migration/testing:big_value_requests",
         "//node/cluster/migration/testing:move_writers",
@@ -274,6 +278,8 @@ cc_test(
     name = "whole_move_test",
     size = "medium",
     srcs = ["whole_move_test.cc"],
+    copts = ["-O1"],
+    program = "simulations",
     deps = [
         ":entry_parts",
         ":records",
@@ -307,6 +313,8 @@ cc_test(
     name = "crash_sim_test",
     size = "medium",
     srcs = ["crash_sim_test.cc"],
+    copts = ["-O1"],
+    program = "simulations",
     deps = [
         "//node/cluster/migration/testing:move_world",
         "//slots:hash_slot",
@@ -319,6 +327,7 @@ cc_test(
     name = "safety_test",
     size = "medium",
     srcs = ["safety_test.cc"],
+    program = "simulations",
     deps = [
         "//node/cluster/migration/testing:move_world",
         "//node/resp:errors",
