@@ -1,5 +1,6 @@
 """Builds the linters' command lines for a set of files, and runs them."""
 
+import collections
 import dataclasses
 import functools
 import hashlib
@@ -8,11 +9,12 @@ import platform
 import re
 import shutil
 import subprocess
+import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
 import tools
-from selection import INCLUDE_FOLDERS, Includes, Language, is_test, language_of
+from selection import INCLUDE_FOLDERS, Includes, Language, group_of, is_test, language_of
 
 _CLANG_TIDY = "clang-tidy-14"  # Later versions have more checks, which the sources do not pass.
 _COMPILER_FLAGS = [f"-I{folder}" for folder in INCLUDE_FOLDERS]
@@ -23,6 +25,10 @@ _LANGUAGE_FLAGS = {
     Language.CXX: ["-std=c++20", "-fdelayed-template-parsing"],
     Language.HEADER: ["-xc++", "-std=c++20"],
 }
+# The linters' own code and settings.
+_SETTINGS = ("bazel/lint", ".clang-tidy", "ruff.toml")
+# In a command, this stands for a temporary source that includes the sources of a group.
+_GROUP = "GROUP.cc"
 _FLAKE8 = ("/usr/bin/flake8", "--max-line-length=100", "--extend-ignore=E203")
 _MYPY = ("/usr/bin/mypy", "--config-file=bazel/linters/mypy.ini")
 
@@ -36,6 +42,17 @@ class Check:
     command: tuple[str, ...]
     # All project files that decide the result. Empty if the result is not cached.
     inputs: tuple[str, ...] = ()
+
+
+def is_affected(check: Check, changed: set[str]) -> bool:
+    """True if a change to these paths can change the check's result."""
+    if any(path.startswith(_SETTINGS) for path in changed):
+        return True
+    if check.linter == "mypy":  # It follows imports into other folders.
+        return any(path.endswith(".py") for path in changed) or not changed.isdisjoint(check.paths)
+    # A header in bazel-bin is generated from the .proto file of the same name.
+    stems = tuple(f"bazel-bin/{p.removesuffix('proto')}" for p in changed if p.endswith(".proto"))
+    return any(path in changed or path.startswith(stems) for path in check.paths + check.inputs)
 
 
 def clang_tidy_is_unavailable() -> bool:
@@ -73,23 +90,29 @@ def _script_checks(files: dict[Language | None, list[str]]) -> Iterator[Check]:
 
 
 def _clang_tidy_checks(root: Path, files: dict[Language | None, list[str]]) -> Iterator[Check]:
-    """Each source is checked together with the new headers that it includes. A header gets a run
-    of its own only if no earlier run includes it."""
+    """Each group of sources is checked together with the new headers that it includes. A header
+    gets a run of its own only if no earlier run includes it."""
     includes = Includes(root)
     headers = set(files[Language.HEADER])
     covered: set[str] = set()
     for language, flags in _LANGUAGE_FLAGS.items():
-        closures = {path: includes.closure(path) for path in files[language]}
+        groups = collections.defaultdict(list)
+        for path in files[language]:
+            groups[group_of(root, path) if language == Language.CXX else path].append(path)
+        closures = {
+            tuple(group): set().union(*map(includes.closure, group)) for group in groups.values()
+        }
         # A header that includes another has the larger closure, so it runs first.
-        for path, closure in sorted(closures.items(), key=lambda item: -len(item[1])):
-            if path in covered:
+        for group, closure in sorted(closures.items(), key=lambda item: -len(item[1])):
+            if covered.issuperset(group):
                 continue
             covered |= closure
-            own = sorted((closure & headers) - {path})
-            pattern = "|".join(re.escape(header) for header in own or [path])
-            command = (_CLANG_TIDY, "--quiet", f"--header-filter=(^|/)({pattern})$", path, "--")
-            inputs = (".clang-tidy", *sorted(closure))
-            yield Check("clang-tidy", (path, *own), (*command, *flags, *_COMPILER_FLAGS), inputs)
+            paths = (*group, *sorted((closure & headers) - {*group}))
+            pattern = "|".join(map(re.escape, paths))
+            source = group[0] if len(group) == 1 else _GROUP
+            options = ("--quiet", "--config-file=.clang-tidy", f"--header-filter=(^|/)({pattern})$")
+            command = (_CLANG_TIDY, *options, source, "--", *flags, *_COMPILER_FLAGS)
+            yield Check("clang-tidy", paths, command, (".clang-tidy", *sorted(closure)))
 
 
 @functools.cache
@@ -106,6 +129,18 @@ def _key(root: Path, check: Check) -> str:
     return digest.hexdigest()
 
 
+def _execute(root: Path, check: Check) -> subprocess.CompletedProcess[str]:
+    environment = {**os.environ, "NODE_PATH": str(tools.node_modules())}
+    with tempfile.NamedTemporaryFile("w", suffix=".cc") as group:
+        lines = (f'#include "{path}"  // NOLINT\n' for path in check.paths if path.endswith(".cc"))
+        group.writelines(lines)
+        group.flush()
+        command = [group.name if word == _GROUP else word for word in check.command]
+        return subprocess.run(
+            command, cwd=root, env=environment, capture_output=True, text=True, check=False
+        )
+
+
 def run(root: Path, check: Check, passed: Path) -> str | None:
     """Returns the linter's output if the check fails, else None. A missing linter fails.
 
@@ -116,10 +151,7 @@ def run(root: Path, check: Check, passed: Path) -> str | None:
         mark = passed / _key(root, check) if check.inputs else None
         if mark and mark.exists():
             return None
-        environment = {**os.environ, "NODE_PATH": str(tools.node_modules())}
-        result = subprocess.run(
-            check.command, cwd=root, env=environment, capture_output=True, text=True, check=False
-        )
+        result = _execute(root, check)
     except FileNotFoundError as error:
         return str(error)
     if result.returncode != 0:

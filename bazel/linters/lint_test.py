@@ -1,6 +1,7 @@
 #!/usr/bin/python3
 """bazel/lint selects the new files, and each linter fails on a bad one."""
 
+import re
 import shutil
 import tempfile
 import unittest
@@ -20,6 +21,26 @@ _CONFIGURATIONS = (
 )
 _GOOD_C = "inline double Half(int n) { return n / 2.0; }\n"
 _BAD_C = "inline double Half(int n) { return 1.0 * (n / 2); }\n"
+_FINDINGS = """
+#include <string>
+#include <vector>
+#define TWICE(x) x * 2  // bugprone-macro-parentheses
+int _Name;  // clang-diagnostic-reserved-identifier
+namespace {
+void Take(std::string&&);
+size_t Size(std::string text) { return text.size(); }  // performance-unnecessary-value-param
+struct Big { Big(Big&&) {} };  // performance-noexcept-move-constructor
+size_t Use(std::string text, const std::string& name, const std::vector<std::string>& all) {
+  Take(std::move(text));
+  size_t size = text.size();  // bugprone-use-after-move
+  for (std::string one : all) size += one.size();  // performance-for-range-copy
+  const std::string first = name;  // performance-unnecessary-copy-initialization
+  if (size > 1) { ++size; } else { ++size; }  // bugprone-branch-clone
+  all.empty();  // bugprone-unused-return-value
+  return size + first.size() + sizeof(all);  // bugprone-sizeof-container
+}
+}
+"""
 _BAD_SHELL = "#!/bin/bash\nls $1\n"
 
 
@@ -92,6 +113,29 @@ class Selection(Tree):
         self.write("new/alone.h", "")
         self.assertEqual(self.paths("clang-tidy"), [("a_test.cc", "new/used.h"), ("new/alone.h",)])
 
+    def test_a_folder_has_one_group_of_sources_and_one_of_tests(self) -> None:
+        for path in ("x/a.cc", "x/b.cc", "x/a_test.cc", "x/b_test.cc", "y/a.cc"):
+            self.write(path, "")
+        self.write("x/main.cc", "int main() {}\n")
+        self.assertCountEqual(
+            self.paths("clang-tidy"),
+            [("x/a.cc", "x/b.cc"), ("x/a_test.cc", "x/b_test.cc"), ("y/a.cc",), ("x/main.cc",)],
+        )
+
+    def test_a_change_affects_the_checks_that_read_the_file(self) -> None:
+        self.write("x/a.cc", '#include "old/a.h"\n#include "p.pb.h"\n')
+        for path in ("old/a.h", "bazel-bin/p.pb.h", "y/a.cc", "tool.sh"):
+            self.write(path, "")
+
+        def affected(path: str) -> set[str]:
+            return {check.paths[0] for check in self.plan() if checks.is_affected(check, {path})}
+
+        self.assertEqual(affected("old/a.h"), {"x/a.cc"})
+        self.assertEqual(affected("tool.sh"), {"tool.sh"})
+        self.assertIn("x/a.cc", affected("p.proto"))
+        self.assertEqual(affected("README.md"), set())
+        self.assertEqual(affected(".clang-tidy"), {"x/a.cc", "y/a.cc", "tool.sh"})
+
 
 class Linters(Tree):
     def assert_finds(self, linter: str, path: str, good: str, bad: str, finding: str) -> None:
@@ -106,6 +150,16 @@ class Linters(Tree):
         for path in ("a.c", "a.cc", "a.h"):
             self.assert_finds("clang-tidy", path, _GOOD_C, _BAD_C, "bugprone-integer-division")
         self.assert_finds("clang-tidy", "a.cc", "", "int _Name;\n", "reserved-identifier")
+
+    def test_clang_tidy_finds_in_a_group_what_it_finds_alone(self) -> None:
+        _needs("clang-tidy-14")
+        self.write("b.cc", _FINDINGS)
+        alone = set(re.findall(r"b\.cc(:\d+:\d+: error.*)", self.failures("clang-tidy")))
+        self.write("a.cc", _GOOD_C.replace("Half", "Other"))
+        grouped = set(re.findall(r"b\.cc(:\d+:\d+: error.*)", self.failures("clang-tidy")))
+        self.assertEqual(grouped, alone)
+        for check in re.findall(r"// (\S+)", _FINDINGS):
+            self.assertIn(f"[{check},", "".join(grouped))
 
     def test_clang_tidy_reads_a_lone_header_as_cxx20(self) -> None:
         _needs("clang-tidy-14")

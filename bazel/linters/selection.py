@@ -11,6 +11,7 @@ OLD_FILES = "bazel/linters/old_files.txt"
 _SKIPPED_FOLDERS = {".git", "dist", "node_modules", "__pycache__"}
 _TEST_FOLDERS = ("e2e/differential/", "e2e/harness/", "e2e/promises/", "e2e/tests/")
 _INCLUDE = re.compile(rb'^[ \t]*#[ \t]*include[ \t]*["<]([^">\n]+)[">]', re.MULTILINE)
+_ENTRY_POINT = re.compile(rb"^int main\(|\bLLVMFuzzerTestOneInput\(|^BENCHMARK", re.MULTILINE)
 # bazel-bin holds the generated headers.
 INCLUDE_FOLDERS = (".", "bazel-bin", "modules/sdk")
 
@@ -65,6 +66,17 @@ def is_test(path: str) -> bool:
     """True for test cases and for the code that only they use."""
     stem = PurePosixPath(path).stem
     return stem.startswith("test_") or stem.endswith("_test") or path.startswith(_TEST_FOLDERS)
+
+
+def group_of(root: Path, path: str) -> str:
+    """A name that the C++ sources of a folder share if one compilation can include them all.
+
+    Tests stay apart from the code that they test, and a source with an entry point stays alone.
+    bazel/tidy/rules_names.py keeps the local names of the same groups distinct.
+    """
+    if _ENTRY_POINT.search((root / path).read_bytes()):
+        return path
+    return os.path.dirname(path) + ("/*_test.cc" if path.endswith("_test.cc") else "/*.cc")
 
 
 class Includes:
