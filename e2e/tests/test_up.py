@@ -70,7 +70,10 @@ class Debian12UpTest(_Up, E2eTest):
         self.assertRegex(self.shell(up), r"(?s)takes about \d+ minutes.*\[1 / 2\].*build took")
         # The system has no redis-cli. This machine's is in the same network.
         self.assertEqual([run(["sh", "-c", line]) for line in clients], ["OK\n", "OK\n"])
-        self.assertNotIn("first build", self.shell(up))
+        again = self.shell(up)
+        self.assertNotIn("first build", again)
+        self.assertEqual((again.count("redis-cli -c"), again.count("Stop it")), (1, 1))
+        self.assertIn("7005", self.shell(f"{again.rpartition(': ')[2]}; slotmesh status"))
         self.shell("./up --down")
 
 
