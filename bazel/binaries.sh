@@ -1,12 +1,12 @@
 # For ./up and ./test, which stand in the repository's root: builds the two programs and names them.
 
 TARGETS=(//node:slotmesh-node //admin:slotmesh)
-BUILD_OPTIONS=(-c opt)
+BUILD_OPTIONS=()
 [[ $(uname -m) != aarch64 ]] || BUILD_OPTIONS+=(--config=arm64)
 
-# Builds with optimisation. slotmesh starts slotmesh-node by name: it is found through PATH.
+# Arguments are further targets. slotmesh starts slotmesh-node by name: it is found through PATH.
 build_binaries() {
-  bazel build "${BUILD_OPTIONS[@]}" "${TARGETS[@]}" || return 1
+  bazel build "${BUILD_OPTIONS[@]}" "${TARGETS[@]}" "$@" || return 1
   local folder
   folder=$(dirname "$(readlink -f "$(node_binary)")")
   export PATH="$folder:$PATH"

@@ -60,3 +60,20 @@ peer_data(
     ],
     peers = ["debian_redis"],
 )
+
+python_test(
+    name = "runner_test",
+    size = "small",
+    srcs = glob(["runner/*.py"]),
+    main = "runner_test.py",
+)
+
+# What bazel/changes knows about the end-to-end tests.
+filegroup(
+    name = "subjects",
+    srcs = [
+        "runner/costs.txt",
+        "subjects.txt",
+    ] + glob(["tests/*.py"]),
+    visibility = ["//bazel/changes:__pkg__"],
+)

@@ -77,7 +77,7 @@ def _threaded_cores(options: argparse.Namespace) -> _Cores:
 def _binary(name: str, ours: str, options: argparse.Namespace) -> str:
     if name == BARE:
         if not os.path.exists(_BARE_BINARY):
-            raise SystemExit("the bare rows need: bazel build -c opt //node/net:bare_server_bench")
+            raise SystemExit("the bare rows need: bazel build //node/net:bare_server_bench")
         return _BARE_BINARY
     if name not in _PACKAGES:
         return os.path.realpath(options.baseline if name == BASELINE else ours)

@@ -1,0 +1,95 @@
+#!/usr/bin/python3
+"""`./test --changed` selects the tests that depend on a change."""
+
+import tempfile
+import unittest
+from pathlib import Path
+
+import bazel_tests
+import e2e_tests
+
+TIDY = "//bazel/tidy:tidy_test"
+
+
+def rule(kind, label, *inputs, tag="", output=""):
+    parts = [f'<rule-input name="{name}"/>' for name in inputs]
+    parts += [f'<list name="tags"><string value="{tag}"/></list>'] if tag else []
+    parts += [f'<rule-output name="{output}"/>'] if output else []
+    return f'<rule class="{kind}" name="{label}">{"".join(parts)}</rule>'
+
+
+RULES = (
+    rule("cc_library", "//a:x", "//a:x.cc", "//a:main.part", "//a:x.pb.h"),
+    rule("cc_library", "//a:y", "//a:y.cc", "//a:main.part"),
+    rule("cc_library", "//a:main.part", "//a:x.cc", "//a:y.cc", tag="group"),
+    rule("genrule", "//a:proto", "//a:x.proto", output="//a:x.pb.h"),
+    rule("sh_test", "//a:y_test", "//a:y", "//a:corpus/one"),
+    rule("sh_test", "//a/b:x_test", "//a:x"),
+    rule("sh_test", "//a/b:large_test", "//a:x", tag="manual"),
+    rule("sh_test", "//c:other_test"),
+    rule("sh_test", TIDY),
+)
+
+
+class BazelTests(unittest.TestCase):
+    def selected(self, path, deleted=False):
+        graph = bazel_tests.Graph(f"<query>{''.join(RULES)}</query>")
+        found = graph.tests([path], {path} if deleted else set())
+        self.assertIn(TIDY, found)
+        return sorted(found - {TIDY})
+
+    def test_a_file_selects_its_dependents_and_not_those_of_its_group(self):
+        self.assertEqual(self.selected("a/x.cc"), ["//a/b:x_test"])
+        self.assertEqual(self.selected("a/x.proto"), ["//a/b:x_test"])
+        self.assertEqual(self.selected("a/corpus/one"), ["//a:y_test"])
+        self.assertEqual(self.selected("README.md"), [])
+
+    def test_a_build_file_or_a_deleted_file_selects_the_dependents_of_its_package(self):
+        self.assertEqual(self.selected("a/BUILD"), ["//a/b:x_test", "//a:y_test"])
+        self.assertEqual(self.selected("a/corpus/two", deleted=True), self.selected("a/BUILD"))
+
+    def test_a_macro_selects_all(self):
+        self.assertEqual(len(self.selected("bazel/groups.bzl")), 3)
+
+
+class EndToEndTests(unittest.TestCase):
+    def setUp(self):
+        self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        for path, text in {
+            "subjects.txt": "# Text.\n*.py *.md:\nx/y*: test_a.One\nx/*: test_a\n  test_c\n",
+            "harness/low.py": "",
+            "harness/high.py": "from harness import low\n",
+            "tests/test_a.py": "from harness.high import name\n",
+            "tests/test_b.py": "import test_a\n",
+            "tests/test_c.py": "",
+        }.items():
+            (self.root / "e2e" / path).parent.mkdir(parents=True, exist_ok=True)
+            (self.root / "e2e" / path).write_text(text)
+
+    def selected(self, *paths):
+        return sorted(e2e_tests.tests(self.root, list(paths)))
+
+    def test_python_selects_what_imports_it(self):
+        self.assertEqual(self.selected("e2e/harness/low.py"), ["test_a", "test_b"])
+        self.assertEqual(self.selected("e2e/tests/test_b.py"), ["test_b"])
+
+    def test_the_first_matching_row_decides(self):
+        self.assertEqual(self.selected("x/y.cc"), ["test_a.One"])
+        self.assertEqual(self.selected("x/y.cc", "x/z.cc"), ["test_a", "test_c"])
+        self.assertEqual(self.selected("x/README.md"), [])
+
+    def test_a_path_without_a_row_selects_all(self):
+        self.assertEqual(self.selected("new/z.cc"), ["test_a", "test_b", "test_c"])
+
+
+class Subjects(unittest.TestCase):
+    def test_the_table_names_only_tests_that_exist(self):
+        recorded = Path("e2e/runner/costs.txt").read_text().split()
+        known = e2e_tests.all_modules(Path()) | set(recorded)
+        named = {name for _, names in e2e_tests.read_subjects(Path()) for name in names}
+        self.assertEqual(named - known, set())
+        self.assertTrue(named)
+
+
+if __name__ == "__main__":
+    unittest.main()
