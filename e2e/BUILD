@@ -68,7 +68,7 @@ python_test(
     main = "runner_test.py",
 )
 
-# What bazel/changes knows about the end-to-end tests.
+# The test of bazel/changes checks subjects.txt against these files.
 filegroup(
     name = "subjects",
     srcs = [

@@ -7,7 +7,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-# What Bazel writes for a test without a report of its own.
+# Bazel writes this report for a test that writes none.
 SCRIPT_REPORT = """<testsuites><testsuite><testcase name="script" status="run"/><system-out>
 test_sun (__main__.Sky.test_sun) ... skipped "it's night"
 test_stars (__main__.Sky.test_stars) ... ok
