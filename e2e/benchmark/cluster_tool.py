@@ -103,7 +103,7 @@ def _fill(subject: Subject) -> None:
 
 @contextlib.contextmanager
 def _formed(settings: Settings, folder: str, primaries: int, replicas: int) -> Iterator[Subject]:
-    cluster = Cluster(settings, folder, primaries * (1 + replicas), {"repl-diskless-sync-delay": 0})
+    cluster = Cluster(settings, folder, primaries * (1 + replicas))
     try:
         cluster.start()
         cluster.form(replicas)

@@ -124,7 +124,7 @@ def run(options: argparse.Namespace, settings: Settings, folder: str) -> str:
     lines = [f"a primary and two replicas, node timeout {_TIMEOUT_MS} ms; seconds without writes"]
     for mode in _MODES:
         cluster = Cluster(settings, os.path.join(folder, mode), 3, {
-            "cluster-node-timeout": str(_TIMEOUT_MS), "repl-diskless-sync-delay": "0",
+            "cluster-node-timeout": str(_TIMEOUT_MS),
             "write-safety": mode,
         })
         try:

@@ -79,7 +79,6 @@ class SyncedShardTest(E2eTest):
         """A primary with all slots, its replicas, and nodes that only vote."""
         options = {
             "cluster-node-timeout": node_timeout(1000),
-            "repl-diskless-sync-delay": "0",
             "write-safety": "synced",
             **(options or {}),
         }

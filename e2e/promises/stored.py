@@ -20,7 +20,6 @@ SMALL_MAX = 16  # Elements of a value in its small encoding.
 _OPTIONS = {
     "appendonly": "yes",
     "appendfsync": "always",
-    "repl-diskless-sync-delay": "0",
     **{name: SMALL_MAX for name in (
         "hash-max-listpack-entries", "list-max-listpack-size", "set-max-intset-entries",
         "set-max-listpack-entries", "zset-max-listpack-entries", "stream-node-max-entries",

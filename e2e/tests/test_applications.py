@@ -25,7 +25,6 @@ OPTIONS = {
     "write-safety": "synced",
     "min-in-sync": 1,  # A shard of two nodes accepts writes while one is down.
     "shutdown-on-sigterm": "failover",
-    "repl-diskless-sync-delay": 0,
 }
 # Each application runs so many new jobs after each fault. They include every kind that it has.
 JOBS_PER_PHASE = 5

@@ -106,7 +106,6 @@ class BigMoveToCopiesTest(E2eTest):
         self.cluster = Cluster(self.settings, self.path(self._testMethodName), 6, {
             "appendonly": "yes",
             "auto-aof-rewrite-min-size": "1mb",
-            "repl-diskless-sync-delay": "0",
             "enable-debug-command": "yes",
             # Filling and the digest of so much may take longer than the usual one.
             "cluster-node-timeout": node_timeout(30_000),

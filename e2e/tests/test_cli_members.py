@@ -15,8 +15,6 @@ from harness.suite import E2eTest, slotmesh_only
 from harness.tls import Certificates, TlsNode
 from harness.waits import PATIENCE, wait_until
 
-OPTIONS = {"repl-diskless-sync-delay": 0}
-
 
 class CliTest(E2eTest):
     def setUp(self):
@@ -66,7 +64,7 @@ class NamesTest(CliTest):
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
-        cls.cluster = Cluster(cls.settings, cls.folder, 4, OPTIONS)
+        cls.cluster = Cluster(cls.settings, cls.folder, 4)
         cls.addClassCleanup(cls.cluster.close)
         cls.cluster.nodes[1].options["cluster-announce-hostname"] = "second.invalid"
         cls.cluster.start()
@@ -140,7 +138,7 @@ class OwnClusterTest(CliTest):
         files = Certificates(self.path("tls"))
         tls = ["--tls", "--tls-cert", files.certificate, "--tls-key", files.key,
                "--tls-ca", files.ca]
-        first, second = (self.start(TlsNode(files, self.settings, self.folder, OPTIONS))
+        first, second = (self.start(TlsNode(files, self.settings, self.folder))
                          for _ in range(2))
         self.variables["SLOTMESH_NODE"] = first.address
         self.cli("create", first.address, "--yes", *tls)
@@ -152,8 +150,8 @@ class OwnClusterTest(CliTest):
         self.assertEqual(self.json("call", second.node_id(), "ROLE", *tls)["reply"][0], "master")
 
     def test_fresh_node_without_a_password_joins_a_cluster_with_one(self):
-        member = self.start(PasswordNode(self.settings, self.folder, OPTIONS))
-        fresh = self.start(Node(self.settings, self.folder, OPTIONS))
+        member = self.start(PasswordNode(self.settings, self.folder))
+        fresh = self.start(Node(self.settings, self.folder))
         login = ["--password", member.password, "--node", member.address]
         self.cli("create", member.address, *login)
         added = self.cli("add-node", fresh.address, *login)
@@ -161,8 +159,8 @@ class OwnClusterTest(CliTest):
         self.assertEqual(self.row(fresh, *login)["id"], fresh.node_id())
 
     def test_fresh_replica_is_refused_until_it_can_log_in_to_its_primary(self):
-        member = self.start(PasswordNode(self.settings, self.folder, OPTIONS))
-        fresh = self.start(Node(self.settings, self.folder, OPTIONS))
+        member = self.start(PasswordNode(self.settings, self.folder))
+        fresh = self.start(Node(self.settings, self.folder))
         self.variables = {"SLOTMESH_NODE": member.address, "SLOTMESH_PASSWORD": member.password}
         self.cli("create", member.address)
         self.cli("replace-node", member.port, fresh.address, code=1)
@@ -220,7 +218,7 @@ class JsonTest(CliTest):
 
     def test_every_command_prints_json_when_it_succeeds(self):
         self.covered = set()
-        first, second, third = (self.start(Node(self.settings, self.folder, OPTIONS))
+        first, second, third = (self.start(Node(self.settings, self.folder))
                                 for _ in range(3))
         self.variables["SLOTMESH_NODE"] = first.address
         self.succeeds("create", first.address, second.address)
@@ -284,7 +282,7 @@ class JsonTest(CliTest):
         self.await_replica(third, first)
         self.succeeds("failover", f"localhost:{third.port}", "--yes")
         self.await_replica(first, third)
-        fourth, fifth = (self.start(Node(self.settings, self.folder, OPTIONS)) for _ in range(2))
+        fourth, fifth = (self.start(Node(self.settings, self.folder)) for _ in range(2))
         self.variables["SLOTMESH_NODE"] = third.address
         self.succeeds("replace-node", first.port, fourth.address, "--yes")
         self.cli("add-node", fifth.address, "--replica-of", third.port)

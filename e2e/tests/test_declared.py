@@ -26,7 +26,6 @@ class Pod(SinglePortNode):
     def __init__(self, settings, folder, ordinal, options):
         super().__init__(settings, folder, {
             "appendonly": "yes",
-            "repl-diskless-sync-delay": 0,
             "cluster-announce-hostname": f"db-{ordinal}.test",
             "availability-zone": f"zone-{ordinal // 2 % 2}",
             **options,

@@ -17,7 +17,6 @@ class DiscardedTailTest(E2eTest):
     def test_what_the_successor_does_not_have_is_counted(self):
         self.cluster = Cluster(self.settings, self.path("tail"), 3, {
             "cluster-node-timeout": node_timeout(1000),
-            "repl-diskless-sync-delay": "0",
         })
         self.addCleanup(self.cluster.close)
         self.cluster.start()

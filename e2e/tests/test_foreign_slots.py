@@ -59,7 +59,7 @@ class ForeignSlotsTest(FilesTest):
     @unittest.skipUnless(valkey_binary(), "Valkey is not installed: run e2e/install_valkey")
     def test_files_and_streams_of_an_atomic_move_in_valkey_load(self):
         valkey = dataclasses.replace(self.settings, kind="redis", redis_binary=valkey_binary())
-        options = {"appendonly": "yes", "appendfsync": "always", "repl-diskless-sync-delay": 0}
+        options = {"appendonly": "yes", "appendfsync": "always"}
         cluster = Cluster(valkey, self.path("valkey"), 3, options)
         self.addCleanup(cluster.close)
         cluster.start()

@@ -14,8 +14,7 @@ FAILOVERS = 8
 @slotmesh_only("leases that are handed over")
 class GracefulFailoverTest(E2eTest):
     def run_failovers(self, options):
-        self.cluster = Cluster(self.settings, self.path(self._testMethodName), 3,
-                               {"repl-diskless-sync-delay": "0", **options})
+        self.cluster = Cluster(self.settings, self.path(self._testMethodName), 3, options)
         self.addCleanup(self.cluster.close)
         self.cluster.start()
         nodes = self.cluster.nodes

@@ -20,8 +20,7 @@ TAGS = tag_of_each_slot()
 class ShardsTest(E2eTest):
     def form(self, size, replicas=0, options=None):
         """Returns the primaries of a new cluster. Each has KEYS keys in its first slot."""
-        options = {"cluster-node-timeout": node_timeout(1000), "repl-diskless-sync-delay": "0",
-                   **(options or {})}
+        options = {"cluster-node-timeout": node_timeout(1000), **(options or {})}
         self.cluster = Cluster(self.settings, self.path(self._testMethodName), size, options)
         self.addCleanup(self.cluster.close)
         self.cluster.start()

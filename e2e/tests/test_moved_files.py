@@ -25,7 +25,6 @@ class MovedFilesTest(E2eTest):
         size = 3 * (1 + self.replicas)
         self.cluster = Cluster(self.settings, self.path(self._testMethodName), size, {
             "appendonly": "yes",
-            "repl-diskless-sync-delay": "0",
             "auto-aof-rewrite-percentage": "0",
         })
         self.addCleanup(self.cluster.close)

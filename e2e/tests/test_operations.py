@@ -11,21 +11,19 @@ from harness.resp import RespError
 from harness.suite import E2eTest, slotmesh_only
 from harness.waits import node_timeout, wait_until
 
-OPTIONS = {"repl-diskless-sync-delay": "0"}
-
 
 @slotmesh_only("its command line")
 class OperationsTest(E2eTest):
     def cluster_of(self, primaries):
         """Each primary with one replica."""
-        cluster = Cluster(self.settings, self.path(self._testMethodName), 2 * primaries, OPTIONS)
+        cluster = Cluster(self.settings, self.path(self._testMethodName), 2 * primaries)
         self.addCleanup(cluster.close)
         cluster.start()
         cluster.form(replicas=1)
         return cluster
 
     def fresh_node(self, cluster):
-        node = Node(self.settings, self.path(self._testMethodName), OPTIONS)
+        node = Node(self.settings, self.path(self._testMethodName))
         self.addCleanup(node.release)
         node.start()
         cluster.nodes.append(node)
@@ -126,7 +124,7 @@ class OperationsTest(E2eTest):
         self.assertEqual(node.call("DBSIZE"), 1)
 
     def test_survivors_decide_alone_when_the_majority_is_lost(self):
-        options = {**OPTIONS, "cluster-node-timeout": node_timeout(1000)}
+        options = {"cluster-node-timeout": node_timeout(1000)}
         cluster = Cluster(self.settings, self.path(self._testMethodName), 6, options)
         self.addCleanup(cluster.close)
         cluster.start()
@@ -155,7 +153,7 @@ class OperationsTest(E2eTest):
             cluster.slotmesh("remove-node", rows[node.address]["id"], node=rest[0])
 
     def test_two_nodes_and_an_arbiter_lose_nothing(self):
-        options = {**OPTIONS, "cluster-node-timeout": node_timeout(1000), "write-safety": "synced",
+        options = {"cluster-node-timeout": node_timeout(1000), "write-safety": "synced",
                    "min-in-sync": "1"}
         cluster = Cluster(self.settings, self.path(self._testMethodName), 2, options)
         arbiter = Node(self.settings, self.path(self._testMethodName),

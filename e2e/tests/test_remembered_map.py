@@ -15,7 +15,6 @@ OPTIONS = {
     "appendonly": "yes",
     "cluster-node-timeout": node_timeout(1000),
     "cluster-require-full-coverage": "no",
-    "repl-diskless-sync-delay": "0",
 }
 KEYS = [f"key:{i}" for i in range(100)]
 

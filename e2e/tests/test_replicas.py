@@ -22,7 +22,6 @@ def key_in(first, last, prefix="k"):
 class ReplicasTest(E2eTest):
     def nodes_up(self, count, options=None):
         folder = self.path(self._testMethodName)
-        options = {"repl-diskless-sync-delay": "0", **(options or {})}
         self.cluster = Cluster(self.settings, folder, count, options)
         self.addCleanup(self.cluster.close)
         self.cluster.start()

@@ -93,7 +93,7 @@ class FailoverCommandTest(FilesTest):
 class ShardTest(FreshClusterTest):
     primaries = 1
     replicas = 1
-    options = {"repl-diskless-sync-delay": "0", "appendonly": "yes", "appendfsync": "always"}
+    options = {"appendonly": "yes", "appendfsync": "always"}
 
     def setUp(self):
         super().setUp()

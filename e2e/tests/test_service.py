@@ -83,7 +83,7 @@ class ServiceTest(E2eTest):
 
     def test_members_resolve_names_fail_over_and_restart(self):
         options = {"appendonly": "yes", "cluster-announce-hostname": "localhost",
-                   "logfile": "server.log", "repl-diskless-sync-delay": 0}
+                   "logfile": "server.log"}
         cluster = Cluster(self.settings, self.path("six"), 6, options,
                           make_node=lambda i, *of_node: FilteredNode(*of_node))
         self.addCleanup(cluster.close)

@@ -22,8 +22,7 @@ def voters(cluster):
 class ShutdownFailoverTest(E2eTest):
     def check_handover(self, stop, options=None):
         # Without a handover, the replica could take over only after this timeout.
-        options = {"cluster-node-timeout": node_timeout(60_000), "repl-diskless-sync-delay": 0,
-                   **(options or {})}
+        options = {"cluster-node-timeout": node_timeout(60_000), **(options or {})}
         cluster = Cluster(self.settings, self.path(self._testMethodName), 3, options)
         self.addCleanup(cluster.close)
         cluster.start()

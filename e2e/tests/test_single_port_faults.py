@@ -40,7 +40,7 @@ class Counter(threading.Thread):
 
 class SinglePortFaultsTest(SinglePortTest):
     replicas = 1
-    options = {"cluster-node-timeout": node_timeout(1000), "repl-diskless-sync-delay": "0",
+    options = {"cluster-node-timeout": node_timeout(1000),
                "appendonly": "yes", "min-in-sync": "1"}
 
     @classmethod

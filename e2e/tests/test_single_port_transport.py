@@ -47,7 +47,6 @@ class WholeValuesTest(SinglePortTest):
     replicas = 1
     options = {
         "loadmodule": module("blobs"),
-        "repl-diskless-sync-delay": 0,
     }
 
     def setUp(self):

@@ -14,7 +14,7 @@ SET_BYTES = 33  # *3 $3 SET $3 key $5 value
 @slotmesh_only("Redis has it from another version on")
 class SlotStatsTest(E2eTest):
     def setUp(self):
-        options = {"cluster-slot-stats-enabled": "yes", "repl-diskless-sync-delay": "0"}
+        options = {"cluster-slot-stats-enabled": "yes"}
         self.cluster = Cluster(self.settings, self.path(self._testMethodName), 2, options)
         self.addCleanup(self.cluster.close)
         self.cluster.start()

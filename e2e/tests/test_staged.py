@@ -27,7 +27,6 @@ class StagedTest(E2eTest):
             "appendonly": "yes",
             "appendfsync": "always",
             "cluster-node-timeout": node_timeout(1500),
-            "repl-diskless-sync-delay": "0",
         })
         self.addCleanup(self.cluster.close)
         self.cluster.start()

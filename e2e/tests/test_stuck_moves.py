@@ -115,7 +115,6 @@ class InterruptedMoveTest(ClusterTest):
 
 class InterruptedByFailoverTest(FreshClusterTest):
     replicas = 1
-    options = {"repl-diskless-sync-delay": 0}
 
     @slotmesh_only("the ledger remembers open slots")
     def test_fix_finishes_a_move_whose_source_and_target_failed_over(self):

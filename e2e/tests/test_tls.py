@@ -30,8 +30,7 @@ class TlsClusterTest(E2eTest):
             cls.settings,
             cls.folder,
             6,
-            {"repl-diskless-sync-delay": 0},
-            lambda i, *of_node: TlsNode(cls.certificates, *of_node),
+            make_node=lambda i, *of_node: TlsNode(cls.certificates, *of_node),
         )
         cls.addClassCleanup(cls.cluster.close)
         cls.clear_port = lease_port()

@@ -16,7 +16,6 @@ from harness.suite import E2eTest, slotmesh_only
 from harness.waits import wait_until
 
 ATOMIC = "--cluster-use-atomic-slot-migration"
-OPTIONS = {"repl-diskless-sync-delay": 0}
 
 
 class ConfigFileNode(Node):
@@ -58,7 +57,7 @@ class ValkeyCliTest(E2eTest):
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
-        cls.cluster = Cluster(cls.settings, cls.folder, 6, OPTIONS,
+        cls.cluster = Cluster(cls.settings, cls.folder, 6, None,
                               lambda _, *arguments: ConfigFileNode(*arguments))
         cls.addClassCleanup(cls.cluster.close)
         cls.cluster.start()
@@ -76,7 +75,7 @@ class ValkeyCliTest(E2eTest):
         self.assertIn(f"[OK] {SLOT_COUNT} keys in 3 primaries.", tool("info", self.address))
 
     def new_node(self, **keywords):
-        node = Node(self.settings, self.folder, OPTIONS, **keywords)
+        node = Node(self.settings, self.folder, **keywords)
         self.addCleanup(node.release)
         node.start()
         return node

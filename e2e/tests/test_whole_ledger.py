@@ -25,7 +25,6 @@ def described(cluster):
 class OneShardTest(SinglePortTest):
     primaries = 1
     replicas = 1
-    options = {"repl-diskless-sync-delay": "0"}
 
     def test_a_deletion_drops_the_keys_on_all_copies_and_keeps_other_clients_writing(self):
         primary, replica = self.cluster.nodes

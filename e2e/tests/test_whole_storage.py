@@ -141,7 +141,7 @@ class WholeFilesTest(E2eTest):
         self.assert_loads_by_index(self.settings)
 
     def test_a_replica_outside_the_cluster_stops_before_a_database_that_it_lacks(self):
-        _, node = self.cluster({"repl-diskless-sync-delay": 0})
+        _, node = self.cluster()
         log = self.path("outsider.log")
         options = {"replicaof": f"{node.host} {node.port}", "logfile": log}
         outsider = Node(self.settings, self.folder, options, cluster=False)
@@ -165,7 +165,6 @@ class WholeCopiesTest(SinglePortTest):
     options = {
         "enable-debug-command": "yes",
         "propagation-error-behavior": "panic",
-        "repl-diskless-sync-delay": 0,
     }
 
     def setUp(self):
