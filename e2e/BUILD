@@ -23,6 +23,7 @@ filegroup(
     name = "peer_scripts",
     srcs = glob(["peer_data/*.py"]) + [
         "harness/__init__.py",
+        "harness/load.py",
         "harness/node.py",
         "harness/ports.py",
         "harness/process.py",

@@ -1,10 +1,14 @@
 #!/usr/bin/python3
 """The harness's own arithmetic and protocol: what all end-to-end tests trust."""
 
+import os
 import socket
+import subprocess
+import sys
 import threading
 import unittest
 
+from harness.load import runs_niced
 from harness.ports import lease_port
 from harness.resp import Connection, Push, RespError, encode, parse
 from harness.slots import crc16, hash_slot, tag_of_each_slot
@@ -80,6 +84,22 @@ class Protocol(unittest.TestCase):
 
     def test_requests(self):
         self.assertEqual(encode(["a", b"\0", 12]), b"*3\r\n$1\r\na\r\n$1\r\n\0\r\n$2\r\n12\r\n")
+
+
+class Load(unittest.TestCase):
+    def test_only_a_runnable_process_with_a_high_nice_value_yields(self):
+        line = b"7 (a) R b) %s 1 7 7 0 -1 0 0 0 0 0 5 5 0 0 20 %d 1 0"
+        self.assertTrue(runs_niced(line % (b"R", 19)))
+        self.assertFalse(runs_niced(line % (b"R", 0)))
+        self.assertFalse(runs_niced(line % (b"S", 19)))
+
+    def test_a_program_outside_the_runner_measures_the_load(self):
+        program = ("from harness import load; load.slowness = lambda: 3.5\n"
+                   "from harness import waits; print(waits.node_timeout(1000))")
+        shown = subprocess.check_output(
+            [sys.executable, "-Bc", program], cwd=os.path.dirname(__file__), env={}
+        )
+        self.assertEqual(shown, b"3500\n")
 
 
 class Waits(unittest.TestCase):

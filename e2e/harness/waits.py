@@ -3,9 +3,12 @@
 import os
 import time
 
-# The factor by which other work on the machine slows a run down. e2e/run measures it once. Node
-# timeouts are longer by that, or nodes would take each other for dead.
-SLOWNESS = float(os.environ.get("SLOTMESH_E2E_SLOWNESS", "1"))
+from harness import load
+
+# The factor by which other work on the machine slows a run down. Node timeouts are longer by that,
+# or nodes would take each other for dead. One process measures it, and its children inherit it.
+SLOWNESS = float(os.environ.get("SLOTMESH_E2E_SLOWNESS") or load.slowness())
+os.environ["SLOTMESH_E2E_SLOWNESS"] = str(SLOWNESS)
 # Limits are against hanging alone, and far above what is needed.
 PATIENCE = 6 * SLOWNESS
 
