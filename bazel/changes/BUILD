@@ -8,6 +8,7 @@ python_test(
     srcs = [
         "bazel_tests.py",
         "e2e_tests.py",
+        "//bazel/common",
     ],
     data = ["//e2e:subjects"],
     main = "changes_test.py",

@@ -9,6 +9,8 @@ import os
 import xml.etree.ElementTree
 from collections.abc import Iterable
 
+from reachability import reachable
+
 QUERY = ("bazel", "query", "--noshow_progress", "--noimplicit_deps", "--output=xml", "//...")
 # The style test reads the whole checkout, and does not declare its inputs.
 _ALWAYS = {"//bazel/tidy:tidy_test"}
@@ -41,21 +43,17 @@ class Graph:
 
     def tests(self, changed: Iterable[str], deleted: set[str]) -> set[str]:
         """The tests that depend on the `changed` paths, of which `deleted` no longer exist."""
-        pending: list[str] = []
+        starts: list[str] = []
         for path in changed:
             if path.endswith(_DEFINES_THE_BUILD):
                 return set(self._tests)
             package = self._package_of(path)
             # A deleted file may have been in any glob of its package.
             if os.path.basename(path) == "BUILD" or path in deleted:
-                pending += self._rules_of[package]
+                starts += self._rules_of[package]
             else:
-                pending.append(f"//{package}:{os.path.relpath(path, package or '.')}")
-        reached = set(pending)
-        while pending:
-            further = self._dependents[pending.pop()] - reached
-            reached |= further
-            pending += further
+                starts.append(f"//{package}:{os.path.relpath(path, package or '.')}")
+        reached = reachable(starts, lambda label: self._dependents[label])
         return (reached | _ALWAYS) & self._tests
 
     def _package_of(self, path: str) -> str:

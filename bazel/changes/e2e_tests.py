@@ -6,6 +6,8 @@ import fnmatch
 from collections.abc import Iterable
 from pathlib import Path
 
+from reachability import reachable
+
 SUBJECTS = "e2e/subjects.txt"
 _IMPORTED_FOLDERS = ("differential", "harness", "kube", "peer_data", "promises", "tests")
 
@@ -49,13 +51,7 @@ def _importers(root: Path, paths: list[str]) -> set[str]:
         for file in root.glob(f"e2e/{folder}/*.py"):
             for name in _imports(file):
                 importers[name].add(_module_name(str(file.relative_to(root))))
-    pending = [_module_name(path) for path in paths]
-    reached = set(pending)
-    while pending:
-        further = importers[pending.pop()] - reached
-        reached |= further
-        pending += further
-    return reached
+    return reachable(map(_module_name, paths), lambda name: importers[name])
 
 
 def tests(root: Path, changed: list[str]) -> set[str]:

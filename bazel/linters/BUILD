@@ -10,6 +10,7 @@ python_test(
         "checks.py",
         "selection.py",
         "tools.py",
+        "//bazel/common",
     ],
     data = [
         "eslint.config.js",

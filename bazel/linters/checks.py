@@ -1,6 +1,7 @@
 """Builds the linters' command lines for a set of files, and runs them."""
 
 import collections
+import contextlib
 import dataclasses
 import functools
 import hashlib
@@ -14,7 +15,8 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import tools
-from selection import INCLUDE_FOLDERS, Includes, Language, group_of, is_test, language_of
+from selection import INCLUDE_FOLDERS, Includes, Language, is_test, language_of
+from source_groups import group_of
 
 _CLANG_TIDY = "clang-tidy-14"  # Later versions have more checks, which the sources do not pass.
 _COMPILER_FLAGS = [f"-I{folder}" for folder in INCLUDE_FOLDERS]
@@ -26,7 +28,8 @@ _LANGUAGE_FLAGS = {
     Language.HEADER: ["-xc++", "-std=c++20"],
 }
 # The linters' own code and settings.
-_SETTINGS = ("bazel/lint", ".clang-tidy", "ruff.toml")
+_SETTINGS_FILES = {"bazel/lint", ".clang-tidy", "ruff.toml"}
+_SETTINGS_FOLDERS = ("bazel/common/", "bazel/linters/")
 # In a command, this stands for a temporary source that includes the sources of a group.
 _GROUP = "GROUP.cc"
 _FLAKE8 = ("/usr/bin/flake8", "--max-line-length=100", "--extend-ignore=E203")
@@ -46,7 +49,7 @@ class Check:
 
 def is_affected(check: Check, changed: set[str]) -> bool:
     """True if a change to these paths can change the check's result."""
-    if any(path.startswith(_SETTINGS) for path in changed):
+    if any(path in _SETTINGS_FILES or path.startswith(_SETTINGS_FOLDERS) for path in changed):
         return True
     if check.linter == "mypy":  # It follows imports into other folders.
         return any(path.endswith(".py") for path in changed) or not changed.isdisjoint(check.paths)
@@ -98,7 +101,8 @@ def _clang_tidy_checks(root: Path, files: dict[Language | None, list[str]]) -> I
     for language, flags in _LANGUAGE_FLAGS.items():
         groups = collections.defaultdict(list)
         for path in files[language]:
-            groups[group_of(root, path) if language == Language.CXX else path].append(path)
+            text = (root / path).read_text(encoding="utf-8", errors="replace")
+            groups[group_of(path, text) if language == Language.CXX else path].append(path)
         closures = {
             tuple(group): set().union(*map(includes.closure, group)) for group in groups.values()
         }
@@ -129,13 +133,22 @@ def _key(root: Path, check: Check) -> str:
     return digest.hexdigest()
 
 
-def _execute(root: Path, check: Check) -> subprocess.CompletedProcess[str]:
-    environment = {**os.environ, "NODE_PATH": str(tools.node_modules())}
+@contextlib.contextmanager
+def _command_line(check: Check) -> Iterator[list[str]]:
+    """The check's command. If it has a group, the group's source exists until the context ends."""
+    if _GROUP not in check.command:
+        yield list(check.command)
+        return
     with tempfile.NamedTemporaryFile("w", suffix=".cc") as group:
         lines = (f'#include "{path}"  // NOLINT\n' for path in check.paths if path.endswith(".cc"))
         group.writelines(lines)
         group.flush()
-        command = [group.name if word == _GROUP else word for word in check.command]
+        yield [group.name if word == _GROUP else word for word in check.command]
+
+
+def _execute(root: Path, check: Check) -> subprocess.CompletedProcess[str]:
+    environment = {**os.environ, "NODE_PATH": str(tools.node_modules())}
+    with _command_line(check) as command:
         return subprocess.run(
             command, cwd=root, env=environment, capture_output=True, text=True, check=False
         )

@@ -134,7 +134,9 @@ class Selection(Tree):
         self.assertEqual(affected("tool.sh"), {"tool.sh"})
         self.assertIn("x/a.cc", affected("p.proto"))
         self.assertEqual(affected("README.md"), set())
-        self.assertEqual(affected(".clang-tidy"), {"x/a.cc", "y/a.cc", "tool.sh"})
+        self.assertEqual(affected("bazel/lint_notes.md"), set())
+        for path in (".clang-tidy", "bazel/lint", "bazel/linters/mypy.ini", "bazel/common/a.py"):
+            self.assertEqual(affected(path), {"x/a.cc", "y/a.cc", "tool.sh"}, path)
 
 
 class Linters(Tree):

@@ -5,13 +5,14 @@ import os
 import re
 from pathlib import Path, PurePosixPath
 
+from reachability import reachable
+
 # The output of `git ls-tree -r --name-only 537e48f`. Never add a line to it.
 OLD_FILES = "bazel/linters/old_files.txt"
 
 _SKIPPED_FOLDERS = {".git", "dist", "node_modules", "__pycache__"}
 _TEST_FOLDERS = ("e2e/differential/", "e2e/harness/", "e2e/promises/", "e2e/tests/")
 _INCLUDE = re.compile(rb'^[ \t]*#[ \t]*include[ \t]*["<]([^">\n]+)[">]', re.MULTILINE)
-_ENTRY_POINT = re.compile(rb"^int main\(|\bLLVMFuzzerTestOneInput\(|^BENCHMARK", re.MULTILINE)
 # bazel-bin holds the generated headers.
 INCLUDE_FOLDERS = (".", "bazel-bin", "modules/sdk")
 
@@ -68,17 +69,6 @@ def is_test(path: str) -> bool:
     return stem.startswith("test_") or stem.endswith("_test") or path.startswith(_TEST_FOLDERS)
 
 
-def group_of(root: Path, path: str) -> str:
-    """A name that the C++ sources of a folder share if one compilation can include them all.
-
-    Tests stay apart from the code that they test, and a source with an entry point stays alone.
-    bazel/tidy/rules_names.py keeps the local names of the same groups distinct.
-    """
-    if _ENTRY_POINT.search((root / path).read_bytes()):
-        return path
-    return os.path.dirname(path) + ("/*_test.cc" if path.endswith("_test.cc") else "/*.cc")
-
-
 class Includes:
     """Follows #include lines through the project's headers. It ignores #if, so it finds at least
     the headers that a compiler reads."""
@@ -89,13 +79,7 @@ class Includes:
 
     def closure(self, path: str) -> set[str]:
         """`path` and every project header that it includes, directly or not."""
-        found, pending = {path}, [path]
-        while pending:
-            for header in self._included_by(pending.pop()):
-                if header not in found:
-                    found.add(header)
-                    pending.append(header)
-        return found
+        return reachable([path], self._included_by)
 
     def _included_by(self, path: str) -> list[str]:
         if path not in self._direct:

@@ -5,7 +5,7 @@ load("//bazel:python.bzl", "python_test")
 MODULES = glob(
     ["*.py"],
     exclude = ["*_unit_test.py"],
-)
+) + ["//bazel/common"]
 
 python_test(
     name = "tidy_test",

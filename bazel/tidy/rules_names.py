@@ -9,10 +9,9 @@ import re
 from collections.abc import Iterator
 
 from cxx_scan import Declaration, Scan, outside_parentheses
+from source_groups import group_of
 from sources import Finding, Source
 
-# A source with one of these is a program of its own.
-_ENTRY_POINT = re.compile(r"^int main\(|\bLLVMFuzzerTestOneInput\(|^BENCHMARK", re.MULTILINE)
 _TYPE = re.compile(r"(?:class|struct|union|enum(?: class)?|concept) (\w+)(?:$| final| =| :)")
 _ALIAS = re.compile(r"(?:using|namespace) (\w+) =")
 _NO_NAME = re.compile(r"(?:using|namespace|static_assert|template|class|struct|enum|[A-Z_]+\()")
@@ -61,8 +60,8 @@ def check_all(sources: list[Source]) -> Iterator[Finding]:
     for source in sources:
         if source.suffix == ".h":
             in_headers.update(Names(source).declared)
-        elif source.suffix == ".cc" and not _ENTRY_POINT.search(source.code):
-            together[source.folder, source.name.endswith("_test.cc")].append(Names(source))
+        elif source.suffix == ".cc":
+            together[group_of(source.path, source.code)].append(Names(source))
     for files in together.values():
         yield from _check_together(files, in_headers)
 

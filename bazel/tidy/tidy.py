@@ -18,19 +18,21 @@ import pwd
 import sys
 import time
 
-import formatting
-import rules_build
-import rules_functions
-import rules_include
-import rules_names
-import rules_references
-import rules_state
-import rules_text
-from sources import Finding, read_tree
+_HERE = os.path.dirname(os.path.realpath(__file__))
+sys.path.append(os.path.join(_HERE, "..", "common"))
+
+import formatting  # noqa: E402
+import rules_build  # noqa: E402
+import rules_functions  # noqa: E402
+import rules_include  # noqa: E402
+import rules_names  # noqa: E402
+import rules_references  # noqa: E402
+import rules_state  # noqa: E402
+import rules_text  # noqa: E402
+from sources import Finding, read_tree  # noqa: E402
 
 _PER_FILE = (rules_text, rules_functions, rules_include, rules_state)
 _ALLOW_FILE = "bazel/tidy/allow.txt"
-_HERE = os.path.dirname(os.path.realpath(__file__))
 
 
 class Allowances:
