@@ -9,7 +9,7 @@ namespace {
 std::string Redirect(std::string_view kind, const RouteDecision& decision, EndpointType type,
                      bool tls, IpFamily family) {
   return StrCat(kind, decision.slot, " ", RedirectHost(*decision.target, type, family), ":",
-                ClientPort(*decision.target, tls));
+                RedirectPort(*decision.target, tls));
 }
 
 }  // namespace
@@ -36,6 +36,15 @@ uint16_t ClientPort(const NodeInfo& node, bool tls) {
   const uint16_t wanted = tls ? node.tls_port : node.port;
   const uint16_t other = tls ? node.port : node.tls_port;
   return wanted != 0 ? wanted : other;
+}
+
+uint16_t RedirectPort(const NodeInfo& node, bool tls) {
+  const auto shown = [&node](bool with_tls) {
+    const uint16_t announced = with_tls ? node.for_clients.tls_port : node.for_clients.port;
+    if (announced != 0) return announced;
+    return with_tls ? node.tls_port : node.port;
+  };
+  return shown(tls) != 0 ? shown(tls) : shown(!tls);
 }
 
 std::string RouteErrorText(const RouteDecision& decision, EndpointType type, bool tls,

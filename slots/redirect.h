@@ -26,8 +26,13 @@ std::string_view ClientIp(const NodeInfo& node, IpFamily family);
 std::string_view RedirectHost(const NodeInfo& node, EndpointType type,
                               IpFamily family = IpFamily::kV4);
 
-// The port for clients with or without TLS. A node that has only the other kind gives that one.
+// The client port with or without TLS, as other members dial it. A node that has only the other
+// kind gives that one.
 uint16_t ClientPort(const NodeInfo& node, bool tls);
+
+// The port that redirects and the CLUSTER commands show: the one announced for clients, if any, and
+// otherwise ClientPort().
+uint16_t RedirectPort(const NodeInfo& node, bool tls);
 
 // The error reply, without "-" and line end: "MOVED 3999 10.0.0.2:7001", "CLUSTERDOWN Hash slot not
 // served". REQUIRES: !decision.served().

@@ -58,6 +58,19 @@ TEST(Redirect, PortByTransport) {
             "MOVED 3999 h:7101");
 }
 
+TEST(Redirect, OnlyClientsSeeThePortsAnnouncedForThem) {
+  NodeInfo node{.ip = "h", .port = 7001, .tls_port = 7101, .for_clients = {.port = 30001}};
+  const RouteDecision ask = To(RouteOutcome::kAsk, &node);
+  EXPECT_EQ(RouteErrorText(ask, EndpointType::kIp, false), "ASK 3999 h:30001");
+  EXPECT_EQ(RouteErrorText(ask, EndpointType::kIp, true), "ASK 3999 h:7101");
+  node.for_clients.tls_port = 30101;
+  EXPECT_EQ(RouteErrorText(ask, EndpointType::kIp, true), "ASK 3999 h:30101");
+  EXPECT_EQ(ClientPort(node, false), 7001);
+  EXPECT_EQ(ClientPort(node, true), 7101);
+  const NodeInfo only_tls{.tls_port = 7101, .for_clients = {.tls_port = 30101}};
+  EXPECT_EQ(RedirectPort(only_tls, false), 30101);
+}
+
 TEST(RedirectDeathTest, AServedRequestHasNoError) {
   EXPECT_DEATH(RouteErrorText({}, EndpointType::kIp, false), "check failed");
 }

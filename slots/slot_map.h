@@ -43,6 +43,16 @@ struct NodeLabels {
   friend bool operator==(const NodeLabels&, const NodeLabels&) = default;
 };
 
+// The ports that clients see in place of a member's own, as behind a load balancer. Members never
+// dial them. 0 means that clients see the member's own port.
+struct AnnouncedPorts {
+  uint16_t port = 0;      // cluster-announce-client-port.
+  uint16_t tls_port = 0;  // cluster-announce-client-tls-port.
+
+  bool empty() const { return *this == AnnouncedPorts(); }
+  friend bool operator==(const AnnouncedPorts&, const AnnouncedPorts&) = default;
+};
+
 // A member's addresses. Ports are 0 where the member does not have that listener.
 struct NodeInfo {
   NodeId id;
@@ -57,6 +67,7 @@ struct NodeInfo {
   bool voter = false;    // Votes in the ledger.
   bool arbiter = false;  // Votes only: no data, no slots.
   NodeLabels labels;
+  AnnouncedPorts for_clients;
 
   friend bool operator==(const NodeInfo&, const NodeInfo&) = default;
 };

@@ -51,6 +51,11 @@ class Layout {
     Add(std::string_view(node.zone));
     Add(uint64_t{node.voter});
     Add(uint64_t{node.arbiter});
+    // Versions before protocol 4 compute the same digest while no member announces such ports.
+    if (!node.for_clients.empty()) {
+      Add(uint64_t{node.for_clients.port});
+      Add(uint64_t{node.for_clients.tls_port});
+    }
     // Versions of the program that know no labels agree with this one while there are none.
     if (node.labels.empty()) return;
     Add(std::string_view(node.labels.human_name));

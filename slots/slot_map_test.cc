@@ -180,6 +180,8 @@ TEST(SlotMap, DigestCoversEveryField) {
       [](SlotMapData& d) { ++d.nodes[0].tls_port; },
       [](SlotMapData& d) { ++d.nodes[0].bus_port; },
       [](SlotMapData& d) { ++d.nodes[0].http_port; },
+      [](SlotMapData& d) { ++d.nodes[0].for_clients.port; },
+      [](SlotMapData& d) { ++d.nodes[0].for_clients.tls_port; },
       [](SlotMapData& d) { d.nodes[0].voter = true; },
       [](SlotMapData& d) { d.nodes[4].arbiter = false; },
       [](SlotMapData& d) { d.nodes.pop_back(); },

@@ -116,6 +116,21 @@ class AnnounceTest(E2eTest):
                    "another node shows that it is gone")
         self.wait_ok(nodes)
 
+    def test_clients_see_the_port_for_clients_and_a_replica_does_not_dial_it(self):
+        primary, replica = self.start([Node(self.settings, self.path(self._testMethodName))
+                                       for _ in range(2)])
+        name = primary.node_id()
+        primary.call("CONFIG", "SET", "cluster-announce-client-port", "1")
+        primary.call("CLUSTER", "ADDSLOTSRANGE", "0", "16383")
+        primary.call("CLUSTER", "MEET", "127.0.0.1", replica.port)
+        wait_until(lambda: ":1@" in lines_of(replica).get(name, ["", ""])[1], 20,
+                   "another node shows the port")
+        self.wait_ok([primary, replica])
+        replica.call("CLUSTER", "REPLICATE", name)
+        with self.assertRaisesRegex(RespError, "MOVED 0 127.0.0.1:1$"):
+            replica.call("SET", "{06S}", "v")
+        wait_until(lambda: replica.call("ROLE")[3] == b"connected", 20, "the replica connects")
+
     def test_a_node_comes_back_at_another_address(self):
         folder = self.path(self._testMethodName)
         kept = {"appendonly": "yes"}

@@ -23,7 +23,8 @@ namespace slotmesh::bus {
 //   3  members agree on a secret for their bus; module values store signed numbers under opcode
 //      2; slot moves send module values in parts; members answer the survey of `recover-quorum`;
 //      gossip carries health reports; the ledger records whole databases
-inline constexpr uint32_t kProtocolVersion = 3;
+//   4  the ledger records the ports that members announce to clients
+inline constexpr uint32_t kProtocolVersion = 4;
 inline constexpr uint32_t kProtocolOldest = 1;  // That this build still speaks.
 
 // The same numbers as bus.proto's Kind.

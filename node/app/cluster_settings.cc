@@ -70,6 +70,8 @@ absl::StatusOr<slots::NodeInfo> WhatToAnnounce(const Config& config) {
                  .client_ipv4 = config.cluster_announce_client_ipv4,
                  .client_ipv6 = config.cluster_announce_client_ipv6,
                  .no_failover = config.cluster_replica_no_failover};
+  info.for_clients = {.port = static_cast<uint16_t>(config.cluster_announce_client_port),
+                      .tls_port = static_cast<uint16_t>(config.cluster_announce_client_tls_port)};
   return info;
 }
 

@@ -35,6 +35,8 @@ inline constexpr std::string_view kAnnounced[] = {
     "cluster-announce-human-nodename",
     "cluster-announce-client-ipv4",
     "cluster-announce-client-ipv6",
+    "cluster-announce-client-port",
+    "cluster-announce-client-tls-port",
     "cluster-replica-no-failover",
     "availability-zone",
     "port",

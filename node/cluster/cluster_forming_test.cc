@@ -111,6 +111,17 @@ TEST_F(ClusterForming, ANodeShowsAtOnceWhatItSaysOfItself) {
   EXPECT_NE(Run(1, "CLUSTER SHARDS").find("one.example"), std::string::npos);
 }
 
+TEST_F(ClusterForming, TheTopologyShowsThePortAnnouncedForClients) {
+  slots::NodeInfo info = world.node(1).state.own_info();
+  info.for_clients = {.port = 30001, .tls_port = 30101};
+  world.node(1).state.link().Announce(info);
+  EXPECT_NE(Run(1, "CLUSTER NODES").find(":30001@"), std::string::npos);
+  EXPECT_NE(Run(1, "CLUSTER SLOTS").find(":30001\r\n"), std::string::npos);
+  const std::string shards = Run(1, "CLUSTER SHARDS");
+  EXPECT_NE(shards.find("port\r\n:30001\r\n"), std::string::npos);
+  EXPECT_EQ(shards.find("tls-port"), std::string::npos) << "the node has no TLS listener";
+}
+
 TEST_F(ClusterForming, AReplicaShowsItsShardsOpenSlots) {
   FakeControlLink& link = world.control().AddReplica(4, 1);
   world.Add(4, link);

@@ -94,7 +94,7 @@ std::string NodeLine(CommandContext& ctx, const ClusterState& state, const NodeI
   const bool primary = shard == nullptr || shard->primary == node.id;
   const PeerHealth* peer = state.FindPeer(node.id);
   std::string line = StrCat(node.id.ToHex(), " ", slots::ClientIp(node, family), ":",
-                            slots::ClientPort(node, tls), "@", node.bus_port);
+                            slots::RedirectPort(node, tls), "@", node.bus_port);
   if (!node.hostname.empty()) absl::StrAppend(&line, ",", node.hostname);
   absl::StrAppend(&line, " ", FlagsOf(state, node, primary), " ",
                   primary || shard == nullptr ? "-" : shard->primary.ToHex(), " ",
@@ -141,7 +141,7 @@ void WriteSlotsNode(CommandContext& ctx, const ClusterState& state, const NodeIn
   const NodeInfo& node = lone.has_value() ? *lone : state.Shown(member);
   ctx.reply().Array(4);
   WriteEndpoint(ctx, node);
-  ctx.reply().Integer(slots::ClientPort(node, ctx.client().tls));
+  ctx.reply().Integer(slots::RedirectPort(node, ctx.client().tls));
   ctx.reply().Bulk(node.id.ToHex());
   WriteMetadata(ctx, node);
 }
@@ -208,11 +208,11 @@ void WriteShardNode(CommandContext& ctx, const ClusterState& state, const ShardI
   reply.Bulk(node.id.ToHex());
   if (node.port != 0) {
     reply.Bulk("port");
-    reply.Integer(node.port);
+    reply.Integer(slots::RedirectPort(node, /*tls=*/false));
   }
   if (node.tls_port != 0) {
     reply.Bulk("tls-port");
-    reply.Integer(node.tls_port);
+    reply.Integer(slots::RedirectPort(node, /*tls=*/true));
   }
   reply.Bulk("ip");
   reply.Bulk(slots::ClientIp(node, FamilyOf(ctx.client())));

@@ -301,6 +301,7 @@ struct Config {
   std::vector<std::string> cluster_seeds;                         // Valid words of seed_address.h.
   int64_t cluster_primaries = 0;  // The declared size. 0: operators form and change the cluster.
   int64_t cluster_replicas = 0;   // Declared replicas of each primary.
+  int64_t cluster_voters = 0;     // Voters of the ledger. 0: the number follows the primaries.
   bool cluster_auto_rebalance = false;
   std::string cluster_machine;  // The host of this node's container. Empty: the announced address.
   std::string cluster_secret;

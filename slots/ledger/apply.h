@@ -37,6 +37,7 @@ Verdict Apply(View& view, const LogCreated& change);
 Verdict Apply(View& view, const MemberJoined& change);
 Verdict Apply(View& view, const MemberUpdated& change);
 Verdict Apply(View& view, const MemberLabelled& change);
+Verdict Apply(View& view, const PortsAnnounced& change);
 Verdict Apply(View& view, const MemberLeft& change);
 Verdict Apply(View& view, const ShardCreated& change);
 Verdict Apply(View& view, const ReplicaAssigned& change);

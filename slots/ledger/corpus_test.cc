@@ -152,6 +152,14 @@ void AddDatabases(std::map<std::string, std::string>& messages) {
   add(DatabaseDropped{kSlot, state.view().map.version.sequence});
 }
 
+void AddPorts(std::map<std::string, std::string>& messages) {
+  const Entry entry{{}, PortsAnnounced{{Node(1), 7}, {30001, 30101}}};
+  State state = SomeState();
+  EXPECT_TRUE(state.Apply(entry).changed);
+  messages["entry.PortsAnnounced"] = EncodeEntry(entry);
+  messages["view.ports"] = EncodeView(state.view());
+}
+
 template <typename Value, typename Encode>
 absl::StatusOr<std::string> Again(const absl::StatusOr<Value>& value, Encode encode) {
   if (!value.ok()) return value.status();
@@ -177,6 +185,7 @@ TEST(LedgerCorpus, WhatEachVersionWroteIsUnderstood) {
     corpus.today.emplace("entry." + std::string(ChangeName(entry.change)), EncodeEntry(entry));
   }
   AddDatabases(corpus.today);
+  AddPorts(corpus.today);
   const auto is_entry = [](const auto& message) { return message.first.starts_with("entry."); };
   EXPECT_EQ(static_cast<size_t>(std::count_if(corpus.today.begin(), corpus.today.end(), is_entry)),
             std::variant_size_v<Change>);

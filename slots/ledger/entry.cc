@@ -19,7 +19,7 @@ constexpr std::string_view kEntryNames[] = {
     "LogSealed",        "LogUnsealed",        "ConfigEpochSet",  "EpochBumped",
     "GenerationRaised", "JoinCancelled",      "SlotOpened",      "LibrariesChanged",
     "LogJoined",        "WriteSafetyChanged", "MemberLabelled",  "DatabaseCreated",
-    "DatabaseDeleted",  "DatabaseLimited",    "DatabaseDropped",
+    "DatabaseDeleted",  "DatabaseLimited",    "DatabaseDropped", "PortsAnnounced",
 };
 static_assert(std::size(kEntryNames) == std::variant_size_v<Change>);
 

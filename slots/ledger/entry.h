@@ -406,13 +406,24 @@ struct DatabaseDropped {
   friend bool operator==(const DatabaseDropped&, const DatabaseDropped&) = default;
 };
 
-using Change = std::variant<LogCreated, MemberJoined, MemberUpdated, MemberLeft, ShardCreated,
-                            ReplicaAssigned, SlotsAssigned, SlotsUnassigned, SlotsReassigned,
-                            MovePlanned, MoveCommitted, MoveAborted, PrimaryBooted, PrimaryChanged,
-                            InSyncChanged, VotersChanged, LogSealed, LogUnsealed, ConfigEpochSet,
-                            EpochBumped, GenerationRaised, JoinCancelled, SlotOpened,
-                            LibrariesChanged, LogJoined, WriteSafetyChanged, MemberLabelled,
-                            DatabaseCreated, DatabaseDeleted, DatabaseLimited, DatabaseDropped>;
+// Replaces the ports that a member announces to clients. Entries that carry a NodeInfo do not carry
+// these ports, and leave them unchanged.
+struct PortsAnnounced {
+  static constexpr uint32_t kTag = 33;
+  static constexpr uint32_t kSince = 4;
+  NodeBoot member;
+  slots::AnnouncedPorts for_clients;
+  friend bool operator==(const PortsAnnounced&, const PortsAnnounced&) = default;
+};
+
+using Change =
+    std::variant<LogCreated, MemberJoined, MemberUpdated, MemberLeft, ShardCreated, ReplicaAssigned,
+                 SlotsAssigned, SlotsUnassigned, SlotsReassigned, MovePlanned, MoveCommitted,
+                 MoveAborted, PrimaryBooted, PrimaryChanged, InSyncChanged, VotersChanged,
+                 LogSealed, LogUnsealed, ConfigEpochSet, EpochBumped, GenerationRaised,
+                 JoinCancelled, SlotOpened, LibrariesChanged, LogJoined, WriteSafetyChanged,
+                 MemberLabelled, DatabaseCreated, DatabaseDeleted, DatabaseLimited, DatabaseDropped,
+                 PortsAnnounced>;
 
 struct Entry {
   ProposalId

@@ -154,10 +154,10 @@ TEST(MapCodecTest, AnOlderVersionIsNamedSo) {
   body[0] = 3;
   EXPECT_EQ(
       DecodeView(WithChecksum(body)).status().message(),
-      "view: it was written by an older version of slotmesh (format 3, this one reads 4 to 6)");
-  body[0] = 7;
+      "view: it was written by an older version of slotmesh (format 3, this one reads 4 to 7)");
+  body[0] = 8;
   EXPECT_EQ(DecodeView(WithChecksum(body)).status().message(),
-            "view: format version 7 is not known to this build");
+            "view: format version 8 is not known to this build");
 }
 
 TEST(MapCodecTest, LabelsAreBehindWhatBuildsWithoutThemRead) {
@@ -192,6 +192,16 @@ TEST(MapCodecTest, OnlyAViewThatEverHadADatabaseNeedsTheNewestFormat) {
   EXPECT_EQ(DecodeView(EncodeView(view)).value(), view);
 }
 
+TEST(MapCodecTest, OnlyAViewWithPortsForClientsNeedsFormat7) {
+  for (View view : {Grown(4).view(), WithoutDatabases(Grown(4).view())}) {
+    EXPECT_LT(EncodeView(view)[0], 7);
+    view.map.nodes.back().for_clients = {.tls_port = 30101};
+    EXPECT_EQ(EncodeView(view)[0], 7);
+    EXPECT_EQ(DecodeView(EncodeView(view)).value(), view);
+    EXPECT_EQ(DecodeMap(EncodeMap(view.map)).value(), view.map);
+  }
+}
+
 TEST(MapCodecTest, SlotsEndWithTheLastWholeSlot) {
   const auto reads = [](uint64_t first, uint64_t more) {
     Writer writer;
@@ -207,7 +217,8 @@ TEST(MapCodecTest, SlotsEndWithTheLastWholeSlot) {
 }
 
 TEST(MapCodecTest, MalformedViewsAreRefusedOrHaveOneEncoding) {
-  const View grown = Grown(4).view();
+  View grown = Grown(4).view();
+  grown.map.nodes.front().for_clients = {30001, 30101};
   ASSERT_FALSE(grown.databases.empty() || grown.retired.empty());
   const std::string bytes = EncodeView(grown);
   rc::check([&bytes](uint64_t seed) {

@@ -14,12 +14,17 @@ namespace slotmesh::slots {
 template <typename Archive>
 void Fields(Archive& a, NodeInfo& n) {
   a(n.id, n.shard, n.ip, n.hostname, n.port, n.tls_port, n.bus_port, n.http_port, n.zone, n.voter,
-    n.arbiter);  // Without the labels (MemberLabelled).
+    n.arbiter);  // MemberLabelled and PortsAnnounced carry the other fields.
 }
 
 template <typename Archive>
 void Fields(Archive& a, NodeLabels& n) {
   a(n.human_name, n.client_ipv4, n.client_ipv6, n.no_failover);
+}
+
+template <typename Archive>
+void Fields(Archive& a, AnnouncedPorts& x) {
+  a(x.port, x.tls_port);
 }
 
 template <typename Archive>
@@ -70,6 +75,10 @@ void Fields(Archive& a, MemberUpdated& x) {
 template <typename Archive>
 void Fields(Archive& a, MemberLabelled& x) {
   a(x.member, x.labels);
+}
+template <typename Archive>
+void Fields(Archive& a, PortsAnnounced& x) {
+  a(x.member, x.for_clients);
 }
 template <typename Archive>
 void Fields(Archive& a, MemberLeft& x) {

@@ -69,6 +69,15 @@ template <typename Archive>
 void Fields(Archive& a, Labelled& x) {
   a(x.node, x.labels);
 }
+// The ports that a member announces to clients, which follow the whole databases.
+struct MemberPorts {
+  NodeId node;
+  slots::AnnouncedPorts for_clients;
+};
+template <typename Archive>
+void Fields(Archive& a, MemberPorts& x) {
+  a(x.node, x.for_clients);
+}
 template <typename Archive>
 void Fields(Archive& a, View& x) {
   a(x.map, x.created, x.members, x.in_sync, x.voters, x.moves, x.finished, x.opened, x.seal,
@@ -84,6 +93,8 @@ constexpr uint8_t kVersionWithLabels = 5;
 // A view with a list of labels, which may be empty, and then the whole databases. A view that never
 // had a database keeps an older version, which older builds read.
 constexpr uint8_t kVersionWithDatabases = 6;
+// All of the above, and then a list of ports for clients. Used only while that list is not empty.
+constexpr uint8_t kVersionWithPorts = 7;
 enum class Kind : uint8_t { kMap = 1, kView = 2 };
 
 slots::SlotMapData& MapOf(slots::SlotMapData& map) { return map; }
@@ -99,7 +110,16 @@ std::vector<Labelled> LabelsOf(const slots::SlotMapData& map) {
   return labels;
 }
 
+std::vector<MemberPorts> PortsOf(const slots::SlotMapData& map) {
+  std::vector<MemberPorts> ports;
+  for (const slots::NodeInfo& node : map.nodes) {
+    if (!node.for_clients.empty()) ports.push_back({node.id, node.for_clients});
+  }
+  return ports;
+}
+
 uint8_t VersionOf(const slots::SlotMapData& map) {
+  if (!PortsOf(map).empty()) return kVersionWithPorts;
   const auto labelled = [](const slots::NodeInfo& node) { return !node.labels.empty(); };
   return std::any_of(map.nodes.begin(), map.nodes.end(), labelled) ? kVersionWithLabels
                                                                    : kMapVersion;
@@ -107,7 +127,7 @@ uint8_t VersionOf(const slots::SlotMapData& map) {
 
 uint8_t VersionOf(const View& view) {
   if (view.databases.empty() && view.retired.empty()) return VersionOf(view.map);
-  return kVersionWithDatabases;
+  return std::max(kVersionWithDatabases, VersionOf(view.map));
 }
 
 // REQUIRES: the map's nodes are as they were read, maybe in no order.
@@ -124,6 +144,19 @@ void ReadLabels(Reader& reader, slots::SlotMapData& map) {
   }
 }
 
+void ReadPorts(Reader& reader, slots::SlotMapData& map) {
+  std::vector<MemberPorts> list;
+  reader(list);
+  auto node = map.nodes.begin();
+  for (const MemberPorts& ports : list) {
+    node = std::find_if(node, map.nodes.end(),
+                        [&](const slots::NodeInfo& info) { return info.id == ports.node; });
+    if (node == map.nodes.end()) return reader.Fail("ports are of no member, or out of order");
+    if (ports.for_clients.empty()) return reader.Fail("ports are empty");
+    (node++)->for_clients = ports.for_clients;
+  }
+}
+
 template <typename T>
 std::string EncodeMapPart(Kind kind, const T& value) {
   const uint8_t version = VersionOf(value);
@@ -133,6 +166,7 @@ std::string EncodeMapPart(Kind kind, const T& value) {
   if constexpr (std::is_same_v<T, View>) {
     if (version >= kVersionWithDatabases) writer(value.databases, value.retired, value.leftovers);
   }
+  if (version >= kVersionWithPorts) writer(PortsOf(MapOf(value)));
   writer.PutChecksum();
   return writer.Take();
 }
@@ -153,9 +187,9 @@ absl::StatusOr<T> DecodeMapPart(Kind kind, const char* what, std::string_view by
   if (reader.ok() && version < kMapVersion) {
     return absl::UnimplementedError(
         absl::StrCat(what, ": it was written by an older version of slotmesh (format ", version,
-                     ", this one reads ", kMapVersion, " to ", kVersionWithDatabases, ")"));
+                     ", this one reads ", kMapVersion, " to ", kVersionWithPorts, ")"));
   }
-  if (version < kMapVersion || version > kVersionWithDatabases) {
+  if (version < kMapVersion || version > kVersionWithPorts) {
     return absl::UnimplementedError(
         absl::StrCat(what, ": format version ", version, " is not known to this build"));
   }
@@ -166,6 +200,7 @@ absl::StatusOr<T> DecodeMapPart(Kind kind, const char* what, std::string_view by
   if constexpr (std::is_same_v<T, View>) {
     if (version >= kVersionWithDatabases) reader(value.databases, value.retired, value.leftovers);
   }
+  if (version >= kVersionWithPorts) ReadPorts(reader, MapOf(value));
   if (version != VersionOf(value)) reader.Fail("its version does not fit its content");
   if (absl::Status status = reader.Finish(what); !status.ok()) return status;
   return value;

@@ -11,6 +11,9 @@ namespace slotmesh::ledger {
 
 // Returns 0 if every version can read `view`.
 inline uint32_t ProtocolInUse(const View& view) {
+  for (const slots::NodeInfo& node : view.map.nodes) {
+    if (!node.for_clients.empty()) return PortsAnnounced::kSince;
+  }
   return view.databases.empty() && view.retired.empty() ? 0 : kDatabasesSince;
 }
 

@@ -82,6 +82,9 @@ void RandomEntries::Fill(MemberUpdated& x) { x = {AnyInfo(), Next(), Next()}; }
 void RandomEntries::Fill(MemberLabelled& x) {
   x = {AnyProcess(), {AnyText(), AnyText(), AnyText(), Percent(50)}};
 }
+void RandomEntries::Fill(PortsAnnounced& x) {
+  x = {AnyProcess(), {static_cast<uint16_t>(Next()), static_cast<uint16_t>(Next())}};
+}
 void RandomEntries::Fill(MemberLeft& x) { x = {AnyProcess(), Percent(50)}; }
 void RandomEntries::Fill(ShardCreated& x) { x = {AnyId<ShardId>(), AnyProcess()}; }
 void RandomEntries::Fill(ReplicaAssigned& x) { x = {AnyProcess(), AnyId<ShardId>(), Next()}; }

@@ -62,6 +62,7 @@ class RandomEntries {
   void Fill(MemberJoined& x);
   void Fill(MemberUpdated& x);
   void Fill(MemberLabelled& x);
+  void Fill(PortsAnnounced& x);
   void Fill(MemberLeft& x);
   void Fill(ShardCreated& x);
   void Fill(ReplicaAssigned& x);

@@ -12,6 +12,7 @@ slots::NodeInfo Merged(slots::NodeInfo told, const slots::NodeInfo& known) {
   told.shard = known.shard;
   told.voter = known.voter;
   told.labels = known.labels;
+  told.for_clients = known.for_clients;
   return told;
 }
 
@@ -118,6 +119,14 @@ Verdict Apply(View& view, const MemberLabelled& change) {
   slots::NodeInfo* node = MutableNode(view, change.member.node);
   if (node->labels == labels) return Unchanged();
   node->labels = labels;
+  return Changed();
+}
+
+Verdict Apply(View& view, const PortsAnnounced& change) {
+  if (Verdict moved = ExpectProcess(view, change.member); !moved.ok()) return moved;
+  slots::NodeInfo* node = MutableNode(view, change.member.node);
+  if (node->for_clients == change.for_clients) return Unchanged();
+  node->for_clients = change.for_clients;
   return Changed();
 }
 

@@ -11,6 +11,7 @@ class ControlAnnounce : public testing::Test {
   void SetUp() override {
     ControlSimOptions options;
     options.nodes = 4;
+    options.old_hosts = OldHosts();
     sim_ = std::make_unique<ControlSim>(options);
     Run(absl::Seconds(1));
     for (int host = 1; host < 4; ++host) sim_->Meet(host, 0);
@@ -26,6 +27,7 @@ class ControlAnnounce : public testing::Test {
     sim_->SetOffset(3, 100);
     Run(absl::Seconds(2));
   }
+  virtual int OldHosts() const { return 0; }
   void TearDown() override {
     EXPECT_TRUE(sim_->scheduler().status().ok()) << sim_->scheduler().status();
   }
@@ -57,6 +59,27 @@ TEST_F(ControlAnnounce, AllMembersSeeWhatANodeSaysOfItself) {
   // A process that is started without it has it no more.
   sim_->CrashFor(2, absl::Seconds(1));
   EXPECT_TRUE(Until([&] { return sim_->node(2) != nullptr && AllShow(2, {}); }));
+}
+
+TEST_F(ControlAnnounce, AllMembersSeeThePortsForClientsUntilANewProcessDropsThem) {
+  const auto seen = [&] { return sim_->node(0)->map().FindNode(sim_->IdOf(2))->for_clients; };
+  sim_->Label(2, {.human_name = "blue"}, {30001, 30101});
+  ASSERT_TRUE(Until([&] { return seen() == slots::AnnouncedPorts{30001, 30101}; }));
+  EXPECT_TRUE(Until([&] { return AllShow(2, {.human_name = "blue"}) && sim_->AllAgree(); }));
+  sim_->CrashFor(2, absl::Seconds(1));
+  EXPECT_TRUE(Until([&] { return sim_->node(2) != nullptr && seen().empty(); }));
+}
+
+class ControlAnnounceWithOldMember : public ControlAnnounce {
+  int OldHosts() const override { return 1; }
+};
+
+TEST_F(ControlAnnounceWithOldMember, PortsForClientsStayOutOfTheLedgerAndBlockNothing) {
+  sim_->Label(2, {}, {30001, 0});
+  Run(absl::Seconds(5));
+  sim_->Label(2, {.human_name = "blue"}, {30001, 0});
+  EXPECT_TRUE(Until([&] { return AllShow(2, {.human_name = "blue"}); }, absl::Seconds(2)));
+  EXPECT_TRUE(sim_->node(0)->map().FindNode(sim_->IdOf(2))->for_clients.empty());
 }
 
 TEST_F(ControlAnnounce, AReplicaThatIsNotToBePromotedIsNot) {

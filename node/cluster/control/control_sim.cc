@@ -45,7 +45,8 @@ ControlSim::ControlSim(const ControlSimOptions& options)
 ControlSim::~ControlSim() = default;
 
 uint32_t ControlSim::ProtocolOf(int host) const {
-  return bus::kProtocolVersion - (host >= options_.nodes - options_.old_hosts ? 1 : 0);
+  return host >= options_.nodes - options_.old_hosts ? options_.old_protocol
+                                                     : bus::kProtocolVersion;
 }
 
 void ControlSim::Start(int host) {
@@ -239,10 +240,12 @@ void ControlSim::RecoverQuorum(int host, Done done) {
   Step(host, node::RecoverQuorum{ticket});
 }
 
-void ControlSim::Label(int host, const slots::NodeLabels& labels) {
+void ControlSim::Label(int host, const slots::NodeLabels& labels,
+                       slots::AnnouncedPorts for_clients) {
   if (!Runs(host)) return;
   slots::NodeInfo info = InfoOf(host);
   info.labels = labels;
+  info.for_clients = for_clients;
   Step(host, AnnounceSelf{info});
 }
 

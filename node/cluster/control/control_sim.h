@@ -46,7 +46,8 @@ struct ControlSimOptions {
   // which the first `voters` hosts vote; not each alone. Slots do not change shards then.
   int shard_size = 0;
   int voters = 5;
-  int old_hosts = 0;               // The last ones speak the protocol version before the newest.
+  int old_hosts = 0;  // The last ones speak `old_protocol`.
+  uint32_t old_protocol = bus::kProtocolVersion - 1;
   bool boots_repeat = false;       // SAFETY 1 left out: a host's processes are one to all others.
   bool keeps_every_write = false;  // As with appendfsync always.
   bool hostnames = false;          // Each host announces the name "host-<number>".
@@ -93,7 +94,7 @@ class ControlSim {
   void AcceptEmpty(int host);
   void RecoverQuorum(int host, Done done);
   // What the present process says of itself from now on: that, and its addresses.
-  void Label(int host, const slots::NodeLabels& labels);
+  void Label(int host, const slots::NodeLabels& labels, slots::AnnouncedPorts for_clients = {});
   void SetHasKeys(int host, bool has_keys);
   // The host's engine is at one thing for long, or goes on.
   void SetEngineSilent(int host, bool silent);

@@ -36,6 +36,7 @@ TEST_F(DatabasesSim, RefusalsHaveTheirOwnStatusCodes) {
 
 TEST_F(DatabasesSim, CreationIsRefusedWhileAMemberIsOlder) {
   options_.old_hosts = 1;
+  options_.old_protocol = ledger::kDatabasesSince - 1;
   Form(3);
   const std::string message(CreateOn(0).message());
   EXPECT_NE(message.find("upgrade all members first"), std::string::npos) << message;
@@ -44,6 +45,7 @@ TEST_F(DatabasesSim, CreationIsRefusedWhileAMemberIsOlder) {
 
 TEST_F(DatabasesSim, AnOlderNodeCannotJoinEvenAfterTheLastDeletion) {
   options_.old_hosts = 1;
+  options_.old_protocol = ledger::kDatabasesSince - 1;
   Begin(3);
   Claim(0, 0);
   ASSERT_TRUE(CreateOn(0).ok());

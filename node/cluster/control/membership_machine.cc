@@ -123,6 +123,10 @@ MembershipOrders MembershipMachine::StepOwnEntry(const ControlFacts& facts,
   } else if (!carried_libraries_.empty()) {
     change = ledger::LibrariesChanged{.declared = carried_libraries_, .replace = true};
   }
+  // This entry is last, because the ledger refuses it while a member runs an older version.
+  if (!change.has_value() && info_.for_clients != self->for_clients) {
+    change = ledger::PortsAnnounced{{record_.id, boot_}, info_.for_clients};
+  }
   if (!change.has_value()) return orders;
   own_entry_open_ = true;
   own_entry_after_ = facts.now + kOwnEntryRetry;
@@ -137,6 +141,7 @@ std::optional<ledger::Change> MembershipMachine::OwnInfoUpdate(const ControlFact
   info.shard = known.shard;
   info.voter = known.voter;
   info.labels = known.labels;
+  info.for_clients = known.for_clients;
   // A member of a shard is never an arbiter, regardless of its configuration.
   if (!known.shard.is_zero()) info.arbiter = false;
   const slots::BootId boot = facts.view.BootOf(record_.id);
@@ -149,9 +154,10 @@ std::optional<ledger::Change> MembershipMachine::OwnInfoUpdate(const ControlFact
 void MembershipMachine::OnOwnEntryDecided(absl::Time now, const ledger::ApplyResult& result,
                                           ControlOutput* out) {
   own_entry_open_ = false;
+  const bool repeated = std::exchange(own_entry_refusal_, result.message) == result.message;
   if (result.ok()) return;
   own_entry_after_ = now + kOwnEntryRetry;
-  if (result.refusal == ledger::Refusal::kUnknownOutcome) return;
+  if (repeated || result.refusal == ledger::Refusal::kUnknownOutcome) return;
   out->notes.push_back(StrCat("The ledger refused this node's own entry: ", result.message));
 }
 

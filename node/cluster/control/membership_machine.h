@@ -201,6 +201,7 @@ class MembershipMachine {
 
   bool own_entry_open_ = false;
   absl::Time own_entry_after_ = absl::InfinitePast();
+  std::string own_entry_refusal_;  // The latest one. The node logs a repeated refusal once.
   bool no_arbiter_noted_ = false;
 
   absl::Time voters_at_ = absl::InfinitePast();

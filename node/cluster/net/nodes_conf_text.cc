@@ -91,6 +91,9 @@ void AppendAddress(const NodesConfContent& content, const slots::NodeInfo& node,
   absl::StrAppend(text, address.ip, ":", address.port, "@", address.bus_port, ",",
                   address.hostname);
   AppendField("availability-zone", node.zone, text);
+  const slots::AnnouncedPorts& ports = node.for_clients;
+  if (ports.tls_port != 0) absl::StrAppend(text, ",client-tls-port=", ports.tls_port);
+  if (ports.port != 0) absl::StrAppend(text, ",client-tcp-port=", ports.port);
   AppendField("client-ipv6", node.labels.client_ipv6, text);
   AppendField("client-ipv4", node.labels.client_ipv4, text);
   absl::StrAppend(text, content.tls_first ? ",tcp-port=" : ",tls-port=",

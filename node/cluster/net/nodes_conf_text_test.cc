@@ -74,6 +74,13 @@ TEST(NodesConfTextTest, ATlsClusterListsTheTlsPortFirst) {
                     "vars currentEpoch 0 lastVoteEpoch 0\n"));
 }
 
+TEST(NodesConfTextTest, PortsForClientsAreFieldsBehindTheAddress) {
+  const slots::NodeInfo self{
+      .id = IdOf('1'), .ip = "a", .port = 1, .bus_port = 3, .for_clients = {4, 5}};
+  EXPECT_TRUE(FormatNodesConf({.self = self, .map = *slots::SlotMap::Empty()})
+                  .starts_with(WithIds("<1> a:1@3,,client-tls-port=5,client-tcp-port=4,tls-")));
+}
+
 TEST(NodesConfTextTest, FilesAsEditorsSaveThemGiveTheSameAddresses) {
   const ListedNodes expected = {{IdOf('1'), {"10.0.0.1", 7000, 17001, "db-1"}},
                                 {IdOf('2'), {"fd00::2", 7000, 17000, ""}}};
