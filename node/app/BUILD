@@ -227,6 +227,16 @@ cc_library(
     ],
 )
 
+cc_test(
+    name = "cluster_settings_test",
+    size = "small",
+    srcs = ["cluster_settings_test.cc"],
+    deps = [
+        ":cluster_settings",
+        "@gtest",
+    ],
+)
+
 cc_library(
     name = "cluster_settings",
     srcs = ["cluster_settings.cc"],

@@ -59,10 +59,9 @@ absl::StatusOr<slots::NodeInfo> WhatToAnnounce(const Config& config) {
   if (!bus.ok()) return bus.status();
   info.bus_port = *bus;
   if (config.http_port >= 0) {
-    const absl::StatusOr<uint16_t> http =
-        DerivedPort("http-port", config.http_port, BasePort(config), kHttpPortOffset);
-    if (!http.ok()) return http.status();
-    info.http_port = *http;
+    // A node whose derived HTTP port does not exist runs without its pages.
+    info.http_port =
+        DerivedPort("http-port", config.http_port, BasePort(config), kHttpPortOffset).value_or(0);
   }
   const int64_t announced = config.cluster_announce_tls_port;
   info.tls_port = static_cast<uint16_t>(announced != 0 ? announced : config.tls_port);

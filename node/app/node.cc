@@ -198,9 +198,8 @@ admin::HttpRoutes Node::Parts::Pages() {
   return routes;
 }
 
-// The pages for people and Prometheus. A node alone goes on without them where their port would not
-// exist; any node does for as long as somebody has it (it lies among those that systems give to
-// outgoing connections).
+// The pages for people and Prometheus. A node runs without them if their port would not exist, and
+// while another socket has it (it lies among those that systems give to outgoing connections).
 absl::Status Node::Parts::StartHttp() {
   if (config().http_port < 0 || BasePort(config()) == 0) return absl::OkStatus();
   const int64_t port =
