@@ -73,6 +73,16 @@ cc_library(
 )
 
 cc_library(
+    name = "urgent_control",
+    hdrs = ["urgent_control.h"],
+    visibility = ["//visibility:public"],
+    deps = [
+        ":cluster_view",
+        "@absl",
+    ],
+)
+
+cc_library(
     name = "plan",
     srcs = ["plan.cc"],
     hdrs = ["plan.h"],
@@ -137,6 +147,15 @@ cc_library(
 )
 
 cc_library(
+    name = "wire_finding",
+    hdrs = ["wire_finding.h"],
+    deps = [
+        ":admin_proto",
+        ":finding",
+    ],
+)
+
+cc_library(
     name = "testing",
     testonly = True,
     hdrs = ["testing.h"],
@@ -179,6 +198,8 @@ cc_library(
         "check_ledger.cc",
         "check_members.cc",
         "check_parts.h",
+        "check_placement.cc",
+        "check_service.cc",
         "check_shards.cc",
         "check_slots.cc",
         "check_words.cc",
@@ -346,6 +367,8 @@ cc_library(
         ":check",
         ":cluster_control",
         ":operations",
+        ":urgent_control",
+        ":wire_finding",
         ":wire_names",
         "//admin/declared:standing",
     ],
@@ -363,6 +386,7 @@ cc_library(
         ":cluster_control",
         ":operations",
         ":ownership_text",
+        ":urgent_control",
         ":wire",
         ":wire_names",
         "//gossip/bus:auth",

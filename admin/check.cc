@@ -11,8 +11,10 @@ std::vector<Finding> Check(const ClusterView& view) {
   if (check::CheckLedger(view, &findings)) {
     check::CheckShards(view, &findings);
     check::CheckSlots(view, &findings);
+    check::CheckPlacement(view, &findings);
   }
   check::CheckMembers(view, &findings);
+  check::CheckService(view, &findings);
   // The router decides whether requests are served. The diagnosis must never contradict it.
   if (!view.ok && HealthOf(findings) != "error") {
     findings.push_back({.severity = Finding::Severity::kError,

@@ -81,6 +81,17 @@ Finding AddressChanged(const ClusterView& view, const NodeInfo& before,
   return finding;
 }
 
+// A recovery beside a living majority would start a second cluster from older data.
+void WithholdRecovery(const ClusterView& view, Finding* finding) {
+  for (const NodeState& member : view.nodes) {
+    if (member.id == view.myself || !Shows(view, member.id, Symptom::kHasMajority)) continue;
+    finding->advice = StrCat(Address(view, member.id),
+                             " still reaches a majority. Repair the network of this node.");
+    finding->command.clear();
+    return;
+  }
+}
+
 Finding MajorityAway(const ClusterView& view, const Attendance& attendance) {
   return {.severity = Severity::kError,
           .state = State::kMajorityAway,
@@ -112,7 +123,10 @@ void CheckReserve(const ClusterView& view, const Attendance& attendance, Finding
   } else if (attendance.voters < wanted) {
     finding.cause = StrCat("the cluster has only ", attendance.voters, " of ", wanted, " voters");
     finding.consequence = "The cluster survives fewer failures than its size allows.";
-    finding.advice = "Wait a few seconds. Every member must be reachable over the bus.";
+    finding.advice = attendance.absent.empty()
+                         ? "Wait a few seconds. Every member must be reachable over the bus."
+                         : StrCat("Only a live member can get a vote. Start or remove ",
+                                  Addresses(view, attendance.absent), ".");
   } else {
     return;
   }
@@ -134,6 +148,7 @@ bool CheckLedger(const ClusterView& view, Findings* out) {
       out->push_back(AddressChanged(view, *before, attendance));
     }
     out->push_back(MajorityAway(view, attendance));
+    WithholdRecovery(view, &out->back());
     return false;
   }
   const bool decides = view.ledger.has_majority && !view.remembered;

@@ -39,6 +39,50 @@ void CheckDisk(const ClusterView& view, const NodeId& id, const HealthReport& re
   }
 }
 
+// A node cannot write its ledger anew, so it has to leave. Each step keeps every key.
+void AdviseReplacement(const ClusterView& view, const NodeId& id, Finding* finding) {
+  const slots::ShardInfo* const shard = view.map->ShardOf(id);
+  const bool serves = shard != nullptr && shard->primary == id && !shard->slots.empty();
+  const auto is_linked = [&](const NodeId& replica) { return view.LinkOf(replica) == "up"; };
+  finding->advice = "Replace the node while it still runs.";
+  if (!view.ok) return;
+  if (!serves && (shard == nullptr || IsOnline(view, shard->primary))) {
+    finding->advice += " Remove it, then start it with an empty directory and add it again";
+    finding->command = Slotmesh(view, "remove-node", id);
+  } else if (serves && std::ranges::any_of(shard->replicas, is_linked)) {
+    finding->advice += " First hand its slots to a replica";
+    finding->command = Slotmesh(view, "failover", id);
+  } else if (serves) {
+    finding->advice +=
+        StrCat(" Start an empty node NEW, and run ", Slotmesh(view, "replace-node", id, "NEW"));
+  }
+}
+
+void CheckFiles(const ClusterView& view, const NodeId& id, const HealthReport& report,
+                Findings* out) {
+  const auto add = [&](std::string_view files, std::string consequence) -> Finding& {
+    return out->emplace_back(
+        Finding{.severity = Severity::kWarning,
+                .state = State::kFilesMissing,
+                .node = id,
+                .cause = StrCat(files, " of ", Address(view, id), " disappeared while it runs"),
+                .consequence = std::move(consequence)});
+  };
+  const auto add_data = [&](std::string_view files, std::string_view command) {
+    Finding& finding = add(files, "It has its keys only in memory, so a restart would lose them.");
+    finding.advice = "Do not restart it. Write its data to disk again";
+    finding.command = Call(view, id, command);
+  };
+  if (report.Has(Symptom::kAofGone)) add_data("the append-only files", "BGREWRITEAOF");
+  if (report.Has(Symptom::kRdbGone)) add_data("the RDB file", "BGSAVE SCHEDULE");
+  if (report.Has(Symptom::kClusterFilesGone)) {
+    AdviseReplacement(
+        view, id,
+        &add("the cluster files",
+             "It may stop when it next writes them, and would not restart as this member."));
+  }
+}
+
 void CheckMemory(const ClusterView& view, const NodeId& id, const HealthReport& report,
                  Findings* out) {
   const bool full = report.Has(Symptom::kMemoryFull);
@@ -175,6 +219,7 @@ void CheckMembers(const ClusterView& view, Findings* out) {
   for (const NodeState& member : view.nodes) {
     if (member.health != NodeHealth::kOnline || !member.report.has_value()) continue;
     CheckDisk(view, member.id, *member.report, out);
+    CheckFiles(view, member.id, *member.report, out);
     CheckMemory(view, member.id, *member.report, out);
     CheckCertificate(view, member.id, *member.report, out);
   }

@@ -25,19 +25,24 @@ void CheckShards(const ClusterView& view, Findings* out);
 void CheckSlots(const ClusterView& view, Findings* out);
 // Reports what live members say about themselves: disks, memory, certificates, clocks, versions.
 void CheckMembers(const ClusterView& view, Findings* out);
+// Reports live members that refuse or delay their clients: busy, full, paused or without a lease.
+// Call it last, because it adds a member's own verdict only if no other error explains that.
+void CheckService(const ClusterView& view, Findings* out);
+// Reports shards whose copies all share a host or a zone.
+void CheckPlacement(const ClusterView& view, Findings* out);
 
 bool IsOnline(const ClusterView& view, const slots::NodeId& id);
 // True if the member is online and reports the symptom.
 bool Shows(const ClusterView& view, const slots::NodeId& id, Symptom symptom);
+// The number of keys in the member's latest report. 0 without a report.
+uint64_t KeysOf(const ClusterView& view, const slots::NodeId& id);
 // The member's current address, as AddressOf() writes it.
 std::string Address(const ClusterView& view, const slots::NodeId& id);
-// "A, B and C". A long list ends with "and N more".
+// The members' addresses, as ListOfNames() joins them.
 std::string Addresses(const ClusterView& view, const std::vector<slots::NodeId>& ids);
 // The consequence of slots that no node serves.
 std::string Unserved(const ClusterView& view, const slots::SlotSet& slots);
 
-// `text` as one shell word. Members announce their own addresses, so these may contain anything.
-std::string ShellWord(std::string_view text);
 // "slotmesh WORDS --node THIS_NODE". `words` are already quoted.
 std::string Slotmesh(const ClusterView& view, std::string_view words);
 // "slotmesh VERB MEMBER FLAGS --node THIS_NODE".

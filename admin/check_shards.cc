@@ -17,11 +17,6 @@ bool HasFailed(const ClusterView& view, const NodeId& id) {
   return view.StateOf(id).health == NodeHealth::kFailed;
 }
 
-uint64_t KeysOf(const ClusterView& view, const NodeId& id) {
-  const std::optional<HealthReport>& report = view.StateOf(id).report;
-  return report.has_value() ? report->keys : 0;
-}
-
 // True if the replica takes over without an operator (SAFETY 13 and 17).
 bool IsPromotedUnasked(const ClusterView& view, const ShardInfo& shard, const NodeId& replica) {
   return IsOnline(view, replica) && view.StateOf(replica).replication_offset > 0 &&
@@ -88,6 +83,9 @@ void AdviseOnRestartedPrimary(const ClusterView& view, const ShardInfo& shard, F
     finding->advice = StrCat("Start its replica ", Address(view, *down),
                              ", which may hold a newer copy. If that replica is lost for good");
     finding->command = Slotmesh(view, "remove-node", *down);
+  } else if (!std::ranges::all_of(shard.replicas,
+                                  [&](const NodeId& id) { return IsOnline(view, id); })) {
+    finding->advice = "Wait for its replicas, one of which does not answer at the moment.";
   } else if (empty) {
     finding->advice =
         "Stop the node, restore its data files and start it again. If the data is lost for good, "
@@ -96,6 +94,17 @@ void AdviseOnRestartedPrimary(const ClusterView& view, const ShardInfo& shard, F
   } else {
     finding->advice = "It resumes from its files within seconds.";
   }
+}
+
+// A failover would make this primary discard its keys, which may be the newest copy.
+Finding BarredPrimary(const ClusterView& view, const ShardInfo& shard, Finding finding) {
+  finding.state = State::kDataMissing;
+  finding.cause =
+      StrCat(Address(view, shard.primary), " holds ", Counted(KeysOf(view, shard.primary), "key"),
+             ", but the cluster does not count them as the data of its slots");
+  finding.advice = "Do not fail over or delete its files. Its log names the reason";
+  finding.command = AskMember(view, "logs", shard.primary);
+  return finding;
 }
 
 // Returns nothing if the shard's primary serves, or is only suspected.
@@ -118,6 +127,10 @@ std::optional<Finding> CheckPrimary(const ClusterView& view, const ShardInfo& sh
     finding.advice = "Wait. INFO persistence on that node shows the progress.";
     return finding;
   }
+  if (!failed && Shows(view, shard.primary, Symptom::kDataMissing) &&
+      KeysOf(view, shard.primary) > 0) {
+    return BarredPrimary(view, shard, std::move(finding));
+  }
   if (failed) {
     finding.cause = StrCat(name, " has failed");
   } else if (Shows(view, shard.primary, Symptom::kDataMissing)) {
@@ -133,7 +146,9 @@ std::optional<Finding> CheckPrimary(const ClusterView& view, const ShardInfo& sh
   const auto loading =
       std::find_if(shard.replicas.begin(), shard.replicas.end(),
                    [&](const NodeId& id) { return Shows(view, id, Symptom::kLoading); });
-  if (replica.has_value() && (!has_files || IsPromotedUnasked(view, shard, *replica))) {
+  // A replica that still loads may have a newer copy than the one that an operator would promote.
+  const bool may_force = !has_files && loading == shard.replicas.end();
+  if (replica.has_value() && (may_force || IsPromotedUnasked(view, shard, *replica))) {
     AdviseFailover(view, shard, *replica, &finding);
   } else if (loading != shard.replicas.end()) {
     finding.state = State::kLoading;
@@ -169,7 +184,9 @@ void CheckLiveness(const ClusterView& view, const NodeState& member, Findings* o
         shard == nullptr || shard->slots.empty()
             ? "It holds no slots, so no key is affected."
             : StrCat("The shard of ", Address(view, shard->primary), " has one copy less.");
-    finding.advice = "Start it again with its directory. If the node or its disk is lost for good";
+    finding.advice =
+        "Start it again with its directory, or repair the network if it runs. If the node or its "
+        "disk is lost for good";
     finding.command = Slotmesh(view, "remove-node", member.id);
   }
   out->push_back(std::move(finding));
@@ -183,6 +200,12 @@ void CheckLink(const ClusterView& view, const ShardInfo& shard, const NodeId& re
                     .node = replica,
                     .cause = StrCat(Address(view, replica), " is taking a copy from ",
                                     Address(view, shard.primary))});
+  } else if (link.empty() && IsOnline(view, replica) && view.StateOf(replica).report.has_value()) {
+    // Both ends report the link as down if this lasts for a node timeout.
+    out->push_back({.state = State::kReplicaSyncing,
+                    .node = replica,
+                    .cause = StrCat(Address(view, replica), " does not replicate from ",
+                                    Address(view, shard.primary), " yet")});
   } else if (link == "down") {
     out->push_back({.severity = Severity::kWarning,
                     .state = State::kReplicaLinkDown,
@@ -190,7 +213,8 @@ void CheckLink(const ClusterView& view, const ShardInfo& shard, const NodeId& re
                     .cause = StrCat(Address(view, replica), " cannot replicate from ",
                                     Address(view, shard.primary)),
                     .consequence = "Its copy gets older, and it may be unable to take over.",
-                    .advice = "Check masterauth, TLS and the network. Its log names the reason",
+                    .advice = "Check masterauth, TLS, and the network to the primary's client "
+                              "port. The replica's log shows its attempts",
                     .command = AskMember(view, "logs", replica)});
   }
 }

@@ -66,6 +66,10 @@ void CheckMove(const ClusterView& view, const MoveState& move, Findings* out) {
   if ((move.stalled || move.age > kLongMove) && IsOnline(view, source->primary)) {
     finding.severity = Severity::kWarning;
     finding.consequence = "The source still owns the slots. The target uses memory for their copy.";
+    if (move.stalled && Shows(view, source->primary, Symptom::kSlotsFenced)) {
+      finding.severity = Severity::kError;
+      finding.consequence = "Writes to these slots wait, and then fail with TRYAGAIN.";
+    }
     if (const slots::WholeDatabase* database = view.FindDatabase(move.slots.First().value_or(0))) {
       finding.advice = "To cancel the move, which loses no key";
       finding.command = MoveDatabase(view, database->name, source->primary);

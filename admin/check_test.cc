@@ -110,7 +110,10 @@ TEST(Check, DataIsNeverGivenUpWhileALiveReplicaHasACopy) {
 TEST(Check, AnEmptyPrimaryWaitsForItsReplicasBeforeItIsAccepted) {
   TestView test(/*replicas=*/true);
   test.report(2).Set(Symptom::kDataMissing);
+  test.report(2).keys = 0;
   EXPECT_THAT(Brief(test), ElementsAre("error failover-pending"));
+  test.node(5).health = NodeHealth::kSuspected;
+  EXPECT_EQ(Brief(test).at(0), "error data-missing");
   test.node(5).health = NodeHealth::kFailed;
   EXPECT_EQ(Brief(test).at(0), Asked("error data-missing: slotmesh remove-node 127.0.0.1:7004"));
   test.node(5) = {.id = TestNode(5)};
@@ -340,6 +343,139 @@ TEST(Check, EveryStateHasItsOwnNameAndIsInTheManual) {
   EXPECT_EQ(names.size(), size_t{kLast + 1});
   for (const std::string_view name : names)
     EXPECT_THAT(manual.str(), HasSubstr(StrCat("`", name, "`")));
+}
+
+TEST(Check, APrimaryThatHoldsKeysIsNeverReplacedByForce) {
+  TestView test(/*replicas=*/true);
+  test.report(2).Set(Symptom::kDataMissing);
+  test.node(5).replication_offset = 0;
+  EXPECT_THAT(Brief(test), ElementsAre("error data-missing: slotmesh logs --node 127.0.0.1:7001"));
+  EXPECT_THAT(First(test).cause, HasSubstr("holds 100 keys"));
+}
+
+TEST(Check, AnOlderCopyIsNotPromotedWhileAnotherReplicaLoads) {
+  TestView test(/*replicas=*/true);
+  test.AddReplica(7, /*of=*/2);
+  test.node(2).health = NodeHealth::kFailed;
+  test.node(5).replication_offset = 0;
+  test.report(7).Set(Symptom::kLoading);
+  EXPECT_THAT(Brief(test), ElementsAre("error loading"));
+}
+
+TEST(Check, RecoveryIsNotAdvisedWhileAnotherMemberReachesTheMajority) {
+  TestView test(/*replicas=*/true);
+  for (const int number : {2, 3, 4}) test.node(number).health = NodeHealth::kFailed;
+  EXPECT_THAT(Brief(test), ElementsAre(Asked("error majority-away: slotmesh recover-quorum")));
+  test.report(5).Set(Symptom::kHasMajority);
+  EXPECT_THAT(Brief(test), ElementsAre("error majority-away"));
+  EXPECT_THAT(First(test).advice, HasSubstr("127.0.0.1:7004 still reaches a majority"));
+}
+
+TEST(Check, MissingVotesAreAwaitedOnlyFromLiveMembers) {
+  TestView test(/*replicas=*/false);
+  test.map.nodes[1].voter = test.map.nodes[2].voter = false;
+  EXPECT_THAT(First(test).advice, HasSubstr("Wait a few seconds"));
+  test.node(3).health = NodeHealth::kFailed;
+  const Finding few = Check(test.Build()).back();
+  EXPECT_EQ(few.state, ClusterCondition::kFewVoters);
+  EXPECT_EQ(few.advice, "Only a live member can get a vote. Start or remove 127.0.0.1:7002.");
+}
+
+TEST(Check, ABusyScriptIsKilledOnlyIfItHasNotWritten) {
+  TestView test(/*replicas=*/false);
+  test.report(2).Set(Symptom::kBusyScript);
+  test.report(3).Set(Symptom::kBusyFunction);
+  EXPECT_THAT(Brief(test),
+              ElementsAre("error node-busy: slotmesh call 127.0.0.1:7001 SCRIPT KILL",
+                          "error node-busy: slotmesh call 127.0.0.1:7002 FUNCTION KILL"));
+  test.report(2).Set(Symptom::kUnkillable);
+  test.report(3) = {.version = "1.0.0"};
+  test.report(3).Set(Symptom::kBusyModule);
+  EXPECT_THAT(Brief(test), ElementsAre("error node-busy", "error node-busy"));
+}
+
+TEST(Check, ANodeThatTakesNoCommandIsUnblockedOverTheBus) {
+  const std::string unblock = Asked(": slotmesh unblock 127.0.0.1:7001");
+  TestView test(/*replicas=*/false);
+  test.report(2).Set(Symptom::kWritesPaused);
+  EXPECT_THAT(Brief(test),
+              ElementsAre("error clients-paused: slotmesh call 127.0.0.1:7001 CLIENT UNPAUSE"));
+  test.report(2).Set(Symptom::kAllPaused);
+  EXPECT_THAT(Brief(test), ElementsAre("error clients-paused" + unblock));
+  test.report(2).symptoms = 0;
+  test.report(2).Set(Symptom::kBusyScript);
+  test.report(2).Set(Symptom::kClientsFull);
+  EXPECT_THAT(Brief(test),
+              ElementsAre("error node-busy" + unblock, "error clients-full" + unblock));
+}
+
+TEST(Check, APauseOfAReplicasWritesIsOnlyAWarning) {
+  TestView test(/*replicas=*/true);
+  test.report(5).Set(Symptom::kWritesPaused);
+  EXPECT_EQ(HealthOf(Check(test.Build())), "warning");
+}
+
+TEST(Check, EveryMemberNamesAPrimaryWithoutALeaseAndTheLeader) {
+  for (int asked = 1; asked <= 6; ++asked) {
+    TestView test(/*replicas=*/true);
+    test.view.myself = TestNode(asked);
+    test.report(1).leader_term = 7;
+    test.report(4).leader_term = 6;  // It has been deposed, and its report is old.
+    test.report(2).Set(Symptom::kNoLease);
+    test.report(2).Set(Symptom::kNoMajority);
+    if (asked == 2) {
+      test.view.ok = false;
+      test.view.ledger = {.has_majority = false};
+    }
+    EXPECT_EQ(First(test).cause,
+              "the primary 127.0.0.1:7001 gets no lease from the ledger's leader 127.0.0.1:7000");
+    EXPECT_EQ(First(test).severity, Finding::Severity::kError);
+  }
+}
+
+TEST(Check, AMemberWithoutAMajorityIsAnErrorForTheOthers) {
+  TestView test(/*replicas=*/true);
+  test.report(5).Set(Symptom::kNoMajority);
+  EXPECT_THAT(Brief(test), ElementsAre("error not-serving: slotmesh logs --node 127.0.0.1:7004"));
+}
+
+TEST(Check, ALinkIsDownIfThePrimaryHearsNothingWhateverTheReplicaSays) {
+  const std::string down = "warning replica-link-down: slotmesh logs --node 127.0.0.1:7004";
+  TestView test(/*replicas=*/true);
+  test.node(5).replication_offset = 0;
+  EXPECT_THAT(Brief(test), ElementsAre("info replica-syncing"));
+  test.report(2).silent_replicas = {TestNode(5)};
+  EXPECT_THAT(Brief(test), ElementsAre(down));
+  test.node(5).replication_offset = 1;
+  EXPECT_THAT(Brief(test), ElementsAre(down));
+  test.node(5).report.reset();
+  EXPECT_THAT(Brief(test), ElementsAre(down));
+}
+
+TEST(Check, AMoveThatStallsBehindItsFenceIsAnError) {
+  TestView test(/*replicas=*/false);
+  test.view.moves = {{.from = TestShard(2),
+                      .to = TestShard(3),
+                      .slots = *slots::SlotSet::Parse("6000"),
+                      .stalled = true}};
+  test.report(2).Set(Symptom::kSlotsFenced);
+  EXPECT_EQ(First(test).severity, Finding::Severity::kError);
+}
+
+TEST(Check, CopiesInOnePlaceAreAWarningOnlyIfTheClusterHasAnother) {
+  TestView test(/*replicas=*/true);
+  for (slots::NodeInfo& node : test.map.nodes) node.zone = "a";
+  EXPECT_THAT(Brief(test), IsEmpty());
+  test.map.nodes[3].ip = test.map.nodes[5].ip = "10.0.0.2";
+  EXPECT_THAT(Brief(test), ElementsAre("warning copies-together"));
+  EXPECT_THAT(First(test).cause, HasSubstr("127.0.0.1:7001 and 127.0.0.1:7004 are all copies"));
+  test.map.nodes[4].ip = "10.0.0.2";
+  EXPECT_THAT(Brief(test), IsEmpty());
+  test.map.nodes[3].zone = test.map.nodes[4].zone = "b";
+  EXPECT_THAT(First(test).cause, HasSubstr("share one zone"));
+  test.map.nodes[5].zone = "b";
+  for (int number = 1; number <= 6; ++number) test.report(number).machine = 1 + number % 3;
+  EXPECT_EQ(Brief(test).size(), 3u) << "containers of one machine have different addresses";
 }
 
 // Damages the view at random, in combinations that no other test tries.

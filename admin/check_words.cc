@@ -1,18 +1,12 @@
 // How findings name members, slots and commands.
 #include <algorithm>
+#include <utility>
 
-#include "absl/strings/ascii.h"
-#include "absl/strings/str_replace.h"
 #include "admin/check_parts.h"
 #include "admin/ownership_text.h"
 #include "slots/strings.h"
 
 namespace slotmesh::admin::check {
-namespace {
-
-constexpr size_t kAddressesShownMax = 10;
-
-}  // namespace
 
 bool IsOnline(const ClusterView& view, const slots::NodeId& id) {
   return view.StateOf(id).health == NodeHealth::kOnline;
@@ -21,6 +15,11 @@ bool IsOnline(const ClusterView& view, const slots::NodeId& id) {
 bool Shows(const ClusterView& view, const slots::NodeId& id, Symptom symptom) {
   const std::optional<HealthReport>& report = view.StateOf(id).report;
   return IsOnline(view, id) && report.has_value() && report->Has(symptom);
+}
+
+uint64_t KeysOf(const ClusterView& view, const slots::NodeId& id) {
+  const std::optional<HealthReport>& report = view.StateOf(id).report;
+  return report.has_value() ? report->keys : 0;
 }
 
 std::string Address(const ClusterView& view, const slots::NodeId& id) {
@@ -33,30 +32,12 @@ std::string Addresses(const ClusterView& view, const std::vector<slots::NodeId>&
   std::vector<std::string> names;
   names.reserve(ids.size());
   for (const slots::NodeId& id : ids) names.push_back(Address(view, id));
-  std::sort(names.begin(), names.end());
-  if (names.size() > kAddressesShownMax) {
-    names.resize(kAddressesShownMax);
-    names.push_back(StrCat(ids.size() - kAddressesShownMax, " more"));
-  }
-  std::string text;
-  for (size_t i = 0; i < names.size(); ++i) {
-    if (i > 0) text += i + 1 == names.size() ? " and " : ", ";
-    text += names[i];
-  }
-  return text;
+  return ListOfNames(std::move(names));
 }
 
 std::string Unserved(const ClusterView& view, const slots::SlotSet& slots) {
   return view.ok ? StrCat("Requests for ", NameOwned(view, slots), " fail.")
                  : StrCat("No node serves ", NameOwned(view, slots), ". Clients get CLUSTERDOWN.");
-}
-
-std::string ShellWord(std::string_view text) {
-  const auto is_plain = [](char c) {
-    return absl::ascii_isalnum(c) || std::string_view("_-.:/@").find(c) != std::string_view::npos;
-  };
-  if (!text.empty() && std::all_of(text.begin(), text.end(), is_plain)) return std::string(text);
-  return StrCat("'", absl::StrReplaceAll(ToAbsl(text), {{"'", "'\\''"}}), "'");
 }
 
 std::string Slotmesh(const ClusterView& view, std::string_view words) {

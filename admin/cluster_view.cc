@@ -37,6 +37,18 @@ const NodeState& ClusterView::StateOf(const slots::NodeId& id) const {
   return found != nodes.end() && found->id == id ? *found : kUnknown;
 }
 
+const NodeState* ClusterView::ReportedLeader() const {
+  const NodeState* leader = nullptr;
+  uint64_t term = 0;
+  for (const NodeState& state : nodes) {
+    if (state.health != NodeHealth::kOnline || !state.report.has_value()) continue;
+    if (state.report->leader_term <= term) continue;
+    term = state.report->leader_term;
+    leader = &state;
+  }
+  return leader;
+}
+
 const slots::WholeDatabase* ClusterView::FindDatabase(slots::Slot slot) const {
   const auto found = std::ranges::lower_bound(databases, slot, {}, &slots::WholeDatabase::slot);
   return found != databases.end() && found->slot == slot ? &*found : nullptr;
@@ -59,11 +71,20 @@ bool ClusterView::LacksSyncedWrites(const slots::ShardInfo& shard,
 
 std::string_view ClusterView::LinkOf(const slots::NodeId& replica) const {
   const NodeState& state = StateOf(replica);
-  if (state.health != NodeHealth::kOnline || !state.report.has_value()) return "";
-  if (state.report->Has(Symptom::kLinkDown)) return "down";
-  if (state.report->Has(Symptom::kLinkSyncing)) return "syncing";
+  if (state.health != NodeHealth::kOnline) return "";
+  if (state.report.has_value()) {
+    if (state.report->Has(Symptom::kLinkDown)) return "down";
+    if (state.report->Has(Symptom::kLinkSyncing)) return "syncing";
+    if (state.report->Has(Symptom::kLoading)) return "";
+  }
+  if (const slots::ShardInfo* const shard = map->ShardOf(replica)) {
+    const std::optional<HealthReport>& primary = StateOf(shard->primary).report;
+    if (primary.has_value() && std::ranges::count(primary->silent_replicas, replica) > 0) {
+      return "down";
+    }
+  }
   // A replica that has restarted without a majority has neither a link nor a symptom.
-  return state.replication_offset > 0 ? "up" : "";
+  return state.report.has_value() && state.replication_offset > 0 ? "up" : "";
 }
 
 uint64_t ClusterView::LagOf(const slots::NodeId& replica) const {

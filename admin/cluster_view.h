@@ -65,6 +65,7 @@ struct MoveState {
   std::string error;     // kAborted: why.
 };
 
+// A member without a vote has no log. It has the first three fields from the leader's report.
 struct LedgerState {
   slots::NodeId leader;  // Zero if unknown.
   uint64_t term = 0;
@@ -92,9 +93,13 @@ struct ClusterView {
   LedgerState ledger;
   // What this node does, or waits for, to make the cluster match its declared size. May be empty.
   std::string activity;
+  // Not zero: the engine thread has been stuck in one task, and this view is that old.
+  absl::Duration stuck_for;
 
   // The member's entry in `nodes`. Without an entry it counts as online, and has no report.
   const NodeState& StateOf(const slots::NodeId& id) const;
+  // The live member that reports to lead the ledger, in the highest term. Null if none does.
+  const NodeState* ReportedLeader() const;
   // Null if there is no such database.
   const slots::WholeDatabase* FindDatabase(slots::Slot slot) const;
   const slots::WholeDatabase* FindDatabase(const slots::DatabaseName& name) const;
@@ -102,6 +107,7 @@ struct ClusterView {
   // True if the shard is synced and the replica is outside its in-sync set (SAFETY 13).
   bool LacksSyncedWrites(const slots::ShardInfo& shard, const slots::NodeId& replica) const;
   // The state of a replica's link to its primary: "up", "syncing" or "down". Empty if unknown.
+  // A link is down if either end says so, because a replica takes long to notice dropped packets.
   std::string_view LinkOf(const slots::NodeId& replica) const;
   // Bytes of its primary's stream that a replica lacks. Both offsets travel by gossip, so under
   // write load the result can be off by the writes of a tenth of the node timeout.

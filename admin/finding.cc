@@ -2,73 +2,82 @@
 
 #include <algorithm>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_replace.h"
 #include "slots/strings.h"
 
 namespace slotmesh::admin {
+namespace {
+
+constexpr size_t kNamesShownMax = 10;
+
+struct ConditionName {
+  ClusterCondition state;
+  std::string_view name;
+};
+constexpr ConditionName kConditionNames[] = {
+    {ClusterCondition::kLedgerMissing, "ledger-missing"},
+    {ClusterCondition::kAddressChanged, "address-changed"},
+    {ClusterCondition::kNodeCutOff, "node-cut-off"},
+    {ClusterCondition::kMajorityAway, "majority-away"},
+    {ClusterCondition::kNoLease, "no-lease"},
+    {ClusterCondition::kNoLeader, "no-leader"},
+    {ClusterCondition::kNotFormed, "not-formed"},
+    {ClusterCondition::kLoading, "loading"},
+    {ClusterCondition::kFailoverPending, "failover-pending"},
+    {ClusterCondition::kDataMissing, "data-missing"},
+    {ClusterCondition::kShardDown, "shard-down"},
+    {ClusterCondition::kSlotsUnassigned, "slots-unassigned"},
+    {ClusterCondition::kNodeBusy, "node-busy"},
+    {ClusterCondition::kClientsFull, "clients-full"},
+    {ClusterCondition::kClientsPaused, "clients-paused"},
+    {ClusterCondition::kCertificateExpired, "certificate-expired"},
+    {ClusterCondition::kSaveFailing, "save-failing"},
+    {ClusterCondition::kMemoryFull, "memory-full"},
+    {ClusterCondition::kTooFewCopies, "too-few-copies"},
+    {ClusterCondition::kNodeDown, "node-down"},
+    {ClusterCondition::kNotServing, "not-serving"},
+    {ClusterCondition::kRequestsFail, "requests-fail"},
+    {ClusterCondition::kNodeSuspected, "node-suspected"},
+    {ClusterCondition::kFilesMissing, "files-missing"},
+    {ClusterCondition::kFewVoters, "few-voters"},
+    {ClusterCondition::kReplicaLinkDown, "replica-link-down"},
+    {ClusterCondition::kMoveStalled, "move-stalled"},
+    {ClusterCondition::kSlotsOpen, "slots-open"},
+    {ClusterCondition::kShardWithoutCopy, "shard-without-copy"},
+    {ClusterCondition::kCopiesTogether, "copies-together"},
+    {ClusterCondition::kUsersDiffer, "users-differ"},
+    {ClusterCondition::kSettingsDiffer, "settings-differ"},
+    {ClusterCondition::kClockSkew, "clock-skew"},
+    {ClusterCondition::kCertificateExpiring, "certificate-expiring"},
+    {ClusterCondition::kVersionsMixed, "versions-mixed"},
+    {ClusterCondition::kNodeJoining, "node-joining"},
+    {ClusterCondition::kReplicaSyncing, "replica-syncing"},
+    {ClusterCondition::kSlotsMoving, "slots-moving"},
+    {ClusterCondition::kSlotsUneven, "slots-uneven"},
+};
+
+constexpr bool NamesEveryConditionInOrder() {
+  int next = 0;
+  for (const ConditionName& row : kConditionNames) {
+    if (static_cast<int>(row.state) != next++) return false;
+  }
+  return next == static_cast<int>(ClusterCondition::kLast) + 1;
+}
+static_assert(NamesEveryConditionInOrder());
+
+}  // namespace
 
 std::string_view NameOf(ClusterCondition state) {
-  switch (state) {
-    case ClusterCondition::kLedgerMissing:
-      return "ledger-missing";
-    case ClusterCondition::kAddressChanged:
-      return "address-changed";
-    case ClusterCondition::kMajorityAway:
-      return "majority-away";
-    case ClusterCondition::kNoLeader:
-      return "no-leader";
-    case ClusterCondition::kNotFormed:
-      return "not-formed";
-    case ClusterCondition::kLoading:
-      return "loading";
-    case ClusterCondition::kFailoverPending:
-      return "failover-pending";
-    case ClusterCondition::kDataMissing:
-      return "data-missing";
-    case ClusterCondition::kShardDown:
-      return "shard-down";
-    case ClusterCondition::kSlotsUnassigned:
-      return "slots-unassigned";
-    case ClusterCondition::kCertificateExpired:
-      return "certificate-expired";
-    case ClusterCondition::kSaveFailing:
-      return "save-failing";
-    case ClusterCondition::kMemoryFull:
-      return "memory-full";
-    case ClusterCondition::kTooFewCopies:
-      return "too-few-copies";
-    case ClusterCondition::kNodeDown:
-      return "node-down";
-    case ClusterCondition::kNotServing:
-      return "not-serving";
-    case ClusterCondition::kNodeSuspected:
-      return "node-suspected";
-    case ClusterCondition::kFewVoters:
-      return "few-voters";
-    case ClusterCondition::kReplicaLinkDown:
-      return "replica-link-down";
-    case ClusterCondition::kMoveStalled:
-      return "move-stalled";
-    case ClusterCondition::kSlotsOpen:
-      return "slots-open";
-    case ClusterCondition::kShardWithoutCopy:
-      return "shard-without-copy";
-    case ClusterCondition::kClockSkew:
-      return "clock-skew";
-    case ClusterCondition::kCertificateExpiring:
-      return "certificate-expiring";
-    case ClusterCondition::kVersionsMixed:
-      return "versions-mixed";
-    case ClusterCondition::kNodeJoining:
-      return "node-joining";
-    case ClusterCondition::kReplicaSyncing:
-      return "replica-syncing";
-    case ClusterCondition::kSlotsMoving:
-      return "slots-moving";
-    case ClusterCondition::kSlotsUneven:
-      return "slots-uneven";
+  return kConditionNames[static_cast<size_t>(state)].name;
+}
+
+std::optional<ClusterCondition> ConditionNamed(std::string_view name) {
+  for (const ConditionName& row : kConditionNames) {
+    if (row.name == name) return row.state;
   }
-  return "unknown";
+  return std::nullopt;
 }
 
 std::string_view NameOf(Finding::Severity severity) {
@@ -81,6 +90,29 @@ std::string_view NameOf(Finding::Severity severity) {
       return "error";
   }
   return "unknown";
+}
+
+std::string ShellWord(std::string_view text) {
+  const auto is_plain = [](char c) {
+    return absl::ascii_isalnum(c) || std::string_view("_-.:/@").find(c) != std::string_view::npos;
+  };
+  if (!text.empty() && std::all_of(text.begin(), text.end(), is_plain)) return std::string(text);
+  return StrCat("'", absl::StrReplaceAll(ToAbsl(text), {{"'", "'\\''"}}), "'");
+}
+
+std::string ListOfNames(std::vector<std::string> names) {
+  std::sort(names.begin(), names.end());
+  if (names.size() > kNamesShownMax) {
+    const size_t hidden = names.size() - kNamesShownMax;
+    names.resize(kNamesShownMax);
+    names.push_back(StrCat(hidden, " more"));
+  }
+  std::string text;
+  for (size_t i = 0; i < names.size(); ++i) {
+    if (i > 0) text += i + 1 == names.size() ? " and " : ", ";
+    text += names[i];
+  }
+  return text;
 }
 
 std::string AdviceWithCommand(const Finding& finding) {

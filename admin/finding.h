@@ -3,6 +3,7 @@
 #ifndef SLOTMESH_ADMIN_FINDING_H_
 #define SLOTMESH_ADMIN_FINDING_H_
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -16,7 +17,9 @@ namespace slotmesh::admin {
 enum class ClusterCondition {
   kLedgerMissing,
   kAddressChanged,
+  kNodeCutOff,
   kMajorityAway,
+  kNoLease,
   kNoLeader,
   kNotFormed,
   kLoading,
@@ -24,18 +27,26 @@ enum class ClusterCondition {
   kDataMissing,
   kShardDown,
   kSlotsUnassigned,
+  kNodeBusy,
+  kClientsFull,
+  kClientsPaused,
   kCertificateExpired,
   kSaveFailing,
   kMemoryFull,
   kTooFewCopies,
   kNodeDown,
   kNotServing,
+  kRequestsFail,
   kNodeSuspected,
+  kFilesMissing,
   kFewVoters,
   kReplicaLinkDown,
   kMoveStalled,
   kSlotsOpen,
   kShardWithoutCopy,
+  kCopiesTogether,
+  kUsersDiffer,
+  kSettingsDiffer,
   kClockSkew,
   kCertificateExpiring,
   kVersionsMixed,
@@ -47,6 +58,8 @@ enum class ClusterCondition {
 };
 // The name that programs match, such as "node-down". A released name never changes.
 std::string_view NameOf(ClusterCondition state);
+// Absent for a state that only a later release knows.
+std::optional<ClusterCondition> ConditionNamed(std::string_view name);
 
 struct Finding {
   // kError: clients get errors, or a member is lost. kWarning: the cluster serves, but at a risk.
@@ -63,6 +76,11 @@ struct Finding {
   std::string command;
 };
 std::string_view NameOf(Finding::Severity severity);
+
+// `text` as one shell word. Members announce their own addresses, so these may contain anything.
+std::string ShellWord(std::string_view text);
+// "A, B and C", sorted. A long list ends with "and N more".
+std::string ListOfNames(std::vector<std::string> names);
 
 // The advice followed by the command.
 std::string AdviceWithCommand(const Finding& finding);

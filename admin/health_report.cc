@@ -18,6 +18,12 @@ void Fields(Archive& a, HealthReport& x) {
   a(x.version, x.symptoms, x.keys, x.memory_bytes, x.memory_limit_bytes, x.clients,
     x.commands_per_second, x.wall_seconds, x.certificate_expiry_seconds, x.moves, x.machine,
     x.ordinal_limit);
+  if constexpr (Archive::kReading) {
+    if (a.left() == 0) return;
+  }
+  a(x.leader_term);
+  if (x.leader_term != 0) a(x.leader_index);
+  a(x.silent_replicas);
 }
 
 std::string EncodeHealthReport(const HealthReport& report) {
@@ -31,6 +37,7 @@ std::optional<HealthReport> DecodeHealthReport(std::string_view bytes) {
   HealthReport report;
   reader(report);
   const bool valid = reader.ok() && report.moves.size() <= HealthReport::kMovesMax &&
+                     report.silent_replicas.size() <= HealthReport::kSilentReplicasMax &&
                      report.version.size() <= HealthReport::kVersionBytesMax &&
                      std::all_of(report.version.begin(), report.version.end(), absl::ascii_isgraph);
   if (!valid) return std::nullopt;

@@ -1,7 +1,7 @@
 // A member's report of its own condition, which every gossip message carries to the other members.
 //
 // Reports inform operators and the planner of a declared cluster. No lease or failover depends on
-// one. The encoding is that of slots/ledger/wire.h and takes about 35 bytes while no slots move. A
+// one. The encoding is that of slots/ledger/wire.h and takes about 40 bytes while no slots move. A
 // later version may append fields, which this version skips. All functions are pure.
 #ifndef SLOTMESH_ADMIN_HEALTH_REPORT_H_
 #define SLOTMESH_ADMIN_HEALTH_REPORT_H_
@@ -31,6 +31,21 @@ enum class Symptom : uint8_t {
   kLinkDown = 9,           // The replica has had no link for longer than the node timeout.
   kTooFewInSync = 10,      // Synced writes get NOREPLICAS because of min-in-sync.
   kTooFewReplicas = 11,    // Writes get NOREPLICAS because of min-replicas-to-write.
+  kHasMajority = 12,       // No fault: the member sees that the ledger can decide.
+  kBusyScript = 13,        // Requests get BUSY because of EVAL.
+  kBusyFunction = 14,      // Requests get BUSY because of FCALL.
+  kBusyModule = 15,        // Requests get BUSY because of a module's command.
+  kUnkillable = 16,        // The busy script or function has written.
+  // A member reports each of the following only after it has lasted for a node timeout.
+  kClientsFull = 17,  // New connections are refused because of maxclients.
+  kWritesPaused = 18,
+  kAllPaused = 19,
+  kNoLease = 20,  // The primary has its data, but no lease.
+  kNoMajority = 21,
+  kSlotsFenced = 22,
+  kAofGone = 23,           // The manifest of the append-only files no longer exists.
+  kRdbGone = 24,           // The RDB file that the node would load at a restart no longer exists.
+  kClusterFilesGone = 25,  // The node's record or its ledger folder no longer exists.
 };
 
 // The progress of a slot move, as its source knows it.
@@ -46,6 +61,7 @@ struct MoveReport {
 
 struct HealthReport {
   static constexpr size_t kMovesMax = 4;
+  static constexpr size_t kSilentReplicasMax = 4;
   static constexpr size_t kVersionBytesMax = 32;
 
   std::string version;
@@ -62,6 +78,14 @@ struct HealthReport {
   uint32_t machine = 0;           // A hash of cluster-machine. 0: the directive is not set.
   // During a scale-down, the members with this ordinal or a higher one leave. 0 at other times.
   uint32_t ordinal_limit = 0;
+
+  // The reports of bus protocol 3 end here.
+
+  // The ledger's term and committed index if the member is the leader. Otherwise 0.
+  uint64_t leader_term = 0;
+  uint64_t leader_index = 0;
+  // Live replicas of this primary that are not connected to it, or that acknowledge nothing.
+  std::vector<slots::NodeId> silent_replicas;
 
   bool Has(Symptom symptom) const { return (symptoms >> static_cast<int>(symptom) & 1) != 0; }
   void Set(Symptom symptom, bool present = true) {

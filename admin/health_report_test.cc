@@ -23,6 +23,9 @@ TEST(HealthReport, SurvivesEncoding) {
   HealthReport report = Typical();
   report.machine = 0xfedc'ba98;
   report.ordinal_limit = 6;
+  report.leader_term = 3;
+  report.leader_index = 400;
+  report.silent_replicas = {slots::NodeId::FromBytes(std::string(20, 'n'))};
   report.Set(Symptom::kMemoryFull);
   report.Set(Symptom::kSaveFailed, false);
   report.moves = {{.plan = slots::PlanId::FromBytes(std::string(20, 'p')),
@@ -39,10 +42,14 @@ TEST(HealthReport, SkipsFieldsOfLaterVersions) {
   EXPECT_EQ(DecodeHealthReport(EncodeHealthReport(Typical()) + "later"), Typical());
 }
 
-TEST(HealthReport, RefusesEveryTruncation) {
+TEST(HealthReport, RefusesEveryTruncationButTheReportOfProtocol3) {
   const std::string bytes = EncodeHealthReport(Typical());
+  constexpr size_t kProtocol3Bytes = 38;
+  ASSERT_LT(kProtocol3Bytes, bytes.size());
   for (size_t size = 0; size < bytes.size(); ++size) {
-    EXPECT_EQ(DecodeHealthReport(bytes.substr(0, size)), std::nullopt) << size;
+    EXPECT_EQ(DecodeHealthReport(bytes.substr(0, size)),
+              size == kProtocol3Bytes ? std::optional(Typical()) : std::nullopt)
+        << size;
   }
 }
 
@@ -54,6 +61,9 @@ TEST(HealthReport, RefusesControlCharactersAndOversizedParts) {
   EXPECT_EQ(DecodeHealthReport(EncodeHealthReport(report)), std::nullopt);
   report = Typical();
   report.moves.resize(HealthReport::kMovesMax + 1);
+  EXPECT_EQ(DecodeHealthReport(EncodeHealthReport(report)), std::nullopt);
+  report = Typical();
+  report.silent_replicas.resize(HealthReport::kSilentReplicasMax + 1);
   EXPECT_EQ(DecodeHealthReport(EncodeHealthReport(report)), std::nullopt);
 }
 
@@ -69,6 +79,8 @@ TEST(HealthReport, FitsAGossipMessage) {
                        kMost,
                        UINT32_MAX,
                        UINT32_MAX};
+  largest.leader_term = largest.leader_index = kMost;
+  largest.silent_replicas.resize(HealthReport::kSilentReplicasMax);
   largest.moves.assign(HealthReport::kMovesMax, {{}, kMost, kMost, UINT32_MAX, true});
   EXPECT_LE(EncodeHealthReport(largest).size(), gossip::kReportBytesMax);
 }

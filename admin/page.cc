@@ -99,16 +99,23 @@ std::string Headline(const ClusterView& view, const std::vector<Finding>& findin
   return HealthOf(findings) == "error" ? "<b class=bad>degraded</b>" : "<b class=ok>ok</b>";
 }
 
+// Empty on a member without a vote that has not heard the leader, because it has no log.
+std::string LedgerPosition(const ClusterView& view) {
+  const slots::NodeInfo* const self = view.map->FindNode(view.myself);
+  if (self != nullptr && !self->voter && view.ledger.leader.is_zero()) return "";
+  return StrCat(", ledger term ", view.ledger.term, ", index ", view.ledger.index);
+}
+
 }  // namespace
 
 std::string RenderPage(const ClusterView& view) {
   const std::vector<Finding> findings = Check(view);
   std::string page = kHead;
-  page += StrCat("<h1>slotmesh</h1>\n<p>The cluster is ", Headline(view, findings), ". ",
-                 view.map->assigned_slots(), " of ", slots::kSlotCount,
-                 " slots are assigned; map version ", view.map->version().sequence,
-                 view.remembered ? " (from this node's files)" : "", ", ledger term ",
-                 view.ledger.term, ", index ", view.ledger.index, ".</p>\n");
+  page +=
+      StrCat("<h1>slotmesh</h1>\n<p>The cluster is ", Headline(view, findings), ". ",
+             view.map->assigned_slots(), " of ", slots::kSlotCount,
+             " slots are assigned; map version ", view.map->version().sequence,
+             view.remembered ? " (from this node's files)" : "", LedgerPosition(view), ".</p>\n");
   for (const Finding& finding : findings) page += Paragraph(finding);
   page +=
       "<table><tr><th>Node<th>Id<th>Role<th>Health<th class=n>Slots<th>Ranges or link"

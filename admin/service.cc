@@ -141,9 +141,32 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
   grpc::Status Check(grpc::ServerContext* context, const wire::CheckRequest*,
                      wire::CheckReply* reply) override {
     return Run(context, "Check", [&]() -> absl::Status {
-      const auto view = control_.View();
+      const auto view = ViewToShow();
       if (view.ok()) *reply = ToWire(*view, admin::Check(*view));
       return view.status();
+    });
+  }
+
+  grpc::Status Settings(grpc::ServerContext* context, const wire::SettingsRequest*,
+                        wire::SettingsReply* reply) override {
+    return Run(context, "Settings", [&]() -> absl::Status {
+      if (options_.urgent == nullptr) return absl::UnimplementedError("the node has no settings");
+      const auto settings = options_.urgent->Settings();
+      if (settings.ok()) *reply = ToWire(*settings);
+      return settings.status();
+    });
+  }
+
+  grpc::Status Unblock(grpc::ServerContext* context, const wire::UnblockRequest*,
+                       wire::UnblockReply* reply) override {
+    return Run(context, "Unblock", [&]() -> absl::Status {
+      if (options_.urgent == nullptr) return absl::UnimplementedError("the node has no clients");
+      const auto done = options_.urgent->Unblock();
+      if (!done.ok()) return done.status();
+      reply->set_killed_script(done->killed_script);
+      reply->set_ended_pause(done->ended_pause);
+      reply->set_maxclients(done->maxclients);
+      return absl::OkStatus();
     });
   }
 
@@ -309,8 +332,12 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
   }
 
  private:
+  absl::StatusOr<ClusterView> ViewToShow() {
+    return options_.urgent != nullptr ? options_.urgent->View() : control_.View();
+  }
+
   absl::Status Fill(wire::ClusterStatus* status) {
-    const auto view = control_.View();
+    const auto view = ViewToShow();
     if (view.ok()) *status = ToWire(*view);
     return view.status();
   }

@@ -12,6 +12,7 @@
 
 #include "absl/time/time.h"
 #include "admin/cluster_control.h"
+#include "admin/urgent_control.h"
 #include "gossip/bus/auth.h"
 #include "gossip/bus/frame.h"
 
@@ -29,6 +30,8 @@ struct AdminServiceOptions {
   std::function<bus::Sender()> self;  // Who answers; any thread.
   std::function<absl::Time()> now;
   std::function<void(absl::Duration)> sleep;
+  // Outlives the service. Null: ClusterControl supplies the view, and the rest is UNIMPLEMENTED.
+  UrgentControl* urgent = nullptr;
 };
 
 class AdminService {

@@ -2,6 +2,7 @@
 
 #include <string>
 
+#include "admin/wire_finding.h"
 #include "admin/wire_names.h"
 
 namespace slotmesh::admin {
@@ -77,17 +78,6 @@ void AddNode(const ClusterView& view, const NodeInfo& node, wire::ClusterStatus*
   AddState(view.StateOf(node.id), out);
 }
 
-void AddFinding(const Finding& finding, wire::Finding* out) {
-  static_assert(static_cast<int>(Finding::Severity::kError) == wire::Finding::ERROR);
-  out->set_severity(static_cast<wire::Finding::Severity>(finding.severity));
-  out->set_state(std::string(NameOf(finding.state)));
-  out->set_text(finding.cause);
-  out->set_consequence(finding.consequence);
-  out->set_advice(AdviceWithCommand(finding));
-  out->set_command(finding.command);
-  if (!finding.node.is_zero()) out->set_node(finding.node.ToHex());
-}
-
 std::string PrimaryOf(const slots::SlotMap& map, const slots::ShardId& id) {
   const ShardInfo* const shard = map.FindShard(id);
   return shard == nullptr ? "" : shard->primary.ToHex();
@@ -135,7 +125,7 @@ wire::ClusterStatus ToWire(const ClusterView& view) {
   for (const slots::WholeDatabase& database : view.databases) {
     *status.add_databases() = ToWire(database, *view.map);
   }
-  for (const Finding& finding : Check(view)) AddFinding(finding, status.add_findings());
+  for (const Finding& finding : Check(view)) *status.add_findings() = ToWire(finding);
   status.set_diagnosed(true);
   return status;
 }
@@ -144,7 +134,7 @@ wire::CheckReply ToWire(const ClusterView& view, const std::vector<Finding>& fin
   wire::CheckReply reply;
   reply.set_nodes(static_cast<uint32_t>(view.map->data().nodes.size()));
   reply.set_assigned_slots(view.map->assigned_slots());
-  for (const Finding& finding : findings) AddFinding(finding, reply.add_findings());
+  for (const Finding& finding : findings) *reply.add_findings() = ToWire(finding);
   return reply;
 }
 
@@ -183,6 +173,22 @@ wire::Database ToWire(const slots::WholeDatabase& database, const slots::SlotMap
     if (!shard->primary.is_zero()) out.set_node(shard->primary.ToHex());
   }
   return out;
+}
+
+wire::SettingsReply ToWire(const MemberSettings& settings) {
+  wire::SettingsReply reply;
+  for (const MemberSettings::Directive& directive : settings.directives) {
+    wire::SettingsReply::Directive* const out = reply.add_directives();
+    out->set_name(directive.name);
+    out->set_value(directive.value);
+  }
+  for (const MemberSettings::User& user : settings.users) {
+    wire::SettingsReply::User* const out = reply.add_users();
+    out->set_name(user.name);
+    out->set_rules(user.rules);
+    out->set_passwords(user.passwords);
+  }
+  return reply;
 }
 
 wire::SizesReply ToWire(const DataSizes& sizes) {

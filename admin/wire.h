@@ -7,12 +7,14 @@
 #include "admin/cluster_control.h"
 #include "admin/declared/standing.h"
 #include "admin/operations.h"
+#include "admin/urgent_control.h"
 
 namespace slotmesh::admin {
 
 wire::ClusterStatus ToWire(const ClusterView& view);
 wire::StandingReply ToWire(const Standing& standing);
 wire::Database ToWire(const slots::WholeDatabase& database, const slots::SlotMap& map);
+wire::SettingsReply ToWire(const MemberSettings& settings);
 wire::SizesReply ToWire(const DataSizes& sizes);
 wire::LibrariesReply ToWire(const LibrariesState& libraries);
 wire::ModulesReply ToWire(const std::vector<ModuleState>& modules);

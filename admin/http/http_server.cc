@@ -112,9 +112,16 @@ class Session : public std::enable_shared_from_this<Session> {
   // Only `wait_` keeps the session alive meanwhile, because the owner's task may outlive the
   // server.
   void AskOwner(const std::string& path, const std::string& authorization, bool keep) {
-    wait_.expires_after(absl::ToChronoMilliseconds(kHttpTimeout));
-    wait_.async_wait([self = shared_from_this()](error_code error) {
-      if (!error) self->Finish();
+    const HttpOwner& owner = pages_->owner;
+    const auto found = owner.late.find(path);
+    const auto* const late = found == owner.late.end() ? nullptr : &found->second;
+    wait_.expires_after(
+        absl::ToChronoMilliseconds(late != nullptr ? owner.patience : kHttpTimeout));
+    // The connection ends, so that the owner's answer cannot be taken for that to a later request.
+    wait_.async_wait([self = shared_from_this(), late](error_code error) {
+      if (error) return;
+      if (late == nullptr || self->sessions_ == nullptr) return self->Finish();
+      self->Reply((*late)(), /*keep=*/false);
     });
     pages_->owner.post([weak_pages = std::weak_ptr(pages_), session = weak_from_this(), path,
                         authorization, keep] {

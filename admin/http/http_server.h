@@ -64,6 +64,10 @@ struct HttpOwner {
   std::function<void(std::function<void()>)> post;  // Runs a task on the owner's thread.
   // Routes that the server's thread answers without the guard, even while the owner is busy.
   HttpRoutes direct;
+  // Routes that the server's thread answers without the guard if the owner has not within
+  // `patience`.
+  HttpRoutes late = {};
+  absl::Duration patience = absl::Seconds(2);
 };
 
 // As StartHttpServer, but the sockets are served by a new thread. `routes` and `guard` run on the

@@ -313,6 +313,79 @@ cc_library(
 )
 
 cc_library(
+    name = "lasting_faults",
+    srcs = ["lasting_faults.cc"],
+    hdrs = ["lasting_faults.h"],
+    deps = [
+        ":own_health",
+        "//admin:health_report",
+        "//node/cluster/net:node_folders",
+        "//node/stats:time_units",
+        "//slots:ids",
+        "//slots:strings",
+    ],
+)
+
+cc_library(
+    name = "member_settings",
+    srcs = ["member_settings.cc"],
+    hdrs = ["member_settings.h"],
+    deps = [
+        "//admin:urgent_control",
+        "//node/acl:password",
+        "//node/acl:users",
+        "//node/config:config_store",
+        "//slots:strings",
+        "//slots/ledger:wire",
+        "@absl",
+    ],
+)
+
+cc_test(
+    name = "member_settings_test",
+    size = "small",
+    srcs = ["member_settings_test.cc"],
+    deps = [
+        ":member_settings",
+        "//node/commands/testing:test_engine",
+        "@gtest",
+    ],
+)
+
+cc_library(
+    name = "urgent_tasks",
+    hdrs = ["urgent_tasks.h"],
+)
+
+cc_test(
+    name = "urgent_tasks_test",
+    size = "small",
+    srcs = ["urgent_tasks_test.cc"],
+    deps = [
+        ":urgent_tasks",
+        "@gtest",
+    ],
+)
+
+cc_library(
+    name = "urgent_admin",
+    srcs = ["urgent_admin.cc"],
+    hdrs = ["urgent_admin.h"],
+    deps = [
+        ":member_settings",
+        ":own_health",
+        ":urgent_tasks",
+        "//admin:urgent_control",
+        "//gossip/bus:auth",
+        "//node/command:dispatcher",
+        "//node/config:config_store",
+        "//node/stats:log",
+        "//slots:strings",
+        "@absl",
+    ],
+)
+
+cc_library(
     name = "peer_conditions",
     srcs = ["peer_conditions.cc"],
     hdrs = ["peer_conditions.h"],
@@ -340,6 +413,7 @@ cc_library(
     srcs = ["cluster_observer.cc"],
     hdrs = ["cluster_observer.h"],
     deps = [
+        ":lasting_faults",
         ":member_role",
         ":own_health",
         ":peer_conditions",
@@ -438,6 +512,7 @@ cc_library(
         ":log_ring",
         ":member_role",
         ":synced_wiring",
+        ":urgent_admin",
         ":used_bytes",
         ":version",
         "//admin:check",
@@ -743,6 +818,7 @@ cc_library(
         ":settings",
         ":stop_signals",
         ":supervisor",
+        ":urgent_tasks",
         ":version",
         "//admin/http:http_server",
         "//admin:page",

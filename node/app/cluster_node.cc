@@ -20,6 +20,7 @@ namespace slotmesh::node {
 namespace {
 
 constexpr std::chrono::milliseconds kMigrationTick(10);
+constexpr int64_t kBusyReportNanos = 100'000'000;
 
 }  // namespace
 
@@ -33,6 +34,7 @@ absl::StatusOr<std::unique_ptr<ClusterNode>> ClusterNode::Start(const Environmen
 ClusterNode::~ClusterNode() {
   if (admin_ != nullptr) admin_->Stop();
   if (control_ != nullptr) control_->Stop();
+  if (urgent_admin_ != nullptr) urgent_admin_->Stop();
   declared_.reset();
   single_.reset();
   env_.engine.messages.pubsub.set_remote(nullptr);
@@ -87,7 +89,17 @@ void ClusterNode::MakeAdministration(uint64_t seed, slots::BootId boot) {
        .look = [this] { return Look(); },
        .report_scale_down = [this](uint32_t limit) { observer_->ReportScaleDown(limit); },
        .seed = seed});
+  urgent_admin_ = std::make_unique<UrgentAdmin>(UrgentAdmin::Environment{
+      .engine = env_.engine,
+      .clients = env_.clients,
+      .settings = env_.settings,
+      .auth = *auth_,
+      .log = env_.log,
+      .urgent = env_.urgent,
+      .post = [this](std::function<void()> task) { boost::asio::post(env_.io, std::move(task)); },
+      .look = [this] { return Look(); }});
   admin::AdminServiceOptions service;
+  service.urgent = urgent_admin_.get();
   service.self = [this, boot] {
     bus::Sender self;
     self.boot = boot;
@@ -374,9 +386,8 @@ void ClusterNode::Tick() {
   local.has_keys = env_.engine.keyspace.size() > 0 || env_.engine.loading.active;
   local.wants_secret = WantsSecret(env_.engine);
   local.has_unowned_keys = own_proposals_->HoldsUnownedKeys();
-  local.report = observer_->OwnReport();
-  driver_->Report(local);
-  observer_->Tick();
+  local_ = std::move(local);
+  ReportCondition();
   state_->EndWaitForLease();
   synced_writes_->Tick();
   own_proposals_->Tick(/*has_loaded=*/role_->loaded());
@@ -384,6 +395,20 @@ void ClusterNode::Tick() {
   all_nodes_->Look();
   if (libraries_ != nullptr) libraries_->Tick();
   if (scripts_ != nullptr) scripts_->Tick();
+}
+
+void ClusterNode::TickWhileBusy() {
+  driver_->DeliverUrgentFrames();
+  if (env_.engine.turn_ns < next_busy_report_ns_) return;
+  next_busy_report_ns_ = env_.engine.turn_ns + kBusyReportNanos;
+  ReportCondition();
+}
+
+void ClusterNode::ReportCondition() {
+  observer_->Tick();
+  local_.report = observer_->OwnReport();
+  driver_->Report(local_);
+  urgent_admin_->Tick();
 }
 
 std::vector<admin::Finding> ClusterNode::Findings() const { return admin::Check(Look()); }

@@ -33,6 +33,7 @@
 #include "node/app/module_cluster.h"
 #include "node/app/own_proposals.h"
 #include "node/app/script_sharing.h"
+#include "node/app/urgent_admin.h"
 #include "node/cluster/all_nodes/exchange.h"
 #include "node/cluster/cluster_family.h"
 #include "node/cluster/pubsub/relay.h"
@@ -61,6 +62,7 @@ class ClusterNode : private RelayNetwork {
     Replication& replication;
     functions::Functions& functions;
     const modules::Modules& modules;
+    UrgentTasks& urgent;
     uint64_t seed = 0;
     // Starts a restart of the process, or returns why it cannot restart.
     std::function<absl::Status()> restart;
@@ -79,7 +81,7 @@ class ClusterNode : private RelayNetwork {
   // Call `hz` times a second.
   void Tick();
   // Call while a busy script keeps the event loop from running.
-  void AnswerUrgentQuestions() { driver_->DeliverUrgentFrames(); }
+  void TickWhileBusy();
   // Makes new connections of the bus use the files that the tls-* directives name now.
   void ReloadCertificates();
 
@@ -112,6 +114,7 @@ class ClusterNode : private RelayNetwork {
   void StartLibraries();
   void StartReconciler();
   void TakePicture();
+  void ReportCondition();
   void RunMigrations();
   bool IsKept(uint64_t offset);
 
@@ -127,6 +130,7 @@ class ClusterNode : private RelayNetwork {
   std::mutex entropy_mutex_;
   std::unique_ptr<bus::Authenticator> auth_;
   std::unique_ptr<ClusterAdmin> control_;
+  std::unique_ptr<UrgentAdmin> urgent_admin_;
   std::unique_ptr<admin::AdminService> admin_;
   std::unique_ptr<ControlDriver> driver_;
   std::unique_ptr<ClusterState> state_;
@@ -146,6 +150,8 @@ class ClusterNode : private RelayNetwork {
   std::unique_ptr<ClusterObserver> observer_;
   std::unique_ptr<SingleAddress> single_;
   boost::asio::steady_timer migration_timer_;
+  LocalState local_;  // As the control thread last got it.
+  int64_t next_busy_report_ns_ = 0;
   ClusterFamily family_;
   admin::Readiness readiness_;
   std::unique_ptr<DeclaredCluster> declared_;  // Null without cluster-primaries.

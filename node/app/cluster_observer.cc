@@ -29,6 +29,17 @@ NodeHealth HealthOf(const PeerHealth* peer, bool remembered) {
   return NodeHealth::kOnline;
 }
 
+// A member without a vote has no log, so its own leader, term and index mean nothing.
+void AdoptLeadersReport(admin::ClusterView* view) {
+  const slots::NodeInfo* const self = view->map->FindNode(view->myself);
+  if (self == nullptr || self->voter) return;
+  const admin::NodeState* const leader = view->ReportedLeader();
+  if (leader == nullptr || !leader->report.has_value()) return;
+  view->ledger.leader = leader->id;
+  view->ledger.term = leader->report->leader_term;
+  view->ledger.index = leader->report->leader_index;
+}
+
 }  // namespace
 
 absl::Time ClusterObserver::Wall() const {
@@ -39,7 +50,10 @@ absl::Duration ClusterObserver::Uptime() const {
   return absl::Nanoseconds(sources_.engine.clock.MonotonicNanos());
 }
 
-void ClusterObserver::Tick() { reports_.Update(sources_.state.picture().peers, Uptime()); }
+void ClusterObserver::Tick() {
+  faults_.Tick();
+  reports_.Update(sources_.state.picture().peers, Uptime());
+}
 
 void ClusterObserver::ReportScaleDown(uint32_t ordinal_limit) {
   ordinal_limit_ = ordinal_limit;
@@ -48,6 +62,7 @@ void ClusterObserver::ReportScaleDown(uint32_t ordinal_limit) {
 
 admin::HealthReport ClusterObserver::OwnHealth() const {
   admin::HealthReport report = GatherOwnHealth(sources_);
+  faults_.AddTo(&report);
   if (Uptime() < ordinal_limit_until_) report.ordinal_limit = ordinal_limit_;
   return report;
 }
@@ -132,6 +147,7 @@ admin::ClusterView ClusterObserver::Look() const {
   }
   if (!remembered) view.databases = picture.decided->databases;
   AddMoves(&view);
+  AdoptLeadersReport(&view);
   return view;
 }
 

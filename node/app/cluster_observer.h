@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "admin/cluster_view.h"
+#include "node/app/lasting_faults.h"
 #include "node/app/member_role.h"
 #include "node/app/own_health.h"
 #include "node/app/peer_conditions.h"
@@ -19,9 +20,10 @@ namespace slotmesh::node {
 class ClusterObserver {
  public:
   ClusterObserver(const HealthSources& sources, const MemberRole& role)
-      : sources_(sources), role_(role) {}
+      : sources_(sources), role_(role), faults_(sources) {}
 
-  // Takes up the reports in the current picture. Call several times a second.
+  // Takes up the reports in the current picture, and looks for own faults.
+  // Call several times a second.
   void Tick();
   // This node's report, encoded for gossip.
   std::string OwnReport() const;
@@ -42,6 +44,7 @@ class ClusterObserver {
 
   const HealthSources sources_;
   const MemberRole& role_;
+  LastingFaults faults_;
   PeerConditions reports_;
   uint32_t ordinal_limit_ = 0;
   absl::Duration ordinal_limit_until_;  // Of Uptime().

@@ -127,6 +127,7 @@ absl::Status Node::Parts::StartCluster() {
        .replication = replication,
        .functions = functions,
        .modules = modules,
+       .urgent = urgent,
        .seed = random(),
        .restart =
            [this] {
@@ -178,7 +179,7 @@ admin::HttpRoutes Node::Parts::Pages() {
   };
   routes["/healthz"] = [this] {
     if (engine.loading.active) return admin::HttpResponse{.status = 503, .body = "loading\n"};
-    const std::string_view down = engine.role->DownReason();
+    const std::string_view down = engine.script != nullptr ? "busy" : engine.role->DownReason();
     const auto findings = cluster != nullptr ? cluster->Findings() : std::vector<admin::Finding>();
     // A node that serves answers 200 despite findings, or a probe would take it out of service.
     return admin::HttpResponse{.status = down.empty() ? 200 : 503,
@@ -186,6 +187,7 @@ admin::HttpRoutes Node::Parts::Pages() {
   };
   routes["/readyz"] = [this] {
     std::string_view reason = engine.loading.active ? "loading" : "";
+    if (reason.empty() && engine.script != nullptr) reason = "busy";
     if (reason.empty() && cluster != nullptr) reason = cluster->WhyNotReady();
     if (reason.empty()) return admin::HttpResponse{.body = "ready\n"};
     return admin::HttpResponse{.status = 503, .body = StrCat(reason, "\n")};
@@ -208,7 +210,10 @@ absl::Status Node::Parts::StartHttp() {
     log.Warning(StrCat("No metrics page: its port would be ", port, "; set http-port"));
     return absl::OkStatus();
   }
-  admin::HttpOwner owner{.post = Poster()};
+  admin::HttpOwner owner{.post = [this](UrgentTasks::Task task) { urgent.Post(std::move(task)); }};
+  for (const char* const probe : {"/healthz", "/readyz"}) {
+    owner.late[probe] = [] { return admin::HttpResponse{.status = 503, .body = "busy\n"}; };
+  }
   owner.direct["/livez"] = [this] {
     if (pulse.IsAlive()) return admin::HttpResponse{.body = "alive\n"};
     return admin::HttpResponse{.status = 503, .body = "the engine is stuck\n"};
@@ -359,7 +364,8 @@ absl::Status Node::Parts::StartIoThreads() {
 
 void Node::Parts::ServeOthers() {
   server.ServeOthers();
-  if (cluster != nullptr) cluster->AnswerUrgentQuestions();
+  if (cluster != nullptr) cluster->TickWhileBusy();
+  urgent.Run();
   engine.role->EngineTurned();
   pulse.Beat(config());
 }

@@ -28,6 +28,7 @@
 #include "node/app/settings.h"
 #include "node/app/stop_signals.h"
 #include "node/app/supervisor.h"
+#include "node/app/urgent_tasks.h"
 #include "node/cluster/cluster_family.h"
 #include "node/cluster/migration/slot_command_runner.h"
 #include "node/command/access_control.h"
@@ -109,6 +110,7 @@ struct Node::Parts {
   LogRing log;
   int64_t start_micros;
   boost::asio::io_context io;
+  UrgentTasks urgent{Poster()};
   std::mt19937_64 random;
   Registry registry;
   Keyspace keyspace;

@@ -9,6 +9,7 @@
 #include "node/app/version.h"
 #include "node/command/memory_limit.h"
 #include "node/command/request_checks.h"
+#include "node/command/script_run.h"
 #include "node/tls/certificates.h"
 #include "slots/ledger/wire.h"
 
@@ -19,7 +20,7 @@ using admin::HealthReport;
 using admin::Symptom;
 
 constexpr uint64_t kNearlyFullPercent = 90;
-// Node timeouts without progress after which a slot move counts as stalled.
+// Node timeouts without progress after which a slot move or a full copy counts as stalled.
 constexpr int64_t kStalledTimeouts = 3;
 
 uint32_t ClampSeconds(int64_t seconds) {
@@ -58,7 +59,9 @@ void AddReplication(const HealthSources& sources, HealthReport* report) {
   const Engine& engine = sources.engine;
   const PrimaryLink* const link = sources.replication.link();
   if (link != nullptr && !link->connected()) {
-    const bool copying = link->state() == PrimaryLink::State::kReceiving ||
+    const bool arrives = engine.now_ms - link->last_input_ms() <
+                         kStalledTimeouts * engine.config.cluster_node_timeout;
+    const bool copying = (link->state() == PrimaryLink::State::kReceiving && arrives) ||
                          link->state() == PrimaryLink::State::kLoading;
     // A primary delays a full copy by repl-diskless-sync-delay, during the handshake.
     const bool greeting = link->state() == PrimaryLink::State::kHandshake;
@@ -73,6 +76,23 @@ void AddReplication(const HealthSources& sources, HealthReport* report) {
   const bool synced =
       engine.config.write_safety == WriteSafety::kSynced || engine.role->PromisesSyncedWrites();
   report->Set(Symptom::kTooFewInSync, synced && !engine.role->EnoughInSync());
+}
+
+void AddScript(const Engine& engine, HealthReport* report) {
+  const ScriptRun* const run = engine.script;
+  if (run == nullptr || !run->busy) return;
+  if (!run->busy_error.empty()) return report->Set(Symptom::kBusyModule);
+  report->Set(run->eval ? Symptom::kBusyScript : Symptom::kBusyFunction);
+  report->Set(Symptom::kUnkillable, run->wrote);
+}
+
+void AddLedger(const ClusterState& state, HealthReport* report) {
+  const ClusterPicture& picture = state.picture();
+  if (!picture.has_majority || picture.remembered != nullptr) return;
+  report->Set(Symptom::kHasMajority);
+  if (picture.leader != state.self_id()) return;
+  report->leader_term = picture.ledger_term;
+  report->leader_index = picture.ledger_index;
 }
 
 uint32_t FirstExpiry(const Certificates* certificates) {
@@ -120,7 +140,20 @@ HealthReport GatherOwnHealth(const HealthSources& sources) {
   AddMemory(engine, &report);
   AddReplication(sources, &report);
   AddMoves(sources, &report);
+  AddScript(engine, &report);
+  // The picture of a busy engine is out of date.
+  if (engine.script == nullptr) AddLedger(sources.state, &report);
   return report;
+}
+
+Pause::Kind ClientPauseOf(const Engine& engine) {
+  const bool by_client = engine.pause.purpose(engine.now_ms) == Pause::Purpose::kClients;
+  return by_client ? engine.pause.active(engine.now_ms) : Pause::Kind::kNone;
+}
+
+bool IsNearClientLimit(const Engine& engine, const ClientTable& clients) {
+  return clients.size() * 100 >=
+         static_cast<uint64_t>(engine.config.maxclients) * kNearlyFullPercent;
 }
 
 }  // namespace slotmesh::node

@@ -24,7 +24,13 @@ struct HealthSources {
   const MigrationBook& moves;
 };
 
+// The report lacks the faults that LastingFaults adds.
 admin::HealthReport GatherOwnHealth(const HealthSources& sources);
+
+// The kind of the running CLIENT PAUSE. kNone while a failover or a shutdown pauses the clients.
+Pause::Kind ClientPauseOf(const Engine& engine);
+// True if the clients use at least nine tenths of maxclients.
+bool IsNearClientLimit(const Engine& engine, const ClientTable& clients);
 
 }  // namespace slotmesh::node
 
