@@ -119,6 +119,81 @@ cc_library(
 )
 
 cc_library(
+    name = "client_probe",
+    srcs = ["client_probe.cc"],
+    hdrs = ["client_probe.h"],
+    deps = [
+        ":session",
+        "//slots:ids",
+        "//slots:slot_tag",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "detour",
+    srcs = ["detour.cc"],
+    hdrs = ["detour.h"],
+    deps = [
+        ":choose",
+        ":client_probe",
+        ":session",
+        "//admin:member_name",
+        "//slots:ids",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "diagnosis",
+    srcs = [
+        "diagnosis.cc",
+        "diagnosis_parts.h",
+        "diagnosis_running.cc",
+        "diagnosis_settings.cc",
+    ],
+    hdrs = ["diagnosis.h"],
+    deps = [
+        ":choose",
+        ":client_probe",
+        ":session",
+        "//admin:admin_proto",
+        "//admin:finding",
+        "//admin:wire_finding",
+        "//slots:strings",
+        "@absl",
+    ],
+)
+
+cc_test(
+    name = "diagnosis_test",
+    size = "small",
+    srcs = ["diagnosis_test.cc"],
+    deps = [
+        ":diagnosis",
+        "//admin:test_view",
+        "//admin:wire",
+        "//slots:strings",
+        "@gtest",
+    ],
+)
+
+cc_library(
+    name = "survey",
+    srcs = ["survey.cc"],
+    hdrs = ["survey.h"],
+    deps = [
+        ":choose",
+        ":client_probe",
+        ":diagnosis",
+        ":session",
+        "//admin:admin_proto",
+        "//slots:slot_set",
+        "@absl",
+    ],
+)
+
+cc_library(
     name = "dev",
     srcs = [
         "dev.cc",
@@ -169,7 +244,9 @@ cc_library(
     ],
     deps = [
         ":choose",
+        ":detour",
         ":dev",
+        ":diagnosis",
         ":kubernetes",
         ":module_report",
         ":pod_stop",
@@ -177,6 +254,7 @@ cc_library(
         ":render_reply",
         ":rolling_restart",
         ":session",
+        ":survey",
         "//admin:ownership_text",
         "//admin:wire_names",
         "//admin/declared:declaration",

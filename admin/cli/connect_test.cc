@@ -2,6 +2,7 @@
 
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "admin/cli/cli_testing.h"
@@ -83,6 +84,18 @@ TEST_F(ConnectTest, AnotherNodeAtAMembersAddressIsNotUsed) {
   EXPECT_THAT(err_, HasSubstr("answers there now"));
   EXPECT_EQ(Run({"accept-empty", "--node", id}), kExitFailed);
   EXPECT_EQ(Run({"call", id, "PING"}), kExitFailed);
+}
+
+TEST_F(ConnectTest, SilentClientPortIsBypassedAtTheDefaultBusPortOfThatNodeOnly) {
+  const DeadPort silent(DeadPort::Kind::kStaysSilent);
+  if (silent.port() > 55535) GTEST_SKIP() << "this port has no default bus port";
+  environment_.port_to_dial = [&](uint16_t port) {
+    return port == silent.port() + 10000 ? node_.bus_port() : dead_.port();
+  };
+  const std::vector<std::string> logs = {"logs", silent.address(), "--timeout", "0.5"};
+  EXPECT_EQ(Run(logs), kExitUnreachable);
+  Announce(0, silent.port());
+  EXPECT_EQ(Run(logs), kExitOk) << err_;
 }
 
 TEST_F(ConnectTest, WatchContinuesWithTheNextMember) {

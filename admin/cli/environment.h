@@ -29,6 +29,9 @@ struct CliEnvironment {
   std::string own_path;  // Of this program's file.
   // Returns the IP addresses of a host name. Null: host names are not resolved.
   std::function<std::vector<std::string>(const std::string&)> resolve;
+  // Returns the port to dial for a client port that a member announces, or for a bus port that is
+  // only presumed. Tests redirect these to their own ports. Null: no such port is dialled.
+  std::function<uint16_t(uint16_t)> port_to_dial;
 };
 
 }  // namespace slotmesh::admin

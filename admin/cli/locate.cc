@@ -25,6 +25,9 @@ absl::Status FromError(const HostPort& node, const std::string& error) {
     return absl::UnauthenticatedError(absl::StrCat(
         ToText(node), " says: ", error, ". Give --user and --password, or set SLOTMESH_PASSWORD"));
   }
+  if (absl::StartsWith(error, "BUSY ") || absl::StartsWith(error, "ERR max number of clients")) {
+    return absl::ResourceExhaustedError(absl::StrCat(ToText(node), " says: ", error));
+  }
   if (absl::StrContains(error, "cluster support disabled")) {
     return absl::FailedPreconditionError(
         absl::StrCat(ToText(node), " is no cluster node: start it with --cluster-enabled yes"));

@@ -43,8 +43,8 @@ struct NodeLocation {
   std::string secret;  // Its cluster-secret, if it lets this client see it.
 };
 // Asks CLUSTER NODES, and CONFIG GET cluster-secret if `want_secret`. UNAVAILABLE if nobody
-// answers, UNAUTHENTICATED if a password is needed, FAILED_PRECONDITION if it is no node of a
-// cluster.
+// answers, UNAUTHENTICATED if a password is needed, RESOURCE_EXHAUSTED if the node is busy or at
+// maxclients, FAILED_PRECONDITION if it is no node of a cluster.
 absl::StatusOr<NodeLocation> Locate(const HostPort& node, const OpenConnection& open,
                                     bool want_secret);
 

@@ -95,7 +95,8 @@ CliEnvironment MakeEnvironment() {
             return value == nullptr ? std::nullopt : std::optional<std::string>(value);
           },
           .own_path = std::filesystem::read_symlink("/proc/self/exe", ignored).string(),
-          .resolve = Resolve};
+          .resolve = Resolve,
+          .port_to_dial = std::identity()};
 }
 
 }  // namespace

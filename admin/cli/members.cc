@@ -9,10 +9,8 @@
 
 namespace slotmesh::admin {
 
-void Members::Ask(wire::Node* node, AdminClient& client) {
-  const auto answer = client.Status();
-  if (!answer.ok()) return;
-  for (const wire::Node& own : answer->nodes()) {
+void Members::TakeNumbers(const wire::ClusterStatus& answer, wire::Node* node) {
+  for (const wire::Node& own : answer.nodes()) {
     if (!own.myself() || own.id() != node->id()) continue;
     node->set_measured(true);
     node->set_version(own.version());
@@ -47,7 +45,9 @@ void Members::Complete(wire::ClusterStatus* status) {
     if (node.myself() || node.health() != "online" || node.bus_port() == 0) continue;
     AdminClient* const client = ClientOf(node);
     if (client == nullptr) continue;
-    askers.emplace_back([this, &node, client] { Ask(&node, *client); });
+    askers.emplace_back([&node, client] {
+      if (const auto answer = client->Status(); answer.ok()) TakeNumbers(*answer, &node);
+    });
   }
   for (std::thread& asker : askers) asker.join();
 }

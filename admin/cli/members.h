@@ -59,12 +59,13 @@ class Members {
   // Runs `call` with a client of the member. UNAVAILABLE if no client can be made for its address.
   absl::Status With(const wire::Node& node, absl::FunctionRef<absl::Status(AdminClient&)> call);
 
+  // Null if the address makes no client. The client lives as long as this object.
+  AdminClient* ClientOf(const wire::Node& node);
+  // Fills in `node` from `answer`, if that is the status of this very member.
+  static void TakeNumbers(const wire::ClusterStatus& answer, wire::Node* node);
+
  private:
   static constexpr absl::Duration kTimeout = absl::Seconds(1);
-
-  // Null if the address makes no client.
-  AdminClient* ClientOf(const wire::Node& node);
-  void Ask(wire::Node* node, AdminClient& client);
 
   bus::Authenticator& auth_;
   std::map<std::string, std::unique_ptr<AdminClient>> clients_;  // By bus address.

@@ -99,6 +99,15 @@ class MemberTable {
   Table table_;
 };
 
+std::string LedgerSummary(const wire::ClusterStatus& status) {
+  const bool votes = std::ranges::none_of(
+      status.nodes(), [](const wire::Node& node) { return node.myself() && !node.voter(); });
+  if (!votes && status.leader().empty()) return "not kept on the asked member, which has no vote";
+  return absl::StrCat("leader ",
+                      status.leader().empty() ? "unknown" : NodeName(status, status.leader()),
+                      ", term ", status.term(), ", index ", status.index());
+}
+
 std::string RememberedNote(const wire::ClusterStatus& status) {
   return status.remembered() ? absl::StrCat("This map is ", kRemembered, ".\n") : "";
 }
@@ -184,9 +193,7 @@ std::string StatusText(const wire::ClusterStatus& status) {
                   " slots assigned\n");
   absl::StrAppend(&text, "map      version ", status.sequence(), ", epoch ", status.epoch(), "\n");
   if (status.remembered()) absl::StrAppend(&text, "         ", kRemembered, "\n");
-  absl::StrAppend(&text, "ledger   leader ",
-                  status.leader().empty() ? "unknown" : NodeName(status, status.leader()),
-                  ", term ", status.term(), ", index ", status.index(), ", ", voters,
+  absl::StrAppend(&text, "ledger   ", LedgerSummary(status), ", ", voters,
                   voters == 1 ? " voter\n" : " voters\n");
   absl::StrAppend(&text, "nodes    ", HealthSummary(status), "\n");
   if (!status.databases().empty()) {

@@ -11,11 +11,20 @@
 #include <cstring>
 #include <utility>
 
+#include "absl/strings/cord.h"
 #include "node/resp/request_text.h"
 #include "slots/strings.h"
 
 namespace slotmesh::admin {
 namespace {
+
+constexpr char kNeverConnectedPayload[] = "slotmesh/never-connected";
+
+absl::Status NoConnection(const std::string& message) {
+  absl::Status status = absl::UnavailableError(message);
+  status.SetPayload(kNeverConnectedPayload, {});
+  return status;
+}
 
 absl::Status Broken(const char* what) {
   return absl::UnavailableError(
@@ -53,6 +62,10 @@ int ConnectSocket(const addrinfo& address, absl::Duration timeout) {
 
 }  // namespace
 
+bool NeverConnected(const absl::Status& status) {
+  return status.GetPayload(kNeverConnectedPayload).has_value();
+}
+
 absl::StatusOr<RespClient> RespClient::Connect(const std::string& host, uint16_t port,
                                                absl::Duration timeout,
                                                std::unique_ptr<node::TlsSession> tls) {
@@ -61,7 +74,7 @@ absl::StatusOr<RespClient> RespClient::Connect(const std::string& host, uint16_t
   addrinfo* found = nullptr;
   if (const int error = getaddrinfo(host.c_str(), std::to_string(port).c_str(), &hints, &found);
       error != 0) {
-    return absl::UnavailableError(StrCat("cannot resolve ", host, ": ", gai_strerror(error)));
+    return NoConnection(StrCat("cannot resolve ", host, ": ", gai_strerror(error)));
   }
   int fd = -1;
   for (const addrinfo* each = found; each != nullptr && fd < 0; each = each->ai_next) {
@@ -70,7 +83,7 @@ absl::StatusOr<RespClient> RespClient::Connect(const std::string& host, uint16_t
   const int error = errno;
   freeaddrinfo(found);
   if (fd < 0) {
-    return absl::UnavailableError(
+    return NoConnection(
         StrCat("no node answers at ", host, ":", port, " (", std::strerror(error), ")"));
   }
   RespClient client(fd, std::move(tls));

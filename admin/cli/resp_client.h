@@ -18,6 +18,9 @@
 
 namespace slotmesh::admin {
 
+// True for an error of RespClient::Connect that occurred before the TCP connection existed.
+bool NeverConnected(const absl::Status& status);
+
 class RespClient {
  public:
   // UNAVAILABLE if nobody answers at host:port. `tls`: null for clear text.

@@ -1,13 +1,19 @@
-// slotmesh status, nodes, slots, accept-empty, check, watch, logs.
+// slotmesh status, nodes, slots, accept-empty, check, unblock, watch, logs.
+#include <algorithm>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "absl/strings/str_cat.h"
 #include "admin/cli/advice.h"
 #include "admin/cli/commands.h"
+#include "admin/cli/detour.h"
+#include "admin/cli/diagnosis.h"
 #include "admin/cli/members.h"
 #include "admin/cli/render.h"
+#include "admin/cli/survey.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -16,31 +22,36 @@ constexpr char kClearScreen[] = "\x1b[H\x1b[2J\x1b[3J";
 
 using Renderer = std::string (*)(const wire::ClusterStatus&);
 
-// Returns the status with the numbers that each member reports for itself.
-absl::StatusOr<wire::ClusterStatus> Look(const Session& session, Members& members) {
-  auto status = session.client->Status();
-  if (!status.ok()) return status;
-  if (!status->diagnosed()) {
-    const auto check = session.client->Call<wire::CheckReply>(wire::CheckRequest());
-    if (check.ok()) *status->mutable_findings() = check->findings();
-  }
-  members.Complete(&*status);
-  return status;
+absl::StatusOr<Session> ConnectToLook(const Invocation& cli) {
+  return ConnectEvenIfBlocked("", /*any_member=*/true, cli.connect, cli.environment);
 }
 
-int ShowStatus(const Invocation& cli, Renderer as_text, Renderer as_json) {
-  const auto session = cli.Connect();
-  if (!session.ok()) return cli.Fail(session.status());
-  Members members(*session->auth);
-  const auto status = Look(*session, members);
+// For the commands that show no findings.
+int ShowMembers(const Invocation& cli, Renderer as_text, Renderer as_json) {
+  const auto session = ConnectToLook(cli);
+  auto status = session.ok() ? session->client->Status() : session.status();
   if (!status.ok()) return cli.Fail(status.status());
+  Members(*session->auth).Complete(&*status);
   cli.environment.out(cli.json ? as_json(*status) : as_text(*status));
   return kExitOk;
 }
 
-int Status(const Invocation& cli) { return ShowStatus(cli, &StatusText, &StatusJson); }
-int Nodes(const Invocation& cli) { return ShowStatus(cli, &NodesText, &NodesJson); }
-int Slots(const Invocation& cli) { return ShowStatus(cli, &SlotsText, &SlotsJson); }
+int Nodes(const Invocation& cli) { return ShowMembers(cli, &NodesText, &NodesJson); }
+int Slots(const Invocation& cli) { return ShowMembers(cli, &SlotsText, &SlotsJson); }
+
+absl::StatusOr<wire::ClusterStatus> SurveyOnce(const Invocation& cli) {
+  const auto session = ConnectToLook(cli);
+  if (!session.ok()) return session.status();
+  Members members(*session->auth);
+  return SurveyCluster(*session, members, cli.connect, cli.environment);
+}
+
+int Status(const Invocation& cli) {
+  const auto status = SurveyOnce(cli);
+  if (!status.ok()) return cli.Fail(status.status());
+  cli.environment.out(cli.json ? StatusJson(*status) : StatusText(*status));
+  return kExitOk;
+}
 
 // The positional argument of a command that acts on one node itself.
 Option OwnMemberOption(std::string* member) {
@@ -90,15 +101,64 @@ Subcommand AcceptEmptyCommand() {
 }
 
 int Check(const Invocation& cli) {
-  const auto session = cli.Connect();
-  if (!session.ok()) return cli.Fail(session.status());
-  const auto reply = session->client->Call<wire::CheckReply>(wire::CheckRequest());
-  if (!reply.ok()) return cli.Fail(reply.status());
-  cli.environment.out(cli.json ? CheckJson(*reply) : CheckText(*reply));
-  for (const wire::Finding& finding : reply->findings()) {
+  const auto status = SurveyOnce(cli);
+  const std::optional<HostPort> asked = SoleAddress("", cli.connect);
+  wire::CheckReply reply;
+  if (status.ok()) {
+    *reply.mutable_findings() = status->findings();
+    reply.set_nodes(std::ranges::count_if(
+        status->nodes(), [](const wire::Node& node) { return node.health() != "joining"; }));
+    reply.set_assigned_slots(status->assigned_slots());
+  } else if (asked.has_value() && absl::IsResourceExhausted(status.status()) &&
+             !AdviceOf(status.status()).empty()) {
+    *reply.add_findings() = FindingOfRefusal(*asked, status.status());
+  } else {
+    return cli.Fail(status.status());
+  }
+  cli.environment.out(cli.json ? CheckJson(reply) : CheckText(reply));
+  for (const wire::Finding& finding : reply.findings()) {
     if (finding.severity() == wire::Finding::ERROR) return kExitFailed;
   }
   return kExitOk;
+}
+
+std::string UnblockedText(const wire::UnblockReply& done) {
+  std::string text;
+  if (done.killed_script()) text += "The busy script is killed.\n";
+  if (done.ended_pause()) text += "The pause has ended.\n";
+  if (done.maxclients() != 0) {
+    absl::StrAppend(&text, "maxclients is now ", done.maxclients(),
+                    ". To keep that after a restart, change the configuration file.\n");
+  }
+  return text.empty() ? "The node is not busy, paused or at maxclients.\n" : text;
+}
+
+struct UnblockArguments {
+  std::string member;
+};
+
+int Unblock(const Invocation& cli, const UnblockArguments& args) {
+  const auto session =
+      ConnectEvenIfBlocked(args.member, /*any_member=*/false, cli.connect, cli.environment);
+  if (!session.ok()) return cli.Fail(session.status());
+  const auto done = session->client->Call<wire::UnblockReply>(wire::UnblockRequest());
+  if (!done.ok()) return cli.Fail(done.status());
+  cli.environment.out(cli.json
+                          ? FieldsJson({{"killed_script", done->killed_script()},
+                                        {"ended_pause", done->ended_pause()},
+                                        {"maxclients", static_cast<int64_t>(done->maxclients())}})
+                          : UnblockedText(*done));
+  return kExitOk;
+}
+
+Subcommand UnblockCommand() {
+  const auto args = std::make_shared<UnblockArguments>();
+  return {
+      .name = "unblock",
+      .summary = "Kill a node's busy script, end its CLIENT PAUSE, and raise a reached maxclients",
+      .options = {OwnMemberOption(&args->member)},
+      .action = WithArguments(&Unblock, args),
+  };
 }
 
 struct WatchArguments {
@@ -112,7 +172,7 @@ absl::Status WatchMember(const Invocation& cli, const Session& session, const Wa
                          int64_t* seen) {
   Members members(*session.auth);
   for (;;) {
-    const auto status = Look(session, members);
+    const auto status = SurveyCluster(session, members, cli.connect, cli.environment);
     if (!status.ok()) return status.status();
     const char* const before = cli.environment.out_terminal ? kClearScreen : *seen > 0 ? "\n" : "";
     cli.environment.out(cli.json ? StatusJson(*status) : before + StatusText(*status));
@@ -124,7 +184,7 @@ absl::Status WatchMember(const Invocation& cli, const Session& session, const Wa
 // Continues with the next member of --node when the watched one stops answering.
 int Watch(const Invocation& cli, const WatchArguments& args) {
   for (int64_t seen = 0;;) {
-    const auto session = cli.Connect();
+    const auto session = ConnectToLook(cli);
     if (!session.ok()) return cli.Fail(session.status());
     const int64_t seen_before = seen;
     const absl::Status status = WatchMember(cli, *session, args, &seen);
@@ -159,7 +219,8 @@ struct LogsArguments {
 };
 
 int Logs(const Invocation& cli, const LogsArguments& args) {
-  const auto session = ConnectToNamed(args.member, cli.connect, cli.environment);
+  const auto session =
+      ConnectEvenIfBlocked(args.member, /*any_member=*/false, cli.connect, cli.environment);
   if (!session.ok()) return cli.Fail(session.status());
   wire::LogsRequest request;
   request.set_lines(static_cast<uint32_t>(args.lines));
@@ -204,6 +265,7 @@ std::vector<Subcommand> ViewCommands() {
        .summary = "What is wrong, and what to do about it",
        .action = &Check,
        .read_only = true},
+      UnblockCommand(),
       WatchCommand(),
       LogsCommand(),
   };

@@ -71,6 +71,16 @@ class Operator:
 
         return wait_until(shown, _SECONDS, f"{node} shows {state}", pause=0.1)
 
+    def await_checked(self, node: Node, state: str) -> Finding:
+        """Waits until the state is the first finding of `slotmesh check`, and returns that."""
+
+        def shown() -> Finding:
+            findings = self.findings(node)
+            assert findings and findings[0]["state"] == state, findings
+            return findings[0]
+
+        return wait_until(shown, _SECONDS, f"check on {node} shows {state}", pause=0.1)
+
     def _assert_shown_everywhere(self, node: Node, finding: Finding) -> None:
         state, severity = finding["state"], finding["severity"]
         words = [self._cli, "check", "--node", node.address]

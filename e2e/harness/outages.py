@@ -43,6 +43,7 @@ class OutageTest(E2eTest):
         """Forms three shards, using the nodes made so far first. Returns the primaries."""
         while len(self.nodes) < 3 * (1 + replicas):
             self.make_node(**options)
+        self.options = options
         self.cluster = Cluster.of(self.settings, self.nodes)
         self.cluster.start()
         self.cluster.form(replicas)
@@ -74,7 +75,7 @@ class OutageTest(E2eTest):
         """Follows the one advice with a placeholder: NEW stands for an empty node."""
         advice = self.operator.await_state(asked, "shard-without-copy", first=True)["advice"]
         if new is None:
-            new = self.make_node()
+            new = self.make_node(**self.options)
             new.start()
         self.operator.type_command(advice[advice.index("slotmesh") :].replace("NEW", new.address))
 

@@ -223,7 +223,7 @@ class JsonTest(CliTest):
         self.variables["SLOTMESH_NODE"] = first.address
         self.succeeds("create", first.address, second.address)
         Cluster.of(self.settings, [first, second]).wait_healthy()
-        for command in ("status", "nodes", "slots", "check", "modules", "accept-empty"):
+        for command in ("status", "nodes", "slots", "check", "modules", "accept-empty", "unblock"):
             self.succeeds(command)
         self.succeeds("watch", "--count", 1)
         self.succeeds("logs", "--lines", 1)

@@ -1,17 +1,23 @@
 """Each state of admin/OUTAGES.md happens, is described, and ends by the command that is advised."""
 
+import glob
+import json
 import os
 import shutil
 import ssl
+from typing import Any
 
 import redis
 
+from harness import network
+from harness.node import Node
 from harness.on_call import await_reported_keys, page
 from harness.outages import KEYS, PERSISTENT, YEAR, OutageTest
+from harness.process import run
 from harness.resp import Connection, RespError
 from harness.slots import hash_slot
 from harness.suite import slotmesh_only
-from harness.waits import wait_until
+from harness.waits import node_timeout, wait_until
 
 
 @slotmesh_only("the diagnosis")
@@ -133,6 +139,18 @@ class CopiesTest(OutageTest):
         self.operator.follow(first, "shard-without-copy")
         self.assert_healthy()
 
+    def test_a_member_without_a_vote_names_the_leader(self) -> None:
+        self.form(replicas=1)
+
+        def shown_alike() -> bool:
+            words = ("status", "-o", "json", "--node")
+            views = [json.loads(run([self.settings.cli_binary, *words, node.address]))
+                     for node in self.nodes]
+            assert not all(member["voter"] for member in views[0]["nodes"])
+            return len({(view["leader"], view["term"]) for view in views}) == 1
+
+        wait_until(shown_alike, 10, "all members show the same leader and term", pause=0.2)
+
     def test_too_few_copies(self):
         first, second, _ = self.form()
         second.call("CONFIG", "SET", "min-replicas-to-write", 1)
@@ -244,6 +262,146 @@ class ResourcesTest(OutageTest):
         self.run_another_version(odd)
         finding = self.operator.follow(first, "versions-mixed")
         self.assertRegex(finding["text"], rf"9\.\S+ on {odd.address}")
+        self.assert_healthy()
+
+
+@slotmesh_only("the diagnosis")
+class BlockedNodeTest(OutageTest):
+    """The cluster has a secret, which the tool normally gets from the asked node's client port."""
+
+    SECRET = {"cluster-secret": "only the nodes know it"}
+
+    def send(self, node: Node, *words: object) -> None:
+        """Sends a request without waiting for its reply."""
+        connection = node.connect()
+        self.addCleanup(connection.close)
+        connection.send(*words)
+
+    def test_busy_script(self) -> None:
+        first, second, _ = self.form(**self.SECRET, **{"busy-reply-threshold": 100})
+        second_id = second.node_id()
+        self.send(second, "EVAL", "while true do end", 0)
+        self.assertEqual(self.operator.await_checked(second, "node-busy")["node"], second_id)
+        self.assertIn("Slow script", self.operator.type_command(f"slotmesh logs {second.address}"))
+        self.assertEqual(page(second, "/healthz"), (503, "busy\nnode-busy\n"))
+        self.assertIn('state="node-busy"', page(second, "/metrics")[1])
+        self.assertIn("SCRIPT KILL", self.operator.follow(first, "node-busy")["command"])
+        self.send(second, "EVAL", "while true do end", 0)
+        self.operator.await_checked(second, "node-busy")
+        self.assertIn("killed", self.operator.type_command(f"slotmesh unblock {second.address}"))
+        self.assert_healthy()
+
+    def test_stuck_engine(self) -> None:
+        first, second, _ = self.form(**{"busy-reply-threshold": 600_000})
+        self.send(second, "DEBUG", "SLEEP", 600)
+        self.addCleanup(second.kill)
+        self.assertEqual(page(second, "/healthz"), (503, "busy\n"))
+        self.assertIn("stuck", self.operator.await_checked(second, "node-busy")["text"])
+        self.assertIn(second.address, self.operator.await_checked(first, "node-busy")["text"])
+
+    def test_clients_full(self) -> None:
+        first, second, _ = self.form(**self.SECRET)
+        self.send(second, "CONFIG", "SET", "maxclients", 1)
+        refusal = self.operator.await_checked(second, "clients-full")
+        self.assertIn("SLOTMESH_SECRET", refusal["advice"])
+        with_secret = f"SLOTMESH_SECRET='{self.SECRET['cluster-secret']}' slotmesh logs"
+        self.assertIn("Ready", self.operator.type_command(f"{with_secret} {second.address}"))
+        self.operator.follow(first, "clients-full")
+        self.assert_healthy()
+
+    def test_clients_paused(self) -> None:
+        first, second, _ = self.form(**self.SECRET)
+        for kind in ("WRITE", "ALL"):
+            second.call("CLIENT", "PAUSE", 600_000, kind)
+            self.assertNotEqual(self.operator.findings(first), [], "clients fail from the start")
+            self.assertIn(kind, self.operator.follow(first, "clients-paused")["text"])
+            self.assert_healthy()
+
+    def test_requests_fail_for_a_reason_that_no_member_knows(self) -> None:
+        first, second, _ = self.form()
+        offset = second.info("replication")["master_repl_offset"]
+        changes = second.info("persistence")["rdb_changes_since_last_save"]
+        self.assertEqual(self.operator.findings(first), [])
+        self.assertIn("cmdstat_setrange", second.info("commandstats"))
+        self.assertEqual(second.info("replication")["master_repl_offset"], offset)
+        self.assertEqual(second.info("persistence")["rdb_changes_since_last_save"], changes)
+        self.send(second, "CONFIG", "SET", "bind", "127.0.0.2")
+        self.assertIn(f"a connection to {second.address} fails",
+                      self.operator.await_checked(first, "requests-fail")["text"])
+
+
+@slotmesh_only("the diagnosis")
+class SilentRisksTest(OutageTest):
+    def test_files_missing(self) -> None:
+        first, second, _ = self.form(replicas=1, **PERSISTENT)
+        for name in ("appendonlydir", "ledger"):
+            shutil.rmtree(os.path.join(second.folder, name))
+        for path in glob.glob(os.path.join(second.folder, "nodes.conf*")):
+            os.remove(path)
+        for verb in ("BGREWRITEAOF", "failover", "remove-node"):
+            self.assertIn(verb, self.operator.follow(first, "files-missing")["command"])
+        second.kill()
+        self.add_advised_replica(first)
+        self.assert_healthy()
+
+    def test_users_and_settings_differ(self) -> None:
+        first, second, _ = self.form(replicas=1, **PERSISTENT, **BlockedNodeTest.SECRET)
+        replica = self.cluster.replica_of(second)
+        replica.call("CONFIG", "SET", "appendonly", "no", "maxmemory", "100mb")
+        for node in self.nodes:
+            node.call("ACL", "SETUSER", "app", "on", ">old" if node is replica else ">new")
+        users, settings = self.operator.findings(first)
+        self.assertIn(f"'app' has other passwords on {replica.address} than", users["text"])
+        self.assertIn("passwords", self.operator.type_command(users["command"]))
+        self.assertIn("appendonly no instead of yes, maxmemory 104857600", settings["text"])
+        self.operator.type_command(settings["command"])
+        replica.call("ACL", "SETUSER", "app", "<old", ">new")
+        self.assert_healthy()
+
+    def test_a_node_with_a_wrong_secret_is_never_told_to_recover(self) -> None:
+        first, second, _ = self.form(**PERSISTENT, **BlockedNodeTest.SECRET)
+        second.kill()
+        second.options["cluster-secret"] = "it was mistyped"
+        second.start()
+        for node in (second, first):
+            self.operator.await_checked(node, "node-cut-off")
+            for finding in self.operator.findings(node):
+                self.assertRegex(finding["command"], "^(slotmesh logs .*)?$")
+
+
+class NodeWithPages(network.NetworkNode):
+    @property
+    def metrics_address(self) -> str:
+        return super().metrics_address.replace("127.0.0.1", self.host)
+
+
+@slotmesh_only("the diagnosis")
+class DroppedPacketsTest(OutageTest):
+    """Each node is alone on a host of the test's own network."""
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        super().setUpClass()
+        network.join()
+
+    def make_node(self, **options: Any) -> network.NetworkNode:
+        host = network.Host(len(self.nodes) + 2)
+        common = {"cluster-node-timeout": node_timeout(1000), "http-bind": host.address}
+        node = NodeWithPages(self.settings, self.home, host, {**common, **options})
+        self.addCleanup(node.release)
+        self.nodes.append(node)
+        return node
+
+    def test_a_replica_that_is_cut_from_the_client_port_of_its_primary(self) -> None:
+        first, second, _ = self.form(replicas=1)
+        replica = self.cluster.replica_of(second)
+        rule = ["to", second.host, "ipproto", "tcp", "dport", str(second.port), "blackhole"]
+        run([*replica.at.enter, "/usr/sbin/ip", "rule", "add", *rule])
+        for node in (first, second, replica):
+            finding = self.operator.await_state(node, "replica-link-down", first=True)
+            self.assertIn(f"{replica.address} cannot replicate", finding["text"])
+        self.assertEqual(replica.info("replication")["master_link_status"], "up")
+        run([*replica.at.enter, "/usr/sbin/ip", "rule", "del", *rule])
         self.assert_healthy()
 
 
