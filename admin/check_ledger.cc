@@ -104,6 +104,16 @@ Finding MajorityAway(const ClusterView& view, const Attendance& attendance) {
 }
 
 Finding NoLeader(const ClusterView& view, bool decides) {
+  const NodeState* const leader = view.ReportedLeader();
+  if (!decides && leader != nullptr && leader->id != view.myself) {
+    return {.severity = Severity::kError,
+            .state = State::kNoLeader,
+            .cause =
+                StrCat("this node does not follow the ledger's leader ", Address(view, leader->id)),
+            .consequence = "Clients of this node get CLUSTERDOWN.",
+            .advice = "If this lasts, check the network between the two, and read the log",
+            .command = Slotmesh(view, "logs")};
+  }
   return {.severity = decides ? Severity::kWarning : Severity::kError,
           .state = State::kNoLeader,
           .cause = "a majority of the voters answers, but this node knows of no leader",

@@ -170,6 +170,13 @@ TEST(Check, RecoveryIsNotAdvisedWhileAMajorityAnswers) {
   EXPECT_THAT(Brief(test), ElementsAre(Asked("error no-leader: slotmesh logs")));
 }
 
+TEST(Check, AMemberThatMissesALivingLeaderDoesNotCallTheClusterFrozen) {
+  TestView test(/*replicas=*/false);
+  test.view.ledger = {.has_majority = false};
+  test.report(3).leader_term = 2;
+  EXPECT_EQ(First(test).cause, "this node does not follow the ledger's leader 127.0.0.1:7002");
+}
+
 TEST(Check, OnlyAVoterNeedsToKnowTheLeader) {
   TestView test(/*replicas=*/true);
   test.view.ledger.leader = {};

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "absl/strings/match.h"
 #include "admin/cli/advice.h"
 #include "admin/cli/choose.h"
 #include "admin/cli/diagnosis_parts.h"
@@ -107,6 +106,20 @@ std::string WhatFails(const wire::ClusterStatus& status, const wire::Node& node,
   return StrCat(probe.request, " to ", AddressText(node), " fails: ", probe.error);
 }
 
+Finding BusyFinding(const std::string& address, std::string_view error) {
+  Finding finding{.severity = Severity::kError,
+                  .state = State::kNodeBusy,
+                  .cause = StrCat(address, " says: ", error),
+                  .consequence = "Requests to it fail with BUSY.",
+                  .advice = "Wait until its command ends."};
+  for (const std::string_view kill : {"SCRIPT KILL", "FUNCTION KILL"}) {
+    if (error.find(kill) == std::string_view::npos) continue;
+    finding.advice = "Unless it has written, it can be killed";
+    finding.command = StrCat("slotmesh call ", ShellWord(address), " ", kill);
+  }
+  return finding;
+}
+
 // True if the tool reaches no port of any other live member, as through a port forwarding.
 bool ReachesOnlyAsked(const Survey& survey, const wire::ClusterStatus& status) {
   size_t others = 0;
@@ -141,6 +154,11 @@ void AddFailedRequests(const Survey& survey, wire::ClusterStatus* status) {
     const ProbeResult& probe = answers->second.probe;
     std::string cause = WhatFails(*status, node, probe, login_works);
     if (cause.empty()) continue;
+    // A member of an older release does not report that it is busy.
+    if (probe.error.starts_with("BUSY ")) {
+      Add(BusyFinding(AddressText(node), probe.error), &node, status);
+      continue;
+    }
     Finding finding{.severity = Severity::kError,
                     .state = State::kRequestsFail,
                     .cause = std::move(cause),
@@ -200,21 +218,16 @@ bool HasUnexplainedFailure(const wire::ClusterStatus& status) {
 }
 
 wire::Finding FindingOfRefusal(const HostPort& node, const absl::Status& refusal) {
-  Finding finding{
-      .severity = Finding::Severity::kError,
-      .state = ClusterCondition::kClientsFull,
-      .cause = std::string(refusal.message()),
-      .consequence = "It refuses new connections, and cannot tell this tool the secret.",
-      .advice = AdviceOf(refusal)};
-  if (!absl::StrContains(finding.cause, "says: BUSY")) return ToWire(finding);
-  finding.state = ClusterCondition::kNodeBusy;
-  finding.consequence = "Requests to it fail with BUSY.";
-  for (const char* const kill : {"SCRIPT KILL", "FUNCTION KILL"}) {
-    if (!absl::StrContains(finding.cause, kill)) continue;
-    finding.advice = "Unless it has written, it can be killed";
-    finding.command = StrCat("slotmesh call ", ShellWord(ToText(node)), " ", kill);
+  const std::string message(refusal.message());
+  if (const size_t busy = message.find("BUSY "); busy != std::string::npos) {
+    return ToWire(diagnosis::BusyFinding(ToText(node), message.substr(busy)));
   }
-  return ToWire(finding);
+  return ToWire(
+      Finding{.severity = Finding::Severity::kError,
+              .state = ClusterCondition::kClientsFull,
+              .cause = message,
+              .consequence = "It refuses new connections, and cannot tell this tool the secret.",
+              .advice = AdviceOf(refusal)});
 }
 
 }  // namespace slotmesh::admin

@@ -20,11 +20,9 @@ bool Reports(const wire::ClusterStatus& status, std::initializer_list<State> sta
 
 // A node that refuses the tool cannot say who it is. It counts as the member, because a mistake
 // the other way would lose data.
-bool Runs(const MemberAnswers& answers, const wire::Node& node, const wire::ClusterStatus& asked) {
+bool Runs(const MemberAnswers& answers, const wire::Node& node) {
   if (const wire::Node* const self = answers.status.ok() ? SelfOf(*answers.status) : nullptr) {
-    // After CLUSTER RESET a node has its id, but neither keys nor a vote of this cluster.
-    const bool has_left = answers.status->log() != asked.log() && self->keys() == 0;
-    return self->id() == node.id() && !has_left;
+    return self->id() == node.id();
   }
   if (answers.probe.id.has_value()) return *answers.probe.id == node.id();
   return !IsUnreachable(answers.status.status()) ||
@@ -38,14 +36,24 @@ NodeRefs FindUnheard(const Survey& survey, const wire::ClusterStatus& status) {
   for (const wire::Node& node : status.nodes()) {
     const auto answers = survey.find(node.id());
     if (node.health() == "online" || answers == survey.end()) continue;
-    if (Runs(answers->second, node, status)) unheard.push_back(&node);
+    if (Runs(answers->second, node)) unheard.push_back(&node);
   }
   return unheard;
 }
 
-bool HasLostLedger(const Survey& survey, const wire::Node& node) {
+// True for an empty node that was reset, or that has never received the cluster's map.
+bool HoldsNothing(const Survey& survey, const wire::Node& node, const wire::ClusterStatus& asked) {
+  const wire::ClusterStatus* const own = OwnStatus(survey, node);
+  return own != nullptr && own->log() != asked.log() && SelfOf(*own)->keys() == 0 &&
+         !Reports(*own, {State::kLedgerMissing});
+}
+
+// True for a member that cannot be heard before the cluster decides again.
+bool AwaitsRecovery(const Survey& survey, const wire::Node& node,
+                    const wire::ClusterStatus& asked) {
   const absl::StatusOr<wire::ClusterStatus>& own = survey.at(node.id()).status;
-  return own.ok() && Reports(*own, {State::kLedgerMissing});
+  return (own.ok() && Reports(*own, {State::kLedgerMissing})) ||
+         (HoldsNothing(survey, node, asked) && Reports(asked, {State::kMajorityAway}));
 }
 
 // The members whose data or votes a recovery on the asked member would overrule. A node without a
@@ -60,8 +68,8 @@ NodeRefs FindOverruled(const Survey& survey, const wire::ClusterStatus& status,
     const bool decides =
         own != nullptr && !own->remembered() && own->log() == status.log() &&
         !Reports(*own, {State::kLedgerMissing, State::kMajorityAway, State::kNoLeader});
-    const bool left_out = std::ranges::count(unheard, &node) > 0 && !HasLostLedger(survey, node) &&
-                          !(asks_all && own != nullptr);
+    const bool left_out = std::ranges::count(unheard, &node) > 0 &&
+                          !AwaitsRecovery(survey, node, status) && !(asks_all && own != nullptr);
     if (decides || left_out) overruled.push_back(&node);
   }
   return overruled;
@@ -116,7 +124,9 @@ void ProtectRunningMembers(const Survey& survey, wire::ClusterStatus* status) {
       continue;
     }
     NodeRefs copies = unheard;
-    std::erase_if(copies, [&](const wire::Node* node) { return node->shard() != about->shard(); });
+    std::erase_if(copies, [&](const wire::Node* node) {
+      return node->shard() != about->shard() || HoldsNothing(survey, *node, *status);
+    });
     Withdraw(copies, &finding);
   }
   if (Reports(*status, {State::kLedgerMissing})) return;
@@ -124,7 +134,7 @@ void ProtectRunningMembers(const Survey& survey, wire::ClusterStatus* status) {
   std::erase_if(cut_off, [&](const wire::Node* node) {
     // A node without a majority declares nobody failed, and only suspects those that it misses.
     const bool may_return = node->health() == "suspected" && status->state() == "ok";
-    return may_return || HasLostLedger(survey, *node);
+    return may_return || AwaitsRecovery(survey, *node, *status);
   });
   const auto is_replaced = [&](const wire::Finding& finding) {
     return IsOneOf(finding, {State::kNodeDown}) &&

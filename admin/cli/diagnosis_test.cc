@@ -90,6 +90,11 @@ TEST_F(DiagnosisTest, AFailedRequestWithoutACauseIsAnErrorThatSaysWhatFailsWhere
   EXPECT_FALSE(HasUnexplainedFailure(status_));
 }
 
+TEST_F(DiagnosisTest, ABusyMemberOfAnOlderReleaseIsRecognisedByItsReply) {
+  member(2).probe = {.kind = Kind::kRefused, .error = "BUSY You can only call FUNCTION KILL"};
+  EXPECT_THAT(Brief(), ElementsAre("node-busy: slotmesh call 127.0.0.1:7001 FUNCTION KILL"));
+}
+
 TEST_F(DiagnosisTest, AStrangerOnAMembersClientPortIsAnError) {
   member(2).probe.id = "";
   EXPECT_EQ(First().text(), "another server answers at 127.0.0.1:7001");
@@ -131,6 +136,17 @@ TEST_F(DiagnosisTest, AFailedMemberThatRunsIsNotToBeStartedOrRemoved) {
   EXPECT_THAT(Brief(), ElementsAre("node-cut-off: slotmesh logs --node 127.0.0.1:7005"));
   Kill(6);
   EXPECT_THAT(Brief(), ElementsAre(HasSubstr("node-down: slotmesh remove-node")));
+}
+
+TEST_F(DiagnosisTest, ANewMemberThatNeverGotTheMapIsCutOffButHoldsNothingBack) {
+  asked_.node(6).health = NodeHealth::kFailed;
+  TestView own(/*replicas=*/true);
+  own.map.version.log = slots::LogId::FromBytes(std::string(20, 'x'));
+  own.report(6).keys = 0;
+  Answer(6, own);
+  EXPECT_THAT(Brief(), ElementsAre(HasSubstr("node-cut-off")));
+  Kill(3);
+  EXPECT_THAT(Brief(), ElementsAre(HasSubstr("node-cut-off"), HasSubstr("--accept-data-loss")));
 }
 
 TEST_F(DiagnosisTest, AShardIsNotGivenUpWhileOneOfItsNodesShowsAnySignOfLife) {

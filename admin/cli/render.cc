@@ -102,7 +102,7 @@ class MemberTable {
 std::string LedgerSummary(const wire::ClusterStatus& status) {
   const bool votes = std::ranges::none_of(
       status.nodes(), [](const wire::Node& node) { return node.myself() && !node.voter(); });
-  if (!votes && status.leader().empty()) return "not kept on the asked member, which has no vote";
+  if (!votes && status.leader().empty()) return "not on the asked member (it has no vote)";
   return absl::StrCat("leader ",
                       status.leader().empty() ? "unknown" : NodeName(status, status.leader()),
                       ", term ", status.term(), ", index ", status.index());

@@ -167,5 +167,13 @@ TEST(Reply, ControlCharactersAreEscapedOnlyForATerminal) {
   EXPECT_EQ(Json::parse(ReplyJson("h:1", reply))["reply"], reply.text);
 }
 
+TEST(StatusText, AMemberWithoutAVoteDoesNotCallTheLeaderUnknown) {
+  wire::ClusterStatus status;
+  status.add_nodes()->set_myself(true);
+  EXPECT_EQ(StatusText(status).find("leader unknown"), std::string::npos);
+  status.mutable_nodes(0)->set_voter(true);
+  EXPECT_NE(StatusText(status).find("leader unknown"), std::string::npos);
+}
+
 }  // namespace
 }  // namespace slotmesh::admin

@@ -66,6 +66,7 @@ class NodeDownPairsTest(OutageTest):
         self.operator.await_state(first, "save-failing", first=True)
         self.repair_saving(second)
         self.operator.follow(first, "save-failing")
+        replica.options["save"] = second.call("CONFIG", "GET", "save")[1].decode()
         replica.start()
         self.assert_healthy()
 
