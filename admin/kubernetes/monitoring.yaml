@@ -141,6 +141,15 @@ spec:
       for: 30s
       labels:
         severity: critical
+    - alert: SlotmeshFilesMissing
+      annotations:
+        description: Do not restart it. Run slotmesh check, which names it and the next
+          command.
+        summary: Files of a running member of {{ $labels.job }} were deleted
+      expr: max by (job) (slotmesh_cluster_findings{state="files-missing"}) > 0
+      for: 1m
+      labels:
+        severity: critical
     - alert: SlotmeshSaveFailing
       annotations:
         description: The node's log names the cause. Remove it, then run BGSAVE.

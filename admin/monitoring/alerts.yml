@@ -126,6 +126,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} refuses all writes (reason: {{ $labels.reason }})"
           description: "For reason disk, read the node's log. Otherwise start the missing replicas."
+      - alert: SlotmeshFilesMissing
+        expr: max by (job) (slotmesh_cluster_findings{state="files-missing"}) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Files of a running member of {{ $labels.job }} were deleted"
+          description: "Do not restart it. Run slotmesh check, which names it and the next command."
       - alert: SlotmeshSaveFailing
         expr: slotmesh_rdb_last_save_ok == 0
         for: 1m

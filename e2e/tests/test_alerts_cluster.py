@@ -118,6 +118,20 @@ class ClusterAlertsTest(AlertTest):
         recording.passes(6)
         recording.fires("SlotmeshClockSkew")
 
+    @causes("SlotmeshFilesMissing")
+    def test_the_rdb_file_of_a_member_is_deleted(self) -> None:
+        node = self.server({"cluster-node-timeout": node_timeout(500), "save": "3600 1"},
+                           cluster=True)
+        node.call("SAVE")
+        recording = self.record(node)
+        recording.passes(2)
+        recording.silent("SlotmeshFilesMissing")
+
+        os.remove(os.path.join(node.folder, "dump.rdb"))
+        await_value(node, "slotmesh_cluster_findings", 1, state="files-missing")
+        recording.passes(2)
+        recording.fires("SlotmeshFilesMissing")
+
     @causes("SlotmeshElections")
     def test_each_leader_stalls(self):
         nodes = self.formed(timeout=500).nodes
