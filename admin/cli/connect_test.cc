@@ -98,6 +98,15 @@ TEST_F(ConnectTest, SilentClientPortIsBypassedAtTheDefaultBusPortOfThatNodeOnly)
   EXPECT_EQ(Run(logs), kExitOk) << err_;
 }
 
+TEST_F(ConnectTest, SilentNodeWhoseBusWantsTheSecretIsNotToBeStarted) {
+  const DeadPort silent(DeadPort::Kind::kStaysSilent);
+  if (silent.port() > 55535) GTEST_SKIP() << "this port has no default bus port";
+  const FakeNode guarded({.secret = "0123456789"}, TestMapData({"0-16383"}));
+  environment_.port_to_dial = [&](uint16_t) { return guarded.bus_port(); };
+  EXPECT_EQ(Run({"check", "--node", silent.address(), "--timeout", "0.5"}), kExitUnreachable);
+  EXPECT_THAT(err_, AllOf(HasSubstr("the node runs"), HasSubstr("SLOTMESH_SECRET")));
+}
+
 TEST_F(ConnectTest, WatchContinuesWithTheNextMember) {
   auto first = std::make_unique<FakeNode>(FakeNodeOptions(), TestMapData({"0-16383"}));
   const std::string list = absl::StrCat(first->address(), ",", node_.address());

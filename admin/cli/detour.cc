@@ -18,6 +18,9 @@ namespace {
 constexpr double kDetourStepSeconds = 1.5;
 constexpr int kDefaultBusOffset = 10000;
 constexpr size_t kNeighboursMax = 3;
+constexpr char kDetourAdvice[] =
+    "Name another member with --node or SLOTMESH_NODE, or give the cluster's secret with "
+    "--secret-file or SLOTMESH_SECRET.";
 
 // A busy node still redirects requests for the slots of other shards.
 std::optional<HostPort> FindRedirect(const HostPort& node, const OpenConnection& open) {
@@ -66,27 +69,33 @@ bool AskForRoute(const HostPort& neighbour, const HostPort& node, const CliEnvir
 }
 
 // A presumed port may be the bus of another node.
-bool IsBusOf(const HostPort& node, const ConnectOptions& route, const CliEnvironment& environment) {
+absl::Status CheckIsBusOf(const HostPort& node, const ConnectOptions& route,
+                          const CliEnvironment& environment) {
   const auto session = ConnectTo(node, route, environment);
   const auto status = session.ok() ? session->client->Status() : session.status();
-  return status.ok() && std::ranges::any_of(status->nodes(), [&](const wire::Node& member) {
-           return member.myself() && (member.port() == node.port || member.tls_port() == node.port);
-         });
+  if (!status.ok()) return status.status();
+  const bool is_its = std::ranges::any_of(status->nodes(), [&](const wire::Node& member) {
+    return member.myself() && (member.port() == node.port || member.tls_port() == node.port);
+  });
+  return is_its ? absl::OkStatus() : absl::NotFoundError("another node has that bus");
 }
 
 // Returns `brief` with the node's bus, and with the secret if another member has told it.
-std::optional<ConnectOptions> FindRoute(const HostPort& node, bool replies, ConnectOptions brief,
-                                        const OpenConnection& open,
-                                        const CliEnvironment& environment) {
+// UNAUTHENTICATED if the bus wants a secret that the tool lacks.
+absl::StatusOr<ConnectOptions> FindRoute(const HostPort& node, bool replies, ConnectOptions brief,
+                                         const OpenConnection& open,
+                                         const CliEnvironment& environment) {
   for (const HostPort& neighbour : FindNeighbours(node, replies, brief, open, environment)) {
     if (AskForRoute(neighbour, node, environment, &brief)) break;
   }
   if (brief.bus.empty()) {
     const int port = node.port + kDefaultBusOffset;
-    if (port > UINT16_MAX || environment.port_to_dial == nullptr) return std::nullopt;
+    if (port > UINT16_MAX || environment.port_to_dial == nullptr) {
+      return absl::NotFoundError("the node has no default bus port");
+    }
     brief.bus = ToText({node.host, environment.port_to_dial(static_cast<uint16_t>(port))});
   }
-  if (!IsBusOf(node, brief, environment)) return std::nullopt;
+  if (absl::Status found = CheckIsBusOf(node, brief, environment); !found.ok()) return found;
   return brief;
 }
 
@@ -117,15 +126,18 @@ absl::StatusOr<Session> ConnectEvenIfBlocked(const std::string& name, bool any_m
   const absl::Status obstacle = Locate(*node, *open, /*want_secret=*/false).status();
   const bool refuses = absl::IsResourceExhausted(obstacle);
   if (!refuses && (!IsUnreachable(obstacle) || NeverConnected(obstacle))) return connect_directly();
-  if (std::optional<ConnectOptions> route = FindRoute(*node, refuses, brief, *open, environment)) {
+  absl::StatusOr<ConnectOptions> route = FindRoute(*node, refuses, brief, *open, environment);
+  if (route.ok()) {
     route->timeout_seconds = options.timeout_seconds;
     return ConnectTo(*node, *route, environment);
   }
-  if (!refuses) return connect_directly();
-  return WithAdvice(
-      obstacle,
-      "Name another member with --node or SLOTMESH_NODE, or give the cluster's secret "
-      "with --secret-file or SLOTMESH_SECRET.");
+  if (refuses) return WithAdvice(obstacle, kDetourAdvice);
+  absl::StatusOr<Session> session = connect_directly();  // The node may only be slow.
+  if (!IsUnreachable(session.status()) || !absl::IsUnauthenticated(route.status())) return session;
+  return WithAdvice(session.status(),
+                    absl::StrCat("Its bus answers, so the node runs. It may be paused, stuck or at "
+                                 "maxclients.\n",
+                                 kDetourAdvice));
 }
 
 }  // namespace slotmesh::admin
