@@ -17,6 +17,7 @@ test_suite(
         "//node/cluster:reshard_sim_test",
         "//node/cluster/control:control_memory_test",
         "//node/cluster/control:control_sim_test",
+        "//node/cluster/control:fault_search_test",
         "//node/cluster/control:lost_data_sim_test",
         "//node/cluster/control:synced_sim_test",
         "//node/cluster/migration:move_sim_test",

@@ -15,6 +15,7 @@ cc_library(
     hdrs = ["health_report.h"],
     visibility = ["//visibility:public"],
     deps = [
+        "//node/cluster:peer_fault",
         "//slots:ids",
         "//slots/ledger:wire",
         "@absl",
@@ -55,6 +56,18 @@ cc_library(
         "//slots:strings",
         "//slots:whole_slots",
         "@absl",
+    ],
+)
+
+cc_library(
+    name = "voters",
+    srcs = ["voters.cc"],
+    hdrs = ["voters.h"],
+    visibility = ["//admin:__subpackages__"],
+    deps = [
+        ":cluster_view",
+        "//slots/ledger:voter_placement",
+        "//slots/ledger:voter_policy",
     ],
 )
 
@@ -198,6 +211,7 @@ cc_library(
         "check_ledger.cc",
         "check_members.cc",
         "check_parts.h",
+        "check_peers.cc",
         "check_placement.cc",
         "check_service.cc",
         "check_shards.cc",
@@ -211,10 +225,21 @@ cc_library(
         ":finding",
         ":ownership_text",
         ":shard_health",
+        ":voters",
         "//slots:slot_map",
         "//slots:strings",
-        "//slots/ledger:voter_policy",
         "@absl",
+    ],
+)
+
+cc_test(
+    name = "check_peers_test",
+    size = "small",
+    srcs = ["check_peers_test.cc"],
+    deps = [
+        ":check",
+        ":test_view",
+        "@gtest",
     ],
 )
 
@@ -304,10 +329,10 @@ cc_library(
         ":ownership_text",
         ":plan",
         ":shard_health",
+        ":voters",
         "//slots:database_text",
         "//slots:slot_map",
         "//slots:strings",
-        "//slots/ledger:voter_policy",
         "@absl",
     ],
 )
@@ -319,6 +344,8 @@ cc_library(
     deps = [
         ":cluster_control",
         ":testing",
+        "//slots/ledger:voter_placement",
+        "//slots/ledger:voter_policy",
         "@absl",
     ],
 )

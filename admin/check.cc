@@ -8,12 +8,14 @@ namespace slotmesh::admin {
 
 std::vector<Finding> Check(const ClusterView& view) {
   std::vector<Finding> findings;
+  if (!check::CheckOwnIdentity(view, &findings)) return findings;
   if (check::CheckLedger(view, &findings)) {
     check::CheckShards(view, &findings);
     check::CheckSlots(view, &findings);
     check::CheckPlacement(view, &findings);
   }
   check::CheckMembers(view, &findings);
+  check::CheckPeers(view, &findings);
   check::CheckService(view, &findings);
   // The router decides whether requests are served. The diagnosis must never contradict it.
   if (!view.ok && HealthOf(findings) != "error") {

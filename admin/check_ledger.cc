@@ -3,7 +3,7 @@
 
 #include "absl/strings/str_join.h"
 #include "admin/check_parts.h"
-#include "slots/ledger/voter_policy.h"
+#include "admin/voters.h"
 #include "slots/strings.h"
 
 namespace slotmesh::admin::check {
@@ -124,7 +124,7 @@ Finding NoLeader(const ClusterView& view, bool decides) {
 
 void CheckReserve(const ClusterView& view, const Attendance& attendance, Findings* out) {
   Finding finding{.severity = Severity::kWarning, .state = State::kFewVoters};
-  const size_t wanted = ledger::WantedVoters(view.map->data().nodes.size());
+  const size_t wanted = WantedVoters(view, view.map->data().nodes.size());
   if (attendance.voters_online == attendance.majority() && attendance.voters > 2) {
     finding.cause =
         StrCat("only ", attendance.voters_online, " of ", attendance.voters, " voters are alive");

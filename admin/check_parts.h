@@ -28,6 +28,11 @@ void CheckMembers(const ClusterView& view, Findings* out);
 // Reports live members that refuse or delay their clients: busy, full, paused or without a lease.
 // Call it last, because it adds a member's own verdict only if no other error explains that.
 void CheckService(const ClusterView& view, Findings* out);
+// Returns false if this process is a duplicate. What it knows of the cluster is then out of date.
+bool CheckOwnIdentity(const ClusterView& view, Findings* out);
+// Reports wrong credentials, duplicates, splits and broken links. It also corrects the findings in
+// `out` that take a running member for lost.
+void CheckPeers(const ClusterView& view, Findings* out);
 // Reports shards whose copies all share a host or a zone.
 void CheckPlacement(const ClusterView& view, Findings* out);
 

@@ -73,6 +73,7 @@ struct LedgerState {
   bool has_majority = true;  // The ledger has been able to decide within the node timeout.
   bool sealed = false;       // The log is joining another one, and cannot change (SAFETY 23).
   bool missing = false;      // This node's ledger folder is gone, and no member has answered.
+  size_t fixed_voters = 0;   // This node's cluster-voters.
 };
 
 struct ClusterView {
@@ -91,6 +92,7 @@ struct ClusterView {
   std::vector<slots::WholeDatabase> databases;  // Sorted by slot. Empty in a remembered map.
   std::vector<slots::ShardId> synced_shards;    // Those with write-safety synced. Sorted.
   LedgerState ledger;
+  std::vector<node::PeerFault> faults;  // Between this node and others.
   // What this node does, or waits for, to make the cluster match its declared size. May be empty.
   std::string activity;
   // Not zero: the engine thread has been stuck in one task, and this view is that old.

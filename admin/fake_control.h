@@ -13,6 +13,8 @@
 #include "absl/synchronization/mutex.h"
 #include "admin/cluster_control.h"
 #include "admin/testing.h"
+#include "slots/ledger/voter_placement.h"
+#include "slots/ledger/voter_policy.h"
 
 namespace slotmesh::admin {
 
@@ -200,6 +202,7 @@ class FakeControl : public ClusterControl {
     absl::MutexLock lock(&mu_);
     if (std::exchange(fail_assignment_, false)) return absl::UnavailableError("no leader");
     for (const auto& [id, slots] : assignments) Shard(id).slots |= slots;
+    ChooseVoters();
     return absl::OkStatus();
   }
 
@@ -299,6 +302,17 @@ class FakeControl : public ClusterControl {
   bool keeps_primary_ = false;    // A primary that is asked to make way does not.
 
  private:
+  // As the ledger's leader does once the shards have their slots.
+  void ChooseVoters() {
+    ledger::VoterPlacement::Nodes members;
+    for (const slots::NodeInfo& node : data_.nodes) members.insert(node.id);
+    const size_t wanted = ledger::WantedVoters(data_, members.size(), /*fixed_voters=*/0);
+    const ledger::VoterPlacement placement(data_, members, wanted);
+    ledger::VoterPlacement::Nodes voters;
+    while (voters.size() < wanted) voters.insert(*placement.BestAddition(voters));
+    for (slots::NodeInfo& node : data_.nodes) node.voter = voters.contains(node.id);
+  }
+
   std::vector<LibraryState>::iterator FindLibrary(const std::string& name) {
     return std::find_if(libraries_.libraries.begin(), libraries_.libraries.end(),
                         [&](const LibraryState& library) { return library.name == name; });

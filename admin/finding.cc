@@ -17,6 +17,9 @@ struct ConditionName {
   std::string_view name;
 };
 constexpr ConditionName kConditionNames[] = {
+    {ClusterCondition::kDuplicateNode, "duplicate-node"},
+    {ClusterCondition::kClusterSplit, "cluster-split"},
+    {ClusterCondition::kWrongCredentials, "wrong-credentials"},
     {ClusterCondition::kLedgerMissing, "ledger-missing"},
     {ClusterCondition::kAddressChanged, "address-changed"},
     {ClusterCondition::kNodeCutOff, "node-cut-off"},
@@ -41,6 +44,7 @@ constexpr ConditionName kConditionNames[] = {
     {ClusterCondition::kRequestsFail, "requests-fail"},
     {ClusterCondition::kNodeSuspected, "node-suspected"},
     {ClusterCondition::kFilesMissing, "files-missing"},
+    {ClusterCondition::kLinkBroken, "link-broken"},
     {ClusterCondition::kFewVoters, "few-voters"},
     {ClusterCondition::kReplicaLinkDown, "replica-link-down"},
     {ClusterCondition::kMoveStalled, "move-stalled"},

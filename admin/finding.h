@@ -15,6 +15,9 @@ namespace slotmesh::admin {
 // Findings of one severity are shown in this order, so a state precedes those whose way out
 // depends on it.
 enum class ClusterCondition {
+  kDuplicateNode,
+  kClusterSplit,
+  kWrongCredentials,
   kLedgerMissing,
   kAddressChanged,
   kNodeCutOff,
@@ -39,6 +42,7 @@ enum class ClusterCondition {
   kRequestsFail,
   kNodeSuspected,
   kFilesMissing,
+  kLinkBroken,
   kFewVoters,
   kReplicaLinkDown,
   kMoveStalled,

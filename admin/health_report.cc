@@ -5,6 +5,24 @@
 #include "absl/strings/ascii.h"
 #include "slots/ledger/wire.h"
 
+namespace slotmesh::node {
+
+// A kind of a later release is kept. No finding mentions it.
+template <typename Archive>
+void Fields(Archive& a, PeerFault& x) {
+  auto kind = static_cast<uint8_t>(x.kind);
+  a(x.node, kind, x.address);
+  if constexpr (Archive::kReading) {
+    x.kind = static_cast<PeerFault::Kind>(kind);
+    if (x.address.size() > admin::HealthReport::kAddressBytesMax ||
+        !std::all_of(x.address.begin(), x.address.end(), absl::ascii_isgraph)) {
+      a.Fail("an address is malformed");
+    }
+  }
+}
+
+}  // namespace slotmesh::node
+
 namespace slotmesh::admin {
 
 // ledger::Writer and ledger::Reader find these two by argument-dependent lookup.
@@ -23,7 +41,7 @@ void Fields(Archive& a, HealthReport& x) {
   }
   a(x.leader_term);
   if (x.leader_term != 0) a(x.leader_index);
-  a(x.silent_replicas);
+  a(x.silent_replicas, x.fault);
 }
 
 std::string EncodeHealthReport(const HealthReport& report) {

@@ -13,6 +13,7 @@
 #include <string_view>
 #include <vector>
 
+#include "node/cluster/peer_fault.h"
 #include "slots/ids.h"
 
 namespace slotmesh::admin {
@@ -62,6 +63,7 @@ struct MoveReport {
 struct HealthReport {
   static constexpr size_t kMovesMax = 4;
   static constexpr size_t kSilentReplicasMax = 4;
+  static constexpr size_t kAddressBytesMax = 47;  // An IPv6 address in brackets, and a port.
   static constexpr size_t kVersionBytesMax = 32;
 
   std::string version;
@@ -86,6 +88,8 @@ struct HealthReport {
   uint64_t leader_index = 0;
   // Live replicas of this primary that are not connected to it, or that acknowledge nothing.
   std::vector<slots::NodeId> silent_replicas;
+  // Its gravest fault with another member. A gossip message has no room for more.
+  std::optional<node::PeerFault> fault;
 
   bool Has(Symptom symptom) const { return (symptoms >> static_cast<int>(symptom) & 1) != 0; }
   void Set(Symptom symptom, bool present = true) {

@@ -26,6 +26,7 @@ TEST(HealthReport, SurvivesEncoding) {
   report.leader_term = 3;
   report.leader_index = 400;
   report.silent_replicas = {slots::NodeId::FromBytes(std::string(20, 'n'))};
+  report.fault = {report.silent_replicas[0], node::PeerFault::Kind::kDuplicate, "10.0.0.9:7000"};
   report.Set(Symptom::kMemoryFull);
   report.Set(Symptom::kSaveFailed, false);
   report.moves = {{.plan = slots::PlanId::FromBytes(std::string(20, 'p')),
@@ -82,6 +83,7 @@ TEST(HealthReport, FitsAGossipMessage) {
   largest.leader_term = largest.leader_index = kMost;
   largest.silent_replicas.resize(HealthReport::kSilentReplicasMax);
   largest.moves.assign(HealthReport::kMovesMax, {{}, kMost, kMost, UINT32_MAX, true});
+  largest.fault = {{}, {}, std::string(HealthReport::kAddressBytesMax, '1')};
   EXPECT_LE(EncodeHealthReport(largest).size(), gossip::kReportBytesMax);
 }
 

@@ -6,8 +6,8 @@
 #include "admin/check.h"
 #include "admin/member_name.h"
 #include "admin/shard_health.h"
+#include "admin/voters.h"
 #include "slots/database_text.h"
-#include "slots/ledger/voter_policy.h"
 #include "slots/strings.h"
 
 namespace slotmesh::admin {
@@ -244,13 +244,9 @@ absl::Status Operations::Form(const std::vector<NodeAddress>& others, int replic
     if (status = AssignReplicas(*parts); !status.ok()) return status;
   }
   if (status = AssignSlots(*parts); !status.ok()) return status;
-  // Before there are enough voters, one node's failure could stop the cluster.
-  status = WaitUntil("the forming", [](const ClusterView& now) {
-    const std::vector<NodeInfo>& nodes = now.map->data().nodes;
-    const auto voters =
-        std::count_if(nodes.begin(), nodes.end(), [](const NodeInfo& node) { return node.voter; });
-    return now.ok && static_cast<size_t>(voters) >= ledger::WantedVoters(nodes.size());
-  });
+  // Until the voters have settled, one node's failure could stop the cluster.
+  status = WaitUntil("the forming",
+                     [](const ClusterView& now) { return now.ok && VotersHaveSettled(now); });
   if (!status.ok()) return status;
   if (replicas_made > 0) {
     Report("copy", "waiting until the replicas have copies");

@@ -99,6 +99,8 @@ std::vector<slots::NodeId> Machine::PickHelpers(const slots::NodeId& target) {
     const uint32_t index = table_.members().IndexOf(peer);
     if (index == Members::kNone || peer == target) continue;
     if (table_.entry(index).state != State::kAlive) continue;
+    // A helper that has died too would make this node doubt its own links, and judge later.
+    if (IsDirect(index) && !HeardLately(index)) continue;
     (table_.members()[index].voter ? voters : others).push_back(peer);
   }
   const auto draw = [&](std::vector<slots::NodeId>& from, size_t upto,

@@ -35,7 +35,7 @@ using Incarnation = uint64_t;
 inline constexpr Incarnation kIncarnationMax = uint64_t{1} << 62;
 
 inline constexpr size_t kReportBytesMax = 512;
-inline constexpr size_t kReportBytesTypical = 40;  // Simulations that count bytes use this size.
+inline constexpr size_t kReportBytesTypical = 41;  // Simulations that count bytes use this size.
 
 // The head of every message.
 struct Beat {

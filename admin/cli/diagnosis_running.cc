@@ -5,6 +5,7 @@
 #include "admin/cli/advice.h"
 #include "admin/cli/choose.h"
 #include "admin/cli/diagnosis_parts.h"
+#include "gossip/bus/refusal.h"
 #include "slots/strings.h"
 
 namespace slotmesh::admin::diagnosis {
@@ -26,6 +27,7 @@ bool Runs(const MemberAnswers& answers, const wire::Node& node) {
   }
   if (answers.probe.id.has_value()) return *answers.probe.id == node.id();
   return !IsUnreachable(answers.status.status()) ||
+         bus::IsCredentialRefusal(answers.status.status()) ||
          answers.probe.kind == ProbeResult::Kind::kRefused ||
          answers.probe.kind == ProbeResult::Kind::kLocked;
 }
@@ -129,7 +131,11 @@ void ProtectRunningMembers(const Survey& survey, wire::ClusterStatus* status) {
     });
     Withdraw(copies, &finding);
   }
-  if (Reports(*status, {State::kLedgerMissing})) return;
+  // These states already say why members that run are not heard.
+  if (Reports(*status, {State::kLedgerMissing, State::kDuplicateNode, State::kClusterSplit,
+                        State::kWrongCredentials})) {
+    return;
+  }
   NodeRefs cut_off = unheard;
   std::erase_if(cut_off, [&](const wire::Node* node) {
     // A node without a majority declares nobody failed, and only suspects those that it misses.

@@ -8,26 +8,36 @@
 #include "admin/cli/commands.h"
 #include "admin/cli/members.h"
 #include "admin/cli/render.h"
+#include "gossip/bus/refusal.h"
 
 namespace slotmesh::admin {
 namespace {
 
 // The voters that do not answer. Fails if a majority answers, so that the operator is not asked in
-// vain. A restarted voter may have lost its ledger, which only the node's own survey can tell.
+// vain. A voter that refuses this tool runs, and may belong to a majority (SAFETY 41). A restarted
+// voter may have lost its ledger, which only the node's own survey can tell.
 absl::StatusOr<std::vector<std::string>> FindLostVoters(const wire::ClusterStatus& status,
                                                         Members& members) {
   std::vector<std::string> lost;
+  std::vector<std::string> refusing;
   size_t voters = 0;
   size_t intact = 0;
   for (const auto& answer :
        members.AskAll<wire::ClusterStatus>(status, wire::StatusRequest(), /*online_only=*/false)) {
     if (!answer.node->voter()) continue;
     ++voters;
-    if (!answer.reply.ok()) {
+    if (bus::IsCredentialRefusal(answer.reply.status())) {
+      refusing.push_back(NodeName(status, answer.node->id()));
+    } else if (!answer.reply.ok()) {
       lost.push_back(NodeName(status, answer.node->id()));
     } else if (!answer.reply->remembered() && answer.reply->log() == status.log()) {
       ++intact;
     }
+  }
+  if (!refusing.empty()) {
+    return absl::FailedPreconditionError(
+        absl::StrCat("these voters run, but have another cluster-secret or certificate: ",
+                     absl::StrJoin(refusing, ", "), ". Give all members the same ones"));
   }
   if (intact <= voters / 2) return lost;
   return absl::FailedPreconditionError(

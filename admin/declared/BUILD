@@ -64,10 +64,10 @@ cc_library(
         "//admin:cluster_view",
         "//admin:operations",
         "//admin:plan",
+        "//admin:voters",
         "//slots:ids",
         "//slots:slot_map",
         "//slots:strings",
-        "//slots/ledger:voter_policy",
         "@absl",
     ],
 )
@@ -81,7 +81,7 @@ cc_library(
         ":roster",
         ":standing",
         "//admin:cluster_view",
-        "//slots/ledger:voter_policy",
+        "//admin:voters",
     ],
 )
 

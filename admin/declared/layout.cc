@@ -8,7 +8,7 @@
 #include "admin/declared/roster.h"
 #include "admin/declared/staffing.h"
 #include "admin/operations.h"
-#include "slots/ledger/voter_policy.h"
+#include "admin/voters.h"
 #include "slots/strings.h"
 
 namespace slotmesh::admin {
@@ -196,7 +196,7 @@ LayoutStep AssignFirstSlots(const Facts& facts) {
   const std::vector<slots::NodeInfo>& nodes = facts.view.map->data().nodes;
   const auto voters =
       std::count_if(nodes.begin(), nodes.end(), [](const auto& node) { return node.voter; });
-  if (std::cmp_less(voters, ledger::WantedVoters(nodes.size()))) {
+  if (std::cmp_less(voters, WantedVoters(facts.view, nodes.size()))) {
     return WaitStep("the ledger is adding voters");
   }
   const std::vector<Group>& groups = facts.roster.groups();

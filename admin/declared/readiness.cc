@@ -4,7 +4,7 @@
 
 #include "admin/declared/roster.h"
 #include "admin/declared/standing.h"
-#include "slots/ledger/voter_policy.h"
+#include "admin/voters.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -17,7 +17,7 @@ bool HasEnoughVoters(const ClusterView& view) {
     ++online;
     if (node.voter) ++voters;
   }
-  return voters >= ledger::WantedVoters(online);
+  return voters >= WantedVoters(view, online);
 }
 
 bool HasNamesake(const ClusterView& view) {

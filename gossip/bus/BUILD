@@ -19,6 +19,14 @@ cc_library(
 )
 
 cc_library(
+    name = "refusal",
+    srcs = ["refusal.cc"],
+    hdrs = ["refusal.h"],
+    visibility = ["//visibility:public"],
+    deps = ["@absl"],
+)
+
+cc_library(
     name = "outbox",
     srcs = ["outbox.cc"],
     hdrs = ["outbox.h"],
@@ -131,6 +139,7 @@ cc_library(
         ":grpc_credentials",
         ":inbox",
         ":outbox",
+        ":refusal",
         ":transport",
         "//slots:check",
         "@absl",
@@ -167,6 +176,7 @@ cc_test(
     deps = [
         ":bus_proto",
         ":grpc_call",
+        ":refusal",
         ":testing",
         "@gtest",
     ],

@@ -22,6 +22,8 @@ const char* Name(FrameKind kind) {
       return "pubsub";
     case FrameKind::kLease:
       return "lease";
+    case FrameKind::kDetour:
+      return "detour";
   }
   return "unknown";
 }

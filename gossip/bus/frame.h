@@ -23,12 +23,15 @@ namespace slotmesh::bus {
 //   3  members agree on a secret for their bus; module values store signed numbers under opcode
 //      2; slot moves send module values in parts; members answer the survey of `recover-quorum`;
 //      gossip carries health reports; the ledger records whole databases
-//   4  the ledger records the ports that members announce to clients
+//   4  the ledger records the ports that members announce to clients, and where a recovery forked
+//      it; control frames name their sender's generation, and take detours around broken links; the
+//      leader tells a voter that its ledger is an older copy
 inline constexpr uint32_t kProtocolVersion = 4;
 inline constexpr uint32_t kProtocolOldest = 1;  // That this build still speaks.
 
 // The same numbers as bus.proto's Kind.
 enum class FrameKind : uint8_t {
+  // For these two and for kDetour, `Frame::stream` names the sender's generation, or is 0.
   kGossip = 1,      // A gossip::Message, encoded.
   kLedger = 2,      // A message of the log `Frame::log`.
   kMapRequest = 3,  // "Send me the slot map", of version as the payload says.
@@ -37,9 +40,10 @@ enum class FrameKind : uint8_t {
   kProposal = 6,       // A ledger change forwarded to its leader; `stream` numbers the question.
   kProposalReply = 7,  // Its outcome.
   kPubSub = 8,
-  kLease = 9,  // Lease requests and grants, direct heartbeats.
+  kLease = 9,    // Lease requests and grants, direct heartbeats.
+  kDetour = 10,  // A frame of gossip or the ledger, on its way through a third member.
 };
-inline constexpr int kFrameKinds = 10;  // One past the greatest.
+inline constexpr int kFrameKinds = 11;  // One past the greatest.
 
 // Channels are separate connections: what is queued on one does not delay another.
 enum class Channel : uint8_t { kControl = 0, kBulk = 1, kPubSub = 2 };

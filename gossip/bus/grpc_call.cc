@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "absl/strings/numbers.h"
+#include "absl/strings/str_replace.h"
 #include "slots/strings.h"
 
 namespace slotmesh::bus {
@@ -18,6 +19,7 @@ constexpr char kProtocolKey[] = "slotmesh-protocol";
 constexpr char kNewestKey[] = "slotmesh-protocol-newest";
 constexpr char kChannelKey[] = "slotmesh-channel";
 constexpr char kAuthKey[] = "slotmesh-auth";
+constexpr char kPortKey[] = "slotmesh-port";
 
 using Metadata = std::multimap<grpc::string_ref, grpc::string_ref>;
 
@@ -117,6 +119,20 @@ std::string AddCaller(Authenticator& auth, const char* method, const Sender& sel
   std::string proof = auth.Prove(method, Subject(self, Name(channel)));
   if (!proof.empty()) context->AddMetadata(kAuthKey, proof);
   return proof;
+}
+
+void AddClientPort(uint16_t port, grpc::ClientContext* context) {
+  context->AddMetadata(kPortKey, StrCat(port));
+}
+
+std::string AddressOfCaller(const grpc::ServerContextBase& context) {
+  // gRPC names the caller "ipv4:IP:PORT" or "ipv6:%5BIP%5D:PORT", with the port of its socket.
+  std::string peer = absl::StrReplaceAll(context.peer(), {{"%5B", "["}, {"%5D", "]"}});
+  peer.erase(0, peer.find(':') + 1);
+  peer.erase(std::min(peer.rfind(':'), peer.size()));
+  uint32_t port = 0;
+  const bool named = absl::SimpleAtoi(ToAbsl(Get(context.client_metadata(), kPortKey)), &port);
+  return named && port != 0 ? StrCat(peer, ":", port) : peer;
 }
 
 absl::StatusOr<Caller> CheckCaller(Authenticator& auth, const char* method, const Sender& self,

@@ -25,6 +25,11 @@ inline constexpr char kCallMethod[] = "/slotmesh.bus.wire.Bus/Call";
 std::string AddCaller(Authenticator& auth, const char* method, const Sender& self, Channel channel,
                       grpc::ClientContext* context);
 
+// Adds the port that AddressOfCaller() returns. No proof covers it, so it is for display only.
+void AddClientPort(uint16_t port, grpc::ClientContext* context);
+// "ip:port", with the IP address from which the call came. Only "ip" if the caller names no port.
+std::string AddressOfCaller(const grpc::ServerContextBase& context);
+
 struct Caller {
   Sender sender;
   Channel channel = Channel::kControl;

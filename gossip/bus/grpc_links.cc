@@ -4,10 +4,11 @@
 
 namespace slotmesh::bus {
 
-void DialedLink::Dial(Authenticator& auth, const Sender& self,
+void DialedLink::Dial(Authenticator& auth, const Sender& self, uint16_t client_port,
                       const std::shared_ptr<grpc::Channel>& grpc_channel) {
   stub_ = wire::Bus::NewStub(grpc_channel);
   proof_ = AddCaller(auth, kStreamMethod, self, channel, &context_);
+  AddClientPort(client_port, &context_);
   stub_->async()->Stream(&context_, this);
   AddHold();  // Reads and writes start outside reactions; Close() gives it back.
   StartCall();

@@ -72,6 +72,7 @@ class Link {
   int malformed = 0;
   absl::Time started;
   absl::Time last_used;
+  absl::Time last_received = absl::InfinitePast();
   std::string error;  // Why we closed it, if we did.
   wire::Envelope in;
   wire::Envelope out;
@@ -83,7 +84,7 @@ class DialedLink final : public Link,
   DialedLink(LinkOwner* owner, uint64_t id, slots::NodeId peer, Channel channel)
       : Link(owner, id, peer, channel, /*dialed=*/true) {}
   // Opens the stream on `grpc_channel`.
-  void Dial(Authenticator& auth, const Sender& self,
+  void Dial(Authenticator& auth, const Sender& self, uint16_t client_port,
             const std::shared_ptr<grpc::Channel>& grpc_channel);
   absl::StatusOr<Sender> CheckPeer(const Authenticator& auth, const Sender& self) const;
 

@@ -11,6 +11,7 @@
 #include "gmock/gmock.h"
 #include "gossip/bus/bus.grpc.pb.h"
 #include "gossip/bus/grpc_call.h"
+#include "gossip/bus/refusal.h"
 #include "gossip/bus/testing.h"
 #include "gtest/gtest.h"
 
@@ -87,6 +88,15 @@ TEST(GrpcSecurity, WrongSecretIsRefusedCountedAndLoggedOnce) {
   EXPECT_TRUE(b.events.empty());
 }
 
+TEST(GrpcSecurity, BothSidesLearnOfAWrongSecret) {
+  TestNode a({.number = 1, .security = {.secret = "another secret"}});
+  TestNode b({.number = 2, .security = {.secret = kBusSecret}});
+  b.Knows(a);
+  a.Knows(b, true);
+  EXPECT_TRUE(a.WaitForEvent(What::kCredentialsRefused));
+  EXPECT_TRUE(b.WaitForEvent(What::kCredentialsRefused));
+}
+
 TEST(GrpcSecurity, NodeWithoutTheSecretIsNotTrustedByTheDialer) {
   TestNode a({.number = 1, .security = {.secret = kBusSecret}});
   TestNode impostor({.number = 2});
@@ -104,15 +114,20 @@ TEST(GrpcSecurity, NodeWithoutTheSecretIsNotTrustedByTheDialer) {
   EXPECT_TRUE(a.WaitFor([&] { return done; }));
 }
 
-// The answer of `to` to a question of `from`.
-absl::StatusOr<std::string> AskMethod(TestNode& from, TestNode& to, const std::string& method) {
+// The answer at `address` to a question of `from`.
+absl::StatusOr<std::string> AskAddress(TestNode& from, const std::string& address,
+                                       const std::string& method) {
   std::optional<absl::StatusOr<std::string>> answer;
-  from->Call(to.address(), method, "x", absl::Seconds(20), [&](absl::StatusOr<std::string> said) {
+  from->Call(address, method, "x", absl::Seconds(20), [&](absl::StatusOr<std::string> said) {
     absl::MutexLock lock(&from.mu);
     answer = std::move(said);
   });
   EXPECT_TRUE(from.WaitFor([&] { return answer.has_value(); }));
   return answer.value_or(absl::UnknownError("none"));
+}
+
+absl::StatusOr<std::string> AskMethod(TestNode& from, TestNode& to, const std::string& method) {
+  return AskAddress(from, to.address(), method);
 }
 
 TEST(GrpcSecurity, OneQuestionIsOpenToStrangersWhoAreNamedSo) {
@@ -247,6 +262,26 @@ TEST(GrpcSecurity, NewerStreamOfTheSameNodeReplacesTheOlder) {
   newer.WaitForEnd();
 }
 
+TEST(GrpcSecurity, Safety40ASecondProcessIsRefusedUntilTheFirstHasEnded) {
+  TestNode member({.number = 2, .incumbency = absl::Hours(1)});
+  auto original = std::make_unique<TestNode>(TestNodeOptions{.number = 1, .boot = 1});
+  original->Knows(member);
+  (*original)->Send(member.id(), Channel::kControl, {.payload = "x"});
+  ASSERT_TRUE(member.WaitForFrames(1));
+  TestNode copy({.number = 1, .boot = 2});
+  copy.Knows(member, true);
+  ASSERT_TRUE(copy.WaitForEvent(What::kRefusedAsDuplicate));
+  EXPECT_TRUE(IsDuplicateRefusal(AskMethod(copy, member, "hello").status()));
+  ASSERT_TRUE(member.WaitForEvent(What::kDuplicateRefused));
+  {
+    absl::MutexLock lock(&member.mu);
+    EXPECT_EQ(member.events.back().detail, "127.0.0.1:7000");
+    EXPECT_EQ(member.CountEvents(What::kDisconnected), 0u);
+  }
+  original = nullptr;
+  EXPECT_TRUE(copy.WaitForEvent(What::kConnected));
+}
+
 TEST(GrpcSecurity, GarbageOnTheSocketHarmsNobody) {
   TestNode node({.number = 1}), peer({.number = 2});
   for (const std::string& junk :
@@ -316,6 +351,22 @@ TEST_F(TlsTest, MembersOfTheAuthorityConnectAndStrangersDoNot) {
   EXPECT_TRUE(stranger.WaitForEvent(What::kDisconnected));
   EXPECT_TRUE(plain.WaitForEvent(What::kDisconnected));
   EXPECT_TRUE(b.frames.empty());
+}
+
+TEST_F(TlsTest, AFailedHandshakeIsARefusalAndAClosedPortIsNone) {
+  TestNode member({.number = 1, .security = Files("ca")});
+  SecurityOptions distrusted = Files("other");
+  distrusted.ca_file = dir_ + "/other.crt";
+  for (const SecurityOptions& security : {Files("other"), distrusted, SecurityOptions()}) {
+    TestNode stranger({.number = 2, .security = security});
+    for (const absl::Status& status : {AskMethod(stranger, member, "hello").status(),
+                                       AskMethod(member, stranger, "hello").status()}) {
+      EXPECT_TRUE(IsCredentialRefusal(status)) << status;
+    }
+  }
+  const std::string closed = TestNode({.number = 3}).address();
+  const absl::Status status = AskAddress(member, closed, "hello").status();
+  EXPECT_FALSE(status.ok() || IsCredentialRefusal(status)) << status;
 }
 
 TEST_F(TlsTest, ANodeMayHaveACertificateForEachRole) {

@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "gossip/bus/grpc_credentials.h"
 #include "gossip/bus/grpc_transport_impl.h"
+#include "gossip/bus/refusal.h"
 #include "slots/check.h"
 
 namespace slotmesh::bus {
@@ -235,7 +236,7 @@ void GrpcTransportImpl::Dial(Peer& peer, Channel channel) {
   link->started = link->last_used = options_.now();
   links_.emplace(link->id, link);
   state.dialed = link;
-  link->Dial(*auth_, self_, state.grpc_channel);
+  link->Dial(*auth_, self_, options_.client_port, state.grpc_channel);
 }
 
 void GrpcTransportImpl::Refuse(const char* reason, const std::string& caller,
@@ -264,7 +265,33 @@ absl::Status GrpcTransportImpl::CheckAccepted(const Caller& caller) {
   if (accepted_links_ >= kLinksMax || FindOrAddPeer(caller.sender.node) == nullptr) {
     return absl::ResourceExhaustedError("this node has too many peers");
   }
-  return absl::OkStatus();
+  return CheckIncumbent(caller.sender);
+}
+
+absl::Status GrpcTransportImpl::CheckIncumbent(const Sender& sender) const {
+  const Peer* const peer = FindPeer(sender.node);
+  const Link* const link = peer == nullptr ? nullptr : Active(*peer, Channel::kControl);
+  const bool is_taken = link != nullptr && link->sender.boot != sender.boot &&
+                        options_.now() - link->last_received < options_.incumbency;
+  if (!is_taken) return absl::OkStatus();
+  return absl::AlreadyExistsError(
+      absl::StrCat("another process of node ", sender.node.ToHex(), " is running"));
+}
+
+void GrpcTransportImpl::TellOfRefusedStream(const grpc::CallbackServerContext& context,
+                                            const absl::Status& status) {
+  const absl::StatusOr<Caller> caller = ReadStranger(options_.self, context);
+  if (!caller.ok() || caller->channel != Channel::kControl) return;
+  const Peer* const peer = FindPeer(caller->sender.node);
+  if (peer == nullptr) return;
+  if (IsDuplicateRefusal(status)) {
+    Tell({.peer = peer->id,
+          .what = PeerEvent::What::kDuplicateRefused,
+          .detail = AddressOfCaller(context)});
+  } else if (IsCredentialRefusal(status) && Active(*peer, Channel::kControl) == nullptr) {
+    // The caller has not proved its id, so its failure says nothing about a connected peer.
+    Tell({.peer = peer->id, .what = PeerEvent::What::kCredentialsRefused});
+  }
 }
 
 void GrpcTransportImpl::Register(AcceptedLink* link) {
@@ -297,6 +324,7 @@ grpc::ServerBidiReactor<wire::Envelope, wire::Envelope>* GrpcTransportImpl::Acce
            : caller.ok()                   ? "stream"
                                            : "identity",
            context->peer(), status);
+    TellOfRefusedStream(*context, status);
     return new RefusedStream(status);
   }
   AddAnswerer(*auth_, self_, *caller, context);
@@ -317,6 +345,9 @@ grpc::ServerUnaryReactor* GrpcTransportImpl::Answer(grpc::CallbackServerContext*
     caller = ReadStranger(options_.self, *context);
   }
   Locked locked(*this);
+  if (caller.ok()) {
+    if (absl::Status free = CheckIncumbent(caller->sender); !free.ok()) caller = free;
+  }
   if (!caller.ok()) {
     Refuse(absl::IsUnauthenticated(caller.status()) ? "unauthenticated" : "identity",
            context->peer(), caller.status());

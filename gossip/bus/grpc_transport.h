@@ -9,6 +9,9 @@
 //
 // When the authenticator begins to ask for the secret, streams that others opened before are closed
 // within kTick: members open them again, with a proof.
+//
+// While a control stream delivers the frames of one process, the streams and questions of another
+// process with the same node id get ALREADY_EXISTS. They would otherwise replace the first one's.
 #ifndef SLOTMESH_GOSSIP_BUS_GRPC_TRANSPORT_H_
 #define SLOTMESH_GOSSIP_BUS_GRPC_TRANSPORT_H_
 
@@ -40,6 +43,10 @@ inline constexpr int kMalformedMax = 16;  // Frames; then the connection is clos
 
 struct GrpcTransportOptions {
   Sender self;
+  // The port by which operators know this node. A peer that refuses it as a duplicate names it.
+  uint16_t client_port = 0;
+  // How long a control stream may be silent and still keep another process out. Zero: not at all.
+  absl::Duration incumbency;
   std::vector<std::string> binds;  // "ip:port"; port 0 takes a free one.
   std::function<void(std::function<void()>)> post;
   std::function<absl::Time()> now;  // Must not jump.

@@ -109,6 +109,11 @@ class GrpcTransportImpl final : public GrpcTransport, public LinkOwner {
     return !method.empty() && method == options_.open_method;
   }
   absl::Status CheckAccepted(const Caller& caller) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  absl::Status CheckIncumbent(const Sender& sender) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  void TellOfRefusedStream(const grpc::CallbackServerContext& context, const absl::Status& status)
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  void TellOfFailedDial(const Link& link, const absl::Status& status)
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   void Register(AcceptedLink* link) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   void Refuse(const char* reason, const std::string& caller, const absl::Status& status)
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);

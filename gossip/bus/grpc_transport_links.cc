@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "gossip/bus/grpc_transport_impl.h"
+#include "gossip/bus/refusal.h"
 
 namespace slotmesh::bus {
 namespace {
@@ -18,9 +19,9 @@ bool Usable(const Link* link) {
   return link != nullptr && link->ready && !link->closed && !link->half_closed;
 }
 
-bool IsKnownKind(wire::Kind kind) { return kind >= wire::KIND_GOSSIP && kind <= wire::KIND_LEASE; }
-static_assert(static_cast<int>(FrameKind::kLease) == wire::KIND_LEASE);
-static_assert(kFrameKinds == wire::KIND_LEASE + 1);
+bool IsKnownKind(wire::Kind kind) { return kind >= wire::KIND_GOSSIP && kind <= wire::KIND_DETOUR; }
+static_assert(static_cast<int>(FrameKind::kDetour) == wire::KIND_DETOUR);
+static_assert(kFrameKinds == wire::KIND_DETOUR + 1);
 
 }  // namespace
 
@@ -113,6 +114,7 @@ void GrpcTransportImpl::OnLinkAnswered(Link* link) {
   }
   if (!sender.ok()) {
     Refuse("answer", peer->address, sender.status());
+    TellOfFailedDial(*link, sender.status());
     link->Close(sender.status());
     return;
   }
@@ -166,7 +168,7 @@ void GrpcTransportImpl::Deliver(Link* link) {
   KindCounters& counters = stats_.kinds[static_cast<size_t>(in.kind())];
   ++counters.frames_received;
   counters.bytes_received += bytes;
-  link->last_used = options_.now();
+  link->last_used = link->last_received = options_.now();
   ++link->unhandled_frames;
   link->unhandled_bytes += bytes;
   Frame frame{.kind = static_cast<FrameKind>(in.kind()),
@@ -216,10 +218,20 @@ void GrpcTransportImpl::OnLinkWritten(Link* link, bool ok) {
     Changed(*peer, link->channel, "the connection broke");
 }
 
+void GrpcTransportImpl::TellOfFailedDial(const Link& link, const absl::Status& status) {
+  if (link.channel != Channel::kControl || link.ready) return;
+  if (IsDuplicateRefusal(status)) {
+    Tell({.peer = link.peer, .what = PeerEvent::What::kRefusedAsDuplicate});
+  } else if (IsCredentialRefusal(status)) {
+    Tell({.peer = link.peer, .what = PeerEvent::What::kCredentialsRefused});
+  }
+}
+
 void GrpcTransportImpl::DialedLinkDone(Peer& peer, const Link& link, const absl::Status& status) {
   ChannelState& state = peer.state(link.channel);
   state.dialed = nullptr;
   if (link.half_closed && status.ok()) return;  // Our own wish.
+  TellOfFailedDial(link, status);
   const absl::Time now = options_.now();
   if (link.ready && now - link.started >= kLivedLong) state.backoff = kRedialMin;
   // Spread over 75% to 125%, so that a restarted node is not met by everybody at once.

@@ -89,6 +89,8 @@ struct Received {
   Frame frame;
 };
 
+inline constexpr uint16_t kTestClientPort = 7000;
+
 struct TestNodeOptions {
   uint8_t number = 1;
   slots::BootId boot = 1;
@@ -97,6 +99,7 @@ struct TestNodeOptions {
   uint32_t oldest_protocol = kProtocolOldest;
   SecurityOptions security;
   std::string bind_host = "127.0.0.1";
+  absl::Duration incumbency;
 };
 
 class TestNode {
@@ -115,6 +118,8 @@ class TestNode {
                   .log = TestLogId(options_.number),
                   .protocol = options_.protocol,
                   .oldest_protocol = options_.oldest_protocol},
+         .client_port = kTestClientPort,
+         .incumbency = options_.incumbency,
          .binds = {bind},
          .post = [this](std::function<void()> task) { executor.Post(std::move(task)); },
          .now = [] { return absl::Now(); },

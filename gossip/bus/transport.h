@@ -62,6 +62,10 @@ struct PeerEvent {
     kWritable,      // After kFull.
     kInboundLost,   // kBulk, kPubSub: the connection on which the peer sent to us has ended.
     kWrongNode,     // The peer's address is answered by another node: `other`.
+    // These three concern kControl, and recur with each attempt to connect.
+    kCredentialsRefused,  // One side does not accept the other's secret or certificate.
+    kDuplicateRefused,    // This node refused a second process of the peer, at address `detail`.
+    kRefusedAsDuplicate,  // The peer hears another process with this node's id.
   };
   slots::NodeId peer;
   Channel channel = Channel::kControl;

@@ -386,6 +386,7 @@ void ClusterNode::Tick() {
   local.has_keys = env_.engine.keyspace.size() > 0 || env_.engine.loading.active;
   local.wants_secret = WantsSecret(env_.engine);
   local.has_unowned_keys = own_proposals_->HoldsUnownedKeys();
+  local.fixed_voters = static_cast<size_t>(env_.engine.config.cluster_voters);
   local_ = std::move(local);
   ReportCondition();
   state_->EndWaitForLease();

@@ -63,6 +63,11 @@ void ClusterObserver::ReportScaleDown(uint32_t ordinal_limit) {
 admin::HealthReport ClusterObserver::OwnHealth() const {
   admin::HealthReport report = GatherOwnHealth(sources_);
   faults_.AddTo(&report);
+  const std::vector<PeerFault>& faults = sources_.state.picture().faults;
+  if (!faults.empty()) {
+    report.fault = std::ranges::min(faults, {}, &PeerFault::kind);
+    report.fault->address = report.fault->address.substr(0, admin::HealthReport::kAddressBytesMax);
+  }
   if (Uptime() < ordinal_limit_until_) report.ordinal_limit = ordinal_limit_;
   return report;
 }
@@ -120,20 +125,23 @@ admin::ClusterView ClusterObserver::Look() const {
   const ClusterState& state = sources_.state;
   const ClusterPicture& picture = state.picture();
   const bool remembered = picture.remembered != nullptr;
-  admin::ClusterView view{.myself = state.self_id(),
-                          .map = remembered ? picture.remembered : picture.map,
-                          .remembered = remembered,
-                          .own_info = state.own_info(),
-                          .ok = state.ok(),
-                          .reason = state.down_reason(),
-                          .now = Wall(),
-                          .ledger = {.leader = picture.leader,
-                                     .term = picture.ledger_term,
-                                     .index = picture.ledger_index,
-                                     .has_majority = picture.has_majority,
-                                     .sealed = picture.decided->seal.has_value(),
-                                     .missing = picture.ledger_missing},
-                          .activity = activity_};
+  admin::ClusterView view{
+      .myself = state.self_id(),
+      .map = remembered ? picture.remembered : picture.map,
+      .remembered = remembered,
+      .own_info = state.own_info(),
+      .ok = state.ok(),
+      .reason = state.down_reason(),
+      .now = Wall(),
+      .ledger = {.leader = picture.leader,
+                 .term = picture.ledger_term,
+                 .index = picture.ledger_index,
+                 .has_majority = picture.has_majority,
+                 .sealed = picture.decided->seal.has_value(),
+                 .missing = picture.ledger_missing,
+                 .fixed_voters = static_cast<size_t>(sources_.engine.config.cluster_voters)},
+      .faults = picture.faults,
+      .activity = activity_};
   for (const slots::NodeInfo& node : view.map->data().nodes) {
     admin::NodeState& out = view.nodes.emplace_back(
         node.id == view.myself ? OwnState() : PeerState(node.id, remembered));

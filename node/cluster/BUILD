@@ -26,6 +26,16 @@ cc_library(
 )
 
 cc_library(
+    name = "peer_fault",
+    hdrs = ["peer_fault.h"],
+    visibility = [
+        "//admin:__subpackages__",
+        "//node:__subpackages__",
+    ],
+    deps = ["//slots:ids"],
+)
+
+cc_library(
     name = "cluster_state",
     visibility = [
         "//functions:__subpackages__",
@@ -39,6 +49,7 @@ cc_library(
     ],
     deps = [
         ":library_digest",
+        ":peer_fault",
         "//gossip:message",
         "//gossip/bus:transport",
         "//node/command:client",

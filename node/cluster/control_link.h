@@ -22,6 +22,7 @@
 #include "gossip/bus/transport.h"
 #include "gossip/message.h"
 #include "node/cluster/library_digest.h"
+#include "node/cluster/peer_fault.h"
 #include "slots/ids.h"
 #include "slots/ledger/entry.h"
 #include "slots/ledger/view.h"
@@ -58,6 +59,7 @@ struct ClusterPicture {
   // This node's record names a cluster, but its ledger folder is gone and no member has answered.
   bool ledger_missing = false;
   std::vector<PeerHealth> peers;  // Sorted by node; without this node.
+  std::vector<PeerFault> faults;  // Sorted by node.
   slots::NodeId leader;           // Of the ledger; zero if none is known.
   // The oldest protocol version (gossip/bus/frame.h) among the members that this node has heard.
   uint32_t protocol = UINT32_MAX;

@@ -252,12 +252,24 @@ cc_library(
 )
 
 cc_library(
+    name = "voter_placement",
+    srcs = ["voter_placement.cc"],
+    hdrs = ["voter_placement.h"],
+    copts = SIMULATED,
+    deps = [
+        "//slots:ids",
+        "//slots:slot_map",
+    ],
+)
+
+cc_library(
     name = "voter_policy",
     srcs = ["voter_policy.cc"],
     hdrs = ["voter_policy.h"],
     copts = SIMULATED,
     deps = [
         ":raft",
+        ":voter_placement",
         "//slots:slot_map",
     ],
 )
@@ -397,6 +409,7 @@ cc_library(
         ":random_entries",
         ":log_disk_sim",
         ":storage",
+        ":voter_policy",
         "//gossip/sim:chaos",
         "//gossip/sim:disk",
         "//gossip/sim:hosts",

@@ -7,6 +7,7 @@
 #include "slots/check.h"
 #include "slots/ledger/ledger_driver.h"
 #include "slots/ledger/ledger_messages.h"
+#include "slots/ledger/voter_policy.h"
 
 namespace slotmesh::ledger {
 namespace {
@@ -348,7 +349,7 @@ bool SimCluster::VotersComplete() {
   if (leader < 0) return false;
   const Configuration& configuration = ledger(leader)->configuration();
   const size_t members = reference_.view().members.size();
-  const size_t wanted = members >= 5 ? 5 : members >= 3 ? 3 : 1;
+  const size_t wanted = WantedVoters(reference_.view().map, members, /*fixed_voters=*/0);
   if (configuration.voters.size() != wanted || !configuration.learners.empty()) return false;
   for (const Server& voter : configuration.voters) {
     const int host = static_cast<int>(static_cast<unsigned char>(voter.node.bytes()[19])) - 1;

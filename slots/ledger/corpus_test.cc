@@ -98,6 +98,7 @@ std::map<std::string, std::string> Messages() {
       {"map_changes", MapChangesFrame{Node(4), 500, 1, 299, {entry}, 77}},
       {"invite", InviteFrame{}},
       {"accept", AcceptFrame{43}},
+      {"rolled_back", RolledBackFrame{43}},
       {"lease_ask", LeaseAskFrame{terms, absl::FromUnixNanos(1234567890123), 300}},
       {"lease_grant",
        LeaseGrantFrame{terms, absl::FromUnixNanos(1234567890123), absl::Milliseconds(5)}},
@@ -193,6 +194,9 @@ TEST(LedgerCorpus, WhatEachVersionWroteIsUnderstood) {
   State labelled = SomeState();
   labelled.Apply({{}, MemberLabelled{{Node(1), 7}, {.human_name = "one", .no_failover = true}}});
   corpus.today["view.labelled"] = EncodeView(labelled.view());
+  State forked = SomeState();
+  forked.SetFork(3);
+  corpus.today["view.forked"] = EncodeView(forked.view());
   corpus.today["files"] = SomeFiles();
   CheckCorpus(corpus);
 }

@@ -154,10 +154,10 @@ TEST(MapCodecTest, AnOlderVersionIsNamedSo) {
   body[0] = 3;
   EXPECT_EQ(
       DecodeView(WithChecksum(body)).status().message(),
-      "view: it was written by an older version of slotmesh (format 3, this one reads 4 to 7)");
-  body[0] = 8;
+      "view: it was written by an older version of slotmesh (format 3, this one reads 4 to 8)");
+  body[0] = 9;
   EXPECT_EQ(DecodeView(WithChecksum(body)).status().message(),
-            "view: format version 8 is not known to this build");
+            "view: format version 9 is not known to this build");
 }
 
 TEST(MapCodecTest, LabelsAreBehindWhatBuildsWithoutThemRead) {

@@ -87,7 +87,11 @@ void Ledger::Impl::OnInput(absl::Time now, const PeerInput& input, LedgerOutput*
     return;
   }
   peer_protocol_ = std::min(input.protocol, options_.protocol);
-  std::visit([&](const auto& body) { On(now, input.from, body, out); }, message->body);
+  if (!input.from_earlier_generation) {
+    std::visit([&](const auto& body) { On(now, input.from, body, out); }, message->body);
+  } else if (const auto* request = std::get_if<MapRequestFrame>(&message->body)) {
+    SendView(now, input.from, *request, out);
+  }
 }
 
 void Ledger::Impl::OnInput(absl::Time now, const VoterHealth& input, LedgerOutput*) {
@@ -97,6 +101,7 @@ void Ledger::Impl::OnInput(absl::Time now, const VoterHealth& input, LedgerOutpu
   alive_until_ = now + 2 * options_.node_timeout;
   cluster_protocol_ = std::min(input.protocol, options_.protocol);
   awaits_member_ = input.awaits_member;
+  fixed_voters_ = input.fixed_voters;
 }
 
 void Ledger::Impl::OnInput(absl::Time now, const VersionHeard& input, LedgerOutput* out) {
@@ -192,6 +197,7 @@ void Ledger::Impl::PublishMap(LedgerOutput* out) {
   recent_.Reach(newest.map.version);
   map_ = pulled_is_newer() ? pulled_map_ : state_.map();
   out->map = map_;
+  next_voter_step_ = absl::InfinitePast();  // The voters follow the primaries.
   UpdateTerms();
 }
 
@@ -302,6 +308,7 @@ absl::Time Ledger::majority_round() const { return impl_->raft_.majority_round()
 absl::Time Ledger::leader_since() const { return impl_->raft_.leader_since(); }
 Index Ledger::applied_index() const { return impl_->raft_.applied_index(); }
 const Configuration& Ledger::configuration() const { return impl_->raft_.configuration(); }
+bool Ledger::is_rolled_back() const { return impl_->rolled_back_; }
 bool Ledger::has_log() const { return impl_->raft_.log().last_index() > 0; }
 bool Ledger::HearsLeader(absl::Time now) const { return impl_->raft_.HearsLeader(now); }
 Index Ledger::MatchOf(ServerId server) const { return impl_->raft_.MatchOf(server); }

@@ -12,11 +12,11 @@
 // shard another primary process waits at the leader until the present one's lease is over or
 // released (SAFETY 6, 8); it is not renewed meanwhile. SlotsUnassigned, SlotsReassigned and
 // MoveCommitted do not wait: whoever proposes them has the loser's word. Nor does a primary that
-// says that it runs anew: its former process has ended (log_disk.h).
+// says that it runs anew at its old address: its former process has ended (log_disk.h).
 //
-// Who votes: the leader gives votes to up to five members over distinct hosts and replaces dead
-// ones, as far as it is told who is alive (VoterHealth; without it nobody's vote changes). A member
-// that is to leave loses its vote first, its MemberLeft waits for that.
+// Voters (voter_policy.h): the leader gives out votes and replaces dead voters, as far as
+// VoterHealth says who is alive. Without that input no vote changes. The MemberLeft of a voter
+// waits until it has lost its vote.
 //
 // Delivery: tools change slots one at a time and wait for each change, so the leader sends the
 // entries of such changes straight to the members that need them (ledger_delivery.cc).
@@ -91,6 +91,8 @@ struct PeerInput {
   NodeId from;
   std::string bytes;
   uint32_t protocol = 1;  // The newest that both sides speak.
+  // The sender follows an earlier generation of the log. It may only ask for the view.
+  bool from_earlier_generation = false;
 };
 // All Persists up to that id are durable.
 struct StoredInput {
@@ -102,6 +104,7 @@ struct VoterHealth {
   uint32_t protocol = 1;  // The newest that all members speak.
   // True while a member is neither heard nor declared dead, so that `protocol` may still rise.
   bool awaits_member = false;
+  size_t fixed_voters = 0;  // This node's cluster-voters.
 };
 // Somebody said which version it has.
 struct VersionHeard {
@@ -207,10 +210,14 @@ class Ledger {
   std::shared_ptr<const View> NewestView(const std::shared_ptr<const View>& stored) const;
   Standing StandingWith(const std::shared_ptr<const View>& stored) const;
   // The log's next generation (SAFETY 2). It begins with NewestView, and this node is its only
-  // voter, as a new server. REQUIRES: NewestView has this node as a member.
-  Recovery Recover(const std::shared_ptr<const View>& stored, absl::BitGenRef random) const;
+  // voter, as a new server. Members of `protocol` can read its view. REQUIRES: NewestView has this
+  // node as a member.
+  Recovery Recover(const std::shared_ptr<const View>& stored, uint32_t protocol,
+                   absl::BitGenRef random) const;
   // This server is of a generation that was given up: its log and its votes count no more.
   bool is_left_behind() const;
+  // The leader has found that this server's files are an older copy. They count no more either.
+  bool is_rolled_back() const;
   // Not OK: this replica has stopped, for that reason.
   const absl::Status& status() const;
   const LedgerStats& stats() const;

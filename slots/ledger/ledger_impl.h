@@ -30,7 +30,8 @@ class Ledger::Impl {
   // ledger_recovery.cc
   std::shared_ptr<const View> NewestView(const std::shared_ptr<const View>& stored) const;
   Standing StandingWith(const std::shared_ptr<const View>& stored) const;
-  Recovery Recover(const std::shared_ptr<const View>& stored, absl::BitGenRef random) const;
+  Recovery Recover(const std::shared_ptr<const View>& stored, uint32_t protocol,
+                   absl::BitGenRef random) const;
   bool is_left_behind() const;
   void Ping(const NodeId& node, LedgerOutput* out) const;
 
@@ -57,6 +58,7 @@ class Ledger::Impl {
   std::shared_ptr<const slots::SlotMap> map_;
   LeaseHolder holder_;
   LeaseGrantor grantor_;
+  bool rolled_back_ = false;
   absl::Status status_;
   LedgerStats stats_;
 
@@ -108,6 +110,9 @@ class Ledger::Impl {
   void On(absl::Time now, const NodeId& from, const MapChangesFrame& frame, LedgerOutput* out);
   void On(absl::Time now, const NodeId& from, const InviteFrame& frame, LedgerOutput* out);
   void On(absl::Time now, const NodeId& from, const AcceptFrame& frame, LedgerOutput* out);
+  void On(absl::Time now, const NodeId& from, const RolledBackFrame& frame, LedgerOutput* out);
+  void SendView(absl::Time now, const NodeId& to, const MapRequestFrame& request,
+                LedgerOutput* out) const;
   void Pull(const NodeId& from, LedgerOutput* out);
   void PullAll(const NodeId& from, LedgerOutput* out);
   void TakeView(std::shared_ptr<const View> view, std::shared_ptr<const slots::SlotMap> map,
@@ -141,6 +146,7 @@ class Ledger::Impl {
   void UpdateTerms();
   void TickLease(absl::Time now, LedgerOutput* out);
   bool KnowsItsLosses(const LeaseAskFrame& frame) const;
+  bool WaitsForFormerProcess(absl::Time now, const Change& change);
   bool WaitsForLease(absl::Time now, const Entry& entry);
   void NoteLeases(const Entry& entry, const ApplyResult& result);
   void On(absl::Time now, const NodeId& from, const LeaseAskFrame& frame, LedgerOutput* out);
@@ -156,6 +162,7 @@ class Ledger::Impl {
   uint32_t grantor_protocol_ = 1;  // Of who gave this node its last lease.
   uint32_t cluster_protocol_ = 1;  // As VoterHealth says.
   bool awaits_member_ = true;      // The same. True before the first VoterHealth.
+  size_t fixed_voters_ = 0;        // The same.
   uint64_t last_ticket_ = 0;
   std::map<uint64_t, Open> open_;
   std::map<ProposalId, Index> in_log_;  // Leading: appended, not yet applied.

@@ -27,7 +27,7 @@ const ShardId* ShardThatLost(const Change& change) {
 
 // The shard that the entry takes away from a process that may still hold its lease, or takes slots
 // from; null if none. A primary that says itself that it runs anew speaks of a process that has
-// ended: two cannot run on one folder.
+// ended, or whose lease WaitsForFormerProcess has waited out.
 const ShardId* ShardTakenOver(const Entry& entry) {
   if (const auto* changed = std::get_if<PrimaryChanged>(&entry.change)) return &changed->shard;
   if (const auto* booted = std::get_if<PrimaryBooted>(&entry.change)) {
@@ -71,7 +71,8 @@ void Ledger::Impl::On(absl::Time now, const NodeId& from, const LeaseAskFrame& f
   const slots::ShardInfo* shard = state_.view().FindShard(frame.terms.shard);
   const bool its_own = shard != nullptr && shard->primary == from &&
                        shard->epoch == frame.terms.epoch && shard->primary_boot == frame.terms.boot;
-  if (!its_own || !KnowsItsLosses(frame)) return;
+  // A process whose member has registered a successor gets no lease (SAFETY 40).
+  if (!its_own || state_.view().BootOf(from) != frame.terms.boot || !KnowsItsLosses(frame)) return;
   const std::optional<LeaseGrant> grant =
       grantor_.Grant(now, frame.terms, frame.stamp, raft_.majority_round());
   if (!grant.has_value()) return;
@@ -114,6 +115,19 @@ void Ledger::Impl::ReleaseLease(absl::Time now, LedgerOutput* out) {
       SendTo(node, UnstampedReleaseFrame{release.terms}, out);
     }
   }
+}
+
+// True while a primary's new process must wait to register. At another address it may run on a copy
+// of the folder, beside a former process that still holds the lease (SAFETY 40).
+bool Ledger::Impl::WaitsForFormerProcess(absl::Time now, const Change& change) {
+  const auto* updated = std::get_if<MemberUpdated>(&change);
+  if (updated == nullptr || state_.view().BootOf(updated->info.id) == updated->boot) return false;
+  const slots::NodeInfo* known = state_.map()->FindNode(updated->info.id);
+  const slots::ShardInfo* shard = state_.map()->ShardOf(updated->info.id);
+  if (shard == nullptr || shard->primary != known->id || shard->slots.empty()) return false;
+  if (known->ip == updated->info.ip && known->bus_port == updated->info.bus_port) return false;
+  if (state_.WouldChange(change)) grantor_.Withhold(shard->id, now + options_.node_timeout);
+  return !grantor_.CanTakeOver(shard->id, now);
 }
 
 // True if the change has to wait until the lease that it ends has run out; from now on it is not

@@ -81,6 +81,10 @@ template <typename Archive>
 void Fields(Archive& a, AcceptFrame& x) {
   a(x.server);
 }
+template <typename Archive>
+void Fields(Archive& a, RolledBackFrame& x) {
+  a(x.server);
+}
 
 template <typename Archive>
 void Fields(Archive& a, LeaseTerms& x) {

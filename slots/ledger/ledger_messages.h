@@ -100,11 +100,17 @@ struct LeaseReleaseFrame {
   LeaseTerms terms;
   absl::Time stamp;
 };
+// From the leader: `server` lacks entries that it has acknowledged, and must discard its log.
+struct RolledBackFrame {
+  static constexpr uint8_t kKind = 14;
+  static constexpr uint32_t kSince = 4;
+  ServerId server = 0;
+};
 
 using LedgerBody =
     std::variant<ConsensusFrame, ProposeFrame, ResultFrame, NotLeaderFrame, MapRequestFrame,
                  MapReplyFrame, InviteFrame, AcceptFrame, LeaseAskFrame, LeaseGrantFrame,
-                 UnstampedReleaseFrame, MapChangesFrame, LeaseReleaseFrame>;
+                 UnstampedReleaseFrame, MapChangesFrame, LeaseReleaseFrame, RolledBackFrame>;
 
 struct LedgerMessage {
   LogId log;

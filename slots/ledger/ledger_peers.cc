@@ -27,6 +27,9 @@ void Ledger::Impl::On(absl::Time now, const NodeId& from, const ConsensusFrame& 
   RememberServer(message->from, from);
   RaftOutput raft_out;
   raft_.Receive(now, *message, &raft_out);
+  if (peer_protocol_ >= RolledBackFrame::kSince) {
+    for (const ServerId server : raft_out.rolled_back) SendTo(from, RolledBackFrame{server}, out);
+  }
   Absorb(std::move(raft_out), out);
   // A learner may have caught up.
   if (raft_.role() == Role::kLeader && !raft_.configuration().learners.empty()) {
@@ -75,20 +78,25 @@ void Ledger::Impl::TickPull(absl::Time now, LedgerOutput* out) {
 void Ledger::Impl::On(absl::Time now, const NodeId& from, const MapRequestFrame& frame,
                       LedgerOutput* out) {
   RememberServer(frame.server, from);
+  SendView(now, from, frame, out);
+}
+
+void Ledger::Impl::SendView(absl::Time now, const NodeId& to, const MapRequestFrame& request,
+                            LedgerOutput* out) const {
   const slots::MapVersion& version = view().map.version;
   if (version.log.is_zero()) return;
   const NodeId leader =
       raft_.is_voter() && raft_.HearsLeader(now) ? NodeOf(raft_.leader()) : leader_hint_;
   const Index index = pulled_is_newer() ? pulled_index_ : raft_.applied_index();
-  if (!slots::IsNewer(version, {version.log, frame.generation, frame.sequence})) {
-    return SendTo(from, MapReplyFrame{leader}, out);
+  if (!slots::IsNewer(version, {version.log, request.generation, request.sequence})) {
+    return SendTo(to, MapReplyFrame{leader}, out);
   }
-  auto changes = recent_.Since(frame.generation, frame.sequence);
+  auto changes = recent_.Since(request.generation, request.sequence);
   if (peer_protocol_ < MapChangesFrame::kSince || !changes.has_value()) {
-    return SendTo(from, MapReplyFrame{leader, index, EncodeView(view())}, out);
+    return SendTo(to, MapReplyFrame{leader, index, EncodeView(view())}, out);
   }
-  SendTo(from,
-         MapChangesFrame{leader, index, frame.generation, frame.sequence, *std::move(changes),
+  SendTo(to,
+         MapChangesFrame{leader, index, request.generation, request.sequence, *std::move(changes),
                          map_->digest()},
          out);
 }
@@ -153,6 +161,10 @@ void Ledger::Impl::On(absl::Time now, const NodeId& from, const AcceptFrame& fra
   next_voter_step_ = now;
 }
 
+void Ledger::Impl::On(absl::Time, const NodeId&, const RolledBackFrame& frame, LedgerOutput*) {
+  if (frame.server == server_) rolled_back_ = true;
+}
+
 void Ledger::Impl::TickVoters(absl::Time now, LedgerOutput* out) {
   if (now < next_voter_step_) return;
   next_voter_step_ = now + retry();
@@ -161,6 +173,8 @@ void Ledger::Impl::TickVoters(absl::Time now, LedgerOutput* out) {
   facts.configuration = &raft_.configuration();
   facts.map = &state_.view().map;
   facts.alive = alive_;
+  facts.leader = options_.self;
+  facts.fixed_voters = fixed_voters_;
   facts.servers = servers_;
   facts.servers[options_.self] = server_;
   std::erase_if(leaving_, [now](const auto& item) { return now >= item.second; });

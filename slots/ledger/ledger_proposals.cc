@@ -120,7 +120,7 @@ void Ledger::Impl::Lead(absl::Time now, const std::string& bytes, const NodeId& 
     return Answer(entry->proposal, refused, out);
   }
   if (WaitsForVote(now, entry->change)) return;
-  if (WaitsForLease(now, *entry)) return;
+  if (WaitsForFormerProcess(now, entry->change) || WaitsForLease(now, *entry)) return;
   if (in_log_.size() >= kLeaderQueueMax) {
     ++stats_.queue_full;
     return;

@@ -9,6 +9,7 @@
 #include "slots/check.h"
 #include "slots/ledger/ledger_impl.h"
 #include "slots/ledger/map_codec.h"
+#include "slots/ledger/protocol_in_use.h"
 #include "slots/ledger/wire.h"
 
 namespace slotmesh::ledger {
@@ -97,13 +98,14 @@ Standing Ledger::Impl::StandingWith(const std::shared_ptr<const View>& stored) c
   return standing;
 }
 
-Recovery Ledger::Impl::Recover(const std::shared_ptr<const View>& stored,
+Recovery Ledger::Impl::Recover(const std::shared_ptr<const View>& stored, uint32_t protocol,
                                absl::BitGenRef random) const {
   const std::shared_ptr<const View> committed = CommittedView(stored);
   std::optional<State> replayed = Replay(*committed, [](const View&) {});
   State state = replayed.has_value() ? *std::move(replayed) : State::Of(committed);
   CHECK_NE(state.view().BootOf(options_.self), 0u);
   const uint64_t generation = state.view().map.version.generation;
+  state.SetFork(protocol >= kForkSince ? state.view().map.version.sequence : 0);
   CHECK(state.Apply({{}, GenerationRaised{generation, generation + 1}}).ok());
   CHECK(state.Apply({{}, VotersChanged{{options_.self}}}).ok());
   const ServerId server = NewServerId(random);
@@ -138,8 +140,9 @@ std::shared_ptr<const View> Ledger::NewestView(const std::shared_ptr<const View>
 Standing Ledger::StandingWith(const std::shared_ptr<const View>& stored) const {
   return impl_->StandingWith(stored);
 }
-Recovery Ledger::Recover(const std::shared_ptr<const View>& stored, absl::BitGenRef random) const {
-  return impl_->Recover(stored, random);
+Recovery Ledger::Recover(const std::shared_ptr<const View>& stored, uint32_t protocol,
+                         absl::BitGenRef random) const {
+  return impl_->Recover(stored, protocol, random);
 }
 bool Ledger::is_left_behind() const { return impl_->is_left_behind(); }
 void Ledger::Ping(const NodeId& node, LedgerOutput* out) const { impl_->Ping(node, out); }

@@ -9,8 +9,11 @@
 
 namespace slotmesh::ledger {
 
+inline constexpr uint32_t kForkSince = 4;  // View::forked_at.
+
 // Returns 0 if every version can read `view`.
 inline uint32_t ProtocolInUse(const View& view) {
+  if (view.forked_at != 0) return kForkSince;
   for (const slots::NodeInfo& node : view.map.nodes) {
     if (!node.for_clients.empty()) return PortsAnnounced::kSince;
   }

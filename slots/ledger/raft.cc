@@ -30,6 +30,7 @@ Raft::Raft(const RaftOptions& options, const HardState& hard, RaftLog log, absl:
       log_(std::move(log)),
       commit_(log_.snapshot_index()),
       applied_(commit_),
+      votes_from_(now + options.election),
       stable_(log_.last_index()) {
   CHECK_NE(options.self, 0);
   // A lone voter need not wait for anybody.
@@ -213,21 +214,32 @@ void Raft::OnAppendReply(absl::Time now, const RaftMessage& message) {
   UpdateRounds();
   const Server* server = configuration().Find(message.from);
   if (server == nullptr) return;
-  if (message.ok) {
-    const bool news = message.index > progress.match;
-    if (news) progress.snapshot_resend = absl::InfinitePast();
-    progress.match = std::max(progress.match, message.index);
-    progress.next = std::max(progress.next, progress.match + 1);
-    if (progress.next <= log_.last_index()) SendAppend(now, *server, round_);
-    if (news) AdvanceCommit(now);  // Last: it may end the leading.
-    return;
+  if (!message.ok) return OnAppendRefused(now, *server, message);
+  const bool news = message.index > progress.match;
+  if (news) {
+    progress.snapshot_resend = absl::InfinitePast();
+    progress.match = message.index;
+    progress.match_round = round_;
+    progress.rolled_back = false;
   }
-  const Index next = std::min(message.index, message.hint + 1);
-  // Said before and answered, or of before it had what it has now. (A server that has lost what it
-  // acknowledged says so, too: it is not to be argued with at the speed of the network.)
+  progress.next = std::max(progress.next, progress.match + 1);
+  if (progress.next <= log_.last_index()) SendAppend(now, *server, round_);
+  if (news) AdvanceCommit(now);  // Last: it may end the leading.
+}
+
+void Raft::OnAppendRefused(absl::Time now, const Server& server, const RaftMessage& message) {
+  Progress& progress = progress_[server.id];
+  // Only a refusal of a later round is known to be newer than the server's acknowledgement.
+  const bool fresh = message.round > progress.match_round;
+  if (fresh && message.index <= progress.match) {
+    progress.rolled_back = true;
+    return rolled_back_.push_back(server.id);
+  }
+  Index next = std::min(message.index, message.hint + 1);
+  if (fresh) next = std::max(next, progress.match + 1);
   if (next >= progress.next || next <= progress.match) return;
   progress.next = next;
-  SendAppend(now, *server, round_);
+  SendAppend(now, server, round_);
 }
 
 void Raft::SendAppend(absl::Time now, const Server& to, uint64_t round) {
@@ -395,7 +407,7 @@ void Raft::AdvanceCommit(absl::Time now) {
 
 Index Raft::MatchOf(ServerId server) const {
   const auto found = progress_.find(server);
-  return found == progress_.end() ? 0 : found->second.match;
+  return found == progress_.end() || found->second.rolled_back ? 0 : found->second.match;
 }
 
 void Raft::Stored(absl::Time now, uint64_t id, RaftOutput* out) {
@@ -451,6 +463,8 @@ void Raft::Flush(RaftOutput* out) {
   }
   held_ = std::move(waiting);
   for (; held_.size() > kHeldMax; held_.pop_front()) ++stats_.held_dropped;
+  out->rolled_back.insert(out->rolled_back.end(), rolled_back_.begin(), rolled_back_.end());
+  rolled_back_.clear();
   if (restored_ != nullptr) {
     out->restored = std::exchange(restored_, nullptr);
     out->committed.clear();

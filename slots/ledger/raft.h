@@ -58,6 +58,9 @@ struct RaftOutput {
   std::vector<RaftMessage> sends;
   SnapshotPtr restored;             // The state is this now; then come `committed`.
   std::vector<LogEntry> committed;  // In order, each once.
+  // Servers that lack entries which they have acknowledged to this leader. They may have forgotten
+  // votes too, so each must continue under a new id (SAFETY 39). Repeated until it does.
+  std::vector<ServerId> rolled_back;
 };
 
 struct RaftStats {
@@ -136,6 +139,8 @@ class Raft {
   struct Progress {
     Index next = 1;
     Index match = 0;
+    uint64_t match_round = 0;    // The last round that had been sent when `match` rose.
+    bool rolled_back = false;    // It has lost entries up to `match`.
     uint64_t round = 0;          // The last that it answered.
     Index awaited = 0;           // The last entry whose commit it must learn at once.
     absl::Time snapshot_resend;  // A snapshot is under way until then.
@@ -177,6 +182,7 @@ class Raft {
   void OnAppend(absl::Time now, const RaftMessage& message);
   void TakeEntries(const RaftMessage& message);
   void OnAppendReply(absl::Time now, const RaftMessage& message);
+  void OnAppendRefused(absl::Time now, const Server& server, const RaftMessage& message);
   void OnSnapshot(absl::Time now, const RaftMessage& message);
   void Broadcast(absl::Time now);
   // `round` is what the answer will acknowledge: round_, or kNoRound.
@@ -201,6 +207,9 @@ class Raft {
   Index applied_ = 0;  // Given out as committed.
   bool quiet_ = false;
   absl::Time election_deadline_;
+  // A server that has just started gives the leader time to reach it before it votes. Its files may
+  // be an older copy, and the leader's first message shows that.
+  absl::Time votes_from_;
   absl::Time heard_leader_ = absl::InfinitePast();
   int quick_elections_ = 0;  // Terms that began soon after the one before, less what calm took off.
   absl::Time unrest_ = absl::InfinitePast();  // When quick_elections_ last changed.
@@ -225,6 +234,7 @@ class Raft {
   std::vector<Held> outbox_;  // Of this call; needs is 0 or 1 for "after writing".
   std::deque<Held> held_;
   SnapshotPtr restored_;
+  std::vector<ServerId> rolled_back_;  // Of this call.
   RaftStats stats_;
 };
 

@@ -100,7 +100,7 @@ bool Raft::HearsLeader(absl::Time now) const {
 }
 
 void Raft::OnVote(absl::Time now, const RaftMessage& message) {
-  if (HearsLeader(now)) return;
+  if (HearsLeader(now) || now < votes_from_) return;
   if (!message.pre && message.term > hard_.term) BecomeFollower(now, message.term, 0);
   const Index last = log_.last_index();
   const Term last_term = log_.last_term();

@@ -147,6 +147,7 @@ TEST_F(RaftTest, OwnEntriesCountOnlyWhenStored) {
 
 TEST_F(RaftTest, AVoteIsGivenOnceATermAndLeavesWhenItIsStored) {
   StartWithThree({3, 0}, {});
+  now_ += RaftOptions().election;
   const RaftOutput first = Receive(Vote(2, 5, 1, 1));
   EXPECT_TRUE(first.sends.empty());
   ASSERT_EQ(first.persists.size(), 1u);
@@ -161,6 +162,7 @@ TEST_F(RaftTest, AVoteIsGivenOnceATermAndLeavesWhenItIsStored) {
 
 TEST_F(RaftTest, WhoHasLessInItsLogGetsNoVote) {
   StartWithThree({3, 0}, {Data(2, 2), Data(3, 2)});
+  now_ += RaftOptions().election;
   for (const auto& [index, term, ok] :
        std::vector<std::tuple<Index, Term, bool>>{{2, 2, false}, {9, 1, false}, {3, 2, true}}) {
     Receive(Vote(2, raft_->term() + 1, index, term));
@@ -168,6 +170,27 @@ TEST_F(RaftTest, WhoHasLessInItsLogGetsNoVote) {
     ASSERT_EQ(out.sends.size(), 1u);
     EXPECT_EQ(out.sends[0].ok, ok) << index << "." << term;
   }
+}
+
+TEST_F(RaftTest, Safety39AServerThatHasJustStartedGivesNoVote) {
+  StartWithThree({3, 0}, {});
+  EXPECT_TRUE(Receive(Vote(2, 5, 1, 1)).persists.empty());
+  EXPECT_EQ(raft_->term(), 3u);
+}
+
+TEST_F(RaftTest, Safety39OnlyAFreshRefusalOfAcknowledgedEntriesShowsARollback) {
+  StartWithThree({1, 0}, {Data(2, 1)});
+  Elect();
+  const uint64_t before = LastRound(Tick(absl::Milliseconds(75)));
+  Receive(Ok(2, 3, before));
+  RaftMessage refusal = Ok(2, 3, before);
+  refusal.ok = false;
+  refusal.hint = 1;
+  EXPECT_TRUE(Receive(refusal).rolled_back.empty());
+  EXPECT_EQ(raft_->MatchOf(2), 3u);
+  refusal.round = LastRound(Tick(absl::Milliseconds(75)));
+  EXPECT_EQ(Receive(refusal).rolled_back, std::vector<ServerId>{2});
+  EXPECT_EQ(raft_->MatchOf(2), 0u);
 }
 
 TEST_F(RaftTest, WhoHearsALeaderGivesNoVote) {

@@ -243,7 +243,7 @@ Change RandomEntries::ShardChange(const View& view, const slots::ShardInfo& shar
   }
   const NodeId node = shard.replicas[Below(shard.replicas.size())];
   const NodeBoot replica{node, view.BootOf(node)};
-  if (Percent(50)) {
+  if (Percent(75)) {
     return PrimaryChanged{
         shard.id,   shard.epoch, shard.in_sync_version, replica, SomeInSync(view, shard, replica),
         Percent(20)};

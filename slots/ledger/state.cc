@@ -156,6 +156,13 @@ ApplyResult State::ApplyChange(const Change& change) {
   return result;
 }
 
+void State::SetFork(uint64_t sequence) {
+  auto next = std::make_shared<View>(*view_);
+  next->forked_at = sequence;
+  view_ = std::move(next);
+  map_ = *BuildMap(view_);
+}
+
 bool State::WouldChange(const Change& change) const {
   View next;
   const Verdict verdict = Make(*view_, change, &next);

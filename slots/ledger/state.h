@@ -73,6 +73,9 @@ class State {
   // True if the change would be made, as things are.
   bool WouldChange(const Change& change) const;
 
+  // Sets View::forked_at. Only a recovery calls this, before any other member sees the view.
+  void SetFork(uint64_t sequence);
+
   const View& view() const { return *view_; }
   std::shared_ptr<const View> SharedView() const { return view_; }  // To keep.
   const std::shared_ptr<const slots::SlotMap>& map() const { return map_; }

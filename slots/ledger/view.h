@@ -112,6 +112,9 @@ struct View {
   std::vector<slots::WholeDatabase> databases;
   std::vector<slots::Slot> retired;  // The slots of deleted databases, oldest first.
   std::vector<Leftover> leftovers;   // Sorted by slot. Each slot is in `retired`.
+  // The last sequence that this generation shares with the one before. 0 in the first generation,
+  // and after a recovery in which a member of protocol 3 took part.
+  uint64_t forked_at = 0;
 
   // Present process of a member, 0 if it is none.
   BootId BootOf(const NodeId& node) const;

@@ -2,11 +2,14 @@
 
 #include <algorithm>
 #include <optional>
-#include <string>
-#include <tuple>
+
+#include "slots/ledger/voter_placement.h"
 
 namespace slotmesh::ledger {
 namespace {
+
+// The ledger survives the loss of any two members with this many voters.
+constexpr size_t kVotersUsual = 5;
 
 bool IsMember(const VoterFacts& facts, const NodeId& node) {
   return std::any_of(facts.map->nodes.begin(), facts.map->nodes.end(),
@@ -46,124 +49,96 @@ void Insert(std::vector<Server>& list, const Server& server) {
   list.insert(std::upper_bound(list.begin(), list.end(), server), server);
 }
 
-// The member that is best as one more voter beside `learners`, null if there is none.
-const slots::NodeInfo* BestCandidate(const VoterFacts& facts, const std::vector<Server>& learners) {
-  std::set<NodeId> taken;
-  std::set<std::string> hosts;
-  std::multiset<std::string> zones;
-  for (const auto* servers : {&facts.configuration->voters, &learners}) {
-    for (const Server& server : *servers) {
-      if (!IsGood(facts, server)) continue;
-      taken.insert(server.node);
-      for (const slots::NodeInfo& info : facts.map->nodes) {
-        if (info.id != server.node) continue;
-        hosts.insert(info.ip);
-        zones.insert(info.zone);
-      }
-    }
+// The nodes of those `servers` that are good.
+VoterPlacement::Nodes GoodNodes(const VoterFacts& facts, const std::vector<Server>& servers) {
+  VoterPlacement::Nodes nodes;
+  for (const Server& server : servers) {
+    if (IsGood(facts, server)) nodes.insert(server.node);
   }
-  const slots::NodeInfo* best = nullptr;
-  const auto rank = [&](const slots::NodeInfo& info) {
-    return std::make_tuple(!info.arbiter, hosts.count(info.ip), zones.count(info.zone), info.id);
+  return nodes;
+}
+
+VoterStep AddLearner(const VoterFacts& facts, const NodeId& node) {
+  const auto server = facts.servers.find(node);
+  if (server == facts.servers.end()) return InviteNode{node};
+  Configuration next = *facts.configuration;
+  Insert(next.learners, {server->second, node});
+  return StepTo(facts, std::move(next));
+}
+
+// Gives the first learner a vote, once `together` learners have caught up.
+VoterStep PromoteLearner(const VoterFacts& facts, size_t together) {
+  const Configuration& now = *facts.configuration;
+  const auto caught_up = [&](const Server& learner) {
+    return facts.caught_up.contains(learner.id);
   };
-  for (const slots::NodeInfo& info : facts.map->nodes) {
-    if (facts.alive.count(info.id) == 0 || facts.leaving.count(info.id) > 0) continue;
-    if (taken.count(info.id) > 0) continue;
-    if (best == nullptr || rank(info) < rank(*best)) best = &info;
+  if (now.learners.size() != together || !std::ranges::all_of(now.learners, caught_up)) {
+    return KeepVoters{};
   }
-  return best;
+  Configuration next = Without(now, now.learners.front().id);
+  Insert(next.voters, now.learners.front());
+  return StepTo(facts, std::move(next));
 }
 
-size_t VotersInZoneOf(const VoterFacts& facts, const NodeId& node) {
-  const auto zone_of = [&facts](const NodeId& id) {
-    const std::vector<slots::NodeInfo>& nodes = facts.map->nodes;
-    const auto found =
-        std::find_if(nodes.begin(), nodes.end(), [&id](const auto& info) { return info.id == id; });
-    return found == nodes.end() ? std::string() : found->zone;
-  };
-  const std::string zone = zone_of(node);
-  const std::vector<Server>& voters = facts.configuration->voters;
-  return std::count_if(voters.begin(), voters.end(),
-                       [&](const Server& voter) { return zone_of(voter.node) == zone; });
-}
-
-// The last voter of the zone that has most voters. REQUIRES: there is a voter.
-const Server& MostCrowded(const VoterFacts& facts) {
-  const std::vector<Server>& voters = facts.configuration->voters;
-  return *std::max_element(voters.rbegin(), voters.rend(), [&](const Server& a, const Server& b) {
-    return VotersInZoneOf(facts, a.node) < VotersInZoneOf(facts, b.node);
-  });
-}
-
-// True if one zone holds a majority, and one of its votes should go to the best candidate.
-bool ShouldSpread(const VoterFacts& facts) {
-  const size_t most = VotersInZoneOf(facts, MostCrowded(facts).node);
-  if (most < facts.configuration->majority()) return false;
-  const slots::NodeInfo* const candidate = BestCandidate(facts, /*learners=*/{});
-  return candidate != nullptr && VotersInZoneOf(facts, candidate->id) + 1 < most;
-}
-
-// The voter to go, null if all are to stay.
-const Server* Superfluous(const VoterFacts& facts, size_t wanted, size_t good) {
+// The voter that loses its vote. Null if all keep theirs.
+const Server* Superfluous(const VoterFacts& facts, const VoterPlacement& placement, size_t wanted) {
   const std::vector<Server>& voters = facts.configuration->voters;
   if (voters.size() == 1) return nullptr;
+  const bool too_many = voters.size() > wanted;
   for (const Server& voter : voters) {
-    if (IsGood(facts, voter)) continue;
-    const bool leaves = facts.leaving.count(voter.node) > 0 || !IsMember(facts, voter.node);
-    if (leaves || good >= wanted) return &voter;
+    const bool leaves = facts.leaving.contains(voter.node) || !IsMember(facts, voter.node);
+    if (leaves || (too_many && !IsGood(facts, voter))) return &voter;
   }
-  return voters.size() > wanted && good > wanted ? &MostCrowded(facts) : nullptr;
+  if (!too_many) return nullptr;
+  const std::optional<NodeId> node = placement.BestRemoval(GoodNodes(facts, voters), facts.leader);
+  return node.has_value() ? &*std::ranges::find(voters, *node, &Server::node) : nullptr;
 }
 
 }  // namespace
 
-size_t WantedVoters(size_t members) {
-  const size_t most = std::min(members, kVotersMax);
-  return most == 0 ? 0 : (most - 1) / 2 * 2 + 1;
+size_t WantedVoters(const slots::SlotMapData& map, size_t members, size_t fixed_voters) {
+  const auto primaries = static_cast<size_t>(std::ranges::count_if(
+      map.shards, [](const slots::ShardInfo& shard) { return !shard.slots.empty(); }));
+  const auto arbiters =
+      static_cast<size_t>(std::ranges::count(map.nodes, true, &slots::NodeInfo::arbiter));
+  size_t wanted = std::max(kVotersUsual, primaries | 1);
+  if (primaries > 1) wanted = std::min(wanted, 2 * (primaries + arbiters) - 1);
+  wanted = std::min({fixed_voters != 0 ? fixed_voters : wanted, members, kVotersMax});
+  return wanted == 0 ? 0 : (wanted - 1) | 1;
 }
 
 VoterStep NextVoterStep(const VoterFacts& facts) {
   const Configuration& now = *facts.configuration;
-  const auto leaves = std::count_if(
-      facts.map->nodes.begin(), facts.map->nodes.end(),
-      [&facts](const slots::NodeInfo& info) { return facts.leaving.count(info.id) > 0; });
-  const size_t wanted = WantedVoters(facts.map->nodes.size() - static_cast<size_t>(leaves));
-  const auto good = static_cast<size_t>(
-      std::count_if(now.voters.begin(), now.voters.end(),
-                    [&facts](const Server& voter) { return IsGood(facts, voter); }));
-  size_t missing = wanted > good ? wanted - good : 0;
-  if (good > 0 && good == wanted && good == now.voters.size() && ShouldSpread(facts)) missing = 1;
-  const bool odd_and_whole = good == now.voters.size() && good % 2 == 1;
-  const size_t together = std::min<size_t>(missing, odd_and_whole ? 2 : 1);
   for (const Server& learner : now.learners) {
     if (!IsGood(facts, learner)) return StepTo(facts, Without(now, learner.id));
   }
+  size_t members = 0;
+  VoterPlacement::Nodes candidates;
+  for (const slots::NodeInfo& node : facts.map->nodes) {
+    if (facts.leaving.contains(node.id)) continue;
+    ++members;
+    if (facts.alive.contains(node.id)) candidates.insert(node.id);
+  }
+  const size_t wanted = WantedVoters(*facts.map, members, facts.fixed_voters);
+  const VoterPlacement placement(*facts.map, candidates, wanted);
+  VoterPlacement::Nodes taken = GoodNodes(facts, now.voters);
+  const size_t good = taken.size();
+  const bool whole = good == now.voters.size();
+  // A new voter is added before the old one is removed, so the number is one too high for a moment.
+  const std::optional<NodeId> better =
+      whole && good == wanted ? placement.BestReplacement(taken) : std::nullopt;
+  size_t missing = better.has_value() ? 1 : wanted - std::min(wanted, good);
+  if (now.voters.size() > wanted) missing = 0;
+  const size_t together = std::min<size_t>(missing, whole && good % 2 == 1 ? 2 : 1);
   if (now.learners.size() > together) return StepTo(facts, Without(now, now.learners.back().id));
-  // First in, then out: replacing one of five means six for a moment.
-  if (now.learners.size() < together && now.voters.size() <= kVotersMax) {
-    if (const slots::NodeInfo* node = BestCandidate(facts, now.learners)) {
-      const auto server = facts.servers.find(node->id);
-      if (server == facts.servers.end()) return InviteNode{node->id};
-      Configuration next = now;
-      Insert(next.learners, {server->second, node->id});
-      return StepTo(facts, std::move(next));
-    }
+  if (now.learners.size() < together) {
+    taken.merge(GoodNodes(facts, now.learners));
+    const std::optional<NodeId> node = better.has_value() ? better : placement.BestAddition(taken);
+    if (node.has_value()) return AddLearner(facts, *node);
   }
-  if (!now.learners.empty()) {
-    const bool ready =
-        now.learners.size() == together &&
-        std::all_of(now.learners.begin(), now.learners.end(), [&facts](const Server& learner) {
-          return facts.caught_up.count(learner.id) > 0;
-        });
-    if (!ready) return KeepVoters{};
-    Configuration next = Without(now, now.learners.front().id);
-    Insert(next.voters, now.learners.front());
-    return StepTo(facts, std::move(next));
-  }
-  if (const Server* voter = Superfluous(facts, wanted, good)) {
-    return StepTo(facts, Without(now, voter->id));
-  }
-  return KeepVoters{};
+  if (!now.learners.empty()) return PromoteLearner(facts, together);
+  const Server* const voter = Superfluous(facts, placement, wanted);
+  return voter == nullptr ? KeepVoters{} : StepTo(facts, Without(now, voter->id));
 }
 
 }  // namespace slotmesh::ledger

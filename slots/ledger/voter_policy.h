@@ -1,14 +1,10 @@
-// Which member should get or lose a vote next. A pure function of what the leader knows; the answer
-// is one step (SAFETY 10: one server at a time, at most kVotersMax, one more for a moment while one
-// is replaced).
+// Decides which member gets or loses a vote next. These are pure functions of what the leader
+// knows. The result is one step, because the voters change one at a time (SAFETY 10).
 //
-// Wanted are as many voters as is odd, at most kVotersMax and at most the number of members: an
-// even number survives no more failures than the odd one below it. Dead voters count as members, so
-// that a cluster of three does not shrink to one voter because one node is down; they are replaced
-// where another member can take over. From one odd number to the next, votes are given when two
-// learners have caught up, so that an even number lasts for one round only. New voters are picked
-// on hosts that have no voter yet, then in the zone that has fewest; arbiters, which are there for
-// that, before others. If one zone holds a majority, a vote moves to a zone with at least two less.
+// WantedVoters gives the number of voters, and voter_placement.h chooses them. Dead voters count as
+// members, so a cluster of three does not shrink to one voter because one node is down. They are
+// replaced if another member can take over. The number grows only when two learners have caught up,
+// so an even number lasts for one round.
 #ifndef SLOTMESH_SLOTS_LEDGER_VOTER_POLICY_H_
 #define SLOTMESH_SLOTS_LEDGER_VOTER_POLICY_H_
 
@@ -21,7 +17,7 @@
 
 namespace slotmesh::ledger {
 
-inline constexpr size_t kVotersMax = 5;
+inline constexpr size_t kVotersMax = 15;
 
 struct VoterFacts {
   const Configuration* configuration = nullptr;
@@ -30,6 +26,8 @@ struct VoterFacts {
   std::set<NodeId> leaving;            // Members that must lose their vote, so that they can go.
   std::map<NodeId, ServerId> servers;  // Which server a node runs, where it said so.
   std::set<ServerId> caught_up;        // Learners that have (nearly) the whole log.
+  NodeId leader;
+  size_t fixed_voters = 0;  // See WantedVoters.
 };
 
 struct KeepVoters {};
@@ -41,8 +39,14 @@ struct ChangeVoters {
 };
 using VoterStep = std::variant<KeepVoters, InviteNode, ChangeVoters>;
 
-// How many voters a cluster of that many members has in the end.
-size_t WantedVoters(size_t members);
+// The number of voters for `map`, if `members` of its nodes may vote. It is odd, because an even
+// number survives no more failures than the odd one below it. It is at most `members` and at most
+// kVotersMax. Within these bounds it is `fixed_voters`, unless that is 0. Otherwise:
+//   - Each primary with slots has a vote, so a majority outlives any minority of the primaries.
+//   - Replicas fill the number up to five.
+//   - Replicas stay a minority, so a majority outlives all of them. A single shard is the
+//     exception, because its primary could not fail over if it held the majority alone.
+size_t WantedVoters(const slots::SlotMapData& map, size_t members, size_t fixed_voters);
 
 VoterStep NextVoterStep(const VoterFacts& facts);
 

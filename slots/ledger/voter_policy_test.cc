@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
+
 #include "absl/strings/str_cat.h"
 #include "slots/ledger/random_entries.h"
 
@@ -21,6 +23,22 @@ class VoterPolicyTest : public ::testing::Test {
       facts_.servers[info.id] = static_cast<ServerId>(i);
     }
   }
+  // Member 1 is the primary of the first shard, and the next `size` - 1 members are its replicas.
+  void Shards(int count, int size) {
+    Members(count * size);
+    for (int i = 0; i < count * size; ++i) {
+      slots::NodeInfo& node = map_.nodes[i];
+      node.shard = testing::Shard(static_cast<uint64_t>(i / size) + 1);
+      if (i % size != 0) continue;
+      map_.shards.push_back({.id = node.shard, .primary = node.id});
+      map_.shards.back().slots.Add(static_cast<slots::Slot>(i));
+    }
+  }
+  size_t VotingPrimaries() {
+    return std::ranges::count_if(map_.shards, [this](const slots::ShardInfo& shard) {
+      return std::ranges::count(configuration_.voters, shard.primary, &Server::node) > 0;
+    });
+  }
   void Voters(std::vector<uint64_t> ids) {
     for (const uint64_t id : ids) configuration_.voters.push_back({id, Node(id)});
   }
@@ -29,7 +47,7 @@ class VoterPolicyTest : public ::testing::Test {
   void Settle() {
     facts_.configuration = &configuration_;
     facts_.map = &map_;
-    for (int i = 0; i < 50; ++i) {
+    for (int i = 0; i < 100; ++i) {
       for (const Server& learner : configuration_.learners) facts_.caught_up.insert(learner.id);
       const VoterStep step = NextVoterStep(facts_);
       if (std::holds_alternative<KeepVoters>(step)) return;
@@ -67,6 +85,84 @@ TEST_F(VoterPolicyTest, OneOrTwoMembersHaveOneVoterThreeHaveThreeManyHaveFive) {
     Settle();
     EXPECT_EQ(configuration_.voters.size(), voters) << members;
     EXPECT_TRUE(configuration_.learners.empty());
+  }
+}
+
+TEST_F(VoterPolicyTest, Safety37AMajorityOutlivesAMinorityOfThePrimariesOrAllReplicas) {
+  for (int shards = 2; shards <= 15; ++shards) {
+    for (const int size : {1, 2, 3}) {
+      SCOPED_TRACE(absl::StrCat(shards, " shards of ", size));
+      map_ = {};
+      configuration_ = {};
+      Shards(shards, size);
+      Voters({static_cast<uint64_t>(size)});
+      Settle();
+      EXPECT_GE(VotingPrimaries(), configuration_.majority());
+      EXPECT_GE(configuration_.voters.size() - (shards - 1) / 2, configuration_.majority());
+    }
+  }
+}
+
+TEST_F(VoterPolicyTest, AVoteFollowsAFailover) {
+  Shards(7, 2);
+  Voters({1});
+  Settle();
+  map_.shards[3].primary = Node(8);
+  Settle();
+  EXPECT_EQ(Ids(), (std::vector<ServerId>{1, 3, 5, 8, 9, 11, 13}));
+}
+
+TEST_F(VoterPolicyTest, ALargeClusterSpreadsItsVotersOverZonesAndHosts) {
+  Shards(60, 2);
+  for (size_t i = 0; i < map_.nodes.size(); ++i) {
+    map_.nodes[i].ip = absl::StrCat("10.0.0.", i / 8);
+    map_.nodes[i].zone = absl::StrCat("zone", i / 40);
+  }
+  Voters({1, 2, 3, 4, 5});
+  Settle();
+  std::set<ServerId> hosts;
+  for (const ServerId id : Ids()) hosts.insert((id - 1) / 8);
+  EXPECT_EQ(Ids().size(), kVotersMax);
+  EXPECT_EQ(hosts.size(), kVotersMax);
+}
+
+TEST_F(VoterPolicyTest, NoHostOfThreeKeepsAMajorityEvenIfItHasAllPrimaries) {
+  Shards(3, 3);
+  for (size_t i = 0; i < map_.nodes.size(); ++i) map_.nodes[i].ip = absl::StrCat("10.0.0.", i % 3);
+  Voters({1, 4, 7});
+  Settle();
+  EXPECT_EQ(Ids().size(), 5u);
+  EXPECT_EQ(VotingPrimaries(), 2u);
+}
+
+TEST_F(VoterPolicyTest, TheDirectiveFixesTheNumber) {
+  Shards(9, 2);
+  Voters({1});
+  for (const auto& [fixed, voters] : std::map<size_t, size_t>{{0, 9}, {1, 1}, {4, 3}, {15, 15}}) {
+    facts_.fixed_voters = fixed;
+    Settle();
+    EXPECT_EQ(Ids().size(), voters) << fixed;
+  }
+}
+
+TEST_F(VoterPolicyTest, TwoDeadVotersAndOneSpareLeaveFiveVoters) {
+  Members(6);
+  Voters({1, 2, 3, 4, 5});
+  for (const uint64_t id : {4, 5}) facts_.alive.erase(Node(id));
+  Settle();
+  EXPECT_EQ(Ids().size(), 5u);
+  EXPECT_TRUE(configuration_.IsVoter(6));
+}
+
+TEST_F(VoterPolicyTest, TheLeaderKeepsItsVoteIfAnEqualVoterCanGo) {
+  for (const uint64_t leader : {1, 2, 3, 4}) {
+    map_ = {};
+    configuration_ = {};
+    Members(4);
+    Voters({1, 2, 3, 4});
+    facts_.leader = Node(leader);
+    Settle();
+    EXPECT_TRUE(configuration_.IsVoter(leader));
   }
 }
 

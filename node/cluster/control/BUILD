@@ -145,6 +145,7 @@ cc_library(
         ":decision_status",
         "//gossip/bus:transport",
         "//node/cluster:library_digest",
+        "//node/cluster:peer_fault",
         "//slots:ids",
         "//slots:slot_map",
         "//slots/ledger:entry",
@@ -338,6 +339,7 @@ cc_library(
         ":control_facts",
         ":control_io",
         ":node_record",
+        "//gossip/bus:refusal",
         "//slots:ids",
         "//slots:strings",
         "//slots/ledger:standing",
@@ -347,8 +349,79 @@ cc_library(
 )
 
 cc_library(
+    name = "generation_guard",
+    srcs = ["generation_guard.cc"],
+    hdrs = ["generation_guard.h"],
+    deps = ["@absl"],
+)
+
+cc_library(
+    name = "incumbents",
+    srcs = ["incumbents.cc"],
+    hdrs = ["incumbents.h"],
+    deps = [
+        "//gossip/bus:transport",
+        "//slots:ids",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "detour_frame",
+    srcs = ["detour_frame.cc"],
+    hdrs = ["detour_frame.h"],
+    deps = [
+        "//gossip/bus:transport",
+        "//slots:ids",
+        "//slots/ledger:wire",
+        "@absl",
+    ],
+)
+
+fuzz_test(
+    name = "detour_frame_fuzz_test",
+    srcs = ["detour_frame_fuzz_test.cc"],
+    corpus = ["corpus/detour.bin"],
+    deps = [
+        ":detour_frame",
+        "//slots:check",
+    ],
+)
+
+cc_library(
+    name = "detours",
+    srcs = ["detours.cc"],
+    hdrs = ["detours.h"],
+    deps = [
+        ":control_facts",
+        ":detour_frame",
+        "//gossip:members",
+        "//gossip/bus:transport",
+        "//slots:ids",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "peer_faults",
+    srcs = ["peer_faults.cc"],
+    hdrs = ["peer_faults.h"],
+    deps = [
+        ":control_facts",
+        ":control_io",
+        "//gossip/bus:transport",
+        "//node/cluster:peer_fault",
+        "//slots:ids",
+        "//slots:slot_map",
+        "//slots:strings",
+        "@absl",
+    ],
+)
+
+cc_library(
     name = "control_node",
     srcs = [
+        "control_frames.cc",
         "control_ledger.cc",
         "control_libraries.cc",
         "control_memory.cc",
@@ -361,13 +434,18 @@ cc_library(
         ":agreed_secret",
         ":control_facts",
         ":control_io",
+        ":detour_frame",
+        ":detours",
         ":failover_machine",
+        ":generation_guard",
+        ":incumbents",
         ":join",
         ":lease_machine",
         ":library_courier",
         ":map_memory",
         ":membership_machine",
         ":node_record",
+        ":peer_faults",
         ":recovery_machine",
         ":secret_agreement",
         "//gossip:machine",
@@ -392,12 +470,14 @@ cc_library(
         "control_sim.cc",
         "control_sim_addresses.cc",
         "control_sim_check.cc",
+        "control_sim_folders.cc",
         "control_sim_form.cc",
     ],
     hdrs = ["control_sim.h"],
     copts = SIMULATED,
     deps = [
         ":control_node",
+        ":incumbents",
         ":node_record",
         "//gossip/sim:chaos",
         "//gossip/sim:disk",
@@ -444,6 +524,42 @@ cc_test(
         "//gossip/sim:scheduler",
         "//slots:strings",
         "@absl",
+        "@gtest",
+    ],
+)
+
+cc_library(
+    name = "fault_search",
+    testonly = True,
+    srcs = ["fault_search.cc"],
+    hdrs = ["fault_search.h"],
+    copts = SIMULATED,
+    deps = [
+        ":synced_sim",
+        "//slots:strings",
+        "@absl",
+    ],
+)
+
+cc_test(
+    name = "fault_search_test",
+    size = "medium",
+    srcs = ["fault_search_test.cc"],
+    program = "simulations",
+    deps = [
+        ":fault_search",
+        "//gossip/sim:scheduler",
+        "@gtest",
+    ],
+)
+
+cc_test(
+    name = "control_faults_test",
+    size = "small",
+    srcs = ["control_faults_test.cc"],
+    program = "simulations",
+    deps = [
+        ":control_safety_fixture",
         "@gtest",
     ],
 )
@@ -698,6 +814,7 @@ cc_test(
     srcs = ["corpus_test.cc"],
     data = glob(["corpus/protocol*.txt"]),
     deps = [
+        ":detour_frame",
         ":join",
         ":node_record",
         ":recovery_machine",

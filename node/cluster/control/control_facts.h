@@ -40,9 +40,10 @@ struct ControlFacts {
   ledger::Leadership leadership;
   const PeerReports& peers;
   const LocalState& local;
-  bool has_majority = false;    // See LeaseMachine::has_majority.
-  bool proposals_open = false;  // A proposal of this node awaits its outcome.
-  bool stranded = false;        // See MapMemory::IsStranded.
+  bool has_majority = false;      // See LeaseMachine::has_majority.
+  bool proposals_open = false;    // A proposal of this node awaits its outcome.
+  bool stranded = false;          // See MapMemory::IsStranded.
+  bool keeps_generation = false;  // See GenerationGuard::KeepsGeneration.
 };
 
 // The node's id for log lines, followed by its human-readable name if it has one.

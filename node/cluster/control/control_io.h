@@ -15,6 +15,7 @@
 #include "gossip/bus/frame.h"
 #include "node/cluster/control/agreed_secret.h"
 #include "node/cluster/library_digest.h"
+#include "node/cluster/peer_fault.h"
 #include "slots/ids.h"
 #include "slots/ledger/entry.h"
 #include "slots/ledger/state.h"
@@ -42,6 +43,10 @@ struct FrameCame {
 struct LinkChanged {
   slots::NodeId peer;
   bool up = false;
+};
+// The bus has refused a stream, or its own stream was refused.
+struct PeerRefused {
+  PeerFault fault;
 };
 // A request from another node. The answer appears in ControlOutput::answers.
 struct AskedBy {
@@ -93,6 +98,7 @@ struct LocalState {
   // Keys of the shard's slots on a replica whose `replication_offset` is 0. Absent on every other
   // node, and while the replica loads data.
   std::optional<uint64_t> held_keys = std::nullopt;
+  size_t fixed_voters = 0;  // The directive cluster-voters.
 };
 // This process may serve its slots with the data that it has. Either it has loaded its files, or
 // the operator has declared their data lost (SAFETY 14).
@@ -135,7 +141,7 @@ struct Resolved {
 using ControlInput =
     std::variant<TimePassed, FrameCame, LinkChanged, AskedBy, Answered, ProposeChange,
                  ChangeLibraries, MeetNode, ResetNode, LocalState, DataAccepted, LeaseGivenUp,
-                 RecoverQuorum, AnnounceSelf, EngineSilent, SetHints, Resolved>;
+                 RecoverQuorum, AnnounceSelf, EngineSilent, SetHints, Resolved, PeerRefused>;
 
 // The driver performs these effects in field order.
 struct ControlOutput {

@@ -195,7 +195,9 @@ absl::Status ControlNode::TakeMap(ControlOutput* out) {
   const MembershipOrders orders = obsolete ? MembershipOrders() : membership_.OnMap(Facts(), out);
   // The offset is updated first, so that no beat pairs the new map with an offset of the old role.
   UpdateOwnBeat(out);
-  StepGossip(gossip::MapChange{map->version(), map->digest(), MembersOf(*map), announce}, out);
+  const std::shared_ptr<const gossip::Members> members = MembersOf(*map);
+  detours_.OnMembers(now_, self(), *members);
+  StepGossip(gossip::MapChange{map->version(), map->digest(), members, announce}, out);
   const absl::Status saved = Perform(orders, out);
   if (!saved.ok()) return saved;
   Publish(/*now=*/true, out);

@@ -78,13 +78,27 @@ void ControlNode::ShowMemory(ClusterPicture* picture) const {
   }
 }
 
+const ledger::View& ControlNode::NewestCommitted() const {
+  const ledger::View* const stored = memory_.committed().get();
+  const bool usable = stored != nullptr && stored->map.version.log == ledger_->log();
+  return usable ? *stored : ledger_->view();
+}
+
+void ControlNode::StepGuard() {
+  const slots::MapVersion& version = NewestCommitted().map.version;
+  guard_.Step(now_, {version.generation, version.sequence, has_majority(), LedgerWorks()});
+}
+
+// A non-voter's has_majority is no evidence, because the voters may have lost their logs.
+bool ControlNode::LedgerWorks() const {
+  return ledger_->AdmitsWrites(now_) || ledger_->HearsLeader(now_) ||
+         (ledger_->is_voter() && has_majority());
+}
+
 RecoveryMachine::Own ControlNode::RecoveryOwn() const {
   const auto standing = [this] {
-    // A non-voter's has_majority is no evidence, because the voters may have lost their logs.
     return StandingAnswer{.standing = ledger_->StandingWith(memory_.committed()),
-                          .saw_majority = ledger_->AdmitsWrites(now_) ||
-                                          ledger_->HearsLeader(now_) ||
-                                          (ledger_->is_voter() && has_majority())};
+                          .saw_majority = LedgerWorks()};
   };
   const auto hears = [this](const slots::NodeId& node) {
     return memory_.Hears(now_, node) || reports_.LastHeard(node) > now_ - options_.node_timeout;
@@ -94,6 +108,7 @@ RecoveryMachine::Own ControlNode::RecoveryOwn() const {
 
 absl::Status ControlNode::On(const RecoverQuorum& input, ControlOutput* out) {
   recovery_.Request(now_, input, out);
+  guard_.OnSurveyed(now_);
   return absl::OkStatus();
 }
 
@@ -101,7 +116,9 @@ absl::Status ControlNode::StepRecovery(ControlOutput* out) {
   if (now_ < recovery_.NextDeadline() || !recovery_.Step(RecoveryOwn(), out)) {
     return absl::OkStatus();
   }
-  const ledger::Recovery recovery = ledger_->Recover(memory_.committed(), random_);
+  const bool mixed = now_ - older_member_heard_ < 2 * options_.node_timeout;
+  const ledger::Recovery recovery =
+      ledger_->Recover(memory_.committed(), mixed ? 0 : options_.protocol, random_);
   absl::Status status = files_.storage.Replace(recovery.server, recovery.persist);
   if (status.ok()) status = Reopen(out);
   if (!status.ok()) return status;

@@ -21,6 +21,7 @@ class Memory : public ControlSafety {
  protected:
   // Forms a cluster. voters_ begins with the leader.
   void FormAndSort(int nodes) {
+    options_.fixed_voters = 5;  // The larger clusters need members without a vote.
     Form(nodes);
     const size_t wanted = nodes >= 5 ? 5 : 3;
     ASSERT_TRUE(Until([&] { return sim_->AllAgree() && ViewOf(0).voters.size() == wanted; }));

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "gossip/bus/codec.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -61,7 +60,11 @@ ControlNode::ControlNode(const ControlOptions& options, const Files& files, Node
       lease_(options),
       membership_(options, std::move(record), random, last_ask_, out),
       recovery_(options, now, random, last_ask_),
-      memory_(options, self(), now) {}
+      memory_(options, self(), now),
+      guard_(options.node_timeout, now),
+      incumbents_(options.node_timeout),
+      detours_(options.node_timeout, random),
+      faults_(options.node_timeout) {}
 
 absl::StatusOr<std::unique_ptr<ControlNode>> ControlNode::Open(const ControlOptions& options,
                                                                const Files& files, absl::Time now,
@@ -105,7 +108,8 @@ ControlFacts ControlNode::Facts() const {
           .local = local_,
           .has_majority = has_majority(),
           .proposals_open = !waiting_.empty(),
-          .stranded = memory_.IsStranded(now_)};
+          .stranded = memory_.IsStranded(now_),
+          .keeps_generation = guard_.KeepsGeneration(now_)};
 }
 
 absl::Status ControlNode::Step(absl::Time now, const ControlInput& input, ControlOutput* out) {
@@ -115,8 +119,8 @@ absl::Status ControlNode::Step(absl::Time now, const ControlInput& input, Contro
   const bool from_others =
       std::holds_alternative<FrameCame>(input) || std::holds_alternative<AskedBy>(input);
   const absl::Status status =
-      StepAll(engine_silent_ && from_others ? ControlInput(TimePassed{}) : input, out);
-  if (engine_silent_) {
+      StepAll(from_others && IsSilent() ? ControlInput(TimePassed{}) : input, out);
+  if (IsSilent()) {
     out->sends.erase(out->sends.begin() + static_cast<ptrdiff_t>(sends), out->sends.end());
     out->answers.erase(out->answers.begin() + static_cast<ptrdiff_t>(answers), out->answers.end());
   }
@@ -128,8 +132,13 @@ absl::Status ControlNode::StepAll(const ControlInput& input, ControlOutput* out)
   if (!status.ok()) return status;
   status = StepLedger(ledger::TickInput{}, out);
   if (!status.ok()) return status;
-  if (ledger_->is_left_behind()) status = Perform(membership_.OnGenerationAbandoned(out), out);
+  if (ledger_->is_left_behind()) {
+    status = Perform(membership_.OnGenerationAbandoned(out), out);
+  } else if (ledger_->is_rolled_back()) {
+    status = Perform(membership_.OnRolledBack(out), out);
+  }
   if (!status.ok()) return status;
+  StepRoutes(out);
   StepGossip(gossip::Tick{}, out);
   if (newer_map_.has_value()) {
     status = StepLedger(*std::exchange(newer_map_, std::nullopt), out);
@@ -148,6 +157,7 @@ absl::Status ControlNode::StepAll(const ControlInput& input, ControlOutput* out)
   MindSecret(out);
   membership_.StepSearch(Facts(), out);
   StepLease(out);
+  StepGuard();
   if (gossip_->view().isolated()) picture_dirty_ = true;
   Publish(/*now=*/false, out);
   return ledger_->status();
@@ -192,52 +202,6 @@ absl::Time ControlNode::NextDeadline() const {
   return next;
 }
 
-absl::Status ControlNode::On(const FrameCame& input, ControlOutput* out) {
-  const bus::Frame& frame = input.frame;
-  if (frame.log == ledger_->log() && memory_.OnHeard(now_, input.sender.node)) {
-    picture_dirty_ = true;
-  }
-  switch (frame.kind) {
-    case bus::FrameKind::kGossip: {
-      // Whoever is of another log is not there for this one: neither side may count on the other.
-      if (frame.log != ledger_->log()) return absl::OkStatus();
-      absl::StatusOr<gossip::Message> message = bus::DecodeGossip(frame.payload);
-      if (!message.ok()) break;
-      picture_dirty_ = true;
-      StepGossip(gossip::Received{input.sender.node, *std::move(message)}, out);
-      membership_.OnHeard(Facts(), input.sender.node);
-      return absl::OkStatus();
-    }
-    case bus::FrameKind::kLedger:
-      if (frame.log != ledger_->log()) break;
-      return StepLedger(ledger::PeerInput{input.sender.node, frame.payload, input.sender.protocol},
-                        out);
-    case bus::FrameKind::kLease:  // Leases are the ledger's own messages.
-    case bus::FrameKind::kMapRequest:
-    case bus::FrameKind::kMapReply:
-    case bus::FrameKind::kMigration:
-    case bus::FrameKind::kProposal:
-    case bus::FrameKind::kProposalReply:
-    case bus::FrameKind::kPubSub:
-      break;
-  }
-  ++bad_frames_;
-  return absl::OkStatus();
-}
-
-absl::Status ControlNode::On(const LinkChanged& input, ControlOutput* out) {
-  picture_dirty_ = true;
-  membership_.OnLink(input);
-  if (input.up) {
-    linked_since_.emplace(input.peer, now_);
-    StepGossip(gossip::LinkUp{input.peer}, out);
-  } else {
-    linked_since_.erase(input.peer);
-    StepGossip(gossip::LinkDown{input.peer}, out);
-  }
-  return absl::OkStatus();
-}
-
 absl::Status ControlNode::On(const AskedBy& input, ControlOutput* out) {
   if (input.method == kAskHello || input.method == kAskMeet || input.method == kAskJoin) {
     return Perform(membership_.OnAsked(Facts(), input, out), out);
@@ -246,7 +210,7 @@ absl::Status ControlNode::On(const AskedBy& input, ControlOutput* out) {
     return AnswerAboutSecret(input, out);
   }
   if (input.method == kAskStanding || input.method == kAskRecover) {
-    recovery_.OnAsked(RecoveryOwn(), input, out);
+    if (recovery_.OnAsked(RecoveryOwn(), input, out)) guard_.OnSurveyed(now_);
     return absl::OkStatus();
   }
   if (input.method == kAskKeepLibraries || input.method == kAskLibrary) {

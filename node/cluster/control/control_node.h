@@ -4,7 +4,8 @@
 //   LeaseMachine       which lease the engine may use, and whether the ledger has a majority
 //   MembershipMachine  which log this node belongs to, and what that log records about the node
 //   RecoveryMachine    which survivor continues the log after the majority is lost
-// ControlNode passes ControlFacts to the machines and performs what they return.
+// ControlNode passes ControlFacts to the machines and performs what they return. control_frames.cc
+// decides which frames reach them, and which way their own frames take.
 //
 // It owns no thread, socket or clock. ControlDriver runs it on the control thread, and the
 // simulator runs it in virtual time. control_io.h lists its inputs and outputs. Step itself writes
@@ -32,13 +33,17 @@
 #include "gossip/machine.h"
 #include "node/cluster/control/control_facts.h"
 #include "node/cluster/control/control_io.h"
+#include "node/cluster/control/detours.h"
 #include "node/cluster/control/failover_machine.h"
+#include "node/cluster/control/generation_guard.h"
+#include "node/cluster/control/incumbents.h"
 #include "node/cluster/control/lease_machine.h"
 #include "node/cluster/control/library_courier.h"
 #include "node/cluster/control/library_store.h"
 #include "node/cluster/control/map_memory.h"
 #include "node/cluster/control/membership_machine.h"
 #include "node/cluster/control/node_record.h"
+#include "node/cluster/control/peer_faults.h"
 #include "node/cluster/control/recovery_machine.h"
 #include "node/cluster/control/secret_agreement.h"
 #include "node/cluster/control_link.h"
@@ -128,8 +133,6 @@ class ControlNode {
 
   // control_node.cc: inputs.
   absl::Status On(const TimePassed&, ControlOutput*) { return absl::OkStatus(); }
-  absl::Status On(const FrameCame& input, ControlOutput* out);
-  absl::Status On(const LinkChanged& input, ControlOutput* out);
   absl::Status On(const AskedBy& input, ControlOutput* out);
   absl::Status On(const Answered& input, ControlOutput* out);
   absl::Status On(const ProposeChange& input, ControlOutput* out);
@@ -148,6 +151,19 @@ class ControlNode {
   absl::Status StepFailover(ControlOutput* out);
   void StepLease(ControlOutput* out);
 
+  // control_frames.cc: frames to and from other members.
+  absl::Status On(const FrameCame& input, ControlOutput* out);
+  absl::Status On(const LinkChanged& input, ControlOutput* out);
+  absl::Status On(const PeerRefused& input, ControlOutput* out);
+  absl::Status OnDetour(const FrameCame& input, ControlOutput* out);
+  absl::Status Receive(const bus::Sender& sender, const bus::Frame& frame, ControlOutput* out);
+  void SendFrame(const slots::NodeId& to, bus::FrameKind kind, std::string payload,
+                 ControlOutput* out);
+  void UpdateGossipLink(const slots::NodeId& node, ControlOutput* out);
+  void StepRoutes(ControlOutput* out);
+  // True while this node neither sends to other nodes nor receives from them.
+  bool IsSilent() const;
+
   // control_ledger.cc: the ledger, and the orders that change it.
   absl::Status OpenLog(ControlOutput* out);
   absl::Status Reopen(ControlOutput* out);
@@ -165,6 +181,10 @@ class ControlNode {
   void ForgetCluster();
   void KeepLinks(ControlOutput* out);
   void ShowMemory(ClusterPicture* picture) const;
+  // The ledger's view, or the stored one while a restarted ledger is still behind it.
+  const ledger::View& NewestCommitted() const;
+  void StepGuard();
+  bool LedgerWorks() const;
   RecoveryMachine::Own RecoveryOwn() const;
   absl::Status On(const RecoverQuorum& input, ControlOutput* out);
   absl::Status StepRecovery(ControlOutput* out);
@@ -188,8 +208,6 @@ class ControlNode {
   // Makes the next Publish ignore kPictureInterval.
   void MarkPictureUrgent();
   void Publish(bool now, ControlOutput* out);
-  void SendFrame(const slots::NodeId& to, bus::FrameKind kind, std::string payload,
-                 ControlOutput* out);
 
   const ControlOptions options_;  // membership_.info() supersedes options_.info.
   const Files files_;
@@ -204,6 +222,10 @@ class ControlNode {
   MembershipMachine membership_;
   RecoveryMachine recovery_;
   MapMemory memory_;
+  GenerationGuard guard_;
+  Incumbents incumbents_;
+  Detours detours_;
+  PeerFaults faults_;
 
   std::unique_ptr<ledger::Ledger> ledger_;
   std::map<uint64_t, Waiting> waiting_;  // By the ledger's ticket.
@@ -216,6 +238,8 @@ class ControlNode {
   std::vector<slots::NodeId> gossip_links_;  // The members to which gossip wants streams.
   bool links_widened_ = false;               // Streams are kept to all remembered members too.
   uint64_t bad_frames_ = 0;
+  // When the last frame came from a member that speaks an older protocol than this node.
+  absl::Time older_member_heard_ = absl::InfinitePast();
 
   std::unique_ptr<LibraryStore> libraries_;
   std::unique_ptr<LibraryCourier> courier_;

@@ -18,15 +18,6 @@ void ControlNode::OpenGossip() {
   gossip_ = std::make_unique<gossip::Machine>(gossip, now_, random_);
 }
 
-void ControlNode::SendFrame(const slots::NodeId& to, bus::FrameKind kind, std::string payload,
-                            ControlOutput* out) {
-  bus::Frame frame;
-  frame.kind = kind;
-  frame.log = ledger_->log();
-  frame.payload = std::move(payload);
-  out->sends.push_back({to, std::move(frame)});
-}
-
 // Sets the values that this node's gossip beats report about it.
 void ControlNode::UpdateOwnBeat(ControlOutput* out) {
   const ControlFacts facts = Facts();
@@ -81,6 +72,7 @@ void ControlNode::Publish(bool now, ControlOutput* out) {
   picture->decided = known_view_;
   picture->libraries = libraries_->texts();
   const ControlFacts facts = Facts();
+  picture->faults = faults_.Lasting();
   picture->leader = facts.leadership.leader;
   picture->ledger_term = facts.leadership.term;
   picture->ledger_index = ledger_->applied_index();

@@ -32,12 +32,13 @@ std::vector<int> Sizes() {
   return sizes;
 }
 
-ControlSimOptions ScaleOptionsOf(int nodes, uint64_t seed) {
+ControlSimOptions ScaleOptionsOf(int nodes, uint64_t seed, size_t fixed_voters) {
   ControlSimOptions options;
   options.seed = seed;
   options.nodes = nodes;
   options.shard_size = kShardSize;
   options.voters = kVoters;
+  options.fixed_voters = fixed_voters;
   options.faults.delay_min = absl::Milliseconds(1);
   options.faults.delay_extra_mean = absl::Milliseconds(1);
   options.faults.loss_percent = 0.1;
@@ -50,8 +51,8 @@ ControlSimOptions ScaleOptionsOf(int nodes, uint64_t seed) {
 class ControlScale : public testing::TestWithParam<int> {
  protected:
   // Everybody has the map, each shard takes writes, replicas have their data.
-  void Begin(uint64_t seed) {
-    sim_ = std::make_unique<ControlSim>(ScaleOptionsOf(GetParam(), seed));
+  void Begin(uint64_t seed, size_t fixed_voters = 0) {
+    sim_ = std::make_unique<ControlSim>(ScaleOptionsOf(GetParam(), seed, fixed_voters));
     ASSERT_TRUE(
         Until([this] { return Writable() == Shards() && HaveNewestMap(); }, absl::Seconds(60)))
         << Writable() << " of " << Shards() << " shards take writes";
@@ -93,14 +94,32 @@ class ControlScale : public testing::TestWithParam<int> {
   }
   // All voters that live take them for dead.
   bool AreSeenDead(const std::vector<slots::NodeId>& dead) {
-    for (int host = 0; host < kVoters; ++host) {
-      if (sim_->node(host) == nullptr) continue;
+    for (int host = 0; host < sim_->size(); ++host) {
+      if (sim_->node(host) == nullptr || !sim_->node(host)->ledger().is_voter()) continue;
       const gossip::View view = sim_->node(host)->gossip().view();
       for (const slots::NodeId& id : dead) {
         if (view.Find(id)->state != gossip::State::kDead) return false;
       }
     }
     return true;
+  }
+  void ExpectIdleTraffic(size_t voter_count, double member_kb_per_second_max) {
+    sim_->ResetTraffic();
+    sim_->scheduler().RunFor(absl::Seconds(5));
+    double voter = 0;
+    double member = 0;
+    // They may be others than in the beginning: voters spread over the shards.
+    const std::vector<slots::NodeId>& voters = sim_->node(0)->ledger().view().voters;
+    ASSERT_EQ(voters.size(), voter_count);
+    for (int host = 0; host < sim_->size(); ++host) {
+      const sim::Traffic& traffic = sim_->traffic(host);
+      double& most = std::ranges::count(voters, sim_->IdOf(host)) > 0 ? voter : member;
+      most = std::max(most, static_cast<double>(traffic.bytes_sent + traffic.bytes_received) / 5e3);
+    }
+    Print("idle, the busiest voter, both ways", voter, "kB/s");
+    Print("idle, the busiest other node, both ways", member, "kB/s");
+    EXPECT_LE(voter, 2000);
+    EXPECT_LE(member, member_kb_per_second_max);
   }
   absl::Duration Since(absl::Time start) { return sim_->scheduler().now() - start; }
   void Print(const char* what, double value, const char* unit) {
@@ -114,22 +133,13 @@ class ControlScale : public testing::TestWithParam<int> {
 };
 
 TEST_P(ControlScale, IdlingStaysWithinItsBudget) {
+  Begin(1, kVoters);
+  ExpectIdleTraffic(kVoters, /*member_kb_per_second_max=*/10);
+}
+
+TEST_P(ControlScale, EachFurtherVoterAddsOneStreamOfBeatsToEachMember) {
   Begin(1);
-  sim_->ResetTraffic();
-  sim_->scheduler().RunFor(absl::Seconds(5));
-  double voter = 0;
-  double member = 0;
-  // They may be others than in the beginning: voters spread over the shards.
-  const std::vector<slots::NodeId>& voters = sim_->node(0)->ledger().view().voters;
-  for (int host = 0; host < sim_->size(); ++host) {
-    const sim::Traffic& traffic = sim_->traffic(host);
-    double& most = std::count(voters.begin(), voters.end(), sim_->IdOf(host)) > 0 ? voter : member;
-    most = std::max(most, static_cast<double>(traffic.bytes_sent + traffic.bytes_received) / 5e3);
-  }
-  Print("idle, the busiest voter, both ways", voter, "kB/s");
-  Print("idle, the busiest other node, both ways", member, "kB/s");
-  EXPECT_LE(voter, 2000);
-  EXPECT_LE(member, 10);
+  ExpectIdleTraffic(15, /*member_kb_per_second_max=*/22);
 }
 
 TEST_P(ControlScale, AChangeOfTheMapIsSoonEverywhere) {

@@ -38,6 +38,7 @@ ControlSim::ControlSim(const ControlSimOptions& options)
   hosts_.OnStart([this](int host) { Start(host); });
   for (int host = 0; host < options.nodes; ++host) {
     hosts_.Crash(host);  // They start one after the other.
+    if (host >= members()) continue;
     scheduler_.After(absl::Milliseconds(random_.Below(300)), [this, host] { hosts_.Start(host); });
   }
 }
@@ -52,7 +53,7 @@ uint32_t ControlSim::ProtocolOf(int host) const {
 void ControlSim::Start(int host) {
   auto process = std::make_unique<Process>();
   // A cluster that was formed knows its members' first processes by these.
-  const bool formed = options_.shard_size > 0 && boots_ < static_cast<uint64_t>(options_.nodes);
+  const bool formed = options_.shard_size > 0 && boots_ < static_cast<uint64_t>(members());
   const bool by_host = formed || options_.boots_repeat;
   process->boot = by_host ? static_cast<slots::BootId>(host) + 1 : boots_ + 1;
   ++boots_;
@@ -80,12 +81,13 @@ void ControlSim::Start(int host) {
   process->id = process->node->self();
   process->log = process->node->ledger().log();
   if (out.picture != nullptr) process->engine.picture = out.picture;
-  ids_[process->id] = host;
+  ids_.emplace(process->id, host);
   processes_[host] = std::move(process);
   scheduler_.Trace(static_cast<uint64_t>(host), boots_);
   Perform(host, std::move(out));
   ScheduleTick(host);
   GiveHints(host);
+  if (options_.fixed_voters != 0) Report(host, {});
   hosts_.After(host, kReconnectInterval * random_.Fraction(), [this, host] { Connect(host); });
 }
 
@@ -96,7 +98,7 @@ void ControlSim::Stop(int host) {
     for (const auto& [peer, other] : processes_[host]->linked) {
       if (random_.Percent(70)) Transmit(host, other, ResetMessage{processes_[host]->id});
     }
-    ids_.erase(processes_[host]->id);
+    ForgetId(host);
     KeepHostnames(host);
   }
   processes_[host] = nullptr;
@@ -113,7 +115,7 @@ void ControlSim::CrashFor(int host, absl::Duration time) {
 
 void ControlSim::LoseDisksFor(int host, absl::Duration time) {
   hosts_.Crash(host);
-  for (auto* disks : {&ledger_disks_, &file_disks_, &library_disks_}) (*disks)[host]->Wipe();
+  for (sim::SimDisk* disk : DisksOf(host)) disk->Wipe();
   stored_views_.erase(host);
   scheduler_.After(time, [this, host] { hosts_.Start(host); });
 }
@@ -133,9 +135,7 @@ void ControlSim::StoreView(int host, std::shared_ptr<const ledger::View> view) {
 
 void ControlSim::AddDisksTo(sim::Chaos& chaos) {
   for (int host = 0; host < size(); ++host) {
-    for (auto* disks : {&ledger_disks_, &file_disks_, &library_disks_}) {
-      chaos.AddDisk(host, *(*disks)[host]);
-    }
+    for (sim::SimDisk* disk : DisksOf(host)) chaos.AddDisk(host, *disk);
   }
 }
 
@@ -150,9 +150,7 @@ void ControlSim::DieSoon(int host, absl::Duration away) {
 void ControlSim::WaitForDisks(int host) {
   constexpr absl::Duration kNoticed = absl::Milliseconds(20);
   absl::Duration time;
-  for (auto* disks : {&ledger_disks_, &file_disks_, &library_disks_}) {
-    time += (*disks)[host]->TakeSyncTime();
-  }
+  for (sim::SimDisk* disk : DisksOf(host)) time += disk->TakeSyncTime();
   if (time < kNoticed || healed_) return;
   scheduler_.After(absl::ZeroDuration(), [this, host] { hosts_.Pause(host); });
   scheduler_.After(time, [this, host] { hosts_.Resume(host); });
@@ -249,12 +247,17 @@ void ControlSim::Label(int host, const slots::NodeLabels& labels,
   Step(host, AnnounceSelf{info});
 }
 
+void ControlSim::Report(int host, LocalState local) {
+  local.fixed_voters = options_.fixed_voters;
+  Step(host, local);
+}
+
 void ControlSim::SetHasKeys(int host, bool has_keys) {
   if (!Runs(host)) return;
   processes_[host]->engine.has_keys = has_keys;
   LocalState local;
   local.has_keys = has_keys;
-  Step(host, local);
+  Report(host, local);
 }
 
 void ControlSim::SetEngineSilent(int host, bool silent) {
@@ -270,7 +273,7 @@ void ControlSim::SetOffset(int host, uint64_t offset, std::optional<uint64_t> he
   const slots::ShardInfo* shard =
       processes_[host]->engine.picture->map->ShardOf(processes_[host]->id);
   if (shard != nullptr) local.primary = shard->primary;
-  Step(host, local);
+  Report(host, local);
 }
 
 const slots::ShardInfo* ControlSim::ShardAdmitted(int host) {
@@ -394,7 +397,7 @@ void ControlSim::PerformAsk(int host, const ControlOutput::Ask& ask) {
   }
   hosts_.After(host, ControlNode::kAskTimeout,
                [fail] { fail(absl::DeadlineExceededError("no answer")); });
-  Transmit(host, to, AskMessage{ask.ask, ask.method, ask.payload, ask.node});
+  Transmit(host, to, AskMessage{ask.ask, ask.method, ask.payload, ask.node, processes_[host]->id});
 }
 
 void ControlSim::TakePicture(int host, std::shared_ptr<const ClusterPicture> picture) {
@@ -461,12 +464,20 @@ void ControlSim::Handle(int from, int to, Message message) {
   std::visit([&](auto& what) { On(from, to, std::move(what)); }, message);
 }
 
-void ControlSim::On(int, int to, FrameMessage message) {
+void ControlSim::On(int from, int to, FrameMessage message) {
   if (message.to != processes_[to]->id) return;  // Another node answers at that address.
+  if (RefusalOf(from, to, message.sender.node).has_value()) return;
+  processes_[to]->heard[from] = scheduler_.now();
   Step(to, FrameCame{message.sender, std::move(message.frame)});
 }
 
 void ControlSim::On(int from, int to, AskMessage message) {
+  if (const std::optional<PeerFault::Kind> refusal = RefusalOf(from, to, message.from)) {
+    const absl::StatusCode code = *refusal == PeerFault::Kind::kCredentials
+                                      ? absl::StatusCode::kUnauthenticated
+                                      : absl::StatusCode::kAlreadyExists;
+    return Transmit(to, from, AnswerMessage{message.ask, absl::Status(code, "refused")});
+  }
   Process& process = *processes_[to];
   const uint64_t call = ++process.next_call;
   if (message.node.is_zero() || message.node == process.id) {
@@ -486,12 +497,24 @@ void ControlSim::On(int, int to, AnswerMessage message) {
 void ControlSim::On(int from, int to, ConnectMessage message) {
   Process& process = *processes_[to];
   if (message.to != process.id) return;
+  if (const std::optional<PeerFault::Kind> refusal = RefusalOf(from, to, message.from)) {
+    return Refuse(from, to, message.from, *refusal);
+  }
   if (!message.accepted) Transmit(to, from, ConnectMessage{process.id, message.from, true});
-  if (process.linked.emplace(message.from, from).second) Step(to, LinkChanged{message.from, true});
+  const auto [link, is_new] = process.linked.emplace(message.from, from);
+  if (!is_new && link->second == from) return;
+  if (!is_new) {  // The stream of another process with that id is replaced.
+    Transmit(to, std::exchange(link->second, from), ResetMessage{process.id});
+    Step(to, LinkChanged{message.from, false});
+  }
+  Step(to, LinkChanged{message.from, true});
 }
 
-void ControlSim::On(int, int to, ResetMessage message) {
-  if (processes_[to]->linked.erase(message.from) > 0) Step(to, LinkChanged{message.from, false});
+void ControlSim::On(int from, int to, ResetMessage message) {
+  const auto link = processes_[to]->linked.find(message.from);
+  if (link == processes_[to]->linked.end() || link->second != from) return;
+  processes_[to]->linked.erase(link);
+  Step(to, LinkChanged{message.from, false});
 }
 
 void ControlSim::Heal() {

@@ -8,6 +8,7 @@
 #ifndef SLOTMESH_NODE_CLUSTER_CONTROL_CONTROL_SIM_H_
 #define SLOTMESH_NODE_CLUSTER_CONTROL_CONTROL_SIM_H_
 
+#include <array>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -38,15 +39,17 @@ struct ControlSimOptions {
   int arbiters = 0;  // The last ones.
   absl::Duration node_timeout = absl::Seconds(3);
   sim::LinkFaults faults;
-  // Nodes of different logs claim the same slots: only those of one log are held to have one
-  // writer.
+  // Nodes of different logs or generations claim the same slots. Only those of one generation of
+  // one log must have one writer.
   bool claims_conflict = false;
   bool verbose = false;  // Note each new view.
   // Above 0: the hosts begin as one cluster, in shards of so many that share all slots out, of
   // which the first `voters` hosts vote; not each alone. Slots do not change shards then.
   int shard_size = 0;
   int voters = 5;
-  int old_hosts = 0;  // The last ones speak `old_protocol`.
+  int spare_hosts = 0;      // The last ones are outside that cluster, and start down.
+  size_t fixed_voters = 0;  // The directive cluster-voters.
+  int old_hosts = 0;        // The last ones speak `old_protocol`.
   uint32_t old_protocol = bus::kProtocolVersion - 1;
   bool boots_repeat = false;       // SAFETY 1 left out: a host's processes are one to all others.
   bool keeps_every_write = false;  // As with appendfsync always.
@@ -66,12 +69,14 @@ class ControlSim {
   sim::Hosts& hosts() { return hosts_; }
   sim::Links& links() { return links_; }
   int size() const { return options_.nodes; }
+  int members() const { return options_.nodes - options_.spare_hosts; }
   const ControlSimOptions& options() const { return options_; }
 
   // Null while the host is down.
   ControlNode* node(int host) { return processes_[host] ? processes_[host]->node.get() : nullptr; }
   // The bus address of a place. A host starts at the place with its own number.
   static std::string AddressOf(int place);
+  int HostAt(const std::string& address) const;  // -1 where nobody lives.
   // The host that is this node now, -1 if none is.
   int HostOf(const slots::NodeId& node) const;
 
@@ -123,6 +128,18 @@ class ControlSim {
   void AddSeed(int host, std::string_view name);
   uint64_t lookups() const { return lookups_; }
 
+  // control_sim_folders.cc
+  struct Folder {
+    // The files of the ledger, of the node's record and of the libraries, by name.
+    std::vector<std::map<std::string, std::string>> disks;
+    std::shared_ptr<const ledger::View> stored_view;
+  };
+  Folder CopyFolder(int host);
+  void PutFolder(int host, const Folder& folder);  // REQUIRES: the host is down.
+  void SetWrongSecret(int host, bool wrong);       // REQUIRES for a change: the host is down.
+  // True if the host's picture has that fault with the node of `other`.
+  bool HasFault(int host, PeerFault::Kind kind, int other);
+
   // The process dies (at once, or at the n-th disk call from now on), the machine loses its power.
   void CrashFor(int host, absl::Duration time);
   void CrashAtDiskCall(int host, uint64_t calls);
@@ -156,6 +173,7 @@ class ControlSim {
     std::string method;
     std::string payload;
     slots::NodeId node;  // ControlOutput::Ask::node.
+    slots::NodeId from;
   };
   struct AnswerMessage {
     uint64_t ask = 0;
@@ -170,8 +188,8 @@ class ControlSim {
   struct ResetMessage {  // The stream is gone.
     slots::NodeId from;
   };
-  using Message =
-      std::variant<FrameMessage, AskMessage, AnswerMessage, ConnectMessage, ResetMessage>;
+  using Message = std::variant<FrameMessage, AskMessage, AnswerMessage, ConnectMessage,
+                               ResetMessage, PeerRefused>;
 
   struct Engine {
     std::shared_ptr<const ClusterPicture> picture = std::make_shared<ClusterPicture>();
@@ -199,6 +217,7 @@ class ControlSim {
     slots::LogId log;
     std::map<slots::NodeId, Peer> peers;
     std::map<slots::NodeId, int> linked;                 // And the host that it was then.
+    std::map<int, absl::Time> heard;                     // The last frame of each host.
     std::map<uint64_t, std::pair<int, uint64_t>> calls;  // Who waits for the answer.
     uint64_t next_call = 0;
     std::map<uint64_t, bool> asks;  // Open ones.
@@ -222,7 +241,12 @@ class ControlSim {
                           sim::Random& random) const;
   void FormHost(int host, const NodeRecord& record, ledger::ServerId server,
                 const ledger::SnapshotPtr& snapshot);
-  int HostAt(const std::string& address) const;  // -1 where nobody lives.
+  std::array<sim::SimDisk*, 3> DisksOf(int host);
+  void ForgetId(int host);
+  // Why the bus of `to` refuses the process at `from` that calls itself `node`.
+  std::optional<PeerFault::Kind> RefusalOf(int from, int to, const slots::NodeId& node);
+  void Refuse(int from, int to, const slots::NodeId& node, PeerFault::Kind kind);
+  void Report(int host, LocalState local);
   void Start(int host);
   void Stop(int host);
   void DieSoon(int host, absl::Duration away);
@@ -244,6 +268,7 @@ class ControlSim {
   void On(int from, int to, AnswerMessage message);
   void On(int from, int to, ConnectMessage message);
   void On(int from, int to, ResetMessage message);
+  void On(int, int to, const PeerRefused& message) { Step(to, message); }
 
   void CheckNode(int host);
   void CheckDecided(int host);
@@ -278,6 +303,7 @@ class ControlSim {
   std::map<int, std::vector<AddressHint>> seeds_;
   std::map<int, std::vector<AddressHint>> hostnames_;  // Stands for nodes.conf.
   uint64_t lookups_ = 0;
+  std::set<int> wrong_secrets_;
   std::map<slots::NodeId, int> ids_;  // Of processes that run.
   std::function<void(int, const slots::MapVersion&)> on_map_;
   uint64_t leases_seen_ = 0;

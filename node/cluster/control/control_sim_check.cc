@@ -80,16 +80,21 @@ void ControlSim::CheckAdmitted(int host) {
   const slots::SlotSet mine = Admitted(host);
   if (mine.empty()) return;
   ++leases_seen_;
-  const int shard = options_.shard_size;
-  const int first = shard > 0 ? host / shard * shard : 0;  // Of those who may have them.
-  const int end = shard > 0 ? std::min(first + shard, size()) : size();
-  for (int other = first; other < end; ++other) {
-    if (other != host && processes_[other] != nullptr) CheckAdmitted(host, other, mine);
+  // In a formed cluster only the shard's hosts and the spare ones can have these slots.
+  const int shard = host < members() ? options_.shard_size : 0;
+  const int first = shard > 0 ? host / shard * shard : 0;
+  const int end = shard > 0 ? std::min(first + shard, members()) : members();
+  for (const auto& [from, to] : {std::pair(first, end), std::pair(members(), size())}) {
+    for (int other = from; other < to; ++other) {
+      if (other != host && processes_[other] != nullptr) CheckAdmitted(host, other, mine);
+    }
   }
 }
 
 void ControlSim::CheckAdmitted(int host, int other, const slots::SlotSet& mine) {
-  const bool one_log = picture(host).map->version().log == picture(other).map->version().log;
+  const slots::MapVersion& own = picture(host).map->version();
+  const slots::MapVersion& others = picture(other).map->version();
+  const bool one_log = own.log == others.log && own.generation == others.generation;
   if (options_.claims_conflict && !one_log) return;
   const slots::SlotSet both = Admitted(other) & mine;
   if (both.empty()) return;

@@ -10,7 +10,7 @@ namespace slotmesh::node {
 
 ledger::View ControlSim::FormedView(const std::vector<slots::NodeId>& ids, const slots::LogId& log,
                                     sim::Random& random) const {
-  const int shards = (size() + options_.shard_size - 1) / options_.shard_size;
+  const int shards = (members() + options_.shard_size - 1) / options_.shard_size;
   ledger::View view;
   view.map.version = {log, 1, 1};
   view.map.current_epoch = static_cast<slots::Epoch>(shards);
@@ -25,7 +25,7 @@ ledger::View ControlSim::FormedView(const std::vector<slots::NodeId>& ids, const
     shard.slots =
         slots::SlotSet::Of(static_cast<slots::Slot>(first), static_cast<slots::Slot>(end - 1));
     ledger::InSyncSet set{shard.id, {}};
-    const int last = std::min(size(), (number + 1) * options_.shard_size);
+    const int last = std::min(members(), (number + 1) * options_.shard_size);
     for (int host = number * options_.shard_size; host < last; ++host) {
       slots::NodeInfo info = InfoOf(host);
       info.id = ids[host];
@@ -63,7 +63,7 @@ void ControlSim::Form() {
   sim::Random random = scheduler_.random().Fork(0xf0);
   const slots::LogId log = slots::LogId::Random(random);
   std::vector<slots::NodeId> ids;
-  for (int host = 0; host < size(); ++host) ids.push_back(slots::NodeId::Random(random));
+  for (int host = 0; host < members(); ++host) ids.push_back(slots::NodeId::Random(random));
   auto snapshot = std::make_shared<ledger::Snapshot>();
   snapshot->index = snapshot->term = 1;
   snapshot->data =
@@ -76,7 +76,7 @@ void ControlSim::Form() {
     record.peers.push_back({ids[host], AddressOf(host)});
     snapshot->configuration.voters.push_back({static_cast<ledger::ServerId>(host) + 1, ids[host]});
   }
-  for (int host = 0; host < size(); ++host) {
+  for (int host = 0; host < members(); ++host) {
     record.id = ids[host];
     FormHost(host, record, static_cast<ledger::ServerId>(host) + 1,
              host < options_.voters ? snapshot : nullptr);

@@ -3,6 +3,7 @@
 #include "bazel/corpus.h"
 
 #include "gtest/gtest.h"
+#include "node/cluster/control/detour_frame.h"
 #include "node/cluster/control/node_record.h"
 #include "node/cluster/control/questions.h"
 #include "node/cluster/control/recovery_questions.h"
@@ -30,6 +31,7 @@ absl::StatusOr<std::string> ReadAndWrite(const std::string& name, const std::str
   if (name == "introduction") return Again(DecodeIntroduction(bytes));
   if (name == "introduced") return Again(DecodeIntroduced(bytes));
   if (name == "recovery_request") return Again(DecodeRecoveryRequest(bytes));
+  if (name == "detour") return Again(DecodeDetourFrame(bytes));
   if (name == "standing") return Again(DecodeStandingAnswer(bytes));
   const absl::StatusOr<NodeRecord> record = DecodeNodeRecord(bytes);
   if (!record.ok()) return record.status();
@@ -53,6 +55,8 @@ TEST(ControlCorpus, WhatEachVersionSaidIsUnderstood) {
   corpus.today["introduction"] = Encode(Introduction{log, {"secret", true}, true, {"proof"}});
   corpus.today["introduced"] = Encode(Introduced{{"secret", true}, true});
   corpus.today["recovery_request"] = Encode(RecoveryRequest{node, log});
+  corpus.today["detour"] = Encode(
+      DetourFrame{node, 7, 4, IdOf<slots::NodeId>('t'), true, bus::FrameKind::kLedger, "frame"});
   corpus.today["standing"] =
       Encode(StandingAnswer{{node, 7, true, 1, 300, {5, 6}, 2, 9, {{7, node}}}, true, false});
   corpus.today["nodes_conf"] = EncodeNodeRecord({.id = node,

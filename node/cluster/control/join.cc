@@ -136,7 +136,8 @@ void Join::OnHello(const Own& own, absl::Time now, const Hello& hello,
   if (hello.node == self_) return DropTarget();
   if (hello.log == own.log) {
     if (!hello.member && IsLaterThanMembership(own, self_, hello.sequence)) {
-      out->push_back(LeaveAction{});
+      // The answer names no generation, so it may come from a recovered minority (SAFETY 41).
+      if (!own.keeps_generation) out->push_back(LeaveAction{});
     } else {
       out->push_back(FoundAction{{hello.node, current_}});
       if (!only_follow_) ExtendDeadlines(now);

@@ -93,6 +93,7 @@ class Join {
     bool settled = false;           // This node leads, and its view is the last that was decided.
     const std::vector<slots::LogId>* ended = nullptr;  // Logs that this node gave up, null if none.
     uint64_t member_since = 0;                         // As in NodeRecord.
+    bool keeps_generation = false;                     // As in ControlFacts.
   };
 
   // A MEET, or (`only_follow`) a hint that this node's log may have become part of that address's.

@@ -17,7 +17,8 @@ Join::Own MembershipMachine::OwnLog(const ControlFacts& facts) const {
           .begins = !carried_libraries_.empty() || facts.view.members.empty(),
           .settled = facts.leadership.settled,
           .ended = &record_.ended,
-          .member_since = record_.member_since};
+          .member_since = record_.member_since,
+          .keeps_generation = facts.keeps_generation};
 }
 
 void MembershipMachine::Meet(absl::Time now, const std::string& address, ControlOutput* out) {
@@ -188,6 +189,14 @@ MembershipOrders MembershipMachine::OnGenerationAbandoned(ControlOutput* out) {
   out->notes.push_back(
       "The cluster goes on without the majority that this node's ledger was of: it begins as a new "
       "voter");
+  return {.save_record = true, .log = MembershipOrders::Log::kRefetch};
+}
+
+MembershipOrders MembershipMachine::OnRolledBack(ControlOutput* out) {
+  record_.founder = false;  // The node must not create a log with the same id again.
+  out->warnings.push_back(
+      "This node's ledger lacks entries that it had acknowledged, so its directory is an older "
+      "copy. The node discards the ledger and rejoins as a new voter");
   return {.save_record = true, .log = MembershipOrders::Log::kRefetch};
 }
 

@@ -164,7 +164,8 @@ void MembershipMachine::OnOwnEntryDecided(absl::Time now, const ledger::ApplyRes
 std::optional<ledger::VoterHealth> MembershipMachine::StepVoters(const ControlFacts& facts) {
   if (facts.now < voters_at_) return std::nullopt;
   voters_at_ = facts.now + node_timeout_ / 2;
-  ledger::VoterHealth health{.alive = {record_.id}, .protocol = protocol_};
+  ledger::VoterHealth health{
+      .alive = {record_.id}, .protocol = protocol_, .fixed_voters = facts.local.fixed_voters};
   for (uint32_t i = 0; i < facts.peers.size(); ++i) {
     const gossip::MemberView member = facts.peers.At(i);
     if (member.member->id == record_.id) continue;

@@ -17,6 +17,7 @@
 //   14  A restarted primary resumes only with the entry that FailoverMachine offers.
 //   23  The younger of two logs is sealed before the older one takes it in. A refusal is final only
 //       after JoinCancelled is committed, or after the older log has ended.
+//   39  A node whose log was rolled back discards it, and returns as a new Raft server.
 //
 // The ledger may decide a proposal while the caller is still performing the orders. The machine
 // updates its state before it returns, so the caller may call OnDecided at that point.
@@ -101,6 +102,8 @@ class MembershipMachine {
                              const ledger::ApplyResult& result, ControlOutput* out);
   // The other members have abandoned the generation of this node's copy of the log.
   MembershipOrders OnGenerationAbandoned(ControlOutput* out);
+  // The leader has found that this node's copy of the log is older than what it acknowledged.
+  MembershipOrders OnRolledBack(ControlOutput* out);
   // Call before the ledger is reopened. Then report each open proposal as kUnknownOutcome.
   void OnLedgerClosed();
 
@@ -132,6 +135,7 @@ class MembershipMachine {
   // True if this node is alone and has neither slots nor keys.
   bool IsBare(const ControlFacts& facts) const { return node::IsBare(OwnLog(facts)); }
   const std::vector<KnownPeer>& peers() const { return peers_.all(); }
+  bool IsPeer(const slots::NodeId& node) const { return peers_.Find(node) != nullptr; }
   bool joining() const { return !join_.idle(); }
   uint64_t meets_sent() const { return meets_sent_; }
   uint64_t meets_received() const { return meets_received_; }

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/random/distributions.h"
+#include "gossip/bus/refusal.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -37,25 +38,27 @@ void RecoveryMachine::Wake(absl::Time now) {
   next_step_ = now;
 }
 
-void RecoveryMachine::OnAsked(const Own& own, const AskedBy& request, ControlOutput* out) {
+bool RecoveryMachine::OnAsked(const Own& own, const AskedBy& request, ControlOutput* out) {
   const auto answer = [&](absl::StatusOr<std::string> text) {
     out->answers.push_back({request.call, std::move(text)});
   };
   const absl::StatusOr<RecoveryRequest> meant = DecodeRecoveryRequest(request.payload);
-  if (!meant.ok()) return answer(meant.status());
-  if (meant->node != own.facts.self || meant->log != own.facts.log) {
-    return answer(absl::NotFoundError("another node answers at this address"));
+  if (!meant.ok() || meant->node != own.facts.self || meant->log != own.facts.log) {
+    answer(meant.ok() ? absl::NotFoundError("another node answers at this address")
+                      : meant.status());
+    return false;
   }
   if (request.method == kAskStanding) {
     StandingAnswer standing = own.standing();
     standing.surveying = stage_ == Stage::kSurveying;
-    return answer(Encode(standing));
+    answer(Encode(standing));
+  } else if (stage_ == Stage::kHandingOver || calls_.size() >= kRequestsMax) {
+    answer(NotYet("another recovery is running"));
+  } else {
+    calls_.push_back(request.call);
+    Wake(own.facts.now);
   }
-  if (stage_ == Stage::kHandingOver || calls_.size() >= kRequestsMax) {
-    return answer(NotYet("another recovery is running"));
-  }
-  calls_.push_back(request.call);
-  Wake(own.facts.now);
+  return true;
 }
 
 bool RecoveryMachine::OnAnswered(absl::Time now, const Answered& answer, ControlOutput* out) {
@@ -71,7 +74,11 @@ bool RecoveryMachine::OnAnswered(absl::Time now, const Answered& answer, Control
   const auto asked = survey_.open.extract(answer.ask);
   if (asked.empty()) return false;
   next_step_ = now;
-  if (absl::IsUnimplemented(answer.answer.status())) survey_.too_old.push_back(asked.mapped());
+  const absl::Status& failure = answer.answer.status();
+  if (absl::IsUnimplemented(failure)) survey_.too_old.push_back(asked.mapped());
+  if (bus::IsCredentialRefusal(failure) || bus::IsDuplicateRefusal(failure)) {
+    survey_.refusing.push_back(asked.mapped());
+  }
   if (!answer.answer.ok()) return true;
   absl::StatusOr<StandingAnswer> standing = DecodeStandingAnswer(*answer.answer);
   if (standing.ok() && standing->standing.node == asked.mapped()) {
@@ -122,6 +129,7 @@ bool RecoveryMachine::Conclude(const Own& own, ControlOutput* out) {
           ? absl::FailedPreconditionError(
                 "no reachable member has a ledger or a stored map: start a member that has one")
           : CheckMajorityIsLost(standings, *best);
+  if (status.ok()) status = CheckNoVoterRefuses(*best);
   if (!status.ok()) {
     Finish(status, out);
     return false;
@@ -135,6 +143,18 @@ bool RecoveryMachine::Conclude(const Own& own, ControlOutput* out) {
   if (status.ok()) status = NotYet(StrCat("node ", best->node.ToHex(), " has more of the ledger"));
   RetryOrFail(own.facts.now, status, out);
   return false;
+}
+
+// A voter that refuses this node may belong to a majority, and it may have more of the ledger.
+absl::Status RecoveryMachine::CheckNoVoterRefuses(const ledger::Standing& best) const {
+  for (const ledger::Server& voter : best.voters) {
+    if (std::count(survey_.refusing.begin(), survey_.refusing.end(), voter.node) == 0) continue;
+    return absl::FailedPreconditionError(
+        StrCat("voter ", voter.node.ToHex(),
+               " runs, but refuses this node: it has another cluster-secret or certificate, or it "
+               "hears another process with this node's id"));
+  }
+  return absl::OkStatus();
 }
 
 absl::Status RecoveryMachine::CheckMajorityIsLost(const std::vector<ledger::Standing>& standings,

@@ -9,6 +9,7 @@
 //       recovers after a survey in which another member was surveying too.
 //   8   No survivor holds a lease of the old generation when the new one starts.
 //   10  A voter that lost its log does not count toward the majority.
+//   41  A voter that refuses this node counts as alive.
 //
 // Thread-compatible. No I/O and no clock. Invalid requests get an error and are never fatal.
 #ifndef SLOTMESH_NODE_CLUSTER_CONTROL_RECOVERY_MACHINE_H_
@@ -57,8 +58,9 @@ class RecoveryMachine {
 
   // The outcome appears in ControlOutput::decided.
   void Request(absl::Time now, const RecoverQuorum& request, ControlOutput* out);
-  // REQUIRES: the method is kAskStanding or kAskRecover.
-  void OnAsked(const Own& own, const AskedBy& request, ControlOutput* out);
+  // Returns false if the request is invalid or meant for another node. REQUIRES: the method is
+  // kAskStanding or kAskRecover.
+  bool OnAsked(const Own& own, const AskedBy& request, ControlOutput* out);
   // Returns false if the answer is not for this machine.
   bool OnAnswered(absl::Time now, const Answered& answer, ControlOutput* out);
   // Returns true if this node must start the next generation now. The caller does so, and then
@@ -77,13 +79,15 @@ class RecoveryMachine {
     size_t asked = 0;
     std::map<uint64_t, slots::NodeId> open;  // By ask.
     std::vector<StandingAnswer> answers;
-    std::vector<slots::NodeId> too_old;  // Their version does not know the question.
+    std::vector<slots::NodeId> too_old;   // Their version does not know the question.
+    std::vector<slots::NodeId> refusing;  // They run, but do not accept this node.
   };
 
   void Wake(absl::Time now);
   void BeginSurvey(const Own& own);
   void AskMore(const Own& own, ControlOutput* out);
   bool Conclude(const Own& own, ControlOutput* out);
+  absl::Status CheckNoVoterRefuses(const ledger::Standing& best) const;
   absl::Status CheckMajorityIsLost(const std::vector<ledger::Standing>& standings,
                                    const ledger::Standing& best) const;
   absl::Status CheckNothingIsPending(const Own& own, const ledger::Standing& best) const;

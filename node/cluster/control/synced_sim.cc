@@ -46,6 +46,11 @@ void SyncedSim::Begin(int host) {
 
 void SyncedSim::End(int host) { engines_[host] = Engine(); }
 
+void SyncedSim::PutFolder(int host, const Folder& folder) {
+  control_.PutFolder(host, folder.control);
+  files_[host] = folder.data;
+}
+
 InSync::Decided SyncedSim::DecidedBy(int host) const {
   const ClusterPicture& picture = *engines_[host].picture;
   InSync::Decided decided;
@@ -90,13 +95,18 @@ void SyncedSim::Look(int host) {
 
 // --- The stream: replicas ask for what they lack, which says what they have. ---
 
+// A replica finds its primary at the address in its own map, as a real one does.
+int SyncedSim::HostOfPrimary(int host, const slots::ShardInfo& shard) const {
+  const slots::NodeInfo* primary = engines_[host].picture->map->PrimaryOf(shard);
+  return primary == nullptr ? -1 : control_.HostAt(BusAddress(*primary));
+}
+
 void SyncedSim::Pull(int host) {
   Look(host);
   Engine& engine = engines_[host];
   const slots::NodeId& self = control_.IdOf(host);
   const slots::ShardInfo* shard = engine.picture->map->ShardOf(self);
-  const int primary =
-      shard == nullptr || shard->primary == self ? -1 : control_.HostOf(shard->primary);
+  const int primary = shard == nullptr || shard->primary == self ? -1 : HostOfPrimary(host, *shard);
   if (primary >= 0 && NowMs(host) >= engine.copying_until_ms) {
     Message pull;
     pull.number = engine.asked = ++last_question_;
@@ -153,7 +163,7 @@ void SyncedSim::OnPull(int from, int host, const Message& pull) {
 void SyncedSim::OnPush(int from, int host, const Message& push) {
   Engine& engine = engines_[host];
   const slots::ShardInfo* shard = engine.picture->map->ShardOf(control_.IdOf(host));
-  const bool mine = shard != nullptr && control_.HostOf(shard->primary) == from;
+  const bool mine = shard != nullptr && HostOfPrimary(host, *shard) == from;
   if (!mine || engine.primary || push.number != engine.asked) return;
   engine.asked = 0;  // A copy of the answer comes too late.
   if (push.full) {
@@ -272,6 +282,7 @@ void SyncedSim::Ask(int host) {
   Engine& engine = engines_[host];
   if (!MayServe(host)) return;
   Request request;
+  request.shard = engine.in_sync.decided().shard;
   request.write = random_.Percent(50);
   request.key = random_.Below(kKeys);
   request.asked = scheduler().now();
@@ -361,10 +372,11 @@ void SyncedSim::LosePlace(int host) {
   engines_[host].data.history.id = NewHistory();
 }
 
-int SyncedSim::Serving() {
+int SyncedSim::Serving(const slots::ShardId& shard) {
   for (int host = 0; host < control_.size(); ++host) {
     if (control_.node(host) == nullptr || !control_.hosts().IsRunning(host)) continue;
     const Engine& engine = engines_[host];
+    if (!shard.is_zero() && engine.in_sync.decided().shard != shard) continue;
     if (engine.primary && !control_.Admitted(host).empty() &&
         engine.in_sync.copies() >= options_.min_in_sync) {
       return host;
@@ -380,14 +392,17 @@ void SyncedSim::CheckHistory(int primary) {
   const std::vector<Write>& log = engines_[primary].data.log;
   for (size_t i = 0; i < log.size(); ++i) place[log[i].id] = i + 1;
   place[0] = 0;
-  for (const Request& one : answered_) {
+  std::vector<Request> answered = answered_;
+  const slots::ShardId& shard = engines_[primary].in_sync.decided().shard;
+  std::erase_if(answered, [&](const Request& one) { return one.shard != shard; });
+  for (const Request& one : answered) {
     if (place.contains(one.id)) continue;
     return scheduler().Fail(StrCat(one.write ? "acknowledged write " : "a read has seen write ",
                                    one.id, ", which is lost"));
   }
   for (uint64_t key = 0; key < kKeys; ++key) {
     std::vector<const Request*> by_asked;
-    for (const Request& one : answered_) {
+    for (const Request& one : answered) {
       if (one.key == key) by_asked.push_back(&one);
     }
     std::vector<const Request*> by_answered = by_asked;

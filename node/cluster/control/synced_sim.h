@@ -1,5 +1,5 @@
-// One shard in synced mode on a simulated cluster, with clients: what may happen to it, and what
-// must hold of what its clients were told (SAFETY 1, 7, 11 to 16, 18).
+// Shards in synced mode on a simulated cluster, with clients: what may happen to them, and what
+// must hold of what their clients were told (SAFETY 1, 7, 11 to 16, 18).
 //
 // ControlSim's control nodes decide; beside each stands a small engine of this file's own: a log of
 // writes to some keys, replicated by asking the primary for what is missing, the real in-sync
@@ -44,13 +44,27 @@ struct SyncedSimOptions {
 
 class SyncedSim {
  public:
+  struct Write {
+    uint64_t id = 0;  // Rises with the time of the request.
+    uint64_t key = 0;
+  };
+  // What a file or a process holds.
+  struct Data {
+    std::vector<Write> log;
+    History history;
+  };
+  struct Folder {
+    ControlSim::Folder control;
+    Data data;
+  };
+
   explicit SyncedSim(const SyncedSimOptions& options);
 
   ControlSim& control() { return control_; }
   sim::Scheduler& scheduler() { return control_.scheduler(); }
 
-  // The cluster is formed, its replicas have their copies, and all are in sync. False: it came to
-  // nothing.
+  // Forms a cluster with one shard from lone hosts, and waits until its replicas are in sync.
+  // Returns false if that fails. Not for ControlSimOptions::shard_size.
   bool Form();
   // Clients from now on: so many requests a second.
   void BeginLoad(int requests_per_second);
@@ -59,10 +73,13 @@ class SyncedSim {
   bool MayCrash(int host);
   // A replica can go on no more from where it is: what comes next is not kept for it any more.
   void LosePlace(int host);
-  // The host that serves as primary with enough copies; -1: none does.
-  int Serving();
-  // Findings go to the scheduler's status.
+  // The host that serves `shard` as primary with enough copies; -1: none does. Zero is any shard.
+  int Serving(const slots::ShardId& shard = {});
+  // Checks the shard of `primary`. Findings go to the scheduler's status.
   void CheckHistory(int primary);
+
+  Folder CopyFolder(int host) { return {control_.CopyFolder(host), files_[host]}; }
+  void PutFolder(int host, const Folder& folder);  // REQUIRES: the host is down.
 
   size_t writes(int host) const { return engines_[host].data.log.size(); }
   size_t writes_on_disk(int host) const { return files_[host].log.size(); }
@@ -79,11 +96,8 @@ class SyncedSim {
   static constexpr uint64_t kCopyMillisMax = 3000;
   static constexpr int64_t kLinkMillis = 400;  // Without a word from it, a connection has ended.
 
-  struct Write {
-    uint64_t id = 0;  // Rises with the time of the request.
-    uint64_t key = 0;
-  };
   struct Request {
+    slots::ShardId shard;
     bool write = false;
     uint64_t key = 0;
     uint64_t id = 0;  // Of the write, or of the one that the read has seen (0: none).
@@ -93,11 +107,6 @@ class SyncedSim {
   struct Held {
     uint64_t offset = 0;
     Request request;
-  };
-  // What a file or a process holds.
-  struct Data {
-    std::vector<Write> log;
-    History history;
   };
   struct Engine {
     Data data;
@@ -125,6 +134,7 @@ class SyncedSim {
   void Begin(int host);
   void End(int host);
   void Look(int host);
+  int HostOfPrimary(int host, const slots::ShardInfo& shard) const;
   void Pull(int host);
   void Cron(int host);
   void OnMessage(int from, int to, const Message& message);

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <map>
 #include <mutex>
+#include <optional>
 #include <random>
 #include <thread>
 #include <utility>
@@ -15,6 +16,8 @@
 #include "boost/asio/post.hpp"
 #include "boost/asio/steady_timer.hpp"
 #include "gossip/bus/grpc_transport.h"
+#include "node/cluster/control/incumbents.h"
+#include "node/cluster/control/peer_faults.h"
 #include "node/cluster/control/questions.h"
 #include "node/cluster/net/node_directory.h"
 #include "node/cluster/net/packet_filter.h"
@@ -239,6 +242,8 @@ absl::Status Driver::OpenTransport() {
   options.self.node = node_->self();
   options.self.boot = boot_;
   options.self.log = node_->ledger().log();
+  options.client_port = options_.info.port != 0 ? options_.info.port : options_.info.tls_port;
+  options.incumbency = IncumbencyOf(options_.node_timeout);
   options.binds = env_.binds;
   options.post = [this](std::function<void()> task) { boost::asio::post(io_, std::move(task)); };
   options.now = [this] { return Now(); };
@@ -394,6 +399,7 @@ void Driver::OnPeer(const PeerEvent& event) {
   const bool down = event.what == PeerEvent::What::kDisconnected;
   if (event.channel == Channel::kControl) {
     if (up || down) Step(LinkChanged{event.peer, up});
+    if (std::optional<PeerFault> fault = FaultOf(event)) Step(PeerRefused{*std::move(fault)});
     return;
   }
   if (event.channel == Channel::kPubSub) {

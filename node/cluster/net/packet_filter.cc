@@ -4,6 +4,8 @@ namespace slotmesh::node {
 
 bool PacketFilter::Drops(bus::FrameKind kind) const {
   using bus::FrameKind;
+  // A detour would otherwise bring what the filter has dropped.
+  if (kind == FrameKind::kDetour) return Drops(FrameKind::kGossip) || Drops(FrameKind::kLedger);
   switch (type()) {
     case kPing:
     case kPong:

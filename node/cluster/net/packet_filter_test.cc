@@ -15,6 +15,7 @@ TEST(PacketFilterTest, DropsWhatDoesTheTypesWork) {
   EXPECT_FALSE(filter.DropsQuestions());
   filter.set_type(0);
   EXPECT_TRUE(filter.Drops(FrameKind::kGossip));
+  EXPECT_TRUE(filter.Drops(FrameKind::kDetour));
   EXPECT_FALSE(filter.Drops(FrameKind::kLedger));
   filter.set_type(2);
   EXPECT_TRUE(filter.DropsQuestions());
