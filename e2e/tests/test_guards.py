@@ -127,26 +127,6 @@ class SecretTest(GuardedTest):
         self.cli("status", *self.bus_of(cluster.nodes[1]))
         self.assertEqual(cluster.nodes[0].call("CONFIG", "GET", "cluster-secret")[1], b"")
 
-    @unittest.skipUnless(os.environ.get("SLOTMESH_E2E_OLD_NODE"), "e2e/run --old-node-binary FILE")
-    def test_upgrade_from_an_earlier_release_node_by_node(self):
-        nodes = self.cluster.nodes
-        for node in nodes:
-            node.node_binary = self.settings.old_node_binary
-            node.options["appendonly"] = "yes"
-        self.form(self.cluster)
-        self.write_keys()
-        for node in nodes:
-            node.stop()
-            node.node_binary = self.settings.node_binary
-            node.start()
-            self.cluster.wait_healthy()
-            self.assertEqual(sum(each.call("DBSIZE") for each in nodes), KEYS)
-            if node is not nodes[-1]:  # An older one could not prove the secret.
-                self.assertFalse(self.refuses(node))
-        self.wait_closed(nodes)
-        self.cluster.wait_healthy()
-        self.assertEqual(sum(each.call("DBSIZE") for each in nodes), KEYS)
-
 
 @slotmesh_only("its bus")
 class CertificateTest(GuardedTest):

@@ -1,0 +1,198 @@
+"""A cluster of the last release is upgraded node by node, and keeps serving while it is mixed."""
+
+import itertools
+import os
+import shutil
+import threading
+import unittest
+
+from harness.clients import Traffic
+from harness.cluster import Cluster
+from harness.node import Node, PasswordNode
+from harness.process import attempt, run
+from harness.resp import RespError
+from harness.settings import from_environment
+from harness.single_port import SinglePortCluster, SinglePortNode
+from harness.suite import E2eTest, slotmesh_only
+from harness.waits import wait_until
+
+SECONDS = 30
+OPTIONS = {"appendonly": "yes", "write-safety": "synced", "min-in-sync": 1}
+LIBRARY = """#!lua name={0}
+redis.register_function('{0}', function(keys) return redis.call('INCR', keys[1]) end)"""
+EXIT_NOT_LET_IN = 4
+
+
+class FunctionCaller(threading.Thread):
+    """Counts in a whole database with FCALL, through the single port of each node in turn."""
+
+    def __init__(self, nodes: list[SinglePortNode], database: int) -> None:
+        super().__init__(daemon=True)
+        self.nodes, self.database = nodes, database
+        self.count = 0
+        self.wrong: list[str] = []
+        self.ending = threading.Event()
+
+    def run(self) -> None:
+        unanswered = 0  # Calls since the last reply that may have counted.
+        for node in itertools.cycle(self.nodes):
+            if self.ending.wait(0.02):
+                return
+            try:
+                reply = node.call_single("FCALL", "first", 1, "n", database=self.database)
+            except ConnectionRefusedError:
+                continue
+            except (OSError, RespError) as error:
+                unanswered += 1
+                if isinstance(error, RespError) and error.code != "LOADING":
+                    self.wrong.append(f"{node}: {error}")
+                continue
+            if not self.count < reply <= self.count + unanswered + 1:
+                self.wrong.append(f"{node}: {reply} after {self.count}")
+            self.count, unanswered = reply, 0
+
+    def await_each_node(self) -> None:
+        goal = self.count + len(self.nodes)
+        wait_until(lambda: self.wrong or self.count > goal, SECONDS, f"{self.database} counts")
+        assert not self.wrong, f"database {self.database}: {self.wrong[:5]}"
+
+
+@slotmesh_only("its releases")
+@unittest.skipUnless(
+    from_environment().old_node_binary,
+    "it needs the programs of the last release, which ./test --nightly builds from the history",
+)
+class UpgradeTest(E2eTest):
+    def install(self, node: Node, program: str) -> None:
+        """Replaces the node's program file as a package manager does, also while it runs."""
+        os.makedirs(node.folder, exist_ok=True)
+        node.node_binary = os.path.join(node.folder, "slotmesh-node")
+        shutil.copy(program, node.node_binary + ".new")
+        os.replace(node.node_binary + ".new", node.node_binary)
+
+    def start_released(self, cluster: Cluster, *options: object) -> None:
+        """Forms the cluster with the release's own tool, if that is beside its server."""
+        self.cluster = cluster
+        self.addCleanup(cluster.close)
+        for node in cluster.nodes:
+            self.install(node, self.settings.old_node_binary)
+        cluster.start()
+        tool = os.path.join(os.path.dirname(self.settings.old_node_binary), "slotmesh")
+        tool = tool if os.path.exists(tool) else self.settings.cli_binary
+        run([tool, "create", *(node.address for node in cluster.nodes), *options])
+        cluster.wait_healthy()
+
+    def restart(self, node: Node, program: str) -> None:
+        node.stop()
+        self.install(node, program)
+        node.start()
+        self.cluster.wait_healthy()
+
+    def test_the_bus_stays_closed_to_callers_without_the_password(self) -> None:
+        cluster = Cluster(self.settings, self.path("password"), 3, {"appendonly": "yes"},
+                          lambda _, *of_node: PasswordNode(*of_node))
+        self.start_released(cluster, "--password", PasswordNode.password)
+        words = ["redis-cli", "-c", "-a", PasswordNode.password, "-p", cluster.nodes[0].port]
+        run(words, stdin="".join(f"SET key:{i} {i}\n" for i in range(100)))
+
+        def closed() -> bool:
+            buses = (f"{node.host}:{node.port + 10000}" for node in cluster.nodes)
+            codes = {attempt(self.settings.cli_binary, "status", "--bus", bus)[0] for bus in buses}
+            return codes == {EXIT_NOT_LET_IN}
+
+        wait_until(closed, SECONDS, "the members have agreed on a secret", pause=0.5)
+        for node in cluster.nodes:
+            self.restart(node, self.settings.node_binary)
+            self.assertTrue(closed())
+            self.assertEqual(sum(each.call("DBSIZE") for each in cluster.nodes), 100)
+
+    def test_clients_lose_nothing_while_nodes_go_forward_and_one_goes_back(self) -> None:
+        old, new = self.settings.old_node_binary, self.settings.node_binary
+        cluster = SinglePortCluster(self.settings, self.path("traffic"), 6, OPTIONS)
+        self.start_released(cluster, "--replicas", 1)
+        first, second, third = cluster.primaries()
+        replicas = [cluster.await_replica(node) for node in (first, second, third)]
+        self.libraries: list[str] = []
+        self.load_library("first", first)
+        cluster.create_database(0, first)
+        cluster.create_database(1, second, "--maxmemory", "64mb")
+        self.callers = [FunctionCaller(cluster.nodes, database) for database in (0, 1)]
+        for caller in self.callers:
+            caller.start()
+            self.addCleanup(caller.ending.set)
+        traffics = [Traffic(library, first.port) for library in ("ioredis", "redis_py")]
+        for traffic in traffics:
+            self.addCleanup(traffic.kill)
+
+        # A new primary gets an old replica, and an old primary a new replica.
+        for node in (replicas[0], replicas[1]):
+            self.replace_program(node, new)
+        self.hand_over(first)
+        self.work_across(replicas[0], second, "early")
+        # The ledger's leader is now a new node, unless it is `third`.
+        for node in (first, second, replicas[2]):
+            self.replace_program(node, new)
+        self.work_across(cluster.owner_of(0), third, "late")
+        # `third` is still old, so the cluster has used no new feature.
+        self.replace_program(replicas[0], old)
+        self.hand_over(first)
+        self.assert_serving()
+
+        for node in (replicas[0], third):
+            self.install(node, new)
+        self.assertIn("All 6 nodes were restarted", cluster.slotmesh("rolling-restart"))
+        self.assert_serving()
+        wait_until(lambda: {n.cluster_info()["cluster_health"] for n in cluster.nodes} == {"ok"},
+                   SECONDS, "no member reports a problem, such as mixed versions")
+        limits = {row["number"]: row["maxmemory"] for row in cluster.databases()}
+        self.assertEqual(limits, {0: 0, 1: 64 << 20})
+        for traffic in traffics:
+            report = traffic.stop()
+            self.assertEqual((report["errors"], report["wrong"]), ([], []), traffic.library)
+            self.assertGreater(report["writes"], 100)
+
+    def load_library(self, name: str, node: Node) -> None:
+        node.call("FUNCTION", "LOAD", LIBRARY.format(name))
+        self.libraries.append(name)
+        self.await_libraries()
+
+    def await_libraries(self) -> None:
+        def everywhere() -> bool:
+            listed = (node.call("FUNCTION", "LIST") for node in self.cluster.nodes)
+            names = [sorted(library[1].decode() for library in some) for some in listed]
+            return names == [sorted(self.libraries)] * len(names)
+
+        wait_until(everywhere, SECONDS, f"all nodes have {self.libraries}")
+
+    def hand_over(self, primary: SinglePortNode) -> None:
+        self.cluster.slotmesh("failover", self.cluster.await_replica(primary).address)
+        wait_until(lambda: not primary.is_primary(), SECONDS, f"{primary} is a replica")
+
+    def replace_program(self, node: SinglePortNode, program: str) -> None:
+        if node.is_primary():
+            self.hand_over(node)
+        self.restart(node, program)
+        self.assert_serving()
+
+    def work_across(self, new: SinglePortNode, old: SinglePortNode, name: str) -> None:
+        """Moves slots and a database in both directions, and loads a library through each node."""
+        for source, target in ((new, old), (old, new)):
+            self.cluster.reshard(source, target, 200)
+            self.cluster.move_database(0, target)
+            self.load_library(f"{name}_{source.port}", source)
+            self.assert_serving()
+
+    def assert_serving(self) -> None:
+        for primary in self.cluster.primaries():
+            self.cluster.await_replica(primary)
+        self.await_libraries()
+        for caller in self.callers:
+            caller.await_each_node()
+        # The new tool finds no error in a mixed cluster, whichever member it asks.
+        for node in self.cluster.nodes:
+            wait_until(lambda node=node: self.cluster.slotmesh("check", node=node), SECONDS,
+                       f"check on {node} passes", pause=0.2)
+
+
+if __name__ == "__main__":
+    unittest.main()
