@@ -69,6 +69,13 @@ python_test(
     main = "runner_test.py",
 )
 
+python_test(
+    name = "fault_search_test",
+    size = "small",
+    srcs = glob(["fault_search/*.py"]),
+    main = "fault_search_test.py",
+)
+
 # The test of bazel/changes checks subjects.txt against these files.
 filegroup(
     name = "subjects",

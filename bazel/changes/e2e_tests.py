@@ -9,7 +9,7 @@ from pathlib import Path
 from reachability import reachable
 
 SUBJECTS = "e2e/subjects.txt"
-_IMPORTED_FOLDERS = ("differential", "harness", "kube", "peer_data", "promises", "tests")
+_IMPORTED_FOLDERS = "differential fault_search harness kube peer_data promises tests".split()
 
 
 def read_subjects(root: Path) -> list[tuple[list[str], list[str]]]:

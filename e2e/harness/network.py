@@ -20,6 +20,7 @@ SWITCH = "10.0.0.1"
 _CLONE_NEWNET = 0x40000000
 _LIBC = ctypes.CDLL("libc.so.6", use_errno=True)
 _IP = "/usr/sbin/ip"
+_IPTABLES = "/usr/sbin/iptables"
 _NOBODY = "02:00:00:00:00:ff"
 
 
@@ -70,6 +71,11 @@ class Host:
         link_address = other.link_address if possible else _NOBODY
         _ip("neighbour", "replace", other.address, "lladdr", link_address, "dev", "eth0",
             "nud", "permanent", inside=self.enter)
+
+    def admit(self, other: "Host", port: int, possible: bool = True) -> None:
+        """Whether what the other host sends to this host's TCP port arrives."""
+        rule = ["INPUT", "-s", other.address, "-p", "tcp", "--dport", port, "-j", "DROP"]
+        run([*self.enter, _IPTABLES, "-D" if possible else "-A", *rule])
 
     def close(self):
         # With the namespace it would go a little later.

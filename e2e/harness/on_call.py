@@ -4,9 +4,11 @@ import json
 import os
 import pty
 import re
+import shlex
 import subprocess
 import urllib.error
 import urllib.request
+from collections.abc import Sequence
 from typing import Any
 
 from harness import metrics
@@ -39,13 +41,19 @@ def await_reported_keys(observer: Node, member: Node, count: int) -> None:
 
 
 class Operator:
-    """Works in a shell whose PATH starts with `folder`, where `slotmesh` is installed."""
+    """Works in a shell whose PATH starts with `folder`, where `slotmesh` is installed.
 
-    def __init__(self, settings: Settings, folder: str) -> None:
+    That program adds `options` to every command line, as an alias for a cluster with TLS would.
+    """
+
+    def __init__(self, settings: Settings, folder: str, options: Sequence[str] = ()) -> None:
         self.folder = os.path.join(folder, "bin")
         os.makedirs(self.folder)
         self._cli = os.path.join(self.folder, "slotmesh")
-        os.symlink(os.path.abspath(settings.cli_binary), self._cli)
+        words = shlex.join([os.path.abspath(settings.cli_binary), *options])
+        with open(self._cli, "w", encoding="utf-8") as script:
+            script.write(f'#!/bin/sh\nexec {words} "$@"\n')
+        os.chmod(self._cli, 0o700)
 
     def findings(self, node: Node, command: str = "check") -> list[Finding]:
         """The errors and warnings that `slotmesh check` or `slotmesh status` shows."""
@@ -97,8 +105,17 @@ class Operator:
         assert counted > 0, "metrics"
 
     def type_command(self, command: str) -> str:
-        """Runs a command line at a terminal, and answers its questions with yes."""
+        """Like try_command(), for a command that must succeed. Returns its output."""
         assert command, "the finding has no command"
+        code, output = self.try_command(command, 60 * PATIENCE)
+        assert code == 0, f"{command} gave {code}:\n{output}"
+        return output
+
+    def try_command(self, command: str, seconds: float = 5 * PATIENCE) -> tuple[int | None, str]:
+        """Runs a command line at a terminal, and answers its questions with yes.
+
+        Returns its exit code and its output. The code is None if it was ended after `seconds`.
+        """
         environment = dict(os.environ, PATH=self.folder + os.pathsep + os.environ["PATH"])
         keyboard, terminal = pty.openpty()
         try:
@@ -110,15 +127,16 @@ class Operator:
                 stderr=subprocess.STDOUT,
                 text=True,
                 env=environment,
-                timeout=60 * PATIENCE,
+                timeout=seconds,
                 check=False,
                 preexec_fn=die_with_parent,
             )
+        except subprocess.TimeoutExpired as error:
+            return None, (error.stdout or b"").decode(errors="replace")
         finally:
             os.close(keyboard)
             os.close(terminal)
-        assert done.returncode == 0, f"{command} gave {done.returncode}:\n{done.stdout}"
-        return done.stdout
+        return done.returncode, done.stdout
 
     def follow(self, node: Node, state: str) -> Finding:
         """Waits until the state is the node's first finding, and runs the advised command."""

@@ -10,11 +10,11 @@ from harness.process import run
 # As an operator would make them. From version 3.13 on, Python demands the keyUsage of an authority.
 _MAKE = """
 cd "$0"
-openssl req -x509 -newkey rsa:2048 -nodes -days 2 -subj /CN=authority -keyout ca.key -out ca.crt \
-  -addext keyUsage=critical,keyCertSign,cRLSign
+openssl req -x509 -newkey rsa:2048 -nodes -days "$2" -subj /CN=authority -keyout ca.key \
+  -out ca.crt -addext keyUsage=critical,keyCertSign,cRLSign
 openssl req -newkey rsa:2048 -nodes -subj /CN=node -keyout node.key -out node.csr
-echo subjectAltName=IP:127.0.0.1 > names
-openssl x509 -req -in node.csr -CA ca.crt -CAkey ca.key -CAcreateserial -days 2 -extfile names \
+echo "subjectAltName=$1" > names
+openssl x509 -req -in node.csr -CA ca.crt -CAkey ca.key -CAcreateserial -days "$2" -extfile names \
   -out node.crt
 """
 DAY = 86400
@@ -36,12 +36,12 @@ def issue_certificate(stem: str, seconds_left: int) -> dict[str, str]:
 
 
 class Certificates:
-    """Files in `folder`."""
+    """Files in `folder`. The certificate is valid for the IP addresses `hosts`."""
 
-    def __init__(self, folder):
+    def __init__(self, folder, hosts=("127.0.0.1",), days=2):
         os.makedirs(folder, exist_ok=True)
         self.folder = folder
-        run(["sh", "-ec", _MAKE, folder])
+        run(["sh", "-ec", _MAKE, folder, ",".join(f"IP:{host}" for host in hosts), days])
         self.ca, self.certificate, self.key = (
             os.path.join(folder, name) for name in ("ca.crt", "node.crt", "node.key")
         )

@@ -1,0 +1,163 @@
+"""Makes the faults of a scenario happen to a testbed, and ends them."""
+
+import contextlib
+import functools
+import os
+import shutil
+from collections.abc import Callable
+
+from harness.network import NetworkNode
+from harness.process import Process
+from harness.resp import Connection
+
+from fault_search.scenario import Cut, Fault, Member, Mishap, NodeFault, Port
+from fault_search.testbed import Testbed
+
+_HOUR_MS = 3_600_000
+_Command = tuple[object, ...]
+# The commands that make a node refuse clients, and the command that ends this.
+_OVERLOADS: dict[Mishap, tuple[list[_Command], _Command]] = {
+    Mishap.PAUSED: ([("CLIENT", "PAUSE", _HOUR_MS, "WRITE")], ("CLIENT", "UNPAUSE")),
+    Mishap.AT_MAXCLIENTS: (
+        [("CONFIG", "SET", "maxclients", 1), ("CLIENT", "KILL", "TYPE", "normal")],
+        ("CONFIG", "SET", "maxclients", 1000),
+    ),
+    Mishap.AT_MAXMEMORY: ([("CONFIG", "SET", "maxmemory", 1)], ("CONFIG", "SET", "maxmemory", 0)),
+}
+
+
+class Injector:
+    def __init__(self, bed: Testbed) -> None:
+        self._bed = bed
+        self._mends: list[Callable[[], object]] = []
+        self.copies: list[NetworkNode] = []  # Second processes with a member's id.
+        self.killed: list[Member] = []
+        self.stopped: list[Member] = []
+        bed.stack.callback(self._kill_all)
+
+    def _kill_all(self) -> None:
+        """A stopped or busy node would not react to SIGTERM."""
+        for node in self._bed.running().values():
+            node.kill()
+
+    def snapshot(self, members: list[Member]) -> None:
+        """Copies the members' folders, as a snapshot of a machine does. Then the ledger grows."""
+        if not members:
+            return
+        for node in map(self._bed.members.__getitem__, members):
+            node.process.pause()
+            shutil.copytree(node.folder, _snapshot_of(node), ignore=shutil.ignore_patterns("log"))
+            node.process.resume()
+        source, target = self._bed.members["p1"].address, self._bed.members["p2"].address
+        self._bed.operator.type_command(
+            f"slotmesh reshard --from {source} --to {target} --slots 1 --yes --node {source}"
+        )
+
+    def strike(self, fault: Fault) -> None:
+        """REQUIRES: snapshot() has copied the members that are copied or rolled back."""
+        self._bed.note(str(fault))
+        if isinstance(fault, Cut):
+            self._set_links(fault, False)
+            self._mends.append(functools.partial(self._set_links, fault, True))
+        else:
+            for member in fault.members:
+                self._strike_member(fault, member)
+
+    def mend(self) -> None:
+        """Ends all faults. A member that is no longer in `killed` stays down."""
+        self._bed.note("the faults end")
+        while self._mends:
+            self._mends.pop()()
+        for member in self.killed:
+            self._bed.members[member].start()
+        self.killed, self.stopped = [], []
+
+    def _set_links(self, cut: Cut, possible: bool) -> None:
+        for link in cut.links:
+            sender, receiver = map(self._bed.members.__getitem__, link)
+            if cut.port == Port.ALL:
+                sender.at.reach(receiver.at, possible)
+            else:
+                port = receiver.port if cut.port == Port.CLIENT else self._bed.bus_port(receiver)
+                receiver.at.admit(sender.at, port, possible)
+
+    def _strike_member(self, fault: NodeFault, member: Member) -> None:
+        node = self._bed.members[member]
+        match fault.mishap:
+            case Mishap.KILLED:
+                node.kill()
+                self.killed.append(member)
+            case Mishap.STOPPED:
+                node.process.pause()
+                self.stopped.append(member)
+                self._mends.append(node.process.resume)
+            case Mishap.COPIED:
+                self._start_copy(node)
+            case Mishap.ROLLED_BACK:
+                _roll_back(node)
+            case Mishap.WRONG_SECRET:
+                self._misconfigure(node, {"cluster-secret": "mistyped"})
+            case Mishap.WRONG_CERTIFICATE:
+                self._misconfigure(node, self._bed.issue_certificates(member).options())
+            case Mishap.IN_SCRIPT:
+                self._connect(node).send("EVAL_RO", "while true do end", 0)
+                self._end_with(node, ("SCRIPT", "KILL"))
+            case _:
+                commands, ending = _OVERLOADS[fault.mishap]
+                connection = self._end_with(node, ending)
+                for command in commands:
+                    connection.call(*command)
+
+    def _start_copy(self, original: NetworkNode) -> None:
+        """The copy may exit at once, so this does not wait for it."""
+        bed = self._bed
+        copy = NetworkNode(bed.settings, bed.folder, bed.new_host())
+        bed.stack.callback(copy.release)
+        copy.port = original.port
+        copy.options = {**original.options, "dir": copy.folder}
+        copy.move_to(copy.at.address)
+        os.rename(_snapshot_of(original), copy.folder)
+        process = Process(copy.command(), copy.folder)
+        process.start()
+        bed.stack.callback(process.kill)
+        bed.note(f"the copy is {copy.address}, in {copy.folder}")
+        self.copies.append(copy)
+        self._mends.append(process.kill)
+
+    def _misconfigure(self, node: NetworkNode, options: dict[str, str]) -> None:
+        right = node.options
+        _restart(node, right | options)
+        self._mends.append(lambda: _restart(node, right))
+
+    def _connect(self, node: NetworkNode) -> Connection:
+        return self._bed.stack.enter_context(node.connect())
+
+    def _end_with(self, node: NetworkNode, command: _Command) -> Connection:
+        """mend() sends the command on the returned connection, as a full node accepts no other."""
+        connection = self._connect(node)
+
+        def end() -> None:
+            # The operator's command may have ended the fault and closed the connection.
+            with contextlib.suppress(ConnectionError):
+                connection.try_call(*command)
+
+        self._mends.append(end)
+        return connection
+
+
+def _snapshot_of(node: NetworkNode) -> str:
+    return f"{node.folder}.snapshot"
+
+
+def _restart(node: NetworkNode, options: dict[str, object]) -> None:
+    node.kill()
+    node.options = options
+    node.start()
+
+
+def _roll_back(node: NetworkNode) -> None:
+    node.kill()
+    shutil.move(node.process.log_path, _snapshot_of(node))
+    shutil.rmtree(node.folder)
+    os.rename(_snapshot_of(node), node.folder)
+    node.start()
