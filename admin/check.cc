@@ -17,6 +17,12 @@ std::vector<Finding> Check(const ClusterView& view) {
   check::CheckMembers(view, &findings);
   check::CheckPeers(view, &findings);
   check::CheckService(view, &findings);
+  // A stuck engine's view is out of date, so the other findings may no longer be true.
+  if (view.stuck_for != absl::ZeroDuration()) {
+    std::erase_if(findings, [&](const Finding& finding) {
+      return finding.state != ClusterCondition::kNodeBusy || finding.node != view.myself;
+    });
+  }
   // The router decides whether requests are served. The diagnosis must never contradict it.
   if (!view.ok && HealthOf(findings) != "error") {
     findings.push_back({.severity = Finding::Severity::kError,

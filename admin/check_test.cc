@@ -39,6 +39,13 @@ TEST(Check, AHealthyClusterHasNoFindings) {
   }
 }
 
+TEST(Check, AStuckNodeGivesNoAdviceFromItsOldView) {
+  TestView test(/*replicas=*/false);
+  test.node(2).health = NodeHealth::kFailed;
+  test.view.stuck_for = absl::Seconds(5);
+  EXPECT_THAT(Brief(test), ElementsAre("error node-busy"));
+}
+
 TEST(Check, ADeadShardWithOnlyADatabaseIsDownAndNamesTheDatabase) {
   TestView test(/*replicas=*/false);
   test.map.shards[0].slots |= std::exchange(test.map.shards[1].slots, {});

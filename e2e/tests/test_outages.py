@@ -295,6 +295,7 @@ class BlockedNodeTest(OutageTest):
         first, second, _ = self.form(**{"busy-reply-threshold": 600_000})
         self.send(second, "DEBUG", "SLEEP", 600)
         self.addCleanup(second.kill)
+        wait_until(lambda: page(second, "/healthz")[0] != 200, 10, "the command has started")
         self.assertEqual(page(second, "/healthz"), (503, "busy\n"))
         self.assertIn("stuck", self.operator.await_checked(second, "node-busy")["text"])
         self.assertIn(second.address, self.operator.await_checked(first, "node-busy")["text"])
