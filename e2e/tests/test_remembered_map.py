@@ -15,6 +15,7 @@ OPTIONS = {
     "appendonly": "yes",
     "cluster-node-timeout": node_timeout(1000),
     "cluster-require-full-coverage": "no",
+    "cluster-voters": 5,  # The larger clusters need members without a vote.
 }
 KEYS = [f"key:{i}" for i in range(100)]
 
