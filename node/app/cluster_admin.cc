@@ -24,6 +24,7 @@
 #include "node/cluster/migration/migration_book.h"
 #include "node/cluster/net/resolver.h"
 #include "node/cluster/peers.h"
+#include "node/cluster/promotion.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -476,8 +477,9 @@ absl::StatusOr<slots::NodeId> Admin::AcceptEmpty(bool accept_data_loss, absl::Du
         // The ledger's leader promotes a current replica before this node resumes.
         if (copies.current.is_zero() && !copies.older.is_zero()) {
           *successor = copies.older;
-          return state.link().Propose(
-              HandOverTo(*picture.decided, *state.self_shard(), copies.older), done);
+          const ledger::NodeBoot next{copies.older, picture.decided->BootOf(copies.older)};
+          return state.link().Propose(PromoteWithLoss(*picture.decided, *state.self_shard(), next),
+                                      done);
         }
         if (copies.current.is_zero() && !copies.barred.is_zero()) {
           return done(ReplicaWouldLoseKeys(state, copies.barred));

@@ -1,10 +1,10 @@
 #include "node/app/member_role.h"
 
 #include <utility>
-#include <vector>
 
 #include "node/app/engine_pulse.h"
 #include "node/app/holdings.h"
+#include "node/cluster/promotion.h"
 #include "slots/redirect.h"
 #include "slots/strings.h"
 
@@ -113,9 +113,8 @@ std::optional<ledger::NodeBoot> MemberRole::FindReplica(const ReplicaAddress& re
 
 bool MemberRole::MayTakeOver(const ReplicaAddress& replica) const {
   const std::optional<ledger::NodeBoot> taker = FindReplica(replica);
-  if (!taker.has_value()) return false;
-  const ledger::InSyncSet& set = *OwnInSyncSet();
-  return !set.synced || set.Has(*taker);
+  return taker.has_value() &&
+         MayBePromoted(*state_.picture().decided, *state_.self_shard(), *taker);
 }
 
 bool MemberRole::HandOver(const ReplicaAddress& replica, std::function<void(bool)> done) {
@@ -124,29 +123,17 @@ bool MemberRole::HandOver(const ReplicaAddress& replica, std::function<void(bool
     done(false);
     return true;
   }
-  const slots::ShardInfo* shard = state_.self_shard();
-  const ledger::NodeBoot& taker = *found;
-  // Writes are paused and the taker has all data. The other live members stay in the set, because
-  // the taker waits for them before it acknowledges a write.
-  const ledger::InSyncSet& set = *OwnInSyncSet();
-  std::vector<ledger::NodeBoot> next_set = {taker};
-  for (const ledger::NodeBoot& member : set.members) {
-    if (member.node != taker.node && state_.IsUp(member.node)) next_set.push_back(member);
-  }
+  const auto is_up = [this](const slots::NodeId& node) { return state_.IsUp(node); };
   state_.AwaitHandOver();
   state_.link().GiveUpLease(true);
-  state_.link().Propose(ledger::PrimaryChanged{.shard = shard->id,
-                                               .expected_epoch = shard->epoch,
-                                               .expected_in_sync_version = shard->in_sync_version,
-                                               .primary = taker,
-                                               .in_sync = next_set,
-                                               .outside_set = !set.synced},
-                        [this, done = std::move(done)](const absl::Status& status) {
-                          if (!status.ok()) state_.link().GiveUpLease(false);
-                          state_.Refresh();
-                          FollowMap();
-                          done(status.ok());
-                        });
+  state_.link().Propose(
+      PromoteOnRequest(*state_.picture().decided, *state_.self_shard(), *found, is_up),
+      [this, done = std::move(done)](const absl::Status& status) {
+        if (!status.ok()) state_.link().GiveUpLease(false);
+        state_.Refresh();
+        FollowMap();
+        done(status.ok());
+      });
   return true;
 }
 

@@ -177,11 +177,35 @@ cc_test(
 )
 
 cc_library(
+    name = "promotion",
+    srcs = ["promotion.cc"],
+    hdrs = ["promotion.h"],
+    deps = [
+        "//slots:slot_map",
+        "//slots/ledger:entry",
+        "//slots/ledger:view",
+        "@absl",
+    ],
+)
+
+cc_test(
+    name = "promotion_test",
+    size = "small",
+    srcs = ["promotion_test.cc"],
+    deps = [
+        ":promotion",
+        "//node/cluster/control:machine_sim",
+        "@gtest",
+    ],
+)
+
+cc_library(
     name = "empty_primary",
     srcs = ["empty_primary.cc"],
     hdrs = ["empty_primary.h"],
     deps = [
         ":cluster_state",
+        ":promotion",
         "//slots:database_text",
         "//slots:strings",
         "//slots/ledger:entry",
@@ -205,7 +229,7 @@ cc_library(
     hdrs = ["lost_shard.h"],
     deps = [
         ":cluster_state",
-        ":empty_primary",
+        ":promotion",
         "//slots:strings",
         "//slots/ledger:entry",
         "@absl",
@@ -314,6 +338,7 @@ cc_library(
         ":cluster_state",
         ":held_slots",
         ":lost_shard",
+        ":promotion",
         ":slot_handover",
         ":slot_release",
         ":whole_keys",

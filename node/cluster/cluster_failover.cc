@@ -1,9 +1,9 @@
 #include "node/cluster/cluster_failover.h"
 
 #include <utility>
-#include <vector>
 
 #include "node/cluster/cluster_propose.h"
+#include "node/cluster/promotion.h"
 #include "node/command/flush.h"
 #include "node/resp/errors.h"
 #include "slots/strings.h"
@@ -21,32 +21,24 @@ void TakeOver(ClusterState* state, bool may_lose, int tries, const ControlLink::
   const slots::ShardInfo* shard = state->self_shard();
   if (shard == nullptr || shard->primary == state->self_id()) return done(absl::OkStatus());
   const ledger::NodeBoot self{state->self_id(), state->link().boot()};
-  const ledger::InSyncSet& set = *state->picture().decided->FindInSync(shard->id);
-  const bool in_sync = set.Has(self);
-  if (set.synced && !in_sync && !may_lose) {
+  const ledger::View& decided = *state->picture().decided;
+  if (!may_lose && !MayBePromoted(decided, *shard, self)) {
     return done(
         Refused("This replica is not in sync: acknowledged writes would be lost. To do it all the "
                 "same add ACCEPT-DATA-LOSS"));
   }
-  // Synced: the others have what was acknowledged too, should this node die before it leads.
-  const std::vector<ledger::NodeBoot> next_set =
-      set.synced && in_sync ? set.members : std::vector{self};
   const uint64_t version = shard->in_sync_version;
-  state->link().Propose(ledger::PrimaryChanged{.shard = shard->id,
-                                               .expected_epoch = shard->epoch,
-                                               .expected_in_sync_version = version,
-                                               .primary = self,
-                                               .in_sync = next_set,
-                                               .outside_set = !in_sync},
-                        [state, may_lose, tries, version, done](const absl::Status& status) {
-                          state->Refresh();
-                          const slots::ShardInfo* now = state->self_shard();
-                          const bool moved = now != nullptr && now->in_sync_version != version;
-                          if (!absl::IsFailedPrecondition(status) || !moved || tries <= 1) {
-                            return done(status);
-                          }
-                          TakeOver(state, may_lose, tries - 1, done);
-                        });
+  state->link().Propose(
+      may_lose ? PromoteWithLoss(decided, *shard, self) : PromoteByForce(decided, *shard, self),
+      [state, may_lose, tries, version, done](const absl::Status& status) {
+        state->Refresh();
+        const slots::ShardInfo* now = state->self_shard();
+        const bool moved = now != nullptr && now->in_sync_version != version;
+        if (!absl::IsFailedPrecondition(status) || !moved || tries <= 1) {
+          return done(status);
+        }
+        TakeOver(state, may_lose, tries - 1, done);
+      });
 }
 
 }  // namespace

@@ -3,13 +3,13 @@
 #include <utility>
 
 #include "node/cluster/peers.h"
+#include "node/cluster/promotion.h"
 #include "slots/database_text.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
 
 ReplicaCopies SurveyReplicas(const ClusterPicture& picture, const slots::ShardInfo& shard) {
-  const ledger::InSyncSet& set = *picture.decided->FindInSync(shard.id);
   ReplicaCopies copies;
   uint64_t most_keys = 0;
   for (const slots::NodeId& id : shard.replicas) {
@@ -21,8 +21,7 @@ ReplicaCopies SurveyReplicas(const ClusterPicture& picture, const slots::ShardIn
     }
     const uint64_t keys = peer->held_keys.value_or(0);
     if (peer->replication_offset == 0 && keys == 0) continue;
-    const bool outside_set = set.synced && !set.Has({id, picture.decided->BootOf(id)});
-    if (outside_set || picture.map->FindNode(id)->labels.no_failover) {
+    if (!MayBePromotedUnasked(*picture.decided, shard, *picture.map->FindNode(id))) {
       copies.barred = id;
     } else if (peer->replication_offset > 0) {
       copies.current = id;
@@ -32,17 +31,6 @@ ReplicaCopies SurveyReplicas(const ClusterPicture& picture, const slots::ShardIn
     }
   }
   return copies;
-}
-
-ledger::PrimaryChanged HandOverTo(const ledger::View& decided, const slots::ShardInfo& shard,
-                                  const slots::NodeId& replica) {
-  const ledger::NodeBoot next{replica, decided.BootOf(replica)};
-  return {.shard = shard.id,
-          .expected_epoch = shard.epoch,
-          .expected_in_sync_version = shard.in_sync_version,
-          .primary = next,
-          .in_sync = {next},
-          .outside_set = true};
 }
 
 EmptyPrimary::Output EmptyPrimary::Step(const ClusterPicture& picture, const ledger::NodeBoot& self,
@@ -65,7 +53,8 @@ EmptyPrimary::Output EmptyPrimary::Step(const ClusterPicture& picture, const led
   }
   if (now_ms < retry_at_ms_) return {};
   retry_at_ms_ = now_ms + kRetryMillis;
-  return {.hand_over = HandOverTo(*picture.decided, *shard, copies.older),
+  const ledger::NodeBoot next{copies.older, picture.decided->BootOf(copies.older)};
+  return {.hand_over = PromoteWithLoss(*picture.decided, *shard, next),
           .note = StrCat("This node restarted empty. It hands its shard to the replica ",
                          NameOf(*picture.map, copies.older), ", which still holds keys.")};
 }

@@ -32,10 +32,6 @@ struct ReplicaCopies {
 };
 ReplicaCopies SurveyReplicas(const ClusterPicture& picture, const slots::ShardInfo& shard);
 
-// The entry that makes `replica` the primary and the only member of the in-sync set.
-ledger::PrimaryChanged HandOverTo(const ledger::View& decided, const slots::ShardInfo& shard,
-                                  const slots::NodeId& replica);
-
 // The step machine of a node that keeps no data files. A node that keeps files does not run it,
 // because its missing files may still be restored.
 class EmptyPrimary {

@@ -16,13 +16,13 @@ using ::testing::HasSubstr;
 
 using test_ids::Node;
 using test_ids::Shard;
-slots::LogId Log(char digit) { return *slots::LogId::FromHex(std::string(40, digit)); }
+slots::LogId LogOfDigit(char digit) { return *slots::LogId::FromHex(std::string(40, digit)); }
 using test_ids::Process;
 
 // Node a, whose keys are in the slots of `held_`.
 class HeldSlotsTest : public ::testing::Test {
  protected:
-  HeldSlotsTest() { Be(Log('1'), {{'a', ""}}); }
+  HeldSlotsTest() { Be(LogOfDigit('1'), {{'a', ""}}); }
 
   // The cluster of that log: each letter is a primary with the slots beside it.
   void Be(slots::LogId log, const std::vector<std::pair<char, std::string>>& primaries) {
@@ -90,17 +90,17 @@ TEST_F(HeldSlotsTest, ClaimsTheSlotsOfLoadedKeysUntilItOwnsThem) {
   EXPECT_EQ(first.claim->expected_epoch, 3u);
   EXPECT_THAT(first.note, HasSubstr("4 slots"));
   EXPECT_TRUE(Step().claim.has_value());  // It was not committed.
-  Be(Log('1'), {{'a', "5-7,16383"}});
+  Be(LogOfDigit('1'), {{'a', "5-7,16383"}});
   EXPECT_FALSE(Step().claim.has_value());
   EXPECT_EQ(machine_.claimed().ToString(), "5-7,16383");
   // Given up later on: that is the user's wish.
-  Be(Log('1'), {{'a', ""}});
+  Be(LogOfDigit('1'), {{'a', ""}});
   EXPECT_FALSE(Step().claim.has_value());
 }
 
 TEST_F(HeldSlotsTest, SaysWhichKeysBelongToOthers) {
   held_ = "1-3";
-  Be(Log('1'), {{'a', "1"}, {'b', "2-3"}});
+  Be(LogOfDigit('1'), {{'a', "1"}, {'b', "2-3"}});
   const HeldSlots::Output out = Step();
   EXPECT_FALSE(out.claim.has_value());
   EXPECT_FALSE(out.drop_copy);
@@ -118,10 +118,10 @@ TEST_F(HeldSlotsTest, WaitsUntilARestartedPrimaryLeadsItsShard) {
 
 TEST_F(HeldSlotsTest, RemovedReplicaDropsItsCopyIfThePrimaryLives) {
   held_ = "0-9";
-  Be(Log('1'), {{'a', ""}, {'b', "0-16383"}});
+  Be(LogOfDigit('1'), {{'a', ""}, {'b', "0-16383"}});
   CopyOf('b');
   EXPECT_FALSE(Step().drop_copy);
-  Be(Log('2'), {{'a', ""}});
+  Be(LogOfDigit('2'), {{'a', ""}});
   const HeldSlots::Output out = Step();
   EXPECT_TRUE(out.drop_copy);
   EXPECT_THAT(out.note, HasSubstr("100 keys"));
@@ -131,14 +131,14 @@ TEST_F(HeldSlotsTest, RemovedReplicaDropsItsCopyIfThePrimaryLives) {
 
 TEST_F(HeldSlotsTest, AnnouncesTheDropFromTheRemovalUntilTheNextStep) {
   held_ = "0-9";
-  Be(Log('1'), {{'a', ""}, {'b', "0-16383"}});
+  Be(LogOfDigit('1'), {{'a', ""}, {'b', "0-16383"}});
   CopyOf('b');
   Step();
   EXPECT_FALSE(IsAboutToDropCopy());
-  Be(Log('2'), {});  // The node has not created its own shard yet.
+  Be(LogOfDigit('2'), {});  // The node has not created its own shard yet.
   EXPECT_FALSE(Step().drop_copy);
   EXPECT_TRUE(IsAboutToDropCopy());
-  Be(Log('2'), {{'a', ""}});
+  Be(LogOfDigit('2'), {{'a', ""}});
   EXPECT_TRUE(IsAboutToDropCopy());
   EXPECT_TRUE(Step().drop_copy);
   EXPECT_FALSE(IsAboutToDropCopy());
@@ -146,11 +146,11 @@ TEST_F(HeldSlotsTest, AnnouncesTheDropFromTheRemovalUntilTheNextStep) {
 
 TEST_F(HeldSlotsTest, RemovedReplicaKeepsTheOnlyCopyAndSaysSo) {
   held_ = "0-9";
-  Be(Log('1'), {{'a', ""}, {'b', "0-16383"}});
+  Be(LogOfDigit('1'), {{'a', ""}, {'b', "0-16383"}});
   CopyOf('b');
   primary_up_ = false;
   Step();
-  Be(Log('2'), {{'a', ""}});
+  Be(LogOfDigit('2'), {{'a', ""}});
   EXPECT_FALSE(IsAboutToDropCopy());
   const HeldSlots::Output out = Step();
   EXPECT_FALSE(out.drop_copy);
@@ -160,9 +160,9 @@ TEST_F(HeldSlotsTest, RemovedReplicaKeepsTheOnlyCopyAndSaysSo) {
 TEST_F(HeldSlotsTest, NodeThatADeclaredClusterRemovedWhileItWasDownDropsItsKeys) {
   held_ = "0-9";
   declared_ = true;
-  Be(Log('1'), {{'a', "0-9"}, {'b', "10-16383"}});
+  Be(LogOfDigit('1'), {{'a', "0-9"}, {'b', "10-16383"}});
   machine_.NoteStartingMap(**slots::SlotMap::Build(view_.map));
-  Be(Log('2'), {{'a', ""}});
+  Be(LogOfDigit('2'), {{'a', ""}});
   const HeldSlots::Output out = Step();
   EXPECT_TRUE(out.drop_copy);
   EXPECT_FALSE(out.claim.has_value());
@@ -170,12 +170,12 @@ TEST_F(HeldSlotsTest, NodeThatADeclaredClusterRemovedWhileItWasDownDropsItsKeys)
 
 TEST_F(HeldSlotsTest, JoiningOrLeadingAnotherClusterIsNoRemoval) {
   held_ = "0-9";
-  Be(Log('1'), {{'a', ""}, {'b', "0-16383"}});
+  Be(LogOfDigit('1'), {{'a', ""}, {'b', "0-16383"}});
   CopyOf('b');
   Step();
   // Its log became part of another one, of which it is the last member.
-  Be(Log('2'), {{'a', "0-9"}});
-  view_.joined = {Log('1')};
+  Be(LogOfDigit('2'), {{'a', "0-9"}});
+  view_.joined = {LogOfDigit('1')};
   EXPECT_FALSE(Step().drop_copy);
   // It was removed, and has been given slots since.
   view_.joined.clear();

@@ -4,8 +4,8 @@
 #include <string>
 #include <utility>
 
-#include "node/cluster/empty_primary.h"
 #include "node/cluster/peers.h"
+#include "node/cluster/promotion.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -81,11 +81,11 @@ Step FreeReplicas(const ClusterPicture& picture, const slots::ShardInfo& shard) 
     if (IsDead(picture, id)) return ledger::MemberLeft{{id, decided.BootOf(id)}, /*forget=*/true};
   }
   if (shard.replicas.empty()) return std::nullopt;
-  const slots::NodeId& replica = shard.replicas.front();
+  const ledger::NodeBoot replica{shard.replicas.front(), decided.BootOf(shard.replicas.front())};
   const slots::ShardInfo* home = NewHome(picture);
   // The cluster needs one live primary to which the slots can go.
-  if (home == nullptr) return HandOverTo(decided, shard, replica);
-  return ledger::ReplicaAssigned{{replica, decided.BootOf(replica)}, home->id, home->epoch};
+  if (home == nullptr) return PromoteWithLoss(decided, shard, replica);
+  return ledger::ReplicaAssigned{replica, home->id, home->epoch};
 }
 
 void Continue(ClusterState& state, const Engine& engine, const slots::NodeId& node,

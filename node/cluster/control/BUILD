@@ -190,6 +190,7 @@ cc_library(
     deps = [
         ":control_facts",
         ":control_io",
+        "//node/cluster:promotion",
         "//slots:strings",
         "//slots/ledger:entry",
         "//slots/ledger:state",
@@ -506,6 +507,7 @@ cc_library(
         "//gossip/sim:network",
         "//gossip/sim:scheduler",
         "//node/cluster:in_sync",
+        "//node/cluster:promotion",
         "//node/replication:history",
         "//slots:strings",
         "@absl",
@@ -574,6 +576,7 @@ cc_test(
         ":control_sim",
         "//gossip/sim:chaos",
         "//gossip/sim:scheduler",
+        "//node/cluster:promotion",
         "//slots:strings",
         "@absl",
         "@gtest",

@@ -10,6 +10,7 @@
 #include "gossip/sim/chaos.h"
 #include "gossip/sim/seeds.h"
 #include "gtest/gtest.h"
+#include "node/cluster/promotion.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -190,12 +191,8 @@ class ControlRun {
     const slots::NodeId& who = shard->replicas[random_.Below(shard->replicas.size())];
     const ledger::NodeBoot self{who, sim_.node(host)->ledger().view().BootOf(who)};
     handed_on_ |= shard->slots;
-    const ledger::PrimaryChanged change{.shard = shard->id,
-                                        .expected_epoch = shard->epoch,
-                                        .expected_in_sync_version = shard->in_sync_version,
-                                        .primary = self,
-                                        .in_sync = {self},
-                                        .outside_set = true};
+    const ledger::PrimaryChanged change =
+        PromoteWithLoss(sim_.node(host)->ledger().view(), *shard, self);
     sim_.Propose(host, change, [this](const absl::Status& status) { takeovers_ += status.ok(); });
   }
 

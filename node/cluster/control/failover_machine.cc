@@ -3,43 +3,15 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/cluster/promotion.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {
 
-// In synced mode only members of the in-sync set have every acknowledged write (SAFETY 13). A
-// replica can also opt out with cluster-replica-no-failover.
-bool MayBePromoted(const ControlFacts& facts, const slots::ShardInfo& shard,
-                   const ledger::NodeBoot& replica) {
-  const slots::NodeInfo* node = facts.map.FindNode(replica.node);
-  if (node != nullptr && node->labels.no_failover) return false;
-  const ledger::InSyncSet* set = facts.view.FindInSync(shard.id);
-  return !set->synced || set->Has(replica);
-}
-
-// The in-sync set with which `next` starts as primary.
-//
-// Synced mode keeps the current set, except for processes that have been replaced. An unreachable
-// member, such as the old primary, may hold the last copy of acknowledged writes, because `next`
-// may have just died. If `next` is alive, it removes unreachable members itself before it
-// acknowledges a write (SAFETY 12).
-//
-// Async mode keeps only live members. A member that returns has to catch up first.
-std::vector<ledger::NodeBoot> InSyncWith(const ControlFacts& facts, const slots::ShardInfo& shard,
-                                         const ledger::NodeBoot& next) {
-  const ledger::InSyncSet& current = *facts.view.FindInSync(shard.id);
-  const auto is_alive = [&](const slots::NodeId& node) {
-    if (node == shard.primary) return false;
-    const std::optional<gossip::MemberView> seen = facts.peers.Find(node);
-    return node == facts.self || (seen.has_value() && seen->state == gossip::State::kAlive);
-  };
-  std::vector<ledger::NodeBoot> set = {next};
-  for (const ledger::NodeBoot& member : current.members) {
-    if (member.node == next.node || member.boot != facts.view.BootOf(member.node)) continue;
-    if (current.synced || is_alive(member.node)) set.push_back(member);
-  }
-  return set;
+bool IsAliveByGossip(const ControlFacts& facts, const slots::NodeId& node) {
+  const std::optional<gossip::MemberView> seen = facts.peers.Find(node);
+  return node == facts.self || (seen.has_value() && seen->state == gossip::State::kAlive);
 }
 
 }  // namespace
@@ -83,12 +55,8 @@ std::vector<ledger::PrimaryChanged> FailoverMachine::Step(const ControlFacts& fa
                                 shard.primary.ToHex(), ", is gone: its replica ",
                                 next->node.ToHex(), " is to take over"));
     proposed_.insert(shard.id);
-    promotions.push_back({.shard = shard.id,
-                          .expected_epoch = shard.epoch,
-                          .expected_in_sync_version = shard.in_sync_version,
-                          .primary = *next,
-                          .in_sync = InSyncWith(facts, shard, *next),
-                          .outside_set = !facts.view.FindInSync(shard.id)->synced});
+    const auto alive = [&](const slots::NodeId& node) { return IsAliveByGossip(facts, node); };
+    promotions.push_back(PromoteOnFailure(facts.view, shard, *next, alive));
   }
   return promotions;
 }
@@ -154,7 +122,7 @@ std::optional<ledger::NodeBoot> FailoverMachine::BestReplica(const ControlFacts&
   uint64_t highest = 0;
   for (const slots::NodeId& id : shard.replicas) {
     const slots::BootId boot = facts.view.BootOf(id);
-    if (!MayBePromoted(facts, shard, {id, boot})) continue;
+    if (!MayBePromotedUnasked(facts.view, shard, *facts.map.FindNode(id))) continue;
     uint64_t offset = 0;
     if (id == facts.self) {
       if (boot == boot_) offset = OwnOffset(facts);
@@ -214,9 +182,8 @@ ResumeOffer FailoverMachine::OfferToResume(const ControlFacts& facts) const {
       shard != nullptr && shard->primary == facts.self && shard->primary_boot != boot_;
   if (!restarted || LacksData(facts)) return {};
   if (!MayResume(facts, *shard)) return {.waits = true};
-  const ledger::NodeBoot self{facts.self, boot_};
-  return {.entry = ledger::PrimaryBooted{shard->id, shard->epoch, shard->in_sync_version, self,
-                                         InSyncWith(facts, *shard, self)}};
+  const auto alive = [&](const slots::NodeId& node) { return IsAliveByGossip(facts, node); };
+  return {.entry = ResumePrimary(facts.view, *shard, {facts.self, boot_}, alive)};
 }
 
 // A restarted primary leaves its shard to a replica, which may have writes that the primary's files
@@ -241,7 +208,7 @@ bool FailoverMachine::MayResume(const ControlFacts& facts, const slots::ShardInf
 bool FailoverMachine::NoReplicaHasMore(const ControlFacts& facts,
                                        const slots::ShardInfo& shard) const {
   return std::all_of(shard.replicas.begin(), shard.replicas.end(), [&](const slots::NodeId& id) {
-    if (!MayBePromoted(facts, shard, {id, facts.view.BootOf(id)})) return true;
+    if (!MayBePromotedUnasked(facts.view, shard, *facts.map.FindNode(id))) return true;
     const std::optional<gossip::MemberView> member = facts.peers.Find(id);
     if (!member.has_value()) return false;
     return member->state == gossip::State::kDead || OffsetOf(facts, *member) == uint64_t{0};

@@ -9,11 +9,10 @@
 // Rules (node/cluster/SAFETY.md), with T the node timeout:
 //   1   An offset or a place in the in-sync set counts only for the member's current process.
 //   3   Each entry names the epoch and the in-sync version on which it was decided.
-//   12  In synced mode the new in-sync set keeps every member whose process has not been replaced.
-//   13  In synced mode only a member of the in-sync set is promoted.
 //   14  A restarted primary leaves its shard to a replica that may have more data. A process that
 //       lacks its data never resumes. A replica without a copy is never promoted.
 //   17  The live replica with the highest offset is promoted.
+// promotion.h has rules 13 and 36: who may be promoted, and with which in-sync set.
 // The ledger enforces rules 5 and 6: it delays a promotion until the old lease has ended.
 //
 // Thread-compatible. No I/O, no clock and no randomness.

@@ -4,6 +4,8 @@
 #include <map>
 #include <utility>
 
+#include "node/cluster/peers.h"
+#include "node/cluster/promotion.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -297,6 +299,38 @@ void SyncedSim::Ask(int host) {
   }
   engine.held.push_back({engine.data.log.size(), request});
   Release(host);
+}
+
+// --- Operators. ---
+
+void SyncedSim::Promote(int proposer, ledger::PrimaryChanged change) {
+  if (options_.without == Without::kKeptSet) change.in_sync = {change.primary};
+  control_.Propose(proposer, change, nullptr);
+}
+
+// The primary keeps its lease and its clients, which is harder on the set than a real hand-over.
+bool SyncedSim::HandOver(int replica) {
+  const int primary = Serving();
+  if (primary < 0 || primary == replica || control_.node(replica) == nullptr) return false;
+  const ClusterPicture& picture = *engines_[primary].picture;
+  const slots::ShardInfo& shard = *picture.map->ShardOf(control_.IdOf(primary));
+  const ledger::NodeBoot next{control_.IdOf(replica), control_.BootOf(replica)};
+  if (!MayBePromoted(*picture.decided, shard, next)) return false;
+  const auto is_up = [&](const slots::NodeId& node) { return !IsDead(picture, node); };
+  Promote(primary, PromoteOnRequest(*picture.decided, shard, next, is_up));
+  return true;
+}
+
+bool SyncedSim::Force(int replica) {
+  if (control_.node(replica) == nullptr || !control_.hosts().IsRunning(replica)) return false;
+  Look(replica);
+  const Engine& engine = engines_[replica];
+  const slots::ShardInfo* shard = engine.picture->map->ShardOf(control_.IdOf(replica));
+  if (shard == nullptr || engine.primary || !engine.copied) return false;
+  const ledger::NodeBoot next{control_.IdOf(replica), control_.BootOf(replica)};
+  if (!MayBePromoted(*engine.picture->decided, *shard, next)) return false;
+  Promote(replica, PromoteByForce(*engine.picture->decided, *shard, next));
+  return true;
 }
 
 // --- The course of a run. ---

@@ -1,5 +1,5 @@
 // Shards in synced mode on a simulated cluster, with clients: what may happen to them, and what
-// must hold of what their clients were told (SAFETY 1, 7, 11 to 16, 18).
+// must hold of what their clients were told (SAFETY 1, 7, 11 to 16, 18, 36).
 //
 // ControlSim's control nodes decide; beside each stands a small engine of this file's own: a log of
 // writes to some keys, replicated by asking the primary for what is missing, the real in-sync
@@ -33,6 +33,7 @@ enum class Without : uint8_t {
   kSet = 3,               // 13: the ledger is not told that only members may be promoted.
   kLease = 4,             // 7, 16: who was a primary goes on until it hears otherwise.
   kTail = 5,              // 15: who was a primary keeps what the new history does not contain.
+  kKeptSet = 6,  // 36: a promotion that an operator asks for leaves its replica alone in the set.
 };
 
 struct SyncedSimOptions {
@@ -73,6 +74,10 @@ class SyncedSim {
   bool MayCrash(int host);
   // A replica can go on no more from where it is: what comes next is not kept for it any more.
   void LosePlace(int host);
+  // The two promotions of `replica` that an operator can ask for. In a hand-over the serving
+  // primary proposes it, and with FORCE the replica does. False if the proposer's checks refuse.
+  bool HandOver(int replica);
+  bool Force(int replica);
   // The host that serves `shard` as primary with enough copies; -1: none does. Zero is any shard.
   int Serving(const slots::ShardId& shard = {});
   // Checks the shard of `primary`. Findings go to the scheduler's status.
@@ -141,6 +146,7 @@ class SyncedSim {
   void OnPull(int from, int host, const Message& pull);
   void OnPush(int from, int host, const Message& push);
   void Propose(int host, const ledger::Change& change);
+  void Promote(int proposer, ledger::PrimaryChanged change);
   bool OthersLive(int host, const std::vector<ledger::NodeBoot>& set) const;
   bool OthersLiveAfterChanges(int host, const slots::ShardInfo& shard) const;
   InSync::Decided DecidedBy(int host) const;

@@ -56,8 +56,9 @@ sim::ChaosOptions SyncedChaosOf(SyncedSim& sim) {
   return chaos;
 }
 
-// The whole course; what was found is in the scheduler's status.
-void RunOne(SyncedSim& sim, uint64_t seed) {
+// The whole course; what was found is in the scheduler's status. `with_operator`: somebody asks for
+// promotions between the faults.
+void RunOne(SyncedSim& sim, uint64_t seed, bool with_operator = false) {
   sim::Random random(seed + 7777);
   sim::Scheduler& scheduler = sim.scheduler();
   if (!sim.Form()) return scheduler.Fail("the cluster was not formed");
@@ -69,6 +70,10 @@ void RunOne(SyncedSim& sim, uint64_t seed) {
   chaos.Begin();
   while (scheduler.now() < end && scheduler.status().ok()) {
     sim.LosePlace(static_cast<int>(random.Below(static_cast<uint64_t>(sim.control().size()))));
+    if (with_operator) {
+      const int host = static_cast<int>(random.Below(3));  // These hosts are always in the shard.
+      random.Percent(50) ? sim.HandOver(host) : sim.Force(host);
+    }
     scheduler.RunFor(absl::Milliseconds(random.Below(10'000)));
   }
   chaos.Heal();
@@ -95,7 +100,7 @@ TEST_P(SyncedSimPart, Safety11To16WhatClientsWereToldHoldsWhateverHappens) {
   uint64_t reads = 0;
   for (uint64_t seed = seeds.first + GetParam(); seed < seeds.end(); seed += kSyncedParts) {
     SyncedSim sim(SyncedOptionsOf(seed, Without::kNothing));
-    RunOne(sim, seed);
+    RunOne(sim, seed, /*with_operator=*/seed % 3 == 0);
     const absl::Status status = sim.scheduler().status();
     ASSERT_TRUE(status.ok()) << "seed " << seed << ": " << status << "\n" << sim.Describe();
     acknowledged += sim.acknowledged();
@@ -324,6 +329,30 @@ TEST(SyncedSimRules, Safety12WhoWasCutOffGoesOnIfItsSuccessorDiesUnnoticed) {
     EXPECT_TRUE(CheckOnceServed(sim).ok());
     EXPECT_EQ(sim.Serving(), 0);
   }
+}
+
+// An operator promotes a replica, which dies for good as soon as the entry is under way.
+absl::Status SuccessorDies(uint64_t seed, Without without) {
+  SyncedSimOptions options;
+  options.control.seed = seed;
+  options.without = without;
+  SyncedSim sim(options);
+  EXPECT_TRUE(sim.Form());
+  LoadFor(sim, absl::Seconds(1));
+  EXPECT_TRUE(seed % 2 == 0 ? sim.HandOver(1) : sim.Force(1));
+  const slots::NodeId successor = sim.control().IdOf(1);
+  EXPECT_TRUE(sim.scheduler().RunUntil(
+      [&] { return sim.control().node(2)->map().ShardOf(successor)->primary == successor; },
+      kTakenOverWithin, absl::Milliseconds(1)));
+  sim.control().CrashFor(1, absl::Minutes(5));
+  sim.scheduler().RunFor(absl::Seconds(1));
+  return CheckOnceServed(sim);
+}
+
+TEST(SyncedSimRules, Safety36TheOtherMembersGoOnIfARequestedSuccessorDies) {
+  ExpectNeedsItsRule(kNobodyServes, [](uint64_t seed, bool with_rule) {
+    return SuccessorDies(seed, with_rule ? Without::kNothing : Without::kKeptSet);
+  });
 }
 
 TEST(SyncedSimRules, Safety07And16APrimaryWithoutALeaseAnswersWithWhatIsOld) {
