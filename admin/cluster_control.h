@@ -93,6 +93,9 @@ class ClusterControl {
   // is refused.
   virtual absl::Status Meet(const std::string& host, uint16_t port, uint16_t bus_port,
                             absl::Duration timeout) = 0;
+  // Returns once every live member refuses bus callers without the cluster's secret, or at once if
+  // clients need no password. UNIMPLEMENTED while a member is too old to agree on a secret.
+  virtual absl::Status CloseBus(absl::Duration timeout) = 0;
   // Takes a member without slots out of the cluster for good.
   virtual absl::Status Forget(const slots::NodeId& node, absl::Duration timeout) = 0;
   // Frees the slots of a dead primary, and removes or reassigns its replicas. Their data is lost.

@@ -188,6 +188,12 @@ class FakeControl : public ClusterControl {
     return absl::OkStatus();
   }
 
+  absl::Status CloseBus(absl::Duration) override {
+    absl::MutexLock lock(&mu_);
+    closed_members_ = data_.nodes.size();
+    return closing_;
+  }
+
   absl::Status Forget(const slots::NodeId& id, absl::Duration) override {
     absl::MutexLock lock(&mu_);
     std::erase_if(data_.nodes, [&](const slots::NodeInfo& node) { return node.id == id; });
@@ -293,6 +299,8 @@ class FakeControl : public ClusterControl {
   std::map<std::string, int> polls_left_;
   std::vector<LogEntry> logs_;
   std::vector<slots::NodeId> copied_;  // Replicas that have their primary's data.
+  absl::Status closing_;               // The outcome of CloseBus.
+  size_t closed_members_ = 0;          // The number of members at the last CloseBus.
   int polls_per_move_ = 2;
   int abort_move_ = 0;   // The move of this number is aborted.
   int unavailable_ = 0;  // So many calls fail first.

@@ -109,6 +109,7 @@ absl::Status Operations::AddNode(const NodeAddress& node, const std::string& rep
     return member != nullptr && (member->arbiter || !member->shard.is_zero());
   };
   if (auto status = WaitUntil("the joining", is_member); !status.ok()) return status;
+  if (auto status = CloseBus(); !status.ok()) return status;
   if (!shard.has_value()) {
     Report("done",
            StrCat(ToText(node), " is a member; it owns no slots yet (next: slotmesh rebalance)"),

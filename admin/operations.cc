@@ -144,6 +144,15 @@ absl::Status Operations::Join(const NodeAddress& node) {
   }
 }
 
+absl::Status Operations::CloseBus() {
+  const absl::Status status = control_.CloseBus(kSettleTimeout);
+  if (status.ok()) return status;
+  const std::string open = "the cluster's bus is still open to callers without a password. ";
+  if (!absl::IsUnimplemented(status)) return Prefixed(status, open);
+  Report("secret", absl::StrCat("warning: ", open, status.message()));
+  return absl::OkStatus();
+}
+
 absl::StatusOr<Operations::Parts> Operations::DealOut(const std::vector<NodeAddress>& order,
                                                       int replicas) {
   const absl::StatusOr<ClusterView> view = control_.View();
@@ -213,6 +222,7 @@ absl::Status Operations::Form(const std::vector<NodeAddress>& others, int replic
   const int assigned = view->map->assigned_slots();
   const size_t known = view->map->data().nodes.size();
   if (assigned == slots::kSlotCount && known == members && view->ok && AllHaveSlots(*view->map)) {
+    if (auto status = CloseBus(); !status.ok()) return status;
     Report("done", "the cluster is formed already", true);
     return absl::OkStatus();
   }
@@ -235,6 +245,7 @@ absl::Status Operations::Form(const std::vector<NodeAddress>& others, int replic
                        [](const NodeInfo& node) { return node.arbiter || !node.shard.is_zero(); });
   });
   if (!status.ok()) return status;
+  if (status = CloseBus(); !status.ok()) return status;
   const absl::StatusOr<Parts> parts = DealOut(others, replicas);
   if (!parts.ok()) return parts.status();
   const size_t primaries = parts->placement.primaries.size();
@@ -244,6 +255,8 @@ absl::Status Operations::Form(const std::vector<NodeAddress>& others, int replic
     if (status = AssignReplicas(*parts); !status.ok()) return status;
   }
   if (status = AssignSlots(*parts); !status.ok()) return status;
+  // A node that is alone keeps its bus open until it has slots.
+  if (status = others.empty() ? CloseBus() : absl::OkStatus(); !status.ok()) return status;
   // Until the voters have settled, one node's failure could stop the cluster.
   status = WaitUntil("the forming",
                      [](const ClusterView& now) { return now.ok && VotersHaveSettled(now); });

@@ -49,8 +49,8 @@ struct NodeAddress {
 std::string ToText(const NodeAddress& address);  // "host:port"
 
 struct ProgressReport {
-  // join, assign, replicas, settle, copy, skip, plan, move, database, cancel, discard, remove,
-  // failover or done
+  // join, secret, assign, replicas, settle, copy, skip, plan, move, database, cancel, discard,
+  // remove, failover or done
   std::string phase;
   std::string text;
   int slots_done = 0;
@@ -120,6 +120,8 @@ class Operations {
 
  private:
   absl::Status Join(const NodeAddress& node);
+  // ClusterControl::CloseBus. A member of an older version causes only a warning.
+  absl::Status CloseBus();
   // The members in the order in which they are dealt out, and what each becomes.
   struct Parts {
     std::vector<slots::NodeInfo> nodes;

@@ -70,6 +70,25 @@ TEST_F(OperationsTest, FormAndAddNodeWaitUntilTheNewMemberHasItsShard) {
   }
 }
 
+TEST_F(OperationsTest, FormAndAddNodeCloseTheBusOfAllMembersOrSayThatItIsOpen) {
+  for (const bool form : {true, false}) {
+    FakeControl control(TestMapData({""}));
+    control.reachable_ = {TestMapData({"", ""}).nodes[1]};
+    const NodeAddress node{"127.0.0.1", 7001};
+    const auto run = [&] {
+      return form ? Make(control).Form({node}, 0) : Make(control).AddNode(node, "");
+    };
+    control.closing_ = absl::DeadlineExceededError("The member at a does not answer.");
+    EXPECT_THAT(Message(run()), HasSubstr("still open to callers without a password. The member"));
+    EXPECT_EQ(control.closed_members_, 2u);
+    control.closing_ = absl::UnimplementedError("The member at a runs an older version.");
+    EXPECT_EQ(run(), absl::OkStatus());
+    EXPECT_THAT(reports_,
+                testing::Contains(testing::Field(&ProgressReport::text, HasSubstr("warning: "))));
+    reports_.clear();
+  }
+}
+
 TEST_F(OperationsTest, FormGivesEachPrimaryItsReplicas) {
   FakeControl control(TestMapData({""}));
   slots::SlotMapData all = TestMapData({"", "", "", ""});

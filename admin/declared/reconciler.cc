@@ -63,7 +63,9 @@ absl::Duration Reconciler::Lay(const Declaration& declared, const ClusterView& v
   const bool waits = step.kind == LayoutStep::Kind::kWait;
   Announce(waits ? StrCat("waiting, because ", step.text) : step.text);
   if (waits || step.kind == LayoutStep::Kind::kNone) return kInterval;
-  return Finish(step.text, Perform(step));
+  // All nodes have joined, so the bus can close before the cluster has slots.
+  const absl::Status closed = may_form ? control_.CloseBus(kSettleTimeout) : absl::OkStatus();
+  return Finish(step.text, closed.ok() || absl::IsUnimplemented(closed) ? Perform(step) : closed);
 }
 
 absl::Status Reconciler::Perform(const LayoutStep& step) {

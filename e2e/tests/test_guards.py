@@ -44,6 +44,8 @@ class GuardedTest(E2eTest):
         cluster.start()
         addresses = [node.address for node in cluster.nodes]
         self.cli("create", *addresses, "--password", PASSWORD, *words)
+        if not os.environ.get("SLOTMESH_E2E_OLD_NODE"):
+            self.assertEqual([node for node in cluster.nodes if not self.refuses(node)], [])
         cluster.wait_healthy()
 
     def bus_of(self, node):
@@ -84,7 +86,6 @@ class SecretTest(GuardedTest):
     def test_the_bus_is_for_who_knows_the_password(self):
         self.form(self.cluster)
         first = self.cluster.nodes[0]
-        self.wait_closed(self.cluster.nodes)
         stranger = self.fresh_node(Node)
         self.assertTrue(self.refuses(first, "add-node", stranger.address))
         self.assertEqual(stranger.call("CLUSTER", "MEET", "127.0.0.1", first.port), "OK")
@@ -96,12 +97,38 @@ class SecretTest(GuardedTest):
         new = self.fresh_node()
         words = ("--node", first.address, "--password", PASSWORD)
         self.cli("add-node", new.address, *words)
+        self.assertTrue(self.refuses(new))
         self.cli("reshard", "--to", new.node_id(), "--slots", 10, "--yes", *words)
         another = self.fresh_node()
         run(["redis-cli", "-a", PASSWORD, "--cluster", "add-node", another.address, first.address])
         self.cluster.nodes += [new, another]
         self.cluster.wait_healthy()
         self.wait_closed(self.cluster.nodes)
+
+    def test_a_dead_member_does_not_keep_the_bus_open_and_returns(self):
+        self.addCleanup(self.cluster.close)
+        self.cluster.start()
+        nodes = self.cluster.nodes
+        run(["redis-cli", "-a", PASSWORD, "--cluster", "create", "--cluster-yes",
+             *(node.address for node in nodes)])
+        wait_until(lambda: self.cli("nodes", "--node", nodes[0].address, "--password", PASSWORD,
+                                    "-o", "json").count('"voter": true') == 3, 20, "all nodes vote")
+        nodes[2].kill()
+        self.wait_closed(nodes[:2])
+        nodes[2].start()
+        self.cluster.wait_healthy()
+        self.assertTrue(self.refuses(nodes[2]))
+
+    def test_a_declared_cluster_is_closed_before_it_serves(self):
+        self.addCleanup(self.cluster.close)
+        nodes = self.cluster.nodes
+        for i, node in enumerate(nodes):
+            node.options.update({"cluster-primaries": 3,
+                                 "cluster-announce-hostname": f"db-{i}.test",
+                                 "cluster-seeds": " ".join(seed.address for seed in nodes)})
+        self.cluster.start()
+        wait_until(lambda: nodes[0].cluster_info()["cluster_state"] == "ok", 60, "it serves")
+        self.assertEqual([node for node in nodes if not self.refuses(node)], [])
 
     def test_the_secret_outlives_a_restart_of_all_nodes(self):
         nodes = self.cluster.nodes

@@ -90,6 +90,10 @@ class Admin : public ClusterAdmin {
   absl::Status CancelMove(const std::string& id, absl::Duration timeout) override;
   absl::Status Failover(bool force, bool accept_data_loss, absl::Duration timeout) override;
   absl::Status RecoverQuorum(absl::Duration timeout) override;
+  absl::Status CloseBus(absl::Duration timeout) override {
+    return AwaitDecision([this](ClusterState&, const auto& done) { env_.close_bus(done); },
+                         timeout);
+  }
   absl::Status Restart() override;
   absl::Status Detach(absl::Duration timeout) override;
   absl::Status StartOver(absl::Duration timeout) override;

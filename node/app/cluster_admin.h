@@ -30,6 +30,8 @@ class ClusterAdmin : public admin::ClusterControl {
     std::function<admin::ClusterView()> look;
     // Makes this node's reports carry HealthReport::ordinal_limit. Engine thread.
     std::function<void(uint32_t)> report_scale_down;
+    // Begins ClusterControl::CloseBus. Engine thread.
+    std::function<void(ControlLink::Done)> close_bus;
     uint64_t seed = 0;
   };
 

@@ -88,6 +88,11 @@ void ClusterNode::MakeAdministration(uint64_t seed, slots::BootId boot) {
        .restart = env_.restart,
        .look = [this] { return Look(); },
        .report_scale_down = [this](uint32_t limit) { observer_->ReportScaleDown(limit); },
+       .close_bus =
+           [this](const ControlLink::Done& done) {
+             const bool wanted = WantsSecret(env_.engine) || auth_->asks_for_secret();
+             wanted ? driver_->CloseBus(done) : done(absl::OkStatus());
+           },
        .seed = seed});
   urgent_admin_ = std::make_unique<UrgentAdmin>(UrgentAdmin::Environment{
       .engine = env_.engine,
@@ -385,6 +390,9 @@ void ClusterNode::Tick() {
   if (const slots::ShardInfo* shard = state_->self_shard()) local.primary = shard->primary;
   local.has_keys = env_.engine.keyspace.size() > 0 || env_.engine.loading.active;
   local.wants_secret = WantsSecret(env_.engine);
+  if (!auth_->asks_for_secret() && (local.wants_secret || !state_->picture().has_majority)) {
+    local.password_proofs = ProvePasswords(env_.engine, AuthSources());
+  }
   local.has_unowned_keys = own_proposals_->HoldsUnownedKeys();
   local.fixed_voters = static_cast<size_t>(env_.engine.config.cluster_voters);
   local_ = std::move(local);

@@ -11,6 +11,7 @@ namespace {
 
 constexpr std::string_view kRequired = "required yes";
 constexpr std::string_view kNotRequired = "required no";
+constexpr std::string_view kPinned = "pinned";
 
 class DiskSecretFile : public SecretFile {
  public:
@@ -61,17 +62,18 @@ class OwnedSecretFile : public SecretFile {
 }  // namespace
 
 std::string EncodeSecretFile(const AgreedSecret& secret) {
-  return StrCat(secret.secret, "\n", secret.required ? kRequired : kNotRequired, "\n");
+  const std::string_view unrequired = secret.pinned ? kPinned : kNotRequired;
+  return StrCat(secret.secret, "\n", secret.required ? kRequired : unrequired, "\n");
 }
 
 absl::StatusOr<AgreedSecret> DecodeSecretFile(std::string_view text) {
   const std::vector<std::string> lines = absl::StrSplit(ToAbsl(text), '\n');
   const bool whole = lines.size() == 3 && lines[2].empty();
-  if (!whole || (lines[1] != kRequired && lines[1] != kNotRequired)) {
+  if (!whole || (lines[1] != kRequired && lines[1] != kNotRequired && lines[1] != kPinned)) {
     return absl::InvalidArgumentError("the file is damaged");
   }
-  AgreedSecret secret{lines[0], lines[1] == kRequired};
-  if (secret.required && secret.secret.empty()) {
+  AgreedSecret secret{lines[0], lines[1] == kRequired, lines[1] == kPinned};
+  if ((secret.required || secret.pinned) && secret.secret.empty()) {
     return absl::InvalidArgumentError("the secret is missing");
   }
   return secret;

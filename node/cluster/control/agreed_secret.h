@@ -1,8 +1,8 @@
 // The secret that the members of a cluster have agreed on, as a node keeps it.
 //
 // The file is text: a line with the secret, so that it serves as `slotmesh --secret-file`, and a
-// line that says whether it is required. It is readable by its owner alone, and replaced whole. A
-// damaged file is data loss, naming the file and what to do.
+// line that says whether it is required or pinned. It is readable by its owner alone, and replaced
+// whole. A damaged file is data loss, naming the file and what to do.
 #ifndef SLOTMESH_NODE_CLUSTER_CONTROL_AGREED_SECRET_H_
 #define SLOTMESH_NODE_CLUSTER_CONTROL_AGREED_SECRET_H_
 
@@ -19,6 +19,8 @@ namespace slotmesh::node {
 struct AgreedSecret {
   std::string secret;     // Empty: there is none.
   bool required = false;  // Callers of the bus have to prove it.
+  // The secret is not required yet, but no other one may replace it (secret_agreement.h).
+  bool pinned = false;
   friend bool operator==(const AgreedSecret&, const AgreedSecret&) = default;
 };
 

@@ -17,7 +17,9 @@ TEST(SecretFileTest, KeepsTheSecretForItsOwnerAlone) {
   auto file = OpenSecretFile(path);
   ASSERT_TRUE(file.ok()) << file.status();
   EXPECT_EQ((*file)->Load().value_or(AgreedSecret{"?", true}), AgreedSecret());
-  for (const AgreedSecret& secret : {AgreedSecret{"0123", false}, AgreedSecret{"4567", true}}) {
+  for (const AgreedSecret& secret :
+       {AgreedSecret{"0123", false}, AgreedSecret{.secret = "0123", .pinned = true},
+        AgreedSecret{"4567", true}}) {
     ASSERT_TRUE((*file)->Save(secret).ok());
     EXPECT_EQ((*OpenSecretFile(path))->Load().value_or(AgreedSecret()), secret);
   }

@@ -99,6 +99,13 @@ struct LocalState {
   // node, and while the replica loads data.
   std::optional<uint64_t> held_keys = std::nullopt;
   size_t fixed_voters = 0;  // The directive cluster-voters.
+  // As in MeetNode. Set only while the other members may require a secret that this node lacks.
+  std::vector<std::string> password_proofs = {};
+};
+// The members agree on a secret for the bus now (SecretAgreement::Hurry). The outcome appears in
+// ControlOutput::decided.
+struct CloseBus {
+  uint64_t ticket = 0;
 };
 // This process may serve its slots with the data that it has. Either it has loaded its files, or
 // the operator has declared their data lost (SAFETY 14).
@@ -141,7 +148,8 @@ struct Resolved {
 using ControlInput =
     std::variant<TimePassed, FrameCame, LinkChanged, AskedBy, Answered, ProposeChange,
                  ChangeLibraries, MeetNode, ResetNode, LocalState, DataAccepted, LeaseGivenUp,
-                 RecoverQuorum, AnnounceSelf, EngineSilent, SetHints, Resolved, PeerRefused>;
+                 RecoverQuorum, AnnounceSelf, EngineSilent, SetHints, Resolved, PeerRefused,
+                 CloseBus>;
 
 // The driver performs these effects in field order.
 struct ControlOutput {

@@ -206,7 +206,8 @@ absl::Status ControlNode::On(const AskedBy& input, ControlOutput* out) {
   if (input.method == kAskHello || input.method == kAskMeet || input.method == kAskJoin) {
     return Perform(membership_.OnAsked(Facts(), input, out), out);
   }
-  if (input.method == kAskSecret || input.method == kAskIntroduce) {
+  if (input.method == kAskSecret || input.method == kAskPinSecret ||
+      input.method == kAskIntroduce) {
     return AnswerAboutSecret(input, out);
   }
   if (input.method == kAskStanding || input.method == kAskRecover) {

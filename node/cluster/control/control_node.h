@@ -196,8 +196,10 @@ class ControlNode {
 
   // control_secret.cc
   SecretAgreement::Own SecretOwn() const;
+  std::vector<slots::NodeId> AbsentMembers() const;
   absl::Status OpenSecret(ControlOutput* out);
   absl::Status AnswerAboutSecret(const AskedBy& input, ControlOutput* out);
+  absl::Status On(const CloseBus& input, ControlOutput* out);
   void MindSecret(ControlOutput* out);
   void NoteSecretDisk(const absl::Status& disk, ControlOutput* out) const;
 

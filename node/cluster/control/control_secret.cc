@@ -25,15 +25,39 @@ SecretAgreement::Own ControlNode::SecretOwn() const {
           .leads = leadership.settled,
           .bare = membership_.IsBare(Facts()),
           .joining = membership_.joining(),
-          .wanted = local_.wants_secret};
+          .wanted = local_.wants_secret,
+          .cut_off = !has_majority(),
+          .absent = AbsentMembers(),
+          .peers = membership_.peers(),
+          .proofs = local_.password_proofs};
+}
+
+std::vector<slots::NodeId> ControlNode::AbsentMembers() const {
+  std::vector<slots::NodeId> absent;
+  for (uint32_t i = 0; i < reports_.size(); ++i) {
+    const gossip::MemberView member = reports_.At(i);
+    if (member.member->id == self()) continue;
+    if (member.heard != nullptr && member.heard->beat.protocol < kPinSecretSince) return {};
+    if (member.state == gossip::State::kDead) absent.push_back(member.member->id);
+  }
+  return absent;
+}
+
+absl::Status ControlNode::On(const CloseBus& input, ControlOutput* out) {
+  if (secrets_ == nullptr) {
+    out->decided.push_back({input.ticket, absl::OkStatus()});
+  } else {
+    secrets_->Hurry(input.ticket, now_);
+  }
+  return absl::OkStatus();
 }
 
 absl::Status ControlNode::AnswerAboutSecret(const AskedBy& input, ControlOutput* out) {
   absl::Status disk;
-  absl::StatusOr<std::string> answer =
-      absl::FailedPreconditionError("this node's cluster-secret is configured");
-  if (secrets_ != nullptr && input.method == kAskSecret) {
-    answer = secrets_->AnswerRequest(SecretOwn(), now_, input.payload, &disk);
+  absl::StatusOr<std::string> answer = absl::FailedPreconditionError(kSecretIsConfigured);
+  if (secrets_ != nullptr && input.method != kAskIntroduce) {
+    const bool pinned = input.method == kAskPinSecret;
+    answer = secrets_->AnswerRequest(SecretOwn(), now_, input.payload, pinned, &disk);
   } else if (secrets_ != nullptr) {
     answer = secrets_->AnswerIntroduction(SecretOwn(), input.payload, input.proven, &disk);
   }
@@ -60,6 +84,7 @@ void ControlNode::MindSecret(ControlOutput* out) {
     }
     for (std::string& note : done.notes) out->notes.push_back(std::move(note));
     for (std::string& warning : done.warnings) out->warnings.push_back(std::move(warning));
+    for (auto& [ticket, status] : done.hurried) out->decided.push_back({ticket, std::move(status)});
   }
   if (secrets_->secret() != told_secret_) out->secret = told_secret_ = secrets_->secret();
 }

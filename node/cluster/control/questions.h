@@ -26,6 +26,9 @@ inline constexpr std::string_view kAskJoin = "join";    // JoinRequest -> JoinAn
 // Both since protocol 3; secret_agreement.h says what they are for.
 inline constexpr std::string_view kAskSecret = "secret";        // SecretRequest -> SecretAnswer
 inline constexpr std::string_view kAskIntroduce = "introduce";  // Introduction -> Introduced
+// As kAskSecret, from a node that has pinned its secret.
+inline constexpr std::string_view kAskPinSecret = "pin-secret";
+inline constexpr uint32_t kPinSecretSince = 4;  // The protocol version that brought it.
 
 // Members that an answer names, voters first.
 inline constexpr size_t kNamedPeersMax = 64;

@@ -27,13 +27,26 @@ bool IsBetter(const AgreedSecret& a, const AgreedSecret& b) {
   return a.required != b.required ? a.required : a.required && a.secret < b.secret;
 }
 
+// Of two secrets that are not required: true if a node that has `own` takes `offered` instead.
+bool Replaces(const AgreedSecret& offered, const AgreedSecret& own) {
+  return own.secret.empty() || (!own.pinned && (offered.pinned || offered.secret < own.secret));
+}
+
+bool IsAbsent(const SecretAgreement::Own& own, const slots::NodeId& node) {
+  return std::find(own.absent.begin(), own.absent.end(), node) != own.absent.end();
+}
+
 bool IsUsable(const AgreedSecret& secret) {
   return secret.secret.size() >= kSecretBytesMin || (secret.secret.empty() && !secret.required);
 }
 
+bool IsSilence(const absl::Status& status) {
+  return absl::IsUnavailable(status) || absl::IsDeadlineExceeded(status);
+}
+
 std::string TroubleOf(const absl::Status& status) {
   if (absl::IsUnimplemented(status)) return "runs an older version of slotmesh";
-  if (absl::IsUnavailable(status) || absl::IsDeadlineExceeded(status)) return "does not answer";
+  if (IsSilence(status)) return "does not answer";
   return StrCat("says: ", ToStd(status.message()));
 }
 
@@ -74,14 +87,16 @@ absl::Status SecretAgreement::Step(const Own& own, absl::Time now, uint64_t* nex
   next_ = now + kTick;
   std::move(notes_.begin(), notes_.end(), std::back_inserter(out->notes));
   notes_.clear();
+  Fetch(own, now, next_ask, out);
+  EndHurries(own, now, out);
   if (own.view->members.empty()) return absl::OkStatus();  // Its log is just beginning.
   NoteChanges(own, now);
-  if (own.bare && secret_.required) {
+  if (own.bare && (secret_.required || secret_.pinned)) {
     const absl::Status opened = Take({secret_.secret, false});
     if (!opened.ok()) return TryLater(now, opened);
   }
   AskToMeet(own, now, next_ask, out);
-  if (own.leads) {
+  if (own.leads || !hurries_.empty()) {
     const absl::Status led = Lead(own, now, next_ask, out);
     if (!led.ok()) return TryLater(now, led);
   } else {
@@ -103,7 +118,8 @@ absl::Status SecretAgreement::Lead(const Own& own, absl::Time now, uint64_t* nex
   }
   if (!secret_.required) {
     const bool wanted = own.wanted || now < wanted_until_;
-    if (own.bare || !wanted || now - quiet_since_ < kQuiet) return absl::OkStatus();
+    const bool due = !hurries_.empty() || (wanted && now - quiet_since_ >= kQuiet);
+    if (own.bare || !due) return absl::OkStatus();
     if (secret_.secret.empty()) {
       absl::Status made = Take({make_secret_(), false});
       if (!made.ok()) return made;
@@ -112,7 +128,10 @@ absl::Status SecretAgreement::Lead(const Own& own, absl::Time now, uint64_t* nex
   AskMembers(own, now, next_ask, out);
   const bool busy = own.joining || !own.view->moves.empty() || own.view->seal.has_value();
   if (secret_.required || busy || !AllConfirmed(own, now)) return absl::OkStatus();
-  return Require(own, out);
+  if (secret_.pinned) return MajorityConfirmed(own) ? Require(own, out) : absl::OkStatus();
+  if (own.absent.empty()) return Require(own, out);
+  // Only the ledger's leader has heard the version of every live member.
+  return own.leads ? Take({.secret = secret_.secret, .pinned = true}) : absl::OkStatus();
 }
 
 absl::Status SecretAgreement::Require(const Own& own, Output* out) {
@@ -124,7 +143,19 @@ absl::Status SecretAgreement::Require(const Own& own, Output* out) {
   out->notes.push_back(
       "The members of this cluster have agreed on a secret. The cluster's bus refuses callers that "
       "do not prove it; tools get it from any member with the password of an administrator.");
+  for (const slots::NodeInfo& node : own.view->map.nodes) {
+    if (!IsAbsent(own, node.id)) continue;
+    out->warnings.push_back(
+        StrCat("The member at ", BusAddress(node),
+               " is down and may lack the cluster's secret. When it returns, it fetches the secret "
+               "with its own password. If it cannot, send CLUSTER MEET with its address to a live "
+               "member."));
+  }
   return absl::OkStatus();
+}
+
+std::string SecretAgreement::Method() const {
+  return std::string(secret_.pinned ? kAskPinSecret : kAskSecret);
 }
 
 SecretRequest SecretAgreement::RequestTo(const Own& own) const {
@@ -141,15 +172,30 @@ void SecretAgreement::AskMembers(const Own& own, absl::Time now, uint64_t* next_
   for (const auto& [node, member] : members_) open += member.ask != 0 ? 1 : 0;
   for (const slots::NodeInfo& node : own.view->map.nodes) {
     if (open >= kAsksMax) return;
-    if (node.id == own.self) continue;
+    if (node.id == own.self || IsAbsent(own, node.id)) continue;
     Member& member = members_[node.id];
     const bool confirmed = member.confirmed != absl::InfinitePast();
     if (confirmed || member.ask != 0 || now < member.ask_at) continue;
     member.ask = ++*next_ask;
     ++open;
-    out->asks.push_back(
-        {member.ask, BusAddress(node), std::string(kAskSecret), Encode(RequestTo(own)), node.id});
+    out->asks.push_back({member.ask, BusAddress(node), Method(), Encode(RequestTo(own)), node.id});
   }
+}
+
+// A member that has pinned another secret never confirms this one. It fetches it later.
+bool SecretAgreement::IsAwaited(const Own& own, const slots::NodeId& node) {
+  if (node == own.self || IsAbsent(own, node)) return false;
+  const Member& member = members_[node];
+  return secret_.required ? !member.cannot_confirm : !(secret_.pinned && member.differs);
+}
+
+// At most one secret can be pinned by a majority of the voters.
+bool SecretAgreement::MajorityConfirmed(const Own& own) {
+  const std::vector<slots::NodeId>& voters = own.view->voters;
+  const auto confirmed = std::count_if(voters.begin(), voters.end(), [&](const slots::NodeId& id) {
+    return id == own.self || members_[id].confirmed != absl::InfinitePast();
+  });
+  return 2 * static_cast<size_t>(confirmed) > voters.size();
 }
 
 // Confirmations that have become old by the time the last one comes are asked for again.
@@ -157,7 +203,7 @@ bool SecretAgreement::AllConfirmed(const Own& own, absl::Time now) {
   bool all = true;
   bool fresh = true;
   for (const slots::NodeInfo& node : own.view->map.nodes) {
-    if (node.id == own.self) continue;
+    if (!IsAwaited(own, node.id)) continue;
     const absl::Time confirmed = members_[node.id].confirmed;
     all = all && confirmed != absl::InfinitePast();
     fresh = fresh && now - confirmed < kFresh;
@@ -175,6 +221,10 @@ absl::Status SecretAgreement::OnMember(const slots::NodeId& node, const Own& own
   member.ask = 0;
   const absl::StatusOr<SecretAnswer> said =
       answer.ok() ? DecodeSecretAnswer(*answer) : answer.status();
+  member.too_old = absl::IsUnimplemented(said.status());
+  member.cannot_confirm =
+      member.too_old || IsSilence(said.status()) || said.status().message() == kSecretIsConfigured;
+  member.differs = said.ok() && !said->kept;
   if (said.ok() && said->kept && said->required && !secret_.required) {
     return Take({secret_.secret, true});  // An earlier leader had come that far.
   }
@@ -184,9 +234,10 @@ absl::Status SecretAgreement::OnMember(const slots::NodeId& node, const Own& own
     member.pause = kRetry;
     member.trouble.clear();
     had_it_.insert(node);
+    if (!hurries_.empty()) next_ = absl::InfinitePast();
     return absl::OkStatus();
   }
-  member.ask_at = now + member.pause;
+  member.ask_at = now + (hurries_.empty() ? member.pause : kTick);
   member.pause = std::min(2 * member.pause, kRetryMax);
   member.trouble = !said.ok()      ? TroubleOf(said.status())
                    : said->joining ? "is just joining another cluster"
@@ -198,7 +249,69 @@ absl::Status SecretAgreement::OnMember(const slots::NodeId& node, const Own& own
   return absl::OkStatus();
 }
 
+void SecretAgreement::Hurry(uint64_t ticket, absl::Time now) {
+  hurries_[ticket] = now + kHurryFor;
+  wanted_until_ = now + kWantedFor;
+  for (auto& [node, member] : members_) member.ask_at = absl::InfinitePast();
+  next_ = absl::InfinitePast();
+}
+
+void SecretAgreement::EndHurries(const Own& own, absl::Time now, Output* out) {
+  if (hurries_.empty()) return;
+  bool closed = secret_.required && !own.view->members.empty();
+  bool too_old = false;
+  for (const slots::NodeInfo& node : own.view->map.nodes) {
+    if (!IsAwaited(own, node.id)) continue;
+    closed = closed && members_[node.id].confirmed != absl::InfinitePast();
+    too_old = too_old || members_[node.id].too_old;
+  }
+  std::erase_if(hurries_, [&](const auto& hurry) {
+    const auto& [ticket, deadline] = hurry;
+    if (closed || own.bare) {
+      out->hurried.emplace_back(ticket, absl::OkStatus());
+    } else if (too_old) {
+      out->hurried.emplace_back(ticket, absl::UnimplementedError(WhyOpen(own)));
+    } else if (now >= deadline) {
+      out->hurried.emplace_back(ticket, absl::DeadlineExceededError(WhyOpen(own)));
+    } else {
+      return false;
+    }
+    return true;
+  });
+}
+
 // --- The others.
+
+// Asks the members in turn whether they have begun to require a secret without this node.
+void SecretAgreement::Fetch(const Own& own, absl::Time now, uint64_t* next_ask, Output* out) {
+  const bool may_lack_it = !secret_.required && !IsAlone(own) && (own.wanted || own.cut_off);
+  if (!may_lack_it || own.peers.empty() || fetch_ != 0 || now < fetch_at_) return;
+  const KnownPeer& peer = own.peers[fetches_++ % own.peers.size()];
+  if (peer.node == own.self) return;
+  fetch_ = ++*next_ask;
+  // `alone` keeps a stranger that has taken the peer's address from opening its bus for this node.
+  const Introduction introduction{
+      .log = own.log, .alone = true, .proofs = {own.proofs.begin(), own.proofs.end()}};
+  out->asks.push_back(
+      {fetch_, peer.address, std::string(kAskIntroduce), Encode(introduction), peer.node});
+}
+
+absl::Status SecretAgreement::OnFetched(absl::Time now, const absl::StatusOr<std::string>& answer) {
+  fetch_ = 0;
+  const bool refused = absl::IsUnauthenticated(answer.status());
+  fetch_at_ = now + (answer.ok() || refused ? kTellEvery : kRetry);
+  if (refused && !std::exchange(fetch_refusal_noted_, true)) {
+    Note(
+        "The other members require a secret that they agreed on without this node, and they accept "
+        "none of its passwords. Set masterauth here to the password of a user who may run CONFIG "
+        "there, or send CLUSTER MEET with this node's address to one of them.");
+  }
+  if (!answer.ok() || secret_.required) return absl::OkStatus();
+  const absl::StatusOr<Introduced> theirs = DecodeIntroduced(*answer);
+  if (!theirs.ok() || !theirs->secret.required || !IsUsable(theirs->secret))
+    return absl::OkStatus();
+  return Take(theirs->secret);
+}
 
 void SecretAgreement::TellLeader(const Own& own, absl::Time now, uint64_t* next_ask, Output* out) {
   const bool wanted = own.wanted || now < wanted_until_;
@@ -215,12 +328,11 @@ void SecretAgreement::TellLeader(const Own& own, absl::Time now, uint64_t* next_
   request.wanted = wanted;
   if (!mine_is_better_) request.secret.clear();
   told_ = ++*next_ask;
-  out->asks.push_back(
-      {told_, BusAddress(*leader), std::string(kAskSecret), Encode(request), leader->id});
+  out->asks.push_back({told_, BusAddress(*leader), Method(), Encode(request), leader->id});
 }
 
 absl::StatusOr<std::string> SecretAgreement::AnswerRequest(const Own& own, absl::Time now,
-                                                           std::string_view payload,
+                                                           std::string_view payload, bool pinned,
                                                            absl::Status* disk) {
   const absl::StatusOr<SecretRequest> request = DecodeSecretRequest(payload);
   if (!request.ok()) return request.status();
@@ -230,8 +342,9 @@ absl::StatusOr<std::string> SecretAgreement::AnswerRequest(const Own& own, absl:
   }
   if (request->wanted) wanted_until_ = now + kWantedFor;
   if (!secret_.required && !request->secret.empty()) {
-    if (secret_.secret.empty() || request->secret < secret_.secret) {
-      *disk = Take({request->secret, false});
+    const AgreedSecret offered{.secret = request->secret, .pinned = pinned};
+    if (Replaces(offered, secret_)) {
+      *disk = Take(offered);
       if (!disk->ok()) return *disk;
       mine_is_better_ = false;
     } else {
@@ -253,6 +366,10 @@ absl::StatusOr<std::string> SecretAgreement::AnswerRequest(const Own& own, absl:
 bool SecretAgreement::OnAnswer(const Own& own, absl::Time now, uint64_t ask,
                                const absl::StatusOr<std::string>& answer, absl::Status* disk) {
   if (ask == 0) return false;
+  if (ask == fetch_) {
+    *disk = OnFetched(now, answer);
+    return true;
+  }
   if (ask == told_) {
     told_ = 0;
     const absl::StatusOr<SecretAnswer> said =
@@ -379,21 +496,22 @@ absl::Status SecretAgreement::Compare(Meeting& meeting, const Own& own, const In
 
 // --- For the operator.
 
+std::string SecretAgreement::WhyOpen(const Own& own) const {
+  for (const slots::NodeInfo& node : own.view->map.nodes) {
+    const auto member = members_.find(node.id);
+    if (member == members_.end() || member->second.trouble.empty()) continue;
+    return StrCat("The member at ", BusAddress(node), " ", member->second.trouble, ".");
+  }
+  return "The members wait until nodes no longer come, go or restart and no slots move.";
+}
+
 void SecretAgreement::Warn(const Own& own, absl::Time now, Output* out) {
   const bool open = own.wanted && !own.bare && !secret_.required;
   open_since_ = open ? std::min(open_since_, now) : absl::InfiniteFuture();
   if (!open || now - open_since_ < kWarnAfter || now < warn_at_) return;
   warn_at_ = now + kWarnEvery;
-  std::string reason = "The log of the ledger's leader says what they wait for.";
-  if (own.leads) {
-    reason = "They wait until nodes no longer come, go or restart and no slots move.";
-    for (const slots::NodeInfo& node : own.view->map.nodes) {
-      const auto member = members_.find(node.id);
-      if (member == members_.end() || member->second.trouble.empty()) continue;
-      reason = StrCat("The member at ", BusAddress(node), " ", member->second.trouble, ".");
-      break;
-    }
-  }
+  const std::string reason =
+      own.leads ? WhyOpen(own) : "The log of the ledger's leader says what they wait for.";
   out->warnings.push_back(
       StrCat("Whoever reaches the cluster's bus administers the cluster without a password, until "
              "its members have agreed on a secret. ",

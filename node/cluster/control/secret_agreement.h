@@ -5,12 +5,19 @@
 // agree on a random secret, and then ask every caller for it:
 //   1. The ledger's leader gives a secret to all members (SecretRequest). They keep it in a file,
 //      prove it in their own calls, but ask nobody for it yet. Members that run an older version do
-//      not know the question, and members that are away do not answer: the cluster waits for them.
-//   2. Once every member has it, and the members and their processes have been the same for kQuiet,
-//      the leader asks callers for it, and tells the others to do the same. So nobody who was a
-//      member is ever turned away, not after a restart of all nodes either.
+//      not know the question, and the cluster waits for them.
+//   2. Once every member has it, the leader asks callers for it, and tells the others to do the
+//      same.
+// The leader starts when the members and their processes have been the same for kQuiet, because
+// more nodes may be about to join. A node that knows better (Hurry) acts as the leader at once.
 // Two leaders may each have made a secret: members keep the smaller one, and a secret that all have
 // confirmed is therefore the smallest there is.
+//
+// Dead members do not keep the bus open. One of them may hold a smaller secret, so the leader first
+// pins the secret that all live members have. A pinned secret replaces any other, and no other
+// replaces it. The leader requires it once a majority of the voters has pinned it. A member that
+// returns fetches it with a password, because a required secret is never sent to the address of a
+// dead member.
 //
 // Who joins gets the secret by an Introduction, when an operator tells one node to meet another: a
 // member that is told to meet a node gives it the secret. A node that is told to meet a member
@@ -30,6 +37,7 @@
 #include <functional>
 #include <map>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -45,6 +53,9 @@
 
 namespace slotmesh::node {
 
+// The FAILED_PRECONDITION with which a node that has no SecretAgreement answers its questions.
+inline constexpr char kSecretIsConfigured[] = "this node's cluster-secret is configured";
+
 class SecretAgreement {
  public:
   static constexpr size_t kAsksMax = 16;
@@ -57,6 +68,7 @@ class SecretAgreement {
   static constexpr absl::Duration kTellEvery = absl::Seconds(5);  // Questions have ended by then.
   static constexpr absl::Duration kWantedFor = absl::Seconds(30);
   static constexpr absl::Duration kIntroduceFor = absl::Seconds(60);
+  static constexpr absl::Duration kHurryFor = absl::Seconds(30);
   static constexpr absl::Duration kWarnAfter = absl::Minutes(1);
   static constexpr absl::Duration kWarnEvery = absl::Hours(1);
 
@@ -70,6 +82,12 @@ class SecretAgreement {
     bool bare = false;     // Alone, without slots and keys.
     bool joining = false;  // It is just joining another cluster.
     bool wanted = false;   // Its clients need a password.
+    bool cut_off = false;  // It reaches no majority of the voters.
+    // The members that gossip has declared dead. Empty if any member is known to lack
+    // kAskPinSecret.
+    std::vector<slots::NodeId> absent = {};
+    std::span<const KnownPeer> peers = {};     // Known even while a restarted node has no view.
+    std::span<const std::string> proofs = {};  // Of the passwords that this node knows.
   };
   struct Ask {
     uint64_t ask = 0;
@@ -82,6 +100,7 @@ class SecretAgreement {
     std::vector<Ask> asks;
     std::vector<std::string> notes;
     std::vector<std::string> warnings;
+    std::vector<std::pair<uint64_t, absl::Status>> hurried;  // Outcomes by their tickets.
   };
 
   // `make_secret` gives random text that nobody can guess. Borrows the file.
@@ -94,13 +113,18 @@ class SecretAgreement {
   absl::Status Step(const Own& own, absl::Time now, uint64_t* next_ask, Output* out);
   // An operator wants this node to join with the one at `address`.
   void Introduce(const std::string& address, std::vector<std::string> proofs, absl::Time now);
+  // Closes the bus without waiting for kQuiet. The outcome is OK once all live members require the
+  // secret, UNIMPLEMENTED if a member is too old for that, and DEADLINE_EXCEEDED after kHurryFor.
+  void Hurry(uint64_t ticket, absl::Time now);
   // False if the question was not one of this object's, or is void since the secret has changed.
   // `disk` is not OK if the file failed.
   bool OnAnswer(const Own& own, absl::Time now, uint64_t ask,
                 const absl::StatusOr<std::string>& answer, absl::Status* disk);
-  // Of another node. `proven`: it has proved the secret, or a password.
+  // Of another node. `pinned`: it has asked with kAskPinSecret. `proven`: it has proved the secret,
+  // or a password.
   absl::StatusOr<std::string> AnswerRequest(const Own& own, absl::Time now,
-                                            std::string_view payload, absl::Status* disk);
+                                            std::string_view payload, bool pinned,
+                                            absl::Status* disk);
   absl::StatusOr<std::string> AnswerIntroduction(const Own& own, std::string_view payload,
                                                  bool proven, absl::Status* disk);
 
@@ -114,7 +138,12 @@ class SecretAgreement {
     absl::Time ask_at = absl::InfinitePast();
     absl::Duration pause = kRetry;
     absl::Time confirmed = absl::InfinitePast();
-    std::string trouble;  // Why it has not confirmed, for people.
+    std::string trouble;   // Why it has not confirmed, for people.
+    bool too_old = false;  // It does not know the question.
+    // It cannot confirm a required secret, but it is no open door either: it does not answer, or it
+    // has that secret in its configuration.
+    bool cannot_confirm = false;
+    bool differs = false;  // It keeps another secret.
   };
   struct Meeting {
     std::string address;
@@ -133,6 +162,13 @@ class SecretAgreement {
   absl::Status Require(const Own& own, Output* out);
   void AskMembers(const Own& own, absl::Time now, uint64_t* next_ask, Output* out);
   bool AllConfirmed(const Own& own, absl::Time now);
+  bool IsAwaited(const Own& own, const slots::NodeId& node);
+  bool MajorityConfirmed(const Own& own);
+  std::string WhyOpen(const Own& own) const;
+  void EndHurries(const Own& own, absl::Time now, Output* out);
+  void Fetch(const Own& own, absl::Time now, uint64_t* next_ask, Output* out);
+  absl::Status OnFetched(absl::Time now, const absl::StatusOr<std::string>& answer);
+  std::string Method() const;
   void TellLeader(const Own& own, absl::Time now, uint64_t* next_ask, Output* out);
   void AskToMeet(const Own& own, absl::Time now, uint64_t* next_ask, Output* out);
   void Warn(const Own& own, absl::Time now, Output* out);
@@ -153,6 +189,12 @@ class SecretAgreement {
   std::map<slots::NodeId, Member> members_;
   std::set<slots::NodeId> had_it_;  // Members that have, or had, the required secret.
   bool led_ = false;
+  std::map<uint64_t, absl::Time> hurries_;  // The deadline of each ticket.
+
+  uint64_t fetch_ = 0;  // The open question for a secret that was agreed without this node.
+  absl::Time fetch_at_ = absl::InfinitePast();
+  size_t fetches_ = 0;
+  bool fetch_refusal_noted_ = false;
 
   slots::MapVersion seen_;
   std::vector<ledger::NodeBoot> seen_members_;

@@ -48,6 +48,7 @@ struct Host {
   std::string password = "same";
   std::vector<std::string> notes;
   std::vector<std::string> warnings;
+  std::vector<absl::Status> hurried;
   uint64_t next_ask = 0;
 
   const AgreedSecret& secret() const { return file.kept; }
@@ -80,6 +81,7 @@ class SecretAgreementTest : public testing::Test {
     const int cluster = hosts_[host].cluster;
     ledger::View& view = views_[host];
     view = {};
+    peers_[host].clear();
     view.map.version = {LogOf(cluster), 1, sequence_};
     SecretAgreement::Own own{.self = IdOfHost(host), .log = LogOf(cluster), .view = &view};
     for (size_t i = 0; i < hosts_.size(); ++i) {
@@ -88,7 +90,12 @@ class SecretAgreementTest : public testing::Test {
       view.map.nodes.emplace_back().id = IdOfHost(i);
       view.map.nodes.back().ip = StrCat(i);
       if (hosts_[i].leads) own.leader = IdOfHost(i);
+      if (!detects_failures_) continue;
+      view.voters.push_back(IdOfHost(i));
+      peers_[host].push_back({IdOfHost(i), BusAddress(InfoOf(i))});
+      if (!hosts_[i].up) own.absent.push_back(IdOfHost(i));
     }
+    own.peers = peers_[host];
     own.leads = hosts_[host].leads;
     own.bare = hosts_[host].bare && view.members.size() == 1;
     own.joining = hosts_[host].joining;
@@ -115,24 +122,27 @@ class SecretAgreementTest : public testing::Test {
     const bool known = MayTalk(asker, host);
     if (!known && !introduces) return absl::UnauthenticatedError("wrong secret");
     if (host.old) return absl::UnimplementedError("unknown question");
-    if (!introduces && required) {
+    if (required && (!introduces || detects_failures_)) {
       EXPECT_THAT(ask.payload, Not(HasSubstr(asker.secret().secret)));
     }
     absl::Status disk;
     const bool proven = known || asker.password == host.password;
     auto answer = introduces
                       ? host.agreement->AnswerIntroduction(OwnOf(to), ask.payload, proven, &disk)
-                      : host.agreement->AnswerRequest(OwnOf(to), now_, ask.payload, &disk);
+                      : host.agreement->AnswerRequest(OwnOf(to), now_, ask.payload,
+                                                      ask.method == kAskPinSecret, &disk);
     EXPECT_TRUE(disk.ok() || host.file.full);
     if (random_() % 100 < loss_percent_) return absl::DeadlineExceededError("no answer");
     return answer;
   }
 
-  // Nobody is turned away by a member of its own cluster.
+  // Nobody is turned away by a member of its own cluster. Where the cluster does not wait for dead
+  // members, no two members require different secrets.
   void Check() {
     for (const Host& a : hosts_) {
       for (const Host& b : hosts_) {
         if (a.cluster != b.cluster || !a.secret().required) continue;
+        if (detects_failures_ && !b.secret().required) continue;
         ASSERT_EQ(a.secret().secret, b.secret().secret);
       }
     }
@@ -145,6 +155,7 @@ class SecretAgreementTest : public testing::Test {
     ASSERT_TRUE(host.agreement->Step(OwnOf(i), now_, &host.next_ask, &out).ok());
     host.notes.insert(host.notes.end(), out.notes.begin(), out.notes.end());
     host.warnings.insert(host.warnings.end(), out.warnings.begin(), out.warnings.end());
+    for (const auto& [ticket, status] : out.hurried) host.hurried.push_back(status);
     const bool required = host.secret().required;
     for (const SecretAgreement::Ask& ask : out.asks) {
       const auto answer = Deliver(i, ask, required);
@@ -190,6 +201,8 @@ class SecretAgreementTest : public testing::Test {
 
   std::vector<Host> hosts_;
   std::map<size_t, ledger::View> views_;
+  std::map<size_t, std::vector<KnownPeer>> peers_;
+  bool detects_failures_ = false;  // Hosts know which members are down, and where the others are.
   std::vector<slots::BootId> boots_;
   slots::BootId boot_ = 0;
   uint64_t sequence_ = 1;
@@ -230,7 +243,7 @@ TEST_F(SecretAgreementTest, OneMemberWithAPasswordIsEnough) {
   EXPECT_TRUE(AllRequire());
 }
 
-TEST_F(SecretAgreementTest, TheClusterWaitsForOldAndAbsentMembersAndSaysSo) {
+TEST_F(SecretAgreementTest, TheClusterWaitsForOldAndSilentMembersAndSaysSo) {
   Make({0, 0, 0});
   hosts_[1].old = true;
   Run(absl::Minutes(5));
@@ -246,6 +259,70 @@ TEST_F(SecretAgreementTest, TheClusterWaitsForOldAndAbsentMembersAndSaysSo) {
   EXPECT_THAT(hosts_[0].warnings.back(), HasSubstr("The member at 1:0 does not answer"));
 
   hosts_[1].up = true;
+  Run(absl::Seconds(30));
+  EXPECT_TRUE(AllRequire());
+}
+
+TEST_F(SecretAgreementTest, AnyMemberThatIsInAHurryClosesTheBusOfAllAtOnce) {
+  Make({0, 0, 0});
+  hosts_[1].agreement->Hurry(7, now_);
+  for (int tick = 0; tick < 8 && hosts_[1].hurried.empty(); ++tick) Run(SecretAgreement::kTick);
+  EXPECT_THAT(hosts_[1].hurried, testing::ElementsAre(absl::OkStatus()));
+  EXPECT_TRUE(AllRequire());
+}
+
+TEST_F(SecretAgreementTest, AHurryThatFailsNamesTheMember) {
+  Make({0, 0, 0});
+  hosts_[2].up = false;
+  hosts_[0].agreement->Hurry(7, now_);
+  Run(SecretAgreement::kHurryFor + absl::Seconds(1));
+  hosts_[2].up = hosts_[2].old = true;
+  hosts_[0].agreement->Hurry(8, now_);
+  Run(absl::Seconds(1));
+  EXPECT_THAT(
+      hosts_[0].hurried,
+      testing::ElementsAre(
+          absl::DeadlineExceededError("The member at 2:0 does not answer."),
+          absl::UnimplementedError("The member at 2:0 runs an older version of slotmesh.")));
+}
+
+TEST_F(SecretAgreementTest, AHurryInAClosedClusterWaitsNeitherForSilentNorForOldMembers) {
+  Make({0, 0, 0, 0});
+  Run(absl::Seconds(12));
+  hosts_[2].up = false;
+  hosts_[3].old = true;
+  hosts_[1].agreement->Hurry(7, now_);
+  Run(absl::Seconds(1));
+  EXPECT_THAT(hosts_[1].hurried, testing::ElementsAre(absl::OkStatus()));
+}
+
+TEST_F(SecretAgreementTest, ADeadMemberDoesNotKeepTheBusOpenAndFetchesTheSecretWithAPassword) {
+  detects_failures_ = true;
+  Make({0, 0, 0});
+  hosts_[2].up = false;
+  Run(absl::Seconds(12));
+  EXPECT_TRUE(hosts_[0].secret().required && hosts_[1].secret().required);
+  EXPECT_THAT(hosts_[0].warnings, testing::ElementsAre(HasSubstr("The member at 2:0 is down")));
+  hosts_[2].up = true;
+  hosts_[2].password = "another";
+  Run(absl::Seconds(30));
+  EXPECT_EQ(hosts_[2].secret(), AgreedSecret());
+  EXPECT_THAT(hosts_[2].notes, testing::ElementsAre(HasSubstr("Set masterauth")));
+  hosts_[2].password = "same";
+  Run(absl::Seconds(7));
+  EXPECT_TRUE(AllRequire());
+}
+
+TEST_F(SecretAgreementTest, AReturningMemberCannotReplaceASecretThatADeadOneRequires) {
+  detects_failures_ = true;
+  Make({0, 0, 0});
+  hosts_[2].file.kept = {std::string(32, 'a'), false};  // Smaller than any that the test makes.
+  hosts_[2].up = false;
+  Start(2);
+  while (!hosts_[0].secret().required) Run(SecretAgreement::kTick);
+  ASSERT_FALSE(hosts_[1].secret().required);
+  hosts_[0].up = hosts_[0].leads = false;
+  hosts_[2].up = hosts_[2].leads = true;
   Run(absl::Seconds(30));
   EXPECT_TRUE(AllRequire());
 }
@@ -352,9 +429,12 @@ TEST_F(SecretAgreementTest, TwoClustersWithSecretsCannotJoinAndSayWhy) {
 
 // Leaders change, messages are lost, processes restart, two nodes believe to lead: Check() holds
 // after each message, and in the end all ask for one secret.
-class SecretAgreementSim : public SecretAgreementTest, public testing::WithParamInterface<int> {};
+class SecretAgreementSim : public SecretAgreementTest, public testing::WithParamInterface<int> {
+ protected:
+  void RunFaults();
+};
 
-TEST_P(SecretAgreementSim, NoMemberIsEverTurnedAway) {
+void SecretAgreementSim::RunFaults() {
   SCOPED_TRACE(testing::Message() << "seed=" << GetParam());
   random_.seed(static_cast<uint64_t>(GetParam()));
   Make({0, 0, 0, 0, 0});
@@ -386,18 +466,25 @@ TEST_P(SecretAgreementSim, NoMemberIsEverTurnedAway) {
   Run(absl::Minutes(1));
   EXPECT_TRUE(AllRequire());
 }
+
+TEST_P(SecretAgreementSim, NoMemberIsEverTurnedAway) { RunFaults(); }
+
+TEST_P(SecretAgreementSim, MembersThatSkipTheDeadNeverRequireDifferentSecrets) {
+  detects_failures_ = true;
+  RunFaults();
+}
 INSTANTIATE_TEST_SUITE_P(Seeds, SecretAgreementSim, testing::Range(0, 200));
 
 TEST_F(SecretAgreementTest, MalformedAndForeignRequestsAreRefused) {
   Make({0, 1});
   absl::Status disk;
   SecretAgreement& agreement = *hosts_[0].agreement;
-  EXPECT_FALSE(agreement.AnswerRequest(OwnOf(0), now_, "x", &disk).ok());
+  EXPECT_FALSE(agreement.AnswerRequest(OwnOf(0), now_, "x", false, &disk).ok());
   EXPECT_FALSE(agreement.AnswerIntroduction(OwnOf(0), "x", true, &disk).ok());
   const std::string secret(32, 's');
   for (const SecretRequest& bad :
        {SecretRequest{.log = LogOf(0), .secret = "short"}, {.log = LogOf(1), .secret = secret}}) {
-    EXPECT_FALSE(agreement.AnswerRequest(OwnOf(0), now_, Encode(bad), &disk).ok());
+    EXPECT_FALSE(agreement.AnswerRequest(OwnOf(0), now_, Encode(bad), false, &disk).ok());
   }
   const Introduction empty{.log = LogOf(1), .secret = {"", true}};
   EXPECT_FALSE(agreement.AnswerIntroduction(OwnOf(0), Encode(empty), true, &disk).ok());

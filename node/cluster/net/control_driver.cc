@@ -86,6 +86,7 @@ class Driver : public ControlDriver {
   void SetSeeds(const std::vector<std::string>& seeds) override {
     boost::asio::post(io_, [this, hints = directory_->Hints(seeds)] { Step(SetHints{hints}); });
   }
+  void CloseBus(Done done) override;
   absl::Status SaveNodesConf() override { return directory_->nodes_conf().Save(); }
   void EngineTurned(absl::Duration again_within) override {
     engine_due_ns_.store(env_.clock.MonotonicNanos() + absl::ToInt64Nanoseconds(again_within));
@@ -547,6 +548,12 @@ void Driver::RecoverQuorum(Done done) {
   const uint64_t ticket = ++next_proposal_;
   proposals_.emplace(ticket, std::move(done));
   boost::asio::post(io_, [this, ticket] { Step(node::RecoverQuorum{ticket}); });
+}
+
+void Driver::CloseBus(Done done) {
+  const uint64_t ticket = ++next_proposal_;
+  proposals_.emplace(ticket, std::move(done));
+  boost::asio::post(io_, [this, ticket] { Step(node::CloseBus{ticket}); });
 }
 
 void Driver::GiveUpLease(bool given_up) {

@@ -63,6 +63,8 @@ class ControlDriver : public ControlLink, public BusFaults {
   // Passes the words of cluster-seeds and the hints from the files to the member search. Call it
   // after Start, and after each change. Engine thread.
   virtual void SetSeeds(const std::vector<std::string>& seeds) = 0;
+  // `done` gets the outcome of SecretAgreement::Hurry. Engine thread.
+  virtual void CloseBus(Done done) = 0;
   // CLUSTER SAVECONFIG. Blocks until nodes.conf is on disk.
   virtual absl::Status SaveNodesConf() = 0;
   // The engine lives, and says so again within that time; or it is taken for dead (EngineSilent).
