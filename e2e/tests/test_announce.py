@@ -131,6 +131,21 @@ class AnnounceTest(E2eTest):
             replica.call("SET", "{06S}", "v")
         wait_until(lambda: replica.call("ROLE")[3] == b"connected", 20, "the replica connects")
 
+    def test_the_log_has_each_outage_and_no_loss_after_a_clean_restart(self):
+        folder = self.path(self._testMethodName)
+        (node,) = self.start([Node(self.settings, folder, {"appendonly": "yes"})])
+        self.form([node], None)
+        node.call("SET", "k", "v")
+        node.call("CLUSTER", "DELSLOTS", "0")
+        node.call("CLUSTER", "ADDSLOTS", "0")
+        self.assertRegex(node.process.log(), r"(?s)state changed: fail, because 1 slots are not "
+                                             r"assigned.*state changed: ok, after \d+ ms")
+        node.stop()
+        node.start()
+        self.wait_ok([node])
+        self.assertEqual(node.call("GET", "k"), b"v")
+        self.assertNotRegex(node.process.log(), "without the data|accept-empty|are lost")
+
     def test_a_node_comes_back_at_another_address(self):
         folder = self.path(self._testMethodName)
         kept = {"appendonly": "yes"}

@@ -539,6 +539,7 @@ cc_library(
         "//node/cluster:held_databases",
         "//node/cluster:held_slots",
         "//node/cluster:lost_shard",
+        "//node/cluster:outage_log",
         "//node/cluster:promotion",
         "//node/cluster:replica_migration",
         "//node/cluster:synced_writes",

@@ -307,18 +307,29 @@ void ClusterNode::TakePicture() {
   if (libraries_ != nullptr) libraries_->Follow();
   single_->OnPicture();
   all_nodes_->Look();
+  LogOutages();
+}
+
+void ClusterNode::LogOutages() {
+  const ClusterPicture& picture = state_->picture();
+  const int64_t now_ns = env_.engine.clock.MonotonicNanos();
+  const bool unformed = picture.Shown().assigned_slots() == 0 && picture.has_majority;
+  const OutageLog::Output out =
+      outages_.Step({.down_reason = state_->down_reason(),
+                     .lacks_lease = role_->ServesSlots() && !state_->HasLease(now_ns),
+                     .preparing = !role_->loaded() || unformed,
+                     .now_ms = now_ns / 1'000'000});
+  if (!out.warning.empty()) env_.log.Warning(out.warning);
+  if (!out.notice.empty()) env_.log.Notice(out.notice);
 }
 
 void ClusterNode::OnLoaded(bool had_files) {
   if (had_files) {
-    if (state_->IsPrimary()) {
-      env_.log.Warning(
-          "Serving this node's slots with what its files held: writes that came after them are "
-          "lost.");
-    }
     state_->link().AcceptData();
   } else if (KeepsNoFiles(env_.engine.config)) {
     own_proposals_->NoteStartWithoutPersistence();
+  } else {
+    files_missing_ = true;
   }
   StartLibraries();
   control_->SetModules(env_.modules);
@@ -395,8 +406,10 @@ void ClusterNode::Tick() {
   }
   local.has_unowned_keys = own_proposals_->HoldsUnownedKeys();
   local.fixed_voters = static_cast<size_t>(env_.engine.config.cluster_voters);
+  local.files_missing = files_missing_;
   local_ = std::move(local);
   ReportCondition();
+  LogOutages();
   state_->EndWaitForLease();
   synced_writes_->Tick();
   own_proposals_->Tick(/*has_loaded=*/role_->loaded());

@@ -36,6 +36,7 @@
 #include "node/app/urgent_admin.h"
 #include "node/cluster/all_nodes/exchange.h"
 #include "node/cluster/cluster_family.h"
+#include "node/cluster/outage_log.h"
 #include "node/cluster/pubsub/relay.h"
 #include "node/cluster/single/single_address.h"
 #include "node/config/config_store.h"
@@ -115,6 +116,7 @@ class ClusterNode : private RelayNetwork {
   void StartReconciler();
   void TakePicture();
   void ReportCondition();
+  void LogOutages();
   void RunMigrations();
   bool IsKept(uint64_t offset);
 
@@ -153,6 +155,8 @@ class ClusterNode : private RelayNetwork {
   LocalState local_;  // As the control thread last got it.
   int64_t next_busy_report_ns_ = 0;
   ClusterFamily family_;
+  OutageLog outages_;
+  bool files_missing_ = false;  // See LocalState.
   admin::Readiness readiness_;
   std::unique_ptr<DeclaredCluster> declared_;  // Null without cluster-primaries.
 };

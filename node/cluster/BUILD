@@ -177,6 +177,23 @@ cc_test(
 )
 
 cc_library(
+    name = "outage_log",
+    srcs = ["outage_log.cc"],
+    hdrs = ["outage_log.h"],
+    deps = ["//slots:strings"],
+)
+
+cc_test(
+    name = "outage_log_test",
+    size = "small",
+    srcs = ["outage_log_test.cc"],
+    deps = [
+        ":outage_log",
+        "@gtest",
+    ],
+)
+
+cc_library(
     name = "promotion",
     srcs = ["promotion.cc"],
     hdrs = ["promotion.h"],

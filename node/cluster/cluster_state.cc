@@ -210,7 +210,7 @@ void ClusterState::FindDownReason() {
         down_reason_ = StrCat("the primary of shard ", shard.id.ToHex(), " is down");
       } else if (shard.primary_boot != picture_->decided->BootOf(shard.primary)) {
         down_reason_ = StrCat("the primary of shard ", shard.id.ToHex(),
-                              " came back without the data of its slots");
+                              " has restarted and does not serve its slots yet");
       }
     }
   }

@@ -99,6 +99,8 @@ struct LocalState {
   // node, and while the replica loads data.
   std::optional<uint64_t> held_keys = std::nullopt;
   size_t fixed_voters = 0;  // The directive cluster-voters.
+  // The engine has looked for the data files that its configuration keeps, and has found none.
+  bool files_missing = false;
   // As in MeetNode. Set only while the other members may require a secret that this node lacks.
   std::vector<std::string> password_proofs = {};
 };

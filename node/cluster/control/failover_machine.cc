@@ -167,13 +167,13 @@ bool FailoverMachine::LacksData(const ControlFacts& facts) const {
 
 bool FailoverMachine::UpdateDataMissing(const ControlFacts& facts, ControlOutput* out) {
   const bool missing = LacksData(facts);
-  if (std::exchange(data_missing_, missing) == missing) return false;
-  if (missing) {
+  // The data is also missing while the engine loads it, which needs no operator.
+  if (missing && facts.local.files_missing && !std::exchange(loss_noted_, true)) {
     out->notes.push_back(
         "This node came up without the data of its slots and does not serve them. If the data is "
         "lost for good, say so with 'slotmesh accept-empty --node' and this node's address.");
   }
-  return true;
+  return std::exchange(data_missing_, missing) != missing;
 }
 
 ResumeOffer FailoverMachine::OfferToResume(const ControlFacts& facts) const {

@@ -76,7 +76,8 @@ class FailoverMachine {
   // True if an earlier process of this node served slots and this process has not accepted its
   // data.
   bool LacksData(const ControlFacts& facts) const;
-  // Updates data_missing() from LacksData. Returns true if the value has changed.
+  // Updates data_missing() from LacksData. Returns true if the value has changed. Logs advice once
+  // if the files are missing too.
   bool UpdateDataMissing(const ControlFacts& facts, ControlOutput* out);
   bool data_missing() const { return data_missing_; }
   ResumeOffer OfferToResume(const ControlFacts& facts) const;
@@ -104,6 +105,7 @@ class FailoverMachine {
   slots::NodeId lost_primary_;  // This node's primary while it is lost, otherwise zero.
   bool data_accepted_ = false;
   bool data_missing_ = false;
+  bool loss_noted_ = false;
   bool wait_noted_ = false;
 };
 

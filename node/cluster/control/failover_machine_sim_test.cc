@@ -255,6 +255,23 @@ TEST(FailoverMachineSim, Safety14RestartedPrimaryWaitsForReplicasWithMoreData) {
             5 * kNodeTimeout);
 }
 
+TEST(FailoverMachineSim, APrimaryAdvisesAcceptEmptyOnlyOnceItHasFoundNoFiles) {
+  Log log;
+  log.AddPrimary(0, 0, slots::SlotSet::Of(0, 9));
+  FailoverMachine machine({.boot = log.Restart(0), .node_timeout = kNodeTimeout}, kStart);
+  const Peers peers;
+  LocalState local;
+  ControlOutput out;
+  EXPECT_TRUE(machine.UpdateDataMissing(log.Facts(kStart, NodeOf(0), peers, local), &out));
+  EXPECT_EQ(out.notes.size(), 0u);
+  local.files_missing = true;
+  for (int i = 0; i < 2; ++i) {
+    EXPECT_FALSE(machine.UpdateDataMissing(log.Facts(kStart, NodeOf(0), peers, local), &out));
+  }
+  ASSERT_EQ(out.notes.size(), 1u);
+  EXPECT_NE(out.notes[0].find("accept-empty"), std::string::npos);
+}
+
 TEST(FailoverMachineSim, Safety14PrimaryWithoutItsDataNeverResumes) {
   EXPECT_EQ(TimeToResume({.keeps_every_write = true, .accepts_after = absl::InfiniteDuration()}),
             absl::InfiniteDuration());
