@@ -201,16 +201,18 @@ absl::Status Operations::AssignReplicas(const Parts& parts) {
 absl::Status Operations::AssignEvenly(const Parts& parts) {
   const absl::StatusOr<ClusterView> view = control_.View();
   if (!view.ok()) return view.status();
-  SlotSet owned;
-  for (const ShardInfo& shard : view->map->data().shards) owned |= shard.slots;
   std::vector<int> primaries = parts.placement.primaries;
   std::sort(primaries.begin(), primaries.end());
-  const absl::StatusOr<std::vector<SlotSet>> shares =
-      PlanCreate(static_cast<int>(primaries.size()));
+  std::vector<SlotSet> owned;
+  for (const int primary : primaries) {
+    const ShardInfo* const shard = view->map->FindShard(parts.nodes[primary].shard);
+    owned.push_back(shard == nullptr ? SlotSet() : shard->slots);
+  }
+  const absl::StatusOr<std::vector<SlotSet>> shares = PlanCreateAround(owned);
   if (!shares.ok()) return shares.status();
   std::vector<std::pair<ShardId, SlotSet>> assignments;
   for (size_t i = 0; i < primaries.size(); ++i) {
-    assignments.emplace_back(parts.nodes[primaries[i]].shard, (*shares)[i] - owned);
+    assignments.emplace_back(parts.nodes[primaries[i]].shard, (*shares)[i]);
   }
   return control_.AssignSlots(assignments, kStepTimeout);
 }

@@ -130,6 +130,23 @@ TEST_F(OperationsTest, FormLeavesSlotsWithKeysToTheirNodeAndDealsOutTheOthers) {
             slots::kSlotCount);
 }
 
+TEST_F(OperationsTest, FormFromABackupRestoresItsRanges) {
+  const std::vector<std::string> ranges = {"0-4095,15019-16383", "4096-9556", "9557-15018"};
+  FakeControl control(TestMapData({""}));
+  const slots::SlotMapData backup = TestMapData({ranges[0], ranges[1], ranges[2]});
+  control.reachable_ = {backup.nodes[1], backup.nodes[2]};
+  slots::SlotSet with_keys;
+  for (slots::Slot slot = 3; slot < slots::kSlotCount; slot += 7) with_keys.Add(slot);
+  control.Shard(TestShard(1)).slots = backup.shards[0].slots & with_keys;
+  for (const int i : {1, 2})
+    control.joining_slots_[backup.nodes[i].id] = backup.shards[i].slots & with_keys;
+  ASSERT_EQ(Make(control).Form({{"127.0.0.1", 7001}, {"127.0.0.1", 7002}}, 0), absl::OkStatus());
+  size_t count = 0;
+  for (const slots::ShardInfo& shard : control.data_.shards) count += shard.slots.Ranges().size();
+  EXPECT_EQ(count, 4u);
+  EXPECT_TRUE(control.moves_.empty());
+}
+
 TEST_F(OperationsTest, FormRefusesTooFewNodesAndNodesInUse) {
   FakeControl few(TestMapData({""}));
   few.reachable_ = {TestMapData({"", ""}).nodes[1]};

@@ -53,6 +53,11 @@ SlotSet TakeHighest(SlotSet* slots, int count) {
   return taken;
 }
 
+SlotSet TakeLowest(SlotSet* slots, int count) {
+  SlotSet kept = TakeHighest(slots, slots->count() - count);
+  return std::exchange(*slots, std::move(kept));
+}
+
 struct Account {
   ShardId shard;
   SlotSet slots;
@@ -82,8 +87,43 @@ SlotSet Unowned(const SlotMap& map) {
   return unowned;
 }
 
-// Adds `unowned` to the accounts. A slot goes to the shard that holds its keys, otherwise to a
-// shard that has fewer than it wants. REQUIRES: the accounts want all of their slots and `unowned`.
+// Gives the short runs of `*unowned` that lie between two slots of `*owned` to that set.
+void FillShortGaps(SlotSet* owned, SlotSet* unowned) {
+  for (const slots::SlotRange& gap : unowned->Ranges()) {
+    if (gap.size() > kShortGapMax || gap.first == 0 || gap.last == kSlotCount - 1) continue;
+    if (!owned->Contains(gap.first - 1) || !owned->Contains(gap.last + 1)) continue;
+    owned->AddRange(gap.first, gap.last);
+  }
+  *unowned -= *owned;
+}
+
+// Shares out a run of slots without an owner. The neighbours take what they lack of their shares,
+// each from its own end. The rest of a short run stays with a neighbour too. Returns the rest of a
+// long run.
+SlotSet GiveToNeighbours(const slots::SlotRange& gap, std::vector<Account>* accounts) {
+  const auto owner_of = [&](int slot) -> Account* {
+    if (slot < 0 || slot >= kSlotCount) return nullptr;
+    const auto found = std::ranges::find_if(*accounts, [&](const Account& each) {
+      return each.slots.Contains(static_cast<Slot>(slot));
+    });
+    return found == accounts->end() ? nullptr : &*found;
+  };
+  Account* const below = owner_of(gap.first - 1);
+  Account* const above = owner_of(gap.last + 1);
+  SlotSet rest = SlotSet::Of(gap.first, gap.last);
+  const auto need_of = [&](const Account& each) {
+    return std::clamp(-each.surplus(), 0, rest.count());
+  };
+  if (below != nullptr) below->slots |= TakeLowest(&rest, need_of(*below));
+  if (above != nullptr) above->slots |= TakeHighest(&rest, need_of(*above));
+  if (gap.size() > kShortGapMax) return rest;
+  (below != nullptr ? below : above)->slots |= rest;
+  return {};
+}
+
+// Adds `unowned` to the accounts. A slot goes to the shard that holds its keys or those of its
+// neighbours, otherwise to a shard that has fewer than it wants.
+// REQUIRES: the accounts want all of their slots and `unowned`.
 Plan AssignUnowned(SlotSet unowned, const absl::flat_hash_map<ShardId, SlotSet>& held,
                    std::vector<Account>* accounts) {
   std::vector<SlotSet> given;
@@ -92,6 +132,7 @@ Plan AssignUnowned(SlotSet unowned, const absl::flat_hash_map<ShardId, SlotSet>&
     given.push_back(own == held.end() ? SlotSet() : own->second & unowned);
     unowned -= given.back();
   }
+  for (SlotSet& with_keys : given) FillShortGaps(&with_keys, &unowned);
   Plan plan;
   for (size_t i = 0; i < given.size(); ++i) {
     Account& account = (*accounts)[i];
@@ -193,6 +234,26 @@ absl::StatusOr<std::vector<SlotSet>> PlanCreate(int primaries) {
     const int64_t last = (i + 1) * kSlotCount / primaries - 1;
     parts.push_back(SlotSet::Of(static_cast<Slot>(first), static_cast<Slot>(last)));
   }
+  return parts;
+}
+
+absl::StatusOr<std::vector<SlotSet>> PlanCreateAround(const std::vector<SlotSet>& owned) {
+  absl::StatusOr<std::vector<SlotSet>> parts = PlanCreate(static_cast<int>(owned.size()));
+  if (!parts.ok()) return parts;
+  std::vector<Account> accounts;
+  SlotSet unowned = SlotSet::Of(0, kSlotCount - 1);
+  for (size_t i = 0; i < owned.size(); ++i) {
+    accounts.push_back({ShardId(), owned[i].HashSlots(), (*parts)[i].count()});
+    unowned -= owned[i];
+  }
+  for (Account& account : accounts) FillShortGaps(&account.slots, &unowned);
+  SlotSet rest;
+  for (const slots::SlotRange& gap : unowned.Ranges()) rest |= GiveToNeighbours(gap, &accounts);
+  for (size_t i = 0; i < owned.size(); ++i) {
+    const int need = std::clamp(-accounts[i].surplus(), 0, rest.count());
+    (*parts)[i] = (accounts[i].slots | TakeLowest(&rest, need)) - owned[i];
+  }
+  CHECK(rest.empty());
   return parts;
 }
 

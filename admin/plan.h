@@ -43,6 +43,15 @@ using DownShards = absl::flat_hash_set<slots::ShardId>;
 // INVALID_ARGUMENT unless 1 <= primaries <= kSlotCount.
 absl::StatusOr<std::vector<slots::SlotSet>> PlanCreate(int primaries);
 
+// The longest run of slots without keys that always stays with the owner of a neighbouring slot.
+inline constexpr int kShortGapMax = 512;
+
+// The other hash slots that each primary gets, where primary i owns `owned[i]` already. Nodes that
+// start from a backup own only the slots with keys. The slots between those go to the same nodes,
+// so that the map has few ranges. Equals PlanCreate() if no slot is owned, and has its errors.
+absl::StatusOr<std::vector<slots::SlotSet>> PlanCreateAround(
+    const std::vector<slots::SlotSet>& owned);
+
 // A machine that is to hold a primary or a replica.
 struct Host {
   std::string ip;

@@ -42,6 +42,33 @@ TEST(PlanCreate, ThreePrimariesGetTheUsualRanges) {
   EXPECT_EQ(parts[2].ToString(), "10922-16383");
 }
 
+TEST(PlanCreateAround, EveryUnownedSlotGetsOneOwner) {
+  EXPECT_EQ(*PlanCreateAround(std::vector<SlotSet>(7)), *PlanCreate(7));
+  EXPECT_TRUE(rc::check([] {
+    std::vector<SlotSet> owned(*rc::gen::inRange(1, 6));
+    SlotSet all;
+    for (int slot = *rc::gen::inRange(0, 900); slot < kSlotCount;
+         slot += *rc::gen::inRange(300, 900)) {
+      owned[*rc::gen::inRange<size_t>(0, owned.size())].Add(static_cast<slots::Slot>(slot));
+      all.Add(static_cast<slots::Slot>(slot));
+    }
+    const std::vector<SlotSet> parts = *PlanCreateAround(owned);
+    for (const SlotSet& part : parts) {
+      RC_ASSERT(!all.Intersects(part));
+      all |= part;
+    }
+    RC_ASSERT(all.count() == kSlotCount);
+  }));
+}
+
+TEST(PlanRebalance, UnownedSlotsBetweenThoseWithKeysGoToTheSameShard) {
+  const auto map = TestMap(TestMapData({"0-5460", "5461-10921", ""}));
+  RebalanceScope scope{.assigns_unowned = true};
+  for (slots::Slot slot = 12000; slot <= 12100; slot += 2) scope.held[TestShard(1)].Add(slot);
+  const Plan plan = *PlanRebalance(*map, {}, /*threshold_percent=*/100, scope);
+  EXPECT_EQ(plan.at(0).slots.ToString(), "12000-12100");
+}
+
 TEST(PlanCreate, AnyNumberOfPrimariesCoversAllSlotsEvenly) {
   for (const int primaries : {1, 2, 3, 5, 7, 100, 1000, 16383, 16384}) {
     const auto parts = PlanCreate(primaries);
