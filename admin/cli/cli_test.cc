@@ -195,7 +195,7 @@ class DevTest : public CliTest {
   }
   void TearDown() override { Run({"dev", "down", "--wipe", "--dir", directory_}); }
   static bool Free(int port) {
-    for (const int each : {port, port + 10000}) {
+    for (const int each : {port, port + 10000, port + 20000}) {
       const int fd = socket(AF_INET, SOCK_STREAM, 0);
       sockaddr_in address{};
       address.sin_family = AF_INET;
@@ -246,6 +246,15 @@ TEST_F(DevTest, NodeThatEndsIsReportedWithItsLog) {
   EXPECT_EQ(Run(up), kExitUnreachable);
   EXPECT_THAT(err_, HasSubstr("has ended"));
   EXPECT_THAT(err_, HasSubstr("this node was told to fail"));
+  EXPECT_THAT(err_, testing::Not(HasSubstr("slotmesh check")));
+}
+
+TEST_F(DevTest, TakenSinglePortIsNamedBeforeAnyNodeStarts) {
+  const FakeNode other({.port = port_ + 20002}, TestMapData({""}));
+  EXPECT_EQ(Run(Up()), kExitFailed);
+  EXPECT_THAT(err_, HasSubstr(absl::StrCat("port ", port_ + 20002, ", the single port of node ")));
+  EXPECT_THAT(err_, HasSubstr("--port"));
+  EXPECT_FALSE(std::filesystem::exists(directory_));
 }
 
 TEST_F(DevTest, TakenPortAndStalePidFileAreTold) {

@@ -9,6 +9,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "admin/cli/advice.h"
 #include "admin/cli/process.h"
 #include "admin/cli/resp_client.h"
 #include "admin/cli/session.h"
@@ -19,6 +20,7 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr char kHost[] = "127.0.0.1";
+constexpr int kBusOffset = 10000;
 constexpr int kSinglePortOffset = 20000;
 constexpr int kHttpOffset = 30000;
 constexpr int kPortMax = 65535 - kHttpOffset;
@@ -31,6 +33,7 @@ constexpr absl::Duration kRecallMax = absl::Seconds(10);
 struct DevNode {
   int port = 0;
   std::string directory;
+  ClientLogin login = {};
   HostPort address() const { return {kHost, static_cast<uint16_t>(port)}; }
   int single_port() const { return port + kSinglePortOffset; }
   std::string log_path() const { return directory + "/node.log"; }
@@ -61,13 +64,34 @@ fs::path DirectoryOf(const DevOptions& options, const CliEnvironment& environmen
                                                 : options.directory);
 }
 
-absl::StatusOr<std::string> AskText(int port, const std::vector<std::string>& words) {
-  auto client = RespClient::Connect(kHost, static_cast<uint16_t>(port), kAskTimeout);
+absl::StatusOr<std::string> AskText(const DevNode& node, const std::vector<std::string>& words) {
+  auto client = OpenClient(node.address(), node.login, kAskTimeout, /*tls=*/nullptr);
   if (!client.ok()) return client.status();
   auto reply = client->Ask(words);
   if (!reply.ok()) return reply.status();
   if (reply->is_error()) return absl::FailedPreconditionError(reply->text);
   return reply->text;
+}
+
+// The node runs without its HTTP port, so that one may be taken.
+absl::Status CheckPorts(const DevNode& node, const DevOptions& options) {
+  if (FindDaemon(node.pid_path(), node.directory)) return absl::OkStatus();
+  const std::string arguments = absl::StrJoin(options.server_arguments, " ");
+  const auto is_taken = [&](const char* directive, int port) {
+    return !absl::StrContains(arguments, directive) && IsPortTaken(port);
+  };
+  std::string taken;
+  if (IsPortTaken(node.port)) {
+    taken = absl::StrCat(node.port);
+  } else if (is_taken("cluster-port", node.port + kBusOffset)) {
+    taken = absl::StrCat(node.port + kBusOffset, ", the bus port of node ", node.port, ",");
+  } else if (is_taken("single-port", node.single_port())) {
+    taken = absl::StrCat(node.single_port(), ", the single port of node ", node.port, ",");
+  } else {
+    return absl::OkStatus();
+  }
+  return absl::FailedPreconditionError(
+      absl::StrCat("port ", taken, " is taken by another program: choose another one with --port"));
 }
 
 // True if this call started the process.
@@ -79,10 +103,6 @@ absl::StatusOr<bool> StartNode(const DevNode& node, const std::string& binary,
     return absl::UnavailableError(
         absl::StrCat("cannot make ", node.directory, ": ", error.message()));
   if (FindDaemon(node.pid_path(), node.directory)) return false;
-  if (AskText(node.port, {"PING"}).status().code() != absl::StatusCode::kUnavailable) {
-    return absl::FailedPreconditionError(absl::StrCat(
-        "port ", node.port, " is taken by another program: choose another one with --port"));
-  }
   // Without a title the process shows its arguments, by which it is found again.
   std::vector<std::string> arguments = {"--port",
                                         std::to_string(node.port),
@@ -105,16 +125,18 @@ absl::StatusOr<bool> StartNode(const DevNode& node, const std::string& binary,
 
 absl::Status WithLog(const absl::Status& status, const DevNode& node) {
   const std::string tail = Tail(node.log_path(), 10);
-  return {status.code(),
-          absl::StrCat(status.message(), "; its log, ", node.log_path(),
-                       tail.empty() ? ", is empty" : absl::StrCat(", ends with:\n", tail))};
+  return WithAdvice(
+      {status.code(),
+       absl::StrCat(status.message(), "; its log, ", node.log_path(),
+                    tail.empty() ? ", is empty" : absl::StrCat(", ends with:\n", tail))},
+      "Remove the cause, and run the command again. slotmesh dev down stops the other nodes.");
 }
 
 absl::Status WaitForAnswer(const DevNode& node, const std::vector<std::string>& question,
                            const std::string& answer, const CliEnvironment& environment) {
   const absl::Time end = environment.now() + kDevStartTimeout;
   for (;;) {
-    const auto text = AskText(node.port, question);
+    const auto text = AskText(node, question);
     if (text.ok() && absl::StrContains(*text, answer)) return absl::OkStatus();
     if (!FindDaemon(node.pid_path(), node.directory)) {
       return WithLog(
@@ -134,7 +156,7 @@ absl::Status WaitForAnswer(const DevNode& node, const std::vector<std::string>& 
 // development cluster it goes on without them.
 absl::Status GoOnEmpty(const std::vector<DevNode>& nodes, const CliEnvironment& environment) {
   for (const DevNode& node : nodes) {
-    auto session = ConnectTo(node.address(), {}, environment);
+    auto session = ConnectTo(node.address(), {.login = node.login}, environment);
     if (!session.ok()) return session.status();
     const absl::Status accepted =
         session->client->Call<wire::AcceptEmptyReply>(wire::AcceptEmptyRequest()).status();
@@ -147,7 +169,7 @@ absl::Status GoOnEmpty(const std::vector<DevNode>& nodes, const CliEnvironment& 
 // again what the cluster has decided.
 absl::Status FormIfNeeded(const std::vector<DevNode>& nodes, int replicas, bool began_before,
                           const CliEnvironment& environment) {
-  auto session = ConnectTo(nodes[0].address(), {}, environment);
+  auto session = ConnectTo(nodes[0].address(), {.login = nodes[0].login}, environment);
   if (!session.ok()) return session.status();
   const absl::Time end = environment.now() + (began_before ? kRecallMax : absl::ZeroDuration());
   for (;;) {
@@ -160,7 +182,8 @@ absl::Status FormIfNeeded(const std::vector<DevNode>& nodes, int replicas, bool 
   wire::FormRequest request;
   request.set_replicas(static_cast<uint32_t>(replicas));
   for (size_t i = 1; i < nodes.size(); ++i) {
-    auto address = LocateForJoin(absl::StrCat(kHost, ":", nodes[i].port), {});
+    auto address =
+        LocateForJoin(absl::StrCat(kHost, ":", nodes[i].port), {.login = nodes[i].login});
     if (!address.ok()) return address.status();
     *request.add_others() = *std::move(address);
   }
@@ -225,7 +248,10 @@ absl::StatusOr<DevCluster> DevUp(const DevOptions& options, const CliEnvironment
   std::vector<DevNode> nodes;
   for (int i = 0; i < NodeCount(options); ++i) {
     const int port = options.port + i;
-    nodes.push_back({port, (directory / std::to_string(port)).string()});
+    nodes.push_back({port, (directory / std::to_string(port)).string(), options.login});
+  }
+  for (const DevNode& node : nodes) {
+    if (auto status = CheckPorts(node, options); !status.ok()) return status;
   }
   int started = 0;
   const bool began_before = fs::exists(fs::path(nodes[0].directory) / "nodes.conf");

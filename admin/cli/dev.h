@@ -12,6 +12,7 @@
 
 #include "absl/status/statusor.h"
 #include "admin/cli/environment.h"
+#include "admin/cli/locate.h"
 
 namespace slotmesh::admin {
 
@@ -26,6 +27,7 @@ struct DevOptions {
   std::string server_binary;  // Empty: found.
   bool wipe = false;          // down: removes the data too.
   std::vector<std::string> server_arguments;
+  ClientLogin login;  // For nodes whose arguments set a password.
 };
 
 // $XDG_STATE_HOME/slotmesh/dev, or ~/.local/state/slotmesh/dev.

@@ -11,7 +11,9 @@ namespace slotmesh::admin {
 namespace {
 
 int Up(const Invocation& cli, const DevOptions& args) {
-  const absl::StatusOr<DevCluster> cluster = DevUp(args, cli.ForText());
+  DevOptions options = args;
+  options.login = ForNewcomer(cli.connect).login;
+  const absl::StatusOr<DevCluster> cluster = DevUp(options, cli.ForText());
   if (!cluster.ok()) return cli.Fail(cluster.status());
   if (cli.json) {
     cli.environment.out(FieldsJson({{"ok", true},

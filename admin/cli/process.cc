@@ -1,7 +1,9 @@
 #include "admin/cli/process.h"
 
 #include <fcntl.h>
+#include <netinet/in.h>
 #include <signal.h>
+#include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -88,6 +90,21 @@ bool IsRunning(pid_t pid) {
 
 void Terminate(pid_t pid) { kill(pid, SIGTERM); }
 void Kill(pid_t pid) { kill(pid, SIGKILL); }
+
+bool IsPortTaken(int port) {
+  const int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  if (fd < 0) return false;
+  const int on = 1;  // As the node does, which may reuse the port of connections that have closed.
+  setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on));
+  sockaddr_in address{};
+  address.sin_family = AF_INET;
+  address.sin_port = htons(static_cast<uint16_t>(port));
+  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+  const bool taken =
+      bind(fd, reinterpret_cast<sockaddr*>(&address), sizeof(address)) != 0 && errno == EADDRINUSE;
+  close(fd);
+  return taken;
+}
 
 std::string Tail(const std::string& path, size_t lines) {
   std::ifstream file(path);

@@ -30,6 +30,9 @@ bool IsRunning(pid_t pid);
 void Terminate(pid_t pid);
 void Kill(pid_t pid);
 
+// True if another socket has this TCP port on 127.0.0.1.
+bool IsPortTaken(int port);
+
 // The last lines of a file; "" if it cannot be read.
 std::string Tail(const std::string& path, size_t lines);
 

@@ -53,6 +53,12 @@ absl::Status CheckFailover(const ClusterFamily& family, const FailoverWish& wish
   if (family.has_copy == nullptr || !family.has_copy()) {
     const uint64_t keys = family.held_keys == nullptr ? 0 : family.held_keys();
     if (keys == 0) return Refused("This replica has no copy of its primary's data yet");
+    // A live primary gives this node a copy in a moment, as right after a hand-over.
+    const bool primary_serves = family.state->IsUp(shard->primary) &&
+                                shard->primary_boot == picture.decided->BootOf(shard->primary);
+    if (!wish.force && primary_serves) {
+      return Refused("This replica has not connected to its primary yet. Try again when it has");
+    }
     if (!wish.force || !wish.accept_data_loss) {
       return Refused(StrCat("This replica has no copy of its primary's data yet, only ",
                             Counted(keys, "key"),

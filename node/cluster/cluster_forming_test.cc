@@ -1,5 +1,6 @@
 // Changes that are asked for while the cluster is still forming, and what nodes show of themselves.
 #include "gtest/gtest.h"
+#include "node/cluster/cluster_failover.h"
 #include "node/cluster/cluster_propose.h"
 #include "node/cluster/migration/testing/move_world.h"
 #include "slots/strings.h"
@@ -120,6 +121,18 @@ TEST_F(ClusterForming, TheTopologyShowsThePortAnnouncedForClients) {
   const std::string shards = Run(1, "CLUSTER SHARDS");
   EXPECT_NE(shards.find("port\r\n:30001\r\n"), std::string::npos);
   EXPECT_EQ(shards.find("tls-port"), std::string::npos) << "the node has no TLS listener";
+}
+
+TEST_F(ClusterForming, AReplicaThatHasNotReachedItsLivePrimaryIsNotToldOfALoss) {
+  world.Add(4, world.control().AddReplica(4, 1));
+  const ClusterFamily family{.state = &world.node(4).state,
+                             .has_copy = [] { return false; },
+                             .held_keys = [] { return 7; }};
+  ASSERT_TRUE(world.RunUntil([&] { return family.state->self_shard() != nullptr; }));
+  EXPECT_EQ(CheckFailover(family, {}).message(),
+            "This replica has not connected to its primary yet. Try again when it has");
+  EXPECT_TRUE(CheckFailover(family, {.force = true}).message().find("ACCEPT-DATA-LOSS") !=
+              std::string::npos);
 }
 
 TEST_F(ClusterForming, AReplicaShowsItsShardsOpenSlots) {
