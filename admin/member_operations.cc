@@ -79,6 +79,20 @@ absl::Status CannotDrain(const ClusterView& view, const ShardInfo& shard) {
       name, " --accept-data-loss"));
 }
 
+// Why a new replica receives no data. Empty if nothing is known to be wrong.
+std::string ObstacleToCopy(const ClusterView& view, const NodeId& replica) {
+  const ShardInfo* const shard = view.map->ShardOf(replica);
+  if (shard == nullptr) return "it is no member any more";
+  if (view.StateOf(replica).health != NodeHealth::kOnline) {
+    return "the other members do not hear it. Check that it runs, and that the network passes "
+           "large packets to and from its bus port";
+  }
+  if (HealthOfPrimary(view, *shard) != PrimaryHealth::kServing) {
+    return StrCat("its primary ", WhyNotServing(view, *shard));
+  }
+  return view.LinkOf(replica) == "down" ? "its link to the primary is down. Its log says why" : "";
+}
+
 bool IsUnreachable(PrimaryHealth health) {
   return health == PrimaryHealth::kDown || health == PrimaryHealth::kSuspected;
 }
@@ -128,13 +142,27 @@ absl::Status Operations::MakeReplica(const NodeId& node, const ShardId& shard) {
   Report("replicas", "making it a replica");
   if (auto status = control_.AssignReplica(node, shard, kStepTimeout); !status.ok()) return status;
   Report("copy", "waiting until it has a copy");
-  return WaitUntil(
-      "the copying",
-      [&](const ClusterView& now) {
-        const ShardInfo* const own = now.map->ShardOf(node);
-        return own != nullptr && own->id == shard && now.StateOf(node).replication_offset > 0;
-      },
-      kCopyTimeout);
+  const absl::Time start = environment_.now();
+  absl::Time reported = start;
+  absl::Time unhindered = start;
+  std::string obstacle;
+  bool copied = false;
+  const auto is_over = [&](const ClusterView& view) {
+    const ShardInfo* const own = view.map->ShardOf(node);
+    copied = own != nullptr && own->id == shard && view.StateOf(node).replication_offset > 0;
+    const absl::Time now = environment_.now();
+    obstacle = ObstacleToCopy(view, node);
+    if (obstacle.empty()) unhindered = now;
+    if (!copied && now - reported >= kReportWaitEvery) {
+      reported = now;
+      Report("copy", StrCat("no copy after ", absl::ToInt64Seconds(now - start), " s",
+                            obstacle.empty() ? "" : ", because ", obstacle));
+    }
+    return copied || now - unhindered >= kSettleTimeout;
+  };
+  const absl::Status status = WaitUntil("the copying", is_over, kCopyTimeout);
+  if (!status.ok() || copied) return status;
+  return absl::DeadlineExceededError(StrCat("the new replica gets no copy, because ", obstacle));
 }
 
 absl::Status Operations::CheckCopySurvives(const NodeId& node) {

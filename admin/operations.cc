@@ -133,6 +133,7 @@ absl::Status Operations::Join(const NodeAddress& node) {
     bus_port = static_cast<uint16_t>(node.port + kBusPortOffset);
   }
   const absl::Time end = environment_.now() + kSettleTimeout;
+  absl::Time reported = environment_.now();
   for (;;) {  // An election or a node that is just starting passes.
     const absl::Status status = control_.Meet(node.host, node.port, bus_port, kStepTimeout);
     if (!absl::IsUnavailable(status) && !absl::IsDeadlineExceeded(status)) {
@@ -140,6 +141,10 @@ absl::Status Operations::Join(const NodeAddress& node) {
     }
     if (environment_.cancelled()) return absl::CancelledError("the caller has gone");
     if (environment_.now() >= end) return Prefixed(status, StrCat(ToText(node), ": "));
+    if (environment_.now() - reported >= kReportWaitEvery) {
+      reported = environment_.now();
+      Report("join", absl::StrCat("still trying: ", status.message()));
+    }
     environment_.sleep(10 * kPollEvery);
   }
 }

@@ -30,6 +30,8 @@ inline constexpr absl::Duration kStepTimeout = absl::Seconds(15);  // One call o
 inline constexpr absl::Duration kSettleTimeout =
     absl::Seconds(60);                                           // Until a change shows everywhere.
 inline constexpr absl::Duration kCopyTimeout = absl::Hours(24);  // Of a shard's data.
+// Between two reports of a wait that has no other progress.
+inline constexpr absl::Duration kReportWaitEvery = absl::Seconds(10);
 // Until a primary has made way.
 inline constexpr absl::Duration kFailoverTimeout = absl::Seconds(15);
 // How long a plan waits for a primary that is suspected or has just restarted.
@@ -135,7 +137,7 @@ class Operations {
   absl::Status AssignEvenly(const Parts& parts);
   // All slots have an owner afterwards, and each primary its share: keys move with their slots.
   absl::Status AssignSlots(const Parts& parts);
-  // And waits until it has a copy.
+  // And waits until it has a copy. Fails if a known obstacle lasts for kSettleTimeout.
   absl::Status MakeReplica(const slots::NodeId& node, const slots::ShardId& shard);
   // OK if no keys are lost when the member discards its data or leaves the cluster.
   absl::Status CheckCopySurvives(const slots::NodeId& node);

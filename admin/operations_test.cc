@@ -167,6 +167,32 @@ TEST_F(OperationsTest, UnreachableNodeEndsInATimeoutThatNamesIt) {
   EXPECT_GE(now_, absl::FromUnixSeconds(1'700'000'000) + kSettleTimeout);
 }
 
+class NoCopyControl : public FakeControl {
+ public:
+  using FakeControl::FakeControl;
+
+  absl::StatusOr<ClusterView> View() override {
+    copied_.clear();
+    return FakeControl::View();
+  }
+};
+
+TEST_F(OperationsTest, AddNodeSaysWhyAReplicaGetsNoCopyAndEnds) {
+  NoCopyControl control(TestMapData({"0-16383"}));
+  control.reachable_ = {TestMapData({"", ""}).nodes[1]};
+  control.health_[TestNode(2)] = NodeHealth::kFailed;
+  cancel_at_ = now_ + 2 * kSettleTimeout;
+  EXPECT_THAT(Message(Make(control).AddNode({"127.0.0.1", 7001}, "127.0.0.1:7000")),
+              HasSubstr("gets no copy, because the other members do not hear it"));
+  EXPECT_THAT(reports_.back().text, HasSubstr("no copy after 60 s, because the other members"));
+
+  // A copy that is only slow may take longer.
+  control.health_.clear();
+  cancel_at_ = now_ + 2 * kSettleTimeout;
+  EXPECT_TRUE(absl::IsCancelled(Make(control).AddNode({"127.0.0.1", 7001}, "127.0.0.1:7000")));
+  EXPECT_EQ(reports_.back().text, "no copy after 120 s");
+}
+
 TEST_F(OperationsTest, AddedNodeIsAMemberWithoutSlots) {
   FakeControl control(TestMapData({"0-8191", "8192-16383"}));
   control.reachable_ = {TestMapData({"", "", ""}).nodes[2]};

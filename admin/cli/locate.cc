@@ -1,5 +1,7 @@
 #include "admin/cli/locate.h"
 
+#include <map>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -11,6 +13,8 @@
 
 namespace slotmesh::admin {
 namespace {
+
+constexpr int kDefaultBusOffset = 10000;
 
 bool ParsePort(const std::string& text, uint16_t* port) {
   uint32_t number = 0;
@@ -33,6 +37,36 @@ absl::Status FromError(const HostPort& node, const std::string& error) {
         absl::StrCat(ToText(node), " is no cluster node: start it with --cluster-enabled yes"));
   }
   return absl::FailedPreconditionError(absl::StrCat(ToText(node), " says: ", error));
+}
+
+// True if the node sees the connection at the address that the caller has dialed.
+bool IsUntranslated(const HostPort& node, RespClient& client) {
+  const auto info = client.Ask({"CLIENT", "INFO"});
+  if (!info.ok()) return false;
+  const auto arrived_at = [&](const std::string& host) {
+    return absl::StrContains(info->text, absl::StrCat(" laddr=", ToText({host, node.port}), " "));
+  };
+  if (node.host == "localhost") return arrived_at("127.0.0.1") || arrived_at("::1");
+  return arrived_at(node.host);
+}
+
+// The port on which the bus listens. Absent if the node announces that port, or does not say.
+std::optional<uint16_t> UnannouncedBusPort(RespClient& client) {
+  const auto reply = client.Ask({"CONFIG", "GET", "cluster-announce-bus-port", "cluster-port",
+                                 "port", "tls-port", "tls-cluster"});
+  if (!reply.ok()) return std::nullopt;
+  std::map<std::string, std::string> config;
+  for (size_t i = 0; i + 1 < reply->elements.size(); i += 2) {
+    config[reply->elements[i].text] = reply->elements[i + 1].text;
+  }
+  uint16_t port = 0;
+  if (!ParsePort(config["cluster-announce-bus-port"], &port)) return std::nullopt;
+  if (ParsePort(config["cluster-port"], &port)) return port;
+  const bool by_tls = config["tls-cluster"] == "yes" || config["port"] == "0";
+  if (!(by_tls && ParsePort(config["tls-port"], &port)) && !ParsePort(config["port"], &port)) {
+    return std::nullopt;
+  }
+  return port + kDefaultBusOffset;
 }
 
 }  // namespace
@@ -99,6 +133,9 @@ absl::StatusOr<NodeLocation> Locate(const HostPort& node, const OpenConnection& 
     return absl::FailedPreconditionError(
         absl::StrCat(ToText(node), ": ", location.status().message()));
   }
+  const std::optional<uint16_t> listening = UnannouncedBusPort(*client);
+  const bool direct = listening.has_value() && IsUntranslated(node, *client);
+  location->own_bus_port = direct ? *listening : location->bus_port;
   if (!want_secret) return location;
   const auto secret = client->Ask({"CONFIG", "GET", "cluster-secret"});
   if (secret.ok() && secret->elements.size() == 2) location->secret = secret->elements[1].text;

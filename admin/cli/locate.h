@@ -39,7 +39,10 @@ absl::StatusOr<RespClient> OpenClient(const HostPort& node, const ClientLogin& l
 // What a node tells about itself on its client port.
 struct NodeLocation {
   std::string id;
-  uint16_t bus_port = 0;
+  uint16_t bus_port = 0;  // As the node announces it.
+  // The port at which the caller reaches the bus. It differs from `bus_port` if that is a mapped
+  // port and the caller is behind the mapping too.
+  uint16_t own_bus_port = 0;
   std::string secret;  // Its cluster-secret, if it lets this client see it.
 };
 // Asks CLUSTER NODES, and CONFIG GET cluster-secret if `want_secret`. UNAVAILABLE if nobody

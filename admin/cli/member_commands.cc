@@ -208,6 +208,8 @@ struct FailoverArguments {
   std::string member;  // A replica, or a primary whose best replica takes over.
   bool force = false;
   bool accept_data_loss = false;
+  bool promote = false;    // Does nothing if the member is the primary.
+  bool step_down = false;  // Does nothing if the member is a replica.
 };
 
 int Failover(const Invocation& cli, const FailoverArguments& args) {
@@ -218,10 +220,27 @@ int Failover(const Invocation& cli, const FailoverArguments& args) {
   const auto named = cli.FindMember(*status, args.member);
   if (!named.ok()) return cli.Fail(named.status());
   const wire::Node* next = *named;
-  if (next->role() == "primary") next = BestReplica(*status, next->shard());
+  const bool is_primary = next->role() == "primary";
+  const std::string name = NodeName(*status, next->id());
+  if (is_primary ? args.promote : args.step_down) {
+    return cli.ShowProgress([&](const AdminClient::OnProgress& on_progress) {
+      wire::Progress done;
+      done.set_phase("done");
+      done.set_text(absl::StrCat(name, is_primary ? " is the primary" : " is not a primary"));
+      done.set_finished(true);
+      on_progress(done);
+      return absl::OkStatus();
+    });
+  }
+  if (is_primary) next = BestReplica(*status, next->shard());
   if (next == nullptr || next->role() != "replica") {
-    return cli.Fail(absl::FailedPreconditionError(
-        absl::StrCat(NodeName(*status, (*named)->id()), " has no replica that could take over")));
+    return cli.Fail(
+        absl::FailedPreconditionError(absl::StrCat(name, " has no replica that could take over")));
+  }
+  if (!args.promote && !args.step_down) {
+    cli.ForText().out(absl::StrCat(name, is_primary ? " steps down" : " is promoted", ". Without ",
+                                   is_primary ? "--step-down" : "--promote",
+                                   ", repeating this command reverses that.\n"));
   }
   Members members(*session->auth);
   wire::FailoverRequest request;
@@ -249,7 +268,14 @@ Subcommand FailoverCommand() {
                   {.name = "--accept-data-loss",
                    .value = &args->accept_data_loss,
                    .help = "Also where writes that were acknowledged as synced are lost",
-                   .needs = "--force"}},
+                   .needs = "--force"},
+                  {.name = "--promote",
+                   .value = &args->promote,
+                   .help = "Do nothing if the member is the primary already"},
+                  {.name = "--step-down",
+                   .value = &args->step_down,
+                   .help = "Do nothing if the member is a replica already",
+                   .excludes = "--promote"}},
       .action = WithArguments(&Failover, args),
   };
 }

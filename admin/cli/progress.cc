@@ -13,6 +13,8 @@ namespace {
 
 constexpr int kBarMax = 30;
 constexpr int kBarMin = 5;
+// Reports can arrive in a burst, so a shorter time gives no meaningful rate.
+constexpr absl::Duration kRateAfter = absl::Milliseconds(500);
 
 }  // namespace
 
@@ -24,8 +26,8 @@ std::string ProgressLine::Bar(const wire::Progress& progress, absl::Time now) co
   const double share =
       static_cast<double>(progress.slots_done()) / std::max(1u, progress.slots_total());
   const absl::Duration spent = now - std::max(start_, move_start_);
-  const double rate =
-      spent > absl::ZeroDuration() ? progress.slots_done() / absl::ToDoubleSeconds(spent) : 0;
+  const double moved = static_cast<double>(progress.slots_done()) - done_at_move_start_;
+  const double rate = spent >= kRateAfter ? moved / absl::ToDoubleSeconds(spent) : 0;
   std::vector<std::string> parts = {
       absl::StrFormat("%d/%d slots", progress.slots_done(), progress.slots_total())};
   if (rate > 0) {
@@ -64,7 +66,10 @@ std::string ProgressLine::Update(const wire::Progress& progress, absl::Time now)
     last_text_ = progress.text();
     return absl::StrCat(Close(), progress.text(), "\n");
   }
-  if (move_start_ == absl::InfinitePast()) move_start_ = now;
+  if (move_start_ == absl::InfinitePast()) {
+    move_start_ = now;
+    done_at_move_start_ = progress.slots_done();
+  }
   if (terminal_) {
     open_ = true;
     return RewriteLine(Bar(progress, now), width_);

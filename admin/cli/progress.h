@@ -35,6 +35,7 @@ class ProgressLine {
   const int width_;
   const absl::Time start_;
   absl::Time move_start_ = absl::InfinitePast();
+  uint32_t done_at_move_start_ = 0;  // These slots do not count towards the rate.
   bool open_ = false;
   std::string last_text_;
   int last_tenth_ = 0;

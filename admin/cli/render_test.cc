@@ -131,19 +131,34 @@ TEST(ProgressLine, FitsATerminalOfAnyWidth) {
   const std::string rewrite = "\r\x1b[K";
   wire::Progress progress;
   progress.set_phase("move");
-  progress.set_slots_done(12000);
   progress.set_slots_total(16384);
   progress.set_keys(123'456'789);
   progress.set_bytes(123'456'789'000);
   for (int width = 1; width <= 120; ++width) {
     ProgressLine line(/*terminal=*/true, width, absl::UnixEpoch());
+    progress.set_slots_done(0);
     line.Update(progress, absl::UnixEpoch());
+    progress.set_slots_done(12000);
     const std::string text = line.Update(progress, absl::FromUnixSeconds(7));
     EXPECT_LT(text.size() - rewrite.size(), width) << text;
     if (width == 40) {
       EXPECT_EQ(text, rewrite + " 73%  12000/16384 slots  1.7k slots/s");
     }
   }
+}
+
+TEST(ProgressLine, TheRateCountsOnlySlotsThatWereSeenToMoveOverSomeTime) {
+  ProgressLine line(/*terminal=*/true, 200, absl::UnixEpoch());
+  const auto update = [&](uint32_t done, absl::Duration after) {
+    wire::Progress progress;
+    progress.set_phase("move");
+    progress.set_slots_done(done);
+    progress.set_slots_total(16384);
+    return line.Update(progress, absl::UnixEpoch() + after);
+  };
+  update(5000, absl::ZeroDuration());
+  EXPECT_EQ(update(5512, absl::Microseconds(4)).find("slots/s"), std::string::npos);
+  EXPECT_NE(update(6000, absl::Seconds(2)).find(" 500 slots/s"), std::string::npos);
 }
 
 TEST(Reply, NestedListsAreNumberedAndJsonKeepsTypesAndBytes) {

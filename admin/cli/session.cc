@@ -67,7 +67,7 @@ absl::StatusOr<Session> ConnectTo(const HostPort& node, const ConnectOptions& op
     const auto location = AskLocation(node, options, secret->empty());
     if (!location.ok()) return location.status();
     if (secret->empty()) *secret = location->secret;
-    bus = ToText({node.host, location->bus_port});
+    bus = ToText({node.host, location->own_bus_port});
   }
   const auto find_secret = [node, options] {
     const auto location = AskLocation(node, options, /*want_secret=*/true);

@@ -146,6 +146,11 @@ class AnnounceTest(E2eTest):
         self.assertEqual(node.call("GET", "k"), b"v")
         self.assertNotRegex(node.process.log(), "without the data|accept-empty|are lost")
 
+    def test_the_tool_beside_a_node_does_not_dial_its_mapped_bus_port(self):
+        options = {"cluster-announce-bus-port": "1"}
+        (node,) = self.start([Node(self.settings, self.path(self._testMethodName), options)])
+        wait_until(lambda: self.voters(node) == 1, 20, "the tool reaches the bus")
+
     def test_a_node_comes_back_at_another_address(self):
         folder = self.path(self._testMethodName)
         kept = {"appendonly": "yes"}
