@@ -67,10 +67,7 @@ node::Flag CommandFlags(node::Flag row, ScriptFlag flags) {
   if (!Has(flags, ScriptFlag::kAllowOom | ScriptFlag::kNoWrites)) {
     needs = needs | node::Flag::kDenyOom;
   }
-  // The read-only forms refuse a script that may write in words of their own.
-  if (!Has(flags, ScriptFlag::kNoWrites) && !node::Has(row, node::Flag::kReadOnly)) {
-    needs = needs | node::Flag::kWrite;
-  }
+  if (!Has(flags, ScriptFlag::kNoWrites)) needs = needs | node::Flag::kWrite;
   if (Has(flags, ScriptFlag::kAllowStale)) needs = needs | node::Flag::kStale;
   return needs;
 }

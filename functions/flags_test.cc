@@ -66,6 +66,10 @@ TEST(CommandFlags, DeclarationTakesTheRowsPlace) {
             Flag::kNoScript | Flag::kWrite | Flag::kStale);
 }
 
+TEST(CommandFlags, AScriptThatMayWriteIsAWriteInTheReadOnlyFormsToo) {
+  EXPECT_TRUE(Has(CommandFlags(Flag::kReadOnly, ScriptFlag::kNone), Flag::kWrite));
+}
+
 TEST(FlagNames, AreThoseThatAreParsed) {
   for (const std::string_view name :
        FlagNames(ScriptFlag::kNoWrites | ScriptFlag::kAllowOom | ScriptFlag::kAllowStale |

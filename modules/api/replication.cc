@@ -27,8 +27,20 @@ int SlotOf(const node::Engine& engine, node::Args words) {
   return slots::HashSlot(words[keys[0].word]);
 }
 
+// A cluster's replica serves commands with the flag may-replicate as reads. It has no lease with
+// which it could acknowledge their effects.
+bool IsReadOnReplica(const node::Engine& engine, const node::CommandContext* command) {
+  if (command == nullptr || !engine.role->in_cluster() || !engine.replication.is_replica) {
+    return false;
+  }
+  const bool for_client =
+      !IsReplayed(command->origin()) && command->origin() != node::RequestOrigin::kModule;
+  return for_client && !Has(command->command().flags(), node::Flag::kWrite);
+}
+
 void Append(RedisModuleCtx* ctx, node::Args words) {
   node::Engine& engine = ctx->engine();
+  if (IsReadOnReplica(engine, ctx->command)) return;
   const int slot = SlotOf(engine, words);
   ++engine.stats.keyspace_changes;
   if (ctx->command != nullptr) {

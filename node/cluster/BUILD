@@ -36,6 +36,18 @@ cc_library(
 )
 
 cc_library(
+    name = "request_needs",
+    srcs = ["request_needs.cc"],
+    hdrs = ["request_needs.h"],
+    deps = [
+        "//node/command:client",
+        "//node/command:dispatcher",
+        "//slots:key_spec",
+        "//slots:router",
+    ],
+)
+
+cc_library(
     name = "cluster_state",
     visibility = [
         "//functions:__subpackages__",
@@ -50,6 +62,7 @@ cc_library(
     deps = [
         ":library_digest",
         ":peer_fault",
+        ":request_needs",
         "//gossip:message",
         "//gossip/bus:transport",
         "//node/command:client",
@@ -451,6 +464,21 @@ cc_test(
         ":cluster_commands",
         "//node/cluster/migration/testing:move_world",
         "//slots:strings",
+        "@gtest",
+    ],
+)
+
+cc_test(
+    name = "admission_test",
+    size = "small",
+    srcs = ["admission_test.cc"],
+    deps = [
+        "//node/cluster/migration/testing:move_world",
+        "//node/command:dispatcher",
+        "//node/commands:hyperloglog",
+        "//slots:hash_slot",
+        "//slots:strings",
+        "@absl",
         "@gtest",
     ],
 )

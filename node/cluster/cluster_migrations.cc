@@ -271,15 +271,14 @@ void MigrateSlots(CommandContext& ctx, Args args) {
 void CancelSlotMigrations(CommandContext& ctx, Args) {
   ClusterState* state = StateOrRefuse(ctx);
   if (state == nullptr) return;
-  const slots::ShardInfo* own = OwnShardOrRefuse(ctx, *state);
-  if (own == nullptr) return;
+  const slots::ShardInfo* own = state->self_shard();
   std::vector<ledger::Change> aborts;
   for (const ledger::MovePlan& move : state->picture().decided->moves) {
-    if (move.source.shard != own->id || !MovesHashSlots(move)) continue;
+    if (own == nullptr || move.source.shard != own->id || !MovesHashSlots(move)) continue;
     aborts.push_back(ledger::MoveAborted{move.plan, std::string(kCancelReason)});
   }
-  if (aborts.empty()) return ctx.reply().Error("No migrations ongoing");
-  if (RefusedWhereItCannotWait(ctx)) return;
+  if (own != nullptr && aborts.empty()) return ctx.reply().Error("No migrations ongoing");
+  if (OwnShardOrRefuse(ctx, *state) == nullptr || RefusedWhereItCannotWait(ctx)) return;
   ProposeNext(std::make_shared<Proposals>(
       Proposals{state->link(), ReplyWhenDecided(ctx), std::move(aborts), /*all_or_none=*/false}));
 }

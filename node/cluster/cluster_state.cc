@@ -4,9 +4,10 @@
 #include <utility>
 
 #include "node/cluster/peers.h"
+#include "node/cluster/request_needs.h"
+#include "node/command/command_context.h"
 #include "node/resp/errors.h"
 #include "slots/hash_slot.h"
-#include "slots/key_spec.h"
 #include "slots/redirect.h"
 #include "slots/strings.h"
 #include "slots/whole_slots.h"
@@ -14,43 +15,23 @@
 namespace slotmesh::node {
 namespace {
 
-using slots::RouteTrait;
-
-RouteTrait TraitsOf(const SlotRequest& request) {
-  RouteTrait traits = RouteTrait::kNone;
-  if (Has(request.flags, Flag::kWrite)) traits = traits | RouteTrait::kWrite;
-  if (Has(request.flags, Flag::kShardPubSub)) traits = traits | RouteTrait::kShardPubSub;
-  if (Has(request.flags, Flag::kMigrate)) traits = traits | RouteTrait::kMigrate;
-  if (Has(request.flags, Flag::kAsking)) traits = traits | RouteTrait::kAsking;
-  if (Has(request.flags, Flag::kMovesAcrossDatabases)) {
-    // A row of fixed arity always does; one with options only with DB among them.
-    const bool always = request.command.spec().arity.value > 0;
-    if (always || std::any_of(request.args.begin() + 1, request.args.end(),
-                              [](std::string_view word) { return EqualsIgnoreCase(word, "DB"); })) {
-      traits = traits | RouteTrait::kMovesAcrossDatabases;
-    }
-  }
-  return traits;
-}
-
-// Part of the request changes keys that it does not name.
-bool ChangesAllKeys(const SlotRequest& request, const Client& client) {
-  if (!Has(request.command.flags(), Flag::kTransactionControl)) {
-    return request.command.changes_all_keys();
-  }
-  const std::vector<QueuedCommand>& queued = client.transaction.queued;
-  return std::any_of(queued.begin(), queued.end(),
-                     [](const QueuedCommand& one) { return one.command->changes_all_keys(); });
-}
-
 // A shutdown that hands over has a pause of its own, which hides that of the failover.
 bool IsPausedForFailover(const Engine& engine) {
   return engine.pause.active(engine.now_ms) != Pause::Kind::kNone &&
          engine.pause.purpose(engine.now_ms) != Pause::Purpose::kClients;
 }
 
-slots::KeyPresence Combine(slots::KeyPresence a, slots::KeyPresence b) {
-  return a == b ? a : slots::KeyPresence::kSome;
+bool MayPark(const SlotRequest& request, const Client& client) {
+  return client.host() != nullptr && request.origin == RequestOrigin::kClient;
+}
+
+// False in a module's timer, and in whatever a primary's stream causes.
+bool RunsClientRequest(const Engine& engine) {
+  bool of_client = false;
+  for (const RunningCommand* one = &engine.running; one != nullptr; one = one->outer) {
+    if (one->context != nullptr) of_client = one->context->origin() == RequestOrigin::kClient;
+  }
+  return of_client;
 }
 
 // REQUIRES: the outcome is not kServe.
@@ -149,9 +130,10 @@ void ClusterState::EndWaitForLease() {
   // not have given it up yet.
   if (late) lease_awaited_until_ms_ = 0;
   engine_.parking.Release([this](const ParkingLot::Place& place) {
+    if (place.reason != ParkReason::kFence) return false;
+    if (place.slot < 0) return fenced_writes_.empty();
     const auto slot = static_cast<slots::Slot>(place.slot);
-    return place.reason == ParkReason::kFence && place.slot >= 0 &&
-           !fenced_writes_.Contains(slot) && !expected_.Contains(slot);
+    return !fenced_writes_.Contains(slot) && !expected_.Contains(slot);
   });
 }
 
@@ -285,58 +267,91 @@ bool ClusterState::IsHeld(const SlotRequest& request, const Client& client, bool
 }
 
 Verdict ClusterState::Admit(const SlotRequest& request, const Client& client) {
-  const slots::RouteRequest route{.keys = request.keys,
-                                  .traits = TraitsOf(request),
-                                  .readonly = client.readonly && !client.single_port,
-                                  .asking = client.asking};
-  const bool whole = slots::IsWholeSlot(request.keys.slot);
-  const slots::RouteDecision decision =
-      slots::Route(whole ? *whole_view_ : *view_, route, [&] { return Presence(request, client); });
-  // Who waits for a key waits on while the slot is open here: for the slot's new owner, or the key.
-  const bool waits_on = client.rerun.active && IsMine(decision.slot) &&
-                        (decision.outcome == slots::RouteOutcome::kAsk ||
-                         decision.outcome == slots::RouteOutcome::kTryAgain);
-  if (!decision.served() && !waits_on) {
-    if (decision.outcome == slots::RouteOutcome::kMoved && expected_.Contains(decision.slot) &&
-        client.host() != nullptr && request.origin == RequestOrigin::kClient) {
-      return Refusal::Wait(ParkReason::kFence);
-    }
-    return Refusal(CodeOf(decision.outcome), RefusalText(decision, client));
-  }
-  // What is published is nobody's data: any node of the shard takes it at any time.
-  const bool write = Has(request.flags, Flag::kWrite | Flag::kMayReplicate) &&
-                     !Has(request.flags, Flag::kShardPubSub);
-  if (request.keys.slot >= 0) [[likely]] {
-    const auto slot = static_cast<slots::Slot>(request.keys.slot);
-    const bool missing = picture_->data_missing || (any_fence_ && refused_.Contains(slot));
-    if (missing && IsMine(slot)) [[unlikely]] {
-      return Refusal(RefusalCode::kSlotNotServed, errors::kSlotNotServed);
-    }
-    // A synced connection must never read stale data (SAFETY 11). The same holds for a client of
-    // the single port, because it cannot learn that its node is cut off.
-    const bool needs_lease = write || whole || (IsSynced(engine_, client) && IsPrimary());
-    if (needs_lease && engine_.now_ms < lease_awaited_until_ms_) [[unlikely]] {
-      // In a hand-over, a lease that still holds may end before the reply leaves.
-      const bool usable = HasLease(engine_.turn_ns) && !IsPausedForFailover(engine_);
-      if (!usable && client.host() != nullptr && request.origin == RequestOrigin::kClient) {
-        return Refusal::Wait(ParkReason::kFence);
-      }
-    }
-    if (needs_lease && !HasLease(engine_.turn_ns)) [[unlikely]] {
-      return Refusal(RefusalCode::kClusterDown, errors::kClusterDown);
-    }
+  const RequestNeeds needs = NeedsOf(request, client);
+  if (request.keys.slot < 0) [[unlikely]] {
+    if (Verdict verdict = AdmitWithoutKeys(request, client, needs)) return verdict;
+  } else if (Verdict verdict = AdmitInSlot(request, client, needs)) {
+    return verdict;
   }
   if (!any_fence_) [[likely]]
     return std::nullopt;
-  const bool may_wait = client.host() != nullptr && request.origin == RequestOrigin::kClient;
-  if (!IsHeld(request, client, write)) {
-    const bool slowed = write && request.keys.slot >= 0 &&
+  const bool may_wait = MayPark(request, client);
+  if (!IsHeld(request, client, needs.may_write)) {
+    const bool slowed = needs.may_write && request.keys.slot >= 0 &&
                         slowed_.Contains(static_cast<slots::Slot>(request.keys.slot));
     if (slowed && may_wait) return Refusal::Wait(ParkReason::kFence);
     return std::nullopt;
   }
   if (may_wait) return Refusal::Wait(ParkReason::kFence);
   return Refusal(RefusalCode::kTryAgain, errors::kTryAgain);
+}
+
+[[gnu::always_inline]] inline Verdict ClusterState::AdmitInSlot(const SlotRequest& request,
+                                                                const Client& client,
+                                                                const RequestNeeds& needs) {
+  const auto slot = static_cast<slots::Slot>(request.keys.slot);
+  slots::RouteRequest route{.keys = request.keys,
+                            .traits = needs.traits,
+                            .readonly = client.readonly && !client.single_port,
+                            .asking = client.asking};
+  // KeySlots counts the mentions of keys. Only an open slot is worth comparing their names.
+  if (route.keys.several_keys && open_slots_.Find(slot) != nullptr) [[unlikely]] {
+    route.keys.several_keys = NamesDifferentKeys(request, client);
+  }
+  const bool whole = slots::IsWholeSlot(slot);
+  const slots::RouteDecision decision = slots::Route(whole ? *whole_view_ : *view_, route, [&] {
+    return PresenceIn(engine_.keyspace, request, client);
+  });
+  if (!decision.served()) {
+    if (decision.outcome == slots::RouteOutcome::kMoved && expected_.Contains(slot) &&
+        MayPark(request, client)) {
+      return Refusal::Wait(ParkReason::kFence);
+    }
+    return Refusal(CodeOf(decision.outcome), RefusalText(decision, client));
+  }
+  const bool missing = picture_->data_missing || (any_fence_ && refused_.Contains(slot));
+  if (missing && IsMine(slot)) [[unlikely]] {
+    return Refusal(RefusalCode::kSlotNotServed, errors::kSlotNotServed);
+  }
+  // A synced connection must never read stale data (SAFETY 11). The same holds for a client of the
+  // single port, because it cannot learn that its node is cut off.
+  const bool needs_lease = Has(needs.traits, slots::RouteTrait::kWrite) || whole ||
+                           (IsSynced(engine_, client) && IsPrimary());
+  if (!needs_lease && !(needs.may_write && IsPrimary())) return std::nullopt;
+  if (AwaitsLease(request, client)) [[unlikely]]
+    return Refusal::Wait(ParkReason::kFence);
+  if (HasLease(engine_.turn_ns)) [[likely]]
+    return std::nullopt;
+  // A script that declares nothing may only read. Unless such reads are wanted, it gets CLUSTERDOWN
+  // before it starts, because clients retry that error and not the failure of a script.
+  const bool may_read = engine_.config.cluster_allow_reads_when_down;
+  if (may_read && !needs_lease && !needs.module_may_replicate) return std::nullopt;
+  return Refusal(RefusalCode::kClusterDown, errors::kClusterDown);
+}
+
+// SAFETY 35.
+Verdict ClusterState::AdmitWithoutKeys(const SlotRequest& request, const Client& client,
+                                       const RequestNeeds& needs) {
+  if (AwaitsLease(request, client)) return Refusal::Wait(ParkReason::kFence);
+  if (!needs.writes || HasLease(engine_.turn_ns)) return std::nullopt;
+  // A later check answers clients with LOADING. Any other write comes from the files.
+  if (engine_.loading.active && !Has(request.flags, Flag::kLoading)) return std::nullopt;
+  if (!engine_.replication.is_replica) {
+    return Refusal(RefusalCode::kClusterDown, errors::kClusterDown);
+  }
+  // A read-only replica refuses clients and scripts in a check of its own, in the peers' order.
+  const bool passes = request.origin == RequestOrigin::kModule ? !RunsClientRequest(engine_)
+                                                               : engine_.config.replica_read_only;
+  if (passes) return std::nullopt;
+  return Refusal(RefusalCode::kWritesRefused, errors::kReadOnly);
+}
+
+inline bool ClusterState::AwaitsLease(const SlotRequest& request, const Client& client) const {
+  if (engine_.now_ms >= lease_awaited_until_ms_) [[likely]]
+    return false;
+  // In a hand-over, a lease that still holds may end before the reply leaves.
+  const bool usable = HasLease(engine_.turn_ns) && !IsPausedForFailover(engine_);
+  return !usable && MayPark(request, client);
 }
 
 std::string ClusterState::RefusalText(const slots::RouteDecision& decision,
@@ -358,38 +373,5 @@ bool ClusterState::MayChange(slots::Slot slot) {
 }
 
 bool ClusterState::MayAcknowledge() { return HasLease(engine_.clock.MonotonicNanos()); }
-
-slots::KeyPresence ClusterState::Presence(const SlotRequest& request, const Client& client) const {
-  if (!Has(request.command.flags(), Flag::kTransactionControl)) {
-    return PresenceOf(request, request.args, request.command, client.DatabaseOf(request.origin));
-  }
-  std::optional<slots::KeyPresence> all;
-  for (const QueuedCommand& queued : client.transaction.queued) {
-    if (!queued.command->has_keys()) continue;
-    const slots::KeyPresence one =
-        PresenceOf(request, queued.args.view(), *queued.command, queued.database);
-    all = all.has_value() ? Combine(*all, one) : one;
-  }
-  return all.value_or(slots::KeyPresence::kAll);
-}
-
-slots::KeyPresence ClusterState::PresenceOf(const SlotRequest& request, Args args,
-                                            const Command& command, int database) const {
-  slots::KeyRefs keys;
-  if (slots::FindKeys(command.spec().keys, command.spec().get_keys, slots::KeyDetail::kPositions,
-                      args, &keys) != slots::KeyStatus::kOk) {
-    return slots::KeyPresence::kAll;
-  }
-  std::optional<slots::KeyPresence> all;
-  Database& db = engine_.keyspace.database(database);
-  for (const slots::KeyRef& key : keys) {
-    if (Has(key.flags, slots::KeyFlag::kNotKey)) continue;
-    const bool here = db.FindRead(HashKey(engine_.keyspace, args[key.word]), request.now_ms,
-                                  {.touch = false, .count = false}) != nullptr;
-    const slots::KeyPresence one = here ? slots::KeyPresence::kAll : slots::KeyPresence::kNone;
-    all = all.has_value() ? Combine(*all, one) : one;
-  }
-  return all.value_or(slots::KeyPresence::kAll);
-}
 
 }  // namespace slotmesh::node

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "node/cluster/control_link.h"
+#include "node/cluster/request_needs.h"
 #include "node/command/engine.h"
 #include "node/command/shard_role.h"
 #include "slots/open_slots.h"
@@ -149,9 +150,11 @@ class ClusterState {
   void FinishRefresh();
   void FenceChanged();
   bool IsHeld(const SlotRequest& request, const Client& client, bool write) const;
-  slots::KeyPresence Presence(const SlotRequest& request, const Client& client) const;
-  slots::KeyPresence PresenceOf(const SlotRequest& request, Args args, const Command& command,
-                                int database) const;
+  Verdict AdmitInSlot(const SlotRequest& request, const Client& client, const RequestNeeds& needs);
+  Verdict AdmitWithoutKeys(const SlotRequest& request, const Client& client,
+                           const RequestNeeds& needs);
+  // True if the request should wait, because a lease or the end of a hand-over is on its way.
+  bool AwaitsLease(const SlotRequest& request, const Client& client) const;
 
   ControlLink& link_;
   Engine& engine_;

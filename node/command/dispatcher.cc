@@ -355,6 +355,8 @@ void Dispatcher::AddToLog(SlowLog& log, CommandContext& ctx, Args args, int64_t 
 
 void Dispatcher::Queue(Client& client, const Command& command, Args args) {
   Transaction& transaction = client.transaction;
+  // A command that will never run must not turn the EXECABORT of EXEC into another refusal.
+  if (transaction.poisoned) return client.reply().Queued();
   transaction.queued.push_back({&command, OwnedArgs(args), transaction.database});
   if (const DatabaseSpec& spec = command.spec().databases; spec.selects) {
     const std::optional<int> named = spec.NamedBy(args, spec.first, INT32_MAX);

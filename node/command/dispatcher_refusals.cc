@@ -71,7 +71,8 @@ void Dispatcher::ReplyRefusal(const Request& request, const Refusal& refusal) {
   const std::string text = ErrorText(request, refusal);
   ReportToModules(request, command, refusal, text);
   if (command != nullptr) ++command->stats().rejected;
-  const bool is_exec = command != nullptr && Has(command->flags(), Flag::kRunsTransaction);
+  const bool is_exec = command != nullptr && Has(command->flags(), Flag::kRunsTransaction) &&
+                       refusal.code != RefusalCode::kNotForScripts;
   if (is_exec) {
     DiscardTransaction(client);
   } else if (client.transaction.active) {

@@ -5,11 +5,33 @@
 #include "node/command/dispatcher.h"
 
 namespace slotmesh::node {
+namespace {
+
+// The opening of a slot does not end a wait. The client gets MOVED when the slot has left, or ASK
+// when one of its keys changes before that.
+bool IsAboutOpenSlot(const Verdict& refusal) {
+  return refusal && (refusal->code == RefusalCode::kAsk || refusal->code == RefusalCode::kTryAgain);
+}
+
+// True if the waiting request must not run again, because its keys may be on another node.
+bool WaitsInOpenSlot(Engine& engine, const KeyWaiters::Waiter& waiter) {
+  Client& client = *waiter.client;
+  const Args args = waiter.request.view();
+  Request request{engine, client, engine.registry.Resolve(args), args, RequestOrigin::kClient};
+  if (request.command == nullptr || client.single_port) return false;
+  const bool asking = std::exchange(client.asking, waiter.asking);
+  const Verdict refusal = CheckWaitingRequest(request);
+  client.asking = asking;
+  return IsAboutOpenSlot(refusal);
+}
+
+}  // namespace
 
 bool Dispatcher::IsReady(const KeyWaiters::Waiter& waiter, int database, std::string_view key) {
   // Who is about to be closed must not take anything.
   if (waiter.client->close_now || waiter.client->close_after_reply) return false;
   if (key.data() == nullptr) {
+    if (waiter.attempt == nullptr) return !WaitsInOpenSlot(engine_, waiter);
     const uint64_t begin = waiter.client->output.end_position();
     if (!IsRedirected(waiter)) return false;
     waiter.client->HoldBackReply(begin);
@@ -38,10 +60,7 @@ bool Dispatcher::IsRedirected(const KeyWaiters::Waiter& waiter) {
   if (plan.command == nullptr) return false;
   Request request = RequestOf(client, args, plan, RequestOrigin::kClient);
   const Verdict refusal = CheckWaitingRequest(request);
-  // While the slot is still migrating the client waits on. It gets MOVED when the slot has left.
-  if (!refusal || refusal->code == RefusalCode::kWait || refusal->code == RefusalCode::kAsk) {
-    return false;
-  }
+  if (!refusal || refusal->code == RefusalCode::kWait || IsAboutOpenSlot(refusal)) return false;
   // A module's wait has state on this node, so it cannot follow its database.
   if (refusal->code == RefusalCode::kRelay) {
     client.host()->Close(client, /*after_replies=*/true);

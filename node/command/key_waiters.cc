@@ -85,9 +85,7 @@ bool KeyWaiters::TakeNext(ReadyTest ready, Turn* turn) {
     check_.pop_front();
     const auto waiter = waiters_.find(place);
     if (waiter == waiters_.end()) continue;
-    if (waiter->second.attempt != nullptr && !ready(waiter->second, waiter->second.database, {})) {
-      continue;
-    }
+    if (!ready(waiter->second, waiter->second.database, {})) continue;
     Take(waiter, turn);
     return true;
   }

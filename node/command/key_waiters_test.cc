@@ -138,22 +138,23 @@ TEST_F(KeyWaitersTest, AWaitThatEndsItselfWithinItsAttemptIsNotTaken) {
   EXPECT_EQ(waiters.size(), 0u);
 }
 
-TEST_F(KeyWaitersTest, CheckAllAsksAttemptsWithoutAKeyAndTakesTheOthers) {
+TEST_F(KeyWaitersTest, CheckAllAsksEverybodyWithoutAKey) {
   const std::vector<std::string_view> words = {"SOME.COMMAND"};
   const std::vector<std::string_view> keys = {"a"};
   waiters.Wait(*clients[0], words, keys, {.attempt = [](std::string_view) { return true; }});
   Wait(1, {"a"});
+  Wait(2, {"a"});
   waiters.CheckAll();
   KeyWaiters::Turn turn;
-  bool asked = false;
+  std::vector<uint64_t> asked;
   ASSERT_TRUE(waiters.TakeNext(
       [&](const KeyWaiters::Waiter& waiter, int, std::string_view key) {
-        asked = waiter.client->id() == 0 && key.data() == nullptr;
-        return false;
+        if (key.data() == nullptr) asked.push_back(waiter.client->id());
+        return waiter.client->id() == 2;
       },
       &turn));
-  EXPECT_TRUE(asked);
-  EXPECT_EQ(turn.waiter.client->id(), 1u);
+  EXPECT_EQ(asked, (std::vector<uint64_t>{0, 1, 2}));
+  EXPECT_EQ(turn.waiter.client->id(), 2u);
 }
 
 TEST_F(KeyWaitersTest, WhoGoesAwayIsToldApartFromWhoIsServed) {

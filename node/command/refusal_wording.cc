@@ -12,6 +12,8 @@ namespace {
 
 using Code = RefusalCode;
 
+constexpr std::string_view kNotLocal = "ERR Attempted to access a non local key in a cluster node";
+
 // The switches below list only the codes that an origin rewords, so they have a default.
 
 std::string Plain(const Refusal& refusal) {
@@ -76,6 +78,8 @@ std::string ForScript(const Request& request, const Refusal& refusal) {
       return StrCat("ERR Command '", request.command->full_name(),
                     "' in script attempted to access keys that don't hash to the same slot");
     case Code::kTryAgain:
+      // An open slot refuses a second database even if the script has declared the key.
+      if (Has(request.command->flags(), Flag::kMovesAcrossDatabases)) return std::string(kNotLocal);
       return StrCat("ERR Unable to execute command '", request.command->full_name(),
                     "' in script because undeclared keys were accessed during rehashing of the "
                     "slot");
@@ -106,7 +110,7 @@ std::string ForModule(const Request& request, const Refusal& refusal) {
     case Code::kAsk:
     case Code::kCrossSlot:
     case Code::kTryAgain:
-      return "ERR Attempted to access a non local key in a cluster node";
+      return std::string(kNotLocal);
     case Code::kSlotNotServed:
     case Code::kClusterDown:
       return StrCat("ERR Can not execute a command '", request.command->full_name(),

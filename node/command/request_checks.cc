@@ -321,10 +321,10 @@ Verdict ServerTakesWrites(Request& r) {
 
 Verdict DataIsNotStale(Request& r) {
   if (!r.engine.replication.stale || r.engine.config.replica_serve_stale_data) return kPass;
-  // The flags of a script call depend on the script, and only modules are judged by those.
-  const bool refused =
-      r.call != nullptr ? !Has(r.flags(), Flag::kStale) : AnyLacks(r, Flag::kStale);
-  if (!refused) return kPass;
+  const auto needs_link = [&r](const Command& command, Args args) {
+    return !Has(FlagsOf(r.client, command, args), Flag::kStale);
+  };
+  if (!AnyCommand(r, needs_link)) return kPass;
   return Refused(Code::kStale, errors::kMasterDown);
 }
 
@@ -467,10 +467,10 @@ Verdict CheckQueuedCommand(Request& request) {
                  ArityFits,
                  AllowedInScripts,
                  OfferedOnThisPort,
+                 DataIsNotStale,
                  LoggedIn,
                  UserMayRun,
                  ScriptMayWrite,
-                 DataIsNotStale,
                  If<BeforeFirstWrite, ServerTakesWrites>,
                  MemoryForInnerCall,
                  NoKeyIsHeld,

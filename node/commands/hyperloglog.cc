@@ -69,6 +69,14 @@ bool MergeKey(CommandContext& ctx, size_t at, HllRegisters* registers, bool* den
   return false;
 }
 
+// False on a replica of a cluster, without a lease, and behind a fence. PFCOUNT only reads there.
+bool MayStoreCount(CommandContext& ctx, const HashedKey& key) {
+  ShardRole& role = *ctx.engine().role;
+  if (!role.in_cluster() || IsReplayed(ctx.origin())) return true;
+  const int slot = ctx.db().whole() ? ctx.client().database : key.slot;
+  return role.MayAcknowledge() && role.MayChange(static_cast<slots::Slot>(slot));
+}
+
 // PFCOUNT of one key: keeps what was counted in the value.
 void CountOne(CommandContext& ctx) {
   const HashedKey key = ctx.Key(1);
@@ -84,6 +92,7 @@ void CountOne(CommandContext& ctx) {
   if (!MergeHll(*bytes, registers.get())) return ctx.reply().Error(kCorruptHll);
   const uint64_t count = CountHll(*registers);
   ctx.reply().Integer(static_cast<int64_t>(count));
+  if (!MayStoreCount(ctx, key)) return;
   EntryRef ref = ctx.db().FindWrite(key, ctx.now_ms());
   if (!ref) return;
   CacheHllCount(ctx.db().ResizeString(ref, key, ref->string_length()), count);

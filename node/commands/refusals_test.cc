@@ -93,6 +93,18 @@ TEST_F(RefusalsTest, ExecRepliesARedirectWithoutExecAbort) {
   EXPECT_FALSE(client_.transaction.active);
 }
 
+TEST_F(RefusalsTest, WhatFollowsARefusalInATransactionDoesNotRouteExec) {
+  Run({"MULTI"});
+  Run({"NOPE"});
+  ASSERT_EQ(Run({"SET", "k", "v"}), "+QUEUED\r\n");
+  role_.verdict = Refusal(RefusalCode::kMoved, "MOVED 7 other:7001");
+  EXPECT_EQ(Run({"EXEC"}), "-EXECABORT Transaction discarded because of previous errors.\r\n");
+}
+
+TEST_F(RefusalsTest, AScriptThatCallsExecHasNoTransactionToAbort) {
+  EXPECT_EQ(RunInScript({"EXEC"}), "-ERR This command is not allowed from script\r\n");
+}
+
 TEST_F(RefusalsTest, ClientsMeetRoutingBeforeTheServersStateAndScriptsAfterIt) {
   role_.verdict = Refusal(RefusalCode::kMoved, "MOVED 7 other:7001");
   engine_.engine().disk_refusal = "MISCONF disk";

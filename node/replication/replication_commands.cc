@@ -381,7 +381,8 @@ std::optional<Failover::Request> ParseFailover(CommandContext& ctx, Args args) {
 
 void FailoverCommand(CommandContext& ctx, Args args) {
   if (ctx.engine().role->in_cluster()) {
-    return ctx.reply().Error("ERR FAILOVER not allowed in cluster mode.");
+    return ctx.reply().Error(
+        "ERR FAILOVER not allowed in cluster mode. Use CLUSTER FAILOVER command instead.");
   }
   Failover& failover = ctx.family<Replication>().failover();
   if (args.size() == 2 && EqualsIgnoreCase(args[1], "abort")) {

@@ -103,6 +103,7 @@ cc_library(
         "//bazel:peer_data",
         "//node/command:argument_notation",
         "//node/command:command_info",
+        "//node/command:registry",
         "//node/command:spec",
         "//slots:strings",
         "@absl",

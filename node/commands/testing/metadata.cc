@@ -9,6 +9,7 @@
 
 #include "node/command/argument_notation.h"
 #include "node/command/command_info.h"
+#include "node/command/registry.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -128,7 +129,8 @@ void ExpectRow(const CommandSpec& row, const std::string& name, const json& want
   EXPECT_EQ(row.arity.value, want["arity"]);
   ExpectFlags(row, want);
   std::vector<std::string> categories;
-  for (const std::string_view category : AclCategories().NamesOf(row.acl | ImpliedAcl(row.flags))) {
+  const Command registered(row, /*parent=*/nullptr, /*family=*/nullptr);
+  for (const std::string_view category : AclCategories().NamesOf(registered.acl())) {
     categories.emplace_back(category);
   }
   EXPECT_THAT(categories,

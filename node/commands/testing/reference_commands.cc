@@ -68,13 +68,6 @@ void RevertChangesOfValkey9(json& commands) {
   }
 }
 
-// ImpliedAcl puts every read-only command in @read. The peers exempt the scripting commands.
-void AddReadCategoryToScripts(json& commands) {
-  for (const char* name : {"EVAL_RO", "EVALSHA_RO", "FCALL_RO"}) {
-    commands.at(name).at("acl_categories").push_back("read");
-  }
-}
-
 }  // namespace
 
 absl::StatusOr<json> LoadReference() {
@@ -86,7 +79,6 @@ absl::StatusOr<json> LoadReference() {
   AddUnreportedFlags(commands);
   AddWithdrawnDeprecations(commands, json::parse(std::ifstream(*redis)));
   RevertChangesOfValkey9(commands);
-  AddReadCategoryToScripts(commands);
   return commands;
 }
 
