@@ -205,9 +205,11 @@ cc_test(
     srcs = ["io_threads_test.cc"],
     deps = [
         ":poll_pacer",
+        ":sockets",
         "//node/command:dispatcher",
         "//node/net/testing:local_server",
         "//slots:strings",
+        "@absl",
         "@gtest",
     ],
 )

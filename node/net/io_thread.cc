@@ -120,7 +120,10 @@ void IoThread::ReadSome(bool polled) {
 bool IoThread::PublishReports() {
   std::deque<Report>& reports = loop_.reports();
   if (!reports.empty()) reports_.Publish(reports);
-  if (std::exchange(loop_.home().wakes_engine, false) || !reports.empty()) env_.wake_engine();
+  bool& wakes_engine = loop_.home().wakes_engine;
+  if (wakes_engine || !reports.empty()) env_.wake_engine();
+  // The awaited report may be among those that did not fit.
+  if (reports.empty()) wakes_engine = false;
   return reports.empty();
 }
 

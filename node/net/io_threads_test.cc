@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 #include <sys/resource.h>
 
+#include <deque>
 #include <memory>
 #include <random>
 #include <string>
@@ -9,7 +10,9 @@
 #include <utility>
 #include <vector>
 
+#include "absl/synchronization/notification.h"
 #include "node/command/shard_role.h"
+#include "node/net/io_thread.h"
 #include "node/net/poll_pacer.h"
 #include "node/net/testing/local_server.h"
 #include "slots/strings.h"
@@ -129,6 +132,27 @@ TEST_P(IoThreadsTest, MoreMessagesThanAQueueHoldsAllArrive) {
     for (size_t i = 0; i < count; ++i) peers[i]->Send(StrCat("ECHO ", i, "\r\n"));
     for (size_t i = 0; i < count; ++i) Expect(*peers[i], Bulk(std::to_string(i)));
   }
+}
+
+// The test's engine collects reports only when it is woken, and does so on the I/O thread.
+TEST(IoThreadTest, TheEngineIsWokenForReportsThatDidNotFitAtFirst) {
+  constexpr size_t kCount = MessageQueue<Report>::kCapacity + 1;
+  const IoSettings settings;
+  FakeClock clock;
+  AllocatorGauge gauge;
+  std::unique_ptr<IoThread> thread;
+  std::deque<Report> inbox;
+  absl::Notification all_collected;
+  const auto collect = [&] {
+    thread->CollectReports(inbox);
+    if (inbox.size() == kCount) all_collected.Notify();
+  };
+  thread = IoThread::Create({settings, clock, gauge, collect}).value();
+  thread->home().reports.resize(kCount);
+  thread->home().wakes_engine = true;
+  ASSERT_TRUE(thread->Start(1).ok());
+  EXPECT_TRUE(all_collected.WaitForNotificationWithTimeout(absl::Seconds(30)));
+  thread->Stop(inbox);
 }
 
 // Each round leaves sockets in all states when the threads change: with half a request, with a full
