@@ -52,7 +52,9 @@ def scenario_of(seed: int) -> Scenario:
     # A member that a fault has touched is the most likely to give bad advice.
     adviser = rng.choice((None, rng.choice(members), *[rng.choice(faults[-1].members)] * 2))
     delay = rng.choice((0, 2)) if len(faults) > 1 else 0
-    return Scenario(tuple(faults), shards, rng.random() < 0.6, delay, adviser)
+    synced = rng.random() < 0.6
+    appendfsync = rng.choice(("everysec", "everysec", "always"))
+    return Scenario(tuple(faults), shards, synced, delay, adviser, appendfsync)
 
 
 def _cut(rng: random.Random, members: list[Member]) -> Cut:

@@ -78,6 +78,7 @@ class Scenario:
     delay: int = 0  # Node timeouts between two faults.
     # The member whose advice the operator prefers while the faults last. None: the operator waits.
     adviser: Member | None = None
+    appendfsync: str = "everysec"
 
     def struck_by(self, *mishaps: Mishap) -> list[Member]:
         faults = [fault for fault in self.faults if isinstance(fault, NodeFault)]
@@ -87,4 +88,5 @@ class Scenario:
         then = f", and {self.delay} node timeouts later " if self.delay else ", and "
         advice = f"; the operator asks {self.adviser}" if self.adviser else ""
         safety = "synced" if self.synced else "async"
-        return f"{self.shards} shards, {safety}: {then.join(map(str, self.faults))}{advice}"
+        cluster = f"{self.shards} shards, {safety}, appendfsync {self.appendfsync}"
+        return f"{cluster}: {then.join(map(str, self.faults))}{advice}"

@@ -45,6 +45,7 @@ class Testbed:
         self._addresses = [host.address for host in hosts]
         options: dict[str, object] = {
             "appendonly": "yes",
+            "appendfsync": scenario.appendfsync,
             "cluster-node-timeout": int(1000 * NODE_TIMEOUT),
             "busy-reply-threshold": int(1000 * NODE_TIMEOUT),
             "write-safety": "synced" if scenario.synced else "async",

@@ -63,6 +63,10 @@ class IdentityTest(TrialTest):
     def test_a_replica_that_was_rolled_back_catches_up(self) -> None:
         self.assert_survives(Scenario((NodeFault(Mishap.ROLLED_BACK, ("r0",)),)))
 
+    def test_a_primary_that_was_rolled_back_loses_no_synced_write(self) -> None:
+        fault = NodeFault(Mishap.ROLLED_BACK, ("p1",))
+        self.assert_survives(Scenario((fault,), appendfsync="always"))
+
 
 if __name__ == "__main__":
     unittest.main()

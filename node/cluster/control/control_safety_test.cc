@@ -240,6 +240,7 @@ TEST_F(ControlSafety, Safety13WhoWasInSyncStaysSoWhenThePrimaryGoesOnFromItsFile
   ASSERT_TRUE(Until([&] { return decided().Has(replica); }));
   propose(ledger::WriteSafetyChanged{.synced = true});
   ASSERT_TRUE(Until([&] { return decided().synced; }));
+  Cut(3);
   sim_->CrashFor(1, absl::Milliseconds(300));
   ASSERT_TRUE(Until([this] { return sim_->node(1) != nullptr; }));
   sim_->AcceptEmpty(1);

@@ -104,7 +104,7 @@ std::optional<uint64_t> FailoverMachine::HeldKeysOf(const ControlFacts& facts,
 bool FailoverMachine::HasLostItsPrimary(const ControlFacts& facts,
                                         const slots::ShardInfo& shard) const {
   if (shard.primary == facts.self) {
-    return shard.primary_boot != boot_ && !keeps_every_write_ &&
+    return shard.primary_boot != boot_ && !TrustsOwnFiles(facts, shard) &&
            facts.now >= started_ + node_timeout_ / 2;
   }
   const std::optional<gossip::MemberView> member = facts.peers.Find(shard.primary);
@@ -186,12 +186,20 @@ ResumeOffer FailoverMachine::OfferToResume(const ControlFacts& facts) const {
   return {.entry = ResumePrimary(facts.view, *shard, {facts.self, boot_}, alive)};
 }
 
+// With appendfsync always the files have every write, unless they are an older copy. Nothing tells
+// the two apart, so a synced shard prefers a member of its set that can take over.
+bool FailoverMachine::TrustsOwnFiles(const ControlFacts& facts,
+                                     const slots::ShardInfo& shard) const {
+  if (!keeps_every_write_) return false;
+  return !facts.view.FindInSync(shard.id)->synced || NoReplicaHasMore(facts, shard);
+}
+
 // A restarted primary leaves its shard to a replica, which may have writes that the primary's files
 // lack. In async mode the primary resumes if no replica takes over in time. In synced mode it waits
 // until each other member of the in-sync set has restarted or has left the cluster, unless one of
 // them is promoted first.
 bool FailoverMachine::MayResume(const ControlFacts& facts, const slots::ShardInfo& shard) const {
-  if (shard.replicas.empty() || keeps_every_write_) return true;
+  if (shard.replicas.empty() || TrustsOwnFiles(facts, shard)) return true;
   const ledger::InSyncSet& set = *facts.view.FindInSync(shard.id);
   if (set.synced) {
     return std::none_of(

@@ -89,6 +89,7 @@ class FailoverMachine {
   std::optional<ledger::NodeBoot> BestReplica(const ControlFacts& facts,
                                               const slots::ShardInfo& shard) const;
   bool NoReplicaHasMore(const ControlFacts& facts, const slots::ShardInfo& shard) const;
+  bool TrustsOwnFiles(const ControlFacts& facts, const slots::ShardInfo& shard) const;
   bool MayResume(const ControlFacts& facts, const slots::ShardInfo& shard) const;
   void NoteElection(const ControlFacts& facts, ControlOutput* out);
 

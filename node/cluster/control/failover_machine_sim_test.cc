@@ -255,6 +255,12 @@ TEST(FailoverMachineSim, Safety14RestartedPrimaryWaitsForReplicasWithMoreData) {
             5 * kNodeTimeout);
 }
 
+TEST(FailoverMachineSim, Safety14SyncedShardPrefersItsSetToFilesThatMayBeAnOlderCopy) {
+  EXPECT_EQ(TimeToResume({.synced = true, .keeps_every_write = true}), absl::InfiniteDuration());
+  EXPECT_EQ(TimeToResume({.synced = true, .keeps_every_write = true, .replica_offset = 0}),
+            absl::ZeroDuration());
+}
+
 TEST(FailoverMachineSim, APrimaryAdvisesAcceptEmptyOnlyOnceItHasFoundNoFiles) {
   Log log;
   log.AddPrimary(0, 0, slots::SlotSet::Of(0, 9));

@@ -26,6 +26,7 @@ SyncedSimOptions SimOptionsOf(const FaultSearchOptions& search) {
   control.seed = search.seed;
   control.node_timeout = kSearchTimeout;
   control.shard_size = random.Percent(70) ? 2 : 3;
+  control.keeps_every_write = random.Percent(50);
   control.spare_hosts = 1;
   control.nodes = shards * control.shard_size + control.spare_hosts;
   control.voters = 3;
