@@ -131,9 +131,9 @@ cc_library(
 )
 
 cc_library(
-    name = "detour",
-    srcs = ["detour.cc"],
-    hdrs = ["detour.h"],
+    name = "blocked_node",
+    srcs = ["blocked_node.cc"],
+    hdrs = ["blocked_node.h"],
     deps = [
         ":choose",
         ":client_probe",
@@ -244,8 +244,8 @@ cc_library(
         "subcommand.h",
     ],
     deps = [
+        ":blocked_node",
         ":choose",
-        ":detour",
         ":dev",
         ":diagnosis",
         ":kubernetes",

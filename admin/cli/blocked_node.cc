@@ -1,4 +1,4 @@
-#include "admin/cli/detour.h"
+#include "admin/cli/blocked_node.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -15,10 +15,9 @@
 namespace slotmesh::admin {
 namespace {
 
-constexpr double kDetourStepSeconds = 1.5;
-constexpr int kDefaultBusOffset = 10000;
+constexpr double kFallbackStepSeconds = 1.5;
 constexpr size_t kNeighboursMax = 3;
-constexpr char kDetourAdvice[] =
+constexpr char kFallbackAdvice[] =
     "Name another member with --node or SLOTMESH_NODE, or give the cluster's secret with "
     "--secret-file or SLOTMESH_SECRET.";
 
@@ -119,7 +118,7 @@ absl::StatusOr<Session> ConnectEvenIfBlocked(const std::string& name, bool any_m
                                       : ConnectToNamed(name, options, environment);
   };
   ConnectOptions brief = options;
-  brief.timeout_seconds = std::min(options.timeout_seconds, kDetourStepSeconds);
+  brief.timeout_seconds = std::min(options.timeout_seconds, kFallbackStepSeconds);
   const std::optional<HostPort> node = SoleAddress(name, options);
   const auto open = ClientPorts(brief);
   if (!node || !options.bus.empty() || !open.ok()) return connect_directly();
@@ -131,13 +130,13 @@ absl::StatusOr<Session> ConnectEvenIfBlocked(const std::string& name, bool any_m
     route->timeout_seconds = options.timeout_seconds;
     return ConnectTo(*node, *route, environment);
   }
-  if (refuses) return WithAdvice(obstacle, kDetourAdvice);
+  if (refuses) return WithAdvice(obstacle, kFallbackAdvice);
   absl::StatusOr<Session> session = connect_directly();  // The node may only be slow.
   if (!IsUnreachable(session.status()) || !absl::IsUnauthenticated(route.status())) return session;
   return WithAdvice(session.status(),
                     absl::StrCat("Its bus answers, so the node runs. It may be paused, stuck or at "
                                  "maxclients.\n",
-                                 kDetourAdvice));
+                                 kFallbackAdvice));
 }
 
 }  // namespace slotmesh::admin

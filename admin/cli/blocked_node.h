@@ -5,8 +5,8 @@
 // instead: one of --node or SLOTMESH_NODE, or the one to which a busy node redirects. Without such
 // a member, the bus is presumed at its default port, and the user has to supply a secret. Calls
 // block.
-#ifndef SLOTMESH_ADMIN_CLI_DETOUR_H_
-#define SLOTMESH_ADMIN_CLI_DETOUR_H_
+#ifndef SLOTMESH_ADMIN_CLI_BLOCKED_NODE_H_
+#define SLOTMESH_ADMIN_CLI_BLOCKED_NODE_H_
 
 #include <optional>
 #include <string>
@@ -22,13 +22,13 @@ namespace slotmesh::admin {
 // can tell it, or if --node lists several members.
 std::optional<HostPort> SoleAddress(const std::string& name, const ConnectOptions& options);
 
-// As ConnectToNamed(), or as Connect() if `name` is empty and `any_member` is true. Takes the
-// detour only to a SoleAddress(). RESOURCE_EXHAUSTED if the node is busy or full, and the detour
-// fails.
+// As ConnectToNamed(), or as Connect() if `name` is empty and `any_member` is true. Asks another
+// member only about a SoleAddress(). RESOURCE_EXHAUSTED if the node is busy or full, and its bus
+// cannot be reached either.
 absl::StatusOr<Session> ConnectEvenIfBlocked(const std::string& name, bool any_member,
                                              const ConnectOptions& options,
                                              const CliEnvironment& environment);
 
 }  // namespace slotmesh::admin
 
-#endif  // SLOTMESH_ADMIN_CLI_DETOUR_H_
+#endif  // SLOTMESH_ADMIN_CLI_BLOCKED_NODE_H_

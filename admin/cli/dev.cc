@@ -20,7 +20,6 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr char kHost[] = "127.0.0.1";
-constexpr int kBusOffset = 10000;
 constexpr int kSinglePortOffset = 20000;
 constexpr int kHttpOffset = 30000;
 constexpr int kPortMax = 65535 - kHttpOffset;
@@ -83,8 +82,8 @@ absl::Status CheckPorts(const DevNode& node, const DevOptions& options) {
   std::string taken;
   if (IsPortTaken(node.port)) {
     taken = absl::StrCat(node.port);
-  } else if (is_taken("cluster-port", node.port + kBusOffset)) {
-    taken = absl::StrCat(node.port + kBusOffset, ", the bus port of node ", node.port, ",");
+  } else if (is_taken("cluster-port", node.port + kDefaultBusOffset)) {
+    taken = absl::StrCat(node.port + kDefaultBusOffset, ", the bus port of node ", node.port, ",");
   } else if (is_taken("single-port", node.single_port())) {
     taken = absl::StrCat(node.single_port(), ", the single port of node ", node.port, ",");
   } else {

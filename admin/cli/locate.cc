@@ -14,8 +14,6 @@
 namespace slotmesh::admin {
 namespace {
 
-constexpr int kDefaultBusOffset = 10000;
-
 bool ParsePort(const std::string& text, uint16_t* port) {
   uint32_t number = 0;
   if (!absl::SimpleAtoi(text, &number) || number == 0 || number > 65535) return false;

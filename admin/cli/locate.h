@@ -13,6 +13,9 @@
 
 namespace slotmesh::admin {
 
+// The distance from a node's client port to its bus port, unless cluster-port is set.
+inline constexpr int kDefaultBusOffset = 10000;
+
 struct HostPort {
   std::string host;
   uint16_t port = 0;

@@ -8,8 +8,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "admin/cli/advice.h"
+#include "admin/cli/blocked_node.h"
 #include "admin/cli/commands.h"
-#include "admin/cli/detour.h"
 #include "admin/cli/diagnosis.h"
 #include "admin/cli/members.h"
 #include "admin/cli/render.h"

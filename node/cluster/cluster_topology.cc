@@ -25,7 +25,7 @@ gossip::State GossipStateOf(const ClusterState& state, const slots::NodeId& node
   return peer == nullptr ? gossip::State::kAlive : peer->state;
 }
 
-std::string FlagsOf(const ClusterState& state, const NodeInfo& node, bool primary) {
+std::string NodeFlags(const ClusterState& state, const NodeInfo& node, bool primary) {
   std::string flags = node.id == state.self_id() ? "myself," : "";
   absl::StrAppend(&flags, primary ? "master" : "slave");
   switch (GossipStateOf(state, node.id)) {
@@ -96,7 +96,7 @@ std::string NodeLine(CommandContext& ctx, const ClusterState& state, const NodeI
   std::string line = StrCat(node.id.ToHex(), " ", slots::ClientIp(node, family), ":",
                             slots::RedirectPort(node, tls), "@", node.bus_port);
   if (!node.hostname.empty()) absl::StrAppend(&line, ",", node.hostname);
-  absl::StrAppend(&line, " ", FlagsOf(state, node, primary), " ",
+  absl::StrAppend(&line, " ", NodeFlags(state, node, primary), " ",
                   primary || shard == nullptr ? "-" : shard->primary.ToHex(), " ",
                   peer == nullptr ? 0 : peer->ping_sent_ms, " ",
                   peer == nullptr ? 0 : peer->pong_received_ms, " ",

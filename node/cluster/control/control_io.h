@@ -147,11 +147,10 @@ struct Resolved {
   absl::StatusOr<std::vector<std::string>> ips = absl::UnknownError("");
 };
 
-using ControlInput =
-    std::variant<TimePassed, FrameCame, LinkChanged, AskedBy, Answered, ProposeChange,
-                 ChangeLibraries, MeetNode, ResetNode, LocalState, DataAccepted, LeaseGivenUp,
-                 RecoverQuorum, AnnounceSelf, EngineSilent, SetHints, Resolved, PeerRefused,
-                 CloseBus>;
+using ControlInput = std::variant<TimePassed, FrameCame, LinkChanged, AskedBy, Answered,
+                                  ProposeChange, ChangeLibraries, MeetNode, ResetNode, LocalState,
+                                  DataAccepted, LeaseGivenUp, RecoverQuorum, AnnounceSelf,
+                                  EngineSilent, SetHints, Resolved, PeerRefused, CloseBus>;
 
 // The driver performs these effects in field order.
 struct ControlOutput {

@@ -93,8 +93,8 @@ MembershipOrders MembershipMachine::AnswerJoin(const ControlFacts& facts, const 
   if (asked.protocol < ledger::ProtocolInUse(facts.view) && !facts.view.HasJoined(join->log)) {
     const ledger::ApplyResult refused{
         ledger::Refusal::kInvalid,
-        "the cluster has had whole databases or announces ports for clients, which needs a newer "
-        "version of slotmesh. Upgrade the joining node first"};
+        "the cluster's ledger needs a newer version of slotmesh, because of whole databases, ports "
+        "announced for clients, or a recovery. Upgrade the joining node first"};
     return OnJoinerDecided(facts, joiner, refused, out);
   }
   MembershipOrders orders;

@@ -84,7 +84,7 @@ class Driver : public ControlDriver {
 
   void Report(const LocalState& local) override;
   void SetSeeds(const std::vector<std::string>& seeds) override {
-    boost::asio::post(io_, [this, hints = directory_->Hints(seeds)] { Step(SetHints{hints}); });
+    Post(SetHints{directory_->Hints(seeds)});
   }
   void CloseBus(Done done) override;
   absl::Status SaveNodesConf() override { return directory_->nodes_conf().Save(); }
@@ -123,6 +123,12 @@ class Driver : public ControlDriver {
   absl::Status BecomeNode(const slots::NodeId& self);
   void Perform(ControlOutput out);
   void Arm();
+  // Any thread. Steps the node on the control thread.
+  void Post(ControlInput input) {
+    boost::asio::post(io_, [this, input = std::move(input)] { Step(input); });
+  }
+  // Engine thread. `done` gets the outcome of the input that carries the ticket.
+  uint64_t TicketFor(Done done);
   void OnPeer(const PeerEvent& event);
   void OnFrame(const bus::Sender& sender, Channel channel, bus::Frame frame);
   void OnPubSubFrame(const bus::Sender& sender, std::string payload);
@@ -501,21 +507,18 @@ void Driver::OnCall(AskedBy question, bus::CallReply reply) {
   Step(std::move(question));
 }
 
+uint64_t Driver::TicketFor(Done done) {
+  proposals_.emplace(++next_proposal_, std::move(done));
+  return next_proposal_;
+}
+
 void Driver::Propose(ledger::Change change, Done done) {
-  const uint64_t ticket = ++next_proposal_;
-  proposals_.emplace(ticket, std::move(done));
-  boost::asio::post(io_, [this, ticket, change = std::move(change)] {
-    Step(ProposeChange{ticket, change});
-  });
+  Post(ProposeChange{TicketFor(std::move(done)), std::move(change)});
 }
 
 void Driver::ChangeLibraries(ledger::LibrariesChanged change, std::vector<LibraryText> texts,
                              Done done) {
-  const uint64_t ticket = ++next_proposal_;
-  proposals_.emplace(ticket, std::move(done));
-  boost::asio::post(io_, [this, ticket, change = std::move(change), texts = std::move(texts)] {
-    Step(node::ChangeLibraries{ticket, change, texts});
-  });
+  Post(node::ChangeLibraries{TicketFor(std::move(done)), std::move(change), std::move(texts)});
 }
 
 absl::Status Driver::Meet(const std::string& ip, uint16_t port, uint16_t bus_port) {
@@ -525,44 +528,26 @@ absl::Status Driver::Meet(const std::string& ip, uint16_t port, uint16_t bus_por
   if (error) return absl::InvalidArgumentError("not an address");
   const std::string target =
       address.is_v6() ? StrCat("[", ip, "]:", bus_port) : StrCat(ip, ":", bus_port);
-  boost::asio::post(io_, [this, target, proofs = env_.prove_passwords()] {
-    Step(MeetNode{target, proofs});
-  });
+  Post(MeetNode{target, env_.prove_passwords()});
   return absl::OkStatus();
 }
 
-void Driver::Reset(bool hard, Done done) {
-  const uint64_t ticket = ++next_proposal_;
-  proposals_.emplace(ticket, std::move(done));
-  boost::asio::post(io_, [this, ticket, hard] { Step(ResetNode{ticket, hard}); });
-}
+void Driver::Reset(bool hard, Done done) { Post(ResetNode{TicketFor(std::move(done)), hard}); }
 
 void Driver::Announce(const slots::NodeInfo& info) {
   own_info_ = info;
   own_info_.id = self_;
   directory_->nodes_conf().SetAddresses(info);
-  boost::asio::post(io_, [this, info] { Step(AnnounceSelf{info}); });
+  Post(AnnounceSelf{info});
 }
 
-void Driver::RecoverQuorum(Done done) {
-  const uint64_t ticket = ++next_proposal_;
-  proposals_.emplace(ticket, std::move(done));
-  boost::asio::post(io_, [this, ticket] { Step(node::RecoverQuorum{ticket}); });
-}
+void Driver::RecoverQuorum(Done done) { Post(node::RecoverQuorum{TicketFor(std::move(done))}); }
 
-void Driver::CloseBus(Done done) {
-  const uint64_t ticket = ++next_proposal_;
-  proposals_.emplace(ticket, std::move(done));
-  boost::asio::post(io_, [this, ticket] { Step(node::CloseBus{ticket}); });
-}
+void Driver::CloseBus(Done done) { Post(node::CloseBus{TicketFor(std::move(done))}); }
 
-void Driver::GiveUpLease(bool given_up) {
-  boost::asio::post(io_, [this, given_up] { Step(LeaseGivenUp{given_up}); });
-}
+void Driver::GiveUpLease(bool given_up) { Post(LeaseGivenUp{given_up}); }
 
-void Driver::AcceptData() {
-  boost::asio::post(io_, [this] { Step(DataAccepted{}); });
-}
+void Driver::AcceptData() { Post(DataAccepted{}); }
 
 bus::SendResult Driver::SendBulk(const slots::NodeId& to, std::string payload) {
   bus::Frame frame;
