@@ -1,12 +1,17 @@
 #include "node/net/peer_connections.h"
 
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+
 #include <array>
+#include <chrono>
 #include <deque>
 #include <utility>
 
 #include "boost/asio/buffer.hpp"
 #include "boost/asio/ip/tcp.hpp"
 #include "boost/asio/post.hpp"
+#include "boost/asio/steady_timer.hpp"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -16,12 +21,27 @@ using boost::asio::ip::tcp;
 using Error = boost::system::error_code;
 
 constexpr size_t kPeerEncryptedAtOnceMax = 256 * 1024;
+constexpr std::chrono::milliseconds kSilenceCheck(500);
+
+// True if the kernel has sent a segment twice more in vain, and has had no acknowledgement for
+// `millis`. Unlike TCP_USER_TIMEOUT, this spares a process that is only too busy to read.
+bool IsUnacknowledged(int descriptor, int64_t millis) {
+  tcp_info info{};
+  socklen_t size = sizeof(info);
+  if (getsockopt(descriptor, IPPROTO_TCP, TCP_INFO, &info, &size) != 0) return false;
+  return info.tcpi_retransmits + info.tcpi_probes >= 2 && info.tcpi_last_ack_recv >= millis;
+}
 
 class Link : public std::enable_shared_from_this<Link> {
  public:
   Link(boost::asio::io_context& io, const SocketKind& kind, const PeerTls& tls,
        PeerConnection::Listener& listener)
-      : resolver_(io), socket_(io), kind_(kind), encryption_(tls), listener_(&listener) {}
+      : resolver_(io),
+        socket_(io),
+        timer_(io),
+        kind_(kind),
+        encryption_(tls),
+        listener_(&listener) {}
 
   // From `source`, an address of this machine, unless it is empty.
   void Open(const std::string& host, uint16_t port, std::string source) {
@@ -35,6 +55,19 @@ class Link : public std::enable_shared_from_this<Link> {
           self->untried_.assign(found.begin(), found.end());
           self->Connect();
         });
+  }
+  void EndAfterSilence(const int64_t& millis) {
+    timer_.expires_after(kSilenceCheck);
+    timer_.async_wait([self = shared_from_this(), &millis](const Error&) {
+      if (self->listener_ == nullptr) return;
+      if (!IsUnacknowledged(self->socket_.native_handle(), millis)) {
+        return self->EndAfterSilence(millis);
+      }
+      // The kernel must not deliver the unsent bytes after those of a newer connection.
+      Error ignored;
+      self->socket_.set_option(tcp::socket::linger(true, 0), ignored);
+      self->Closed();
+    });
   }
   void Send(std::string bytes) {
     waiting_ += bytes;
@@ -55,6 +88,7 @@ class Link : public std::enable_shared_from_this<Link> {
   void Drop() {
     listener_ = nullptr;
     resolver_.cancel();
+    timer_.cancel();
     Error ignored;
     socket_.close(ignored);
   }
@@ -192,6 +226,7 @@ class Link : public std::enable_shared_from_this<Link> {
   std::string name_;  // Of the other end.
   std::deque<tcp::endpoint> untried_;
   boost::asio::generic::stream_protocol::socket socket_;
+  boost::asio::steady_timer timer_;
   const SocketKind kind_;
   const PeerTls& encryption_;
   std::unique_ptr<TlsSession> tls_;     // Null in clear text.
@@ -229,6 +264,7 @@ std::unique_ptr<PeerConnection> PeerConnections::Connect(const std::string& host
                                                          PeerConnection::Listener& listener) {
   auto link = std::make_shared<Link>(io_, kind_, tls_, listener);
   link->Open(host, port, source_);
+  if (silence_ms_ != nullptr) link->EndAfterSilence(*silence_ms_);
   return std::make_unique<Handle>(std::move(link));
 }
 

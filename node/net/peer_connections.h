@@ -6,6 +6,7 @@
 #ifndef SLOTMESH_NODE_NET_PEER_CONNECTIONS_H_
 #define SLOTMESH_NODE_NET_PEER_CONNECTIONS_H_
 
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <string>
@@ -27,9 +28,12 @@ struct PeerTls {
 class PeerConnections : public PeerNetwork {
  public:
   // Connects from `source`, an address of this machine, unless it is empty (bind-source-addr).
+  //
+  // A connection ends if the other machine acknowledges nothing for `silence_ms`. TCP alone would
+  // double its pauses, and so stay silent long after the network is back. Null: it never ends so.
   PeerConnections(boost::asio::io_context& io, const std::string& source, const SocketKind& kind,
-                  PeerTls tls = {})
-      : io_(io), source_(source), kind_(kind), tls_(std::move(tls)) {}
+                  PeerTls tls = {}, const int64_t* silence_ms = nullptr)
+      : io_(io), source_(source), kind_(kind), tls_(std::move(tls)), silence_ms_(silence_ms) {}
 
   std::unique_ptr<PeerConnection> Connect(const std::string& host, uint16_t port,
                                           PeerConnection::Listener& listener) override;
@@ -39,6 +43,7 @@ class PeerConnections : public PeerNetwork {
   const std::string& source_;
   const SocketKind kind_;
   const PeerTls tls_;
+  const int64_t* const silence_ms_;
 };
 
 }  // namespace slotmesh::node
