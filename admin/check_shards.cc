@@ -24,11 +24,14 @@ bool IsPromotedUnasked(const ClusterView& view, const ShardInfo& shard, const No
          !view.LacksSyncedWrites(shard, replica);
 }
 
-// The live replica with the most data, or nothing if no live replica has finished loading any.
+// The live replica with the newest data, or nothing if no live replica has finished loading any.
+// Restarted replicas have no offset. The last in-sync set then says more than their numbers of
+// keys.
 std::optional<NodeId> BestCopy(const ClusterView& view, const ShardInfo& shard) {
   const auto rank = [&](const NodeId& id) {
-    return std::tuple(IsPromotedUnasked(view, shard, id), view.StateOf(id).replication_offset,
-                      KeysOf(view, id));
+    return std::tuple(IsPromotedUnasked(view, shard, id),
+                      std::ranges::binary_search(shard.in_sync, id),
+                      view.StateOf(id).replication_offset, KeysOf(view, id));
   };
   std::optional<NodeId> best;
   for (const NodeId& id : shard.replicas) {
@@ -46,9 +49,14 @@ void AdviseFailover(const ClusterView& view, const ShardInfo& shard, const NodeI
     finding->advice = StrCat("Its replica ", name, " takes over within seconds.");
   } else if (view.StateOf(replica).replication_offset == 0 ||
              view.LacksSyncedWrites(shard, replica)) {
-    finding->advice = StrCat("Its replica ", name,
-                             " lacks acknowledged writes, and is not promoted automatically. If "
-                             "no newer copy can return, serve from the older one");
+    std::vector<NodeId> others = shard.replicas;
+    std::erase_if(others,
+                  [&](const NodeId& id) { return id == replica || !HasReachableCopy(view, id); });
+    finding->advice = StrCat(
+        "Its replica ", name, " may lack acknowledged writes, and is not promoted automatically. ",
+        others.empty() ? ""
+                       : StrCat("Its data would replace that of ", Addresses(view, others), ". "),
+        "If no newer copy can return, serve from this one");
     finding->command = Slotmesh(view, "failover", replica, "--force --accept-data-loss");
   } else {
     finding->advice = StrCat("Its replica ", name, " has cluster-replica-no-failover. Promote it");

@@ -1,5 +1,6 @@
 #include "node/cluster/empty_primary.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "node/cluster/peers.h"
@@ -11,7 +12,7 @@ namespace slotmesh::node {
 
 ReplicaCopies SurveyReplicas(const ClusterPicture& picture, const slots::ShardInfo& shard) {
   ReplicaCopies copies;
-  uint64_t most_keys = 0;
+  std::pair<bool, uint64_t> best_rank;
   for (const slots::NodeId& id : shard.replicas) {
     const PeerHealth* peer = FindPeer(picture, id);
     if (peer == nullptr || peer->state == gossip::State::kDead ||
@@ -25,8 +26,9 @@ ReplicaCopies SurveyReplicas(const ClusterPicture& picture, const slots::ShardIn
       copies.barred = id;
     } else if (peer->replication_offset > 0) {
       copies.current = id;
-    } else if (keys > most_keys) {
-      most_keys = keys;
+    } else if (const std::pair rank(std::ranges::binary_search(shard.in_sync, id), keys);
+               rank > best_rank) {
+      best_rank = rank;
       copies.older = id;
     }
   }

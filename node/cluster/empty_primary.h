@@ -22,7 +22,8 @@ namespace slotmesh::node {
 struct ReplicaCopies {
   // It is alive and reports an offset. The ledger's leader promotes it or a better one.
   slots::NodeId current;
-  // It is alive and may be promoted, but it holds keys without an offset. It holds the most.
+  // It is alive and may be promoted, but it holds keys without an offset. A member of the last
+  // in-sync set is preferred, and then the one with the most keys.
   slots::NodeId older;
   // It is alive and holds data, but only an operator may promote it (SAFETY 13, or
   // cluster-replica-no-failover).

@@ -69,6 +69,18 @@ TEST_F(EmptyPrimaryTest, TheReplicaWithTheMostKeysGetsTheShard) {
   EXPECT_EQ(log_.shard(0).primary, NodeOf(2));
 }
 
+TEST_F(EmptyPrimaryTest, AMemberOfTheLastSetGetsTheShardEvenWithFewerKeys) {
+  log_.AddReplica(1, 0);
+  log_.AddReplica(2, 0);
+  const slots::ShardInfo shard = log_.shard(0);
+  log_.MustApply(ledger::InSyncChanged{
+      shard.id, shard.epoch, shard.in_sync_version, {{NodeOf(0), 1}, {NodeOf(1), 1}}});
+  for (int node = 0; node <= 2; ++node) log_.Restart(node);
+  cluster_.peer(1).held_keys = 5;
+  cluster_.peer(2).held_keys = 8;
+  EXPECT_EQ(Step().hand_over.value_or(ledger::PrimaryChanged()).primary.node, NodeOf(1));
+}
+
 TEST_F(EmptyPrimaryTest, Safety13AReplicaOutsideTheSetIsNeitherPromotedNorWiped) {
   log_.AddReplica(1, 0);
   log_.SetSynced(0, true);
