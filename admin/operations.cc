@@ -413,6 +413,22 @@ absl::StatusOr<int> Operations::RunAssignments(const Plan& plan) {
   return all.count();
 }
 
+// A move waits only for the in-sync set, but an async failover may promote any replica with a copy.
+void Operations::WarnOfStaleReplicas(const Plan& plan) {
+  const absl::StatusOr<ClusterView> view = control_.View();
+  if (!view.ok()) return;
+  for (const ShardInfo& shard : view->map->data().shards) {
+    if (view->IsSynced(shard) || std::ranges::count(plan, shard.id, &Move::to) == 0) continue;
+    for (const slots::NodeId& replica : shard.replicas) {
+      if (view->LinkOf(replica) != "down") continue;
+      Report("risk", StrCat("warning: ", AddressOf(*view->map->FindNode(replica)),
+                            " does not replicate, so it gets no keys that move to ",
+                            PrimaryAddress(*view->map, shard.id),
+                            ". They are lost if it takes over before it has caught up"));
+    }
+  }
+}
+
 absl::Status Operations::RunPlan(const Plan& plan, bool dry_run) {
   const int total = CountSlots(plan);
   environment_.report({.phase = "plan", .slots_total = total, .plan = plan});
@@ -420,6 +436,7 @@ absl::Status Operations::RunPlan(const Plan& plan, bool dry_run) {
     Report("done", "nothing to move", true);
     return absl::OkStatus();
   }
+  WarnOfStaleReplicas(plan);
   if (dry_run) {
     Report("done", StrCat("would ", DescribePlan(plan, "assign", "move")), true);
     return absl::OkStatus();

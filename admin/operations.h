@@ -51,8 +51,8 @@ struct NodeAddress {
 std::string ToText(const NodeAddress& address);  // "host:port"
 
 struct ProgressReport {
-  // join, secret, assign, replicas, settle, copy, skip, plan, move, database, cancel, discard,
-  // remove, failover or done
+  // join, secret, assign, replicas, settle, copy, skip, plan, risk, move, database, cancel,
+  // discard, remove, failover or done
   std::string phase;
   std::string text;
   int slots_done = 0;
@@ -124,6 +124,7 @@ class Operations {
   absl::Status Join(const NodeAddress& node);
   // ClusterControl::CloseBus. A member of an older version causes only a warning.
   absl::Status CloseBus();
+  void WarnOfStaleReplicas(const Plan& plan);
   // The members in the order in which they are dealt out, and what each becomes.
   struct Parts {
     std::vector<slots::NodeInfo> nodes;

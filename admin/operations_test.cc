@@ -217,6 +217,27 @@ TEST_F(OperationsTest, ReshardMovesInPartsAndReports) {
   }
 }
 
+class BrokenLinkControl : public FakeControl {
+ public:
+  using FakeControl::FakeControl;
+
+  absl::StatusOr<ClusterView> View() override {
+    absl::StatusOr<ClusterView> view = FakeControl::View();
+    view->nodes.back().report.emplace().Set(Symptom::kLinkDown);
+    return view;
+  }
+};
+
+TEST_F(OperationsTest, ReshardWarnsOfATargetWhoseReplicaGetsNoKeys) {
+  BrokenLinkControl control(TestMapData({"0-8191", "8192-16383", ""}));
+  ASSERT_EQ(control.AssignReplica(TestNode(3), TestShard(2), kStepTimeout), absl::OkStatus());
+  ASSERT_EQ(Make(control).Reshard("127.0.0.1:7001", 10, {}, /*dry_run=*/true), absl::OkStatus());
+  EXPECT_THAT(reports_.at(1).text, HasSubstr("warning: 127.0.0.1:7002 does not replicate"));
+  reports_.clear();
+  ASSERT_EQ(Make(control).Reshard("127.0.0.1:7000", 10, {}, /*dry_run=*/true), absl::OkStatus());
+  EXPECT_EQ(reports_.at(1).phase, "done");
+}
+
 TEST_F(OperationsTest, ReshardWaitsForAnElectionAndForARestartedPrimary) {
   FakeControl control(TestMapData({"0-8191", "8192-16383"}));
   control.unavailable_ = 2;
