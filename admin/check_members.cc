@@ -103,6 +103,21 @@ void CheckMemory(const ClusterView& view, const NodeId& id, const HealthReport& 
        .command = Call(view, id, StrCat("CONFIG SET maxmemory ", advised_mb, "mb"))});
 }
 
+void CheckDatabaseLimits(const ClusterView& view, const NodeId& id, const HealthReport& report,
+                         Findings* out) {
+  if (!report.Has(Symptom::kDatabaseFull)) return;
+  out->push_back(
+      {.severity = Severity::kError,
+       .state = State::kMemoryFull,
+       .node = id,
+       .cause = StrCat("a whole database on ", Address(view, id),
+                       " has reached its own maxmemory, and cannot evict keys"),
+       .consequence = "Writes to it that need memory fail with OOM.",
+       .advice =
+           "Delete keys, or change its limit or policy with slotmesh database set. To find it",
+       .command = Slotmesh(view, "database list")});
+}
+
 void CheckCertificate(const ClusterView& view, const NodeId& id, const HealthReport& report,
                       Findings* out) {
   const absl::Time expiry = absl::FromUnixSeconds(report.certificate_expiry_seconds);
@@ -221,6 +236,7 @@ void CheckMembers(const ClusterView& view, Findings* out) {
     CheckDisk(view, member.id, *member.report, out);
     CheckFiles(view, member.id, *member.report, out);
     CheckMemory(view, member.id, *member.report, out);
+    CheckDatabaseLimits(view, member.id, *member.report, out);
     CheckCertificate(view, member.id, *member.report, out);
   }
   CheckClocks(view, out);

@@ -105,14 +105,31 @@ void CheckDuplicates(const ClusterView& view, Findings* out) {
     copies.emplace(seen.fault.node, seen.fault.address);
   }
   for (const auto& [id, address] : copies) {
-    out->push_back({.severity = Severity::kWarning,
-                    .state = State::kDuplicateNode,
-                    .node = id,
-                    .cause = StrCat("a second process at ", address, " has the id of ",
-                                    Address(view, id), ", and the members refuse it"),
-                    .consequence = "If the original stops, the copy takes its place with old data.",
-                    .advice = StrCat("Stop the process at ", address,
-                                     ". To make it a new node, empty its directory.")});
+    out->push_back(
+        {.severity = Severity::kWarning,
+         .state = State::kDuplicateNode,
+         .node = id,
+         .cause = StrCat("a second process at ", address, " has the id of ", Address(view, id),
+                         ", and the members refuse it"),
+         .consequence = "If it restarts while the other is down, it takes that one's place.",
+         .advice = StrCat("Stop the process at ", address,
+                          ". Keep its directory until you know that it is the older copy.")});
+  }
+}
+
+void CheckRelays(const ClusterView& view, Findings* out) {
+  for (const SeenFault& seen : FaultsOfKind(view, PeerFault::Kind::kRelayFails)) {
+    if (!IsOnline(view, seen.fault.node)) continue;
+    out->push_back(
+        {.severity = Severity::kError,
+         .state = State::kRelayFails,
+         .node = seen.by,
+         .cause = StrCat("the single port of ", Address(view, seen.by), " cannot reach ",
+                         Address(view, seen.fault.node)),
+         .consequence = "Its clients wait for the whole databases of that shard.",
+         .advice = "Let them use another member, and check the network to that client port. The "
+                   "log names the reason",
+         .command = AskMember(view, "logs", seen.by)});
   }
 }
 
@@ -125,10 +142,10 @@ void CheckLinks(const ClusterView& view, Findings* out) {
     out->push_back(
         {.severity = Severity::kWarning,
          .state = State::kLinkBroken,
-         .cause = StrCat(Addresses(view, {one, other}),
-                         " reach each other only through other "
-                         "members"),
-         .consequence = "Published messages, slot moves and replication between them fail.",
+         .cause =
+             StrCat(Addresses(view, {one, other}), " reach each other only through other members"),
+         .consequence =
+             "Published messages, relayed requests, slot moves and replication between them fail.",
          .advice = "Repair the network between their bus ports, in both directions."});
   }
 }
@@ -140,14 +157,17 @@ bool CheckOwnIdentity(const ClusterView& view, Findings* out) {
       std::ranges::find(view.faults, PeerFault::Kind::kRefusedAsDuplicate, &PeerFault::kind);
   if (refused == view.faults.end()) return true;
   const slots::NodeInfo* const original = view.map->FindNode(view.myself);
-  out->push_back({.severity = Severity::kError,
-                  .state = State::kDuplicateNode,
-                  .node = view.myself,
-                  .cause = StrCat("this process at ", AddressOf(view.own_info), " has the id of ",
-                                  original == nullptr ? "a member" : AddressOf(*original),
-                                  ", which still runs"),
-                  .consequence = "The members refuse this process, and it serves nothing.",
-                  .advice = "Stop this process. To make it a new node, empty its directory."});
+  const std::string own = AddressOf(view.own_info);
+  const bool known = original != nullptr && AddressOf(*original) != own;
+  out->push_back(
+      {.severity = Severity::kError,
+       .state = State::kDuplicateNode,
+       .node = view.myself,
+       .cause =
+           StrCat("this process at ", own, " has the id of ",
+                  known ? AddressOf(*original) : "another one", ", which the members heard first"),
+       .consequence = "This process serves nothing, even if the other one stops.",
+       .advice = "Stop the one with the older data. If this one is to stay, restart it then."});
   return false;
 }
 
@@ -155,6 +175,7 @@ void CheckPeers(const ClusterView& view, Findings* out) {
   CheckCredentials(view, out);
   CheckSplit(view, out);
   CheckDuplicates(view, out);
+  CheckRelays(view, out);
   CheckLinks(view, out);
 }
 

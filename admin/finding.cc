@@ -39,6 +39,7 @@ constexpr ConditionName kConditionNames[] = {
     {ClusterCondition::kSaveFailing, "save-failing"},
     {ClusterCondition::kMemoryFull, "memory-full"},
     {ClusterCondition::kTooFewCopies, "too-few-copies"},
+    {ClusterCondition::kRelayFails, "relay-fails"},
     {ClusterCondition::kNodeDown, "node-down"},
     {ClusterCondition::kNotServing, "not-serving"},
     {ClusterCondition::kRequestsFail, "requests-fail"},

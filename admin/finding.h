@@ -37,6 +37,7 @@ enum class ClusterCondition {
   kSaveFailing,
   kMemoryFull,
   kTooFewCopies,
+  kRelayFails,
   kNodeDown,
   kNotServing,
   kRequestsFail,

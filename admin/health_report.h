@@ -47,6 +47,7 @@ enum class Symptom : uint8_t {
   kAofGone = 23,           // The manifest of the append-only files no longer exists.
   kRdbGone = 24,           // The RDB file that the node would load at a restart no longer exists.
   kClusterFilesGone = 25,  // The node's record or its ledger folder no longer exists.
+  kDatabaseFull = 26,      // Writes to a whole database get OOM because of its own limit.
 };
 
 // The progress of a slot move, as its source knows it.

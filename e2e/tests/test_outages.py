@@ -13,11 +13,14 @@ from harness import network
 from harness.node import Node
 from harness.on_call import await_reported_keys, page
 from harness.outages import KEYS, PERSISTENT, YEAR, OutageTest
+from harness.ports import SINGLE_PORT_OFFSET
 from harness.process import run
 from harness.resp import Connection, RespError
 from harness.slots import hash_slot
 from harness.suite import slotmesh_only
 from harness.waits import node_timeout, wait_until
+
+_SINGLE_PORT = 6379  # Only on hosts of the test's own network.
 
 
 @slotmesh_only("the diagnosis")
@@ -206,6 +209,21 @@ class ResourcesTest(OutageTest):
         self.fill_memory(second)
         self.assertRaisesRegex(RespError, "OOM", second.call, "SET", self.key_of(second), 1)
         self.assertEqual(self.operator.follow(first, "memory-full")["severity"], "error")
+        self.assert_healthy()
+
+    def test_memory_full_in_a_whole_database(self) -> None:
+        second = self.make_node()
+        single_port = second.options["single-port"] = second.port + SINGLE_PORT_OFFSET
+        first = next(node for node in self.form() if node is not second)
+        database = f"slotmesh database --node {second.address}"
+        limit = "--maxmemory 1mb --maxmemory-policy noeviction"
+        self.operator.type_command(f"{database} create 0 --on {second.address} {limit}")
+        with Connection(single_port, second.host, 60) as client:
+            client.call("SET", "ballast", "x" * 2_000_000)
+            self.assertRaisesRegex(RespError, "OOM", client.call, "SET", "more", 1)
+        finding = self.operator.await_state(first, "memory-full", first=True)
+        self.assertIn(f"a whole database on {second.address}", finding["text"])
+        self.operator.type_command(f"{database} set 0 --maxmemory 10mb")
         self.assert_healthy()
 
     def test_a_cache_that_is_full_by_design_is_healthy(self):
@@ -401,8 +419,32 @@ class DroppedPacketsTest(OutageTest):
         for node in (first, second, replica):
             finding = self.operator.await_state(node, "replica-link-down", first=True)
             self.assertIn(f"{replica.address} cannot replicate", finding["text"])
-        self.assertEqual(replica.info("replication")["master_link_status"], "up")
         run([*replica.at.enter, "/usr/sbin/ip", "rule", "del", *rule])
+        self.assert_healthy()
+
+    def test_a_replica_drops_a_link_that_acknowledges_nothing(self) -> None:
+        _, second, _ = self.form(replicas=1, **{"repl-timeout": 3600})
+        replica = self.cluster.replica_of(second)
+        second.at.admit(replica.at, second.port, possible=False)
+        wait_until(
+            lambda: replica.info("replication")["master_link_status"] == "down", 30, "it is down"
+        )
+        second.at.admit(replica.at, second.port)
+        self.assert_healthy()
+        self.assertEqual(second.info("stats")["sync_full"], "1")
+
+    def test_relay_fails(self) -> None:
+        first, second, third = self.form(**{"single-port": _SINGLE_PORT})
+        self.operator.type_command(
+            f"slotmesh database create 0 --on {second.address} --node {second.address}"
+        )
+        second.at.admit(first.at, second.port, possible=False)
+        with Connection(_SINGLE_PORT, first.host, 120) as client:
+            client.send("SET", "relayed", 1)
+            finding = self.operator.await_state(third, "relay-fails", first=True)
+            self.assertIn(f"{first.address} cannot reach {second.address}", finding["text"])
+            second.at.admit(first.at, second.port)
+            self.assertEqual(client.read(), "OK")
         self.assert_healthy()
 
 

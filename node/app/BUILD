@@ -321,6 +321,7 @@ cc_library(
         ":own_health",
         "//admin:health_report",
         "//node/cluster/net:node_folders",
+        "//node/command:dispatcher",
         "//node/stats:time_units",
         "//slots:ids",
         "//slots:strings",

@@ -407,6 +407,7 @@ void ClusterNode::Tick() {
   local.has_unowned_keys = own_proposals_->HoldsUnownedKeys();
   local.fixed_voters = static_cast<size_t>(env_.engine.config.cluster_voters);
   local.files_missing = files_missing_;
+  local.unreachable_owner = single_->UnreachableOwner();
   local_ = std::move(local);
   ReportCondition();
   LogOutages();

@@ -6,6 +6,7 @@
 #include <cerrno>
 
 #include "node/cluster/net/node_folders.h"
+#include "node/command/memory_limit.h"
 #include "node/stats/time_units.h"
 #include "slots/strings.h"
 
@@ -21,6 +22,14 @@ constexpr int64_t kAckOverdueMillis = 2200;
 bool IsPathGone(const std::string& path) {
   struct stat status {};
   return stat(path.c_str(), &status) != 0 && errno == ENOENT;
+}
+
+bool HasFullDatabase(const Engine& engine) {
+  if (engine.memory_limit == nullptr) return false;
+  for (const int index : engine.keyspace.whole_indexes()) {
+    if (engine.memory_limit->DatabaseState(index) == MemoryLimit::State::kFull) return true;
+  }
+  return false;
 }
 
 // A replica of an older release does not say who it is, so it may be any of them.
@@ -67,6 +76,7 @@ void LastingFaults::Tick() {
   const slots::ShardInfo* const shard = picture.Shown().ShardOf(state.self_id());
   const bool is_replica = shard != nullptr && shard->primary != state.self_id();
   Note(Symptom::kLinkDown, loaded && is_replica && sources_.replication.link() == nullptr);
+  Note(Symptom::kDatabaseFull, leads_shard && HasFullDatabase(engine));
   LookAtClients();
   LookAtFiles();
   LookAtReplicas();

@@ -18,7 +18,8 @@ struct PeerFault {
     kLaterGeneration = 3,     // This node has not followed the member's quorum recovery.
     kCredentials = 4,         // The two nodes do not accept each other's secret or certificate.
     kDuplicate = 5,           // A second process with the member's id calls from `address`.
-    kLinkBroken = 6,          // The member's frames arrive only through other members.
+    kRelayFails = 6,          // This node's single port cannot connect to the member's client port.
+    kLinkBroken = 7,          // The member's frames arrive only through other members.
   };
 
   slots::NodeId node;

@@ -76,6 +76,21 @@ TEST_F(ControlFaults, Safety40ADuplicateIsRefusedAndNamed) {
   EXPECT_TRUE(sim_->HasFault(kSpare, Kind::kRefusedAsDuplicate, 0));
 }
 
+TEST_F(ControlFaults, Safety40ARefusedDuplicateStaysOutWhenTheOriginalStops) {
+  const int original = 2;
+  sim_->PutFolder(kSpare, sim_->CopyFolder(original));
+  sim_->hosts().Start(kSpare);
+  sim_->AcceptEmpty(kSpare);
+  Run(4 * kNodeTimeout);
+  sim_->hosts().Crash(original);
+  sim_->hosts().Crash(3);
+  EXPECT_FALSE(Until([&] { return Serves(kSpare); }, 10 * kNodeTimeout));
+  EXPECT_TRUE(sim_->HasFault(kSpare, Kind::kRefusedAsDuplicate, 0));
+  sim_->hosts().Start(original);
+  sim_->AcceptEmpty(original);
+  EXPECT_TRUE(Until([&] { return Serves(original); }));
+}
+
 // The original is cut off and still holds its lease, so no member can refuse the copy.
 TEST_F(ControlFaults, Safety40ACopyWaitsForTheLeaseOfAnUnheardOriginal) {
   sim_->hosts().Crash(3);

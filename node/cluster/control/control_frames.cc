@@ -137,13 +137,19 @@ void ControlNode::StepRoutes(ControlOutput* out) {
   for (const slots::NodeId& node : detours_.Step(now_, reports_)) {
     if (!linked_since_.contains(node)) UpdateGossipLink(node, out);
   }
+  if (!local_.unreachable_owner.is_zero()) {
+    faults_.Note(now_, {local_.unreachable_owner, PeerFault::Kind::kRelayFails});
+  }
+  // The original goes on writing, so a refused copy must not replace it later (SAFETY 40).
+  if (!IsRegistered()) faults_.KeepRefusalsAsDuplicate();
   if (faults_.Step(now_, map(), out)) MarkPictureUrgent();
 }
 
 // A duplicate stays silent, so that the members which do not hear the original ignore it too.
 bool ControlNode::IsSilent() const {
-  return engine_silent_ ||
-         (faults_.IsRefusedAsDuplicate() && ledger_->view().BootOf(self()) != options_.boot);
+  return engine_silent_ || (faults_.IsRefusedAsDuplicate() && !IsRegistered());
 }
+
+bool ControlNode::IsRegistered() const { return ledger_->view().BootOf(self()) == options_.boot; }
 
 }  // namespace slotmesh::node

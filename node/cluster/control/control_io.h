@@ -101,6 +101,8 @@ struct LocalState {
   size_t fixed_voters = 0;  // The directive cluster-voters.
   // The engine has looked for the data files that its configuration keeps, and has found none.
   bool files_missing = false;
+  // A member to which the single port cannot relay waiting requests. Zero if there is none.
+  slots::NodeId unreachable_owner = {};
   // As in MeetNode. Set only while the other members may require a secret that this node lacks.
   std::vector<std::string> password_proofs = {};
 };

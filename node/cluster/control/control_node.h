@@ -163,6 +163,7 @@ class ControlNode {
   void StepRoutes(ControlOutput* out);
   // True while this node neither sends to other nodes nor receives from them.
   bool IsSilent() const;
+  bool IsRegistered() const;  // The ledger knows this process as the member's current one.
 
   // control_ledger.cc: the ledger, and the orders that change it.
   absl::Status OpenLog(ControlOutput* out);

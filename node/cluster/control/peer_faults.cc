@@ -21,6 +21,9 @@ std::string DescribeFault(const slots::SlotMap& map, const PeerFault& fault) {
     case FaultKind::kLinkBroken:
       return StrCat("The link from node ", node,
                     " is broken, so its messages arrive through other members");
+    case FaultKind::kRelayFails:
+      return StrCat("The single port cannot reach node ", node,
+                    ", so requests for its databases wait");
     case FaultKind::kCredentials:
       return StrCat("This node and node ", node,
                     " do not accept each other's cluster-secret or certificate");
@@ -30,7 +33,7 @@ std::string DescribeFault(const slots::SlotMap& map, const PeerFault& fault) {
     case FaultKind::kRefusedAsDuplicate:
       return StrCat("Node ", node,
                     " refuses this process, because another one with this node's id still runs. "
-                    "This node's directory is probably a copy");
+                    "This node's directory is probably a copy. It stays out until it is restarted");
     case FaultKind::kEarlierGeneration:
       return StrCat("Node ", node, " does not follow the recovered quorum of this node");
     case FaultKind::kLaterGeneration:
@@ -73,11 +76,17 @@ void PeerFaults::OnLinkUp(const slots::NodeId& node) {
   }
 }
 
+void PeerFaults::KeepRefusalsAsDuplicate() {
+  for (auto& [key, record] : records_) {
+    if (key.second == FaultKind::kRefusedAsDuplicate && record.lasting) record.permanent = true;
+  }
+}
+
 bool PeerFaults::Step(absl::Time now, const slots::SlotMap& map, ControlOutput* out) {
   bool changed = false;
   for (auto it = records_.begin(); it != records_.end();) {
     Record& record = it->second;
-    const bool ended = now >= record.until;
+    const bool ended = now >= record.until && !record.permanent;
     if (ended ? record.logged : record.lasting && !std::exchange(record.logged, true)) {
       changed = true;
       const std::string text =

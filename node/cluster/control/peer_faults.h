@@ -36,6 +36,8 @@ class PeerFaults {
   void Note(absl::Time now, const PeerFault& fault);
   // A stream to `node` has opened, so that node no longer refuses this one.
   void OnLinkUp(const slots::NodeId& node);
+  // Makes the lasting refusals of this process as a duplicate permanent.
+  void KeepRefusalsAsDuplicate();
   // Returns true if Lasting() has changed. `map` provides the names for the log.
   [[nodiscard]] bool Step(absl::Time now, const slots::SlotMap& map, ControlOutput* out);
 
@@ -51,6 +53,7 @@ class PeerFaults {
     std::string address;
     bool lasting = false;
     bool logged = false;
+    bool permanent = false;
   };
 
   const absl::Duration node_timeout_;

@@ -254,16 +254,28 @@ OwnerLink* RequestRelay::OpenLink(const Client& client, int number) {
   if (link == nullptr)
     link = std::make_unique<OwnerLink>(deps_.links, static_cast<OwnerLink::Receiver&>(*this),
                                        deps_.state.self_id(), owner->id);
-  if (!link->open())
+  if (!link->open()) {
     link->Connect(owner->ip, slots::ClientPort(*owner, engine_.config.tls_replication));
+    unreachable_owner_ = owner->id;
+    unreachable_at_ns_ = engine_.turn_ns;
+  }
   // A request to an owner that no longer answers would cost the client its connection.
   const bool answers = link->silent_ms() <= 2 * OwnerLink::kPingMillis;
   return link->open() && answers ? link.get() : nullptr;
 }
 
+// A waiting request looks for its link at least every kRetryMillisMax.
+slots::NodeId RequestRelay::UnreachableOwner() const {
+  const bool recent = engine_.turn_ns - unreachable_at_ns_ < 2 * kRetryMillisMax * 1'000'000;
+  return recent ? unreachable_owner_ : slots::NodeId();
+}
+
 // --- Links. ---
 
-void RequestRelay::OnOpen(OwnerLink& /*link*/) { RetryAll(); }
+void RequestRelay::OnOpen(OwnerLink& link) {
+  if (link.owner() == unreachable_owner_) unreachable_owner_ = {};
+  RetryAll();
+}
 
 // Frames for a client that has left the link may still be on their way.
 bool RequestRelay::OnFrame(OwnerLink& link, const RelayHead& head, Args words) {

@@ -55,6 +55,9 @@ class RequestRelay final : private OwnerLink::Receiver {
   void FollowTracking(Client& client);
   void Forget(Client& client);
 
+  // An owner for which a request has just found no connection. Zero if there is none.
+  slots::NodeId UnreachableOwner() const;
+
   // Call after each new picture.
   void OnPicture();
   // Call every few milliseconds.
@@ -92,6 +95,8 @@ class RequestRelay final : private OwnerLink::Receiver {
   absl::flat_hash_map<uint64_t, std::unique_ptr<RelayedClient>> clients_;       // By client id.
   std::vector<uint64_t> due_;                       // Clients for the next Work().
   absl::flat_hash_map<uint64_t, int64_t> retries_;  // When each waiting client is due, wall time.
+  slots::NodeId unreachable_owner_;
+  int64_t unreachable_at_ns_ = 0;  // When a request last waited for that owner. Monotonic.
   bool work_posted_ = false;
   const std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };

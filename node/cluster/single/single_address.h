@@ -42,6 +42,7 @@ class SingleAddress final : public SinglePort {
   void OnPicture();
   // Call every few milliseconds.
   void Tick() { relay_.Tick(); }
+  slots::NodeId UnreachableOwner() const { return relay_.UnreachableOwner(); }
 
   // SinglePort.
   void Resolve(Client& client) override { catalog_.Resolve(client); }
