@@ -50,8 +50,13 @@ std::shared_ptr<const std::atomic<bool>> ListenForInterrupts() {
     *interrupted = true;
     // A shell script starts its background commands with SIGINT ignored.
     signal(SIGINT, SIG_DFL);
+    int second = 0;
+    sigwait(&signals, &second);
     pthread_sigmask(SIG_UNBLOCK, &signals, nullptr);
-    while (true) pause();
+    raise(second);
+    // Linux discards the signal if this is process 1 of a container.
+    constexpr int kSignalledExitCodes = 128;
+    _exit(kSignalledExitCodes + second);
   }).detach();
   return interrupted;
 }

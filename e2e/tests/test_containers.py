@@ -18,6 +18,11 @@ PASSWORD = "of-the-image"
 AS_PROCESS_1 = ["unshare", "--pid", "--fork", "--mount-proc", "--kill-child"]
 
 
+def require_process_namespace() -> None:
+    if subprocess.run([*AS_PROCESS_1, "true"], capture_output=True, check=False).returncode:
+        raise unittest.SkipTest("no process namespace can be made here")
+
+
 def cli(*arguments):
     """The images pass the password to their probes in the environment."""
     valkey = valkey_binary()
@@ -37,10 +42,23 @@ class ContainerTest(E2eTest):
         self.addCleanup(node.release)
         return node
 
+    @cases("ASSERT", "SEGFAULT")
+    def test_process_1_exits_after_the_crash_report_of(self, crash):
+        require_process_namespace()
+        node = self.node("valkey-server")
+        node.words = [*AS_PROCESS_1, node.program, "--bind", node.host, "--port", node.port,
+                      "--enable-debug-command", "yes"]
+        node.start()
+        with node.connect() as connection:
+            connection.send("DEBUG", crash)
+            wait_until(lambda: not node.is_running(), 20, "the container has stopped")
+        cause = signal.SIGABRT if crash == "ASSERT" else signal.SIGSEGV
+        self.assertEqual(node.process.exit_code(), 128 + cause)
+        self.assertIn("BUG REPORT END", node.process.log())
+
     @cases("redis", "valkey")
     def test_the_official_entry_point_runs_it_as_process_1(self, image):
-        if subprocess.run([*AS_PROCESS_1, "true"], capture_output=True, check=False).returncode:
-            raise unittest.SkipTest("no process namespace can be made here")
+        require_process_namespace()
         node = self.node(f"{image}-server")
         node.environment = {"PATH": f"{os.path.dirname(node.program)}:{os.environ['PATH']}"}
         node.words = [*AS_PROCESS_1, "sh", "-c", 'umask 0077; cd data; exec "$@"', "entry-point",

@@ -51,6 +51,15 @@ void UseDefault(int signal) {
   sigaction(signal, &action, nullptr);
 }
 
+// Linux discards a signal with the default action that process 1 of a container sends to itself.
+// The exit code is then the one that a shell reports for the signal.
+[[noreturn]] void DieOf(int signal) {
+  constexpr int kSignalledExitCodes = 128;
+  UseDefault(signal);
+  raise(signal);
+  _exit(kSignalledExitCodes + signal);
+}
+
 bool HasToken(const std::vector<Argument>& arguments, std::string_view word) {
   return std::any_of(arguments.begin(), arguments.end(), [word](const Argument& one) {
     return (!word.empty() && EqualsIgnoreCase(one.token, word)) || HasToken(one.arguments, word);
@@ -187,8 +196,7 @@ void CrashReport::Handle(int signal, siginfo_t* info, void* context) {
     if (!again) reporting = false;
     return;
   }
-  UseDefault(fatal_signal);
-  raise(fatal_signal);
+  DieOf(fatal_signal);
 }
 
 void CrashReport::Fail(const char* text) const {
