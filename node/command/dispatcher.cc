@@ -55,6 +55,13 @@ void NoteIfSeen(const Engine& engine, Client& client, const Command& command) {
   }
 }
 
+// Scripts in the primary's stream run with ExpiryMode::kIgnore. A module's calls do not count,
+// because modules repeat them on every replica when they follow the stream's notifications.
+void NoteWriteOnReplica(Engine& engine, RequestOrigin origin) {
+  const bool replayed = IsReplayed(origin) || engine.keyspace.expiry_mode() == ExpiryMode::kIgnore;
+  if (!replayed && origin != RequestOrigin::kModule) engine.replication.has_own_writes = true;
+}
+
 // How the command meets keys whose time has come.
 ExpiryMode ExpiryModeOf(const Engine& engine, const Client& client, const Command& command) {
   const ExpiryMode usual = engine.keyspace.expiry_mode();
@@ -244,6 +251,8 @@ uint64_t Dispatcher::Call(Client& client, const Command& command, Args args, Req
     if (!ctx.has_effects() && engine_.journal.active()) ctx.JournalVerbatim();
     engine_.stats.keyspace_changes += ctx.changes();
     client.has_unsent_write = true;
+    if (engine_.replication.is_replica) [[unlikely]]
+      NoteWriteOnReplica(engine_, ctx.origin());
   }
   if (engine_.unit_end != nullptr && engine_.unit_end->pending()) [[unlikely]]
     EndUnitWork();

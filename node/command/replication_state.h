@@ -12,6 +12,8 @@ struct ReplicationState {
   std::string primary;  // "host:port"; empty for a primary.
   // A replica whose data is not its primary's: not yet, or not any more.
   bool stale = false;
+  // A client has written to this replica since its last full sync. The stream lacks such writes.
+  bool has_own_writes = false;
   // That have the stream and acknowledged it within min-replicas-max-lag.
   int64_t good_replicas = 0;
 };

@@ -282,4 +282,14 @@ cc_test(
     ],
 )
 
+cc_test(
+    name = "own_writes_test",
+    size = "small",
+    srcs = ["own_writes_test.cc"],
+    deps = [
+        ":world",
+        "@gtest",
+    ],
+)
+
 compile_in_groups()

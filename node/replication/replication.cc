@@ -183,9 +183,18 @@ bool Replication::FollowNobody() {
   SetRole(/*replica=*/false);
   if (!replicas_.streaming()) replicas_.Restart(env_.engine.journal.offset());
   replicas_.history().GoOnAs(Replicas::RandomId(env_.engine), env_.engine.journal.offset());
-  env_.log.Notice(StrCat("Setting secondary replication ID to ", replicas_.history().earlier_id,
-                         ", valid up to offset: ", replicas_.history().earlier_end + 1,
-                         ". New replication ID is ", replicas_.history().id));
+  if (std::exchange(env_.engine.replication.has_own_writes, false)) {
+    // A replica that resumed from the earlier history would lack those writes.
+    replicas_.history().ForgetEarlier();
+    env_.log.Notice(
+        StrCat("Clients wrote to this node while it was a replica, so its replicas need a full "
+               "sync. New replication ID is ",
+               replicas_.history().id));
+  } else {
+    env_.log.Notice(StrCat("Setting secondary replication ID to ", replicas_.history().earlier_id,
+                           ", valid up to offset: ", replicas_.history().earlier_end + 1,
+                           ". New replication ID is ", replicas_.history().id));
+  }
   replicas_.Disconnect();
   return true;
 }
@@ -373,6 +382,7 @@ void Replication::EndLoad(const absl::StatusOr<FileNotes>& notes) {
   replicas_.history().ForgetEarlier();
   replicas_.Restart(place.offset);
   has_history_ = true;
+  env_.engine.replication.has_own_writes = false;
   link_->OnLoaded(DatabaseOf(*notes));
 }
 
