@@ -3,8 +3,11 @@
  * After each sync that succeeds, $FAILING_DISK/NAME holds the size that the file had then: what is
  * behind it would be lost if the power went. While $FAILING_DISK/fail exists, syncs fail with EIO,
  * and what was written since the last good one is lost at once: it reads as zeros, and later syncs
- * succeed without it, as Linux has it. */
+ * succeed without it, as Linux has it.
+ *
+ * After each sync of a directory, $FAILING_DISK/NAME.entries lists its names and inode numbers. */
 #define _GNU_SOURCE
+#include <dirent.h>
 #include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -67,6 +70,26 @@ static void note_synced(int fd) {
   close(file);
 }
 
+static void note_entries(int fd) {
+  char note[8192];
+  char path[8300];
+  if (!note_of(fd, note, sizeof note)) return;
+  snprintf(path, sizeof path, "/proc/self/fd/%d", fd);
+  DIR* directory = opendir(path);
+  if (directory == NULL) return;
+  snprintf(path, sizeof path, "%s.entries", note);
+  FILE* file = fopen(path, "w");
+  if (file != NULL) {
+    struct stat about;
+    for (const struct dirent* entry; (entry = readdir(directory)) != NULL;) {
+      if (fstatat(fd, entry->d_name, &about, 0) != 0) continue;
+      fprintf(file, "%s %llu\n", entry->d_name, (unsigned long long)about.st_ino);
+    }
+    fclose(file);
+  }
+  closedir(directory);
+}
+
 static int sync_by(const char* name, int fd) {
   int (*sync)(int) = (int (*)(int))dlsym(RTLD_NEXT, name);
   if (disk_fails()) {
@@ -75,7 +98,10 @@ static int sync_by(const char* name, int fd) {
     return -1;
   }
   const int result = sync(fd);
-  if (result == 0) note_synced(fd);
+  if (result == 0) {
+    note_synced(fd);
+    note_entries(fd);
+  }
   return result;
 }
 

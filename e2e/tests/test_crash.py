@@ -12,7 +12,7 @@ import unittest
 from harness.preloads import build_preload
 from harness.resp import RespError
 from harness.settings import rounds
-from harness.suite import cases, expand_cases
+from harness.suite import cases, expand_cases, slotmesh_only
 from harness.waits import wait_until
 from tests.test_rdb import FilesTest, fill
 
@@ -82,9 +82,9 @@ class CrashTest(FilesTest):
         super().setUpClass()
         cls.library = build_preload("failing_disk", cls.folder)
 
-    def start(self, mode):
+    def start(self, mode, folder=None):
         """A node and the folder through which its disk is told to fail."""
-        node = self.node(mode, {"appendonly": "yes", "appendfsync": mode})
+        node = self.node(folder or mode, {"appendonly": "yes", "appendfsync": mode})
         disk = os.path.join(node.folder, "disk")
         os.makedirs(disk)
         node.environment = {**os.environ, "LD_PRELOAD": self.library, "FAILING_DISK": disk}
@@ -115,6 +115,27 @@ class CrashTest(FilesTest):
             self.assertGreaterEqual(last, writers.synced[i])
             count += max(0, acknowledged - last)
         return count
+
+    def assert_name_is_on_disk(self, disk: str, path: str) -> None:
+        folder, name = os.path.split(path)
+        with open(f"{disk}/{os.path.basename(folder)}.entries", encoding="ascii") as file:
+            self.assertIn(f"{name} {os.stat(path).st_ino}", file.read().splitlines())
+
+    @slotmesh_only("Redis does not sync the directory")
+    def test_a_new_append_only_directory_survives_a_power_cut(self):
+        node, disk = self.start("no", "new")
+        self.assert_name_is_on_disk(disk, f"{node.folder}/appendonlydir")
+
+    def test_the_file_of_a_full_sync_survives_a_power_cut(self):
+        primary = self.node("primary", {"repl-diskless-sync-delay": 0})
+        primary.start()
+        primary.call("SET", "key", "value")
+        replica, disk = self.start("no", "replica")
+        replica.call("CONFIG", "SET", "appendonly", "no")
+        replica.call("SAVE")
+        replica.call("REPLICAOF", primary.host, primary.port)
+        wait_until(lambda: replica.call("GET", "key"), 20, "the replica has its copy")
+        self.assert_name_is_on_disk(disk, f"{replica.folder}/dump.rdb")
 
     @cases("always", "everysec", "no")
     def test_kill_9_and_power_cuts_with_appendfsync(self, mode):

@@ -431,6 +431,7 @@ cc_library(
         ":aof_files",
         ":copied_data",
         ":outdated_mark",
+        ":output_file",
         ":rdb_files",
         "//node/command:dispatcher",
         "//node/commands:persistence",

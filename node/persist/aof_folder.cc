@@ -68,7 +68,8 @@ std::string AofFolder::temporary_base_path() const {
 
 absl::Status AofFolder::Make() const {
   const std::string& directory = config_.appenddirname;
-  if (mkdir(directory.c_str(), 0755) == 0 || errno == EEXIST) return absl::OkStatus();
+  if (mkdir(directory.c_str(), 0755) == 0) return SyncDirectoryOf(directory);
+  if (errno == EEXIST) return absl::OkStatus();
   return absl::UnavailableError(
       StrCat("cannot make directory ", directory, ": ", std::strerror(errno)));
 }
@@ -193,8 +194,13 @@ absl::StatusOr<bool> AofFolder::AdoptSingleFile() const {
     const absl::Status written = Write(manifest);
     if (!written.ok()) return written;
   }
-  if (std::rename(single.c_str(), Path(single).c_str()) == 0) return true;
-  return absl::UnavailableError(StrCat("cannot move ", single, ": ", std::strerror(errno)));
+  if (std::rename(single.c_str(), Path(single).c_str()) != 0) {
+    return absl::UnavailableError(StrCat("cannot move ", single, ": ", std::strerror(errno)));
+  }
+  absl::Status synced = SyncDirectoryOf(Path(single));
+  synced.Update(SyncDirectoryOf(single));
+  if (!synced.ok()) return synced;
+  return true;
 }
 
 }  // namespace slotmesh::node

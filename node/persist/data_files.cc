@@ -6,6 +6,7 @@
 #include <cstring>
 #include <limits>
 
+#include "node/persist/output_file.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -157,6 +158,11 @@ absl::Status DataFiles::BeginReplacing(const std::string& path, bool keep) {
         StrCat("Failed trying to rename the temp DB into ", own, ": ", std::strerror(errno)));
   }
   if (keep) {
+    // The copy is in place, so a failure here is no reason to ask for another.
+    if (const absl::Status synced = SyncDirectoryOf(own); !synced.ok()) {
+      log_.Warning(
+          StrCat("A power loss may bring back the earlier ", own, ": ", ToStd(synced.message())));
+    }
     rdb_marked_ = saved_by_command_ = false;
     RemoveOutdatedMark(own);  // The copy may be the same, byte for byte, as the file before.
   }

@@ -20,20 +20,6 @@ absl::Status SystemError(std::string_view what, const std::string& path) {
   return absl::UnavailableError(StrCat(what, " ", path, ": ", std::strerror(errno)));
 }
 
-absl::Status SyncDirectoryOf(const std::string& path) {
-  const std::string parent = std::filesystem::path(path).parent_path().string();
-  const std::string directory = parent.empty() ? "." : parent;
-  const int fd = open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (fd < 0) return SystemError("cannot open directory", directory);
-  const bool synced = fsync(fd) == 0;
-  const int error = errno;
-  close(fd);
-  errno = error;
-  // Some file systems cannot sync directories; what they promise is all there is.
-  if (synced || error == EINVAL) return absl::OkStatus();
-  return SystemError("cannot sync directory", directory);
-}
-
 class SystemOutputFile : public OutputFile {
  public:
   SystemOutputFile(int fd, std::string path, std::string temporary, bool sync_as_it_grows)
@@ -83,6 +69,20 @@ class SystemOutputFile : public OutputFile {
 };
 
 }  // namespace
+
+absl::Status SyncDirectoryOf(const std::string& path) {
+  const std::string parent = std::filesystem::path(path).parent_path().string();
+  const std::string directory = parent.empty() ? "." : parent;
+  const int fd = open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  if (fd < 0) return SystemError("cannot open directory", directory);
+  const bool synced = fsync(fd) == 0;
+  const int error = errno;
+  close(fd);
+  errno = error;
+  // Some file systems cannot sync directories; what they promise is all there is.
+  if (synced || error == EINVAL) return absl::OkStatus();
+  return SystemError("cannot sync directory", directory);
+}
 
 absl::StatusOr<std::unique_ptr<OutputFile>> CreateOutputFile(const std::string& path,
                                                              const std::string& temporary,

@@ -23,6 +23,9 @@ class OutputFile {
   virtual absl::Status Commit() = 0;
 };
 
+// Makes the creation, renaming or removal of `path` survive a power loss.
+absl::Status SyncDirectoryOf(const std::string& path);
+
 // Writes to `temporary`, which Commit renames to `path` in the same directory. With
 // `sync_as_it_grows` the disk gets the bytes every few megabytes: the final sync is short then.
 absl::StatusOr<std::unique_ptr<OutputFile>> CreateOutputFile(const std::string& path,
