@@ -1,5 +1,6 @@
 """A node is called and probed as the start scripts of the common container images do it."""
 
+import contextlib
 import os
 import signal
 import subprocess
@@ -74,6 +75,19 @@ class ContainerTest(E2eTest):
             # Redis's entry point repairs the volume's owner only if it finds no other files.
             self.assertEqual(os.listdir(node.data), ["dump.rdb"])
         self.assertEqual(os.stat(f"{node.data}/dump.rdb").st_mode & 0o077, 0)
+
+    def test_clients_leave_descriptors_for_a_save_under_a_low_limit(self):
+        node = self.node("valkey-server")
+        # Without this capability, root cannot raise the hard limit either.
+        unprivileged = ["setpriv", "--bounding-set=-sys_resource"] if os.geteuid() == 0 else []
+        node.words = [*unprivileged, "prlimit", "--nofile=256:256", node.program,
+                      "--bind", node.host, "--port", node.port]
+        node.start()
+        with contextlib.ExitStack() as stack:
+            first, *_, last = [stack.enter_context(node.connect(timeout=5)) for _ in range(300)]
+            self.assertEqual(first.call("CONFIG", "GET", "maxclients")[1], b"128")
+            self.assertIn("max number of clients reached", str(last.read()))
+            self.assertEqual(first.call("SAVE"), "OK")
 
     def of_chart(self, *arguments):
         """Bitnami's chart passes the settings as arguments and included files."""

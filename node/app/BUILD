@@ -603,6 +603,11 @@ cc_library(
     name = "open_files",
     srcs = ["open_files.cc"],
     hdrs = ["open_files.h"],
+    deps = [
+        "//node/config:config_store",
+        "//node/stats:log",
+        "//slots:strings",
+    ],
 )
 
 cc_library(

@@ -108,14 +108,6 @@ void LogStart(Log& log, const Config& config) {
   log.Notice("Server initialized");
 }
 
-// For maxclients, as far as the system lets.
-void MakeRoom(const Config& config, Log& log) {
-  const int64_t room = MakeRoomForClients(config.maxclients, config.io_threads);
-  if (room == config.maxclients) return;
-  log.Warning(StrCat("The limit of open files leaves room for ", room,
-                     " clients only, not for maxclients ", config.maxclients, "."));
-}
-
 // The exit code, where no node is asked for.
 std::optional<int> RunWithoutNode(const std::string& called_as,
                                   const std::vector<std::string>& args) {
@@ -237,7 +229,7 @@ int Main(int argc, char** argv) {
   LogStart(file_log, config);
   supervisor.Begin(file_log);
   ShowTitle(settings, title, called_as);
-  MakeRoom(config, file_log);
+  FitClientsToOpenFiles(settings, file_log);
 
   const std::string executable = Executable(called_as);
   const bool reads_stdin = std::find(args.begin(), args.end(), "-") != args.end();

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "slots/strings.h"
+
 namespace slotmesh::node {
 namespace {
 
@@ -31,7 +33,20 @@ int64_t MakeRoomForClients(int64_t clients, int64_t io_threads) {
     getrlimit(RLIMIT_NOFILE, &limit);
   }
   if (limit.rlim_cur >= wanted) return clients;
-  return std::max<int64_t>(1, static_cast<int64_t>(limit.rlim_cur) - reserved);
+  // Under a tiny limit, clients and the node's own files get half each.
+  const auto files = static_cast<int64_t>(limit.rlim_cur);
+  return std::clamp<int64_t>(std::max(files - reserved, std::min(files, kReservedFiles) / 2), 1,
+                             clients);
+}
+
+void FitClientsToOpenFiles(ConfigStore& settings, Log& log) {
+  const Config& config = settings.config();
+  const int64_t room = MakeRoomForClients(config.maxclients, config.io_threads);
+  if (room == config.maxclients) return;
+  log.Warning(StrCat("maxclients has been reduced from ", config.maxclients, " to ", room,
+                     " to fit the limit of open files. To serve more clients, raise that limit "
+                     "(ulimit -n)."));
+  settings.Assign("maxclients", {StrCat(room)});
 }
 
 }  // namespace slotmesh::node

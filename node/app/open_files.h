@@ -4,11 +4,18 @@
 
 #include <cstdint>
 
+#include "node/config/config_store.h"
+#include "node/stats/log.h"
+
 namespace slotmesh::node {
 
 // Raises the limit so that `clients` fit, as far as the system lets. How many fit then: `clients`
 // or fewer. `io_threads` is the directive's value.
 int64_t MakeRoomForClients(int64_t clients, int64_t io_threads);
+
+// Makes room for maxclients, and lowers maxclients to the room that there is. Otherwise clients
+// could take the descriptors that saves and the bus need.
+void FitClientsToOpenFiles(ConfigStore& settings, Log& log);
 
 }  // namespace slotmesh::node
 

@@ -55,8 +55,8 @@ absl::Status Settings::Begin() {
   FollowSlotStats(store_, engine_);
   store_.OnChange({"dir"}, &ChangeDirectory);
   store_.OnChange({"maxclients"}, &CheckClients);
-  store_.OnChange({"io-threads"}, [this](const Config& config) {
-    MakeRoomForClients(config.maxclients, config.io_threads);
+  store_.OnChange({"io-threads"}, [this](const Config&) {
+    FitClientsToOpenFiles(store_, log_);
     return server_.FollowIoThreads();
   });
   store_.OnChange({"activedefrag"}, [](const Config& config) {
