@@ -35,6 +35,30 @@ class MemoryTest(E2eTest):
     def number(self, name):
         return int(self.node.info("everything")[name])
 
+    def test_the_buffers_of_a_large_script_are_freed_on_primary_and_replica(self):
+        options = {"appendonly": "yes", "repl-diskless-sync-delay": 0, "repl-backlog-size": "1mb"}
+        nodes = primary, replica = [Node(self.settings, self.folder, options, cluster=False)
+                                    for _ in range(2)]
+        for node in nodes:
+            self.addCleanup(node.release)
+            node.start()
+        replica.call("REPLICAOF", primary.host, primary.port)
+        wait_until(lambda: replica.info()["master_link_status"] == "up", 20, "the link is up")
+        replica.await_idle()
+
+        def used(node: Node) -> int:
+            return int(node.info("memory")["used_memory"])
+
+        before = [used(node) for node in nodes]
+        with primary.connect() as connection:
+            script = "for i = 1, 200000 do redis.call('RPUSH', KEYS[1], ARGV[1]) end"
+            connection.call("EVAL", script, 1, "list", "x" * 20)
+            connection.call("DEL", "list")
+            self.assertEqual(connection.call("WAIT", 1, 0), 1)
+        for node, earlier in zip(nodes, before, strict=True):
+            wait_until(lambda node=node, earlier=earlier: used(node) < earlier + 5 * MIB, 20,
+                       f"{node} has freed its buffers")
+
     def fill(self, policy, expiring):
         """Writes four times what fits, in values of all sizes; the most that was ever in use."""
         limit = self.number("used_memory") + 16 * MIB

@@ -12,9 +12,10 @@ namespace {
 // Buffers larger than this are given back after use.
 constexpr size_t kKeptBufferMax = size_t{1} << 20;
 
-void ClearBuffer(std::string& buffer) {
-  if (buffer.capacity() > kKeptBufferMax) {
-    std::string().swap(buffer);
+template <typename Buffer>
+void ClearBuffer(Buffer& buffer) {
+  if (buffer.capacity() * sizeof(typename Buffer::value_type) > kKeptBufferMax) {
+    Buffer().swap(buffer);
   } else {
     buffer.clear();
   }
@@ -67,19 +68,23 @@ void Journal::EndUnit() {
 
 void Journal::AbandonUnit() {
   CHECK_GT(depth_, 0);
-  pending_.clear();
-  pending_lengths_.clear();
+  ClearUnit();
+}
+
+void Journal::ClearUnit() {
+  ClearBuffer(pending_);
+  ClearBuffer(pending_lengths_);
   ClearBuffer(pending_bytes_);
+  ClearBuffer(pending_args_);
+  ClearBuffer(pending_effects_);
 }
 
 void Journal::FlushUnit() {
-  pending_args_.clear();
   const char* bytes = pending_bytes_.data();
   for (const size_t length : pending_lengths_) {
     pending_args_.emplace_back(bytes, length);
     bytes += length;
   }
-  pending_effects_.clear();
   for (const Pending& pending : pending_) {
     pending_effects_.push_back(
         {pending.database, pending.slot, pending.origin,
@@ -87,9 +92,7 @@ void Journal::FlushUnit() {
          pending.audience});
   }
   Emit(pending_effects_);
-  pending_.clear();
-  pending_lengths_.clear();
-  ClearBuffer(pending_bytes_);
+  ClearUnit();
 }
 
 void Journal::Emit(absl::Span<const Effect> effects) {

@@ -173,6 +173,7 @@ class Journal {
   void EmitApart(absl::Span<const Effect> effects);
   void EmitTo(Audience audience, absl::Span<const Effect> effects);
   void FlushUnit();
+  void ClearUnit();
   void EncodeUnit(absl::Span<const Effect> effects);
 
   std::vector<JournalSink*> sinks_;

@@ -17,6 +17,13 @@ constexpr int64_t kPutOffMillis = 2000;
 // What the file says is summed up in pieces of that many bytes, or when so much time has passed.
 constexpr uint64_t kAofSumBytes = 64 << 10;
 constexpr int64_t kSumMillis = 1000;
+// A larger buffer is freed after use, because only its content is exempt from maxmemory.
+constexpr size_t kAofBufferKept = size_t{1} << 20;
+
+void ClearAofBuffer(std::string& buffer) {
+  buffer.clear();
+  if (buffer.capacity() > kAofBufferKept) buffer.shrink_to_fit();
+}
 
 }  // namespace
 
@@ -27,7 +34,7 @@ void AofLog::Use(std::shared_ptr<AppendFile> file) {
   file_ = std::move(file);
   if (std::exchange(spoilt_, false)) {
     status_ = absl::OkStatus();
-    buffer_.clear();
+    ClearAofBuffer(buffer_);
   }
   noted_s_ = 0;
   sum_ = 0;
@@ -40,7 +47,7 @@ void AofLog::Stop() {
   if (file_ == nullptr) return;
   journal_.Unsubscribe(*this);
   file_.reset();
-  buffer_.clear();
+  ClearAofBuffer(buffer_);
   spoilt_ = sync_begun_ = false;
   status_ = absl::OkStatus();
   // What comes next may be another stream, whose offsets have nothing to do with these.
@@ -92,7 +99,7 @@ void AofLog::Write(int64_t now_ms) {
   if (summed_bytes_ == 0) summed_since_ms_ = now_ms;
   sum_ = Crc64(sum_, buffer_);
   summed_bytes_ += buffer_.size();
-  buffer_.clear();
+  ClearAofBuffer(buffer_);
   unsynced_ = true;
   written_offset_ = journal_.offset();
 }
@@ -167,7 +174,7 @@ bool AofLog::SyncAhead() {
 bool AofLog::Flush(int64_t now_ms) {
   if (file_ == nullptr) return true;
   if (!spoilt_) WriteAndSync(now_ms);
-  if (spoilt_) buffer_.clear();
+  if (spoilt_) ClearAofBuffer(buffer_);
   const bool kept = !spoilt_ && buffer_.empty() && !unsynced_;
   return kept || policy() != Fsync::kAlways;
 }

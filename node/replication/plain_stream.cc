@@ -11,6 +11,8 @@
 namespace slotmesh::node {
 namespace {
 
+// The memory that a huge command took beyond this is freed.
+constexpr size_t kPlainBytesKept = size_t{1} << 20;
 constexpr std::string_view kPing = "*1\r\n$4\r\nPING\r\n";
 constexpr std::string_view kPingWithText = "*2\r\n$4\r\nPING\r\n$";
 constexpr std::string_view kLineEnd = "\r\n";
@@ -59,6 +61,9 @@ std::string PlainStream::Take(std::string_view bytes) {
     done = commands.position();
   }
   pending_.erase(0, done);
+  if (pending_.capacity() > kPlainBytesKept && pending_.size() < kPlainBytesKept / 2) {
+    pending_.shrink_to_fit();
+  }
   return out;
 }
 
