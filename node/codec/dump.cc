@@ -27,8 +27,11 @@ uint16_t DumpVersionOf(RdbType form) {
 }
 
 void SealDump(std::string* payload) {
-  const uint16_t version =
-      payload->empty() ? kRdbVersionWritten : DumpVersionOf(static_cast<RdbType>((*payload)[0]));
+  SealDump(payload, payload->empty() ? kRdbVersionWritten
+                                     : DumpVersionOf(static_cast<RdbType>((*payload)[0])));
+}
+
+void SealDump(std::string* payload, uint16_t version) {
   payload->push_back(static_cast<char>(version & 0xff));
   payload->push_back(static_cast<char>(version >> 8));
   const uint64_t crc = Crc64(0, *payload);
@@ -41,7 +44,10 @@ absl::StatusOr<std::string_view> OpenSealed(std::string_view payload, uint16_t* 
   const size_t checked = payload.size() - kChecksumSize;
   *version = static_cast<uint16_t>(LittleEndian(payload.substr(checked - 2, 2)));
   const bool readable = any_version ? *version > 0 : CanReadRdbVersion(*version);
-  if (!readable || LittleEndian(payload.substr(checked)) != Crc64(0, payload.substr(0, checked))) {
+  const uint64_t checksum = LittleEndian(payload.substr(checked));
+  // Redis 8.10 replicates HIMPORT as a RESTORE whose payload has no checksum.
+  const bool unchecked = any_version && checksum == 0 && HasHashTemplates(*version);
+  if (!readable || (!unchecked && checksum != Crc64(0, payload.substr(0, checked)))) {
     return WireStatus(errors::kBadPayload);
   }
   return payload.substr(0, payload.size() - kDumpFooterSize);
@@ -61,7 +67,8 @@ absl::StatusOr<DumpedValue> OpenDump(std::string_view payload, bool any_version)
     value.metadata = content->substr(1, metadata.position());
     value.body.remove_prefix(1 + metadata.position());
   }
-  value.type = static_cast<RdbType>(value.body[0]);
+  value.type =
+      RdbTypeOfByte(static_cast<uint8_t>(value.body[0]), value.version).value_or(kRdbUnknownType);
   value.body.remove_prefix(1);
   return value;
 }

@@ -28,9 +28,11 @@ uint16_t DumpVersionOf(RdbType form);
 
 // Appends the footer to a type byte and body that the caller has written with RdbWriter.
 void SealDump(std::string* payload);
+void SealDump(std::string* payload, uint16_t version);
 
 // What stands before the footer, which may be nothing. Checks length, version (CanReadRdbVersion,
-// or anything but 0 with `any_version`) and checksum. Error as of OpenDump.
+// or anything but 0 with `any_version`) and checksum. `any_version` also accepts a checksum of 0
+// from Redis 8.10 or later. Error as of OpenDump.
 absl::StatusOr<std::string_view> OpenSealed(std::string_view payload, uint16_t* version,
                                             bool any_version = false);
 

@@ -1,19 +1,28 @@
-// Numbers of the RDB format: what DUMP payloads and RDB files are made of. Versions 1 to 14 (Redis
-// 8.8) and 80 (Valkey 9) are read, 10 is written.
+// Numbers of the RDB format: what DUMP payloads and RDB files are made of. Versions 1 to 15 (Redis
+// 8.10), 80 and 81 (Valkey 9.2) are read, 10 is written.
 #ifndef SLOTMESH_NODE_CODEC_RDB_FORMAT_H_
 #define SLOTMESH_NODE_CODEC_RDB_FORMAT_H_
 
 #include <cstddef>
 #include <cstdint>
 #include <iterator>
+#include <optional>
 #include <string_view>
 
 namespace slotmesh::node {
 
 inline constexpr uint16_t kRdbVersionWritten = 10;
 // Valkey left off at 11 and went on with 80, Redis took those between.
+inline constexpr uint16_t kRdbNewestOfRedis = 15;
+inline constexpr uint16_t kRdbFirstOfValkey = 80;
+inline constexpr uint16_t kRdbNewestOfValkey = 81;
 constexpr bool CanReadRdbVersion(int64_t version) {
-  return (version >= 1 && version <= 14) || version == 80;
+  return (version >= 1 && version <= kRdbNewestOfRedis) ||
+         (version >= kRdbFirstOfValkey && version <= kRdbNewestOfValkey);
+}
+// True for the versions of Redis 8.10 and later.
+constexpr bool HasHashTemplates(int64_t version) {
+  return version >= 15 && version < kRdbFirstOfValkey;
 }
 
 // The form of a serialised value. The numbers are on the wire and on disk: never renumber. Each
@@ -27,6 +36,9 @@ enum class RdbType : uint8_t {
   kZset2 = 5,  // Scores as binary doubles.
   kModulePreGa = 6,
   kModule2 = 7,
+  // kHashExpiries with absolute times, of Redis 7.4's release candidate. Its byte is that of
+  // kHash2, so it takes a number that no server uses. See RdbTypeOfByte.
+  kHashExpiriesPreGa = 8,
   kHashZipmap = 9,
   kListZiplist = 10,
   kSetIntset = 11,
@@ -40,15 +52,21 @@ enum class RdbType : uint8_t {
   kStreamListpacks2 = 19,
   kSetListpack = 20,  // From version 11 on.
   kStreamListpacks3 = 21,
-  // Each field with its expiry, as Valkey 9 writes it. (So did Redis with another form, before 7.4
-  // was released.)
+  // Each field with its expiry, as Valkey 9 writes it.
   kHash2 = 22,
-  kHashExpiries = 24,  // The same of Redis, from 7.4 on.
+  kHashListpackExpiriesPreGa = 23,  // Of Redis 7.4's release candidate.
+  kHashExpiries = 24,               // Each field with its expiry, from Redis 7.4 on.
   kHashListpackExpiries = 25,
   kStreamListpacks4 = 26,  // With the ids of idempotent producers; Redis 8.6.
   kStreamListpacks5 = 27,  // With what consumers gave back; Redis 8.8.
   kArray = 28,             // Redis 8.8.
-  kLast = kArray,
+  // Hashes of Redis 8.10 that share their field names in a template. A payload contains the names.
+  // In a file, the hash refers to an earlier record (kRdbHashTemplateOpcode).
+  kHashTemplateListpack = 29,
+  kHashTemplateListpackRef = 30,
+  kHashTemplateArray = 31,
+  kHashTemplateArrayRef = 32,
+  kLast = kHashTemplateArrayRef,
 };
 
 // What code that handles values of every type knows about a form. The defaults describe a number
@@ -65,9 +83,13 @@ struct RdbForm {
   //   1 4 8  that many bytes           i      a stream id, 16 bytes
   //   t      a score as text           m      a module's items and their end marker
   //   a      an array with its header  (...)  a length, then the items inside that many times
+  //   r      a template's id, then a string for each of its fields
+  //   p      the rest of a form that servers write only in payloads
   const char* shape = nullptr;
   // The version in the footer of a DUMP payload. Older readers refuse the payload by it.
   uint16_t dump_version = kRdbVersionWritten;
+  // Some replicas cannot read the form, so RESTORE journals the value in the form that DUMP writes.
+  bool converted = false;
 };
 
 // Indexed by the number of the form.
@@ -80,7 +102,7 @@ inline constexpr RdbForm kRdbForms[] = {
     {RdbType::kZset2, "zset-v2", "Value", "s(s8)"},
     {RdbType::kModulePreGa, "module-pre-release", "Value", nullptr},
     {RdbType::kModule2, "module-value", "Value", "slm"},
-    {RdbType{8}},  // Not in use.
+    {RdbType::kHashExpiriesPreGa, "hash-hashtable-md-pre-release", "Value", "s(lss)", 12, true},
     {RdbType::kHashZipmap, "hash-zipmap", "Zipmap", "ss"},
     {RdbType::kListZiplist, "list-ziplist", "Ziplist", "ss"},
     {RdbType::kSetIntset, "set-intset", "Intset", "ss"},
@@ -96,7 +118,8 @@ inline constexpr RdbForm kRdbForms[] = {
     {RdbType::kStreamListpacks3, "stream-v3", "Stream listpack",
      "s(ss)llllllll(slll(i8l)(s88(i)))"},
     {RdbType::kHash2, "hash-v2", "Value", "s(ss8)", 80},
-    {RdbType{23}},  // Not in use.
+    {RdbType::kHashListpackExpiriesPreGa, "hash-listpack-md-pre-release", "Listpack", "ss", 12,
+     true},
     {RdbType::kHashExpiries, "hash-hashtable-md", "Value", "s8(lss)"},
     {RdbType::kHashListpackExpiries, "hash-listpack-md", "Listpack", "s8s"},
     {RdbType::kStreamListpacks4, "stream-v4", "Stream listpack",
@@ -104,6 +127,10 @@ inline constexpr RdbForm kRdbForms[] = {
     {RdbType::kStreamListpacks5, "stream-v5", "Stream listpack",
      "s(ss)llllllll(slll(i8l)(s88(i))(i))ll(s(sll))ll", 14},
     {RdbType::kArray, "array", "Value", "sa", 14},
+    {RdbType::kHashTemplateListpack, "hash-template-listpack", "Listpack", "sp", 15, true},
+    {RdbType::kHashTemplateListpackRef, "hash-template-listpack-ref", "Listpack", "ss", 15, true},
+    {RdbType::kHashTemplateArray, "hash-template-array", "Value", "sp", 15, true},
+    {RdbType::kHashTemplateArrayRef, "hash-template-array-ref", "Value", "sr", 15, true},
 };
 static_assert(std::size(kRdbForms) == static_cast<size_t>(RdbType::kLast) + 1);
 static_assert(
@@ -120,6 +147,22 @@ static_assert(
 constexpr RdbForm RdbFormOf(RdbType type) {
   return type <= RdbType::kLast ? kRdbForms[static_cast<size_t>(type)] : RdbForm{type};
 }
+
+// The form that a type byte means in a file or payload of this version. Redis and Valkey give
+// different meanings to the bytes from 22 up. Empty if the form is not known.
+constexpr std::optional<RdbType> RdbTypeOfByte(uint8_t byte, int64_t version) {
+  constexpr int64_t kOfRedis74 = 12;
+  const auto type = static_cast<RdbType>(byte);
+  if (type > RdbType::kLast || type == RdbType::kHashExpiriesPreGa) return std::nullopt;
+  if (type < RdbType::kHash2) return type;
+  if (type == RdbType::kHash2) return version == kOfRedis74 ? RdbType::kHashExpiriesPreGa : type;
+  // Under version 80, slotmesh itself writes Redis's forms beside kHash2.
+  if (version > kRdbFirstOfValkey) return std::nullopt;
+  if (type == RdbType::kHashListpackExpiriesPreGa && version != kOfRedis74) return std::nullopt;
+  return type;
+}
+// Stands for a byte that RdbTypeOfByte does not know.
+inline constexpr auto kRdbUnknownType = static_cast<RdbType>(255);
 
 // Instead of the expiry of a field that has none, in kHash2.
 inline constexpr int64_t kRdbNoExpiry = -1;
@@ -139,6 +182,8 @@ enum class RdbOpcode : uint8_t {
   kEof = 255,
 };
 
+// If HasHashTemplates: an id, a number of fields, and their names.
+inline constexpr uint8_t kRdbHashTemplateOpcode = 242;
 // Valkey 8 in cluster mode writes how many keys a slot has after this opcode.
 inline constexpr uint8_t kRdbSlotInfoOpcode = 244;
 

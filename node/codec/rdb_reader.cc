@@ -151,6 +151,18 @@ bool RdbReader::LzfString(std::string* scratch) {
   return got == size || Fail("bad compressed string");
 }
 
+bool RdbReader::Strings(std::vector<std::string>* values) {
+  uint64_t count;
+  if (!Length(&count)) return false;
+  std::string scratch;
+  for (; count > 0; --count) {
+    std::string_view value;
+    if (!String(&value, &scratch)) return false;
+    values->emplace_back(value);
+  }
+  return true;
+}
+
 bool RdbReader::BinaryDouble(double* value) {
   uint64_t bits;
   if (!LittleEndian(8, &bits)) return false;

@@ -8,14 +8,24 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "node/codec/key_place.h"
 #include "node/codec/rdb_format.h"
 
 namespace slotmesh::node {
+
+// What the reader of a file shares with the loaders of its values. A payload has none.
+struct RdbFileState {
+  // The field names of the hash templates that have been read, by id.
+  std::map<uint64_t, std::vector<std::string>> hash_templates;
+  // A loader sets this to the fault that it has corrected in its value.
+  const char* corrected = nullptr;
+};
 
 class RdbReader {
  public:
@@ -25,6 +35,8 @@ class RdbReader {
   bool Length(uint64_t* length);
   // *value is a view into the bytes, or into *scratch where the string was packed.
   bool String(std::string_view* value, std::string* scratch);
+  // Appends a number of strings, which follow that number.
+  bool Strings(std::vector<std::string>* values);
   bool BinaryDouble(double* value);
   bool Millis(int64_t* unix_ms);
   // The next n bytes as they are.
@@ -38,6 +50,9 @@ class RdbReader {
   // Whose value is read, for types that want to know.
   void set_place(const KeyPlace& place) { place_ = place; }
   const KeyPlace& place() const { return place_; }
+  // Borrowed. Null, as at first, while a payload is read.
+  void set_file(RdbFileState* file) { file_ = file; }
+  RdbFileState* file() const { return file_; }
   // For readers of what strings contain: "what" is wrong here. Returns false.
   bool Fail(const char* what);
   // The same for a value that has been read to its end and holds nothing, which no key may have.
@@ -60,6 +75,7 @@ class RdbReader {
   const char* failure_ = nullptr;
   bool found_empty_ = false;  // It is what failure_ says.
   KeyPlace place_;
+  RdbFileState* file_ = nullptr;
 };
 
 }  // namespace slotmesh::node

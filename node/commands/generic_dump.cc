@@ -91,8 +91,9 @@ bool TakesAnyVersion(CommandContext& ctx) {
 }
 
 // The value in a payload under the key, which the caller owns; null with the error replied.
+// Sets *converted to the payload that the journal must get instead, if there is such a one.
 Entry* LoadPayload(CommandContext& ctx, std::string_view key, std::string_view payload,
-                   UnixMillis expiry) {
+                   UnixMillis expiry, std::string* converted) {
   const auto* state = static_cast<const GenericFamily*>(ctx.command().family());
   std::string sealed;
   if (state != nullptr && state->skip_checksum && payload.size() > kDumpFooterSize) [[unlikely]] {
@@ -109,6 +110,9 @@ Entry* LoadPayload(CommandContext& ctx, std::string_view key, std::string_view p
   settings.sanitize = IsChecked(ctx);
   const absl::StatusOr<Entry*> entry =
       LoadEntry(key, *value, expiry, settings, ctx.client().database);
+  if (entry.ok() && RdbFormOf(value->type).converted && ctx.wants_effects()) {
+    *converted = DumpEntry(**entry, ctx.engine().config.rdbcompression, ctx.client().database);
+  }
   if (entry.ok()) return *entry;
   if (state != nullptr && state->log != nullptr) {
     state->log->Warning(StrCat("RESTORE refused: ", RdbFormOf(value->type).label,
@@ -129,9 +133,11 @@ void SetAccessClock(CommandContext& ctx, const RestoreRequest& request, EntryRef
 }
 
 // Copies get the expiry as a point in time.
-void JournalRestore(CommandContext& ctx, Args args, UnixMillis expiry) {
-  if (!ctx.wants_effects() || expiry == kNoExpiry) return;
+void JournalRestore(CommandContext& ctx, Args args, UnixMillis expiry, std::string_view converted) {
+  if (!ctx.wants_effects() || (expiry == kNoExpiry && converted.empty())) return;
   std::vector<std::string_view> words(args.begin(), args.end());
+  if (!converted.empty()) words[3] = converted;
+  if (expiry == kNoExpiry) return ctx.Effect(words, ctx.Key(1).slot);
   const IntegerWord at(expiry);
   words[2] = at;
   const bool said = std::any_of(words.begin() + 4, words.end(), [](std::string_view word) {
@@ -165,7 +171,8 @@ void Restore(CommandContext& ctx, Args args) {
     const int64_t base = request.absolute_ttl ? 0 : ctx.now_ms();
     expiry = request.ttl > INT64_MAX - base ? INT64_MAX : request.ttl + base;
   }
-  Entry* entry = LoadPayload(ctx, key.bytes, args[3], expiry);
+  std::string converted;
+  Entry* entry = LoadPayload(ctx, key.bytes, args[3], expiry, &converted);
   if (entry == nullptr) return;
   const bool lazy = ctx.engine().config.lazyfree_lazy_server_del;
   if (replaced) ctx.db().Delete(key, ctx.now_ms());
@@ -184,7 +191,7 @@ void Restore(CommandContext& ctx, Args args) {
   ctx.MarkChanged();
   ctx.Notify(kNotifyGeneric, "restore", key.bytes);
   if (replaced) NotifyOverwritten(ctx, key, ctx.client().database, *replaced, kind);
-  JournalRestore(ctx, args, expiry);
+  JournalRestore(ctx, args, expiry, converted);
   ctx.reply().Ok();
 }
 

@@ -604,6 +604,27 @@ cc_test(
     ],
 )
 
+cc_test(
+    name = "rdb_versions_test",
+    size = "small",
+    srcs = ["rdb_versions_test.cc"],
+    deps = [
+        ":mapped_file",
+        ":rdb_stream_loader",
+        "//bazel:shared_data",
+        "//node/codec:dump",
+        "//node/commands:data_families",
+        "//node/commands:generic",
+        "//node/commands/testing:reply_text",
+        "//node/commands/testing:server_family",
+        "//node/commands/testing:test_engine",
+        "//node/data:listpack",
+        "//node/journal:memory_sink",
+        "//slots:strings",
+        "@gtest",
+    ],
+)
+
 fuzz_test(
     name = "rdb_file_fuzz_test",
     srcs = ["rdb_file_fuzz_test.cc"],

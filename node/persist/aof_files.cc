@@ -61,7 +61,8 @@ AofLoadOptions AofFiles::LoadOptions(bool mend) const {
                            "AOF-loading-client: '",
                            error, "' after processing the command '", command, "'"));
               },
-          .slot_commands = env_.slot_commands};
+          .slot_commands = env_.slot_commands,
+          .warn = [&log = env_.log](const std::string& line) { log.Warning(line); }};
 }
 
 absl::Status AofFiles::BeginLoading() {

@@ -123,9 +123,11 @@ void AofLoader::BeginFile() {
       // Commands behind it may need them; they expire in time.
       .keep_expired = true,
       .any_version = engine_.config.rdb_version_check == RdbVersionCheck::kRelaxed,
-      .on_key = [this](int database, std::string_view key) {
-        engine_.notifier.Notify(kNotifyLoaded, "loaded", key, database);
-      }};
+      .on_key =
+          [this](int database, std::string_view key) {
+            engine_.notifier.Notify(kNotifyLoaded, "loaded", key, database);
+          },
+      .warn = options_.warn};
   rdb_ = std::make_unique<RdbLoader>(bytes, engine_.keyspace, options);
 }
 

@@ -39,6 +39,7 @@ struct AofLoadOptions {
   std::function<void(std::string_view command, std::string_view error)> on_error;
   // Borrowed; null: all commands are ordinary ones.
   SlotCommands* slot_commands = nullptr;
+  std::function<void(const std::string& line)> warn = nullptr;  // See RdbLoadOptions.
 };
 
 struct AofLoaded {

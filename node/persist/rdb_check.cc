@@ -56,6 +56,9 @@ class RdbChecker : private RdbFileReader::Handler {
     return absl::OkStatus();
   }
   void OnEmpty(std::string_view) override { ++empty_; }
+  void OnCorrected(std::string_view key, std::string_view fault) override {
+    Say(StrCat("Loading corrects the key ", ShownKey(key), ": ", fault));
+  }
   void Say(const std::string& what) {
     print_(StrCat("[offset ", reader_.position(), "] ", what, "\n"));
   }
@@ -88,7 +91,7 @@ void RdbChecker::SayError(std::string_view what) {
     print_(StrCat("[additional info] Reading key ", ShownKey(reader_.key()), "\n"));
   }
   if (const auto type = reader_.type()) {
-    print_(StrCat("[additional info] Reading type ", static_cast<int>(*type), " (",
+    print_(StrCat("[additional info] Reading type ", static_cast<int>(reader_.type_byte()), " (",
                   RdbFormOf(*type).name, ")\n"));
   }
 }

@@ -1,6 +1,7 @@
 #include "node/persist/rdb_file_reader.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "node/codec/crc64.h"
 #include "node/codec/key_metadata.h"
@@ -110,6 +111,14 @@ bool RdbFileReader::Function() {
   return true;
 }
 
+bool RdbFileReader::HashTemplate() {
+  doing_ = Doing::kNote;
+  uint64_t id;
+  if (!reader_.Length(&id)) return false;
+  const auto [at, is_new] = file_.hash_templates.try_emplace(id);
+  return is_new ? reader_.Strings(&at->second) : reader_.Fail("two hash templates of one id");
+}
+
 bool RdbFileReader::ModuleAux() {
   if (options_.type_settings.module_values == nullptr) {
     return Refuse(absl::UnimplementedError("the file has data of a module that is not loaded"));
@@ -145,6 +154,7 @@ std::optional<RdbFileReader::Part> RdbFileReader::Opcode(uint8_t byte) {
   const auto other = [](bool read) { return read ? std::optional(Part::kOther) : std::nullopt; };
   if (byte == kRdbSlotInfoOpcode) return other(Skip(kSlotInfoNumbers));
   if (byte == kRdbMetadataOrSlotImport) return other(valkey_ ? SlotImport() : Metadata());
+  if (byte == kRdbHashTemplateOpcode && HasHashTemplates(version_)) return other(HashTemplate());
   if (byte < kRdbSlotInfoOpcode) return Part::kEntry;
   switch (static_cast<RdbOpcode>(byte)) {
     case RdbOpcode::kFunction2:
@@ -180,7 +190,10 @@ bool RdbFileReader::ReadValue(RdbType type, std::string_view key) {
     return reader_.String(&value, &scratch_) && PassOn(Entry::NewString(key, value, notes_.expiry));
   }
   reader_.set_place({key, static_cast<int>(notes_.database)});
+  reader_.set_file(&file_);
   const absl::StatusOr<Object*> object = LoadValue(type, reader_, options_.type_settings);
+  const char* const corrected = std::exchange(file_.corrected, nullptr);
+  if (object.ok() && corrected != nullptr) handler_.OnCorrected(key, corrected);
   if (object.ok()) return PassOn(Entry::NewObject(key, *object, notes_.expiry));
   if (reader_.found_empty()) {
     reader_.PassOverEmpty();
@@ -199,13 +212,21 @@ bool RdbFileReader::PassOn(Entry* entry) {
   return status.ok() || Refuse(status);
 }
 
-bool RdbFileReader::ReadEntry(RdbType type) {
-  type_ = type;
+bool RdbFileReader::ReadEntry(uint8_t byte) {
+  const std::optional<RdbType> type = RdbTypeOfByte(byte, version_);
+  type_byte_ = byte;
+  type_ = type.value_or(kRdbUnknownType);
   doing_ = Doing::kKey;
   std::string_view key;
   if (!reader_.String(&key, &key_scratch_)) return false;
   doing_ = Doing::kValue;
-  if (!ReadValue(type, key)) {
+  if (!type.has_value()) {
+    key_ = key;
+    return Refuse(absl::UnimplementedError(
+        StrCat("the value of key ", ShownKey(key), ": a value in form ", static_cast<int>(byte),
+               " of RDB version ", version_, ", which is not known")));
+  }
+  if (!ReadValue(*type, key)) {
     key_ = key;
     return false;
   }
@@ -260,7 +281,7 @@ absl::StatusOr<bool> RdbFileReader::Step(size_t bytes) {
       if (!Checksum()) return Failure();
       return true;
     }
-    if (*part == Part::kEntry && !ReadEntry(static_cast<RdbType>(byte))) return Failure();
+    if (*part == Part::kEntry && !ReadEntry(byte)) return Failure();
     if (reader_.position() - summed_ >= kSumBytes) SumUp();
   }
   SumUp();  // The piece may go now.

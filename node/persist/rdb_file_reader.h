@@ -1,5 +1,5 @@
-// Reads RDB files, versions 1 to 11: what Redis 2 to 7.2, Valkey 8 and we write. What becomes of
-// what is read is its handler's affair: loading and checking share this.
+// Reads RDB files of the versions that node/codec/rdb_format.h names. A handler receives what is
+// read, so loading and checking share this.
 //
 // Thread-compatible. In steps, as long as the bytes are kept. Errors: DATA_LOSS for malformed or
 // damaged bytes; UNIMPLEMENTED for what only a module or a newer server can read; what the handler
@@ -53,6 +53,8 @@ class RdbFileReader {
     virtual absl::Status OnEntry(const RdbEntryNotes& notes, Entry* entry) = 0;
     // A key whose value holds nothing: there is no such thing, it is passed over.
     virtual void OnEmpty(std::string_view key) = 0;
+    // The value of the next entry had a fault that has been corrected.
+    virtual void OnCorrected(std::string_view key, std::string_view fault) = 0;
 
    protected:
     ~Handler() = default;
@@ -85,6 +87,7 @@ class RdbFileReader {
   Doing doing() const { return doing_; }
   const std::string& key() const { return key_; }
   std::optional<RdbType> type() const { return type_; }
+  uint8_t type_byte() const { return type_byte_; }  // REQUIRES: type().
   // Without the place.
   const absl::Status& failure() const { return failure_; }
 
@@ -105,7 +108,8 @@ class RdbFileReader {
   bool Seconds();
   bool Idle();
   bool Frequency();
-  bool ReadEntry(RdbType type);
+  bool HashTemplate();
+  bool ReadEntry(uint8_t byte);
   bool ReadValue(RdbType type, std::string_view key);
   bool PassOn(Entry* entry);
   bool Checksum();
@@ -116,6 +120,7 @@ class RdbFileReader {
   std::string_view bytes_;
   size_t before_ = 0;  // Bytes of the pieces before these.
   RdbReader reader_;
+  RdbFileState file_;
   const Options options_;
   Handler& handler_;
   absl::Status refused_;
@@ -127,6 +132,7 @@ class RdbFileReader {
   std::unique_ptr<KeyMetadata> metadata_;  // Likewise.
   std::string key_;                        // Kept when reading its value has failed.
   std::optional<RdbType> type_;
+  uint8_t type_byte_ = 0;
   std::string key_scratch_;
   std::string scratch_;
   uint64_t checksum_ = 0;

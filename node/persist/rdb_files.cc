@@ -60,7 +60,8 @@ RdbLoadOptions RdbFiles::Options(bool live, bool replace, bool keep_expired) con
                 const std::string shown =
                     absl::Utf8SafeCHexEscape(ToAbsl(key.substr(0, kKeyShownMax)));
                 log.Notice(StrCat("Loading the RDB file: skipping empty key: ", shown));
-              }};
+              },
+          .warn = [&log = env_.log](const std::string& line) { log.Warning(line); }};
 }
 
 absl::Status RdbFiles::CheckHeaderOf(const std::string& path) const {

@@ -49,6 +49,10 @@ absl::Status RdbLoader::OnEntry(const RdbEntryNotes& notes, Entry* entry) {
   return status;
 }
 
+void RdbLoader::OnCorrected(std::string_view key, std::string_view fault) {
+  if (options_.warn) options_.warn(StrCat("Corrected the key ", ShownKey(key), ": ", fault));
+}
+
 void RdbLoader::OnEmpty(std::string_view key) {
   if (loaded_.empty++ < kEmptyToldMax && options_.on_empty) options_.on_empty(key);
 }

@@ -13,8 +13,8 @@
 namespace slotmesh::node {
 namespace {
 
-// RdbForm::shape explains the letters of a shape. This file adds two: h is the file's header, and
-// e is the text of an array's element, after the number of its form.
+// RdbForm::shape explains the letters of a shape. This file adds three: h is the file's header,
+// e is the text of an array's element, after the number of its form, and T is a hash template.
 constexpr const char* kHeader = "h";
 constexpr const char* kEndWithChecksum = "8";
 constexpr const char* kEndWithout = "";
@@ -153,6 +153,26 @@ bool RdbRecords::BeginArrayText(std::string_view rest) {
   return Go(1);
 }
 
+bool RdbRecords::BeginTemplate(std::string_view rest) {
+  uint64_t id;
+  uint64_t fields;
+  RdbReader reader(rest);
+  if (!reader.Length(&id) || !reader.Length(&fields)) return Lacks(rest);
+  template_fields_[id] = fields;
+  ++shape_;
+  if (fields > 0) BeginItems("s)", fields, shape_);
+  return Go(reader.position());
+}
+
+bool RdbRecords::BeginTemplateValues(std::string_view rest) {
+  uint64_t id;
+  if (!ReadLength(rest, &id)) return false;
+  const auto found = template_fields_.find(id);
+  shapeless_ = found == template_fields_.end() || found->second == 0;
+  if (!shapeless_) BeginItems("s)", found->second, shape_ + 1);
+  return !shapeless_;
+}
+
 void RdbRecords::BeginItems(const char* item, uint64_t count, const char* after) {
   lists_[depth_++] = {.item = item, .left = count, .after = after};
   shape_ = item;
@@ -194,9 +214,14 @@ bool RdbRecords::BeginRecord(std::string_view rest) {
     shape_ = "lll";
   } else if (kind == kRdbMetadataOrSlotImport) {
     shape_ = valkey_ ? "s(ll)" : "(4m)";
+  } else if (kind == kRdbHashTemplateOpcode && HasHashTemplates(version_)) {
+    shape_ = "T";
+  } else if (kind > kRdbSlotInfoOpcode) {
+    shape_ = ShapeOfNote(static_cast<RdbOpcode>(kind));
   } else {
-    shape_ = kind < kRdbSlotInfoOpcode ? RdbFormOf(static_cast<RdbType>(kind)).shape
-                                       : ShapeOfNote(static_cast<RdbOpcode>(kind));
+    shape_ = RdbFormOf(RdbTypeOfByte(kind, version_).value_or(kRdbUnknownType)).shape;
+    // The loader refuses an unknown form, and needs the whole key for its error.
+    if (shape_ == nullptr) shape_ = "sp";
   }
   shapeless_ = shape_ == nullptr;
   return !shapeless_ && Go(1);
@@ -228,6 +253,13 @@ bool RdbRecords::Pass(std::string_view rest) {
       return BeginArray(rest);
     case 'e':
       return BeginArrayText(rest);
+    case 'T':
+      return BeginTemplate(rest);
+    case 'r':
+      return BeginTemplateValues(rest);
+    case 'p':
+      shapeless_ = true;
+      return false;
     case '(':
       return BeginList(rest);
     case ')':

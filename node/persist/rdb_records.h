@@ -10,6 +10,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <string_view>
 
 namespace slotmesh::node {
@@ -41,6 +42,8 @@ class RdbRecords {
   bool BeginList(std::string_view rest);
   bool BeginArray(std::string_view rest);
   bool BeginArrayText(std::string_view rest);
+  bool BeginTemplate(std::string_view rest);
+  bool BeginTemplateValues(std::string_view rest);
   void BeginItems(const char* item, uint64_t count, const char* after);
   void EndItem();
   bool ReadLength(std::string_view rest, uint64_t* length);
@@ -59,6 +62,7 @@ class RdbRecords {
   bool last_ = false;
   bool ended_ = false;
   bool shapeless_ = false;
+  std::map<uint64_t, uint64_t> template_fields_;  // The size of each hash template, by id.
 };
 
 }  // namespace slotmesh::node

@@ -263,12 +263,29 @@ cc_test(
 
 # From serialised form: depends on every type.
 cc_library(
+    name = "hash_template",
+    srcs = ["hash_template.cc"],
+    hdrs = ["hash_template.h"],
+    visibility = ["//visibility:private"],
+    deps = [
+        ":hash",
+        ":type_settings",
+        ":value_type",
+        "//node/codec:rdb_format",
+        "//node/codec:rdb_reader",
+        "//node/data:listpack",
+        "@absl",
+    ],
+)
+
+cc_library(
     name = "load_value",
     srcs = ["load_value.cc"],
     hdrs = ["load_value.h"],
     deps = [
         ":array",
         ":hash",
+        ":hash_template",
         ":list",
         ":module_values",
         ":set",

@@ -61,6 +61,7 @@ class PairsLoader final : public ValueLoader {
   bool AddPair(RdbReader& part) {
     Hash::Pair pair;
     if (form_ == RdbType::kHashExpiries && !ReadExpiryBehindFirst(part, &pair.expiry)) return false;
+    if (form_ == RdbType::kHashExpiriesPreGa && !ReadExpiry(part, &pair.expiry)) return false;
     if (!part.String(&pair.field, &field_scratch_) || !part.String(&pair.value, &value_scratch_)) {
       return false;
     }
@@ -68,6 +69,15 @@ class PairsLoader final : public ValueLoader {
     if (form_ == RdbType::kHash2 && !part.Millis(&expiry)) return false;
     if (expiry != kRdbNoExpiry) pair.expiry = expiry;
     return AddField(*hash_, pair, settings_) || part.Fail(kFieldTwice);
+  }
+
+  // Unix milliseconds, or 0 for a field that has none.
+  static bool ReadExpiry(RdbReader& part, UnixMillis* expiry) {
+    uint64_t unix_ms;
+    if (!part.Length(&unix_ms)) return false;
+    if (unix_ms > INT64_MAX) return part.Fail(kBadExpiry);
+    if (unix_ms > 0) *expiry = static_cast<UnixMillis>(unix_ms);
+    return true;
   }
 
   // One more than the milliseconds behind the hash's first expiry; 0 for a field that has none.
@@ -184,7 +194,8 @@ std::unique_ptr<ValueLoader> NewHashLoader(RdbType form, const TypeSettings& set
 }
 
 absl::StatusOr<Object*> LoadHash(RdbType form, RdbReader& reader, const TypeSettings& settings) {
-  if (form == RdbType::kHash || form == RdbType::kHash2 || form == RdbType::kHashExpiries) {
+  if (form == RdbType::kHash || form == RdbType::kHash2 || form == RdbType::kHashExpiries ||
+      form == RdbType::kHashExpiriesPreGa) {
     PairsLoader loader(form, settings);
     return LoadWhole(loader, reader);
   }
@@ -195,7 +206,7 @@ absl::StatusOr<Object*> LoadHash(RdbType form, RdbReader& reader, const TypeSett
     return reader.status();
   }
   if (!reader.String(&bytes, &scratch)) return reader.status();
-  if (form == RdbType::kHashListpackExpiries) {
+  if (form == RdbType::kHashListpackExpiries || form == RdbType::kHashListpackExpiriesPreGa) {
     return LoadListpackWithExpiries(bytes, reader, settings);
   }
   if (form == RdbType::kHashListpack) return LoadListpack(bytes, reader, settings);

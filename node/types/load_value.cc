@@ -5,9 +5,9 @@
 #include <iterator>
 
 #include "absl/status/status.h"
-#include "absl/strings/str_cat.h"
 #include "node/types/array.h"
 #include "node/types/hash.h"
+#include "node/types/hash_template.h"
 #include "node/types/list.h"
 #include "node/types/module_values.h"
 #include "node/types/set.h"
@@ -65,6 +65,12 @@ constexpr FormLoader kLoaders[] = {
     {RdbType::kHashListpack, LoadHash},
     {RdbType::kHashExpiries, LoadHash},
     {RdbType::kHashListpackExpiries, LoadHash},
+    {RdbType::kHashExpiriesPreGa, LoadHash},
+    {RdbType::kHashListpackExpiriesPreGa, LoadHash},
+    {RdbType::kHashTemplateListpack, LoadTemplateHash},
+    {RdbType::kHashTemplateListpackRef, LoadTemplateHash},
+    {RdbType::kHashTemplateArray, LoadTemplateHash},
+    {RdbType::kHashTemplateArrayRef, LoadTemplateHash},
     {RdbType::kModule2, LoadModuleForm},
     {RdbType::kStreamListpacks, LoadStream},
     {RdbType::kStreamListpacks2, LoadStream, NewStreamFormLoader},
@@ -101,8 +107,7 @@ const FormLoader* FindLoader(RdbType form) {
 
 absl::StatusOr<Object*> LoadValue(RdbType form, RdbReader& reader, const TypeSettings& settings) {
   if (const FormLoader* loader = FindLoader(form)) return loader->load(form, reader, settings);
-  return absl::UnimplementedError(
-      absl::StrCat("a value in form ", static_cast<int>(form), ", which is not known"));
+  return absl::UnimplementedError("a value in a form that is not known");
 }
 
 bool LoadsInParts(RdbType form) {

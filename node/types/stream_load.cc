@@ -148,10 +148,14 @@ class StreamLoader final : public ValueLoader {
     Stream& stream = *stream_;
     uint64_t size;
     if (!part.Length(&size) || !Id(part, &stream.last_id_)) return false;
-    if (size != stream.size_) return part.Fail("a stream of another length");
+    if (size != stream.size_) {
+      // A file may be the only copy of the data, and the entries themselves have been validated.
+      if (part.file() == nullptr) return part.Fail("a stream of another length");
+      part.file()->corrected = "the stream's stored length differs from its number of entries";
+    }
     if (stream.last_id_ < last_) return part.Fail("a stream whose last id is not the last");
     if (form_ == RdbType::kStreamListpacks) {
-      stream.entries_added_ = size;
+      stream.entries_added_ = stream.size_;
       return true;
     }
     StreamId first;  // Known already.
