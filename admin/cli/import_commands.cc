@@ -91,6 +91,12 @@ int RunImport(const Invocation& cli, const ImportArguments& args) {
              });
   if (!cli.json) line.Close();
   if (!done.ok()) return cli.Fail(done);
+  if (last.copied_plainly > 0) {
+    cli.environment.err(absl::StrFormat(
+        "%d values have a newer encoding and were read with ordinary commands. They lack what only "
+        "newer commands show.\n",
+        last.copied_plainly));
+  }
   cli.environment.out(
       cli.json ? absl::StrFormat("{\"copied\": %d, \"changed\": %d}\n", last.copied, last.changed)
                : "The cluster has what the source had when it was last written to.\n");

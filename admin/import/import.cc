@@ -196,6 +196,7 @@ void Copies::Report(ImportProgress* progress) {
   absl::MutexLock lock(&mutex_);
   progress->copied = shared_.copied;
   progress->changed = shared_.changed;
+  progress->copied_plainly = shared_.copied_plainly;
   progress->copying = 0;
   progress->behind = 0;
   for (const std::unique_ptr<Worker>& worker : workers_) {

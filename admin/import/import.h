@@ -28,6 +28,8 @@ struct ImportProgress {
   uint64_t changed = 0;  // Copied again, as they had changed.
   uint64_t behind = 0;   // Known to have changed and not copied yet.
   int copying = 0;       // Primaries of the source whose keys have not all been copied once.
+  // Values that were read with ordinary commands, because the cluster refused their payloads.
+  uint64_t copied_plainly = 0;
 };
 
 // `go_on` is called about once a second, with the last state at the end. When it returns false the

@@ -261,12 +261,25 @@ absl::Status ShardCopy::Copy(int database, absl::Span<const std::string> keys,
       absl::MutexLock lock(&shared_.mutex);
       for (const KeyState& state : taken->states) shared_.names.insert(HashOf(state.key));
     }
-    if (absl::Status done = writer_.Write(std::move(taken->states)); !done.ok()) return done;
+    std::vector<std::string> unreadable;
+    absl::Status done = writer_.Write(std::move(taken->states), &unreadable);
+    if (done.ok() && !unreadable.empty())
+      done = CopyPlainly(database, unreadable, asks, &elsewhere);
+    if (!done.ok()) return done;
     std::move(taken->elsewhere.begin(), taken->elsewhere.end(), std::back_inserter(elsewhere));
     keys.remove_prefix(taken->count);
     if (count != nullptr) *count += taken->count;
   }
   return Redirect(std::move(elsewhere));
+}
+
+absl::Status ShardCopy::CopyPlainly(int database, absl::Span<const std::string> keys, bool asks,
+                                    std::vector<Source::Elsewhere>* elsewhere) {
+  absl::StatusOr<Source::Taken> taken = source_->TakePlainly(database, keys, asks);
+  if (!taken.ok()) return taken.status();
+  std::move(taken->elsewhere.begin(), taken->elsewhere.end(), std::back_inserter(*elsewhere));
+  shared_.copied_plainly += taken->states.size();
+  return writer_.Write(std::move(taken->states));
 }
 
 absl::Status ShardCopy::Redirect(std::vector<Source::Elsewhere> elsewhere) {

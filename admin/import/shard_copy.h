@@ -36,6 +36,7 @@ struct ImportShared {
 
   std::atomic<uint64_t> copied = 0;
   std::atomic<uint64_t> changed = 0;
+  std::atomic<uint64_t> copied_plainly = 0;
   // 0 while changes are followed. In round 1 each copy copies what has changed until then, in later
   // ones only what others hand over or what moves.
   std::atomic<int> round = 0;
@@ -102,6 +103,9 @@ class ShardCopy {
   // `asks`: as Source::Take has it.
   absl::Status Copy(int database, absl::Span<const std::string> keys, std::atomic<uint64_t>* count,
                     bool asks = true);
+  // For keys whose payloads the cluster has refused.
+  absl::Status CopyPlainly(int database, absl::Span<const std::string> keys, bool asks,
+                           std::vector<Source::Elsewhere>* elsewhere);
   absl::Status Redirect(std::vector<Source::Elsewhere> elsewhere);
   bool Known(size_t name) const;
 

@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/strings/escaping.h"
 #include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
+#include "admin/import/plain_copy.h"
 #include "node/resp/request_text.h"
 
 namespace slotmesh::admin {
@@ -21,10 +23,18 @@ constexpr size_t kTakeMax = 1000;
 // Another server of the cluster answers for the key, or one soon will.
 constexpr std::string_view kElsewhere[] = {"MOVED ",       "ASK ",     "TRYAGAIN ",
                                            "CLUSTERDOWN ", "LOADING ", "MASTERDOWN "};
+bool SaysElsewhere(std::string_view error) {
+  return std::any_of(std::begin(kElsewhere), std::end(kElsewhere),
+                     [&](std::string_view code) { return error.starts_with(code); });
+}
 bool IsElsewhere(const node::ReplyValue& reply) {
-  return reply.is_error() &&
-         std::any_of(std::begin(kElsewhere), std::end(kElsewhere),
-                     [&](std::string_view code) { return reply.text.starts_with(code); });
+  return reply.is_error() && SaysElsewhere(reply.text);
+}
+
+// True if the key was removed or replaced between two commands that read it.
+bool SaysChanged(std::string_view error) {
+  return error.starts_with("WRONGTYPE ") || error.starts_with("NOGROUP ") ||
+         error.starts_with("ERR no such key");
 }
 
 // Of "MOVED 3999 10.0.0.1:6381" and its like; without a host it is that of the server that says so.
@@ -194,12 +204,53 @@ absl::Status Source::TakeSome(int database, absl::Span<const std::string> keys, 
     }
     if (payload.is_error()) refused = absl::FailedPreconditionError(payload.text);
     bytes += payload.text.size();
+    RelabelNewerPayload(&payload.text);
     taken->states.push_back({database, key, std::move(payload.text), TtlOf(ttl.integer)});
   }
   if (!refused.ok()) return Explain(refused);
   if (bytes > kTakeBytes) take_max_ = std::max<size_t>(1, take_max_ / 2);
   if (bytes < kTakeBytes / 4) take_max_ = std::min(kTakeMax, take_max_ * 2);
   return absl::OkStatus();
+}
+
+absl::StatusOr<KeyState> Source::ReadPlainly(int database, const std::string& key, bool asks) {
+  const auto ask = [&](const std::vector<std::string>& words) -> absl::StatusOr<node::ReplyValue> {
+    absl::StatusOr<node::ReplyValue> reply = node::ReplyValue();
+    if (asks) reply = data_.Ask({"ASKING"});
+    if (reply.ok()) reply = data_.Ask(words);
+    if (!reply.ok()) return Break(reply.status());
+    if (reply->is_error()) return absl::AbortedError(reply->text);
+    return reply;
+  };
+  const absl::StatusOr<node::ReplyValue> ttl = ask({"PTTL", key});
+  if (!ttl.ok()) return ttl.status();
+  absl::StatusOr<std::string> payload = ReadAsPayload(key, ask);
+  if (!payload.ok()) return payload.status();
+  return KeyState{database, key, *std::move(payload), TtlOf(ttl->integer)};
+}
+
+absl::StatusOr<Source::Taken> Source::TakePlainly(int database, absl::Span<const std::string> keys,
+                                                  bool asks) {
+  if (const absl::Status selected = Select(database); !selected.ok()) return selected;
+  Taken taken{.count = keys.size()};
+  for (const std::string& key : keys) {
+    absl::StatusOr<KeyState> state = ReadPlainly(database, key, /*asks=*/false);
+    if (asks && absl::StartsWith(state.status().message(), "MOVED ")) {
+      state = ReadPlainly(database, key, /*asks=*/true);
+    }
+    const std::string error(state.status().message());
+    if (state.ok()) {
+      taken.states.push_back(*std::move(state));
+    } else if (broken_) {
+      return state.status();
+    } else if (SaysElsewhere(error) || SaysChanged(error)) {
+      taken.elsewhere.push_back({key, ServerIn(error, address_), error});
+    } else {
+      return absl::FailedPreconditionError(
+          absl::StrCat("the cluster refuses the key \"", absl::CHexEscape(key), "\": ", error));
+    }
+  }
+  return taken;
 }
 
 absl::Status Source::AddNews(node::ReplyValue& news, std::vector<std::string>* keys) const {

@@ -62,6 +62,9 @@ class Source {
   // `asks`: a key of a slot that is on its way here is here or gone. REQUIRES then: the server
   // before has said so, or this one has told that the key was changed.
   absl::StatusOr<Taken> Take(int database, absl::Span<const std::string> keys, bool asks);
+  // As Take, but reads each key with ordinary commands instead of DUMP, and takes all of them.
+  // FAILED_PRECONDITION names the first key of a type that cannot be read in this way.
+  absl::StatusOr<Taken> TakePlainly(int database, absl::Span<const std::string> keys, bool asks);
   // Names of keys that were changed or removed, in whatever database; waits for the first.
   // DATA_LOSS if all keys were removed at once.
   absl::StatusOr<std::vector<std::string>> Changed(absl::Duration wait);
@@ -81,6 +84,8 @@ class Source {
   absl::Status Break(const absl::Status& status);
   // `asks`: also for keys of slots that are on their way here.
   absl::Status TakeSome(int database, absl::Span<const std::string> keys, bool asks, Taken* taken);
+  // ABORTED with the text of an error reply.
+  absl::StatusOr<KeyState> ReadPlainly(int database, const std::string& key, bool asks);
   absl::Status AddNews(node::ReplyValue& news, std::vector<std::string>* keys) const;
 
   const HostPort address_;

@@ -5,6 +5,7 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
+#include "node/resp/errors.h"
 #include "node/resp/request_text.h"
 #include "slots/hash_slot.h"
 #include "slots/strings.h"
@@ -23,6 +24,10 @@ constexpr std::string_view kPassing[] = {"MOVED ",       "ASK ",     "TRYAGAIN "
 bool PassesBy(std::string_view error) {
   return std::any_of(std::begin(kPassing), std::end(kPassing),
                      [&](std::string_view code) { return error.starts_with(code); });
+}
+
+bool RefusesPayload(std::string_view error) {
+  return error == node::errors::kBadPayload || error == node::errors::kBadDataFormat;
 }
 
 void AppendChange(const KeyState& state, std::string* requests) {
@@ -65,7 +70,8 @@ absl::StatusOr<ClusterWriter::Owner*> ClusterWriter::OwnerOf(const KeyState& sta
 }
 
 absl::Status ClusterWriter::ReadReplies(Owner& owner, const std::vector<KeyState>& states,
-                                        std::vector<bool>* again, std::string* why) {
+                                        std::vector<bool>* again, std::string* why,
+                                        std::vector<std::string>* unreadable) {
   absl::Status refused;
   for (const int index : owner.asked) {
     const absl::StatusOr<node::ReplyValue> reply = owner.client.Next();
@@ -75,6 +81,9 @@ absl::Status ClusterWriter::ReadReplies(Owner& owner, const std::vector<KeyState
     } else if (PassesBy(reply->text)) {
       *why = reply->text;
       owner.lacks_copies = owner.lacks_copies || reply->text.starts_with(kNoCopies);
+    } else if (index >= 0 && unreadable != nullptr && RefusesPayload(reply->text)) {
+      (*again)[static_cast<size_t>(index)] = false;
+      unreadable->push_back(states[static_cast<size_t>(index)].key);
     } else if (index >= 0) {
       refused = absl::FailedPreconditionError(absl::StrCat(
           "the cluster refuses the key \"",
@@ -87,7 +96,8 @@ absl::Status ClusterWriter::ReadReplies(Owner& owner, const std::vector<KeyState
   return refused;
 }
 
-absl::StatusOr<std::string> ClusterWriter::TryOnce(std::vector<KeyState>* states) {
+absl::StatusOr<std::string> ClusterWriter::TryOnce(std::vector<KeyState>* states,
+                                                   std::vector<std::string>* unreadable) {
   std::string why;
   std::vector<bool> again(states->size(), true);
   for (size_t i = 0; i < states->size(); ++i) {
@@ -111,7 +121,7 @@ absl::StatusOr<std::string> ClusterWriter::TryOnce(std::vector<KeyState>* states
     owner.asked.clear();
   }
   for (auto& [index, owner] : owners_) {
-    const absl::Status read = ReadReplies(owner, *states, &again, &why);
+    const absl::Status read = ReadReplies(owner, *states, &again, &why, unreadable);
     if (absl::IsFailedPrecondition(read)) return read;
     if (!read.ok()) why = ToStd(read.message());
     owner.asked.clear();
@@ -129,13 +139,14 @@ absl::StatusOr<std::string> ClusterWriter::TryOnce(std::vector<KeyState>* states
   return why;
 }
 
-absl::Status ClusterWriter::Write(std::vector<KeyState> states) {
+absl::Status ClusterWriter::Write(std::vector<KeyState> states,
+                                  std::vector<std::string>* unreadable) {
   const absl::Time begin = env_.now();
   if (!routes_) {
     if (const absl::Status found = Find(); !found.ok()) return found;
   }
   while (true) {
-    const absl::StatusOr<std::string> why = TryOnce(&states);
+    const absl::StatusOr<std::string> why = TryOnce(&states, unreadable);
     if (!why.ok()) return why.status();
     if (states.empty()) return absl::OkStatus();
     if (env_.now() - begin > kPatience) {

@@ -33,8 +33,9 @@ class ClusterWriter {
   explicit ClusterWriter(Environment environment) : env_(std::move(environment)) {}
 
   // UNAVAILABLE with the last reason if no owner took a key for
-  // kPatience; what a server refuses for good is an error with the key.
-  absl::Status Write(std::vector<KeyState> states);
+  // kPatience; what a server refuses for good is an error with the key. If `unreadable` is given,
+  // keys whose payload the owner cannot load are added to it instead.
+  absl::Status Write(std::vector<KeyState> states, std::vector<std::string>* unreadable = nullptr);
   absl::StatusOr<std::vector<HostPort>> Primaries();
   // All of them, with the primaries that have them.
   absl::StatusOr<uint64_t> CountKeys();
@@ -61,9 +62,11 @@ class ClusterWriter {
                        const std::function<void(absl::Span<const node::ReplyValue>)>& visit);
   absl::StatusOr<Owner*> OwnerOf(const KeyState& state);
   // One try for all. Those that have to be tried again are left in *states; why, if any.
-  absl::StatusOr<std::string> TryOnce(std::vector<KeyState>* states);
+  absl::StatusOr<std::string> TryOnce(std::vector<KeyState>* states,
+                                      std::vector<std::string>* unreadable);
   absl::Status ReadReplies(Owner& owner, const std::vector<KeyState>& states,
-                           std::vector<bool>* again, std::string* why);
+                           std::vector<bool>* again, std::string* why,
+                           std::vector<std::string>* unreadable);
 
   const Environment env_;
   std::optional<Routes> routes_;

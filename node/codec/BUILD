@@ -3,6 +3,7 @@ load("//bazel:fuzz.bzl", "fuzz_test")
 load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
 
 package(default_visibility = [
+    "//admin/import:__pkg__",
     "//functions:__subpackages__",
     "//modules:__subpackages__",
     "//node:__subpackages__",
