@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
-#include <utility>
 
 #include "absl/strings/str_split.h"
 #include "node/resp/split_args.h"
@@ -77,16 +76,13 @@ absl::StatusOr<ScriptHead> ParseScript(std::string_view text) {
   if (!text.starts_with(kMark)) return head;
   const size_t end = text.find('\n');
   if (end == std::string_view::npos) return Refuse("Invalid script shebang");
-  const std::string_view line = text.substr(0, end);
+  const auto words = node::SplitArgs(text.substr(0, end));
+  if (!words || words->empty()) return Refuse("Invalid engine in script shebang");
+  head.engine = words->front().substr(kMark.size());
   head.flags = ScriptFlag::kNone;
   head.body = text.substr(end);
-  bool first = true;
-  for (const absl::string_view word : absl::StrSplit(ToAbsl(line), ' ', absl::SkipEmpty())) {
-    const std::string_view part = ToStd(word);
-    if (std::exchange(first, false)) {
-      head.engine = part.substr(kMark.size());
-      continue;
-    }
+  for (size_t i = 1; i < words->size(); ++i) {
+    const std::string_view part = (*words)[i];
     if (!part.starts_with(kFlagsWord)) {
       return Refuse(StrCat("Unknown lua shebang option: ", part));
     }

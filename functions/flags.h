@@ -45,7 +45,7 @@ node::Flag CommandFlags(node::Flag row, ScriptFlag flags);
 // A script as EVAL gets it: its flags, and what there is to compile. Line numbers stay: the first
 // line is kept as an empty one.
 struct ScriptHead {
-  std::string_view engine = "lua";
+  std::string engine = "lua";
   ScriptFlag flags = ScriptFlag::kUndeclared;
   std::string_view body;
 };

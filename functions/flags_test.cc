@@ -26,6 +26,21 @@ TEST(ParseScript, FirstLineGivesFlagsAndStaysAsEmptyLine) {
   EXPECT_EQ(head->body, "\nreturn 1");
 }
 
+TEST(ParseScript, FirstLineMayHaveCarriageReturnTabsAndQuotes) {
+  for (const char* text :
+       {"#!lua flags=no-writes\r\nreturn 1", "#!lua\tflags=no-writes\t\nreturn 1",
+        "#!lua \"flags=no-writes\"\nreturn 1", "#!lua flags='no-writes'\nreturn 1"}) {
+    const auto head = ParseScript(text);
+    ASSERT_TRUE(head.ok()) << text;
+    EXPECT_EQ(head->engine, "lua");
+    EXPECT_EQ(head->flags, ScriptFlag::kNoWrites);
+    EXPECT_EQ(head->body, "\nreturn 1");
+  }
+  EXPECT_EQ(ParseScript("#!lua\r\nreturn 1")->engine, "lua");
+  EXPECT_EQ(ErrorOf(ParseScript("#!lua \"flags=no-writes\n").status()),
+            "Invalid engine in script shebang");
+}
+
 TEST(ParseScript, RefusesWhatItDoesNotKnow) {
   EXPECT_EQ(ErrorOf(ParseScript("#!lua").status()), "Invalid script shebang");
   EXPECT_EQ(ErrorOf(ParseScript("#!lua name=x\n").status()), "Unknown lua shebang option: name=x");
