@@ -111,7 +111,7 @@ Node::Parts::Parts(const Environment& environment)
                    .slot_commands = &slot_commands}),
       migrate_connections(io, engine.config.bind_source_addr, {.mark_id = config().socket_mark_id},
                           EncryptIf(&Config::tls_cluster)),
-      migrator(engine, dispatcher, migrate_connections),
+      migrator(engine, dispatcher, migrate_connections, &migrate_connections.blocking()),
       settings(environment.settings, engine, tls, server, log),
       shutdown({.engine = engine,
                 .persistence = data_files,

@@ -352,6 +352,7 @@ cc_test(
         ":strings",
         ":transactions",
         "//node/commands/testing:test_engine",
+        "//node/journal:memory_sink",
         "//slots:strings",
         "@gtest",
     ],

@@ -20,8 +20,6 @@ constexpr size_t kOptionsAt = 6;
 constexpr absl::Duration kDefaultTimeout = absl::Seconds(1);
 constexpr std::string_view kBothForms =
     "ERR When using MIGRATE KEYS option, the key argument must be set to the empty string";
-constexpr std::string_view kCannotWait =
-    "ERR MIGRATE is not allowed inside a transaction or script";
 
 // Options and keys. False with the refusal in the reply.
 bool ParseMigrateOptions(CommandContext& ctx, Args args, MigrateTask* task, Args* keys) {
@@ -54,6 +52,22 @@ bool ParseMigrateOptions(CommandContext& ctx, Args args, MigrateTask* task, Args
   return true;
 }
 
+// The removals belong to the caller's transaction or script, like its other writes.
+void MigrateBlocking(CommandContext& ctx, Migrator& migrator, MigrateTask task) {
+  const bool copy = task.copy;
+  const Migrator::Outcome outcome = migrator.Run(ctx.client().database, std::move(task));
+  for (const std::string& key : outcome.taken) {
+    const HashedKey hashed = ctx.Hash(key);
+    if (copy || !ctx.db().Delete(hashed, ctx.now_ms())) continue;
+    const std::string_view words[] = {"DEL", key};
+    ctx.Effect(words, ctx.keyspace().cluster() ? hashed.slot : kNoSlot);
+    ctx.MarkChanged();
+    ctx.Notify(kNotifyGeneric, "del", key);
+  }
+  if (outcome.error.empty()) return ctx.reply().Ok();
+  ctx.reply().Error(outcome.error);
+}
+
 // MIGRATE host port key|"" destination-db timeout [COPY] [REPLACE] [AUTH password | AUTH2 user
 // password] [KEYS key ...]: OK, or NOKEY if none of the keys is here.
 void Migrate(CommandContext& ctx, Args args) {
@@ -79,7 +93,8 @@ void Migrate(CommandContext& ctx, Args args) {
   }
   if (task.keys.empty()) return ctx.reply().Simple("NOKEY");
   Migrator* migrator = ctx.family<MigrateFamily>().migrator;
-  if (!ctx.may_block() || migrator == nullptr) return ctx.reply().Error(kCannotWait);
+  if (migrator == nullptr) return ctx.reply().Error("ERR MIGRATE is not available here");
+  if (!ctx.may_block()) return MigrateBlocking(ctx, *migrator, std::move(task));
   migrator->Begin(ctx.client(), std::move(task));
 }
 

@@ -25,6 +25,7 @@ struct Migrator::Job {
   MigrateTask task;
   int database = 0;  // Here.
   BlockedClients::Ticket ticket = 0;
+  Outcome* outcome = nullptr;  // Set instead of the ticket if the job blocks the thread.
   std::unique_ptr<MigrateExchange> exchange;  // Once it has begun.
   absl::Time deadline;
   bool retried = false;
@@ -47,6 +48,7 @@ class Migrator::Target : private PeerConnection::Listener {
 
   size_t jobs() const { return jobs_.size(); }
   bool open() const { return connection_ != nullptr; }
+  bool ending() const { return ending_; }
   // Nobody needs it; that nobody may use it yet is a reason to keep it.
   bool idle() const { return jobs_.empty() && !ending_; }
   absl::Time last_use() const { return last_use_; }
@@ -59,6 +61,10 @@ class Migrator::Target : private PeerConnection::Listener {
   void OnSent(size_t bytes) override;
   void OnClosed() override;
 
+  // An event of a blocking connection may arrive inside a command, and is no turn of its own.
+  void BeginTurn() {
+    if (!address_.blocking) owner_.dispatcher_.BeginTurn();
+  }
   // Goes on with the first job, and those behind it that need no waiting.
   void Pump();
   void Begin(Job& job);
@@ -85,7 +91,9 @@ void Migrator::Target::Pump() {
   while (!jobs_.empty() && !ending_) {
     Job& job = *jobs_.front();
     if (connection_ == nullptr) {
-      connection_ = owner_.network_.Connect(address_.first, address_.second, *this);
+      PeerNetwork* network = &owner_.network_;
+      if (address_.blocking) network = owner_.blocking_;
+      connection_ = network->Connect(address_.host, address_.port, *this);
       Progress();
     }
     if (!connected_) return;
@@ -137,7 +145,7 @@ void Migrator::Target::Disconnect() {
 }
 
 void Migrator::Target::OnConnected() {
-  owner_.dispatcher_.BeginTurn();
+  BeginTurn();
   connected_ = true;
   if (!jobs_.empty()) Progress();
   Pump();
@@ -146,7 +154,7 @@ void Migrator::Target::OnConnected() {
 
 void Migrator::Target::OnBytes(std::string_view bytes) {
   if (ending_) return;
-  owner_.dispatcher_.BeginTurn();
+  BeginTurn();
   std::vector<std::string> taken;
   const bool expected = !jobs_.empty() && jobs_.front()->exchange != nullptr;
   const bool fine = expected && jobs_.front()->exchange->OnBytes(bytes, &taken);
@@ -158,21 +166,21 @@ void Migrator::Target::OnBytes(std::string_view bytes) {
     if (expected) EndFirst(kReadError);
   }
   Pump();
-  owner_.dispatcher_.ServeReadyKeys();
+  if (!address_.blocking) owner_.dispatcher_.ServeReadyKeys();
   owner_.Rearm();
 }
 
 void Migrator::Target::OnSent(size_t bytes) {
   unsent_ -= std::min(bytes, unsent_);
   if (ending_ || jobs_.empty()) return;
-  owner_.dispatcher_.BeginTurn();
+  BeginTurn();
   Progress();
   Pump();
   owner_.Rearm();
 }
 
 void Migrator::Target::OnClosed() {
-  owner_.dispatcher_.BeginTurn();
+  BeginTurn();
   const bool was_connected = connected_;
   const bool was_used = used_;
   const bool was_ending = ending_;
@@ -236,24 +244,57 @@ absl::Time Migrator::Target::NextDeadline() const {
 
 // --- Migrator ---
 
-Migrator::Migrator(Engine& engine, Dispatcher& dispatcher, MigrateNetwork& network)
-    : engine_(engine), dispatcher_(dispatcher), network_(network) {}
+Migrator::Migrator(Engine& engine, Dispatcher& dispatcher, MigrateNetwork& network,
+                   BlockingNetwork* blocking)
+    : engine_(engine), dispatcher_(dispatcher), network_(network), blocking_(blocking) {}
 
 Migrator::~Migrator() = default;
 
-void Migrator::Begin(Client& client, MigrateTask task) {
-  for (const std::string& key : task.keys) CHECK(engine_.held_keys.Hold(key));
-  auto job = std::make_unique<Job>();
-  job->database = client.database;
-  job->ticket = engine_.blocked.Block(client);
-  Address address(task.host, task.port);
-  job->task = std::move(task);
+Migrator::Target& Migrator::TargetOf(const Address& address) {
   auto found = targets_.find(address);
   if (found == targets_.end()) {
     DropIdle(/*make_room=*/true);
     found = targets_.emplace(address, std::make_unique<Target>(*this, address)).first;
   }
-  found->second->Add(std::move(job));
+  return *found->second;
+}
+
+bool Migrator::TwinIsEnding(Address address) {
+  if (blocking_ == nullptr) return false;
+  blocking_->Await(absl::ZeroDuration());
+  address.blocking = !address.blocking;
+  const auto twin = targets_.find(address);
+  return twin != targets_.end() && twin->second->ending();
+}
+
+Migrator::Outcome Migrator::Run(int database, MigrateTask task) {
+  CHECK(blocking_ != nullptr);
+  const Address address{task.host, task.port, /*blocking=*/true};
+  if (TwinIsEnding(address)) return {.error = std::string(kConnectError)};
+  Outcome outcome;
+  auto job = std::make_unique<Job>();
+  job->task = std::move(task);
+  job->database = database;
+  job->outcome = &outcome;
+  Target& target = TargetOf(address);
+  target.Add(std::move(job));
+  while (target.jobs() > 0) {
+    blocking_->Await(std::max(target.NextDeadline() - Now(), absl::ZeroDuration()));
+    target.Tick();
+  }
+  Rearm();
+  return outcome;
+}
+
+void Migrator::Begin(Client& client, MigrateTask task) {
+  const Address address{task.host, task.port};
+  if (TwinIsEnding(address)) return client.reply().Error(kConnectError);
+  for (const std::string& key : task.keys) CHECK(engine_.held_keys.Hold(key));
+  auto job = std::make_unique<Job>();
+  job->database = client.database;
+  job->ticket = engine_.blocked.Block(client);
+  job->task = std::move(task);
+  TargetOf(address).Add(std::move(job));
   Rearm();
 }
 
@@ -269,6 +310,7 @@ bool Migrator::ReadValue(const Job& job, const std::string& key, MigrateExchange
 }
 
 void Migrator::Remove(Job& job, const std::string& key) {
+  if (job.outcome != nullptr) return job.outcome->taken.push_back(key);
   if (job.task.copy) return;
   const HashedKey hashed = HashKey(engine_.keyspace, key);
   const int slot = engine_.keyspace.IsWhole(job.database) ? job.database : hashed.slot;
@@ -291,6 +333,10 @@ void Migrator::Remove(Job& job, const std::string& key) {
 }
 
 void Migrator::End(Job& job, std::string_view error) {
+  if (job.outcome != nullptr) {
+    job.outcome->error = error;
+    return;
+  }
   for (const std::string& key : job.task.keys) engine_.held_keys.Release(key);
   if (error.empty() && job.kept) error = kKeptError;
   engine_.blocked.Complete(job.ticket, [&](Client& client) {
@@ -305,6 +351,7 @@ void Migrator::End(Job& job, std::string_view error) {
 
 void Migrator::Tick() {
   dispatcher_.BeginTurn();
+  if (blocking_ != nullptr) blocking_->Await(absl::ZeroDuration());
   for (const auto& [address, target] : targets_) target->Tick();
   DropIdle(/*make_room=*/false);
   dispatcher_.ServeReadyKeys();

@@ -12,6 +12,9 @@
 // so the connection is closed for sending only, and until the target has closed it too (and so has
 // read all that it ever will) further MIGRATEs to that target wait, within their own timeouts.
 //
+// A transaction or script cannot wait, so its MIGRATE blocks the engine thread, as in Redis. It
+// uses connections of its own, whose events are the only ones that are handled meanwhile.
+//
 // Engine thread only. Borrows engine, dispatcher and network. Bounds: jobs by connected clients,
 // connections by kCachedMax and those in use, memory by MigrateExchange::kFillBytes and a value for
 // each connection.
@@ -41,6 +44,13 @@ class MigrateNetwork : public PeerNetwork {
   virtual void WakeAfter(absl::Duration time) = 0;
 };
 
+// Connections whose listeners are called only from within Await.
+class BlockingNetwork : public PeerNetwork {
+ public:
+  // Handles the events that are ready. If there are none, waits at most `time` for one.
+  virtual void Await(absl::Duration time) = 0;
+};
+
 struct MigrateTask {
   std::string host;
   uint16_t port = 0;
@@ -57,7 +67,14 @@ class Migrator {
   static constexpr absl::Duration kIdleMax = absl::Seconds(10);
   static constexpr size_t kCachedMax = 64;
 
-  Migrator(Engine& engine, Dispatcher& dispatcher, MigrateNetwork& network);
+  struct Outcome {
+    std::vector<std::string> taken;  // The keys that the target has confirmed.
+    std::string error;               // The error reply, or empty.
+  };
+
+  // Borrows `blocking`, which only Run needs.
+  Migrator(Engine& engine, Dispatcher& dispatcher, MigrateNetwork& network,
+           BlockingNetwork* blocking = nullptr);
   ~Migrator();
   Migrator(const Migrator&) = delete;
   Migrator& operator=(const Migrator&) = delete;
@@ -65,6 +82,9 @@ class Migrator {
   // The reply comes later. REQUIRES: the client may block; its keys are there, held by nobody, each
   // named once.
   void Begin(Client& client, MigrateTask task);
+  // Sends the keys of `database` within the call, and removes none. REQUIRES: a blocking network;
+  // the keys are as for Begin.
+  Outcome Run(int database, MigrateTask task);
   // Deadlines. Also to be called now and then, for connections that are idle.
   void Tick();
 
@@ -75,9 +95,18 @@ class Migrator {
  private:
   struct Job;
   class Target;
-  using Address = std::pair<std::string, uint16_t>;
+  struct Address {
+    std::string host;
+    uint16_t port = 0;
+    bool blocking = false;  // The connection belongs to the blocking network.
+
+    auto operator<=>(const Address&) const = default;
+  };
 
   absl::Time Now() const { return absl::FromUnixNanos(engine_.clock.MonotonicNanos()); }
+  Target& TargetOf(const Address& address);
+  // True if the other network's connection to the same server has timed out and is not closed yet.
+  bool TwinIsEnding(Address address);
   bool ReadValue(const Job& job, const std::string& key, MigrateExchange::Value* value);
   void Remove(Job& job, const std::string& key);
   // The reply, and what the keys' writers waited for.
@@ -88,6 +117,7 @@ class Migrator {
   Engine& engine_;
   Dispatcher& dispatcher_;
   MigrateNetwork& network_;
+  BlockingNetwork* const blocking_;
   std::map<Address, std::unique_ptr<Target>> targets_;
 };
 

@@ -2,6 +2,7 @@
 #include "node/commands/migrator.h"
 
 #include <deque>
+#include <functional>
 
 #include "absl/strings/str_split.h"
 #include "gtest/gtest.h"
@@ -10,6 +11,7 @@
 #include "node/commands/strings.h"
 #include "node/commands/testing/test_engine.h"
 #include "node/commands/transactions.h"
+#include "node/journal/memory_sink.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -50,6 +52,29 @@ class FakeNetwork : public MigrateNetwork {
    private:
     std::shared_ptr<Line> line_;
   };
+};
+
+// Each wait runs the test's next step. Without one, the whole time passes.
+class FakeBlockingNetwork : public BlockingNetwork {
+ public:
+  FakeBlockingNetwork(TestEngine& engine, FakeNetwork& network)
+      : engine_(engine), network_(network) {}
+  std::unique_ptr<PeerConnection> Connect(const std::string& host, uint16_t port,
+                                          PeerConnection::Listener& listener) override {
+    return network_.Connect(host, port, listener);
+  }
+  void Await(absl::Duration time) override {
+    if (time == absl::ZeroDuration()) return;
+    if (steps.empty()) return engine_.AdvanceMillis(absl::ToInt64Milliseconds(time) + 1);
+    steps.front()();
+    steps.pop_front();
+  }
+
+  std::deque<std::function<void()>> steps;
+
+ private:
+  TestEngine& engine_;
+  FakeNetwork& network_;
 };
 
 class Person : public ClientHost {
@@ -124,7 +149,8 @@ class MigratorTest : public testing::Test {
   std::shared_ptr<MigrateFamily> family_;
   TestEngine engine{Options()};
   FakeNetwork network;
-  Migrator migrator{engine.engine(), engine.dispatcher(), network};
+  FakeBlockingNetwork blocking{engine, network};
+  Migrator migrator{engine.engine(), engine.dispatcher(), network, &blocking};
   Person a{engine, 1};
   Person b{engine, 2};
 };
@@ -375,10 +401,49 @@ TEST_F(MigratorTest, BadRequestsAreRefused) {
             "-ERR When using MIGRATE KEYS option, the key argument must be set to the empty "
             "string\r\n");
   EXPECT_EQ(error({"MIGRATE", "h", "1", "", "0", "300", "KEYS"}), "+NOKEY\r\n");
+  EXPECT_EQ(network.lines.size(), 0u);
+}
+
+TEST_F(MigratorTest, InATransactionOnlyConfirmedKeysAreRemovedAndJournaled) {
+  a.Run("MSET k v refused v");
+  MemorySink journal;
+  engine.engine().journal.Subscribe(journal);
+  blocking.steps = {[&] { Connect(); }, [&] { Say("+OK\r\n-BUSYKEY exists\r\n"); }};
+  a.Run("MULTI");
+  a.RunWords({"MIGRATE", "h", "1", "", "0", "300", "KEYS", "k", "refused"});
+  a.Run("SET after 1");
+  a.Run("MGET k refused");
+  EXPECT_EQ(a.Run("EXEC"),
+            "*3\r\n-ERR Target instance replied with error: BUSYKEY exists\r\n+OK\r\n"
+            "*2\r\n$-1\r\n$1\r\nv\r\n");
+  engine.engine().journal.Unsubscribe(journal);
+  EXPECT_EQ(journal.Lines(), (std::vector<std::string>{"DEL k", "SET after 1"}));
+  EXPECT_EQ(journal.units().size(), 1u);
+}
+
+TEST_F(MigratorTest, ATransactionWithCopyKeepsTheKeyAndReusesItsConnection) {
+  a.Run("SET k v");
+  blocking.steps = {[&] { Connect(); }, [&] { Say("+OK\r\n"); }, [&] { Say("+OK\r\n"); }};
+  a.Run("MULTI");
+  a.Run("MIGRATE h 1 k 0 300 COPY");
+  a.Run("MIGRATE h 1 k 0 300 REPLACE");
+  EXPECT_EQ(a.Run("EXEC"), "*2\r\n+OK\r\n+OK\r\n");
+  EXPECT_EQ(network.lines.size(), 1u);
+}
+
+// The target may still run the late RESTORE, which must not overwrite a newer one.
+TEST_F(MigratorTest, AfterATimeoutInATransactionNoMigrateStartsUntilTheTargetCloses) {
+  a.Run("SET k v");
+  blocking.steps = {[&] { Connect(); }, [&] { line().listener->OnSent(line().sent.size()); }};
   a.Run("MULTI");
   a.Run("MIGRATE h 1 k 0 300");
-  EXPECT_EQ(a.Run("EXEC"), "*1\r\n-ERR MIGRATE is not allowed inside a transaction or script\r\n");
-  EXPECT_EQ(network.lines.size(), 0u);
+  a.Run("EXISTS k");
+  EXPECT_EQ(a.Run("EXEC"), StrCat("*2\r\n", kReadError, ":1\r\n"));
+  EXPECT_TRUE(a.Run("MIGRATE h 1 k 0 300").starts_with("-IOERR"));
+  EXPECT_EQ(network.lines.size(), 1u);
+  line().listener->OnClosed();
+  EXPECT_EQ(a.Run("MIGRATE h 1 k 0 300"), "");
+  EXPECT_EQ(network.lines.size(), 2u);
 }
 
 }  // namespace

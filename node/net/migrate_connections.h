@@ -1,4 +1,5 @@
-// Migrator's network over Asio: the connections, and a timer.
+// Migrator's network over Asio: the connections, a timer, and the connections of a MIGRATE that
+// blocks the thread.
 //
 // Engine thread only.
 #ifndef SLOTMESH_NODE_NET_MIGRATE_CONNECTIONS_H_
@@ -16,11 +17,30 @@
 
 namespace slotmesh::node {
 
+// Has an io_context of its own, so that Await handles no event of clients or timers.
+class BlockingConnections : public BlockingNetwork {
+ public:
+  BlockingConnections(const std::string& source, const SocketKind& kind, PeerTls tls)
+      : connections_(io_, source, kind, std::move(tls)) {}
+
+  std::unique_ptr<PeerConnection> Connect(const std::string& host, uint16_t port,
+                                          PeerConnection::Listener& listener) override {
+    return connections_.Connect(host, port, listener);
+  }
+  void Await(absl::Duration time) override;
+
+ private:
+  boost::asio::io_context io_;
+  PeerConnections connections_;
+};
+
 class MigrateConnections : public MigrateNetwork {
  public:
   MigrateConnections(boost::asio::io_context& io, const std::string& source, const SocketKind& kind,
                      PeerTls tls)
-      : connections_(io, source, kind, std::move(tls)), timer_(io) {}
+      : connections_(io, source, kind, tls), blocking_(source, kind, std::move(tls)), timer_(io) {}
+
+  BlockingNetwork& blocking() { return blocking_; }
 
   // Called when the time that was asked for has come.
   void OnWake(std::function<void()> wake) { wake_ = std::move(wake); }
@@ -33,6 +53,7 @@ class MigrateConnections : public MigrateNetwork {
 
  private:
   PeerConnections connections_;
+  BlockingConnections blocking_;
   boost::asio::steady_timer timer_;
   std::function<void()> wake_;
 };
