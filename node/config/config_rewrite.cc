@@ -32,12 +32,12 @@ std::vector<Line> SplitLines(std::string_view text) {
 }
 
 // The value that these lines alone give; absent if one is wrong.
-std::optional<std::string> ValueOf(const Directive& directive, const std::vector<Line>& lines,
-                                   const std::vector<size_t>& numbers) {
+std::optional<std::string> ValueOf(const Directive& directive,
+                                   const std::vector<std::string>& texts) {
   Config config;
   bool append = false;
-  for (const size_t number : numbers) {
-    const std::vector<std::string> words = SplitArgs(lines[number].text).value();
+  for (const std::string& text : texts) {
+    const std::vector<std::string> words = SplitArgs(text).value();
     std::vector<std::string_view> views(words.begin() + 1, words.end());
     std::optional<std::vector<std::string>> inner;
     if (directive.Has(kMultiArg) && views.size() == 1) {
@@ -48,6 +48,57 @@ std::optional<std::string> ValueOf(const Directive& directive, const std::vector
     append = true;
   }
   return directive.Get(config);
+}
+
+// The lines of one directive.
+struct Occurrences {
+  std::vector<size_t> numbers;        // In the main file.
+  std::vector<std::string> included;  // In the files that it includes.
+  std::vector<std::string> all;       // Both, in the order of loading.
+};
+
+const Directive* DirectiveOfLine(std::string_view text) {
+  const auto words = SplitArgs(text);
+  return words.has_value() && !words->empty() ? FindDirective((*words)[0]) : nullptr;
+}
+
+std::map<const Directive*, Occurrences> FindOccurrences(
+    const std::vector<Line>& lines,
+    const std::map<std::string, std::vector<std::string>>& included) {
+  std::map<const Directive*, Occurrences> found;
+  for (size_t i = 0; i < lines.size(); ++i) {
+    if (const Directive* directive = DirectiveOfLine(lines[i].text)) {
+      found[directive].numbers.push_back(i);
+      found[directive].all.push_back(lines[i].text);
+      continue;
+    }
+    const auto words = SplitArgs(lines[i].text);
+    if (!words || words->size() != 2 || !EqualsIgnoreCase((*words)[0], "include")) continue;
+    const auto file = included.find((*words)[1]);
+    if (file == included.end()) continue;
+    for (const std::string& text : file->second) {
+      if (const Directive* directive = DirectiveOfLine(text)) {
+        found[directive].included.push_back(text);
+        found[directive].all.push_back(text);
+      }
+    }
+  }
+  return found;
+}
+
+// The lines that give `value` when they follow the included ones. `texts` alone do not if the
+// directive's lines add up, or if the value needs no line.
+std::vector<std::string> Overriding(const Directive& directive, const std::string& value,
+                                    const std::vector<std::string>& included,
+                                    const std::vector<std::string>& texts) {
+  for (const std::string_view reset : {"", "\"\"", "no one"}) {
+    std::vector<std::string> own = texts;
+    if (!reset.empty()) own.insert(own.begin(), StrCat(directive.name, " ", reset));
+    std::vector<std::string> all = included;
+    all.insert(all.end(), own.begin(), own.end());
+    if (ValueOf(directive, all) == value) return own;
+  }
+  return texts;
 }
 
 // Puts the directive's lines where its old ones are; what is over goes behind the last of them.
@@ -63,6 +114,17 @@ void ReplaceLines(const std::vector<size_t>& numbers, const std::vector<std::str
   }
 }
 
+// A line cannot remove a user that an included file declares, but it can take all its rights.
+void ResetRemoved(const std::vector<std::string>& included, std::vector<std::string>* users) {
+  for (const std::string& text : included) {
+    const std::string name = SplitArgs(text).value()[1];
+    const bool exists = std::any_of(users->begin(), users->end(), [&](const std::string& user) {
+      return user.starts_with(name + " ");
+    });
+    if (!exists) users->push_back(name + " reset");
+  }
+}
+
 absl::Status RewriteFailed(int error) {
   return absl::UnavailableError(StrCat("Rewriting config file: ", strerror(error)));
 }
@@ -71,9 +133,9 @@ bool IsOfExtension(std::string_view name) {
   return name[0] != '#' && name.find('.') != name.npos && FindDirective(name) == nullptr;
 }
 
-// The directive's lines, as they are wanted, stand where the first of them stood.
+// The directive's lines, as they are wanted, stand where the first of them stood, or `at_end`.
 std::string WithLines(std::string_view old_text, std::string_view directive,
-                      const std::vector<std::string>& wanted) {
+                      const std::vector<std::string>& wanted, bool at_end) {
   std::string text;
   bool written = false;
   const auto write = [&] {
@@ -84,7 +146,7 @@ std::string WithLines(std::string_view old_text, std::string_view directive,
     const auto words = SplitArgs(line.text);
     if (!words.has_value() || words->empty() || !EqualsIgnoreCase((*words)[0], directive)) {
       text += line.text + "\n";
-    } else if (!written) {
+    } else if (!written && !at_end) {
       write();
     }
   }
@@ -96,32 +158,29 @@ std::string WithLines(std::string_view old_text, std::string_view directive,
 
 std::string ConfigStore::RewriteText(std::string_view old_text, RewriteExtent extent) const {
   std::vector<Line> lines = SplitLines(old_text);
-  std::map<const Directive*, std::vector<size_t>> places;
-  bool is_signed = false;
-  for (size_t i = 0; i < lines.size(); ++i) {
-    is_signed = is_signed || lines[i].text == kSignature;
-    const auto words = SplitArgs(lines[i].text);
-    if (!words.has_value() || words->empty() || (*words)[0][0] == '#') continue;
-    const Directive* directive = FindDirective((*words)[0]);
-    if (directive != nullptr && !directive->Has(kRepeated)) places[directive].push_back(i);
-  }
+  std::map<const Directive*, Occurrences> occurrences = FindOccurrences(lines, included_);
+  const bool is_signed = std::any_of(lines.begin(), lines.end(),
+                                     [](const Line& line) { return line.text == kSignature; });
   const Config defaults;
   std::string appended;
   for (const Directive& directive : AllDirectives()) {
     if (directive.Has(kRepeated)) continue;
     const std::string value = directive.Get(config_);
-    const auto found = places.find(&directive);
-    const bool stays = found != places.end()
-                           ? value == ValueOf(directive, lines, found->second)
+    const Occurrences& found = occurrences[&directive];
+    const bool stays = !found.all.empty()
+                           ? value == ValueOf(directive, found.all)
                            : extent == RewriteExtent::kChanged && value == directive.Get(defaults);
     if (stays) continue;
     std::vector<std::string> texts = directive.FileLines(config_);
     for (std::string& text : texts) text = StrCat(directive.name, " ", text);
-    if (found != places.end()) {
-      ReplaceLines(found->second, texts, &lines);
-    } else {
-      for (const std::string& text : texts) appended += text + "\n";
+    if (!found.included.empty()) {
+      ReplaceLines(found.numbers, {}, &lines);
+      texts = Overriding(directive, value, found.included, texts);
+    } else if (!found.numbers.empty()) {
+      ReplaceLines(found.numbers, texts, &lines);
+      continue;
     }
+    for (const std::string& text : texts) appended += text + "\n";
   }
   std::string text;
   for (const Line& line : lines) {
@@ -132,11 +191,24 @@ std::string ConfigStore::RewriteText(std::string_view old_text, RewriteExtent ex
   text += appended;
   for (const auto& [name, lines] : lines_) {
     std::vector<std::string> wanted = lines();
+    const std::vector<std::string>& included = occurrences[FindDirective(name)].included;
+    ResetRemoved(included, &wanted);
     for (std::string& line : wanted) line = StrCat(name, " ", line);
-    text = WithLines(text, name, wanted);
+    text = WithLines(text, name, wanted, /*at_end=*/!included.empty());
   }
   if (extension_ == nullptr) return text;
-  return RewriteOthers(WithLines(text, "loadmodule", extension_->LoadLines()));
+  return RewriteOthers(
+      WithLines(text, "loadmodule", extension_->LoadLines(), IsIncluded("loadmodule")));
+}
+
+bool ConfigStore::IsIncluded(std::string_view name) const {
+  for (const auto& [pattern, texts] : included_) {
+    for (const std::string& text : texts) {
+      const auto words = SplitArgs(text);
+      if (words.has_value() && EqualsIgnoreCase(words->front(), name)) return true;
+    }
+  }
+  return false;
 }
 
 std::string ConfigStore::RewriteOthers(std::string_view old_text) const {
@@ -158,11 +230,13 @@ std::string ConfigStore::RewriteOthers(std::string_view old_text) const {
       if (!is_orphan) text += line.text + "\n";
       continue;
     }
+    if (IsIncluded(setting->name)) continue;  // Its line must follow the include.
     text += StrCat(setting->name, " ", QuoteArg(setting->value), "\n");
     settings.erase(setting);
   }
   for (const ConfigExtension::Setting& setting : settings) {
-    if (!setting.is_default) text += StrCat(setting.name, " ", QuoteArg(setting.value), "\n");
+    if (setting.is_default && !IsIncluded(setting.name)) continue;
+    text += StrCat(setting.name, " ", QuoteArg(setting.value), "\n");
   }
   return text;
 }

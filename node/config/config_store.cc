@@ -139,8 +139,9 @@ absl::Status ConfigStore::LoadLines(std::string_view text, std::string_view sour
     if (line.empty() || line[0] == '#') continue;
     const std::optional<std::vector<std::string>> words = SplitArgs(line);
     if (words.has_value() && words->empty()) continue;
+    if (depth > 0) included_[including_].emplace_back(line);
     const absl::Status status = words.has_value()
-                                    ? LoadLine(*words, depth)
+                                    ? LoadLine(*words, source, depth)
                                     : Reason("Unbalanced quotes in configuration line");
     if (status.ok()) continue;
     if (absl::StartsWith(status.message(), "***")) return status;  // An included file's.
@@ -159,10 +160,26 @@ absl::Status ConfigStore::LoadLines(std::string_view text, std::string_view sour
   return absl::OkStatus();
 }
 
-absl::Status ConfigStore::LoadLine(absl::Span<const std::string> words, int depth) {
+void ConfigStore::DropRepeatedDeclaration(absl::Span<const std::string> words,
+                                          std::string_view source, int depth) {
+  const bool user = EqualsIgnoreCase(words[0], "user");
+  if (words.size() < 2 || (!user && !EqualsIgnoreCase(words[0], "loadmodule"))) return;
+  const std::string declaration = StrCat(user ? "user " : "module ", words[1]);
+  // All included files count as one source, so a user in two of them remains an error.
+  const std::string_view from = depth > 0 ? "an included file" : source;
+  const auto [earlier, first] = declared_.try_emplace(declaration, from);
+  if (first || earlier->second == from) return;
+  earlier->second = from;
+  std::erase_if(user ? config_.user : config_.loadmodule,
+                [&](const std::vector<std::string>& line) { return line[0] == words[1]; });
+}
+
+absl::Status ConfigStore::LoadLine(absl::Span<const std::string> words, std::string_view source,
+                                   int depth) {
   const std::string& name = words[0];
   const Directive* directive = FindDirective(name);
   if (directive != nullptr) {
+    if (directive->Has(kRepeated)) DropRepeatedDeclaration(words, source, depth);
     const bool append = std::find(loaded_.begin(), loaded_.end(), directive) != loaded_.end();
     const absl::Status status = SetWords(*directive, words.subspan(1), append, &config_);
     if (status.ok() && !append) loaded_.push_back(directive);
@@ -182,6 +199,10 @@ absl::Status ConfigStore::LoadLine(absl::Span<const std::string> words, int dept
 
 absl::Status ConfigStore::Include(const std::string& pattern, int depth) {
   if (depth > kIncludeDepthMax) return Reason("include nested too deeply");
+  if (depth == 1) {
+    including_ = pattern;
+    included_[pattern].clear();
+  }
   if (pattern.find_first_of("*?[") == std::string::npos) {
     // A missing file is an error of the line that names it.
     if (std::error_code error; !std::filesystem::exists(pattern, error)) {

@@ -92,8 +92,9 @@ class ConfigStore {
   absl::Status Fatal(std::string_view details) const;
 
   // CONFIG REWRITE: the file with changed values in place, comments, order and unknown lines kept;
-  // settings that differ from the default and are not in the file are appended. Written to a
-  // temporary file, fsynced and renamed. An error's message() is the reply after "ERR ".
+  // settings that differ from the default and are not in the file are appended. So are those
+  // that an included file would override or add to. Written to a temporary file, fsynced and
+  // renamed. An error's message() is the reply after "ERR ".
   absl::Status Rewrite(RewriteExtent extent = RewriteExtent::kChanged) const;
   // What Rewrite writes for a file with this content.
   std::string RewriteText(std::string_view old_text,
@@ -141,7 +142,11 @@ class ConfigStore {
   absl::Status LoadSources(absl::Span<const std::string> args);
   // An unknown directive is an error at once if no module could claim it.
   absl::Status EndLoading(absl::Status status) const;
-  absl::Status LoadLine(absl::Span<const std::string> words, int depth);
+  absl::Status LoadLine(absl::Span<const std::string> words, std::string_view source, int depth);
+  // CONFIG REWRITE copies the users and modules of included files and of the command line into the
+  // main file. Removes the earlier declaration that this line repeats from another source.
+  void DropRepeatedDeclaration(absl::Span<const std::string> words, std::string_view source,
+                               int depth);
   absl::Status LoadPath(const std::string& path, int depth);
   absl::Status Include(const std::string& pattern, int depth);
   absl::Status CheckSettable(const Change& change, bool local) const;
@@ -150,6 +155,8 @@ class ConfigStore {
                             std::vector<Change>* own, std::vector<NameValue>* others) const;
   absl::Status SetOthers(const std::vector<NameValue>& changes, std::vector<NameValue>* before);
   std::string RewriteOthers(std::string_view text) const;
+  // True if an included file has a line of this directive or module setting.
+  bool IsIncluded(std::string_view name) const;
   std::string Shown(const Directive& directive) const;
 
   std::string version_;
@@ -158,6 +165,10 @@ class ConfigStore {
   std::string file_;
   std::vector<Hook> hooks_;
   std::vector<const Directive*> loaded_;  // Those that a line has set.
+  // The lines that each top-level include has loaded, nested ones too, by its pattern.
+  std::map<std::string, std::vector<std::string>> included_;
+  std::string including_;                        // The pattern whose files are being loaded.
+  std::map<std::string, std::string> declared_;  // The source of each user and module.
   std::map<std::string, std::function<std::vector<std::string>()>> lines_;
   std::map<std::string, std::function<std::string()>, std::less<>> in_force_;
   ConfigExtension* extension_ = nullptr;

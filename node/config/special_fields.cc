@@ -110,6 +110,12 @@ absl::Status SetSave(DirectiveWords words, bool append, Config* config) {
     points.push_back({*seconds, *changes});
   }
   if (!append) config->save.clear();
+  // CONFIG REWRITE copies the command line's points into the file, which must not multiply them.
+  std::erase_if(points, [config](const SavePoint& point) {
+    return std::any_of(config->save.begin(), config->save.end(), [&](const SavePoint& known) {
+      return known.seconds == point.seconds && known.changes == point.changes;
+    });
+  });
   config->save.insert(config->save.end(), points.begin(), points.end());
   return absl::OkStatus();
 }
@@ -405,6 +411,8 @@ absl::Status SetSeeds(DirectiveWords words, bool append, Config* config) {
     for (const std::string_view word : words) {
       const absl::Status valid = ParseSeedAddress(word).status();
       if (!valid.ok()) return valid;
+      const std::vector<std::string>& earlier = config->cluster_seeds;
+      if (append && std::find(earlier.begin(), earlier.end(), word) != earlier.end()) continue;
       seeds.emplace_back(word);
     }
   }
