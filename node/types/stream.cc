@@ -253,6 +253,11 @@ std::optional<int64_t> Stream::Lag(const StreamGroup& group) const {
     read = EstimateRead(group.last_id);
   }
   if (read == StreamGroup::kReadUnknown) return std::nullopt;
+  // A group before the first entry has read none of the present ones, whatever a client has set.
+  if (group.last_id < first_id_ && max_deleted_id_ < first_id_) {
+    const int64_t most = EstimateRead(group.last_id);
+    if (most >= 0) read = std::min(read, most);
+  }
   // Both come from clients and payloads, too.
   return static_cast<int64_t>(entries_added_ - static_cast<uint64_t>(read));
 }

@@ -361,5 +361,15 @@ TEST(StreamIdTest, WordsAreReadAsRedisReadsThem) {
   }
 }
 
+TEST(StreamLag, AGroupBeforeTheFirstEntryLagsByAllEntriesWhateverItClaimsToHaveRead) {
+  Stream stream;
+  const std::string_view pairs[] = {"field", "value"};
+  for (uint64_t ms = 1; ms <= 3; ++ms) stream.Add({ms, 0}, pairs, {});
+  for (const int64_t read : {0, 2, 3, 7}) {
+    EXPECT_EQ(stream.Lag(StreamGroup({0, 0}, read)), 3) << read;
+  }
+  EXPECT_EQ(stream.Lag(StreamGroup({2, 0}, 2)), 1);
+}
+
 }  // namespace
 }  // namespace slotmesh::node
