@@ -108,6 +108,12 @@ int DecodeInvalidNumbers(lua_State* L) {
   return 1;
 }
 
+int DecodeArrayWithMetatable(lua_State* L) {
+  TakeArguments(L, 1);
+  Switch(L, 1, &OptionsOf(L).marks_arrays);
+  return 1;
+}
+
 int EncodeInvalidNumbers(lua_State* L) {
   constexpr const char* kNames[] = {"off", "on", "null", nullptr};
   TakeArguments(L, 1);
@@ -129,6 +135,7 @@ int EncodeInvalidNumbers(lua_State* L) {
 
 int OpenJson(lua_State* L) {
   constexpr luaL_Reg kFunctions[] = {{"decode", &Decode},
+                                     {"decode_array_with_array_mt", &DecodeArrayWithMetatable},
                                      {"decode_invalid_numbers", &DecodeInvalidNumbers},
                                      {"decode_max_depth", &DecodeMaxDepth},
                                      {"encode", &Encode},

@@ -85,10 +85,18 @@ class Decoder {
       : L_(L), options_(options), begin_(text), at_(text) {}
 
   void Whole() {
+    if (options_.marks_arrays) {
+      // Each text gets a new metatable, so that no script can change that of another.
+      lua_createtable(L_, 0, 1);
+      lua_pushboolean(L_, 1);
+      lua_setfield(L_, -2, kJsonArrayMark);
+      array_metatable_ = lua_gettop(L_);
+    }
     Next();
     Value(0);
     Next();
     if (token_ != Token::kEnd) Refuse("the end");
+    if (array_metatable_ != 0) lua_remove(L_, array_metatable_);
   }
 
  private:
@@ -123,6 +131,7 @@ class Decoder {
   const JsonOptions& options_;
   const char* begin_;
   const char* at_;
+  int array_metatable_ = 0;  // Its index on the stack, or 0.
 
   Token token_ = Token::kEnd;
   ptrdiff_t index_ = 0;  // Where it begins, or what is wrong with it.
@@ -286,6 +295,10 @@ void Decoder::Object(int depth) {
 void Decoder::Array(int depth) {
   Descend(depth, 2);
   lua_newtable(L_);
+  if (array_metatable_ != 0) {
+    lua_pushvalue(L_, array_metatable_);
+    lua_setmetatable(L_, -2);
+  }
   Next();
   if (token_ == Token::kArrayEnd) return;
   for (int i = 1;; ++i, Next()) {

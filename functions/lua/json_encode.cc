@@ -65,6 +65,7 @@ class Encoder {
   void Object(int depth);
   // The largest key of the table on top if all are positive integers; -1: it is to be an object.
   int ArraySize();
+  bool IsMarkedAsArray();
 
   lua_State* L_;
   const JsonOptions& options_;
@@ -129,6 +130,13 @@ int Encoder::ArraySize() {
   return static_cast<int>(largest);
 }
 
+bool Encoder::IsMarkedAsArray() {
+  if (luaL_getmetafield(L_, -1, kJsonArrayMark) == 0) return false;
+  const bool marked = lua_toboolean(L_, -1) != 0;
+  lua_pop(L_, 1);
+  return marked;
+}
+
 void Encoder::Array(int size, int depth) {
   Add("[");
   for (int i = 1; i <= size; ++i) {
@@ -168,6 +176,7 @@ void Encoder::Table(int depth) {
   if (depth > options_.encode_depth_max || lua_checkstack(L_, 3) == 0) {
     luaL_error(L_, "Cannot serialise, excessive nesting (%d)", depth);
   }
+  if (IsMarkedAsArray()) return Array(static_cast<int>(lua_objlen(L_, -1)), depth);
   const int size = ArraySize();
   size > 0 ? Array(size, depth) : Object(depth);
 }

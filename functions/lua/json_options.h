@@ -6,6 +6,9 @@
 
 namespace slotmesh::functions::lua {
 
+// A table is encoded as an array, even if it is empty, if its metatable sets this field.
+inline constexpr char kJsonArrayMark[] = "__is_cjson_array";
+
 struct JsonOptions {
   static constexpr int kPrecisionMax = 14;
   enum class InvalidNumbers : uint8_t { kRefuse, kWrite, kNull };
@@ -20,6 +23,7 @@ struct JsonOptions {
   InvalidNumbers encode_invalid = InvalidNumbers::kRefuse;
   bool decode_invalid = true;  // Numbers that JSON has not are read: NaN, 0x10, 01.
   bool keep_buffer = true;     // Without effect.
+  bool marks_arrays = false;   // Decoded arrays get a metatable with kJsonArrayMark.
 };
 
 }  // namespace slotmesh::functions::lua
