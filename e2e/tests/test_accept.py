@@ -37,11 +37,15 @@ class AcceptTest(E2eTest):
             **os.environ, "LD_PRELOAD": self.library, "FAILING_ACCEPT": self.node.folder}
         self.node.start()
 
-    def ask(self, listener):
-        offset, request = LISTENERS[listener]
-        peer = socket.create_connection((self.node.host, self.node.port + offset), 2 * PATIENCE)
+    def connect(self, listener: str) -> socket.socket:
+        port = self.node.port + LISTENERS[listener][0]
+        peer = socket.create_connection((self.node.host, port), 2 * PATIENCE)
         self.addCleanup(peer.close)
-        peer.sendall(request)
+        return peer
+
+    def ask(self, listener):
+        peer = self.connect(listener)
+        peer.sendall(LISTENERS[listener][1])
         return peer
 
     def fail_next(self, listener, error):
@@ -96,3 +100,11 @@ class AcceptTest(E2eTest):
                 self.assertTrue(peer.recv(100))
         log = self.node.process.log()
         self.assertEqual(log.count(CLIENT_REFUSAL), 1, log)
+
+    def test_a_socket_that_epoll_refuses_counts_as_rejected(self):
+        with self.node.connect() as connection:
+            connection.call("PING")
+            with open(os.path.join(self.node.folder, "epoll"), "w", encoding="ascii") as file:
+                file.write(str(errno.ENOSPC))
+            self.assertEqual(self.connect("clients").recv(100), b"")
+            self.assertIn(b"rejected_connections:1\r", connection.call("INFO", "stats"))

@@ -34,7 +34,7 @@ void ClientSocket::Obey(const order::Open& open) {
 
 void ClientSocket::Watch() {
   watched_ = home_->poller.Add(descriptor_, *this);
-  if (!watched_) End();
+  if (!watched_) End({.unwatched = true});
 }
 
 void ClientSocket::MoveTo(SocketHome& home) {
@@ -54,7 +54,8 @@ void ClientSocket::MoveTo(SocketHome& home) {
 void ClientSocket::OnReady(Poller::Ready ready) {
   if (ready.writable && awaits_room_) OnRoom();
   if (!ready.readable) return;
-  input_ = std::max(input_, ready.hung_up ? Input::kBytesAndEnd : Input::kBytes);
+  const Input bytes = ready.urgent ? Input::kBytesAndUrgent : Input::kBytes;
+  input_ = std::max(input_, ready.hung_up ? Input::kBytesAndEnd : bytes);
   if (reading_ == Reading::kAwaitsBytes) return ReadOn();
   if (ready.hung_up && (reading_ == Reading::kPaused || reading_ == Reading::kPausedLent)) End();
 }
@@ -116,11 +117,11 @@ void ClientSocket::LendRequests(size_t bytes_read) {
       .bytes_read = bytes_read, .count = static_cast<uint32_t>(batch_.size()), .status = status});
 }
 
-void ClientSocket::End() {
+void ClientSocket::End(const report::Ended& ended) {
   if (reading_ == Reading::kEnded) return;
   reading_ = Reading::kEnded;
   failure_ = stream_.failure();
-  Tell(report::Ended{});
+  Tell(ended);
 }
 
 // --- Query buffers. ---

@@ -76,7 +76,12 @@ class ClientSocket final : private Poller::Watcher {
     kClosed,
   };
   // What the kernel or the TLS session may still hold.
-  enum class Input : uint8_t { kNone, kBytes, kBytesAndEnd };
+  enum class Input : uint8_t {
+    kNone,
+    kBytes,
+    kBytesAndUrgent,  // A read ends at the urgent byte, so a short read proves nothing.
+    kBytesAndEnd,
+  };
 
   void OnReady(Poller::Ready ready) override;
   void OnRoom();
@@ -88,7 +93,7 @@ class ClientSocket final : private Poller::Watcher {
   void BorrowBuffer();
   void ReturnBuffer();
   void MeasureBuffers();
-  void End();
+  void End(const report::Ended& ended = {});
   template <typename What>
   void Tell(const What& what, bool awaited = true) {
     home_->reports.push_back({&connection_, what});

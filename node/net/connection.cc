@@ -104,8 +104,9 @@ void Connection::On(const report::Writable& /*writable*/) {
   WriteSoon();
 }
 
-void Connection::On(const report::Ended& /*ended*/) {
+void Connection::On(const report::Ended& ended) {
   if (closed()) return;
+  if (ended.unwatched) ++context_.engine.stats.connections_rejected;
   const std::string& failure = link_.socket().failure();
   const auto& on_failure = context_.hooks.on_tls_failure;
   if (!failure.empty() && on_failure) on_failure(client_, failure);

@@ -9,7 +9,7 @@
 namespace slotmesh::node {
 namespace {
 
-constexpr uint32_t kInput = EPOLLIN | EPOLLRDHUP | EPOLLET;
+constexpr uint32_t kInput = EPOLLIN | EPOLLPRI | EPOLLRDHUP | EPOLLET;
 constexpr uint32_t kBroken = EPOLLHUP | EPOLLERR;
 constexpr uint32_t kHungUp = EPOLLRDHUP | kBroken;
 
@@ -43,9 +43,10 @@ bool Poller::Tell(int timeout_ms) {
   for (int i = 0; i < count; ++i) {
     const uint32_t events = events_[i].events;
     static_cast<Watcher*>(events_[i].data.ptr)
-        ->OnReady({.readable = (events & (EPOLLIN | kHungUp)) != 0,
+        ->OnReady({.readable = (events & (EPOLLIN | EPOLLPRI | kHungUp)) != 0,
                    .writable = (events & (EPOLLOUT | kBroken)) != 0,
-                   .hung_up = (events & kHungUp) != 0});
+                   .hung_up = (events & kHungUp) != 0,
+                   .urgent = (events & EPOLLPRI) != 0});
   }
   return count > 0;
 }

@@ -19,6 +19,7 @@ class Poller {
     bool readable = false;  // Bytes, the end of the stream or an error have arrived.
     bool writable = false;  // A send would make progress or fail.
     bool hung_up = false;   // The end of the stream or an error follows the unread bytes.
+    bool urgent = false;    // The unread bytes include an urgent one (MSG_OOB).
   };
   class Watcher {
    public:

@@ -180,5 +180,26 @@ TEST(ServerTest, TheGroupOfTheUnixSocketMustExist) {
   EXPECT_THAT(ErrorOf(sockets.server().listeners().Open()), HasSubstr("no group 'no-such-group'"));
 }
 
+TEST(UrgentByteTest, RequestsBehindItAreRead) {
+  Sockets sockets("");
+  ASSERT_TRUE(sockets.server().listeners().Open().ok());
+  const int peer = socket(AF_INET, SOCK_STREAM, 0);
+  const int on = 1;
+  setsockopt(peer, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
+  sockaddr_in address = Loopback(sockets.port());
+  ASSERT_EQ(connect(peer, reinterpret_cast<sockaddr*>(&address), sizeof(address)), 0);
+  sockets.AwaitClient();
+  sockets.Loop();
+  ASSERT_EQ(send(peer, "FIRST\r\n", 7, 0), 7);
+  ASSERT_EQ(send(peer, "!", 1, MSG_OOB), 1);
+  ASSERT_EQ(send(peer, "SECOND\r\n", 8, 0), 8);
+  sockets.Loop();
+  std::string replies(1000, '\0');
+  ASSERT_GT(recv(peer, replies.data(), replies.size(), 0), 0);
+  EXPECT_THAT(replies, HasSubstr("unknown command 'FIRST'"));
+  EXPECT_THAT(replies, HasSubstr("unknown command 'SECOND'"));
+  close(peer);
+}
+
 }  // namespace
 }  // namespace slotmesh::node

@@ -88,7 +88,9 @@ struct Sent {
 };
 struct Writable {};
 // No further request will come. The peer may still receive replies.
-struct Ended {};
+struct Ended {
+  bool unwatched = false;  // The system refused to watch the socket.
+};
 // The last report of a socket. The engine may now destroy it.
 struct Closed {};
 

@@ -37,7 +37,8 @@ class SocketStream {
     emptied_ = bytes < static_cast<ssize_t>(space.size());
     return bytes;
   }
-  // The last Receive() has left nothing in the socket. REQUIRES: it returned bytes.
+  // The last Receive() has left nothing in the socket, unless it ended at an urgent byte.
+  // REQUIRES: it returned bytes.
   bool emptied() const { return emptied_; }
   // There may be more to receive that is no longer in the socket, which therefore says nothing.
   bool has_unread() const { return tls_ != nullptr && tls_->has_unread(); }
