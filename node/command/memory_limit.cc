@@ -77,6 +77,7 @@ int64_t MemoryLimit::exceeded_micros() const {
 MemoryLimit::State MemoryLimit::Enforce() {
   const uint64_t limit = engine_.config.maxmemory;
   const uint64_t counted = limit == 0 ? 0 : counted_bytes();
+  const bool awaited_frees = std::exchange(awaits_frees_, false);
   if (counted <= limit || !MayEvict()) [[likely]] {
     NoteState(State::kFits);
   } else if (engine_.config.import_mode) {
@@ -84,6 +85,10 @@ MemoryLimit::State MemoryLimit::Enforce() {
     NoteState(State::kFull);
   } else {
     NoteState(Evict(counted - limit));
+  }
+  if (awaited_frees && !awaits_frees_) [[unlikely]] {
+    engine_.parking.Release(
+        [](const ParkingLot::Place& place) { return place.reason == ParkReason::kFrees; });
   }
   return state_;
 }
@@ -160,8 +165,11 @@ MemoryLimit::State MemoryLimit::Evict(uint64_t excess) {
     return freed >= excess || (look && engine_.config.lazyfree_lazy_eviction &&
                                counted_bytes() <= engine_.config.maxmemory);
   });
-  const bool more_to_come = state == State::kFull && pending_frees_ && pending_frees_() > 0;
-  return more_to_come ? State::kEvicting : state;
+  if (state != State::kFull) return state;
+  awaits_frees_ = pending_frees_ && pending_frees_() > 0;
+  if (awaits_frees_) return State::kEvicting;
+  // The last frees may have ended since `excess` was measured.
+  return counted_bytes() <= engine_.config.maxmemory ? State::kFits : State::kFull;
 }
 
 Evictor::Outcome MemoryLimit::EvictOne(Evictor& evictor, uint64_t* freed) {

@@ -58,7 +58,7 @@ class MemoryLimit {
   // Bytes that are in use but do not count.
   void AddUncounted(std::function<uint64_t()> bytes) { uncounted_.push_back(std::move(bytes)); }
   // How many values wait to be freed in the background: while there are some, memory that cannot be
-  // had by evicting is about to come free.
+  // had by evicting may be about to come free. See awaits_frees().
   void set_pending_frees(std::function<uint64_t()> count) { pending_frees_ = std::move(count); }
 
   // Before a client's command.
@@ -67,6 +67,9 @@ class MemoryLimit {
   void Continue();
   // What the last Enforce() said: for commands inside of scripts and modules.
   State state() const { return state_; }
+  // True if the last Enforce() found the node full while values were being freed in the background.
+  // Writes wait until that has ended or has made room. The state is kEvicting meanwhile.
+  bool awaits_frees() const { return awaits_frees_; }
 
   // Enforces the own limit of a whole database before a command in it. Returns kFits for a database
   // without such a limit.
@@ -109,6 +112,7 @@ class MemoryLimit {
   std::vector<std::function<uint64_t()>> uncounted_;
   State state_ = State::kFits;
   bool in_background_ = false;
+  bool awaits_frees_ = false;
   int64_t exceeded_since_ns_ = 0;  // 0: it is not.
   int64_t exceeded_micros_ = 0;
 };

@@ -19,6 +19,7 @@ enum class ParkReason : uint8_t {
   kFence = 1,       // Its slot is about to change hands (SAFETY 20, 22).
   kSavedValue = 2,  // It would change a big value that a snapshot has saved only in part.
   kHeldKey = 3,     // A key of it is on the way to another server (HeldKeys).
+  kFrees = 4,       // It needs memory that is being freed in the background.
 };
 
 class ParkingLot {

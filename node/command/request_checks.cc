@@ -275,12 +275,23 @@ bool MemoryIsFull(const Request& r, bool evict) {
   return (evict ? limit.Enforce() : limit.state()) == kFull || database_full;
 }
 
+bool MemoryAwaitsFrees(const Engine& engine) {
+  return engine.config.maxmemory != 0 && engine.memory_limit != nullptr &&
+         engine.memory_limit->awaits_frees();
+}
+
 // Every request triggers eviction, except while a script runs. Reads and deletes always pass,
 // because clients use them to make room.
 Verdict MemoryAfterEviction(Request& r) {
   Engine& engine = r.engine;
   if (engine.replication.is_replica && engine.config.replica_ignore_maxmemory) return kPass;
-  if (!MemoryIsFull(r, /*evict=*/engine.script == nullptr)) return kPass;
+  if (!MemoryIsFull(r, /*evict=*/engine.script == nullptr)) {
+    if (!MemoryAwaitsFrees(engine)) [[likely]]
+      return kPass;
+    // A script that declares no flags may need memory, and cannot wait once it runs.
+    const bool script = Has(r.flags(), Flag::kMayReplicate) && Has(r.flags(), Flag::kNoScript);
+    if ((script || Has(r.flags(), Flag::kDenyOom)) && CanWait(r)) return Wait(ParkReason::kFrees);
+  }
   if (!Has(r.flags(), Flag::kDenyOom)) return kPass;
   return Refused(Code::kOutOfMemory, errors::kOom);
 }
@@ -290,7 +301,8 @@ Verdict MemoryForInnerCall(Request& r) {
   const bool limited = (r.call != nullptr && r.call->respect_memory) ||
                        (r.script != nullptr && !r.script->allow_oom && !r.script->wrote);
   if (!limited || !Has(r.flags(), Flag::kDenyOom)) return kPass;
-  if (!MemoryIsFull(r, /*evict=*/r.call != nullptr && r.call->measure_memory)) return kPass;
+  const bool evict = r.call != nullptr && r.call->measure_memory;
+  if (!MemoryIsFull(r, evict) && !MemoryAwaitsFrees(r.engine)) return kPass;
   return Refused(Code::kOutOfMemory, errors::kOom);
 }
 

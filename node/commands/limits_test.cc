@@ -165,22 +165,59 @@ TEST_F(MaxmemoryTest, NothingIsEvictedWhileClientsArePaused) {
   EXPECT_EQ(Size(), 1);
 }
 
-TEST_F(MaxmemoryTest, MemoryThatIsBeingFreedInTheBackgroundIsWaitedForNotRefused) {
-  engine_.memory_limit().set_pending_frees([] { return 1; });
-  LimitTo(1, "noeviction");
-  Fill(0, 5, false);
-  EXPECT_EQ(engine_.memory_limit().state(), MemoryLimit::State::kEvicting);
-  EXPECT_GE(wakes_, 1);
-}
-
 // A connection that says how large its buffer is.
 struct FakeHost : public ClientHost {
-  void Resume(Client&) override {}
+  void Resume(Client&) override { ++resumed; }
   void Flush(Client&) override {}
   void Close(Client& client, bool) override { client.close_now = true; }
   void MeasureBuffers(Client& client) override { client.query_buffer_bytes = bytes; }
   size_t bytes = 0;
+  int resumed = 0;
 };
+
+// The node is over its limit, and has one value to free in the background.
+class PendingFreesTest : public MaxmemoryTest {
+ protected:
+  PendingFreesTest() {
+    engine_.gauge().bytes = [this] { return (Size() + pending_) * kBytesPerKey; };
+    engine_.memory_limit().set_pending_frees([this] { return pending_; });
+    Fill(0, 3, false);
+  }
+  ~PendingFreesTest() override { engine_.Forget(writer_); }
+
+  // Returns the reply to a write that began before the value was freed.
+  std::string WriteDuringFree() {
+    const std::string_view words[] = {"SET", "new", "v"};
+    engine_.dispatcher().Execute(writer_, words, RequestOrigin::kClient);
+    engine_.memory_limit().Continue();
+    EXPECT_EQ(host_.resumed, 0);
+    EXPECT_EQ(Ask({"DBSIZE"}), "(integer) 3");
+    pending_ = 0;
+    engine_.memory_limit().Continue();
+    if (host_.resumed == 1) engine_.dispatcher().ExecuteParked(writer_);
+    return writer_.output.ToString();
+  }
+
+  uint64_t pending_ = 1;
+  FakeHost host_;
+  Client writer_{2, &host_};
+};
+
+TEST_F(PendingFreesTest, AWriteWaitsAndRunsOnceTheyHaveMadeRoom) {
+  LimitTo(3, "noeviction");
+  EXPECT_EQ(WriteDuringFree(), "+OK\r\n");
+  EXPECT_GE(wakes_, 1);
+}
+
+TEST_F(PendingFreesTest, AWriteWaitsAndIsRefusedIfTheyHaveMadeTooLittleRoom) {
+  LimitTo(2, "noeviction");
+  EXPECT_TRUE(WriteDuringFree().starts_with("-OOM "));
+}
+
+TEST_F(PendingFreesTest, AWriteThatCannotWaitIsRefused) {
+  LimitTo(3, "noeviction");
+  EXPECT_EQ(Ask({"SET", "new", "v"}), kOom);
+}
 
 class MaxmemoryClientsTest : public testing::Test {
  protected:
