@@ -147,6 +147,18 @@ cc_library(
     ],
 )
 
+cc_test(
+    name = "cron_test",
+    size = "small",
+    srcs = ["cron_test.cc"],
+    deps = [
+        ":cron",
+        "//node/commands/testing:test_engine",
+        "//slots:strings",
+        "@gtest",
+    ],
+)
+
 cc_library(
     name = "defragmentation",
     srcs = ["defragmentation.cc"],

@@ -10,6 +10,26 @@
 #include "node/commands/field_expiry.h"
 
 namespace slotmesh::node {
+namespace {
+
+// The bounds of active expiry.
+struct ExpiryPace {
+  int64_t percent;  // Of the engine's time.
+  int64_t slice_micros;
+  uint64_t slice_buckets;
+  uint64_t worthwhile;  // Another slice follows one that has removed this many keys.
+};
+
+// The bounds grow with active-expire-effort, 1 to 10, in the same steps as in Redis.
+ExpiryPace ExpiryPaceOf(const Config& config) {
+  const int64_t steps = config.active_expire_effort - 1;
+  return {.percent = 25 + 2 * steps,
+          .slice_micros = 1000 + 250 * steps,
+          .slice_buckets = static_cast<uint64_t>(65536 + 16384 * steps),
+          .worthwhile = static_cast<uint64_t>(32 - 3 * steps)};
+}
+
+}  // namespace
 
 void Cron::Start() {
   RefreshMemory();
@@ -62,7 +82,7 @@ void Cron::Tick() {
   FollowPause(engine_);
   // Keys that expired, slots that moved.
   server_.dispatcher().ServeReadyKeys();
-  expiry_budget_micros_ = PeriodMicros() / kExpiryShare;
+  expiry_budget_micros_ = PeriodMicros() * ExpiryPaceOf(engine_.config).percent / 100;
   if (active_expiry_ && MayExpire()) ExpirySlice();
   if (engine_.memory_limit != nullptr) engine_.memory_limit->EnforceDatabases();
 }
@@ -118,6 +138,7 @@ void Cron::ExpireAlone(Database& database, std::string_view key) {
 }
 
 void Cron::ExpirySlice() {
+  const ExpiryPace pace = ExpiryPaceOf(engine_.config);
   const int64_t begin = engine_.clock.MonotonicNanos();
   const auto spent = [&] { return (engine_.clock.MonotonicNanos() - begin) / 1000; };
   uint64_t removed = 0;
@@ -130,25 +151,25 @@ void Cron::ExpirySlice() {
     Database& db = engine_.keyspace.database(expiry_database_);
     if (db.expiring() + db.with_expiring_parts() > 0) {
       const Database::ExpiryStep step = db.ExpireSome(
-          engine_.now_ms, kExpiryBucketsPerSlice - buckets,
-          [&] { return spent() >= kExpirySliceMicros; }, due);
+          engine_.now_ms, pace.slice_buckets - buckets,
+          [&] { return spent() >= pace.slice_micros; }, due);
       removed += step.removed + step.due_keys.size();
       for (const std::string& key : step.due_keys) ExpireAlone(db, key);
       for (const std::string& key : step.due_parts) removed += ExpireFields(db.index(), key);
       buckets += step.buckets;
-      if (spent() >= kExpirySliceMicros || buckets >= kExpiryBucketsPerSlice) break;
+      if (spent() >= pace.slice_micros || buckets >= pace.slice_buckets) break;
     }
     expiry_database_ = std::max(engine_.keyspace.NextIndex(expiry_database_), 0);
   } while (expiry_database_ != first);
   const int64_t micros = spent();
   expiry_budget_micros_ -= std::max<int64_t>(micros, 1);
   engine_.stats.expiry_micros += micros;
-  if (micros >= kExpirySliceMicros) ++engine_.stats.expiry_slices_cut;
+  if (micros >= pace.slice_micros) ++engine_.stats.expiry_slices_cut;
   const int64_t threshold = engine_.config.latency_monitor_threshold;
   if (threshold != 0 && micros / 1000 >= threshold && engine_.latency_monitor != nullptr) {
     engine_.latency_monitor->Add("expire-cycle", engine_.now_ms / 1000, micros / 1000);
   }
-  if (removed < kExpiryWorthwhile || expiry_budget_micros_ <= 0) return;
+  if (removed < pace.worthwhile || expiry_budget_micros_ <= 0) return;
   boost::asio::post(io_, [this] {
     if (!stopped_ && MayExpire()) ExpirySlice();
   });

@@ -2,8 +2,8 @@
 //
 // Runs on the engine's io_context, `hz` times a second, or more often with very many clients
 // (dynamic-hz). Each piece of work is bounded: active
-// expiry goes in slices of at most kExpirySliceMicros with other clients served in between, and
-// takes at most a quarter of the time.
+// expiry goes in slices with other clients served in between. By default a slice takes at most a
+// millisecond, and all of them a quarter of the time. active-expire-effort raises these bounds.
 #ifndef SLOTMESH_NODE_APP_CRON_H_
 #define SLOTMESH_NODE_APP_CRON_H_
 
@@ -23,15 +23,10 @@ namespace slotmesh::node {
 
 class Cron {
  public:
-  static constexpr int64_t kExpirySliceMicros = 1000;
-  static constexpr int64_t kExpiryShare = 4;  // One in so many microseconds.
-  static constexpr uint64_t kExpiryBucketsPerSlice = 1 << 16;
   // At most so much for each key of whose value parts are due, per slice.
   static constexpr uint64_t kExpiryFieldsPerKey = 256;
   static constexpr uint64_t kExpiryBucketsPerKey = 1 << 12;
   static constexpr int64_t kHzMax = 500;
-  static constexpr uint64_t kExpiryWorthwhile =
-      32;  // Keys removed by a slice that another follows.
 
   Cron(boost::asio::io_context& io, Engine& engine, Server& server, AllocatorGauge& gauge)
       : io_(io), engine_(engine), server_(server), gauge_(gauge), timer_(io), deadline_timer_(io) {}

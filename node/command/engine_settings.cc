@@ -10,6 +10,9 @@ AccessPolicy AccessPolicyOf(MaxmemoryPolicy policy) {
     case MaxmemoryPolicy::kVolatileLfu:
     case MaxmemoryPolicy::kAllkeysLfu:
       return AccessPolicy::kLfu;
+    case MaxmemoryPolicy::kVolatileLrm:
+    case MaxmemoryPolicy::kAllkeysLrm:
+      return AccessPolicy::kLrm;
     case MaxmemoryPolicy::kVolatileLru:
     case MaxmemoryPolicy::kVolatileRandom:
     case MaxmemoryPolicy::kVolatileTtl:

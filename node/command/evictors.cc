@@ -20,6 +20,7 @@ EvictionSettings SettingsOf(MaxmemoryPolicy policy, const Config& config) {
   };
   switch (policy) {
     case MaxmemoryPolicy::kVolatileLru:
+    case MaxmemoryPolicy::kVolatileLrm:
       return choose(EvictionOrder::kLru, true);
     case MaxmemoryPolicy::kVolatileLfu:
       return choose(EvictionOrder::kLfu, true);
@@ -28,6 +29,7 @@ EvictionSettings SettingsOf(MaxmemoryPolicy policy, const Config& config) {
     case MaxmemoryPolicy::kVolatileTtl:
       return choose(EvictionOrder::kTtl, true);
     case MaxmemoryPolicy::kAllkeysLru:
+    case MaxmemoryPolicy::kAllkeysLrm:
       return choose(EvictionOrder::kLru, false);
     case MaxmemoryPolicy::kAllkeysLfu:
       return choose(EvictionOrder::kLfu, false);

@@ -32,8 +32,10 @@ bool SharesIntegers(const Config& config) {
   if (config.maxmemory == 0) return true;
   switch (config.maxmemory_policy) {
     case MaxmemoryPolicy::kVolatileLru:
+    case MaxmemoryPolicy::kVolatileLrm:
     case MaxmemoryPolicy::kVolatileLfu:
     case MaxmemoryPolicy::kAllkeysLru:
+    case MaxmemoryPolicy::kAllkeysLrm:
     case MaxmemoryPolicy::kAllkeysLfu:
       return false;
     case MaxmemoryPolicy::kVolatileRandom:

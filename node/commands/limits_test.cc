@@ -61,6 +61,26 @@ class MaxmemoryTest : public testing::Test {
   int wakes_ = 0;
 };
 
+TEST_F(MaxmemoryTest, LrmEvictsKeysThatAreOnlyRead) {
+  for (const std::string_view policy : {"allkeys-lrm", "volatile-lrm"}) {
+    SCOPED_TRACE(policy);
+    LimitTo(5, policy);
+    Ask({"CONFIG", "SET", "maxmemory-samples", "64"});
+    Fill(0, 5, true);
+    engine_.AdvanceMillis(10'000);
+    Fill(0, 1, true);
+    Ask({"APPEND", "k1", "more"});
+    Ask({"EXPIRE", "k2", "2000"});
+    engine_.AdvanceMillis(10'000);
+    Ask({"GET", "k3"});
+    Ask({"SETNX", "k4", "unchanged"});
+    EXPECT_EQ(Ask({"OBJECT", "IDLETIME", "k3"}), "(integer) 20");
+    LimitTo(3, policy);
+    EXPECT_EQ(Ask({"EXISTS", "k3", "k4"}), "(integer) 0");
+    EXPECT_EQ(Size(), 3);
+  }
+}
+
 TEST_F(MaxmemoryTest, WritesEvictUntilTheRestFits) {
   for (const std::string_view policy :
        {"allkeys-lru", "allkeys-lfu", "allkeys-random", "volatile-lru", "volatile-lfu",

@@ -29,6 +29,8 @@ enum class MaxmemoryPolicy : uint8_t {
   kAllkeysLfu = 5,
   kAllkeysRandom = 6,
   kNoEviction = 7,
+  kVolatileLrm = 8,  // Least recently modified.
+  kAllkeysLrm = 9,
 };
 enum class Supervised : uint8_t { kNo = 0, kAuto = 1, kSystemd = 2, kUpstart = 3 };
 enum class ProtectedAction : uint8_t { kNo = 0, kYes = 1, kLocal = 2 };
@@ -218,6 +220,7 @@ struct Config {
   int64_t lfu_log_factor = 10;
   int64_t lfu_decay_time = 1;
   int64_t active_expire_effort = 1;
+  bool lazyexpire_nested_arbitrary_keys = true;
   bool lazyfree_lazy_eviction = true, lazyfree_lazy_expire = true, lazyfree_lazy_server_del = true;
   bool lazyfree_lazy_user_del = true, lazyfree_lazy_user_flush = true;
   bool activerehashing = true;
@@ -321,6 +324,8 @@ struct Config {
   int64_t cluster_slot_migration_log_max_len = 1000;
   int64_t cluster_slot_migration_handoff_max_lag_bytes = 1 << 20;
   int64_t cluster_slot_migration_write_pause_timeout = 10000;
+  int64_t cluster_slot_migration_max_archived_tasks = 32;
+  int64_t cluster_slot_migration_sync_buffer_drain_timeout = 60000;
   int64_t slot_migration_max_failover_repl_bytes = 0;
   int64_t cluster_compatibility_sample_ratio = 0;
   ConfigSave cluster_config_save_behavior = ConfigSave::kSync;

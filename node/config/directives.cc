@@ -122,7 +122,8 @@ constexpr EnumName kLogTimestamps[] = {{"legacy", 0}, {"iso8601", 1}, {"millisec
 constexpr EnumName kFsyncs[] = {{"everysec", 2}, {"always", 1}, {"no", 0}};
 constexpr EnumName kPolicies[] = {
     {"volatile-lru", 0}, {"volatile-lfu", 1}, {"volatile-random", 2}, {"volatile-ttl", 3},
-    {"allkeys-lru", 4},  {"allkeys-lfu", 5},  {"allkeys-random", 6},  {"noeviction", 7}};
+    {"volatile-lrm", 8}, {"allkeys-lru", 4},  {"allkeys-lfu", 5},     {"allkeys-random", 6},
+    {"allkeys-lrm", 9},  {"noeviction", 7}};
 constexpr EnumName kSupervisions[] = {{"upstart", 3}, {"systemd", 2}, {"auto", 1}, {"no", 0}};
 constexpr EnumName kFacilities[] = {{"user", 1},    {"local0", 16}, {"local1", 17},
                                     {"local2", 18}, {"local3", 19}, {"local4", 20},
@@ -284,7 +285,9 @@ constexpr Directive kTable[] = {
         NumberUnit::kMemoryOrPercent),
     Int("lfu-log-factor", "", 0, kLive, &Config::lfu_log_factor, 0, kIntMax),
     Int("lfu-decay-time", "", 0, kLive, &Config::lfu_decay_time, 0, kIntMax),
-    Int("active-expire-effort", "", 0, kNever, &Config::active_expire_effort, 1, 10),
+    Int("active-expire-effort", "", 0, kLive, &Config::active_expire_effort, 1, 10),
+    Bool("lazyexpire-nested-arbitrary-keys", "", kHidden, kNever,
+         &Config::lazyexpire_nested_arbitrary_keys),
     Bool("lazyfree-lazy-eviction", "", 0, kLive, &Config::lazyfree_lazy_eviction),
     Bool("lazyfree-lazy-expire", "", 0, kLive, &Config::lazyfree_lazy_expire),
     Bool("lazyfree-lazy-server-del", "", 0, kLive, &Config::lazyfree_lazy_server_del),
@@ -474,6 +477,10 @@ constexpr Directive kTable[] = {
         &Config::cluster_slot_migration_handoff_max_lag_bytes, 0, kLongMax, NumberUnit::kMemory),
     Int("cluster-slot-migration-write-pause-timeout", "", 0, kNever,
         &Config::cluster_slot_migration_write_pause_timeout, 0, kLongMax),
+    Int("cluster-slot-migration-max-archived-tasks", "", kHidden, kNever,
+        &Config::cluster_slot_migration_max_archived_tasks, 1, kIntMax),
+    Int("cluster-slot-migration-sync-buffer-drain-timeout", "", kHidden, kNever,
+        &Config::cluster_slot_migration_sync_buffer_drain_timeout, 0, kLongMax),
     Int("slot-migration-max-failover-repl-bytes", "", 0, kNever,
         &Config::slot_migration_max_failover_repl_bytes, -1, kLongMax, NumberUnit::kMemory),
     Int("cluster-compatibility-sample-ratio", "", 0, kNever,

@@ -85,7 +85,8 @@ TEST(DirectivesTest, ReasonsAreWordedAsRedisDoes) {
   EXPECT_EQ(Try("unixsocketperm", "999"), "error: argument couldn't be parsed as an octal number");
   EXPECT_EQ(Try("maxmemory-policy", "foo"),
             "error: argument(s) must be one of the following: volatile-lru, volatile-lfu, "
-            "volatile-random, volatile-ttl, allkeys-lru, allkeys-lfu, allkeys-random, noeviction");
+            "volatile-random, volatile-ttl, volatile-lrm, allkeys-lru, allkeys-lfu, "
+            "allkeys-random, allkeys-lrm, noeviction");
   EXPECT_EQ(Try("maxmemory-clients", "101%"),
             "error: percentage argument must be less or equal to 100");
   EXPECT_EQ(Try("maxmemory-clients", "x"), "error: argument must be a memory or percent value");
@@ -201,17 +202,13 @@ TEST(DirectivesTest, AlwaysActiveThreadsAreThoseThatNeedNoEvents) {
 }
 
 TEST(DirectivesTest, AllParametersOfThePeersAreKnown) {
-  // Redis 8.8 hides these from CONFIG GET *, and slotmesh lacks them.
-  const std::set<std::string> lacking = {"cluster-slot-migration-max-archived-tasks",
-                                         "cluster-slot-migration-sync-buffer-drain-timeout",
-                                         "lazyexpire-nested-arbitrary-keys"};
   for (const char* peer : {"directives/valkey.json", "directives/redis.json"}) {
     const absl::StatusOr<std::string> path = PeerFile(peer);
     if (!path.ok()) GTEST_SKIP() << path.status().message();
     std::ifstream file(*path);
     const auto names = nlohmann::json::parse(file).get<std::vector<std::string>>();
     for (const std::string& name : names) {
-      EXPECT_EQ(FindDirective(name) == nullptr, lacking.contains(name)) << name;
+      EXPECT_NE(FindDirective(name), nullptr) << name;
     }
     EXPECT_GE(names.size(), 230u) << peer;
   }

@@ -54,7 +54,9 @@ void Database::set_record(std::optional<slots::WholeDatabase> record) {
 void Database::UpdateAccessPolicy() {
   access_policy_ = shared_.access_policy;
   if (limit().policy.empty()) return;
-  access_policy_ = limit().policy.ends_with("-lfu") ? AccessPolicy::kLfu : AccessPolicy::kLru;
+  access_policy_ = AccessPolicy::kLru;
+  if (limit().policy.ends_with("-lfu")) access_policy_ = AccessPolicy::kLfu;
+  if (limit().policy.ends_with("-lrm")) access_policy_ = AccessPolicy::kLrm;
 }
 
 SlotTable& Database::TableFor(const HashedKey& key) {
@@ -108,6 +110,8 @@ void Database::Touch(Entry& entry, UnixMillis now) {
   uint32_t clock;
   if (access_policy_ == AccessPolicy::kLru) [[likely]] {
     clock = LruClock(now);
+  } else if (access_policy_ == AccessPolicy::kLrm) {
+    return;
   } else {
     // xorshift64*
     uint64_t& state = shared_.lfu_random;
@@ -118,6 +122,10 @@ void Database::Touch(Entry& entry, UnixMillis now) {
     clock = LfuTouched(entry.access_clock(), now, random, shared_.lfu);
   }
   if (entry.access_clock() != clock) entry.set_access_clock(clock);
+}
+
+void Database::TouchModified(const HashedKey& key) {
+  if (const EntryRef ref = Locate(key)) ref->set_access_clock(LruClock(now_));
 }
 
 // FindRead and FindWrite are flattened, so that the look-up keeps its result in registers.
@@ -150,7 +158,7 @@ const Entry* Database::FindRaw(const HashedKey& key) const { return Locate(key).
 EntryRef Database::InsertNew(const HashedKey& key, Entry* entry) {
   SlotTable& table = TableFor(key);
   BeforeChange(table, key, nullptr);
-  entry->set_access_clock(access_policy_ == AccessPolicy::kLru ? LruClock(now_)
+  entry->set_access_clock(access_policy_ != AccessPolicy::kLfu ? LruClock(now_)
                                                                : LfuClock(kLfuInitial, now_));
   const auto at = table.Insert(key.hash, entry, NoteOf(*entry, now_));
   index_of_slots_.Add(PositionOf(key), 1);
@@ -163,6 +171,8 @@ void Database::SignalCreated(const HashedKey& key) {
 }
 
 void Database::SignalOverwritten(const HashedKey& key, bool type_changed) {
+  if (access_policy_ == AccessPolicy::kLrm) [[unlikely]]
+    TouchModified(key);
   if (shared_.touch_listener == nullptr) return;
   shared_.touch_listener->OnOverwritten(index_, key, type_changed);
 }

@@ -156,6 +156,8 @@ class Database {
   void Remeasure(const HashedKey& key);
   // An Object was changed in place.
   void SignalModified(const HashedKey& key) {
+    if (access_policy_ == AccessPolicy::kLrm) [[unlikely]]
+      TouchModified(key);
     if (shared_.touch_listener != nullptr) [[unlikely]] {
       shared_.touch_listener->OnTouched(index_, key);
     }
@@ -270,6 +272,7 @@ class Database {
   EntryRef Locate(const HashedKey& key) const;
   EntryRef FindLive(const HashedKey& key, UnixMillis now);
   void Touch(Entry& entry, UnixMillis now);
+  void TouchModified(const HashedKey& key);
   EntryRef InsertNew(const HashedKey& key, Entry* entry);
   void SignalCreated(const HashedKey& key);
   void SignalOverwritten(const HashedKey& key, bool type_changed);

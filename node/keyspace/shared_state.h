@@ -16,6 +16,7 @@ namespace slotmesh::node {
 enum class AccessPolicy : uint8_t {
   kLru,  // Seconds, modulo 2^24.
   kLfu,  // Minutes (16 bits) and a logarithmic counter (8 bits).
+  kLrm,  // As kLru, but only a change of the key sets the clock.
 };
 
 // What a look-up does with a key whose time has come.

@@ -22,7 +22,9 @@ SaveOptions RdbOptionsOf(const Engine& engine) {
                       .access = {.now = engine.now_ms, .lfu = engine.keyspace.lfu_settings()}};
   switch (config.maxmemory_policy) {
     case MaxmemoryPolicy::kVolatileLru:
+    case MaxmemoryPolicy::kVolatileLrm:
     case MaxmemoryPolicy::kAllkeysLru:
+    case MaxmemoryPolicy::kAllkeysLrm:
       options.access.kind = AccessNotes::Kind::kIdle;
       break;
     case MaxmemoryPolicy::kVolatileLfu:
