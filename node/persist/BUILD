@@ -187,6 +187,7 @@ cc_library(
         "//node/codec:key_metadata",
         "//node/codec:rdb_header",
         "//node/codec:rdb_reader",
+        "//node/data:listpack",
         "//node/keyspace",
         "//node/resp:numbers",
         "//slots:check",

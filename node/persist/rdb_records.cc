@@ -2,19 +2,22 @@
 
 #include <algorithm>
 #include <optional>
+#include <string>
 
 #include "node/codec/key_metadata.h"
 #include "node/codec/rdb_format.h"
 #include "node/codec/rdb_header.h"
 #include "node/codec/rdb_reader.h"
+#include "node/data/listpack.h"
 #include "node/resp/numbers.h"
 #include "slots/check.h"
 
 namespace slotmesh::node {
 namespace {
 
-// RdbForm::shape explains the letters of a shape. This file adds three: h is the file's header,
-// e is the text of an array's element, after the number of its form, and T is a hash template.
+// RdbForm::shape explains the letters of a shape. This file adds four: h is the file's header,
+// e is the text of an array's element, after the number of its form, T is a hash template, and
+// u is a value of an unknown form.
 constexpr const char* kHeader = "h";
 constexpr const char* kEndWithChecksum = "8";
 constexpr const char* kEndWithout = "";
@@ -173,6 +176,40 @@ bool RdbRecords::BeginTemplateValues(std::string_view rest) {
   return !shapeless_;
 }
 
+bool RdbRecords::PassListpack(std::string_view rest, uint64_t* count) {
+  const size_t begin = position_;
+  if (!PassString(rest)) return false;
+  if (more_ > rest.size() - (position_ - begin)) {
+    more_ = 0;
+    return false;
+  }
+  RdbReader reader(rest);
+  std::string_view bytes;
+  std::string scratch;
+  shapeless_ = !reader.String(&bytes, &scratch) || !ListpackView::Valid(bytes, /*deep=*/true);
+  if (!shapeless_) *count = ListpackView(reinterpret_cast<const uint8_t*>(bytes.data())).count();
+  return !shapeless_;
+}
+
+// node/types/hash_template.h has the layout. Names and values are strings alike.
+bool RdbRecords::BeginSelfContainedHash(std::string_view rest) {
+  const size_t begin = position_;
+  uint64_t format;
+  uint64_t fields = 0;
+  if (!ReadLength(rest, &format)) return false;
+  rest.remove_prefix(position_ - begin);
+  const bool packed_names = format == 0;
+  if (!(packed_names ? PassListpack(rest, &fields) : ReadLength(rest, &fields))) {
+    position_ = begin;
+    return false;
+  }
+  shapeless_ = fields == 0 || fields > UINT32_MAX;
+  if (shapeless_) return false;
+  const bool packed_values = kind_ == static_cast<uint8_t>(RdbType::kHashTemplateListpack);
+  BeginItems("s)", (packed_names ? 0 : fields) + (packed_values ? 1 : fields), shape_ + 1);
+  return true;
+}
+
 void RdbRecords::BeginItems(const char* item, uint64_t count, const char* after) {
   lists_[depth_++] = {.item = item, .left = count, .after = after};
   shape_ = item;
@@ -207,6 +244,7 @@ bool RdbRecords::BeginRecord(std::string_view rest) {
   }
   if (rest.empty()) return false;
   const auto kind = static_cast<uint8_t>(rest[0]);
+  kind_ = kind;
   last_ = kind == static_cast<uint8_t>(RdbOpcode::kEof);
   if (last_) {
     shape_ = version_ < kRdbFirstVersionWithChecksum ? kEndWithout : kEndWithChecksum;
@@ -221,7 +259,7 @@ bool RdbRecords::BeginRecord(std::string_view rest) {
   } else {
     shape_ = RdbFormOf(RdbTypeOfByte(kind, version_).value_or(kRdbUnknownType)).shape;
     // The loader refuses an unknown form, and needs the whole key for its error.
-    if (shape_ == nullptr) shape_ = "sp";
+    if (shape_ == nullptr) shape_ = "su";
   }
   shapeless_ = shape_ == nullptr;
   return !shapeless_ && Go(1);
@@ -258,6 +296,8 @@ bool RdbRecords::Pass(std::string_view rest) {
     case 'r':
       return BeginTemplateValues(rest);
     case 'p':
+      return BeginSelfContainedHash(rest);
+    case 'u':
       shapeless_ = true;
       return false;
     case '(':

@@ -44,6 +44,9 @@ class RdbRecords {
   bool BeginArrayText(std::string_view rest);
   bool BeginTemplate(std::string_view rest);
   bool BeginTemplateValues(std::string_view rest);
+  bool BeginSelfContainedHash(std::string_view rest);
+  // The number of items in the listpack that `rest` starts with, which must be here as a whole.
+  bool PassListpack(std::string_view rest, uint64_t* count);
   void BeginItems(const char* item, uint64_t count, const char* after);
   void EndItem();
   bool ReadLength(std::string_view rest, uint64_t* length);
@@ -62,6 +65,7 @@ class RdbRecords {
   bool last_ = false;
   bool ended_ = false;
   bool shapeless_ = false;
+  uint8_t kind_ = 0;                              // The first byte of the record.
   std::map<uint64_t, uint64_t> template_fields_;  // The size of each hash template, by id.
 };
 

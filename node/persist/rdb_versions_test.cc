@@ -128,11 +128,13 @@ TEST_F(RdbVersionsTest, HashesOfAFileTakeTheirFieldsFromItsTemplates) {
   EXPECT_THAT(ErrorOf(File("REDIS0015", Template(7) + Template(7))), testing::HasSubstr("one id"));
 }
 
-TEST_F(RdbVersionsTest, PayloadsOfTemplateHashesBringTheirFields) {
+TEST_F(RdbVersionsTest, SelfContainedTemplateHashesLoadFromFilesAndPayloads) {
   for (const std::string& names :
        {Byte(0) + Pack({"age", "name"}), Byte(1) + Byte(2) + Text("age") + Text("name")}) {
     for (const std::string& value : {Byte(29) + names + Pack({"7", "42", "Ada"}),
                                      Byte(31) + names + Text("42") + Text("Ada")}) {
+      ASSERT_EQ(ErrorOf(File("REDIS0015", value[0] + Text("k") + value.substr(1))), "");
+      EXPECT_EQ(Ask({"HGETALL", "k"}), kPerson);
       ASSERT_EQ(Restore(Payload(value, 15)), "OK");
       EXPECT_EQ(Ask({"HGETALL", "k"}), kPerson);
       for (size_t size = 1; size < value.size(); ++size) {
