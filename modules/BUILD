@@ -232,7 +232,10 @@ script_test(
 script_test(
     name = "watcher_test",
     srcs = ["//modules/testing:script_test.cc"],
-    data = ["//modules/testing:watcher.so"],
+    data = [
+        "//modules/testing:gets.so",
+        "//modules/testing:watcher.so",
+    ],
     scripts = ["scripts/watcher.script"],
     deps = ["//modules/testing:families"],
 )

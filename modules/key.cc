@@ -56,6 +56,10 @@ EntryRef RedisModuleKey::InsertEntry(Entry* entry) {
     db().Delete(key, now_ms());
   }
   const EntryRef ref = db().Insert(key, entry, now_ms());
+  // The keyspace notes this only within a command.
+  if (ctx->engine().running.client == nullptr) {
+    ctx->engine().notifier.Note(slotmesh::node::kNotifyNew, "new", key.bytes, database);
+  }
   Changed(ref.entry);
   return ref;
 }

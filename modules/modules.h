@@ -148,6 +148,9 @@ class Modules : public node::ModulesReport {
     return cluster() == nullptr ? "" : cluster()->InternalSecret();
   }
   void set_has_child(bool has) { has_child_ = has; }
+  // Counts the children of which modules have been told (node::AnnouncedChild).
+  void CountAnnouncedChild(bool begins) { announced_children_ += begins ? 1 : -1; }
+  bool has_announced_child() const { return announced_children_ > 0; }
   // fork() for a child that calls modules' code. Logs the cause when it returns -1.
   pid_t Fork();
   bool is_child() const { return is_child_; }
@@ -245,6 +248,7 @@ class Modules : public node::ModulesReport {
   bool read_only_ = false;
   NotificationBacklog* backlog_ = nullptr;
   bool has_child_ = false;
+  int announced_children_ = 0;
   bool is_child_ = false;
   std::unique_ptr<CallbackWatch> callback_watch_;
 };

@@ -147,7 +147,7 @@ int CommonFlags(const RedisModuleCtx* ctx) {
   if (modules.host().persistence.has_save_points()) flags |= REDISMODULE_CTX_FLAGS_RDB;
   if (modules.is_child()) {
     flags |= REDISMODULE_CTX_FLAGS_IS_CHILD;
-  } else if (modules.has_child() || modules.host().persistence.Status().saving) {
+  } else if (modules.has_announced_child()) {
     flags |= REDISMODULE_CTX_FLAGS_ACTIVE_CHILD;
   }
   if (modules.starting()) flags |= REDISMODULE_CTX_FLAGS_SERVER_STARTUP;

@@ -19,17 +19,16 @@ bool EventListeners::Has(uint64_t event) const {
                      [event](const Listener& one) { return one.event == event; });
 }
 
-void EventListeners::Fire(uint64_t event, int subevent, void* data, node::Client* client,
-                          int database) {
+void EventListeners::Fire(uint64_t event, int subevent, void* data, const EventScope& scope) {
   if (!Has(event)) return;
   for (const Listener& listener : std::vector(listeners_)) {
-    if (listener.event != event ||
+    if (listener.event != event || listener.module == scope.except ||
         std::find(listeners_.begin(), listeners_.end(), listener) == listeners_.end()) {
       continue;
     }
     modules_.CallBack(listener.module, [&](RedisModuleCtx& ctx) {
-      ctx.client = client;
-      ctx.database = client == nullptr ? database : client->database;
+      ctx.client = scope.client;
+      ctx.database = scope.client == nullptr ? scope.database : scope.client->database;
       listener.callback(&ctx, {event & ~kValkeyEvent, kEventDataVersion},
                         static_cast<uint64_t>(subevent), data);
     });

@@ -17,6 +17,13 @@ inline constexpr uint64_t kEventDataVersion = 1;
 // Valkey's have this bit.
 inline constexpr uint64_t kValkeyEvent = uint64_t{1} << 32;
 
+// What the context of an event's callbacks has, and who is left out.
+struct EventScope {
+  node::Client* client = nullptr;
+  int database = 0;  // Selected if there is no client.
+  const Module* except = nullptr;
+};
+
 class EventListeners : public ModulePart {
  public:
   explicit EventListeners(Modules& modules) : modules_(modules) {}
@@ -27,8 +34,7 @@ class EventListeners : public ModulePart {
 
   bool Has(uint64_t event) const;
   // A module that unsubscribes meanwhile is not called. One that subscribes gets the next event.
-  void Fire(uint64_t event, int subevent, void* data, node::Client* client = nullptr,
-            int database = 0);
+  void Fire(uint64_t event, int subevent, void* data, const EventScope& scope = {});
 
  private:
   struct Listener {

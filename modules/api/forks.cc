@@ -45,7 +45,6 @@ class ForkPart : public ModulePart {
       errno = busy;
       return -1;
     }
-    Tell(modules_.engine(), &node::ServerObserver::OnSnapshot, true);
     const pid_t child = modules_.Fork();
     if (child == 0) {
       struct sigaction action {};
@@ -54,15 +53,13 @@ class ForkPart : public ModulePart {
       signal(SIGINT, SIG_IGN);
       return 0;
     }
-    if (child < 0) {
-      Tell(modules_.engine(), &node::ServerObserver::OnSnapshot, false);
-      return -1;
-    }
+    if (child < 0) return -1;
     child_ = child;
     modules_.set_has_child(true);
     done_ = done;
     data_ = data;
     modules_.host().log.Notice(StrCat("Module fork started pid: ", child));
+    Tell(modules_.engine(), &node::ServerObserver::OnSnapshot, true);
     LookSoon();
     return child;
   }
@@ -76,7 +73,7 @@ class ForkPart : public ModulePart {
       }
     }
     // Whoever kills it is not told of its end.
-    End();
+    End([] {});
     return true;
   }
 
@@ -89,18 +86,21 @@ class ForkPart : public ModulePart {
       if (ended == 0 || (ended < 0 && errno == EINTR)) return LookSoon();
       const RedisModuleForkDoneHandler done = done_;
       void* data = data_;
-      End();
-      if (done == nullptr || ended < 0) return;
       modules_.RunOutsideRequests([&] {
-        done(WIFEXITED(status) ? WEXITSTATUS(status) : -1,
-             WIFSIGNALED(status) ? WTERMSIG(status) : 0, data);
+        End([&] {
+          if (done == nullptr || ended < 0) return;
+          done(WIFEXITED(status) ? WEXITSTATUS(status) : -1,
+               WIFSIGNALED(status) ? WTERMSIG(status) : 0, data);
+        });
       });
     });
   }
 
-  void End() {
+  // The child's owner hears of its end before all other modules.
+  void End(absl::FunctionRef<void()> tell_owner) {
     child_ = 0;
     modules_.set_has_child(false);
+    tell_owner();
     Tell(modules_.engine(), &node::ServerObserver::OnSnapshot, false);
   }
 

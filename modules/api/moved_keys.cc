@@ -42,7 +42,9 @@ void MovedKeys::OnLeaving(const node::Keyspace& keyspace, const slots::SlotSet& 
       modules_.part<EventListeners>().Has(REDISMODULE_EVENT_CLUSTER_SLOT_MIGRATION_TRIM);
   const bool unlinks = modules_.types().wants_unlink() || departures != nullptr;
   if (!notifies && !unlinks) return;
-  Departure departure{.slots = slots};
+  // A full copy that replaces all keys is no trim, so it names no slots.
+  const bool replaced = slots == slots::SlotSet::Of(0, slots::kAllSlotCount - 1);
+  Departure departure{.slots = replaced ? slots::SlotSet() : slots};
   Collect(keyspace, slots, &departure.keys);
   if (unlinks) {
     for (const Key& key : departure.keys) {
@@ -91,7 +93,11 @@ void MovedKeys::DeliverSoon() {
     posted_ = false;
     node::Clock& clock = modules_.engine().clock;
     const int64_t end = clock.MonotonicNanos() + kSliceNanos;
-    modules_.RunOutsideRequests([&] { Deliver([&] { return clock.MonotonicNanos() >= end; }); });
+    modules_.RunOutsideRequests([&] {
+      // The end of an export precedes the departure of its keys.
+      if (trims()) modules_.part<SlotMoveEvents>().FirePending();
+      Deliver([&] { return clock.MonotonicNanos() >= end; });
+    });
   });
 }
 

@@ -141,7 +141,7 @@ class ServerEventPart : public ModulePart,
     RedisModuleFlushInfoV1 data{kEventDataVersion, in_background ? 0 : 1, database};
     listeners_.Fire(REDISMODULE_EVENT_FLUSHDB,
                     before ? REDISMODULE_SUBEVENT_FLUSHDB_START : REDISMODULE_SUBEVENT_FLUSHDB_END,
-                    &data);
+                    &data, {.database = std::max(database, 0)});
   }
   void OnSwap(int first, int second) override {
     RedisModuleSwapDbInfoV1 data{kEventDataVersion, first, second};
@@ -182,7 +182,9 @@ class ServerEventPart : public ModulePart,
   void OnSave(Save what) override {
     listeners_.Fire(REDISMODULE_EVENT_PERSISTENCE, SaveSubevent(what), nullptr);
   }
+  bool HearsSaves() const override { return listeners_.Has(REDISMODULE_EVENT_PERSISTENCE); }
   void OnSnapshot(bool begin) override {
+    modules_.CountAnnouncedChild(begin);
     listeners_.Fire(
         REDISMODULE_EVENT_FORK_CHILD,
         begin ? REDISMODULE_SUBEVENT_FORK_CHILD_BORN : REDISMODULE_SUBEVENT_FORK_CHILD_DIED,
@@ -236,7 +238,8 @@ void ServerEventPart::OnModule(const Module& module, bool loaded) {
   RedisModuleModuleChangeV1 data{kEventDataVersion, module.name.c_str(), module.version};
   listeners_.Fire(
       REDISMODULE_EVENT_MODULE_CHANGE,
-      loaded ? REDISMODULE_SUBEVENT_MODULE_LOADED : REDISMODULE_SUBEVENT_MODULE_UNLOADED, &data);
+      loaded ? REDISMODULE_SUBEVENT_MODULE_LOADED : REDISMODULE_SUBEVENT_MODULE_UNLOADED, &data,
+      {.except = &module});
 }
 
 void ServerEventPart::OnConfig(absl::Span<const std::string_view> names) {
@@ -259,7 +262,7 @@ void ServerEventPart::OnClient(node::Client& client, bool connected) {
   listeners_.Fire(REDISMODULE_EVENT_CLIENT_CHANGE,
                   connected ? REDISMODULE_SUBEVENT_CLIENT_CHANGE_CONNECTED
                             : REDISMODULE_SUBEVENT_CLIENT_CHANGE_DISCONNECTED,
-                  &data, &client);
+                  &data, {.client = &client});
 }
 
 void ServerEventPart::OnRoleChange(bool is_replica) {
@@ -312,7 +315,7 @@ void ServerEventPart::OnDeparture(int database, const node::HashedKey& key, node
   modules_.TouchKeyspace();
   RedisModuleKeyInfoV1 data{kEventDataVersion, OpenModuleKey(ctx, name, kQuietly)};
   if (data.key != nullptr) {
-    listeners_.Fire(REDISMODULE_EVENT_KEY, KeySubevent(why), &data, nullptr, database);
+    listeners_.Fire(REDISMODULE_EVENT_KEY, KeySubevent(why), &data, {.database = database});
     CloseModuleKey(data.key);
   }
   name->Release();

@@ -18,9 +18,10 @@ class SlotMoveEvents : public ModulePart {
   void OnMove(const node::SlotMoveEvent& event);
   // The move whose kCopyBegins event is being delivered; null at other times.
   const node::SlotMoveEvent* beginning() const { return beginning_; }
+  // Delivers the events that wait for the loop's next turn.
+  void FirePending();
 
  private:
-  void FirePending();
   void FireForRedis(const node::SlotMoveEvent& event);
   void FireForValkey(const node::SlotMoveEvent& event);
 

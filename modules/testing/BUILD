@@ -103,6 +103,7 @@ cc_library(
     "index": "index.c",
     "labels": "labels.c",
     "moves": "moves.c",
+    "recorder": "recorder.c",
     "redis8": "redis8.c",
     "valkey9": "valkey9.c",
 }.items()]

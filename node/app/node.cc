@@ -315,6 +315,7 @@ void Node::Parts::FailLoading(const absl::Status& status) {
 }
 
 void Node::Parts::EndLoading(bool had_files) {
+  engine.loading.End();
   if (had_files) Tell(engine, &ServerObserver::OnLoading, ServerObserver::Loading::kEnded);
   const absl::Status begun = data_files.Begin();
   if (!begun.ok()) return FailLoading(begun);

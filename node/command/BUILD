@@ -276,6 +276,7 @@ cc_library(
     hdrs = [
         "access_control.h",
         "acl_commands.h",
+        "announced_child.h",
         "client_limit.h",
         "command_context.h",
         "dispatcher.h",

@@ -3,6 +3,7 @@
 #include <string_view>
 #include <utility>
 
+#include "node/command/command_context.h"
 #include "node/command/server_observer.h"
 
 namespace slotmesh::node {
@@ -64,7 +65,9 @@ void KeyspaceListener::OnTouched(int database, const HashedKey& key) {
 void KeyspaceListener::OnCreated(int database, const HashedKey& key) {
   OnTouched(database, key);
   engine_.key_waiters.OnTouched(database, key.bytes);
-  if (IsCommands()) engine_.notifier.Note(kNotifyNew, "new", key.bytes, database);
+  CommandContext* const command = engine_.running.context;
+  const bool replayed = command != nullptr && command->origin() == RequestOrigin::kAof;
+  if (IsCommands() || replayed) engine_.notifier.Note(kNotifyNew, "new", key.bytes, database);
 }
 
 void KeyspaceListener::OnOverwritten(int database, const HashedKey& key, bool type_changed) {

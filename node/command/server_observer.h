@@ -75,8 +75,10 @@ class ServerObserver {
   virtual void OnAsyncLoading(AsyncLoading what) {}
   // Between the pieces of a file that is being loaded: how far it is, of 1024; -1: nobody knows.
   virtual void OnLoadingProgress(bool append_only, int done) {}
+  // A background save calls this in its child process, and only if HearsSaves().
   virtual void OnSave(Save what) {}
-  // A point in time is about to be taken, or has been written out.
+  virtual bool HearsSaves() const { return false; }
+  // A child process or a background save has begun, or has ended. See AnnouncedChild.
   virtual void OnSnapshot(bool begin) {}
   virtual void OnRoleChange(bool is_replica) {}
   virtual void OnReplica(bool online) {}

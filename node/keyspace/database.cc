@@ -23,6 +23,15 @@ bool TakesLongToFree(const Entry& entry, int database) {
   return !entry.is_integer() && entry.string_length() > kLazyFreeBytes;
 }
 
+// `reclaimer` may be null.
+void FreeUnlinked(Entry* entry, int database, Reclaimer* reclaimer) {
+  if (reclaimer != nullptr && TakesLongToFree(*entry, database)) {
+    reclaimer->TakeEntry(entry);
+  } else {
+    Entry::Free(entry);
+  }
+}
+
 // The note of an entry that expires, or of whose value parts do.
 uint16_t NoteOf(const Entry& entry, UnixMillis now) {
   const UnixMillis parts = entry.PartsDue();
@@ -218,11 +227,7 @@ Entry* Database::Remove(EntryRef& ref, const HashedKey& key) {
 
 void Database::Release(Entry* entry, bool lazy) {
   entry->TellUnlinked(index_);
-  if (lazy && shared_.reclaimer != nullptr && TakesLongToFree(*entry, index_)) {
-    shared_.reclaimer->TakeEntry(entry);
-  } else {
-    Entry::Free(entry);
-  }
+  FreeUnlinked(entry, index_, lazy ? shared_.reclaimer : nullptr);
 }
 
 void Database::TellDepartureSlow(EntryRef& ref, const HashedKey& key, Departure why) {
@@ -235,6 +240,7 @@ void Database::TellDepartureSlow(EntryRef& ref, const HashedKey& key, Departure 
   TellDeparture(ref, key, Departure::kExpired);
   BeforeChange(*ref.table, key, ref.entry);
   Entry* entry = Remove(ref, key);
+  entry->TellUnlinked(index_);
   ++shared_.stats.expired;
   if (shared_.touch_listener != nullptr) {
     shared_.touch_listener->OnTouchedByItself(index_, key);
@@ -242,7 +248,8 @@ void Database::TellDepartureSlow(EntryRef& ref, const HashedKey& key, Departure 
   if (shared_.removal_listener != nullptr) {
     shared_.removal_listener->OnRemoved(index_, key, Removal::kExpired);
   }
-  Release(entry, shared_.lazy_expire);
+  // Last, because `key` may view the entry's bytes.
+  FreeUnlinked(entry, index_, shared_.lazy_expire ? shared_.reclaimer : nullptr);
 }
 
 // --- Strings ---
@@ -352,6 +359,10 @@ bool Database::Delete(const HashedKey& key, UnixMillis now, bool lazy, Departure
 Entry* Database::Extract(EntryRef& ref, const HashedKey& key) {
   TellDeparture(ref, key, Departure::kDeleted);
   Entry* entry = Remove(ref, key);
+  // A module's value is unlinked from its old name. Metadata has a callback for that.
+  if (entry->kind() == ValueKind::kModule) {
+    entry->object()->type->OnUnlinked(*entry->object(), {entry->key(), index_});
+  }
   SignalModified(key);
   return entry;
 }

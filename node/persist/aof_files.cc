@@ -407,9 +407,9 @@ absl::Status AofFiles::Reload() {
   using Loading = ServerObserver::Loading;
   FlushKeyspace(env_.engine, /*in_background=*/false);
   env_.functions.Clear();
-  Tell(env_.engine, &ServerObserver::OnLoading, Loading::kAof);
   // Others are heard while a script runs for long.
   env_.engine.loading.Begin(env_.engine.now_ms, loader.total_bytes());
+  Tell(env_.engine, &ServerObserver::OnLoading, Loading::kAof);
   absl::StatusOr<bool> done = false;
   while (done.ok() && !*done) done = Step(loader, kReloadStepBytes);
   env_.engine.loading.End();

@@ -39,12 +39,12 @@ ArrivingCopy::ArrivingCopy(Engine& engine, OldData old, uint64_t total_bytes,
     : engine_(engine),
       beside_(old == OldData::kGoes ? nullptr : NewBeside(engine.keyspace)),
       loader_(beside_ == nullptr ? engine.keyspace : *beside_, options) {
-  if (old == OldData::kGoes) FlushForCopy(engine_);
   if (old == OldData::kServed) {
     engine_.loading.BeginBeside(engine_.now_ms, total_bytes);
   } else {
     engine_.loading.Begin(engine_.now_ms, total_bytes);
   }
+  if (old == OldData::kGoes) FlushForCopy(engine_);
 }
 
 absl::StatusOr<size_t> ArrivingCopy::Take(std::string_view bytes) {

@@ -51,17 +51,7 @@ BackgroundSave::BackgroundSave(const Environment& environment, Job job)
   StepSoon();
 }
 
-BackgroundSave::~BackgroundSave() {
-  *alive_ = false;
-  AnnounceEnd(/*ok=*/false);
-}
-
-void BackgroundSave::AnnounceEnd(bool ok) {
-  using Save = ServerObserver::Save;
-  if (!std::exchange(announced_, false)) return;
-  Tell(env_.engine, &ServerObserver::OnSnapshot, false);
-  Tell(env_.engine, &ServerObserver::OnSave, ok ? Save::kEnded : Save::kFailed);
-}
+BackgroundSave::~BackgroundSave() { *alive_ = false; }
 
 int64_t BackgroundSave::seconds() const {
   return (env_.engine.now_ms - begin_ms_) / kMillisPerSecond;
@@ -81,13 +71,15 @@ absl::Status BackgroundSave::Begin() {
   if (job_.may_begin != nullptr && !job_.may_begin()) return absl::OkStatus();
   // Another walk is under way, of slots that move perhaps: the timer tries again.
   if (job_.keys && env_.snapshots.running() > 0) return absl::OkStatus();
-  // Before the cut, because what a module saves may depend on this event.
-  announced_ = true;
-  Tell(env_.engine, &ServerObserver::OnSave, job_.event);
-  Tell(env_.engine, &ServerObserver::OnSnapshot, true);
   SaveOptions options = RdbOptionsOf(env_.engine);
   options.form = FittingForm(env_.engine.keyspace, options.modules, job_.form);
   options.keys = job_.keys;
+  if (env_.engine.observer != nullptr && env_.engine.observer->HearsSaves()) {
+    options.announce_in_child = [this](bool ended) {
+      env_.engine.journal.set_audience(Audience::kNobody);  // The sinks belong to the parent.
+      env_.engine.observer->OnSave(ended ? ServerObserver::Save::kEnded : job_.event);
+    };
+  }
   absl::StatusOr<std::unique_ptr<RdbSave>> save =
       RdbSave::Start(env_.snapshots, job_.file, job_.notes(), options, [this, alive = alive_] {
         env_.post([this, alive] {
@@ -96,7 +88,10 @@ absl::Status BackgroundSave::Begin() {
       });
   if (!save.ok()) return save.status();
   save_ = *std::move(save);
-  return job_.on_begin();
+  absl::Status begun = job_.on_begin();
+  // After on_begin, because a module's writes in this event are not in the file.
+  announced_.emplace(env_.engine);
+  return begun;
 }
 
 void BackgroundSave::GoOn(int64_t slice_nanos) {
@@ -126,7 +121,7 @@ void BackgroundSave::Step() {
     }
     status = save_->status();
   }
-  AnnounceEnd(status.ok());
+  announced_.reset();
   const auto on_end = std::move(job_.on_end);
   on_end(status);
 }

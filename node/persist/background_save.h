@@ -10,8 +10,10 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 
 #include "absl/status/status.h"
+#include "node/command/announced_child.h"
 #include "node/command/engine.h"
 #include "node/command/server_observer.h"
 #include "node/persist/output_file.h"
@@ -62,7 +64,6 @@ class BackgroundSave {
  private:
   absl::Status Begin();
   void Step();
-  void AnnounceEnd(bool ok);
   // After a slice: the next one soon, or after a rest if there is somebody to serve.
   void GoOn(int64_t slice_nanos);
 
@@ -72,7 +73,7 @@ class BackgroundSave {
   std::unique_ptr<RdbSave> save_;  // Null while it waits.
   bool step_posted_ = false;
   bool rests_ = false;
-  bool announced_ = false;
+  std::optional<AnnouncedChild> announced_;
   uint64_t commands_before_ = 0;  // Of all clients, at the end of the last slice.
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);  // For what has been posted.
 };

@@ -73,7 +73,13 @@ bool RdbFileReader::SlotImport() {
   return true;
 }
 
+bool RdbFileReader::BeforeModuleData() {
+  const absl::Status status = handler_.BeforeModuleData();
+  return status.ok() || Refuse(status);
+}
+
 bool RdbFileReader::Metadata() {
+  if (!BeforeModuleData()) return false;
   reader_.set_place({.database = static_cast<int>(notes_.database)});
   absl::StatusOr<std::unique_ptr<KeyMetadata>> loaded =
       LoadKeyMetadata(reader_, options_.type_settings);
@@ -123,6 +129,7 @@ bool RdbFileReader::ModuleAux() {
   if (options_.type_settings.module_values == nullptr) {
     return Refuse(absl::UnimplementedError("the file has data of a module that is not loaded"));
   }
+  if (!BeforeModuleData()) return false;
   const absl::Status status = options_.type_settings.module_values->LoadAux(reader_);
   return status.ok() || Refuse(status);
 }
@@ -189,6 +196,7 @@ bool RdbFileReader::ReadValue(RdbType type, std::string_view key) {
     std::string_view value;
     return reader_.String(&value, &scratch_) && PassOn(Entry::NewString(key, value, notes_.expiry));
   }
+  if (type == RdbType::kModule2 && !BeforeModuleData()) return false;
   reader_.set_place({key, static_cast<int>(notes_.database)});
   reader_.set_file(&file_);
   const absl::StatusOr<Object*> object = LoadValue(type, reader_, options_.type_settings);

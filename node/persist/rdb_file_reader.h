@@ -55,6 +55,8 @@ class RdbFileReader {
     virtual void OnEmpty(std::string_view key) = 0;
     // The value of the next entry had a fault that has been corrected.
     virtual void OnCorrected(std::string_view key, std::string_view fault) = 0;
+    // A module is about to read its data, and may look at all entries that came before.
+    virtual absl::Status BeforeModuleData() { return absl::OkStatus(); }
 
    protected:
     ~Handler() = default;
@@ -104,6 +106,7 @@ class RdbFileReader {
   bool Aux();
   bool Skip(int lengths);
   bool Function();
+  bool BeforeModuleData();
   bool ModuleAux();
   bool Seconds();
   bool Idle();

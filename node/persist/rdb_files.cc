@@ -91,9 +91,9 @@ absl::Status RdbFiles::BeginLoading() {
 absl::Status RdbFiles::BeginLoadingCopy(const std::string& path) {
   const absl::Status status = Open(path, /*replace=*/false, /*keep_expired=*/true);
   if (!status.ok()) return status;
+  env_.engine.loading.Begin(env_.engine.now_ms, loading_->file.bytes().size());
   FlushForCopy(env_.engine);
   env_.functions.Clear();
-  env_.engine.loading.Begin(env_.engine.now_ms, loading_->file.bytes().size());
   return absl::OkStatus();
 }
 
@@ -309,10 +309,10 @@ absl::Status RdbFiles::Reload(const ReloadOptions& options) {
     FlushKeyspace(env_.engine, /*in_background=*/false);
     env_.functions.Clear();
   }
-  Tell(env_.engine, &ServerObserver::OnLoading, Loading::kRdb);
   loading_->replace_libraries = options.replace;
   // For others that a module lets be served within it.
   env_.engine.loading.Begin(env_.engine.now_ms, loading_->file.bytes().size());
+  Tell(env_.engine, &ServerObserver::OnLoading, Loading::kRdb);
   const absl::Status status = StepLoading(SIZE_MAX).status();
   env_.engine.loading.End();
   Tell(env_.engine, &ServerObserver::OnLoading, status.ok() ? Loading::kEnded : Loading::kFailed);

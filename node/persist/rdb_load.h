@@ -92,6 +92,7 @@ class RdbLoader : private RdbFileReader::Handler {
   absl::Status OnEntry(const RdbEntryNotes& notes, Entry* entry) override;
   void OnEmpty(std::string_view key) override;
   void OnCorrected(std::string_view key, std::string_view fault) override;
+  absl::Status BeforeModuleData() override { return KeepAll(); }
   // An entry on its way into the keyspace: its place is fetched into the cache meanwhile.
   struct Waiting {
     Entry* entry;

@@ -62,20 +62,26 @@ absl::StatusOr<std::unique_ptr<RdbSave>> RdbSave::Start(Snapshots& snapshots,
   save->output_ =
       std::make_unique<RdbOutputThread>(std::move(file), OutputOf(options), std::move(on_idle));
   save->writer_->Begin(notes);
-  if (options.keys && options.modules != nullptr) save->BeginModules(*options.modules);
+  if (!options.keys || options.modules == nullptr) return save;
+  if (absl::Status begun = save->BeginModules(*options.modules); !begun.ok()) return begun;
   return save;
 }
 
-void RdbSave::BeginModules(ModuleValues& modules) {
-  if (!modules.has_values() && !modules.has_aux()) return;
+absl::Status RdbSave::BeginModules(ModuleValues& modules) {
+  using Share = SnapshotWalk::ChildShare;
+  const bool announces = options_.announce_in_child != nullptr;
+  if (!announces && !modules.has_values() && !modules.has_aux()) return absl::OkStatus();
   // No entry may precede the child's first piece, which begins with the modules' own data.
-  in_parts_ = walk_->EncodeModulesInChild(
-      modules, [&](ChildEncoder::Send send) { EncodeInChild(modules, send); }, on_idle_);
-  if (in_parts_) return;
+  in_parts_ = walk_->EncodeInChild(
+      modules, announces ? Share::kAllEntries : Share::kModuleValues,
+      [&](ChildEncoder::Send send) { EncodeInChild(modules, send); }, on_idle_);
+  if (in_parts_) return absl::OkStatus();
+  if (announces) return absl::ResourceExhaustedError("cannot fork the child that modules need");
   writer_->ModuleAux(modules, ModuleValues::Part::kBeforeKeys);
   output_->Append(writer_->Take());
   writer_->ModuleAux(modules, ModuleValues::Part::kAfterKeys);
   trailer_.push_back(writer_->Take());
+  return absl::OkStatus();
 }
 
 void RdbSave::EncodeInChild(ModuleValues& modules, ChildEncoder::Send send) const {
@@ -98,10 +104,12 @@ void RdbSave::EncodeInChild(ModuleValues& modules, ChildEncoder::Send send) cons
     flush(Kind::kClosed);
     writer->ForgetDatabase();
   };
+  const auto& announce = options_.announce_in_child;
+  if (announce != nullptr) announce(/*ended=*/false);
   writer->ModuleAux(modules, ModuleValues::Part::kBeforeKeys);
   close_if_due();
-  if (modules.has_values()) {
-    walk_->ForEachModuleValue([&](const SnapshotItem& item) {
+  if (announce != nullptr || modules.has_values()) {
+    walk_->ForEachOfChild([&](const SnapshotItem& item) {
       writer->Entry(item.database, item.entry);
       close_if_due();
     });
@@ -110,6 +118,7 @@ void RdbSave::EncodeInChild(ModuleValues& modules, ChildEncoder::Send send) cons
   writer->set_drain([&] { flush(Kind::kTrailer); });
   writer->ModuleAux(modules, ModuleValues::Part::kAfterKeys);
   flush(Kind::kTrailer);
+  if (announce != nullptr) announce(/*ended=*/true);
 }
 
 void RdbSave::OnEncoded(EncodedPiece piece) {

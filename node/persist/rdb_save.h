@@ -44,6 +44,9 @@ struct SaveOptions {
   SnapshotForm form = SnapshotForm::kRdb;
   bool keys = true;                 // False: the notes are all.
   ModuleValues* modules = nullptr;  // Null if the node has no module support.
+  // If set, a child process writes all keys of an RdbSave, and calls this before and after them.
+  // What the first call changes is in the file, but never visible to clients.
+  std::function<void(bool ended)> announce_in_child = nullptr;
   RdbOutputThread::Options output;
   AccessNotes access;  // In RDB only.
   // A value of at least so many allocations is written in parts of about so many bytes. Smaller
@@ -88,7 +91,7 @@ class RdbSave : private SnapshotConsumer {
   bool OnPart(const SnapshotItem& item) override;
   void OnAwaited() override { on_idle_(); }
   void OnEncoded(EncodedPiece piece) override;
-  void BeginModules(ModuleValues& modules);
+  absl::Status BeginModules(ModuleValues& modules);
   void EncodeInChild(ModuleValues& modules, ChildEncoder::Send send) const;
   // Appends the entries that came while a value was open.
   void AppendAside();

@@ -119,7 +119,7 @@ bool SnapshotWalk::Join(SlotTable& table) {
 }
 
 void SnapshotWalk::HandOut(int database, SlotTable& table, const Entry& entry, bool in_parts) {
-  if (skips_modules_ && entry.kind() == ValueKind::kModule) return;
+  if (IsOfChild(entry)) return;
   const int slot = owner_.keyspace_.IsWhole(database) ? database : table.slot;
   if (!in_parts || !consumer_.TakesInParts(entry))
     return consumer_.OnEntry({database, slot, entry});
@@ -174,18 +174,28 @@ void SnapshotWalk::StepBig() {
   Release();
 }
 
-bool SnapshotWalk::EncodeModulesInChild(ModuleValues& modules,
-                                        absl::FunctionRef<void(ChildEncoder::Send)> encode,
-                                        std::function<void()> on_ready) {
-  child_ = ChildEncoder::Start([&] { return modules.Fork(); }, encode, std::move(on_ready));
-  skips_modules_ = child_ != nullptr;
-  return skips_modules_;
+bool SnapshotWalk::EncodeInChild(ModuleValues& modules, ChildShare share,
+                                 absl::FunctionRef<void(ChildEncoder::Send)> encode,
+                                 std::function<void()> on_ready) {
+  const auto run = [&](ChildEncoder::Send send) {
+    // Modules may use keys in the child, which has neither the consumer's nor the freeing thread.
+    owner_.keyspace_.set_change_guard(nullptr);
+    owner_.keyspace_.set_reclaimer(nullptr);
+    owner_.keyspace_.set_expiry_mode(ExpiryMode::kIgnore);
+    child_share_ = share;
+    encode(send);
+  };
+  child_ = ChildEncoder::Start([&] { return modules.Fork(); }, run, std::move(on_ready));
+  if (child_ != nullptr) child_share_ = share;
+  return child_ != nullptr;
 }
 
-void SnapshotWalk::ForEachModuleValue(absl::FunctionRef<void(const SnapshotItem&)> visit) const {
-  // Modules may open keys while they save. That must neither change the tables nor reach a walk.
-  owner_.keyspace_.set_change_guard(nullptr);
-  owner_.keyspace_.set_expiry_mode(ExpiryMode::kIgnore);
+bool SnapshotWalk::IsOfChild(const Entry& entry) const {
+  if (child_share_ == ChildShare::kNothing) return false;
+  return child_share_ == ChildShare::kAllEntries || entry.kind() == ValueKind::kModule;
+}
+
+void SnapshotWalk::ForEachOfChild(absl::FunctionRef<void(const SnapshotItem&)> visit) const {
   for (const Home& home : databases_) {
     const Database* database = home.database;
     for (int slot = NextCovered(*database, 0); slot < database->end_slot();
@@ -193,7 +203,7 @@ void SnapshotWalk::ForEachModuleValue(absl::FunctionRef<void(const SnapshotItem&
       const SlotTable* table = database->table(slot);
       if (table == nullptr) continue;
       table->ForEach([&](const Entry& entry) {
-        if (entry.kind() == ValueKind::kModule) visit({database->index(), slot, entry});
+        if (IsOfChild(entry)) visit({database->index(), slot, entry});
       });
     }
   }
@@ -206,7 +216,7 @@ void SnapshotWalk::StepChild() {
   }
   status_ = child_->status();
   child_.reset();
-  if (!status_.ok()) Abort();
+  if (!status_.ok() || child_share_ == ChildShare::kAllEntries) Abort();
 }
 
 // Those that wait look again whether they have to.

@@ -69,7 +69,7 @@ class SnapshotConsumer {
   virtual bool OnPart(const SnapshotItem& item) { return OnEntry(item), true; }
   // Somebody waits for a big value: asked for more than it wants, it had better take that.
   virtual void OnAwaited() {}
-  // Output of SnapshotWalk::EncodeModulesInChild. Never comes between the parts of a big value.
+  // Output of SnapshotWalk::EncodeInChild. Never comes between the parts of a big value.
   // Whole entries may come before the first piece and between any two.
   virtual void OnEncoded(EncodedPiece) {}
   // False pauses Step (buffers are full). Writes go on handing out what they change.
@@ -125,15 +125,16 @@ class SnapshotWalk {
   SnapshotWalk(const SnapshotWalk&) = delete;
   SnapshotWalk& operator=(const SnapshotWalk&) = delete;
 
-  // Leaves modules' values to a forked child, which runs `encode`. The child's output reaches
+  enum class ChildShare : uint8_t { kNothing, kModuleValues, kAllEntries };
+  // Leaves `share` to a forked child, which runs `encode`. The child's output reaches
   // SnapshotConsumer::OnEncoded. Another thread calls `on_ready` when Step can resume. False if
-  // there is no child; the values are then handed out as entries. REQUIRES: nothing has changed
+  // there is no child; the share is then handed out as entries. REQUIRES: nothing has changed
   // since Begin.
-  bool EncodeModulesInChild(ModuleValues& modules,
-                            absl::FunctionRef<void(ChildEncoder::Send)> encode,
-                            std::function<void()> on_ready);
-  // Visits the values that are left to the child. Call in the child.
-  void ForEachModuleValue(absl::FunctionRef<void(const SnapshotItem&)> visit) const;
+  bool EncodeInChild(ModuleValues& modules, ChildShare share,
+                     absl::FunctionRef<void(ChildEncoder::Send)> encode,
+                     std::function<void()> on_ready);
+  // Visits the child's share, including what the child itself has written. Call in the child.
+  void ForEachOfChild(absl::FunctionRef<void(const SnapshotItem&)> visit) const;
   bool has_child() const { return child_ != nullptr; }
   // True if Step can do nothing before `on_ready` is called.
   bool awaits_child() const { return ChildIsNext() && !child_->ready(); }
@@ -202,6 +203,7 @@ class SnapshotWalk {
   void StepBig();
   // The child goes first, so that it shares memory for a short time. Only a big value may cut in.
   bool ChildIsNext() const { return child_ != nullptr && (child_within_value_ || big_.empty()); }
+  bool IsOfChild(const Entry& entry) const;
   void StepChild();
   bool PutForward(const Database& database, const HashedKey& key);
   bool MustWait(const Database& database, const HashedKey& key);
@@ -224,7 +226,7 @@ class SnapshotWalk {
   std::vector<Detached> detached_;
   std::deque<Big> big_;                  // The first one is handed out, the others are to be.
   std::unique_ptr<ChildEncoder> child_;  // Null again when all its output has been handed out.
-  bool skips_modules_ = false;
+  ChildShare child_share_ = ChildShare::kNothing;
   bool child_within_value_ = true;
   absl::Status status_;
   bool waited_for_ = false;

@@ -50,7 +50,7 @@ void EncodeModuleValues(const SnapshotWalk& walk, bool in_parts, ChildEncoder::S
     open = kind == EncodedPiece::Kind::kOpen;
   };
   flush(EncodedPiece::Kind::kClosed);  // Lets big values that clients wait for go ahead.
-  walk.ForEachModuleValue([&](const SnapshotItem& item) {
+  walk.ForEachOfChild([&](const SnapshotItem& item) {
     if (in_parts && !item.entry.has_metadata()) {
       AppendModuleValue(item, &records, [&] { flush(EncodedPiece::Kind::kOpen); });
     } else {

@@ -14,6 +14,7 @@
 #include "node/cluster/migration/migration_manager.h"
 #include "node/cluster/migration/slot_journal.h"
 #include "node/cluster/migration/staged_phase.h"
+#include "node/command/announced_child.h"
 
 namespace slotmesh::node {
 
@@ -50,6 +51,7 @@ class MigrationManager::Export : public SnapshotConsumer {
   uint64_t copies = 0;       // Journal::copies() at the last LEAVE. Later copies lack the LEAVE.
   EntryParts parts;          // Splits the big value that is being sent.
   std::unique_ptr<SnapshotWalk> walk;
+  std::optional<AnnouncedChild> child;  // While the walk has one.
   // Whole databases whose FLUSHDB is in the stream. The walk still hands out their older keys.
   std::set<int> flushed;
   bool wants_walk = false;           // The walk starts as soon as no other snapshot has the slots.

@@ -317,12 +317,11 @@ void MigrationManager::LetModulesSendAhead(Export& moving) {
   Tell(parts_.engine, &ServerObserver::OnSlotMove, event);
 }
 
+// Modules get no persistence event, because the target loads each value alone, as RESTORE does.
 void MigrationManager::ForkForModules(Export& moving) {
   ModuleValues* modules = parts_.engine.type_settings.module_values;
   if (modules == nullptr || !modules->has_values()) return;
   const auto encode = [&](ChildEncoder::Send send) {
-    // Some modules save the links between their keys only during a save, not for DUMP.
-    Tell(parts_.engine, &ServerObserver::OnSave, ServerObserver::Save::kRdb);
     const bool in_parts = parts_.state.picture().protocol >= kModuleValuesProtocol;
     EncodeModuleValues(*moving.walk, in_parts, send);
   };
@@ -331,12 +330,16 @@ void MigrationManager::ForkForModules(Export& moving) {
       if (*alive) Schedule();
     });
   };
-  if (moving.walk->EncodeModulesInChild(*modules, encode, on_ready)) moving.machine.HoldEffects();
+  constexpr auto kShare = SnapshotWalk::ChildShare::kModuleValues;
+  if (!moving.walk->EncodeInChild(*modules, kShare, encode, on_ready)) return;
+  moving.machine.HoldEffects();
+  moving.child.emplace(parts_.engine);
 }
 
 bool MigrationManager::StepWalk(Export& moving, absl::FunctionRef<bool()> out_of_time) {
   const bool walked = moving.walk->Step(out_of_time);
   if (moving.walk->has_child()) return false;
+  moving.child.reset();
   MigrationSource::Output out;
   const absl::Status& status = moving.walk->status();
   if (!status.ok()) moving.machine.GiveUp(Now(), ToStd(status.message()), &out);
@@ -353,6 +356,7 @@ bool MigrationManager::StepWalk(Export& moving, absl::FunctionRef<bool()> out_of
 bool MigrationManager::StepExport(Export& moving, absl::FunctionRef<bool()> out_of_time) {
   if (moving.copy_ended) {
     moving.walk.reset();
+    moving.child.reset();
     moving.wants_walk = moving.feeding = false;
     return false;
   }

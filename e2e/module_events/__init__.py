@@ -1,0 +1,1 @@
+"""Compares the events that a module gets from slotmesh, Valkey and Redis."""
