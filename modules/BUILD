@@ -120,6 +120,7 @@ cc_library(
         "//node/types:zset",
         "//slots:check",
         "//slots:key_spec",
+        "//slots:slot_set",
         "//slots:strings",
         "@absl",
     ],
@@ -190,6 +191,14 @@ script_test(
     srcs = ["//modules/testing:script_test.cc"],
     data = ["//modules/testing:waits.so"],
     scripts = ["scripts/waits.script"],
+    deps = ["//modules/testing:families"],
+)
+
+script_test(
+    name = "later_test",
+    srcs = ["//modules/testing:script_test.cc"],
+    data = ["//modules/testing:later.so"],
+    scripts = ["scripts/later.script"],
     deps = ["//modules/testing:families"],
 )
 

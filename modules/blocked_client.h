@@ -8,12 +8,16 @@
 #define SLOTMESH_MODULES_BLOCKED_CLIENT_H_
 
 #include <cstdint>
+#include <memory>
+#include <optional>
+#include <set>
 #include <string>
 
 #include "modules/module.h"
 #include "modules/sdk/abi.h"
 #include "node/command/client.h"
 #include "node/command/owned_args.h"
+#include "slots/slot_set.h"
 
 struct RedisModuleBlockedClient {
   RedisModuleBlockedClient(slotmesh::modules::Module& whose, uint64_t client_id)
@@ -27,6 +31,7 @@ struct RedisModuleBlockedClient {
   uint64_t ticket = 0;
   const slotmesh::node::Command* command = nullptr;
   slotmesh::node::OwnedArgs request;
+  std::set<size_t> redacted;  // The words of the request that logs must not show.
   int database = 0;
 
   RedisModuleCmdFunc reply_callback = nullptr;
@@ -40,8 +45,19 @@ struct RedisModuleBlockedClient {
   bool on_login = false;
   bool in_notification = false;  // The command has written its own reply, which is withheld.
   bool unblocked = false;        // Waits for the engine to end it.
+  uint64_t reply_begin = 0;      // In the client's output, once the module is asked for the reply.
   // What thread-safe contexts reply.
   slotmesh::node::Client replies;
+
+  // False on a replica of a cluster, and for a login. The reply then acknowledges no write.
+  bool may_acknowledge = false;
+  uint64_t changes_before = 0;  // ServerStats::keyspace_changes when the wait began.
+  // The slot of the command's keys, if the module may still write there. Absent outside a cluster.
+  std::optional<slotmesh::slots::Slot> written_slot;
+  // The slots that have left this node during the wait. Null if there are none.
+  std::unique_ptr<slotmesh::slots::SlotSet> departed;
+  // A context of this client has changed a key in a slot that was fenced or had left.
+  bool lost_write = false;
 
   // BlockedClientMeasureTime*.
   int64_t measuring_since_ns = 0;

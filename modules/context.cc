@@ -2,6 +2,7 @@
 
 #include <string_view>
 
+#include "modules/blocked_client.h"
 #include "modules/modules.h"
 #include "slots/strings.h"
 
@@ -13,6 +14,23 @@ bool RedisModuleCtx::replays() const {
   const RequestOrigin origin = caller()->origin();
   return origin == RequestOrigin::kReplication || origin == RequestOrigin::kAof ||
          origin == RequestOrigin::kMigration;
+}
+
+void RedisModuleCtx::NoteWrite(int slot) {
+  if (client == nullptr) return;
+  slotmesh::node::Engine& live = modules.engine();
+  const bool in_cluster = live.role->in_cluster();
+  // What a read changes on a replica, such as a cache, stays there and needs no lease.
+  if (in_cluster && live.replication.is_replica) return;
+  client->has_unsent_write = true;
+  if (blocked_client == nullptr || !in_cluster) return;
+  if (live.keyspace.IsWhole(database)) slot = database;
+  if (slot < 0 || slot >= slotmesh::slots::kAllSlotCount) return;
+  const auto written = static_cast<slotmesh::slots::Slot>(slot);
+  const bool left = blocked_client->departed != nullptr &&
+                    blocked_client->departed->Contains(written) &&
+                    !modules.cluster()->HasKeysOf(written);
+  if (left || !live.role->MayChange(written)) blocked_client->lost_write = true;
 }
 
 bool RedisModuleCtx::Remove(void* thing) {

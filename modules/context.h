@@ -68,6 +68,10 @@ struct RedisModuleCtx {
     return trigger != nullptr ? trigger->context : command;
   }
 
+  // The module has changed data in `slot` of the selected database, or in kNoSlot. The client's
+  // reply then acknowledges a write.
+  void NoteWrite(int slot);
+
   // With automatic memory on: `thing` is freed at the end of the call unless Untrack comes first.
   void Track(void* thing, void (*free)(void* thing)) {
     if (auto_memory) tracked.push_back({thing, free});

@@ -31,7 +31,7 @@ void RedisModuleKey::Changed(const Entry* entry) {
   stamp_ = ctx->modules.keyspace_stamp();
   entry_ = entry;
   ++ctx->engine().stats.keyspace_changes;
-  if (ctx->client != nullptr) ctx->client->has_unsent_write = true;
+  ctx->NoteWrite(key.slot);
 }
 
 void RedisModuleKey::Delete(bool lazy) {
@@ -174,6 +174,8 @@ void CloseModuleKey(RedisModuleKey* key) {
     } else if (key->wakes_readers) {
       ctx.engine().key_waiters.OnTouched(key->database, key->key.bytes);
     }
+    // Only the dispatcher would deliver "new" otherwise, at the end of some later command.
+    if (ctx.caller() == nullptr) ctx.engine().notifier.TellNoted();
   }
   key->ctx->modules.keys().GiveBack(key);
 }

@@ -97,6 +97,7 @@ cc_library(
         "//node/keyspace:entry_codec",
         "//node/resp:errors",
         "//node/resp:numbers",
+        "//node/resp:request_text",
         "//node/resp:split_args",
         "//node/stats:latency_histogram",
         "//node/stats:time_units",

@@ -8,11 +8,16 @@
 #include <utility>
 
 #include "modules/api/groups.h"
+#include "modules/api/promises.h"
 #include "modules/api/text.h"
 #include "modules/api/user_part.h"
 #include "modules/process.h"
 #include "modules/string.h"
+#include "node/command/command_log.h"
+#include "node/command/request_checks.h"
 #include "node/journal/journal.h"
+#include "node/resp/errors.h"
+#include "node/resp/request_text.h"
 #include "node/stats/latency_histogram.h"
 #include "node/stats/time_units.h"
 #include "slots/strings.h"
@@ -22,6 +27,9 @@ namespace {
 
 // Later than anybody waits, and nothing overflows.
 constexpr int64_t kTimeoutMillisMax = int64_t{1} << 52;
+
+constexpr std::string_view kSlotHasLeft =
+    "UNBLOCKED the slot has left this node while the command ran, so its write may be lost";
 
 // 0 if a notification's callback may block the client of `command`, else the errno.
 int CheckTrigger(node::CommandContext& command) {
@@ -91,6 +99,7 @@ RedisModuleBlockedClient* BlockedClientPart::Block(RedisModuleCtx& ctx, const Ca
     return blocked;
   }
   blocked->client = &client;
+  NoteRequest(*blocked, *command);
   if (blocked->in_notification) client.withheld_from = ctx.trigger->reply_begin;
   // Rounded up, so that a timer of the same length is due first.
   const int64_t now_ms =
@@ -101,6 +110,77 @@ RedisModuleBlockedClient* BlockedClientPart::Block(RedisModuleCtx& ctx, const Ca
   return blocked;
 }
 
+void BlockedClientPart::NoteRequest(RedisModuleBlockedClient& blocked,
+                                    node::CommandContext& command) const {
+  node::Engine& engine = modules_.engine();
+  const node::Args words = blocked.request.view();
+  for (size_t word = 0; word < words.size(); ++word) {
+    if (command.IsRedacted(word)) blocked.redacted.insert(word);
+  }
+  const bool in_cluster = engine.role->in_cluster();
+  blocked.may_acknowledge = !(in_cluster && engine.replication.is_replica);
+  blocked.changes_before = engine.stats.keyspace_changes;
+  // A wait for keys is redirected when its slot leaves. A notification's command has written.
+  if (!in_cluster || !blocked.may_acknowledge || blocked.on_keys || blocked.in_notification) return;
+  const node::Flag flags = blocked.command->flags();
+  if (!Has(flags, node::Flag::kModule) || Has(flags, node::Flag::kReadOnly)) return;
+  const node::Request request{engine, command.client(), blocked.command, words, command.origin()};
+  const int slot = node::SlotsOf(request).slot;
+  if (slot >= 0) blocked.written_slot = static_cast<slots::Slot>(slot);
+}
+
+RedisModuleBlockedClient* BlockedClientPart::Find(const node::Client& client) const {
+  if (client.blocked == 0) return nullptr;
+  const auto found = std::find_if(all_.rbegin(), all_.rend(),
+                                  [&](const auto* one) { return one->ticket == client.blocked; });
+  return found == all_.rend() ? nullptr : *found;
+}
+
+// A promise waits as a client does, perhaps for ever, and is redirected when its slot leaves.
+bool BlockedClientPart::HasWritersIn(const slots::SlotSet& slots) const {
+  return std::any_of(all_.begin(), all_.end(), [&](const RedisModuleBlockedClient* one) {
+    return one->written_slot.has_value() && slots.Contains(*one->written_slot) &&
+           modules_.engine().blocked.Contains(one->ticket) &&
+           !modules_.part<PromisePart>().IsPendingFor(one->replies.id());
+  });
+}
+
+void BlockedClientPart::OnSlotsDeparted(const slots::SlotSet& slots) {
+  for (RedisModuleBlockedClient* blocked : all_) {
+    if (blocked->departed == nullptr) blocked->departed = std::make_unique<slots::SlotSet>();
+    *blocked->departed |= slots;
+  }
+}
+
+void BlockedClientPart::OnDemoted() {
+  for (RedisModuleBlockedClient* blocked : all_) {
+    if (blocked->on_keys || blocked->on_login || blocked->in_notification) continue;
+    if (!modules_.engine().blocked.Contains(blocked->ticket)) continue;
+    // A replica may answer a read, unless its client must never see a write that can be lost.
+    const bool reads = Has(blocked->command->flags(), node::Flag::kReadOnly);
+    if (reads && !IsSynced(modules_.engine(), *blocked->client)) continue;
+    blocked->client = nullptr;
+    modules_.engine().blocked.Complete(blocked->ticket, [](node::Client& client) {
+      client.reply().Error(node::errors::kReplicaUnblocked);
+    });
+  }
+}
+
+// A timer or a detached context writes in nobody's name, so any change during the wait counts.
+bool BlockedClientPart::MayHaveWritten(const RedisModuleBlockedClient& blocked) const {
+  if (!blocked.may_acknowledge) return false;
+  const node::Flag flags = blocked.command->flags();
+  if (blocked.replies.has_unsent_write || Has(flags, node::Flag::kWrite)) return true;
+  return !Has(flags, node::Flag::kReadOnly) &&
+         modules_.engine().stats.keyspace_changes != blocked.changes_before;
+}
+
+bool BlockedClientPart::MayHaveLostWrite(const RedisModuleBlockedClient& blocked) const {
+  if (!blocked.may_acknowledge || blocked.in_notification) return false;
+  if (blocked.lost_write) return !Has(blocked.command->flags(), node::Flag::kReadOnly);
+  return blocked.written_slot.has_value() && !modules_.cluster()->HasKeysOf(*blocked.written_slot);
+}
+
 RedisModuleBlockedClient* BlockedClientPart::BlockLogin(RedisModuleCtx& ctx,
                                                         RedisModuleAuthCallback callback,
                                                         void (*free_private_data)(RedisModuleCtx*,
@@ -109,6 +189,7 @@ RedisModuleBlockedClient* BlockedClientPart::BlockLogin(RedisModuleCtx& ctx,
       Block(ctx, {.free_private_data = free_private_data}, /*timeout_ms=*/0, nullptr);
   if (blocked == nullptr) return nullptr;
   blocked->on_login = true;
+  blocked->may_acknowledge = false;
   blocked->login_callback = callback;
   return blocked;
 }
@@ -167,6 +248,7 @@ int BlockedClientPart::Call(RedisModuleBlockedClient& blocked, RedisModuleCmdFun
 
 bool BlockedClientPart::Attempt(RedisModuleBlockedClient& blocked, std::string_view key) {
   if (blocked.unblocked) return false;
+  blocked.reply_begin = blocked.client->output.end_position();
   if (key.data() != nullptr) {
     const int result =
         Call(blocked, blocked.reply_callback, &RedisModuleCtx::is_reply_callback, key);
@@ -190,6 +272,7 @@ bool BlockedClientPart::IsUnblockedByDueTimers(RedisModuleBlockedClient& blocked
 void BlockedClientPart::TimeOut(RedisModuleBlockedClient& blocked) {
   if (IsUnblockedByDueTimers(blocked)) return Answer(blocked);
   node::Client& client = *blocked.client;
+  blocked.reply_begin = client.output.end_position();
   if (blocked.timeout_callback != nullptr) {
     (void)Call(blocked, blocked.timeout_callback, &RedisModuleCtx::is_timeout_callback);
   } else if (!blocked.in_notification) {
@@ -229,8 +312,7 @@ void BlockedClientPart::FreePrivateData(RedisModuleBlockedClient& blocked) {
 void BlockedClientPart::Account(RedisModuleBlockedClient& blocked, node::Client& client) {
   node::Engine& engine = modules_.engine();
   node::CommandStats& stats = blocked.command->stats();
-  // Whether it has written meanwhile, nobody knows: it counts as if it had.
-  client.has_unsent_write = true;
+  if (MayHaveWritten(blocked)) client.has_unsent_write = true;
   client.write_offset = engine.journal.offset();
   if (engine.role->in_cluster() && IsSynced(engine, client)) client.saw_data = true;
   for (node::Reply* reply : {&client.reply(), &blocked.replies.reply()}) {
@@ -243,13 +325,26 @@ void BlockedClientPart::Account(RedisModuleBlockedClient& blocked, node::Client&
   // The dispatcher has left it to this: a command is one in the histogram.
   if (stats.latency == nullptr) stats.latency = std::make_unique<node::LatencyHistogram>();
   stats.latency->Record(static_cast<uint64_t>(micros));
-  if (micros == 0) return;
   stats.ticks += static_cast<uint64_t>(static_cast<double>(micros) / engine.micros_per_tick);
-  if (engine.slow_log.Wants(micros)) {
-    const node::Args words = blocked.request.view();
-    engine.slow_log.Add(words, micros, engine.now_ms / node::kMillisPerSecond, client.address,
-                        client.name);
-  }
+  AddToLogs(blocked, client);
+}
+
+void BlockedClientPart::AddToLogs(const RedisModuleBlockedClient& blocked,
+                                  const node::Client& client) {
+  node::Engine& engine = modules_.engine();
+  const node::Args words = blocked.request.view();
+  const auto is_redacted = [&](size_t word) { return blocked.redacted.contains(word); };
+  const auto add = [&](node::SlowLog* log, int64_t amount) {
+    if (log == nullptr || !log->Wants(amount)) return;
+    node::AddToCommandLog(engine, *log, {*blocked.command, words, client, is_redacted}, amount);
+  };
+  const int64_t micros = blocked.measured_ns / node::kNanosPerMicro;
+  // A login runs again, and the dispatcher logs that run.
+  if (micros > 0 || !blocked.on_login) add(&engine.slow_log, micros);
+  if (blocked.on_login) return;
+  add(engine.large_requests, static_cast<int64_t>(node::RequestLength(words)));
+  add(engine.large_replies,
+      static_cast<int64_t>(client.output.end_position() - blocked.reply_begin));
 }
 
 bool BlockedClientPart::Unblock(RedisModuleBlockedClient& blocked, void* private_data) {
@@ -306,11 +401,17 @@ void BlockedClientPart::End(RedisModuleBlockedClient& blocked) {
 
 void BlockedClientPart::Answer(RedisModuleBlockedClient& blocked) {
   node::Client& client = *blocked.client;
+  blocked.reply_begin = client.output.end_position();
   if (blocked.reply_callback != nullptr) {
     (void)Call(blocked, blocked.reply_callback, &RedisModuleCtx::is_reply_callback);
   }
   FreePrivateData(blocked);
   client.reply().Raw(blocked.replies.output.ToString());
+  const bool failed = client.reply().error_count() + blocked.replies.reply().error_count() > 0;
+  if (!failed && MayHaveLostWrite(blocked)) {
+    client.output.TruncateTo(blocked.reply_begin);
+    client.reply().Error(kSlotHasLeft);
+  }
   Account(blocked, client);
   Delete(blocked);
 }

@@ -48,8 +48,19 @@ class BlockedClientPart : public ModulePart {
   void EndLogin(RedisModuleBlockedClient& blocked, node::Client* client);
   // False: it can only end by its keys.
   bool Unblock(RedisModuleBlockedClient& blocked, void* private_data);
+  // Null unless a module has blocked the client.
+  RedisModuleBlockedClient* Find(const node::Client& client) const;
+
+  // As node::ServerObserver has it.
+  bool HasWritersIn(const slots::SlotSet& slots) const;
+  void OnSlotsDeparted(const slots::SlotSet& slots);
+  // The node has become a replica. Commands that may still write end with an error.
+  void OnDemoted();
 
  private:
+  void NoteRequest(RedisModuleBlockedClient& blocked, node::CommandContext& command) const;
+  bool MayHaveWritten(const RedisModuleBlockedClient& blocked) const;
+  bool MayHaveLostWrite(const RedisModuleBlockedClient& blocked) const;
   std::string_view Refusal(RedisModuleCtx& ctx) const;
   void Wait(RedisModuleBlockedClient& blocked, int64_t deadline_ms, const Keys* keys);
   // A wait by keys: true if the module has replied.
@@ -62,6 +73,7 @@ class BlockedClientPart : public ModulePart {
   void FreePrivateData(RedisModuleBlockedClient& blocked);
   // The command is over.
   void Account(RedisModuleBlockedClient& blocked, node::Client& client);
+  void AddToLogs(const RedisModuleBlockedClient& blocked, const node::Client& client);
   void Enqueue(RedisModuleBlockedClient& blocked);
   void EndUnblocked();
   void End(RedisModuleBlockedClient& blocked);

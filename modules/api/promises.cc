@@ -45,6 +45,7 @@ struct PromisePart::Pending : public node::ClientHost {
   const node::Audience audience;
   node::Client client{0, this};
   const RedisModuleCallReply* promise = nullptr;  // Null: nobody holds it.
+  uint64_t caller_id = 0;                         // 0 if the call had no client.
   RedisModuleOnUnblocked handler = nullptr;
   void* data = nullptr;
   bool ended = false;
@@ -74,6 +75,7 @@ std::unique_ptr<RedisModuleCallReply> PromisePart::Run(
     absl::FunctionRef<void(node::Client&)> prepare) {
   pending_.push_back(std::make_unique<Pending>(*this, ++last_number_, ctx.module, audience));
   Pending& pending = *pending_.back();
+  if (ctx.client != nullptr) pending.caller_id = ctx.client->id();
   node::Client& client = pending.client;
   prepare(client);
   {
@@ -91,6 +93,11 @@ std::unique_ptr<RedisModuleCallReply> PromisePart::Run(
       std::make_unique<RedisModuleCallReply>(client.output.ToString(), client.reply().protocol());
   Drop(pending);
   return reply;
+}
+
+bool PromisePart::IsPendingFor(uint64_t client_id) const {
+  return std::any_of(pending_.begin(), pending_.end(),
+                     [&](const auto& one) { return one->caller_id == client_id; });
 }
 
 PromisePart::Pending* PromisePart::Find(const RedisModuleCallReply& reply) const {

@@ -37,6 +37,8 @@ class PromisePart : public ModulePart {
   bool Abort(const RedisModuleCallReply& reply, void** data);
   // The module has no use for the promise any more; the command goes on.
   void Release(const RedisModuleCallReply& reply);
+  // True while a command waits that a module has called for this client.
+  bool IsPendingFor(uint64_t client_id) const;
 
  private:
   struct Pending;

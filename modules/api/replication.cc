@@ -43,6 +43,7 @@ void Append(RedisModuleCtx* ctx, node::Args words) {
   if (IsReadOnReplica(engine, ctx->command)) return;
   const int slot = SlotOf(engine, words);
   ++engine.stats.keyspace_changes;
+  if (ctx->command == nullptr) ctx->NoteWrite(slot);
   if (ctx->command != nullptr) {
     ctx->command->Effect(words, slot);
   } else if (engine.journal.active()) {

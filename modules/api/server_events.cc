@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "modules/api/blocked_clients.h"
 #include "modules/api/event_listeners.h"
 #include "modules/api/groups.h"
 #include "modules/api/moved_keys.h"
@@ -154,7 +155,13 @@ class ServerEventPart : public ModulePart,
   }
   void OnResult(const node::CommandResult& result) override { FireResult(modules_, result); }
   void OnSlotMove(const node::SlotMoveEvent& event) override {
+    if (event.exporting && event.step == node::SlotMoveEvent::Step::kCompleted) {
+      modules_.part<BlockedClientPart>().OnSlotsDeparted(event.slots);
+    }
     modules_.part<SlotMoveEvents>().OnMove(event);
+  }
+  bool HasWritersIn(const slots::SlotSet& slots) const override {
+    return modules_.part<BlockedClientPart>().HasWritersIn(slots);
   }
   void OnKeysLeaving(const node::Keyspace& keyspace, const slots::SlotSet& slots) override {
     const bool each =
@@ -266,6 +273,7 @@ void ServerEventPart::OnClient(node::Client& client, bool connected) {
 }
 
 void ServerEventPart::OnRoleChange(bool is_replica) {
+  if (is_replica) modules_.part<BlockedClientPart>().OnDemoted();
   std::string host = modules_.engine().replication.primary;
   int port = 0;
   if (const size_t colon = host.rfind(':'); colon != std::string::npos) {

@@ -262,11 +262,14 @@ RedisModuleBlockedClient* BlockClientOnAuth(RedisModuleCtx* ctx, RedisModuleAuth
 
 // In MONITOR and the logs the word stands as "(redacted)".
 int RedactClientCommandArgument(RedisModuleCtx* ctx, int position) noexcept {
-  if (ctx->command == nullptr || position < 1 ||
-      static_cast<size_t>(position) >= ctx->request.size()) {
-    return REDISMODULE_ERR;
+  const auto word = static_cast<size_t>(position);
+  if (position < 1 || word >= ctx->request.size()) return REDISMODULE_ERR;
+  if (ctx->command != nullptr) ctx->command->Redact(word);
+  RedisModuleBlockedClient* blocked = ctx->blocked_client;
+  if (blocked == nullptr && ctx->client != nullptr) {
+    blocked = ctx->modules.part<BlockedClientPart>().Find(*ctx->client);
   }
-  ctx->command->Redact(static_cast<size_t>(position));
+  if (blocked != nullptr) blocked->redacted.insert(word);
   return REDISMODULE_OK;
 }
 

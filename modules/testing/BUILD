@@ -102,6 +102,7 @@ cc_library(
     "blobs": "blobs.c",
     "index": "index.c",
     "labels": "labels.c",
+    "later": "later.c",
     "moves": "moves.c",
     "recorder": "recorder.c",
     "redis8": "redis8.c",

@@ -219,7 +219,8 @@ void ClusterState::RefuseSlots(const slots::SlotSet& slots) {
 }
 
 void ClusterState::FenceChanged() {
-  any_fence_ = !fenced_writes_.empty() || !refused_.empty() || !slowed_.empty();
+  any_fence_ = !fenced_writes_.empty() || !refused_.empty() || !slowed_.empty() ||
+               !held_for_modules_.empty();
   engine_.keyspace.set_frozen(fenced_writes_);
 }
 
@@ -235,6 +236,15 @@ void ClusterState::SlowWrites(const slots::SlotSet& slots, bool slow) {
     const auto slot = static_cast<slots::Slot>(place.slot);
     return slots.Contains(slot) && !fenced_writes_.Contains(slot);
   });
+}
+
+void ClusterState::HoldModuleWrites(const slots::SlotSet& slots, bool hold) {
+  if (hold) {
+    held_for_modules_ |= slots;
+    return FenceChanged();
+  }
+  held_for_modules_ -= slots;
+  SlowWrites(slots, false);
 }
 
 void ClusterState::ExpectSlots(const slots::SlotSet& slots) { expected_ |= slots; }
@@ -276,9 +286,14 @@ Verdict ClusterState::Admit(const SlotRequest& request, const Client& client) {
   if (!any_fence_) [[likely]]
     return std::nullopt;
   const bool may_wait = MayPark(request, client);
-  if (!IsHeld(request, client, needs.may_write)) {
-    const bool slowed = needs.may_write && request.keys.slot >= 0 &&
-                        slowed_.Contains(static_cast<slots::Slot>(request.keys.slot));
+  // Many modules write in commands that declare no flag.
+  const bool module_may_write =
+      Has(request.flags, Flag::kModule) && !Has(request.flags, Flag::kReadOnly);
+  if (!IsHeld(request, client, needs.may_write || module_may_write)) {
+    const auto slot = static_cast<slots::Slot>(request.keys.slot);
+    const bool slowed =
+        request.keys.slot >= 0 && ((needs.may_write && slowed_.Contains(slot)) ||
+                                   (module_may_write && held_for_modules_.Contains(slot)));
     if (slowed && may_wait) return Refusal::Wait(ParkReason::kFence);
     return std::nullopt;
   }

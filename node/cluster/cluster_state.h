@@ -115,6 +115,8 @@ class ClusterState {
   // Clients that write to these slots wait until it is said otherwise, in moments: who copies the
   // slots cannot follow them. All else goes on.
   void SlowWrites(const slots::SlotSet& slots, bool slow);
+  // The same for modules' commands that lack the flag readonly.
+  void HoldModuleWrites(const slots::SlotSet& slots, bool hold);
   // All of these slots' data is staged here and its owner is about to give them up: who asks for
   // them waits for the outcome instead of being sent back to the owner, which may know it before
   // this node does.
@@ -170,6 +172,7 @@ class ClusterState {
   slots::SlotSet fenced_reads_;
   slots::SlotSet refused_;
   slots::SlotSet slowed_;
+  slots::SlotSet held_for_modules_;
   bool any_fence_ = false;              // Any of the four is not empty.
   int64_t lease_awaited_until_ms_ = 0;  // 0: it is not.
   std::vector<std::function<void()>> later_;

@@ -3,6 +3,7 @@
 #include <utility>
 #include <vector>
 
+#include "node/command/command_log.h"
 #include "node/command/hot_key_costs.h"
 #include "node/command/request_filter.h"
 #include "node/command/script_run.h"
@@ -351,15 +352,11 @@ void Dispatcher::LogSizes(CommandContext& ctx, Args args, size_t reply_bytes) {
 }
 
 void Dispatcher::AddToLog(SlowLog& log, CommandContext& ctx, Args args, int64_t amount) {
-  if (Has(ctx.command().flags(), Flag::kSkipCommandLog)) return;
-  std::vector<std::string_view> words(args.begin(), args.end());
-  for (size_t i = 0; i < words.size(); ++i) {
-    if (ctx.IsRedacted(i)) words[i] = "(redacted)";
-  }
   // A script's commands are those of whoever runs it.
   const bool inner = ctx.origin() == RequestOrigin::kScript && engine_.script != nullptr;
   const Client& client = inner ? *engine_.script->caller : ctx.client();
-  log.Add(words, amount, engine_.now_ms / kMillisPerSecond, client.address, client.name);
+  const auto is_redacted = [&ctx](size_t word) { return ctx.IsRedacted(word); };
+  AddToCommandLog(engine_, log, {ctx.command(), args, client, is_redacted}, amount);
 }
 
 void Dispatcher::Queue(Client& client, const Command& command, Args args) {

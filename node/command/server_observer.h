@@ -69,6 +69,8 @@ class ServerObserver {
   virtual void OnKeysLeaving(const Keyspace& keyspace, const slots::SlotSet& slots) {}
   // The keys of `slots` have been adopted from a move's staging area.
   virtual void OnKeysArrived(const slots::SlotSet& slots) {}
+  // True while a client waits for a module's command that may still write to one of `slots`.
+  virtual bool HasWritersIn(const slots::SlotSet& slots) const { return false; }
   virtual void OnLoading(Loading what) {}
   // A primary's copy is loaded beside the data, which is served meanwhile.
   enum class AsyncLoading : uint8_t { kStarted, kAborted, kCompleted };

@@ -2,12 +2,15 @@
 
 #include <limits>
 
+#include "node/command/server_observer.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {
 
 constexpr int64_t kForever = std::numeric_limits<int64_t>::max();
+// For how long a hand-over waits for the writes that modules run in the background.
+constexpr int64_t kModuleWritersMillis = 1000;
 
 }  // namespace
 
@@ -74,6 +77,7 @@ std::string Failover::Begin(const Request& request) {
   }
   request_ = request;
   deadline_ms_ = request.timeout_ms == 0 ? 0 : env_.engine.now_ms + request.timeout_ms;
+  begun_ms_ = env_.engine.now_ms;
   state_ = State::kWaitsForSync;
   env_.engine.pause.Start(Pause::Purpose::kFailover, Pause::Kind::kWrite, kForever,
                           env_.engine.now_ms);
@@ -112,9 +116,16 @@ void Failover::OnAnswer(bool taken_over) {
   End();
 }
 
+bool Failover::AwaitsModules() const {
+  const ServerObserver* const modules = env_.engine.observer;
+  return modules != nullptr && env_.engine.now_ms < begun_ms_ + kModuleWritersMillis &&
+         modules->HasWritersIn(slots::SlotSet::Of(0, slots::kAllSlotCount - 1));
+}
+
 void Failover::Tick() {
   if (state_ != State::kWaitsForSync) return;
-  if (const Replica* target = FindTarget(); target != nullptr && !env_.holds_replies()) {
+  const Replica* target = FindTarget();
+  if (target != nullptr && !env_.holds_replies() && !AwaitsModules()) {
     return Hand(AddressOfReplica(*target));
   }
   if (deadline_ms_ == 0 || env_.engine.now_ms < deadline_ms_) return;

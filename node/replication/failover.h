@@ -64,10 +64,12 @@ class Failover {
   void Hand(const Target& target);
   void End();
   Replica* FindTarget() const;
+  bool AwaitsModules() const;
 
   const Environment env_;
   State state_ = State::kNone;
   Request request_;
+  int64_t begun_ms_ = 0;
   int64_t deadline_ms_ = 0;  // 0: none.
 };
 

@@ -115,6 +115,27 @@ TEST_F(SourceTest, AnEmptySlotIsFencedAtOnce) {
   EXPECT_EQ(source_.stream().end(), kRecordHeaderBytes);
 }
 
+TEST_F(SourceTest, TheFenceWaitsForTheCommandsOfModulesAndHoldsNewOnes) {
+  Copy();
+  source_.set_module_writers(true);
+  EXPECT_FALSE(source_.holds_module_writers()) << "they run freely during the copy";
+  source_.WalkDone(now_, &out_);
+  TickAt(kStart + kModuleWritersTimeout / 2);
+  EXPECT_EQ(source_.phase(), Phase::kCatchingUp);
+  EXPECT_TRUE(source_.holds_module_writers());
+  source_.set_module_writers(false);
+  TickAt(now_);
+  EXPECT_EQ(out_.fence, node::Fence::kWrites);
+}
+
+TEST_F(SourceTest, GivesUpOnACommandOfAModuleThatDoesNotEnd) {
+  Copy();
+  source_.set_module_writers(true);
+  source_.WalkDone(now_, &out_);
+  TickAt(kStart + kModuleWritersTimeout);
+  ExpectGivenUp("a module's command in these slots did not end in time");
+}
+
 TEST_F(SourceTest, CompleteRaisesTheFenceAndProposesThePlansSides) {
   Commit();
   EXPECT_EQ(out_.fence, node::Fence::kWritesAndReads);

@@ -44,6 +44,10 @@ class MigrationManager::Export : public SnapshotConsumer {
     return machine.wants_entries(/*awaited=*/walk != nullptr && walk->waited_for());
   }
 
+  bool awaits_modules() const {
+    return walk_awaited_since.has_value() || machine.holds_module_writers();
+  }
+
   MigrationSource machine;
   slots::NodeId target;
   const StagedPlan leaving;  // The arguments of LEAVE.
@@ -54,11 +58,14 @@ class MigrationManager::Export : public SnapshotConsumer {
   std::optional<AnnouncedChild> child;  // While the walk has one.
   // Whole databases whose FLUSHDB is in the stream. The walk still hands out their older keys.
   std::set<int> flushed;
+  // Set while the walk cannot start, because a module's command may still write to the slots.
+  std::optional<absl::Time> walk_awaited_since;
   bool wants_walk = false;           // The walk starts as soon as no other snapshot has the slots.
   bool sent_ahead = false;           // Modules were asked for commands to send ahead of the keys.
   bool feeding = false;              // The walk has started, so writes are forwarded to the target.
   bool copy_ended = false;           // The machine needs no more keys or writes.
   bool slows_writers = false;        // Writes to the slots are being throttled.
+  bool holds_modules = false;        // Modules' commands that may write to the slots wait.
   std::optional<int64_t> fenced_ns;  // Monotonic time at which writes were fenced.
   std::optional<int64_t> complete_ns;  // Monotonic time at which reads were fenced too.
   bool committed = false;              // Valid once the ledger has decided.

@@ -21,6 +21,10 @@ bool IsFull(Engine& engine) {
          engine.memory_limit->Enforce() == MemoryLimit::State::kFull;
 }
 
+bool HasModuleWriters(const Engine& engine, const slots::SlotSet& slots) {
+  return engine.observer != nullptr && engine.observer->HasWritersIn(slots);
+}
+
 // The slots in which `effect` changed keys. REQUIRES: command.changes_all_keys().
 slots::SlotSet SlotsChangedBy(const Keyspace& keyspace, const Command& command,
                               const Effect& effect) {
@@ -47,7 +51,14 @@ void MigrationManager::RaiseFence(Export& moving, Fence fence) {
   JournalLeaveOnce(moving);
 }
 
+void MigrationManager::FindModuleWriters(Export& moving) const {
+  moving.machine.set_module_writers(HasModuleWriters(parts_.engine, moving.machine.plan().slots));
+}
+
 void MigrationManager::SlowWriters(Export& moving) {
+  if (moving.awaits_modules() && !std::exchange(moving.holds_modules, true)) {
+    parts_.state.HoldModuleWrites(moving.machine.plan().slots, true);
+  }
   if (moving.slows_writers || !moving.machine.slows_writers(Now())) return;
   moving.slows_writers = true;
   parts_.state.SlowWrites(moving.machine.plan().slots, true);
@@ -62,6 +73,11 @@ void MigrationManager::FreeWriters() {
     free |= moving->machine.plan().slots;
   }
   if (!free.empty()) parts_.state.SlowWrites(free, false);
+  for (const auto& [plan, moving] : exports_) {
+    if (!moving->holds_modules || moving->awaits_modules() || moving->slows_writers) continue;
+    moving->holds_modules = false;
+    parts_.state.HoldModuleWrites(moving->machine.plan().slots, false);
+  }
 }
 
 void MigrationManager::Perform(Export& moving, MigrationSource::Output& out) {
@@ -132,6 +148,7 @@ void MigrationManager::OnBulkFrame(const slots::NodeId& from, slots::BootId boot
     Export& moving = *at->second;
     if (moving.target != from || moving.machine.plan().target.boot != boot) return;
     MigrationSource::Output out;
+    FindModuleWriters(moving);
     moving.machine.OnFrame(Now(), *frame, &out);
     Perform(moving, out);
     Schedule();
@@ -212,6 +229,10 @@ void MigrationManager::OnUnit(const JournalUnit& unit) {
       if (command != nullptr && command->changes_all_keys()) {
         GiveUpMoves(SlotsChangedBy(keyspace, *command, effect),
                     StrCat(command->full_name(), " came between"));
+      } else if (command != nullptr && Has(command->flags(), Flag::kModule) &&
+                 keyspace.IsWhole(effect.database)) {
+        // A module's command may change keys that it does not name.
+        TakeEffect(effect, static_cast<slots::Slot>(effect.database));
       }
     }
   }
@@ -361,6 +382,18 @@ bool MigrationManager::StepExport(Export& moving, absl::FunctionRef<bool()> out_
     return false;
   }
   if (moving.wants_walk && moving.walk == nullptr) {
+    // A module may replicate a command before its thread has applied it. If the walk began in
+    // between, neither the walk nor the stream would have that write.
+    if (HasModuleWriters(parts_.engine, moving.machine.plan().slots)) {
+      MigrationSource::Output out;
+      if (!moving.walk_awaited_since.has_value()) moving.walk_awaited_since = Now();
+      if (Now() >= *moving.walk_awaited_since + kModuleWritersTimeout) {
+        moving.machine.GiveUp(Now(), "a module's command in these slots did not end in time", &out);
+      }
+      Perform(moving, out);
+      return false;
+    }
+    moving.walk_awaited_since.reset();
     if (!std::exchange(moving.sent_ahead, true)) LetModulesSendAhead(moving);
     auto walk = parts_.snapshots.Begin(moving.machine.plan().slots, moving);
     if (!walk.ok()) return false;  // Another snapshot has these slots: Tick comes back to it.
@@ -372,6 +405,7 @@ bool MigrationManager::StepExport(Export& moving, absl::FunctionRef<bool()> out_
   MigrationSource::Output out;
   if (moving.walk != nullptr && StepWalk(moving, out_of_time)) {
     moving.walk.reset();
+    FindModuleWriters(moving);
     moving.machine.WalkDone(Now(), &out);
   }
   moving.machine.Send(Now(), &out);

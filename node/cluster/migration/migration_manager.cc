@@ -120,6 +120,7 @@ void MigrationManager::AfterPicture() {
   for (const std::unique_ptr<Export>& moving : std::exchange(ended_exports_, {})) {
     const ledger::MovePlan& plan = moving->machine.plan();
     if (moving->slows_writers) parts_.state.SlowWrites(plan.slots, false);
+    if (moving->holds_modules) parts_.state.HoldModuleWrites(plan.slots, false);
     std::string fence;
     if (moving->fenced_ns) {
       parts_.state.LiftFence(plan.slots);
@@ -348,6 +349,7 @@ void MigrationManager::Tick() {
   for (const auto& [plan, moving] : exports_) {
     MigrationSource::Output out;
     moving->machine.set_held(parts_.engine.holds_slot_moves);
+    FindModuleWriters(*moving);
     moving->machine.Tick(Now(), &out);
     Perform(*moving, out);
     JournalLeaveOnce(*moving);

@@ -152,6 +152,7 @@ class MigrationManager : private JournalSink, private PictureFollower {
   void Perform(Export& moving, MigrationSource::Output& out);
   void Perform(Import& moving, MigrationTarget::Output& out);
   void RaiseFence(Export& moving, Fence fence);
+  void FindModuleWriters(Export& moving) const;
   void SlowWriters(Export& moving);
   void FreeWriters();
   void Propose(const slots::PlanId& plan, ledger::Change change);

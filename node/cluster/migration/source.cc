@@ -127,6 +127,11 @@ void MigrationSource::MaybeFence(absl::Time now, Output* out) {
   const double lag_allowed = std::max(static_cast<double>(kSmallLagBytes),
                                       bytes_per_second * absl::ToDoubleSeconds(kDrainAim));
   if (static_cast<double>(stream_.lag()) > lag_allowed) return;
+  if (module_writers_) {
+    if (!awaits_modules_since_.has_value()) awaits_modules_since_ = now;
+    if (now < *awaits_modules_since_ + kModuleWritersTimeout) return;
+    return GiveUp(now, "a module's command in these slots did not end in time", out);
+  }
   phase_ = Phase::kDraining;
   fenced_at_ = now;
   out->fence = Fence::kWrites;

@@ -5,7 +5,8 @@
 //   copying     The walk hands out entries, the journal effects; both go into the stream.
 //   catching up The walk is done; effects go on. Ends when what the target has not taken in can be
 //               applied within the fence time aimed at; it gets there, since writers are slowed
-//               down to what the target applies, and then below.
+//               down to what the target applies, and then below. It also waits for the commands
+//               that modules run in the background, while new ones are held.
 //   draining    Writes are fenced, the final record is in the stream.
 //   committing  The target said Complete: reads are fenced too, the commit is proposed.
 //   aborting    The move was given up: an abort is proposed, the stream has ended. What is fenced
@@ -54,6 +55,8 @@ inline constexpr absl::Duration kCatchUpAim = absl::Seconds(2);
 inline constexpr uint64_t kHeldEffectsMax = 64 << 20;
 // Not for a target that is silent for longer: it may be dead, and writers are not to wait for that.
 inline constexpr absl::Duration kSlowingPatience = absl::Milliseconds(500);
+// For how long the fence waits for the commands that modules run in the background.
+inline constexpr absl::Duration kModuleWritersTimeout = absl::Seconds(30);
 // What the target applies a second is taken for no more than it applied within this time.
 inline constexpr absl::Duration kRateTimeMin = absl::Milliseconds(100);
 
@@ -112,6 +115,11 @@ class MigrationSource {
   // For tests: a held move stays in catching up. The first Tick after the hold ends may fence.
   void set_held(bool held) { held_ = held; }
   bool held_before_fence() const { return held_ && phase_ == Phase::kCatchingUp; }
+  // Whether a module's command may still write to the slots. Call before each input that may fence:
+  // WalkDone, OnFrame and Tick.
+  void set_module_writers(bool any) { module_writers_ = any; }
+  // The fence has had to wait for such commands, so no new one may begin until the move ends.
+  bool holds_module_writers() const { return awaits_modules_since_.has_value(); }
   // Sends what the window allows.
   void Send(absl::Time now, Output* out);
 
@@ -145,6 +153,8 @@ class MigrationSource {
   std::string record_;  // Reused to encode.
   std::string reason_;
   bool held_ = false;
+  bool module_writers_ = false;
+  std::optional<absl::Time> awaits_modules_since_;
   bool holds_effects_ = false;
   std::deque<std::string> held_effects_;  // Chunks of whole records.
   uint64_t held_bytes_ = 0;

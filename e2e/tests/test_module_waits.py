@@ -1,0 +1,160 @@
+"""Commands that modules finish later, and members that lack a module, in a cluster."""
+
+import json
+from concurrent.futures import ThreadPoolExecutor
+from typing import Any
+
+from harness.modules import module
+from harness.node import Node
+from harness.resp import Connection
+from harness.single_port import SinglePortCluster
+from harness.slot_moves import await_move, begin_move, migrations
+from harness.slots import hash_slot
+from harness.suite import E2eTest, slotmesh_only
+from harness.synced_shard import form_shard
+from harness.waits import wait_until
+
+
+class ShardAndSpareTest(E2eTest):
+    """A primary with all slots, its replica, and a primary without slots."""
+
+    options: dict[str, object] = {}
+
+    def setUp(self) -> None:
+        options = {"enable-module-command": "yes", "enable-debug-command": "yes", **self.options}
+        self.cluster = SinglePortCluster(self.settings, self.path(self._testMethodName), 3, options)
+        self.addCleanup(self.cluster.close)
+        self.cluster.start()
+        form_shard(self.cluster, 2)
+        self.primary, self.replica, self.spare = self.cluster.nodes
+        self.cluster.await_replica(self.primary)
+
+    def connect(self, node: Node) -> Connection:
+        connection = node.connect()
+        self.addCleanup(connection.close)
+        return connection
+
+    def shown(self, command: str) -> Any:
+        return json.loads(self.cluster.slotmesh(command, "-o", "json"))
+
+    def findings(self) -> dict[str, str]:
+        return {one["state"]: str(one) for one in self.shown("check")["findings"]}
+
+
+@slotmesh_only("its slot moves and leases")
+class BlockedClientsTest(ShardAndSpareTest):
+    options = {"loadmodule": module("later")}
+
+    def block(self, node: Node, *words: object, connection: Connection | None = None) -> Connection:
+        connection = connection or self.connect(node)
+        before = node.call("later.count")
+        connection.send(*words)
+        wait_until(lambda: node.call("later.count") > before, 10, "the command waits")
+        return connection
+
+    def await_held(self, connection: Connection) -> Connection:
+        """Repeats a write of the module until the move makes it wait."""
+        before = self.primary.info("clients")["blocked_clients"]
+
+        def held() -> bool:
+            connection.send("later.put", "{k}held", 1)
+            while self.primary.info("clients")["blocked_clients"] == before:
+                if connection.read_available():
+                    return False
+            return True
+
+        wait_until(held, 10, "new commands of the module wait")
+        return connection
+
+    def test_the_copy_of_a_move_waits_for_a_write_that_is_replicated_but_not_applied(self) -> None:
+        writer = self.block(self.primary, "later.early", "k", 1)
+        begin_move(hash_slot("k"), self.primary, self.spare)
+        self.await_held(self.connect(self.primary))
+        self.primary.call("later.go")
+        self.assertEqual(writer.read(), "OK")
+        self.assertEqual(await_move(self.primary)["state"], "success")
+        self.assertEqual(self.spare.call("GET", "k"), b"1")
+
+    def test_the_fence_of_a_move_waits_for_the_writes_that_have_begun(self) -> None:
+        self.primary.call("DEBUG", "SLOTMIGRATION", "PREVENT-PAUSE", 1)
+        begin_move(hash_slot("k"), self.primary, self.spare)
+        wait_until(lambda: migrations(self.primary)[0]["state"] == "waiting-to-pause", 10, "copied")
+        ways = ("set", "bare")
+        writers = [self.block(self.primary, f"later.{way}", "{k}" + way, 1) for way in ways]
+        self.primary.call("DEBUG", "SLOTMIGRATION", "PREVENT-PAUSE", 0)
+        held = self.await_held(self.connect(self.primary))
+        self.assertEqual(self.primary.call("SET", "{k}plain", 1), "OK", "other writes go on")
+        self.primary.call("later.go")
+        self.assertEqual([writer.read() for writer in writers], ["OK", "OK"])
+        self.assertEqual(await_move(self.primary)["state"], "success")
+        self.assertEqual(held.read().code, "MOVED")
+        self.assertEqual(self.spare.call("MGET", "{k}set", "{k}bare", "{k}plain"), [b"1"] * 3)
+        self.assertEqual(self.primary.call("DBSIZE"), 0)
+
+    def test_a_write_that_the_move_could_not_foresee_is_not_acknowledged(self) -> None:
+        lost = self.block(self.primary, "later.any", "k", 1)
+        kept = self.block(self.primary, "later.any", "other", 1)
+        begin_move(hash_slot("k"), self.primary, self.spare)
+        self.assertEqual(await_move(self.primary)["state"], "success")
+        self.primary.call("later.go")
+        self.assertIn("its write may be lost", str(lost.read()))
+        self.assertEqual(kept.read(), "OK")
+
+    def test_a_write_to_a_slot_that_has_moved_key_by_key_is_not_acknowledged(self) -> None:
+        lost = self.block(self.primary, "later.set", "k", 1)
+        slot, target = hash_slot("k"), self.spare.node_id()
+        self.spare.call("CLUSTER", "SETSLOT", slot, "IMPORTING", self.primary.node_id())
+        self.primary.call("CLUSTER", "SETSLOT", slot, "MIGRATING", target)
+        for node in (self.spare, self.primary):
+            node.call("CLUSTER", "SETSLOT", slot, "NODE", target)
+        self.primary.call("later.go")
+        self.assertIn("its write may be lost", str(lost.read()))
+
+    def test_a_whole_database_moves_with_all_writes_of_modules(self) -> None:
+        self.cluster.create_database(1, self.primary)
+        self.primary.call("DEBUG", "SLOTMIGRATION", "PREVENT-PAUSE", 1)
+        with (
+            self.primary.connect_single(1) as writer,
+            self.primary.connect_single(1) as held,
+            ThreadPoolExecutor() as pool,
+        ):
+            writer.call("SET", "first", 1)
+            move = pool.submit(self.cluster.move_database, 1, self.spare)
+            wait_until(lambda: self.shown("status")["migrations"][0]["keys"] == 1, 10, "copied")
+            writer.call("later.keyless", "unnamed", 1)
+            self.block(self.primary, "later.set", "k", 1, connection=writer)
+            self.primary.call("DEBUG", "SLOTMIGRATION", "PREVENT-PAUSE", 0)
+            self.await_held(held)
+            self.primary.call("later.go")
+            self.assertEqual((writer.read(), held.read()), ("OK", "OK"))
+            move.result()
+        self.assertEqual(self.spare.call_single("MGET", "k", "unnamed", database=1), [b"1"] * 2)
+
+    def test_reads_are_answered_on_a_replica_and_without_a_majority(self) -> None:
+        with self.primary.connect() as connection:
+            connection.pipeline([("SET", "k", "v"), ("WAIT", 1, 0)])
+        reader = self.connect(self.replica)
+        reader.call("READONLY")
+        self.block(self.replica, "later.get", "k", connection=reader)
+        self.replica.call("later.go")
+        self.assertEqual(reader.read(), b"v")
+        self.assertEqual(reader.call("later.cache", "k", "v"), "OK")
+
+        reader = self.block(self.primary, "later.get", "k")
+        writer = self.block(self.primary, "later.set", "k", "v")
+        self.replica.kill()
+        self.spare.kill()
+        wait_until(lambda: self.primary.cluster_info()["cluster_state"] == "fail", 10, "it is down")
+        self.primary.call("later.go")
+        self.assertEqual(reader.read(), b"v")
+        self.assertRaises(OSError, writer.read)
+
+    def test_a_hand_over_fails_a_write_that_takes_long_and_lets_a_read_finish(self) -> None:
+        self.primary.call("SET", "read", "v")
+        reader = self.block(self.primary, "later.get", "read")
+        writer = self.block(self.primary, "later.set", "k", 1)
+        self.cluster.slotmesh("failover", self.replica.address)
+        self.assertEqual(writer.read().code, "UNBLOCKED")
+        self.primary.call("later.go")
+        self.assertEqual(reader.read(), b"v")
+        self.assertEqual(writer.call("PING"), "PONG")
