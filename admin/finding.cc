@@ -54,6 +54,7 @@ constexpr ConditionName kConditionNames[] = {
     {ClusterCondition::kCopiesTogether, "copies-together"},
     {ClusterCondition::kUsersDiffer, "users-differ"},
     {ClusterCondition::kSettingsDiffer, "settings-differ"},
+    {ClusterCondition::kModulesDiffer, "modules-differ"},
     {ClusterCondition::kClockSkew, "clock-skew"},
     {ClusterCondition::kCertificateExpiring, "certificate-expiring"},
     {ClusterCondition::kVersionsMixed, "versions-mixed"},

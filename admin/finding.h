@@ -52,6 +52,7 @@ enum class ClusterCondition {
   kCopiesTogether,
   kUsersDiffer,
   kSettingsDiffer,
+  kModulesDiffer,
   kClockSkew,
   kCertificateExpiring,
   kVersionsMixed,

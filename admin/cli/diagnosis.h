@@ -21,13 +21,14 @@ struct MemberAnswers {
   absl::StatusOr<wire::ClusterStatus> status = absl::UnavailableError("it was not asked");
   std::optional<wire::SettingsReply> settings = {};
   ProbeResult probe = {};
+  std::optional<wire::ModulesReply> modules = {};
 };
 using Survey = std::map<std::string, MemberAnswers>;  // By the member's id.
 
 // Changes the findings of `status`:
 // - Adds the faults that a member reports about itself, and requests that failed.
 // - Withdraws every command that could discard the keys of a node that still runs.
-// - Adds differences between the members' users and settings.
+// - Adds differences between the members' users, settings and modules.
 void Diagnose(const Survey& survey, wire::ClusterStatus* status);
 
 bool HasErrorAbout(const wire::ClusterStatus& status, const std::string& id);

@@ -20,6 +20,7 @@ using State = ClusterCondition;
 void ProtectRunningMembers(const Survey& survey, wire::ClusterStatus* status);
 void CompareUsers(const Survey& survey, wire::ClusterStatus* status);
 void CompareDirectives(const Survey& survey, wire::ClusterStatus* status);
+void CompareModules(const Survey& survey, wire::ClusterStatus* status);
 
 // `about` may be null.
 void Add(const Finding& finding, const wire::Node* about, wire::ClusterStatus* status);

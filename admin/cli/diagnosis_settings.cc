@@ -1,4 +1,4 @@
-// Findings about users and directives that differ between members.
+// Findings about users, directives and modules that differ between members.
 #include <algorithm>
 #include <cstdint>
 #include <map>
@@ -157,6 +157,38 @@ void CompareDirectives(const Survey& survey, wire::ClusterStatus* status) {
         primary == nullptr ? nullptr : SettingsOf(survey, *primary);
     if (own == nullptr || wanted == nullptr) continue;
     CompareWithPrimary(node, DirectivesOf(*own), *primary, DirectivesOf(*wanted), status);
+  }
+}
+
+// Slots and roles move between all members that hold data, so all of them are compared.
+void CompareModules(const Survey& survey, wire::ClusterStatus* status) {
+  Holders all;
+  std::map<std::string, std::map<int64_t, Holders>> modules;
+  for (const wire::Node& node : status->nodes()) {
+    if (node.role() == "arbiter" || OwnStatus(survey, node) == nullptr) continue;
+    const std::optional<wire::ModulesReply>& reply = survey.at(node.id()).modules;
+    if (!reply.has_value()) continue;
+    all.push_back(&node);
+    for (const wire::Module& module : reply->modules()) {
+      modules[module.name()][module.version()].push_back(&node);
+    }
+  }
+  for (const auto& [name, versions] : modules) {
+    Holders missing = all;
+    for (const auto& [version, holders] : versions) missing = Without(missing, holders);
+    if (missing.empty() && versions.size() == 1) continue;
+    const std::string difference =
+        missing.empty() ? StrCat("is older on ", AddressList(versions.begin()->second), " than on ",
+                                 AddressList(versions.rbegin()->second))
+                        : StrCat("is missing on ", AddressList(missing));
+    Add({.severity = Severity::kWarning,
+         .state = State::kModulesDiffer,
+         .cause = StrCat("the module '", absl::CHexEscape(name), "' ", difference),
+         .consequence = "A replica stops at a command that it lacks, and a slot cannot move to a "
+                        "node that cannot load its values.",
+         .advice = "Load the same modules on every node. To see them",
+         .command = StrCat("slotmesh modules --node ", ShellWord(AddressText(*all.front())))},
+        nullptr, status);
   }
 }
 

@@ -220,6 +220,23 @@ TEST_F(DiagnosisTest, UserFindingsAreBoundedAndPrintable) {
   EXPECT_EQ(status_.findings(0).SerializeAsString().find("\x1b["), std::string::npos);
 }
 
+TEST_F(DiagnosisTest, AModuleThatIsMissingOrOlderSomewhereIsAWarning) {
+  const auto load = [this](int number, int version) {
+    wire::Module& module = *member(number).modules.emplace().add_modules();
+    module.set_name("graph");
+    module.set_version(version);
+  };
+  for (int number = 1; number <= 5; ++number) load(number, 2);
+  EXPECT_THAT(Brief(), IsEmpty()) << "a member that has not answered is not blamed";
+  member(6).modules.emplace();
+  EXPECT_THAT(Brief(), ElementsAre("modules-differ: slotmesh modules --node 127.0.0.1:7000"));
+  EXPECT_EQ(First().text(), "the module 'graph' is missing on 127.0.0.1:7005");
+  load(6, 1);
+  EXPECT_THAT(First().text(), HasSubstr("is older on 127.0.0.1:7005 than on"));
+  load(6, 2);
+  EXPECT_THAT(Brief(), IsEmpty());
+}
+
 TEST_F(DiagnosisTest, AReplicaIsComparedWithItsOwnPrimary) {
   for (int number = 1; number <= 6; ++number) {
     Configure(number, "appendonly", number == 5 || number % 3 == 0 ? "no" : "yes");

@@ -12,6 +12,7 @@
 #include "admin/cli/choose.h"
 #include "admin/cli/commands.h"
 #include "admin/cli/members.h"
+#include "admin/cli/module_report.h"
 #include "admin/cli/render.h"
 #include "admin/cli/rolling_restart.h"
 
@@ -212,6 +213,18 @@ struct FailoverArguments {
   bool step_down = false;  // Does nothing if the member is a replica.
 };
 
+// One line for each module in which the shard's members differ.
+std::string ModuleWarnings(wire::ClusterStatus status, const std::string& shard, Members& members) {
+  auto& nodes = *status.mutable_nodes();
+  const auto is_outside = [&](const wire::Node& node) { return node.shard() != shard; };
+  nodes.erase(std::remove_if(nodes.begin(), nodes.end(), is_outside), nodes.end());
+  auto answers = members.AskAll<wire::ModulesReply>(status, wire::ModulesRequest());
+  std::erase_if(answers, [](const Members::MemberModules& one) { return !one.reply.ok(); });
+  std::string text;
+  for (const std::string& warning : ReportOf(answers).warnings) text += warning + "\n";
+  return text;
+}
+
 int Failover(const Invocation& cli, const FailoverArguments& args) {
   const auto session = cli.Connect();
   if (!session.ok()) return cli.Fail(session.status());
@@ -243,6 +256,7 @@ int Failover(const Invocation& cli, const FailoverArguments& args) {
                                    ", repeating this command reverses that.\n"));
   }
   Members members(*session->auth);
+  cli.ForText().out(ModuleWarnings(*status, next->shard(), members));
   wire::FailoverRequest request;
   request.set_force(args.force);
   request.set_accept_data_loss(args.accept_data_loss);

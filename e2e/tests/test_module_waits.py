@@ -10,7 +10,7 @@ from harness.resp import Connection
 from harness.single_port import SinglePortCluster
 from harness.slot_moves import await_move, begin_move, migrations
 from harness.slots import hash_slot
-from harness.suite import E2eTest, slotmesh_only
+from harness.suite import E2eTest, cases, expand_cases, slotmesh_only
 from harness.synced_shard import form_shard
 from harness.waits import wait_until
 
@@ -158,3 +158,44 @@ class BlockedClientsTest(ShardAndSpareTest):
         self.primary.call("later.go")
         self.assertEqual(reader.read(), b"v")
         self.assertEqual(writer.call("PING"), "PONG")
+
+
+@slotmesh_only("the peers skip what they cannot run")
+@expand_cases
+class MissingModuleTest(ShardAndSpareTest):
+    def test_a_replica_stops_at_a_command_that_it_lacks_until_the_module_is_loaded(self) -> None:
+        for node in (self.primary, self.spare):
+            node.call("MODULE", "LOAD", module("later"))
+        writer = self.connect(self.primary)
+        writer.pipeline([("SET", "{k}before", 1), ("WAIT", 1, 0)])
+        writer.pipeline([("MULTI",), ("INCR", "{k}n"), ("later.put", "k", 1), ("EXEC",)])
+        writer.call("later.put", "{k}alone", 1)
+        wait_until(lambda: self.primary.info()["in_sync_copies"] == "1", 10, "it is not in sync")
+        self.assertEqual(writer.call("WAIT", 1, 1), 0)
+        self.assertEqual(self.replica.call("KEYS", "*"), [b"{k}before"])
+        finding = self.findings()["modules-differ"]
+        self.assertIn(f"'later' is missing on {self.replica.address}", finding)
+        self.replica.call("MODULE", "LOAD", module("later"))
+        self.assertEqual(writer.call("WAIT", 1, 0), 1)
+        self.assertEqual(self.primary.info("stats")["sync_full"], "1")
+        self.replica.call("MODULE", "LOAD", module("gets"))
+        said = self.cluster.slotmesh("failover", self.replica.address)
+        self.assertIn(f"gets is not loaded on {self.primary.address}", said)
+        self.assertEqual(self.replica.call("MGET", "k", "{k}n", "{k}alone"), [b"1"] * 3)
+
+    @cases("restore", "move")
+    def test_a_replica_is_not_in_sync_if_it_cannot_load_the_value_of_a(self, way: str) -> None:
+        for node in (self.primary, self.spare):
+            node.call("MODULE", "LOAD", module("recorder"))
+        slot = hash_slot("k")
+        begin_move(slot, self.primary, self.spare)
+        self.assertEqual(await_move(self.primary)["state"], "success")
+        self.cluster.wait_healthy()
+        self.spare.call("recorder.set", "k")
+        if way == "move":
+            begin_move(slot, self.spare, self.primary)
+        else:
+            self.primary.call("RESTORE", "other", 0, self.spare.call("DUMP", "k"))
+        wait_until(lambda: self.primary.info()["in_sync_copies"] == "1", 10, "it is not in sync")
+        self.replica.call("MODULE", "LOAD", module("recorder"))
+        wait_until(lambda: self.replica.call("DBSIZE") == 1, 30, "the replica has the value")

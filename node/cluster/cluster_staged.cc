@@ -2,6 +2,7 @@
 // node's shard, or from it (migration/slot_journal.h). Nobody else may say it.
 #include "node/cluster/cluster_family.h"
 #include "node/cluster/migration/staged_command.h"
+#include "node/resp/errors.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node::cluster_commands {
@@ -18,6 +19,10 @@ void Staged(CommandContext& ctx, Args args) {
   ctx.MarkChanged();
   const absl::Status status = RunStagedCommand(args, *family.staged);
   if (!status.ok()) return ctx.reply().Error(ToStd(status.message()));
+  // A replica that cannot load the values, as without their module, must not confirm the move.
+  if (ctx.origin() == RequestOrigin::kReplication && HasBrokenData(args, *family.staged)) {
+    return ctx.reply().Error(errors::kBadDataFormat);
+  }
   ctx.reply().Ok();
 }
 

@@ -9,6 +9,7 @@
 #include "absl/strings/str_split.h"
 #include "node/command/server_observer.h"
 #include "node/replication/history.h"
+#include "node/resp/errors.h"
 #include "node/resp/numbers.h"
 #include "node/resp/request_text.h"
 #include "node/stats/time_units.h"
@@ -137,7 +138,7 @@ void PrimaryLink::SendHandshake() {
 
 void PrimaryLink::SendSync() {
   step_ = Step::kSync;
-  const std::optional<Place> place = env_.owner.WhereToGoOn();
+  const std::optional<Place> place = needs_copy_ ? std::nullopt : env_.owner.WhereToGoOn();
   const std::string history = place.has_value() ? place->history : "?";
   const std::string next = place.has_value() ? StrCat(place->offset + 1) : "-1";
   env_.log.Notice(
@@ -296,6 +297,7 @@ void PrimaryLink::OnLoaded(const absl::StatusOr<int>& database) {
   }
   // The connection may have ended meanwhile; the copy is good all the same.
   client_.database = *database;
+  needs_copy_ = false;
   if (state_ != State::kLoading) return;
   env_.log.Notice("PRIMARY <-> REPLICA sync: Finished with success");
   GoOnline();
@@ -313,7 +315,7 @@ void PrimaryLink::GoOnline() {
 }
 
 void PrimaryLink::SendAck() {
-  if (!connected() || old_style_) return;
+  if (!connected() || old_style_ || needs_copy_) return;
   next_ack_ms_ = env_.engine.now_ms + kMillisPerSecond;
   const std::string offset = StrCat(env_.owner.offset());
   if (env_.engine.config.appendonly) {
@@ -366,7 +368,12 @@ void PrimaryLink::Read(std::string_view bytes) {
   reading_ = true;
   const absl::Status status = reader_.Read(bytes);
   reading_ = false;
+  if (absl::IsUnimplemented(status)) {
+    stopped_at_commands_ = env_.engine.registry.version();
+    return Drop(StrCat(ToStd(status.message()), ". Replication resumes when a module is loaded"));
+  }
   if (!status.ok()) return Drop(ToStd(status.message()));
+  if (needs_copy_) return Drop("this replica could not load a value, and needs a full copy");
   if (close_) Drop("closed by CLIENT KILL");
 }
 
@@ -374,6 +381,8 @@ void PrimaryLink::OnError(std::string_view command, std::string_view error) {
   const std::string after = StrCat(" after processing the command '", command, "'");
   env_.log.Warning(StrCat("== CRITICAL == This replica is sending an error to its primary: '",
                           error, "'", after));
+  // Other errors are harmless if the command has failed on the primary too.
+  if (error == errors::kBadDataFormat && env_.engine.role->in_cluster()) needs_copy_ = true;
   const Config& config = env_.engine.config;
   // One that clients write to differs from its primary anyway.
   if (!config.replica_read_only) return;
@@ -408,7 +417,7 @@ void PrimaryLink::Tick() {
   if (env_.engine.loading.active && receiver_ == nullptr) return KeepAlive();
   if (close_) Drop("closed by CLIENT KILL");
   if (state_ == State::kConnect) {
-    if (now >= next_try_ms_) Connect();
+    if (now >= next_try_ms_ && stopped_at_commands_ != env_.engine.registry.version()) Connect();
     return;
   }
   if (now - last_input_ms_ > env_.engine.config.repl_timeout * kMillisPerSecond) {

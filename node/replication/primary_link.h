@@ -181,6 +181,11 @@ class PrimaryLink : private PeerConnection::Listener, private ClientHost {
   bool old_style_ = false;
   bool makes_way_ = false;  // At the next PSYNC.
   bool made_way_ = false;   // At the last one, whose answer is to come.
+  // Registry::version() when the stream had a command that this node lacks. The link stays down
+  // until the version changes, and then resumes at that command.
+  std::optional<uint64_t> stopped_at_commands_;
+  // The stream had a value that this node could not load, so the link acknowledges nothing more.
+  bool needs_copy_ = false;
   bool reading_ = false;
   bool close_ = false;  // Once the bytes that are being read are done.
   std::unique_ptr<CopyReceiver> receiver_;

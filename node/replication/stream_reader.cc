@@ -31,19 +31,30 @@ bool StreamReader::Writes(Args words) const {
   return command != nullptr && Has(command->flags(), Flag::kWrite);
 }
 
-void StreamReader::Run(Args words) {
+// A server alone skips such a command, as Redis does. A cluster counts on its replicas.
+bool StreamReader::Lacks(Args words) const {
+  if (!engine_.role->in_cluster()) return false;
+  const Command* command = engine_.registry.ResolveOriginal(words);
+  if (command == nullptr) return true;
+  return Has(command->flags(), Flag::kModule) && !command->subcommands().empty() &&
+         words.size() > 1;
+}
+
+bool StreamReader::Run(Args words) {
   if (!engine_.disk_refusal.empty() && Writes(words)) [[unlikely]]
     handlers_.on_unsaved();
   if (handlers_.slot_commands != nullptr) {
     const absl::StatusOr<bool> taken = handlers_.slot_commands->Take(words);
-    if (!taken.ok()) return handlers_.on_error(words[0], ToStd(taken.status().message()));
-    if (*taken) return;
+    if (!taken.ok()) handlers_.on_error(words[0], ToStd(taken.status().message()));
+    if (!taken.ok() || *taken) return true;
   }
   dispatcher_.Execute(client_, words, RequestOrigin::kReplication);
-  if (client_.output.empty()) return;
+  if (client_.output.empty()) return true;
   const std::string_view error = ErrorIn(client_.output);
-  if (!error.empty()) handlers_.on_error(words[0], error);
+  const bool lacks = !error.empty() && Lacks(words);
+  if (!error.empty() && !lacks) handlers_.on_error(words[0], error);
   client_.output.Clear();
+  return !lacks;
 }
 
 void StreamReader::RunTransaction() {
@@ -61,15 +72,17 @@ void StreamReader::HandOn(size_t position) {
   handed_on_ = position;
 }
 
-void StreamReader::Take(const std::vector<std::string_view>& words) {
-  if (in_transaction_) {
-    if (EqualsIgnoreCase(words[0], "exec")) return RunTransaction();
-    transaction_.emplace_back(words);
-  } else if (EqualsIgnoreCase(words[0], "multi")) {
-    in_transaction_ = true;
-  } else {
-    Run(words);
+bool StreamReader::Take(const std::vector<std::string_view>& words) {
+  if (!in_transaction_) {
+    in_transaction_ = EqualsIgnoreCase(words[0], "multi");
+    return in_transaction_ || Run(words);
   }
+  if (EqualsIgnoreCase(words[0], "exec")) {
+    RunTransaction();
+    return true;
+  }
+  transaction_.emplace_back(words);
+  return !Lacks(words);
 }
 
 absl::Status StreamReader::Read(std::string_view bytes) {
@@ -95,8 +108,11 @@ absl::Status StreamReader::Read(std::string_view bytes) {
     if (!in_transaction_ && IsGetAck(words)) {
       HandOn(applied);
       handlers_.on_get_ack();
-    } else {
-      Take(words);
+    } else if (!Take(words)) {
+      constexpr size_t kShownBytesMax = 64;
+      status = absl::UnimplementedError(
+          StrCat("this replica lacks the command '", words[0].substr(0, kShownBytesMax), "'"));
+      break;
     }
     parsed_ = commands.position();
     if (!in_transaction_) applied = parsed_;

@@ -39,7 +39,8 @@ class StreamReader {
       : engine_(engine), dispatcher_(dispatcher), client_(client), handlers_(std::move(handlers)) {}
 
   // DATA_LOSS if that is no stream, or if it selects a whole database that this server cannot hold.
-  // Nothing after that place was carried out.
+  // In a cluster, UNIMPLEMENTED at a command that this node lacks.
+  // Nothing from that place on was carried out, nor the transaction around it.
   // While clients are paused it is kept and nothing carried out.
   absl::Status Read(std::string_view bytes);
   // The connection is over: what has not taken effect is forgotten.
@@ -48,9 +49,11 @@ class StreamReader {
   size_t pending_bytes() const { return pending_.size(); }
 
  private:
-  void Take(const std::vector<std::string_view>& words);
+  // These two return false if the reader must stop at the command, because Lacks() it.
+  bool Take(const std::vector<std::string_view>& words);
+  bool Run(Args words);
+  bool Lacks(Args words) const;
   bool Writes(Args words) const;
-  void Run(Args words);
   void RunTransaction();
   // Hands on the stream's bytes of [handed_on_, position).
   void HandOn(size_t position);

@@ -48,4 +48,10 @@ absl::Status RunStagedCommand(Args words, StagedMoves& staged) {
   return absl::OkStatus();
 }
 
+bool HasBrokenData(Args words, const StagedMoves& staged) {
+  const std::optional<slots::PlanId> plan = slots::PlanId::FromHex(words[2]);
+  const auto found = plan.has_value() ? staged.moves().find(*plan) : staged.moves().end();
+  return found != staged.moves().end() && found->second.state.phase() == StagedPhase::kBroken;
+}
+
 }  // namespace slotmesh::node

@@ -11,6 +11,8 @@ namespace slotmesh::node {
 // Carries the command out on `staged`. An error's message is ready for the reply. REQUIRES: at
 // least four words.
 absl::Status RunStagedCommand(Args words, StagedMoves& staged);
+// True if the move that the command names has had data that could not be staged.
+bool HasBrokenData(Args words, const StagedMoves& staged);
 
 }  // namespace slotmesh::node
 
