@@ -210,6 +210,7 @@ cc_library(
         "check.cc",
         "check_ledger.cc",
         "check_members.cc",
+        "check_modules.cc",
         "check_parts.h",
         "check_peers.cc",
         "check_placement.cc",

@@ -35,6 +35,8 @@ bool CheckOwnIdentity(const ClusterView& view, Findings* out);
 void CheckPeers(const ClusterView& view, Findings* out);
 // Reports shards whose copies all share a host or a zone.
 void CheckPlacement(const ClusterView& view, Findings* out);
+// Reports modules that may show one user the whole databases of another.
+void CheckModules(const ClusterView& view, Findings* out);
 
 bool IsOnline(const ClusterView& view, const slots::NodeId& id);
 // True if the member is online and reports the symptom.

@@ -55,6 +55,7 @@ constexpr ConditionName kConditionNames[] = {
     {ClusterCondition::kUsersDiffer, "users-differ"},
     {ClusterCondition::kSettingsDiffer, "settings-differ"},
     {ClusterCondition::kModulesDiffer, "modules-differ"},
+    {ClusterCondition::kDatabasesExposed, "databases-exposed"},
     {ClusterCondition::kClockSkew, "clock-skew"},
     {ClusterCondition::kCertificateExpiring, "certificate-expiring"},
     {ClusterCondition::kVersionsMixed, "versions-mixed"},

@@ -53,6 +53,7 @@ enum class ClusterCondition {
   kUsersDiffer,
   kSettingsDiffer,
   kModulesDiffer,
+  kDatabasesExposed,
   kClockSkew,
   kCertificateExpiring,
   kVersionsMixed,

@@ -48,6 +48,8 @@ enum class Symptom : uint8_t {
   kRdbGone = 24,           // The RDB file that the node would load at a restart no longer exists.
   kClusterFilesGone = 25,  // The node's record or its ledger folder no longer exists.
   kDatabaseFull = 26,      // Writes to a whole database get OOM because of its own limit.
+  // No fault by itself: a module subscribes to keyspace notifications.
+  kModuleFollowsKeys = 27,
 };
 
 // The progress of a slot move, as its source knows it.

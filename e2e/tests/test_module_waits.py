@@ -1,6 +1,7 @@
 """Commands that modules finish later, and members that lack a module, in a cluster."""
 
 import json
+import os
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
@@ -199,3 +200,23 @@ class MissingModuleTest(ShardAndSpareTest):
         wait_until(lambda: self.primary.info()["in_sync_copies"] == "1", 10, "it is not in sync")
         self.replica.call("MODULE", "LOAD", module("recorder"))
         wait_until(lambda: self.replica.call("DBSIZE") == 1, 30, "the replica has the value")
+
+
+@slotmesh_only("its whole databases and its bus")
+class ClusterWideTest(ShardAndSpareTest):
+    options = {"loadmodule": module("moves")}
+
+    def test_check_warns_if_a_module_follows_the_keys_of_separate_users(self) -> None:
+        self.cluster.create_database(1, self.primary)
+        self.assertNotIn("databases-exposed", self.findings())
+        for node in self.cluster.nodes:
+            node.call("ACL", "SETUSER", "shop", "on", "nopass")
+        self.cluster.create_database(0, self.primary, "--user", "shop")
+        wait_until(lambda: "databases-exposed" in self.findings(), 10, "check warns")
+
+    def test_the_flush_event_of_a_whole_database_has_that_database_selected(self) -> None:
+        self.primary.call("MODULE", "LOAD", module("recorder"))
+        self.cluster.create_database(1, self.primary)
+        self.primary.call_single("FLUSHDB", "SYNC", database=1)
+        with open(os.path.join(self.primary.folder, "events.log"), encoding="ascii") as log:
+            self.assertIn("flush start of 16384 | db=16384", log.read())

@@ -19,6 +19,7 @@ namespace {
 using admin::HealthReport;
 using admin::Symptom;
 
+constexpr auto kAnyNotification = static_cast<NotifyFlag>(UINT32_MAX);
 constexpr uint64_t kNearlyFullPercent = 90;
 // Node timeouts without progress after which a slot move or a full copy counts as stalled.
 constexpr int64_t kStalledTimeouts = 3;
@@ -141,6 +142,7 @@ HealthReport GatherOwnHealth(const HealthSources& sources) {
   AddReplication(sources, &report);
   AddMoves(sources, &report);
   AddScript(engine, &report);
+  report.Set(Symptom::kModuleFollowsKeys, engine.notifier.modules_hear(kAnyNotification));
   // The picture of a busy engine is out of date.
   if (engine.script == nullptr) AddLedger(sources.state, &report);
   return report;
