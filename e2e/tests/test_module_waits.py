@@ -220,3 +220,9 @@ class ClusterWideTest(ShardAndSpareTest):
         self.primary.call_single("FLUSHDB", "SYNC", database=1)
         with open(os.path.join(self.primary.folder, "events.log"), encoding="ascii") as log:
             self.assertIn("flush start of 16384 | db=16384", log.read())
+
+    def test_large_messages_and_bursts_arrive_in_order(self) -> None:
+        receiver = self.spare.node_id()
+        for count, size in ((1, 9_000_000), (30_000, 1000)):
+            self.assertEqual(self.primary.call("moves.flood", receiver, count, size), 0)
+        wait_until(lambda: self.spare.call("moves.flooded") == [30_001, 39_000_000], 20, "arrived")

@@ -5,6 +5,8 @@
  *   moves.hold, moves.go   postpones and resumes the notifications of keys that have left
  *   moves.ahead text       takes a note; the source sends this to the target ahead of the keys
  *   moves.send node text   the module on that node takes a note
+ *   moves.flood node count size   sends so many messages, and replies how many were refused
+ *   moves.flooded          the number and the bytes of such messages that arrived in order
  *   moves.notes
  */
 #include "modules/testing/helpers.h"
@@ -67,12 +69,42 @@ static int Send(RedisModuleCtx* ctx, RedisModuleString** argv, int argc) {
       ctx, RedisModule_SendClusterMessage(ctx, Text(argv[1]), 1, text, (uint32_t)strlen(text)));
 }
 
+static long long flood_count;
+static long long flood_bytes;
+
+static void OnFlood(RedisModuleCtx* ctx, const char* sender, uint8_t type,
+                    const unsigned char* bytes, uint32_t size) {
+  if (bytes[0] != (unsigned char)flood_count || bytes[size - 1] != bytes[0]) return;
+  ++flood_count;
+  flood_bytes += size;
+}
+
+static int Flood(RedisModuleCtx* ctx, RedisModuleString** argv, int argc) {
+  static long long sent;
+  if (argc != 4 || Number(argv[3]) < 1) return RedisModule_WrongArity(ctx);
+  const uint32_t size = (uint32_t)Number(argv[3]);
+  char* bytes = RedisModule_PoolAlloc(ctx, size);
+  long long refused = 0;
+  for (long long left = Number(argv[2]); left > 0; --left) {
+    memset(bytes, (unsigned char)sent++, size);
+    refused += RedisModule_SendClusterMessage(ctx, Text(argv[1]), 2, bytes, size);
+  }
+  return RedisModule_ReplyWithLongLong(ctx, refused);
+}
+
+static int Flooded(RedisModuleCtx* ctx, RedisModuleString** argv, int argc) {
+  RedisModule_ReplyWithArray(ctx, 2);
+  RedisModule_ReplyWithLongLong(ctx, flood_count);
+  return RedisModule_ReplyWithLongLong(ctx, flood_bytes);
+}
+
 SLOTMESH_MODULE_ENTRY int RedisModule_OnLoad(RedisModuleCtx* ctx, RedisModuleString** argv,
                                              int argc) {
   static const CommandRow kCommands[] = {
       {"moves.ranges", Ranges, "", 0},  {"moves.access", Access, "", 0},
       {"moves.hold", Hold, "", 0},      {"moves.go", Go, "", 0},
       {"moves.ahead", Ahead, "", 0},    {"moves.send", Send, "", 0},
+      {"moves.flood", Flood, "", 0},    {"moves.flooded", Flooded, "", 0},
       {"moves.notes", TakeNotes, "", 0}};
   const int failed =
       RedisModule_Init(ctx, "moves", 1, REDISMODULE_APIVER_1) ||
@@ -80,5 +112,6 @@ SLOTMESH_MODULE_ENTRY int RedisModule_OnLoad(RedisModuleCtx* ctx, RedisModuleStr
       RedisModule_SubscribeToKeyspaceEvents(ctx, REDISMODULE_NOTIFY_KEY_TRIMMED, OnTrimmed);
   if (failed) return REDISMODULE_ERR;
   RedisModule_RegisterClusterMessageReceiver(ctx, 1, OnMessage);
+  RedisModule_RegisterClusterMessageReceiver(ctx, 2, OnFlood);
   return CreateCommands(ctx, kCommands, COUNT_OF(kCommands));
 }

@@ -223,8 +223,9 @@ void ClusterNode::StartShard() {
 void ClusterNode::StartRelay() {
   RelayNetwork& network = *this;
   module_view_ = std::make_unique<ModuleCluster>(
-      *state_, env_.engine, env_.settings,
-      [this](const slots::NodeId& to, std::string frame) { return Send(to, std::move(frame)); });
+      *state_, env_.engine, env_.settings, [this](const slots::NodeId& to, std::string frame) {
+        return driver_->SendPubSub(to, std::move(frame));
+      });
   members_ = std::make_unique<MemberNetwork>(network, *state_, env_.engine);
   all_nodes_ = std::make_unique<all_nodes::Exchange>(*members_, driver_->boot());
   env_.engine.all_nodes = all_nodes_.get();
@@ -243,6 +244,7 @@ void ClusterNode::StartRelay() {
            [this](const slots::NodeId& peer) {
              relay_->OnLost(peer);
              all_nodes_->OnLost(peer);
+             module_view_->messages().OnLost(peer);
              if (scripts_ != nullptr) scripts_->OnLost(peer);
            }});
 }
@@ -377,6 +379,7 @@ void ClusterNode::RunMigrations() {
   state_->EndWaitForLease();
   state_->RunLater();
   single_->Tick();
+  module_view_->messages().Tick();
   if (migrations_->active()) {
     env_.dispatcher.BeginTurn();
     migrations_->Tick();

@@ -62,7 +62,8 @@ bool ModuleCluster::Send(std::string_view node_id, std::string message) {
   const std::optional<slots::NodeId> id = slots::NodeId::FromHex(node_id);
   if (!id.has_value() || state_.map().FindNode(*id) == nullptr) return false;
   if (*id == state_.self_id()) return false;
-  if (!send_(*id, std::string(1, kFrame) + message)) return false;
+  const PeerHealth* const peer = state_.FindPeer(*id);
+  if (!messages_.Send(*id, peer == nullptr ? 0 : peer->protocol, message)) return false;
   Count(message, engine_.stats.module_sent);
   return true;
 }
@@ -72,11 +73,11 @@ void ModuleCluster::AllowFailover(bool allow) {
 }
 
 bool ModuleCluster::OnFrame(const slots::NodeId& from, std::string_view frame) {
-  if (frame.empty() || frame[0] != kFrame) return false;
-  Count(frame.substr(1), engine_.stats.module_received);
-  // Who has left the cluster has nothing to say.
-  if (receive_ && state_.map().FindNode(from) != nullptr) receive_(from.ToHex(), frame.substr(1));
-  return true;
+  return messages_.OnFrame(from, frame, [&](std::string_view message) {
+    Count(message, engine_.stats.module_received);
+    // Who has left the cluster has nothing to say.
+    if (receive_ && state_.map().FindNode(from) != nullptr) receive_(from.ToHex(), message);
+  });
 }
 
 }  // namespace slotmesh::node

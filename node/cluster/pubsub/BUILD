@@ -28,6 +28,28 @@ cc_library(
     ],
 )
 
+cc_library(
+    name = "module_messages",
+    srcs = ["module_messages.cc"],
+    hdrs = ["module_messages.h"],
+    deps = [
+        "//gossip/bus:transport",
+        "//node/cluster:little_endian",
+        "//slots:ids",
+        "@absl",
+    ],
+)
+
+cc_test(
+    name = "module_messages_test",
+    size = "small",
+    srcs = ["module_messages_test.cc"],
+    deps = [
+        ":module_messages",
+        "@gtest",
+    ],
+)
+
 cc_test(
     name = "relay_test",
     size = "small",

@@ -9,7 +9,7 @@ namespace {
 constexpr char kMessage = 1;
 constexpr char kInterest = 2;
 constexpr char kChange = 3;
-constexpr char kEvent = 6;  // Modules use 4, scripts 5, and AllNodes 7 and 8.
+constexpr char kEvent = 6;  // Modules use 4 and 9, scripts 5, and AllNodes 7 and 8.
 constexpr size_t kHashBytes = 8;
 
 void AppendHashes(std::string* out, const std::vector<uint64_t>& hashes) {
