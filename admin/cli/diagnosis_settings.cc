@@ -184,8 +184,9 @@ void CompareModules(const Survey& survey, wire::ClusterStatus* status) {
     Add({.severity = Severity::kWarning,
          .state = State::kModulesDiffer,
          .cause = StrCat("the module '", absl::CHexEscape(name), "' ", difference),
-         .consequence = "A replica stops at a command that it lacks, and a slot cannot move to a "
-                        "node that cannot load its values.",
+         .consequence =
+             "A replica without the module lacks its writes, and a slot cannot move to a "
+             "node that cannot load its values.",
          .advice = "Load the same modules on every node. To see them",
          .command = StrCat("slotmesh modules --node ", ShellWord(AddressText(*all.front())))},
         nullptr, status);

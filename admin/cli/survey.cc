@@ -45,9 +45,9 @@ struct Surveyor {
     if (answers->status.ok() && node.health() == "online") {
       auto settings = bus->Call<wire::SettingsReply>(wire::SettingsRequest());
       if (settings.ok()) answers->settings = *std::move(settings);
+      if (HasErrorAbout(*answers->status, node.id())) return;  // The rest would only wait.
       auto modules = bus->Call<wire::ModulesReply>(wire::ModulesRequest());
       if (modules.ok()) answers->modules = *std::move(modules);
-      if (HasErrorAbout(*answers->status, node.id())) return;  // A probe would only wait.
     }
     if (const std::optional<ProbeTarget> target = TargetOf(status, node)) {
       answers->probe = ProbeClientPort(open, *target);

@@ -161,9 +161,23 @@ class BlockedClientsTest(ShardAndSpareTest):
         self.assertEqual(writer.call("PING"), "PONG")
 
 
+@slotmesh_only("its diagnosis")
+class MissingModuleInAsyncModeTest(ShardAndSpareTest):
+    def test_a_replica_keeps_the_other_writes(self) -> None:
+        self.primary.call("MODULE", "LOAD", module("later"))
+        writer = self.connect(self.primary)
+        writer.call("later.put", "k", 1)
+        writer.call("SET", "{k}after", 1)
+        self.assertEqual(writer.call("WAIT", 1, 0), 1)
+        self.assertEqual(self.replica.call("KEYS", "*"), [b"{k}after"])
+        self.assertIn("modules-differ", self.findings())
+
+
 @slotmesh_only("the peers skip what they cannot run")
 @expand_cases
 class MissingModuleTest(ShardAndSpareTest):
+    options = {"write-safety": "synced", "min-in-sync": 1}
+
     def test_a_replica_stops_at_a_command_that_it_lacks_until_the_module_is_loaded(self) -> None:
         for node in (self.primary, self.spare):
             node.call("MODULE", "LOAD", module("later"))

@@ -382,7 +382,7 @@ void PrimaryLink::OnError(std::string_view command, std::string_view error) {
   env_.log.Warning(StrCat("== CRITICAL == This replica is sending an error to its primary: '",
                           error, "'", after));
   // Other errors are harmless if the command has failed on the primary too.
-  if (error == errors::kBadDataFormat && env_.engine.role->in_cluster()) needs_copy_ = true;
+  if (error == errors::kBadDataFormat && !reader_.MaySkipWrites()) needs_copy_ = true;
   const Config& config = env_.engine.config;
   // One that clients write to differs from its primary anyway.
   if (!config.replica_read_only) return;

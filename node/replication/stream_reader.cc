@@ -31,9 +31,15 @@ bool StreamReader::Writes(Args words) const {
   return command != nullptr && Has(command->flags(), Flag::kWrite);
 }
 
-// A server alone skips such a command, as Redis does. A cluster counts on its replicas.
+// An async failover promotes a replica that has stopped, so stopping would lose the other writes
+// too.
+bool StreamReader::MaySkipWrites() const {
+  const bool configured = engine_.config.write_safety == WriteSafety::kSynced;
+  return !engine_.role->in_cluster() || !(configured || engine_.role->PromisesSyncedWrites());
+}
+
 bool StreamReader::Lacks(Args words) const {
-  if (!engine_.role->in_cluster()) return false;
+  if (MaySkipWrites()) return false;
   const Command* command = engine_.registry.ResolveOriginal(words);
   if (command == nullptr) return true;
   return Has(command->flags(), Flag::kModule) && !command->subcommands().empty() &&

@@ -39,7 +39,7 @@ class StreamReader {
       : engine_(engine), dispatcher_(dispatcher), client_(client), handlers_(std::move(handlers)) {}
 
   // DATA_LOSS if that is no stream, or if it selects a whole database that this server cannot hold.
-  // In a cluster, UNIMPLEMENTED at a command that this node lacks.
+  // UNIMPLEMENTED at a command that this node lacks, unless MaySkipWrites().
   // Nothing from that place on was carried out, nor the transaction around it.
   // While clients are paused it is kept and nothing carried out.
   absl::Status Read(std::string_view bytes);
@@ -47,6 +47,8 @@ class StreamReader {
   void Reset();
   // Have come and are not handed on.
   size_t pending_bytes() const { return pending_.size(); }
+  // False in a synced shard, whose replicas must not acknowledge a write that they lack.
+  bool MaySkipWrites() const;
 
  private:
   // These two return false if the reader must stop at the command, because Lacks() it.
