@@ -36,6 +36,7 @@ cc_test(
         ":tls",
         "@absl",
         "@gtest",
+        "@openssl",
     ],
 )
 

@@ -17,6 +17,12 @@ std::string TakeReason() {
   return reason == nullptr ? "unknown error" : reason;
 }
 
+// SSL_get_error reports whatever is in the thread's error queue, which modules use too. Looking at
+// an empty queue is much cheaper than clearing it.
+void ForgetOthersErrors() {
+  if (ERR_peek_error() != 0) ERR_clear_error();
+}
+
 }  // namespace
 
 TlsSession::TlsSession(SSL_CTX* context, bool accepts)
@@ -28,6 +34,7 @@ TlsSession::TlsSession(SSL_CTX* context, bool accepts)
     SSL_set_accept_state(ssl_);
   } else {
     SSL_set_connect_state(ssl_);
+    ForgetOthersErrors();
     Follow(SSL_do_handshake(ssl_));
   }
 }
@@ -47,6 +54,7 @@ size_t TlsSession::Read(absl::Span<char> space) {
     return 0;
   }
   size_t bytes = 0;
+  ForgetOthersErrors();
   Follow(SSL_read_ex(ssl_, space.data(), space.size(), &bytes));
   drained_ = bytes == 0;
   return bytes;
@@ -61,12 +69,15 @@ bool TlsSession::Write(std::string_view bytes) {
   if (state_ != State::kOpen) return false;
   if (bytes.empty()) return true;
   size_t written = 0;
+  ForgetOthersErrors();
   Follow(SSL_write_ex(ssl_, bytes.data(), bytes.size(), &written));
   return written == bytes.size();
 }
 
 void TlsSession::Close() {
-  if (state_ == State::kOpen) Follow(SSL_shutdown(ssl_) < 0 ? 0 : 1);
+  if (state_ != State::kOpen) return;
+  ForgetOthersErrors();
+  Follow(SSL_shutdown(ssl_) < 0 ? 0 : 1);
 }
 
 // `result` is positive after a success.

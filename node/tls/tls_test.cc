@@ -3,6 +3,7 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <openssl/err.h>
 
 #include <cstdlib>
 #include <filesystem>
@@ -88,6 +89,27 @@ TEST_F(TlsTest, BothSidesReadWhatTheOtherWrote) {
   Carry(*client, *server);
   EXPECT_EQ(server->state(), State::kEnded);
   EXPECT_FALSE(server->Write("into the void"));
+}
+
+TEST_F(TlsTest, AnErrorThatAModuleLeftInOpenSslEndsNoSession) {
+  const auto leave_error = [] { ERR_raise(ERR_LIB_PEM, ERR_R_PASSED_INVALID_ARGUMENT); };
+  Tls tls;
+  ASSERT_TRUE(tls.Apply(Settings()).ok());
+  const auto server = tls.Accept();
+  leave_error();
+  const auto client = tls.Connect();
+  Carry(*client, *server);
+  leave_error();
+  std::string space(100, '\0');
+  EXPECT_EQ(server->Read(absl::MakeSpan(space)), 0u);
+  ASSERT_EQ(server->state(), State::kOpen) << server->error();
+  leave_error();
+  ASSERT_TRUE(client->Write("PING"));
+  EXPECT_EQ(Carry(*client, *server).to_server, "PING");
+  leave_error();
+  client->Close();
+  Carry(*client, *server);
+  EXPECT_EQ(server->state(), State::kEnded);
 }
 
 TEST_F(TlsTest, HalfARecordIsNothingToRead) {
