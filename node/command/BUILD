@@ -269,6 +269,8 @@ cc_library(
         "keyspace_events.cc",
         "keyspace_listener.cc",
         "memory_limit.cc",
+        "module_hint.cc",
+        "module_hint.h",
         "named_database.cc",
         "refusal_wording.cc",
         "request_checks.cc",

@@ -3,6 +3,7 @@
 #include <string_view>
 
 #include "node/command/module_call.h"
+#include "node/command/module_hint.h"
 #include "node/command/script_errors.h"
 #include "node/resp/errors.h"
 #include "slots/strings.h"
@@ -22,17 +23,19 @@ std::string Plain(const Refusal& refusal) {
 
 std::string ForClient(const Request& request, const Refusal& refusal) {
   // A client that has not logged in must not learn which commands exist.
-  const auto after_login = [&](const Command* command) {
+  const auto after_login = [&](const Command* command, const std::string& text) {
     const bool hidden = NeedsLogin(request.engine, request.client, command);
-    return hidden ? std::string(errors::kNoAuth) : refusal.text;
+    return hidden ? std::string(errors::kNoAuth) : text;
   };
   switch (refusal.code) {
     case Code::kUnknownCommand:
+      return after_login(nullptr,
+                         WithModuleHint(refusal.text, request.args[0], request.engine.registry));
     case Code::kUnknownSubcommand:
-      return after_login(nullptr);
+      return after_login(nullptr, refusal.text);
     case Code::kMissingSubcommand:
     case Code::kWrongArity:
-      return after_login(request.command);
+      return after_login(request.command, refusal.text);
     default:
       return Plain(refusal);
   }
@@ -63,7 +66,8 @@ std::string ForQueuedCommand(const Refusal& refusal) {
 std::string ForScript(const Request& request, const Refusal& refusal) {
   switch (refusal.code) {
     case Code::kUnknownCommand:
-      return std::string(errors::kScriptUnknownCommand);
+      return WithModuleHint(errors::kScriptUnknownCommand, request.args[0],
+                            request.engine.registry);
     case Code::kMissingSubcommand:
     case Code::kWrongArity:
       return std::string(errors::kScriptWrongArity);

@@ -112,6 +112,24 @@ TEST_F(RefusalsTest, ClientsMeetRoutingBeforeTheServersStateAndScriptsAfterIt) {
   EXPECT_EQ(RunInScript({"SET", "k", "v"}), "-MISCONF disk\r\n");
 }
 
+TEST_F(RefusalsTest, AnUnknownCommandOfAWellKnownModuleNamesThatModule) {
+  EXPECT_EQ(Run({"JSON.GET", "k"}),
+            "-ERR unknown command 'JSON.GET', with args beginning with: 'k' (this command needs "
+            "the module valkey-json or RedisJSON, which is not loaded)\r\n");
+  EXPECT_EQ(RunInScript({"ts.range", "k"}),
+            "-ERR Unknown command called from script (this command needs the module "
+            "RedisTimeSeries, which is not loaded)\r\n");
+  EXPECT_NE(Run({"FT._LIST"}).find("valkey-search or RediSearch"), std::string::npos);
+  EXPECT_NE(Run({"Bf.Exists"}).find("valkey-bloom or RedisBloom"), std::string::npos);
+  EXPECT_EQ(Run({"JSONGET"}), "-ERR unknown command 'JSONGET', with args beginning with: \r\n");
+}
+
+TEST_F(RefusalsTest, AnUnknownCommandOfALoadedModuleNamesNoModule) {
+  static constexpr CommandSpec kRows[] = {{.name = "json.get", .arity = Arity::AtLeast(2)}};
+  ASSERT_TRUE(engine_.engine().registry.AddFamily(kRows, nullptr).ok());
+  EXPECT_EQ(Run({"JSON.GOT"}), "-ERR unknown command 'JSON.GOT', with args beginning with: \r\n");
+}
+
 TEST_F(RefusalsTest, OnlyRedisModulesGetAnUnknownCommandWithoutItsEmptyArguments) {
   ModuleCall call;
   EXPECT_EQ(RunForModule({"nope"}, call),
