@@ -44,6 +44,7 @@ namespace slotmesh::modules {
 
 class CallbackWatch;
 class Defragmenter;
+class EngineLock;
 class KeyPool;
 class SharedFunctions;
 class TypeTable;
@@ -194,6 +195,9 @@ class Modules : public node::ModulesReport {
   TypeTable& types() { return *types_; }
   Defragmenter& defragmenter() { return *defragmenter_; }
   SharedFunctions& shared_functions() { return *shared_functions_; }
+  // From any thread. A lookup with part() would cost as much as taking the lock.
+  EngineLock& engine_lock() const { return *engine_lock_; }
+  void set_engine_lock(EngineLock* lock) { engine_lock_ = lock; }
 
   // Rises with whatever a module's call may have done to the keyspace: what a module's key knew of
   // its entry is then looked up again.
@@ -242,6 +246,7 @@ class Modules : public node::ModulesReport {
   TypeTable* types_ = nullptr;            // Among parts_.
   Defragmenter* defragmenter_ = nullptr;  // Too, as those below.
   SharedFunctions* shared_functions_ = nullptr;
+  EngineLock* engine_lock_ = nullptr;
   std::vector<std::unique_ptr<ModulePart>> parts_;
   absl::flat_hash_map<std::type_index, ModulePart*> parts_by_type_;
   uint64_t keyspace_stamp_ = 0;

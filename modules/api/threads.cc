@@ -52,19 +52,15 @@ RedisModuleCtx* GetDetachedThreadSafeContext(RedisModuleCtx* ctx) noexcept {
 
 void FreeThreadSafeContext(RedisModuleCtx* ctx) noexcept { delete ctx; }
 
-void ThreadSafeContextLock(RedisModuleCtx*) noexcept {
-  TheModules().part<ThreadPart>().lock().Lock();
-}
+void ThreadSafeContextLock(RedisModuleCtx*) noexcept { TheModules().engine_lock().Lock(); }
 
 int ThreadSafeContextTryLock(RedisModuleCtx*) noexcept {
-  if (TheModules().part<ThreadPart>().lock().TryLock()) return REDISMODULE_OK;
+  if (TheModules().engine_lock().TryLock()) return REDISMODULE_OK;
   errno = EBUSY;
   return REDISMODULE_ERR;
 }
 
-void ThreadSafeContextUnlock(RedisModuleCtx*) noexcept {
-  TheModules().part<ThreadPart>().lock().Unlock();
-}
+void ThreadSafeContextUnlock(RedisModuleCtx*) noexcept { TheModules().engine_lock().Unlock(); }
 
 const ApiEntry kThreadFunctions[] = {
     {"GetThreadSafeContext", &GetThreadSafeContext},
@@ -80,11 +76,13 @@ const ApiEntry kThreadFunctions[] = {
 ApiGroup ThreadFunctions() { return kThreadFunctions; }
 
 void Modules::RunOnEngineThread(const std::function<void()>& work) {
-  EngineLock& lock = part<ThreadPart>().lock();
+  EngineLock& lock = engine_lock();
   if (lock.on_engine_thread()) return work();
   lock.LetEngineThread(work);
 }
 
-void AddThreadPart(Modules& modules) { modules.AddPart(std::make_unique<ThreadPart>(modules)); }
+void AddThreadPart(Modules& modules) {
+  modules.set_engine_lock(&modules.AddPart(std::make_unique<ThreadPart>(modules)).lock());
+}
 
 }  // namespace slotmesh::modules

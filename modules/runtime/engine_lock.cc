@@ -1,5 +1,7 @@
 #include "modules/runtime/engine_lock.h"
 
+#include <sys/prctl.h>
+
 #include <algorithm>
 #include <atomic>
 #include <condition_variable>
@@ -10,13 +12,78 @@
 #include "slots/check.h"
 
 namespace slotmesh::modules {
+namespace {
+
+// Makes the calling thread's timeouts exact. By default, Linux extends each by 50 microseconds.
+class ExactTimeouts {
+ public:
+  ExactTimeouts() { prctl(PR_SET_TIMERSLACK, 1UL); }
+  ~ExactTimeouts() { prctl(PR_SET_TIMERSLACK, 0UL); }  // Zero selects the thread's default.
+  ExactTimeouts(const ExactTimeouts&) = delete;
+  ExactTimeouts& operator=(const ExactTimeouts&) = delete;
+};
+
+}  // namespace
 
 // Kept by the lock, by grants that are under way, and by threads that wait.
 struct EngineLock::State {
   struct Waiter {
     std::condition_variable wake;
     bool granted = false;
+    bool invited = false;  // The lock is open, and may be free.
   };
+  // Only a thread that holds `mutex` changes from or to kClosed.
+  enum class Gate { kClosed, kOpenAndFree, kOpenAndTaken };
+
+  bool TakeIfOpen() {
+    Gate free = Gate::kOpenAndFree;
+    if (!gate.compare_exchange_strong(free, Gate::kOpenAndTaken)) return false;
+    uses.store(uses.load(std::memory_order_relaxed) + 1, std::memory_order_relaxed);
+    return true;
+  }
+  bool ReleaseIfOpen() {
+    Gate taken = Gate::kOpenAndTaken;
+    return gate.compare_exchange_strong(taken, Gate::kOpenAndFree);
+  }
+  // Passes the lock to the next waiter or to the engine, or leaves it open.
+  void Release() {
+    const std::lock_guard guard(mutex);
+    holder_was_queued = false;
+    if (ReleaseIfOpen()) return InviteFirst();
+    if (InTime()) {
+      if (skips_left == 0) {
+        uses.store(0, std::memory_order_relaxed);
+        gate = Gate::kOpenAndFree;
+        InviteFirst();
+      } else {
+        --skips_left;
+        if (!waiters.empty()) return GiveTo(TakeFirst());
+      }
+    }
+    held = false;
+    engine_wakes.notify_one();
+  }
+  // REQUIRES: mutex is held.
+  void InviteFirst() {
+    if (waiters.empty()) return;
+    waiters.front()->invited = true;
+    waiters.front()->wake.notify_one();
+  }
+  // True if the waiter has the lock and has left the queue. REQUIRES: mutex is held.
+  bool HasTurn(Waiter& waiter) {
+    if (waiter.granted) return true;
+    if (!std::exchange(waiter.invited, false) || !TakeIfOpen()) return false;
+    waiters.pop_front();
+    holder_was_queued = true;
+    return true;
+  }
+  // Runs on the holder's thread.
+  void NoteAcquired() {
+    holder.store(std::this_thread::get_id(), std::memory_order_relaxed);
+    hooks.on_acquired();
+  }
+  // REQUIRES: mutex is held.
+  bool InTime() const { return hooks.now_ns() < deadline_ns; }
 
   // The lock passes to `waiter`. REQUIRES: mutex is held.
   void GiveTo(Waiter& waiter) {
@@ -30,17 +97,38 @@ struct EngineLock::State {
     waiters.pop_front();
     return first;
   }
-  // On the engine thread. REQUIRES: `guard` holds mutex.
+  // Returns when the lock is closed and free. On the engine thread. REQUIRES: `guard` holds mutex.
   void SleepWhileHeld(std::unique_lock<std::mutex>& guard) {
     while (true) {
       engine_wakes.wait(guard, [&] { return !held || errand != nullptr; });
-      if (errand == nullptr) return;
-      guard.unlock();
-      (*errand)();
-      guard.lock();
-      errand = nullptr;
-      errand_done.notify_one();
+      if (gate != Gate::kClosed) {
+        CloseWhenQuiet(guard);
+      } else if (errand != nullptr) {
+        guard.unlock();
+        (*errand)();
+        guard.lock();
+        errand = nullptr;
+        errand_done.notify_one();
+      } else {
+        return;
+      }
     }
+  }
+  // Also closes for an errand, and at the grant's end. REQUIRES: as SleepWhileHeld.
+  void CloseWhenQuiet(std::unique_lock<std::mutex>& guard) {
+    const ExactTimeouts exact;
+    const auto has_errand = [&] { return errand != nullptr; };
+    absl::Duration look = kFirstLook;
+    for (int64_t seen = 0;; look *= kLookGrowth) {
+      const absl::Duration left = absl::Nanoseconds(deadline_ns - hooks.now_ns());
+      const auto wait = absl::ToChronoNanoseconds(std::min(look, left));
+      if (engine_wakes.wait_for(guard, wait, has_errand) || left <= look) break;
+      const int64_t before = std::exchange(seen, uses.load(std::memory_order_relaxed));
+      if (seen - before < look / kBusyPace) break;
+    }
+    held = gate.exchange(Gate::kClosed) == Gate::kOpenAndTaken;
+    const bool paid = uses.load(std::memory_order_relaxed) >= kFirstLook / kBusyPace;
+    skips_left = skips = paid ? 0 : std::min(2 * skips + 1, kSkipsMax);
   }
   // REQUIRES: mutex is held. True if a grant is to be posted, by whoever asked.
   bool WantsGrant() { return !waiters.empty() && !closed && !std::exchange(granting, true); }
@@ -52,9 +140,14 @@ struct EngineLock::State {
   const std::function<void()>* errand = nullptr;  // Of the holder's, who waits for its end.
   std::condition_variable errand_done;
   bool granting = false;  // A grant is posted or under way.
-  bool held = false;      // By a thread of a module's.
+  bool held = false;      // By a module's thread. False while the lock is open.
   bool closed = false;
-  int64_t deadline_ns = 0;  // Of the grant.
+  int64_t deadline_ns = 0;         // Of the grant.
+  int skips_left = 0;              // Releases that will not open the lock.
+  int skips = 0;                   // The last value that skips_left started from.
+  bool holder_was_queued = false;  // It took the open lock. Only the holder uses this.
+  std::atomic<Gate> gate = Gate::kClosed;
+  std::atomic<int64_t> uses = 0;  // Since the lock was opened. Only the holder writes it.
   std::atomic<std::thread::id> holder{};
 };
 
@@ -82,10 +175,11 @@ void EngineLock::Grant(const std::shared_ptr<State>& state) {
   guard.unlock();
   state->hooks.before_grant();
   guard.lock();
-  if (!state->waiters.empty()) {
-    state->deadline_ns = state->hooks.now_ns() + absl::ToInt64Nanoseconds(kGrant);
+  state->deadline_ns = state->hooks.now_ns() + absl::ToInt64Nanoseconds(kGrant);
+  while (!state->waiters.empty()) {
     state->GiveTo(state->TakeFirst());
     state->SleepWhileHeld(guard);
+    if (!state->InTime()) break;
   }
   state->granting = false;
   const bool more = state->WantsGrant();
@@ -94,49 +188,50 @@ void EngineLock::Grant(const std::shared_ptr<State>& state) {
   if (more) state->hooks.post([state] { Grant(state); });
 }
 
-void EngineLock::Lock() {
-  CHECK(!held_here());  // It would wait for itself.
+void EngineLock::AwaitTurn() {
   const std::shared_ptr<State> state = state_;
   State::Waiter me;
   std::unique_lock guard(state->mutex);
   state->waiters.push_back(&me);
   if (state->WantsGrant()) state->hooks.post([state] { Grant(state); });
-  me.wake.wait(guard, [&] { return me.granted; });
-  guard.unlock();
-  state->holder.store(std::this_thread::get_id(), std::memory_order_relaxed);
-  state->hooks.on_acquired();
+  me.wake.wait(guard, [&] { return state->HasTurn(me); });
 }
 
-bool EngineLock::TryLock() {
-  if (held_here()) return false;
+bool EngineLock::AwaitTurnBriefly() {
   const std::shared_ptr<State> state = state_;
   State::Waiter me;
   std::unique_lock guard(state->mutex);
   if (!state->waiters.empty()) return false;
   state->waiters.push_back(&me);
   if (state->WantsGrant()) state->hooks.post([state] { Grant(state); });
-  if (!me.wake.wait_for(guard, absl::ToChronoNanoseconds(kPatience), [&] { return me.granted; })) {
-    state->waiters.erase(std::find(state->waiters.begin(), state->waiters.end(), &me));
-    return false;
+  const auto has_turn = [&] { return state->HasTurn(me); };
+  if (me.wake.wait_for(guard, absl::ToChronoNanoseconds(kPatience), has_turn)) return true;
+  state->waiters.erase(std::find(state->waiters.begin(), state->waiters.end(), &me));
+  return false;
+}
+
+void EngineLock::Lock() {
+  if (!state_->TakeIfOpen()) {
+    CHECK(!held_here());  // It would wait for itself.
+    AwaitTurn();
   }
-  guard.unlock();
-  state->holder.store(std::this_thread::get_id(), std::memory_order_relaxed);
-  state->hooks.on_acquired();
+  state_->NoteAcquired();
+}
+
+bool EngineLock::TryLock() {
+  if (held_here() || !(state_->TakeIfOpen() || AwaitTurnBriefly())) return false;
+  state_->NoteAcquired();
   return true;
 }
 
 void EngineLock::Unlock() {
+  CHECK(state_->holder.load(std::memory_order_relaxed) == std::this_thread::get_id());
+  state_->hooks.before_release();
+  state_->holder.store(std::thread::id(), std::memory_order_relaxed);
+  if (!state_->holder_was_queued && state_->ReleaseIfOpen()) return;
+  // The engine may destroy the lock as soon as it has it back.
   const std::shared_ptr<State> state = state_;
-  CHECK(state->holder.load(std::memory_order_relaxed) == std::this_thread::get_id());
-  state->hooks.before_release();
-  state->holder.store(std::thread::id(), std::memory_order_relaxed);
-  const std::lock_guard guard(state->mutex);
-  if (!state->waiters.empty() && state->hooks.now_ns() < state->deadline_ns) {
-    state->GiveTo(state->TakeFirst());
-    return;
-  }
-  state->held = false;
-  state->engine_wakes.notify_one();
+  state->Release();
 }
 
 void EngineLock::LetEngineThread(const std::function<void()>& errand) {

@@ -1,11 +1,16 @@
 // The engine's lock as modules' threads take it: whoever holds it may do all that a command may.
 //
-// The engine thread has it whenever it runs. A thread that wants it stands in a queue and posts a
-// grant to the engine's loop; within a grant the engine thread sleeps and the lock goes from thread
-// to thread, in the order of asking, for at most kGrant. Then clients have a turn of the loop, and
-// who still waits gets another grant. So nothing is paid while nobody asks, a hand-over costs one
-// wake-up, and any number of threads leaves clients served: they wait for kGrant and for what the
-// last holder does.
+// The engine thread has it whenever it runs, so it costs nothing while no thread asks. A thread
+// that wants it joins a queue and posts a grant to the engine's loop. During a grant the engine
+// thread sleeps, and the queued threads get the lock in their order. A grant lasts at most kGrant
+// and the last holder's time. Clients then have a turn of the loop, and a further grant follows if
+// needed.
+//
+// Each such hand-over costs a thread switch, which is too much for a thread that locks in a loop.
+// So a release may leave the lock *open*: any thread then takes and releases it with one atomic
+// operation each. A thread that came from the queue wakes the next one, which tries its luck. The
+// engine looks at growing intervals, and closes the lock once it is used less often than every
+// kBusyPace. While opening does not pay, ever more releases skip it.
 //
 // Lock, TryLock and Unlock: any thread but the engine's. The threads' functions of Hooks run on the
 // thread that holds the lock. Outlives nothing: whoever waits when it is destroyed waits for ever,
@@ -24,6 +29,10 @@ namespace slotmesh::modules {
 class EngineLock {
  public:
   static constexpr absl::Duration kGrant = absl::Milliseconds(1);
+  static constexpr absl::Duration kFirstLook = absl::Microseconds(25);
+  static constexpr int kLookGrowth = 4;
+  static constexpr absl::Duration kBusyPace = absl::Microseconds(5);
+  static constexpr int kSkipsMax = 15;
   // TryLock cannot know whether the engine sleeps: it asks for so long.
   static constexpr absl::Duration kPatience = absl::Milliseconds(2);
 
@@ -62,6 +71,9 @@ class EngineLock {
   struct State;
 
   static void Grant(const std::shared_ptr<State>& state);
+  // Both queue the calling thread. The second returns false after kPatience.
+  void AwaitTurn();
+  bool AwaitTurnBriefly();
 
   const std::thread::id engine_;
   std::shared_ptr<State> state_;

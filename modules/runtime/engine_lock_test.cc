@@ -117,6 +117,65 @@ TEST_F(EngineLockTest, AGrantEndsWhenItsTimeIsOverThoughOthersWait) {
   EXPECT_EQ(turns_after, 2 * kTimes);
 }
 
+TEST_F(EngineLockTest, AThreadThatLocksInALoopNeedsFewGrants) {
+  constexpr int kTimes = 100000;
+  std::atomic<bool> done = false;
+  std::thread thread([&] {
+    for (int n = 0; n < kTimes; ++n) {
+      lock.Lock();
+      lock.Unlock();
+    }
+    done = true;
+    loop.Post([] {});
+  });
+  while (!done) loop.RunOne();
+  thread.join();
+  EXPECT_EQ(released, kTimes);
+  EXPECT_LT(turns_after, kTimes / 20);
+}
+
+TEST_F(EngineLockTest, AThreadThatLocksInALoopStarvesNeitherTheEngineNorAnotherThread) {
+  std::atomic<bool> stop = false;
+  std::atomic<int> running = 2;
+  const auto repeat = [&](std::atomic<int>* count) {
+    while (!stop) {
+      lock.Lock();
+      now_ns += 1000;
+      ++*count;
+      lock.Unlock();
+    }
+    --running;
+    loop.Post([] {});
+  };
+  std::atomic<int> first = 0;
+  std::atomic<int> second = 0;
+  const std::jthread one(repeat, &first);
+  const std::jthread two(repeat, &second);
+  while (turns_after < 20 || first < 1000 || second < 1000) loop.RunOne();
+  stop = true;
+  while (running > 0) loop.RunOne();
+  EXPECT_EQ(released, first + second);
+}
+
+TEST_F(EngineLockTest, TheEngineThreadDoesErrandsOfAThreadThatLocksInALoop) {
+  constexpr int kTimes = 20000;
+  constexpr int kEvery = 200;
+  int errands = 0;
+  std::atomic<bool> done = false;
+  std::thread thread([&] {
+    for (int n = 0; n < kTimes; ++n) {
+      lock.Lock();
+      if (n % kEvery == 0) lock.LetEngineThread([&] { errands += lock.on_engine_thread(); });
+      lock.Unlock();
+    }
+    done = true;
+    loop.Post([] {});
+  });
+  while (!done) loop.RunOne();
+  thread.join();
+  EXPECT_EQ(errands, kTimes / kEvery);
+}
+
 TEST_F(EngineLockTest, TheEngineThreadDoesAHoldersErrandsMeanwhile) {
   const std::thread::id engine = std::this_thread::get_id();
   int errands = 0;

@@ -1,7 +1,7 @@
 /* Test module "locks": many threads that want the engine at once, for tests and measurements.
  *
  *   locks.run threads times   begins; locks.left: how many threads are at it still; locks.taken: how
- *   often the lock was taken.
+ *   often the lock was taken; locks.micros: from the end of locks.run to the last thread's end.
  */
 #include <pthread.h>
 
@@ -9,7 +9,9 @@
 
 static long long times;
 static long long taken;   /* Guarded by the lock. */
-static long long running; /* Guarded by the lock. */
+static long long running; /* Guarded by the lock, as are the two below. */
+static uint64_t begin_us;
+static uint64_t end_us;
 
 static void *Run(void *unused) {
   RedisModuleCtx *ctx = RedisModule_GetThreadSafeContext(NULL);
@@ -17,7 +19,7 @@ static void *Run(void *unused) {
   for (long long i = 0; i < times; ++i) {
     RedisModule_ThreadSafeContextLock(ctx);
     ++taken;
-    if (i + 1 == times) --running;
+    if (i + 1 == times && --running == 0) end_us = RedisModule_MonotonicMicroseconds();
     RedisModule_ThreadSafeContextUnlock(ctx);
   }
   RedisModule_FreeThreadSafeContext(ctx);
@@ -37,6 +39,7 @@ static int RunThreads(RedisModuleCtx *ctx, RedisModuleString **argv, int argc) {
     pthread_detach(thread);
     ++running;
   }
+  begin_us = RedisModule_MonotonicMicroseconds();
   return RedisModule_ReplyWithLongLong(ctx, running);
 }
 
@@ -52,6 +55,12 @@ static int Taken(RedisModuleCtx *ctx, RedisModuleString **argv, int argc) {
   return RedisModule_ReplyWithLongLong(ctx, taken);
 }
 
+static int Micros(RedisModuleCtx *ctx, RedisModuleString **argv, int argc) {
+  (void)argv;
+  (void)argc;
+  return RedisModule_ReplyWithLongLong(ctx, (long long)(end_us - begin_us));
+}
+
 SLOTMESH_MODULE_ENTRY int RedisModule_OnLoad(RedisModuleCtx *ctx, RedisModuleString **argv,
                                              int argc) {
   (void)argv;
@@ -59,6 +68,7 @@ SLOTMESH_MODULE_ENTRY int RedisModule_OnLoad(RedisModuleCtx *ctx, RedisModuleStr
   if (RedisModule_Init(ctx, "locks", 1, REDISMODULE_APIVER_1) == REDISMODULE_ERR ||
       RedisModule_CreateCommand(ctx, "locks.run", RunThreads, "", 0, 0, 0) == REDISMODULE_ERR ||
       RedisModule_CreateCommand(ctx, "locks.left", Left, "", 0, 0, 0) == REDISMODULE_ERR ||
+      RedisModule_CreateCommand(ctx, "locks.micros", Micros, "", 0, 0, 0) == REDISMODULE_ERR ||
       RedisModule_CreateCommand(ctx, "locks.taken", Taken, "", 0, 0, 0) == REDISMODULE_ERR) {
     return REDISMODULE_ERR;
   }
