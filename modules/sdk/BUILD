@@ -26,11 +26,16 @@ cc_library(
     name = "slotmesh_module",
     hdrs = [
         "counted_new.hpp",
+        "redismodule.h",
         "slotmesh_module.h",
         "slotmesh_module.hpp",
+        "valkeymodule.h",
     ],
     includes = ["."],
-    textual_hdrs = ["api.inc"],
+    textual_hdrs = [
+        "api.inc",
+        "valkey_names.inc",
+    ],
     deps = [":abi"],
 )
 
@@ -58,9 +63,13 @@ python_test(
     size = "small",
     srcs = ["generate_header"],
     data = [
+        "abi.h",
         "abi_constants.h",
         "api.inc",
         "api.txt",
+        "redismodule.h",
+        "slotmesh_module.h",
+        "valkey_names.inc",
         "//e2e:peer_module_functions",
         "@shared//:reference",
     ],

@@ -62,6 +62,10 @@ class GeneratedFile(unittest.TestCase):
     def test_is_what_the_generator_makes(self):
         self.assertEqual(text_of("api.inc"), generator().generate(text_of("api.txt")))
 
+    def test_the_valkey_names_are_what_the_generator_makes(self) -> None:
+        made = generator().generate_valkey_names(Path(FOLDER))
+        self.assertEqual(text_of("valkey_names.inc"), made)
+
     def test_malformed_lines_are_refused(self):
         make = generator()
         for line in (

@@ -3,6 +3,7 @@
 {
   global:
     RedisModule_On*;
+    ValkeyModule_On*;
   local:
     *;
 };

@@ -8,10 +8,10 @@
 //     return RedisModule_CreateCommand(ctx, "name.hello", Hello, "readonly fast", 0, 0, 0);
 //   }
 //
-// The names are those that sources for Redis use, so such a source compiles when its
-// "redismodule.h" is a file that includes this one, and what is built loads into every server with
-// this interface. The folder is complete: -I with its path is all that a build outside this
-// repository needs. C99 or later, C++11 or later.
+// The names are those that sources for Redis use, and what is built loads into every server with
+// this interface. Sources for Redis and Valkey find it through redismodule.h and valkeymodule.h.
+// The folder is complete: -I with its path is all that a build outside this repository needs. C99
+// or later, C++11 or later.
 //
 // A function that the server does not have leaves its pointer null: test with
 // RMAPI_FUNC_SUPPORTED(RedisModule_X) what the oldest server that you want to serve may lack.

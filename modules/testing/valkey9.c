@@ -10,6 +10,7 @@
  * The reply to a write to the string "slow" waits for a timer of 50 ms.
  */
 #include "modules/testing/helpers.h"
+#include "valkeymodule.h"
 
 static unsigned long long limit;
 
@@ -82,23 +83,15 @@ static int Error(RedisModuleCtx* ctx, RedisModuleString** argv, int argc) {
                                                 RedisModule_MustObeyClient(ctx));
 }
 
-static void UseValkeyNames(void) {
-#define SLOTMESH_MODULE_FUNCTION(result, name, parameters, checks) \
-  RedisModule_GetApi("ValkeyModule_" #name, (void*)&RedisModule_##name);
-#include "api.inc"
-#undef SLOTMESH_MODULE_FUNCTION
-}
-
-SLOTMESH_MODULE_ENTRY int RedisModule_OnLoad(RedisModuleCtx* ctx, RedisModuleString** argv,
-                                             int argc) {
+SLOTMESH_MODULE_ENTRY int ValkeyModule_OnLoad(ValkeyModuleCtx* ctx, ValkeyModuleString** argv,
+                                              int argc) {
   static const CommandRow kCommands[] = {{"v9.version", Version, "no-commandlog all-dbs", 0},
                                          {"v9.may", May, "", 0},
                                          {"v9.race", Race, "", 0},
                                          {"v9.error", Error, "", 0},
                                          {"v9.notes", TakeNotes, "", 0}};
-  if (RedisModule_Init(ctx, "valkey9", 1, REDISMODULE_APIVER_1)) return REDISMODULE_ERR;
-  UseValkeyNames();
-  RedisModule_SetModuleOptions(ctx, VALKEYMODULE_OPTIONS_HANDLE_ATOMIC_SLOT_MIGRATION);
+  if (ValkeyModule_Init(ctx, "valkey9", 1, VALKEYMODULE_APIVER_1)) return VALKEYMODULE_ERR;
+  ValkeyModule_SetModuleOptions(ctx, VALKEYMODULE_OPTIONS_HANDLE_ATOMIC_SLOT_MIGRATION);
   for (uint64_t id = VALKEYMODULE_EVENT_AUTHENTICATION_ATTEMPT;
        id <= VALKEYMODULE_EVENT_COMMAND_RESULT_ACL_REJECTED; ++id) {
     if (id == VALKEYMODULE_EVENT_COMMAND_RESULT_SUCCESS) continue;
