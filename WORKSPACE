@@ -5,7 +5,13 @@ workspace(name = "slotmesh")
 
 load("//bazel:peer_data.bzl", "peers")
 load("//bazel:shared.bzl", "shared_data")
-load("//bazel:system_library.bzl", "rapidcheck_library", "header_library", "system_library")
+load(
+    "//bazel:system_library.bzl",
+    "header_library",
+    "rapidcheck_library",
+    "static_libraries",
+    "system_library",
+)
 
 local_repository(
     name = "rules_cc",
@@ -37,25 +43,27 @@ local_repository(
     path = "/usr/share/bazel/rules/proto",
 )
 
+ABSEIL = [
+    "absl_base",
+    "absl_bits",
+    "absl_btree",
+    "absl_cleanup",
+    "absl_flat_hash_map",
+    "absl_flat_hash_set",
+    "absl_inlined_vector",
+    "absl_random_random",
+    "absl_span",
+    "absl_status",
+    "absl_statusor",
+    "absl_str_format",
+    "absl_strings",
+    "absl_synchronization",
+    "absl_time",
+]
+
 system_library(
     name = "absl",
-    packages = [
-        "absl_base",
-        "absl_bits",
-        "absl_btree",
-        "absl_cleanup",
-        "absl_flat_hash_map",
-        "absl_flat_hash_set",
-        "absl_inlined_vector",
-        "absl_random_random",
-        "absl_span",
-        "absl_status",
-        "absl_statusor",
-        "absl_str_format",
-        "absl_strings",
-        "absl_synchronization",
-        "absl_time",
-    ],
+    packages = ABSEIL,
 )
 
 system_library(
@@ -76,9 +84,39 @@ system_library(
     packages = ["prometheus-cpp-core"],
 )
 
-system_library(
+# Debian has no static builds of spdlog and fmt, so the server uses them as headers.
+header_library(
     name = "spdlog",
-    packages = ["spdlog"],
+    defines = [
+        "FMT_HEADER_ONLY",
+        "SPDLOG_FMT_EXTERNAL",
+    ],
+    header = "spdlog/spdlog.h",
+)
+
+# modules/library.h explains why these are static. libstdc++ stays shared, because prometheus-cpp
+# needs it and Debian has no static build of that.
+static_libraries(
+    name = "static_libraries",
+    first = ["jemalloc_pic"],
+    packages = ABSEIL + [
+        "grpc++",
+        "openssl",
+        "protobuf",
+        "re2",
+        "zlib",
+    ],
+    shared = [
+        "atomic",
+        "crypto",
+        "dl",
+        "m",
+        "pthread",
+        "rt",
+        "ssl",
+        "z",
+        "zstd",
+    ],
 )
 
 system_library(

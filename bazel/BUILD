@@ -15,7 +15,7 @@ config_setting(
     values = {"define": "fuzz=on"},
 )
 
-# Set by the sanitizer configurations, which bring their own malloc.
+# Set by the sanitizer configurations, which bring their own malloc and need shared libraries.
 config_setting(
     name = "libc_malloc",
     values = {"define": "malloc=libc"},

@@ -53,19 +53,60 @@ def _header_library_impl(ctx):
         fail("{} is missing: ./up installs it".format(path))
     ctx.file("BUILD", _BUILD.format(
         name = ctx.name,
-        defines = [],
+        defines = repr(ctx.attr.defines),
         linkopts = repr(ctx.attr.link),
     ))
 
 header_library = repository_rule(
     implementation = _header_library_impl,
     attrs = {
+        "defines": attr.string_list(),
         "header": attr.string(mandatory = True),
         "link": attr.string_list(),
     },
     local = True,
     doc = """A library without a pkg-config file of use, known by a file of its own: a header under
     /usr/include, or an absolute path.""",
+)
+
+_ARCHIVES_BUILD = """
+cc_library(
+    name = "{name}",
+    srcs = {archives},
+    linkopts = {linkopts},
+    visibility = ["//visibility:public"],
+)
+"""
+
+def _static_libraries_impl(ctx):
+    flags = _pkg_config(ctx, "--libs", ["--static"] + ctx.attr.packages)
+    names = ctx.attr.first + [flag[2:] for flag in flags if flag.startswith("-l")]
+    archives = {"lib%s.a" % name: True for name in names if name not in ctx.attr.shared}.keys()
+    for archive in archives:
+        result = ctx.execute([ctx.os.environ.get("CC", "gcc"), "-print-file-name=" + archive])
+        path = result.stdout.strip()
+        if not path.startswith("/"):
+            fail("{} is missing: ./up installs what bazel/packages.txt lists".format(archive))
+        ctx.symlink(path, archive)
+    ctx.file("BUILD", _ARCHIVES_BUILD.format(
+        name = ctx.name,
+        archives = repr(archives),
+        linkopts = repr(["-Lexternal/" + ctx.name] + _pkg_config(ctx, "--libs", ctx.attr.packages)),
+    ))
+
+static_libraries = repository_rule(
+    implementation = _static_libraries_impl,
+    attrs = {
+        "first": attr.string_list(doc = "Further archives, whose symbols take precedence."),
+        "packages": attr.string_list(mandatory = True, doc = "Module names of pkg-config."),
+        "shared": attr.string_list(doc = "Libraries that stay shared."),
+    },
+    environ = ["CC"],
+    local = True,
+    doc = """Makes a program link the packages and their dependencies statically.
+
+    The linker searches a folder with only their archives first. So the choice also applies to the
+    flags of every system_library that the program depends on.""",
 )
 
 def rapidcheck_library(name):

@@ -67,6 +67,8 @@ cc_library(
         "key.cc",
         "key_metadata.cc",
         "library.cc",
+        "memory_library.cc",
+        "memory_library.h",
         "module.cc",
         "process.cc",
         "shared_functions.cc",

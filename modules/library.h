@@ -1,9 +1,15 @@
 // A module's shared library, loaded so that its own libraries win over the server's.
 //
-// RTLD_DEEPBIND does that, but it also binds the module's free() to libc while libc's strdup()
-// allocates from the process's jemalloc. So the module is not opened directly. It is the second
-// dependency of an empty library made in memory, whose first dependency is the process's allocator.
-// The search order is then: allocator, module, the module's libraries, the server.
+// The server links gRPC, Protobuf and Abseil statically and hides them (node/app/exports.lds). No
+// flag of dlopen could hide shared ones: glibc binds each STB_GNU_UNIQUE symbol to its first
+// definition in the process, and loads one library for each soname. dlmopen lifts both rules, but
+// gives the module a second libc, whose pthread keys collide with the first one's and whose fork
+// handlers never run.
+//
+// RTLD_DEEPBIND hides the server's other shared libraries. But it would also bind the module's
+// free() to libc, while libc's strdup() allocates from the server's jemalloc. So the module is
+// opened as a dependency of an empty library, the stub, after a library that names the server's
+// allocator. The search order is then: allocator, module, the module's libraries, the server.
 #ifndef SLOTMESH_MODULES_LIBRARY_H_
 #define SLOTMESH_MODULES_LIBRARY_H_
 

@@ -5,6 +5,7 @@ import shutil
 import unittest
 
 from harness import dist, network, roots
+from harness.modules import module
 from harness.resp import Connection, RespError
 from harness.suite import E2eTest, slotmesh_only
 from harness.waits import wait_until
@@ -92,6 +93,13 @@ class ImageTest(E2eTest):
         self.await_healthy("one")
         with Connection(7778, self.address("one")) as node:
             self.assertRaisesRegex(RespError, "DENIED", node.call, "PING")
+
+    def test_a_mounted_module_gets_a_cxx_runtime(self) -> None:
+        shutil.copy(module("tally1"), self.host.path("/run"))
+        self.podman("run -d --name one -v /run/tally1.so:/t.so slotmesh --loadmodule /t.so")
+        self.await_healthy("one")
+        with Connection(6379, self.address("one")) as node:
+            self.assertEqual(node.call("tally1.make", 10), 10)
 
     def test_a_member_without_a_secret_or_an_address_refuses_to_start(self):
         for network_name, advice in (("podman", "cluster-secret"), ("none", "ANNOUNCE_IP")):

@@ -1,5 +1,4 @@
 load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
-load("//bazel:malloc.bzl", "MALLOC")
 
 package(default_visibility = ["//visibility:private"])
 
@@ -914,9 +913,13 @@ cc_binary(
     linkopts = [
         # Modules may use libm without naming it.
         "-Wl,--no-as-needed,-lm,--as-needed",
-        "-Wl,--exclude-libs,ALL",
-    ],
-    malloc = MALLOC,
+    ] + select({
+        # A sanitizer replaces malloc.
+        "//bazel:libc_malloc": ["-Wl,--exclude-libs,ALL"],
+        "//conditions:default": [
+            "-Wl,--export-dynamic,--version-script,$(location exports.lds)",
+        ],
+    }),
     visibility = ["//node:__pkg__"],
     deps = [
         ":crash_report",
@@ -935,7 +938,13 @@ cc_binary(
         "//node/stats:system_clock",
         "//slots:strings",
         "@absl",
-    ],
+    ] + select({
+        "//bazel:libc_malloc": [],
+        "//conditions:default": [
+            "exports.lds",
+            "@static_libraries",
+        ],
+    }),
 )
 
 compile_in_groups()
