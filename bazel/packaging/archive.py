@@ -15,6 +15,7 @@ def build(release: Release, scratch: Path) -> Path:
         print("The archive has Debian's C++ runtime, because micromamba provided no portable one.")
     prefix.add_programs(release, top, runtime=runtime)
     prefix.add_help(release, top, "site-functions")
+    prefix.add_module_sdk(top)
     files.copy(SOURCES / "install.sh", top / "install.sh", 0o755)
     print(f"The archive runs with glibc {prefix.glibc_needed(top)} or later.")
     result = scratch / f"{top.name}-{release.architecture.name}.tar.gz"

@@ -30,6 +30,7 @@ def _fill(release: Release, root: Path) -> None:
     shell = Path("/usr", architecture.triplet, "bin/dash") if architecture.foreign else _SHELL
     files.copy(shell, root / "bin/sh", 0o755)
     prefix.add_programs(release, root / "usr", also_licensed=[*system, _SHELL])
+    prefix.add_module_sdk(root / "usr")
     for script in ("slotmesh-entrypoint", "slotmesh-health"):
         files.copy(SOURCES / "container" / script, root / "usr/bin" / script, 0o755)
     files.write(root / "etc/passwd", f"root:x:0:0::/:\nslotmesh:x:{_USER}:{_USER}::/data:\n")

@@ -5,7 +5,7 @@
 #   ./install.sh --uninstall [PREFIX]   removes the installed files
 set -eu
 
-ITEMS="lib/slotmesh bin/slotmesh-node bin/slotmesh share/doc/slotmesh
+ITEMS="lib/slotmesh bin/slotmesh-node bin/slotmesh include/slotmesh share/doc/slotmesh
   share/man/man1/slotmesh.1.gz share/man/man1/slotmesh-node.1.gz
   share/bash-completion/completions/slotmesh share/zsh/site-functions/_slotmesh"
 

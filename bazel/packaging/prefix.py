@@ -9,10 +9,11 @@ from pathlib import Path
 import files
 import libraries
 import manual
-from release import Release, run
+from release import ROOT, Release, run
 
 LIBRARIES = "lib/slotmesh"
 LICENSES = "share/doc/slotmesh/licenses"
+_MODULE_HEADERS = ("abi*.h", "*module.h", "*.hpp", "*.inc", "module.lds")
 _COMMIT_STAMP = b"@(#)commit 00000000:0"  # Defined in node/app/version.cc.
 
 
@@ -63,6 +64,17 @@ def add_help(release: Release, prefix: Path, zsh_folder: str) -> None:
     # function of that name for bash's interface, and the last line calls it through zsh's adapter.
     zsh = f"#compdef slotmesh\n{zsh}_bash_complete -F _slotmesh\n"
     files.write(share / "zsh" / zsh_folder / "_slotmesh", zsh)
+
+
+def add_module_sdk(prefix: Path) -> None:
+    """Adds the headers for modules, their list of functions, their manual and the examples."""
+    modules = ROOT / "modules"
+    documents = prefix / "share/doc/slotmesh/modules"
+    for pattern in _MODULE_HEADERS:
+        for path in (modules / "sdk").glob(pattern):
+            files.copy(path, prefix / "include/slotmesh" / path.name)
+    for path in (modules / "README.md", modules / "sdk/api.txt", *modules.glob("examples/*.c*")):
+        files.copy(path, documents / path.name)
 
 
 def glibc_needed(prefix: Path) -> str:

@@ -1,5 +1,6 @@
 """./package and its portable archive, which an ordinary user runs on clean Debian systems."""
 
+import dataclasses
 import filecmp
 import glob
 import json
@@ -10,7 +11,9 @@ import unittest
 
 from harness import dist, roots
 from harness.clean_system import CleanSystem
+from harness.installed import read_file
 from harness.modules import module
+from harness.node import Node
 from harness.process import run
 from harness.resp import Connection
 from harness.settings import ROOT
@@ -64,6 +67,21 @@ class PackageScriptTest(E2eTest):
         for name in ("libgrpc*", "libjemalloc*", "libssl*", "libluajit*", "libboost*", "libstdc*",
                      "common-licenses/Apache-2.0", "common-licenses/GPL-3"):
             self.assertTrue(glob.glob(f"{folder}/{name}"), name)
+
+    def test_the_manual_compiles_the_examples_and_the_node_loads_them(self) -> None:
+        manual = read_file(f"{self.top}/share/doc/slotmesh/modules/README.md")
+        (commands,) = re.findall(r"## Compiling a module\n.*?```sh\n(.*?)```", manual, re.DOTALL)
+        run(["env", f"PREFIX={self.top}", "sh", "-ec", commands], folder=self.folder)
+        for header in ("redismodule.h", "valkeymodule.h"):
+            run(["cc", "-fsyntax-only", f"{self.top}/include/slotmesh/{header}"])
+        settings = dataclasses.replace(self.settings, node_binary=f"{self.top}/bin/slotmesh-node")
+        node = Node(settings, self.path("node"), {"enable-module-command": "yes"}, cluster=False)
+        self.addCleanup(node.release)
+        node.start()
+        for name in ("rate_limit", "word_list"):
+            node.call("MODULE", "LOAD", self.path(f"{name}.so"))
+        self.assertEqual(node.call("ratelimit.take", "bucket", 5, 1), [1, 4])
+        self.assertEqual(node.call("words.add", "list", "one", "two"), 2)
 
     def test_the_manual_describes_nested_subcommands(self):
         page = run(["zcat", f"{self.top}/share/man/man1/slotmesh.1.gz"])

@@ -72,3 +72,16 @@ class KubernetesFilesTest(E2eTest):
                   "tolerations": [{"operator": "Exists"}], "priorityClassName": "high"}
         pod = self.rendered(values)["StatefulSet"]["spec"]["template"]["spec"]
         self.assertEqual({name: pod[name] for name in values}, values)
+
+    def test_extra_containers_and_volumes_follow_those_of_the_chart(self) -> None:
+        copier = {"name": "modules", "image": "bundle", "command": ["cp", "a.so", "/modules"]}
+        volume = {"name": "modules", "emptyDir": {}}
+        mount = {"name": "modules", "mountPath": "/modules"}
+        for zones, before in ((True, ["zone"]), (False, [])):
+            values = {"extraInitContainers": [copier], "extraVolumes": [volume],
+                      "extraVolumeMounts": [mount], "zoneFromNode": zones}
+            pod = self.rendered(values)["StatefulSet"]["spec"]["template"]["spec"]
+            *own, last = pod["initContainers"]
+            self.assertEqual(([container["name"] for container in own], last), (before, copier))
+            self.assertEqual(pod["volumes"][1:], [volume])
+            self.assertEqual(pod["containers"][0]["volumeMounts"][2:], [mount])

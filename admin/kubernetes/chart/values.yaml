@@ -55,6 +55,12 @@ tolerations: []
 priorityClassName: ""
 podAnnotations: {}
 
+# Additions to each pod, for example to provide modules. The mounts are for the node's container.
+# An init container may also mount the pod's volume `data`.
+extraInitContainers: []
+extraVolumes: []
+extraVolumeMounts: []
+
 # A PodMonitor and a PrometheusRule. They need the Prometheus operator.
 monitoring:
   enabled: false

@@ -64,8 +64,9 @@ spec:
           labelSelector:
             matchLabels:
               {{- include "slotmesh.labels" . | nindent 14 }}
-      {{- if .Values.zoneFromNode }}
+      {{- if or .Values.zoneFromNode .Values.extraInitContainers }}
       initContainers:
+        {{- if .Values.zoneFromNode }}
         # Writes to the data volume, because `kubectl drain` refuses a pod that has an emptyDir.
         - name: zone
           {{- include "slotmesh.container" . | nindent 10 }}
@@ -75,6 +76,10 @@ spec:
               valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
           volumeMounts:
             - {name: data, mountPath: /data}
+        {{- end }}
+        {{- with .Values.extraInitContainers }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
       {{- end }}
       containers:
         - name: slotmesh
@@ -128,9 +133,15 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /data}
             - {name: config, mountPath: /etc/slotmesh, readOnly: true}
+            {{- with .Values.extraVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
       volumes:
         - name: config
           configMap: {name: {{ .Release.Name }}}
+        {{- with .Values.extraVolumes }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
   volumeClaimTemplates:
     - metadata:
         name: data
