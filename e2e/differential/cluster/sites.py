@@ -3,6 +3,7 @@
 import concurrent.futures
 import contextlib
 import os
+import select
 import socket
 from collections.abc import Iterable, Iterator, Sequence
 
@@ -24,6 +25,7 @@ _OPTIONS = {
 _END = encode(["RESET"]) + encode(["ECHO", "end of case"])
 _END_REPLY = b"+RESET\r\n$11\r\nend of case\r\n"
 _REPLY_SECONDS = 20 * PATIENCE
+_WAKE_SECONDS = 0.2
 
 # The commands that make a key of each group. Any other group gets a string.
 _VALUES = {
@@ -175,9 +177,21 @@ def _pipeline(node: Node, requests: Sequence[bytes]) -> list[bytes]:
         socket.create_connection((node.host, node.port), _REPLY_SECONDS) as connection,
         contextlib.suppress(ConnectionResetError),
     ):
-        sender.submit(connection.sendall, b"".join(request + _END for request in requests))
+        sent = sender.submit(connection.sendall, b"".join(request + _END for request in requests))
         rest = b""
-        while len(replies) < len(requests) and (data := connection.recv(1 << 20)):
+        while len(replies) < len(requests) and (data := _receive(connection, sent)):
             *whole, rest = (rest + data).split(_END_REPLY)
             replies += whole
     return replies
+
+
+def _receive(connection: socket.socket, sent: concurrent.futures.Future[None]) -> bytes:
+    """After a blocking command, Valkey 9.1.0 may leave requests in its buffer until more bytes
+    arrive. An empty line wakes it, and no server answers that."""
+    for _ in range(int(_REPLY_SECONDS / _WAKE_SECONDS)):
+        if select.select([connection], [], [], _WAKE_SECONDS)[0]:
+            return connection.recv(1 << 20)
+        if sent.done():
+            with contextlib.suppress(BrokenPipeError):
+                connection.sendall(b"\r\n")
+    raise TimeoutError(f"no reply from {connection.getpeername()}")

@@ -31,6 +31,7 @@ _BY_TYPE = {"key": KEY, "pattern": "nothing*", "unix-time": "4000000000000"}
 # The arguments of commands for which the syntax does not tell valid ones.
 _ARGUMENTS = {
     "ACL DRYRUN": "default PING",
+    "ACL GETUSER": "default",
     "CLIENT IMPORT-SOURCE": "OFF",
     "CLUSTERSCAN": "0-{b}-0",
     "COMMAND DOCS": "get",
