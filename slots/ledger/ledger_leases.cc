@@ -157,6 +157,9 @@ bool Ledger::Impl::WaitsForLease(absl::Time now, const Entry& entry) {
 void Ledger::Impl::NoteLeases(const Entry& entry, const ApplyResult& result) {
   if (const ShardId* shard = ShardTakenOver(entry)) grantor_.Resume(*shard);
   if (!result.changed || result.repeated) return;
+  // WaitsForFormerProcess has withheld the lease from the old process, not from this one.
+  const auto* booted = std::get_if<PrimaryBooted>(&entry.change);
+  if (booted != nullptr && !grantor_.IsTakenOver(booted->shard)) grantor_.Resume(booted->shard);
   if (const ShardId* shard = ShardThatLost(entry.change)) {
     if (lost_at_.size() >= kMembersMax) {
       restored_at_ = result.sequence;

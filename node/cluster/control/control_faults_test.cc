@@ -104,6 +104,19 @@ TEST_F(ControlFaults, Safety40ACopyWaitsForTheLeaseOfAnUnheardOriginal) {
   EXPECT_FALSE(Serves(original));
 }
 
+TEST_F(ControlFaults, APrimaryAtANewAddressGetsItsLeaseAsSoonAsItIsRegistered) {
+  sim_->hosts().Crash(3);
+  Run(2 * kNodeTimeout);
+  const slots::NodeId id = sim_->IdOf(2);
+  const slots::BootId former = ViewOf(0).BootOf(id);
+  sim_->hosts().Crash(2);
+  sim_->PutFolder(kSpare, sim_->CopyFolder(2));
+  sim_->hosts().Start(kSpare);
+  sim_->AcceptEmpty(kSpare);
+  ASSERT_TRUE(Until([&] { return ViewOf(0).BootOf(id) != former; }));
+  EXPECT_TRUE(Until([&] { return Serves(kSpare); }, kNodeTimeout / 2));
+}
+
 TEST_F(ControlFaults, AWrongSecretIsNamedOnBothSides) {
   sim_->hosts().Crash(5);
   sim_->SetWrongSecret(5, true);
