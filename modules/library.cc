@@ -13,6 +13,9 @@ constexpr char kAllocatorSoname[] = "slotmesh-allocator";
 constexpr const char* kAllocatorFunctions[] = {
     "aligned_alloc", "calloc",         "free",    "malloc", "malloc_usable_size",
     "memalign",      "posix_memalign", "realloc", "valloc"};
+// Debian's static libraries make the linker copy such an object into the program. The original in
+// libstdc++ is then never initialised, so a module must get the program's.
+constexpr const char* kStandardStreams[] = {"_ZSt3cin", "_ZSt4cerr", "_ZSt4clog", "_ZSt4cout"};
 
 bool IsLibraryLoaded(const char* soname) {
   void* const handle = dlopen(soname, RTLD_NOW | RTLD_NOLOAD);
@@ -20,13 +23,16 @@ bool IsLibraryLoaded(const char* soname) {
   return handle != nullptr;
 }
 
-// Loads a library with the process's allocator, once. It and its descriptor stay for good, because
-// libraries that outlive their module are bound to it.
+// Loads a library with the process's allocator and streams, once. It and its descriptor stay for
+// good, because libraries that outlive their module are bound to it.
 bool LoadAllocatorLibrary() {
   if (IsLibraryLoaded(kAllocatorSoname)) return true;
   MemoryLibrary allocator = {.soname = kAllocatorSoname};
   for (const char* name : kAllocatorFunctions) {
-    allocator.functions.emplace_back(name, dlsym(RTLD_DEFAULT, name));
+    allocator.symbols.emplace_back(name, dlsym(RTLD_DEFAULT, name));
+  }
+  for (const char* name : kStandardStreams) {
+    allocator.symbols.emplace_back(name, dlsym(RTLD_DEFAULT, name));
   }
   const int file = CreateLibraryFile(allocator);
   if (file < 0) return false;

@@ -71,13 +71,13 @@ std::string BytesOfLibrary(const MemoryLibrary& library) {
   for (const std::string& name : library.needed) dynamic.push_back({DT_NEEDED, {add_name(name)}});
 
   // The hash table has one bucket. Its chain leads from the last symbol down to the null symbol.
-  const auto count = static_cast<Elf64_Word>(library.functions.size());
+  const auto count = static_cast<Elf64_Word>(library.symbols.size());
   std::vector<Elf64_Word> hash = {1, count + 1, count, STN_UNDEF};
   std::vector<Elf64_Sym> symbols(1);
-  for (const auto& [name, address] : library.functions) {
+  for (const auto& [name, address] : library.symbols) {
     hash.push_back(static_cast<Elf64_Word>(symbols.size() - 1));
     symbols.push_back({.st_name = add_name(name),
-                       .st_info = ELF64_ST_INFO(STB_GLOBAL, STT_FUNC),
+                       .st_info = ELF64_ST_INFO(STB_GLOBAL, STT_NOTYPE),
                        .st_shndx = SHN_ABS,
                        .st_value = reinterpret_cast<uintptr_t>(address)});
   }

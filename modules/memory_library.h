@@ -15,7 +15,7 @@ namespace slotmesh::modules {
 struct MemoryLibrary {
   std::string soname;               // May be empty.
   std::vector<std::string> needed;  // Paths or sonames, in the order of the search.
-  std::vector<std::pair<std::string, void*>> functions;
+  std::vector<std::pair<std::string, void*>> symbols;
 };
 
 // Returns a descriptor that the caller owns, or -1 if the system refuses or has no /proc. The
