@@ -36,6 +36,11 @@ bool ShutdownSequence::NeedsToWait(const ShutdownRequest& request) const {
   return !request.now && env_.engine.config.shutdown_timeout > 0 && !ReplicasHaveAll();
 }
 
+void ShutdownSequence::Ask(const ShutdownRequest& request) {
+  asked_ = request;
+  asked_->awaits_aof = true;
+}
+
 ShutdownSequence::Outcome ShutdownSequence::Begin(const ShutdownRequest& request) {
   const bool goes_on_waiting = waiting_.has_value() && !request.now;
   if (goes_on_waiting) {
@@ -44,10 +49,14 @@ ShutdownSequence::Outcome ShutdownSequence::Begin(const ShutdownRequest& request
   }
   env_.log.Warning("User requested shutdown...");
   asked_.reset();
+  postponed_ = false;
   waiting_ = request;
   deadline_ms_ = env_.engine.now_ms + env_.engine.config.shutdown_timeout * kMillisPerSecond;
   hands_over_ = BeginHandOver();
-  if (hands_over_) return Outcome::kWaits;
+  if (hands_over_) {
+    waiting_->awaits_aof = true;
+    return Outcome::kWaits;
+  }
   if (NeededByCluster(request) || !NeedsToWait(request)) return Finish();
   PauseWrites(env_.engine);
   // Replicas say how far they are once a second. To be asked would be one command more in a stream
@@ -69,6 +78,7 @@ bool ShutdownSequence::Abort() {
 
 void ShutdownSequence::Tick() {
   if (asked_.has_value()) {
+    if (postponed_ && AwaitsAof(*asked_)) return;
     (void)Begin(*std::exchange(asked_, std::nullopt));
     return;
   }
@@ -127,6 +137,20 @@ bool ShutdownSequence::LeaveCluster() const {
   return waiting_->force;
 }
 
+bool ShutdownSequence::AwaitsAof(const ShutdownRequest& request) const {
+  return request.awaits_aof && !request.force && env_.persistence.StatusOfAof().beginning;
+}
+
+// The rewrite may take minutes, so clients may write meanwhile.
+ShutdownSequence::Outcome ShutdownSequence::Postpone() {
+  env_.log.Notice("Waiting for the initial AOF before shutting down.");
+  asked_ = std::exchange(waiting_, std::nullopt);
+  postponed_ = true;
+  hands_over_ = false;
+  LiftPause();
+  return Outcome::kWaits;
+}
+
 // The append-only file that is being begun is the only one: without it what was written since it
 // was turned on would be nowhere.
 bool ShutdownSequence::GiveUpRewrite() {
@@ -155,6 +179,7 @@ bool ShutdownSequence::SaveData() {
 }
 
 ShutdownSequence::Outcome ShutdownSequence::Finish() {
+  if (AwaitsAof(*waiting_)) return Postpone();
   LogReplicas();
   if (LeaveCluster() && GiveUpRewrite() && SaveData()) {
     const bool restart = waiting_->restart;
@@ -169,14 +194,19 @@ ShutdownSequence::Outcome ShutdownSequence::Finish() {
   return Outcome::kFailed;
 }
 
-void ShutdownSequence::GoOn() {
-  if (std::exchange(hands_over_, false)) env_.replication->AbortHandOver();
-  asked_.reset();
-  waiting_.reset();
+void ShutdownSequence::LiftPause() {
   env_.engine.pause.Lift(Pause::Purpose::kShutdown);
   FollowPause(env_.engine);
   env_.engine.parking.Release(
       [](const ParkingLot::Place& place) { return place.reason == ParkReason::kPause; });
+}
+
+void ShutdownSequence::GoOn() {
+  if (std::exchange(hands_over_, false)) env_.replication->AbortHandOver();
+  asked_.reset();
+  postponed_ = false;
+  waiting_.reset();
+  LiftPause();
   for (const BlockedClients::Ticket ticket : std::exchange(clients_, {})) {
     env_.engine.blocked.Complete(ticket, [](Client& client) { client.reply().Error(kFailed); });
   }

@@ -7,6 +7,9 @@
 // end are blocked. If the data cannot be saved, or a safe end was asked for and the cluster needs
 // the node, they get an error and all goes on as before.
 //
+// Nobody repeats a signal, so its shutdown waits for a first append-only file instead of failing.
+// So does a shutdown that has handed over, because the new primary's copy may have begun that file.
+//
 // Engine thread only. A step machine over Tick; borrows all.
 #ifndef SLOTMESH_NODE_COMMANDS_SHUTDOWN_H_
 #define SLOTMESH_NODE_COMMANDS_SHUTDOWN_H_
@@ -24,13 +27,14 @@
 namespace slotmesh::node {
 
 struct ShutdownRequest {
-  bool save = false;      // Even without save points.
-  bool nosave = false;    // Even with them.
-  bool force = false;     // Even if that fails, or is not safe.
-  bool safe = false;      // Not if the cluster would lose slots.
-  bool now = false;       // Whatever the replicas have.
-  bool failover = false;  // In a cluster: a replica takes over before, if one has everything.
-  bool restart = false;   // The process is to begin anew.
+  bool save = false;        // Even without save points.
+  bool nosave = false;      // Even with them.
+  bool force = false;       // Even if that fails, or is not safe.
+  bool safe = false;        // Not if the cluster would lose slots.
+  bool now = false;         // Whatever the replicas have.
+  bool failover = false;    // In a cluster: a replica takes over before, if one has everything.
+  bool restart = false;     // The process is to begin anew.
+  bool awaits_aof = false;  // Waits for a first append-only file, instead of failing.
 };
 
 class ShutdownSequence {
@@ -50,7 +54,7 @@ class ShutdownSequence {
   explicit ShutdownSequence(Environment environment) : env_(std::move(environment)) {}
 
   // A signal came: begins at the next tick, until which it can be aborted.
-  void Ask(const ShutdownRequest& request) { asked_ = request; }
+  void Ask(const ShutdownRequest& request);
   // One that asks for the end at once does not wait, nor go on waiting. Where a restart is under
   // way and an end is asked for, it ends. REQUIRES: not ended.
   Outcome Begin(const ShutdownRequest& request);
@@ -73,15 +77,19 @@ class ShutdownSequence {
   bool BeginHandOver();
   bool NeededByCluster(const ShutdownRequest& request) const;
   bool LeaveCluster() const;
+  bool AwaitsAof(const ShutdownRequest& request) const;
+  Outcome Postpone();
   bool GiveUpRewrite();
   bool SaveData();
   void LogReplicas() const;
+  void LiftPause();
   void GoOn();
 
   const Environment env_;
   std::optional<ShutdownRequest> asked_;
   std::optional<ShutdownRequest> waiting_;  // What for: the replicas.
   int64_t deadline_ms_ = 0;
+  bool postponed_ = false;   // `asked_` begins once the first append-only file is written.
   bool hands_over_ = false;  // It waits for the end of that, and no longer for other replicas.
   std::vector<BlockedClients::Ticket> clients_;
 };

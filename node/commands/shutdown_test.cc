@@ -272,6 +272,48 @@ TEST_F(ShutdownTest, AnAppendOnlyFileThatIsBeingBegunIsNotGivenUp) {
   EXPECT_EQ(shutdown_.Begin({.force = true}), Outcome::kEnds);
 }
 
+TEST_F(ShutdownTest, ASignalWaitsForTheFirstAppendOnlyFileWhileClientsWrite) {
+  AddReplica(false);
+  persistence_.beginning = true;
+  shutdown_.Ask({});
+  Tick(1);
+  for (int i = 0; i < 3; ++i) Tick(60'000);
+  EXPECT_FALSE(ended_);
+  EXPECT_EQ(went_on_, 0);
+  EXPECT_FALSE(WritesWait());
+  persistence_.beginning = false;
+  Tick(1);
+  Tick(60'000);
+  EXPECT_TRUE(ended_);
+}
+
+TEST_F(ShutdownTest, AfterAHandOverItWaitsForTheFileThatAFullSyncHasBegun) {
+  AddReplica(true);
+  EXPECT_EQ(shutdown_.Begin({.failover = true}), Outcome::kWaits);
+  replicas_.hands_over = false;
+  replicas_.all.clear();
+  persistence_.beginning = true;
+  Tick(1);
+  EXPECT_FALSE(ended_);
+  persistence_.beginning = false;
+  Tick(1);
+  EXPECT_TRUE(ended_);
+  EXPECT_EQ(went_on_, 0);
+}
+
+TEST_F(ShutdownTest, TheWaitForTheFirstAppendOnlyFileCanBeAbortedOrForced) {
+  persistence_.beginning = true;
+  shutdown_.Ask({});
+  Tick(1);
+  EXPECT_TRUE(shutdown_.Abort());
+  shutdown_.Ask({});
+  Tick(1);
+  EXPECT_FALSE(ended_);
+  shutdown_.Ask({.force = true});
+  Tick(1);
+  EXPECT_TRUE(ended_);
+}
+
 TEST_F(ShutdownTest, HalfLoadedDataIsNotSaved) {
   persistence_.save_points = true;
   engine_.engine().loading.active = true;
