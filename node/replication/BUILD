@@ -283,6 +283,17 @@ cc_test(
 )
 
 cc_test(
+    name = "failover_test",
+    size = "small",
+    srcs = ["failover_test.cc"],
+    deps = [
+        ":failover",
+        ":world",
+        "@gtest",
+    ],
+)
+
+cc_test(
     name = "own_writes_test",
     size = "small",
     srcs = ["own_writes_test.cc"],

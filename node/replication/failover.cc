@@ -11,6 +11,9 @@ namespace {
 constexpr int64_t kForever = std::numeric_limits<int64_t>::max();
 // For how long a hand-over waits for the writes that modules run in the background.
 constexpr int64_t kModuleWritersMillis = 1000;
+// For how long a hand-over waits for a replica with all data to acknowledge the rest of the stream.
+// Redis, Valkey and older nodes acknowledge a GETACK's own bytes only a second later.
+constexpr int64_t kWholeStreamMillis = 100;
 
 }  // namespace
 
@@ -33,6 +36,15 @@ std::string_view Failover::state_name() const {
   return "";
 }
 
+// Behind the data, the stream has only PING and GETACK. A target that lacks those loses nothing,
+// but this node and the other replicas would be ahead of it, and need a full sync.
+uint64_t Failover::OffsetToReach() const {
+  const int64_t now_ms = env_.engine.now_ms;
+  const bool waited =
+      now_ms >= begun_ms_ + kWholeStreamMillis || (deadline_ms_ != 0 && now_ms >= deadline_ms_);
+  return waited ? env_.engine.journal.data_offset() : env_.engine.journal.offset();
+}
+
 // A replica that has all; if one was named, that one.
 Replica* Failover::FindTarget() const {
   for (Replica* replica : env_.replicas.List()) {
@@ -42,9 +54,7 @@ Replica* Failover::FindTarget() const {
       continue;
     }
     const bool online = replica->state() == Replica::State::kOnline;
-    // What was said to replicas since they were asked (GETACK itself) is nothing that could be
-    // lost.
-    if (online && replica->acknowledged() >= env_.engine.journal.data_offset() &&
+    if (online && replica->acknowledged() >= OffsetToReach() &&
         env_.engine.role->MayTakeOver(address)) {
       return replica;
     }

@@ -63,6 +63,7 @@ class Failover {
  private:
   void Hand(const Target& target);
   void End();
+  uint64_t OffsetToReach() const;
   Replica* FindTarget() const;
   bool AwaitsModules() const;
 

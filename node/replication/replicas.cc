@@ -245,7 +245,7 @@ void Replicas::Trim() {
 void Replicas::BeforeReplies() {
   if (!ask_for_acks_) return;
   ask_for_acks_ = false;
-  if (!subscribed_) return;
+  if (!subscribed_ || env_.hands_over()) return;
   const std::string_view words[] = {"REPLCONF", "GETACK", "*"};
   env_.engine.journal.Append({.origin = Origin::kControl, .argv = words});
 }
@@ -407,7 +407,7 @@ void Replicas::TickSecond() {
   CountGood();
   Trim();
   const int64_t period = env_.engine.config.repl_ping_replica_period * kMillisPerSecond;
-  if (subscribed_ && count() > 0 && now - last_ping_ms_ >= period) {
+  if (subscribed_ && count() > 0 && now - last_ping_ms_ >= period && !env_.hands_over()) {
     last_ping_ms_ = now;
     const std::string_view words[] = {"PING"};
     env_.engine.journal.Append({.origin = Origin::kControl, .argv = words});

@@ -42,6 +42,8 @@ class Replicas : private JournalSink, private Replica::Owner {
     std::function<RdbNotes()> notes;
     // The journal's offset up to which this node's own disk has everything.
     std::function<uint64_t()> synced_here;
+    // A replica is taking over, and may no longer read. The stream then gets no PING or GETACK.
+    std::function<bool()> hands_over;
   };
   explicit Replicas(const Environment& environment);
   ~Replicas() override;

@@ -32,13 +32,15 @@ std::string_view Find(const FileNotes& notes, std::string_view name) {
 
 Replication::Replication(const Environment& environment)
     : env_(environment),
-      replicas_({.engine = env_.engine,
-                 .snapshots = env_.snapshots,
-                 .log = env_.log,
-                 .post = env_.post,
-                 .post_after = env_.post_after,
-                 .notes = [this] { return env_.data.NotesOfNow(); },
-                 .synced_here = [this] { return env_.data.synced_offset(); }}),
+      replicas_(
+          {.engine = env_.engine,
+           .snapshots = env_.snapshots,
+           .log = env_.log,
+           .post = env_.post,
+           .post_after = env_.post_after,
+           .notes = [this] { return env_.data.NotesOfNow(); },
+           .synced_here = [this] { return env_.data.synced_offset(); },
+           .hands_over = [this] { return failover_.state() == Failover::State::kInProgress; }}),
       failover_({.engine = env_.engine,
                  .replicas = replicas_,
                  .log = env_.log,

@@ -112,7 +112,7 @@ absl::Status StreamReader::Read(std::string_view bytes) {
     status = CheckSelect(engine_.keyspace, words);
     if (!status.ok()) break;
     if (!in_transaction_ && IsGetAck(words)) {
-      HandOn(applied);
+      HandOn(commands.position());
       handlers_.on_get_ack();
     } else if (!Take(words)) {
       constexpr size_t kShownBytesMax = 64;

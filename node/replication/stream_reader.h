@@ -26,7 +26,7 @@ class StreamReader {
  public:
   struct Handlers {
     std::function<void(std::string_view)> on_applied;
-    // REPLCONF GETACK: to be answered once what came before it has been handed on.
+    // REPLCONF GETACK has been handed on, so the answer's offset includes it.
     std::function<void()> on_get_ack;
     // A command that ended with an error, which it did not at the primary.
     std::function<void(std::string_view command, std::string_view error)> on_error;
