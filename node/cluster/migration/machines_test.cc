@@ -128,6 +128,16 @@ TEST_F(SourceTest, TheFenceWaitsForTheCommandsOfModulesAndHoldsNewOnes) {
   EXPECT_EQ(out_.fence, node::Fence::kWrites);
 }
 
+TEST_F(SourceTest, TheWalkHoldsNewCommandsOfModulesOnlyUntilItBegins) {
+  Copy();
+  source_.set_module_writers(true);
+  EXPECT_FALSE(source_.MayBeginWalk(now_, &out_));
+  EXPECT_TRUE(source_.holds_module_writers());
+  source_.set_module_writers(false);
+  EXPECT_TRUE(source_.MayBeginWalk(now_, &out_));
+  EXPECT_FALSE(source_.holds_module_writers());
+}
+
 TEST_F(SourceTest, GivesUpOnACommandOfAModuleThatDoesNotEnd) {
   Copy();
   source_.set_module_writers(true);

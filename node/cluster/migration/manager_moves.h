@@ -44,10 +44,6 @@ class MigrationManager::Export : public SnapshotConsumer {
     return machine.wants_entries(/*awaited=*/walk != nullptr && walk->waited_for());
   }
 
-  bool awaits_modules() const {
-    return walk_awaited_since.has_value() || machine.holds_module_writers();
-  }
-
   MigrationSource machine;
   slots::NodeId target;
   const StagedPlan leaving;  // The arguments of LEAVE.
@@ -58,8 +54,6 @@ class MigrationManager::Export : public SnapshotConsumer {
   std::optional<AnnouncedChild> child;  // While the walk has one.
   // Whole databases whose FLUSHDB is in the stream. The walk still hands out their older keys.
   std::set<int> flushed;
-  // Set while the walk cannot start, because a module's command may still write to the slots.
-  std::optional<absl::Time> walk_awaited_since;
   bool wants_walk = false;           // The walk starts as soon as no other snapshot has the slots.
   bool sent_ahead = false;           // Modules were asked for commands to send ahead of the keys.
   bool feeding = false;              // The walk has started, so writes are forwarded to the target.

@@ -56,7 +56,7 @@ void MigrationManager::FindModuleWriters(Export& moving) const {
 }
 
 void MigrationManager::SlowWriters(Export& moving) {
-  if (moving.awaits_modules() && !std::exchange(moving.holds_modules, true)) {
+  if (moving.machine.holds_module_writers() && !std::exchange(moving.holds_modules, true)) {
     parts_.state.HoldModuleWrites(moving.machine.plan().slots, true);
   }
   if (moving.slows_writers || !moving.machine.slows_writers(Now())) return;
@@ -74,7 +74,8 @@ void MigrationManager::FreeWriters() {
   }
   if (!free.empty()) parts_.state.SlowWrites(free, false);
   for (const auto& [plan, moving] : exports_) {
-    if (!moving->holds_modules || moving->awaits_modules() || moving->slows_writers) continue;
+    if (!moving->holds_modules || moving->machine.holds_module_writers() || moving->slows_writers)
+      continue;
     moving->holds_modules = false;
     parts_.state.HoldModuleWrites(moving->machine.plan().slots, false);
   }
@@ -382,18 +383,11 @@ bool MigrationManager::StepExport(Export& moving, absl::FunctionRef<bool()> out_
     return false;
   }
   if (moving.wants_walk && moving.walk == nullptr) {
-    // A module may replicate a command before its thread has applied it. If the walk began in
-    // between, neither the walk nor the stream would have that write.
-    if (HasModuleWriters(parts_.engine, moving.machine.plan().slots)) {
-      MigrationSource::Output out;
-      if (!moving.walk_awaited_since.has_value()) moving.walk_awaited_since = Now();
-      if (Now() >= *moving.walk_awaited_since + kModuleWritersTimeout) {
-        moving.machine.GiveUp(Now(), "a module's command in these slots did not end in time", &out);
-      }
+    FindModuleWriters(moving);
+    if (MigrationSource::Output out; !moving.machine.MayBeginWalk(Now(), &out)) {
       Perform(moving, out);
       return false;
     }
-    moving.walk_awaited_since.reset();
     if (!std::exchange(moving.sent_ahead, true)) LetModulesSendAhead(moving);
     auto walk = parts_.snapshots.Begin(moving.machine.plan().slots, moving);
     if (!walk.ok()) return false;  // Another snapshot has these slots: Tick comes back to it.

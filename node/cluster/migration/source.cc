@@ -120,6 +120,21 @@ void MigrationSource::Send(absl::Time now, Output* out) {
   }
 }
 
+bool MigrationSource::AwaitsModules(absl::Time now, Output* out) {
+  if (!module_writers_) return false;
+  if (!awaits_modules_since_.has_value()) awaits_modules_since_ = now;
+  if (now >= *awaits_modules_since_ + kModuleWritersTimeout) {
+    GiveUp(now, "a module's command in these slots did not end in time", out);
+  }
+  return true;
+}
+
+bool MigrationSource::MayBeginWalk(absl::Time now, Output* out) {
+  if (AwaitsModules(now, out)) return false;
+  awaits_modules_since_.reset();
+  return true;
+}
+
 void MigrationSource::MaybeFence(absl::Time now, Output* out) {
   if (phase_ != Phase::kCatchingUp || held_) return;
   const double seconds = absl::ToDoubleSeconds(std::max(now - copy_begin_, kRateTimeMin));
@@ -127,11 +142,7 @@ void MigrationSource::MaybeFence(absl::Time now, Output* out) {
   const double lag_allowed = std::max(static_cast<double>(kSmallLagBytes),
                                       bytes_per_second * absl::ToDoubleSeconds(kDrainAim));
   if (static_cast<double>(stream_.lag()) > lag_allowed) return;
-  if (module_writers_) {
-    if (!awaits_modules_since_.has_value()) awaits_modules_since_ = now;
-    if (now < *awaits_modules_since_ + kModuleWritersTimeout) return;
-    return GiveUp(now, "a module's command in these slots did not end in time", out);
-  }
+  if (AwaitsModules(now, out)) return;
   phase_ = Phase::kDraining;
   fenced_at_ = now;
   out->fence = Fence::kWrites;

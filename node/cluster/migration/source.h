@@ -55,7 +55,8 @@ inline constexpr absl::Duration kCatchUpAim = absl::Seconds(2);
 inline constexpr uint64_t kHeldEffectsMax = 64 << 20;
 // Not for a target that is silent for longer: it may be dead, and writers are not to wait for that.
 inline constexpr absl::Duration kSlowingPatience = absl::Milliseconds(500);
-// For how long the fence waits for the commands that modules run in the background.
+// For how long the walk and the fence each wait for the commands that modules run in the
+// background.
 inline constexpr absl::Duration kModuleWritersTimeout = absl::Seconds(30);
 // What the target applies a second is taken for no more than it applied within this time.
 inline constexpr absl::Duration kRateTimeMin = absl::Milliseconds(100);
@@ -116,9 +117,12 @@ class MigrationSource {
   void set_held(bool held) { held_ = held; }
   bool held_before_fence() const { return held_ && phase_ == Phase::kCatchingUp; }
   // Whether a module's command may still write to the slots. Call before each input that may fence:
-  // WalkDone, OnFrame and Tick.
+  // WalkDone, OnFrame and Tick. Also call before MayBeginWalk.
   void set_module_writers(bool any) { module_writers_ = any; }
-  // The fence has had to wait for such commands, so no new one may begin until the move ends.
+  // False while there are such commands. A module may replicate a command before its thread has
+  // applied it, and a walk that began in between would miss that write, as would the stream.
+  bool MayBeginWalk(absl::Time now, Output* out);
+  // No new such command may begin: while the walk waits, and from the fence's wait to the end.
   bool holds_module_writers() const { return awaits_modules_since_.has_value(); }
   // Sends what the window allows.
   void Send(absl::Time now, Output* out);
@@ -142,6 +146,8 @@ class MigrationSource {
   void OnReady(absl::Time now, Output* out);
   void OnAck(absl::Time now, uint64_t offset, Output* out);
   void OnComplete(absl::Time now, uint64_t offset, Output* out);
+  // Gives up the move after kModuleWritersTimeout.
+  bool AwaitsModules(absl::Time now, Output* out);
   void MaybeFence(absl::Time now, Output* out);
   void CheckDeadlines(absl::Time now, Output* out);
   void Propose(absl::Time now, Output* out);
