@@ -30,31 +30,33 @@ struct EngineLock::State {
   struct Waiter {
     std::condition_variable wake;
     bool granted = false;
-    bool invited = false;  // The lock is open, and may be free.
   };
-  // Only a thread that holds `mutex` changes from or to kClosed.
-  enum class Gate { kClosed, kOpenAndFree, kOpenAndTaken };
+  // Only a thread that holds `mutex` changes from or to kClosed or kOpenAndAwaited.
+  enum class Gate {
+    kClosed,
+    kOpenAndFree,
+    kOpenAndTaken,
+    kOpenAndAwaited,  // Taken, and its release must wake the first waiter.
+  };
 
-  bool TakeIfOpen() {
+  bool TakeIfOpen(Gate taken = Gate::kOpenAndTaken) {
     Gate free = Gate::kOpenAndFree;
-    if (!gate.compare_exchange_strong(free, Gate::kOpenAndTaken)) return false;
+    if (!gate.compare_exchange_strong(free, taken)) return false;
     uses.store(uses.load(std::memory_order_relaxed) + 1, std::memory_order_relaxed);
     return true;
   }
-  bool ReleaseIfOpen() {
+  bool ReleaseIfUnawaited() {
     Gate taken = Gate::kOpenAndTaken;
     return gate.compare_exchange_strong(taken, Gate::kOpenAndFree);
   }
   // Passes the lock to the next waiter or to the engine, or leaves it open.
   void Release() {
     const std::lock_guard guard(mutex);
-    holder_was_queued = false;
-    if (ReleaseIfOpen()) return InviteFirst();
+    if (gate != Gate::kClosed) return OpenToFirst();
     if (InTime()) {
       if (skips_left == 0) {
         uses.store(0, std::memory_order_relaxed);
-        gate = Gate::kOpenAndFree;
-        InviteFirst();
+        OpenToFirst();
       } else {
         --skips_left;
         if (!waiters.empty()) return GiveTo(TakeFirst());
@@ -64,17 +66,20 @@ struct EngineLock::State {
     engine_wakes.notify_one();
   }
   // REQUIRES: mutex is held.
-  void InviteFirst() {
-    if (waiters.empty()) return;
-    waiters.front()->invited = true;
-    waiters.front()->wake.notify_one();
+  void OpenToFirst() {
+    gate = Gate::kOpenAndFree;
+    if (!waiters.empty()) waiters.front()->wake.notify_one();
   }
   // True if the waiter has the lock and has left the queue. REQUIRES: mutex is held.
   bool HasTurn(Waiter& waiter) {
     if (waiter.granted) return true;
-    if (!std::exchange(waiter.invited, false) || !TakeIfOpen()) return false;
+    if (&waiter != waiters.front()) return false;
+    while (!TakeIfOpen(waiters.size() > 1 ? Gate::kOpenAndAwaited : Gate::kOpenAndTaken)) {
+      Gate seen = Gate::kOpenAndTaken;
+      if (gate.compare_exchange_strong(seen, Gate::kOpenAndAwaited)) return false;
+      if (seen != Gate::kOpenAndFree) return false;
+    }
     waiters.pop_front();
-    holder_was_queued = true;
     return true;
   }
   // Runs on the holder's thread.
@@ -126,7 +131,7 @@ struct EngineLock::State {
       const int64_t before = std::exchange(seen, uses.load(std::memory_order_relaxed));
       if (seen - before < look / kBusyPace) break;
     }
-    held = gate.exchange(Gate::kClosed) == Gate::kOpenAndTaken;
+    held = gate.exchange(Gate::kClosed) != Gate::kOpenAndFree;
     const bool paid = uses.load(std::memory_order_relaxed) >= kFirstLook / kBusyPace;
     skips_left = skips = paid ? 0 : std::min(2 * skips + 1, kSkipsMax);
   }
@@ -142,10 +147,9 @@ struct EngineLock::State {
   bool granting = false;  // A grant is posted or under way.
   bool held = false;      // By a module's thread. False while the lock is open.
   bool closed = false;
-  int64_t deadline_ns = 0;         // Of the grant.
-  int skips_left = 0;              // Releases that will not open the lock.
-  int skips = 0;                   // The last value that skips_left started from.
-  bool holder_was_queued = false;  // It took the open lock. Only the holder uses this.
+  int64_t deadline_ns = 0;  // Of the grant.
+  int skips_left = 0;       // Releases that will not open the lock.
+  int skips = 0;            // The last value that skips_left started from.
   std::atomic<Gate> gate = Gate::kClosed;
   std::atomic<int64_t> uses = 0;  // Since the lock was opened. Only the holder writes it.
   std::atomic<std::thread::id> holder{};
@@ -228,7 +232,7 @@ void EngineLock::Unlock() {
   CHECK(state_->holder.load(std::memory_order_relaxed) == std::this_thread::get_id());
   state_->hooks.before_release();
   state_->holder.store(std::thread::id(), std::memory_order_relaxed);
-  if (!state_->holder_was_queued && state_->ReleaseIfOpen()) return;
+  if (state_->ReleaseIfUnawaited()) return;
   // The engine may destroy the lock as soon as it has it back.
   const std::shared_ptr<State> state = state_;
   state->Release();

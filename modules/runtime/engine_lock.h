@@ -8,9 +8,9 @@
 //
 // Each such hand-over costs a thread switch, which is too much for a thread that locks in a loop.
 // So a release may leave the lock *open*: any thread then takes and releases it with one atomic
-// operation each. A thread that came from the queue wakes the next one, which tries its luck. The
-// engine looks at growing intervals, and closes the lock once it is used less often than every
-// kBusyPace. While opening does not pay, ever more releases skip it.
+// operation each. As with a futex, the first waiter marks a taken lock, and its release wakes that
+// waiter to try again. The engine looks at growing intervals, and closes the lock once it is used
+// less often than every kBusyPace. While opening does not pay, ever more releases skip it.
 //
 // Lock, TryLock and Unlock: any thread but the engine's. The threads' functions of Hooks run on the
 // thread that holds the lock. Outlives nothing: whoever waits when it is destroyed waits for ever,
