@@ -51,6 +51,13 @@ cc_library(
     ],
 )
 
+cc_library(
+    name = "elf_symbols",
+    srcs = ["elf_symbols.cc"],
+    hdrs = ["elf_symbols.h"],
+    part = "elf",
+)
+
 # What the files of api/ build on.
 cc_library(
     name = "core",
@@ -98,6 +105,7 @@ cc_library(
     ],
     deps = [
         ":api_table",
+        ":elf_symbols",
         ":string",
         "//modules/runtime:descriptors",
         "//modules/sdk:abi",
@@ -113,6 +121,7 @@ cc_library(
         "//node/commands:server",
         "//node/config:config_store",
         "//node/keyspace",
+        "//node/persist:mapped_file",
         "//node/resp:errors",
         "//node/resp:split_args",
         "//node/stats:log",
@@ -323,6 +332,16 @@ cc_test(
         ":core",
         ":modules",  # What a context points to.
         "@gtest",
+    ],
+)
+
+fuzz_test(
+    name = "elf_symbols_fuzz_test",
+    srcs = ["elf_symbols_fuzz_test.cc"],
+    corpus = ["//modules/testing:libbundled_library.so"],
+    deps = [
+        ":elf_symbols",
+        "//slots:check",
     ],
 )
 

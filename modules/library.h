@@ -10,6 +10,10 @@
 // free() to libc, while libc's strdup() allocates from the server's jemalloc. So the module is
 // opened as a dependency of an empty library, the stub, after a library that names the server's
 // allocator. The search order is then: allocator, module, the module's libraries, the server.
+//
+// A second library before the module decides whose libstdc++ state it uses. A module that links
+// libstdc++ statically gets variables of its own there, so their lookup never meets a unique
+// symbol.
 #ifndef SLOTMESH_MODULES_LIBRARY_H_
 #define SLOTMESH_MODULES_LIBRARY_H_
 

@@ -32,15 +32,18 @@ class ModuleLoadingTest(E2eTest):
             file.writelines(f"{line}\n" for line in lines)
         return node
 
-    def test_a_module_gets_its_own_library_and_the_allocator_of_the_process(self):
+    @cases("bundled", "bundled_static")
+    def test_a_module_gets_its_own_library_and_the_allocator_of_the_process(self, file):
         node = self.node()
         node.start()
         with open(f"/proc/{node.process.pid}/maps", encoding="utf-8") as maps:
             self.assertIn("libxxhash", maps.read(), "the server has a function of the same name")
         for _ in range(2):
-            node.call("MODULE", "LOAD", module("bundled"))
+            node.call("MODULE", "LOAD", module(file))
             self.assertEqual(node.call("bundled.version"), 4242)
-            self.assertIn(node.call("bundled.runtime").decode(), node.process.log())
+            text = node.call("bundled.runtime").decode()
+            self.assertTrue(text.endswith(": 1.5"), text)
+            self.assertIn(text, node.process.log())
             node.call("MODULE", "UNLOAD", "bundled")
 
     @cases("before", "after")

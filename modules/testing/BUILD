@@ -123,4 +123,16 @@ slotmesh_module(
     ],
 )
 
+# The same module with a libstdc++ of its own, whose symbols it exports.
+cc_binary(
+    name = "bundled_static.so",
+    srcs = [
+        "bundled.cc",
+        ":libbundled_library.so",
+    ],
+    linkopts = ["-l:libstdc++.a"],
+    linkshared = True,
+    deps = ["//modules/sdk:slotmesh_module"],
+)
+
 compile_in_groups()

@@ -32,6 +32,7 @@ cc_library(
     srcs = ["mapped_file.cc"],
     hdrs = ["mapped_file.h"],
     part = "readers",
+    visibility = ["//modules:__pkg__"],
     deps = [
         "//slots:strings",
         "@absl",
