@@ -20,7 +20,7 @@ void RedisModuleCtx::NoteWrite(int slot) {
   if (client == nullptr) return;
   slotmesh::node::Engine& live = modules.engine();
   const bool in_cluster = live.role->in_cluster();
-  // What a read changes on a replica, such as a cache, stays there and needs no lease.
+  // A read may change a replica's data, such as a cache. That stays local and needs no lease.
   if (in_cluster && live.replication.is_replica) return;
   client->has_unsent_write = true;
   if (blocked_client == nullptr || !in_cluster) return;

@@ -17,7 +17,7 @@ inline constexpr uint64_t kEventDataVersion = 1;
 // Valkey's have this bit.
 inline constexpr uint64_t kValkeyEvent = uint64_t{1} << 32;
 
-// What the context of an event's callbacks has, and who is left out.
+// The context that an event's callbacks get, and the module that is not called.
 struct EventScope {
   node::Client* client = nullptr;
   int database = 0;  // Selected if there is no client.

@@ -75,7 +75,7 @@ void ModuleCluster::AllowFailover(bool allow) {
 bool ModuleCluster::OnFrame(const slots::NodeId& from, std::string_view frame) {
   return messages_.OnFrame(from, frame, [&](std::string_view message) {
     Count(message, engine_.stats.module_received);
-    // Who has left the cluster has nothing to say.
+    // Modules get no message from a node that has left the cluster.
     if (receive_ && state_.map().FindNode(from) != nullptr) receive_(from.ToHex(), message);
   });
 }

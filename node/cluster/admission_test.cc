@@ -1,4 +1,4 @@
-// What ClusterState admits without a lease, on a replica and in an open slot.
+// The requests that ClusterState admits without a lease, on a replica and in an open slot.
 #include <cstdint>
 #include <memory>
 #include <string>

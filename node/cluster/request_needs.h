@@ -1,4 +1,4 @@
-// What a request needs from the node that runs it, according to the rows of its commands.
+// The needs of a request on the node that runs it, derived from the rows of its commands.
 //
 // EXEC stands for its queued commands, and each of them is judged by its own row and words. Any
 // other request, WATCH included, stands for itself. Engine thread only. NeedsOf() does not

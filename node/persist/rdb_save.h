@@ -45,7 +45,7 @@ struct SaveOptions {
   bool keys = true;                 // False: the notes are all.
   ModuleValues* modules = nullptr;  // Null if the node has no module support.
   // If set, a child process writes all keys of an RdbSave, and calls this before and after them.
-  // What the first call changes is in the file, but never visible to clients.
+  // The first call's changes reach the file, but clients never see them.
   std::function<void(bool ended)> announce_in_child = nullptr;
   RdbOutputThread::Options output;
   AccessNotes access;  // In RDB only.
