@@ -66,6 +66,26 @@ class ClusterIndexTest(FreshClusterTest):
         self.check()
 
 
+@slotmesh_only("its slot moves")
+@expand_cases
+class SavedIndexTest(FreshClusterTest):
+    options = OPTIONS
+
+    @cases("SAVE", "BGSAVE")
+    def test_the_index_is_complete_right_after_a_move_for(self, command):
+        slot = hash_slot("k")
+        source = self.cluster.node_of(self.cluster.owners()[slot])
+        target = next(node for node in self.cluster.nodes if node is not source)
+        with source.connect() as connection:
+            connection.pipeline([("HSET", f"{{k}}{i}", "title", i) for i in range(400)])
+        target.call("index.slow")
+        begin_move(slot, source, target)
+        wait_until(lambda: target.call("DBSIZE") == 400, 30, "the keys have arrived")
+        target.call(command)
+        wait_until(lambda: " documents" in target.process.log(), 30, "the save has begun")
+        self.assertIn("saves 400 documents", target.process.log())
+
+
 @expand_cases
 class CopiedIndexTest(E2eTest):
     @cases("disabled", "swapdb")

@@ -75,7 +75,7 @@ bool MovedKeys::EnableTrim() {
 
 bool MovedKeys::Delays(node::CommandContext& ctx, node::Args args) {
   if (!ctx.may_block()) {
-    Deliver([] { return false; });
+    DeliverAll();
     return false;
   }
   node::Client& client = ctx.client();
@@ -84,6 +84,10 @@ bool MovedKeys::Delays(node::CommandContext& ctx, node::Args args) {
   client.rerun.active = true;
   client.asking_fresh = client.asking;
   return true;
+}
+
+void MovedKeys::DeliverAll() {
+  Deliver([] { return false; });
 }
 
 void MovedKeys::DeliverSoon() {

@@ -28,6 +28,8 @@ class MovedKeys : public ModulePart, public NotificationBacklog {
   void OnLeaving(const node::Keyspace& keyspace, const slots::SlotSet& slots,
                  node::DepartureListener* departures);
   void OnArrived(const slots::SlotSet& slots);
+  // Empties the queue in one step, for a caller that cannot wait.
+  void DeliverAll();
 
   // RM_ClusterDisableTrim and RM_ClusterEnableTrim, which nest. Departures are not delivered in
   // between. EnableTrim is false without a matching DisableTrim.

@@ -187,9 +187,11 @@ class ServerEventPart : public ModulePart,
                     &data);
   }
   void OnSave(Save what) override {
+    if (LagsBehindKeys()) modules_.part<MovedKeys>().DeliverAll();
     listeners_.Fire(REDISMODULE_EVENT_PERSISTENCE, SaveSubevent(what), nullptr);
   }
   bool HearsSaves() const override { return listeners_.Has(REDISMODULE_EVENT_PERSISTENCE); }
+  bool LagsBehindKeys() const override { return modules_.backlog() != nullptr; }
   void OnSnapshot(bool begin) override {
     modules_.CountAnnouncedChild(begin);
     listeners_.Fire(

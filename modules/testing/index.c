@@ -2,14 +2,18 @@
  *
  *   index.all         key and title of each document, ordered by key
  *   index.stamp       from now on, sets the field "stamp" within each hash notification
+ *   index.slow        from now on, takes 2 ms for each restored key, and logs its size at each save
  *
  * The module compares event names by address. It keeps the key's string from rename_from to
  * rename_to without retaining it. RediSearch does both.
  */
+#include <unistd.h>
+
 #include "modules/testing/helpers.h"
 
 static RedisModuleDict* titles; /* By key; owns the strings. */
 static int stamps;
+static int is_slow;
 static const char* rename_from_event;
 static RedisModuleString* renamed_key;
 
@@ -38,6 +42,7 @@ static int OnKeyEvent(RedisModuleCtx* ctx, int type, const char* event, RedisMod
   } else if (strcmp(event, "del") == 0 || strcmp(event, "expired") == 0) {
     Remove(key);
   } else {
+    if (is_slow && strcmp(event, "restore") == 0) usleep(2000);
     if (strcmp(event, "rename_to") == 0) Remove(renamed_key);
     if (stamps && type == REDISMODULE_NOTIFY_HASH) {
       RedisModule_FreeCallReply(RedisModule_Call(ctx, "HSET", "scc", key, "stamp", "1"));
@@ -78,9 +83,21 @@ static int Stamp(RedisModuleCtx* ctx, RedisModuleString** argv, int argc) {
   return RedisModule_ReplyWithSimpleString(ctx, "OK");
 }
 
+static void OnSave(RedisModuleCtx* ctx, RedisModuleEvent event, uint64_t subevent, void* data) {
+  if (subevent == REDISMODULE_SUBEVENT_PERSISTENCE_ENDED) return;
+  RedisModule_Log(ctx, "notice", "saves %d documents", (int)RedisModule_DictSize(titles));
+}
+
+static int Slow(RedisModuleCtx* ctx, RedisModuleString** argv, int argc) {
+  is_slow = 1;
+  RedisModule_SubscribeToServerEvent(ctx, RedisModuleEvent_Persistence, OnSave);
+  return RedisModule_ReplyWithSimpleString(ctx, "OK");
+}
+
 SLOTMESH_MODULE_ENTRY int RedisModule_OnLoad(RedisModuleCtx* ctx, RedisModuleString** argv,
                                              int argc) {
   static const CommandRow kCommands[] = {{"index.all", All, "readonly", 0},
+                                         {"index.slow", Slow, "", 0},
                                          {"index.stamp", Stamp, "", 0}};
   if (RedisModule_Init(ctx, "index", 1, REDISMODULE_APIVER_1) != REDISMODULE_OK) {
     return REDISMODULE_ERR;

@@ -80,6 +80,9 @@ class ServerObserver {
   // A background save calls this in its child process, and only if HearsSaves().
   virtual void OnSave(Save what) {}
   virtual bool HearsSaves() const { return false; }
+  // True while modules have yet to hear of moved keys. A snapshot would then save a partial index,
+  // so a background save waits. OnSave() catches up for the other saves.
+  virtual bool LagsBehindKeys() const { return false; }
   // A child process or a background save has begun, or has ended. See AnnouncedChild.
   virtual void OnSnapshot(bool begin) {}
   virtual void OnRoleChange(bool is_replica) {}

@@ -71,10 +71,12 @@ absl::Status BackgroundSave::Begin() {
   if (job_.may_begin != nullptr && !job_.may_begin()) return absl::OkStatus();
   // Another walk is under way, of slots that move perhaps: the timer tries again.
   if (job_.keys && env_.snapshots.running() > 0) return absl::OkStatus();
+  const ServerObserver* const modules = env_.engine.observer;
+  if (job_.keys && modules != nullptr && modules->LagsBehindKeys()) return absl::OkStatus();
   SaveOptions options = RdbOptionsOf(env_.engine);
   options.form = FittingForm(env_.engine.keyspace, options.modules, job_.form);
   options.keys = job_.keys;
-  if (env_.engine.observer != nullptr && env_.engine.observer->HearsSaves()) {
+  if (modules != nullptr && modules->HearsSaves()) {
     options.announce_in_child = [this](bool ended) {
       env_.engine.journal.set_audience(Audience::kNobody);  // The sinks belong to the parent.
       env_.engine.observer->OnSave(ended ? ServerObserver::Save::kEnded : job_.event);
