@@ -30,6 +30,7 @@ cc_library(
         "//admin/cli:resp_client",
         "//admin/cli:session",
         "//node/codec:dump",
+        "//node/codec:rdb_format",
         "//node/codec:rdb_writer",
         "//node/resp:errors",
         "//node/resp:reply_reader",

@@ -7,6 +7,7 @@
 
 #include "absl/hash/hash.h"
 #include "absl/strings/str_cat.h"
+#include "node/codec/rdb_format.h"
 #include "slots/hash_slot.h"
 
 namespace slotmesh::admin {
@@ -17,6 +18,11 @@ constexpr absl::Duration kSilence = absl::Milliseconds(200);
 constexpr absl::Duration kCopyPause = absl::Milliseconds(50);
 
 size_t HashOf(const std::string& key) { return absl::Hash<std::string>()(key); }
+
+bool IsStreamPayload(const std::string& payload) {
+  if (payload.empty()) return false;
+  return node::RdbFormOf(static_cast<node::RdbType>(payload.front())).name.starts_with("stream");
+}
 
 }  // namespace
 
@@ -120,6 +126,9 @@ absl::Status ShardCopy::Follow() {
     } else {
       absl::Status noted = NoteChanged(round > 0 ? absl::InfiniteDuration() : kSilence);
       if (!noted.ok()) return noted;
+      if (round > 0) {
+        for (const auto& [database, name] : streams_) changed_.insert(name);
+      }
     }
     TakeInbox();
     if (absl::Status done = CopyChanged(); !done.ok()) return done;
@@ -155,6 +164,16 @@ absl::Status ShardCopy::NoteDatabases() {
   const absl::StatusOr<std::vector<int>> databases = source_->Databases();
   if (databases.ok()) databases_.insert(databases->begin(), databases->end());
   return databases.status();
+}
+
+void ShardCopy::NoteStreams(absl::Span<const KeyState> states) {
+  for (const KeyState& state : states) {
+    if (IsStreamPayload(state.payload)) {
+      streams_.emplace(state.database, state.key);
+    } else if (!streams_.empty()) {
+      streams_.erase(std::pair(state.database, state.key));
+    }
+  }
 }
 
 void ShardCopy::Hand(std::vector<std::string> keys) {
@@ -261,6 +280,7 @@ absl::Status ShardCopy::Copy(int database, absl::Span<const std::string> keys,
       absl::MutexLock lock(&shared_.mutex);
       for (const KeyState& state : taken->states) shared_.names.insert(HashOf(state.key));
     }
+    NoteStreams(taken->states);
     std::vector<std::string> unreadable;
     absl::Status done = writer_.Write(std::move(taken->states), &unreadable);
     if (done.ok() && !unreadable.empty())
@@ -279,6 +299,7 @@ absl::Status ShardCopy::CopyPlainly(int database, absl::Span<const std::string> 
   if (!taken.ok()) return taken.status();
   std::move(taken->elsewhere.begin(), taken->elsewhere.end(), std::back_inserter(*elsewhere));
   shared_.copied_plainly += taken->states.size();
+  NoteStreams(taken->states);
   return writer_.Write(std::move(taken->states));
 }
 

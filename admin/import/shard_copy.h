@@ -13,6 +13,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/container/flat_hash_set.h"
@@ -96,6 +97,7 @@ class ShardCopy {
   absl::StatusOr<bool> IsReplaced();
   absl::Status NoteChanged(absl::Duration wait);
   absl::Status NoteDatabases();
+  void NoteStreams(absl::Span<const KeyState> states);
   void TakeInbox();
   absl::Status CopyChanged();
   absl::Status CopyMovedSlots();
@@ -117,6 +119,9 @@ class ShardCopy {
   ClusterWriter writer_;
   ImportShared& shared_;
   absl::flat_hash_set<std::string> changed_;
+  // By database and name. CLIENT TRACKING reports no change to a stream's groups or counters, so
+  // the end copies each stream again.
+  absl::flat_hash_set<std::pair<int, std::string>> streams_;
   // That had keys at some time: one that is empty by now may have lost the last.
   std::set<int> databases_ = {0};
   bool noted_all_ = false;                    // Of the first round of the end.

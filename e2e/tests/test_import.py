@@ -232,6 +232,20 @@ class ImportTest(ImportCase):
         self.assertEqual(tool.stop(), 0, tool.log())
         self.await_same(self.primaries(), [source])
 
+    def test_changes_of_consumer_groups_arrive_although_nobody_reports_them(self):
+        source = self.alone()
+        source.call("XADD", "jobs", "1-1", "f", "v")
+        source.call("XGROUP", "CREATE", "jobs", "old", 0)
+        source.call("XREADGROUP", "GROUP", "old", "worker", "STREAMS", "jobs", ">")
+        tool = self.begin(source)
+        self.await_copied(tool)
+        source.call("XACK", "jobs", "old", "1-1")
+        source.call("XGROUP", "CREATE", "jobs", "young", "$")
+        self.assertEqual(tool.stop(), 0, tool.log())
+        owner = self.cluster.node_of(self.cluster.owners()[hash_slot("jobs")])
+        pending = [owner.call("XPENDING", "jobs", group)[0] for group in ("old", "young")]
+        self.assertEqual(pending, [0, 0])
+
     def test_a_cluster_with_keys_is_left_alone(self):
         source = self.alone()
         source.call("SET", "both", "new")
