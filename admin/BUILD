@@ -1,5 +1,5 @@
 load("//bazel:fuzz.bzl", "fuzz_test")
-load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
+load("//bazel:groups.bzl", "QUICK_TO_COMPILE", "cc_library", "cc_test", "compile_in_groups")
 load("//bazel:proto.bzl", "cc_grpc_library")
 
 package(default_visibility = ["//admin:__subpackages__"])
@@ -510,4 +510,4 @@ cc_binary(
     deps = ["//admin/cli:main"],
 )
 
-compile_in_groups()
+compile_in_groups(copts = QUICK_TO_COMPILE)

@@ -1,5 +1,5 @@
 # A cluster that forms, repairs and scales itself to match cluster-primaries and cluster-replicas.
-load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
+load("//bazel:groups.bzl", "QUICK_TO_COMPILE", "cc_library", "cc_test", "compile_in_groups")
 
 package(default_visibility = [
     "//admin:__subpackages__",
@@ -132,4 +132,4 @@ cc_test(
     ],
 )
 
-compile_in_groups()
+compile_in_groups(copts = QUICK_TO_COMPILE)
