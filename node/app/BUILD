@@ -563,7 +563,7 @@ cc_library(
         "//node/cluster/migration:slot_journal",
         "//node/cluster/net:control_driver",
         "//node/cluster/net:resolver",
-        "//node/cluster/pubsub:module_messages",
+        "//node/cluster/pubsub:peer_frames",
         "//node/cluster/pubsub:relay",
         "//node/cluster/single:placement",
         "//node/cluster/single:single_address",

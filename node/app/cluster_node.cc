@@ -222,10 +222,10 @@ void ClusterNode::StartShard() {
 
 void ClusterNode::StartRelay() {
   RelayNetwork& network = *this;
-  module_view_ = std::make_unique<ModuleCluster>(
-      *state_, env_.engine, env_.settings, [this](const slots::NodeId& to, std::string frame) {
-        return driver_->SendPubSub(to, std::move(frame));
-      });
+  frames_ = std::make_unique<PeerFrames>(std::bind_front(&ControlDriver::SendPubSub, driver_.get()),
+                                         PeerFrames::Limits());
+  module_view_ = std::make_unique<ModuleCluster>(*state_, env_.engine, env_.settings,
+                                                 std::bind_front(&ClusterNode::Send, this));
   members_ = std::make_unique<MemberNetwork>(network, *state_, env_.engine);
   all_nodes_ = std::make_unique<all_nodes::Exchange>(*members_, driver_->boot());
   env_.engine.all_nodes = all_nodes_.get();
@@ -235,18 +235,23 @@ void ClusterNode::StartRelay() {
   driver_->SetPubSubHandlers(
       {.on_frame =
            [this](const slots::NodeId& from, slots::BootId boot, std::string_view payload) {
-             if (all_nodes_->OnFrame({from, boot}, payload)) return;
-             if (module_view_->OnFrame(from, payload)) return;
-             if (scripts_ != nullptr && scripts_->OnFrame(from, payload)) return;
-             relay_->OnFrame(from, boot, payload, env_.engine.now_ms);
+             frames_->Receive(from, payload,
+                              [&](std::string_view frame) { OnFrame(from, boot, frame); });
            },
        .on_lost =
            [this](const slots::NodeId& peer) {
              relay_->OnLost(peer);
              all_nodes_->OnLost(peer);
-             module_view_->messages().OnLost(peer);
+             frames_->OnLost(peer);
              if (scripts_ != nullptr) scripts_->OnLost(peer);
            }});
+}
+
+void ClusterNode::OnFrame(const slots::NodeId& from, slots::BootId boot, std::string_view frame) {
+  if (all_nodes_->OnFrame({from, boot}, frame)) return;
+  if (module_view_->OnFrame(from, frame)) return;
+  if (scripts_ != nullptr && scripts_->OnFrame(from, frame)) return;
+  relay_->OnFrame(from, boot, frame, env_.engine.now_ms);
 }
 
 void ClusterNode::StartSinglePort() {
@@ -285,8 +290,8 @@ void ClusterNode::ForEachTarget(ChannelKind kind, std::string_view channel,
 }
 
 bool ClusterNode::Send(const slots::NodeId& to, std::string frame) {
-  const bus::SendResult result = driver_->SendPubSub(to, std::move(frame));
-  return result == bus::SendResult::kQueued || result == bus::SendResult::kQueuedDroppedOldest;
+  const PeerHealth* const peer = state_->FindPeer(to);
+  return frames_->Send(to, peer == nullptr ? 0 : peer->protocol, std::move(frame));
 }
 
 bool ClusterNode::IsMember(const slots::NodeId& node) {
@@ -379,7 +384,7 @@ void ClusterNode::RunMigrations() {
   state_->EndWaitForLease();
   state_->RunLater();
   single_->Tick();
-  module_view_->messages().Tick();
+  frames_->Tick();
   if (migrations_->active()) {
     env_.dispatcher.BeginTurn();
     migrations_->Tick();

@@ -37,6 +37,7 @@
 #include "node/cluster/all_nodes/exchange.h"
 #include "node/cluster/cluster_family.h"
 #include "node/cluster/outage_log.h"
+#include "node/cluster/pubsub/peer_frames.h"
 #include "node/cluster/pubsub/relay.h"
 #include "node/cluster/single/single_address.h"
 #include "node/config/config_store.h"
@@ -117,6 +118,7 @@ class ClusterNode : private RelayNetwork {
   void TakePicture();
   void ReportCondition();
   void LogOutages();
+  void OnFrame(const slots::NodeId& from, slots::BootId boot, std::string_view frame);
   void RunMigrations();
   bool IsKept(uint64_t offset);
 
@@ -139,6 +141,7 @@ class ClusterNode : private RelayNetwork {
   std::unique_ptr<SyncedWrites> synced_writes_;
   std::unique_ptr<functions::ClusterLibraries> libraries_;
   std::unique_ptr<ScriptSharing> scripts_;  // Null: each node has its own.
+  std::unique_ptr<PeerFrames> frames_;
   std::unique_ptr<MemberNetwork> members_;
   std::unique_ptr<all_nodes::Exchange> all_nodes_;
   std::unique_ptr<PubSubRelay> relay_;

@@ -12,6 +12,9 @@
 namespace slotmesh::node {
 namespace {
 
+// The first byte of a frame whose other bytes are a module's message.
+constexpr std::string_view kModuleFrame = "\4";
+
 void Count(std::string_view message, ServerStats::ModuleTraffic& traffic) {
   ++traffic.messages;
   traffic.bytes += message.size();
@@ -62,8 +65,7 @@ bool ModuleCluster::Send(std::string_view node_id, std::string message) {
   const std::optional<slots::NodeId> id = slots::NodeId::FromHex(node_id);
   if (!id.has_value() || state_.map().FindNode(*id) == nullptr) return false;
   if (*id == state_.self_id()) return false;
-  const PeerHealth* const peer = state_.FindPeer(*id);
-  if (!messages_.Send(*id, peer == nullptr ? 0 : peer->protocol, message)) return false;
+  if (!send_(*id, StrCat(kModuleFrame, message))) return false;
   Count(message, engine_.stats.module_sent);
   return true;
 }
@@ -73,11 +75,12 @@ void ModuleCluster::AllowFailover(bool allow) {
 }
 
 bool ModuleCluster::OnFrame(const slots::NodeId& from, std::string_view frame) {
-  return messages_.OnFrame(from, frame, [&](std::string_view message) {
-    Count(message, engine_.stats.module_received);
-    // Modules get no message from a node that has left the cluster.
-    if (receive_ && state_.map().FindNode(from) != nullptr) receive_(from.ToHex(), message);
-  });
+  if (!frame.starts_with(kModuleFrame)) return false;
+  const std::string_view message = frame.substr(kModuleFrame.size());
+  Count(message, engine_.stats.module_received);
+  // Modules get no message from a node that has left the cluster.
+  if (receive_ && state_.map().FindNode(from) != nullptr) receive_(from.ToHex(), message);
+  return true;
 }
 
 }  // namespace slotmesh::node

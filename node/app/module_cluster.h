@@ -12,16 +12,17 @@
 
 #include "modules/cluster_view.h"
 #include "node/cluster/cluster_state.h"
-#include "node/cluster/pubsub/module_messages.h"
 #include "node/config/config_store.h"
 
 namespace slotmesh::node {
 
 class ModuleCluster : public modules::ClusterView {
  public:
-  ModuleCluster(ClusterState& state, const Engine& engine, ConfigStore& settings,
-                ModuleMessages::SendFrame send)
-      : state_(state), engine_(engine), settings_(settings), messages_(std::move(send), {}) {}
+  // Returns false if the frame is lost.
+  using SendFrame = std::function<bool(const slots::NodeId& to, std::string frame)>;
+
+  ModuleCluster(ClusterState& state, const Engine& engine, ConfigStore& settings, SendFrame send)
+      : state_(state), engine_(engine), settings_(settings), send_(std::move(send)) {}
 
   std::string self_id() const override { return state_.self_id().ToHex(); }
   std::vector<Node> Nodes() const override;
@@ -35,13 +36,12 @@ class ModuleCluster : public modules::ClusterView {
 
   // A frame of the channel: false if it is not for modules.
   bool OnFrame(const slots::NodeId& from, std::string_view frame);
-  ModuleMessages& messages() { return messages_; }
 
  private:
   ClusterState& state_;
   const Engine& engine_;
   ConfigStore& settings_;
-  ModuleMessages messages_;
+  const SendFrame send_;
   Receive receive_;
 };
 

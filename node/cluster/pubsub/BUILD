@@ -29,9 +29,9 @@ cc_library(
 )
 
 cc_library(
-    name = "module_messages",
-    srcs = ["module_messages.cc"],
-    hdrs = ["module_messages.h"],
+    name = "peer_frames",
+    srcs = ["peer_frames.cc"],
+    hdrs = ["peer_frames.h"],
     deps = [
         "//gossip/bus:transport",
         "//node/cluster:little_endian",
@@ -41,11 +41,11 @@ cc_library(
 )
 
 cc_test(
-    name = "module_messages_test",
+    name = "peer_frames_test",
     size = "small",
-    srcs = ["module_messages_test.cc"],
+    srcs = ["peer_frames_test.cc"],
     deps = [
-        ":module_messages",
+        ":peer_frames",
         "@gtest",
     ],
 )

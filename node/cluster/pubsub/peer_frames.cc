@@ -1,0 +1,87 @@
+#include "node/cluster/pubsub/peer_frames.h"
+
+#include <iterator>
+#include <optional>
+
+#include "node/cluster/little_endian.h"
+
+namespace slotmesh::node {
+namespace {
+
+constexpr char kPartOfFrame = 9;
+
+// The memory that a waiting frame takes, so that tiny frames are bounded too.
+size_t WaitingCost(const std::string& frame) { return frame.size() + sizeof(frame); }
+
+}  // namespace
+
+bool PeerFrames::Send(const slots::NodeId& to, uint32_t protocol, std::string frame) {
+  if (frame.size() > (protocol < kSince ? limits_.bus_frame_bytes : limits_.frame_bytes)) {
+    return false;
+  }
+  if (const auto found = queues_.find(to); found != queues_.end()) {
+    Queue& queue = found->second;
+    if (queue.later_bytes >= limits_.waiting_bytes) return false;
+    queue.later_bytes += WaitingCost(frame);
+    queue.frames.push_back(std::move(frame));
+    return true;
+  }
+  size_t sent_bytes = 0;
+  const bus::SendResult result = SendRest(to, frame, &sent_bytes);
+  if (result != bus::SendResult::kFull) return result == bus::SendResult::kQueued;
+  Queue& queue = queues_[to];
+  queue.frames.push_back(std::move(frame));
+  queue.sent_bytes = sent_bytes;
+  return true;
+}
+
+bus::SendResult PeerFrames::SendRest(const slots::NodeId& to, std::string_view frame,
+                                     size_t* sent_bytes) {
+  if (frame.size() <= limits_.bus_frame_bytes) return send_(to, std::string(frame));
+  for (; *sent_bytes < frame.size(); *sent_bytes += limits_.part_bytes) {
+    std::string part(1, kPartOfFrame);
+    AppendVarint(&part, frame.size());
+    AppendVarint(&part, *sent_bytes);
+    part += frame.substr(*sent_bytes, limits_.part_bytes);
+    const bus::SendResult result = send_(to, std::move(part));
+    if (result != bus::SendResult::kQueued) return result;
+  }
+  return bus::SendResult::kQueued;
+}
+
+bool PeerFrames::Flush(const slots::NodeId& to, Queue& queue) {
+  while (true) {
+    const bus::SendResult result = SendRest(to, queue.frames.front(), &queue.sent_bytes);
+    if (result != bus::SendResult::kQueued) return result == bus::SendResult::kFull;
+    queue.frames.pop_front();
+    if (queue.frames.empty()) return false;
+    queue.later_bytes -= WaitingCost(queue.frames.front());
+    queue.sent_bytes = 0;
+  }
+}
+
+void PeerFrames::Tick() {
+  for (auto at = queues_.begin(); at != queues_.end();) {
+    at = Flush(at->first, at->second) ? std::next(at) : queues_.erase(at);
+  }
+}
+
+// A part that does not continue the frame before it discards that frame.
+void PeerFrames::Receive(const slots::NodeId& from, std::string_view bytes, Deliver deliver) {
+  if (!bytes.starts_with(kPartOfFrame)) return deliver(bytes);
+  bytes.remove_prefix(1);
+  Arrival arrival = std::move(arriving_[from]);
+  arriving_.erase(from);
+  const std::optional<uint64_t> size = TakeVarint(&bytes);
+  const std::optional<uint64_t> offset = TakeVarint(&bytes);
+  if (!size.has_value() || !offset.has_value() || *size > limits_.frame_bytes) return;
+  if (*offset == 0) arrival = {.size = *size};
+  if (*size != arrival.size || *offset != arrival.bytes.size() || bytes.size() > *size - *offset) {
+    return;
+  }
+  arrival.bytes += bytes;
+  if (arrival.bytes.size() == arrival.size) return deliver(arrival.bytes);
+  arriving_[from] = std::move(arrival);
+}
+
+}  // namespace slotmesh::node
