@@ -119,6 +119,32 @@ class SinglePortFaultsTest(SinglePortTest):
         self.assert_unbroken(counters)
         self.assert_served(waiters)
 
+    def test_scans_stay_complete_across_a_move_and_a_failover(self):
+        client = self.connect(self.far)
+        names = {b"%d" % number for number in range(2000)}
+        pairs = [word for name in names for word in (name, name)]
+        client.pipeline([("MSET", *pairs), ("HSET", "h", *pairs), ("SADD", "s", "x", *names),
+                         ("ZADD", "z", *pairs)])
+        cursors = dict.fromkeys([("SCAN",), ("HSCAN", "h"), ("SSCAN", "s"), ("ZSCAN", "z")], b"0")
+        missing = {scan: set(names) for scan in cursors}
+
+        def step():
+            for scan, cursor in list(cursors.items()):
+                cursors[scan], found = client.call(*scan, cursor, "COUNT", 600)
+                missing[scan] -= set(found)
+                if cursors[scan] == b"0":
+                    del cursors[scan]
+
+        step()
+        self.cluster.move_database(0, self.far)
+        step()
+        successor = self.cluster.await_replica(self.far)
+        successor.call("CLUSTER", "FAILOVER")
+        wait_until(successor.is_primary, SECONDS, "the replica has taken over")
+        while cursors:
+            step()
+        self.assertEqual([len(left) for left in missing.values()], [0] * 4)
+
     def test_a_move_breaks_a_watch_and_resets_tracking(self):
         clients = [self.connect(node, protocol=3) for node in (self.owner, self.replica, self.far)]
         caches = [self.connect(node, protocol=3) for node in (self.owner, self.replica, self.far)]

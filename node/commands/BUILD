@@ -918,6 +918,7 @@ cc_library(
     deps = [
         ":lookup",
         "//node/command:dispatcher",
+        "//node/data:hash",
         "//node/resp:errors",
         "//node/resp:glob",
         "//node/types:module_values",

@@ -4,7 +4,6 @@
 #include <string>
 #include <string_view>
 
-#include "absl/strings/str_cat.h"
 #include "node/commands/generic.h"
 #include "node/commands/generic_handlers.h"
 #include "node/commands/key_scan.h"
@@ -54,7 +53,7 @@ void Scan(CommandContext& ctx, Args args) {
   KeyScan scan(ctx, request, LeftoverOf(ctx));
   const uint64_t next =
       request.Run(scan.met(), [&](uint64_t at) { return scan.Step(at, /*slot=*/-1); });
-  scan.Finish(absl::StrCat(next));
+  scan.Finish(CursorText(ctx, next));
 }
 
 // RANDOMKEY: nil if there is none.

@@ -125,7 +125,7 @@ void HScan(CommandContext& ctx, Args args) {
   });
   words.insert(words.end(), copies.begin(), copies.end());
   reply.Array(2);
-  reply.Bulk(StrCat(next));
+  reply.Bulk(CursorText(ctx, next));
   reply.BulkStrings(words);
 }
 

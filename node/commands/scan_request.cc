@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "node/commands/lookup.h"
+#include "node/data/hash.h"
 #include "node/resp/glob.h"
 #include "node/types/module_values.h"
 #include "node/types/value_type.h"
@@ -27,6 +28,16 @@ std::optional<uint64_t> ParseCursor(std::string_view word) {
     return std::nullopt;
   }
   return negative ? -cursor : cursor;
+}
+
+// The tag fills the low bits, so cursors stay small enough for Lua to print them in full.
+constexpr int kSeedTagBits = 20;
+constexpr uint64_t kSeedTagMask = (1 << kSeedTagBits) - 1;
+
+// Absent if cursors have no tag. With the directive hash-seed, all nodes have one order.
+std::optional<uint64_t> SeedTag(CommandContext& ctx) {
+  if (!ctx.db().whole() || !ctx.engine().config.hash_seed.empty()) return std::nullopt;
+  return HashBytes("cursor", ctx.keyspace().hash_seed()) & kSeedTagMask;
 }
 
 // True for the name of a built-in type. "module" is none, because each module type has its own
@@ -57,7 +68,14 @@ bool ScanRequest::Matches(std::string_view text) const {
 std::optional<uint64_t> CursorOrReply(CommandContext& ctx, std::string_view word) {
   const std::optional<uint64_t> cursor = ParseCursor(word);
   if (!cursor) ctx.reply().Error(errors::kInvalidCursor);
-  return cursor;
+  const std::optional<uint64_t> tag = SeedTag(ctx);
+  if (!cursor || !tag) return cursor;
+  return (*cursor & kSeedTagMask) == *tag ? *cursor >> kSeedTagBits : 0;
+}
+
+std::string CursorText(CommandContext& ctx, uint64_t position) {
+  const std::optional<uint64_t> tag = SeedTag(ctx);
+  return StrCat(tag && position != 0 ? position << kSeedTagBits | *tag : position);
 }
 
 bool ParseScanOptions(CommandContext& ctx, Args options, ScanTarget target, ScanRequest* request) {

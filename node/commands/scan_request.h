@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
 
 #include "node/command/command_context.h"
@@ -42,8 +43,13 @@ struct ScanRequest {
   }
 };
 
-// Nothing, with the error replied, if the word is no cursor.
+// A cursor is a position in the order of one hash seed. A client of a whole database stays
+// connected when another node takes over, so its cursors also carry a tag of that seed. A cursor
+// with another tag restarts the scan, which repeats elements but misses none.
+
+// Returns the position. Nothing, with the error replied, if the word is no cursor.
 std::optional<uint64_t> CursorOrReply(CommandContext& ctx, std::string_view word);
+std::string CursorText(CommandContext& ctx, uint64_t position);
 
 // Options behind the cursor. False, with the error replied, if they are wrong.
 bool ParseScanOptions(CommandContext& ctx, Args options, ScanTarget target, ScanRequest* request);

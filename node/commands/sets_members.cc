@@ -154,7 +154,7 @@ void SScan(CommandContext& ctx, Args args) {
   });
   members.insert(members.end(), copies.begin(), copies.end());
   reply.Array(2);
-  reply.Bulk(StrCat(next));
+  reply.Bulk(CursorText(ctx, next));
   reply.BulkStrings(members);
 }
 

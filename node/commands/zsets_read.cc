@@ -181,7 +181,7 @@ void ZScan(CommandContext& ctx, Args args) {
       words += request.no_values ? 1 : 2;
     });
   });
-  ctx.reply().Bulk(StrCat(next));
+  ctx.reply().Bulk(CursorText(ctx, next));
   ctx.reply().Array(words);
   ctx.reply().buffer().AppendBuffer(std::move(members));
 }
