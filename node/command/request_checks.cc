@@ -354,6 +354,21 @@ Verdict NotPaused(Request& r) {
   return Wait(ParkReason::kPause);
 }
 
+// CLIENT PAUSE also holds the requests that this node would relay. Its other pauses concern only
+// its own data.
+Verdict ClientsNotPaused(Request& r) {
+  const Pause& pause = r.engine.pause;
+  if (!pause.Holds(r.flags(), r.engine.now_ms)) return kPass;
+  if (pause.purpose(r.engine.now_ms) != Pause::Purpose::kClients) return kPass;
+  return Wait(ParkReason::kPause);
+}
+
+// The cron retries such a request at each tick, as it does after a pause.
+Verdict MessagesReachPeers(Request& r) {
+  if (!AnyHas(r, Flag::kPubSub) || r.engine.single_port->HasMetPeers()) return kPass;
+  return Wait(ParkReason::kPause);
+}
+
 Verdict NoKeyIsHeld(Request& r) {
   const HeldKeys& held = r.engine.held_keys;
   if (!held.any() || r.is_queued()) return kPass;
@@ -427,9 +442,13 @@ bool ObeysRouting(const Request& r) { return r.call->obeys_routing; }
   }
   if (request.is_queued()) return kPass;
   if (!IsForOwner(request.client, *request.command)) {
-    return InOrder<NoScriptIsBusy, If<IsAdministrative, DataIsLoaded>, NotPaused>(request);
+    return InOrder<NoScriptIsBusy,
+                   If<IsAdministrative, DataIsLoaded>,
+                   NotPaused,
+                   MessagesReachPeers>(request);
   }
-  return InOrder<OwnerIsHere,
+  return InOrder<ClientsNotPaused,
+                 OwnerIsHere,
                  NoScriptIsBusy,
                  MemoryAfterEviction,
                  ServerTakesWrites,
@@ -526,7 +545,7 @@ bool MayRelayToo(Request& r) {
     return false;
   }
   const AclUser* user = r.client.user.get();
-  return IsForOwner(r.client, *r.command) &&
+  return IsForOwner(r.client, *r.command) && !ClientsNotPaused(r).has_value() &&
          (user == nullptr ||
           AccessControl::Check(r.client, *r.command, r.args, r.origin).allowed());
 }

@@ -29,6 +29,10 @@ class SinglePort {
   // The same for all databases that the client sees.
   virtual absl::StatusOr<std::vector<int>> FindAllHere(const Client& client) = 0;
 
+  // False from the node's start until it has reached the other members, for a few seconds at most.
+  // Until then, messages between the nodes would be lost.
+  virtual bool HasMetPeers() = 0;
+
   // Decides whether a request that uses a database runs on this node now. RefusalCode::kRelay
   // means that it does not. REQUIRES: the client is resolved.
   virtual Verdict Admit(Request& request) = 0;

@@ -185,6 +185,7 @@ void Connection::EndBatch() {
 void Connection::ReadOn() {
   running_ = writer_.holds_too_much() ? Running::kHeldBack : Running::kIdle;
   if (running_ == Running::kHeldBack || client_.close_after_reply) return;
+  if (writer_.state() == Writing::kFailed) return;
   link_.Give(order::Read{.authenticated = client_.authenticated});
 }
 
@@ -230,7 +231,7 @@ bool Connection::IsFinished() const {
     case Writing::kSocketFull:
       return ended_;
     case Writing::kFailed:
-      return true;
+      return !AwaitsNodes(client_);  // The rest of the batch still runs, as on one server.
   }
   return true;
 }

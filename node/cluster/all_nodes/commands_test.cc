@@ -31,6 +31,7 @@ class NoRelay : public SinglePort {
   absl::StatusOr<std::vector<int>> FindAllHere(const Client&) override {
     return std::vector<int>();
   }
+  bool HasMetPeers() override { return true; }
   Verdict Admit(Request&) override { return std::nullopt; }
   void Relay(const Request&) override {}
   bool RelaysMore(const Client&) const override { return false; }

@@ -88,6 +88,7 @@ cc_library(
     ],
     hdrs = [
         "relay_host.h",
+        "reply_window.h",
         "stand_in.h",
     ],
     deps = [

@@ -8,7 +8,10 @@ namespace {
 
 constexpr uint64_t kWriteSafetyMax = 2;
 
-// The bits of an encoded state's first number.
+// The reply limit fills the state's first number from this bit on. Protocol 3 ignores those bits.
+constexpr int kReplyLimitShift = 8;
+
+// The lower bits of an encoded state's first number.
 enum StateBit : uint8_t {
   kResp3 = 1 << 0,
   kNoTouch = 1 << 1,
@@ -43,7 +46,7 @@ std::optional<RelayHead> DecodeRelayHead(std::string_view word) {
   const std::optional<uint64_t> client = TakeVarint(&word);
   const std::optional<uint64_t> number = TakeVarint(&word);
   const std::optional<uint64_t> wait_ms = TakeVarint(&word);
-  if (kind < RelayKind::kState || kind > RelayKind::kBye || !client || !number || !wait_ms ||
+  if (kind < RelayKind::kState || kind > RelayKind::kCredit || !client || !number || !wait_ms ||
       *number > INT32_MAX || *wait_ms > INT64_MAX || !word.empty()) {
     return std::nullopt;
   }
@@ -56,7 +59,8 @@ std::string EncodeRelayedState(const RelayedState& state) {
   AppendVarint(&bytes, BitIf(state.resp3, kResp3) | BitIf(state.no_touch, kNoTouch) |
                            BitIf(state.tracking.has_value(), kTracks) |
                            BitIf(tracking.broadcast, kBroadcast) | BitIf(tracking.opt_in, kOptIn) |
-                           BitIf(tracking.opt_out, kOptOut) | BitIf(tracking.no_loop, kNoLoop));
+                           BitIf(tracking.opt_out, kOptOut) | BitIf(tracking.no_loop, kNoLoop) |
+                           state.reply_limit << kReplyLimitShift);
   AppendVarint(&bytes, state.write_safety);
   for (const std::string* text :
        {&state.name, &state.address, &state.user, &state.rules, &state.space}) {
@@ -73,7 +77,8 @@ std::optional<RelayedState> DecodeRelayedState(std::string_view bytes) {
   const auto has = [set = *bits](StateBit bit) { return (set & bit) != 0; };
   RelayedState state{.resp3 = has(kResp3),
                      .no_touch = has(kNoTouch),
-                     .write_safety = static_cast<uint8_t>(*write_safety)};
+                     .write_safety = static_cast<uint8_t>(*write_safety),
+                     .reply_limit = *bits >> kReplyLimitShift};
   for (std::string* text : {&state.name, &state.address, &state.user, &state.rules, &state.space}) {
     const std::optional<std::string_view> taken = TakeBytes(&bytes);
     if (!taken) return std::nullopt;

@@ -2,7 +2,8 @@
 //
 // A frame is a RESP array of bulk strings, so both ends use the request parser. Its first word is
 // the encoded RelayHead. A request travels as the remaining words, and the owner does not copy it.
-// Links are part of protocol 3 (gossip/bus/frame.h). Pure functions.
+// Links are part of protocol 3 (gossip/bus/frame.h). Protocol 4 adds flow control, which an owner
+// uses only for a client whose state has a reply limit. Pure functions.
 #ifndef SLOTMESH_NODE_CLUSTER_SINGLE_FRAMES_H_
 #define SLOTMESH_NODE_CLUSTER_SINGLE_FRAMES_H_
 
@@ -33,6 +34,10 @@ enum class RelayKind : uint8_t {
   kInvalidate = 11,  // The words are tracked keys that have changed. No word means all keys.
   kPong = 12,
   kBye = 13,  // The owner shuts down. No unanswered request has run.
+  // Flow control (reply_window.h).
+  kPart = 14,    // From the owner. The word is a leading part of the next kReply.
+  kMark = 15,    // From the owner, which has sent another ReplyWindow::kPartBytes.
+  kCredit = 16,  // To the owner: one kMark has arrived.
 };
 
 struct RelayHead {
@@ -58,6 +63,9 @@ struct RelayHead {
   // 0 means no deadline in kWaiting, and the command's own timeout in kRequest.
   int64_t wait_ms = 0;
 };
+
+// No reply is larger. It stays below the output limit of a link, so it closes only its own client.
+inline constexpr uint64_t kRelayedReplyBytesMax = uint64_t{768} << 20;
 
 // Appends a frame whose caller then appends `more` further words.
 void AppendRelayFrame(std::string& out, const RelayHead& head, Args words = {}, size_t more = 0);
@@ -85,6 +93,8 @@ struct RelayedState {
   bool no_touch = false;
   uint8_t write_safety = 0;  // A SafetyChoice.
   std::optional<Tracking> tracking;
+  // A larger reply closes the client. In bytes, below 2^56. A node of protocol 3 sends 0.
+  uint64_t reply_limit = 0;
 
   friend bool operator==(const RelayedState&, const RelayedState&) = default;
 };

@@ -41,13 +41,23 @@ TEST(RelayFrames, AHeadThatIsCutOrHasAnUnknownKindIsRefused) {
   for (size_t size = 0; size < word.size(); ++size)
     EXPECT_FALSE(DecodeRelayHead(word.substr(0, size)));
   EXPECT_FALSE(DecodeRelayHead(word + "x"));
-  word[0] = 14;
+  word[0] = 17;
   EXPECT_FALSE(DecodeRelayHead(word));
 }
 
 TEST(RelayFrames, AStateKeepsEveryField) {
   EXPECT_EQ(DecodeRelayedState(EncodeRelayedState(FullState())), FullState());
   EXPECT_EQ(DecodeRelayedState(EncodeRelayedState({})), RelayedState());
+}
+
+TEST(RelayFrames, TheReplyLimitAddsOnlyBitsThatProtocol3Ignores) {
+  RelayedState state = FullState();
+  const std::string without = EncodeRelayedState(state);
+  state.reply_limit = kRelayedReplyBytesMax;
+  const std::string with = EncodeRelayedState(state);
+  EXPECT_EQ(DecodeRelayedState(with), state);
+  EXPECT_EQ(with[0] & 0x7f, without[0]);
+  EXPECT_TRUE(with.ends_with(without.substr(1)));
 }
 
 TEST(RelayFrames, EachProtocolVersionIsUnderstood) {

@@ -40,6 +40,11 @@ RelayedRequest Capture(const Request& request) {
   return captured;
 }
 
+bool HasTimedOut(const RelayedRequest& request, int64_t now_ms) {
+  return request.waits_for_key && request.deadline_ms != BlockedClients::kNoDeadline &&
+         request.deadline_ms < now_ms;
+}
+
 bool Broadcasts(const Client& client) {
   return client.tracking != nullptr && client.tracking->broadcast;
 }
@@ -84,16 +89,28 @@ bool RequestRelay::Unblock(Client& client, bool with_error) {
 }
 
 void RequestRelay::FollowTracking(Client& client) {
-  if (Broadcasts(client) && Of(client).idle()) Schedule(Of(client));
+  RelayedClient* relayed = Broadcasts(client) ? &Of(client) : Find(client.id());
+  if (relayed != nullptr && relayed->idle()) Schedule(*relayed);
 }
 
 void RequestRelay::Forget(Client& client) {
   const auto found = clients_.find(client.id());
   if (found == clients_.end()) return;
+  if (!client.close_now) SendLastRun(*found->second);
   found->second->Detach();
   clients_.erase(found);
   retries_.erase(client.id());
   PostWork();
+}
+
+// A server runs what it has read, even if the client hangs up at once.
+void RequestRelay::SendLastRun(RelayedClient& relayed) {
+  const RelayedRequest* request = relayed.unsent();
+  if (request == nullptr || request->waits_for_key) return;
+  if (OwnerLink* link = OpenLink(relayed.client(), request->number)) {
+    relayed.Attach(*link);
+    relayed.SendRun(/*patient=*/false);
+  }
 }
 
 // --- Scheduling. ---
@@ -187,6 +204,7 @@ void RequestRelay::Advance(RelayedClient& relayed) {
   const RelayedRequest* request = relayed.unsent();
   if (request == nullptr) return;
   if (!request->waits_for_key && relayed.waited_ms() > GiveUpMillis()) return relayed.Abort();
+  if (HasTimedOut(*request, engine_.now_ms)) return relayed.TimeOut();
   if (request->role == Role::kFlushAll) {
     if (!SplitFlush(relayed)) return RetryLater(relayed);
     request = relayed.unsent();
@@ -206,6 +224,7 @@ void RequestRelay::FollowOwner(RelayedClient& relayed) {
       deps_.state.map().PrimaryOf(static_cast<slots::Slot>(client.database));
   if (relayed.link() != nullptr && (owner == nullptr || owner->id != relayed.link()->owner()))
     relayed.Detach();
+  relayed.UpdateStandIn();
   if (!Broadcasts(client) || (owner != nullptr && owner->id == deps_.state.self_id())) return;
   OwnerLink* link = OpenLink(client, client.single.number);
   if (link == nullptr) return RetryLater(relayed);
@@ -284,6 +303,8 @@ bool RequestRelay::OnFrame(OwnerLink& link, const RelayHead& head, Args words) {
   if (!relayed->OnFrame(head, words)) return false;
   if (head.kind == RelayKind::kReturned) {
     RetryLater(*relayed);
+  } else if (head.kind == RelayKind::kMark) {
+    PostWork();
   } else if (head.kind == RelayKind::kClosed || relayed->unsent() != nullptr) {
     Schedule(*relayed);
   }

@@ -71,6 +71,7 @@ class RequestRelay final : private OwnerLink::Receiver {
 
   RelayedClient& Of(Client& client);
   RelayedClient* Find(uint64_t id) const;
+  void SendLastRun(RelayedClient& relayed);
   void Schedule(RelayedClient& relayed);
   void RetryLater(RelayedClient& relayed);
   void RetryAll();

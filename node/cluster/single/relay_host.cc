@@ -61,7 +61,11 @@ class RelayHost::Link final : public RequestTunnel {
       case RelayKind::kUnblock:
         found->second->Unblock(head.Has(RelayHead::kWithError));
         return true;
+      case RelayKind::kCredit:
+        found->second->OnCredit();
+        return true;
       case RelayKind::kGone:
+        found->second->CatchUp();
         found->second->Dismiss();
         stand_ins_.erase(found);
         return true;

@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "node/command/client_limit.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -18,6 +19,19 @@ uint8_t FlagIf(bool set, RelayHead::Flag flag) { return set ? flag : 0; }
 uint8_t WriteSafetyOf(const Engine& engine, const Client& client) {
   return static_cast<uint8_t>(IsSynced(engine, client) ? SafetyChoice::kSynced
                                                        : client.write_safety);
+}
+
+// The smallest limit at which this node would close the client for a single reply.
+uint64_t ReplyLimitOf(const Engine& engine, const Client& client) {
+  const auto& classes = engine.config.client_output_buffer_limit;
+  const uint64_t hard =
+      classes[client.subscriptions == nullptr ? kOutputNormal : kOutputPubsub].hard_bytes;
+  const bool evictable = engine.client_limit != nullptr && !client.no_evict;
+  uint64_t limit = kRelayedReplyBytesMax;
+  for (const uint64_t other : {hard, evictable ? engine.client_limit->limit_bytes() : 0}) {
+    if (other != 0) limit = std::min(limit, other);
+  }
+  return limit;
 }
 
 bool IsSame(const std::optional<RelayedState::Tracking>& told, const TrackingMode* mode) {
@@ -71,12 +85,17 @@ void RelayedClient::Attach(OwnerLink& link) {
   }
 }
 
+void RelayedClient::UpdateStandIn() {
+  if (link_ != nullptr && sent_ == 0 && !KnowsState()) TellState();
+}
+
 bool RelayedClient::KnowsState() const {
   return told_.has_value() && told_user_ == client_.user &&
          (client_.user == nullptr || told_revision_ == client_.user->revision()) &&
          told_->name == client_.name && told_->space == client_.single.space &&
          told_->resp3 == client_.reply().resp3() && told_->no_touch == client_.no_touch &&
          told_->write_safety == WriteSafetyOf(engine_, client_) &&
+         told_->reply_limit == ReplyLimitOf(engine_, client_) &&
          IsSame(told_->tracking, client_.tracking.get());
 }
 
@@ -86,7 +105,8 @@ void RelayedClient::TellState() {
                      .space = client_.single.space,
                      .resp3 = client_.reply().resp3(),
                      .no_touch = client_.no_touch,
-                     .write_safety = WriteSafetyOf(engine_, client_)};
+                     .write_safety = WriteSafetyOf(engine_, client_),
+                     .reply_limit = ReplyLimitOf(engine_, client_)};
   told_user_ = client_.user;
   if (told_user_ != nullptr) {
     told_revision_ = told_user_->revision();
@@ -115,6 +135,7 @@ void RelayedClient::ForgetStandIn() {
   const bool tracked = told_.has_value() && told_->tracking.has_value();
   misses_broadcasts_ = tracked && told_->tracking->broadcast;
   link_ = nullptr;
+  parts_ = OutputBuffer();
   told_.reset();
   told_user_.reset();
   if (watch_ == Watch::kHeld) watch_ = Watch::kLost;
@@ -169,6 +190,8 @@ bool RelayedClient::Unblock(bool with_error) {
 
 void RelayedClient::Refuse(std::string_view error) { Answer(StrCat("-", error, "\r\n")); }
 
+void RelayedClient::TimeOut() { Answer(client_.reply().resp3() ? "_\r\n" : "*-1\r\n"); }
+
 void RelayedClient::Abort() {
   requests_.clear();
   sent_ = 0;
@@ -189,11 +212,18 @@ bool RelayedClient::OnFrame(const RelayHead& head, Args words) {
     Abort();
     return true;
   }
+  if (head.kind == RelayKind::kMark) {
+    link_->Send({.kind = RelayKind::kCredit, .client = client_.id()});
+    return true;
+  }
   if (sent_ == 0) return false;
   owner_waits_ = head.kind == RelayKind::kWaiting;
   RelayedRequest& oldest = requests_.front();
   if (head.kind == RelayKind::kReply && words.size() == 1) {
     OnReply(head, words[0]);
+  } else if (head.kind == RelayKind::kPart && words.size() == 1) {
+    parts_.Append(words[0]);
+    return parts_.size() <= kRelayedReplyBytesMax;
   } else if (head.kind == RelayKind::kWaiting && !words.empty()) {
     oldest.args = OwnedArgs(words);
     oldest.waits_for_key = true;
@@ -227,10 +257,15 @@ void RelayedClient::OnReply(const RelayHead& head, std::string_view reply) {
 }
 
 void RelayedClient::Answer(std::string_view reply) {
-  const bool failed = reply.starts_with('-');
+  const bool failed = parts_.empty() && reply.starts_with('-');
   while (failed && requests_.front().role == Role::kFlushPart) requests_.pop_front();
   const RelayedRequest& request = requests_.front();
-  if (!request.silent && request.role != Role::kFlushPart) client_.output.Append(reply);
+  const bool shown = !request.silent && request.role != Role::kFlushPart;
+  if (!parts_.empty()) [[unlikely]] {
+    OutputBuffer parts = std::exchange(parts_, {});
+    if (shown) client_.output.AppendBuffer(std::move(parts));
+  }
+  if (shown) client_.output.Append(reply);
   requests_.pop_front();
   since_ms_ = client_.last_interaction_ms = engine_.now_ms;
   if (!requests_.empty()) return client_.host()->Flush(client_);

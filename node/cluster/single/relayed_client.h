@@ -76,7 +76,11 @@ class RelayedClient {
   void SendRun(bool patient);
   // Answers the oldest request with an error. REQUIRES: unsent().
   void Refuse(std::string_view error);
+  // Answers the oldest request, a wait for keys, as timed out. REQUIRES: unsent().
+  void TimeOut();
   bool Unblock(bool with_error);
+  // Tells an existing stand-in the client's state, if no run is under way.
+  void UpdateStandIn();
   // Drops all requests and closes the client, as a restarting server would.
   void Abort();
   // Ends the stand-in.
@@ -100,7 +104,8 @@ class RelayedClient {
   Engine& engine_;
   Client& client_;
   std::deque<RelayedRequest> requests_;
-  size_t sent_ = 0;  // So many of the oldest requests are under way.
+  size_t sent_ = 0;     // So many of the oldest requests are under way.
+  OutputBuffer parts_;  // Of the oldest request's reply. No push may land between them.
   bool takes_more_ = false;
   bool owner_waits_ = false;  // The owner has reported that the oldest request waits for a key.
   bool misses_broadcasts_ = false;  // The client tracks by broadcast, and has lost its stand-in.

@@ -188,6 +188,37 @@ TEST_F(RelayedClientTest, TheFirstErrorEndsFlushAll) {
   EXPECT_TRUE(relayed_.idle());
 }
 
+TEST_F(RelayedClientTest, AReplyInPartsReachesTheClientWhole) {
+  Add({"GET", "k"});
+  SendRun();
+  OwnerSays(RelayKind::kPart, {"$4\r\na"});
+  OwnerSays(RelayKind::kPart, {"b"});
+  EXPECT_TRUE(client_.output.empty());
+  OwnerSays(RelayKind::kReply, {"-c\r\n"});
+  EXPECT_EQ(client_.output.ToString(), "$4\r\nab-c\r\n");
+}
+
+TEST_F(RelayedClientTest, AWaitWhoseReplyHasBegunIsNotRepeated) {
+  Add({"BLPOP", "k", "0"}, Role::kPlain, /*may_block=*/true);
+  SendRun();
+  OwnerSays(RelayKind::kWaiting, {"BLPOP", "k", "0"});
+  OwnerSays(RelayKind::kPart, {"*2\r\n"});
+  listener_->OnClosed();
+  EXPECT_TRUE(client_.close_after_reply);
+  EXPECT_TRUE(client_.output.empty());
+}
+
+TEST_F(RelayedClientTest, AMarkGetsItsCreditAlsoAfterTheLastReply) {
+  Add({"GET", "k"});
+  SendRun();
+  OwnerSays(RelayKind::kReply, {":1\r\n"});
+  OwnerSays(RelayKind::kMark);
+  link_.Flush();
+  std::string credit;
+  AppendRelayFrame(credit, {.kind = RelayKind::kCredit, .client = client_.id()});
+  EXPECT_EQ(wire_, credit);
+}
+
 TEST_F(RelayedClientTest, AReplyWithoutARequestEndsTheLink) {
   relayed_.Attach(link_);
   OwnerSays(RelayKind::kReply, {":1\r\n"});

@@ -1,5 +1,6 @@
 #include "node/cluster/single/single_address.h"
 
+#include <algorithm>
 #include <string_view>
 #include <utility>
 
@@ -12,6 +13,8 @@ namespace {
 // below 2^53, so that JavaScript and Lua can represent them.
 constexpr uint64_t kIdBaseMin = uint64_t{1} << 44;
 constexpr uint64_t kIdBaseMax = uint64_t{1} << 52;
+// A member that has died unnoticed delays the first messages of a started node by this much.
+constexpr int64_t kMeetPeersNanos = 3'000'000'000;
 
 }  // namespace
 
@@ -20,6 +23,7 @@ SingleAddress::SingleAddress(const Dependencies& dependencies)
       dispatcher_(dependencies.dispatcher),
       clients_(dependencies.clients),
       state_(dependencies.state),
+      started_ns_(engine_.clock.MonotonicNanos()),
       catalog_(dependencies.state),
       admission_(dependencies.state, engine_, catalog_),
       relay_({.engine = engine_,
@@ -71,6 +75,18 @@ bool SingleAddress::IsValidNumber(const Client& client, int64_t number) const {
   if (number < 0 || number > INT32_MAX) return false;
   return number < engine_.config.databases ||
          catalog_.Find(client, static_cast<int>(number)).has_value();
+}
+
+bool SingleAddress::HasMetPeers() {
+  if (met_peers_) return true;
+  const ClusterPicture& picture = state_.picture();
+  const auto settled = [](const PeerHealth& peer) {
+    return peer.state == gossip::State::kDead || (peer.connected && peer.protocol != 0);
+  };
+  met_peers_ = engine_.clock.MonotonicNanos() - started_ns_ > kMeetPeersNanos ||
+               (picture.remembered == nullptr &&
+                std::all_of(picture.peers.begin(), picture.peers.end(), settled));
+  return met_peers_;
 }
 
 // A stand-in relays nothing further. It returns the request to the client's own node.

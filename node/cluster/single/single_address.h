@@ -53,6 +53,7 @@ class SingleAddress final : public SinglePort {
   absl::StatusOr<std::vector<int>> FindAllHere(const Client& client) override {
     return admission_.FindAllHere(client);
   }
+  bool HasMetPeers() override;
   Verdict Admit(Request& request) override { return admission_.Admit(request); }
   void Relay(const Request& request) override;
   bool RelaysMore(const Client& client) const override { return relay_.RelaysMore(client); }
@@ -69,6 +70,8 @@ class SingleAddress final : public SinglePort {
   Dispatcher& dispatcher_;
   ClientTable& clients_;
   const ClusterState& state_;
+  const int64_t started_ns_;  // Monotonic.
+  bool met_peers_ = false;
   slots::SlotSet own_;  // The whole slots of this node's shard in the last picture.
   Catalog catalog_;
   Admission admission_;

@@ -12,8 +12,18 @@
 namespace slotmesh::node {
 namespace {
 
-// Keeps a single reply below the output limit of a link, so that it closes only its own client.
-constexpr size_t kReplyBytesMax = size_t{768} << 20;
+// Moves the first `bytes` of `from` to the end of `to`. Only all of them move without a copy.
+void MoveBytes(OutputBuffer& from, size_t bytes, OutputBuffer& to) {
+  if (bytes == from.size()) return to.AppendBuffer(std::move(from));
+  while (bytes > 0) {
+    std::string_view first;
+    from.Peek({&first, 1});
+    first = first.substr(0, bytes);
+    to.Append(first);
+    from.Consume(first.size());
+    bytes -= first.size();
+  }
+}
 
 }  // namespace
 
@@ -35,7 +45,6 @@ StandIn::StandIn(const Dependencies& dependencies, Client& link, uint64_t remote
   // WAIT then covers what the client wrote through an earlier stand-in.
   client_.write_offset = deps_.engine.journal.offset();
   client_.output.Release();
-  client_.output.set_limit(kReplyBytesMax);
   deps_.clients.Add(client_);
 }
 
@@ -49,6 +58,10 @@ void StandIn::Configure(const RelayedState& state) {
   client_.reply().set_protocol(state.resp3 ? Protocol::kResp3 : Protocol::kResp2);
   client_.no_touch = state.no_touch;
   client_.write_safety = static_cast<SafetyChoice>(state.write_safety);
+  const bool paced = state.reply_limit != 0;
+  window_.set_on(paced);
+  client_.output.set_limit(paced ? std::min(state.reply_limit, kRelayedReplyBytesMax)
+                                 : kRelayedReplyBytesMax);
   SetUser(state);
   SetTracking(state);
 }
@@ -92,8 +105,39 @@ void StandIn::SetTracking(const RelayedState& state) {
 void StandIn::Take(const RelayHead& head, Args words) {
   if (head.Has(RelayHead::kFirst)) skips_run_ = false;
   if (skips_run_) return;
-  if (unanswered_) return backlog_.push_back({head, OwnedArgs(words)});
-  Guarded([&] { Run(head, words); });
+  const bool is_next = backlog_.empty() && MayRunNext();
+  const bool posts = is_next && head.kind == RelayKind::kRequest && MayRunLong(words);
+  if (is_next && !posts) return Guarded([&] { Run(head, words); });
+  backlog_.push_back({head, OwnedArgs(words)});
+  if (posts) Resume(client_);
+}
+
+// Scripts and modules' commands may serve other clients before they end. While one of them does,
+// the request only gets its refusal.
+bool StandIn::MayRunLong(Args words) const {
+  const Command* command = deps_.engine.registry.Resolve(words);
+  if (command == nullptr || deps_.engine.script != nullptr) return false;
+  if (Has(command->flags(), Flag::kRunsTransaction)) {
+    return Has(client_.transaction.flags, Flag::kNoScript | Flag::kModule);
+  }
+  return command->spec().request_flags != nullptr || Has(command->flags(), Flag::kModule);
+}
+
+void StandIn::RunBacklog() {
+  while (!backlog_.empty() && MayRunNext()) {
+    const Frame next = std::move(backlog_.front());
+    backlog_.pop_front();
+    Run(next.head, next.words.view());
+  }
+}
+
+void StandIn::CatchUp() {
+  if (!running_) Guarded([this] { RunBacklog(); });
+}
+
+void StandIn::OnCredit() {
+  window_.OnCredit();
+  if (replying_ || (!unanswered_ && !backlog_.empty())) Resume(client_);
 }
 
 void StandIn::Guarded(absl::FunctionRef<void()> work) {
@@ -151,36 +195,44 @@ void StandIn::RunAgain(Client& client, absl::FunctionRef<bool()> run) {
 
 void StandIn::Continue() {
   // Since the call of Resume(), the request may have been answered or have begun another wait.
-  if (!std::exchange(resumed_, false) || !unanswered_ || client_.blocked != 0 || link_ == nullptr)
+  if (!std::exchange(resumed_, false) || running_ || client_.blocked != 0 || link_ == nullptr)
     return;
   deps_.dispatcher.BeginTurn();
   Guarded([this] {
-    waits_for_key_ = false;
-    Settle(client_.single.relayed() ? Dispatcher::Result::kWaits
-                                    : deps_.dispatcher.ExecuteParked(client_));
-    while (!unanswered_ && !backlog_.empty() && link_ != nullptr) {
-      const Frame next = std::move(backlog_.front());
-      backlog_.pop_front();
-      Run(next.head, next.words.view());
+    if (replying_) {
+      SendReply();
+    } else if (unanswered_) {
+      waits_for_key_ = false;
+      Settle(client_.single.relayed() ? Dispatcher::Result::kWaits
+                                      : deps_.dispatcher.ExecuteParked(client_));
     }
+    RunBacklog();
   });
 }
 
 void StandIn::Settle(Dispatcher::Result result) {
   if (link_ == nullptr) return;
-  if (result == Dispatcher::Result::kClose) return Close(client_, /*after_replies=*/false);
+  if (result == Dispatcher::Result::kClose) {
+    if (client_.output.overflowed()) ++deps_.engine.stats.output_buffer_limit_disconnections;
+    return Close(client_, /*after_replies=*/false);
+  }
   if (client_.single.relayed()) {
     client_.single.relay = SinglePortState::Relay::kNone;
     resumed_ = false;
     skips_run_ = true;
     backlog_.clear();
     Send(RelayKind::kReturned);
+    EndRequest();
   } else if (result == Dispatcher::Result::kDone) {
+    // The first piece always leaves now, and the link keeps all later ones behind it.
+    link_->has_unsent_write |= std::exchange(client_.has_unsent_write, false);
+    link_->saw_data |= std::exchange(client_.saw_data, false);
     SendReply();
-  } else {
-    return;
   }
-  unanswered_ = false;
+}
+
+void StandIn::EndRequest() {
+  unanswered_ = replying_ = false;
   for (const OwnedArgs& keys : std::exchange(invalidations_, {}))
     Send(RelayKind::kInvalidate, keys.view());
 }
@@ -204,24 +256,32 @@ bool StandIn::has_begun_request() const {
 // --- Frames. ---
 
 void StandIn::SendReply() {
+  replying_ = true;
+  while (window_.Splits(client_.output.size())) {
+    if (window_.full()) return;
+    SendPiece(RelayKind::kPart, ReplyWindow::kPartBytes);
+  }
+  SendPiece(RelayKind::kReply, client_.output.size());
+  client_.output.Release();
+  EndRequest();
+}
+
+void StandIn::SendPiece(RelayKind kind, size_t bytes) {
   OutputBuffer& reply = client_.output;
   std::string head;
-  AppendRelayFrame(
-      head, {.kind = RelayKind::kReply, .client = remote_id_, .number = client_.single.number}, {},
-      /*more=*/1);
+  AppendRelayFrame(head, {.kind = kind, .client = remote_id_, .number = client_.single.number}, {},
+                   /*more=*/1);
   OutputBuffer& output = link_->output;
   output.Append(head);
-  if (const std::string_view bytes = reply.contiguous(); bytes.size() == reply.size()) {
-    link_->reply().Bulk(bytes);
+  if (const std::string_view all = reply.contiguous(); all.size() == bytes) {
+    link_->reply().Bulk(all);
     reply.Clear();
   } else {
-    output.Append(StrCat("$", reply.size(), "\r\n"));
-    output.AppendBuffer(std::move(reply));
+    output.Append(StrCat("$", bytes, "\r\n"));
+    MoveBytes(reply, bytes, output);
     output.Append("\r\n");
   }
-  client_.output.Release();
-  link_->has_unsent_write |= std::exchange(client_.has_unsent_write, false);
-  link_->saw_data |= std::exchange(client_.saw_data, false);
+  if (window_.OnSent(bytes)) Send(RelayKind::kMark);
   link_->host()->Flush(*link_);
 }
 
@@ -247,6 +307,7 @@ bool StandIn::TakeInvalidation(const Args* keys) {
 void StandIn::Close(Client& /*client*/, bool /*after_replies*/) {
   client_.close_now = true;
   skips_run_ = unanswered_ = true;
+  replying_ = false;
   backlog_.clear();
   Send(RelayKind::kClosed);
 }

@@ -4,6 +4,9 @@
 // frame for each into the output of its link. The link's connection then applies the rules for
 // replies: the append-only file, the lease and the in-sync replicas (SAFETY 7, 11 and 16).
 //
+// It runs no request while its ReplyWindow is full. It runs a script from a posted task, because
+// the link reads nothing while it runs a frame, and its other clients must get BUSY.
+//
 // Engine thread only. The other node sends one run at a time, which bounds the backlog. A long
 // script lets the link close meanwhile, so a stand-in keeps itself alive while a request runs.
 #ifndef SLOTMESH_NODE_CLUSTER_SINGLE_STAND_IN_H_
@@ -16,6 +19,7 @@
 #include <string>
 
 #include "node/cluster/single/frames.h"
+#include "node/cluster/single/reply_window.h"
 #include "node/command/client_table.h"
 #include "node/command/dispatcher.h"
 
@@ -43,6 +47,9 @@ class StandIn final : public ClientHost, public std::enable_shared_from_this<Sta
   // Takes a kQueued or kRequest frame. REQUIRES: `words` is not empty.
   void Take(const RelayHead& head, Args words);
   void Unblock(bool with_error);
+  void OnCredit();
+  // Runs the requests that only wait for their posted task. Call before the client leaves.
+  void CatchUp();
   // True if a request is unanswered that may have run in part or in full.
   bool has_begun_request() const;
   // Leaves all tables of the engine, at once or when the running request ends. Sends nothing more.
@@ -66,11 +73,17 @@ class StandIn final : public ClientHost, public std::enable_shared_from_this<Sta
   void SetTracking(const RelayedState& state);
   // Runs `work`, during which Dismiss() takes effect only afterwards.
   void Guarded(absl::FunctionRef<void()> work);
+  bool MayRunNext() const { return !unanswered_ && !window_.full() && link_ != nullptr; }
+  bool MayRunLong(Args words) const;
+  void RunBacklog();
   void Run(const RelayHead& head, Args words);
   void Queue(Args words);
   void Continue();
   void Settle(Dispatcher::Result result);
+  // Sends as much of the reply as the window allows, and ends the request if that is all.
   void SendReply();
+  void SendPiece(RelayKind kind, size_t bytes);
+  void EndRequest();
   void Send(RelayKind kind, Args words = {}, int64_t wait_ms = 0);
   void Leave();
 
@@ -78,12 +91,14 @@ class StandIn final : public ClientHost, public std::enable_shared_from_this<Sta
   Client* link_;  // Null after Dismiss().
   const uint64_t remote_id_;
   Client client_;
-  std::list<Frame> backlog_;  // Frames that came while a request was unanswered.
+  std::list<Frame> backlog_;  // Frames that could not run when they came.
   // Invalidations must follow the reply that they may concern. An empty list stands for all keys.
   std::list<OwnedArgs> invalidations_;
   std::string rules_;    // Of client_.user.
   int64_t wait_ms_ = 0;  // RelayHead::wait_ms of the unanswered request.
+  ReplyWindow window_;
   bool unanswered_ = false;
+  bool replying_ = false;  // The unanswered request has run, and its reply waits for credit.
   bool waits_for_key_ = false;
   bool running_ = false;
   bool resumed_ = false;    // Continue() is posted.
