@@ -373,6 +373,7 @@ cc_library(
     srcs = ["fake_node.cc"],
     hdrs = ["fake_node.h"],
     deps = [
+        ":session",
         "//admin:fake_control",
         "//admin:service",
         "//gossip/bus:auth",

@@ -88,7 +88,6 @@ TEST_F(ConnectTest, AnotherNodeAtAMembersAddressIsNotUsed) {
 
 TEST_F(ConnectTest, SilentClientPortIsBypassedAtTheDefaultBusPortOfThatNodeOnly) {
   const DeadPort silent(DeadPort::Kind::kStaysSilent);
-  if (silent.port() > 55535) GTEST_SKIP() << "this port has no default bus port";
   environment_.port_to_dial = [&](uint16_t port) {
     return port == silent.port() + 10000 ? node_.bus_port() : dead_.port();
   };
@@ -100,7 +99,6 @@ TEST_F(ConnectTest, SilentClientPortIsBypassedAtTheDefaultBusPortOfThatNodeOnly)
 
 TEST_F(ConnectTest, SilentNodeWhoseBusWantsTheSecretIsNotToBeStarted) {
   const DeadPort silent(DeadPort::Kind::kStaysSilent);
-  if (silent.port() > 55535) GTEST_SKIP() << "this port has no default bus port";
   const FakeNode guarded({.secret = "0123456789"}, TestMapData({"0-16383"}));
   environment_.port_to_dial = [&](uint16_t) { return guarded.bus_port(); };
   EXPECT_EQ(Run({"check", "--node", silent.address(), "--timeout", "0.5"}), kExitUnreachable);

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "absl/time/clock.h"
+#include "admin/cli/locate.h"
 #include "slots/check.h"
 #include "slots/strings.h"
 
@@ -21,14 +22,21 @@ std::string Bulk(const std::string& text) { return StrCat("$", text.size(), "\r\
 
 }  // namespace
 
-DeadPort::DeadPort(Kind kind) : fd_(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)) {
-  sockaddr_in address{};
-  address.sin_family = AF_INET;
-  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-  socklen_t size = sizeof(address);
-  CHECK(bind(fd_, reinterpret_cast<sockaddr*>(&address), size) == 0);
-  CHECK(getsockname(fd_, reinterpret_cast<sockaddr*>(&address), &size) == 0);
-  port_ = ntohs(address.sin_port);
+// Binds again while the system picks a port that is too high to have a default bus port.
+DeadPort::DeadPort(Kind kind) {
+  constexpr int kTriesMax = 100;
+  for (int tries = 0; port_ == 0 || port_ > UINT16_MAX - kDefaultBusOffset; ++tries) {
+    CHECK(tries < kTriesMax);
+    if (tries > 0) close(fd_);
+    fd_ = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    sockaddr_in address{};
+    address.sin_family = AF_INET;
+    address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+    socklen_t size = sizeof(address);
+    CHECK(bind(fd_, reinterpret_cast<sockaddr*>(&address), size) == 0);
+    CHECK(getsockname(fd_, reinterpret_cast<sockaddr*>(&address), &size) == 0);
+    port_ = ntohs(address.sin_port);
+  }
   if (kind == Kind::kStaysSilent) CHECK(listen(fd_, 16) == 0);
 }
 

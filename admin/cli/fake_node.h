@@ -44,7 +44,7 @@ class DeadPort {
   std::string address() const { return "127.0.0.1:" + std::to_string(port_); }
 
  private:
-  const int fd_;
+  int fd_ = -1;
   uint16_t port_ = 0;
 };
 
