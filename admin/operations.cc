@@ -419,12 +419,13 @@ void Operations::WarnOfStaleReplicas(const Plan& plan) {
   if (!view.ok()) return;
   for (const ShardInfo& shard : view->map->data().shards) {
     if (view->IsSynced(shard) || std::ranges::count(plan, shard.id, &Move::to) == 0) continue;
+    const slots::NodeInfo* const primary = view->map->PrimaryOf(shard);
     for (const slots::NodeId& replica : shard.replicas) {
-      if (view->LinkOf(replica) != "down") continue;
-      Report("risk", StrCat("warning: ", AddressOf(*view->map->FindNode(replica)),
-                            " does not replicate, so it gets no keys that move to ",
-                            PrimaryAddress(*view->map, shard.id),
-                            ". They are lost if it takes over before it has caught up"));
+      if (primary == nullptr || view->LinkOf(replica) != "down") continue;
+      Report("risk",
+             StrCat("warning: ", AddressOf(*view->map->FindNode(replica)),
+                    " does not replicate, so it gets no keys that move to ", AddressOf(*primary),
+                    ". They are lost if it takes over before it has caught up"));
     }
   }
 }
