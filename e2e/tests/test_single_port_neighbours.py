@@ -13,6 +13,8 @@ MIB = 1 << 20
 class SinglePortNeighboursTest(SinglePortTest):
     """Database 0 is on `owner`. The clients connect to `relay`."""
 
+    options = {"enable-debug-command": "yes"}
+
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
@@ -107,10 +109,14 @@ class SinglePortNeighboursTest(SinglePortTest):
         self.relay.call_single("SET", "unread", 1)
         self.assertIsNone(client.call("GET", "read"))
 
-    def test_messages_of_any_size_arrive_in_order(self):
+    def test_messages_of_any_size_arrive_in_order_at_a_busy_node(self):
+        self.configure(self.relay, "client-output-buffer-limit", "pubsub 0 0 0")
         subscriber, publisher = self.connect(self.relay), self.connect(self.third)
         subscriber.call("SUBSCRIBE", "news")
-        messages = [b"first", os.urandom(20 * MIB), b"last"]
+        messages = [b"first", os.urandom(MIB) * 70, b"last"]
+        sleeper = self.relay.connect()
+        self.addCleanup(sleeper.close)
+        sleeper.send("DEBUG", "SLEEP", 1.5)
         publisher.pipeline([("PUBLISH", "news", message) for message in messages])
         self.assertTrue([subscriber.read()[2] for _ in messages] == messages)
 

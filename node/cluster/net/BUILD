@@ -20,6 +20,7 @@ cc_library(
         "//node/cluster/control:incumbents",
         "//node/cluster/control:join",
         "//node/cluster/control:peer_faults",
+        "//node/cluster/pubsub:peer_frames",
         "//node/command:bus_faults",
         "//node/stats:clock",
         "//node/stats:log",

@@ -23,6 +23,7 @@
 #include "node/cluster/net/packet_filter.h"
 #include "node/cluster/net/resolver.h"
 #include "node/cluster/net/view_writer.h"
+#include "node/cluster/pubsub/peer_frames.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -101,7 +102,6 @@ class Driver : public ControlDriver {
     return transport_self_;
   }
   void DeliverUrgentFrames() override;
-  uint64_t pubsub_overflows() const override { return pubsub_overflows_.load(); }
 
  private:
   absl::Time Now() const {
@@ -171,13 +171,14 @@ class Driver : public ControlDriver {
   bool failed_ = false;
   bool engine_silent_ = false;
   uint64_t tenure_ = 0;
+  uint64_t pubsub_overflows_ = 0;
   Resolver resolver_{[this](const std::string& host, IpAddresses ips) {
     boost::asio::post(io_, [this, host, ips = std::move(ips)] { Step(Resolved{host, ips}); });
   }};
 
   LeaseClock lease_;
   std::atomic<size_t> pubsub_waiting_bytes_{0};
-  std::atomic<uint64_t> pubsub_overflows_{0};
+  std::atomic<size_t> waiting_part_bytes_{0};
   std::mutex urgent_mutex_;
   std::vector<std::pair<bus::Sender, std::string>> urgent_;  // Counted in pubsub_waiting_bytes_.
 
@@ -456,9 +457,17 @@ void Driver::OnFrame(const bus::Sender& sender, Channel channel, bus::Frame fram
 
 void Driver::OnPubSubFrame(const bus::Sender& sender, std::string payload) {
   const size_t bytes = payload.size();
-  if (pubsub_waiting_bytes_.fetch_add(bytes) + bytes > kPubSubWaitingBytesMax) {
-    pubsub_waiting_bytes_.fetch_sub(bytes);
-    ++pubsub_overflows_;
+  // Parts count apart, so that the largest message fits while the engine is busy.
+  const bool is_part = PeerFrames::IsPart(payload);
+  std::atomic<size_t>* const waiting = is_part ? &waiting_part_bytes_ : &pubsub_waiting_bytes_;
+  const size_t limit = kPubSubWaitingBytesMax + (is_part ? PeerFrames::kFrameBytesMax : 0);
+  if (waiting->fetch_add(bytes) + bytes > limit) {
+    waiting->fetch_sub(bytes);
+    constexpr uint64_t kOverflowsPerWarning = 100'000;
+    if (pubsub_overflows_++ % kOverflowsPerWarning == 0) {
+      env_.log.Warning(StrCat("This node is too busy to read the messages of other nodes, and ",
+                              "drops some: ", pubsub_overflows_, " so far."));
+    }
     // It may have been one about interest.
     return ToEngine([this, peer = sender.node] {
       if (pubsub_.on_lost) pubsub_.on_lost(peer);
@@ -469,8 +478,8 @@ void Driver::OnPubSubFrame(const bus::Sender& sender, std::string payload) {
     urgent_.emplace_back(sender, std::move(payload));
     return ToEngine([this] { DeliverUrgentFrames(); });
   }
-  ToEngine([this, node = sender.node, boot = sender.boot, payload = std::move(payload)] {
-    pubsub_waiting_bytes_.fetch_sub(payload.size());
+  ToEngine([this, waiting, node = sender.node, boot = sender.boot, payload = std::move(payload)] {
+    waiting->fetch_sub(payload.size());
     if (pubsub_.on_frame) pubsub_.on_frame(node, boot, payload);
   });
 }

@@ -77,8 +77,6 @@ class ControlDriver : public ControlLink, public BusFaults {
   // Passes the urgent frames that have arrived to the pub/sub handler, ahead of all posted tasks.
   // Engine thread. The driver also posts this itself.
   virtual void DeliverUrgentFrames() = 0;
-  // Frames lost because the engine thread was too slow.
-  virtual uint64_t pubsub_overflows() const = 0;
 };
 
 }  // namespace slotmesh::node

@@ -15,6 +15,8 @@ size_t WaitingCost(const std::string& frame) { return frame.size() + sizeof(fram
 
 }  // namespace
 
+bool PeerFrames::IsPart(std::string_view bytes) { return bytes.starts_with(kPartOfFrame); }
+
 bool PeerFrames::Send(const slots::NodeId& to, uint32_t protocol, std::string frame) {
   if (frame.size() > (protocol < kSince ? limits_.bus_frame_bytes : limits_.frame_bytes)) {
     return false;
@@ -68,7 +70,7 @@ void PeerFrames::Tick() {
 
 // A part that does not continue the frame before it discards that frame.
 void PeerFrames::Receive(const slots::NodeId& from, std::string_view bytes, Deliver deliver) {
-  if (!bytes.starts_with(kPartOfFrame)) return deliver(bytes);
+  if (!IsPart(bytes)) return deliver(bytes);
   bytes.remove_prefix(1);
   Arrival arrival = std::move(arriving_[from]);
   arriving_.erase(from);

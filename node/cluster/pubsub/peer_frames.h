@@ -27,9 +27,10 @@ class PeerFrames {
  public:
   // The protocol version that has parts.
   static constexpr uint32_t kSince = 4;
+  static constexpr size_t kFrameBytesMax = size_t{1} << 30;
 
   struct Limits {
-    size_t frame_bytes = size_t{1} << 30;
+    size_t frame_bytes = kFrameBytesMax;
     size_t waiting_bytes = size_t{256} << 20;  // For each node, behind its oldest frame.
     size_t bus_frame_bytes = bus::kFrameBytesMax;
     size_t part_bytes = size_t{1} << 20;
@@ -38,6 +39,9 @@ class PeerFrames {
   using Deliver = absl::FunctionRef<void(std::string_view frame)>;
 
   PeerFrames(SendOnBus send, const Limits& limits) : send_(std::move(send)), limits_(limits) {}
+
+  // True if the bytes from the bus are a part of a frame. Any thread.
+  static bool IsPart(std::string_view bytes);
 
   // False if the frame is lost: it exceeds a limit, or the node cannot be reached. `protocol` is
   // the newest that the node speaks.
