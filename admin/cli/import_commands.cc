@@ -110,7 +110,8 @@ Subcommand ImportCommand() {
       .summary = "Copy the data of a running Redis or Valkey, and go on with what changes",
       .options = {{.name = "source",
                    .value = &args->source,
-                   .help = "HOST:PORT of the server, or of any in its cluster",
+                   .help = "HOST:PORT of the server, or of any in its cluster. To fill whole "
+                           "databases, give a single port as --node",
                    .required = true},
                   {.name = "--once",
                    .value = &args->once,

@@ -90,7 +90,8 @@ absl::Status ClusterWriter::ReadReplies(Owner& owner, const std::vector<KeyState
           absl::CHexEscape(states[static_cast<size_t>(index)].key), "\": ", reply->text));
     } else {
       refused = absl::FailedPreconditionError(
-          absl::StrCat("the cluster has not as many databases (cluster-databases): ", reply->text));
+          absl::StrCat("the cluster has not as many databases (cluster-databases): ", reply->text,
+                       ". To fill whole databases, give a single port as --node"));
     }
   }
   return refused;

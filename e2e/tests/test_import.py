@@ -9,7 +9,8 @@ import time
 from harness.cluster import Cluster
 from harness.contents import contents
 from harness.node import Node
-from harness.process import Process
+from harness.process import Process, run
+from harness.single_port import SinglePortTest
 from harness.slots import hash_slot
 from harness.suite import E2eTest, slotmesh_only
 from harness.waits import wait_until
@@ -307,3 +308,20 @@ class ImportIntoThreeTest(ImportCase):
         self.assertGreaterEqual(int(target.call("GET", "{count}0")), written)
         code, says = self.import_once(source.nodes[0], "--replace")
         self.assertEqual(code, 0, says)
+
+
+class ImportIntoWholeDatabasesTest(SinglePortTest):
+    def test_each_database_of_a_server_keeps_its_number_on_the_single_port(self):
+        redis = dataclasses.replace(self.settings, kind="redis")
+        source = Node(redis, self.path("source"), cluster=False)
+        self.addCleanup(source.release)
+        source.start()
+        numbers = (0, 3, 15)
+        with source.connect() as connection:
+            for number in numbers:
+                connection.pipeline([("SELECT", number), ("MSET", "a", number, "b", "both")])
+        first, _, last = self.cluster.nodes
+        single_port = f"{first.host}:{first.single_port}"
+        run([self.settings.cli_binary, "import", source.address, "--once", "--node", single_port])
+        found = [last.call_single("MGET", "a", "b", database=number) for number in numbers]
+        self.assertEqual(found, [[b"%d" % number, b"both"] for number in numbers])
