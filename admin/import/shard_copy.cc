@@ -298,7 +298,9 @@ absl::Status ShardCopy::CopyPlainly(int database, absl::Span<const std::string> 
   absl::StatusOr<Source::Taken> taken = source_->TakePlainly(database, keys, asks);
   if (!taken.ok()) return taken.status();
   std::move(taken->elsewhere.begin(), taken->elsewhere.end(), std::back_inserter(*elsewhere));
-  shared_.copied_plainly += taken->states.size();
+  for (const KeyState& state : taken->states) {
+    if (plain_names_.emplace(database, HashOf(state.key)).second) ++shared_.copied_plainly;
+  }
   NoteStreams(taken->states);
   return writer_.Write(std::move(taken->states));
 }

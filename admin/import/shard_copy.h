@@ -122,6 +122,8 @@ class ShardCopy {
   // By database and name. CLIENT TRACKING reports no change to a stream's groups or counters, so
   // the end copies each stream again.
   absl::flat_hash_set<std::pair<int, std::string>> streams_;
+  // Databases and hashed names, so that ImportShared::copied_plainly counts each key once.
+  absl::flat_hash_set<std::pair<int, size_t>> plain_names_;
   // That had keys at some time: one that is empty by now may have lost the last.
   std::set<int> databases_ = {0};
   bool noted_all_ = false;                    // Of the first round of the end.
