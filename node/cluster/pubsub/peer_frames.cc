@@ -11,7 +11,7 @@ namespace {
 constexpr char kPartOfFrame = 9;
 
 // The memory that a waiting frame takes, so that tiny frames are bounded too.
-size_t WaitingCost(const std::string& frame) { return frame.size() + sizeof(frame); }
+size_t WaitingCost(const std::string& frame) { return frame.size() + sizeof(std::string); }
 
 }  // namespace
 
