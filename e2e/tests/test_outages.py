@@ -382,10 +382,18 @@ class SilentRisksTest(OutageTest):
         second.kill()
         second.options["cluster-secret"] = "it was mistyped"
         second.start()
+        commands = set()
+
+        # For a moment, check shows only node-cut-off. No look may advise more than the log.
+        def names_the_cause(node: Node) -> bool:
+            findings = self.operator.findings(node)
+            commands.update(finding["command"] for finding in findings)
+            return bool(findings) and findings[0]["state"] == "wrong-credentials"
+
         for node in (second, first):
-            self.operator.await_checked(node, "node-cut-off")
-            for finding in self.operator.findings(node):
-                self.assertRegex(finding["command"], "^(slotmesh logs .*)?$")
+            wait_until(lambda n=node: names_the_cause(n), 30, f"check on {node} names the cause")
+        for command in commands:
+            self.assertRegex(command, "^(slotmesh logs .*)?$")
 
 
 class NodeWithPages(network.NetworkNode):
