@@ -182,6 +182,10 @@ void Ledger::Impl::TickVoters(absl::Time now, LedgerOutput* out) {
   for (const Server& learner : raft_.configuration().learners) {
     if (raft_.MatchOf(learner.id) >= raft_.commit_index()) facts.caught_up.insert(learner.id);
   }
+  for (const Server& voter : raft_.configuration().voters) {
+    const bool lags = voter.id != server_ && raft_.MatchOf(voter.id) < raft_.commit_index();
+    if (lags) facts.lagging.insert(voter.id);
+  }
   const VoterStep step = NextVoterStep(facts);
   if (const auto* invite = std::get_if<InviteNode>(&step)) {
     SendTo(invite->node, InviteFrame{}, out);

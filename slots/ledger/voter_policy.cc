@@ -31,8 +31,9 @@ bool IsGood(const VoterFacts& facts, const Server& server) {
 
 // The change, unless it could not be committed: by those of the next voters who are there.
 VoterStep StepTo(const VoterFacts& facts, Configuration next) {
-  const auto there = std::count_if(next.voters.begin(), next.voters.end(),
-                                   [&facts](const Server& voter) { return Answers(facts, voter); });
+  const auto there = std::ranges::count_if(next.voters, [&facts](const Server& voter) {
+    return Answers(facts, voter) && !facts.lagging.contains(voter.id);
+  });
   if (static_cast<size_t>(there) < next.majority()) return KeepVoters{};
   return ChangeVoters{std::move(next)};
 }

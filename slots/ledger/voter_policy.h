@@ -26,6 +26,8 @@ struct VoterFacts {
   std::set<NodeId> leaving;            // Members that must lose their vote, so that they can go.
   std::map<NodeId, ServerId> servers;  // Which server a node runs, where it said so.
   std::set<ServerId> caught_up;        // Learners that have (nearly) the whole log.
+  // Voters that lack a committed entry. They may have died since `alive` was reported.
+  std::set<ServerId> lagging;
   NodeId leader;
   size_t fixed_voters = 0;  // See WantedVoters.
 };

@@ -103,6 +103,18 @@ TEST_F(VoterPolicyTest, Safety37AMajorityOutlivesAMinorityOfThePrimariesOrAllRep
   }
 }
 
+TEST_F(VoterPolicyTest, Safety10NoLiveVoterGoesWhileVotersThatSeemAliveLackAnEntry) {
+  Shards(3, 2);
+  Voters({1, 2, 3, 5, 6});
+  // The third shard has died and is given up, before the next report of who is alive.
+  map_.shards[2].slots = {};
+  facts_.lagging = {5, 6};
+  facts_.leader = Node(1);
+  Settle();
+  const auto live = std::ranges::count_if(Ids(), [](ServerId id) { return id < 5; });
+  EXPECT_GE(static_cast<size_t>(live), configuration_.majority());
+}
+
 TEST_F(VoterPolicyTest, AVoteFollowsAFailover) {
   Shards(7, 2);
   Voters({1});
