@@ -311,6 +311,9 @@ class ImportIntoThreeTest(ImportCase):
 
 
 class ImportIntoWholeDatabasesTest(SinglePortTest):
+    # A write that waited for the missing replicas would outlast the tool's timeout.
+    options = {"cluster-node-timeout": 15_000}
+
     def test_each_database_of_a_server_keeps_its_number_on_the_single_port(self):
         redis = dataclasses.replace(self.settings, kind="redis")
         source = Node(redis, self.path("source"), cluster=False)

@@ -111,7 +111,9 @@ Verdict Admission::AdmitSlot(Request& request, slots::Slot slot) {
   // The in-sync set is briefly too small after each failover and each restart of a replica.
   const bool lacks_copies =
       Has(flags, Flag::kWrite | Flag::kMayReplicate) && TooFewInSync(engine_, request.client);
-  return lacks_copies && request.client.single.patient ? Elsewhere() : std::nullopt;
+  const bool waits =
+      lacks_copies && request.client.single.patient && !state_.self_shard()->replicas.empty();
+  return waits ? Elsewhere() : std::nullopt;
 }
 
 Verdict Admission::AdmitNamed(Request& request) {
