@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "absl/hash/hash.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "node/codec/rdb_format.h"
 #include "slots/hash_slot.h"
@@ -19,9 +20,11 @@ constexpr absl::Duration kCopyPause = absl::Milliseconds(50);
 
 size_t HashOf(const std::string& key) { return absl::Hash<std::string>()(key); }
 
+// Only the forms of streams have a stream id, the letter i, in their shape.
 bool IsStreamPayload(const std::string& payload) {
   if (payload.empty()) return false;
-  return node::RdbFormOf(static_cast<node::RdbType>(payload.front())).name.starts_with("stream");
+  const char* const shape = node::RdbFormOf(static_cast<node::RdbType>(payload.front())).shape;
+  return shape != nullptr && absl::StrContains(shape, 'i');
 }
 
 }  // namespace
