@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <thread>
 #include <utility>
@@ -56,6 +57,8 @@ class Copies {
   absl::Status Finish(absl::FunctionRef<void()> report);
   void Stop();
   Source& first_source() { return *sources_.front(); }
+  // The databases that had keys at Begin(), and database 0.
+  const std::set<int>& databases() const { return databases_; }
 
  private:
   struct Worker {
@@ -77,6 +80,7 @@ class Copies {
   ImportShared shared_;
   std::vector<std::unique_ptr<Source>> sources_;  // Until Run().
   std::vector<SourceMap::Shard> shards_;          // Theirs.
+  std::set<int> databases_ = {0};
   std::optional<absl::Time> silent_since_;        // No server tells the map.
 
   absl::Mutex mutex_;
@@ -102,6 +106,9 @@ absl::StatusOr<uint64_t> Copies::Begin(bool clustered) {
     const absl::StatusOr<uint64_t> count = (*source)->CountKeys();
     if (!count.ok()) return count.status();
     keys += *count;
+    const absl::StatusOr<std::vector<int>> databases = (*source)->Databases();
+    if (!databases.ok()) return databases.status();
+    databases_.insert(databases->begin(), databases->end());
     sources_.push_back(*std::move(source));
   }
   return keys;
@@ -247,7 +254,7 @@ void Copies::Stop() {
   for (std::thread& thread : threads) thread.join();
 }
 
-absl::Status Prepare(const ImportOptions& options, const Routes& routes, Source& source) {
+absl::Status Prepare(const ImportOptions& options, const Routes& routes, Copies& copies) {
   ClusterWriter writer(options.cluster);
   const absl::StatusOr<std::vector<HostPort>> primaries = writer.Primaries();
   if (!primaries.ok()) return primaries.status();
@@ -258,20 +265,9 @@ absl::Status Prepare(const ImportOptions& options, const Routes& routes, Source&
   const absl::Status apart =
       CheckApart(sources, options.open_source, targets, options.cluster.open);
   if (!apart.ok()) return apart;
-  const absl::StatusOr<uint64_t> there = writer.CountKeys();
-  if (!there.ok()) return there.status();
-  if (*there > 0 && !options.replace) {
-    return absl::FailedPreconditionError(
-        absl::StrCat("the cluster has ", *there,
-                     " keys already: with --replace they stay, and those of the same name get what "
-                     "the source has"));
-  }
-  const absl::StatusOr<std::vector<std::string>> libraries = source.Libraries();
+  const absl::StatusOr<std::vector<std::string>> libraries = copies.first_source().Libraries();
   if (!libraries.ok()) return libraries.status();
-  for (const std::string& code : *libraries) {
-    if (const absl::Status loaded = writer.LoadLibrary(code); !loaded.ok()) return loaded;
-  }
-  return absl::OkStatus();
+  return writer.Prepare(copies.databases(), options.replace, *libraries);
 }
 
 }  // namespace
@@ -286,7 +282,7 @@ absl::Status Import(const ImportOptions& options,
   ImportProgress progress;
   const absl::StatusOr<uint64_t> keys = copies.Begin(routes->clustered);
   if (!keys.ok()) return keys.status();
-  const absl::Status ready = Prepare(options, *routes, copies.first_source());
+  const absl::Status ready = Prepare(options, *routes, copies);
   if (!ready.ok()) return ready;
   progress.keys = *keys;
   progress.copying = 1;

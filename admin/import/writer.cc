@@ -66,7 +66,58 @@ absl::StatusOr<ClusterWriter::Owner*> ClusterWriter::OwnerOf(const KeyState& sta
   // A primary that dies must not take with it what it has confirmed. (Not all servers know that.)
   const auto synced = client->Ask({"CLIENT", "WRITE-SAFETY", "synced"});
   if (!synced.ok()) return synced.status();
-  return &owners_.emplace(index, Owner{*std::move(client)}).first->second;
+  Owner owner{.client = *std::move(client), .synced = !synced->is_error()};
+  return &owners_.emplace(index, std::move(owner)).first->second;
+}
+
+absl::Status ClusterWriter::Select(RespClient& client, int database) const {
+  const absl::StatusOr<node::ReplyValue> reply = client.Ask({"SELECT", absl::StrCat(database)});
+  if (!reply.ok() || !reply->is_error()) return reply.status();
+  if (PassesBy(reply->text)) return absl::UnavailableError(reply->text);
+  return absl::FailedPreconditionError(absl::StrCat(
+      env_.name, " has no database ", database, " (", reply->text, "). ",
+      routes_->clustered
+          ? "Raise cluster-databases. To fill whole databases, give a single port as --node"
+          : "Raise its directive databases"));
+}
+
+// SELECT is not pipelined, because the writes behind a refused one would reach another database.
+absl::Status ClusterWriter::Enter(Owner& owner, const KeyState& state) const {
+  if (owner.database != state.database) {
+    if (absl::Status done = Select(owner.client, state.database); !done.ok()) return done;
+    owner.database = state.database;
+    owner.probed = false;
+  }
+  if (routes_->clustered || !owner.synced || std::exchange(owner.probed, true)) {
+    return absl::OkStatus();
+  }
+  return AwaitCopies(owner, state.key);
+}
+
+// The single port holds a synced write for two node timeouts before it replies NOREPLICAS, and
+// reads nothing more meanwhile. A batch would time out, so one small write waits in its place.
+absl::Status ClusterWriter::AwaitCopies(Owner& owner, const std::string& key) const {
+  absl::StatusOr<bool> lacks = LacksCopies(owner, key);
+  if (!lacks.ok() || !*lacks) return lacks.status();
+  owner.synced = false;
+  const auto async = owner.client.Ask({"CLIENT", "WRITE-SAFETY", "async"});
+  lacks = async.ok() ? LacksCopies(owner, key) : async.status();
+  if (!lacks.ok() || !*lacks) return lacks.status();
+  return absl::FailedPreconditionError(
+      absl::StrCat("the shard of database ", owner.database,
+                   " has too few replicas to accept writes (NOREPLICAS). Start its replicas, or "
+                   "lower min-in-sync or min-replicas-to-write"));
+}
+
+absl::StatusOr<bool> ClusterWriter::LacksCopies(Owner& owner, const std::string& key) const {
+  const absl::Time end = env_.now() + kPatience;
+  absl::StatusOr<node::ReplyValue> reply = owner.client.Ask({"SETRANGE", key, "0", ""});
+  while (absl::IsDeadlineExceeded(reply.status()) && env_.now() < end) reply = owner.client.Next();
+  if (reply.ok()) return reply->is_error() && reply->text.starts_with(kNoCopies);
+  if (!absl::IsDeadlineExceeded(reply.status())) return reply.status();
+  return absl::UnavailableError(
+      absl::StrCat("the shard of database ", owner.database,
+                   " has no primary, or fewer live nodes than min-in-sync"));
 }
 
 absl::Status ClusterWriter::ReadReplies(Owner& owner, const std::vector<KeyState>& states,
@@ -86,12 +137,10 @@ absl::Status ClusterWriter::ReadReplies(Owner& owner, const std::vector<KeyState
       unreadable->push_back(states[static_cast<size_t>(index)].key);
     } else if (index >= 0) {
       refused = absl::FailedPreconditionError(absl::StrCat(
-          "the cluster refuses the key \"",
+          env_.name, " refuses the key \"",
           absl::CHexEscape(states[static_cast<size_t>(index)].key), "\": ", reply->text));
     } else {
-      refused = absl::FailedPreconditionError(
-          absl::StrCat("the cluster has not as many databases (cluster-databases): ", reply->text,
-                       ". To fill whole databases, give a single port as --node"));
+      refused = absl::FailedPreconditionError(absl::StrCat(env_.name, " says: ", reply->text));
     }
   }
   return refused;
@@ -108,10 +157,10 @@ absl::StatusOr<std::string> ClusterWriter::TryOnce(std::vector<KeyState>* states
       why = ToStd(owner.status().message());
       continue;
     }
-    if ((*owner)->database != state.database) {
-      node::AppendRequest((*owner)->requests, {"SELECT", absl::StrCat(state.database)});
-      (*owner)->asked.push_back(-1);
-      (*owner)->database = state.database;
+    if (const absl::Status entered = Enter(**owner, state); !entered.ok()) {
+      owners_.clear();  // Nothing has been sent, and a reply may be outstanding.
+      if (absl::IsFailedPrecondition(entered)) return entered;
+      return std::string(entered.message());
     }
     AppendChange(state, &(*owner)->requests);
     (*owner)->asked.push_back(static_cast<int>(i));
@@ -151,7 +200,7 @@ absl::Status ClusterWriter::Write(std::vector<KeyState> states,
     if (!why.ok()) return why.status();
     if (states.empty()) return absl::OkStatus();
     if (env_.now() - begin > kPatience) {
-      return absl::UnavailableError(absl::StrCat("the cluster does not take writes: ", *why));
+      return absl::UnavailableError(absl::StrCat(env_.name, " does not take writes: ", *why));
     }
     if (why->starts_with(kNoCopies)) continue;
     // What was sent on connections that broke, or to old owners, is given up with them.
@@ -165,17 +214,37 @@ absl::StatusOr<std::vector<HostPort>> ClusterWriter::Primaries() {
   return routes_->primaries;
 }
 
-absl::StatusOr<uint64_t> ClusterWriter::CountKeys() {
+absl::StatusOr<uint64_t> ClusterWriter::CountKeys(const std::set<int>& databases) {
   if (const absl::Status found = Find(); !found.ok()) return found;
   uint64_t count = 0;
   for (const HostPort& primary : routes_->primaries) {
     absl::StatusOr<RespClient> client = env_.open(primary);
     if (!client.ok()) return client.status();
-    const absl::StatusOr<node::ReplyValue> keys = client->Ask({"DBSIZE"});
-    if (!keys.ok()) return keys.status();
-    count += static_cast<uint64_t>(keys->integer);
+    for (const int database : databases) {
+      const absl::Status selected = database == 0 ? absl::OkStatus() : Select(*client, database);
+      if (!selected.ok()) return selected;
+      const absl::StatusOr<node::ReplyValue> keys = client->Ask({"DBSIZE"});
+      if (!keys.ok()) return keys.status();
+      count += static_cast<uint64_t>(keys->integer);
+    }
   }
   return count;
+}
+
+absl::Status ClusterWriter::Prepare(const std::set<int>& databases, bool replace,
+                                    const std::vector<std::string>& libraries) {
+  const absl::StatusOr<uint64_t> there = CountKeys(databases);
+  if (!there.ok()) return there.status();
+  if (*there > 0 && !replace) {
+    return absl::FailedPreconditionError(
+        absl::StrCat(env_.name, " has ", *there,
+                     " keys already: with --replace they stay, and those of the same name get what "
+                     "the source has"));
+  }
+  for (const std::string& code : libraries) {
+    if (absl::Status loaded = LoadLibrary(code); !loaded.ok()) return loaded;
+  }
+  return absl::OkStatus();
 }
 
 absl::Status ClusterWriter::ForEachKey(
@@ -219,7 +288,7 @@ absl::Status ClusterWriter::LoadLibrary(const std::string& code) {
   if (!loaded.ok()) return loaded.status();
   if (!loaded->is_error()) return absl::OkStatus();
   return absl::FailedPreconditionError(
-      absl::StrCat("the cluster refuses a function library: ", loaded->text));
+      absl::StrCat(env_.name, " refuses a function library: ", loaded->text));
 }
 
 }  // namespace slotmesh::admin

@@ -10,6 +10,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -29,21 +30,24 @@ class ClusterWriter {
     OpenConnection open;
     std::function<absl::Time()> now;
     std::function<void(absl::Duration)> sleep;
+    std::string name = "the cluster";  // Of the target, for errors.
   };
   explicit ClusterWriter(Environment environment) : env_(std::move(environment)) {}
 
   // UNAVAILABLE with the last reason if no owner took a key for
   // kPatience; what a server refuses for good is an error with the key. If `unreadable` is given,
   // keys whose payload the owner cannot load are added to it instead.
+  // REQUIRES: all states are of one database.
   absl::Status Write(std::vector<KeyState> states, std::vector<std::string>* unreadable = nullptr);
   absl::StatusOr<std::vector<HostPort>> Primaries();
-  // All of them, with the primaries that have them.
-  absl::StatusOr<uint64_t> CountKeys();
+  // Loads the function libraries. FAILED_PRECONDITION, before any change, if the target lacks one
+  // of the databases, or has keys in them and `replace` is false.
+  absl::Status Prepare(const std::set<int>& databases, bool replace,
+                       const std::vector<std::string>& libraries);
   // Names of all keys of the database, some at a time. Those that come or go meanwhile may be left
   // out.
   absl::Status ForEachKey(int database,
                           const std::function<void(absl::Span<const node::ReplyValue>)>& visit);
-  absl::Status LoadLibrary(const std::string& code);
 
  private:
   static constexpr absl::Duration kPatience = absl::Minutes(1);
@@ -52,12 +56,22 @@ class ClusterWriter {
     RespClient client;
     int database = 0;           // That the client is in.
     bool lacks_copies = false;  // It has just said so.
+    bool synced = false;        // It has accepted CLIENT WRITE-SAFETY synced.
+    bool probed = false;        // AwaitCopies has succeeded in `database`.
     // Sent to it and not answered: the keys by their index, -1 for what sets up the connection.
     std::vector<int> asked;
     std::string requests;
   };
 
   absl::Status Find();
+  absl::Status Select(RespClient& client, int database) const;
+  absl::StatusOr<uint64_t> CountKeys(const std::set<int>& databases);
+  absl::Status LoadLibrary(const std::string& code);
+  // Makes the connection ready for writes to the database of `state`.
+  absl::Status Enter(Owner& owner, const KeyState& state) const;
+  absl::Status AwaitCopies(Owner& owner, const std::string& key) const;
+  // True if a write to `key` that changes nothing gets NOREPLICAS. Waits for up to kPatience.
+  absl::StatusOr<bool> LacksCopies(Owner& owner, const std::string& key) const;
   absl::Status ScanAll(int database,
                        const std::function<void(absl::Span<const node::ReplyValue>)>& visit);
   absl::StatusOr<Owner*> OwnerOf(const KeyState& state);
