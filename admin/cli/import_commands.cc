@@ -2,10 +2,12 @@
 #include <memory>
 #include <string>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/time/time.h"
 #include "admin/cli/commands.h"
+#include "admin/cli/import_file.h"
 #include "admin/cli/progress.h"
 #include "admin/import/import.h"
 
@@ -37,15 +39,17 @@ class ImportLine {
       shown_ = environment_.now();
     }
     copied_ = copied;
+    open_ = true;
   }
   void Close() const {
-    if (environment_.out_terminal) environment_.out("\n");
+    if (environment_.out_terminal && open_) environment_.out("\n");
   }
 
  private:
   const CliEnvironment& environment_;
   absl::Time shown_ = absl::InfinitePast();
   bool copied_ = false;
+  bool open_ = false;  // Show() has been called.
 };
 
 struct ImportArguments {
@@ -57,13 +61,34 @@ struct ImportArguments {
   bool once = false;
 };
 
+int RunImportFile(const Invocation& cli, const ImportArguments& args,
+                  const ClusterWriter::Environment& cluster) {
+  ImportLine line(cli.environment);
+  const absl::StatusOr<ImportedFile> done =
+      ImportFile(args.source, cluster, args.replace, [&](const ImportProgress& progress) {
+        const bool interrupted = cli.environment.interrupted();
+        if (!cli.json) line.Show(progress);
+        return !interrupted;
+      });
+  line.Close();
+  if (!done.ok()) return cli.Fail(done.status());
+  cli.environment.out(
+      cli.json
+          ? absl::StrFormat("{\"copied\": %d, \"expired\": %d}\n", done->copied, done->expired)
+          : absl::StrFormat("Copied %d keys from %s, and left out %d that had expired.\n",
+                            done->copied, args.source, done->expired));
+  return kExitOk;
+}
+
 int RunImport(const Invocation& cli, const ImportArguments& args) {
-  const auto source = ParseHostPort(args.source);
-  if (!source.ok()) return cli.Fail(source.status());
   const auto member = ChooseNode(cli.connect, cli.environment);
   if (!member.ok()) return cli.Fail(member.status());
   const auto open_member = ClientPorts(cli.connect);
   if (!open_member.ok()) return cli.Fail(open_member.status());
+  const ClusterWriter::Environment cluster{*member, *open_member, cli.environment.now,
+                                           cli.environment.sleep};
+  const auto source = ParseHostPort(args.source);
+  if (!source.ok() || absl::StrContains(args.source, '/')) return RunImportFile(cli, args, cluster);
   ConnectOptions of_source = cli.connect;
   of_source.login = args.login;
   of_source.tls = args.tls;
@@ -80,7 +105,7 @@ int RunImport(const Invocation& cli, const ImportArguments& args) {
   const absl::Status done =
       Import({*source,
               *open_source,
-              {*member, *open_member, cli.environment.now, cli.environment.sleep},
+              cluster,
               args.replace},
              [&](const ImportProgress& progress) {
                last = progress;
@@ -107,12 +132,13 @@ Subcommand ImportCommand() {
   const auto args = std::make_shared<ImportArguments>();
   return {
       .name = "import",
-      .summary = "Copy the data of a running Redis or Valkey, and go on with what changes",
+      .summary = "Copy in an RDB file, or a running Redis or Valkey with what changes",
       .options = {{.name = "source",
                    .value = &args->source,
-                   .help = "HOST:PORT of the server, or of any in its cluster. To fill whole "
-                           "databases, give a single port as --node",
-                   .required = true},
+                   .help = "An RDB file, or HOST:PORT of the server or of any in its cluster. To "
+                           "fill whole databases, give a single port as --node",
+                   .required = true,
+                   .completes = Completes::kFile},
                   {.name = "--once",
                    .value = &args->once,
                    .help = "End when all is copied, instead of following until Ctrl-C"},

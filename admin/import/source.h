@@ -26,6 +26,7 @@ struct KeyState {
   std::string key;
   std::string payload;  // Of DUMP; empty: there is no such key.
   int64_t ttl_ms = 0;   // 0: none.
+  bool absolute_ttl = false;  // `ttl_ms` is a Unix time.
 };
 
 class Source {

@@ -32,8 +32,12 @@ bool RefusesPayload(std::string_view error) {
 
 void AppendChange(const KeyState& state, std::string* requests) {
   if (state.payload.empty()) return node::AppendRequest(*requests, {"DEL", state.key});
-  node::AppendRequest(*requests,
-                      {"RESTORE", state.key, absl::StrCat(state.ttl_ms), state.payload, "REPLACE"});
+  const std::string ttl = absl::StrCat(state.ttl_ms);
+  if (state.absolute_ttl) {
+    node::AppendRequest(*requests, {"RESTORE", state.key, ttl, state.payload, "REPLACE", "ABSTTL"});
+  } else {
+    node::AppendRequest(*requests, {"RESTORE", state.key, ttl, state.payload, "REPLACE"});
+  }
 }
 
 }  // namespace
