@@ -1,4 +1,4 @@
-// slotmesh import.
+// slotmesh import, export.
 #include <memory>
 #include <string>
 
@@ -52,9 +52,10 @@ class ImportLine {
   bool open_ = false;  // Show() has been called.
 };
 
+// Of both subcommands.
 struct ImportArguments {
-  std::string source;
-  ClientLogin login;  // For the source, which may differ from the cluster's.
+  std::string other;  // The source of an import, or the target of an export.
+  ClientLogin login;  // For that server. It may differ from the cluster's.
   bool tls = false;
   std::string tls_ca_file;  // Empty: the cluster's.
   bool replace = false;
@@ -65,7 +66,7 @@ int RunImportFile(const Invocation& cli, const ImportArguments& args,
                   const ClusterWriter::Environment& cluster) {
   ImportLine line(cli.environment);
   const absl::StatusOr<ImportedFile> done =
-      ImportFile(args.source, cluster, args.replace, [&](const ImportProgress& progress) {
+      ImportFile(args.other, cluster, args.replace, [&](const ImportProgress& progress) {
         const bool interrupted = cli.environment.interrupted();
         if (!cli.json) line.Show(progress);
         return !interrupted;
@@ -73,10 +74,49 @@ int RunImportFile(const Invocation& cli, const ImportArguments& args,
   line.Close();
   if (!done.ok()) return cli.Fail(done.status());
   cli.environment.out(
-      cli.json
-          ? absl::StrFormat("{\"copied\": %d, \"expired\": %d}\n", done->copied, done->expired)
-          : absl::StrFormat("Copied %d keys from %s, and left out %d that had expired.\n",
-                            done->copied, args.source, done->expired));
+      cli.json ? absl::StrFormat("{\"copied\": %d, \"expired\": %d}\n", done->copied, done->expired)
+               : absl::StrFormat("Copied %d keys from %s, and left out %d that had expired.\n",
+                                 done->copied, args.other, done->expired));
+  return kExitOk;
+}
+
+// Opens connections to the server outside the cluster. `variable` may hold its password.
+absl::StatusOr<OpenConnection> OtherPorts(const Invocation& cli, const ImportArguments& args,
+                                          const char* variable) {
+  ConnectOptions options = cli.connect;
+  options.login = args.login;
+  options.tls = args.tls;
+  if (!args.tls_ca_file.empty()) options.tls_ca_file = args.tls_ca_file;
+  if (options.login.password.empty()) {
+    options.login.password = cli.environment.getenv(variable).value_or("");
+  }
+  return ClientPorts(options);
+}
+
+// Copies a running server until Ctrl-C, or `once`. Prints `success` if the target has all changes.
+int CopyAndFollow(const Invocation& cli, const ImportOptions& options, bool once,
+                  const char* success) {
+  ImportLine line(cli.environment);
+  ImportProgress last;
+  bool ends = false;
+  const absl::Status done = Import(options, [&](const ImportProgress& progress) {
+    last = progress;
+    const bool interrupted = cli.environment.interrupted();
+    if (!cli.json) line.Show(progress);
+    ends = ends || interrupted || (once && progress.copying == 0);
+    return !ends;
+  });
+  line.Close();
+  if (!done.ok()) return cli.Fail(done);
+  if (last.copied_plainly > 0) {
+    cli.environment.err(absl::StrFormat(
+        "%d values have a newer encoding and were read with ordinary commands. They lack what only "
+        "newer commands show.\n",
+        last.copied_plainly));
+  }
+  cli.environment.out(
+      cli.json ? absl::StrFormat("{\"copied\": %d, \"changed\": %d}\n", last.copied, last.changed)
+               : success);
   return kExitOk;
 }
 
@@ -87,45 +127,31 @@ int RunImport(const Invocation& cli, const ImportArguments& args) {
   if (!open_member.ok()) return cli.Fail(open_member.status());
   const ClusterWriter::Environment cluster{*member, *open_member, cli.environment.now,
                                            cli.environment.sleep};
-  const auto source = ParseHostPort(args.source);
-  if (!source.ok() || absl::StrContains(args.source, '/')) return RunImportFile(cli, args, cluster);
-  ConnectOptions of_source = cli.connect;
-  of_source.login = args.login;
-  of_source.tls = args.tls;
-  if (!args.tls_ca_file.empty()) of_source.tls_ca_file = args.tls_ca_file;
-  if (of_source.login.password.empty()) {
-    of_source.login.password = cli.environment.getenv("SLOTMESH_SOURCE_PASSWORD").value_or("");
-  }
-  const auto open_source = ClientPorts(of_source);
+  const auto source = ParseHostPort(args.other);
+  if (!source.ok() || absl::StrContains(args.other, '/')) return RunImportFile(cli, args, cluster);
+  const auto open_source = OtherPorts(cli, args, "SLOTMESH_SOURCE_PASSWORD");
   if (!open_source.ok()) return cli.Fail(open_source.status());
+  return CopyAndFollow(cli, {*source, *open_source, cluster, args.replace}, args.once,
+                       "The cluster has what the source had when it was last written to.\n");
+}
 
-  ImportLine line(cli.environment);
-  ImportProgress last;
-  bool ends = false;
-  const absl::Status done =
-      Import({*source,
-              *open_source,
-              cluster,
-              args.replace},
-             [&](const ImportProgress& progress) {
-               last = progress;
-               if (!cli.json) line.Show(progress);
-               const bool interrupted = cli.environment.interrupted();
-               ends = ends || interrupted || (args.once && progress.copying == 0);
-               return !ends;
-             });
-  if (!cli.json) line.Close();
-  if (!done.ok()) return cli.Fail(done);
-  if (last.copied_plainly > 0) {
-    cli.environment.err(absl::StrFormat(
-        "%d values have a newer encoding and were read with ordinary commands. They lack what only "
-        "newer commands show.\n",
-        last.copied_plainly));
-  }
-  cli.environment.out(
-      cli.json ? absl::StrFormat("{\"copied\": %d, \"changed\": %d}\n", last.copied, last.changed)
-               : "The cluster has what the source had when it was last written to.\n");
-  return kExitOk;
+int RunExport(const Invocation& cli, const ImportArguments& args) {
+  const auto target = ParseHostPort(args.other);
+  if (!target.ok()) return cli.Fail(target.status());
+  const auto member = ChooseNode(cli.connect, cli.environment);
+  if (!member.ok()) return cli.Fail(member.status());
+  const auto open_member = ClientPorts(cli.connect);
+  if (!open_member.ok()) return cli.Fail(open_member.status());
+  const auto open_target = OtherPorts(cli, args, "SLOTMESH_TARGET_PASSWORD");
+  if (!open_target.ok()) return cli.Fail(open_target.status());
+  const ImportOptions options{
+      .source = *member,
+      .open_source = *open_member,
+      .cluster = {*target, *open_target, cli.environment.now, cli.environment.sleep, "the target"},
+      .replace = args.replace,
+      .from_single_port = true};
+  return CopyAndFollow(cli, options, args.once,
+                       "The target has what the databases had when they were last written to.\n");
 }
 
 Subcommand ImportCommand() {
@@ -134,7 +160,7 @@ Subcommand ImportCommand() {
       .name = "import",
       .summary = "Copy in an RDB file, or a running Redis or Valkey with what changes",
       .options = {{.name = "source",
-                   .value = &args->source,
+                   .value = &args->other,
                    .help = "An RDB file, or HOST:PORT of the server or of any in its cluster. To "
                            "fill whole databases, give a single port as --node",
                    .required = true,
@@ -158,8 +184,36 @@ Subcommand ImportCommand() {
   };
 }
 
+Subcommand ExportCommand() {
+  const auto args = std::make_shared<ImportArguments>();
+  return {
+      .name = "export",
+      .summary = "Copy whole databases out to a standalone Redis or Valkey, with what changes",
+      .options = {{.name = "target",
+                   .value = &args->other,
+                   .help = "HOST:PORT of the server. Give a single port as --node",
+                   .required = true},
+                  {.name = "--once",
+                   .value = &args->once,
+                   .help = "End when all is copied, instead of following until Ctrl-C"},
+                  {.name = "--replace",
+                   .value = &args->replace,
+                   .help = "Also into a server that has keys"},
+                  {.name = "--target-user", .value = &args->login.user, .help = "User there"},
+                  {.name = "--target-password",
+                   .value = &args->login.password,
+                   .help = "Password there (or SLOTMESH_TARGET_PASSWORD)"},
+                  {.name = "--target-tls", .value = &args->tls, .help = "The target speaks TLS"},
+                  {.name = "--target-tls-ca",
+                   .value = &args->tls_ca_file,
+                   .help = "Certificate of its authority, if it is not the cluster's (PEM)",
+                   .completes = Completes::kFile}},
+      .action = WithArguments(&RunExport, args),
+  };
+}
+
 }  // namespace
 
-std::vector<Subcommand> ImportCommands() { return {ImportCommand()}; }
+std::vector<Subcommand> ImportCommands() { return {ImportCommand(), ExportCommand()}; }
 
 }  // namespace slotmesh::admin

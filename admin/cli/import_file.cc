@@ -80,8 +80,9 @@ absl::Status FilePass::Read(const std::string& path, std::string_view bytes) {
   if (!refused_.ok()) return refused_;
   if (!done.ok()) return FaultOfFile(path, done.status());
   if (reader.position() == bytes.size()) return absl::OkStatus();
-  return absl::DataLossError(absl::StrCat(path, " has ", bytes.size() - reader.position(),
-                                          " bytes behind its RDB data, as an append-only file has"));
+  return absl::DataLossError(
+      absl::StrCat(path, " has ", bytes.size() - reader.position(),
+                   " bytes behind its RDB data, as an append-only file has"));
 }
 
 absl::StatusOr<node::MappedFile> MapRdbFile(const std::string& path) {

@@ -31,6 +31,7 @@ cc_library(
         "//admin/cli:session",
         "//node/codec:dump",
         "//node/codec:rdb_format",
+        "//node/codec:rdb_reader",
         "//node/codec:rdb_writer",
         "//node/resp:errors",
         "//node/resp:reply_reader",

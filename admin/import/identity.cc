@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 
@@ -56,9 +57,9 @@ void Add(const HostPort& asked, const OpenConnection& open, Identities* ids) {
 
 absl::Status Refuse(const HostPort& source, const HostPort& target) {
   return absl::FailedPreconditionError(absl::StrCat(
-      "the source ", ToText(source), " and the cluster's ", ToText(target),
+      "the source ", ToText(source), " and the target ", ToText(target),
       " are the same server, or one replicates from the other: there is nothing to copy. Name the "
-      "old server as the source, and a member of the new cluster with --node"));
+      "other server as the argument, and a member of the slotmesh cluster with --node"));
 }
 
 }  // namespace
@@ -80,6 +81,19 @@ absl::Status CheckApart(absl::Span<const HostPort> source, const OpenConnection&
     if (one.copies || same->second.copies) return Refuse(one.asked, same->second.asked);
   }
   return absl::OkStatus();
+}
+
+absl::Status CheckOtherCluster(RespClient& source, const HostPort& target,
+                               const OpenConnection& open_target, absl::Time now) {
+  const std::string name = absl::StrCat("slotmesh-export-", absl::ToUnixNanos(now));
+  const absl::StatusOr<node::ReplyValue> named = source.Ask({"CLIENT", "SETNAME", name});
+  if (!named.ok()) return named.status();
+  absl::StatusOr<RespClient> client = open_target(target);
+  if (!client.ok()) return client.status();
+  const absl::StatusOr<node::ReplyValue> clients = client->Ask({"CLIENT", "LIST"});
+  if (!clients.ok() || !absl::StrContains(clients->text, name)) return clients.status();
+  return absl::FailedPreconditionError(absl::StrCat(
+      "the target ", ToText(target), " belongs to the same cluster: there is nothing to copy"));
 }
 
 }  // namespace slotmesh::admin

@@ -45,7 +45,8 @@ class Copies {
   absl::StatusOr<uint64_t> Begin(bool clustered);
   // Begins to copy.
   void Run();
-  // Follows the source's map. *moved: some slots have new owners, who copy them.
+  // Follows the source's map. *moved: some slots have new owners, who copy them. For a single
+  // port: another database has keys now, and its copy has started.
   absl::Status FollowMap(bool* moved);
   void Report(ImportProgress* progress);
   // Of a copy; the first.
@@ -56,8 +57,7 @@ class Copies {
   // What has changed until now is copied, and what moves meanwhile.
   absl::Status Finish(absl::FunctionRef<void()> report);
   void Stop();
-  Source& first_source() { return *sources_.front(); }
-  // The databases that had keys at Begin(), and database 0.
+  // The databases that are copied so far.
   const std::set<int>& databases() const { return databases_; }
 
  private:
@@ -68,6 +68,18 @@ class Copies {
     std::thread thread;
   };
 
+  // A server of the source, or one database of a single port.
+  struct Part {
+    HostPort server;
+    slots::SlotSet slots;
+    std::optional<int> only;
+    std::unique_ptr<Source> source;  // Null: the copy opens it.
+  };
+
+  absl::Status FindParts();
+  // `probes`: fails if a database does not answer, instead of leaving it out.
+  absl::StatusOr<std::vector<int>> WholeDatabases(bool probes) const;
+  Worker& Add(Part part, bool scans) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   slots::SlotSet SlotsOf(const ShardCopy& copy) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   Worker& WorkerFor(const HostPort& server) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   void Start(Worker& worker, bool scans) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
@@ -78,10 +90,9 @@ class Copies {
   const ImportOptions& options_;
   SourceMap map_;
   ImportShared shared_;
-  std::vector<std::unique_ptr<Source>> sources_;  // Until Run().
-  std::vector<SourceMap::Shard> shards_;          // Theirs.
-  std::set<int> databases_ = {0};
-  std::optional<absl::Time> silent_since_;        // No server tells the map.
+  std::vector<Part> parts_;  // Until Run().
+  std::set<int> databases_;
+  std::optional<absl::Time> silent_since_;  // No server tells the map.
 
   absl::Mutex mutex_;
   std::vector<std::unique_ptr<Worker>> workers_ ABSL_GUARDED_BY(mutex_);
@@ -89,19 +100,40 @@ class Copies {
   absl::Status failure_ ABSL_GUARDED_BY(mutex_);
 };
 
+absl::StatusOr<std::vector<int>> Copies::WholeDatabases(bool probes) const {
+  absl::StatusOr<RespClient> client = options_.open_source(options_.source);
+  if (!client.ok()) return client.status();
+  return probes ? ProbeDatabases(*client) : ListDatabases(*client);
+}
+
+absl::Status Copies::FindParts() {
+  if (options_.from_single_port) {
+    const absl::StatusOr<std::vector<int>> databases = WholeDatabases(/*probes=*/true);
+    if (!databases.ok()) return databases.status();
+    for (const int database : *databases) {
+      parts_.push_back({options_.source, slots::SlotSet::All(), database});
+    }
+    return absl::OkStatus();
+  }
+  databases_.insert(0);
+  if (!shared_.clustered) {
+    parts_.push_back({.server = options_.source});
+    return absl::OkStatus();
+  }
+  if (absl::Status looked = map_.Look(); !looked.ok()) return looked;
+  for (const auto& [name, shard] : map_.shards()) {
+    if (!shard.slots.empty()) parts_.push_back({.server = shard.server, .slots = shard.slots});
+  }
+  return absl::OkStatus();
+}
+
 absl::StatusOr<uint64_t> Copies::Begin(bool clustered) {
   shared_.clustered = clustered;
-  if (!clustered) shards_.push_back({.server = options_.source});
-  if (const absl::Status looked = clustered ? map_.Look() : absl::OkStatus(); !looked.ok()) {
-    return looked;
-  }
-  for (const auto& [name, shard] : map_.shards()) {
-    if (!shard.slots.empty()) shards_.push_back({.server = shard.server, .slots = shard.slots});
-  }
+  if (const absl::Status found = FindParts(); !found.ok()) return found;
   uint64_t keys = 0;
-  for (const SourceMap::Shard& shard : shards_) {
+  for (Part& part : parts_) {
     absl::StatusOr<std::unique_ptr<Source>> source =
-        Source::Open(shard.server, options_.open_source);
+        Source::Open(part.server, options_.open_source, part.only);
     if (!source.ok()) return source.status();
     const absl::StatusOr<uint64_t> count = (*source)->CountKeys();
     if (!count.ok()) return count.status();
@@ -109,21 +141,23 @@ absl::StatusOr<uint64_t> Copies::Begin(bool clustered) {
     const absl::StatusOr<std::vector<int>> databases = (*source)->Databases();
     if (!databases.ok()) return databases.status();
     databases_.insert(databases->begin(), databases->end());
-    sources_.push_back(*std::move(source));
+    part.source = *std::move(source);
   }
   return keys;
 }
 
 void Copies::Run() {
   absl::MutexLock lock(&mutex_);
-  for (size_t i = 0; i < sources_.size(); ++i) {
-    Worker& worker = *workers_.emplace_back(std::make_unique<Worker>());
-    worker.slots = shards_[i].slots;
-    worker.copy = std::make_unique<ShardCopy>(shards_[i].server, std::move(sources_[i]),
-                                              options_.open_source, options_.cluster, shared_);
-    Start(worker, /*scans=*/true);
-  }
-  sources_.clear();
+  for (Part& part : std::exchange(parts_, {})) Add(std::move(part), /*scans=*/true);
+}
+
+Copies::Worker& Copies::Add(Part part, bool scans) {
+  Worker& worker = *workers_.emplace_back(std::make_unique<Worker>());
+  worker.slots = part.slots;
+  worker.copy = std::make_unique<ShardCopy>(part.server, part.only, std::move(part.source),
+                                            options_.open_source, options_.cluster, shared_);
+  Start(worker, scans);
+  return worker;
 }
 
 void Copies::Start(Worker& worker, bool scans) {
@@ -148,11 +182,7 @@ Copies::Worker& Copies::WorkerFor(const HostPort& server) {
   for (const std::unique_ptr<Worker>& worker : workers_) {
     if (!worker->copy->ended() && ToText(worker->copy->address()) == ToText(server)) return *worker;
   }
-  Worker& worker = *workers_.emplace_back(std::make_unique<Worker>());
-  worker.copy =
-      std::make_unique<ShardCopy>(server, nullptr, options_.open_source, options_.cluster, shared_);
-  Start(worker, /*scans=*/false);
-  return worker;
+  return Add({.server = server}, /*scans=*/false);
 }
 
 absl::Status Copies::HandOver(const HostPort& server, std::vector<std::string> keys) {
@@ -187,15 +217,22 @@ bool Copies::Take(const SourceMap::Shard& shard) {
 
 absl::Status Copies::FollowMap(bool* moved) {
   *moved = false;
-  if (!shared_.clustered) return absl::OkStatus();
+  if (!shared_.clustered && !options_.from_single_port) return absl::OkStatus();
   const absl::Time now = options_.cluster.now();
-  if (const absl::Status looked = map_.Look(); !looked.ok()) {
+  absl::StatusOr<std::vector<int>> whole = std::vector<int>();
+  if (options_.from_single_port) whole = WholeDatabases(/*probes=*/shared_.round > 0);
+  if (const absl::Status looked = shared_.clustered ? map_.Look() : whole.status(); !looked.ok()) {
     if (!silent_since_.has_value()) silent_since_ = now;
     return now - *silent_since_ > kPatience ? looked : absl::OkStatus();
   }
   silent_since_.reset();
   absl::MutexLock lock(&mutex_);
   for (const auto& [name, shard] : map_.shards()) *moved = Take(shard) || *moved;
+  for (const int database : *whole) {
+    if (!databases_.insert(database).second) continue;
+    Add({options_.source, slots::SlotSet::All(), database}, /*scans=*/false);
+    *moved = true;
+  }
   return absl::OkStatus();
 }
 
@@ -254,10 +291,31 @@ void Copies::Stop() {
   for (std::thread& thread : threads) thread.join();
 }
 
-absl::Status Prepare(const ImportOptions& options, const Routes& routes, Copies& copies) {
+// Adds the databases in which the target of an export has keys. The source may create any of them
+// later, and its copy would then remove these keys.
+absl::Status AddTargetDatabases(const ImportOptions& options,
+                                const std::vector<HostPort>& primaries, std::set<int>* databases) {
+  for (const HostPort& primary : primaries) {
+    absl::StatusOr<RespClient> client = options.cluster.open(primary);
+    if (!client.ok()) return client.status();
+    const absl::StatusOr<std::vector<int>> listed = ListDatabases(*client);
+    if (!listed.ok()) return About(primary, listed.status());
+    databases->insert(listed->begin(), listed->end());
+  }
+  return absl::OkStatus();
+}
+
+absl::Status Prepare(const ImportOptions& options, const Routes& routes, RespClient& source,
+                     std::set<int> databases) {
   ClusterWriter writer(options.cluster);
   const absl::StatusOr<std::vector<HostPort>> primaries = writer.Primaries();
   if (!primaries.ok()) return primaries.status();
+  if (options.from_single_port) {
+    absl::Status checked = CheckOtherCluster(source, options.cluster.member, options.cluster.open,
+                                             options.cluster.now());
+    if (checked.ok()) checked = AddTargetDatabases(options, *primaries, &databases);
+    if (!checked.ok()) return checked;
+  }
   std::vector<HostPort> sources = routes.primaries;
   sources.push_back(options.source);
   std::vector<HostPort> targets = *primaries;
@@ -265,9 +323,9 @@ absl::Status Prepare(const ImportOptions& options, const Routes& routes, Copies&
   const absl::Status apart =
       CheckApart(sources, options.open_source, targets, options.cluster.open);
   if (!apart.ok()) return apart;
-  const absl::StatusOr<std::vector<std::string>> libraries = copies.first_source().Libraries();
-  if (!libraries.ok()) return libraries.status();
-  return writer.Prepare(copies.databases(), options.replace, *libraries);
+  const absl::StatusOr<std::vector<std::string>> libraries = ListLibraries(source);
+  if (!libraries.ok()) return About(options.source, libraries.status());
+  return writer.Prepare(databases, options.replace, *libraries);
 }
 
 }  // namespace
@@ -278,11 +336,15 @@ absl::Status Import(const ImportOptions& options,
   if (!client.ok()) return client.status();
   const absl::StatusOr<Routes> routes = ReadRoutes(*client, options.source);
   if (!routes.ok()) return routes.status();
+  if (options.from_single_port && routes->clustered) {
+    return absl::InvalidArgumentError(absl::StrCat(
+        ToText(options.source), " is not a single port: give a node's single port as --node"));
+  }
   Copies copies(options);
   ImportProgress progress;
   const absl::StatusOr<uint64_t> keys = copies.Begin(routes->clustered);
   if (!keys.ok()) return keys.status();
-  const absl::Status ready = Prepare(options, *routes, copies);
+  const absl::Status ready = Prepare(options, *routes, *client, copies.databases());
   if (!ready.ok()) return ready;
   progress.keys = *keys;
   progress.copying = 1;

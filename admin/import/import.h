@@ -3,6 +3,8 @@
 //
 // Each primary of the source is copied by a thread of its own. When it has ended well, the cluster
 // has what the source had at that moment; where both are written to meanwhile, the source wins.
+//
+// An export is the same with a single port as the source, and a thread for each whole database.
 #ifndef SLOTMESH_ADMIN_IMPORT_IMPORT_H_
 #define SLOTMESH_ADMIN_IMPORT_IMPORT_H_
 
@@ -20,6 +22,7 @@ struct ImportOptions {
   OpenConnection open_source;
   ClusterWriter::Environment cluster;  // That gets the data.
   bool replace = false;                // Else the cluster has to be empty.
+  bool from_single_port = false;
 };
 
 struct ImportProgress {

@@ -18,7 +18,7 @@ namespace {
 constexpr absl::Duration kSilence = absl::Milliseconds(200);
 constexpr absl::Duration kCopyPause = absl::Milliseconds(50);
 
-size_t HashOf(const std::string& key) { return absl::Hash<std::string>()(key); }
+size_t HashOf(int database, const std::string& key) { return absl::HashOf(database, key); }
 
 // Only the forms of streams have a stream id, the letter i, in their shape.
 bool IsStreamPayload(const std::string& payload) {
@@ -35,7 +35,7 @@ absl::Status ShardCopy::Run(bool scans) {
     status = source_ == nullptr ? absl::OkStatus() : Work(&scans);
     const bool lost = source_ == nullptr || source_->broken();
     if (!lost) break;
-    if (!shared_.clustered) {
+    if (!shared_.clustered && !only_.has_value()) {
       status = absl::DataLossError(
           absl::StrCat("what has changed meanwhile is not known any more (", status.message(),
                        "): begin again with an empty cluster"));
@@ -58,15 +58,17 @@ absl::StatusOr<bool> ShardCopy::Reopen() {
     ++steps_;
     const slots::SlotSet own = shared_.slots_of(*this);
     if (own.empty() && source_ != nullptr) return false;
-    absl::StatusOr<std::unique_ptr<Source>> source = Source::Open(address_, open_);
+    absl::StatusOr<std::unique_ptr<Source>> source = Source::Open(address_, open_, only_);
     if (source.ok()) {
       source_ = *std::move(source);
       CopySlots(own, nullptr);
       return true;
     }
     if (now_() - begin > kPatience) {
-      return absl::UnavailableError(absl::StrCat(
-          "slots ", own.ToString(), " of the source are not copied: ", source.status().message()));
+      const std::string what = only_.has_value() ? absl::StrCat("the keys of database ", *only_)
+                                                 : absl::StrCat("slots ", own.ToString());
+      return absl::UnavailableError(
+          absl::StrCat(what, " of the source are not copied: ", source.status().message()));
     }
     sleep_(kCopyPause);
   }
@@ -148,6 +150,11 @@ absl::Status ShardCopy::Follow() {
 absl::Status ShardCopy::NoteChanged(absl::Duration wait) {
   absl::StatusOr<std::vector<std::string>> keys =
       wait == absl::InfiniteDuration() ? source_->ChangedUntilNow() : source_->Changed(wait);
+  if (absl::IsDataLoss(keys.status()) && only_.has_value()) {
+    // The database has another owner, or some database of its shard was flushed or swapped.
+    CopySlots(slots::SlotSet::All(), nullptr);
+    return absl::OkStatus();
+  }
   if (absl::IsDataLoss(keys.status()) && shared_.clustered) {
     // A replica forgets its data before it copies its new primary's.
     const absl::StatusOr<bool> replica = source_->IsReplica();
@@ -247,15 +254,17 @@ absl::Status ShardCopy::CopySlotsOf(int database, const slots::SlotSet& slots) {
     if (!keys.ok()) return keys.status();
     std::erase_if(*keys,
                   [&](const std::string& key) { return !slots.Contains(slots::HashSlot(key)); });
-    for (const std::string& key : *keys) there.insert(HashOf(key));
+    for (const std::string& key : *keys) there.insert(HashOf(database, key));
     if (absl::Status done = Copy(database, *keys, &shared_.changed); !done.ok()) return done;
+    // Other users of the shard must not delay the end with their writes and flushes.
+    if (only_.has_value() && noted_all_) continue;
     if (absl::Status noted = NoteChanged(absl::ZeroDuration()); !noted.ok()) return noted;
   } while (cursor != "0");
   // Those that were removed while nobody listened.
   std::vector<std::string> gone;
   absl::Status listed = writer_.ForEachKey(database, [&](absl::Span<const node::ReplyValue> keys) {
     for (const node::ReplyValue& key : keys) {
-      const size_t name = HashOf(key.text);
+      const size_t name = HashOf(database, key.text);
       if (slots.Contains(slots::HashSlot(key.text)) && !there.contains(name) && Known(name)) {
         gone.push_back(key.text);
       }
@@ -273,17 +282,24 @@ bool ShardCopy::Known(size_t name) const {
   return shared_.names.contains(name);
 }
 
+void ShardCopy::NoteNames(std::vector<KeyState>* states) {
+  if (!shared_.replace || (!shared_.clustered && !only_.has_value())) return;
+  // A single port also reports the names that change in the other databases of the shard.
+  std::erase_if(*states, [this](const KeyState& state) {
+    return only_.has_value() && state.payload.empty() && !Known(HashOf(state.database, state.key));
+  });
+  absl::MutexLock lock(&shared_.mutex);
+  for (const KeyState& state : *states) shared_.names.insert(HashOf(state.database, state.key));
+}
+
 absl::Status ShardCopy::Copy(int database, absl::Span<const std::string> keys,
                              std::atomic<uint64_t>* count, bool asks) {
   std::vector<Source::Elsewhere> elsewhere;
   while (!keys.empty()) {
     absl::StatusOr<Source::Taken> taken = source_->Take(database, keys, asks);
     if (!taken.ok()) return taken.status();
-    if (shared_.replace && shared_.clustered) {
-      absl::MutexLock lock(&shared_.mutex);
-      for (const KeyState& state : taken->states) shared_.names.insert(HashOf(state.key));
-    }
     NoteStreams(taken->states);
+    NoteNames(&taken->states);
     std::vector<std::string> unreadable;
     absl::Status done = writer_.Write(std::move(taken->states), &unreadable);
     if (done.ok() && !unreadable.empty())
@@ -302,7 +318,8 @@ absl::Status ShardCopy::CopyPlainly(int database, absl::Span<const std::string> 
   if (!taken.ok()) return taken.status();
   std::move(taken->elsewhere.begin(), taken->elsewhere.end(), std::back_inserter(*elsewhere));
   for (const KeyState& state : taken->states) {
-    if (plain_names_.emplace(database, HashOf(state.key)).second) ++shared_.copied_plainly;
+    if (plain_names_.emplace(database, HashOf(database, state.key)).second)
+      ++shared_.copied_plainly;
   }
   NoteStreams(taken->states);
   return writer_.Write(std::move(taken->states));

@@ -3,6 +3,7 @@
 // Run() has a thread of its own; every other method may be called from any thread. In a cluster all
 // keys of a slot are copied by the thread of the server that has them: a key that another server
 // answers for is handed to that one's copy, once all that was read here before has been written.
+// A single port has one copy for each whole database.
 #ifndef SLOTMESH_ADMIN_IMPORT_SHARD_COPY_H_
 #define SLOTMESH_ADMIN_IMPORT_SHARD_COPY_H_
 
@@ -43,7 +44,8 @@ struct ImportShared {
   std::atomic<int> round = 0;
   std::atomic<bool> ends = false;  // The threads return.
 
-  // With `replace`, in a cluster: hashes of the names that were copied, which may be removed again.
+  // With `replace`, for a cluster or a single port: hashes of the databases and names that were
+  // copied. Only these keys may be removed from the target.
   absl::Mutex mutex;
   absl::flat_hash_set<size_t> names ABSL_GUARDED_BY(mutex);
 };
@@ -51,15 +53,18 @@ struct ImportShared {
 class ShardCopy {
  public:
   // Without `source` the connection is opened by Run(), and all slots of the server are copied.
-  ShardCopy(HostPort address, std::unique_ptr<Source> source, OpenConnection open,
-            const ClusterWriter::Environment& cluster, ImportShared& shared)
+  // With `only`, the server is a single port, and only that database is copied.
+  ShardCopy(HostPort address, std::optional<int> only, std::unique_ptr<Source> source,
+            OpenConnection open, const ClusterWriter::Environment& cluster, ImportShared& shared)
       : address_(std::move(address)),
+        only_(only),
         open_(std::move(open)),
         now_(cluster.now),
         sleep_(cluster.sleep),
         source_(std::move(source)),
         writer_(cluster),
-        shared_(shared) {}
+        shared_(shared),
+        databases_({only.value_or(0)}) {}
 
   // `scans`: copies all keys of the server first.
   absl::Status Run(bool scans);
@@ -110,8 +115,11 @@ class ShardCopy {
                            std::vector<Source::Elsewhere>* elsewhere);
   absl::Status Redirect(std::vector<Source::Elsewhere> elsewhere);
   bool Known(size_t name) const;
+  // Records the names for Known(). May drop the removals of keys that were never copied.
+  void NoteNames(std::vector<KeyState>* states);
 
   const HostPort address_;
+  const std::optional<int> only_;
   const OpenConnection open_;
   const std::function<absl::Time()> now_;
   const std::function<void(absl::Duration)> sleep_;
@@ -125,7 +133,7 @@ class ShardCopy {
   // Databases and hashed names, so that ImportShared::copied_plainly counts each key once.
   absl::flat_hash_set<std::pair<int, size_t>> plain_names_;
   // That had keys at some time: one that is empty by now may have lost the last.
-  std::set<int> databases_ = {0};
+  std::set<int> databases_;
   bool noted_all_ = false;                    // Of the first round of the end.
   std::optional<absl::Time> unserved_since_;  // The source has keys that no server answers for.
   std::string unserved_why_;

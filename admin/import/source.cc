@@ -19,6 +19,7 @@ constexpr const char* kKeysAtOnce = "1000";
 // How much one round of DUMP should bring: enough to be fast, little enough to be held in memory.
 constexpr size_t kTakeBytes = 8 << 20;
 constexpr size_t kTakeMax = 1000;
+constexpr int kProbedDatabasesMax = 1024;
 
 // Another server of the cluster answers for the key, or one soon will.
 constexpr std::string_view kElsewhere[] = {"MOVED ",       "ASK ",     "TRYAGAIN ",
@@ -49,16 +50,65 @@ std::optional<HostPort> ServerIn(const std::string& error, const HostPort& asked
 // Of what PTTL replies, which is negative for keys that have none.
 int64_t TtlOf(int64_t pttl) { return pttl < 0 ? 0 : std::max<int64_t>(1, pttl); }
 
+std::vector<int> DatabasesIn(const std::string& keyspace) {
+  std::vector<int> databases;
+  for (const absl::string_view line : absl::StrSplit(keyspace, "\r\n")) {
+    int database = 0;
+    if (!absl::StartsWith(line, "db")) continue;
+    const absl::string_view number = line.substr(2, line.find(':') - 2);
+    if (absl::SimpleAtoi(number, &database)) databases.push_back(database);
+  }
+  return databases;
+}
+
 }  // namespace
 
+absl::StatusOr<std::vector<int>> ListDatabases(RespClient& client) {
+  const absl::StatusOr<node::ReplyValue> keyspace = client.Ask({"INFO", "keyspace"});
+  if (!keyspace.ok()) return keyspace.status();
+  if (!keyspace->is_error()) return DatabasesIn(keyspace->text);
+  return absl::FailedPreconditionError(absl::StrCat("INFO: ", keyspace->text));
+}
+
+absl::StatusOr<std::vector<int>> ProbeDatabases(RespClient& client) {
+  absl::StatusOr<std::vector<int>> databases = ListDatabases(client);
+  for (int number = 0; databases.ok() && number < kProbedDatabasesMax; ++number) {
+    absl::StatusOr<node::ReplyValue> reply = client.Ask({"SELECT", absl::StrCat(number)});
+    if (reply.ok() && reply->is_error()) break;
+    if (reply.ok()) reply = client.Ask({"DBSIZE"});
+    if (!reply.ok() || reply->is_error()) {
+      return absl::UnavailableError(
+          absl::StrCat("database ", number,
+                       " cannot be read: ", reply.ok() ? reply->text : reply.status().message()));
+    }
+    const bool listed = std::find(databases->begin(), databases->end(), number) != databases->end();
+    if (reply->integer > 0 && !listed) databases->push_back(number);
+  }
+  return databases;
+}
+
+absl::StatusOr<std::vector<std::string>> ListLibraries(RespClient& client) {
+  const absl::StatusOr<node::ReplyValue> list = client.Ask({"FUNCTION", "LIST", "WITHCODE"});
+  if (!list.ok()) return list.status();
+  std::vector<std::string> code;
+  for (const node::ReplyValue& library : list->elements) {
+    const std::vector<node::ReplyValue>& fields = library.elements;
+    for (size_t i = 0; i + 1 < fields.size(); i += 2) {
+      if (fields[i].text == "library_code") code.push_back(fields[i + 1].text);
+    }
+  }
+  return code;
+}
+
 absl::StatusOr<std::unique_ptr<Source>> Source::Open(const HostPort& address,
-                                                     const OpenConnection& open) {
+                                                     const OpenConnection& open,
+                                                     std::optional<int> only) {
   absl::StatusOr<RespClient> data = open(address);
   if (!data.ok()) return data.status();
   absl::StatusOr<RespClient> news = open(address);
   if (!news.ok()) return news.status();
-  std::unique_ptr<Source> source(new Source(address, *std::move(data), *std::move(news)));
-  const absl::Status followed = source->Follow();
+  std::unique_ptr<Source> source(new Source(address, only, *std::move(data), *std::move(news)));
+  const absl::Status followed = only.has_value() ? source->FollowOne(*only) : source->Follow();
   if (!followed.ok()) return followed;
   return source;
 }
@@ -88,17 +138,31 @@ absl::Status Source::Follow() {
   return Ask({"CLIENT", "TRACKING", "ON", "REDIRECT", absl::StrCat(id->integer), "BCAST"}).status();
 }
 
+// The single port tracks only the shard of the selected database. news_ tracks for itself instead
+// of being a REDIRECT target, because a load balancer may give each connection another node. Its
+// requests and its invalidations then take the same way, in order.
+absl::Status Source::FollowOne(int database) {
+  const std::vector<std::string> requests[] = {{"HELLO", "3"},
+                                               {"SELECT", absl::StrCat(database)},
+                                               {"CLIENT", "TRACKING", "ON", "BCAST"},
+                                               {"DBSIZE"}};
+  for (const std::vector<std::string>& words : requests) {
+    absl::StatusOr<node::ReplyValue> reply = news_.Ask(words);
+    // The caller has read no key yet, so these invalidations do not matter.
+    while (reply.ok() && reply->kind == node::ReplyKind::kPush) reply = news_.Next();
+    if (!reply.ok()) return Explain(reply.status());
+    if (reply->is_error()) {
+      return Explain(absl::FailedPreconditionError(absl::StrCat(words[0], ": ", reply->text)));
+    }
+  }
+  return absl::OkStatus();
+}
+
 absl::StatusOr<std::vector<int>> Source::Databases() {
+  if (only_.has_value()) return std::vector<int>{*only_};
   const absl::StatusOr<node::ReplyValue> keyspace = Ask({"INFO", "keyspace"});
   if (!keyspace.ok()) return keyspace.status();
-  std::vector<int> databases;
-  for (const absl::string_view line : absl::StrSplit(keyspace->text, "\r\n")) {
-    int database = 0;
-    if (!absl::StartsWith(line, "db")) continue;
-    const absl::string_view number = line.substr(2, line.find(':') - 2);
-    if (absl::SimpleAtoi(number, &database)) databases.push_back(database);
-  }
-  return databases;
+  return DatabasesIn(keyspace->text);
 }
 
 absl::StatusOr<bool> Source::IsReplica() {
@@ -118,19 +182,6 @@ absl::StatusOr<uint64_t> Source::CountKeys() {
     count += static_cast<uint64_t>(keys->integer);
   }
   return count;
-}
-
-absl::StatusOr<std::vector<std::string>> Source::Libraries() {
-  const absl::StatusOr<node::ReplyValue> list = data_.Ask({"FUNCTION", "LIST", "WITHCODE"});
-  if (!list.ok()) return Explain(list.status());
-  std::vector<std::string> code;
-  for (const node::ReplyValue& library : list->elements) {
-    const std::vector<node::ReplyValue>& fields = library.elements;
-    for (size_t i = 0; i + 1 < fields.size(); i += 2) {
-      if (fields[i].text == "library_code") code.push_back(fields[i + 1].text);
-    }
-  }
-  return code;
 }
 
 absl::Status Source::Select(int database) {
@@ -247,7 +298,7 @@ absl::StatusOr<Source::Taken> Source::TakePlainly(int database, absl::Span<const
       taken.elsewhere.push_back({key, ServerIn(error, address_), error});
     } else {
       return absl::FailedPreconditionError(
-          absl::StrCat("the cluster refuses the key \"", absl::CHexEscape(key), "\": ", error));
+          absl::StrCat("the target refuses the key \"", absl::CHexEscape(key), "\": ", error));
     }
   }
   return taken;
@@ -255,12 +306,13 @@ absl::StatusOr<Source::Taken> Source::TakePlainly(int database, absl::Span<const
 
 absl::Status Source::AddNews(node::ReplyValue& news, std::vector<std::string>* keys) const {
   std::vector<node::ReplyValue>& words = news.elements;
-  if (words.size() != 3 || words[1].text != kNews) return absl::OkStatus();
-  if (words[2].is_null()) {
+  const bool pushed = words.size() == 2 && words[0].text == "invalidate";
+  if (!pushed && (words.size() != 3 || words[1].text != kNews)) return absl::OkStatus();
+  if (words.back().is_null()) {
     return Explain(absl::DataLossError(
         "all of its data was removed (FLUSHALL): begin again with an empty cluster"));
   }
-  for (node::ReplyValue& key : words[2].elements) keys->push_back(std::move(key.text));
+  for (node::ReplyValue& key : words.back().elements) keys->push_back(std::move(key.text));
   return absl::OkStatus();
 }
 
@@ -275,18 +327,27 @@ absl::StatusOr<std::vector<std::string>> Source::Changed(absl::Duration wait) {
   }
 }
 
-// The server answers behind all that it has said before.
+// The server answers behind all that it has said before. On a single port, DBSIZE reaches the
+// database's owner, which may send the broadcasts of one turn behind the replies of that turn. The
+// second request therefore collects what the first has overtaken.
 absl::StatusOr<std::vector<std::string>> Source::ChangedUntilNow() {
   std::vector<std::string> keys;
-  std::string ping;
-  node::AppendRequest(ping, {"PING"});
-  if (const absl::Status sent = news_.Send(ping); !sent.ok()) return Break(sent);
+  absl::Status done = AwaitNews(only_.has_value() ? "DBSIZE" : "PING", &keys);
+  if (done.ok() && only_.has_value()) done = AwaitNews("DBSIZE", &keys);
+  if (!done.ok()) return done;
+  return keys;
+}
+
+absl::Status Source::AwaitNews(const char* command, std::vector<std::string>* keys) {
+  std::string request;
+  node::AppendRequest(request, {command});
+  if (const absl::Status sent = news_.Send(request); !sent.ok()) return Break(sent);
   while (true) {
     absl::StatusOr<node::ReplyValue> news = news_.Next();
     if (!news.ok()) return Break(news.status());
     if (news->is_error()) return Explain(absl::FailedPreconditionError(news->text));
-    if (news->elements.size() != 3) return keys;
-    if (const absl::Status added = AddNews(*news, &keys); !added.ok()) return added;
+    if (news->kind != node::ReplyKind::kPush && news->elements.size() != 3) return absl::OkStatus();
+    if (absl::Status added = AddNews(*news, keys); !added.ok()) return added;
   }
 }
 

@@ -24,10 +24,18 @@ namespace slotmesh::admin {
 struct KeyState {
   int database = 0;
   std::string key;
-  std::string payload;  // Of DUMP; empty: there is no such key.
-  int64_t ttl_ms = 0;   // 0: none.
+  std::string payload;        // Of DUMP; empty: there is no such key.
+  int64_t ttl_ms = 0;         // 0: none.
   bool absolute_ttl = false;  // `ttl_ms` is a Unix time.
 };
+
+// Returns the databases that INFO lists with keys.
+absl::StatusOr<std::vector<int>> ListDatabases(RespClient& client);
+// The same for a single port, whose INFO leaves out the nodes that do not answer. Also asks each
+// database below the directive `databases` for its size, and fails if one does not answer.
+absl::StatusOr<std::vector<int>> ProbeDatabases(RespClient& client);
+// Returns the code of all function libraries; none if the server knows no functions.
+absl::StatusOr<std::vector<std::string>> ListLibraries(RespClient& client);
 
 class Source {
  public:
@@ -44,16 +52,15 @@ class Source {
   };
 
   // From here on changes are noted. FAILED_PRECONDITION with the server's words if it does not let
-  // itself be followed.
+  // itself be followed. With `only`, the source is that one database of a single port.
   static absl::StatusOr<std::unique_ptr<Source>> Open(const HostPort& address,
-                                                      const OpenConnection& open);
+                                                      const OpenConnection& open,
+                                                      std::optional<int> only = std::nullopt);
 
   // Those that have keys now.
   absl::StatusOr<std::vector<int>> Databases();
   // In all of them.
   absl::StatusOr<uint64_t> CountKeys();
-  // Code of all function libraries; none if the server knows no functions.
-  absl::StatusOr<std::vector<std::string>> Libraries();
   // It copies another server, which the changes of its own keys come from.
   absl::StatusOr<bool> IsReplica();
 
@@ -76,9 +83,12 @@ class Source {
   bool broken() const { return broken_; }
 
  private:
-  Source(const HostPort& address, RespClient data, RespClient news)
-      : address_(address), data_(std::move(data)), news_(std::move(news)) {}
+  Source(const HostPort& address, std::optional<int> only, RespClient data, RespClient news)
+      : address_(address), only_(only), data_(std::move(data)), news_(std::move(news)) {}
   absl::Status Follow();
+  absl::Status FollowOne(int database);
+  // Sends a request on news_. Adds the keys that are reported before its reply to *keys.
+  absl::Status AwaitNews(const char* command, std::vector<std::string>* keys);
   absl::StatusOr<node::ReplyValue> Ask(const std::vector<std::string>& words);
   absl::Status Select(int database);
   absl::Status Explain(const absl::Status& status) const;
@@ -90,6 +100,7 @@ class Source {
   absl::Status AddNews(node::ReplyValue& news, std::vector<std::string>* keys) const;
 
   const HostPort address_;
+  const std::optional<int> only_;
   RespClient data_;
   RespClient news_;
   int database_ = 0;  // That data_ is in.

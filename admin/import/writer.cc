@@ -5,6 +5,7 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
+#include "admin/import/plain_copy.h"
 #include "node/resp/errors.h"
 #include "node/resp/request_text.h"
 #include "slots/hash_slot.h"
@@ -124,7 +125,7 @@ absl::StatusOr<bool> ClusterWriter::LacksCopies(Owner& owner, const std::string&
                    " has no primary, or fewer live nodes than min-in-sync"));
 }
 
-absl::Status ClusterWriter::ReadReplies(Owner& owner, const std::vector<KeyState>& states,
+absl::Status ClusterWriter::ReadReplies(Owner& owner, std::vector<KeyState>& states,
                                         std::vector<bool>* again, std::string* why,
                                         std::vector<std::string>* unreadable) {
   absl::Status refused;
@@ -136,13 +137,17 @@ absl::Status ClusterWriter::ReadReplies(Owner& owner, const std::vector<KeyState
     } else if (PassesBy(reply->text)) {
       *why = reply->text;
       owner.lacks_copies = owner.lacks_copies || reply->text.starts_with(kNoCopies);
+    } else if (index >= 0 && RefusesPayload(reply->text) &&
+               RewriteHashForRedis(&states[static_cast<size_t>(index)].payload)) {
+      continue;
     } else if (index >= 0 && unreadable != nullptr && RefusesPayload(reply->text)) {
       (*again)[static_cast<size_t>(index)] = false;
       unreadable->push_back(states[static_cast<size_t>(index)].key);
     } else if (index >= 0) {
       refused = absl::FailedPreconditionError(absl::StrCat(
           env_.name, " refuses the key \"",
-          absl::CHexEscape(states[static_cast<size_t>(index)].key), "\": ", reply->text));
+          absl::CHexEscape(states[static_cast<size_t>(index)].key), "\": ", reply->text,
+          RefusesPayload(reply->text) ? ". The value needs a newer server or a module" : ""));
     } else {
       refused = absl::FailedPreconditionError(absl::StrCat(env_.name, " says: ", reply->text));
     }
@@ -206,7 +211,7 @@ absl::Status ClusterWriter::Write(std::vector<KeyState> states,
     if (env_.now() - begin > kPatience) {
       return absl::UnavailableError(absl::StrCat(env_.name, " does not take writes: ", *why));
     }
-    if (why->starts_with(kNoCopies)) continue;
+    if (why->empty() || why->starts_with(kNoCopies)) continue;
     // What was sent on connections that broke, or to old owners, is given up with them.
     if (!why->starts_with("MOVED ")) env_.sleep(kWriterPause);
     (void)Find();

@@ -76,11 +76,11 @@ class ClusterWriter {
                        const std::function<void(absl::Span<const node::ReplyValue>)>& visit);
   absl::StatusOr<Owner*> OwnerOf(const KeyState& state);
   // One try for all. Those that have to be tried again are left in *states; why, if any.
+  // A payload that was rewritten for the target needs no reason.
   absl::StatusOr<std::string> TryOnce(std::vector<KeyState>* states,
                                       std::vector<std::string>* unreadable);
-  absl::Status ReadReplies(Owner& owner, const std::vector<KeyState>& states,
-                           std::vector<bool>* again, std::string* why,
-                           std::vector<std::string>* unreadable);
+  absl::Status ReadReplies(Owner& owner, std::vector<KeyState>& states, std::vector<bool>* again,
+                           std::string* why, std::vector<std::string>* unreadable);
 
   const Environment env_;
   std::optional<Routes> routes_;
