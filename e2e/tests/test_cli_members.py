@@ -267,6 +267,8 @@ class JsonTest(CliTest):
         old.call("SET", "key", "value")
         old.call("SAVE")
         self.succeeds("import", old.address, "--once", "--yes")
+        new = self.start(Node(self.settings, self.folder, cluster=False))
+        self.succeeds("export", new.address, "--once", "--node", old.address)
         old.stop()
         self.assertTrue(self.succeeds("check-rdb", f"{old.folder}/dump.rdb")["ok"])
         with open(self.path("cut.aof"), "wb") as file:
