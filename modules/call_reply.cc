@@ -68,12 +68,15 @@ RedisModuleCallReply::RedisModuleCallReply(std::string bytes, slotmesh::node::Pr
 RedisModuleCallReply::RedisModuleCallReply(std::unique_ptr<slotmesh::node::Client> writer)
     : resp3(writer->reply().resp3()), root_(this), writer_(std::move(writer)) {
   slotmesh::node::OutputBuffer& output = writer_->output;
+  // In Redis a zero byte follows the reply, and RediSearch 1.2 reads INFO up to that byte.
+  output.Append(std::string_view("\0", 1));
   std::string_view bytes = output.contiguous();
   if (bytes.empty()) {
     bytes_ = output.ToString();
     bytes = bytes_;
     output.Clear();  // A module may keep the reply for long, and the output may pin a value.
   }
+  if (bytes.ends_with('\0')) bytes.remove_suffix(1);  // A full buffer has dropped it.
   if (!ReadShortString(bytes) && !Read(bytes)) type = REDISMODULE_REPLY_UNKNOWN;
 }
 

@@ -57,7 +57,7 @@ RedisModuleType::RedisModuleType(slotmesh::modules::Module& owner, std::string_v
 
 void RedisModuleType::Free(Object* object) const {
   auto* value = static_cast<ModuleValue*>(object);
-  if (methods.free != nullptr) methods.free(value->value);
+  if (methods.free != nullptr && !value->is_taken()) methods.free(value->value);
   delete value;
   Release();
 }
@@ -269,6 +269,12 @@ bool TypeTable::wants_unlink() const {
          });
 }
 
+bool TypeTable::has_inline_frees() const {
+  return std::any_of(types_.begin(), types_.end(), [](const RedisModuleType* type) {
+    return type->has_values() && type->frees_inline();
+  });
+}
+
 bool TypeTable::has_aux() const {
   return std::any_of(types_.begin(), types_.end(), [](const RedisModuleType* type) {
     return type->methods.aux_save != nullptr || type->methods.aux_save2 != nullptr;
@@ -281,6 +287,10 @@ absl::StatusOr<node::Object*> TypeTable::Load(node::RdbReader& reader, DetachedS
   const RedisModuleType* type = Find(id);
   if (type == nullptr) return Missing(id);
   if (type->methods.rdb_load == nullptr) return Unreadable("a value", *type);
+  // The module must first forget an earlier value of this key, or it may load into that one.
+  if (type->module->follows_keys && modules_.backlog() != nullptr) {
+    modules_.backlog()->DeliverDepartures();
+  }
   RedisModuleIO io(*type, reader);
   io.detached = detached;
   const auto watched = Watch("rdb_load", *type, reader.place().key);

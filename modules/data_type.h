@@ -14,6 +14,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "modules/module.h"
@@ -45,8 +46,17 @@ class TypeId {
 struct ModuleValue : node::Object {
   ModuleValue(const RedisModuleType& type, void* module_value);
 
+  // Hands the module's value to the caller. Only ValueType::Free may use this object afterwards.
+  void* Take() { return std::exchange(value, this); }
+  bool is_taken() const { return value == this; }  // A module's value may be null.
+
   void* value;  // The module's.
 };
+
+struct FreeModuleValue {
+  void operator()(ModuleValue* value) const { value->type->Free(value); }
+};
+using OwnedModuleValue = std::unique_ptr<ModuleValue, FreeModuleValue>;
 
 }  // namespace slotmesh::modules
 
@@ -83,6 +93,10 @@ struct RedisModuleType final : public slotmesh::node::ValueType {
   bool Rewrite(const Object& object, const KeyPlace& place,
                absl::FunctionRef<void(absl::Span<const std::string_view>)> emit) const override;
 
+  // Without a free_effort callback, Redis frees a deleted value at once, on the main thread.
+  bool frees_inline() const {
+    return methods.free_effort == nullptr && methods.free_effort2 == nullptr;
+  }
   bool has_values() const { return references_.load(std::memory_order_relaxed) > 1; }
   void Retain() const { references_.fetch_add(1, std::memory_order_relaxed); }
   void Release() const {
@@ -154,6 +168,8 @@ class TypeTable : public ModulePart, public node::ModuleValues {
   bool has_aux() const override;
   // True if a value or key metadata that exists may have an unlink callback.
   bool wants_unlink() const;
+  // True if a value exists whose type has no free_effort callback.
+  bool has_inline_frees() const;
   bool has_key_metadata() const override;
   absl::StatusOr<std::unique_ptr<node::KeyMetadata>> LoadKeyMetadata(
       node::RdbReader& reader) override;

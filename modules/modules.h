@@ -107,6 +107,8 @@ class NotificationBacklog {
  public:
   // True if the command must not run now. Its client then waits and runs it again.
   virtual bool Delays(node::CommandContext& ctx, node::Args args) = 0;
+  // Notifies the modules, in one step, of all keys that have left.
+  virtual void DeliverDepartures() = 0;
 
  protected:
   ~NotificationBacklog() = default;

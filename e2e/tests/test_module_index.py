@@ -86,6 +86,26 @@ class SavedIndexTest(FreshClusterTest):
         self.assertIn("saves 400 documents", target.process.log())
 
 
+@slotmesh_only("its slot moves")
+class FreedValuesTest(FreshClusterTest):
+    replicas = 1
+    options = {**OPTIONS, "loadmodule": module("frees")}
+
+    def test_a_value_that_moves_away_is_freed_right_before_its_notification(self):
+        self.cluster.wait_healthy()
+        slot, owners = hash_slot("k"), self.cluster.owners()
+        source = self.cluster.node_of(owners[slot])
+        target = self.cluster.node_of(next(p for p in owners.values() if p != source.port))
+        replica = self.cluster.replica_of(source)
+        with source.connect() as connection:
+            connection.pipeline([("frees.make", f"{{k}}{i}") for i in range(500)])
+        begin_move(slot, source, target)
+        await_move(source)
+        for node in (source, replica):
+            wait_until(lambda n=node: n.call("frees.counts")[0] == 500, 20, "the keys have left")
+            self.assertEqual(node.call("frees.counts"), [500, 0, 0])
+
+
 @expand_cases
 class CopiedIndexTest(E2eTest):
     @cases("disabled", "swapdb")

@@ -5,7 +5,6 @@
 #include "modules/api/event_listeners.h"
 #include "modules/api/groups.h"
 #include "modules/api/slot_moves.h"
-#include "modules/data_type.h"
 
 namespace slotmesh::modules {
 namespace {
@@ -41,7 +40,7 @@ void MovedKeys::OnLeaving(const node::Keyspace& keyspace, const slots::SlotSet& 
       modules_.engine().notifier.modules_hear(kDepartureClasses) ||
       modules_.part<EventListeners>().Has(REDISMODULE_EVENT_CLUSTER_SLOT_MIGRATION_TRIM);
   const bool unlinks = modules_.types().wants_unlink() || departures != nullptr;
-  if (!notifies && !unlinks) return;
+  if (!notifies && !unlinks && !modules_.types().has_inline_frees()) return;
   // A full copy that replaces all keys is no trim, so it names no slots.
   const bool replaced = slots == slots::SlotSet::Of(0, slots::kAllSlotCount - 1);
   Departure departure{.slots = replaced ? slots::SlotSet() : slots};
@@ -55,9 +54,28 @@ void MovedKeys::OnLeaving(const node::Keyspace& keyspace, const slots::SlotSet& 
       if (const node::Entry* entry = Find(keyspace, key)) entry->TellUnlinked(key.database);
     }
   }
+  TakeValues(keyspace, departure.keys, notifies);
   if (!notifies || departure.keys.empty()) return;
   departures_.push_back(std::move(departure));
   DeliverSoon();
+}
+
+void MovedKeys::TakeValues(const node::Keyspace& keyspace, std::deque<Key>& keys,
+                           bool notifies) const {
+  const node::BigValueGate* snapshots = modules_.engine().big_values;
+  if (!modules_.types().has_values() || (snapshots != nullptr && snapshots->ReadsModuleValues())) {
+    return;
+  }
+  for (Key& key : keys) {
+    const node::Entry* entry = Find(keyspace, key);
+    if (entry == nullptr || entry->kind() != node::ValueKind::kModule) continue;
+    auto& stored = static_cast<ModuleValue&>(*entry->object());
+    const auto& type = static_cast<const RedisModuleType&>(*stored.type);
+    const bool queues = notifies && type.module->follows_keys;
+    if (stored.is_taken() || (!queues && !type.frees_inline())) continue;
+    OwnedModuleValue taken(new ModuleValue(type, stored.Take()));
+    if (queues) key.value = std::move(taken);
+  }
 }
 
 void MovedKeys::OnArrived(const slots::SlotSet& slots) {
@@ -88,6 +106,10 @@ bool MovedKeys::Delays(node::CommandContext& ctx, node::Args args) {
 
 void MovedKeys::DeliverAll() {
   Deliver([] { return false; });
+}
+
+void MovedKeys::DeliverDepartures() {
+  if (may_trim()) Deliver([this] { return !may_trim(); });
 }
 
 void MovedKeys::DeliverSoon() {
@@ -122,8 +144,9 @@ void MovedKeys::DeliverDeparture() {
   if (!std::exchange(departure.announced, true)) {
     FireTrim(modules_, departure.slots, REDISMODULE_SUBEVENT_CLUSTER_SLOT_MIGRATION_TRIM_STARTED);
   }
-  const Key key = std::move(departure.keys.front());
+  Key key = std::move(departure.keys.front());
   departure.keys.pop_front();
+  key.value.reset();
   if (Find(modules_.engine().keyspace, key) == nullptr) {
     NotifyKeyTrimmed(modules_, key.database, key.name);
   }

@@ -5,6 +5,11 @@
 // the queue is empty, the commands of modules that subscribe to notifications wait, so that nobody
 // sees half an index. All other commands run. Clients get no notification.
 //
+// The queue also takes over the departing values of those modules, and frees each right before its
+// notification. That is the order of Redis. A free on another thread would race with the module's
+// handler, which crashes FalkorDB. The value of another module is freed at once if its type has no
+// free_effort callback, because RediSearch 1.2 crashes if it finds a key gone before its value.
+//
 // Engine thread only. Queueing costs a copy of each name, and nothing if no module listens.
 #ifndef SLOTMESH_MODULES_API_MOVED_KEYS_H_
 #define SLOTMESH_MODULES_API_MOVED_KEYS_H_
@@ -14,6 +19,7 @@
 #include <vector>
 
 #include "absl/functional/function_ref.h"
+#include "modules/data_type.h"
 #include "modules/modules.h"
 #include "slots/slot_set.h"
 
@@ -37,12 +43,15 @@ class MovedKeys : public ModulePart, public NotificationBacklog {
   bool EnableTrim();
   bool trims() const { return !departures_.empty(); }
 
+  // NotificationBacklog.
   bool Delays(node::CommandContext& ctx, node::Args args) override;
+  void DeliverDepartures() override;
 
  private:
   struct Key {
     int database;
     std::string name;
+    OwnedModuleValue value = nullptr;
   };
   struct Departure {
     slots::SlotSet slots;
@@ -53,6 +62,7 @@ class MovedKeys : public ModulePart, public NotificationBacklog {
   static void Collect(const node::Keyspace& keyspace, const slots::SlotSet& slots,
                       std::deque<Key>* keys);
   const node::Entry* Find(const node::Keyspace& keyspace, const Key& key) const;
+  void TakeValues(const node::Keyspace& keyspace, std::deque<Key>& keys, bool notifies) const;
   bool may_trim() const { return trims() && trim_disablers_ == 0; }
   void DeliverSoon();
   void Deliver(absl::FunctionRef<bool()> out_of_time);

@@ -100,6 +100,7 @@ cc_library(
     deps = [":helpers"],
 ) for name, source in {
     "blobs": "blobs.c",
+    "frees": "frees.c",
     "index": "index.c",
     "labels": "labels.c",
     "later": "later.c",

@@ -15,6 +15,9 @@ class BigValueGate {
   // block the engine for the rest, so the snapshot saves that value next. For an ordinary
   // `database` the gate checks the key in all ordinary ones.
   virtual bool MustWait(int database, const HashedKey& key) = 0;
+  // True if a snapshot that has no child process may still read modules' values, also those of keys
+  // that have left the keyspace.
+  virtual bool ReadsModuleValues() const = 0;
   // Otherwise there is no need to ask.
   bool active() const { return active_; }
 

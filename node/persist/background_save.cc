@@ -74,9 +74,11 @@ absl::Status BackgroundSave::Begin() {
   const ServerObserver* const modules = env_.engine.observer;
   if (job_.keys && modules != nullptr && modules->LagsBehindKeys()) return absl::OkStatus();
   SaveOptions options = RdbOptionsOf(env_.engine);
-  options.form = FittingForm(env_.engine.keyspace, options.modules, job_.form);
+  options.form = FittingForm(env_.engine.keyspace, options.modules, job_.form, job_.only);
   options.keys = job_.keys;
-  if (modules != nullptr && modules->HearsSaves()) {
+  options.only = job_.only;
+  // As in a slot move, modules hear nothing of a save that has only some databases.
+  if (modules != nullptr && modules->HearsSaves() && job_.only.empty()) {
     options.announce_in_child = [this](bool ended) {
       env_.engine.journal.set_audience(Audience::kNobody);  // The sinks belong to the parent.
       env_.engine.observer->OnSave(ended ? ServerObserver::Save::kEnded : job_.event);

@@ -40,6 +40,7 @@ class BackgroundSave {
     std::function<RdbNotes()> notes;
     SnapshotForm form = SnapshotForm::kRdb;
     bool keys = true;                                         // As SaveOptions has them.
+    DatabaseNumbers only = {};                                // As SaveOptions has them.
     ServerObserver::Save event = ServerObserver::Save::kRdb;  // Announces the save to modules.
     // Not yet, says this: the timer asks again. Null: at once.
     std::function<bool()> may_begin;

@@ -9,6 +9,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <string>
 #include <utility>
 #include <vector>
@@ -18,6 +19,9 @@
 #include "node/types/module_values.h"
 
 namespace slotmesh::node {
+
+// The numbers that whole databases have in a file, by their indexes in the keyspace.
+using DatabaseNumbers = std::map<int, int>;
 
 // What a file holds besides the keys.
 struct RdbNotes {

@@ -56,6 +56,12 @@ void Snapshots::BeforeChange(const Database& database, SlotTable& table, uint64_
   }
 }
 
+bool Snapshots::ReadsModuleValues() const {
+  return std::any_of(walks_.begin(), walks_.end(), [](const SnapshotWalk* walk) {
+    return walk->child_share_ == SnapshotWalk::ChildShare::kNothing;
+  });
+}
+
 bool Snapshots::MustWait(int database, const HashedKey& key) {
   const Database& home = std::as_const(keyspace_).database(database);
   SnapshotWalk* walk = WalkOf(home, key.slot);

@@ -95,6 +95,7 @@ class Snapshots : public BigValueGate, private ChangeGuard {
 
   // BigValueGate.
   bool MustWait(int database, const HashedKey& key) override;
+  bool ReadsModuleValues() const override;
   // Called when those that wait may try again.
   void set_on_released(std::function<void()> on_released) { on_released_ = std::move(on_released); }
   // Called when a walk over all keys begins, whose consumer is about to read on in the journal,
