@@ -1,6 +1,7 @@
 #include "admin/import/source.h"
 
 #include <algorithm>
+#include <cstdlib>
 #include <utility>
 
 #include "absl/strings/escaping.h"
@@ -129,12 +130,22 @@ absl::StatusOr<node::ReplyValue> Source::Ask(const std::vector<std::string>& wor
   return Explain(absl::FailedPreconditionError(absl::StrCat(words[0], ": ", reply->text)));
 }
 
+// Tracking does not report SWAPDB. Returns 0 if the server does not show its statistics.
+uint64_t Source::CountSwaps() {
+  const absl::StatusOr<node::ReplyValue> stats = Ask({"INFO", "commandstats"});
+  constexpr std::string_view kField = "cmdstat_swapdb:calls=";
+  const size_t at = stats.ok() ? stats->text.find(kField) : std::string::npos;
+  if (at == std::string::npos) return 0;
+  return std::strtoull(stats->text.c_str() + at + kField.size(), nullptr, 10);
+}
+
 absl::Status Source::Follow() {
   const absl::StatusOr<node::ReplyValue> id = news_.Ask({"CLIENT", "ID"});
   if (!id.ok()) return Explain(id.status());
   const absl::StatusOr<node::ReplyValue> listens = news_.Ask({"SUBSCRIBE", std::string(kNews)});
   if (!listens.ok()) return Explain(listens.status());
   if (listens->is_error()) return Explain(absl::FailedPreconditionError(listens->text));
+  swaps_ = CountSwaps();
   return Ask({"CLIENT", "TRACKING", "ON", "REDIRECT", absl::StrCat(id->integer), "BCAST"}).status();
 }
 
@@ -335,7 +346,11 @@ absl::StatusOr<std::vector<std::string>> Source::ChangedUntilNow() {
   absl::Status done = AwaitNews(only_.has_value() ? "DBSIZE" : "PING", &keys);
   if (done.ok() && only_.has_value()) done = AwaitNews("DBSIZE", &keys);
   if (!done.ok()) return done;
-  return keys;
+  if (only_.has_value()) return keys;
+  const uint64_t swaps = CountSwaps();
+  if (std::exchange(swaps_, swaps) >= swaps) return keys;
+  return Explain(absl::DataLossError(
+      "its databases were swapped (SWAPDB): begin again with an empty cluster"));
 }
 
 absl::Status Source::AwaitNews(const char* command, std::vector<std::string>* keys) {

@@ -76,7 +76,7 @@ class Source {
   // Names of keys that were changed or removed, in whatever database; waits for the first.
   // DATA_LOSS if all keys were removed at once.
   absl::StatusOr<std::vector<std::string>> Changed(absl::Duration wait);
-  // All that were changed before this call and not named yet.
+  // All that were changed before this call and not named yet. DATA_LOSS also after SWAPDB.
   absl::StatusOr<std::vector<std::string>> ChangedUntilNow();
 
   // A connection has failed: changes may have gone unnoticed.
@@ -87,6 +87,7 @@ class Source {
       : address_(address), only_(only), data_(std::move(data)), news_(std::move(news)) {}
   absl::Status Follow();
   absl::Status FollowOne(int database);
+  uint64_t CountSwaps();
   // Sends a request on news_. Adds the keys that are reported before its reply to *keys.
   absl::Status AwaitNews(const char* command, std::vector<std::string>* keys);
   absl::StatusOr<node::ReplyValue> Ask(const std::vector<std::string>& words);
@@ -105,6 +106,7 @@ class Source {
   RespClient news_;
   int database_ = 0;  // That data_ is in.
   size_t take_max_ = 64;
+  uint64_t swaps_ = 0;  // The server's count of SWAPDB, when last asked.
   bool broken_ = false;
 };
 

@@ -233,6 +233,16 @@ class ImportTest(ImportCase):
         self.assertEqual(tool.stop(), 0, tool.log())
         self.await_same(self.primaries(), [source])
 
+    def test_a_swap_of_the_sources_databases_fails_it(self):
+        source = self.alone()
+        source.call("SWAPDB", 0, 1)
+        source.call("SET", "live", "1")
+        tool = self.begin(source)
+        self.await_copied(tool)
+        source.call("SWAPDB", 0, 1)
+        self.assertEqual(tool.stop(), 1, tool.log())
+        self.assertIn("SWAPDB", tool.log())
+
     def test_changes_of_consumer_groups_arrive_although_nobody_reports_them(self):
         source = self.alone()
         source.call("XADD", "jobs", "1-1", "f", "v")
