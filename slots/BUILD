@@ -25,6 +25,11 @@ cc_library(
 )
 
 cc_library(
+    name = "tenant_libraries",
+    hdrs = ["tenant_libraries.h"],
+)
+
+cc_library(
     name = "slot_set",
     srcs = ["slot_set.cc"],
     hdrs = ["slot_set.h"],

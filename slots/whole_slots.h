@@ -34,6 +34,16 @@ struct DatabaseLimit {
   friend bool operator==(const DatabaseLimit&, const DatabaseLimit&) = default;
 };
 
+// The record of a user that keeps its own set of databases even while that set is empty.
+struct UserSpace {
+  std::string user;
+  // The user is a tenant: it also has its own channels, scripts, libraries and tracking.
+  bool isolated = false;
+  DatabaseLimit limit;  // For a database that a write creates while the user has no other.
+
+  friend bool operator==(const UserSpace&, const UserSpace&) = default;
+};
+
 struct WholeDatabase {
   Slot slot = 0;
   DatabaseName name;

@@ -65,6 +65,7 @@ cc_library(
     deps = [
         ":entry",
         ":view",
+        "//slots:tenant_libraries",
     ],
 )
 

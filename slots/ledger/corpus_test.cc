@@ -161,6 +161,14 @@ void AddPorts(std::map<std::string, std::string>& messages) {
   messages["view.ports"] = EncodeView(state.view());
 }
 
+void AddSpace(std::map<std::string, std::string>& messages) {
+  const Entry entry{{}, SpaceChanged{{"shop", true, {5 << 20, "allkeys-lru"}}}};
+  State state = SomeState();
+  EXPECT_TRUE(state.Apply(entry).changed);
+  messages["entry.SpaceChanged"] = EncodeEntry(entry);
+  messages["view.spaces"] = EncodeView(state.view());
+}
+
 template <typename Value, typename Encode>
 absl::StatusOr<std::string> Again(const absl::StatusOr<Value>& value, Encode encode) {
   if (!value.ok()) return value.status();
@@ -187,6 +195,7 @@ TEST(LedgerCorpus, WhatEachVersionWroteIsUnderstood) {
   }
   AddDatabases(corpus.today);
   AddPorts(corpus.today);
+  AddSpace(corpus.today);
   const auto is_entry = [](const auto& message) { return message.first.starts_with("entry."); };
   EXPECT_EQ(static_cast<size_t>(std::count_if(corpus.today.begin(), corpus.today.end(), is_entry)),
             std::variant_size_v<Change>);

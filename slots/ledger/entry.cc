@@ -20,6 +20,7 @@ constexpr std::string_view kEntryNames[] = {
     "GenerationRaised", "JoinCancelled",      "SlotOpened",      "LibrariesChanged",
     "LogJoined",        "WriteSafetyChanged", "MemberLabelled",  "DatabaseCreated",
     "DatabaseDeleted",  "DatabaseLimited",    "DatabaseDropped", "PortsAnnounced",
+    "SpaceChanged",
 };
 static_assert(std::size(kEntryNames) == std::variant_size_v<Change>);
 

@@ -416,6 +416,15 @@ struct PortsAnnounced {
   friend bool operator==(const PortsAnnounced&, const PortsAnnounced&) = default;
 };
 
+// Stores the record of a user's space, or removes it.
+struct SpaceChanged {
+  static constexpr uint32_t kTag = 34;
+  static constexpr uint32_t kSince = 4;
+  slots::UserSpace space;
+  bool removed = false;
+  friend bool operator==(const SpaceChanged&, const SpaceChanged&) = default;
+};
+
 using Change =
     std::variant<LogCreated, MemberJoined, MemberUpdated, MemberLeft, ShardCreated, ReplicaAssigned,
                  SlotsAssigned, SlotsUnassigned, SlotsReassigned, MovePlanned, MoveCommitted,
@@ -423,7 +432,7 @@ using Change =
                  LogSealed, LogUnsealed, ConfigEpochSet, EpochBumped, GenerationRaised,
                  JoinCancelled, SlotOpened, LibrariesChanged, LogJoined, WriteSafetyChanged,
                  MemberLabelled, DatabaseCreated, DatabaseDeleted, DatabaseLimited, DatabaseDropped,
-                 PortsAnnounced>;
+                 PortsAnnounced, SpaceChanged>;
 
 struct Entry {
   ProposalId

@@ -154,10 +154,10 @@ TEST(MapCodecTest, AnOlderVersionIsNamedSo) {
   body[0] = 3;
   EXPECT_EQ(
       DecodeView(WithChecksum(body)).status().message(),
-      "view: it was written by an older version of slotmesh (format 3, this one reads 4 to 8)");
-  body[0] = 9;
+      "view: it was written by an older version of slotmesh (format 3, this one reads 4 to 9)");
+  body[0] = 10;
   EXPECT_EQ(DecodeView(WithChecksum(body)).status().message(),
-            "view: format version 9 is not known to this build");
+            "view: format version 10 is not known to this build");
 }
 
 TEST(MapCodecTest, LabelsAreBehindWhatBuildsWithoutThemRead) {
@@ -200,6 +200,16 @@ TEST(MapCodecTest, OnlyAViewWithPortsForClientsNeedsFormat7) {
     EXPECT_EQ(DecodeView(EncodeView(view)).value(), view);
     EXPECT_EQ(DecodeMap(EncodeMap(view.map)).value(), view.map);
   }
+}
+
+TEST(MapCodecTest, OnlyAViewWithSpacesNeedsFormat9) {
+  View view = Grown(4).view();
+  EXPECT_LT(EncodeView(view)[0], 9);
+  view.spaces = {{"a", true, {}}, {"b", false, {1 << 20, "noeviction"}}};
+  EXPECT_EQ(EncodeView(view)[0], 9);
+  EXPECT_EQ(DecodeView(EncodeView(view)).value(), view);
+  std::swap(view.spaces[0], view.spaces[1]);
+  EXPECT_FALSE(DecodeView(EncodeView(view)).ok());
 }
 
 TEST(MapCodecTest, SlotsEndWithTheLastWholeSlot) {

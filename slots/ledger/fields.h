@@ -33,6 +33,11 @@ void Fields(Archive& a, DatabaseName& x) {
 }
 
 template <typename Archive>
+void Fields(Archive& a, UserSpace& x) {
+  a(x.user, x.isolated, x.limit);
+}
+
+template <typename Archive>
 void Fields(Archive& a, DatabaseLimit& x) {
   a(x.maxmemory, x.policy);
 }
@@ -207,6 +212,10 @@ void Fields(Archive& a, DatabaseLimited& x) {
 template <typename Archive>
 void Fields(Archive& a, DatabaseDropped& x) {
   a(x.slot, x.deleted_at);
+}
+template <typename Archive>
+void Fields(Archive& a, SpaceChanged& x) {
+  a(x.space, x.removed);
 }
 
 }  // namespace slotmesh::ledger

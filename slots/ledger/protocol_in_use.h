@@ -6,6 +6,7 @@
 
 #include "slots/ledger/entry.h"
 #include "slots/ledger/view.h"
+#include "slots/tenant_libraries.h"
 
 namespace slotmesh::ledger {
 
@@ -14,6 +15,10 @@ inline constexpr uint32_t kForkSince = 4;  // View::forked_at.
 // Returns 0 if every version can read `view`.
 inline uint32_t ProtocolInUse(const View& view) {
   if (view.forked_at != 0) return kForkSince;
+  if (!view.spaces.empty()) return SpaceChanged::kSince;
+  for (const LibraryRecord& library : view.libraries) {
+    if (!slots::LibraryPrefixOf(library.declared.name).empty()) return SpaceChanged::kSince;
+  }
   for (const slots::NodeInfo& node : view.map.nodes) {
     if (!node.for_clients.empty()) return PortsAnnounced::kSince;
   }

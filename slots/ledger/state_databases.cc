@@ -112,4 +112,24 @@ Verdict Apply(View& view, const DatabaseDropped& change) {
   return erased > 0 ? Changed() : Unchanged();
 }
 
+Verdict Apply(View& view, const SpaceChanged& change) {
+  const slots::UserSpace& space = change.space;
+  if (Verdict bad = CheckTexts({space.user}, space.limit); !bad.ok()) return bad;
+  if (space.user.empty()) return Refuse(Refusal::kInvalid, "the shared databases have no user");
+  const auto place = std::ranges::lower_bound(view.spaces, space.user, {}, &slots::UserSpace::user);
+  const bool known = place != view.spaces.end() && place->user == space.user;
+  if (change.removed ? !known : known && *place == space) return Unchanged();
+  if (change.removed) {
+    view.spaces.erase(place);
+  } else if (known) {
+    *place = space;
+  } else if (view.spaces.size() < kSpacesMax) {
+    view.spaces.insert(place, space);
+  } else {
+    return Refuse(Refusal::kTooMany, "the cluster keeps ", kSpacesMax,
+                  " users apart already; release one with slotmesh database share");
+  }
+  return Changed();
+}
+
 }  // namespace slotmesh::ledger

@@ -54,6 +54,21 @@ TEST_F(DatabasesTest, ADatabaseGetsTheLowestUnusedSlotAndIsNoHashSlot) {
   EXPECT_EQ(view().FindDatabase(Slot{kFirst + 2}), nullptr);
 }
 
+TEST_F(DatabasesTest, SpacesAreSortedReplacedRemovedAndBounded) {
+  const slots::UserSpace isolated{"b", true, {}};
+  Must(SpaceChanged{{"b"}});
+  Must(SpaceChanged{{"a"}});
+  Must(SpaceChanged{isolated});
+  EXPECT_EQ(view().spaces, (std::vector<slots::UserSpace>{{"a"}, isolated}));
+  Must(SpaceChanged{{"a"}, /*removed=*/true});
+  EXPECT_EQ(view().FindSpace("a"), nullptr);
+  EXPECT_EQ(*view().FindSpace("b"), isolated);
+  Refused(SpaceChanged{{""}}, Refusal::kInvalid);
+  for (size_t i = 1; i < kSpacesMax; ++i) Must(SpaceChanged{{std::to_string(i)}});
+  Refused(SpaceChanged{{"d"}}, Refusal::kTooMany);
+  Must(SpaceChanged{{"b"}});
+}
+
 TEST_F(DatabasesTest, Safety31TheSecondOfTwoCreationsOfANameIsRefused) {
   Create(5, /*shard=*/1);
   EXPECT_EQ(Refused(Created(5, /*shard=*/2), Refusal::kDatabaseExists),

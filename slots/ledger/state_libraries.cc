@@ -13,9 +13,10 @@ namespace {
 // A function's name in lower case, and the library that has it.
 using Owners = std::map<std::string, const std::string*>;
 
+// The slash ends the prefix of a tenant (slots/tenant_libraries.h).
 bool IsName(const std::string& name) {
   return !name.empty() && std::all_of(name.begin(), name.end(), [](unsigned char c) {
-    return absl::ascii_isalnum(c) || c == '_';
+    return absl::ascii_isalnum(c) || c == '_' || c == '/';
   });
 }
 

@@ -120,6 +120,7 @@ absl::Status CheckDatabases(const View& view) {
   if (!Rises(view.databases, &slots::WholeDatabase::slot)) {
     return Wrong("databases are out of order");
   }
+  if (!Rises(view.spaces, &slots::UserSpace::user)) return Wrong("spaces are out of order");
   slots::SlotSet recorded;
   absl::flat_hash_set<std::pair<std::string_view, uint32_t>> names;
   for (const slots::WholeDatabase& database : view.databases) {
@@ -201,6 +202,11 @@ const slots::WholeDatabase* View::FindDatabase(const slots::DatabaseName& name) 
       std::find_if(databases.begin(), databases.end(),
                    [&name](const slots::WholeDatabase& database) { return database.name == name; });
   return found == databases.end() ? nullptr : &*found;
+}
+
+const slots::UserSpace* View::FindSpace(std::string_view user) const {
+  const auto found = std::ranges::lower_bound(spaces, user, std::less<>(), &slots::UserSpace::user);
+  return found != spaces.end() && found->user == user ? &*found : nullptr;
 }
 
 bool View::IsRetired(slots::Slot slot) const {
