@@ -24,6 +24,16 @@ absl::StatusOr<WholeDatabase> FindDatabase(const absl::StatusOr<ClusterView>& vi
   return view->remembered ? DatabasesUnknown() : NoSuchDatabase(name);
 }
 
+// The user's record, or a new one.
+slots::UserSpace SpaceOf(const ClusterView& view, const std::string& user) {
+  const auto found = std::ranges::find(view.spaces, user, &slots::UserSpace::user);
+  return found == view.spaces.end() ? slots::UserSpace{.user = user} : *found;
+}
+
+absl::Status NobodyToIsolate() {
+  return absl::InvalidArgumentError("only a user can be isolated: add --user NAME");
+}
+
 std::string PrimaryAddress(const slots::SlotMap& map, const ShardId& id) {
   const ShardInfo* const shard = map.FindShard(id);
   const slots::NodeInfo* const primary = shard == nullptr ? nullptr : map.PrimaryOf(*shard);
@@ -33,7 +43,8 @@ std::string PrimaryAddress(const slots::SlotMap& map, const ShardId& id) {
 }  // namespace
 
 absl::Status Operations::CreateDatabase(const DatabaseName& name, const slots::DatabaseLimit& limit,
-                                        const std::string& on) {
+                                        const std::string& on, bool isolated) {
+  if (isolated && name.user.empty()) return NobodyToIsolate();
   const absl::StatusOr<ClusterView> view = control_.View();
   if (!view.ok()) return view.status();
   if (view->FindDatabase(name) != nullptr) {
@@ -43,7 +54,45 @@ absl::Status Operations::CreateDatabase(const DatabaseName& name, const slots::D
   }
   const absl::StatusOr<ShardId> shard = on.empty() ? ShardId() : FindServingShard(*view, on);
   if (!shard.ok()) return shard.status();
+  // The record comes first, so that the database never exists without its isolation.
+  if (isolated) {
+    const absl::Status status =
+        control_.ChangeSpace({name.user, true, limit}, /*remove=*/false, kStepTimeout);
+    if (!status.ok()) return status;
+  }
   return control_.CreateDatabase(name, limit, *shard, kStepTimeout);
+}
+
+absl::Status Operations::IsolateUser(const DatabaseName& name) {
+  if (name.user.empty()) return NobodyToIsolate();
+  const absl::StatusOr<WholeDatabase> database = FindDatabase(control_.View(), name);
+  if (!database.ok()) return database.status();
+  return control_.ChangeSpace({name.user, true, database->limit}, /*remove=*/false, kStepTimeout);
+}
+
+absl::Status Operations::ShareDatabases(const std::string& user) {
+  const absl::StatusOr<ClusterView> view = control_.View();
+  if (!view.ok()) return view.status();
+  if (view->remembered) return DatabasesUnknown();
+  if (std::ranges::count(view->spaces, user, &slots::UserSpace::user) == 0) {
+    return absl::NotFoundError(
+        StrCat("user '", user, "' is not isolated, and has not lost its last database"));
+  }
+  return control_.ChangeSpace({.user = user}, /*remove=*/true, kStepTimeout);
+}
+
+absl::Status Operations::KeepSpaceIfLast(const WholeDatabase& database) {
+  const std::string& user = database.name.user;
+  const absl::StatusOr<ClusterView> view = control_.View();
+  if (!view.ok() || user.empty()) return view.status();
+  const bool has_other = std::ranges::any_of(view->databases, [&](const WholeDatabase& other) {
+    return other.name.user == user && other.name != database.name;
+  });
+  if (has_other) return absl::OkStatus();
+  slots::UserSpace space = SpaceOf(*view, user);
+  space.limit = database.limit;
+  if (std::ranges::count(view->spaces, space) > 0) return absl::OkStatus();
+  return control_.ChangeSpace(space, /*remove=*/false, kStepTimeout);
 }
 
 absl::Status Operations::LimitDatabase(const DatabaseName& name, std::optional<uint64_t> maxmemory,
@@ -57,7 +106,11 @@ absl::Status Operations::LimitDatabase(const DatabaseName& name, std::optional<u
 
 absl::Status Operations::DeleteDatabase(const DatabaseName& name) {
   const absl::StatusOr<WholeDatabase> database = FindDatabase(control_.View(), name);
-  return database.ok() ? control_.DeleteDatabase(*database, kStepTimeout) : database.status();
+  if (!database.ok()) return database.status();
+  if (auto status = KeepSpaceIfLast(*database); !status.ok()) return status;
+  if (auto status = control_.DeleteDatabase(*database, kStepTimeout); !status.ok()) return status;
+  // Another operator may have deleted the user's other database meanwhile.
+  return KeepSpaceIfLast(*database);
 }
 
 absl::Status Operations::MoveDatabase(const DatabaseName& name, const std::string& to) {

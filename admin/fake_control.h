@@ -48,6 +48,7 @@ class FakeControl : public ClusterControl {
       if (move.stage == MoveStage::kCopying) view.moves.push_back(move);
     }
     view.databases = databases_;
+    view.spaces = spaces_;
     view.ledger = {.leader = TestNode(1), .term = 3, .index = 42};
     return view;
   }
@@ -118,6 +119,13 @@ class FakeControl : public ClusterControl {
     for (slots::ShardInfo& shard : data_.shards) shard.slots.Remove(database.slot);
     return absl::OkStatus();
   }
+  absl::Status ChangeSpace(const slots::UserSpace& space, bool remove, absl::Duration) override {
+    absl::MutexLock lock(&mu_);
+    std::erase_if(spaces_, [&](const slots::UserSpace& old) { return old.user == space.user; });
+    if (!remove) spaces_.push_back(space);
+    return absl::OkStatus();
+  }
+  absl::StatusOr<bool> HasUser(const std::string& name) override { return name != "misspelt"; }
   // Each key of a database has 1000 bytes.
   absl::StatusOr<DataSizes> SizesOf(const slots::NodeId& node) override {
     absl::MutexLock lock(&mu_);
@@ -293,6 +301,7 @@ class FakeControl : public ClusterControl {
   std::map<slots::NodeId, NodeHealth> health_;
   std::map<slots::NodeId, Holdings> holdings_;
   std::vector<slots::WholeDatabase> databases_;
+  std::vector<slots::UserSpace> spaces_;
   std::map<uint32_t, uint64_t> database_bytes_;  // By number.
   uint64_t bytes_per_hash_slot_ = 0;
   std::map<std::string, MoveState> moves_;

@@ -141,6 +141,8 @@ void AddWholeDatabases(const std::vector<WholeDatabaseMetrics>& databases, Page*
       &WholeDatabaseMetrics::bytes);
   add("slotmesh_whole_database_max_bytes", "A whole database's own memory limit, or 0.",
       &WholeDatabaseMetrics::max_bytes);
+  add("slotmesh_whole_database_evictable_keys", "Keys that a whole database's own limit may evict.",
+      &WholeDatabaseMetrics::evictable_keys);
 }
 
 void AddKeyspace(const MetricsSnapshot& s, Page* page) {

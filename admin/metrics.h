@@ -66,7 +66,8 @@ struct WholeDatabaseMetrics {
   Required<uint32_t> number;
   Required<uint64_t> keys;
   Required<uint64_t> bytes;
-  Required<uint64_t> max_bytes;  // 0: it has no limit of its own.
+  Required<uint64_t> max_bytes;       // 0: it has no limit of its own.
+  Required<uint64_t> evictable_keys;  // Under that limit.
 };
 
 struct ErrorMetrics {

@@ -167,7 +167,7 @@ MetricsSnapshot Full() {
       .memory_counted_bytes = 77,
       .evictable_keys = 7,
       .databases = std::vector<DatabaseMetrics>{{0, 100, 7}, {3, 1, 0}},
-      .whole_databases = std::vector<WholeDatabaseMetrics>{{"shop", 5, 3, 4096, 8192}},
+      .whole_databases = std::vector<WholeDatabaseMetrics>{{"shop", 5, 3, 4096, 8192, 2}},
       .expired_keys = 0,
       .evicted_keys = 0,
       .keyspace_hits = 0,
@@ -242,6 +242,7 @@ TEST(Metrics, ASingleServerReportsPersistenceReplicationMemoryAndCertificates) {
            "whole_database_keys{database=\"5\",user=\"shop\"} 3",
            "whole_database_bytes{database=\"5\",user=\"shop\"} 4096",
            "whole_database_max_bytes{database=\"5\",user=\"shop\"} 8192",
+           "whole_database_evictable_keys{database=\"5\",user=\"shop\"} 2",
            "tls_certificate_expires_in_seconds{certificate=\"server\"} -60",
            "tls_certificate_expires_in_seconds{certificate=\"ca\"} 3600",
        }) {

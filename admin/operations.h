@@ -108,10 +108,15 @@ class Operations {
 
   // `on` names a member of the shard that gets the database. Empty: the shard with the least load.
   absl::Status CreateDatabase(const slots::DatabaseName& name, const slots::DatabaseLimit& limit,
-                              const std::string& on);
+                              const std::string& on, bool isolated = false);
+  // Gives the user of this database its own channels, scripts, libraries and tracking.
+  absl::Status IsolateUser(const slots::DatabaseName& name);
+  // Ends that. A user without databases then also sees the shared ones.
+  absl::Status ShareDatabases(const std::string& user);
   // An absent argument keeps its value.
   absl::Status LimitDatabase(const slots::DatabaseName& name, std::optional<uint64_t> maxmemory,
                              const std::optional<std::string>& policy);
+  // The user does not see the shared databases afterwards, even if this was its last one.
   absl::Status DeleteDatabase(const slots::DatabaseName& name);
   // If `to` is in the database's own shard, this cancels a move of it that is under way.
   absl::Status MoveDatabase(const slots::DatabaseName& name, const std::string& to);
@@ -122,6 +127,8 @@ class Operations {
 
  private:
   absl::Status Join(const NodeAddress& node);
+  // Records the space of the database's user, if that has no other database.
+  absl::Status KeepSpaceIfLast(const slots::WholeDatabase& database);
   // ClusterControl::CloseBus. A member of an older version causes only a warning.
   absl::Status CloseBus();
   void WarnOfStaleReplicas(const Plan& plan);

@@ -239,7 +239,10 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
     return Run(context, "CreateDatabase", [&] {
       const slots::DatabaseName name = FromWire(request->name());
       const absl::Status created = Silently(context).CreateDatabase(
-          name, {request->maxmemory(), request->policy()}, request->on());
+          name, {request->maxmemory(), request->policy()}, request->on(), request->isolated());
+      if (created.ok() && !name.user.empty()) {
+        reply->set_unknown_user(!control_.HasUser(name.user).value_or(true));
+      }
       return created.ok() ? Fill(name, reply->mutable_database()) : created;
     });
   }
@@ -247,8 +250,11 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
   grpc::Status LimitDatabase(grpc::ServerContext* context,
                              const wire::LimitDatabaseRequest* request,
                              wire::LimitDatabaseReply* reply) override {
-    return Run(context, "LimitDatabase", [&] {
+    return Run(context, "LimitDatabase", [&]() -> absl::Status {
       const slots::DatabaseName name = FromWire(request->name());
+      if (request->isolated()) {
+        if (auto status = Silently(context).IsolateUser(name); !status.ok()) return status;
+      }
       const absl::Status limited = Silently(context).LimitDatabase(
           name, request->has_maxmemory() ? std::optional(request->maxmemory()) : std::nullopt,
           request->has_policy() ? std::optional(request->policy()) : std::nullopt);
@@ -261,6 +267,13 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
                               wire::DeleteDatabaseReply*) override {
     return Run(context, "DeleteDatabase",
                [&] { return Silently(context).DeleteDatabase(FromWire(request->name())); });
+  }
+
+  grpc::Status ShareDatabases(grpc::ServerContext* context,
+                              const wire::ShareDatabasesRequest* request,
+                              wire::ShareDatabasesReply*) override {
+    return Run(context, "ShareDatabases",
+               [&] { return Silently(context).ShareDatabases(request->user()); });
   }
 
   grpc::Status MoveDatabase(grpc::ServerContext* context, const wire::MoveDatabaseRequest* request,
@@ -347,7 +360,7 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
     if (!view.ok()) return view.status();
     const slots::WholeDatabase* const database = view->FindDatabase(name);
     if (database == nullptr) return NoSuchDatabase(name);
-    *out = ToWire(*database, *view->map);
+    *out = ToWire(*database, *view);
     return absl::OkStatus();
   }
 

@@ -123,7 +123,7 @@ wire::ClusterStatus ToWire(const ClusterView& view) {
     }
   }
   for (const slots::WholeDatabase& database : view.databases) {
-    *status.add_databases() = ToWire(database, *view.map);
+    *status.add_databases() = ToWire(database, view);
   }
   for (const Finding& finding : Check(view)) *status.add_findings() = ToWire(finding);
   status.set_diagnosed(true);
@@ -162,13 +162,16 @@ wire::Progress ToWire(const ProgressReport& report, const slots::SlotMap& map) {
   return out;
 }
 
-wire::Database ToWire(const slots::WholeDatabase& database, const slots::SlotMap& map) {
+wire::Database ToWire(const slots::WholeDatabase& database, const ClusterView& view) {
   wire::Database out;
   *out.mutable_name() = ToWire(database.name);
   out.set_slot(database.slot);
   out.set_maxmemory(database.limit.maxmemory);
   out.set_policy(database.limit.policy);
-  if (const ShardInfo* const shard = map.Owner(database.slot)) {
+  out.set_isolated(std::ranges::any_of(view.spaces, [&](const slots::UserSpace& space) {
+    return space.isolated && space.user == database.name.user;
+  }));
+  if (const ShardInfo* const shard = view.map->Owner(database.slot)) {
     out.set_shard(shard->id.ToHex());
     if (!shard->primary.is_zero()) out.set_node(shard->primary.ToHex());
   }

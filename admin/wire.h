@@ -13,7 +13,7 @@ namespace slotmesh::admin {
 
 wire::ClusterStatus ToWire(const ClusterView& view);
 wire::StandingReply ToWire(const Standing& standing);
-wire::Database ToWire(const slots::WholeDatabase& database, const slots::SlotMap& map);
+wire::Database ToWire(const slots::WholeDatabase& database, const ClusterView& view);
 wire::SettingsReply ToWire(const MemberSettings& settings);
 wire::SizesReply ToWire(const DataSizes& sizes);
 wire::LibrariesReply ToWire(const LibrariesState& libraries);

@@ -18,6 +18,7 @@ cc_library(
         "//node/command:spec",
         "//node/resp:split_args",
         "//slots:strings",
+        "//slots:tenant_libraries",
         "@absl",
     ],
 )
@@ -70,6 +71,7 @@ cc_library(
         ":engine",
         ":flags",
         "//slots:strings",
+        "//slots:tenant_libraries",
         "@absl",
     ],
 )
@@ -84,6 +86,7 @@ cc_library(
         "//node/codec:rdb_format",
         "//node/codec:rdb_reader",
         "//node/codec:rdb_writer",
+        "//slots:tenant_libraries",
         "@absl",
     ],
 )
@@ -126,6 +129,7 @@ cc_library(
         "//node/resp:numbers",
         "//slots:hash_slot",
         "//slots:strings",
+        "//slots:tenant_libraries",
         "@absl",
     ],
 )
@@ -198,6 +202,7 @@ cc_library(
         "//node/journal",
         "//node/resp:errors",
         "//slots:strings",
+        "//slots:tenant_libraries",
         "@absl",
     ],
 )

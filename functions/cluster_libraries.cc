@@ -16,7 +16,7 @@ ledger::LibraryDeclaration Declare(const Library& library) {
   declaration.digest = node::LibraryDigestOf(library.text);
   declaration.bytes = library.text.size();
   for (const auto& function : library.functions) {
-    declaration.functions.push_back(function->loaded.name);
+    declaration.functions.push_back(StrCat(library.prefix(), function->loaded.name));
   }
   return declaration;
 }
@@ -56,6 +56,8 @@ absl::Status ForClient(const absl::Status& status) {
 absl::Status OutcomeForClient(const absl::Status& status) {
   return absl::IsUnavailable(status) ? absl::UnavailableError(node::WireText(status)) : status;
 }
+
+constexpr int kFlushTries = 3;
 
 constexpr char kOvertaken[] =
     "ERR Another node has done this already, and the function libraries have been changed again "
@@ -148,7 +150,8 @@ void ClusterLibraries::LoadNew(std::string_view text, bool replace, Done done) {
   Propose({.replace = replace}, std::move(libraries), std::move(done));
 }
 
-void ClusterLibraries::RestoreAll(std::string_view payload, RestorePolicy policy, Done done) {
+void ClusterLibraries::RestoreAll(std::string_view payload, RestorePolicy policy,
+                                  ledger::LibrariesChanged removal, Done done) {
   absl::StatusOr<LibraryRegistry> libraries = functions_.PrepareAll(payload, policy);
   if (!libraries.ok()) return done(ForClient(libraries.status()));
   Prepared prepared;
@@ -156,10 +159,37 @@ void ClusterLibraries::RestoreAll(std::string_view payload, RestorePolicy policy
     std::unique_ptr<Library> library = libraries->Take(libraries->libraries().begin()->first);
     prepared.emplace_back(library->name, std::move(library));
   }
-  ledger::LibrariesChanged change;
-  change.flush = policy == RestorePolicy::kFlush;
+  ledger::LibrariesChanged change = std::move(removal);
   change.replace = policy == RestorePolicy::kReplace;
   Propose(std::move(change), std::move(prepared), std::move(done));
+}
+
+bool ClusterLibraries::FlushesOnlySome(std::string_view prefix) const {
+  const ledger::View& view = *state_.picture().decided;
+  return !prefix.empty() || std::ranges::any_of(view.spaces, &slots::UserSpace::isolated) ||
+         std::ranges::any_of(view.libraries, [](const ledger::LibraryRecord& record) {
+           return !slots::LibraryPrefixOf(record.declared.name).empty();
+         });
+}
+
+// The ledger refuses the change if another node has just removed one of the names.
+void ClusterLibraries::ReplaceSome(const std::string& prefix, const std::string& payload, int tries,
+                                   const Done& done) {
+  CatchUp([this, prefix, payload, tries, done](const absl::Status& caught_up) {
+    if (!caught_up.ok()) return done(caught_up);
+    ledger::LibrariesChanged removal;
+    for (const ledger::LibraryRecord& record : state_.picture().decided->libraries) {
+      const std::string& name = record.declared.name;
+      if (slots::LibraryPrefixOf(name) == prefix) removal.removed.push_back(name);
+    }
+    const uint64_t version = state_.picture().decided->libraries_version;
+    RestoreAll(payload, RestorePolicy::kFlush, std::move(removal),
+               [=, this](const absl::Status& status) {
+                 const bool overtaken = state_.picture().decided->libraries_version != version;
+                 if (status.ok() || !overtaken || tries == 1) return done(status);
+                 ReplaceSome(prefix, payload, tries - 1, done);
+               });
+  });
 }
 
 void ClusterLibraries::Load(std::string text, bool replace, Done done) {
@@ -170,11 +200,15 @@ void ClusterLibraries::Load(std::string text, bool replace, Done done) {
   Fulfil(wish, change, done);
 }
 
-void ClusterLibraries::Restore(std::string payload, RestorePolicy policy, Done done) {
+void ClusterLibraries::Restore(std::string payload, RestorePolicy policy, std::string prefix,
+                               Done done) {
+  if (policy == RestorePolicy::kFlush && FlushesOnlySome(prefix)) {
+    return ReplaceSome(prefix, payload, kFlushTries, done);
+  }
   LibraryWish wish = WishFor(ReadLibraries(payload).value_or(std::vector<std::string>()));
   wish.flush = policy == RestorePolicy::kFlush;
   const Change change = [this, payload = std::move(payload), policy](Done changed) {
-    RestoreAll(payload, policy, std::move(changed));
+    RestoreAll(payload, policy, {.flush = policy == RestorePolicy::kFlush}, std::move(changed));
   };
   Fulfil(wish, change, done);
 }
@@ -190,7 +224,8 @@ void ClusterLibraries::Delete(std::string name, Done done) {
   Fulfil(wish, change, done);
 }
 
-void ClusterLibraries::Flush(Done done) {
+void ClusterLibraries::Flush(std::string prefix, Done done) {
+  if (FlushesOnlySome(prefix)) return ReplaceSome(prefix, DumpTexts({}), kFlushTries, done);
   const Change change = [this](Done changed) { Propose({.flush = true}, {}, std::move(changed)); };
   Fulfil({.flush = true}, change, done);
 }

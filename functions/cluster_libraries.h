@@ -47,9 +47,9 @@ class ClusterLibraries : public LibraryAuthority {
 
   // LibraryAuthority.
   void Load(std::string text, bool replace, Done done) override;
-  void Restore(std::string payload, RestorePolicy policy, Done done) override;
+  void Restore(std::string payload, RestorePolicy policy, std::string prefix, Done done) override;
   void Delete(std::string name, Done done) override;
-  void Flush(Done done) override;
+  void Flush(std::string prefix, Done done) override;
 
   // What this node has, by name; and why it has not what it should have.
   const std::map<std::string, slots::LibraryDigest>& loaded() const { return loaded_; }
@@ -70,7 +70,14 @@ class ClusterLibraries : public LibraryAuthority {
   // Now, or when the script that runs has ended.
   void BetweenScripts(std::function<void()> task);
   void LoadNew(std::string_view text, bool replace, Done done);
-  void RestoreAll(std::string_view payload, RestorePolicy policy, Done done);
+  // With RestorePolicy::kFlush, `removal` says which libraries go.
+  void RestoreAll(std::string_view payload, RestorePolicy policy, ledger::LibrariesChanged removal,
+                  Done done);
+  // True if a flush for this prefix must spare some libraries, now or by the time it is decided.
+  bool FlushesOnlySome(std::string_view prefix) const;
+  // Removes the libraries with this prefix, and adds those of the payload.
+  void ReplaceSome(const std::string& prefix, const std::string& payload, int tries,
+                   const Done& done);
 
   // Gives `libraries` to the cluster; those that were compiled here are kept until it has decided.
   void Propose(ledger::LibrariesChanged change, Prepared libraries, Done done);

@@ -142,7 +142,7 @@ TEST_F(ClusterLibrariesTest, RestoreIsOneChange) {
   const std::string dump = DumpLibraries(one.functions.libraries());
   EXPECT_EQ(Load(one, Text("c", "h")), "OK");
   const uint64_t before = view().map.version.sequence;
-  two.libraries.Restore(dump, RestorePolicy::kFlush, Note());
+  two.libraries.Restore(dump, RestorePolicy::kFlush, "", Note());
   EXPECT_EQ(Outcome(), "OK");
   EXPECT_EQ(view().map.version.sequence, before + 1);
   EXPECT_EQ(one.Names(), "a b ");
@@ -161,7 +161,7 @@ TEST_F(ClusterLibrariesTest, AFunctionMayMoveFromOneLibraryToAnother) {
         swapped.Add(*CompileLibrary(Text(name, function), one.functions.library_engines()), false)
             .ok());
   }
-  one.libraries.Restore(DumpLibraries(swapped), RestorePolicy::kReplace, Note());
+  one.libraries.Restore(DumpLibraries(swapped), RestorePolicy::kReplace, "", Note());
   EXPECT_EQ(Outcome(), "OK");
   for (LibraryMember* member : {&one, &two}) {
     EXPECT_EQ(member->functions.libraries().FindFunction("f")->library->name, "b");
@@ -200,7 +200,7 @@ TEST_F(ClusterLibrariesTest, ALoneNodeDeclaresTheLibrariesOfItsFilesOnce) {
   ASSERT_NE(view().FindLibrary("a"), nullptr);
   EXPECT_EQ(view().FindLibrary("a")->declared.functions, std::vector<std::string>{"f"});
   // From then on the ledger decides.
-  one.libraries.Flush(Note());
+  one.libraries.Flush("", Note());
   EXPECT_EQ(Outcome(), "OK");
   EXPECT_EQ(one.Names(), "");
 }
@@ -255,17 +255,17 @@ TEST_F(ClusterLibrariesTest, RestoreAndFlushSucceedOnEachNodeToo) {
   EXPECT_EQ(Load(*members_[0], Text("b", "g")), "OK");
   const std::string dump = DumpLibraries(members_[0]->functions.libraries());
   for (const auto& member : members_) {
-    member->libraries.Flush(Note());
+    member->libraries.Flush("", Note());
     EXPECT_EQ(Outcome(), "OK");
   }
   for (const RestorePolicy policy : {RestorePolicy::kAppend, RestorePolicy::kFlush}) {
     for (const auto& member : members_) {
-      member->libraries.Restore(dump, policy, Note());
+      member->libraries.Restore(dump, policy, "", Note());
       EXPECT_EQ(Outcome(), "OK");
       EXPECT_EQ(member->Names(), "a b ");
     }
   }
-  members_[1]->libraries.Restore(dump, RestorePolicy::kAppend, Note());
+  members_[1]->libraries.Restore(dump, RestorePolicy::kAppend, "", Note());
   EXPECT_EQ(Outcome(), "ERR Library a already exists");
 }
 

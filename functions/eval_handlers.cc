@@ -11,7 +11,7 @@ namespace {
 
 void RunScript(node::CommandContext& ctx, node::Args args, Script& script, size_t key_count) {
   Functions& functions = ctx.family<Functions>();
-  functions.scripts().Touch(script);
+  ScriptsOf(ctx).Touch(script);
   functions.Run(ctx, args,
                 {.code = script.code,
                  .name = script.name(),
@@ -25,13 +25,11 @@ void RunScript(node::CommandContext& ctx, node::Args args, Script& script, size_
 // script. The bound spares them the scripts of a program that generates one for each call.
 void ShareIfOnSinglePort(node::CommandContext& ctx, const Script& script) {
   constexpr size_t kCachedScriptsMax = 1000;
-  Functions& functions = ctx.family<Functions>();
-  if (script.pinned || !ctx.client().single_port || functions.sharer() == nullptr ||
-      functions.scripts().size() > kCachedScriptsMax) {
-    return;
-  }
-  functions.scripts().Load(script.text, /*pin=*/true).IgnoreError();
-  functions.sharer()->Share(script, ctx.now_ms());
+  if (script.pinned || !ctx.client().single_port) return;
+  ScriptSharer* sharer = ctx.family<Functions>().sharer(ctx.client().single.tenant());
+  if (sharer == nullptr || ScriptsOf(ctx).size() > kCachedScriptsMax) return;
+  ScriptsOf(ctx).Load(script.text, /*pin=*/true).IgnoreError();
+  sharer->Share(script, ctx.now_ms());
 }
 
 }  // namespace
@@ -40,8 +38,7 @@ void ShareIfOnSinglePort(node::CommandContext& ctx, const Script& script) {
 void Eval(node::CommandContext& ctx, node::Args args) {
   const std::optional<size_t> keys = KeyCountOrReply(ctx, args, node::errors::kNotInteger);
   if (!keys) return;
-  const absl::StatusOr<Script*> script =
-      ctx.family<Functions>().scripts().Load(args[1], /*pin=*/false);
+  const absl::StatusOr<Script*> script = ScriptsOf(ctx).Load(args[1], /*pin=*/false);
   if (!script.ok()) return ctx.reply().Error(StrCat("ERR ", script.status().message()));
   ShareIfOnSinglePort(ctx, **script);
   RunScript(ctx, args, **script, *keys);
@@ -54,19 +51,20 @@ void EvalSha(node::CommandContext& ctx, node::Args args) {
   if (args[1].size() != kNameDigits) return ctx.reply().Error(node::errors::kNoScript);
   const std::optional<size_t> keys = KeyCountOrReply(ctx, args, node::errors::kNotInteger);
   if (!keys) return;
-  Script* script = ctx.family<Functions>().scripts().Find(args[1]);
+  Script* script = ScriptsOf(ctx).Find(args[1]);
   if (script == nullptr) return ctx.reply().Error(node::errors::kNoScript);
   RunScript(ctx, args, *script, *keys);
 }
 
-node::Flag EvalFlags(void*, node::Flag row, node::Args args) {
+node::Flag EvalFlags(void*, const node::Client&, node::Flag row, node::Args args) {
   // What cannot be read is refused when it runs.
   const absl::StatusOr<ScriptHead> head = ParseScript(args[1]);
   return head.ok() ? CommandFlags(row, head->flags) : row;
 }
 
-node::Flag EvalShaFlags(void* family, node::Flag row, node::Args args) {
-  const Script* script = static_cast<Functions*>(family)->scripts().Find(args[1]);
+node::Flag EvalShaFlags(void* family, const node::Client& client, node::Flag row, node::Args args) {
+  const Script* script =
+      static_cast<Functions*>(family)->scripts(client.single.tenant()).Find(args[1]);
   return script == nullptr ? row : CommandFlags(row, script->flags);
 }
 

@@ -7,6 +7,7 @@
 #include "absl/strings/str_split.h"
 #include "node/resp/split_args.h"
 #include "slots/strings.h"
+#include "slots/tenant_libraries.h"
 
 namespace slotmesh::functions {
 namespace {
@@ -98,7 +99,8 @@ bool IsLibraryName(std::string_view name) {
   });
 }
 
-absl::StatusOr<LibraryHead> ParseLibrary(std::string_view text) {
+absl::StatusOr<LibraryHead> ParseLibrary(std::string_view stored) {
+  const auto [prefix, text] = slots::SplitPrefix(stored);
   if (!text.starts_with(kMark)) return Refuse("Missing library metadata");
   const size_t end = text.find('\n');
   if (end == std::string_view::npos) return Refuse("Invalid library metadata");
@@ -117,6 +119,7 @@ absl::StatusOr<LibraryHead> ParseLibrary(std::string_view text) {
   }
   if (!named) return Refuse("Library name was not given");
   if (!IsLibraryName(head.name)) return Refuse(std::string(kBadName));
+  head.name.insert(0, prefix);
   return head;
 }
 

@@ -51,13 +51,13 @@ struct ScriptHead {
 };
 absl::StatusOr<ScriptHead> ParseScript(std::string_view text);
 
-// A library as FUNCTION LOAD gets it.
+// A library as it is stored. That of a tenant has a prefix (slots/tenant_libraries.h).
 struct LibraryHead {
   std::string engine;
-  std::string name;
+  std::string name;       // With the prefix.
   std::string_view body;  // Begins with the first line's end.
 };
-absl::StatusOr<LibraryHead> ParseLibrary(std::string_view text);
+absl::StatusOr<LibraryHead> ParseLibrary(std::string_view stored);
 
 // Letters, digits and underscores, at least one.
 bool IsLibraryName(std::string_view name);

@@ -1,4 +1,9 @@
 // FCALL, and what changes libraries: FUNCTION LOAD, DELETE, FLUSH, RESTORE; FUNCTION DUMP.
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "absl/strings/str_replace.h"
 #include "functions/functions.h"
 #include "functions/handlers.h"
 #include "functions/key_count.h"
@@ -25,7 +30,11 @@ enum class Decision : uint8_t {
 
 Decision DecisionFor(node::CommandContext& ctx) {
   using node::RequestOrigin;
-  if (ctx.family<Functions>().authority() == nullptr) return Decision::kHere;
+  if (ctx.family<Functions>().authority() == nullptr) {
+    if (!ctx.client().single.isolated) return Decision::kHere;
+    ctx.reply().Error("ERR the libraries of an isolated user need cluster-functions yes");
+    return Decision::kOver;
+  }
   if (ctx.origin() == RequestOrigin::kAof) return Decision::kHere;
   if (ctx.may_block() || ctx.may_wait_in_transaction()) return Decision::kCluster;
   if (ctx.origin() == RequestOrigin::kReplication) {
@@ -44,10 +53,35 @@ LibraryAuthority::Done ReplyWhenDecided(node::CommandContext& ctx, std::string n
   const node::BlockedClients::Ticket ticket = blocked.Block(ctx.client());
   return [&blocked, ticket, name = std::move(name)](const absl::Status& status) {
     blocked.Complete(ticket, [&](node::Client& client) {
-      if (!status.ok()) return client.reply().Error(ToStd(status.message()));
-      name.empty() ? client.reply().Ok() : client.reply().Bulk(name);
+      const std::string prefix = LibraryPrefixFor(client);
+      if (!status.ok()) {
+        return client.reply().Error(absl::StrReplaceAll(status.message(), {{prefix, ""}}));
+      }
+      name.empty() ? client.reply().Ok() : client.reply().Bulk(name.substr(prefix.size()));
     });
   };
+}
+
+// Returns the text as it is stored for this client. Absent, with the error replied, if a client
+// writes a prefix itself: it would load the library for a tenant.
+std::optional<std::string> StoredText(node::CommandContext& ctx, std::string_view text) {
+  if (!node::IsReplayed(ctx.origin()) && !slots::SplitPrefix(text).prefix.empty()) {
+    ctx.reply().Error("ERR Missing library metadata");
+    return std::nullopt;
+  }
+  return slots::JoinPrefix({LibraryPrefixFor(ctx.client()), text});
+}
+
+// The same for all texts of a payload. Whoever restores a damaged one reports that.
+std::optional<std::string> StoredPayload(node::CommandContext& ctx, std::string_view payload) {
+  absl::StatusOr<std::vector<std::string>> texts = ReadLibraries(payload);
+  if (!texts.ok()) return std::string(payload);
+  for (std::string& text : *texts) {
+    std::optional<std::string> stored = StoredText(ctx, text);
+    if (!stored.has_value()) return std::nullopt;
+    text = *std::move(stored);
+  }
+  return DumpTexts(*texts);
 }
 
 }  // namespace
@@ -55,7 +89,8 @@ LibraryAuthority::Done ReplyWhenDecided(node::CommandContext& ctx, std::string n
 // FCALL function numkeys [key ...] [arg ...]
 void FCall(node::CommandContext& ctx, node::Args args) {
   Functions& functions = ctx.family<Functions>();
-  const Function* function = functions.libraries().FindFunction(args[1]);
+  const Function* function =
+      functions.libraries().FindFunction(args[1], LibraryPrefixFor(ctx.client()));
   if (function == nullptr) return ctx.reply().Error("ERR Function not found");
   const std::optional<size_t> keys = KeyCountOrReply(ctx, args, "ERR Bad number of keys provided");
   if (!keys) return;
@@ -67,14 +102,14 @@ void FCall(node::CommandContext& ctx, node::Args args) {
                  .key_count = *keys});
 }
 
-node::Flag FCallFlags(void* family, node::Flag row, node::Args args) {
-  const Function* function =
-      static_cast<const Functions*>(family)->libraries().FindFunction(args[1]);
+node::Flag FCallFlags(void* family, const node::Client& client, node::Flag row, node::Args args) {
+  const Function* function = static_cast<const Functions*>(family)->libraries().FindFunction(
+      args[1], LibraryPrefixFor(client));
   return function == nullptr ? row : CommandFlags(row, function->loaded.flags);
 }
 
 // A cluster's libraries are changed through any node, a replica too, whoever has the lease.
-node::Flag LibraryFlags(void* family, node::Flag row, node::Args) {
+node::Flag LibraryFlags(void* family, const node::Client&, node::Flag row, node::Args) {
   if (static_cast<const Functions*>(family)->authority() == nullptr) return row;
   return static_cast<node::Flag>(static_cast<uint64_t>(row) &
                                  ~static_cast<uint64_t>(node::Flag::kWrite)) |
@@ -90,27 +125,33 @@ void FunctionLoad(node::CommandContext& ctx, node::Args args) {
     }
     replace = true;
   }
+  std::optional<std::string> text = StoredText(ctx, args.back());
+  if (!text.has_value()) return;
   Functions& functions = ctx.family<Functions>();
   const Decision decision = DecisionFor(ctx);
   if (decision == Decision::kOver) return;
   if (decision == Decision::kCluster) {
-    const absl::StatusOr<LibraryHead> head = ParseLibrary(args.back());
+    const absl::StatusOr<LibraryHead> head = ParseLibrary(*text);
     if (!head.ok()) return ReplyFailure(ctx, head.status());
     LibraryAuthority::Done done = ReplyWhenDecided(ctx, head->name);
-    return functions.authority()->Load(std::string(args.back()), replace, std::move(done));
+    return functions.authority()->Load(*std::move(text), replace, std::move(done));
   }
-  const absl::StatusOr<std::string> name = functions.Load(args.back(), replace);
+  const absl::StatusOr<std::string> name = functions.Load(*text, replace);
   if (!name.ok()) return ReplyFailure(ctx, name.status());
   ctx.MarkChanged();
   ctx.reply().Bulk(*name);
 }
 
 void FunctionDelete(node::CommandContext& ctx, node::Args args) {
+  if (!node::IsReplayed(ctx.origin()) && !slots::LibraryPrefixOf(args[2]).empty()) {
+    return ctx.reply().Error("ERR Library not found");
+  }
   Functions& functions = ctx.family<Functions>();
   const Decision decision = DecisionFor(ctx);
   if (decision == Decision::kOver) return;
   if (decision == Decision::kCluster) {
-    return functions.authority()->Delete(std::string(args[2]), ReplyWhenDecided(ctx));
+    return functions.authority()->Delete(StrCat(LibraryPrefixFor(ctx.client()), args[2]),
+                                         ReplyWhenDecided(ctx));
   }
   if (!functions.Delete(args[2])) {
     return ctx.reply().Error("ERR Library not found");
@@ -129,14 +170,17 @@ void FunctionFlush(node::CommandContext& ctx, node::Args args) {
   Functions& functions = ctx.family<Functions>();
   const Decision decision = DecisionFor(ctx);
   if (decision == Decision::kOver) return;
-  if (decision == Decision::kCluster) return functions.authority()->Flush(ReplyWhenDecided(ctx));
+  if (decision == Decision::kCluster) {
+    return functions.authority()->Flush(LibraryPrefixFor(ctx.client()), ReplyWhenDecided(ctx));
+  }
   functions.FlushLibraries();
   ctx.MarkChanged();
   ctx.reply().Ok();
 }
 
 void FunctionDump(node::CommandContext& ctx, node::Args) {
-  ctx.reply().BulkOwned(DumpLibraries(ctx.family<Functions>().libraries()));
+  ctx.reply().BulkOwned(
+      DumpLibraries(ctx.family<Functions>().libraries(), LibraryPrefixFor(ctx.client())));
 }
 
 // FUNCTION RESTORE payload [APPEND|REPLACE|FLUSH]
@@ -153,13 +197,16 @@ void FunctionRestore(node::CommandContext& ctx, node::Args args) {
       return ctx.reply().Error(kWrongPolicy);
     }
   }
+  std::optional<std::string> payload = StoredPayload(ctx, args[2]);
+  if (!payload.has_value()) return;
   Functions& functions = ctx.family<Functions>();
   const Decision decision = DecisionFor(ctx);
   if (decision == Decision::kOver) return;
   if (decision == Decision::kCluster) {
-    return functions.authority()->Restore(std::string(args[2]), policy, ReplyWhenDecided(ctx));
+    return functions.authority()->Restore(*std::move(payload), policy,
+                                          LibraryPrefixFor(ctx.client()), ReplyWhenDecided(ctx));
   }
-  const absl::Status restored = functions.Restore(args[2], policy);
+  const absl::Status restored = functions.Restore(*payload, policy);
   if (!restored.ok()) return ReplyFailure(ctx, restored);
   ctx.MarkChanged();
   ctx.reply().Ok();

@@ -60,7 +60,7 @@ void ReplyFunction(node::Reply& reply, const LoadedFunction& function) {
 void ReplyLibrary(node::Reply& reply, const Library& library, bool with_code) {
   reply.Map(with_code ? 4 : 3);
   reply.Bulk("library_name");
-  reply.Bulk(library.name);
+  reply.Bulk(library.name.substr(library.prefix().size()));
   reply.Bulk("engine");
   reply.Bulk(library.engine->name());
   reply.Bulk("functions");
@@ -68,7 +68,7 @@ void ReplyLibrary(node::Reply& reply, const Library& library, bool with_code) {
   for (const auto& function : library.functions) ReplyFunction(reply, function->loaded);
   if (!with_code) return;
   reply.Bulk("library_code");
-  reply.Bulk(library.text);
+  reply.Bulk(slots::SplitPrefix(library.text).text);
 }
 
 }  // namespace
@@ -77,9 +77,12 @@ void ReplyLibrary(node::Reply& reply, const Library& library, bool with_code) {
 void FunctionList(node::CommandContext& ctx, node::Args args) {
   const std::optional<ListArgs> parsed = ParseList(ctx, args.subspan(2));
   if (!parsed) return;
+  const std::string prefix = LibraryPrefixFor(ctx.client());
   std::vector<const Library*> shown;
   for (const auto& [name, library] : ctx.family<Functions>().libraries().libraries()) {
-    if (!parsed->pattern || node::GlobMatchesIgnoreCase(*parsed->pattern, name)) {
+    if (library->prefix() != prefix) continue;
+    if (!parsed->pattern ||
+        node::GlobMatchesIgnoreCase(*parsed->pattern, name.substr(prefix.size()))) {
       shown.push_back(library.get());
     }
   }
@@ -93,7 +96,8 @@ void FunctionStats(node::CommandContext& ctx, node::Args) {
   node::Reply& reply = ctx.reply();
   reply.Map(2);
   reply.Bulk("running_script");
-  if (run == nullptr) {
+  const std::string prefix = LibraryPrefixFor(ctx.client());
+  if (run == nullptr || (run->caller != nullptr && LibraryPrefixFor(*run->caller) != prefix)) {
     reply.Null();
   } else {
     reply.Map(3);
@@ -111,7 +115,7 @@ void FunctionStats(node::CommandContext& ctx, node::Args) {
     size_t libraries = 0;
     size_t count = 0;
     for (const auto& [name, library] : functions.libraries().libraries()) {
-      if (library->engine != engine) continue;
+      if (library->engine != engine || library->prefix() != prefix) continue;
       ++libraries;
       count += library->functions.size();
     }

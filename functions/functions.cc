@@ -7,6 +7,7 @@
 #include "functions/lua/watchdog.h"
 #include "node/command/memory_limit.h"
 #include "node/command/script_run.h"
+#include "node/command/too_few_copies.h"
 #include "node/journal/journal.h"
 #include "slots/hash_slot.h"
 #include "slots/strings.h"
@@ -51,10 +52,20 @@ Functions::Functions(Host host)
       engines_(std::make_unique<Engines>(host_)),
       script_engines_{&engines_->scripts},
       library_engines_{&engines_->functions},
-      scripts_(script_engines_),
+      shared_cache_(CacheOfTenant({})),
       inner_(0, nullptr) {}
 
 Functions::~Functions() = default;
+
+Functions::Cache& Functions::CacheOfTenant(std::string_view tenant) {
+  const auto found = caches_.find(tenant);
+  if (found != caches_.end()) return found->second;
+  return caches_.try_emplace(std::string(tenant), script_engines_).first->second;
+}
+
+void Functions::ResetStats() {
+  for (auto& [tenant, cache] : caches_) cache.scripts.ResetStats();
+}
 
 std::string_view Functions::Refusal(node::CommandContext& ctx, const Invocation& invocation) const {
   const node::Engine& engine = host_.engine;
@@ -89,8 +100,7 @@ void Functions::PrepareInner(const node::Client& caller) {
   inner_.tls = caller.tls;
   inner_.database = caller.database;
   inner_.single_port = caller.single_port;
-  inner_.single.number = caller.single.number;
-  if (inner_.single.space != caller.single.space) inner_.single.space = caller.single.space;
+  inner_.single.FollowCaller(caller.single);
   inner_.no_touch = caller.no_touch;
   inner_.import_source = caller.import_source;
   inner_.write_safety = caller.write_safety;
@@ -213,7 +223,7 @@ bool Functions::AddEngine(ScriptEngine& scripts, ScriptEngine& functions) {
 }
 
 void Functions::RemoveEngine(ScriptEngine& scripts, ScriptEngine& functions) {
-  scripts_.Forget(scripts);
+  for (auto& [tenant, cache] : caches_) cache.scripts.Forget(scripts);
   if (libraries_.RemoveOf(functions)) ++library_changes_;
   std::erase(script_engines_, &scripts);
   std::erase(library_engines_, &functions);
@@ -239,14 +249,17 @@ std::vector<std::string> Functions::DescribeEngines() const {
 }
 
 node::ScriptUsage Functions::Measure() const {
-  return {.eval_vm_bytes = MemoryOf(script_engines_),
-          .functions_vm_bytes = MemoryOf(library_engines_),
-          .eval_cache_bytes = scripts_.memory_bytes(),
-          .libraries_bytes = libraries_.memory_bytes(),
-          .cached_scripts = scripts_.size(),
-          .evicted_scripts = scripts_.evicted(),
-          .libraries = libraries_.libraries().size(),
-          .functions = libraries_.function_count()};
+  node::ScriptUsage usage{.eval_vm_bytes = MemoryOf(script_engines_),
+                          .functions_vm_bytes = MemoryOf(library_engines_),
+                          .libraries_bytes = libraries_.memory_bytes(),
+                          .libraries = libraries_.libraries().size(),
+                          .functions = libraries_.function_count()};
+  for (const auto& [tenant, cache] : caches_) {
+    usage.eval_cache_bytes += cache.scripts.memory_bytes();
+    usage.cached_scripts += cache.scripts.size();
+    usage.evicted_scripts += cache.scripts.evicted();
+  }
+  return usage;
 }
 
 }  // namespace slotmesh::functions

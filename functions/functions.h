@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <utility>
@@ -49,9 +50,11 @@ class LibraryAuthority {
 
   virtual ~LibraryAuthority() = default;
   virtual void Load(std::string text, bool replace, Done done) = 0;
-  virtual void Restore(std::string payload, RestorePolicy policy, Done done) = 0;
   virtual void Delete(std::string name, Done done) = 0;
-  virtual void Flush(Done done) = 0;
+  // These two remove only the libraries with this prefix (slots/tenant_libraries.h).
+  virtual void Restore(std::string payload, RestorePolicy policy, std::string prefix,
+                       Done done) = 0;
+  virtual void Flush(std::string prefix, Done done) = 0;
 };
 
 // Gives the scripts of SCRIPT LOAD to the other nodes of a cluster, and takes them back.
@@ -72,7 +75,8 @@ class Functions : public node::ScriptUsageSource {
   Functions(const Functions&) = delete;
   Functions& operator=(const Functions&) = delete;
 
-  ScriptCache& scripts() { return scripts_; }
+  // Each tenant has a cache of its own, from its first use until the process ends.
+  ScriptCache& scripts(std::string_view tenant = {}) { return CacheOf(tenant).scripts; }
   const LibraryRegistry& libraries() const { return libraries_; }
   absl::Span<ScriptEngine* const> library_engines() const { return library_engines_; }
   // A further language, borrowed: what runs its scripts and what runs its libraries, of one name.
@@ -89,8 +93,10 @@ class Functions : public node::ScriptUsageSource {
   void set_authority(LibraryAuthority* authority) { authority_ = authority; }
   LibraryAuthority* authority() const { return authority_; }
   // Borrowed; null: scripts stay on this node.
-  void set_sharer(ScriptSharer* sharer) { sharer_ = sharer; }
-  ScriptSharer* sharer() const { return sharer_; }
+  void set_sharer(ScriptSharer* sharer, std::string_view tenant = {}) {
+    CacheOf(tenant).sharer = sharer;
+  }
+  ScriptSharer* sharer(std::string_view tenant) { return CacheOf(tenant).sharer; }
 
   // What FUNCTION LOAD and RESTORE check before anything changes: compiles, and looks whether the
   // libraries that are there leave room. Errors' messages are ready for the client, without a code.
@@ -109,10 +115,21 @@ class Functions : public node::ScriptUsageSource {
   // ScriptUsageSource.
   node::ScriptUsage Measure() const override;
   std::vector<std::string> DescribeEngines() const override;
-  void ResetStats() override { scripts_.ResetStats(); }
+  void ResetStats() override;
 
  private:
   struct Engines;
+  struct Cache {
+    explicit Cache(const std::vector<ScriptEngine*>& engines) : scripts(engines) {}
+
+    ScriptCache scripts;
+    ScriptSharer* sharer = nullptr;
+  };
+
+  Cache& CacheOf(std::string_view tenant) {
+    return tenant.empty() ? shared_cache_ : CacheOfTenant(tenant);
+  }
+  Cache& CacheOfTenant(std::string_view tenant);
 
   // Empty, or why it may not run now.
   std::string_view Refusal(node::CommandContext& ctx, const Invocation& invocation) const;
@@ -123,11 +140,11 @@ class Functions : public node::ScriptUsageSource {
   std::unique_ptr<Engines> engines_;
   std::vector<ScriptEngine*> script_engines_;
   std::vector<ScriptEngine*> library_engines_;
-  ScriptCache scripts_;
+  std::map<std::string, Cache, std::less<>> caches_;  // By tenant.
+  Cache& shared_cache_;                               // That of the empty tenant.
   LibraryRegistry libraries_;
   uint64_t library_changes_ = 0;
   LibraryAuthority* authority_ = nullptr;
-  ScriptSharer* sharer_ = nullptr;
   node::Client inner_;
 };
 

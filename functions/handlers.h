@@ -3,16 +3,27 @@
 #ifndef SLOTMESH_FUNCTIONS_HANDLERS_H_
 #define SLOTMESH_FUNCTIONS_HANDLERS_H_
 
+#include <string>
+
+#include "functions/functions.h"
 #include "node/command/command_context.h"
+#include "slots/tenant_libraries.h"
 
 namespace slotmesh::functions {
+
+inline ScriptCache& ScriptsOf(node::CommandContext& ctx) {
+  return ctx.family<Functions>().scripts(ctx.client().single.tenant());
+}
+inline std::string LibraryPrefixFor(const node::Client& client) {
+  return slots::LibraryPrefixFor(client.single.tenant());
+}
 
 // eval_handlers.cc
 void Eval(node::CommandContext& ctx, node::Args args);
 void EvalSha(node::CommandContext& ctx, node::Args args);
 // What their scripts declare, as CommandSpec::request_flags.
-node::Flag EvalFlags(void* family, node::Flag row, node::Args args);
-node::Flag EvalShaFlags(void* family, node::Flag row, node::Args args);
+node::Flag EvalFlags(void* family, const node::Client& client, node::Flag row, node::Args args);
+node::Flag EvalShaFlags(void* family, const node::Client& client, node::Flag row, node::Args args);
 // script_handlers.cc
 void ScriptLoad(node::CommandContext& ctx, node::Args args);
 void ScriptExists(node::CommandContext& ctx, node::Args args);
@@ -24,8 +35,8 @@ void ScriptHelp(node::CommandContext& ctx, node::Args args);
 void FunctionKill(node::CommandContext& ctx, node::Args args);
 // function_handlers.cc
 void FCall(node::CommandContext& ctx, node::Args args);
-node::Flag FCallFlags(void* family, node::Flag row, node::Args args);
-node::Flag LibraryFlags(void* family, node::Flag row, node::Args args);
+node::Flag FCallFlags(void* family, const node::Client& client, node::Flag row, node::Args args);
+node::Flag LibraryFlags(void* family, const node::Client& client, node::Flag row, node::Args args);
 void FunctionLoad(node::CommandContext& ctx, node::Args args);
 void FunctionDelete(node::CommandContext& ctx, node::Args args);
 void FunctionFlush(node::CommandContext& ctx, node::Args args);

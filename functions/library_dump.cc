@@ -10,15 +10,23 @@
 
 namespace slotmesh::functions {
 
-std::string DumpLibraries(const LibraryRegistry& registry) {
+std::string DumpTexts(const std::vector<std::string>& texts) {
   std::string payload;
   node::RdbWriter writer(&payload);
-  for (const auto& [name, library] : registry.libraries()) {
+  for (const std::string& text : texts) {
     writer.Opcode(node::RdbOpcode::kFunction2);
-    writer.String(library->text);
+    writer.String(text);
   }
   node::SealDump(&payload);
   return payload;
+}
+
+std::string DumpLibraries(const LibraryRegistry& registry, std::string_view prefix) {
+  std::vector<std::string> texts;
+  for (const auto& [name, library] : registry.libraries()) {
+    if (library->prefix() == prefix) texts.emplace_back(slots::SplitPrefix(library->text).text);
+  }
+  return DumpTexts(texts);
 }
 
 absl::StatusOr<std::vector<std::string>> ReadLibraries(std::string_view payload) {

@@ -14,7 +14,9 @@
 
 namespace slotmesh::functions {
 
-std::string DumpLibraries(const LibraryRegistry& registry);
+std::string DumpTexts(const std::vector<std::string>& texts);
+// Has the libraries with this prefix, as their tenant has loaded them.
+std::string DumpLibraries(const LibraryRegistry& registry, std::string_view prefix = {});
 
 // The texts of the libraries. An error's message is ready for the client, without a code.
 absl::StatusOr<std::vector<std::string>> ReadLibraries(std::string_view payload);

@@ -66,11 +66,13 @@ const Library* LibraryRegistry::FindLibrary(std::string_view name) const {
   return found == libraries_.end() ? nullptr : found->second.get();
 }
 
-const Function* LibraryRegistry::FindFunction(std::string_view name) const {
-  const auto exact = functions_.find(ToAbsl(name));
-  if (exact != functions_.end()) return exact->second;
-  const auto found = functions_.find(Lower(name));
-  return found == functions_.end() ? nullptr : found->second;
+const Function* LibraryRegistry::FindFunction(std::string_view name,
+                                              std::string_view prefix) const {
+  auto found = prefix.empty() ? functions_.find(ToAbsl(name)) : functions_.end();
+  if (found == functions_.end()) found = functions_.find(StrCat(prefix, Lower(name)));
+  // The name itself may begin with the prefix of a tenant.
+  const bool visible = found != functions_.end() && found->second->library->prefix() == prefix;
+  return visible ? found->second : nullptr;
 }
 
 absl::Status LibraryRegistry::Check(const Library& library, bool replace,
@@ -79,7 +81,7 @@ absl::Status LibraryRegistry::Check(const Library& library, bool replace,
     return absl::AlreadyExistsError(StrCat("Library '", library.name, "' already exists"));
   }
   for (const auto& function : library.functions) {
-    const Function* taken = FindFunction(function->loaded.name);
+    const Function* taken = FindFunction(function->loaded.name, library.prefix());
     if (taken == nullptr || taken->library->name == library.name) continue;
     // Its library is replaced as well.
     if (replace && others != nullptr && others->FindLibrary(taken->library->name) != nullptr) {
@@ -120,7 +122,7 @@ absl::Status LibraryRegistry::AddAll(LibraryRegistry other, bool replace) {
 void LibraryRegistry::Insert(std::unique_ptr<Library> library) {
   memory_bytes_ += LibraryCost(*library);
   for (const auto& function : library->functions) {
-    functions_.emplace(Lower(function->loaded.name), function.get());
+    functions_.emplace(StrCat(library->prefix(), Lower(function->loaded.name)), function.get());
   }
   std::string name = library->name;
   libraries_.emplace(std::move(name), std::move(library));
@@ -130,7 +132,7 @@ std::unique_ptr<Library> LibraryRegistry::Take(std::string_view name) {
   const auto found = libraries_.find(name);
   if (found == libraries_.end()) return nullptr;
   for (const auto& function : found->second->functions) {
-    functions_.erase(Lower(function->loaded.name));
+    functions_.erase(StrCat(found->second->prefix(), Lower(function->loaded.name)));
   }
   memory_bytes_ -= LibraryCost(*found->second);
   std::unique_ptr<Library> library = std::move(found->second);

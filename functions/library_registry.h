@@ -19,6 +19,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "functions/engine.h"
+#include "slots/tenant_libraries.h"
 
 namespace slotmesh::functions {
 
@@ -29,7 +30,10 @@ struct Function {
   const Library* library = nullptr;
 };
 
+// The name and the text of a tenant's library have its prefix (slots/tenant_libraries.h).
 struct Library {
+  std::string_view prefix() const { return slots::LibraryPrefixOf(name); }
+
   std::string name;
   std::string text;  // As it was loaded, its first line included.
   ScriptEngine* engine = nullptr;
@@ -53,7 +57,8 @@ class LibraryRegistry {
 
   // Null if there is none.
   const Library* FindLibrary(std::string_view name) const;
-  const Function* FindFunction(std::string_view name) const;  // In any case.
+  // In any case, and only among the libraries with this prefix.
+  const Function* FindFunction(std::string_view name, std::string_view prefix = {}) const;
 
   // Whether Add and AddAll would take them, and if not why.
   absl::Status CanAdd(const Library& library, bool replace) const {
@@ -78,7 +83,8 @@ class LibraryRegistry {
   void Insert(std::unique_ptr<Library> library);
 
   Libraries libraries_;
-  absl::flat_hash_map<std::string, const Function*> functions_;  // By name in lower case.
+  absl::flat_hash_map<std::string, const Function*>
+      functions_;  // By prefix and name in lower case.
   size_t memory_bytes_ = 0;
 };
 

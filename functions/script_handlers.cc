@@ -1,5 +1,6 @@
 // SCRIPT's subcommands, and FUNCTION KILL.
 #include <string>
+#include <vector>
 
 #include "functions/functions.h"
 #include "functions/handlers.h"
@@ -31,22 +32,40 @@ std::string_view Kill(node::ScriptRun* run, bool eval) {
   return {};
 }
 
+// The questions of this file end with the asking tenant, unless that is empty. Returns it if the
+// question has more than `words` words.
+std::string_view TenantIn(node::Args question, size_t words) {
+  return question.size() > words ? question[words] : "";
+}
+
+std::vector<std::string_view> WithTenant(node::CommandContext& ctx, node::Args words) {
+  std::vector<std::string_view> question(words.begin(), words.end());
+  if (ctx.client().single.isolated) question.push_back(ctx.client().single.tenant());
+  return question;
+}
+
+// A tenant may end only its own scripts.
+node::ScriptRun* KillableBy(std::string_view tenant, node::ScriptRun* run) {
+  if (run == nullptr || tenant.empty()) return run;
+  return run->caller != nullptr && run->caller->single.tenant() == tenant ? run : nullptr;
+}
+
 // The question is "eval" or "function". The answer is the result of Kill(), or empty if no script
 // of a single-port client runs.
 node::AllNodes::Answer AnswerKill(node::ScriptRun* run, node::Args question) {
-  if (question.size() != 1 || run == nullptr) return {};
+  run = KillableBy(TenantIn(question, 1), run);
+  if (question.empty() || run == nullptr) return {};
   if (run->caller == nullptr || !run->caller->single_port) return {};
   return {std::string(Kill(run, question[0] == kEval))};
 }
 
 // A client of the single port kills on the other nodes if its own node runs no script.
 void KillAndReply(node::CommandContext& ctx, bool eval) {
-  node::ScriptRun* run = ctx.engine().script;
-  const bool elsewhere = run == nullptr && ctx.client().single_port;
-  const node::AllNodes::Ticket ticket =
-      elsewhere ? AskIfAwaitable(ctx, node::Topic::kScriptKill, {eval ? kEval : "function"}) : 0;
+  const bool elsewhere = ctx.engine().script == nullptr && ctx.client().single_port;
+  node::ScriptRun* run = KillableBy(ctx.client().single.tenant(), ctx.engine().script);
+  const std::vector<std::string_view> question = WithTenant(ctx, {eval ? kEval : "function"});
   ReplyWhenAnswered(
-      ctx, ticket,
+      ctx, elsewhere ? AskIfAwaitable(ctx, node::Topic::kScriptKill, question) : 0,
       [here = Kill(run, eval)](node::Client& client, const node::AllNodes::Answers& answers) {
         std::string_view error = here;
         for (const node::AllNodes::Answer& answer : answers) {
@@ -66,12 +85,12 @@ void ReplyWhenShared(node::CommandContext& ctx, uint64_t ticket, const std::stri
   const auto answer = [hash](node::Reply& reply) { hash.empty() ? reply.Ok() : reply.Bulk(hash); };
   if (ctx.client().single_port) {
     return ReplyWhenAnswered(
-        ctx, TellAllNodes(ctx, topic, question),
+        ctx, TellAllNodes(ctx, topic, WithTenant(ctx, question)),
         [answer](node::Client& client, const node::AllNodes::Answers&) { answer(client.reply()); });
   }
   if (ticket == 0 || !ctx.may_block()) return answer(ctx.reply());
   node::BlockedClients& blocked = ctx.engine().blocked;
-  ctx.family<Functions>().sharer()->Await(
+  ctx.family<Functions>().sharer({})->Await(
       ticket, [&blocked, answer, client = blocked.Block(ctx.client())] {
         blocked.Complete(client, [&](node::Client& waiting) { answer(waiting.reply()); });
       });
@@ -82,16 +101,16 @@ void ReplyWhenShared(node::CommandContext& ctx, uint64_t ticket, const std::stri
 void ServeScriptsToNodes(Functions& functions) {
   using node::AllNodes;
   node::Engine& engine = functions.host().engine;
-  ScriptCache& scripts = functions.scripts();
   // The question is the script's text, which has compiled on the asker. The answer is empty.
   engine.all_nodes->Serve(node::Topic::kScriptLoad,
-                          [&scripts](const AllNodes::Asker&, node::Args question) {
-                            if (question.size() == 1) (void)scripts.Load(question[0], /*pin=*/true);
+                          [&functions](const AllNodes::Asker&, node::Args question) {
+                            ScriptCache& scripts = functions.scripts(TenantIn(question, 1));
+                            if (!question.empty()) (void)scripts.Load(question[0], /*pin=*/true);
                             return AllNodes::Answer();
                           });
   engine.all_nodes->Serve(node::Topic::kScriptFlush,
-                          [&scripts](const AllNodes::Asker&, node::Args) {
-                            scripts.Flush();
+                          [&functions](const AllNodes::Asker&, node::Args question) {
+                            functions.scripts(TenantIn(question, 0)).Flush();
                             return AllNodes::Answer();
                           });
   engine.all_nodes->Serve(node::Topic::kScriptKill,
@@ -102,16 +121,16 @@ void ServeScriptsToNodes(Functions& functions) {
 
 void ScriptLoad(node::CommandContext& ctx, node::Args args) {
   Functions& functions = ctx.family<Functions>();
-  const absl::StatusOr<Script*> script = functions.scripts().Load(args[2], /*pin=*/true);
+  const absl::StatusOr<Script*> script = ScriptsOf(ctx).Load(args[2], /*pin=*/true);
   if (!script.ok()) return ctx.reply().Error(StrCat("ERR ", script.status().message()));
-  ScriptSharer* sharer = functions.sharer();
+  ScriptSharer* sharer = functions.sharer(ctx.client().single.tenant());
   const uint64_t ticket = sharer == nullptr ? 0 : sharer->Share(**script, ctx.engine().now_ms);
   ReplyWhenShared(ctx, ticket, std::string((*script)->name()), node::Topic::kScriptLoad,
                   args.subspan(2));
 }
 
 void ScriptExists(node::CommandContext& ctx, node::Args args) {
-  ScriptCache& scripts = ctx.family<Functions>().scripts();
+  ScriptCache& scripts = ScriptsOf(ctx);
   ctx.reply().Array(args.size() - 2);
   for (const std::string_view hash : args.subspan(2)) {
     ctx.reply().Integer(scripts.Find(hash) != nullptr ? 1 : 0);
@@ -119,7 +138,7 @@ void ScriptExists(node::CommandContext& ctx, node::Args args) {
 }
 
 void ScriptShow(node::CommandContext& ctx, node::Args args) {
-  const Script* script = ctx.family<Functions>().scripts().Find(args[2]);
+  const Script* script = ScriptsOf(ctx).Find(args[2]);
   if (script == nullptr) return ctx.reply().Error(node::errors::kNoScript);
   ctx.reply().Bulk(script->text);
 }
@@ -130,8 +149,8 @@ void ScriptFlush(node::CommandContext& ctx, node::Args args) {
                                                                EqualsIgnoreCase(args[2], "async")));
   if (!known) return ctx.reply().Error("ERR SCRIPT FLUSH only support SYNC|ASYNC option");
   Functions& functions = ctx.family<Functions>();
-  functions.scripts().Flush();
-  ScriptSharer* sharer = functions.sharer();
+  ScriptsOf(ctx).Flush();
+  ScriptSharer* sharer = functions.sharer(ctx.client().single.tenant());
   ReplyWhenShared(ctx, sharer == nullptr ? 0 : sharer->Flush(ctx.engine().now_ms), {},
                   node::Topic::kScriptFlush, {});
 }

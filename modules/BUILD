@@ -167,6 +167,7 @@ cc_library(
         ":api_table",
         ":core",
         "//modules/api",
+        "//node/command:every_node",
         "//node/commands:help",
         "//node/commands:local_client",
         "//node/resp:errors",

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "modules/modules.h"
+#include "node/command/every_node.h"
 #include "node/commands/help.h"
 #include "node/commands/local_client.h"
 #include "node/resp/errors.h"
@@ -127,6 +128,8 @@ constexpr CommandSpec kSubcommands[] = {
         .handler = &LoadCommand,
         .arity = Arity::AtLeast(3),
         .flags = kChanging,
+        .place = node::CommandPlace::kEveryNode,
+        .on_single_port = &node::RunOnEveryNode,
         .group = "server",
         .since = "4.0.0",
         .summary = "Loads a module.",
@@ -138,6 +141,8 @@ constexpr CommandSpec kSubcommands[] = {
         .handler = &LoadEx,
         .arity = Arity::AtLeast(3),
         .flags = kChanging,
+        .place = node::CommandPlace::kEveryNode,
+        .on_single_port = &node::RunOnEveryNode,
         .group = "server",
         .since = "7.0.0",
         .summary = "Loads a module, with values for its configuration.",
@@ -149,6 +154,8 @@ constexpr CommandSpec kSubcommands[] = {
         .handler = &Unload,
         .arity = Arity::Exactly(3),
         .flags = kChanging,
+        .place = node::CommandPlace::kEveryNode,
+        .on_single_port = &node::RunOnEveryNode,
         .group = "server",
         .since = "4.0.0",
         .summary = "Unloads a module.",
@@ -156,12 +163,12 @@ constexpr CommandSpec kSubcommands[] = {
         .arguments = "name",
     },
 };
-static_assert(AllValid(kSubcommands));
 
 constexpr CommandSpec kRows[] = {
     {
         .name = "module",
         .arity = Arity::AtLeast(2),
+        .place = node::CommandPlace::kOwnersNode,
         .group = "server",
         .since = "4.0.0",
         .summary = "Commands that load, list and unload modules.",

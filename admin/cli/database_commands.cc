@@ -31,6 +31,7 @@ struct DatabaseArguments {
   std::string member;
   std::string maxmemory;
   std::string policy;
+  bool isolated = false;
   bool yes = false;
 
   slots::DatabaseName name() const { return {user, static_cast<uint32_t>(number)}; }
@@ -55,11 +56,15 @@ void AddLimitOptions(DatabaseArguments* args, std::vector<Option>* options) {
   options->push_back({.name = "--maxmemory-policy",
                       .value = &args->policy,
                       .help = "Such as noeviction or allkeys-lru; 'node' for the node's policy"});
+  options->push_back({.name = "--isolated",
+                      .value = &args->isolated,
+                      .help = "Give the user its own channels, scripts, libraries and tracking"});
 }
 
 // Copies the limit options that were given into a CreateDatabaseRequest or LimitDatabaseRequest.
 template <typename Request>
 absl::Status ReadLimit(const DatabaseArguments& args, Request* request) {
+  request->set_isolated(args.isolated);
   if (!args.policy.empty()) request->set_policy(args.policy == kNodePolicy ? "" : args.policy);
   if (args.maxmemory.empty()) return absl::OkStatus();
   const std::optional<uint64_t> bytes = node::ParseMemory(args.maxmemory);
@@ -105,6 +110,38 @@ int ShowDatabase(const Invocation& cli, const wire::Database& database,
   return kExitOk;
 }
 
+// An older node ignores the request's field.
+absl::Status CheckIsolated(const DatabaseArguments& args, const wire::Database& database) {
+  if (!args.isolated || database.isolated()) return absl::OkStatus();
+  return absl::UnimplementedError(
+      "the user is not isolated, because the node runs an older release; upgrade all nodes, then "
+      "run slotmesh database set with --isolated");
+}
+
+// Says what a new database means for its user. `before` is the status without that database.
+void ExplainUser(const Invocation& cli, const wire::CreateDatabaseReply& reply,
+                 const wire::ClusterStatus& before) {
+  const std::string& user = reply.database().name().user();
+  if (user.empty()) return;
+  const auto count_of = [&before](const std::string& owner) {
+    return std::count_if(before.databases().begin(), before.databases().end(),
+                         [&](const wire::Database& old) { return old.name().user() == owner; });
+  };
+  if (reply.unknown_user()) {
+    cli.environment.err(absl::StrCat("warning: the node has no ACL user '", user, "' yet\n"));
+  }
+  if (count_of(user) == 0 && count_of("") > 0) {
+    cli.environment.err(absl::StrCat("warning: user '", user, "' does not see the ",
+                                     Counted(count_of(""), "shared database"), " from now on\n"));
+  }
+  if (cli.json) return;
+  cli.environment.out(
+      reply.database().isolated()
+          ? "the user has its own channels, scripts, function libraries and tracking\n"
+          : "the user shares channels, scripts, function libraries and tracking with the others; "
+            "--isolated keeps them apart\n");
+}
+
 int CreateDatabase(const Invocation& cli, const DatabaseArguments& args) {
   wire::CreateDatabaseRequest request;
   *request.mutable_name() = ToWire(args.name());
@@ -118,7 +155,11 @@ int CreateDatabase(const Invocation& cli, const DatabaseArguments& args) {
     if (auto named = cli.ToId(*status, request.mutable_on()); !named.ok()) return cli.Fail(named);
   }
   const auto reply = session->client->Call<wire::CreateDatabaseReply>(request);
-  return reply.ok() ? ShowDatabase(cli, reply->database(), *status) : cli.Fail(reply.status());
+  if (!reply.ok()) return cli.Fail(reply.status());
+  if (auto done = CheckIsolated(args, reply->database()); !done.ok()) return cli.Fail(done);
+  ShowDatabase(cli, reply->database(), *status);
+  ExplainUser(cli, *reply, *status);
+  return kExitOk;
 }
 
 Subcommand CreateDatabaseCommand() {
@@ -175,8 +216,9 @@ Subcommand MoveDatabaseCommand() {
 }
 
 int LimitDatabase(const Invocation& cli, const DatabaseArguments& args) {
-  if (args.maxmemory.empty() && args.policy.empty()) {
-    return cli.Fail(absl::InvalidArgumentError("add --maxmemory, --maxmemory-policy or both"));
+  if (args.maxmemory.empty() && args.policy.empty() && !args.isolated) {
+    return cli.Fail(
+        absl::InvalidArgumentError("add --maxmemory, --maxmemory-policy or --isolated"));
   }
   wire::LimitDatabaseRequest request;
   *request.mutable_name() = ToWire(args.name());
@@ -186,7 +228,9 @@ int LimitDatabase(const Invocation& cli, const DatabaseArguments& args) {
   const auto status = session->client->Status();
   if (!status.ok()) return cli.Fail(status.status());
   const auto reply = session->client->Call<wire::LimitDatabaseReply>(request);
-  return reply.ok() ? ShowDatabase(cli, reply->database(), *status) : cli.Fail(reply.status());
+  if (!reply.ok()) return cli.Fail(reply.status());
+  if (auto done = CheckIsolated(args, reply->database()); !done.ok()) return cli.Fail(done);
+  return ShowDatabase(cli, reply->database(), *status);
 }
 
 Subcommand LimitDatabaseCommand() {
@@ -194,7 +238,7 @@ Subcommand LimitDatabaseCommand() {
   std::vector<Option> options = NameOptions(args.get());
   AddLimitOptions(args.get(), &options);
   return {.name = "set",
-          .summary = "Change the memory limit or the eviction policy of a database",
+          .summary = "Change a database's memory limit or eviction policy, or isolate its user",
           .options = std::move(options),
           .action = WithArguments(&LimitDatabase, args)};
 }
@@ -234,6 +278,11 @@ int DeleteDatabase(const Invocation& cli, const DatabaseArguments& args) {
   cli.environment.out(cli.json
                           ? FieldsJson({{"deleted", int64_t{args.number}}, {"user", args.user}})
                           : absl::StrCat(slots::Describe(args.name()), " is deleted\n"));
+  if (!cli.json && !args.user.empty()) {
+    cli.environment.out(
+        "the user still sees only its own databases; after its last one, slotmesh database share "
+        "shows it the shared ones\n");
+  }
   return kExitOk;
 }
 
@@ -245,6 +294,31 @@ Subcommand DeleteDatabaseCommand() {
           .summary = "Delete a database and its keys",
           .options = std::move(options),
           .action = WithArguments(&DeleteDatabase, args)};
+}
+
+int ShareDatabases(const Invocation& cli, const DatabaseArguments& args) {
+  const auto session = cli.Connect();
+  if (!session.ok()) return cli.Fail(session.status());
+  wire::ShareDatabasesRequest request;
+  request.set_user(args.user);
+  const absl::Status shared = session->client->Call<wire::ShareDatabasesReply>(request).status();
+  if (!shared.ok()) return cli.Fail(shared);
+  cli.environment.out(cli.json ? FieldsJson({{"shared", args.user}})
+                               : absl::StrCat("user '", args.user,
+                                              "' is not isolated, and sees the shared databases "
+                                              "unless it has one of its own\n"));
+  return kExitOk;
+}
+
+Subcommand ShareDatabasesCommand() {
+  const auto args = std::make_shared<DatabaseArguments>();
+  return {.name = "share",
+          .summary = "End a user's isolation, and show it the shared databases if it has none",
+          .options = {{.name = "--user",
+                       .value = &args->user,
+                       .help = "The ACL user (a --user for the login goes before 'database')",
+                       .required = true}},
+          .action = WithArguments(&ShareDatabases, args)};
 }
 
 }  // namespace
@@ -260,7 +334,8 @@ std::vector<Subcommand> DatabaseCommands() {
                        .read_only = true},
                       MoveDatabaseCommand(),
                       LimitDatabaseCommand(),
-                      DeleteDatabaseCommand()},
+                      DeleteDatabaseCommand(),
+                      ShareDatabasesCommand()},
   }};
 }
 

@@ -298,7 +298,8 @@ std::string DatabasesText(const std::vector<DatabaseRow>& rows, const wire::Clus
   Table table({">DATABASE", "USER", "NODE", ">KEYS", ">MEMORY", ">MAXMEMORY", "POLICY"});
   for (const auto& [database, size] : rows) {
     const std::string& user = database.name().user();
-    table.Add({absl::StrCat(database.name().number()), user.empty() ? "-" : user,
+    table.Add({absl::StrCat(database.name().number()),
+               user.empty() ? "-" : user + (database.isolated() ? " (isolated)" : ""),
                NodeName(status, database.node()), size ? absl::StrCat(size->keys()) : "-",
                size ? HumanBytes(size->bytes()) : "-",
                database.maxmemory() == 0 ? "-" : HumanBytes(database.maxmemory()),

@@ -64,7 +64,8 @@ Json DatabaseObject(const wire::Database& database, const wire::ClusterStatus& s
                      {"address", database.node().empty() ? "" : NodeName(status, database.node())},
                      {"shard", database.shard()},
                      {"maxmemory", database.maxmemory()},
-                     {"maxmemory_policy", database.policy()}});
+                     {"maxmemory_policy", database.policy()},
+                     {"isolated", database.isolated()}});
   return object;
 }
 

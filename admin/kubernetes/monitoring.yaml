@@ -213,6 +213,18 @@ spec:
       for: 5m
       labels:
         severity: warning
+    - alert: SlotmeshDatabaseNearlyFull
+      annotations:
+        description: Raise its limit with slotmesh database set --maxmemory, or delete
+          keys.
+        summary: Database {{ $labels.database }}{{ with $labels.user }} of {{ . }}{{
+          end }} on {{ $labels.instance }} uses {{ $value | humanizePercentage }} of
+          its limit and has no keys to evict
+      expr: slotmesh_whole_database_bytes / (slotmesh_whole_database_max_bytes > 0)
+        > 0.9 and slotmesh_whole_database_evictable_keys == 0
+      for: 5m
+      labels:
+        severity: warning
     - alert: SlotmeshOutOfMemory
       annotations:
         description: Raise maxmemory, delete keys, or add a shard.

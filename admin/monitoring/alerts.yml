@@ -204,6 +204,19 @@ groups:
             {{ $labels.instance }} uses {{ $value | humanizePercentage }} of maxmemory and has no
             keys to evict
           description: "Raise maxmemory, delete keys, or add a shard."
+      - alert: SlotmeshDatabaseNearlyFull
+        expr: >-
+          slotmesh_whole_database_bytes / (slotmesh_whole_database_max_bytes > 0) > 0.9
+          and slotmesh_whole_database_evictable_keys == 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            Database {{ $labels.database }}{{ with $labels.user }} of {{ . }}{{ end }} on
+            {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its limit and has no
+            keys to evict
+          description: "Raise its limit with slotmesh database set --maxmemory, or delete keys."
       - alert: SlotmeshOutOfMemory
         expr: increase(slotmesh_error_replies_total{code="OOM"}[5m]) > 0
         labels:

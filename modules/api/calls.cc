@@ -103,10 +103,7 @@ inline void Prepare(node::Client& client, const RedisModuleCtx& ctx, const Marks
   client.database = ctx.database;
   // A command that may wait runs without its caller later, so the single port cannot route it.
   client.single_port = ctx.client != nullptr && ctx.client->single_port && !marks.may_block;
-  if (client.single_port) {
-    client.single.number = ctx.client->single.number;
-    client.single.space = ctx.client->single.space;
-  }
+  client.single.FollowCaller(client.single_port ? ctx.client->single : node::SinglePortState());
   // Nothing is refused to what is not called in a user's name.
   const bool for_user = IsForUser(marks, ctx);
   if (for_user) client.user = UserOf(ctx);

@@ -46,7 +46,7 @@ int AvoidReplicaTraffic() noexcept {
 int Publish(node::ChannelKind kind, const RedisModuleString* channel,
             const RedisModuleString* message) {
   node::Engine& engine = TheModules().engine();
-  return static_cast<int>(engine.messages.pubsub.Publish(kind, channel->view(), message->view()));
+  return static_cast<int>(engine.messages.pubsub.Publish({kind, channel->view(), message->view()}));
 }
 int PublishMessage(RedisModuleCtx* ctx, RedisModuleString* channel,
                    RedisModuleString* message) noexcept {

@@ -113,6 +113,14 @@ class Admin : public ClusterAdmin {
   absl::Status DeleteDatabase(const slots::WholeDatabase& which, absl::Duration timeout) override {
     return DecideDatabase(ledger::DatabaseDeleted{which.slot, which.name}, timeout);
   }
+  absl::Status ChangeSpace(const slots::UserSpace& space, bool remove,
+                           absl::Duration timeout) override {
+    return DecideDatabase(ledger::SpaceChanged{space, remove}, timeout);
+  }
+  absl::StatusOr<bool> HasUser(const std::string& name) override {
+    return OnEngine<bool>(
+        [this, name](ClusterState&) { return env_.engine.access.users().Find(name) != nullptr; });
+  }
   absl::StatusOr<admin::DataSizes> SizesOf(const slots::NodeId& node) override;
   absl::StatusOr<admin::LibrariesState> Libraries() override;
   absl::StatusOr<std::string> LoadLibrary(const std::string& text, bool replace,

@@ -232,6 +232,8 @@ void ClusterNode::StartRelay() {
   relay_ = std::make_unique<PubSubRelay>(env_.engine.messages.pubsub, network, *all_nodes_);
   env_.engine.messages.pubsub.set_remote(relay_.get());
   family_.relay = relay_.get();
+  monitors_ = std::make_unique<MonitorRelay>(env_.engine.messages.monitors, network, *all_nodes_,
+                                             relay_->confirmations());
   driver_->SetPubSubHandlers(
       {.on_frame =
            [this](const slots::NodeId& from, slots::BootId boot, std::string_view payload) {
@@ -249,7 +251,7 @@ void ClusterNode::StartRelay() {
 
 void ClusterNode::OnFrame(const slots::NodeId& from, slots::BootId boot, std::string_view frame) {
   if (all_nodes_->OnFrame({from, boot}, frame)) return;
-  if (module_view_->OnFrame(from, frame)) return;
+  if (module_view_->OnFrame(from, frame) || monitors_->OnFrame(from, frame)) return;
   if (scripts_ != nullptr && scripts_->OnFrame(from, frame)) return;
   relay_->OnFrame(from, boot, frame, env_.engine.now_ms);
 }
@@ -312,6 +314,7 @@ void ClusterNode::TakePicture() {
   // A new primary acknowledges nothing before those who are gone are out of the in-sync set.
   synced_writes_->Tick();
   if (libraries_ != nullptr) libraries_->Follow();
+  if (scripts_ != nullptr) scripts_->FollowTenants();
   single_->OnPicture();
   all_nodes_->Look();
   LogOutages();
@@ -423,6 +426,7 @@ void ClusterNode::Tick() {
   synced_writes_->Tick();
   own_proposals_->Tick(/*has_loaded=*/role_->loaded());
   relay_->Tick(env_.engine.now_ms);
+  monitors_->Tick(members_->MonotonicMillis());
   all_nodes_->Look();
   if (libraries_ != nullptr) libraries_->Tick();
   if (scripts_ != nullptr) scripts_->Tick();

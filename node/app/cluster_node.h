@@ -37,6 +37,7 @@
 #include "node/cluster/all_nodes/exchange.h"
 #include "node/cluster/cluster_family.h"
 #include "node/cluster/outage_log.h"
+#include "node/cluster/pubsub/monitor_relay.h"
 #include "node/cluster/pubsub/peer_frames.h"
 #include "node/cluster/pubsub/relay.h"
 #include "node/cluster/single/single_address.h"
@@ -145,6 +146,7 @@ class ClusterNode : private RelayNetwork {
   std::unique_ptr<MemberNetwork> members_;
   std::unique_ptr<all_nodes::Exchange> all_nodes_;
   std::unique_ptr<PubSubRelay> relay_;
+  std::unique_ptr<MonitorRelay> monitors_;
   std::unique_ptr<ModuleCluster> module_view_;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
   MigrationBook book_;

@@ -153,7 +153,10 @@ admin::ClusterView ClusterObserver::Look() const {
   for (const ledger::InSyncSet& set : picture.decided->in_sync) {
     if (set.synced) view.synced_shards.push_back(set.shard);
   }
-  if (!remembered) view.databases = picture.decided->databases;
+  if (!remembered) {
+    view.databases = picture.decided->databases;
+    view.spaces = picture.decided->spaces;
+  }
   AddMoves(&view);
   AdoptLeadersReport(&view);
   return view;

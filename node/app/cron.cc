@@ -76,6 +76,7 @@ void Cron::Tick() {
   ArmDeadline();
   for (const auto& task : tasks_) task();
   engine_.parking.Release([&](const ParkingLot::Place& place) {
+    if (place.reason == ParkReason::kStart) return true;
     return place.reason == ParkReason::kPause &&
            engine_.pause.active(engine_.now_ms) == Pause::Kind::kNone;
   });

@@ -19,6 +19,8 @@ void ChangeDatabase(Engine& engine, ClusterState& state, ledger::DatabaseLimited
                     ControlLink::Done done);
 void ChangeDatabase(Engine& engine, ClusterState& state, ledger::DatabaseDeleted change,
                     ControlLink::Done done);
+void ChangeDatabase(Engine& engine, ClusterState& state, ledger::SpaceChanged change,
+                    ControlLink::Done done);
 
 }  // namespace slotmesh::node
 

@@ -8,7 +8,7 @@
 
 #include "node/app/version.h"
 #include "node/command/memory_limit.h"
-#include "node/command/request_checks.h"
+#include "node/command/too_few_copies.h"
 #include "node/stats/memory.h"
 #include "node/tls/certificates.h"
 #include "slots/strings.h"
@@ -75,7 +75,8 @@ std::vector<admin::WholeDatabaseMetrics> GatherWholeDatabases(const Engine& engi
                          .number = db.record()->name.number,
                          .keys = db.size(),
                          .bytes = db.bytes(),
-                         .max_bytes = db.limit().maxmemory});
+                         .max_bytes = db.limit().maxmemory,
+                         .evictable_keys = engine.memory_limit->EvictableKeys(db)});
   }
   return databases;
 }

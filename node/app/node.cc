@@ -16,6 +16,7 @@
 #include "node/app/http_access.h"
 #include "node/app/metrics_source.h"
 #include "node/app/node_parts.h"
+#include "node/command/every_node.h"
 #include "node/command/server_observer.h"
 #include "node/commands/client_line.h"
 #include "node/commands/command_family.h"
@@ -157,8 +158,14 @@ absl::Status Node::Parts::StartCluster() {
   ServePubSubToNodes(engine);
   ServeClientsToNodes(engine, clients);
   ServeServerToNodes(engine, server_family);
+  ServeAclToNodes(engine);
+  ServeCommandsToNodes(engine, dispatcher);
+  ServeSentinelToNodes(engine, server_family.identity);
   functions::ServeScriptsToNodes(functions);
-  cron.OnTick([this] { cluster->Tick(); });
+  cron.OnTick([this] {
+    cluster->Tick();
+    server_family.event_classes.Tick(engine);
+  });
   settings.set_on_tls_loaded([this] { cluster->ReloadCertificates(); });
   return absl::OkStatus();
 }

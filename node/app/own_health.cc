@@ -8,8 +8,8 @@
 
 #include "node/app/version.h"
 #include "node/command/memory_limit.h"
-#include "node/command/request_checks.h"
 #include "node/command/script_run.h"
+#include "node/command/too_few_copies.h"
 #include "node/tls/certificates.h"
 #include "slots/ledger/wire.h"
 

@@ -1,58 +1,47 @@
 // The scripts that this node shares with its cluster (functions/shared_scripts.h), on the channel
-// of published messages. Engine thread only; borrows its parts.
+// of published messages.
+//
+// Each tenant's cache is shared by itself. Its frames begin with the byte 12 and the tenant, since
+// protocol 4. Engine thread only; borrows its parts.
 #ifndef SLOTMESH_NODE_APP_SCRIPT_SHARING_H_
 #define SLOTMESH_NODE_APP_SCRIPT_SHARING_H_
 
 #include <functional>
+#include <map>
+#include <memory>
 #include <string>
 #include <string_view>
-#include <utility>
 
 #include "functions/functions.h"
-#include "functions/shared_scripts.h"
 #include "node/cluster/cluster_state.h"
-#include "node/command/command_context.h"
 #include "slots/ids.h"
 
 namespace slotmesh::node {
 
-class ScriptSharing : private functions::ScriptNetwork {
+class ScriptSharing {
  public:
   // False if the frame was not taken.
   using SendFrame = std::function<bool(const slots::NodeId& to, std::string frame)>;
 
-  ScriptSharing(functions::Functions& functions, ClusterState& state, SendFrame send)
-      : engine_(functions.host().engine),
-        state_(state),
-        send_(std::move(send)),
-        shared_(functions.scripts(), *this) {
-    functions.set_sharer(&shared_);
-  }
+  ScriptSharing(functions::Functions& functions, ClusterState& state, SendFrame send);
+  ~ScriptSharing();
   ScriptSharing(const ScriptSharing&) = delete;
   ScriptSharing& operator=(const ScriptSharing&) = delete;
 
+  // Call after each new picture.
+  void FollowTenants();
   // False if the frame is about something else, or its sender has left the cluster.
-  bool OnFrame(const slots::NodeId& from, std::string_view frame) {
-    return state_.map().FindNode(from) != nullptr && shared_.OnFrame(from, frame);
-  }
-  void OnLost(const slots::NodeId& peer) { shared_.OnLost(peer); }
-  void Tick() { shared_.Tick(engine_.now_ms); }
+  bool OnFrame(const slots::NodeId& from, std::string_view frame);
+  void OnLost(const slots::NodeId& peer);
+  void Tick();
 
  private:
-  bool SendScripts(const slots::NodeId& to, std::string frame) override {
-    return send_(to, std::move(frame));
-  }
-  void ForEachPeer(absl::FunctionRef<void(const slots::NodeId&)> visit) override {
-    for (const slots::NodeInfo& node : state_.map().data().nodes) {
-      if (node.id != state_.self_id() && state_.IsUp(node.id)) visit(node.id);
-    }
-  }
-  bool script_runs() const override { return engine_.script != nullptr; }
+  class Channel;
 
-  Engine& engine_;
+  functions::Functions& functions_;
   ClusterState& state_;
-  SendFrame send_;
-  functions::SharedScripts shared_;
+  const SendFrame send_;
+  std::map<std::string, std::unique_ptr<Channel>, std::less<>> channels_;  // By tenant.
 };
 
 }  // namespace slotmesh::node

@@ -343,7 +343,6 @@ constexpr CommandSpec kSubcommands[] = {
      .complexity = "O(N) where N is the size of the data",
      .arguments = "plan-id word+"},
 };
-static_assert(AllValid(kSubcommands));
 
 }  // namespace
 }  // namespace cluster_commands

@@ -213,6 +213,17 @@ cc_library(
 )
 
 cc_library(
+    name = "every_node",
+    srcs = ["every_node.cc"],
+    hdrs = ["every_node.h"],
+    deps = [
+        ":dispatcher",
+        ":reply_from_all",
+        "//slots:strings",
+    ],
+)
+
+cc_library(
     name = "bus_faults",
     hdrs = ["bus_faults.h"],
     deps = ["//slots:ids"],
@@ -305,6 +316,7 @@ cc_library(
         "server_observer.h",
         "shard_role.h",
         "single_port.h",
+        "too_few_copies.h",
     ],
     deps = [
         ":client",

@@ -56,6 +56,7 @@ void AccessControl::Change(AclUser& user, const AclUser& rules) {
     });
   }
   user.TakeRules(rules);
+  ++changes_;
 }
 
 void AccessControl::Abandon(const AclUser& user) {

@@ -108,6 +108,8 @@ class AccessControl {
   // These rules are the user's, whose subscribers may lose channels by it. For users that modules
   // keep for themselves, too.
   void Change(AclUser& user, const AclUser& rules);
+  // Grows with each Change().
+  uint64_t changes() const { return changes_; }
   // The user is no more: its clients are closed.
   void Abandon(const AclUser& user);
   // Users from lines of the configuration file, at start.
@@ -137,6 +139,7 @@ class AccessControl {
   DescribeClient describe_client_;
   SecretBytes secret_bytes_;
   Authenticator* authenticator_ = nullptr;
+  uint64_t changes_ = 0;
 };
 
 }  // namespace slotmesh::node

@@ -34,6 +34,13 @@ enum class Topic : uint8_t {
   kScriptKill = 12,
   kClientExists = 13,
   kInvalidate = 14,
+  // Since protocol 4. An older member gives the empty answer.
+  kCommand = 15,
+  kAclLog = 16,
+  kEventClasses = 17,
+  kMonitor = 18,
+  kDelivered = 19,
+  kSentinels = 20,
 };
 
 class AllNodes {

@@ -23,6 +23,15 @@ size_t TrackingBytes(const Client& client) {
 
 }  // namespace
 
+const OutputLimit& OutputLimitOf(const Engine& engine, const Client& client) {
+  // A link carries the replies of many clients, whose own node applies the configured limits.
+  static constexpr OutputLimit kNone;
+  if (client.tunnel != nullptr) return kNone;
+  const auto& limits = engine.config.client_output_buffer_limit;
+  if (client.is_replica) return limits[kOutputReplica];
+  return limits[client.subscriptions == nullptr ? kOutputNormal : kOutputPubsub];
+}
+
 size_t ClientMemory(const Client& client, size_t watched_keys) {
   return sizeof(Client) + client.query_buffer_bytes + client.query_buffer_free_bytes +
          client.output.memory_bytes() + client.argument_bytes + client.parked.memory_bytes() +

@@ -23,6 +23,9 @@ namespace slotmesh::node {
 // included. As of the last ClientHost::MeasureBuffers.
 size_t ClientMemory(const Client& client, size_t watched_keys);
 
+// The client's class of client-output-buffer-limit.
+const OutputLimit& OutputLimitOf(const Engine& engine, const Client& client);
+
 class ClientLimit {
  public:
   ClientLimit(Engine& engine, const ClientTable& clients) : engine_(engine), clients_(clients) {}

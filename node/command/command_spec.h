@@ -19,6 +19,7 @@
 
 namespace slotmesh::node {
 
+class Client;
 class CommandContext;
 struct Argument;
 
@@ -142,14 +143,20 @@ class RowList {
 
 // What this very request needs, where its words say more than the row's flags do (a script that
 // declares what it does). Gets the family's state and the row's flags.
-using RequestFlags = Flag (*)(void* family, Flag flags, Args args);
+using RequestFlags = Flag (*)(void* family, const Client& client, Flag flags, Args args);
 
-// Where a command runs when a client of the single port sends it. A subcommand with kByData
-// follows its container.
+// What a command means for a client of the single port, and so where it runs.
 enum class CommandPlace : uint8_t {
-  kByData,  // On the owner of the selected database if it uses data, else on the client's node.
-  kOwner,   // Always on the owner.
-  kHere,    // It concerns the connection, so it runs only on the client's node.
+  // kOwner for a row that uses data. Any other subcommand follows its container, and any other
+  // command does not compile.
+  kByData,
+  kOwner,  // It uses the selected database, so it runs on the owner. It may create the database.
+  // It concerns the node that owns the selected database, or the client's if there is no database.
+  kOwnersNode,
+  kEveryNode,  // It runs on the client's node. If it succeeds there, all other nodes repeat it.
+  kAllNodes,   // It runs on the client's node, and its handler involves the other nodes.
+  kAnyNode,    // Every node gives the same result.
+  kHere,       // It concerns the connection, so it runs only on the client's node.
   kNotOnSinglePort,
   kOnlyOnSinglePort,  // The command is unknown on the other ports.
 };
@@ -205,13 +212,30 @@ constexpr Acl ImpliedAcl(Flag flags) {
   return acl | (Has(flags, Flag::kFast) ? Acl::kFast : Acl::kSlow);
 }
 
-constexpr bool IsValid(const CommandSpec& row) {
+// A script or a module may use any key, whatever its row declares.
+constexpr bool UsesData(const CommandSpec& row) {
+  if (Has(row.flags, Flag::kShardPubSub)) return false;
+  return !row.keys.empty() || Has(row.flags, Flag::kWrite | Flag::kReadOnly | Flag::kModule) ||
+         row.request_flags != nullptr;
+}
+
+// `container` is the place of a subcommand's container. Returns kByData if nothing decides.
+constexpr CommandPlace DecidedPlace(const CommandSpec& row, CommandPlace container) {
+  if (row.place != CommandPlace::kByData) return row.place;
+  if (container == CommandPlace::kNotOnSinglePort) return container;
+  return UsesData(row) ? CommandPlace::kOwner : container;
+}
+
+constexpr bool IsValid(const CommandSpec& row, CommandPlace container = CommandPlace::kByData) {
   for (char c : row.name) {
     if (c >= 'A' && c <= 'Z') return false;
   }
   for (const CommandSpec& sub : row.subcommands) {
-    if (!IsValid(sub)) return false;
+    if (!IsValid(sub, row.place)) return false;
   }
+  const CommandPlace place = DecidedPlace(row, container);
+  if (place == CommandPlace::kByData) return false;
+  if (place == CommandPlace::kEveryNode && row.on_single_port == nullptr) return false;
   return !row.name.empty() && row.arity.value != 0 &&
          (row.handler != nullptr || !row.subcommands.empty()) &&
          !(Has(row.flags, Flag::kWrite) && Has(row.flags, Flag::kReadOnly)) && !row.since.empty() &&

@@ -50,8 +50,10 @@ constexpr Origin OriginOf(RequestOrigin origin) {
 }
 
 // A command has run: where replies wait until they are safe, it may have shown data.
+// A message is no data, and a cluster does not replicate it.
 void NoteIfSeen(const Engine& engine, Client& client, const Command& command) {
-  if (engine.role->in_cluster() && IsSynced(engine, client) && Has(command.flags(), kSeesData)) {
+  if (engine.role->in_cluster() && IsSynced(engine, client) && Has(command.flags(), kSeesData) &&
+      !Has(command.flags(), Flag::kPubSub)) {
     client.saw_data = true;
   }
 }

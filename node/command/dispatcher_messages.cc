@@ -29,9 +29,8 @@ void Dispatcher::TellMonitors(CommandContext& ctx, Args args) {
       ctx.origin() == RequestOrigin::kScript || ctx.origin() == RequestOrigin::kModule;
   const std::string path = client.unix_socket ? StrCat("unix:", engine_.config.unixsocket) : "";
   const std::string_view address = client.unix_socket ? path : client.address;
-  engine_.messages.monitors.Show(engine_.clock.WallMicros(),
-                                 {client.ShownDatabase(), script ? "lua" : address}, ctx.command(),
-                                 words);
+  engine_.messages.monitors.Show(engine_.clock.WallMicros(), {client, script ? "lua" : address},
+                                 ctx.command(), words);
 }
 
 void Dispatcher::RememberRead(CommandContext& ctx, Args args) {

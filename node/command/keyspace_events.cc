@@ -84,8 +84,9 @@ void KeyspaceEvents::Publish(std::string_view channel, std::string_view message,
                              const Receivers& receivers) {
   PubSub& pubsub = engine_.messages.pubsub;
   pubsub.Deliver(ChannelKind::kChannel, channel, message, receivers);
-  if (receivers.port == Receivers::Port::kSingle && pubsub.remote() != nullptr) {
-    pubsub.remote()->PublishEvent(receivers.space, channel, message);
+  if (receivers.port == Receivers::Port::kSingle && pubsub.remote() != nullptr &&
+      pubsub.remote()->PublishEvent(receivers.space, channel, message)) {
+    engine_.messages.pushes.NoteSentToNodes();
   }
 }
 

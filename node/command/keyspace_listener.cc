@@ -5,8 +5,17 @@
 
 #include "node/command/command_context.h"
 #include "node/command/server_observer.h"
+#include "node/command/single_port.h"
 
 namespace slotmesh::node {
+namespace {
+
+std::string_view TenantOfDatabase(const Engine& engine, int database) {
+  const bool whole = engine.single_port != nullptr && engine.keyspace.IsWhole(database);
+  return whole ? engine.single_port->TenantOf(database) : "";
+}
+
+}  // namespace
 
 void KeyspaceListener::OnRemoved(int database, const HashedKey& key, Removal why) {
   const bool expired = why == Removal::kExpired;
@@ -58,7 +67,9 @@ void KeyspaceListener::OnTouched(int database, const HashedKey& key) {
         engine_.running.client != nullptr && engine_.keyspace.expiry_mode() != ExpiryMode::kIgnore;
     if (own) NoteOwn(database, key);
   }
-  engine_.messages.tracking.OnTouched(key.bytes);
+  if (Tracking& tracking = engine_.messages.tracking; tracking.active()) [[unlikely]] {
+    tracking.OnTouched(key.bytes, TenantOfDatabase(engine_, database));
+  }
   TellWaitersAndWatchers(database, key);
 }
 
@@ -81,7 +92,9 @@ void KeyspaceListener::OnOverwritten(int database, const HashedKey& key, bool ty
 }
 
 void KeyspaceListener::OnTouchedByItself(int database, const HashedKey& key) {
-  engine_.messages.tracking.OnRemoved(key.bytes);
+  if (Tracking& tracking = engine_.messages.tracking; tracking.active()) [[unlikely]] {
+    tracking.OnRemoved(key.bytes, TenantOfDatabase(engine_, database));
+  }
   TellWaitersAndWatchers(database, key);
 }
 
@@ -104,7 +117,8 @@ void KeyspaceListener::OnAllTouched(int database, int slot) {
   const auto affected = [slot](int, std::string_view key) {
     return slot < 0 || slots::HashSlot(key) == slot;
   };
-  engine_.messages.tracking.OnManyTouched([&](std::string_view key) { return affected(0, key); });
+  engine_.messages.tracking.OnManyTouched([&](std::string_view key) { return affected(0, key); },
+                                          TenantOfDatabase(engine_, database));
   engine_.watches.TouchAll(database, affected);
   engine_.key_waiters.TouchAll(database, affected);
 }
@@ -126,7 +140,7 @@ WatchTable::Presence KeyspaceListener::PresenceOf(int database, std::string_view
 }
 
 void KeyspaceListener::OnFlush(int database) {
-  engine_.messages.tracking.OnAllTouched();
+  engine_.messages.tracking.OnAllTouched(TenantOfDatabase(engine_, database));
   engine_.key_waiters.TouchAll(database, [](int, std::string_view) { return true; });
   engine_.watches.Replace(database, [&](std::string_view key) -> WatchTable::Replacement {
     return {PresenceOf(database, key), WatchTable::Presence::kAbsent};
@@ -134,7 +148,7 @@ void KeyspaceListener::OnFlush(int database) {
 }
 
 void KeyspaceListener::OnSwap(int a, int b) {
-  engine_.messages.tracking.OnAllTouched();
+  engine_.messages.tracking.OnAllTouched(TenantOfDatabase(engine_, a));
   for (const int database : {a, b}) {
     engine_.key_waiters.TouchAll(database, [](int, std::string_view) { return true; });
   }

@@ -57,6 +57,11 @@ uint64_t MemoryLimit::EvictableKeys() const {
   return engine_.config.import_mode ? 0 : evictors_->EvictableKeys();
 }
 
+uint64_t MemoryLimit::EvictableKeys(const Database& database) const {
+  if (engine_.config.import_mode || database.limit().maxmemory == 0) return 0;
+  return evictors_->Of(database).Candidates();
+}
+
 uint64_t MemoryLimit::uncounted_bytes() const {
   uint64_t bytes = 0;
   for (const auto& part : uncounted_) bytes += part();

@@ -83,6 +83,8 @@ class MemoryLimit {
   MaxmemoryPolicy PolicyOf(int database) const;
   // The number of keys that the policies allow to evict, in all databases.
   uint64_t EvictableKeys() const;
+  // The keys that a whole database's own limit may evict. 0 without such a limit.
+  uint64_t EvictableKeys(const Database& database) const;
 
   uint64_t used_bytes() const { return gauge_.used_bytes(); }
   uint64_t uncounted_bytes() const;

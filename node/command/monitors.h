@@ -1,12 +1,17 @@
 // MONITOR: clients that are shown every command.
 //
+// A monitor on the single port sees the commands of that port's clients on all nodes, and a tenant
+// sees only its own. Any other monitor sees all that runs on its node.
+//
 // Engine thread only. Clients are borrowed: Forget() before one dies. Costs a branch a command
 // while there are none.
 #ifndef SLOTMESH_NODE_COMMAND_MONITORS_H_
 #define SLOTMESH_NODE_COMMAND_MONITORS_H_
 
 #include <cstdint>
+#include <functional>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "node/command/client.h"
@@ -22,19 +27,27 @@ class Monitors {
   // REQUIRES: the client is none yet.
   void Add(Client& client);
   void Forget(Client& client);
-  bool empty() const { return clients_.empty(); }
+  bool empty() const { return clients_.empty() && remote_ == nullptr; }
+  bool has_single_port_client() const;
+
+  // Sends a line to the nodes that have monitors on their single ports. Null while there are none.
+  using Remote = std::function<void(std::string_view tenant, std::string_view line)>;
+  void set_remote(Remote remote) { remote_ = std::move(remote); }
 
   // Who runs a command, as a line shows it.
   struct Source {
-    int database = 0;
+    const Client& client;
     std::string_view address;  // "ip:port", "unix:path", "lua".
   };
   // "+seconds.micros [db address] "word" "word" ..." to each.
   void Show(int64_t wall_micros, const Source& source, const Command& command, Args words);
+  // Shows a line that another node has sent.
+  void ShowRemote(std::string_view tenant, std::string_view line);
 
  private:
   Pushes& pushes_;
   std::vector<Client*> clients_;
+  Remote remote_;
 };
 
 }  // namespace slotmesh::node

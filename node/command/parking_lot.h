@@ -20,6 +20,7 @@ enum class ParkReason : uint8_t {
   kSavedValue = 2,  // It would change a big value that a snapshot has saved only in part.
   kHeldKey = 3,     // A key of it is on the way to another server (HeldKeys).
   kFrees = 4,       // It needs memory that is being freed in the background.
+  kStart = 5,       // The node has just started. Each tick of the cron retries the request.
 };
 
 class ParkingLot {

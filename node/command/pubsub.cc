@@ -136,15 +136,22 @@ void PubSub::CloseShardChannels(absl::FunctionRef<bool(std::string_view channel)
 }
 
 bool PubSub::IsAmong(Client& client, const Receivers& receivers) const {
-  switch (receivers.port) {
-    case Receivers::Port::kBoth:
-      return true;
-    case Receivers::Port::kOrdinary:
-      return !client.single_port;
-    case Receivers::Port::kSingle:
-      return client.single_port && receivers.space == (space_of_ ? space_of_(client) : "");
+  if (AreAll(receivers)) return true;
+  if (!client.single_port) return receivers.port != Receivers::Port::kSingle;
+  if (receivers.port == Receivers::Port::kOrdinary) return false;
+  if (resolve_) resolve_(client);
+  return receivers.port == Receivers::Port::kBoth ? !client.single.isolated
+                                                  : client.single.space == receivers.space;
+}
+
+void PubSub::DeliverToEach(std::string_view channel,
+                           absl::FunctionRef<std::string(const Client&)> message_for) {
+  const auto found = FindName(channels_, channel);
+  if (found == channels_.end()) return;
+  for (const auto& [id, client] : found->second) {
+    if (!client->single_port || !Pushes::Wants(*client)) continue;
+    Encoded({"message", channel, message_for(*client)}).Write(pushes_.Open(*client));
   }
-  return false;
 }
 
 int64_t PubSub::Deliver(ChannelKind kind, std::string_view channel, std::string_view message,
@@ -182,19 +189,24 @@ size_t PubSub::names(ChannelKind kind) const {
   return kind == ChannelKind::kPattern ? patterns_.size() : TableOf(kind).size();
 }
 
-size_t PubSub::CountOf(ChannelKind kind, std::string_view name) const {
+size_t PubSub::CountOf(ChannelKind kind, std::string_view name, const Receivers& among) const {
   const Channels& table = TableOf(kind);
   const auto found = FindName(table, name);
-  return found == table.end() ? 0 : found->second.size();
+  if (found == table.end()) return 0;
+  if (AreAll(among)) return found->second.size();
+  return static_cast<size_t>(std::ranges::count_if(
+      found->second, [&](const auto& subscriber) { return IsAmong(*subscriber.second, among); }));
 }
 
-std::vector<std::string_view> PubSub::Names(ChannelKind kind) const {
+std::vector<std::string_view> PubSub::Names(ChannelKind kind, const Receivers& among) const {
   std::vector<std::string_view> names;
-  if (kind == ChannelKind::kPattern) {
-    for (const auto& [name, subscribers] : patterns_) names.push_back(name);
-    return names;
-  }
-  for (const auto& [name, subscribers] : TableOf(kind)) names.push_back(name);
+  const auto is_among = [&](const auto& subscriber) { return IsAmong(*subscriber.second, among); };
+  const auto add_from = [&](const auto& table) {
+    for (const auto& [name, subscribers] : table) {
+      if (std::ranges::any_of(subscribers, is_among)) names.push_back(name);
+    }
+  };
+  kind == ChannelKind::kPattern ? add_from(patterns_) : add_from(TableOf(kind));
   std::sort(names.begin(), names.end());
   return names;
 }

@@ -33,27 +33,43 @@ enum class ChannelKind : uint8_t { kChannel = 0, kPattern = 1, kShard = 2 };
 struct Receivers {
   enum class Port : uint8_t { kBoth, kOrdinary, kSingle };
 
-  Port port = Port::kBoth;
+  // Those who get a message that this tenant publishes. The empty tenant stands for all others.
+  static Receivers Of(std::string_view tenant) {
+    return tenant.empty() ? Receivers() : Receivers{Port::kSingle, tenant};
+  }
+
+  Port port = Port::kBoth;  // kBoth leaves out the tenants.
   // With kSingle, the DatabaseName::user of the databases that the subscriber must see.
   std::string_view space;
+};
+
+// Borrows its texts.
+struct Publication {
+  ChannelKind kind = ChannelKind::kChannel;  // Not kPattern.
+  std::string_view channel;
+  std::string_view text;
+  std::string_view tenant;  // Of the publisher.
 };
 
 // The other nodes of a cluster: they have subscribers, too.
 class RemotePublisher {
  public:
   virtual ~RemotePublisher() = default;
-  // `kind` is kChannel or kShard.
-  virtual void Publish(ChannelKind kind, std::string_view channel, std::string_view message) = 0;
+  // Returns false if no other node was sent the message.
+  virtual bool Publish(const Publication& message) = 0;
   // The first subscriber of a name has come, or the last has gone.
   virtual void OnInterest(ChannelKind kind, std::string_view name, bool present) = 0;
 
   // Publishes for a client of the single port. Returns a ticket of AllNodes, whose answers each
   // hold one word: the number of receivers on that node.
-  virtual uint64_t PublishCounted(ChannelKind kind, std::string_view channel,
-                                  std::string_view message) = 0;
+  virtual uint64_t PublishCounted(const Publication& message) = 0;
   // Publishes a keyspace event of a whole database to the single-port subscribers that see `space`.
-  virtual void PublishEvent(std::string_view space, std::string_view channel,
+  // Returns false if no other node was sent the event.
+  virtual bool PublishEvent(std::string_view space, std::string_view channel,
                             std::string_view message) = 0;
+  // Returns a ticket of AllNodes that ends once the other nodes have delivered all that this node
+  // has sent them.
+  virtual uint64_t ConfirmDelivery() = 0;
   // Returns a ticket of AllNodes that ends once no node withholds messages from the present
   // subscribers of this node.
   virtual uint64_t AnnounceInterest() = 0;
@@ -68,11 +84,10 @@ class PubSub {
   // Borrowed; null for none.
   void set_remote(RemotePublisher* remote) { remote_ = remote; }
   RemotePublisher* remote() const { return remote_; }
-  // Sets the function that returns the space (see Receivers) of a single-port client. Without one,
-  // every client has the empty space.
-  void set_space_of(std::function<std::string_view(Client&)> space_of) {
-    space_of_ = std::move(space_of);
-  }
+  // Sets the function that brings the space of a single-port client up to date.
+  void set_resolve(std::function<void(Client&)> resolve) { resolve_ = std::move(resolve); }
+  // While this is false, Receivers::Port::kBoth needs no look at each subscriber.
+  void set_has_tenants(bool any) { has_tenants_ = any; }
   // Where messages of shard channels count for their slots. Borrowed; null for none.
   void set_slot_stats(SlotStats* stats) { slot_stats_ = stats; }
 
@@ -89,20 +104,30 @@ class PubSub {
   // often. `kind` is kChannel (patterns included) or kShard.
   int64_t Deliver(ChannelKind kind, std::string_view channel, std::string_view message,
                   const Receivers& receivers = {});
+  int64_t Deliver(const Publication& message) {
+    return Deliver(message.kind, message.channel, message.text, Receivers::Of(message.tenant));
+  }
+  // Gives each single-port subscriber of the channel a message of its own. Patterns get none.
+  void DeliverToEach(std::string_view channel,
+                     absl::FunctionRef<std::string(const Client&)> message_for);
   // To those here and on other nodes. How many here got it.
-  int64_t Publish(ChannelKind kind, std::string_view channel, std::string_view message) {
-    const int64_t receivers = Deliver(kind, channel, message);
-    if (remote_ != nullptr) remote_->Publish(kind, channel, message);
+  int64_t Publish(const Publication& message) {
+    const int64_t receivers = Deliver(message);
+    if (remote_ != nullptr && remote_->Publish(message)) pushes_.NoteSentToNodes();
     return receivers;
   }
 
   // Nobody has subscribed to a channel or pattern.
   bool quiet() const { return channels_.empty() && patterns_.empty(); }
   size_t names(ChannelKind kind) const;
+  // The patterns of all subscribers that are no tenants.
+  size_t CountPatterns() const {
+    return has_tenants_ ? Names(ChannelKind::kPattern).size() : patterns_.size();
+  }
   // Subscribers of one channel.
-  size_t CountOf(ChannelKind kind, std::string_view name) const;
+  size_t CountOf(ChannelKind kind, std::string_view name, const Receivers& among = {}) const;
   // In order.
-  std::vector<std::string_view> Names(ChannelKind kind) const;
+  std::vector<std::string_view> Names(ChannelKind kind, const Receivers& among = {}) const;
   size_t clients() const { return clients_; }
   // True if a client of the single port has subscribed to a shard channel.
   bool has_single_port_shard_subscribers() const { return single_port_shard_subscriptions_ > 0; }
@@ -121,6 +146,9 @@ class PubSub {
   bool Remove(Table& table, Client& client, ChannelKind kind, std::string_view name);
   void ForgetEmpty(Client& client);
   bool IsAmong(Client& client, const Receivers& receivers) const;
+  bool AreAll(const Receivers& receivers) const {
+    return receivers.port == Receivers::Port::kBoth && !has_tenants_;
+  }
   const Channels& TableOf(ChannelKind kind) const {
     return kind == ChannelKind::kShard ? shard_channels_ : channels_;
   }
@@ -133,7 +161,8 @@ class PubSub {
   Patterns patterns_;
   size_t clients_ = 0;
   size_t single_port_shard_subscriptions_ = 0;
-  std::function<std::string_view(Client&)> space_of_;
+  std::function<void(Client&)> resolve_;
+  bool has_tenants_ = false;
 };
 
 // The reply to one word of (P|S)(UN)SUBSCRIBE, and what the client hears when a channel is closed:

@@ -20,8 +20,9 @@ constexpr ChannelKind kKinds[] = {ChannelKind::kChannel, ChannelKind::kPattern,
 
 class Recorder : public RemotePublisher {
  public:
-  void Publish(ChannelKind, std::string_view channel, std::string_view) override {
-    published.emplace_back(channel);
+  bool Publish(const Publication& message) override {
+    published.emplace_back(message.channel);
+    return true;
   }
   void OnInterest(ChannelKind kind, std::string_view name, bool present) override {
     const auto entry = std::make_pair(kind, std::string(name));
@@ -31,8 +32,9 @@ class Recorder : public RemotePublisher {
       EXPECT_EQ(interest.erase(entry), 1u) << name;
     }
   }
-  uint64_t PublishCounted(ChannelKind, std::string_view, std::string_view) override { return 0; }
-  void PublishEvent(std::string_view, std::string_view, std::string_view) override {}
+  uint64_t PublishCounted(const Publication&) override { return 0; }
+  bool PublishEvent(std::string_view, std::string_view, std::string_view) override { return false; }
+  uint64_t ConfirmDelivery() override { return 0; }
   uint64_t AnnounceInterest() override { return 0; }
 
   std::vector<std::string> published;
@@ -58,10 +60,10 @@ TEST_F(PubSubTest, AMessageGoesToChannelsAndMatchingPatternsInTheFormOfEachProto
   b_.reply().set_protocol(Protocol::kResp3);
   pubsub_.Subscribe(a_, ChannelKind::kChannel, "news");
   pubsub_.Subscribe(b_, ChannelKind::kPattern, "n*");
-  EXPECT_EQ(pubsub_.Publish(ChannelKind::kChannel, "news", "hi"), 2);
+  EXPECT_EQ(pubsub_.Publish({ChannelKind::kChannel, "news", "hi"}), 2);
   EXPECT_EQ(Take(a_), "*3\r\n$7\r\nmessage\r\n$4\r\nnews\r\n$2\r\nhi\r\n");
   EXPECT_EQ(Take(b_), ">4\r\n$8\r\npmessage\r\n$2\r\nn*\r\n$4\r\nnews\r\n$2\r\nhi\r\n");
-  EXPECT_EQ(pubsub_.Publish(ChannelKind::kShard, "news", "hi"), 0);
+  EXPECT_EQ(pubsub_.Publish({ChannelKind::kShard, "news", "hi"}), 0);
   messages_.Forget(a_);
   messages_.Forget(b_);
   EXPECT_TRUE(pubsub_.quiet());
@@ -71,7 +73,7 @@ TEST_F(PubSubTest, OnesOwnMessageFollowsTheReply) {
   pubsub_.Subscribe(a_, ChannelKind::kChannel, "c");
   ASSERT_TRUE(messages_.pushes.Begin(a_));
   EXPECT_FALSE(messages_.pushes.Begin(b_));
-  EXPECT_EQ(pubsub_.Publish(ChannelKind::kChannel, "c", "m"), 1);
+  EXPECT_EQ(pubsub_.Publish({ChannelKind::kChannel, "c", "m"}), 1);
   a_.reply().Integer(1);
   messages_.pushes.End();
   EXPECT_EQ(Take(a_), ":1\r\n*3\r\n$7\r\nmessage\r\n$1\r\nc\r\n$1\r\nm\r\n");
@@ -81,7 +83,7 @@ TEST_F(PubSubTest, OnesOwnMessageFollowsTheReply) {
 TEST_F(PubSubTest, WhoIsBeingClosedGetsNothingMore) {
   pubsub_.Subscribe(a_, ChannelKind::kChannel, "c");
   a_.close_after_reply = true;
-  pubsub_.Publish(ChannelKind::kChannel, "c", "m");
+  pubsub_.Publish({ChannelKind::kChannel, "c", "m"});
   EXPECT_EQ(Take(a_), "");
   messages_.Forget(a_);
 }
@@ -90,7 +92,7 @@ TEST_F(PubSubTest, LargeMessagesAreSharedAndNotCopied) {
   const std::string large(100'000, 'x');
   pubsub_.Subscribe(a_, ChannelKind::kChannel, "c");
   pubsub_.Subscribe(b_, ChannelKind::kChannel, "c");
-  pubsub_.Publish(ChannelKind::kChannel, "c", large);
+  pubsub_.Publish({ChannelKind::kChannel, "c", large});
   EXPECT_GT(a_.output.part_count(), 1u);
   EXPECT_EQ(Take(a_), Take(b_));
   messages_.Forget(a_);
@@ -126,7 +128,7 @@ TEST_F(PubSubTest, ASubscriberOnTheSinglePortKeepsTheChannelOfALostSlot) {
 TEST_F(PubSubTest, ReceiversSelectByPortAndSpace) {
   using Port = Receivers::Port;
   b_.single_port = true;
-  pubsub_.set_space_of([](Client&) { return "app"; });
+  pubsub_.set_resolve([](Client& client) { client.single.space = "app"; });
   for (Client* client : {&a_, &b_}) pubsub_.Subscribe(*client, ChannelKind::kPattern, "*");
   EXPECT_EQ(pubsub_.Deliver(ChannelKind::kChannel, "c", "x", {Port::kSingle, ""}), 0);
   EXPECT_EQ(pubsub_.Deliver(ChannelKind::kChannel, "c", "x", {Port::kSingle, "app"}), 1);
@@ -136,6 +138,24 @@ TEST_F(PubSubTest, ReceiversSelectByPortAndSpace) {
   EXPECT_NE(Take(a_), "");
   EXPECT_EQ(Take(b_), "");
   EXPECT_EQ(pubsub_.Deliver(ChannelKind::kChannel, "c", "x"), 2);
+}
+
+TEST_F(PubSubTest, ATenantAndTheOthersNeitherHearNorCountEachOther) {
+  b_.single_port = true;
+  b_.single = {.space = "app", .isolated = true};
+  pubsub_.set_has_tenants(true);
+  for (Client* client : {&a_, &b_}) pubsub_.Subscribe(*client, ChannelKind::kChannel, "c");
+  pubsub_.Subscribe(b_, ChannelKind::kChannel, "own");
+  EXPECT_EQ(pubsub_.Publish({.channel = "c", .text = "x"}), 1);
+  EXPECT_NE(Take(a_), "");
+  EXPECT_EQ(Take(b_), "");
+  EXPECT_EQ(pubsub_.Publish({.channel = "c", .text = "x", .tenant = "app"}), 1);
+  EXPECT_EQ(Take(a_), "");
+  EXPECT_NE(Take(b_), "");
+  EXPECT_EQ(pubsub_.Publish({.channel = "c", .text = "x", .tenant = "other"}), 0);
+  EXPECT_EQ(pubsub_.CountOf(ChannelKind::kChannel, "c"), 1u);
+  EXPECT_EQ(pubsub_.Names(ChannelKind::kChannel).size(), 1u);
+  EXPECT_EQ(pubsub_.Names(ChannelKind::kChannel, Receivers::Of("app")).size(), 2u);
 }
 
 TEST(PubSubModelTest, RandomSubscriptionsAgreeWithAModel) {

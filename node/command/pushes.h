@@ -37,6 +37,11 @@ class Pushes {
   // Whose command runs (of nested ones the outermost); null if none does.
   Client* running() const { return running_; }
 
+  // The running command has sent a message to another node.
+  void NoteSentToNodes() {
+    if (running_ != nullptr) running_->single.sent_messages = true;
+  }
+
   // Where to write one message to the client. Valid until the next call.
   Reply& Open(Client& client) {
     if (&client == running_) {

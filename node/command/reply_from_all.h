@@ -52,6 +52,18 @@ inline void ReplyOkWhenAnswered(CommandContext& ctx, AllNodes::Ticket ticket) {
                     [](Client& client, const AllNodes::Answers&) { client.reply().Ok(); });
 }
 
+// For a handler that has already written its reply, from position `begin` of the output on. The
+// reply, and any message behind it, stays in the client's buffer until the nodes have answered.
+template <typename Then>
+void HoldReplyUntilAnswered(CommandContext& ctx, uint64_t begin, AllNodes::Ticket ticket,
+                            Then then) {
+  ReplyWhenAnswered(ctx, ticket, std::move(then));
+  if (ctx.client().blocked != 0) ctx.client().withheld_from = begin;
+}
+inline void HoldReplyUntilAnswered(CommandContext& ctx, uint64_t begin, AllNodes::Ticket ticket) {
+  HoldReplyUntilAnswered(ctx, begin, ticket, [](Client&, const AllNodes::Answers&) {});
+}
+
 // Adds up word `index` of all answers. A word that is missing or no count adds nothing.
 inline int64_t SumOfAnswers(const AllNodes::Answers& answers, size_t index = 0) {
   int64_t sum = 0;

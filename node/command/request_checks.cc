@@ -13,6 +13,7 @@
 #include "node/command/script_errors.h"
 #include "node/command/script_run.h"
 #include "node/command/single_port.h"
+#include "node/command/too_few_copies.h"
 #include "node/resp/errors.h"
 #include "slots/hash_slot.h"
 #include "slots/strings.h"
@@ -208,7 +209,8 @@ Verdict OfferedOnThisPort(Request& r) {
     return Refused(Code::kNotInThisState, errors::kClusterDisabled);
   }
   return Refused(Code::kNotInThisState,
-                 StrCat("ERR '", r.command->full_name(), "' is not available on the single port"));
+                 StrCat("ERR '", r.command->full_name(),
+                        "' is not available on the single port; use the node's ordinary port"));
 }
 
 // Never refuses. The checks and the handler need the index of the selected database.
@@ -350,7 +352,7 @@ Verdict DataIsLoaded(Request& r) {
 }
 
 Verdict NotPaused(Request& r) {
-  if (!r.engine.pause.Holds(r.flags(), r.engine.now_ms)) return kPass;
+  if (!r.engine.pause.Holds(r.flags(), r.engine.now_ms) || r.client.is_replica) return kPass;
   return Wait(ParkReason::kPause);
 }
 
@@ -363,10 +365,18 @@ Verdict ClientsNotPaused(Request& r) {
   return Wait(ParkReason::kPause);
 }
 
-// The cron retries such a request at each tick, as it does after a pause.
-Verdict MessagesReachPeers(Request& r) {
-  if (!AnyHas(r, Flag::kPubSub) || r.engine.single_port->HasMetPeers()) return kPass;
-  return Wait(ParkReason::kPause);
+// Messages and changes for all nodes would be lost before a started node has reached the others.
+// Until it knows the tenants, a tenant's channels and scripts would mix with the shared ones.
+Verdict NodeHasJoined(Request& r) {
+  SinglePort& port = *r.engine.single_port;
+  const bool reaches = port.HasMetPeers();
+  const bool knows_tenants = port.KnowsTenants();
+  if (reaches && knows_tenants) return kPass;
+  const auto waits = [&](const Command& command, Args) {
+    if (Has(command.acl(), Acl::kPubSub | Acl::kScripting)) return true;
+    return !reaches && PlaceOf(command) == CommandPlace::kEveryNode;
+  };
+  return AnyCommand(r, waits) ? Wait(ParkReason::kStart) : kPass;
 }
 
 Verdict NoKeyIsHeld(Request& r) {
@@ -441,11 +451,16 @@ bool ObeysRouting(const Request& r) { return r.call->obeys_routing; }
     return verdict;
   }
   if (request.is_queued()) return kPass;
-  if (!IsForOwner(request.client, *request.command)) {
-    return InOrder<NoScriptIsBusy,
-                   If<IsAdministrative, DataIsLoaded>,
-                   NotPaused,
-                   MessagesReachPeers>(request);
+  const CommandPlace place = PlaceOfRequest(request.client, *request.command);
+  if (place != CommandPlace::kOwner) {
+    if (Verdict verdict = InOrder<NoScriptIsBusy,
+                                  If<IsAdministrative, DataIsLoaded>,
+                                  NotPaused>(request)) {
+      return verdict;
+    }
+    // A node that runs a busy script neither relays nor waits.
+    if (request.engine.script != nullptr) return kPass;
+    return place == CommandPlace::kOwnersNode ? OwnerIsHere(request) : NodeHasJoined(request);
   }
   return InOrder<ClientsNotPaused,
                  OwnerIsHere,
@@ -545,7 +560,8 @@ bool MayRelayToo(Request& r) {
     return false;
   }
   const AclUser* user = r.client.user.get();
-  return IsForOwner(r.client, *r.command) && !ClientsNotPaused(r).has_value() &&
+  return PlaceOfRequest(r.client, *r.command) == CommandPlace::kOwner &&
+         !ClientsNotPaused(r).has_value() &&
          (user == nullptr ||
           AccessControl::Check(r.client, *r.command, r.args, r.origin).allowed());
 }
@@ -578,16 +594,6 @@ slots::KeySlots SlotsOf(const Request& request) {
 bool NeedsLogin(const Engine& engine, const Client& client, const Command* command) {
   return !client.authenticated && (command == nullptr || !Has(command->flags(), Flag::kNoAuth)) &&
          engine.access.default_needs_login();
-}
-
-bool TooFewReplicas(const Engine& engine) {
-  const Config& config = engine.config;
-  return config.min_replicas_to_write > 0 && config.min_replicas_max_lag > 0 &&
-         engine.replication.good_replicas < config.min_replicas_to_write;
-}
-
-bool TooFewInSync(const Engine& engine, const Client& client) {
-  return IsSynced(engine, client) && !engine.role->EnoughInSync();
 }
 
 }  // namespace slotmesh::node

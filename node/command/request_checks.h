@@ -20,7 +20,7 @@ struct ModuleCall;
 inline Flag FlagsOf(const Client& client, const Command& command, Args args) {
   const CommandSpec& row = command.spec();
   if (row.request_flags != nullptr) [[unlikely]] {
-    return row.request_flags(command.family(), row.flags, args);
+    return row.request_flags(command.family(), client, row.flags, args);
   }
   return Has(row.flags, Flag::kRunsTransaction) ? row.flags | client.transaction.flags : row.flags;
 }
@@ -66,10 +66,6 @@ Verdict CheckWaitingRequest(Request& request);
 slots::KeySlots SlotsOf(const Request& request);
 // True if the client must authenticate before it may run `command`, which is null if unknown.
 bool NeedsLogin(const Engine& engine, const Client& client, const Command* command);
-// True if fewer good replicas are connected than min-replicas-to-write requires.
-bool TooFewReplicas(const Engine& engine);
-// True if the client writes in synced mode and fewer than min-in-sync copies are in sync.
-bool TooFewInSync(const Engine& engine, const Client& client);
 
 }  // namespace slotmesh::node
 

@@ -5,47 +5,48 @@
 namespace slotmesh::node {
 namespace {
 
-CommandPlace DeclaredPlace(const Command& command) {
-  const CommandPlace own = command.spec().place;
-  if (own != CommandPlace::kByData || command.parent() == nullptr) return own;
-  return command.parent()->spec().place;
+CommandPlace PlaceOfContainer(const Command& command) {
+  return command.parent() == nullptr ? CommandPlace::kByData : command.parent()->spec().place;
 }
 
-// A script or a module may use any key, whatever its row declares.
-bool UsesData(const Command& command) {
-  const Flag flags = command.flags();
-  if (Has(flags, Flag::kShardPubSub)) return false;
-  return command.has_keys() || Has(flags, Flag::kWrite | Flag::kReadOnly | Flag::kModule) ||
-         command.spec().request_flags != nullptr;
+template <typename Test>
+bool AnyQueued(const Client& client, Test test) {
+  const std::vector<QueuedCommand>& queued = client.transaction.queued;
+  return std::any_of(queued.begin(), queued.end(),
+                     [&test](const QueuedCommand& one) { return test(*one.command); });
+}
+
+CommandPlace PlaceOfTransaction(const Client& client) {
+  if (!client.transaction.active || client.transaction.poisoned) return CommandPlace::kAnyNode;
+  const auto uses_data = [](const Command& command) {
+    return PlaceOf(command) == CommandPlace::kOwner || command.spec().databases.selects;
+  };
+  if (client.single.watches_at_owner || client.watching || AnyQueued(client, uses_data)) {
+    return CommandPlace::kOwner;
+  }
+  const auto concerns_owner = [](const Command& command) {
+    return PlaceOf(command) == CommandPlace::kOwnersNode;
+  };
+  const bool leaves = AnyQueued(client, concerns_owner) && !AnyQueued(client, ConcernsConnection);
+  return leaves ? CommandPlace::kOwnersNode : CommandPlace::kAnyNode;
 }
 
 }  // namespace
 
 CommandPlace PlaceOf(const Command& command) {
-  const CommandPlace declared = DeclaredPlace(command);
-  if (declared == CommandPlace::kOnlyOnSinglePort) return CommandPlace::kHere;
-  if (declared != CommandPlace::kByData) return declared;
-  return UsesData(command) ? CommandPlace::kOwner : CommandPlace::kHere;
+  return DecidedPlace(command.spec(), PlaceOfContainer(command));
 }
 
 bool ConcernsConnection(const Command& command) {
   const bool subscribes =
       Has(command.flags(), Flag::kPubSub) && Has(command.flags(), Flag::kWhileSubscribed);
-  return subscribes || DeclaredPlace(command) == CommandPlace::kHere;
+  return subscribes || command.spec().place == CommandPlace::kHere ||
+         PlaceOfContainer(command) == CommandPlace::kHere;
 }
 
-bool IsForOwner(const Client& client, const Command& command) {
-  if (!Has(command.flags(), Flag::kRunsTransaction)) {
-    return PlaceOf(command) == CommandPlace::kOwner;
-  }
-  const Transaction& transaction = client.transaction;
-  if (!transaction.active || transaction.poisoned) return false;
-  return client.single.watches_at_owner || client.watching ||
-         std::any_of(transaction.queued.begin(), transaction.queued.end(),
-                     [](const QueuedCommand& queued) {
-                       return PlaceOf(*queued.command) == CommandPlace::kOwner ||
-                              queued.command->spec().databases.selects;
-                     });
+CommandPlace PlaceOfRequest(const Client& client, const Command& command) {
+  return Has(command.flags(), Flag::kRunsTransaction) ? PlaceOfTransaction(client)
+                                                      : PlaceOf(command);
 }
 
 }  // namespace slotmesh::node

@@ -7,16 +7,15 @@
 
 namespace slotmesh::node {
 
-// Never returns kByData or kOnlyOnSinglePort: those become kOwner or kHere.
 CommandPlace PlaceOf(const Command& command);
 
 // True if the command reads or changes its connection. It cannot share a transaction with commands
 // for the owner, because the owner has only a stand-in for the connection.
 bool ConcernsConnection(const Command& command);
 
-// True if the request must run on the owner of the selected database. EXEC must if one of its
-// commands must, or selects a database, or if the owner has the client's watched keys.
-bool IsForOwner(const Client& client, const Command& command);
+// The place of one request. That of EXEC follows from its commands. It is kOwner also if one of
+// them selects a database, or if the client watches keys.
+CommandPlace PlaceOfRequest(const Client& client, const Command& command);
 
 }  // namespace slotmesh::node
 

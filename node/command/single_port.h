@@ -6,6 +6,7 @@
 #define SLOTMESH_NODE_COMMAND_SINGLE_PORT_H_
 
 #include <cstdint>
+#include <string_view>
 #include <vector>
 
 #include "absl/status/statusor.h"
@@ -28,10 +29,18 @@ class SinglePort {
   virtual absl::StatusOr<int> FindHere(const Client& client, int number) = 0;
   // The same for all databases that the client sees.
   virtual absl::StatusOr<std::vector<int>> FindAllHere(const Client& client) = 0;
+  // True if this node is the primary of the shard that owns the whole database with this index.
+  virtual bool Owns(int index) const = 0;
+  // True if, beyond that, the node has all keys of the database and no other node may change them.
+  virtual bool HasCurrentKeys(int index) const = 0;
+  // The tenant whose database has this index. Empty if it belongs to none.
+  virtual std::string_view TenantOf(int index) const = 0;
 
   // False from the node's start until it has reached the other members, for a few seconds at most.
   // Until then, messages between the nodes would be lost.
   virtual bool HasMetPeers() = 0;
+  // False while a restarted node cannot tell whether a user is a tenant.
+  virtual bool KnowsTenants() const = 0;
 
   // Decides whether a request that uses a database runs on this node now. RefusalCode::kRelay
   // means that it does not. REQUIRES: the client is resolved.
@@ -45,6 +54,11 @@ class SinglePort {
   virtual bool Unblock(Client& client, bool with_error) = 0;
   // Called after each local request of a client with CLIENT TRACKING.
   virtual void FollowTracking(Client& client) = 0;
+  // Answers SYNC with an RDB file of the client's databases, and then closes the client.
+  // REQUIRES: the client may block, and gets no pushes.
+  virtual void SendFile(Client& client) = 0;
+  // A Sentinel client has asked for this service, so it may expect events under that name.
+  virtual void NoteService(std::string_view name) = 0;
   // The client is going away.
   virtual void Forget(Client& client) = 0;
 

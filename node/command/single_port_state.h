@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 
 namespace slotmesh::node {
 
@@ -17,6 +18,17 @@ struct SinglePortState {
     kAnswered,  // All replies are in the output, and the client has yet to resume.
   };
 
+  // What SYNC is to send, as the client has declared it with REPLCONF.
+  enum class File : uint8_t { kNone, kAll, kLibraries };
+
+  // The user's name if it is isolated, and otherwise empty.
+  std::string_view tenant() const { return isolated ? std::string_view(space) : ""; }
+  // Gives a script's or module's inner client the databases of its caller.
+  void FollowCaller(const SinglePortState& caller) {
+    number = caller.number;
+    if (space != caller.space) space = caller.space;
+    isolated = caller.isolated;
+  }
   bool relayed() const { return relay != Relay::kNone && relay != Relay::kAnswered; }
   // Makes the next request look up Client::database again.
   void Select(int selected) {
@@ -26,13 +38,19 @@ struct SinglePortState {
 
   int number = 0;     // The selected database, as the client names it.
   std::string space;  // The user whose own databases the client sees. Empty for the shared ones.
-  // Client::database and `space` are valid for this version of the catalog. 0 matches none.
+  bool isolated = false;  // See slots::UserSpace.
+  // Client::database, `space` and `isolated` are valid for this version of the catalog. 0 matches
+  // none.
   uint64_t resolved_version = 0;
   Relay relay = Relay::kNone;
   bool watches_at_owner = false;  // The client has relayed a WATCH that is still in force.
+  // The client's requests have sent messages to other nodes, and nobody has confirmed them yet.
+  bool sent_messages = false;
+  File file = File::kNone;
 
   // The client runs requests on the owner for a client of another node. See stand_in.h.
   bool stands_in = false;
+  bool for_own_node = false;  // For a stand-in: its client is connected to this very node.
   // For a stand-in: a write waits for missing in-sync replicas instead of failing.
   bool patient = true;
   // For a stand-in: FLUSHALL covers only the selected database, because the relay sends it to each.

@@ -166,23 +166,27 @@ void Tracking::Remember(Client& client, absl::Span<const std::string_view> keys)
   }
 }
 
-void Tracking::Invalidate(std::string_view key, const Client* by) {
-  if (!prefixes_.empty()) Note(key, by);
-  const auto found = keys_.find(ToAbsl(key));
-  if (found != keys_.end()) TellReaders(found, by);
+void Tracking::Invalidate(const Change& change) {
+  if (!prefixes_.empty()) Note(change);
+  const auto found = keys_.find(ToAbsl(change.key));
+  if (found != keys_.end()) TellReaders(found, &change);
 }
 
-void Tracking::TellReaders(Keys::iterator key, const Client* by) {
+void Tracking::TellReaders(Keys::iterator key, const Change* change) {
   const std::string_view name = key->first;
   const absl::Span<const std::string_view> names(&name, 1);
-  const Readers& readers = key->second;
-  for (const uint64_t id : readers.ids) {
-    const auto client = clients_.find(id);
-    if (client == clients_.end() || client->second->tracking->broadcast) continue;
-    if (client->second == by && by->tracking->no_loop) continue;
-    Send(*client->second, &names);
-  }
-  items_ -= readers.ids.size();
+  Readers& readers = key->second;
+  items_ -= std::erase_if(readers.ids, [&](uint64_t id) {
+    const auto found = clients_.find(id);
+    if (found == clients_.end() || found->second->tracking->broadcast) return true;
+    Client& client = *found->second;
+    if (change != nullptr && client.single.tenant() != change->tenant) return false;
+    if (change == nullptr || change->by != &client || !client.tracking->no_loop) {
+      Send(client, &names);
+    }
+    return true;
+  });
+  if (!readers.ids.empty()) return;
   order_[readers.place] = order_.back();
   order_[readers.place]->second.place = readers.place;
   order_.pop_back();
@@ -191,7 +195,8 @@ void Tracking::TellReaders(Keys::iterator key, const Client* by) {
 
 // Visits the prefixes that the key begins with, the longest first: from one to the next it leaves
 // out all that differ from the key within what they share with it.
-void Tracking::Note(std::string_view key, const Client* by) {
+void Tracking::Note(const Change& change) {
+  const std::string_view key = change.key;
   std::string_view rest = key;
   while (true) {
     const auto behind = prefixes_.upper_bound(rest);
@@ -202,7 +207,7 @@ void Tracking::Note(std::string_view key, const Client* by) {
         std::mismatch(prefix.begin(), prefix.end(), rest.begin(), rest.end()).first -
         prefix.begin());
     if (common == prefix.size()) {
-      NoteUnder(state, key, by);
+      NoteUnder(state, change);
       if (prefix.empty()) return;
       rest = key.substr(0, common - 1);
     } else {
@@ -211,11 +216,12 @@ void Tracking::Note(std::string_view key, const Client* by) {
   }
 }
 
-void Tracking::NoteUnder(Prefix& prefix, std::string_view key, const Client* by) {
-  const uint64_t id = by == nullptr ? 0 : by->id();
-  const auto found = prefix.changed.find(key);
-  if (found == prefix.changed.end()) {
-    prefix.changed.emplace(key, id);
+void Tracking::NoteUnder(Prefix& prefix, const Change& change) {
+  const uint64_t id = change.by == nullptr ? 0 : change.by->id();
+  Changed& changed = prefix.changed[std::string(change.tenant)];
+  const auto found = changed.find(change.key);
+  if (found == changed.end()) {
+    changed.emplace(change.key, id);
   } else if (found->second != id) {
     found->second = 0;  // Not one client's own change alone.
   }
@@ -226,50 +232,62 @@ void Tracking::Wake() {
   if (wake_) wake_();
 }
 
-void Tracking::OnManyTouched(absl::FunctionRef<bool(std::string_view key)> affected) {
+void Tracking::OnManyTouched(absl::FunctionRef<bool(std::string_view key)> affected,
+                             std::string_view tenant) {
   if (!active()) return;
   for (auto at = keys_.begin(); at != keys_.end();) {
     const auto key = at++;
-    if (affected(key->first)) TellReaders(key, nullptr);
+    const Change change{tenant, key->first, nullptr};
+    if (affected(change.key)) TellReaders(key, &change);
   }
   // Which keys there were nobody knows any more.
   for (const auto& [id, client] : clients_) {
-    if (client->tracking->broadcast) Send(*client, nullptr);
+    if (client->tracking->broadcast && client->single.tenant() == tenant) Send(*client, nullptr);
   }
 }
 
-void Tracking::OnAllTouched() {
-  if (!active() || std::exchange(flush_waits_, true)) return;
-  Wake();
+void Tracking::OnAllTouched(std::string_view tenant) {
+  if (active() && flushed_.emplace(tenant).second) Wake();
 }
 
+// The keys stay while a client that was not told may have read one of them.
 void Tracking::SendFlush() {
-  flush_waits_ = false;
-  for (const auto& [id, client] : clients_) Send(*client, nullptr);
-  ForgetKeys();
+  const auto flushed = std::exchange(flushed_, {});
+  bool told_all = true;
+  for (const auto& [id, client] : clients_) {
+    if (flushed.contains(client->single.tenant())) {
+      Send(*client, nullptr);
+    } else {
+      told_all = false;
+    }
+  }
+  if (told_all) ForgetKeys();
 }
 
 void Tracking::SendWaiting() {
-  if (flush_waits_) SendFlush();
+  if (flush_waits()) SendFlush();
   if (!std::exchange(broadcast_waits_, false)) return;
+  for (auto& [prefix, state] : prefixes_) {
+    for (const auto& [tenant, changed] : state.changed) Broadcast(state, tenant, changed);
+    state.changed.clear();
+  }
+}
+
+void Tracking::Broadcast(const Prefix& prefix, std::string_view tenant, const Changed& changed) {
   std::vector<std::string_view> all;
   std::vector<std::string_view> of_others;
-  for (auto& [prefix, state] : prefixes_) {
-    if (state.changed.empty()) continue;
-    all.clear();
-    for (const auto& [key, by] : state.changed) all.push_back(key);
-    for (const auto& [id, client] : state.clients) {
-      absl::Span<const std::string_view> keys = all;
-      if (client->tracking->no_loop) {
-        of_others.clear();
-        for (const auto& [key, by] : state.changed) {
-          if (by != id) of_others.push_back(key);
-        }
-        keys = of_others;
+  for (const auto& [key, by] : changed) all.push_back(key);
+  for (const auto& [id, client] : prefix.clients) {
+    if (client->single.tenant() != tenant) continue;
+    absl::Span<const std::string_view> keys = all;
+    if (client->tracking->no_loop) {
+      of_others.clear();
+      for (const auto& [key, by] : changed) {
+        if (by != id) of_others.push_back(key);
       }
-      if (!keys.empty()) Send(*client, &keys);
+      keys = of_others;
     }
-    state.changed.clear();
+    if (!keys.empty()) Send(*client, &keys);
   }
 }
 

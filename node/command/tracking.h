@@ -4,10 +4,11 @@
 // A client that tracks by reading is remembered for each key that its read-only commands name, and
 // told once when the key changes. One that tracks by broadcast is told of every change of a key
 // with one of its prefixes; those messages are gathered and sent by SendWaiting(), once a loop
-// turn. Keys count by name, whatever their database. Engine thread only; borrows clients: Forget()
-// before one dies. Bounds: the table of read keys holds Limit()'s argument many, any more are given
-// up at random, which their readers are told. Cost with nobody tracking: a branch; of a change, a
-// few look-ups however many prefixes there are.
+// turn. Keys count by name, whatever their database. A change names the tenant of its database, and
+// reaches only that tenant's clients; the empty name stands for all other users. Engine thread
+// only; borrows clients: Forget() before one dies. Bounds: the table of read keys holds Limit()'s
+// argument many, any more are given up at random, which their readers are told. Cost with nobody
+// tracking: a branch; of a change, a few look-ups however many prefixes there are.
 #ifndef SLOTMESH_NODE_COMMAND_TRACKING_H_
 #define SLOTMESH_NODE_COMMAND_TRACKING_H_
 
@@ -16,6 +17,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -74,19 +76,18 @@ class Tracking {
   // The client has read these keys.
   void Remember(Client& client, absl::Span<const std::string_view> keys);
   // The key was changed, created or removed by the running client's command.
-  void OnTouched(std::string_view key) {
-    if (active()) [[unlikely]]
-      Invalidate(key, pushes_.running());
+  void OnTouched(std::string_view key, std::string_view tenant = {}) {
+    if (active()) Invalidate({tenant, key, pushes_.running()});
   }
   // It expired or was evicted: no client did it.
-  void OnRemoved(std::string_view key) {
-    if (active()) [[unlikely]]
-      Invalidate(key, nullptr);
+  void OnRemoved(std::string_view key, std::string_view tenant = {}) {
+    if (active()) Invalidate({tenant, key, nullptr});
   }
   // The same of all keys for which `affected` says so.
-  void OnManyTouched(absl::FunctionRef<bool(std::string_view key)> affected);
+  void OnManyTouched(absl::FunctionRef<bool(std::string_view key)> affected,
+                     std::string_view tenant = {});
   // Every key of a database. Told once however often it is said before SendFlush().
-  void OnAllTouched();
+  void OnAllTouched(std::string_view tenant = {});
 
   // Sends one invalidation. Null `keys` means all keys. REQUIRES: the client tracks.
   void Send(Client& client, const absl::Span<const std::string_view>* keys);
@@ -101,7 +102,7 @@ class Tracking {
   void BreakRedirect(Client& client);
 
   // What a command has flushed. Right after it.
-  bool flush_waits() const { return flush_waits_; }
+  bool flush_waits() const { return !flushed_.empty(); }
   void SendFlush();
   // Broadcasts and flushes. Once a loop turn.
   void SendWaiting();
@@ -125,20 +126,28 @@ class Tracking {
     size_t place = 0;           // In order_.
   };
   using Keys = absl::node_hash_map<std::string, Readers>;
+  // Keys since the last message, with the client that changed each. 0 if none did.
+  using Changed = std::map<std::string, uint64_t, std::less<>>;
   struct Prefix {
     std::map<uint64_t, Client*> clients;
-    // Since the last message: with the client that changed it, 0 if none did.
-    std::map<std::string, uint64_t, std::less<>> changed;
+    std::map<std::string, Changed, std::less<>> changed;  // By tenant.
+  };
+  struct Change {
+    std::string_view tenant;
+    std::string_view key;
+    const Client* by;  // Null if no client made it.
   };
 
   absl::Status CheckOptions(const Client& client, const Options& options) const;
   static absl::Status CheckPrefixes(const Client& client, const Options& options);
   void AddPrefix(Client& client, std::string_view prefix);
-  void Invalidate(std::string_view key, const Client* by);
-  void TellReaders(Keys::iterator key, const Client* by);
+  void Invalidate(const Change& change);
+  // Tells and forgets the readers of one tenant, or all readers if `change` is null.
+  void TellReaders(Keys::iterator key, const Change* change);
   void ForgetKeys();
-  void Note(std::string_view key, const Client* by);
-  void NoteUnder(Prefix& prefix, std::string_view key, const Client* by);
+  void Note(const Change& change);
+  void NoteUnder(Prefix& prefix, const Change& change);
+  void Broadcast(const Prefix& prefix, std::string_view tenant, const Changed& changed);
   void Wake();
 
   Pushes& pushes_;
@@ -151,7 +160,7 @@ class Tracking {
   std::vector<Keys::value_type*> order_;  // All keys, for a choice at random.
   size_t items_ = 0;
   std::map<std::string, Prefix, std::less<>> prefixes_;
-  bool flush_waits_ = false;
+  std::set<std::string, std::less<>> flushed_;  // The tenants that SendFlush() will tell.
   bool broadcast_waits_ = false;
   uint64_t steps_ = 0;
 };

@@ -9,12 +9,17 @@
 
 namespace slotmesh::node {
 
+struct Engine;
+
 struct AclFamily {
   Log& log;
 };
 
 // Handlers expect an AclFamily as their family's state.
 absl::Span<const CommandSpec> AclCommandRows();
+
+// Answers the questions of other nodes for ACL LOG. REQUIRES: cluster mode.
+void ServeAclToNodes(Engine& engine);
 
 }  // namespace slotmesh::node
 

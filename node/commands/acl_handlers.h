@@ -22,6 +22,7 @@ void AclDryRun(CommandContext& ctx, Args args);
 void AclGenPass(CommandContext& ctx, Args args);
 void AclHelp(CommandContext& ctx, Args args);
 void AclShowLog(CommandContext& ctx, Args args);
+void AclLogOfAllNodes(CommandContext& ctx, Args args);
 
 }  // namespace slotmesh::node
 

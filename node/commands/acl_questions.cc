@@ -1,10 +1,14 @@
 // ACL's subcommands that change no user.
 #include <algorithm>
+#include <functional>
+#include <list>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "node/command/access_control.h"
+#include "node/command/reply_from_all.h"
 #include "node/commands/acl.h"
 #include "node/commands/acl_handlers.h"
 #include "node/commands/help.h"
@@ -34,8 +38,7 @@ void ReplyCategory(CommandContext& ctx, Acl category) {
   for (const Command* command : found) ctx.reply().Bulk(command->full_name());
 }
 
-void ReplyLogEntry(CommandContext& ctx, const AclLog::Entry& entry) {
-  Reply& reply = ctx.reply();
+void ReplyLogEntry(Reply& reply, const AclLog::Entry& entry, int64_t now_ms) {
   reply.Map(10);
   reply.Bulk("count");
   reply.Integer(static_cast<int64_t>(entry.count));
@@ -48,7 +51,7 @@ void ReplyLogEntry(CommandContext& ctx, const AclLog::Entry& entry) {
   reply.Bulk("username");
   reply.Bulk(entry.event.user);
   reply.Bulk("age-seconds");
-  reply.Double(static_cast<double>(ctx.now_ms() - entry.updated_ms) / kMillisPerSecond);
+  reply.Double(static_cast<double>(now_ms - entry.updated_ms) / kMillisPerSecond);
   reply.Bulk("client-info");
   reply.Bulk(entry.client);
   reply.Bulk("entry-id");
@@ -57,6 +60,54 @@ void ReplyLogEntry(CommandContext& ctx, const AclLog::Entry& entry) {
   reply.Integer(entry.created_ms);
   reply.Bulk("timestamp-last-updated");
   reply.Integer(entry.updated_ms);
+}
+
+// The number of entries that ACL LOG is to show. Absent if the request is RESET, or if it is wrong.
+// The reply is then written.
+std::optional<size_t> ResetOrCount(CommandContext& ctx, Args args) {
+  if (args.size() > 3) {
+    ctx.reply().Error(SubcommandSyntax("acl", args[1]));
+  } else if (args.size() == 2) {
+    return kLogEntries;
+  } else if (EqualsIgnoreCase(args[2], "RESET")) {
+    ctx.engine().access.log().Clear();
+    ctx.reply().Ok();
+  } else if (const std::optional<int64_t> wanted = ParseInt64(args[2])) {
+    return std::max<int64_t>(*wanted, 0);
+  } else {
+    ctx.reply().Error(errors::kNotInteger);
+  }
+  return std::nullopt;
+}
+
+// An empty question clears the log. Otherwise it is a count and the number of a protocol. The
+// answer has two words for each of the newest entries: its time, and its part of the reply.
+AllNodes::Answer AnswerAclLog(Engine& engine, Args question) {
+  if (question.empty()) engine.access.log().Clear();
+  if (question.size() != 2) return {};
+  AllNodes::Answer answer;
+  uint64_t left = ParseUint64(question[0]).value_or(0);
+  for (const AclLog::Entry& entry : engine.access.log().entries()) {
+    if (left-- == 0) break;
+    OutputBuffer bytes;
+    Reply reply(&bytes);
+    reply.set_protocol(question[1] == "3" ? Protocol::kResp3 : Protocol::kResp2);
+    ReplyLogEntry(reply, entry, engine.now_ms);
+    answer.insert(answer.end(), {StrCat(entry.updated_ms), bytes.ToString()});
+  }
+  return answer;
+}
+
+void ReplyNewestEntries(Reply& reply, const AllNodes::Answers& answers, size_t count) {
+  std::multimap<int64_t, std::string_view, std::greater<>> entries;
+  for (const AllNodes::Answer& answer : answers) {
+    for (size_t i = 0; i + 1 < answer.size(); i += 2) {
+      entries.emplace(ParseInt64(answer[i]).value_or(0), answer[i + 1]);
+    }
+  }
+  size_t left = std::min(count, entries.size());
+  reply.Array(left);
+  for (auto entry = entries.begin(); left > 0; ++entry, --left) reply.Raw(entry->second);
 }
 
 }  // namespace
@@ -107,18 +158,38 @@ void AclGenPass(CommandContext& ctx, Args args) {
 }
 
 void AclShowLog(CommandContext& ctx, Args args) {
-  if (args.size() > 3) return ctx.reply().Error(SubcommandSyntax("acl", args[1]));
-  AclLog& log = ctx.engine().access.log();
-  if (args.size() == 3 && EqualsIgnoreCase(args[2], "RESET")) {
-    log.Clear();
-    return ctx.reply().Ok();
-  }
-  const std::optional<int64_t> wanted =
-      args.size() == 2 ? std::optional(kLogEntries) : ParseInt64(args[2]);
-  if (!wanted.has_value()) return ctx.reply().Error(errors::kNotInteger);
-  size_t left = std::min(static_cast<size_t>(std::max<int64_t>(*wanted, 0)), log.entries().size());
+  const std::optional<size_t> wanted = ResetOrCount(ctx, args);
+  if (!wanted.has_value()) return;
+  const std::list<AclLog::Entry>& entries = ctx.engine().access.log().entries();
+  size_t left = std::min(*wanted, entries.size());
   ctx.reply().Array(left);
-  for (auto entry = log.entries().begin(); left > 0; ++entry, --left) ReplyLogEntry(ctx, *entry);
+  for (auto entry = entries.begin(); left > 0; ++entry, --left) {
+    ReplyLogEntry(ctx.reply(), *entry, ctx.now_ms());
+  }
+}
+
+void AclLogOfAllNodes(CommandContext& ctx, Args args) {
+  const uint64_t begin = ctx.client().output.end_position();
+  const auto errors_before = ctx.reply().error_count();
+  const std::optional<size_t> wanted = ResetOrCount(ctx, args);
+  if (ctx.reply().error_count() != errors_before) return;
+  if (!wanted.has_value()) {
+    return HoldReplyUntilAnswered(ctx, begin, TellAllNodes(ctx, Topic::kAclLog, {}));
+  }
+  const std::string count = StrCat(*wanted);
+  const std::string_view question[] = {count, ctx.reply().resp3() ? "3" : "2"};
+  ReplyWhenAnswered(ctx, AskIfAwaitable(ctx, Topic::kAclLog, question),
+                    [here = AnswerAclLog(ctx.engine(), question), wanted](
+                        Client& client, AllNodes::Answers answers) {
+                      answers.insert(answers.begin(), here);
+                      ReplyNewestEntries(client.reply(), answers, *wanted);
+                    });
+}
+
+void ServeAclToNodes(Engine& engine) {
+  engine.all_nodes->Serve(Topic::kAclLog, [&engine](const AllNodes::Asker&, Args question) {
+    return AnswerAclLog(engine, question);
+  });
 }
 
 void AclHelp(CommandContext& ctx, Args) {

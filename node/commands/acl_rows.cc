@@ -1,4 +1,5 @@
 // The rows of ACL.
+#include "node/command/every_node.h"
 #include "node/commands/acl.h"
 #include "node/commands/acl_handlers.h"
 
@@ -25,6 +26,8 @@ constexpr CommandSpec kAcl[] = {
         .handler = &AclDelUser,
         .arity = Arity::AtLeast(3),
         .flags = kAdministration,
+        .place = CommandPlace::kEveryNode,
+        .on_single_port = &RunOnEveryNode,
         .tips = {"request_policy:all_nodes", "response_policy:all_succeeded"},
         .group = "server",
         .since = "6.0.0",
@@ -92,6 +95,8 @@ constexpr CommandSpec kAcl[] = {
         .handler = &AclLoad,
         .arity = Arity::Exactly(2),
         .flags = kAdministration,
+        .place = CommandPlace::kEveryNode,
+        .on_single_port = &RunOnEveryNode,
         .group = "server",
         .since = "6.0.0",
         .summary = "Replaces the users by those of the ACL file.",
@@ -102,6 +107,8 @@ constexpr CommandSpec kAcl[] = {
         .handler = &AclShowLog,
         .arity = Arity::AtLeast(2),
         .flags = kAdministration,
+        .place = CommandPlace::kAllNodes,
+        .on_single_port = &AclLogOfAllNodes,
         .group = "server",
         .since = "6.0.0",
         .summary = "What was refused to users lately.",
@@ -114,6 +121,8 @@ constexpr CommandSpec kAcl[] = {
         .handler = &AclSave,
         .arity = Arity::Exactly(2),
         .flags = kAdministration,
+        .place = CommandPlace::kEveryNode,
+        .on_single_port = &RunOnEveryNode,
         .tips = {"request_policy:all_nodes", "response_policy:all_succeeded"},
         .group = "server",
         .since = "6.0.0",
@@ -125,6 +134,8 @@ constexpr CommandSpec kAcl[] = {
         .handler = &AclSetUser,
         .arity = Arity::AtLeast(3),
         .flags = kAdministration,
+        .place = CommandPlace::kEveryNode,
+        .on_single_port = &RunOnEveryNode,
         .tips = {"request_policy:all_nodes", "response_policy:all_succeeded"},
         .group = "server",
         .since = "6.0.0",
@@ -155,13 +166,13 @@ constexpr CommandSpec kAcl[] = {
         .complexity = "O(1)",
     },
 };
-static_assert(AllValid(kAcl));
 
 constexpr CommandSpec kAclRows[] = {
     {
         .name = "acl",
         .arity = Arity::AtLeast(2),
         .flags = Flag::kSentinel,
+        .place = CommandPlace::kAnyNode,
         .group = "server",
         .since = "6.0.0",
         .summary = "Users and what they may do.",

@@ -55,7 +55,9 @@ void ServeRedirects(Engine& engine, ClientTable& clients) {
   AllNodes& nodes = *engine.all_nodes;
   Tracking& tracking = engine.messages.tracking;
   nodes.Serve(Topic::kClientExists, [&nodes, &clients](const AllNodes::Asker&, Args question) {
-    if (TargetIn(clients, question) == nullptr) return AllNodes::Answer();
+    const Client* target = TargetIn(clients, question);
+    const std::string_view tenant = question.size() > 1 ? question[1] : "";  // From protocol 4.
+    if (target == nullptr || target->single.tenant() != tenant) return AllNodes::Answer();
     return AllNodes::Answer{nodes.self().ToHex()};
   });
   nodes.Serve(Topic::kInvalidate, [&tracking, &clients](const AllNodes::Asker&, Args question) {

@@ -1,4 +1,5 @@
 // The rows of CLIENT.
+#include "node/command/every_node.h"
 #include "node/commands/client.h"
 #include "node/commands/client_handlers.h"
 
@@ -103,6 +104,7 @@ constexpr CommandSpec kClientSubcommands[] = {
         .handler = &ClientKill,
         .arity = Arity::AtLeast(3),
         .flags = Flag::kAdmin | Flag::kNoScript | Flag::kLoading | Flag::kStale,
+        .place = CommandPlace::kAllNodes,
         .acl = Acl::kConnection,
         .group = "connection",
         .since = "2.4.0",
@@ -137,6 +139,7 @@ constexpr CommandSpec kClientSubcommands[] = {
         .handler = &ClientList,
         .arity = Arity::AtLeast(2),
         .flags = Flag::kAdmin | Flag::kNoScript | Flag::kLoading | Flag::kStale,
+        .place = CommandPlace::kAllNodes,
         .acl = Acl::kConnection,
         .tips = {"nondeterministic_output"},
         .group = "connection",
@@ -196,6 +199,8 @@ constexpr CommandSpec kClientSubcommands[] = {
         .handler = &ClientPause,
         .arity = Arity::AtLeast(3),
         .flags = Flag::kAdmin | Flag::kNoScript | Flag::kLoading | Flag::kStale,
+        .place = CommandPlace::kEveryNode,
+        .on_single_port = &RunOnEveryNode,
         .acl = Acl::kConnection,
         .group = "connection",
         .since = "3.0.0",
@@ -272,6 +277,7 @@ constexpr CommandSpec kClientSubcommands[] = {
         .handler = &ClientUnblock,
         .arity = Arity::AtLeast(3),
         .flags = Flag::kAdmin | Flag::kNoScript | Flag::kLoading | Flag::kStale,
+        .place = CommandPlace::kAllNodes,
         .acl = Acl::kConnection,
         .group = "connection",
         .since = "5.0.0",
@@ -284,6 +290,8 @@ constexpr CommandSpec kClientSubcommands[] = {
         .handler = &ClientUnpause,
         .arity = Arity::Exactly(2),
         .flags = Flag::kAdmin | Flag::kNoScript | Flag::kLoading | Flag::kStale,
+        .place = CommandPlace::kEveryNode,
+        .on_single_port = &RunOnEveryNode,
         .acl = Acl::kConnection,
         .group = "connection",
         .since = "6.2.0",
@@ -303,7 +311,6 @@ constexpr CommandSpec kClientSubcommands[] = {
         .arguments = "mode<!ASYNC|!SYNCED>",
     },
 };
-static_assert(AllValid(kClientSubcommands));
 
 constexpr CommandSpec kClientRows[] = {
     {

@@ -43,8 +43,9 @@ bool ParseRedirect(CommandContext& ctx, std::string_view word, uint64_t* redirec
     return false;
   }
   *redirect = static_cast<uint64_t>(*id);
-  if (ctx.family<ClientFamily>().clients.Find(*redirect) != nullptr) return true;
-  if (ctx.client().single_port && *redirect != 0) return true;
+  const Client* target = ctx.family<ClientFamily>().clients.Find(*redirect);
+  if (target != nullptr && target->single.tenant() == ctx.client().single.tenant()) return true;
+  if (target == nullptr && ctx.client().single_port && *redirect != 0) return true;
   ctx.reply().Error(kNoSuchRedirect);
   return false;
 }
@@ -85,7 +86,9 @@ void EnableWithRemoteTarget(CommandContext& ctx, Tracking::Options options) {
   Engine& engine = ctx.engine();
   auto prefixes = std::make_shared<OwnedArgs>(options.prefixes);
   options.prefixes.assign(prefixes->view().begin(), prefixes->view().end());
-  ReplyWhenAnswered(ctx, AskIfAwaitable(ctx, Topic::kClientExists, {StrCat(options.redirect)}),
+  ReplyWhenAnswered(ctx,
+                    AskIfAwaitable(ctx, Topic::kClientExists,
+                                   {StrCat(options.redirect), ctx.client().single.tenant()}),
                     [&engine, options, prefixes](Client& client, const AllNodes::Answers& answers) {
                       const std::optional<slots::NodeId> node = NodeOfClient(answers);
                       if (!node.has_value()) return client.reply().Error(kNoSuchRedirect);

@@ -265,7 +265,6 @@ constexpr CommandSpec kCommandSubcommands[] = {
         .arguments = "[FILTERBY=filterby<MODULE=module-name|ACLCAT=category|PATTERN=pattern>]",
     },
 };
-static_assert(AllValid(kCommandSubcommands));
 
 constexpr CommandSpec kCommands[] = {
     {
@@ -273,6 +272,7 @@ constexpr CommandSpec kCommands[] = {
         .handler = &CommandAll,
         .arity = Arity::AtLeast(1),
         .flags = Flag::kLoading | Flag::kStale | Flag::kSentinel,
+        .place = CommandPlace::kAnyNode,
         .acl = Acl::kConnection,
         .tips = {"nondeterministic_output_order"},
         .group = "server",

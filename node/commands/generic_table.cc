@@ -77,7 +77,6 @@ constexpr CommandSpec kObjectCommands[] = {
         .arguments = "key#0",
     },
 };
-static_assert(AllValid(kObjectCommands));
 
 constexpr CommandSpec kGenericCommands[] = {
     {
@@ -223,6 +222,7 @@ constexpr CommandSpec kGenericCommands[] = {
     {
         .name = "object",
         .arity = Arity::AtLeast(2),
+        .place = CommandPlace::kAnyNode,
         .group = "generic",
         .since = "2.2.3",
         .summary = "What is known of how a key's value is kept.",

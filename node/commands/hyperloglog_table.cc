@@ -69,6 +69,7 @@ constexpr CommandSpec kHyperLogLogCommands[] = {
         .handler = &PfSelfTest,
         .arity = Arity::Exactly(1),
         .flags = Flag::kAdmin | Flag::kSysCmd,
+        .place = CommandPlace::kAnyNode,
         .acl = Acl::kHyperLogLog,
         .group = "hyperloglog",
         .since = "2.8.9",

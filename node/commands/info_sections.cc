@@ -20,23 +20,23 @@ namespace {
 constexpr int64_t kSecondsPerDay = 86400;
 
 constexpr InfoSection kSections[] = {
-    {"server", true, &InfoServer},
-    {"tls", false, &InfoTls},
-    {"clients", true, &InfoClients, /*only_by_name=*/false, /*asks_nodes=*/true},
-    {"memory", true, &InfoMemory},
-    {"persistence", true, &InfoPersistence},
-    {"stats", true, &InfoStats},
-    {"replication", true, &InfoReplication},
-    {"cpu", true, &InfoCpu},
-    {"modules", true, &InfoModules},
-    {"commandstats", false, &InfoCommandStats},
-    {"errorstats", true, &InfoErrorStats},
-    {"latencystats", false, &InfoLatencyStats},
-    {"cluster", true, &InfoCluster},
-    {"scriptingengines", false, &InfoScriptingEngines},
-    {"keyspace", true, &InfoKeyspace, /*only_by_name=*/false, /*asks_nodes=*/true},
-    {"keysizes", false, &InfoKeySizes, /*only_by_name=*/true, /*asks_nodes=*/true},
-    {"debug", false, &InfoDebug, /*only_by_name=*/true},
+    {"server", true, InfoPlace::kClientsNode, &InfoServer},
+    {"tls", false, InfoPlace::kClientsNode, &InfoTls},
+    {"clients", true, InfoPlace::kAllNodes, &InfoClients},
+    {"memory", true, InfoPlace::kOwner, &InfoMemory},
+    {"persistence", true, InfoPlace::kOwner, &InfoPersistence},
+    {"stats", true, InfoPlace::kOwner, &InfoStats},
+    {"replication", true, InfoPlace::kClientsNode, &InfoReplication},
+    {"cpu", true, InfoPlace::kOwner, &InfoCpu},
+    {"modules", true, InfoPlace::kOwner, &InfoModules},
+    {"commandstats", false, InfoPlace::kOwner, &InfoCommandStats},
+    {"errorstats", true, InfoPlace::kOwner, &InfoErrorStats},
+    {"latencystats", false, InfoPlace::kOwner, &InfoLatencyStats},
+    {"cluster", true, InfoPlace::kClientsNode, &InfoCluster},
+    {"scriptingengines", false, InfoPlace::kOwner, &InfoScriptingEngines},
+    {"keyspace", true, InfoPlace::kAllNodes, &InfoKeyspace},
+    {"keysizes", false, InfoPlace::kAllNodes, &InfoKeySizes, /*only_by_name=*/true},
+    {"debug", false, InfoPlace::kOwner, &InfoDebug, /*only_by_name=*/true},
 };
 
 void Allocator(const MemoryUse& use, uint64_t resident, InfoText& text) {
@@ -182,11 +182,8 @@ void InfoClients(const InfoSource& source, InfoText& text) {
   text.Add("blocked_clients", counts.blocked);
   text.Add("tracking_clients", counts.tracking);
   text.Add("pubsub_clients", counts.subscribed);
-  text.Add("watching_clients", engine.watches.watching_clients());
-  text.Add("clients_in_timeout_table", engine.blocked.with_deadline());
-  text.Add("total_watched_keys", engine.watches.watched_keys());
-  text.Add("total_blocking_keys", engine.key_waiters.keys());
-  text.Add("total_blocking_keys_on_nokey", engine.key_waiters.keys_or_without());
+  const WaitCounts waits = source.single != nullptr ? source.single->waits : CountWaits(engine);
+  for (size_t i = 0; i < waits.size(); ++i) text.Add(kWaitFields[i], waits[i]);
   text.Add("paused_reason", PauseReason(engine.pause, engine.now_ms));
   text.Add("paused_actions", pause == Pause::Kind::kNone    ? "none"
                              : pause == Pause::Kind::kWrite ? "write"
@@ -199,8 +196,12 @@ void InfoMemory(const InfoSource& source, InfoText& text) {
   Engine& engine = source.engine;
   const MemoryReport report = MeasureMemory(engine, source.family);
   const MemoryUse& use = report.allocator;
+  // Monitoring divides used_memory by maxmemory, so a database with its own limit supplies both.
+  const Database* selected = source.single == nullptr ? nullptr : source.single->selected;
+  const bool own_limit = selected != nullptr && selected->limit().maxmemory != 0;
+  const bool own_policy = selected != nullptr && !selected->limit().policy.empty();
   text.Section("Memory");
-  text.AddBytes("used_memory", report.used());
+  text.AddBytes("used_memory", own_limit ? selected->bytes() : report.used());
   text.AddBytes("used_memory_rss", report.resident);
   text.AddBytes("used_memory_peak", report.peak);
   text.Add("used_memory_peak_perc", FixedPoint(report.peak_percent(), 2) + "%");
@@ -215,10 +216,9 @@ void InfoMemory(const InfoSource& source, InfoText& text) {
   text.AddBytes("total_system_memory", TotalSystemMemory());
   Scripts(source.family.scripts == nullptr ? ScriptUsage() : source.family.scripts->Measure(),
           text);
-  text.AddBytes("maxmemory", engine.config.maxmemory);
-  const bool own_policy = source.single != nullptr && !source.single->policy.empty();
-  text.Add("maxmemory_policy",
-           own_policy ? source.single->policy : source.family.settings.Value("maxmemory-policy"));
+  text.AddBytes("maxmemory", own_limit ? selected->limit().maxmemory : engine.config.maxmemory);
+  text.Add("maxmemory_policy", own_policy ? selected->limit().policy
+                                          : source.family.settings.Value("maxmemory-policy"));
   Allocator(use, report.resident, text);
   text.Add("mem_not_counted_for_evict", report.uncounted);
   text.Add("mem_replication_backlog", report.backlog);
@@ -255,8 +255,14 @@ void WriteAof(const AofStatus& aof, InfoText& text) {
   text.Add("aof_delayed_fsync", aof.syncs_awaited);
 }
 
-void WriteLoading(const LoadProgress& loading, int64_t now_ms, InfoText& text) {
-  text.Add("loading", loading.active ? 1 : 0);
+// A module cannot open the keys of staged values. Unless the server is loading, RediSearch 1.2
+// takes that for a deletion and frees what it still uses.
+void WriteLoading(const InfoSource& source, InfoText& text) {
+  // Clients wait while they see loading:1, but the single port relays to the primaries meanwhile.
+  const LoadProgress loading = source.single != nullptr ? LoadProgress() : source.engine.loading;
+  const int64_t now_ms = source.engine.now_ms;
+  const bool stages = source.for_module && source.engine.role->StagesMoves();
+  text.Add("loading", loading.active || stages ? 1 : 0);
   text.Add("async_loading", loading.beside ? 1 : 0);
   if (!loading.any()) return;
   const double done = static_cast<double>(loading.loaded_bytes);
@@ -276,9 +282,7 @@ void WriteLoading(const LoadProgress& loading, int64_t now_ms, InfoText& text) {
 void InfoPersistence(const InfoSource& source, InfoText& text) {
   const PersistenceStatus status = source.family.persistence.Status();
   text.Section("Persistence");
-  // Clients wait while they see loading:1, but the single port relays to the primaries meanwhile.
-  WriteLoading(source.single != nullptr ? LoadProgress() : source.engine.loading,
-               source.engine.now_ms, text);
+  WriteLoading(source, text);
   text.Add("current_cow_peak", 0);
   text.Add("current_cow_size", 0);
   text.Add("current_cow_size_age", 0);

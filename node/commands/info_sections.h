@@ -2,6 +2,8 @@
 #ifndef SLOTMESH_NODE_COMMANDS_INFO_SECTIONS_H_
 #define SLOTMESH_NODE_COMMANDS_INFO_SECTIONS_H_
 
+#include <cstdint>
+#include <string>
 #include <string_view>
 
 #include "absl/types/span.h"
@@ -17,16 +19,29 @@ struct InfoSource {
   Engine& engine;
   ServerFamily& family;
   const SinglePortInfo* single = nullptr;  // Null unless the client is on the single port.
+  bool for_module = false;                 // A module has called INFO.
+};
+
+// Whose figures a section shows on the single port.
+enum class InfoPlace : uint8_t {
+  kClientsNode,  // They describe the connection's end, or are the same on all nodes.
+  kOwner,        // Of the selected database.
+  kAllNodes,
 };
 
 struct InfoSection {
   std::string_view name;  // As clients ask for it, in any case.
   bool by_default;
+  InfoPlace place;
   void (*write)(const InfoSource& source, InfoText& text);
   bool only_by_name = false;  // Not among "all" and "everything".
-  // On the single port, the section has figures of all nodes.
-  bool asks_nodes = false;
 };
+
+// server_info.cc
+// Whether one of the words of INFO asks for the section. No words ask for the default sections.
+bool IsWanted(const InfoSection& section, Args words);
+// Returns the sections of modules that the words ask for.
+std::string SectionsOfModules(const InfoSource& source, Args words);
 
 absl::Span<const InfoSection> InfoSections();
 

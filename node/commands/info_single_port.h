@@ -2,19 +2,22 @@
 // them.
 //
 // Each node counts the clients of its single port, and describes the user's databases of which it
-// is the primary. Engine thread only.
+// is the primary. The owner of the selected database also writes the sections of InfoPlace::kOwner.
+// Engine thread only.
 #ifndef SLOTMESH_NODE_COMMANDS_INFO_SINGLE_PORT_H_
 #define SLOTMESH_NODE_COMMANDS_INFO_SINGLE_PORT_H_
 
+#include <array>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "node/command/all_nodes.h"
-#include "node/command/client_table.h"
 #include "node/command/engine.h"
+#include "node/commands/server.h"
 
 namespace slotmesh::node {
 
@@ -25,6 +28,16 @@ struct ClientCounts {
   int64_t subscribed = 0;
 };
 
+// Figures of the section Clients that the node of the keys counts.
+inline constexpr std::array<std::string_view, 5> kWaitFields = {
+    "watching_clients", "clients_in_timeout_table", "total_watched_keys", "total_blocking_keys",
+    "total_blocking_keys_on_nokey"};
+using WaitCounts = std::array<uint64_t, kWaitFields.size()>;
+WaitCounts CountWaits(const Engine& engine);
+
+// The name in SinglePortInfo::of_owner for the sections of modules. An owner always sends it.
+inline constexpr std::string_view kSectionsOfModules = "of-modules";
+
 struct SinglePortInfo {
   // The lines of one database in the sections Keyspace and Keysizes, with their line ends.
   struct Lines {
@@ -34,13 +47,16 @@ struct SinglePortInfo {
 
   ClientCounts clients;
   std::map<uint64_t, Lines> databases;  // By the number that the client knows.
+  WaitCounts waits = {};
   int64_t port = 0;
-  std::string policy;  // Of the selected database. Empty if it has that of the node.
+  const Database* selected = nullptr;
+  // The sections that the owner has written, by name. Empty if it has not answered.
+  std::map<std::string, std::string, std::less<>> of_owner;
 };
 
-// The question of Topic::kInfo. It borrows the client's space.
-std::vector<std::string_view> InfoQuestion(const Client& client, bool with_key_sizes);
-AllNodes::Answer AnswerInfo(Engine& engine, const ClientTable& clients, Args question);
+// The question of Topic::kInfo for a request with these words.
+OwnedArgs InfoQuestion(const Client& client, Args words);
+AllNodes::Answer AnswerInfo(Engine& engine, ServerFamily& family, Args question);
 // `answers` includes that of this node.
 SinglePortInfo CombineInfo(const Engine& engine, const Client& client,
                            const AllNodes::Answers& answers);

@@ -59,7 +59,7 @@ void PublishTo(CommandContext& ctx, Args args, ChannelKind kind) {
     ctx.engine().journal.Append(
         {.database = ctx.client().database, .origin = Origin::kMessage, .argv = args});
   }
-  ctx.reply().Integer(ctx.engine().messages.pubsub.Publish(kind, args[1], args[2]));
+  ctx.reply().Integer(ctx.engine().messages.pubsub.Publish({kind, args[1], args[2]}));
 }
 
 void ListChannels(CommandContext& ctx, Args args, ChannelKind kind) {
@@ -117,8 +117,7 @@ void PubSubShardNumSub(CommandContext& ctx, Args args) {
 }
 
 void PubSubNumPat(CommandContext& ctx, Args) {
-  ctx.reply().Integer(
-      static_cast<int64_t>(ctx.engine().messages.pubsub.names(ChannelKind::kPattern)));
+  ctx.reply().Integer(static_cast<int64_t>(ctx.engine().messages.pubsub.CountPatterns()));
 }
 
 void PubSubHelp(CommandContext& ctx, Args) {

@@ -1,4 +1,5 @@
 // The pubsub commands for clients of the single port, to which all nodes are one server.
+#include <algorithm>
 #include <optional>
 #include <set>
 #include <string>
@@ -18,62 +19,69 @@ namespace {
 using Answer = AllNodes::Answer;
 using Answers = AllNodes::Answers;
 
-// Questions start with a kind, which they name by its verb.
-std::optional<ChannelKind> KindIn(Args question) {
+// The first word of a question: the verb of a kind, and for a tenant a space and its name.
+struct Subject {
+  ChannelKind kind;
+  Receivers among;
+};
+
+std::optional<Subject> SubjectOf(Args question) {
+  if (question.empty()) return std::nullopt;
+  const std::string_view verb = question[0].substr(0, question[0].find(' '));
+  const std::string_view tenant = question[0].substr(std::min(verb.size() + 1, question[0].size()));
   for (const ChannelKind kind :
        {ChannelKind::kChannel, ChannelKind::kPattern, ChannelKind::kShard}) {
-    if (!question.empty() && question[0] == SubscribeVerb(kind)) return kind;
+    if (verb == SubscribeVerb(kind)) return Subject{kind, Receivers::Of(tenant)};
   }
   return std::nullopt;
 }
 
-std::vector<std::string_view> QuestionAbout(ChannelKind kind, Args words) {
-  std::vector<std::string_view> question = {SubscribeVerb(kind)};
+OwnedArgs QuestionAbout(const Client& client, ChannelKind kind, Args words) {
+  const std::string_view tenant = client.single.tenant();
+  const std::string subject = StrCat(SubscribeVerb(kind), tenant.empty() ? "" : " ", tenant);
+  std::vector<std::string_view> question = {subject};
   question.insert(question.end(), words.begin(), words.end());
-  return question;
+  return OwnedArgs(question);
 }
 
-// The question is a kind and an optional glob pattern. The answer has the names that match.
+// The question is a subject and an optional glob pattern. The answer has the names that match.
 Answer AnswerChannels(const PubSub& pubsub, Args question) {
-  const std::optional<ChannelKind> kind = KindIn(question);
+  const std::optional<Subject> subject = SubjectOf(question);
   Answer names;
-  if (!kind.has_value()) return names;
-  for (const std::string_view name : pubsub.Names(*kind)) {
+  if (!subject.has_value()) return names;
+  for (const std::string_view name : pubsub.Names(subject->kind, subject->among)) {
     if (question.size() == 1 || GlobMatches(question[1], name)) names.emplace_back(name);
   }
   return names;
 }
 
-// The question is a kind and channels. The answer has the number of subscribers of each.
+// The question is a subject and channels. The answer has the number of subscribers of each.
 Answer AnswerSubscribers(const PubSub& pubsub, Args question) {
-  const std::optional<ChannelKind> kind = KindIn(question);
+  const std::optional<Subject> subject = SubjectOf(question);
   Answer counts;
-  if (!kind.has_value()) return counts;
+  if (!subject.has_value()) return counts;
   for (const std::string_view name : question.subspan(1)) {
-    counts.push_back(StrCat(pubsub.CountOf(*kind, name)));
+    counts.push_back(StrCat(pubsub.CountOf(subject->kind, name, subject->among)));
   }
   return counts;
 }
 
-// The subscription is in force at once. Its confirmation, and any message behind that, stays in the
-// client's buffer until no node withholds messages any more.
+// The subscription is in force at once. It is confirmed when no node withholds messages any more.
 void SubscribeAndAnnounce(CommandContext& ctx, Args args, Handler subscribe) {
-  Client& client = ctx.client();
-  const uint64_t begin = client.output.end_position();
+  const uint64_t begin = ctx.client().output.end_position();
   subscribe(ctx, args);
   RemotePublisher* remote = ctx.engine().messages.pubsub.remote();
-  const AllNodes::Ticket ticket = remote == nullptr ? 0 : remote->AnnounceInterest();
-  ReplyWhenAnswered(ctx, ticket, [](Client&, const Answers&) {});
-  if (client.blocked != 0) client.withheld_from = begin;
+  HoldReplyUntilAnswered(ctx, begin, remote == nullptr ? 0 : remote->AnnounceInterest());
 }
 
 void PublishAndCount(CommandContext& ctx, Args args, ChannelKind kind) {
-  PubSub& pubsub = ctx.engine().messages.pubsub;
-  RemotePublisher* remote = pubsub.remote();
-  const int64_t here = pubsub.Deliver(kind, args[1], args[2]);
-  const AllNodes::Ticket ticket =
-      remote == nullptr ? 0 : remote->PublishCounted(kind, args[1], args[2]);
   Client& client = ctx.client();
+  Messages& messages = ctx.engine().messages;
+  RemotePublisher* remote = messages.pubsub.remote();
+  const Publication message{kind, args[1], args[2], client.single.tenant()};
+  const int64_t here = messages.pubsub.Deliver(message);
+  const AllNodes::Ticket ticket = remote == nullptr ? 0 : remote->PublishCounted(message);
+  if (ticket != 0) messages.pushes.NoteSentToNodes();
   if (ticket == 0 || !MayAwaitNodes(ctx) || client.reply_mode != ReplyMode::kOn) {
     return ctx.reply().Integer(here);
   }
@@ -102,7 +110,8 @@ using WriteNames = void (*)(Reply& reply, const std::set<std::string_view>& name
 
 // `pattern` has one word or none.
 void ReplyChannelNames(CommandContext& ctx, ChannelKind kind, Args pattern, WriteNames write) {
-  const std::vector<std::string_view> question = QuestionAbout(kind, pattern);
+  const OwnedArgs words = QuestionAbout(ctx.client(), kind, pattern);
+  const Args question = words.view();
   ReplyWhenAnswered(ctx, AskIfAwaitable(ctx, Topic::kChannels, question),
                     [here = AnswerChannels(ctx.engine().messages.pubsub, question), write](
                         Client& client, const Answers& answers) {
@@ -123,16 +132,17 @@ void ListChannelsOfAllNodes(CommandContext& ctx, Args args, ChannelKind kind) {
 }
 
 void CountSubscribersOfAllNodes(CommandContext& ctx, Args args, ChannelKind kind) {
-  const PubSub& pubsub = ctx.engine().messages.pubsub;
   const Args names = args.subspan(2);
-  ReplyWhenAnswered(ctx, AskIfAwaitable(ctx, Topic::kSubscribers, QuestionAbout(kind, names)),
-                    [&pubsub, kind, names = std::vector<std::string>(names.begin(), names.end())](
-                        Client& client, const Answers& answers) {
+  const OwnedArgs question = QuestionAbout(ctx.client(), kind, names);
+  ReplyWhenAnswered(ctx, AskIfAwaitable(ctx, Topic::kSubscribers, question.view()),
+                    [here = AnswerSubscribers(ctx.engine().messages.pubsub, question.view()),
+                     names = std::vector<std::string>(names.begin(), names.end())](
+                        Client& client, Answers answers) {
+                      answers.push_back(here);
                       client.reply().Array(names.size() * 2);
                       for (size_t i = 0; i < names.size(); ++i) {
-                        const auto here = static_cast<int64_t>(pubsub.CountOf(kind, names[i]));
                         client.reply().Bulk(names[i]);
-                        client.reply().Integer(here + SumOfAnswers(answers, i));
+                        client.reply().Integer(SumOfAnswers(answers, i));
                       }
                     });
 }
@@ -148,9 +158,8 @@ void ServePubSubToNodes(Engine& engine) {
     return AnswerSubscribers(pubsub, question);
   });
   // A subscriber sends no requests, but its user may get a database of its own meanwhile.
-  pubsub.set_space_of([&engine](Client& client) -> std::string_view {
+  pubsub.set_resolve([&engine](Client& client) {
     if (engine.single_port != nullptr) engine.single_port->Resolve(client);
-    return client.single.space;
   });
 }
 

@@ -1,11 +1,14 @@
 #include "node/commands/sentinel.h"
 
 #include <initializer_list>
+#include <map>
 #include <string>
 #include <string_view>
 #include <utility>
 
 #include "node/command/command_context.h"
+#include "node/command/reply_from_all.h"
+#include "node/command/single_port.h"
 #include "node/commands/client_line.h"
 #include "node/commands/help.h"
 #include "node/commands/server.h"
@@ -14,29 +17,40 @@
 namespace slotmesh::node {
 namespace {
 
-struct PrimaryAddress {
-  std::string_view ip;
-  std::string_view port;
+constexpr std::string_view kOverTls = "tls";
+
+// `ip` and `port` are the real ones.
+SentinelAddress WithDirectives(const Config& config, std::string_view ip, std::string_view port) {
+  for (const std::string* announced : {&config.cluster_announce_ip, &config.sentinel_announce_ip}) {
+    if (!announced->empty()) ip = *announced;
+  }
+  const int64_t announced_port = config.sentinel_announce_port;
+  return {std::string(ip), announced_port == 0 ? std::string(port) : StrCat(announced_port)};
+}
+
+// A node as SENTINEL describes it.
+struct Instance {
+  SentinelAddress address;
+  std::string run_id;
+  int64_t timeout_ms = 0;
 };
 
-// The address at which the client has reached this node, unless the node announces another IP.
-PrimaryAddress OwnAddress(CommandContext& ctx) {
-  const std::string_view local = ctx.client().local_address;
-  const std::string_view announced = ctx.engine().config.cluster_announce_ip;
-  return {.ip = announced.empty() ? IpOf(local) : announced,
-          .port = local.substr(local.rfind(':') + 1)};
+Instance OwnInstance(CommandContext& ctx) {
+  const Config& config = ctx.engine().config;
+  return {AnnouncedAddress(config, ctx.client()), ctx.family<ServerFamily>().identity.run_id,
+          config.cluster_node_timeout};
 }
 
 using Fields = std::initializer_list<std::pair<std::string_view, std::string_view>>;
 
 // `role` is "master", "slave" or "sentinel". `more` has the fields that only this role has.
-void WriteInstance(CommandContext& ctx, std::string_view name, std::string_view role, Fields more) {
-  const PrimaryAddress address = OwnAddress(ctx);
-  const std::string timeout = StrCat(ctx.engine().config.cluster_node_timeout);
+void WriteInstance(Reply& reply, const Instance& instance, std::string_view name,
+                   std::string_view role, Fields more) {
+  const std::string timeout = StrCat(instance.timeout_ms);
   const Fields common = {{"name", name},
-                         {"ip", address.ip},
-                         {"port", address.port},
-                         {"runid", ctx.family<ServerFamily>().identity.run_id},
+                         {"ip", instance.address.ip},
+                         {"port", instance.address.port},
+                         {"runid", instance.run_id},
                          {"flags", role},
                          {"link-pending-commands", "0"},
                          {"link-refcount", "1"},
@@ -44,11 +58,11 @@ void WriteInstance(CommandContext& ctx, std::string_view name, std::string_view 
                          {"last-ok-ping-reply", "0"},
                          {"last-ping-reply", "0"},
                          {"down-after-milliseconds", timeout}};
-  ctx.reply().Map(common.size() + more.size());
+  reply.Map(common.size() + more.size());
   for (const Fields& fields : {common, more}) {
     for (const auto& [field, value] : fields) {
-      ctx.reply().Bulk(field);
-      ctx.reply().Bulk(value);
+      reply.Bulk(field);
+      reply.Bulk(value);
     }
   }
 }
@@ -56,7 +70,7 @@ void WriteInstance(CommandContext& ctx, std::string_view name, std::string_view 
 void WritePrimary(CommandContext& ctx, std::string_view name) {
   // redis-py rejects a primary with fewer other Sentinels than its min_other_sentinels.
   constexpr std::string_view kOtherSentinels = "2";
-  WriteInstance(ctx, name, "master",
+  WriteInstance(ctx.reply(), OwnInstance(ctx), name, "master",
                 {{"role-reported", "master"},
                  {"config-epoch", "0"},
                  {"num-slaves", "1"},
@@ -64,8 +78,9 @@ void WritePrimary(CommandContext& ctx, std::string_view name) {
                  {"quorum", "1"}});
 }
 
-void GetPrimaryAddress(CommandContext& ctx, Args) {
-  const PrimaryAddress address = OwnAddress(ctx);
+void GetPrimaryAddress(CommandContext& ctx, Args args) {
+  ctx.engine().single_port->NoteService(args[2]);
+  const SentinelAddress address = OwnInstance(ctx).address;
   ctx.reply().BulkStrings({address.ip, address.port});
 }
 
@@ -78,9 +93,10 @@ void Primaries(CommandContext& ctx, Args) {
 }
 
 void Replicas(CommandContext& ctx, Args) {
-  const PrimaryAddress address = OwnAddress(ctx);
+  const Instance own = OwnInstance(ctx);
+  const SentinelAddress& address = own.address;
   ctx.reply().Array(1);
-  WriteInstance(ctx, StrCat(address.ip, ":", address.port), "slave",
+  WriteInstance(ctx.reply(), own, StrCat(address.ip, ":", address.port), "slave",
                 {{"role-reported", "slave"},
                  {"master-link-down-time", "0"},
                  {"master-link-status", "ok"},
@@ -90,10 +106,34 @@ void Replicas(CommandContext& ctx, Args) {
                  {"slave-repl-offset", "0"}});
 }
 
+// The question is kOverTls or an empty word. The answer is the IP and the port of that single port,
+// and the run id. It is empty if the node has no such port.
+AllNodes::Answer AnswerSentinels(const Config& config, const ServerIdentity& identity,
+                                 Args question) {
+  if (question.size() != 1) return {};
+  const int64_t port = question[0] == kOverTls ? config.single_tls_port : config.single_port;
+  if (port == 0) return {};
+  // A member without cluster-announce-ip announces this address on the bus too.
+  const SentinelAddress address = WithDirectives(config, "127.0.0.1", StrCat(port));
+  return {address.ip, address.port, identity.run_id};
+}
+
+// Nodes behind a load balancer announce one address, which is listed once. A node without others
+// lists itself, because some clients refuse an empty list.
 void Sentinels(CommandContext& ctx, Args) {
-  ctx.reply().Array(1);
-  WriteInstance(ctx, ctx.family<ServerFamily>().identity.run_id, "sentinel",
-                {{"last-hello-message", "0"}});
+  ReplyWhenAnswered(ctx, AskIfAwaitable(ctx, Topic::kSentinels, {ctx.client().tls ? kOverTls : ""}),
+                    [own = OwnInstance(ctx)](Client& client, const AllNodes::Answers& answers) {
+                      std::map<SentinelAddress, std::string> others;
+                      for (const AllNodes::Answer& answer : answers) {
+                        if (answer.size() == 3) others[{answer[0], answer[1]}] = answer[2];
+                      }
+                      if (others.empty()) others[own.address] = own.run_id;
+                      client.reply().Array(others.size());
+                      for (const auto& [address, run_id] : others) {
+                        WriteInstance(client.reply(), {address, run_id, own.timeout_ms}, run_id,
+                                      "sentinel", {{"last-hello-message", "0"}});
+                      }
+                    });
 }
 
 void SentinelHelp(CommandContext& ctx, Args) {
@@ -107,7 +147,7 @@ void SentinelHelp(CommandContext& ctx, Args) {
       "REPLICAS <name>",
       "    Describes this node as the only replica. Also SLAVES.",
       "SENTINELS <name>",
-      "    Describes this node as the only other Sentinel.",
+      "    Describes the single ports of the other live nodes as Sentinels.",
   };
   ReplyHelp(ctx.reply(), "SENTINEL", kLines);
 }
@@ -142,7 +182,7 @@ constexpr CommandSpec kSentinelSubcommands[] = {
     Row("primaries", &Primaries, false, "8.0.0", kPrimaries),
     Row("primary", &Primary, true, "8.0.0", kPrimary),
     Row("replicas", &Replicas, true, "5.0.0", kReplicas),
-    Row("sentinels", &Sentinels, true, "2.8.4", "Describes this node as a Sentinel of a service."),
+    Row("sentinels", &Sentinels, true, "2.8.4", "Describes the other live nodes as Sentinels."),
     Row("slaves", &Replicas, true, "2.8.0", kReplicas),
 };
 
@@ -161,5 +201,17 @@ static_assert(AllValid(kSentinelRows));
 }  // namespace
 
 absl::Span<const CommandSpec> SentinelCommands() { return kSentinelRows; }
+
+SentinelAddress AnnouncedAddress(const Config& config, const Client& client) {
+  const std::string_view local = client.local_address;
+  return WithDirectives(config, IpOf(local), local.substr(local.rfind(':') + 1));
+}
+
+void ServeSentinelToNodes(Engine& engine, const ServerIdentity& identity) {
+  engine.all_nodes->Serve(Topic::kSentinels,
+                          [&engine, &identity](const AllNodes::Asker&, Args question) {
+                            return AnswerSentinels(engine.config, identity, question);
+                          });
+}
 
 }  // namespace slotmesh::node

@@ -17,6 +17,7 @@
 #include "node/command/command_spec.h"
 #include "node/command/dispatcher.h"
 #include "node/command/memory_limit.h"
+#include "node/commands/event_classes.h"
 #include "node/commands/generic.h"
 #include "node/commands/persistence.h"
 #include "node/commands/replication_view.h"
@@ -124,6 +125,7 @@ struct ServerFamily {
   const Certificates* certificates = nullptr;  // For INFO; null: there are none.
   BusFaults* bus_faults = nullptr;             // For DEBUG; null outside cluster mode.
   std::unique_ptr<HotKeys> hot_keys = {};      // What HOTKEYS has found; null: it was not asked.
+  EventClasses event_classes = {};
 };
 
 // Handlers expect a ServerFamily as their family's state. Two tables: commands with subcommands

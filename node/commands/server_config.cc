@@ -1,6 +1,7 @@
 // CONFIG.
 #include <algorithm>
 
+#include "node/command/every_node.h"
 #include "node/command/reply_from_all.h"
 #include "node/commands/help.h"
 #include "node/commands/info_single_port.h"
@@ -14,10 +15,6 @@
 namespace slotmesh::node {
 namespace {
 
-// The one directive that CONFIG SET on the single port changes on all nodes. Applications set it
-// themselves, and any node may become the primary of their database.
-constexpr std::string_view kEventsDirective = "notify-keyspace-events";
-
 // Replaces the node's value by that of the server which a client of the single port sees.
 void ShowOnSinglePort(const slots::DatabaseLimit& limit, ConfigStore::NameValue& setting) {
   auto& [name, value] = setting;
@@ -26,21 +23,29 @@ void ShowOnSinglePort(const slots::DatabaseLimit& limit, ConfigStore::NameValue&
   if (name == "maxmemory-policy" && !limit.policy.empty()) value = limit.policy;
 }
 
+// Returns why CONFIG SET of this directive would miss the server that a client of the single port
+// sees, or nothing.
+std::string WhyNotOnSinglePort(CommandContext& ctx, const Directive& directive) {
+  if (directive.Has(kOfOneNode)) {
+    return StrCat("ERR '", directive.name,
+                  "' describes one node; set it through that node's ordinary port");
+  }
+  const slots::DatabaseLimit& limit = ctx.db().limit();
+  if ((directive.name == "maxmemory" && limit.maxmemory != 0) ||
+      (directive.name == "maxmemory-policy" && !limit.policy.empty())) {
+    return StrCat("ERR database ", ctx.client().ShownDatabase(), " has its own ", directive.name,
+                  "; change it with 'slotmesh database set'");
+  }
+  return {};
+}
+
 }  // namespace
 
 void ServeServerToNodes(Engine& engine, ServerFamily& family) {
   engine.all_nodes->Serve(Topic::kInfo, [&engine, &family](const AllNodes::Asker&, Args question) {
-    return AnswerInfo(engine, family.clients, question);
+    return AnswerInfo(engine, family, question);
   });
-  // The question is the directive's new value. The answer is empty.
-  engine.all_nodes->Serve(Topic::kNotifyClasses, [&family](const AllNodes::Asker&, Args question) {
-    if (question.size() != 1) return AllNodes::Answer();
-    const absl::Status status = family.settings.Set({kEventsDirective, question[0]});
-    if (!status.ok()) {
-      family.log.Warning(StrCat("Ignoring a setting from another node: ", ToStd(status.message())));
-    }
-    return AllNodes::Answer();
-  });
+  family.event_classes.Serve(engine, family.settings, family.log);
 }
 
 void ConfigGet(CommandContext& ctx, Args args) {
@@ -59,12 +64,9 @@ void ConfigGet(CommandContext& ctx, Args args) {
 void ConfigSet(CommandContext& ctx, Args args) {
   const LoadProgress& loading = ctx.engine().loading;
   bool waits = false;
-  // The value as it was typed, because the directive's text form omits some classes beside "A".
-  std::optional<std::string_view> events;
   for (size_t i = 2; i + 1 < args.size(); i += 2) {
     const Directive* directive = FindDirective(args[i]);
     if (directive == nullptr) continue;
-    if (EqualsIgnoreCase(args[i], kEventsDirective)) events = args[i + 1];
     if (directive->Has(kSensitive)) ctx.Redact(i + 1);
     waits = waits || (loading.any() && directive->Has(kNotWhileLoading)) ||
             (loading.beside && directive->Has(kNotWhileBeside));
@@ -73,8 +75,25 @@ void ConfigSet(CommandContext& ctx, Args args) {
   ConfigStore& settings = ctx.family<ServerFamily>().settings;
   const absl::Status status = settings.Set(args.subspan(2), IsLocalClient(ctx.client()));
   if (!status.ok()) return ctx.reply().Error(status);
-  if (!events.has_value() || !ctx.client().single_port) return ctx.reply().Ok();
-  ReplyOkWhenAnswered(ctx, TellAllNodes(ctx, Topic::kNotifyClasses, {*events}));
+  ctx.reply().Ok();
+}
+
+void ConfigSetOnEveryNode(CommandContext& ctx, Args args) {
+  std::optional<std::string_view> events;
+  std::string refusal;
+  for (size_t i = 2; i + 1 < args.size(); i += 2) {
+    const Directive* directive = FindDirective(args[i]);
+    if (directive == nullptr) continue;
+    if (directive->Has(kSensitive)) ctx.Redact(i + 1);
+    if (directive->name == EventClasses::kDirective) events = args[i + 1];
+    if (refusal.empty()) refusal = WhyNotOnSinglePort(ctx, *directive);
+  }
+  if (!refusal.empty()) return ctx.reply().Error(refusal);
+  const auto errors_before = ctx.reply().error_count();
+  RunOnEveryNode(ctx, args);
+  if (events.has_value() && ctx.reply().error_count() == errors_before) {
+    ctx.family<ServerFamily>().event_classes.Share(ctx.engine(), *events);
+  }
 }
 
 void ConfigRewrite(CommandContext& ctx, Args) {

@@ -1,4 +1,5 @@
 // The rows of the server commands that have subcommands.
+#include "node/command/every_node.h"
 #include "node/commands/server.h"
 #include "node/commands/server_handlers.h"
 
@@ -36,6 +37,8 @@ constexpr CommandSpec kConfig[] = {
         .handler = &ConfigResetStat,
         .arity = Arity::Exactly(2),
         .flags = Flag::kAdmin | Flag::kNoScript | Flag::kLoading | Flag::kStale,
+        .place = CommandPlace::kEveryNode,
+        .on_single_port = &RunOnEveryNode,
         .tips = {"request_policy:all_nodes", "response_policy:all_succeeded"},
         .group = "server",
         .since = "2.0.0",
@@ -47,6 +50,8 @@ constexpr CommandSpec kConfig[] = {
         .handler = &ConfigRewrite,
         .arity = Arity::Exactly(2),
         .flags = Flag::kAdmin | Flag::kNoScript | Flag::kLoading | Flag::kStale,
+        .place = CommandPlace::kEveryNode,
+        .on_single_port = &RunOnEveryNode,
         .tips = {"request_policy:all_nodes", "response_policy:all_succeeded"},
         .group = "server",
         .since = "2.8.0",
@@ -58,6 +63,8 @@ constexpr CommandSpec kConfig[] = {
         .handler = &ConfigSet,
         .arity = Arity::AtLeast(4),
         .flags = Flag::kAdmin | Flag::kNoScript | Flag::kLoading | Flag::kStale,
+        .place = CommandPlace::kEveryNode,
+        .on_single_port = &ConfigSetOnEveryNode,
         .tips = {"request_policy:all_nodes", "response_policy:all_succeeded"},
         .group = "server",
         .since = "2.0.0",
@@ -67,7 +74,6 @@ constexpr CommandSpec kConfig[] = {
         .arguments = "data(parameter value)+",
     },
 };
-static_assert(AllValid(kConfig));
 
 constexpr CommandSpec kMemory[] = {
     {
@@ -135,7 +141,6 @@ constexpr CommandSpec kMemory[] = {
         .arguments = "key#0 [SAMPLES=count:integer]",
     },
 };
-static_assert(AllValid(kMemory));
 
 constexpr CommandSpec kSlowLog[] = {
     {
@@ -192,7 +197,6 @@ constexpr CommandSpec kSlowLog[] = {
         .replaced_by = "`COMMANDLOG RESET SLOW`",
     },
 };
-static_assert(AllValid(kSlowLog));
 
 constexpr CommandSpec kCommandLog[] = {
     {
@@ -242,7 +246,6 @@ constexpr CommandSpec kCommandLog[] = {
         .arguments = "type<slow|large-request|large-reply>",
     },
 };
-static_assert(AllValid(kCommandLog));
 
 constexpr CommandSpec kLatency[] = {
     {
@@ -327,7 +330,6 @@ constexpr CommandSpec kLatency[] = {
         .arguments = "[event+]",
     },
 };
-static_assert(AllValid(kLatency));
 
 constexpr CommandSpec kHotKeys[] = {
     {
@@ -388,12 +390,12 @@ constexpr CommandSpec kHotKeys[] = {
         .complexity = "O(1)",
     },
 };
-static_assert(AllValid(kHotKeys));
 
 constexpr CommandSpec kContainerRows[] = {
     {
         .name = "commandlog",
         .arity = Arity::AtLeast(2),
+        .place = CommandPlace::kOwnersNode,
         .group = "server",
         .since = "8.1.0",
         .summary = "Commands that took long, were large or answered a lot.",
@@ -403,6 +405,7 @@ constexpr CommandSpec kContainerRows[] = {
     {
         .name = "config",
         .arity = Arity::AtLeast(2),
+        .place = CommandPlace::kOwnersNode,
         .group = "server",
         .since = "2.0.0",
         .summary = "Settings of the server.",
@@ -412,6 +415,7 @@ constexpr CommandSpec kContainerRows[] = {
     {
         .name = "hotkeys",
         .arity = Arity::AtLeast(2),
+        .place = CommandPlace::kOwnersNode,
         .group = "server",
         .since = "8.6.0",
         .summary = "The keys that cost most time and traffic.",
@@ -421,6 +425,7 @@ constexpr CommandSpec kContainerRows[] = {
     {
         .name = "latency",
         .arity = Arity::AtLeast(2),
+        .place = CommandPlace::kOwnersNode,
         .group = "server",
         .since = "2.8.13",
         .summary = "What took long.",
@@ -430,6 +435,7 @@ constexpr CommandSpec kContainerRows[] = {
     {
         .name = "memory",
         .arity = Arity::AtLeast(2),
+        .place = CommandPlace::kOwnersNode,
         .group = "server",
         .since = "4.0.0",
         .summary = "The use of memory.",
@@ -440,6 +446,7 @@ constexpr CommandSpec kContainerRows[] = {
         .name = "slowlog",
         .arity = Arity::AtLeast(2),
         .flags = Flag::kDeprecated,
+        .place = CommandPlace::kOwnersNode,
         .group = "server",
         .since = "2.2.12",
         .summary = "Commands that took long.",

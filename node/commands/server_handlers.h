@@ -13,6 +13,7 @@ void InfoOnAllNodes(CommandContext& ctx, Args args);
 // server_config.cc
 void ConfigGet(CommandContext& ctx, Args args);
 void ConfigSet(CommandContext& ctx, Args args);
+void ConfigSetOnEveryNode(CommandContext& ctx, Args args);
 void ConfigRewrite(CommandContext& ctx, Args args);
 void ConfigResetStat(CommandContext& ctx, Args args);
 void ConfigHelp(CommandContext& ctx, Args args);
@@ -54,6 +55,7 @@ void LatencyReset(CommandContext& ctx, Args args);
 void Debug(CommandContext& ctx, Args args);
 // server_process.cc
 void Monitor(CommandContext& ctx, Args args);
+void MonitorAllNodes(CommandContext& ctx, Args args);
 void Time(CommandContext& ctx, Args args);
 void LolWut(CommandContext& ctx, Args args);
 void Shutdown(CommandContext& ctx, Args args);

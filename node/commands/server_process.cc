@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <string>
 
+#include "node/command/reply_from_all.h"
 #include "node/command/script_run.h"
 #include "node/commands/connection.h"
 #include "node/commands/lookup.h"
@@ -35,6 +36,13 @@ void Monitor(CommandContext& ctx, Args) {
   }
   ctx.engine().messages.monitors.Add(ctx.client());
   ctx.reply().Ok();
+}
+
+void MonitorAllNodes(CommandContext& ctx, Args args) {
+  const uint64_t begin = ctx.client().output.end_position();
+  Monitor(ctx, args);
+  if (!ctx.client().monitor) return;
+  HoldReplyUntilAnswered(ctx, begin, TellAllNodes(ctx, Topic::kMonitor, {}));
 }
 
 void LolWut(CommandContext& ctx, Args args) {

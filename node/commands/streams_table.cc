@@ -278,6 +278,7 @@ constexpr CommandSpec kStreamCommands[] = {
     {
         .name = "xgroup",
         .arity = Arity::AtLeast(2),
+        .place = CommandPlace::kAnyNode,
         .group = "stream",
         .since = "5.0.0",
         .summary = "Commands on consumer groups.",
@@ -300,6 +301,7 @@ constexpr CommandSpec kStreamCommands[] = {
     {
         .name = "xinfo",
         .arity = Arity::AtLeast(2),
+        .place = CommandPlace::kAnyNode,
         .group = "stream",
         .since = "5.0.0",
         .summary = "Looks into streams.",

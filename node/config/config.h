@@ -136,6 +136,9 @@ struct Config {
   int64_t single_port = 0;
   int64_t single_tls_port = 0;
   std::vector<std::string> sentinel_master_names = {"mymaster"};  // Listed by SENTINEL MASTERS.
+  // The address that SENTINEL gives for this node's single port. Empty and 0: the real one.
+  std::string sentinel_announce_ip;
+  int64_t sentinel_announce_port = 0;
   std::string tls_cert_file, tls_key_file, tls_key_file_pass;
   std::string tls_client_cert_file, tls_client_key_file, tls_client_key_file_pass;
   std::string tls_dh_params_file, tls_ca_cert_file, tls_ca_cert_dir;

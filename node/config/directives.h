@@ -37,6 +37,7 @@ enum DirectiveFlag : uint32_t {
   kNotWhileLoading = 1u << 7,  // CONFIG SET waits until all that is being loaded is there.
   kNotWhileBeside = 1u << 8,   // The same only of what is loaded beside the data that is served.
   kNamesFile = 1u << 9,        // CONFIG SET of the same name counts as a change: the file may have.
+  kOfOneNode = 1u << 10,       // Its value describes one node, so the single port cannot set it.
 };
 
 using DirectiveWords = absl::Span<const std::string_view>;

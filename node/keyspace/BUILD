@@ -11,6 +11,11 @@ cc_library(
     name = "entry_codec",
     srcs = ["entry_codec.cc"],
     hdrs = ["entry_codec.h"],
+    visibility = [
+        "//admin/cli:__pkg__",
+        "//modules:__subpackages__",
+        "//node:__subpackages__",
+    ],
     deps = [
         ":entry",
         "//node/codec:dump",

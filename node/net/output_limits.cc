@@ -4,6 +4,7 @@
 #include <cstddef>
 
 #include "node/command/access_control.h"
+#include "node/command/client_limit.h"
 #include "node/stats/time_units.h"
 
 namespace slotmesh::node {
@@ -15,15 +16,6 @@ constexpr size_t kUnsentBeforeLoginMax = size_t{64} * 1024;
 // Applies to the single port and to the relay's links if no hard limit is configured. It is twice
 // the largest string.
 constexpr uint64_t kSinglePortBytesMax = uint64_t{1} << 30;
-
-const OutputLimit& LimitOf(const Engine& engine, const Client& client) {
-  // A link carries the replies of many clients, whose own node applies the configured limits.
-  static constexpr OutputLimit kNone;
-  if (client.tunnel != nullptr) return kNone;
-  const auto& limits = engine.config.client_output_buffer_limit;
-  if (client.is_replica) return limits[kOutputReplica];
-  return limits[client.subscriptions == nullptr ? kOutputNormal : kOutputPubsub];
-}
 
 size_t LimitedBytes(const Client& client) {
   const size_t fed = client.feed == nullptr ? 0 : client.feed->waiting_bytes();
@@ -40,7 +32,7 @@ bool PastLimitBeforeLogin(const Engine& engine, const Client& client) {
 // A replica may always lag by the size of the backlog. If it were closed sooner, it would resume
 // from the backlog and be closed again.
 uint64_t OutputLimits::Hard(const Engine& engine, const Client& client) {
-  const uint64_t hard = LimitOf(engine, client).hard_bytes;
+  const uint64_t hard = OutputLimitOf(engine, client).hard_bytes;
   if (hard == 0 && (client.single_port || client.tunnel != nullptr)) return kSinglePortBytesMax;
   if (hard == 0 || !client.is_replica) return hard;
   return std::max(hard, engine.config.repl_backlog_size);
@@ -54,7 +46,7 @@ bool OutputLimits::PastHard(const Engine& engine, const Client& client) {
 
 bool OutputLimits::PastAny(const Engine& engine, const Client& client) {
   if (PastHard(engine, client) || PastLimitBeforeLogin(engine, client)) return true;
-  const OutputLimit& limit = LimitOf(engine, client);
+  const OutputLimit& limit = OutputLimitOf(engine, client);
   if (limit.soft_bytes == 0 || LimitedBytes(client) <= limit.soft_bytes) {
     over_soft_since_ms_ = 0;
     return false;

@@ -32,7 +32,12 @@ cc_library(
     srcs = ["mapped_file.cc"],
     hdrs = ["mapped_file.h"],
     part = "readers",
-    visibility = ["//modules:__pkg__"],
+    visibility = [
+        "//admin/cli:__pkg__",
+        "//modules:__pkg__",
+        "//node/app:__pkg__",
+        "//node/replication:__pkg__",
+    ],
     deps = [
         "//slots:strings",
         "@absl",
@@ -108,6 +113,11 @@ cc_library(
         "//slots:slot_set",
         "//slots:strings",
         "@absl",
+    ],
+    visibility = [
+        "//admin/cli:__pkg__",
+        "//node/app:__pkg__",
+        "//node/replication:__pkg__",
     ],
 )
 

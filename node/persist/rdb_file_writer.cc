@@ -8,6 +8,7 @@
 namespace slotmesh::node {
 
 void RdbFileWriter::ModuleAux(ModuleValues& modules, ModuleValues::Part part) {
+  if (!only_.empty()) return;
   writer_.set_place({});
   modules.SaveAux(part, writer_);
 }
@@ -47,7 +48,7 @@ void RdbFileWriter::WriteHead(int database, const node::Entry& entry, RdbType fo
   ++chunk_.keys;
   if (database != database_) {
     writer_.Opcode(RdbOpcode::kSelectDb);
-    writer_.Length(static_cast<uint64_t>(database));
+    writer_.Length(static_cast<uint64_t>(only_.empty() ? database : only_.at(database)));
     database_ = database;
   }
   if (entry.has_expiry()) {

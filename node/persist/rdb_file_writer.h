@@ -37,11 +37,13 @@ enum class RdbFileFor : uint8_t { kAnybody, kRedis, kValkey9 };
 
 class RdbFileWriter : public SnapshotWriter {
  public:
-  // `part_bytes`: about as much as Part() writes at a time.
-  RdbFileWriter(const AccessNotes& access, size_t part_bytes, RdbFileFor reader)
+  // `part_bytes`: about as much as Part() writes at a time. For `only` see SaveOptions.
+  RdbFileWriter(const AccessNotes& access, size_t part_bytes, RdbFileFor reader,
+                DatabaseNumbers only = {})
       : access_(access),
         part_bytes_(part_bytes),
         reader_(reader),
+        only_(std::move(only)),
         writer_(&chunk_.bytes, &chunk_.strings) {
     writer_.set_for_redis(reader == RdbFileFor::kRedis);
   }
@@ -67,6 +69,7 @@ class RdbFileWriter : public SnapshotWriter {
   const AccessNotes access_;
   const size_t part_bytes_;
   const RdbFileFor reader_;
+  const DatabaseNumbers only_;
   RdbWriter writer_;
   int database_ = -1;  // That the entries are in.
   // Of the entry that is written in parts; of a string `next` bytes are written.

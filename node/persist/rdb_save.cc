@@ -10,7 +10,8 @@ constexpr size_t kChunkBytesInFlood = 16 << 10;
 
 std::unique_ptr<SnapshotWriter> MakeWriter(const SaveOptions& options) {
   const auto write_rdb = [&](RdbFileFor reader) {
-    return std::make_unique<RdbFileWriter>(options.access, options.part_bytes, reader);
+    return std::make_unique<RdbFileWriter>(options.access, options.part_bytes, reader,
+                                           options.only);
   };
   switch (options.form) {
     case SnapshotForm::kRdb:
@@ -25,6 +26,13 @@ std::unique_ptr<SnapshotWriter> MakeWriter(const SaveOptions& options) {
   return nullptr;
 }
 
+std::optional<slots::SlotSet> SlotsToWalk(const SaveOptions& options) {
+  if (options.only.empty()) return std::nullopt;
+  slots::SlotSet slots;
+  for (const auto& [index, number] : options.only) slots.Add(static_cast<slots::Slot>(index));
+  return slots;
+}
+
 RdbOutputThread::Options OutputOf(const SaveOptions& options) {
   RdbOutputThread::Options output = options.output;
   output.rdb = options.form != SnapshotForm::kCommands;
@@ -34,12 +42,13 @@ RdbOutputThread::Options OutputOf(const SaveOptions& options) {
 
 }  // namespace
 
-SnapshotForm FittingForm(const Keyspace& keyspace, const ModuleValues* modules,
-                         SnapshotForm wanted) {
+SnapshotForm FittingForm(const Keyspace& keyspace, const ModuleValues* modules, SnapshotForm wanted,
+                         const DatabaseNumbers& only) {
   if (wanted == SnapshotForm::kCommands) return wanted;
   if (modules != nullptr && modules->has_key_metadata()) return SnapshotForm::kRedisRdb;
   if (wanted != SnapshotForm::kRdb) return wanted;
   for (const int i : keyspace.indexes()) {
+    if (!only.empty() && !only.contains(i)) continue;
     if (keyspace.database(i).with_expiring_parts() > 0) return SnapshotForm::kValkeyRdb;
   }
   return wanted;
@@ -54,7 +63,8 @@ absl::StatusOr<std::unique_ptr<RdbSave>> RdbSave::Start(Snapshots& snapshots,
                                                         std::function<void()> on_idle) {
   std::unique_ptr<RdbSave> save(new RdbSave(options));
   if (options.keys) {
-    absl::StatusOr<std::unique_ptr<SnapshotWalk>> walk = snapshots.Begin(std::nullopt, *save);
+    absl::StatusOr<std::unique_ptr<SnapshotWalk>> walk =
+        snapshots.Begin(SlotsToWalk(options), *save);
     if (!walk.ok()) return walk.status();
     save->walk_ = *std::move(walk);
   }

@@ -37,12 +37,14 @@ enum class SnapshotForm : uint8_t {
 // For what the keyspace holds now: kRdb becomes kValkeyRdb if fields of hashes expire, whose form
 // servers take from such files alone. Key metadata needs kRedisRdb, because Valkey's files use its
 // opcode otherwise.
-SnapshotForm FittingForm(const Keyspace& keyspace, const ModuleValues* modules,
-                         SnapshotForm wanted);
+SnapshotForm FittingForm(const Keyspace& keyspace, const ModuleValues* modules, SnapshotForm wanted,
+                         const DatabaseNumbers& only = {});
 
 struct SaveOptions {
   SnapshotForm form = SnapshotForm::kRdb;
-  bool keys = true;                 // False: the notes are all.
+  bool keys = true;  // False: the notes are all.
+  // If not empty, the file has only the keys of these whole databases, and no modules' own data.
+  DatabaseNumbers only = {};
   ModuleValues* modules = nullptr;  // Null if the node has no module support.
   // If set, a child process writes all keys of an RdbSave, and calls this before and after them.
   // The first call's changes reach the file, but clients never see them.

@@ -173,6 +173,8 @@ cc_library(
         "replication.cc",
         "replication_commands.cc",
         "replication_info.cc",
+        "single_port_handlers.cc",
+        "single_port_handlers.h",
     ],
     hdrs = [
         "primary_link.h",

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/command/single_port.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -42,9 +43,22 @@ absl::StatusOr<std::unique_ptr<OutputFile>> FullSync::Create() {
 }
 
 RdbNotes FullSync::Notes() const {
+  if (!content_.only.empty()) return {};
   RdbNotes notes = env_.notes();
   if (!content_.functions) notes.functions.clear();
   return notes;
+}
+
+absl::Status FullSync::OnBegin() {
+  for (const auto& [index, number] : content_.only) {
+    if (!env_.save.engine.single_port->HasCurrentKeys(index)) {
+      return absl::UnavailableError(StrCat("this node does not serve database ", number, " now"));
+    }
+  }
+  begun_ = true;
+  offset_ = env_.on_begin();
+  for (Replica* replica : replicas_) Join(*replica);
+  return absl::OkStatus();
 }
 
 absl::Status FullSync::Begin(const std::vector<Replica*>& replicas) {
@@ -57,13 +71,8 @@ absl::Status FullSync::Begin(const std::vector<Replica*>& replicas) {
                           .notes = [this] { return Notes(); },
                           .form = content_.form,
                           .keys = content_.keys,
-                          .on_begin =
-                              [this] {
-                                begun_ = true;
-                                offset_ = env_.on_begin();
-                                for (Replica* replica : replicas_) Join(*replica);
-                                return absl::OkStatus();
-                              },
+                          .only = content_.only,
+                          .on_begin = [this] { return OnBegin(); },
                           .on_end = [this](const absl::Status& status) { OnSaved(status); }});
   return absl::OkStatus();
 }

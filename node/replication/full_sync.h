@@ -39,6 +39,7 @@ class FullSync {
     SnapshotForm form;  // One of a file's.
     bool keys = true;
     bool functions = true;
+    DatabaseNumbers only = {};  // As SaveOptions has them. Such a file has no notes.
     bool operator==(const Content&) const = default;
   };
 
@@ -60,6 +61,7 @@ class FullSync {
  private:
   absl::StatusOr<std::unique_ptr<OutputFile>> Create();
   RdbNotes Notes() const;
+  absl::Status OnBegin();
   void OnSaved(const absl::Status& status);
   void TakePieces();
   void SendFile();

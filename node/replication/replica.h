@@ -14,6 +14,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -79,6 +80,8 @@ class Replica : public OutputFeed {
     // What is to be in the file (rdb-filter-only).
     bool wants_keys = true;
     bool wants_functions = true;
+    // The single port exports only these whole databases: numbers by index (rdb-whole-databases).
+    std::map<int, int> whole_databases;
     // The major number of Valkey's version, which slotmesh states as well; 0: Redis, or very old.
     int64_t valkey_version = 0;
     bool old_style = false;  // SYNC: neither told of histories nor expected to acknowledge.

@@ -24,6 +24,9 @@ SnapshotForm FormFor(int64_t valkey_version) {
 
 FullSync::Content ContentFor(const Replica& replica) {
   const Replica::Options& options = replica.options();
+  if (!options.whole_databases.empty()) {
+    return {.form = SnapshotForm::kRdb, .only = options.whole_databases};
+  }
   return {.form = FormFor(options.valkey_version),
           .keys = options.wants_keys,
           .functions = options.wants_functions};

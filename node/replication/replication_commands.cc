@@ -1,11 +1,15 @@
 // What clients and other nodes ask of replication.
 #include <charconv>
+#include <climits>
 #include <optional>
+#include <utility>
 
 #include "absl/strings/str_split.h"
 #include "node/command/command_context.h"
 #include "node/command/script_run.h"
+#include "node/command/single_port.h"
 #include "node/replication/replication.h"
+#include "node/replication/single_port_handlers.h"
 #include "node/resp/errors.h"
 #include "node/resp/numbers.h"
 #include "slots/strings.h"
@@ -40,14 +44,6 @@ std::string_view LinkStateName(PrimaryLink::State state) {
       return "connected";
   }
   return "unknown";
-}
-
-// The single port is a primary without replicas, whatever this node is in its shard.
-void RoleOnSinglePort(CommandContext& ctx, Args) {
-  ctx.reply().Array(3);
-  ctx.reply().Bulk("master");
-  ctx.reply().Integer(0);
-  ctx.reply().EmptyArray();
 }
 
 void Role(CommandContext& ctx, Args) {
@@ -177,6 +173,24 @@ bool SetContent(CommandContext& ctx, Replica::Options& options, std::string_view
   return true;
 }
 
+// `list` has the form "slot:number slot:number".
+bool SetWholeDatabases(CommandContext& ctx, Replica::Options& options, std::string_view list) {
+  options.whole_databases.clear();
+  for (const absl::string_view item : absl::StrSplit(ToAbsl(list), ' ', absl::SkipEmpty())) {
+    const std::pair<absl::string_view, absl::string_view> halves = absl::StrSplit(item, ':');
+    const int64_t slot = ParseInt64(ToStd(halves.first)).value_or(0);
+    const int64_t number = ParseInt64(ToStd(halves.second)).value_or(-1);
+    const SinglePort* port = ctx.engine().single_port;
+    if (port == nullptr || slot < 0 || slot > INT_MAX || number < 0 || number > INT_MAX ||
+        !port->HasCurrentKeys(static_cast<int>(slot))) {
+      ctx.reply().Error(StrCat("ERR this node does not serve database ", number, " now"));
+      return false;
+    }
+    options.whole_databases[static_cast<int>(slot)] = static_cast<int>(number);
+  }
+  return true;
+}
+
 // A replica in a cluster names the node that it expects at this address.
 bool CheckOwnId(CommandContext& ctx, std::string_view id) {
   if (ctx.engine().role->ProcessName().starts_with(StrCat(id, ":"))) return true;
@@ -215,6 +229,8 @@ bool SetOption(CommandContext& ctx, Replica::Options& options, std::string_view 
     options.only_file = *on == 1;
   } else if (EqualsIgnoreCase(name, "rdb-filter-only")) {
     return SetContent(ctx, options, value);
+  } else if (EqualsIgnoreCase(name, "rdb-whole-databases") && ctx.client().internal) {
+    return SetWholeDatabases(ctx, options, value);
   } else if (EqualsIgnoreCase(name, "process")) {
     const size_t colon = std::min(value.find(':'), value.size());
     const std::optional<slots::NodeId> node = slots::NodeId::FromHex(value.substr(0, colon));
@@ -432,7 +448,8 @@ constexpr CommandSpec kRows[] = {
         .arity = Arity::AtLeast(1),
         .flags = Flag::kAdmin | Flag::kNoScript | Flag::kLoading | Flag::kStale | Flag::kAllowBusy |
                  Flag::kSysCmd,
-        .place = CommandPlace::kNotOnSinglePort,
+        .place = CommandPlace::kHere,
+        .on_single_port = &ReplConfOnSinglePort,
         .group = "server",
         .since = "3.0.0",
         .summary = "What replicas say of themselves.",
@@ -455,6 +472,7 @@ constexpr CommandSpec kRows[] = {
         .handler = &Role,
         .arity = Arity::Exactly(1),
         .flags = Flag::kNoScript | Flag::kLoading | Flag::kStale | Flag::kFast,
+        .place = CommandPlace::kAnyNode,
         .on_single_port = &RoleOnSinglePort,
         .acl = Acl::kAdmin | Acl::kDangerous,
         .group = "server",
@@ -481,7 +499,8 @@ constexpr CommandSpec kRows[] = {
         .handler = &Sync,
         .arity = Arity::Exactly(1),
         .flags = kSyncFlags,
-        .place = CommandPlace::kNotOnSinglePort,
+        .place = CommandPlace::kAllNodes,
+        .on_single_port = &SyncOnSinglePort,
         .group = "server",
         .since = "1.0.0",
         .summary = "The old form of PSYNC: a full copy and then the stream.",

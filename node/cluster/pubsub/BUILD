@@ -12,6 +12,7 @@ cc_library(
         "relay.cc",
     ],
     hdrs = [
+        "confirmations.h",
         "frames.h",
         "interest.h",
         "relay.h",
@@ -37,6 +38,19 @@ cc_library(
         "//node/cluster:little_endian",
         "//slots:ids",
         "@absl",
+    ],
+)
+
+cc_library(
+    name = "monitor_relay",
+    srcs = ["monitor_relay.cc"],
+    hdrs = ["monitor_relay.h"],
+    deps = [
+        ":relay",
+        "//node/cluster:little_endian",
+        "//node/command:all_nodes",
+        "//node/command:messages",
+        "//slots:ids",
     ],
 )
 

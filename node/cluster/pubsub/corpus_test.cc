@@ -10,6 +10,8 @@ namespace {
 TEST(PubSubCorpus, WhatEachVersionSaidIsUnderstood) {
   Corpus corpus{.package = "node/cluster/pubsub"};
   corpus.today["message"] = EncodePubSub(MessageFrame{ChannelKind::kChannel, 7, "news", "text"});
+  corpus.today["message.tenant"] =
+      EncodePubSub(MessageFrame{ChannelKind::kShard, 7, "news", "text", "shop"});
   corpus.today["interest"] = EncodePubSub(InterestFrame{8, true, {1, 2}, {"n*"}});
   corpus.today["change"] = EncodePubSub(ChangeFrame{7, 8, {3}, {4}});
   corpus.today["event"] = EncodePubSub(EventFrame{7, "app", "__keyevent@0__:set", "k"});

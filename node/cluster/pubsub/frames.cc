@@ -9,7 +9,10 @@ namespace {
 constexpr char kMessage = 1;
 constexpr char kInterest = 2;
 constexpr char kChange = 3;
-constexpr char kEvent = 6;  // Modules use 4 and 9, scripts 5, and AllNodes 7 and 8.
+// Other users of the channel: modules have 4, scripts 5 and 12, AllNodes 7 and 8, the parts of
+// large frames 9, and monitors 11.
+constexpr char kEvent = 6;
+constexpr char kMessageOfTenant = 10;
 constexpr size_t kHashBytes = 8;
 
 void AppendHashes(std::string* out, const std::vector<uint64_t>& hashes) {
@@ -31,7 +34,8 @@ bool TakeHashes(std::string_view* bytes, std::vector<uint64_t>* hashes) {
 std::string Encode(const MessageFrame& frame) {
   std::string out;
   out.reserve(frame.channel.size() + frame.message.size() + 32);
-  out += kMessage;
+  out += frame.tenant.empty() ? kMessage : kMessageOfTenant;
+  if (!frame.tenant.empty()) AppendBytes(&out, frame.tenant);
   out += static_cast<char>(frame.kind);
   AppendVarint(&out, frame.known_version);
   AppendBytes(&out, frame.channel);
@@ -76,9 +80,9 @@ std::optional<PubSubFrame> DecodeEvent(std::string_view bytes) {
   return EventFrame{*known, *space, *channel, *message};
 }
 
-std::optional<PubSubFrame> DecodeMessage(std::string_view bytes) {
+std::optional<PubSubFrame> DecodeMessage(std::string_view tenant, std::string_view bytes) {
   if (bytes.empty()) return std::nullopt;
-  MessageFrame frame;
+  MessageFrame frame{.tenant = tenant};
   const auto kind = static_cast<uint8_t>(bytes[0]);
   if (kind != static_cast<uint8_t>(ChannelKind::kChannel) &&
       kind != static_cast<uint8_t>(ChannelKind::kShard)) {
@@ -142,7 +146,11 @@ std::optional<PubSubFrame> DecodePubSub(std::string_view bytes) {
   if (bytes.empty()) return std::nullopt;
   const char kind = bytes[0];
   bytes.remove_prefix(1);
-  if (kind == kMessage) return DecodeMessage(bytes);
+  if (kind == kMessage) return DecodeMessage({}, bytes);
+  if (kind == kMessageOfTenant) {
+    const std::string_view tenant = TakeBytes(&bytes).value_or("");
+    return tenant.empty() ? std::nullopt : DecodeMessage(tenant, bytes);
+  }
   if (kind == kInterest) return DecodeInterest(bytes);
   if (kind == kChange) return DecodeChange(bytes);
   if (kind == kEvent) return DecodeEvent(bytes);

@@ -5,6 +5,7 @@
 //   interest  2, version, everything?, hashes, patterns        all of it
 //   change    3, version before, version, hashes added, hashes removed
 //   event     6, version as in a message, space, channel, message        since protocol 3
+//   tenant's  10, tenant, the rest of a message                          since protocol 4
 //
 // Numbers are varints, hashes 8 bytes, texts have their length before them. Pure; bytes from
 // outside give nothing, never a crash.
@@ -28,6 +29,7 @@ struct MessageFrame {
   uint64_t known_version = 0;
   std::string_view channel;
   std::string_view message;
+  std::string_view tenant = {};
 };
 struct InterestFrame {
   uint64_t version = 0;

@@ -7,9 +7,21 @@
 #include "slots/strings.h"
 
 namespace slotmesh::node {
+namespace {
+
+std::string FrameOf(const Publication& message, uint64_t known_version) {
+  return EncodePubSub(
+      MessageFrame{message.kind, known_version, message.channel, message.text, message.tenant});
+}
+
+Publication PublicationOf(const MessageFrame& frame) {
+  return {frame.kind, frame.channel, frame.message, frame.tenant};
+}
+
+}  // namespace
 
 PubSubRelay::PubSubRelay(PubSub& pubsub, RelayNetwork& network, AllNodes& all_nodes)
-    : pubsub_(pubsub), network_(network), all_nodes_(all_nodes) {
+    : pubsub_(pubsub), network_(network), all_nodes_(all_nodes), confirmations_(all_nodes) {
   all_nodes.Serve(Topic::kPublish, std::bind_front(&PubSubRelay::AnswerPublish, this));
   all_nodes.Serve(Topic::kInterest, std::bind_front(&PubSubRelay::AnswerInterest, this));
 }
@@ -22,33 +34,36 @@ void PubSubRelay::Offer(const slots::NodeId& node, ChannelKind kind, std::string
     ++stats_.spared;
   } else if (send(known ? found->second.version : 0)) {
     ++stats_.sent;
+    confirmations_.NoteSent(node);
   } else {
     ++stats_.lost;
   }
 }
 
-void PubSubRelay::Publish(ChannelKind kind, std::string_view channel, std::string_view message) {
+bool PubSubRelay::Publish(const Publication& message) {
+  const uint64_t sent_before = stats_.sent;
+  const bool sharded = message.kind == ChannelKind::kShard;
   const auto offer = [&](const slots::NodeId& node) {
-    Offer(node, kind, channel, [&](uint64_t known) {
-      return network_.Send(node, EncodePubSub(MessageFrame{kind, known, channel, message}));
-    });
+    Offer(node, message.kind, message.channel,
+          [&](uint64_t known) { return network_.Send(node, FrameOf(message, known)); });
   };
-  if (kind != ChannelKind::kShard) return network_.ForEachTarget(kind, channel, offer);
-  network_.ForEachTarget(kind, channel, [&](const slots::NodeId& node) {
-    if (!any_shard_.contains(node)) offer(node);
+  network_.ForEachTarget(message.kind, message.channel, [&](const slots::NodeId& node) {
+    if (!sharded || !any_shard_.contains(node)) offer(node);
   });
-  for (const slots::NodeId& node : any_shard_) {
-    if (all_nodes_.CanAsk(node)) offer(node);
+  if (sharded) {
+    for (const slots::NodeId& node : any_shard_) {
+      if (all_nodes_.CanAsk(node)) offer(node);
+    }
   }
+  return stats_.sent != sent_before;
 }
 
-uint64_t PubSubRelay::PublishCounted(ChannelKind kind, std::string_view channel,
-                                     std::string_view message) {
+uint64_t PubSubRelay::PublishCounted(const Publication& message) {
   AllNodes::Ticket ticket = 0;
   // A shard message, too, is offered to all nodes, so that it does not depend on the map.
-  network_.ForEachTarget(ChannelKind::kChannel, channel, [&](const slots::NodeId& node) {
-    Offer(node, kind, channel, [&](uint64_t known) {
-      std::string frame = EncodePubSub(MessageFrame{kind, known, channel, message});
+  network_.ForEachTarget(ChannelKind::kChannel, message.channel, [&](const slots::NodeId& node) {
+    Offer(node, message.kind, message.channel, [&](uint64_t known) {
+      std::string frame = FrameOf(message, known);
       if (!all_nodes_.CanAsk(node)) return network_.Send(node, std::move(frame));
       return all_nodes_.AskOne(node, Topic::kPublish, {frame}, &ticket);
     });
@@ -66,16 +81,18 @@ AllNodes::Answer PubSubRelay::AnswerPublish(const AllNodes::Asker& asker, Args q
     return {};
   }
   NoteMessage(asker.node, asker.boot, message->known_version);
-  return {StrCat(pubsub_.Deliver(message->kind, message->channel, message->message))};
+  return {StrCat(pubsub_.Deliver(PublicationOf(*message)))};
 }
 
-void PubSubRelay::PublishEvent(std::string_view space, std::string_view channel,
+bool PubSubRelay::PublishEvent(std::string_view space, std::string_view channel,
                                std::string_view message) {
+  const uint64_t sent_before = stats_.sent;
   network_.ForEachTarget(ChannelKind::kChannel, channel, [&](const slots::NodeId& node) {
     Offer(node, ChannelKind::kChannel, channel, [&](uint64_t known) {
       return network_.Send(node, EncodePubSub(EventFrame{known, space, channel, message}));
     });
   });
+  return stats_.sent != sent_before;
 }
 
 uint64_t PubSubRelay::AnnounceInterest() {
@@ -189,7 +206,7 @@ void PubSubRelay::OnFrame(const slots::NodeId& from, slots::BootId boot, std::st
 }
 
 void PubSubRelay::On(const slots::NodeId& from, slots::BootId boot, const MessageFrame& frame) {
-  pubsub_.Deliver(frame.kind, frame.channel, frame.message);
+  pubsub_.Deliver(PublicationOf(frame));
   NoteMessage(from, boot, frame.known_version);
 }
 

@@ -25,6 +25,7 @@
 #include <string_view>
 
 #include "absl/functional/function_ref.h"
+#include "node/cluster/pubsub/confirmations.h"
 #include "node/cluster/pubsub/frames.h"
 #include "node/cluster/pubsub/interest.h"
 #include "node/command/all_nodes.h"
@@ -61,13 +62,15 @@ class PubSubRelay : public RemotePublisher {
   PubSubRelay(PubSub& pubsub, RelayNetwork& network, AllNodes& all_nodes);
 
   // RemotePublisher.
-  void Publish(ChannelKind kind, std::string_view channel, std::string_view message) override;
+  bool Publish(const Publication& message) override;
   void OnInterest(ChannelKind kind, std::string_view name, bool present) override;
-  uint64_t PublishCounted(ChannelKind kind, std::string_view channel,
-                          std::string_view message) override;
-  void PublishEvent(std::string_view space, std::string_view channel,
+  uint64_t PublishCounted(const Publication& message) override;
+  bool PublishEvent(std::string_view space, std::string_view channel,
                     std::string_view message) override;
+  uint64_t ConfirmDelivery() override { return confirmations_.Confirm(); }
   uint64_t AnnounceInterest() override;
+
+  Confirmations& confirmations() { return confirmations_; }
 
   // Tells those who are to know what has changed.
   void Spread(int64_t now_ms);
@@ -129,6 +132,7 @@ class PubSubRelay : public RemotePublisher {
   PubSub& pubsub_;
   RelayNetwork& network_;
   AllNodes& all_nodes_;
+  Confirmations confirmations_;
   int64_t now_ms_ = 0;  // From the latest call that gave the time.
   Announced announced_;
   std::set<slots::NodeId> any_shard_;  // Nodes that may have subscribers of any shard channel.

@@ -49,7 +49,7 @@ class Member : public RelayNetwork {
     messages_.pubsub.Unsubscribe(client_, kind, name);
   }
   void Publish(std::string_view channel, std::string_view message) {
-    messages_.pubsub.Publish(kChannel, channel, message);
+    messages_.pubsub.Publish({.channel = channel, .text = message});
   }
   void EndTurn(int64_t now_ms) {
     if (std::exchange(wants_spread_, false)) relay_.Spread(now_ms);
@@ -301,7 +301,7 @@ TEST(Relay, AnAnnouncementMakesUpForALostChange) {
 TEST(Relay, ShardMessagesLeaveTheirShardOnlyForSubscribersOfTheSinglePort) {
   World world(3);
   const auto publish = [&] {
-    world[2].messages_.pubsub.Publish(ChannelKind::kShard, "news", "x");
+    world[2].messages_.pubsub.Publish({ChannelKind::kShard, "news", "x"});
     const size_t sent = world.frames.size();
     world.Settle();
     return sent;

@@ -57,22 +57,26 @@ cc_library(
     ],
     hdrs = [
         "creator.h",
+        "internal_login.h",
         "owner_link.h",
         "relay.h",
         "relayed_client.h",
     ],
     deps = [
         ":admission",
+        ":after_delivery",
         ":frames",
         ":placement",
         "//node/cluster:cluster_state",
         "//node/command:client",
         "//node/command:dispatcher",
         "//node/command:peer_connection",
+        "//node/resp:errors",
         "//node/resp:parser",
         "//node/resp:request_text",
         "//node/stats:clock",
         "//node/stats:log",
+        "//node/stats:time_units",
         "//slots:ids",
         "//slots:redirect",
         "//slots:strings",
@@ -92,6 +96,7 @@ cc_library(
         "stand_in.h",
     ],
     deps = [
+        ":after_delivery",
         ":frames",
         "//node/cluster:cluster_state",
         "//node/command:client",
@@ -108,10 +113,63 @@ cc_library(
     hdrs = ["single_address.h"],
     deps = [
         ":admission",
+        ":file_exports",
         ":relay",
         ":relay_host",
+        ":sentinel_events",
         "//node/command:dispatcher",
         "@absl",
+    ],
+)
+
+cc_library(
+    name = "after_delivery",
+    hdrs = ["after_delivery.h"],
+    deps = [
+        "//node/command:all_nodes",
+        "//node/command:dispatcher",
+    ],
+)
+
+cc_library(
+    name = "file_exports",
+    srcs = [
+        "file_exports.cc",
+        "file_part.cc",
+    ],
+    hdrs = [
+        "file_exports.h",
+        "file_part.h",
+    ],
+    deps = [
+        ":admission",
+        ":relay",
+        "//node/cluster:cluster_state",
+        "//node/cluster:little_endian",
+        "//node/codec:crc64",
+        "//node/codec:rdb_format",
+        "//node/codec:rdb_writer",
+        "//node/command:client",
+        "//node/command:dispatcher",
+        "//node/command:peer_connection",
+        "//node/resp:numbers",
+        "//node/stats:time_units",
+        "//slots:redirect",
+        "//slots:strings",
+        "//slots:tenant_libraries",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "sentinel_events",
+    srcs = ["sentinel_events.cc"],
+    hdrs = ["sentinel_events.h"],
+    deps = [
+        "//node/cluster:cluster_state",
+        "//node/command:dispatcher",
+        "//node/commands:sentinel",
+        "//slots:strings",
     ],
 )
 

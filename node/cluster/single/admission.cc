@@ -8,6 +8,7 @@
 #include "node/cluster/single/named_numbers.h"
 #include "node/command/all_nodes.h"
 #include "node/command/request_place.h"
+#include "node/command/too_few_copies.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -35,9 +36,9 @@ Verdict TransactionFitsOwner(const Request& request) {
 
 }  // namespace
 
-bool Admission::OnPicture() {
+void Admission::OnPicture() {
   const ledger::View& view = *state_.picture().decided;
-  if (view.databases == records_ || !engine_.keyspace.allows_whole()) return false;
+  if (view.databases == records_ || !engine_.keyspace.allows_whole()) return;
   const std::vector<slots::WholeDatabase> before = std::exchange(records_, view.databases);
   slots::SlotSet fresh;
   for (const slots::WholeDatabase& record : records_) {
@@ -53,12 +54,22 @@ bool Admission::OnPicture() {
     announced_.Remove(old.slot);
     if (view.IsRetired(old.slot)) engine_.keyspace.database(old.slot).set_record(std::nullopt);
   }
-  if (fresh.empty()) return true;
+  if (fresh.empty()) return;
   engine_.all_nodes->AwaitMapKnown(view.map.version,
                                    [this, fresh, alive = std::weak_ptr<bool>(alive_)] {
                                      if (!alive.expired()) announced_ |= fresh;
                                    });
-  return true;
+}
+
+bool Admission::Owns(int index) const {
+  return slots::IsWholeSlot(index) && state_.IsMine(static_cast<slots::Slot>(index)) &&
+         !engine_.replication.is_replica;
+}
+
+bool Admission::HasCurrentKeys(int index) const {
+  return Owns(index) && !engine_.loading.any() && !state_.picture().data_missing &&
+         !state_.fenced().Contains(static_cast<slots::Slot>(index)) &&
+         state_.HasLease(engine_.clock.MonotonicNanos());
 }
 
 Verdict Admission::Admit(Request& request) {
@@ -76,6 +87,8 @@ Verdict Admission::Admit(Request& request) {
   }
   if (client.database == kAbsentDatabase) [[unlikely]]
     return AdmitAbsent(request);
+  if (PlaceOfRequest(client, command) == CommandPlace::kOwnersNode) [[unlikely]]
+    return Owns(client.database) ? std::nullopt : Elsewhere();
   if (Verdict verdict = AdmitSlot(request, static_cast<slots::Slot>(client.database)))
     return verdict;
   const bool names_more =
@@ -83,15 +96,13 @@ Verdict Admission::Admit(Request& request) {
   return names_more ? AdmitNamed(request) : std::nullopt;
 }
 
-// Only a plain read runs in the empty database. Anything else may write, or leaves state behind.
-Verdict Admission::AdmitAbsent(const Request& request) const {
-  const Command& command = *request.command;
-  const bool plain_read =
-      Has(command.flags(), Flag::kReadOnly) &&
-      !Has(command.flags(), Flag::kBlocking | Flag::kModule | Flag::kMayReplicate) &&
-      command.spec().request_flags == nullptr && request.client.tracking == nullptr;
-  const bool known_absent = !request.client.single.stands_in && catalog_.IsCurrent();
-  return plain_read && known_absent ? std::nullopt : Elsewhere();
+// The stand-in of another node's client cannot trust this catalog, because that node's is newer.
+Verdict Admission::AdmitAbsent(const Request& request) {
+  const SinglePortState& single = request.client.single;
+  const bool known_absent = (!single.stands_in || single.for_own_node) && catalog_.IsCurrent();
+  if (!known_absent || NeedsDatabase(request)) return Elsewhere();
+  tracked_absent_ = tracked_absent_ || request.client.tracking != nullptr;
+  return std::nullopt;
 }
 
 Verdict Admission::AdmitSlot(Request& request, slots::Slot slot) {

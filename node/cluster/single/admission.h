@@ -7,6 +7,7 @@
 #define SLOTMESH_NODE_CLUSTER_SINGLE_ADMISSION_H_
 
 #include <memory>
+#include <utility>
 #include <vector>
 
 #include "absl/status/statusor.h"
@@ -25,16 +26,21 @@ class Admission {
   // Gives the keyspace the records of a new picture, and announces new databases. A database is
   // served only once all live members know it. Otherwise a member could answer a read as if the
   // database were empty, after another member has acknowledged a write to it.
-  // Returns true if the records have changed.
-  bool OnPicture();
+  void OnPicture();
+
+  // True once after a tracking client has read a database that did not exist. No owner knows which
+  // keys that client has cached.
+  bool TakeTrackedAbsent() { return std::exchange(tracked_absent_, false); }
 
   // SinglePort documents these methods.
   Verdict Admit(Request& request);
+  bool Owns(int index) const;
+  bool HasCurrentKeys(int index) const;
   absl::StatusOr<int> FindHere(const Client& client, int number);
   absl::StatusOr<std::vector<int>> FindAllHere(const Client& client);
 
  private:
-  Verdict AdmitAbsent(const Request& request) const;
+  Verdict AdmitAbsent(const Request& request);
   Verdict AdmitSlot(Request& request, slots::Slot slot);
   Verdict AdmitNamed(Request& request);
 
@@ -43,6 +49,7 @@ class Admission {
   const Catalog& catalog_;
   std::vector<slots::WholeDatabase> records_;  // Of the last picture.
   slots::SlotSet announced_;
+  bool tracked_absent_ = false;  // A tracking client has read a database that does not exist.
   const std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };
 

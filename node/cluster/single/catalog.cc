@@ -25,9 +25,11 @@ bool Catalog::IsCurrent() const {
 
 void Catalog::Rebuild() {
   const std::shared_ptr<const ledger::View> before = std::exchange(view_, state_.picture().decided);
-  if (before != nullptr && before->databases == view_->databases) return;
+  if (before != nullptr && before->databases == view_->databases && before->spaces == view_->spaces)
+    return;
   ++version_;
   spaces_.clear();
+  for (const slots::UserSpace& space : view_->spaces) spaces_.try_emplace(space.user);
   for (const slots::WholeDatabase& record : view_->databases) {
     spaces_[record.name.user][static_cast<int>(record.name.number)] = record.slot;
   }
@@ -39,6 +41,8 @@ void Catalog::ResolveAgain(Client& client) const {
   if (!single.stands_in) {
     const bool has_own = client.user != nullptr && spaces_.contains(client.user->name());
     single.space = has_own ? client.user->name() : "";
+    const slots::UserSpace* record = view_->FindSpace(single.space);
+    single.isolated = record != nullptr && record->isolated;
   }
   const std::optional<slots::Slot> slot = Find(client, single.number);
   client.database = slot.has_value() ? *slot : kAbsentDatabase;

@@ -29,6 +29,11 @@ class Catalog {
     Follow();
     if (client.single.resolved_version != version_) ResolveAgain(client);
   }
+  // Rises with each change of the databases or of the users' spaces.
+  uint64_t version() {
+    Follow();
+    return version_;
+  }
   // The databases that a resolved client sees. Valid until the next Resolve().
   const Space& SpaceOf(const Client& client) const;
   std::optional<slots::Slot> Find(const Client& client, int number) const;
@@ -47,7 +52,8 @@ class Catalog {
 
   const ClusterState& state_;
   std::shared_ptr<const ledger::View> view_;
-  std::map<std::string, Space, std::less<>> spaces_;  // By user. No space is empty.
+  std::map<std::string, Space, std::less<>>
+      spaces_;  // By user. It has the users that do not see the shared databases.
   const Space empty_;
   uint64_t version_ = 1;
 };

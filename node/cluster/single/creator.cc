@@ -15,12 +15,15 @@ std::string DatabaseCreator::Create(const slots::DatabaseName& name,
   const Key key(name.user, name.number);
   Attempt& attempt = attempts_[key];
   if (attempt.under_way || engine_.now_ms - attempt.ended_ms < kRetryMillis) return attempt.refusal;
+  if (shard == nullptr) shard = ShardOfSpace(state_.picture(), name.user);
   if (shard == nullptr) shard = LeastLoadedShard(state_.picture(), bytes_of_);
   if (shard == nullptr) return {};
   attempt.under_way = true;
   std::string refusal = attempt.refusal;
   state_.link().Propose(
-      ledger::DatabaseCreated{.name = name, .shard = shard->id},
+      ledger::DatabaseCreated{.name = name,
+                              .limit = InheritedLimit(*state_.picture().decided, name.user),
+                              .shard = shard->id},
       [this, key, alive = std::weak_ptr<bool>(alive_)](const absl::Status& status) {
         if (!alive.expired()) OnAnswer(key, status);
       });

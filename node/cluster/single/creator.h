@@ -31,7 +31,7 @@ class DatabaseCreator {
         bytes_of_(std::move(bytes_of)),
         on_created_(std::move(on_created)) {}
 
-  // Proposes the database on `shard`, or on the least loaded shard if that is null. The caller asks
+  // Proposes the database on `shard`. If that is null, placement.h chooses one. The caller asks
   // again until the database exists. Returns why the cluster refuses it, or nothing while it may
   // still come.
   std::string Create(const slots::DatabaseName& name, const slots::ShardInfo* shard);

@@ -20,6 +20,7 @@ enum StateBit : uint8_t {
   kOptIn = 1 << 4,
   kOptOut = 1 << 5,
   kNoLoop = 1 << 6,
+  kIsolated = 1 << 7,
 };
 
 uint64_t BitIf(bool set, StateBit bit) { return set ? bit : 0; }
@@ -46,7 +47,7 @@ std::optional<RelayHead> DecodeRelayHead(std::string_view word) {
   const std::optional<uint64_t> client = TakeVarint(&word);
   const std::optional<uint64_t> number = TakeVarint(&word);
   const std::optional<uint64_t> wait_ms = TakeVarint(&word);
-  if (kind < RelayKind::kState || kind > RelayKind::kCredit || !client || !number || !wait_ms ||
+  if (kind < RelayKind::kState || kind > RelayKind::kRelease || !client || !number || !wait_ms ||
       *number > INT32_MAX || *wait_ms > INT64_MAX || !word.empty()) {
     return std::nullopt;
   }
@@ -60,6 +61,7 @@ std::string EncodeRelayedState(const RelayedState& state) {
                            BitIf(state.tracking.has_value(), kTracks) |
                            BitIf(tracking.broadcast, kBroadcast) | BitIf(tracking.opt_in, kOptIn) |
                            BitIf(tracking.opt_out, kOptOut) | BitIf(tracking.no_loop, kNoLoop) |
+                           BitIf(state.isolated, kIsolated) |
                            state.reply_limit << kReplyLimitShift);
   AppendVarint(&bytes, state.write_safety);
   for (const std::string* text :
@@ -75,7 +77,8 @@ std::optional<RelayedState> DecodeRelayedState(std::string_view bytes) {
   const std::optional<uint64_t> write_safety = TakeVarint(&bytes);
   if (!bits || !write_safety || *write_safety > kWriteSafetyMax) return std::nullopt;
   const auto has = [set = *bits](StateBit bit) { return (set & bit) != 0; };
-  RelayedState state{.resp3 = has(kResp3),
+  RelayedState state{.isolated = has(kIsolated),
+                     .resp3 = has(kResp3),
                      .no_touch = has(kNoTouch),
                      .write_safety = static_cast<uint8_t>(*write_safety),
                      .reply_limit = *bits >> kReplyLimitShift};

@@ -2,8 +2,8 @@
 //
 // A frame is a RESP array of bulk strings, so both ends use the request parser. Its first word is
 // the encoded RelayHead. A request travels as the remaining words, and the owner does not copy it.
-// Links are part of protocol 3 (gossip/bus/frame.h). Protocol 4 adds flow control, which an owner
-// uses only for a client whose state has a reply limit. Pure functions.
+// Links are part of protocol 3 (gossip/bus/frame.h). Protocol 4 adds flow control and holds, which
+// an owner uses only for a client whose state has a reply limit. Pure functions.
 #ifndef SLOTMESH_NODE_CLUSTER_SINGLE_FRAMES_H_
 #define SLOTMESH_NODE_CLUSTER_SINGLE_FRAMES_H_
 
@@ -38,6 +38,10 @@ enum class RelayKind : uint8_t {
   kPart = 14,    // From the owner. The word is a leading part of the next kReply.
   kMark = 15,    // From the owner, which has sent another ReplyWindow::kPartBytes.
   kCredit = 16,  // To the owner: one kMark has arrived.
+  // From the owner. The frames after a kHold wait at the client's node until as many kRelease have
+  // come. The owner sends one once the other nodes have the messages of those requests.
+  kHold = 17,
+  kRelease = 18,
 };
 
 struct RelayHead {
@@ -89,6 +93,7 @@ struct RelayedState {
   std::string user;   // Empty for a client without a user, to which no rules apply.
   std::string rules;  // As ACL LIST shows them, without passwords.
   std::string space;
+  bool isolated = false;
   bool resp3 = false;
   bool no_touch = false;
   uint8_t write_safety = 0;  // A SafetyChoice.

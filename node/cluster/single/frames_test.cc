@@ -41,13 +41,14 @@ TEST(RelayFrames, AHeadThatIsCutOrHasAnUnknownKindIsRefused) {
   for (size_t size = 0; size < word.size(); ++size)
     EXPECT_FALSE(DecodeRelayHead(word.substr(0, size)));
   EXPECT_FALSE(DecodeRelayHead(word + "x"));
-  word[0] = 17;
+  word[0] = 19;
   EXPECT_FALSE(DecodeRelayHead(word));
 }
 
 TEST(RelayFrames, AStateKeepsEveryField) {
   EXPECT_EQ(DecodeRelayedState(EncodeRelayedState(FullState())), FullState());
   EXPECT_EQ(DecodeRelayedState(EncodeRelayedState({})), RelayedState());
+  EXPECT_TRUE(DecodeRelayedState(EncodeRelayedState({.isolated = true}))->isolated);
 }
 
 TEST(RelayFrames, TheReplyLimitAddsOnlyBitsThatProtocol3Ignores) {

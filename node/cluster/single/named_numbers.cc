@@ -1,10 +1,30 @@
 #include "node/cluster/single/named_numbers.h"
 
+#include <algorithm>
 #include <optional>
 
+#include "node/command/request_place.h"
 #include "node/command/single_port.h"
 
 namespace slotmesh::node {
+
+bool NeedsDatabase(const Request& request) {
+  const Client& client = request.client;
+  const auto needs = [&client](const Command& command, Args args) {
+    if (command.spec().databases.first != 0) return true;
+    if (PlaceOf(command) != CommandPlace::kOwner) return false;
+    const Flag flags = FlagsOf(client, command, args);
+    return !Has(flags, Flag::kReadOnly) ||
+           Has(flags, Flag::kWrite | Flag::kModule | Flag::kMayReplicate);
+  };
+  if (!Has(request.command->flags(), Flag::kRunsTransaction)) {
+    return needs(*request.command, request.args);
+  }
+  return client.watching || client.single.watches_at_owner ||
+         std::ranges::any_of(client.transaction.queued, [&needs](const QueuedCommand& queued) {
+           return needs(*queued.command, queued.args.view());
+         });
+}
 
 std::vector<int> NamedNumbers(const Request& request) {
   std::vector<int> numbers;

@@ -1,5 +1,4 @@
-// Reads from a command's row which databases a request uses besides the selected one. Pure
-// functions.
+// Reads from a command's row which databases a request needs. Pure functions.
 #ifndef SLOTMESH_NODE_CLUSTER_SINGLE_NAMED_NUMBERS_H_
 #define SLOTMESH_NODE_CLUSTER_SINGLE_NAMED_NUMBERS_H_
 
@@ -18,6 +17,10 @@ inline bool FlushesAllDatabases(const Command& command) {
 inline bool UsesOnlyNamedDatabases(const Command& command) {
   return command.spec().databases.first != 0 && command.changes_all_keys();
 }
+
+// False if the request may run while the selected database does not exist: it only reads, or uses
+// no data. Anything else may write, or leaves state behind in the database.
+bool NeedsDatabase(const Request& request);
 
 // The valid numbers of the databases that the request names, or for EXEC that its commands name.
 // The handlers refuse the invalid ones.

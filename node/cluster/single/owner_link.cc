@@ -3,13 +3,14 @@
 #include <optional>
 #include <utility>
 
+#include "node/cluster/single/internal_login.h"
 #include "node/resp/request_text.h"
+#include "node/stats/time_units.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {
 
-constexpr int64_t kNanosPerMilli = 1'000'000;
 constexpr std::string_view kLoggedIn = "+OK\r\n+OK\r\n";
 constexpr size_t kLoginRepliesMax = 1024;
 // A reply travels as one word. The owner's output limit for links bounds it.
@@ -31,10 +32,8 @@ void OwnerLink::Connect(const std::string& host, uint16_t port) {
 // The owner checks its own id, because another node may have taken over the address (SAFETY 28).
 void OwnerLink::OnConnected() {
   const std::string secret = deps_.secret();
-  if (secret.empty())
-    return Fail("the members have no secret yet. If this lasts, set cluster-secret");
-  std::string login;
-  AppendRequest(login, {"AUTH", "internal connection", secret});
+  if (secret.empty()) return Fail(kNoInternalSecret);
+  std::string login = InternalLogin(secret);
   AppendRequest(login, {"RELAY", owner_.ToHex(), self_.ToHex()});
   connection_->Send(std::move(login));
 }

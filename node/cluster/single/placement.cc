@@ -10,7 +10,31 @@ namespace {
 // Reports lag and vary by some megabytes, so smaller differences say nothing about the load.
 constexpr uint64_t kSimilarBytes = uint64_t{64} << 20;
 
+const slots::WholeDatabase* LowestDatabaseOf(const ledger::View& view, const std::string& user) {
+  const slots::WholeDatabase* lowest = nullptr;
+  for (const slots::WholeDatabase& database : view.databases) {
+    if (database.name.user != user) continue;
+    if (lowest == nullptr || database.name.number < lowest->name.number) lowest = &database;
+  }
+  return lowest;
+}
+
 }  // namespace
+
+const slots::ShardInfo* ShardOfSpace(const ClusterPicture& picture, const std::string& user) {
+  const slots::WholeDatabase* lowest = LowestDatabaseOf(*picture.decided, user);
+  const slots::ShardInfo* shard = lowest == nullptr ? nullptr : picture.map->Owner(lowest->slot);
+  const bool lives =
+      shard != nullptr && !shard->primary.is_zero() && !IsDead(picture, shard->primary);
+  return lives ? shard : nullptr;
+}
+
+slots::DatabaseLimit InheritedLimit(const ledger::View& view, const std::string& user) {
+  if (user.empty()) return {};
+  if (const slots::WholeDatabase* lowest = LowestDatabaseOf(view, user)) return lowest->limit;
+  const slots::UserSpace* record = view.FindSpace(user);
+  return record == nullptr ? slots::DatabaseLimit() : record->limit;
+}
 
 const slots::ShardInfo* LeastLoadedShard(const ClusterPicture& picture,
                                          const BytesOfNode& bytes_of) {

@@ -4,7 +4,10 @@
 #include <optional>
 #include <string>
 
+#include "node/cluster/single/after_delivery.h"
 #include "node/cluster/single/named_numbers.h"
+#include "node/command/access_control.h"
+#include "node/command/request_place.h"
 #include "slots/redirect.h"
 #include "slots/strings.h"
 
@@ -16,6 +19,7 @@ using Role = RelayedRequest::Role;
 Role RoleOf(const Command& command) {
   if (FlushesAllDatabases(command)) return Role::kFlushAll;
   if (Has(command.flags(), Flag::kRunsTransaction)) return Role::kExec;
+  if (PlaceOf(command) == CommandPlace::kOwnersNode) return Role::kAboutOwner;
   return Has(command.flags(), Flag::kTransactionControl) ? Role::kWatch : Role::kPlain;
 }
 
@@ -27,6 +31,7 @@ RelayedRequest Capture(const Request& request) {
       .args = OwnedArgs(request.args),
       .number = client.single.number,
       .named = NamedNumbers(request),
+      .creates = NeedsDatabase(request),
       .silent = client.reply_mode == ReplyMode::kOff || client.reply_mode == ReplyMode::kSkip,
       .caching = client.tracking != nullptr && client.tracking->caching,
       .watches_here = client.watching,
@@ -107,7 +112,7 @@ void RequestRelay::Forget(Client& client) {
 void RequestRelay::SendLastRun(RelayedClient& relayed) {
   const RelayedRequest* request = relayed.unsent();
   if (request == nullptr || request->waits_for_key) return;
-  if (OwnerLink* link = OpenLink(relayed.client(), request->number)) {
+  if (OwnerLink* link = OpenLink(relayed.client(), OwnerOf(relayed.client(), request->number))) {
     relayed.Attach(*link);
     relayed.SendRun(/*patient=*/false);
   }
@@ -139,6 +144,10 @@ void RequestRelay::PostWork() {
 
 void RequestRelay::Work() {
   work_posted_ = false;
+  if (seen_rule_changes_ != engine_.access.changes()) {
+    seen_rule_changes_ = engine_.access.changes();
+    for (const auto& [id, relayed] : clients_) relayed->UpdateRules();
+  }
   for (const uint64_t id : std::exchange(due_, {})) {
     if (RelayedClient* relayed = Find(id)) Advance(*relayed);
   }
@@ -171,7 +180,7 @@ void RequestRelay::Tick() {
     due_.push_back(retry->first);
     retries_.erase(retry);
   }
-  if (!due_.empty()) Work();
+  if (!due_.empty() || seen_rule_changes_ != engine_.access.changes()) Work();
 }
 
 // A link to a frozen or cut-off owner stays open for a long time. A primary that is only slow keeps
@@ -202,18 +211,45 @@ void RequestRelay::Advance(RelayedClient& relayed) {
   deps_.catalog.Resolve(client);
   if (relayed.idle()) return FollowOwner(relayed);
   const RelayedRequest* request = relayed.unsent();
-  if (request == nullptr) return;
+  if (request == nullptr || !AreMessagesDelivered(relayed)) return;
+  if (request->role == Role::kAboutOwner && !IsPatient(relayed)) {
+    relayed.Refuse(StrCat("ERR the node of database ", request->number,
+                          " does not answer; use a node's ordinary port"));
+    return Schedule(relayed);
+  }
   if (!request->waits_for_key && relayed.waited_ms() > GiveUpMillis()) return relayed.Abort();
   if (HasTimedOut(*request, engine_.now_ms)) return relayed.TimeOut();
   if (request->role == Role::kFlushAll) {
     if (!SplitFlush(relayed)) return RetryLater(relayed);
     request = relayed.unsent();
   }
-  if (!CreateDatabases(relayed, *request)) return RetryLater(relayed);
-  OwnerLink* link = OpenLink(client, request->number);
+  OwnerLink* link = OpenLink(client, FindRunner(relayed, *request));
   if (link == nullptr) return RetryLater(relayed);
   relayed.Attach(*link);
   relayed.SendRun(IsPatient(relayed));
+}
+
+bool RequestRelay::AreMessagesDelivered(RelayedClient& relayed) {
+  if (!std::exchange(relayed.client().single.sent_messages, false)) [[likely]]
+    return !relayed.awaits_delivery();
+  relayed.set_awaits_delivery(true);
+  AfterDelivery(engine_, [this, id = relayed.client().id(), alive = std::weak_ptr<bool>(alive_)] {
+    RelayedClient* waiting = alive.expired() ? nullptr : Find(id);
+    if (waiting == nullptr) return;
+    waiting->set_awaits_delivery(false);
+    Schedule(*waiting);
+  });
+  return false;
+}
+
+const slots::NodeInfo* RequestRelay::FindRunner(RelayedClient& relayed,
+                                                const RelayedRequest& request) {
+  const Client& client = relayed.client();
+  if (request.creates) {
+    return CreateDatabases(relayed, request) ? OwnerOf(client, request.number) : nullptr;
+  }
+  if (deps_.catalog.Find(client, request.number)) return OwnerOf(client, request.number);
+  return deps_.catalog.IsCurrent() ? deps_.state.self() : nullptr;
 }
 
 // A client that tracks by broadcast needs a stand-in at the owner even if it sends no request.
@@ -226,7 +262,7 @@ void RequestRelay::FollowOwner(RelayedClient& relayed) {
     relayed.Detach();
   relayed.UpdateStandIn();
   if (!Broadcasts(client) || (owner != nullptr && owner->id == deps_.state.self_id())) return;
-  OwnerLink* link = OpenLink(client, client.single.number);
+  OwnerLink* link = OpenLink(client, owner);
   if (link == nullptr) return RetryLater(relayed);
   relayed.Attach(*link);
 }
@@ -265,9 +301,12 @@ bool RequestRelay::CreateDatabases(RelayedClient& relayed, const RelayedRequest&
   return false;
 }
 
-OwnerLink* RequestRelay::OpenLink(const Client& client, int number) {
+const slots::NodeInfo* RequestRelay::OwnerOf(const Client& client, int number) const {
   const std::optional<slots::Slot> slot = deps_.catalog.Find(client, number);
-  const slots::NodeInfo* owner = slot.has_value() ? deps_.state.map().PrimaryOf(*slot) : nullptr;
+  return slot.has_value() ? deps_.state.map().PrimaryOf(*slot) : nullptr;
+}
+
+OwnerLink* RequestRelay::OpenLink(const Client& client, const slots::NodeInfo* owner) {
   if (owner == nullptr) return nullptr;
   std::unique_ptr<OwnerLink>& link = links_[{owner->id, IsSynced(engine_, client)}];
   if (link == nullptr)
@@ -305,7 +344,8 @@ bool RequestRelay::OnFrame(OwnerLink& link, const RelayHead& head, Args words) {
     RetryLater(*relayed);
   } else if (head.kind == RelayKind::kMark) {
     PostWork();
-  } else if (head.kind == RelayKind::kClosed || relayed->unsent() != nullptr) {
+  } else if (head.kind == RelayKind::kClosed || head.kind == RelayKind::kRelease ||
+             relayed->unsent() != nullptr) {
     Schedule(*relayed);
   }
   return true;

@@ -81,10 +81,15 @@ class RequestRelay final : private OwnerLink::Receiver {
   void FollowOwner(RelayedClient& relayed);
   // Returns false if this node may not know all databases yet.
   bool SplitFlush(RelayedClient& relayed);
+  // Returns false while messages of the client's earlier requests could be overtaken.
+  bool AreMessagesDelivered(RelayedClient& relayed);
+  // Returns the node that is to run the request, or null if there is none now.
+  const slots::NodeInfo* FindRunner(RelayedClient& relayed, const RelayedRequest& request);
+  const slots::NodeInfo* OwnerOf(const Client& client, int number) const;
   // Returns false if a database of the request is still missing.
   bool CreateDatabases(RelayedClient& relayed, const RelayedRequest& request);
-  // Returns the link to the owner of the database if it is open, and else tries to open it.
-  OwnerLink* OpenLink(const Client& client, int number);
+  // Returns the link to `owner` if it is open, and else tries to open it. `owner` may be null.
+  OwnerLink* OpenLink(const Client& client, const slots::NodeInfo* owner);
   bool IsDeserted(const OwnerLink& link) const;
   bool IsPatient(const RelayedClient& relayed) const;
   int64_t GiveUpMillis() const;
@@ -98,6 +103,7 @@ class RequestRelay final : private OwnerLink::Receiver {
   absl::flat_hash_map<uint64_t, int64_t> retries_;  // When each waiting client is due, wall time.
   slots::NodeId unreachable_owner_;
   int64_t unreachable_at_ns_ = 0;  // When a request last waited for that owner. Monotonic.
+  uint64_t seen_rule_changes_ = 0;
   bool work_posted_ = false;
   const std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };

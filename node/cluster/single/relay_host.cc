@@ -78,7 +78,10 @@ class RelayHost::Link final : public RequestTunnel {
     const std::optional<RelayedState> state = DecodeRelayedState(encoded);
     if (!state.has_value()) return false;
     std::shared_ptr<StandIn>& stand_in = stand_ins_[id];
-    if (stand_in == nullptr) stand_in = std::make_shared<StandIn>(host_.deps_, client_, id);
+    if (stand_in == nullptr) {
+      const bool for_own_node = peer_ == host_.state_.self_id();
+      stand_in = std::make_shared<StandIn>(host_.deps_, client_, id, for_own_node);
+    }
     stand_in->Configure(*state);
     return true;
   }

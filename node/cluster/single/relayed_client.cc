@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "node/command/client_limit.h"
+#include "node/resp/errors.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -23,9 +24,7 @@ uint8_t WriteSafetyOf(const Engine& engine, const Client& client) {
 
 // The smallest limit at which this node would close the client for a single reply.
 uint64_t ReplyLimitOf(const Engine& engine, const Client& client) {
-  const auto& classes = engine.config.client_output_buffer_limit;
-  const uint64_t hard =
-      classes[client.subscriptions == nullptr ? kOutputNormal : kOutputPubsub].hard_bytes;
+  const uint64_t hard = OutputLimitOf(engine, client).hard_bytes;
   const bool evictable = engine.client_limit != nullptr && !client.no_evict;
   uint64_t limit = kRelayedReplyBytesMax;
   for (const uint64_t other : {hard, evictable ? engine.client_limit->limit_bytes() : 0}) {
@@ -89,11 +88,16 @@ void RelayedClient::UpdateStandIn() {
   if (link_ != nullptr && sent_ == 0 && !KnowsState()) TellState();
 }
 
+void RelayedClient::UpdateRules() {
+  if (sent_ > 0 && told_user_ != nullptr && told_revision_ != told_user_->revision()) TellState();
+}
+
 bool RelayedClient::KnowsState() const {
   return told_.has_value() && told_user_ == client_.user &&
          (client_.user == nullptr || told_revision_ == client_.user->revision()) &&
          told_->name == client_.name && told_->space == client_.single.space &&
-         told_->resp3 == client_.reply().resp3() && told_->no_touch == client_.no_touch &&
+         told_->isolated == client_.single.isolated && told_->resp3 == client_.reply().resp3() &&
+         told_->no_touch == client_.no_touch &&
          told_->write_safety == WriteSafetyOf(engine_, client_) &&
          told_->reply_limit == ReplyLimitOf(engine_, client_) &&
          IsSame(told_->tracking, client_.tracking.get());
@@ -103,6 +107,7 @@ void RelayedClient::TellState() {
   RelayedState state{.name = client_.name,
                      .address = client_.address,
                      .space = client_.single.space,
+                     .isolated = client_.single.isolated,
                      .resp3 = client_.reply().resp3(),
                      .no_touch = client_.no_touch,
                      .write_safety = WriteSafetyOf(engine_, client_),
@@ -126,7 +131,7 @@ void RelayedClient::TellState() {
 
 void RelayedClient::Detach() {
   if (link_ == nullptr) return;
-  link_->Send({.kind = RelayKind::kGone, .client = client_.id()});
+  if (link_->open()) link_->Send({.kind = RelayKind::kGone, .client = client_.id()});
   ForgetStandIn();
 }
 
@@ -136,6 +141,8 @@ void RelayedClient::ForgetStandIn() {
   misses_broadcasts_ = tracked && told_->tracking->broadcast;
   link_ = nullptr;
   parts_ = OutputBuffer();
+  holds_ = 0;
+  held_.clear();
   told_.reset();
   told_user_.reset();
   if (watch_ == Watch::kHeld) watch_ = Watch::kLost;
@@ -181,11 +188,22 @@ void RelayedClient::SendRequest(const RelayedRequest& request, uint8_t flags) {
 }
 
 bool RelayedClient::Unblock(bool with_error) {
-  if (sent_ == 0 || client_.single.relay == Relay::kUnderWay) return false;
+  if (idle() || client_.single.relay == Relay::kUnderWay) return false;
+  if (sent_ == 0 && !requests_.front().waits_for_key) return false;
+  if (sent_ == 0 || requests_.front().waits_for_key) unblock_ = with_error;
+  if (sent_ == 0) {
+    UnblockUnsent();
+    return true;
+  }
   link_->Send({.kind = RelayKind::kUnblock,
                .flags = FlagIf(with_error, RelayHead::kWithError),
                .client = client_.id()});
   return true;
+}
+
+void RelayedClient::UnblockUnsent() {
+  if (unblock_.has_value() && unsent() != nullptr)
+    *unblock_ ? Refuse(errors::kUnblocked) : TimeOut();
 }
 
 void RelayedClient::Refuse(std::string_view error) { Answer(StrCat("-", error, "\r\n")); }
@@ -203,6 +221,28 @@ void RelayedClient::Abort() {
 // --- Frames from the owner. ---
 
 bool RelayedClient::OnFrame(const RelayHead& head, Args words) {
+  if (head.kind == RelayKind::kHold) {
+    ++holds_;
+    return true;
+  }
+  // A release may also be that of the client's earlier stand-in.
+  if (head.kind == RelayKind::kRelease) return holds_ == 0 || --holds_ > 0 || TakeHeldFrames();
+  if (holds_ == 0) [[likely]]
+    return Take(head, words);
+  held_.push_back({head, OwnedArgs(words)});
+  return true;
+}
+
+// Stops early if a frame ends the stand-in.
+bool RelayedClient::TakeHeldFrames() {
+  for (const HeldFrame& frame : std::exchange(held_, {})) {
+    if (link_ == nullptr) break;
+    if (!Take(frame.head, frame.words.view())) return false;
+  }
+  return true;
+}
+
+bool RelayedClient::Take(const RelayHead& head, Args words) {
   if (head.kind == RelayKind::kInvalidate) {
     if (client_.tracking != nullptr)
       engine_.messages.tracking.Send(client_, words.empty() ? nullptr : &words);
@@ -213,7 +253,7 @@ bool RelayedClient::OnFrame(const RelayHead& head, Args words) {
     return true;
   }
   if (head.kind == RelayKind::kMark) {
-    link_->Send({.kind = RelayKind::kCredit, .client = client_.id()});
+    if (link_->open()) link_->Send({.kind = RelayKind::kCredit, .client = client_.id()});
     return true;
   }
   if (sent_ == 0) return false;
@@ -235,6 +275,7 @@ bool RelayedClient::OnFrame(const RelayHead& head, Args words) {
     sent_ = 0;
     // The stand-in has discarded the transaction, and the watches with it.
     if (oldest.role == Role::kExec && watch_ == Watch::kHeld) watch_ = Watch::kLost;
+    UnblockUnsent();
   } else {
     return false;
   }
@@ -267,6 +308,7 @@ void RelayedClient::Answer(std::string_view reply) {
   }
   if (shown) client_.output.Append(reply);
   requests_.pop_front();
+  unblock_.reset();
   since_ms_ = client_.last_interaction_ms = engine_.now_ms;
   if (!requests_.empty()) return client_.host()->Flush(client_);
   takes_more_ = false;
@@ -277,11 +319,12 @@ void RelayedClient::Answer(std::string_view reply) {
 // A wait for keys may run again elsewhere. If it had just ended, its element is lost with the
 // reply.
 void RelayedClient::OnLinkLost(bool orderly) {
+  TakeHeldFrames();
   ForgetStandIn();
   const bool in_doubt = sent_ > 0 && !orderly && !owner_waits_;
   sent_ = 0;
   owner_waits_ = false;
-  if (in_doubt) Abort();
+  in_doubt ? Abort() : UnblockUnsent();
 }
 
 }  // namespace slotmesh::node

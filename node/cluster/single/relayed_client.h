@@ -25,6 +25,7 @@ namespace slotmesh::node {
 struct RelayedRequest {
   enum class Role : uint8_t {
     kPlain,
+    kAboutOwner,  // It uses no data. It fails, and spares its client, if no owner answers.
     kWatch,
     kExec,
     kFlushAll,   // FLUSHALL before SplitFlush(). It is never sent.
@@ -37,9 +38,10 @@ struct RelayedRequest {
   std::vector<QueuedCommand> queued;  // Of EXEC.
   int number = 0;                     // The database that decides where the request runs.
   std::vector<int> named;             // Further databases that must exist.
-  bool silent = false;                // CLIENT REPLY suppresses the reply.
-  bool caching = false;               // See TrackingMode::caching.
-  bool watches_here = false;          // EXEC depends on keys that were watched on this node.
+  bool creates = true;        // Otherwise the client's node runs it if there is no database.
+  bool silent = false;        // CLIENT REPLY suppresses the reply.
+  bool caching = false;       // See TrackingMode::caching.
+  bool watches_here = false;  // EXEC depends on keys that were watched on this node.
   bool watches_at_owner = false;
   // The request has waited for a key. Any owner may then run it again, until `deadline_ms`.
   bool waits_for_key = false;
@@ -62,6 +64,9 @@ class RelayedClient {
   bool idle() const { return requests_.empty(); }
   // The time since the oldest request came, or since an owner last ran it.
   int64_t waited_ms() const { return engine_.now_ms - since_ms_; }
+  // While this is set, no run leaves, because the client's own messages are still on their way.
+  bool awaits_delivery() const { return awaits_delivery_; }
+  void set_awaits_delivery(bool awaits) { awaits_delivery_ = awaits; }
   // True if the next request may join those that are still unsent.
   bool takes_more() const { return takes_more_; }
 
@@ -81,6 +86,8 @@ class RelayedClient {
   bool Unblock(bool with_error);
   // Tells an existing stand-in the client's state, if no run is under way.
   void UpdateStandIn();
+  // Tells the stand-in changed rules of its user, which also apply to a request that waits.
+  void UpdateRules();
   // Drops all requests and closes the client, as a restarting server would.
   void Abort();
   // Ends the stand-in.
@@ -94,18 +101,31 @@ class RelayedClient {
   // The state of the keys that the client has watched at an owner.
   enum class Watch : uint8_t { kNone, kHeld, kLost };
 
+  struct HeldFrame {
+    RelayHead head;
+    OwnedArgs words;
+  };
+
+  bool TakeHeldFrames();
+  bool Take(const RelayHead& head, Args words);
   bool KnowsState() const;
   void TellState();
   void SendRequest(const RelayedRequest& request, uint8_t flags);
   void OnReply(const RelayHead& head, std::string_view reply);
   void Answer(std::string_view reply);
+  // Ends the oldest request here if it was unblocked and no owner has it.
+  void UnblockUnsent();
   void ForgetStandIn();
 
   Engine& engine_;
   Client& client_;
   std::deque<RelayedRequest> requests_;
-  size_t sent_ = 0;     // So many of the oldest requests are under way.
-  OutputBuffer parts_;  // Of the oldest request's reply. No push may land between them.
+  size_t sent_ = 0;              // So many of the oldest requests are under way.
+  OutputBuffer parts_;           // Of the oldest request's reply. No push may land between them.
+  int holds_ = 0;                // The frames kHold that no kRelease has answered.
+  std::vector<HeldFrame> held_;  // The owner's ReplyWindow bounds them.
+  std::optional<bool> unblock_;  // A CLIENT UNBLOCK that is on its way: true if it has ERROR.
+  bool awaits_delivery_ = false;
   bool takes_more_ = false;
   bool owner_waits_ = false;  // The owner has reported that the oldest request waits for a key.
   bool misses_broadcasts_ = false;  // The client tracks by broadcast, and has lost its stand-in.

@@ -106,6 +106,39 @@ class RelayedClientTest : public testing::Test,
   void OnLost(OwnerLink&, bool orderly) override { relayed_.OnLinkLost(orderly); }
 };
 
+TEST_F(RelayedClientTest, HeldRepliesWaitForTheLastReleaseOrTheLinksEnd) {
+  for (int i = 0; i < 3; ++i) Add({"INCR", "a"});
+  SendRun();
+  OwnerSays(RelayKind::kHold);
+  OwnerSays(RelayKind::kReply, {":1\r\n"});
+  OwnerSays(RelayKind::kHold);
+  OwnerSays(RelayKind::kReply, {":2\r\n"});
+  OwnerSays(RelayKind::kRelease);
+  EXPECT_EQ(client_.output.ToString(), "");
+  OwnerSays(RelayKind::kRelease);
+  EXPECT_EQ(client_.output.ToString(), ":1\r\n:2\r\n");
+  OwnerSays(RelayKind::kHold);
+  OwnerSays(RelayKind::kReply, {":3\r\n"});
+  listener_->OnClosed();
+  EXPECT_EQ(client_.output.ToString(), ":1\r\n:2\r\n:3\r\n");
+  EXPECT_FALSE(client_.close_after_reply);
+}
+
+TEST_F(RelayedClientTest, AnUnblockHoldsWhileTheWaitIsBetweenTwoOwners) {
+  for (const bool crosses_return : {true, false}) {
+    Add({"BLPOP", "q", "0"}, Role::kPlain, /*may_block=*/true);
+    SendRun();
+    OwnerSays(RelayKind::kWaiting, {"BLPOP", "q", "0"});
+    if (crosses_return) {
+      EXPECT_TRUE(relayed_.Unblock(/*with_error=*/false));
+    }
+    OwnerSays(RelayKind::kReturned);
+    EXPECT_NE(relayed_.Unblock(/*with_error=*/false), crosses_return);
+    EXPECT_TRUE(relayed_.idle());
+  }
+  EXPECT_EQ(client_.output.ToString(), "*-1\r\n*-1\r\n");
+}
+
 TEST_F(RelayedClientTest, Safety34OnlyTheReturnedRequestsAreSentAgain) {
   Add({"INCR", "a"});
   Add({"INCR", "b"});

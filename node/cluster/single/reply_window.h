@@ -17,6 +17,7 @@ class ReplyWindow {
   static constexpr int kMarksMax = 4;
 
   void set_on(bool on) { on_ = on; }
+  bool on() const { return on_; }
   bool full() const { return marks_ >= kMarksMax; }
   // True if a reply of this size must travel in parts.
   bool Splits(size_t bytes) const { return on_ && bytes > kPartBytes; }

@@ -33,7 +33,9 @@ SingleAddress::SingleAddress(const Dependencies& dependencies)
               .links = dependencies.links,
               .bytes_of = dependencies.bytes_of,
               .post = dependencies.post}),
-      host_(dependencies.state, {engine_, dispatcher_, clients_, dependencies.post}) {
+      host_(dependencies.state, {engine_, dispatcher_, clients_, dependencies.post}),
+      exports_({engine_, state_, catalog_, dependencies.links}),
+      sentinel_(engine_, state_) {
   clients_.set_single_port_base(
       absl::uniform_int_distribution<uint64_t>(kIdBaseMin, kIdBaseMax)(engine_.random));
   engine_.single_port = this;
@@ -57,14 +59,27 @@ void SingleAddress::ReleaseLostDatabases() {
   });
 }
 
+// A subscriber sends no request, but its space decides which messages it gets. A tracking client
+// may have cached the absence of keys in a database that exists now, or keys under another tenant.
+void SingleAddress::ResolveAllClients() {
+  const std::vector<slots::UserSpace>& spaces = state_.picture().decided->spaces;
+  const bool tracked_absent = admission_.TakeTrackedAbsent();
+  const bool stale = std::exchange(spaces_, spaces) != spaces || tracked_absent;
+  engine_.messages.pubsub.set_has_tenants(std::ranges::any_of(spaces, &slots::UserSpace::isolated));
+  clients_.ForEach([this, stale](Client& client) {
+    if (!client.single_port) return;
+    catalog_.Resolve(client);
+    if (stale && client.tracking != nullptr) engine_.messages.tracking.Send(client, nullptr);
+  });
+}
+
 void SingleAddress::OnPicture() {
   ReleaseLostDatabases();
-  if (admission_.OnPicture()) {
-    // A subscriber sends no request, but its space decides which keyspace events it gets.
-    clients_.ForEach([this](Client& client) {
-      if (client.single_port) catalog_.Resolve(client);
-    });
+  admission_.OnPicture();
+  if (std::exchange(resolved_version_, catalog_.version()) != catalog_.version()) {
+    ResolveAllClients();
   }
+  sentinel_.OnPicture();
   relay_.OnPicture();
   host_.OnPicture();
   // Clients that wait for keys of a database that has left follow it now.
@@ -75,6 +90,24 @@ bool SingleAddress::IsValidNumber(const Client& client, int64_t number) const {
   if (number < 0 || number > INT32_MAX) return false;
   return number < engine_.config.databases ||
          catalog_.Find(client, static_cast<int>(number)).has_value();
+}
+
+std::string_view SingleAddress::TenantOf(int index) const {
+  const ledger::View& view = *state_.picture().decided;
+  if (view.spaces.empty() || !slots::IsWholeSlot(index)) return {};
+  const slots::WholeDatabase* database = view.FindDatabase(static_cast<slots::Slot>(index));
+  const slots::UserSpace* space =
+      database == nullptr ? nullptr : view.FindSpace(database->name.user);
+  return space != nullptr && space->isolated ? std::string_view(space->user) : "";
+}
+
+// The remembered map names no users. A cluster without whole databases has no use for tenants.
+bool SingleAddress::KnowsTenants() const {
+  const std::shared_ptr<const slots::SlotMap>& remembered = state_.picture().remembered;
+  return remembered == nullptr ||
+         std::ranges::all_of(remembered->data().shards, [](const slots::ShardInfo& shard) {
+           return shard.slots.WholeSlots().empty();
+         });
 }
 
 bool SingleAddress::HasMetPeers() {

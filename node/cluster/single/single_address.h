@@ -11,8 +11,10 @@
 
 #include "node/cluster/single/admission.h"
 #include "node/cluster/single/catalog.h"
+#include "node/cluster/single/file_exports.h"
 #include "node/cluster/single/relay.h"
 #include "node/cluster/single/relay_host.h"
+#include "node/cluster/single/sentinel_events.h"
 #include "node/command/single_port.h"
 
 namespace slotmesh::node {
@@ -41,7 +43,10 @@ class SingleAddress final : public SinglePort {
   // Call after each new picture, outside any command. REQUIRES: Engine::all_nodes is set.
   void OnPicture();
   // Call every few milliseconds.
-  void Tick() { relay_.Tick(); }
+  void Tick() {
+    relay_.Tick();
+    exports_.Tick();
+  }
   slots::NodeId UnreachableOwner() const { return relay_.UnreachableOwner(); }
 
   // SinglePort.
@@ -53,7 +58,11 @@ class SingleAddress final : public SinglePort {
   absl::StatusOr<std::vector<int>> FindAllHere(const Client& client) override {
     return admission_.FindAllHere(client);
   }
+  bool Owns(int index) const override { return admission_.Owns(index); }
+  bool HasCurrentKeys(int index) const override { return admission_.HasCurrentKeys(index); }
+  std::string_view TenantOf(int index) const override;
   bool HasMetPeers() override;
+  bool KnowsTenants() const override;
   Verdict Admit(Request& request) override { return admission_.Admit(request); }
   void Relay(const Request& request) override;
   bool RelaysMore(const Client& client) const override { return relay_.RelaysMore(client); }
@@ -61,10 +70,13 @@ class SingleAddress final : public SinglePort {
     return relay_.Unblock(client, with_error);
   }
   void FollowTracking(Client& client) override;
+  void SendFile(Client& client) override { exports_.Begin(client); }
+  void NoteService(std::string_view name) override { sentinel_.NoteService(name); }
   void Forget(Client& client) override { relay_.Forget(client); }
 
  private:
   void ReleaseLostDatabases();
+  void ResolveAllClients();
 
   Engine& engine_;
   Dispatcher& dispatcher_;
@@ -72,11 +84,15 @@ class SingleAddress final : public SinglePort {
   const ClusterState& state_;
   const int64_t started_ns_;  // Monotonic.
   bool met_peers_ = false;
-  slots::SlotSet own_;  // The whole slots of this node's shard in the last picture.
+  slots::SlotSet own_;             // The whole slots of this node's shard in the last picture.
+  uint64_t resolved_version_ = 0;  // Of the catalog, at the last ResolveAllClients().
+  std::vector<slots::UserSpace> spaces_;  // Of that catalog.
   Catalog catalog_;
   Admission admission_;
   RequestRelay relay_;
   RelayHost host_;
+  FileExports exports_;
+  SentinelEvents sentinel_;
 };
 
 }  // namespace slotmesh::node

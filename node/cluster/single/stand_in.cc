@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "absl/strings/str_split.h"
+#include "node/cluster/single/after_delivery.h"
 #include "node/command/access_control.h"
 #include "node/command/forget_client.h"
 #include "slots/strings.h"
@@ -34,12 +35,14 @@ void SendOnLink(Client& link, const RelayHead& head, Args words) {
   link.host()->Flush(link);
 }
 
-StandIn::StandIn(const Dependencies& dependencies, Client& link, uint64_t remote_id)
+StandIn::StandIn(const Dependencies& dependencies, Client& link, uint64_t remote_id,
+                 bool for_own_node)
     : deps_(dependencies),
       link_(&link),
       remote_id_(remote_id),
       client_(deps_.clients.NextId(), this) {
   client_.single_port = client_.single.stands_in = client_.no_evict = true;
+  client_.single.for_own_node = for_own_node;
   client_.created_ms = deps_.engine.now_ms;
   client_.local_address = link.local_address;
   // WAIT then covers what the client wrote through an earlier stand-in.
@@ -54,6 +57,7 @@ void StandIn::Configure(const RelayedState& state) {
   client_.name = state.name;
   client_.address = state.address;
   client_.single.space = state.space;
+  client_.single.isolated = state.isolated;
   client_.single.resolved_version = 0;
   client_.reply().set_protocol(state.resp3 ? Protocol::kResp3 : Protocol::kResp2);
   client_.no_touch = state.no_touch;
@@ -227,8 +231,25 @@ void StandIn::Settle(Dispatcher::Result result) {
     // The first piece always leaves now, and the link keeps all later ones behind it.
     link_->has_unsent_write |= std::exchange(client_.has_unsent_write, false);
     link_->saw_data |= std::exchange(client_.saw_data, false);
+    if (client_.single.sent_messages) [[unlikely]]
+      HoldUntilDelivered();
     SendReply();
   }
+}
+
+// The confirmation is asked for in a posted task, so that one covers all requests of a run.
+void StandIn::HoldUntilDelivered() {
+  client_.single.sent_messages = false;
+  if (!window_.on() || std::exchange(hold_posted_, true)) return;
+  Send(RelayKind::kHold);
+  deps_.post([weak = weak_from_this()] {
+    const std::shared_ptr<StandIn> self = weak.lock();
+    if (self == nullptr) return;
+    self->hold_posted_ = false;
+    AfterDelivery(self->deps_.engine, [weak] {
+      if (const std::shared_ptr<StandIn> held = weak.lock()) held->Send(RelayKind::kRelease);
+    });
+  });
 }
 
 void StandIn::EndRequest() {

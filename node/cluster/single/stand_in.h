@@ -7,6 +7,9 @@
 // It runs no request while its ReplyWindow is full. It runs a script from a posted task, because
 // the link reads nothing while it runs a frame, and its other clients must get BUSY.
 //
+// A reply can overtake the messages that its request has published, because those take the bus. The
+// stand-in therefore makes the client's node hold the reply until they are delivered.
+//
 // Engine thread only. The other node sends one run at a time, which bounds the backlog. A long
 // script lets the link close meanwhile, so a stand-in keeps itself alive while a request runs.
 #ifndef SLOTMESH_NODE_CLUSTER_SINGLE_STAND_IN_H_
@@ -40,7 +43,7 @@ class StandIn final : public ClientHost, public std::enable_shared_from_this<Sta
   };
 
   // `link` stays valid until Dismiss(). `remote_id` is the client's id on its own node.
-  StandIn(const Dependencies& dependencies, Client& link, uint64_t remote_id);
+  StandIn(const Dependencies& dependencies, Client& link, uint64_t remote_id, bool for_own_node);
 
   // REQUIRES: no request is unanswered.
   void Configure(const RelayedState& state);
@@ -80,6 +83,7 @@ class StandIn final : public ClientHost, public std::enable_shared_from_this<Sta
   void Queue(Args words);
   void Continue();
   void Settle(Dispatcher::Result result);
+  void HoldUntilDelivered();
   // Sends as much of the reply as the window allows, and ends the request if that is all.
   void SendReply();
   void SendPiece(RelayKind kind, size_t bytes);
@@ -100,6 +104,7 @@ class StandIn final : public ClientHost, public std::enable_shared_from_this<Sta
   bool unanswered_ = false;
   bool replying_ = false;  // The unanswered request has run, and its reply waits for credit.
   bool waits_for_key_ = false;
+  bool hold_posted_ = false;  // The last kHold also covers the replies that follow it now.
   bool running_ = false;
   bool resumed_ = false;    // Continue() is posted.
   bool skips_run_ = false;  // The current run was returned, so its further frames are dropped.

@@ -1,0 +1,61 @@
+#include "node/cluster/pubsub/monitor_relay.h"
+
+#include <functional>
+#include <optional>
+#include <string>
+
+#include "node/cluster/little_endian.h"
+
+namespace slotmesh::node {
+namespace {
+
+constexpr char kMonitorLine = 11;
+
+// A line goes to clients as it is, so it must be exactly one simple string of RESP.
+bool IsOneLine(std::string_view line) {
+  return line.starts_with('+') && line.ends_with("\r\n") &&
+         line.find_first_of("\r\n") == line.size() - 2;
+}
+
+}  // namespace
+
+MonitorRelay::MonitorRelay(Monitors& monitors, RelayNetwork& network, AllNodes& all_nodes,
+                           Confirmations& confirmations)
+    : monitors_(monitors), network_(network), all_nodes_(all_nodes), confirmations_(confirmations) {
+  // The question and the answer are empty.
+  all_nodes.Serve(Topic::kMonitor, [this](const AllNodes::Asker& asker, Args) {
+    watchers_[asker.node] = now_ms_;
+    monitors_.set_remote(std::bind_front(&MonitorRelay::Send, this));
+    return AllNodes::Answer();
+  });
+}
+
+void MonitorRelay::Send(std::string_view tenant, std::string_view line) {
+  std::string frame(1, kMonitorLine);
+  AppendBytes(&frame, tenant);
+  frame += line;
+  for (const auto& [node, since_ms] : watchers_) {
+    if (network_.Send(node, frame)) confirmations_.NoteSent(node);
+  }
+}
+
+bool MonitorRelay::OnFrame(const slots::NodeId& from, std::string_view frame) {
+  if (!frame.starts_with(kMonitorLine)) return false;
+  frame.remove_prefix(1);
+  const std::optional<std::string_view> tenant = TakeBytes(&frame);
+  if (tenant.has_value() && IsOneLine(frame) && network_.IsMember(from)) {
+    monitors_.ShowRemote(*tenant, frame);
+  }
+  return true;
+}
+
+void MonitorRelay::Tick(int64_t now_ms) {
+  now_ms_ = now_ms;
+  const auto has_ended = [now_ms](const auto& one) { return now_ms - one.second > kWatchMillis; };
+  if (std::erase_if(watchers_, has_ended) > 0 && watchers_.empty()) monitors_.set_remote(nullptr);
+  if (now_ms - announced_ms_ < kAnnounceMillis || !monitors_.has_single_port_client()) return;
+  announced_ms_ = now_ms;
+  all_nodes_.Ask(Topic::kMonitor, {});
+}
+
+}  // namespace slotmesh::node
