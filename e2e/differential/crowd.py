@@ -143,9 +143,14 @@ class _Side:
 
 
 class Crowd:
-    """Plays steps to a differential.pair.Pair."""
+    """Plays steps to a differential.pair.Pair.
 
-    def __init__(self, pair, exceptions):
+    `omits` selects steps to leave out. `comparable` rewrites the list of what a client has heard.
+    """
+
+    def __init__(self, pair, exceptions, omits=lambda step: False, comparable=list):
+        self._omits = omits
+        self._comparable = comparable
         self._pair = pair
         self._exceptions = exceptions
 
@@ -159,6 +164,8 @@ class Crowd:
                 at = int(client)
                 if at in waiting or at in gone or self._exceptions.holds("skip", command):
                     continue
+                if self._omits([client, *command]):
+                    continue
                 for side in sides:
                     side.forget()
                     side.send(at, command)
@@ -166,7 +173,7 @@ class Crowd:
                 if difference:
                     return None if self._exceptions.rule(command) == "end" else difference
                 heard = sides[0].heard
-                if not heard[at] and _may_wait(command):
+                if not self._comparable(heard[at]) and _may_wait(command):
                     waiting.add(at)
                 waiting -= {number for number, replies in enumerate(heard) if replies}
                 gone |= {number for number, replies in enumerate(heard) if b"closed" in replies}
@@ -184,7 +191,9 @@ class Crowd:
             over = not _ends_soon(command) or not any(side.is_waiting(at) for side in sides)
             for side in sides:
                 side.listen()
-            theirs, ours = (side.heard for side in sides)
+            theirs, ours = (list(map(self._comparable, side.heard)) for side in sides)
+            if _may_wait(command) and not _ends_soon(command) and not ours[at]:
+                over = sides[1].is_waiting(at) or not sides[0].is_waiting(at)
             same = all(map(self._same, [command] * CLIENTS, theirs, ours))
             if same and over:
                 return None

@@ -8,13 +8,14 @@ import unittest
 from harness.cluster import Cluster
 from harness.recording import await_value, value
 from harness.shifted_clock import ShiftedClock
+from harness.single_port import SinglePortCluster
 from harness.slot_moves import await_move, begin_move, migrations
 from harness.slots import hash_slot
 from harness.suite import slotmesh_only
 from harness.synced_shard import form_shard
 from harness.waits import node_timeout, wait_until
 from tests.test_alerts import (
-    MEGABYTE, AlertTest, await_replica, causes, limit_memory, numbered, read, write,
+    MEGABYTE, VALUE, AlertTest, await_replica, causes, limit_memory, numbered, read, write,
 )
 
 
@@ -30,6 +31,22 @@ class ClusterAlertsTest(AlertTest):
             return leaders[0] if len(leaders) == 1 else None
 
         return wait_until(leader, 30, f"one of {nodes} leads the ledger")
+
+    @causes("SlotmeshDatabaseNearlyFull")
+    def test_a_whole_database_fills_with_keys_that_cannot_be_evicted(self):
+        cluster = SinglePortCluster(self.settings, self.path("databases"))
+        self.addCleanup(cluster.close)
+        cluster.start()
+        cluster.form(0)
+        queue, cache, _ = cluster.nodes
+        recording = self.record(queue, cache)
+        recording.silent("SlotmeshDatabaseNearlyFull")
+        for number, (node, policy) in enumerate([(queue, "noeviction"), (cache, "allkeys-lru")]):
+            cluster.create_database(number, node, "--maxmemory=1mb", "--maxmemory-policy", policy)
+            with node.connect_single(number) as connection:
+                connection.pipeline([("SET", key, VALUE) for key in numbered("k", 400)])
+        recording.passes(6)
+        recording.fires("SlotmeshDatabaseNearlyFull", queue)
 
     @causes(*OUTAGE)
     def test_the_nodes_die_one_after_another(self):

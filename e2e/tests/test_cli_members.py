@@ -253,6 +253,10 @@ class JsonTest(CliTest):
         self.succeeds("database move", 1, "--to", node.port)
         self.succeeds("database list")
         self.succeeds("database delete", 1, "--yes")
+        self.succeeds("database create", 1, "--user", "default", "--isolated")
+        self.succeeds("database share", "--user", "default")
+        self.succeeds("database delete", 1, "--user", "default", "--yes")
+        self.succeeds("database share", "--user", "default")
 
     def run_pod_commands(self):
         """The pod is within the StatefulSet's size and has no replica, so nothing changes."""

@@ -2,6 +2,7 @@
 
 import os
 import threading
+import time
 import unittest
 from typing import Any
 
@@ -69,7 +70,8 @@ class ModuleNode(Node):
         self._loadmodule = data.loadmodule
 
     def command(self) -> list[str]:
-        return [*super().command(), "--loadmodule", *self._loadmodule]
+        words = ["--enable-debug-command", "yes", "--loadmodule", *self._loadmodule]
+        return [*super().command(), *words]
 
 
 class Writer(threading.Thread):
@@ -184,3 +186,17 @@ class FalkorDbTest(RealModuleTest):
 class RediSearchTest(RealModuleTest):
     def test_an_index_outlives_a_restart_a_full_sync_three_moves_and_failovers(self) -> None:
         self.keep_data_through_all_events(Index())
+
+    def test_its_collector_outlives_slow_and_cancelled_moves(self) -> None:
+        source, target, *_ = self.form(Index())
+        for cancels in (True, False) * 3:
+            source.call("DEBUG", "SLOTMIGRATION", "PREVENT-PAUSE", 1)
+            begin_move(SLOT, source, target)
+            time.sleep(0.4)  # The collector of the staged index runs every 100 ms.
+            if cancels:
+                source.call("CLUSTER", "CANCELSLOTMIGRATIONS")
+            source.call("DEBUG", "SLOTMIGRATION", "PREVENT-PAUSE", 0)
+            self.assertEqual(await_move(source)["state"], "cancelled" if cancels else "success")
+            self.cluster.wait_healthy()
+            source, target = (source, target) if cancels else (target, source)
+        self.assert_records(source, FIRST_RECORDS)

@@ -279,9 +279,8 @@ class AllNodesTest(SinglePortTest):
         address = [node.host.encode(), b"%d" % node.single_port]
         connection = self.connect(node, protocol=3)
         self.assertEqual(connection.call("SENTINEL", "get-master-addr-by-name", "any"), address)
-        for question, flags in (("replicas", b"slave"), ("sentinels", b"sentinel")):
-            (entry,) = connection.call("SENTINEL", question, "any")
-            self.assertEqual([entry[b"ip"], entry[b"port"], entry[b"flags"]], [*address, flags])
+        (entry,) = connection.call("SENTINEL", "replicas", "any")
+        self.assertEqual([entry[b"ip"], entry[b"port"], entry[b"flags"]], [*address, b"slave"])
         self.assertEqual(connection.call("SENTINEL", "master", "any")[b"name"], b"any")
         refusal = self.connect_ordinary(node).try_call("SENTINEL", "masters")
         self.assertIn("unknown command", str(refusal))

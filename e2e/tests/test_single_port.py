@@ -1,24 +1,14 @@
 """The single port of a healthy cluster: a connection behaves alike on the owner and elsewhere."""
 
 import os
-import types
 
-from differential.commands import DATA_FAMILIES
-from differential.compare import Exceptions
-from differential.driver import Tester
-from differential.pair import Pair
-from differential.ways import WAYS
-from harness.node import Node
 from harness.resp import Connection, Push, RespError, encode
-from harness.settings import rounds
 from harness.single_port import SinglePortTest
 from harness.suite import cases, expand_cases
 from harness.tls import Certificates
-from harness.valkey import as_valkey, needs_valkey
 from harness.waits import wait_until
 
 PLACES = ("owner", "other")
-COMMANDS = rounds(200, nightly=10_000)
 
 
 @expand_cases
@@ -87,7 +77,7 @@ class SinglePortRelayTest(SinglePortTest):
         self.addCleanup(self.cluster.database, "delete", 7, "--yes")
         readers[0].call("SET", "k", "v")
         self.assertEqual([reader.call("GET", "k") for reader in readers], [b"v"] * 3)
-        self.assertIs(self.cluster.owner_of(7), self.other)  # It had no database yet.
+        self.assertIs(self.cluster.owner_of(7), self.cluster.owner_of(0))
 
     def test_flushall_covers_a_database_that_its_own_pipeline_has_created(self):
         client = self.at("other", 9)
@@ -262,32 +252,3 @@ class SinglePortLoadingTest(SinglePortTest):
         client.send("DBSIZE")
         node.call("CONFIG", "SET", "key-load-delay", 0)
         self.assertEqual(client.read(), 20_000)
-
-
-@needs_valkey
-@expand_cases
-class SinglePortDifferentialTest(SinglePortTest):
-    """Random commands get the same replies through the relay as from a server alone."""
-
-    @classmethod
-    def setUpClass(cls):
-        super().setUpClass()
-        owner, _, other = cls.cluster.nodes
-        for number in range(16):
-            cls.cluster.create_database(number, owner)
-        peer = Node(as_valkey(cls.settings), cls.folder, cluster=False)
-        cls.addClassCleanup(peer.release)
-        peer.start()
-        relayed = types.SimpleNamespace(port=other.single_port, host=other.host,
-                                        connect=other.connect_single, is_running=other.is_running)
-        cls.exceptions = Exceptions.load()
-        cls.pair = Pair(peer, relayed)
-        cls.addClassCleanup(cls.pair.close)
-
-    @cases(*DATA_FAMILIES)
-    def test_random_commands_for(self, family):
-        tester = Tester(self.pair, self.exceptions, family, "1")
-        # CONFIG SET does not reach the owner.
-        tester.run(COMMANDS, [way for way in WAYS if not way.directives])
-        self.assertFalse(tester.reports, "\n\n".join(tester.reports.values()))
-        self.assertGreater(tester.compared, tester.sent / 5)

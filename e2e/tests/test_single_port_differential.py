@@ -1,0 +1,146 @@
+"""Random commands get the same replies through the relay as from Valkey alone."""
+
+import threading
+import types
+
+from differential import crowd
+from differential.commands import DATA_FAMILIES
+from differential.compare import Exceptions
+from differential.driver import Tester
+from differential.pair import Pair
+from differential.ways import WAYS
+from harness.node import Node
+from harness.settings import rounds
+from harness.single_port import SinglePortTest
+from harness.suite import cases, expand_cases
+from harness.valkey import as_valkey, needs_valkey
+
+COMMANDS = rounds(200, nightly=10_000)
+CROWDS = rounds(10, nightly=1000)
+# The manual states that a full owner refuses EXEC instead of each queued command.
+RELAYED_WAYS = [way for way in WAYS if b"maxmemory" not in way.directives]
+
+
+def by_kind(heard):
+    """Replies, messages and invalidations take different ways, so each keeps only its own order.
+
+    A flush drops a client's cache once for each database, and only if the client has read a key.
+    """
+    flushes = (b"invalidate\r\n_\r\n", b"invalidate\r\n$-1\r\n")
+    return sorted((one for one in heard if not one.endswith(flushes)),
+                  key=lambda one: (one[:1] == b">", b"invalidate\r\n" in one))
+
+
+def lacks_reply(step):
+    """Without a reply, the test cannot tell when the owner has run a request."""
+    return step[1:3] == [b"CLIENT", b"REPLY"]
+
+
+def notices_owner(step):
+    """The manual says what a new owner means for tracking, WATCH and the order of waiters."""
+    client, name, *words = step
+    waits = name[:1] == b"B" or b"BLOCK" in words
+    return name in (b"CLIENT", b"WATCH", b"XREADGROUP") or (waits and client != b"0")
+
+
+class WithinOneDatabase:
+    """The exceptions, and no command that needs a second database or shows a value's encoding."""
+
+    def __init__(self, exceptions):
+        self._exceptions = exceptions
+
+    def __getattr__(self, name):
+        return getattr(self._exceptions, name)
+
+    def holds(self, rule, command):
+        words = {word.upper() for word in command}
+        outside = words & {b"DB", b"MOVE", b"SWAPDB", b"SELECT", b"OBJECT", b"DEBUG", b"MEMORY"}
+        return (rule == "skip" and bool(outside)) or self._exceptions.holds(rule, command)
+
+
+class RelayedPairTest(SinglePortTest):
+    """`pair` has Valkey and the single port of the third primary. The first owns all databases."""
+
+    databases = 16
+
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        owner, _, other = cls.cluster.nodes[:3]
+        for number in range(cls.databases):
+            cls.cluster.create_database(number, owner)
+        peer = Node(as_valkey(cls.settings), cls.folder, cluster=False)
+        cls.addClassCleanup(peer.release)
+        peer.start()
+        relayed = types.SimpleNamespace(port=other.single_port, host=other.host,
+                                        connect=other.connect_single, is_running=other.is_running)
+        cls.exceptions = Exceptions.load()
+        cls.pair = Pair(peer, relayed)
+        cls.addClassCleanup(cls.pair.close)
+
+    def compare_family(self, family, seed="1"):
+        tester = Tester(self.pair, self.exceptions, family, seed)
+        tester.run(COMMANDS, RELAYED_WAYS)
+        self.assertFalse(tester.reports, "\n\n".join(tester.reports.values()))
+        self.assertGreater(tester.compared, tester.sent / 5)
+        return tester
+
+    def compare_crowds(self, omits, seed="1"):
+        reports = crowd.Crowd(self.pair, self.exceptions, omits, by_kind).run(seed, CROWDS)
+        self.assertFalse(reports, "\n\n".join(reports.values()))
+
+
+@needs_valkey
+@expand_cases
+class SinglePortDifferentialTest(RelayedPairTest):
+    @cases(*DATA_FAMILIES)
+    def test_random_commands_for(self, family):
+        self.compare_family(family)
+
+    def test_several_clients_wait_and_publish(self):
+        self.compare_crowds(lacks_reply)
+
+
+class Mover(threading.Thread):
+    """Moves database 0 between the first two shards, and swaps the roles of its shard each time."""
+
+    def __init__(self, cluster):
+        super().__init__(daemon=True)
+        self.events = 0
+        self.failure = None
+        self.stopping = threading.Event()
+        self._cluster = cluster
+        self._primaries = cluster.nodes[:2]
+
+    def run(self):
+        try:
+            while not self.stopping.is_set():
+                self._primaries.reverse()
+                self._cluster.move_database(0, self._primaries[0])
+                self._primaries[0] = self._cluster.await_replica(self._primaries[0])
+                self._cluster.slotmesh("failover", self._primaries[0].address)
+                self.events += 2
+        except (AssertionError, OSError) as error:
+            self.failure = error
+
+
+@needs_valkey
+class MovingDifferentialTest(RelayedPairTest):
+    replicas = 1
+    databases = 1
+
+    def test_replies_and_messages_stay_the_same_through_moves_and_hand_overs(self):
+        self.exceptions = WithinOneDatabase(self.exceptions)
+        mover = Mover(self.cluster)
+        mover.start()
+        self.addCleanup(mover.join)
+        self.addCleanup(mover.stopping.set)
+        seed = 0
+        while mover.events < rounds(10, nightly=400) and mover.failure is None:
+            seed += 1
+            for family in ("strings", "lists", "streams"):
+                tester = self.compare_family(family, seed=str(seed))
+                # A fault of a move shows once, because the replay meets another moment.
+                self.assertFalse(tester.unrepeated, "\n\n".join(tester.unrepeated))
+            self.compare_crowds(notices_owner, str(seed))
+        self.assertIsNone(mover.failure)
