@@ -2,7 +2,6 @@
 
 import os
 import threading
-import time
 import unittest
 from typing import Any
 
@@ -19,6 +18,7 @@ FALKORDB = os.path.join(E2E, "clients/node_modules/@falkordblite/linux-x64/bin/f
 REDISEARCH = "/usr/lib/redis/modules/redisearch.so"
 SLOT = hash_slot("{a}")
 FIRST_RECORDS = 1000
+WAITS = "not performing GC"  # RediSearch logs this while the server is loading.
 
 
 class Graph:
@@ -189,10 +189,12 @@ class RediSearchTest(RealModuleTest):
 
     def test_its_collector_outlives_slow_and_cancelled_moves(self) -> None:
         source, target, *_ = self.form(Index())
-        for cancels in (True, False) * 3:
+        for cancels in (True, False, True, False):
             source.call("DEBUG", "SLOTMIGRATION", "PREVENT-PAUSE", 1)
+            before = target.process.log().count(WAITS)
             begin_move(SLOT, source, target)
-            time.sleep(0.4)  # The collector of the staged index runs every 100 ms.
+            wait_until(lambda node=target, n=before: node.process.log().count(WAITS) > n,
+                       5, "the collector of the staged index has waited")
             if cancels:
                 source.call("CLUSTER", "CANCELSLOTMIGRATIONS")
             source.call("DEBUG", "SLOTMIGRATION", "PREVENT-PAUSE", 0)

@@ -56,7 +56,8 @@ class SentinelClientsTest(SinglePortTest):
         # These two libraries learn no other Sentinels, so they need two addresses.
         self.start("redis-rb", "ruby", f"{CLIENTS}/sentinel_client.rb", doomed.single_port,
                    third.single_port)
-        sentinel = redis.sentinel.Sentinel([(n.host, n.single_port) for n in (doomed, third)])
+        sentinel = redis.sentinel.Sentinel([(n.host, n.single_port) for n in (doomed, third)],
+                                           socket_timeout=SECONDS)
         python = sentinel.master_for("mymaster")
         for client in (python, *sentinel.sentinels):
             self.addCleanup(client.connection_pool.disconnect)

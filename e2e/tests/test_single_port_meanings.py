@@ -242,7 +242,7 @@ class SinglePortMeaningsFaultTest(SinglePortTest):
             thread.start()
             self.addCleanup(thread.join)
         self.addCleanup(stopping.set)
-        for _ in range(6):
+        for _ in range(30):
             self.cluster.slotmesh("failover", self.cluster.await_replica(pair[0]).address)
             pair.reverse()
         self.assertEqual(failures, [])
