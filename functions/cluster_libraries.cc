@@ -3,12 +3,16 @@
 #include <algorithm>
 
 #include "functions/library_dump.h"
+#include "node/command/reply_from_all.h"
 #include "node/journal/journal.h"
 #include "node/resp/errors.h"
+#include "node/resp/numbers.h"
 #include "slots/strings.h"
 
 namespace slotmesh::functions {
 namespace {
+
+constexpr int64_t kSpreadNanosMax = 1'000'000'000;
 
 ledger::LibraryDeclaration Declare(const Library& library) {
   ledger::LibraryDeclaration declaration;
@@ -69,7 +73,14 @@ ClusterLibraries::ClusterLibraries(Functions& functions, node::ClusterState& sta
     : functions_(functions),
       state_(state),
       engine_(functions.host().engine),
-      log_(functions.host().log) {}
+      log_(functions.host().log) {
+  if (engine_.all_nodes == nullptr) return;
+  // The question is a version. The answer is 1 if this node is behind it, and otherwise 0.
+  engine_.all_nodes->Serve(node::Topic::kLibrariesBehind, [this](const auto&, node::Args question) {
+    const uint64_t version = question.empty() ? 0 : node::ParseUint64(question[0]).value_or(0);
+    return node::AllNodes::Answer{IsBehind(version) ? "1" : "0"};
+  });
+}
 
 // --- What clients want.
 
@@ -93,6 +104,29 @@ void ClusterLibraries::Decided(const absl::Status& status, const Done& done) {
   Follow();
   if (--proposals_ == 0) prepared_.clear();
   BetweenScripts([status, done] { done(OutcomeForClient(status)); });
+}
+
+void ClusterLibraries::AwaitOthers(std::function<void()> then) {
+  PollOthers(state_.picture().decided->libraries_version,
+             engine_.clock.MonotonicNanos() + kSpreadNanosMax, then);
+}
+
+void ClusterLibraries::PollOthers(uint64_t version, int64_t deadline_ns,
+                                  const std::function<void()>& then) {
+  const auto ticket = engine_.all_nodes->Ask(node::Topic::kLibrariesBehind, {StrCat(version)});
+  if (ticket == 0) return then();
+  engine_.all_nodes->Await(ticket, [=, this](const node::AllNodes::Answers& answers) {
+    const bool late = engine_.clock.MonotonicNanos() >= deadline_ns;
+    late || node::SumOfAnswers(answers) == 0 ? then() : PollOthers(version, deadline_ns, then);
+  });
+}
+
+bool ClusterLibraries::IsBehind(uint64_t version) {
+  Follow();
+  if (followed_ == nullptr || followed_->libraries_version < version) return true;
+  return std::ranges::any_of(followed_->libraries, [this](const ledger::LibraryRecord& record) {
+    return !texts_->contains(record.declared.digest);
+  });
 }
 
 void ClusterLibraries::BetweenScripts(std::function<void()> task) {

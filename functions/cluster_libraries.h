@@ -50,6 +50,8 @@ class ClusterLibraries : public LibraryAuthority {
   void Restore(std::string payload, RestorePolicy policy, std::string prefix, Done done) override;
   void Delete(std::string name, Done done) override;
   void Flush(std::string prefix, Done done) override;
+  void ExpectNoRepeat() override { echoes_ = {}; }
+  void AwaitOthers(std::function<void()> then) override;
 
   // What this node has, by name; and why it has not what it should have.
   const std::map<std::string, slots::LibraryDigest>& loaded() const { return loaded_; }
@@ -82,6 +84,10 @@ class ClusterLibraries : public LibraryAuthority {
   // Gives `libraries` to the cluster; those that were compiled here are kept until it has decided.
   void Propose(ledger::LibrariesChanged change, Prepared libraries, Done done);
   void Decided(const absl::Status& status, const Done& done);
+  // Asks the other nodes until none is behind `version`. The deadline is on the monotonic clock.
+  void PollOthers(uint64_t version, int64_t deadline_ns, const std::function<void()>& then);
+  // True if this node lacks that View::libraries_version, or the text of a library.
+  bool IsBehind(uint64_t version);
   bool Adopt(const ledger::View& view);
   void TakeStock();
   void RemoveUndeclared(const ledger::View& view);

@@ -48,10 +48,12 @@ Decision DecisionFor(node::CommandContext& ctx) {
   return Decision::kOver;
 }
 
+// A single-port client sends a change to one node only. Its next FCALL may run on another node, so
+// its reply waits for them all.
 LibraryAuthority::Done ReplyWhenDecided(node::CommandContext& ctx, std::string name = {}) {
   node::BlockedClients& blocked = ctx.engine().blocked;
   const node::BlockedClients::Ticket ticket = blocked.Block(ctx.client());
-  return [&blocked, ticket, name = std::move(name)](const absl::Status& status) {
+  auto reply = [&blocked, ticket, name = std::move(name)](const absl::Status& status) {
     blocked.Complete(ticket, [&](node::Client& client) {
       const std::string prefix = LibraryPrefixFor(client);
       if (!status.ok()) {
@@ -59,6 +61,12 @@ LibraryAuthority::Done ReplyWhenDecided(node::CommandContext& ctx, std::string n
       }
       name.empty() ? client.reply().Ok() : client.reply().Bulk(name.substr(prefix.size()));
     });
+  };
+  if (!ctx.client().single_port) return reply;
+  LibraryAuthority* authority = ctx.family<Functions>().authority();
+  authority->ExpectNoRepeat();
+  return [reply, authority](const absl::Status& status) {
+    status.ok() ? authority->AwaitOthers([reply] { reply(absl::OkStatus()); }) : reply(status);
   };
 }
 

@@ -55,6 +55,10 @@ class LibraryAuthority {
   virtual void Restore(std::string payload, RestorePolicy policy, std::string prefix,
                        Done done) = 0;
   virtual void Flush(std::string prefix, Done done) = 0;
+  // The next request is a new one, even if another node has just had the same.
+  virtual void ExpectNoRepeat() = 0;
+  // Calls `then` once the other nodes have applied the changes so far, or after about a second.
+  virtual void AwaitOthers(std::function<void()> then) = 0;
 };
 
 // Gives the scripts of SCRIPT LOAD to the other nodes of a cluster, and takes them back.

@@ -52,7 +52,7 @@ class ImportLine {
   bool open_ = false;  // Show() has been called.
 };
 
-// Of both subcommands.
+// The arguments of import and of export.
 struct ImportArguments {
   std::string other;  // The source of an import, or the target of an export.
   ClientLogin login;  // For that server. It may differ from the cluster's.

@@ -211,6 +211,8 @@ class DeclaredTest(CliTest):
         self.form(pods[:4], shards=2)
         databases = range(6)
         for number in databases:
+            # A first write would put them all on one shard.
+            self.cli("database", "create", number, "--node", pods[0].address)
             pods[0].call_single("SET", "number", number, database=number)
         for pod in pods[4:]:
             pod.start()

@@ -41,6 +41,7 @@ enum class Topic : uint8_t {
   kMonitor = 18,
   kDelivered = 19,
   kSentinels = 20,
+  kLibrariesBehind = 21,
 };
 
 class AllNodes {

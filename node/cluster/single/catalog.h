@@ -52,8 +52,8 @@ class Catalog {
 
   const ClusterState& state_;
   std::shared_ptr<const ledger::View> view_;
-  std::map<std::string, Space, std::less<>>
-      spaces_;  // By user. It has the users that do not see the shared databases.
+  // By user. Only a user with an entry here has databases apart from the shared ones.
+  std::map<std::string, Space, std::less<>> spaces_;
   const Space empty_;
   uint64_t version_ = 1;
 };
