@@ -188,7 +188,6 @@ def _use(node: Node, other: Node) -> None:
     """Something for each field and metric to show."""
     with node.connect() as connection:
         for command in (
-            ("CONFIG", "SET", "latency-tracking-info-percentiles", "50 99"),
             *_EACH_TYPE, ("GET", "{w}nothing"),
             ("HEXPIRE", "{w}h", "1000", "FIELDS", "1", "f"), ("NOSUCHCOMMAND",),
             ("EVAL", "return 1", "0"), ("BGREWRITEAOF",),
