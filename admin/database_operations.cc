@@ -56,7 +56,7 @@ absl::Status Operations::CreateDatabase(const DatabaseName& name, const slots::D
   if (!shard.ok()) return shard.status();
   // The record comes first, so that the database never exists without its isolation.
   if (isolated) {
-    const absl::Status status =
+    absl::Status status =
         control_.ChangeSpace({name.user, true, limit}, /*remove=*/false, kStepTimeout);
     if (!status.ok()) return status;
   }
