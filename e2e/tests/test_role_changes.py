@@ -116,6 +116,16 @@ class ShardTest(FreshClusterTest):
         self.replica.call("XADD", "{a}stream", "1-1", "f", "v")
         self.assertEqual(reader.read(), ENTRY)
 
+    def test_a_key_of_another_type_does_not_end_a_wait_when_the_map_changes(self):
+        popper = block(self, self.primary, ("BLPOP", "{a}list", 0))
+        self.primary.call("SET", "{a}list", "text")
+        self.replica.call("CLUSTER", "REPLICATE", "NO", "ONE")
+        wait_until(lambda: len(self.primary.call("CLUSTER", "SHARDS")) == 2, SECONDS,
+                   "the primary has the new map")
+        self.primary.call("DEL", "{a}list")
+        self.primary.call("RPUSH", "{a}list", "job")
+        self.assertEqual(popper.read(), [b"{a}list", b"job"])
+
     def test_replicate_no_one_makes_a_replica_an_empty_primary(self):
         self.assertEqual(self.replica.call("CLUSTER", "REPLICATE", "NO", "ONE"), "OK")
         self.assertEqual(self.replica.info("replication")["role"], "master")

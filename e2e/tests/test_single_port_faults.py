@@ -180,6 +180,28 @@ class SinglePortFaultsTest(SinglePortTest):
         self.assertEqual(reader.read(), [[b"s", [[b"2-1", [b"f", b"new"]]]]])
         self.assertEqual(idle.call("XLEN", "s"), 2)
 
+    def test_a_key_of_another_type_does_not_end_a_wait_when_the_database_moves(self):
+        requests = [("BLPOP", "text", 0), ("BLMOVE", "text", "to", "LEFT", "LEFT", 0),
+                    ("BLMPOP", 0, 1, "text", "LEFT"), ("BZPOPMIN", "text", 0),
+                    ("XREAD", "BLOCK", 0, "STREAMS", "old", "text", "$", "$")]
+        self.far.call_single("XADD", "old", "1-1", "f", "v")
+        nodes = (self.owner, self.far, self.replica)
+        waiters = [(self.connect(node), request) for node in nodes for request in requests]
+        for waiter, request in waiters:
+            waiter.send(*request)
+        self.await_blocked(len(waiters))
+        self.far.call_single("SET", "text", "v")
+        self.cluster.move_database(0, self.far)
+        self.owner = self.far
+        self.await_blocked(len(waiters))
+        self.far.call_single("DEL", "text")
+        self.far.call_single("RPUSH", "text", *["job"] * 9)
+        self.far.call_single("ZADD", "text", 1, "a", 2, "b", 3, "c")
+        self.far.call_single("XADD", "text", "1-1", "f", "v")
+        for waiter, request in waiters:
+            reply = waiter.read()
+            self.assertTrue(reply and not isinstance(reply, RespError), f"{request}: {reply}")
+
     def test_a_script_that_came_by_eval_stays_known_after_a_move(self):
         client = self.connect(self.replica)
         script = b"return 'known'"

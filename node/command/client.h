@@ -235,6 +235,7 @@ class Client {
   // what its first run settled holds on. See KeyWaiters.
   struct Rerun {
     bool active = false;
+    bool resumes_wait = false;  // It runs again because the map has changed, not one of its keys.
     int64_t deadline_ms = 0;
     uint64_t place = 0;  // 0 if the request has waited for something other than keys.
   };

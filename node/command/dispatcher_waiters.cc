@@ -93,7 +93,10 @@ void Dispatcher::RunAgain(KeyWaiters::Turn turn) {
     return client.host()->Resume(client);
   }
   client.host()->RunAgain(client, [&] {
-    client.rerun = {.active = true, .deadline_ms = turn.waiter.deadline_ms, .place = turn.place};
+    client.rerun = {.active = true,
+                    .resumes_wait = !turn.key_is_ready,
+                    .deadline_ms = turn.waiter.deadline_ms,
+                    .place = turn.place};
     client.asking = turn.waiter.asking;
     client.asking_fresh = false;
     (void)Execute(client, turn.waiter.request.view(), RequestOrigin::kClient);

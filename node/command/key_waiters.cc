@@ -87,6 +87,7 @@ bool KeyWaiters::TakeNext(ReadyTest ready, Turn* turn) {
     if (waiter == waiters_.end()) continue;
     if (!ready(waiter->second, waiter->second.database, {})) continue;
     Take(waiter, turn);
+    turn->key_is_ready = false;
     return true;
   }
   while (!ready_.empty()) {
@@ -130,6 +131,7 @@ bool KeyWaiters::TakeFrom(ReadyKey& key, ReadyTest ready, Turn* turn) {
     const auto found = waiters_.find(key.served);
     if (found == waiters_.end()) continue;
     Take(found, turn);
+    turn->key_is_ready = true;
     return true;
   }
   return false;

@@ -67,7 +67,8 @@ class KeyWaiters {
   // Who is to run again.
   struct Turn {
     Waiter waiter;
-    uint64_t place = 0;  // In the order of arrival.
+    uint64_t place = 0;         // In the order of arrival.
+    bool key_is_ready = false;  // False if the turn comes from CheckAll().
   };
   using KeyTest = absl::FunctionRef<bool(int database, std::string_view key)>;
   using ReadyTest =

@@ -1,5 +1,6 @@
 #include "node/commands/blocking.h"
 
+#include <algorithm>
 #include <cmath>
 #include <memory>
 #include <string>
@@ -65,6 +66,17 @@ std::optional<int64_t> DeadlineOfMillis(CommandContext& ctx, std::string_view wo
 void WaitForKeys(CommandContext& ctx, Args args, Args keys, KeyWaiters::Wish wish) {
   if (!ctx.may_block()) return wish.on_timeout(ctx.client());
   ctx.engine().key_waiters.Wait(ctx.client(), args, keys, std::move(wish));
+}
+
+bool HoldsKind(CommandContext& ctx, std::string_view key, ValueKind kind) {
+  const Entry* entry = ctx.db().FindRaw(ctx.Hash(key));
+  return entry != nullptr && !entry->IsExpired(ctx.engine().now_ms) && entry->kind() == kind;
+}
+
+bool KeepsWaiting(CommandContext& ctx, Args keys, ValueKind kind) {
+  return ctx.client().rerun.resumes_wait &&
+         std::none_of(keys.begin(), keys.end(),
+                      [&](std::string_view key) { return HoldsKind(ctx, key, kind); });
 }
 
 void WakeWaitersAt(CommandContext& ctx, std::string_view key, int64_t when_ms) {

@@ -26,6 +26,12 @@ std::optional<int64_t> DeadlineOfMillis(CommandContext& ctx, std::string_view wo
 // it writes it at once.
 void WaitForKeys(CommandContext& ctx, Args args, Args keys, KeyWaiters::Wish wish);
 
+// True if `key` exists and holds a value of that kind. Replies nothing and counts no lookup.
+bool HoldsKind(CommandContext& ctx, std::string_view key, ValueKind kind);
+// True if the request resumes its wait after a change of the map, and none of `keys` is ready. The
+// handler must then wait at once, because a key of another kind must not end the wait.
+bool KeepsWaiting(CommandContext& ctx, Args keys, ValueKind kind);
+
 // At that time (wall time in milliseconds) requests that wait for the key run again, as if it had
 // been changed: for what becomes ready by mere waiting.
 void WakeWaitersAt(CommandContext& ctx, std::string_view key, int64_t when_ms);

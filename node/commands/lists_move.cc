@@ -48,10 +48,11 @@ bool MoveElement(CommandContext& ctx, const MoveRequest& request) {
 
 // As BLMOVE does when it finds something; what goes into the journal does not wait.
 void MoveOrWait(CommandContext& ctx, Args args, const MoveRequest& request, int64_t deadline) {
-  if (!MoveElement(ctx, request)) {
+  const Args source = args.subspan(1, 1);
+  if (KeepsWaiting(ctx, source, ValueKind::kList) || !MoveElement(ctx, request)) {
     if (!ctx.may_block()) return ctx.reply().Null();
     // An array, though an element would come as a string: so it is defined.
-    return WaitForKeys(ctx, args, args.subspan(1, 1),
+    return WaitForKeys(ctx, args, source,
                        {.kind = ValueKind::kList,
                         .deadline_ms = deadline,
                         .on_timeout = [](Client& client) { client.reply().NullArray(); }});

@@ -97,7 +97,7 @@ void BlockingListPop(CommandContext& ctx, Args args, ListEnd end) {
   const Args keys = args.subspan(1, args.size() - 2);
   HashedKey key;
   List* list = nullptr;
-  if (!FindFirst(ctx, keys, &key, &list)) return;
+  if (!KeepsWaiting(ctx, keys, ValueKind::kList) && !FindFirst(ctx, keys, &key, &list)) return;
   if (list == nullptr) return WaitForKeys(ctx, args, keys, WaitForList(*deadline));
   ctx.reply().Array(2);
   ctx.reply().Bulk(key.bytes);
@@ -130,7 +130,9 @@ void BLMPop(CommandContext& ctx, Args args) {
   if (!ParseMultiPop(ctx, args, 2, "LEFT", "RIGHT", &request)) return;
   const std::optional<int64_t> deadline = DeadlineOfSeconds(ctx, args[1]);
   if (!deadline) return;
-  if (!MultiPop(ctx, request)) WaitForKeys(ctx, args, request.keys, WaitForList(*deadline));
+  if (KeepsWaiting(ctx, request.keys, ValueKind::kList) || !MultiPop(ctx, request)) {
+    WaitForKeys(ctx, args, request.keys, WaitForList(*deadline));
+  }
 }
 
 }  // namespace slotmesh::node

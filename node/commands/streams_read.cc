@@ -347,9 +347,28 @@ void Wait(CommandContext& ctx, Args args, const ReadRequest& request) {
                .on_timeout = [](Client& client) { client.reply().NullArray(); }});
 }
 
+// KeepsWaiting() for XREAD, whose stream is ready only if it has an entry after the given id. A
+// reader of a group, in contrast, is told when its key has another kind.
+bool KeepsWaitingForEntries(CommandContext& ctx, Args args, const ReadRequest& request) {
+  if (!ctx.client().rerun.resumes_wait || request.of_group || !request.deadline) return false;
+  for (size_t at = request.first_key; at < request.first_key + request.streams; ++at) {
+    ParsedStreamId behind;
+    if (!ParseStreamId(args[at + request.streams], StreamIdForm::kStrict, 0, &behind)) return false;
+    const Stream* stream = nullptr;
+    if (HoldsKind(ctx, args[at], ValueKind::kStream) &&
+        FindObject(ctx, ctx.Hash(args[at]), &stream) && stream != nullptr && stream->size() > 0 &&
+        behind.id < stream->LastEntryId()) {
+      return false;
+    }
+  }
+  return true;
+}
+
 void Read(CommandContext& ctx, Args args, bool of_group) {
   ReadRequest request = {.of_group = of_group};
-  if (!ParseReadOptions(ctx, args, &request) || !ParsePositions(ctx, args, &request)) return;
+  if (!ParseReadOptions(ctx, args, &request)) return;
+  if (KeepsWaitingForEntries(ctx, args, request)) return Wait(ctx, args, request);
+  if (!ParsePositions(ctx, args, &request)) return;
   StreamsReply streams(ctx.reply());
   for (size_t i = 0; i < request.streams; ++i) {
     of_group ? ServeGroup(ctx, args, request, i, streams) : Serve(ctx, args, request, i, streams);

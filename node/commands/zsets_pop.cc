@@ -102,8 +102,12 @@ void PopOrWait(CommandContext& ctx, Args args, size_t timeout_at, size_t first_k
                End end, uint64_t count, Form form) {
   const std::optional<int64_t> deadline = DeadlineOfSeconds(ctx, args[timeout_at]);
   if (!deadline) return;
-  if (PopFirst(ctx, first_key, keys, end, count, form)) return;
-  WaitForKeys(ctx, args, args.subspan(first_key, keys),
+  const Args names = args.subspan(first_key, keys);
+  if (!KeepsWaiting(ctx, names, ValueKind::kZset) &&
+      PopFirst(ctx, first_key, keys, end, count, form)) {
+    return;
+  }
+  WaitForKeys(ctx, args, names,
               {.kind = ValueKind::kZset,
                .deadline_ms = *deadline,
                .on_timeout = [](Client& client) { client.reply().NullArray(); }});

@@ -54,6 +54,7 @@ struct RelayHead {
     kPatient = 1 << 5,          // See SinglePortState::patient.
     kFlushesSelected = 1 << 6,  // See SinglePortState::flushes_selected.
     kWithError = 1 << 7,        // kUnblock ends the wait with an error.
+    kResumesWait = 1 << 7,      // kRequest has already waited for its keys at another owner.
   };
 
   bool Has(Flag flag) const { return (flags & flag) != 0; }

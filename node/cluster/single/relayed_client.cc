@@ -179,6 +179,7 @@ void RelayedClient::SendRequest(const RelayedRequest& request, uint8_t flags) {
   }
   head.kind = RelayKind::kRequest;
   head.flags |= FlagIf(request.caching, RelayHead::kCaching) |
+                FlagIf(request.waits_for_key, RelayHead::kResumesWait) |
                 FlagIf(request.role == Role::kFlushPart || request.role == Role::kFlushLast,
                        RelayHead::kFlushesSelected);
   if (request.deadline_ms != BlockedClients::kNoDeadline) {

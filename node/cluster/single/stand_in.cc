@@ -164,6 +164,7 @@ void StandIn::Run(const RelayHead& head, Args words) {
   if (client_.tracking != nullptr) client_.tracking->caching = head.Has(RelayHead::kCaching);
   client_.single.patient = head.Has(RelayHead::kPatient);
   client_.single.flushes_selected = head.Has(RelayHead::kFlushesSelected);
+  client_.rerun.resumes_wait = head.Has(RelayHead::kResumesWait);
   wait_ms_ = head.wait_ms;
   unanswered_ = true;
   Settle(deps_.dispatcher.Execute(client_, words, RequestOrigin::kClient));
