@@ -158,12 +158,15 @@ class SinglePortMeaningsTest(SinglePortTest):
             publisher.call("PUBLISH", "mark", "")
             self.assertEqual([subscriber.read()[3] for _ in range(2)], [b"%d" % number, b""])
 
-    def test_a_call_runs_the_library_that_its_connection_has_just_loaded(self):
-        requests = [request for number in range(200) for request in (
-            ("FUNCTION", "LOAD", "REPLACE", LIBRARY.replace("42", str(number))),
-            ("FCALL", "answer", 0))]
-        for node in (self.relay, self.third):  # At least one of them does not lead the ledger.
-            self.assertEqual(self.connect(node).pipeline(requests)[1::2], list(range(200)))
+    def test_every_node_has_a_library_when_its_load_is_answered(self):
+        callers = [self.enterContext(node.connect()) for node in self.cluster.nodes]
+        loaders = [self.connect(node) for node in (self.owner, self.relay, self.third)]
+        for number in range(100):
+            library = LIBRARY.replace("42", str(number))
+            loaders[number % 3].call("FUNCTION", "LOAD", "REPLACE", library)
+            for caller in callers:
+                caller.send("FCALL", "answer", 0)
+            self.assertEqual([caller.read() for caller in callers], [number] * len(callers))
 
     def export(self, *options):
         peer = Node(as_valkey(self.settings), self.folder, cluster=False)
