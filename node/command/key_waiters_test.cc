@@ -181,7 +181,7 @@ TEST_F(KeyWaitersTest, WhoRunsAgainInVainWaitsAtItsOldPlaceWithItsOldDeadline) {
   };
   ASSERT_TRUE(waiters.TakeNext(first_only, &turn));
   EXPECT_EQ(blocked.with_deadline(), 0u);
-  clients[0]->rerun = {true, turn.waiter.deadline_ms, turn.place};
+  clients[0]->rerun = {.active = true, .deadline_ms = turn.waiter.deadline_ms, .place = turn.place};
   Wait(0, {"a"}, false, 99999);
   EXPECT_FALSE(waiters.TakeNext(first_only, &turn)) << "only another touch brings it back";
   EXPECT_EQ(blocked.next_deadline_ms(), 500);
