@@ -158,6 +158,13 @@ class SinglePortMeaningsTest(SinglePortTest):
             publisher.call("PUBLISH", "mark", "")
             self.assertEqual([subscriber.read()[3] for _ in range(2)], [b"%d" % number, b""])
 
+    def test_a_call_runs_the_library_that_its_connection_has_just_loaded(self):
+        requests = [request for number in range(200) for request in (
+            ("FUNCTION", "LOAD", "REPLACE", LIBRARY.replace("42", str(number))),
+            ("FCALL", "answer", 0))]
+        for node in (self.relay, self.third):  # At least one of them does not lead the ledger.
+            self.assertEqual(self.connect(node).pipeline(requests)[1::2], list(range(200)))
+
     def test_every_node_has_a_library_when_its_load_is_answered(self):
         callers = [self.enterContext(node.connect()) for node in self.cluster.nodes]
         loaders = [self.connect(node) for node in (self.owner, self.relay, self.third)]
