@@ -54,7 +54,9 @@ def scenario_of(seed: int) -> Scenario:
     delay = rng.choice((0, 2)) if len(faults) > 1 else 0
     synced = rng.random() < 0.6
     appendfsync = rng.choice(("everysec", "everysec", "always"))
-    return Scenario(tuple(faults), shards, synced, delay, adviser, appendfsync)
+    # A cut or a certificate of a second fault would name the former port.
+    moves = kinds == [Mishap.ROLLED_BACK] and rng.random() < 0.5
+    return Scenario(tuple(faults), shards, synced, delay, adviser, appendfsync, moves)
 
 
 def _cut(rng: random.Random, members: list[Member]) -> Cut:

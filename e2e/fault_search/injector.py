@@ -27,8 +27,10 @@ _OVERLOADS: dict[Mishap, tuple[list[_Command], _Command]] = {
 
 
 class Injector:
-    def __init__(self, bed: Testbed) -> None:
+    def __init__(self, bed: Testbed, moves: bool) -> None:
+        """With `moves`, a member that is rolled back restarts at another port."""
         self._bed = bed
+        self._moves = moves
         self._mends: list[Callable[[], object]] = []
         self.copies: list[NetworkNode] = []  # Second processes with a member's id.
         self.killed: list[Member] = []
@@ -94,7 +96,7 @@ class Injector:
             case Mishap.COPIED:
                 self._start_copy(node)
             case Mishap.ROLLED_BACK:
-                _roll_back(node)
+                _roll_back(node, node.port + 1 if self._moves else node.port)
             case Mishap.WRONG_SECRET:
                 self._misconfigure(node, {"cluster-secret": "mistyped"})
             case Mishap.WRONG_CERTIFICATE:
@@ -155,8 +157,9 @@ def _restart(node: NetworkNode, options: dict[str, object]) -> None:
     node.start()
 
 
-def _roll_back(node: NetworkNode) -> None:
+def _roll_back(node: NetworkNode, port: int) -> None:
     node.kill()
+    node.port = node.options["port"] = port
     shutil.move(node.process.log_path, _snapshot_of(node))
     shutil.rmtree(node.folder)
     os.rename(_snapshot_of(node), node.folder)

@@ -79,6 +79,7 @@ class Scenario:
     # The member whose advice the operator prefers while the faults last. None: the operator waits.
     adviser: Member | None = None
     appendfsync: str = "everysec"
+    moves: bool = False  # Whether a member that is rolled back restarts at another port.
 
     def struck_by(self, *mishaps: Mishap) -> list[Member]:
         faults = [fault for fault in self.faults if isinstance(fault, NodeFault)]
@@ -89,4 +90,5 @@ class Scenario:
         advice = f"; the operator asks {self.adviser}" if self.adviser else ""
         safety = "synced" if self.synced else "async"
         cluster = f"{self.shards} shards, {safety}, appendfsync {self.appendfsync}"
-        return f"{cluster}: {then.join(map(str, self.faults))}{advice}"
+        place = " at another port" if self.moves else ""
+        return f"{cluster}: {then.join(map(str, self.faults))}{place}{advice}"

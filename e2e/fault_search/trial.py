@@ -54,7 +54,7 @@ class Trial:
         self._bed = bed
         self._scenario = scenario
         self._promise = promise_for(scenario)
-        self._injector = Injector(bed)
+        self._injector = Injector(bed, scenario.moves)
         self._violations: list[str] = []
         self._async_owed: set[str] = set()
         self._excused: set[str] = set()

@@ -67,6 +67,10 @@ class IdentityTest(TrialTest):
         fault = NodeFault(Mishap.ROLLED_BACK, ("p1",))
         self.assert_survives(Scenario((fault,), appendfsync="always"))
 
+    def test_a_primary_rolled_back_at_another_port_loses_no_replicated_write(self) -> None:
+        fault = NodeFault(Mishap.ROLLED_BACK, ("p1",))
+        self.assert_survives(Scenario((fault,), synced=False, moves=True))
+
 
 if __name__ == "__main__":
     unittest.main()

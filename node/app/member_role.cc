@@ -31,8 +31,8 @@ void MemberRole::FollowMap() {
     (void)deps_.replication.FollowNobody();
   } else {
     const bool by_tls = deps_.engine.config.tls_replication;
-    deps_.replication.set_primary_id(primary->id.ToHex());
-    (void)deps_.replication.Follow(primary->ip, slots::ClientPort(*primary, by_tls));
+    deps_.replication.FollowMember(primary->id.ToHex(), primary->ip,
+                                   slots::ClientPort(*primary, by_tls));
   }
 }
 

@@ -114,6 +114,7 @@ class PrimaryLink : private PeerConnection::Listener, private ClientHost {
   int64_t last_input_ms() const { return last_input_ms_; }
   // Since when there is no stream; meaningful while not connected.
   int64_t down_since_ms() const { return down_since_ms_; }
+  void set_down_since_ms(int64_t time_ms) { down_since_ms_ = time_ms; }
   // The database that the stream is in.
   int database() const { return client_.database; }
   void set_database(int database) { client_.database = database; }

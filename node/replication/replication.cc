@@ -146,6 +146,18 @@ bool Replication::Follow(const std::string& host, uint16_t port) {
   return true;
 }
 
+void Replication::FollowMember(const std::string& id, const std::string& host, uint16_t port) {
+  const bool same_primary = std::exchange(primary_id_, id) == id && link_ != nullptr;
+  const bool keeps_copy = same_primary && copied_;
+  const int64_t down_since_ms =
+      same_primary && !link_->connected() ? link_->down_since_ms() : env_.engine.now_ms;
+  if (!Follow(host, port)) return;
+  // Without these, a primary that restarts elsewhere on older files overwrites the copy (SAFETY
+  // 14).
+  copied_ = keeps_copy;
+  link_->set_down_since_ms(down_since_ms);
+}
+
 bool Replication::FollowBySetting(const std::string& host, uint16_t port) {
   if (!Follow(host, port)) return false;
   env_.settings.Assign("replicaof", {host, StrCat(port)});

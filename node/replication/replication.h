@@ -64,9 +64,9 @@ class Replication : public ReplicationView, private PrimaryLink::Owner {
 
   // False if it follows that one already.
   bool Follow(const std::string& host, uint16_t port);
-  // In a cluster: later connections copy data only from the node with this id. Another node may
-  // have taken over the primary's address.
-  void set_primary_id(std::string id) { primary_id_ = std::move(id); }
+  // Follow for a cluster. The link copies data only from the node `id`, because another node may
+  // have taken over the address. If only the address has changed, the data still counts as a copy.
+  void FollowMember(const std::string& id, const std::string& host, uint16_t port);
   // Becomes a primary, with the data that is there. False if it was one.
   bool FollowNobody();
 

@@ -140,6 +140,24 @@ TEST_P(Seeds, WhoHasAllGoesOnWithoutACopyWhenRolesChange) {
 
 INSTANTIATE_TEST_SUITE_P(Replication, Seeds, testing::Range(0, 100));
 
+TEST(Replication, Safety14ACopyStillCountsAfterItsPrimaryChangesItsAddress) {
+  World world(2, 1, kDiskless);
+  world.node(1).Follow(world.node(0));
+  world.node(0).Run({"SET", "k", "both"});
+  world.Settle();
+  Replication& replica = world.node(1).replication();
+  const uint64_t offset = replica.copied_offset();
+  replica.FollowMember("a", "test", 0);
+  replica.FollowMember("a", "second", 0);
+  const int64_t down_since_ms = replica.link()->down_since_ms();
+  world.AdvanceMillis(500);
+  replica.FollowMember("a", "third", 0);
+  EXPECT_EQ(replica.copied_offset(), offset);
+  EXPECT_EQ(replica.link()->down_since_ms(), down_since_ms) << "the copy has not become newer";
+  replica.FollowMember("b", "fourth", 0);
+  EXPECT_EQ(replica.copied_offset(), 0u);
+}
+
 TEST(Replication, WritesThatTheNewPrimaryNeverSawAreGone) {
   World world(2, 1, kDiskless);
   world.node(1).Follow(world.node(0));
