@@ -38,12 +38,13 @@ class Report(unittest.TestCase):
 
     def test_googletest(self):
         run("bazel/testing/sample", f"--gtest_output=xml:{self.xml}")
-        expected = "Skipped: the moon is missing\n    //a:b First.IsSkipped\n3 passed, 1 failed"
+        expected = "Skipped (the moon is missing):\n    //a:b First.IsSkipped\n"
+        expected += "Failed:\n    //a:b\n3 passed, 1 failed"
         self.assertEqual(self.report("FAILED"), (1, expected))
 
     def test_unittest(self):
         self.xml.write_text(SCRIPT_REPORT)
-        expected = "Skipped: it's night\n    //a:b test_sun\n1 passed, 0 failed"
+        expected = "Skipped (it's night):\n    //a:b test_sun\n1 passed, 0 failed"
         self.assertEqual(self.report("PASSED"), (0, expected))
 
     def test_a_part_without_a_result_fails(self):
