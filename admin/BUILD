@@ -151,6 +151,48 @@ cc_library(
 )
 
 cc_library(
+    name = "plain_text",
+    srcs = ["plain_text.cc"],
+    hdrs = ["plain_text.h"],
+    part = "text",
+    deps = ["@absl"],
+)
+
+cc_test(
+    name = "plain_text_test",
+    size = "small",
+    srcs = ["plain_text_test.cc"],
+    deps = [
+        ":plain_text",
+        "@gtest",
+        "@nlohmann_json",
+        "@rapidcheck",
+    ],
+)
+
+cc_library(
+    name = "wire_text",
+    srcs = ["wire_text.cc"],
+    hdrs = ["wire_text.h"],
+    part = "text",
+    deps = [
+        ":plain_text",
+        "@protobuf",
+    ],
+)
+
+cc_test(
+    name = "wire_text_test",
+    size = "small",
+    srcs = ["wire_text_test.cc"],
+    deps = [
+        ":admin_proto",
+        ":wire_text",
+        "@gtest",
+    ],
+)
+
+cc_library(
     name = "wire_names",
     hdrs = ["wire_names.h"],
     deps = [
@@ -404,7 +446,10 @@ cc_library(
 
 cc_library(
     name = "service",
-    srcs = ["service.cc"],
+    srcs = [
+        "planned_stop.h",
+        "service.cc",
+    ],
     hdrs = ["service.h"],
     part = "server",
     visibility = ["//visibility:public"],
@@ -417,6 +462,7 @@ cc_library(
         ":urgent_control",
         ":wire",
         ":wire_names",
+        ":wire_text",
         "//gossip/bus:auth",
         "//gossip/bus:grpc_call",
         "//gossip/bus:transport",
@@ -431,6 +477,7 @@ cc_library(
     srcs = ["label_text.cc"],
     hdrs = ["label_text.h"],
     part = "server",
+    deps = [":plain_text"],
 )
 
 cc_test(
@@ -487,6 +534,7 @@ cc_library(
         ":check",
         ":cluster_control",
         ":ownership_text",
+        ":plain_text",
         "//slots:strings",
     ],
 )

@@ -53,6 +53,8 @@ void AdviseFailover(const ClusterView& view, const ShardInfo& shard, const NodeI
     std::erase_if(others,
                   [&](const NodeId& id) { return id == replica || !HasReachableCopy(view, id); });
     finding->advice = StrCat(
+        HasFailed(view, shard.primary) ? StrCat("Start ", Address(view, shard.primary), " again. ")
+                                       : "",
         "Its replica ", name, " may lack acknowledged writes, and is not promoted automatically. ",
         others.empty() ? ""
                        : StrCat("Its data would replace that of ", Addresses(view, others), ". "),
@@ -206,8 +208,8 @@ void CheckLink(const ClusterView& view, const ShardInfo& shard, const NodeId& re
   if (link == "syncing") {
     out->push_back({.state = State::kReplicaSyncing,
                     .node = replica,
-                    .cause = StrCat(Address(view, replica), " is taking a copy from ",
-                                    Address(view, shard.primary))});
+                    .cause = StrCat(Address(view, replica), " is connecting to ",
+                                    Address(view, shard.primary), ", or taking a copy from it")});
   } else if (link.empty() && IsOnline(view, replica) && view.StateOf(replica).report.has_value()) {
     // Both ends report the link as down if this lasts for a node timeout.
     out->push_back({.state = State::kReplicaSyncing,

@@ -2,6 +2,7 @@
 
 #include "admin/check.h"
 #include "admin/ownership_text.h"
+#include "admin/plain_text.h"
 #include "slots/strings.h"
 
 namespace slotmesh::admin {
@@ -23,7 +24,7 @@ td.n,th.n{text-align:right}.ok{color:#176d31}.bad{color:#b00020}code{font-size:9
 
 std::string Escape(std::string_view text) {
   std::string escaped;
-  for (const char c : text) {
+  for (const char c : PrintableText(text)) {
     switch (c) {
       case '&':
         escaped += "&amp;";

@@ -11,8 +11,10 @@
 #include "admin/check.h"
 #include "admin/operations.h"
 #include "admin/ownership_text.h"
+#include "admin/planned_stop.h"
 #include "admin/wire.h"
 #include "admin/wire_names.h"
+#include "admin/wire_text.h"
 #include "gossip/bus/grpc_call.h"
 #include "slots/strings.h"
 
@@ -33,6 +35,13 @@ absl::StatusOr<NodeAddress> ReadAddress(const wire::Address& address) {
                      static_cast<uint16_t>(address.bus_port())};
 }
 
+// False if the caller has gone.
+template <typename Reply>
+bool Send(grpc::ServerWriter<Reply>* writer, Reply reply) {
+  MakeStringsValid(&reply);
+  return writer->Write(reply);
+}
+
 class AdminServiceImpl final : public AdminService, public wire::Admin::Service {
  public:
   AdminServiceImpl(ClusterControl* control, bus::Authenticator* auth, AdminServiceOptions options)
@@ -44,7 +53,7 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
 
   grpc::Status Status(grpc::ServerContext* context, const wire::StatusRequest*,
                       wire::ClusterStatus* reply) override {
-    return Run(context, "Status", [&] { return Fill(reply); });
+    return Answer(context, "Status", reply, [&] { return Fill(reply); });
   }
 
   grpc::Status Watch(grpc::ServerContext* context, const wire::WatchRequest* request,
@@ -55,14 +64,14 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
       for (;;) {
         wire::ClusterStatus status;
         if (auto filled = Fill(&status); !filled.ok()) return filled;
-        if (!writer->Write(status) || !Rest(context, every)) return absl::OkStatus();
+        if (!Send(writer, std::move(status)) || !Rest(context, every)) return absl::OkStatus();
       }
     });
   }
 
   grpc::Status AcceptEmpty(grpc::ServerContext* context, const wire::AcceptEmptyRequest* request,
                            wire::AcceptEmptyReply* reply) override {
-    return Run(context, "AcceptEmpty", [&]() -> absl::Status {
+    return Answer(context, "AcceptEmpty", reply, [&]() -> absl::Status {
       const auto successor = control_.AcceptEmpty(request->accept_data_loss(), kStepTimeout);
       if (successor.ok() && !successor->is_zero()) reply->set_successor(successor->ToHex());
       return successor.status();
@@ -71,7 +80,7 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
 
   grpc::Status Standing(grpc::ServerContext* context, const wire::StandingRequest*,
                         wire::StandingReply* reply) override {
-    return Run(context, "Standing", [&]() -> absl::Status {
+    return Answer(context, "Standing", reply, [&]() -> absl::Status {
       const auto view = control_.View();
       if (view.ok()) *reply = ToWire(StandingOf(*view));
       return view.status();
@@ -97,7 +106,7 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
 
   grpc::Status ScaleDown(grpc::ServerContext* context, const wire::ScaleDownRequest* request,
                          wire::ScaleDownReply* reply) override {
-    return Run(context, "ScaleDown", [&]() -> absl::Status {
+    return Answer(context, "ScaleDown", reply, [&]() -> absl::Status {
       if (auto status = control_.ScaleDown(request->ordinal_limit()); !status.ok()) return status;
       const auto view = control_.View();
       if (view.ok()) reply->set_left(StandingOf(*view).history == History::kFresh);
@@ -107,7 +116,7 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
 
   grpc::Status Holdings(grpc::ServerContext* context, const wire::HoldingsRequest*,
                         wire::HoldingsReply* reply) override {
-    return Run(context, "Holdings", [&]() -> absl::Status {
+    return Answer(context, "Holdings", reply, [&]() -> absl::Status {
       const auto holdings = control_.HoldingsOf(slots::NodeId());
       if (!holdings.ok()) return holdings.status();
       reply->set_keys(holdings->keys);
@@ -119,7 +128,7 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
 
   grpc::Status MoveTotals(grpc::ServerContext* context, const wire::MoveTotalsRequest* request,
                           wire::MoveTotalsReply* reply) override {
-    return Run(context, "MoveTotals", [&]() -> absl::Status {
+    return Answer(context, "MoveTotals", reply, [&]() -> absl::Status {
       const auto totals = control_.TotalsOf(request->id(), slots::NodeId());
       if (!totals.ok()) return totals.status();
       reply->set_keys(totals->keys);
@@ -135,12 +144,31 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
 
   grpc::Status Restart(grpc::ServerContext* context, const wire::RestartRequest*,
                        wire::RestartReply*) override {
-    return Run(context, "Restart", [&] { return control_.Restart(); });
+    return Run(context, "Restart", [&] {
+      const absl::Status able = options_.check_restart();
+      return able.ok() ? control_.Restart() : able;
+    });
+  }
+
+  grpc::Status CheckRestart(grpc::ServerContext* context, const wire::CheckRestartRequest*,
+                            wire::CheckRestartReply*) override {
+    return Run(context, "CheckRestart", options_.check_restart);
+  }
+
+  grpc::Status AnnounceStop(grpc::ServerContext* context, const wire::AnnounceStopRequest* request,
+                            wire::AnnounceStopReply*) override {
+    return Run(context, "AnnounceStop", [&] {
+      if (planned_stop_.Announce(options_.now(), request->stopping(), request->obstacle())) {
+        options_.log(
+            StrCat("A planned stop of this node waits, because ", request->obstacle(), "."));
+      }
+      return absl::OkStatus();
+    });
   }
 
   grpc::Status Check(grpc::ServerContext* context, const wire::CheckRequest*,
                      wire::CheckReply* reply) override {
-    return Run(context, "Check", [&]() -> absl::Status {
+    return Answer(context, "Check", reply, [&]() -> absl::Status {
       const auto view = ViewToShow();
       if (view.ok()) *reply = ToWire(*view, admin::Check(*view));
       return view.status();
@@ -149,7 +177,7 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
 
   grpc::Status Settings(grpc::ServerContext* context, const wire::SettingsRequest*,
                         wire::SettingsReply* reply) override {
-    return Run(context, "Settings", [&]() -> absl::Status {
+    return Answer(context, "Settings", reply, [&]() -> absl::Status {
       if (options_.urgent == nullptr) return absl::UnimplementedError("the node has no settings");
       const auto settings = options_.urgent->Settings();
       if (settings.ok()) *reply = ToWire(*settings);
@@ -159,7 +187,7 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
 
   grpc::Status Unblock(grpc::ServerContext* context, const wire::UnblockRequest*,
                        wire::UnblockReply* reply) override {
-    return Run(context, "Unblock", [&]() -> absl::Status {
+    return Answer(context, "Unblock", reply, [&]() -> absl::Status {
       if (options_.urgent == nullptr) return absl::UnimplementedError("the node has no clients");
       const auto done = options_.urgent->Unblock();
       if (!done.ok()) return done.status();
@@ -236,7 +264,7 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
   grpc::Status CreateDatabase(grpc::ServerContext* context,
                               const wire::CreateDatabaseRequest* request,
                               wire::CreateDatabaseReply* reply) override {
-    return Run(context, "CreateDatabase", [&] {
+    return Answer(context, "CreateDatabase", reply, [&] {
       const slots::DatabaseName name = FromWire(request->name());
       const absl::Status created = Silently(context).CreateDatabase(
           name, {request->maxmemory(), request->policy()}, request->on(), request->isolated());
@@ -250,7 +278,7 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
   grpc::Status LimitDatabase(grpc::ServerContext* context,
                              const wire::LimitDatabaseRequest* request,
                              wire::LimitDatabaseReply* reply) override {
-    return Run(context, "LimitDatabase", [&]() -> absl::Status {
+    return Answer(context, "LimitDatabase", reply, [&]() -> absl::Status {
       const slots::DatabaseName name = FromWire(request->name());
       if (request->isolated()) {
         if (auto status = Silently(context).IsolateUser(name); !status.ok()) return status;
@@ -285,7 +313,7 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
 
   grpc::Status Sizes(grpc::ServerContext* context, const wire::SizesRequest*,
                      wire::SizesReply* reply) override {
-    return Run(context, "Sizes", [&]() -> absl::Status {
+    return Answer(context, "Sizes", reply, [&]() -> absl::Status {
       const auto sizes = control_.SizesOf(slots::NodeId());
       if (sizes.ok()) *reply = ToWire(*sizes);
       return sizes.status();
@@ -294,7 +322,7 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
 
   grpc::Status Libraries(grpc::ServerContext* context, const wire::LibrariesRequest*,
                          wire::LibrariesReply* reply) override {
-    return Run(context, "Libraries", [&]() -> absl::Status {
+    return Answer(context, "Libraries", reply, [&]() -> absl::Status {
       const auto libraries = control_.Libraries();
       if (libraries.ok()) *reply = ToWire(*libraries);
       return libraries.status();
@@ -303,7 +331,7 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
 
   grpc::Status Modules(grpc::ServerContext* context, const wire::ModulesRequest*,
                        wire::ModulesReply* reply) override {
-    return Run(context, "Modules", [&]() -> absl::Status {
+    return Answer(context, "Modules", reply, [&]() -> absl::Status {
       const auto modules = control_.Modules();
       if (modules.ok()) *reply = ToWire(*modules);
       return modules.status();
@@ -312,7 +340,7 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
 
   grpc::Status LoadLibrary(grpc::ServerContext* context, const wire::LoadLibraryRequest* request,
                            wire::LoadLibraryReply* reply) override {
-    return Run(context, "LoadLibrary", [&]() -> absl::Status {
+    return Answer(context, "LoadLibrary", reply, [&]() -> absl::Status {
       auto name = control_.LoadLibrary(request->text(), request->replace(), kLibrariesTimeout);
       if (name.ok()) reply->set_name(*std::move(name));
       return name.status();
@@ -337,7 +365,7 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
           line.set_unix_ms(absl::ToUnixMillis(entry.time));
           line.set_level(entry.level);
           line.set_text(entry.text);
-          if (!writer->Write(line)) return absl::OkStatus();
+          if (!Send(writer, std::move(line))) return absl::OkStatus();
         }
         if (!request->follow() || !Rest(context, kWatchEveryMin)) return absl::OkStatus();
       }
@@ -351,8 +379,10 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
 
   absl::Status Fill(wire::ClusterStatus* status) {
     const auto view = ViewToShow();
-    if (view.ok()) *status = ToWire(*view);
-    return view.status();
+    if (!view.ok()) return view.status();
+    *status = ToWire(*view);
+    status->set_stopping(planned_stop_.IsAnnounced(options_.now()));
+    return absl::OkStatus();
   }
 
   absl::Status Fill(const slots::DatabaseName& name, wire::Database* out) {
@@ -406,6 +436,15 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
     return status;
   }
 
+  // As Run(), for a call that fills `reply`.
+  template <typename Call>
+  grpc::Status Answer(grpc::ServerContext* context, const char* method,
+                      google::protobuf::Message* reply, Call call) {
+    grpc::Status status = Run(context, method, std::move(call));
+    MakeStringsValid(reply);
+    return status;
+  }
+
   template <typename Body>
   grpc::Status Change(grpc::ServerContext* context, const char* method,
                       grpc::ServerWriter<wire::Progress>* writer, Body body) {
@@ -424,7 +463,7 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
                          [&](const ProgressReport& report) {
                            const auto view = control_.View();
                            const auto map = view.ok() ? view->map : slots::SlotMap::Empty();
-                           if (!writer->Write(ToWire(report, *map))) gone = true;
+                           if (!Send(writer, ToWire(report, *map))) gone = true;
                          }});
       const absl::Status status = body(operations);
       changing_ = false;
@@ -435,6 +474,7 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
   ClusterControl& control_;
   bus::Authenticator& auth_;
   const AdminServiceOptions options_;
+  PlannedStop planned_stop_;
   std::atomic<bool> stopping_ = false;
   std::atomic<bool> changing_ = false;
   std::atomic<int> calls_ = 0;

@@ -10,6 +10,7 @@
 #include <memory>
 #include <string>
 
+#include "absl/status/status.h"
 #include "absl/time/time.h"
 #include "admin/cluster_control.h"
 #include "admin/urgent_control.h"
@@ -32,6 +33,9 @@ struct AdminServiceOptions {
   std::function<void(absl::Duration)> sleep;
   // Outlives the service. Null: ClusterControl supplies the view, and the rest is UNIMPLEMENTED.
   UrgentControl* urgent = nullptr;
+  // Returns why the node would not start again. It may block. Any thread calls these two.
+  std::function<absl::Status()> check_restart = [] { return absl::OkStatus(); };
+  std::function<void(const std::string&)> log = [](const std::string&) {};
 };
 
 class AdminService {

@@ -41,6 +41,7 @@ cc_library(
     deps = [
         ":choose",
         "//admin:admin_proto",
+        "//admin:plain_text",
         "//admin:wire_names",
         "//slots:check",
         "//slots:database_text",
@@ -71,6 +72,7 @@ cc_library(
     part = "client",
     deps = [
         "//admin:admin_proto",
+        "//admin:wire_text",
         "//gossip/bus:auth",
         "//gossip/bus:grpc_call",
         "//gossip/bus:grpc_credentials",
@@ -104,6 +106,7 @@ cc_library(
         ":choose",
         ":client",
         ":resp_client",
+        ":stop_claim",
         "//admin:admin_proto",
         "//admin:member_name",
         "//gossip/bus:auth",
@@ -253,10 +256,13 @@ cc_library(
         ":kubernetes",
         ":module_report",
         ":pod_stop",
+        ":profile",
         ":render",
         ":render_reply",
         ":rolling_restart",
         ":session",
+        ":standalone",
+        ":stop_claim",
         ":survey",
         "//admin:ownership_text",
         "//admin:wire_names",
@@ -286,6 +292,92 @@ cc_library(
         "//slots:strings",
         "@absl",
         "@nlohmann_json",
+    ],
+)
+
+cc_library(
+    name = "stop_claim",
+    srcs = ["stop_claim.cc"],
+    hdrs = ["stop_claim.h"],
+    part = "session",
+    deps = [
+        ":choose",
+        "//admin:admin_proto",
+        "//admin:finding",
+        "//slots:strings",
+        "@absl",
+    ],
+)
+
+cc_test(
+    name = "stop_claim_test",
+    size = "small",
+    srcs = ["stop_claim_test.cc"],
+    deps = [
+        ":stop_claim",
+        "@gtest",
+    ],
+)
+
+cc_library(
+    name = "profile",
+    srcs = ["profile.cc"],
+    hdrs = ["profile.h"],
+    deps = [
+        ":session",
+        "//node/resp:split_args",
+        "//node/resp:text_lines",
+        "//slots:strings",
+        "@absl",
+    ],
+)
+
+cc_test(
+    name = "profile_test",
+    size = "small",
+    srcs = ["profile_test.cc"],
+    deps = [
+        ":profile",
+        "//node/resp:split_args",
+        "@gtest",
+    ],
+)
+
+cc_library(
+    name = "standalone_status",
+    srcs = ["standalone_status.cc"],
+    hdrs = ["standalone_status.h"],
+    deps = [
+        ":session",
+        "//admin:admin_proto",
+        "//admin:finding",
+        "//admin:wire_finding",
+        "//slots:strings",
+        "@absl",
+    ],
+)
+
+cc_test(
+    name = "standalone_status_test",
+    size = "small",
+    srcs = ["standalone_status_test.cc"],
+    deps = [
+        ":standalone_status",
+        "@gtest",
+    ],
+)
+
+cc_library(
+    name = "standalone",
+    srcs = ["standalone.cc"],
+    hdrs = ["standalone.h"],
+    deps = [
+        ":session",
+        ":standalone_status",
+        "//admin:admin_proto",
+        "//admin:plain_text",
+        "//slots:strings",
+        "@absl",
     ],
 )
 
@@ -330,6 +422,7 @@ cc_library(
     deps = [
         ":choose",
         ":render",
+        ":stop_claim",
         "//admin:admin_proto",
         "//slots:database_text",
         "//slots:strings",

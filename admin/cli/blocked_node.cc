@@ -18,8 +18,8 @@ namespace {
 constexpr double kFallbackStepSeconds = 1.5;
 constexpr size_t kNeighboursMax = 3;
 constexpr char kFallbackAdvice[] =
-    "Name another member with --node or SLOTMESH_NODE, or give the cluster's secret with "
-    "--secret-file or SLOTMESH_SECRET.";
+    "In a cluster, name another member with --node or SLOTMESH_NODE, or give the cluster's secret "
+    "with --secret-file or SLOTMESH_SECRET. A standalone node has no other way in.";
 
 // A busy node still redirects requests for the slots of other shards.
 std::optional<HostPort> FindRedirect(const HostPort& node, const OpenConnection& open) {

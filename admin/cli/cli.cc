@@ -12,8 +12,8 @@
 #include "admin/cli/advice.h"
 #include "admin/cli/arguments.h"
 #include "admin/cli/commands.h"
-#include "admin/cli/connect.h"
 #include "admin/cli/global_options.h"
+#include "admin/cli/profile.h"
 #include "admin/cli/render.h"
 #include "admin/cli/subcommand.h"
 #include "node/app/version.h"
@@ -26,6 +26,9 @@ Name a member by HOST:PORT (its client or TLS port), by its port or host alone, 
 the start of its id.
 The secret comes from --secret-file, else SLOTMESH_SECRET, else the node itself (its
 CONFIG GET cluster-secret).
+These variables stand in for the options of the same name: SLOTMESH_NODE, SLOTMESH_USER,
+SLOTMESH_PASSWORD, SLOTMESH_PASSWORD_FILE, SLOTMESH_SECRET, SLOTMESH_SECRET_FILE,
+SLOTMESH_TLS (yes or no), SLOTMESH_TLS_CERT, SLOTMESH_TLS_KEY and SLOTMESH_TLS_CA.
 
 Exit codes:
   0  done
@@ -136,9 +139,10 @@ class Cli {
     if (scanned.verbatim_option != nullptr) {
       *std::get<std::vector<std::string>*>(scanned.verbatim_option->value) = scanned.verbatim;
     }
-    ReadVariables();
     cli.json = global_.output == "json";
-    return chosen_(cli);
+    global_.connect.node_given = app_.count("--node") > 0;
+    const absl::Status completed = CompleteOptions(global_.profile, environment_, &global_.connect);
+    return completed.ok() ? chosen_(cli) : cli.Fail(completed);
   }
 
  private:
@@ -158,19 +162,6 @@ class Cli {
           "\nslotmesh --help shows the options that all commands take, and the exit codes.");
     }
     return app->help(before);
-  }
-
-  // Environment variables stand in for the options that the user has not given.
-  void ReadVariables() {
-    ConnectOptions& connect = global_.connect;
-    if (connect.login.password.empty()) {
-      connect.login.password = environment_.getenv("SLOTMESH_PASSWORD").value_or("");
-    }
-    connect.node_given = app_.count("--node") > 0;
-    const std::string nodes = environment_.getenv("SLOTMESH_NODE").value_or("");
-    if (connect.node_given || SplitNodes(nodes).empty()) return;
-    connect.node = nodes;
-    connect.node_given = true;
   }
 
   void Add(const Subcommand& subcommand, CLI::App* parent) {

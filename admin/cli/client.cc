@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "admin/wire_text.h"
 #include "gossip/bus/grpc_call.h"
 #include "gossip/bus/grpc_credentials.h"
 #include "slots/check.h"
@@ -39,6 +40,14 @@ std::string PathOf(const AdminClient::Message& request, const AdminClient::Messa
   return absl::StrCat("/", service->full_name(), "/", method->name());
 }
 
+// The member could not parse such a request, and would not say why.
+absl::Status CheckStrings(const AdminClient::Message& request) {
+  const std::unique_ptr<AdminClient::Message> copy(request.New());
+  copy->CopyFrom(request);
+  if (!MakeStringsValid(copy.get())) return absl::OkStatus();
+  return absl::InvalidArgumentError("an argument is not UTF-8 text");
+}
+
 class AdminClientImpl final : public AdminClient {
  public:
   AdminClientImpl(std::string address, std::shared_ptr<grpc::Channel> channel,
@@ -50,6 +59,7 @@ class AdminClientImpl final : public AdminClient {
 
  private:
   absl::Status CallInto(const Message& request, Message* reply) override {
+    if (absl::Status valid = CheckStrings(request); !valid.ok()) return valid;
     const std::string path = PathOf(request, *reply, /*streams=*/false);
     absl::Status status = CallOnce(path, request, reply);
     return ShouldRetry(status) ? CallOnce(path, request, reply) : status;
@@ -57,6 +67,7 @@ class AdminClientImpl final : public AdminClient {
 
   absl::Status StreamInto(const Message& request, Message* reply,
                           absl::FunctionRef<bool()> on_reply) override {
+    if (absl::Status valid = CheckStrings(request); !valid.ok()) return valid;
     const std::string path = PathOf(request, *reply, /*streams=*/true);
     bool begun = false;
     absl::Status status = StreamOnce(path, request, reply, on_reply, &begun);
@@ -106,21 +117,24 @@ class AdminClientImpl final : public AdminClient {
     grpc::ClientContext context;
     const std::string proof = Prove(path, &context);
     const RpcMethod method(path.c_str(), RpcMethod::SERVER_STREAMING);
-    const std::unique_ptr<grpc::ClientReader<MessageLite>> reader(
-        ClientReaderFactory<MessageLite>::Create(channel_.get(), method, &context, request));
-    while (reader->Read(reply)) {
-      if (!*begun) {
-        if (auto status = CheckAnswer(proof, context); !status.ok()) {
-          context.TryCancel();
-          (void)reader->Finish();
-          return status;
-        }
-        *begun = true;
-      }
-      if (on_reply()) continue;
+    // Reads bytes, because gRPC reports a reply that it cannot parse like the end of the stream.
+    const std::unique_ptr<grpc::ClientReader<grpc::ByteBuffer>> reader(
+        ClientReaderFactory<grpc::ByteBuffer>::Create(channel_.get(), method, &context, request));
+    const auto cancel = [&](absl::Status status) {
       context.TryCancel();
       (void)reader->Finish();
-      return absl::OkStatus();
+      return status;
+    };
+    for (grpc::ByteBuffer bytes; reader->Read(&bytes);) {
+      if (!*begun) {
+        if (auto status = CheckAnswer(proof, context); !status.ok()) return cancel(status);
+        *begun = true;
+      }
+      if (!grpc::SerializationTraits<MessageLite>::Deserialize(&bytes, reply).ok()) {
+        return cancel(absl::DataLossError(
+            absl::StrCat("the bus at ", address_, " has sent a reply that cannot be parsed")));
+      }
+      if (!on_reply()) return cancel(absl::OkStatus());
     }
     return ErrorOf(reader->Finish());
   }
@@ -151,6 +165,7 @@ absl::StatusOr<std::unique_ptr<AdminClient>> MakeAdminClient(const std::string& 
   grpc::ChannelArguments arguments;
   arguments.SetInt(GRPC_ARG_ENABLE_HTTP_PROXY, 0);
   arguments.SetInt(GRPC_ARG_USE_LOCAL_SUBCHANNEL_POOL, 1);
+  bus::AddKeepalive(&arguments);
   auto channel = grpc::CreateCustomChannel(bus_address, credentials, arguments);
   return std::make_unique<AdminClientImpl>(bus_address, std::move(channel), auth, timeout);
 }

@@ -57,8 +57,8 @@ class AdminClient {
                                   absl::FunctionRef<bool()> on_reply) = 0;
 };
 
-// Does not connect yet. `timeout` bounds single answers, not streams. INVALID_ARGUMENT for
-// certificates that cannot be used. `auth` outlives the client.
+// Does not connect yet. `timeout` bounds single answers. A stream lasts while the member answers
+// keepalives. INVALID_ARGUMENT for certificates that cannot be used. `auth` outlives the client.
 absl::StatusOr<std::unique_ptr<AdminClient>> MakeAdminClient(const std::string& bus_address,
                                                              bus::Authenticator* auth,
                                                              absl::Duration timeout);

@@ -35,6 +35,16 @@ absl::Status WithConnectAdvice(const absl::Status& status) {
                       "Replace the certificate files of the node, or those of --tls-cert. A node "
                       "with an expired certificate loads new files within seconds.");
   }
+  if (absl::StrContains(status.message(), "TLS with the node failed")) {
+    return WithAdvice(status,
+                      "Check --tls-ca, --tls-cert and --tls-key, and that the port speaks TLS.");
+  }
+  if (absl::IsDeadlineExceeded(status)) {
+    return WithAdvice(status,
+                      "The node accepts connections, so it may be frozen, paused or stuck in a "
+                      "command.\nIn a cluster, name another member with --node HOST:PORT. With "
+                      "--tls, check that the port speaks TLS.");
+  }
   return WithAdvice(status,
                     "Start the nodes with their data directories, or name a running member with "
                     "--node HOST:PORT or SLOTMESH_NODE.\n"
@@ -195,6 +205,8 @@ absl::StatusOr<HostPort> AddressOfNamed(const std::string& name, const ConnectOp
     return ParseHostPort(name);
   }
   const auto session = Connect(options, environment);
+  // A standalone node has no members, so a port alone means this machine again.
+  if (parts->port != 0 && StandaloneNodeIn(session.status())) return ParseHostPort(name);
   if (!session.ok()) return session.status();
   const auto status = session->client->Status();
   if (!status.ok()) return status.status();

@@ -166,7 +166,9 @@ void AddFailedRequests(const Survey& survey, wire::ClusterStatus* status) {
                     .advice = "No member knows why. Read its log",
                     .command = LogsCommandFor(node)};
     if (probe.kind == ProbeResult::Kind::kUnreachable) {
-      finding.advice = "Check the node's bind and announced address, and the firewalls on the way.";
+      finding.advice =
+          "Start the node if it has stopped. If it runs, check its bind and announced address, and "
+          "the firewalls on the way.";
       finding.command.clear();
     } else if (probe.kind == ProbeResult::Kind::kLocked) {
       finding.advice = "Other members accept this login. Give all of them the same users.";

@@ -12,6 +12,7 @@ namespace slotmesh::admin {
 
 struct GlobalArguments {
   ConnectOptions connect;
+  std::string profile;
   std::string output = "table";
 };
 

@@ -61,7 +61,12 @@ CliEnvironment Invocation::ForText() const {
 int Invocation::Fail(const absl::Status& status) const {
   const std::string text(status.message());
   std::string advice = AdviceOf(status);
-  if (advice.empty() && IsUnreachable(status)) {
+  if (!connect.tls && HasHungUp(status)) {
+    advice =
+        "If that port speaks TLS, give --tls, --tls-ca, --tls-cert and --tls-key. To keep them for "
+        "all commands,\nset SLOTMESH_TLS=yes, SLOTMESH_TLS_CA, SLOTMESH_TLS_CERT and "
+        "SLOTMESH_TLS_KEY, or use a profile.";
+  } else if (advice.empty() && IsUnreachable(status)) {
     advice =
         "Check that the node runs and is reachable. slotmesh check shows what the members see.";
   }

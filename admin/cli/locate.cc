@@ -5,36 +5,24 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/cord.h"
 #include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
+#include "absl/strings/strip.h"
 #include "admin/member_name.h"
 
 namespace slotmesh::admin {
 namespace {
+
+constexpr char kStandalonePayload[] = "slotmesh/standalone";
 
 bool ParsePort(const std::string& text, uint16_t* port) {
   uint32_t number = 0;
   if (!absl::SimpleAtoi(text, &number) || number == 0 || number > 65535) return false;
   *port = static_cast<uint16_t>(number);
   return true;
-}
-
-absl::Status FromError(const HostPort& node, const std::string& error) {
-  if (absl::StartsWith(error, "NOAUTH") || absl::StartsWith(error, "WRONGPASS") ||
-      absl::StartsWith(error, "NOPERM")) {
-    return absl::UnauthenticatedError(absl::StrCat(
-        ToText(node), " says: ", error, ". Give --user and --password, or set SLOTMESH_PASSWORD"));
-  }
-  if (absl::StartsWith(error, "BUSY ") || absl::StartsWith(error, "ERR max number of clients")) {
-    return absl::ResourceExhaustedError(absl::StrCat(ToText(node), " says: ", error));
-  }
-  if (absl::StrContains(error, "cluster support disabled")) {
-    return absl::FailedPreconditionError(
-        absl::StrCat(ToText(node), " is no cluster node: start it with --cluster-enabled yes"));
-  }
-  return absl::FailedPreconditionError(absl::StrCat(ToText(node), " says: ", error));
 }
 
 // True if the node sees the connection at the address that the caller has dialed.
@@ -78,12 +66,37 @@ absl::Status About(const HostPort& node, const absl::Status& status) {
   return {status.code(), absl::StrCat(ToText(node), ": ", status.message())};
 }
 
+absl::Status FromError(const HostPort& node, const std::string& error) {
+  if (absl::StartsWith(error, "NOAUTH") || absl::StartsWith(error, "WRONGPASS") ||
+      absl::StartsWith(error, "NOPERM")) {
+    return absl::UnauthenticatedError(
+        absl::StrCat(ToText(node), " says: ", absl::StripSuffix(error, "."),
+                     ". Give --user and --password-file, or set SLOTMESH_PASSWORD"));
+  }
+  if (absl::StartsWith(error, "BUSY ") || absl::StartsWith(error, "ERR max number of clients")) {
+    return absl::ResourceExhaustedError(absl::StrCat(ToText(node), " says: ", error));
+  }
+  if (absl::StrContains(error, "cluster support disabled")) {
+    absl::Status status = absl::FailedPreconditionError(
+        absl::StrCat(ToText(node), " is no cluster node: start it with --cluster-enabled yes"));
+    status.SetPayload(kStandalonePayload, absl::Cord(ToText(node)));
+    return status;
+  }
+  return absl::FailedPreconditionError(absl::StrCat(ToText(node), " says: ", error));
+}
+
 absl::StatusOr<HostPort> ParseHostPort(const std::string& text) {
   if (const auto parts = SplitAddress(text); parts && parts->port != 0) {
     return HostPort{parts->host.empty() ? "127.0.0.1" : parts->host, parts->port};
   }
   return absl::InvalidArgumentError(
       absl::StrCat("not an address: ", text, " (HOST:PORT, a node's client port)"));
+}
+
+std::optional<HostPort> StandaloneNodeIn(const absl::Status& error) {
+  const auto address =
+      ParseHostPort(std::string(error.GetPayload(kStandalonePayload).value_or(absl::Cord())));
+  return address.ok() ? std::optional(*address) : std::nullopt;
 }
 
 absl::StatusOr<NodeLocation> ParseMyself(const std::string& cluster_nodes) {

@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "absl/status/statusor.h"
@@ -25,6 +26,8 @@ absl::StatusOr<HostPort> ParseHostPort(const std::string& text);
 std::string ToText(const HostPort& address);
 // Returns the error `status` with `node` at the start of its message.
 absl::Status About(const HostPort& node, const absl::Status& status);
+// The status for the error reply `error` of `node`.
+absl::Status FromError(const HostPort& node, const std::string& error);
 
 struct ClientLogin {
   std::string user;
@@ -53,6 +56,9 @@ struct NodeLocation {
 // maxclients, FAILED_PRECONDITION if it is no node of a cluster.
 absl::StatusOr<NodeLocation> Locate(const HostPort& node, const OpenConnection& open,
                                     bool want_secret);
+
+// The node that has caused this error of Locate() by not being in cluster mode.
+std::optional<HostPort> StandaloneNodeIn(const absl::Status& error);
 
 // The id and bus port in the "myself" line of CLUSTER NODES. INVALID_ARGUMENT if there is none.
 absl::StatusOr<NodeLocation> ParseMyself(const std::string& cluster_nodes);

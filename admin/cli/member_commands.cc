@@ -306,6 +306,17 @@ absl::StatusOr<uint64_t> KeysLostOnRestart(Members& members, const wire::Node& n
   return keys;
 }
 
+// A member starts its program twice for the check, and gives up on each after 20 s.
+constexpr absl::Duration kRestartCheckTimeout = absl::Seconds(45);
+
+// A member of an older release cannot check itself, and passes.
+absl::Status CheckRestart(Members& members, const wire::Node& node) {
+  const absl::Status able = members.With(node, [](AdminClient& client) {
+    return client.Call<wire::CheckRestartReply>(wire::CheckRestartRequest()).status();
+  });
+  return absl::IsUnimplemented(able) ? absl::OkStatus() : able;
+}
+
 struct RollingRestartArguments {
   std::string command;  // Empty: each node restarts itself.
   bool allow_gaps = false;
@@ -334,9 +345,15 @@ int RollingRestart(const Invocation& cli, const RollingRestartArguments& args) {
       return client.Change(wire::FailoverRequest(), [](const wire::Progress&) {});
     });
   };
+  Members patient(*session->auth, kRestartCheckTimeout);
+  environment.check_restart = [&](const wire::Node& node) {
+    // A command may start another program, or use other files.
+    return args.command.empty() ? CheckRestart(patient, node) : absl::OkStatus();
+  };
+  environment.claims = members.ForStopClaims();
   environment.restart = [&](const wire::Node& node) {
     if (!args.command.empty()) return RunCommand(args.command, node, cli.json);
-    return members.With(node, [](AdminClient& client) {
+    return patient.With(node, [](AdminClient& client) {
       return client.Call<wire::RestartReply>(wire::RestartRequest()).status();
     });
   };
@@ -379,7 +396,7 @@ Subcommand RollingRestartCommand() {
             .help = "Also such primaries without persistence, which lose their keys"},
            {.name = "--node-timeout",
             .value = &args->seconds_per_node,
-            .help = "Seconds that each node has to come back",
+            .help = "Seconds to wait for each node's turn, and for its return",
             .range = Option::Range{1, 1e6},
             .shows_default = true}},
       .action = WithArguments(&RollingRestart, args),

@@ -25,7 +25,7 @@ AdminClient* Members::ClientOf(const wire::Node& node) {
   const std::string address = ToText({node.host(), static_cast<uint16_t>(node.bus_port())});
   std::unique_ptr<AdminClient>& client = clients_[address];
   if (client == nullptr) {
-    auto made = MakeAdminClient(address, &auth_, kTimeout);
+    auto made = MakeAdminClient(address, &auth_, timeout_);
     if (!made.ok()) return nullptr;
     client = *std::move(made);
   }
@@ -37,6 +37,23 @@ absl::Status Members::With(const wire::Node& node,
   AdminClient* const client = ClientOf(node);
   if (client != nullptr) return call(*client);
   return absl::UnavailableError(AddressText(node) + " cannot be reached");
+}
+
+StopClaimEnvironment Members::ForStopClaims() {
+  const auto ask = [this](const wire::ClusterStatus& status) {
+    std::vector<wire::ClusterStatus> answers;
+    for (auto& answer : AskAll<wire::ClusterStatus>(status, wire::StatusRequest())) {
+      if (answer.reply.ok()) answers.push_back(*std::move(answer.reply));
+    }
+    return answers;
+  };
+  const auto announce = [this](const wire::Node& node, const wire::AnnounceStopRequest& request) {
+    // A member that does not answer this counts as away for the other tools too.
+    With(node, [&](AdminClient& client) {
+      return client.Call<wire::AnnounceStopReply>(request).status();
+    }).IgnoreError();
+  };
+  return {.ask = ask, .announce = announce};
 }
 
 void Members::Complete(wire::ClusterStatus* status) {

@@ -15,16 +15,18 @@
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
 #include "admin/cli/client.h"
+#include "admin/cli/stop_claim.h"
 
 namespace slotmesh::admin {
 
 class Members {
  public:
   // `auth` outlives this.
-  explicit Members(bus::Authenticator& auth) : auth_(auth) {}
+  explicit Members(bus::Authenticator& auth, absl::Duration timeout = kTimeout)
+      : auth_(auth), timeout_(timeout) {}
 
   // Fills in the rows of all online members that answer. The others keep the numbers that `status`
-  // has. All are asked at the same time, so silent members cost kTimeout together.
+  // has. All are asked at the same time, so silent members cost one timeout together.
   void Complete(wire::ClusterStatus* status);
 
   template <typename Reply>
@@ -59,6 +61,9 @@ class Members {
   // Runs `call` with a client of the member. UNAVAILABLE if no client can be made for its address.
   absl::Status With(const wire::Node& node, absl::FunctionRef<absl::Status(AdminClient&)> call);
 
+  // For ClaimStop(). It borrows this object.
+  StopClaimEnvironment ForStopClaims();
+
   // Null if the address makes no client. The client lives as long as this object.
   AdminClient* ClientOf(const wire::Node& node);
   // Fills in `node` from `answer`, if that is the status of this very member.
@@ -68,6 +73,7 @@ class Members {
   static constexpr absl::Duration kTimeout = absl::Seconds(1);
 
   bus::Authenticator& auth_;
+  const absl::Duration timeout_;                                 // Of one answer.
   std::map<std::string, std::unique_ptr<AdminClient>> clients_;  // By bus address.
 };
 

@@ -1,4 +1,5 @@
 // slotmesh pod-stop and pod-zone, which a Kubernetes pod runs.
+#include <algorithm>
 #include <fstream>
 #include <memory>
 #include <optional>
@@ -43,6 +44,13 @@ absl::Status TakeOver(Members& members, const wire::Node& replica) {
   });
 }
 
+std::string ClaimOwnStop(AdminClient& client, Members& members) {
+  const absl::StatusOr<wire::ClusterStatus> status = client.Status();
+  if (!status.ok()) return "";
+  const auto self = std::ranges::find_if(status->nodes(), &wire::Node::myself);
+  return self == status->nodes().end() ? "" : ClaimStop(*status, *self, members.ForStopClaims());
+}
+
 int PodStop(const Invocation& cli, const PodStopArguments& args) {
   const std::string pod =
       args.pod.empty() ? cli.environment.getenv("HOSTNAME").value_or("") : args.pod;
@@ -61,6 +69,8 @@ int PodStop(const Invocation& cli, const PodStopArguments& args) {
       .scale_down = [&](uint32_t limit) { return ScaleDown(*session->client, limit); },
       .status = [&] { return session->client->Status(); },
       .take_over = [&](const wire::Node& replica) { return TakeOver(members, replica); },
+      .claim_stop = [&] { return ClaimOwnStop(*session->client, members); },
+      .report = [&](const std::string& line) { cli.ForText().out(line + "\n"); },
       .now = cli.environment.now,
       .sleep = cli.environment.sleep};
   return cli.ShowProgress([&](const AdminClient::OnProgress& on_progress) {

@@ -1,6 +1,7 @@
 #include "admin/cli/pod_stop.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "admin/cli/choose.h"
 #include "slots/strings.h"
@@ -30,23 +31,27 @@ absl::StatusOr<uint32_t> AwaitLimit(const PodStopEnvironment& env) {
   }
 }
 
-// Returns false if the pod is within the StatefulSet's size, or if the size has grown again. The
+enum class Fate { kHasLeft, kRestarts, kAllPodsStop };
+
+Fate FateOfMember(uint32_t limit) { return limit == 0 ? Fate::kAllPodsStop : Fate::kRestarts; }
+
+// The member stays if the pod is within the StatefulSet's size, or if the size has grown again. The
 // wait has no bound of its own, because the pod's grace period ends it.
-absl::StatusOr<bool> Leave(uint32_t ordinal, const PodStopEnvironment& env) {
+absl::StatusOr<Fate> Leave(uint32_t ordinal, const PodStopEnvironment& env) {
   const absl::StatusOr<uint32_t> first = AwaitLimit(env);
   if (!first.ok()) return first.status();
   uint32_t limit = *first;
   absl::Time read_at = env.now();
   absl::Time heard_at = read_at;
   const auto is_beyond = [&] { return limit != 0 && ordinal >= limit; };
-  if (!is_beyond()) return false;
+  if (!is_beyond()) return FateOfMember(limit);
   while (is_beyond()) {
-    absl::StatusOr<bool> left = env.scale_down(limit);
-    if (left.ok() && *left) return true;
+    const absl::StatusOr<bool> left = env.scale_down(limit);
+    if (left.ok() && *left) return Fate::kHasLeft;
     if (left.ok()) {
       heard_at = env.now();
     } else if (!IsTransient(left.status()) || env.now() - heard_at >= kNodePatience) {
-      return left;
+      return left.status();
     }
     env.sleep(kPoll);
     if (env.now() - read_at < kApiInterval) continue;
@@ -55,7 +60,23 @@ absl::StatusOr<bool> Leave(uint32_t ordinal, const PodStopEnvironment& env) {
   }
   // If this call fails, the node's report expires by itself.
   env.scale_down(0).IgnoreError();
-  return false;
+  return FateOfMember(limit);
+}
+
+// Repeats Leave() until the cluster can spare the member, or until the grace period ends the hook.
+// The deletion of a namespace revokes the pod's rights, so a refusal of the API server ends the
+// wait.
+absl::StatusOr<Fate> AwaitTurn(uint32_t ordinal, const PodStopEnvironment& env) {
+  // Pods whose claims have collided must try again at different times.
+  const absl::Duration pause = kApiInterval + kPoll * (ordinal % 7);
+  for (std::string reported;; env.sleep(pause)) {
+    absl::StatusOr<Fate> fate = Leave(ordinal, env);
+    if (fate.ok() ? *fate != Fate::kRestarts : !IsTransient(fate.status())) return fate;
+    const std::string obstacle = env.claim_stop();
+    if (obstacle.empty()) return fate;
+    if (std::exchange(reported, obstacle) == obstacle) continue;
+    env.report(StrCat("The stop waits, because ", obstacle, "."));
+  }
 }
 
 absl::StatusOr<std::string> HandOver(const PodStopEnvironment& env) {
@@ -89,9 +110,9 @@ absl::StatusOr<std::string> HandOver(const PodStopEnvironment& env) {
 
 absl::StatusOr<std::string> PrepareToStop(uint32_t ordinal, absl::Duration linger,
                                           const PodStopEnvironment& environment) {
-  const absl::StatusOr<bool> left = Leave(ordinal, environment);
+  const absl::StatusOr<Fate> left = AwaitTurn(ordinal, environment);
   // A node that has left answers CLUSTERDOWN, so it must not linger.
-  if (left.ok() && *left) return "The node has left the cluster.";
+  if (left.ok() && *left == Fate::kHasLeft) return "The node has left the cluster.";
   absl::StatusOr<std::string> handed_over = HandOver(environment);
   if (handed_over.ok()) environment.sleep(linger);
   if (left.ok()) return handed_over;

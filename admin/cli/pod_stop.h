@@ -2,8 +2,9 @@
 //
 // The stop hook runs for restarts and for scale-downs alike, and only the StatefulSet's size tells
 // them apart. A pod beyond that size waits until the cluster has removed its member. Any other pod
-// only hands its primary role to a replica. If the size is unknown, the member stays, because a
-// restart must never move slots.
+// waits until the cluster can spare it (stop_claim.h), and hands its primary role to a replica. It
+// does not wait if all pods stop: at size 0, or after a deletion. If the size is unknown, the
+// member stays, because a restart must never move slots.
 //
 // The function blocks. All I/O and time go through PodStopEnvironment.
 #ifndef SLOTMESH_ADMIN_CLI_POD_STOP_H_
@@ -31,6 +32,9 @@ struct PodStopEnvironment {
   std::function<absl::StatusOr<bool>(uint32_t ordinal_limit)> scale_down;
   std::function<absl::StatusOr<wire::ClusterStatus>()> status;  // Of the pod's node.
   std::function<absl::Status(const wire::Node& replica)> take_over;
+  // As ClaimStop(), for the pod's node. Empty if that node does not answer.
+  std::function<std::string()> claim_stop;
+  std::function<void(const std::string& line)> report;
   std::function<absl::Time()> now;
   std::function<void(absl::Duration)> sleep;
 };

@@ -44,6 +44,8 @@ class PodStopTest : public testing::Test {
                           .scale_down = scale_down,
                           .status = [this] { return status_; },
                           .take_over = take_over,
+                          .claim_stop = [this] { return elapsed_ < spared_after_ ? "x" : ""; },
+                          .report = [this](const std::string& line) { lines_.push_back(line); },
                           .now = [this] { return absl::UnixEpoch() + elapsed_; },
                           .sleep = [this](absl::Duration time) { elapsed_ += time; }});
   }
@@ -58,7 +60,9 @@ class PodStopTest : public testing::Test {
   absl::StatusOr<uint32_t> first_ = 6;
   absl::StatusOr<uint32_t> later_ = 6;
   absl::Duration leaves_after_ = absl::Minutes(10);
+  absl::Duration spared_after_;
   absl::Duration elapsed_;
+  std::vector<std::string> lines_;
   wire::ClusterStatus status_;
   std::vector<uint32_t> limits_sent_;
 };
@@ -107,7 +111,33 @@ TEST_F(PodStopTest, AScaleUpWithdrawsTheScaleDown) {
   EXPECT_EQ(limits_sent_.back(), 0);
 }
 
-TEST_F(PodStopTest, APrimaryDoesNotWaitForADeadReplica) {
+TEST_F(PodStopTest, ARestartWaitsUntilTheClusterCanSpareTheMemberAndSaysWhyOnce) {
+  spared_after_ = absl::Minutes(20);
+  later_ = absl::UnavailableError("the API server is silent");
+  Stop().IgnoreError();
+  EXPECT_GE(elapsed_, spared_after_ + kLinger);
+  EXPECT_THAT(lines_, testing::ElementsAre("The stop waits, because x."));
+}
+
+TEST_F(PodStopTest, TheWaitEndsWhenAllPodsStop) {
+  spared_after_ = absl::InfiniteDuration();
+  for (const absl::StatusOr<uint32_t>& answer : std::vector<absl::StatusOr<uint32_t>>{
+           0, absl::NotFoundError(""), absl::PermissionDeniedError("")}) {
+    later_ = answer;
+    elapsed_ = absl::ZeroDuration();
+    Stop().IgnoreError();
+    EXPECT_GE(elapsed_, kChange + kLinger);
+    EXPECT_LT(elapsed_, 2 * kChange + kLinger);
+  }
+}
+
+TEST_F(PodStopTest, AScaleDownDuringTheWaitRemovesTheMember) {
+  spared_after_ = absl::InfiniteDuration();
+  later_ = 5;
+  EXPECT_THAT(*Stop(), HasSubstr("has left"));
+}
+
+TEST_F(PodStopTest, AHandOverDoesNotWaitForADeadReplica) {
   status_.mutable_nodes(1)->set_health("failed");
   EXPECT_THAT(*Stop(), HasSubstr("No replica"));
   EXPECT_EQ(elapsed_, kLinger);

@@ -13,6 +13,7 @@
 #include "absl/time/time.h"
 #include "admin/cli/choose.h"
 #include "admin/cli/table.h"
+#include "admin/plain_text.h"
 #include "admin/wire_names.h"
 #include "slots/database_text.h"
 #include "slots/slot_set.h"
@@ -123,15 +124,27 @@ std::string FindingsText(const Findings& findings) {
   std::string text;
   for (const wire::Finding& finding : findings) {
     absl::StrAppendFormat(&text, "%-9s%s%s%s\n", SeverityWord(finding.severity()), finding.state(),
-                          finding.state().empty() ? "" : ": ", finding.text());
+                          finding.state().empty() ? "" : ": ", PrintableText(finding.text()));
     const std::string prose(
         absl::StripTrailingAsciiWhitespace(absl::StripSuffix(finding.advice(), finding.command())));
     for (const std::string& line : {finding.consequence(), prose}) {
-      if (!line.empty()) absl::StrAppend(&text, "         ", line, "\n");
+      if (!line.empty()) absl::StrAppend(&text, "         ", PrintableText(line), "\n");
     }
-    if (!finding.command().empty()) absl::StrAppend(&text, "           ", finding.command(), "\n");
+    if (finding.command().empty()) continue;
+    absl::StrAppend(&text, "           ", PrintableText(finding.command()), "\n");
   }
   return text;
+}
+
+std::string StandaloneText(const wire::ClusterStatus& status) {
+  Table table({"NODE", "ROLE", "VERSION", ">KEYS", ">MEMORY", ">CLIENTS", ">OPS/S"});
+  for (const wire::Node& node : status.nodes()) {
+    table.Add({AddressText(node), node.role(), node.version(), absl::StrCat(node.keys()),
+               HumanBytes(node.memory_bytes()), absl::StrCat(node.clients()),
+               HumanCount(node.commands_per_second())});
+  }
+  return absl::StrCat("standalone  ", status.state(), "\n\n", table.Render(),
+                      status.findings().empty() ? "" : "\n", FindingsText(status.findings()));
 }
 
 // A line such as "findings 1 error, 2 notes (see below)". Empty if there are no findings.
@@ -172,6 +185,7 @@ std::string NodeName(const wire::ClusterStatus& status, const std::string& id) {
 }
 
 std::string StatusText(const wire::ClusterStatus& status) {
+  if (status.standalone()) return StandaloneText(status);
   int voters = 0;
   MemberTable table(status,
                     {"NODE", "ROLE", "HEALTH", ">SLOTS", ">KEYS", ">MEMORY", ">CLIENTS", ">OPS/S"});
@@ -260,12 +274,13 @@ std::string SlotsText(const wire::ClusterStatus& status) {
   return table.Render() + RememberedNote(status);
 }
 
-std::string CheckText(const wire::CheckReply& reply) {
+std::string CheckText(const wire::CheckReply& reply, bool standalone) {
   std::string text = FindingsText(reply.findings());
   const auto is_note = [](const auto& finding) {
     return finding.severity() == wire::Finding::INFO;
   };
   if (std::all_of(reply.findings().begin(), reply.findings().end(), is_note)) {
+    if (standalone) return text + "ok: 1 standalone node, nothing wrong\n";
     absl::StrAppend(&text, "ok: ", reply.nodes(), reply.nodes() == 1 ? " node, " : " nodes, ",
                     reply.assigned_slots(), " of ", slots::kSlotCount,
                     " slots assigned, nothing wrong\n");
@@ -276,7 +291,7 @@ std::string CheckText(const wire::CheckReply& reply) {
 std::string LogLineText(const wire::LogLine& line) {
   const std::string time = absl::FormatTime(
       "%Y-%m-%d %H:%M:%E3S", absl::FromUnixMillis(line.unix_ms()), absl::UTCTimeZone());
-  return absl::StrCat(time, " ", line.level(), "  ", line.text(), "\n");
+  return absl::StrCat(time, " ", line.level(), "  ", PrintableText(line.text()), "\n");
 }
 
 std::string PlanText(const wire::Progress& plan, const wire::ClusterStatus& status) {

@@ -19,7 +19,7 @@ namespace slotmesh::admin {
 std::string StatusText(const wire::ClusterStatus& status);
 std::string NodesText(const wire::ClusterStatus& status);
 std::string SlotsText(const wire::ClusterStatus& status);
-std::string CheckText(const wire::CheckReply& reply);
+std::string CheckText(const wire::CheckReply& reply, bool standalone = false);
 // `status` names the nodes.
 std::string PlanText(const wire::Progress& plan, const wire::ClusterStatus& status);
 

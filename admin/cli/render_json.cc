@@ -198,6 +198,7 @@ std::string StatusJson(const wire::ClusterStatus& status) {
                {"nodes", NodeList(status)},
                {"migrations", MoveList(status)},
                {"remembered", status.remembered()},
+               {"standalone", status.standalone()},
                {"findings", FindingList(status.findings())}});
 }
 

@@ -12,12 +12,15 @@
 #include <utility>
 
 #include "absl/strings/cord.h"
+#include "absl/strings/match.h"
 #include "node/resp/request_text.h"
 #include "slots/strings.h"
 
 namespace slotmesh::admin {
 namespace {
 
+constexpr char kClosed[] = "the node closed the connection";
+constexpr char kHungUp[] = "the node closed the connection before its first reply";
 constexpr char kNeverConnectedPayload[] = "slotmesh/never-connected";
 
 absl::Status NoConnection(const std::string& message) {
@@ -66,6 +69,8 @@ bool NeverConnected(const absl::Status& status) {
   return status.GetPayload(kNeverConnectedPayload).has_value();
 }
 
+bool HasHungUp(const absl::Status& status) { return absl::StrContains(status.message(), kHungUp); }
+
 absl::StatusOr<RespClient> RespClient::Connect(const std::string& host, uint16_t port,
                                                absl::Duration timeout,
                                                std::unique_ptr<node::TlsSession> tls) {
@@ -95,7 +100,8 @@ absl::StatusOr<RespClient> RespClient::Connect(const std::string& host, uint16_t
 RespClient::RespClient(RespClient&& other) noexcept
     : fd_(std::exchange(other.fd_, -1)),
       tls_(std::move(other.tls_)),
-      reader_(std::move(other.reader_)) {}
+      reader_(std::move(other.reader_)),
+      silent_(other.silent_) {}
 
 RespClient::~RespClient() {
   if (fd_ >= 0) close(fd_);
@@ -117,8 +123,10 @@ absl::StatusOr<std::string> RespClient::ReceiveBytes() {
   do {
     size = recv(fd_, buffer.data(), buffer.size(), 0);
   } while (size < 0 && errno == EINTR);
+  const bool first = std::exchange(silent_, false);
   if (size > 0) return std::string(buffer.data(), static_cast<size_t>(size));
-  if (size == 0) return absl::UnavailableError("the node closed the connection");
+  if (first && (size == 0 || errno == ECONNRESET)) return absl::UnavailableError(kHungUp);
+  if (size == 0) return absl::UnavailableError(kClosed);
   if (errno != EAGAIN && errno != EWOULDBLOCK) return Broken("recv");
   return absl::DeadlineExceededError("the node did not reply in time");
 }
@@ -133,7 +141,9 @@ absl::StatusOr<std::string> RespClient::Converse() {
   std::array<char, 16384> part;
   while (const size_t size = tls_->Read(absl::MakeSpan(part))) clear.append(part.data(), size);
   if (tls_->state() != node::TlsSession::State::kFailed) return clear;
-  return absl::UnavailableError(StrCat("TLS with the node failed: ", tls_->error()));
+  const std::string message = StrCat("TLS with the node failed: ", tls_->error());
+  if (!absl::StrContains(message, "certificate required")) return absl::UnavailableError(message);
+  return absl::UnauthenticatedError(StrCat(message, ". Give --tls-cert and --tls-key"));
 }
 
 absl::Status RespClient::ShakeHands() {
@@ -146,7 +156,7 @@ absl::Status RespClient::ShakeHands() {
 
 absl::Status RespClient::Send(std::string_view requests) {
   if (tls_ == nullptr) return SendBytes(requests);
-  if (!tls_->Write(requests)) return absl::UnavailableError("the node closed the connection");
+  if (!tls_->Write(requests)) return absl::UnavailableError(kClosed);
   return SendBytes(std::exchange(tls_->output(), ""));
 }
 

@@ -20,6 +20,9 @@ namespace slotmesh::admin {
 
 // True for an error of RespClient::Connect that occurred before the TCP connection existed.
 bool NeverConnected(const absl::Status& status);
+// True if the error, or one that it quotes, is a connection that the node has closed without a
+// reply.
+bool HasHungUp(const absl::Status& status);
 
 class RespClient {
  public:
@@ -54,6 +57,7 @@ class RespClient {
   int fd_;
   std::unique_ptr<node::TlsSession> tls_;
   node::ReplyReader reader_{{.elements = 1 << 20}};
+  bool silent_ = true;  // Nothing has been read from the socket yet.
 };
 
 }  // namespace slotmesh::admin

@@ -1,5 +1,7 @@
 #include "admin/cli/rolling_restart.h"
 
+#include <utility>
+
 #include "absl/strings/str_cat.h"
 #include "admin/cli/choose.h"
 #include "admin/cli/render.h"
@@ -10,6 +12,9 @@ namespace slotmesh::admin {
 namespace {
 
 constexpr absl::Duration kPollEvery = absl::Milliseconds(100);
+constexpr absl::Duration kClaimEvery = absl::Seconds(1);
+// A wait for a restarted member is explained this often.
+constexpr absl::Duration kExplainEvery = absl::Seconds(15);
 // The asked member may learn of a recent change later than the member that an operator has checked.
 constexpr absl::Duration kSettleTime = absl::Seconds(3);
 
@@ -40,6 +45,13 @@ class Roll {
       return absl::FailedPreconditionError(
           absl::StrCat("nothing was restarted: ", problem, " (slotmesh check says more)"));
     }
+    for (const wire::Node& node : status->nodes()) {
+      const absl::Status able = environment_.check_restart(node);
+      if (able.ok()) continue;
+      return absl::Status(
+          able.code(), absl::StrCat("nothing was restarted: ", NodeName(*status, node.id()), ": ",
+                                    able.message()));
+    }
     for (const std::string& id : RestartOrder(*status)) {
       if (absl::Status done = RestartOne(id); !done.ok()) return done;
       restarted_.push_back(id);
@@ -57,18 +69,41 @@ class Roll {
     }
   }
 
+  // Returns the status in which the member's stop is claimed, or one that lacks the member.
+  absl::StatusOr<wire::ClusterStatus> AwaitTurn(const std::string& id) const {
+    const absl::Time end = environment_.now() + options_.timeout_per_node;
+    for (std::string reported;; environment_.sleep(kClaimEvery)) {
+      absl::StatusOr<wire::ClusterStatus> status = SettledStatus();
+      const wire::Node* const node = status.ok() ? FindById(*status, id) : nullptr;
+      if (node == nullptr) return status;
+      const std::string obstacle = ClaimStop(*status, *node, environment_.claims);
+      if (obstacle.empty()) return status;
+      if (environment_.now() >= end) {
+        return Named(absl::FailedPreconditionError("it was not restarted, because " + obstacle),
+                     NodeName(*status, id));
+      }
+      if (std::exchange(reported, obstacle) == obstacle) continue;
+      environment_.report("waiting, because " + obstacle);
+    }
+  }
+
   absl::Status RestartOne(const std::string& id) {
-    const absl::StatusOr<wire::ClusterStatus> status = SettledStatus();
+    const absl::StatusOr<wire::ClusterStatus> status = AwaitTurn(id);
     if (!status.ok()) return status.status();
     const wire::Node* node = FindById(*status, id);
     if (node == nullptr) return absl::OkStatus();  // It left meanwhile.
     const std::string name = NodeName(*status, id);
-    if (absl::Status free = HandSlotsOver(*status, *node); !free.ok()) return free;
-    const uint64_t boot = node->boot();
-    environment_.report(absl::StrCat("restarting ", name));
+    absl::Status begun = HandSlotsOver(*status, *node);
     const absl::Time start = environment_.now();
-    if (absl::Status begun = environment_.restart(*node); !begun.ok()) return Named(begun, name);
-    if (absl::Status back = WaitFor(id, boot, name); !back.ok()) return back;
+    if (begun.ok()) {
+      environment_.report(absl::StrCat("restarting ", name));
+      begun = Named(environment_.restart(*node), name);
+    }
+    if (!begun.ok()) {
+      environment_.claims.announce(*node, wire::AnnounceStopRequest());
+      return begun;
+    }
+    if (absl::Status back = WaitFor(id, node->boot(), name); !back.ok()) return back;
     environment_.report(absl::StrCat(
         name, " is back after ",
         absl::FormatDuration(absl::Trunc(environment_.now() - start, absl::Milliseconds(10)))));
@@ -107,7 +142,12 @@ class Roll {
     const absl::Time end = environment_.now() + options_.timeout_per_node;
     std::string problem = "it has not come back";
     uint64_t wanted_offset = 0;
+    absl::Time explain_at = environment_.now() + kExplainEvery;
     for (; environment_.now() < end; environment_.sleep(kPollEvery)) {
+      if (environment_.now() >= explain_at) {
+        explain_at += kExplainEvery;
+        environment_.report(absl::StrCat("waiting after the restart of ", name, ": ", problem));
+      }
       const absl::StatusOr<wire::ClusterStatus> status = environment_.look(id);
       if (!status.ok()) {
         problem = std::string(status.status().message());

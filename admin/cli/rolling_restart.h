@@ -2,8 +2,9 @@
 //
 // Replicas before their primary; a primary with slots first hands them to a replica. The next
 // member's turn comes when the last one is there again, as a new process, with the data that its
-// primary had when it came back, and all of the cluster is well. What fails ends the whole with the
-// rest as it was; it can be run again. Blocking; touches the outside through RestartEnvironment
+// primary had when it came back, all of the cluster is well, and the cluster can spare it
+// (stop_claim.h). No member restarts unless all would start again. What fails ends the whole with
+// the rest as it was; it can be run again. Blocking; touches the outside through RestartEnvironment
 // only.
 #ifndef SLOTMESH_ADMIN_CLI_ROLLING_RESTART_H_
 #define SLOTMESH_ADMIN_CLI_ROLLING_RESTART_H_
@@ -17,6 +18,7 @@
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
 #include "admin/admin.pb.h"
+#include "admin/cli/stop_claim.h"
 
 namespace slotmesh::admin {
 
@@ -29,6 +31,9 @@ struct RestartEnvironment {
   std::function<absl::Status(const wire::Node&)> fail_over;
   // The number of keys of this member if no file keeps them, otherwise 0.
   std::function<absl::StatusOr<uint64_t>(const wire::Node&)> keys_lost_on_restart;
+  // Fails if this member would not start again.
+  std::function<absl::Status(const wire::Node&)> check_restart;
+  StopClaimEnvironment claims;
   // Begins this member's restart.
   std::function<absl::Status(const wire::Node&)> restart;
   std::function<absl::Time()> now;

@@ -34,6 +34,18 @@ class RollingRestartTest : public testing::Test {
       return absl::OkStatus();
     };
     world_.keys_lost_on_restart = [](const wire::Node&) { return uint64_t{0}; };
+    world_.check_restart = [](const wire::Node&) { return absl::OkStatus(); };
+    world_.claims.ask = [this](const wire::ClusterStatus& asked) {
+      std::vector<wire::ClusterStatus> answers;
+      for (wire::Node node : asked.nodes()) {
+        node.set_myself(true);
+        node.set_link("up");
+        *answers.emplace_back().add_nodes() = node;
+        answers.back().set_stopping(node.id() == "a1" && now_ < a1_stops_until_);
+      }
+      return answers;
+    };
+    world_.claims.announce = [](const wire::Node&, const wire::AnnounceStopRequest&) {};
     world_.now = [this] { return now_; };
     world_.sleep = [this](absl::Duration time) { now_ += time; };
     world_.report = [](const std::string&) {};
@@ -86,6 +98,7 @@ class RollingRestartTest : public testing::Test {
   std::string down_;
   int looks_ = 0;
   bool comes_back_ = true;
+  absl::Time a1_stops_until_ = absl::InfinitePast();  // For another tool.
   absl::Time now_ = absl::FromUnixSeconds(1);
 };
 
@@ -111,6 +124,27 @@ TEST_F(RollingRestartTest, NothingIsRestartedWhereSomethingIsWrong) {
   status_.set_state("fail");
   EXPECT_EQ(RestartAll(world_, {}).status().code(), absl::StatusCode::kFailedPrecondition);
   EXPECT_TRUE(events_.empty());
+}
+
+TEST_F(RollingRestartTest, NothingIsRestartedIfAMemberWouldNotStartAgain) {
+  world_.check_restart = [](const wire::Node& node) {
+    return node.id() == "b2" ? absl::FailedPreconditionError("bad line") : absl::OkStatus();
+  };
+  EXPECT_EQ(RestartAll(world_, {}).status().message(), "nothing was restarted: b2: bad line");
+  EXPECT_TRUE(events_.empty());
+}
+
+TEST_F(RollingRestartTest, WaitsWhileTheClusterCannotSpareTheMemberAndSaysWhy) {
+  std::vector<std::string> lines;
+  world_.report = [&](const std::string& line) { lines.push_back(line); };
+  a1_stops_until_ = now_ + absl::Minutes(15);
+  EXPECT_THAT(RestartAll(world_, {}).status().message(), HasSubstr("it was not restarted"));
+  EXPECT_TRUE(events_.empty());
+  EXPECT_THAT(lines,
+              testing::ElementsAre(
+                  "waiting, because a2 has the last copy of its shard: a1 is about to stop"));
+  EXPECT_TRUE(RestartAll(world_, {}).ok());
+  EXPECT_GE(now_, a1_stops_until_);
 }
 
 TEST_F(RollingRestartTest, WaitsForAReportThatTheAskedMemberStillLacks) {

@@ -12,8 +12,7 @@
 namespace slotmesh::admin {
 namespace {
 
-absl::StatusOr<std::string> FindSecret(const ConnectOptions& options,
-                                       const CliEnvironment& environment) {
+absl::StatusOr<std::string> FindSecret(const ConnectOptions& options) {
   if (!options.secret.empty()) return options.secret;
   if (!options.secret_file.empty()) {
     std::ifstream file(options.secret_file);
@@ -27,7 +26,7 @@ absl::StatusOr<std::string> FindSecret(const ConnectOptions& options,
     }
     return line;
   }
-  return environment.getenv("SLOTMESH_SECRET").value_or("");
+  return "";
 }
 
 // What the node says on its client port.
@@ -60,7 +59,7 @@ absl::StatusOr<OpenConnection> ClientPorts(const ConnectOptions& options) {
 
 absl::StatusOr<Session> ConnectTo(const HostPort& node, const ConnectOptions& options,
                                   const CliEnvironment& environment) {
-  auto secret = FindSecret(options, environment);
+  auto secret = FindSecret(options);
   if (!secret.ok()) return secret.status();
   std::string bus = options.bus;
   if (bus.empty()) {

@@ -18,11 +18,12 @@ inline constexpr char kDefaultNode[] = "127.0.0.1:7000";
 
 struct ConnectOptions {
   std::string node = kDefaultNode;  // Names of members, separated by commas.
-  bool node_given = false;          // `node` is from --node or SLOTMESH_NODE.
+  bool node_given = false;          // `node` is from --node, SLOTMESH_NODE or a profile.
   std::string bus;                  // The member's bus address, if the user gives it.
   std::string secret;
   std::string secret_file;
   ClientLogin login;
+  std::string password_file;  // CompleteOptions() reads it into `login`.
   std::string tls_certificate_file;
   std::string tls_key_file;
   std::string tls_ca_file;
@@ -42,7 +43,7 @@ struct Session {
 absl::StatusOr<OpenConnection> ClientPorts(const ConnectOptions& options);
 
 // Connects to the node whose client port is `node`, or to options.bus. Ignores options.node.
-// The secret comes from the options, else the file, else SLOTMESH_SECRET, else the node itself.
+// The secret comes from the options, else their file, else the node itself.
 absl::StatusOr<Session> ConnectTo(const HostPort& node, const ConnectOptions& options,
                                   const CliEnvironment& environment);
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "admin/plain_text.h"
 #include "slots/check.h"
 
 namespace slotmesh::admin {
@@ -25,6 +26,7 @@ Table::Table(std::vector<std::string> titles) : titles_(std::move(titles)) {
 
 void Table::Add(std::vector<std::string> row) {
   CHECK_EQ(row.size(), titles_.size());
+  for (std::string& cell : row) cell = PrintableText(cell);
   rows_.push_back(std::move(row));
 }
 

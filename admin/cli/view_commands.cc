@@ -13,6 +13,7 @@
 #include "admin/cli/diagnosis.h"
 #include "admin/cli/members.h"
 #include "admin/cli/render.h"
+#include "admin/cli/standalone.h"
 #include "admin/cli/survey.h"
 
 namespace slotmesh::admin {
@@ -41,6 +42,8 @@ int Slots(const Invocation& cli) { return ShowMembers(cli, &SlotsText, &SlotsJso
 
 absl::StatusOr<wire::ClusterStatus> SurveyOnce(const Invocation& cli) {
   const auto session = ConnectToLook(cli);
+  if (const auto node = StandaloneNodeIn(session.status()))
+    return SurveyStandalone(*node, cli.connect);
   if (!session.ok()) return session.status();
   Members members(*session->auth);
   return SurveyCluster(*session, members, cli.connect, cli.environment);
@@ -115,7 +118,8 @@ int Check(const Invocation& cli) {
   } else {
     return cli.Fail(status.status());
   }
-  cli.environment.out(cli.json ? CheckJson(reply) : CheckText(reply));
+  cli.environment.out(cli.json ? CheckJson(reply)
+                               : CheckText(reply, status.ok() && status->standalone()));
   for (const wire::Finding& finding : reply.findings()) {
     if (finding.severity() == wire::Finding::ERROR) return kExitFailed;
   }
@@ -168,11 +172,16 @@ struct WatchArguments {
 
 // Shows the status until the count is reached or the member fails. Counts the looks in *seen.
 // Each look is a call with a timeout, so a member that hangs cannot leave an old status on display.
-absl::Status WatchMember(const Invocation& cli, const Session& session, const WatchArguments& args,
-                         int64_t* seen) {
-  Members members(*session.auth);
+absl::Status WatchMember(const Invocation& cli, const WatchArguments& args, int64_t* seen) {
+  const auto session = ConnectToLook(cli);
+  const std::optional<HostPort> standalone = StandaloneNodeIn(session.status());
+  if (!session.ok() && !standalone) return session.status();
+  std::optional<Members> members;
+  if (session.ok()) members.emplace(*session->auth);
   for (;;) {
-    const auto status = SurveyCluster(session, members, cli.connect, cli.environment);
+    const auto status = standalone
+                            ? SurveyStandalone(*standalone, cli.connect)
+                            : SurveyCluster(*session, *members, cli.connect, cli.environment);
     if (!status.ok()) return status.status();
     const char* const before = cli.environment.out_terminal ? kClearScreen : *seen > 0 ? "\n" : "";
     cli.environment.out(cli.json ? StatusJson(*status) : before + StatusText(*status));
@@ -184,10 +193,8 @@ absl::Status WatchMember(const Invocation& cli, const Session& session, const Wa
 // Continues with the next member of --node when the watched one stops answering.
 int Watch(const Invocation& cli, const WatchArguments& args) {
   for (int64_t seen = 0;;) {
-    const auto session = ConnectToLook(cli);
-    if (!session.ok()) return cli.Fail(session.status());
     const int64_t seen_before = seen;
-    const absl::Status status = WatchMember(cli, *session, args, &seen);
+    const absl::Status status = WatchMember(cli, args, &seen);
     if (status.ok()) return kExitOk;
     if (seen == seen_before || !IsUnreachable(status)) return cli.Fail(status);
   }
@@ -221,15 +228,19 @@ struct LogsArguments {
 int Logs(const Invocation& cli, const LogsArguments& args) {
   const auto session =
       ConnectEvenIfBlocked(args.member, /*any_member=*/false, cli.connect, cli.environment);
-  if (!session.ok()) return cli.Fail(session.status());
   wire::LogsRequest request;
   request.set_lines(static_cast<uint32_t>(args.lines));
   request.set_follow(args.follow);
-  const auto status =
-      session->client->Stream<wire::LogLine>(request, [&](const wire::LogLine& line) {
-        cli.environment.out(cli.json ? LogLineJson(line) : LogLineText(line));
-        return true;
-      });
+  const auto show = [&](const wire::LogLine& line) {
+    cli.environment.out(cli.json ? LogLineJson(line) : LogLineText(line));
+    return true;
+  };
+  absl::Status status = session.status();
+  if (session.ok()) {
+    status = session->client->Stream<wire::LogLine>(request, show);
+  } else if (const std::optional<HostPort> node = StandaloneNodeIn(status)) {
+    status = ReadStandaloneLog(*node, request, cli.connect, cli.environment, show);
+  }
   return status.ok() ? kExitOk : cli.Fail(status);
 }
 

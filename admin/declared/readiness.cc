@@ -41,11 +41,12 @@ std::string_view CheckRole(const Declaration& declared, const ClusterView& view)
 
 }  // namespace
 
-std::string_view Readiness::Check(const Declaration& declared, const ClusterView& view) {
+std::string_view Readiness::Check(const Declaration& declared, const ClusterView& view,
+                                  bool has_single_port) {
   const Standing own = StandingOf(view);
   if (own.history != History::kFormed) return "this node belongs to no formed cluster yet";
   if (!own.decides) return "no majority of the voters is reachable";
-  if (!view.ok) return "the cluster does not serve";
+  if (!view.ok && !has_single_port) return "the cluster does not serve";
   if (declared.primaries > 0 && HasNamesake(view)) return "another member has this node's name";
   if (const std::string_view reason = CheckRole(declared, view); !reason.empty()) return reason;
   if (!was_ready_ && !HasEnoughVoters(view)) return "the ledger is adding voters";

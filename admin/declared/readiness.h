@@ -18,8 +18,10 @@ namespace slotmesh::admin {
 class Readiness {
  public:
   // Returns why the member is not ready, or nothing. The text names no address, because the page
-  // needs no password.
-  std::string_view Check(const Declaration& declared, const ClusterView& view);
+  // needs no password. A member with a single port serves the whole databases of the live shards
+  // while the cluster is down for lack of another shard, so it then stays ready.
+  std::string_view Check(const Declaration& declared, const ClusterView& view,
+                         bool has_single_port = false);
 
  private:
   // The voters matter only until then. Later, a missing vote is another member's absence.

@@ -1,5 +1,9 @@
 #include "admin/http/http_server.h"
 
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <algorithm>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/ip/v6_only.hpp>
@@ -7,9 +11,10 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/beast/core.hpp>
 #include <boost/beast/http.hpp>
+#include <cerrno>
 #include <chrono>
+#include <map>
 #include <optional>
-#include <set>
 #include <stdexcept>
 #include <thread>
 #include <utility>
@@ -26,6 +31,7 @@ using asio::ip::tcp;
 using boost::system::error_code;
 
 constexpr auto kAcceptRetry = std::chrono::milliseconds(200);  // When files run out.
+constexpr size_t kSpareDescriptors = 4;
 
 // What the server shows. The server and its sessions share it.
 struct Pages {
@@ -45,19 +51,65 @@ struct Pages {
   HttpOwner owner = {};  // Without `post`, the server's thread calls `routes` and `guard`.
 };
 
+class Session;
+
+// The open connections of a server, and descriptors in reserve for further ones. A new connection
+// displaces an old one, so that idle connections cannot keep a probe out.
+class Sessions {
+ public:
+  Sessions() { Reserve(); }
+  ~Sessions();
+  Sessions(const Sessions&) = delete;
+  Sessions& operator=(const Sessions&) = delete;
+
+  size_t size() const { return open_.size(); }
+  // Adds the session, or records that it now waits for a request (`idle`) or has received one.
+  void Touch(Session* session, bool idle) { open_[session] = {!idle, ++touches_}; }
+  // REQUIRES: its socket is closed.
+  void Remove(Session* session) {
+    open_.erase(session);
+    Reserve();
+  }
+  // Closes the session that has been idle for longest, else the one with the oldest request. False
+  // if there is none.
+  bool CloseOldest();
+  // For a process at its limit of files. False if the server has no descriptor to give up.
+  bool FreeDescriptor() {
+    if (spare_.empty()) return CloseOldest();
+    close(spare_.back());
+    spare_.pop_back();
+    return true;
+  }
+
+ private:
+  void Reserve() {
+    while (spare_.size() < kSpareDescriptors) {
+      const int descriptor = open("/", O_PATH | O_CLOEXEC);
+      if (descriptor < 0) return;
+      spare_.push_back(descriptor);
+    }
+  }
+
+  std::map<Session*, std::pair<bool, uint64_t>> open_;  // The lowest value is closed first.
+  uint64_t touches_ = 0;
+  std::vector<int> spare_;
+};
+
 // One connection; kept alive by its running operation, known to the server while it lives.
 class Session : public std::enable_shared_from_this<Session> {
  public:
-  Session(tcp::socket socket, std::shared_ptr<const Pages> pages, std::set<Session*>* sessions)
+  Session(tcp::socket socket, std::shared_ptr<const Pages> pages, Sessions* sessions)
       : stream_(std::move(socket)),
         wait_(pages->io),
         pages_(std::move(pages)),
-        sessions_(sessions) {
-    sessions_->insert(this);
+        sessions_(sessions) {}
+  ~Session() {
+    stream_.close();
+    if (sessions_ != nullptr) sessions_->Remove(this);
   }
-  ~Session() { Forget(); }
 
   void Read() {
+    sessions_->Touch(this, /*idle=*/true);
     parser_.emplace();
     parser_->header_limit(kHttpHeaderBytesMax);
     parser_->body_limit(0);
@@ -66,18 +118,14 @@ class Session : public std::enable_shared_from_this<Session> {
         stream_, buffer_, *parser_,
         [self = shared_from_this()](error_code error, size_t) { self->OnRead(error); });
   }
-  // The server goes away: no route may be called any more.
+  // The server has dropped this session, which must call no route any more.
   void Abandon() {
-    Forget();
+    sessions_ = nullptr;
     stream_.close();
+    wait_.cancel();
   }
 
  private:
-  void Forget() {
-    if (sessions_ != nullptr) sessions_->erase(this);
-    sessions_ = nullptr;
-  }
-
   void OnRead(error_code error) {
     if (sessions_ == nullptr || error == http::error::end_of_stream ||
         error == beast::error::timeout) {
@@ -91,6 +139,7 @@ class Session : public std::enable_shared_from_this<Session> {
       return Reply({.status = 400, .body = "malformed request\n"}, false);
     }
     if (error) return Finish();
+    sessions_->Touch(this, /*idle=*/false);
     const bool keep = parser_->get().keep_alive() && ++requests_ < kHttpRequestsMax;
     Answer(keep);
   }
@@ -178,9 +227,23 @@ class Session : public std::enable_shared_from_this<Session> {
   std::optional<http::response_serializer<http::string_body>> serializer_;
   asio::steady_timer wait_;  // For the owner's answer.
   const std::shared_ptr<const Pages> pages_;
-  std::set<Session*>* sessions_;  // Null once the server has gone.
+  Sessions* sessions_;  // Null after Abandon().
   int requests_ = 0;
 };
+
+Sessions::~Sessions() {
+  for (const auto& [session, rank] : open_) session->Abandon();
+  for (const int descriptor : spare_) close(descriptor);
+}
+
+bool Sessions::CloseOldest() {
+  const auto oldest =
+      std::ranges::min_element(open_, {}, [](const auto& one) { return one.second; });
+  if (oldest == open_.end()) return false;
+  oldest->first->Abandon();
+  open_.erase(oldest);
+  return true;
+}
 
 // What pending accepts share with the server; `stopped` outlives it.
 struct Listener {
@@ -200,12 +263,18 @@ class Server final : public HttpServer {
       listener->acceptor.close(ignored);
       listener->retry.cancel();
     }
-    for (Session* const session : std::set<Session*>(sessions_)) session->Abandon();
   }
 
-  absl::Status Listen(const std::string& address, uint16_t port) {
+  absl::Status Listen(const std::string& entry, uint16_t port) {
+    const bool optional = entry.starts_with('-');
+    const std::string address = entry.substr(optional ? 1 : 0);
     error_code error;
-    const asio::ip::address ip = asio::ip::make_address(address, error);
+    const asio::ip::address ip = asio::ip::make_address(address == "*"     ? "0.0.0.0"
+                                                        : address == "::*" ? "::"
+                                                                           : address,
+                                                        error);
+    // Releases ignored optional entries, so a host name in one must not prevent a start.
+    if (error && optional) return absl::OkStatus();
     if (error) return absl::InvalidArgumentError(StrCat(address, " is no IP address"));
     auto listener = std::make_shared<Listener>(io_);
     const tcp::endpoint endpoint(ip, port);
@@ -217,6 +286,8 @@ class Server final : public HttpServer {
       listener->acceptor.set_option(tcp::acceptor::enable_connection_aborted(true), error);
     if (!error) listener->acceptor.bind(endpoint, error);
     if (!error) listener->acceptor.listen(asio::socket_base::max_listen_connections, error);
+    const bool missing = error.value() == EAFNOSUPPORT || error.value() == EADDRNOTAVAIL;
+    if (optional && missing) return absl::OkStatus();
     if (error) {
       return absl::UnavailableError(StrCat("cannot bind the HTTP port to ", address, ":", port,
                                            ": ", error.message(),
@@ -227,6 +298,7 @@ class Server final : public HttpServer {
     return absl::OkStatus();
   }
 
+  bool listens() const { return !listeners_.empty(); }
   uint16_t port() const override { return listeners_[0]->acceptor.local_endpoint().port(); }
   size_t connections() const override { return sessions_.size(); }
 
@@ -234,10 +306,19 @@ class Server final : public HttpServer {
   void Accept(const std::shared_ptr<Listener>& listener) {
     listener->acceptor.async_accept(io_, [this, listener](error_code error, tcp::socket socket) {
       if (listener->stopped || error == asio::error::operation_aborted) return;
+      if (error.value() == EMFILE || error.value() == ENFILE) return AcceptAtLimit(listener);
       if (error) return RetryAccept(listener);
-      if (sessions_.size() < kHttpConnectionsMax) {
-        std::make_shared<Session>(std::move(socket), pages_, &sessions_)->Read();
-      }  // Else the socket is closed.
+      if (sessions_.size() >= kHttpConnectionsMax) sessions_.CloseOldest();
+      std::make_shared<Session>(std::move(socket), pages_, &sessions_)->Read();
+      Accept(listener);
+    });
+  }
+
+  // Linux reports the limit of files even if nobody connects, so this first waits for a client.
+  void AcceptAtLimit(const std::shared_ptr<Listener>& listener) {
+    listener->acceptor.async_wait(tcp::acceptor::wait_read, [this, listener](error_code error) {
+      if (listener->stopped) return;
+      if (error || !sessions_.FreeDescriptor()) return RetryAccept(listener);
       Accept(listener);
     });
   }
@@ -252,17 +333,18 @@ class Server final : public HttpServer {
   asio::io_context& io_;
   const std::shared_ptr<const Pages> pages_;
   std::vector<std::shared_ptr<Listener>> listeners_;
-  std::set<Session*> sessions_;
+  Sessions sessions_;
 };
 
 absl::StatusOr<std::unique_ptr<HttpServer>> Start(const std::vector<std::string>& addresses,
                                                   uint16_t port, Pages pages) {
-  if (addresses.empty())
-    return absl::InvalidArgumentError("the HTTP server has no address to listen on");
   auto server = std::make_unique<Server>(std::move(pages));
   for (const std::string& address : addresses) {
     if (auto status = server->Listen(address, port); !status.ok()) return status;
-    port = server->port();  // A free port that was taken for the first serves all.
+    if (server->listens()) port = server->port();  // All addresses get the first one's free port.
+  }
+  if (!server->listens()) {
+    return absl::InvalidArgumentError("the HTTP server has no address to listen on");
   }
   return std::unique_ptr<HttpServer>(std::move(server));
 }

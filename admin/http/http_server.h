@@ -4,7 +4,8 @@
 // destroyed there, or when the io_context runs no more. GET and HEAD only. Bounds:
 // kHttpConnectionsMax connections, kHttpHeaderBytesMax of request header, no request body,
 // kHttpTimeout for each request and for idling, kHttpRequestsMax requests a connection. Malformed
-// requests get 400 and a close.
+// requests get 400 and a close. At the limit of connections or of files, a new connection displaces
+// the one that has been idle for longest.
 #ifndef SLOTMESH_ADMIN_HTTP_HTTP_SERVER_H_
 #define SLOTMESH_ADMIN_HTTP_HTTP_SERVER_H_
 
@@ -52,9 +53,10 @@ class HttpServer {
   virtual size_t connections() const = 0;
 };
 
-// Listens on `addresses` (IP addresses without port) and `port`, 0 being any free one. UNAVAILABLE,
-// naming the address, if one cannot be bound; INVALID_ARGUMENT if one is no IP address. Without a
-// guard all pages are shown to everybody.
+// Listens on `addresses` and `port`, 0 being any free one. An address is an IP address, "*" or
+// "::*". With a leading "-", it is skipped if the machine lacks it. UNAVAILABLE, naming the
+// address, if one cannot be bound; INVALID_ARGUMENT if one is no IP address. Without a guard all
+// pages are shown to everybody.
 absl::StatusOr<std::unique_ptr<HttpServer>> StartHttpServer(
     boost::asio::io_context* io, const std::vector<std::string>& addresses, uint16_t port,
     HttpRoutes routes, HttpGuard guard = nullptr);

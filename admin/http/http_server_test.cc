@@ -145,7 +145,7 @@ TEST_F(HttpTest, MalformedRequestsGet400AndAClose) {
   EXPECT_THAT(Exchange("GET /metrics HTTP/1.0\r\n\r\n"), HasSubstr(" 200 "));
 }
 
-TEST_F(HttpTest, ConnectionsBeyondTheBoundAreClosed) {
+TEST_F(HttpTest, ANewConnectionDisplacesTheOneThatWasIdleForLongest) {
   std::vector<int> open;
   for (size_t i = 0; i < kHttpConnectionsMax; ++i) open.push_back(Connect());
   // Every open one is known to be accepted once it has been answered.
@@ -155,8 +155,19 @@ TEST_F(HttpTest, ConnectionsBeyondTheBoundAreClosed) {
     char byte;
     ASSERT_EQ(recv(fd, &byte, 1, 0), 1);
   }
-  EXPECT_EQ(Exchange("GET /metrics HTTP/1.0\r\n\r\n"), "");
-  for (const int fd : open) close(fd);
+  const std::string last_get = "GET /sick HTTP/1.0\r\n\r\n";
+  EXPECT_THAT(Exchange(last_get), HasSubstr(" 503 "));
+  for (const int fd : open) {
+    (void)!send(fd, last_get.data(), last_get.size(), MSG_NOSIGNAL);
+    EXPECT_EQ(ReadAll(fd).ends_with("down\n"), fd != open[0]);
+  }
+}
+
+TEST(HttpServerStart, AnOptionalAddressThatTheMachineLacksIsSkipped) {
+  boost::asio::io_context io;
+  EXPECT_TRUE(StartHttpServer(&io, {"-192.0.2.1", "-127.0.0.1"}, 0, {}).ok());
+  EXPECT_FALSE(StartHttpServer(&io, {"192.0.2.1", "127.0.0.1"}, 0, {}).ok());
+  EXPECT_FALSE(StartHttpServer(&io, {"-192.0.2.1"}, 0, {}).ok());
 }
 
 TEST(HttpServerStart, BadOrTakenAddressIsAnError) {

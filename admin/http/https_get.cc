@@ -25,6 +25,10 @@ class Exchange {
       : stream_(io_, tls), request_(http::verb::get, request.path, /*version=*/11) {
     stream_.set_verify_mode(asio::ssl::verify_peer);
     stream_.set_verify_callback(asio::ssl::host_name_verification(request.host));
+    error_code not_an_address;
+    asio::ip::make_address(request.host, not_an_address);
+    // RFC 6066 allows only host names in the server name indication.
+    if (not_an_address) SSL_set_tlsext_host_name(stream_.native_handle(), request.host.c_str());
     request_.set(http::field::host, authority);
     request_.set(http::field::authorization, "Bearer " + request.bearer_token);
     request_.set(http::field::accept, "application/json");
@@ -87,6 +91,8 @@ absl::StatusOr<HttpsReply> HttpsGet(const HttpsRequest& request) {
     return absl::FailedPreconditionError(
         StrCat("cannot read the certificates in ", request.ca_file, ": ", error.message()));
   }
+  // Kubernetes allows an intermediate authority in that file, without its root.
+  X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(tls.native_handle()), X509_V_FLAG_PARTIAL_CHAIN);
   const bool ipv6 = request.host.find(':') != std::string::npos;
   const std::string authority =
       StrCat(ipv6 ? StrCat("[", request.host, "]") : request.host, ":", request.port);

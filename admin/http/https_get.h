@@ -1,7 +1,7 @@
 // One GET request over HTTPS, for the few questions that the command line asks Kubernetes.
 //
-// The server's certificate must name the host, and must be signed by the given authority. The call
-// blocks, follows no redirect and uses no proxy. Thread-safe.
+// The server's certificate must name the host, and must be signed by a certificate in the given
+// file. The call blocks, follows no redirect and uses no proxy. Thread-safe.
 #ifndef SLOTMESH_ADMIN_HTTP_HTTPS_GET_H_
 #define SLOTMESH_ADMIN_HTTP_HTTPS_GET_H_
 

@@ -7,6 +7,7 @@
 
 #include <grpcpp/client_context.h>
 #include <grpcpp/server_context.h>
+#include <grpcpp/support/channel_arguments.h>
 
 #include <map>
 #include <string>
@@ -20,6 +21,12 @@ namespace slotmesh::bus {
 
 inline constexpr char kStreamMethod[] = "/slotmesh.bus.wire.Bus/Stream";
 inline constexpr char kCallMethod[] = "/slotmesh.bus.wire.Bus/Call";
+
+inline constexpr int kKeepaliveMs = 10'000;
+inline constexpr int kKeepaliveTimeoutMs = 5'000;
+
+// Makes the channel's calls fail with UNAVAILABLE when the server is silent for the sum of both.
+void AddKeepalive(grpc::ChannelArguments* arguments);
 
 // Adds the caller's identity and proof. Returns the proof, which CheckAnswerer() needs.
 std::string AddCaller(Authenticator& auth, const char* method, const Sender& self, Channel channel,

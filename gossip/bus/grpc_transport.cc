@@ -17,8 +17,6 @@ namespace slotmesh::bus {
 namespace {
 
 constexpr int kMessageBytesMax = static_cast<int>(kFrameBytesMax) + 4096;
-constexpr int kKeepaliveMs = 10'000;
-constexpr int kKeepaliveTimeoutMs = 5'000;
 constexpr int kStreamsPerConnection = 256;
 constexpr int kShutdownMs = 500;
 
@@ -216,9 +214,7 @@ std::shared_ptr<grpc::Channel> GrpcTransportImpl::MakeChannel(
   arguments.SetInt(GRPC_ARG_MIN_RECONNECT_BACKOFF_MS,
                    static_cast<int>(kHandshakeMax / absl::Milliseconds(1)));
   arguments.SetInt(GRPC_ARG_MAX_RECONNECT_BACKOFF_MS, 1000);
-  arguments.SetInt(GRPC_ARG_KEEPALIVE_TIME_MS, kKeepaliveMs);
-  arguments.SetInt(GRPC_ARG_KEEPALIVE_TIMEOUT_MS, kKeepaliveTimeoutMs);
-  arguments.SetInt(GRPC_ARG_HTTP2_MAX_PINGS_WITHOUT_DATA, 0);
+  AddKeepalive(&arguments);
   arguments.SetMaxReceiveMessageSize(kMessageBytesMax);
   return grpc::CreateCustomChannel(address, MakeChannelCredentials(certificates), arguments);
 }
