@@ -27,6 +27,9 @@
 namespace slotmesh::modules {
 namespace {
 
+constexpr char kNoOnLoad[] =
+    "It exports neither ValkeyModule_OnLoad() nor RedisModule_OnLoad(). Is it a module?";
+
 using OnLoad = int (*)(RedisModuleCtx* ctx, RedisModuleString** argv, int argc);
 using OnUnload = int (*)(RedisModuleCtx* ctx);
 
@@ -197,10 +200,7 @@ absl::Status Modules::Open(Module& module) {
 absl::Status Modules::CallOnLoad(Module& module, const LoadRequest& request) {
   std::string_view prefix;
   void* entry = FindEntry(*module.library, "OnLoad", &prefix);
-  if (entry == nullptr) {
-    return absl::NotFoundError(
-        "It exports neither ValkeyModule_OnLoad() nor RedisModule_OnLoad(). Is it a module?");
-  }
+  if (entry == nullptr) return absl::NotFoundError(kNoOnLoad);
   if (prefix == kRedisPrefix) {
     host_.log.Notice(StrCat("Legacy Redis Module ", module.path, " found"));
   }
@@ -296,6 +296,31 @@ void Modules::Discard(Module& module) {
   }
   for (const auto& part : parts_) part->Forget(module);
   module.library.reset();
+}
+
+absl::Status Modules::CheckConfigured() {
+  for (const std::vector<std::string>& words : engine().config.loadmodule) {
+    Module module(words[0], {});
+    absl::Status status = Open(module);
+    std::string_view prefix;
+    if (status.ok() && FindEntry(*module.library, "OnLoad", &prefix) == nullptr) {
+      status = absl::NotFoundError(kNoOnLoad);
+    }
+    // Some libraries crash when they are unloaded, and the process is about to end.
+    (void)module.library.release();
+    if (status.ok()) continue;
+    return absl::AbortedError(
+        StrCat("Can't load module from ", words[0], ": ", ToStd(status.message())));
+  }
+  for (const auto& [name, value] : host_.settings.unclaimed()) {
+    if (engine().config.loadmodule.empty()) {
+      return absl::AbortedError(StrCat("nobody knows the setting ", name));
+    }
+    host_.log.Warning(StrCat("'", name,
+                             "' is no directive. It is not checked whether a module "
+                             "has this setting."));
+  }
+  return absl::OkStatus();
 }
 
 absl::Status Modules::LoadConfigured() {

@@ -127,6 +127,9 @@ class Modules : public node::ModulesReport {
   absl::Status Unload(std::string_view name);
   // Those of the configuration file; an error ends the start.
   absl::Status LoadConfigured();
+  // In place of LoadConfigured(): opens the files, but calls no OnLoad. A module that starts might
+  // take the ports or change the files of a node that runs.
+  absl::Status CheckConfigured();
 
   // In the order of loading.
   const std::vector<std::unique_ptr<Module>>& loaded() const { return loaded_; }

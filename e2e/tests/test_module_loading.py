@@ -64,6 +64,15 @@ class ModuleLoadingTest(E2eTest):
             node.start()
         self.assertIn("requirepas", node.process.log())
 
+    def test_a_node_ends_cleanly_while_a_thread_of_a_module_calls_it(self):
+        node = self.node(f"loadmodule {module('locks')}")
+        for _ in range(10):
+            node.start()
+            node.call("LOCKS.TRY")
+            wait_until(lambda: node.call("LOCKS.TAKEN"), 10, "the thread runs")
+            self.assertEqual(node.stop(), 0, node.process.log())
+        self.assertNotIn("BUG REPORT", node.process.log())
+
     def test_an_unknown_command_flag_is_named_in_the_log(self):
         node = self.node()
         node.start()

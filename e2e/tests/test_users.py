@@ -152,7 +152,8 @@ class UsersTest(E2eTest):
         before = self.node.call("ACL", "LIST")
         self.assertEqual(self.node.call("CONFIG", "REWRITE"), "OK")
         with open(config, encoding="utf-8") as file:
-            self.assertEqual(file.read().count("\nuser "), 3)
+            lines = [line.split() for line in file]
+        self.assertEqual([line[1] for line in lines if line[:1] == ["user"]], ["alice", "carol"])
         self.node.stop()
         self.node.start()
         self.assertEqual(self.node.call("ACL", "LIST"), before)

@@ -2,8 +2,10 @@
  *
  *   locks.run threads times   begins; locks.left: how many threads are at it still; locks.taken: how
  *   often the lock was taken; locks.micros: from the end of locks.run to the last thread's end.
+ *   locks.try   starts a thread that tries the lock until the process ends.
  */
 #include <pthread.h>
+#include <sched.h>
 
 #include "slotmesh_module.h"
 
@@ -43,6 +45,25 @@ static int RunThreads(RedisModuleCtx *ctx, RedisModuleString **argv, int argc) {
   return RedisModule_ReplyWithLongLong(ctx, running);
 }
 
+static void *TryForEver(void *ctx) {
+  for (;; sched_yield()) {
+    if (RedisModule_ThreadSafeContextTryLock(ctx) != REDISMODULE_OK) continue;
+    ++taken;
+    RedisModule_ThreadSafeContextUnlock(ctx);
+  }
+  return NULL;
+}
+
+static int Try(RedisModuleCtx *ctx, RedisModuleString **argv, int argc) {
+  pthread_t thread;
+  (void)argv;
+  (void)argc;
+  if (pthread_create(&thread, NULL, TryForEver, RedisModule_GetDetachedThreadSafeContext(ctx))) {
+    return RedisModule_ReplyWithError(ctx, "ERR no thread");
+  }
+  return RedisModule_ReplyWithSimpleString(ctx, "OK");
+}
+
 static int Left(RedisModuleCtx *ctx, RedisModuleString **argv, int argc) {
   (void)argv;
   (void)argc;
@@ -67,6 +88,7 @@ SLOTMESH_MODULE_ENTRY int RedisModule_OnLoad(RedisModuleCtx *ctx, RedisModuleStr
   (void)argc;
   if (RedisModule_Init(ctx, "locks", 1, REDISMODULE_APIVER_1) == REDISMODULE_ERR ||
       RedisModule_CreateCommand(ctx, "locks.run", RunThreads, "", 0, 0, 0) == REDISMODULE_ERR ||
+      RedisModule_CreateCommand(ctx, "locks.try", Try, "", 0, 0, 0) == REDISMODULE_ERR ||
       RedisModule_CreateCommand(ctx, "locks.left", Left, "", 0, 0, 0) == REDISMODULE_ERR ||
       RedisModule_CreateCommand(ctx, "locks.micros", Micros, "", 0, 0, 0) == REDISMODULE_ERR ||
       RedisModule_CreateCommand(ctx, "locks.taken", Taken, "", 0, 0, 0) == REDISMODULE_ERR) {

@@ -92,6 +92,27 @@ cc_test(
 )
 
 cc_library(
+    name = "own_command",
+    srcs = ["own_command.cc"],
+    hdrs = ["own_command.h"],
+    deps = [
+        "//slots:strings",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "temporary_files",
+    srcs = ["temporary_files.cc"],
+    hdrs = ["temporary_files.h"],
+    deps = [
+        "//node/stats:log",
+        "//slots:strings",
+        "@absl",
+    ],
+)
+
+cc_library(
     name = "file_claims",
     srcs = ["file_claims.cc"],
     hdrs = ["file_claims.h"],
@@ -816,6 +837,37 @@ cc_library(
 )
 
 cc_library(
+    name = "config_check",
+    srcs = ["config_check.cc"],
+    hdrs = ["config_check.h"],
+    deps = [
+        ":bus_access",
+        ":cluster_settings",
+        ":declared_cluster",
+        "//admin/http:http_server",
+        "//gossip/bus:auth",
+        "//node/config",
+        "//slots:strings",
+        "@absl",
+        "@boost",
+    ],
+)
+
+cc_library(
+    name = "server_log",
+    srcs = ["server_log.cc"],
+    hdrs = ["server_log.h"],
+    deps = [
+        ":log_ring",
+        "//node/command:dispatcher",
+        "//node/command:spec",
+        "//node/resp:errors",
+        "//node/resp:numbers",
+        "@absl",
+    ],
+)
+
+cc_library(
     name = "node",
     srcs = [
         "node.cc",
@@ -826,9 +878,10 @@ cc_library(
     deps = [
         ":bus_access",
         ":certificate_login",
-        ":connection_log",
         ":cluster_node",
         ":cluster_settings",
+        ":config_check",
+        ":connection_log",
         ":cpu_list",
         ":cron",
         ":defragmentation",
@@ -839,13 +892,14 @@ cc_library(
         ":log_ring",
         ":metrics_source",
         ":process_control",
+        ":server_log",
         ":settings",
         ":stop_signals",
         ":supervisor",
         ":urgent_tasks",
         ":version",
-        "//admin/http:http_server",
         "//admin:page",
+        "//admin/http:http_server",
         "//functions",
         "//modules",
         "//modules/net:asio_descriptors",
@@ -867,12 +921,12 @@ cc_library(
         "//node/commands:sort",
         "//node/commands:transactions",
         "//node/config:config_store",
+        "//node/data:hash",
         "//node/keyspace",
         "//node/keyspace:reclaimers",
         "//node/net",
         "//node/net:migrate_connections",
         "//node/net:peer_connections",
-        "//node/data:hash",
         "//node/persist:aof_files",
         "//node/persist:data_files",
         "//node/persist:disk_refusal",
@@ -926,14 +980,17 @@ cc_binary(
     }),
     visibility = ["//node:__pkg__"],
     deps = [
+        ":config_check",
         ":crash_report",
         ":file_log",
         ":node",
         ":open_files",
+        ":own_command",
         ":pid_file",
         ":process_title",
         ":stop_signals",
         ":supervisor",
+        ":temporary_files",
         ":version",
         ":version_line",
         "//node/config:config_store",

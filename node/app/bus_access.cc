@@ -113,7 +113,7 @@ absl::StatusOr<bus::SecurityOptions> BusSecurity(const Config& config) {
 // The links of the single port act for any user, so they need a secret as soon as an anonymous
 // client may not do everything.
 bool WantsSecret(const Engine& engine) {
-  const bool relays = engine.config.single_port != 0 || engine.config.single_tls_port != 0;
+  const bool relays = engine.config.has_single_port();
   const bool guards_links = relays && !engine.access.users().default_user().unrestricted();
   return (NeedsPassword(engine) || guards_links) && ToolsFindConfig(engine);
 }

@@ -574,11 +574,10 @@ absl::Status Admin::DeleteLibrary(const std::string& name, absl::Duration timeou
 }
 
 std::vector<admin::LogEntry> Admin::Logs(uint64_t after, size_t limit) {
-  constexpr const char* kLevels[] = {"debug", "verbose", "notice", "warning"};
   std::vector<admin::LogEntry> entries;
   for (LogRing::Line& line : env_.log.After(after, limit)) {
-    entries.push_back({line.number, absl::FromUnixMicros(line.wall_micros),
-                       kLevels[static_cast<int>(line.severity)], std::move(line.text)});
+    entries.push_back(
+        {line.number, absl::FromUnixMicros(line.wall_micros), line.level(), std::move(line.text)});
   }
   return entries;
 }

@@ -105,6 +105,8 @@ void ClusterNode::MakeAdministration(uint64_t seed, slots::BootId boot) {
       .look = [this] { return Look(); }});
   admin::AdminServiceOptions service;
   service.urgent = urgent_admin_.get();
+  service.check_restart = env_.check_restart;
+  service.log = [this](const std::string& line) { env_.log.Warning(line); };
   service.self = [this, boot] {
     bus::Sender self;
     self.boot = boot;

@@ -67,6 +67,7 @@ class ClusterNode : private RelayNetwork {
     const modules::Modules& modules;
     UrgentTasks& urgent;
     uint64_t seed = 0;
+    std::function<absl::Status()> check_restart;  // See Node::Environment.
     // Starts a restart of the process, or returns why it cannot restart.
     std::function<absl::Status()> restart;
     // Ends the process. Called when the cluster's state can no longer be stored.
@@ -98,7 +99,8 @@ class ClusterNode : private RelayNetwork {
   admin::ClusterMetrics Metrics() const;
   // Empty if this member is ready (admin/declared/readiness.h).
   std::string_view WhyNotReady() {
-    return readiness_.Check(DeclarationOf(env_.engine.config), Look());
+    const Config& config = env_.engine.config;
+    return readiness_.Check(DeclarationOf(config), Look(), config.has_single_port());
   }
   // Slots that other shards own and of which this node still has keys.
   slots::SlotSet LeftoverSlots() const { return own_proposals_->LeftoverSlots(); }

@@ -64,8 +64,9 @@ std::string WarningOfOpenPages(const Engine& engine) {
   const bool guarded = engine.access.default_needs_login() || config.tls_port != 0 ||
                        config.single_tls_port != 0 || config.tls_cluster;
   if (config.http_auth || config.http_port < 0 || !guarded) return "";
-  for (const std::string& address : config.http_bind) {
-    if (address.starts_with('-') || bus::IsLoopback(address)) continue;
+  for (const std::string& entry : config.http_bind) {
+    const std::string address = entry.substr(entry.starts_with('-') ? 1 : 0);
+    if (bus::IsLoopback(address)) continue;
     return StrCat(
         "The status page and /metrics need no password and are open to the network: http-bind is ",
         address, ". Set http-auth yes, or bind them to 127.0.0.1.");

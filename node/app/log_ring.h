@@ -24,6 +24,11 @@ class LogRing : public Log {
     int64_t wall_micros = 0;
     Severity severity = Severity::kNotice;
     std::string text;
+
+    const char* level() const {
+      constexpr const char* kLevels[] = {"debug", "verbose", "notice", "warning"};
+      return kLevels[static_cast<int>(severity)];
+    }
   };
 
   // Borrows both.

@@ -3,28 +3,28 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <cerrno>
 #include <cstdio>
-#include <cstring>
-#include <filesystem>
+#include <cstdlib>
 #include <functional>
 #include <iostream>
 #include <iterator>
 #include <optional>
 #include <random>
 #include <string>
-#include <system_error>
 #include <vector>
 
 #include "absl/synchronization/mutex.h"
+#include "node/app/config_check.h"
 #include "node/app/crash_report.h"
 #include "node/app/file_log.h"
 #include "node/app/node.h"
 #include "node/app/open_files.h"
+#include "node/app/own_command.h"
 #include "node/app/pid_file.h"
 #include "node/app/process_title.h"
 #include "node/app/stop_signals.h"
 #include "node/app/supervisor.h"
+#include "node/app/temporary_files.h"
 #include "node/app/version.h"
 #include "node/app/version_line.h"
 #include "node/config/config_store.h"
@@ -43,10 +43,12 @@ namespace {
 
 constexpr char kUsage[] =
     "Usage: slotmesh-node [/path/to/redis.conf] [--directive value ...] [-]\n"
+    "       slotmesh-node --check-config /path/to/redis.conf [--directive value ...]\n"
     "       slotmesh-node --version | --help\n"
     "\n"
     "Runs one node. A configuration file and arguments are read as Redis reads them;\n"
-    "'-' reads further lines from standard input.\n"
+    "'-' reads further lines from standard input. --check-config reports what would keep\n"
+    "the node from starting, changes nothing, and exits with 0 or 1.\n"
     "\n"
     "Examples:\n"
     "  slotmesh-node                          a single node on port 6379\n"
@@ -59,13 +61,6 @@ constexpr char kUsage[] =
 
 std::string ReadStdin() {
   return {std::istreambuf_iterator<char>(std::cin), std::istreambuf_iterator<char>()};
-}
-
-// The absolute path of the running program.
-std::string Executable(const std::string& called_as) {
-  std::error_code error;
-  const std::filesystem::path path = std::filesystem::read_symlink("/proc/self/exe", error);
-  return error ? called_as : path.string();
 }
 
 void Daemonize() {
@@ -152,20 +147,6 @@ int64_t WatchdogMillis(const Config& config) {
   return std::max(config.watchdog_period, 2 * 1000 / config.hz);
 }
 
-// Ends the program that runs and begins it anew, as it was begun. Nobody but the log and what is on
-// disk outlives this. Gives the reason if it cannot be.
-std::string StartAgain(const std::string& executable, const std::string& called_as,
-                       std::vector<std::string> words, int start_folder) {
-  words.insert(words.begin(), called_as);
-  if (fchdir(start_folder) != 0) return std::strerror(errno);
-  close_range(STDERR_FILENO + 1, ~0U, 0);
-  std::vector<char*> argv;
-  for (std::string& word : words) argv.push_back(word.data());
-  argv.push_back(nullptr);
-  execv(executable.c_str(), argv.data());
-  return std::strerror(errno);
-}
-
 std::function<void(absl::Span<unsigned char>)> SecretBytes(std::random_device& entropy) {
   return [&entropy](absl::Span<unsigned char> bytes) {
     for (unsigned char& byte : bytes) byte = static_cast<unsigned char>(entropy());
@@ -199,22 +180,68 @@ int Refuse(std::string_view reason) {
   return 1;
 }
 
+// Returns the exit code if the process cannot be replaced.
+int StartAgain(const OwnCommand& command, const Config& config, Log& log) {
+  log.Notice("Starting again.");
+  if (config.disable_thp || config.activedefrag) AvoidHugePages(false);  // Both may change.
+  log.Warning("Cannot start again: " + command.Execute());
+  return 1;
+}
+
+// Reads the settings, and enters the directory that they name.
+absl::Status LoadSettings(const std::vector<std::string>& args, ConfigStore& settings) {
+  absl::Status loaded = settings.LoadArguments(args);
+  const std::string& dir = settings.config().dir;
+  if (!loaded.ok() || chdir(dir.c_str()) == 0) return loaded;
+  return absl::NotFoundError(
+      StrCat("Can't chdir to '", dir, "': the directory must exist and be accessible"));
+}
+
+class WarningsToStderr : public Log {
+ public:
+  void Write(Severity severity, std::string_view line) override {
+    if (severity == Severity::kWarning) std::cerr << "Warning: " << line << "\n";
+  }
+};
+
+int CheckConfig(const std::vector<std::string>& args) {
+  if (args.empty()) return Refuse(kUsage);
+  ConfigStore settings{std::string(kVersion), &ReadStdin};
+  absl::Status status = LoadSettings(args, settings);
+  if (status.ok()) status = CheckPaths(settings.config());
+  if (status.ok()) status = CheckRepetitions(settings.config());
+  if (!status.ok()) return Refuse(ToStd(status.message()));
+  WarningsToStderr log;
+  SystemClock clock;
+  Supervisor supervisor(settings.config().supervised);
+  std::random_device entropy;
+  status = Node::Check({.settings = settings,
+                        .log = log,
+                        .clock = clock,
+                        .supervisor = supervisor,
+                        .seed = entropy(),
+                        .secret_bytes = SecretBytes(entropy),
+                        .fail = [](const char* text) { _exit(Refuse(text)); },
+                        .on_role = [](bool) {}});
+  if (!status.ok()) return Refuse(ToStd(status.message()));
+  std::puts("The configuration is valid.");
+  return 0;
+}
+
 int Main(int argc, char** argv) {
   const std::string called_as = argv[0];
   const std::vector<std::string> args(argv + 1, argv + argc);
   if (const std::optional<int> code = RunWithoutNode(called_as, args)) return *code;
   // Debian builds Abseil with deadlock detection, which slows every lock of gRPC and of the bus.
   absl::SetMutexDeadlockDetectionMode(absl::OnDeadlockCycle::kIgnore);
+  if (!args.empty() && args[0] == kCheckConfigFlag)
+    return CheckConfig({args.begin() + 1, args.end()});
   ProcessTitle title(argc, argv, environ);
+  const OwnCommand command(called_as, args);
   ConfigStore settings{std::string(kVersion), &ReadStdin};
-  const absl::Status loaded = settings.LoadArguments(args);
+  const absl::Status loaded = LoadSettings(args, settings);
   if (!loaded.ok()) return Refuse(ToStd(loaded.message()));
   const Config& config = settings.config();
-  const int start_folder = open(".", O_PATH | O_DIRECTORY | O_CLOEXEC);
-  if (chdir(config.dir.c_str()) != 0) {
-    return Refuse(
-        StrCat("Can't chdir to '", config.dir, "': the directory must exist and be accessible"));
-  }
   Supervisor supervisor(config.supervised);
   const bool daemon = config.daemonize && !supervisor.present();
   // A daemon has no standard error on which it could report that the log cannot be opened.
@@ -231,8 +258,6 @@ int Main(int argc, char** argv) {
   ShowTitle(settings, title, called_as);
   FitClientsToOpenFiles(settings, file_log);
 
-  const std::string executable = Executable(called_as);
-  const bool reads_stdin = std::find(args.begin(), args.end(), "-") != args.end();
   SystemClock clock;
   std::random_device entropy;
   const uint64_t seed = (uint64_t{entropy()} << 32) | entropy();
@@ -242,29 +267,26 @@ int Main(int argc, char** argv) {
                     .clock = clock,
                     .supervisor = supervisor,
                     .seed = seed,
-                    .executable = executable,
+                    .executable = command.executable(),
                     .secret_bytes = SecretBytes(entropy),
                     .fail = [&crash_report](const char* text) { crash_report.Fail(text); },
                     .on_role = [&file_log](bool is_replica) { file_log.SetRole(is_replica); },
                     .on_tick = [&] { crash_report.Watch(WatchdogMillis(config)); },
-                    .can_restart = !reads_stdin && start_folder >= 0});
-  if (!node.ok()) {
-    (*log)->Warning(ToStd(node.status().message()));
-    return 1;
+                    .check_restart = [&command] { return command.Check(); }});
+  int code = 1;
+  if (node.ok()) {
+    // Only now, so that a second start that finds the port in use leaves the first one's file
+    // alone.
+    const PidFile pid_file(PidPath(config, daemon), file_log);
+    const TemporaryFiles temporary_files(config.dbfilename, file_log);
+    code = RunReported(**node, crash_report);
+    const bool again = (*node)->wants_restart();
+    node->reset();
+    if (again) code = StartAgain(command, config, file_log);
+  } else {
+    file_log.Warning(ToStd(node.status().message()));
   }
-  // Only now, so that a second start that finds the port in use leaves the first one's file alone.
-  const PidFile pid_file(PidPath(config, daemon), file_log);
-  const int code = RunReported(**node, crash_report);
-  const bool again = (*node)->wants_restart();
-  node->reset();
-  if (again) {
-    file_log.Notice("Starting again.");
-    if (config.disable_thp || config.activedefrag) AvoidHugePages(false);  // Both may change.
-    file_log.Warning("Cannot start again: " +
-                     StartAgain(executable, called_as, args, start_folder));
-    return 1;
-  }
-  return code;
+  std::exit(code);  // A return would destroy the log and the settings, which modules' threads use.
 }
 
 }  // namespace

@@ -11,11 +11,13 @@
 #include "node/app/bus_access.h"
 #include "node/app/certificate_login.h"
 #include "node/app/cluster_settings.h"
+#include "node/app/config_check.h"
 #include "node/app/connection_log.h"
 #include "node/app/cpu_list.h"
 #include "node/app/http_access.h"
 #include "node/app/metrics_source.h"
 #include "node/app/node_parts.h"
+#include "node/app/server_log.h"
 #include "node/command/every_node.h"
 #include "node/command/server_observer.h"
 #include "node/commands/client_line.h"
@@ -55,14 +57,17 @@ absl::Status Node::Parts::AddFamilies() {
       {SentinelCommands(), &server_family},
       {ReplicationCommands(), &replication},
       {CommandCommands(), &registry},
+      {ServerLogCommands(), &log},
       {ClusterCommands(), cluster == nullptr ? &no_cluster : &cluster->family()},
   };
   for (const auto& [rows, state] : families) {
     const absl::Status status = registry.AddFamily(rows, state);
     if (!status.ok()) return status;
   }
-  if (cluster != nullptr) {
-    const absl::Status status = registry.AddFamily(RelayCommands(), &cluster->relay_host());
+  if (config().cluster_enabled) {
+    // Node::Check() makes no cluster, and runs no command.
+    const absl::Status status =
+        registry.AddFamily(RelayCommands(), cluster == nullptr ? nullptr : &cluster->relay_host());
     if (!status.ok()) return status;
   }
   for (const auto& [from, to] : config().rename_command) {
@@ -80,14 +85,6 @@ void Node::Parts::BeginAccess() {
     return ClientLine(client, watches.CountOf(client), engine.now_ms);
   });
   access.set_secret_bytes(env.secret_bytes);
-  env.settings.set_lines("user", [this] {
-    std::vector<std::string> lines;
-    if (!config().aclfile.empty()) return lines;
-    for (const auto& [name, user] : access.users().all()) {
-      lines.push_back(StrCat(name, " ", user->Describe()));
-    }
-    return lines;
-  });
 }
 
 // When the commands of all modules are known, which rules may name.
@@ -130,12 +127,9 @@ absl::Status Node::Parts::StartCluster() {
        .modules = modules,
        .urgent = urgent,
        .seed = random(),
+       .check_restart = env.check_restart,
        .restart =
            [this] {
-             if (!env.can_restart) {
-               return absl::FailedPreconditionError(
-                   "the node cannot restart itself: its configuration came from standard input");
-             }
              shutdown.Ask({.restart = true});
              return absl::OkStatus();
            },
@@ -225,16 +219,12 @@ absl::Status Node::Parts::StartHttp() {
     if (pulse.IsAlive()) return admin::HttpResponse{.body = "alive\n"};
     return admin::HttpResponse{.status = 503, .body = "the engine is stuck\n"};
   };
-  std::vector<std::string> addresses;
-  for (const std::string& address : config().http_bind) {
-    if (!address.starts_with('-')) addresses.push_back(address);
-  }
   const auto guard = [this](std::string_view path, std::string_view authorization) {
     return RefuseHttp(engine, path, authorization);
   };
-  open_http = [this, addresses, port, guard, owner] {
-    absl::StatusOr<std::unique_ptr<admin::HttpServer>> started =
-        admin::StartHttpThread(addresses, static_cast<uint16_t>(port), Pages(), guard, owner);
+  open_http = [this, port, guard, owner] {
+    absl::StatusOr<std::unique_ptr<admin::HttpServer>> started = admin::StartHttpThread(
+        config().http_bind, static_cast<uint16_t>(port), Pages(), guard, owner);
     if (!started.ok()) return started.status();
     http = *std::move(started);
     return absl::OkStatus();
@@ -398,6 +388,12 @@ void Node::Parts::Stop(int signal) {
 Node::Node(std::unique_ptr<Parts> parts) : parts_(std::move(parts)) {}
 
 Node::~Node() {
+  // Nothing stops a module's threads, and they may call the server until the process has ended.
+  if (!parts_->modules.loaded().empty()) {
+    parts_->cluster.reset();
+    (void)parts_.release();
+    return;
+  }
   parts_->keyspace.set_removal_listener(nullptr);
   parts_->keyspace.set_touch_listener(nullptr);
   parts_->keyspace.set_reclaimer(nullptr);
@@ -410,8 +406,27 @@ std::unique_ptr<Node::Parts> Node::MakeParts(const Environment& environment) {
   return std::make_unique<Parts>(environment);
 }
 
+// Follows the order of Create(), so that both report the same first error.
+absl::Status Node::Check(const Environment& environment) {
+  const auto parts = MakeParts(environment);
+  parts->dispatcher.BeginTurn();
+  const Config& config = parts->config();
+  absl::Status status = CheckClusterSettings(config);
+  if (status.ok()) status = parts->AddFamilies();
+  if (!status.ok()) return status;
+  parts->BeginAccess();
+  if (!config.loadmodule.empty()) parts->access.AssumeModuleCommands();
+  status = parts->modules.CheckConfigured();
+  if (status.ok()) status = parts->LoadUsers();
+  if (status.ok()) status = parts->settings.Begin();
+  if (status.ok()) status = parts->server.listeners().Check();
+  if (status.ok()) status = CheckHttpAddresses(config);
+  return status;
+}
+
 absl::StatusOr<std::unique_ptr<Node>> Node::Create(const Environment& environment) {
-  auto parts = MakeParts(environment);
+  std::unique_ptr<Node> node(new Node(MakeParts(environment)));
+  const std::unique_ptr<Parts>& parts = node->parts_;
   parts->dispatcher.BeginTurn();
   absl::Status status = parts->StartCluster();
   if (!status.ok()) return status;
@@ -459,7 +474,7 @@ absl::StatusOr<std::unique_ptr<Node>> Node::Create(const Environment& environmen
   }
   parts->HandleSignals();
   parts->stats.startup_memory_bytes = ReadMemoryUse().allocated_bytes;
-  return std::unique_ptr<Node>(new Node(std::move(parts)));
+  return node;
 }
 
 int Node::Run() {

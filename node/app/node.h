@@ -39,13 +39,17 @@ class Node {
     std::function<void(bool is_replica)> on_role;
     // Called once before the event loop starts, then on every timer tick.
     std::function<void()> on_tick;
-    // The process can be started again as it was.
-    bool can_restart = false;
+    // Returns why the process would not start again as it was started. Blocks, on any thread.
+    std::function<absl::Status()> check_restart;
   };
 
   // Listeners are open when this returns; the data is still to be loaded. An error's message is
   // ready for the log.
   static absl::StatusOr<std::unique_ptr<Node>> Create(const Environment& environment);
+  // Returns the error with which Create() would refuse the settings. It opens no data file, takes
+  // no configured port and starts no module, so it may run beside the node itself.
+  static absl::Status Check(const Environment& environment);
+  // A node with modules stays in memory, so its environment must last until the process ends.
   ~Node();
 
   // Loads the data, serving meanwhile what needs none, and serves until it is told to stop. The

@@ -88,24 +88,6 @@ int64_t AccessControl::DeleteUsers(absl::Span<const std::string_view> names) {
   return deleted;
 }
 
-absl::Status AccessControl::LoadConfigured(absl::Span<const std::vector<std::string>> users) {
-  for (const std::vector<std::string>& words : users) {
-    const std::string& name = words[0];
-    if (!IsUserName(name)) {
-      return absl::InvalidArgumentError("Spaces not allowed in ACL usernames");
-    }
-    std::vector<std::string_view> rules(words.begin() + 1, words.end());
-    rules.insert(rules.begin(), "reset");
-    const absl::StatusOr<AclUser> user = users_.WithRules(name, rules);
-    if (!user.ok()) {
-      return absl::InvalidArgumentError(
-          StrCat("Error in user declaration '", name, "': ", ToStd(user.status().message())));
-    }
-    users_.Put(*user);
-  }
-  return absl::OkStatus();
-}
-
 // Not before all of them are known to be right. A user keeps its place, and its clients stay.
 void AccessControl::Replace(const std::vector<AclUser>& users) {
   std::set<std::string_view> kept;

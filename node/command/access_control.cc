@@ -40,6 +40,36 @@ AclRequest RequestOf(const Command& command, Args args, int database) {
           database};
 }
 
+void SetPassword(std::string_view password, AclUser& user) {
+  CHECK(user.Apply("resetpass").ok());
+  CHECK(user.Apply(password.empty() ? std::string("nopass") : StrCat(">", password)).ok());
+}
+
+// `lines` are the words of `user` directives.
+absl::Status Declare(absl::Span<const std::vector<std::string>> lines, AclUsers& users) {
+  for (const std::vector<std::string>& words : lines) {
+    const std::string& name = words[0];
+    if (!IsUserName(name)) {
+      return absl::InvalidArgumentError("Spaces not allowed in ACL usernames");
+    }
+    std::vector<std::string_view> rules(words.begin() + 1, words.end());
+    rules.insert(rules.begin(), "reset");
+    const absl::StatusOr<AclUser> user = users.WithRules(name, rules);
+    if (!user.ok()) {
+      return absl::InvalidArgumentError(
+          StrCat("Error in user declaration '", name, "': ", ToStd(user.status().message())));
+    }
+    users.Put(*user);
+  }
+  return absl::OkStatus();
+}
+
+std::vector<std::string> LinesOf(const AclUsers& users) {
+  std::vector<std::string> lines;
+  for (const auto& [name, user] : users.all()) lines.push_back(StrCat(name, " ", user->Describe()));
+  return lines;
+}
+
 }  // namespace
 
 AccessControl::AccessControl(Engine& engine, const ClientTable& clients)
@@ -55,17 +85,24 @@ void AccessControl::FollowSettings(ConfigStore& store) {
   (void)follow(store.config());
   store.OnChange({"acl-pubsub-default", "acllog-max-len"}, follow);
   const auto follow_password = [this](const Config& config) {
-    SetDefaultPassword(config.requirepass);
+    SetPassword(config.requirepass, users_.default_user());
     return absl::OkStatus();
   };
   if (!store.config().requirepass.empty()) (void)follow_password(store.config());
   store.OnChange({"requirepass"}, follow_password);
+  const auto implied = [this](const std::vector<std::vector<std::string>>& declared) {
+    AclUsers users(environment_);
+    SetPassword(engine_.config.requirepass, users.default_user());
+    return Declare(declared, users).ok() ? LinesOf(users) : std::vector<std::string>();
+  };
+  const auto wanted = [this] {
+    return engine_.config.aclfile.empty() ? LinesOf(users_) : std::vector<std::string>();
+  };
+  store.set_lines("user", {.wanted = wanted, .implied = implied});
 }
 
-void AccessControl::SetDefaultPassword(std::string_view password) {
-  AclUser& user = users_.default_user();
-  CHECK(user.Apply("resetpass").ok());
-  CHECK(user.Apply(password.empty() ? std::string("nopass") : StrCat(">", password)).ok());
+absl::Status AccessControl::LoadConfigured(absl::Span<const std::vector<std::string>> users) {
+  return Declare(users, users_);
 }
 
 void AccessControl::Welcome(Client& client) {

@@ -59,8 +59,11 @@ class AccessControl {
   AclLog& log() { return log_; }
   const AclEnvironment& environment() const { return environment_; }
 
-  // Of requirepass, acllog-max-len and acl-pubsub-default, now and whenever they change.
+  // Of requirepass, acllog-max-len and acl-pubsub-default, now and whenever they change. Also gives
+  // the store the `user` lines for CONFIG REWRITE.
   void FollowSettings(ConfigStore& store);
+  // For a check of the configuration that loads no module: rules may name any command or category.
+  void AssumeModuleCommands() { commands_.AssumeModuleCommands(); }
   void set_describe_client(DescribeClient describe) { describe_client_ = std::move(describe); }
   void set_authenticator(Authenticator* authenticator) { authenticator_ = authenticator; }
   void set_secret_bytes(SecretBytes source) { secret_bytes_ = std::move(source); }
@@ -123,7 +126,6 @@ class AccessControl {
 
  private:
   void Replace(const std::vector<AclUser>& users);
-  void SetDefaultPassword(std::string_view password);
   void CloseSoon(Client& client);
   // A script's or a module's commands are those of whoever runs it.
   Client* ConnectionOf(Client* client) const;

@@ -29,6 +29,9 @@ void AddIds(const Command& command, std::vector<uint32_t>* ids) {
 
 std::optional<AclCommands::Named> RegistryAclCommands::Find(std::string_view name) const {
   const Command* command = registry_.FindOriginal(name);
+  if (command == nullptr && assumes_modules_) {
+    return Named{.full_name = std::string(name), .is_subcommand = name.find('|') != name.npos};
+  }
   if (command == nullptr) return FindInValkey(name);
   Named named{.full_name = command->full_name(),
               .is_subcommand = command->parent() != nullptr,
@@ -40,8 +43,8 @@ std::optional<AclCommands::Named> RegistryAclCommands::Find(std::string_view nam
 std::optional<std::vector<uint32_t>> RegistryAclCommands::OfCategory(
     std::string_view category) const {
   const std::optional<Acl> bit = registry_.categories().Find(category);
-  if (!bit.has_value()) return std::nullopt;
   std::vector<uint32_t> ids;
+  if (!bit.has_value()) return assumes_modules_ ? std::optional(ids) : std::nullopt;
   for (const auto& command : registry_.commands()) {
     if (Has(command->acl(), *bit)) AddIds(*command, &ids);
     for (const auto& sub : command->subcommands()) {

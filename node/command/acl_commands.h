@@ -16,9 +16,12 @@ class RegistryAclCommands : public AclCommands {
   uint64_t version() const override { return registry_.version(); }
   std::optional<Named> Find(std::string_view name) const override;
   std::optional<std::vector<uint32_t>> OfCategory(std::string_view category) const override;
+  // From now on, an unknown command or category is found, and is empty.
+  void AssumeModuleCommands() { assumes_modules_ = true; }
 
  private:
   const Registry& registry_;
+  bool assumes_modules_ = false;
 };
 
 }  // namespace slotmesh::node

@@ -39,12 +39,12 @@ bool Dispatcher::IsReady(const KeyWaiters::Waiter& waiter, int database, std::st
     return true;
   }
   if (waiter.attempt == nullptr && waiter.or_without_key) return true;
-  const Entry* entry = engine_.keyspace.database(database).FindRaw(HashKey(engine_.keyspace, key));
-  const bool there = entry != nullptr && !entry->IsExpired(engine_.now_ms);
-  if (waiter.attempt == nullptr) return there && entry->kind() == waiter.kind;
+  const Entry* entry = engine_.keyspace.database(database).FindUnexpired(
+      HashKey(engine_.keyspace, key), engine_.now_ms);
+  if (waiter.attempt == nullptr) return entry != nullptr && entry->kind() == waiter.kind;
   // The attempt may end the wait, and what is named here with it.
   const std::shared_ptr<const KeyWaiters::Attempt> attempt = waiter.attempt;
-  if (!there && !waiter.or_without_key) return false;
+  if (entry == nullptr && !waiter.or_without_key) return false;
   Client& client = *waiter.client;
   const uint64_t begin = client.output.end_position();
   if (!(*attempt)(key)) return false;

@@ -11,7 +11,7 @@
 
 namespace slotmesh::node {
 
-// A line for the log if `requirepass` is set but clients need no password; otherwise empty.
+// A line for the log if `requirepass` is set but is not the password of `default`; otherwise empty.
 std::string WarningOfIgnoredPassword(const Engine& engine);
 
 }  // namespace slotmesh::node

@@ -69,8 +69,8 @@ void WaitForKeys(CommandContext& ctx, Args args, Args keys, KeyWaiters::Wish wis
 }
 
 bool HoldsKind(CommandContext& ctx, std::string_view key, ValueKind kind) {
-  const Entry* entry = ctx.db().FindRaw(ctx.Hash(key));
-  return entry != nullptr && !entry->IsExpired(ctx.engine().now_ms) && entry->kind() == kind;
+  const Entry* entry = ctx.db().FindUnexpired(ctx.Hash(key), ctx.engine().now_ms);
+  return entry != nullptr && entry->kind() == kind;
 }
 
 bool KeepsWaiting(CommandContext& ctx, Args keys, ValueKind kind) {

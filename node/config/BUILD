@@ -119,6 +119,7 @@ cc_library(
         ":directives",
         ":replace_file",
         "//node/resp:glob",
+        "//node/resp:numbers",
         "//node/resp:split_args",
         "//node/resp:text_lines",
         "//slots:check",

@@ -155,6 +155,7 @@ struct Config {
   bool tls_replication = false;
   // Others are counted from it.
   int64_t first_port() const { return port != 0 ? port : tls_port; }
+  bool has_single_port() const { return single_port != 0 || single_tls_port != 0; }
 
   // RDMA: named so that files which set it load; there is no such listener.
   std::vector<std::string> rdma_bind;

@@ -8,8 +8,10 @@
 #include <optional>
 #include <sstream>
 
+#include "absl/strings/str_join.h"
 #include "node/config/config_store.h"
 #include "node/config/replace_file.h"
+#include "node/resp/numbers.h"
 #include "node/resp/split_args.h"
 #include "node/resp/text_lines.h"
 #include "slots/strings.h"
@@ -115,14 +117,23 @@ void ReplaceLines(const std::vector<size_t>& numbers, const std::vector<std::str
 }
 
 // A line cannot remove a user that an included file declares, but it can take all its rights.
-void ResetRemoved(const std::vector<std::string>& included, std::vector<std::string>* users) {
-  for (const std::string& text : included) {
-    const std::string name = SplitArgs(text).value()[1];
+void ResetRemoved(const std::vector<std::vector<std::string>>& included,
+                  std::vector<std::string>* users) {
+  for (const std::vector<std::string>& words : included) {
+    const std::string& name = words[0];
     const bool exists = std::any_of(users->begin(), users->end(), [&](const std::string& user) {
       return user.starts_with(name + " ");
     });
     if (!exists) users->push_back(name + " reset");
   }
+}
+
+// True if the last of a module setting's included lines gives `value`.
+bool GivesValue(const std::vector<std::vector<std::string>>& included, const std::string& value) {
+  if (included.empty()) return false;
+  const std::string given = absl::StrJoin(included.back(), " ");
+  const std::optional<uint64_t> bytes = ParseMemory(given);
+  return given == value || (bytes.has_value() && StrCat(*bytes) == value);
 }
 
 absl::Status RewriteFailed(int error) {
@@ -189,26 +200,39 @@ std::string ConfigStore::RewriteText(std::string_view old_text, RewriteExtent ex
   }
   if (!appended.empty() && !is_signed) text += StrCat(kSignature, "\n");
   text += appended;
+  return RewriteDeclarations(std::move(text));
+}
+
+std::string ConfigStore::RewriteDeclarations(std::string text) const {
   for (const auto& [name, lines] : lines_) {
-    std::vector<std::string> wanted = lines();
-    const std::vector<std::string>& included = occurrences[FindDirective(name)].included;
+    const std::vector<std::vector<std::string>> included = IncludedLines(name);
+    std::vector<std::string> wanted = lines.wanted();
     ResetRemoved(included, &wanted);
+    for (const std::string& line : lines.implied(included)) std::erase(wanted, line);
     for (std::string& line : wanted) line = StrCat(name, " ", line);
     text = WithLines(text, name, wanted, /*at_end=*/!included.empty());
   }
   if (extension_ == nullptr) return text;
-  return RewriteOthers(
-      WithLines(text, "loadmodule", extension_->LoadLines(), IsIncluded("loadmodule")));
+  const std::vector<std::vector<std::string>> included = IncludedLines("loadmodule");
+  std::vector<std::string> wanted = extension_->LoadLines();
+  std::erase_if(wanted, [&](const std::string& line) {
+    std::vector<std::string> words = SplitArgs(line).value();
+    words.erase(words.begin());
+    return std::ranges::count(included, words) > 0;
+  });
+  return RewriteOthers(WithLines(text, "loadmodule", wanted, /*at_end=*/!included.empty()));
 }
 
-bool ConfigStore::IsIncluded(std::string_view name) const {
+std::vector<std::vector<std::string>> ConfigStore::IncludedLines(std::string_view name) const {
+  std::vector<std::vector<std::string>> lines;
   for (const auto& [pattern, texts] : included_) {
     for (const std::string& text : texts) {
       const auto words = SplitArgs(text);
-      if (words.has_value() && EqualsIgnoreCase(words->front(), name)) return true;
+      if (!words.has_value() || !EqualsIgnoreCase(words->front(), name)) continue;
+      lines.emplace_back(words->begin() + 1, words->end());
     }
   }
-  return false;
+  return lines;
 }
 
 std::string ConfigStore::RewriteOthers(std::string_view old_text) const {
@@ -230,12 +254,13 @@ std::string ConfigStore::RewriteOthers(std::string_view old_text) const {
       if (!is_orphan) text += line.text + "\n";
       continue;
     }
-    if (IsIncluded(setting->name)) continue;  // Its line must follow the include.
+    if (!IncludedLines(setting->name).empty()) continue;  // Its line must follow the include.
     text += StrCat(setting->name, " ", QuoteArg(setting->value), "\n");
     settings.erase(setting);
   }
   for (const ConfigExtension::Setting& setting : settings) {
-    if (setting.is_default && !IsIncluded(setting.name)) continue;
+    const std::vector<std::vector<std::string>> included = IncludedLines(setting.name);
+    if (included.empty() ? setting.is_default : GivesValue(included, setting.value)) continue;
     text += StrCat(setting.name, " ", QuoteArg(setting.value), "\n");
   }
   return text;

@@ -165,15 +165,27 @@ TEST(ConfigRewriteTest, APromotedReplicaOverridesTheIncludedPrimary) {
 
 TEST(ConfigRewriteTest, UsersOfAnIncludedFileAreChangedAndDisabledByTheMainFile) {
   const std::string text =
-      "user own on\n" + Including("users.conf", "user changed on\nuser removed on nopass\n");
+      "user own on\n" +
+      Including("users.conf", "user changed on\nuser removed on nopass\nuser same on\n");
   ConfigStore store;
   ASSERT_TRUE(store.LoadText(text, "main").ok());
-  store.set_lines("user", [] { return std::vector<std::string>{"changed off", "own on"}; });
+  using Lines = std::vector<std::string>;
+  store.set_lines("user", {.wanted =
+                               [] {
+                                 return Lines{"changed off", "own on", "same on"};
+                               },
+                           .implied =
+                               [](const std::vector<Lines>& included) {
+                                 EXPECT_EQ(included.back(), (Lines{"same", "on"}));
+                                 return Lines{"changed on", "removed on nopass", "same on"};
+                               }});
+  EXPECT_EQ(store.RewriteText(text).find("user same"), std::string::npos);
   ConfigStore again;
   const absl::Status status = again.LoadText(store.RewriteText(text), "main");
   ASSERT_TRUE(status.ok()) << status;
   using Users = std::vector<std::vector<std::string>>;
-  EXPECT_EQ(again.config().user, (Users{{"changed", "off"}, {"own", "on"}, {"removed", "reset"}}));
+  EXPECT_EQ(again.config().user,
+            (Users{{"same", "on"}, {"changed", "off"}, {"own", "on"}, {"removed", "reset"}}));
   EXPECT_FALSE(
       ConfigStore().LoadText(text + Including("twice.conf", "user changed on\n"), "").ok());
 }

@@ -100,9 +100,15 @@ class ConfigStore {
   std::string RewriteText(std::string_view old_text,
                           RewriteExtent extent = RewriteExtent::kChanged) const;
 
-  // What stands behind the name of a kRepeated directive, line by line, when the file is rewritten;
-  // without this its lines stay as they are.
-  void set_lines(std::string_view directive, std::function<std::vector<std::string>()> lines) {
+  // The lines of a kRepeated directive, each without the directive's name.
+  struct RepeatedLines {
+    std::function<std::vector<std::string>()> wanted;
+    // What `wanted` would return after a start with only these lines, given as words. A rewrite
+    // omits those of the included files, so that a later edit of such a file takes effect.
+    std::function<std::vector<std::string>(const std::vector<std::vector<std::string>>&)> implied;
+  };
+  // Without this, a rewrite leaves the directive's lines as they are.
+  void set_lines(std::string_view directive, RepeatedLines lines) {
     lines_.insert_or_assign(std::string(directive), std::move(lines));
   }
   // What CONFIG GET says of a text directive that is empty: the value in force in its place. It is
@@ -143,8 +149,8 @@ class ConfigStore {
   // An unknown directive is an error at once if no module could claim it.
   absl::Status EndLoading(absl::Status status) const;
   absl::Status LoadLine(absl::Span<const std::string> words, std::string_view source, int depth);
-  // CONFIG REWRITE copies the users and modules of included files and of the command line into the
-  // main file. Removes the earlier declaration that this line repeats from another source.
+  // CONFIG REWRITE writes changed users and modules, and those of the command line, into the main
+  // file. Removes the earlier declaration that this line repeats from another source.
   void DropRepeatedDeclaration(absl::Span<const std::string> words, std::string_view source,
                                int depth);
   absl::Status LoadPath(const std::string& path, int depth);
@@ -154,9 +160,11 @@ class ConfigStore {
   absl::Status CheckChanges(absl::Span<const std::string_view> names_and_values, bool local,
                             std::vector<Change>* own, std::vector<NameValue>* others) const;
   absl::Status SetOthers(const std::vector<NameValue>& changes, std::vector<NameValue>* before);
+  // The lines of users and modules, then RewriteOthers().
+  std::string RewriteDeclarations(std::string text) const;
   std::string RewriteOthers(std::string_view text) const;
-  // True if an included file has a line of this directive or module setting.
-  bool IsIncluded(std::string_view name) const;
+  // The words after the name, for each included line of this directive or module setting.
+  std::vector<std::vector<std::string>> IncludedLines(std::string_view name) const;
   std::string Shown(const Directive& directive) const;
 
   std::string version_;
@@ -169,7 +177,7 @@ class ConfigStore {
   std::map<std::string, std::vector<std::string>> included_;
   std::string including_;                        // The pattern whose files are being loaded.
   std::map<std::string, std::string> declared_;  // The source of each user and module.
-  std::map<std::string, std::function<std::vector<std::string>()>> lines_;
+  std::map<std::string, RepeatedLines> lines_;
   std::map<std::string, std::function<std::string()>, std::less<>> in_force_;
   ConfigExtension* extension_ = nullptr;
   std::vector<NameValue> unclaimed_;

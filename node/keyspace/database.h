@@ -89,6 +89,11 @@ class Database {
   bool ContainsRaw(const HashedKey& key) const;
   // Null if absent; an expired key is found and stays.
   const Entry* FindRaw(const HashedKey& key) const;
+  // Null if the key is absent or has expired. Removes nothing, and counts no lookup.
+  const Entry* FindUnexpired(const HashedKey& key, int64_t now_ms) const {
+    const Entry* const entry = FindRaw(key);
+    return entry != nullptr && !entry->IsExpired(now_ms) ? entry : nullptr;
+  }
 
   // --- Strings. ---
 

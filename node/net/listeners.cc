@@ -131,11 +131,26 @@ absl::Status Listeners::CheckSockets() const {
   return absl::OkStatus();
 }
 
-absl::Status Listeners::ListenAllTcp() {
-  const bool has_single_port = config_.single_port != 0 || config_.single_tls_port != 0;
-  if (has_single_port && config_.cluster_enabled && config_.cluster_databases > slots::kSlotCount) {
-    return absl::InvalidArgumentError("The single port needs cluster-databases of at most 16384");
+absl::Status Listeners::CheckSinglePort() const {
+  const bool in_cluster = config_.has_single_port() && config_.cluster_enabled;
+  if (!in_cluster || config_.cluster_databases <= slots::kSlotCount) return absl::OkStatus();
+  return absl::InvalidArgumentError("The single port needs cluster-databases of at most 16384");
+}
+
+absl::Status Listeners::Check() {
+  absl::Status status = CheckSockets();
+  status.Update(CheckSinglePort());
+  for (const std::string& address : config_.bind) {
+    if (!status.ok() || config_.first_port() == 0 || address.starts_with('-')) continue;
+    if (ListenTcp(address, /*port=*/0, /*optional=*/false, {}).ok()) continue;
+    status = absl::UnavailableError(StrCat("bind: this machine cannot listen at '", address, "'"));
   }
+  listeners_.clear();  // Close() would remove the Unix socket of a node that runs.
+  return status;
+}
+
+absl::Status Listeners::ListenAllTcp() {
+  if (absl::Status status = CheckSinglePort(); !status.ok()) return status;
   const std::pair<int64_t, Entrance> ports[] = {
       {config_.port, {}},
       {config_.tls_port, {.tls = true}},

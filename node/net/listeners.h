@@ -42,6 +42,8 @@ class Listeners {
 
   // An address that cannot be bound is an error, unless `bind` marks it as optional with '-'.
   absl::Status Open();
+  // In place of Open(): tries the addresses with any free port, and leaves no listener.
+  absl::Status Check();
   // Replaces the TCP listeners after a change of a port or of bind. After an error, some or
   // all of them are missing until another call succeeds.
   absl::Status ReopenTcp();
@@ -62,6 +64,7 @@ class Listeners {
   // Returns a descriptor, or a negative number if there is no client.
   int AcceptOne(Listener& listener) const;
   absl::Status CheckSockets() const;
+  absl::Status CheckSinglePort() const;
   absl::Status ListenAllTcp();
   absl::Status ListenPort(int64_t port, Entrance entrance);
   absl::Status ListenTcp(const std::string& address, uint16_t port, bool optional,

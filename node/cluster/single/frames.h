@@ -53,8 +53,9 @@ struct RelayHead {
     kCaching = 1 << 4,          // CLIENT CACHING preceded the request.
     kPatient = 1 << 5,          // See SinglePortState::patient.
     kFlushesSelected = 1 << 6,  // See SinglePortState::flushes_selected.
-    kWithError = 1 << 7,        // kUnblock ends the wait with an error.
-    kResumesWait = 1 << 7,      // kRequest has already waited for its keys at another owner.
+    // The meaning of the last bit depends on the kind of frame, because no bit is free.
+    kWithError = 1 << 7,    // kUnblock ends the wait with an error.
+    kResumesWait = 1 << 7,  // kRequest has already waited for its keys at another owner.
   };
 
   bool Has(Flag flag) const { return (flags & flag) != 0; }
