@@ -16,6 +16,7 @@ def build(release: Release, scratch: Path) -> Path:
     prefix.add_programs(release, top, runtime=runtime)
     prefix.add_help(release, top, "site-functions")
     prefix.add_module_sdk(top)
+    prefix.add_manual(top)
     files.copy(SOURCES / "install.sh", top / "install.sh", 0o755)
     print(f"The archive runs with glibc {prefix.glibc_needed(top)} or later.")
     result = scratch / f"{top.name}-{release.architecture.name}.tar.gz"

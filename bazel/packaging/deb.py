@@ -96,6 +96,7 @@ def build(release: Release, scratch: Path) -> Path:
     prefix.add_programs(release, root / "usr", _FROM_SYSTEM)
     prefix.add_help(release, root / "usr", "vendor-completions")
     prefix.add_module_sdk(root / "usr")
+    prefix.add_manual(root / "usr")
     _add_service(root)
     _add_documents(release, root, version, maintainer)
     _add_control(release, root, version, maintainer)

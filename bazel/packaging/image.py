@@ -12,6 +12,7 @@ from pathlib import Path
 import files
 import libraries
 import prefix
+import records
 from release import SOURCES, Release
 
 _USER = 999  # As in the images of Redis and Valkey, so that their volumes remain writable.
@@ -29,8 +30,11 @@ def _fill(release: Release, root: Path) -> None:
     # bazel/arm64 unpacks the foreign shell there.
     shell = Path("/usr", architecture.triplet, "bin/dash") if architecture.foreign else _SHELL
     files.copy(shell, root / "bin/sh", 0o755)
-    prefix.add_programs(release, root / "usr", also_licensed=[*system, _SHELL])
+    from_debian = [*system, _SHELL, *records.SYSTEM_FILES]
+    packages = prefix.add_programs(release, root / "usr", also_licensed=from_debian)
+    records.write(root, packages, architecture)
     prefix.add_module_sdk(root / "usr")
+    prefix.add_manual(root / "usr")
     for script in ("slotmesh-entrypoint", "slotmesh-health"):
         files.copy(SOURCES / "container" / script, root / "usr/bin" / script, 0o755)
     files.write(root / "etc/passwd", f"root:x:0:0::/:\nslotmesh:x:{_USER}:{_USER}::/data:\n")

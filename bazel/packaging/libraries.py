@@ -1,9 +1,11 @@
 """Finds the shared libraries that the programs need, and the licences of those libraries."""
 
+import dataclasses
 import os
 import re
 import shutil
 import sys
+import urllib.parse
 from collections.abc import Iterable
 from pathlib import Path
 
@@ -20,6 +22,30 @@ _HEADERS = ("boost/asio.hpp", "CLI/CLI.hpp", "fmt/core.h", "jemalloc/jemalloc.h"
 # This build of the C++ runtime needs only glibc 2.17. It is newer than Debian 13's, so it also
 # serves modules that were compiled there.
 _PORTABLE_VERSION = "15.2.0"
+_INDEX_HEAD = """\
+These packages have code or files in slotmesh. The copyright files are in this folder.
+
+The address under each package has the sources of exactly that version. On Debian,
+`apt-get source NAME=VERSION` fetches them too, while that version is current.
+
+"""
+
+
+@dataclasses.dataclass(frozen=True, order=True)
+class DebianPackage:
+    """A package that is installed on this machine."""
+
+    name: str
+    version: str
+    architecture: str
+    source: str
+    source_version: str
+    maintainer: str
+
+    @property
+    def source_address(self) -> str:
+        version = urllib.parse.quote(self.source_version)
+        return f"https://snapshot.debian.org/package/{self.source}/{version}/"
 
 
 def needed_by(release: Release) -> dict[str, Path]:
@@ -57,29 +83,38 @@ def portable_runtime() -> Path | None:
     return folder if folder.exists() else None
 
 
-def _debian_packages(paths: Iterable[Path]) -> list[str]:
+def debian_packages(paths: Iterable[Path]) -> list[DebianPackage]:
+    """The packages of the files in `paths`, and those of the header libraries."""
+    paths = [*paths, *(Path("/usr/include", name) for name in _HEADERS)]
     # dpkg knows a file under /lib or under /usr/lib, but not under both.
     patterns = [f"*{str(path.resolve()).removeprefix('/usr')}" for path in paths]
-    owners = re.findall(r"^([^:\s]+)(?::\w+)?: /", run("dpkg-query", "--search", *patterns), re.M)
-    return sorted(set(owners))
+    owners = re.findall(r"^([^:\s]+(?::\w+)?): /", run("dpkg-query", "--search", *patterns), re.M)
+    fields = ("Package", "Version", "Architecture", "source:Package", "source:Version",
+              "Maintainer")
+    form = "\t".join(f"${{{field}}}" for field in fields)
+    rows = run("dpkg-query", "--show", f"--showformat={form}\n", *set(owners)).splitlines()
+    # A machine that cross-builds has some packages for two architectures.
+    packages = sorted(DebianPackage(*row.split("\t")) for row in rows)
+    return list({package.name: package for package in packages}.values())
 
 
-def write_licenses(folder: Path, paths: Iterable[Path], runtime: Path | None) -> None:
-    """Writes the notices for the files in `paths`, for the header libraries and for `runtime`."""
-    index = "These packages have code in slotmesh. The copyright files are in this folder.\n\n"
+def write_licenses(folder: Path, packages: Iterable[DebianPackage], runtime: Path | None) -> None:
+    """Writes the notices of `packages` and of `runtime`, and says where their sources are."""
+    index = _INDEX_HEAD
     common = set()
-    for package in _debian_packages([*paths, *(Path("/usr/include", name) for name in _HEADERS)]):
-        notice = Path("/usr/share/doc", package, "copyright").read_text(encoding="utf-8")
-        files.write(folder / f"{package}.copyright", notice)
+    for package in packages:
+        notice = Path("/usr/share/doc", package.name, "copyright").read_text(encoding="utf-8")
+        files.write(folder / f"{package.name}.copyright", notice)
         common.update(re.findall(rf"{COMMON_LICENSES}/([\w.-]*\w)", notice))
-        source = run("dpkg-query", "--show", "-f${source:Package} ${source:Version}", package)
-        index += f"{package}: built from Debian's source package {source}\n"
+        index += f"{package.name}: built from Debian's source package "
+        index += f"{package.source} {package.source_version}\n  {package.source_address}\n"
     if runtime:
         exception = runtime / "share/licenses/libstdc++/RUNTIME.LIBRARY.EXCEPTION"
         files.copy(exception, folder / "libstdcxx-libgcc.exception")
         common.add("GPL-3")
         index += f"libstdcxx, libgcc: conda-forge's build of GCC {_PORTABLE_VERSION}, "
         index += "under GPL-3 with the runtime library exception\n"
+        index += f"  https://ftp.gnu.org/gnu/gcc/gcc-{_PORTABLE_VERSION}/\n"
     for name in common:
         if (COMMON_LICENSES / name).is_file():
             files.copy(COMMON_LICENSES / name, folder / COMMON_LICENSES.name / name)

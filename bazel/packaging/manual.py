@@ -8,6 +8,7 @@ from release import Release
 
 # A line of a list: a term, and perhaps its description after at least two spaces.
 _ITEM = re.compile(r"  (\S.*?)(?:  +(.*))?")
+_MANUAL = "The manual starts at share/doc/slotmesh/README.md under the prefix, such as /usr."
 
 
 def _help(release: Release, program: Path, *words: str) -> str:
@@ -50,7 +51,8 @@ def _page(release: Release, name: str, summary: str, body: list[str], other: str
     date = time.strftime("%Y-%m-%d", time.gmtime(release.time))
     head = [f'.TH {name.upper()} 1 {date} "slotmesh {release.version}"', ".nh", ".ad l"]
     head += [".SH NAME", f"{name} \\- {summary}", ".SH DESCRIPTION"]
-    return "\n".join([*head, *body, ".SH SEE ALSO", f".BR {other} (1)", ""])
+    see_also = [".SH SEE ALSO", f".BR {other} (1)", ".PP", _MANUAL]
+    return "\n".join([*head, *body, *see_also, ""])
 
 
 def pages(release: Release) -> dict[str, str]:

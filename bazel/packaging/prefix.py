@@ -9,10 +9,12 @@ from pathlib import Path
 import files
 import libraries
 import manual
+import pages
 from release import ROOT, Release, run
 
 LIBRARIES = "lib/slotmesh"
-LICENSES = "share/doc/slotmesh/licenses"
+DOCUMENTS = "share/doc/slotmesh"
+LICENSES = f"{DOCUMENTS}/licenses"
 _MODULE_HEADERS = ("abi*.h", "*module.h", "*.hpp", "*.inc", "module.lds")
 _COMMIT_STAMP = b"@(#)commit 00000000:0"  # Defined in node/app/version.cc.
 
@@ -23,11 +25,11 @@ def add_programs(
     from_system: Sequence[str] = libraries.GLIBC,
     runtime: Path | None = None,
     also_licensed: Sequence[Path] = (),
-) -> None:
+) -> list[libraries.DebianPackage]:
     """Adds the programs, their libraries except `from_system`, and the licences.
 
     `runtime` is a folder whose C++ runtime replaces Debian's. `also_licensed` lists the files of
-    Debian that the caller ships besides.
+    Debian that the caller ships besides. Returns the packages whose licences were added.
     """
     stamp = f"@(#)commit {release.commit}:{int(release.changed)}".encode()
     strip = f"{release.architecture.triplet}-strip"
@@ -50,7 +52,15 @@ def add_programs(
             from_debian.append(source)
         # A program's search path does not apply to the dependencies of its libraries.
         run("patchelf", "--set-rpath", "$ORIGIN", target)
-    libraries.write_licenses(prefix / LICENSES, from_debian, runtime)
+    packages = libraries.debian_packages(from_debian)
+    libraries.write_licenses(prefix / LICENSES, packages, runtime)
+    return packages
+
+
+def add_manual(prefix: Path) -> None:
+    """Adds the pages and the files that they link to, at the paths that they have in a checkout."""
+    for path in pages.with_linked_files():
+        files.copy(path, prefix / DOCUMENTS / path.relative_to(ROOT))
 
 
 def add_help(release: Release, prefix: Path, zsh_folder: str) -> None:
@@ -67,13 +77,13 @@ def add_help(release: Release, prefix: Path, zsh_folder: str) -> None:
 
 
 def add_module_sdk(prefix: Path) -> None:
-    """Adds the headers for modules, their list of functions, their manual and the examples."""
+    """Adds the headers for modules, their list of functions and the examples."""
     modules = ROOT / "modules"
-    documents = prefix / "share/doc/slotmesh/modules"
+    documents = prefix / DOCUMENTS / "modules"
     for pattern in _MODULE_HEADERS:
         for path in (modules / "sdk").glob(pattern):
             files.copy(path, prefix / "include/slotmesh" / path.name)
-    for path in (modules / "README.md", modules / "sdk/api.txt", *modules.glob("examples/*.c*")):
+    for path in (modules / "sdk/api.txt", *modules.glob("examples/*.c*")):
         files.copy(path, documents / path.name)
 
 
