@@ -1,7 +1,7 @@
 """Builds the container image from this machine's Debian packages, with no registry and no root.
 
 The result has the layout of `docker save`, which podman and Docker both load. Unlike the OCI
-layout, it can carry a health check. The image has glibc and dash besides slotmesh.
+layout, it can carry a health check. The image has glibc, dash and tini besides slotmesh.
 """
 
 import hashlib
@@ -13,11 +13,15 @@ import files
 import libraries
 import prefix
 import records
-from release import SOURCES, Release
+from release import SOURCES, PackageError, Release
 
 _USER = 999  # As in the images of Redis and Valkey, so that their volumes remain writable.
 _SECOND = 10**9  # A health check's durations are in nanoseconds.
-_SHELL = Path("/bin/dash")
+# Debian's programs in the image, by their path there.
+_PROGRAMS = {"bin/sh": Path("/bin/dash"), "usr/bin/tini": Path("/usr/bin/tini")}
+# The folder of each script in container/. The script `slotmesh` precedes the tool in PATH.
+_SCRIPTS = {"slotmesh-entrypoint": "usr/bin", "slotmesh-health": "usr/bin",
+            "slotmesh": "usr/local/bin", "own-port": "usr/libexec/slotmesh"}
 # Modules that were built for a glibc before 2.34 name the last three.
 _GLIBC = (*libraries.GLIBC, "libpthread.so.0", "libdl.so.2", "librt.so.1")
 
@@ -27,16 +31,19 @@ def _fill(release: Release, root: Path) -> None:
     system = [*(Path("/lib", architecture.triplet, name) for name in _GLIBC), architecture.loader]
     for path in system:
         files.copy(path, root / path.relative_to("/"), 0o755)
-    # bazel/arm64 unpacks the foreign shell there.
-    shell = Path("/usr", architecture.triplet, "bin/dash") if architecture.foreign else _SHELL
-    files.copy(shell, root / "bin/sh", 0o755)
-    from_debian = [*system, _SHELL, *records.SYSTEM_FILES]
+    for target, native in _PROGRAMS.items():
+        if not native.exists():
+            raise PackageError(f"{native} is missing: install bazel/packaging/packages.txt")
+        # bazel/arm64 unpacks the foreign programs there.
+        foreign = Path("/usr", architecture.triplet, "bin", native.name)
+        files.copy(foreign if architecture.foreign else native, root / target, 0o755)
+    from_debian = [*system, *_PROGRAMS.values(), *records.SYSTEM_FILES]
     packages = prefix.add_programs(release, root / "usr", also_licensed=from_debian)
     records.write(root, packages, architecture)
     prefix.add_module_sdk(root / "usr")
     prefix.add_manual(root / "usr")
-    for script in ("slotmesh-entrypoint", "slotmesh-health"):
-        files.copy(SOURCES / "container" / script, root / "usr/bin" / script, 0o755)
+    for script, folder in _SCRIPTS.items():
+        files.copy(SOURCES / "container" / script, root / folder / script, 0o755)
     files.write(root / "etc/passwd", f"root:x:0:0::/:\nslotmesh:x:{_USER}:{_USER}::/data:\n")
     files.write(root / "etc/group", f"root:x:0:\nslotmesh:x:{_USER}:\n")
     files.write(root / "etc/nsswitch.conf", "hosts: files dns\n")
@@ -55,7 +62,7 @@ def _configuration(release: Release, layer_digest: str) -> dict[str, object]:
         "rootfs": {"type": "layers", "diff_ids": [f"sha256:{layer_digest}"]},
         "config": {
             "User": f"{_USER}:{_USER}",
-            "Env": ["PATH=/usr/bin:/bin"],
+            "Env": ["PATH=/usr/local/bin:/usr/bin:/bin"],
             "Entrypoint": ["/usr/bin/slotmesh-entrypoint"],
             "WorkingDir": "/data",
             "Volumes": {"/data": {}},

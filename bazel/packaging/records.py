@@ -21,7 +21,7 @@ def _record(package: DebianPackage, architecture: Architecture) -> str:
         "Package": package.name,
         "Status": "install ok installed",
         "Maintainer": package.maintainer,
-        # A cross-build knows dash and base-files only from this machine's own packages.
+        # A cross-build knows dash, tini and base-files only from this machine's own packages.
         "Architecture": "all" if package.architecture == "all" else architecture.debian,
         "Source": f"{package.source} ({package.source_version})",
         "Version": package.version,

@@ -40,6 +40,12 @@ def built(test, pattern):
     return find(folder, pattern)
 
 
+def manual_commands(heading: str) -> str:
+    """The first block of commands under `heading` on the page about installing."""
+    page = read_file(os.path.join(ROOT, "bazel/packaging/README.md"))
+    return page.split(f"# {heading}\n")[1].split("```\n")[1]
+
+
 def readme_commands():
     """The lines of each block on the README's first screen, by the bold words before the block."""
     screen = read_file(os.path.join(ROOT, "README.md")).partition("\n## ")[0]

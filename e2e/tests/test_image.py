@@ -1,13 +1,16 @@
 """The container image under podman, in a network and with a storage that only the test sees."""
 
 import json
+import os
 import shutil
+import signal
 import unittest
 
 from harness import dist, network, roots
 from harness.modules import module
 from harness.resp import Connection, RespError
 from harness.suite import E2eTest, slotmesh_only
+from harness.tls import Certificates
 from harness.waits import wait_until
 
 # podman's state, settings and locks live in memory and vanish with the sandbox.
@@ -65,7 +68,24 @@ class ImageTest(E2eTest):
         wait_until(lambda: self.podman(f"healthcheck run {name}") == "", 20, "healthy", pause=0.2)
 
     def address(self, name):
-        return json.loads(self.podman(f"inspect {name}"))[0]["NetworkSettings"]["IPAddress"]
+        settings = json.loads(self.podman(f"inspect {name}"))[0]["NetworkSettings"]
+        (attached,) = settings["Networks"].values()
+        return attached["IPAddress"]
+
+    def processes(self, name: str, fields: str = "comm") -> list[str]:
+        rows = self.podman(f"top {name} {fields}").splitlines()[1:]
+        return [" ".join(row.split()) for row in rows]
+
+    def await_cluster(self, names: tuple[str, ...]) -> None:
+        """Waits until all members serve, and each knows the others' current addresses."""
+        addresses = {self.address(name) for name in names}
+
+        def serves(address: str) -> bool:
+            with Connection(6379, address) as node:
+                owners = {owner[0].decode() for _, _, owner in node.call("CLUSTER", "SLOTS")}
+                return owners == addresses and b"cluster_state:ok" in node.call("CLUSTER", "INFO")
+
+        wait_until(lambda: all(map(serves, addresses)), 30, f"a cluster serves at {addresses}")
 
     def test_the_readme_starts_a_server_that_saves_when_it_stops(self):
         for count in (1, 2):
@@ -74,18 +94,82 @@ class ImageTest(E2eTest):
             self.await_healthy(name)
             with Connection(6379) as node:
                 self.assertEqual(node.call("INCR", "starts"), count)
-            process = self.podman(f"top {name} pid,user,comm").splitlines()[1]
-            self.assertEqual(process.split(), ["1", "slotmesh", "slotmesh-node"])
+            self.assertEqual(self.processes(name, "user,comm"),
+                             ["slotmesh tini", "slotmesh slotmesh-node"])
             self.podman(f"stop --time 60 {name}")
             self.assertEqual(self.podman(f"wait {name}"), "0")
 
     def test_arguments_and_the_health_check(self):
-        self.podman("run -d --name one --read-only slotmesh --port 7777 --requirepass secret")
+        self.podman("run -d --name one --read-only slotmesh --port 7777 --save '' "
+                    "--requirepass 'a $secret *'")
         self.await_healthy("one")
         with Connection(7777, self.address("one")) as node:
             self.assertRaisesRegex(RespError, "NOAUTH", node.call, "PING")
-        self.podman("kill --signal STOP one")
+            node.call("AUTH", "a $secret *")
+            self.assertEqual(node.call("CONFIG", "GET", "save"), [b"save", b""])
+            pid = node.call("INFO", "server").partition(b"process_id:")[2].split()[0].decode()
+        self.assertNotIn("secret", " ".join(self.processes("one", "args")))
+        self.podman(f"exec one sh -c 'kill -STOP {pid}'")
         self.assertEqual(self.podman("healthcheck run one", check=False), "unhealthy")
+
+    def test_process_1_reaps_orphans(self) -> None:
+        self.podman("run -d --name one slotmesh")
+        self.await_healthy("one")
+        before = self.processes("one")
+        self.podman("exec one sh -c '(while kill -0 $$; do :; done) >/dev/null 2>&1 &'")
+        wait_until(lambda: self.processes("one") == before, 5, "the orphan is gone", pause=0.2)
+
+    def test_the_container_ends_with_the_signal_of_a_crash(self) -> None:
+        for name, crash, cause, options in (
+            ("one", "SEGFAULT", signal.SIGSEGV, ""),
+            ("two", "ASSERT", signal.SIGABRT, "--init --init-path /usr/bin/tini-static"),
+        ):
+            self.podman(f"run -d --name {name} {options} slotmesh --enable-debug-command yes")
+            self.await_healthy(name)
+            self.assertEqual(len(self.processes(name)), 2, "one init and the node")
+            with Connection(6379, self.address(name)) as node:
+                node.send("DEBUG", crash)
+                self.assertEqual(self.podman(f"wait {name}"), str(128 + cause))
+            self.assertIn("BUG REPORT END", self.podman(f"logs {name}"))
+
+    def test_the_tool_asks_the_node_of_its_container(self) -> None:
+        self.podman("run -d --name one -e SLOTMESH_PORT=7777 slotmesh --port 7778")
+        self.await_healthy("one")
+        self.podman("exec one slotmesh check")
+        self.assertIn("127.0.0.1:7778", self.podman("exec one slotmesh status"))
+        self.assertIn("127.0.0.1:7779", self.podman(
+            "exec -e SLOTMESH_NODE=127.0.0.1:7779 one slotmesh status", check=False))
+
+    def test_the_node_and_the_tool_read_the_same_password_and_secret_from_files(self) -> None:
+        self.host.run(r"""
+            mkdir -p /run/given; cd /run/given; touch empty
+            printf ' two words \r\nmore' >password; printf '\t of a test \r\n' >secret""")
+        start = "run -v /run/given:/given -e SLOTMESH_SECRET_FILE=/given/secret"
+        self.podman(f"{start} -d --name one -e SLOTMESH_CLUSTER=yes "
+                    "-e SLOTMESH_PASSWORD_FILE=/given/password slotmesh")
+        self.await_healthy("one")
+        with Connection(6379, self.address("one")) as node:
+            node.call("AUTH", " two words ")
+            self.assertEqual(node.call("CONFIG", "GET", "cluster-secret")[1], b"of a test")
+        self.assertIn(f"{self.address('one')}:6379", self.podman("exec one slotmesh nodes"))
+        # A node that started without the password would be open to everybody.
+        for file in ("empty", "absent"):
+            words = f"{start} --timeout 10 -e SLOTMESH_PASSWORD_FILE=/given/{file} slotmesh"
+            self.assertIn("must name a file with the password", self.podman(words, check=False))
+
+    def test_the_health_check_speaks_tls(self) -> None:
+        certificates = Certificates(self.path("tls"))
+        shutil.copytree(certificates.folder, self.host.path("/run/tls"))
+        self.host.run("chmod -R a+rX /run/tls")
+        for name, variable, port in (("one", "", 0),
+                                     ("two", "-e SLOTMESH_NODE=127.0.0.1:6380", 6379)):
+            self.podman(
+                f"run -d --name {name} -v /run/tls:/tls {variable} -e SLOTMESH_TLS=yes "
+                "-e SLOTMESH_TLS_CA=/tls/ca.crt -e SLOTMESH_TLS_CERT=/tls/node.crt "
+                f"-e SLOTMESH_TLS_KEY=/tls/node.key slotmesh --port {port} --tls-port 6380 "
+                "--tls-ca-cert-file /tls/ca.crt --tls-cert-file /tls/node.crt "
+                "--tls-key-file /tls/node.key")
+            self.await_healthy(name)
 
     def test_a_configuration_file_keeps_protected_mode(self):
         self.host.run("echo 'port 7778' >/run/my.conf")
@@ -121,3 +205,17 @@ class ImageTest(E2eTest):
             self.assertIn(b"cluster_state:ok", node.call("CLUSTER", "INFO"))
             owners = {owner[0].decode() for _, _, owner in node.call("CLUSTER", "SLOTS")}
         self.assertEqual(owners, set(addresses))
+
+    def test_the_cluster_of_the_manual_survives_new_addresses(self) -> None:
+        if not os.path.exists("/usr/lib/podman/aardvark-dns"):
+            self.skipTest("podman resolves no names: install aardvark-dns")
+        names = ("one", "two", "three")
+        self.host.run(dist.manual_commands("A cluster of containers"))
+        self.await_cluster(names)
+        self.assertEqual(self.podman("exec one slotmesh call 6379 SET b 'in slot 3300'"), "OK")
+        before = {self.address(name) for name in names}
+        self.podman(f"restart {' '.join(names)}")
+        self.assertFalse(before & {self.address(name) for name in names})
+        self.await_cluster(names)
+        self.podman("exec two slotmesh check")
+        self.assertEqual(self.podman("exec one slotmesh call 6379 GET b"), "in slot 3300")

@@ -50,13 +50,13 @@ class PackageContentsTest(E2eTest):
 
     def test_each_debian_file_of_the_image_has_a_record_a_licence_and_sources(self) -> None:
         names = {path.name for path in self.image.rglob("*.so*")}
-        names |= {"dash", "debian_version"}
+        names |= {"dash", "tini", "debian_version"}
         # dpkg needs half a second for each pattern with a wildcard.
         found = run(["dpkg-query", "--search", "*/lib/x86_64-linux-gnu/*.so*", "*/bin/dash",
-                     "/etc/debian_version"])
+                     "/usr/bin/tini", "/etc/debian_version"])
         rows = re.findall(r"^([^:\s]+)(?::amd64)?: /.*(?:gnu|bin|etc)/([^/\n]+)$", found, re.M)
         packages = {package for package, name in rows if name in names}
-        self.assertLess({"libc6", "dash", "base-files"}, packages)
+        self.assertLess({"libc6", "dash", "tini", "base-files"}, packages)
         index = (self.image / "usr" / DOCUMENTS / "licenses/INDEX").read_text("utf-8")
         fields = "-f${Package} ${Version} ${source:Package} ${source:Version}\n"
         for row in run(["dpkg-query", "--show", fields, *packages]).splitlines():
