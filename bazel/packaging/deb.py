@@ -45,6 +45,8 @@ def _add_service(root: Path) -> None:
     files.copy(_NODE_UNIT, units / _NODE_UNIT.name)
     files.write(units / "slotmesh@.service", _template_unit())
     files.copy(_DEBIAN / "configure-node", root / "usr/libexec/slotmesh/configure-node", 0o755)
+    # These are conffiles. If a release changes one, even in a comment, dpkg interrupts the upgrade
+    # of every user who has edited it.
     for name in ("slotmesh.conf", "cluster.conf"):
         files.copy(_DEBIAN / name, root / "etc/slotmesh" / name)
     files.copy(_DEBIAN / "logrotate", root / "etc/logrotate.d/slotmesh")

@@ -8,6 +8,7 @@ import dataclasses
 import fcntl
 import json
 import os
+import re
 import shutil
 import unittest
 
@@ -16,7 +17,7 @@ from harness.clean_system import CleanSystem
 from harness.cluster import Cluster
 from harness.installed import read_file, write_file
 from harness.process import Process, run
-from harness.resp import Connection
+from harness.resp import Connection, RespError
 from harness.suite import E2eTest, slotmesh_only
 from harness.waits import wait_until
 from promises import stored
@@ -102,7 +103,9 @@ class _Package(CleanSystem):
         self.root.run("apt-get install -y /tmp/previous.deb")
 
     def upgrade(self):
-        self.assertIn("1 upgraded", self.root.run(f"apt-get install -y ./{dist.DEB}"))
+        output = self.root.run(f"apt-get install -y ./{dist.DEB}")
+        self.assertIn("1 upgraded", output)
+        return output
 
     def append_settings(self, name, lines):
         with open(self.root.path(f"/etc/slotmesh/{name}"), "a", encoding="ascii") as file:
@@ -112,7 +115,7 @@ class _Package(CleanSystem):
         """What systemctl was asked since the last call."""
         return self.root.run("touch /tmp/systemctl; cat /tmp/systemctl; rm /tmp/systemctl")
 
-    def start(self, name="slotmesh-node", port=6379):
+    def start(self, name="slotmesh-node", port=6379, password=None):
         """Does what systemd does for the unit, without the unit's restrictions."""
         unit = unit_settings(self.root.path(f"{UNITS}/{name}.service"))
         unit = {key: value.replace("%i", str(port)) for key, value in unit.items()}
@@ -123,7 +126,8 @@ class _Package(CleanSystem):
         node = Process(self.root.command(script, user), self.folder, f"{port}.log")
         node.start()
         self.addCleanup(node.kill)
-        node.wait_ready(lambda: self.call(port, "PING"), 20, f"the node on {port} answers")
+        probe = ("AUTH", password) if password else ("PING",)
+        node.wait_ready(lambda: self.call(port, *probe), 20, f"the node on {port} answers")
         return node
 
     def stop(self, node):
@@ -190,12 +194,35 @@ class _Package(CleanSystem):
 
         wait_until(nothing_is_lost, 30, "the nodes have the release's keys and libraries")
 
+    def test_a_password_in_the_shared_file_takes_effect_after_a_rewrite(self) -> None:
+        self.install_previous()
+        self.append_settings("cluster.conf", "user app on >secret +ping\n")
+        self.append_settings("7001.conf", "include /etc/slotmesh/cluster.conf\n" + RELEASE_SETTINGS)
+        self.append_settings("7002.conf", "include /etc/slotmesh/cluster.conf\n")
+        self.assertEqual(re.findall(r"(\S+) overrides the passwords", self.upgrade()),
+                         ["/etc/slotmesh/7001.conf"])
+
+        node = self.start("slotmesh@", 7000)
+        self.call(7000, "CONFIG", "REWRITE")
+        for password, earlier in (("first", "any"), ("second", "first")):
+            self.append_settings("cluster.conf", f"requirepass {password}\n")
+            self.root.run(dist.manual_commands("Shared settings"))
+            self.stop(node)
+            node = self.start("slotmesh@", 7000, password)
+            with Connection(7000) as connection:
+                self.assertRaisesRegex(RespError, "WRONGPASS", connection.call, "AUTH", earlier)
+                connection.call("AUTH", "app", "secret")
+                connection.call("AUTH", password)
+                connection.call("CONFIG", "REWRITE")
+
     def test_the_readme_installs_a_service_and_a_purge_asks_about_its_data(self):
         install, *others = dist.readme_commands()["The Debian package"]
         self.root.run(install)
         self.assertRegex(self.requests(), r"start slotmesh-node\.service")
         node = self.start()
         self.assertEqual([self.root.run(line) for line in others], ["OK"])
+        self.root.run("slotmesh check --node 6379; slotmesh status --node 6379", "user")
+        self.assertIn("Ready to accept", self.root.run("slotmesh logs --node 6379", "user"))
         self.stop(node)
         for path in ("/etc/slotmesh", "/var/lib/slotmesh", "/var/log/slotmesh"):
             self.assertIn("Permission denied", self.root.run(f"ls {path}", "user", check=False))
