@@ -39,8 +39,8 @@ data:
     cluster-primaries 3
     cluster-replicas 1
     cluster-seeds slotmesh-members.default.svc:6379
-    http-bind 0.0.0.0
-    shutdown-on-sigterm failover
+    http-bind 0.0.0.0 -::*
+    shutdown-on-sigterm failover force
     single-port 26379
     include /data/zone.conf
     appendonly yes
@@ -195,19 +195,18 @@ spec:
         app.kubernetes.io/instance: "slotmesh"
       annotations:
         kubectl.kubernetes.io/default-container: slotmesh
-        checksum/config: "e27903b756d7e60d9c341d920502857c6f355f9b55f22a76cf2d8dddb7021c26"
+        checksum/config: "5b8bf7f962461c01c61fb3b090ee96c1cf2551af922bbf22b317d454e2d5c7d2"
     spec:
       serviceAccountName: slotmesh
       # A service named slotmesh would define SLOTMESH_PORT, which the image reads as its own port.
       enableServiceLinks: false
       terminationGracePeriodSeconds: 1800
       securityContext:
+        fsGroup: 999
+        fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 999
         runAsNonRoot: true
         runAsUser: 999
-        runAsGroup: 999
-        fsGroup: 999
-        # Otherwise each start would make the files with secrets readable for the group.
-        fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
       affinity:
@@ -235,9 +234,10 @@ spec:
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
             capabilities:
-              drop: [ALL]
+              drop:
+              - ALL
+            readOnlyRootFilesystem: true
           resources:
             limits:
               memory: 1536Mi
@@ -256,9 +256,10 @@ spec:
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
             capabilities:
-              drop: [ALL]
+              drop:
+              - ALL
+            readOnlyRootFilesystem: true
           resources:
             limits:
               memory: 1536Mi
@@ -279,9 +280,9 @@ spec:
             - name: SLOTMESH_ANNOUNCE_IP
               valueFrom: {fieldRef: {fieldPath: status.podIP}}
             - name: SLOTMESH_SECRET
-              valueFrom: {secretKeyRef: {name: slotmesh, key: secret}}
+              valueFrom: {secretKeyRef: {name: "slotmesh", key: secret}}
             - name: SLOTMESH_PASSWORD
-              valueFrom: {secretKeyRef: {name: slotmesh, key: password}}
+              valueFrom: {secretKeyRef: {name: "slotmesh", key: password}}
             - name: SLOTMESH_CLUSTER
               value: "yes"
             # The member that the stop hook and `kubectl exec ... slotmesh` ask.

@@ -3,14 +3,26 @@
 import re
 from pathlib import Path
 
+import yaml  # type: ignore[import]
 from harness.settings import ROOT
+from kube.api import Object
 
 FOLDER = Path(ROOT, "admin/kubernetes")
 
 
+def sections() -> dict[str, str]:
+    """The text under each heading."""
+    parts = re.split(r"^##+ (.*)\n", (FOLDER / "README.md").read_text(), flags=re.MULTILINE)
+    return dict(zip(parts[1::2], parts[2::2], strict=True))
+
+
 def blocks(language: str = "sh") -> dict[str, list[str]]:
     """The blocks under each heading that has any."""
-    sections = re.split(r"^##+ (.*)\n", (FOLDER / "README.md").read_text(), flags=re.MULTILINE)
     found = {heading: re.findall(rf"```{language}\n(.*?)```", text, re.DOTALL)
-             for heading, text in zip(sections[1::2], sections[2::2], strict=True)}
+             for heading, text in sections().items()}
     return {heading: texts for heading, texts in found.items() if texts}
+
+
+def values(heading: str) -> Object:
+    """The chart's values in the first example under a heading."""
+    return yaml.safe_load(blocks("yaml")[heading][0])

@@ -1,6 +1,7 @@
 """The files in admin/kubernetes agree with the chart, the alerts and the tests."""
 
 import os
+import re
 from pathlib import Path
 
 import yaml
@@ -9,12 +10,33 @@ from harness.recording import RULES
 from harness.suite import E2eTest, slotmesh_only
 from kube import page, programs
 
+# Each value of the chart at commit 7446290f, with a setting that is not its default.
+RELEASED_VALUES = {
+    "config": {"maxmemory": "2gb"},
+    "image": {"pullPolicy": "Always", "repository": "example/slotmesh", "tag": 7},
+    "imagePullSecrets": [{"name": "pull"}],
+    "monitoring": {"enabled": True, "labels": {"release": "prometheus"}},
+    "nodeSelector": {"pool": "memory"},
+    "podAnnotations": {"team": "shop"},
+    "primaries": "4",
+    "priorityClassName": "high",
+    "replicasPerPrimary": 0,
+    "resources": {"requests": {"cpu": 2}, "limits": None},
+    "secretName": "keys",
+    "singlePort": {"enabled": True, "serviceType": "NodePort"},
+    "storage": {"className": "fast", "size": "8Gi"},
+    "strictPlacement": True,
+    "terminationGracePeriodSeconds": 60,
+    "tolerations": [{"operator": "Exists"}],
+    "zoneFromNode": False,
+}
+
 
 @slotmesh_only("slotmesh's manifests")
 class KubernetesFilesTest(E2eTest):
-    def with_helm(self, *words):
+    def with_helm(self, *words, check=True):
         path = f"{programs.folder(programs.HELM)}:{os.defpath}"
-        return run(["env", "-i", f"PATH={path}", f"HOME={self.folder}", *words])
+        return run(["env", "-i", f"PATH={path}", f"HOME={self.folder}", *words], check=check)
 
     def objects(self, values):
         file = Path(self.path("values.yaml"))
@@ -26,6 +48,17 @@ class KubernetesFilesTest(E2eTest):
     def rendered(self, values):
         """The chart's objects for `values`, by kind."""
         return {item["kind"]: item for item in self.objects(values)}
+
+    def pod(self, values):
+        return self.rendered(values)["StatefulSet"]["spec"]["template"]["spec"]
+
+    def directives(self, values):
+        return self.rendered(values)["ConfigMap"]["data"]["slotmesh.conf"].splitlines()
+
+    def output(self, name, *options):
+        """What Helm prints for a release, or its complaint."""
+        return self.with_helm("helm", "template", name, page.FOLDER / "chart", *options,
+                              check=False)
 
     def test_the_plain_manifests_are_the_rendering_of_the_chart(self):
         self.with_helm(page.FOLDER / "render", self.folder)
@@ -85,3 +118,84 @@ class KubernetesFilesTest(E2eTest):
             self.assertEqual(([container["name"] for container in own], last), (before, copier))
             self.assertEqual(pod["volumes"][1:], [volume])
             self.assertEqual(pod["containers"][0]["volumeMounts"][2:], [mount])
+
+    def test_extra_variables_containers_and_labels_follow_those_of_the_chart(self):
+        variable, sidecar = {"name": "TZ", "value": "UTC"}, {"name": "proxy", "image": "proxy"}
+        values = {"extraEnv": [variable], "extraContainers": [sidecar], "podLabels": {"a": "b"}}
+        spec = self.rendered(values)["StatefulSet"]["spec"]
+        node, last = spec["template"]["spec"]["containers"]
+        self.assertEqual((node["env"][-1], last), (variable, sidecar))
+        self.assertEqual(spec["template"]["metadata"]["labels"],
+                         {**spec["selector"]["matchLabels"], "a": "b"})
+
+    def test_hosts_and_zones_are_strict_separately(self):
+        for value, due in (("strictHosts", (True, False)), ("strictZones", (False, True)),
+                           ("strictPlacement", (True, True))):
+            pod = self.pod({value: True})
+            (host_rule,) = pod["affinity"]["podAntiAffinity"]
+            (zone_rule,) = pod["topologySpreadConstraints"]
+            self.assertEqual((host_rule.startswith("required"),
+                              zone_rule["whenUnsatisfiable"] == "DoNotSchedule"), due, value)
+
+    def test_the_openshift_example_names_no_user_and_no_group(self):
+        self.assertEqual(set(self.pod(page.values("OpenShift"))["securityContext"]),
+                         {"runAsNonRoot", "fsGroupChangePolicy", "seccompProfile"})
+
+    def test_the_security_context_reaches_each_container_of_the_chart(self):
+        context = {"readOnlyRootFilesystem": None, "seLinuxOptions": {"level": "s0"}}
+        pod = self.pod({"securityContext": context, "modules": [{"image": "a", "path": "/a.so"}]})
+        due = {"allowPrivilegeEscalation": False, "capabilities": {"drop": ["ALL"]},
+               "seLinuxOptions": {"level": "s0"}}
+        self.assertEqual([container["securityContext"]
+                          for container in pod["initContainers"] + pod["containers"]], 3 * [due])
+
+    def test_modules_load_in_order_with_their_arguments(self):
+        modules = [{"path": "/my modules/a.so", "args": ["two words", 8_000_000_000]},
+                   {"path": "/b.so", "image": "bundle"}]
+        values = {"modules": modules, "zoneFromNode": False}
+        self.assertEqual([line for line in self.directives(values) if "loadmodule" in line], [
+            'loadmodule "/my modules/a.so" "two words" "8000000000"',
+            'loadmodule "/data/module-1.so"'])
+        (copier,) = self.pod(values)["initContainers"]
+        self.assertEqual(copier["command"][-2:], ["/b.so", "/data/module-1.so"])
+
+    def test_service_values_reach_their_services(self):
+        families = {"ipFamilyPolicy": "RequireDualStack", "ipFamilies": ["IPv6", "IPv4"]}
+        single = {"annotations": {"a": "1"}, "loadBalancerSourceRanges": ["10.0.0.0/8"]}
+        values = {**families, "singlePort": single, "service": {"annotations": {"b": "2"}}}
+        found = {}
+        for item in self.objects(values):
+            if item["kind"] == "Service":
+                self.assertLess(families.items(), item["spec"].items())
+                found[item["metadata"]["name"]] = (item["metadata"].get("annotations"),
+                                                   item["spec"].get("loadBalancerSourceRanges"))
+        self.assertEqual(found, {"one": ({"b": "2"}, None), "one-members": (None, None),
+                                 "one-single": ({"a": "1"}, ["10.0.0.0/8"])})
+
+    def test_the_monitor_may_have_a_user_of_its_own(self):
+        objects = self.rendered({"monitoring": {"enabled": True, "secretName": "scraper"},
+                                 "config": {"http-auth": "yes"}})
+        (endpoint,) = objects["PodMonitor"]["spec"]["podMetricsEndpoints"]
+        self.assertEqual(endpoint["basicAuth"],
+                         {key: {"name": "scraper", "key": key} for key in ("username", "password")})
+        self.assertNotIn("Secret", objects)
+
+    def test_each_misspelt_value_is_refused(self):
+        defaults = yaml.safe_load((page.FOLDER / "chart/values.yaml").read_text())
+        names = [*defaults, "modules[0].path"]
+        for group, values in defaults.items():
+            # The node checks directives, and the API server checks security contexts.
+            if isinstance(values, dict) and not re.search("config|ecurityContext", group):
+                names += [f"{group}.{name}" for name in values]
+        complaint = self.output("one", "--set", ",".join(f"{name}X=1" for name in names))
+        self.assertIn("schema", complaint)
+        self.assertCountEqual(re.findall(r"'(\w+)X'", complaint),
+                              [name.rpartition(".")[2] for name in names])
+
+    def test_the_released_values_pass_the_schema_with_those_of_a_parent_chart(self):
+        objects = self.rendered({**RELEASED_VALUES, "global": {"a": 1}, "enabled": True})
+        self.assertEqual(objects["StatefulSet"]["spec"]["replicas"], 4)
+
+    def test_a_name_that_would_get_no_pod_is_refused(self):
+        self.assertIn("kind: StatefulSet", self.output(52 * "a"))
+        self.assertIn("at most 52 characters", self.output(53 * "a"))

@@ -17,6 +17,35 @@ replicasPerPrimary: 1
 singlePort:
   enabled: true
   serviceType: ClusterIP
+  annotations: {}
+  loadBalancerSourceRanges: []  # The networks that may use the load balancer. Empty allows all.
+
+# The Service RELEASE, for cluster clients.
+service:
+  annotations: {}
+
+# The fields of these names in all three Services. Empty leaves the choice to Kubernetes.
+ipFamilyPolicy: ""
+ipFamilies: []
+
+# Encrypts the client port, the single port, replication and the bus. The ports keep their numbers.
+tls:
+  enabled: false
+  # The Secret with the keys `tls.crt`, `tls.key` and `ca.crt`. The default is RELEASE-tls.
+  secretName: ""
+
+acl:
+  # The Secret whose key `users.acl` is the nodes' aclfile. Empty means no such file.
+  secretName: ""
+  # The user of replicas, the stop hook and `slotmesh` in a pod. It logs in with the key `password`
+  # of the cluster's Secret. The default is the user `default`.
+  user: ""
+
+# The modules that each node loads, in this order. An item has these keys:
+#   path   the module's file
+#   image  optional: an image that has this file and `cp`. Otherwise the node's container has it.
+#   args   optional: a list of arguments for the module
+modules: []
 
 # Directives of slotmesh-node. A list writes one line for each item, and null removes a default.
 # A change restarts the pods one by one.
@@ -48,16 +77,40 @@ terminationGracePeriodSeconds: 1800
 # Sets availability-zone from the node's label. This needs a ClusterRole that may read nodes.
 zoneFromNode: true
 
-# false: the scheduler prefers separate nodes and even zones. true: a pod stays pending otherwise.
-strictPlacement: false
+# The scheduler prefers separate nodes and even zones. These values make a pod stay pending instead
+# of breaking the rule.
+strictHosts: false
+strictZones: false  # Uses only nodes that have the label topology.kubernetes.io/zone.
+strictPlacement: false  # Turns on both.
 nodeSelector: {}
 tolerations: []
 priorityClassName: ""
 podAnnotations: {}
+podLabels: {}
 
-# Additions to each pod, for example to provide modules. The mounts are for the node's container.
-# An init container may also mount the pod's volume `data`.
+# The node runs as any user that can write to its volume. "" or null removes a field.
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 999
+  runAsGroup: 999
+  fsGroup: 999
+  # Otherwise each start would make the files with secrets readable for the group.
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile:
+    type: RuntimeDefault
+
+# For each container that the chart defines. "" or null removes a field.
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities:
+    drop: [ALL]
+
+# Additions to each pod. The variables and the mounts are for the node's container. Another
+# container may also mount the pod's volume `data`.
 extraInitContainers: []
+extraContainers: []
+extraEnv: []
 extraVolumes: []
 extraVolumeMounts: []
 
@@ -65,3 +118,6 @@ extraVolumeMounts: []
 monitoring:
   enabled: false
   labels: {}  # The labels by which your Prometheus selects both.
+  # A Secret with the keys `username` and `password`, for `http-auth yes`. By default, Prometheus
+  # then logs in as acl.user.
+  secretName: ""

@@ -3,9 +3,12 @@ apiVersion: v1
 kind: Service
 metadata:
   {{- include "slotmesh.metadata" . | nindent 2 }}
+  {{- with .Values.service.annotations }}
+  annotations:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
 spec:
-  selector:
-    {{- include "slotmesh.labels" . | nindent 4 }}
+  {{- include "slotmesh.service" . | nindent 2 }}
   ports:
     - name: client
       port: 6379
@@ -22,8 +25,7 @@ metadata:
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
-  selector:
-    {{- include "slotmesh.labels" . | nindent 4 }}
+  {{- include "slotmesh.service" . | nindent 2 }}
   ports:
     - name: client
       port: 6379
@@ -41,10 +43,16 @@ metadata:
   namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- include "slotmesh.labels" . | nindent 4 }}
+  {{- with .Values.singlePort.annotations }}
+  annotations:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
 spec:
   type: {{ .Values.singlePort.serviceType }}
-  selector:
-    {{- include "slotmesh.labels" . | nindent 4 }}
+  {{- with .Values.singlePort.loadBalancerSourceRanges }}
+  loadBalancerSourceRanges: {{ toJson . }}
+  {{- end }}
+  {{- include "slotmesh.service" . | nindent 2 }}
   ports:
     - name: single
       port: 6379

@@ -1,4 +1,11 @@
-{{- $secret := .Values.secretName | default .Release.Name -}}
+{{- /* Each pod has a label of at most 63 characters: this name, a dash and a hash of 10. */ -}}
+{{- if gt (len .Release.Name) 52 -}}
+{{- fail "The release's name may have at most 52 characters, or Kubernetes creates no pod." -}}
+{{- end -}}
+{{- $secret := include "slotmesh.secret" . -}}
+{{- $strictZones := or .Values.strictZones .Values.strictPlacement | default false -}}
+{{- $copiesModules := false -}}
+{{- range .Values.modules }}{{ if .image }}{{ $copiesModules = true }}{{ end }}{{ end -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -15,6 +22,9 @@ spec:
     metadata:
       labels:
         {{- include "slotmesh.labels" . | nindent 8 }}
+        {{- with .Values.podLabels }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
       annotations:
         kubectl.kubernetes.io/default-container: slotmesh
         checksum/config: {{ include "slotmesh.directives" . | sha256sum | quote }}
@@ -27,14 +37,7 @@ spec:
       enableServiceLinks: false
       terminationGracePeriodSeconds: {{ int .Values.terminationGracePeriodSeconds }}
       securityContext:
-        runAsNonRoot: true
-        runAsUser: 999
-        runAsGroup: 999
-        fsGroup: 999
-        # Otherwise each start would make the files with secrets readable for the group.
-        fsGroupChangePolicy: OnRootMismatch
-        seccompProfile:
-          type: RuntimeDefault
+        {{- include "slotmesh.context" .Values.podSecurityContext | nindent 8 }}
       {{- range $field := list "imagePullSecrets" "nodeSelector" "tolerations" "priorityClassName" }}
       {{- with get $.Values $field }}
       {{- dict $field . | toYaml | nindent 6 }}
@@ -42,7 +45,7 @@ spec:
       {{- end }}
       affinity:
         podAntiAffinity:
-          {{- if .Values.strictPlacement }}
+          {{- if or .Values.strictHosts .Values.strictPlacement }}
           requiredDuringSchedulingIgnoredDuringExecution:
             - topologyKey: kubernetes.io/hostname
               labelSelector:
@@ -60,11 +63,11 @@ spec:
       topologySpreadConstraints:
         - topologyKey: topology.kubernetes.io/zone
           maxSkew: 1
-          whenUnsatisfiable: {{ ternary "DoNotSchedule" "ScheduleAnyway" .Values.strictPlacement }}
+          whenUnsatisfiable: {{ ternary "DoNotSchedule" "ScheduleAnyway" $strictZones }}
           labelSelector:
             matchLabels:
               {{- include "slotmesh.labels" . | nindent 14 }}
-      {{- if or .Values.zoneFromNode .Values.extraInitContainers }}
+      {{- if or .Values.zoneFromNode $copiesModules .Values.extraInitContainers }}
       initContainers:
         {{- if .Values.zoneFromNode }}
         # Writes to the data volume, because `kubectl drain` refuses a pod that has an emptyDir.
@@ -76,6 +79,21 @@ spec:
               valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
           volumeMounts:
             - {name: data, mountPath: /data}
+        {{- end }}
+        {{- range $index, $module := .Values.modules }}
+        {{- if $module.image }}
+        # -f replaces the copy of the previous start, even if that file is read-only.
+        - name: module-{{ $index }}
+          image: {{ quote $module.image }}
+          {{- include "slotmesh.limits" $ | nindent 10 }}
+          command:
+            - cp
+            - -f
+            - {{ quote $module.path }}
+            - {{ include "slotmesh.moduleFile" (list $index $module) }}
+          volumeMounts:
+            - {name: data, mountPath: /data}
+        {{- end }}
         {{- end }}
         {{- with .Values.extraInitContainers }}
         {{- toYaml . | nindent 8 }}
@@ -106,6 +124,18 @@ spec:
             # The member that the stop hook and `kubectl exec ... slotmesh` ask.
             - name: SLOTMESH_NODE
               value: 127.0.0.1:6379
+            {{- with .Values.acl.user }}
+            - {name: SLOTMESH_USER, value: {{ quote . }}}
+            {{- end }}
+            {{- if .Values.tls.enabled }}
+            - {name: SLOTMESH_TLS, value: "yes"}
+            - {name: SLOTMESH_TLS_CERT, value: /etc/slotmesh-tls/tls.crt}
+            - {name: SLOTMESH_TLS_KEY, value: /etc/slotmesh-tls/tls.key}
+            - {name: SLOTMESH_TLS_CA, value: /etc/slotmesh-tls/ca.crt}
+            {{- end }}
+            {{- with .Values.extraEnv }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
           ports:
             - {name: client, containerPort: 6379}
             - {name: bus, containerPort: 16379}
@@ -133,12 +163,31 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /data}
             - {name: config, mountPath: /etc/slotmesh, readOnly: true}
+            {{- if .Values.tls.enabled }}
+            - {name: slotmesh-tls, mountPath: /etc/slotmesh-tls, readOnly: true}
+            {{- end }}
+            {{- if .Values.acl.secretName }}
+            - {name: slotmesh-acl, mountPath: /etc/slotmesh-acl, readOnly: true}
+            {{- end }}
             {{- with .Values.extraVolumeMounts }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
+        {{- with .Values.extraContainers }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
       volumes:
         - name: config
           configMap: {name: {{ .Release.Name }}}
+        {{- if .Values.tls.enabled }}
+        - name: slotmesh-tls
+          secret:
+            secretName: {{ .Values.tls.secretName | default (print .Release.Name "-tls") | quote }}
+        {{- end }}
+        {{- with .Values.acl.secretName }}
+        - name: slotmesh-acl
+          secret:
+            secretName: {{ quote . }}
+        {{- end }}
         {{- with .Values.extraVolumes }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
