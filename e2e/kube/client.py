@@ -6,26 +6,16 @@ from typing import Any
 
 from harness.resp import Connection, RespError
 from harness.slots import hash_slot
+from kube.login import Address, Login
 
-Address = tuple[str, int]
 _REDIRECTS_MAX = 1000
-
-
-def connect(address: Address, password: str, timeout: float) -> Connection:
-    connection = Connection(address[1], address[0], timeout)
-    try:
-        connection.call("AUTH", password)
-    except (OSError, RespError):
-        connection.close()
-        raise
-    return connection
 
 
 class Client:
     """Belongs to one thread. `seeds` returns the ready endpoints of the client service."""
 
-    def __init__(self, seeds: Callable[[], list[Address]], password: str, timeout: float) -> None:
-        self._seeds, self._password, self._timeout = seeds, password, timeout
+    def __init__(self, seeds: Callable[[], list[Address]], login: Login, timeout: float) -> None:
+        self._seeds, self._login, self._timeout = seeds, login, timeout
         self._connections: dict[Address, Connection] = {}
         self._ranges: list[Any] = []  # The last reply to CLUSTER SLOTS.
 
@@ -67,5 +57,5 @@ class Client:
 
     def _ask(self, address: Address, *words: object) -> Any:
         if address not in self._connections:
-            self._connections[address] = connect(address, self._password, self._timeout)
+            self._connections[address] = self._login.connect(address, self._timeout)
         return self._connections[address].call(*words)

@@ -7,14 +7,19 @@ clients read a service's ready endpoints instead of using its address.
 
 import contextlib
 import os
+import re
+import shutil
+from collections.abc import Iterator
 from pathlib import Path
 
 from harness import network, roots
 from harness.process import run
 from harness.waits import wait_until
 from kube import dns, image, kubelet_port, programs
+from kube.api import name_of
 from kube.control_plane import ControlPlane
 from kube.kubelet import Kubelet
+from kube.pod import add_ipv6
 from kube.shared import Shared
 from kube.storage import Storage
 from kube.tasks import Tasks
@@ -45,6 +50,28 @@ class Cluster:
         unpacked = image.unpack(archive, self._folder / f"image-{len(self.shared.images)}")
         self.shared.images.update(dict.fromkeys(tags or unpacked.tags, unpacked))
 
+    def add_files(self, tag: str, files: dict[str, str]) -> None:
+        """Copies files of this machine into a loaded image. The keys are the paths in the image."""
+        for target, source in files.items():
+            path = self.shared.images[tag].root / target.lstrip("/")
+            path.parent.mkdir(parents=True, exist_ok=True)
+            shutil.copy(source, path)
+
+    def add_program(self, tag: str, program: str) -> None:
+        """Copies a program of this machine into a loaded image, with its shared libraries."""
+        libraries = re.findall(r"=> (/\S+)", run(["ldd", program]))
+        self.add_files(tag, {path: path for path in (program, *libraries)})
+
+    @contextlib.contextmanager
+    def dual_stack(self) -> Iterator[None]:
+        """The pods that start within the block have an IPv6 address before their IPv4 address."""
+        add_ipv6(1, "switch")
+        self.shared.dual_stack = True
+        try:
+            yield
+        finally:
+            self.shared.dual_stack = False
+
     def shell(self, script: str, check: bool = True, **variables: str) -> str:
         """Runs a script whose kubectl and Helm use this cluster. Returns both of its outputs."""
         variables.update(PATH=":".join([*self._tools, os.defpath]), HOME=str(self._folder),
@@ -63,8 +90,11 @@ class Cluster:
     def define_kind(self, group: str, kind: str) -> None:
         """Adds a custom resource that accepts any content, in place of an operator's own."""
         plural = f"{kind.lower()}s"
+        path = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
+        if f"{plural}.{group}" in map(name_of, self.api.items(path)):
+            return
         schema = {"type": "object", "x-kubernetes-preserve-unknown-fields": True}
-        self.api.create("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", {
+        self.api.create(path, {
             "metadata": {"name": f"{plural}.{group}"},
             "spec": {"group": group, "scope": "Namespaced",
                      "names": {"kind": kind, "plural": plural},

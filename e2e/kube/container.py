@@ -88,8 +88,17 @@ class Container:
         (self._pid,) = children_of(unshare)
         return os.readlink(f"/proc/{self._pid}/root") != "/"
 
+    def source_of(self, target: str) -> Path:
+        """The folder that is mounted at `target`."""
+        (source,) = (mount.source for mount in self._launch.mounts if mount.target == target)
+        return source
+
     def exit_code(self) -> int | None:
         return self._outer.poll()
+
+    def wait(self, seconds: float) -> int:
+        """Returns the exit code. Raises subprocess.TimeoutExpired if the container still runs."""
+        return self._outer.wait(seconds)
 
     def signal(self, number: signal.Signals) -> None:
         if self.exit_code() is None:

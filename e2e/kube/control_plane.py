@@ -76,7 +76,8 @@ class ControlPlane:
             "--service-account-issuer=https://kubernetes.default.svc",
             f"--service-account-key-file={self.certificate}",
             f"--service-account-signing-key-file={self.key}",
-            "--service-cluster-ip-range=10.96.0.0/24", "--enable-priority-and-fairness=false",
+            "--service-cluster-ip-range=10.96.0.0/24,fd00:96::/112",
+            "--enable-priority-and-fairness=false",
             "--kubelet-preferred-address-types=InternalIP",
             # Only the node lifecycle controller would remove this plugin's taint.
             "--disable-admission-plugins=TaintNodesByCondition",

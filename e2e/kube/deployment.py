@@ -10,9 +10,10 @@ from typing import Any
 from harness.resp import Connection
 from harness.waits import PATIENCE, SLOWNESS, wait_until
 from kube.api import Object
-from kube.client import Client, connect
+from kube.client import Client
 from kube.cluster import Cluster
 from kube.kubelet import zone_of
+from kube.login import Login
 from kube.pod import Pod
 from kube.probes import READINESS
 from kube.traffic import Traffic
@@ -38,6 +39,7 @@ class Deployment:
         self.name, self.namespace = name, namespace
         secret = cluster.api.get(f"/api/v1/namespaces/{namespace}/secrets/{name}")
         self.password = base64.b64decode(secret["data"]["password"]).decode()
+        self.login = Login(self.password, self._resolve)
         self._traffic = Traffic(cluster.shared.tasks)
         self._log_id = ""  # Of the first cluster that settled.
 
@@ -45,8 +47,18 @@ class Deployment:
         return {name: pod for name, pod in self._cluster.kubelet.pods().items()
                 if pod.item["metadata"]["namespace"] == self.namespace}
 
-    def connect(self, address: str) -> Connection:
-        return connect((address, _PORT), self.password, _TIMEOUT_SECONDS)
+    def _resolve(self, host: str) -> tuple[str, str]:
+        """Stands in for the cluster's DNS. An IP address counts as an endpoint of the service."""
+        name, _, domain = host.partition(".")
+        if domain != f"{self.name}-members.{self.namespace}.svc":
+            return host, f"{self.name}.{self.namespace}.svc"
+        pod = self.pods().get(name)
+        if not (address := pod and pod.address):
+            raise ConnectionError(f"{host} has no address")
+        return address, host
+
+    def connect(self, address: str, port: int = _PORT) -> Connection:
+        return self.login.connect((address, port), _TIMEOUT_SECONDS)
 
     def call(self, address: str, *words: object) -> Any:
         with self.connect(address) as connection:
@@ -59,7 +71,7 @@ class Deployment:
         return json.loads(output)
 
     def client(self, timeout: float = _TIMEOUT_SECONDS) -> Client:
-        return Client(lambda: self._cluster.endpoints(self.name, self.namespace), self.password,
+        return Client(lambda: self._cluster.endpoints(self.name, self.namespace), self.login,
                       timeout)
 
     def await_writes(self) -> None:

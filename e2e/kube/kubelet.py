@@ -66,6 +66,13 @@ class Kubelet:
         with self._lock:
             return {pod.name: pod for pod in self._pods.values()}
 
+    def label_zones(self, labelled: bool) -> None:
+        """Adds or removes the zone label of all nodes."""
+        for zone in ZONES:
+            labels = {ZONE_LABEL: zone if labelled else None}
+            for node in nodes_in(zone):
+                self._shared.api.patch(f"/api/v1/nodes/{node}", {"metadata": {"labels": labels}})
+
     def power_off(self, nodes: list[str]) -> None:
         """The nodes' pods fall silent. Their objects and volumes remain."""
         self._shared.dark.update(nodes)

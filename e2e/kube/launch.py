@@ -56,7 +56,8 @@ class Resolver:
             elif "fieldRef" in source:
                 found[variable["name"]] = self._field(source["fieldRef"]["fieldPath"])
             else:
-                found[variable["name"]] = self._secret(source["secretKeyRef"])
+                reference = source["secretKeyRef"]
+                found[variable["name"]] = self._secret(reference["name"])[reference["key"]]
         return found
 
     def _field(self, path: str) -> str:
@@ -65,9 +66,9 @@ class Resolver:
         part, name = path.split(".")
         return self._pod[part][name]
 
-    def _secret(self, reference: Object) -> str:
-        data = self._api.get(beside(self._pod, "secrets", reference["name"]))["data"]
-        return base64.b64decode(data[reference["key"]]).decode()
+    def _secret(self, name: str) -> dict[str, str]:
+        data = self._api.get(beside(self._pod, "secrets", name))["data"]
+        return {key: base64.b64decode(value).decode() for key, value in data.items()}
 
     def _mount(self, mount: Object) -> Mount:
         (volume,) = (v for v in self._pod["spec"]["volumes"] if v["name"] == mount["name"])
@@ -95,6 +96,8 @@ class Resolver:
         if "configMap" in source:
             path = beside(self._pod, "configmaps", source["configMap"]["name"])
             return self._api.get(path)["data"]
+        if "secret" in source:
+            return self._secret(source["secret"]["secretName"])
         if "downwardAPI" in source:
             return {item["path"]: self._field(item["fieldRef"]["fieldPath"])
                     for item in source["downwardAPI"]["items"]}

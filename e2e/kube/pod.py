@@ -7,9 +7,10 @@ one container, which restarts without a growing delay.
 import contextlib
 import signal
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 
 from harness.network import Host
+from harness.process import run
 from kube import probes
 from kube.api import Object, name_of
 from kube.container import Container
@@ -20,6 +21,13 @@ from kube.shared import Shared
 _POLL_SECONDS = 0.05
 _RESTART_SECONDS = 1
 _GRACE_SECONDS_MIN = 2
+
+
+def add_ipv6(number: int, device: str, enter: Sequence[str] = ()) -> str:
+    """Gives a device the IPv6 address of the network's `number`th host, and returns it."""
+    address = f"fd00::{number}"
+    run([*enter, "/usr/sbin/ip", "address", "replace", f"{address}/64", "dev", device, "nodad"])
+    return address
 
 
 class _Vanished(Exception):
@@ -38,10 +46,16 @@ class Pod:
         self.folder = shared.folder / f"{self.name}-{item['metadata']['uid'][:8]}"
         self.folder.mkdir()
         self.log = self.folder / self._spec["name"] / "log"
+        self.hook_log = self.folder / "stop-hook.log"
         self._status = PodStatus(shared.api, item)
-        self.address = ""  # Empty while the pod has no network.
+        self.addresses: list[str] = []  # Empty while the pod has no network.
         self.container: Container | None = None
         self.probes: probes.Probes | None = None
+
+    @property
+    def address(self) -> str:
+        """The pod's first address. Empty while the pod has no network."""
+        return next(iter(self.addresses), "")
 
     def run(self) -> None:
         """Returns when the pod has been deleted."""
@@ -78,7 +92,8 @@ class Pod:
     def _network(self) -> Iterator[Host]:
         number = self._shared.host_numbers.popleft()
         host = Host(number)
-        self.address = host.address
+        first = [add_ipv6(number, "eth0", host.enter)] if self._shared.dual_stack else []
+        self.addresses = [*first, host.address]
         try:
             yield host
         finally:
@@ -88,11 +103,11 @@ class Pod:
                 self.container.kill()
             self._shared.host_numbers.append(number)
             # For a dark machine, this stands in for the node lifecycle controller.
-            self._status.report(host.address, ready=False)
-            self.address = ""
+            self._status.report(self.addresses, ready=False)
+            self.addresses = []
 
     def _start(self, spec: Object, host: Host) -> Container:
-        resolver = Resolver(self._shared.api, self.item, host.address, self.folder)
+        resolver = Resolver(self._shared.api, self.item, self.address, self.folder)
         launch = resolver.launch(spec, self._shared.images[spec["image"]])
         self.container = Container(launch, self._shared.sandbox, host, self.folder / spec["name"])
         return self.container
@@ -117,7 +132,7 @@ class Pod:
         verdicts.start(self._shared.tasks)
 
         def must_end() -> bool:
-            self._status.report(self.address, verdicts.ready)
+            self._status.report(self.addresses, verdicts.ready)
             return self._deleting() or verdicts.dead or container.exit_code() is not None
 
         try:
@@ -131,7 +146,7 @@ class Pod:
         else:
             self._incident("the liveness probe failed")
             self._terminate(container, self._spec["livenessProbe"]["terminationGracePeriodSeconds"])
-        self._status.report(self.address, ready=False)
+        self._status.report(self.addresses, ready=False)
 
     def _terminate(self, container: Container, grace_seconds: int) -> None:
         deadline = time.monotonic() + grace_seconds
@@ -145,9 +160,8 @@ class Pod:
             self._incident(f"the container exited with {code} after SIGTERM")
 
     def _run_stop_hook(self, container: Container, seconds: int) -> None:
-        output = self.folder / "stop-hook.log"
-        with open(output, "ab") as log:
+        with open(self.hook_log, "ab") as log:
             hook = container.spawn(self._spec["lifecycle"]["preStop"]["exec"]["command"], log)
         self._wait(lambda: hook.poll() is not None, seconds)
         if hook.poll() != 0:
-            self._incident(f"the stop hook gave {hook.poll()}: {output.read_text()}")
+            self._incident(f"the stop hook gave {hook.poll()}: {self.hook_log.read_text()}")

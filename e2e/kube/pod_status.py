@@ -12,12 +12,12 @@ class PodStatus:
         self._api, self._pod = api, pod
         self._path = beside(pod, "pods", name_of(pod))
         self._uid = pod["metadata"]["uid"]
-        self._reported: tuple[str, bool] | None = None
+        self._reported: tuple[list[str], bool] | None = None
 
-    def report(self, address: str, ready: bool) -> None:
-        if (address, ready) == self._reported:
+    def report(self, addresses: list[str], ready: bool) -> None:
+        if (addresses, ready) == self._reported:
             return
-        self._reported = (address, ready)
+        self._reported = (addresses, ready)
         now = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
         containers = [
             {"name": one["name"], "image": one["image"], "imageID": "", "restartCount": 0,
@@ -26,7 +26,8 @@ class PodStatus:
         conditions = [{"type": kind, "status": str(ready), "lastTransitionTime": now}
                       for kind in ("ContainersReady", "Ready")]
         status = {"phase": "Running", "conditions": conditions, "containerStatuses": containers,
-                  "podIP": address, "podIPs": [{"$patch": "replace"}, {"ip": address}]}
+                  "podIP": addresses[0],
+                  "podIPs": [{"$patch": "replace"}, *({"ip": one} for one in addresses)]}
         self._send("PATCH", f"{self._path}/status",
                    {"metadata": {"uid": self._uid}, "status": status})
 

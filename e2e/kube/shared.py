@@ -22,6 +22,8 @@ class Shared:
     host_numbers: collections.deque[int] = dataclasses.field(
         default_factory=lambda: collections.deque(range(2, 201))
     )
+    # Pods that start from now on get an IPv6 address first, and an IPv4 address second.
+    dual_stack: bool = False
     # Pods of these names do not start, as if their image were still being pulled.
     held: set[str] = dataclasses.field(default_factory=set)
     # The nodes whose machines have no power.

@@ -1,4 +1,7 @@
-"""The default storage class. Like a cloud's disk, a volume is usable only in one zone."""
+"""The default storage class. Like a cloud's disk, a volume is usable only in one zone.
+
+The volume of a node without a zone is usable only on that node.
+"""
 
 import contextlib
 from pathlib import Path
@@ -7,6 +10,7 @@ from kube.api import Api, Object, name_of
 from kube.tasks import Tasks
 
 ZONE_LABEL = "topology.kubernetes.io/zone"
+_HOST_LABEL = "kubernetes.io/hostname"
 _CLASS = "zonal"
 
 
@@ -33,8 +37,9 @@ class Storage:
                 self._provision(claim, node, folder)
 
     def _provision(self, claim: Object, node: str, folder: Path) -> None:
-        zone = self._api.get(f"/api/v1/nodes/{node}")["metadata"]["labels"][ZONE_LABEL]
-        in_zone = {"matchExpressions": [{"key": ZONE_LABEL, "operator": "In", "values": [zone]}]}
+        labels = self._api.get(f"/api/v1/nodes/{node}")["metadata"]["labels"]
+        key = ZONE_LABEL if ZONE_LABEL in labels else _HOST_LABEL
+        nearby = {"matchExpressions": [{"key": key, "operator": "In", "values": [labels[key]]}]}
         self._api.create("/api/v1/persistentvolumes", {
             "metadata": {"name": folder.name},
             "spec": {
@@ -43,6 +48,6 @@ class Storage:
                 "capacity": claim["spec"]["resources"]["requests"],
                 "claimRef": {key: claim["metadata"][key] for key in ("namespace", "name", "uid")},
                 "local": {"path": str(folder)},
-                "nodeAffinity": {"required": {"nodeSelectorTerms": [in_zone]}},
+                "nodeAffinity": {"required": {"nodeSelectorTerms": [nearby]}},
             },
         })

@@ -5,6 +5,7 @@ with six pods. After a failure, the next test installs it again.
 """
 
 import contextlib
+import json
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -13,6 +14,7 @@ from harness.settings import ROOT, Settings
 from harness.suite import E2eTest
 from harness.waits import node_timeout, wait_until
 from kube import page
+from kube.api import Object
 from kube.cluster import Cluster
 from kube.deployment import Deployment
 
@@ -53,6 +55,18 @@ class KubernetesSuite(E2eTest):
 
     def follow_page(self, heading: str, block: int = 0, **variables: str) -> str:
         return self.cluster.shell(page.blocks()[heading][block], True, **variables)
+
+    def follow_helm_page(self, namespace: str, heading: str, block: int = 0) -> str:
+        """Runs a block in another namespace than the page's. This cluster cannot delete one."""
+        return self.cluster.shell(page.blocks()[heading][block].replace("shop", namespace))
+
+    def write_values(self, *headings: str, **more: Object) -> None:
+        """Writes the page's file of values from the examples under `headings`, and from `more`."""
+        examples = [page.values(heading) for heading in headings]
+        values: Object = {"config": {"cluster-node-timeout": NODE_TIMEOUT}}
+        for part in (*examples, more):
+            values = {**values, **part, "config": {**values["config"], **part.get("config", {})}}
+        Path(self.folder, "my-values.yaml").write_text(json.dumps(values))
 
     def configure(self, *lines: str) -> str:
         """Appends directives to the ConfigMap. Returns its earlier text."""

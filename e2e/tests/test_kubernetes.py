@@ -3,11 +3,20 @@
 Every test also fails if a container crashes or is killed, or if a stop hook fails.
 """
 
+import base64
+import contextlib
+import http.client
 import re
 import socket
+import ssl
+import subprocess
 from pathlib import Path
 
+from harness.modules import module
+from harness.process import run
+from harness.resp import Connection, RespError
 from harness.suite import slotmesh_only
+from harness.tls import Certificates
 from harness.waits import wait_until
 from kube import page
 from kube.api import ApiError
@@ -18,6 +27,8 @@ from kube.suite import NODE_TIMEOUT, PODS, SIZE, KubernetesSuite
 
 GONE = "A node is gone for good"
 VERSION_MARK = b"@(#)slotmesh "
+SINGLE_PORT, HTTP_PORT = 26379, 36379
+LINGER_SECONDS = 5  # The default of `slotmesh pod-stop --linger`.
 
 
 def ids(members):
@@ -198,6 +209,97 @@ class KubernetesTest(KubernetesSuite):
             self.assertEqual(ids(after), ids(before))
             self.assertEqual({member["version"][0] for member in after.values()}, {"9"})
 
+    def test_a_rollout_waits_for_the_other_pod_of_a_shard(self):
+        mesh = self.take_installation()
+        with mesh.under_traffic(planned=True):
+            before = mesh.settle(SIZE)
+            last = mesh.pods()[PODS[-1]]
+            away = partner_of(before, last.name)
+            self.shared.held.add(away)
+            self.cluster.shell(f"kubectl delete pod {away}")
+            # The partition ends this rollout after its first pod, which saves five restarts.
+            self.cluster.api.patch(
+                "/apis/apps/v1/namespaces/default/statefulsets/slotmesh",
+                {"spec": {"updateStrategy": {"rollingUpdate": {"partition": SIZE - 1}}}})
+            self.cluster.shell("kubectl rollout restart statefulset/slotmesh")
+            reason = wait_until(last.hook_log.read_text, 20, "the stop hook prints a line")
+            self.assertIn("The stop waits, because", reason)
+            # A hook that did not wait would let the node stop within this time.
+            with self.assertRaises(subprocess.TimeoutExpired):
+                last.container.wait(LINGER_SECONDS + 2)
+            self.assertIn("A planned stop of this node waits, because",
+                          self.cluster.shell(f"kubectl logs {last.name}"))
+            mesh.await_writes()
+            self.shared.held.clear()
+            wait_until(lambda: mesh.pods()[last.name] is not last, 30, "the pod is replaced")
+            self.cluster.shell("kubectl rollout status statefulset/slotmesh")
+            self.assertEqual(ids(mesh.settle(SIZE)), ids(before))
+
+    def test_a_lost_shard_leaves_the_other_pods_in_the_single_service(self):
+        with self.scenario(planned=False) as mesh:
+            members, pods = mesh.settle(SIZE), mesh.pods()
+            shards = [(name, partner_of(members, name)) for name, member in members.items()
+                      if member["role"] == "primary"]
+            # The other pods keep the majority if the shard with the fewest voters is lost.
+            lost, (owner, _), _ = sorted(
+                shards, key=lambda shard: sum(members[name]["voter"] for name in shard))
+            self.cluster.shell(f"kubectl exec {owner} -- "
+                               f"slotmesh database create 0 --on {members[owner]['id']}")
+            nodes = [pods.pop(name).node for name in lost]
+            self.kubelet.power_off(nodes)
+            for pod in pods.values():
+                wait_until(lambda at=pod.address: b"cluster_state:fail" in
+                           mesh.call(at, "CLUSTER", "INFO"), 20, f"{pod.name} misses the shard")
+            for pod in pods.values():
+                wait_until(lambda one=pod: one.probes.passes(READINESS), 5, f"{pod.name} is ready")
+            due = sorted((pod.address, SINGLE_PORT) for pod in pods.values())
+            wait_until(lambda: sorted(self.cluster.endpoints("slotmesh-single", "default")) == due,
+                       10, "the service has the other pods")
+            for count, endpoint in enumerate(due, 1):
+                with mesh.connect(*endpoint) as connection:
+                    self.assertEqual(connection.call("INCR", "visits"), count)
+            self.kubelet.power_on(nodes)
+            mesh.settle(SIZE)
+            self.cluster.shell(f"kubectl exec {owner} -- slotmesh database delete 0 --yes")
+
+    def test_a_pod_stops_although_it_cannot_save_and_then_removes_unfinished_files(self):
+        with self.scenario(planned=True) as mesh:
+            pod = mesh.pods()[first_primary(mesh.settle(SIZE))]
+            # The node cannot rename its new snapshot to a folder's name.
+            obstacle = pod.container.source_of("/data") / "dump.rdb"
+            obstacle.unlink(missing_ok=True)
+            obstacle.mkdir()
+            self.shared.held.add(pod.name)
+            self.cluster.shell(f"kubectl delete pod {pod.name} --wait=false")
+            wait_until(lambda: pod.removed, 10, "the pod has stopped")
+            self.assertFalse(obstacle.is_file())
+            obstacle.rmdir()
+            unfinished = obstacle.with_name("temp-4711.rdb")
+            unfinished.write_bytes(b"REDIS")
+            self.shared.held.clear()
+        self.assertFalse(unfinished.exists())
+
+    def back_up(self, mesh, options=""):
+        """Follows the page. Returns the number of keys in each file, by its primary's id."""
+        self.follow_page("Backups", HOST=mesh.pods()[f"{mesh.name}-0"].address,
+                         PASSWORD=mesh.password, OPTIONS=options)
+        sizes = {}
+        for file in Path(self.folder).glob("*.rdb"):
+            report = run([self.settings.cli_binary, "check-rdb", file])
+            sizes[file.stem] = int(re.search(r"(\d+) keys read", report)[1])
+            file.unlink()
+        return sizes
+
+    def test_a_backup_has_the_keys_of_all_shards(self):
+        mesh = self.take_installation()
+        with contextlib.closing(mesh.client()) as client:
+            for number in range(30):
+                client.call("SET", f"saved:{number}", number)
+        sizes = {member["id"]: mesh.call(member["host"], "DBSIZE")
+                 for member in mesh.settle(SIZE).values() if member["role"] == "primary"}
+        self.assertEqual(self.back_up(mesh), sizes)
+        self.keep(mesh)
+
     def test_scaling_up_and_down_causes_no_error(self):
         with self.scenario(planned=True) as mesh:
             before = ids(mesh.settle(SIZE))
@@ -250,6 +352,114 @@ class KubernetesTest(KubernetesSuite):
             self.follow_page("With Helm", 1)
             self.cluster.shell("kubectl rollout status statefulset/carts --namespace shop")
             self.assertEqual(mesh.pods(), pods)
+
+    def test_with_helm_the_example_installs_without_zones_upgrades_and_uninstalls(self):
+        self.clear()
+        self.kubelet.label_zones(False)
+        self.addCleanup(self.kubelet.label_zones, True)
+        self.write_values("With Helm")
+        self.follow_helm_page("flat", "With Helm")
+        wait_until(lambda: len(self.cluster.endpoints("carts", "flat")) == 3, 20, "3 pods serve")
+        self.assertEqual(len({pod.node for pod in self.kubelet.pods().values()}), 3)
+        self.shared.held.add("carts-3")
+        self.cluster.shell("kubectl scale statefulset/carts --namespace flat --replicas=4")
+        self.follow_helm_page("flat", "With Helm", 2)
+        wait_until(lambda: "carts-3" not in self.kubelet.pods(), 20, "the fourth pod is gone")
+        stateful_set = self.cluster.api.get("/apis/apps/v1/namespaces/flat/statefulsets/carts")
+        self.assertEqual(stateful_set["spec"]["replicas"], 3)
+        self.follow_helm_page("flat", "With Helm", 3)
+        self.assert_uninstalling_ends_a_wait("flat")
+
+    def assert_uninstalling_ends_a_wait(self, namespace):
+        """Helm removes the stop hook's rights, so the hook cannot see the deletion."""
+        self.shared.held.add("carts-1")
+        self.cluster.shell(f"kubectl delete pod carts-1 --namespace {namespace}\n"
+                           f"kubectl delete pod carts-2 --namespace {namespace} --wait=false")
+        reason = wait_until(self.kubelet.pods()["carts-2"].hook_log.read_text, 20, "the hook waits")
+        self.assertRegex(reason, "The stop waits, because .*majority")
+        self.follow_helm_page(namespace, "With Helm", 4)
+        wait_until(lambda: not self.kubelet.pods(), 20, "the pods have stopped")
+        self.shared.incidents[:] = [text for text in self.shared.incidents
+                                    if "allow the pod's service account" not in text]
+
+    def install_for_production(self, namespace):
+        """Installs the page's examples together. The module's image is a stand-in."""
+        self.clear()
+        (example,) = page.values("Modules")["modules"]
+        self.cluster.load_image(self.image, example["image"])
+        self.cluster.add_program(example["image"], "/usr/bin/cp")
+        self.cluster.add_files(example["image"], {example["path"]: module("values")})
+        names = re.findall(r"`([^`]*\.shop\.svc)`", page.sections()["TLS"])
+        authority = Certificates(self.folder, days=90)  # `check` warns of an early expiry.
+        listed = ",".join(f"DNS:{name}" for name in names).replace("shop", namespace)
+        Path(self.folder, "names").write_text(f"subjectAltName={listed}")
+        self.cluster.shell("cp node.key tls.key\n"
+                           "openssl x509 -req -in node.csr -CA ca.crt -CAkey ca.key -days 90 "
+                           "-extfile names -out tls.crt")
+        for kind in ("PodMonitor", "PrometheusRule"):
+            self.cluster.define_kind("monitoring.coreos.com", kind)
+        user = 1000680000  # As OpenShift assigns one.
+        self.write_values(
+            "With Helm", "TLS", "Users", "Modules", "IPv6 and dual stack", "A load balancer",
+            config={"http-auth": True}, monitoring={"enabled": True},
+            podSecurityContext={"runAsUser": user, "runAsGroup": user, "fsGroup": user})
+        self.shared.held.update(f"carts-{number}" for number in range(3))
+        self.follow_helm_page(namespace, "With Helm")
+        self.cluster.shell(f"kubectl label namespace {namespace} "
+                           "pod-security.kubernetes.io/enforce=restricted")
+        self.follow_helm_page(namespace, "TLS")
+        self.follow_helm_page(namespace, "Users")
+        self.shared.held.clear()
+        mesh = Deployment(self.cluster, "carts", namespace, shard_size=3)
+        mesh.login.user, mesh.login.tls = "admin", ssl.create_default_context(cafile=authority.ca)
+        return mesh
+
+    def assert_monitor_logs_in(self, mesh, address):
+        def secret(name, key):
+            item = self.cluster.api.get(f"/api/v1/namespaces/{mesh.namespace}/secrets/{name}")
+            return base64.b64decode(item["data"][key])
+
+        def status(**headers):
+            with contextlib.closing(http.client.HTTPConnection(address, HTTP_PORT)) as connection:
+                connection.request("GET", endpoint["path"], headers=headers)
+                return connection.getresponse().status
+
+        path = f"/apis/monitoring.coreos.com/v1/namespaces/{mesh.namespace}/podmonitors/carts"
+        (endpoint,) = self.cluster.api.get(path)["spec"]["podMetricsEndpoints"]
+        login = b":".join(secret(**endpoint["basicAuth"][key]) for key in ("username", "password"))
+        self.assertEqual(status(), 401)
+        self.assertEqual(status(Authorization=b"Basic " + base64.b64encode(login)), 200)
+
+    def test_with_helm_tls_users_and_a_module_work_on_both_ip_families(self):
+        self.enterContext(self.cluster.dual_stack())
+        mesh = self.install_for_production("production")
+        members = mesh.settle(3)
+        primary = mesh.pods()[first_primary(members)]
+        single = self.cluster.endpoints("carts-single", mesh.namespace)
+        self.assertEqual(len(single), 2 * 3)
+        for endpoint in single:
+            with mesh.connect(*endpoint) as connection:
+                connection.call("INCR", "visits")
+        for address in primary.addresses:
+            self.assert_monitor_logs_in(mesh, address)
+        for port in (6379, SINGLE_PORT):
+            with Connection(port, primary.address) as plain, self.assertRaises(OSError):
+                plain.call("PING")
+        (options,) = re.findall(r'`OPTIONS="(.*?)"`', page.sections()["Backups"])
+        self.assertEqual(self.back_up(mesh, options), {members[primary.name]["id"]: 1})
+        with mesh.connect(primary.address) as connection:
+            self.assertEqual(connection.call("ACL", "USERS"), [b"admin", b"app", b"default"])
+            self.assertRaises(RespError, connection.call, "AUTH", "default", mesh.password)
+            for name in ("tls-cluster", "tls-replication"):
+                self.assertEqual(connection.call("CONFIG", "GET", name)[1], b"yes")
+            connection.call("values.set", "value", 8, "first")
+        # The stop hook needs TLS and the user. The new pod copies and loads the module again.
+        with mesh.under_traffic(planned=True):
+            self.cluster.shell(f"kubectl delete pod {primary.name} --namespace {mesh.namespace}")
+            self.assertEqual(ids(mesh.settle(3)), ids(members))
+        self.assertIn("has taken over", primary.hook_log.read_text())
+        with contextlib.closing(mesh.client()) as client:
+            self.assertEqual(client.call("values.get", "value"), [8, b"first"])
 
     def test_when_it_is_removed_nothing_is_left(self):
         self.take_installation()
