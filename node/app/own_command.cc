@@ -23,7 +23,7 @@ namespace {
 
 // A child that neither writes nor ends for this long is killed.
 constexpr int kChildSilenceMillis = 20'000;
-// Of a child's output, only the end is kept: the cause of a refusal comes last.
+// Only the end of a child's output is kept, because the cause of a refusal comes last.
 constexpr size_t kChildOutputMax = 2048;
 
 std::string PathOfProgram(const std::string& called_as) {
@@ -35,6 +35,7 @@ std::string PathOfProgram(const std::string& called_as) {
 // The result points into `words`.
 std::vector<char*> ToArgv(std::vector<std::string>& words) {
   std::vector<char*> argv;
+  argv.reserve(words.size() + 1);
   for (std::string& word : words) argv.push_back(word.data());
   argv.push_back(nullptr);
   return argv;
