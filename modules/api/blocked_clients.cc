@@ -13,11 +13,10 @@
 #include "modules/api/user_part.h"
 #include "modules/process.h"
 #include "modules/string.h"
-#include "node/command/command_log.h"
+#include "node/command/command_accounting.h"
 #include "node/command/request_checks.h"
 #include "node/journal/journal.h"
 #include "node/resp/errors.h"
-#include "node/resp/request_text.h"
 #include "node/stats/latency_histogram.h"
 #include "node/stats/time_units.h"
 #include "slots/strings.h"
@@ -311,40 +310,19 @@ void BlockedClientPart::FreePrivateData(RedisModuleBlockedClient& blocked) {
 
 void BlockedClientPart::Account(RedisModuleBlockedClient& blocked, node::Client& client) {
   node::Engine& engine = modules_.engine();
-  node::CommandStats& stats = blocked.command->stats();
   if (MayHaveWritten(blocked)) client.has_unsent_write = true;
   client.write_offset = engine.journal.offset();
   if (engine.role->in_cluster() && IsSynced(engine, client)) client.saw_data = true;
-  for (node::Reply* reply : {&client.reply(), &blocked.replies.reply()}) {
-    if (reply->error_count() == 0) continue;
-    ++stats.failed;
-    engine.stats.CountError(reply->last_error_code(), /*made_up=*/false);
-    reply->ClearErrors();
-  }
-  const int64_t micros = blocked.measured_ns / node::kNanosPerMicro;
-  // The dispatcher has left it to this: a command is one in the histogram.
-  if (stats.latency == nullptr) stats.latency = std::make_unique<node::LatencyHistogram>();
-  stats.latency->Record(static_cast<uint64_t>(micros));
-  stats.ticks += static_cast<uint64_t>(static_cast<double>(micros) / engine.micros_per_tick);
-  AddToLogs(blocked, client);
-}
-
-void BlockedClientPart::AddToLogs(const RedisModuleBlockedClient& blocked,
-                                  const node::Client& client) {
-  node::Engine& engine = modules_.engine();
-  const node::Args words = blocked.request.view();
-  const auto is_redacted = [&](size_t word) { return blocked.redacted.contains(word); };
-  const auto add = [&](node::SlowLog* log, int64_t amount) {
-    if (log == nullptr || !log->Wants(amount)) return;
-    node::AddToCommandLog(engine, *log, {*blocked.command, words, client, is_redacted}, amount);
-  };
-  const int64_t micros = blocked.measured_ns / node::kNanosPerMicro;
-  // A login runs again, and the dispatcher logs that run.
-  if (micros > 0 || !blocked.on_login) add(&engine.slow_log, micros);
-  if (blocked.on_login) return;
-  add(engine.large_requests, static_cast<int64_t>(node::RequestLength(words)));
-  add(engine.large_replies,
-      static_cast<int64_t>(client.output.end_position() - blocked.reply_begin));
+  const auto is_redacted = [&blocked](size_t word) { return blocked.redacted.contains(word); };
+  modules_.active_dispatcher().accounting().RecordBackgroundWork(
+      {.command = *blocked.command,
+       .args = blocked.request.view(),
+       .client = client,
+       .thread_reply = blocked.replies.reply(),
+       .is_redacted = is_redacted,
+       .micros = blocked.measured_ns / node::kNanosPerMicro,
+       .reply_begin = blocked.reply_begin,
+       .runs_again = blocked.on_login});
 }
 
 bool BlockedClientPart::Unblock(RedisModuleBlockedClient& blocked, void* private_data) {

@@ -73,7 +73,6 @@ class BlockedClientPart : public ModulePart {
   void FreePrivateData(RedisModuleBlockedClient& blocked);
   // The command is over.
   void Account(RedisModuleBlockedClient& blocked, node::Client& client);
-  void AddToLogs(const RedisModuleBlockedClient& blocked, const node::Client& client);
   void Enqueue(RedisModuleBlockedClient& blocked);
   void EndUnblocked();
   void End(RedisModuleBlockedClient& blocked);

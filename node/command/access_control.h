@@ -59,8 +59,8 @@ class AccessControl {
   AclLog& log() { return log_; }
   const AclEnvironment& environment() const { return environment_; }
 
-  // Of requirepass, acllog-max-len and acl-pubsub-default, now and whenever they change. Also gives
-  // the store the `user` lines for CONFIG REWRITE.
+  // Applies requirepass, acllog-max-len and acl-pubsub-default, now and whenever they change. Also
+  // gives the store the `user` lines for CONFIG REWRITE.
   void FollowSettings(ConfigStore& store);
   // For a check of the configuration that loads no module: rules may name any command or category.
   void AssumeModuleCommands() { commands_.AssumeModuleCommands(); }

@@ -1,25 +1,12 @@
 #include "node/command/dispatcher.h"
 
 #include <utility>
-#include <vector>
 
-#include "node/command/command_log.h"
-#include "node/command/hot_key_costs.h"
 #include "node/command/request_filter.h"
-#include "node/command/script_run.h"
-#include "node/command/server_observer.h"
 #include "node/command/single_port.h"
-#include "node/resp/request_text.h"
-#include "node/stats/time_units.h"
 
 namespace slotmesh::node {
 namespace {
-
-// What files bring back, with what it runs.
-bool WasCountedBefore(const Engine& engine, RequestOrigin origin) {
-  return origin == RequestOrigin::kAof ||
-         (engine.loading.active && origin != RequestOrigin::kClient);
-}
 
 // What such a command replies is held until it is safe, in synced mode (SAFETY 11).
 constexpr Flag kSeesData = Flag::kWrite | Flag::kReadOnly | Flag::kMayReplicate;
@@ -27,26 +14,6 @@ constexpr Flag kSeesData = Flag::kWrite | Flag::kReadOnly | Flag::kMayReplicate;
 // Its replies are push messages, which CLIENT REPLY does not hold back: SUBSCRIBE and the like.
 bool IsPushReply(const Command& command) {
   return Has(command.flags(), Flag::kPubSub) && Has(command.flags(), Flag::kWhileSubscribed);
-}
-
-// What the journal says of an effect's cause.
-constexpr Origin OriginOf(RequestOrigin origin) {
-  switch (origin) {
-    case RequestOrigin::kClient:
-    case RequestOrigin::kExec:
-      return Origin::kClient;
-    case RequestOrigin::kScript:
-      return Origin::kScript;
-    case RequestOrigin::kModule:
-      return Origin::kModule;
-    case RequestOrigin::kAof:
-      return Origin::kAofLoad;
-    case RequestOrigin::kReplication:
-      return Origin::kReplicaLink;
-    case RequestOrigin::kMigration:
-      return Origin::kMigration;
-  }
-  return Origin::kClient;
 }
 
 // A command has run: where replies wait until they are safe, it may have shown data.
@@ -108,46 +75,9 @@ inline void RunHandler(CommandContext& ctx, Args args, uint64_t reply_begin) {
     engine.keyspace.set_touching(true);
 }
 
-LatencyHistogram& LatencyOf(CommandStats& stats) {
-  if (stats.latency == nullptr) stats.latency = std::make_unique<LatencyHistogram>();
-  return *stats.latency;
-}
-
 }  // namespace
 
-void CommandContext::Effect(Args words, int slot) {
-  has_effects_ = true;
-  if (!engine_.journal.active()) return;
-  std::vector<std::string_view> original;
-  if (engine_.registry.any_renamed() && words[0].data() == args_[0].data()) [[unlikely]] {
-    // Who reads the journal may not know the name.
-    const Command& named = command_.parent() == nullptr ? command_ : *command_.parent();
-    original.assign(words.begin(), words.end());
-    original[0] = named.full_name();
-    words = original;
-  }
-  engine_.journal.Append(
-      {.database = client_.database, .slot = slot, .origin = OriginOf(origin_), .argv = words});
-}
-
-void CommandContext::JournalVerbatim() { Effect(args_, EffectSlot()); }
-
-int CommandContext::EffectSlot() const {
-  if (!engine_.keyspace.cluster()) return kNoSlot;
-  if (prefetched_ != nullptr) return prefetched_->slot;
-  slots::KeyRefs keys;
-  if (slots::FindKeys(command_.spec().keys, command_.spec().get_keys, slots::KeyDetail::kPositions,
-                      args_, &keys) != slots::KeyStatus::kOk ||
-      keys.empty()) {
-    return kNoSlot;
-  }
-  return slots::HashSlot(args_[keys[0].word]);
-}
-
-void Dispatcher::BeginTurn() {
-  engine_.now_ms = engine_.clock.WallMicros() / kMicrosPerMilli;
-  engine_.turn_ns = engine_.clock.MonotonicNanos();
-}
+void Dispatcher::BeginTurn() { ReadClock(engine_); }
 
 RequestPlan Dispatcher::MakePlan(Args args, RequestOrigin origin) {
   const Registry& registry = engine_.registry;
@@ -178,14 +108,7 @@ Dispatcher::Result Dispatcher::ExecuteParked(Client& client) {
   if (client.parked.empty()) {
     // A wait has ended with the reply that was written meanwhile.
     NoteIfSeen(engine_, client, *client.last_command);
-    ++client.commands;
-    // CLIENT UNBLOCK and changes of the role end a wait without running the command.
-    const bool given_up = client.reply().last_error_code() == "UNBLOCKED";
-    if (CountErrors(client, client.last_command)) {
-      CommandStats& stats = client.last_command->stats();
-      ++(given_up ? stats.rejected : stats.failed);
-    }
-    AddCost(client);
+    accounting_.RecordEndOfWait(client);
     return Finish(client, client.output.end_position());
   }
   const OwnedArgs request = std::exchange(client.parked, OwnedArgs());
@@ -218,7 +141,7 @@ Dispatcher::Result Dispatcher::ExecuteAny(Client& client, Args args, const Reque
   const Command* command = plan.command;
   const uint64_t reply_begin = client.output.end_position();
   const bool outermost = engine_.messages.pushes.Begin(client);
-  if (engine_.slot_stats != nullptr && engine_.slot_stats->active()) [[unlikely]] {
+  if (accounting_.counts_slots()) [[unlikely]] {
     RunCounted(request);
   } else if (request.is_queued()) {
     Queue(client, *command, args);
@@ -236,13 +159,12 @@ uint64_t Dispatcher::Call(Client& client, const Command& command, Args args, Req
                           const HashedKey* prefetched) {
   CommandContext ctx(engine_, client, command, args, origin);
   ctx.set_prefetched(prefetched);
-  CommandStats& stats = command.stats();
   const uint64_t reply_begin = client.output.end_position();
   // A command that waits and runs again is counted once.
   const bool first_run = !client.rerun.active;
   const bool waited_for_keys = client.rerun.place != 0;
   const uint64_t begin = engine_.clock.Ticks();
-  // What such a command meets that has expired has nothing to do with each other.
+  // The expired keys that such a command removes are unrelated, so each is a unit of its own.
   const bool one_unit = !Has(command.flags(), Flag::kTouchesArbitraryKeys);
   if (one_unit) engine_.journal.BeginUnit();
   // What runs other commands is shown before them.
@@ -267,43 +189,28 @@ uint64_t Dispatcher::Call(Client& client, const Command& command, Args args, Req
   if (engine_.messages.tracking.active() || !engine_.messages.monitors.empty()) [[unlikely]] {
     TellReadersAndMonitors(ctx, args, first_run);
   }
-  const bool failed = CountErrors(client, &command);
-  const auto micros = static_cast<uint64_t>(static_cast<double>(ticks) * engine_.micros_per_tick);
-  // Of a module's: in the background, and told of when it is done.
-  const bool goes_on = client.blocked != 0 && Has(command.flags(), Flag::kModule);
-  if (!WasCountedBefore(engine_, origin)) [[likely]] {
-    if (failed) ++stats.failed;
-    // A parked request, such as a login that a module decides, counts when it has run to its end.
-    if (!waited_for_keys && client.parked.empty()) ++stats.calls;
-    stats.ticks += ticks;
-    if (!goes_on) LatencyOf(stats).Record(micros);
-  }
-  if (first_run) ++engine_.stats.commands_processed;
-  if (first_run && !client.waits()) ++client.commands;
-  client.last_command = &command;
-  if (micros >= kSlowCommandMicros || engine_.slow_log.Wants(static_cast<int64_t>(micros))) {
-    AfterSlowCommand(ctx, args, micros);
-  }
-  if (engine_.hot_keys != nullptr && !client.waits()) [[unlikely]]
-    AddHotKeyCosts(ctx, args, ticks, client.output.end_position() - reply_begin);
-  if (engine_.large_requests != nullptr && client.blocked == 0) {
-    LogSizes(ctx, args, client.output.end_position() - reply_begin);
-  }
-  if (engine_.reports_results) [[unlikely]]
-    ReportResult(ctx, args, failed, micros);
+  accounting_.RecordRun(ctx, args, {ticks, reply_begin, first_run, waited_for_keys});
   return ticks;
 }
 
-void Dispatcher::ReportResult(CommandContext& ctx, Args args, bool failed, uint64_t micros) {
-  using Outcome = CommandResult::Outcome;
-  Tell(engine_, &ServerObserver::OnResult,
-       CommandResult{.outcome = failed ? Outcome::kFailed : Outcome::kSucceeded,
-                     .client = ctx.client(),
-                     .command = &ctx.command(),
-                     .args = args,
-                     .from_module = ctx.origin() == RequestOrigin::kModule,
-                     .micros = micros,
-                     .changes = static_cast<uint64_t>(ctx.changes())});
+// The commands inside a transaction, script or module count as part of the request that runs them.
+void Dispatcher::RunCounted(const Request& request) {
+  Client& client = request.client;
+  const Command& command = *request.command;
+  const RequestOrigin origin = request.origin;
+  if (origin != RequestOrigin::kClient && origin != RequestOrigin::kReplication) {
+    Call(client, command, request.args, origin, request.single_key);
+    return;
+  }
+  accounting_.BeginSlotCost(request);
+  if (request.is_queued()) {
+    Queue(client, command, request.args);
+  } else {
+    const uint64_t reply_begin = client.output.end_position();
+    const uint64_t ticks = Call(client, command, request.args, origin, request.single_key);
+    accounting_.AddSlotCost(request, ticks, reply_begin);
+  }
+  if (!client.waits()) accounting_.EndSlotCost(client);
 }
 
 // Within the outermost unit, so that what it does goes out with what brought it about.
@@ -311,54 +218,6 @@ void Dispatcher::EndUnitWork() {
   if (engine_.journal.depth() > 1) return;
   const JournalScope unit(engine_.journal);
   engine_.unit_end->Run();
-}
-
-bool Dispatcher::CountErrors(Client& client, const Command* command) {
-  Reply& reply = client.reply();
-  if (reply.error_count() == 0) return false;
-  const bool script = command != nullptr && command->spec().request_flags != nullptr;
-  if (!client.replies_to_module) engine_.stats.CountError(reply.last_error_code(), script);
-  reply.ClearErrors();
-  return true;
-}
-
-void Dispatcher::AfterSlowCommand(CommandContext& ctx, Args args, uint64_t micros) {
-  // Time stands still for a script.
-  if (engine_.script == nullptr) BeginTurn();
-  const auto millis = static_cast<int64_t>(micros / kMicrosPerMilli);
-  const int64_t threshold = engine_.config.latency_monitor_threshold;
-  if (threshold != 0 && millis >= threshold && engine_.latency_monitor != nullptr) {
-    const bool fast = Has(ctx.command().flags(), Flag::kFast);
-    engine_.latency_monitor->Add(fast ? "fast-command" : "command",
-                                 engine_.now_ms / kMillisPerSecond, millis);
-  }
-  // A command that waits is logged when it has run to its end.
-  if (ctx.client().blocked == 0 && engine_.slow_log.Wants(static_cast<int64_t>(micros))) {
-    AddToLog(engine_.slow_log, ctx, args, static_cast<int64_t>(micros));
-  }
-}
-
-void Dispatcher::LogSizes(CommandContext& ctx, Args args, size_t reply_bytes) {
-  if (engine_.large_replies->Wants(static_cast<int64_t>(reply_bytes))) {
-    AddToLog(*engine_.large_replies, ctx, args, static_cast<int64_t>(reply_bytes));
-  }
-  // Counting digits costs more than this bound, which nearly all requests stay below.
-  constexpr size_t kFramingMax = 32;
-  size_t bound = kFramingMax;
-  for (const std::string_view word : args) bound += word.size() + kFramingMax;
-  if (!engine_.large_requests->Wants(static_cast<int64_t>(bound))) return;
-  const auto request_bytes = static_cast<int64_t>(RequestLength(args));
-  if (engine_.large_requests->Wants(request_bytes)) {
-    AddToLog(*engine_.large_requests, ctx, args, request_bytes);
-  }
-}
-
-void Dispatcher::AddToLog(SlowLog& log, CommandContext& ctx, Args args, int64_t amount) {
-  // A script's commands are those of whoever runs it.
-  const bool inner = ctx.origin() == RequestOrigin::kScript && engine_.script != nullptr;
-  const Client& client = inner ? *engine_.script->caller : ctx.client();
-  const auto is_redacted = [&ctx](size_t word) { return ctx.IsRedacted(word); };
-  AddToCommandLog(engine_, log, {ctx.command(), args, client, is_redacted}, amount);
 }
 
 void Dispatcher::Queue(Client& client, const Command& command, Args args) {

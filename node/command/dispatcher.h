@@ -1,8 +1,9 @@
 // The one way in: every command of every origin runs through here.
 //
 // Runs the checks of the request's origin (request_checks.h), queues inside MULTI, calls the
-// handler, records statistics and appends the effects to the journal. Engine thread only. A simple
-// command costs one registry probe, one hash, two clock ticks and no allocation.
+// handler, appends the effects to the journal and reports the run to CommandAccounting. Engine
+// thread only. A simple command costs one registry probe, one hash, two clock ticks and no
+// allocation.
 #ifndef SLOTMESH_NODE_COMMAND_DISPATCHER_H_
 #define SLOTMESH_NODE_COMMAND_DISPATCHER_H_
 
@@ -13,6 +14,7 @@
 
 #include "absl/types/span.h"
 #include "node/command/client.h"
+#include "node/command/command_accounting.h"
 #include "node/command/command_context.h"
 #include "node/command/engine.h"
 #include "node/command/request_checks.h"
@@ -32,12 +34,12 @@ class Dispatcher {
     // The connection is to be closed (client.close_now or close_after_reply is set).
     kClose = 2,
   };
-  // After a command of at least this length the time is read again.
-  static constexpr uint64_t kSlowCommandMicros = 500;
   // Waits ended by one command; more go on with the next.
   static constexpr size_t kServedAtOnceMax = 100'000;
 
-  explicit Dispatcher(Engine& engine) : engine_(engine) {}
+  explicit Dispatcher(Engine& engine) : engine_(engine), accounting_(engine) {}
+
+  CommandAccounting& accounting() { return accounting_; }
 
   // Called when a client is closed because it sent POST or Host:, as browsers do; at most once in
   // kHttpNoteMillis.
@@ -114,17 +116,8 @@ class Dispatcher {
   Result Refuse(const Request& request, const Refusal& refusal);
   // Writes the error, counts it, and makes an open transaction fail.
   void ReplyRefusal(const Request& request, const Refusal& refusal);
-  // Moves what the reply remembers of errors into the statistics. True if there were any.
-  bool CountErrors(Client& client, const Command* command);
-  void ReportResult(CommandContext& ctx, Args args, bool failed, uint64_t micros);
   // Queues or calls the request, and adds its cost to the statistics of its slot (SlotStats).
   void RunCounted(const Request& request);
-  // What a request cost that is over now.
-  void AddCost(Client& client);
-  void AfterSlowCommand(CommandContext& ctx, Args args, uint64_t micros);
-  // Keeps large requests and replies for COMMANDLOG.
-  void LogSizes(CommandContext& ctx, Args args, size_t reply_bytes);
-  void AddToLog(SlowLog& log, CommandContext& ctx, Args args, int64_t amount);
   void EndAsking(Client& client);
   // For those who cache by reading, or watch what others do.
   void TellReadersAndMonitors(CommandContext& ctx, Args args, bool first_run);
@@ -143,6 +136,7 @@ class Dispatcher {
   void CloseHttpClient(Client& client);
 
   Engine& engine_;
+  CommandAccounting accounting_;
   OnHttpClient on_http_client_;
   int64_t next_http_note_ms_ = 0;
   bool serving_ = false;  // Within ServeReadyKeys: what is ready meanwhile is served there.

@@ -1,10 +1,9 @@
-// What a refusal causes: the reply, the statistics, the report to modules and the end of MULTI.
+// What a refusal causes: a wait or an error reply, and the end of MULTI.
 #include <string>
 #include <utility>
 
 #include "node/command/dispatcher.h"
 #include "node/command/refusal_wording.h"
-#include "node/command/server_observer.h"
 #include "node/resp/errors.h"
 #include "slots/strings.h"
 
@@ -24,25 +23,6 @@ const Command* RefusedCommand(const Request& request, RefusalCode code) {
       code == RefusalCode::kUnknownCommand ||
       (code == RefusalCode::kUnknownSubcommand && request.origin != RequestOrigin::kScript);
   return unknown ? nullptr : request.command;
-}
-
-void ReportToModules(const Request& request, const Command* command, const Refusal& refusal,
-                     std::string_view error) {
-  // The inner commands of scripts and modules have no client id and are not reported.
-  if (!request.engine.reports_results || request.client.id() == 0) return;
-  CommandResult result{CommandResult::Outcome::kRejected, request.client, command, request.args};
-  const AclVerdict& acl = refusal.acl;
-  if (acl.allowed()) {
-    // For a routing refusal, modules expect the error code alone.
-    result.detail = IsRouting(refusal.code) ? error.substr(0, error.find(' ')) : error;
-  } else {
-    result.outcome = CommandResult::Outcome::kDenied;
-    result.denial = acl.denial;
-    if (acl.denial == AclDenial::kKey || acl.denial == AclDenial::kChannel) {
-      result.detail = request.args[acl.word];
-    }
-  }
-  Tell(request.engine, &ServerObserver::OnResult, result);
 }
 
 }  // namespace
@@ -69,8 +49,7 @@ void Dispatcher::ReplyRefusal(const Request& request, const Refusal& refusal) {
   Client& client = request.client;
   const Command* command = RefusedCommand(request, refusal.code);
   const std::string text = ErrorText(request, refusal);
-  ReportToModules(request, command, refusal, text);
-  if (command != nullptr) ++command->stats().rejected;
+  accounting_.RecordRefusal(request, command, refusal, text);
   const bool is_exec = command != nullptr && Has(command->flags(), Flag::kRunsTransaction) &&
                        refusal.code != RefusalCode::kNotForScripts;
   if (is_exec) {
@@ -85,7 +64,7 @@ void Dispatcher::ReplyRefusal(const Request& request, const Refusal& refusal) {
   } else {
     client.reply().Error(text);
   }
-  CountErrors(client, nullptr);
+  accounting_.CountErrors(client, nullptr);
 }
 
 void Dispatcher::CloseHttpClient(Client& client) {

@@ -31,6 +31,7 @@
 #include "node/stats/server_stats.h"
 #include "node/stats/slot_stats.h"
 #include "node/stats/slow_log.h"
+#include "node/stats/time_units.h"
 #include "node/types/type_settings.h"
 #include "slots/hash_slot.h"
 
@@ -123,6 +124,12 @@ struct Engine {
   int64_t turn_ns = 0;  // Monotonic time at the turn's begin.
   int64_t now_ms = 0;   // Wall time, refreshed at least once a loop turn and per slow command.
 };
+
+// Refreshes the time that commands see.
+inline void ReadClock(Engine& engine) {
+  engine.now_ms = engine.clock.WallMicros() / kMicrosPerMilli;
+  engine.turn_ns = engine.clock.MonotonicNanos();
+}
 
 // The client's replies wait for the replicas that are in sync (write-safety).
 inline bool IsSynced(const Engine& engine, const Client& client) {
