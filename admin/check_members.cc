@@ -10,7 +10,7 @@ namespace {
 
 using slots::NodeId;
 
-constexpr absl::Duration kCertificateNotice = absl::Hours(14 * 24);
+constexpr absl::Duration kCertificateNotice = absl::Hours(kCertificateNoticeDays * 24);
 // Offsets are measured to about a second, plus the delay of a report on a busy node.
 constexpr absl::Duration kClockOffsetMax = absl::Seconds(10);
 constexpr uint64_t kMebibyte = uint64_t{1} << 20;

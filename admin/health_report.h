@@ -18,6 +18,11 @@
 
 namespace slotmesh::admin {
 
+// A limit counts as nearly reached from this share on.
+inline constexpr uint64_t kNearlyFullPercent = 90;
+// A certificate is reported this long before it expires.
+inline constexpr uint64_t kCertificateNoticeDays = 14;
+
 // The numbers are bit positions on the wire.
 enum class Symptom : uint8_t {
   kLoading = 0,

@@ -84,6 +84,17 @@ cc_library(
 )
 
 cc_library(
+    name = "text_file",
+    srcs = ["text_file.cc"],
+    hdrs = ["text_file.h"],
+    part = "session",
+    deps = [
+        "//node/resp:text_lines",
+        "@absl",
+    ],
+)
+
+cc_library(
     name = "session",
     srcs = [
         "connect.cc",
@@ -107,6 +118,7 @@ cc_library(
         ":client",
         ":resp_client",
         ":stop_claim",
+        ":text_file",
         "//admin:admin_proto",
         "//admin:member_name",
         "//gossip/bus:auth",
@@ -325,6 +337,7 @@ cc_library(
     hdrs = ["profile.h"],
     deps = [
         ":session",
+        ":text_file",
         "//node/resp:split_args",
         "//node/resp:text_lines",
         "//slots:strings",
@@ -351,6 +364,7 @@ cc_library(
         ":session",
         "//admin:admin_proto",
         "//admin:finding",
+        "//admin:health_report",
         "//admin:wire_finding",
         "//slots:strings",
         "@absl",

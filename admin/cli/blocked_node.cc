@@ -39,8 +39,8 @@ std::vector<HostPort> FindNeighbours(const HostPort& node, bool replies,
                                      const ConnectOptions& options, const OpenConnection& open,
                                      const CliEnvironment& environment) {
   std::vector<HostPort> neighbours;
-  const std::string listed = absl::StrCat(options.node_given ? options.node : "", ",",
-                                          environment.getenv("SLOTMESH_NODE").value_or(""));
+  const std::string listed =
+      absl::StrCat(options.node_given ? options.node : "", ",", options.stored_node);
   for (const std::string& name : SplitNodes(listed)) {
     const auto address = ParseHostPort(name);
     if (address.ok() && ToText(*address) != ToText(node) && neighbours.size() < kNeighboursMax) {

@@ -51,6 +51,9 @@ TEST_F(CliTest, SecretComesFromTheNodeOrTheUser) {
   const std::string path = testing::TempDir() + "/secret";
   std::ofstream(path) << "0123456789abcdef\n";
   EXPECT_EQ(Run({"status", "--secret-file", path}, &silent), kExitOk) << err_;
+  std::ofstream(path) << "\xEF\xBB\xBF"
+                      << "0123456789abcdef\r\n";
+  EXPECT_EQ(Run({"status", "--secret-file", path}, &silent), kExitOk) << err_;
   EXPECT_EQ(Run({"status", "--secret-file", path + "x"}, &silent), kExitUsage);
   env_["SLOTMESH_SECRET"] = "0123456789abcdef";
   EXPECT_EQ(Run({"status"}, &silent), kExitOk) << err_;

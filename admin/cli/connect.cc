@@ -134,13 +134,13 @@ absl::StatusOr<Candidate> LookUp(const wire::ClusterStatus& status, const std::s
 }
 
 // Returns the status in which the `name` from --node is looked up. The member that supplies it is
-// an address of --node, else one of SLOTMESH_NODE, else the default.
+// an address of --node, else one of SLOTMESH_NODE or the profile, else the default.
 absl::StatusOr<wire::ClusterStatus> StatusForLookUp(const std::string& name,
                                                     const ConnectOptions& options,
                                                     const CliEnvironment& environment) {
   if (!SplitAddress(name)) return ParseHostPort(name).status();
   std::vector<Candidate> seeds = AddressesIn(options.node);
-  if (seeds.empty()) seeds = AddressesIn(environment.getenv("SLOTMESH_NODE").value_or(""));
+  if (seeds.empty()) seeds = AddressesIn(options.stored_node);
   if (seeds.empty()) seeds = AddressesIn(kDefaultNode);
   const auto seed = FirstAnswering(std::move(seeds), options, environment);
   const absl::StatusOr<Session> session =

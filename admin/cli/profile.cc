@@ -2,10 +2,7 @@
 
 #include <algorithm>
 #include <array>
-#include <cerrno>
-#include <cstring>
 #include <filesystem>
-#include <fstream>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -15,6 +12,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "admin/cli/connect.h"
+#include "admin/cli/text_file.h"
 #include "node/resp/split_args.h"
 #include "node/resp/text_lines.h"
 #include "slots/strings.h"
@@ -27,19 +25,6 @@ constexpr std::array kProfileOptions = {"node",    "user",        "password", "p
                                         "tls-key", "tls-ca"};
 constexpr std::array kProfilePaths = {"password-file", "secret-file", "tls-cert", "tls-key",
                                       "tls-ca"};
-constexpr size_t kSmallFileBytesMax = 64 << 10;
-
-absl::StatusOr<std::string> ReadSmallFile(const std::string& path) {
-  std::ifstream file(path, std::ios::binary);
-  std::string text(kSmallFileBytesMax + 1, '\0');
-  file.read(text.data(), static_cast<std::streamsize>(text.size()));
-  if (!file.is_open() || file.bad()) return absl::InvalidArgumentError(std::strerror(errno));
-  text.resize(static_cast<size_t>(file.gcount()));
-  if (text.size() > kSmallFileBytesMax) return absl::InvalidArgumentError("it exceeds 64 kB");
-  const absl::Status encoding = node::CheckTextEncoding(text);
-  if (!encoding.ok()) return encoding;
-  return text;
-}
 
 absl::Status Unusable(std::string_view what, const std::string& path, const absl::Status& cause) {
   return absl::InvalidArgumentError(
@@ -75,8 +60,9 @@ OptionValues ReadVariables(const CliEnvironment& environment) {
 
 // A secret and its file count as one option, so that a weaker source cannot supply the other form.
 void FillOptions(OptionValues values, ConnectOptions* options) {
-  if (!options->node_given && !SplitNodes(values["node"]).empty()) {
-    options->node = values["node"];
+  if (options->stored_node.empty() && !SplitNodes(values["node"]).empty()) {
+    options->stored_node = values["node"];
+    if (!options->node_given) options->node = options->stored_node;
     options->node_given = true;
   }
   if (options->login.password.empty() && options->password_file.empty()) {
@@ -97,13 +83,10 @@ void FillOptions(OptionValues values, ConnectOptions* options) {
 
 absl::Status ReadPassword(ConnectOptions* options) {
   if (!options->login.password.empty() || options->password_file.empty()) return absl::OkStatus();
-  const absl::StatusOr<std::string> text = ReadSmallFile(options->password_file);
-  if (!text.ok()) return Unusable("password file", options->password_file, text.status());
-  const auto lines = node::TextLines(*text);
-  std::string_view line = lines.empty() ? "" : lines.front();
-  if (line.ends_with('\r')) line.remove_suffix(1);
-  options->login.password = line;
-  if (!line.empty()) return absl::OkStatus();
+  const absl::StatusOr<std::string> line = ReadFirstLine(options->password_file);
+  if (!line.ok()) return Unusable("password file", options->password_file, line.status());
+  options->login.password = *line;
+  if (!line->empty()) return absl::OkStatus();
   return Unusable("password file", options->password_file,
                   absl::InvalidArgumentError("its first line is empty"));
 }

@@ -59,6 +59,14 @@ TEST_F(ProfileTest, WhatIsTypedWinsOverTheVariables) {
   EXPECT_EQ(Complete("prod", {.password_file = folder_ + "pw"})->login.password, "file");
 }
 
+TEST_F(ProfileTest, AProfilesNodeIsKeptForLookingUpATypedName) {
+  Write("prod.conf", "node a:1\n");
+  variables_["SLOTMESH_NODE"] = "b:2";
+  const auto options = Complete("prod", {.node = "pod-0", .node_given = true});
+  EXPECT_EQ(options->node, "pod-0");
+  EXPECT_EQ(options->stored_node, "a:1");
+}
+
 TEST_F(ProfileTest, AnErrorNamesItsCauseAndShowsNoValue) {
   EXPECT_THAT(Complete("none").status().ToString(), HasSubstr("none.conf: No such file"));
   Write("bad.conf", "user a\npassword open sesame\n");

@@ -1,6 +1,5 @@
 #include "admin/cli/session.h"
 
-#include <fstream>
 #include <utility>
 #include <vector>
 
@@ -8,25 +7,19 @@
 #include "absl/strings/str_cat.h"
 #include "admin/cli/advice.h"
 #include "admin/cli/newcomer.h"
+#include "admin/cli/text_file.h"
 
 namespace slotmesh::admin {
 namespace {
 
 absl::StatusOr<std::string> FindSecret(const ConnectOptions& options) {
-  if (!options.secret.empty()) return options.secret;
-  if (!options.secret_file.empty()) {
-    std::ifstream file(options.secret_file);
-    std::string line;
-    std::getline(file, line);
-    absl::StripAsciiWhitespace(&line);
-    if (line.empty()) {
-      return absl::InvalidArgumentError(
-          absl::StrCat("no secret in ", options.secret_file,
-                       ": its first line must be the nodes' cluster-secret"));
-    }
-    return line;
-  }
-  return "";
+  if (!options.secret.empty() || options.secret_file.empty()) return options.secret;
+  absl::StatusOr<std::string> line = ReadFirstLine(options.secret_file);
+  if (line.ok()) absl::StripAsciiWhitespace(&*line);
+  if (line.ok() && !line->empty()) return line;
+  return absl::InvalidArgumentError(absl::StrCat(
+      "no secret in ", options.secret_file, ": ",
+      line.ok() ? "its first line must be the nodes' cluster-secret" : line.status().message()));
 }
 
 // What the node says on its client port.

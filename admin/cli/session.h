@@ -19,6 +19,7 @@ inline constexpr char kDefaultNode[] = "127.0.0.1:7000";
 struct ConnectOptions {
   std::string node = kDefaultNode;  // Names of members, separated by commas.
   bool node_given = false;          // `node` is from --node, SLOTMESH_NODE or a profile.
+  std::string stored_node;          // From SLOTMESH_NODE or a profile, also if --node is given.
   std::string bus;                  // The member's bus address, if the user gives it.
   std::string secret;
   std::string secret_file;

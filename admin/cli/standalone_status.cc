@@ -8,6 +8,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_split.h"
 #include "admin/finding.h"
+#include "admin/health_report.h"
 #include "admin/wire_finding.h"
 #include "slots/strings.h"
 
@@ -104,8 +105,8 @@ class StandaloneCheck {
     const uint64_t used = Number("used_memory") - Number("mem_not_counted_for_evict");
     const bool evicts = Text("maxmemory_policy") != "noeviction";
     const bool full = used > limit && (!evicts || Number("current_eviction_exceeded_time") >= 1000);
-    if (limit == 0 || Text("role") != "master" || (!full && (evicts || used < limit / 10 * 9)))
-      return;
+    const bool nearly_full = !evicts && used >= limit / 100 * kNearlyFullPercent;
+    if (limit == 0 || Text("role") != "master" || (!full && !nearly_full)) return;
     findings_.push_back(
         {.severity = full ? Severity::kError : Severity::kWarning,
          .state = State::kMemoryFull,
@@ -147,10 +148,9 @@ class StandaloneCheck {
 
   void CheckCertificate() {
     constexpr uint64_t kDaySeconds = 24 * 60 * 60;
-    constexpr uint64_t kNoticeDays = 14;
     if (Text("tls_server_cert_serial").empty() || Text("tls_server_cert_serial") == "none") return;
     const uint64_t seconds = Number("tls_server_cert_expires_in_seconds");
-    if (seconds > kNoticeDays * kDaySeconds) return;
+    if (seconds > kCertificateNoticeDays * kDaySeconds) return;
     findings_.push_back(
         {.severity = seconds == 0 ? Severity::kError : Severity::kWarning,
          .state = seconds == 0 ? State::kCertificateExpired : State::kCertificateExpiring,

@@ -12,7 +12,7 @@
 namespace slotmesh::admin {
 namespace {
 
-// What the members that have answered say about themselves.
+// Looks up each member's report about itself, among the members that have answered.
 class OwnReports {
  public:
   explicit OwnReports(std::vector<wire::ClusterStatus> answers) {

@@ -275,8 +275,7 @@ int Main(int argc, char** argv) {
                     .check_restart = [&command] { return command.Check(); }});
   int code = 1;
   if (node.ok()) {
-    // Only now, so that a second start that finds the port in use leaves the first one's file
-    // alone.
+    // A second start that finds the port in use must not overwrite the first one's file.
     const PidFile pid_file(PidPath(config, daemon), file_log);
     const TemporaryFiles temporary_files(config.dbfilename, file_log);
     code = RunReported(**node, crash_report);

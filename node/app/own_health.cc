@@ -20,7 +20,6 @@ using admin::HealthReport;
 using admin::Symptom;
 
 constexpr auto kAnyNotification = static_cast<NotifyFlag>(UINT32_MAX);
-constexpr uint64_t kNearlyFullPercent = 90;
 // Node timeouts without progress after which a slot move or a full copy counts as stalled.
 constexpr int64_t kStalledTimeouts = 3;
 
@@ -53,7 +52,7 @@ void AddMemory(const Engine& engine, HealthReport* report) {
   const bool refused_last = limit.state() == MemoryLimit::State::kFull;
   report->Set(Symptom::kMemoryFull, counted > config.maxmemory && (refused_last || !evicts));
   report->Set(Symptom::kMemoryNearlyFull,
-              !evicts && counted > config.maxmemory / 100 * kNearlyFullPercent);
+              !evicts && counted > config.maxmemory / 100 * admin::kNearlyFullPercent);
 }
 
 void AddReplication(const HealthSources& sources, HealthReport* report) {
@@ -155,7 +154,7 @@ Pause::Kind ClientPauseOf(const Engine& engine) {
 
 bool IsNearClientLimit(const Engine& engine, const ClientTable& clients) {
   return clients.size() * 100 >=
-         static_cast<uint64_t>(engine.config.maxclients) * kNearlyFullPercent;
+         static_cast<uint64_t>(engine.config.maxclients) * admin::kNearlyFullPercent;
 }
 
 }  // namespace slotmesh::node

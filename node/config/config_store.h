@@ -103,8 +103,8 @@ class ConfigStore {
   // The lines of a kRepeated directive, each without the directive's name.
   struct RepeatedLines {
     std::function<std::vector<std::string>()> wanted;
-    // What `wanted` would return after a start with only these lines, given as words. A rewrite
-    // omits those of the included files, so that a later edit of such a file takes effect.
+    // Takes lines as words, and returns the lines that a node started with only those would want.
+    // A rewrite omits the ones that included files imply, so that later edits there take effect.
     std::function<std::vector<std::string>(const std::vector<std::vector<std::string>>&)> implied;
   };
   // Without this, a rewrite leaves the directive's lines as they are.

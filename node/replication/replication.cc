@@ -152,8 +152,7 @@ void Replication::FollowMember(const std::string& id, const std::string& host, u
   const int64_t down_since_ms =
       same_primary && !link_->connected() ? link_->down_since_ms() : env_.engine.now_ms;
   if (!Follow(host, port)) return;
-  // Without these, a primary that restarts elsewhere on older files overwrites the copy (SAFETY
-  // 14).
+  // Otherwise a primary that restarts elsewhere on older files overwrites the copy (SAFETY 14).
   copied_ = keeps_copy;
   link_->set_down_since_ms(down_since_ms);
 }
