@@ -77,6 +77,7 @@ cc_library(
         "memory_library.cc",
         "memory_library.h",
         "module.cc",
+        "modules.cc",
         "process.cc",
         "shared_functions.cc",
     ],
@@ -103,6 +104,7 @@ cc_library(
         "process.h",
         "shared_functions.h",
     ],
+    linkopts = ["-ldl"],
     deps = [
         ":api_table",
         ":elf_symbols",
@@ -153,12 +155,7 @@ cc_library(
 
 cc_library(
     name = "modules",
-    srcs = [
-        "module_commands.cc",
-        "modules.cc",
-    ],
-    linkopts = ["-ldl"],
-    part = "host",
+    srcs = ["module_commands.cc"],
     visibility = [
         "//modules:__subpackages__",
         "//node/app:__pkg__",
@@ -166,7 +163,6 @@ cc_library(
     deps = [
         ":api_table",
         ":core",
-        "//modules/api",
         "//node/command:every_node",
         "//node/commands:help",
         "//node/commands:local_client",
@@ -192,7 +188,6 @@ cc_test(
     srcs = ["arg_frames_test.cc"],
     deps = [
         ":core",
-        ":modules",  # What a context points to.
         ":string",
         "@gtest",
     ],
@@ -319,7 +314,6 @@ cc_test(
     srcs = ["command_info_test.cc"],
     deps = [
         ":core",
-        ":modules",  # What a context points to.
         "//node/command:argument_notation",
         "@gtest",
     ],
@@ -331,7 +325,6 @@ cc_test(
     srcs = ["data_type_test.cc"],
     deps = [
         ":core",
-        ":modules",  # What a context points to.
         "@gtest",
     ],
 )

@@ -9,6 +9,7 @@
 
 #include <string_view>
 #include <typeindex>
+#include <vector>
 
 #include "absl/types/span.h"
 
@@ -40,6 +41,14 @@ struct ApiEntry {
 };
 
 using ApiGroup = absl::Span<const ApiEntry>;
+
+class Modules;
+
+// The functions that modules can look up, and the state that those functions keep in Modules.
+struct Api {
+  std::vector<ApiGroup> groups;
+  void (*add_parts)(Modules& modules);
+};
 
 }  // namespace slotmesh::modules
 

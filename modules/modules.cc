@@ -10,7 +10,6 @@
 #include <set>
 
 #include "absl/strings/str_join.h"
-#include "modules/api/groups.h"
 #include "modules/callback_watch.h"
 #include "modules/command.h"
 #include "modules/context.h"
@@ -61,7 +60,7 @@ int GetApi(const char* name, void* target) noexcept {
   return REDISMODULE_OK;
 }
 
-Modules::Modules(Host host)
+Modules::Modules(Host host, const Api& api)
     : host_(std::move(host)),
       keys_(std::make_unique<KeyPool>()),
       callback_watch_(std::make_unique<CallbackWatch>(host_.log)) {
@@ -69,14 +68,14 @@ Modules::Modules(Host host)
   AddPart(std::make_unique<MetadataClasses>());
   defragmenter_ = &AddPart(std::make_unique<Defragmenter>());
   shared_functions_ = &AddPart(std::make_unique<SharedFunctions>());
-  for (const ApiGroup group : AllGroups()) {
+  for (const ApiGroup group : api.groups) {
     for (const ApiEntry& entry : group) {
       functions_.emplace(StrCat(kRedisPrefix, entry.name), entry.function);
       functions_.emplace(StrCat(kValkeyPrefix, entry.name), entry.valkey_function);
     }
   }
   SetTheModules(this);
-  AddAllParts(*this);
+  api.add_parts(*this);
 }
 
 Modules::~Modules() {

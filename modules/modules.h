@@ -116,7 +116,7 @@ class NotificationBacklog {
 
 class Modules : public node::ModulesReport {
  public:
-  explicit Modules(Host host);
+  Modules(Host host, const Api& api);
   ~Modules() override;
   Modules(const Modules&) = delete;
   Modules& operator=(const Modules&) = delete;

@@ -1,7 +1,10 @@
 # The functions that modules call, one file per group.
 load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
 
-package(default_visibility = ["//modules:__subpackages__"])
+package(default_visibility = [
+    "//modules:__subpackages__",
+    "//node/app:__pkg__",
+])
 
 cc_library(
     name = "text",

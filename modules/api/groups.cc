@@ -1,6 +1,9 @@
 #include "modules/api/groups.h"
 
+#include <vector>
+
 namespace slotmesh::modules {
+namespace {
 
 std::vector<ApiGroup> AllGroups() {
   return {
@@ -42,5 +45,9 @@ void AddAllParts(Modules& modules) {
   AddTimerPart(modules);
   AddUserPart(modules);
 }
+
+}  // namespace
+
+Api WholeApi() { return {AllGroups(), &AddAllParts}; }
 
 }  // namespace slotmesh::modules

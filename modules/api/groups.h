@@ -6,7 +6,6 @@
 #include <cerrno>
 #include <cstdint>
 #include <string_view>
-#include <vector>
 
 #include "modules/api_table.h"
 #include "modules/sdk/abi.h"
@@ -57,8 +56,8 @@ ApiGroup TypeFunctions();  // Data types.
 ApiGroup UserFunctions();
 ApiGroup ZsetFunctions();
 
-// Of all groups.
-std::vector<ApiGroup> AllGroups();
+// All groups, with their parts.
+Api WholeApi();
 
 // Each adds the part of its group.
 void AddBlockedClientPart(Modules& modules);
@@ -75,7 +74,6 @@ void AddServerEventPart(Modules& modules);
 void AddThreadPart(Modules& modules);
 void AddTimerPart(Modules& modules);
 void AddUserPart(Modules& modules);
-void AddAllParts(Modules& modules);
 
 RedisModuleClientInfoV1 InfoOf(const node::Client& client);
 // Null if no module has a setting of this name.

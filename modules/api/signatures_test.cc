@@ -14,7 +14,7 @@ namespace {
 
 TEST(ApiTablesTest, EachFunctionHasTheTypeThatModulesCallItWith) {
   const std::vector<ApiSignature> signatures = ApiSignatures();
-  for (const ApiGroup group : AllGroups()) {
+  for (const ApiGroup group : WholeApi().groups) {
     for (const ApiEntry& entry : group) {
       const ApiSignature* signature = FindSignature(signatures, entry.name);
       if (signature == nullptr) {
@@ -29,14 +29,14 @@ TEST(ApiTablesTest, EachFunctionHasTheTypeThatModulesCallItWith) {
 
 TEST(ApiTablesTest, NoNameIsThereTwice) {
   std::set<std::string_view> names;
-  for (const ApiGroup group : AllGroups()) {
+  for (const ApiGroup group : WholeApi().groups) {
     for (const ApiEntry& entry : group) EXPECT_TRUE(names.insert(entry.name).second) << entry.name;
   }
 }
 
 TEST(ApiTablesTest, EveryFunctionIsThere) {
   std::set<std::string_view> there;
-  for (const ApiGroup group : AllGroups()) {
+  for (const ApiGroup group : WholeApi().groups) {
     for (const ApiEntry& entry : group) there.insert(entry.name);
   }
   std::set<std::string_view> missing;

@@ -16,6 +16,7 @@ cc_library(
     deps = [
         "//functions",
         "//modules",
+        "//modules/api",
         "//node/commands:command_family",
         "//node/commands:generic",
         "//node/commands:hashes",

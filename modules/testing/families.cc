@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "functions/functions.h"
+#include "modules/api/groups.h"
 #include "modules/modules.h"
 #include "node/commands/command_family.h"
 #include "node/commands/generic.h"
@@ -73,7 +74,8 @@ struct FamilyState {
                        std::fprintf(stderr, "%s\n", text);
                        std::abort();
                      },
-                 .functions = &functions}) {}
+                 .functions = &functions},
+                WholeApi()) {}
 
   StderrLog log;
   NoFiles files;

@@ -902,6 +902,7 @@ cc_library(
         "//admin/http:http_server",
         "//functions",
         "//modules",
+        "//modules/api",
         "//modules/net:asio_descriptors",
         "//node/cluster/migration:slot_commands",
         "//node/command:client",

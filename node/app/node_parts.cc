@@ -4,6 +4,7 @@
 
 #include <string>
 
+#include "modules/api/groups.h"
 #include "modules/defragmenter.h"
 #include "node/app/version.h"
 #include "node/data/hash.h"
@@ -167,7 +168,8 @@ Node::Parts::Parts(const Environment& environment)
                    },
                .fail = environment.fail,
                .serve_others = [this] { ServeOthers(); },
-               .functions = &functions}),
+               .functions = &functions},
+              modules::WholeApi()),
       defragmentation(io, engine, modules.defragmenter()) {}
 
 PeerTls Node::Parts::EncryptIf(bool Config::*setting) {
