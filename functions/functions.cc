@@ -27,14 +27,6 @@ constexpr std::string_view kNoAllowOom =
 // The words before the keys: the command, what is run, the number of keys.
 constexpr size_t kFirstKey = 3;
 
-bool MemoryIsFull(const node::Engine& engine, int database) {
-  const node::MemoryLimit* limit = engine.memory_limit;
-  if (limit == nullptr) return false;
-  constexpr auto kFull = node::MemoryLimit::State::kFull;
-  return (engine.config.maxmemory != 0 && limit->state() == kFull) ||
-         limit->DatabaseState(database) == kFull;
-}
-
 }  // namespace
 
 struct Functions::Engines {
@@ -87,7 +79,8 @@ std::string_view Functions::Refusal(node::CommandContext& ctx, const Invocation&
     if (node::TooFewInSync(engine, ctx.client())) return node::errors::kNotEnoughInSync;
     if (!engine.disk_refusal.empty()) return engine.disk_refusal;
   }
-  const bool full = !ctx.client().ignores_memory && MemoryIsFull(engine, ctx.client().database);
+  const bool full = !ctx.client().ignores_memory &&
+                    node::MemoryIsFull(engine, ctx.client().database, /*evict=*/false);
   if (full && !Has(invocation.flags, ScriptFlag::kAllowOom | ScriptFlag::kNoWrites)) {
     return kNoAllowOom;
   }

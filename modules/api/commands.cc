@@ -158,9 +158,7 @@ int* GetCommandKeysWithFlags(RedisModuleCtx* ctx, RedisModuleString** argv, int 
   }
   slots::KeyRefs keys;
   const auto detail = flags == nullptr ? slots::KeyDetail::kPositions : slots::KeyDetail::kAccess;
-  if (slots::FindKeys(row.keys, row.get_keys, detail, words, &keys) != slots::KeyStatus::kOk) {
-    return nullptr;
-  }
+  if (!command->FindKeys(words, &keys, detail)) return nullptr;
   std::vector<int> positions;
   std::vector<int> accesses;
   for (const slots::KeyRef& key : keys) {

@@ -18,12 +18,7 @@ int SlotOf(const node::Engine& engine, node::Args words) {
   if (!engine.keyspace.cluster()) return node::kNoSlot;
   const node::Command* command = engine.registry.Resolve(words);
   slots::KeyRefs keys;
-  if (command == nullptr ||
-      slots::FindKeys(command->spec().keys, command->spec().get_keys, slots::KeyDetail::kPositions,
-                      words, &keys) != slots::KeyStatus::kOk ||
-      keys.empty()) {
-    return node::kNoSlot;
-  }
+  if (command == nullptr || !command->FindKeys(words, &keys) || keys.empty()) return node::kNoSlot;
   return slots::HashSlot(words[keys[0].word]);
 }
 

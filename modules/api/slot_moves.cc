@@ -86,11 +86,8 @@ int CheckSendAhead(const node::Engine& engine, const node::SlotMoveEvent* move, 
   const node::Command* command = engine.registry.Resolve(words);
   if (command == nullptr) return ENOENT;
   if (move == nullptr) return EBADF;
-  const node::CommandSpec& row = command->spec();
   slots::KeyRefs keys;
-  if (!row.arity.Accepts(words.size()) ||
-      slots::FindKeys(row.keys, row.get_keys, slots::KeyDetail::kPositions, words, &keys) !=
-          slots::KeyStatus::kOk) {
+  if (!command->spec().arity.Accepts(words.size()) || !command->FindKeys(words, &keys)) {
     return EINVAL;
   }
   for (const slots::KeyRef& key : keys) {

@@ -38,11 +38,9 @@ void ForEachPart(const SlotRequest& request, const Client& client, Visit visit) 
 template <typename Visit>
 void ForEachNamedKey(const SlotRequest& request, const Client& client, Visit visit) {
   ForEachPart(request, client, [&](const RequestPart& part) {
-    const CommandSpec& row = part.command.spec();
     slots::KeyRefs keys;
     if (!part.command.has_keys() || Has(part.flags, Flag::kShardPubSub) ||
-        slots::FindKeys(row.keys, row.get_keys, slots::KeyDetail::kPositions, part.args, &keys) !=
-            slots::KeyStatus::kOk) {
+        !part.command.FindKeys(part.args, &keys)) {
       return;
     }
     for (const slots::KeyRef& key : keys) {

@@ -48,11 +48,7 @@ int CommandContext::EffectSlot() const {
   if (!engine_.keyspace.cluster()) return kNoSlot;
   if (prefetched_ != nullptr) return prefetched_->slot;
   slots::KeyRefs keys;
-  if (slots::FindKeys(command_.spec().keys, command_.spec().get_keys, slots::KeyDetail::kPositions,
-                      args_, &keys) != slots::KeyStatus::kOk ||
-      keys.empty()) {
-    return kNoSlot;
-  }
+  if (!command_.FindKeys(args_, &keys) || keys.empty()) return kNoSlot;
   return slots::HashSlot(args_[keys[0].word]);
 }
 

@@ -42,10 +42,7 @@ void Dispatcher::RememberRead(CommandContext& ctx, Args args) {
   // What runs a script reads nothing itself.
   if (command.spec().request_flags != nullptr) return;
   slots::KeyRefs found;
-  if (slots::FindKeys(command.spec().keys, command.spec().get_keys, slots::KeyDetail::kPositions,
-                      args, &found) != slots::KeyStatus::kOk) {
-    return;
-  }
+  if (!command.FindKeys(args, &found)) return;
   std::vector<std::string_view> keys;
   for (const slots::KeyRef& key : found) keys.push_back(args[key.word]);
   engine_.messages.tracking.Remember(*reader, keys);

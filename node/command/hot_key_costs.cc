@@ -22,9 +22,8 @@ void AddHotKeyCosts(CommandContext& ctx, Args args, uint64_t ticks, uint64_t rep
     engine.hot_keys = nullptr;
     return;
   }
-  const CommandSpec& spec = ctx.command().spec();
   slots::KeyRefs refs;
-  (void)slots::FindKeys(spec.keys, spec.get_keys, slots::KeyDetail::kPositions, args, &refs);
+  (void)ctx.command().FindKeys(args, &refs);
   std::vector<std::string_view> keys;
   for (const slots::KeyRef& ref : refs) {
     if (!Has(ref.flags, slots::KeyFlag::kNotKey)) keys.push_back(args[ref.word]);

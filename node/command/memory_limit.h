@@ -122,6 +122,19 @@ class MemoryLimit {
 // Microseconds that an eviction may take; tenacity is 0 to 100, which means no limit.
 int64_t EvictionBudgetMicros(int64_t tenacity);
 
+// True if the node, or the whole database at this index, is over its limit and can evict nothing.
+// Without `evict`, returns what the last eviction found.
+inline bool MemoryIsFull(const Engine& engine, int database, bool evict) {
+  if (engine.memory_limit == nullptr) return false;
+  MemoryLimit& limit = *engine.memory_limit;
+  constexpr auto kFull = MemoryLimit::State::kFull;
+  const bool database_full =
+      engine.keyspace.IsWhole(database) &&
+      (evict ? limit.EnforceDatabase(database) : limit.DatabaseState(database)) == kFull;
+  if (engine.config.maxmemory == 0) return database_full;
+  return (evict ? limit.Enforce() : limit.state()) == kFull || database_full;
+}
+
 }  // namespace slotmesh::node
 
 #endif  // SLOTMESH_NODE_COMMAND_MEMORY_LIMIT_H_

@@ -58,6 +58,12 @@ class Command {
   // Its values are, or may be, lists, sets, sorted sets, hashes or streams.
   bool works_on_objects() const { return works_on_objects_; }
   bool has_keys() const { return has_keys_; }
+  // Appends the keys of the request `args` to *keys. False if the request is malformed.
+  bool FindKeys(Args args, slots::KeyRefs* keys,
+                slots::KeyDetail detail = slots::KeyDetail::kPositions) const {
+    return slots::FindKeys(spec_->keys, spec_->get_keys, detail, args, keys) ==
+           slots::KeyStatus::kOk;
+  }
   // Changes keys without naming them: FLUSHALL, FLUSHDB, SWAPDB.
   bool changes_all_keys() const {
     return !has_keys_ && Has(spec_->flags, Flag::kWrite) && Has(spec_->acl, Acl::kKeyspace);

@@ -56,10 +56,7 @@ bool AnyCommand(const Request& r, Test test) {
 // Empty if the arguments are malformed. The handler reports that.
 [[gnu::noinline]] slots::KeyRefs KeysOf(const Command& command, Args args) {
   slots::KeyRefs keys;
-  if (slots::FindKeys(command.spec().keys, command.spec().get_keys, slots::KeyDetail::kPositions,
-                      args, &keys) != slots::KeyStatus::kOk) {
-    keys.clear();
-  }
+  if (!command.FindKeys(args, &keys)) keys.clear();
   return keys;
 }
 
@@ -264,19 +261,6 @@ Verdict ClientFitsLimit(Request& r) {
   return Refused(Code::kClosed, {});
 }
 
-// Without `evict`, returns what the last eviction found.
-bool MemoryIsFull(const Request& r, bool evict) {
-  if (r.engine.memory_limit == nullptr) return false;
-  MemoryLimit& limit = *r.engine.memory_limit;
-  constexpr auto kFull = MemoryLimit::State::kFull;
-  const int database = r.client.database;
-  const bool database_full =
-      r.engine.keyspace.IsWhole(database) &&
-      (evict ? limit.EnforceDatabase(database) : limit.DatabaseState(database)) == kFull;
-  if (r.engine.config.maxmemory == 0) return database_full;
-  return (evict ? limit.Enforce() : limit.state()) == kFull || database_full;
-}
-
 bool MemoryAwaitsFrees(const Engine& engine) {
   return engine.config.maxmemory != 0 && engine.memory_limit != nullptr &&
          engine.memory_limit->awaits_frees();
@@ -287,7 +271,7 @@ bool MemoryAwaitsFrees(const Engine& engine) {
 Verdict MemoryAfterEviction(Request& r) {
   Engine& engine = r.engine;
   if (engine.replication.is_replica && engine.config.replica_ignore_maxmemory) return kPass;
-  if (!MemoryIsFull(r, /*evict=*/engine.script == nullptr)) {
+  if (!MemoryIsFull(r.engine, r.client.database, /*evict=*/engine.script == nullptr)) {
     if (!MemoryAwaitsFrees(engine)) [[likely]]
       return kPass;
     // A script that declares no flags may need memory, and cannot wait once it runs.
@@ -304,7 +288,9 @@ Verdict MemoryForInnerCall(Request& r) {
                        (r.script != nullptr && !r.script->allow_oom && !r.script->wrote);
   if (!limited || !Has(r.flags(), Flag::kDenyOom)) return kPass;
   const bool evict = r.call != nullptr && r.call->measure_memory;
-  if (!MemoryIsFull(r, evict) && !MemoryAwaitsFrees(r.engine)) return kPass;
+  if (!MemoryIsFull(r.engine, r.client.database, evict) && !MemoryAwaitsFrees(r.engine)) {
+    return kPass;
+  }
   return Refused(Code::kOutOfMemory, errors::kOom);
 }
 

@@ -124,8 +124,7 @@ bool FindKeysOfWords(CommandContext& ctx, Args words, slots::KeyDetail detail,
   const CommandSpec& row = command->spec();
   if (!slots::MayHaveKeys(row.keys, row.get_keys)) return refuse(slots::kGetKeysNoKeys);
   if (!row.arity.Accepts(words.size())) return refuse(slots::kGetKeysArity);
-  if (slots::FindKeys(row.keys, row.get_keys, detail, words, keys) != slots::KeyStatus::kOk &&
-      !Has(row.flags, Flag::kNoMandatoryKeys)) {
+  if (!command->FindKeys(words, keys, detail) && !Has(row.flags, Flag::kNoMandatoryKeys)) {
     return refuse(slots::kGetKeysInvalid);
   }
   return true;

@@ -239,8 +239,7 @@ absl::Status Staging::ApplyEffect(int database, Args words) {
         StrCat("the source sent what changes no key of a slot: ", words[0].substr(0, 32)));
   }
   slots::KeyRefs keys;
-  if (slots::FindKeys(command->spec().keys, command->spec().get_keys, slots::KeyDetail::kPositions,
-                      words, &keys) != slots::KeyStatus::kOk ||
+  if (!command->FindKeys(words, &keys) ||
       (keys.empty() ? command->has_keys() : !IsPlaceOf(database, words[keys[0].word]))) {
     return absl::InvalidArgumentError("the source sent a command on other slots");
   }
