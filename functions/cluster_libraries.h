@@ -1,11 +1,11 @@
 // A node's function libraries where its cluster decides about them (cluster-functions yes).
 //
 // The ledger says which libraries there are (slots/ledger/entry.h, LibrariesChanged); the control
-// thread brings their texts (node/cluster/control/library_courier.h). Here a change that a client
-// wants becomes a proposal, and each picture of the cluster becomes the node's registry: what is
-// not declared goes, what is declared comes as soon as its text has. Files decide nothing: what a
-// node loaded from them is put right by the first picture. One exception: a lone node whose log
-// never declared any library declares those of its files, so that a file from elsewhere can be
+// thread brings their texts (node/cluster/control/library_replicator.h). Here a change that a
+// client wants becomes a proposal, and each picture of the cluster becomes the node's registry:
+// what is not declared goes, what is declared comes as soon as its text has. Files decide nothing:
+// what a node loaded from them is put right by the first picture. One exception: a lone node whose
+// log never declared any library declares those of its files, so that a file from elsewhere can be
 // moved in.
 //
 // While a script runs the libraries stay as they are; Tick() or the next picture follows then. A

@@ -21,7 +21,7 @@
 #include "node/cluster/cluster_migrations.h"
 #include "node/cluster/empty_primary.h"
 #include "node/cluster/lost_shard.h"
-#include "node/cluster/migration/migration_book.h"
+#include "node/cluster/migration/migration_history.h"
 #include "node/cluster/net/resolver.h"
 #include "node/cluster/peers.h"
 #include "node/cluster/promotion.h"

@@ -35,11 +35,11 @@ std::optional<admin::ShardMetrics> GatherShard(const Engine& engine, const Clust
 }  // namespace
 
 admin::ClusterMetrics GatherClusterMetrics(const Engine& engine, const ClusterState& state,
-                                           const MigrationBook& book, bus::TransportStats bus,
+                                           const MigrationHistory& history, bus::TransportStats bus,
                                            std::vector<admin::Finding> findings) {
   const ClusterPicture& picture = state.picture();
   const slots::SlotMapData& map = picture.map->data();
-  const MigrationTotals& moved = book.totals();
+  const MigrationTotals& moved = history.totals();
   return {
       .ok = state.ok(),
       .findings = std::move(findings),
@@ -60,7 +60,7 @@ admin::ClusterMetrics GatherClusterMetrics(const Engine& engine, const ClusterSt
       .ledger_leader = picture.leader == state.self_id(),
       .ledger_voter = state.self() != nullptr && state.self()->voter,
       .ledger_elections = picture.ledger_elections,
-      .migrations_running = book.running(),
+      .migrations_running = history.running(),
       .migrations_committed = moved.exports_succeeded,
       .migrations_aborted = moved.exports_failed,
       .migration_keys_sent = moved.keys_sent,

@@ -5,13 +5,13 @@
 #include "admin/metrics.h"
 #include "gossip/bus/transport.h"
 #include "node/cluster/cluster_state.h"
-#include "node/cluster/migration/migration_book.h"
+#include "node/cluster/migration/migration_history.h"
 #include "node/command/engine.h"
 
 namespace slotmesh::node {
 
 admin::ClusterMetrics GatherClusterMetrics(const Engine& engine, const ClusterState& state,
-                                           const MigrationBook& book, bus::TransportStats bus,
+                                           const MigrationHistory& history, bus::TransportStats bus,
                                            std::vector<admin::Finding> findings);
 
 }  // namespace slotmesh::node

@@ -190,7 +190,7 @@ void ClusterNode::StartShard() {
       .dispatcher = env_.dispatcher,
       .state = *state_,
       .snapshots = env_.snapshots,
-      .book = book_,
+      .history = book_,
       .staged = *staged_,
       .log = env_.log,
       .reclaimer = &env_.reclaimer,

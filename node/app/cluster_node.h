@@ -151,7 +151,7 @@ class ClusterNode : private RelayNetwork {
   std::unique_ptr<MonitorRelay> monitors_;
   std::unique_ptr<ModuleCluster> module_view_;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
-  MigrationBook book_;
+  MigrationHistory book_;
   std::unique_ptr<OwnProposals> own_proposals_;
   std::unique_ptr<StagedMoves> staged_;
   std::unique_ptr<MigrationManager> migrations_;

@@ -7,7 +7,7 @@
 
 #include "admin/health_report.h"
 #include "node/cluster/cluster_state.h"
-#include "node/cluster/migration/migration_book.h"
+#include "node/cluster/migration/migration_history.h"
 #include "node/command/client_table.h"
 #include "node/command/engine.h"
 #include "node/commands/persistence.h"
@@ -21,7 +21,7 @@ struct HealthSources {
   const Persistence& files;
   const Replication& replication;
   const ClusterState& state;
-  const MigrationBook& moves;
+  const MigrationHistory& moves;
 };
 
 // The report lacks the faults that LastingFaults adds.

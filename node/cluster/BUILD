@@ -373,7 +373,7 @@ cc_library(
         ":slot_release",
         ":whole_keys",
         "//node/cluster/control:decision_status",
-        "//node/cluster/migration:migration_book",
+        "//node/cluster/migration:migration_history",
         "//node/cluster/migration:slot_commands",
         "//node/cluster/migration:slot_journal",
         "//node/cluster/pubsub:relay",

@@ -18,7 +18,7 @@
 namespace slotmesh::node {
 
 class HeldSlots;
-class MigrationBook;
+class MigrationHistory;
 class PubSubRelay;
 class SlotHandover;
 class StagedMoves;
@@ -27,7 +27,7 @@ class StagedMoves;
 // refused.
 struct ClusterFamily {
   ClusterState* state = nullptr;
-  MigrationBook* migrations = nullptr;
+  MigrationHistory* migrations = nullptr;
   const PubSubRelay* relay = nullptr;
   SlotHandover* handover = nullptr;
   StagedMoves* staged = nullptr;

@@ -10,7 +10,7 @@
 #include "node/cluster/cluster_family.h"
 #include "node/cluster/cluster_propose.h"
 #include "node/cluster/control/decision_status.h"
-#include "node/cluster/migration/migration_book.h"
+#include "node/cluster/migration/migration_history.h"
 #include "node/resp/errors.h"
 #include "node/resp/numbers.h"
 #include "slots/strings.h"
@@ -285,12 +285,12 @@ void CancelSlotMigrations(CommandContext& ctx, Args) {
 
 void GetSlotMigrations(CommandContext& ctx, Args) {
   if (StateOrRefuse(ctx) == nullptr) return;
-  const MigrationBook* book = ctx.family<ClusterFamily>().migrations;
-  if (book == nullptr) return ctx.reply().EmptyArray();
+  const MigrationHistory* history = ctx.family<ClusterFamily>().migrations;
+  if (history == nullptr) return ctx.reply().EmptyArray();
   const Reply::Deferred array = ctx.reply().DeferArray();
   int64_t ended_left = ctx.engine().config.cluster_slot_migration_log_max_len;
   size_t shown = 0;
-  for (const MigrationRecord& record : book->records()) {
+  for (const MigrationRecord& record : history->records()) {
     if (!MovesHashSlots(record)) continue;
     if (HasEnded(record.stage) && ended_left-- <= 0) continue;
     ReplyRecord(ctx.reply(), record);

@@ -5,7 +5,7 @@
 #include "absl/strings/str_format.h"
 #include "node/cluster/cluster_family.h"
 #include "node/cluster/cluster_migrations.h"
-#include "node/cluster/migration/migration_book.h"
+#include "node/cluster/migration/migration_history.h"
 #include "node/cluster/pubsub/relay.h"
 #include "node/resp/errors.h"
 #include "node/resp/numbers.h"
@@ -97,14 +97,15 @@ std::string ModuleFields(std::string_view way, const ServerStats::ModuleTraffic&
 
 // Those of Redis by which programs wait until CLUSTER MIGRATION has ended. The keys of a slot that
 // has left are gone at once: no trim ever runs.
-std::string MigrationFields(const MigrationBook* book) {
+std::string MigrationFields(const MigrationHistory* history) {
   const auto runs = [](const MigrationRecord& record) {
     return !HasEnded(record.stage) && MovesHashSlots(record);
   };
-  const bool idle = book == nullptr || book->running() == 0;
-  return StrCat("cluster_slot_migration_active_tasks:",
-                idle ? 0 : std::count_if(book->records().begin(), book->records().end(), runs),
-                "\r\ncluster_slot_migration_active_trim_running:0\r\n");
+  const bool idle = history == nullptr || history->running() == 0;
+  return StrCat(
+      "cluster_slot_migration_active_tasks:",
+      idle ? 0 : std::count_if(history->records().begin(), history->records().end(), runs),
+      "\r\ncluster_slot_migration_active_trim_running:0\r\n");
 }
 
 int ShardsWithSlots(const slots::SlotMap& map) {

@@ -9,7 +9,7 @@
 #include "node/cluster/cluster_family.h"
 #include "node/cluster/cluster_migrations.h"
 #include "node/cluster/cluster_propose.h"
-#include "node/cluster/migration/migration_book.h"
+#include "node/cluster/migration/migration_history.h"
 #include "node/command/flush.h"
 #include "node/resp/errors.h"
 #include "node/resp/numbers.h"
@@ -189,8 +189,9 @@ void ShowTasks(CommandContext& ctx, Args args) {
   const std::optional<std::string> id = ParseTaskId(ctx, args, &valid);
   if (!valid) return;
   std::vector<const MigrationRecord*> records;
-  if (const MigrationBook* book = ctx.family<ClusterFamily>().migrations; book != nullptr) {
-    for (const MigrationRecord& record : book->records()) {
+  if (const MigrationHistory* history = ctx.family<ClusterFamily>().migrations;
+      history != nullptr) {
+    for (const MigrationRecord& record : history->records()) {
       if (!MovesHashSlots(record)) continue;
       if (!id.has_value() || *id == record.plan.ToHex()) records.push_back(&record);
     }

@@ -279,9 +279,9 @@ struct CancelledJoin {
   friend bool operator==(const CancelledJoin&, const CancelledJoin&) = default;
 };
 
-// A function library. Its text is not in the ledger (node/cluster/control/library_courier.h): the
-// digest says which one it is, and the names of its functions are here so that every replica of the
-// log decides alike which libraries go together.
+// A function library. Its text is not in the ledger (node/cluster/control/library_replicator.h):
+// the digest says which one it is, and the names of its functions are here so that every replica of
+// the log decides alike which libraries go together.
 struct LibraryDeclaration {
   std::string name;
   LibraryDigest digest;

@@ -113,13 +113,13 @@ cc_test(
 )
 
 cc_library(
-    name = "library_courier",
+    name = "library_replicator",
     srcs = [
-        "library_courier.cc",
+        "library_replicator.cc",
         "library_store.cc",
     ],
     hdrs = [
-        "library_courier.h",
+        "library_replicator.h",
         "library_store.h",
     ],
     deps = [
@@ -313,9 +313,9 @@ cc_library(
 )
 
 cc_library(
-    name = "map_memory",
-    srcs = ["map_memory.cc"],
-    hdrs = ["map_memory.h"],
+    name = "stored_map",
+    srcs = ["stored_map.cc"],
+    hdrs = ["stored_map.h"],
     deps = [
         ":control_io",
         "//slots:slot_map",
@@ -442,8 +442,8 @@ cc_library(
         ":incumbents",
         ":join",
         ":lease_machine",
-        ":library_courier",
-        ":map_memory",
+        ":library_replicator",
+        ":stored_map",
         ":membership_machine",
         ":node_record",
         ":peer_faults",
@@ -615,11 +615,11 @@ cc_test(
 )
 
 cc_test(
-    name = "library_courier_test",
+    name = "library_replicator_test",
     size = "small",
-    srcs = ["library_courier_test.cc"],
+    srcs = ["library_replicator_test.cc"],
     deps = [
-        ":library_courier",
+        ":library_replicator",
         "//gossip/sim:disk",
         "//node/cluster/testing:ids",
         "//slots:strings",
@@ -629,11 +629,11 @@ cc_test(
 )
 
 fuzz_test(
-    name = "library_courier_fuzz_test",
-    srcs = ["library_courier_fuzz_test.cc"],
+    name = "library_replicator_fuzz_test",
+    srcs = ["library_replicator_fuzz_test.cc"],
     corpus = ["corpus/keep_libraries.bin"],
     deps = [
-        ":library_courier",
+        ":library_replicator",
         "//gossip/sim:disk",
         "//slots:check",
         "//slots/ledger:log_disk_sim",

@@ -42,7 +42,7 @@ struct ControlFacts {
   const LocalState& local;
   bool has_majority = false;      // See LeaseMachine::has_majority.
   bool proposals_open = false;    // A proposal of this node awaits its outcome.
-  bool stranded = false;          // See MapMemory::IsStranded.
+  bool stranded = false;          // See StoredMap::IsStranded.
   bool keeps_generation = false;  // See GenerationGuard::KeepsGeneration.
 };
 

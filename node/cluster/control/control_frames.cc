@@ -82,7 +82,7 @@ absl::Status ControlNode::Receive(const bus::Sender& sender, const bus::Frame& f
   const bool earlier = verdict == GenerationGuard::Verdict::kEarlier;
   if (earlier) {
     faults_.Note(now_, {sender.node, PeerFault::Kind::kEarlierGeneration});
-  } else if (memory_.OnHeard(now_, sender.node)) {
+  } else if (stored_map_.OnHeard(now_, sender.node)) {
     picture_dirty_ = true;
   }
   if (frame.kind == bus::FrameKind::kLedger) {

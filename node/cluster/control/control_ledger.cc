@@ -118,8 +118,8 @@ absl::Status ControlNode::Perform(ledger::LedgerOutput* done, ControlOutput* out
   }
   if (done->answers.empty()) return absl::OkStatus();
   if (std::any_of(done->answers.begin(), done->answers.end(), IsDecision)) {
-    picture_dirty_ |= memory_.map() != nullptr;
-    memory_.StopWaiting();
+    picture_dirty_ |= stored_map_.map() != nullptr;
+    stored_map_.StopWaiting();
   }
   // Whoever is told of an outcome finds it in the picture.
   Publish(/*now=*/true, out);
@@ -149,7 +149,7 @@ absl::Status ControlNode::Perform(const MembershipOrders& orders, ControlOutput*
     status = files_.storage.Discard();
     if (!status.ok()) return status;
     if (orders.log == MembershipOrders::Log::kSwitch) {
-      courier_->LogChanged();
+      replicator_->LogChanged();
       ForgetCluster();
     }
     status = Reopen(out);
@@ -188,10 +188,10 @@ absl::Status ControlNode::TakeMap(ControlOutput* out) {
   known_view_ = ledger_->SharedView();
   picture_dirty_ = true;
   failover_.OnMap(map);
-  memory_.OnView(known_view_, out);
+  stored_map_.OnView(known_view_, out);
   // A restarted voter passes through old maps, whose members and addresses are obsolete.
-  const bool obsolete = memory_.committed() != nullptr &&
-                        slots::IsNewer(memory_.committed()->map.version, map->version());
+  const bool obsolete = stored_map_.committed() != nullptr &&
+                        slots::IsNewer(stored_map_.committed()->map.version, map->version());
   const MembershipOrders orders = obsolete ? MembershipOrders() : membership_.OnMap(Facts(), out);
   // The offset is updated first, so that no beat pairs the new map with an offset of the old role.
   UpdateOwnBeat(out);

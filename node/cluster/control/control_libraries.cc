@@ -5,30 +5,31 @@
 
 namespace slotmesh::node {
 
-LibraryCourier::Own ControlNode::CourierOwn() const {
+LibraryReplicator::Own ControlNode::ReplicatorOwn() const {
   return {self(), ledger_->log(), &ledger_->view(), has_majority()};
 }
 
 absl::Status ControlNode::On(const ChangeLibraries& input, ControlOutput*) {
-  courier_->Offer(now_, input.ticket, input.change, input.texts);
+  replicator_->Offer(now_, input.ticket, input.change, input.texts);
   return absl::OkStatus();
 }
 
-absl::Status ControlNode::AnswerCourier(const AskedBy& input, ControlOutput* out) {
+absl::Status ControlNode::AnswerReplicator(const AskedBy& input, ControlOutput* out) {
   absl::Status disk;
   absl::StatusOr<std::string> answer =
-      input.method == kAskLibrary ? courier_->AnswerGet(input.payload)
-                                  : courier_->AnswerKeep(CourierOwn(), now_, input.payload, &disk);
+      input.method == kAskLibrary
+          ? replicator_->AnswerGet(input.payload)
+          : replicator_->AnswerKeep(ReplicatorOwn(), now_, input.payload, &disk);
   out->answers.push_back({input.call, std::move(answer)});
   return disk;
 }
 
 absl::Status ControlNode::MindLibraries(ControlOutput* out) {
   const std::shared_ptr<const LibraryTexts> before = libraries_->texts();
-  LibraryCourier::Output done;
-  const absl::Status status = courier_->Step(CourierOwn(), now_, &last_ask_, &done);
+  LibraryReplicator::Output done;
+  const absl::Status status = replicator_->Step(ReplicatorOwn(), now_, &last_ask_, &done);
   if (!status.ok()) return status;
-  for (LibraryCourier::Ask& ask : done.asks) {
+  for (LibraryReplicator::Ask& ask : done.asks) {
     out->asks.push_back(
         {ask.ask, std::move(ask.address), std::move(ask.method), std::move(ask.payload), ask.node});
   }

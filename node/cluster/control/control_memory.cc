@@ -1,4 +1,4 @@
-// ControlNode: the remembered map (map_memory.h) and the recovery of a lost quorum
+// ControlNode: the remembered map (stored_map.h) and the recovery of a lost quorum
 // (recovery_machine.h).
 #include <algorithm>
 #include <utility>
@@ -9,7 +9,7 @@
 namespace slotmesh::node {
 
 void ControlNode::OpenMemory(bool ledger_was_empty, ControlOutput* out) {
-  MapMemory::Found found{.stored = files_.stored_view};
+  StoredMap::Found found{.stored = files_.stored_view};
   if (found.stored != nullptr && found.stored->map.version.log != ledger_->log()) {
     found.stored = nullptr;
   }
@@ -19,12 +19,12 @@ void ControlNode::OpenMemory(bool ledger_was_empty, ControlOutput* out) {
   const bool voted = std::binary_search(voters.begin(), voters.end(), self());
   found.ledger_missing =
       membership_.record().begun && !ledger_->has_log() && (ledger_was_empty || voted);
-  memory_.Restore(std::move(found), out);
+  stored_map_.Restore(std::move(found), out);
 }
 
 absl::Status ControlNode::StepMemory(ControlOutput* out) {
-  if (links_widened_ != (memory_.map() != nullptr)) KeepLinks(out);
-  if (!memory_.Step(now_, out)) return absl::OkStatus();
+  if (links_widened_ != (stored_map_.map() != nullptr)) KeepLinks(out);
+  if (!stored_map_.Step(now_, out)) return absl::OkStatus();
   picture_dirty_ = true;
   // Members with a view reply. Members without one are waiting too, and send their own pings.
   ledger::LedgerOutput pings;
@@ -34,19 +34,19 @@ absl::Status ControlNode::StepMemory(ControlOutput* out) {
 
 // The node switches logs. If it was waiting, the engine must not get the old log's map now.
 void ControlNode::ForgetCluster() {
-  if (memory_.map() != nullptr) {
+  if (stored_map_.map() != nullptr) {
     known_map_ = no_map_;
     known_view_ = no_view_;
   }
-  memory_.StopWaiting();
+  stored_map_.StopWaiting();
 }
 
 // Gossip chooses links from the ledger's view, which is empty or old while the node waits.
 void ControlNode::KeepLinks(ControlOutput* out) {
-  links_widened_ = memory_.map() != nullptr;
+  links_widened_ = stored_map_.map() != nullptr;
   std::vector<slots::NodeId> nodes = gossip_links_;
   if (links_widened_) {
-    for (const slots::NodeInfo& node : memory_.map()->data().nodes) nodes.push_back(node.id);
+    for (const slots::NodeInfo& node : stored_map_.map()->data().nodes) nodes.push_back(node.id);
     std::sort(nodes.begin(), nodes.end());
   }
   membership_.OnLinksWanted(std::move(nodes), out);
@@ -54,8 +54,8 @@ void ControlNode::KeepLinks(ControlOutput* out) {
 
 // The engine gets no map while the node waits. The ledger's view may be as old as its snapshot.
 void ControlNode::ShowMemory(ClusterPicture* picture) const {
-  picture->ledger_missing = memory_.ledger_missing();
-  picture->remembered = memory_.map();
+  picture->ledger_missing = stored_map_.ledger_missing();
+  picture->remembered = stored_map_.map();
   if (picture->remembered == nullptr) return;
   picture->map = no_map_;
   picture->decided = no_view_;
@@ -69,17 +69,17 @@ void ControlNode::ShowMemory(ClusterPicture* picture) const {
     PeerHealth& peer = picture->peers.emplace_back();
     if (known != gossiped.end() && known->node == node.id) peer = *known;
     peer.node = node.id;
-    peer.state = memory_.Hears(now_, node.id) ? gossip::State::kAlive : gossip::State::kSuspect;
+    peer.state = stored_map_.Hears(now_, node.id) ? gossip::State::kAlive : gossip::State::kSuspect;
     const auto since = linked_since_.find(node.id);
     peer.connected = since != linked_since_.end();
     if (peer.connected) peer.connected_since_ms = absl::ToUnixMillis(since->second);
-    const absl::Time heard = memory_.LastHeard(node.id);
+    const absl::Time heard = stored_map_.LastHeard(node.id);
     if (heard != absl::InfinitePast()) peer.pong_received_ms = absl::ToUnixMillis(heard);
   }
 }
 
 const ledger::View& ControlNode::NewestCommitted() const {
-  const ledger::View* const stored = memory_.committed().get();
+  const ledger::View* const stored = stored_map_.committed().get();
   const bool usable = stored != nullptr && stored->map.version.log == ledger_->log();
   return usable ? *stored : ledger_->view();
 }
@@ -97,11 +97,11 @@ bool ControlNode::LedgerWorks() const {
 
 RecoveryMachine::Own ControlNode::RecoveryOwn() const {
   const auto standing = [this] {
-    return StandingAnswer{.standing = ledger_->StandingWith(memory_.committed()),
+    return StandingAnswer{.standing = ledger_->StandingWith(stored_map_.committed()),
                           .saw_majority = LedgerWorks()};
   };
   const auto hears = [this](const slots::NodeId& node) {
-    return memory_.Hears(now_, node) || reports_.LastHeard(node) > now_ - options_.node_timeout;
+    return stored_map_.Hears(now_, node) || reports_.LastHeard(node) > now_ - options_.node_timeout;
   };
   return {Facts(), standing, [this] { return membership_.peers(); }, hears};
 }
@@ -118,7 +118,7 @@ absl::Status ControlNode::StepRecovery(ControlOutput* out) {
   }
   const bool mixed = now_ - older_member_heard_ < 2 * options_.node_timeout;
   const ledger::Recovery recovery =
-      ledger_->Recover(memory_.committed(), mixed ? 0 : options_.protocol, random_);
+      ledger_->Recover(stored_map_.committed(), mixed ? 0 : options_.protocol, random_);
   absl::Status status = files_.storage.Replace(recovery.server, recovery.persist);
   if (status.ok()) status = Reopen(out);
   if (!status.ok()) return status;

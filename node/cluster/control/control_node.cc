@@ -60,7 +60,7 @@ ControlNode::ControlNode(const ControlOptions& options, const Files& files, Node
       lease_(options),
       membership_(options, std::move(record), random, last_ask_, out),
       recovery_(options, now, random, last_ask_),
-      memory_(options, self(), now),
+      stored_map_(options, self(), now),
       guard_(options.node_timeout, now),
       incumbents_(options.node_timeout),
       detours_(options.node_timeout, random),
@@ -85,7 +85,7 @@ absl::Status ControlNode::Begin(bool ledger_was_empty, ControlOutput* out) {
       LibraryStore::Open(files_.libraries, &out->notes);
   if (!libraries.ok()) return libraries.status();
   libraries_ = *std::move(libraries);
-  courier_ = std::make_unique<LibraryCourier>(*libraries_, random_);
+  replicator_ = std::make_unique<LibraryReplicator>(*libraries_, random_);
   absl::Status status = OpenSecret(out);
   if (!status.ok()) return status;
   OpenGossip();
@@ -108,7 +108,7 @@ ControlFacts ControlNode::Facts() const {
           .local = local_,
           .has_majority = has_majority(),
           .proposals_open = !waiting_.empty(),
-          .stranded = memory_.IsStranded(now_),
+          .stranded = stored_map_.IsStranded(now_),
           .keeps_generation = guard_.KeepsGeneration(now_)};
 }
 
@@ -195,9 +195,10 @@ void ControlNode::StepLease(ControlOutput* out) {
 
 absl::Time ControlNode::NextDeadline() const {
   absl::Time next = secrets_ == nullptr ? absl::InfiniteFuture() : secrets_->NextDeadline();
-  next = std::min({next, ledger_->NextDeadline(), gossip_->NextDeadline(), courier_->NextDeadline(),
-                   failover_.NextDeadline(), lease_.NextDeadline(), membership_.NextDeadline()});
-  next = std::min({next, recovery_.NextDeadline(), memory_.NextDeadline()});
+  next =
+      std::min({next, ledger_->NextDeadline(), gossip_->NextDeadline(), replicator_->NextDeadline(),
+                failover_.NextDeadline(), lease_.NextDeadline(), membership_.NextDeadline()});
+  next = std::min({next, recovery_.NextDeadline(), stored_map_.NextDeadline()});
   if (picture_dirty_) next = std::min(next, picture_at_ + kPictureInterval);
   return next;
 }
@@ -215,7 +216,7 @@ absl::Status ControlNode::On(const AskedBy& input, ControlOutput* out) {
     return absl::OkStatus();
   }
   if (input.method == kAskKeepLibraries || input.method == kAskLibrary) {
-    return AnswerCourier(input, out);
+    return AnswerReplicator(input, out);
   }
   out->answers.push_back(
       {input.call, absl::UnimplementedError(StrCat("unknown question: ", input.method))});
@@ -223,7 +224,7 @@ absl::Status ControlNode::On(const AskedBy& input, ControlOutput* out) {
 }
 
 absl::Status ControlNode::On(const Answered& input, ControlOutput* out) {
-  if (courier_->OnAnswer(now_, input.ask, input.answer)) return absl::OkStatus();
+  if (replicator_->OnAnswer(now_, input.ask, input.answer)) return absl::OkStatus();
   if (recovery_.OnAnswered(now_, input, out)) return absl::OkStatus();
   absl::Status disk;
   if (secrets_ != nullptr &&

@@ -38,14 +38,14 @@
 #include "node/cluster/control/generation_guard.h"
 #include "node/cluster/control/incumbents.h"
 #include "node/cluster/control/lease_machine.h"
-#include "node/cluster/control/library_courier.h"
+#include "node/cluster/control/library_replicator.h"
 #include "node/cluster/control/library_store.h"
-#include "node/cluster/control/map_memory.h"
 #include "node/cluster/control/membership_machine.h"
 #include "node/cluster/control/node_record.h"
 #include "node/cluster/control/peer_faults.h"
 #include "node/cluster/control/recovery_machine.h"
 #include "node/cluster/control/secret_agreement.h"
+#include "node/cluster/control/stored_map.h"
 #include "node/cluster/control_link.h"
 #include "slots/ledger/ledger.h"
 #include "slots/ledger/storage.h"
@@ -192,8 +192,8 @@ class ControlNode {
 
   // control_libraries.cc
   absl::Status MindLibraries(ControlOutput* out);
-  absl::Status AnswerCourier(const AskedBy& input, ControlOutput* out);
-  LibraryCourier::Own CourierOwn() const;
+  absl::Status AnswerReplicator(const AskedBy& input, ControlOutput* out);
+  LibraryReplicator::Own ReplicatorOwn() const;
 
   // control_secret.cc
   SecretAgreement::Own SecretOwn() const;
@@ -224,7 +224,7 @@ class ControlNode {
   LeaseMachine lease_;
   MembershipMachine membership_;
   RecoveryMachine recovery_;
-  MapMemory memory_;
+  StoredMap stored_map_;
   GenerationGuard guard_;
   Incumbents incumbents_;
   Detours detours_;
@@ -245,7 +245,7 @@ class ControlNode {
   absl::Time older_member_heard_ = absl::InfinitePast();
 
   std::unique_ptr<LibraryStore> libraries_;
-  std::unique_ptr<LibraryCourier> courier_;
+  std::unique_ptr<LibraryReplicator> replicator_;
   std::unique_ptr<SecretAgreement> secrets_;  // Null if Files::secret is null.
   AgreedSecret told_secret_;                  // The last value of ControlOutput::secret.
 

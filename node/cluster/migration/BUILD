@@ -136,9 +136,9 @@ cc_library(
 )
 
 cc_library(
-    name = "migration_book",
-    srcs = ["migration_book.cc"],
-    hdrs = ["migration_book.h"],
+    name = "migration_history",
+    srcs = ["migration_history.cc"],
+    hdrs = ["migration_history.h"],
     deps = [
         "//node/stats:latency_histogram",
         "//slots:check",
@@ -223,7 +223,7 @@ cc_library(
         ":entry_parts",
         ":frames",
         ":machines",
-        ":migration_book",
+        ":migration_history",
         ":slot_journal",
         ":staged_phase",
         ":staging",

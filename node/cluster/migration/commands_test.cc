@@ -206,7 +206,7 @@ TEST_F(MigrateSlots, CancelStopsExportsOnly) {
     EXPECT_NE(Run("CLUSTER GETSLOTMIGRATIONS", node).find("$9\r\ncancelled\r\n"),
               std::string::npos);
   }
-  EXPECT_EQ(world.node(1).book.totals().exports_failed, 1);
+  EXPECT_EQ(world.node(1).history.totals().exports_failed, 1);
 }
 
 // CLUSTER MIGRATION, as Redis has it: the node that gets the slots is asked.
@@ -311,27 +311,27 @@ TEST_F(MigrateSlots, SflushRemovesTheKeysOfOwnSlots) {
   EXPECT_EQ(keys, 0);
 }
 
-TEST(MigrationBook, KeepsTheLastEndedOnesAndAllThatRun) {
-  MigrationBook book;
+TEST(MigrationHistory, KeepsTheLastEndedOnesAndAllThatRun) {
+  MigrationHistory history;
   std::mt19937_64 random(1);
   std::vector<slots::PlanId> plans;
   for (size_t i = 0; i < kMigrationsKeptMax + 20; ++i) {
     plans.push_back(slots::PlanId::Random(random));
-    book.Begin({.plan = plans.back(), .exporting = true});
-    book.Update(plans.back(), {.stage = MoveStage::kCopying, .keys = 2, .bytes = 10}, 1);
-    book.Update(plans.back(), {.stage = MoveStage::kCopying, .keys = 5, .bytes = 30}, 2);
-    if (i >= 10) book.End(plans.back(), MoveStage::kSuccess, "", 3);
+    history.Begin({.plan = plans.back(), .exporting = true});
+    history.Update(plans.back(), {.stage = MoveStage::kCopying, .keys = 2, .bytes = 10}, 1);
+    history.Update(plans.back(), {.stage = MoveStage::kCopying, .keys = 5, .bytes = 30}, 2);
+    if (i >= 10) history.End(plans.back(), MoveStage::kSuccess, "", 3);
   }
-  EXPECT_EQ(book.running(), 10);
-  EXPECT_EQ(book.records().size(), kMigrationsKeptMax + 10);
-  EXPECT_NE(book.Find(plans[0]), nullptr);
-  EXPECT_EQ(book.Find(plans[10]), nullptr);
-  EXPECT_EQ(book.Find(plans[19]), nullptr);
-  EXPECT_NE(book.Find(plans[20]), nullptr);
-  EXPECT_EQ(book.records().front().plan, plans.back());
-  EXPECT_EQ(book.totals().keys_sent, 5 * plans.size());
-  EXPECT_EQ(book.totals().bytes_sent, 30 * plans.size());
-  EXPECT_EQ(book.totals().exports_succeeded, plans.size() - 10);
+  EXPECT_EQ(history.running(), 10);
+  EXPECT_EQ(history.records().size(), kMigrationsKeptMax + 10);
+  EXPECT_NE(history.Find(plans[0]), nullptr);
+  EXPECT_EQ(history.Find(plans[10]), nullptr);
+  EXPECT_EQ(history.Find(plans[19]), nullptr);
+  EXPECT_NE(history.Find(plans[20]), nullptr);
+  EXPECT_EQ(history.records().front().plan, plans.back());
+  EXPECT_EQ(history.totals().keys_sent, 5 * plans.size());
+  EXPECT_EQ(history.totals().bytes_sent, 30 * plans.size());
+  EXPECT_EQ(history.totals().exports_succeeded, plans.size() - 10);
 }
 
 }  // namespace

@@ -107,7 +107,7 @@ MigrationManager::Outcome MigrationManager::FindOutcome(const ledger::MovePlan& 
 void MigrationManager::BeforePicture(const ClusterPicture& next) {
   if (next.decided == decided_) return;
   decided_ = next.decided;
-  UpdateBook();
+  UpdateHistory();
   // What goes away goes before anything is adopted: slots that left may have come back.
   EndExports(next);
   EndImports(next);
@@ -126,7 +126,7 @@ void MigrationManager::AfterPicture() {
       parts_.state.LiftFence(plan.slots);
       const int64_t now_ns = parts_.engine.clock.MonotonicNanos();
       const int64_t micros = (now_ns - *moving->fenced_ns) / kNanosPerMicro;
-      parts_.book.RecordFence(micros);
+      parts_.history.RecordFence(micros);
       fence = StrCat(", writes waited ", micros, " us");
       if (moving->complete_ns) {
         absl::StrAppend(&fence, ", for the ledger ",
@@ -241,7 +241,7 @@ MigrationRecord MigrationManager::NewRecord(const ledger::MovePlan& plan,
 }
 
 SlotMoveEvent MigrationManager::EventOf(const slots::PlanId& plan, SlotMoveEvent::Step step) const {
-  const MigrationRecord& record = *parts_.book.Find(plan);
+  const MigrationRecord& record = *parts_.history.Find(plan);
   return {step,         record.exporting,      record.slots,
           plan.ToHex(), record.source.ToHex(), record.target.ToHex()};
 }
@@ -251,7 +251,7 @@ void MigrationManager::EndRecord(const slots::PlanId& plan, MoveStage stage,
   using Step = SlotMoveEvent::Step;
   Tell(parts_.engine, &ServerObserver::OnSlotMove,
        EventOf(plan, stage == MoveStage::kSuccess ? Step::kCompleted : Step::kFailed));
-  parts_.book.End(plan, stage, message, WallMillis());
+  parts_.history.End(plan, stage, message, WallMillis());
 }
 
 void MigrationManager::BeginMoves(const ClusterPicture& next) {
@@ -259,13 +259,13 @@ void MigrationManager::BeginMoves(const ClusterPicture& next) {
   const slots::BootId boot = link().boot();
   data_missing_ = next.data_missing;
   for (const ledger::MovePlan& plan : next.decided->moves) {
-    if (parts_.book.Find(plan.plan) != nullptr) continue;
+    if (parts_.history.Find(plan.plan) != nullptr) continue;
     MigrationRecord record = NewRecord(plan, next);
     const slots::NodeId source = record.source;
     const slots::NodeId target = record.target;
     record.exporting = source == self && plan.source.boot == boot;
     if (!record.exporting && !(target == self && plan.target.boot == boot)) continue;
-    parts_.book.Begin(record);
+    parts_.history.Begin(record);
     Tell(parts_.engine, &ServerObserver::OnSlotMove,
          EventOf(plan.plan, SlotMoveEvent::Step::kStarted));
     parts_.log.Notice(StrCat(record.exporting ? "Moving slots " : "Expecting slots ",
@@ -367,15 +367,15 @@ void MigrationManager::Tick() {
       },
       [this](Client& client) { parts_.dispatcher.RefuseParked(client, errors::kTryAgain); });
   handover_.Tick();
-  UpdateBook();
+  UpdateHistory();
   if (active()) Schedule();
 }
 
-void MigrationManager::UpdateBook() {
+void MigrationManager::UpdateHistory() {
   const int64_t now_ms = WallMillis();
   for (const auto& [plan, moving] : exports_) {
     const MigrationSource& machine = moving->machine;
-    parts_.book.Update(
+    parts_.history.Update(
         plan,
         {.stage = StageOf(machine),
          .keys = machine.entries_sent(),
@@ -385,12 +385,12 @@ void MigrationManager::UpdateBook() {
         now_ms);
   }
   for (const auto& [plan, moving] : imports_) {
-    parts_.book.Update(plan,
-                       {.stage = StageOf(moving->machine.phase()),
-                        .keys = moving->staging == nullptr ? parts_.book.Find(plan)->keys
-                                                           : moving->staging->entries(),
-                        .bytes = moving->machine.received()},
-                       now_ms);
+    parts_.history.Update(plan,
+                          {.stage = StageOf(moving->machine.phase()),
+                           .keys = moving->staging == nullptr ? parts_.history.Find(plan)->keys
+                                                              : moving->staging->entries(),
+                           .bytes = moving->machine.received()},
+                          now_ms);
   }
 }
 
@@ -409,7 +409,7 @@ void MigrationManager::CheckInvariants() const {
   }
   CHECK(leaving == leaving_);
   for (const auto& [plan, moving] : imports_) moving->machine.CheckInvariants();
-  CHECK_EQ(parts_.book.running(), exports_.size() + imports_.size());
+  CHECK_EQ(parts_.history.running(), exports_.size() + imports_.size());
 }
 
 }  // namespace slotmesh::node

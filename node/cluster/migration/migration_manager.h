@@ -31,7 +31,7 @@
 #include "absl/time/time.h"
 #include "node/cluster/cluster_state.h"
 #include "node/cluster/migration/entry_parts.h"
-#include "node/cluster/migration/migration_book.h"
+#include "node/cluster/migration/migration_history.h"
 #include "node/cluster/migration/peer_outbox.h"
 #include "node/cluster/migration/slot_journal.h"
 #include "node/cluster/migration/source.h"
@@ -64,7 +64,7 @@ class MigrationManager : private JournalSink, private PictureFollower {
     Dispatcher& dispatcher;
     ClusterState& state;
     Snapshots& snapshots;
-    MigrationBook& book;
+    MigrationHistory& history;
     StagedMoves& staged;
     Log& log;
     Reclaimer* reclaimer = nullptr;  // Frees what moved away; null: on the spot.
@@ -129,7 +129,7 @@ class MigrationManager : private JournalSink, private PictureFollower {
   // Why this node takes part in no move (or no further one); empty if it does.
   std::string ReasonToRefuse() const;
   MigrationRecord NewRecord(const ledger::MovePlan& plan, const ClusterPicture& next) const;
-  // REQUIRES: the book has the plan.
+  // REQUIRES: the history has the plan.
   SlotMoveEvent EventOf(const slots::PlanId& plan, SlotMoveEvent::Step step) const;
   void EndRecord(const slots::PlanId& plan, MoveStage stage, const std::string& message);
   void GiveUpOnTheDead();
@@ -167,7 +167,7 @@ class MigrationManager : private JournalSink, private PictureFollower {
   void ForkForModules(Export& moving);
   // True when all entries and all held effects are in the stream.
   bool StepWalk(Export& moving, absl::FunctionRef<bool()> out_of_time);
-  void UpdateBook();
+  void UpdateHistory();
 
   // manager_staged.cc
   void JournalLeaveOnce(Export& moving);

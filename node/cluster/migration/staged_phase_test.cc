@@ -197,7 +197,7 @@ struct Target {
         .dispatcher = engine.dispatcher(),
         .state = state,
         .snapshots = snapshots,
-        .book = book,
+        .history = history,
         .staged = staged,
         .log = log,
         .post = [&link](std::function<void()> task) { link.Post(std::move(task)); },
@@ -209,7 +209,7 @@ struct Target {
   TestEngine engine{ClusterOptions()};
   ClusterState state;
   Snapshots snapshots{engine.engine().keyspace, engine.engine().journal};
-  MigrationBook book;
+  MigrationHistory history;
   MemoryLog log;
   StagedMoves staged{engine.engine(), log, nullptr};
   std::unique_ptr<MigrationManager> manager;

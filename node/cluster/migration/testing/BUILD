@@ -34,7 +34,7 @@ cc_library(
     deps = [
         "//node/cluster:cluster_commands",
         "//node/cluster:cluster_state",
-        "//node/cluster/migration:migration_book",
+        "//node/cluster/migration:migration_history",
         "//node/cluster/migration:migration_manager",
         "//node/cluster/testing:fake_control_link",
         "//node/commands:digest",

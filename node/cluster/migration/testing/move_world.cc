@@ -139,7 +139,7 @@ MoveNode::MoveNode(FakeControl& control, FakeControlLink& link, uint64_t hash_se
       .dispatcher = engine_.dispatcher(),
       .state = state,
       .snapshots = snapshots,
-      .book = book,
+      .history = history,
       .staged = staged,
       .log = log,
       .reclaimer = &reclaimer_,
@@ -148,7 +148,7 @@ MoveNode::MoveNode(FakeControl& control, FakeControlLink& link, uint64_t hash_se
       .part_sizes = kSmallParts,
       .staged_unkept_max = 2000});
   family = {
-      .state = &state, .migrations = &book, .handover = &manager->handover(), .staged = &staged};
+      .state = &state, .migrations = &history, .handover = &manager->handover(), .staged = &staged};
   // The rows' own state was made before there was a ClusterState.
   *static_cast<ClusterFamily*>(engine().registry.Find("cluster")->family()) = family;
 }

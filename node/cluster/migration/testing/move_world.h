@@ -18,7 +18,7 @@
 
 #include "node/cluster/cluster_family.h"
 #include "node/cluster/cluster_state.h"
-#include "node/cluster/migration/migration_book.h"
+#include "node/cluster/migration/migration_history.h"
 #include "node/cluster/migration/migration_manager.h"
 #include "node/cluster/migration/staged_moves.h"
 #include "node/cluster/testing/fake_control_link.h"
@@ -103,7 +103,7 @@ class MoveNode {
   size_t Replay(const KeptCopy& copy, size_t from, RequestOrigin origin);
   void ServeWaiting();  // As a timer does for clients that wait for keys.
   std::unique_ptr<MoveClient> Connect(int database = 0);
-  const MigrationRecord* Record(const slots::PlanId& plan) const { return book.Find(plan); }
+  const MigrationRecord* Record(const slots::PlanId& plan) const { return history.Find(plan); }
   void CheckInvariants();
 
  private:
@@ -120,7 +120,7 @@ class MoveNode {
   ClusterState state;
   RoutingRole role{state};
   Snapshots snapshots;
-  MigrationBook book;
+  MigrationHistory history;
   MemoryLog log;
   StagedMoves staged;
   std::unique_ptr<MigrationManager> manager;

@@ -81,7 +81,7 @@ void MoveUnderWrites(MoveWorld& world, MoveWriters& writers, const slots::SlotSe
   EXPECT_TRUE(source.state.fenced().empty());
   EXPECT_EQ(source.Record(plan)->stage, MoveStage::kSuccess);
   EXPECT_EQ(target.Record(plan)->stage, MoveStage::kSuccess);
-  EXPECT_EQ(source.book.totals().fence.count(), 1);
+  EXPECT_EQ(source.history.totals().fence.count(), 1);
   world.CheckInvariants();
 }
 

@@ -3,8 +3,8 @@
 //
 // Engine thread only. Owns plain records: one for each running move, and at most
 // kMigrationsKeptMax ended ones.
-#ifndef SLOTMESH_NODE_CLUSTER_MIGRATION_MIGRATION_BOOK_H_
-#define SLOTMESH_NODE_CLUSTER_MIGRATION_MIGRATION_BOOK_H_
+#ifndef SLOTMESH_NODE_CLUSTER_MIGRATION_MIGRATION_HISTORY_H_
+#define SLOTMESH_NODE_CLUSTER_MIGRATION_MIGRATION_HISTORY_H_
 
 #include <cstddef>
 #include <cstdint>
@@ -68,7 +68,7 @@ struct MigrationTotals {
   uint64_t imports_failed = 0;
 };
 
-class MigrationBook {
+class MigrationHistory {
  public:
   // Newest first; running and ended ones.
   const std::deque<MigrationRecord>& records() const { return records_; }
@@ -106,4 +106,4 @@ class MigrationBook {
 
 }  // namespace slotmesh::node
 
-#endif  // SLOTMESH_NODE_CLUSTER_MIGRATION_MIGRATION_BOOK_H_
+#endif  // SLOTMESH_NODE_CLUSTER_MIGRATION_MIGRATION_HISTORY_H_

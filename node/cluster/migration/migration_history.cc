@@ -1,4 +1,4 @@
-#include "node/cluster/migration/migration_book.h"
+#include "node/cluster/migration/migration_history.h"
 
 #include <algorithm>
 #include <utility>
@@ -29,26 +29,26 @@ std::string_view MoveStageName(MoveStage stage) {
   return "";
 }
 
-const MigrationRecord* MigrationBook::Find(const slots::PlanId& plan) const {
+const MigrationRecord* MigrationHistory::Find(const slots::PlanId& plan) const {
   const auto at = std::find_if(records_.begin(), records_.end(),
                                [&](const MigrationRecord& one) { return one.plan == plan; });
   return at == records_.end() ? nullptr : &*at;
 }
 
-MigrationRecord& MigrationBook::Running(const slots::PlanId& plan) {
+MigrationRecord& MigrationHistory::Running(const slots::PlanId& plan) {
   const auto at = std::find_if(records_.begin(), records_.end(),
                                [&](const MigrationRecord& one) { return one.plan == plan; });
   CHECK(at != records_.end() && !HasEnded(at->stage));
   return *at;
 }
 
-void MigrationBook::Begin(MigrationRecord record) {
+void MigrationHistory::Begin(MigrationRecord record) {
   CHECK(Find(record.plan) == nullptr && record.stage == MoveStage::kWaiting);
   records_.push_front(std::move(record));
   ++running_;
 }
 
-void MigrationBook::Update(const slots::PlanId& plan, const Progress& progress, int64_t now_ms) {
+void MigrationHistory::Update(const slots::PlanId& plan, const Progress& progress, int64_t now_ms) {
   CHECK(!HasEnded(progress.stage));
   MigrationRecord& record = Running(plan);
   uint64_t& keys = record.exporting ? totals_.keys_sent : totals_.keys_received;
@@ -64,7 +64,7 @@ void MigrationBook::Update(const slots::PlanId& plan, const Progress& progress, 
   record.stage = progress.stage;
 }
 
-void MigrationBook::CountEnd(const MigrationRecord& record) {
+void MigrationHistory::CountEnd(const MigrationRecord& record) {
   const bool success = record.stage == MoveStage::kSuccess;
   if (record.exporting) {
     ++(success ? totals_.exports_succeeded : totals_.exports_failed);
@@ -73,8 +73,8 @@ void MigrationBook::CountEnd(const MigrationRecord& record) {
   }
 }
 
-void MigrationBook::End(const slots::PlanId& plan, MoveStage stage, std::string_view message,
-                        int64_t now_ms) {
+void MigrationHistory::End(const slots::PlanId& plan, MoveStage stage, std::string_view message,
+                           int64_t now_ms) {
   CHECK(HasEnded(stage));
   MigrationRecord& record = Running(plan);
   record.stage = stage;

@@ -6,8 +6,8 @@
 // never read this class (SAFETY 27).
 //
 // Thread-compatible. No I/O and no clock.
-#ifndef SLOTMESH_NODE_CLUSTER_CONTROL_MAP_MEMORY_H_
-#define SLOTMESH_NODE_CLUSTER_CONTROL_MAP_MEMORY_H_
+#ifndef SLOTMESH_NODE_CLUSTER_CONTROL_STORED_MAP_H_
+#define SLOTMESH_NODE_CLUSTER_CONTROL_STORED_MAP_H_
 
 #include <map>
 #include <memory>
@@ -20,7 +20,7 @@
 
 namespace slotmesh::node {
 
-class MapMemory {
+class StoredMap {
  public:
   struct Found {
     std::shared_ptr<const ledger::View> stored;  // From the view file, if it is of the node's log.
@@ -28,7 +28,7 @@ class MapMemory {
     bool ledger_missing = false;
   };
 
-  MapMemory(const ControlOptions& options, const slots::NodeId& self, absl::Time started)
+  StoredMap(const ControlOptions& options, const slots::NodeId& self, absl::Time started)
       : process_{self, options.boot},
         node_timeout_(options.node_timeout),
         started_(started),
@@ -79,4 +79,4 @@ class MapMemory {
 
 }  // namespace slotmesh::node
 
-#endif  // SLOTMESH_NODE_CLUSTER_CONTROL_MAP_MEMORY_H_
+#endif  // SLOTMESH_NODE_CLUSTER_CONTROL_STORED_MAP_H_

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "gossip/sim/disk.h"
-#include "node/cluster/control/library_courier.h"
+#include "node/cluster/control/library_replicator.h"
 #include "slots/check.h"
 #include "slots/ledger/log_disk_sim.h"
 
@@ -18,15 +18,15 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   std::vector<std::string> notes;
   const auto store = *node::LibraryStore::Open(folder, &notes);
   std::mt19937_64 random(1);
-  node::LibraryCourier courier(*store, random);
+  node::LibraryReplicator replicator(*store, random);
   const ledger::View view;
-  node::LibraryCourier::Own own;
+  node::LibraryReplicator::Own own;
   own.view = &view;
   if (size > 21) own.log = slots::LogId::FromBytes(bytes.substr(1, 20));
   absl::Status final;
-  courier.AnswerKeep(own, absl::UnixEpoch(), bytes, &final).IgnoreError();
+  replicator.AnswerKeep(own, absl::UnixEpoch(), bytes, &final).IgnoreError();
   CHECK(final.ok());
   CHECK_LE(store->bytes(), size);
-  courier.AnswerGet(bytes).IgnoreError();
+  replicator.AnswerGet(bytes).IgnoreError();
   return 0;
 }

@@ -1,6 +1,6 @@
 // Texts of function libraries: what is kept comes back, what is damaged does not, and every bound
 // holds.
-#include "node/cluster/control/library_courier.h"
+#include "node/cluster/control/library_replicator.h"
 
 #include <random>
 #include <string>
@@ -55,9 +55,9 @@ TEST(LibraryStoreTest, ADamagedFileIsNotedAndGone) {
 }
 
 // One of three voters.
-class CourierTest : public testing::Test {
+class LibraryReplicatorTest : public testing::Test {
  protected:
-  CourierTest() {
+  LibraryReplicatorTest() {
     for (const char c : {'a', 'b', 'c'}) {
       slots::NodeInfo node;
       node.id = IdOf<slots::NodeId>(c);
@@ -69,9 +69,9 @@ class CourierTest : public testing::Test {
     }
     view_.map.version = {own_.log, 1, 1};
   }
-  LibraryCourier::Output Step() {
-    LibraryCourier::Output out;
-    EXPECT_TRUE(courier_.Step(own_, now_, &next_ask_, &out).ok());
+  LibraryReplicator::Output Step() {
+    LibraryReplicator::Output out;
+    EXPECT_TRUE(replicator_.Step(own_, now_, &next_ask_, &out).ok());
     return out;
   }
   void Declare(const std::string& text) {
@@ -84,7 +84,7 @@ class CourierTest : public testing::Test {
   void Offer(uint64_t ticket, const std::string& text) {
     ledger::LibrariesChanged change;
     change.declared.emplace_back().digest = LibraryDigestOf(text);
-    courier_.Offer(now_, ticket, std::move(change), {TextOf(text)});
+    replicator_.Offer(now_, ticket, std::move(change), {TextOf(text)});
   }
   // As another node of the log would ask this one to keep the texts.
   absl::StatusOr<std::string> KeepFor(const std::string& text, char log = 'l') {
@@ -92,17 +92,17 @@ class CourierTest : public testing::Test {
     ledger::SimLogDisk folder{disk};
     std::vector<std::string> notes;
     auto store = *LibraryStore::Open(folder, &notes);
-    LibraryCourier other(*store, random_);
+    LibraryReplicator other(*store, random_);
     ledger::LibrariesChanged change;
     other.Offer(now_, 1, change, {TextOf(text)});
-    LibraryCourier::Own own = own_;
+    LibraryReplicator::Own own = own_;
     own.self = IdOf<slots::NodeId>('b');
     own.log = IdOf<slots::LogId>(log);
-    LibraryCourier::Output out;
+    LibraryReplicator::Output out;
     uint64_t ask = 0;
     EXPECT_TRUE(other.Step(own, now_, &ask, &out).ok());
     absl::Status disk_status;
-    return courier_.AnswerKeep(own_, now_, out.asks.at(0).payload, &disk_status);
+    return replicator_.AnswerKeep(own_, now_, out.asks.at(0).payload, &disk_status);
   }
 
   std::mt19937_64 random_{1};
@@ -110,89 +110,89 @@ class CourierTest : public testing::Test {
   ledger::SimLogDisk folder_{disk_};
   std::vector<std::string> notes_;
   std::unique_ptr<LibraryStore> store_ = *LibraryStore::Open(folder_, &notes_);
-  LibraryCourier courier_{*store_, random_};
+  LibraryReplicator replicator_{*store_, random_};
   ledger::View view_;
-  LibraryCourier::Own own_{IdOf<slots::NodeId>('a'), IdOf<slots::LogId>('l'), &view_, true};
+  LibraryReplicator::Own own_{IdOf<slots::NodeId>('a'), IdOf<slots::LogId>('l'), &view_, true};
   absl::Time now_ = absl::FromUnixSeconds(1000);
   uint64_t next_ask_ = 0;
 };
 
-TEST_F(CourierTest, AChangeIsReadyWhenAMajorityOfTheVotersKeepsItsTexts) {
+TEST_F(LibraryReplicatorTest, AChangeIsReadyWhenAMajorityOfTheVotersKeepsItsTexts) {
   Offer(7, "text");
-  LibraryCourier::Output out = Step();
+  LibraryReplicator::Output out = Step();
   ASSERT_EQ(out.asks.size(), 2u);
   EXPECT_FALSE(store_->Has(LibraryDigestOf("text"))) << "the voters' disks work at the same time";
-  EXPECT_LE(courier_.NextDeadline(), now_);
-  EXPECT_TRUE(courier_.OnAnswer(now_, out.asks[0].ask, absl::UnavailableError("down")));
+  EXPECT_LE(replicator_.NextDeadline(), now_);
+  EXPECT_TRUE(replicator_.OnAnswer(now_, out.asks[0].ask, absl::UnavailableError("down")));
   EXPECT_TRUE(Step().ready.empty());
   EXPECT_TRUE(store_->Has(LibraryDigestOf("text")));
-  EXPECT_TRUE(courier_.OnAnswer(now_, out.asks[1].ask, std::string()));
+  EXPECT_TRUE(replicator_.OnAnswer(now_, out.asks[1].ask, std::string()));
   out = Step();
   ASSERT_EQ(out.ready.size(), 1u);
   EXPECT_EQ(out.ready[0].first, 7u);
 }
 
-TEST_F(CourierTest, AChangeWithoutTextsWaitsForAMajorityToo) {
+TEST_F(LibraryReplicatorTest, AChangeWithoutTextsWaitsForAMajorityToo) {
   own_.decides = false;
-  courier_.Offer(now_, 1, ledger::LibrariesChanged{.flush = true}, {});
+  replicator_.Offer(now_, 1, ledger::LibrariesChanged{.flush = true}, {});
   EXPECT_TRUE(Step().ready.empty());
   own_.decides = true;
   EXPECT_EQ(Step().ready.size(), 1u);
   own_.decides = false;
-  courier_.Offer(now_, 2, ledger::LibrariesChanged{.flush = true}, {});
-  now_ += LibraryCourier::kOfferTimeout;
+  replicator_.Offer(now_, 2, ledger::LibrariesChanged{.flush = true}, {});
+  now_ += LibraryReplicator::kOfferTimeout;
   EXPECT_EQ(Step().failed.size(), 1u);
 }
 
-TEST_F(CourierTest, OffersHaveABound) {
-  for (uint64_t i = 0; i <= LibraryCourier::kOffersMax; ++i) Offer(i, StrCat("text", i));
-  const LibraryCourier::Output out = Step();
+TEST_F(LibraryReplicatorTest, OffersHaveABound) {
+  for (uint64_t i = 0; i <= LibraryReplicator::kOffersMax; ++i) Offer(i, StrCat("text", i));
+  const LibraryReplicator::Output out = Step();
   ASSERT_EQ(out.failed.size(), 1u);
-  EXPECT_EQ(out.failed[0].first, LibraryCourier::kOffersMax);
+  EXPECT_EQ(out.failed[0].first, LibraryReplicator::kOffersMax);
 }
 
-TEST_F(CourierTest, OnlyTheTextThatIsDeclaredIsTaken) {
+TEST_F(LibraryReplicatorTest, OnlyTheTextThatIsDeclaredIsTaken) {
   Declare("right");
-  LibraryCourier::Output out = Step();
+  LibraryReplicator::Output out = Step();
   ASSERT_EQ(out.asks.size(), 1u);
-  EXPECT_TRUE(courier_.OnAnswer(now_, out.asks[0].ask, std::string("wrong")));
+  EXPECT_TRUE(replicator_.OnAnswer(now_, out.asks[0].ask, std::string("wrong")));
   EXPECT_TRUE(Step().asks.empty()) << "not at once again";
-  now_ += LibraryCourier::kRetry;
+  now_ += LibraryReplicator::kRetry;
   out = Step();
   ASSERT_EQ(out.asks.size(), 1u);
-  EXPECT_TRUE(courier_.OnAnswer(now_, out.asks[0].ask, std::string("right")));
-  EXPECT_FALSE(courier_.OnAnswer(now_, out.asks[0].ask, std::string("right")));
+  EXPECT_TRUE(replicator_.OnAnswer(now_, out.asks[0].ask, std::string("right")));
+  EXPECT_FALSE(replicator_.OnAnswer(now_, out.asks[0].ask, std::string("right")));
   Step();
   EXPECT_TRUE(store_->Has(LibraryDigestOf("right")));
   EXPECT_FALSE(store_->Has(LibraryDigestOf("wrong")));
 }
 
-TEST_F(CourierTest, TextsAreGivenToWhoAsks) {
+TEST_F(LibraryReplicatorTest, TextsAreGivenToWhoAsks) {
   ASSERT_TRUE(KeepFor("text").ok());
   Declare("other");
-  const LibraryCourier::Output out = Step();
-  EXPECT_TRUE(absl::IsNotFound(courier_.AnswerGet(out.asks.at(0).payload).status()));
+  const LibraryReplicator::Output out = Step();
+  EXPECT_TRUE(absl::IsNotFound(replicator_.AnswerGet(out.asks.at(0).payload).status()));
   ASSERT_TRUE(KeepFor("other").ok());
-  EXPECT_EQ(*courier_.AnswerGet(out.asks.at(0).payload), "other");
-  EXPECT_FALSE(courier_.AnswerGet("").ok());
+  EXPECT_EQ(*replicator_.AnswerGet(out.asks.at(0).payload), "other");
+  EXPECT_FALSE(replicator_.AnswerGet("").ok());
   EXPECT_TRUE(absl::IsFailedPrecondition(KeepFor("more", 'm').status())) << "another log's";
 }
 
-TEST_F(CourierTest, WhatNobodyWantsGoesAfterAWhile) {
+TEST_F(LibraryReplicatorTest, WhatNobodyWantsGoesAfterAWhile) {
   Declare("wanted");
   ASSERT_TRUE(KeepFor("wanted").ok());
   ASSERT_TRUE(KeepFor("unwanted").ok());
   Step();
-  now_ += LibraryCourier::kKeepUnwanted / 2;
+  now_ += LibraryReplicator::kKeepUnwanted / 2;
   Step();
   EXPECT_TRUE(store_->Has(LibraryDigestOf("unwanted")));
-  now_ += LibraryCourier::kKeepUnwanted;
+  now_ += LibraryReplicator::kKeepUnwanted;
   Step();
   EXPECT_FALSE(store_->Has(LibraryDigestOf("unwanted")));
   EXPECT_TRUE(store_->Has(LibraryDigestOf("wanted")));
 }
 
-TEST_F(CourierTest, TheStoreHasABoundAndMakesRoomForWhatIsNew) {
+TEST_F(LibraryReplicatorTest, TheStoreHasABoundAndMakesRoomForWhatIsNew) {
   const auto large = [](size_t i) {
     return StrCat(i, std::string(ledger::kLibraryBytesMax - 10, 'x'));
   };
@@ -200,7 +200,7 @@ TEST_F(CourierTest, TheStoreHasABoundAndMakesRoomForWhatIsNew) {
   for (size_t i = 0; i < fits; ++i) ASSERT_TRUE(KeepFor(large(i)).ok()) << i;
   Step();
   EXPECT_TRUE(absl::IsResourceExhausted(KeepFor(large(fits)).status()));
-  now_ += LibraryCourier::kKeepUnwantedMin;
+  now_ += LibraryReplicator::kKeepUnwantedMin;
   EXPECT_TRUE(KeepFor(large(fits)).ok());
   EXPECT_LE(store_->bytes(), LibraryStore::kStoreBytesMax);
 }

@@ -18,8 +18,8 @@
 // A step machine; texts that come from others are checked by their digest. Thread-compatible.
 // Bounds: kOffersMax offers, kPullsMax questions open for texts, one for each offer and voter;
 // LibraryStore::kStoreBytesMax. An error of the store's disk is final.
-#ifndef SLOTMESH_NODE_CLUSTER_CONTROL_LIBRARY_COURIER_H_
-#define SLOTMESH_NODE_CLUSTER_CONTROL_LIBRARY_COURIER_H_
+#ifndef SLOTMESH_NODE_CLUSTER_CONTROL_LIBRARY_REPLICATOR_H_
+#define SLOTMESH_NODE_CLUSTER_CONTROL_LIBRARY_REPLICATOR_H_
 
 #include <cstdint>
 #include <map>
@@ -43,11 +43,11 @@ namespace slotmesh::node {
 inline constexpr std::string_view kAskKeepLibraries = "keep-libraries";  // Texts -> ""
 inline constexpr std::string_view kAskLibrary = "library";               // Digest -> the text
 
-class LibraryCourier {
+class LibraryReplicator {
  public:
   static constexpr size_t kOffersMax = 64;
   static constexpr size_t kPullsMax = 4;
-  static constexpr size_t kParcelBytesMax = ledger::kLibraryBytesMax + 4096;  // A question's.
+  static constexpr size_t kBatchBytesMax = ledger::kLibraryBytesMax + 4096;  // A question's.
   static constexpr absl::Duration kOfferTimeout = absl::Seconds(5);  // Without any progress.
   static constexpr absl::Duration kRetry = absl::Milliseconds(200);
   static constexpr absl::Duration kRetryMax = absl::Seconds(5);
@@ -78,7 +78,7 @@ class LibraryCourier {
   };
 
   // Borrows both.
-  LibraryCourier(LibraryStore& store, absl::BitGenRef random) : store_(store), random_(random) {}
+  LibraryReplicator(LibraryStore& store, absl::BitGenRef random) : store_(store), random_(random) {}
 
   // Comes back in Output under `ticket`.
   void Offer(absl::Time now, uint64_t ticket, ledger::LibrariesChanged change,
@@ -123,11 +123,12 @@ class LibraryCourier {
 
   absl::Status MakeRoom(const Own& own, absl::Time now, size_t bytes);
   absl::Status KeepOne(const Own& own, absl::Time now, Offered& offer);
-  void GiveOut(const Own& own, absl::Time now, Offered& offer, uint64_t* next_ask, Output* out);
+  void SendToVoters(const Own& own, absl::Time now, Offered& offer, uint64_t* next_ask,
+                    Output* out);
   bool HasMajority(const Own& own, const Offered& offer) const;
   absl::Status StepOffers(const Own& own, absl::Time now, uint64_t* next_ask, Output* out);
   absl::Status TakeReceived(const Own& own, absl::Time now);
-  void NoteWish(const slots::LibraryDigest& digest, absl::Time now);
+  void RestartRetention(const slots::LibraryDigest& digest, absl::Time now);
   void FindMissing(const Own& own);
   void StepPulls(const Own& own, absl::Time now, uint64_t* next_ask, Output* out);
   absl::Status Sweep(const Own& own, absl::Time now);
@@ -147,4 +148,4 @@ class LibraryCourier {
 
 }  // namespace slotmesh::node
 
-#endif  // SLOTMESH_NODE_CLUSTER_CONTROL_LIBRARY_COURIER_H_
+#endif  // SLOTMESH_NODE_CLUSTER_CONTROL_LIBRARY_REPLICATOR_H_

@@ -1,4 +1,4 @@
-#include "node/cluster/control/library_courier.h"
+#include "node/cluster/control/library_replicator.h"
 
 #include <algorithm>
 #include <utility>
@@ -12,23 +12,23 @@
 namespace slotmesh::node {
 namespace {
 
-constexpr uint8_t kCourierVersion = 1;
+constexpr uint8_t kLibraryRpcVersion = 1;
 constexpr size_t kTextsMax = 1024;  // In a question.
 
-std::string EncodeParcel(const slots::LogId& log, const std::vector<LibraryText>& texts,
-                         size_t from, size_t count) {
+std::string EncodeBatch(const slots::LogId& log, const std::vector<LibraryText>& texts, size_t from,
+                        size_t count) {
   ledger::Writer writer;
-  writer(kCourierVersion, log);
+  writer(kLibraryRpcVersion, log);
   writer.PutVarint(count);
   for (size_t i = 0; i < count; ++i) writer.PutBlob(*texts[from + i]);
   return writer.Take();
 }
 
-absl::StatusOr<std::vector<LibraryText>> DecodeParcel(std::string_view bytes, slots::LogId* log) {
+absl::StatusOr<std::vector<LibraryText>> DecodeBatch(std::string_view bytes, slots::LogId* log) {
   ledger::Reader reader(bytes);
   uint8_t version = 0;
   reader(version, *log);
-  if (version != kCourierVersion) reader.Fail("another version");
+  if (version != kLibraryRpcVersion) reader.Fail("another version");
   const uint64_t count = reader.GetVarint();
   if (count > kTextsMax) reader.Fail("too many texts");
   std::vector<LibraryText> texts;
@@ -41,7 +41,7 @@ absl::StatusOr<std::vector<LibraryText>> DecodeParcel(std::string_view bytes, sl
 }
 
 // How many texts from `from` on go into one question; at least one.
-size_t ParcelSize(const std::vector<LibraryText>& texts, size_t from) {
+size_t BatchSize(const std::vector<LibraryText>& texts, size_t from) {
   size_t bytes = 0;
   size_t count = 0;
   while (from + count < texts.size() && count < kTextsMax) {
@@ -59,8 +59,8 @@ absl::Status NoMajority() {
 
 }  // namespace
 
-void LibraryCourier::Offer(absl::Time now, uint64_t ticket, ledger::LibrariesChanged change,
-                           std::vector<LibraryText> texts) {
+void LibraryReplicator::Offer(absl::Time now, uint64_t ticket, ledger::LibrariesChanged change,
+                              std::vector<LibraryText> texts) {
   Offered& offer = offers_.emplace_back();
   offer.ticket = ticket;
   offer.change = std::move(change);
@@ -69,14 +69,14 @@ void LibraryCourier::Offer(absl::Time now, uint64_t ticket, ledger::LibrariesCha
   next_ = absl::InfinitePast();
 }
 
-void LibraryCourier::LogChanged() {
+void LibraryReplicator::LogChanged() {
   for (Offered& offer : offers_) offer.give_up = absl::InfinitePast();
   seen_ = {};
   missing_.clear();
   next_ = absl::InfinitePast();
 }
 
-bool LibraryCourier::IsOffered(const slots::LibraryDigest& digest) const {
+bool LibraryReplicator::IsOffered(const slots::LibraryDigest& digest) const {
   return std::any_of(offers_.begin(), offers_.end(), [&](const Offered& offer) {
     return std::any_of(offer.change.declared.begin(), offer.change.declared.end(),
                        [&](const auto& library) { return library.digest == digest; });
@@ -84,7 +84,7 @@ bool LibraryCourier::IsOffered(const slots::LibraryDigest& digest) const {
 }
 
 // Drops what nobody wants, the oldest first, if there is no room otherwise.
-absl::Status LibraryCourier::MakeRoom(const Own& own, absl::Time now, size_t bytes) {
+absl::Status LibraryReplicator::MakeRoom(const Own& own, absl::Time now, size_t bytes) {
   if (store_.bytes() + bytes <= LibraryStore::kStoreBytesMax) return absl::OkStatus();
   sweep_at_ = absl::InfinitePast();
   const absl::Status swept = Sweep(own, now);
@@ -103,13 +103,13 @@ absl::Status LibraryCourier::MakeRoom(const Own& own, absl::Time now, size_t byt
 }
 
 // The text counts as one that has only just come: an entry that declares it may be on its way.
-void LibraryCourier::NoteWish(const slots::LibraryDigest& digest, absl::Time now) {
+void LibraryReplicator::RestartRetention(const slots::LibraryDigest& digest, absl::Time now) {
   const auto known = unwanted_.find(digest);
   if (known != unwanted_.end()) known->second = now;
 }
 
 // One text at each step: the node has heartbeats to send in between.
-absl::Status LibraryCourier::KeepOne(const Own& own, absl::Time now, Offered& offer) {
+absl::Status LibraryReplicator::KeepOne(const Own& own, absl::Time now, Offered& offer) {
   const LibraryText& text = offer.texts[offer.kept];
   const absl::Status room = MakeRoom(own, now, text->size());
   if (!room.ok()) return room;
@@ -119,26 +119,26 @@ absl::Status LibraryCourier::KeepOne(const Own& own, absl::Time now, Offered& of
   }
   const absl::Status kept = store_.Keep(text);
   if (!kept.ok()) return kept;
-  NoteWish(LibraryDigestOf(*text), now);
+  RestartRetention(LibraryDigestOf(*text), now);
   ++offer.kept;
   offer.give_up = now + kOfferTimeout;
   return absl::OkStatus();
 }
 
-void LibraryCourier::GiveOut(const Own& own, absl::Time now, Offered& offer, uint64_t* next_ask,
-                             Output* out) {
+void LibraryReplicator::SendToVoters(const Own& own, absl::Time now, Offered& offer,
+                                     uint64_t* next_ask, Output* out) {
   for (const slots::NodeInfo& node : own.view->map.nodes) {
     if (!node.voter || node.id == own.self) continue;
     Target& target = offer.targets[node.id];
     if (target.ask != 0 || target.given == offer.texts.size() || now < target.retry_at) continue;
-    target.asked = ParcelSize(offer.texts, target.given);
+    target.asked = BatchSize(offer.texts, target.given);
     target.ask = ++*next_ask;
     out->asks.push_back({target.ask, BusAddress(node), std::string(kAskKeepLibraries),
-                         EncodeParcel(own.log, offer.texts, target.given, target.asked), node.id});
+                         EncodeBatch(own.log, offer.texts, target.given, target.asked), node.id});
   }
 }
 
-bool LibraryCourier::HasMajority(const Own& own, const Offered& offer) const {
+bool LibraryReplicator::HasMajority(const Own& own, const Offered& offer) const {
   if (offer.texts.empty()) return true;
   size_t have = 0;
   for (const slots::NodeId& voter : own.view->voters) {
@@ -149,8 +149,8 @@ bool LibraryCourier::HasMajority(const Own& own, const Offered& offer) const {
   return have > own.view->voters.size() / 2;
 }
 
-absl::Status LibraryCourier::StepOffers(const Own& own, absl::Time now, uint64_t* next_ask,
-                                        Output* out) {
+absl::Status LibraryReplicator::StepOffers(const Own& own, absl::Time now, uint64_t* next_ask,
+                                           Output* out) {
   bool wrote = false;
   for (size_t i = 0; i < offers_.size();) {
     Offered& offer = offers_[i];
@@ -170,7 +170,7 @@ absl::Status LibraryCourier::StepOffers(const Own& own, absl::Time now, uint64_t
     } else if (now >= offer.give_up) {
       out->failed.emplace_back(offer.ticket, NoMajority());
     } else {
-      GiveOut(own, now, offer, next_ask, out);
+      SendToVoters(own, now, offer, next_ask, out);
       ++i;
       continue;
     }
@@ -179,7 +179,7 @@ absl::Status LibraryCourier::StepOffers(const Own& own, absl::Time now, uint64_t
   return absl::OkStatus();
 }
 
-absl::Status LibraryCourier::TakeReceived(const Own& own, absl::Time now) {
+absl::Status LibraryReplicator::TakeReceived(const Own& own, absl::Time now) {
   for (LibraryText& text : std::exchange(received_, {})) {
     const auto missing = missing_.find(LibraryDigestOf(*text));
     if (missing == missing_.end()) continue;
@@ -194,7 +194,7 @@ absl::Status LibraryCourier::TakeReceived(const Own& own, absl::Time now) {
   return absl::OkStatus();
 }
 
-void LibraryCourier::FindMissing(const Own& own) {
+void LibraryReplicator::FindMissing(const Own& own) {
   if (own.view->map.version == seen_) return;
   seen_ = own.view->map.version;
   std::map<slots::LibraryDigest, Pull> missing;
@@ -207,7 +207,7 @@ void LibraryCourier::FindMissing(const Own& own) {
   missing_ = std::move(missing);
 }
 
-void LibraryCourier::StepPulls(const Own& own, absl::Time now, uint64_t* next_ask, Output* out) {
+void LibraryReplicator::StepPulls(const Own& own, absl::Time now, uint64_t* next_ask, Output* out) {
   FindMissing(own);
   if (missing_.empty()) return;
   const auto open = [](const auto& pull) { return pull.second.ask != 0; };
@@ -226,14 +226,14 @@ void LibraryCourier::StepPulls(const Own& own, absl::Time now, uint64_t* next_as
     const auto& from = !voters.empty() && absl::Bernoulli(random_, 0.5) ? voters : others;
     const slots::NodeInfo& node = *from[absl::Uniform<size_t>(random_, 0, from.size())];
     ledger::Writer writer;
-    writer(kCourierVersion, digest);
+    writer(kLibraryRpcVersion, digest);
     pull.ask = ++*next_ask;
     out->asks.push_back({pull.ask, BusAddress(node), std::string(kAskLibrary), writer.Take()});
     ++asked;
   }
 }
 
-absl::Status LibraryCourier::Sweep(const Own& own, absl::Time now) {
+absl::Status LibraryReplicator::Sweep(const Own& own, absl::Time now) {
   if (now < sweep_at_) return absl::OkStatus();
   sweep_at_ = now + kSweep;
   std::vector<slots::LibraryDigest> wanted;
@@ -256,7 +256,7 @@ absl::Status LibraryCourier::Sweep(const Own& own, absl::Time now) {
   return absl::OkStatus();
 }
 
-void LibraryCourier::FindDeadline(absl::Time now) {
+void LibraryReplicator::FindDeadline(absl::Time now) {
   next_ = sweep_at_;
   for (const Offered& offer : offers_) {
     if (offer.kept < offer.texts.size()) next_ = now;
@@ -274,7 +274,8 @@ void LibraryCourier::FindDeadline(absl::Time now) {
   }
 }
 
-absl::Status LibraryCourier::Step(const Own& own, absl::Time now, uint64_t* next_ask, Output* out) {
+absl::Status LibraryReplicator::Step(const Own& own, absl::Time now, uint64_t* next_ask,
+                                     Output* out) {
   absl::Status status = TakeReceived(own, now);
   if (status.ok()) status = StepOffers(own, now, next_ask, out);
   if (!status.ok()) return status;
@@ -284,8 +285,8 @@ absl::Status LibraryCourier::Step(const Own& own, absl::Time now, uint64_t* next
   return status;
 }
 
-bool LibraryCourier::OnAnswer(absl::Time now, uint64_t ask,
-                              const absl::StatusOr<std::string>& answer) {
+bool LibraryReplicator::OnAnswer(absl::Time now, uint64_t ask,
+                                 const absl::StatusOr<std::string>& answer) {
   next_ = absl::InfinitePast();
   for (Offered& offer : offers_) {
     for (auto& [node, target] : offer.targets) {
@@ -315,11 +316,11 @@ bool LibraryCourier::OnAnswer(absl::Time now, uint64_t ask,
   return false;
 }
 
-absl::StatusOr<std::string> LibraryCourier::AnswerKeep(const Own& own, absl::Time now,
-                                                       std::string_view payload,
-                                                       absl::Status* final) {
+absl::StatusOr<std::string> LibraryReplicator::AnswerKeep(const Own& own, absl::Time now,
+                                                          std::string_view payload,
+                                                          absl::Status* final) {
   slots::LogId log;
-  absl::StatusOr<std::vector<LibraryText>> texts = DecodeParcel(payload, &log);
+  absl::StatusOr<std::vector<LibraryText>> texts = DecodeBatch(payload, &log);
   if (!texts.ok()) return texts.status();
   if (log != own.log) return absl::FailedPreconditionError("this node is of another log");
   for (LibraryText& text : *texts) {
@@ -331,19 +332,19 @@ absl::StatusOr<std::string> LibraryCourier::AnswerKeep(const Own& own, absl::Tim
     const slots::LibraryDigest digest = LibraryDigestOf(*text);
     *final = store_.Keep(std::move(text));
     if (!final->ok()) return *final;
-    NoteWish(digest, now);
+    RestartRetention(digest, now);
   }
   seen_ = {};
   next_ = absl::InfinitePast();
   return std::string();
 }
 
-absl::StatusOr<std::string> LibraryCourier::AnswerGet(std::string_view payload) const {
+absl::StatusOr<std::string> LibraryReplicator::AnswerGet(std::string_view payload) const {
   ledger::Reader reader(payload);
   uint8_t version = 0;
   slots::LibraryDigest digest;
   reader(version, digest);
-  if (version != kCourierVersion) reader.Fail("another version");
+  if (version != kLibraryRpcVersion) reader.Fail("another version");
   const absl::Status status = reader.Finish("library");
   if (!status.ok()) return status;
   const auto found = store_.texts()->find(digest);

@@ -1,4 +1,4 @@
-#include "node/cluster/control/map_memory.h"
+#include "node/cluster/control/stored_map.h"
 
 #include <utility>
 
@@ -23,14 +23,14 @@ std::string MissingLedgerAdvice(bool has_map) {
 
 }  // namespace
 
-void MapMemory::Restore(Found found, ControlOutput* out) {
+void StoredMap::Restore(Found found, ControlOutput* out) {
   committed_ = std::move(found.stored);
   Display(found.newest);
   ledger_missing_ = found.ledger_missing;
   if (ledger_missing_) out->warnings.push_back(MissingLedgerAdvice(map_ != nullptr));
 }
 
-void MapMemory::OnView(const std::shared_ptr<const ledger::View>& view, ControlOutput* out) {
+void StoredMap::OnView(const std::shared_ptr<const ledger::View>& view, ControlOutput* out) {
   const slots::MapVersion& version = view->map.version;
   if (version.log.is_zero()) return;
   // A restarted voter passes through old views while it applies its log.
@@ -42,33 +42,33 @@ void MapMemory::OnView(const std::shared_ptr<const ledger::View>& view, ControlO
   if (waiting_) Display(view);
 }
 
-void MapMemory::Display(const std::shared_ptr<const ledger::View>& view) {
+void StoredMap::Display(const std::shared_ptr<const ledger::View>& view) {
   if (view->BootOf(process_.node) == 0) return;
   if (map_ != nullptr && !slots::IsNewer(view->map.version, map_->version())) return;
   absl::StatusOr<std::shared_ptr<const slots::SlotMap>> map = ledger::BuildMap(view);
   if (map.ok()) map_ = *std::move(map);
 }
 
-void MapMemory::StopWaiting() {
+void StoredMap::StopWaiting() {
   waiting_ = false;
   ledger_missing_ = false;
   map_ = nullptr;
   heard_.clear();
 }
 
-bool MapMemory::OnHeard(absl::Time now, const slots::NodeId& node) {
+bool StoredMap::OnHeard(absl::Time now, const slots::NodeId& node) {
   if (map_ == nullptr || map_->FindNode(node) == nullptr) return false;
   const bool before = Hears(now, node);
   heard_[node] = now;
   return !before;
 }
 
-absl::Time MapMemory::LastHeard(const slots::NodeId& node) const {
+absl::Time StoredMap::LastHeard(const slots::NodeId& node) const {
   const auto found = heard_.find(node);
   return found == heard_.end() ? absl::InfinitePast() : found->second;
 }
 
-bool MapMemory::Step(absl::Time now, ControlOutput* out) {
+bool StoredMap::Step(absl::Time now, ControlOutput* out) {
   if (now < NextDeadline()) return false;
   ping_at_ = now + node_timeout_ / kPingsPerNodeTimeout;
   if (IsStranded(now) && !std::exchange(wait_logged_, true)) {
