@@ -82,10 +82,7 @@ cc_library(
 cc_test(
     name = "staged_phase_test",
     size = "small",
-    srcs = [
-        "manager_moves.h",
-        "staged_phase_test.cc",
-    ],
+    srcs = ["staged_phase_test.cc"],
     deps = [
         ":migration_manager",
         ":records",
@@ -207,13 +204,177 @@ cc_test(
 )
 
 cc_library(
-    name = "migration_manager",
-    srcs = [
-        "manager_moves.h",
-        "manager_staged.cc",
-        "manager_stream.cc",
-        "migration_manager.cc",
+    name = "move_driver",
+    hdrs = ["move_driver.h"],
+    deps = [
+        "//slots:ids",
+        "//slots/ledger:entry",
     ],
+)
+
+cc_library(
+    name = "move_outcome",
+    srcs = ["move_outcome.cc"],
+    hdrs = ["move_outcome.h"],
+    part = "manager",
+    deps = [
+        "//node/cluster:cluster_state",
+        "//slots:slot_map",
+        "//slots/ledger:view",
+    ],
+)
+
+cc_test(
+    name = "move_outcome_test",
+    size = "small",
+    srcs = ["move_outcome_test.cc"],
+    deps = [
+        ":move_outcome",
+        "//node/cluster/migration/testing:planned_move",
+        "@gtest",
+    ],
+)
+
+cc_library(
+    name = "move_reporter",
+    srcs = ["move_reporter.cc"],
+    hdrs = ["move_reporter.h"],
+    part = "manager",
+    deps = [
+        ":migration_history",
+        ":move_outcome",
+        "//node/command:dispatcher",
+        "//node/resp:args",
+        "//slots:ids",
+        "//slots:slot_map",
+        "//slots/ledger:view",
+    ],
+)
+
+cc_test(
+    name = "move_reporter_test",
+    size = "small",
+    srcs = ["move_reporter_test.cc"],
+    deps = [
+        ":move_reporter",
+        "//node/cluster/migration/testing:planned_move",
+        "@gtest",
+    ],
+)
+
+cc_library(
+    name = "slot_export",
+    srcs = ["slot_export.cc"],
+    hdrs = ["slot_export.h"],
+    part = "manager",
+    deps = [
+        ":entry_parts",
+        ":frames",
+        ":machines",
+        ":migration_history",
+        ":move_driver",
+        ":move_outcome",
+        ":move_reporter",
+        ":slot_journal",
+        ":staged_phase",
+        ":staging",
+        "//node/cluster:cluster_state",
+        "//node/command:dispatcher",
+        "//node/journal",
+        "//node/keyspace:entry_codec",
+        "//node/snapshot",
+        "//node/stats:log",
+        "//node/stats:time_units",
+        "//slots:check",
+        "//slots:key_spec",
+        "//slots:strings",
+        "@absl",
+    ],
+)
+
+cc_test(
+    name = "slot_export_test",
+    size = "small",
+    srcs = ["slot_export_test.cc"],
+    deps = [
+        ":records",
+        ":slot_export",
+        "//node/cluster/migration/testing:fake_move_driver",
+        "//node/cluster/migration/testing:planned_move",
+        "//slots:strings",
+        "@gtest",
+    ],
+)
+
+cc_library(
+    name = "slot_import",
+    srcs = ["slot_import.cc"],
+    hdrs = ["slot_import.h"],
+    part = "manager",
+    deps = [
+        ":entry_parts",
+        ":frames",
+        ":machines",
+        ":migration_history",
+        ":move_driver",
+        ":move_outcome",
+        ":move_reporter",
+        ":slot_journal",
+        ":staged_phase",
+        ":staging",
+        "//node/cluster:cluster_state",
+        "//node/command:dispatcher",
+        "//node/stats:log",
+        "//slots:strings",
+        "@absl",
+    ],
+)
+
+cc_test(
+    name = "slot_import_test",
+    size = "small",
+    srcs = ["slot_import_test.cc"],
+    deps = [
+        ":slot_import",
+        "//node/cluster/migration/testing:fake_move_driver",
+        "//node/cluster/migration/testing:planned_move",
+        "@gtest",
+    ],
+)
+
+cc_library(
+    name = "staged_recovery",
+    srcs = ["staged_recovery.cc"],
+    hdrs = ["staged_recovery.h"],
+    part = "manager",
+    deps = [
+        ":move_outcome",
+        ":slot_journal",
+        ":staging",
+        "//node/cluster:cluster_state",
+        "//node/command:dispatcher",
+        "//node/stats:log",
+        "//slots:ids",
+        "//slots:slot_map",
+        "//slots:slot_set",
+        "//slots:strings",
+    ],
+)
+
+cc_test(
+    name = "staged_recovery_test",
+    size = "small",
+    srcs = ["staged_recovery_test.cc"],
+    deps = [
+        ":staged_recovery",
+        "//node/cluster/migration/testing:planned_move",
+        "@gtest",
+    ],
+)
+
+cc_library(
+    name = "migration_manager",
+    srcs = ["migration_manager.cc"],
     hdrs = [
         "migration_manager.h",
         "peer_outbox.h",
@@ -222,23 +383,24 @@ cc_library(
     deps = [
         ":entry_parts",
         ":frames",
-        ":machines",
         ":migration_history",
-        ":slot_journal",
-        ":staged_phase",
+        ":move_driver",
+        ":move_outcome",
+        ":move_reporter",
+        ":slot_export",
+        ":slot_import",
+        ":staged_recovery",
         ":staging",
         "//node/cluster:cluster_state",
         "//node/cluster:slot_handover",
         "//node/command:dispatcher",
         "//node/journal",
         "//node/keyspace",
-        "//node/keyspace:entry_codec",
         "//node/resp:errors",
         "//node/snapshot",
         "//node/stats:log",
         "//node/stats:time_units",
         "//slots:check",
-        "//slots:key_spec",
         "//slots:strings",
         "@absl",
     ],

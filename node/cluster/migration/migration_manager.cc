@@ -1,10 +1,10 @@
-// Beginning and ending moves, as pictures of the cluster say.
 #include "node/cluster/migration/migration_manager.h"
 
+#include <optional>
 #include <utility>
 
-#include "node/cluster/migration/manager_moves.h"
-#include "node/cluster/migration/slot_journal.h"
+#include "node/cluster/migration/frames.h"
+#include "node/cluster/migration/move_outcome.h"
 #include "node/resp/errors.h"
 #include "node/stats/time_units.h"
 #include "slots/check.h"
@@ -13,47 +13,18 @@
 namespace slotmesh::node {
 namespace {
 
-MoveStage StageOf(const MigrationSource& source) {
-  switch (source.phase()) {
-    case MigrationSource::Phase::kGreeting:
-      return MoveStage::kWaiting;
-    case MigrationSource::Phase::kCopying:
-    case MigrationSource::Phase::kCatchingUp:
-      return source.held_before_fence() ? MoveStage::kHeld : MoveStage::kCopying;
-    case MigrationSource::Phase::kDraining:
-    case MigrationSource::Phase::kCommitting:
-      return MoveStage::kFenced;
-    case MigrationSource::Phase::kAborting:
-    case MigrationSource::Phase::kOver:
-      return MoveStage::kAborting;
+// The slots in which `effect` changed keys. REQUIRES: command.changes_all_keys().
+slots::SlotSet SlotsChangedBy(const Keyspace& keyspace, const Command& command,
+                              const Effect& effect) {
+  if (!keyspace.IsWhole(effect.database)) return slots::SlotSet::All();
+  slots::SlotSet changed;
+  changed.Add(static_cast<slots::Slot>(effect.database));
+  for (size_t word = 1; word < effect.argv.size(); ++word) {
+    const std::optional<int> named =
+        command.spec().databases.NamedBy(effect.argv, word, slots::kAllSlotCount);
+    if (named.has_value()) changed.Add(static_cast<slots::Slot>(*named));
   }
-  return MoveStage::kAborting;
-}
-
-MoveStage StageOf(MigrationTarget::Phase phase) {
-  switch (phase) {
-    case MigrationTarget::Phase::kWaiting:
-      return MoveStage::kWaiting;
-    case MigrationTarget::Phase::kReceiving:
-    case MigrationTarget::Phase::kStoring:
-      return MoveStage::kCopying;
-    case MigrationTarget::Phase::kComplete:
-      return MoveStage::kFenced;
-    case MigrationTarget::Phase::kFailed:
-    case MigrationTarget::Phase::kOver:
-      return MoveStage::kAborting;
-  }
-  return MoveStage::kAborting;
-}
-
-MoveStage EndOf(bool committed, std::string_view reason) {
-  if (committed) return MoveStage::kSuccess;
-  return reason == kCancelReason ? MoveStage::kCancelled : MoveStage::kFailed;
-}
-
-bool OwnsAll(const slots::SlotMap& map, const slots::ShardId& shard, const slots::SlotSet& slots) {
-  const slots::ShardInfo* owner = map.FindShard(shard);
-  return owner != nullptr && owner->slots.ContainsAll(slots);
+  return changed;
 }
 
 }  // namespace
@@ -65,6 +36,8 @@ MigrationManager::MigrationManager(Parts parts)
                 [this](const slots::NodeId& to, std::string frame) {
                   outbox_.Send(to, std::move(frame));
                 }),
+      reporter_(parts_.engine, parts_.history),
+      recovery_(parts_.engine, parts_.state, parts_.staged, parts_.log),
       alive_(std::make_shared<bool>(true)) {
   parts_.state.set_follower(this);
   parts_.snapshots.set_on_cut([this] {
@@ -90,20 +63,6 @@ MigrationManager::~MigrationManager() {
 
 // --- Pictures ---
 
-MigrationManager::Outcome MigrationManager::FindOutcome(const ledger::MovePlan& plan,
-                                                        const ClusterPicture& next,
-                                                        std::string* reason) const {
-  if (next.decided->FindMove(plan.plan) != nullptr) return Outcome::kRunning;
-  if (const ledger::FinishedMove* finished = next.decided->FindFinished(plan.plan)) {
-    *reason = finished->reason;
-    return finished->committed ? Outcome::kCommitted : Outcome::kAborted;
-  }
-  // So long ago that it is forgotten, or another log is followed now: what counts is who owns.
-  *reason = "the ledger knows nothing of it any more";
-  return OwnsAll(*next.map, plan.target.shard, plan.slots) ? Outcome::kCommitted
-                                                           : Outcome::kAborted;
-}
-
 void MigrationManager::BeforePicture(const ClusterPicture& next) {
   if (next.decided == decided_) return;
   decided_ = next.decided;
@@ -111,40 +70,15 @@ void MigrationManager::BeforePicture(const ClusterPicture& next) {
   // What goes away goes before anything is adopted: slots that left may have come back.
   EndExports(next);
   EndImports(next);
-  HoldStaged(*next.map);
+  recovery_.UpdateFence(*next.map, ListImports());
   BeginMoves(next);
   FollowJournal();
 }
 
 void MigrationManager::AfterPicture() {
-  for (const std::unique_ptr<Export>& moving : std::exchange(ended_exports_, {})) {
-    const ledger::MovePlan& plan = moving->machine.plan();
-    if (moving->slows_writers) parts_.state.SlowWrites(plan.slots, false);
-    if (moving->holds_modules) parts_.state.HoldModuleWrites(plan.slots, false);
-    std::string fence;
-    if (moving->fenced_ns) {
-      parts_.state.LiftFence(plan.slots);
-      const int64_t now_ns = parts_.engine.clock.MonotonicNanos();
-      const int64_t micros = (now_ns - *moving->fenced_ns) / kNanosPerMicro;
-      parts_.history.RecordFence(micros);
-      fence = StrCat(", writes waited ", micros, " us");
-      if (moving->complete_ns) {
-        absl::StrAppend(&fence, ", for the ledger ",
-                        (now_ns - *moving->complete_ns) / kNanosPerMicro);
-      }
-    }
-    EndRecord(plan.plan, EndOf(moving->committed, moving->end_reason),
-              moving->committed ? "" : moving->end_reason);
-    if (moving->committed) {
-      parts_.log.Notice(StrCat("Slots ", plan.slots.ToString(), " moved to ",
-                               moving->target.ToHex(), ", plan ", plan.plan.ToHex(), fence));
-    } else {
-      parts_.log.Warning(StrCat("Slots ", plan.slots.ToString(), " stay here, plan ",
-                                plan.plan.ToHex(), " failed: ", moving->end_reason, fence));
-    }
-  }
+  for (const std::unique_ptr<SlotExport>& move : std::exchange(ended_exports_, {})) move->Finish();
   if (!settled_.empty()) parts_.state.SettleSlots(std::exchange(settled_, slots::SlotSet()));
-  GiveUpOnTheDead();
+  AbortMovesWithDeadPeers();
   handover_.AfterPicture();
   // The role that goes with the picture is taken up behind this.
   if (active()) Schedule();
@@ -152,21 +86,14 @@ void MigrationManager::AfterPicture() {
 
 void MigrationManager::EndExports(const ClusterPicture& next) {
   for (auto at = exports_.begin(); at != exports_.end();) {
-    Export& moving = *at->second;
-    const ledger::MovePlan& plan = moving.machine.plan();
-    const Outcome outcome = FindOutcome(plan, next, &moving.end_reason);
-    if (outcome == Outcome::kRunning) {
+    SlotExport& move = *at->second;
+    std::optional<MoveOutcome> outcome = FindOutcome(move.plan(), next);
+    if (!outcome.has_value()) {
       ++at;
       continue;
     }
-    moving.walk.reset();
-    moving.machine.OnDecided();
-    moving.committed = outcome == Outcome::kCommitted;
-    if (moving.committed) RemoveKeysOfSlots(parts_.engine, plan.slots);
-    if (moving.state.Apply(StagedEvent::kDecided) && Leads(*next.map)) {
-      JournalStagingEnd(parts_.engine, moving.leaving, StagedEnd::kDrop);
-    }
-    leaving_ -= plan.slots;
+    move.OnDecided(*std::move(outcome), *next.map);
+    leaving_ -= move.plan().slots;
     ended_exports_.push_back(std::move(at->second));
     at = exports_.erase(at);
   }
@@ -174,84 +101,16 @@ void MigrationManager::EndExports(const ClusterPicture& next) {
 
 void MigrationManager::EndImports(const ClusterPicture& next) {
   for (auto at = imports_.begin(); at != imports_.end();) {
-    std::string reason;
-    const Outcome outcome = FindOutcome(at->second->machine.plan(), next, &reason);
-    if (outcome == Outcome::kRunning) {
+    SlotImport& move = *at->second;
+    const std::optional<MoveOutcome> outcome = FindOutcome(move.plan(), next);
+    if (!outcome.has_value()) {
       ++at;
       continue;
     }
-    EndImport(*at->second, outcome, reason, next);
+    if (move.holds_requests()) settled_ |= move.plan().slots;
+    move.OnDecided(*outcome, *next.map);
     at = imports_.erase(at);
   }
-}
-
-void MigrationManager::EndImport(Import& import, Outcome outcome, const std::string& reason,
-                                 const ClusterPicture& next) {
-  const ledger::MovePlan& plan = import.machine.plan();
-  const bool complete = import.machine.phase() == MigrationTarget::Phase::kComplete;
-  import.machine.OnDecided();
-  const bool journaled = IsJournaled(import);
-  const bool needs_drop = import.state.Apply(StagedEvent::kDecided);
-  if (import.expected) settled_ |= plan.slots;
-  const std::string what = StrCat("slots ", plan.slots.ToString(), " from ", import.source.ToHex(),
-                                  ", plan ", plan.plan.ToHex());
-  const bool leads = Leads(*next.map);
-  if (outcome == Outcome::kAborted) {
-    if (leads && needs_drop) {
-      JournalStagingEnd(parts_.engine, import.staged, StagedEnd::kDrop);
-    }
-    EndRecord(plan.plan, EndOf(false, reason), reason);
-    parts_.log.Warning(StrCat("Not taken over: ", what, ": ", reason));
-  } else if (complete) {
-    if (leads) {
-      Adopt(import, journaled);
-    } else {
-      // The shard has another primary already, whose stream says when.
-      parts_.staged.Keep(plan.plan, import.staged.known_at, plan.slots, std::move(import.staging));
-    }
-    EndRecord(plan.plan, MoveStage::kSuccess, "");
-    parts_.log.Notice(StrCat("Took over ", what));
-  } else {
-    // The source commits only what was complete here, so this is a defect of one of us. To serve
-    // these slots empty would be worse than not to serve them.
-    parts_.state.RefuseSlots(plan.slots);
-    EndRecord(plan.plan, MoveStage::kFailed, "committed although its data is not all here");
-    parts_.log.Warning(
-        StrCat("DATA MISSING: the ledger gave this node ", what,
-               ", but their data has not all arrived; they are refused until they have another "
-               "owner or this node is restarted"));
-  }
-}
-
-MigrationRecord MigrationManager::NewRecord(const ledger::MovePlan& plan,
-                                            const ClusterPicture& next) const {
-  MigrationRecord record;
-  record.plan = plan.plan;
-  record.slots = plan.slots;
-  record.source_shard = plan.source.shard;
-  record.target_shard = plan.target.shard;
-  if (const slots::ShardInfo* shard = next.map->FindShard(plan.source.shard)) {
-    record.source = shard->primary;
-  }
-  if (const slots::ShardInfo* shard = next.map->FindShard(plan.target.shard)) {
-    record.target = shard->primary;
-  }
-  record.created_ms = record.updated_ms = record.last_ack_ms = WallMillis();
-  return record;
-}
-
-SlotMoveEvent MigrationManager::EventOf(const slots::PlanId& plan, SlotMoveEvent::Step step) const {
-  const MigrationRecord& record = *parts_.history.Find(plan);
-  return {step,         record.exporting,      record.slots,
-          plan.ToHex(), record.source.ToHex(), record.target.ToHex()};
-}
-
-void MigrationManager::EndRecord(const slots::PlanId& plan, MoveStage stage,
-                                 const std::string& message) {
-  using Step = SlotMoveEvent::Step;
-  Tell(parts_.engine, &ServerObserver::OnSlotMove,
-       EventOf(plan, stage == MoveStage::kSuccess ? Step::kCompleted : Step::kFailed));
-  parts_.history.End(plan, stage, message, WallMillis());
 }
 
 void MigrationManager::BeginMoves(const ClusterPicture& next) {
@@ -260,14 +119,12 @@ void MigrationManager::BeginMoves(const ClusterPicture& next) {
   data_missing_ = next.data_missing;
   for (const ledger::MovePlan& plan : next.decided->moves) {
     if (parts_.history.Find(plan.plan) != nullptr) continue;
-    MigrationRecord record = NewRecord(plan, next);
+    MigrationRecord record = NewMigrationRecord(plan, *next.map, WallMillis());
     const slots::NodeId source = record.source;
     const slots::NodeId target = record.target;
     record.exporting = source == self && plan.source.boot == boot;
     if (!record.exporting && !(target == self && plan.target.boot == boot)) continue;
-    parts_.history.Begin(record);
-    Tell(parts_.engine, &ServerObserver::OnSlotMove,
-         EventOf(plan.plan, SlotMoveEvent::Step::kStarted));
+    reporter_.Begin(record);
     parts_.log.Notice(StrCat(record.exporting ? "Moving slots " : "Expecting slots ",
                              plan.slots.ToString(), record.exporting ? " to " : " from ",
                              (record.exporting ? target : source).ToHex(), ", plan ",
@@ -290,29 +147,42 @@ std::string MigrationManager::ReasonToRefuse() const {
 
 void MigrationManager::BeginExport(const ledger::MovePlan& plan, const slots::NodeId& target,
                                    const slots::MapVersion& known_at) {
-  const auto at =
-      exports_.emplace(plan.plan, std::make_unique<Export>(*this, plan, target, known_at, Now()));
-  at.first->second->machine.set_held(parts_.engine.holds_slot_moves);
+  const SlotExport::Environment environment{.engine = parts_.engine,
+                                            .state = parts_.state,
+                                            .snapshots = parts_.snapshots,
+                                            .history = parts_.history,
+                                            .log = parts_.log,
+                                            .driver = *this,
+                                            .part_sizes = parts_.part_sizes};
+  const auto at = exports_.emplace(
+      plan.plan, std::make_unique<SlotExport>(environment, plan, target, known_at));
   leaving_ |= plan.slots;
   std::string reason = data_missing_ || parts_.engine.loading.active ? ReasonToRefuse() : "";
-  if (held_.Intersects(plan.slots)) reason = "its slots have not all come to the source yet";
-  if (reason.empty()) return;
-  MigrationSource::Output out;
-  at.first->second->machine.GiveUp(Now(), reason, &out);
-  Perform(*at.first->second, out);
+  if (recovery_.fenced().Intersects(plan.slots)) {
+    reason = "its slots have not all come to the source yet";
+  }
+  if (!reason.empty()) at.first->second->Abort(reason);
 }
 
 void MigrationManager::BeginImport(const ledger::MovePlan& plan, const slots::NodeId& source,
                                    const slots::MapVersion& known_at) {
-  const auto at = imports_.emplace(plan.plan, std::make_unique<Import>(plan, source, known_at));
+  const SlotImport::Environment environment{.engine = parts_.engine,
+                                            .state = parts_.state,
+                                            .history = parts_.history,
+                                            .staged = parts_.staged,
+                                            .log = parts_.log,
+                                            .driver = *this,
+                                            .reclaimer = parts_.reclaimer,
+                                            .is_durable = parts_.is_kept,
+                                            .part_sizes = parts_.part_sizes,
+                                            .durability_lag_max = parts_.durability_lag_max};
+  const auto at = imports_.emplace(
+      plan.plan, std::make_unique<SlotImport>(environment, plan, source, known_at));
   std::string reason = ReasonToRefuse();
   if (!plan.slots.WholeSlots().empty() && !parts_.engine.keyspace.allows_whole()) {
     reason = StrCat("whole databases need 'cluster-databases' of at most ", slots::kSlotCount);
   }
-  if (reason.empty()) return;
-  MigrationTarget::Output out;
-  at.first->second->machine.GiveUp(Now(), reason, &out);
-  Perform(*at.first->second, out);
+  if (!reason.empty()) at.first->second->Abort(reason);
 }
 
 void MigrationManager::FollowJournal() {
@@ -326,19 +196,124 @@ void MigrationManager::FollowJournal() {
   }
 }
 
-void MigrationManager::GiveUpOnTheDead() {
-  const auto is_dead = [this](const slots::NodeId& node) { return !parts_.state.IsUp(node); };
-  for (const auto& [plan, moving] : exports_) {
-    if (!is_dead(moving->target)) continue;
-    MigrationSource::Output out;
-    moving->machine.GiveUp(Now(), StrCat("the target ", moving->target.ToHex(), " is down"), &out);
-    Perform(*moving, out);
+void MigrationManager::AbortMovesWithDeadPeers() {
+  for (const auto& [plan, move] : exports_) {
+    if (parts_.state.IsUp(move->target())) continue;
+    move->Abort(StrCat("the target ", move->target().ToHex(), " is down"));
   }
-  for (const auto& [plan, moving] : imports_) {
-    if (!is_dead(moving->source)) continue;
-    MigrationTarget::Output out;
-    moving->machine.GiveUp(Now(), StrCat("the source ", moving->source.ToHex(), " is down"), &out);
-    Perform(*moving, out);
+  for (const auto& [plan, move] : imports_) {
+    if (parts_.state.IsUp(move->source())) continue;
+    move->Abort(StrCat("the source ", move->source().ToHex(), " is down"));
+  }
+}
+
+void MigrationManager::Look() {
+  recovery_.UpdateFence(parts_.state.map(), ListImports());
+  if (active()) Schedule();
+}
+
+StagedRecovery::RunningImports MigrationManager::ListImports() const {
+  StagedRecovery::RunningImports running;
+  for (const auto& [plan, move] : imports_) {
+    running.plans.insert(plan);
+    running.slots |= move->plan().slots;
+  }
+  return running;
+}
+
+// --- Frames and proposals ---
+
+bool MigrationManager::Send(const slots::NodeId& peer, std::string frame) {
+  return outbox_.Send(peer, std::move(frame));
+}
+
+void MigrationManager::OnBulkFrame(const slots::NodeId& from, slots::BootId boot,
+                                   std::string_view payload) {
+  const absl::StatusOr<MigrationFrame> frame = DecodeFrame(payload);
+  if (!frame.ok()) {
+    parts_.log.Warning(StrCat("From ", from.ToHex(), ": ", frame.status().message()));
+    return;
+  }
+  if (frame->kind == FrameKind::kGive || frame->kind == FrameKind::kGiven) {
+    parts_.dispatcher.BeginTurn();
+    return handover_.OnFrame(from, *frame);
+  }
+  if (!exports_.contains(frame->plan) && !imports_.contains(frame->plan)) parts_.state.Refresh();
+  if (const auto at = exports_.find(frame->plan); at != exports_.end()) {
+    at->second->OnFrame(from, boot, *frame);
+  } else if (const auto import = imports_.find(frame->plan); import != imports_.end()) {
+    import->second->OnFrame(from, boot, *frame);
+  }
+}
+
+void MigrationManager::OnPeerLost(const slots::NodeId& peer) {
+  outbox_.OnLost(peer);
+  for (const auto& [plan, move] : exports_) {
+    if (move->target() == peer) move->OnLinkLost();
+  }
+  for (const auto& [plan, move] : imports_) {
+    if (move->source() == peer) move->OnLinkLost();
+  }
+}
+
+void MigrationManager::OnPeerWritable(const slots::NodeId& peer) {
+  if (!outbox_.OnWritable(peer)) OnPeerLost(peer);
+}
+
+void MigrationManager::Propose(const slots::PlanId& plan, ledger::Change change) {
+  link().Propose(std::move(change), [this, alive = alive_, plan](const absl::Status& status) {
+    if (*alive) OnAnswer(plan, status);
+  });
+}
+
+void MigrationManager::OnAnswer(const slots::PlanId& plan, const absl::Status& status) {
+  // If the ledger has decided, the new picture ends the move.
+  parts_.state.Refresh();
+  if (const auto at = exports_.find(plan); at != exports_.end()) {
+    at->second->OnAnswer(status);
+  } else if (const auto import = imports_.find(plan); import != imports_.end()) {
+    import->second->OnAnswer();
+  }
+}
+
+// --- Writes ---
+
+void MigrationManager::OnUnit(const JournalUnit& unit) {
+  const Keyspace& keyspace = parts_.engine.keyspace;
+  for (const Effect& effect : unit.effects) {
+    if (effect.origin == Origin::kMigration) continue;  // A move journaled it.
+    if (effect.slot == kEmptyFlush) {
+      for (const auto& [plan, move] : imports_) move->OnEmptyFlush(effect.database);
+    } else if (effect.slot != kNoSlot) {
+      const auto slot = static_cast<slots::Slot>(keyspace.IsWhole(effect.database) ? effect.database
+                                                                                   : effect.slot);
+      if (leaving_.Contains(slot)) ForwardEffect(effect, slot);
+    } else if (effect.changes_data()) {
+      const Command* command = parts_.engine.registry.ResolveOriginal(effect.argv);
+      if (command != nullptr && command->changes_all_keys()) {
+        AbortMoves(SlotsChangedBy(keyspace, *command, effect),
+                   StrCat(command->full_name(), " came between"));
+      } else if (command != nullptr && Has(command->flags(), Flag::kModule) &&
+                 keyspace.IsWhole(effect.database)) {
+        // A module's command may change keys that it does not name.
+        ForwardEffect(effect, static_cast<slots::Slot>(effect.database));
+      }
+    }
+  }
+}
+
+void MigrationManager::ForwardEffect(const Effect& effect, slots::Slot slot) {
+  for (const auto& [plan, move] : exports_) {
+    if (move->plan().slots.Contains(slot)) return move->AddEffect(effect);
+  }
+}
+
+void MigrationManager::AbortMoves(const slots::SlotSet& slots, std::string_view reason) {
+  for (const auto& [plan, move] : exports_) {
+    if (move->plan().slots.Intersects(slots)) move->Abort(reason);
+  }
+  for (const auto& [plan, move] : imports_) {
+    if (move->plan().slots.Intersects(slots)) move->Abort(reason);
   }
 }
 
@@ -346,20 +321,9 @@ void MigrationManager::GiveUpOnTheDead() {
 
 void MigrationManager::Tick() {
   parts_.dispatcher.BeginTurn();
-  for (const auto& [plan, moving] : exports_) {
-    MigrationSource::Output out;
-    moving->machine.set_held(parts_.engine.holds_slot_moves);
-    FindModuleWriters(*moving);
-    moving->machine.Tick(Now(), &out);
-    Perform(*moving, out);
-    JournalLeaveOnce(*moving);
-  }
-  FreeWriters();
-  for (const auto& [plan, moving] : imports_) {
-    MigrationTarget::Output out;
-    moving->machine.Tick(Now(), &out);
-    Perform(*moving, out);
-  }
+  for (const auto& [plan, move] : exports_) move->Tick();
+  ResumeWriters();
+  for (const auto& [plan, move] : imports_) move->Tick();
   const int64_t now_ms = parts_.engine.now_ms;
   parts_.engine.parking.GiveUp(
       [&](const ParkingLot::Place& place) {
@@ -371,44 +335,63 @@ void MigrationManager::Tick() {
   if (active()) Schedule();
 }
 
+void MigrationManager::Schedule() {
+  if (scheduled_) return;
+  scheduled_ = true;
+  parts_.post([this, alive = alive_] {
+    if (*alive) RunSlice();
+  });
+}
+
+std::function<void()> MigrationManager::MakeWaker() {
+  return [this, alive = alive_] {
+    parts_.post([this, alive] {
+      if (*alive) Schedule();
+    });
+  };
+}
+
+void MigrationManager::RunSlice() {
+  scheduled_ = false;
+  if (!data_missing_) recovery_.Resolve(ListImports());
+  Clock& clock = parts_.engine.clock;
+  bool more = false;
+  const auto step = [&](auto& move) {
+    const int64_t end = clock.MonotonicNanos() + kMoveSliceMicros * kNanosPerMicro;
+    more |= move.Step([&] { return clock.MonotonicNanos() >= end; });
+  };
+  for (const auto& [plan, move] : exports_) step(*move);
+  for (const auto& [plan, move] : imports_) step(*move);
+  ResumeWriters();
+  FollowJournal();
+  if (more) Schedule();
+}
+
+// Resumed writers run within this call, so it must not interrupt an entry or a frame.
+void MigrationManager::ResumeWriters() {
+  slots::SlotSet caught_up;
+  for (const auto& [plan, move] : exports_) {
+    if (move->EndThrottling()) caught_up |= move->plan().slots;
+  }
+  if (!caught_up.empty()) parts_.state.SlowWrites(caught_up, false);
+  for (const auto& [plan, move] : exports_) move->ResumeModuleWriters();
+}
+
 void MigrationManager::UpdateHistory() {
   const int64_t now_ms = WallMillis();
-  for (const auto& [plan, moving] : exports_) {
-    const MigrationSource& machine = moving->machine;
-    parts_.history.Update(
-        plan,
-        {.stage = StageOf(machine),
-         .keys = machine.entries_sent(),
-         .bytes = machine.stream().sent(),
-         .remaining_bytes = machine.stream().lag(),
-         .last_ack_ms = now_ms - absl::ToInt64Milliseconds(Now() - machine.last_ack())},
-        now_ms);
-  }
-  for (const auto& [plan, moving] : imports_) {
-    parts_.history.Update(plan,
-                          {.stage = StageOf(moving->machine.phase()),
-                           .keys = moving->staging == nullptr ? parts_.history.Find(plan)->keys
-                                                              : moving->staging->entries(),
-                           .bytes = moving->machine.received()},
-                          now_ms);
-  }
+  for (const auto& [plan, move] : exports_) move->UpdateHistory(now_ms);
+  for (const auto& [plan, move] : imports_) move->UpdateHistory(now_ms);
 }
 
 void MigrationManager::CheckInvariants() const {
   slots::SlotSet leaving;
-  for (const auto& [plan, moving] : exports_) {
-    moving->machine.CheckInvariants();
-    CHECK(!leaving.Intersects(moving->machine.plan().slots));
-    leaving |= moving->machine.plan().slots;
-    const MigrationSource::Phase phase = moving->machine.phase();
-    const bool must_be_fenced =
-        phase == MigrationSource::Phase::kDraining || phase == MigrationSource::Phase::kCommitting;
-    CHECK(moving->fenced_ns.has_value() || !must_be_fenced);
-    CHECK_EQ(moving->fenced_ns.has_value(),
-             parts_.state.fenced().ContainsAll(moving->machine.plan().slots));
+  for (const auto& [plan, move] : exports_) {
+    move->CheckInvariants();
+    CHECK(!leaving.Intersects(move->plan().slots));
+    leaving |= move->plan().slots;
   }
   CHECK(leaving == leaving_);
-  for (const auto& [plan, moving] : imports_) moving->machine.CheckInvariants();
+  for (const auto& [plan, move] : imports_) move->CheckInvariants();
   CHECK_EQ(parts_.history.running(), exports_.size() + imports_.size());
 }
 

@@ -4,7 +4,7 @@
 // The target journals what it stages (slot_journal.h), so that its files and in-sync replicas have
 // the data before the move commits (SAFETY 20). A reader of that journal stages the same keys here.
 // Clients do not see them. The journal later tells the reader to adopt or to drop them. A reader
-// that becomes primary before that asks the ledger (MigrationManager::SettleStaged).
+// that becomes primary before that asks the ledger (StagedRecovery).
 //
 // For a move away from this node's shard, only the slots are recorded. Their keys must be removed
 // if the ledger commits the move.

@@ -1,9 +1,10 @@
 // The phases of a staged slot move, and the table of the transitions between them (SAFETY 20).
 //
-// The writer is the primary process that runs one end of the move (MigrationManager). It journals
-// CLUSTER STAGED commands (slot_journal.h). A reader replays them into StagedMoves. It is a replica
-// of the writer, or the process that restarts on the writer's files. A successor is a reader that
-// has become the shard's primary. It waits until the ledger has decided the plan, then settles it.
+// The writer is the primary process that runs one end of the move (SlotExport or SlotImport). It
+// journals CLUSTER STAGED commands (slot_journal.h). A reader replays them into StagedMoves. It is
+// a replica of the writer, or the process that restarts on the writer's files. A successor is a
+// reader that has become the shard's primary. It waits until the ledger has decided the plan, then
+// settles it (StagedRecovery).
 //
 // Only the journal survives a crash or a failover. Files and replicas may lag, so a successor may
 // have any prefix of it. The source proposes the commit only after the target's files and in-sync

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "gtest/gtest.h"
-#include "node/cluster/migration/manager_moves.h"
+#include "node/cluster/migration/migration_manager.h"
 #include "node/cluster/migration/records.h"
 #include "node/cluster/migration/staged_command.h"
 #include "node/cluster/migration/staged_moves.h"
@@ -19,29 +19,6 @@
 #include "slots/strings.h"
 
 namespace slotmesh::node {
-
-// Reads the state of a manager's only move.
-class StagedPhasePeer {
- public:
-  static StagedPhase Phase(const MigrationManager& manager) {
-    if (!manager.exports_.empty()) return manager.exports_.begin()->second->state.phase();
-    if (!manager.imports_.empty()) return manager.imports_.begin()->second->state.phase();
-    return StagedPhase::kNone;
-  }
-  static bool IsStoring(const MigrationManager& manager) {
-    return !manager.imports_.empty() &&
-           manager.imports_.begin()->second->machine.phase() == MigrationTarget::Phase::kStoring;
-  }
-  static uint64_t StagedKeys(const MigrationManager& manager) {
-    if (manager.imports_.empty()) return 0;
-    const std::unique_ptr<Staging>& staging = manager.imports_.begin()->second->staging;
-    return staging == nullptr ? 0 : staging->entries();
-  }
-  static bool FencesReads(const MigrationManager& manager) {
-    return !manager.exports_.empty() && manager.exports_.begin()->second->complete_ns.has_value();
-  }
-};
-
 namespace {
 
 using enum StagedPhase;
@@ -216,6 +193,23 @@ struct Target {
   bool may_complete = false;
 };
 
+// These four functions read the state of a manager's only move.
+StagedPhase WriterPhaseOf(const MigrationManager& manager) {
+  if (!manager.exports().empty()) return manager.exports().begin()->second->staged_phase();
+  if (!manager.imports().empty()) return manager.imports().begin()->second->staged_phase();
+  return kNone;
+}
+bool IsStoring(const MigrationManager& manager) {
+  return !manager.imports().empty() &&
+         manager.imports().begin()->second->phase() == MigrationTarget::Phase::kStoring;
+}
+uint64_t StagedKeys(const MigrationManager& manager) {
+  return manager.imports().empty() ? 0 : manager.imports().begin()->second->staged_keys();
+}
+bool FencesReads(const MigrationManager& manager) {
+  return !manager.exports().empty() && manager.exports().begin()->second->fences_reads();
+}
+
 // A running move, and one of its two ends as the writer under test.
 class Writer {
  public:
@@ -232,7 +226,7 @@ class Writer {
     RunUntil([this] { return manager().active(); });
   }
 
-  StagedPhase phase() { return StagedPhasePeer::Phase(manager()); }
+  StagedPhase phase() { return WriterPhaseOf(manager()); }
   Successor& successor() {
     if (successor_ == nullptr) {
       successor_ = std::make_unique<Successor>(exporting_ ? world_.node(1).engine().journal
@@ -249,20 +243,19 @@ class Writer {
 
   // Stages some keys before the target has any reader, and returns how many.
   uint64_t StageSome() {
-    RunUntil([this] { return StagedPhasePeer::StagedKeys(manager()) >= kKeys / 4; });
-    return StagedPhasePeer::StagedKeys(manager());
+    RunUntil([this] { return StagedKeys(manager()) >= kKeys / 4; });
+    return StagedKeys(manager());
   }
 
   // Runs the cluster until the writer has seen `event`. REQUIRES: it is a writer's event.
   void Raise(StagedEvent event) {
-    if (event == kNewCopy)
-      RunUntil([this] { return StagedPhasePeer::IsStoring(*target_.manager); });
+    if (event == kNewCopy) RunUntil([this] { return IsStoring(*target_.manager); });
     Successor& next = successor();
     next.commands.clear();
     next.pieces = 0;
     if (event == kFence && phase() == kLeaveJournaled) {
       target_.may_complete = true;
-      RunUntil([this] { return StagedPhasePeer::FencesReads(manager()); });
+      RunUntil([this] { return FencesReads(manager()); });
     } else if (event == kFence) {
       RunUntil([this] { return !world_.node(1).state.fenced().empty(); });
     } else if (event == kPiece) {

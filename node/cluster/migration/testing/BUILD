@@ -16,6 +16,31 @@ cc_library(
 )
 
 cc_library(
+    name = "fake_move_driver",
+    hdrs = ["fake_move_driver.h"],
+    deps = [
+        "//node/cluster/migration:frames",
+        "//node/cluster/migration:move_driver",
+    ],
+)
+
+cc_library(
+    name = "planned_move",
+    srcs = ["planned_move.cc"],
+    hdrs = ["planned_move.h"],
+    deps = [
+        ":move_world",
+        "//node/cluster/migration:move_reporter",
+        "//node/cluster/migration:records",
+        "//node/codec:dump",
+        "//slots:check",
+        "//slots:hash_slot",
+        "//slots:slot_map",
+        "//slots/ledger:view",
+    ],
+)
+
+cc_library(
     name = "move_writers",
     srcs = ["move_writers.cc"],
     hdrs = ["move_writers.h"],
