@@ -326,6 +326,17 @@ cc_library(
     ],
 )
 
+cc_test(
+    name = "stored_map_test",
+    size = "small",
+    srcs = ["stored_map_test.cc"],
+    deps = [
+        ":machine_sim",
+        ":stored_map",
+        "@gtest",
+    ],
+)
+
 cc_library(
     name = "recovery_machine",
     srcs = [
@@ -420,35 +431,146 @@ cc_library(
 )
 
 cc_library(
-    name = "control_node",
-    srcs = [
-        "control_frames.cc",
-        "control_ledger.cc",
-        "control_libraries.cc",
-        "control_memory.cc",
-        "control_node.cc",
-        "control_publish.cc",
-        "control_secret.cc",
-    ],
-    hdrs = ["control_node.h"],
+    name = "bus_secret",
+    srcs = ["bus_secret.cc"],
+    hdrs = ["bus_secret.h"],
     deps = [
         ":agreed_secret",
         ":control_facts",
         ":control_io",
+        ":join",
+        ":node_record",
+        ":secret_agreement",
+        "//slots:strings",
+        "@absl",
+    ],
+)
+
+cc_test(
+    name = "bus_secret_test",
+    size = "small",
+    srcs = ["bus_secret_test.cc"],
+    deps = [
+        ":bus_secret",
+        ":join",
+        ":machine_sim",
+        "@gtest",
+    ],
+)
+
+cc_library(
+    name = "replicated_libraries",
+    srcs = ["replicated_libraries.cc"],
+    hdrs = ["replicated_libraries.h"],
+    deps = [
+        ":control_facts",
+        ":control_io",
+        ":library_replicator",
+        "//node/cluster:library_digest",
+        "//slots/ledger:entry",
+        "//slots/ledger:storage",
+        "@absl",
+    ],
+)
+
+cc_test(
+    name = "replicated_libraries_test",
+    size = "small",
+    srcs = ["replicated_libraries_test.cc"],
+    deps = [
+        ":machine_sim",
+        ":replicated_libraries",
+        "//gossip/sim:disk",
+        "//slots/ledger:log_disk_sim",
+        "@gtest",
+    ],
+)
+
+cc_library(
+    name = "frame_router",
+    srcs = ["frame_router.cc"],
+    hdrs = ["frame_router.h"],
+    deps = [
+        ":control_facts",
+        ":control_io",
         ":detour_frame",
         ":detours",
-        ":failover_machine",
         ":generation_guard",
         ":incumbents",
+        ":peer_faults",
+        "//gossip:members",
+        "//gossip/bus:transport",
+        "//slots:ids",
+        "@absl",
+    ],
+)
+
+cc_test(
+    name = "frame_router_test",
+    size = "small",
+    srcs = ["frame_router_test.cc"],
+    deps = [
+        ":detour_frame",
+        ":frame_router",
+        ":machine_sim",
+        "@gtest",
+    ],
+)
+
+cc_library(
+    name = "picture_publisher",
+    srcs = ["picture_publisher.cc"],
+    hdrs = ["picture_publisher.h"],
+    deps = [
+        ":control_facts",
+        ":control_io",
+        ":failover_machine",
+        ":stored_map",
+        "//node/cluster:cluster_state",
+        "//slots:slot_map",
+        "//slots/ledger:view",
+        "@absl",
+    ],
+)
+
+cc_test(
+    name = "picture_publisher_test",
+    size = "small",
+    srcs = ["picture_publisher_test.cc"],
+    deps = [
+        ":machine_sim",
+        ":picture_publisher",
+        "@gtest",
+    ],
+)
+
+cc_library(
+    name = "control_node",
+    srcs = [
+        "control_frames.cc",
+        "control_ledger.cc",
+        "control_node.cc",
+        "control_publish.cc",
+        "control_restart.cc",
+    ],
+    hdrs = ["control_node.h"],
+    deps = [
+        ":agreed_secret",
+        ":bus_secret",
+        ":control_facts",
+        ":control_io",
+        ":failover_machine",
+        ":frame_router",
+        ":generation_guard",
         ":join",
         ":lease_machine",
-        ":library_replicator",
-        ":stored_map",
         ":membership_machine",
         ":node_record",
         ":peer_faults",
+        ":picture_publisher",
         ":recovery_machine",
-        ":secret_agreement",
+        ":replicated_libraries",
+        ":stored_map",
         "//gossip:machine",
         "//gossip:members",
         "//gossip/bus:codec",

@@ -1,75 +1,25 @@
 // ControlNode: the way of control frames to and from other members.
 //
-// An arriving frame passes Incumbents, which drops those of a duplicate process, and then
-// GenerationGuard. Detours adds a second way for frames whose link is broken.
-#include <algorithm>
+// An arriving frame passes FrameRouter, and then GenerationGuard.
 #include <utility>
 
 #include "gossip/bus/codec.h"
 #include "node/cluster/control/control_node.h"
-#include "node/cluster/control/detour_frame.h"
 
 namespace slotmesh::node {
-namespace {
-
-// The first protocol version whose control frames name their sender's lineage.
-constexpr uint32_t kLineageSince = 4;
-
-}  // namespace
 
 void ControlNode::SendFrame(const slots::NodeId& to, bus::FrameKind kind, std::string payload,
                             ControlOutput* out) {
   const ledger::View& view = NewestCommitted();
-  const Lineage own{view.map.version.generation, view.forked_at};
-  const uint64_t lineage = options_.protocol >= kLineageSince ? own.Pack() : 0;
-  if (const std::optional<Detours::Route> route = detours_.RouteTo(now_, to)) {
-    const DetourFrame detour{.origin = self(),
-                             .boot = options_.boot,
-                             .protocol = options_.protocol,
-                             .target = to,
-                             .hears_target = route->hears_target,
-                             .kind = kind,
-                             .payload = payload};
-    out->sends.push_back(
-        {route->via, {bus::FrameKind::kDetour, lineage, ledger_->log(), Encode(detour)}});
-  }
-  out->sends.push_back({to, {kind, lineage, ledger_->log(), std::move(payload)}});
+  const Lineage lineage{view.map.version.generation, view.forked_at};
+  router_.Send(RouterOwn(), lineage, to, kind, std::move(payload), out);
 }
 
 absl::Status ControlNode::On(const FrameCame& input, ControlOutput* out) {
-  const bus::Frame& frame = input.frame;
-  // Nodes of two logs do not count on each other. Gossip crosses while one of them joins.
-  if (frame.log != ledger_->log()) {
-    if (frame.kind != bus::FrameKind::kGossip) ++bad_frames_;
-    return absl::OkStatus();
-  }
-  if (!incumbents_.Admit(now_, input.sender, /*detoured=*/false)) return absl::OkStatus();
-  detours_.OnDirect(now_, input.sender);
-  if (input.sender.protocol < options_.protocol) older_member_heard_ = now_;
-  if (frame.kind == bus::FrameKind::kDetour) return OnDetour(input, out);
-  return Receive(input.sender, frame, out);
-}
-
-absl::Status ControlNode::OnDetour(const FrameCame& input, ControlOutput* out) {
-  absl::StatusOr<DetourFrame> detour = DecodeDetourFrame(input.frame.payload);
-  if (!detour.ok()) {
-    ++bad_frames_;
-    return absl::OkStatus();
-  }
-  if (detour->target != self()) {
-    if (detour->origin == input.sender.node && detours_.CanForwardTo(now_, detour->target)) {
-      out->sends.push_back({detour->target, input.frame});
-    }
-    return absl::OkStatus();
-  }
-  const bus::Sender origin{detour->origin, detour->boot, input.frame.log,
-                           std::min(detour->protocol, options_.protocol)};
-  const bool silent = detours_.IsSilent(now_, origin.node);
-  if (!incumbents_.Admit(now_, origin, /*detoured=*/silent)) return absl::OkStatus();
-  detours_.OnDetoured(now_, *detour, input.sender.node);
-  if (silent) faults_.Note(now_, {origin.node, PeerFault::Kind::kLinkBroken});
-  return Receive(
-      origin, {detour->kind, input.frame.stream, input.frame.log, std::move(detour->payload)}, out);
+  const auto deliver = [&](const bus::Sender& origin, const bus::Frame& frame) {
+    return Receive(origin, frame, out);
+  };
+  return router_.OnFrame(RouterOwn(), input, deliver, out);
 }
 
 absl::Status ControlNode::Receive(const bus::Sender& sender, const bus::Frame& frame,
@@ -83,14 +33,14 @@ absl::Status ControlNode::Receive(const bus::Sender& sender, const bus::Frame& f
   if (earlier) {
     faults_.Note(now_, {sender.node, PeerFault::Kind::kEarlierGeneration});
   } else if (stored_map_.OnHeard(now_, sender.node)) {
-    picture_dirty_ = true;
+    publisher_.MarkChanged();
   }
   if (frame.kind == bus::FrameKind::kLedger) {
     return StepLedger(ledger::PeerInput{sender.node, frame.payload, sender.protocol, earlier}, out);
   }
   absl::StatusOr<gossip::Message> message = bus::DecodeGossip(frame.payload);
   if (frame.kind != bus::FrameKind::kGossip || !message.ok()) {
-    ++bad_frames_;
+    ++bad_payloads_;
     return absl::OkStatus();
   }
   if (earlier) {
@@ -99,22 +49,16 @@ absl::Status ControlNode::Receive(const bus::Sender& sender, const bus::Frame& f
     ledger_->Ping(sender.node, &ping);
     return Perform(&ping, out);
   }
-  picture_dirty_ = true;
+  publisher_.MarkChanged();
   StepGossip(gossip::Received{sender.node, *std::move(message)}, out);
   membership_.OnHeard(Facts(), sender.node);
   return absl::OkStatus();
 }
 
 absl::Status ControlNode::On(const LinkChanged& input, ControlOutput* out) {
-  picture_dirty_ = true;
+  publisher_.MarkChanged();
   membership_.OnLink(input);
-  if (input.up) {
-    linked_since_.emplace(input.peer, now_);
-    faults_.OnLinkUp(input.peer);
-  } else {
-    linked_since_.erase(input.peer);
-    incumbents_.OnLinkDown(input.peer);
-  }
+  router_.OnLink(now_, input);
   UpdateGossipLink(input.peer, out);
   return absl::OkStatus();
 }
@@ -126,7 +70,7 @@ absl::Status ControlNode::On(const PeerRefused& input, ControlOutput*) {
 
 // To gossip, a detour is as good as a stream.
 void ControlNode::UpdateGossipLink(const slots::NodeId& node, ControlOutput* out) {
-  if (linked_since_.contains(node) || detours_.RouteTo(now_, node).has_value()) {
+  if (router_.Reaches(now_, node)) {
     StepGossip(gossip::LinkUp{node}, out);
   } else {
     StepGossip(gossip::LinkDown{node}, out);
@@ -134,15 +78,13 @@ void ControlNode::UpdateGossipLink(const slots::NodeId& node, ControlOutput* out
 }
 
 void ControlNode::StepRoutes(ControlOutput* out) {
-  for (const slots::NodeId& node : detours_.Step(now_, reports_)) {
-    if (!linked_since_.contains(node)) UpdateGossipLink(node, out);
-  }
+  for (const slots::NodeId& node : router_.Step(now_, reports_)) UpdateGossipLink(node, out);
   if (!local_.unreachable_owner.is_zero()) {
     faults_.Note(now_, {local_.unreachable_owner, PeerFault::Kind::kRelayFails});
   }
   // The original goes on writing, so a refused copy must not replace it later (SAFETY 40).
   if (!IsRegistered()) faults_.KeepRefusalsAsDuplicate();
-  if (faults_.Step(now_, map(), out)) MarkPictureUrgent();
+  if (faults_.Step(now_, map(), out)) publisher_.MarkUrgent();
 }
 
 // A duplicate stays silent, so that the members which do not hear the original ignore it too.

@@ -21,28 +21,45 @@ std::shared_ptr<const gossip::Members> MembersOf(const slots::SlotMap& map) {
   return gossip::Members::Make(std::move(members));
 }
 
+ledger::LedgerOptions LedgerOptionsOf(const ControlOptions& control,
+                                      const MembershipMachine& membership, absl::Time now) {
+  const NodeRecord& record = membership.record();
+  ledger::LedgerOptions options;
+  options.self = record.id;
+  options.boot = control.boot;
+  options.node_timeout = control.node_timeout;
+  options.info = membership.info();
+  options.protocol = control.protocol;
+  options.created = absl::FromUnixMicros(
+      absl::ToUnixMicros(std::max(now, membership.created_after() + absl::Microseconds(1))));
+  options.mode = record.founder ? ledger::Mode::kCreate : ledger::Mode::kFollow;
+  for (const KnownPeer& peer : record.peers) options.seeds.push_back(peer.node);
+  return options;
+}
+
 bool IsDecision(const ledger::ProposalAnswer& answer) {
   return answer.result.refusal != ledger::Refusal::kUnknownOutcome;
+}
+
+// The outcome of a proposal that Ledger::Propose has rejected with `status`.
+ledger::ApplyResult ResultOfRejection(const absl::Status& status, bool from_caller) {
+  ledger::ApplyResult refused;
+  refused.refusal = !absl::IsResourceExhausted(status) ? ledger::Refusal::kInvalid
+                    : from_caller                      ? ledger::Refusal::kTooMany
+                                                       : ledger::Refusal::kUnknownOutcome;
+  refused.message = std::string(ToStd(status.message()));
+  return refused;
 }
 
 }  // namespace
 
 absl::Status ControlNode::OpenLog(ControlOutput* out) {
   const NodeRecord& record = membership_.record();
-  ledger::LedgerOptions options;
-  options.self = record.id;
-  options.boot = options_.boot;
-  options.node_timeout = options_.node_timeout;
-  options.info = membership_.info();
-  options.protocol = options_.protocol;
-  options.created = absl::FromUnixMicros(
-      absl::ToUnixMicros(std::max(now_, membership_.created_after() + absl::Microseconds(1))));
+  ledger::LedgerOptions options = LedgerOptionsOf(options_, membership_, now_);
   if (ledger_ != nullptr) {
     options.tickets_used = ledger_->last_ticket();
     earlier_elections_ += ledger_->elections_started();
   }
-  options.mode = record.founder ? ledger::Mode::kCreate : ledger::Mode::kFollow;
-  for (const KnownPeer& peer : record.peers) options.seeds.push_back(peer.node);
   for (int attempt = 0; attempt < 2; ++attempt) {
     std::vector<std::string> notes;
     absl::StatusOr<std::unique_ptr<ledger::Ledger>> opened =
@@ -90,12 +107,8 @@ absl::Status ControlNode::Propose(const ledger::Change& change, Waiting waiting,
   if (ticket.ok()) {
     waiting_.emplace(*ticket, waiting);
   } else {
-    ledger::ApplyResult refused;
-    refused.refusal = !absl::IsResourceExhausted(ticket.status()) ? ledger::Refusal::kInvalid
-                      : std::holds_alternative<ForCaller>(waiting)
-                          ? ledger::Refusal::kTooMany
-                          : ledger::Refusal::kUnknownOutcome;
-    refused.message = std::string(ToStd(ticket.status().message()));
+    const ledger::ApplyResult refused =
+        ResultOfRejection(ticket.status(), std::holds_alternative<ForCaller>(waiting));
     const absl::Status settled = Settle(waiting, refused, out);
     if (!settled.ok()) return settled;
   }
@@ -113,16 +126,16 @@ absl::Status ControlNode::Perform(ledger::LedgerOutput* done, ControlOutput* out
     if (!taken.ok()) return taken;
   }
   if (done->leadership.has_value()) {
-    picture_dirty_ = true;
+    publisher_.MarkChanged();
     UpdateOwnBeat(out);
   }
   if (done->answers.empty()) return absl::OkStatus();
   if (std::any_of(done->answers.begin(), done->answers.end(), IsDecision)) {
-    picture_dirty_ |= stored_map_.map() != nullptr;
+    if (stored_map_.map() != nullptr) publisher_.MarkChanged();
     stored_map_.StopWaiting();
   }
   // Whoever is told of an outcome finds it in the picture.
-  Publish(/*now=*/true, out);
+  Publish(out);
   const slots::LogId log = ledger_->log();
   for (const ledger::ProposalAnswer& answer : std::exchange(done->answers, {})) {
     if (ledger_->log() != log) break;  // Tickets of the new log are other ones.
@@ -140,7 +153,7 @@ absl::Status ControlNode::Perform(const MembershipOrders& orders, ControlOutput*
   if (orders.new_identity) {
     out->self = self();
     OpenGossip();
-    linked_since_.clear();
+    router_.OnNewIdentity();
   }
   absl::Status status =
       orders.save_record ? files_.file.Save(membership_.record()) : absl::OkStatus();
@@ -149,8 +162,10 @@ absl::Status ControlNode::Perform(const MembershipOrders& orders, ControlOutput*
     status = files_.storage.Discard();
     if (!status.ok()) return status;
     if (orders.log == MembershipOrders::Log::kSwitch) {
-      replicator_->LogChanged();
-      ForgetCluster();
+      libraries_->OnLogSwitched();
+      // If the node was waiting, the engine must not get the old log's map now.
+      if (stored_map_.map() != nullptr) publisher_.ClearMap();
+      stored_map_.StopWaiting();
     }
     status = Reopen(out);
     if (!status.ok()) return status;
@@ -180,27 +195,25 @@ absl::Status ControlNode::Settle(const Waiting& waiting, const ledger::ApplyResu
 
 absl::Status ControlNode::TakeMap(ControlOutput* out) {
   const std::shared_ptr<const slots::SlotMap> map = ledger_->map();
-  if (map == known_map_) return absl::OkStatus();
+  const slots::SlotMap* const previous = publisher_.map().get();
+  if (map.get() == previous) return absl::OkStatus();
   // After a switch of logs, the picture keeps the old map until the new log's first map arrives.
-  if (map->version().log.is_zero() && known_map_ != nullptr) return absl::OkStatus();
-  const bool announce = known_map_ == nullptr || !ledger_->IsDeliveredSince(known_map_->version());
-  known_map_ = map;
-  known_view_ = ledger_->SharedView();
-  picture_dirty_ = true;
+  if (map->version().log.is_zero() && previous != nullptr) return absl::OkStatus();
+  const bool announce = previous == nullptr || !ledger_->IsDeliveredSince(previous->version());
+  publisher_.SetMap(map, ledger_->SharedView());
   failover_.OnMap(map);
-  stored_map_.OnView(known_view_, out);
+  stored_map_.OnView(publisher_.view(), out);
   // A restarted voter passes through old maps, whose members and addresses are obsolete.
-  const bool obsolete = stored_map_.committed() != nullptr &&
-                        slots::IsNewer(stored_map_.committed()->map.version, map->version());
+  const bool obsolete = stored_map_.IsObsolete(map->version());
   const MembershipOrders orders = obsolete ? MembershipOrders() : membership_.OnMap(Facts(), out);
   // The offset is updated first, so that no beat pairs the new map with an offset of the old role.
   UpdateOwnBeat(out);
   const std::shared_ptr<const gossip::Members> members = MembersOf(*map);
-  detours_.OnMembers(now_, self(), *members);
+  router_.OnMembers(RouterOwn(), *members);
   StepGossip(gossip::MapChange{map->version(), map->digest(), members, announce}, out);
   const absl::Status saved = Perform(orders, out);
   if (!saved.ok()) return saved;
-  Publish(/*now=*/true, out);
+  Publish(out);
   return absl::OkStatus();
 }
 

@@ -62,9 +62,9 @@ ControlNode::ControlNode(const ControlOptions& options, const Files& files, Node
       recovery_(options, now, random, last_ask_),
       stored_map_(options, self(), now),
       guard_(options.node_timeout, now),
-      incumbents_(options.node_timeout),
-      detours_(options.node_timeout, random),
-      faults_(options.node_timeout) {}
+      faults_(options.node_timeout),
+      router_(options, random, faults_),
+      publisher_(options.node_timeout) {}
 
 absl::StatusOr<std::unique_ptr<ControlNode>> ControlNode::Open(const ControlOptions& options,
                                                                const Files& files, absl::Time now,
@@ -81,17 +81,15 @@ absl::StatusOr<std::unique_ptr<ControlNode>> ControlNode::Open(const ControlOpti
 }
 
 absl::Status ControlNode::Begin(bool ledger_was_empty, ControlOutput* out) {
-  absl::StatusOr<std::unique_ptr<LibraryStore>> libraries =
-      LibraryStore::Open(files_.libraries, &out->notes);
+  auto libraries = ReplicatedLibraries::Open(files_.libraries, random_, last_ask_, out);
   if (!libraries.ok()) return libraries.status();
   libraries_ = *std::move(libraries);
-  replicator_ = std::make_unique<LibraryReplicator>(*libraries_, random_);
-  absl::Status status = OpenSecret(out);
+  absl::Status status = secret_.Open(files_.secret, files_.make_secret, out);
   if (!status.ok()) return status;
   OpenGossip();
   status = OpenLog(out);
   if (!status.ok()) return status;
-  OpenMemory(ledger_was_empty, out);
+  RestoreStoredMap(ledger_was_empty, out);
   status = TakeMap(out);
   if (!status.ok()) return status;
   return Step(now_, TimePassed{}, out);
@@ -110,6 +108,11 @@ ControlFacts ControlNode::Facts() const {
           .proposals_open = !waiting_.empty(),
           .stranded = stored_map_.IsStranded(now_),
           .keeps_generation = guard_.KeepsGeneration(now_)};
+}
+
+BusSecret::Own ControlNode::SecretOwn() const {
+  const ControlFacts facts = Facts();
+  return {facts, membership_.IsBare(facts), membership_.joining(), membership_.peers()};
 }
 
 absl::Status ControlNode::Step(absl::Time now, const ControlInput& input, ControlOutput* out) {
@@ -148,18 +151,18 @@ absl::Status ControlNode::StepAll(const ControlInput& input, ControlOutput* out)
   if (!status.ok()) return status;
   status = StepMembership(out);
   if (!status.ok()) return status;
-  status = StepMemory(out);
+  status = StepStoredMap(out);
   if (!status.ok()) return status;
   status = StepFailover(out);
   if (!status.ok()) return status;
-  status = MindLibraries(out);
+  status = StepLibraries(out);
   if (!status.ok()) return status;
-  MindSecret(out);
+  secret_.Step(SecretOwn(), out);
   membership_.StepSearch(Facts(), out);
   StepLease(out);
   StepGuard();
-  if (gossip_->view().isolated()) picture_dirty_ = true;
-  Publish(/*now=*/false, out);
+  if (gossip_->view().isolated()) publisher_.MarkChanged();
+  if (now_ >= publisher_.NextDeadline()) Publish(out);
   return ledger_->status();
 }
 
@@ -171,7 +174,7 @@ absl::Status ControlNode::StepMembership(ControlOutput* out) {
     if (!status.ok()) return status;
   }
   const ControlFacts facts = Facts();
-  if (failover_.UpdateDataMissing(facts, out)) MarkPictureUrgent();
+  if (failover_.UpdateDataMissing(facts, out)) publisher_.MarkUrgent();
   return Perform(membership_.StepOwnEntry(facts, failover_.OfferToResume(facts), out), out);
 }
 
@@ -184,54 +187,56 @@ absl::Status ControlNode::StepFailover(ControlOutput* out) {
   return absl::OkStatus();
 }
 
+absl::Status ControlNode::StepLibraries(ControlOutput* out) {
+  absl::StatusOr<ReplicatedLibraries::Progress> progress = libraries_->Step(Facts(), out);
+  if (!progress.ok()) return progress.status();
+  if (progress->texts_changed) publisher_.MarkUrgent();
+  if (!progress->ready.empty()) Publish(out);  // The engine gets the texts before their entry.
+  for (auto& [ticket, change] : progress->ready) {
+    const absl::Status proposed = Propose(std::move(change), ForCaller{ticket}, out);
+    if (!proposed.ok()) return proposed;
+  }
+  return absl::OkStatus();
+}
+
 void ControlNode::StepLease(ControlOutput* out) {
-  const LeaseInput input{.map = known_map_,
-                         .view = known_view_,
+  const LeaseInput input{.map = publisher_.map(),
+                         .view = publisher_.view(),
                          .lease_deadline = ledger_->lease_deadline(),
                          .is_voter = ledger_->is_voter(),
                          .majority_round = ledger_->majority_round()};
-  if (lease_.Step(Facts(), input, out)) MarkPictureUrgent();
+  if (lease_.Step(Facts(), input, out)) publisher_.MarkUrgent();
 }
 
 absl::Time ControlNode::NextDeadline() const {
-  absl::Time next = secrets_ == nullptr ? absl::InfiniteFuture() : secrets_->NextDeadline();
-  next =
-      std::min({next, ledger_->NextDeadline(), gossip_->NextDeadline(), replicator_->NextDeadline(),
-                failover_.NextDeadline(), lease_.NextDeadline(), membership_.NextDeadline()});
-  next = std::min({next, recovery_.NextDeadline(), stored_map_.NextDeadline()});
-  if (picture_dirty_) next = std::min(next, picture_at_ + kPictureInterval);
-  return next;
+  return std::min({secret_.NextDeadline(), ledger_->NextDeadline(), gossip_->NextDeadline(),
+                   libraries_->NextDeadline(), failover_.NextDeadline(), lease_.NextDeadline(),
+                   membership_.NextDeadline(), recovery_.NextDeadline(), stored_map_.NextDeadline(),
+                   publisher_.NextDeadline()});
 }
 
 absl::Status ControlNode::On(const AskedBy& input, ControlOutput* out) {
   if (input.method == kAskHello || input.method == kAskMeet || input.method == kAskJoin) {
     return Perform(membership_.OnAsked(Facts(), input, out), out);
   }
-  if (input.method == kAskSecret || input.method == kAskPinSecret ||
-      input.method == kAskIntroduce) {
-    return AnswerAboutSecret(input, out);
+  if (BusSecret::Handles(input.method)) {
+    secret_.OnAsked(SecretOwn(), input, out);
+    return absl::OkStatus();
   }
   if (input.method == kAskStanding || input.method == kAskRecover) {
     if (recovery_.OnAsked(RecoveryOwn(), input, out)) guard_.OnSurveyed(now_);
     return absl::OkStatus();
   }
-  if (input.method == kAskKeepLibraries || input.method == kAskLibrary) {
-    return AnswerReplicator(input, out);
-  }
+  if (ReplicatedLibraries::Handles(input.method)) return libraries_->OnAsked(Facts(), input, out);
   out->answers.push_back(
       {input.call, absl::UnimplementedError(StrCat("unknown question: ", input.method))});
   return absl::OkStatus();
 }
 
 absl::Status ControlNode::On(const Answered& input, ControlOutput* out) {
-  if (replicator_->OnAnswer(now_, input.ask, input.answer)) return absl::OkStatus();
+  if (libraries_->OnAnswered(now_, input)) return absl::OkStatus();
   if (recovery_.OnAnswered(now_, input, out)) return absl::OkStatus();
-  absl::Status disk;
-  if (secrets_ != nullptr &&
-      secrets_->OnAnswer(SecretOwn(), now_, input.ask, input.answer, &disk)) {
-    NoteSecretDisk(disk, out);
-    return absl::OkStatus();
-  }
+  if (secret_.OnAnswered(SecretOwn(), input, out)) return absl::OkStatus();
   return Perform(membership_.OnAnswered(Facts(), input, out), out);
 }
 
@@ -240,8 +245,18 @@ absl::Status ControlNode::On(const ProposeChange& input, ControlOutput* out) {
   return Propose(input.change, ForCaller{input.ticket}, out);
 }
 
+absl::Status ControlNode::On(const ChangeLibraries& input, ControlOutput*) {
+  libraries_->OnChange(now_, input);
+  return absl::OkStatus();
+}
+
+absl::Status ControlNode::On(const CloseBus& input, ControlOutput* out) {
+  secret_.OnCloseBus(now_, input, out);
+  return absl::OkStatus();
+}
+
 absl::Status ControlNode::On(const MeetNode& input, ControlOutput* out) {
-  if (secrets_ != nullptr) secrets_->Introduce(input.address, input.proofs, now_);
+  secret_.OnMeet(now_, input);
   membership_.Meet(now_, input.address, out);
   return absl::OkStatus();
 }

@@ -1,11 +1,15 @@
-// One node's control plane. It owns the ledger, gossip, the function libraries and the secret of
-// the bus, and it publishes the picture. Four step machines make the decisions:
+// One node's control plane. It owns the ledger and gossip. Four step machines make the decisions:
 //   FailoverMachine    which process leads a shard after its primary has died or restarted
 //   LeaseMachine       which lease the engine may use, and whether the ledger has a majority
 //   MembershipMachine  which log this node belongs to, and what that log records about the node
 //   RecoveryMachine    which survivor continues the log after the majority is lost
-// ControlNode passes ControlFacts to the machines and performs what they return. control_frames.cc
-// decides which frames reach them, and which way their own frames take.
+// ControlNode passes ControlFacts to the machines and performs what they return. Five further parts
+// have their own state:
+//   FrameRouter          which frames reach the node, and which way its own frames take
+//   BusSecret            the secret that the members agree on
+//   ReplicatedLibraries  the texts of the function libraries
+//   StoredMap            what the node knows of its cluster across a restart
+//   PicturePublisher     what the engine sees, and when
 //
 // It owns no thread, socket or clock. ControlDriver runs it on the control thread, and the
 // simulator runs it in virtual time. control_io.h lists its inputs and outputs. Step itself writes
@@ -31,20 +35,20 @@
 #include "absl/time/time.h"
 #include "gossip/bus/frame.h"
 #include "gossip/machine.h"
+#include "node/cluster/control/agreed_secret.h"
+#include "node/cluster/control/bus_secret.h"
 #include "node/cluster/control/control_facts.h"
 #include "node/cluster/control/control_io.h"
-#include "node/cluster/control/detours.h"
 #include "node/cluster/control/failover_machine.h"
+#include "node/cluster/control/frame_router.h"
 #include "node/cluster/control/generation_guard.h"
-#include "node/cluster/control/incumbents.h"
 #include "node/cluster/control/lease_machine.h"
-#include "node/cluster/control/library_replicator.h"
-#include "node/cluster/control/library_store.h"
 #include "node/cluster/control/membership_machine.h"
 #include "node/cluster/control/node_record.h"
 #include "node/cluster/control/peer_faults.h"
+#include "node/cluster/control/picture_publisher.h"
 #include "node/cluster/control/recovery_machine.h"
-#include "node/cluster/control/secret_agreement.h"
+#include "node/cluster/control/replicated_libraries.h"
 #include "node/cluster/control/stored_map.h"
 #include "node/cluster/control_link.h"
 #include "slots/ledger/ledger.h"
@@ -54,7 +58,6 @@ namespace slotmesh::node {
 
 class ControlNode {
  public:
-  static constexpr absl::Duration kPictureInterval = absl::Milliseconds(200);
   static constexpr absl::Duration kAskTimeout = absl::Seconds(5);
   static constexpr size_t kOpenAsksMax = 256;
 
@@ -92,7 +95,7 @@ class ControlNode {
   bool has_majority() const { return lease_.has_majority(); }
   // Elections that this process has started, in all logs that it has belonged to.
   uint64_t ledger_elections() const { return earlier_elections_ + ledger_->elections_started(); }
-  uint64_t bad_frames() const { return bad_frames_; }
+  uint64_t bad_frames() const { return router_.bad_frames() + bad_payloads_; }
   void CheckInvariants() const { ledger_->CheckInvariants(); }
 
  private:
@@ -130,6 +133,8 @@ class ControlNode {
   absl::Status Begin(bool ledger_was_empty, ControlOutput* out);
   // Valid until the ledger or gossip is stepped.
   ControlFacts Facts() const;
+  BusSecret::Own SecretOwn() const;
+  FrameRouter::Own RouterOwn() const { return {now_, self(), ledger_->log()}; }
 
   // control_node.cc: inputs.
   absl::Status On(const TimePassed&, ControlOutput*) { return absl::OkStatus(); }
@@ -137,6 +142,7 @@ class ControlNode {
   absl::Status On(const Answered& input, ControlOutput* out);
   absl::Status On(const ProposeChange& input, ControlOutput* out);
   absl::Status On(const ChangeLibraries& input, ControlOutput* out);
+  absl::Status On(const CloseBus& input, ControlOutput* out);
   absl::Status On(const MeetNode& input, ControlOutput* out);
   absl::Status On(const ResetNode& input, ControlOutput* out);
   absl::Status On(const LocalState& input, ControlOutput* out);
@@ -149,13 +155,13 @@ class ControlNode {
   absl::Status StepAll(const ControlInput& input, ControlOutput* out);
   absl::Status StepMembership(ControlOutput* out);
   absl::Status StepFailover(ControlOutput* out);
+  absl::Status StepLibraries(ControlOutput* out);
   void StepLease(ControlOutput* out);
 
   // control_frames.cc: frames to and from other members.
   absl::Status On(const FrameCame& input, ControlOutput* out);
   absl::Status On(const LinkChanged& input, ControlOutput* out);
   absl::Status On(const PeerRefused& input, ControlOutput* out);
-  absl::Status OnDetour(const FrameCame& input, ControlOutput* out);
   absl::Status Receive(const bus::Sender& sender, const bus::Frame& frame, ControlOutput* out);
   void SendFrame(const slots::NodeId& to, bus::FrameKind kind, std::string payload,
                  ControlOutput* out);
@@ -176,12 +182,10 @@ class ControlNode {
                       ControlOutput* out);
   absl::Status TakeMap(ControlOutput* out);
 
-  // control_memory.cc: the remembered map and the recovery of a quorum.
-  void OpenMemory(bool ledger_was_empty, ControlOutput* out);
-  absl::Status StepMemory(ControlOutput* out);
-  void ForgetCluster();
-  void KeepLinks(ControlOutput* out);
-  void ShowMemory(ClusterPicture* picture) const;
+  // control_restart.cc: the stored map and the recovery of a quorum.
+  void RestoreStoredMap(bool ledger_was_empty, ControlOutput* out);
+  absl::Status StepStoredMap(ControlOutput* out);
+  void UpdateLinks(ControlOutput* out);
   // The ledger's view, or the stored one while a restarted ledger is still behind it.
   const ledger::View& NewestCommitted() const;
   void StepGuard();
@@ -190,27 +194,12 @@ class ControlNode {
   absl::Status On(const RecoverQuorum& input, ControlOutput* out);
   absl::Status StepRecovery(ControlOutput* out);
 
-  // control_libraries.cc
-  absl::Status MindLibraries(ControlOutput* out);
-  absl::Status AnswerReplicator(const AskedBy& input, ControlOutput* out);
-  LibraryReplicator::Own ReplicatorOwn() const;
-
-  // control_secret.cc
-  SecretAgreement::Own SecretOwn() const;
-  std::vector<slots::NodeId> AbsentMembers() const;
-  absl::Status OpenSecret(ControlOutput* out);
-  absl::Status AnswerAboutSecret(const AskedBy& input, ControlOutput* out);
-  absl::Status On(const CloseBus& input, ControlOutput* out);
-  void MindSecret(ControlOutput* out);
-  void NoteSecretDisk(const absl::Status& disk, ControlOutput* out) const;
-
   // control_publish.cc: gossip and the picture.
   void OpenGossip();
   void StepGossip(const gossip::Input& input, ControlOutput* out);
   void UpdateOwnBeat(ControlOutput* out);
-  // Makes the next Publish ignore kPictureInterval.
-  void MarkPictureUrgent();
-  void Publish(bool now, ControlOutput* out);
+  // Publishes a picture at once, if anything in it has changed.
+  void Publish(ControlOutput* out);
 
   const ControlOptions options_;  // membership_.info() supersedes options_.info.
   const Files files_;
@@ -226,9 +215,11 @@ class ControlNode {
   RecoveryMachine recovery_;
   StoredMap stored_map_;
   GenerationGuard guard_;
-  Incumbents incumbents_;
-  Detours detours_;
   PeerFaults faults_;
+  FrameRouter router_;
+  PicturePublisher publisher_;
+  BusSecret secret_{last_ask_};
+  std::unique_ptr<ReplicatedLibraries> libraries_;
 
   std::unique_ptr<ledger::Ledger> ledger_;
   std::map<uint64_t, Waiting> waiting_;  // By the ledger's ticket.
@@ -237,25 +228,8 @@ class ControlNode {
   std::unique_ptr<gossip::Machine> gossip_;
   const GossipReports reports_{*this};
   std::optional<ledger::VersionHeard> newer_map_;
-  std::map<slots::NodeId, absl::Time> linked_since_;
   std::vector<slots::NodeId> gossip_links_;  // The members to which gossip wants streams.
-  bool links_widened_ = false;               // Streams are kept to all remembered members too.
-  uint64_t bad_frames_ = 0;
-  // When the last frame came from a member that speaks an older protocol than this node.
-  absl::Time older_member_heard_ = absl::InfinitePast();
-
-  std::unique_ptr<LibraryStore> libraries_;
-  std::unique_ptr<LibraryReplicator> replicator_;
-  std::unique_ptr<SecretAgreement> secrets_;  // Null if Files::secret is null.
-  AgreedSecret told_secret_;                  // The last value of ControlOutput::secret.
-
-  std::shared_ptr<const slots::SlotMap> known_map_;  // The map that the picture shows.
-  std::shared_ptr<const ledger::View> known_view_;   // The view of known_map_.
-  // The picture has these in place of known_map_ and known_view_ while it shows a remembered map.
-  const std::shared_ptr<const slots::SlotMap> no_map_ = slots::SlotMap::Empty();
-  const std::shared_ptr<const ledger::View> no_view_ = std::make_shared<ledger::View>();
-  bool picture_dirty_ = true;
-  absl::Time picture_at_ = absl::InfinitePast();
+  uint64_t bad_payloads_ = 0;  // Delivered frames of an unknown kind, or with malformed gossip.
 };
 
 }  // namespace slotmesh::node

@@ -1,5 +1,6 @@
 #include "node/cluster/control/stored_map.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "slots/strings.h"
@@ -23,10 +24,15 @@ std::string MissingLedgerAdvice(bool has_map) {
 
 }  // namespace
 
-void StoredMap::Restore(Found found, ControlOutput* out) {
-  committed_ = std::move(found.stored);
-  Display(found.newest);
-  ledger_missing_ = found.ledger_missing;
+void StoredMap::Restore(const Files& files, NewestView newest_view, ControlOutput* out) {
+  if (files.view != nullptr && files.view->map.version.log == files.log) committed_ = files.view;
+  const std::shared_ptr<const ledger::View> newest = newest_view(committed_);
+  Display(newest);
+  // An earlier start may have created the folder again. A voter's log is never empty.
+  const bool voted =
+      std::binary_search(newest->voters.begin(), newest->voters.end(), process_.node);
+  ledger_missing_ =
+      files.log_has_begun && !files.ledger_has_entries && (files.ledger_was_empty || voted);
   if (ledger_missing_) out->warnings.push_back(MissingLedgerAdvice(map_ != nullptr));
 }
 
@@ -66,6 +72,23 @@ bool StoredMap::OnHeard(absl::Time now, const slots::NodeId& node) {
 absl::Time StoredMap::LastHeard(const slots::NodeId& node) const {
   const auto found = heard_.find(node);
   return found == heard_.end() ? absl::InfinitePast() : found->second;
+}
+
+const ledger::View& StoredMap::NewestCommitted(const slots::LogId& log,
+                                               const ledger::View& current) const {
+  return committed_ != nullptr && committed_->map.version.log == log ? *committed_ : current;
+}
+
+bool StoredMap::IsObsolete(const slots::MapVersion& version) const {
+  return committed_ != nullptr && slots::IsNewer(committed_->map.version, version);
+}
+
+std::vector<slots::NodeId> StoredMap::WidenLinks(std::vector<slots::NodeId> gossip_links) {
+  links_widened_ = map_ != nullptr;
+  if (!links_widened_) return gossip_links;
+  for (const slots::NodeInfo& node : map_->data().nodes) gossip_links.push_back(node.id);
+  std::sort(gossip_links.begin(), gossip_links.end());
+  return gossip_links;
 }
 
 bool StoredMap::Step(absl::Time now, ControlOutput* out) {

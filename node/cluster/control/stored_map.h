@@ -11,7 +11,9 @@
 
 #include <map>
 #include <memory>
+#include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "absl/time/time.h"
 #include "node/cluster/control/control_io.h"
 #include "slots/ledger/entry.h"
@@ -22,11 +24,17 @@ namespace slotmesh::node {
 
 class StoredMap {
  public:
-  struct Found {
-    std::shared_ptr<const ledger::View> stored;  // From the view file, if it is of the node's log.
-    std::shared_ptr<const ledger::View> newest;  // Ledger::NewestView; not null.
-    bool ledger_missing = false;
+  // What the node's files held at its start.
+  struct Files {
+    std::shared_ptr<const ledger::View> view;  // From the view file. Null if there is none.
+    slots::LogId log;                          // The log that the ledger follows.
+    bool log_has_begun = false;                // See NodeRecord::begun.
+    bool ledger_has_entries = false;
+    bool ledger_was_empty = false;  // This start has found the ledger's folder empty or missing.
   };
+  // As Ledger::NewestView.
+  using NewestView = absl::FunctionRef<std::shared_ptr<const ledger::View>(
+      const std::shared_ptr<const ledger::View>& stored)>;
 
   StoredMap(const ControlOptions& options, const slots::NodeId& self, absl::Time started)
       : process_{self, options.boot},
@@ -34,8 +42,8 @@ class StoredMap {
         started_(started),
         ping_at_(started) {}
 
-  // Call once, before any other method, with what the node's files hold.
-  void Restore(Found found, ControlOutput* out);
+  // Call once, before any other method. It ignores a view of another log.
+  void Restore(const Files& files, NewestView newest_view, ControlOutput* out);
   // Call with each view of the ledger. Sets out->store if the view is newer than committed().
   void OnView(const std::shared_ptr<const ledger::View>& view, ControlOutput* out);
   // The ledger has decided a proposal of this process, or the node has left its log.
@@ -51,6 +59,10 @@ class StoredMap {
   const std::shared_ptr<const slots::SlotMap>& map() const { return map_; }
   // The newest view that the node knows to be committed. Null if it knows none.
   const std::shared_ptr<const ledger::View>& committed() const { return committed_; }
+  // committed() if it belongs to `log`, and otherwise `current`, the view of that log's ledger.
+  const ledger::View& NewestCommitted(const slots::LogId& log, const ledger::View& current) const;
+  // True for the old maps through which a restarted voter passes while it applies its log.
+  bool IsObsolete(const slots::MapVersion& version) const;
   // The node waits, and it has lost the ledger's folder.
   bool ledger_missing() const { return ledger_missing_; }
   // The node has waited for a node timeout since it started.
@@ -60,6 +72,12 @@ class StoredMap {
   bool Hears(absl::Time now, const slots::NodeId& node) const {
     return LastHeard(node) > now - node_timeout_;
   }
+
+  // Returns `gossip_links`, and all members of map() while it is set. Gossip chooses its links from
+  // the ledger's view, which is empty or old while the node waits.
+  std::vector<slots::NodeId> WidenLinks(std::vector<slots::NodeId> gossip_links);
+  // True if map() was set or cleared after the last WidenLinks.
+  bool links_are_stale() const { return links_widened_ != (map_ != nullptr); }
 
  private:
   void Display(const std::shared_ptr<const ledger::View>& view);
@@ -75,6 +93,7 @@ class StoredMap {
   std::map<slots::NodeId, absl::Time> heard_;  // Members of map_ only.
   absl::Time ping_at_;
   bool wait_logged_ = false;
+  bool links_widened_ = false;
 };
 
 }  // namespace slotmesh::node

@@ -1,0 +1,102 @@
+#include "node/cluster/control/picture_publisher.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+namespace slotmesh::node {
+namespace {
+
+void SetContact(const PicturePublisher::Sources& sources, absl::Time heard, PeerHealth* peer) {
+  const auto since = sources.linked_since.find(peer->node);
+  peer->connected = since != sources.linked_since.end();
+  if (peer->connected) peer->connected_since_ms = absl::ToUnixMillis(since->second);
+  if (heard != absl::InfinitePast()) peer->pong_received_ms = absl::ToUnixMillis(heard);
+}
+
+}  // namespace
+
+void PicturePublisher::SetMap(std::shared_ptr<const slots::SlotMap> map,
+                              std::shared_ptr<const ledger::View> view) {
+  map_ = std::move(map);
+  view_ = std::move(view);
+  changed_ = true;
+}
+
+void PicturePublisher::ClearMap() {
+  map_ = empty_map_;
+  view_ = empty_view_;
+}
+
+void PicturePublisher::MarkUrgent() {
+  changed_ = true;
+  published_at_ = absl::InfinitePast();
+}
+
+absl::Time PicturePublisher::NextDeadline() const {
+  return changed_ ? published_at_ + kInterval : absl::InfiniteFuture();
+}
+
+void PicturePublisher::Publish(const Sources& sources, ClusterPicture picture, ControlOutput* out) {
+  const ControlFacts& facts = sources.facts;
+  changed_ = false;
+  published_at_ = facts.now;
+  picture.map = map_;
+  picture.decided = view_;
+  picture.leader = facts.leadership.leader;
+  picture.ledger_term = facts.leadership.term;
+  picture.has_majority = facts.has_majority;
+  picture.data_missing = sources.failover.LacksData(facts);
+  picture.ledger_missing = sources.stored_map.ledger_missing();
+  AddPeers(sources, &picture);
+  if (sources.stored_map.map() != nullptr) ShowStoredMap(sources, &picture);
+  out->picture = std::make_shared<const ClusterPicture>(std::move(picture));
+}
+
+void PicturePublisher::AddPeers(const Sources& sources, ClusterPicture* picture) const {
+  const ControlFacts& facts = sources.facts;
+  for (uint32_t i = 0; i < facts.peers.size(); ++i) {
+    const gossip::MemberView member = facts.peers.At(i);
+    if (member.member->id == facts.self) continue;
+    PeerHealth& peer = picture->peers.emplace_back();
+    peer.node = member.member->id;
+    peer.state = member.state;
+    if (member.heard != nullptr) {
+      picture->protocol = std::min(picture->protocol, member.heard->beat.protocol);
+      peer.protocol = member.heard->beat.protocol;
+      peer.report = member.heard->beat.report;
+    }
+    const absl::Time heard = facts.peers.LastHeard(peer.node);
+    SetContact(sources, heard, &peer);
+    // An isolated node declares nobody dead, but its picture shows which members it misses.
+    const bool missed = facts.peers.isolated() && heard != absl::InfinitePast() &&
+                        facts.now - heard >= node_timeout_;
+    if (missed && peer.state == gossip::State::kAlive) peer.state = gossip::State::kSuspect;
+    peer.replication_offset = sources.failover.OffsetOf(facts, member).value_or(0);
+    peer.held_keys = sources.failover.HeldKeysOf(facts, member);
+  }
+}
+
+// The peers become the stored map's members. Each keeps what gossip knows about it.
+void PicturePublisher::ShowStoredMap(const Sources& sources, ClusterPicture* picture) const {
+  const StoredMap& stored = sources.stored_map;
+  picture->remembered = stored.map();
+  picture->map = empty_map_;
+  picture->decided = empty_view_;
+  picture->has_majority = false;
+  picture->data_missing = false;
+  const std::vector<PeerHealth> gossiped = std::exchange(picture->peers, {});
+  auto known = gossiped.begin();
+  for (const slots::NodeInfo& node : stored.map()->data().nodes) {
+    if (node.id == sources.facts.self) continue;
+    while (known != gossiped.end() && known->node < node.id) ++known;
+    PeerHealth& peer = picture->peers.emplace_back();
+    if (known != gossiped.end() && known->node == node.id) peer = *known;
+    peer.node = node.id;
+    peer.state =
+        stored.Hears(sources.facts.now, node.id) ? gossip::State::kAlive : gossip::State::kSuspect;
+    SetContact(sources, stored.LastHeard(node.id), &peer);
+  }
+}
+
+}  // namespace slotmesh::node
