@@ -113,13 +113,13 @@ cc_test(
 )
 
 cc_library(
-    name = "library_courier",
+    name = "library_replicator",
     srcs = [
-        "library_courier.cc",
+        "library_replicator.cc",
         "library_store.cc",
     ],
     hdrs = [
-        "library_courier.h",
+        "library_replicator.h",
         "library_store.h",
     ],
     deps = [
@@ -313,9 +313,9 @@ cc_library(
 )
 
 cc_library(
-    name = "map_memory",
-    srcs = ["map_memory.cc"],
-    hdrs = ["map_memory.h"],
+    name = "stored_map",
+    srcs = ["stored_map.cc"],
+    hdrs = ["stored_map.h"],
     deps = [
         ":control_io",
         "//slots:slot_map",
@@ -323,6 +323,17 @@ cc_library(
         "//slots/ledger:entry",
         "//slots/ledger:view",
         "@absl",
+    ],
+)
+
+cc_test(
+    name = "stored_map_test",
+    size = "small",
+    srcs = ["stored_map_test.cc"],
+    deps = [
+        ":machine_sim",
+        ":stored_map",
+        "@gtest",
     ],
 )
 
@@ -420,35 +431,146 @@ cc_library(
 )
 
 cc_library(
-    name = "control_node",
-    srcs = [
-        "control_frames.cc",
-        "control_ledger.cc",
-        "control_libraries.cc",
-        "control_memory.cc",
-        "control_node.cc",
-        "control_publish.cc",
-        "control_secret.cc",
-    ],
-    hdrs = ["control_node.h"],
+    name = "bus_secret",
+    srcs = ["bus_secret.cc"],
+    hdrs = ["bus_secret.h"],
     deps = [
         ":agreed_secret",
         ":control_facts",
         ":control_io",
+        ":join",
+        ":node_record",
+        ":secret_agreement",
+        "//slots:strings",
+        "@absl",
+    ],
+)
+
+cc_test(
+    name = "bus_secret_test",
+    size = "small",
+    srcs = ["bus_secret_test.cc"],
+    deps = [
+        ":bus_secret",
+        ":join",
+        ":machine_sim",
+        "@gtest",
+    ],
+)
+
+cc_library(
+    name = "replicated_libraries",
+    srcs = ["replicated_libraries.cc"],
+    hdrs = ["replicated_libraries.h"],
+    deps = [
+        ":control_facts",
+        ":control_io",
+        ":library_replicator",
+        "//node/cluster:library_digest",
+        "//slots/ledger:entry",
+        "//slots/ledger:storage",
+        "@absl",
+    ],
+)
+
+cc_test(
+    name = "replicated_libraries_test",
+    size = "small",
+    srcs = ["replicated_libraries_test.cc"],
+    deps = [
+        ":machine_sim",
+        ":replicated_libraries",
+        "//gossip/sim:disk",
+        "//slots/ledger:log_disk_sim",
+        "@gtest",
+    ],
+)
+
+cc_library(
+    name = "frame_router",
+    srcs = ["frame_router.cc"],
+    hdrs = ["frame_router.h"],
+    deps = [
+        ":control_facts",
+        ":control_io",
         ":detour_frame",
         ":detours",
-        ":failover_machine",
         ":generation_guard",
         ":incumbents",
+        ":peer_faults",
+        "//gossip:members",
+        "//gossip/bus:transport",
+        "//slots:ids",
+        "@absl",
+    ],
+)
+
+cc_test(
+    name = "frame_router_test",
+    size = "small",
+    srcs = ["frame_router_test.cc"],
+    deps = [
+        ":detour_frame",
+        ":frame_router",
+        ":machine_sim",
+        "@gtest",
+    ],
+)
+
+cc_library(
+    name = "picture_publisher",
+    srcs = ["picture_publisher.cc"],
+    hdrs = ["picture_publisher.h"],
+    deps = [
+        ":control_facts",
+        ":control_io",
+        ":failover_machine",
+        ":stored_map",
+        "//node/cluster:cluster_state",
+        "//slots:slot_map",
+        "//slots/ledger:view",
+        "@absl",
+    ],
+)
+
+cc_test(
+    name = "picture_publisher_test",
+    size = "small",
+    srcs = ["picture_publisher_test.cc"],
+    deps = [
+        ":machine_sim",
+        ":picture_publisher",
+        "@gtest",
+    ],
+)
+
+cc_library(
+    name = "control_node",
+    srcs = [
+        "control_frames.cc",
+        "control_ledger.cc",
+        "control_node.cc",
+        "control_publish.cc",
+        "control_restart.cc",
+    ],
+    hdrs = ["control_node.h"],
+    deps = [
+        ":agreed_secret",
+        ":bus_secret",
+        ":control_facts",
+        ":control_io",
+        ":failover_machine",
+        ":frame_router",
+        ":generation_guard",
         ":join",
         ":lease_machine",
-        ":library_courier",
-        ":map_memory",
         ":membership_machine",
         ":node_record",
         ":peer_faults",
+        ":picture_publisher",
         ":recovery_machine",
-        ":secret_agreement",
+        ":replicated_libraries",
+        ":stored_map",
         "//gossip:machine",
         "//gossip:members",
         "//gossip/bus:codec",
@@ -615,11 +737,11 @@ cc_test(
 )
 
 cc_test(
-    name = "library_courier_test",
+    name = "library_replicator_test",
     size = "small",
-    srcs = ["library_courier_test.cc"],
+    srcs = ["library_replicator_test.cc"],
     deps = [
-        ":library_courier",
+        ":library_replicator",
         "//gossip/sim:disk",
         "//node/cluster/testing:ids",
         "//slots:strings",
@@ -629,11 +751,11 @@ cc_test(
 )
 
 fuzz_test(
-    name = "library_courier_fuzz_test",
-    srcs = ["library_courier_fuzz_test.cc"],
+    name = "library_replicator_fuzz_test",
+    srcs = ["library_replicator_fuzz_test.cc"],
     corpus = ["corpus/keep_libraries.bin"],
     deps = [
-        ":library_courier",
+        ":library_replicator",
         "//gossip/sim:disk",
         "//slots:check",
         "//slots/ledger:log_disk_sim",
