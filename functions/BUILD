@@ -147,6 +147,7 @@ cc_library(
         ":script_cache",
         ":sha1_hex",
         "//node/cluster:little_endian",
+        "//node/cluster:pubsub_tag",
         "//slots:ids",
         "@absl",
     ],

@@ -33,6 +33,7 @@
 #include "absl/functional/function_ref.h"
 #include "functions/functions.h"
 #include "functions/script_cache.h"
+#include "node/cluster/pubsub_tag.h"
 #include "slots/ids.h"
 
 namespace slotmesh::functions {
@@ -50,7 +51,7 @@ class ScriptNetwork {
 
 class SharedScripts : public ScriptSharer {
  public:
-  static constexpr char kFrame = 5;  // First byte; those of other users of the channel differ.
+  static constexpr char kFrame = node::ByteOf(node::PubSubTag::kScripts);
   static constexpr size_t kScriptsMax = 10'000;
   static constexpr size_t kBytesMax = size_t{64} << 20;
   static constexpr size_t kTextBytesMax = size_t{1} << 20;

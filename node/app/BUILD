@@ -576,6 +576,7 @@ cc_library(
         "//node/cluster:lost_shard",
         "//node/cluster:outage_log",
         "//node/cluster:promotion",
+        "//node/cluster:pubsub_tag",
         "//node/cluster:replica_migration",
         "//node/cluster:synced_writes",
         "//node/cluster:whole_keys",

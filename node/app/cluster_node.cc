@@ -13,6 +13,7 @@
 #include "node/app/holdings.h"
 #include "node/app/synced_wiring.h"
 #include "node/app/used_bytes.h"
+#include "node/cluster/pubsub_tag.h"
 #include "slots/hash_slot.h"
 #include "slots/strings.h"
 
@@ -252,9 +253,29 @@ void ClusterNode::StartRelay() {
 }
 
 void ClusterNode::OnFrame(const slots::NodeId& from, slots::BootId boot, std::string_view frame) {
-  if (all_nodes_->OnFrame({from, boot}, frame)) return;
-  if (module_view_->OnFrame(from, frame) || monitors_->OnFrame(from, frame)) return;
-  if (scripts_ != nullptr && scripts_->OnFrame(from, frame)) return;
+  switch (TagOf(frame)) {
+    case PubSubTag::kAllNodes:
+    case PubSubTag::kAllNodesUrgent:
+      all_nodes_->OnFrame({from, boot}, frame);
+      return;
+    case PubSubTag::kModuleMessage:
+      return module_view_->OnFrame(from, frame);
+    case PubSubTag::kMonitorLine:
+      return monitors_->OnFrame(from, frame);
+    case PubSubTag::kScripts:
+    case PubSubTag::kScriptsOfTenant:
+      if (scripts_ != nullptr && scripts_->OnFrame(from, frame)) return;
+      break;
+    case PubSubTag::kMessage:
+    case PubSubTag::kMessageOfTenant:
+    case PubSubTag::kInterest:
+    case PubSubTag::kInterestChange:
+    case PubSubTag::kKeyspaceEvent:
+    case PubSubTag::kPartOfFrame:  // PeerFrames has joined all valid parts.
+    case PubSubTag::kNone:
+      break;
+  }
+  // Besides handling its own frames, the relay counts those that nobody accepts as bad.
   relay_->OnFrame(from, boot, frame, env_.engine.now_ms);
 }
 

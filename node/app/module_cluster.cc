@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "node/acl/password.h"
+#include "node/cluster/pubsub_tag.h"
 #include "node/command/access_control.h"
 #include "slots/redirect.h"
 #include "slots/slot_map.h"
@@ -11,9 +12,6 @@
 
 namespace slotmesh::node {
 namespace {
-
-// The first byte of a frame whose other bytes are a module's message.
-constexpr std::string_view kModuleFrame = "\4";
 
 void Count(std::string_view message, ServerStats::ModuleTraffic& traffic) {
   ++traffic.messages;
@@ -65,7 +63,7 @@ bool ModuleCluster::Send(std::string_view node_id, std::string message) {
   const std::optional<slots::NodeId> id = slots::NodeId::FromHex(node_id);
   if (!id.has_value() || state_.map().FindNode(*id) == nullptr) return false;
   if (*id == state_.self_id()) return false;
-  if (!send_(*id, StrCat(kModuleFrame, message))) return false;
+  if (!send_(*id, ByteOf(PubSubTag::kModuleMessage) + message)) return false;
   Count(message, engine_.stats.module_sent);
   return true;
 }
@@ -74,13 +72,11 @@ void ModuleCluster::AllowFailover(bool allow) {
   settings_.Assign("cluster-replica-no-failover", {allow ? "no" : "yes"});
 }
 
-bool ModuleCluster::OnFrame(const slots::NodeId& from, std::string_view frame) {
-  if (!frame.starts_with(kModuleFrame)) return false;
-  const std::string_view message = frame.substr(kModuleFrame.size());
+void ModuleCluster::OnFrame(const slots::NodeId& from, std::string_view frame) {
+  const std::string_view message = frame.substr(1);
   Count(message, engine_.stats.module_received);
   // Modules get no message from a node that has left the cluster.
   if (receive_ && state_.map().FindNode(from) != nullptr) receive_(from.ToHex(), message);
-  return true;
 }
 
 }  // namespace slotmesh::node

@@ -34,8 +34,8 @@ class ModuleCluster : public modules::ClusterView {
   void OnMessage(Receive receive) override { receive_ = std::move(receive); }
   void AllowFailover(bool allow) override;
 
-  // A frame of the channel: false if it is not for modules.
-  bool OnFrame(const slots::NodeId& from, std::string_view frame);
+  // REQUIRES: the frame's tag is PubSubTag::kModuleMessage. The other bytes are the message.
+  void OnFrame(const slots::NodeId& from, std::string_view frame);
 
  private:
   ClusterState& state_;

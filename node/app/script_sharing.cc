@@ -4,13 +4,9 @@
 
 #include "functions/shared_scripts.h"
 #include "node/cluster/little_endian.h"
+#include "node/cluster/pubsub_tag.h"
 
 namespace slotmesh::node {
-namespace {
-
-constexpr char kScriptsOfTenant = 12;
-
-}  // namespace
 
 class ScriptSharing::Channel final : private functions::ScriptNetwork {
  public:
@@ -18,7 +14,7 @@ class ScriptSharing::Channel final : private functions::ScriptNetwork {
       : sharing_(sharing), shared_(sharing.functions_.scripts(tenant), *this) {
     sharing.functions_.set_sharer(&shared_, tenant);
     if (tenant.empty()) return;
-    head_ += kScriptsOfTenant;
+    head_ += ByteOf(PubSubTag::kScriptsOfTenant);
     AppendBytes(&head_, tenant);
   }
 
@@ -58,7 +54,7 @@ void ScriptSharing::FollowTenants() {
 
 bool ScriptSharing::OnFrame(const slots::NodeId& from, std::string_view frame) {
   if (state_.map().FindNode(from) == nullptr) return false;
-  if (!frame.starts_with(kScriptsOfTenant)) {
+  if (TagOf(frame) != PubSubTag::kScriptsOfTenant) {
     return channels_.begin()->second->shared().OnFrame(from, frame);
   }
   frame.remove_prefix(1);

@@ -12,6 +12,15 @@ cc_library(
 )
 
 cc_library(
+    name = "pubsub_tag",
+    hdrs = ["pubsub_tag.h"],
+    visibility = [
+        "//functions:__subpackages__",
+        "//node:__subpackages__",
+    ],
+)
+
+cc_library(
     name = "library_digest",
     srcs = ["library_digest.cc"],
     hdrs = ["library_digest.h"],

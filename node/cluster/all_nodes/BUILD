@@ -10,6 +10,7 @@ cc_library(
     hdrs = ["frames.h"],
     deps = [
         "//node/cluster:little_endian",
+        "//node/cluster:pubsub_tag",
         "//node/command:all_nodes",
         "//slots:slot_map",
     ],

@@ -3,12 +3,13 @@
 #include <utility>
 
 #include "node/cluster/little_endian.h"
+#include "node/cluster/pubsub_tag.h"
 
 namespace slotmesh::node::all_nodes {
 namespace {
 
-constexpr char kOrdinary = 7;
-constexpr char kUrgent = 8;
+constexpr char kOrdinary = ByteOf(PubSubTag::kAllNodes);
+constexpr char kUrgent = ByteOf(PubSubTag::kAllNodesUrgent);
 
 constexpr char kQuestion = 1;
 constexpr char kAnswer = 2;

@@ -19,6 +19,7 @@ cc_library(
     ],
     deps = [
         "//node/cluster:little_endian",
+        "//node/cluster:pubsub_tag",
         "//node/command:all_nodes",
         "//node/command:messages",
         "//node/data:hash",
@@ -36,6 +37,7 @@ cc_library(
     deps = [
         "//gossip/bus:transport",
         "//node/cluster:little_endian",
+        "//node/cluster:pubsub_tag",
         "//slots:ids",
         "@absl",
     ],
@@ -48,6 +50,7 @@ cc_library(
     deps = [
         ":relay",
         "//node/cluster:little_endian",
+        "//node/cluster:pubsub_tag",
         "//node/command:all_nodes",
         "//node/command:messages",
         "//slots:ids",

@@ -2,17 +2,11 @@
 
 #include "node/cluster/little_endian.h"
 #include "node/cluster/pubsub/interest.h"
+#include "node/cluster/pubsub_tag.h"
 
 namespace slotmesh::node {
 namespace {
 
-constexpr char kMessage = 1;
-constexpr char kInterest = 2;
-constexpr char kChange = 3;
-// Other users of the channel: modules have 4, scripts 5 and 12, AllNodes 7 and 8, the parts of
-// large frames 9, and monitors 11.
-constexpr char kEvent = 6;
-constexpr char kMessageOfTenant = 10;
 constexpr size_t kHashBytes = 8;
 
 void AppendHashes(std::string* out, const std::vector<uint64_t>& hashes) {
@@ -34,7 +28,7 @@ bool TakeHashes(std::string_view* bytes, std::vector<uint64_t>* hashes) {
 std::string Encode(const MessageFrame& frame) {
   std::string out;
   out.reserve(frame.channel.size() + frame.message.size() + 32);
-  out += frame.tenant.empty() ? kMessage : kMessageOfTenant;
+  out += ByteOf(frame.tenant.empty() ? PubSubTag::kMessage : PubSubTag::kMessageOfTenant);
   if (!frame.tenant.empty()) AppendBytes(&out, frame.tenant);
   out += static_cast<char>(frame.kind);
   AppendVarint(&out, frame.known_version);
@@ -44,7 +38,7 @@ std::string Encode(const MessageFrame& frame) {
 }
 
 std::string Encode(const InterestFrame& frame) {
-  std::string out(1, kInterest);
+  std::string out(1, ByteOf(PubSubTag::kInterest));
   AppendVarint(&out, frame.version);
   out += frame.everything ? '\1' : '\0';
   AppendHashes(&out, frame.hashes);
@@ -54,7 +48,7 @@ std::string Encode(const InterestFrame& frame) {
 }
 
 std::string Encode(const ChangeFrame& frame) {
-  std::string out(1, kChange);
+  std::string out(1, ByteOf(PubSubTag::kInterestChange));
   AppendVarint(&out, frame.before);
   AppendVarint(&out, frame.version);
   AppendHashes(&out, frame.added);
@@ -63,7 +57,7 @@ std::string Encode(const ChangeFrame& frame) {
 }
 
 std::string Encode(const EventFrame& frame) {
-  std::string out(1, kEvent);
+  std::string out(1, ByteOf(PubSubTag::kKeyspaceEvent));
   AppendVarint(&out, frame.known_version);
   AppendBytes(&out, frame.space);
   AppendBytes(&out, frame.channel);
@@ -144,16 +138,16 @@ std::string EncodePubSub(const PubSubFrame& frame) {
 
 std::optional<PubSubFrame> DecodePubSub(std::string_view bytes) {
   if (bytes.empty()) return std::nullopt;
-  const char kind = bytes[0];
+  const PubSubTag tag = TagOf(bytes);
   bytes.remove_prefix(1);
-  if (kind == kMessage) return DecodeMessage({}, bytes);
-  if (kind == kMessageOfTenant) {
+  if (tag == PubSubTag::kMessage) return DecodeMessage({}, bytes);
+  if (tag == PubSubTag::kMessageOfTenant) {
     const std::string_view tenant = TakeBytes(&bytes).value_or("");
     return tenant.empty() ? std::nullopt : DecodeMessage(tenant, bytes);
   }
-  if (kind == kInterest) return DecodeInterest(bytes);
-  if (kind == kChange) return DecodeChange(bytes);
-  if (kind == kEvent) return DecodeEvent(bytes);
+  if (tag == PubSubTag::kInterest) return DecodeInterest(bytes);
+  if (tag == PubSubTag::kInterestChange) return DecodeChange(bytes);
+  if (tag == PubSubTag::kKeyspaceEvent) return DecodeEvent(bytes);
   return std::nullopt;
 }
 

@@ -5,11 +5,10 @@
 #include <string>
 
 #include "node/cluster/little_endian.h"
+#include "node/cluster/pubsub_tag.h"
 
 namespace slotmesh::node {
 namespace {
-
-constexpr char kMonitorLine = 11;
 
 // A line goes to clients as it is, so it must be exactly one simple string of RESP.
 bool IsOneLine(std::string_view line) {
@@ -31,7 +30,7 @@ MonitorRelay::MonitorRelay(Monitors& monitors, RelayNetwork& network, AllNodes& 
 }
 
 void MonitorRelay::Send(std::string_view tenant, std::string_view line) {
-  std::string frame(1, kMonitorLine);
+  std::string frame(1, ByteOf(PubSubTag::kMonitorLine));
   AppendBytes(&frame, tenant);
   frame += line;
   for (const auto& [node, since_ms] : watchers_) {
@@ -39,14 +38,12 @@ void MonitorRelay::Send(std::string_view tenant, std::string_view line) {
   }
 }
 
-bool MonitorRelay::OnFrame(const slots::NodeId& from, std::string_view frame) {
-  if (!frame.starts_with(kMonitorLine)) return false;
+void MonitorRelay::OnFrame(const slots::NodeId& from, std::string_view frame) {
   frame.remove_prefix(1);
   const std::optional<std::string_view> tenant = TakeBytes(&frame);
   if (tenant.has_value() && IsOneLine(frame) && network_.IsMember(from)) {
     monitors_.ShowRemote(*tenant, frame);
   }
-  return true;
 }
 
 void MonitorRelay::Tick(int64_t now_ms) {

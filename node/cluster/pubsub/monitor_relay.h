@@ -34,8 +34,8 @@ class MonitorRelay {
   MonitorRelay(const MonitorRelay&) = delete;
   MonitorRelay& operator=(const MonitorRelay&) = delete;
 
-  // Returns false if the frame belongs to another user of the channel.
-  bool OnFrame(const slots::NodeId& from, std::string_view frame);
+  // REQUIRES: the frame's tag is PubSubTag::kMonitorLine.
+  void OnFrame(const slots::NodeId& from, std::string_view frame);
   // Call several times a second, with a monotonic time.
   void Tick(int64_t now_ms);
 

@@ -4,18 +4,17 @@
 #include <optional>
 
 #include "node/cluster/little_endian.h"
+#include "node/cluster/pubsub_tag.h"
 
 namespace slotmesh::node {
 namespace {
-
-constexpr char kPartOfFrame = 9;
 
 // The memory that a waiting frame takes, so that tiny frames are bounded too.
 size_t WaitingCost(const std::string& frame) { return frame.size() + sizeof(std::string); }
 
 }  // namespace
 
-bool PeerFrames::IsPart(std::string_view bytes) { return bytes.starts_with(kPartOfFrame); }
+bool PeerFrames::IsPart(std::string_view bytes) { return TagOf(bytes) == PubSubTag::kPartOfFrame; }
 
 bool PeerFrames::Send(const slots::NodeId& to, uint32_t protocol, std::string frame) {
   if (frame.size() > (protocol < kSince ? limits_.bus_frame_bytes : limits_.frame_bytes)) {
@@ -41,7 +40,7 @@ bus::SendResult PeerFrames::SendRest(const slots::NodeId& to, std::string_view f
                                      size_t* sent_bytes) {
   if (frame.size() <= limits_.bus_frame_bytes) return send_(to, std::string(frame));
   for (; *sent_bytes < frame.size(); *sent_bytes += limits_.part_bytes) {
-    std::string part(1, kPartOfFrame);
+    std::string part(1, ByteOf(PubSubTag::kPartOfFrame));
     AppendVarint(&part, frame.size());
     AppendVarint(&part, *sent_bytes);
     part += frame.substr(*sent_bytes, limits_.part_bytes);
