@@ -20,7 +20,7 @@
 namespace slotmesh::node {
 namespace {
 
-constexpr std::chrono::milliseconds kMigrationTick(10);
+constexpr std::chrono::milliseconds kFastTickPeriod(10);
 constexpr int64_t kBusyReportNanos = 100'000'000;
 
 }  // namespace
@@ -160,7 +160,7 @@ absl::Status ClusterNode::Open() {
   StartShard();
   StartRelay();
   StartSinglePort();
-  RunMigrations();
+  FastTick();
   control_->SetFamily(&family_);
   env_.settings.OnChange(kAnnounced, [this](const Config& changed) {
     const absl::StatusOr<slots::NodeInfo> info = WhatToAnnounce(changed);
@@ -368,7 +368,7 @@ void ClusterNode::OnLoaded(bool had_files) {
   control_->SetModules(env_.modules);
   family_.ask_primary_to_make_way = [this] { return env_.replication.AskPrimaryToMakeWay(); };
   family_.has_copy = [this] { return env_.replication.copied_offset() > 0; };
-  family_.held_keys = [this] { return role_->HeldKeys().value_or(0); };
+  family_.held_keys = [this] { return role_->KeysWithoutOffset().value_or(0); };
   WireSyncedWrites(*synced_writes_, env_.replication, env_.server, env_.settings);
   migrations_->Look();
   role_->OnLoaded();
@@ -406,7 +406,7 @@ void ClusterNode::StartLibraries() {
   control_->SetLibraries(&functions, libraries_.get());
 }
 
-void ClusterNode::RunMigrations() {
+void ClusterNode::FastTick() {
   state_->EndWaitForLease();
   state_->RunLater();
   single_->Tick();
@@ -415,9 +415,9 @@ void ClusterNode::RunMigrations() {
     env_.dispatcher.BeginTurn();
     migrations_->Tick();
   }
-  migration_timer_.expires_after(kMigrationTick);
-  migration_timer_.async_wait([this](const boost::system::error_code& error) {
-    if (!error) RunMigrations();
+  fast_timer_.expires_after(kFastTickPeriod);
+  fast_timer_.async_wait([this](const boost::system::error_code& error) {
+    if (!error) FastTick();
   });
 }
 
@@ -431,7 +431,7 @@ void ClusterNode::Tick() {
   LocalState local;
   const uint64_t offset = role_->OfferedOffset();
   local.replication_offset = offset;
-  local.held_keys = role_->HeldKeys();
+  local.held_keys = role_->KeysWithoutOffset();
   if (const slots::ShardInfo* shard = state_->self_shard()) local.primary = shard->primary;
   local.has_keys = env_.engine.keyspace.size() > 0 || env_.engine.loading.active;
   local.wants_secret = WantsSecret(env_.engine);

@@ -106,7 +106,7 @@ class ClusterNode : private RelayNetwork {
   slots::SlotSet LeftoverSlots() const { return own_proposals_->LeftoverSlots(); }
 
  private:
-  explicit ClusterNode(const Environment& env) : env_(env), migration_timer_(env.io) {}
+  explicit ClusterNode(const Environment& env) : env_(env), fast_timer_(env.io) {}
 
   absl::Status Open();
   bus::Authenticator::Sources AuthSources();
@@ -122,7 +122,8 @@ class ClusterNode : private RelayNetwork {
   void ReportCondition();
   void LogOutages();
   void OnFrame(const slots::NodeId& from, slots::BootId boot, std::string_view frame);
-  void RunMigrations();
+  // Drives the work that cannot wait for Tick(), and schedules itself again in 10 ms.
+  void FastTick();
   bool IsKept(uint64_t offset);
 
   // RelayNetwork.
@@ -158,7 +159,7 @@ class ClusterNode : private RelayNetwork {
   std::unique_ptr<MemberRole> role_;
   std::unique_ptr<ClusterObserver> observer_;
   std::unique_ptr<SingleAddress> single_;
-  boost::asio::steady_timer migration_timer_;
+  boost::asio::steady_timer fast_timer_;
   LocalState local_;  // As the control thread last got it.
   int64_t next_busy_report_ns_ = 0;
   ClusterFamily family_;

@@ -60,7 +60,7 @@ uint64_t MemberRole::OfferedOffset() const {
   return factor == 0 || down_ms <= valid_ms ? replication.copied_offset() : 0;
 }
 
-std::optional<uint64_t> MemberRole::HeldKeys() const {
+std::optional<uint64_t> MemberRole::KeysWithoutOffset() const {
   const slots::ShardInfo* shard = state_.self_shard();
   const PrimaryLink* link = deps_.replication.link();
   if (!loaded_ || shard == nullptr || link == nullptr || OfferedOffset() > 0) return std::nullopt;

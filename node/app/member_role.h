@@ -45,7 +45,7 @@ class MemberRole final : public ShardRole {
   uint64_t OfferedOffset() const;
   // The keys of its shard's slots on a replica that offers no offset. Absent on every other node,
   // and while data is loaded or received.
-  std::optional<uint64_t> HeldKeys() const;
+  std::optional<uint64_t> KeysWithoutOffset() const;
 
   Verdict Admit(const SlotRequest& request, const Client& client) override {
     return state_.Admit(request, client);
