@@ -220,6 +220,7 @@ cc_test(
         "//node/cluster/testing:fake_control_link",
         "//node/command:client",
         "//node/commands/testing:test_engine",
+        "//node/resp:errors",
         "//node/stats:log",
         "//slots:strings",
         "@gtest",

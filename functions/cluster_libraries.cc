@@ -31,13 +31,13 @@ absl::Status CheckSizes(const std::vector<ledger::LibraryDeclaration>& libraries
   for (const ledger::LibraryDeclaration& library : libraries) {
     bytes += library.bytes;
     if (library.bytes <= ledger::kLibraryBytesMax) continue;
-    return absl::InvalidArgumentError(StrCat("ERR Library '", library.name,
+    return absl::InvalidArgumentError(StrCat("Library '", library.name,
                                              "' is too large for a cluster's: ", library.bytes,
                                              " bytes, at most ", ledger::kLibraryBytesMax));
   }
   if (bytes <= ledger::kLibrariesBytesMax) return absl::OkStatus();
-  return absl::InvalidArgumentError(StrCat("ERR The libraries are too large for a cluster's: ",
-                                           bytes, " bytes, at most ", ledger::kLibrariesBytesMax));
+  return absl::InvalidArgumentError(StrCat("The libraries are too large for a cluster's: ", bytes,
+                                           " bytes, at most ", ledger::kLibrariesBytesMax));
 }
 
 // What is to be there once these texts are loaded. Those that are no libraries are left out: who
@@ -51,20 +51,10 @@ LibraryWish WishFor(const std::vector<std::string>& texts) {
   return wish;
 }
 
-absl::Status ForClient(const absl::Status& status) {
-  return absl::Status(status.code(), StrCat("ERR ", status.message()));
-}
-
-// LibraryAuthority::Done takes the text of the reply. A reply without a code gets ERR, so only the
-// CLUSTERDOWN of a missing majority has to be added here.
-absl::Status OutcomeForClient(const absl::Status& status) {
-  return absl::IsUnavailable(status) ? absl::UnavailableError(node::WireText(status)) : status;
-}
-
 constexpr int kFlushTries = 3;
 
 constexpr char kOvertaken[] =
-    "ERR Another node has done this already, and the function libraries have been changed again "
+    "Another node has done this already, and the function libraries have been changed again "
     "since. Repeat the command if it is still wanted.";
 
 }  // namespace
@@ -103,7 +93,7 @@ void ClusterLibraries::Propose(ledger::LibrariesChanged change, Prepared librari
 void ClusterLibraries::Decided(const absl::Status& status, const Done& done) {
   Follow();
   if (--proposals_ == 0) prepared_.clear();
-  BetweenScripts([status, done] { done(OutcomeForClient(status)); });
+  BetweenScripts([status, done] { done(status); });
 }
 
 void ClusterLibraries::AwaitOthers(std::function<void()> then) {
@@ -138,7 +128,7 @@ void ClusterLibraries::CatchUp(const Done& then) {
   // A change of nothing takes its place in the ledger behind all others.
   state_.link().ChangeLibraries({}, {}, [this, then](const absl::Status& status) {
     Follow();
-    BetweenScripts([status, then] { then(OutcomeForClient(status)); });
+    BetweenScripts([status, then] { then(status); });
   });
 }
 
@@ -178,7 +168,7 @@ void ClusterLibraries::LoadText(std::string_view text, bool replace, Done done) 
 
 void ClusterLibraries::LoadNew(std::string_view text, bool replace, Done done) {
   absl::StatusOr<std::unique_ptr<Library>> library = functions_.Prepare(text, replace);
-  if (!library.ok()) return done(ForClient(library.status()));
+  if (!library.ok()) return done(library.status());
   Prepared libraries;
   libraries.emplace_back((*library)->name, *std::move(library));
   Propose({.replace = replace}, std::move(libraries), std::move(done));
@@ -187,7 +177,7 @@ void ClusterLibraries::LoadNew(std::string_view text, bool replace, Done done) {
 void ClusterLibraries::RestoreAll(std::string_view payload, RestorePolicy policy,
                                   ledger::LibrariesChanged removal, Done done) {
   absl::StatusOr<LibraryRegistry> libraries = functions_.PrepareAll(payload, policy);
-  if (!libraries.ok()) return done(ForClient(libraries.status()));
+  if (!libraries.ok()) return done(libraries.status());
   Prepared prepared;
   while (!libraries->libraries().empty()) {
     std::unique_ptr<Library> library = libraries->Take(libraries->libraries().begin()->first);
@@ -251,7 +241,7 @@ void ClusterLibraries::Delete(std::string name, Done done) {
   const LibraryWish wish{.libraries = {{name, slots::LibraryDigest()}}};
   const Change change = [this, name = std::move(name)](Done changed) {
     if (functions_.libraries().FindLibrary(name) == nullptr) {
-      return changed(absl::NotFoundError("ERR Library not found"));
+      return changed(absl::NotFoundError("Library not found"));
     }
     Propose({.removed = {name}}, {}, std::move(changed));
   };
@@ -292,7 +282,7 @@ bool ClusterLibraries::Adopt(const ledger::View& view) {
   const absl::Status sizes = CheckSizes(change.declared);
   if (!sizes.ok()) {
     log_.Warning(StrCat("The function libraries of this node's files are given up: ",
-                        ToStd(sizes.message())));
+                        node::WireText(sizes)));
     return false;
   }
   adopting_ = true;

@@ -9,6 +9,7 @@
 #include "node/cluster/testing/fake_control_link.h"
 #include "node/command/script_run.h"
 #include "node/commands/testing/test_engine.h"
+#include "node/resp/errors.h"
 #include "slots/strings.h"
 
 namespace slotmesh::functions {
@@ -79,7 +80,7 @@ class ClusterLibrariesTest : public testing::Test {
   std::string Outcome() {
     Settle();
     if (!outcome_.has_value()) return "nothing yet";
-    return outcome_->ok() ? "OK" : std::string(ToStd(outcome_->message()));
+    return outcome_->ok() ? "OK" : node::WireText(*outcome_);
   }
   std::string Load(LibraryMember& member, const std::string& text, bool replace = false) {
     member.libraries.LoadText(text, replace, Note());

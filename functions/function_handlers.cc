@@ -57,7 +57,7 @@ LibraryAuthority::Done ReplyWhenDecided(node::CommandContext& ctx, std::string n
     blocked.Complete(ticket, [&](node::Client& client) {
       const std::string prefix = LibraryPrefixFor(client);
       if (!status.ok()) {
-        return client.reply().Error(absl::StrReplaceAll(status.message(), {{prefix, ""}}));
+        return client.reply().Error(absl::StrReplaceAll(node::WireText(status), {{prefix, ""}}));
       }
       name.empty() ? client.reply().Ok() : client.reply().Bulk(name.substr(prefix.size()));
     });

@@ -42,8 +42,8 @@ enum class RestorePolicy : uint8_t { kAppend, kReplace, kFlush };
 
 // Decides which libraries there are, in a node's place: its cluster. `done` comes when this node
 // has what was decided, or at once if the request cannot be fulfilled. An error changes nothing;
-// its message is ready for the client, code and all. What another node of the cluster has had done
-// at a client's request succeeds here once more (library_echoes.h).
+// its message has no RESP code, which WireText() adds. What another node of the cluster has had
+// done at a client's request succeeds here once more (library_echoes.h).
 class LibraryAuthority {
  public:
   using Done = std::function<void(const absl::Status&)>;

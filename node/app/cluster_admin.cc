@@ -522,7 +522,7 @@ absl::StatusOr<std::vector<admin::ModuleState>> Admin::Modules() {
 }
 
 absl::Status Admin::ChangeLibraries(Decide decide, absl::Duration timeout) {
-  const absl::Status status = AwaitDecision(
+  return AwaitDecision(
       [this, decide = std::move(decide)](ClusterState& state, ControlLink::Done done) {
         if (functions_ == nullptr) {
           return done(absl::UnavailableError("the node is still starting"));
@@ -535,13 +535,6 @@ absl::Status Admin::ChangeLibraries(Decide decide, absl::Duration timeout) {
         decide(state, *shared_libraries_, std::move(done));
       },
       timeout);
-  // ClusterLibraries words its errors for RESP clients. Operators get them without the code.
-  for (const std::string_view code : {"ERR ", "CLUSTERDOWN "}) {
-    if (ToStd(status.message()).starts_with(code)) {
-      return absl::Status(status.code(), status.message().substr(code.size()));
-    }
-  }
-  return status;
 }
 
 absl::StatusOr<std::string> Admin::LoadLibrary(const std::string& text, bool replace,
