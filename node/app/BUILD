@@ -791,6 +791,34 @@ cc_test(
 )
 
 cc_library(
+    name = "http_probes",
+    srcs = ["http_probes.cc"],
+    hdrs = ["http_probes.h"],
+    deps = [
+        ":engine_pulse",
+        "//admin:finding",
+        "//admin:page",
+        "//admin/http:http_server",
+        "//node/command:dispatcher",
+        "//slots:strings",
+        "@absl",
+    ],
+)
+
+cc_test(
+    name = "http_probes_test",
+    size = "small",
+    srcs = ["http_probes_test.cc"],
+    deps = [
+        ":http_probes",
+        "//node/command:dispatcher",
+        "//node/commands/testing:test_engine",
+        "//slots:strings",
+        "@gtest",
+    ],
+)
+
+cc_library(
     name = "settings",
     srcs = ["settings.cc"],
     hdrs = ["settings.h"],
@@ -890,6 +918,7 @@ cc_library(
         ":file_claims",
         ":file_libraries",
         ":http_access",
+        ":http_probes",
         ":log_ring",
         ":metrics_source",
         ":process_control",

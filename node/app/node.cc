@@ -15,6 +15,7 @@
 #include "node/app/connection_log.h"
 #include "node/app/cpu_list.h"
 #include "node/app/http_access.h"
+#include "node/app/http_probes.h"
 #include "node/app/metrics_source.h"
 #include "node/app/node_parts.h"
 #include "node/app/server_log.h"
@@ -179,19 +180,13 @@ admin::HttpRoutes Node::Parts::Pages() {
     return admin::HttpResponse{200, admin::kMetricsContentType, admin::RenderMetrics(Metrics())};
   };
   routes["/healthz"] = [this] {
-    if (engine.loading.active) return admin::HttpResponse{.status = 503, .body = "loading\n"};
-    const std::string_view down = engine.script != nullptr ? "busy" : engine.role->DownReason();
-    const auto findings = cluster != nullptr ? cluster->Findings() : std::vector<admin::Finding>();
-    // A node that serves answers 200 despite findings, or a probe would take it out of service.
-    return admin::HttpResponse{.status = down.empty() ? 200 : 503,
-                               .body = admin::RenderHealth(down, findings)};
+    return HealthProbe(engine, [this] {
+      return cluster != nullptr ? cluster->Findings() : std::vector<admin::Finding>();
+    });
   };
   routes["/readyz"] = [this] {
-    std::string_view reason = engine.loading.active ? "loading" : "";
-    if (reason.empty() && engine.script != nullptr) reason = "busy";
-    if (reason.empty() && cluster != nullptr) reason = cluster->WhyNotReady();
-    if (reason.empty()) return admin::HttpResponse{.body = "ready\n"};
-    return admin::HttpResponse{.status = 503, .body = StrCat(reason, "\n")};
+    return ReadinessProbe(engine,
+                          [this] { return cluster != nullptr ? cluster->WhyNotReady() : ""; });
   };
   if (cluster != nullptr) {
     routes["/"] = [this] {
@@ -212,13 +207,8 @@ absl::Status Node::Parts::StartHttp() {
     return absl::OkStatus();
   }
   admin::HttpOwner owner{.post = [this](UrgentTasks::Task task) { urgent.Post(std::move(task)); }};
-  for (const char* const probe : {"/healthz", "/readyz"}) {
-    owner.late[probe] = [] { return admin::HttpResponse{.status = 503, .body = "busy\n"}; };
-  }
-  owner.direct["/livez"] = [this] {
-    if (pulse.IsAlive()) return admin::HttpResponse{.body = "alive\n"};
-    return admin::HttpResponse{.status = 503, .body = "the engine is stuck\n"};
-  };
+  for (const char* const probe : {"/healthz", "/readyz"}) owner.late[probe] = &BusyProbe;
+  owner.direct["/livez"] = [this] { return LivenessProbe(pulse); };
   const auto guard = [this](std::string_view path, std::string_view authorization) {
     return RefuseHttp(engine, path, authorization);
   };
