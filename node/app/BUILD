@@ -519,12 +519,105 @@ cc_library(
 )
 
 cc_library(
+    name = "own_proposals",
+    srcs = ["own_proposals.cc"],
+    hdrs = ["own_proposals.h"],
+    deps = [
+        ":holdings",
+        "//node/cluster:cluster_state",
+        "//node/cluster:emptied_shard",
+        "//node/cluster:empty_primary",
+        "//node/cluster:held_databases",
+        "//node/cluster:held_slots",
+        "//node/cluster:replica_migration",
+        "//node/cluster:whole_keys",
+        "//node/cluster/migration:slot_journal",
+        "//node/command:dispatcher",
+        "//node/stats:log",
+        "//slots:slot_set",
+        "//slots:strings",
+    ],
+)
+
+cc_library(
+    name = "accept_empty",
+    srcs = ["accept_empty.cc"],
+    hdrs = ["accept_empty.h"],
+    deps = [
+        "//node/cluster:cluster_state",
+        "//node/cluster:empty_primary",
+        "//node/cluster:promotion",
+        "//slots:ids",
+        "//slots:strings",
+        "//slots/ledger:entry",
+        "@absl",
+    ],
+)
+
+cc_test(
+    name = "accept_empty_test",
+    size = "small",
+    srcs = ["accept_empty_test.cc"],
+    deps = [
+        ":accept_empty",
+        "//node/cluster/testing:picture_maker",
+        "@gtest",
+    ],
+)
+
+cc_library(
+    name = "admin_requests",
+    srcs = ["admin_requests.cc"],
+    hdrs = ["admin_requests.h"],
+    deps = [
+        "//admin:cluster_view",
+        "//admin/declared:declaration",
+        "//admin/declared:standing",
+        "//node/cluster:cluster_state",
+        "//node/config",
+        "//slots:ids",
+        "//slots:slot_map",
+        "//slots:slot_set",
+        "//slots:strings",
+        "//slots/ledger:entry",
+        "//slots/ledger:view",
+        "@absl",
+    ],
+)
+
+cc_test(
+    name = "admin_requests_test",
+    size = "small",
+    srcs = ["admin_requests_test.cc"],
+    deps = [
+        ":admin_requests",
+        "//node/cluster/testing:picture_maker",
+        "@gtest",
+    ],
+)
+
+cc_library(
+    name = "engine_waits",
+    hdrs = ["engine_waits.h"],
+    deps = ["@absl"],
+)
+
+cc_test(
+    name = "engine_waits_test",
+    size = "small",
+    srcs = ["engine_waits_test.cc"],
+    deps = [
+        ":engine_waits",
+        "@gtest",
+    ],
+)
+
+cc_library(
     name = "cluster_node",
     srcs = [
         "cluster_admin.cc",
         "cluster_node.cc",
         "module_cluster.cc",
-        "own_proposals.cc",
         "script_sharing.cc",
     ],
     hdrs = [
@@ -532,20 +625,23 @@ cc_library(
         "cluster_node.h",
         "member_network.h",
         "module_cluster.h",
-        "own_proposals.h",
         "script_sharing.h",
     ],
     deps = [
+        ":accept_empty",
+        ":admin_requests",
         ":bus_access",
         ":cluster_metrics",
         ":cluster_observer",
         ":cluster_settings",
         ":database_changes",
         ":declared_cluster",
+        ":engine_waits",
         ":holdings",
         ":library_states",
         ":log_ring",
         ":member_role",
+        ":own_proposals",
         ":synced_wiring",
         ":urgent_admin",
         ":used_bytes",
@@ -556,9 +652,7 @@ cc_library(
         "//admin:page",
         "//admin:peer_calls",
         "//admin:service",
-        "//admin/declared:declaration",
         "//admin/declared:readiness",
-        "//admin/declared:standing",
         "//functions",
         "//functions:cluster_libraries",
         "//functions:flags",
@@ -568,23 +662,15 @@ cc_library(
         "//modules",
         "//node/cluster:cluster_commands",
         "//node/cluster:cluster_state",
-        "//node/cluster:emptied_shard",
-        "//node/cluster:empty_primary",
-        "//node/cluster:held_databases",
-        "//node/cluster:held_slots",
         "//node/cluster:little_endian",
         "//node/cluster:lost_shard",
         "//node/cluster:outage_log",
-        "//node/cluster:promotion",
         "//node/cluster:pubsub_tag",
-        "//node/cluster:replica_migration",
         "//node/cluster:synced_writes",
-        "//node/cluster:whole_keys",
         "//node/cluster/all_nodes:exchange",
         "//node/cluster/all_nodes:frames",
         "//node/cluster/migration:migration_book",
         "//node/cluster/migration:migration_manager",
-        "//node/cluster/migration:slot_journal",
         "//node/cluster/net:control_driver",
         "//node/cluster/net:resolver",
         "//node/cluster/pubsub:monitor_relay",

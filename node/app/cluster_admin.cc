@@ -1,30 +1,27 @@
 #include "node/app/cluster_admin.h"
 
-#include <algorithm>
-#include <atomic>
 #include <chrono>
-#include <future>
+#include <optional>
 #include <random>
 #include <thread>
 #include <utility>
 
-#include "admin/declared/declaration.h"
-#include "admin/declared/standing.h"
 #include "admin/peer_calls.h"
 #include "boost/asio/post.hpp"
 #include "functions/flags.h"
+#include "node/app/accept_empty.h"
+#include "node/app/admin_requests.h"
 #include "node/app/database_changes.h"
+#include "node/app/engine_waits.h"
 #include "node/app/holdings.h"
 #include "node/app/library_states.h"
 #include "node/app/used_bytes.h"
 #include "node/cluster/cluster_failover.h"
 #include "node/cluster/cluster_migrations.h"
-#include "node/cluster/empty_primary.h"
 #include "node/cluster/lost_shard.h"
 #include "node/cluster/migration/migration_book.h"
 #include "node/cluster/net/resolver.h"
-#include "node/cluster/peers.h"
-#include "node/cluster/promotion.h"
+#include "node/command/access_control.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -45,24 +42,11 @@ absl::StatusOr<std::string> Resolve(const std::string& host) {
       "cannot resolve ", host, ": ", ips.ok() ? "it has no address" : ips.status().message()));
 }
 
-absl::Status Stopping() { return absl::UnavailableError("the node is stopping"); }
-
-absl::Status UnknownMove(const std::string& id) {
-  return absl::NotFoundError(StrCat("no move has the id ", id));
-}
-
-// False while a restarted node lacks the current map, or does not know what a replica holds.
-bool KnowsItsReplicas(ClusterState& state) {
-  const ClusterPicture& picture = state.picture();
-  if (picture.decided->BootOf(state.self_id()) != state.link().boot()) return false;
-  return !picture.data_missing || SurveyReplicas(picture, *state.self_shard()).unknown.is_zero();
-}
-
 class Admin : public ClusterAdmin {
  public:
   explicit Admin(const Environment& env) : env_(env), random_(env.seed) {}
 
-  void Stop() override { stopped_ = true; }
+  void Stop() override { waits_.Stop(); }
   void SetFamily(const ClusterFamily* family) override {
     family_ = family;
     state_ = family->state;
@@ -130,9 +114,11 @@ class Admin : public ClusterAdmin {
   std::vector<admin::LogEntry> Logs(uint64_t after, size_t limit) override;
 
  private:
-  // False if `timeout` passes, or Stop() is called, before the result arrives.
-  template <typename T>
-  bool Await(const std::future<T>& result, absl::Duration timeout) const;
+  // Runs `begin` on the engine thread, and waits until it calls back with a result. After
+  // `timeout`, returns DEADLINE_EXCEEDED with the text `late`.
+  template <typename Result>
+  Result Await(std::function<void(ClusterState&, EngineWaits::Callback<Result>)> begin,
+               absl::Duration timeout, const char* late);
   // Runs `ask` on the engine thread and waits for its result. After a timeout the caller returns,
   // and `ask` still runs later. Every function that is passed to the helpers here must therefore
   // own what it captures, except for `this`.
@@ -158,10 +144,10 @@ class Admin : public ClusterAdmin {
   }
   // The entry of another member. Absent if `node` is zero or this node.
   absl::StatusOr<std::optional<slots::NodeInfo>> FindOther(const slots::NodeId& node);
-  absl::Status ReplicaWouldLoseKeys(const ClusterState& state, const slots::NodeId& replica) const;
+  std::optional<uint64_t> ReportedKeys(const slots::NodeId& node) const;  // Engine thread.
 
   Environment env_;
-  std::atomic<bool> stopped_ = false;
+  EngineWaits waits_;
   // Engine thread, all of these.
   const ClusterFamily* family_ = nullptr;
   ClusterState* state_ = nullptr;
@@ -171,29 +157,26 @@ class Admin : public ClusterAdmin {
   std::mt19937_64 random_;  // Engine thread.
 };
 
-template <typename T>
-bool Admin::Await(const std::future<T>& result, absl::Duration timeout) const {
-  for (absl::Duration waited; waited < timeout && !stopped_; waited += kPoll) {
-    if (result.wait_for(absl::ToChronoMilliseconds(kPoll)) == std::future_status::ready)
-      return true;
-  }
-  return false;
+template <typename Result>
+Result Admin::Await(std::function<void(ClusterState&, EngineWaits::Callback<Result>)> begin,
+                    absl::Duration timeout, const char* late) {
+  const auto post = [&](EngineWaits::Callback<Result> done) {
+    boost::asio::post(env_.io, [this, begin = std::move(begin), done = std::move(done)] {
+      if (state_ == nullptr) return done(absl::UnavailableError("the node is still starting"));
+      begin(*state_, done);
+    });
+  };
+  std::optional<Result> result = waits_.Await<Result>(post, timeout);
+  if (result.has_value()) return *std::move(result);
+  if (waits_.stopped()) return absl::UnavailableError("the node is stopping");
+  return absl::DeadlineExceededError(late);
 }
 
 template <typename T>
 absl::StatusOr<T> Admin::OnEngine(std::function<absl::StatusOr<T>(ClusterState&)> ask) {
-  auto answer = std::make_shared<std::promise<absl::StatusOr<T>>>();
-  std::future<absl::StatusOr<T>> future = answer->get_future();
-  boost::asio::post(env_.io, [this, answer, ask = std::move(ask)] {
-    if (state_ == nullptr) {
-      answer->set_value(absl::UnavailableError("the node is still starting"));
-    } else {
-      answer->set_value(ask(*state_));
-    }
-  });
-  if (Await(future, kAnswerMax)) return future.get();
-  if (stopped_) return Stopping();
-  return absl::DeadlineExceededError("the node's engine is busy and did not answer in time");
+  return Await<absl::StatusOr<T>>(
+      [ask = std::move(ask)](ClusterState& state, const auto& done) { done(ask(state)); },
+      kAnswerMax, "the node's engine is busy and did not answer in time");
 }
 
 absl::Status Admin::RunOnEngine(std::function<absl::Status(ClusterState&)> run) {
@@ -206,17 +189,8 @@ absl::Status Admin::RunOnEngine(std::function<absl::Status(ClusterState&)> run) 
 }
 
 absl::Status Admin::AwaitDecision(Begin begin, absl::Duration timeout) {
-  auto answer = std::make_shared<std::promise<absl::Status>>();
-  std::future<absl::Status> decision = answer->get_future();
-  boost::asio::post(env_.io, [this, answer, begin = std::move(begin)] {
-    if (state_ == nullptr) {
-      return answer->set_value(absl::UnavailableError("the node is still starting"));
-    }
-    begin(*state_, [answer](const absl::Status& status) { answer->set_value(status); });
-  });
-  if (Await(decision, timeout)) return decision.get();
-  if (stopped_) return Stopping();
-  return absl::DeadlineExceededError(
+  return Await<absl::Status>(
+      std::move(begin), timeout,
       "the cluster did not decide in time: is a majority of the voters up? It may still happen");
 }
 
@@ -246,12 +220,8 @@ absl::Status Admin::Meet(const std::string& host, uint16_t port, uint16_t bus_po
   });
   if (!asked.ok()) return asked;
   while (clock.MonotonicNanos() < deadline_ns) {
-    const absl::StatusOr<bool> joined = OnEngine<bool>([ip = *ip, bus_port](ClusterState& state) {
-      const auto& nodes = state.map().data().nodes;
-      return nodes.size() > 1 && std::any_of(nodes.begin(), nodes.end(), [&](const auto& node) {
-               return node.ip == ip && node.bus_port == bus_port;
-             });
-    });
+    const absl::StatusOr<bool> joined = OnEngine<bool>(
+        [ip = *ip, bus_port](ClusterState& state) { return HasJoined(state.map(), ip, bus_port); });
     if (!joined.ok()) return joined.status();
     if (*joined) return absl::OkStatus();
     std::this_thread::sleep_for(absl::ToChronoMilliseconds(kPoll));
@@ -262,13 +232,8 @@ absl::Status Admin::Meet(const std::string& host, uint16_t port, uint16_t bus_po
 }
 
 absl::Status Admin::Forget(const slots::NodeId& node, absl::Duration timeout) {
-  return Propose(
-      [node](ClusterState& state) -> absl::StatusOr<ledger::Change> {
-        const slots::BootId boot = state.picture().decided->BootOf(node);
-        if (boot == 0) return absl::NotFoundError(StrCat("no member has the id ", node.ToHex()));
-        return ledger::MemberLeft{{node, boot}, /*forget=*/true};
-      },
-      timeout);
+  return Propose([node](ClusterState& state) { return ChangeToForget(state.picture(), node); },
+                 timeout);
 }
 
 absl::Status Admin::AssignSlots(
@@ -277,10 +242,8 @@ absl::Status Admin::AssignSlots(
   for (const auto& [shard, slots] : assignments) {
     if (slots.empty()) continue;
     const absl::Status status = Propose(
-        [shard = shard, slots = slots](ClusterState& state) -> absl::StatusOr<ledger::Change> {
-          const slots::ShardInfo* info = state.map().FindShard(shard);
-          if (info == nullptr) return absl::NotFoundError("no such shard");
-          return ledger::SlotsAssigned{shard, info->epoch, slots};
+        [shard = shard, slots = slots](ClusterState& state) {
+          return ChangeToAssignSlots(state.picture(), shard, slots);
         },
         timeout);
     if (!status.ok()) return status;
@@ -291,11 +254,8 @@ absl::Status Admin::AssignSlots(
 absl::Status Admin::AssignReplica(const slots::NodeId& node, const slots::ShardId& shard,
                                   absl::Duration timeout) {
   return Propose(
-      [node, shard](ClusterState& state) -> absl::StatusOr<ledger::Change> {
-        const slots::ShardInfo* info = state.map().FindShard(shard);
-        if (info == nullptr) return absl::NotFoundError("no such shard");
-        return ledger::ReplicaAssigned{
-            {node, state.picture().decided->BootOf(node)}, shard, info->epoch};
+      [node, shard](ClusterState& state) {
+        return ChangeToAssignReplica(state.picture(), node, shard);
       },
       timeout);
 }
@@ -321,30 +281,14 @@ absl::StatusOr<std::string> Admin::StartMove(const slots::ShardId& from, const s
 absl::StatusOr<MoveState> Admin::FindMove(const std::string& id) {
   const std::optional<slots::PlanId> plan = slots::PlanId::FromHex(id);
   if (!plan.has_value()) return UnknownMove(id);
-  return OnEngine<MoveState>(
-      [this, plan = *plan](ClusterState& state) -> absl::StatusOr<MoveState> {
-        const std::string hex = plan.ToHex();
-        if (const ledger::FinishedMove* finished = state.picture().decided->FindFinished(plan)) {
-          return MoveState{.id = hex,
-                           .stage = finished->committed ? admin::MoveStage::kCommitted
-                                                        : admin::MoveStage::kAborted,
-                           .error = finished->reason};
-        }
-        for (const MoveState& move : env_.look().moves) {
-          if (move.id == hex) return move;
-        }
-        return UnknownMove(hex);
-      });
+  return OnEngine<MoveState>([this, plan = *plan](ClusterState& state) {
+    return FindMoveState(*state.picture().decided, plan, [this] { return env_.look().moves; });
+  });
 }
 
 absl::StatusOr<std::optional<slots::NodeInfo>> Admin::FindOther(const slots::NodeId& node) {
-  using Found = std::optional<slots::NodeInfo>;
-  return OnEngine<Found>([node](ClusterState& state) -> absl::StatusOr<Found> {
-    if (node.is_zero() || node == state.self_id()) return Found();
-    const slots::NodeInfo* info = state.map().FindNode(node);
-    if (info == nullptr) return absl::NotFoundError(StrCat("no member has the id ", node.ToHex()));
-    return Found(*info);
-  });
+  return OnEngine<std::optional<slots::NodeInfo>>(
+      [node](ClusterState& state) { return FindOtherMember(state.map(), state.self_id(), node); });
 }
 
 absl::StatusOr<admin::MoveTotals> Admin::TotalsOf(const std::string& id,
@@ -420,12 +364,8 @@ absl::Status Admin::Restart() {
 absl::Status Admin::Detach(absl::Duration timeout) {
   return AwaitDecision(
       [this](ClusterState& state, const ControlLink::Done& done) {
-        const slots::ShardInfo* const shard = state.self_shard();
-        if (shard == nullptr || state.IsPrimary()) return done(absl::OkStatus());
-        if (!shard->slots.empty() && !state.IsUp(shard->primary)) {
-          return done(absl::FailedPreconditionError(
-              "its primary is down, so it may have the only copy of their shard"));
-        }
+        const absl::StatusOr<bool> needed = NeedsDetach(state.picture(), state.self_id());
+        if (!needed.ok() || !*needed) return done(needed.status());
         DetachReplica(state, env_.engine, slots::ShardId::Random(random_), done);
       },
       timeout);
@@ -434,9 +374,8 @@ absl::Status Admin::Detach(absl::Duration timeout) {
 absl::Status Admin::StartOver(absl::Duration timeout) {
   return AwaitDecision(
       [this](ClusterState& state, const ControlLink::Done& done) {
-        if (admin::StandingOf(env_.look()).history != admin::History::kFresh) {
-          return done(absl::FailedPreconditionError("the node has keys, or knows a cluster"));
-        }
+        const absl::Status allowed = CheckStartOver(env_.look());
+        if (!allowed.ok()) return done(allowed);
         state.link().Reset(/*hard=*/true, done);
       },
       timeout);
@@ -444,36 +383,22 @@ absl::Status Admin::StartOver(absl::Duration timeout) {
 
 absl::Status Admin::ScaleDown(uint32_t ordinal_limit) {
   return RunOnEngine([this, ordinal_limit](ClusterState&) {
-    const Config& config = env_.engine.config;
-    if (config.cluster_primaries == 0) {
-      return absl::FailedPreconditionError(
-          "the node has no cluster-primaries, so it does not leave by itself; run slotmesh "
-          "remove-node");
-    }
-    const std::string_view name = admin::NameIn(config.cluster_announce_hostname);
-    if (admin::OrdinalOf(name).value_or(0) < ordinal_limit) {
-      return absl::FailedPreconditionError(
-          StrCat("the node's name is ", name, ", which does not end in an ordinal of ",
-                 ordinal_limit, " or more; start cluster-announce-hostname with the pod's name"));
-    }
-    env_.report_scale_down(ordinal_limit);
-    return absl::OkStatus();
+    absl::Status allowed = CheckScaleDown(env_.engine.config, ordinal_limit);
+    if (allowed.ok()) env_.report_scale_down(ordinal_limit);
+    return allowed;
   });
 }
 
-absl::Status Admin::ReplicaWouldLoseKeys(const ClusterState& state,
-                                         const slots::NodeId& replica) const {
-  const std::optional<admin::HealthReport> report = env_.look().StateOf(replica).report;
-  const std::string name = NameOf(state.map(), replica);
-  return absl::FailedPreconditionError(StrCat(
-      "the replica ", name, " holds ", report.has_value() ? Counted(report->keys, "key") : "keys",
-      ", which it discards if this node serves empty. To keep them, run 'slotmesh failover ", name,
-      " --force --accept-data-loss'; to discard them, add --accept-data-loss"));
+std::optional<uint64_t> Admin::ReportedKeys(const slots::NodeId& node) const {
+  const std::optional<admin::HealthReport> report = env_.look().StateOf(node).report;
+  return report.has_value() ? std::optional(report->keys) : std::nullopt;
 }
 
 absl::StatusOr<slots::NodeId> Admin::AcceptEmpty(bool accept_data_loss, absl::Duration timeout) {
   for (absl::Duration waited; !accept_data_loss && waited < kReportsWait; waited += kPoll) {
-    const absl::StatusOr<bool> known = OnEngine<bool>(&KnowsItsReplicas);
+    const absl::StatusOr<bool> known = OnEngine<bool>([](ClusterState& state) {
+      return KnowsItsReplicas(state.picture(), {state.self_id(), state.link().boot()});
+    });
     if (!known.ok()) return known.status();
     if (*known) break;
     std::this_thread::sleep_for(absl::ToChronoMilliseconds(kPoll));
@@ -481,20 +406,16 @@ absl::StatusOr<slots::NodeId> Admin::AcceptEmpty(bool accept_data_loss, absl::Du
   auto successor = std::make_shared<slots::NodeId>();
   const absl::Status status = AwaitDecision(
       [this, accept_data_loss, successor](ClusterState& state, const ControlLink::Done& done) {
-        const ClusterPicture& picture = state.picture();
-        const bool empty = picture.data_missing && !env_.engine.loading.active;
-        const ReplicaCopies copies = empty && !accept_data_loss
-                                         ? SurveyReplicas(picture, *state.self_shard())
-                                         : ReplicaCopies();
-        // The ledger's leader promotes a current replica before this node resumes.
-        if (copies.current.is_zero() && !copies.older.is_zero()) {
-          *successor = copies.older;
-          const ledger::NodeBoot next{copies.older, picture.decided->BootOf(copies.older)};
-          return state.link().Propose(PromoteWithLoss(*picture.decided, *state.self_shard(), next),
-                                      done);
-        }
-        if (copies.current.is_zero() && !copies.barred.is_zero()) {
-          return done(ReplicaWouldLoseKeys(state, copies.barred));
+        const auto promotion = DecideAcceptEmpty(
+            state.picture(),
+            {.self = state.self_id(),
+             .loading = env_.engine.loading.active,
+             .accept_data_loss = accept_data_loss,
+             .reported_keys = [this](const slots::NodeId& node) { return ReportedKeys(node); }});
+        if (!promotion.ok()) return done(promotion.status());
+        if (promotion->has_value()) {
+          *successor = (*promotion)->primary.node;
+          return state.link().Propose(**promotion, done);
         }
         state.link().AcceptData();
         done(absl::OkStatus());
