@@ -299,6 +299,18 @@ cc_library(
     ],
 )
 
+cc_test(
+    name = "holdings_test",
+    size = "small",
+    srcs = ["holdings_test.cc"],
+    deps = [
+        ":holdings",
+        ":member_world",
+        "//node/persist:outdated_mark",
+        "@gtest",
+    ],
+)
+
 cc_library(
     name = "engine_pulse",
     hdrs = ["engine_pulse.h"],
@@ -320,11 +332,47 @@ cc_library(
         "//node/cluster:promotion",
         "//node/cluster:synced_writes",
         "//node/cluster/migration:migration_manager",
-        "//node/cluster/net:control_driver",
         "//node/command:dispatcher",
         "//node/replication",
         "//slots:redirect",
         "//slots:strings",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "member_world",
+    testonly = True,
+    srcs = ["member_world.cc"],
+    hdrs = ["member_world.h"],
+    deps = [
+        ":member_role",
+        ":own_health",
+        "//node/cluster:cluster_state",
+        "//node/cluster:synced_writes",
+        "//node/cluster/migration:migration_book",
+        "//node/cluster/migration:migration_manager",
+        "//node/cluster/testing:fake_control_link",
+        "//node/commands:persistence",
+        "//node/replication:world",
+        "//node/stats:log",
+        "//slots:check",
+        "//slots:slot_set",
+        "//slots:strings",
+        "@absl",
+        "@gtest",
+    ],
+)
+
+cc_test(
+    name = "member_role_test",
+    size = "small",
+    srcs = ["member_role_test.cc"],
+    deps = [
+        ":member_role",
+        ":member_world",
+        "//slots:strings",
+        "@gtest",
     ],
 )
 
@@ -345,6 +393,18 @@ cc_library(
     ],
 )
 
+cc_test(
+    name = "own_health_test",
+    size = "small",
+    srcs = ["own_health_test.cc"],
+    deps = [
+        ":member_world",
+        ":own_health",
+        "//node/command:dispatcher",
+        "@gtest",
+    ],
+)
+
 cc_library(
     name = "lasting_faults",
     srcs = ["lasting_faults.cc"],
@@ -357,6 +417,18 @@ cc_library(
         "//node/stats:time_units",
         "//slots:ids",
         "//slots:strings",
+    ],
+)
+
+cc_test(
+    name = "lasting_faults_test",
+    size = "small",
+    srcs = ["lasting_faults_test.cc"],
+    deps = [
+        ":lasting_faults",
+        ":member_world",
+        "//node/command:dispatcher",
+        "@gtest",
     ],
 )
 
@@ -457,6 +529,18 @@ cc_library(
     ],
 )
 
+cc_test(
+    name = "cluster_observer_test",
+    size = "small",
+    srcs = ["cluster_observer_test.cc"],
+    deps = [
+        ":cluster_observer",
+        ":member_world",
+        "//admin:cluster_control",
+        "@gtest",
+    ],
+)
+
 cc_library(
     name = "used_bytes",
     srcs = ["used_bytes.cc"],
@@ -483,6 +567,19 @@ cc_library(
         "//node/command:dispatcher",
         "//node/config:maxmemory_policy",
         "//slots:strings",
+    ],
+)
+
+cc_test(
+    name = "database_changes_test",
+    size = "small",
+    srcs = ["database_changes_test.cc"],
+    deps = [
+        ":database_changes",
+        ":member_world",
+        "//admin:health_report",
+        "//node/command:all_nodes",
+        "@gtest",
     ],
 )
 
@@ -519,6 +616,34 @@ cc_library(
 )
 
 cc_library(
+    name = "module_cluster",
+    srcs = ["module_cluster.cc"],
+    hdrs = ["module_cluster.h"],
+    deps = [
+        "//modules",
+        "//node/acl:password",
+        "//node/cluster:cluster_state",
+        "//node/cluster:pubsub_tag",
+        "//node/command:dispatcher",
+        "//node/config:config_store",
+        "//slots:redirect",
+        "//slots:slot_map",
+        "//slots:strings",
+    ],
+)
+
+cc_test(
+    name = "module_cluster_test",
+    size = "small",
+    srcs = ["module_cluster_test.cc"],
+    deps = [
+        ":member_world",
+        ":module_cluster",
+        "@gtest",
+    ],
+)
+
+cc_library(
     name = "own_proposals",
     srcs = ["own_proposals.cc"],
     hdrs = ["own_proposals.h"],
@@ -536,6 +661,17 @@ cc_library(
         "//node/stats:log",
         "//slots:slot_set",
         "//slots:strings",
+    ],
+)
+
+cc_test(
+    name = "own_proposals_test",
+    size = "small",
+    srcs = ["own_proposals_test.cc"],
+    deps = [
+        ":member_world",
+        ":own_proposals",
+        "@gtest",
     ],
 )
 
@@ -617,14 +753,12 @@ cc_library(
     srcs = [
         "cluster_admin.cc",
         "cluster_node.cc",
-        "module_cluster.cc",
         "script_sharing.cc",
     ],
     hdrs = [
         "cluster_admin.h",
         "cluster_node.h",
         "member_network.h",
-        "module_cluster.h",
         "script_sharing.h",
     ],
     deps = [
@@ -641,6 +775,7 @@ cc_library(
         ":library_states",
         ":log_ring",
         ":member_role",
+        ":module_cluster",
         ":own_proposals",
         ":synced_wiring",
         ":urgent_admin",

@@ -207,13 +207,15 @@ void ClusterNode::StartShard() {
   };
   family_.save_nodes_conf = [this] { return driver_->SaveNodesConf(); };
   family_.bus_stats = [this] { return driver_->bus_stats(); };
-  role_ = std::make_unique<MemberRole>(MemberRole::Dependencies{.engine = env_.engine,
-                                                                .state = *state_,
-                                                                .driver = *driver_,
-                                                                .synced_writes = *synced_writes_,
-                                                                .staged = *staged_,
-                                                                .migrations = *migrations_,
-                                                                .replication = env_.replication});
+  role_ = std::make_unique<MemberRole>(MemberRole::Dependencies{
+      .engine = env_.engine,
+      .state = *state_,
+      .synced_writes = *synced_writes_,
+      .staged = *staged_,
+      .replication = env_.replication,
+      .stored_view = driver_->stored_view(),
+      .imports_running = [this] { return migrations_->imports_running(); },
+      .engine_turned = std::bind_front(&ControlDriver::EngineTurned, driver_.get())});
   observer_ = std::make_unique<ClusterObserver>(HealthSources{.engine = env_.engine,
                                                               .clients = env_.clients,
                                                               .files = env_.files,

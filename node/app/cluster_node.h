@@ -36,6 +36,8 @@
 #include "node/app/urgent_admin.h"
 #include "node/cluster/all_nodes/exchange.h"
 #include "node/cluster/cluster_family.h"
+#include "node/cluster/migration/migration_manager.h"
+#include "node/cluster/net/control_driver.h"
 #include "node/cluster/outage_log.h"
 #include "node/cluster/pubsub/monitor_relay.h"
 #include "node/cluster/pubsub/peer_frames.h"

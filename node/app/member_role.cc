@@ -78,7 +78,7 @@ int64_t MemberRole::InSyncCopies() const {
 // A restarted node asks this before it has reached a majority, to decide which files it may load.
 bool MemberRole::PromisesSyncedWrites() const {
   const ledger::InSyncSet* set = OwnInSyncSet();
-  const ledger::View* const stored = deps_.driver.stored_view();
+  const ledger::View* const stored = deps_.stored_view;
   if (state_.picture().remembered != nullptr && stored != nullptr) {
     const slots::ShardInfo* const shard = state_.picture().remembered->ShardOf(state_.self_id());
     if (shard != nullptr) set = stored->FindInSync(shard->id);
@@ -137,17 +137,13 @@ bool MemberRole::HandOver(const ReplicaAddress& replica, std::function<void(bool
   return true;
 }
 
-bool MemberRole::StagesMoves() const {
-  return !deps_.staged.empty() || deps_.migrations.imports_running();
-}
+bool MemberRole::StagesMoves() const { return !deps_.staged.empty() || deps_.imports_running(); }
 
 bool MemberRole::ServesSlots() const {
   return state_.IsPrimary() && !state_.self_shard()->slots.empty();
 }
 
 // A slow command must not cause a failover.
-void MemberRole::EngineTurned() {
-  deps_.driver.EngineTurned(EngineSilenceMax(deps_.engine.config));
-}
+void MemberRole::EngineTurned() { deps_.engine_turned(EngineSilenceMax(deps_.engine.config)); }
 
 }  // namespace slotmesh::node

@@ -10,10 +10,9 @@
 #include <string>
 #include <string_view>
 
+#include "absl/time/time.h"
 #include "node/cluster/cluster_state.h"
-#include "node/cluster/migration/migration_manager.h"
 #include "node/cluster/migration/staged_moves.h"
-#include "node/cluster/net/control_driver.h"
 #include "node/cluster/synced_writes.h"
 #include "node/command/shard_role.h"
 #include "node/replication/replication.h"
@@ -25,11 +24,15 @@ class MemberRole final : public ShardRole {
   struct Dependencies {
     Engine& engine;
     ClusterState& state;
-    ControlDriver& driver;
     SyncedWrites& synced_writes;
     StagedMoves& staged;
-    MigrationManager& migrations;
     Replication& replication;
+    // The view that this node's files held when the process started. Null if they held none.
+    const ledger::View* stored_view = nullptr;
+    // True while this node is the target of a slot move.
+    std::function<bool()> imports_running;
+    // See ControlDriver::EngineTurned.
+    std::function<void(absl::Duration again_within)> engine_turned;
   };
   // Is Engine::role from construction to destruction.
   explicit MemberRole(const Dependencies& dependencies);

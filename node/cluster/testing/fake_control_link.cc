@@ -70,9 +70,16 @@ bus::SendResult FakeControlLink::SendBulk(const slots::NodeId& to, std::string p
 
 void FakeControlLink::Post(std::function<void()> task) { tasks_.push_back(std::move(task)); }
 
+void FakeControlLink::EditPictures(std::function<void(ClusterPicture&)> edit) {
+  edits_.push_back(std::move(edit));
+  TakePicture();
+}
+
 void FakeControlLink::TakePicture() {
   seen_ = control_.changes_;
-  picture_ = control_.MakePicture(self_);
+  const std::shared_ptr<ClusterPicture> picture = control_.MakePicture(self_);
+  for (const auto& edit : edits_) edit(*picture);
+  picture_ = picture;
   if (on_picture_) on_picture_();
 }
 
@@ -127,10 +134,16 @@ FakeControlLink& FakeControl::AddReplica(uint64_t number, uint64_t shard, slots:
   return AddLink(id, boot);
 }
 
-FakeControlLink& FakeControl::Restart(uint64_t number, slots::BootId boot) {
+FakeControlLink& FakeControl::Register(uint64_t number, slots::BootId boot) {
   const slots::NodeId id = NodeIdOf(number);
   const slots::NodeInfo info = *state_.map()->FindNode(id);
   CHECK(Apply(ledger::MemberUpdated{info, boot, state_.view().BootOf(id)}).ok());
+  return AddLink(id, boot);
+}
+
+FakeControlLink& FakeControl::Restart(uint64_t number, slots::BootId boot) {
+  FakeControlLink& link = Register(number, boot);
+  const slots::NodeId id = NodeIdOf(number);
   const slots::ShardInfo shard = *state_.view().FindShard(ShardIdOf(number));
   CHECK(Apply(ledger::PrimaryBooted{.shard = shard.id,
                                     .expected_epoch = shard.epoch,
@@ -138,7 +151,7 @@ FakeControlLink& FakeControl::Restart(uint64_t number, slots::BootId boot) {
                                     .primary = {id, boot},
                                     .in_sync = {{id, boot}}})
             .ok());
-  return AddLink(id, boot);
+  return link;
 }
 
 void FakeControl::Promote(uint64_t number, uint64_t shard) {
@@ -159,7 +172,7 @@ absl::Status FakeControl::Apply(const ledger::Change& change) {
   return StatusOf(result);
 }
 
-std::shared_ptr<const ClusterPicture> FakeControl::MakePicture(const slots::NodeId& self) const {
+std::shared_ptr<ClusterPicture> FakeControl::MakePicture(const slots::NodeId& self) const {
   auto picture = std::make_shared<ClusterPicture>();
   picture->map = state_.map();
   picture->decided = state_.SharedView();

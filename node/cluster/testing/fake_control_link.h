@@ -48,8 +48,10 @@ class FakeControlLink : public ControlLink {
   void Reset(bool hard, Done done) override;
   void RecoverQuorum(Done done) override;
   const std::vector<bool>& resets() const { return resets_; }  // Hard or not, each asked for.
-  void AcceptData() override {}
-  void GiveUpLease(bool) override {}
+  void AcceptData() override { accepted_data_ = true; }
+  bool accepted_data() const { return accepted_data_; }
+  void GiveUpLease(bool given_up) override { lease_given_up_ = given_up; }
+  bool lease_given_up() const { return lease_given_up_; }
   bus::SendResult SendBulk(const slots::NodeId& to, std::string payload) override;
   void SetBulkHandlers(BulkHandlers handlers) override { bulk_ = std::move(handlers); }
   bus::SendResult SendPubSub(const slots::NodeId&, std::string) override {
@@ -60,6 +62,8 @@ class FakeControlLink : public ControlLink {
   LeaseClock& lease() { return lease_; }
   // A task for this node's engine thread.
   void Post(std::function<void()> task);
+  // Publishes a new picture at once. `edit` changes it and all later pictures of this node.
+  void EditPictures(std::function<void(ClusterPicture&)> edit);
 
  private:
   friend class FakeControl;
@@ -73,12 +77,15 @@ class FakeControlLink : public ControlLink {
   LeaseClock lease_;
   std::shared_ptr<const ClusterPicture> picture_ = std::make_shared<ClusterPicture>();
   std::function<void()> on_picture_;
+  std::vector<std::function<void(ClusterPicture&)>> edits_;
   BulkHandlers bulk_;
   std::deque<std::function<void()>> tasks_;
   std::deque<std::function<void()>> answers_;
   std::vector<bool> resets_;
   uint64_t seen_ = 0;  // Changes of the decided picture.
   bool frozen_picture_ = false;
+  bool accepted_data_ = false;
+  bool lease_given_up_ = false;
 };
 
 class FakeControl {
@@ -94,6 +101,8 @@ class FakeControl {
   // The node runs again, as another process, and goes on as its shard's primary. REQUIRES: it was
   // killed.
   FakeControlLink& Restart(uint64_t number, slots::BootId boot);
+  // The node's next process is a member, but has not resumed its shard. REQUIRES: it was killed.
+  FakeControlLink& Register(uint64_t number, slots::BootId boot);
   // A replica becomes its shard's primary.
   void Promote(uint64_t number, uint64_t shard);
   static slots::NodeId NodeIdOf(uint64_t number);
@@ -153,7 +162,7 @@ class FakeControl {
   };
 
   FakeControlLink& AddLink(const slots::NodeId& id, slots::BootId boot);
-  std::shared_ptr<const ClusterPicture> MakePicture(const slots::NodeId& self) const;
+  std::shared_ptr<ClusterPicture> MakePicture(const slots::NodeId& self) const;
   void Changed() { ++changes_; }
   void Lose(Channel& channel, const Pair& pair);
   void DeliverFrame(const Pair& pair, Channel& channel);

@@ -134,8 +134,9 @@ class TestNode::Person : private ClientHost {
   Client client_;
 };
 
-TestNode::TestNode(World& world, int number, std::string config) : number_(number) {
-  TestEngine::Options options{.families = SessionFamilies(), .config = std::move(config)};
+TestNode::TestNode(World& world, int number, std::string config, bool cluster) : number_(number) {
+  TestEngine::Options options{
+      .families = SessionFamilies(), .cluster = cluster, .config = std::move(config)};
   for (const auto rows : {StringCommands(), GenericCommands(), SetCommands(), HashCommands(),
                           ListCommands(), SortedSetReadCommands(), SortedSetWriteCommands()}) {
     options.families.push_back({.rows = rows});
@@ -304,8 +305,10 @@ class World::End : public PeerConnection {
   std::shared_ptr<Wire> wire_;
 };
 
-World::World(int nodes, uint64_t seed, const std::string& config) : random_(seed) {
-  for (int i = 0; i < nodes; ++i) nodes_.push_back(std::make_unique<TestNode>(*this, i, config));
+World::World(int nodes, uint64_t seed, const std::string& config, bool cluster) : random_(seed) {
+  for (int i = 0; i < nodes; ++i) {
+    nodes_.push_back(std::make_unique<TestNode>(*this, i, config, cluster));
+  }
 }
 
 World::~World() {
@@ -316,7 +319,7 @@ World::~World() {
 
 std::unique_ptr<PeerConnection> World::Connect(const std::string&, uint16_t port,
                                                PeerConnection::Listener& listener) {
-  wires_.push_back(std::make_shared<Wire>(node(port), ++last_client_, listener));
+  wires_.push_back(std::make_shared<Wire>(node(port % 1000), ++last_client_, listener));
   return std::make_unique<End>(wires_.back());
 }
 

@@ -41,7 +41,7 @@ class Tasks {
 
 class TestNode {
  public:
-  TestNode(World& world, int number, std::string config);
+  TestNode(World& world, int number, std::string config, bool cluster);
   ~TestNode();
 
   TestEngine& engine() { return *engine_; }
@@ -74,8 +74,9 @@ class TestNode {
 
 class World : private PeerNetwork {
  public:
-  // `config`: lines for every node's configuration.
-  World(int nodes, uint64_t seed, const std::string& config = "");
+  // `config`: lines for every node's configuration. `cluster`: the keyspaces have slots.
+  // A connection reaches the node whose number is its port modulo 1000.
+  World(int nodes, uint64_t seed, const std::string& config = "", bool cluster = false);
   ~World();
 
   TestNode& node(int number) { return *nodes_[number]; }
