@@ -299,6 +299,18 @@ cc_library(
     ],
 )
 
+cc_test(
+    name = "holdings_test",
+    size = "small",
+    srcs = ["holdings_test.cc"],
+    deps = [
+        ":holdings",
+        ":member_world",
+        "//node/persist:outdated_mark",
+        "@gtest",
+    ],
+)
+
 cc_library(
     name = "engine_pulse",
     hdrs = ["engine_pulse.h"],
@@ -320,11 +332,47 @@ cc_library(
         "//node/cluster:promotion",
         "//node/cluster:synced_writes",
         "//node/cluster/migration:migration_manager",
-        "//node/cluster/net:control_driver",
         "//node/command:dispatcher",
         "//node/replication",
         "//slots:redirect",
         "//slots:strings",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "member_world",
+    testonly = True,
+    srcs = ["member_world.cc"],
+    hdrs = ["member_world.h"],
+    deps = [
+        ":member_role",
+        ":own_health",
+        "//node/cluster:cluster_state",
+        "//node/cluster:synced_writes",
+        "//node/cluster/migration:migration_book",
+        "//node/cluster/migration:migration_manager",
+        "//node/cluster/testing:fake_control_link",
+        "//node/commands:persistence",
+        "//node/replication:world",
+        "//node/stats:log",
+        "//slots:check",
+        "//slots:slot_set",
+        "//slots:strings",
+        "@absl",
+        "@gtest",
+    ],
+)
+
+cc_test(
+    name = "member_role_test",
+    size = "small",
+    srcs = ["member_role_test.cc"],
+    deps = [
+        ":member_role",
+        ":member_world",
+        "//slots:strings",
+        "@gtest",
     ],
 )
 
@@ -345,6 +393,18 @@ cc_library(
     ],
 )
 
+cc_test(
+    name = "own_health_test",
+    size = "small",
+    srcs = ["own_health_test.cc"],
+    deps = [
+        ":member_world",
+        ":own_health",
+        "//node/command:dispatcher",
+        "@gtest",
+    ],
+)
+
 cc_library(
     name = "lasting_faults",
     srcs = ["lasting_faults.cc"],
@@ -357,6 +417,18 @@ cc_library(
         "//node/stats:time_units",
         "//slots:ids",
         "//slots:strings",
+    ],
+)
+
+cc_test(
+    name = "lasting_faults_test",
+    size = "small",
+    srcs = ["lasting_faults_test.cc"],
+    deps = [
+        ":lasting_faults",
+        ":member_world",
+        "//node/command:dispatcher",
+        "@gtest",
     ],
 )
 
@@ -457,6 +529,18 @@ cc_library(
     ],
 )
 
+cc_test(
+    name = "cluster_observer_test",
+    size = "small",
+    srcs = ["cluster_observer_test.cc"],
+    deps = [
+        ":cluster_observer",
+        ":member_world",
+        "//admin:cluster_control",
+        "@gtest",
+    ],
+)
+
 cc_library(
     name = "used_bytes",
     srcs = ["used_bytes.cc"],
@@ -483,6 +567,19 @@ cc_library(
         "//node/command:dispatcher",
         "//node/config:maxmemory_policy",
         "//slots:strings",
+    ],
+)
+
+cc_test(
+    name = "database_changes_test",
+    size = "small",
+    srcs = ["database_changes_test.cc"],
+    deps = [
+        ":database_changes",
+        ":member_world",
+        "//admin:health_report",
+        "//node/command:all_nodes",
+        "@gtest",
     ],
 )
 
@@ -519,33 +616,167 @@ cc_library(
 )
 
 cc_library(
+    name = "module_cluster",
+    srcs = ["module_cluster.cc"],
+    hdrs = ["module_cluster.h"],
+    deps = [
+        "//modules",
+        "//node/acl:password",
+        "//node/cluster:cluster_state",
+        "//node/cluster:pubsub_tag",
+        "//node/command:dispatcher",
+        "//node/config:config_store",
+        "//slots:redirect",
+        "//slots:slot_map",
+        "//slots:strings",
+    ],
+)
+
+cc_test(
+    name = "module_cluster_test",
+    size = "small",
+    srcs = ["module_cluster_test.cc"],
+    deps = [
+        ":member_world",
+        ":module_cluster",
+        "@gtest",
+    ],
+)
+
+cc_library(
+    name = "own_proposals",
+    srcs = ["own_proposals.cc"],
+    hdrs = ["own_proposals.h"],
+    deps = [
+        ":holdings",
+        "//node/cluster:cluster_state",
+        "//node/cluster:emptied_shard",
+        "//node/cluster:empty_primary",
+        "//node/cluster:held_databases",
+        "//node/cluster:held_slots",
+        "//node/cluster:replica_migration",
+        "//node/cluster:whole_keys",
+        "//node/cluster/migration:slot_journal",
+        "//node/command:dispatcher",
+        "//node/stats:log",
+        "//slots:slot_set",
+        "//slots:strings",
+    ],
+)
+
+cc_test(
+    name = "own_proposals_test",
+    size = "small",
+    srcs = ["own_proposals_test.cc"],
+    deps = [
+        ":member_world",
+        ":own_proposals",
+        "@gtest",
+    ],
+)
+
+cc_library(
+    name = "accept_empty",
+    srcs = ["accept_empty.cc"],
+    hdrs = ["accept_empty.h"],
+    deps = [
+        "//node/cluster:cluster_state",
+        "//node/cluster:empty_primary",
+        "//node/cluster:promotion",
+        "//slots:ids",
+        "//slots:strings",
+        "//slots/ledger:entry",
+        "@absl",
+    ],
+)
+
+cc_test(
+    name = "accept_empty_test",
+    size = "small",
+    srcs = ["accept_empty_test.cc"],
+    deps = [
+        ":accept_empty",
+        "//node/cluster/testing:picture_maker",
+        "@gtest",
+    ],
+)
+
+cc_library(
+    name = "admin_requests",
+    srcs = ["admin_requests.cc"],
+    hdrs = ["admin_requests.h"],
+    deps = [
+        "//admin:cluster_view",
+        "//admin/declared:declaration",
+        "//admin/declared:standing",
+        "//node/cluster:cluster_state",
+        "//node/config",
+        "//slots:ids",
+        "//slots:slot_map",
+        "//slots:slot_set",
+        "//slots:strings",
+        "//slots/ledger:entry",
+        "//slots/ledger:view",
+        "@absl",
+    ],
+)
+
+cc_test(
+    name = "admin_requests_test",
+    size = "small",
+    srcs = ["admin_requests_test.cc"],
+    deps = [
+        ":admin_requests",
+        "//node/cluster/testing:picture_maker",
+        "@gtest",
+    ],
+)
+
+cc_library(
+    name = "engine_waits",
+    hdrs = ["engine_waits.h"],
+    deps = ["@absl"],
+)
+
+cc_test(
+    name = "engine_waits_test",
+    size = "small",
+    srcs = ["engine_waits_test.cc"],
+    deps = [
+        ":engine_waits",
+        "@gtest",
+    ],
+)
+
+cc_library(
     name = "cluster_node",
     srcs = [
         "cluster_admin.cc",
         "cluster_node.cc",
-        "module_cluster.cc",
-        "own_proposals.cc",
         "script_sharing.cc",
     ],
     hdrs = [
         "cluster_admin.h",
         "cluster_node.h",
         "member_network.h",
-        "module_cluster.h",
-        "own_proposals.h",
         "script_sharing.h",
     ],
     deps = [
+        ":accept_empty",
+        ":admin_requests",
         ":bus_access",
         ":cluster_metrics",
         ":cluster_observer",
         ":cluster_settings",
         ":database_changes",
         ":declared_cluster",
+        ":engine_waits",
         ":holdings",
         ":library_states",
         ":log_ring",
         ":member_role",
+        ":module_cluster",
+        ":own_proposals",
         ":synced_wiring",
         ":urgent_admin",
         ":used_bytes",
@@ -556,9 +787,7 @@ cc_library(
         "//admin:page",
         "//admin:peer_calls",
         "//admin:service",
-        "//admin/declared:declaration",
         "//admin/declared:readiness",
-        "//admin/declared:standing",
         "//functions",
         "//functions:cluster_libraries",
         "//functions:flags",
@@ -568,22 +797,15 @@ cc_library(
         "//modules",
         "//node/cluster:cluster_commands",
         "//node/cluster:cluster_state",
-        "//node/cluster:emptied_shard",
-        "//node/cluster:empty_primary",
-        "//node/cluster:held_databases",
-        "//node/cluster:held_slots",
         "//node/cluster:little_endian",
         "//node/cluster:lost_shard",
         "//node/cluster:outage_log",
-        "//node/cluster:promotion",
-        "//node/cluster:replica_migration",
+        "//node/cluster:pubsub_tag",
         "//node/cluster:synced_writes",
-        "//node/cluster:whole_keys",
         "//node/cluster/all_nodes:exchange",
         "//node/cluster/all_nodes:frames",
         "//node/cluster/migration:migration_history",
         "//node/cluster/migration:migration_manager",
-        "//node/cluster/migration:slot_journal",
         "//node/cluster/net:control_driver",
         "//node/cluster/net:resolver",
         "//node/cluster/pubsub:monitor_relay",
@@ -790,6 +1012,34 @@ cc_test(
 )
 
 cc_library(
+    name = "http_probes",
+    srcs = ["http_probes.cc"],
+    hdrs = ["http_probes.h"],
+    deps = [
+        ":engine_pulse",
+        "//admin:finding",
+        "//admin:page",
+        "//admin/http:http_server",
+        "//node/command:dispatcher",
+        "//slots:strings",
+        "@absl",
+    ],
+)
+
+cc_test(
+    name = "http_probes_test",
+    size = "small",
+    srcs = ["http_probes_test.cc"],
+    deps = [
+        ":http_probes",
+        "//node/command:dispatcher",
+        "//node/commands/testing:test_engine",
+        "//slots:strings",
+        "@gtest",
+    ],
+)
+
+cc_library(
     name = "settings",
     srcs = ["settings.cc"],
     hdrs = ["settings.h"],
@@ -889,6 +1139,7 @@ cc_library(
         ":file_claims",
         ":file_libraries",
         ":http_access",
+        ":http_probes",
         ":log_ring",
         ":metrics_source",
         ":process_control",

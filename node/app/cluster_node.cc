@@ -13,13 +13,14 @@
 #include "node/app/holdings.h"
 #include "node/app/synced_wiring.h"
 #include "node/app/used_bytes.h"
+#include "node/cluster/pubsub_tag.h"
 #include "slots/hash_slot.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {
 
-constexpr std::chrono::milliseconds kMigrationTick(10);
+constexpr std::chrono::milliseconds kFastTickPeriod(10);
 constexpr int64_t kBusyReportNanos = 100'000'000;
 
 }  // namespace
@@ -159,7 +160,7 @@ absl::Status ClusterNode::Open() {
   StartShard();
   StartRelay();
   StartSinglePort();
-  RunMigrations();
+  FastTick();
   control_->SetFamily(&family_);
   env_.settings.OnChange(kAnnounced, [this](const Config& changed) {
     const absl::StatusOr<slots::NodeInfo> info = WhatToAnnounce(changed);
@@ -206,13 +207,15 @@ void ClusterNode::StartShard() {
   };
   family_.save_nodes_conf = [this] { return driver_->SaveNodesConf(); };
   family_.bus_stats = [this] { return driver_->bus_stats(); };
-  role_ = std::make_unique<MemberRole>(MemberRole::Dependencies{.engine = env_.engine,
-                                                                .state = *state_,
-                                                                .driver = *driver_,
-                                                                .synced_writes = *synced_writes_,
-                                                                .staged = *staged_,
-                                                                .migrations = *migrations_,
-                                                                .replication = env_.replication});
+  role_ = std::make_unique<MemberRole>(MemberRole::Dependencies{
+      .engine = env_.engine,
+      .state = *state_,
+      .synced_writes = *synced_writes_,
+      .staged = *staged_,
+      .replication = env_.replication,
+      .stored_view = driver_->stored_view(),
+      .imports_running = [this] { return migrations_->imports_running(); },
+      .engine_turned = std::bind_front(&ControlDriver::EngineTurned, driver_.get())});
   observer_ = std::make_unique<ClusterObserver>(HealthSources{.engine = env_.engine,
                                                               .clients = env_.clients,
                                                               .files = env_.files,
@@ -252,9 +255,29 @@ void ClusterNode::StartRelay() {
 }
 
 void ClusterNode::OnFrame(const slots::NodeId& from, slots::BootId boot, std::string_view frame) {
-  if (all_nodes_->OnFrame({from, boot}, frame)) return;
-  if (module_view_->OnFrame(from, frame) || monitors_->OnFrame(from, frame)) return;
-  if (scripts_ != nullptr && scripts_->OnFrame(from, frame)) return;
+  switch (TagOf(frame)) {
+    case PubSubTag::kAllNodes:
+    case PubSubTag::kAllNodesUrgent:
+      all_nodes_->OnFrame({from, boot}, frame);
+      return;
+    case PubSubTag::kModuleMessage:
+      return module_view_->OnFrame(from, frame);
+    case PubSubTag::kMonitorLine:
+      return monitors_->OnFrame(from, frame);
+    case PubSubTag::kScripts:
+    case PubSubTag::kScriptsOfTenant:
+      if (scripts_ != nullptr && scripts_->OnFrame(from, frame)) return;
+      break;
+    case PubSubTag::kMessage:
+    case PubSubTag::kMessageOfTenant:
+    case PubSubTag::kInterest:
+    case PubSubTag::kInterestChange:
+    case PubSubTag::kKeyspaceEvent:
+    case PubSubTag::kPartOfFrame:  // PeerFrames has joined all valid parts.
+    case PubSubTag::kNone:
+      break;
+  }
+  // Besides handling its own frames, the relay counts those that nobody accepts as bad.
   relay_->OnFrame(from, boot, frame, env_.engine.now_ms);
 }
 
@@ -347,7 +370,7 @@ void ClusterNode::OnLoaded(bool had_files) {
   control_->SetModules(env_.modules);
   family_.ask_primary_to_make_way = [this] { return env_.replication.AskPrimaryToMakeWay(); };
   family_.has_copy = [this] { return env_.replication.copied_offset() > 0; };
-  family_.held_keys = [this] { return role_->HeldKeys().value_or(0); };
+  family_.held_keys = [this] { return role_->KeysWithoutOffset().value_or(0); };
   WireSyncedWrites(*synced_writes_, env_.replication, env_.server, env_.settings);
   migrations_->Look();
   role_->OnLoaded();
@@ -385,7 +408,7 @@ void ClusterNode::StartLibraries() {
   control_->SetLibraries(&functions, libraries_.get());
 }
 
-void ClusterNode::RunMigrations() {
+void ClusterNode::FastTick() {
   state_->EndWaitForLease();
   state_->RunLater();
   single_->Tick();
@@ -394,9 +417,9 @@ void ClusterNode::RunMigrations() {
     env_.dispatcher.BeginTurn();
     migrations_->Tick();
   }
-  migration_timer_.expires_after(kMigrationTick);
-  migration_timer_.async_wait([this](const boost::system::error_code& error) {
-    if (!error) RunMigrations();
+  fast_timer_.expires_after(kFastTickPeriod);
+  fast_timer_.async_wait([this](const boost::system::error_code& error) {
+    if (!error) FastTick();
   });
 }
 
@@ -410,7 +433,7 @@ void ClusterNode::Tick() {
   LocalState local;
   const uint64_t offset = role_->OfferedOffset();
   local.replication_offset = offset;
-  local.held_keys = role_->HeldKeys();
+  local.held_keys = role_->KeysWithoutOffset();
   if (const slots::ShardInfo* shard = state_->self_shard()) local.primary = shard->primary;
   local.has_keys = env_.engine.keyspace.size() > 0 || env_.engine.loading.active;
   local.wants_secret = WantsSecret(env_.engine);
