@@ -27,6 +27,20 @@ python_test(
 )
 
 python_test(
+    name = "classes_unit_test",
+    size = "small",
+    srcs = MODULES,
+    main = "classes_unit_test.py",
+)
+
+python_test(
+    name = "unused_unit_test",
+    size = "small",
+    srcs = MODULES,
+    main = "unused_unit_test.py",
+)
+
+python_test(
     name = "names_unit_test",
     size = "small",
     srcs = MODULES,

@@ -13,6 +13,40 @@ _ACCESS = re.compile(r"^\s*(?:public|private|protected)\s*:(?!:)")
 _ATTRIBUTES = re.compile(r"\[\[.*?\]\]|\balignas\s*\([^()]*(?:\([^()]*\))?[^()]*\)", re.DOTALL)
 _TYPE = re.compile(r"^(?:typedef\s+|static\s+|inline\s+|constexpr\s+|const\s+|friend\s+|export\s+)*"
                    r"(?:class|struct|union|enum)\b")
+_CLASS_NAME = re.compile(r"\b(?:class|struct|union) (\w+(?:::\w+)*)")
+_TEMPLATE_ARGUMENTS = re.compile(r"<[^<>]*>")
+_OPERATOR = re.compile(r"\boperator\b(?:\(\)|[^(])*")
+_SIGNATURE = re.compile(
+    r"(?!using |typedef )(?P<before>(?:[^(=]*[ *&])?)"
+    r"(?P<owner>(?:\w+::)*)(?P<name>~?\w+)\(\)(?P<after>(?!\().*)"
+)
+
+
+@dataclasses.dataclass(frozen=True)
+class Scope:
+    """The namespaces and classes around a declaration, outermost first."""
+
+    namespaces: tuple[str, ...] = ()
+    classes: tuple[str, ...] = ()
+    is_local: bool = False  # One of the namespaces is unnamed.
+
+
+@dataclasses.dataclass
+class Signature:
+    """The head of a function's declaration or definition. All operators are named `operator`."""
+
+    name: str
+    owner: tuple[str, ...]  # The qualifiers before the name: ("A", "B") in `void A::B::F()`.
+    before: list[str]  # The words of the specifiers and the result type.
+    after: list[str]  # The words behind the parameters, such as `const` and `override`.
+    scope: Scope
+    line: int
+    lines: int  # The length of a definition, or 0 for a declaration.
+
+    @property
+    def classes(self) -> tuple[str, ...]:
+        """The class of a method, behind the classes that enclose it. Empty for a free function."""
+        return self.scope.classes + self.owner
 
 
 @dataclasses.dataclass
@@ -56,6 +90,8 @@ class Scan:
         self.functions = []
         self.statements = []
         self.declarations = []
+        self.signatures = []
+        self._scopes = [Scope()]
         self._code = code
         self._line_starts = [0] + [match.end() for match in re.finditer(r"\n", code)]
         self._run()
@@ -86,19 +122,23 @@ class Scan:
                 self._add_declaration(head_start, at, "unnamed" in stack)
             if match.group() == ";":
                 self._add_statement(head_start, at, in_class)
+                self._add_signature(head_start, at, 0)
             elif match.group() == "}":
                 if stack:
                     stack.pop()
+                    self._scopes.pop()
             else:
                 kind = self._classify(code[head_start:at], at)
                 if kind in ("namespace", "unnamed", "class"):
                     stack.append(kind)
+                    self._open_scope(kind, strip_head(code[head_start:at]))
                 else:
                     position = closing_brace(code, at)
                     if kind == "member-init":
                         continue  # The constructor's head goes on.
                     if kind == "function":
                         self._add_function(head_start, at, position)
+                        self._add_signature(head_start, at, self.functions[-1].lines)
                     else:
                         self._add_statement(head_start, at, in_class)
                         position = self._statement_end(position)
@@ -122,6 +162,19 @@ class Scan:
             if after in (",", "{"):
                 return "member-init"
         return "function"
+
+    def _open_scope(self, kind: str, head: str) -> None:
+        scope = self._scopes[-1]
+        if kind == "unnamed":
+            scope = dataclasses.replace(scope, is_local=True)
+        elif kind == "namespace":
+            names = re.findall(r"\w+", head.partition("namespace")[2])
+            scope = dataclasses.replace(scope, namespaces=(*scope.namespaces, *names))
+        else:
+            name = _CLASS_NAME.search(head)
+            names = name[1].split("::") if name else ["?"]
+            scope = dataclasses.replace(scope, classes=(*scope.classes, *names))
+        self._scopes.append(scope)
 
     def _first_offset(self, head_start, end):
         text = self._code[head_start:end]
@@ -157,6 +210,24 @@ class Scan:
             line = self.line(self._first_offset(head_start, end))
             is_local = in_unnamed or head.startswith("static ")
             self.declarations.append(Declaration(head, line, is_local))
+
+    def _add_signature(self, head_start: int, end: int, lines: int) -> None:
+        head = self._code[head_start:end]
+        if "(" not in head:
+            return
+        head = outside_parentheses(_OPERATOR.sub("operator", strip_head(head)))
+        if match := _SIGNATURE.match(without_template_arguments(head)):
+            self.signatures.append(
+                Signature(
+                    name=match["name"],
+                    owner=tuple(match["owner"].split("::")[:-1]),
+                    before=re.findall(r"\w+", match["before"]),
+                    after=re.findall(r"\w+", match["after"]),
+                    scope=self._scopes[-1],
+                    line=self.line(self._first_offset(head_start, end)),
+                    lines=lines,
+                )
+            )
 
     def _statement_end(self, position):
         """Past the `;` that ends an initialiser, so that it does not start the next head."""
@@ -202,6 +273,12 @@ def _closing_angle(text, opening):
             if depth == 0:
                 return index + 1
     return len(text)
+
+
+def without_template_arguments(text: str) -> str:
+    while _TEMPLATE_ARGUMENTS.search(text):
+        text = _TEMPLATE_ARGUMENTS.sub("", text)
+    return text
 
 
 def outside_parentheses(text):

@@ -3,7 +3,6 @@
 import ast
 import re
 
-from cxx_scan import Scan
 from sources import is_python, is_shell
 
 FUNCTION_LINES_MAX = 70
@@ -20,7 +19,7 @@ def check(source):
 
 def _functions(source):
     if source.is_cxx:
-        return [(f.name, f.first_line, f.last_line) for f in Scan(source.code).functions]
+        return [(f.name, f.first_line, f.last_line) for f in source.scan.functions]
     if is_python(source) or source.suffix == ".bzl":
         return _python(source)
     if is_shell(source):

@@ -8,14 +8,13 @@ import collections
 import re
 from collections.abc import Iterator
 
-from cxx_scan import Declaration, Scan, outside_parentheses
+from cxx_scan import Declaration, outside_parentheses, without_template_arguments
 from source_groups import group_of
 from sources import Finding, Source
 
 _TYPE = re.compile(r"(?:class|struct|union|enum(?: class)?|concept) (\w+)(?:$| final| =| :)")
 _ALIAS = re.compile(r"(?:using|namespace) (\w+) =")
 _NO_NAME = re.compile(r"(?:using|namespace|static_assert|template|class|struct|enum|[A-Z_]+\()")
-_TEMPLATE_ARGUMENTS = re.compile(r"<[^<>]*>")
 _NAME = re.compile(r"[\s*&](\w+) ?(?:$|[(\[=])")
 _UNQUALIFIED_WORD = re.compile(r"(?<![\w.])(?<!->)(?<!::)[A-Za-z]\w*")
 
@@ -27,9 +26,7 @@ def declared_name(declaration: Declaration) -> str | None:
         return match.group(1)
     if _NO_NAME.match(head) or "operator" in head.split("(")[0]:
         return None
-    head = outside_parentheses(head).split("=")[0].strip()
-    while _TEMPLATE_ARGUMENTS.search(head):
-        head = _TEMPLATE_ARGUMENTS.sub("", head)
+    head = without_template_arguments(outside_parentheses(head).split("=")[0].strip())
     match = _NAME.search(head.split(")")[0])
     return match.group(1) if match else None
 
@@ -38,7 +35,7 @@ class Names:
     """The names of one file."""
 
     def __init__(self, source: Source) -> None:
-        scan = Scan(source.code)
+        scan = source.scan
         self.source = source
         # The first declaration of each name at namespace level.
         self.declared: dict[str, Declaration] = {}

@@ -6,7 +6,7 @@ members and locals that can change, Instance() accessors; clocks, sleeps and ran
 
 import re
 
-from cxx_scan import Scan, outside_parentheses
+from cxx_scan import outside_parentheses
 
 _NOT_A_VARIABLE = re.compile(
     r"^(?:using|typedef|friend|static_assert|class|struct|union|enum|namespace|template|extern\s+"
@@ -42,7 +42,7 @@ def check(source):
     if not source.is_cxx:
         return
     code = source.code
-    scan = Scan(code)
+    scan = source.scan
     for rule, pattern, text in _WORDS:
         if rule == "clock" and source.name.endswith("_bench.cc"):
             continue  # Measuring time is what a benchmark is for.

@@ -9,6 +9,8 @@ import functools
 import os
 import re
 
+from cxx_scan import Scan
+
 CXX_SUFFIXES = (".h", ".cc")
 CODE_SUFFIXES = CXX_SUFFIXES + (".py", ".sh", ".js", ".bzl", ".proto")
 _SKIPPED_FOLDERS = {".git", "node_modules", "__pycache__"}
@@ -24,6 +26,8 @@ class Finding:
     line: int
     rule: str
     text: str
+    # The class or function that allow.txt names instead of the path, if the rule has one.
+    symbol: str = ""
 
     def __str__(self):
         return f"{self.path}:{self.line}: [{self.rule}] {self.text}"
@@ -66,17 +70,22 @@ class Source:
 
     @property
     def is_test_support(self):
-        """What only tests include, told by its name: testing.h, testing/x.h, x_sim.h, fake_x.h."""
+        """What only tests include, by name: testing.h, testing/x.h, sim/x.h, x_sim.h, fake_x.h."""
         parts = self.path.rsplit(".", 1)[0].split("/")
-        return "testing" in parts or parts[-1].endswith("_sim") or parts[-1].startswith("fake_")
+        in_folder = "testing" in parts or "sim" in parts
+        return in_folder or parts[-1].endswith("_sim") or parts[-1].startswith("fake_")
 
     @functools.cached_property
     def code(self):
         """C++ text of the same length and lines without comments, literals' content, directives."""
         return blank_prose(self.text)
 
-    def finding(self, line, rule, text):
-        return Finding(self.path, line, rule, text)
+    @functools.cached_property
+    def scan(self) -> Scan:
+        return Scan(self.code)
+
+    def finding(self, line, rule, text, symbol=""):
+        return Finding(self.path, line, rule, text, symbol)
 
 
 def is_script(source):

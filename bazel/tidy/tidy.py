@@ -23,12 +23,14 @@ sys.path.append(os.path.join(_HERE, "..", "common"))
 
 import formatting  # noqa: E402
 import rules_build  # noqa: E402
+import rules_classes  # noqa: E402
 import rules_functions  # noqa: E402
 import rules_include  # noqa: E402
 import rules_names  # noqa: E402
 import rules_references  # noqa: E402
 import rules_state  # noqa: E402
 import rules_text  # noqa: E402
+import rules_unused  # noqa: E402
 from sources import Finding, read_tree  # noqa: E402
 
 _PER_FILE = (rules_text, rules_functions, rules_include, rules_state)
@@ -36,7 +38,10 @@ _ALLOW_FILE = "bazel/tidy/allow.txt"
 
 
 class Allowances:
-    """Lines `rule path  # reason`; a path may hold `*`. Remembers which lines were needed."""
+    """Lines `rule path  # reason`; a path may hold `*`. Remembers which lines were needed.
+
+    A finding about a class or a function is matched by that symbol instead of its path.
+    """
 
     def __init__(self, text):
         self.bad = []
@@ -54,7 +59,7 @@ class Allowances:
 
     def covers(self, finding):
         for number, rule, path in self._entries:
-            if rule == finding.rule and fnmatch.fnmatchcase(finding.path, path):
+            if rule == finding.rule and fnmatch.fnmatchcase(finding.symbol or finding.path, path):
                 self._used.add(number)
                 return True
         return False
@@ -131,6 +136,8 @@ def run(root):
             cache.keep(source)
     cache.save()
     findings += rules_build.check_all(sources)
+    findings += rules_classes.check_all(sources)
+    findings += rules_unused.check_all(sources)
     findings += rules_names.check_all(sources)
     findings += rules_references.check_all(sources)
     with open(f"{root}/{_ALLOW_FILE}", encoding="utf-8") as file:
