@@ -74,9 +74,7 @@ def _snapshot(node: Node, command: str, field: str) -> None:
 def _copy(primary: Node, replica: Node) -> None:
     replica.start()
     replica.call("REPLICAOF", primary.host, primary.port)
-    wait_until(
-        lambda: replica.info("replication")["master_link_status"] == "up", _SECONDS_MAX, "copied"
-    )
+    replica.await_link(seconds=_SECONDS_MAX)
     replica.kill()
 
 

@@ -4,6 +4,9 @@ import os
 
 from harness.settings import ROOT
 
+# Keys for the module "blobs", with the sizes of their values. Strings are streamed from 16 MiB on.
+BLOB_SIZES = {"tiny": 10, "middle": 300_000, "large": 17 << 20}
+
 
 def module(name: str) -> str:
     """The path of a module."""

@@ -54,6 +54,11 @@ class Certificates:
             "tls-ca-cert-file": self.ca,
         }
 
+    def slotmesh_cli(self) -> list[str]:
+        """Words for the slotmesh command."""
+        files = ["--tls-cert", self.certificate, "--tls-key", self.key, "--tls-ca", self.ca]
+        return ["--tls", *files]
+
     def redis_cli(self):
         """Words for redis-cli."""
         return ["--tls", "--cert", self.certificate, "--key", self.key, "--cacert", self.ca]

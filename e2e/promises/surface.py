@@ -227,8 +227,7 @@ def _start(
     cluster.start()
     form_shard(cluster, 2)
     for primary, replica in ((alone, follower), cluster.nodes):
-        wait_until(lambda node=replica: node.info("replication")["master_link_status"] == "up", 30,
-                   "the replica follows")
+        replica.await_link()
         wait_until(lambda node=primary: node.call("SET", "{w}a", "1") == "OK", 30,
                    "it takes writes")
         _use(primary, replica)

@@ -63,8 +63,8 @@ def numbered(prefix, count):
     return [f"{prefix}:{number}" for number in range(count)]
 
 
-def await_replica(primary):
-    """Waits until the primary's only replica has acknowledged everything."""
+def await_no_lag(primary):
+    """Waits until the primary's metrics show one replica, which has acknowledged everything."""
     await_value(primary, "slotmesh_replicas", 1, state="online")
     await_value(primary, "slotmesh_replica_lag_bytes", 0)
 
@@ -337,7 +337,7 @@ class ReplicationAlertsTest(AlertTest):
     def pair(self):
         primary, replica = self.server({"repl-ping-replica-period": 3600}), self.server()
         replica.call("REPLICAOF", primary.host, primary.port)
-        await_replica(primary)
+        await_no_lag(primary)
         await_value(replica, "slotmesh_replication_link_up", 1)
         return primary, replica
 
@@ -369,7 +369,7 @@ class ReplicationAlertsTest(AlertTest):
         primary, replica = self.pair()
         recording = self.record(primary, replica)
         write(primary, ["early"])
-        await_replica(primary)
+        await_no_lag(primary)
         recording.passes(4)
         recording.never_fired()
 
@@ -380,7 +380,7 @@ class ReplicationAlertsTest(AlertTest):
         recording.fires("SlotmeshReplicaLagging", primary, replica=replica.address)
 
         replica.call("CLIENT", "UNPAUSE")
-        await_replica(primary)
+        await_no_lag(primary)
         recording.passes(1)
         recording.silent("SlotmeshReplicaLagging")
 

@@ -15,7 +15,7 @@ from harness.suite import slotmesh_only
 from harness.synced_shard import form_shard
 from harness.waits import node_timeout, wait_until
 from tests.test_alerts import (
-    MEGABYTE, VALUE, AlertTest, await_replica, causes, limit_memory, numbered, read, write,
+    MEGABYTE, VALUE, AlertTest, await_no_lag, causes, limit_memory, numbered, read, write,
 )
 
 
@@ -294,7 +294,7 @@ class HealthyCacheTest(AlertTest):
         self.assertEqual(len(tags), 3)
         for primary in tags:
             await_value(primary, "slotmesh_shard_in_sync_copies", 2)
-            await_replica(primary)
+            await_no_lag(primary)
         self.await_voters(cluster.nodes)
         for node in cluster.nodes:
             limit_memory(node, 2 * MEGABYTE)

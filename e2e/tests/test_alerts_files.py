@@ -12,7 +12,7 @@ from harness.synced_shard import form_shard
 from harness.tls import Certificates
 from harness.waits import wait_until
 from tests import test_alerts, test_alerts_cluster
-from tests.test_alerts import AlertTest, await_replica, write
+from tests.test_alerts import AlertTest, await_no_lag, write
 from tests.test_metrics import Prometheus
 
 
@@ -60,7 +60,7 @@ class MonitoringFilesTest(AlertTest):
         cluster = self.members(2, options, timeout=10_000)
         form_shard(cluster, 2)
         primary = cluster.nodes[0]
-        await_replica(primary)
+        await_no_lag(primary)
         files = Certificates(self.path("certificates")).options()
         with_tls = self.server({**files, "tls-replication": "yes"})
         recording = self.record(*cluster.nodes, with_tls)

@@ -202,8 +202,7 @@ class AnnounceTest(E2eTest):
         self.take_over(replica)
 
     def take_over(self, replica):
-        wait_until(lambda: replica.info("replication").get("master_link_status") == "up", 30,
-                   "the replica has its primary's data")
+        replica.await_link()
         wait_until(lambda: replica.call("DBSIZE") == 1, 10, "the key has come")
         replica.call("CLUSTER", "FAILOVER")
         wait_until(lambda: replica.info("replication")["role"] == "master", 20,

@@ -67,8 +67,7 @@ class RenewalTest(E2eTest):
 
     def test_members_reconnect_with_the_certificates_of_a_new_authority(self):
         cluster = self.start(3, {"appendonly": "yes"})
-        words = ["--tls", "--tls-cert", self.files.certificate]
-        words += ["--tls-key", self.files.key, "--tls-ca", self.files.ca]
+        words = self.files.slotmesh_cli()
         run([self.settings.cli_binary, "create", *(node.address for node in cluster.nodes), *words])
         cluster.wait_healthy()
         old = Certificates(self.path("old"))
@@ -95,8 +94,7 @@ class RenewalTest(E2eTest):
 
     def test_a_cluster_whose_certificates_have_expired_needs_only_new_files(self):
         cluster = self.start(3, {"appendonly": "yes"})
-        words = ["--tls", "--tls-cert", self.files.certificate]
-        words += ["--tls-key", self.files.key, "--tls-ca", self.files.ca]
+        words = self.files.slotmesh_cli()
         run([self.settings.cli_binary, "create", *(node.address for node in cluster.nodes), *words])
         cluster.wait_healthy()
 

@@ -51,7 +51,7 @@ class CliTest(E2eTest):
         rows = self.json("nodes", *words)["nodes"]
         return next(row for row in rows if row["address"] == node.address)
 
-    def await_replica(self, replica, primary, *words):
+    def await_listed_as_replica(self, replica, primary, *words):
         def follows():
             row = self.row(replica, *words)
             return row["primary"] == primary.node_id() and row["link"] == "up"
@@ -88,7 +88,7 @@ class NamesTest(CliTest):
 
     def test_views_show_whose_replica_a_replica_is(self):
         replica = self.cluster.replica_of(self.first)
-        self.await_replica(replica, self.first)
+        self.await_listed_as_replica(replica, self.first)
         for view in ("status", "nodes"):
             self.assertRegex(self.cli(view).stdout,
                              rf"{replica.address} +replica .* {self.first.address} +up +\d+ B\n")
@@ -136,14 +136,13 @@ class NamesTest(CliTest):
 class OwnClusterTest(CliTest):
     def test_cluster_with_tls_only_shows_addresses_and_fails_over(self):
         files = Certificates(self.path("tls"))
-        tls = ["--tls", "--tls-cert", files.certificate, "--tls-key", files.key,
-               "--tls-ca", files.ca]
+        tls = files.slotmesh_cli()
         first, second = (self.start(TlsNode(files, self.settings, self.folder))
                          for _ in range(2))
         self.variables["SLOTMESH_NODE"] = first.address
         self.cli("create", first.address, "--yes", *tls)
         self.cli("add-node", second.address, "--replica-of", first.port, *tls)
-        self.await_replica(second, first, *tls)
+        self.await_listed_as_replica(second, first, *tls)
         for view in ("status", "nodes"):
             self.assertRegex(self.cli(view, *tls).stdout, rf"{second.address} +replica")
         self.cli("failover", second.address, *tls)
@@ -168,7 +167,7 @@ class OwnClusterTest(CliTest):
         advised = self.json(*add, code=1)["advice"].partition("run: slotmesh ")[2]
         self.cli(*advised.replace("PASSWORD", member.password).split())
         self.cli(*add)
-        self.await_replica(fresh, member)
+        self.await_listed_as_replica(fresh, member)
 
     def test_status_shows_the_findings_of_check_while_most_members_hang(self):
         cluster = Cluster(self.settings, self.folder, 3)
@@ -285,9 +284,9 @@ class JsonTest(CliTest):
         self.succeeds("drain", second.port, "--yes")
         self.succeeds("remove-node", second.port, "--yes")
         self.succeeds("add-node", third.address, "--replica-of", first.port, "--yes")
-        self.await_replica(third, first)
+        self.await_listed_as_replica(third, first)
         self.succeeds("failover", f"localhost:{third.port}", "--yes")
-        self.await_replica(first, third)
+        self.await_listed_as_replica(first, third)
         fourth, fifth = (self.start(Node(self.settings, self.folder)) for _ in range(2))
         self.variables["SLOTMESH_NODE"] = third.address
         self.succeeds("replace-node", first.port, fourth.address, "--yes")

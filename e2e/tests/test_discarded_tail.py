@@ -39,8 +39,7 @@ class DiscardedTailTest(E2eTest):
         self.assertEqual(new.call("DBSIZE"), 0)
         self.assertEqual(new.call("SET", "after", "1"), "OK")
         old.process.resume()
-        wait_until(lambda: old.info("replication").get("master_link_status") == "up", 20,
-                   "the old primary has the new one's data")
+        old.await_link()
         about = old.info("replication")
         self.assertEqual(about["discarded_tails"], "1")
         self.assertEqual(int(about["discarded_tail_commands"]), WRITES)

@@ -71,8 +71,7 @@ class ForeignSlotsTest(FilesTest):
         for primary in (source, target):
             replica = self.node("replica", {"replicaof": f"{primary.host} {primary.port}"})
             replica.start()
-            wait_until(lambda one=replica: one.info("replication")["master_link_status"] == "up",
-                       20, "the replica has its copy")
+            replica.await_link()
             replicas[primary] = replica
         source.call("CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", SLOT, SLOT, "NODE", target.node_id())
         for primary, expected in ((source, []), (target, [b"{a}1", b"{a}2"])):

@@ -159,8 +159,7 @@ class SecretTest(GuardedTest):
 class CertificateTest(GuardedTest):
     def test_a_clients_certificate_makes_no_administrator(self):
         files = Certificates(self.folder)
-        self.tls_words = ("--tls", "--tls-cert", files.certificate, "--tls-key", files.key)
-        self.tls_words += ("--tls-ca", files.ca)
+        self.tls_words = files.slotmesh_cli()
         cluster = Cluster(
             self.settings, self.folder, 3,
             make_node=lambda i, *of_node: TlsPasswordNode(files, *of_node),

@@ -150,8 +150,7 @@ class ImportCase(E2eTest):
         replica = Node(self.redis, self.source_folder, options, cluster=False)
         self.addCleanup(replica.release)
         replica.start()
-        wait_until(lambda: replica.info("replication")["master_link_status"] == "up", SYNC_SECONDS,
-                   "the replica has its copy")
+        replica.await_link(seconds=SYNC_SECONDS)
         for source in (member, *others, replica):
             code, says = self.import_once(source, "--replace")
             self.assertEqual(code, 1, says)

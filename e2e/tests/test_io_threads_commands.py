@@ -274,8 +274,7 @@ class Commands:
             self.configure("repl-diskless-sync", diskless, "repl-diskless-sync-delay", 0)
             with self.traffic(lambda client, i: client.pipeline([("INCR", f"n{i}")] * 20)):
                 replica = self.start_node({"replicaof": f"127.0.0.1 {self.node.port}"})
-                wait_until(lambda r=replica: r.info("replication")["master_link_status"] == "up",
-                           20, "the replica has its copy")
+                replica.await_link()
             writer.call("SET", "streamed", diskless * MIB)
             self.assertEqual(writer.call("WAIT", 1, 0), 1)
             keys = writer.call("KEYS", "*")

@@ -43,7 +43,7 @@ class MemoryTest(E2eTest):
             self.addCleanup(node.release)
             node.start()
         replica.call("REPLICAOF", primary.host, primary.port)
-        wait_until(lambda: replica.info()["master_link_status"] == "up", 20, "the link is up")
+        replica.await_link()
         replica.await_idle()
 
         def used(node: Node) -> int:

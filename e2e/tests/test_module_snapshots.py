@@ -4,7 +4,7 @@ import os
 import signal
 import threading
 
-from harness.modules import module
+from harness.modules import BLOB_SIZES, module
 from harness.node import Node
 from harness.process import children_of
 from harness.slot_moves import await_move, begin_move
@@ -12,8 +12,7 @@ from harness.slots import hash_slot
 from harness.suite import E2eTest, FreshClusterTest, cases, expand_cases, slotmesh_only
 from harness.waits import wait_until
 
-# Long strings are streamed from 16 MiB on.
-SIZES = {"{b}tiny": 10, "{b}middle": 300_000, "{b}large": 17 << 20}
+SIZES = {"{b}" + key: size for key, size in BLOB_SIZES.items()}
 OPTIONS = {
     "loadmodule": module("blobs"),
     "enable-debug-command": "yes",

@@ -86,9 +86,7 @@ class ModuleValuesTest(E2eTest):
         self.fill(primary)
         replica.start()
         replica.call("REPLICAOF", "127.0.0.1", primary.port)
-        wait_until(
-            lambda: replica.info("replication").get("master_link_status") == "up", 20, "link"
-        )
+        replica.await_link()
         primary.call("values.set", "streamed", 5, "five")
         wait_until(lambda: replica.call("values.get", "streamed") == [5, b"five"], 20, "streamed")
         self.check(replica, primary.call("DEBUG", "DIGEST"))

@@ -30,8 +30,7 @@ class OldDataTest(SyncedShardTest):
         # The next copy has it.
         replica.stop()
         replica.start()
-        wait_until(lambda: replica.info("replication")["master_link_status"] == "up",
-                   SERVES_SECONDS, "it has a copy")
+        replica.await_link(seconds=SERVES_SECONDS)
         if safety == "synced":
             wait_until(lambda: self.in_sync(primary) == 2, SERVES_SECONDS, "both are in sync")
         primary.kill()

@@ -434,9 +434,7 @@ class DroppedPacketsTest(OutageTest):
         _, second, _ = self.form(replicas=1, **{"repl-timeout": 3600})
         replica = self.cluster.replica_of(second)
         second.at.admit(replica.at, second.port, possible=False)
-        wait_until(
-            lambda: replica.info("replication")["master_link_status"] == "down", 30, "it is down"
-        )
+        replica.await_link("down")
         second.at.admit(replica.at, second.port)
         self.assert_healthy()
         self.assertEqual(second.info("stats")["sync_full"], "1")

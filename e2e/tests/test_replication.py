@@ -89,11 +89,7 @@ class ReplicationTest(FilesTest):
 
     def follow(self, replica, primary):
         replica.call("REPLICAOF", "127.0.0.1", primary.port)
-        self.await_link(replica)
-
-    def await_link(self, replica):
-        wait_until(lambda: replica.info("replication").get("master_link_status") == "up",
-                   SYNC_SECONDS, f"{replica} is connected")
+        replica.await_link()
 
     def await_same(self, primary, replica):
         """Equal offsets, then equal data."""
@@ -141,7 +137,7 @@ class ReplicationTest(FilesTest):
                         churn(connection, seed, 200)
                         self.assertEqual(connection.call("CLIENT", "KILL", "TYPE", "replica"), 1)
                         churn(connection, seed + 100, 200)
-                        self.await_link(replica)
+                        replica.await_link()
                 self.await_same(primary, replica)
                 self.assertEqual(self.syncs(primary)[0], 1)
                 for node in (replica, primary):
@@ -191,7 +187,7 @@ class ReplicationTest(FilesTest):
             churn(connection, 2, 500)
         replica.options["replicaof"] = f"127.0.0.1 {primary.port}"
         replica.start()
-        self.await_link(replica)
+        replica.await_link()
         self.await_same(primary, replica)
         self.assertEqual(self.syncs(primary), (1, 1))
 
@@ -205,7 +201,7 @@ class ReplicationTest(FilesTest):
         primary.call("SAVE")
         primary.stop()
         primary.start()
-        self.await_link(replica)
+        replica.await_link()
         with primary.connect() as connection:
             churn(connection, 2, 500)
         self.await_same(primary, replica)
@@ -225,8 +221,7 @@ class ReplicationTest(FilesTest):
         self.assertEqual(primary.call("ROLE")[2][0][:2], [b"127.0.0.1", str(replica.port).encode()])
         replica.call("CONFIG", "SET", "replica-serve-stale-data", "no")
         primary.kill()
-        wait_until(lambda: replica.info("replication")["master_link_status"] == "down",
-                   SYNC_SECONDS, "the replica sees that its primary has gone")
+        replica.await_link("down")
         with self.assertRaisesRegex(RespError, "^MASTERDOWN"):
             replica.call("GET", "k")
 
@@ -329,7 +324,7 @@ class ReplicationTest(FilesTest):
         self.assertEqual(primary.info("persistence")["rdb_bgsave_in_progress"], "1")
         self.assertIn("state=wait_bgsave", primary.info("replication")["slave0"])
         primary.call("CONFIG", "SET", "rdb-key-save-delay", "0")
-        self.await_link(replica)
+        replica.await_link()
 
     def behind(self, kind, way):
         """A replica that has its primary's data as it was, and has to copy it anew, which takes the
@@ -375,7 +370,7 @@ class ReplicationTest(FilesTest):
                 self.assertEqual(replica.call("FCALL_RO", "f", 0), b"old")
                 self.assertEqual(replica.call("DBSIZE"), 1)
                 primary.call("CONFIG", "SET", "rdb-key-save-delay", "0")
-                self.await_link(replica)
+                replica.await_link()
                 self.await_same(primary, replica)
                 self.assertEqual(replica.call("FCALL_RO", "f", 0), b"new")
                 for node in (replica, primary):
@@ -395,7 +390,7 @@ class ReplicationTest(FilesTest):
                 replica.call("CONFIG", "SET", "repl-diskless-load", "on-empty-db")
                 self.await_loading(replica, "loading", "1")
                 primary.call("CONFIG", "SET", "rdb-key-save-delay", "0")
-                self.await_link(replica)
+                replica.await_link()
                 self.await_same(primary, replica)
                 self.assertEqual(glob.glob(f"{replica.folder}/*.rdb"), [])
                 for node in (replica, primary):

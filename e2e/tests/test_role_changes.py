@@ -12,11 +12,6 @@ XREAD = ("XREAD", "BLOCK", 0, "STREAMS", "{a}stream", "$")
 ENTRY = [[b"{a}stream", [[b"1-1", [b"f", b"v"]]]]]
 
 
-def await_field(node, section, field, value):
-    wait_until(lambda: node.info(section).get(field) == value, SECONDS,
-               f"{node} shows {field}:{value}")
-
-
 def block(test, node, command, *before):
     """A connection that has sent the commands `before`, and is now blocked in `command`."""
     blocked = int(node.info("clients")["blocked_clients"])
@@ -25,7 +20,7 @@ def block(test, node, command, *before):
     for words in before:
         connection.call(*words)
     connection.send(*command)
-    await_field(node, "clients", "blocked_clients", str(blocked + 1))
+    node.await_field("clients", "blocked_clients", str(blocked + 1))
     return connection
 
 
@@ -40,11 +35,11 @@ class FailoverCommandTest(FilesTest):
         self.new.call("REPLICAOF", "127.0.0.1", self.old.port)
         self.old.call("SET", "copied", "1")
         wait_until(lambda: self.old.call("WAIT", 1, 100) == 1, SECONDS, "the replica is online")
-        await_field(self.new, "replication", "master_link_status", "up")
+        self.new.await_link()
 
     def force_failover(self):
         self.old.call("FAILOVER", "TO", "127.0.0.1", self.new.port, "FORCE", "TIMEOUT", 10)
-        await_field(self.old, "replication", "master_failover_state", "failover-in-progress")
+        self.old.await_field("replication", "master_failover_state", "failover-in-progress")
 
     def test_force_leaves_one_primary_when_the_replica_lacks_writes(self):
         self.new.process.pause()
@@ -53,10 +48,10 @@ class FailoverCommandTest(FilesTest):
             connection.pipeline([("SET", "large", b"x" * 1_000_000)] * 40 + [("SET", "lost", "1")])
         self.force_failover()
         self.new.process.resume()
-        await_field(self.old, "replication", "master_failover_state", "no-failover")
+        self.old.await_field("replication", "master_failover_state", "no-failover")
         self.assertEqual([node.info("replication")["role"] for node in (self.old, self.new)],
                          ["slave", "master"])
-        await_field(self.old, "replication", "master_link_status", "up")
+        self.old.await_link()
         self.assertEqual(self.old.call("MGET", "copied", "lost"), [b"1", None])
 
     def test_blocked_clients_outlast_a_failover_that_is_aborted(self):
@@ -112,7 +107,7 @@ class ShardTest(FreshClusterTest):
         reader = block(self, self.primary, XREAD, ("READONLY",))
         self.replica.call("CLUSTER", "FAILOVER")
         self.assertEqual(str(popper.read()), f"MOVED 15495 127.0.0.1:{self.replica.port}")
-        await_field(self.primary, "replication", "master_link_status", "up")
+        self.primary.await_link()
         self.replica.call("XADD", "{a}stream", "1-1", "f", "v")
         self.assertEqual(reader.read(), ENTRY)
 

@@ -58,12 +58,7 @@ class ServiceTest(E2eTest):
                 load = "swapdb" if diskless == "yes" else "disabled"
                 replica = self.node(f"replica-{diskless}", {"repl-diskless-load": load})
                 replica.call("REPLICAOF", primary.host, primary.port)
-                wait_until(
-                    lambda replica=replica: replica.info("replication")["master_link_status"]
-                    == "up",
-                    20,
-                    "the copy is there",
-                )
+                replica.await_link()
                 self.assertEqual(replica.call("DBSIZE"), primary.call("DBSIZE"))
 
     def test_a_cluster_forms_and_moves_slots(self):

@@ -28,8 +28,7 @@ class ShutdownFailoverTest(E2eTest):
         cluster.start()
         form_shard(cluster, 2)
         primary, replica, other = cluster.nodes
-        wait_until(lambda: replica.info("replication")["master_link_status"] == "up", 30,
-                   "the replica has its copy")
+        replica.await_link()
         wait_until(lambda: voters(cluster) == 3, 30, "all three nodes vote")
         with primary.connect() as connection:
             self.assertEqual(connection.pipeline([("INCR", KEY)] * WRITES)[-1], WRITES)

@@ -1,7 +1,7 @@
 """Whole databases with TLS between the nodes, with modules' values, and with MIGRATE."""
 
 from harness.cluster import Cluster
-from harness.modules import module
+from harness.modules import BLOB_SIZES, module
 from harness.node import Node
 from harness.ports import SINGLE_PORT_OFFSET
 from harness.process import run
@@ -10,9 +10,6 @@ from harness.single_port import SETTLE_SECONDS, SinglePortTest
 from harness.suite import E2eTest, slotmesh_only
 from harness.tls import Certificates, TlsNode
 from harness.waits import wait_until
-
-# Long strings are streamed from 16 MiB on.
-BLOB_SIZES = {"tiny": 10, "middle": 300_000, "large": 17 << 20}
 
 
 @slotmesh_only("other servers have no single port")
@@ -29,8 +26,7 @@ class SinglePortTlsTest(E2eTest):
         first, second, _ = cluster.nodes
 
         def cli(*words):
-            tls = ["--tls", "--tls-cert", files.certificate, "--tls-key", files.key]
-            run([self.settings.cli_binary, *words, *tls, "--tls-ca", files.ca])
+            run([self.settings.cli_binary, *words, *files.slotmesh_cli()])
 
         cli("create", *(node.address for node in cluster.nodes))
         cluster.wait_healthy()

@@ -62,9 +62,7 @@ class TlsClusterTest(E2eTest):
         self.assertIn("along", self.redis_cli("-c", "-p", first.port, "GET", "moved"))
 
     def test_the_command_line_sees_the_cluster_and_moves_slots(self):
-        files = self.certificates
-        words = ["--tls", "--tls-cert", files.certificate]
-        words += ["--tls-key", files.key, "--tls-ca", files.ca]
+        words = self.certificates.slotmesh_cli()
         self.assertIn("6 online", self.cluster.slotmesh("status", *words))
         last = self.cluster.nodes[2]
         before = len(self.cluster.slots_of(last))

@@ -44,11 +44,6 @@ def shard_members(node):
     return sum(len(shard[3]) for shard in node.call("CLUSTER", "SHARDS"))
 
 
-def await_copy(replica):
-    wait_until(lambda: replica.info("replication")["master_link_status"] == "up", 30,
-               f"{replica} has its copy")
-
-
 @slotmesh_only("Debian's Redis has no atomic moves")
 @unittest.skipUnless(valkey_binary(), "e2e/install_valkey installs valkey-cli")
 class ValkeyCliTest(E2eTest):
@@ -66,7 +61,7 @@ class ValkeyCliTest(E2eTest):
         cls.primaries = cls.cluster.nodes[:3]
         cls.address = cls.primaries[0].address
         for replica in cls.cluster.nodes[3:]:
-            await_copy(replica)
+            replica.await_link()
         preload(Cluster.of(cls.settings, cls.primaries), per_slot=1)
 
     def tearDown(self):
@@ -124,7 +119,7 @@ class ValkeyCliTest(E2eTest):
         self.await_members(added)
         self.assertEqual(self.cluster.slots_of(added), [])
         # The emptied primary becomes a replica, and refuses CLUSTER RESET while it loads.
-        await_copy(added)
+        added.await_link()
         self.del_node(added)
 
     def test_add_node_adds_a_replica(self):
@@ -136,7 +131,7 @@ class ValkeyCliTest(E2eTest):
     def test_a_replica_that_already_knows_of_its_removal_accepts_the_reset_of_del_node(self):
         words = ("--cluster-replica", "--cluster-master-id", self.primaries[2].node_id())
         added = self.add_node(*words)
-        await_copy(added)
+        added.await_link()
         added.call("CONFIG", "SET", "hz", 1)  # No periodic task may be needed to drop the copy.
         self.primaries[0].call("CLUSTER", "FORGET", added.node_id())
         wait_until(lambda: shard_members(added) <= 1, 30, "it has left", pause=0.001)
