@@ -49,7 +49,6 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
 
   grpc::Service* service() override { return this; }
   void Stop() override { stopping_ = true; }
-  uint64_t refused() const override { return refused_; }
 
   grpc::Status Status(grpc::ServerContext* context, const wire::StatusRequest*,
                       wire::ClusterStatus* reply) override {
@@ -424,10 +423,7 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
   grpc::Status Run(grpc::ServerContext* context, const char* method, Call call) {
     const auto caller = bus::CheckCaller(
         auth_, StrCat("/slotmesh.admin.wire.Admin/", method).c_str(), bus::Sender(), *context);
-    if (!caller.ok()) {
-      ++refused_;
-      return bus::ToGrpc(caller.status());
-    }
+    if (!caller.ok()) return bus::ToGrpc(caller.status());
     bus::AddAnswerer(auth_, options_.self(), *caller, context);
     grpc::Status status(grpc::StatusCode::RESOURCE_EXHAUSTED,
                         "too many administrative calls at a time");
@@ -478,7 +474,6 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
   std::atomic<bool> stopping_ = false;
   std::atomic<bool> changing_ = false;
   std::atomic<int> calls_ = 0;
-  std::atomic<uint64_t> refused_ = 0;
 };
 
 }  // namespace

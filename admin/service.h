@@ -44,8 +44,6 @@ class AdminService {
   virtual grpc::Service* service() = 0;
   // Ends running Watch and Logs streams and changes soon, so that the server can shut down.
   virtual void Stop() = 0;
-  // Callers turned away.
-  virtual uint64_t refused() const = 0;
 };
 
 // `control` and `auth` outlive the service.

@@ -19,6 +19,18 @@ std::vector<int> Range(int count) {
   return all;
 }
 
+std::string_view StateName(State state) {
+  switch (state) {
+    case State::kAlive:
+      return "alive";
+    case State::kSuspect:
+      return "suspect";
+    case State::kDead:
+      return "dead";
+  }
+  return "?";
+}
+
 }  // namespace
 
 ClusterSim::ClusterSim(const ClusterSimOptions& options)

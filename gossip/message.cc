@@ -72,18 +72,6 @@ absl::Status ValidateRecord(const MemberRecord& record) {
 
 }  // namespace
 
-std::string_view StateName(State state) {
-  switch (state) {
-    case State::kAlive:
-      return "alive";
-    case State::kSuspect:
-      return "suspect";
-    case State::kDead:
-      return "dead";
-  }
-  return "?";
-}
-
 absl::Status Validate(const Message& message) {
   if (!IsKnown(message.kind)) return absl::InvalidArgumentError("the kind is unknown");
   if (message.beat.node.is_zero()) return absl::InvalidArgumentError("the sender is missing");

@@ -25,7 +25,6 @@ enum class State : uint8_t {
   kSuspect = 2,  // Did not answer; has until a deadline to refute it.
   kDead = 3,
 };
-std::string_view StateName(State state);
 
 // A node counts its incarnation up, and nobody else does: it refutes a suspicion with a higher one.
 // It starts at the milliseconds of the clock at the process's start, so that a restarted process

@@ -129,7 +129,6 @@ cc_library(
     srcs = ["movable_keys.cc"],
     hdrs = ["movable_keys.h"],
     deps = [
-        ":key_count",
         ":key_spec",
         ":strings",
         "@absl",

@@ -1,11 +1,9 @@
 #include "slots/movable_keys.h"
 
 #include <cstddef>
-#include <optional>
 #include <string_view>
 
 #include "absl/types/span.h"
-#include "slots/key_count.h"
 #include "slots/strings.h"
 
 namespace slotmesh::slots {
@@ -154,17 +152,5 @@ KeyStatus GeoRadiusByMemberKeys(Words words, KeyRefs* out) {
 KeyStatus XReadKeys(Words words, KeyRefs* out) { return StreamKeys(1, words, out); }
 
 KeyStatus XReadGroupKeys(Words words, KeyRefs* out) { return StreamKeys(1, words, out); }
-
-KeyStatus CountedKeys(int store_word, int count_word, KeyFlag flags, Words words, KeyRefs* out) {
-  const size_t count_at = static_cast<size_t>(count_word);
-  if (words.size() <= count_at) return KeyStatus::kInvalid;
-  const std::optional<int64_t> keys = ParseKeyCount(words[count_at]);
-  if (!keys.has_value() || static_cast<uint64_t>(*keys) > words.size() - count_at - 1) {
-    return KeyStatus::kInvalid;
-  }
-  if (store_word != 0) Append(static_cast<size_t>(store_word), kStore, out);
-  for (int64_t i = 0; i < *keys; ++i) Append(count_at + 1 + i, flags, out);
-  return KeyStatus::kOk;
-}
 
 }  // namespace slotmesh::slots

@@ -44,15 +44,6 @@ KeyStatus XReadKeys(Words words, KeyRefs* out);
 // XREADGROUP GROUP group consumer [COUNT n] [BLOCK ms] [NOACK] STREAMS key ... id ...
 KeyStatus XReadGroupKeys(Words words, KeyRefs* out);
 
-// A command whose word `count_word` is the number of keys, which follow it (EVAL, FCALL, ZUNION,
-// LMPOP, ...); if `store_word` is not 0, that word is a key that is overwritten. It finds what the
-// matching KeySpec::KeyNum finds, and is here for commands that come without specs.
-KeyStatus CountedKeys(int store_word, int count_word, KeyFlag flags, Words words, KeyRefs* out);
-template <int store_word, int count_word, KeyFlag flags>
-KeyStatus CountedKeysOf(Words words, KeyRefs* out) {
-  return CountedKeys(store_word, count_word, flags, words, out);
-}
-
 }  // namespace slotmesh::slots
 
 #endif  // SLOTMESH_SLOTS_MOVABLE_KEYS_H_

@@ -29,9 +29,17 @@ std::string FlagText(KeyFlag flags) {
   return left == KeyFlag::kNone ? text : text + "+?";
 }
 
-constexpr GetKeysFunction kZunionStore = &CountedKeysOf<1, 2, KeyFlag::kRo | KeyFlag::kAccess>;
-constexpr GetKeysFunction kLmpop =
-    &CountedKeysOf<0, 1, KeyFlag::kRw | KeyFlag::kAccess | KeyFlag::kDelete>;
+// Commands that count their keys have no function of their own. Their specs find the keys.
+KeyStatus ZunionStoreKeys(Words words, KeyRefs* out) {
+  return ExtractKeys({KeySpec::At(1, KeyFlag::kOw | KeyFlag::kUpdate),
+                      KeySpec::KeyNum(2, KeyFlag::kRo | KeyFlag::kAccess)},
+                     words, out);
+}
+
+KeyStatus LmpopKeys(Words words, KeyRefs* out) {
+  return ExtractKeys({KeySpec::KeyNum(1, KeyFlag::kRw | KeyFlag::kAccess | KeyFlag::kDelete)},
+                     words, out);
+}
 
 struct Row {
   GetKeysFunction function;
@@ -101,13 +109,13 @@ constexpr Row kRows[] = {
     {&XReadKeys, "XREAD COUNT 2", "invalid"},
     {&XReadGroupKeys, "XREADGROUP GROUP streams streams NOACK STREAMS a >", "a:ro+access"},
 
-    {kZunionStore, "ZUNIONSTORE d 2 a b WEIGHTS 1 2", "d:ow+update a:ro+access b:ro+access"},
-    {kZunionStore, "ZUNIONSTORE d 2 a", "invalid"},
-    {kZunionStore, "ZUNIONSTORE d 1443677133621497600 a", "invalid"},
-    {kZunionStore, "ZUNIONSTORE d -1 a", "invalid"},
-    {kZunionStore, "ZUNIONSTORE d", "invalid"},
-    {kLmpop, "LMPOP 1 a LEFT", "a:rw+access+delete"},
-    {kLmpop, "LMPOP 0", ""},
+    {&ZunionStoreKeys, "ZUNIONSTORE d 2 a b WEIGHTS 1 2", "d:ow+update a:ro+access b:ro+access"},
+    {&ZunionStoreKeys, "ZUNIONSTORE d 2 a", "invalid"},
+    {&ZunionStoreKeys, "ZUNIONSTORE d 1443677133621497600 a", "invalid"},
+    {&ZunionStoreKeys, "ZUNIONSTORE d -1 a", "invalid"},
+    {&ZunionStoreKeys, "ZUNIONSTORE d", "invalid"},
+    {&LmpopKeys, "LMPOP 1 a LEFT", "a:rw+access+delete"},
+    {&LmpopKeys, "LMPOP 0", ""},
 };
 
 std::vector<std::string> SplitLine(const char* line) {
@@ -142,7 +150,7 @@ RC_GTEST_PROP(MovableKeysProperty, AnyWordsGiveKeysAmongThem, ()) {
       "streams", "group", "count", "ifeq", "ex", "overflow"));
   for (const GetKeysFunction function : std::initializer_list<GetKeysFunction>{
            &SortKeys, &SortReadOnlyKeys, &MigrateKeys, &SetKeys, &BitFieldKeys, &GeoRadiusKeys,
-           &GeoRadiusByMemberKeys, &XReadKeys, &XReadGroupKeys, kZunionStore, kLmpop}) {
+           &GeoRadiusByMemberKeys, &XReadKeys, &XReadGroupKeys, &ZunionStoreKeys, &LmpopKeys}) {
     KeyRefs keys;
     const KeyStatus status = function(ViewsOf(words), &keys);
     RC_ASSERT(status == KeyStatus::kOk || (status == KeyStatus::kInvalid && keys.empty()));

@@ -17,7 +17,6 @@ class Clock {
   // Shows `true_now` + `offset` at `true_now`.
   Clock(absl::Time true_now, absl::Duration offset, int64_t drift_ppm);
 
-  int64_t drift_ppm() const { return drift_ppm_; }
   // REQUIRES: |ppm| < 1,000,000; true_now is not before an earlier call's.
   void SetDrift(absl::Time true_now, int64_t ppm);
 

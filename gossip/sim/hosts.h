@@ -38,7 +38,6 @@ class Hosts {
   Scheduler& scheduler() { return scheduler_; }
 
   bool IsUp(HostIndex host) const { return hosts_[host].up; }  // Paused is up too.
-  bool IsPaused(HostIndex host) const { return hosts_[host].paused; }
   bool IsRunning(HostIndex host) const { return hosts_[host].up && !hosts_[host].paused; }
   // Rises with each crash: 1 in the first life.
   uint64_t life(HostIndex host) const { return hosts_[host].life; }

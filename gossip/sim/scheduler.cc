@@ -67,10 +67,6 @@ void Scheduler::Check(const NamedChecker& checker) {
   if (!found.ok()) Fail(absl::StrCat(checker.name, ": ", found.message()));
 }
 
-void Scheduler::CheckNow() {
-  for (const NamedChecker& checker : checkers_) Check(checker);
-}
-
 void Scheduler::Fail(std::string_view finding) {
   if (!status_.ok()) return;
   status_ = absl::InternalError(absl::StrCat("seed=", seed_, " event=", events_run_, " at ",

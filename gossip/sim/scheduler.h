@@ -50,7 +50,6 @@ class Scheduler {
   // The run's common source. Parts that should not disturb each other take a Fork() of their own at
   // start.
   Random& random() { return random_; }
-  absl::BitGenRef bits() { return random_; }
 
   // A time in the past means now. The action runs once, unless cancelled.
   EventId At(absl::Time when, Action action);
@@ -60,8 +59,6 @@ class Scheduler {
 
   // Runs after each `every`-th event. REQUIRES: every >= 1.
   void AddChecker(std::string name, Checker check, uint64_t every = 1);
-  // Runs all checkers now, whatever their interval.
-  void CheckNow();
   // Stops the run as a failed checker does.
   void Fail(std::string_view finding);
   const absl::Status& status() const { return status_; }

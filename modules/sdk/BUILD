@@ -42,6 +42,7 @@ cc_library(
 # What types the server's functions must have.
 cc_library(
     name = "signatures",
+    testonly = True,
     hdrs = ["signatures.h"],
     textual_hdrs = ["api.inc"],
     visibility = ["//modules:__subpackages__"],

@@ -1,6 +1,6 @@
 // The types that a server's functions of the module interface must have, name by name.
 //
-// For the server and its tests, C++20. Built from api.inc, so from the same lines as what modules
+// For the tests of the server, C++20. Built from api.inc, so from the same lines as what modules
 // call: a table that agrees with this cannot disagree with them. Cost: one small vector per call.
 #ifndef SLOTMESH_MODULES_SDK_SIGNATURES_H_
 #define SLOTMESH_MODULES_SDK_SIGNATURES_H_

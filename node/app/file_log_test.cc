@@ -50,7 +50,7 @@ TEST_F(FileLogTest, AReplicaSaysSo) {
 TEST_F(FileLogTest, LogfmtKeepsEachLineOneLine) {
   log_->SetFormat(LogFormat::kLogfmt, LogTimestamp::kMilliseconds);
   log_->set_threshold(Log::Severity::kVerbose);
-  log_->Debug("dropped");
+  log_->Write(Log::Severity::kDebug, "dropped");
   log_->Verbose("say \"hello\"\r\nworld");
   EXPECT_THAT(Written(), MatchesRegex("pid=[0-9]+ role=primary timestamp=\"[0-9]+\" level=info "
                                       "message=\"say 'hello'  world\"\n"));

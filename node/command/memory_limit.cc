@@ -48,10 +48,6 @@ void MemoryLimit::FollowSettings(ConfigStore& store) {
   });
 }
 
-MaxmemoryPolicy MemoryLimit::PolicyOf(int database) const {
-  return EvictionPolicyOf(std::as_const(engine_.keyspace).database(database), engine_.config);
-}
-
 uint64_t MemoryLimit::EvictableKeys() const {
   // The source of an import decides which keys go.
   return engine_.config.import_mode ? 0 : evictors_->EvictableKeys();

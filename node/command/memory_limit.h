@@ -79,8 +79,6 @@ class MemoryLimit {
   // Enforces the own limits of all whole databases. The timer calls it, because a limit may be
   // lowered, or a replica promoted, while no client sends commands.
   void EnforceDatabases();
-  // The eviction policy that applies to the database's keys.
-  MaxmemoryPolicy PolicyOf(int database) const;
   // The number of keys that the policies allow to evict, in all databases.
   uint64_t EvictableKeys() const;
   // The keys that a whole database's own limit may evict. 0 without such a limit.

@@ -47,11 +47,6 @@ void ReplyWhenAnswered(CommandContext& ctx, AllNodes::Ticket ticket, Write write
       });
 }
 
-inline void ReplyOkWhenAnswered(CommandContext& ctx, AllNodes::Ticket ticket) {
-  ReplyWhenAnswered(ctx, ticket,
-                    [](Client& client, const AllNodes::Answers&) { client.reply().Ok(); });
-}
-
 // For a handler that has already written its reply, from position `begin` of the output on. The
 // reply, and any message behind it, stays in the client's buffer until the nodes have answered.
 template <typename Then>

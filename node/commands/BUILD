@@ -336,7 +336,7 @@ cc_test(
     deps = [
         "//node/command:dispatcher",
         "//node/commands/testing:test_engine",
-        "//node/keyspace:reclaimers",
+        "//node/keyspace:sliced_reclaimer",
         "@gtest",
     ],
 )
@@ -869,7 +869,7 @@ cc_test(
         ":sort",
         "//node/commands/testing:server_family",
         "//node/commands/testing:test_engine",
-        "//node/keyspace:reclaimers",
+        "//node/keyspace:sliced_reclaimer",
         "//node/resp:split_args",
         "//slots:strings",
         "@gtest",

@@ -2,7 +2,7 @@
 
 #include "gtest/gtest.h"
 #include "node/commands/testing/test_engine.h"
-#include "node/keyspace/reclaimers.h"
+#include "node/keyspace/testing/sliced_reclaimer.h"
 
 namespace slotmesh::node {
 namespace {

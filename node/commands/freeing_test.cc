@@ -10,7 +10,7 @@
 #include "node/commands/sort.h"
 #include "node/commands/testing/server_family.h"
 #include "node/commands/testing/test_engine.h"
-#include "node/keyspace/reclaimers.h"
+#include "node/keyspace/testing/sliced_reclaimer.h"
 #include "node/resp/split_args.h"
 #include "slots/strings.h"
 

@@ -167,6 +167,16 @@ cc_library(
     ],
 )
 
+cc_library(
+    name = "sliced_reclaimer",
+    testonly = True,
+    hdrs = ["testing/sliced_reclaimer.h"],
+    deps = [
+        ":keyspace",
+        ":slot_table",
+    ],
+)
+
 cc_binary(
     name = "keyspace_bench",
     testonly = True,
@@ -214,6 +224,7 @@ cc_test(
     deps = [
         ":keyspace",
         ":reclaimers",
+        ":sliced_reclaimer",
         ":test_object",
         "@absl",
         "@gtest",
@@ -226,7 +237,7 @@ cc_test(
     srcs = ["whole_database_test.cc"],
     deps = [
         ":keyspace",
-        ":reclaimers",
+        ":sliced_reclaimer",
         ":slot_table",
         "//node/types:hash",
         "//node/types:list",

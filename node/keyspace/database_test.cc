@@ -14,6 +14,7 @@
 #include "node/keyspace/keyspace.h"
 #include "node/keyspace/reclaimers.h"
 #include "node/keyspace/test_object.h"
+#include "node/keyspace/testing/sliced_reclaimer.h"
 
 namespace slotmesh::node {
 namespace {

@@ -4,37 +4,6 @@
 
 namespace slotmesh::node {
 
-SlicedReclaimer::~SlicedReclaimer() {
-  for (Entry* entry : entries_) Entry::Free(entry);
-}
-
-void SlicedReclaimer::TakeTable(std::unique_ptr<SlotTable> table) {
-  pending_ += table->size();
-  tables_.push_back(std::move(table));
-}
-
-void SlicedReclaimer::TakeEntry(Entry* entry) {
-  ++pending_;
-  entries_.push_back(entry);
-}
-
-bool SlicedReclaimer::Step(uint32_t buckets) {
-  for (; buckets > 0 && !entries_.empty(); --buckets) {
-    Entry::Free(entries_.front());
-    entries_.pop_front();
-    --pending_;
-  }
-  while (buckets > 0 && !tables_.empty()) {
-    SlotTable& table = *tables_.front();
-    const uint64_t before = table.size();
-    const bool done = table.Drain(1, &Entry::Free);
-    pending_ -= before - table.size();
-    if (done) tables_.pop_front();
-    --buckets;
-  }
-  return entries_.empty() && tables_.empty();
-}
-
 BackgroundReclaimer::BackgroundReclaimer(std::function<void()> on_start)
     : thread_([this, on_start = std::move(on_start)] { Run(on_start); }) {}
 

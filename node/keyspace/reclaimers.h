@@ -1,12 +1,10 @@
-// Two ways to free what the keyspace throws away: in slices on the engine thread, or on a thread of
-// its own.
+// A thread that frees what the keyspace discards.
 #ifndef SLOTMESH_NODE_KEYSPACE_RECLAIMERS_H_
 #define SLOTMESH_NODE_KEYSPACE_RECLAIMERS_H_
 
 #include <condition_variable>
 #include <cstddef>
 #include <cstdint>
-#include <deque>
 #include <functional>
 #include <memory>
 #include <mutex>
@@ -17,25 +15,6 @@
 #include "node/keyspace/slot_table.h"
 
 namespace slotmesh::node {
-
-// Frees a bounded part of the garbage in each Step. Engine thread only; owns the garbage. The
-// choice of simulations and of nodes that may not have more threads.
-class SlicedReclaimer : public Reclaimer {
- public:
-  ~SlicedReclaimer() override;
-  void TakeTable(std::unique_ptr<SlotTable> table) override;
-  void TakeEntry(Entry* entry) override;
-  // Frees the keys of `buckets` buckets (4.5 keys each) or as many entries. True when nothing is
-  // left.
-  bool Step(uint32_t buckets);
-  // Keys that wait (INFO lazyfree_pending_objects).
-  uint64_t pending() const { return pending_; }
-
- private:
-  std::deque<std::unique_ptr<SlotTable>> tables_;
-  std::deque<Entry*> entries_;
-  uint64_t pending_ = 0;
-};
 
 // Frees on a thread that it owns. Take... by one thread, the engine's; pending() and freed() by
 // any. Destruction frees what is left first.

@@ -10,7 +10,7 @@
 
 #include "node/keyspace/byte_account.h"
 #include "node/keyspace/keyspace.h"
-#include "node/keyspace/reclaimers.h"
+#include "node/keyspace/testing/sliced_reclaimer.h"
 #include "node/types/hash.h"
 #include "node/types/list.h"
 #include "node/types/stream.h"

@@ -25,7 +25,6 @@ class SocketStream {
   SocketStream(int socket, std::unique_ptr<TlsSession> tls)
       : socket_(socket), tls_(std::move(tls)) {}
 
-  bool encrypted() const { return tls_ != nullptr; }
   // Null in clear text.
   const TlsSession* tls() const { return tls_.get(); }
 

@@ -170,7 +170,6 @@ cc_library(
     srcs = ["rdb_load.cc"],
     hdrs = ["rdb_load.h"],
     deps = [
-        ":mapped_file",
         ":rdb_file_reader",
         ":whole_databases",
         "//node/data:prefetch",
@@ -179,6 +178,18 @@ cc_library(
         "//slots:hash_slot",
         "//slots:slot_set",
         "//slots:strings",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "load_rdb",
+    testonly = True,
+    hdrs = ["testing/load_rdb.h"],
+    deps = [
+        ":mapped_file",
+        ":rdb_load",
+        "//node/keyspace",
         "@absl",
     ],
 )
@@ -532,6 +543,7 @@ cc_test(
     srcs = ["big_values_test.cc"],
     deps = [
         ":aof_commands",
+        ":load_rdb",
         ":memory_file",
         ":rdb_load",
         ":rdb_save",
@@ -578,6 +590,7 @@ cc_test(
     size = "small",
     srcs = ["whole_databases_test.cc"],
     deps = [
+        ":load_rdb",
         ":memory_file",
         ":rdb_load",
         ":rdb_save",
@@ -594,6 +607,7 @@ cc_test(
     data = glob(["testdata/*.rdb"]) + ["//e2e:peer_files"],
     deps = [
         ":aof_commands",
+        ":load_rdb",
         ":mapped_file",
         ":memory_file",
         ":rdb_load",
@@ -646,6 +660,7 @@ fuzz_test(
     ]),
     deps = [
         ":check_tools",
+        ":load_rdb",
         ":rdb_load",
         ":rdb_stream_loader",
         "//node/commands:digest",

@@ -32,6 +32,7 @@
 #include "node/persist/rdb_file_writer.h"
 #include "node/persist/rdb_load.h"
 #include "node/persist/rdb_save.h"
+#include "node/persist/testing/load_rdb.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -218,7 +219,7 @@ KeyDigests Loaded(SnapshotForm form, const std::string& bytes) {
   const RdbLoadOptions options{.type_settings = engine.engine().type_settings,
                                .now = engine.engine().now_ms,
                                .keep_expired = true};
-  const absl::StatusOr<RdbLoaded> loaded = LoadRdb(bytes, keyspace, options, [](size_t) {});
+  const absl::StatusOr<RdbLoaded> loaded = LoadRdb(bytes, keyspace, options);
   EXPECT_TRUE(loaded.ok()) << loaded.status();
   return KeyDigestsOf(keyspace);
 }

@@ -11,6 +11,7 @@
 #include "node/persist/rdb_check.h"
 #include "node/persist/rdb_load.h"
 #include "node/persist/rdb_stream_loader.h"
+#include "node/persist/testing/load_rdb.h"
 #include "slots/check.h"
 
 namespace slotmesh::node {
@@ -55,7 +56,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const RdbLoadOptions options{.type_settings = settings, .check_checksum = false};
 
   Keyspace whole({.databases = kDatabases, .hash_seed = 1});
-  const bool loaded = LoadRdb(bytes, whole, options, [](size_t) {}).ok();
+  const bool loaded = LoadRdb(bytes, whole, options).ok();
   whole.CheckInvariants();
   for (int i = 0; i < kDatabases; ++i) {
     whole.database(i).ForEach([&](int, const Entry& entry) { CheckRoundTrip(entry, settings); });

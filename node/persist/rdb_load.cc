@@ -6,18 +6,12 @@
 
 #include "node/data/prefetch.h"
 #include "node/keyspace/access_clock.h"
-#include "node/persist/mapped_file.h"
 #include "node/persist/whole_databases.h"
 #include "node/resp/numbers.h"
 #include "slots/hash_slot.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
-namespace {
-
-constexpr size_t kProgressBytes = 2 << 20;
-
-}  // namespace
 
 absl::Status RdbLoader::OnDatabase(uint64_t index) { return CheckDatabase(keyspace_, index); }
 
@@ -125,30 +119,6 @@ uint64_t MemoryOfWriter(const RdbLoaded& loaded) {
 void LoseTime(int64_t key_delay_micros, uint64_t count) {
   if (key_delay_micros < 0 && static_cast<int64_t>(count) % key_delay_micros != 0) return;
   std::this_thread::sleep_for(std::chrono::microseconds(std::max<int64_t>(key_delay_micros, 1)));
-}
-
-absl::StatusOr<RdbLoaded> LoadRdb(std::string_view bytes, Keyspace& keyspace,
-                                  const RdbLoadOptions& options,
-                                  absl::FunctionRef<void(size_t)> progress) {
-  RdbLoader loader(bytes, keyspace, options);
-  while (true) {
-    const absl::StatusOr<bool> done = loader.Step(kProgressBytes);
-    if (!done.ok()) return done.status();
-    progress(loader.position());
-    if (*done) return std::move(loader.loaded());
-  }
-}
-
-absl::StatusOr<RdbLoaded> LoadRdbFile(const std::string& path, Keyspace& keyspace,
-                                      const RdbLoadOptions& options,
-                                      absl::FunctionRef<void(size_t)> progress) {
-  const absl::StatusOr<MappedFile> file = MappedFile::Open(path);
-  if (!file.ok()) return file.status();
-  absl::StatusOr<RdbLoaded> loaded = LoadRdb(file->bytes(), keyspace, options, progress);
-  const absl::Status status =
-      loaded.ok() ? CheckWhole(*loaded, file->bytes().size()) : loaded.status();
-  if (status.ok()) return loaded;
-  return absl::Status(status.code(), StrCat(path, ": ", ToStd(status.message())));
 }
 
 }  // namespace slotmesh::node

@@ -17,7 +17,6 @@
 #include <utility>
 #include <vector>
 
-#include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
 #include "node/keyspace/keyspace.h"
 #include "node/persist/rdb_file_reader.h"
@@ -127,15 +126,6 @@ absl::Status CheckWhole(const RdbLoaded& loaded, size_t file_size);
 uint64_t MemoryOfWriter(const RdbLoaded& loaded);
 // The time to lose for the key or command that is the `count`-th.
 void LoseTime(int64_t key_delay_micros, uint64_t count);
-
-// `progress` is called every few megabytes with the bytes done.
-absl::StatusOr<RdbLoaded> LoadRdb(std::string_view bytes, Keyspace& keyspace,
-                                  const RdbLoadOptions& options,
-                                  absl::FunctionRef<void(size_t)> progress);
-// NOT_FOUND if there is no such file.
-absl::StatusOr<RdbLoaded> LoadRdbFile(const std::string& path, Keyspace& keyspace,
-                                      const RdbLoadOptions& options,
-                                      absl::FunctionRef<void(size_t)> progress);
 
 }  // namespace slotmesh::node
 

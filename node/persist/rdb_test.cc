@@ -27,6 +27,7 @@
 #include "node/persist/rdb_load.h"
 #include "node/persist/rdb_save.h"
 #include "node/persist/rdb_stream_loader.h"
+#include "node/persist/testing/load_rdb.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -95,8 +96,7 @@ absl::StatusOr<RdbLoaded> Load(std::string_view bytes, TestEngine& engine) {
   const RdbLoadOptions options{.type_settings = engine.engine().type_settings,
                                .now = engine.engine().now_ms};
   const bool was_empty = engine.engine().keyspace.size() == 0;
-  absl::StatusOr<RdbLoaded> loaded =
-      LoadRdb(bytes, engine.engine().keyspace, options, [](size_t) {});
+  absl::StatusOr<RdbLoaded> loaded = LoadRdb(bytes, engine.engine().keyspace, options);
   if (was_empty) LoadInPieces(bytes, engine, options, loaded);
   return loaded;
 }
@@ -172,8 +172,7 @@ TEST(RdbTest, OfAVersionThatIsNotKnownWhatCanBeReadIsReadWhereThatIsWanted) {
     TestEngine to({.families = AllTypes()});
     const RdbLoadOptions options{.type_settings = to.engine().type_settings,
                                  .any_version = any_version};
-    const absl::StatusOr<RdbLoaded> loaded =
-        LoadRdb(file, to.engine().keyspace, options, [](size_t) {});
+    const absl::StatusOr<RdbLoaded> loaded = LoadRdb(file, to.engine().keyspace, options);
     LoadInPieces(file, to, options, loaded);
     return loaded.status();
   };
@@ -286,8 +285,7 @@ TEST(RdbTest, KeysWhoseTimeHasPassedStayForTheCopiesButAreCounted) {
                    {.type_settings = to.engine().type_settings,
                     .now = to.engine().now_ms,
                     .keep_expired = keep,
-                    .keep_expired_with = "note"},
-                   [](size_t) {});
+                    .keep_expired_with = "note"});
   };
   absl::StatusOr<RdbLoaded> loaded = load(/*keep=*/false);
   ASSERT_TRUE(loaded.ok());
@@ -335,7 +333,7 @@ TEST(RdbTest, AKeyThatIsThereTwiceIsAnErrorOrReplaced) {
   ASSERT_TRUE(SaveRdb(engine.engine().keyspace, std::make_unique<MemoryFile>(&bytes), {}, {}).ok());
   EXPECT_TRUE(absl::IsAlreadyExists(Load(bytes, engine).status()));
   const RdbLoadOptions options{.type_settings = engine.engine().type_settings, .replace = true};
-  EXPECT_TRUE(LoadRdb(bytes, engine.engine().keyspace, options, [](size_t) {}).ok());
+  EXPECT_TRUE(LoadRdb(bytes, engine.engine().keyspace, options).ok());
 }
 
 // A file as another server would write it: its checksum is right, whatever the values are.
@@ -404,8 +402,7 @@ TEST(RdbTest, KeysWhoseValueHoldsNothingAreLeftOut) {
   const RdbLoadOptions options{.type_settings = engine.engine().type_settings,
                                .now = 1000,
                                .on_empty = [&](std::string_view key) { told.emplace_back(key); }};
-  const absl::StatusOr<RdbLoaded> loaded =
-      LoadRdb(file, engine.engine().keyspace, options, [](size_t) {});
+  const absl::StatusOr<RdbLoaded> loaded = LoadRdb(file, engine.engine().keyspace, options);
   ASSERT_TRUE(loaded.ok()) << loaded.status();
   EXPECT_EQ(loaded->keys, 1);
   EXPECT_EQ(loaded->expired, 0);
@@ -500,8 +497,7 @@ void ExpectRdbFileLoads(const std::string& path) {
   SCOPED_TRACE(path);
   TestEngine engine({.families = AllTypes()});
   const RdbLoadOptions options{.type_settings = engine.engine().type_settings};
-  const absl::StatusOr<RdbLoaded> loaded =
-      LoadRdbFile(path, engine.engine().keyspace, options, [](size_t) {});
+  const absl::StatusOr<RdbLoaded> loaded = LoadRdbFile(path, engine.engine().keyspace, options);
   EXPECT_TRUE(loaded.ok()) << loaded.status();
   LoadInPieces(MappedFile::Open(path)->bytes(), engine, options, loaded);
   EXPECT_GT(engine.engine().keyspace.size(), 0u);

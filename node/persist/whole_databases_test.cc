@@ -9,6 +9,7 @@
 #include "node/persist/memory_file.h"
 #include "node/persist/rdb_load.h"
 #include "node/persist/rdb_save.h"
+#include "node/persist/testing/load_rdb.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -34,7 +35,7 @@ std::string File() {
 
 absl::Status LoadWhole(Keyspace& keyspace) {
   const TypeSettings settings;
-  return LoadRdb(File(), keyspace, {.type_settings = settings}, [](size_t) {}).status();
+  return LoadRdb(File(), keyspace, {.type_settings = settings}).status();
 }
 
 TEST(WholeDatabases, TheTextOfARecordIsStable) {

@@ -224,6 +224,7 @@ cc_library(
         "//node/commands/testing:server_family",
         "//node/commands/testing:test_engine",
         "//node/persist:arriving_copy",
+        "//node/persist:load_rdb",
         "//node/persist:rdb_load",
         "//node/resp:parser",
         "//node/snapshot",

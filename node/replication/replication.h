@@ -111,7 +111,6 @@ class Replication : public ReplicationView, private PrimaryLink::Owner {
     uint64_t commands = 0;  // As far as they could be counted.
   };
   const Discarded& discarded() const { return discarded_; }
-  AofStatus aof() const { return env_.data.StatusOfAof(); }
 
   // ReplicationView.
   void WriteInfo(InfoText& text) const override;

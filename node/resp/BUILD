@@ -155,7 +155,6 @@ cc_library(
         ":errors",
         ":numbers",
         ":output_buffer",
-        ":owned_bytes",
         "//slots:strings",
         "@absl",
     ],

@@ -66,18 +66,6 @@ std::string InvalidExpire(std::string_view command) {
   return StrCat("ERR invalid expire time in '", command, "' command");
 }
 
-std::string NoPermCommand(std::string_view full_name) {
-  return StrCat("NOPERM this user has no permissions to run the '", full_name, "' command");
-}
-
-std::string UnknownNode(std::string_view id) { return StrCat("ERR Unknown node ", id); }
-
-std::string Moved(int slot, std::string_view endpoint) {
-  return StrCat("MOVED ", slot, " ", endpoint);
-}
-
-std::string Ask(int slot, std::string_view endpoint) { return StrCat("ASK ", slot, " ", endpoint); }
-
 WireErrorParts SplitWireError(std::string_view wire) {
   const bool marked = !wire.empty() && wire[0] == '-';
   if (marked) wire.remove_prefix(1);

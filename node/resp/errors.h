@@ -149,11 +149,6 @@ std::string SubcommandSyntax(std::string_view command, std::string_view subcomma
 std::string InvalidExpire(std::string_view command);  // "ERR invalid expire time in 'set' command"
 // "ERR Can't execute 'get': only ... are allowed in this context"
 std::string NotWhileSubscribed(std::string_view full_name);
-std::string NoPermCommand(std::string_view full_name);
-// "ERR Unknown node x"
-std::string UnknownNode(std::string_view id);
-std::string Moved(int slot, std::string_view endpoint);  // "MOVED 3999 127.0.0.1:7001"
-std::string Ask(int slot, std::string_view endpoint);
 
 // Code and text of a wire error: {"WRONGTYPE", "Operation ..."}; text without a code has "ERR".
 struct WireErrorParts {

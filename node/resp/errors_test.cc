@@ -51,7 +51,6 @@ TEST(ErrorsTest, BuildersWordThemAsRedis) {
   EXPECT_EQ(SubcommandSyntax("Object", "x"),
             "ERR unknown subcommand or wrong number of arguments for 'x'. Try OBJECT HELP.");
   EXPECT_EQ(InvalidExpire("set"), "ERR invalid expire time in 'set' command");
-  EXPECT_EQ(Moved(3999, "127.0.0.1:7001"), "MOVED 3999 127.0.0.1:7001");
 }
 
 }  // namespace

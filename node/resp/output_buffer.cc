@@ -111,12 +111,6 @@ void OutputBuffer::AppendOwned(std::string&& bytes) {
   Attach(view.data(), view.size()).owner = std::move(owner);
 }
 
-void OutputBuffer::AppendOwned(OwnedBytes&& bytes) {
-  if (bytes.size() < kAttachMin) return Append(bytes.view());
-  const std::string_view view = bytes.view();
-  Attach(view.data(), view.size()).chunk = std::move(bytes);
-}
-
 void OutputBuffer::AppendShared(std::shared_ptr<const void> owner, std::string_view bytes) {
   if (bytes.size() < kAttachMin) return Append(bytes);
   Attach(bytes.data(), bytes.size()).owner = std::move(owner);

@@ -65,7 +65,6 @@ class OutputBuffer {
   }
   // Take ownership of the payload instead of copying it (copied if small).
   void AppendOwned(std::string&& bytes);
-  void AppendOwned(OwnedBytes&& bytes);
   // `bytes` stays readable and unchanged as long as `owner` lives.
   void AppendShared(std::shared_ptr<const void> owner, std::string_view bytes);
   // Moves all of other's content to the end of this; other is empty afterwards.

@@ -46,7 +46,7 @@ TEST(OutputBufferTest, LargePayloadsAreAttachedWithoutACopy) {
   OutputBuffer buffer;
   std::string text(100000, 's');
   const char* const text_data = text.data();
-  OwnedBytes bytes = OwnedBytes::Copy(std::string(50000, 'b'));
+  std::string bytes(50000, 'b');
   const char* const bytes_data = bytes.data();
   const auto shared = std::make_shared<const std::string>(30000, 'h');
   buffer.Append("<");

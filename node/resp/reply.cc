@@ -106,12 +106,6 @@ void Reply::BulkOwned(std::string&& bytes) {
   out_->Append("\r\n");
 }
 
-void Reply::BulkOwned(OwnedBytes&& bytes) {
-  Header('$', static_cast<int64_t>(bytes.size()));
-  out_->AppendOwned(std::move(bytes));
-  out_->Append("\r\n");
-}
-
 void Reply::BulkShared(std::shared_ptr<const void> owner, std::string_view bytes) {
   Header('$', static_cast<int64_t>(bytes.size()));
   out_->AppendShared(std::move(owner), bytes);

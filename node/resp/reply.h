@@ -20,7 +20,6 @@
 #include "absl/status/status.h"
 #include "absl/types/span.h"
 #include "node/resp/output_buffer.h"
-#include "node/resp/owned_bytes.h"
 
 namespace slotmesh::node {
 
@@ -52,7 +51,6 @@ class Reply {
   // Bulk strings that are handed over instead of copied (if large). Shared: `bytes` lives as long
   // as `owner`.
   void BulkOwned(std::string&& bytes);
-  void BulkOwned(OwnedBytes&& bytes);
   void BulkShared(std::shared_ptr<const void> owner, std::string_view bytes);
   void BulkInt(int64_t value);  // Its decimal text.
 

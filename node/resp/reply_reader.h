@@ -68,7 +68,6 @@ class ReplyReader {
   void Feed(std::string_view bytes);
   // The next whole reply; nothing if more bytes are needed.
   absl::StatusOr<std::optional<ReplyValue>> Next();
-  size_t buffered_bytes() const { return buffer_.size() - pos_; }
 
  private:
   struct Open {

@@ -139,8 +139,6 @@ TEST(ReplyTest, LargeBulkStringsInEveryWay) {
     EXPECT_EQ(Written(Protocol::kResp2, [&](Reply& r) { r.Bulk(value); }), expected);
     EXPECT_EQ(Written(Protocol::kResp2, [&](Reply& r) { r.BulkOwned(std::string(value)); }),
               expected);
-    EXPECT_EQ(Written(Protocol::kResp2, [&](Reply& r) { r.BulkOwned(OwnedBytes::Copy(value)); }),
-              expected);
     EXPECT_EQ(Written(Protocol::kResp2, [&](Reply& r) { r.BulkShared(shared, *shared); }),
               expected);
   }

@@ -32,7 +32,7 @@ cc_test(
         "//node/journal",
         "//node/journal:memory_sink",
         "//node/keyspace",
-        "//node/keyspace:reclaimers",
+        "//node/keyspace:sliced_reclaimer",
         "//slots:slot_set",
         "@absl",
         "@gtest",

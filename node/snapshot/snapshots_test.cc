@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "node/journal/memory_sink.h"
-#include "node/keyspace/reclaimers.h"
+#include "node/keyspace/testing/sliced_reclaimer.h"
 
 namespace slotmesh::node {
 namespace {

@@ -20,7 +20,6 @@ class Log {
   // does not inherit a log that is locked in the middle of a line.
   virtual std::unique_lock<std::mutex> Pause() { return {}; }
 
-  void Debug(std::string_view line) { Write(Severity::kDebug, line); }
   void Verbose(std::string_view line) { Write(Severity::kVerbose, line); }
   void Notice(std::string_view line) { Write(Severity::kNotice, line); }
   void Warning(std::string_view line) { Write(Severity::kWarning, line); }

@@ -56,8 +56,7 @@ class ArrayCell {
     }
     return long_text()->text();
   }
-  bool is_integer() const { return (bits_ & kTagMask) == kInteger; }
-  // REQUIRES: is_integer().
+  // REQUIRES: the cell holds an integer.
   int64_t integer() const { return static_cast<int64_t>(bits_) >> kTagBits; }
   // Bytes allocated besides the cell.
   size_t MemoryUsage() const { return is_long() ? long_text()->MemoryUsage() : 0; }

@@ -109,8 +109,6 @@ const HashType kTableHashType(true);
 
 }  // namespace
 
-const ValueType& HashTypeOf(bool table) { return table ? kTableHashType : kPackType; }
-
 Hash::Hash() : Object(kPackType) { new (&pack_) PairPack(); }
 
 Hash::Hash(std::string_view valid_listpack) : Object(kPackType) {

@@ -185,8 +185,6 @@ class Hash : public Object {
   };
 };
 
-const ValueType& HashTypeOf(bool table);
-
 // A hash out of a body in one of the forms kHash, kHash2, kHashListpack, kHashZiplist, kHashZipmap.
 // See LoadValue.
 absl::StatusOr<Object*> LoadHash(RdbType form, RdbReader& reader, const TypeSettings& settings);

@@ -85,9 +85,15 @@ cc_library(
 
 cc_library(
     name = "refusal",
-    srcs = ["refusal.cc"],
     hdrs = ["refusal.h"],
-    copts = SIMULATED,
+)
+
+cc_library(
+    name = "refusal_name",
+    testonly = True,
+    hdrs = ["testing/refusal_name.h"],
+    visibility = ["//visibility:private"],
+    deps = [":refusal"],
 )
 
 cc_library(
@@ -155,6 +161,7 @@ cc_test(
     srcs = ["state_libraries_test.cc"],
     deps = [
         ":random_entries",
+        ":refusal_name",
         ":state",
         "@absl",
         "@gtest",
@@ -167,6 +174,7 @@ cc_test(
     srcs = ["state_labels_test.cc"],
     deps = [
         ":random_entries",
+        ":refusal_name",
         ":state",
         "@absl",
         "@gtest",
@@ -180,6 +188,7 @@ cc_library(
     visibility = ["//visibility:private"],
     deps = [
         ":random_entries",
+        ":refusal_name",
         ":state",
         "@gtest",
     ],

@@ -93,7 +93,6 @@ void SimCluster::Start(int host) {
 void SimCluster::Stop(int host) {
   if (nodes_[host] == nullptr) return disks_[host]->Crash();  // It had not got far.
   Node& node = *nodes_[host];
-  changes_pulled_ += node.ledger->stats().changes_pulled;
   node.disk->StopAfter(scheduler_.random().Below(12));
   for (const Persist& persist : node.unwritten) {
     if (!node.storage->Write(persist).ok()) break;

@@ -69,7 +69,6 @@ class SimCluster {
   uint64_t changes() const { return changes_; }
   uint64_t leases_seen() const { return leases_seen_; }
   uint64_t takeovers() const { return takeovers_; }
-  uint64_t changes_pulled() const { return changes_pulled_; }  // LedgerStats'.
   uint64_t messages_sent() const;
   // The log as far as anybody has applied it, applied.
   const State& reference() const { return reference_; }
@@ -135,7 +134,6 @@ class SimCluster {
   uint64_t changes_ = 0;
   uint64_t leases_seen_ = 0;
   uint64_t takeovers_ = 0;
-  uint64_t changes_pulled_ = 0;
 };
 
 }  // namespace slotmesh::ledger

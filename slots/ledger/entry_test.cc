@@ -136,16 +136,15 @@ View WithoutDatabases(View view) {
   return view;
 }
 
-TEST(MapCodecTest, MapsAndViewsComeBackAsTheyWere) {
+TEST(MapCodecTest, ViewsComeBackAsTheyWere) {
   for (uint64_t seed = 1; seed <= 20; ++seed) {
     const State state = Grown(seed);
-    const auto map = DecodeMap(EncodeMap(state.view().map));
-    ASSERT_TRUE(map.ok()) << map.status();
-    EXPECT_EQ(*map, state.view().map);
     const auto view = DecodeView(EncodeView(state.view()));
     ASSERT_TRUE(view.ok()) << view.status();
     EXPECT_EQ(*view, state.view());
-    EXPECT_FALSE(DecodeMap(EncodeView(state.view())).ok());
+    std::string other_kind(BodyOf(EncodeView(state.view())));
+    other_kind[1] = 1;
+    EXPECT_FALSE(DecodeView(WithChecksum(other_kind)).ok());
   }
 }
 
@@ -198,7 +197,6 @@ TEST(MapCodecTest, OnlyAViewWithPortsForClientsNeedsFormat7) {
     view.map.nodes.back().for_clients = {.tls_port = 30101};
     EXPECT_EQ(EncodeView(view)[0], 7);
     EXPECT_EQ(DecodeView(EncodeView(view)).value(), view);
-    EXPECT_EQ(DecodeMap(EncodeMap(view.map)).value(), view.map);
   }
 }
 

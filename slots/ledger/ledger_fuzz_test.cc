@@ -24,7 +24,7 @@ std::string Sealed(std::string_view body) {
 
 void Try(uint8_t what, std::string_view body) {
   const std::string bytes = Sealed(body);
-  switch (what % 7) {
+  switch (what % 6) {
     case 0:
       if (const auto entry = DecodeEntry(bytes); entry.ok()) CHECK(EncodeEntry(*entry) == bytes);
       return;
@@ -32,17 +32,14 @@ void Try(uint8_t what, std::string_view body) {
       if (const auto view = DecodeView(bytes); view.ok()) CHECK(EncodeView(*view) == bytes);
       return;
     case 2:
-      if (const auto map = DecodeMap(bytes); map.ok()) CHECK(EncodeMap(*map) == bytes);
-      return;
-    case 3:
       if (const auto state = State::Restore(bytes); state.ok()) state->CheckInvariants();
       return;
-    case 4:
+    case 3:
       if (const auto message = DecodeRaftMessage(bytes); message.ok()) {
         CHECK(EncodeRaftMessage(*message) == bytes);
       }
       return;
-    case 5:
+    case 4:
       if (const auto snapshot = DecodeSnapshot(bytes); snapshot.ok()) {
         CHECK(EncodeSnapshot(*snapshot) == bytes);
       }

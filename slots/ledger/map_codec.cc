@@ -1,13 +1,13 @@
 #include "slots/ledger/map_codec.h"
 
 #include <algorithm>
-#include <type_traits>
 #include <utility>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "slots/ledger/fields.h"
 #include "slots/ledger/wire.h"
+#include "slots/slot_map.h"
 
 namespace slotmesh::slots {
 
@@ -99,12 +99,8 @@ constexpr uint8_t kVersionWithPorts = 7;
 constexpr uint8_t kVersionWithFork = 8;
 // All of the above, and then View::spaces. Used only while that list is not empty.
 constexpr uint8_t kVersionWithSpaces = 9;
-enum class Kind : uint8_t { kMap = 1, kView = 2 };
-
-slots::SlotMapData& MapOf(slots::SlotMapData& map) { return map; }
-slots::SlotMapData& MapOf(View& view) { return view.map; }
-const slots::SlotMapData& MapOf(const slots::SlotMapData& map) { return map; }
-const slots::SlotMapData& MapOf(const View& view) { return view.map; }
+// The second byte of every encoded view.
+constexpr uint8_t kKindOfView = 2;
 
 std::vector<Labelled> LabelsOf(const slots::SlotMapData& map) {
   std::vector<Labelled> labels;
@@ -163,79 +159,57 @@ void ReadPorts(Reader& reader, slots::SlotMapData& map) {
   }
 }
 
-template <typename T>
-std::string EncodeMapPart(Kind kind, const T& value) {
-  const uint8_t version = VersionOf(value);
-  Writer writer;
-  writer(version, static_cast<uint8_t>(kind), value);
-  if (version >= kVersionWithLabels) writer(LabelsOf(MapOf(value)));
-  if constexpr (std::is_same_v<T, View>) {
-    if (version >= kVersionWithDatabases) writer(value.databases, value.retired, value.leftovers);
-  }
-  if (version >= kVersionWithPorts) writer(PortsOf(MapOf(value)));
-  if constexpr (std::is_same_v<T, View>) {
-    if (version >= kVersionWithFork) writer(value.forked_at);
-    if (version >= kVersionWithSpaces) writer(value.spaces);
-  }
-  writer.PutChecksum();
-  return writer.Take();
-}
-
-template <typename T>
-absl::StatusOr<T> DecodeMapPart(Kind kind, const char* what, std::string_view bytes) {
+absl::StatusOr<View> ReadView(std::string_view bytes) {
   if (bytes.size() < 6 || bytes.size() > kViewBytesMax) {
-    return absl::InvalidArgumentError(absl::StrCat(what, ": ", bytes.size(), " bytes long"));
+    return absl::InvalidArgumentError(absl::StrCat("view: ", bytes.size(), " bytes long"));
   }
   const std::string_view body = bytes.substr(0, bytes.size() - 4);
   if (Reader(bytes.substr(body.size())).GetFixed32() != static_cast<uint32_t>(Checksum(body))) {
-    return absl::InvalidArgumentError(absl::StrCat(what, ": the checksum does not match"));
+    return absl::InvalidArgumentError("view: the checksum does not match");
   }
   Reader reader(body);
   uint8_t version = 0;
-  uint8_t found = 0;
-  reader(version, found);
+  uint8_t kind = 0;
+  reader(version, kind);
   if (reader.ok() && version < kMapVersion) {
     return absl::UnimplementedError(
-        absl::StrCat(what, ": it was written by an older version of slotmesh (format ", version,
+        absl::StrCat("view: it was written by an older version of slotmesh (format ", version,
                      ", this one reads ", kMapVersion, " to ", kVersionWithSpaces, ")"));
   }
   if (version < kMapVersion || version > kVersionWithSpaces) {
     return absl::UnimplementedError(
-        absl::StrCat(what, ": format version ", version, " is not known to this build"));
+        absl::StrCat("view: format version ", version, " is not known to this build"));
   }
-  if (found != static_cast<uint8_t>(kind)) reader.Fail("it is of another kind");
-  T value{};
-  reader(value);
-  if (version >= kVersionWithLabels) ReadLabels(reader, MapOf(value));
-  if constexpr (std::is_same_v<T, View>) {
-    if (version >= kVersionWithDatabases) reader(value.databases, value.retired, value.leftovers);
-  }
-  if (version >= kVersionWithPorts) ReadPorts(reader, MapOf(value));
-  if constexpr (std::is_same_v<T, View>) {
-    if (version >= kVersionWithFork) reader(value.forked_at);
-    if (version >= kVersionWithSpaces) reader(value.spaces);
-  }
-  if (version != VersionOf(value)) reader.Fail("its version does not fit its content");
-  if (absl::Status status = reader.Finish(what); !status.ok()) return status;
-  return value;
+  if (kind != kKindOfView) reader.Fail("it is of another kind");
+  View view{};
+  reader(view);
+  if (version >= kVersionWithLabels) ReadLabels(reader, view.map);
+  if (version >= kVersionWithDatabases) reader(view.databases, view.retired, view.leftovers);
+  if (version >= kVersionWithPorts) ReadPorts(reader, view.map);
+  if (version >= kVersionWithFork) reader(view.forked_at);
+  if (version >= kVersionWithSpaces) reader(view.spaces);
+  if (version != VersionOf(view)) reader.Fail("its version does not fit its content");
+  if (absl::Status status = reader.Finish("view"); !status.ok()) return status;
+  return view;
 }
 
 }  // namespace
 
-std::string EncodeMap(const slots::SlotMapData& map) { return EncodeMapPart(Kind::kMap, map); }
-
-absl::StatusOr<slots::SlotMapData> DecodeMap(std::string_view bytes) {
-  absl::StatusOr<slots::SlotMapData> map =
-      DecodeMapPart<slots::SlotMapData>(Kind::kMap, "map", bytes);
-  if (!map.ok()) return map;
-  if (const auto built = slots::SlotMap::Build(*map); !built.ok()) return built.status();
-  return map;
+std::string EncodeView(const View& view) {
+  const uint8_t version = VersionOf(view);
+  Writer writer;
+  writer(version, kKindOfView, view);
+  if (version >= kVersionWithLabels) writer(LabelsOf(view.map));
+  if (version >= kVersionWithDatabases) writer(view.databases, view.retired, view.leftovers);
+  if (version >= kVersionWithPorts) writer(PortsOf(view.map));
+  if (version >= kVersionWithFork) writer(view.forked_at);
+  if (version >= kVersionWithSpaces) writer(view.spaces);
+  writer.PutChecksum();
+  return writer.Take();
 }
 
-std::string EncodeView(const View& view) { return EncodeMapPart(Kind::kView, view); }
-
 absl::StatusOr<View> DecodeView(std::string_view bytes) {
-  absl::StatusOr<View> view = DecodeMapPart<View>(Kind::kView, "view", bytes);
+  absl::StatusOr<View> view = ReadView(bytes);
   if (!view.ok()) return view;
   if (const auto built = slots::SlotMap::Build(view->map); !built.ok()) return built.status();
   if (const absl::Status status = CheckView(*view); !status.ok()) {

@@ -1,5 +1,4 @@
-// Maps and views as bytes: what members pull from each other, and the larger part of a ledger
-// snapshot.
+// Views as bytes: what members pull from each other, and the larger part of a ledger snapshot.
 //
 // Encoding (wire.h): 1 byte format version, 1 byte kind, the fields, 4 bytes checksum. Decoding
 // takes nothing but what encoding gives, checks the content as SlotMap::Build and CheckView do, and
@@ -12,14 +11,10 @@
 
 #include "absl/status/statusor.h"
 #include "slots/ledger/view.h"
-#include "slots/slot_map.h"
 
 namespace slotmesh::ledger {
 
 inline constexpr size_t kViewBytesMax = 64 << 20;
-
-std::string EncodeMap(const slots::SlotMapData& map);
-absl::StatusOr<slots::SlotMapData> DecodeMap(std::string_view bytes);
 
 std::string EncodeView(const View& view);
 absl::StatusOr<View> DecodeView(std::string_view bytes);

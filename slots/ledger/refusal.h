@@ -4,7 +4,6 @@
 #define SLOTMESH_SLOTS_LEDGER_REFUSAL_H_
 
 #include <cstdint>
-#include <string_view>
 
 namespace slotmesh::ledger {
 
@@ -45,8 +44,6 @@ enum class Refusal : uint8_t {
   kUnknownDatabase = 33,
 };
 inline constexpr uint8_t kRefusalMax = 33;
-
-std::string_view RefusalName(Refusal refusal);  // E.g. "EpochMoved"; "None".
 
 }  // namespace slotmesh::ledger
 

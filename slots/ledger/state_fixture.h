@@ -8,6 +8,7 @@
 #include "gtest/gtest.h"
 #include "slots/ledger/random_entries.h"
 #include "slots/ledger/state.h"
+#include "slots/ledger/testing/refusal_name.h"
 
 namespace slotmesh::ledger::testing {
 

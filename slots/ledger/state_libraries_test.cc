@@ -4,6 +4,7 @@
 #include "absl/strings/str_cat.h"
 #include "slots/ledger/random_entries.h"
 #include "slots/ledger/state.h"
+#include "slots/ledger/testing/refusal_name.h"
 
 namespace slotmesh::ledger {
 namespace {

@@ -15,17 +15,17 @@ constexpr std::string_view kPinned = "pinned";
 
 class DiskSecretFile : public SecretFile {
  public:
-  DiskSecretFile(ledger::LogDisk& folder, std::string name)
-      : folder_(folder), name_(std::move(name)) {}
+  DiskSecretFile(std::unique_ptr<ledger::LogDisk> folder, std::string name)
+      : folder_(std::move(folder)), name_(std::move(name)) {}
 
   absl::StatusOr<AgreedSecret> Load() override {
-    const absl::StatusOr<std::string> text = folder_.Read(name_);
+    const absl::StatusOr<std::string> text = folder_->Read(name_);
     if (absl::IsNotFound(text.status())) return AgreedSecret();
     if (!text.ok()) return text.status();
     absl::StatusOr<AgreedSecret> secret = DecodeSecretFile(*text);
     if (secret.ok()) return secret;
     return absl::DataLossError(
-        StrCat(name_, " in ", folder_.name(), ": ", ToStd(secret.status().message()),
+        StrCat(name_, " in ", folder_->name(), ": ", ToStd(secret.status().message()),
                ". Copy that file from another member of the cluster. For a node that is alone, "
                "remove it."));
   }
@@ -33,30 +33,18 @@ class DiskSecretFile : public SecretFile {
   absl::Status Save(const AgreedSecret& secret) override {
     const std::string fresh = name_ + ".new";
     // What a crash left there.
-    absl::Status status = folder_.Remove(fresh);
+    absl::Status status = folder_->Remove(fresh);
     if (!status.ok() && !absl::IsNotFound(status)) return status;
-    status = folder_.Append(fresh, EncodeSecretFile(secret));
-    if (status.ok()) status = folder_.Fsync(fresh);
-    if (status.ok()) status = folder_.Rename(fresh, name_);
-    if (status.ok()) status = folder_.SyncDir();
+    status = folder_->Append(fresh, EncodeSecretFile(secret));
+    if (status.ok()) status = folder_->Fsync(fresh);
+    if (status.ok()) status = folder_->Rename(fresh, name_);
+    if (status.ok()) status = folder_->SyncDir();
     return status;
   }
 
  private:
-  ledger::LogDisk& folder_;
-  std::string name_;
-};
-
-class OwnedSecretFile : public SecretFile {
- public:
-  OwnedSecretFile(std::unique_ptr<ledger::LogDisk> folder, std::string name)
-      : folder_(std::move(folder)), file_(*folder_, std::move(name)) {}
-  absl::StatusOr<AgreedSecret> Load() override { return file_.Load(); }
-  absl::Status Save(const AgreedSecret& secret) override { return file_.Save(secret); }
-
- private:
   std::unique_ptr<ledger::LogDisk> folder_;
-  DiskSecretFile file_;
+  std::string name_;
 };
 
 }  // namespace
@@ -79,17 +67,13 @@ absl::StatusOr<AgreedSecret> DecodeSecretFile(std::string_view text) {
   return secret;
 }
 
-std::unique_ptr<SecretFile> MakeSecretFile(ledger::LogDisk& folder, std::string name) {
-  return std::make_unique<DiskSecretFile>(folder, std::move(name));
-}
-
 absl::StatusOr<std::unique_ptr<SecretFile>> OpenSecretFile(const std::string& path) {
   const size_t slash = path.rfind('/');
   const std::string folder = slash == std::string::npos ? "." : path.substr(0, slash + 1);
   absl::StatusOr<std::unique_ptr<ledger::LogDisk>> disk =
       ledger::OpenSharedLogDisk(folder, ledger::kOwnerOnly);
   if (!disk.ok()) return disk.status();
-  return std::unique_ptr<SecretFile>(std::make_unique<OwnedSecretFile>(
+  return std::unique_ptr<SecretFile>(std::make_unique<DiskSecretFile>(
       *std::move(disk), slash == std::string::npos ? path : path.substr(slash + 1)));
 }
 

@@ -36,8 +36,6 @@ class SecretFile {
   virtual absl::Status Save(const AgreedSecret& secret) = 0;
 };
 
-// The file `name` of that folder, which is borrowed.
-std::unique_ptr<SecretFile> MakeSecretFile(ledger::LogDisk& folder, std::string name);
 // The file at `path`, mode 0600.
 absl::StatusOr<std::unique_ptr<SecretFile>> OpenSecretFile(const std::string& path);
 

@@ -113,13 +113,6 @@ void ControlSim::CrashFor(int host, absl::Duration time) {
   scheduler_.After(time, [this, host] { hosts_.Start(host); });
 }
 
-void ControlSim::LoseDisksFor(int host, absl::Duration time) {
-  hosts_.Crash(host);
-  for (sim::SimDisk* disk : DisksOf(host)) disk->Wipe();
-  stored_views_.erase(host);
-  scheduler_.After(time, [this, host] { hosts_.Start(host); });
-}
-
 void ControlSim::LoseLedgerFor(int host, absl::Duration time) {
   CrashFor(host, time);
   ledger_disks_[host]->Wipe();

@@ -143,9 +143,7 @@ class ControlSim {
   // The process dies (at once, or at the n-th disk call from now on), the machine loses its power.
   void CrashFor(int host, absl::Duration time);
   void CrashAtDiskCall(int host, uint64_t calls);
-  // All that the host had on its disks is gone: it comes back as a new node.
-  void LoseDisksFor(int host, absl::Duration time);
-  // Only the ledger's folder is gone.
+  // The host crashes and loses the ledger's folder, but no other file.
   void LoseLedgerFor(int host, absl::Duration time);
   void AddDisksTo(sim::Chaos& chaos);
   // No more faults: everybody up and connected, messages arrive.
@@ -158,7 +156,6 @@ class ControlSim {
   std::set<slots::LogId> Logs();
   uint64_t leases_seen() const { return leases_seen_; }
   uint64_t joins_seen() const { return joined_.size(); }
-  const std::vector<std::string>& notes() const { return notes_; }
   bool WasNoted(std::string_view text) const;
   std::string Describe();
 

@@ -154,7 +154,7 @@ std::string ControlSim::Describe() {
                    it.ledger().is_voter() ? 1 : 0, " sealed ", view.seal.has_value() ? 1 : 0,
                    " slots ", shard == nullptr ? -1 : static_cast<int>(shard->slots.count()),
                    " majority ", picture(host).has_majority ? 1 : 0, " links ",
-                   processes_[host]->linked.size(), "\n");
+                   processes_[host]->linked.size(), " bad frames ", it.bad_frames(), "\n");
   }
   for (const std::string& note : notes_) text += StrCat("  ", note, "\n");
   return text;

@@ -42,13 +42,13 @@ class DiskNodeFile : public NodeFile {
 class OwnedNodeFile : public NodeFile {
  public:
   OwnedNodeFile(std::unique_ptr<ledger::LogDisk> folder, std::string name)
-      : folder_(std::move(folder)), file_(*folder_, std::move(name)) {}
-  absl::StatusOr<std::optional<NodeRecord>> Load() override { return file_.Load(); }
-  absl::Status Save(const NodeRecord& record) override { return file_.Save(record); }
+      : folder_(std::move(folder)), file_(MakeNodeFile(*folder_, std::move(name))) {}
+  absl::StatusOr<std::optional<NodeRecord>> Load() override { return file_->Load(); }
+  absl::Status Save(const NodeRecord& record) override { return file_->Save(record); }
 
  private:
   std::unique_ptr<ledger::LogDisk> folder_;
-  DiskNodeFile file_;
+  std::unique_ptr<NodeFile> file_;
 };
 
 }  // namespace

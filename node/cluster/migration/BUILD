@@ -303,6 +303,7 @@ cc_test(
         "//node/cluster/migration/testing:big_value_requests",
         "//node/cluster/migration/testing:move_world",
         "//node/keyspace:entry_codec",
+        "//node/keyspace:sliced_reclaimer",
         "//slots:hash_slot",
         "//slots:strings",
         "@gtest",

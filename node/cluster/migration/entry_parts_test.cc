@@ -12,6 +12,7 @@
 #include "node/cluster/migration/testing/big_value_requests.h"
 #include "node/cluster/migration/testing/move_world.h"
 #include "node/keyspace/entry_codec.h"
+#include "node/keyspace/testing/sliced_reclaimer.h"
 #include "slots/hash_slot.h"
 #include "slots/strings.h"
 

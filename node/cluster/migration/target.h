@@ -69,7 +69,6 @@ class MigrationTarget {
   const std::string& reason() const { return reason_; }
   bool has_work() const { return phase_ == Phase::kReceiving && !queue_.empty(); }
   uint64_t received() const { return received_; }
-  uint64_t applied() const { return applied_; }
 
   // A frame from the source's process.
   void OnFrame(absl::Time now, const MigrationFrame& frame, Output* out);

@@ -222,7 +222,6 @@ bool FakeControl::RunUntil(const std::function<bool()>& done, int max) {
 void FakeControl::DeliverFrame(const Pair& pair, Channel& channel) {
   const std::string frame = std::move(channel.frames.front());
   channel.frames.pop_front();
-  ++frames_delivered_;
   const auto from = links_.find(pair.first);
   const auto to = links_.find(pair.second);
   if (to != links_.end() && to->second->bulk_.on_frame && from != links_.end()) {

@@ -135,8 +135,6 @@ class FakeControl {
   // The node sees no later picture until this is lifted (its answers wait too).
   void FreezePicture(const slots::NodeId& node, bool freeze);
 
-  size_t frames_delivered() const { return frames_delivered_; }
-
  private:
   friend class FakeControlLink;
 
@@ -173,7 +171,6 @@ class FakeControl {
   bool hold_proposals_ = false;
   bool answer_unavailable_ = false;
   uint32_t lose_answers_ = 0;
-  size_t frames_delivered_ = 0;
 };
 
 }  // namespace slotmesh::node

@@ -16,6 +16,7 @@
 #include "node/commands/zsets.h"
 #include "node/persist/arriving_copy.h"
 #include "node/persist/rdb_load.h"
+#include "node/persist/testing/load_rdb.h"
 #include "slots/check.h"
 #include "slots/strings.h"
 
@@ -86,7 +87,7 @@ class TestNode::Data : public CopiedData {
     }
     engine_.engine().loading.End();
     const absl::StatusOr<RdbLoaded> loaded =
-        LoadRdbFile(path_, engine_.engine().keyspace, Options(), [](size_t) {});
+        LoadRdbFile(path_, engine_.engine().keyspace, Options());
     if (!loaded.ok()) return loaded.status();
     return loaded->aux;
   }

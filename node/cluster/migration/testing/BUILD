@@ -50,7 +50,7 @@ cc_library(
         "//node/commands/testing:server_family",
         "//node/commands/testing:test_engine",
         "//node/keyspace:entry_codec",
-        "//node/keyspace:reclaimers",
+        "//node/keyspace:sliced_reclaimer",
         "//node/snapshot",
         "//slots:check",
         "//slots:strings",

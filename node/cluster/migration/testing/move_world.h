@@ -24,7 +24,7 @@
 #include "node/cluster/testing/fake_control_link.h"
 #include "node/commands/testing/test_engine.h"
 #include "node/commands/transactions.h"
-#include "node/keyspace/reclaimers.h"
+#include "node/keyspace/testing/sliced_reclaimer.h"
 #include "node/snapshot/snapshots.h"
 
 namespace slotmesh::node {
