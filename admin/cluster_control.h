@@ -163,9 +163,9 @@ class ClusterControl {
                                      absl::Duration timeout) = 0;
   virtual absl::Status DeleteDatabase(const slots::WholeDatabase& database,
                                       absl::Duration timeout) = 0;
-  // Stores or removes the record of a user's space, and returns once every live member knows that.
-  virtual absl::Status ChangeSpace(const slots::UserSpace& space, bool remove,
-                                   absl::Duration timeout) = 0;
+  // Stores or removes the record of a user's namespace. Returns once every live member knows that.
+  virtual absl::Status ChangeNamespace(const slots::UserNamespace& record, bool remove,
+                                       absl::Duration timeout) = 0;
   // True if this node has an ACL user of that name.
   virtual absl::StatusOr<bool> HasUser(const std::string& name) = 0;
   // Asks that member. Zero stands for this node. UNIMPLEMENTED if it runs an older release.

@@ -89,9 +89,9 @@ struct ClusterView {
   std::vector<NodeState> nodes;  // Sorted by id; members that are joining may stand here only.
   std::vector<MoveState> moves;  // Running, and those that ended lately.
   slots::SlotSet open_slots;     // Moving key by key (CLUSTER SETSLOT).
-  std::vector<slots::WholeDatabase> databases;  // Sorted by slot. Empty in a remembered map.
-  std::vector<slots::UserSpace> spaces;         // Sorted by user. Empty in a remembered map.
-  std::vector<slots::ShardId> synced_shards;    // Those with write-safety synced. Sorted.
+  std::vector<slots::WholeDatabase> databases;   // Sorted by slot. Empty in a remembered map.
+  std::vector<slots::UserNamespace> namespaces;  // Sorted by user. Empty in a remembered map.
+  std::vector<slots::ShardId> synced_shards;     // Those with write-safety synced. Sorted.
   LedgerState ledger;
   std::vector<node::PeerFault> faults;  // Between this node and others.
   // What this node does, or waits for, to make the cluster match its declared size. May be empty.

@@ -25,9 +25,9 @@ absl::StatusOr<WholeDatabase> FindDatabase(const absl::StatusOr<ClusterView>& vi
 }
 
 // The user's record, or a new one.
-slots::UserSpace SpaceOf(const ClusterView& view, const std::string& user) {
-  const auto found = std::ranges::find(view.spaces, user, &slots::UserSpace::user);
-  return found == view.spaces.end() ? slots::UserSpace{.user = user} : *found;
+slots::UserNamespace NamespaceOf(const ClusterView& view, const std::string& user) {
+  const auto found = std::ranges::find(view.namespaces, user, &slots::UserNamespace::user);
+  return found == view.namespaces.end() ? slots::UserNamespace{.user = user} : *found;
 }
 
 absl::Status NobodyToIsolate() {
@@ -57,7 +57,7 @@ absl::Status Operations::CreateDatabase(const DatabaseName& name, const slots::D
   // The record comes first, so that the database never exists without its isolation.
   if (isolated) {
     absl::Status status =
-        control_.ChangeSpace({name.user, true, limit}, /*remove=*/false, kStepTimeout);
+        control_.ChangeNamespace({name.user, true, limit}, /*remove=*/false, kStepTimeout);
     if (!status.ok()) return status;
   }
   return control_.CreateDatabase(name, limit, *shard, kStepTimeout);
@@ -67,21 +67,22 @@ absl::Status Operations::IsolateUser(const DatabaseName& name) {
   if (name.user.empty()) return NobodyToIsolate();
   const absl::StatusOr<WholeDatabase> database = FindDatabase(control_.View(), name);
   if (!database.ok()) return database.status();
-  return control_.ChangeSpace({name.user, true, database->limit}, /*remove=*/false, kStepTimeout);
+  return control_.ChangeNamespace({name.user, true, database->limit}, /*remove=*/false,
+                                  kStepTimeout);
 }
 
 absl::Status Operations::ShareDatabases(const std::string& user) {
   const absl::StatusOr<ClusterView> view = control_.View();
   if (!view.ok()) return view.status();
   if (view->remembered) return DatabasesUnknown();
-  if (std::ranges::count(view->spaces, user, &slots::UserSpace::user) == 0) {
+  if (std::ranges::count(view->namespaces, user, &slots::UserNamespace::user) == 0) {
     return absl::NotFoundError(
         StrCat("user '", user, "' is not isolated, and has not lost its last database"));
   }
-  return control_.ChangeSpace({.user = user}, /*remove=*/true, kStepTimeout);
+  return control_.ChangeNamespace({.user = user}, /*remove=*/true, kStepTimeout);
 }
 
-absl::Status Operations::KeepSpaceIfLast(const WholeDatabase& database) {
+absl::Status Operations::KeepNamespaceIfLast(const WholeDatabase& database) {
   const std::string& user = database.name.user;
   const absl::StatusOr<ClusterView> view = control_.View();
   if (!view.ok() || user.empty()) return view.status();
@@ -89,10 +90,10 @@ absl::Status Operations::KeepSpaceIfLast(const WholeDatabase& database) {
     return other.name.user == user && other.name != database.name;
   });
   if (has_other) return absl::OkStatus();
-  slots::UserSpace space = SpaceOf(*view, user);
-  space.limit = database.limit;
-  if (std::ranges::count(view->spaces, space) > 0) return absl::OkStatus();
-  return control_.ChangeSpace(space, /*remove=*/false, kStepTimeout);
+  slots::UserNamespace record = NamespaceOf(*view, user);
+  record.limit = database.limit;
+  if (std::ranges::count(view->namespaces, record) > 0) return absl::OkStatus();
+  return control_.ChangeNamespace(record, /*remove=*/false, kStepTimeout);
 }
 
 absl::Status Operations::LimitDatabase(const DatabaseName& name, std::optional<uint64_t> maxmemory,
@@ -107,10 +108,10 @@ absl::Status Operations::LimitDatabase(const DatabaseName& name, std::optional<u
 absl::Status Operations::DeleteDatabase(const DatabaseName& name) {
   const absl::StatusOr<WholeDatabase> database = FindDatabase(control_.View(), name);
   if (!database.ok()) return database.status();
-  if (auto status = KeepSpaceIfLast(*database); !status.ok()) return status;
+  if (auto status = KeepNamespaceIfLast(*database); !status.ok()) return status;
   if (auto status = control_.DeleteDatabase(*database, kStepTimeout); !status.ok()) return status;
   // Another operator may have deleted the user's other database meanwhile.
-  return KeepSpaceIfLast(*database);
+  return KeepNamespaceIfLast(*database);
 }
 
 absl::Status Operations::MoveDatabase(const DatabaseName& name, const std::string& to) {

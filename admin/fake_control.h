@@ -48,7 +48,7 @@ class FakeControl : public ClusterControl {
       if (move.stage == MoveStage::kCopying) view.moves.push_back(move);
     }
     view.databases = databases_;
-    view.spaces = spaces_;
+    view.namespaces = namespaces_;
     view.ledger = {.leader = TestNode(1), .term = 3, .index = 42};
     return view;
   }
@@ -119,10 +119,12 @@ class FakeControl : public ClusterControl {
     for (slots::ShardInfo& shard : data_.shards) shard.slots.Remove(database.slot);
     return absl::OkStatus();
   }
-  absl::Status ChangeSpace(const slots::UserSpace& space, bool remove, absl::Duration) override {
+  absl::Status ChangeNamespace(const slots::UserNamespace& record, bool remove,
+                               absl::Duration) override {
     absl::MutexLock lock(&mu_);
-    std::erase_if(spaces_, [&](const slots::UserSpace& old) { return old.user == space.user; });
-    if (!remove) spaces_.push_back(space);
+    std::erase_if(namespaces_,
+                  [&](const slots::UserNamespace& old) { return old.user == record.user; });
+    if (!remove) namespaces_.push_back(record);
     return absl::OkStatus();
   }
   absl::StatusOr<bool> HasUser(const std::string& name) override { return name != "misspelt"; }
@@ -301,7 +303,7 @@ class FakeControl : public ClusterControl {
   std::map<slots::NodeId, NodeHealth> health_;
   std::map<slots::NodeId, Holdings> holdings_;
   std::vector<slots::WholeDatabase> databases_;
-  std::vector<slots::UserSpace> spaces_;
+  std::vector<slots::UserNamespace> namespaces_;
   std::map<uint32_t, uint64_t> database_bytes_;  // By number.
   uint64_t bytes_per_hash_slot_ = 0;
   std::map<std::string, MoveState> moves_;

@@ -127,8 +127,8 @@ class Operations {
 
  private:
   absl::Status Join(const NodeAddress& node);
-  // Records the space of the database's user, if that has no other database.
-  absl::Status KeepSpaceIfLast(const slots::WholeDatabase& database);
+  // Records the namespace of the database's user, if that has no other database.
+  absl::Status KeepNamespaceIfLast(const slots::WholeDatabase& database);
   // ClusterControl::CloseBus. A member of an older version causes only a warning.
   absl::Status CloseBus();
   void WarnOfStaleReplicas(const Plan& plan);

@@ -168,8 +168,8 @@ wire::Database ToWire(const slots::WholeDatabase& database, const ClusterView& v
   out.set_slot(database.slot);
   out.set_maxmemory(database.limit.maxmemory);
   out.set_policy(database.limit.policy);
-  out.set_isolated(std::ranges::any_of(view.spaces, [&](const slots::UserSpace& space) {
-    return space.isolated && space.user == database.name.user;
+  out.set_isolated(std::ranges::any_of(view.namespaces, [&](const slots::UserNamespace& record) {
+    return record.isolated && record.user == database.name.user;
   }));
   if (const ShardInfo* const shard = view.map->Owner(database.slot)) {
     out.set_shard(shard->id.ToHex());

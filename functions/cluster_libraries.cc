@@ -42,13 +42,13 @@ absl::Status CheckSizes(const std::vector<ledger::LibraryDeclaration>& libraries
 
 // What is to be there once these texts are loaded. Those that are no libraries are left out: who
 // loads them hears why.
-LibraryWish WishFor(const std::vector<std::string>& texts) {
-  LibraryWish wish;
+LibraryRequest RequestFor(const std::vector<std::string>& texts) {
+  LibraryRequest request;
   for (const std::string& text : texts) {
     const absl::StatusOr<LibraryHead> head = ParseLibrary(text);
-    if (head.ok()) wish.libraries[head->name] = node::LibraryDigestOf(text);
+    if (head.ok()) request.libraries[head->name] = node::LibraryDigestOf(text);
   }
-  return wish;
+  return request;
 }
 
 absl::Status ForClient(const absl::Status& status) {
@@ -142,10 +142,11 @@ void ClusterLibraries::CatchUp(const Done& then) {
   });
 }
 
-void ClusterLibraries::Fulfil(const LibraryWish& wish, const Change& change, const Done& done) {
+void ClusterLibraries::Fulfil(const LibraryRequest& request, const Change& change,
+                              const Done& done) {
   using Answer = LibraryEchoes::Answer;
-  const auto take = [this, wish] {
-    return echoes_.Take(wish, *state_.picture().decided, engine_.now_ms);
+  const auto take = [this, request] {
+    return echoes_.Take(request, *state_.picture().decided, engine_.now_ms);
   };
   // If it fails, the same request may have been first on another node. If it succeeds, this node
   // has noted a change of its own.
@@ -153,7 +154,7 @@ void ClusterLibraries::Fulfil(const LibraryWish& wish, const Change& change, con
     const bool settled = !absl::IsUnavailable(status) && take() == Answer::kDone;
     done(settled ? absl::OkStatus() : status);
   };
-  if (!echoes_.Knows(wish, engine_.now_ms)) return change(changed);
+  if (!echoes_.Knows(request, engine_.now_ms)) return change(changed);
   CatchUp([take, change, changed, done](const absl::Status& status) {
     if (!status.ok()) return done(status);
     switch (take()) {
@@ -168,10 +169,10 @@ void ClusterLibraries::Fulfil(const LibraryWish& wish, const Change& change, con
 }
 
 void ClusterLibraries::LoadText(std::string_view text, bool replace, Done done) {
-  const LibraryWish wish = WishFor({std::string(text)});
-  LoadNew(text, replace, [this, wish, done = std::move(done)](const absl::Status& status) {
+  const LibraryRequest request = RequestFor({std::string(text)});
+  LoadNew(text, replace, [this, request, done = std::move(done)](const absl::Status& status) {
     // What this node has done itself is nothing that its clients repeat.
-    if (status.ok()) (void)echoes_.Take(wish, *state_.picture().decided, engine_.now_ms);
+    if (status.ok()) (void)echoes_.Take(request, *state_.picture().decided, engine_.now_ms);
     done(status);
   });
 }
@@ -200,7 +201,7 @@ void ClusterLibraries::RestoreAll(std::string_view payload, RestorePolicy policy
 
 bool ClusterLibraries::FlushesOnlySome(std::string_view prefix) const {
   const ledger::View& view = *state_.picture().decided;
-  return !prefix.empty() || std::ranges::any_of(view.spaces, &slots::UserSpace::isolated) ||
+  return !prefix.empty() || std::ranges::any_of(view.namespaces, &slots::UserNamespace::isolated) ||
          std::ranges::any_of(view.libraries, [](const ledger::LibraryRecord& record) {
            return !slots::LibraryPrefixOf(record.declared.name).empty();
          });
@@ -227,11 +228,11 @@ void ClusterLibraries::ReplaceSome(const std::string& prefix, const std::string&
 }
 
 void ClusterLibraries::Load(std::string text, bool replace, Done done) {
-  const LibraryWish wish = WishFor({text});
+  const LibraryRequest request = RequestFor({text});
   const Change change = [this, text = std::move(text), replace](Done changed) {
     LoadNew(text, replace, std::move(changed));
   };
-  Fulfil(wish, change, done);
+  Fulfil(request, change, done);
 }
 
 void ClusterLibraries::Restore(std::string payload, RestorePolicy policy, std::string prefix,
@@ -239,23 +240,23 @@ void ClusterLibraries::Restore(std::string payload, RestorePolicy policy, std::s
   if (policy == RestorePolicy::kFlush && FlushesOnlySome(prefix)) {
     return ReplaceSome(prefix, payload, kFlushTries, done);
   }
-  LibraryWish wish = WishFor(ReadLibraries(payload).value_or(std::vector<std::string>()));
-  wish.flush = policy == RestorePolicy::kFlush;
+  LibraryRequest request = RequestFor(ReadLibraries(payload).value_or(std::vector<std::string>()));
+  request.flush = policy == RestorePolicy::kFlush;
   const Change change = [this, payload = std::move(payload), policy](Done changed) {
     RestoreAll(payload, policy, {.flush = policy == RestorePolicy::kFlush}, std::move(changed));
   };
-  Fulfil(wish, change, done);
+  Fulfil(request, change, done);
 }
 
 void ClusterLibraries::Delete(std::string name, Done done) {
-  const LibraryWish wish{.libraries = {{name, slots::LibraryDigest()}}};
+  const LibraryRequest request{.libraries = {{name, slots::LibraryDigest()}}};
   const Change change = [this, name = std::move(name)](Done changed) {
     if (functions_.libraries().FindLibrary(name) == nullptr) {
       return changed(absl::NotFoundError("ERR Library not found"));
     }
     Propose({.removed = {name}}, {}, std::move(changed));
   };
-  Fulfil(wish, change, done);
+  Fulfil(request, change, done);
 }
 
 void ClusterLibraries::Flush(std::string prefix, Done done) {

@@ -65,8 +65,8 @@ class ClusterLibraries : public LibraryAuthority {
   using Prepared = std::vector<std::pair<std::string, std::unique_ptr<Library>>>;
   using Change = std::function<void(Done)>;
 
-  // Fulfils the wish by `change`, unless another node has had it fulfilled already.
-  void Fulfil(const LibraryWish& wish, const Change& change, const Done& done);
+  // Fulfils the request by `change`, unless another node has had it fulfilled already.
+  void Fulfil(const LibraryRequest& request, const Change& change, const Done& done);
   // Calls `then` when this node knows all that was decided up to now.
   void CatchUp(const Done& then);
   // Now, or when the script that runs has ended.

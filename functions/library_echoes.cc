@@ -16,10 +16,10 @@ Libraries LibrariesOf(const ledger::View& view) {
   return libraries;
 }
 
-bool IsFulfilled(const LibraryWish& wish, const ledger::View& view) {
+bool IsFulfilled(const LibraryRequest& request, const ledger::View& view) {
   const Libraries there = LibrariesOf(view);
-  if (wish.flush) return there == wish.libraries;
-  return std::all_of(wish.libraries.begin(), wish.libraries.end(), [&](const auto& wanted) {
+  if (request.flush) return there == request.libraries;
+  return std::all_of(request.libraries.begin(), request.libraries.end(), [&](const auto& wanted) {
     const auto found = there.find(wanted.first);
     return found == there.end() ? wanted.second.is_zero() : found->second == wanted.second;
   });
@@ -58,38 +58,38 @@ void LibraryEchoes::Note(const ledger::View& before, const ledger::View& after, 
   }
 }
 
-bool LibraryEchoes::Matches(const Change& change, const LibraryWish& wish) {
+bool LibraryEchoes::Matches(const Change& change, const LibraryRequest& request) {
   const Libraries& made = change.made.libraries;
-  if (wish.flush) {
+  if (request.flush) {
     return change.made.flush &&
-           (wish.libraries.empty() ? made.begin()->second.is_zero() : made == wish.libraries);
+           (request.libraries.empty() ? made.begin()->second.is_zero() : made == request.libraries);
   }
-  return !wish.libraries.empty() &&
-         std::all_of(wish.libraries.begin(), wish.libraries.end(), [&](const auto& wanted) {
+  return !request.libraries.empty() &&
+         std::all_of(request.libraries.begin(), request.libraries.end(), [&](const auto& wanted) {
            const auto found = made.find(wanted.first);
            return found != made.end() && found->second == wanted.second;
          });
 }
 
-bool LibraryEchoes::Knows(const LibraryWish& wish, int64_t now_ms) const {
+bool LibraryEchoes::Knows(const LibraryRequest& request, int64_t now_ms) const {
   return std::any_of(changes_.begin(), changes_.end(), [&](const Change& change) {
-    return now_ms - change.at_ms < kMillis && Matches(change, wish);
+    return now_ms - change.at_ms < kMillis && Matches(change, request);
   });
 }
 
-LibraryEchoes::Answer LibraryEchoes::Take(const LibraryWish& wish, const ledger::View& view,
+LibraryEchoes::Answer LibraryEchoes::Take(const LibraryRequest& request, const ledger::View& view,
                                           int64_t now_ms) {
   const auto found = std::find_if(changes_.begin(), changes_.end(), [&](const Change& change) {
-    return now_ms - change.at_ms < kMillis && Matches(change, wish);
+    return now_ms - change.at_ms < kMillis && Matches(change, request);
   });
   if (found == changes_.end()) return Answer::kNew;
-  if (wish.flush) {
+  if (request.flush) {
     found->made.libraries.clear();
   } else {
-    for (const auto& [name, digest] : wish.libraries) found->made.libraries.erase(name);
+    for (const auto& [name, digest] : request.libraries) found->made.libraries.erase(name);
   }
   if (found->made.libraries.empty()) changes_.erase(found);
-  return IsFulfilled(wish, view) ? Answer::kDone : Answer::kOvertaken;
+  return IsFulfilled(request, view) ? Answer::kDone : Answer::kOvertaken;
 }
 
 }  // namespace slotmesh::functions

@@ -26,8 +26,8 @@ ledger::View ViewOf(const std::vector<std::pair<std::string, char>>& libraries,
   return view;
 }
 
-const LibraryWish kLoad{.libraries = {{"a", Digest('1')}}};
-const LibraryWish kDelete{.libraries = {{"a", {}}}};
+const LibraryRequest kLoad{.libraries = {{"a", Digest('1')}}};
+const LibraryRequest kDelete{.libraries = {{"a", {}}}};
 
 TEST(LibraryEchoesTest, AChangeIsTakenOnce) {
   LibraryEchoes echoes;
@@ -50,7 +50,7 @@ TEST(LibraryEchoesTest, ALaterChangeOvertakesIt) {
 }
 
 TEST(LibraryEchoesTest, ARestoreIsOneChange) {
-  const LibraryWish both{.libraries = {{"a", Digest('1')}, {"b", Digest('2')}}};
+  const LibraryRequest both{.libraries = {{"a", Digest('1')}, {"b", Digest('2')}}};
   const ledger::View there = ViewOf({{"a", '1'}, {"b", '2'}});
   LibraryEchoes one_by_one;
   one_by_one.Note(ViewOf({}), ViewOf({{"a", '1'}}), 0);
@@ -64,7 +64,7 @@ TEST(LibraryEchoesTest, ARestoreIsOneChange) {
 }
 
 TEST(LibraryEchoesTest, AFlushIsOneThatLeftNothing) {
-  const LibraryWish flush{.flush = true};
+  const LibraryRequest flush{.flush = true};
   LibraryEchoes echoes;
   echoes.Note(ViewOf({{"a", '1'}, {"b", '2'}}), ViewOf({{"b", '2'}}), 0);
   EXPECT_FALSE(echoes.Knows(flush, 0));

@@ -85,7 +85,7 @@ void ReplyWhenShared(node::CommandContext& ctx, uint64_t ticket, const std::stri
   const auto answer = [hash](node::Reply& reply) { hash.empty() ? reply.Ok() : reply.Bulk(hash); };
   if (ctx.client().single_port) {
     return ReplyWhenAnswered(
-        ctx, TellAllNodes(ctx, topic, WithTenant(ctx, question)),
+        ctx, SendToAllNodes(ctx, topic, WithTenant(ctx, question)),
         [answer](node::Client& client, const node::AllNodes::Answers&) { answer(client.reply()); });
   }
   if (ticket == 0 || !ctx.may_block()) return answer(ctx.reply());

@@ -35,13 +35,13 @@ struct DatabaseLimit {
 };
 
 // The record of a user that keeps its own set of databases even while that set is empty.
-struct UserSpace {
+struct UserNamespace {
   std::string user;
   // The user is a tenant: it also has its own channels, scripts, libraries and tracking.
   bool isolated = false;
   DatabaseLimit limit;  // For a database that a write creates while the user has no other.
 
-  friend bool operator==(const UserSpace&, const UserSpace&) = default;
+  friend bool operator==(const UserNamespace&, const UserNamespace&) = default;
 };
 
 struct WholeDatabase {

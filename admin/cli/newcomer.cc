@@ -14,7 +14,7 @@
 namespace slotmesh::admin {
 namespace {
 
-constexpr absl::Duration kLookAgain = absl::Milliseconds(100);
+constexpr absl::Duration kInspectEvery = absl::Milliseconds(100);
 
 // Of "db0:keys=5,expires=0,...", for each database.
 uint64_t SumOfKeys(const std::string& keyspace) {
@@ -75,7 +75,7 @@ absl::Status Empty(const Newcomer& node, const OpenConnection& open) {
 
 }  // namespace
 
-absl::StatusOr<Newcomer> LookAtNewcomer(const HostPort& address, const OpenConnection& open) {
+absl::StatusOr<Newcomer> InspectNewcomer(const HostPort& address, const OpenConnection& open) {
   auto client = open(address);
   if (!client.ok()) return client.status();
   const auto nodes = client->Ask({"CLUSTER", "NODES"});
@@ -102,17 +102,17 @@ absl::Status CheckFounders(const std::vector<HostPort>& nodes, const OpenConnect
                            const std::function<void(absl::Duration)>& rest) {
   std::vector<Newcomer> with_keys;
   for (const HostPort& address : nodes) {
-    absl::StatusOr<Newcomer> node = LookAtNewcomer(address, open);
+    absl::StatusOr<Newcomer> node = InspectNewcomer(address, open);
     const auto waits = [&] { return node.ok() && IsAlone(*node) && node->slots.empty(); };
-    for (absl::Duration waited; waits() && node->keys > 0; waited += kLookAgain) {
+    for (absl::Duration waited; waits() && node->keys > 0; waited += kInspectEvery) {
       if (waited >= kClaimWithin) {
         return CannotJoin(*node,
                           " in slots that it does not own: another node would get the slots, and "
                           "the keys would be lost. A restart lets it claim them; FLUSHALL removes "
                           "them");
       }
-      rest(kLookAgain);
-      node = LookAtNewcomer(address, open);
+      rest(kInspectEvery);
+      node = InspectNewcomer(address, open);
     }
     if (!node.ok()) return node.status();
     if (node->keys == 0 || !IsAlone(*node)) continue;
@@ -131,7 +131,7 @@ absl::Status CheckFounders(const std::vector<HostPort>& nodes, const OpenConnect
 
 absl::Status CheckJoiner(const HostPort& node, const OpenConnection& open,
                          const std::vector<std::string>& known, bool accept_data_loss) {
-  const absl::StatusOr<Newcomer> newcomer = LookAtNewcomer(node, open);
+  const absl::StatusOr<Newcomer> newcomer = InspectNewcomer(node, open);
   if (!newcomer.ok()) return newcomer.status();
   const bool member = std::find(known.begin(), known.end(), newcomer->id) != known.end();
   if (member || newcomer->keys + newcomer->whole_database_keys == 0) return absl::OkStatus();

@@ -25,7 +25,7 @@ struct Newcomer {
   uint64_t whole_database_keys = 0;
   slots::SlotSet slots;  // That it owns.
 };
-absl::StatusOr<Newcomer> LookAtNewcomer(const HostPort& address, const OpenConnection& open);
+absl::StatusOr<Newcomer> InspectNewcomer(const HostPort& address, const OpenConnection& open);
 
 // Nodes that are to form a new cluster may bring keys, each in slots of its own.
 // FAILED_PRECONDITION if two have keys of one slot, or one has keys in slots that it does not own:

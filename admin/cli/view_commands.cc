@@ -23,13 +23,13 @@ constexpr char kClearScreen[] = "\x1b[H\x1b[2J\x1b[3J";
 
 using Renderer = std::string (*)(const wire::ClusterStatus&);
 
-absl::StatusOr<Session> ConnectToLook(const Invocation& cli) {
+absl::StatusOr<Session> ConnectToView(const Invocation& cli) {
   return ConnectEvenIfBlocked("", /*any_member=*/true, cli.connect, cli.environment);
 }
 
 // For the commands that show no findings.
 int ShowMembers(const Invocation& cli, Renderer as_text, Renderer as_json) {
-  const auto session = ConnectToLook(cli);
+  const auto session = ConnectToView(cli);
   auto status = session.ok() ? session->client->Status() : session.status();
   if (!status.ok()) return cli.Fail(status.status());
   Members(*session->auth).Complete(&*status);
@@ -41,7 +41,7 @@ int Nodes(const Invocation& cli) { return ShowMembers(cli, &NodesText, &NodesJso
 int Slots(const Invocation& cli) { return ShowMembers(cli, &SlotsText, &SlotsJson); }
 
 absl::StatusOr<wire::ClusterStatus> SurveyOnce(const Invocation& cli) {
-  const auto session = ConnectToLook(cli);
+  const auto session = ConnectToView(cli);
   if (const auto node = StandaloneNodeIn(session.status()))
     return SurveyStandalone(*node, cli.connect);
   if (!session.ok()) return session.status();
@@ -173,7 +173,7 @@ struct WatchArguments {
 // Shows the status until the count is reached or the member fails. Counts the looks in *seen.
 // Each look is a call with a timeout, so a member that hangs cannot leave an old status on display.
 absl::Status WatchMember(const Invocation& cli, const WatchArguments& args, int64_t* seen) {
-  const auto session = ConnectToLook(cli);
+  const auto session = ConnectToView(cli);
   const std::optional<HostPort> standalone = StandaloneNodeIn(session.status());
   if (!session.ok() && !standalone) return session.status();
   std::optional<Members> members;

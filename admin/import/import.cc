@@ -120,7 +120,7 @@ absl::Status Copies::FindParts() {
     parts_.push_back({.server = options_.source});
     return absl::OkStatus();
   }
-  if (absl::Status looked = map_.Look(); !looked.ok()) return looked;
+  if (absl::Status refreshed = map_.Refresh(); !refreshed.ok()) return refreshed;
   for (const auto& [name, shard] : map_.shards()) {
     if (!shard.slots.empty()) parts_.push_back({.server = shard.server, .slots = shard.slots});
   }
@@ -221,9 +221,10 @@ absl::Status Copies::FollowMap(bool* moved) {
   const absl::Time now = options_.cluster.now();
   absl::StatusOr<std::vector<int>> whole = std::vector<int>();
   if (options_.from_single_port) whole = WholeDatabases(/*probes=*/shared_.round > 0);
-  if (const absl::Status looked = shared_.clustered ? map_.Look() : whole.status(); !looked.ok()) {
+  if (const absl::Status refreshed = shared_.clustered ? map_.Refresh() : whole.status();
+      !refreshed.ok()) {
     if (!silent_since_.has_value()) silent_since_ = now;
-    return now - *silent_since_ > kPatience ? looked : absl::OkStatus();
+    return now - *silent_since_ > kPatience ? refreshed : absl::OkStatus();
   }
   silent_since_.reset();
   absl::MutexLock lock(&mutex_);

@@ -55,7 +55,7 @@ absl::StatusOr<SourceMap::Word> SourceMap::Ask(const HostPort& server) const {
   return word;
 }
 
-absl::Status SourceMap::Look() {
+absl::Status SourceMap::Refresh() {
   std::vector<HostPort> known = {seed_};
   for (const auto& [name, shard] : shards_) known.push_back(shard.server);
   absl::StatusOr<Word> first = absl::UnavailableError("");

@@ -28,7 +28,7 @@ class SourceMap {
   SourceMap(HostPort seed, OpenConnection open) : seed_(std::move(seed)), open_(std::move(open)) {}
 
   // Asks all primaries. UNAVAILABLE if no server that is known answers.
-  absl::Status Look();
+  absl::Status Refresh();
   // By their addresses as text.
   const std::map<std::string, Shard>& shards() const { return shards_; }
 

@@ -113,9 +113,9 @@ class Admin : public ClusterAdmin {
   absl::Status DeleteDatabase(const slots::WholeDatabase& which, absl::Duration timeout) override {
     return DecideDatabase(ledger::DatabaseDeleted{which.slot, which.name}, timeout);
   }
-  absl::Status ChangeSpace(const slots::UserSpace& space, bool remove,
-                           absl::Duration timeout) override {
-    return DecideDatabase(ledger::SpaceChanged{space, remove}, timeout);
+  absl::Status ChangeNamespace(const slots::UserNamespace& record, bool remove,
+                               absl::Duration timeout) override {
+    return DecideDatabase(ledger::NamespaceChanged{record, remove}, timeout);
   }
   absl::StatusOr<bool> HasUser(const std::string& name) override {
     return OnEngine<bool>(

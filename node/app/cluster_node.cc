@@ -86,7 +86,7 @@ void ClusterNode::MakeAdministration(uint64_t seed, slots::BootId boot) {
        .log = env_.log,
        .auth = *auth_,
        .restart = env_.restart,
-       .look = [this] { return Look(); },
+       .look = [this] { return BuildView(); },
        .report_scale_down = [this](uint32_t limit) { observer_->ReportScaleDown(limit); },
        .close_bus =
            [this](const ControlLink::Done& done) {
@@ -102,7 +102,7 @@ void ClusterNode::MakeAdministration(uint64_t seed, slots::BootId boot) {
       .log = env_.log,
       .urgent = env_.urgent,
       .post = [this](std::function<void()> task) { boost::asio::post(env_.io, std::move(task)); },
-      .look = [this] { return Look(); }});
+      .look = [this] { return BuildView(); }});
   admin::AdminServiceOptions service;
   service.urgent = urgent_admin_.get();
   service.check_restart = env_.check_restart;
@@ -157,7 +157,7 @@ absl::Status ClusterNode::Open() {
   if (!driver.ok()) return driver.status();
   driver_ = *std::move(driver);
   StartShard();
-  StartRelay();
+  StartForwarders();
   StartSinglePort();
   RunMigrations();
   control_->SetFamily(&family_);
@@ -222,8 +222,8 @@ void ClusterNode::StartShard() {
                                                 *role_);
 }
 
-void ClusterNode::StartRelay() {
-  RelayNetwork& network = *this;
+void ClusterNode::StartForwarders() {
+  PubSubNetwork& network = *this;
   frames_ = std::make_unique<PeerFrames>(std::bind_front(&ControlDriver::SendPubSub, driver_.get()),
                                          PeerFrames::Limits());
   module_view_ = std::make_unique<ModuleCluster>(*state_, env_.engine, env_.settings,
@@ -231,11 +231,11 @@ void ClusterNode::StartRelay() {
   members_ = std::make_unique<MemberNetwork>(network, *state_, env_.engine);
   all_nodes_ = std::make_unique<all_nodes::Exchange>(*members_, driver_->boot());
   env_.engine.all_nodes = all_nodes_.get();
-  relay_ = std::make_unique<PubSubRelay>(env_.engine.messages.pubsub, network, *all_nodes_);
-  env_.engine.messages.pubsub.set_remote(relay_.get());
-  family_.relay = relay_.get();
-  monitors_ = std::make_unique<MonitorRelay>(env_.engine.messages.monitors, network, *all_nodes_,
-                                             relay_->confirmations());
+  forwarder_ = std::make_unique<PubSubForwarder>(env_.engine.messages.pubsub, network, *all_nodes_);
+  env_.engine.messages.pubsub.set_remote(forwarder_.get());
+  family_.forwarder = forwarder_.get();
+  monitors_ = std::make_unique<MonitorForwarder>(env_.engine.messages.monitors, network,
+                                                 *all_nodes_, forwarder_->confirmations());
   driver_->SetPubSubHandlers(
       {.on_frame =
            [this](const slots::NodeId& from, slots::BootId boot, std::string_view payload) {
@@ -244,7 +244,7 @@ void ClusterNode::StartRelay() {
            },
        .on_lost =
            [this](const slots::NodeId& peer) {
-             relay_->OnLost(peer);
+             forwarder_->OnLost(peer);
              all_nodes_->OnLost(peer);
              frames_->OnLost(peer);
              if (scripts_ != nullptr) scripts_->OnLost(peer);
@@ -255,11 +255,11 @@ void ClusterNode::OnFrame(const slots::NodeId& from, slots::BootId boot, std::st
   if (all_nodes_->OnFrame({from, boot}, frame)) return;
   if (module_view_->OnFrame(from, frame) || monitors_->OnFrame(from, frame)) return;
   if (scripts_ != nullptr && scripts_->OnFrame(from, frame)) return;
-  relay_->OnFrame(from, boot, frame, env_.engine.now_ms);
+  forwarder_->OnFrame(from, boot, frame, env_.engine.now_ms);
 }
 
 void ClusterNode::StartSinglePort() {
-  single_ = std::make_unique<SingleAddress>(SingleAddress::Dependencies{
+  single_ = std::make_unique<ClusterSinglePort>(ClusterSinglePort::Dependencies{
       .engine = env_.engine,
       .dispatcher = env_.dispatcher,
       .clients = env_.clients,
@@ -304,7 +304,7 @@ bool ClusterNode::IsMember(const slots::NodeId& node) {
 
 void ClusterNode::WantSpread() {
   boost::asio::post(env_.io, [this, alive = std::weak_ptr<bool>(alive_)] {
-    if (!alive.expired()) relay_->Spread(env_.engine.now_ms);
+    if (!alive.expired()) forwarder_->Spread(env_.engine.now_ms);
   });
 }
 
@@ -318,7 +318,7 @@ void ClusterNode::TakePicture() {
   if (libraries_ != nullptr) libraries_->Follow();
   if (scripts_ != nullptr) scripts_->FollowTenants();
   single_->OnPicture();
-  all_nodes_->Look();
+  all_nodes_->Poll();
   LogOutages();
 }
 
@@ -427,9 +427,9 @@ void ClusterNode::Tick() {
   state_->EndWaitForLease();
   synced_writes_->Tick();
   own_proposals_->Tick(/*has_loaded=*/role_->loaded());
-  relay_->Tick(env_.engine.now_ms);
+  forwarder_->Tick(env_.engine.now_ms);
   monitors_->Tick(members_->MonotonicMillis());
-  all_nodes_->Look();
+  all_nodes_->Poll();
   if (libraries_ != nullptr) libraries_->Tick();
   if (scripts_ != nullptr) scripts_->Tick();
 }
@@ -448,7 +448,7 @@ void ClusterNode::ReportCondition() {
   urgent_admin_->Tick();
 }
 
-std::vector<admin::Finding> ClusterNode::Findings() const { return admin::Check(Look()); }
+std::vector<admin::Finding> ClusterNode::Findings() const { return admin::Check(BuildView()); }
 
 admin::ClusterMetrics ClusterNode::Metrics() const {
   return GatherClusterMetrics(env_.engine, *state_, book_, driver_->bus_stats(), Findings());

@@ -1,5 +1,5 @@
 // Builds and owns what a node has in cluster mode only: the control thread with the bus, the
-// cluster state, slot moves, the Pub/Sub relay, the single port and the admin service.
+// cluster state, slot moves, the Pub/Sub forwarder, the single port and the admin service.
 //
 // Only the composition root uses this class. The engine sees the cluster through MemberRole.
 // Engine thread only.
@@ -37,17 +37,17 @@
 #include "node/cluster/all_nodes/exchange.h"
 #include "node/cluster/cluster_family.h"
 #include "node/cluster/outage_log.h"
-#include "node/cluster/pubsub/monitor_relay.h"
+#include "node/cluster/pubsub/forwarder.h"
+#include "node/cluster/pubsub/monitor_forwarder.h"
 #include "node/cluster/pubsub/peer_frames.h"
-#include "node/cluster/pubsub/relay.h"
-#include "node/cluster/single/single_address.h"
+#include "node/cluster/single/cluster_single_port.h"
 #include "node/config/config_store.h"
 #include "node/net/server.h"
 #include "node/persist/data_files.h"
 
 namespace slotmesh::node {
 
-class ClusterNode : private RelayNetwork {
+class ClusterNode : private PubSubNetwork {
  public:
   // Everything here outlives the ClusterNode.
   struct Environment {
@@ -94,13 +94,13 @@ class ClusterNode : private RelayNetwork {
   BusFaults& bus_faults() { return *driver_; }
   modules::ClusterView& module_view() { return *module_view_; }
   const slots::NodeId& id() const { return state_->self_id(); }
-  admin::ClusterView Look() const { return observer_->Look(); }
+  admin::ClusterView BuildView() const { return observer_->BuildView(); }
   std::vector<admin::Finding> Findings() const;
   admin::ClusterMetrics Metrics() const;
   // Empty if this member is ready (admin/declared/readiness.h).
   std::string_view WhyNotReady() {
     const Config& config = env_.engine.config;
-    return readiness_.Check(DeclarationOf(config), Look(), config.has_single_port());
+    return readiness_.Check(DeclarationOf(config), BuildView(), config.has_single_port());
   }
   // Slots that other shards own and of which this node still has keys.
   slots::SlotSet LeftoverSlots() const { return own_proposals_->LeftoverSlots(); }
@@ -114,7 +114,7 @@ class ClusterNode : private RelayNetwork {
   absl::Status MakeAuthenticator(const std::vector<std::string>& binds);
   void MakeAdministration(uint64_t seed, slots::BootId boot);
   void StartShard();
-  void StartRelay();
+  void StartForwarders();
   void StartSinglePort();
   void StartLibraries();
   void StartReconciler();
@@ -125,7 +125,7 @@ class ClusterNode : private RelayNetwork {
   void RunMigrations();
   bool IsKept(uint64_t offset);
 
-  // RelayNetwork.
+  // PubSubNetwork.
   bool Send(const slots::NodeId& to, std::string frame) override;
   void ForEachTarget(ChannelKind kind, std::string_view channel,
                      absl::FunctionRef<void(const slots::NodeId&)> visit) override;
@@ -147,8 +147,8 @@ class ClusterNode : private RelayNetwork {
   std::unique_ptr<PeerFrames> frames_;
   std::unique_ptr<MemberNetwork> members_;
   std::unique_ptr<all_nodes::Exchange> all_nodes_;
-  std::unique_ptr<PubSubRelay> relay_;
-  std::unique_ptr<MonitorRelay> monitors_;
+  std::unique_ptr<PubSubForwarder> forwarder_;
+  std::unique_ptr<MonitorForwarder> monitors_;
   std::unique_ptr<ModuleCluster> module_view_;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
   MigrationBook book_;
@@ -157,7 +157,7 @@ class ClusterNode : private RelayNetwork {
   std::unique_ptr<MigrationManager> migrations_;
   std::unique_ptr<MemberRole> role_;
   std::unique_ptr<ClusterObserver> observer_;
-  std::unique_ptr<SingleAddress> single_;
+  std::unique_ptr<ClusterSinglePort> single_;
   boost::asio::steady_timer migration_timer_;
   LocalState local_;  // As the control thread last got it.
   int64_t next_busy_report_ns_ = 0;

@@ -121,7 +121,7 @@ void ClusterObserver::AddMoves(admin::ClusterView* view) const {
   for (const ledger::OpenedSlot& open : decided.opened) view->open_slots.Add(open.slot);
 }
 
-admin::ClusterView ClusterObserver::Look() const {
+admin::ClusterView ClusterObserver::BuildView() const {
   const ClusterState& state = sources_.state;
   const ClusterPicture& picture = state.picture();
   const bool remembered = picture.remembered != nullptr;
@@ -155,7 +155,7 @@ admin::ClusterView ClusterObserver::Look() const {
   }
   if (!remembered) {
     view.databases = picture.decided->databases;
-    view.spaces = picture.decided->spaces;
+    view.namespaces = picture.decided->namespaces;
   }
   AddMoves(&view);
   AdoptLeadersReport(&view);

@@ -1,7 +1,7 @@
 // Combines the cluster's picture, this node's condition and its peers' reports into the view that
 // operators see.
 //
-// Engine thread only. Borrows its sources. Look() costs time linear in the number of members.
+// Engine thread only. Borrows its sources. BuildView() costs time linear in the number of members.
 #ifndef SLOTMESH_NODE_APP_CLUSTER_OBSERVER_H_
 #define SLOTMESH_NODE_APP_CLUSTER_OBSERVER_H_
 
@@ -27,7 +27,7 @@ class ClusterObserver {
   void Tick();
   // This node's report, encoded for gossip.
   std::string OwnReport() const;
-  admin::ClusterView Look() const;
+  admin::ClusterView BuildView() const;
 
   // See ClusterControl::ScaleDown.
   void ReportScaleDown(uint32_t ordinal_limit);

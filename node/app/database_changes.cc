@@ -68,9 +68,9 @@ void ChangeDatabase(Engine& engine, ClusterState& state, ledger::DatabaseDeleted
   ProposeAndSpread(engine, state, std::move(change), std::move(done));
 }
 
-void ChangeDatabase(Engine& engine, ClusterState& state, ledger::SpaceChanged change,
+void ChangeDatabase(Engine& engine, ClusterState& state, ledger::NamespaceChanged change,
                     ControlLink::Done done) {
-  if (auto status = CheckPolicy(change.space.limit.policy); !status.ok()) return done(status);
+  if (auto status = CheckPolicy(change.record.limit.policy); !status.ok()) return done(status);
   if (auto status = CheckMayCreate(engine, state); !status.ok()) return done(status);
   ProposeAndSpread(engine, state, std::move(change), std::move(done));
 }

@@ -19,7 +19,7 @@ void ChangeDatabase(Engine& engine, ClusterState& state, ledger::DatabaseLimited
                     ControlLink::Done done);
 void ChangeDatabase(Engine& engine, ClusterState& state, ledger::DatabaseDeleted change,
                     ControlLink::Done done);
-void ChangeDatabase(Engine& engine, ClusterState& state, ledger::SpaceChanged change,
+void ChangeDatabase(Engine& engine, ClusterState& state, ledger::NamespaceChanged change,
                     ControlLink::Done done);
 
 }  // namespace slotmesh::node

@@ -77,13 +77,13 @@ void LastingFaults::Tick() {
   const bool is_replica = shard != nullptr && shard->primary != state.self_id();
   Note(Symptom::kLinkDown, loaded && is_replica && sources_.replication.link() == nullptr);
   Note(Symptom::kDatabaseFull, leads_shard && HasFullDatabase(engine));
-  LookAtClients();
-  LookAtFiles();
-  LookAtReplicas();
+  InspectClients();
+  InspectFiles();
+  InspectReplicas();
 }
 
 // Clients come and go, so a node that refuses some of them is not at its limit at every tick.
-void LastingFaults::LookAtClients() {
+void LastingFaults::InspectClients() {
   const Engine& engine = sources_.engine;
   const uint64_t rejected = engine.stats.connections_rejected;
   if (std::exchange(rejected_connections_, rejected) < rejected) {
@@ -97,7 +97,7 @@ void LastingFaults::LookAtClients() {
   Note(Symptom::kAllPaused, pause == Pause::Kind::kAll);
 }
 
-void LastingFaults::LookAtFiles() {
+void LastingFaults::InspectFiles() {
   if (now_ms_ < next_file_check_ms_ || sources_.engine.loading.active) return;
   next_file_check_ms_ = now_ms_ + kFileCheckMillis;
   const Config& config = sources_.engine.config;
@@ -113,7 +113,7 @@ void LastingFaults::LookAtFiles() {
        IsPathGone(ledger_folder_) || IsPathGone(StrCat(config.cluster_config_file, ".record")));
 }
 
-void LastingFaults::LookAtReplicas() {
+void LastingFaults::InspectReplicas() {
   const ClusterState& state = sources_.state;
   const std::map<Process, int64_t> before = std::exchange(silent_since_ms_, {});
   if (!state.IsPrimary() || state.self_shard()->replicas.empty()) return;

@@ -32,9 +32,9 @@ class LastingFaults {
 
   void Note(admin::Symptom symptom, bool present);
   bool HasLasted(int64_t since_ms) const;
-  void LookAtClients();
-  void LookAtFiles();
-  void LookAtReplicas();
+  void InspectClients();
+  void InspectFiles();
+  void InspectReplicas();
 
   const HealthSources sources_;
   const std::string ledger_folder_;

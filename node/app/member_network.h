@@ -10,13 +10,13 @@
 #include "node/cluster/all_nodes/frames.h"
 #include "node/cluster/all_nodes/network.h"
 #include "node/cluster/cluster_state.h"
-#include "node/cluster/pubsub/relay.h"
+#include "node/cluster/pubsub/forwarder.h"
 
 namespace slotmesh::node {
 
 class MemberNetwork : public all_nodes::Network {
  public:
-  MemberNetwork(RelayNetwork& channel, const ClusterState& state, Engine& engine)
+  MemberNetwork(PubSubNetwork& channel, const ClusterState& state, Engine& engine)
       : channel_(channel), state_(state), engine_(engine) {}
 
   slots::NodeId self() const override { return state_.self_id(); }
@@ -47,7 +47,7 @@ class MemberNetwork : public all_nodes::Network {
            (peer.protocol == 0 || peer.protocol >= all_nodes::kSince);
   }
 
-  RelayNetwork& channel_;
+  PubSubNetwork& channel_;
   const ClusterState& state_;
   Engine& engine_;
 };

@@ -195,7 +195,8 @@ admin::HttpRoutes Node::Parts::Pages() {
   };
   if (cluster != nullptr) {
     routes["/"] = [this] {
-      return admin::HttpResponse{200, admin::kPageContentType, admin::RenderPage(cluster->Look())};
+      return admin::HttpResponse{200, admin::kPageContentType,
+                                 admin::RenderPage(cluster->BuildView())};
     };
   }
   return routes;

@@ -24,7 +24,7 @@ void OwnProposals::Tick(bool has_loaded) {
   MigrateReplica();
   ResumeEmpty();
   SettleKeys(has_loaded);
-  leftover_ = LookAtKeys().slots;
+  leftover_ = InspectKeys().slots;
   if (!leftover_.empty()) leftover_ = LeftoverSlots();
 }
 
@@ -76,7 +76,7 @@ void OwnProposals::SettleKeys(bool has_loaded) {
                         .primary_up = shard != nullptr && state_.IsUp(shard->primary),
                         .now_ms = engine_.now_ms,
                         .declared = engine_.config.cluster_primaries > 0},
-                       [this] { return LookAtKeys(); });
+                       [this] { return InspectKeys(); });
   if (!out.note.empty()) log_.Warning(out.note);
   if (out.claim.has_value()) state_.link().Propose(*out.claim, [](const absl::Status&) {});
   if (out.drop_copy) RemoveAllKeys(engine_);
@@ -116,7 +116,7 @@ void OwnProposals::SettleDatabases() {
   dropped_offset_ = engine_.journal.data_offset();
 }
 
-HeldSlots::Held OwnProposals::LookAtKeys() const {
+HeldSlots::Held OwnProposals::InspectKeys() const {
   HeldSlots::Held held;
   const Keyspace& keyspace = engine_.keyspace;
   held.keys = keyspace.size();
@@ -135,7 +135,7 @@ bool OwnProposals::HoldsUnownedKeys() const {
   if (engine_.loading.active) return true;
   if (engine_.keyspace.size() == 0) return false;
   const slots::ShardInfo* shard = state_.self_shard();
-  return shard == nullptr || !shard->slots.ContainsAll(LookAtKeys().slots);
+  return shard == nullptr || !shard->slots.ContainsAll(InspectKeys().slots);
 }
 
 // A slot that is being fetched key by key is listed already, as in Redis.

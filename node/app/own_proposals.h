@@ -51,7 +51,7 @@ class OwnProposals {
   void MigrateReplica();
   void ResumeEmpty();
   void SettleDatabases();
-  HeldSlots::Held LookAtKeys() const;
+  HeldSlots::Held InspectKeys() const;
   bool IsElsewhere(slots::Slot slot) const;
 
   ClusterState& state_;

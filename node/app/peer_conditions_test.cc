@@ -14,7 +14,7 @@ class PeerConditionsTest : public testing::Test {
     const admin::HealthReport report{.version = "1.0", .keys = 7, .wall_seconds = peer_seconds};
     reports_.Update({{.node = peer_, .report = EncodeHealthReport(report)}}, absl::Seconds(second));
   }
-  admin::NodeState Look(int second, NodeHealth health = NodeHealth::kOnline) {
+  admin::NodeState StateAt(int second, NodeHealth health = NodeHealth::kOnline) {
     admin::NodeState state{.id = peer_, .health = health};
     reports_.Fill(absl::FromUnixSeconds(second) + own_jump_, absl::Seconds(second), &state);
     return state;
@@ -27,39 +27,39 @@ class PeerConditionsTest : public testing::Test {
 
 TEST_F(PeerConditionsTest, TheClockOffsetNeedsASecondReport) {
   Receive(500, 100);
-  EXPECT_TRUE(Look(100).report.has_value());
-  EXPECT_EQ(Look(100).clock_offset, std::nullopt);
+  EXPECT_TRUE(StateAt(100).report.has_value());
+  EXPECT_EQ(StateAt(100).clock_offset, std::nullopt);
   Receive(501, 101);
-  EXPECT_EQ(Look(101).clock_offset, absl::Seconds(400));
+  EXPECT_EQ(StateAt(101).clock_offset, absl::Seconds(400));
 }
 
 TEST_F(PeerConditionsTest, APeerThatRepeatsItsReportDoesNotSeemToFallBehind) {
   Receive(100, 100);
   Receive(101, 101);
   Receive(101, 140);
-  EXPECT_EQ(Look(140).clock_offset, absl::ZeroDuration());
+  EXPECT_EQ(StateAt(140).clock_offset, absl::ZeroDuration());
 }
 
 TEST_F(PeerConditionsTest, AJumpOfTheOwnClockChangesTheOffsetBeforeTheNextReport) {
   Receive(100, 100);
   Receive(101, 101);
   own_jump_ = absl::Hours(1);
-  EXPECT_EQ(Look(101).clock_offset, absl::Hours(-1));
+  EXPECT_EQ(StateAt(101).clock_offset, absl::Hours(-1));
 }
 
 TEST_F(PeerConditionsTest, OnlyAFailedPeerKeepsAStaleReport) {
   Receive(100, 100);
-  EXPECT_EQ(Look(161).report, std::nullopt);
-  EXPECT_EQ(Look(161, NodeHealth::kFailed).report.value_or(admin::HealthReport()).keys, 7u);
+  EXPECT_EQ(StateAt(161).report, std::nullopt);
+  EXPECT_EQ(StateAt(161, NodeHealth::kFailed).report.value_or(admin::HealthReport()).keys, 7u);
 }
 
 TEST_F(PeerConditionsTest, APeerThatLeavesOrStopsReportingIsForgotten) {
   Receive(100, 100);
   reports_.Update({{.node = peer_}}, absl::Seconds(101));
-  EXPECT_EQ(Look(101).report, std::nullopt);
+  EXPECT_EQ(StateAt(101).report, std::nullopt);
   Receive(102, 102);
   reports_.Update({}, absl::Seconds(103));
-  EXPECT_EQ(Look(103).report, std::nullopt);
+  EXPECT_EQ(StateAt(103).report, std::nullopt);
 }
 
 }  // namespace

@@ -50,9 +50,9 @@ ScriptSharing::ScriptSharing(functions::Functions& functions, ClusterState& stat
 ScriptSharing::~ScriptSharing() = default;
 
 void ScriptSharing::FollowTenants() {
-  for (const slots::UserSpace& space : state_.picture().decided->spaces) {
-    if (!space.isolated || channels_.contains(space.user)) continue;
-    channels_.emplace(space.user, std::make_unique<Channel>(*this, space.user));
+  for (const slots::UserNamespace& record : state_.picture().decided->namespaces) {
+    if (!record.isolated || channels_.contains(record.user)) continue;
+    channels_.emplace(record.user, std::make_unique<Channel>(*this, record.user));
   }
 }
 
@@ -75,8 +75,8 @@ void ScriptSharing::OnLost(const slots::NodeId& peer) {
 // A former tenant causes no traffic, because an older release may join again by then.
 void ScriptSharing::Tick() {
   for (const auto& [tenant, channel] : channels_) {
-    const slots::UserSpace* space = state_.picture().decided->FindSpace(tenant);
-    if (!tenant.empty() && (space == nullptr || !space->isolated)) continue;
+    const slots::UserNamespace* record = state_.picture().decided->FindNamespace(tenant);
+    if (!tenant.empty() && (record == nullptr || !record->isolated)) continue;
     channel->shared().Tick(functions_.host().engine.now_ms);
   }
 }

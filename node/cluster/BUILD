@@ -376,7 +376,7 @@ cc_library(
         "//node/cluster/migration:migration_book",
         "//node/cluster/migration:slot_commands",
         "//node/cluster/migration:slot_journal",
-        "//node/cluster/pubsub:relay",
+        "//node/cluster/pubsub:forwarder",
         "//node/command:dispatcher",
         "//node/commands:key_scan",
         "//node/commands:scan_request",

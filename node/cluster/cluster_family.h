@@ -19,7 +19,7 @@ namespace slotmesh::node {
 
 class HeldSlots;
 class MigrationBook;
-class PubSubRelay;
+class PubSubForwarder;
 class SlotHandover;
 class StagedMoves;
 
@@ -28,7 +28,7 @@ class StagedMoves;
 struct ClusterFamily {
   ClusterState* state = nullptr;
   MigrationBook* migrations = nullptr;
-  const PubSubRelay* relay = nullptr;
+  const PubSubForwarder* forwarder = nullptr;
   SlotHandover* handover = nullptr;
   StagedMoves* staged = nullptr;
   const HeldSlots* held_slots = nullptr;  // Null: this node claims no slots by itself.

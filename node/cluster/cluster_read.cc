@@ -6,7 +6,7 @@
 #include "node/cluster/cluster_family.h"
 #include "node/cluster/cluster_migrations.h"
 #include "node/cluster/migration/migration_book.h"
-#include "node/cluster/pubsub/relay.h"
+#include "node/cluster/pubsub/forwarder.h"
 #include "node/resp/errors.h"
 #include "node/resp/numbers.h"
 #include "slots/hash_slot.h"
@@ -60,8 +60,8 @@ Health HealthOf(const ClusterState& state) {
 
 // The fields of the bus between nodes.
 std::string BusFields(const ClusterFamily& family, const ClusterPicture& picture) {
-  const PubSubRelay::Stats relay =
-      family.relay == nullptr ? PubSubRelay::Stats() : family.relay->stats();
+  const PubSubForwarder::Stats forwarder =
+      family.forwarder == nullptr ? PubSubForwarder::Stats() : family.forwarder->stats();
   const auto messages = [](std::string_view way, uint64_t pings, uint64_t meets, uint64_t publish) {
     return StrCat("cluster_stats_messages_ping_", way, ":", pings,
                   "\r\ncluster_stats_messages_meet_", way, ":", meets,
@@ -79,15 +79,15 @@ std::string BusFields(const ClusterFamily& family, const ClusterPicture& picture
     published = stats.kinds[static_cast<size_t>(bus::FrameKind::kPubSub)];
   }
   return StrCat(
-      messages("sent", picture.messages_sent, picture.meets_sent, relay.sent),
-      messages("received", picture.messages_received, picture.meets_received, relay.received),
+      messages("sent", picture.messages_sent, picture.meets_sent, forwarder.sent),
+      messages("received", picture.messages_received, picture.meets_received, forwarder.received),
       "cluster_stats_bytes_sent:", all.bytes_sent,
       "\r\ncluster_stats_bytes_received:", all.bytes_received,
       "\r\ncluster_stats_pubsub_bytes_sent:", published.bytes_sent,
       "\r\ncluster_stats_pubsub_bytes_received:", published.bytes_received,
       "\r\ntotal_cluster_links_buffer_limit_exceeded:0",
-      "\r\ncluster_stats_messages_publish_spared:", relay.spared,
-      "\r\ncluster_stats_messages_publish_lost:", relay.lost, "\r\n");
+      "\r\ncluster_stats_messages_publish_spared:", forwarder.spared,
+      "\r\ncluster_stats_messages_publish_lost:", forwarder.lost, "\r\n");
 }
 
 std::string ModuleFields(std::string_view way, const ServerStats::ModuleTraffic& traffic) {

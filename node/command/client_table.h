@@ -19,7 +19,7 @@ class ClientTable {
   uint64_t NextSinglePortId() { return single_port_base_ + NextId(); }
   void set_single_port_base(uint64_t base) { single_port_base_ = base; }
 
-  // A stand-in is not a connection, so only FindAny() finds it.
+  // A proxy client is not a connection, so only FindAny() finds it.
   void Add(Client& client) { TableOf(client).emplace(client.id(), &client); }
   void Remove(const Client& client) { TableOf(client).erase(client.id()); }
 
@@ -29,8 +29,8 @@ class ClientTable {
     return found == clients_.end() ? nullptr : found->second;
   }
   Client* FindAny(uint64_t id) const {
-    const auto found = stand_ins_.find(id);
-    return found == stand_ins_.end() ? Find(id) : found->second;
+    const auto found = proxies_.find(id);
+    return found == proxies_.end() ? Find(id) : found->second;
   }
   // `visit` may close clients (they stay in the table until the turn's end) but not add or remove
   // them.
@@ -48,12 +48,12 @@ class ClientTable {
  private:
   using Clients = std::map<uint64_t, Client*>;
 
-  Clients& TableOf(const Client& client) { return client.single.stands_in ? stand_ins_ : clients_; }
+  Clients& TableOf(const Client& client) { return client.single.is_proxy ? proxies_ : clients_; }
 
   uint64_t last_id_ = 0;
   uint64_t single_port_base_ = 0;
   Clients clients_;
-  Clients stand_ins_;
+  Clients proxies_;
 };
 
 }  // namespace slotmesh::node

@@ -166,7 +166,7 @@ Dispatcher::Result Dispatcher::Execute(Client& client, Args args, RequestOrigin 
 }
 
 bool Dispatcher::IsFiltered(const Client& client, RequestOrigin origin) {
-  return (origin == RequestOrigin::kClient && !client.rerun.active && !client.single.stands_in) ||
+  return (origin == RequestOrigin::kClient && !client.rerun.active && !client.single.is_proxy) ||
          origin == RequestOrigin::kScript || origin == RequestOrigin::kReplication;
 }
 

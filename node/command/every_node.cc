@@ -41,7 +41,7 @@ void RunOnEveryNode(CommandContext& ctx, Args args) {
   if (ctx.reply().error_count() != errors_before) return;
   std::vector<std::string_view> request(args.begin(), args.end());
   request[0] = (command.parent() == nullptr ? command : *command.parent()).full_name();
-  const AllNodes::Ticket ticket = TellAllNodes(ctx, Topic::kCommand, request);
+  const AllNodes::Ticket ticket = SendToAllNodes(ctx, Topic::kCommand, request);
   if (client.close_now || client.close_after_reply) return;  // It has deleted its own user.
   const uint64_t end = client.output.end_position();
   HoldReplyUntilAnswered(

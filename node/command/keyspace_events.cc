@@ -33,14 +33,14 @@ void KeyspaceEvents::OnEvent(const KeyEvent& event) {
   if (!engine_.keyspace.IsWhole(event.database)) {
     if (engine_.messages.pubsub.quiet()) return;
     return PublishAll(event, static_cast<uint32_t>(event.database),
-                      {.port = Receivers::Port::kOrdinary, .space = {}});
+                      {.port = Receivers::Port::kOrdinary, .namespace_name = {}});
   }
   // A replica or a file repeats writes whose events the primary has published.
   if (engine_.replication.is_replica || engine_.loading.active) return;
   const auto& record = engine_.keyspace.database(event.database).record();
   if (!record.has_value()) return;
   PublishAll(event, record->name.number,
-             {.port = Receivers::Port::kSingle, .space = record->name.user});
+             {.port = Receivers::Port::kSingle, .namespace_name = record->name.user});
 }
 
 void KeyspaceEvents::PublishAll(const KeyEvent& event, uint32_t number,
@@ -85,7 +85,7 @@ void KeyspaceEvents::Publish(std::string_view channel, std::string_view message,
   PubSub& pubsub = engine_.messages.pubsub;
   pubsub.Deliver(ChannelKind::kChannel, channel, message, receivers);
   if (receivers.port == Receivers::Port::kSingle && pubsub.remote() != nullptr &&
-      pubsub.remote()->PublishEvent(receivers.space, channel, message)) {
+      pubsub.remote()->PublishEvent(receivers.namespace_name, channel, message)) {
     engine_.messages.pushes.NoteSentToNodes();
   }
 }

@@ -12,7 +12,7 @@ namespace slotmesh::node {
 namespace {
 
 bool SeesTenant(const Client& monitor, std::string_view tenant) {
-  return !monitor.single.isolated || monitor.single.space == tenant;
+  return !monitor.single.isolated || monitor.single.namespace_name == tenant;
 }
 
 }  // namespace

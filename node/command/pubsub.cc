@@ -140,8 +140,9 @@ bool PubSub::IsAmong(Client& client, const Receivers& receivers) const {
   if (!client.single_port) return receivers.port != Receivers::Port::kSingle;
   if (receivers.port == Receivers::Port::kOrdinary) return false;
   if (resolve_) resolve_(client);
-  return receivers.port == Receivers::Port::kBoth ? !client.single.isolated
-                                                  : client.single.space == receivers.space;
+  return receivers.port == Receivers::Port::kBoth
+             ? !client.single.isolated
+             : client.single.namespace_name == receivers.namespace_name;
 }
 
 void PubSub::DeliverToEach(std::string_view channel,

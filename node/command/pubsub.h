@@ -40,7 +40,7 @@ struct Receivers {
 
   Port port = Port::kBoth;  // kBoth leaves out the tenants.
   // With kSingle, the DatabaseName::user of the databases that the subscriber must see.
-  std::string_view space;
+  std::string_view namespace_name;
 };
 
 // Borrows its texts.
@@ -63,9 +63,9 @@ class RemotePublisher {
   // Publishes for a client of the single port. Returns a ticket of AllNodes, whose answers each
   // hold one word: the number of receivers on that node.
   virtual uint64_t PublishCounted(const Publication& message) = 0;
-  // Publishes a keyspace event of a whole database to the single-port subscribers that see `space`.
+  // Publishes a keyspace event of a whole database to the namespace's single-port subscribers.
   // Returns false if no other node was sent the event.
-  virtual bool PublishEvent(std::string_view space, std::string_view channel,
+  virtual bool PublishEvent(std::string_view namespace_name, std::string_view channel,
                             std::string_view message) = 0;
   // Returns a ticket of AllNodes that ends once the other nodes have delivered all that this node
   // has sent them.
@@ -84,7 +84,7 @@ class PubSub {
   // Borrowed; null for none.
   void set_remote(RemotePublisher* remote) { remote_ = remote; }
   RemotePublisher* remote() const { return remote_; }
-  // Sets the function that brings the space of a single-port client up to date.
+  // Sets the function that brings the namespace of a single-port client up to date.
   void set_resolve(std::function<void(Client&)> resolve) { resolve_ = std::move(resolve); }
   // While this is false, Receivers::Port::kBoth needs no look at each subscriber.
   void set_has_tenants(bool any) { has_tenants_ = any; }

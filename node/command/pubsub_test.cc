@@ -125,10 +125,10 @@ TEST_F(PubSubTest, ASubscriberOnTheSinglePortKeepsTheChannelOfALostSlot) {
   EXPECT_FALSE(pubsub_.has_single_port_shard_subscribers());
 }
 
-TEST_F(PubSubTest, ReceiversSelectByPortAndSpace) {
+TEST_F(PubSubTest, ReceiversSelectByPortAndNamespace) {
   using Port = Receivers::Port;
   b_.single_port = true;
-  pubsub_.set_resolve([](Client& client) { client.single.space = "app"; });
+  pubsub_.set_resolve([](Client& client) { client.single.namespace_name = "app"; });
   for (Client* client : {&a_, &b_}) pubsub_.Subscribe(*client, ChannelKind::kPattern, "*");
   EXPECT_EQ(pubsub_.Deliver(ChannelKind::kChannel, "c", "x", {Port::kSingle, ""}), 0);
   EXPECT_EQ(pubsub_.Deliver(ChannelKind::kChannel, "c", "x", {Port::kSingle, "app"}), 1);
@@ -142,7 +142,7 @@ TEST_F(PubSubTest, ReceiversSelectByPortAndSpace) {
 
 TEST_F(PubSubTest, ATenantAndTheOthersNeitherHearNorCountEachOther) {
   b_.single_port = true;
-  b_.single = {.space = "app", .isolated = true};
+  b_.single = {.namespace_name = "app", .isolated = true};
   pubsub_.set_has_tenants(true);
   for (Client* client : {&a_, &b_}) pubsub_.Subscribe(*client, ChannelKind::kChannel, "c");
   pubsub_.Subscribe(b_, ChannelKind::kChannel, "own");

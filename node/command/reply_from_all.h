@@ -24,14 +24,14 @@ inline bool MayAwaitNodes(CommandContext& ctx) {
 }
 
 // For a question with an effect, which the other nodes get even if the command cannot wait.
-inline AllNodes::Ticket TellAllNodes(CommandContext& ctx, Topic topic, Args question) {
+inline AllNodes::Ticket SendToAllNodes(CommandContext& ctx, Topic topic, Args question) {
   AllNodes* nodes = ctx.engine().all_nodes;
   return nodes == nullptr ? 0 : nodes->Ask(topic, question);
 }
 
 // For a question without an effect.
 inline AllNodes::Ticket AskIfAwaitable(CommandContext& ctx, Topic topic, Args question) {
-  return MayAwaitNodes(ctx) ? TellAllNodes(ctx, topic, question) : 0;
+  return MayAwaitNodes(ctx) ? SendToAllNodes(ctx, topic, question) : 0;
 }
 
 // Calls write(Client&, const AllNodes::Answers&), unless the client leaves first. That call may

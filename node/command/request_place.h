@@ -10,7 +10,7 @@ namespace slotmesh::node {
 CommandPlace PlaceOf(const Command& command);
 
 // True if the command reads or changes its connection. It cannot share a transaction with commands
-// for the owner, because the owner has only a stand-in for the connection.
+// for the owner, because the owner has only a proxy client for the connection.
 bool ConcernsConnection(const Command& command);
 
 // The place of one request. That of EXEC follows from its commands. It is kOwner also if one of

@@ -19,7 +19,7 @@ struct Request;
 
 class SinglePort {
  public:
-  // Brings Client::database and SinglePortState::space up to date. Client::database is
+  // Brings Client::database and SinglePortState::namespace_name up to date. Client::database is
   // kAbsentDatabase if the selected database does not exist yet.
   virtual void Resolve(Client& client) = 0;
   // True if SELECT accepts the number, whether or not that database exists yet.

@@ -22,11 +22,11 @@ struct SinglePortState {
   enum class File : uint8_t { kNone, kAll, kLibraries };
 
   // The user's name if it is isolated, and otherwise empty.
-  std::string_view tenant() const { return isolated ? std::string_view(space) : ""; }
+  std::string_view tenant() const { return isolated ? std::string_view(namespace_name) : ""; }
   // Gives a script's or module's inner client the databases of its caller.
   void FollowCaller(const SinglePortState& caller) {
     number = caller.number;
-    if (space != caller.space) space = caller.space;
+    if (namespace_name != caller.namespace_name) namespace_name = caller.namespace_name;
     isolated = caller.isolated;
   }
   bool relayed() const { return relay != Relay::kNone && relay != Relay::kAnswered; }
@@ -36,11 +36,12 @@ struct SinglePortState {
     resolved_version = 0;
   }
 
-  int number = 0;     // The selected database, as the client names it.
-  std::string space;  // The user whose own databases the client sees. Empty for the shared ones.
-  bool isolated = false;  // See slots::UserSpace.
-  // Client::database, `space` and `isolated` are valid for this version of the catalog. 0 matches
-  // none.
+  int number = 0;  // The selected database, as the client names it.
+  // The user whose own databases the client sees. Empty for the shared ones.
+  std::string namespace_name;
+  bool isolated = false;  // See slots::UserNamespace.
+  // Client::database, `namespace_name` and `isolated` are valid for this version of the catalog.
+  // 0 matches none.
   uint64_t resolved_version = 0;
   Relay relay = Relay::kNone;
   bool watches_at_owner = false;  // The client has relayed a WATCH that is still in force.
@@ -48,12 +49,13 @@ struct SinglePortState {
   bool sent_messages = false;
   File file = File::kNone;
 
-  // The client runs requests on the owner for a client of another node. See stand_in.h.
-  bool stands_in = false;
-  bool for_own_node = false;  // For a stand-in: its client is connected to this very node.
-  // For a stand-in: a write waits for missing in-sync replicas instead of failing.
-  bool patient = true;
-  // For a stand-in: FLUSHALL covers only the selected database, because the relay sends it to each.
+  // The client runs requests on the owner for a client of another node. See proxy_client.h.
+  bool is_proxy = false;
+  bool for_own_node = false;  // For a proxy client: its client is connected to this very node.
+  // For a proxy client: a write waits for missing in-sync replicas instead of failing.
+  bool waits_for_replicas = true;
+  // For a proxy client: FLUSHALL covers only the selected database, because the relay sends one
+  // FLUSHALL for each database.
   bool flushes_selected = false;
 };
 

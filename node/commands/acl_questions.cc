@@ -174,7 +174,7 @@ void AclLogOfAllNodes(CommandContext& ctx, Args args) {
   const std::optional<size_t> wanted = ResetOrCount(ctx, args);
   if (ctx.reply().error_count() != errors_before) return;
   if (!wanted.has_value()) {
-    return HoldReplyUntilAnswered(ctx, begin, TellAllNodes(ctx, Topic::kAclLog, {}));
+    return HoldReplyUntilAnswered(ctx, begin, SendToAllNodes(ctx, Topic::kAclLog, {}));
   }
   const std::string count = StrCat(*wanted);
   const std::string_view question[] = {count, ctx.reply().resp3() ? "3" : "2"};

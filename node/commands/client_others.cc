@@ -103,7 +103,7 @@ int64_t Unblock(const Scope& scope, Args words) {
 // connection may be among them.
 void KillAndReply(CommandContext& ctx, Args filter, void (*write)(Reply& reply, int64_t killed)) {
   const Scope scope = ScopeOf(ctx);
-  ReplyWhenAnswered(ctx, scope.single_port ? TellAllNodes(ctx, Topic::kClientKill, filter) : 0,
+  ReplyWhenAnswered(ctx, scope.single_port ? SendToAllNodes(ctx, Topic::kClientKill, filter) : 0,
                     [scope, write, words = std::make_shared<OwnedArgs>(filter)](
                         Client& client, const Answers& answers) {
                       write(client.reply(), Kill(scope, words->view()) + SumOfAnswers(answers));
@@ -171,7 +171,7 @@ void ClientUnblock(CommandContext& ctx, Args args) {
   if (!scope.single_port || scope.clients.Find(static_cast<uint64_t>(*id)) != nullptr) {
     return ctx.reply().Integer(Unblock(scope, words));
   }
-  ReplyWhenAnswered(ctx, TellAllNodes(ctx, Topic::kClientUnblock, words),
+  ReplyWhenAnswered(ctx, SendToAllNodes(ctx, Topic::kClientUnblock, words),
                     [](Client& client, const Answers& answers) {
                       client.reply().Integer(std::min<int64_t>(SumOfAnswers(answers), 1));
                     });

@@ -42,8 +42,8 @@ void EventClasses::Share(Engine& engine, std::string_view value) {
 }
 
 void EventClasses::Tick(Engine& engine) {
-  if (set_at_ms_ == 0 || engine.turn_ns - told_at_ns_ < kTellNanos) return;
-  told_at_ns_ = engine.turn_ns;
+  if (set_at_ms_ == 0 || engine.turn_ns - sent_at_ns_ < kRepeatNanos) return;
+  sent_at_ns_ = engine.turn_ns;
   engine.all_nodes->Ask(Topic::kEventClasses, {StrCat(set_at_ms_), value_});
 }
 

@@ -15,8 +15,8 @@
 namespace slotmesh::node {
 namespace {
 
-// A question is a space, and a text with the selected database's index and the wanted sections. A
-// node of protocol 3 has "keysizes" or nothing in that text.
+// A question is a namespace, and a text with the selected database's index and the wanted sections.
+// A node of protocol 3 has "keysizes" or nothing in that text.
 //
 // An answer has the four ClientCounts, and then groups of three words: a database's number and its
 // two Lines; kWaitsGroup, the name of a field and its value; or kSectionGroup, the name of a
@@ -82,7 +82,7 @@ OwnedArgs InfoQuestion(const Client& client, Args words) {
     // A word with a space names no section, but its parts might.
     text += StrCat(" ", word.empty() || word.find(' ') != std::string_view::npos ? "?" : word);
   }
-  return OwnedArgs({client.single.space, text});
+  return OwnedArgs({client.single.namespace_name, text});
 }
 
 AllNodes::Answer AnswerInfo(Engine& engine, ServerFamily& family, Args question) {

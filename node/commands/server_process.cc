@@ -42,7 +42,7 @@ void MonitorAllNodes(CommandContext& ctx, Args args) {
   const uint64_t begin = ctx.client().output.end_position();
   Monitor(ctx, args);
   if (!ctx.client().monitor) return;
-  HoldReplyUntilAnswered(ctx, begin, TellAllNodes(ctx, Topic::kMonitor, {}));
+  HoldReplyUntilAnswered(ctx, begin, SendToAllNodes(ctx, Topic::kMonitor, {}));
 }
 
 void LolWut(CommandContext& ctx, Args args) {

@@ -6,8 +6,8 @@ cc_library(
     name = "poller",
     srcs = ["poller.cc"],
     hdrs = [
-        "doorbell.h",
         "poller.h",
+        "waker.h",
     ],
     deps = ["//slots:check"],
 )
@@ -24,8 +24,8 @@ cc_library(
 )
 
 cc_library(
-    name = "message_queue",
-    hdrs = ["message_queue.h"],
+    name = "spsc_queue",
+    hdrs = ["spsc_queue.h"],
     deps = ["@boost"],
 )
 
@@ -39,24 +39,24 @@ cc_library(
     name = "sockets",
     srcs = [
         "client_socket.cc",
+        "io_loops.cc",
         "io_thread.cc",
-        "lanes.cc",
         "socket_stream.cc",
     ],
     hdrs = [
         "client_socket.h",
+        "io_loop.h",
+        "io_loops.h",
         "io_thread.h",
-        "lane.h",
-        "lanes.h",
-        "socket_home.h",
+        "loop_state.h",
         "socket_loop.h",
         "socket_messages.h",
         "socket_stream.h",
     ],
     deps = [
-        ":message_queue",
         ":poll_pacer",
         ":poller",
+        ":spsc_queue",
         "//node/resp:parser",
         "//node/stats:clock",
         "//node/stats:memory",
@@ -75,10 +75,10 @@ cc_library(
         "run_queue.cc",
     ],
     hdrs = [
-        "agenda.h",
         "connection.h",
         "held_output.h",
         "output_limits.h",
+        "pending_work.h",
         "reply_writer.h",
         "run_queue.h",
     ],
@@ -180,11 +180,11 @@ cc_test(
 )
 
 cc_test(
-    name = "message_queue_test",
+    name = "spsc_queue_test",
     size = "small",
-    srcs = ["message_queue_test.cc"],
+    srcs = ["spsc_queue_test.cc"],
     deps = [
-        ":message_queue",
+        ":spsc_queue",
         "@gtest",
     ],
 )

@@ -15,10 +15,10 @@ constexpr size_t kQueryBufferKept = size_t{32} * 1024;
 
 }  // namespace
 
-ClientSocket::ClientSocket(Connection& connection, SocketHome& home, int descriptor,
+ClientSocket::ClientSocket(Connection& connection, LoopState& loop, int descriptor,
                            std::unique_ptr<TlsSession> tls)
     : connection_(connection),
-      home_(&home),
+      loop_(&loop),
       descriptor_(descriptor),
       shakes_hands_(tls != nullptr),
       stream_(descriptor, std::move(tls)) {}
@@ -27,25 +27,25 @@ ClientSocket::~ClientSocket() {
   if (reading_ != Reading::kClosed) close(descriptor_);
 }
 
-void ClientSocket::Obey(const order::Open& open) {
+void ClientSocket::Handle(const message::Open& open) {
   parser_.limits().authenticated = open.authenticated;
   Watch();
 }
 
 void ClientSocket::Watch() {
-  watched_ = home_->poller.Add(descriptor_, *this);
+  watched_ = loop_->poller.Add(descriptor_, *this);
   if (!watched_) End({.unwatched = true});
 }
 
-void ClientSocket::MoveTo(SocketHome& home) {
-  if (watched_) home_->poller.Remove(descriptor_);
-  home_ = &home;
+void ClientSocket::MoveTo(LoopState& loop) {
+  if (watched_) loop_->poller.Remove(descriptor_);
+  loop_ = &loop;
   tally_ = {};
   if (!watched_) return;
   Watch();
-  if (reading_ == Reading::kReady) home_->ready.push_back(this);
+  if (reading_ == Reading::kReady) loop_->ready.push_back(this);
   if (!std::exchange(awaits_room_, false)) return;
-  Tell(report::Writable{});  // The engine's next attempt watches for room in the new home.
+  Emit(event::Writable{});  // The engine's next attempt watches for room in the new loop.
   if (!stream_.flushed()) AwaitRoom();
 }
 
@@ -60,14 +60,14 @@ void ClientSocket::OnReady(Poller::Ready ready) {
   if (ready.hung_up && (reading_ == Reading::kPaused || reading_ == Reading::kPausedLent)) End();
 }
 
-void ClientSocket::Obey(const order::Read& read) {
+void ClientSocket::Handle(const message::Read& read) {
   if (reading_ == Reading::kEnded) return;
   parser_.limits().authenticated = read.authenticated;
   ReturnBuffer();
   ReadOn();
 }
 
-void ClientSocket::Obey(const order::Pause& pause) {
+void ClientSocket::Handle(const message::Pause& pause) {
   if (reading_ == Reading::kEnded) return;
   reading_ = pause.keeps_batch ? Reading::kPausedLent : Reading::kPaused;
   if (!pause.keeps_batch) ReturnBuffer();
@@ -76,12 +76,12 @@ void ClientSocket::Obey(const order::Pause& pause) {
 
 void ClientSocket::ReadOn() {
   reading_ = buffered_ || input_ != Input::kNone ? Reading::kReady : Reading::kAwaitsBytes;
-  if (reading_ == Reading::kReady) home_->ready.push_back(this);
+  if (reading_ == Reading::kReady) loop_->ready.push_back(this);
 }
 
 void ClientSocket::Read() {
   if (buffered_) return LendRequests(/*bytes_read=*/0);
-  home_->pacer.OnRead(tally_);
+  loop_->pacer.OnRead(tally_);
   BorrowBuffer();
   Receive();
   if (reading_ != Reading::kLent) ReturnBuffer();
@@ -100,7 +100,7 @@ void ClientSocket::Receive() {
     shakes_hands_ = false;
     buffered_ = bytes_read > 0;
     reading_ = Reading::kLent;
-    return Tell(report::TlsOpened{.bytes_read = bytes_read});
+    return Emit(event::TlsOpened{.bytes_read = bytes_read});
   }
   if (bytes_read == 0) return ReadOn();
   LendRequests(bytes_read);
@@ -108,39 +108,39 @@ void ClientSocket::Receive() {
 
 void ClientSocket::LendRequests(size_t bytes_read) {
   query_peak_ = std::max(query_peak_, parser_.pending_bytes());
-  home_->settings.CopyTo(parser_.limits());
+  loop_->settings.CopyTo(parser_.limits());
   const ParseStatus status = parser_.Parse(&batch_);
   buffered_ = status != ParseStatus::kNeedMore;
   reading_ = Reading::kLent;
   MeasureBuffers();
-  Tell(report::Requests{
+  Emit(event::Requests{
       .bytes_read = bytes_read, .count = static_cast<uint32_t>(batch_.size()), .status = status});
 }
 
-void ClientSocket::End(const report::Ended& ended) {
+void ClientSocket::End(const event::Ended& ended) {
   if (reading_ == Reading::kEnded) return;
   reading_ = Reading::kEnded;
   failure_ = stream_.failure();
-  Tell(ended);
+  Emit(ended);
 }
 
 // --- Query buffers. ---
 
 void ClientSocket::BorrowBuffer() {
-  QueryBuffer buffer = home_->buffers.Take();
+  QueryBuffer buffer = loop_->buffers.Take();
   borrows_ = parser_.Borrow(buffer);
-  if (!borrows_) home_->buffers.Put(std::move(buffer));
+  if (!borrows_) loop_->buffers.Put(std::move(buffer));
 }
 
 // A parser that holds a part of a request keeps the buffer as its own.
 void ClientSocket::ReturnBuffer() {
   QueryBuffer buffer;
   if (!std::exchange(borrows_, false) || !parser_.GiveBack(buffer)) return;
-  home_->buffers.Put(std::move(buffer));
+  loop_->buffers.Put(std::move(buffer));
   MeasureBuffers();
 }
 
-void ClientSocket::Obey(const order::Tidy& tidy) {
+void ClientSocket::Handle(const message::Tidy& tidy) {
   if (reading_ != Reading::kAwaitsBytes && reading_ != Reading::kPaused) return;
   const size_t memory = memory_bytes();
   const size_t peak = std::exchange(query_peak_, 0);
@@ -159,48 +159,48 @@ void ClientSocket::MeasureBuffers() {
 
 // --- Sending. ---
 
-void ClientSocket::Obey(const order::Send& send) {
-  using Outcome = report::Sent::Outcome;
-  if (send.lease_end_ns != INT64_MAX && home_->clock.MonotonicNanos() >= send.lease_end_ns) {
-    return Tell(report::Sent{.outcome = Outcome::kFailed});
+void ClientSocket::Handle(const message::Send& send) {
+  using Outcome = event::Sent::Outcome;
+  if (send.lease_end_ns != INT64_MAX && loop_->clock.MonotonicNanos() >= send.lease_end_ns) {
+    return Emit(event::Sent{.outcome = Outcome::kFailed});
   }
   const ssize_t result = stream_.Send(send.pieces);
   if (result < 0 && errno != EAGAIN && errno != EINTR) {
-    return Tell(report::Sent{.outcome = Outcome::kFailed});
+    return Emit(event::Sent{.outcome = Outcome::kFailed});
   }
   const auto bytes = static_cast<size_t>(std::max<ssize_t>(result, 0));
   size_t wanted = 0;
   for (const iovec& piece : send.pieces) wanted += piece.iov_len;
-  if (bytes == wanted && stream_.flushed()) return Tell(report::Sent{.bytes = bytes}, send.awaited);
-  Tell(report::Sent{.bytes = bytes, .outcome = Outcome::kSocketFull});
+  if (bytes == wanted && stream_.flushed()) return Emit(event::Sent{.bytes = bytes}, send.awaited);
+  Emit(event::Sent{.bytes = bytes, .outcome = Outcome::kSocketFull});
   AwaitRoom();
 }
 
 void ClientSocket::AwaitRoom() {
   if (!watched_ || std::exchange(awaits_room_, true)) return;
-  home_->poller.WatchRoom(descriptor_, *this, true);
+  loop_->poller.WatchRoom(descriptor_, *this, true);
 }
 
 // If the flush fails for good, the next send or read meets the same error.
 void ClientSocket::OnRoom() {
   if (!stream_.Flush() && errno == EAGAIN) return;
   awaits_room_ = false;
-  home_->poller.WatchRoom(descriptor_, *this, false);
-  Tell(report::Writable{});
+  loop_->poller.WatchRoom(descriptor_, *this, false);
+  Emit(event::Writable{});
 }
 
-void ClientSocket::Obey(const order::Close& /*close*/) {
-  if (reading_ == Reading::kReady) std::erase(home_->ready, this);
+void ClientSocket::Handle(const message::Close& /*close*/) {
+  if (reading_ == Reading::kReady) std::erase(loop_->ready, this);
   reading_ = Reading::kClosed;
-  if (std::exchange(watched_, false)) home_->poller.Remove(descriptor_);
+  if (std::exchange(watched_, false)) loop_->poller.Remove(descriptor_);
   stream_.End();
-  // A forked child may hold a copy of the descriptor, so close() alone would not tell the peer.
+  // A forked child may hold a copy of the descriptor, so close() alone would not notify the peer.
   shutdown(descriptor_, SHUT_RDWR);
   close(descriptor_);
   ReturnBuffer();
   parser_ = RequestParser();
   batch_ = RequestBatch();
-  Tell(report::Closed{});
+  Emit(event::Closed{});
 }
 
 }  // namespace slotmesh::node

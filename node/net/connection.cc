@@ -34,12 +34,12 @@ bool AwaitsNodes(const Client& client) {
 
 }  // namespace
 
-Connection::Connection(Context& context, uint64_t client_id, Lane& lane, int descriptor,
+Connection::Connection(Context& context, uint64_t client_id, IoLoop& loop, int descriptor,
                        std::unique_ptr<TlsSession> tls)
     : context_(context),
       client_(client_id, this),
-      link_(*this, lane, descriptor, std::move(tls)),
-      writer_(context.engine, context.agenda, client_, link_) {
+      link_(*this, loop, descriptor, std::move(tls)),
+      writer_(context.engine, context.pending, client_, link_) {
   client_.socket = descriptor;
   client_.reply().set_protocol(static_cast<Protocol>(context.engine.config.client_default_resp));
   client_.output.Release();  // The first chunk is then a small one.
@@ -54,12 +54,12 @@ void Connection::Open(std::string_view refusal) {
   context_.clients.Add(client_);
   Tell(engine, &ServerObserver::OnClient, client_, true);
   client_.output.set_limit(OutputLimits::Hard(engine, client_));
-  link_.Give(order::Open{.authenticated = client_.authenticated});
+  link_.Post(message::Open{.authenticated = client_.authenticated});
 }
 
-// --- Reports. ---
+// --- Events. ---
 
-void Connection::On(const report::TlsOpened& opened) {
+void Connection::On(const event::TlsOpened& opened) {
   if (closed()) return;
   CountInput(opened.bytes_read);
   const auto& on_open = context_.hooks.on_tls_open;
@@ -67,7 +67,7 @@ void Connection::On(const report::TlsOpened& opened) {
   ReadOn();
 }
 
-void Connection::On(const report::Requests& requests) {
+void Connection::On(const event::Requests& requests) {
   if (closed() || client_.close_after_reply) return;
   CountInput(requests.bytes_read);
   if (!refusal_.empty()) [[unlikely]]
@@ -88,7 +88,7 @@ void Connection::CountInput(size_t bytes) {
   client_.last_interaction_ms = context_.engine.now_ms;
 }
 
-void Connection::On(const report::Sent& sent) {
+void Connection::On(const event::Sent& sent) {
   writer_.OnSent(sent);
   if (closed() || running_ == Running::kRunning) return;
   writer_.DropSentBytes();
@@ -99,19 +99,19 @@ void Connection::On(const report::Sent& sent) {
   if (!done) WriteSoon();
 }
 
-void Connection::On(const report::Writable& /*writable*/) {
+void Connection::On(const event::Writable& /*writable*/) {
   writer_.OnWritable();
   WriteSoon();
 }
 
-void Connection::On(const report::Ended& ended) {
+void Connection::On(const event::Ended& ended) {
   if (closed()) return;
   if (ended.unwatched) ++context_.engine.stats.connections_rejected;
   const std::string& failure = link_.socket().failure();
   const auto& on_failure = context_.hooks.on_tls_failure;
   if (!failure.empty() && on_failure) on_failure(client_, failure);
   // A blocked client must not linger, because a later request would pop a value for it.
-  if (client_.output.empty() || (client_.waits() && writer_.holds_replies())) return Shut();
+  if (client_.output.empty() || (client_.waits() && writer_.holds_replies())) return CloseNow();
   ended_ = true;
   Close(client_, /*after_replies=*/true);
 }
@@ -123,7 +123,7 @@ void Connection::Run(PlannedRequests planned) {
   EndRun(client_.close_after_reply ? Dispatcher::Result::kClose : RunRestOfBatch(planned));
 }
 
-void Connection::Resume(Client& /*client*/) { context_.agenda.AddResume(client_.id()); }
+void Connection::Resume(Client& /*client*/) { context_.pending.AddResume(client_.id()); }
 
 void Connection::RunResumed() {
   // Since the call of Resume(), the client may have run and begun another wait.
@@ -162,7 +162,7 @@ void Connection::EndRun(Dispatcher::Result result) {
       if (AwaitsNodes(client_)) return;
       // A parser that has failed reports its error again after the wait.
       if (next_ == count_) status_ = ParseStatus::kNeedMore;
-      return link_.Give(order::Pause{.keeps_batch = next_ < count_});
+      return link_.Post(message::Pause{.keeps_batch = next_ < count_});
     case Dispatcher::Result::kClose:
       return Close(client_, /*after_replies=*/!client_.close_now);
   }
@@ -186,7 +186,7 @@ void Connection::ReadOn() {
   running_ = writer_.holds_too_much() ? Running::kHeldBack : Running::kIdle;
   if (running_ == Running::kHeldBack || client_.close_after_reply) return;
   if (writer_.state() == Writing::kFailed) return;
-  link_.Give(order::Read{.authenticated = client_.authenticated});
+  link_.Post(message::Read{.authenticated = client_.authenticated});
 }
 
 // --- Writing. ---
@@ -203,21 +203,21 @@ bool Connection::RunEndsLater() const {
 void Connection::WriteSoon() {
   if (closed() || RunEndsLater()) return;
   writer_.HoldNewReplies();
-  if (!std::exchange(in_agenda_, true)) context_.agenda.AddWrite(*this);
+  if (!std::exchange(write_pending_, true)) context_.pending.AddWrite(*this);
 }
 
-void Connection::Write(bool writes_are_kept) {
-  in_agenda_ = false;
+void Connection::Write(bool writes_are_durable) {
+  write_pending_ = false;
   if (closed() || queued() || RunEndsLater()) return;
   writer_.DropSentBytes();
-  if (OutputLimits::PastHard(context_.engine, client_)) return ShutForOutputLimit();
-  if (client_.close_now) return Shut();
-  writer_.Send(writes_are_kept);
-  if (IsFinished()) return Shut();
+  if (OutputLimits::PastHard(context_.engine, client_)) return CloseForOutputLimit();
+  if (client_.close_now) return CloseNow();
+  writer_.Send(writes_are_durable);
+  if (IsFinished()) return CloseNow();
   if (running_ == Running::kHeldBack) ReadOn();
   if (writer_.state() == Writing::kSending) return;
   if (writer_.state() == Writing::kSocketFull && output_limits_.PastAny(context_.engine, client_)) {
-    return ShutForOutputLimit();
+    return CloseForOutputLimit();
   }
   CountMemory();
 }
@@ -250,12 +250,12 @@ void Connection::Close(Client& /*client*/, bool after_replies) {
   WriteSoon();
 }
 
-void Connection::ShutForOutputLimit() {
+void Connection::CloseForOutputLimit() {
   ++context_.engine.stats.output_buffer_limit_disconnections;
-  Shut();
+  CloseNow();
 }
 
-void Connection::Shut() {
+void Connection::CloseNow() {
   if (closed()) return;
   if (queued() || running_ == Running::kRunning) return Close(client_, /*after_replies=*/false);
   running_ = Running::kClosed;
@@ -263,7 +263,7 @@ void Connection::Shut() {
   Tell(engine, &ServerObserver::OnClient, client_, false);
   ForgetClient(engine, client_);
   context_.clients.Remove(client_);
-  link_.Give(order::Close{});
+  link_.Post(message::Close{});
 }
 
 // --- Memory and housekeeping. ---
@@ -287,15 +287,15 @@ void Connection::CountMemory() {
 void Connection::Housekeep(int64_t reply_idle_ms) {
   Engine& engine = context_.engine;
   const int64_t idle_ms = engine.now_ms - client_.last_interaction_ms;
-  if (!refusal_.empty() && idle_ms > kRefusedIdleMillis) return Shut();
+  if (!refusal_.empty() && idle_ms > kRefusedIdleMillis) return CloseNow();
   const int64_t timeout_ms = engine.config.timeout * kMillisPerSecond;
   const bool listens = client_.subscriptions != nullptr || client_.monitor || client_.is_replica ||
                        client_.tunnel != nullptr;
   if (timeout_ms > 0 && idle_ms > timeout_ms && !client_.waits() && !listens) {
     ++engine.stats.timed_out_clients;
-    return Shut();
+    return CloseNow();
   }
-  if (output_limits_.PastAny(engine, client_)) return ShutForOutputLimit();
+  if (output_limits_.PastAny(engine, client_)) return CloseForOutputLimit();
   if (client_.is_replica) SetNoDelay(!engine.config.repl_disable_tcp_nodelay);
   TidyQueryBuffer(idle_ms > kQueryIdleMillis);
   if (reply_idle_ms >= 0 && idle_ms > reply_idle_ms) client_.output.Release();
@@ -305,11 +305,11 @@ void Connection::Housekeep(int64_t reply_idle_ms) {
 // A quiet client may keep half a request for ever. Its I/O thread must not wake at each tick.
 void Connection::TidyQueryBuffer(bool idle) {
   const size_t bytes = link_.socket().memory_bytes();
-  if (bytes > 0 && (!idle || bytes != idle_query_bytes_)) link_.Give(order::Tidy{.idle = idle});
+  if (bytes > 0 && (!idle || bytes != idle_query_bytes_)) link_.Post(message::Tidy{.idle = idle});
   idle_query_bytes_ = idle ? bytes : 0;
 }
 
-// The descriptor stays open until this connection gives order::Close.
+// The descriptor stays open until this connection posts message::Close.
 void Connection::SetNoDelay(bool on) {
   if (std::exchange(no_delay_, on) == on) return;
   const int value = on ? 1 : 0;

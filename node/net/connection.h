@@ -3,21 +3,22 @@
 // A connection has three small states. ClientSocket has that of reading, ReplyWriter that of
 // writing, and this class that of running. The socket parses no further requests until the
 // connection has run a batch, so a client that waits keeps its order and takes bounded memory.
-// Engine thread only. The server owns the connection until report::Closed.
+// Engine thread only. The server owns the connection until event::Closed.
 //
 // Running:
 //
-//   state      event                                 next state
-//   kIdle      report::Requests                      kQueued
+//   state      input                                 next state
+//   kIdle      event::Requests                       kQueued
 //   kQueued    Run()                                 kRunning
 //   kRunning   the batch is done                     kIdle, or kHeldBack if too much is held
 //   kRunning   a request parks, blocks or is relayed kWaiting
 //   kWaiting   RunResumed()                          kRunning
 //   kHeldBack  Write() releases held replies         kIdle
-//   others     Shut()                                kClosed
+//   others     CloseNow()                            kClosed
 //
-// A long script lets the server serve other clients, so reports can arrive in kRunning. The
-// connection then leaves its output alone. Shut() in kQueued or kRunning takes effect afterwards.
+// A long script lets the server serve other clients, so events can arrive in kRunning. The
+// connection then leaves its output alone. In kQueued or kRunning, CloseNow() takes effect only
+// after the run.
 #ifndef SLOTMESH_NODE_NET_CONNECTION_H_
 #define SLOTMESH_NODE_NET_CONNECTION_H_
 
@@ -33,9 +34,9 @@
 #include "node/command/dispatcher.h"
 #include "node/command/engine.h"
 #include "node/command/lookahead.h"
-#include "node/net/agenda.h"
-#include "node/net/lane.h"
+#include "node/net/io_loop.h"
 #include "node/net/output_limits.h"
+#include "node/net/pending_work.h"
 #include "node/net/reply_writer.h"
 #include "node/net/socket_messages.h"
 #include "node/tls/tls.h"
@@ -59,12 +60,12 @@ class Connection final : public ClientHost {
     Engine& engine;
     Dispatcher& dispatcher;
     ClientTable& clients;
-    Agenda& agenda;
+    PendingWork& pending;
     ConnectionHooks hooks;
   };
 
   // Takes ownership of the descriptor. `tls` is null for a client in clear text.
-  Connection(Context& context, uint64_t client_id, Lane& lane, int descriptor,
+  Connection(Context& context, uint64_t client_id, IoLoop& loop, int descriptor,
              std::unique_ptr<TlsSession> tls);
 
   Client& client() { return client_; }
@@ -72,18 +73,18 @@ class Connection final : public ClientHost {
   ReplyWriter& writer() { return writer_; }
   bool queued() const { return running_ == Running::kQueued; }
   bool closed() const { return running_ == Running::kClosed; }
-  bool in_agenda() const { return in_agenda_; }
+  bool write_pending() const { return write_pending_; }
 
   // Enters the client in the engine's tables and lets the socket read. With a `refusal`, the first
   // request gets that error and the connection closes, because TLS cannot say anything sooner.
   void Open(std::string_view refusal);
 
-  // The reports of the socket. After report::Requests the caller must call Run() if queued().
-  void On(const report::TlsOpened& opened);
-  void On(const report::Requests& requests);
-  void On(const report::Sent& sent);
-  void On(const report::Writable& writable);
-  void On(const report::Ended& ended);
+  // The events of the socket. After event::Requests the caller must call Run() if queued().
+  void On(const event::TlsOpened& opened);
+  void On(const event::Requests& requests);
+  void On(const event::Sent& sent);
+  void On(const event::Writable& writable);
+  void On(const event::Ended& ended);
 
   // These three require queued(). Run() takes the result of the last Plan().
   size_t request_count() const { return count_; }
@@ -93,15 +94,15 @@ class Connection final : public ClientHost {
   }
   void Run(PlannedRequests planned);
 
-  // The server calls these for the entries of the agenda. See ReplyWriter::Send for the argument.
+  // The server calls these for the entries of PendingWork. See ReplyWriter::Send for the argument.
   void RunResumed();
-  void Write(bool writes_are_kept);
+  void Write(bool writes_are_durable);
 
   // Applies the idle timeout and the output limits, and frees buffers that the client does not
   // need. A reply buffer goes after `reply_idle_ms`, or never if that is negative.
   void Housekeep(int64_t reply_idle_ms);
   // Removes the client from all tables and closes the socket, without sending further replies.
-  void Shut();
+  void CloseNow();
 
   // ClientHost.
   void Resume(Client& client) override;
@@ -124,7 +125,7 @@ class Connection final : public ClientHost {
   void WriteSoon();
   // True if the connection has nothing left to do but close.
   bool IsFinished() const;
-  void ShutForOutputLimit();
+  void CloseForOutputLimit();
   void CountMemory();
   void TidyQueryBuffer(bool idle);
   void SetNoDelay(bool on);
@@ -139,9 +140,9 @@ class Connection final : public ClientHost {
   uint32_t next_ = 0;
   uint32_t count_ = 0;
   ParseStatus status_ = ParseStatus::kNeedMore;
-  bool in_agenda_ = false;  // The connection is in Agenda::writes.
-  bool ended_ = false;      // The peer has hung up, so replies do not wait for room in the socket.
-  bool no_delay_ = true;    // The socket's TCP_NODELAY.
+  bool write_pending_ = false;  // The connection is in PendingWork::writes.
+  bool ended_ = false;    // The peer has hung up, so replies do not wait for room in the socket.
+  bool no_delay_ = true;  // The socket's TCP_NODELAY.
   size_t idle_query_bytes_ = 0;  // The query memory at the last tick, if the client was quiet.
   std::string_view refusal_;
 };

@@ -37,7 +37,7 @@ IoThread::IoThread(const Environment& environment)
 
 absl::StatusOr<std::unique_ptr<IoThread>> IoThread::Create(const Environment& environment) {
   std::unique_ptr<IoThread> thread(new IoThread(environment));
-  if (!thread->doorbell_.AddTo(thread->loop_.poller())) return CannotStart(errno);
+  if (!thread->waker_.AddTo(thread->loop_.poller())) return CannotStart(errno);
   return thread;
 }
 
@@ -58,30 +58,30 @@ absl::Status IoThread::Start(size_t number) {
   return absl::OkStatus();
 }
 
-void IoThread::Stop(std::deque<Report>& inbox) {
+void IoThread::Stop(std::deque<SocketEvent>& inbox) {
   if (thread_.has_value()) {
     stops_ = true;
-    doorbell_.Ring();
+    waker_.Wake();
     pthread_join(*thread_, nullptr);
     thread_.reset();
   }
-  ObeyOrders();
-  for (const Order& order : waiting_orders_) loop_.Give(order);
-  waiting_orders_.clear();
-  CollectReports(inbox);
-  inbox.insert(inbox.end(), loop_.reports().begin(), loop_.reports().end());
-  loop_.reports().clear();
+  HandleMessages();
+  for (const SocketMessage& message : waiting_messages_) loop_.Post(message);
+  waiting_messages_.clear();
+  CollectEvents(inbox);
+  inbox.insert(inbox.end(), loop_.events().begin(), loop_.events().end());
+  loop_.events().clear();
 }
 
-void IoThread::PublishOrders() {
-  if (waiting_orders_.empty()) return;
-  orders_.Publish(waiting_orders_);
-  doorbell_.Ring();
+void IoThread::PublishMessages() {
+  if (waiting_messages_.empty()) return;
+  messages_.Publish(waiting_messages_);
+  waker_.Wake();
 }
 
-void IoThread::CollectReports(std::deque<Report>& inbox) {
-  const auto take = [&inbox](const Report& report) { inbox.push_back(report); };
-  if (reports_.Consume(take)) doorbell_.Ring();
+void IoThread::CollectEvents(std::deque<SocketEvent>& inbox) {
+  const auto take = [&inbox](const SocketEvent& event) { inbox.push_back(event); };
+  if (events_.Consume(take)) waker_.Wake();
 }
 
 void IoThread::Run() {
@@ -89,46 +89,47 @@ void IoThread::Run() {
   AllocatorGauge::Reporter memory(env_.gauge);
   bool polled = false;
   while (true) {
-    doorbell_.BeginWork();
+    waker_.BeginWork();
     if (stops_) return;
-    // The engine wakes this thread when it has made room for the reports that are left.
-    const bool backed_up = !PublishReports();
-    ObeyOrders();
+    // The engine wakes this thread when it has made room for the events that are left.
+    const bool backed_up = !PublishEvents();
+    HandleMessages();
     if (!backed_up && (loop_.ready_count() > 0 || PauseNanos() < kPauseNanosMin)) ReadSome(polled);
     memory.Report();
-    const bool idle = !PublishReports() || loop_.ready_count() == 0;
+    const bool idle = !PublishEvents() || loop_.ready_count() == 0;
     const int64_t pause_ns = idle ? PauseNanos() : 0;
     const bool pauses = pause_ns >= kPauseNanosMin;
-    if (pauses) doorbell_.Pause(pause_ns);
-    polled = idle && !pauses && doorbell_.EndWork();
+    if (pauses) waker_.Pause(pause_ns);
+    polled = idle && !pauses && waker_.EndWork();
     if (polled) loop_.poller().Wait();
   }
 }
 
 int64_t IoThread::PauseNanos() {
-  const PollPacer& pacer = loop_.home().pacer;
+  const PollPacer& pacer = loop_.state().pacer;
   if (pacer.interval_ns() == 0 || !env_.settings.may_pause()) return 0;
   return pacer.next_poll_ns() - env_.clock.MonotonicNanos();
 }
 
 void IoThread::ReadSome(bool polled) {
   if (!polled) loop_.poller().Poll();
-  if (loop_.ready_count() > 0) loop_.home().pacer.OnPoll(env_.clock.MonotonicNanos());
+  if (loop_.ready_count() > 0) loop_.state().pacer.OnPoll(env_.clock.MonotonicNanos());
   for (size_t reads = 0; reads < kReadsAtOnceMax && loop_.ReadNext();) ++reads;
 }
 
-bool IoThread::PublishReports() {
-  std::deque<Report>& reports = loop_.reports();
-  if (!reports.empty()) reports_.Publish(reports);
-  bool& wakes_engine = loop_.home().wakes_engine;
-  if (wakes_engine || !reports.empty()) env_.wake_engine();
-  // The awaited report may be among those that did not fit.
-  if (reports.empty()) wakes_engine = false;
-  return reports.empty();
+bool IoThread::PublishEvents() {
+  std::deque<SocketEvent>& events = loop_.events();
+  if (!events.empty()) events_.Publish(events);
+  bool& wakes_engine = loop_.state().wakes_engine;
+  if (wakes_engine || !events.empty()) env_.wake_engine();
+  // The awaited event may be among those that did not fit.
+  if (events.empty()) wakes_engine = false;
+  return events.empty();
 }
 
-void IoThread::ObeyOrders() {
-  if (orders_.Consume([this](const Order& order) { loop_.Give(order); })) env_.wake_engine();
+void IoThread::HandleMessages() {
+  if (messages_.Consume([this](const SocketMessage& message) { loop_.Post(message); }))
+    env_.wake_engine();
 }
 
 }  // namespace slotmesh::node

@@ -1,9 +1,9 @@
-// A thread that runs a SocketLoop, with one queue for the engine's orders and one for its reports.
+// A thread that runs a SocketLoop, with one queue for the engine's messages and one for its events.
 //
 // All public methods are for the engine thread. The I/O thread sleeps in epoll while it has no
-// work, and the engine makes a system call to wake it only then. While its reports do not fit into
+// work, and the engine makes a system call to wake it only then. While its events do not fit into
 // their queue, the I/O thread reads no further requests. With many busy clients it pauses between
-// its polls (poll_pacer.h), and obeys orders meanwhile.
+// its polls (poll_pacer.h), and handles messages meanwhile.
 #ifndef SLOTMESH_NODE_NET_IO_THREAD_H_
 #define SLOTMESH_NODE_NET_IO_THREAD_H_
 
@@ -19,18 +19,18 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "node/net/doorbell.h"
-#include "node/net/lane.h"
-#include "node/net/message_queue.h"
-#include "node/net/socket_home.h"
+#include "node/net/io_loop.h"
+#include "node/net/loop_state.h"
 #include "node/net/socket_loop.h"
 #include "node/net/socket_messages.h"
+#include "node/net/spsc_queue.h"
+#include "node/net/waker.h"
 #include "node/stats/clock.h"
 #include "node/stats/memory.h"
 
 namespace slotmesh::node {
 
-class IoThread final : public Lane {
+class IoThread final : public IoLoop {
  public:
   // Everything here outlives the thread.
   struct Environment {
@@ -49,17 +49,17 @@ class IoThread final : public Lane {
 
   // `number` becomes a part of the thread's name. The thread inherits the caller's processors.
   absl::Status Start(size_t number);
-  // Joins the thread, obeys the remaining orders, and appends the remaining reports to `inbox`.
-  void Stop(std::deque<Report>& inbox);
+  // Joins the thread, handles the remaining messages, and appends the remaining events to `inbox`.
+  void Stop(std::deque<SocketEvent>& inbox);
 
-  void Give(const Order& order) override { waiting_orders_.push_back(order); }
-  SocketHome& home() override { return loop_.home(); }
+  void Post(const SocketMessage& message) override { waiting_messages_.push_back(message); }
+  LoopState& state() override { return loop_.state(); }
   bool threaded() const override { return true; }
 
-  // Hands the orders since the last call to the thread.
-  void PublishOrders();
-  bool has_reports() const { return !reports_.empty(); }
-  void CollectReports(std::deque<Report>& inbox);
+  // Hands the messages since the last call to the thread.
+  void PublishMessages();
+  bool has_events() const { return !events_.empty(); }
+  void CollectEvents(std::deque<SocketEvent>& inbox);
 
  private:
   // After so many reads the thread hands over their requests, so that both threads work at once.
@@ -69,21 +69,21 @@ class IoThread final : public Lane {
 
   // These run on the I/O thread.
   void Run();
-  void ObeyOrders();
+  void HandleMessages();
   // The time until the next poll is due. At most 0 if it is due now.
   int64_t PauseNanos();
   void ReadSome(bool polled);
-  // Returns false if some reports did not fit.
-  bool PublishReports();
+  // Returns false if some events did not fit.
+  bool PublishEvents();
 
   const Environment env_;
   std::optional<pthread_t> thread_;
-  std::deque<Order> waiting_orders_;
+  std::deque<SocketMessage> waiting_messages_;
 
-  MessageQueue<Order> orders_;
-  MessageQueue<Report> reports_;
+  SpscQueue<SocketMessage> messages_;
+  SpscQueue<SocketEvent> events_;
   std::atomic<bool> stops_{false};
-  Doorbell doorbell_;
+  Waker waker_;
 
   alignas(64) SocketLoop loop_;
 };

@@ -93,7 +93,7 @@ TEST_P(IoThreadsTest, APeerThatHasEndedItsRequestsGetsItsReplies) {
   Expect(*peer, "+OK\r\n$1\r\n1\r\nclosed");
 }
 
-// Nothing but the second message makes the engine look for the report of the first.
+// Only the second push makes the engine collect the event::Sent of the first.
 TEST_P(IoThreadsTest, MessagesThatFollowAnUnreportedSendLeave) {
   const auto peer = Connect();
   peer->Send("PING\r\n");
@@ -122,7 +122,7 @@ TEST_P(IoThreadsTest, Safety07TheSocketChecksTheLeaseBeforeAWritesReplyLeaves) {
 }
 
 TEST_P(IoThreadsTest, MoreMessagesThanAQueueHoldsAllArrive) {
-  const size_t count = MessageQueue<Report>::kCapacity * 3 / 2;
+  const size_t count = SpscQueue<SocketEvent>::kCapacity * 3 / 2;
   rlimit files{};
   ASSERT_EQ(getrlimit(RLIMIT_NOFILE, &files), 0);
   files.rlim_cur = files.rlim_max;
@@ -134,22 +134,22 @@ TEST_P(IoThreadsTest, MoreMessagesThanAQueueHoldsAllArrive) {
   }
 }
 
-// The test's engine collects reports only when it is woken, and does so on the I/O thread.
-TEST(IoThreadTest, TheEngineIsWokenForReportsThatDidNotFitAtFirst) {
-  constexpr size_t kCount = MessageQueue<Report>::kCapacity + 1;
+// The test's engine collects events only when it is woken, and does so on the I/O thread.
+TEST(IoThreadTest, TheEngineIsWokenForEventsThatDidNotFitAtFirst) {
+  constexpr size_t kCount = SpscQueue<SocketEvent>::kCapacity + 1;
   const IoSettings settings;
   FakeClock clock;
   AllocatorGauge gauge;
   std::unique_ptr<IoThread> thread;
-  std::deque<Report> inbox;
+  std::deque<SocketEvent> inbox;
   absl::Notification all_collected;
   const auto collect = [&] {
-    thread->CollectReports(inbox);
+    thread->CollectEvents(inbox);
     if (inbox.size() == kCount) all_collected.Notify();
   };
   thread = IoThread::Create({settings, clock, gauge, collect}).value();
-  thread->home().reports.resize(kCount);
-  thread->home().wakes_engine = true;
+  thread->state().events.resize(kCount);
+  thread->state().wakes_engine = true;
   ASSERT_TRUE(thread->Start(1).ok());
   EXPECT_TRUE(all_collected.WaitForNotificationWithTimeout(absl::Seconds(30)));
   thread->Stop(inbox);

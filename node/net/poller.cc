@@ -38,7 +38,7 @@ void Poller::WatchRoom(int descriptor, Watcher& watcher, bool on) {
 
 void Poller::Remove(int descriptor) { epoll_ctl(set_, EPOLL_CTL_DEL, descriptor, nullptr); }
 
-bool Poller::Tell(int timeout_ms) {
+bool Poller::Notify(int timeout_ms) {
   const int count = epoll_wait(set_, events_.data(), kEventsMax, timeout_ms);
   for (int i = 0; i < count; ++i) {
     const uint32_t events = events_[i].events;

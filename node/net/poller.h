@@ -1,4 +1,4 @@
-// An edge-triggered epoll set: it tells watchers that their descriptors have become ready.
+// An edge-triggered epoll set: it notifies watchers that their descriptors have become ready.
 //
 // A watcher hears of each arrival once, and must remember bytes that it leaves unread. Under load
 // this costs one system call for all ready sockets. Thread-compatible. The poller borrows its
@@ -44,15 +44,15 @@ class Poller {
   void WatchRoom(int descriptor, Watcher& watcher, bool on);
   void Remove(int descriptor);
 
-  // Tells the watchers whose descriptors are ready. Returns false if there were none.
-  bool Poll() { return Tell(/*timeout_ms=*/0); }
-  // Blocks until a descriptor is ready or a signal arrives, and tells the watchers.
-  void Wait() { Tell(/*timeout_ms=*/-1); }
+  // Notifies the watchers whose descriptors are ready. Returns false if there were none.
+  bool Poll() { return Notify(/*timeout_ms=*/0); }
+  // Blocks until a descriptor is ready or a signal arrives, and notifies the watchers.
+  void Wait() { Notify(/*timeout_ms=*/-1); }
 
  private:
   static constexpr size_t kEventsMax = 256;  // Further events wait for the next call.
 
-  bool Tell(int timeout_ms);
+  bool Notify(int timeout_ms);
 
   const int set_;
   std::array<epoll_event, kEventsMax> events_{};

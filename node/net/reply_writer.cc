@@ -31,15 +31,15 @@ bool ReplyWriter::holds_too_much() const {
 void ReplyWriter::AwaitSafety() {
   if (awaits_safety_ || engine_.role->IsSafe(held_.first().offset)) return;
   awaits_safety_ = true;
-  agenda_.held.emplace(held_.first().offset, client_.id());
+  pending_.held.emplace(held_.first().offset, client_.id());
 }
 
-void ReplyWriter::Send(bool writes_are_kept) {
+void ReplyWriter::Send(bool writes_are_durable) {
   DropSentBytes();
-  if (state_ == Writing::kSending && !std::exchange(awaited_, true)) link_.Give(order::Await{});
+  if (state_ == Writing::kSending && !std::exchange(awaited_, true)) link_.Post(message::Await{});
   if (state_ != Writing::kIdle) return;
-  order::Send send;
-  if (!CheckNewWrites(writes_are_kept, send) || !ReleaseSafeReplies(send)) {
+  message::Send send;
+  if (!CheckNewWrites(writes_are_durable, send) || !ReleaseSafeReplies(send)) {
     state_ = Writing::kFailed;
     return;
   }
@@ -50,15 +50,15 @@ void ReplyWriter::Send(bool writes_are_kept) {
   send.awaited = awaited_ = client_.output.size() >= kAwaitedBytesMin ||
                             pieces_.size() == OutputBuffer::kPartsMax || client_.feed != nullptr ||
                             client_.close_after_reply;
-  link_.Give(send);
+  link_.Post(send);
 }
 
-bool ReplyWriter::CheckNewWrites(bool writes_are_kept, order::Send& send) {
+bool ReplyWriter::CheckNewWrites(bool writes_are_durable, message::Send& send) {
   if (!std::exchange(client_.has_unsent_write, false)) return true;
-  return writes_are_kept && CheckLease(send);
+  return writes_are_durable && CheckLease(send);
 }
 
-bool ReplyWriter::ReleaseSafeReplies(order::Send& send) {
+bool ReplyWriter::ReleaseSafeReplies(message::Send& send) {
   ShardRole& role = *engine_.role;
   while (!held_.empty() && role.IsSafe(held_.first().offset)) {
     if (!CheckLease(send) || (held_.first().wrote && !role.EnoughInSync())) return false;
@@ -69,7 +69,7 @@ bool ReplyWriter::ReleaseSafeReplies(order::Send& send) {
 }
 
 // The socket checks the lease's end again, because an I/O thread may send much later.
-bool ReplyWriter::CheckLease(order::Send& send) {
+bool ReplyWriter::CheckLease(message::Send& send) {
   send.lease_end_ns = engine_.role->LeaseEndNanos();
   return engine_.role->MayAcknowledge();
 }
@@ -92,16 +92,16 @@ bool ReplyWriter::LendPieces() {
   return true;
 }
 
-void ReplyWriter::OnSent(const report::Sent& sent) {
+void ReplyWriter::OnSent(const event::Sent& sent) {
   sent_bytes_ = sent.bytes;
   switch (sent.outcome) {
-    case report::Sent::Outcome::kComplete:
+    case event::Sent::Outcome::kComplete:
       state_ = Writing::kIdle;
       break;
-    case report::Sent::Outcome::kSocketFull:
+    case event::Sent::Outcome::kSocketFull:
       state_ = Writing::kSocketFull;
       break;
-    case report::Sent::Outcome::kFailed:
+    case event::Sent::Outcome::kFailed:
       state_ = Writing::kFailed;
       return;
   }

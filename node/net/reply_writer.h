@@ -7,11 +7,11 @@
 //
 // Writing:
 //
-//   state        event                       next state
-//   kIdle        Send() gives order::Send    kSending
+//   state        input                       next state
+//   kIdle        Send() posts message::Send  kSending
 //   kIdle        a reply must never leave    kFailed
-//   kSending     report::Sent                kIdle, kSocketFull or kFailed
-//   kSocketFull  report::Writable            kIdle
+//   kSending     event::Sent                 kIdle, kSocketFull or kFailed
+//   kSocketFull  event::Writable             kIdle
 #ifndef SLOTMESH_NODE_NET_REPLY_WRITER_H_
 #define SLOTMESH_NODE_NET_REPLY_WRITER_H_
 
@@ -24,9 +24,9 @@
 #include "absl/container/inlined_vector.h"
 #include "node/command/client.h"
 #include "node/command/engine.h"
-#include "node/net/agenda.h"
 #include "node/net/held_output.h"
-#include "node/net/lane.h"
+#include "node/net/io_loop.h"
+#include "node/net/pending_work.h"
 #include "node/net/socket_messages.h"
 
 namespace slotmesh::node {
@@ -35,8 +35,8 @@ class ReplyWriter {
  public:
   enum class Writing : uint8_t { kIdle, kSending, kSocketFull, kFailed };
 
-  ReplyWriter(Engine& engine, Agenda& agenda, Client& client, SocketLink& link)
-      : engine_(engine), agenda_(agenda), client_(client), link_(link) {}
+  ReplyWriter(Engine& engine, PendingWork& pending, Client& client, SocketLink& link)
+      : engine_(engine), pending_(pending), client_(client), link_(link) {}
 
   Writing state() const { return state_; }
 
@@ -46,35 +46,35 @@ class ReplyWriter {
   bool holds_replies() const { return !held_.empty(); }
   // True while the client must not run further requests, because so many bytes are held.
   bool holds_too_much() const;
-  // The server has taken the client from Agenda::held.
+  // The server has taken the client from PendingWork::held.
   void OnSafe() { awaits_safety_ = false; }
 
-  // Starts a send if the writer is idle and something may leave. `writes_are_kept` is false if the
-  // append-only file lacks writes that the replies acknowledge.
+  // Starts a send if the writer is idle and something may leave. `writes_are_durable` is false if
+  // the append-only file lacks writes that the replies acknowledge.
   // REQUIRES: no request of the client is running.
-  void Send(bool writes_are_kept);
-  void OnSent(const report::Sent& sent);
+  void Send(bool writes_are_durable);
+  void OnSent(const event::Sent& sent);
   void OnWritable();
-  // Removes the bytes of the last report::Sent from the output buffer. This is a separate step,
+  // Removes the bytes of the last event::Sent from the output buffer. This is a separate step,
   // because a running request may hold positions in that buffer.
   void DropSentBytes();
 
  private:
   // Both return false if the replies must never leave.
-  bool CheckNewWrites(bool writes_are_kept, order::Send& send);
-  bool ReleaseSafeReplies(order::Send& send);
-  bool CheckLease(order::Send& send);
+  bool CheckNewWrites(bool writes_are_durable, message::Send& send);
+  bool ReleaseSafeReplies(message::Send& send);
+  bool CheckLease(message::Send& send);
   void AwaitSafety();
   // Returns false if nothing may leave now.
   bool LendPieces();
 
   Engine& engine_;
-  Agenda& agenda_;
+  PendingWork& pending_;
   Client& client_;
   SocketLink& link_;
   Writing state_ = Writing::kIdle;
-  bool awaits_safety_ = false;  // The client is in Agenda::held.
-  bool awaited_ = false;        // The report of the current send will wake the engine.
+  bool awaits_safety_ = false;  // The client is in PendingWork::held.
+  bool awaited_ = false;        // The event of the current send will wake the engine.
   HeldOutput held_;
   absl::InlinedVector<iovec, 1> pieces_;  // The socket reads them while the state is kSending.
   std::optional<size_t> sent_bytes_;      // Set between OnSent() and DropSentBytes().

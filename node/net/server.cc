@@ -28,15 +28,15 @@ constexpr int kSendRoundsMax = 16;
 Server::Server(boost::asio::io_context& io, Engine& engine, Dispatcher& dispatcher,
                ClientTable& clients, const Tls& tls, AllocatorGauge& gauge)
     : tls_(tls),
-      agenda_{.ask_for_turn = [this] { trigger_.Post(); }},
-      context_{.engine = engine, .dispatcher = dispatcher, .clients = clients, .agenda = agenda_},
-      lanes_({.settings = settings_,
+      pending_{.ask_for_turn = [this] { trigger_.Post(); }},
+      context_{.engine = engine, .dispatcher = dispatcher, .clients = clients, .pending = pending_},
+      loops_({.settings = settings_,
               .clock = engine.clock,
               .gauge = gauge,
-              .wake_engine = [this] { trigger_.Ring(); }}),
-      trigger_(io, lanes_.own().poller(), [this] { RunTurn(); }),
+              .wake_engine = [this] { trigger_.Wake(); }}),
+      trigger_(io, loops_.own().poller(), [this] { RunTurn(); }),
       listeners_(
-          io, lanes_.own().poller(), engine.config,
+          io, loops_.own().poller(), engine.config,
           {.on_client = [this](int descriptor, Entrance entrance) { Admit(descriptor, entrance); },
            .on_failure = [this](const std::string& why) { NoteAcceptFailure(why); }}),
       run_queue_(engine) {}
@@ -51,22 +51,22 @@ absl::Status Server::SetIoThreads(size_t count) {
   std::vector<SocketLink*> links;
   links.reserve(connections_.size());
   for (const auto& [id, connection] : connections_) links.push_back(&connection->link());
-  return lanes_.SetThreads(count, links);
+  return loops_.SetThreads(count, links);
 }
 
 void Server::SendLastReplies() {
-  for (Connection* connection : std::exchange(agenda_.writes, {})) {
-    connection->Write(/*writes_are_kept=*/false);
+  for (Connection* connection : std::exchange(pending_.writes, {})) {
+    connection->Write(/*writes_are_durable=*/false);
   }
-  lanes_.PublishOrders();
+  loops_.PublishMessages();
 }
 
 void Server::Stop() {
   listeners_.Close();
   SetIoThreads(0).IgnoreError();  // Only starting a thread can fail.
-  for (const auto& [id, connection] : connections_) connection->Shut();
-  lanes_.inbox().clear();
-  agenda_.writes.clear();
+  for (const auto& [id, connection] : connections_) connection->CloseNow();
+  loops_.inbox().clear();
+  pending_.writes.clear();
   connections_.clear();
 }
 
@@ -96,7 +96,7 @@ void Server::Admit(int descriptor, Entrance entrance) {
   const bool single_port = entrance.single_port && engine().single_port != nullptr;
   ClientTable& clients = context_.clients;
   const uint64_t id = single_port ? clients.NextSinglePortId() : clients.NextId();
-  auto owned = std::make_unique<Connection>(context_, id, lanes_.LeastUsed(), descriptor,
+  auto owned = std::make_unique<Connection>(context_, id, loops_.LeastUsed(), descriptor,
                                             std::move(session));
   Connection& connection = *owned;
   Client& client = connection.client();
@@ -129,7 +129,7 @@ void Server::NoteAcceptFailure(const std::string& why) {
 
 void Server::RunTurn() {
   ServerStats& stats = engine().stats;
-  agenda_.in_turn = true;
+  pending_.in_turn = true;
   BeginTurn();
   const int64_t begin_ns = engine().turn_ns;
   const uint64_t commands_before = stats.commands_processed;
@@ -138,7 +138,7 @@ void Server::RunTurn() {
   RunResumed();
   Tell(engine(), &ServerObserver::OnLoop, true);
   SendReplies();
-  agenda_.in_turn = false;
+  pending_.in_turn = false;
   AskForTurnIfNeeded();
   const int64_t micros = (engine().clock.MonotonicNanos() - begin_ns) / kNanosPerMicro;
   // CONFIG RESETSTAT may have lowered the counter during the turn.
@@ -149,50 +149,50 @@ void Server::RunTurn() {
 
 void Server::ServeOthers() {
   BeginTurn();
-  lanes_.own().poller().Poll();
+  loops_.own().poller().Poll();
   RunRequests();
   SendReplies();
   trigger_.Post();
 }
 
-// Each socket reads at most once in a turn. Reports that arrived before a new client come first, so
+// Each socket reads at most once in a turn. Events that arrived before a new client come first, so
 // that a client which has left does not count against maxclients.
 void Server::RunRequests() {
   ShareSettings();
-  lanes_.CollectReports();
-  HandleReports();
-  SocketLoop& own = lanes_.own();
-  for (size_t left = own.ready_count(); left > 0 && own.ReadNext(); --left) HandleReports();
+  loops_.CollectEvents();
+  HandleEvents();
+  SocketLoop& own = loops_.own();
+  for (size_t left = own.ready_count(); left > 0 && own.ReadNext(); --left) HandleEvents();
   run_queue_.RunAll();
   listeners_.Accept();
 }
 
-void Server::HandleReports() {
-  std::deque<Report>& inbox = lanes_.inbox();
+void Server::HandleEvents() {
+  std::deque<SocketEvent>& inbox = loops_.inbox();
   while (!inbox.empty()) {
-    const Report report = inbox.front();
+    const SocketEvent event = inbox.front();
     inbox.pop_front();
-    Connection& connection = *report.connection;
+    Connection& connection = *event.connection;
     const auto handle = [&]<typename What>(const What& what) {
-      if constexpr (std::is_same_v<What, report::Closed>) {
-        if (connection.in_agenda()) std::erase(agenda_.writes, &connection);
+      if constexpr (std::is_same_v<What, event::Closed>) {
+        if (connection.write_pending()) std::erase(pending_.writes, &connection);
         connections_.erase(connection.client().id());
       } else {
         connection.On(what);
-        if (std::is_same_v<What, report::Requests> && connection.queued()) {
+        if (std::is_same_v<What, event::Requests> && connection.queued()) {
           run_queue_.Add(connection);
         }
       }
     };
-    std::visit(handle, report.what);
+    std::visit(handle, event.what);
   }
 }
 
 // A client that waits and is resumed again during this step runs in the next turn.
 void Server::RunResumed() {
-  for (size_t left = agenda_.resumes.size(); left > 0; --left) {
-    Connection* connection = Find(agenda_.resumes.front());
-    agenda_.resumes.pop_front();
+  for (size_t left = pending_.resumes.size(); left > 0; --left) {
+    Connection* connection = Find(pending_.resumes.front());
+    pending_.resumes.pop_front();
     if (connection != nullptr) connection->RunResumed();
   }
 }
@@ -200,20 +200,20 @@ void Server::RunResumed() {
 // The replies of a turn leave together, so that the append-only file is flushed once for all.
 void Server::SendReplies() {
   ShareSettings();
-  std::deque<Connection*>& writes = agenda_.writes;
+  std::deque<Connection*>& writes = pending_.writes;
   for (int round = 0; round == 0 || (round < kSendRoundsMax && !writes.empty()); ++round) {
-    const bool writes_are_kept = !before_replies_ || before_replies_();
+    const bool writes_are_durable = !before_replies_ || before_replies_();
     for (size_t left = writes.size(); left > 0 && !writes.empty(); --left) {
       Connection* connection = writes.front();
       writes.pop_front();
-      connection->Write(writes_are_kept);
+      connection->Write(writes_are_durable);
     }
     // The engine's own sockets have reported their sends already.
-    HandleReports();
+    HandleEvents();
     run_queue_.RunAll();
     if (engine().client_limit != nullptr) engine().client_limit->Enforce();
   }
-  lanes_.PublishOrders();
+  loops_.PublishMessages();
 }
 
 void Server::ShareSettings() {
@@ -223,8 +223,8 @@ void Server::ShareSettings() {
 }
 
 void Server::AskForTurnIfNeeded() {
-  const bool has_work = !agenda_.writes.empty() || !agenda_.resumes.empty() ||
-                        !lanes_.inbox().empty() || lanes_.own().ready_count() > 0 ||
+  const bool has_work = !pending_.writes.empty() || !pending_.resumes.empty() ||
+                        !loops_.inbox().empty() || loops_.own().ready_count() > 0 ||
                         listeners_.ready();
   if (has_work) trigger_.Post();
 }
@@ -237,7 +237,7 @@ Connection* Server::Find(uint64_t client_id) const {
 // --- Held replies and housekeeping. ---
 
 void Server::SendSafe() {
-  auto& held = agenda_.held;
+  auto& held = pending_.held;
   while (!held.empty() && engine().role->IsSafe(held.begin()->first)) {
     Connection* connection = Find(held.begin()->second);
     held.erase(held.begin());
@@ -248,7 +248,7 @@ void Server::SendSafe() {
 }
 
 void Server::CloseHeld() {
-  for (const auto& [offset, client_id] : std::exchange(agenda_.held, {})) {
+  for (const auto& [offset, client_id] : std::exchange(pending_.held, {})) {
     Connection* connection = Find(client_id);
     if (connection == nullptr || !connection->writer().holds_replies()) continue;
     connection->Close(connection->client(), /*after_replies=*/false);
@@ -267,10 +267,10 @@ void Server::Housekeep() {
     Connection* connection = Find(id);
     if (connection != nullptr) connection->Housekeep(reply_idle_ms_);
   }
-  lanes_.PublishOrders();
+  loops_.PublishMessages();
   AskForTurnIfNeeded();
-  // Some reports wake nobody, and the node may have no further request.
-  if (lanes_.has_reports()) trigger_.Post();
+  // Some events wake nobody, and the node may have no further request.
+  if (loops_.has_events()) trigger_.Post();
 }
 
 }  // namespace slotmesh::node

@@ -20,10 +20,10 @@
 #include "boost/asio/io_context.hpp"
 #include "node/command/client_table.h"
 #include "node/command/dispatcher.h"
-#include "node/net/agenda.h"
 #include "node/net/connection.h"
-#include "node/net/lanes.h"
+#include "node/net/io_loops.h"
 #include "node/net/listeners.h"
+#include "node/net/pending_work.h"
 #include "node/net/run_queue.h"
 #include "node/net/turn_trigger.h"
 #include "node/stats/memory.h"
@@ -33,7 +33,7 @@ namespace slotmesh::node {
 
 class Server {
  public:
-  // The number of clients that one Housekeep() looks at.
+  // The number of clients that one Housekeep() checks.
   static constexpr int64_t kHousekeepingSlice = 1000;
   static constexpr int64_t kReplyIdleMillis = 5000;
 
@@ -67,7 +67,7 @@ class Server {
   void SendSafe();
   // Closes the connections with held replies, which can never become safe (SAFETY 16).
   void CloseHeld();
-  bool holds_replies() const { return !agenda_.held.empty(); }
+  bool holds_replies() const { return !pending_.held.empty(); }
 
   // `before` runs once before the replies of a turn leave. It returns false if the writes of the
   // turn are not on disk as promised. The connections that made them are then closed.
@@ -92,7 +92,7 @@ class Server {
 
   void RunTurn();
   void RunRequests();
-  void HandleReports();
+  void HandleEvents();
   void RunResumed();
   void SendReplies();
   void ShareSettings();
@@ -102,9 +102,9 @@ class Server {
 
   IoSettings settings_;
   const Tls& tls_;
-  Agenda agenda_;
+  PendingWork pending_;
   Connection::Context context_;
-  Lanes lanes_;
+  IoLoops loops_;
   TurnTrigger trigger_;
   Listeners listeners_;
   RunQueue run_queue_;

@@ -1,5 +1,5 @@
-// The sockets of one thread. The caller gives orders, polls, lets the ready sockets read, and takes
-// the reports.
+// The sockets of one thread. The caller posts messages, polls, lets the ready sockets read, and
+// takes the events.
 //
 // Thread-compatible. The loop borrows its sockets from their links.
 #ifndef SLOTMESH_NODE_NET_SOCKET_LOOP_H_
@@ -10,39 +10,39 @@
 #include <variant>
 
 #include "node/net/client_socket.h"
-#include "node/net/lane.h"
+#include "node/net/io_loop.h"
+#include "node/net/loop_state.h"
 #include "node/net/poller.h"
-#include "node/net/socket_home.h"
 #include "node/net/socket_messages.h"
 #include "node/stats/clock.h"
 
 namespace slotmesh::node {
 
-class SocketLoop final : public Lane {
+class SocketLoop final : public IoLoop {
  public:
   SocketLoop(const IoSettings& settings, Clock& clock)
-      : home_{.settings = settings, .clock = clock} {}
+      : state_{.settings = settings, .clock = clock} {}
 
-  void Give(const Order& order) override {
-    std::visit([&order](const auto& what) { order.socket->Obey(what); }, order.what);
+  void Post(const SocketMessage& message) override {
+    std::visit([&message](const auto& what) { message.socket->Handle(what); }, message.what);
   }
-  SocketHome& home() override { return home_; }
+  LoopState& state() override { return state_; }
   bool threaded() const override { return false; }
 
-  Poller& poller() { return home_.poller; }
-  size_t ready_count() const { return home_.ready.size(); }
+  Poller& poller() { return state_.poller; }
+  size_t ready_count() const { return state_.ready.size(); }
   // Lets the socket read that has been ready for longest. Returns false if none is ready.
   bool ReadNext() {
-    if (home_.ready.empty()) return false;
-    ClientSocket* socket = home_.ready.front();
-    home_.ready.pop_front();
+    if (state_.ready.empty()) return false;
+    ClientSocket* socket = state_.ready.front();
+    state_.ready.pop_front();
     socket->Read();
     return true;
   }
-  std::deque<Report>& reports() { return home_.reports; }
+  std::deque<SocketEvent>& events() { return state_.events; }
 
  private:
-  SocketHome home_;
+  LoopState state_;
 };
 
 }  // namespace slotmesh::node

@@ -1,14 +1,14 @@
-// The messages between the engine and the thread that owns a client's socket.
+// The messages and events between the engine and the thread that owns a client's socket.
 //
-// The engine gives orders, and the socket answers with reports. Both arrive in the order in which
-// they were made. A message carries no request or reply bytes. It lends them:
+// The engine posts messages, and the socket emits events. Both arrive in the order in which they
+// were made. They carry no request or reply bytes, but lend them:
 //
-//   report::Requests   lends the socket's batch       until order::Read, Pause or Close
-//   report::TlsOpened  lends the socket's TLS session until order::Read or Close
-//   order::Send        lends the client's replies     until report::Sent
+//   event::Requests   lends the socket's batch       until message::Read, Pause or Close
+//   event::TlsOpened  lends the socket's TLS session until message::Read or Close
+//   message::Send     lends the client's replies     until event::Sent
 //
-// So each buffer is freed by the side that allocated it, and only a few messages of one connection
-// can be under way.
+// So each buffer is freed by the side that allocated it, and only a few messages and events of one
+// connection can be under way.
 #ifndef SLOTMESH_NODE_NET_SOCKET_MESSAGES_H_
 #define SLOTMESH_NODE_NET_SOCKET_MESSAGES_H_
 
@@ -26,17 +26,17 @@ namespace slotmesh::node {
 class ClientSocket;
 class Connection;
 
-namespace order {
+namespace message {
 
-// The first order of a socket.
+// The first message of a socket.
 struct Open {
   bool authenticated = false;  // See ParserLimits.
 };
-// Asks for the next report::Requests.
+// Asks for the next event::Requests.
 struct Read {
   bool authenticated = false;
 };
-// The client waits. Until order::Read, the socket reads nothing and reports only a hang-up.
+// The client waits. Until message::Read, the socket reads nothing and reports only a hang-up.
 struct Pause {
   bool keeps_batch = false;  // Some requests of the batch have yet to run.
 };
@@ -44,28 +44,28 @@ struct Pause {
 struct Send {
   absl::Span<iovec> pieces;
   int64_t lease_end_ns = INT64_MAX;  // From this monotonic time on, the attempt fails (SAFETY 7).
-  // If false, the report of a complete send wakes nobody. The engine finds it in its next turn.
+  // If false, the event of a complete send wakes nobody. The engine finds it in its next turn.
   bool awaited = false;
 };
-// The engine now awaits the report of the last order::Send.
+// The engine now awaits the event of the last message::Send.
 struct Await {};
-// Frees a query buffer that is much larger than the requests since the last such order.
+// Frees a query buffer that is much larger than the requests since the last such message.
 struct Tidy {
   bool idle = false;  // The client is quiet, so a buffer of any size is freed.
 };
-// The last order of a socket.
+// The last message of a socket.
 struct Close {};
 
-}  // namespace order
+}  // namespace message
 
-struct Order {
+struct SocketMessage {
   ClientSocket* socket = nullptr;
-  std::variant<order::Open, order::Read, order::Pause, order::Send, order::Await, order::Tidy,
-               order::Close>
+  std::variant<message::Open, message::Read, message::Pause, message::Send, message::Await,
+               message::Tidy, message::Close>
       what;
 };
 
-namespace report {
+namespace event {
 
 // The handshake is complete, and no request has been parsed.
 struct TlsOpened {
@@ -80,7 +80,7 @@ struct Requests {
 struct Sent {
   enum class Outcome : uint8_t {
     kComplete,
-    kSocketFull,  // report::Writable follows.
+    kSocketFull,  // event::Writable follows.
     kFailed,
   };
   size_t bytes = 0;
@@ -91,15 +91,15 @@ struct Writable {};
 struct Ended {
   bool unwatched = false;  // The system refused to watch the socket.
 };
-// The last report of a socket. The engine may now destroy it.
+// The last event of a socket. The engine may now destroy it.
 struct Closed {};
 
-}  // namespace report
+}  // namespace event
 
-struct Report {
+struct SocketEvent {
   Connection* connection = nullptr;  // Only the engine follows this pointer.
-  std::variant<report::TlsOpened, report::Requests, report::Sent, report::Writable, report::Ended,
-               report::Closed>
+  std::variant<event::TlsOpened, event::Requests, event::Sent, event::Writable, event::Ended,
+               event::Closed>
       what;
 };
 

@@ -10,7 +10,7 @@ namespace slotmesh::node {
 
 TurnTrigger::TurnTrigger(boost::asio::io_context& io, Poller& poller, std::function<void()> turn)
     : set_(io.get_executor(), poller.descriptor()), poller_(poller), turn_(std::move(turn)) {
-  CHECK(doorbell_.AddTo(poller));
+  CHECK(waker_.AddTo(poller));
   AwaitPoller();
 }
 
@@ -26,9 +26,9 @@ void TurnTrigger::Post() {
 }
 
 void TurnTrigger::Turn() {
-  doorbell_.BeginWork();
+  waker_.BeginWork();
   turn_();
-  if (!doorbell_.EndWork()) Post();
+  if (!waker_.EndWork()) Post();
 }
 
 void TurnTrigger::AwaitPoller() {

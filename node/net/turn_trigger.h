@@ -6,7 +6,7 @@
 // A second poll right after a turn saves three system calls if it finds something, and wastes one
 // if it does not. So the trigger skips it ever more often while it finds nothing.
 //
-// Engine thread only, apart from Ring().
+// Engine thread only, apart from Wake().
 #ifndef SLOTMESH_NODE_NET_TURN_TRIGGER_H_
 #define SLOTMESH_NODE_NET_TURN_TRIGGER_H_
 
@@ -14,8 +14,8 @@
 
 #include "boost/asio/io_context.hpp"
 #include "boost/asio/posix/basic_stream_descriptor.hpp"
-#include "node/net/doorbell.h"
 #include "node/net/poller.h"
+#include "node/net/waker.h"
 
 namespace slotmesh::node {
 
@@ -36,8 +36,9 @@ class TurnTrigger {
   void Post();
   // Makes a turn begin after this call, for any thread. It bypasses Asio, which holds a mutex while
   // it wakes the engine, so that the engine would block again at once.
-  // REQUIRES: whoever polls outside a turn then calls Post(), because that poll can take the ring.
-  void Ring() { doorbell_.Ring(); }
+  // REQUIRES: a caller that polls outside a turn then calls Post(), because that poll can consume
+  // the wake-up.
+  void Wake() { waker_.Wake(); }
 
  private:
   void AwaitPoller();
@@ -52,7 +53,7 @@ class TurnTrigger {
   int skips_left_ = 0;
   int skips_ = 0;  // The last value that skips_left_ started from.
   bool posted_ = false;
-  Doorbell doorbell_;
+  Waker waker_;
 };
 
 }  // namespace slotmesh::node

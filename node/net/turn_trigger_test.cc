@@ -22,7 +22,7 @@ class TurnTriggerTest : public testing::Test, protected Poller::Watcher {
     for (const int end : ends_) close(end);
   }
 
-  void OnReady(Poller::Ready ready) override { told_.push_back(ready); }
+  void OnReady(Poller::Ready ready) override { notified_.push_back(ready); }
   void Send() { ASSERT_EQ(send(ends_[1], "x", 1, 0), 1); }
   void RunOneHandler() {
     io_.restart();
@@ -30,7 +30,7 @@ class TurnTriggerTest : public testing::Test, protected Poller::Watcher {
   }
 
   int ends_[2] = {};
-  std::vector<Poller::Ready> told_;
+  std::vector<Poller::Ready> notified_;
   int turns_ = 0;
   std::function<void()> in_turn_ = [] {};
   boost::asio::io_context io_;
@@ -86,36 +86,36 @@ TEST_F(TurnTriggerTest, PostsShareATurnUnlessItHasBegun) {
 }
 
 TEST_F(TurnTriggerTest, AnotherThreadWakesASleepingLoop) {
-  std::thread other([this] { trigger_.Ring(); });
+  std::thread other([this] { trigger_.Wake(); });
   io_.run_one();
   other.join();
   EXPECT_EQ(turns_, 1);
 }
 
-TEST_F(TurnTriggerTest, ARingDuringATurnMakesAnotherWithoutTheEventfd) {
+TEST_F(TurnTriggerTest, AWakeUpDuringATurnMakesAnotherWithoutTheEventfd) {
   in_turn_ = [this] {
     if (turns_ > 1) return;
-    trigger_.Ring();
+    trigger_.Wake();
     EXPECT_FALSE(poller_.Poll());
   };
-  trigger_.Ring();
+  trigger_.Wake();
   io_.poll();
   EXPECT_EQ(turns_, 2);
 }
 
-TEST_F(TurnTriggerTest, AHangUpIsToldWithTheBytesBeforeIt) {
+TEST_F(TurnTriggerTest, AHangUpIsReportedWithTheBytesBeforeIt) {
   Send();
   shutdown(ends_[1], SHUT_WR);
   RunOneHandler();
-  ASSERT_EQ(told_.size(), 1U);
-  EXPECT_TRUE(told_[0].readable && told_[0].hung_up);
+  ASSERT_EQ(notified_.size(), 1U);
+  EXPECT_TRUE(notified_[0].readable && notified_[0].hung_up);
 }
 
-TEST_F(TurnTriggerTest, RoomIsToldOnlyOnRequest) {
+TEST_F(TurnTriggerTest, RoomIsReportedOnlyOnRequest) {
   EXPECT_FALSE(poller_.Poll());
   poller_.WatchRoom(ends_[0], *this, true);
   ASSERT_TRUE(poller_.Poll());
-  EXPECT_TRUE(told_[0].writable && !told_[0].readable);
+  EXPECT_TRUE(notified_[0].writable && !notified_[0].readable);
 }
 
 TEST_F(TurnTriggerTest, ARemovedOrInvalidDescriptorIsNotWatched) {

@@ -63,7 +63,7 @@ Verdict Apply(View& view, const DatabaseCreated& change);
 Verdict Apply(View& view, const DatabaseDeleted& change);
 Verdict Apply(View& view, const DatabaseLimited& change);
 Verdict Apply(View& view, const DatabaseDropped& change);
-Verdict Apply(View& view, const SpaceChanged& change);
+Verdict Apply(View& view, const NamespaceChanged& change);
 // state_libraries.cc
 Verdict Apply(View& view, const LibrariesChanged& change);
 // state_join.cc

@@ -161,8 +161,8 @@ void AddPorts(std::map<std::string, std::string>& messages) {
   messages["view.ports"] = EncodeView(state.view());
 }
 
-void AddSpace(std::map<std::string, std::string>& messages) {
-  const Entry entry{{}, SpaceChanged{{"shop", true, {5 << 20, "allkeys-lru"}}}};
+void AddNamespace(std::map<std::string, std::string>& messages) {
+  const Entry entry{{}, NamespaceChanged{{"shop", true, {5 << 20, "allkeys-lru"}}}};
   State state = SomeState();
   EXPECT_TRUE(state.Apply(entry).changed);
   messages["entry.SpaceChanged"] = EncodeEntry(entry);
@@ -195,7 +195,7 @@ TEST(LedgerCorpus, WhatEachVersionWroteIsUnderstood) {
   }
   AddDatabases(corpus.today);
   AddPorts(corpus.today);
-  AddSpace(corpus.today);
+  AddNamespace(corpus.today);
   const auto is_entry = [](const auto& message) { return message.first.starts_with("entry."); };
   EXPECT_EQ(static_cast<size_t>(std::count_if(corpus.today.begin(), corpus.today.end(), is_entry)),
             std::variant_size_v<Change>);

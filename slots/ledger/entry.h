@@ -416,13 +416,13 @@ struct PortsAnnounced {
   friend bool operator==(const PortsAnnounced&, const PortsAnnounced&) = default;
 };
 
-// Stores the record of a user's space, or removes it.
-struct SpaceChanged {
+// Stores the record of a user's namespace, or removes it.
+struct NamespaceChanged {
   static constexpr uint32_t kTag = 34;
   static constexpr uint32_t kSince = 4;
-  slots::UserSpace space;
+  slots::UserNamespace record;
   bool removed = false;
-  friend bool operator==(const SpaceChanged&, const SpaceChanged&) = default;
+  friend bool operator==(const NamespaceChanged&, const NamespaceChanged&) = default;
 };
 
 using Change =
@@ -432,7 +432,7 @@ using Change =
                  LogSealed, LogUnsealed, ConfigEpochSet, EpochBumped, GenerationRaised,
                  JoinCancelled, SlotOpened, LibrariesChanged, LogJoined, WriteSafetyChanged,
                  MemberLabelled, DatabaseCreated, DatabaseDeleted, DatabaseLimited, DatabaseDropped,
-                 PortsAnnounced, SpaceChanged>;
+                 PortsAnnounced, NamespaceChanged>;
 
 struct Entry {
   ProposalId

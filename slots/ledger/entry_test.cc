@@ -202,13 +202,13 @@ TEST(MapCodecTest, OnlyAViewWithPortsForClientsNeedsFormat7) {
   }
 }
 
-TEST(MapCodecTest, OnlyAViewWithSpacesNeedsFormat9) {
+TEST(MapCodecTest, OnlyAViewWithNamespacesNeedsFormat9) {
   View view = Grown(4).view();
   EXPECT_LT(EncodeView(view)[0], 9);
-  view.spaces = {{"a", true, {}}, {"b", false, {1 << 20, "noeviction"}}};
+  view.namespaces = {{"a", true, {}}, {"b", false, {1 << 20, "noeviction"}}};
   EXPECT_EQ(EncodeView(view)[0], 9);
   EXPECT_EQ(DecodeView(EncodeView(view)).value(), view);
-  std::swap(view.spaces[0], view.spaces[1]);
+  std::swap(view.namespaces[0], view.namespaces[1]);
   EXPECT_FALSE(DecodeView(EncodeView(view)).ok());
 }
 

@@ -33,7 +33,7 @@ void Fields(Archive& a, DatabaseName& x) {
 }
 
 template <typename Archive>
-void Fields(Archive& a, UserSpace& x) {
+void Fields(Archive& a, UserNamespace& x) {
   a(x.user, x.isolated, x.limit);
 }
 
@@ -214,8 +214,8 @@ void Fields(Archive& a, DatabaseDropped& x) {
   a(x.slot, x.deleted_at);
 }
 template <typename Archive>
-void Fields(Archive& a, SpaceChanged& x) {
-  a(x.space, x.removed);
+void Fields(Archive& a, NamespaceChanged& x) {
+  a(x.record, x.removed);
 }
 
 }  // namespace slotmesh::ledger

@@ -97,8 +97,8 @@ constexpr uint8_t kVersionWithDatabases = 6;
 constexpr uint8_t kVersionWithPorts = 7;
 // All of the above, and then View::forked_at. Used only if that is not 0.
 constexpr uint8_t kVersionWithFork = 8;
-// All of the above, and then View::spaces. Used only while that list is not empty.
-constexpr uint8_t kVersionWithSpaces = 9;
+// All of the above, and then View::namespaces. Used only while that list is not empty.
+constexpr uint8_t kVersionWithNamespaces = 9;
 enum class Kind : uint8_t { kMap = 1, kView = 2 };
 
 slots::SlotMapData& MapOf(slots::SlotMapData& map) { return map; }
@@ -130,7 +130,7 @@ uint8_t VersionOf(const slots::SlotMapData& map) {
 }
 
 uint8_t VersionOf(const View& view) {
-  if (!view.spaces.empty()) return kVersionWithSpaces;
+  if (!view.namespaces.empty()) return kVersionWithNamespaces;
   if (view.forked_at != 0) return kVersionWithFork;
   if (view.databases.empty() && view.retired.empty()) return VersionOf(view.map);
   return std::max(kVersionWithDatabases, VersionOf(view.map));
@@ -175,7 +175,7 @@ std::string EncodeMapPart(Kind kind, const T& value) {
   if (version >= kVersionWithPorts) writer(PortsOf(MapOf(value)));
   if constexpr (std::is_same_v<T, View>) {
     if (version >= kVersionWithFork) writer(value.forked_at);
-    if (version >= kVersionWithSpaces) writer(value.spaces);
+    if (version >= kVersionWithNamespaces) writer(value.namespaces);
   }
   writer.PutChecksum();
   return writer.Take();
@@ -197,9 +197,9 @@ absl::StatusOr<T> DecodeMapPart(Kind kind, const char* what, std::string_view by
   if (reader.ok() && version < kMapVersion) {
     return absl::UnimplementedError(
         absl::StrCat(what, ": it was written by an older version of slotmesh (format ", version,
-                     ", this one reads ", kMapVersion, " to ", kVersionWithSpaces, ")"));
+                     ", this one reads ", kMapVersion, " to ", kVersionWithNamespaces, ")"));
   }
-  if (version < kMapVersion || version > kVersionWithSpaces) {
+  if (version < kMapVersion || version > kVersionWithNamespaces) {
     return absl::UnimplementedError(
         absl::StrCat(what, ": format version ", version, " is not known to this build"));
   }
@@ -213,7 +213,7 @@ absl::StatusOr<T> DecodeMapPart(Kind kind, const char* what, std::string_view by
   if (version >= kVersionWithPorts) ReadPorts(reader, MapOf(value));
   if constexpr (std::is_same_v<T, View>) {
     if (version >= kVersionWithFork) reader(value.forked_at);
-    if (version >= kVersionWithSpaces) reader(value.spaces);
+    if (version >= kVersionWithNamespaces) reader(value.namespaces);
   }
   if (version != VersionOf(value)) reader.Fail("its version does not fit its content");
   if (absl::Status status = reader.Finish(what); !status.ok()) return status;

@@ -15,9 +15,9 @@ inline constexpr uint32_t kForkSince = 4;  // View::forked_at.
 // Returns 0 if every version can read `view`.
 inline uint32_t ProtocolInUse(const View& view) {
   if (view.forked_at != 0) return kForkSince;
-  if (!view.spaces.empty()) return SpaceChanged::kSince;
+  if (!view.namespaces.empty()) return NamespaceChanged::kSince;
   for (const LibraryRecord& library : view.libraries) {
-    if (!slots::LibraryPrefixOf(library.declared.name).empty()) return SpaceChanged::kSince;
+    if (!slots::LibraryPrefixOf(library.declared.name).empty()) return NamespaceChanged::kSince;
   }
   for (const slots::NodeInfo& node : view.map.nodes) {
     if (!node.for_clients.empty()) return PortsAnnounced::kSince;

@@ -90,7 +90,7 @@ class RandomEntries {
   void Fill(DatabaseDeleted& x);
   void Fill(DatabaseLimited& x);
   void Fill(DatabaseDropped& x);
-  void Fill(SpaceChanged& x) { x = {{AnyText(), Percent(50), AnyLimit()}, Percent(50)}; }
+  void Fill(NamespaceChanged& x) { x = {{AnyText(), Percent(50), AnyLimit()}, Percent(50)}; }
 
   Change MemberChange(const View& view, uint64_t nodes);
   Change SlotChange(const View& view, const slots::ShardInfo& shard);

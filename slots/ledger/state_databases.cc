@@ -112,21 +112,22 @@ Verdict Apply(View& view, const DatabaseDropped& change) {
   return erased > 0 ? Changed() : Unchanged();
 }
 
-Verdict Apply(View& view, const SpaceChanged& change) {
-  const slots::UserSpace& space = change.space;
-  if (Verdict bad = CheckTexts({space.user}, space.limit); !bad.ok()) return bad;
-  if (space.user.empty()) return Refuse(Refusal::kInvalid, "the shared databases have no user");
-  const auto place = std::ranges::lower_bound(view.spaces, space.user, {}, &slots::UserSpace::user);
-  const bool known = place != view.spaces.end() && place->user == space.user;
-  if (change.removed ? !known : known && *place == space) return Unchanged();
+Verdict Apply(View& view, const NamespaceChanged& change) {
+  const slots::UserNamespace& record = change.record;
+  if (Verdict bad = CheckTexts({record.user}, record.limit); !bad.ok()) return bad;
+  if (record.user.empty()) return Refuse(Refusal::kInvalid, "the shared databases have no user");
+  const auto place =
+      std::ranges::lower_bound(view.namespaces, record.user, {}, &slots::UserNamespace::user);
+  const bool known = place != view.namespaces.end() && place->user == record.user;
+  if (change.removed ? !known : known && *place == record) return Unchanged();
   if (change.removed) {
-    view.spaces.erase(place);
+    view.namespaces.erase(place);
   } else if (known) {
-    *place = space;
-  } else if (view.spaces.size() < kSpacesMax) {
-    view.spaces.insert(place, space);
+    *place = record;
+  } else if (view.namespaces.size() < kNamespacesMax) {
+    view.namespaces.insert(place, record);
   } else {
-    return Refuse(Refusal::kTooMany, "the cluster keeps ", kSpacesMax,
+    return Refuse(Refusal::kTooMany, "the cluster keeps ", kNamespacesMax,
                   " users apart already; release one with slotmesh database share");
   }
   return Changed();

@@ -54,19 +54,19 @@ TEST_F(DatabasesTest, ADatabaseGetsTheLowestUnusedSlotAndIsNoHashSlot) {
   EXPECT_EQ(view().FindDatabase(Slot{kFirst + 2}), nullptr);
 }
 
-TEST_F(DatabasesTest, SpacesAreSortedReplacedRemovedAndBounded) {
-  const slots::UserSpace isolated{"b", true, {}};
-  Must(SpaceChanged{{"b"}});
-  Must(SpaceChanged{{"a"}});
-  Must(SpaceChanged{isolated});
-  EXPECT_EQ(view().spaces, (std::vector<slots::UserSpace>{{"a"}, isolated}));
-  Must(SpaceChanged{{"a"}, /*removed=*/true});
-  EXPECT_EQ(view().FindSpace("a"), nullptr);
-  EXPECT_EQ(*view().FindSpace("b"), isolated);
-  Refused(SpaceChanged{{""}}, Refusal::kInvalid);
-  for (size_t i = 1; i < kSpacesMax; ++i) Must(SpaceChanged{{std::to_string(i)}});
-  Refused(SpaceChanged{{"d"}}, Refusal::kTooMany);
-  Must(SpaceChanged{{"b"}});
+TEST_F(DatabasesTest, NamespacesAreSortedReplacedRemovedAndBounded) {
+  const slots::UserNamespace isolated{"b", true, {}};
+  Must(NamespaceChanged{{"b"}});
+  Must(NamespaceChanged{{"a"}});
+  Must(NamespaceChanged{isolated});
+  EXPECT_EQ(view().namespaces, (std::vector<slots::UserNamespace>{{"a"}, isolated}));
+  Must(NamespaceChanged{{"a"}, /*removed=*/true});
+  EXPECT_EQ(view().FindNamespace("a"), nullptr);
+  EXPECT_EQ(*view().FindNamespace("b"), isolated);
+  Refused(NamespaceChanged{{""}}, Refusal::kInvalid);
+  for (size_t i = 1; i < kNamespacesMax; ++i) Must(NamespaceChanged{{std::to_string(i)}});
+  Refused(NamespaceChanged{{"d"}}, Refusal::kTooMany);
+  Must(NamespaceChanged{{"b"}});
 }
 
 TEST_F(DatabasesTest, Safety31TheSecondOfTwoCreationsOfANameIsRefused) {

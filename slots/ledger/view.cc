@@ -120,7 +120,7 @@ absl::Status CheckDatabases(const View& view) {
   if (!Rises(view.databases, &slots::WholeDatabase::slot)) {
     return Wrong("databases are out of order");
   }
-  if (!Rises(view.spaces, &slots::UserSpace::user)) return Wrong("spaces are out of order");
+  if (!Rises(view.namespaces, &slots::UserNamespace::user)) return Wrong("spaces are out of order");
   slots::SlotSet recorded;
   absl::flat_hash_set<std::pair<std::string_view, uint32_t>> names;
   for (const slots::WholeDatabase& database : view.databases) {
@@ -204,9 +204,10 @@ const slots::WholeDatabase* View::FindDatabase(const slots::DatabaseName& name) 
   return found == databases.end() ? nullptr : &*found;
 }
 
-const slots::UserSpace* View::FindSpace(std::string_view user) const {
-  const auto found = std::ranges::lower_bound(spaces, user, std::less<>(), &slots::UserSpace::user);
-  return found != spaces.end() && found->user == user ? &*found : nullptr;
+const slots::UserNamespace* View::FindNamespace(std::string_view user) const {
+  const auto found =
+      std::ranges::lower_bound(namespaces, user, std::less<>(), &slots::UserNamespace::user);
+  return found != namespaces.end() && found->user == user ? &*found : nullptr;
 }
 
 bool View::IsRetired(slots::Slot slot) const {

@@ -35,7 +35,7 @@ inline constexpr size_t kLibrariesMax = 4096;
 inline constexpr uint64_t kLibraryBytesMax = 1 << 20;       // Of one library's text.
 inline constexpr uint64_t kLibrariesBytesMax = 64 << 20;    // Of all texts.
 inline constexpr size_t kLibraryNamesBytesMax = 256 << 10;  // Of all names, functions' too.
-inline constexpr size_t kSpacesMax = 4096;
+inline constexpr size_t kNamespacesMax = 4096;
 inline constexpr size_t kDatabaseTextBytesMax = 256;  // Of a database's user, and of its policy.
 
 struct MovePlan {
@@ -111,9 +111,9 @@ struct View {
   uint64_t libraries_version = 0;        // The map's sequence of their last change; 0: none ever.
   // Sorted by slot. A database exists exactly while a shard owns its slot.
   std::vector<slots::WholeDatabase> databases;
-  std::vector<slots::Slot> retired;      // The slots of deleted databases, oldest first.
-  std::vector<Leftover> leftovers;       // Sorted by slot. Each slot is in `retired`.
-  std::vector<slots::UserSpace> spaces;  // Sorted by user.
+  std::vector<slots::Slot> retired;              // The slots of deleted databases, oldest first.
+  std::vector<Leftover> leftovers;               // Sorted by slot. Each slot is in `retired`.
+  std::vector<slots::UserNamespace> namespaces;  // Sorted by user.
   // The last sequence that this generation shares with the one before. 0 in the first generation,
   // and after a recovery in which a member of protocol 3 took part.
   uint64_t forked_at = 0;
@@ -129,7 +129,7 @@ struct View {
   const slots::WholeDatabase* FindDatabase(slots::Slot slot) const;
   // Takes time in proportion to the number of databases.
   const slots::WholeDatabase* FindDatabase(const slots::DatabaseName& name) const;
-  const slots::UserSpace* FindSpace(std::string_view user) const;
+  const slots::UserNamespace* FindNamespace(std::string_view user) const;
   bool IsRetired(slots::Slot slot) const;
   // The whole slots that no database of this log ever had.
   slots::SlotSet NeverUsedSlots() const;

@@ -61,7 +61,7 @@ cc_test(
     deps = [
         ":exchange",
         ":test_network",
-        "//node/cluster/pubsub:relay",
+        "//node/cluster/pubsub:forwarder",
         "//node/command:dispatcher",
         "//node/commands:client",
         "//node/commands:pubsub",

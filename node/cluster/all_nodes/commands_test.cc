@@ -7,7 +7,7 @@
 #include "gtest/gtest.h"
 #include "node/cluster/all_nodes/exchange.h"
 #include "node/cluster/all_nodes/test_network.h"
-#include "node/cluster/pubsub/relay.h"
+#include "node/cluster/pubsub/forwarder.h"
 #include "node/command/single_port.h"
 #include "node/commands/client.h"
 #include "node/commands/pubsub.h"
@@ -56,13 +56,13 @@ TestEngine::Options EngineOptions() {
 }
 
 // A node with one client on its single port. The client's id is the node's number.
-class Member : public RelayNetwork, public ClientHost {
+class Member : public PubSubNetwork, public ClientHost {
  public:
   Member(Wire& wire, int number) : network(wire, number, /*boot=*/1), client(number, this) {
     Engine& engine = test.engine();
     engine.single_port = &no_relay;
     engine.all_nodes = &exchange;
-    engine.messages.pubsub.set_remote(&relay);
+    engine.messages.pubsub.set_remote(&forwarder);
     ServePubSubToNodes(engine);
     ServeClientsToNodes(engine, test.clients());
     client.single_port = true;
@@ -80,7 +80,7 @@ class Member : public RelayNetwork, public ClientHost {
     return bytes;
   }
 
-  // RelayNetwork.
+  // PubSubNetwork.
   bool Send(const slots::NodeId& to, std::string frame) override {
     return network.Send(to, std::move(frame));
   }
@@ -99,7 +99,7 @@ class Member : public RelayNetwork, public ClientHost {
   NoRelay no_relay;
   all_nodes::TestNetwork network;
   Exchange exchange{network, /*boot=*/1};
-  PubSubRelay relay{test.engine().messages.pubsub, *this, exchange};
+  PubSubForwarder forwarder{test.engine().messages.pubsub, *this, exchange};
   Client client;
   bool closed = false;
 };
@@ -110,7 +110,7 @@ class AllNodesTest : public testing::Test {
     wire_.Deliver([&](const Wire::Frame& frame) {
       Member& to = frame.to == all_nodes::IdOf(1) ? one_ : two_;
       if (to.exchange.OnFrame({frame.from, frame.boot}, frame.bytes)) return;
-      to.relay.OnFrame(frame.from, frame.boot, frame.bytes, wire_.now_ms);
+      to.forwarder.OnFrame(frame.from, frame.boot, frame.bytes, wire_.now_ms);
     });
   }
   std::string Call(Member& member, Args words) {
@@ -229,7 +229,7 @@ TEST_F(AllNodesTest, AnUnconfirmedInvalidationClosesTheTrackingConnection) {
   wire_.frames.clear();
   EXPECT_FALSE(one_.closed);
   wire_.now_ms += Exchange::kWaitMillis;
-  one_.exchange.Look();
+  one_.exchange.Poll();
   EXPECT_TRUE(one_.closed);
 }
 

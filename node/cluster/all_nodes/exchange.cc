@@ -107,7 +107,7 @@ void Exchange::OnLost(const slots::NodeId& peer) {
   StopAwaiting([&](const slots::NodeId& node, const Pending&) { return node == peer; });
 }
 
-void Exchange::Look() {
+void Exchange::Poll() {
   const int64_t now_ms = network_.MonotonicMillis();
   StopAwaiting([&](const slots::NodeId& node, const Pending& pending) {
     if (now_ms < pending.until_ms) return !network_.IsLive(node);
@@ -115,7 +115,7 @@ void Exchange::Look() {
     return true;
   });
   std::erase_if(silent_, [&](const slots::NodeId& node) { return !network_.IsLive(node); });
-  maps_.Look();
+  maps_.Poll();
 }
 
 }  // namespace slotmesh::node::all_nodes

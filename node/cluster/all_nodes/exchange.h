@@ -58,7 +58,7 @@ class Exchange : public AllNodes {
   // The connection to or from the peer broke, so frames may be lost.
   void OnLost(const slots::NodeId& peer);
   // Call after the engine has taken up a picture, and several times a second.
-  void Look();
+  void Poll();
 
   uint64_t bad_frames() const { return bad_frames_; }
 

@@ -67,7 +67,7 @@ class ExchangeTest : public testing::Test {
   }
   void Pass(int64_t millis) {
     wire_.now_ms += millis;
-    for (auto& [id, member] : members_) member->exchange.Look();
+    for (auto& [id, member] : members_) member->exchange.Poll();
     Deliver();
   }
   void AwaitMap(uint64_t sequence) {

@@ -32,7 +32,7 @@ void CheckThatWaitsEndOnce(std::string_view input) {
   exchange.AwaitMapKnown({}, [&] { ++ended; });
   for (int i = 0; i < 2; ++i) exchange.OnFrame({IdOf(2), 1}, input);
   wire.dead = wire.members;
-  exchange.Look();
+  exchange.Poll();
   CHECK_EQ(ended, 2);
   for (const Wire::Frame& sent : wire.frames) CHECK(Decode(sent.bytes).has_value());
 }

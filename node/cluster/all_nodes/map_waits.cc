@@ -76,7 +76,7 @@ void MapWaits::Settle() {
   for (const std::function<void()>& done : over) done();
 }
 
-void MapWaits::Look() {
+void MapWaits::Poll() {
   AnswerAskers();
   std::erase_if(reported_, [&](const auto& entry) { return !network_.IsLive(entry.first); });
   Settle();

@@ -32,7 +32,7 @@ class MapWaits {
   // The peer may have restarted, so its report no longer counts.
   void OnLost(const slots::NodeId& peer) { reported_.erase(peer); }
   // Call after the engine has taken up a picture, and several times a second.
-  void Look();
+  void Poll();
 
  private:
   struct Wait {

@@ -154,7 +154,7 @@ absl::Status ControlNode::StepAll(const ControlInput& input, ControlOutput* out)
   if (!status.ok()) return status;
   status = MindLibraries(out);
   if (!status.ok()) return status;
-  MindSecret(out);
+  StepSecret(out);
   membership_.StepSearch(Facts(), out);
   StepLease(out);
   StepGuard();

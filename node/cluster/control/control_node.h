@@ -201,7 +201,7 @@ class ControlNode {
   absl::Status OpenSecret(ControlOutput* out);
   absl::Status AnswerAboutSecret(const AskedBy& input, ControlOutput* out);
   absl::Status On(const CloseBus& input, ControlOutput* out);
-  void MindSecret(ControlOutput* out);
+  void StepSecret(ControlOutput* out);
   void NoteSecretDisk(const absl::Status& disk, ControlOutput* out) const;
 
   // control_publish.cc: gossip and the picture.

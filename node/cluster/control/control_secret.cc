@@ -73,7 +73,7 @@ void ControlNode::NoteSecretDisk(const absl::Status& disk, ControlOutput* out) c
       StrCat("Cannot keep the secret of the cluster's bus: ", ToStd(disk.message())));
 }
 
-void ControlNode::MindSecret(ControlOutput* out) {
+void ControlNode::StepSecret(ControlOutput* out) {
   if (secrets_ == nullptr) return;
   if (now_ >= secrets_->NextDeadline()) {
     SecretAgreement::Output done;

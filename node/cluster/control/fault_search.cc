@@ -59,7 +59,7 @@ class FaultSearch {
   int shard_size() { return control().options().shard_size; }
   int shards() { return members() / shard_size(); }
   int Draw(int count) { return static_cast<int>(random_.Below(static_cast<uint64_t>(count))); }
-  void Tell(const std::string& line) { story_ += StrCat(line, "\n"); }
+  void Record(const std::string& line) { story_ += StrCat(line, "\n"); }
 
   // Fails the run unless `done` becomes true in time.
   bool Await(const std::string& what, absl::Duration within, const std::function<bool()>& done) {
@@ -136,7 +136,7 @@ class FaultSearch {
 
   void Kill(int host) {
     if (!Disturb(host)) return;
-    Tell(StrCat("host ", host, " dies"));
+    Record(StrCat("host ", host, " dies"));
     away_.insert(host);
     control().hosts().Crash(host);
   }
@@ -144,7 +144,7 @@ class FaultSearch {
   void CutLink(int one) {
     const int other = (one + 1 + Draw(members() - 1)) % members();
     const int ways = 1 + Draw(3);
-    Tell(StrCat("link ", one, " - ", other, " breaks, ways ", ways));
+    Record(StrCat("link ", one, " - ", other, " breaks, ways ", ways));
     if ((ways & 1) != 0) control().links().Cut(one, other);
     if ((ways & 2) != 0) control().links().Cut(other, one);
     ++cut_links_;
@@ -163,23 +163,23 @@ class FaultSearch {
   void InjectAt(int host, SearchedFault fault) {
     if (!Disturb(host)) return;
     if (fault == SearchedFault::kDuplicate) {
-      Tell(StrCat("a copy of host ", host, " starts"));
+      Record(StrCat("a copy of host ", host, " starts"));
       sim_.PutFolder(spare(), folders_[host]);
       return control().hosts().Start(spare());
     }
     if (fault == SearchedFault::kStuckEngine) {
-      Tell(StrCat("the engine of host ", host, " hangs"));
+      Record(StrCat("the engine of host ", host, " hangs"));
       away_.insert(host);
       return control().SetEngineSilent(host, true);
     }
     control().hosts().Crash(host);
     if (fault == SearchedFault::kRollback) {
-      Tell(StrCat("host ", host, " is rolled back"));
+      Record(StrCat("host ", host, " is rolled back"));
       sim_.PutFolder(host, folders_[host]);
       rolled_back_ = host;
       return control().CrashFor(host, absl::Seconds(random_.Fraction()));
     }
-    Tell(StrCat("host ", host, " gets a wrong secret"));
+    Record(StrCat("host ", host, " gets a wrong secret"));
     away_.insert(host);
     control().SetWrongSecret(host, true);
     control().hosts().Start(host);

@@ -102,7 +102,7 @@ absl::Status SecretAgreement::Step(const Own& own, absl::Time now, uint64_t* nex
   } else {
     led_ = false;
     members_.clear();
-    TellLeader(own, now, next_ask, out);
+    NotifyLeader(own, now, next_ask, out);
   }
   Warn(own, now, out);
   return absl::OkStatus();
@@ -299,7 +299,7 @@ void SecretAgreement::Fetch(const Own& own, absl::Time now, uint64_t* next_ask, 
 absl::Status SecretAgreement::OnFetched(absl::Time now, const absl::StatusOr<std::string>& answer) {
   fetch_ = 0;
   const bool refused = absl::IsUnauthenticated(answer.status());
-  fetch_at_ = now + (answer.ok() || refused ? kTellEvery : kRetry);
+  fetch_at_ = now + (answer.ok() || refused ? kNotifyEvery : kRetry);
   if (refused && !std::exchange(fetch_refusal_noted_, true)) {
     Note(
         "The other members require a secret that they agreed on without this node, and they accept "
@@ -313,11 +313,12 @@ absl::Status SecretAgreement::OnFetched(absl::Time now, const absl::StatusOr<std
   return Take(theirs->secret);
 }
 
-void SecretAgreement::TellLeader(const Own& own, absl::Time now, uint64_t* next_ask, Output* out) {
+void SecretAgreement::NotifyLeader(const Own& own, absl::Time now, uint64_t* next_ask,
+                                   Output* out) {
   const bool wanted = own.wanted || now < wanted_until_;
   const bool has_news = mine_is_better_ || (wanted && !own.bare);
-  if (secret_.required || !has_news || now < tell_at_) return;
-  tell_at_ = now + kTellEvery;
+  if (secret_.required || !has_news || now < notify_at_) return;
+  notify_at_ = now + kNotifyEvery;
   // Who does not vote may not know the leader: any voter passes it on.
   const std::vector<slots::NodeId>& voters = own.view->voters;
   if (own.leader.is_zero() && voters.empty()) return;

@@ -64,8 +64,8 @@ class SecretAgreement {
   static constexpr absl::Duration kRetry = absl::Seconds(1);
   static constexpr absl::Duration kRetryMax = absl::Seconds(10);
   static constexpr absl::Duration kQuiet = absl::Seconds(10);
-  static constexpr absl::Duration kFresh = absl::Seconds(5);      // A confirmation, at the end.
-  static constexpr absl::Duration kTellEvery = absl::Seconds(5);  // Questions have ended by then.
+  static constexpr absl::Duration kFresh = absl::Seconds(5);        // A confirmation, at the end.
+  static constexpr absl::Duration kNotifyEvery = absl::Seconds(5);  // Questions have ended by then.
   static constexpr absl::Duration kWantedFor = absl::Seconds(30);
   static constexpr absl::Duration kIntroduceFor = absl::Seconds(60);
   static constexpr absl::Duration kHurryFor = absl::Seconds(30);
@@ -169,7 +169,7 @@ class SecretAgreement {
   void Fetch(const Own& own, absl::Time now, uint64_t* next_ask, Output* out);
   absl::Status OnFetched(absl::Time now, const absl::StatusOr<std::string>& answer);
   std::string Method() const;
-  void TellLeader(const Own& own, absl::Time now, uint64_t* next_ask, Output* out);
+  void NotifyLeader(const Own& own, absl::Time now, uint64_t* next_ask, Output* out);
   void AskToMeet(const Own& own, absl::Time now, uint64_t* next_ask, Output* out);
   void Warn(const Own& own, absl::Time now, Output* out);
   SecretRequest RequestTo(const Own& own) const;
@@ -203,7 +203,7 @@ class SecretAgreement {
   absl::Time wanted_until_ = absl::InfinitePast();  // By other members.
   bool mine_is_better_ = false;                     // Than the leader's.
   uint64_t told_ = 0;                               // The open question to the leader.
-  absl::Time tell_at_ = absl::InfinitePast();
+  absl::Time notify_at_ = absl::InfinitePast();
   size_t tells_ = 0;
   std::vector<Meeting> meetings_;
   std::vector<std::string> notes_;  // For the next Step.

@@ -5,17 +5,17 @@ load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
 package(default_visibility = ["//node:__subpackages__"])
 
 cc_library(
-    name = "relay",
+    name = "forwarder",
     srcs = [
+        "forwarder.cc",
         "frames.cc",
         "interest.cc",
-        "relay.cc",
     ],
     hdrs = [
         "confirmations.h",
+        "forwarder.h",
         "frames.h",
         "interest.h",
-        "relay.h",
     ],
     deps = [
         "//node/cluster:little_endian",
@@ -42,11 +42,11 @@ cc_library(
 )
 
 cc_library(
-    name = "monitor_relay",
-    srcs = ["monitor_relay.cc"],
-    hdrs = ["monitor_relay.h"],
+    name = "monitor_forwarder",
+    srcs = ["monitor_forwarder.cc"],
+    hdrs = ["monitor_forwarder.h"],
     deps = [
-        ":relay",
+        ":forwarder",
         "//node/cluster:little_endian",
         "//node/command:all_nodes",
         "//node/command:messages",
@@ -65,11 +65,11 @@ cc_test(
 )
 
 cc_test(
-    name = "relay_test",
+    name = "forwarder_test",
     size = "small",
-    srcs = ["relay_test.cc"],
+    srcs = ["forwarder_test.cc"],
     deps = [
-        ":relay",
+        ":forwarder",
         "//node/cluster/all_nodes:exchange",
         "//node/cluster/all_nodes:test_network",
         "//node/command:messages",
@@ -87,7 +87,7 @@ fuzz_test(
         "corpus/message.bin",
     ],
     deps = [
-        ":relay",
+        ":forwarder",
         "//slots:check",
     ],
 )
@@ -98,7 +98,7 @@ cc_test(
     srcs = ["corpus_test.cc"],
     data = glob(["corpus/protocol*.txt"]),
     deps = [
-        ":relay",
+        ":forwarder",
         "//bazel:corpus",
         "@gtest",
     ],

@@ -65,7 +65,7 @@ std::string Encode(const ChangeFrame& frame) {
 std::string Encode(const EventFrame& frame) {
   std::string out(1, kEvent);
   AppendVarint(&out, frame.known_version);
-  AppendBytes(&out, frame.space);
+  AppendBytes(&out, frame.namespace_name);
   AppendBytes(&out, frame.channel);
   AppendBytes(&out, frame.message);
   return out;
@@ -73,11 +73,11 @@ std::string Encode(const EventFrame& frame) {
 
 std::optional<PubSubFrame> DecodeEvent(std::string_view bytes) {
   const std::optional<uint64_t> known = TakeVarint(&bytes);
-  const std::optional<std::string_view> space = TakeBytes(&bytes);
+  const std::optional<std::string_view> namespace_name = TakeBytes(&bytes);
   const std::optional<std::string_view> channel = TakeBytes(&bytes);
   const std::optional<std::string_view> message = TakeBytes(&bytes);
-  if (!known || !space || !channel || !message || !bytes.empty()) return std::nullopt;
-  return EventFrame{*known, *space, *channel, *message};
+  if (!known || !namespace_name || !channel || !message || !bytes.empty()) return std::nullopt;
+  return EventFrame{*known, *namespace_name, *channel, *message};
 }
 
 std::optional<PubSubFrame> DecodeMessage(std::string_view tenant, std::string_view bytes) {

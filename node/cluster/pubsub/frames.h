@@ -4,7 +4,7 @@
 //             none), channel, message
 //   interest  2, version, everything?, hashes, patterns        all of it
 //   change    3, version before, version, hashes added, hashes removed
-//   event     6, version as in a message, space, channel, message        since protocol 3
+//   event     6, version as in a message, namespace, channel, message    since protocol 3
 //   tenant's  10, tenant, the rest of a message                          since protocol 4
 //
 // Numbers are varints, hashes 8 bytes, texts have their length before them. Pure; bytes from
@@ -43,10 +43,10 @@ struct ChangeFrame {
   std::vector<uint64_t> added;
   std::vector<uint64_t> removed;
 };
-// A keyspace event of a whole database, for the single-port subscribers that see `space`.
+// A keyspace event of a whole database, for the single-port subscribers of a namespace.
 struct EventFrame {
   uint64_t known_version = 0;
-  std::string_view space;
+  std::string_view namespace_name;
   std::string_view channel;
   std::string_view message;
 };

@@ -87,13 +87,13 @@ cc_library(
 cc_library(
     name = "relay_host",
     srcs = [
+        "proxy_client.cc",
         "relay_host.cc",
-        "stand_in.cc",
     ],
     hdrs = [
+        "proxy_client.h",
         "relay_host.h",
         "reply_window.h",
-        "stand_in.h",
     ],
     deps = [
         ":after_delivery",
@@ -108,9 +108,9 @@ cc_library(
 )
 
 cc_library(
-    name = "single_address",
-    srcs = ["single_address.cc"],
-    hdrs = ["single_address.h"],
+    name = "cluster_single_port",
+    srcs = ["cluster_single_port.cc"],
+    hdrs = ["cluster_single_port.h"],
     deps = [
         ":admission",
         ":file_exports",

@@ -77,11 +77,11 @@ Verdict Admission::Admit(Request& request) {
   const Client& client = request.client;
   const Command& command = *request.command;
   // The relay chooses the databases on which these run.
-  if (!client.single.stands_in &&
+  if (!client.single.is_proxy &&
       (FlushesAllDatabases(command) || UsesOnlyNamedDatabases(command))) {
     return Elsewhere();
   }
-  // Only the relay knows whether the stand-in still has the watched keys.
+  // Only the relay knows whether the proxy client still has the watched keys.
   if (client.single.watches_at_owner && Has(command.flags(), Flag::kRunsTransaction)) {
     return Elsewhere();
   }
@@ -96,10 +96,10 @@ Verdict Admission::Admit(Request& request) {
   return names_more ? AdmitNamed(request) : std::nullopt;
 }
 
-// The stand-in of another node's client cannot trust this catalog, because that node's is newer.
+// A proxy for another node's client cannot trust this catalog, because that node's is newer.
 Verdict Admission::AdmitAbsent(const Request& request) {
   const SinglePortState& single = request.client.single;
-  const bool known_absent = (!single.stands_in || single.for_own_node) && catalog_.IsCurrent();
+  const bool known_absent = (!single.is_proxy || single.for_own_node) && catalog_.IsCurrent();
   if (!known_absent || NeedsDatabase(request)) return Elsewhere();
   tracked_absent_ = tracked_absent_ || request.client.tracking != nullptr;
   return std::nullopt;
@@ -122,8 +122,8 @@ Verdict Admission::AdmitSlot(Request& request, slots::Slot slot) {
   // The in-sync set is briefly too small after each failover and each restart of a replica.
   const bool lacks_copies =
       Has(flags, Flag::kWrite | Flag::kMayReplicate) && TooFewInSync(engine_, request.client);
-  const bool waits =
-      lacks_copies && request.client.single.patient && !state_.self_shard()->replicas.empty();
+  const bool waits = lacks_copies && request.client.single.waits_for_replicas &&
+                     !state_.self_shard()->replicas.empty();
   return waits ? Elsewhere() : std::nullopt;
 }
 
@@ -154,7 +154,7 @@ absl::StatusOr<int> Admission::FindHere(const Client& client, int number) {
 
 absl::StatusOr<std::vector<int>> Admission::FindAllHere(const Client& client) {
   std::vector<int> indexes;
-  for (const auto& [number, slot] : catalog_.SpaceOf(client)) {
+  for (const auto& [number, slot] : catalog_.NamespaceOf(client)) {
     if (!announced_.Contains(slot) && state_.IsMine(slot)) continue;  // It is still empty.
     const absl::StatusOr<int> index = FindHere(client, number);
     if (!index.ok()) return index.status();

@@ -7,15 +7,15 @@
 
 namespace slotmesh::node {
 
-const Catalog::Space& Catalog::SpaceOf(const Client& client) const {
-  const auto found = spaces_.find(client.single.space);
-  return found == spaces_.end() ? empty_ : found->second;
+const Catalog::Namespace& Catalog::NamespaceOf(const Client& client) const {
+  const auto found = namespaces_.find(client.single.namespace_name);
+  return found == namespaces_.end() ? empty_ : found->second;
 }
 
 std::optional<slots::Slot> Catalog::Find(const Client& client, int number) const {
-  const Space& space = SpaceOf(client);
-  const auto found = space.find(number);
-  return found == space.end() ? std::nullopt : std::optional(found->second);
+  const Namespace& databases = NamespaceOf(client);
+  const auto found = databases.find(number);
+  return found == databases.end() ? std::nullopt : std::optional(found->second);
 }
 
 bool Catalog::IsCurrent() const {
@@ -25,23 +25,24 @@ bool Catalog::IsCurrent() const {
 
 void Catalog::Rebuild() {
   const std::shared_ptr<const ledger::View> before = std::exchange(view_, state_.picture().decided);
-  if (before != nullptr && before->databases == view_->databases && before->spaces == view_->spaces)
+  if (before != nullptr && before->databases == view_->databases &&
+      before->namespaces == view_->namespaces)
     return;
   ++version_;
-  spaces_.clear();
-  for (const slots::UserSpace& space : view_->spaces) spaces_.try_emplace(space.user);
+  namespaces_.clear();
+  for (const slots::UserNamespace& record : view_->namespaces) namespaces_.try_emplace(record.user);
   for (const slots::WholeDatabase& record : view_->databases) {
-    spaces_[record.name.user][static_cast<int>(record.name.number)] = record.slot;
+    namespaces_[record.name.user][static_cast<int>(record.name.number)] = record.slot;
   }
 }
 
-// A stand-in keeps the space that the client's own node has chosen.
+// A proxy client keeps the namespace that the client's own node has chosen.
 void Catalog::ResolveAgain(Client& client) const {
   SinglePortState& single = client.single;
-  if (!single.stands_in) {
-    const bool has_own = client.user != nullptr && spaces_.contains(client.user->name());
-    single.space = has_own ? client.user->name() : "";
-    const slots::UserSpace* record = view_->FindSpace(single.space);
+  if (!single.is_proxy) {
+    const bool has_own = client.user != nullptr && namespaces_.contains(client.user->name());
+    single.namespace_name = has_own ? client.user->name() : "";
+    const slots::UserNamespace* record = view_->FindNamespace(single.namespace_name);
     single.isolated = record != nullptr && record->isolated;
   }
   const std::optional<slots::Slot> slot = Find(client, single.number);

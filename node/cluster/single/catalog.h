@@ -20,7 +20,7 @@ namespace slotmesh::node {
 
 class Catalog {
  public:
-  using Space = std::map<int, slots::Slot>;  // The databases of one user, by number.
+  using Namespace = std::map<int, slots::Slot>;  // The databases of one user, by number.
 
   explicit Catalog(const ClusterState& state) : state_(state) {}
 
@@ -29,13 +29,13 @@ class Catalog {
     Follow();
     if (client.single.resolved_version != version_) ResolveAgain(client);
   }
-  // Rises with each change of the databases or of the users' spaces.
+  // Rises with each change of the databases or of the users' namespaces.
   uint64_t version() {
     Follow();
     return version_;
   }
   // The databases that a resolved client sees. Valid until the next Resolve().
-  const Space& SpaceOf(const Client& client) const;
+  const Namespace& NamespaceOf(const Client& client) const;
   std::optional<slots::Slot> Find(const Client& client, int number) const;
 
   // False while this node may lack databases that others have long had: after a restart, and while
@@ -53,8 +53,8 @@ class Catalog {
   const ClusterState& state_;
   std::shared_ptr<const ledger::View> view_;
   // By user. Only a user with an entry here has databases apart from the shared ones.
-  std::map<std::string, Space, std::less<>> spaces_;
-  const Space empty_;
+  std::map<std::string, Namespace, std::less<>> namespaces_;
+  const Namespace empty_;
   uint64_t version_ = 1;
 };
 

@@ -46,14 +46,14 @@ class FileExports::Export final : public OutputFeed {
       : owner_(owner), client_(client), libraries_(std::move(libraries)) {}
 
   void Add(FilePart::Source source) {
-    parts_.emplace_back(owner_.deps_.links.network, std::move(source), [this] { Look(); });
+    parts_.emplace_back(owner_.deps_.links.network, std::move(source), [this] { Poll(); });
   }
 
   void Start() {
     heard_ms_ = owner_.deps_.engine.now_ms;
     client_.feed = this;
     owner_.deps_.engine.blocked.Block(client_);
-    Look();
+    Poll();
   }
 
   void Tick() {
@@ -89,7 +89,7 @@ class FileExports::Export final : public OutputFeed {
     return begun_ ? &part == &parts_.front() : !part.begun();
   }
 
-  void Look() {
+  void Poll() {
     for (const FilePart& part : parts_) {
       if (!part.error().empty()) return Fail(part.error());
     }
@@ -139,7 +139,7 @@ FileExports::~FileExports() = default;
 
 absl::Status FileExports::AskOwners(const Client& client, Export& file) const {
   std::map<const slots::NodeInfo*, std::string> wanted;  // Lists of "slot:number".
-  for (const auto& [number, slot] : deps_.catalog.SpaceOf(client)) {
+  for (const auto& [number, slot] : deps_.catalog.NamespaceOf(client)) {
     const slots::NodeInfo* owner = deps_.state.map().PrimaryOf(slot);
     if (owner == nullptr) return absl::UnavailableError(StrCat("database ", number, " is down"));
     wanted[owner] += StrCat(slot, ":", number, " ");

@@ -65,7 +65,7 @@ std::string EncodeRelayedState(const RelayedState& state) {
                            state.reply_limit << kReplyLimitShift);
   AppendVarint(&bytes, state.write_safety);
   for (const std::string* text :
-       {&state.name, &state.address, &state.user, &state.rules, &state.space}) {
+       {&state.name, &state.address, &state.user, &state.rules, &state.namespace_name}) {
     AppendBytes(&bytes, *text);
   }
   for (const std::string& prefix : tracking.prefixes) AppendBytes(&bytes, prefix);
@@ -82,7 +82,8 @@ std::optional<RelayedState> DecodeRelayedState(std::string_view bytes) {
                      .no_touch = has(kNoTouch),
                      .write_safety = static_cast<uint8_t>(*write_safety),
                      .reply_limit = *bits >> kReplyLimitShift};
-  for (std::string* text : {&state.name, &state.address, &state.user, &state.rules, &state.space}) {
+  for (std::string* text :
+       {&state.name, &state.address, &state.user, &state.rules, &state.namespace_name}) {
     const std::optional<std::string_view> taken = TakeBytes(&bytes);
     if (!taken) return std::nullopt;
     *text = *taken;

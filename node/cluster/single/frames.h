@@ -20,11 +20,11 @@ namespace slotmesh::node {
 
 enum class RelayKind : uint8_t {
   // To the owner.
-  kState = 1,    // Creates or updates the stand-in. The word is a RelayedState.
+  kState = 1,    // Creates or updates the proxy client. The word is a RelayedState.
   kQueued = 2,   // The words are a command of the transaction that the next kRequest executes.
   kRequest = 3,  // The words are a request.
   kUnblock = 4,  // CLIENT UNBLOCK.
-  kGone = 5,     // The client no longer needs its stand-in.
+  kGone = 5,     // The client no longer needs its proxy client.
   kPing = 6,
   // From the owner.
   kReply = 7,        // The word is the reply to the oldest unanswered request.
@@ -46,13 +46,13 @@ enum class RelayKind : uint8_t {
 
 struct RelayHead {
   enum Flag : uint8_t {
-    kFirst = 1 << 0,            // The frame begins a run.
-    kUnwatch = 1 << 1,          // The stand-in first forgets its watched keys.
-    kWatchLost = 1 << 2,        // EXEC must fail as if a watched key had changed.
-    kTransaction = 1 << 3,      // The request is EXEC, even if no kQueued precedes it.
-    kCaching = 1 << 4,          // CLIENT CACHING preceded the request.
-    kPatient = 1 << 5,          // See SinglePortState::patient.
-    kFlushesSelected = 1 << 6,  // See SinglePortState::flushes_selected.
+    kFirst = 1 << 0,             // The frame begins a run.
+    kUnwatch = 1 << 1,           // The proxy client first forgets its watched keys.
+    kWatchLost = 1 << 2,         // EXEC must fail as if a watched key had changed.
+    kTransaction = 1 << 3,       // The request is EXEC, even if no kQueued precedes it.
+    kCaching = 1 << 4,           // CLIENT CACHING preceded the request.
+    kWaitsForReplicas = 1 << 5,  // See SinglePortState::waits_for_replicas.
+    kFlushesSelected = 1 << 6,   // See SinglePortState::flushes_selected.
     // The meaning of the last bit depends on the kind of frame, because no bit is free.
     kWithError = 1 << 7,    // kUnblock ends the wait with an error.
     kResumesWait = 1 << 7,  // kRequest has already waited for its keys at another owner.
@@ -94,7 +94,7 @@ struct RelayedState {
   std::string address;
   std::string user;   // Empty for a client without a user, to which no rules apply.
   std::string rules;  // As ACL LIST shows them, without passwords.
-  std::string space;
+  std::string namespace_name;
   bool isolated = false;
   bool resp3 = false;
   bool no_touch = false;

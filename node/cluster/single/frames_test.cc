@@ -25,7 +25,7 @@ RelayedState FullState() {
           .address = "a",
           .user = "u",
           .rules = "+get",
-          .space = "s",
+          .namespace_name = "s",
           .resp3 = true,
           .write_safety = 2,
           .tracking = RelayedState::Tracking{.broadcast = true, .prefixes = {"", "p"}}};

@@ -32,7 +32,7 @@ const slots::ShardInfo* ShardOfSpace(const ClusterPicture& picture, const std::s
 slots::DatabaseLimit InheritedLimit(const ledger::View& view, const std::string& user) {
   if (user.empty()) return {};
   if (const slots::WholeDatabase* lowest = LowestDatabaseOf(view, user)) return lowest->limit;
-  const slots::UserSpace* record = view.FindSpace(user);
+  const slots::UserNamespace* record = view.FindNamespace(user);
   return record == nullptr ? slots::DatabaseLimit() : record->limit;
 }
 

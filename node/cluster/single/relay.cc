@@ -114,7 +114,7 @@ void RequestRelay::SendLastRun(RelayedClient& relayed) {
   if (request == nullptr || request->waits_for_key) return;
   if (OwnerLink* link = OpenLink(relayed.client(), OwnerOf(relayed.client(), request->number))) {
     relayed.Attach(*link);
-    relayed.SendRun(/*patient=*/false);
+    relayed.SendRun(/*waits_for_replicas=*/false);
   }
 }
 
@@ -154,7 +154,7 @@ void RequestRelay::Work() {
   for (const auto& [key, link] : links_) link->Flush();
 }
 
-// Idle clients are looked at too, because a stand-in on a former owner tracks nothing.
+// Idle clients are checked too, because a proxy client on a former owner tracks nothing.
 void RequestRelay::OnPicture() {
   for (const auto& [id, relayed] : clients_) {
     if (relayed->idle() && relayed->client().tracking != nullptr) due_.push_back(id);
@@ -197,10 +197,10 @@ int64_t RequestRelay::GiveUpMillis() const {
   return std::max(kGiveUpMillis, kGiveUpTimeouts * engine_.config.cluster_node_timeout);
 }
 
-bool RequestRelay::IsPatient(const RelayedClient& relayed) const {
+bool RequestRelay::MayWaitLonger(const RelayedClient& relayed) const {
   const RelayedRequest* request = relayed.unsent();
   return request->waits_for_key ||
-         relayed.waited_ms() < kPatienceTimeouts * engine_.config.cluster_node_timeout;
+         relayed.waited_ms() < kWaitTimeouts * engine_.config.cluster_node_timeout;
 }
 
 // --- Finding the owner. ---
@@ -212,7 +212,7 @@ void RequestRelay::Advance(RelayedClient& relayed) {
   if (relayed.idle()) return FollowOwner(relayed);
   const RelayedRequest* request = relayed.unsent();
   if (request == nullptr || !AreMessagesDelivered(relayed)) return;
-  if (request->role == Role::kAboutOwner && !IsPatient(relayed)) {
+  if (request->role == Role::kAboutOwner && !MayWaitLonger(relayed)) {
     relayed.Refuse(StrCat("ERR the node of database ", request->number,
                           " does not answer; use a node's ordinary port"));
     return Schedule(relayed);
@@ -226,7 +226,7 @@ void RequestRelay::Advance(RelayedClient& relayed) {
   OwnerLink* link = OpenLink(client, FindRunner(relayed, *request));
   if (link == nullptr) return RetryLater(relayed);
   relayed.Attach(*link);
-  relayed.SendRun(IsPatient(relayed));
+  relayed.SendRun(MayWaitLonger(relayed));
 }
 
 bool RequestRelay::AreMessagesDelivered(RelayedClient& relayed) {
@@ -252,7 +252,7 @@ const slots::NodeInfo* RequestRelay::FindRunner(RelayedClient& relayed,
   return deps_.catalog.IsCurrent() ? deps_.state.self() : nullptr;
 }
 
-// A client that tracks by broadcast needs a stand-in at the owner even if it sends no request.
+// A client that tracks by broadcast needs a proxy client at the owner even if it sends no request.
 void RequestRelay::FollowOwner(RelayedClient& relayed) {
   Client& client = relayed.client();
   if (client.tracking == nullptr || client.database == kAbsentDatabase) return;
@@ -260,7 +260,7 @@ void RequestRelay::FollowOwner(RelayedClient& relayed) {
       deps_.state.map().PrimaryOf(static_cast<slots::Slot>(client.database));
   if (relayed.link() != nullptr && (owner == nullptr || owner->id != relayed.link()->owner()))
     relayed.Detach();
-  relayed.UpdateStandIn();
+  relayed.UpdateProxy();
   if (!Broadcasts(client) || (owner != nullptr && owner->id == deps_.state.self_id())) return;
   OwnerLink* link = OpenLink(client, owner);
   if (link == nullptr) return RetryLater(relayed);
@@ -272,7 +272,7 @@ void RequestRelay::FollowOwner(RelayedClient& relayed) {
 bool RequestRelay::SplitFlush(RelayedClient& relayed) {
   if (!deps_.catalog.IsCurrent()) return false;
   std::vector<int> numbers;
-  for (const auto& [number, slot] : deps_.catalog.SpaceOf(relayed.client())) {
+  for (const auto& [number, slot] : deps_.catalog.NamespaceOf(relayed.client())) {
     numbers.push_back(number);
   }
   relayed.SplitFlush(std::move(numbers));
@@ -284,18 +284,18 @@ bool RequestRelay::CreateDatabases(RelayedClient& relayed, const RelayedRequest&
   const Client& client = relayed.client();
   const slots::ShardInfo* shard = nullptr;
   std::optional<int> missing;
-  const auto look = [&](int number) {
+  const auto find = [&](int number) {
     const std::optional<slots::Slot> slot = deps_.catalog.Find(client, number);
     if (!slot.has_value() && !missing.has_value()) missing = number;
     if (slot.has_value() && shard == nullptr) shard = deps_.state.map().Owner(*slot);
   };
-  look(request.number);
-  for (const int number : request.named) look(number);
+  find(request.number);
+  for (const int number : request.named) find(number);
   if (!missing.has_value()) return true;
   if (!deps_.catalog.IsCurrent()) return false;
   const std::string refusal =
-      creator_.Create({client.single.space, static_cast<uint32_t>(*missing)}, shard);
-  if (!refusal.empty() && !IsPatient(relayed)) {
+      creator_.Create({client.single.namespace_name, static_cast<uint32_t>(*missing)}, shard);
+  if (!refusal.empty() && !MayWaitLonger(relayed)) {
     relayed.Refuse(StrCat("ERR database ", *missing, " cannot be created: ", refusal));
   }
   return false;
@@ -322,7 +322,7 @@ OwnerLink* RequestRelay::OpenLink(const Client& client, const slots::NodeInfo* o
   return link->open() && answers ? link.get() : nullptr;
 }
 
-// A waiting request looks for its link at least every kRetryMillisMax.
+// A waiting request retries its link at least every kRetryMillisMax.
 slots::NodeId RequestRelay::UnreachableOwner() const {
   const bool recent = engine_.turn_ns - unreachable_at_ns_ < 2 * kRetryMillisMax * 1'000'000;
   return recent ? unreachable_owner_ : slots::NodeId();

@@ -30,7 +30,7 @@ class RequestRelay final : private OwnerLink::Receiver {
   static constexpr int64_t kGiveUpMillis = 30'000;
   static constexpr int64_t kGiveUpTimeouts = 10;
   // After so many node timeouts, missing replicas or a refused creation become an error reply.
-  static constexpr int64_t kPatienceTimeouts = 2;
+  static constexpr int64_t kWaitTimeouts = 2;
   // The pause before a retry is a quarter of the time waited, up to this bound.
   static constexpr int64_t kRetryMillisMax = 200;
 
@@ -91,7 +91,7 @@ class RequestRelay final : private OwnerLink::Receiver {
   // Returns the link to `owner` if it is open, and else tries to open it. `owner` may be null.
   OwnerLink* OpenLink(const Client& client, const slots::NodeInfo* owner);
   bool IsDeserted(const OwnerLink& link) const;
-  bool IsPatient(const RelayedClient& relayed) const;
+  bool MayWaitLonger(const RelayedClient& relayed) const;
   int64_t GiveUpMillis() const;
 
   const Dependencies deps_;

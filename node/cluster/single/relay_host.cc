@@ -13,14 +13,14 @@ class RelayHost::Link final : public RequestTunnel {
   Link(RelayHost& host, Client& client, const slots::NodeId& peer)
       : host_(host), client_(client), peer_(peer) {}
   ~Link() {
-    for (const auto& [id, stand_in] : stand_ins_) stand_in->Dismiss();
+    for (const auto& [id, proxy] : proxies_) proxy->Dismiss();
   }
   Link(const Link&) = delete;
   Link& operator=(const Link&) = delete;
 
   void Take(Args words) override {
     const std::optional<RelayHead> head = DecodeRelayHead(words[0]);
-    if (head.has_value() && Obey(*head, words.subspan(1))) return;
+    if (head.has_value() && Handle(*head, words.subspan(1))) return;
     ++host_.deps_.engine.stats.protocol_errors;
     client_.close_now = true;
   }
@@ -35,8 +35,8 @@ class RelayHost::Link final : public RequestTunnel {
   }
 
   void SayGoodbye() {
-    for (const auto& [id, stand_in] : stand_ins_) {
-      if (stand_in->has_begun_request())
+    for (const auto& [id, proxy] : proxies_) {
+      if (proxy->has_begun_request())
         SendOnLink(client_, {.kind = RelayKind::kClosed, .client = id});
     }
     SendOnLink(client_, {.kind = RelayKind::kBye});
@@ -44,15 +44,15 @@ class RelayHost::Link final : public RequestTunnel {
 
  private:
   // Returns false for a frame that a client's node never sends.
-  bool Obey(const RelayHead& head, Args words) {
+  bool Handle(const RelayHead& head, Args words) {
     if (head.kind == RelayKind::kPing) {
       SendOnLink(client_, {.kind = RelayKind::kPong});
       return true;
     }
     if (head.kind == RelayKind::kState)
       return words.size() == 1 && Configure(head.client, words[0]);
-    const auto found = stand_ins_.find(head.client);
-    if (found == stand_ins_.end()) return false;
+    const auto found = proxies_.find(head.client);
+    if (found == proxies_.end()) return false;
     switch (head.kind) {
       case RelayKind::kQueued:
       case RelayKind::kRequest:
@@ -67,7 +67,7 @@ class RelayHost::Link final : public RequestTunnel {
       case RelayKind::kGone:
         found->second->CatchUp();
         found->second->Dismiss();
-        stand_ins_.erase(found);
+        proxies_.erase(found);
         return true;
       default:
         return false;
@@ -77,22 +77,22 @@ class RelayHost::Link final : public RequestTunnel {
   bool Configure(uint64_t id, std::string_view encoded) {
     const std::optional<RelayedState> state = DecodeRelayedState(encoded);
     if (!state.has_value()) return false;
-    std::shared_ptr<StandIn>& stand_in = stand_ins_[id];
-    if (stand_in == nullptr) {
+    std::shared_ptr<ProxyClient>& proxy = proxies_[id];
+    if (proxy == nullptr) {
       const bool for_own_node = peer_ == host_.state_.self_id();
-      stand_in = std::make_shared<StandIn>(host_.deps_, client_, id, for_own_node);
+      proxy = std::make_shared<ProxyClient>(host_.deps_, client_, id, for_own_node);
     }
-    stand_in->Configure(*state);
+    proxy->Configure(*state);
     return true;
   }
 
   RelayHost& host_;
   Client& client_;
   const slots::NodeId peer_;
-  absl::flat_hash_map<uint64_t, std::shared_ptr<StandIn>> stand_ins_;  // By the client's own id.
+  absl::flat_hash_map<uint64_t, std::shared_ptr<ProxyClient>> proxies_;  // By the client's own id.
 };
 
-RelayHost::RelayHost(const ClusterState& state, StandIn::Dependencies dependencies)
+RelayHost::RelayHost(const ClusterState& state, ProxyClient::Dependencies dependencies)
     : state_(state), deps_(std::move(dependencies)) {}
 
 RelayHost::~RelayHost() = default;

@@ -1,4 +1,4 @@
-// The owner's end of the relay: it accepts links from other nodes and keeps their stand-ins.
+// The owner's end of the relay: it accepts links from other nodes and keeps their proxy clients.
 //
 // Engine thread only. The connections of the links close before the host is destroyed.
 #ifndef SLOTMESH_NODE_CLUSTER_SINGLE_RELAY_HOST_H_
@@ -10,31 +10,31 @@
 
 #include "absl/types/span.h"
 #include "node/cluster/cluster_state.h"
-#include "node/cluster/single/stand_in.h"
+#include "node/cluster/single/proxy_client.h"
 #include "node/command/command_spec.h"
 
 namespace slotmesh::node {
 
 class RelayHost {
  public:
-  RelayHost(const ClusterState& state, StandIn::Dependencies dependencies);
+  RelayHost(const ClusterState& state, ProxyClient::Dependencies dependencies);
   ~RelayHost();
   RelayHost(const RelayHost&) = delete;
   RelayHost& operator=(const RelayHost&) = delete;
 
   // Turns the client's connection into a link from the node `peer`, if `owner` is this node's id.
   bool Accept(Client& client, std::string_view owner, const slots::NodeId& peer);
-  // Closes the links of dead nodes. Their waiting stand-ins would pop elements for nobody.
+  // Closes the links of dead nodes. Their waiting proxy clients would pop elements for nobody.
   void OnPicture();
-  // Tells the other nodes which requests have not run, so that they keep those clients. The caller
-  // then sends the links' output and runs no further request.
+  // Notifies the other nodes of the requests that have not run, so that they keep those clients.
+  // The caller then sends the links' output and runs no further request.
   void SayGoodbye();
 
  private:
   class Link;
 
   const ClusterState& state_;
-  const StandIn::Dependencies deps_;
+  const ProxyClient::Dependencies deps_;
   std::map<uint64_t, std::unique_ptr<Link>> links_;  // By the id of the link's client.
 };
 

@@ -33,11 +33,11 @@ uint64_t ReplyLimitOf(const Engine& engine, const Client& client) {
   return limit;
 }
 
-bool IsSame(const std::optional<RelayedState::Tracking>& told, const TrackingMode* mode) {
-  if (!told.has_value() || mode == nullptr) return !told.has_value() && mode == nullptr;
-  return told->broadcast == mode->broadcast && told->opt_in == mode->opt_in &&
-         told->opt_out == mode->opt_out && told->no_loop == mode->no_loop &&
-         std::equal(told->prefixes.begin(), told->prefixes.end(), mode->prefixes.begin(),
+bool IsSame(const std::optional<RelayedState::Tracking>& sent, const TrackingMode* mode) {
+  if (!sent.has_value() || mode == nullptr) return !sent.has_value() && mode == nullptr;
+  return sent->broadcast == mode->broadcast && sent->opt_in == mode->opt_in &&
+         sent->opt_out == mode->opt_out && sent->no_loop == mode->no_loop &&
+         std::equal(sent->prefixes.begin(), sent->prefixes.end(), mode->prefixes.begin(),
                     mode->prefixes.end());
 }
 
@@ -73,50 +73,52 @@ void RelayedClient::SplitFlush(std::vector<int> numbers) {
   }
 }
 
-// --- The stand-in. ---
+// --- The proxy client. ---
 
 void RelayedClient::Attach(OwnerLink& link) {
   if (link_ != &link) Detach();
   link_ = &link;
-  if (!KnowsState()) TellState();
+  if (!KnowsState()) SendState();
   if (std::exchange(misses_broadcasts_, false) && client_.tracking != nullptr) {
     engine_.messages.tracking.Send(client_, nullptr);
   }
 }
 
-void RelayedClient::UpdateStandIn() {
-  if (link_ != nullptr && sent_ == 0 && !KnowsState()) TellState();
+void RelayedClient::UpdateProxy() {
+  if (link_ != nullptr && sent_ == 0 && !KnowsState()) SendState();
 }
 
 void RelayedClient::UpdateRules() {
-  if (sent_ > 0 && told_user_ != nullptr && told_revision_ != told_user_->revision()) TellState();
+  if (sent_ > 0 && sent_user_ != nullptr && sent_revision_ != sent_user_->revision()) SendState();
 }
 
 bool RelayedClient::KnowsState() const {
-  return told_.has_value() && told_user_ == client_.user &&
-         (client_.user == nullptr || told_revision_ == client_.user->revision()) &&
-         told_->name == client_.name && told_->space == client_.single.space &&
-         told_->isolated == client_.single.isolated && told_->resp3 == client_.reply().resp3() &&
-         told_->no_touch == client_.no_touch &&
-         told_->write_safety == WriteSafetyOf(engine_, client_) &&
-         told_->reply_limit == ReplyLimitOf(engine_, client_) &&
-         IsSame(told_->tracking, client_.tracking.get());
+  return sent_state_.has_value() && sent_user_ == client_.user &&
+         (client_.user == nullptr || sent_revision_ == client_.user->revision()) &&
+         sent_state_->name == client_.name &&
+         sent_state_->namespace_name == client_.single.namespace_name &&
+         sent_state_->isolated == client_.single.isolated &&
+         sent_state_->resp3 == client_.reply().resp3() &&
+         sent_state_->no_touch == client_.no_touch &&
+         sent_state_->write_safety == WriteSafetyOf(engine_, client_) &&
+         sent_state_->reply_limit == ReplyLimitOf(engine_, client_) &&
+         IsSame(sent_state_->tracking, client_.tracking.get());
 }
 
-void RelayedClient::TellState() {
+void RelayedClient::SendState() {
   RelayedState state{.name = client_.name,
                      .address = client_.address,
-                     .space = client_.single.space,
+                     .namespace_name = client_.single.namespace_name,
                      .isolated = client_.single.isolated,
                      .resp3 = client_.reply().resp3(),
                      .no_touch = client_.no_touch,
                      .write_safety = WriteSafetyOf(engine_, client_),
                      .reply_limit = ReplyLimitOf(engine_, client_)};
-  told_user_ = client_.user;
-  if (told_user_ != nullptr) {
-    told_revision_ = told_user_->revision();
-    state.user = told_user_->name();
-    state.rules = RulesWithoutPasswords(*told_user_);
+  sent_user_ = client_.user;
+  if (sent_user_ != nullptr) {
+    sent_revision_ = sent_user_->revision();
+    state.user = sent_user_->name();
+    state.rules = RulesWithoutPasswords(*sent_user_);
   }
   if (const TrackingMode* mode = client_.tracking.get()) {
     state.tracking = {mode->broadcast,
@@ -126,32 +128,32 @@ void RelayedClient::TellState() {
                       {mode->prefixes.begin(), mode->prefixes.end()}};
   }
   link_->Send({.kind = RelayKind::kState, .client = client_.id()}, {EncodeRelayedState(state)});
-  told_ = std::move(state);
+  sent_state_ = std::move(state);
 }
 
 void RelayedClient::Detach() {
   if (link_ == nullptr) return;
   if (link_->open()) link_->Send({.kind = RelayKind::kGone, .client = client_.id()});
-  ForgetStandIn();
+  ForgetProxy();
 }
 
 // Nobody watches or tracks the client's keys any more, so it must assume that all have changed.
-void RelayedClient::ForgetStandIn() {
-  const bool tracked = told_.has_value() && told_->tracking.has_value();
-  misses_broadcasts_ = tracked && told_->tracking->broadcast;
+void RelayedClient::ForgetProxy() {
+  const bool tracked = sent_state_.has_value() && sent_state_->tracking.has_value();
+  misses_broadcasts_ = tracked && sent_state_->tracking->broadcast;
   link_ = nullptr;
   parts_ = OutputBuffer();
   holds_ = 0;
   held_.clear();
-  told_.reset();
-  told_user_.reset();
+  sent_state_.reset();
+  sent_user_.reset();
   if (watch_ == Watch::kHeld) watch_ = Watch::kLost;
   if (tracked && client_.tracking != nullptr) engine_.messages.tracking.Send(client_, nullptr);
 }
 
 // --- Requests. ---
 
-void RelayedClient::SendRun(bool patient) {
+void RelayedClient::SendRun(bool waits_for_replicas) {
   takes_more_ = false;
   const RelayedRequest& first = requests_.front();
   const bool unwatched = watch_ != Watch::kNone && !first.watches_at_owner;
@@ -160,7 +162,8 @@ void RelayedClient::SendRun(bool patient) {
   for (const RelayedRequest& request : requests_) {
     if (request.number != first.number || (sent_ > 0 && !request.named.empty())) break;
     if (request.role == Role::kFlushAll) break;
-    SendRequest(request, std::exchange(flags, 0) | FlagIf(patient, RelayHead::kPatient));
+    SendRequest(request,
+                std::exchange(flags, 0) | FlagIf(waits_for_replicas, RelayHead::kWaitsForReplicas));
     ++sent_;
     if (request.role == Role::kFlushPart) break;
   }
@@ -226,7 +229,7 @@ bool RelayedClient::OnFrame(const RelayHead& head, Args words) {
     ++holds_;
     return true;
   }
-  // A release may also be that of the client's earlier stand-in.
+  // A release may also be that of the client's earlier proxy client.
   if (head.kind == RelayKind::kRelease) return holds_ == 0 || --holds_ > 0 || TakeHeldFrames();
   if (holds_ == 0) [[likely]]
     return Take(head, words);
@@ -234,7 +237,7 @@ bool RelayedClient::OnFrame(const RelayHead& head, Args words) {
   return true;
 }
 
-// Stops early if a frame ends the stand-in.
+// Stops early if a frame ends the proxy client.
 bool RelayedClient::TakeHeldFrames() {
   for (const HeldFrame& frame : std::exchange(held_, {})) {
     if (link_ == nullptr) break;
@@ -274,7 +277,7 @@ bool RelayedClient::Take(const RelayHead& head, Args words) {
     client_.single.relay = Relay::kBlocked;
   } else if (head.kind == RelayKind::kReturned) {
     sent_ = 0;
-    // The stand-in has discarded the transaction, and the watches with it.
+    // The proxy client has discarded the transaction, and the watches with it.
     if (oldest.role == Role::kExec && watch_ == Watch::kHeld) watch_ = Watch::kLost;
     UnblockUnsent();
   } else {
@@ -288,7 +291,7 @@ void RelayedClient::OnReply(const RelayHead& head, std::string_view reply) {
   const RelayedRequest& request = requests_.front();
   if (request.role == Role::kWatch && !reply.starts_with('-')) {
     client_.single.watches_at_owner = true;
-    // Requests that were added before this reply must not make the stand-in forget the keys.
+    // Requests that were added before this reply must not make the proxy client forget the keys.
     for (RelayedRequest& later : requests_) later.watches_at_owner = true;
     if (watch_ == Watch::kNone) watch_ = Watch::kHeld;
   } else if (request.role == Role::kExec) {
@@ -321,7 +324,7 @@ void RelayedClient::Answer(std::string_view reply) {
 // reply.
 void RelayedClient::OnLinkLost(bool orderly) {
   TakeHeldFrames();
-  ForgetStandIn();
+  ForgetProxy();
   const bool in_doubt = sent_ > 0 && !orderly && !owner_waits_;
   sent_ = 0;
   owner_waits_ = false;

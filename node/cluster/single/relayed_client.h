@@ -1,9 +1,10 @@
 // One client of this node whose requests run at an owner: its unanswered requests, and what its
-// stand-in there knows.
+// proxy client there knows.
 //
-// The client has at most one stand-in. The requests that it sends at once are a *run*: consecutive
-// requests to one database. The next run leaves only when the last one is answered or returned, so
-// a retry cannot overtake a request. Engine thread only. It holds one batch of requests at most.
+// The client has at most one proxy client. The requests that it sends at once are a *run*:
+// consecutive requests to one database. The next run leaves only when the last one is answered or
+// returned, so a retry cannot overtake a request. Engine thread only. It holds one batch of
+// requests at most.
 #ifndef SLOTMESH_NODE_CLUSTER_SINGLE_RELAYED_CLIENT_H_
 #define SLOTMESH_NODE_CLUSTER_SINGLE_RELAYED_CLIENT_H_
 
@@ -55,7 +56,7 @@ class RelayedClient {
   RelayedClient& operator=(const RelayedClient&) = delete;
 
   Client& client() { return client_; }
-  // The link to the stand-in. Null if there is none.
+  // The link to the proxy client. Null if there is none.
   OwnerLink* link() const { return link_; }
   // The oldest request, if no run is under way. Otherwise null.
   const RelayedRequest* unsent() const {
@@ -74,23 +75,24 @@ class RelayedClient {
   // Replaces the oldest request, a FLUSHALL, by one for each database in `numbers`. If there is
   // none, the selected database stands for them. REQUIRES: unsent().
   void SplitFlush(std::vector<int> numbers);
-  // Moves the stand-in to `link` if it is elsewhere, and tells it the client's state.
+  // Moves the proxy client to `link` if it is elsewhere, and sends it the client's state.
   // REQUIRES: the link is open, and no run is under way.
   void Attach(OwnerLink& link);
-  // Sends a run. For `patient` see SinglePortState. REQUIRES: Attach() has just run, and unsent().
-  void SendRun(bool patient);
+  // Sends a run. For `waits_for_replicas` see SinglePortState.
+  // REQUIRES: Attach() has just run, and unsent().
+  void SendRun(bool waits_for_replicas);
   // Answers the oldest request with an error. REQUIRES: unsent().
   void Refuse(std::string_view error);
   // Answers the oldest request, a wait for keys, as timed out. REQUIRES: unsent().
   void TimeOut();
   bool Unblock(bool with_error);
-  // Tells an existing stand-in the client's state, if no run is under way.
-  void UpdateStandIn();
-  // Tells the stand-in changed rules of its user, which also apply to a request that waits.
+  // Sends the client's state to an existing proxy client, if no run is under way.
+  void UpdateProxy();
+  // Sends changed ACL rules to the proxy client, because they also apply to a request that waits.
   void UpdateRules();
   // Drops all requests and closes the client, as a restarting server would.
   void Abort();
-  // Ends the stand-in.
+  // Ends the proxy client.
   void Detach();
 
   // Returns false for a frame that the owner cannot have sent in this state.
@@ -109,13 +111,13 @@ class RelayedClient {
   bool TakeHeldFrames();
   bool Take(const RelayHead& head, Args words);
   bool KnowsState() const;
-  void TellState();
+  void SendState();
   void SendRequest(const RelayedRequest& request, uint8_t flags);
   void OnReply(const RelayHead& head, std::string_view reply);
   void Answer(std::string_view reply);
   // Ends the oldest request here if it was unblocked and no owner has it.
   void UnblockUnsent();
-  void ForgetStandIn();
+  void ForgetProxy();
 
   Engine& engine_;
   Client& client_;
@@ -128,13 +130,13 @@ class RelayedClient {
   bool awaits_delivery_ = false;
   bool takes_more_ = false;
   bool owner_waits_ = false;  // The owner has reported that the oldest request waits for a key.
-  bool misses_broadcasts_ = false;  // The client tracks by broadcast, and has lost its stand-in.
+  bool misses_broadcasts_ = false;  // The client tracks by broadcast, and has lost its proxy.
   int64_t since_ms_ = 0;
   Watch watch_ = Watch::kNone;
   OwnerLink* link_ = nullptr;
-  std::optional<RelayedState> told_;
-  std::shared_ptr<const AclUser> told_user_;
-  uint64_t told_revision_ = 0;
+  std::optional<RelayedState> sent_state_;
+  std::shared_ptr<const AclUser> sent_user_;
+  uint64_t sent_revision_ = 0;
 };
 
 }  // namespace slotmesh::node

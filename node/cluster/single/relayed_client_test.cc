@@ -48,7 +48,7 @@ class RelayedClientTest : public testing::Test,
   // Returns the requests of the run.
   std::vector<Sent> SendRun() {
     relayed_.Attach(link_);
-    relayed_.SendRun(/*patient=*/true);
+    relayed_.SendRun(/*waits_for_replicas=*/true);
     link_.Flush();
     RequestParser parser;
     RequestBatch batch;

@@ -30,7 +30,7 @@ class ReplyWindow {
     ++marks_;
     return true;
   }
-  // A credit may also answer a mark of the client's earlier stand-in.
+  // A credit may also answer a mark of the client's earlier proxy client.
   void OnCredit() {
     if (marks_ > 0) --marks_;
   }

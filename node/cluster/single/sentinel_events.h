@@ -1,4 +1,4 @@
-// Tells this node's Sentinel clients when another member has failed or left.
+// Notifies this node's Sentinel clients when another member has failed or left.
 //
 // Clients such as Jedis ask a Sentinel once, and then only listen on the channel +switch-master.
 // Any of them may be using the lost member, so each gets this node as the new primary. The message

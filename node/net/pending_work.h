@@ -2,8 +2,8 @@
 //
 // Engine thread only. An entry with a client id may outlast its connection. The server removes a
 // connection from `writes` before it destroys the connection.
-#ifndef SLOTMESH_NODE_NET_AGENDA_H_
-#define SLOTMESH_NODE_NET_AGENDA_H_
+#ifndef SLOTMESH_NODE_NET_PENDING_WORK_H_
+#define SLOTMESH_NODE_NET_PENDING_WORK_H_
 
 #include <cstdint>
 #include <deque>
@@ -14,7 +14,7 @@ namespace slotmesh::node {
 
 class Connection;
 
-struct Agenda {
+struct PendingWork {
   void AddWrite(Connection& connection) {
     writes.push_back(&connection);
     if (!in_turn) ask_for_turn();
@@ -34,4 +34,4 @@ struct Agenda {
 
 }  // namespace slotmesh::node
 
-#endif  // SLOTMESH_NODE_NET_AGENDA_H_
+#endif  // SLOTMESH_NODE_NET_PENDING_WORK_H_

@@ -1,4 +1,4 @@
-#include "node/cluster/pubsub/relay.h"
+#include "node/cluster/pubsub/forwarder.h"
 
 #include <optional>
 #include <utility>
@@ -20,14 +20,14 @@ Publication PublicationOf(const MessageFrame& frame) {
 
 }  // namespace
 
-PubSubRelay::PubSubRelay(PubSub& pubsub, RelayNetwork& network, AllNodes& all_nodes)
+PubSubForwarder::PubSubForwarder(PubSub& pubsub, PubSubNetwork& network, AllNodes& all_nodes)
     : pubsub_(pubsub), network_(network), all_nodes_(all_nodes), confirmations_(all_nodes) {
-  all_nodes.Serve(Topic::kPublish, std::bind_front(&PubSubRelay::AnswerPublish, this));
-  all_nodes.Serve(Topic::kInterest, std::bind_front(&PubSubRelay::AnswerInterest, this));
+  all_nodes.Serve(Topic::kPublish, std::bind_front(&PubSubForwarder::AnswerPublish, this));
+  all_nodes.Serve(Topic::kInterest, std::bind_front(&PubSubForwarder::AnswerInterest, this));
 }
 
-void PubSubRelay::Offer(const slots::NodeId& node, ChannelKind kind, std::string_view channel,
-                        absl::FunctionRef<bool(uint64_t known_version)> send) {
+void PubSubForwarder::Offer(const slots::NodeId& node, ChannelKind kind, std::string_view channel,
+                            absl::FunctionRef<bool(uint64_t known_version)> send) {
   const auto found = heard_.find(node);
   const bool known = found != heard_.end() && found->second.version != 0;
   if (known && !found->second.interest.Wants(kind, channel)) {
@@ -40,7 +40,7 @@ void PubSubRelay::Offer(const slots::NodeId& node, ChannelKind kind, std::string
   }
 }
 
-bool PubSubRelay::Publish(const Publication& message) {
+bool PubSubForwarder::Publish(const Publication& message) {
   const uint64_t sent_before = stats_.sent;
   const bool sharded = message.kind == ChannelKind::kShard;
   const auto offer = [&](const slots::NodeId& node) {
@@ -58,7 +58,7 @@ bool PubSubRelay::Publish(const Publication& message) {
   return stats_.sent != sent_before;
 }
 
-uint64_t PubSubRelay::PublishCounted(const Publication& message) {
+uint64_t PubSubForwarder::PublishCounted(const Publication& message) {
   AllNodes::Ticket ticket = 0;
   // A shard message, too, is offered to all nodes, so that it does not depend on the map.
   network_.ForEachTarget(ChannelKind::kChannel, message.channel, [&](const slots::NodeId& node) {
@@ -72,7 +72,7 @@ uint64_t PubSubRelay::PublishCounted(const Publication& message) {
 }
 
 // The question is a message frame. The answer is the number of receivers.
-AllNodes::Answer PubSubRelay::AnswerPublish(const AllNodes::Asker& asker, Args question) {
+AllNodes::Answer PubSubForwarder::AnswerPublish(const AllNodes::Asker& asker, Args question) {
   const std::optional<PubSubFrame> frame =
       question.size() == 1 ? DecodePubSub(question[0]) : std::nullopt;
   const MessageFrame* message = frame ? std::get_if<MessageFrame>(&*frame) : nullptr;
@@ -84,18 +84,18 @@ AllNodes::Answer PubSubRelay::AnswerPublish(const AllNodes::Asker& asker, Args q
   return {StrCat(pubsub_.Deliver(PublicationOf(*message)))};
 }
 
-bool PubSubRelay::PublishEvent(std::string_view space, std::string_view channel,
-                               std::string_view message) {
+bool PubSubForwarder::PublishEvent(std::string_view namespace_name, std::string_view channel,
+                                   std::string_view message) {
   const uint64_t sent_before = stats_.sent;
   network_.ForEachTarget(ChannelKind::kChannel, channel, [&](const slots::NodeId& node) {
     Offer(node, ChannelKind::kChannel, channel, [&](uint64_t known) {
-      return network_.Send(node, EncodePubSub(EventFrame{known, space, channel, message}));
+      return network_.Send(node, EncodePubSub(EventFrame{known, namespace_name, channel, message}));
     });
   });
   return stats_.sent != sent_before;
 }
 
-uint64_t PubSubRelay::AnnounceInterest() {
+uint64_t PubSubForwarder::AnnounceInterest() {
   Spread(now_ms_);
   if (announced_.version != version_ ||
       announced_.any_shard != pubsub_.has_single_port_shard_subscribers()) {
@@ -104,7 +104,7 @@ uint64_t PubSubRelay::AnnounceInterest() {
   return all_nodes_.IsPending(announced_.ticket) ? announced_.ticket : 0;
 }
 
-void PubSubRelay::Announce() {
+void PubSubForwarder::Announce() {
   const bool any_shard = pubsub_.has_single_port_shard_subscribers();
   announced_ = {
       .version = version_,
@@ -115,7 +115,7 @@ void PubSubRelay::Announce() {
 
 // The question is the version of the asker's interest, and "1" if the asker may have subscribers of
 // any shard channel. The answer is empty.
-AllNodes::Answer PubSubRelay::AnswerInterest(const AllNodes::Asker& asker, Args question) {
+AllNodes::Answer PubSubForwarder::AnswerInterest(const AllNodes::Asker& asker, Args question) {
   if (question.size() != 2) {
     ++stats_.bad_frames;
     return {};
@@ -134,7 +134,7 @@ AllNodes::Answer PubSubRelay::AnswerInterest(const AllNodes::Asker& asker, Args 
   return {};
 }
 
-void PubSubRelay::OnInterest(ChannelKind kind, std::string_view name, bool present) {
+void PubSubForwarder::OnInterest(ChannelKind kind, std::string_view name, bool present) {
   uint64_t hash = 0;
   if (!own_.Change(kind, name, present, &hash)) return;
   if (kind == ChannelKind::kPattern) {
@@ -145,7 +145,7 @@ void PubSubRelay::OnInterest(ChannelKind kind, std::string_view name, bool prese
   if (!std::exchange(spread_wanted_, true)) network_.WantSpread();
 }
 
-void PubSubRelay::Spread(int64_t now_ms) {
+void PubSubForwarder::Spread(int64_t now_ms) {
   now_ms_ = now_ms;
   spread_wanted_ = false;
   const bool everything = own_.everything();
@@ -177,7 +177,7 @@ void PubSubRelay::Spread(int64_t now_ms) {
   }
 }
 
-std::string PubSubRelay::WholeFrame() const {
+std::string PubSubForwarder::WholeFrame() const {
   // It may be newer than the version says: the change to come will then alter nothing there.
   InterestFrame frame{
       .version = version_, .everything = own_.everything(), .hashes = {}, .patterns = {}};
@@ -188,14 +188,14 @@ std::string PubSubRelay::WholeFrame() const {
   return EncodePubSub(frame);
 }
 
-void PubSubRelay::TellWhole(const slots::NodeId& to, Told& told) {
+void PubSubForwarder::TellWhole(const slots::NodeId& to, Told& told) {
   told.whole_at_ms = now_ms_;
   told.again = !network_.Send(to, WholeFrame());
   told.version = version_;
 }
 
-void PubSubRelay::OnFrame(const slots::NodeId& from, slots::BootId boot, std::string_view bytes,
-                          int64_t now_ms) {
+void PubSubForwarder::OnFrame(const slots::NodeId& from, slots::BootId boot, std::string_view bytes,
+                              int64_t now_ms) {
   now_ms_ = now_ms;
   const std::optional<PubSubFrame> frame = DecodePubSub(bytes);
   if (!frame || !network_.IsMember(from)) {
@@ -205,19 +205,19 @@ void PubSubRelay::OnFrame(const slots::NodeId& from, slots::BootId boot, std::st
   std::visit([&](const auto& one) { On(from, boot, one); }, *frame);
 }
 
-void PubSubRelay::On(const slots::NodeId& from, slots::BootId boot, const MessageFrame& frame) {
+void PubSubForwarder::On(const slots::NodeId& from, slots::BootId boot, const MessageFrame& frame) {
   pubsub_.Deliver(PublicationOf(frame));
   NoteMessage(from, boot, frame.known_version);
 }
 
-void PubSubRelay::On(const slots::NodeId& from, slots::BootId boot, const EventFrame& frame) {
+void PubSubForwarder::On(const slots::NodeId& from, slots::BootId boot, const EventFrame& frame) {
   pubsub_.Deliver(ChannelKind::kChannel, frame.channel, frame.message,
-                  {.port = Receivers::Port::kSingle, .space = frame.space});
+                  {.port = Receivers::Port::kSingle, .namespace_name = frame.namespace_name});
   NoteMessage(from, boot, frame.known_version);
 }
 
-void PubSubRelay::NoteMessage(const slots::NodeId& from, slots::BootId boot,
-                              uint64_t known_version) {
+void PubSubForwarder::NoteMessage(const slots::NodeId& from, slots::BootId boot,
+                                  uint64_t known_version) {
   ++stats_.received;
   Told& told = told_[from];
   if (told.boot != boot) told = {.boot = boot};
@@ -227,7 +227,8 @@ void PubSubRelay::NoteMessage(const slots::NodeId& from, slots::BootId boot,
   if (first || now_ms_ - told.whole_at_ms >= kTellAgainMillis) TellWhole(from, told);
 }
 
-void PubSubRelay::On(const slots::NodeId& from, slots::BootId boot, const InterestFrame& frame) {
+void PubSubForwarder::On(const slots::NodeId& from, slots::BootId boot,
+                         const InterestFrame& frame) {
   Heard& heard = heard_[from];
   heard.boot = boot;
   heard.version = frame.version;
@@ -236,7 +237,7 @@ void PubSubRelay::On(const slots::NodeId& from, slots::BootId boot, const Intere
   heard.interest.patterns = {frame.patterns.begin(), frame.patterns.end()};
 }
 
-void PubSubRelay::On(const slots::NodeId& from, slots::BootId boot, const ChangeFrame& frame) {
+void PubSubForwarder::On(const slots::NodeId& from, slots::BootId boot, const ChangeFrame& frame) {
   Heard& heard = heard_[from];
   if (heard.boot != boot || heard.version != frame.before ||
       heard.interest.hashes.size() + frame.added.size() > kHashesMax) {
@@ -248,13 +249,13 @@ void PubSubRelay::On(const slots::NodeId& from, slots::BootId boot, const Change
   for (const uint64_t hash : frame.removed) heard.interest.hashes.erase(hash);
 }
 
-void PubSubRelay::OnLost(const slots::NodeId& peer) {
+void PubSubForwarder::OnLost(const slots::NodeId& peer) {
   heard_.erase(peer);
   const auto found = told_.find(peer);
   if (found != told_.end() && found->second.version != 0) found->second.again = true;
 }
 
-void PubSubRelay::Tick(int64_t now_ms) {
+void PubSubForwarder::Tick(int64_t now_ms) {
   now_ms_ = now_ms;
   std::erase_if(any_shard_, [&](const slots::NodeId& node) { return !network_.IsMember(node); });
   std::erase_if(heard_, [&](const auto& entry) { return !network_.IsMember(entry.first); });

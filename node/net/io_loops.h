@@ -1,9 +1,9 @@
 // The threads that serve the clients' sockets, as `io-threads` sets them.
 //
 // Engine thread only. The engine has a SocketLoop of its own, which has clients only while there is
-// no I/O thread. The report list of that loop is the inbox for the reports of all lanes.
-#ifndef SLOTMESH_NODE_NET_LANES_H_
-#define SLOTMESH_NODE_NET_LANES_H_
+// no I/O thread. The event list of that loop is the inbox for the events of all loops.
+#ifndef SLOTMESH_NODE_NET_IO_LOOPS_H_
+#define SLOTMESH_NODE_NET_IO_LOOPS_H_
 
 #include <cstddef>
 #include <deque>
@@ -12,16 +12,16 @@
 
 #include "absl/status/status.h"
 #include "absl/types/span.h"
+#include "node/net/io_loop.h"
 #include "node/net/io_thread.h"
-#include "node/net/lane.h"
 #include "node/net/socket_loop.h"
 #include "node/net/socket_messages.h"
 
 namespace slotmesh::node {
 
-class Lanes {
+class IoLoops {
  public:
-  explicit Lanes(const IoThread::Environment& environment)
+  explicit IoLoops(const IoThread::Environment& environment)
       : env_(environment), own_(environment.settings, environment.clock) {}
 
   // Replaces the I/O threads and spreads the sockets over the new ones. `links` are all that exist.
@@ -29,18 +29,18 @@ class Lanes {
   // REQUIRES: a call with `count` 0 precedes the destruction.
   absl::Status SetThreads(size_t count, absl::Span<SocketLink* const> links);
 
-  // The lane for a new socket.
-  Lane& LeastUsed();
+  // The loop for a new socket.
+  IoLoop& LeastUsed();
   SocketLoop& own() { return own_; }
-  std::deque<Report>& inbox() { return own_.reports(); }
+  std::deque<SocketEvent>& inbox() { return own_.events(); }
 
-  // True if CollectReports() would find one, or the inbox has one.
-  bool has_reports();
-  void CollectReports() {
-    for (const auto& thread : threads_) thread->CollectReports(inbox());
+  // True if CollectEvents() would find one, or the inbox has one.
+  bool has_events();
+  void CollectEvents() {
+    for (const auto& thread : threads_) thread->CollectEvents(inbox());
   }
-  void PublishOrders() {
-    for (const auto& thread : threads_) thread->PublishOrders();
+  void PublishMessages() {
+    for (const auto& thread : threads_) thread->PublishMessages();
   }
 
  private:
@@ -56,4 +56,4 @@ class Lanes {
 
 }  // namespace slotmesh::node
 
-#endif  // SLOTMESH_NODE_NET_LANES_H_
+#endif  // SLOTMESH_NODE_NET_IO_LOOPS_H_

@@ -2,8 +2,8 @@
 // engine. README.md explains how they work together.
 //
 // Engine thread only. All clients close before it is destroyed.
-#ifndef SLOTMESH_NODE_CLUSTER_SINGLE_SINGLE_ADDRESS_H_
-#define SLOTMESH_NODE_CLUSTER_SINGLE_SINGLE_ADDRESS_H_
+#ifndef SLOTMESH_NODE_CLUSTER_SINGLE_CLUSTER_SINGLE_PORT_H_
+#define SLOTMESH_NODE_CLUSTER_SINGLE_CLUSTER_SINGLE_PORT_H_
 
 #include <cstdint>
 #include <functional>
@@ -19,7 +19,7 @@
 
 namespace slotmesh::node {
 
-class SingleAddress final : public SinglePort {
+class ClusterSinglePort final : public SinglePort {
  public:
   // Everything here outlives the object.
   struct Dependencies {
@@ -34,10 +34,10 @@ class SingleAddress final : public SinglePort {
   };
 
   // Sets Engine::single_port for its lifetime.
-  explicit SingleAddress(const Dependencies& dependencies);
-  ~SingleAddress();
-  SingleAddress(const SingleAddress&) = delete;
-  SingleAddress& operator=(const SingleAddress&) = delete;
+  explicit ClusterSinglePort(const Dependencies& dependencies);
+  ~ClusterSinglePort();
+  ClusterSinglePort(const ClusterSinglePort&) = delete;
+  ClusterSinglePort& operator=(const ClusterSinglePort&) = delete;
 
   RelayHost& host() { return host_; }
   // Call after each new picture, outside any command. REQUIRES: Engine::all_nodes is set.
@@ -86,7 +86,7 @@ class SingleAddress final : public SinglePort {
   bool met_peers_ = false;
   slots::SlotSet own_;             // The whole slots of this node's shard in the last picture.
   uint64_t resolved_version_ = 0;  // Of the catalog, at the last ResolveAllClients().
-  std::vector<slots::UserSpace> spaces_;  // Of that catalog.
+  std::vector<slots::UserNamespace> namespaces_;  // Of that catalog.
   Catalog catalog_;
   Admission admission_;
   RequestRelay relay_;
@@ -97,4 +97,4 @@ class SingleAddress final : public SinglePort {
 
 }  // namespace slotmesh::node
 
-#endif  // SLOTMESH_NODE_CLUSTER_SINGLE_SINGLE_ADDRESS_H_
+#endif  // SLOTMESH_NODE_CLUSTER_SINGLE_CLUSTER_SINGLE_PORT_H_

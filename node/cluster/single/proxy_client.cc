@@ -1,4 +1,4 @@
-#include "node/cluster/single/stand_in.h"
+#include "node/cluster/single/proxy_client.h"
 
 #include <algorithm>
 #include <utility>
@@ -35,17 +35,17 @@ void SendOnLink(Client& link, const RelayHead& head, Args words) {
   link.host()->Flush(link);
 }
 
-StandIn::StandIn(const Dependencies& dependencies, Client& link, uint64_t remote_id,
-                 bool for_own_node)
+ProxyClient::ProxyClient(const Dependencies& dependencies, Client& link, uint64_t remote_id,
+                         bool for_own_node)
     : deps_(dependencies),
       link_(&link),
       remote_id_(remote_id),
       client_(deps_.clients.NextId(), this) {
-  client_.single_port = client_.single.stands_in = client_.no_evict = true;
+  client_.single_port = client_.single.is_proxy = client_.no_evict = true;
   client_.single.for_own_node = for_own_node;
   client_.created_ms = deps_.engine.now_ms;
   client_.local_address = link.local_address;
-  // WAIT then covers what the client wrote through an earlier stand-in.
+  // WAIT then covers what the client wrote through an earlier proxy client.
   client_.write_offset = deps_.engine.journal.offset();
   client_.output.Release();
   deps_.clients.Add(client_);
@@ -53,10 +53,10 @@ StandIn::StandIn(const Dependencies& dependencies, Client& link, uint64_t remote
 
 // --- State. ---
 
-void StandIn::Configure(const RelayedState& state) {
+void ProxyClient::Configure(const RelayedState& state) {
   client_.name = state.name;
   client_.address = state.address;
-  client_.single.space = state.space;
+  client_.single.namespace_name = state.namespace_name;
   client_.single.isolated = state.isolated;
   client_.single.resolved_version = 0;
   client_.reply().set_protocol(state.resp3 ? Protocol::kResp3 : Protocol::kResp2);
@@ -72,7 +72,7 @@ void StandIn::Configure(const RelayedState& state) {
 
 // A rule fails here only if it names a command or category that this node lacks. Such a rule can
 // neither allow nor forbid anything here.
-void StandIn::SetUser(const RelayedState& state) {
+void ProxyClient::SetUser(const RelayedState& state) {
   if (state.user.empty()) return client_.user.reset();
   if (client_.user != nullptr && client_.user->name() == state.user && rules_ == state.rules)
     return;
@@ -88,7 +88,7 @@ void StandIn::SetUser(const RelayedState& state) {
 }
 
 // The tracking table remembers the keys that the client has read under its id, so they stay.
-void StandIn::SetTracking(const RelayedState& state) {
+void ProxyClient::SetTracking(const RelayedState& state) {
   Tracking& tracking = deps_.engine.messages.tracking;
   if (!state.tracking.has_value()) return tracking.Disable(client_);
   const RelayedState::Tracking& wanted = *state.tracking;
@@ -106,7 +106,7 @@ void StandIn::SetTracking(const RelayedState& state) {
 
 // --- Running. ---
 
-void StandIn::Take(const RelayHead& head, Args words) {
+void ProxyClient::Take(const RelayHead& head, Args words) {
   if (head.Has(RelayHead::kFirst)) skips_run_ = false;
   if (skips_run_) return;
   const bool is_next = backlog_.empty() && MayRunNext();
@@ -118,7 +118,7 @@ void StandIn::Take(const RelayHead& head, Args words) {
 
 // Scripts and modules' commands may serve other clients before they end. While one of them does,
 // the request only gets its refusal.
-bool StandIn::MayRunLong(Args words) const {
+bool ProxyClient::MayRunLong(Args words) const {
   const Command* command = deps_.engine.registry.Resolve(words);
   if (command == nullptr || deps_.engine.script != nullptr) return false;
   if (Has(command->flags(), Flag::kRunsTransaction)) {
@@ -127,7 +127,7 @@ bool StandIn::MayRunLong(Args words) const {
   return command->spec().request_flags != nullptr || Has(command->flags(), Flag::kModule);
 }
 
-void StandIn::RunBacklog() {
+void ProxyClient::RunBacklog() {
   while (!backlog_.empty() && MayRunNext()) {
     const Frame next = std::move(backlog_.front());
     backlog_.pop_front();
@@ -135,24 +135,24 @@ void StandIn::RunBacklog() {
   }
 }
 
-void StandIn::CatchUp() {
+void ProxyClient::CatchUp() {
   if (!running_) Guarded([this] { RunBacklog(); });
 }
 
-void StandIn::OnCredit() {
+void ProxyClient::OnCredit() {
   window_.OnCredit();
   if (replying_ || (!unanswered_ && !backlog_.empty())) Resume(client_);
 }
 
-void StandIn::Guarded(absl::FunctionRef<void()> work) {
-  const std::shared_ptr<StandIn> self = shared_from_this();
+void ProxyClient::Guarded(absl::FunctionRef<void()> work) {
+  const std::shared_ptr<ProxyClient> self = shared_from_this();
   const bool outer = std::exchange(running_, true);
   work();
   running_ = outer;
   if (link_ == nullptr && !running_) Leave();
 }
 
-void StandIn::Run(const RelayHead& head, Args words) {
+void ProxyClient::Run(const RelayHead& head, Args words) {
   if (head.number != client_.single.number) client_.single.Select(head.number);
   if (head.Has(RelayHead::kUnwatch)) deps_.engine.watches.Forget(client_);
   if (head.Has(RelayHead::kTransaction) && !client_.transaction.active) {
@@ -162,7 +162,7 @@ void StandIn::Run(const RelayHead& head, Args words) {
   if (head.kind == RelayKind::kQueued) return Queue(words);
   if (head.Has(RelayHead::kWatchLost)) client_.watching = client_.watch_broken = true;
   if (client_.tracking != nullptr) client_.tracking->caching = head.Has(RelayHead::kCaching);
-  client_.single.patient = head.Has(RelayHead::kPatient);
+  client_.single.waits_for_replicas = head.Has(RelayHead::kWaitsForReplicas);
   client_.single.flushes_selected = head.Has(RelayHead::kFlushesSelected);
   client_.rerun.resumes_wait = head.Has(RelayHead::kResumesWait);
   wait_ms_ = head.wait_ms;
@@ -171,7 +171,7 @@ void StandIn::Run(const RelayHead& head, Args words) {
 }
 
 // The other node has checked the command, but its modules may differ from those of this node.
-void StandIn::Queue(Args words) {
+void ProxyClient::Queue(Args words) {
   const Command* command = deps_.engine.registry.Resolve(words);
   if (command == nullptr || command->spec().handler == nullptr ||
       !command->spec().arity.Accepts(words.size()) ||
@@ -183,14 +183,14 @@ void StandIn::Queue(Args words) {
   client_.output.Clear();
 }
 
-void StandIn::Resume(Client& /*client*/) {
+void ProxyClient::Resume(Client& /*client*/) {
   if (std::exchange(resumed_, true)) return;
   deps_.post([weak = weak_from_this()] {
-    if (const std::shared_ptr<StandIn> self = weak.lock()) self->Continue();
+    if (const std::shared_ptr<ProxyClient> self = weak.lock()) self->Continue();
   });
 }
 
-void StandIn::RunAgain(Client& client, absl::FunctionRef<bool()> run) {
+void ProxyClient::RunAgain(Client& client, absl::FunctionRef<bool()> run) {
   Guarded([&] {
     waits_for_key_ = false;
     if (run()) Resume(client);
@@ -198,7 +198,7 @@ void StandIn::RunAgain(Client& client, absl::FunctionRef<bool()> run) {
   });
 }
 
-void StandIn::Continue() {
+void ProxyClient::Continue() {
   // Since the call of Resume(), the request may have been answered or have begun another wait.
   if (!std::exchange(resumed_, false) || running_ || client_.blocked != 0 || link_ == nullptr)
     return;
@@ -215,7 +215,7 @@ void StandIn::Continue() {
   });
 }
 
-void StandIn::Settle(Dispatcher::Result result) {
+void ProxyClient::Settle(Dispatcher::Result result) {
   if (link_ == nullptr) return;
   if (result == Dispatcher::Result::kClose) {
     if (client_.output.overflowed()) ++deps_.engine.stats.output_buffer_limit_disconnections;
@@ -239,29 +239,29 @@ void StandIn::Settle(Dispatcher::Result result) {
 }
 
 // The confirmation is asked for in a posted task, so that one covers all requests of a run.
-void StandIn::HoldUntilDelivered() {
+void ProxyClient::HoldUntilDelivered() {
   client_.single.sent_messages = false;
   if (!window_.on() || std::exchange(hold_posted_, true)) return;
   Send(RelayKind::kHold);
   deps_.post([weak = weak_from_this()] {
-    const std::shared_ptr<StandIn> self = weak.lock();
+    const std::shared_ptr<ProxyClient> self = weak.lock();
     if (self == nullptr) return;
     self->hold_posted_ = false;
     AfterDelivery(self->deps_.engine, [weak] {
-      if (const std::shared_ptr<StandIn> held = weak.lock()) held->Send(RelayKind::kRelease);
+      if (const std::shared_ptr<ProxyClient> held = weak.lock()) held->Send(RelayKind::kRelease);
     });
   });
 }
 
-void StandIn::EndRequest() {
+void ProxyClient::EndRequest() {
   unanswered_ = replying_ = false;
   for (const OwnedArgs& keys : std::exchange(invalidations_, {}))
     Send(RelayKind::kInvalidate, keys.view());
 }
 
-void StandIn::Unblock(bool with_error) { deps_.engine.blocked.Unblock(client_, with_error); }
+void ProxyClient::Unblock(bool with_error) { deps_.engine.blocked.Unblock(client_, with_error); }
 
-int64_t StandIn::OnKeyWait(Args request, int64_t deadline_ms) {
+int64_t ProxyClient::OnKeyWait(Args request, int64_t deadline_ms) {
   const int64_t now_ms = deps_.engine.now_ms;
   if (wait_ms_ != 0) deadline_ms = now_ms + std::min(wait_ms_, INT64_MAX - now_ms);
   waits_for_key_ = true;
@@ -270,14 +270,14 @@ int64_t StandIn::OnKeyWait(Args request, int64_t deadline_ms) {
   return deadline_ms;
 }
 
-bool StandIn::has_begun_request() const {
+bool ProxyClient::has_begun_request() const {
   if (!unanswered_ || client_.single.relayed()) return false;
   return client_.blocked != 0 ? !waits_for_key_ : client_.parked.empty();
 }
 
 // --- Frames. ---
 
-void StandIn::SendReply() {
+void ProxyClient::SendReply() {
   replying_ = true;
   while (window_.Splits(client_.output.size())) {
     if (window_.full()) return;
@@ -288,7 +288,7 @@ void StandIn::SendReply() {
   EndRequest();
 }
 
-void StandIn::SendPiece(RelayKind kind, size_t bytes) {
+void ProxyClient::SendPiece(RelayKind kind, size_t bytes) {
   OutputBuffer& reply = client_.output;
   std::string head;
   AppendRelayFrame(head, {.kind = kind, .client = remote_id_, .number = client_.single.number}, {},
@@ -307,12 +307,12 @@ void StandIn::SendPiece(RelayKind kind, size_t bytes) {
   link_->host()->Flush(*link_);
 }
 
-void StandIn::Send(RelayKind kind, Args words, int64_t wait_ms) {
+void ProxyClient::Send(RelayKind kind, Args words, int64_t wait_ms) {
   if (link_ != nullptr)
     SendOnLink(*link_, {.kind = kind, .client = remote_id_, .wait_ms = wait_ms}, words);
 }
 
-bool StandIn::TakeInvalidation(const Args* keys) {
+bool ProxyClient::TakeInvalidation(const Args* keys) {
   const Args changed = keys == nullptr ? Args() : *keys;
   // The reply of a request that only waits will be newer than the change.
   if (unanswered_ && (running_ || !client_.waits())) {
@@ -325,8 +325,8 @@ bool StandIn::TakeInvalidation(const Args* keys) {
 
 // --- Leaving. ---
 
-// The other node answers with kGone. Until then the stand-in runs nothing.
-void StandIn::Close(Client& /*client*/, bool /*after_replies*/) {
+// The other node answers with kGone. Until then the proxy client runs nothing.
+void ProxyClient::Close(Client& /*client*/, bool /*after_replies*/) {
   client_.close_now = true;
   skips_run_ = unanswered_ = true;
   replying_ = false;
@@ -334,13 +334,13 @@ void StandIn::Close(Client& /*client*/, bool /*after_replies*/) {
   Send(RelayKind::kClosed);
 }
 
-void StandIn::Dismiss() {
+void ProxyClient::Dismiss() {
   link_ = nullptr;
   client_.close_now = true;
   if (!running_) Leave();
 }
 
-void StandIn::Leave() {
+void ProxyClient::Leave() {
   ForgetClient(deps_.engine, client_);
   deps_.clients.Remove(client_);
 }

@@ -6,33 +6,33 @@
 //   line   11, tenant, text          since protocol 4
 //
 // Lines may be lost like messages. Engine thread only; borrows its parts.
-#ifndef SLOTMESH_NODE_CLUSTER_PUBSUB_MONITOR_RELAY_H_
-#define SLOTMESH_NODE_CLUSTER_PUBSUB_MONITOR_RELAY_H_
+#ifndef SLOTMESH_NODE_CLUSTER_PUBSUB_MONITOR_FORWARDER_H_
+#define SLOTMESH_NODE_CLUSTER_PUBSUB_MONITOR_FORWARDER_H_
 
 #include <cstdint>
 #include <map>
 #include <string_view>
 
 #include "node/cluster/pubsub/confirmations.h"
-#include "node/cluster/pubsub/relay.h"
+#include "node/cluster/pubsub/forwarder.h"
 #include "node/command/all_nodes.h"
 #include "node/command/monitors.h"
 #include "slots/ids.h"
 
 namespace slotmesh::node {
 
-class MonitorRelay {
+class MonitorForwarder {
  public:
   static constexpr int64_t kAnnounceMillis = 1000;
   // A node gets lines for so long after its last announcement.
   static constexpr int64_t kWatchMillis = 3 * kAnnounceMillis;
 
   // Serves Topic::kMonitor, so `all_nodes` must get no frame after this is gone.
-  MonitorRelay(Monitors& monitors, RelayNetwork& network, AllNodes& all_nodes,
-               Confirmations& confirmations);
-  ~MonitorRelay() { monitors_.set_remote(nullptr); }
-  MonitorRelay(const MonitorRelay&) = delete;
-  MonitorRelay& operator=(const MonitorRelay&) = delete;
+  MonitorForwarder(Monitors& monitors, PubSubNetwork& network, AllNodes& all_nodes,
+                   Confirmations& confirmations);
+  ~MonitorForwarder() { monitors_.set_remote(nullptr); }
+  MonitorForwarder(const MonitorForwarder&) = delete;
+  MonitorForwarder& operator=(const MonitorForwarder&) = delete;
 
   // Returns false if the frame belongs to another user of the channel.
   bool OnFrame(const slots::NodeId& from, std::string_view frame);
@@ -43,7 +43,7 @@ class MonitorRelay {
   void Send(std::string_view tenant, std::string_view line);
 
   Monitors& monitors_;
-  RelayNetwork& network_;
+  PubSubNetwork& network_;
   AllNodes& all_nodes_;
   Confirmations& confirmations_;
   std::map<slots::NodeId, int64_t> watchers_;  // With the time of the last announcement.
@@ -53,4 +53,4 @@ class MonitorRelay {
 
 }  // namespace slotmesh::node
 
-#endif  // SLOTMESH_NODE_CLUSTER_PUBSUB_MONITOR_RELAY_H_
+#endif  // SLOTMESH_NODE_CLUSTER_PUBSUB_MONITOR_FORWARDER_H_

@@ -1,4 +1,4 @@
-#include "node/net/message_queue.h"
+#include "node/net/spsc_queue.h"
 
 #include <gtest/gtest.h>
 #include <sys/eventfd.h>
@@ -11,15 +11,15 @@
 namespace slotmesh::node {
 namespace {
 
-using Queue = MessageQueue<size_t>;
+using Queue = SpscQueue<size_t>;
 
-class Doorbell {
+class Waker {
  public:
-  ~Doorbell() { close(descriptor_); }
-  void Ring() const { eventfd_write(descriptor_, 1); }
+  ~Waker() { close(descriptor_); }
+  void Wake() const { eventfd_write(descriptor_, 1); }
   void Await() const {
-    eventfd_t rings = 0;
-    eventfd_read(descriptor_, &rings);
+    eventfd_t wakes = 0;
+    eventfd_read(descriptor_, &wakes);
   }
 
  private:
@@ -32,7 +32,7 @@ std::deque<size_t> Numbers(size_t count) {
   return numbers;
 }
 
-TEST(MessageQueueTest, MessagesThatDoNotFitStayWithTheProducer) {
+TEST(SpscQueueTest, ItemsThatDoNotFitStayWithTheProducer) {
   Queue queue;
   std::deque<size_t> waiting = Numbers(Queue::kCapacity + 5);
   std::deque<size_t> taken;
@@ -47,23 +47,23 @@ TEST(MessageQueueTest, MessagesThatDoNotFitStayWithTheProducer) {
 }
 
 // A lost wake-up makes this test hang.
-TEST(MessageQueueTest, AProducerThatSleepsOnAFullQueueIsWoken) {
+TEST(SpscQueueTest, AProducerThatSleepsOnAFullQueueIsWoken) {
   constexpr size_t kCount = 500 * Queue::kCapacity;
   Queue queue;
-  Doorbell room;
-  Doorbell published;
+  Waker room;
+  Waker published;
   std::thread producer([&] {
     std::deque<size_t> waiting = Numbers(kCount);
     while (!waiting.empty()) {
       queue.Publish(waiting);
-      published.Ring();
+      published.Wake();
       if (!waiting.empty()) room.Await();
     }
   });
   std::deque<size_t> taken;
   while (taken.size() < kCount) {
     published.Await();
-    if (queue.Consume([&taken](size_t number) { taken.push_back(number); })) room.Ring();
+    if (queue.Consume([&taken](size_t number) { taken.push_back(number); })) room.Wake();
   }
   producer.join();
   EXPECT_TRUE(taken == Numbers(kCount));

@@ -1,6 +1,6 @@
 // The state that the sockets of one thread share. SocketLoop owns it, and only its thread uses it.
-#ifndef SLOTMESH_NODE_NET_SOCKET_HOME_H_
-#define SLOTMESH_NODE_NET_SOCKET_HOME_H_
+#ifndef SLOTMESH_NODE_NET_LOOP_STATE_H_
+#define SLOTMESH_NODE_NET_LOOP_STATE_H_
 
 #include <atomic>
 #include <cstddef>
@@ -61,17 +61,17 @@ class SpareBuffers {
   std::vector<QueryBuffer> buffers_;
 };
 
-struct SocketHome {
+struct LoopState {
   const IoSettings& settings;
   Clock& clock;
   Poller poller;
   PollPacer pacer;  // The engine never pauses, so it ignores the pacer of its own sockets.
   SpareBuffers buffers;
   std::deque<ClientSocket*> ready;  // Sockets that have something to read or to parse.
-  std::deque<Report> reports;       // Reports that the engine has yet to get.
-  bool wakes_engine = false;  // The engine awaits a report that was made since its last wake-up.
+  std::deque<SocketEvent> events;   // Events that the engine has yet to get.
+  bool wakes_engine = false;        // The engine awaits an event emitted since its last wake-up.
 };
 
 }  // namespace slotmesh::node
 
-#endif  // SLOTMESH_NODE_NET_SOCKET_HOME_H_
+#endif  // SLOTMESH_NODE_NET_LOOP_STATE_H_

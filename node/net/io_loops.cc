@@ -1,11 +1,11 @@
-#include "node/net/lanes.h"
+#include "node/net/io_loops.h"
 
 #include <algorithm>
 #include <utility>
 
 namespace slotmesh::node {
 
-absl::Status Lanes::SetThreads(size_t count, absl::Span<SocketLink* const> links) {
+absl::Status IoLoops::SetThreads(size_t count, absl::Span<SocketLink* const> links) {
   if (count == threads_.size()) return absl::OkStatus();
   Threads threads;
   while (threads.size() < count) {
@@ -23,20 +23,20 @@ absl::Status Lanes::SetThreads(size_t count, absl::Span<SocketLink* const> links
   return absl::OkStatus();
 }
 
-void Lanes::Replace(Threads threads, absl::Span<SocketLink* const> links) {
+void IoLoops::Replace(Threads threads, absl::Span<SocketLink* const> links) {
   const Threads old = std::exchange(threads_, std::move(threads));
   for (const auto& thread : old) thread->Stop(inbox());
-  own_.home().ready.clear();
+  own_.state().ready.clear();
   for (SocketLink* link : links) link->MoveTo(LeastUsed());
   env_.wake_engine();
 }
 
-bool Lanes::has_reports() {
+bool IoLoops::has_events() {
   return !inbox().empty() || std::any_of(threads_.begin(), threads_.end(),
-                                         [](const auto& thread) { return thread->has_reports(); });
+                                         [](const auto& thread) { return thread->has_events(); });
 }
 
-Lane& Lanes::LeastUsed() {
+IoLoop& IoLoops::LeastUsed() {
   if (threads_.empty()) return own_;
   return **std::min_element(threads_.begin(), threads_.end(), [](const auto& a, const auto& b) {
     return a->socket_count() < b->socket_count();

@@ -14,8 +14,8 @@
 //
 // Messages may be lost (a slow or broken connection); they are counted, not kept. Engine thread
 // only; what it sends goes to a transport whose queues are bounded. Borrows its parts.
-#ifndef SLOTMESH_NODE_CLUSTER_PUBSUB_RELAY_H_
-#define SLOTMESH_NODE_CLUSTER_PUBSUB_RELAY_H_
+#ifndef SLOTMESH_NODE_CLUSTER_PUBSUB_FORWARDER_H_
+#define SLOTMESH_NODE_CLUSTER_PUBSUB_FORWARDER_H_
 
 #include <cstdint>
 #include <functional>
@@ -34,10 +34,10 @@
 
 namespace slotmesh::node {
 
-// What the relay needs of the cluster.
-class RelayNetwork {
+// What the forwarder needs of the cluster.
+class PubSubNetwork {
  public:
-  virtual ~RelayNetwork() = default;
+  virtual ~PubSubNetwork() = default;
   // False if it was not taken: the connection is full or broken.
   virtual bool Send(const slots::NodeId& to, std::string frame) = 0;
   // The other nodes that a message may have to reach: all, or those of the shard channel's shard.
@@ -48,7 +48,7 @@ class RelayNetwork {
   virtual void WantSpread() = 0;
 };
 
-class PubSubRelay : public RemotePublisher {
+class PubSubForwarder : public RemotePublisher {
  public:
   // The whole interest is told to one node at most so often.
   static constexpr int64_t kTellAgainMillis = 100;
@@ -59,13 +59,13 @@ class PubSubRelay : public RemotePublisher {
   static constexpr int64_t kAnnounceAgainMillis = 1000;
 
   // Serves the topics kPublish and kInterest, so `all_nodes` must get no frame after this is gone.
-  PubSubRelay(PubSub& pubsub, RelayNetwork& network, AllNodes& all_nodes);
+  PubSubForwarder(PubSub& pubsub, PubSubNetwork& network, AllNodes& all_nodes);
 
   // RemotePublisher.
   bool Publish(const Publication& message) override;
   void OnInterest(ChannelKind kind, std::string_view name, bool present) override;
   uint64_t PublishCounted(const Publication& message) override;
-  bool PublishEvent(std::string_view space, std::string_view channel,
+  bool PublishEvent(std::string_view namespace_name, std::string_view channel,
                     std::string_view message) override;
   uint64_t ConfirmDelivery() override { return confirmations_.Confirm(); }
   uint64_t AnnounceInterest() override;
@@ -130,7 +130,7 @@ class PubSubRelay : public RemotePublisher {
   std::string WholeFrame() const;
 
   PubSub& pubsub_;
-  RelayNetwork& network_;
+  PubSubNetwork& network_;
   AllNodes& all_nodes_;
   Confirmations confirmations_;
   int64_t now_ms_ = 0;  // From the latest call that gave the time.
@@ -149,4 +149,4 @@ class PubSubRelay : public RemotePublisher {
 
 }  // namespace slotmesh::node
 
-#endif  // SLOTMESH_NODE_CLUSTER_PUBSUB_RELAY_H_
+#endif  // SLOTMESH_NODE_CLUSTER_PUBSUB_FORWARDER_H_

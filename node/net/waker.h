@@ -1,9 +1,10 @@
 // Lets any thread wake one thread that waits in a Poller or in Pause(). It costs a system call only
 // while that thread is not at work.
 //
-// Every step exchanges one atomic. So the owner sees all that preceded a ring, and no ring is lost.
-#ifndef SLOTMESH_NODE_NET_DOORBELL_H_
-#define SLOTMESH_NODE_NET_DOORBELL_H_
+// Every step exchanges one atomic. So the owner sees all that preceded a Wake(), and no wake-up is
+// lost.
+#ifndef SLOTMESH_NODE_NET_WAKER_H_
+#define SLOTMESH_NODE_NET_WAKER_H_
 
 #include <linux/futex.h>
 #include <sys/eventfd.h>
@@ -18,42 +19,42 @@
 
 namespace slotmesh::node {
 
-class Doorbell final : private Poller::Watcher {
+class Waker final : private Poller::Watcher {
  public:
-  Doorbell() = default;
-  ~Doorbell() {
+  Waker() = default;
+  ~Waker() {
     if (descriptor_ >= 0) close(descriptor_);
   }
-  Doorbell(const Doorbell&) = delete;
-  Doorbell& operator=(const Doorbell&) = delete;
+  Waker(const Waker&) = delete;
+  Waker& operator=(const Waker&) = delete;
 
   // Returns false if the system refuses, with the cause in errno. REQUIRES: the poller is not used
-  // after the doorbell's destruction.
+  // after the waker's destruction.
   bool AddTo(Poller& poller) {
     return descriptor_ >= 0 && poller.descriptor() >= 0 && poller.Add(descriptor_, *this);
   }
 
-  void Ring() {
-    const State before = state_.exchange(State::kRung);
+  void Wake() {
+    const State before = state_.exchange(State::kWoken);
     if (before == State::kWaiting) eventfd_write(descriptor_, 1);
     if (before == State::kPaused) syscall(SYS_futex, &state_, FUTEX_WAKE_PRIVATE, 1);
   }
 
-  // The owner calls this before it looks for work, after each poll that may have told of a ring.
+  // The owner calls this before it checks for work, after each poll that may consume a wake-up.
   void BeginWork() { state_.exchange(State::kWorking); }
-  // Returns false if somebody has rung since BeginWork(). The owner must then work again.
-  [[nodiscard]] bool EndWork() { return state_.exchange(State::kWaiting) != State::kRung; }
-  // Like EndWork(), but then sleeps until a ring or for `nanos`, whatever the poller has to report.
+  // Returns false if Wake() was called since BeginWork(). The owner must then work again.
+  [[nodiscard]] bool EndWork() { return state_.exchange(State::kWaiting) != State::kWoken; }
+  // Like EndWork(), but then sleeps until a Wake() or for `nanos`, even if a descriptor is ready.
   // REQUIRES: `nanos` is less than a second.
   void Pause(int64_t nanos) {
-    if (state_.exchange(State::kPaused) == State::kRung) return;
+    if (state_.exchange(State::kPaused) == State::kWoken) return;
     const timespec timeout{.tv_sec = 0, .tv_nsec = nanos};
     syscall(SYS_futex, &state_, FUTEX_WAIT_PRIVATE, State::kPaused, &timeout);
   }
 
  private:
   // A futex has 32 bits.
-  enum class State : uint32_t { kWaiting, kRung, kWorking, kPaused };
+  enum class State : uint32_t { kWaiting, kWoken, kWorking, kPaused };
 
   // Nobody reads the eventfd's counter, because each write makes an edge.
   void OnReady(Poller::Ready /*ready*/) override {}
@@ -64,4 +65,4 @@ class Doorbell final : private Poller::Watcher {
 
 }  // namespace slotmesh::node
 
-#endif  // SLOTMESH_NODE_NET_DOORBELL_H_
+#endif  // SLOTMESH_NODE_NET_WAKER_H_

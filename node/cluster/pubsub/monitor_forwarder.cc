@@ -1,4 +1,4 @@
-#include "node/cluster/pubsub/monitor_relay.h"
+#include "node/cluster/pubsub/monitor_forwarder.h"
 
 #include <functional>
 #include <optional>
@@ -19,18 +19,18 @@ bool IsOneLine(std::string_view line) {
 
 }  // namespace
 
-MonitorRelay::MonitorRelay(Monitors& monitors, RelayNetwork& network, AllNodes& all_nodes,
-                           Confirmations& confirmations)
+MonitorForwarder::MonitorForwarder(Monitors& monitors, PubSubNetwork& network, AllNodes& all_nodes,
+                                   Confirmations& confirmations)
     : monitors_(monitors), network_(network), all_nodes_(all_nodes), confirmations_(confirmations) {
   // The question and the answer are empty.
   all_nodes.Serve(Topic::kMonitor, [this](const AllNodes::Asker& asker, Args) {
     watchers_[asker.node] = now_ms_;
-    monitors_.set_remote(std::bind_front(&MonitorRelay::Send, this));
+    monitors_.set_remote(std::bind_front(&MonitorForwarder::Send, this));
     return AllNodes::Answer();
   });
 }
 
-void MonitorRelay::Send(std::string_view tenant, std::string_view line) {
+void MonitorForwarder::Send(std::string_view tenant, std::string_view line) {
   std::string frame(1, kMonitorLine);
   AppendBytes(&frame, tenant);
   frame += line;
@@ -39,7 +39,7 @@ void MonitorRelay::Send(std::string_view tenant, std::string_view line) {
   }
 }
 
-bool MonitorRelay::OnFrame(const slots::NodeId& from, std::string_view frame) {
+bool MonitorForwarder::OnFrame(const slots::NodeId& from, std::string_view frame) {
   if (!frame.starts_with(kMonitorLine)) return false;
   frame.remove_prefix(1);
   const std::optional<std::string_view> tenant = TakeBytes(&frame);
@@ -49,7 +49,7 @@ bool MonitorRelay::OnFrame(const slots::NodeId& from, std::string_view frame) {
   return true;
 }
 
-void MonitorRelay::Tick(int64_t now_ms) {
+void MonitorForwarder::Tick(int64_t now_ms) {
   now_ms_ = now_ms;
   const auto has_ended = [now_ms](const auto& one) { return now_ms - one.second > kWatchMillis; };
   if (std::erase_if(watchers_, has_ended) > 0 && watchers_.empty()) monitors_.set_remote(nullptr);

@@ -1,4 +1,4 @@
-#include "node/cluster/pubsub/relay.h"
+#include "node/cluster/pubsub/forwarder.h"
 
 #include <gtest/gtest.h>
 
@@ -20,12 +20,12 @@ constexpr ChannelKind kChannel = ChannelKind::kChannel;
 using all_nodes::IdOf;
 using all_nodes::Wire;
 
-// One node: an engine's pub/sub with one client, and its relay.
-class Member : public RelayNetwork {
+// One node: an engine's pub/sub with one client, and its forwarder.
+class Member : public PubSubNetwork {
  public:
   Member(Wire& wire, int number, slots::BootId boot)
       : network_(wire, number, boot), exchange_(network_, boot) {
-    messages_.pubsub.set_remote(&relay_);
+    messages_.pubsub.set_remote(&forwarder_);
   }
   ~Member() override { messages_.Forget(client_); }
 
@@ -52,7 +52,7 @@ class Member : public RelayNetwork {
     messages_.pubsub.Publish({.channel = channel, .text = message});
   }
   void EndTurn(int64_t now_ms) {
-    if (std::exchange(wants_spread_, false)) relay_.Spread(now_ms);
+    if (std::exchange(wants_spread_, false)) forwarder_.Spread(now_ms);
   }
   // How many messages have come since the last call.
   size_t TakeMessages() {
@@ -71,7 +71,7 @@ class Member : public RelayNetwork {
   ClientTable clients_;
   Messages messages_{clients_};
   Client client_{1, nullptr};
-  PubSubRelay relay_{messages_.pubsub, *this, exchange_};
+  PubSubForwarder forwarder_{messages_.pubsub, *this, exchange_};
   bool wants_spread_ = false;
 };
 
@@ -93,19 +93,19 @@ class World : public Wire {
       const auto to = members_.find(frame.to);
       if (to == members_.end()) return;
       if (to->second->exchange_.OnFrame({frame.from, frame.boot}, frame.bytes)) return;
-      to->second->relay_.OnFrame(frame.from, frame.boot, frame.bytes, now_ms);
+      to->second->forwarder_.OnFrame(frame.from, frame.boot, frame.bytes, now_ms);
     });
   }
   void Tick(int64_t millis) {
     now_ms += millis;
-    for (auto& [id, member] : members_) member->relay_.Tick(now_ms);
+    for (auto& [id, member] : members_) member->forwarder_.Tick(now_ms);
     Settle();
   }
 
   std::map<slots::NodeId, std::unique_ptr<Member>> members_;
 };
 
-TEST(Relay, AMessageReachesSubscribersOnOtherNodesAndLaterNobodyElse) {
+TEST(Forwarder, AMessageReachesSubscribersOnOtherNodesAndLaterNobodyElse) {
   World world(3);
   world[1].Subscribe(kChannel, "news");
   world[2].Subscribe(ChannelKind::kPattern, "n*");
@@ -118,21 +118,21 @@ TEST(Relay, AMessageReachesSubscribersOnOtherNodesAndLaterNobodyElse) {
   // By now it knows what they want.
   world[3].Publish("other", "two");
   EXPECT_EQ(world.frames.size(), 0u);
-  EXPECT_EQ(world[3].relay_.stats().spared, 2u);
+  EXPECT_EQ(world[3].forwarder_.stats().spared, 2u);
   world[3].Publish("nothing", "three");
   EXPECT_EQ(world.frames.size(), 1u);
   world.Settle();
   EXPECT_EQ(world[2].TakeMessages(), 1u);
 }
 
-TEST(Relay, WhoPublishesNothingHearsNothingOfInterest) {
+TEST(Forwarder, WhoPublishesNothingHearsNothingOfInterest) {
   World world(3);
   world[1].Subscribe(kChannel, "a");
   world[1].EndTurn(world.now_ms);
   EXPECT_TRUE(world.frames.empty());
 }
 
-TEST(Relay, ASubscriptionIsToldAtTheEndOfTheTurn) {
+TEST(Forwarder, ASubscriptionIsToldAtTheEndOfTheTurn) {
   World world(2);
   world[2].Publish("a", "x");
   world.Settle();
@@ -147,7 +147,7 @@ TEST(Relay, ASubscriptionIsToldAtTheEndOfTheTurn) {
   EXPECT_TRUE(world.frames.empty());
 }
 
-TEST(Relay, AChangeThatWasLostIsMadeUpForByTheNextTick) {
+TEST(Forwarder, AChangeThatWasLostIsMadeUpForByTheNextTick) {
   World world(2);
   world[2].Publish("a", "x");
   world.Settle();
@@ -158,20 +158,20 @@ TEST(Relay, AChangeThatWasLostIsMadeUpForByTheNextTick) {
   world.full = false;
   world.Settle();
   EXPECT_EQ(world[1].TakeMessages(), 0u);
-  world.Tick(PubSubRelay::kTellAgainMillis);
+  world.Tick(PubSubForwarder::kTellAgainMillis);
   world[2].Publish("a", "x");
   world.Settle();
   EXPECT_EQ(world[1].TakeMessages(), 1u);
 }
 
-TEST(Relay, ABrokenConnectionOrANewProcessMeansThatNothingIsKnown) {
+TEST(Forwarder, ABrokenConnectionOrANewProcessMeansThatNothingIsKnown) {
   World world(2);
   world[2].Publish("a", "x");
   world.Settle();
-  world[2].relay_.OnLost(IdOf(1));
+  world[2].forwarder_.OnLost(IdOf(1));
   world[2].Publish("b", "x");
   EXPECT_EQ(world.frames.size(), 1u);
-  world.now_ms += PubSubRelay::kTellAgainMillis;
+  world.now_ms += PubSubForwarder::kTellAgainMillis;
   world.Settle();
   world[2].Publish("b", "x");
   EXPECT_EQ(world.frames.size(), 0u);
@@ -184,14 +184,14 @@ TEST(Relay, ABrokenConnectionOrANewProcessMeansThatNothingIsKnown) {
   EXPECT_EQ(world.frames.size(), 0u);
   // So does the subscriber, which the publisher's connection shows.
   world.Start(1, /*boot=*/2);
-  world[2].relay_.OnLost(IdOf(1));
+  world[2].forwarder_.OnLost(IdOf(1));
   world[1].Subscribe(kChannel, "b");
   world[2].Publish("b", "x");
   world.Settle();
   EXPECT_EQ(world[1].TakeMessages(), 1u);
 }
 
-TEST(Relay, TooManyChannelsMeanEverything) {
+TEST(Forwarder, TooManyChannelsMeanEverything) {
   World world(2);
   world[2].Publish("a", "x");
   world.Settle();
@@ -208,16 +208,16 @@ TEST(Relay, TooManyChannelsMeanEverything) {
   EXPECT_EQ(world.frames.size(), 1u);
 }
 
-TEST(Relay, StrangersAndGarbageAreCounted) {
+TEST(Forwarder, StrangersAndGarbageAreCounted) {
   World world(2);
-  world[1].relay_.OnFrame(IdOf(9), 1, EncodePubSub(MessageFrame{}), 0);
-  world[1].relay_.OnFrame(IdOf(2), 1, "\x01", 0);
-  world[1].relay_.OnFrame(IdOf(2), 1, "", 0);
-  EXPECT_EQ(world[1].relay_.stats().bad_frames, 3u);
+  world[1].forwarder_.OnFrame(IdOf(9), 1, EncodePubSub(MessageFrame{}), 0);
+  world[1].forwarder_.OnFrame(IdOf(2), 1, "\x01", 0);
+  world[1].forwarder_.OnFrame(IdOf(2), 1, "", 0);
+  EXPECT_EQ(world[1].forwarder_.stats().bad_frames, 3u);
 }
 
 // Whatever happened before: once all has settled, whoever listens hears every message.
-TEST(Relay, RandomSubscriptionsAndFaultsLoseNoMessageOnceSettled) {
+TEST(Forwarder, RandomSubscriptionsAndFaultsLoseNoMessageOnceSettled) {
   std::mt19937 random(11);
   const auto below = [&](size_t n) { return random() % n; };
   World world(4);
@@ -231,7 +231,7 @@ TEST(Relay, RandomSubscriptionsAndFaultsLoseNoMessageOnceSettled) {
         world.Start(number, ++boot);
         model[number].clear();
         for (int other = 1; other <= 4; ++other) {
-          if (other != number) world[other].relay_.OnLost(IdOf(number));
+          if (other != number) world[other].forwarder_.OnLost(IdOf(number));
         }
         break;
       case 1: {
@@ -240,7 +240,7 @@ TEST(Relay, RandomSubscriptionsAndFaultsLoseNoMessageOnceSettled) {
         world.frames.clear();
         for (int a = 1; a <= 4; ++a) {
           for (int b = 1; b <= 4; ++b) {
-            if (a != b) world[a].relay_.OnLost(IdOf(b));
+            if (a != b) world[a].forwarder_.OnLost(IdOf(b));
           }
         }
         break;
@@ -269,8 +269,8 @@ TEST(Relay, RandomSubscriptionsAndFaultsLoseNoMessageOnceSettled) {
     if (step % 50 != 49) continue;
     world.full = false;
     world.Settle();
-    world.Tick(PubSubRelay::kTellAgainMillis);
-    world.Tick(PubSubRelay::kTellAgainMillis);
+    world.Tick(PubSubForwarder::kTellAgainMillis);
+    world.Tick(PubSubForwarder::kTellAgainMillis);
     for (int other = 1; other <= 4; ++other) world[other].TakeMessages();
     const int publisher = static_cast<int>(1 + below(4));
     for (char c = 'a'; c < 'i'; ++c) world[publisher].Publish(std::string(1, c), "x");
@@ -281,24 +281,24 @@ TEST(Relay, RandomSubscriptionsAndFaultsLoseNoMessageOnceSettled) {
   }
 }
 
-TEST(Relay, AnAnnouncementMakesUpForALostChange) {
+TEST(Forwarder, AnAnnouncementMakesUpForALostChange) {
   World world(2);
   world[2].Publish("news", "teaches node 2 that nobody listens");
   world.Settle();
   world[1].Subscribe(kChannel, "news");
   world[1].EndTurn(world.now_ms);
   world.frames.clear();
-  const uint64_t ticket = world[1].relay_.AnnounceInterest();
+  const uint64_t ticket = world[1].forwarder_.AnnounceInterest();
   EXPECT_NE(ticket, 0U);
-  EXPECT_EQ(world[1].relay_.AnnounceInterest(), ticket);
+  EXPECT_EQ(world[1].forwarder_.AnnounceInterest(), ticket);
   world.Settle();
-  EXPECT_EQ(world[1].relay_.AnnounceInterest(), 0U);
+  EXPECT_EQ(world[1].forwarder_.AnnounceInterest(), 0U);
   world[2].Publish("news", "arrives");
   world.Settle();
   EXPECT_EQ(world[1].TakeMessages(), 1U);
 }
 
-TEST(Relay, ShardMessagesLeaveTheirShardOnlyForSubscribersOfTheSinglePort) {
+TEST(Forwarder, ShardMessagesLeaveTheirShardOnlyForSubscribersOfTheSinglePort) {
   World world(3);
   const auto publish = [&] {
     world[2].messages_.pubsub.Publish({ChannelKind::kShard, "news", "x"});
@@ -309,25 +309,25 @@ TEST(Relay, ShardMessagesLeaveTheirShardOnlyForSubscribersOfTheSinglePort) {
   EXPECT_EQ(publish(), 0U);
   world[1].client_.single_port = true;
   world[1].Subscribe(ChannelKind::kShard, "news");
-  world[1].relay_.AnnounceInterest();
+  world[1].forwarder_.AnnounceInterest();
   world.Settle();
   EXPECT_EQ(publish(), 1U);
   world.Start(2, /*boot=*/2);
-  world.Tick(2 * PubSubRelay::kAnnounceAgainMillis);
+  world.Tick(2 * PubSubForwarder::kAnnounceAgainMillis);
   EXPECT_EQ(publish(), 1U);
   EXPECT_EQ(world[1].TakeMessages(), 2U);
   world[1].Unsubscribe(ChannelKind::kShard, "news");
-  world.Tick(PubSubRelay::kAnnounceAgainMillis);
-  world[2].relay_.OnLost(IdOf(1));
+  world.Tick(PubSubForwarder::kAnnounceAgainMillis);
+  world[2].forwarder_.OnLost(IdOf(1));
   EXPECT_EQ(publish(), 0U);
 }
 
-TEST(Relay, AnEventReachesOnlySinglePortSubscribersOfItsSpace) {
+TEST(Forwarder, AnEventReachesOnlySinglePortSubscribersOfItsNamespace) {
   World world(3);
   world[1].client_.single_port = true;
   for (const int number : {1, 2}) world[number].Subscribe(kChannel, "event");
-  world[3].relay_.PublishEvent("", "event", "x");
-  world[3].relay_.PublishEvent("another user", "event", "x");
+  world[3].forwarder_.PublishEvent("", "event", "x");
+  world[3].forwarder_.PublishEvent("another user", "event", "x");
   world.Settle();
   EXPECT_EQ(world[1].TakeMessages(), 1U);
   EXPECT_EQ(world[2].TakeMessages(), 0U);

@@ -1,4 +1,4 @@
-#include "node/cluster/single/single_address.h"
+#include "node/cluster/single/cluster_single_port.h"
 
 #include <algorithm>
 #include <string_view>
@@ -18,7 +18,7 @@ constexpr int64_t kMeetPeersNanos = 3'000'000'000;
 
 }  // namespace
 
-SingleAddress::SingleAddress(const Dependencies& dependencies)
+ClusterSinglePort::ClusterSinglePort(const Dependencies& dependencies)
     : engine_(dependencies.engine),
       dispatcher_(dependencies.dispatcher),
       clients_(dependencies.clients),
@@ -41,11 +41,11 @@ SingleAddress::SingleAddress(const Dependencies& dependencies)
   engine_.single_port = this;
 }
 
-SingleAddress::~SingleAddress() { engine_.single_port = nullptr; }
+ClusterSinglePort::~ClusterSinglePort() { engine_.single_port = nullptr; }
 
 // Dropping a database's keys notifies their watchers, but a client may also depend on a key's being
 // absent, in a database that has no key to drop.
-void SingleAddress::ReleaseLostDatabases() {
+void ClusterSinglePort::ReleaseLostDatabases() {
   const slots::ShardInfo* shard = state_.self_shard();
   const slots::SlotSet own = shard == nullptr ? slots::SlotSet() : shard->slots.WholeSlots();
   const slots::SlotSet lost = std::exchange(own_, own) - own;
@@ -59,13 +59,15 @@ void SingleAddress::ReleaseLostDatabases() {
   });
 }
 
-// A subscriber sends no request, but its space decides which messages it gets. A tracking client
-// may have cached the absence of keys in a database that exists now, or keys under another tenant.
-void SingleAddress::ResolveAllClients() {
-  const std::vector<slots::UserSpace>& spaces = state_.picture().decided->spaces;
+// A subscriber sends no request, but its namespace decides which messages it gets. A tracking
+// client may have cached the absence of keys in a database that exists now, or keys under another
+// tenant.
+void ClusterSinglePort::ResolveAllClients() {
+  const std::vector<slots::UserNamespace>& namespaces = state_.picture().decided->namespaces;
   const bool tracked_absent = admission_.TakeTrackedAbsent();
-  const bool stale = std::exchange(spaces_, spaces) != spaces || tracked_absent;
-  engine_.messages.pubsub.set_has_tenants(std::ranges::any_of(spaces, &slots::UserSpace::isolated));
+  const bool stale = std::exchange(namespaces_, namespaces) != namespaces || tracked_absent;
+  engine_.messages.pubsub.set_has_tenants(
+      std::ranges::any_of(namespaces, &slots::UserNamespace::isolated));
   clients_.ForEach([this, stale](Client& client) {
     if (!client.single_port) return;
     catalog_.Resolve(client);
@@ -73,7 +75,7 @@ void SingleAddress::ResolveAllClients() {
   });
 }
 
-void SingleAddress::OnPicture() {
+void ClusterSinglePort::OnPicture() {
   ReleaseLostDatabases();
   admission_.OnPicture();
   if (std::exchange(resolved_version_, catalog_.version()) != catalog_.version()) {
@@ -86,23 +88,23 @@ void SingleAddress::OnPicture() {
   dispatcher_.ServeReadyKeys();
 }
 
-bool SingleAddress::IsValidNumber(const Client& client, int64_t number) const {
+bool ClusterSinglePort::IsValidNumber(const Client& client, int64_t number) const {
   if (number < 0 || number > INT32_MAX) return false;
   return number < engine_.config.databases ||
          catalog_.Find(client, static_cast<int>(number)).has_value();
 }
 
-std::string_view SingleAddress::TenantOf(int index) const {
+std::string_view ClusterSinglePort::TenantOf(int index) const {
   const ledger::View& view = *state_.picture().decided;
-  if (view.spaces.empty() || !slots::IsWholeSlot(index)) return {};
+  if (view.namespaces.empty() || !slots::IsWholeSlot(index)) return {};
   const slots::WholeDatabase* database = view.FindDatabase(static_cast<slots::Slot>(index));
-  const slots::UserSpace* space =
-      database == nullptr ? nullptr : view.FindSpace(database->name.user);
-  return space != nullptr && space->isolated ? std::string_view(space->user) : "";
+  const slots::UserNamespace* record =
+      database == nullptr ? nullptr : view.FindNamespace(database->name.user);
+  return record != nullptr && record->isolated ? std::string_view(record->user) : "";
 }
 
 // The remembered map names no users. A cluster without whole databases has no use for tenants.
-bool SingleAddress::KnowsTenants() const {
+bool ClusterSinglePort::KnowsTenants() const {
   const std::shared_ptr<const slots::SlotMap>& remembered = state_.picture().remembered;
   return remembered == nullptr ||
          std::ranges::all_of(remembered->data().shards, [](const slots::ShardInfo& shard) {
@@ -110,7 +112,7 @@ bool SingleAddress::KnowsTenants() const {
          });
 }
 
-bool SingleAddress::HasMetPeers() {
+bool ClusterSinglePort::HasMetPeers() {
   if (met_peers_) return true;
   const ClusterPicture& picture = state_.picture();
   const auto settled = [](const PeerHealth& peer) {
@@ -122,16 +124,16 @@ bool SingleAddress::HasMetPeers() {
   return met_peers_;
 }
 
-// A stand-in relays nothing further. It returns the request to the client's own node.
-void SingleAddress::Relay(const Request& request) {
+// A proxy client relays nothing further. It returns the request to the client's own node.
+void ClusterSinglePort::Relay(const Request& request) {
   Client& client = request.client;
-  if (!client.single.stands_in) return relay_.Relay(request);
+  if (!client.single.is_proxy) return relay_.Relay(request);
   client.single.relay = SinglePortState::Relay::kUnderWay;
   client.host()->Resume(client);
 }
 
-void SingleAddress::FollowTracking(Client& client) {
-  if (!client.single.stands_in) relay_.FollowTracking(client);
+void ClusterSinglePort::FollowTracking(Client& client) {
+  if (!client.single.is_proxy) relay_.FollowTracking(client);
 }
 
 }  // namespace slotmesh::node

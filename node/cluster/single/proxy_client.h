@@ -8,12 +8,12 @@
 // the link reads nothing while it runs a frame, and its other clients must get BUSY.
 //
 // A reply can overtake the messages that its request has published, because those take the bus. The
-// stand-in therefore makes the client's node hold the reply until they are delivered.
+// proxy client therefore makes the client's node hold the reply until they are delivered.
 //
 // Engine thread only. The other node sends one run at a time, which bounds the backlog. A long
-// script lets the link close meanwhile, so a stand-in keeps itself alive while a request runs.
-#ifndef SLOTMESH_NODE_CLUSTER_SINGLE_STAND_IN_H_
-#define SLOTMESH_NODE_CLUSTER_SINGLE_STAND_IN_H_
+// script lets the link close meanwhile, so a proxy client keeps itself alive while a request runs.
+#ifndef SLOTMESH_NODE_CLUSTER_SINGLE_PROXY_CLIENT_H_
+#define SLOTMESH_NODE_CLUSTER_SINGLE_PROXY_CLIENT_H_
 
 #include <cstdint>
 #include <functional>
@@ -31,9 +31,9 @@ namespace slotmesh::node {
 // Sends a frame to the other end of `link`.
 void SendOnLink(Client& link, const RelayHead& head, Args words = {});
 
-class StandIn final : public ClientHost, public std::enable_shared_from_this<StandIn> {
+class ProxyClient final : public ClientHost, public std::enable_shared_from_this<ProxyClient> {
  public:
-  // Everything here outlives the stand-in.
+  // Everything here outlives the proxy client.
   struct Dependencies {
     Engine& engine;
     Dispatcher& dispatcher;
@@ -43,7 +43,8 @@ class StandIn final : public ClientHost, public std::enable_shared_from_this<Sta
   };
 
   // `link` stays valid until Dismiss(). `remote_id` is the client's id on its own node.
-  StandIn(const Dependencies& dependencies, Client& link, uint64_t remote_id, bool for_own_node);
+  ProxyClient(const Dependencies& dependencies, Client& link, uint64_t remote_id,
+              bool for_own_node);
 
   // REQUIRES: no request is unanswered.
   void Configure(const RelayedState& state);
@@ -112,4 +113,4 @@ class StandIn final : public ClientHost, public std::enable_shared_from_this<Sta
 
 }  // namespace slotmesh::node
 
-#endif  // SLOTMESH_NODE_CLUSTER_SINGLE_STAND_IN_H_
+#endif  // SLOTMESH_NODE_CLUSTER_SINGLE_PROXY_CLIENT_H_
