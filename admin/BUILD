@@ -50,6 +50,7 @@ cc_library(
     visibility = ["//visibility:public"],
     deps = [
         ":health_report",
+        "//slots:host_port",
         "//slots:ids",
         "//slots:slot_map",
         "//slots:slot_set",
@@ -351,6 +352,7 @@ cc_library(
         "//admin/cli:client",
         "//admin/declared:standing",
         "//gossip/bus:auth",
+        "//slots:host_port",
         "//slots:strings",
         "@absl",
     ],

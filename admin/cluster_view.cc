@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "slots/strings.h"
+#include "slots/host_port.h"
 
 namespace slotmesh::admin {
 
@@ -25,8 +25,7 @@ std::string_view NameOf(NodeHealth health) {
 std::string AddressOf(const slots::NodeInfo& node) {
   const uint16_t port = node.port != 0 ? node.port : node.tls_port;
   if (port == 0) return node.id.ToHex();
-  const bool v6 = node.ip.find(':') != std::string::npos;
-  return v6 ? StrCat("[", node.ip, "]:", port) : StrCat(node.ip, ":", port);
+  return JoinHostPort(node.ip, port);
 }
 
 const NodeState& ClusterView::StateOf(const slots::NodeId& id) const {

@@ -5,7 +5,7 @@
 
 #include "admin/admin.pb.h"
 #include "admin/cli/client.h"
-#include "slots/strings.h"
+#include "slots/host_port.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -15,8 +15,7 @@ constexpr absl::Duration kStandingTimeout = absl::Seconds(2);
 
 absl::StatusOr<std::unique_ptr<AdminClient>> Dial(bus::Authenticator& auth, const std::string& ip,
                                                   uint16_t bus_port, absl::Duration timeout) {
-  const bool ipv6 = ip.find(':') != std::string::npos;
-  return MakeAdminClient(StrCat(ipv6 ? StrCat("[", ip, "]") : ip, ":", bus_port), &auth, timeout);
+  return MakeAdminClient(JoinHostPort(ip, bus_port), &auth, timeout);
 }
 
 template <typename Reply>

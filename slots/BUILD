@@ -101,6 +101,12 @@ cc_test(
 )
 
 cc_library(
+    name = "host_port",
+    hdrs = ["host_port.h"],
+    deps = [":strings"],
+)
+
+cc_library(
     name = "strings",
     hdrs = ["strings.h"],
     deps = ["@absl"],

@@ -10,6 +10,7 @@ cc_library(
     deps = [
         "//admin:admin_proto",
         "//admin:member_name",
+        "//slots:host_port",
         "@absl",
     ],
 )
@@ -113,6 +114,7 @@ cc_library(
         "//gossip/bus:grpc_call",
         "//gossip/bus:grpc_credentials",
         "//slots:check",
+        "//slots:host_port",
         "//slots:slot_set",
         "//slots:strings",
         "@absl",

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
-#include "absl/strings/str_cat.h"
+#include "slots/host_port.h"
 
 namespace slotmesh::admin {
 
@@ -13,8 +13,7 @@ uint32_t ClientPort(const wire::Node& node) {
 
 std::string AddressText(const wire::Node& node) {
   if (ClientPort(node) == 0) return node.id();
-  const bool v6 = node.host().find(':') != std::string::npos;
-  return absl::StrCat(v6 ? "[" : "", node.host(), v6 ? "]" : "", ":", ClientPort(node));
+  return JoinHostPort(node.host(), ClientPort(node));
 }
 
 absl::StatusOr<const wire::Node*> FindMember(const wire::ClusterStatus& status,

@@ -12,6 +12,7 @@
 #include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
 #include "admin/member_name.h"
+#include "slots/host_port.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -57,10 +58,7 @@ std::optional<uint16_t> UnannouncedBusPort(RespClient& client) {
 
 }  // namespace
 
-std::string ToText(const HostPort& address) {
-  const bool v6 = absl::StrContains(address.host, ":");
-  return absl::StrCat(v6 ? "[" : "", address.host, v6 ? "]" : "", ":", address.port);
-}
+std::string ToText(const HostPort& address) { return JoinHostPort(address.host, address.port); }
 
 absl::Status About(const HostPort& node, const absl::Status& status) {
   return {status.code(), absl::StrCat(ToText(node), ": ", status.message())};

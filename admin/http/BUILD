@@ -32,6 +32,7 @@ cc_library(
     part = "client",
     visibility = ["//admin/cli:__pkg__"],
     deps = [
+        "//slots:host_port",
         "//slots:strings",
         "@absl",
         "@boost",

@@ -8,6 +8,7 @@
 #include <boost/beast/http.hpp>
 #include <utility>
 
+#include "slots/host_port.h"
 #include "slots/strings.h"
 
 namespace slotmesh::admin {
@@ -93,9 +94,7 @@ absl::StatusOr<HttpsReply> HttpsGet(const HttpsRequest& request) {
   }
   // Kubernetes allows an intermediate authority in that file, without its root.
   X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(tls.native_handle()), X509_V_FLAG_PARTIAL_CHAIN);
-  const bool ipv6 = request.host.find(':') != std::string::npos;
-  const std::string authority =
-      StrCat(ipv6 ? StrCat("[", request.host, "]") : request.host, ":", request.port);
+  const std::string authority = JoinHostPort(request.host, request.port);
   Exchange exchange(request, authority, tls);
   error = exchange.Run(request);
   if (!error) return exchange.TakeReply();

@@ -231,6 +231,7 @@ cc_library(
         "//gossip/bus:auth",
         "//node/acl:password",
         "//node/command:dispatcher",
+        "//slots:host_port",
         "//slots:strings",
         "@absl",
     ],

@@ -9,6 +9,7 @@
 #include "node/acl/password.h"
 #include "node/command/access_control.h"
 #include "node/command/registry.h"
+#include "slots/host_port.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -68,8 +69,7 @@ std::vector<std::string_view> BusAddresses(const Config& config) {
 std::vector<std::string> BusBinds(const Config& config, uint16_t port) {
   std::vector<std::string> binds;
   for (const std::string_view address : BusAddresses(config)) {
-    const bool v6 = address.find(':') != std::string::npos;
-    binds.push_back(v6 ? StrCat("[", address, "]:", port) : StrCat(address, ":", port));
+    binds.push_back(JoinHostPort(address, port));
   }
   return binds;
 }

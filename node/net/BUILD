@@ -107,6 +107,7 @@ cc_library(
         ":open_socket",
         ":poller",
         "//node/config",
+        "//slots:host_port",
         "//slots:ids",
         "//slots:strings",
         "@absl",

@@ -8,6 +8,7 @@
 
 #include "boost/asio/ip/address.hpp"
 #include "boost/asio/ip/tcp.hpp"
+#include "slots/host_port.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -18,9 +19,7 @@ namespace ip = boost::asio::ip;
 constexpr int kKeepAliveProbes = 3;
 
 std::string TextOf(const ip::tcp::endpoint& endpoint) {
-  const std::string host = endpoint.address().to_string();
-  return endpoint.address().is_v6() ? StrCat("[", host, "]:", endpoint.port())
-                                    : StrCat(host, ":", endpoint.port());
+  return JoinHostPort(endpoint.address().to_string(), endpoint.port());
 }
 
 bool IsLoopback(const ip::address& address) {

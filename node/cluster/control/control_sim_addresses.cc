@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "node/cluster/control/control_sim.h"
+#include "slots/host_port.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -17,7 +18,7 @@ std::string ControlSim::IpOf(int place) {
   return StrCat("10.0.", place / 200, ".", place % 200 + 1);
 }
 
-std::string ControlSim::AddressOf(int place) { return BusAddress(IpOf(place), kBusPort); }
+std::string ControlSim::AddressOf(int place) { return JoinHostPort(IpOf(place), kBusPort); }
 
 int ControlSim::HostAt(const std::string& address) const {
   const auto found = addresses_.find(address);

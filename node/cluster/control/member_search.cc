@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "slots/host_port.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -117,7 +118,7 @@ void MemberSearch::StartRound(const ControlFacts& facts, const std::set<slots::N
 }
 
 void MemberSearch::Try(const AddressHint& hint, ControlOutput* out) {
-  if (IsIpAddress(hint.host)) return Enqueue(BusAddress(hint.host, hint.bus_port));
+  if (IsIpAddress(hint.host)) return Enqueue(JoinHostPort(hint.host, hint.bus_port));
   if (!lookups_.contains(hint.host)) {
     if (lookups_.size() >= kLookupsOpenMax) return;
     out->lookups.push_back(hint.host);
@@ -139,7 +140,7 @@ void MemberSearch::OnResolved(const Resolved& resolved, ControlOutput* out) {
   for (size_t i = 0; i < ips.size(); ++i) {
     const std::string& ip =
         ips[(first_turn_ % ips.size() + searches_ * kProbesPerRoundMax + i) % ips.size()];
-    for (const uint16_t port : lookup.mapped()) Enqueue(BusAddress(ip, port));
+    for (const uint16_t port : lookup.mapped()) Enqueue(JoinHostPort(ip, port));
   }
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "slots/host_port.h"
 #include "slots/ledger/wire.h"
 #include "slots/strings.h"
 
@@ -58,12 +59,7 @@ void Fields(Archive& a, NodeRecord& x) {
   a(x.id, x.log, x.founder, x.begun, x.member_since, x.peers, x.ended);
 }
 
-std::string BusAddress(const slots::NodeInfo& node) { return BusAddress(node.ip, node.bus_port); }
-
-std::string BusAddress(const std::string& ip, uint16_t bus_port) {
-  const bool v6 = ip.find(':') != std::string::npos;
-  return v6 ? StrCat("[", ip, "]:", bus_port) : StrCat(ip, ":", bus_port);
-}
+std::string BusAddress(const slots::NodeInfo& node) { return JoinHostPort(node.ip, node.bus_port); }
 
 std::string EncodeNodeRecord(const NodeRecord& record) {
   ledger::Writer writer;

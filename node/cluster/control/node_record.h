@@ -44,7 +44,6 @@ void Fields(Archive& a, KnownPeer& x) {
 
 // Where the node's bus is: "ip:port", an IPv6 address in brackets.
 std::string BusAddress(const slots::NodeInfo& node);
-std::string BusAddress(const std::string& ip, uint16_t bus_port);
 
 struct NodeRecord {
   slots::NodeId id;

@@ -24,6 +24,7 @@ cc_library(
         "//node/command:bus_faults",
         "//node/stats:clock",
         "//node/stats:log",
+        "//slots:host_port",
         "//slots:strings",
         "@absl",
         "@boost",

@@ -24,6 +24,7 @@
 #include "node/cluster/net/resolver.h"
 #include "node/cluster/net/view_writer.h"
 #include "node/cluster/pubsub/peer_frames.h"
+#include "slots/host_port.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -533,11 +534,9 @@ void Driver::ChangeLibraries(ledger::LibrariesChanged change, std::vector<Librar
 absl::Status Driver::Meet(const std::string& ip, uint16_t port, uint16_t bus_port) {
   (void)port;  // The bus port is all that is needed; the client port is the map's affair.
   boost::system::error_code error;
-  const boost::asio::ip::address address = boost::asio::ip::make_address(ip, error);
+  boost::asio::ip::make_address(ip, error);
   if (error) return absl::InvalidArgumentError("not an address");
-  const std::string target =
-      address.is_v6() ? StrCat("[", ip, "]:", bus_port) : StrCat(ip, ":", bus_port);
-  Post(MeetNode{target, env_.prove_passwords()});
+  Post(MeetNode{JoinHostPort(ip, bus_port), env_.prove_passwords()});
   return absl::OkStatus();
 }
 

@@ -1,0 +1,21 @@
+// The text form of a network address (RFC 3986, section 3.2.2). A pure function.
+#ifndef SLOTMESH_SLOTS_HOST_PORT_H_
+#define SLOTMESH_SLOTS_HOST_PORT_H_
+
+#include <string>
+#include <string_view>
+
+#include "slots/strings.h"
+
+namespace slotmesh {
+
+// Returns "host:port", or "[host]:port" if `host` is an IPv6 address. `port` is a number or a text.
+template <typename Port>
+std::string JoinHostPort(std::string_view host, const Port& port) {
+  const bool ipv6 = host.find(':') != std::string_view::npos;
+  return ipv6 ? StrCat("[", host, "]:", port) : StrCat(host, ":", port);
+}
+
+}  // namespace slotmesh
+
+#endif  // SLOTMESH_SLOTS_HOST_PORT_H_
