@@ -127,6 +127,7 @@ cc_library(
         "//node/resp:errors",
         "//node/resp:glob",
         "//node/resp:numbers",
+        "//node/stats:time_units",
         "//slots:hash_slot",
         "//slots:strings",
         "//slots:tenant_libraries",

@@ -9,12 +9,11 @@
 #include "node/commands/help.h"
 #include "node/resp/errors.h"
 #include "node/resp/glob.h"
+#include "node/stats/time_units.h"
 #include "slots/strings.h"
 
 namespace slotmesh::functions {
 namespace {
-
-constexpr int64_t kNanosPerMilli = 1'000'000;
 
 struct ListArgs {
   std::optional<std::string_view> pattern;
@@ -106,7 +105,7 @@ void FunctionStats(node::CommandContext& ctx, node::Args) {
     reply.Bulk("command");
     reply.BulkStrings(run->request);
     reply.Bulk("duration_ms");
-    reply.Integer((ctx.engine().clock.MonotonicNanos() - run->begin_ns) / kNanosPerMilli);
+    reply.Integer((ctx.engine().clock.MonotonicNanos() - run->begin_ns) / node::kNanosPerMilli);
   }
   Functions& functions = ctx.family<Functions>();
   reply.Bulk("engines");

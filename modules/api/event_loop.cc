@@ -18,7 +18,6 @@
 namespace slotmesh::modules {
 namespace {
 
-constexpr int64_t kNanosPerSecond = 1'000'000'000;
 constexpr int kDirections = REDISMODULE_EVENTLOOP_READABLE | REDISMODULE_EVENTLOOP_WRITABLE;
 static_assert(Descriptors::kReadable == REDISMODULE_EVENTLOOP_READABLE);
 static_assert(Descriptors::kWritable == REDISMODULE_EVENTLOOP_WRITABLE);
@@ -81,7 +80,7 @@ class EventLoopPart : public ModulePart {
     const node::Engine& engine = modules_.engine();
     const int64_t now_ns = engine.clock.MonotonicNanos();
     if (now_ns < next_yield_ns_) return false;
-    next_yield_ns_ = now_ns + kNanosPerSecond / std::max<int64_t>(engine.config.hz, 1);
+    next_yield_ns_ = now_ns + node::kNanosPerSecond / std::max<int64_t>(engine.config.hz, 1);
     return true;
   }
 

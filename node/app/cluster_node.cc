@@ -13,6 +13,7 @@
 #include "node/app/holdings.h"
 #include "node/app/synced_wiring.h"
 #include "node/app/used_bytes.h"
+#include "node/stats/time_units.h"
 #include "slots/hash_slot.h"
 #include "slots/strings.h"
 
@@ -330,7 +331,7 @@ void ClusterNode::LogOutages() {
       outages_.Step({.down_reason = state_->down_reason(),
                      .lacks_lease = role_->ServesSlots() && !state_->HasLease(now_ns),
                      .preparing = !role_->loaded() || unformed,
-                     .now_ms = now_ns / 1'000'000});
+                     .now_ms = now_ns / kNanosPerMilli});
   if (!out.warning.empty()) env_.log.Warning(out.warning);
   if (!out.notice.empty()) env_.log.Notice(out.notice);
 }

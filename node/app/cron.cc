@@ -8,6 +8,7 @@
 #include "node/command/memory_limit.h"
 #include "node/command/request_filter.h"
 #include "node/commands/field_expiry.h"
+#include "node/stats/time_units.h"
 
 namespace slotmesh::node {
 namespace {
@@ -70,7 +71,7 @@ void Cron::TimedTick() {
 void Cron::Tick() {
   server_.BeginTurn();
   RefreshMemory();
-  engine_.stats.SampleRates(engine_.clock.MonotonicNanos() / 1'000'000);
+  engine_.stats.SampleRates(engine_.clock.MonotonicNanos() / kNanosPerMilli);
   server_.Housekeep();
   engine_.blocked.EndDue(engine_.now_ms);
   ArmDeadline();

@@ -18,6 +18,7 @@
 #include "node/command/engine.h"
 #include "node/net/server.h"
 #include "node/stats/memory.h"
+#include "node/stats/time_units.h"
 
 namespace slotmesh::node {
 
@@ -43,7 +44,7 @@ class Cron {
   int64_t hz() const;
 
  private:
-  int64_t PeriodMicros() const { return 1'000'000 / hz(); }
+  int64_t PeriodMicros() const { return kMicrosPerSecond / hz(); }
   void Arm();
   void TimedTick();
   void Tick();

@@ -11,6 +11,7 @@
 #include "node/cluster/all_nodes/network.h"
 #include "node/cluster/cluster_state.h"
 #include "node/cluster/pubsub/forwarder.h"
+#include "node/stats/time_units.h"
 
 namespace slotmesh::node {
 
@@ -36,7 +37,6 @@ class MemberNetwork : public all_nodes::Network {
   slots::MapVersion map_version() const override { return state_.map().version(); }
   int64_t node_timeout_ms() const override { return engine_.config.cluster_node_timeout; }
   int64_t MonotonicMillis() const override {
-    constexpr int64_t kNanosPerMilli = 1'000'000;
     return engine_.clock.MonotonicNanos() / kNanosPerMilli;
   }
 

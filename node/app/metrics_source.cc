@@ -10,13 +10,12 @@
 #include "node/command/memory_limit.h"
 #include "node/command/too_few_copies.h"
 #include "node/stats/memory.h"
+#include "node/stats/time_units.h"
 #include "node/tls/certificates.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {
-
-constexpr int64_t kMicrosPerSecond = 1'000'000;
 
 double Seconds(const timeval& time) {
   return static_cast<double>(time.tv_sec) + static_cast<double>(time.tv_usec) / 1e6;

@@ -10,6 +10,7 @@
 #include "node/command/memory_limit.h"
 #include "node/command/script_run.h"
 #include "node/command/too_few_copies.h"
+#include "node/stats/time_units.h"
 #include "node/tls/certificates.h"
 #include "slots/ledger/wire.h"
 
@@ -134,7 +135,7 @@ HealthReport GatherOwnHealth(const HealthSources& sources) {
       .keys = engine.keyspace.size(),
       .clients = sources.clients.size(),
       .commands_per_second = static_cast<uint64_t>(engine.stats.command_rate.per_second()),
-      .wall_seconds = ClampSeconds(engine.clock.WallMicros() / 1'000'000),
+      .wall_seconds = ClampSeconds(engine.clock.WallMicros() / kMicrosPerSecond),
       .certificate_expiry_seconds = FirstExpiry(engine.certificates),
       .machine = HashOfMachine(engine.config.cluster_machine)};
   AddFiles(sources, &report);

@@ -12,6 +12,7 @@
 #include "node/command/ignored_password.h"
 #include "node/stats/allocator_mover.h"
 #include "node/stats/memory.h"
+#include "node/stats/time_units.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -118,7 +119,7 @@ absl::Status Settings::ApplyTls(const Config& config) {
 
 void Settings::ReloadTls() {
   const Config& config = store_.config();
-  const int64_t now_s = engine_.clock.MonotonicNanos() / 1'000'000'000;
+  const int64_t now_s = engine_.clock.MonotonicNanos() / kNanosPerSecond;
   // An expired certificate locks out the operator, who then cannot ask the node to reload.
   const bool expired =
       tls_.certificates().FirstExpiry().value_or(INT64_MAX) <= engine_.now_ms / 1000;

@@ -383,6 +383,7 @@ cc_library(
         "//node/data:hash",
         "//node/resp:errors",
         "//node/resp:numbers",
+        "//node/stats:time_units",
         "//slots:database_text",
         "//slots:hash_slot",
         "//slots:redirect",

@@ -13,6 +13,7 @@
 #include "node/cluster/migration/migration_book.h"
 #include "node/resp/errors.h"
 #include "node/resp/numbers.h"
+#include "node/stats/time_units.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -36,7 +37,6 @@ namespace {
 
 using slots::SlotSet;
 
-constexpr int64_t kMillisPerSecond = 1000;
 constexpr char kNotPrimary[] = "Slot migration can only be used on primary nodes.";
 
 // Proposals of one request: one after the other, the client's reply behind the last one.

@@ -17,8 +17,6 @@
 namespace slotmesh::node {
 namespace {
 
-constexpr int64_t kSecondsPerDay = 86400;
-
 constexpr InfoSection kSections[] = {
     {"server", true, InfoPlace::kClientsNode, &InfoServer},
     {"tls", false, InfoPlace::kClientsNode, &InfoTls},

@@ -21,7 +21,10 @@ cc_library(
     name = "system_clock",
     srcs = ["system_clock.cc"],
     hdrs = ["system_clock.h"],
-    deps = [":clock"],
+    deps = [
+        ":clock",
+        ":time_units",
+    ],
 )
 
 cc_test(
@@ -222,6 +225,7 @@ cc_library(
     name = "process",
     srcs = ["process.cc"],
     hdrs = ["process.h"],
+    deps = [":time_units"],
 )
 
 compile_in_groups()

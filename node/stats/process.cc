@@ -6,10 +6,10 @@
 
 #include <fstream>
 
+#include "node/stats/time_units.h"
+
 namespace slotmesh::node {
 namespace {
-
-constexpr int64_t kMicrosPerSecond = 1'000'000;
 
 CpuUse Read(int who) {
   rusage use{};

@@ -8,6 +8,8 @@
 #include <x86intrin.h>
 #endif
 
+#include "node/stats/time_units.h"
+
 namespace slotmesh::node {
 namespace {
 
@@ -16,7 +18,7 @@ constexpr int64_t kCalibrationNanos = 5'000'000;
 int64_t Nanos(clockid_t id) {
   timespec now;
   clock_gettime(id, &now);
-  return int64_t{now.tv_sec} * 1'000'000'000 + now.tv_nsec;
+  return int64_t{now.tv_sec} * kNanosPerSecond + now.tv_nsec;
 }
 
 // The processor's counter, which runs at a constant rate.

@@ -8,6 +8,7 @@
 #include "node/cluster/single/named_numbers.h"
 #include "node/command/access_control.h"
 #include "node/command/request_place.h"
+#include "node/stats/time_units.h"
 #include "slots/redirect.h"
 #include "slots/strings.h"
 
@@ -324,7 +325,7 @@ OwnerLink* RequestRelay::OpenLink(const Client& client, const slots::NodeInfo* o
 
 // A waiting request retries its link at least every kRetryMillisMax.
 slots::NodeId RequestRelay::UnreachableOwner() const {
-  const bool recent = engine_.turn_ns - unreachable_at_ns_ < 2 * kRetryMillisMax * 1'000'000;
+  const bool recent = engine_.turn_ns - unreachable_at_ns_ < 2 * kRetryMillisMax * kNanosPerMilli;
   return recent ? unreachable_owner_ : slots::NodeId();
 }
 
