@@ -17,6 +17,7 @@ cc_library(
     deps = [
         "//node/command:spec",
         "//node/resp:split_args",
+        "//slots:bitmask",
         "//slots:strings",
         "//slots:tenant_libraries",
         "@absl",

@@ -9,10 +9,12 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <vector>
 
 #include "absl/status/statusor.h"
 #include "node/command/command_spec.h"
+#include "slots/bitmask.h"
 
 namespace slotmesh::functions {
 
@@ -26,12 +28,7 @@ enum class ScriptFlag : uint32_t {
   // A script without a first line of this kind: it declares nothing, and is judged by what it does.
   kUndeclared = 1u << 5,
 };
-constexpr ScriptFlag operator|(ScriptFlag a, ScriptFlag b) {
-  return static_cast<ScriptFlag>(static_cast<uint32_t>(a) | static_cast<uint32_t>(b));
-}
-constexpr bool Has(ScriptFlag set, ScriptFlag any_of) {
-  return (static_cast<uint32_t>(set) & static_cast<uint32_t>(any_of)) != 0;
-}
+std::true_type IsBitmask(ScriptFlag);
 
 // "no-writes" and so on, exactly; nothing for another word.
 std::optional<ScriptFlag> ParseFlag(std::string_view word);

@@ -79,7 +79,7 @@ std::string_view Functions::Refusal(node::CommandContext& ctx, const Invocation&
       !ctx.client().single_port) {
     return kNoCluster;
   }
-  const bool read_only_form = node::Has(ctx.command().flags(), node::Flag::kReadOnly);
+  const bool read_only_form = Has(ctx.command().flags(), node::Flag::kReadOnly);
   if (!Has(invocation.flags, ScriptFlag::kNoWrites) && read_only_form) return kWriteFlag;
   if (!Has(invocation.flags, ScriptFlag::kNoWrites)) {
     if (replication.is_replica && engine.config.replica_read_only) return kReadOnlyReplica;
@@ -120,7 +120,7 @@ void Functions::Run(node::CommandContext& ctx, node::Args args, const Invocation
       .function = invocation.name,
       .request = args,
       .begin_ns = engine.turn_ns,
-      .read_only = node::Has(ctx.command().flags(), node::Flag::kReadOnly) ||
+      .read_only = Has(ctx.command().flags(), node::Flag::kReadOnly) ||
                    Has(invocation.flags, ScriptFlag::kNoWrites),
       .allow_oom = caller.ignores_memory || Has(invocation.flags, ScriptFlag::kAllowOom),
       .one_slot = !undeclared && !Has(invocation.flags, ScriptFlag::kAllowCrossSlotKeys),

@@ -107,6 +107,11 @@ cc_library(
 )
 
 cc_library(
+    name = "bitmask",
+    hdrs = ["bitmask.h"],
+)
+
+cc_library(
     name = "strings",
     hdrs = ["strings.h"],
     deps = ["@absl"],
@@ -124,6 +129,7 @@ cc_library(
     srcs = ["key_spec.cc"],
     hdrs = ["key_spec.h"],
     deps = [
+        ":bitmask",
         ":key_count",
         ":strings",
         "@absl",
@@ -218,6 +224,7 @@ cc_library(
     srcs = ["router.cc"],
     hdrs = ["router.h"],
     deps = [
+        ":bitmask",
         ":ids",
         ":open_slots",
         ":slot_map",

@@ -17,9 +17,11 @@
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
+#include <type_traits>
 
 #include "absl/container/inlined_vector.h"
 #include "absl/types/span.h"
+#include "slots/bitmask.h"
 
 namespace slotmesh::slots {
 
@@ -47,13 +49,7 @@ enum class KeyFlag : uint32_t {
   kPattern = 1u << 14,  // The channel is a glob pattern.
   kShard = 1u << 15,
 };
-constexpr KeyFlag operator|(KeyFlag a, KeyFlag b) {
-  return static_cast<KeyFlag>(static_cast<uint32_t>(a) | static_cast<uint32_t>(b));
-}
-constexpr KeyFlag operator&(KeyFlag a, KeyFlag b) {
-  return static_cast<KeyFlag>(static_cast<uint32_t>(a) & static_cast<uint32_t>(b));
-}
-constexpr bool Has(KeyFlag set, KeyFlag any_of) { return (set & any_of) != KeyFlag::kNone; }
+std::true_type IsBitmask(KeyFlag);
 
 inline constexpr KeyFlag kChannelFlags =
     KeyFlag::kSubscribe | KeyFlag::kUnsubscribe | KeyFlag::kPublish;

@@ -9,8 +9,10 @@
 #define SLOTMESH_SLOTS_ROUTER_H_
 
 #include <cstdint>
+#include <type_traits>
 
 #include "absl/functional/function_ref.h"
+#include "slots/bitmask.h"
 #include "slots/ids.h"
 #include "slots/open_slots.h"
 #include "slots/slot_map.h"
@@ -44,12 +46,7 @@ enum class RouteTrait : uint8_t {
   kMovesAcrossDatabases = 1u << 3,  // MOVE, or COPY to another database.
   kAsking = 1u << 4,                // Comes as if behind ASKING.
 };
-constexpr RouteTrait operator|(RouteTrait a, RouteTrait b) {
-  return static_cast<RouteTrait>(static_cast<uint8_t>(a) | static_cast<uint8_t>(b));
-}
-constexpr bool Has(RouteTrait set, RouteTrait any_of) {
-  return (static_cast<uint8_t>(set) & static_cast<uint8_t>(any_of)) != 0;
-}
+std::true_type IsBitmask(RouteTrait);
 
 inline constexpr int kNoSlot = -1;
 

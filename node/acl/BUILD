@@ -36,6 +36,7 @@ cc_library(
     deps = [
         ":database_spec",
         "//node/resp:args",
+        "//slots:bitmask",
         "//slots:key_spec",
         "@absl",
     ],

@@ -7,10 +7,12 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <type_traits>
 
 #include "absl/types/span.h"
 #include "node/acl/database_spec.h"
 #include "node/resp/args.h"
+#include "slots/bitmask.h"
 #include "slots/key_spec.h"
 
 namespace slotmesh::node {
@@ -36,12 +38,8 @@ struct AclVerdict {
 
 // What is done with a key's value, as patterns of keys tell it apart.
 enum class AclAccess : uint8_t { kNone = 0, kRead = 1, kWrite = 2, kBoth = 3 };
-constexpr AclAccess operator|(AclAccess a, AclAccess b) {
-  return static_cast<AclAccess>(static_cast<uint8_t>(a) | static_cast<uint8_t>(b));
-}
-constexpr bool Covers(AclAccess granted, AclAccess wanted) {
-  return (static_cast<uint8_t>(wanted) & ~static_cast<uint8_t>(granted)) == 0;
-}
+std::true_type IsBitmask(AclAccess);
+constexpr bool Covers(AclAccess granted, AclAccess wanted) { return (granted & wanted) == wanted; }
 AclAccess AccessOf(slots::KeyFlag flags);
 
 class AclRequest {

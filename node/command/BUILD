@@ -12,6 +12,7 @@ cc_library(
     deps = [
         "//node/acl:database_spec",
         "//node/resp:args",
+        "//slots:bitmask",
         "//slots:key_spec",
         "@absl",
     ],

@@ -10,11 +10,13 @@
 #include <cstdint>
 #include <initializer_list>
 #include <string_view>
+#include <type_traits>
 #include <vector>
 
 #include "absl/types/span.h"
 #include "node/acl/database_spec.h"
 #include "node/resp/args.h"
+#include "slots/bitmask.h"
 #include "slots/key_spec.h"
 
 namespace slotmesh::node {
@@ -75,12 +77,7 @@ enum class Flag : uint64_t {
   kModule = 1u << 31,             // A module's.
   kInternal = uint64_t{1} << 32,  // Exists only for connections with Client::internal.
 };
-constexpr Flag operator|(Flag a, Flag b) {
-  return static_cast<Flag>(static_cast<uint64_t>(a) | static_cast<uint64_t>(b));
-}
-constexpr bool Has(Flag set, Flag any_of) {
-  return (static_cast<uint64_t>(set) & static_cast<uint64_t>(any_of)) != 0;
-}
+std::true_type IsBitmask(Flag);
 
 // The bits behind these are those of modules (AclCategories).
 enum class Acl : uint64_t {
@@ -108,12 +105,7 @@ enum class Acl : uint64_t {
   kScripting = 1u << 20,
   kArray = 1u << 21,
 };
-constexpr Acl operator|(Acl a, Acl b) {
-  return static_cast<Acl>(static_cast<uint64_t>(a) | static_cast<uint64_t>(b));
-}
-constexpr bool Has(Acl set, Acl any_of) {
-  return (static_cast<uint64_t>(set) & static_cast<uint64_t>(any_of)) != 0;
-}
+std::true_type IsBitmask(Acl);
 constexpr Acl BitOf(size_t category) { return static_cast<Acl>(uint64_t{1} << category); }
 
 // A short list inside a row. A module's row borrows a list of any length instead.
