@@ -150,6 +150,7 @@ cc_library(
         ":sha1_hex",
         "//node/cluster:little_endian",
         "//slots:ids",
+        "//slots:varint",
         "@absl",
     ],
 )

@@ -6,13 +6,12 @@
 #include <utility>
 
 #include "node/cluster/little_endian.h"
+#include "slots/varint.h"
 
 namespace slotmesh::functions {
 namespace {
 
-using node::AppendVarint;
 using node::TakeBytes;
-using node::TakeVarint;
 
 // What a frame is; behind it stands the sender's generation.
 enum Kind : char {

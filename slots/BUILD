@@ -112,6 +112,11 @@ cc_library(
 )
 
 cc_library(
+    name = "varint",
+    hdrs = ["varint.h"],
+)
+
+cc_library(
     name = "strings",
     hdrs = ["strings.h"],
     deps = ["@absl"],

@@ -9,6 +9,7 @@ cc_library(
         "//functions:__subpackages__",
         "//node:__subpackages__",
     ],
+    deps = ["//slots:varint"],
 )
 
 cc_library(

@@ -13,6 +13,7 @@ cc_library(
     deps = [
         "//slots:ids",
         "//slots:slot_set",
+        "//slots:varint",
         "@absl",
         "@xxhash",
     ],

@@ -1,6 +1,7 @@
 #include "slots/ledger/wire.h"
 
 #include "absl/strings/str_cat.h"
+#include "slots/varint.h"
 
 #define XXH_STATIC_LINKING_ONLY
 #include <xxhash.h>
@@ -17,10 +18,7 @@ void Writer::PutFixed64(uint64_t value) {
   for (int i = 0; i < 8; ++i) out_.push_back(static_cast<char>(value >> (8 * i)));
 }
 
-void Writer::PutVarint(uint64_t value) {
-  for (; value >= 0x80; value >>= 7) out_.push_back(static_cast<char>(value | 0x80));
-  out_.push_back(static_cast<char>(value));
-}
+void Writer::PutVarint(uint64_t value) { AppendVarint(&out_, value); }
 
 void Writer::PutBlob(std::string_view bytes) {
   PutVarint(bytes.size());
@@ -79,17 +77,13 @@ uint64_t Reader::GetFixed64() {
 }
 
 uint64_t Reader::GetVarint() {
-  uint64_t value = 0;
-  for (int shift = 0; shift < 70; shift += 7) {
-    const std::string_view byte = GetRaw(1);
-    if (byte.empty()) return 0;
-    const auto bits = static_cast<unsigned char>(byte[0]);
-    if ((shift == 63 && bits > 1) || (shift > 0 && bits == 0))
-      break;  // Too large; not the shortest.
-    value |= static_cast<uint64_t>(bits & 0x7f) << shift;
-    if ((bits & 0x80) == 0) return value;
-  }
-  Fail("a number is malformed");
+  const std::string_view before = in_;
+  const std::optional<uint64_t> value = TakeVarint(&in_);
+  const size_t size = before.size() - in_.size();
+  // Only the shortest form is valid, and every longer one ends in a zero byte.
+  if (value.has_value() && (size == 1 || before[size - 1] != 0)) return *value;
+  const bool cut_off = !value.has_value() && before.size() < kVarintBytesMax;
+  Fail(cut_off ? "it ends too early" : "a number is malformed");
   return 0;
 }
 

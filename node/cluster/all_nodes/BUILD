@@ -12,6 +12,7 @@ cc_library(
         "//node/cluster:little_endian",
         "//node/command:all_nodes",
         "//slots:slot_map",
+        "//slots:varint",
     ],
 )
 

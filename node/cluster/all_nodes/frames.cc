@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "node/cluster/little_endian.h"
+#include "slots/varint.h"
 
 namespace slotmesh::node::all_nodes {
 namespace {

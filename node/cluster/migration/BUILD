@@ -26,6 +26,7 @@ cc_library(
         "//node/codec:rdb_format",
         "//node/keyspace:entry",
         "//node/resp:args",
+        "//slots:varint",
         "@absl",
     ],
 )

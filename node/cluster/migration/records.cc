@@ -13,6 +13,7 @@
 
 #include "node/cluster/little_endian.h"
 #include "node/codec/crc64.h"
+#include "slots/varint.h"
 
 namespace slotmesh::node {
 namespace {

@@ -25,6 +25,7 @@ cc_library(
         "//node/resp:glob",
         "//slots:ids",
         "//slots:strings",
+        "//slots:varint",
         "@absl",
     ],
 )
@@ -35,8 +36,8 @@ cc_library(
     hdrs = ["peer_frames.h"],
     deps = [
         "//gossip/bus:transport",
-        "//node/cluster:little_endian",
         "//slots:ids",
+        "//slots:varint",
         "@absl",
     ],
 )

@@ -2,6 +2,7 @@
 
 #include "node/cluster/little_endian.h"
 #include "node/cluster/pubsub/interest.h"
+#include "slots/varint.h"
 
 namespace slotmesh::node {
 namespace {

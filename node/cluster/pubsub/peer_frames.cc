@@ -3,7 +3,7 @@
 #include <iterator>
 #include <optional>
 
-#include "node/cluster/little_endian.h"
+#include "slots/varint.h"
 
 namespace slotmesh::node {
 namespace {

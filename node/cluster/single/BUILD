@@ -12,6 +12,7 @@ cc_library(
         "//node/cluster:little_endian",
         "//node/resp:args",
         "//node/resp:request_text",
+        "//slots:varint",
     ],
 )
 
