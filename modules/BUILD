@@ -131,6 +131,7 @@ cc_library(
         "//node/types:zset",
         "//slots:check",
         "//slots:key_spec",
+        "//slots:posted_tasks",
         "//slots:slot_set",
         "//slots:strings",
         "@absl",

@@ -33,6 +33,7 @@
 #include "node/commands/server.h"
 #include "node/config/config_store.h"
 #include "node/stats/log.h"
+#include "slots/posted_tasks.h"
 
 struct RedisModuleCommand;
 
@@ -59,7 +60,7 @@ struct Host {
   node::ConfigStore& settings;
   node::Persistence& persistence;
   node::Log& log;
-  std::function<void(std::function<void()>)> post;  // To the engine thread, from any.
+  TaskPoster post;  // To the engine thread, from any.
   std::function<void(std::chrono::nanoseconds, std::function<void()>)> post_after;
   std::string version;  // Of slotmesh: "1.2.3".
   // Null: modules cannot wait for descriptors.

@@ -117,6 +117,11 @@ cc_library(
 )
 
 cc_library(
+    name = "posted_tasks",
+    hdrs = ["posted_tasks.h"],
+)
+
+cc_library(
     name = "strings",
     hdrs = ["strings.h"],
     deps = ["@absl"],
@@ -277,6 +282,16 @@ cc_test(
     srcs = ["redirect_test.cc"],
     deps = [
         ":redirect",
+        "@gtest",
+    ],
+)
+
+cc_test(
+    name = "posted_tasks_test",
+    size = "small",
+    srcs = ["posted_tasks_test.cc"],
+    deps = [
+        ":posted_tasks",
         "@gtest",
     ],
 )

@@ -8,6 +8,7 @@ cc_library(
     hdrs = ["http_server.h"],
     visibility = ["//visibility:public"],
     deps = [
+        "//slots:posted_tasks",
         "//slots:strings",
         "@absl",
         "@boost",

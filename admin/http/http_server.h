@@ -21,6 +21,7 @@
 
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
+#include "slots/posted_tasks.h"
 
 namespace boost::asio {
 class io_context;
@@ -63,7 +64,7 @@ absl::StatusOr<std::unique_ptr<HttpServer>> StartHttpServer(
 
 // The owner of the routes of a server that has its own thread.
 struct HttpOwner {
-  std::function<void(std::function<void()>)> post;  // Runs a task on the owner's thread.
+  TaskPoster post;  // Runs a task on the owner's thread.
   // Routes that the server's thread answers without the guard, even while the owner is busy.
   HttpRoutes direct;
   // Routes that the server's thread answers without the guard if the owner has not within

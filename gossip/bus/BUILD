@@ -77,7 +77,10 @@ cc_library(
     name = "inbox",
     srcs = ["inbox.cc"],
     hdrs = ["inbox.h"],
-    deps = ["@absl"],
+    deps = [
+        "//slots:posted_tasks",
+        "@absl",
+    ],
 )
 
 cc_test(
@@ -142,6 +145,7 @@ cc_library(
         ":refusal",
         ":transport",
         "//slots:check",
+        "//slots:posted_tasks",
         "@absl",
         "@grpc",
     ],

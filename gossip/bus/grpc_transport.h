@@ -25,6 +25,7 @@
 #include "absl/time/time.h"
 #include "gossip/bus/auth.h"
 #include "gossip/bus/transport.h"
+#include "slots/posted_tasks.h"
 
 namespace grpc {
 class Service;
@@ -48,7 +49,7 @@ struct GrpcTransportOptions {
   // How long a control stream may be silent and still keep another process out. Zero: not at all.
   absl::Duration incumbency;
   std::vector<std::string> binds;  // "ip:port"; port 0 takes a free one.
-  std::function<void(std::function<void()>)> post;
+  TaskPoster post;
   std::function<absl::Time()> now;  // Must not jump.
   std::function<uint64_t()> random;
   std::function<void(const std::string&)> log;  // Warnings; any thread. May be unset.

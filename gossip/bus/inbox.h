@@ -15,6 +15,7 @@
 
 #include "absl/base/thread_annotations.h"
 #include "absl/synchronization/mutex.h"
+#include "slots/posted_tasks.h"
 
 namespace slotmesh::bus {
 
@@ -23,9 +24,7 @@ inline constexpr size_t kDrainMax =
 
 class Inbox : public std::enable_shared_from_this<Inbox> {
  public:
-  using Post = std::function<void(std::function<void()>)>;
-
-  explicit Inbox(Post post) : post_(std::move(post)) {}
+  explicit Inbox(TaskPoster post) : post_(std::move(post)) {}
 
   void Add(std::function<void()> task);
   // Posts what was added. Apart from Add() so that it can be called without the caller's locks
@@ -38,7 +37,7 @@ class Inbox : public std::enable_shared_from_this<Inbox> {
  private:
   void Drain();
 
-  const Post post_;
+  const TaskPoster post_;
   absl::Mutex mu_;
   std::deque<std::function<void()>> tasks_ ABSL_GUARDED_BY(mu_);
   bool posted_ ABSL_GUARDED_BY(mu_) = false;

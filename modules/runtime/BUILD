@@ -9,6 +9,7 @@ cc_library(
     hdrs = ["engine_lock.h"],
     deps = [
         "//slots:check",
+        "//slots:posted_tasks",
         "@absl",
     ],
 )

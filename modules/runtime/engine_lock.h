@@ -23,6 +23,7 @@
 #include <thread>
 
 #include "absl/time/time.h"
+#include "slots/posted_tasks.h"
 
 namespace slotmesh::modules {
 
@@ -37,8 +38,8 @@ class EngineLock {
   static constexpr absl::Duration kPatience = absl::Milliseconds(2);
 
   struct Hooks {
-    std::function<void(std::function<void()>)> post;  // To the engine's loop, from any thread.
-    std::function<int64_t()> now_ns;                  // Monotonic, from any thread.
+    TaskPoster post;                  // To the engine's loop, from any thread.
+    std::function<int64_t()> now_ns;  // Monotonic, from any thread.
     // On the engine thread, around a grant: the time that is seen is refreshed; what the holders
     // did is followed up.
     std::function<void()> before_grant;

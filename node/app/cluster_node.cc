@@ -304,9 +304,7 @@ bool ClusterNode::IsMember(const slots::NodeId& node) {
 }
 
 void ClusterNode::WantSpread() {
-  boost::asio::post(env_.io, [this, alive = std::weak_ptr<bool>(alive_)] {
-    if (!alive.expired()) forwarder_->Spread(env_.engine.now_ms);
-  });
+  boost::asio::post(env_.io, lifetime_.Guard([this] { forwarder_->Spread(env_.engine.now_ms); }));
 }
 
 void ClusterNode::TakePicture() {
@@ -357,11 +355,10 @@ void ClusterNode::OnLoaded(bool had_files) {
 
 void ClusterNode::StartReconciler() {
   const auto on_activity = [this](const std::string& text) {
-    boost::asio::post(env_.io, [this, text, alive = std::weak_ptr<bool>(alive_)] {
-      if (alive.expired()) return;
+    boost::asio::post(env_.io, lifetime_.Guard([this, text] {
       if (!text.empty()) env_.log.Notice(StrCat("Declared cluster: ", text));
       observer_->set_activity(text);
-    });
+    }));
   };
   declared_ = std::make_unique<DeclaredCluster>(
       DeclaredCluster::Environment{*control_, *auth_, env_.engine.clock, on_activity},

@@ -44,6 +44,7 @@
 #include "node/config/config_store.h"
 #include "node/net/server.h"
 #include "node/persist/data_files.h"
+#include "slots/posted_tasks.h"
 
 namespace slotmesh::node {
 
@@ -150,7 +151,7 @@ class ClusterNode : private PubSubNetwork {
   std::unique_ptr<PubSubForwarder> forwarder_;
   std::unique_ptr<MonitorForwarder> monitors_;
   std::unique_ptr<ModuleCluster> module_view_;
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  Lifetime lifetime_;  // Outlives declared_, whose thread uses it.
   MigrationBook book_;
   std::unique_ptr<OwnProposals> own_proposals_;
   std::unique_ptr<StagedMoves> staged_;

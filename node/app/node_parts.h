@@ -59,6 +59,7 @@
 #include "node/snapshot/snapshots.h"
 #include "node/stats/memory.h"
 #include "node/tls/tls.h"
+#include "slots/posted_tasks.h"
 
 namespace slotmesh::node {
 
@@ -71,7 +72,7 @@ struct Node::Parts {
   const Config& config() const { return env.settings.config(); }
 
   // For work on the engine thread, from any thread.
-  std::function<void(std::function<void()>)> Poster() {
+  TaskPoster Poster() {
     return [this](std::function<void()> task) { boost::asio::post(io, std::move(task)); };
   }
   // The same after a while, on the engine thread.

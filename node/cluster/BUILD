@@ -310,6 +310,7 @@ cc_library(
         "//node/command:dispatcher",
         "//node/replication:replica_watcher",
         "//node/stats:log",
+        "//slots:posted_tasks",
         "//slots:strings",
     ],
 )
@@ -337,6 +338,7 @@ cc_library(
         "//node/cluster/control:decision_status",
         "//node/cluster/migration:frames",
         "//node/resp:errors",
+        "//slots:posted_tasks",
         "//slots:strings",
         "@absl",
     ],

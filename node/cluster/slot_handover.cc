@@ -24,8 +24,6 @@ const slots::ShardInfo* ShardOfPrimary(const slots::SlotMap& map, const slots::N
 SlotHandover::SlotHandover(Engine& engine, ClusterState& state, Send send)
     : engine_(engine), state_(state), send_(std::move(send)) {}
 
-SlotHandover::~SlotHandover() { *alive_ = false; }
-
 void SlotHandover::Ask(slots::Slot slot, const slots::NodeId& target, ControlLink::Done done) {
   if (asks_.size() >= kAsksMax) {
     return done(absl::ResourceExhaustedError(
@@ -125,11 +123,11 @@ void SlotHandover::OnGive(const slots::NodeId& from, const MigrationFrame& frame
       target == nullptr ? absl::OkStatus() : CheckRelease(engine_, state_, slot);
   if (!refusal.ok()) return Reply(from, id, Answer::kRefused, WireText(refusal));
   giving_.insert(id);
-  const ControlLink::Done done = [this, from, id, alive = alive_](const absl::Status& status) {
-    if (!*alive || giving_.erase(id) == 0) return;
+  const ControlLink::Done done = lifetime_.Guard([this, from, id](const absl::Status& status) {
+    if (giving_.erase(id) == 0) return;
     if (status.ok()) return Reply(from, id, Answer::kDone, "");
     Reply(from, id, Answer::kRefused, WireText(status));
-  };
+  });
   if (target != nullptr) return ReleaseSlot(state_, slot, *target, done);
   const slots::SlotSet slots = slots::SlotSet::Of(slot, slot);
   GiveAway(state_, ledger::SlotsUnassigned{owner->id, owner->epoch, slots}, slots, done);

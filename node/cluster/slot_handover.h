@@ -16,13 +16,13 @@
 #include <cstddef>
 #include <functional>
 #include <map>
-#include <memory>
 #include <set>
 #include <string>
 
 #include "absl/time/time.h"
 #include "node/cluster/cluster_state.h"
 #include "node/cluster/migration/frames.h"
+#include "slots/posted_tasks.h"
 
 namespace slotmesh::node {
 
@@ -35,7 +35,6 @@ class SlotHandover {
   using Send = std::function<void(const slots::NodeId& to, std::string frame)>;
 
   SlotHandover(Engine& engine, ClusterState& state, Send send);
-  ~SlotHandover();
 
   // The slot is to be `target`'s, a primary; of the zero id: nobody's, whatever its owner holds.
   // `done` gets OK once this node sees that, or the refusal.
@@ -78,7 +77,7 @@ class SlotHandover {
   Send send_;
   std::map<slots::PlanId, Asking> asks_;
   std::set<slots::PlanId> giving_;  // Asks of others that the ledger decides about now.
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  Lifetime lifetime_;
 };
 
 }  // namespace slotmesh::node

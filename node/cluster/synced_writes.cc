@@ -12,10 +12,7 @@ SyncedWrites::SyncedWrites(ClusterState& state, Engine& engine, Log& log)
   in_sync_.Take(Decided(), engine_.now_ms);
 }
 
-SyncedWrites::~SyncedWrites() {
-  *alive_ = false;
-  state_.set_reply_safety(nullptr);
-}
+SyncedWrites::~SyncedWrites() { state_.set_reply_safety(nullptr); }
 
 void SyncedWrites::SetHooks(Hooks hooks) { hooks_ = std::move(hooks); }
 
@@ -121,13 +118,13 @@ void SyncedWrites::Tick() {
   // Who was to come in and is late is not waited for any more.
   if (hooks_.holds_replies() && hooks_.on_safe != nullptr) hooks_.on_safe();
   if (!change.has_value()) return;
-  state_.link().Propose(*std::move(change), [this, alive = alive_](const absl::Status& status) {
-    if (!*alive) return;
+  const auto on_decided = [this](const absl::Status& status) {
     // The picture that shows it counts before what waits for it goes on.
     state_.Refresh();
     in_sync_.OnDecided(status.ok(), engine_.now_ms);
     if (!status.ok()) log_.Verbose(StrCat("In-sync change: ", ToStd(status.message())));
-  });
+  };
+  state_.link().Propose(*std::move(change), lifetime_.Guard(on_decided));
 }
 
 }  // namespace slotmesh::node

@@ -7,12 +7,12 @@
 
 #include <cstdint>
 #include <functional>
-#include <memory>
 
 #include "node/cluster/cluster_state.h"
 #include "node/cluster/in_sync.h"
 #include "node/replication/replica_watcher.h"
 #include "node/stats/log.h"
+#include "slots/posted_tasks.h"
 
 namespace slotmesh::node {
 
@@ -73,7 +73,7 @@ class SyncedWrites : public ReplySafety, public ReplicaWatcher {
   bool allows_async_ = false;
   uint64_t asked_ = 0;      // The replicas have been asked whether they have this.
   uint64_t asked_all_ = 0;  // Likewise, by AllHave.
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  Lifetime lifetime_;
 };
 
 }  // namespace slotmesh::node

@@ -231,6 +231,7 @@ cc_library(
         "//node/command:dispatcher",
         "//node/snapshot",
         "//node/stats:time_units",
+        "//slots:posted_tasks",
         "@absl",
     ],
 )
@@ -267,6 +268,7 @@ cc_library(
         "//node/snapshot",
         "//node/stats:log",
         "//node/stats:time_units",
+        "//slots:posted_tasks",
         "//slots:strings",
         "@absl",
     ],
@@ -417,6 +419,7 @@ cc_library(
         "//node/resp:errors",
         "//node/snapshot",
         "//node/stats:log",
+        "//slots:posted_tasks",
         "//slots:strings",
         "@absl",
     ],

@@ -33,6 +33,7 @@
 #include "node/persist/function_texts.h"
 #include "node/snapshot/snapshots.h"
 #include "node/stats/log.h"
+#include "slots/posted_tasks.h"
 
 namespace slotmesh::node {
 
@@ -45,7 +46,7 @@ class AofFiles {
     DiskRefusal& refusal;
     FunctionTexts& functions;
     Log& log;
-    std::function<void(std::function<void()>)> post;  // As BackgroundSave has it.
+    TaskPoster post;  // As BackgroundSave has it.
     std::function<void(std::chrono::nanoseconds, std::function<void()>)> post_after;
     SlotCommands* slot_commands = nullptr;  // As AofLoadOptions have it.
   };

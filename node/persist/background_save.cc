@@ -51,8 +51,6 @@ BackgroundSave::BackgroundSave(const Environment& environment, Job job)
   StepSoon();
 }
 
-BackgroundSave::~BackgroundSave() { *alive_ = false; }
-
 int64_t BackgroundSave::seconds() const {
   return (env_.engine.now_ms - begin_ms_) / kMillisPerSecond;
 }
@@ -60,11 +58,10 @@ int64_t BackgroundSave::seconds() const {
 void BackgroundSave::StepSoon() {
   if (rests_) return;
   if (std::exchange(step_posted_, true)) return;
-  env_.post([this, alive = alive_] {
-    if (!*alive) return;
+  env_.post(lifetime_.Guard([this] {
     step_posted_ = false;
     Step();
-  });
+  }));
 }
 
 absl::Status BackgroundSave::Begin() {
@@ -84,12 +81,11 @@ absl::Status BackgroundSave::Begin() {
       env_.engine.observer->OnSave(ended ? ServerObserver::Save::kEnded : job_.event);
     };
   }
-  absl::StatusOr<std::unique_ptr<RdbSave>> save =
-      RdbSave::Start(env_.snapshots, job_.file, job_.notes(), options, [this, alive = alive_] {
-        env_.post([this, alive] {
-          if (*alive && !rests_) Step();
-        });
-      });
+  const auto step = lifetime_.Guard([this] {
+    if (!rests_) Step();
+  });
+  absl::StatusOr<std::unique_ptr<RdbSave>> save = RdbSave::Start(
+      env_.snapshots, job_.file, job_.notes(), options, [this, step] { env_.post(step); });
   if (!save.ok()) return save.status();
   save_ = *std::move(save);
   absl::Status begun = job_.on_begin();
@@ -104,11 +100,11 @@ void BackgroundSave::GoOn(int64_t slice_nanos) {
   const bool rests = busy && env_.post_after != nullptr && !save_->waited_for();
   if (!rests) return StepSoon();
   rests_ = true;
-  env_.post_after(std::chrono::nanoseconds(slice_nanos * kRestShare), [this, alive = alive_] {
-    if (!*alive) return;
+  const auto resume = [this] {
     rests_ = false;
     Step();
-  });
+  };
+  env_.post_after(std::chrono::nanoseconds(slice_nanos * kRestShare), lifetime_.Guard(resume));
 }
 
 void BackgroundSave::Step() {

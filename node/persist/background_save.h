@@ -19,6 +19,7 @@
 #include "node/persist/output_file.h"
 #include "node/persist/rdb_save.h"
 #include "node/snapshot/snapshots.h"
+#include "slots/posted_tasks.h"
 
 namespace slotmesh::node {
 
@@ -31,7 +32,7 @@ class BackgroundSave {
     Engine& engine;
     Snapshots& snapshots;
     // Runs it on the engine thread, soon, outside of any command. Called from any thread.
-    std::function<void(std::function<void()>)> post;
+    TaskPoster post;
     // The same after a while, from the engine thread. Null: there is no timer, nothing rests.
     std::function<void(std::chrono::nanoseconds, std::function<void()>)> post_after;
   };
@@ -50,7 +51,6 @@ class BackgroundSave {
     std::function<void(const absl::Status&)> on_end;
   };
   BackgroundSave(const Environment& environment, Job job);
-  ~BackgroundSave();
   BackgroundSave(const BackgroundSave&) = delete;
   BackgroundSave& operator=(const BackgroundSave&) = delete;
 
@@ -76,7 +76,7 @@ class BackgroundSave {
   bool rests_ = false;
   std::optional<AnnouncedChild> announced_;
   uint64_t commands_before_ = 0;  // Of all clients, at the end of the last slice.
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);  // For what has been posted.
+  Lifetime lifetime_;
 };
 
 }  // namespace slotmesh::node

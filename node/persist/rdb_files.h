@@ -26,6 +26,7 @@
 #include "node/persist/slot_commands.h"
 #include "node/snapshot/snapshots.h"
 #include "node/stats/log.h"
+#include "slots/posted_tasks.h"
 
 namespace slotmesh::node {
 
@@ -37,7 +38,7 @@ class RdbFiles {
     DiskRefusal& refusal;
     FunctionTexts& functions;
     Log& log;
-    std::function<void(std::function<void()>)> post;  // As BackgroundSave has it.
+    TaskPoster post;  // As BackgroundSave has it.
     std::function<void(std::chrono::nanoseconds, std::function<void()>)> post_after;
     // Creates the file that a snapshot goes to; tests let it fail.
     std::function<absl::StatusOr<std::unique_ptr<OutputFile>>(const std::string& path)> create;

@@ -21,7 +21,6 @@ FullSync::FullSync(const Environment& environment, Way way, const Content& conte
       path_(StrCat("temp-repl-", mark_, ".rdb")) {}
 
 FullSync::~FullSync() {
-  *alive_ = false;
   if (pipe_ != nullptr) pipe_->Abandon();
   save_.reset();
   for (Replica* replica : replicas_) {
@@ -34,11 +33,8 @@ absl::StatusOr<std::unique_ptr<OutputFile>> FullSync::Create() {
     return CreateOutputFile(path_, StrCat(path_, ".part"),
                             env_.save.engine.config.rdb_save_incremental_fsync);
   }
-  pipe_ = std::make_shared<StreamPipe>([this, alive = alive_, post = env_.save.post] {
-    post([this, alive] {
-      if (*alive) TakePieces();
-    });
-  });
+  const auto take = lifetime_.Guard([this] { TakePieces(); });
+  pipe_ = std::make_shared<StreamPipe>([take, post = env_.save.post] { post(take); });
   return pipe_->MakeFile();
 }
 

@@ -17,6 +17,7 @@
 #include "node/persist/background_save.h"
 #include "node/replication/replica.h"
 #include "node/stats/log.h"
+#include "slots/posted_tasks.h"
 
 namespace slotmesh::node {
 
@@ -71,12 +72,12 @@ class FullSync {
   const Content content_;
   const std::string mark_;  // Random: ends a stream of pieces, and names the file.
   const std::string path_;
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
   std::shared_ptr<StreamPipe> pipe_;
   std::vector<Replica*> replicas_;
   bool begun_ = false;
   uint64_t offset_ = 0;
   std::unique_ptr<BackgroundSave> save_;
+  Lifetime lifetime_;
 };
 
 }  // namespace slotmesh::node

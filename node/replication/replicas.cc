@@ -49,7 +49,6 @@ Replicas::Replicas(const Environment& environment)
 }
 
 Replicas::~Replicas() {
-  *alive_ = false;
   sync_.reset();
   for (const auto& [id, replica] : replicas_) replica->client().feed = nullptr;
   Subscribe(false);
@@ -256,9 +255,7 @@ void Replicas::BeforeReplies() {
 // --- Full copies. ---
 
 void Replicas::StartSyncSoon() {
-  env_.post([this, alive = alive_] {
-    if (*alive) StartSync();
-  });
+  env_.post(lifetime_.Guard([this] { StartSync(); }));
 }
 
 // Others may come while it waits, and share the copy.

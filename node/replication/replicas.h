@@ -28,6 +28,7 @@
 #include "node/replication/history.h"
 #include "node/replication/replica.h"
 #include "node/replication/replica_watcher.h"
+#include "slots/posted_tasks.h"
 
 namespace slotmesh::node {
 
@@ -37,7 +38,7 @@ class Replicas : private JournalSink, private Replica::Owner {
     Engine& engine;
     Snapshots& snapshots;
     Log& log;
-    std::function<void(std::function<void()>)> post;  // As BackgroundSave has it.
+    TaskPoster post;  // As BackgroundSave has it.
     std::function<void(std::chrono::nanoseconds, std::function<void()>)> post_after;
     std::function<RdbNotes()> notes;
     // The journal's offset up to which this node's own disk has everything.
@@ -130,7 +131,6 @@ class Replicas : private JournalSink, private Replica::Owner {
   AckWaits waits_;
   std::map<uint64_t, std::unique_ptr<Replica>> replicas_;  // By client.
   std::unique_ptr<FullSync> sync_;                         // Null: none is under way.
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
   ReplicaWatcher* watcher_ = nullptr;
   bool streaming_ = false;
   bool subscribed_ = false;
@@ -140,6 +140,7 @@ class Replicas : private JournalSink, private Replica::Owner {
   int64_t alone_since_ms_ = 0;
   int64_t next_second_ms_ = 0;
   int64_t last_ping_ms_ = 0;
+  Lifetime lifetime_;
 };
 
 }  // namespace slotmesh::node

@@ -32,6 +32,7 @@
 #include "node/replication/replicas.h"
 #include "node/snapshot/snapshots.h"
 #include "node/stats/log.h"
+#include "slots/posted_tasks.h"
 
 namespace slotmesh::node {
 
@@ -46,7 +47,7 @@ class Replication : public ReplicationView, private PrimaryLink::Owner {
     PeerNetwork& network;
     Log& log;
     CopiedData& data;
-    std::function<void(std::function<void()>)> post;  // As BackgroundSave has it.
+    TaskPoster post;  // As BackgroundSave has it.
     std::function<void(std::chrono::nanoseconds, std::function<void()>)> post_after;
     std::function<int()> port;  // The port that this node listens on.
     // True if all modules can load a copy beside the data that they serve. Null means true.

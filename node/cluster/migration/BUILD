@@ -240,6 +240,7 @@ cc_library(
         "//node/stats:time_units",
         "//slots:check",
         "//slots:key_spec",
+        "//slots:posted_tasks",
         "//slots:strings",
         "@absl",
     ],

@@ -45,6 +45,7 @@
 #include "node/keyspace/observer.h"
 #include "node/snapshot/snapshots.h"
 #include "node/stats/log.h"
+#include "slots/posted_tasks.h"
 
 namespace slotmesh::node {
 
@@ -70,7 +71,7 @@ class MigrationManager : private JournalSink, private PictureFollower {
     Reclaimer* reclaimer = nullptr;  // Frees what moved away; null: on the spot.
     // Runs a task on the engine thread soon, behind what waits there, not within the call. Called
     // from any thread.
-    std::function<void(std::function<void()>)> post;
+    TaskPoster post;
     // Whatever the journal said up to `offset` (Journal::data_offset) is in the node's files, as
     // their directives promise, and every replica in sync has it; if not, it is asked for. Null:
     // always.

@@ -25,6 +25,7 @@ cc_library(
         "//node/stats:clock",
         "//node/stats:log",
         "//slots:host_port",
+        "//slots:posted_tasks",
         "//slots:strings",
         "@absl",
         "@boost",

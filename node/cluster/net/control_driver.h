@@ -23,6 +23,7 @@
 #include "node/command/bus_faults.h"
 #include "node/stats/clock.h"
 #include "node/stats/log.h"
+#include "slots/posted_tasks.h"
 
 namespace grpc {
 class Service;
@@ -34,7 +35,7 @@ struct ControlEnvironment {
   Log& log;
   Clock& clock;
   bus::Authenticator& auth;
-  std::function<void(std::function<void()>)> post_to_engine;  // From any thread.
+  TaskPoster post_to_engine;  // From any thread.
   std::function<void(const absl::Status&)> on_fatal;
   std::function<uint64_t()> unpredictable;  // From any thread.
   // Selects the frames of the pub/sub channel for DeliverUrgentFrames(). Any thread; may be null.

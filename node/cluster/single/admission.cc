@@ -56,9 +56,7 @@ void Admission::OnPicture() {
   }
   if (fresh.empty()) return;
   engine_.all_nodes->AwaitMapKnown(view.map.version,
-                                   [this, fresh, alive = std::weak_ptr<bool>(alive_)] {
-                                     if (!alive.expired()) announced_ |= fresh;
-                                   });
+                                   lifetime_.Guard([this, fresh] { announced_ |= fresh; }));
 }
 
 bool Admission::Owns(int index) const {

@@ -6,7 +6,6 @@
 #ifndef SLOTMESH_NODE_CLUSTER_SINGLE_ADMISSION_H_
 #define SLOTMESH_NODE_CLUSTER_SINGLE_ADMISSION_H_
 
-#include <memory>
 #include <utility>
 #include <vector>
 
@@ -14,6 +13,7 @@
 #include "node/cluster/cluster_state.h"
 #include "node/cluster/single/catalog.h"
 #include "node/command/request_checks.h"
+#include "slots/posted_tasks.h"
 #include "slots/slot_set.h"
 
 namespace slotmesh::node {
@@ -50,7 +50,7 @@ class Admission {
   std::vector<slots::WholeDatabase> records_;  // Of the last picture.
   slots::SlotSet announced_;
   bool tracked_absent_ = false;  // A tracking client has read a database that does not exist.
-  const std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  Lifetime lifetime_;
 };
 
 }  // namespace slotmesh::node

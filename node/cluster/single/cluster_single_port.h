@@ -6,7 +6,6 @@
 #define SLOTMESH_NODE_CLUSTER_SINGLE_CLUSTER_SINGLE_PORT_H_
 
 #include <cstdint>
-#include <functional>
 #include <vector>
 
 #include "node/cluster/single/admission.h"
@@ -16,6 +15,7 @@
 #include "node/cluster/single/relay_host.h"
 #include "node/cluster/single/sentinel_events.h"
 #include "node/command/single_port.h"
+#include "slots/posted_tasks.h"
 
 namespace slotmesh::node {
 
@@ -30,7 +30,7 @@ class ClusterSinglePort final : public SinglePort {
     OwnerLink::Dependencies links;
     BytesOfNode bytes_of;
     // Runs a task on the engine thread later, outside any command.
-    std::function<void(std::function<void()>)> post;
+    TaskPoster post;
   };
 
   // Sets Engine::single_port for its lifetime.

@@ -24,9 +24,7 @@ std::string DatabaseCreator::Create(const slots::DatabaseName& name,
       ledger::DatabaseCreated{.name = name,
                               .limit = InheritedLimit(*state_.picture().decided, name.user),
                               .shard = shard->id},
-      [this, key, alive = std::weak_ptr<bool>(alive_)](const absl::Status& status) {
-        if (!alive.expired()) OnAnswer(key, status);
-      });
+      lifetime_.Guard([this, key](const absl::Status& status) { OnAnswer(key, status); }));
   return refusal;
 }
 

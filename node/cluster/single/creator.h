@@ -8,13 +8,13 @@
 #include <cstdint>
 #include <functional>
 #include <map>
-#include <memory>
 #include <string>
 #include <utility>
 
 #include "node/cluster/cluster_state.h"
 #include "node/cluster/single/placement.h"
 #include "node/command/engine.h"
+#include "slots/posted_tasks.h"
 
 namespace slotmesh::node {
 
@@ -52,7 +52,7 @@ class DatabaseCreator {
   const std::function<void()> on_created_;
   // A failed attempt stays. There is at most one for each user and number below `databases`.
   std::map<Key, Attempt> attempts_;
-  const std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  Lifetime lifetime_;
 };
 
 }  // namespace slotmesh::node

@@ -16,7 +16,6 @@
 #define SLOTMESH_NODE_CLUSTER_SINGLE_PROXY_CLIENT_H_
 
 #include <cstdint>
-#include <functional>
 #include <list>
 #include <memory>
 #include <string>
@@ -25,6 +24,7 @@
 #include "node/cluster/single/reply_window.h"
 #include "node/command/client_table.h"
 #include "node/command/dispatcher.h"
+#include "slots/posted_tasks.h"
 
 namespace slotmesh::node {
 
@@ -39,7 +39,7 @@ class ProxyClient final : public ClientHost, public std::enable_shared_from_this
     Dispatcher& dispatcher;
     ClientTable& clients;
     // Runs a task on the engine thread later, outside any command.
-    std::function<void(std::function<void()>)> post;
+    TaskPoster post;
   };
 
   // `link` stays valid until Dismiss(). `remote_id` is the client's id on its own node.

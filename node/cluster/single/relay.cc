@@ -138,9 +138,7 @@ void RequestRelay::RetryAll() {
 
 void RequestRelay::PostWork() {
   if (std::exchange(work_posted_, true)) return;
-  deps_.post([this, alive = std::weak_ptr<bool>(alive_)] {
-    if (!alive.expired()) Work();
-  });
+  deps_.post(lifetime_.Guard([this] { Work(); }));
 }
 
 void RequestRelay::Work() {
@@ -234,12 +232,13 @@ bool RequestRelay::AreMessagesDelivered(RelayedClient& relayed) {
   if (!std::exchange(relayed.client().single.sent_messages, false)) [[likely]]
     return !relayed.awaits_delivery();
   relayed.set_awaits_delivery(true);
-  AfterDelivery(engine_, [this, id = relayed.client().id(), alive = std::weak_ptr<bool>(alive_)] {
-    RelayedClient* waiting = alive.expired() ? nullptr : Find(id);
+  const auto on_delivered = [this, id = relayed.client().id()] {
+    RelayedClient* waiting = Find(id);
     if (waiting == nullptr) return;
     waiting->set_awaits_delivery(false);
     Schedule(*waiting);
-  });
+  };
+  AfterDelivery(engine_, lifetime_.Guard(on_delivered));
   return false;
 }
 

@@ -7,7 +7,6 @@
 #define SLOTMESH_NODE_CLUSTER_SINGLE_RELAY_H_
 
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <memory>
 #include <utility>
@@ -20,6 +19,7 @@
 #include "node/cluster/single/owner_link.h"
 #include "node/cluster/single/relayed_client.h"
 #include "node/command/dispatcher.h"
+#include "slots/posted_tasks.h"
 
 namespace slotmesh::node {
 
@@ -43,7 +43,7 @@ class RequestRelay final : private OwnerLink::Receiver {
     OwnerLink::Dependencies links;
     BytesOfNode bytes_of;
     // Runs a task on the engine thread later, outside any command.
-    std::function<void(std::function<void()>)> post;
+    TaskPoster post;
   };
 
   explicit RequestRelay(Dependencies dependencies);
@@ -105,7 +105,7 @@ class RequestRelay final : private OwnerLink::Receiver {
   int64_t unreachable_at_ns_ = 0;  // When a request last waited for that owner. Monotonic.
   uint64_t seen_rule_changes_ = 0;
   bool work_posted_ = false;
-  const std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  Lifetime lifetime_;
 };
 
 }  // namespace slotmesh::node
