@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "node/codec/rdb_format.h"
 #include "slots/hash_slot.h"
+#include "slots/strings.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -219,9 +220,9 @@ absl::Status ShardCopy::CopyChanged() {
   } else if (!unserved_since_.has_value()) {
     unserved_since_ = now_();
   } else if (now_() - *unserved_since_ > kPatience) {
-    return absl::UnavailableError(absl::StrCat(changed_.size(), " keys of the source at ",
-                                               ToText(address_),
-                                               " are not copied: ", unserved_why_));
+    return absl::UnavailableError(
+        absl::StrCat(Counted(changed_.size(), "key"), " of the source at ", ToText(address_),
+                     changed_.size() == 1 ? " is" : " are", " not copied: ", unserved_why_));
   }
   return absl::OkStatus();
 }

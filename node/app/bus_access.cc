@@ -86,8 +86,7 @@ std::string WarningOfUnreachableBus(const Config& config) {
            "other hosts cannot reach it until you set cluster-announce-ip.";
   }
   for (const std::string_view address : BusAddresses(config)) {
-    const bool loopback = address.starts_with("127.") || address == "::1";
-    if (!loopback || address == announced) return "";
+    if (!bus::IsLoopback(address) || address == announced) return "";
   }
   return StrCat("Other nodes will look for the cluster bus at ", announced,
                 " (cluster-announce-ip), but it listens on loopback only. Set cluster-bind; the "

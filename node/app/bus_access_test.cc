@@ -138,6 +138,8 @@ TEST(BusBinds, OnLoopbackAloneAreWarnedOfWhenAnotherAddressIsAnnounced) {
   EXPECT_EQ(WarningOfUnreachableBus(config), "");
   config.cluster_announce_ip = "192.0.2.1";
   EXPECT_THAT(WarningOfUnreachableBus(config), testing::HasSubstr("Set cluster-bind"));
+  config.cluster_bind = {"::ffff:127.0.0.1"};
+  EXPECT_THAT(WarningOfUnreachableBus(config), testing::HasSubstr("Set cluster-bind"));
   config.cluster_bind = {"10.0.0.1"};  // Behind address translation.
   EXPECT_EQ(WarningOfUnreachableBus(config), "");
 }

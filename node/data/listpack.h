@@ -1,6 +1,6 @@
 // Listpack: a sequence of strings and integers in one run of bytes, byte for byte as Redis keeps
-// it, so that it can be dumped and restored as it is. What small lists, hashes, sets and sorted
-// sets are made of, the nodes of big lists and the blocks of streams.
+// it, so that it can be dumped and restored as it is. Small sets and sorted sets, the nodes of
+// lists and the blocks of streams are listpacks. A small hash is one only in files (pair_pack.h).
 //
 //   total bytes (4, little-endian) | elements (2; 65535: not known) | element ... | 0xff
 //   element: encoding and data | length of these, readable backwards (1 to 5 bytes)

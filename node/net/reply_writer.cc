@@ -35,7 +35,6 @@ void ReplyWriter::AwaitSafety() {
 }
 
 void ReplyWriter::Send(bool writes_are_durable) {
-  DropSentBytes();
   if (state_ == Writing::kSending && !std::exchange(awaited_, true)) link_.Post(message::Await{});
   if (state_ != Writing::kIdle) return;
   message::Send send;

@@ -51,7 +51,7 @@ class ReplyWriter {
 
   // Starts a send if the writer is idle and something may leave. `writes_are_durable` is false if
   // the append-only file lacks writes that the replies acknowledge.
-  // REQUIRES: no request of the client is running.
+  // REQUIRES: no request of the client is running, and DropSentBytes() has followed OnSent().
   void Send(bool writes_are_durable);
   void OnSent(const event::Sent& sent);
   void OnWritable();
