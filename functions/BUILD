@@ -17,6 +17,7 @@ cc_library(
     deps = [
         "//node/command:spec",
         "//node/resp:split_args",
+        "//slots:bitmask",
         "//slots:strings",
         "//slots:tenant_libraries",
         "@absl",
@@ -127,6 +128,7 @@ cc_library(
         "//node/resp:errors",
         "//node/resp:glob",
         "//node/resp:numbers",
+        "//node/stats:time_units",
         "//slots:hash_slot",
         "//slots:strings",
         "//slots:tenant_libraries",
@@ -149,6 +151,7 @@ cc_library(
         "//node/cluster:little_endian",
         "//node/cluster:pubsub_tag",
         "//slots:ids",
+        "//slots:varint",
         "@absl",
     ],
 )

@@ -101,6 +101,27 @@ cc_test(
 )
 
 cc_library(
+    name = "host_port",
+    hdrs = ["host_port.h"],
+    deps = [":strings"],
+)
+
+cc_library(
+    name = "bitmask",
+    hdrs = ["bitmask.h"],
+)
+
+cc_library(
+    name = "varint",
+    hdrs = ["varint.h"],
+)
+
+cc_library(
+    name = "posted_tasks",
+    hdrs = ["posted_tasks.h"],
+)
+
+cc_library(
     name = "strings",
     hdrs = ["strings.h"],
     deps = ["@absl"],
@@ -118,6 +139,7 @@ cc_library(
     srcs = ["key_spec.cc"],
     hdrs = ["key_spec.h"],
     deps = [
+        ":bitmask",
         ":key_count",
         ":strings",
         "@absl",
@@ -211,6 +233,7 @@ cc_library(
     srcs = ["router.cc"],
     hdrs = ["router.h"],
     deps = [
+        ":bitmask",
         ":ids",
         ":open_slots",
         ":slot_map",
@@ -258,6 +281,16 @@ cc_test(
     srcs = ["redirect_test.cc"],
     deps = [
         ":redirect",
+        "@gtest",
+    ],
+)
+
+cc_test(
+    name = "posted_tasks_test",
+    size = "small",
+    srcs = ["posted_tasks_test.cc"],
+    deps = [
+        ":posted_tasks",
         "@gtest",
     ],
 )

@@ -8,6 +8,7 @@ cc_library(
     hdrs = ["http_server.h"],
     visibility = ["//visibility:public"],
     deps = [
+        "//slots:posted_tasks",
         "//slots:strings",
         "@absl",
         "@boost",
@@ -32,6 +33,7 @@ cc_library(
     part = "client",
     visibility = ["//admin/cli:__pkg__"],
     deps = [
+        "//slots:host_port",
         "//slots:strings",
         "@absl",
         "@boost",

@@ -9,6 +9,7 @@
 #include "node/acl/password.h"
 #include "node/command/access_control.h"
 #include "node/command/registry.h"
+#include "slots/host_port.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -68,8 +69,7 @@ std::vector<std::string_view> BusAddresses(const Config& config) {
 std::vector<std::string> BusBinds(const Config& config, uint16_t port) {
   std::vector<std::string> binds;
   for (const std::string_view address : BusAddresses(config)) {
-    const bool v6 = address.find(':') != std::string::npos;
-    binds.push_back(v6 ? StrCat("[", address, "]:", port) : StrCat(address, ":", port));
+    binds.push_back(JoinHostPort(address, port));
   }
   return binds;
 }
@@ -86,8 +86,7 @@ std::string WarningOfUnreachableBus(const Config& config) {
            "other hosts cannot reach it until you set cluster-announce-ip.";
   }
   for (const std::string_view address : BusAddresses(config)) {
-    const bool loopback = address.starts_with("127.") || address == "::1";
-    if (!loopback || address == announced) return "";
+    if (!bus::IsLoopback(address) || address == announced) return "";
   }
   return StrCat("Other nodes will look for the cluster bus at ", announced,
                 " (cluster-announce-ip), but it listens on loopback only. Set cluster-bind; the "

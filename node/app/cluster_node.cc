@@ -14,6 +14,7 @@
 #include "node/app/synced_wiring.h"
 #include "node/app/used_bytes.h"
 #include "node/cluster/pubsub_tag.h"
+#include "node/stats/time_units.h"
 #include "slots/hash_slot.h"
 #include "slots/strings.h"
 
@@ -87,7 +88,7 @@ void ClusterNode::MakeAdministration(uint64_t seed, slots::BootId boot) {
        .log = env_.log,
        .auth = *auth_,
        .restart = env_.restart,
-       .look = [this] { return Look(); },
+       .look = [this] { return BuildView(); },
        .report_scale_down = [this](uint32_t limit) { observer_->ReportScaleDown(limit); },
        .close_bus =
            [this](const ControlLink::Done& done) {
@@ -103,7 +104,7 @@ void ClusterNode::MakeAdministration(uint64_t seed, slots::BootId boot) {
       .log = env_.log,
       .urgent = env_.urgent,
       .post = [this](std::function<void()> task) { boost::asio::post(env_.io, std::move(task)); },
-      .look = [this] { return Look(); }});
+      .look = [this] { return BuildView(); }});
   admin::AdminServiceOptions service;
   service.urgent = urgent_admin_.get();
   service.check_restart = env_.check_restart;
@@ -158,7 +159,7 @@ absl::Status ClusterNode::Open() {
   if (!driver.ok()) return driver.status();
   driver_ = *std::move(driver);
   StartShard();
-  StartRelay();
+  StartForwarders();
   StartSinglePort();
   FastTick();
   control_->SetFamily(&family_);
@@ -182,7 +183,7 @@ void ClusterNode::StartShard() {
   family_.state = state_.get();
   own_proposals_ = std::make_unique<OwnProposals>(
       *state_, env_.engine, env_.log, [this](uint64_t offset) { return IsKept(offset); });
-  family_.migrations = &book_;
+  family_.migrations = &history_;
   family_.held_slots = &own_proposals_->held_slots();
   staged_ = std::make_unique<StagedMoves>(env_.engine, env_.log, &env_.reclaimer);
   family_.staged = staged_.get();
@@ -191,7 +192,7 @@ void ClusterNode::StartShard() {
       .dispatcher = env_.dispatcher,
       .state = *state_,
       .snapshots = env_.snapshots,
-      .history = book_,
+      .history = history_,
       .staged = *staged_,
       .log = env_.log,
       .reclaimer = &env_.reclaimer,
@@ -221,12 +222,12 @@ void ClusterNode::StartShard() {
                                                               .files = env_.files,
                                                               .replication = env_.replication,
                                                               .state = *state_,
-                                                              .moves = book_},
+                                                              .moves = history_},
                                                 *role_);
 }
 
-void ClusterNode::StartRelay() {
-  RelayNetwork& network = *this;
+void ClusterNode::StartForwarders() {
+  PubSubNetwork& network = *this;
   frames_ = std::make_unique<PeerFrames>(std::bind_front(&ControlDriver::SendPubSub, driver_.get()),
                                          PeerFrames::Limits());
   module_view_ = std::make_unique<ModuleCluster>(*state_, env_.engine, env_.settings,
@@ -234,11 +235,11 @@ void ClusterNode::StartRelay() {
   members_ = std::make_unique<MemberNetwork>(network, *state_, env_.engine);
   all_nodes_ = std::make_unique<all_nodes::Exchange>(*members_, driver_->boot());
   env_.engine.all_nodes = all_nodes_.get();
-  relay_ = std::make_unique<PubSubRelay>(env_.engine.messages.pubsub, network, *all_nodes_);
-  env_.engine.messages.pubsub.set_remote(relay_.get());
-  family_.relay = relay_.get();
-  monitors_ = std::make_unique<MonitorRelay>(env_.engine.messages.monitors, network, *all_nodes_,
-                                             relay_->confirmations());
+  forwarder_ = std::make_unique<PubSubForwarder>(env_.engine.messages.pubsub, network, *all_nodes_);
+  env_.engine.messages.pubsub.set_remote(forwarder_.get());
+  family_.forwarder = forwarder_.get();
+  monitors_ = std::make_unique<MonitorForwarder>(env_.engine.messages.monitors, network,
+                                                 *all_nodes_, forwarder_->confirmations());
   driver_->SetPubSubHandlers(
       {.on_frame =
            [this](const slots::NodeId& from, slots::BootId boot, std::string_view payload) {
@@ -247,7 +248,7 @@ void ClusterNode::StartRelay() {
            },
        .on_lost =
            [this](const slots::NodeId& peer) {
-             relay_->OnLost(peer);
+             forwarder_->OnLost(peer);
              all_nodes_->OnLost(peer);
              frames_->OnLost(peer);
              if (scripts_ != nullptr) scripts_->OnLost(peer);
@@ -277,12 +278,12 @@ void ClusterNode::OnFrame(const slots::NodeId& from, slots::BootId boot, std::st
     case PubSubTag::kNone:
       break;
   }
-  // Besides handling its own frames, the relay counts those that nobody accepts as bad.
-  relay_->OnFrame(from, boot, frame, env_.engine.now_ms);
+  // Besides handling its own frames, the forwarder counts those that nobody accepts as bad.
+  forwarder_->OnFrame(from, boot, frame, env_.engine.now_ms);
 }
 
 void ClusterNode::StartSinglePort() {
-  single_ = std::make_unique<SingleAddress>(SingleAddress::Dependencies{
+  single_ = std::make_unique<ClusterSinglePort>(ClusterSinglePort::Dependencies{
       .engine = env_.engine,
       .dispatcher = env_.dispatcher,
       .clients = env_.clients,
@@ -326,9 +327,7 @@ bool ClusterNode::IsMember(const slots::NodeId& node) {
 }
 
 void ClusterNode::WantSpread() {
-  boost::asio::post(env_.io, [this, alive = std::weak_ptr<bool>(alive_)] {
-    if (!alive.expired()) relay_->Spread(env_.engine.now_ms);
-  });
+  boost::asio::post(env_.io, lifetime_.Guard([this] { forwarder_->Spread(env_.engine.now_ms); }));
 }
 
 void ClusterNode::TakePicture() {
@@ -341,7 +340,7 @@ void ClusterNode::TakePicture() {
   if (libraries_ != nullptr) libraries_->Follow();
   if (scripts_ != nullptr) scripts_->FollowTenants();
   single_->OnPicture();
-  all_nodes_->Look();
+  all_nodes_->Poll();
   LogOutages();
 }
 
@@ -353,7 +352,7 @@ void ClusterNode::LogOutages() {
       outages_.Step({.down_reason = state_->down_reason(),
                      .lacks_lease = role_->ServesSlots() && !state_->HasLease(now_ns),
                      .preparing = !role_->loaded() || unformed,
-                     .now_ms = now_ns / 1'000'000});
+                     .now_ms = now_ns / kNanosPerMilli});
   if (!out.warning.empty()) env_.log.Warning(out.warning);
   if (!out.notice.empty()) env_.log.Notice(out.notice);
 }
@@ -379,11 +378,10 @@ void ClusterNode::OnLoaded(bool had_files) {
 
 void ClusterNode::StartReconciler() {
   const auto on_activity = [this](const std::string& text) {
-    boost::asio::post(env_.io, [this, text, alive = std::weak_ptr<bool>(alive_)] {
-      if (alive.expired()) return;
+    boost::asio::post(env_.io, lifetime_.Guard([this, text] {
       if (!text.empty()) env_.log.Notice(StrCat("Declared cluster: ", text));
       observer_->set_activity(text);
-    });
+    }));
   };
   declared_ = std::make_unique<DeclaredCluster>(
       DeclaredCluster::Environment{*control_, *auth_, env_.engine.clock, on_activity},
@@ -450,9 +448,9 @@ void ClusterNode::Tick() {
   state_->EndWaitForLease();
   synced_writes_->Tick();
   own_proposals_->Tick(/*has_loaded=*/role_->loaded());
-  relay_->Tick(env_.engine.now_ms);
+  forwarder_->Tick(env_.engine.now_ms);
   monitors_->Tick(members_->MonotonicMillis());
-  all_nodes_->Look();
+  all_nodes_->Poll();
   if (libraries_ != nullptr) libraries_->Tick();
   if (scripts_ != nullptr) scripts_->Tick();
 }
@@ -471,10 +469,10 @@ void ClusterNode::ReportCondition() {
   urgent_admin_->Tick();
 }
 
-std::vector<admin::Finding> ClusterNode::Findings() const { return admin::Check(Look()); }
+std::vector<admin::Finding> ClusterNode::Findings() const { return admin::Check(BuildView()); }
 
 admin::ClusterMetrics ClusterNode::Metrics() const {
-  return GatherClusterMetrics(env_.engine, *state_, book_, driver_->bus_stats(), Findings());
+  return GatherClusterMetrics(env_.engine, *state_, history_, driver_->bus_stats(), Findings());
 }
 
 }  // namespace slotmesh::node

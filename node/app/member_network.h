@@ -10,13 +10,14 @@
 #include "node/cluster/all_nodes/frames.h"
 #include "node/cluster/all_nodes/network.h"
 #include "node/cluster/cluster_state.h"
-#include "node/cluster/pubsub/relay.h"
+#include "node/cluster/pubsub/forwarder.h"
+#include "node/stats/time_units.h"
 
 namespace slotmesh::node {
 
 class MemberNetwork : public all_nodes::Network {
  public:
-  MemberNetwork(RelayNetwork& channel, const ClusterState& state, Engine& engine)
+  MemberNetwork(PubSubNetwork& channel, const ClusterState& state, Engine& engine)
       : channel_(channel), state_(state), engine_(engine) {}
 
   slots::NodeId self() const override { return state_.self_id(); }
@@ -36,7 +37,6 @@ class MemberNetwork : public all_nodes::Network {
   slots::MapVersion map_version() const override { return state_.map().version(); }
   int64_t node_timeout_ms() const override { return engine_.config.cluster_node_timeout; }
   int64_t MonotonicMillis() const override {
-    constexpr int64_t kNanosPerMilli = 1'000'000;
     return engine_.clock.MonotonicNanos() / kNanosPerMilli;
   }
 
@@ -47,7 +47,7 @@ class MemberNetwork : public all_nodes::Network {
            (peer.protocol == 0 || peer.protocol >= all_nodes::kSince);
   }
 
-  RelayNetwork& channel_;
+  PubSubNetwork& channel_;
   const ClusterState& state_;
   Engine& engine_;
 };

@@ -18,7 +18,7 @@
 #include "node/app/member_role.h"
 #include "node/app/own_health.h"
 #include "node/cluster/cluster_state.h"
-#include "node/cluster/migration/migration_book.h"
+#include "node/cluster/migration/migration_history.h"
 #include "node/cluster/migration/staged_moves.h"
 #include "node/cluster/synced_writes.h"
 #include "node/cluster/testing/fake_control_link.h"
@@ -65,7 +65,7 @@ struct TestMember {
   FakeControlLink& link;
   CollectedLog log;
   FakeFiles files;
-  MigrationBook moves;
+  MigrationHistory moves;
   ledger::View stored_view;  // The role takes this for the view in the node's files.
   bool imports_running = false;
   absl::Duration next_turn_within;  // From the last MemberRole::EngineTurned().

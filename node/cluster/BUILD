@@ -9,6 +9,7 @@ cc_library(
         "//functions:__subpackages__",
         "//node:__subpackages__",
     ],
+    deps = ["//slots:varint"],
 )
 
 cc_library(
@@ -318,6 +319,7 @@ cc_library(
         "//node/command:dispatcher",
         "//node/replication:replica_watcher",
         "//node/stats:log",
+        "//slots:posted_tasks",
         "//slots:strings",
     ],
 )
@@ -345,6 +347,7 @@ cc_library(
         "//node/cluster/control:decision_status",
         "//node/cluster/migration:frames",
         "//node/resp:errors",
+        "//slots:posted_tasks",
         "//slots:strings",
         "@absl",
     ],
@@ -385,13 +388,14 @@ cc_library(
         "//node/cluster/migration:migration_history",
         "//node/cluster/migration:slot_commands",
         "//node/cluster/migration:slot_journal",
-        "//node/cluster/pubsub:relay",
+        "//node/cluster/pubsub:forwarder",
         "//node/command:dispatcher",
         "//node/commands:key_scan",
         "//node/commands:scan_request",
         "//node/data:hash",
         "//node/resp:errors",
         "//node/resp:numbers",
+        "//node/stats:time_units",
         "//slots:database_text",
         "//slots:hash_slot",
         "//slots:redirect",

@@ -242,6 +242,7 @@ cc_library(
         "//node/command:dispatcher",
         "//node/snapshot",
         "//node/stats:time_units",
+        "//slots:posted_tasks",
         "@absl",
     ],
 )
@@ -278,6 +279,7 @@ cc_library(
         "//node/snapshot",
         "//node/stats:log",
         "//node/stats:time_units",
+        "//slots:posted_tasks",
         "//slots:strings",
         "@absl",
     ],
@@ -428,6 +430,7 @@ cc_library(
         "//node/resp:errors",
         "//node/snapshot",
         "//node/stats:log",
+        "//slots:posted_tasks",
         "//slots:strings",
         "@absl",
     ],

@@ -97,8 +97,8 @@ constexpr uint8_t kVersionWithDatabases = 6;
 constexpr uint8_t kVersionWithPorts = 7;
 // All of the above, and then View::forked_at. Used only if that is not 0.
 constexpr uint8_t kVersionWithFork = 8;
-// All of the above, and then View::spaces. Used only while that list is not empty.
-constexpr uint8_t kVersionWithSpaces = 9;
+// All of the above, and then View::namespaces. Used only while that list is not empty.
+constexpr uint8_t kVersionWithNamespaces = 9;
 // The second byte of every encoded view.
 constexpr uint8_t kKindOfView = 2;
 
@@ -126,7 +126,7 @@ uint8_t VersionOf(const slots::SlotMapData& map) {
 }
 
 uint8_t VersionOf(const View& view) {
-  if (!view.spaces.empty()) return kVersionWithSpaces;
+  if (!view.namespaces.empty()) return kVersionWithNamespaces;
   if (view.forked_at != 0) return kVersionWithFork;
   if (view.databases.empty() && view.retired.empty()) return VersionOf(view.map);
   return std::max(kVersionWithDatabases, VersionOf(view.map));
@@ -174,9 +174,9 @@ absl::StatusOr<View> ReadView(std::string_view bytes) {
   if (reader.ok() && version < kMapVersion) {
     return absl::UnimplementedError(
         absl::StrCat("view: it was written by an older version of slotmesh (format ", version,
-                     ", this one reads ", kMapVersion, " to ", kVersionWithSpaces, ")"));
+                     ", this one reads ", kMapVersion, " to ", kVersionWithNamespaces, ")"));
   }
-  if (version < kMapVersion || version > kVersionWithSpaces) {
+  if (version < kMapVersion || version > kVersionWithNamespaces) {
     return absl::UnimplementedError(
         absl::StrCat("view: format version ", version, " is not known to this build"));
   }
@@ -187,7 +187,7 @@ absl::StatusOr<View> ReadView(std::string_view bytes) {
   if (version >= kVersionWithDatabases) reader(view.databases, view.retired, view.leftovers);
   if (version >= kVersionWithPorts) ReadPorts(reader, view.map);
   if (version >= kVersionWithFork) reader(view.forked_at);
-  if (version >= kVersionWithSpaces) reader(view.spaces);
+  if (version >= kVersionWithNamespaces) reader(view.namespaces);
   if (version != VersionOf(view)) reader.Fail("its version does not fit its content");
   if (absl::Status status = reader.Finish("view"); !status.ok()) return status;
   return view;
@@ -203,7 +203,7 @@ std::string EncodeView(const View& view) {
   if (version >= kVersionWithDatabases) writer(view.databases, view.retired, view.leftovers);
   if (version >= kVersionWithPorts) writer(PortsOf(view.map));
   if (version >= kVersionWithFork) writer(view.forked_at);
-  if (version >= kVersionWithSpaces) writer(view.spaces);
+  if (version >= kVersionWithNamespaces) writer(view.namespaces);
   writer.PutChecksum();
   return writer.Take();
 }

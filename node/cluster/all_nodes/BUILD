@@ -13,6 +13,7 @@ cc_library(
         "//node/cluster:pubsub_tag",
         "//node/command:all_nodes",
         "//slots:slot_map",
+        "//slots:varint",
     ],
 )
 
@@ -62,7 +63,7 @@ cc_test(
     deps = [
         ":exchange",
         ":test_network",
-        "//node/cluster/pubsub:relay",
+        "//node/cluster/pubsub:forwarder",
         "//node/command:dispatcher",
         "//node/commands:client",
         "//node/commands:pubsub",

@@ -4,6 +4,7 @@
 
 #include "node/cluster/little_endian.h"
 #include "node/cluster/pubsub_tag.h"
+#include "slots/varint.h"
 
 namespace slotmesh::node::all_nodes {
 namespace {

@@ -26,6 +26,7 @@ cc_library(
         "//node/codec:rdb_format",
         "//node/keyspace:entry",
         "//node/resp:args",
+        "//slots:varint",
         "@absl",
     ],
 )
@@ -401,6 +402,8 @@ cc_library(
         "//node/stats:log",
         "//node/stats:time_units",
         "//slots:check",
+        "//slots:key_spec",
+        "//slots:posted_tasks",
         "//slots:strings",
         "@absl",
     ],

@@ -24,6 +24,8 @@ cc_library(
         "//node/command:bus_faults",
         "//node/stats:clock",
         "//node/stats:log",
+        "//slots:host_port",
+        "//slots:posted_tasks",
         "//slots:strings",
         "@absl",
         "@boost",

@@ -3,8 +3,8 @@
 #include <iterator>
 #include <optional>
 
-#include "node/cluster/little_endian.h"
 #include "node/cluster/pubsub_tag.h"
+#include "slots/varint.h"
 
 namespace slotmesh::node {
 namespace {

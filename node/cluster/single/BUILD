@@ -12,6 +12,7 @@ cc_library(
         "//node/cluster:little_endian",
         "//node/resp:args",
         "//node/resp:request_text",
+        "//slots:varint",
     ],
 )
 
@@ -41,6 +42,7 @@ cc_library(
         "//node/command:client",
         "//node/command:dispatcher",
         "//node/keyspace",
+        "//slots:posted_tasks",
         "//slots:slot_set",
         "//slots:strings",
         "@absl",
@@ -78,6 +80,7 @@ cc_library(
         "//node/stats:log",
         "//node/stats:time_units",
         "//slots:ids",
+        "//slots:posted_tasks",
         "//slots:redirect",
         "//slots:strings",
         "@absl",
@@ -87,13 +90,13 @@ cc_library(
 cc_library(
     name = "relay_host",
     srcs = [
+        "proxy_client.cc",
         "relay_host.cc",
-        "stand_in.cc",
     ],
     hdrs = [
+        "proxy_client.h",
         "relay_host.h",
         "reply_window.h",
-        "stand_in.h",
     ],
     deps = [
         ":after_delivery",
@@ -102,15 +105,16 @@ cc_library(
         "//node/command:client",
         "//node/command:dispatcher",
         "//node/command:spec",
+        "//slots:posted_tasks",
         "//slots:strings",
         "@absl",
     ],
 )
 
 cc_library(
-    name = "single_address",
-    srcs = ["single_address.cc"],
-    hdrs = ["single_address.h"],
+    name = "cluster_single_port",
+    srcs = ["cluster_single_port.cc"],
+    hdrs = ["cluster_single_port.h"],
     deps = [
         ":admission",
         ":file_exports",
@@ -118,6 +122,7 @@ cc_library(
         ":relay_host",
         ":sentinel_events",
         "//node/command:dispatcher",
+        "//slots:posted_tasks",
         "@absl",
     ],
 )
