@@ -362,7 +362,7 @@ TEST(Check, AnAnnouncedAddressCannotInjectACommand) {
 
 TEST(Check, EveryStateHasItsOwnNameAndIsInTheManual) {
   std::stringstream manual;
-  manual << std::ifstream("admin/OUTAGES.md").rdbuf();
+  manual << std::ifstream("docs/operating/outages.md").rdbuf();
   std::set<std::string_view> names;
   constexpr int kLast = static_cast<int>(ClusterCondition::kLast);
   for (int i = 0; i <= kLast; ++i) names.insert(NameOf(static_cast<ClusterCondition>(i)));

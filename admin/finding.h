@@ -1,5 +1,5 @@
 // One result of the diagnosis (check.h): a state of the cluster, its cause, its consequence and
-// the way out. admin/OUTAGES.md describes each state. Plain values.
+// the way out. docs/operating/outages.md describes each state. Plain values.
 #ifndef SLOTMESH_ADMIN_FINDING_H_
 #define SLOTMESH_ADMIN_FINDING_H_
 

@@ -1,7 +1,8 @@
-# Prometheus rules for slotmesh clusters and single servers. README.md in this folder explains how
-# to load them and what to do about each alert. Scrape each cluster under its own job name.
+# Prometheus rules for slotmesh clusters and single servers. docs/operating/monitoring.md explains
+# how to load them. Scrape each cluster under its own job name.
 #
-# Every alert needs a row in README.md and a test. e2e/tests/test_alerts_files.py checks both.
+# Every alert needs a row in docs/reference/metrics.md and a test.
+# e2e/tests/test_alerts_files.py checks both.
 groups:
   - name: slotmesh
     rules:

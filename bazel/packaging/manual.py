@@ -8,7 +8,7 @@ from release import Release
 
 # A line of a list: a term, and perhaps its description after at least two spaces.
 _ITEM = re.compile(r"  (\S.*?)(?:  +(.*))?")
-_MANUAL = "The manual starts at share/doc/slotmesh/README.md under the prefix, such as /usr."
+_MANUAL = "The manual starts at share/doc/slotmesh/docs/README.md under the prefix, such as /usr."
 
 
 def _help(release: Release, program: Path, *words: str) -> str:

@@ -10,7 +10,7 @@ _TREE = {
     "node/db/table.h": "class Table { void Grow(); };\nconstexpr int kRowsMax = 1;  // kGhost*\n",
     "node/db/other.h": "void Shrink();\n",
     "node/db/wire.proto": "",
-    "node/cluster/SAFETY.md": "| | Rule |\n|-|-|\n| 1 | One |\n| 2 | Two |\n",
+    "docs/internals/safety.md": "| | Rule |\n|-|-|\n| 1 | One |\n| 2 | Two |\n",
     "CONTRIBUTING.md": "## Style rules\n### Shape\n1. One\n2. Two\n## Releases\n3. Three\n",
 }
 

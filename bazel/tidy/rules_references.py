@@ -14,7 +14,7 @@ from sources import Finding, Source, is_python, is_shell, line_of
 
 RULE = "reference"
 OUTSIDE_NAMES = "bazel/tidy/outside_names.txt"
-_SAFETY_PAGE = "node/cluster/SAFETY.md"
+_SAFETY_PAGE = "docs/internals/safety.md"
 _STYLE_PAGE = "CONTRIBUTING.md"
 
 _STRING = r'"(?:\\.|[^"\\\n])*"'

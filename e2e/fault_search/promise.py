@@ -1,4 +1,4 @@
-"""What the manual promises for a scenario. See the table in node/cluster/README.md."""
+"""What the manual promises for a scenario. See the table in docs/concepts/failover.md."""
 
 import dataclasses
 

@@ -42,7 +42,7 @@ def built(test, pattern):
 
 def manual_commands(heading: str) -> str:
     """The first block of commands under `heading` on the page about installing."""
-    page = read_file(os.path.join(ROOT, "bazel/packaging/README.md"))
+    page = read_file(os.path.join(ROOT, "docs/operating/installing.md"))
     return page.split(f"# {heading}\n")[1].split("```\n")[1]
 
 

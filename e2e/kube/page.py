@@ -1,4 +1,4 @@
-"""The code blocks of admin/kubernetes/README.md, so that the tests run what the page says."""
+"""The code blocks of docs/operating/kubernetes.md, so that the tests run what the page says."""
 
 import re
 from pathlib import Path
@@ -8,11 +8,12 @@ from harness.settings import ROOT
 from kube.api import Object
 
 FOLDER = Path(ROOT, "admin/kubernetes")
+_PAGE = Path(ROOT, "docs/operating/kubernetes.md")
 
 
 def sections() -> dict[str, str]:
     """The text under each heading."""
-    parts = re.split(r"^##+ (.*)\n", (FOLDER / "README.md").read_text(), flags=re.MULTILINE)
+    parts = re.split(r"^##+ (.*)\n", _PAGE.read_text(), flags=re.MULTILINE)
     return dict(zip(parts[1::2], parts[2::2], strict=True))
 
 

@@ -1,12 +1,14 @@
-"""The rules, the dashboard and the page in admin/monitoring agree with the nodes and the tests."""
+"""The rules, the dashboard and their pages agree with the nodes and the tests."""
 
 import json
 import os
 import re
 import shutil
 import unittest
+from pathlib import Path
 
 from harness.recording import JOB, MONITORING, RULES, alert_names, await_value
+from harness.settings import ROOT
 from harness.suite import slotmesh_only
 from harness.synced_shard import form_shard
 from harness.tls import Certificates
@@ -29,11 +31,12 @@ class MonitoringFilesTest(AlertTest):
         self.assertEqual(tested, set(alert_names()))
 
     def test_every_alert_has_a_row_in_the_page(self):
-        rows = re.findall(r"^\| `(Slotmesh\w+)`", self.read_file("README.md"), re.MULTILINE)
+        page = Path(ROOT, "docs/reference/metrics.md").read_text("utf-8")
+        rows = re.findall(r"^\| `(Slotmesh\w+)`", page, re.MULTILINE)
         self.assertCountEqual(rows, alert_names())
 
     def test_a_real_prometheus_set_up_as_the_page_says_notices_a_dead_server(self):
-        page = self.read_file("README.md")
+        page = Path(ROOT, "docs/operating/monitoring.md").read_text("utf-8")
         node = self.server({"http-auth": "yes"})
         node.call("ACL", "SETUSER", *re.search(r"^user (.*)$", page, re.MULTILINE)[1].split())
         (text,) = re.findall(r"```yaml\n(.*?)```", page, re.DOTALL)

@@ -69,7 +69,7 @@ class PackageScriptTest(E2eTest):
             self.assertTrue(glob.glob(f"{folder}/{name}"), name)
 
     def test_the_manual_compiles_the_examples_and_the_node_loads_them(self) -> None:
-        manual = read_file(f"{self.top}/share/doc/slotmesh/modules/README.md")
+        manual = read_file(f"{self.top}/share/doc/slotmesh/docs/concepts/modules.md")
         (commands,) = re.findall(r"## Compiling a module\n.*?```sh\n(.*?)```", manual, re.DOTALL)
         run(["env", f"PREFIX={self.top}", "sh", "-ec", commands], folder=self.folder)
         for header in ("redismodule.h", "valkeymodule.h"):

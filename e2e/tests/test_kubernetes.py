@@ -1,4 +1,4 @@
-"""slotmesh on Kubernetes, with the commands of admin/kubernetes/README.md.
+"""slotmesh on Kubernetes, with the commands of docs/operating/kubernetes.md.
 
 Every test also fails if a container crashes or is killed, or if a stop hook fails.
 """

@@ -20,7 +20,7 @@ PEER_NAMES = ("valkey", "redis")
 @dataclasses.dataclass
 class Difference:
     peer: str
-    manual: str  # The words with which modules/README.md states it.
+    manual: str  # The words with which docs/differences.md states it.
     lines: list[str]
 
 
@@ -72,7 +72,7 @@ class ModuleEventsTest(E2eTest):
             self.fail("differences.txt does not say this:\n" + "\n".join(wrong))
 
     def test_the_manual_states_each_intended_difference(self) -> None:
-        with open(os.path.join(ROOT, "modules", "README.md"), encoding="utf-8") as file:
+        with open(os.path.join(ROOT, "docs", "differences.md"), encoding="utf-8") as file:
             manual = " ".join(file.read().split())
         for difference in intended_differences().values():
             self.assertTrue(difference.manual in manual, difference.manual)

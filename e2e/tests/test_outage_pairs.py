@@ -1,4 +1,4 @@
-"""Two states of admin/OUTAGES.md at once. Following the first finding each time ends both."""
+"""Two states of docs/operating/outages.md at once. Following each first finding ends both."""
 
 import json
 

@@ -1,4 +1,4 @@
-"""Each state of admin/OUTAGES.md happens, is described, and ends by the command that is advised."""
+"""Each state of docs/operating/outages.md happens, is described, and ends by the advice."""
 
 import glob
 import json

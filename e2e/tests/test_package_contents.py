@@ -35,7 +35,7 @@ class PackageContentsTest(E2eTest):
     @cases("archive", "deb", "image")
     def test_the_manual_the_alerts_and_the_dashboard_are_in_the(self, kind: str) -> None:
         documents = self.prefix(kind) / DOCUMENTS
-        for name in ("README.md", "admin/OUTAGES.md", "admin/monitoring/alerts.yml",
+        for name in ("README.md", "docs/operating/outages.md", "admin/monitoring/alerts.yml",
                      "admin/monitoring/dashboard.json", "admin/kubernetes/chart/Chart.yaml"):
             self.assertTrue(filecmp.cmp(documents / name, Path(ROOT, name), shallow=False), name)
         for page in documents.rglob("*.md"):

@@ -16,7 +16,7 @@ namespace slotmesh::bus {
 // The versions of what nodes say to each other: of this bus, of all that travels on it, and of the
 // ledger's entries. Two nodes speak the newest that both know, so that nodes one version apart are
 // one cluster. What a version has brought goes only to who speaks it, and into the ledger only
-// while all members do. corpus/README.md beside this file says how to add one.
+// while all members do. docs/internals/formats.md says how to add one.
 //   1  the first
 //   2  a new map travels as what was changed, to who has the one before; who gives a lease up says
 //      which it means

@@ -1,4 +1,4 @@
-// slotmesh-node: one node, alone or in a cluster. See README.md and --help.
+// slotmesh-node: one node, alone or in a cluster. See docs/README.md and --help.
 #include <fcntl.h>
 #include <unistd.h>
 

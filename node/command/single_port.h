@@ -1,6 +1,6 @@
 // The interface between the engine and the single port, on which a cluster acts as one server.
 //
-// node/cluster/single implements it, and its README explains the design. Engine::single_port is
+// node/cluster/single implements it, as docs/internals/relay.md explains. Engine::single_port is
 // null outside cluster mode. Engine thread only.
 #ifndef SLOTMESH_NODE_COMMAND_SINGLE_PORT_H_
 #define SLOTMESH_NODE_COMMAND_SINGLE_PORT_H_

@@ -1,4 +1,4 @@
-// The part of a Client that only matters on the single port (node/cluster/single/README.md).
+// The part of a Client that only matters on the single port (docs/concepts/single-port.md).
 #ifndef SLOTMESH_NODE_COMMAND_SINGLE_PORT_STATE_H_
 #define SLOTMESH_NODE_COMMAND_SINGLE_PORT_STATE_H_
 

@@ -1,5 +1,5 @@
-// Owns the client connections of one engine, and runs their work in turns. README.md in this
-// folder follows a request through the files.
+// Owns the client connections of one engine, and runs their work in turns.
+// docs/internals/network.md follows a request through the files.
 //
 // A turn accepts new clients, runs the requests that the sockets have reported, resumes clients
 // whose wait has ended, and then sends all replies. Engine thread only. An error of one connection

@@ -41,7 +41,7 @@ std::string MarkPath(const std::string& path) { return StrCat(path, ".outdated")
 absl::Status MarkOutdated(const std::string& path, const OutdatedMark& mark) {
   const std::string stamp = StampOf(path);
   if (stamp.empty()) return absl::OkStatus();
-  std::string text = StrCat("# Data was written after this file. See 'Files' in node/README.md.\n",
+  std::string text = StrCat("# Data was written after this file. See docs/operating/files.md.\n",
                             kFile, " ", stamp, "\n");
   if (mark.saved_by_command) text += StrCat(kSavedByCommand, " yes\n");
   if (mark.without_save_points) text += StrCat(kWithoutSavePoints, " yes\n");

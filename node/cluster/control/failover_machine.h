@@ -6,7 +6,7 @@
 // Inputs: ControlFacts, each new map, the outcomes of its proposals, and DataAccepted.
 // Outputs: PrimaryChanged entries to propose, a ResumeOffer for MembershipMachine, and log lines.
 //
-// Rules (node/cluster/SAFETY.md), with T the node timeout:
+// Rules (docs/internals/safety.md), with T the node timeout:
 //   1   An offset or a place in the in-sync set counts only for the member's current process.
 //   3   Each entry names the epoch and the in-sync version on which it was decided.
 //   14  A restarted primary leaves its shard to a replica that may have more data. A process that

@@ -2,7 +2,7 @@
 //
 // The seed chooses the cluster's size and one or two faults. Clients write in synced mode
 // throughout. Besides the invariants of ControlSim, the run checks that
-//   - every shard serves wherever "What a cluster survives" in node/cluster/README.md says so,
+//   - every shard serves wherever "What a cluster survives" in docs/concepts/failover.md says so,
 //   - no role changes once the cluster has adapted to a fault,
 //   - `recover-quorum` refuses on a member with a wrong secret,
 //   - all members agree after the faults end, and no acknowledged write is lost.

@@ -7,7 +7,7 @@
 // Inputs: ControlFacts, LeaseInput, and the engine's proposals with their outcomes.
 // Outputs: ControlOutput::lease, tenure() and has_majority().
 //
-// Rules (node/cluster/SAFETY.md), with T the node timeout:
+// Rules (docs/internals/safety.md), with T the node timeout:
 //   5       The engine's lease ends exactly when the ledger's lease ends.
 //   7, 8    A new tenure starts when the lease is shortened, or when this node loses slots or its
 //           shard. Pictures of an earlier tenure admit no more writes.

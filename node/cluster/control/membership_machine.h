@@ -10,7 +10,7 @@
 // Outputs: MembershipOrders for the ledger and the files. Peers, requests, answers and log lines go
 // directly to ControlOutput.
 //
-// Rules (node/cluster/SAFETY.md):
+// Rules (docs/internals/safety.md):
 //   1   A new process registers its boot id before it proposes anything else about itself.
 //   2   A node of an abandoned generation discards its log.
 //   10  A node never creates the same log twice. It saves its record before it discards a log.

@@ -4,7 +4,7 @@
 // voters answers. Otherwise it passes the request to the member that has most, which may be itself.
 // That member repeats the survey, and then starts the log's next generation.
 //
-// Rules (node/cluster/SAFETY.md):
+// Rules (docs/internals/safety.md):
 //   2   Of the members that can reach each other, only one starts a generation. A node never
 //       recovers after a survey in which another member was surveying too.
 //   8   No survivor holds a lease of the old generation when the new one starts.

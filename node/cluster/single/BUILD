@@ -1,4 +1,4 @@
-# The single port: whole databases reached through any node. README.md explains the design.
+# The single port: whole databases reached through any node. See docs/internals/relay.md.
 load("//bazel:fuzz.bzl", "fuzz_test")
 load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
 

@@ -1,5 +1,5 @@
 // The single port of a cluster member. It owns the parts of this folder and offers them to the
-// engine. README.md explains how they work together.
+// engine. docs/internals/relay.md explains how they work together.
 //
 // Engine thread only. All clients close before it is destroyed.
 #ifndef SLOTMESH_NODE_CLUSTER_SINGLE_SINGLE_ADDRESS_H_

@@ -1,0 +1,2 @@
+# Pages that unit tests read.
+exports_files(["outages.md"])
