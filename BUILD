@@ -3,6 +3,7 @@ package(default_visibility = ["//visibility:public"])
 exports_files([
     ".clang-format",
     ".clang-tidy",
+    "docs/operating/outages.md",
     "ruff.toml",
 ])
 

@@ -300,7 +300,7 @@ cc_test(
     name = "check_test",
     size = "small",
     srcs = ["check_test.cc"],
-    data = ["//docs/operating:outages.md"],
+    data = ["//:docs/operating/outages.md"],
     deps = [
         ":check",
         ":test_view",

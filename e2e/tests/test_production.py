@@ -1,6 +1,7 @@
 """Follows docs/operating/production.md, with loopback addresses and folders in place of hosts."""
 
 import base64
+import json
 import os
 import re
 import shutil
@@ -91,5 +92,6 @@ class ProductionPageTest(E2eTest):
              "-p", self.port, "--user", "backup", "--pass", "BACKUP_PASSWORD",
              "--rdb", self.path("shard.rdb")])
         run([self.settings.cli_binary, "check-rdb", self.path("shard.rdb")])
-        wait_until(lambda: '"severity"' not in self.operator("slotmesh --profile prod -o json check"),
-                   30, "check has no finding", pause=0.5)
+        check = "slotmesh --profile prod -o json check"
+        wait_until(lambda: json.loads(self.operator(check))["findings"] == [], 30,
+                   "check has no finding")

@@ -1,2 +1,0 @@
-# Pages that unit tests read.
-exports_files(["outages.md"])
