@@ -5,6 +5,7 @@
 #include "functions/library_dump.h"
 #include "functions/lua/lua_engine.h"
 #include "functions/lua/watchdog.h"
+#include "node/command/caller_modes.h"
 #include "node/command/memory_limit.h"
 #include "node/command/script_run.h"
 #include "node/command/too_few_copies.h"
@@ -93,10 +94,9 @@ void Functions::PrepareInner(const node::Client& caller) {
   inner_.tls = caller.tls;
   inner_.database = caller.database;
   inner_.single_port = caller.single_port;
-  inner_.single.FollowCaller(caller.single);
-  inner_.no_touch = caller.no_touch;
-  inner_.import_source = caller.import_source;
-  inner_.write_safety = caller.write_safety;
+  inner_.single.number = caller.single.number;
+  inner_.import_source = caller.import_source;  // The relay does not send this mode.
+  node::InheritModes(node::ModesOf(caller), inner_);
   inner_.has_unsent_write = false;
 }
 

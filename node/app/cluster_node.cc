@@ -182,7 +182,7 @@ void ClusterNode::StartShard() {
   synced_writes_ = std::make_unique<SyncedWrites>(*state_, env_.engine, env_.log);
   family_.state = state_.get();
   own_proposals_ = std::make_unique<OwnProposals>(
-      *state_, env_.engine, env_.log, [this](uint64_t offset) { return IsKept(offset); });
+      *state_, env_.engine, env_.log, [this](uint64_t offset) { return IsDurable(offset); });
   family_.migrations = &history_;
   family_.held_slots = &own_proposals_->held_slots();
   staged_ = std::make_unique<StagedMoves>(env_.engine, env_.log, &env_.reclaimer);
@@ -197,8 +197,8 @@ void ClusterNode::StartShard() {
       .log = env_.log,
       .reclaimer = &env_.reclaimer,
       .post = [this](std::function<void()> task) { boost::asio::post(env_.io, std::move(task)); },
-      .is_kept = [this](uint64_t offset) { return IsKept(offset); }});
-  synced_writes_->set_on_progress([this] { migrations_->Look(); });
+      .is_durable = [this](uint64_t offset) { return IsDurable(offset); }});
+  synced_writes_->set_on_progress([this] { migrations_->Poll(); });
   family_.handover = &migrations_->handover();
   family_.health_fields = [this] {
     const Keyspace& keyspace = env_.engine.keyspace;
@@ -371,7 +371,7 @@ void ClusterNode::OnLoaded(bool had_files) {
   family_.has_copy = [this] { return env_.replication.copied_offset() > 0; };
   family_.held_keys = [this] { return role_->KeysWithoutOffset().value_or(0); };
   WireSyncedWrites(*synced_writes_, env_.replication, env_.server, env_.settings);
-  migrations_->Look();
+  migrations_->Poll();
   role_->OnLoaded();
   if (env_.engine.config.cluster_primaries > 0) StartReconciler();
 }
@@ -422,7 +422,7 @@ void ClusterNode::FastTick() {
 }
 
 // True if the files (as appendfsync requires) and all in-sync replicas have `offset` (SAFETY 20).
-bool ClusterNode::IsKept(uint64_t offset) {
+bool ClusterNode::IsDurable(uint64_t offset) {
   return role_->loaded() && env_.files.Flush() && synced_writes_->AllHave(offset);
 }
 

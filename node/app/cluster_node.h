@@ -127,7 +127,7 @@ class ClusterNode : private PubSubNetwork {
   void OnFrame(const slots::NodeId& from, slots::BootId boot, std::string_view frame);
   // Drives the work that cannot wait for Tick(), and schedules itself again in 10 ms.
   void FastTick();
-  bool IsKept(uint64_t offset);
+  bool IsDurable(uint64_t offset);
 
   // PubSubNetwork.
   bool Send(const slots::NodeId& to, std::string frame) override;

@@ -17,7 +17,7 @@ class ClusterObserverTest : public testing::Test, protected MemberWorld {
  protected:
   admin::ClusterView View() {
     observer_.Tick();
-    return observer_.Look();
+    return observer_.BuildView();
   }
   NodeHealth HealthOfMember(int number) { return View().StateOf(IdOf(number)).health; }
   admin::HealthReport Gossiped() { return *admin::DecodeHealthReport(observer_.OwnReport()); }

@@ -53,14 +53,14 @@ class DatabaseChangesTest : public testing::Test, protected MemberWorld {
   std::optional<absl::StatusCode> outcome_;
 };
 
-TEST_F(DatabaseChangesTest, Safety31ALogThatMayStillJoinAnotherGetsNoDatabaseAndNoSpace) {
+TEST_F(DatabaseChangesTest, Safety31ALogThatMayStillJoinAnotherGetsNoDatabaseAndNoNamespace) {
   const ledger::DatabaseCreated created{.name = name_, .shard = shard(1).id};
-  const ledger::SpaceChanged space{.space = {.user = "tenant"}};
+  const ledger::NamespaceChanged changed{.record = {.user = "tenant"}};
   EXPECT_EQ(Request(created), absl::StatusCode::kFailedPrecondition);
-  EXPECT_EQ(Request(space), absl::StatusCode::kFailedPrecondition);
+  EXPECT_EQ(Request(changed), absl::StatusCode::kFailedPrecondition);
   Form();
   EXPECT_EQ(Request(created), absl::StatusCode::kOk);
-  EXPECT_EQ(Request(space), absl::StatusCode::kOk);
+  EXPECT_EQ(Request(changed), absl::StatusCode::kOk);
 }
 
 TEST_F(DatabaseChangesTest, AnUnknownEvictionPolicyNeverReachesTheLedger) {
@@ -71,7 +71,7 @@ TEST_F(DatabaseChangesTest, AnUnknownEvictionPolicyNeverReachesTheLedger) {
   EXPECT_EQ(Request(ledger::DatabaseCreated{name_, good}), absl::StatusCode::kOk);
   const slots::Slot slot = decided().databases.at(0).slot;
   EXPECT_EQ(Request(ledger::DatabaseLimited{slot, name_, bad}), absl::StatusCode::kInvalidArgument);
-  EXPECT_EQ(Request(ledger::SpaceChanged{.space = {.user = "tenant", .limit = bad}}),
+  EXPECT_EQ(Request(ledger::NamespaceChanged{.record = {.user = "tenant", .limit = bad}}),
             absl::StatusCode::kInvalidArgument);
   EXPECT_EQ(decided().databases.at(0).limit, good);
 }

@@ -13,8 +13,8 @@
 
 namespace slotmesh::node {
 
-OwnProposals::OwnProposals(ClusterState& state, Engine& engine, Log& log, IsKept is_kept)
-    : state_(state), engine_(engine), log_(log), is_kept_(std::move(is_kept)) {
+OwnProposals::OwnProposals(ClusterState& state, Engine& engine, Log& log, IsDurable is_durable)
+    : state_(state), engine_(engine), log_(log), is_durable_(std::move(is_durable)) {
   const ClusterPicture& picture = state_.picture();
   held_slots_.NoteStartingMap(picture.remembered != nullptr ? *picture.remembered : *picture.map);
 }
@@ -96,7 +96,7 @@ void OwnProposals::SettleDatabases() {
   };
   // A full copy, taken as a replica in the meantime, may have lowered the journal's offset.
   const auto drops_are_kept = [this] {
-    return is_kept_(std::min(dropped_offset_, engine_.journal.data_offset()));
+    return is_durable_(std::min(dropped_offset_, engine_.journal.data_offset()));
   };
   const ClusterPicture& picture = state_.picture();
   const HeldDatabases::Output out =

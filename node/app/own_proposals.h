@@ -26,10 +26,10 @@ namespace slotmesh::node {
 class OwnProposals {
  public:
   // True if the files and all in-sync replicas have the journal up to that offset.
-  using IsKept = std::function<bool(uint64_t offset)>;
+  using IsDurable = std::function<bool(uint64_t offset)>;
 
   // Borrows the first three.
-  OwnProposals(ClusterState& state, Engine& engine, Log& log, IsKept is_kept);
+  OwnProposals(ClusterState& state, Engine& engine, Log& log, IsDurable is_durable);
 
   // This process has found no data files, and its configuration keeps none.
   void NoteStartWithoutPersistence() { empty_primary_.emplace(); }
@@ -57,7 +57,7 @@ class OwnProposals {
   ClusterState& state_;
   Engine& engine_;
   Log& log_;
-  IsKept is_kept_;
+  IsDurable is_durable_;
   EmptiedShard emptied_shard_;
   ReplicaMigration replica_migration_;
   HeldSlots held_slots_;

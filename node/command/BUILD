@@ -58,6 +58,7 @@ cc_library(
     name = "client",
     hdrs = [
         "blocked_clients.h",
+        "caller_modes.h",
         "client.h",
         "client_table.h",
         "owned_args.h",
@@ -368,6 +369,16 @@ cc_test(
     deps = [
         ":dispatcher",
         "//node/commands/testing:test_engine",
+        "@gtest",
+    ],
+)
+
+cc_test(
+    name = "caller_modes_test",
+    size = "small",
+    srcs = ["caller_modes_test.cc"],
+    deps = [
+        ":client",
         "@gtest",
     ],
 )

@@ -23,7 +23,7 @@ struct SinglePortState {
 
   // The user's name if it is isolated, and otherwise empty.
   std::string_view tenant() const { return isolated ? std::string_view(namespace_name) : ""; }
-  // Gives a script's or module's inner client the databases of its caller.
+  // Gives a module's inner client the databases of its caller.
   void FollowCaller(const SinglePortState& caller) {
     number = caller.number;
     if (namespace_name != caller.namespace_name) namespace_name = caller.namespace_name;

@@ -84,7 +84,7 @@ TEST(BigValueMove, TheStreamWaitsForFilesAndReplicas) {
   MoveNode& source = world.node(1);
   MoveNode& target = world.node(2);
   KeptCopy file(target);
-  target.is_kept = [&](uint64_t offset) { return file.Has(offset); };
+  target.is_durable = [&](uint64_t offset) { return file.Has(offset); };
   const auto client = source.Connect();
   for (int i = 0; i < 2000; ++i) {
     client->Run(StrCat("HSET {a}h field", i, " ", std::string(1000, 'v')));

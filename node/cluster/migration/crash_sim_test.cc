@@ -36,7 +36,7 @@ class Party {
         replica_(std::make_unique<KeptCopy>(world.node(number))) {
     MoveNode& standby = world.Add(standby_, world.control().AddReplica(standby_, number));
     standby.engine().replication.is_replica = true;
-    world.node(number).is_kept = [this](uint64_t offset) {
+    world.node(number).is_durable = [this](uint64_t offset) {
       return file_->Has(offset) && (!replica_in_sync_ || replica_->Has(offset));
     };
   }
@@ -82,7 +82,7 @@ class Party {
       RunSome();
       for (const KeptCopy::Line& line : lines) Run(next, line);
       next.engine().loading.active = false;
-      next.manager->Look();
+      next.manager->Poll();
     } else {
       MoveNode& standby = world_.node(standby_);
       applied_ = standby.Replay(*replica_, applied_, RequestOrigin::kReplication);

@@ -37,8 +37,7 @@ MigrationManager::MigrationManager(Parts parts)
                   outbox_.Send(to, std::move(frame));
                 }),
       reporter_(parts_.engine, parts_.history),
-      recovery_(parts_.engine, parts_.state, parts_.staged, parts_.log),
-      alive_(std::make_shared<bool>(true)) {
+      recovery_(parts_.engine, parts_.state, parts_.staged, parts_.log) {
   parts_.state.set_follower(this);
   parts_.snapshots.set_on_cut([this] {
     if (moving()) Schedule();
@@ -54,7 +53,6 @@ MigrationManager::MigrationManager(Parts parts)
 }
 
 MigrationManager::~MigrationManager() {
-  *alive_ = false;
   parts_.state.set_follower(nullptr);
   parts_.snapshots.set_on_cut(nullptr);
   link().SetBulkHandlers({});
@@ -173,7 +171,7 @@ void MigrationManager::BeginImport(const ledger::MovePlan& plan, const slots::No
                                             .log = parts_.log,
                                             .driver = *this,
                                             .reclaimer = parts_.reclaimer,
-                                            .is_durable = parts_.is_kept,
+                                            .is_durable = parts_.is_durable,
                                             .part_sizes = parts_.part_sizes,
                                             .durability_lag_max = parts_.durability_lag_max};
   const auto at = imports_.emplace(
@@ -207,7 +205,7 @@ void MigrationManager::AbortMovesWithDeadPeers() {
   }
 }
 
-void MigrationManager::Look() {
+void MigrationManager::Poll() {
   recovery_.UpdateFence(parts_.state.map(), ListImports());
   if (active()) Schedule();
 }
@@ -261,9 +259,9 @@ void MigrationManager::OnPeerWritable(const slots::NodeId& peer) {
 }
 
 void MigrationManager::Propose(const slots::PlanId& plan, ledger::Change change) {
-  link().Propose(std::move(change), [this, alive = alive_, plan](const absl::Status& status) {
-    if (*alive) OnAnswer(plan, status);
-  });
+  link().Propose(std::move(change), lifetime_.Guard([this, plan](const absl::Status& status) {
+    OnAnswer(plan, status);
+  }));
 }
 
 void MigrationManager::OnAnswer(const slots::PlanId& plan, const absl::Status& status) {
@@ -338,17 +336,11 @@ void MigrationManager::Tick() {
 void MigrationManager::Schedule() {
   if (scheduled_) return;
   scheduled_ = true;
-  parts_.post([this, alive = alive_] {
-    if (*alive) RunSlice();
-  });
+  parts_.post(lifetime_.Guard([this] { RunSlice(); }));
 }
 
 std::function<void()> MigrationManager::MakeWaker() {
-  return [this, alive = alive_] {
-    parts_.post([this, alive] {
-      if (*alive) Schedule();
-    });
-  };
+  return [this, task = lifetime_.Guard([this] { Schedule(); })] { parts_.post(task); };
 }
 
 void MigrationManager::RunSlice() {

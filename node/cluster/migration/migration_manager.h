@@ -68,7 +68,7 @@ class MigrationManager : private JournalSink, private PictureFollower, private M
     // Whatever the journal said up to `offset` (Journal::data_offset) is in the node's files, as
     // their directives promise, and every replica in sync has it; if not, it is asked for. Null:
     // always.
-    std::function<bool(uint64_t offset)> is_kept = nullptr;
+    std::function<bool(uint64_t offset)> is_durable = nullptr;
     PartSizes part_sizes = {};
     uint64_t durability_lag_max = kDurabilityLagMax;
   };
@@ -82,8 +82,8 @@ class MigrationManager : private JournalSink, private PictureFollower, private M
   bool imports_running() const { return !imports_.empty(); }
   const Exports& exports() const { return exports_; }
   const Imports& imports() const { return imports_; }
-  // The node's files are loaded, or more is kept than before.
-  void Look();
+  // Call it when the node has loaded its files, and when more of the journal has become durable.
+  void Poll();
 
   // Shares the bulk channel.
   SlotHandover& handover() { return handover_; }
@@ -148,7 +148,7 @@ class MigrationManager : private JournalSink, private PictureFollower, private M
   bool data_missing_ = false;
   bool subscribed_ = false;
   bool scheduled_ = false;
-  std::shared_ptr<bool> alive_;  // False once this has gone: for tasks and answers on their way.
+  Lifetime lifetime_;
 };
 
 }  // namespace slotmesh::node

@@ -210,10 +210,7 @@ void SlotExport::PrepareWalkFor(const Effect& effect) {
   if (command == nullptr || command->single_key() != 0) return;
   if (FlushesSelectedDatabase(*command)) flushed_.insert(effect.database);
   slots::KeyRefs keys;
-  if (slots::FindKeys(command->spec().keys, command->spec().get_keys, slots::KeyDetail::kPositions,
-                      effect.argv, &keys) != slots::KeyStatus::kOk) {
-    return;
-  }
+  if (!command->FindKeys(effect.argv, &keys)) return;
   for (const slots::KeyRef& key : keys) {
     walk_->SaveNow(effect.database, HashKey(env_.engine.keyspace, effect.argv[key.word]));
   }

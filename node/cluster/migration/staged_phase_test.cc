@@ -178,7 +178,7 @@ struct Target {
         .staged = staged,
         .log = log,
         .post = [&link](std::function<void()> task) { link.Post(std::move(task)); },
-        .is_kept = [this](uint64_t) { return may_complete; }});
+        .is_durable = [this](uint64_t) { return may_complete; }});
   }
   ~Target() { journal().Subscribe(engine.journal()); }
   Journal& journal() { return engine.engine().journal; }

@@ -10,6 +10,7 @@ cc_library(
     hdrs = ["frames.h"],
     deps = [
         "//node/cluster:little_endian",
+        "//node/command:client",
         "//node/resp:args",
         "//node/resp:request_text",
         "//slots:varint",

@@ -55,6 +55,15 @@ std::optional<RelayHead> DecodeRelayHead(std::string_view word) {
   return RelayHead{kind, flags, *client, static_cast<int>(*number), static_cast<int64_t>(*wait_ms)};
 }
 
+void RelayedState::set_modes(const CallerModes& modes) {
+  // The binding stops compiling when CallerModes gains a field, which then needs an encoding.
+  const auto& [caller_namespace, caller_isolated, caller_no_touch, caller_safety] = modes;
+  namespace_name = caller_namespace;
+  isolated = caller_isolated;
+  no_touch = caller_no_touch;
+  write_safety = static_cast<uint8_t>(caller_safety);
+}
+
 std::string EncodeRelayedState(const RelayedState& state) {
   const RelayedState::Tracking tracking = state.tracking.value_or(RelayedState::Tracking());
   std::string bytes;

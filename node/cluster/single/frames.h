@@ -14,6 +14,7 @@
 #include <string_view>
 #include <vector>
 
+#include "node/command/caller_modes.h"
 #include "node/resp/args.h"
 
 namespace slotmesh::node {
@@ -102,6 +103,12 @@ struct RelayedState {
   std::optional<Tracking> tracking;
   // A larger reply closes the client. In bytes, below 2^56. A node of protocol 3 sends 0.
   uint64_t reply_limit = 0;
+
+  // The result borrows from this state.
+  CallerModes modes() const {
+    return {namespace_name, isolated, no_touch, static_cast<SafetyChoice>(write_safety)};
+  }
+  void set_modes(const CallerModes& modes);
 
   friend bool operator==(const RelayedState&, const RelayedState&) = default;
 };

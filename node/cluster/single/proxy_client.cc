@@ -56,12 +56,9 @@ ProxyClient::ProxyClient(const Dependencies& dependencies, Client& link, uint64_
 void ProxyClient::Configure(const RelayedState& state) {
   client_.name = state.name;
   client_.address = state.address;
-  client_.single.namespace_name = state.namespace_name;
-  client_.single.isolated = state.isolated;
+  InheritModes(state.modes(), client_);
   client_.single.resolved_version = 0;
   client_.reply().set_protocol(state.resp3 ? Protocol::kResp3 : Protocol::kResp2);
-  client_.no_touch = state.no_touch;
-  client_.write_safety = static_cast<SafetyChoice>(state.write_safety);
   const bool paced = state.reply_limit != 0;
   window_.set_on(paced);
   client_.output.set_limit(paced ? std::min(state.reply_limit, kRelayedReplyBytesMax)

@@ -17,9 +17,10 @@ using Role = RelayedRequest::Role;
 uint8_t FlagIf(bool set, RelayHead::Flag flag) { return set ? flag : 0; }
 
 // The owner applies its own write-safety if this node's is async.
-uint8_t WriteSafetyOf(const Engine& engine, const Client& client) {
-  return static_cast<uint8_t>(IsSynced(engine, client) ? SafetyChoice::kSynced
-                                                       : client.write_safety);
+CallerModes RelayedModesOf(const Engine& engine, const Client& client) {
+  CallerModes modes = ModesOf(client);
+  if (IsSynced(engine, client)) modes.write_safety = SafetyChoice::kSynced;
+  return modes;
 }
 
 // The smallest limit at which this node would close the client for a single reply.
@@ -96,11 +97,8 @@ bool RelayedClient::KnowsState() const {
   return sent_state_.has_value() && sent_user_ == client_.user &&
          (client_.user == nullptr || sent_revision_ == client_.user->revision()) &&
          sent_state_->name == client_.name &&
-         sent_state_->namespace_name == client_.single.namespace_name &&
-         sent_state_->isolated == client_.single.isolated &&
+         sent_state_->modes() == RelayedModesOf(engine_, client_) &&
          sent_state_->resp3 == client_.reply().resp3() &&
-         sent_state_->no_touch == client_.no_touch &&
-         sent_state_->write_safety == WriteSafetyOf(engine_, client_) &&
          sent_state_->reply_limit == ReplyLimitOf(engine_, client_) &&
          IsSame(sent_state_->tracking, client_.tracking.get());
 }
@@ -108,12 +106,9 @@ bool RelayedClient::KnowsState() const {
 void RelayedClient::SendState() {
   RelayedState state{.name = client_.name,
                      .address = client_.address,
-                     .namespace_name = client_.single.namespace_name,
-                     .isolated = client_.single.isolated,
                      .resp3 = client_.reply().resp3(),
-                     .no_touch = client_.no_touch,
-                     .write_safety = WriteSafetyOf(engine_, client_),
                      .reply_limit = ReplyLimitOf(engine_, client_)};
+  state.set_modes(RelayedModesOf(engine_, client_));
   sent_user_ = client_.user;
   if (sent_user_ != nullptr) {
     sent_revision_ = sent_user_->revision();

@@ -144,7 +144,7 @@ MoveNode::MoveNode(FakeControl& control, FakeControlLink& link, uint64_t hash_se
       .log = log,
       .reclaimer = &reclaimer_,
       .post = [this](std::function<void()> task) { link_.Post(std::move(task)); },
-      .is_kept = [this](uint64_t offset) { return is_kept == nullptr || is_kept(offset); },
+      .is_durable = [this](uint64_t offset) { return is_durable == nullptr || is_durable(offset); },
       .part_sizes = kSmallParts,
       .durability_lag_max = 2000});
   family = {

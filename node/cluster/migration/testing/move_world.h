@@ -126,7 +126,7 @@ class MoveNode {
   std::unique_ptr<MigrationManager> manager;
   ClusterFamily family;
   // SAFETY 20 at a move's target. Null: what it stages is kept by nobody.
-  std::function<bool(uint64_t offset)> is_kept;
+  std::function<bool(uint64_t offset)> is_durable;
 };
 
 // What a node's journal says, as its file or its replica has it: the first `kept` commands would
