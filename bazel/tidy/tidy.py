@@ -25,6 +25,7 @@ import formatting  # noqa: E402
 import rules_build  # noqa: E402
 import rules_functions  # noqa: E402
 import rules_include  # noqa: E402
+import rules_links  # noqa: E402
 import rules_names  # noqa: E402
 import rules_references  # noqa: E402
 import rules_state  # noqa: E402
@@ -131,6 +132,7 @@ def run(root):
             cache.keep(source)
     cache.save()
     findings += rules_build.check_all(sources)
+    findings += rules_links.check_all(root, sources)
     findings += rules_names.check_all(sources)
     findings += rules_references.check_all(sources)
     with open(f"{root}/{_ALLOW_FILE}", encoding="utf-8") as file:
