@@ -109,6 +109,10 @@ class ContainerTest(E2eTest):
         self.assertEqual(probe(primary, "set", "key", "value"), "OK")
         wait_until(lambda: probe(replica, "get", "key") == "value", 20, "the replica has the key")
         self.assertIn("unknown command", probe(primary, "flushall"))
+        # Like Valkey, a replica refuses SHUTDOWN while it writes its first append-only file.
+        idle = {"aof_rewrite_in_progress:0", "aof_rewrite_scheduled:0"}
+        wait_until(lambda: idle <= set(probe(replica, "info", "persistence").split()), 20,
+                   "the replica has written its file")
         for node in (replica, primary):
             self.assertEqual(probe(node, "ping"), "PONG")
             self.assertEqual(int(read_file(node.pid_file)), node.process.pid)
