@@ -6,59 +6,13 @@ load("//node/commands/testing:scripts.bzl", "script_test")
 package(default_visibility = ["//functions:__subpackages__"])
 
 cc_library(
-    name = "flags",
-    srcs = ["flags.cc"],
-    hdrs = ["flags.h"],
-    part = "engine",
-    visibility = [
-        "//functions:__subpackages__",
-        "//node/app:__subpackages__",
-    ],
-    deps = [
-        "//node/command:spec",
-        "//node/resp:split_args",
-        "//slots:bitmask",
-        "//slots:strings",
-        "//slots:tenant_libraries",
-        "@absl",
-    ],
-)
-
-cc_library(
-    name = "engine",
-    srcs = ["engine.cc"],
-    hdrs = ["engine.h"],
-    part = "engine",
-    visibility = [
-        "//functions:__subpackages__",
-        "//modules:__subpackages__",
-    ],
-    deps = [
-        ":flags",
-        "//node/command:client",
-        "//node/command:dispatcher",
-        "//node/stats:log",
-        "//slots:strings",
-        "@absl",
-    ],
-)
-
-cc_library(
-    name = "sha1_hex",
-    srcs = ["sha1_hex.cc"],
-    hdrs = ["sha1_hex.h"],
-    part = "engine",
-    deps = ["@openssl"],
-)
-
-cc_library(
     name = "script_cache",
     srcs = ["script_cache.cc"],
     hdrs = ["script_cache.h"],
     deps = [
-        ":engine",
-        ":flags",
-        ":sha1_hex",
+        "//functions/engine",
+        "//functions/engine:flags",
+        "//functions/engine:sha1_hex",
         "//slots:strings",
         "@absl",
     ],
@@ -69,8 +23,8 @@ cc_library(
     srcs = ["library_registry.cc"],
     hdrs = ["library_registry.h"],
     deps = [
-        ":engine",
-        ":flags",
+        "//functions/engine",
+        "//functions/engine:flags",
         "//slots:strings",
         "//slots:tenant_libraries",
         "@absl",
@@ -112,18 +66,18 @@ cc_library(
         "//node:__subpackages__",
     ],
     deps = [
-        ":engine",
-        ":flags",
         ":library_dump",
         ":library_registry",
         ":script_cache",
+        "//functions/engine",
+        "//functions/engine:flags",
         "//functions/lua:lua_engine",
         "//functions/lua:watchdog",
-        "//node/command:dispatcher",
-        "//node/command:reply_from_all",
-        "//node/command:script_errors",
-        "//node/commands:help",
-        "//node/commands:server",
+        "//node/commands/common:help",
+        "//node/commands/server",
+        "//node/dispatch:script_errors",
+        "//node/engine",
+        "//node/engine:reply_from_all",
         "//node/journal",
         "//node/resp:errors",
         "//node/resp:glob",
@@ -143,13 +97,14 @@ cc_library(
     visibility = [
         "//functions:__subpackages__",
         "//node/app:__subpackages__",
+        "//node/member:__pkg__",
     ],
     deps = [
         ":functions",
         ":script_cache",
-        ":sha1_hex",
-        "//node/cluster:little_endian",
-        "//node/cluster:pubsub_tag",
+        "//functions/engine:sha1_hex",
+        "//node/cluster/link:little_endian",
+        "//node/cluster/link:pubsub_tag",
         "//slots:ids",
         "//slots:varint",
         "@absl",
@@ -172,7 +127,7 @@ cc_library(
     srcs = ["library_echoes.cc"],
     hdrs = ["library_echoes.h"],
     deps = [
-        "//node/cluster:library_digest",
+        "//node/cluster/link:library_digest",
         "//slots/ledger:view",
     ],
 )
@@ -194,16 +149,17 @@ cc_library(
     visibility = [
         "//functions:__subpackages__",
         "//node/app:__subpackages__",
+        "//node/member:__pkg__",
     ],
     deps = [
-        ":flags",
         ":functions",
         ":library_dump",
         ":library_echoes",
         ":library_registry",
-        "//node/cluster:cluster_state",
-        "//node/cluster:library_digest",
-        "//node/command:reply_from_all",
+        "//functions/engine:flags",
+        "//node/cluster/link:library_digest",
+        "//node/cluster/serving:cluster_state",
+        "//node/engine:reply_from_all",
         "//node/journal",
         "//node/resp:errors",
         "//node/resp:numbers",
@@ -220,22 +176,12 @@ cc_test(
     deps = [
         ":cluster_libraries",
         ":library_dump",
+        "//node/clients:client",
         "//node/cluster/testing:fake_control_link",
-        "//node/command:client",
         "//node/commands/testing:test_engine",
         "//node/resp:errors",
         "//node/stats:log",
         "//slots:strings",
-        "@gtest",
-    ],
-)
-
-cc_test(
-    name = "flags_test",
-    size = "small",
-    srcs = ["flags_test.cc"],
-    deps = [
-        ":flags",
         "@gtest",
     ],
 )
@@ -279,8 +225,8 @@ cc_test(
     deps = [
         ":functions",
         "//functions/testing:families",
-        "//node/commands:generic",
-        "//node/commands:strings",
+        "//node/commands/generic",
+        "//node/commands/strings",
         "//node/commands/testing:reply_text",
         "//node/commands/testing:server_family",
         "@gtest",
@@ -307,8 +253,8 @@ cc_test(
     deps = [
         ":functions",
         "//functions/testing:families",
-        "//node/commands:generic",
-        "//node/commands:strings",
+        "//node/commands/generic",
+        "//node/commands/strings",
         "//node/commands/testing:reply_text",
         "//node/commands/testing:server_family",
         "@gtest",
@@ -322,13 +268,13 @@ script_test(
     deps = [
         ":functions",
         "//functions/testing:families",
-        "//node/commands:generic",
-        "//node/commands:hashes",
-        "//node/commands:lists",
-        "//node/commands:sets",
-        "//node/commands:strings",
-        "//node/commands:zsets",
+        "//node/commands/generic",
+        "//node/commands/hashes",
+        "//node/commands/lists",
+        "//node/commands/sets",
+        "//node/commands/strings",
         "//node/commands/testing:server_family",
+        "//node/commands/zsets",
     ],
 )
 

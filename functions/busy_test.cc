@@ -6,11 +6,11 @@
 #include <vector>
 
 #include "functions/testing/families.h"
-#include "node/command/script_run.h"
-#include "node/commands/generic.h"
-#include "node/commands/strings.h"
+#include "node/commands/generic/generic.h"
+#include "node/commands/strings/strings.h"
 #include "node/commands/testing/reply_text.h"
 #include "node/commands/testing/server_family.h"
+#include "node/engine/script_run.h"
 
 namespace slotmesh::functions {
 namespace {

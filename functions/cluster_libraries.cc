@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "functions/library_dump.h"
-#include "node/command/reply_from_all.h"
+#include "node/engine/reply_from_all.h"
 #include "node/journal/journal.h"
 #include "node/resp/errors.h"
 #include "node/resp/numbers.h"

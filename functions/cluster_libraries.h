@@ -25,8 +25,8 @@
 #include "absl/time/time.h"
 #include "functions/functions.h"
 #include "functions/library_echoes.h"
-#include "node/cluster/cluster_state.h"
-#include "node/cluster/library_digest.h"
+#include "node/cluster/link/library_digest.h"
+#include "node/cluster/serving/cluster_state.h"
 
 namespace slotmesh::functions {
 

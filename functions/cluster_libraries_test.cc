@@ -7,8 +7,8 @@
 
 #include "functions/library_dump.h"
 #include "node/cluster/testing/fake_control_link.h"
-#include "node/command/script_run.h"
 #include "node/commands/testing/test_engine.h"
+#include "node/engine/script_run.h"
 #include "node/resp/errors.h"
 #include "slots/strings.h"
 

@@ -1,5 +1,5 @@
 // EVAL, EVALSHA and their read-only forms.
-#include "functions/flags.h"
+#include "functions/engine/flags.h"
 #include "functions/functions.h"
 #include "functions/handlers.h"
 #include "functions/key_count.h"

@@ -15,12 +15,12 @@
 
 #include "absl/status/status.h"
 #include "absl/types/span.h"
-#include "functions/engine.h"
+#include "functions/engine/engine.h"
 #include "functions/library_registry.h"
 #include "functions/script_cache.h"
-#include "node/command/command_context.h"
-#include "node/command/command_spec.h"
-#include "node/commands/server.h"
+#include "node/commands/server/server.h"
+#include "node/engine/command_context.h"
+#include "node/registry/command_spec.h"
 
 namespace slotmesh::functions {
 

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "functions/functions.h"
-#include "node/command/command_context.h"
+#include "node/engine/command_context.h"
 #include "slots/tenant_libraries.h"
 
 namespace slotmesh::functions {

@@ -7,7 +7,7 @@
 #include <optional>
 #include <string_view>
 
-#include "node/command/command_context.h"
+#include "node/engine/command_context.h"
 #include "node/resp/numbers.h"
 
 namespace slotmesh::functions {

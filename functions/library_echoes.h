@@ -18,7 +18,7 @@
 #include <map>
 #include <string>
 
-#include "node/cluster/library_digest.h"
+#include "node/cluster/link/library_digest.h"
 #include "slots/ledger/view.h"
 
 namespace slotmesh::functions {

@@ -5,7 +5,7 @@
 
 #include "absl/container/flat_hash_set.h"
 #include "absl/strings/ascii.h"
-#include "functions/flags.h"
+#include "functions/engine/flags.h"
 #include "slots/strings.h"
 
 namespace slotmesh::functions {

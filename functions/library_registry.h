@@ -18,7 +18,7 @@
 #include "absl/container/flat_hash_map.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "functions/engine.h"
+#include "functions/engine/engine.h"
 #include "slots/tenant_libraries.h"
 
 namespace slotmesh::functions {

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "functions/testing/families.h"
-#include "node/commands/generic.h"
-#include "node/commands/strings.h"
+#include "node/commands/generic/generic.h"
+#include "node/commands/strings/strings.h"
 #include "node/commands/testing/reply_text.h"
 #include "node/commands/testing/server_family.h"
 

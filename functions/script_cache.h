@@ -16,9 +16,9 @@
 
 #include "absl/container/flat_hash_map.h"
 #include "absl/status/statusor.h"
-#include "functions/engine.h"
-#include "functions/flags.h"
-#include "functions/sha1_hex.h"
+#include "functions/engine/engine.h"
+#include "functions/engine/flags.h"
+#include "functions/engine/sha1_hex.h"
 
 namespace slotmesh::functions {
 

@@ -4,10 +4,10 @@
 
 #include "functions/functions.h"
 #include "functions/handlers.h"
-#include "node/command/reply_from_all.h"
-#include "node/command/script_errors.h"
-#include "node/command/script_run.h"
-#include "node/commands/help.h"
+#include "node/commands/common/help.h"
+#include "node/dispatch/script_errors.h"
+#include "node/engine/reply_from_all.h"
+#include "node/engine/script_run.h"
 #include "node/resp/errors.h"
 #include "slots/strings.h"
 

@@ -5,7 +5,7 @@
 #include <optional>
 #include <utility>
 
-#include "node/cluster/little_endian.h"
+#include "node/cluster/link/little_endian.h"
 #include "slots/varint.h"
 
 namespace slotmesh::functions {

@@ -33,7 +33,7 @@
 #include "absl/functional/function_ref.h"
 #include "functions/functions.h"
 #include "functions/script_cache.h"
-#include "node/cluster/pubsub_tag.h"
+#include "node/cluster/link/pubsub_tag.h"
 #include "slots/ids.h"
 
 namespace slotmesh::functions {

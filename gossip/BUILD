@@ -141,8 +141,8 @@ cc_test(
 cc_library(
     name = "cluster_sim",
     testonly = True,
-    srcs = ["cluster_sim.cc"],
-    hdrs = ["cluster_sim.h"],
+    srcs = ["testing/cluster_sim.cc"],
+    hdrs = ["testing/cluster_sim.h"],
     copts = SIMULATED,
     deps = [
         ":machine",
@@ -183,8 +183,8 @@ cc_test(
 cc_library(
     name = "budget",
     testonly = True,
-    srcs = ["budget.cc"],
-    hdrs = ["budget.h"],
+    srcs = ["testing/budget.cc"],
+    hdrs = ["testing/budget.h"],
     copts = SIMULATED,
     deps = [":cluster_sim"],
 )
@@ -192,7 +192,7 @@ cc_library(
 cc_binary(
     name = "budget_table",
     testonly = True,
-    srcs = ["budget_table.cc"],
+    srcs = ["testing/budget_table.cc"],
     deps = [":budget"],
 )
 

@@ -3,9 +3,9 @@
 // gossip/sim/seeds.h says how to run other seeds.
 #include <string>
 
-#include "gossip/cluster_sim.h"
 #include "gossip/sim/chaos.h"
 #include "gossip/sim/seeds.h"
+#include "gossip/testing/cluster_sim.h"
 #include "gtest/gtest.h"
 
 namespace slotmesh::gossip {

@@ -1,5 +1,5 @@
 // Small clusters of gossip machines: what they notice, how fast, and what they must not believe.
-#include "gossip/cluster_sim.h"
+#include "gossip/testing/cluster_sim.h"
 
 #include <algorithm>
 #include <vector>

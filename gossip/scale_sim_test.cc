@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <vector>
 
-#include "gossip/budget.h"
-#include "gossip/cluster_sim.h"
+#include "gossip/testing/budget.h"
+#include "gossip/testing/cluster_sim.h"
 #include "gtest/gtest.h"
 
 namespace slotmesh::gossip {

@@ -15,8 +15,8 @@
 
 #include "modules/module.h"
 #include "modules/sdk/abi.h"
-#include "node/command/client.h"
-#include "node/command/owned_args.h"
+#include "node/clients/client.h"
+#include "node/clients/owned_args.h"
 #include "slots/slot_set.h"
 
 struct RedisModuleBlockedClient {

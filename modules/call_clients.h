@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "node/command/client.h"
+#include "node/clients/client.h"
 
 namespace slotmesh::modules {
 

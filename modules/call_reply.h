@@ -17,7 +17,7 @@
 #include <utility>
 
 #include "modules/sdk/abi.h"
-#include "node/command/client.h"
+#include "node/clients/client.h"
 #include "node/resp/reply.h"
 
 struct RedisModuleCallReply {

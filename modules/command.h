@@ -15,9 +15,9 @@
 #include "absl/status/statusor.h"
 #include "modules/module.h"
 #include "modules/sdk/abi.h"
-#include "node/command/argument_notation.h"
-#include "node/command/command_spec.h"
-#include "node/command/registry.h"
+#include "node/registry/argument_notation.h"
+#include "node/registry/command_spec.h"
+#include "node/registry/registry.h"
 
 namespace slotmesh::modules {
 

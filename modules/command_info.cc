@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "absl/strings/str_split.h"
-#include "node/command/argument_notation.h"
+#include "node/registry/argument_notation.h"
 #include "slots/key_spec.h"
 #include "slots/strings.h"
 

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "gtest/gtest.h"
-#include "node/command/argument_notation.h"
+#include "node/registry/argument_notation.h"
 
 namespace slotmesh::modules {
 namespace {

@@ -18,9 +18,9 @@
 #include "modules/sdk/abi.h"
 #include "modules/sdk/abi_redis.h"
 #include "modules/sdk/abi_valkey.h"
-#include "node/command/client.h"
-#include "node/command/command_context.h"
-#include "node/command/script_run.h"
+#include "node/clients/client.h"
+#include "node/engine/command_context.h"
+#include "node/engine/script_run.h"
 
 namespace slotmesh::modules {
 

@@ -11,7 +11,7 @@
 #include "modules/key_metadata.h"
 #include "modules/process.h"
 #include "modules/string.h"
-#include "node/command/engine.h"
+#include "node/engine/engine.h"
 #include "slots/strings.h"
 
 using slotmesh::modules::IoOpcode;

@@ -5,9 +5,9 @@
 #include <vector>
 
 #include "modules/modules.h"
-#include "node/command/every_node.h"
-#include "node/commands/help.h"
-#include "node/commands/local_client.h"
+#include "node/commands/common/help.h"
+#include "node/commands/common/local_client.h"
+#include "node/dispatch/every_node.h"
 #include "node/resp/errors.h"
 #include "slots/strings.h"
 

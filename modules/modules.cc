@@ -20,7 +20,7 @@
 #include "modules/key_metadata.h"
 #include "modules/process.h"
 #include "modules/shared_functions.h"
-#include "node/command/request_filter.h"
+#include "node/engine/request_filter.h"
 #include "slots/strings.h"
 
 namespace slotmesh::modules {

@@ -194,8 +194,8 @@ cc_binary(
 cc_library(
     name = "sample_request",
     testonly = True,
-    srcs = ["sample_request.cc"],
-    hdrs = ["sample_request.h"],
+    srcs = ["testing/sample_request.cc"],
+    hdrs = ["testing/sample_request.h"],
     visibility = ["//visibility:private"],
     deps = ["@nlohmann_json"],
 )

@@ -12,7 +12,7 @@
 #include "nlohmann/json.hpp"
 #include "slots/key_spec.h"
 #include "slots/movable_keys.h"
-#include "slots/sample_request.h"
+#include "slots/testing/sample_request.h"
 
 namespace slotmesh::slots {
 namespace {

@@ -3,19 +3,6 @@ load("//bazel:groups.bzl", "QUICK_TO_COMPILE", "cc_library", "cc_test", "compile
 package(default_visibility = ["//admin:__subpackages__"])
 
 cc_library(
-    name = "choose",
-    srcs = ["choose.cc"],
-    hdrs = ["choose.h"],
-    part = "session",
-    deps = [
-        "//admin:admin_proto",
-        "//admin:member_name",
-        "//slots:host_port",
-        "@absl",
-    ],
-)
-
-cc_library(
     name = "render_reply",
     srcs = ["render_reply.cc"],
     hdrs = ["render_reply.h"],
@@ -40,10 +27,10 @@ cc_library(
         "table.h",
     ],
     deps = [
-        ":choose",
-        "//admin:admin_proto",
-        "//admin:plain_text",
-        "//admin:wire_names",
+        "//admin/rpc:admin_proto",
+        "//admin/rpc:wire_names",
+        "//admin/session:choose",
+        "//admin/view:plain_text",
         "//slots:check",
         "//slots:database_text",
         "//slots:slot_set",
@@ -53,111 +40,18 @@ cc_library(
 )
 
 cc_library(
-    name = "resp_client",
-    srcs = ["resp_client.cc"],
-    hdrs = ["resp_client.h"],
+    name = "members",
+    srcs = ["members.cc"],
+    hdrs = ["members.h"],
     part = "session",
     deps = [
-        "//node/resp:reply_reader",
-        "//node/resp:request_text",
-        "//node/tls",
-        "//slots:strings",
-        "@absl",
-    ],
-)
-
-cc_library(
-    name = "client",
-    srcs = ["client.cc"],
-    hdrs = ["client.h"],
-    part = "client",
-    deps = [
-        "//admin:admin_proto",
-        "//admin:wire_text",
-        "//gossip/bus:auth",
-        "//gossip/bus:grpc_call",
-        "//gossip/bus:grpc_credentials",
-        "//slots:check",
-        "@absl",
-        "@grpc",
-        "@protobuf",
-    ],
-)
-
-cc_library(
-    name = "text_file",
-    srcs = ["text_file.cc"],
-    hdrs = ["text_file.h"],
-    part = "session",
-    deps = [
-        "//node/resp:text_lines",
-        "@absl",
-    ],
-)
-
-cc_library(
-    name = "session",
-    srcs = [
-        "connect.cc",
-        "locate.cc",
-        "members.cc",
-        "newcomer.cc",
-        "session.cc",
-    ],
-    hdrs = [
-        "advice.h",
-        "connect.h",
-        "environment.h",
-        "locate.h",
-        "members.h",
-        "newcomer.h",
-        "session.h",
-    ],
-    part = "session",
-    deps = [
-        ":choose",
-        ":client",
-        ":resp_client",
         ":stop_claim",
-        ":text_file",
-        "//admin:admin_proto",
-        "//admin:member_name",
-        "//gossip/bus:auth",
-        "//gossip/bus:grpc_call",
-        "//gossip/bus:grpc_credentials",
-        "//slots:check",
-        "//slots:host_port",
-        "//slots:slot_set",
-        "//slots:strings",
+        "//admin/resp:locate",
+        "//admin/rpc:client",
+        "//admin/session:choose",
         "@absl",
         "@grpc",
         "@protobuf",
-    ],
-)
-
-cc_library(
-    name = "client_probe",
-    srcs = ["client_probe.cc"],
-    hdrs = ["client_probe.h"],
-    deps = [
-        ":session",
-        "//slots:ids",
-        "//slots:slot_tag",
-        "@absl",
-    ],
-)
-
-cc_library(
-    name = "blocked_node",
-    srcs = ["blocked_node.cc"],
-    hdrs = ["blocked_node.h"],
-    deps = [
-        ":choose",
-        ":client_probe",
-        ":session",
-        "//admin:member_name",
-        "//slots:ids",
-        "@absl",
     ],
 )
 
@@ -171,12 +65,12 @@ cc_library(
     ],
     hdrs = ["diagnosis.h"],
     deps = [
-        ":choose",
-        ":client_probe",
-        ":session",
-        "//admin:admin_proto",
-        "//admin:finding",
-        "//admin:wire_finding",
+        "//admin/diagnosis:finding",
+        "//admin/rpc:admin_proto",
+        "//admin/rpc:wire_finding",
+        "//admin/session",
+        "//admin/session:choose",
+        "//admin/session:client_probe",
         "//gossip/bus:refusal",
         "//slots:strings",
         "@absl",
@@ -189,8 +83,8 @@ cc_test(
     srcs = ["diagnosis_test.cc"],
     deps = [
         ":diagnosis",
-        "//admin:test_view",
-        "//admin:wire",
+        "//admin/rpc:wire",
+        "//admin/view:test_view",
         "//slots:strings",
         "@gtest",
     ],
@@ -201,11 +95,12 @@ cc_library(
     srcs = ["survey.cc"],
     hdrs = ["survey.h"],
     deps = [
-        ":choose",
-        ":client_probe",
         ":diagnosis",
-        ":session",
-        "//admin:admin_proto",
+        ":members",
+        "//admin/rpc:admin_proto",
+        "//admin/session",
+        "//admin/session:choose",
+        "//admin/session:client_probe",
         "//slots:slot_set",
         "@absl",
     ],
@@ -222,8 +117,9 @@ cc_library(
         "process.h",
     ],
     deps = [
-        ":resp_client",
-        ":session",
+        "//admin/resp:locate",
+        "//admin/resp:resp_client",
+        "//admin/session",
         "@absl",
     ],
 )
@@ -263,31 +159,33 @@ cc_library(
         "subcommand.h",
     ],
     deps = [
-        ":blocked_node",
-        ":choose",
         ":dev",
         ":diagnosis",
         ":kubernetes",
+        ":members",
         ":module_report",
         ":pod_stop",
-        ":profile",
         ":render",
         ":render_reply",
         ":rolling_restart",
-        ":session",
         ":standalone",
         ":stop_claim",
         ":survey",
-        "//admin:ownership_text",
-        "//admin:wire_names",
         "//admin/declared:declaration",
         "//admin/import",
+        "//admin/resp:locate",
+        "//admin/rpc:wire_names",
+        "//admin/session",
+        "//admin/session:blocked_node",
+        "//admin/session:choose",
+        "//admin/session:profile",
+        "//admin/view:ownership_text",
         "//gossip/bus:refusal",
-        "//node/app:version",
         "//node/keyspace:entry_codec",
         "//node/persist:check_tools",
         "//node/persist:mapped_file",
         "//node/persist:rdb_file_reader",
+        "//node/process:version",
         "//node/resp:numbers",
         "//slots:database_text",
         "//slots:strings",
@@ -301,8 +199,8 @@ cc_library(
     srcs = ["kubernetes.cc"],
     hdrs = ["kubernetes.h"],
     deps = [
-        ":session",
         "//admin/http:https_get",
+        "//admin/session",
         "//slots:strings",
         "@absl",
         "@nlohmann_json",
@@ -315,9 +213,9 @@ cc_library(
     hdrs = ["stop_claim.h"],
     part = "session",
     deps = [
-        ":choose",
-        "//admin:admin_proto",
-        "//admin:finding",
+        "//admin/diagnosis:finding",
+        "//admin/rpc:admin_proto",
+        "//admin/session:choose",
         "//slots:strings",
         "@absl",
     ],
@@ -334,40 +232,15 @@ cc_test(
 )
 
 cc_library(
-    name = "profile",
-    srcs = ["profile.cc"],
-    hdrs = ["profile.h"],
-    deps = [
-        ":session",
-        ":text_file",
-        "//node/resp:split_args",
-        "//node/resp:text_lines",
-        "//slots:strings",
-        "@absl",
-    ],
-)
-
-cc_test(
-    name = "profile_test",
-    size = "small",
-    srcs = ["profile_test.cc"],
-    deps = [
-        ":profile",
-        "//node/resp:split_args",
-        "@gtest",
-    ],
-)
-
-cc_library(
     name = "standalone_status",
     srcs = ["standalone_status.cc"],
     hdrs = ["standalone_status.h"],
     deps = [
-        ":session",
-        "//admin:admin_proto",
-        "//admin:finding",
-        "//admin:health_report",
-        "//admin:wire_finding",
+        "//admin/diagnosis:finding",
+        "//admin/resp:locate",
+        "//admin/rpc:admin_proto",
+        "//admin/rpc:wire_finding",
+        "//admin/view:health_report",
         "//slots:strings",
         "@absl",
     ],
@@ -388,10 +261,10 @@ cc_library(
     srcs = ["standalone.cc"],
     hdrs = ["standalone.h"],
     deps = [
-        ":session",
         ":standalone_status",
-        "//admin:admin_proto",
-        "//admin:plain_text",
+        "//admin/rpc:admin_proto",
+        "//admin/session",
+        "//admin/view:plain_text",
         "//slots:strings",
         "@absl",
     ],
@@ -402,8 +275,8 @@ cc_library(
     srcs = ["pod_stop.cc"],
     hdrs = ["pod_stop.h"],
     deps = [
-        ":choose",
-        "//admin:admin_proto",
+        "//admin/rpc:admin_proto",
+        "//admin/session:choose",
         "//slots:strings",
         "@absl",
     ],
@@ -424,9 +297,9 @@ cc_library(
     srcs = ["module_report.cc"],
     hdrs = ["module_report.h"],
     deps = [
-        ":choose",
+        ":members",
         ":render",
-        ":session",
+        "//admin/session:choose",
         "@absl",
     ],
 )
@@ -436,10 +309,10 @@ cc_library(
     srcs = ["rolling_restart.cc"],
     hdrs = ["rolling_restart.h"],
     deps = [
-        ":choose",
         ":render",
         ":stop_claim",
-        "//admin:admin_proto",
+        "//admin/rpc:admin_proto",
+        "//admin/session:choose",
         "//slots:database_text",
         "//slots:strings",
         "@absl",
@@ -451,8 +324,8 @@ cc_test(
     size = "small",
     srcs = ["rolling_restart_test.cc"],
     deps = [
-        ":choose",
         ":rolling_restart",
+        "//admin/session:choose",
         "@absl",
         "@gtest",
     ],
@@ -474,7 +347,7 @@ cc_library(
     part = "entry",
     deps = [
         ":cli",
-        "//node/cluster/net:resolver",
+        "//node/cluster/driver:resolver",
         "//slots:check",
         "@absl",
         "@openssl",
@@ -484,12 +357,12 @@ cc_library(
 cc_library(
     name = "fake_node_lib",
     testonly = True,
-    srcs = ["fake_node.cc"],
-    hdrs = ["fake_node.h"],
+    srcs = ["testing/fake_node.cc"],
+    hdrs = ["testing/fake_node.h"],
     deps = [
-        ":session",
-        "//admin:fake_control",
-        "//admin:service",
+        "//admin/resp:locate",
+        "//admin/service",
+        "//admin/view:fake_control",
         "//gossip/bus:auth",
         "//gossip/bus:grpc_transport",
         "//node/resp:reply_reader",
@@ -501,7 +374,7 @@ cc_library(
 cc_binary(
     name = "fake_node",
     testonly = True,
-    srcs = ["fake_node_main.cc"],
+    srcs = ["testing/fake_node_main.cc"],
     deps = [":fake_node_lib"],
 )
 
@@ -510,10 +383,10 @@ cc_test(
     size = "small",
     srcs = [
         "cli_test.cc",
-        "cli_testing.h",
         "commands_test.cc",
         "completion_test.cc",
         "connect_test.cc",
+        "testing/cli_testing.h",
     ],
     data = [":fake_node"],
     deps = [
@@ -521,8 +394,9 @@ cc_test(
         ":dev",
         ":fake_node_lib",
         ":render",
-        ":session",
-        "//admin:admin_proto",
+        "//admin/resp:locate",
+        "//admin/rpc:admin_proto",
+        "//admin/session",
         "@absl",
         "@gtest",
         "@nlohmann_json",

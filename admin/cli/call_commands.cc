@@ -5,10 +5,10 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
-#include "admin/cli/advice.h"
 #include "admin/cli/commands.h"
-#include "admin/cli/connect.h"
 #include "admin/cli/render_reply.h"
+#include "admin/session/advice.h"
+#include "admin/session/connect.h"
 
 namespace slotmesh::admin {
 namespace {

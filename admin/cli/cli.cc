@@ -9,14 +9,14 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
-#include "admin/cli/advice.h"
 #include "admin/cli/arguments.h"
 #include "admin/cli/commands.h"
 #include "admin/cli/global_options.h"
-#include "admin/cli/profile.h"
 #include "admin/cli/render.h"
 #include "admin/cli/subcommand.h"
-#include "node/app/version.h"
+#include "admin/session/advice.h"
+#include "admin/session/profile.h"
+#include "node/process/version.h"
 
 namespace slotmesh::admin {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "admin/cli/environment.h"
+#include "admin/session/environment.h"
 
 namespace slotmesh::admin {
 

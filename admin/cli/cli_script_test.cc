@@ -17,7 +17,7 @@
 #include "absl/strings/str_split.h"
 #include "absl/time/clock.h"
 #include "admin/cli/cli.h"
-#include "admin/cli/fake_node.h"
+#include "admin/cli/testing/fake_node.h"
 #include "gtest/gtest.h"
 
 namespace slotmesh::admin {

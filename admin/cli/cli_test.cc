@@ -12,14 +12,14 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/time/clock.h"
-#include "admin/admin.pb.h"
-#include "admin/cli/cli_testing.h"
 #include "admin/cli/dev.h"
-#include "admin/cli/fake_node.h"
 #include "admin/cli/invocation.h"
-#include "admin/cli/locate.h"
 #include "admin/cli/process.h"
 #include "admin/cli/table.h"
+#include "admin/cli/testing/cli_testing.h"
+#include "admin/cli/testing/fake_node.h"
+#include "admin/resp/locate.h"
+#include "admin/rpc/admin.pb.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 

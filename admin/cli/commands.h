@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "admin/cli/environment.h"
 #include "admin/cli/subcommand.h"
+#include "admin/session/environment.h"
 #include "node/persist/check_tools.h"
 
 namespace slotmesh::admin {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "absl/strings/str_join.h"
-#include "admin/cli/cli_testing.h"
+#include "admin/cli/testing/cli_testing.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 

@@ -5,11 +5,11 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "admin/cli/choose.h"
 #include "admin/cli/commands.h"
 #include "admin/cli/completion.h"
 #include "admin/cli/global_options.h"
 #include "admin/cli/render.h"
+#include "admin/session/choose.h"
 
 namespace slotmesh::admin {
 namespace {

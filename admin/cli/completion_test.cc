@@ -6,8 +6,8 @@
 #include <string>
 
 #include "absl/strings/str_cat.h"
-#include "admin/cli/cli_testing.h"
 #include "admin/cli/invocation.h"
+#include "admin/cli/testing/cli_testing.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 

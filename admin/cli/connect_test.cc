@@ -1,12 +1,12 @@
-#include "admin/cli/connect.h"
+#include "admin/session/connect.h"
 
 #include <memory>
 #include <string>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "admin/cli/cli_testing.h"
 #include "admin/cli/invocation.h"
+#include "admin/cli/testing/cli_testing.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 

@@ -8,12 +8,12 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "admin/cli/choose.h"
 #include "admin/cli/commands.h"
 #include "admin/cli/members.h"
 #include "admin/cli/render.h"
-#include "admin/ownership_text.h"
-#include "admin/wire_names.h"
+#include "admin/rpc/wire_names.h"
+#include "admin/session/choose.h"
+#include "admin/view/ownership_text.h"
 #include "node/resp/numbers.h"
 #include "slots/database_text.h"
 #include "slots/strings.h"

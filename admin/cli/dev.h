@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "admin/cli/environment.h"
-#include "admin/cli/locate.h"
+#include "admin/resp/locate.h"
+#include "admin/session/environment.h"
 
 namespace slotmesh::admin {
 

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "admin/cli/advice.h"
-#include "admin/cli/choose.h"
 #include "admin/cli/diagnosis_parts.h"
-#include "admin/wire_finding.h"
+#include "admin/rpc/wire_finding.h"
+#include "admin/session/advice.h"
+#include "admin/session/choose.h"
 #include "slots/strings.h"
 
 namespace slotmesh::admin {

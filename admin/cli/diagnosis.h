@@ -1,5 +1,5 @@
-// Completes one member's diagnosis (admin/check.h) with what the command line has learned from
-// every member (survey.h).
+// Completes one member's diagnosis (admin/diagnosis/check.h) with what the command line has learned
+// from every member (survey.h).
 //
 // A member sees the cluster through gossip, so it can miss a fault or take a running node for
 // lost. These functions are pure. They read only the replies of the Admin service, and therefore
@@ -12,8 +12,8 @@
 #include <string>
 
 #include "absl/status/statusor.h"
-#include "admin/admin.pb.h"
-#include "admin/cli/client_probe.h"
+#include "admin/rpc/admin.pb.h"
+#include "admin/session/client_probe.h"
 
 namespace slotmesh::admin {
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "admin/cli/diagnosis.h"
-#include "admin/finding.h"
+#include "admin/diagnosis/finding.h"
 
 namespace slotmesh::admin::diagnosis {
 

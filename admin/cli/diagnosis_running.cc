@@ -2,9 +2,9 @@
 #include <algorithm>
 
 #include "absl/strings/str_replace.h"
-#include "admin/cli/advice.h"
-#include "admin/cli/choose.h"
 #include "admin/cli/diagnosis_parts.h"
+#include "admin/session/advice.h"
+#include "admin/session/choose.h"
 #include "gossip/bus/refusal.h"
 #include "slots/strings.h"
 

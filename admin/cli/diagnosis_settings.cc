@@ -7,8 +7,8 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_join.h"
-#include "admin/cli/choose.h"
 #include "admin/cli/diagnosis_parts.h"
+#include "admin/session/choose.h"
 #include "slots/strings.h"
 
 namespace slotmesh::admin::diagnosis {

@@ -3,8 +3,8 @@
 #include <string>
 #include <vector>
 
-#include "admin/test_view.h"
-#include "admin/wire.h"
+#include "admin/rpc/wire.h"
+#include "admin/view/testing/test_view.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "slots/strings.h"

@@ -6,10 +6,10 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "admin/cli/choose.h"
 #include "admin/cli/commands.h"
 #include "admin/cli/members.h"
 #include "admin/cli/render.h"
+#include "admin/session/choose.h"
 
 namespace slotmesh::admin {
 namespace {

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "admin/cli/session.h"
 #include "admin/cli/subcommand.h"
+#include "admin/session/session.h"
 
 namespace slotmesh::admin {
 

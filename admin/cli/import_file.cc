@@ -12,7 +12,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/time/time.h"
-#include "admin/cli/advice.h"
+#include "admin/session/advice.h"
 #include "node/keyspace/entry_codec.h"
 #include "node/persist/mapped_file.h"
 #include "node/persist/rdb_file_reader.h"

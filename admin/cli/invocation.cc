@@ -2,10 +2,10 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
-#include "admin/cli/advice.h"
-#include "admin/cli/choose.h"
 #include "admin/cli/progress.h"
 #include "admin/cli/render.h"
+#include "admin/session/advice.h"
+#include "admin/session/choose.h"
 
 namespace slotmesh::admin {
 namespace {

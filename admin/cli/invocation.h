@@ -8,10 +8,10 @@
 #include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "admin/cli/client.h"
-#include "admin/cli/connect.h"
-#include "admin/cli/environment.h"
-#include "admin/cli/session.h"
+#include "admin/rpc/client.h"
+#include "admin/session/connect.h"
+#include "admin/session/environment.h"
+#include "admin/session/session.h"
 
 namespace slotmesh::admin {
 

@@ -11,7 +11,7 @@
 
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
-#include "admin/cli/environment.h"
+#include "admin/session/environment.h"
 
 namespace slotmesh::admin {
 

@@ -7,8 +7,8 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "admin/cli/commands.h"
-#include "admin/cli/newcomer.h"
 #include "admin/cli/render.h"
+#include "admin/session/newcomer.h"
 
 namespace slotmesh::admin {
 namespace {

@@ -18,7 +18,7 @@
 #include "absl/time/clock.h"
 #include "admin/cli/cli.h"
 #include "admin/cli/commands.h"
-#include "node/cluster/net/resolver.h"
+#include "node/cluster/driver/resolver.h"
 #include "node/persist/check_tools.h"
 #include "slots/check.h"
 

@@ -9,12 +9,12 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
-#include "admin/cli/choose.h"
 #include "admin/cli/commands.h"
 #include "admin/cli/members.h"
 #include "admin/cli/module_report.h"
 #include "admin/cli/render.h"
 #include "admin/cli/rolling_restart.h"
+#include "admin/session/choose.h"
 
 namespace slotmesh::admin {
 namespace {

@@ -4,8 +4,8 @@
 #include <utility>
 #include <vector>
 
-#include "admin/cli/choose.h"
-#include "admin/cli/locate.h"
+#include "admin/resp/locate.h"
+#include "admin/session/choose.h"
 
 namespace slotmesh::admin {
 

@@ -14,8 +14,8 @@
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
-#include "admin/cli/client.h"
 #include "admin/cli/stop_claim.h"
+#include "admin/rpc/client.h"
 
 namespace slotmesh::admin {
 

@@ -7,7 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "admin/cli/choose.h"
+#include "admin/session/choose.h"
 
 namespace slotmesh::admin {
 namespace {

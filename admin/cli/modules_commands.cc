@@ -1,9 +1,9 @@
 // slotmesh modules: which node has which module, and where they differ.
 #include "admin/cli/commands.h"
-#include "admin/cli/locate.h"
 #include "admin/cli/members.h"
 #include "admin/cli/module_report.h"
 #include "admin/cli/render.h"
+#include "admin/resp/locate.h"
 
 namespace slotmesh::admin {
 namespace {

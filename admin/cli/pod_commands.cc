@@ -7,12 +7,12 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "admin/cli/advice.h"
 #include "admin/cli/commands.h"
 #include "admin/cli/kubernetes.h"
 #include "admin/cli/members.h"
 #include "admin/cli/pod_stop.h"
 #include "admin/declared/declaration.h"
+#include "admin/session/advice.h"
 
 namespace slotmesh::admin {
 namespace {

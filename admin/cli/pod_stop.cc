@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "admin/cli/choose.h"
+#include "admin/session/choose.h"
 #include "slots/strings.h"
 
 namespace slotmesh::admin {

@@ -17,7 +17,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
-#include "admin/admin.pb.h"
+#include "admin/rpc/admin.pb.h"
 
 namespace slotmesh::admin {
 

@@ -9,7 +9,7 @@
 #include <string>
 
 #include "absl/time/time.h"
-#include "admin/admin.pb.h"
+#include "admin/rpc/admin.pb.h"
 
 namespace slotmesh::admin {
 

@@ -11,10 +11,10 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/strip.h"
 #include "absl/time/time.h"
-#include "admin/cli/choose.h"
 #include "admin/cli/table.h"
-#include "admin/plain_text.h"
-#include "admin/wire_names.h"
+#include "admin/rpc/wire_names.h"
+#include "admin/session/choose.h"
+#include "admin/view/plain_text.h"
 #include "slots/database_text.h"
 #include "slots/slot_set.h"
 

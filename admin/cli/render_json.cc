@@ -4,8 +4,8 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/time/time.h"
-#include "admin/cli/choose.h"
 #include "admin/cli/render.h"
+#include "admin/session/choose.h"
 #include "slots/slot_set.h"
 
 namespace slotmesh::admin {

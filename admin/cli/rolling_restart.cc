@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "admin/cli/choose.h"
 #include "admin/cli/render.h"
+#include "admin/session/choose.h"
 #include "slots/database_text.h"
 #include "slots/strings.h"
 

@@ -17,8 +17,8 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
-#include "admin/admin.pb.h"
 #include "admin/cli/stop_claim.h"
+#include "admin/rpc/admin.pb.h"
 
 namespace slotmesh::admin {
 

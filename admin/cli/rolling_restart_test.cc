@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "admin/cli/choose.h"
+#include "admin/session/choose.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 

@@ -7,7 +7,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "admin/cli/standalone_status.h"
-#include "admin/plain_text.h"
+#include "admin/view/plain_text.h"
 #include "slots/strings.h"
 
 namespace slotmesh::admin {

@@ -5,9 +5,9 @@
 #include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "admin/admin.pb.h"
-#include "admin/cli/environment.h"
-#include "admin/cli/session.h"
+#include "admin/rpc/admin.pb.h"
+#include "admin/session/environment.h"
+#include "admin/session/session.h"
 
 namespace slotmesh::admin {
 

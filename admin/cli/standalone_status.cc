@@ -7,9 +7,9 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_split.h"
-#include "admin/finding.h"
-#include "admin/health_report.h"
-#include "admin/wire_finding.h"
+#include "admin/diagnosis/finding.h"
+#include "admin/rpc/wire_finding.h"
+#include "admin/view/health_report.h"
 #include "slots/strings.h"
 
 namespace slotmesh::admin {

@@ -5,8 +5,8 @@
 #include <cstdint>
 #include <string_view>
 
-#include "admin/admin.pb.h"
-#include "admin/cli/locate.h"
+#include "admin/resp/locate.h"
+#include "admin/rpc/admin.pb.h"
 
 namespace slotmesh::admin {
 

@@ -5,8 +5,8 @@
 #include <map>
 
 #include "absl/strings/str_join.h"
-#include "admin/cli/choose.h"
-#include "admin/finding.h"
+#include "admin/diagnosis/finding.h"
+#include "admin/session/choose.h"
 #include "slots/strings.h"
 
 namespace slotmesh::admin {

@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "admin/admin.pb.h"
+#include "admin/rpc/admin.pb.h"
 
 namespace slotmesh::admin {
 

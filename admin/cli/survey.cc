@@ -6,9 +6,9 @@
 #include <utility>
 #include <vector>
 
-#include "admin/cli/choose.h"
-#include "admin/cli/client_probe.h"
 #include "admin/cli/diagnosis.h"
+#include "admin/session/choose.h"
+#include "admin/session/client_probe.h"
 #include "slots/slot_set.h"
 
 namespace slotmesh::admin {

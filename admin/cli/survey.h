@@ -6,10 +6,10 @@
 #define SLOTMESH_ADMIN_CLI_SURVEY_H_
 
 #include "absl/status/statusor.h"
-#include "admin/admin.pb.h"
-#include "admin/cli/environment.h"
 #include "admin/cli/members.h"
-#include "admin/cli/session.h"
+#include "admin/rpc/admin.pb.h"
+#include "admin/session/environment.h"
+#include "admin/session/session.h"
 
 namespace slotmesh::admin {
 

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
-#include "admin/plain_text.h"
+#include "admin/view/plain_text.h"
 #include "slots/check.h"
 
 namespace slotmesh::admin {

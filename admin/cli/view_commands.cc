@@ -7,14 +7,14 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "admin/cli/advice.h"
-#include "admin/cli/blocked_node.h"
 #include "admin/cli/commands.h"
 #include "admin/cli/diagnosis.h"
 #include "admin/cli/members.h"
 #include "admin/cli/render.h"
 #include "admin/cli/standalone.h"
 #include "admin/cli/survey.h"
+#include "admin/session/advice.h"
+#include "admin/session/blocked_node.h"
 
 namespace slotmesh::admin {
 namespace {

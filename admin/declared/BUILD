@@ -4,6 +4,7 @@ load("//bazel:groups.bzl", "QUICK_TO_COMPILE", "cc_library", "cc_test", "compile
 package(default_visibility = [
     "//admin:__subpackages__",
     "//node/app:__pkg__",
+    "//node/member:__pkg__",
 ])
 
 cc_library(
@@ -13,22 +14,12 @@ cc_library(
 )
 
 cc_library(
-    name = "standing",
-    srcs = ["standing.cc"],
-    hdrs = ["standing.h"],
-    deps = [
-        "//admin:cluster_view",
-        "//slots:ids",
-    ],
-)
-
-cc_library(
     name = "forming",
     srcs = ["forming.cc"],
     hdrs = ["forming.h"],
     deps = [
         ":declaration",
-        ":standing",
+        "//admin/view:standing",
         "//slots:strings",
         "@absl",
     ],
@@ -40,9 +31,9 @@ cc_library(
     hdrs = ["roster.h"],
     deps = [
         ":declaration",
-        "//admin:cluster_view",
-        "//admin:plan",
-        "//admin:shard_health",
+        "//admin/diagnosis:shard_health",
+        "//admin/planning:plan",
+        "//admin/view:cluster_view",
         "//slots:strings",
     ],
 )
@@ -61,10 +52,10 @@ cc_library(
     deps = [
         ":declaration",
         ":roster",
-        "//admin:cluster_view",
-        "//admin:operations",
-        "//admin:plan",
-        "//admin:voters",
+        "//admin/operations",
+        "//admin/planning:plan",
+        "//admin/view:cluster_view",
+        "//admin/view:voters",
         "//slots:ids",
         "//slots:slot_map",
         "//slots:strings",
@@ -79,9 +70,9 @@ cc_library(
     deps = [
         ":declaration",
         ":roster",
-        ":standing",
-        "//admin:cluster_view",
-        "//admin:voters",
+        "//admin/view:cluster_view",
+        "//admin/view:standing",
+        "//admin/view:voters",
     ],
 )
 
@@ -93,8 +84,8 @@ cc_library(
         ":declaration",
         ":forming",
         ":layout",
-        "//admin:cluster_control",
-        "//admin:operations",
+        "//admin/operations",
+        "//admin/view:cluster_control",
         "//slots:strings",
         "@absl",
     ],
@@ -117,15 +108,15 @@ cc_test(
     size = "small",
     srcs = [
         "layout_test.cc",
-        "test_cluster.h",
+        "testing/test_cluster.h",
     ],
     deps = [
         ":layout",
         ":readiness",
-        ":standing",
-        "//admin:cluster_view",
-        "//admin:database_plan",
-        "//admin:testing",
+        "//admin/planning:database_plan",
+        "//admin/view:cluster_view",
+        "//admin/view:standing",
+        "//admin/view:test_maps",
         "//gossip/sim:scheduler",
         "//slots:strings",
         "@gtest",

@@ -17,7 +17,7 @@
 
 #include "absl/time/time.h"
 #include "admin/declared/declaration.h"
-#include "admin/declared/standing.h"
+#include "admin/view/standing.h"
 
 namespace slotmesh::admin {
 

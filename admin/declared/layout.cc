@@ -7,8 +7,8 @@
 
 #include "admin/declared/roster.h"
 #include "admin/declared/staffing.h"
-#include "admin/operations.h"
-#include "admin/voters.h"
+#include "admin/operations/operations.h"
+#include "admin/view/voters.h"
 #include "slots/strings.h"
 
 namespace slotmesh::admin {

@@ -21,9 +21,9 @@
 #include <vector>
 
 #include "absl/time/time.h"
-#include "admin/cluster_view.h"
 #include "admin/declared/declaration.h"
 #include "admin/declared/layout_step.h"
+#include "admin/view/cluster_view.h"
 
 namespace slotmesh::admin {
 

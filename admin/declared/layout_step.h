@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "admin/plan.h"
+#include "admin/planning/plan.h"
 #include "slots/ids.h"
 #include "slots/slot_map.h"
 

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "admin/declared/readiness.h"
-#include "admin/declared/standing.h"
-#include "admin/declared/test_cluster.h"
+#include "admin/declared/testing/test_cluster.h"
+#include "admin/view/standing.h"
 #include "gossip/sim/seeds.h"
 #include "gtest/gtest.h"
 #include "slots/strings.h"

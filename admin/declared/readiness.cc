@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "admin/declared/roster.h"
-#include "admin/declared/standing.h"
-#include "admin/voters.h"
+#include "admin/view/standing.h"
+#include "admin/view/voters.h"
 
 namespace slotmesh::admin {
 namespace {

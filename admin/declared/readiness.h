@@ -10,8 +10,8 @@
 
 #include <string_view>
 
-#include "admin/cluster_view.h"
 #include "admin/declared/declaration.h"
+#include "admin/view/cluster_view.h"
 
 namespace slotmesh::admin {
 

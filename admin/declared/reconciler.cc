@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <optional>
 
-#include "admin/operations.h"
+#include "admin/operations/operations.h"
 #include "slots/strings.h"
 
 namespace slotmesh::admin {

@@ -14,10 +14,10 @@
 
 #include "absl/status/status.h"
 #include "absl/time/time.h"
-#include "admin/cluster_control.h"
 #include "admin/declared/declaration.h"
 #include "admin/declared/forming.h"
 #include "admin/declared/layout.h"
+#include "admin/view/cluster_control.h"
 
 namespace slotmesh::admin {
 

@@ -8,7 +8,7 @@
 #include <tuple>
 #include <utility>
 
-#include "admin/shard_health.h"
+#include "admin/diagnosis/shard_health.h"
 #include "slots/strings.h"
 
 namespace slotmesh::admin {

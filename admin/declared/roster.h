@@ -8,9 +8,9 @@
 #include <cstdint>
 #include <vector>
 
-#include "admin/cluster_view.h"
 #include "admin/declared/declaration.h"
-#include "admin/plan.h"
+#include "admin/planning/plan.h"
+#include "admin/view/cluster_view.h"
 
 namespace slotmesh::admin {
 

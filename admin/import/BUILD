@@ -27,8 +27,8 @@ cc_library(
         "writer.h",
     ],
     deps = [
-        "//admin/cli:resp_client",
-        "//admin/cli:session",
+        "//admin/resp:locate",
+        "//admin/resp:resp_client",
         "//node/codec:dump",
         "//node/codec:rdb_format",
         "//node/codec:rdb_reader",

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "admin/cli/locate.h"
-#include "admin/cli/resp_client.h"
+#include "admin/resp/locate.h"
+#include "admin/resp/resp_client.h"
 #include "slots/ids.h"
 
 namespace slotmesh::admin {

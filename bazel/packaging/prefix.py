@@ -16,7 +16,7 @@ LIBRARIES = "lib/slotmesh"
 DOCUMENTS = "share/doc/slotmesh"
 LICENSES = f"{DOCUMENTS}/licenses"
 _MODULE_HEADERS = ("abi*.h", "*module.h", "*.hpp", "*.inc", "module.lds")
-_COMMIT_STAMP = b"@(#)commit 00000000:0"  # Defined in node/app/version.cc.
+_COMMIT_STAMP = b"@(#)commit 00000000:0"  # Defined in node/process/version.cc.
 
 
 def add_programs(

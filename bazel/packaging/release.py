@@ -39,7 +39,7 @@ class Release:
     node: Path
     cli: Path
     architecture: Architecture
-    version: str  # As the programs report it. It is stored in node/app/version.cc.
+    version: str  # As the programs report it. It is stored in node/process/version.cc.
     commit: str  # Eight digits, all zero outside a git checkout.
     changed: bool  # True if tracked files differ from the commit.
     time: int  # Seconds since 1970. Every packaged file has this time.
@@ -64,7 +64,7 @@ class Release:
             version=version,
             commit=_git("rev-parse", "HEAD")[:8] or "00000000",
             changed=bool(_git("status", "--porcelain", "--untracked-files=no")),
-            time=int(time or (ROOT / "node/app/version.cc").stat().st_mtime),
+            time=int(time or (ROOT / "node/process/version.cc").stat().st_mtime),
         )
 
     def run(self, program: Path, *words: str | Path, **environment: str) -> str:

@@ -1,12 +1,13 @@
-"""Who may include whom: the floors of the house and the folders where outside libraries may stand.
+"""Which folder may include which, and the folders that may use outside libraries.
 
-A package includes only packages above it in FLOORS. `node/app`, which wires everything together,
-stands on all of them. Tests may also use the simulator. BUILD visibility says the same to Bazel.
+Each folder with production code is a layer, and includes only layers before it in LAYERS. A folder
+`testing` belongs to its parent's layer. Tests may use any such folder, and the
+simulator. BUILD visibility narrows this further.
 """
 
 import re
 
-FLOORS = (
+LAYERS = (
     "slots",
     "slots/ledger",
     "gossip",
@@ -23,29 +24,86 @@ FLOORS = (
     "node/tls",
     "node/acl",
     "node/stats",
-    "node/command",
+    "node/registry",
+    "node/clients",
+    "node/engine",
+    "node/dispatch",
+    "node/commands/common",
+    "node/commands/generic",
+    "node/commands/transactions",
+    "node/commands/strings",
+    "node/commands/bitmaps",
+    "node/commands/hyperloglog",
+    "node/commands/lists",
+    "node/commands/sets",
+    "node/commands/hashes",
+    "node/commands/zsets",
+    "node/commands/geo",
+    "node/commands/streams",
+    "node/commands/arrays",
+    "node/commands/vector_sets",
+    "node/commands/sort",
+    "node/commands/migrate",
+    "node/commands/pubsub",
+    "node/commands/acl",
+    "node/commands/connection",
+    "node/commands/server",
+    "node/commands/sentinel",
     "node/commands",
     "node/persist",
     "node/replication",
-    "node/cluster",
+    "node/cluster/link",
+    "node/cluster/serving",
+    "node/cluster/migration",
+    "node/cluster/policy",
+    "node/cluster/all_nodes",
+    "node/cluster/pubsub",
+    "node/cluster/single",
+    "node/cluster/commands",
+    "node/cluster/control",
+    "node/cluster/driver",
     "node/net",
+    "node/process",
+    "functions/engine",
+    "functions/lua",
     "functions",
+    "modules/sdk",
+    "modules/examples",
+    "modules/runtime",
+    "modules/net",
     "modules",
-    "admin",
+    "modules/api",
+    "admin/view",
+    "admin/planning",
+    "admin/diagnosis",
+    "admin/operations",
+    "admin/declared",
+    "admin/monitoring",
+    "admin/http",
+    "admin/rpc",
+    "admin/service",
+    "admin/resp",
+    "admin/import",
+    "admin/session",
+    "admin/cli",
+    "node/member",
     "node/app",
 )
-_TOPS = {floor.split("/")[0] for floor in FLOORS} | {"bazel", "e2e"}
+_TOPS = {layer.split("/")[0] for layer in LAYERS} | {"bazel", "e2e"}
 _SIMULATOR = "gossip/sim"
+# A test in one of these folders may include all layers in it.
+_TEST_GROUPS = ("node/commands/", "node/cluster/")
 _WHERE = "see bazel/tidy/rules_include.py"
 
 # (what, headers, folders that may include them; a folder covers those below it)
 _LIBRARIES = (
     ("gRPC and Protobuf", r"grpc|grpcpp/|google/protobuf|.*\.pb\.h$",
-     ("gossip/bus", "admin", "node/app")),
-    ("Asio and Beast", r"boost/(?:asio|beast)|asio", ("*/net", "node/app", "admin/http")),
-    ("prometheus-cpp", r"prometheus/", ("admin", "node/app")),
-    ("CLI11", r"CLI/", ("admin", "node/app")),
-    ("Lua", r"lua|.*/lua", ("functions",)),
+     ("gossip/bus", "admin/rpc", "admin/service", "admin/session", "admin/cli")),
+    ("Asio and Beast", r"boost/(?:asio|beast)|asio",
+     ("*/net", "node/cluster/driver", "admin/http", "node/member", "node/app")),
+    ("prometheus-cpp", r"prometheus/", ("admin/monitoring",)),
+    ("CLI11", r"CLI/", ("admin/cli",)),
+    ("Lua", r"lua|.*/lua", ("functions/lua",)),
 )
 # Headers that nobody includes, with the reason.
 _BANNED = {
@@ -67,7 +125,7 @@ def check(source):
     if not source.is_cxx:
         return
     if source.folder.split("/")[0] not in _TOPS and "/" in source.path:
-        yield source.finding(1, "include", f"{source.folder} is not in the house: {_WHERE}")
+        yield source.finding(1, "include", f"{source.folder} is no layer: {_WHERE}")
         return
     for match in _INCLUDE.finditer(source.text):
         line = source.text.count("\n", 0, match.start()) + 1
@@ -77,13 +135,10 @@ def check(source):
             yield source.finding(line, "include", f"{header}: {reason}")
 
 
-def floor_of(folder):
-    """The entry of FLOORS that covers `folder`, None if none does."""
-    while folder:
-        if folder in FLOORS:
-            return folder
-        folder = folder.rpartition("/")[0]
-    return None
+def layer_of(folder):
+    """The entry of LAYERS that `folder` belongs to, None if there is none."""
+    folder = folder.partition("/testing")[0]
+    return folder if folder in LAYERS else None
 
 
 def _is_own(header):
@@ -95,18 +150,22 @@ def _own(source, header):
         reason = _outside(source, header)
         if reason:
             return reason
-    mine = floor_of(source.folder)
-    other = floor_of(header.rpartition("/")[0])
-    if header.startswith("bazel/"):
+    if header.startswith("bazel/") or source.folder.startswith("bazel"):
         return None
+    mine = layer_of(source.folder)
+    other = layer_of(header.rpartition("/")[0])
+    if "/testing/" in header or other == _SIMULATOR:
+        return None if source.is_test or mine == _SIMULATOR else "only tests may include it"
     if other is None:
-        return f"its folder has no floor in the house: {_WHERE}"
-    if mine is None:
-        return None if source.folder.startswith("bazel") else "this folder has no floor"
-    if source.is_test and other == _SIMULATOR:
+        return f"its folder is no layer: {_WHERE}"
+    if source.is_test_support:
         return None
-    if FLOORS.index(other) > FLOORS.index(mine):
-        return f"{mine} stands below {other}"
+    if mine is None:
+        return f"{source.folder} is no layer: {_WHERE}"
+    if source.is_test and any(mine.startswith(g) and other.startswith(g) for g in _TEST_GROUPS):
+        return None
+    if LAYERS.index(other) > LAYERS.index(mine):
+        return f"{mine} is a lower layer than {other}"
     return None
 
 
@@ -115,12 +174,12 @@ def _outside(source, header):
         return _BANNED[header]
     if source.suffix == ".h" and header in _BANNED_IN_HEADERS:
         return _BANNED_IN_HEADERS[header]
-    pure = floor_of(source.folder) == "slots" and not source.is_test
+    pure = layer_of(source.folder) == "slots" and not source.is_test
     if pure and _NOT_IN_SLOTS.fullmatch(header):
         return "slots/ is pure: no clock, thread or I/O"
     for what, pattern, folders in _LIBRARIES:
         if re.match(pattern, header) and not _within(source.folder, folders):
-            return f"{what} may stand in {', '.join(folders)} only"
+            return f"{what} may be used in {', '.join(folders)} only"
     return None
 
 

@@ -70,10 +70,8 @@ class Source:
 
     @property
     def is_test_support(self):
-        """What only tests include, by name: testing.h, testing/x.h, sim/x.h, x_sim.h, fake_x.h."""
-        parts = self.path.rsplit(".", 1)[0].split("/")
-        in_folder = "testing" in parts or "sim" in parts
-        return in_folder or parts[-1].endswith("_sim") or parts[-1].startswith("fake_")
+        """True for fakes, fixtures and simulators, which lie in a folder `testing` or `sim`."""
+        return not {"testing", "sim"}.isdisjoint(self.folder.split("/"))
 
     @functools.cached_property
     def code(self):

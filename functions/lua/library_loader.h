@@ -6,7 +6,7 @@
 
 #include <vector>
 
-#include "functions/engine.h"
+#include "functions/engine/engine.h"
 #include "functions/lua/lua_headers.h"
 
 namespace slotmesh::functions::lua {

@@ -17,7 +17,7 @@
 #include <string_view>
 #include <vector>
 
-#include "functions/engine.h"
+#include "functions/engine/engine.h"
 #include "functions/lua/library_loader.h"
 #include "functions/lua/lua_headers.h"
 #include "functions/lua/nested_calls.h"

@@ -5,10 +5,10 @@
 #include <cmath>
 #include <cstdint>
 
+#include "functions/engine/sha1_hex.h"
 #include "functions/lua/values.h"
-#include "functions/sha1_hex.h"
-#include "node/command/access_control.h"
-#include "node/command/registry.h"
+#include "node/engine/access_control.h"
+#include "node/registry/registry.h"
 #include "node/resp/numbers.h"
 #include "slots/strings.h"
 

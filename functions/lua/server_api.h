@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "functions/engine.h"
+#include "functions/engine/engine.h"
 #include "functions/lua/lua_headers.h"
 
 namespace slotmesh::functions::lua {

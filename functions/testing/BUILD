@@ -9,7 +9,7 @@ cc_library(
     name = "fake_engine",
     hdrs = ["fake_engine.h"],
     deps = [
-        "//functions:engine",
+        "//functions/engine",
         "@absl",
     ],
 )

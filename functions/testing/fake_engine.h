@@ -11,7 +11,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_split.h"
-#include "functions/engine.h"
+#include "functions/engine/engine.h"
 #include "slots/strings.h"
 
 namespace slotmesh::functions {

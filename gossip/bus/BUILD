@@ -154,7 +154,7 @@ cc_library(
 cc_library(
     name = "testing",
     testonly = True,
-    hdrs = ["testing.h"],
+    hdrs = ["testing/support.h"],
     deps = [
         ":auth",
         ":grpc_transport",

@@ -12,7 +12,7 @@
 #include "gossip/bus/bus.grpc.pb.h"
 #include "gossip/bus/grpc_call.h"
 #include "gossip/bus/refusal.h"
-#include "gossip/bus/testing.h"
+#include "gossip/bus/testing/support.h"
 #include "gtest/gtest.h"
 
 namespace slotmesh::bus {

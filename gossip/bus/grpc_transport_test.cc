@@ -4,7 +4,7 @@
 #include <string>
 
 #include "gmock/gmock.h"
-#include "gossip/bus/testing.h"
+#include "gossip/bus/testing/support.h"
 #include "gtest/gtest.h"
 
 namespace slotmesh::bus {

@@ -15,8 +15,8 @@
 #include "modules/process.h"
 #include "modules/user.h"
 #include "modules/words.h"
-#include "node/command/access_control.h"
-#include "node/command/module_call.h"
+#include "node/dispatch/module_call.h"
+#include "node/engine/access_control.h"
 
 namespace slotmesh::modules {
 namespace {

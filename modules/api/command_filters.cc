@@ -11,7 +11,7 @@
 #include "modules/context.h"
 #include "modules/modules.h"
 #include "modules/string.h"
-#include "node/command/request_filter.h"
+#include "node/engine/request_filter.h"
 
 struct RedisModuleCommandFilter {
   slotmesh::modules::Module* module = nullptr;

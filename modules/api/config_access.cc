@@ -9,7 +9,7 @@
 #include "modules/context.h"
 #include "modules/module_config.h"
 #include "modules/process.h"
-#include "node/commands/local_client.h"
+#include "node/commands/common/local_client.h"
 #include "node/resp/numbers.h"
 #include "slots/strings.h"
 

@@ -11,7 +11,7 @@
 #include "modules/context.h"
 #include "modules/modules.h"
 #include "modules/process.h"
-#include "node/command/script_run.h"
+#include "node/engine/script_run.h"
 #include "node/stats/time_units.h"
 #include "slots/strings.h"
 

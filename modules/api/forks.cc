@@ -14,7 +14,7 @@
 #include "modules/context.h"
 #include "modules/modules.h"
 #include "modules/process.h"
-#include "node/command/server_observer.h"
+#include "node/engine/server_observer.h"
 #include "slots/strings.h"
 
 namespace slotmesh::modules {

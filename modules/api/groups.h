@@ -9,8 +9,8 @@
 
 #include "modules/api_table.h"
 #include "modules/sdk/abi.h"
-#include "node/command/client.h"
-#include "node/command/notify.h"
+#include "node/clients/client.h"
+#include "node/engine/notify.h"
 
 namespace slotmesh::modules {
 

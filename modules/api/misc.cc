@@ -8,7 +8,7 @@
 #include "modules/process.h"
 #include "modules/shared_functions.h"
 #include "modules/string.h"
-#include "node/command/pubsub.h"
+#include "node/clients/pubsub.h"
 #include "node/stats/time_units.h"
 
 namespace slotmesh::modules {

@@ -15,8 +15,8 @@
 #include "modules/modules.h"
 #include "modules/process.h"
 #include "modules/string.h"
-#include "node/command/notify.h"
-#include "node/command/request_filter.h"
+#include "node/engine/notify.h"
+#include "node/engine/request_filter.h"
 #include "node/journal/journal.h"
 #include "slots/strings.h"
 

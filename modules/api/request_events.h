@@ -6,7 +6,7 @@
 
 #include "modules/modules.h"
 #include "modules/sdk/abi.h"
-#include "node/command/server_observer.h"
+#include "node/engine/server_observer.h"
 
 namespace slotmesh::modules {
 

@@ -1,5 +1,5 @@
-// Languages that modules bring for EVAL and FUNCTION LOAD: engines of functions/engine.h whose work
-// a module's functions do.
+// Languages that modules bring for EVAL and FUNCTION LOAD: engines of functions/engine/engine.h
+// whose work a module's functions do.
 //
 // A script's commands go the way of RM_Call, and play by the script's rules
 // (RedisModuleCtx::script).
@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
-#include "functions/engine.h"
+#include "functions/engine/engine.h"
 #include "functions/functions.h"
 #include "modules/api/groups.h"
 #include "modules/context.h"

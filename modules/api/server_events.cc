@@ -19,7 +19,7 @@
 #include "modules/modules.h"
 #include "modules/process.h"
 #include "modules/string.h"
-#include "node/command/server_observer.h"
+#include "node/engine/server_observer.h"
 #include "node/keyspace/observer.h"
 
 namespace slotmesh::modules {

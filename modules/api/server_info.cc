@@ -11,7 +11,7 @@
 #include "modules/api/text.h"
 #include "modules/context.h"
 #include "modules/modules.h"
-#include "node/command/module_call.h"
+#include "node/dispatch/module_call.h"
 #include "node/resp/numbers.h"
 
 struct RedisModuleServerInfoData {

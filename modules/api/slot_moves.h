@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "modules/modules.h"
-#include "node/command/server_observer.h"
+#include "node/engine/server_observer.h"
 #include "slots/slot_set.h"
 
 namespace slotmesh::modules {

@@ -10,7 +10,7 @@
 #include "modules/context.h"
 #include "modules/string.h"
 #include "node/acl/password.h"
-#include "node/command/client_table.h"
+#include "node/clients/client_table.h"
 #include "slots/strings.h"
 
 namespace slotmesh::modules {

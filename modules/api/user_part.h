@@ -15,7 +15,7 @@
 
 #include "modules/modules.h"
 #include "modules/sdk/abi.h"
-#include "node/command/access_control.h"
+#include "node/engine/access_control.h"
 
 namespace slotmesh::modules {
 

@@ -15,8 +15,8 @@
 #include "modules/process.h"
 #include "modules/string.h"
 #include "modules/user.h"
-#include "node/command/access_control.h"
-#include "node/command/client_table.h"
+#include "node/clients/client_table.h"
+#include "node/engine/access_control.h"
 #include "node/resp/split_args.h"
 #include "slots/strings.h"
 

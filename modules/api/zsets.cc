@@ -5,7 +5,7 @@
 #include "modules/api/groups.h"
 #include "modules/api/text.h"
 #include "modules/key.h"
-#include "node/commands/zsets_common.h"
+#include "node/commands/zsets/zsets_common.h"
 
 namespace slotmesh::modules {
 namespace {

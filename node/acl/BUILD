@@ -78,7 +78,7 @@ cc_library(
 cc_library(
     name = "fake_commands",
     testonly = True,
-    hdrs = ["fake_commands.h"],
+    hdrs = ["testing/fake_commands.h"],
     deps = [
         ":users",
         "//slots:strings",

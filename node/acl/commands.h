@@ -1,5 +1,5 @@
 // What rules of users can name: commands and their categories. Implemented over the registry, which
-// stands above (node/command/acl_commands.h).
+// stands above (node/registry/acl_commands.h).
 //
 // Engine thread only. Names are those of the commands' rows, in any case: renaming a command does
 // not change what a rule means.

@@ -3,8 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "node/acl/fake_commands.h"
 #include "node/acl/password.h"
+#include "node/acl/testing/fake_commands.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {

@@ -3,7 +3,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "node/acl/fake_commands.h"
+#include "node/acl/testing/fake_commands.h"
 #include "node/acl/users_text.h"
 #include "slots/check.h"
 

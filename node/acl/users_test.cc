@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "node/acl/fake_commands.h"
+#include "node/acl/testing/fake_commands.h"
 #include "node/acl/users_text.h"
 #include "slots/strings.h"
 

@@ -4,7 +4,7 @@
 #include <string_view>
 #include <utility>
 
-#include "node/command/access_control.h"
+#include "node/engine/access_control.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "absl/types/span.h"
-#include "node/command/engine.h"
+#include "node/engine/engine.h"
 #include "node/stats/log.h"
 
 namespace slotmesh::node {

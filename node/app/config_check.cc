@@ -15,9 +15,9 @@
 #include "admin/http/http_server.h"
 #include "boost/asio/io_context.hpp"
 #include "gossip/bus/auth.h"
-#include "node/app/bus_access.h"
-#include "node/app/cluster_settings.h"
-#include "node/app/declared_cluster.h"
+#include "node/member/bus_access.h"
+#include "node/member/cluster_settings.h"
+#include "node/member/declared_cluster.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {

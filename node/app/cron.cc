@@ -4,10 +4,10 @@
 #include <chrono>
 
 #include "boost/asio/post.hpp"
-#include "node/command/expiry_role.h"
-#include "node/command/memory_limit.h"
-#include "node/command/request_filter.h"
-#include "node/commands/field_expiry.h"
+#include "node/commands/hashes/field_expiry.h"
+#include "node/engine/expiry_role.h"
+#include "node/engine/memory_limit.h"
+#include "node/engine/request_filter.h"
 #include "node/stats/time_units.h"
 
 namespace slotmesh::node {

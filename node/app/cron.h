@@ -15,7 +15,7 @@
 
 #include "boost/asio/io_context.hpp"
 #include "boost/asio/steady_timer.hpp"
-#include "node/command/engine.h"
+#include "node/engine/engine.h"
 #include "node/net/server.h"
 #include "node/stats/memory.h"
 #include "node/stats/time_units.h"

@@ -16,7 +16,7 @@
 #include "boost/asio/io_context.hpp"
 #include "boost/asio/steady_timer.hpp"
 #include "modules/defragmenter.h"
-#include "node/command/engine.h"
+#include "node/engine/engine.h"
 #include "node/keyspace/relocator.h"
 #include "node/stats/allocator_mover.h"
 #include "node/stats/memory.h"

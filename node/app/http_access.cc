@@ -7,8 +7,8 @@
 #include "absl/strings/match.h"
 #include "gossip/bus/auth.h"
 #include "node/acl/users.h"
-#include "node/command/access_control.h"
-#include "node/command/registry.h"
+#include "node/engine/access_control.h"
+#include "node/registry/registry.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {

@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "admin/http/http_server.h"
-#include "node/command/engine.h"
+#include "node/engine/engine.h"
 
 namespace slotmesh::node {
 

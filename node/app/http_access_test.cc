@@ -4,8 +4,8 @@
 #include <gtest/gtest.h>
 
 #include "absl/strings/escaping.h"
-#include "node/command/access_control.h"
 #include "node/commands/testing/test_engine.h"
+#include "node/engine/access_control.h"
 
 namespace slotmesh::node {
 namespace {

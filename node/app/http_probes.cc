@@ -1,6 +1,6 @@
 #include "node/app/http_probes.h"
 
-#include "admin/page.h"
+#include "admin/monitoring/page.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {

@@ -8,10 +8,10 @@
 #include <vector>
 
 #include "absl/functional/function_ref.h"
-#include "admin/finding.h"
+#include "admin/diagnosis/finding.h"
 #include "admin/http/http_server.h"
-#include "node/app/engine_pulse.h"
-#include "node/command/engine.h"
+#include "node/engine/engine.h"
+#include "node/process/engine_pulse.h"
 
 namespace slotmesh::node {
 

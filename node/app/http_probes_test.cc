@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "gtest/gtest.h"
-#include "node/command/script_run.h"
 #include "node/commands/testing/test_engine.h"
+#include "node/engine/script_run.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {

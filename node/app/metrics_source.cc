@@ -6,9 +6,9 @@
 #include <utility>
 #include <vector>
 
-#include "node/app/version.h"
-#include "node/command/memory_limit.h"
-#include "node/command/too_few_copies.h"
+#include "node/engine/memory_limit.h"
+#include "node/engine/too_few_copies.h"
+#include "node/process/version.h"
 #include "node/stats/memory.h"
 #include "node/stats/time_units.h"
 #include "node/tls/certificates.h"

@@ -6,10 +6,10 @@
 #include <optional>
 #include <string>
 
-#include "admin/metrics.h"
-#include "node/command/client_table.h"
-#include "node/command/engine.h"
-#include "node/commands/persistence.h"
+#include "admin/monitoring/metrics.h"
+#include "node/clients/client_table.h"
+#include "node/commands/server/persistence.h"
+#include "node/engine/engine.h"
 #include "node/replication/replication.h"
 
 namespace slotmesh::node {

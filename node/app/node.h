@@ -11,8 +11,8 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/types/span.h"
-#include "node/command/engine.h"
 #include "node/config/config_store.h"
+#include "node/engine/engine.h"
 #include "node/stats/clock.h"
 #include "node/stats/log.h"
 

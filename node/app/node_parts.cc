@@ -6,9 +6,9 @@
 
 #include "modules/api/groups.h"
 #include "modules/defragmenter.h"
-#include "node/app/version.h"
 #include "node/data/hash.h"
 #include "node/persist/output_file.h"
+#include "node/process/version.h"
 #include "slots/ids.h"
 #include "slots/strings.h"
 

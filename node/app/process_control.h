@@ -8,7 +8,7 @@
 
 #include "boost/asio/io_context.hpp"
 #include "node/app/cron.h"
-#include "node/commands/server.h"
+#include "node/commands/server/server.h"
 #include "node/keyspace/reclaimers.h"
 #include "node/net/server.h"
 

@@ -4,8 +4,8 @@
 #include <optional>
 #include <vector>
 
-#include "node/app/log_ring.h"
-#include "node/command/command_context.h"
+#include "node/engine/command_context.h"
+#include "node/process/log_ring.h"
 #include "node/resp/errors.h"
 #include "node/resp/numbers.h"
 

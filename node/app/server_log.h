@@ -3,7 +3,7 @@
 #define SLOTMESH_NODE_APP_SERVER_LOG_H_
 
 #include "absl/types/span.h"
-#include "node/command/command_spec.h"
+#include "node/registry/command_spec.h"
 
 namespace slotmesh::node {
 

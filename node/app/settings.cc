@@ -6,10 +6,10 @@
 #include <cstring>
 #include <utility>
 
-#include "node/app/cpu_list.h"
-#include "node/app/open_files.h"
-#include "node/command/engine_settings.h"
-#include "node/command/ignored_password.h"
+#include "node/engine/engine_settings.h"
+#include "node/engine/ignored_password.h"
+#include "node/process/cpu_list.h"
+#include "node/process/open_files.h"
 #include "node/stats/allocator_mover.h"
 #include "node/stats/memory.h"
 #include "node/stats/time_units.h"

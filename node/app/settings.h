@@ -10,10 +10,10 @@
 #include <string>
 #include <utility>
 
-#include "node/app/oom_score.h"
-#include "node/command/engine.h"
 #include "node/config/config_store.h"
+#include "node/engine/engine.h"
 #include "node/net/server.h"
+#include "node/process/oom_score.h"
 #include "node/stats/log.h"
 #include "node/tls/tls.h"
 

@@ -1,7 +1,7 @@
 // The golden scripts of arrays.
-#include "node/commands/arrays.h"
-#include "node/commands/generic.h"
-#include "node/commands/strings.h"
+#include "node/commands/arrays/arrays.h"
+#include "node/commands/generic/generic.h"
+#include "node/commands/strings/strings.h"
 #include "node/commands/testing/script_runner.h"
 #include "node/commands/testing/server_family.h"
 

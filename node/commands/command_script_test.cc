@@ -1,7 +1,7 @@
 // The golden scripts of COMMAND.
-#include "node/commands/command_family.h"
-#include "node/commands/generic.h"
-#include "node/commands/strings.h"
+#include "node/commands/generic/generic.h"
+#include "node/commands/server/command_family.h"
+#include "node/commands/strings/strings.h"
 #include "node/commands/testing/script_runner.h"
 
 int main(int argc, char** argv) {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "absl/types/span.h"
-#include "node/command/command_spec.h"
+#include "node/registry/command_spec.h"
 
 namespace slotmesh::node {
 

@@ -6,9 +6,9 @@
 #include <utility>
 #include <vector>
 
-#include "node/commands/generic.h"
-#include "node/commands/lists.h"
-#include "node/commands/strings.h"
+#include "node/commands/generic/generic.h"
+#include "node/commands/lists/lists.h"
+#include "node/commands/strings/strings.h"
 #include "node/commands/testing/reply_text.h"
 #include "node/commands/testing/server_family.h"
 

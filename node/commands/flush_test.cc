@@ -1,4 +1,4 @@
-#include "node/command/flush.h"
+#include "node/engine/flush.h"
 
 #include "gtest/gtest.h"
 #include "node/commands/testing/test_engine.h"

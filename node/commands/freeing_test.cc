@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "node/commands/data_families.h"
-#include "node/commands/generic.h"
-#include "node/commands/sort.h"
+#include "node/commands/generic/generic.h"
+#include "node/commands/sort/sort.h"
 #include "node/commands/testing/server_family.h"
 #include "node/commands/testing/test_engine.h"
 #include "node/keyspace/testing/sliced_reclaimer.h"

@@ -14,9 +14,9 @@
 
 #include "node/acl/request.h"
 #include "node/commands/data_families.h"
-#include "node/commands/generic.h"
-#include "node/commands/migrate.h"
-#include "node/commands/sort.h"
+#include "node/commands/generic/generic.h"
+#include "node/commands/migrate/migrate.h"
+#include "node/commands/sort/sort.h"
 #include "node/commands/testing/random_requests.h"
 #include "node/commands/testing/server_family.h"
 #include "node/commands/testing/test_engine.h"

@@ -1,8 +1,8 @@
 // The golden scripts of the string and generic commands.
-#include "node/commands/bitmaps.h"
-#include "node/commands/generic.h"
-#include "node/commands/lists.h"
-#include "node/commands/strings.h"
+#include "node/commands/bitmaps/bitmaps.h"
+#include "node/commands/generic/generic.h"
+#include "node/commands/lists/lists.h"
+#include "node/commands/strings/strings.h"
 #include "node/commands/testing/script_runner.h"
 #include "node/commands/testing/server_family.h"
 

@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "node/commands/generic.h"
-#include "node/commands/strings.h"
+#include "node/commands/generic/generic.h"
+#include "node/commands/strings/strings.h"
 #include "node/commands/testing/reply_text.h"
 #include "node/commands/testing/test_engine.h"
 #include "slots/hash_slot.h"

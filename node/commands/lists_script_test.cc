@@ -1,15 +1,15 @@
 // The golden scripts of the list commands and of SORT.
 #include <memory>
 
-#include "node/commands/generic.h"
-#include "node/commands/hashes.h"
-#include "node/commands/lists.h"
-#include "node/commands/sets.h"
-#include "node/commands/sort.h"
-#include "node/commands/strings.h"
+#include "node/commands/generic/generic.h"
+#include "node/commands/hashes/hashes.h"
+#include "node/commands/lists/lists.h"
+#include "node/commands/sets/sets.h"
+#include "node/commands/sort/sort.h"
+#include "node/commands/strings/strings.h"
 #include "node/commands/testing/script_runner.h"
 #include "node/commands/testing/server_family.h"
-#include "node/commands/zsets.h"
+#include "node/commands/zsets/zsets.h"
 
 int main(int argc, char** argv) {
   using namespace slotmesh::node;

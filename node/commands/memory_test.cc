@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "node/commands/server.h"
+#include "node/commands/server/server.h"
 #include "node/commands/testing/server_family.h"
 
 namespace slotmesh::node {

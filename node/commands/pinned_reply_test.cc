@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "node/commands/data_families.h"
-#include "node/commands/generic.h"
+#include "node/commands/generic/generic.h"
 #include "node/commands/testing/server_family.h"
 #include "node/commands/testing/test_engine.h"
 #include "node/keyspace/reclaimers.h"

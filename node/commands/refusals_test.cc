@@ -5,11 +5,11 @@
 #include <vector>
 
 #include "gtest/gtest.h"
-#include "node/command/module_call.h"
-#include "node/command/script_run.h"
-#include "node/commands/strings.h"
+#include "node/commands/strings/strings.h"
 #include "node/commands/testing/test_engine.h"
-#include "node/commands/transactions.h"
+#include "node/commands/transactions/transactions.h"
+#include "node/dispatch/module_call.h"
+#include "node/engine/script_run.h"
 
 namespace slotmesh::node {
 namespace {

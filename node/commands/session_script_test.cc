@@ -1,7 +1,7 @@
 // The golden scripts of connections, transactions and the server.
-#include "node/commands/generic.h"
-#include "node/commands/pubsub.h"
-#include "node/commands/strings.h"
+#include "node/commands/generic/generic.h"
+#include "node/commands/pubsub/pubsub.h"
+#include "node/commands/strings/strings.h"
 #include "node/commands/testing/script_runner.h"
 #include "node/commands/testing/server_family.h"
 

@@ -1,9 +1,9 @@
 // The golden scripts of sets and hashes.
-#include "node/commands/generic.h"
-#include "node/commands/hashes.h"
-#include "node/commands/pubsub.h"
-#include "node/commands/sets.h"
-#include "node/commands/strings.h"
+#include "node/commands/generic/generic.h"
+#include "node/commands/hashes/hashes.h"
+#include "node/commands/pubsub/pubsub.h"
+#include "node/commands/sets/sets.h"
+#include "node/commands/strings/strings.h"
 #include "node/commands/testing/script_runner.h"
 #include "node/commands/testing/server_family.h"
 

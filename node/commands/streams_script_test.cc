@@ -1,7 +1,7 @@
 // The golden scripts of the stream commands.
-#include "node/commands/generic.h"
-#include "node/commands/streams.h"
-#include "node/commands/strings.h"
+#include "node/commands/generic/generic.h"
+#include "node/commands/streams/streams.h"
+#include "node/commands/strings/strings.h"
 #include "node/commands/testing/script_runner.h"
 #include "node/commands/testing/server_family.h"
 

@@ -1,9 +1,9 @@
 // The golden scripts of vector sets.
-#include "node/commands/generic.h"
-#include "node/commands/strings.h"
+#include "node/commands/generic/generic.h"
+#include "node/commands/strings/strings.h"
 #include "node/commands/testing/script_runner.h"
 #include "node/commands/testing/server_family.h"
-#include "node/commands/vector_sets.h"
+#include "node/commands/vector_sets/vector_sets.h"
 
 int main(int argc, char** argv) {
   using namespace slotmesh::node;

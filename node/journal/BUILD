@@ -23,8 +23,8 @@ cc_library(
 cc_library(
     name = "memory_sink",
     testonly = True,
-    srcs = ["memory_sink.cc"],
-    hdrs = ["memory_sink.h"],
+    srcs = ["testing/memory_sink.cc"],
+    hdrs = ["testing/memory_sink.h"],
     deps = [
         ":journal",
         "@absl",

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "node/journal/audience_scope.h"
-#include "node/journal/memory_sink.h"
+#include "node/journal/testing/memory_sink.h"
 
 namespace slotmesh::node {
 namespace {

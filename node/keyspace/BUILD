@@ -202,7 +202,7 @@ cc_binary(
 cc_library(
     name = "test_object",
     testonly = True,
-    hdrs = ["test_object.h"],
+    hdrs = ["testing/test_object.h"],
     deps = ["//node/types:value_type"],
 )
 

@@ -13,8 +13,8 @@
 
 #include "node/keyspace/keyspace.h"
 #include "node/keyspace/reclaimers.h"
-#include "node/keyspace/test_object.h"
 #include "node/keyspace/testing/sliced_reclaimer.h"
+#include "node/keyspace/testing/test_object.h"
 
 namespace slotmesh::node {
 namespace {

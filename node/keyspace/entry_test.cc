@@ -7,7 +7,7 @@
 #include <random>
 #include <string>
 
-#include "node/keyspace/test_object.h"
+#include "node/keyspace/testing/test_object.h"
 
 namespace slotmesh::node {
 namespace {

@@ -8,7 +8,7 @@
 #include <string>
 
 #include "node/keyspace/keyspace.h"
-#include "node/keyspace/test_object.h"
+#include "node/keyspace/testing/test_object.h"
 
 namespace slotmesh::node {
 namespace {

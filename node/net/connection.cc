@@ -7,12 +7,12 @@
 #include <algorithm>
 #include <utility>
 
-#include "node/command/access_control.h"
-#include "node/command/client_limit.h"
-#include "node/command/forget_client.h"
-#include "node/command/run_batch.h"
-#include "node/command/server_observer.h"
-#include "node/command/single_port.h"
+#include "node/dispatch/run_batch.h"
+#include "node/engine/access_control.h"
+#include "node/engine/client_limit.h"
+#include "node/engine/forget_client.h"
+#include "node/engine/server_observer.h"
+#include "node/engine/single_port.h"
 #include "node/stats/time_units.h"
 
 namespace slotmesh::node {

@@ -29,11 +29,11 @@
 #include <string>
 #include <string_view>
 
-#include "node/command/client.h"
-#include "node/command/client_table.h"
-#include "node/command/dispatcher.h"
-#include "node/command/engine.h"
-#include "node/command/lookahead.h"
+#include "node/clients/client.h"
+#include "node/clients/client_table.h"
+#include "node/dispatch/dispatcher.h"
+#include "node/dispatch/lookahead.h"
+#include "node/engine/engine.h"
 #include "node/net/io_loop.h"
 #include "node/net/output_limits.h"
 #include "node/net/pending_work.h"

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "absl/synchronization/notification.h"
-#include "node/command/shard_role.h"
+#include "node/engine/shard_role.h"
 #include "node/net/io_thread.h"
 #include "node/net/poll_pacer.h"
 #include "node/net/testing/local_server.h"

@@ -12,7 +12,7 @@
 
 #include "boost/asio/io_context.hpp"
 #include "boost/asio/steady_timer.hpp"
-#include "node/commands/migrator.h"
+#include "node/commands/migrate/migrator.h"
 #include "node/net/peer_connections.h"
 
 namespace slotmesh::node {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <cstddef>
 
-#include "node/command/access_control.h"
-#include "node/command/client_limit.h"
+#include "node/engine/access_control.h"
+#include "node/engine/client_limit.h"
 #include "node/stats/time_units.h"
 
 namespace slotmesh::node {

@@ -4,8 +4,8 @@
 
 #include <cstdint>
 
-#include "node/command/client.h"
-#include "node/command/engine.h"
+#include "node/clients/client.h"
+#include "node/engine/engine.h"
 
 namespace slotmesh::node {
 

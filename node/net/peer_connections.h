@@ -13,7 +13,7 @@
 #include <utility>
 
 #include "boost/asio/io_context.hpp"
-#include "node/command/peer_connection.h"
+#include "node/engine/peer_connection.h"
 #include "node/net/open_socket.h"
 #include "node/tls/tls.h"
 

@@ -22,8 +22,8 @@
 #include <optional>
 
 #include "absl/container/inlined_vector.h"
-#include "node/command/client.h"
-#include "node/command/engine.h"
+#include "node/clients/client.h"
+#include "node/engine/engine.h"
 #include "node/net/held_output.h"
 #include "node/net/io_loop.h"
 #include "node/net/pending_work.h"

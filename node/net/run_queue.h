@@ -10,8 +10,8 @@
 #include <cstddef>
 #include <vector>
 
-#include "node/command/engine.h"
-#include "node/command/lookahead.h"
+#include "node/dispatch/lookahead.h"
+#include "node/engine/engine.h"
 #include "node/net/connection.h"
 
 namespace slotmesh::node {

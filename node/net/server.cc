@@ -8,9 +8,9 @@
 #include <variant>
 #include <vector>
 
-#include "node/command/access_control.h"
-#include "node/command/client_limit.h"
-#include "node/command/server_observer.h"
+#include "node/engine/access_control.h"
+#include "node/engine/client_limit.h"
+#include "node/engine/server_observer.h"
 #include "node/net/accepted_socket.h"
 #include "node/resp/errors.h"
 #include "node/stats/time_units.h"

@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
-#include "node/command/flush.h"
-#include "node/command/server_observer.h"
+#include "node/engine/flush.h"
+#include "node/engine/server_observer.h"
 #include "node/persist/output_file.h"
 #include "node/persist/whole_databases.h"
 #include "node/resp/errors.h"

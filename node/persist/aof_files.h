@@ -20,9 +20,9 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "node/command/dispatcher.h"
-#include "node/command/engine.h"
-#include "node/commands/persistence.h"
+#include "node/commands/server/persistence.h"
+#include "node/dispatch/dispatcher.h"
+#include "node/engine/engine.h"
 #include "node/persist/aof_folder.h"
 #include "node/persist/aof_load.h"
 #include "node/persist/aof_log.h"

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "node/commands/lists.h"
-#include "node/commands/strings.h"
+#include "node/commands/lists/lists.h"
+#include "node/commands/strings/strings.h"
 #include "node/commands/testing/server_family.h"
 #include "node/commands/testing/test_engine.h"
 

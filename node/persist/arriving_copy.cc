@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "node/command/flush.h"
+#include "node/engine/flush.h"
 #include "slots/check.h"
 
 namespace slotmesh::node {

@@ -12,7 +12,7 @@
 #include <string_view>
 
 #include "absl/status/statusor.h"
-#include "node/command/engine.h"
+#include "node/engine/engine.h"
 #include "node/keyspace/keyspace.h"
 #include "node/persist/copied_data.h"
 #include "node/persist/rdb_load.h"

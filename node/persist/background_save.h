@@ -13,9 +13,9 @@
 #include <optional>
 
 #include "absl/status/status.h"
-#include "node/command/announced_child.h"
-#include "node/command/engine.h"
-#include "node/command/server_observer.h"
+#include "node/engine/announced_child.h"
+#include "node/engine/engine.h"
+#include "node/engine/server_observer.h"
 #include "node/persist/output_file.h"
 #include "node/persist/rdb_save.h"
 #include "node/snapshot/snapshots.h"

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "node/commands/persistence.h"
+#include "node/commands/server/persistence.h"
 #include "node/persist/rdb_save.h"
 
 namespace slotmesh::node {

@@ -16,7 +16,7 @@
 #include <utility>
 
 #include "absl/status/statusor.h"
-#include "node/commands/persistence.h"
+#include "node/commands/server/persistence.h"
 #include "node/persist/aof_files.h"
 #include "node/persist/copied_data.h"
 #include "node/persist/outdated_mark.h"

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "node/commands/strings.h"
+#include "node/commands/strings/strings.h"
 #include "node/commands/testing/server_family.h"
 #include "node/commands/testing/test_engine.h"
 #include "node/persist/output_file.h"

@@ -8,7 +8,7 @@
 #include <string>
 #include <utility>
 
-#include "node/command/engine.h"
+#include "node/engine/engine.h"
 
 namespace slotmesh::node {
 

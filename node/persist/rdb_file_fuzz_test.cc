@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "node/commands/digest.h"
+#include "node/commands/server/digest.h"
 #include "node/keyspace/entry_codec.h"
 #include "node/persist/rdb_check.h"
 #include "node/persist/rdb_load.h"

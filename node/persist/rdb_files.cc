@@ -5,8 +5,8 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_format.h"
-#include "node/command/flush.h"
-#include "node/command/server_observer.h"
+#include "node/engine/flush.h"
+#include "node/engine/server_observer.h"
 #include "node/persist/whole_databases.h"
 #include "node/resp/errors.h"
 #include "node/stats/time_units.h"

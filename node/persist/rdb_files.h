@@ -13,8 +13,8 @@
 #include <utility>
 
 #include "absl/status/status.h"
-#include "node/command/engine.h"
-#include "node/commands/persistence.h"
+#include "node/commands/server/persistence.h"
+#include "node/engine/engine.h"
 #include "node/persist/arriving_copy.h"
 #include "node/persist/background_save.h"
 #include "node/persist/copied_data.h"

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "node/commands/testing/test_engine.h"
-#include "node/persist/memory_file.h"
 #include "node/persist/rdb_save.h"
+#include "node/persist/testing/memory_file.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {

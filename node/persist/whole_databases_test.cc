@@ -6,10 +6,10 @@
 #include <memory>
 #include <string>
 
-#include "node/persist/memory_file.h"
 #include "node/persist/rdb_load.h"
 #include "node/persist/rdb_save.h"
 #include "node/persist/testing/load_rdb.h"
+#include "node/persist/testing/memory_file.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {

@@ -2,7 +2,10 @@
 load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
 load("//node/commands/testing:scripts.bzl", "script_test")
 
-package(default_visibility = ["//node/app:__pkg__"])
+package(default_visibility = [
+    "//node/app:__pkg__",
+    "//node/member:__pkg__",
+])
 
 cc_library(
     name = "backlog",
@@ -21,7 +24,7 @@ cc_library(
     name = "ack_waits",
     srcs = ["ack_waits.cc"],
     hdrs = ["ack_waits.h"],
-    deps = ["//node/command:client"],
+    deps = ["//node/clients:client"],
 )
 
 cc_library(
@@ -44,7 +47,7 @@ cc_library(
     deps = [
         ":backlog",
         ":plain_stream",
-        "//node/command:client",
+        "//node/clients:client",
         "//node/persist:output_file",
         "//slots:ids",
         "//slots:strings",
@@ -68,7 +71,7 @@ cc_library(
         ":history",
         ":replica",
         ":replica_watcher",
-        "//node/command:dispatcher",
+        "//node/engine",
         "//node/journal",
         "//node/persist:background_save",
         "//node/resp:request_text",
@@ -88,7 +91,7 @@ cc_library(
     deps = [
         ":replica",
         ":replicas",
-        "//node/command:dispatcher",
+        "//node/engine",
         "//node/stats:log",
         "//slots:strings",
     ],
@@ -120,8 +123,8 @@ cc_library(
     srcs = ["stream_reader.cc"],
     hdrs = ["stream_reader.h"],
     deps = [
-        "//node/command:client",
-        "//node/command:dispatcher",
+        "//node/clients:client",
+        "//node/dispatch:dispatcher",
         "//node/persist:aof_commands",
         "//node/persist:slot_commands",
         "//node/persist:whole_databases",
@@ -188,15 +191,16 @@ cc_library(
         ":history",
         ":replicas",
         ":stream_reader",
-        "//node/command:client",
-        "//node/command:dispatcher",
-        "//node/command:peer_connection",
-        "//node/command:spec",
-        "//node/commands:replication_view",
+        "//node/clients:client",
+        "//node/commands/server:replication_view",
         "//node/config:config_store",
+        "//node/dispatch:dispatcher",
+        "//node/engine",
+        "//node/engine:peer_connection",
         "//node/persist:copied_data",
         "//node/persist:rdb_save",
         "//node/persist:slot_commands",
+        "//node/registry:spec",
         "//node/resp:errors",
         "//node/resp:numbers",
         "//node/resp:request_text",
@@ -216,15 +220,15 @@ cc_library(
     hdrs = ["testing/world.h"],
     deps = [
         ":replication",
-        "//node/commands:digest",
-        "//node/commands:generic",
-        "//node/commands:hashes",
-        "//node/commands:lists",
-        "//node/commands:sets",
-        "//node/commands:strings",
-        "//node/commands:zsets",
+        "//node/commands/generic",
+        "//node/commands/hashes",
+        "//node/commands/lists",
+        "//node/commands/server:digest",
+        "//node/commands/sets",
+        "//node/commands/strings",
         "//node/commands/testing:server_family",
         "//node/commands/testing:test_engine",
+        "//node/commands/zsets",
         "//node/persist:arriving_copy",
         "//node/persist:load_rdb",
         "//node/persist:rdb_load",
@@ -267,7 +271,7 @@ script_test(
     scripts = glob(["scripts/*.script"]),
     deps = [
         ":replication",
-        "//node/commands:strings",
+        "//node/commands/strings",
         "//node/commands/testing:server_family",
     ],
 )
@@ -278,9 +282,9 @@ cc_test(
     srcs = ["metadata_test.cc"],
     deps = [
         ":replication",
-        "//node/commands:generic",
-        "//node/commands:migrate",
-        "//node/commands:sort",
+        "//node/commands/generic",
+        "//node/commands/migrate",
+        "//node/commands/sort",
         "//node/commands/testing:metadata",
         "@gtest",
         "@nlohmann_json",

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "node/command/blocked_clients.h"
+#include "node/clients/blocked_clients.h"
 
 namespace slotmesh::node {
 

@@ -2,7 +2,7 @@
 
 #include <limits>
 
-#include "node/command/server_observer.h"
+#include "node/engine/server_observer.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {

@@ -17,7 +17,7 @@
 #include <string>
 #include <string_view>
 
-#include "node/command/engine.h"
+#include "node/engine/engine.h"
 #include "node/replication/replicas.h"
 #include "node/stats/log.h"
 

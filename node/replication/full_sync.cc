@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "node/command/single_port.h"
+#include "node/engine/single_port.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "node/command/engine.h"
+#include "node/engine/engine.h"
 #include "node/persist/background_save.h"
 #include "node/replication/replica.h"
 #include "node/stats/log.h"

@@ -6,9 +6,9 @@
 
 #include <nlohmann/json.hpp>
 
-#include "node/commands/generic.h"
-#include "node/commands/migrate.h"
-#include "node/commands/sort.h"
+#include "node/commands/generic/generic.h"
+#include "node/commands/migrate/migrate.h"
+#include "node/commands/sort/sort.h"
 #include "node/commands/testing/reference_commands.h"
 #include "node/replication/replication.h"
 

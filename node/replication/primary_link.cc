@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "absl/strings/str_split.h"
-#include "node/command/server_observer.h"
+#include "node/engine/server_observer.h"
 #include "node/replication/history.h"
 #include "node/resp/errors.h"
 #include "node/resp/numbers.h"

@@ -20,7 +20,7 @@
 #include <string>
 #include <string_view>
 
-#include "node/command/client.h"
+#include "node/clients/client.h"
 #include "node/replication/backlog.h"
 #include "node/replication/plain_stream.h"
 #include "node/replication/stream_output.h"

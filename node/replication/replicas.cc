@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "absl/random/distributions.h"
-#include "node/command/server_observer.h"
+#include "node/engine/server_observer.h"
 #include "node/resp/request_text.h"
 #include "node/stats/time_units.h"
 #include "slots/strings.h"

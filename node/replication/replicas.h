@@ -20,7 +20,7 @@
 #include <string_view>
 #include <vector>
 
-#include "node/command/engine.h"
+#include "node/engine/engine.h"
 #include "node/journal/journal.h"
 #include "node/replication/ack_waits.h"
 #include "node/replication/backlog.h"

@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "absl/strings/str_split.h"
-#include "node/command/command_context.h"
-#include "node/command/script_run.h"
-#include "node/command/single_port.h"
+#include "node/engine/command_context.h"
+#include "node/engine/script_run.h"
+#include "node/engine/single_port.h"
 #include "node/replication/replication.h"
 #include "node/replication/single_port_handlers.h"
 #include "node/resp/errors.h"

@@ -1,6 +1,6 @@
 // The golden scripts of REPLICAOF, REPLCONF, PSYNC, ROLE, WAIT and WAITAOF, on a node whose
 // connections never come about.
-#include "node/commands/strings.h"
+#include "node/commands/strings/strings.h"
 #include "node/commands/testing/script_runner.h"
 #include "node/commands/testing/server_family.h"
 #include "node/replication/replication.h"

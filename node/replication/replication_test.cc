@@ -10,7 +10,7 @@
 #include <utility>
 
 #include "absl/functional/function_ref.h"
-#include "node/command/server_observer.h"
+#include "node/engine/server_observer.h"
 #include "node/persist/output_file.h"
 #include "node/persist/rdb_save.h"
 #include "node/replication/stream_output.h"

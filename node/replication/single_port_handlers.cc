@@ -2,7 +2,7 @@
 
 #include <string_view>
 
-#include "node/command/single_port.h"
+#include "node/engine/single_port.h"
 #include "node/resp/errors.h"
 #include "slots/strings.h"
 

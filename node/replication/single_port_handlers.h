@@ -5,7 +5,7 @@
 #ifndef SLOTMESH_NODE_REPLICATION_SINGLE_PORT_HANDLERS_H_
 #define SLOTMESH_NODE_REPLICATION_SINGLE_PORT_HANDLERS_H_
 
-#include "node/command/command_context.h"
+#include "node/engine/command_context.h"
 
 namespace slotmesh::node {
 

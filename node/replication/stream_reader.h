@@ -14,9 +14,9 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "node/command/client.h"
-#include "node/command/dispatcher.h"
-#include "node/command/owned_args.h"
+#include "node/clients/client.h"
+#include "node/clients/owned_args.h"
+#include "node/dispatch/dispatcher.h"
 #include "node/persist/aof_commands.h"
 #include "node/persist/slot_commands.h"
 

@@ -9,7 +9,7 @@
 #include <tuple>
 #include <vector>
 
-#include "node/journal/memory_sink.h"
+#include "node/journal/testing/memory_sink.h"
 #include "node/keyspace/testing/sliced_reclaimer.h"
 
 namespace slotmesh::node {

@@ -2,6 +2,7 @@ load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
 
 package(default_visibility = [
     "//admin/cli:__pkg__",
+    "//admin/resp:__pkg__",
     "//node:__subpackages__",
 ])
 

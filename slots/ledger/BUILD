@@ -130,8 +130,8 @@ cc_library(
 cc_library(
     name = "random_entries",
     testonly = True,
-    srcs = ["random_entries.cc"],
-    hdrs = ["random_entries.h"],
+    srcs = ["testing/random_entries.cc"],
+    hdrs = ["testing/random_entries.h"],
     copts = SIMULATED,
     visibility = ["//visibility:private"],
     deps = [
@@ -185,7 +185,7 @@ cc_test(
 cc_library(
     name = "state_fixture",
     testonly = True,
-    hdrs = ["state_fixture.h"],
+    hdrs = ["testing/state_fixture.h"],
     visibility = ["//visibility:private"],
     deps = [
         ":random_entries",
@@ -399,7 +399,7 @@ cc_library(
 cc_library(
     name = "log_disk_sim",
     testonly = True,
-    hdrs = ["log_disk_sim.h"],
+    hdrs = ["testing/log_disk_sim.h"],
     deps = [
         ":storage",
         "//gossip/sim:disk",
@@ -409,8 +409,8 @@ cc_library(
 cc_library(
     name = "cluster_sim",
     testonly = True,
-    srcs = ["cluster_sim.cc"],
-    hdrs = ["cluster_sim.h"],
+    srcs = ["testing/cluster_sim.cc"],
+    hdrs = ["testing/cluster_sim.h"],
     copts = SIMULATED,
     visibility = ["//visibility:private"],
     deps = [

@@ -8,11 +8,11 @@
 
 #include "gossip/sim/disk.h"
 #include "slots/ledger/ledger_messages.h"
-#include "slots/ledger/log_disk_sim.h"
 #include "slots/ledger/map_codec.h"
-#include "slots/ledger/random_entries.h"
 #include "slots/ledger/state.h"
 #include "slots/ledger/storage.h"
+#include "slots/ledger/testing/log_disk_sim.h"
+#include "slots/ledger/testing/random_entries.h"
 #include "slots/ledger/wire.h"
 
 namespace slotmesh::ledger {

@@ -6,8 +6,8 @@
 #include <set>
 
 #include "slots/ledger/map_codec.h"
-#include "slots/ledger/random_entries.h"
 #include "slots/ledger/state.h"
+#include "slots/ledger/testing/random_entries.h"
 #include "slots/ledger/wire.h"
 
 namespace slotmesh::ledger {

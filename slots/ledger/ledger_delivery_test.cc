@@ -5,7 +5,7 @@
 #include <memory>
 #include <vector>
 
-#include "slots/ledger/cluster_sim.h"
+#include "slots/ledger/testing/cluster_sim.h"
 
 namespace slotmesh::ledger {
 namespace {

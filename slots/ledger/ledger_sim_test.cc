@@ -4,7 +4,7 @@
 
 #include "gossip/sim/chaos.h"
 #include "gossip/sim/seeds.h"
-#include "slots/ledger/cluster_sim.h"
+#include "slots/ledger/testing/cluster_sim.h"
 
 namespace slotmesh::ledger {
 namespace {

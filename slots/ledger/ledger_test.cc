@@ -5,8 +5,8 @@
 
 #include <random>
 
-#include "slots/ledger/cluster_sim.h"
 #include "slots/ledger/ledger_messages.h"
+#include "slots/ledger/testing/cluster_sim.h"
 #include "slots/ledger/wire.h"
 
 namespace slotmesh::ledger {

@@ -7,7 +7,7 @@
 #include <algorithm>
 
 #include "gossip/sim/random.h"
-#include "slots/ledger/random_entries.h"
+#include "slots/ledger/testing/random_entries.h"
 
 namespace slotmesh::ledger {
 namespace {

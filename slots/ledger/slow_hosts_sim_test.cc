@@ -7,7 +7,7 @@
 #include <functional>
 
 #include "gossip/sim/seeds.h"
-#include "slots/ledger/cluster_sim.h"
+#include "slots/ledger/testing/cluster_sim.h"
 
 namespace slotmesh::ledger {
 namespace {

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "gtest/gtest.h"
-#include "slots/ledger/state_fixture.h"
+#include "slots/ledger/testing/state_fixture.h"
 
 namespace slotmesh::ledger::testing {
 namespace {

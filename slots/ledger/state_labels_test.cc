@@ -2,8 +2,8 @@
 #include <string>
 
 #include "gtest/gtest.h"
-#include "slots/ledger/random_entries.h"
 #include "slots/ledger/state.h"
+#include "slots/ledger/testing/random_entries.h"
 #include "slots/ledger/testing/refusal_name.h"
 
 namespace slotmesh::ledger {

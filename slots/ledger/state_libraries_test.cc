@@ -2,8 +2,8 @@
 #include <gtest/gtest.h>
 
 #include "absl/strings/str_cat.h"
-#include "slots/ledger/random_entries.h"
 #include "slots/ledger/state.h"
+#include "slots/ledger/testing/random_entries.h"
 #include "slots/ledger/testing/refusal_name.h"
 
 namespace slotmesh::ledger {

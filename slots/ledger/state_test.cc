@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "slots/ledger/random_entries.h"
-#include "slots/ledger/state_fixture.h"
+#include "slots/ledger/testing/random_entries.h"
+#include "slots/ledger/testing/state_fixture.h"
 
 namespace slotmesh::ledger {
 namespace {

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
-#include "slots/ledger/random_entries.h"
+#include "slots/ledger/testing/random_entries.h"
 
 namespace slotmesh::ledger {
 namespace {

@@ -9,9 +9,9 @@ cc_library(
     srcs = ["frames.cc"],
     hdrs = ["frames.h"],
     deps = [
-        "//node/cluster:little_endian",
-        "//node/cluster:pubsub_tag",
-        "//node/command:all_nodes",
+        "//node/cluster/link:little_endian",
+        "//node/cluster/link:pubsub_tag",
+        "//node/engine:all_nodes",
         "//slots:slot_map",
         "//slots:varint",
     ],
@@ -30,7 +30,7 @@ cc_library(
     ],
     deps = [
         ":frames",
-        "//node/command:all_nodes",
+        "//node/engine:all_nodes",
         "//slots:check",
         "//slots:ids",
         "//slots:slot_map",
@@ -41,7 +41,7 @@ cc_library(
 cc_library(
     name = "test_network",
     testonly = True,
-    hdrs = ["test_network.h"],
+    hdrs = ["testing/test_network.h"],
     deps = [":exchange"],
 )
 
@@ -64,10 +64,10 @@ cc_test(
         ":exchange",
         ":test_network",
         "//node/cluster/pubsub:forwarder",
-        "//node/command:dispatcher",
-        "//node/commands:client",
-        "//node/commands:pubsub",
+        "//node/commands/connection:client",
+        "//node/commands/pubsub",
         "//node/commands/testing:test_engine",
+        "//node/engine",
         "//slots:strings",
         "@gtest",
     ],

@@ -6,12 +6,12 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "node/cluster/all_nodes/exchange.h"
-#include "node/cluster/all_nodes/test_network.h"
+#include "node/cluster/all_nodes/testing/test_network.h"
 #include "node/cluster/pubsub/forwarder.h"
-#include "node/command/single_port.h"
-#include "node/commands/client.h"
-#include "node/commands/pubsub.h"
+#include "node/commands/connection/client.h"
+#include "node/commands/pubsub/pubsub.h"
 #include "node/commands/testing/test_engine.h"
+#include "node/engine/single_port.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {

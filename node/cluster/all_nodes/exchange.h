@@ -23,7 +23,7 @@
 #include "node/cluster/all_nodes/frames.h"
 #include "node/cluster/all_nodes/map_waits.h"
 #include "node/cluster/all_nodes/network.h"
-#include "node/command/all_nodes.h"
+#include "node/engine/all_nodes.h"
 
 namespace slotmesh::node::all_nodes {
 

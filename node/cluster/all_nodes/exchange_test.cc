@@ -8,7 +8,7 @@
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
-#include "node/cluster/all_nodes/test_network.h"
+#include "node/cluster/all_nodes/testing/test_network.h"
 
 namespace slotmesh::node::all_nodes {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <utility>
 
-#include "node/cluster/little_endian.h"
-#include "node/cluster/pubsub_tag.h"
+#include "node/cluster/link/little_endian.h"
+#include "node/cluster/link/pubsub_tag.h"
 #include "slots/varint.h"
 
 namespace slotmesh::node::all_nodes {

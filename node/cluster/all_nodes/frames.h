@@ -20,7 +20,7 @@
 #include <variant>
 #include <vector>
 
-#include "node/command/all_nodes.h"
+#include "node/engine/all_nodes.h"
 #include "slots/slot_map.h"
 
 namespace slotmesh::node::all_nodes {

@@ -7,7 +7,7 @@
 
 #include "node/cluster/all_nodes/exchange.h"
 #include "node/cluster/all_nodes/frames.h"
-#include "node/cluster/all_nodes/test_network.h"
+#include "node/cluster/all_nodes/testing/test_network.h"
 #include "slots/check.h"
 
 namespace slotmesh::node::all_nodes {

@@ -92,28 +92,6 @@ cc_library(
 )
 
 cc_library(
-    name = "decision_status",
-    srcs = ["decision_status.cc"],
-    hdrs = ["decision_status.h"],
-    deps = [
-        "//node/resp:errors",
-        "//slots:strings",
-        "@absl",
-    ],
-)
-
-cc_test(
-    name = "decision_status_test",
-    size = "small",
-    srcs = ["decision_status_test.cc"],
-    deps = [
-        ":decision_status",
-        "//node/resp:errors",
-        "@gtest",
-    ],
-)
-
-cc_library(
     name = "library_replicator",
     srcs = [
         "library_replicator.cc",
@@ -124,9 +102,9 @@ cc_library(
         "library_store.h",
     ],
     deps = [
-        ":decision_status",
         ":node_record",
-        "//node/cluster:library_digest",
+        "//node/cluster/link:decision_status",
+        "//node/cluster/link:library_digest",
         "//slots:ids",
         "//slots:strings",
         "//slots/ledger:entry",
@@ -143,10 +121,10 @@ cc_library(
     hdrs = ["control_io.h"],
     deps = [
         ":agreed_secret",
-        ":decision_status",
         "//gossip/bus:transport",
-        "//node/cluster:library_digest",
-        "//node/cluster:peer_fault",
+        "//node/cluster/link:decision_status",
+        "//node/cluster/link:library_digest",
+        "//node/cluster/link:peer_fault",
         "//slots:ids",
         "//slots:slot_map",
         "//slots/ledger:entry",
@@ -174,8 +152,8 @@ cc_library(
 cc_library(
     name = "machine_sim",
     testonly = True,
-    srcs = ["machine_sim.cc"],
-    hdrs = ["machine_sim.h"],
+    srcs = ["testing/machine_sim.cc"],
+    hdrs = ["testing/machine_sim.h"],
     deps = [
         ":control_facts",
         "//slots:check",
@@ -191,7 +169,7 @@ cc_library(
     deps = [
         ":control_facts",
         ":control_io",
-        "//node/cluster:promotion",
+        "//node/cluster/link:promotion",
         "//slots:strings",
         "//slots/ledger:entry",
         "//slots/ledger:state",
@@ -424,7 +402,7 @@ cc_library(
         ":control_facts",
         ":control_io",
         "//gossip/bus:transport",
-        "//node/cluster:peer_fault",
+        "//node/cluster/link:peer_fault",
         "//slots:ids",
         "//slots:slot_map",
         "//slots:strings",
@@ -468,7 +446,7 @@ cc_library(
         ":control_facts",
         ":control_io",
         ":library_replicator",
-        "//node/cluster:library_digest",
+        "//node/cluster/link:library_digest",
         "//slots/ledger:entry",
         "//slots/ledger:storage",
         "@absl",
@@ -528,7 +506,7 @@ cc_library(
         ":control_io",
         ":failover_machine",
         ":stored_map",
-        "//node/cluster:cluster_state",
+        "//node/cluster/link:control_link",
         "//slots:slot_map",
         "//slots/ledger:view",
         "@absl",
@@ -577,7 +555,7 @@ cc_library(
         "//gossip:members",
         "//gossip/bus:codec",
         "//gossip/bus:transport",
-        "//node/cluster:cluster_state",
+        "//node/cluster/link:control_link",
         "//slots:ids",
         "//slots:slot_map",
         "//slots:strings",
@@ -592,13 +570,13 @@ cc_library(
     name = "control_sim",
     testonly = True,
     srcs = [
-        "control_sim.cc",
-        "control_sim_addresses.cc",
-        "control_sim_check.cc",
-        "control_sim_folders.cc",
-        "control_sim_form.cc",
+        "testing/control_sim.cc",
+        "testing/control_sim_addresses.cc",
+        "testing/control_sim_check.cc",
+        "testing/control_sim_folders.cc",
+        "testing/control_sim_form.cc",
     ],
-    hdrs = ["control_sim.h"],
+    hdrs = ["testing/control_sim.h"],
     copts = SIMULATED,
     deps = [
         ":control_node",
@@ -624,15 +602,15 @@ cc_library(
 cc_library(
     name = "synced_sim",
     testonly = True,
-    srcs = ["synced_sim.cc"],
-    hdrs = ["synced_sim.h"],
+    srcs = ["testing/synced_sim.cc"],
+    hdrs = ["testing/synced_sim.h"],
     copts = SIMULATED,
     deps = [
         ":control_sim",
         "//gossip/sim:network",
         "//gossip/sim:scheduler",
-        "//node/cluster:in_sync",
-        "//node/cluster:promotion",
+        "//node/cluster/link:promotion",
+        "//node/cluster/serving:in_sync",
         "//node/replication:history",
         "//slots:strings",
         "@absl",
@@ -658,8 +636,8 @@ cc_test(
 cc_library(
     name = "fault_search",
     testonly = True,
-    srcs = ["fault_search.cc"],
-    hdrs = ["fault_search.h"],
+    srcs = ["testing/fault_search.cc"],
+    hdrs = ["testing/fault_search.h"],
     copts = SIMULATED,
     deps = [
         ":synced_sim",
@@ -701,7 +679,7 @@ cc_test(
         ":control_sim",
         "//gossip/sim:chaos",
         "//gossip/sim:scheduler",
-        "//node/cluster:promotion",
+        "//node/cluster/link:promotion",
         "//slots:strings",
         "@absl",
         "@gtest",
@@ -858,7 +836,7 @@ cc_test(
 cc_library(
     name = "control_safety_fixture",
     testonly = True,
-    hdrs = ["control_safety_fixture.h"],
+    hdrs = ["testing/control_safety_fixture.h"],
     deps = [
         ":control_sim",
         "@absl",
@@ -916,8 +894,8 @@ cc_test(
     deps = [
         ":control_safety_fixture",
         "//gossip/sim:scheduler",
-        "//node/cluster:empty_primary",
-        "//node/cluster:lost_shard",
+        "//node/cluster/policy:empty_primary",
+        "//node/cluster/policy:lost_shard",
         "@absl",
         "@gtest",
     ],

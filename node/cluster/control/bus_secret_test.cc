@@ -6,8 +6,8 @@
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
-#include "node/cluster/control/machine_sim.h"
 #include "node/cluster/control/questions.h"
+#include "node/cluster/control/testing/machine_sim.h"
 
 namespace slotmesh::node {
 namespace {

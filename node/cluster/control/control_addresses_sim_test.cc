@@ -6,7 +6,7 @@
 
 #include "gossip/sim/seeds.h"
 #include "gtest/gtest.h"
-#include "node/cluster/control/control_sim.h"
+#include "node/cluster/control/testing/control_sim.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {

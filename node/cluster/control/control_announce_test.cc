@@ -1,6 +1,6 @@
 // What nodes say of themselves while they run, with whole control nodes.
 #include "gtest/gtest.h"
-#include "node/cluster/control/control_sim.h"
+#include "node/cluster/control/testing/control_sim.h"
 
 namespace slotmesh::node {
 namespace {

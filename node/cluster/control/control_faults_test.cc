@@ -3,7 +3,7 @@
 #include <optional>
 
 #include "gtest/gtest.h"
-#include "node/cluster/control/control_safety_fixture.h"
+#include "node/cluster/control/testing/control_safety_fixture.h"
 
 namespace slotmesh::node {
 namespace {

@@ -1,6 +1,6 @@
 #include "node/cluster/control/control_io.h"
 
-#include "node/cluster/control/decision_status.h"
+#include "node/cluster/link/decision_status.h"
 
 namespace slotmesh::node {
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "gtest/gtest.h"
-#include "node/cluster/control/control_sim.h"
+#include "node/cluster/control/testing/control_sim.h"
 #include "node/resp/errors.h"
 #include "slots/strings.h"
 

@@ -9,7 +9,7 @@
 
 #include "gossip/sim/seeds.h"
 #include "gtest/gtest.h"
-#include "node/cluster/control/control_safety_fixture.h"
+#include "node/cluster/control/testing/control_safety_fixture.h"
 
 namespace slotmesh::node {
 namespace {

@@ -50,7 +50,7 @@
 #include "node/cluster/control/recovery_machine.h"
 #include "node/cluster/control/replicated_libraries.h"
 #include "node/cluster/control/stored_map.h"
-#include "node/cluster/control_link.h"
+#include "node/cluster/link/control_link.h"
 #include "slots/ledger/ledger.h"
 #include "slots/ledger/storage.h"
 

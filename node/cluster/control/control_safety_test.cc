@@ -6,7 +6,7 @@
 
 #include "absl/strings/match.h"
 #include "gtest/gtest.h"
-#include "node/cluster/control/control_safety_fixture.h"
+#include "node/cluster/control/testing/control_safety_fixture.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {

@@ -11,7 +11,7 @@
 
 #include "absl/strings/str_split.h"
 #include "gtest/gtest.h"
-#include "node/cluster/control/control_sim.h"
+#include "node/cluster/control/testing/control_sim.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {

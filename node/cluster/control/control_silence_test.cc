@@ -1,6 +1,6 @@
 // A node whose engine does not turn any more, while its control thread could go on.
 #include "gtest/gtest.h"
-#include "node/cluster/control/control_safety_fixture.h"
+#include "node/cluster/control/testing/control_safety_fixture.h"
 
 namespace slotmesh::node {
 namespace {

@@ -2,7 +2,7 @@
 // other in every order, crash, are forgotten and reset. Safety is checked after every step (see
 // ControlSim); after healing everybody who can be of one cluster is, no claim is lost and nobody is
 // left sealed. gossip/sim/seeds.h says how to run other seeds.
-#include "node/cluster/control/control_sim.h"
+#include "node/cluster/control/testing/control_sim.h"
 
 #include <cstdlib>
 #include <string>
@@ -10,7 +10,7 @@
 #include "gossip/sim/chaos.h"
 #include "gossip/sim/seeds.h"
 #include "gtest/gtest.h"
-#include "node/cluster/promotion.h"
+#include "node/cluster/link/promotion.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "gtest/gtest.h"
-#include "node/cluster/control/control_safety_fixture.h"
+#include "node/cluster/control/testing/control_safety_fixture.h"
 
 namespace slotmesh::node {
 namespace {

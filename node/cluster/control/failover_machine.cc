@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "node/cluster/promotion.h"
+#include "node/cluster/link/promotion.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {

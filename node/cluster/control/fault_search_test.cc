@@ -1,6 +1,6 @@
 // The search of fault_search.h, and proof that it finds the faults which the safety rules prevent.
 // gossip/sim/seeds.h says how to run other seeds.
-#include "node/cluster/control/fault_search.h"
+#include "node/cluster/control/testing/fault_search.h"
 
 #include <string>
 

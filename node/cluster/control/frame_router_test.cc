@@ -9,7 +9,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "node/cluster/control/detour_frame.h"
-#include "node/cluster/control/machine_sim.h"
+#include "node/cluster/control/testing/machine_sim.h"
 
 namespace slotmesh::node {
 namespace {

@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "absl/random/distributions.h"
-#include "node/cluster/control/decision_status.h"
 #include "node/cluster/control/node_record.h"
+#include "node/cluster/link/decision_status.h"
 #include "slots/ledger/wire.h"
 #include "slots/strings.h"
 

@@ -8,7 +8,7 @@
 #include "gossip/sim/disk.h"
 #include "node/cluster/control/library_replicator.h"
 #include "slots/check.h"
-#include "slots/ledger/log_disk_sim.h"
+#include "slots/ledger/testing/log_disk_sim.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using namespace slotmesh;  // NOLINT: a program of one function.

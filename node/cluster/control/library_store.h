@@ -12,7 +12,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "node/cluster/library_digest.h"
+#include "node/cluster/link/library_digest.h"
 #include "slots/ledger/log_disk.h"
 
 namespace slotmesh::node {

@@ -5,9 +5,9 @@
 #include "absl/random/distributions.h"
 #include "gossip/sim/seeds.h"
 #include "gtest/gtest.h"
-#include "node/cluster/control/control_safety_fixture.h"
-#include "node/cluster/empty_primary.h"
-#include "node/cluster/lost_shard.h"
+#include "node/cluster/control/testing/control_safety_fixture.h"
+#include "node/cluster/policy/empty_primary.h"
+#include "node/cluster/policy/lost_shard.h"
 
 namespace slotmesh::node {
 namespace {

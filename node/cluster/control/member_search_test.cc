@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "gtest/gtest.h"
-#include "node/cluster/control/machine_sim.h"
+#include "node/cluster/control/testing/machine_sim.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node::machine_sim {

@@ -10,8 +10,8 @@
 
 #include "absl/random/distributions.h"
 #include "gtest/gtest.h"
-#include "node/cluster/control/machine_sim.h"
 #include "node/cluster/control/membership_machine.h"
+#include "node/cluster/control/testing/machine_sim.h"
 
 namespace slotmesh::node::machine_sim {
 namespace {

@@ -16,7 +16,7 @@
 #include "absl/time/time.h"
 #include "gossip/bus/transport.h"
 #include "node/cluster/control/control_io.h"
-#include "node/cluster/peer_fault.h"
+#include "node/cluster/link/peer_fault.h"
 #include "slots/ids.h"
 #include "slots/slot_map.h"
 

@@ -16,7 +16,7 @@
 #include "node/cluster/control/control_io.h"
 #include "node/cluster/control/failover_machine.h"
 #include "node/cluster/control/stored_map.h"
-#include "node/cluster/control_link.h"
+#include "node/cluster/link/control_link.h"
 #include "slots/ledger/view.h"
 #include "slots/slot_map.h"
 

@@ -5,7 +5,7 @@
 #include <memory>
 
 #include "gtest/gtest.h"
-#include "node/cluster/control/machine_sim.h"
+#include "node/cluster/control/testing/machine_sim.h"
 
 namespace slotmesh::node {
 namespace {

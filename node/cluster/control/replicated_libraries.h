@@ -20,7 +20,7 @@
 #include "node/cluster/control/control_io.h"
 #include "node/cluster/control/library_replicator.h"
 #include "node/cluster/control/library_store.h"
-#include "node/cluster/library_digest.h"
+#include "node/cluster/link/library_digest.h"
 #include "slots/ledger/entry.h"
 #include "slots/ledger/log_disk.h"
 

@@ -7,8 +7,8 @@
 
 #include "gossip/sim/disk.h"
 #include "gtest/gtest.h"
-#include "node/cluster/control/machine_sim.h"
-#include "slots/ledger/log_disk_sim.h"
+#include "node/cluster/control/testing/machine_sim.h"
+#include "slots/ledger/testing/log_disk_sim.h"
 
 namespace slotmesh::node {
 namespace {

@@ -1,7 +1,7 @@
 // A shard in synced mode under random faults (synced_sim.h): whatever its clients were told holds
 // in the end. And each rule is there for something: with it left out, some seed shows what happens.
 // gossip/sim/seeds.h says how to run other seeds.
-#include "node/cluster/control/synced_sim.h"
+#include "node/cluster/control/testing/synced_sim.h"
 
 #include <algorithm>
 #include <functional>

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "node/cluster/control_link.h"
+#include "node/cluster/link/control_link.h"
 #include "slots/ledger/view.h"
 #include "slots/slot_map.h"
 

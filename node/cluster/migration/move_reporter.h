@@ -9,8 +9,8 @@
 
 #include "node/cluster/migration/migration_history.h"
 #include "node/cluster/migration/move_outcome.h"
-#include "node/command/engine.h"
-#include "node/command/server_observer.h"
+#include "node/engine/engine.h"
+#include "node/engine/server_observer.h"
 #include "node/resp/args.h"
 #include "slots/ids.h"
 #include "slots/ledger/view.h"

@@ -10,7 +10,7 @@
 #include <utility>
 
 #include "absl/container/flat_hash_map.h"
-#include "node/cluster/control_link.h"
+#include "node/cluster/link/control_link.h"
 #include "slots/ids.h"
 
 namespace slotmesh::node {

@@ -11,7 +11,7 @@
 
 #include <algorithm>
 
-#include "node/cluster/little_endian.h"
+#include "node/cluster/link/little_endian.h"
 #include "node/codec/crc64.h"
 #include "slots/varint.h"
 

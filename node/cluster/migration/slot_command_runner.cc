@@ -6,7 +6,7 @@
 
 #include "node/cluster/migration/slot_journal.h"
 #include "node/cluster/migration/staged_command.h"
-#include "node/command/flush.h"
+#include "node/engine/flush.h"
 #include "node/resp/numbers.h"
 #include "slots/hash_slot.h"
 #include "slots/strings.h"

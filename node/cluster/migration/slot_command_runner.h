@@ -15,7 +15,7 @@
 
 #include "absl/status/statusor.h"
 #include "node/cluster/migration/staged_moves.h"
-#include "node/command/engine.h"
+#include "node/engine/engine.h"
 #include "node/persist/slot_commands.h"
 #include "node/stats/log.h"
 #include "slots/slot_set.h"

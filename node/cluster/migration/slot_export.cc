@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "node/cluster/migration/staging.h"
-#include "node/command/server_observer.h"
+#include "node/engine/server_observer.h"
 #include "node/keyspace/entry_codec.h"
 #include "node/stats/time_units.h"
 #include "slots/check.h"

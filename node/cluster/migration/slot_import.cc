@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "node/command/memory_limit.h"
+#include "node/engine/memory_limit.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {

@@ -20,7 +20,6 @@
 
 #include "absl/functional/function_ref.h"
 #include "absl/time/time.h"
-#include "node/cluster/cluster_state.h"
 #include "node/cluster/migration/entry_parts.h"
 #include "node/cluster/migration/frames.h"
 #include "node/cluster/migration/migration_history.h"
@@ -32,7 +31,8 @@
 #include "node/cluster/migration/staged_phase.h"
 #include "node/cluster/migration/staging.h"
 #include "node/cluster/migration/target.h"
-#include "node/command/engine.h"
+#include "node/cluster/serving/cluster_state.h"
+#include "node/engine/engine.h"
 #include "node/stats/log.h"
 
 namespace slotmesh::node {

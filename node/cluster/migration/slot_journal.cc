@@ -8,7 +8,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_split.h"
 #include "node/cluster/migration/records.h"
-#include "node/command/flush.h"
+#include "node/engine/flush.h"
 #include "node/keyspace/entry_codec.h"
 #include "slots/hash_slot.h"
 #include "slots/strings.h"

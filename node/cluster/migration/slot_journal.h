@@ -30,7 +30,7 @@
 
 #include "absl/functional/function_ref.h"
 #include "node/cluster/migration/entry_parts.h"
-#include "node/command/engine.h"
+#include "node/engine/engine.h"
 #include "slots/ids.h"
 #include "slots/slot_map.h"
 #include "slots/slot_set.h"

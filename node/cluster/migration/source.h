@@ -28,10 +28,10 @@
 
 #include "absl/status/status.h"
 #include "absl/time/time.h"
-#include "node/cluster/cluster_state.h"
 #include "node/cluster/migration/frames.h"
 #include "node/cluster/migration/out_stream.h"
 #include "node/cluster/migration/records.h"
+#include "node/cluster/serving/cluster_state.h"
 #include "slots/ledger/entry.h"
 #include "slots/ledger/view.h"
 

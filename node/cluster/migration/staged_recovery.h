@@ -10,10 +10,10 @@
 
 #include <set>
 
-#include "node/cluster/cluster_state.h"
 #include "node/cluster/migration/slot_journal.h"
 #include "node/cluster/migration/staged_moves.h"
-#include "node/command/engine.h"
+#include "node/cluster/serving/cluster_state.h"
+#include "node/engine/engine.h"
 #include "node/stats/log.h"
 #include "slots/ids.h"
 #include "slots/slot_map.h"

@@ -6,7 +6,7 @@
 
 #include "node/codec/dump.h"
 #include "node/codec/rdb_reader.h"
-#include "node/command/server_observer.h"
+#include "node/engine/server_observer.h"
 #include "node/keyspace/entry_codec.h"
 #include "node/types/load_value.h"
 #include "node/types/module_values.h"

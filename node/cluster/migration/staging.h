@@ -22,8 +22,8 @@
 #include "absl/functional/function_ref.h"
 #include "node/cluster/migration/string_arrival.h"
 #include "node/cluster/migration/target.h"
-#include "node/command/dispatcher.h"
-#include "node/command/engine.h"
+#include "node/dispatch/dispatcher.h"
+#include "node/engine/engine.h"
 #include "node/types/value_loader.h"
 #include "slots/slot_set.h"
 

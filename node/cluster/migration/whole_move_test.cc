@@ -9,7 +9,7 @@
 #include "node/cluster/migration/testing/big_value_requests.h"
 #include "node/cluster/migration/testing/move_world.h"
 #include "node/cluster/migration/testing/move_writers.h"
-#include "node/command/flush.h"
+#include "node/engine/flush.h"
 #include "slots/hash_slot.h"
 #include "slots/strings.h"
 

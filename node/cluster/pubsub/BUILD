@@ -18,11 +18,11 @@ cc_library(
         "interest.h",
     ],
     deps = [
-        "//node/cluster:little_endian",
-        "//node/cluster:pubsub_tag",
-        "//node/command:all_nodes",
-        "//node/command:messages",
+        "//node/clients:messages",
+        "//node/cluster/link:little_endian",
+        "//node/cluster/link:pubsub_tag",
         "//node/data:hash",
+        "//node/engine:all_nodes",
         "//node/resp:glob",
         "//slots:ids",
         "//slots:strings",
@@ -37,7 +37,7 @@ cc_library(
     hdrs = ["peer_frames.h"],
     deps = [
         "//gossip/bus:transport",
-        "//node/cluster:pubsub_tag",
+        "//node/cluster/link:pubsub_tag",
         "//slots:ids",
         "//slots:varint",
         "@absl",
@@ -50,10 +50,10 @@ cc_library(
     hdrs = ["monitor_forwarder.h"],
     deps = [
         ":forwarder",
-        "//node/cluster:little_endian",
-        "//node/cluster:pubsub_tag",
-        "//node/command:all_nodes",
-        "//node/command:messages",
+        "//node/clients:messages",
+        "//node/cluster/link:little_endian",
+        "//node/cluster/link:pubsub_tag",
+        "//node/engine:all_nodes",
         "//slots:ids",
     ],
 )
@@ -74,9 +74,9 @@ cc_test(
     srcs = ["forwarder_test.cc"],
     deps = [
         ":forwarder",
+        "//node/clients:messages",
         "//node/cluster/all_nodes:exchange",
         "//node/cluster/all_nodes:test_network",
-        "//node/command:messages",
         "@gtest",
     ],
 )

@@ -7,7 +7,7 @@
 
 #include <set>
 
-#include "node/command/all_nodes.h"
+#include "node/engine/all_nodes.h"
 #include "slots/ids.h"
 
 namespace slotmesh::node {

@@ -25,11 +25,11 @@
 #include <string_view>
 
 #include "absl/functional/function_ref.h"
+#include "node/clients/pubsub.h"
 #include "node/cluster/pubsub/confirmations.h"
 #include "node/cluster/pubsub/frames.h"
 #include "node/cluster/pubsub/interest.h"
-#include "node/command/all_nodes.h"
-#include "node/command/pubsub.h"
+#include "node/engine/all_nodes.h"
 #include "slots/ids.h"
 
 namespace slotmesh::node {

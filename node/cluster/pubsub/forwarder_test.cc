@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
+#include "node/clients/messages.h"
 #include "node/cluster/all_nodes/exchange.h"
-#include "node/cluster/all_nodes/test_network.h"
-#include "node/command/messages.h"
+#include "node/cluster/all_nodes/testing/test_network.h"
 
 namespace slotmesh::node {
 namespace {

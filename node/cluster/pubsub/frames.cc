@@ -1,8 +1,8 @@
 #include "node/cluster/pubsub/frames.h"
 
-#include "node/cluster/little_endian.h"
+#include "node/cluster/link/little_endian.h"
+#include "node/cluster/link/pubsub_tag.h"
 #include "node/cluster/pubsub/interest.h"
-#include "node/cluster/pubsub_tag.h"
 #include "slots/varint.h"
 
 namespace slotmesh::node {

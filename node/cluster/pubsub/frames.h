@@ -19,7 +19,7 @@
 #include <variant>
 #include <vector>
 
-#include "node/command/pubsub.h"
+#include "node/clients/pubsub.h"
 
 namespace slotmesh::node {
 

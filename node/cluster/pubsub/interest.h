@@ -14,7 +14,7 @@
 
 #include "absl/container/flat_hash_map.h"
 #include "absl/container/flat_hash_set.h"
-#include "node/command/pubsub.h"
+#include "node/clients/pubsub.h"
 
 namespace slotmesh::node {
 

@@ -4,8 +4,8 @@
 #include <optional>
 #include <string>
 
-#include "node/cluster/little_endian.h"
-#include "node/cluster/pubsub_tag.h"
+#include "node/cluster/link/little_endian.h"
+#include "node/cluster/link/pubsub_tag.h"
 
 namespace slotmesh::node {
 namespace {

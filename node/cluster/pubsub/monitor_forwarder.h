@@ -13,10 +13,10 @@
 #include <map>
 #include <string_view>
 
+#include "node/clients/monitors.h"
 #include "node/cluster/pubsub/confirmations.h"
 #include "node/cluster/pubsub/forwarder.h"
-#include "node/command/all_nodes.h"
-#include "node/command/monitors.h"
+#include "node/engine/all_nodes.h"
 #include "slots/ids.h"
 
 namespace slotmesh::node {

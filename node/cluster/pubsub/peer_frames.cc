@@ -3,7 +3,7 @@
 #include <iterator>
 #include <optional>
 
-#include "node/cluster/pubsub_tag.h"
+#include "node/cluster/link/pubsub_tag.h"
 #include "slots/varint.h"
 
 namespace slotmesh::node {

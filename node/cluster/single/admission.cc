@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "node/cluster/single/named_numbers.h"
-#include "node/command/all_nodes.h"
-#include "node/command/request_place.h"
-#include "node/command/too_few_copies.h"
+#include "node/engine/all_nodes.h"
+#include "node/engine/request_place.h"
+#include "node/engine/too_few_copies.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {

@@ -10,9 +10,9 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "node/cluster/cluster_state.h"
+#include "node/cluster/serving/cluster_state.h"
 #include "node/cluster/single/catalog.h"
-#include "node/command/request_checks.h"
+#include "node/dispatch/request_checks.h"
 #include "slots/posted_tasks.h"
 #include "slots/slot_set.h"
 

@@ -5,8 +5,8 @@
 #include <functional>
 #include <utility>
 
-#include "node/command/all_nodes.h"
-#include "node/command/engine.h"
+#include "node/engine/all_nodes.h"
+#include "node/engine/engine.h"
 
 namespace slotmesh::node {
 

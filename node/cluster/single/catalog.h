@@ -13,8 +13,8 @@
 #include <string>
 #include <string_view>
 
-#include "node/cluster/cluster_state.h"
-#include "node/command/client.h"
+#include "node/clients/client.h"
+#include "node/cluster/serving/cluster_state.h"
 
 namespace slotmesh::node {
 

@@ -11,9 +11,9 @@
 #include <string>
 #include <utility>
 
-#include "node/cluster/cluster_state.h"
+#include "node/cluster/serving/cluster_state.h"
 #include "node/cluster/single/placement.h"
-#include "node/command/engine.h"
+#include "node/engine/engine.h"
 #include "slots/posted_tasks.h"
 
 namespace slotmesh::node {

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
-#include "node/cluster/little_endian.h"
+#include "node/cluster/link/little_endian.h"
 #include "node/cluster/single/file_part.h"
 #include "node/cluster/single/internal_login.h"
 #include "node/codec/crc64.h"

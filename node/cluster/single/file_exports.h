@@ -11,11 +11,11 @@
 #include <memory>
 
 #include "absl/status/status.h"
-#include "node/cluster/cluster_state.h"
+#include "node/clients/client.h"
+#include "node/cluster/serving/cluster_state.h"
 #include "node/cluster/single/catalog.h"
 #include "node/cluster/single/owner_link.h"
-#include "node/command/client.h"
-#include "node/command/engine.h"
+#include "node/engine/engine.h"
 
 namespace slotmesh::node {
 

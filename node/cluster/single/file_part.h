@@ -14,7 +14,7 @@
 #include <string>
 #include <string_view>
 
-#include "node/command/peer_connection.h"
+#include "node/engine/peer_connection.h"
 
 namespace slotmesh::node {
 

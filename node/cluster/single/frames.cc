@@ -1,6 +1,6 @@
 #include "node/cluster/single/frames.h"
 
-#include "node/cluster/little_endian.h"
+#include "node/cluster/link/little_endian.h"
 #include "node/resp/request_text.h"
 #include "slots/varint.h"
 

@@ -14,7 +14,7 @@
 #include <string_view>
 #include <vector>
 
-#include "node/command/caller_modes.h"
+#include "node/clients/caller_modes.h"
 #include "node/resp/args.h"
 
 namespace slotmesh::node {

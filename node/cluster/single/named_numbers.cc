@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <optional>
 
-#include "node/command/request_place.h"
-#include "node/command/single_port.h"
+#include "node/engine/request_place.h"
+#include "node/engine/single_port.h"
 
 namespace slotmesh::node {
 

@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "node/command/request_checks.h"
+#include "node/dispatch/request_checks.h"
 
 namespace slotmesh::node {
 

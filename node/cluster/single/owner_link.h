@@ -18,7 +18,7 @@
 #include <string_view>
 
 #include "node/cluster/single/frames.h"
-#include "node/command/peer_connection.h"
+#include "node/engine/peer_connection.h"
 #include "node/resp/parser.h"
 #include "node/stats/clock.h"
 #include "node/stats/log.h"

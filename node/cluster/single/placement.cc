@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "node/cluster/peers.h"
+#include "node/cluster/link/peers.h"
 
 namespace slotmesh::node {
 namespace {

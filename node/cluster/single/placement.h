@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "node/cluster/control_link.h"
+#include "node/cluster/link/control_link.h"
 
 namespace slotmesh::node {
 

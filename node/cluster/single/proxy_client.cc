@@ -6,8 +6,8 @@
 
 #include "absl/strings/str_split.h"
 #include "node/cluster/single/after_delivery.h"
-#include "node/command/access_control.h"
-#include "node/command/forget_client.h"
+#include "node/engine/access_control.h"
+#include "node/engine/forget_client.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {

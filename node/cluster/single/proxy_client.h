@@ -20,10 +20,10 @@
 #include <memory>
 #include <string>
 
+#include "node/clients/client_table.h"
 #include "node/cluster/single/frames.h"
 #include "node/cluster/single/reply_window.h"
-#include "node/command/client_table.h"
-#include "node/command/dispatcher.h"
+#include "node/dispatch/dispatcher.h"
 #include "slots/posted_tasks.h"
 
 namespace slotmesh::node {

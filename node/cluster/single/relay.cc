@@ -6,8 +6,8 @@
 
 #include "node/cluster/single/after_delivery.h"
 #include "node/cluster/single/named_numbers.h"
-#include "node/command/access_control.h"
-#include "node/command/request_place.h"
+#include "node/engine/access_control.h"
+#include "node/engine/request_place.h"
 #include "node/stats/time_units.h"
 #include "slots/redirect.h"
 #include "slots/strings.h"

@@ -13,12 +13,12 @@
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
-#include "node/cluster/cluster_state.h"
+#include "node/cluster/serving/cluster_state.h"
 #include "node/cluster/single/catalog.h"
 #include "node/cluster/single/creator.h"
 #include "node/cluster/single/owner_link.h"
 #include "node/cluster/single/relayed_client.h"
-#include "node/command/dispatcher.h"
+#include "node/dispatch/dispatcher.h"
 #include "slots/posted_tasks.h"
 
 namespace slotmesh::node {

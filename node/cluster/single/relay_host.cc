@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "absl/container/flat_hash_map.h"
-#include "node/command/command_context.h"
+#include "node/engine/command_context.h"
 
 namespace slotmesh::node {
 

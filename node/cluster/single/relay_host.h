@@ -9,9 +9,9 @@
 #include <memory>
 
 #include "absl/types/span.h"
-#include "node/cluster/cluster_state.h"
+#include "node/cluster/serving/cluster_state.h"
 #include "node/cluster/single/proxy_client.h"
-#include "node/command/command_spec.h"
+#include "node/registry/command_spec.h"
 
 namespace slotmesh::node {
 

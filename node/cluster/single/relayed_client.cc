@@ -4,7 +4,7 @@
 #include <string>
 #include <utility>
 
-#include "node/command/client_limit.h"
+#include "node/engine/client_limit.h"
 #include "node/resp/errors.h"
 #include "slots/strings.h"
 

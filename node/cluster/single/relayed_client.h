@@ -16,10 +16,10 @@
 #include <string_view>
 #include <vector>
 
+#include "node/clients/client.h"
 #include "node/cluster/single/frames.h"
 #include "node/cluster/single/owner_link.h"
-#include "node/command/client.h"
-#include "node/command/engine.h"
+#include "node/engine/engine.h"
 
 namespace slotmesh::node {
 

@@ -4,7 +4,7 @@
 #include <set>
 #include <utility>
 
-#include "node/commands/sentinel.h"
+#include "node/commands/sentinel/sentinel.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {

@@ -12,8 +12,8 @@
 #include <string>
 #include <string_view>
 
-#include "node/cluster/cluster_state.h"
-#include "node/command/engine.h"
+#include "node/cluster/serving/cluster_state.h"
+#include "node/engine/engine.h"
 
 namespace slotmesh::node {
 

@@ -14,7 +14,7 @@ cc_library(
     srcs = ["fake_control_link.cc"],
     hdrs = ["fake_control_link.h"],
     deps = [
-        "//node/cluster:cluster_state",
+        "//node/cluster/link:control_link",
         "//slots:check",
         "//slots/ledger:state",
     ],
@@ -33,8 +33,8 @@ cc_library(
     name = "picture_maker",
     hdrs = ["picture_maker.h"],
     deps = [
-        "//node/cluster:cluster_state",
         "//node/cluster/control:machine_sim",
+        "//node/cluster/link:control_link",
     ],
 )
 

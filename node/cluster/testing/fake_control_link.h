@@ -18,7 +18,7 @@
 #include <utility>
 #include <vector>
 
-#include "node/cluster/control_link.h"
+#include "node/cluster/link/control_link.h"
 #include "slots/ledger/state.h"
 
 namespace slotmesh::node {

@@ -4,8 +4,8 @@
 
 #include <map>
 
-#include "node/cluster/control/machine_sim.h"
-#include "node/cluster/control_link.h"
+#include "node/cluster/control/testing/machine_sim.h"
+#include "node/cluster/link/control_link.h"
 
 namespace slotmesh::node {
 

@@ -7,9 +7,9 @@
 #include <nlohmann/json.hpp>
 #include <vector>
 
-#include "node/command/argument_notation.h"
-#include "node/command/command_info.h"
-#include "node/command/registry.h"
+#include "node/registry/argument_notation.h"
+#include "node/registry/command_info.h"
+#include "node/registry/registry.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {

@@ -12,7 +12,7 @@
 #include <string>
 
 #include "absl/types/span.h"
-#include "node/command/command_spec.h"
+#include "node/registry/command_spec.h"
 
 namespace slotmesh::node {
 

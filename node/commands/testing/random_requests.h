@@ -14,8 +14,8 @@
 #include <vector>
 
 #include "absl/types/span.h"
-#include "node/command/argument_notation.h"
-#include "node/command/command_spec.h"
+#include "node/registry/argument_notation.h"
+#include "node/registry/command_spec.h"
 
 namespace slotmesh::node {
 

@@ -32,7 +32,7 @@
 #include <string_view>
 #include <vector>
 
-#include "node/command/client.h"
+#include "node/clients/client.h"
 #include "node/commands/testing/test_engine.h"
 
 namespace slotmesh::node {

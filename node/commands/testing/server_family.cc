@@ -3,12 +3,12 @@
 #include <memory>
 #include <utility>
 
-#include "node/command/access_control.h"
-#include "node/commands/acl.h"
-#include "node/commands/client.h"
-#include "node/commands/connection.h"
-#include "node/commands/server.h"
-#include "node/commands/transactions.h"
+#include "node/commands/acl/acl.h"
+#include "node/commands/connection/client.h"
+#include "node/commands/connection/connection.h"
+#include "node/commands/server/server.h"
+#include "node/commands/transactions/transactions.h"
+#include "node/engine/access_control.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {

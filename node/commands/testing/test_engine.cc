@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "node/command/engine_settings.h"
+#include "node/engine/engine_settings.h"
 #include "slots/check.h"
 #include "slots/strings.h"
 

@@ -5,7 +5,7 @@ cc_library(
     testonly = True,
     hdrs = ["local_server.h"],
     deps = [
-        "//node/commands:strings",
+        "//node/commands/strings",
         "//node/commands/testing:server_family",
         "//node/commands/testing:test_engine",
         "//node/net",

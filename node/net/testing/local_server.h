@@ -15,7 +15,7 @@
 #include <string_view>
 
 #include "boost/asio/io_context.hpp"
-#include "node/commands/strings.h"
+#include "node/commands/strings/strings.h"
 #include "node/commands/testing/server_family.h"
 #include "node/commands/testing/test_engine.h"
 #include "node/net/server.h"

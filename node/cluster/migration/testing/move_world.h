@@ -16,14 +16,14 @@
 #include <utility>
 #include <vector>
 
-#include "node/cluster/cluster_family.h"
-#include "node/cluster/cluster_state.h"
+#include "node/cluster/commands/cluster_family.h"
 #include "node/cluster/migration/migration_history.h"
 #include "node/cluster/migration/migration_manager.h"
 #include "node/cluster/migration/staged_moves.h"
+#include "node/cluster/serving/cluster_state.h"
 #include "node/cluster/testing/fake_control_link.h"
 #include "node/commands/testing/test_engine.h"
-#include "node/commands/transactions.h"
+#include "node/commands/transactions/transactions.h"
 #include "node/keyspace/testing/sliced_reclaimer.h"
 #include "node/snapshot/snapshots.h"
 

@@ -1,0 +1,320 @@
+// Findings about shards: primaries that do not serve, members that are down, missing copies.
+#include <algorithm>
+#include <optional>
+
+#include "admin/diagnosis/check_parts.h"
+#include "admin/diagnosis/shard_health.h"
+#include "admin/view/ownership_text.h"
+#include "slots/strings.h"
+
+namespace slotmesh::admin::check {
+namespace {
+
+using slots::NodeId;
+using slots::ShardInfo;
+
+bool HasFailed(const ClusterView& view, const NodeId& id) {
+  return view.StateOf(id).health == NodeHealth::kFailed;
+}
+
+// True if the replica takes over without an operator (SAFETY 13 and 17).
+bool IsPromotedUnasked(const ClusterView& view, const ShardInfo& shard, const NodeId& replica) {
+  return IsOnline(view, replica) && view.StateOf(replica).replication_offset > 0 &&
+         !view.map->FindNode(replica)->labels.no_failover &&
+         !view.LacksSyncedWrites(shard, replica);
+}
+
+// The live replica with the newest data, or nothing if no live replica has finished loading any.
+// Restarted replicas have no offset. The last in-sync set then says more than their numbers of
+// keys.
+std::optional<NodeId> BestCopy(const ClusterView& view, const ShardInfo& shard) {
+  const auto rank = [&](const NodeId& id) {
+    return std::tuple(IsPromotedUnasked(view, shard, id),
+                      std::ranges::binary_search(shard.in_sync, id),
+                      view.StateOf(id).replication_offset, KeysOf(view, id));
+  };
+  std::optional<NodeId> best;
+  for (const NodeId& id : shard.replicas) {
+    const bool usable = HasReachableCopy(view, id) && !Shows(view, id, Symptom::kLoading);
+    if (usable && (!best || rank(id) > rank(*best))) best = id;
+  }
+  return best;
+}
+
+void AdviseFailover(const ClusterView& view, const ShardInfo& shard, const NodeId& replica,
+                    Finding* finding) {
+  const std::string name = Address(view, replica);
+  finding->state = State::kFailoverPending;
+  if (IsPromotedUnasked(view, shard, replica)) {
+    finding->advice = StrCat("Its replica ", name, " takes over within seconds.");
+  } else if (view.StateOf(replica).replication_offset == 0 ||
+             view.LacksSyncedWrites(shard, replica)) {
+    std::vector<NodeId> others = shard.replicas;
+    std::erase_if(others,
+                  [&](const NodeId& id) { return id == replica || !HasReachableCopy(view, id); });
+    finding->advice = StrCat(
+        HasFailed(view, shard.primary) ? StrCat("Start ", Address(view, shard.primary), " again. ")
+                                       : "",
+        "Its replica ", name, " may lack acknowledged writes, and is not promoted automatically. ",
+        others.empty() ? ""
+                       : StrCat("Its data would replace that of ", Addresses(view, others), ". "),
+        "If no newer copy can return, serve from this one");
+    finding->command = Slotmesh(view, "failover", replica, "--force --accept-data-loss");
+  } else {
+    finding->advice = StrCat("Its replica ", name, " has cluster-replica-no-failover. Promote it");
+    finding->command = Slotmesh(view, "failover", replica, "--force");
+  }
+}
+
+void AdviseOnDeadShard(const ClusterView& view, const ShardInfo& shard, Finding* finding) {
+  std::vector<NodeId> down = {shard.primary};
+  for (const NodeId& id : shard.replicas) {
+    if (!IsOnline(view, id)) down.push_back(id);
+  }
+  const bool counted = view.StateOf(shard.primary).report.has_value();
+  finding->state = State::kShardDown;
+  finding->cause += ", and no live replica has a copy of its data";
+  finding->advice = StrCat(
+      "Start ", Addresses(view, down), " again. If the data is lost for good, give up ",
+      counted
+          ? StrCat("the ", Counted(KeysOf(view, shard.primary), "key"), " that it last reported")
+          : "its keys",
+      " and serve the slots empty");
+  finding->command = Slotmesh(view, "remove-node", shard.primary, "--accept-data-loss");
+}
+
+// A restarted primary serves only when no replica can hold a newer copy (SAFETY 14).
+void AdviseOnRestartedPrimary(const ClusterView& view, const ShardInfo& shard, Finding* finding) {
+  const bool empty = Shows(view, shard.primary, Symptom::kDataMissing);
+  const auto down = std::find_if(shard.replicas.begin(), shard.replicas.end(),
+                                 [&](const NodeId& id) { return HasFailed(view, id); });
+  finding->state = empty ? State::kDataMissing : State::kFailoverPending;
+  if (down != shard.replicas.end()) {
+    finding->advice = StrCat("Start its replica ", Address(view, *down),
+                             ", which may hold a newer copy. If that replica is lost for good");
+    finding->command = Slotmesh(view, "remove-node", *down);
+  } else if (!std::ranges::all_of(shard.replicas,
+                                  [&](const NodeId& id) { return IsOnline(view, id); })) {
+    finding->advice = "Wait for its replicas, one of which does not answer at the moment.";
+  } else if (empty) {
+    finding->advice =
+        "Stop the node, restore its data files and start it again. If the data is lost for good, "
+        "serve the slots empty";
+    finding->command = AskMember(view, "accept-empty", shard.primary);
+  } else {
+    finding->advice = "It resumes from its files within seconds.";
+  }
+}
+
+// A failover would make this primary discard its keys, which may be the newest copy.
+Finding BarredPrimary(const ClusterView& view, const ShardInfo& shard, Finding finding) {
+  finding.state = State::kDataMissing;
+  finding.cause =
+      StrCat(Address(view, shard.primary), " holds ", Counted(KeysOf(view, shard.primary), "key"),
+             ", but the cluster does not count them as the data of its slots");
+  finding.advice = "Do not fail over or delete its files. Its log names the reason";
+  finding.command = AskMember(view, "logs", shard.primary);
+  return finding;
+}
+
+// Returns nothing if the shard's primary serves, or is only suspected.
+std::optional<Finding> CheckPrimary(const ClusterView& view, const ShardInfo& shard) {
+  Finding finding{.severity = Severity::kError,
+                  .state = State::kShardDown,
+                  .node = shard.primary,
+                  .consequence = Unserved(view, shard.slots)};
+  if (shard.primary.is_zero()) {
+    finding.cause = StrCat("shard ", shard.id.ToHex(), " has no primary");
+    finding.advice = "Start one of its nodes again.";
+    return finding;
+  }
+  const std::string name = Address(view, shard.primary);
+  const PrimaryHealth health = HealthOfPrimary(view, shard);
+  const bool failed = health == PrimaryHealth::kDown;
+  if (!failed && Shows(view, shard.primary, Symptom::kLoading)) {
+    finding.state = State::kLoading;
+    finding.cause = StrCat(name, " is loading its data");
+    finding.advice = "Wait. INFO persistence on that node shows the progress.";
+    return finding;
+  }
+  if (!failed && Shows(view, shard.primary, Symptom::kDataMissing) &&
+      KeysOf(view, shard.primary) > 0) {
+    return BarredPrimary(view, shard, std::move(finding));
+  }
+  if (failed) {
+    finding.cause = StrCat(name, " has failed");
+  } else if (Shows(view, shard.primary, Symptom::kDataMissing)) {
+    finding.cause = StrCat(name, " came back without the data of its slots");
+  } else if (health == PrimaryHealth::kRestarted) {
+    finding.cause = StrCat(name, " has restarted, and its files may lack recent writes");
+  } else {
+    return std::nullopt;
+  }
+  // A live primary with its files resumes by itself, so no lossy failover is advised against it.
+  const bool has_files = !failed && !Shows(view, shard.primary, Symptom::kDataMissing);
+  const std::optional<NodeId> replica = BestCopy(view, shard);
+  const auto loading =
+      std::find_if(shard.replicas.begin(), shard.replicas.end(),
+                   [&](const NodeId& id) { return Shows(view, id, Symptom::kLoading); });
+  // A replica that still loads may have a newer copy than the one that an operator would promote.
+  const bool may_force = !has_files && loading == shard.replicas.end();
+  if (replica.has_value() && (may_force || IsPromotedUnasked(view, shard, *replica))) {
+    AdviseFailover(view, shard, *replica, &finding);
+  } else if (loading != shard.replicas.end()) {
+    finding.state = State::kLoading;
+    finding.advice =
+        StrCat("Wait until its replica ", Address(view, *loading), " has loaded its data.");
+  } else if (failed) {
+    AdviseOnDeadShard(view, shard, &finding);
+  } else {
+    AdviseOnRestartedPrimary(view, shard, &finding);
+  }
+  return finding;
+}
+
+// REQUIRES: the member is not the failed primary of a shard with slots.
+void CheckLiveness(const ClusterView& view, const NodeState& member, Findings* out) {
+  if (member.health == NodeHealth::kOnline) return;
+  const std::string name = Address(view, member.id);
+  Finding finding{.node = member.id};
+  if (member.health == NodeHealth::kJoining) {
+    finding.state = State::kNodeJoining;
+    finding.cause = StrCat(name, " is joining");
+  } else if (member.health == NodeHealth::kSuspected) {
+    finding.severity = Severity::kWarning;
+    finding.state = State::kNodeSuspected;
+    finding.cause = StrCat(name, " does not answer at the moment");
+    finding.consequence = "It counts as failed if it stays silent for the node timeout.";
+  } else {
+    const ShardInfo* const shard = view.map->ShardOf(member.id);
+    finding.severity = Severity::kError;
+    finding.state = State::kNodeDown;
+    finding.cause = StrCat(name, " has failed");
+    finding.consequence =
+        shard == nullptr || shard->slots.empty()
+            ? "It holds no slots, so no key is affected."
+            : StrCat("The shard of ", Address(view, shard->primary), " has one copy less.");
+    finding.advice =
+        "Start it again with its directory, or repair the network if it runs. If the node or its "
+        "disk is lost for good";
+    finding.command = Slotmesh(view, "remove-node", member.id);
+  }
+  out->push_back(std::move(finding));
+}
+
+void CheckLink(const ClusterView& view, const ShardInfo& shard, const NodeId& replica,
+               Findings* out) {
+  const std::string_view link = view.LinkOf(replica);
+  if (link == "syncing") {
+    out->push_back({.state = State::kReplicaSyncing,
+                    .node = replica,
+                    .cause = StrCat(Address(view, replica), " is connecting to ",
+                                    Address(view, shard.primary), ", or taking a copy from it")});
+  } else if (link.empty() && IsOnline(view, replica) && view.StateOf(replica).report.has_value()) {
+    // Both ends report the link as down if this lasts for a node timeout.
+    out->push_back({.state = State::kReplicaSyncing,
+                    .node = replica,
+                    .cause = StrCat(Address(view, replica), " does not replicate from ",
+                                    Address(view, shard.primary), " yet")});
+  } else if (link == "down") {
+    out->push_back({.severity = Severity::kWarning,
+                    .state = State::kReplicaLinkDown,
+                    .node = replica,
+                    .cause = StrCat(Address(view, replica), " cannot replicate from ",
+                                    Address(view, shard.primary)),
+                    .consequence = "Its copy gets older, and it may be unable to take over.",
+                    .advice = "Check masterauth, TLS, and the network to the primary's client "
+                              "port. The replica's log shows its attempts",
+                    .command = AskMember(view, "logs", replica)});
+  }
+}
+
+void CheckWriteMinimum(const ClusterView& view, const ShardInfo& shard, Findings* out) {
+  const auto add = [&](std::string_view writes, std::string_view directive, size_t value) {
+    out->push_back(
+        {.severity = Severity::kError,
+         .state = State::kTooFewCopies,
+         .node = shard.primary,
+         .cause = StrCat(Address(view, shard.primary), " has fewer up-to-date replicas than ",
+                         directive, " requires"),
+         .consequence =
+             StrCat(writes, " to ", NameOwned(view, shard.slots), " fail with NOREPLICAS."),
+         .advice = "Start or add a replica. To accept writes with fewer copies until then",
+         .command = Call(view, shard.primary, StrCat("CONFIG SET ", directive, " ", value))});
+  };
+  if (Shows(view, shard.primary, Symptom::kTooFewInSync)) {
+    // The primary's report may arrive before the map in which a dead replica has left the set.
+    const size_t alive = std::count_if(shard.in_sync.begin(), shard.in_sync.end(),
+                                       [&](const NodeId& id) { return IsOnline(view, id); });
+    add("Synced writes", "min-in-sync", std::max<size_t>(alive, 1));
+  }
+  if (Shows(view, shard.primary, Symptom::kTooFewReplicas)) {
+    add("Writes", "min-replicas-to-write",
+        std::count_if(shard.replicas.begin(), shard.replicas.end(),
+                      [&](const NodeId& id) { return view.LinkOf(id) == "up"; }));
+  }
+}
+
+// Members that can become a replica elsewhere without leaving any slot with fewer than two copies.
+std::vector<NodeId> SpareMembers(const ClusterView& view) {
+  std::vector<NodeId> spares;
+  for (const ShardInfo& shard : view.map->data().shards) {
+    std::vector<NodeId> online;
+    std::copy_if(shard.replicas.begin(), shard.replicas.end(), std::back_inserter(online),
+                 [&](const NodeId& id) { return IsOnline(view, id); });
+    if (!shard.slots.empty() && !online.empty()) online.pop_back();
+    const bool idle = shard.slots.empty() && shard.replicas.empty();
+    if (idle && !shard.primary.is_zero() && IsOnline(view, shard.primary)) {
+      online.push_back(shard.primary);
+    }
+    spares.insert(spares.end(), online.begin(), online.end());
+  }
+  return spares;
+}
+
+Finding WithoutCopy(const ClusterView& view, const ShardInfo& shard, std::vector<NodeId>* spares) {
+  const std::string name = Address(view, shard.primary);
+  Finding finding{
+      .severity = Severity::kWarning,
+      .state = State::kShardWithoutCopy,
+      .node = shard.primary,
+      .cause = StrCat(name, " has no replica"),
+      .consequence = StrCat("There is no second copy of ", NameOwned(view, shard.slots), "."),
+      .advice = StrCat("Start an empty node NEW, and run ",
+                       Slotmesh(view, "add-node NEW --replica-of", shard.primary))};
+  if (spares->empty()) return finding;
+  finding.advice = StrCat("Make the spare member ", Address(view, spares->back()), " its replica");
+  finding.command = Call(view, spares->back(), StrCat("CLUSTER REPLICATE ", shard.primary.ToHex()));
+  spares->pop_back();
+  return finding;
+}
+
+}  // namespace
+
+void CheckShards(const ClusterView& view, Findings* out) {
+  const std::vector<ShardInfo>& shards = view.map->data().shards;
+  // A cluster without any replica is taken to be designed that way.
+  const bool replicated = std::any_of(
+      shards.begin(), shards.end(), [](const ShardInfo& shard) { return !shard.replicas.empty(); });
+  std::vector<NodeId> spares = SpareMembers(view);
+  for (const ShardInfo& shard : shards) {
+    if (shard.slots.empty()) continue;
+    if (std::optional<Finding> finding = CheckPrimary(view, shard)) {
+      out->push_back(*std::move(finding));
+      continue;
+    }
+    if (!IsOnline(view, shard.primary)) continue;
+    for (const NodeId& replica : shard.replicas) CheckLink(view, shard, replica, out);
+    CheckWriteMinimum(view, shard, out);
+    if (shard.replicas.empty() && (replicated || view.IsSynced(shard))) {
+      out->push_back(WithoutCopy(view, shard, &spares));
+    }
+  }
+  for (const NodeState& member : view.nodes) {
+    const ShardInfo* const shard = view.map->ShardOf(member.id);
+    const bool serves = shard != nullptr && shard->primary == member.id && !shard->slots.empty();
+    if (!serves || !HasFailed(view, member.id)) CheckLiveness(view, member, out);
+  }
+}
+
+}  // namespace slotmesh::admin::check

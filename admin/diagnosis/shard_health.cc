@@ -1,0 +1,58 @@
+#include "admin/diagnosis/shard_health.h"
+
+#include <algorithm>
+#include <optional>
+
+#include "slots/strings.h"
+
+namespace slotmesh::admin {
+
+PrimaryHealth HealthOfPrimary(const ClusterView& view, const slots::ShardInfo& shard) {
+  if (shard.primary.is_zero()) return PrimaryHealth::kDown;
+  const NodeState& state = view.StateOf(shard.primary);
+  if (state.health == NodeHealth::kSuspected) return PrimaryHealth::kSuspected;
+  if (state.health != NodeHealth::kOnline) return PrimaryHealth::kDown;
+  const bool restarted = state.boot != 0 && state.boot != shard.primary_boot;
+  return restarted ? PrimaryHealth::kRestarted : PrimaryHealth::kServing;
+}
+
+std::string WhyNotServing(const ClusterView& view, const slots::ShardInfo& shard) {
+  const std::string name = AddressOf(*view.map->FindNode(shard.primary));
+  const PrimaryHealth health = HealthOfPrimary(view, shard);
+  if (health == PrimaryHealth::kRestarted) return StrCat(name, " has restarted and does not serve");
+  return StrCat(name, health == PrimaryHealth::kSuspected ? " does not answer" : " is down");
+}
+
+absl::Status CheckServing(const ClusterView& view, const slots::ShardInfo& shard) {
+  if (shard.primary.is_zero() || HealthOfPrimary(view, shard) == PrimaryHealth::kServing) {
+    return absl::OkStatus();
+  }
+  return absl::FailedPreconditionError(
+      StrCat(WhyNotServing(view, shard),
+             ", so no slots can move from it or to it; slotmesh check shows what to do"));
+}
+
+DownShards FindDownShards(const ClusterView& view) {
+  DownShards down;
+  for (const slots::ShardInfo& shard : view.map->data().shards) {
+    if (HealthOfPrimary(view, shard) != PrimaryHealth::kServing) down.insert(shard.id);
+  }
+  return down;
+}
+
+bool HasReachableCopy(const ClusterView& view, const slots::NodeId& node) {
+  const NodeState& state = view.StateOf(node);
+  if (state.health != NodeHealth::kOnline) return false;
+  return state.replication_offset > 0 || (state.report.has_value() && state.report->keys > 0);
+}
+
+std::string DescribeKeys(const ClusterView& view, const slots::ShardInfo& shard) {
+  std::optional<uint64_t> keys;
+  for (const NodeState& state : view.nodes) {
+    if (!state.report.has_value() || view.map->ShardOf(state.id) != &shard) continue;
+    keys = std::max(keys.value_or(0), state.report->keys);
+  }
+  return keys.has_value() ? Counted(*keys, "key") : "an unknown number of keys";
+}
+
+}  // namespace slotmesh::admin

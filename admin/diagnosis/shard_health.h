@@ -1,0 +1,34 @@
+// Pure functions that judge the primaries and copies of shards from a ClusterView.
+#ifndef SLOTMESH_ADMIN_DIAGNOSIS_SHARD_HEALTH_H_
+#define SLOTMESH_ADMIN_DIAGNOSIS_SHARD_HEALTH_H_
+
+#include <string>
+
+#include "absl/status/status.h"
+#include "admin/planning/plan.h"
+#include "admin/view/cluster_view.h"
+
+namespace slotmesh::admin {
+
+enum class PrimaryHealth {
+  kServing,
+  kSuspected,
+  kRestarted,  // A new process runs, but it has not resumed the shard.
+  kDown,
+};
+PrimaryHealth HealthOfPrimary(const ClusterView& view, const slots::ShardInfo& shard);
+// For example "127.0.0.1:7001 is down". REQUIRES: the shard has a primary that is not serving.
+std::string WhyNotServing(const ClusterView& view, const slots::ShardInfo& shard);
+// FAILED_PRECONDITION if the shard's primary does not serve, so that no data can move.
+absl::Status CheckServing(const ClusterView& view, const slots::ShardInfo& shard);
+// All shards whose primary is not serving.
+DownShards FindDownShards(const ClusterView& view);
+
+// True if the node is online and reports data of its shard.
+bool HasReachableCopy(const ClusterView& view, const slots::NodeId& node);
+// The highest number of keys that a member of the shard has last reported, as in "1000 keys".
+std::string DescribeKeys(const ClusterView& view, const slots::ShardInfo& shard);
+
+}  // namespace slotmesh::admin
+
+#endif  // SLOTMESH_ADMIN_DIAGNOSIS_SHARD_HEALTH_H_

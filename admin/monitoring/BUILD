@@ -1,0 +1,83 @@
+# The metrics and the status page, with the alerts and the dashboard that use them.
+load("//bazel:groups.bzl", "QUICK_TO_COMPILE", "cc_library", "cc_test", "compile_in_groups")
+
+package(default_visibility = ["//admin:__subpackages__"])
+
+cc_library(
+    name = "label_text",
+    srcs = ["label_text.cc"],
+    hdrs = ["label_text.h"],
+    deps = ["//admin/view:plain_text"],
+)
+
+cc_test(
+    name = "label_text_test",
+    size = "small",
+    srcs = ["label_text_test.cc"],
+    deps = [
+        ":label_text",
+        "@gtest",
+    ],
+)
+
+cc_library(
+    name = "required",
+    hdrs = ["required.h"],
+)
+
+cc_library(
+    name = "metrics",
+    srcs = ["metrics.cc"],
+    hdrs = ["metrics.h"],
+    visibility = ["//visibility:public"],
+    deps = [
+        ":label_text",
+        ":required",
+        "//admin/diagnosis:finding",
+        "//gossip/bus:transport",
+        "@prometheus",
+    ],
+)
+
+cc_test(
+    name = "metrics_test",
+    size = "small",
+    srcs = ["metrics_test.cc"],
+    data = [
+        "alerts.yml",
+        "dashboard.json",
+    ],
+    deps = [
+        ":metrics",
+        "@gtest",
+    ],
+)
+
+cc_library(
+    name = "page",
+    srcs = ["page.cc"],
+    hdrs = ["page.h"],
+    visibility = ["//visibility:public"],
+    deps = [
+        "//admin/diagnosis:check",
+        "//admin/view:cluster_control",
+        "//admin/view:ownership_text",
+        "//admin/view:plain_text",
+        "//slots:strings",
+    ],
+)
+
+cc_test(
+    name = "page_test",
+    size = "small",
+    srcs = ["page_test.cc"],
+    deps = [
+        ":page",
+        "//admin/diagnosis:check",
+        "//admin/view:fake_control",
+        "//admin/view:test_view",
+        "@gtest",
+    ],
+)
+
+compile_in_groups(copts = QUICK_TO_COMPILE)

@@ -1,0 +1,64 @@
+# Changes of a cluster that take several steps.
+load("//bazel:groups.bzl", "QUICK_TO_COMPILE", "cc_library", "cc_test", "compile_in_groups")
+
+package(default_visibility = ["//admin:__subpackages__"])
+
+cc_library(
+    name = "operations",
+    srcs = [
+        "database_operations.cc",
+        "member_operations.cc",
+        "operations.cc",
+    ],
+    hdrs = ["operations.h"],
+    deps = [
+        "//admin/diagnosis:check",
+        "//admin/diagnosis:shard_health",
+        "//admin/planning:database_plan",
+        "//admin/planning:plan",
+        "//admin/view:cluster_control",
+        "//admin/view:member_name",
+        "//admin/view:ownership_text",
+        "//admin/view:voters",
+        "//slots:database_text",
+        "//slots:slot_map",
+        "//slots:strings",
+        "@absl",
+    ],
+)
+
+cc_test(
+    name = "outage_operations_test",
+    size = "small",
+    srcs = ["outage_operations_test.cc"],
+    deps = [
+        ":operations",
+        "//admin/view:fake_control",
+        "@gtest",
+    ],
+)
+
+cc_test(
+    name = "database_operations_test",
+    size = "small",
+    srcs = ["database_operations_test.cc"],
+    deps = [
+        ":operations",
+        "//admin/view:fake_control",
+        "@gtest",
+    ],
+)
+
+cc_test(
+    name = "operations_test",
+    size = "small",
+    srcs = ["operations_test.cc"],
+    deps = [
+        ":operations",
+        "//admin/diagnosis:check",
+        "//admin/view:fake_control",
+        "@gtest",
+    ],
+)
+
+compile_in_groups(copts = QUICK_TO_COMPILE)

@@ -1,0 +1,362 @@
+// What happens to single members: they join, give their slots away, leave, take over.
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "admin/diagnosis/check.h"
+#include "admin/diagnosis/shard_health.h"
+#include "admin/operations/operations.h"
+#include "slots/database_text.h"
+#include "slots/strings.h"
+
+namespace slotmesh::admin {
+namespace {
+
+using slots::NodeId;
+using slots::NodeInfo;
+using slots::ShardId;
+using slots::ShardInfo;
+using slots::SlotMap;
+
+// A client can create a database on a shard while it is being drained.
+constexpr int kDrainPassesMax = 3;
+
+const NodeInfo* FindByAddress(const SlotMap& map, const NodeAddress& address) {
+  for (const NodeInfo& node : map.data().nodes) {
+    const bool same = node.ip == address.host || node.hostname == address.host;
+    if (same && node.port == address.port) return &node;
+  }
+  return nullptr;
+}
+
+bool IsPrimary(const ShardInfo* shard, const NodeId& node) {
+  return shard != nullptr && shard->primary == node;
+}
+
+// The shard with slots that has the fewest replicas. Shards whose primary serves come first. Null
+// if `without` is the only one.
+const ShardInfo* NeediestShard(const ClusterView& view, const ShardId& without) {
+  const auto rank = [&](const ShardInfo& shard) {
+    return std::pair(HealthOfPrimary(view, shard) != PrimaryHealth::kServing,
+                     shard.replicas.size());
+  };
+  const ShardInfo* neediest = nullptr;
+  for (const ShardInfo& shard : view.map->data().shards) {
+    if (shard.id == without || shard.slots.empty()) continue;
+    if (neediest == nullptr || rank(shard) < rank(*neediest)) neediest = &shard;
+  }
+  return neediest;
+}
+
+// A replica other than `without` that has a reachable copy. Null if there is none.
+const NodeInfo* FindCopy(const ClusterView& view, const ShardInfo& shard,
+                         const NodeId& without = {}) {
+  for (const NodeId& id : shard.replicas) {
+    if (id != without && HasReachableCopy(view, id)) return view.map->FindNode(id);
+  }
+  return nullptr;
+}
+
+// The error for a shard whose slots cannot move, because its primary does not serve.
+absl::Status CannotDrain(const ClusterView& view, const ShardInfo& shard) {
+  const std::string name = AddressOf(*view.map->FindNode(shard.primary));
+  const std::string why = WhyNotServing(view, shard);
+  if (const NodeInfo* const replica = FindCopy(view, shard)) {
+    return absl::FailedPreconditionError(StrCat(
+        why, ". Its replica ", AddressOf(*replica),
+        " has a copy and must take over first. If it does not by itself, run: slotmesh failover ",
+        AddressOf(*replica), " --force"));
+  }
+  if (HealthOfPrimary(view, shard) == PrimaryHealth::kRestarted) {
+    return absl::FailedPreconditionError(StrCat(why, ", so its ", slots::DescribeOwned(shard.slots),
+                                                " cannot move; slotmesh check shows why"));
+  }
+  return absl::FailedPreconditionError(StrCat(
+      why, ". Its shard has ", DescribeKeys(view, shard), " in ", slots::DescribeOwned(shard.slots),
+      ", and no replica with a copy is reachable. Start the node again. If it is lost "
+      "for good, discard those keys with: slotmesh remove-node ",
+      name, " --accept-data-loss"));
+}
+
+// Why a new replica receives no data. Empty if nothing is known to be wrong.
+std::string ObstacleToCopy(const ClusterView& view, const NodeId& replica) {
+  const ShardInfo* const shard = view.map->ShardOf(replica);
+  if (shard == nullptr) return "it is no member any more";
+  if (view.StateOf(replica).health != NodeHealth::kOnline) {
+    return "the other members do not hear it. Check that it runs, and that the network passes "
+           "large packets to and from its bus port";
+  }
+  if (HealthOfPrimary(view, *shard) != PrimaryHealth::kServing) {
+    return StrCat("its primary ", WhyNotServing(view, *shard));
+  }
+  return view.LinkOf(replica) == "down" ? "its link to the primary is down. Its log says why" : "";
+}
+
+bool IsUnreachable(PrimaryHealth health) {
+  return health == PrimaryHealth::kDown || health == PrimaryHealth::kSuspected;
+}
+
+}  // namespace
+
+absl::Status Operations::AddNode(const NodeAddress& node, const std::string& replica_of,
+                                 bool accept_data_loss) {
+  const absl::StatusOr<ClusterView> before = control_.View();
+  if (!before.ok()) return before.status();
+  std::optional<ShardId> shard;
+  if (!replica_of.empty()) {
+    const absl::StatusOr<ShardId> found = FindShard(*before->map, replica_of);
+    if (!found.ok()) return found.status();
+    shard = *found;
+  }
+  Report("join", StrCat("joining ", ToText(node)));
+  if (auto status = Join(node); !status.ok()) return status;
+  std::optional<NodeId> joined;
+  const auto is_member = [&](const ClusterView& now) {
+    if (const NodeInfo* found = FindByAddress(*now.map, node)) joined = found->id;
+    // It may call itself by another address than the user does.
+    for (const NodeInfo& each : now.map->data().nodes) {
+      if (!joined.has_value() && before->map->FindNode(each.id) == nullptr) joined = each.id;
+    }
+    // A node that joins just after its start creates its shard only afterwards.
+    const NodeInfo* const member = joined.has_value() ? now.map->FindNode(*joined) : nullptr;
+    return member != nullptr && (member->arbiter || !member->shard.is_zero());
+  };
+  if (auto status = WaitUntil("the joining", is_member); !status.ok()) return status;
+  if (auto status = CloseBus(); !status.ok()) return status;
+  if (!shard.has_value()) {
+    Report("done",
+           StrCat(ToText(node), " is a member; it owns no slots yet (next: slotmesh rebalance)"),
+           true);
+    return absl::OkStatus();
+  }
+  if (!accept_data_loss && before->map->FindNode(*joined) != nullptr) {
+    if (auto status = CheckMayFollow(*joined, *shard); !status.ok()) return status;
+  }
+  if (auto status = MakeReplica(*joined, *shard); !status.ok()) return status;
+  Report("done", StrCat(ToText(node), " is a replica and has a copy"), true);
+  return absl::OkStatus();
+}
+
+absl::Status Operations::MakeReplica(const NodeId& node, const ShardId& shard) {
+  Report("replicas", "making it a replica");
+  if (auto status = control_.AssignReplica(node, shard, kStepTimeout); !status.ok()) return status;
+  Report("copy", "waiting until it has a copy");
+  const absl::Time start = environment_.now();
+  absl::Time reported = start;
+  absl::Time unhindered = start;
+  std::string obstacle;
+  bool copied = false;
+  const auto is_over = [&](const ClusterView& view) {
+    const ShardInfo* const own = view.map->ShardOf(node);
+    copied = own != nullptr && own->id == shard && view.StateOf(node).replication_offset > 0;
+    const absl::Time now = environment_.now();
+    obstacle = ObstacleToCopy(view, node);
+    if (obstacle.empty()) unhindered = now;
+    if (!copied && now - reported >= kReportWaitEvery) {
+      reported = now;
+      Report("copy", StrCat("no copy after ", absl::ToInt64Seconds(now - start), " s",
+                            obstacle.empty() ? "" : ", because ", obstacle));
+    }
+    return copied || now - unhindered >= kSettleTimeout;
+  };
+  const absl::Status status = WaitUntil("the copying", is_over, kCopyTimeout);
+  if (!status.ok() || copied) return status;
+  return absl::DeadlineExceededError(StrCat("the new replica gets no copy, because ", obstacle));
+}
+
+absl::Status Operations::CheckCopySurvives(const NodeId& node) {
+  const auto is_last_copy = [&](const ClusterView& view) {
+    const ShardInfo* const shard = view.map->ShardOf(node);
+    return shard != nullptr && !shard->slots.empty() && !shard->primary.is_zero() &&
+           shard->primary != node && HealthOfPrimary(view, *shard) != PrimaryHealth::kServing &&
+           HasReachableCopy(view, node) && FindCopy(view, *shard, node) == nullptr;
+  };
+  absl::StatusOr<ClusterView> view = control_.View();
+  if (view.ok() && is_last_copy(*view)) view = SettledView();
+  if (!view.ok() || !is_last_copy(*view)) return view.status();
+  const ShardInfo& shard = *view->map->ShardOf(node);
+  const std::string name = AddressOf(*view->map->FindNode(node));
+  return absl::FailedPreconditionError(
+      StrCat(name, " has the only reachable copy of ", DescribeKeys(*view, shard),
+             ", because its primary ", WhyNotServing(*view, shard),
+             ". To keep them, promote it (slotmesh failover ", name,
+             " --force); to give them up, add --accept-data-loss"));
+}
+
+absl::Status Operations::CheckMayFollow(const NodeId& node, const ShardId& shard) {
+  // A primary that has just been drained may still report the keys that it had.
+  uint64_t keys = 0;
+  bool follows = false;
+  const auto has_no_own_keys = [&](const ClusterView& now) {
+    const ShardInfo* const own = now.map->ShardOf(node);
+    const std::optional<HealthReport>& report = now.StateOf(node).report;
+    follows = own != nullptr && own->id == shard;
+    const bool without_slots = IsPrimary(own, node) && own->slots.empty();
+    keys = without_slots && report.has_value() ? report->keys : 0;
+    return keys == 0;
+  };
+  absl::Status status = WaitUntil("the wait for its report", has_no_own_keys, kDoubtTimeout);
+  if (keys > 0) {
+    return absl::FailedPreconditionError(
+        StrCat("the node holds ", Counted(keys, "key"),
+               " of slots that it does not own, and a replica discards its own keys. To "
+               "remove them, add --accept-data-loss"));
+  }
+  if (!status.ok() || follows) return status;
+  return CheckCopySurvives(node);
+}
+
+absl::StatusOr<Plan> Operations::PlanToEmpty(const ClusterView& view, const ShardInfo& shard) {
+  if (HealthOfPrimary(view, shard) != PrimaryHealth::kServing) return CannotDrain(view, shard);
+  absl::StatusOr<Plan> plan = PlanDrain(*view.map, shard.id, SkipDownShards(view));
+  if (!plan.ok() || shard.slots.WholeSlots().empty()) return plan;
+  const absl::StatusOr<ClusterLoad> load = MeasureLoad(view);
+  if (!load.ok()) return load.status();
+  std::vector<ShardId> receivers;
+  for (const ShardLoad& other : *load) receivers.push_back(other.shard);
+  absl::StatusOr<Plan> databases = PlanDatabaseDrain(*load, shard.id, receivers);
+  if (!databases.ok()) return databases;
+  plan->insert(plan->end(), databases->begin(), databases->end());
+  return plan;
+}
+
+absl::Status Operations::DrainShard(const ShardId& id) {
+  for (int pass = 0;; ++pass) {
+    const absl::StatusOr<ClusterView> view = control_.View();
+    if (!view.ok()) return view.status();
+    const ShardInfo* const shard = view->map->FindShard(id);
+    if (shard == nullptr || shard->slots.empty()) return absl::OkStatus();
+    if (pass == kDrainPassesMax) {
+      return absl::FailedPreconditionError(StrCat("the shard has gained ",
+                                                  slots::DescribeOwned(shard->slots),
+                                                  " while it was drained; run the command again"));
+    }
+    const absl::StatusOr<Plan> plan = PlanToEmpty(*view, *shard);
+    if (!plan.ok()) return plan.status();
+    if (auto status = RunPlan(*plan, /*dry_run=*/false); !status.ok()) return status;
+  }
+}
+
+// The primary stays a member until its slots have new owners, so a repeated command finds it.
+absl::Status Operations::GiveUpShard(const ClusterView& view, const ShardInfo& shard) {
+  if (!shard.slots.empty() && FindCopy(view, shard) != nullptr) return CannotDrain(view, shard);
+  const std::string keys = DescribeKeys(view, shard);
+  if (auto status = control_.GiveUpShard(shard.primary, kSettleTimeout); !status.ok())
+    return status;
+  if (!shard.slots.empty()) {
+    Report("discard",
+           StrCat("discarded the shard of ", AddressOf(*view.map->FindNode(shard.primary)), ": ",
+                  keys, " in ", slots::DescribeOwned(shard.slots)));
+  }
+  const absl::StatusOr<ClusterView> now = SettledView();
+  if (!now.ok()) return now.status();
+  for (const NodeId& id : shard.replicas) {
+    if (now->map->FindNode(id) != nullptr) continue;
+    Report("remove", StrCat("removed its dead replica ", AddressOf(*view.map->FindNode(id))));
+  }
+  const absl::StatusOr<Plan> plan = PlanAssign(*now->map, FindDownShards(*now));
+  return plan.ok() ? RunAssignments(*plan).status() : plan.status();
+}
+
+absl::Status Operations::EmptyShard(const NodeInfo& node, bool accept_data_loss) {
+  absl::Status drained;
+  // The second pass handles a primary whose failure only the aborted move has shown.
+  for (int pass = 0; pass < 2; ++pass) {
+    const absl::StatusOr<ClusterView> view = SettledView();
+    if (!view.ok()) return view.status();
+    const ShardInfo* const shard = view->map->ShardOf(node.id);
+    if (!IsPrimary(shard, node.id)) return absl::OkStatus();
+    const bool unreachable = IsUnreachable(HealthOfPrimary(*view, *shard));
+    if (unreachable && accept_data_loss) return GiveUpShard(*view, *shard);
+    if (shard->slots.empty()) return absl::OkStatus();
+    if (pass > 0 && !unreachable) break;
+    drained = DrainShard(shard->id);
+    if (!absl::IsAborted(drained)) break;
+  }
+  return drained;
+}
+
+absl::Status Operations::Drain(const std::string& name) {
+  const absl::StatusOr<ClusterView> view = SettledView();
+  if (!view.ok()) return view.status();
+  const absl::StatusOr<NodeInfo> node = FindMember(*view->map, name);
+  if (!node.ok()) return node.status();
+  const ShardInfo* const shard = view->map->ShardOf(node->id);
+  if (IsPrimary(shard, node->id) && !shard->slots.empty()) {
+    if (auto status = DrainShard(shard->id); !status.ok()) return status;
+  }
+  Report("done", StrCat(AddressOf(*node), " owns no slots"), true);
+  return absl::OkStatus();
+}
+
+absl::Status Operations::DealOutReplicas(const NodeInfo& primary) {
+  for (;;) {
+    const absl::StatusOr<ClusterView> view = control_.View();
+    if (!view.ok()) return view.status();
+    const ShardInfo* const shard = view->map->ShardOf(primary.id);
+    if (!IsPrimary(shard, primary.id) || shard->replicas.empty()) return absl::OkStatus();
+    const NodeId replica = shard->replicas.front();
+    const ShardInfo* const next = NeediestShard(*view, shard->id);
+    if (next == nullptr) return absl::OkStatus();
+    Report("replicas", StrCat("giving ", AddressOf(*view->map->FindNode(replica)),
+                              ", its replica, to another primary"));
+    auto status = control_.AssignReplica(replica, next->id, kStepTimeout);
+    if (!status.ok()) return status;
+    status = WaitUntil("the change of primary", [&](const ClusterView& now) {
+      const ShardInfo* const own = now.map->ShardOf(replica);
+      return own == nullptr || own->primary != primary.id;
+    });
+    if (!status.ok()) return status;
+  }
+}
+
+absl::Status Operations::RemoveNode(const std::string& name, bool accept_data_loss) {
+  const absl::StatusOr<ClusterView> view = control_.View();
+  if (!view.ok()) return view.status();
+  const absl::StatusOr<NodeInfo> node = FindMember(*view->map, name);
+  if (!node.ok()) return node.status();
+  if (!accept_data_loss) {
+    if (auto status = CheckCopySurvives(node->id); !status.ok()) return status;
+  }
+  // A replica may have been promoted while that check waited.
+  const absl::StatusOr<ClusterView> checked = control_.View();
+  if (!checked.ok()) return checked.status();
+  if (IsPrimary(checked->map->ShardOf(node->id), node->id)) {
+    if (auto status = EmptyShard(*node, accept_data_loss); !status.ok()) return status;
+  }
+  if (auto status = DealOutReplicas(*node); !status.ok()) return status;
+  Report("remove", StrCat("taking ", AddressOf(*node), " out"));
+  if (auto refused = control_.Forget(node->id, kStepTimeout); !refused.ok()) {
+    // The leader of a declared cluster may have removed the member first.
+    const absl::StatusOr<ClusterView> now = control_.View();
+    if (!now.ok() || now->map->FindNode(node->id) != nullptr) return refused;
+  }
+  auto status = WaitUntil("the removal", [&](const ClusterView& now) {
+    return now.map->FindNode(node->id) == nullptr || now.myself == node->id;
+  });
+  if (!status.ok()) return status;
+  Report("done", StrCat(AddressOf(*node), " is no member any more"), true);
+  return absl::OkStatus();
+}
+
+absl::Status Operations::Failover(bool force, bool accept_data_loss) {
+  const absl::StatusOr<ClusterView> view = control_.View();
+  if (!view.ok()) return view.status();
+  const NodeId self = view->myself;
+  const auto leads = [&](const ClusterView& now) {
+    return IsPrimary(now.map->ShardOf(self), self);
+  };
+  if (!leads(*view)) {
+    Report("failover", force ? "taking over" : "asking the primary to make way");
+    auto status = control_.Failover(force, accept_data_loss, kStepTimeout);
+    if (!status.ok()) return status;
+    status = WaitUntil("the failover", leads, kFailoverTimeout);
+    if (!status.ok()) return status;
+  }
+  const NodeInfo* const node = view->map->FindNode(self);
+  Report("done", StrCat(node == nullptr ? "the node" : AddressOf(*node), " is the primary"), true);
+  return absl::OkStatus();
+}
+
+}  // namespace slotmesh::admin

@@ -1,0 +1,154 @@
+#include "admin/resp/locate.h"
+
+#include <map>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/cord.h"
+#include "absl/strings/match.h"
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
+#include "absl/strings/strip.h"
+#include "admin/view/member_name.h"
+#include "slots/host_port.h"
+
+namespace slotmesh::admin {
+namespace {
+
+constexpr char kStandalonePayload[] = "slotmesh/standalone";
+
+bool ParsePort(const std::string& text, uint16_t* port) {
+  uint32_t number = 0;
+  if (!absl::SimpleAtoi(text, &number) || number == 0 || number > 65535) return false;
+  *port = static_cast<uint16_t>(number);
+  return true;
+}
+
+// True if the node sees the connection at the address that the caller has dialed.
+bool IsUntranslated(const HostPort& node, RespClient& client) {
+  const auto info = client.Ask({"CLIENT", "INFO"});
+  if (!info.ok()) return false;
+  const auto arrived_at = [&](const std::string& host) {
+    return absl::StrContains(info->text, absl::StrCat(" laddr=", ToText({host, node.port}), " "));
+  };
+  if (node.host == "localhost") return arrived_at("127.0.0.1") || arrived_at("::1");
+  return arrived_at(node.host);
+}
+
+// The port on which the bus listens. Absent if the node announces that port, or does not say.
+std::optional<uint16_t> UnannouncedBusPort(RespClient& client) {
+  const auto reply = client.Ask({"CONFIG", "GET", "cluster-announce-bus-port", "cluster-port",
+                                 "port", "tls-port", "tls-cluster"});
+  if (!reply.ok()) return std::nullopt;
+  std::map<std::string, std::string> config;
+  for (size_t i = 0; i + 1 < reply->elements.size(); i += 2) {
+    config[reply->elements[i].text] = reply->elements[i + 1].text;
+  }
+  uint16_t port = 0;
+  if (!ParsePort(config["cluster-announce-bus-port"], &port)) return std::nullopt;
+  if (ParsePort(config["cluster-port"], &port)) return port;
+  const bool by_tls = config["tls-cluster"] == "yes" || config["port"] == "0";
+  if (!(by_tls && ParsePort(config["tls-port"], &port)) && !ParsePort(config["port"], &port)) {
+    return std::nullopt;
+  }
+  return port + kDefaultBusOffset;
+}
+
+}  // namespace
+
+std::string ToText(const HostPort& address) { return JoinHostPort(address.host, address.port); }
+
+absl::Status About(const HostPort& node, const absl::Status& status) {
+  return {status.code(), absl::StrCat(ToText(node), ": ", status.message())};
+}
+
+absl::Status FromError(const HostPort& node, const std::string& error) {
+  if (absl::StartsWith(error, "NOAUTH") || absl::StartsWith(error, "WRONGPASS") ||
+      absl::StartsWith(error, "NOPERM")) {
+    return absl::UnauthenticatedError(
+        absl::StrCat(ToText(node), " says: ", absl::StripSuffix(error, "."),
+                     ". Give --user and --password-file, or set SLOTMESH_PASSWORD"));
+  }
+  if (absl::StartsWith(error, "BUSY ") || absl::StartsWith(error, "ERR max number of clients")) {
+    return absl::ResourceExhaustedError(absl::StrCat(ToText(node), " says: ", error));
+  }
+  if (absl::StrContains(error, "cluster support disabled")) {
+    absl::Status status = absl::FailedPreconditionError(
+        absl::StrCat(ToText(node), " is no cluster node: start it with --cluster-enabled yes"));
+    status.SetPayload(kStandalonePayload, absl::Cord(ToText(node)));
+    return status;
+  }
+  return absl::FailedPreconditionError(absl::StrCat(ToText(node), " says: ", error));
+}
+
+absl::StatusOr<HostPort> ParseHostPort(const std::string& text) {
+  if (const auto parts = SplitAddress(text); parts && parts->port != 0) {
+    return HostPort{parts->host.empty() ? "127.0.0.1" : parts->host, parts->port};
+  }
+  return absl::InvalidArgumentError(
+      absl::StrCat("not an address: ", text, " (HOST:PORT, a node's client port)"));
+}
+
+std::optional<HostPort> StandaloneNodeIn(const absl::Status& error) {
+  const auto address =
+      ParseHostPort(std::string(error.GetPayload(kStandalonePayload).value_or(absl::Cord())));
+  return address.ok() ? std::optional(*address) : std::nullopt;
+}
+
+absl::StatusOr<NodeLocation> ParseMyself(const std::string& cluster_nodes) {
+  for (const std::string& line : std::vector<std::string>(absl::StrSplit(cluster_nodes, '\n'))) {
+    const std::vector<std::string> words = absl::StrSplit(line, ' ');
+    if (words.size() < 8 || !absl::StrContains(words[2], "myself")) continue;
+    NodeLocation location{.id = words[0]};
+    const std::string address = words[1].substr(0, words[1].find(','));  // ip:port@bus,hostname
+    const size_t at = address.rfind('@');
+    if (at != std::string::npos && ParsePort(address.substr(at + 1), &location.bus_port))
+      return location;
+  }
+  return absl::InvalidArgumentError("its CLUSTER NODES does not say where its bus is");
+}
+
+absl::StatusOr<RespClient> OpenClient(const HostPort& node, const ClientLogin& login,
+                                      absl::Duration timeout,
+                                      std::unique_ptr<node::TlsSession> tls) {
+  auto client = RespClient::Connect(node.host, node.port, timeout, std::move(tls));
+  if (!client.ok() || login.password.empty()) return client;
+  std::vector<std::string> auth = {"AUTH"};
+  if (!login.user.empty()) auth.push_back(login.user);
+  auth.push_back(login.password);
+  const auto reply = client->Ask(auth);
+  if (!reply.ok()) return About(node, reply.status());
+  if (!reply->is_error() || absl::StrContains(reply->text, "without any password configured")) {
+    return client;
+  }
+  if (login.optional) {
+    const auto pong = client->Ask({"PING"});
+    if (pong.ok() && !pong->is_error()) return client;
+  }
+  return FromError(node, reply->text);
+}
+
+absl::StatusOr<NodeLocation> Locate(const HostPort& node, const OpenConnection& open,
+                                    bool want_secret) {
+  auto client = open(node);
+  if (!client.ok()) return client.status();
+  const auto nodes = client->Ask({"CLUSTER", "NODES"});
+  if (!nodes.ok()) return About(node, nodes.status());
+  if (nodes->is_error()) return FromError(node, nodes->text);
+  auto location = ParseMyself(nodes->text);
+  if (!location.ok()) {
+    return absl::FailedPreconditionError(
+        absl::StrCat(ToText(node), ": ", location.status().message()));
+  }
+  const std::optional<uint16_t> listening = UnannouncedBusPort(*client);
+  const bool direct = listening.has_value() && IsUntranslated(node, *client);
+  location->own_bus_port = direct ? *listening : location->bus_port;
+  if (!want_secret) return location;
+  const auto secret = client->Ask({"CONFIG", "GET", "cluster-secret"});
+  if (secret.ok() && secret->elements.size() == 2) location->secret = secret->elements[1].text;
+  return location;
+}
+
+}  // namespace slotmesh::admin

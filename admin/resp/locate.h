@@ -1,0 +1,68 @@
+// From a node's client port to its bus: address, secret.
+#ifndef SLOTMESH_ADMIN_RESP_LOCATE_H_
+#define SLOTMESH_ADMIN_RESP_LOCATE_H_
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "absl/status/statusor.h"
+#include "absl/time/time.h"
+#include "admin/resp/resp_client.h"
+#include "node/tls/tls.h"
+
+namespace slotmesh::admin {
+
+// The distance from a node's client port to its bus port, unless cluster-port is set.
+inline constexpr int kDefaultBusOffset = 10000;
+
+struct HostPort {
+  std::string host;
+  uint16_t port = 0;
+};
+// "host:port", "[v6]:port" or "port" (then 127.0.0.1). INVALID_ARGUMENT otherwise.
+absl::StatusOr<HostPort> ParseHostPort(const std::string& text);
+std::string ToText(const HostPort& address);
+// Returns the error `status` with `node` at the start of its message.
+absl::Status About(const HostPort& node, const absl::Status& status);
+// The status for the error reply `error` of `node`.
+absl::Status FromError(const HostPort& node, const std::string& error);
+
+struct ClientLogin {
+  std::string user;
+  std::string password;   // Empty: none is sent.
+  bool optional = false;  // If the node refuses the login, continue if it needs none.
+};
+
+// A connection with a client port, on which its user is logged in. Errors: those of
+// RespClient::Connect, UNAUTHENTICATED.
+using OpenConnection = std::function<absl::StatusOr<RespClient>(const HostPort&)>;
+absl::StatusOr<RespClient> OpenClient(const HostPort& node, const ClientLogin& login,
+                                      absl::Duration timeout,
+                                      std::unique_ptr<node::TlsSession> tls);
+
+// What a node tells about itself on its client port.
+struct NodeLocation {
+  std::string id;
+  uint16_t bus_port = 0;  // As the node announces it.
+  // The port at which the caller reaches the bus. It differs from `bus_port` if that is a mapped
+  // port and the caller is behind the mapping too.
+  uint16_t own_bus_port = 0;
+  std::string secret;  // Its cluster-secret, if it lets this client see it.
+};
+// Asks CLUSTER NODES, and CONFIG GET cluster-secret if `want_secret`. UNAVAILABLE if nobody
+// answers, UNAUTHENTICATED if a password is needed, RESOURCE_EXHAUSTED if the node is busy or at
+// maxclients, FAILED_PRECONDITION if it is no node of a cluster.
+absl::StatusOr<NodeLocation> Locate(const HostPort& node, const OpenConnection& open,
+                                    bool want_secret);
+
+// The node that has caused this error of Locate() by not being in cluster mode.
+std::optional<HostPort> StandaloneNodeIn(const absl::Status& error);
+
+// The id and bus port in the "myself" line of CLUSTER NODES. INVALID_ARGUMENT if there is none.
+absl::StatusOr<NodeLocation> ParseMyself(const std::string& cluster_nodes);
+
+}  // namespace slotmesh::admin
+
+#endif  // SLOTMESH_ADMIN_RESP_LOCATE_H_

@@ -1,0 +1,173 @@
+#include "admin/rpc/client.h"
+
+#include <google/protobuf/descriptor.h>
+#include <grpcpp/channel.h>
+#include <grpcpp/client_context.h>
+#include <grpcpp/create_channel.h>
+#include <grpcpp/impl/client_unary_call.h>
+#include <grpcpp/impl/codegen/proto_utils.h>
+#include <grpcpp/impl/rpc_method.h>
+#include <grpcpp/support/sync_stream.h>
+
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "admin/rpc/wire_text.h"
+#include "gossip/bus/grpc_call.h"
+#include "gossip/bus/grpc_credentials.h"
+#include "slots/check.h"
+
+namespace slotmesh::admin {
+namespace {
+
+using google::protobuf::MessageLite;
+// The generated stubs are thin wrappers around these three. The public generic stub cannot block.
+using grpc::internal::BlockingUnaryCall;
+using grpc::internal::ClientReaderFactory;
+using grpc::internal::RpcMethod;
+
+// Returns the path of the RPC that takes `request`, such as "/slotmesh.admin.wire.Admin/Status".
+std::string PathOf(const AdminClient::Message& request, const AdminClient::Message& reply,
+                   bool streams) {
+  const auto* const service = wire::StatusRequest::descriptor()->file()->FindServiceByName("Admin");
+  const google::protobuf::MethodDescriptor* method = nullptr;
+  for (int i = 0; i < service->method_count(); ++i) {
+    if (service->method(i)->input_type() == request.GetDescriptor()) method = service->method(i);
+  }
+  CHECK(method != nullptr);
+  CHECK(method->output_type() == reply.GetDescriptor());
+  CHECK(method->server_streaming() == streams);
+  return absl::StrCat("/", service->full_name(), "/", method->name());
+}
+
+// The member could not parse such a request, and would not say why.
+absl::Status CheckStrings(const AdminClient::Message& request) {
+  const std::unique_ptr<AdminClient::Message> copy(request.New());
+  copy->CopyFrom(request);
+  if (!MakeStringsValid(copy.get())) return absl::OkStatus();
+  return absl::InvalidArgumentError("an argument is not UTF-8 text");
+}
+
+class AdminClientImpl final : public AdminClient {
+ public:
+  AdminClientImpl(std::string address, std::shared_ptr<grpc::Channel> channel,
+                  bus::Authenticator* auth, absl::Duration timeout)
+      : address_(std::move(address)),
+        channel_(std::move(channel)),
+        auth_(*auth),
+        timeout_(timeout) {}
+
+ private:
+  absl::Status CallInto(const Message& request, Message* reply) override {
+    if (absl::Status valid = CheckStrings(request); !valid.ok()) return valid;
+    const std::string path = PathOf(request, *reply, /*streams=*/false);
+    absl::Status status = CallOnce(path, request, reply);
+    return ShouldRetry(status) ? CallOnce(path, request, reply) : status;
+  }
+
+  absl::Status StreamInto(const Message& request, Message* reply,
+                          absl::FunctionRef<bool()> on_reply) override {
+    if (absl::Status valid = CheckStrings(request); !valid.ok()) return valid;
+    const std::string path = PathOf(request, *reply, /*streams=*/true);
+    bool begun = false;
+    absl::Status status = StreamOnce(path, request, reply, on_reply, &begun);
+    if (begun || !ShouldRetry(status)) return status;
+    return StreamOnce(path, request, reply, on_reply, &begun);
+  }
+
+  // A member may have started to require a secret since the last call. True if the member refused
+  // the call and the authenticator has now found a secret.
+  bool ShouldRetry(const absl::Status& status) {
+    return absl::IsUnauthenticated(status) && auth_.FindSecret();
+  }
+
+  std::string Prove(const std::string& path, grpc::ClientContext* context) {
+    // The command line is not a node, so its id is zero.
+    return bus::AddCaller(auth_, path.c_str(), bus::Sender(), bus::Channel::kControl, context);
+  }
+  absl::Status CheckAnswer(const std::string& proof, const grpc::ClientContext& context) const {
+    return bus::CheckAnswerer(auth_, bus::Sender(), proof, context).status();
+  }
+
+  // gRPC's own messages for a member that does not answer name no address.
+  absl::Status ErrorOf(const grpc::Status& status) const {
+    absl::Status error = bus::FromGrpc(status);
+    const bool connected = channel_->GetState(/*try_to_connect=*/false) == GRPC_CHANNEL_READY;
+    const bool silent = (absl::IsUnavailable(error) && !connected) ||
+                        (absl::IsDeadlineExceeded(error) && error.message() == "Deadline Exceeded");
+    if (!silent) return error;
+    return {error.code(),
+            absl::StrCat("the bus at ", address_, " does not answer (", error.message(), ")")};
+  }
+
+  absl::Status CallOnce(const std::string& path, const MessageLite& request, MessageLite* reply) {
+    grpc::ClientContext context;
+    context.set_deadline(
+        gpr_time_add(gpr_now(GPR_CLOCK_MONOTONIC),
+                     gpr_time_from_millis(absl::ToInt64Milliseconds(timeout_), GPR_TIMESPAN)));
+    const std::string proof = Prove(path, &context);
+    const RpcMethod method(path.c_str(), RpcMethod::NORMAL_RPC);
+    const grpc::Status status = BlockingUnaryCall(channel_.get(), method, &context, request, reply);
+    return status.ok() ? CheckAnswer(proof, context) : ErrorOf(status);
+  }
+
+  // Sets *begun when the first reply has arrived and its sender is authenticated.
+  absl::Status StreamOnce(const std::string& path, const MessageLite& request, MessageLite* reply,
+                          absl::FunctionRef<bool()> on_reply, bool* begun) {
+    grpc::ClientContext context;
+    const std::string proof = Prove(path, &context);
+    const RpcMethod method(path.c_str(), RpcMethod::SERVER_STREAMING);
+    // Reads bytes, because gRPC reports a reply that it cannot parse like the end of the stream.
+    const std::unique_ptr<grpc::ClientReader<grpc::ByteBuffer>> reader(
+        ClientReaderFactory<grpc::ByteBuffer>::Create(channel_.get(), method, &context, request));
+    const auto cancel = [&](absl::Status status) {
+      context.TryCancel();
+      (void)reader->Finish();
+      return status;
+    };
+    for (grpc::ByteBuffer bytes; reader->Read(&bytes);) {
+      if (!*begun) {
+        if (auto status = CheckAnswer(proof, context); !status.ok()) return cancel(status);
+        *begun = true;
+      }
+      if (!grpc::SerializationTraits<MessageLite>::Deserialize(&bytes, reply).ok()) {
+        return cancel(absl::DataLossError(
+            absl::StrCat("the bus at ", address_, " has sent a reply that cannot be parsed")));
+      }
+      if (!on_reply()) return cancel(absl::OkStatus());
+    }
+    return ErrorOf(reader->Finish());
+  }
+
+  const std::string address_;
+  const std::shared_ptr<grpc::Channel> channel_;
+  bus::Authenticator& auth_;
+  const absl::Duration timeout_;
+};
+
+}  // namespace
+
+absl::Status AdminClient::Change(const Message& request, const OnProgress& on_progress) {
+  bool finished = false;
+  absl::Status status = Stream<wire::Progress>(request, [&](const wire::Progress& progress) {
+    finished = finished || progress.finished();
+    on_progress(progress);
+    return true;
+  });
+  if (!status.ok() || finished) return status;
+  return absl::UnavailableError("the node ended the work without a result");
+}
+
+absl::StatusOr<std::unique_ptr<AdminClient>> MakeAdminClient(const std::string& bus_address,
+                                                             bus::Authenticator* auth,
+                                                             absl::Duration timeout) {
+  const auto credentials = bus::MakeChannelCredentials(auth->certificates().get());
+  grpc::ChannelArguments arguments;
+  arguments.SetInt(GRPC_ARG_ENABLE_HTTP_PROXY, 0);
+  arguments.SetInt(GRPC_ARG_USE_LOCAL_SUBCHANNEL_POOL, 1);
+  bus::AddKeepalive(&arguments);
+  auto channel = grpc::CreateCustomChannel(bus_address, credentials, arguments);
+  return std::make_unique<AdminClientImpl>(bus_address, std::move(channel), auth, timeout);
+}
+
+}  // namespace slotmesh::admin

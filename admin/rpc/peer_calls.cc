@@ -1,0 +1,91 @@
+#include "admin/rpc/peer_calls.h"
+
+#include <memory>
+#include <optional>
+
+#include "admin/rpc/admin.pb.h"
+#include "admin/rpc/client.h"
+#include "slots/host_port.h"
+
+namespace slotmesh::admin {
+namespace {
+
+// A survey waits for its slowest seed, and a seed's machine may be gone.
+constexpr absl::Duration kStandingTimeout = absl::Seconds(2);
+
+absl::StatusOr<std::unique_ptr<AdminClient>> Dial(bus::Authenticator& auth, const std::string& ip,
+                                                  uint16_t bus_port, absl::Duration timeout) {
+  return MakeAdminClient(JoinHostPort(ip, bus_port), &auth, timeout);
+}
+
+template <typename Reply>
+absl::StatusOr<Reply> Ask(bus::Authenticator& auth, const slots::NodeInfo& member,
+                          const AdminClient::Message& request) {
+  const auto client = Dial(auth, member.ip, member.bus_port, kPeerCallTimeout);
+  if (!client.ok()) return client.status();
+  return (*client)->Call<Reply>(request);
+}
+
+}  // namespace
+
+absl::StatusOr<Holdings> AskHoldings(bus::Authenticator& auth, const slots::NodeInfo& member) {
+  const auto reply = Ask<wire::HoldingsReply>(auth, member, wire::HoldingsRequest());
+  if (!reply.ok()) return reply.status();
+  const auto unowned = slots::SlotSet::Parse(reply->unowned_slots());
+  if (!unowned.has_value()) return absl::DataLossError("its answer names invalid slots");
+  return Holdings{reply->keys(), reply->lost_on_restart(), *unowned};
+}
+
+absl::StatusOr<DataSizes> AskSizes(bus::Authenticator& auth, const slots::NodeInfo& member) {
+  const auto reply = Ask<wire::SizesReply>(auth, member, wire::SizesRequest());
+  if (!reply.ok()) return reply.status();
+  DataSizes sizes{.hash_slot_bytes = reply->hash_slot_bytes()};
+  for (const wire::DatabaseSize& database : reply->databases()) {
+    if (!slots::IsWholeSlot(static_cast<int>(database.slot()))) {
+      return absl::DataLossError("its answer names invalid slots");
+    }
+    sizes.databases.push_back(
+        {static_cast<slots::Slot>(database.slot()), database.keys(), database.bytes()});
+  }
+  return sizes;
+}
+
+absl::StatusOr<MoveTotals> AskMoveTotals(bus::Authenticator& auth, const slots::NodeInfo& member,
+                                         const std::string& id) {
+  wire::MoveTotalsRequest request;
+  request.set_id(id);
+  const auto reply = Ask<wire::MoveTotalsReply>(auth, member, request);
+  if (!reply.ok()) return reply.status();
+  return MoveTotals{reply->keys(), reply->bytes()};
+}
+
+absl::StatusOr<Standing> AskStanding(bus::Authenticator& auth, const std::string& ip,
+                                     uint16_t bus_port) {
+  const auto client = Dial(auth, ip, bus_port, kStandingTimeout);
+  if (!client.ok()) return client.status();
+  const auto reply = (*client)->Call<wire::StandingReply>(wire::StandingRequest());
+  if (!reply.ok()) return reply.status();
+  const std::optional<slots::LogId> log = slots::LogId::FromHex(reply->log());
+  if (!log.has_value() || reply->history() > static_cast<uint32_t>(History::kFormed)) {
+    return absl::DataLossError("its answer is malformed");
+  }
+  return Standing{.hostname = reply->hostname(),
+                  .history = static_cast<History>(reply->history()),
+                  .log = *log,
+                  .decides = reply->decides(),
+                  .arbiter = reply->arbiter()};
+}
+
+absl::Status AskToDetach(bus::Authenticator& auth, const slots::NodeInfo& replica) {
+  wire::DetachRequest request;
+  request.set_node(replica.id.ToHex());
+  return Ask<wire::DetachReply>(auth, replica, request).status();
+}
+
+absl::Status AskToTakeOver(bus::Authenticator& auth, const slots::NodeInfo& replica) {
+  wire::TakeOverRequest request;
+  request.set_node(replica.id.ToHex());
+  return Ask<wire::TakeOverReply>(auth, replica, request).status();
+}
+
+}  // namespace slotmesh::admin

@@ -1,0 +1,35 @@
+// Questions that one member asks another member's Admin service while it runs an operation.
+//
+// Each call opens a connection and blocks for at most kPeerCallTimeout. A member of an older
+// release answers UNIMPLEMENTED. Thread-safe.
+#ifndef SLOTMESH_ADMIN_RPC_PEER_CALLS_H_
+#define SLOTMESH_ADMIN_RPC_PEER_CALLS_H_
+
+#include <cstdint>
+#include <string>
+
+#include "absl/status/statusor.h"
+#include "absl/time/time.h"
+#include "admin/view/cluster_control.h"
+#include "admin/view/standing.h"
+#include "gossip/bus/auth.h"
+
+namespace slotmesh::admin {
+
+inline constexpr absl::Duration kPeerCallTimeout = absl::Seconds(5);
+
+absl::StatusOr<Holdings> AskHoldings(bus::Authenticator& auth, const slots::NodeInfo& member);
+absl::StatusOr<DataSizes> AskSizes(bus::Authenticator& auth, const slots::NodeInfo& member);
+absl::StatusOr<MoveTotals> AskMoveTotals(bus::Authenticator& auth, const slots::NodeInfo& member,
+                                         const std::string& id);
+// The node at this address need not be a member.
+absl::StatusOr<Standing> AskStanding(bus::Authenticator& auth, const std::string& ip,
+                                     uint16_t bus_port);
+// Runs ClusterControl::Detach on `replica`.
+absl::Status AskToDetach(bus::Authenticator& auth, const slots::NodeInfo& replica);
+// Runs Operations::Failover on `replica`, without force. It continues after a timeout.
+absl::Status AskToTakeOver(bus::Authenticator& auth, const slots::NodeInfo& replica);
+
+}  // namespace slotmesh::admin
+
+#endif  // SLOTMESH_ADMIN_RPC_PEER_CALLS_H_

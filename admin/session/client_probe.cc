@@ -1,0 +1,78 @@
+#include "admin/session/client_probe.h"
+
+#include <utility>
+#include <vector>
+
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "slots/slot_tag.h"
+
+namespace slotmesh::admin {
+namespace {
+
+using ProbeKind = ProbeResult::Kind;
+
+ProbeKind KindOfFailure(const absl::Status& status) {
+  if (NeverConnected(status)) return ProbeKind::kUnreachable;
+  if (absl::IsUnauthenticated(status)) return ProbeKind::kLocked;
+  const bool silent = (absl::IsUnavailable(status) || absl::IsDeadlineExceeded(status)) &&
+                      !absl::StrContains(status.message(), "TLS with the node failed");
+  return silent ? ProbeKind::kSilent : ProbeKind::kRefused;
+}
+
+ProbeKind KindOfReply(const node::ReplyValue& reply) {
+  if (!reply.is_error()) return ProbeKind::kServed;
+  if (reply.text.starts_with("NOAUTH")) return ProbeKind::kLocked;
+  // The user may not send this command, or rename-command hides it.
+  if (reply.text.starts_with("NOPERM") || reply.text.starts_with("ERR unknown")) {
+    return ProbeKind::kNotTried;
+  }
+  // Clients follow ASK during a key-by-key move.
+  const bool normal = reply.text.starts_with("ASK ") || reply.text.starts_with("WRONGTYPE");
+  return normal ? ProbeKind::kServed : ProbeKind::kRefused;
+}
+
+// Records the outcome of the request in *result. Returns the reply's text.
+std::string TryRequest(RespClient& client, const char* what, const std::vector<std::string>& words,
+                       ProbeResult* result) {
+  const absl::StatusOr<node::ReplyValue> reply = client.Ask(words);
+  result->request = what;
+  result->kind = reply.ok() ? KindOfReply(*reply) : KindOfFailure(reply.status());
+  std::string text = reply.ok() ? reply->text : std::string(reply.status().message());
+  result->error = result->kind == ProbeKind::kServed ? "" : text;
+  return text;
+}
+
+}  // namespace
+
+std::string ProbeKey(slots::Slot slot) {
+  return absl::StrCat("slotmesh-check:{", slots::SlotTag(slot), "}");
+}
+
+ProbeResult ProbeClientPort(const OpenConnection& open, const ProbeTarget& target) {
+  absl::StatusOr<RespClient> client = open(target.address);
+  if (!client.ok()) {
+    return {.kind = KindOfFailure(client.status()),
+            .request = "a connection",
+            .error = std::string(client.status().message())};
+  }
+  ProbeResult result;
+  const std::string id = TryRequest(*client, "a request", {"CLUSTER", "MYID"}, &result);
+  if (result.kind == ProbeKind::kServed) result.id = id;
+  if (absl::StrContains(result.error, "cluster support disabled")) result.id = "";
+  const bool may_continue =
+      result.kind == ProbeKind::kServed || result.kind == ProbeKind::kNotTried;
+  if (!may_continue || !target.slot.has_value()) return result;
+  const std::string key = ProbeKey(*target.slot);
+  if (target.primary) {
+    TryRequest(*client, "a write", {"SETRANGE", key, "0", ""}, &result);
+    if (result.kind != ProbeKind::kNotTried) return result;
+  } else {
+    TryRequest(*client, "a request", {"READONLY"}, &result);
+    if (result.kind != ProbeKind::kServed) return result;
+  }
+  TryRequest(*client, "a read", {"EXISTS", key}, &result);
+  return result;
+}
+
+}  // namespace slotmesh::admin

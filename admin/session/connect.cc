@@ -1,0 +1,237 @@
+#include "admin/session/connect.h"
+
+#include <algorithm>
+#include <thread>
+#include <utility>
+
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
+#include "admin/session/advice.h"
+#include "admin/session/choose.h"
+#include "admin/view/member_name.h"
+
+namespace slotmesh::admin {
+namespace {
+
+// A silent member delays the next one of the list by this time instead of by --timeout.
+constexpr double kFirstTrySeconds = 1;
+constexpr size_t kNodesMax = 256;  // Each may need a thread.
+
+struct Candidate {
+  HostPort address;
+  std::string id;  // Not empty: the node at `address` must have this id.
+  absl::Status answer = absl::UnknownError("");
+  bool timed_out = true;  // True until it has answered or refused.
+};
+
+absl::Status WithConnectAdvice(const absl::Status& status) {
+  if (!IsUnreachable(status)) return status;
+  // OpenSSL's words for the node's certificate, and for the node's verdict on the caller's.
+  if (absl::StrContains(status.message(), "certificate has expired") ||
+      absl::StrContains(status.message(), "certificate expired")) {
+    return WithAdvice(status,
+                      "Replace the certificate files of the node, or those of --tls-cert. A node "
+                      "with an expired certificate loads new files within seconds.");
+  }
+  if (absl::StrContains(status.message(), "TLS with the node failed")) {
+    return WithAdvice(status,
+                      "Check --tls-ca, --tls-cert and --tls-key, and that the port speaks TLS.");
+  }
+  if (absl::IsDeadlineExceeded(status)) {
+    return WithAdvice(status,
+                      "The node accepts connections, so it may be frozen, paused or stuck in a "
+                      "command.\nIn a cluster, name another member with --node HOST:PORT. With "
+                      "--tls, check that the port speaks TLS.");
+  }
+  return WithAdvice(status,
+                    "Start the nodes with their data directories, or name a running member with "
+                    "--node HOST:PORT or SLOTMESH_NODE.\n"
+                    "For a trial cluster on this machine, run: slotmesh dev up");
+}
+
+void Probe(Candidate* candidate, const ConnectOptions& options, const CliEnvironment& environment) {
+  const auto open = ClientPorts(options);
+  const absl::Time start = environment.now();
+  const absl::StatusOr<NodeLocation> location =
+      open.ok() ? Locate(candidate->address, *open, /*want_secret=*/false) : open.status();
+  candidate->answer = location.status();
+  candidate->timed_out = !location.ok() && environment.now() - start >= options.timeout() / 2;
+  if (!location.ok() || candidate->id.empty() || location->id == candidate->id) return;
+  candidate->answer = absl::FailedPreconditionError(
+      absl::StrCat("member ", candidate->id, " was at ", ToText(candidate->address), ", but node ",
+                   location->id, " answers there now (see: slotmesh check)"));
+}
+
+// Probes the first `count` candidates in parallel, except those whose answer is known.
+void ProbeAll(std::vector<Candidate>* candidates, size_t count, const ConnectOptions& options,
+              const CliEnvironment& environment) {
+  std::vector<std::thread> probes;
+  for (size_t i = 0; i < count; ++i) {
+    Candidate* const candidate = &(*candidates)[i];
+    if (!candidate->timed_out) continue;
+    probes.emplace_back([&, candidate] { Probe(candidate, options, environment); });
+  }
+  for (std::thread& probe : probes) probe.join();
+}
+
+absl::Status NoneAnswers(const std::vector<Candidate>& candidates) {
+  std::vector<std::string> reasons;
+  for (const Candidate& candidate : candidates) {
+    // A refusal, such as a wrong password, says more than the silence of the others.
+    if (!IsUnreachable(candidate.answer)) return candidate.answer;
+    reasons.emplace_back(candidate.answer.message());
+  }
+  if (candidates.size() == 1) return WithConnectAdvice(candidates[0].answer);
+  return WithConnectAdvice(absl::UnavailableError(absl::StrCat(
+      "none of the ", candidates.size(), " members answers: ", absl::StrJoin(reasons, "; "))));
+}
+
+// Tries the first candidate briefly, then all briefly, then all with the full timeout.
+absl::StatusOr<HostPort> FirstAnswering(std::vector<Candidate> candidates,
+                                        const ConnectOptions& options,
+                                        const CliEnvironment& environment) {
+  if (candidates.size() == 1 && candidates[0].id.empty()) return candidates[0].address;
+  ConnectOptions brief = options;
+  brief.timeout_seconds = std::min(options.timeout_seconds, kFirstTrySeconds);
+  const std::vector<std::pair<size_t, const ConnectOptions*>> rounds = {
+      {1, &brief}, {candidates.size(), &brief}, {candidates.size(), &options}};
+  for (const auto& [count, round_options] : rounds) {
+    ProbeAll(&candidates, count, *round_options, environment);
+    const auto found = std::find_if(candidates.begin(), candidates.end(),
+                                    [](const Candidate& each) { return each.answer.ok(); });
+    if (found == candidates.end()) continue;
+    if (found != candidates.begin()) {
+      environment.err(absl::StrCat("slotmesh: ", candidates[0].answer.message(), "; asking ",
+                                   ToText(found->address), "\n"));
+    }
+    return found->address;
+  }
+  return NoneAnswers(candidates);
+}
+
+std::vector<Candidate> AddressesIn(const std::string& list) {
+  std::vector<Candidate> candidates;
+  for (const std::string& name : SplitNodes(list)) {
+    if (const auto address = ParseHostPort(name); address.ok()) candidates.push_back({*address});
+  }
+  return candidates;
+}
+
+absl::StatusOr<Candidate> LookUp(const wire::ClusterStatus& status, const std::string& name,
+                                 const ConnectOptions& options, const CliEnvironment& environment) {
+  const auto found = FindMember(status, name, environment.resolve);
+  if (!found.ok()) return found.status();
+  const wire::Node& node = **found;
+  const uint32_t port = options.tls ? node.tls_port() : node.port();
+  if (port == 0) {
+    return absl::FailedPreconditionError(
+        absl::StrCat("member ", name, " has no known ", options.tls ? "TLS" : "plain-text",
+                     " client port: name it as HOST:PORT, with --tls if that port speaks TLS"));
+  }
+  return Candidate{.address = {node.host(), static_cast<uint16_t>(port)}, .id = node.id()};
+}
+
+// Returns the status in which the `name` from --node is looked up. The member that supplies it is
+// an address of --node, else one of SLOTMESH_NODE or the profile, else the default.
+absl::StatusOr<wire::ClusterStatus> StatusForLookUp(const std::string& name,
+                                                    const ConnectOptions& options,
+                                                    const CliEnvironment& environment) {
+  if (!SplitAddress(name)) return ParseHostPort(name).status();
+  std::vector<Candidate> seeds = AddressesIn(options.node);
+  if (seeds.empty()) seeds = AddressesIn(options.stored_node);
+  if (seeds.empty()) seeds = AddressesIn(kDefaultNode);
+  const auto seed = FirstAnswering(std::move(seeds), options, environment);
+  const absl::StatusOr<Session> session =
+      seed.ok() ? ConnectTo(*seed, options, environment) : seed.status();
+  auto status = session.ok() ? session->client->Status() : session.status();
+  if (!IsUnreachable(status.status())) return status;
+  return WithAdvice(
+      absl::InvalidArgumentError(absl::StrCat(
+          name, " is not HOST:PORT, and it cannot be looked up: ", status.status().message())),
+      "Give HOST:PORT, or set SLOTMESH_NODE to the address of a running member.");
+}
+
+}  // namespace
+
+std::vector<std::string> SplitNodes(const std::string& list) {
+  return absl::StrSplit(list, absl::ByAnyChar(", \t\n"), absl::SkipEmpty());
+}
+
+absl::StatusOr<HostPort> ChooseNode(const ConnectOptions& options,
+                                    const CliEnvironment& environment) {
+  const std::vector<std::string> names = SplitNodes(options.node);
+  if (names.empty() || names.size() > kNodesMax) {
+    return absl::InvalidArgumentError(
+        absl::StrCat("--node takes 1 to ", kNodesMax, " members, separated by commas"));
+  }
+  std::optional<wire::ClusterStatus> status;
+  std::vector<Candidate> candidates;
+  for (const std::string& name : names) {
+    if (const auto address = ParseHostPort(name); address.ok()) {
+      candidates.push_back({*address});
+      continue;
+    }
+    if (!status) {
+      auto fetched = StatusForLookUp(name, options, environment);
+      if (!fetched.ok()) return fetched.status();
+      status = *std::move(fetched);
+    }
+    auto candidate = LookUp(*status, name, options, environment);
+    if (!candidate.ok()) return candidate.status();
+    candidates.push_back(*std::move(candidate));
+  }
+  return FirstAnswering(std::move(candidates), options, environment);
+}
+
+absl::StatusOr<Session> Connect(const ConnectOptions& options, const CliEnvironment& environment) {
+  auto node = ChooseNode(options, environment);
+  if (!options.bus.empty() && IsUnreachable(node.status())) {
+    // With --bus, the client port only supplies the secret, and the bus may need none.
+    const std::vector<Candidate> listed = AddressesIn(options.node);
+    if (!listed.empty()) node = listed[0].address;
+  }
+  if (!node.ok()) return node.status();
+  auto session = ConnectTo(*node, options, environment);
+  if (!session.ok()) return WithConnectAdvice(session.status());
+  return session;
+}
+
+absl::StatusOr<HostPort> AddressOfNamed(const std::string& name, const ConnectOptions& options,
+                                        const CliEnvironment& environment) {
+  const std::optional<AddressParts> parts = SplitAddress(name);
+  if (!parts || (parts->port != 0 && (!parts->host.empty() || !options.node_given))) {
+    return ParseHostPort(name);
+  }
+  const auto session = Connect(options, environment);
+  // A standalone node has no members, so a port alone means this machine again.
+  if (parts->port != 0 && StandaloneNodeIn(session.status())) return ParseHostPort(name);
+  if (!session.ok()) return session.status();
+  const auto status = session->client->Status();
+  if (!status.ok()) return status.status();
+  auto candidate = LookUp(*status, name, options, environment);
+  if (!candidate.ok()) return candidate.status();
+  Probe(&*candidate, options, environment);
+  if (!candidate->answer.ok()) return candidate->answer;
+  return candidate->address;
+}
+
+absl::StatusOr<Session> ConnectToNamed(const std::string& name, const ConnectOptions& options,
+                                       const CliEnvironment& environment) {
+  if (name.empty()) {
+    if (SplitNodes(options.node).size() <= 1 || !options.bus.empty()) {
+      return Connect(options, environment);
+    }
+    return absl::InvalidArgumentError(
+        absl::StrCat("this command acts on one member, but --node or SLOTMESH_NODE lists several (",
+                     options.node, "): name the member after the command"));
+  }
+  const auto address = AddressOfNamed(name, options, environment);
+  if (!address.ok()) return address.status();
+  ConnectOptions direct = options;
+  direct.bus.clear();  // --bus belongs to the member of --node.
+  return ConnectTo(*address, direct, environment);
+}
+
+}  // namespace slotmesh::admin

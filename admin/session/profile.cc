@@ -1,0 +1,136 @@
+#include "admin/session/profile.h"
+
+#include <algorithm>
+#include <array>
+#include <filesystem>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_replace.h"
+#include "admin/session/connect.h"
+#include "admin/session/text_file.h"
+#include "node/resp/split_args.h"
+#include "node/resp/text_lines.h"
+#include "slots/strings.h"
+
+namespace slotmesh::admin {
+namespace {
+
+constexpr std::array kProfileOptions = {"node",    "user",        "password", "password-file",
+                                        "secret",  "secret-file", "tls",      "tls-cert",
+                                        "tls-key", "tls-ca"};
+constexpr std::array kProfilePaths = {"password-file", "secret-file", "tls-cert", "tls-key",
+                                      "tls-ca"};
+
+absl::Status Unusable(std::string_view what, const std::string& path, const absl::Status& cause) {
+  return absl::InvalidArgumentError(
+      StrCat("cannot use the ", what, " ", path, ": ", ToStd(cause.message())));
+}
+
+absl::StatusOr<OptionValues> ReadProfile(const std::string& name,
+                                         const CliEnvironment& environment) {
+  if (name.empty()) return OptionValues();
+  const std::filesystem::path home = environment.getenv("HOME").value_or("");
+  std::filesystem::path folder = environment.getenv("XDG_CONFIG_HOME").value_or("");
+  if (folder.empty()) folder = home / ".config";
+  const std::filesystem::path path = folder / "slotmesh" / (name + ".conf");
+  const absl::StatusOr<std::string> text = ReadSmallFile(path);
+  absl::StatusOr<OptionValues> values = text.ok() ? ParseProfile(*text) : text.status();
+  if (!values.ok()) return Unusable("profile", path, values.status());
+  for (const char* option : kProfilePaths) {
+    std::string& file = (*values)[option];
+    if (file.empty()) continue;
+    file = file.starts_with("~/") ? home / file.substr(2) : path.parent_path() / file;
+  }
+  return values;
+}
+
+OptionValues ReadVariables(const CliEnvironment& environment) {
+  OptionValues values;
+  for (const char* option : kProfileOptions) {
+    const std::string name = absl::StrReplaceAll(absl::AsciiStrToUpper(option), {{"-", "_"}});
+    values[option] = environment.getenv(("SLOTMESH_" + name).c_str()).value_or("");
+  }
+  return values;
+}
+
+// A secret and its file count as one option, so that a weaker source cannot supply the other form.
+void FillOptions(OptionValues values, ConnectOptions* options) {
+  if (options->stored_node.empty() && !SplitNodes(values["node"]).empty()) {
+    options->stored_node = values["node"];
+    if (!options->node_given) options->node = options->stored_node;
+    options->node_given = true;
+  }
+  if (options->login.password.empty() && options->password_file.empty()) {
+    options->login.password = values["password"];
+    options->password_file = values["password-file"];
+  }
+  if (options->secret.empty() && options->secret_file.empty()) {
+    options->secret = values["secret"];
+    options->secret_file = values["secret-file"];
+  }
+  for (const auto& [name, value] :
+       {std::pair("user", &options->login.user),
+        std::pair("tls-cert", &options->tls_certificate_file),
+        std::pair("tls-key", &options->tls_key_file), std::pair("tls-ca", &options->tls_ca_file)}) {
+    if (value->empty()) *value = values[name];
+  }
+}
+
+absl::Status ReadPassword(ConnectOptions* options) {
+  if (!options->login.password.empty() || options->password_file.empty()) return absl::OkStatus();
+  const absl::StatusOr<std::string> line = ReadFirstLine(options->password_file);
+  if (!line.ok()) return Unusable("password file", options->password_file, line.status());
+  options->login.password = *line;
+  if (!line->empty()) return absl::OkStatus();
+  return Unusable("password file", options->password_file,
+                  absl::InvalidArgumentError("its first line is empty"));
+}
+
+}  // namespace
+
+absl::StatusOr<OptionValues> ParseProfile(std::string_view text) {
+  OptionValues values;
+  int number = 0;
+  for (const std::string_view untrimmed : node::TextLines(text)) {
+    ++number;
+    const std::string_view line = ToStd(absl::StripAsciiWhitespace(ToAbsl(untrimmed)));
+    if (line.empty() || line.starts_with('#')) continue;
+    const std::optional<std::vector<std::string>> words = node::SplitArgs(line);
+    const bool known = words.has_value() && words->size() > 1 &&
+                       std::ranges::count(kProfileOptions, words->front()) > 0;
+    if (!known || (words->size() > 2 && words->front() != "node")) {
+      return absl::InvalidArgumentError(
+          StrCat("line ", number,
+                 " is not an option and one value. Quote a value that has spaces. "
+                 "The options are ",
+                 absl::StrJoin(kProfileOptions, ", ")));
+    }
+    values[words->front()] = absl::StrJoin(words->begin() + 1, words->end(), ",");
+  }
+  return values;
+}
+
+absl::Status CompleteOptions(const std::string& profile, const CliEnvironment& environment,
+                             ConnectOptions* options) {
+  const absl::StatusOr<OptionValues> stored = ReadProfile(
+      profile.empty() ? environment.getenv("SLOTMESH_PROFILE").value_or("") : profile, environment);
+  if (!stored.ok()) return stored.status();
+  std::array sources = {ReadVariables(environment), *stored};
+  if (!profile.empty()) std::swap(sources[0], sources[1]);
+  std::string tls = options->tls ? "yes" : "";
+  for (OptionValues& source : sources) {
+    if (tls.empty()) tls = source["tls"];
+    FillOptions(std::move(source), options);
+  }
+  if (!tls.empty() && !absl::SimpleAtob(tls, &options->tls)) {
+    return absl::InvalidArgumentError("SLOTMESH_TLS and a profile's tls take yes or no");
+  }
+  return ReadPassword(options);
+}
+
+}  // namespace slotmesh::admin

@@ -1,0 +1,32 @@
+// Supplies the connection options that the user has not typed, from variables and from a profile.
+//
+// A profile is the file slotmesh/NAME.conf in the user's configuration folder. Each line has the
+// name of an option without its dashes, and a value. The variable of an option is SLOTMESH_ and its
+// name in upper case, such as SLOTMESH_TLS_CA.
+#ifndef SLOTMESH_ADMIN_SESSION_PROFILE_H_
+#define SLOTMESH_ADMIN_SESSION_PROFILE_H_
+
+#include <map>
+#include <string>
+#include <string_view>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "admin/session/environment.h"
+#include "admin/session/session.h"
+
+namespace slotmesh::admin {
+
+using OptionValues = std::map<std::string, std::string>;  // By name, without the dashes.
+
+// INVALID_ARGUMENT names the first wrong line, but never shows its text: that may be a password.
+absl::StatusOr<OptionValues> ParseProfile(std::string_view text);
+
+// Completes *options, and reads the password file. The profile of --profile, which is `profile`,
+// wins over the variables. They win over the profile of SLOTMESH_PROFILE.
+absl::Status CompleteOptions(const std::string& profile, const CliEnvironment& environment,
+                             ConnectOptions* options);
+
+}  // namespace slotmesh::admin
+
+#endif  // SLOTMESH_ADMIN_SESSION_PROFILE_H_

@@ -1,0 +1,152 @@
+#include "admin/session/session.h"
+
+#include <utility>
+#include <vector>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_cat.h"
+#include "admin/session/advice.h"
+#include "admin/session/newcomer.h"
+#include "admin/session/text_file.h"
+
+namespace slotmesh::admin {
+namespace {
+
+absl::StatusOr<std::string> FindSecret(const ConnectOptions& options) {
+  if (!options.secret.empty() || options.secret_file.empty()) return options.secret;
+  absl::StatusOr<std::string> line = ReadFirstLine(options.secret_file);
+  if (line.ok()) absl::StripAsciiWhitespace(&*line);
+  if (line.ok() && !line->empty()) return line;
+  return absl::InvalidArgumentError(absl::StrCat(
+      "no secret in ", options.secret_file, ": ",
+      line.ok() ? "its first line must be the nodes' cluster-secret" : line.status().message()));
+}
+
+// What the node says on its client port.
+absl::StatusOr<NodeLocation> AskLocation(const HostPort& node, const ConnectOptions& options,
+                                         bool want_secret) {
+  const auto open = ClientPorts(options);
+  if (!open.ok()) return open.status();
+  return Locate(node, *open, want_secret);
+}
+
+}  // namespace
+
+absl::StatusOr<OpenConnection> ClientPorts(const ConnectOptions& options) {
+  auto tls = std::make_shared<node::Tls>();
+  if (options.tls) {
+    if (options.tls_ca_file.empty()) {
+      return absl::InvalidArgumentError("--tls needs --tls-ca: whose certificates to trust");
+    }
+    node::Config config;
+    config.tls_ca_cert_file = options.tls_ca_file;
+    config.tls_client_cert_file = options.tls_certificate_file;
+    config.tls_client_key_file = options.tls_key_file;
+    const absl::Status status = tls->ApplyToClient(config);
+    if (!status.ok()) return status;
+  }
+  return [tls, login = options.login, timeout = options.timeout()](const HostPort& node) {
+    return OpenClient(node, login, timeout, tls->Connect());
+  };
+}
+
+absl::StatusOr<Session> ConnectTo(const HostPort& node, const ConnectOptions& options,
+                                  const CliEnvironment& environment) {
+  auto secret = FindSecret(options);
+  if (!secret.ok()) return secret.status();
+  std::string bus = options.bus;
+  if (bus.empty()) {
+    const auto location = AskLocation(node, options, secret->empty());
+    if (!location.ok()) return location.status();
+    if (secret->empty()) *secret = location->secret;
+    bus = ToText({node.host, location->own_bus_port});
+  }
+  const auto find_secret = [node, options] {
+    const auto location = AskLocation(node, options, /*want_secret=*/true);
+    return location.ok() ? location->secret : "";
+  };
+  auto auth = bus::Authenticator::CreateForCaller(
+      {.secret = *secret,
+       .certificate_file = options.tls_certificate_file,
+       .key_file = options.tls_key_file,
+       .ca_file = options.tls_ca_file},
+      {.now = environment.now, .random = environment.random, .find_secret = find_secret});
+  if (!auth.ok()) return auth.status();
+  auto client = MakeAdminClient(bus, auth->get(), options.timeout());
+  if (!client.ok()) return client.status();
+  return Session{node, *std::move(auth), *std::move(client)};
+}
+
+ConnectOptions ForNewcomer(ConnectOptions options) {
+  options.login.optional = true;
+  return options;
+}
+
+void WarnIfOpen(const std::string& node, const ConnectOptions& options,
+                const CliEnvironment& environment) {
+  const auto address = ParseHostPort(node);
+  if (options.login.password.empty() || !address.ok()) return;
+  ConnectOptions anonymous = options;
+  anonymous.login = {};
+  if (!AskLocation(*address, anonymous, /*want_secret=*/false).ok()) return;
+  environment.err(absl::StrCat(
+      "slotmesh: warning: ", ToText(*address),
+      " serves clients without a password. Give it the requirepass or the users of the other "
+      "members.\n"));
+}
+
+absl::Status CheckCanReplicate(const std::string& node, const wire::Node& primary,
+                               const ConnectOptions& options) {
+  const auto address = ParseHostPort(node);
+  const auto open = ClientPorts(ForNewcomer(options));
+  // With TLS, the replica's certificate may log it in.
+  if (options.login.password.empty() || options.tls || !address.ok() || !open.ok()) {
+    return absl::OkStatus();
+  }
+  auto client = (*open)(*address);
+  if (!client.ok()) return absl::OkStatus();
+  const auto setting = client->Ask({"CONFIG", "GET", "masterauth"});
+  if (!setting.ok() || setting->elements.size() != 2 || !setting->elements[1].text.empty()) {
+    return absl::OkStatus();
+  }
+  const HostPort source{primary.host(), static_cast<uint16_t>(primary.port())};
+  auto anonymous = OpenClient(source, {}, options.timeout(), /*tls=*/nullptr);
+  if (!anonymous.ok()) return absl::OkStatus();
+  const auto pong = anonymous->Ask({"PING"});
+  if (!pong.ok() || !pong->text.starts_with("NOAUTH")) return absl::OkStatus();
+  return WithAdvice(
+      absl::FailedPreconditionError(absl::StrCat(ToText(*address),
+                                                 " has no masterauth, and its primary ",
+                                                 ToText(source), " needs a password")),
+      absl::StrCat(
+          "Set masterauth in its configuration file and restart it, or run: slotmesh call ",
+          ToText(*address), " CONFIG SET masterauth PASSWORD"));
+}
+
+absl::StatusOr<wire::Address> LocateForJoin(const std::string& node, const ConnectOptions& options,
+                                            std::string* id) {
+  const auto address = ParseHostPort(node);
+  if (!address.ok()) return address.status();
+  const auto location = AskLocation(*address, ForNewcomer(options), /*want_secret=*/false);
+  if (!location.ok()) return location.status();
+  if (id != nullptr) *id = location->id;
+  wire::Address result;
+  // The asked member resolves nothing: names that mean this machine become its address.
+  result.set_host(address->host == "localhost" ? "127.0.0.1" : address->host);
+  result.set_port(address->port);
+  result.set_bus_port(location->bus_port);
+  return result;
+}
+
+absl::Status PrepareJoiner(const std::string& node, const ConnectOptions& options,
+                           const wire::ClusterStatus& cluster, bool accept_data_loss) {
+  const auto address = ParseHostPort(node);
+  if (!address.ok()) return address.status();
+  const auto open = ClientPorts(ForNewcomer(options));
+  if (!open.ok()) return open.status();
+  std::vector<std::string> members;
+  for (const wire::Node& member : cluster.nodes()) members.push_back(member.id());
+  return CheckJoiner(*address, *open, members, accept_data_loss);
+}
+
+}  // namespace slotmesh::admin

@@ -1,0 +1,75 @@
+// From what the user said about a node to a connection with its Admin service.
+#ifndef SLOTMESH_ADMIN_SESSION_SESSION_H_
+#define SLOTMESH_ADMIN_SESSION_SESSION_H_
+
+#include <memory>
+#include <string>
+
+#include "absl/status/statusor.h"
+#include "absl/time/time.h"
+#include "admin/resp/locate.h"
+#include "admin/rpc/client.h"
+#include "admin/session/environment.h"
+#include "gossip/bus/auth.h"
+
+namespace slotmesh::admin {
+
+inline constexpr char kDefaultNode[] = "127.0.0.1:7000";
+
+struct ConnectOptions {
+  std::string node = kDefaultNode;  // Names of members, separated by commas.
+  bool node_given = false;          // `node` is from --node, SLOTMESH_NODE or a profile.
+  std::string stored_node;          // From SLOTMESH_NODE or a profile, also if --node is given.
+  std::string bus;                  // The member's bus address, if the user gives it.
+  std::string secret;
+  std::string secret_file;
+  ClientLogin login;
+  std::string password_file;  // CompleteOptions() reads it into `login`.
+  std::string tls_certificate_file;
+  std::string tls_key_file;
+  std::string tls_ca_file;
+  bool tls = false;  // Clients, too, speak TLS with the node.
+  double timeout_seconds = 10;
+
+  absl::Duration timeout() const { return absl::Seconds(timeout_seconds); }
+};
+
+struct Session {
+  HostPort node;
+  std::unique_ptr<bus::Authenticator> auth;
+  std::unique_ptr<AdminClient> client;  // Uses auth.
+};
+
+// Opens client ports with the options' TLS, login and timeout. Thread-safe.
+absl::StatusOr<OpenConnection> ClientPorts(const ConnectOptions& options);
+
+// Connects to the node whose client port is `node`, or to options.bus. Ignores options.node.
+// The secret comes from the options, else their file, else the node itself.
+absl::StatusOr<Session> ConnectTo(const HostPort& node, const ConnectOptions& options,
+                                  const CliEnvironment& environment);
+
+// Returns the options for a node that is about to join. It may not have the cluster's login yet.
+ConnectOptions ForNewcomer(ConnectOptions options);
+
+// Where the newcomer `node` has its bus, with the options' login and timeout. Stores its id in
+// *id, unless `id` is null.
+absl::StatusOr<wire::Address> LocateForJoin(const std::string& node, const ConnectOptions& options,
+                                            std::string* id = nullptr);
+
+// Warns on standard error if the user has given a password and the newcomer `node` needs none.
+void WarnIfOpen(const std::string& node, const ConnectOptions& options,
+                const CliEnvironment& environment);
+
+// FAILED_PRECONDITION if `primary` needs a password and the newcomer `node` has no masterauth. Its
+// first copy would never finish. Returns OK if either fact cannot be established.
+absl::Status CheckCanReplicate(const std::string& node, const wire::Node& primary,
+                               const ConnectOptions& options);
+
+// Checks that `node` is empty or already a member of `cluster`. With `accept_data_loss`, removes
+// the node's keys instead of failing.
+absl::Status PrepareJoiner(const std::string& node, const ConnectOptions& options,
+                           const wire::ClusterStatus& cluster, bool accept_data_loss);
+
+}  // namespace slotmesh::admin
+
+#endif  // SLOTMESH_ADMIN_SESSION_SESSION_H_

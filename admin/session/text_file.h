@@ -1,0 +1,19 @@
+// Reads the small text files that options name: profiles, passwords and secrets.
+#ifndef SLOTMESH_ADMIN_SESSION_TEXT_FILE_H_
+#define SLOTMESH_ADMIN_SESSION_TEXT_FILE_H_
+
+#include <string>
+
+#include "absl/status/statusor.h"
+
+namespace slotmesh::admin {
+
+// INVALID_ARGUMENT gives the cause without the path, also if the file exceeds 64 kB or is UTF-16.
+absl::StatusOr<std::string> ReadSmallFile(const std::string& path);
+
+// Returns the first line without a byte order mark and line end. Fails as ReadSmallFile() does.
+absl::StatusOr<std::string> ReadFirstLine(const std::string& path);
+
+}  // namespace slotmesh::admin
+
+#endif  // SLOTMESH_ADMIN_SESSION_TEXT_FILE_H_

@@ -1,0 +1,97 @@
+#include "admin/view/cluster_view.h"
+
+#include <algorithm>
+
+#include "slots/host_port.h"
+
+namespace slotmesh::admin {
+
+std::string_view NameOf(NodeHealth health) {
+  switch (health) {
+    case NodeHealth::kOnline:
+      return "online";
+    case NodeHealth::kSuspected:
+      return "suspected";
+    case NodeHealth::kFailed:
+      return "failed";
+    case NodeHealth::kJoining:
+      return "joining";
+    case NodeHealth::kUnreachable:
+      return "unreachable";
+  }
+  return "unknown";
+}
+
+std::string AddressOf(const slots::NodeInfo& node) {
+  const uint16_t port = node.port != 0 ? node.port : node.tls_port;
+  if (port == 0) return node.id.ToHex();
+  return JoinHostPort(node.ip, port);
+}
+
+const NodeState& ClusterView::StateOf(const slots::NodeId& id) const {
+  static const NodeState kUnknown;
+  const auto found = std::lower_bound(
+      nodes.begin(), nodes.end(), id,
+      [](const NodeState& state, const slots::NodeId& wanted) { return state.id < wanted; });
+  return found != nodes.end() && found->id == id ? *found : kUnknown;
+}
+
+const NodeState* ClusterView::ReportedLeader() const {
+  const NodeState* leader = nullptr;
+  uint64_t term = 0;
+  for (const NodeState& state : nodes) {
+    if (state.health != NodeHealth::kOnline || !state.report.has_value()) continue;
+    if (state.report->leader_term <= term) continue;
+    term = state.report->leader_term;
+    leader = &state;
+  }
+  return leader;
+}
+
+const slots::WholeDatabase* ClusterView::FindDatabase(slots::Slot slot) const {
+  const auto found = std::ranges::lower_bound(databases, slot, {}, &slots::WholeDatabase::slot);
+  return found != databases.end() && found->slot == slot ? &*found : nullptr;
+}
+
+const slots::WholeDatabase* ClusterView::FindDatabase(const slots::DatabaseName& name) const {
+  const auto found = std::ranges::find(databases, name, &slots::WholeDatabase::name);
+  return found == databases.end() ? nullptr : &*found;
+}
+
+bool ClusterView::IsSynced(const slots::ShardInfo& shard) const {
+  return std::binary_search(synced_shards.begin(), synced_shards.end(), shard.id);
+}
+
+bool ClusterView::LacksSyncedWrites(const slots::ShardInfo& shard,
+                                    const slots::NodeId& replica) const {
+  return IsSynced(shard) &&
+         !std::binary_search(shard.in_sync.begin(), shard.in_sync.end(), replica);
+}
+
+std::string_view ClusterView::LinkOf(const slots::NodeId& replica) const {
+  const NodeState& state = StateOf(replica);
+  if (state.health != NodeHealth::kOnline) return "";
+  if (state.report.has_value()) {
+    if (state.report->Has(Symptom::kLinkDown)) return "down";
+    if (state.report->Has(Symptom::kLinkSyncing)) return "syncing";
+    if (state.report->Has(Symptom::kLoading)) return "";
+  }
+  if (const slots::ShardInfo* const shard = map->ShardOf(replica)) {
+    const std::optional<HealthReport>& primary = StateOf(shard->primary).report;
+    if (primary.has_value() && std::ranges::count(primary->silent_replicas, replica) > 0) {
+      return "down";
+    }
+  }
+  // A replica that has restarted without a majority has neither a link nor a symptom.
+  return state.report.has_value() && state.replication_offset > 0 ? "up" : "";
+}
+
+uint64_t ClusterView::LagOf(const slots::NodeId& replica) const {
+  const slots::ShardInfo* const shard = map->ShardOf(replica);
+  if (shard == nullptr) return 0;
+  // A node with a copy reports an offset of at least 1, even if nothing was ever written.
+  const uint64_t copied = std::max<uint64_t>(StateOf(replica).replication_offset, 1);
+  return std::max(StateOf(shard->primary).replication_offset, copied) - copied;
+}
+
+}  // namespace slotmesh::admin

@@ -1,0 +1,122 @@
+// All that one member knows about its cluster at one moment. The diagnosis (check.h), the status
+// page and the admin service read nothing else.
+//
+// Plain values that any thread may own.
+#ifndef SLOTMESH_ADMIN_VIEW_CLUSTER_VIEW_H_
+#define SLOTMESH_ADMIN_VIEW_CLUSTER_VIEW_H_
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "absl/time/time.h"
+#include "admin/view/health_report.h"
+#include "slots/ids.h"
+#include "slots/slot_map.h"
+#include "slots/slot_set.h"
+#include "slots/whole_slots.h"
+
+namespace slotmesh::admin {
+
+enum class NodeHealth {
+  kOnline,
+  kSuspected,
+  kFailed,
+  kJoining,
+  kUnreachable,  // In a remembered map: the member has not answered since this node started.
+};
+std::string_view NameOf(NodeHealth health);
+
+// How people and scripts name a node: "127.0.0.1:7000", or its id if it has no port.
+std::string AddressOf(const slots::NodeInfo& node);
+
+// The state of a member, besides its entry in the slot map.
+struct NodeState {
+  slots::NodeId id;
+  slots::BootId boot = 0;  // 0: unknown.
+  NodeHealth health = NodeHealth::kOnline;
+  // The member's latest report, which for a failed member is its last. Absent if none has arrived.
+  std::optional<HealthReport> report;
+  bool measured = false;     // `report` was taken for this view, and did not travel by gossip.
+  absl::Duration heard_ago;  // Since the last sign of life.
+  uint64_t replication_offset = 0;
+  bool in_sync = false;         // Its current process is in its shard's in-sync set.
+  uint64_t map_sequence = 0;    // Of the map that it follows.
+  bool older_protocol = false;  // It runs a release with an older bus protocol than this node's.
+  // The member's wall clock minus this node's, to about a second. Absent if unknown.
+  std::optional<absl::Duration> clock_offset;
+};
+
+enum class MoveStage { kPlanned, kCopying, kFenced, kCommitted, kAborted };
+
+struct MoveState {
+  std::string id;
+  slots::ShardId from;
+  slots::ShardId to;
+  slots::SlotSet slots;
+  MoveStage stage = MoveStage::kPlanned;
+  uint64_t keys = 0;  // Sent so far.
+  uint64_t bytes = 0;
+  absl::Duration age;
+  bool stalled = false;  // See MoveReport.
+  std::string error;     // kAborted: why.
+};
+
+// A member without a vote has no log. It has the first three fields from the leader's report.
+struct LedgerState {
+  slots::NodeId leader;  // Zero if unknown.
+  uint64_t term = 0;
+  uint64_t index = 0;        // Committed.
+  bool has_majority = true;  // The ledger has been able to decide within the node timeout.
+  bool sealed = false;       // The log is joining another one, and cannot change (SAFETY 23).
+  bool missing = false;      // This node's ledger folder is gone, and no member has answered.
+  size_t fixed_voters = 0;   // This node's cluster-voters.
+};
+
+struct ClusterView {
+  slots::NodeId myself;
+  std::shared_ptr<const slots::SlotMap> map;  // Never null.
+  // `map` is from this node's files, because no majority has answered since the node started.
+  bool remembered = false;
+  // The addresses at which this node listens now. `map` may still have earlier ones.
+  slots::NodeInfo own_info;
+  bool ok = false;               // cluster_state.
+  std::string reason;            // Why it is not ok.
+  absl::Time now;                // This node's wall clock.
+  std::vector<NodeState> nodes;  // Sorted by id; members that are joining may stand here only.
+  std::vector<MoveState> moves;  // Running, and those that ended lately.
+  slots::SlotSet open_slots;     // Moving key by key (CLUSTER SETSLOT).
+  std::vector<slots::WholeDatabase> databases;   // Sorted by slot. Empty in a remembered map.
+  std::vector<slots::UserNamespace> namespaces;  // Sorted by user. Empty in a remembered map.
+  std::vector<slots::ShardId> synced_shards;     // Those with write-safety synced. Sorted.
+  LedgerState ledger;
+  std::vector<node::PeerFault> faults;  // Between this node and others.
+  // What this node does, or waits for, to make the cluster match its declared size. May be empty.
+  std::string activity;
+  // Not zero: the engine thread has been stuck in one task, and this view is that old.
+  absl::Duration stuck_for;
+
+  // The member's entry in `nodes`. Without an entry it counts as online, and has no report.
+  const NodeState& StateOf(const slots::NodeId& id) const;
+  // The live member that reports to lead the ledger, in the highest term. Null if none does.
+  const NodeState* ReportedLeader() const;
+  // Null if there is no such database.
+  const slots::WholeDatabase* FindDatabase(slots::Slot slot) const;
+  const slots::WholeDatabase* FindDatabase(const slots::DatabaseName& name) const;
+  bool IsSynced(const slots::ShardInfo& shard) const;
+  // True if the shard is synced and the replica is outside its in-sync set (SAFETY 13).
+  bool LacksSyncedWrites(const slots::ShardInfo& shard, const slots::NodeId& replica) const;
+  // The state of a replica's link to its primary: "up", "syncing" or "down". Empty if unknown.
+  // A link is down if either end says so, because a replica takes long to notice dropped packets.
+  std::string_view LinkOf(const slots::NodeId& replica) const;
+  // Bytes of its primary's stream that a replica lacks. Both offsets travel by gossip, so under
+  // write load the result can be off by the writes of a tenth of the node timeout.
+  uint64_t LagOf(const slots::NodeId& replica) const;
+};
+
+}  // namespace slotmesh::admin
+
+#endif  // SLOTMESH_ADMIN_VIEW_CLUSTER_VIEW_H_

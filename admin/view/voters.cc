@@ -1,0 +1,25 @@
+#include "admin/view/voters.h"
+
+#include "slots/ledger/voter_placement.h"
+#include "slots/ledger/voter_policy.h"
+
+namespace slotmesh::admin {
+
+size_t WantedVoters(const ClusterView& view, size_t members) {
+  return ledger::WantedVoters(view.map->data(), members, view.ledger.fixed_voters);
+}
+
+bool VotersHaveSettled(const ClusterView& view) {
+  const slots::SlotMapData& map = view.map->data();
+  ledger::VoterPlacement::Nodes online;
+  ledger::VoterPlacement::Nodes voters;
+  for (const slots::NodeInfo& node : map.nodes) {
+    if (view.StateOf(node.id).health == NodeHealth::kOnline) online.insert(node.id);
+    if (node.voter) voters.insert(node.id);
+  }
+  const size_t wanted = WantedVoters(view, map.nodes.size());
+  return voters.size() == wanted &&
+         !ledger::VoterPlacement(map, online, wanted).BestReplacement(voters).has_value();
+}
+
+}  // namespace slotmesh::admin

@@ -1,0 +1,82 @@
+#include "node/cluster/driver/node_directory.h"
+
+#include <filesystem>
+#include <utility>
+
+#include "node/cluster/driver/node_folders.h"
+#include "node/cluster/driver/nodes_conf_start.h"
+#include "node/config/seed_address.h"
+
+namespace slotmesh::node {
+
+absl::StatusOr<std::unique_ptr<NodeDirectory>> NodeDirectory::Open(const Options& options,
+                                                                   Log& log) {
+  std::unique_ptr<NodeDirectory> directory(new NodeDirectory());
+  const NodeFolders folders = FindNodeFolders(options.node_file);
+  // The lock on this folder also keeps a second process away from nodes.conf.
+  absl::StatusOr<std::unique_ptr<ledger::LogDisk>> disk = ledger::OpenLogDisk(folders.ledger);
+  if (!disk.ok()) return disk.status();
+  directory->ledger_disk_ = *std::move(disk);
+  directory->storage_ = std::make_unique<ledger::FileStorage>(*directory->ledger_disk_);
+  const absl::Status status = directory->OpenNodesConf(options, log);
+  if (!status.ok()) return status;
+  disk = ledger::OpenLogDisk(folders.libraries);
+  if (!disk.ok()) return disk.status();
+  directory->library_disk_ = *std::move(disk);
+  absl::StatusOr<std::unique_ptr<NodeFile>> record = OpenNodeFile(RecordFileOf(options.node_file));
+  if (!record.ok()) return record.status();
+  directory->record_ = *std::move(record);
+  if (!options.stores_secret) return directory;
+  absl::StatusOr<std::unique_ptr<SecretFile>> secret =
+      OpenSecretFile(options.node_file + ".secret");
+  if (!secret.ok()) return secret.status();
+  directory->secret_ = *std::move(secret);
+  return directory;
+}
+
+absl::Status NodeDirectory::OpenNodesConf(const Options& options, Log& log) {
+  const std::filesystem::path path(options.node_file);
+  absl::StatusOr<std::unique_ptr<ledger::LogDisk>> disk =
+      ledger::OpenSharedLogDisk(path.has_parent_path() ? path.parent_path().string() : ".");
+  if (!disk.ok()) return disk.status();
+  conf_disk_ = *std::move(disk);
+  const std::string name = path.filename().string();
+  // A damaged ledger counts as present. ControlNode::Open reports the damage.
+  const bool has_ledger =
+      !absl::IsNotFound(ledger::FileStorage(*ledger_disk_).ReadLogId().status());
+  absl::StatusOr<NodesConfAtStart> start = PrepareNodesConf(*conf_disk_, name, has_ledger);
+  if (!start.ok()) return start.status();
+  for (const std::string& note : start->notes) log.Notice(note);
+  for (const std::string& warning : start->warnings) log.Warning(warning);
+  listed_ = start->nodes;
+  writer_ =
+      std::make_unique<NodesConfWriter>(*conf_disk_, log,
+                                        NodesConfWriter::Options{.name = name,
+                                                                 .text = std::move(start->text),
+                                                                 .listed = std::move(start->nodes),
+                                                                 .tls_first = options.tls_first});
+  return absl::OkStatus();
+}
+
+void NodeDirectory::AddHostnames(const slots::SlotMap& map) {
+  for (const slots::NodeInfo& node : map.data().nodes) {
+    listed_.try_emplace(node.id,
+                        ListedAddress{.bus_port = node.bus_port, .hostname = node.hostname});
+  }
+}
+
+std::vector<AddressHint> NodeDirectory::Hints(const std::vector<std::string>& seeds) const {
+  std::vector<AddressHint> hints;
+  for (const auto& [node, address] : listed_) {
+    for (const std::string* host : {&address.ip, &address.hostname}) {
+      if (!host->empty() && address.bus_port != 0) hints.push_back({node, *host, address.bus_port});
+    }
+  }
+  for (const std::string& word : seeds) {
+    const absl::StatusOr<SeedAddress> seed = ParseSeedAddress(word);
+    if (seed.ok()) hints.push_back({.host = seed->host, .bus_port = seed->bus_port});
+  }
+  return hints;
+}
+
+}  // namespace slotmesh::node

@@ -1,0 +1,76 @@
+#include "node/cluster/driver/view_writer.h"
+
+#include <filesystem>
+#include <utility>
+
+#include "node/cluster/control/view_file.h"
+#include "slots/strings.h"
+
+namespace slotmesh::node {
+
+absl::StatusOr<std::unique_ptr<ViewWriter>> ViewWriter::Open(const std::string& node_file,
+                                                             Log& log) {
+  const std::filesystem::path path(node_file + ".map");
+  absl::StatusOr<std::unique_ptr<ledger::LogDisk>> folder =
+      ledger::OpenSharedLogDisk(path.has_parent_path() ? path.parent_path().string() : ".");
+  if (!folder.ok()) return folder.status();
+  return std::make_unique<ViewWriter>(*std::move(folder), path.filename().string(), log);
+}
+
+ViewWriter::ViewWriter(std::unique_ptr<ledger::LogDisk> folder, std::string name, Log& log)
+    : folder_(std::move(folder)), name_(std::move(name)), log_(log) {
+  absl::StatusOr<std::shared_ptr<const ledger::View>> found = LoadView(*folder_, name_);
+  if (found.ok()) {
+    found_ = *std::move(found);
+  } else {
+    log_.Warning(StrCat("Cannot read the stored map of the cluster (",
+                        ToStd(found.status().message()),
+                        "). The node starts without it, and replaces it with the next map."));
+  }
+  thread_ = std::thread([this] { Run(); });
+}
+
+ViewWriter::~ViewWriter() {
+  {
+    const std::lock_guard<std::mutex> lock(mutex_);
+    stopping_ = true;
+  }
+  changed_.notify_one();
+  thread_.join();
+}
+
+void ViewWriter::Store(std::shared_ptr<const ledger::View> view) {
+  {
+    const std::lock_guard<std::mutex> lock(mutex_);
+    pending_.swap(view);
+  }
+  if (view == nullptr) changed_.notify_one();
+}
+
+void ViewWriter::Run() {
+  std::unique_lock<std::mutex> lock(mutex_);
+  for (bool last = false; !last;) {
+    changed_.wait(lock, [this] { return stopping_ || pending_ != nullptr; });
+    last = stopping_;
+    std::shared_ptr<const ledger::View> view = std::exchange(pending_, nullptr);
+    lock.unlock();
+    const bool saved = view == nullptr || Save(*view);
+    lock.lock();
+    if (!saved && pending_ == nullptr) pending_ = std::move(view);
+    changed_.wait_for(lock, kPause, [this] { return stopping_; });
+  }
+}
+
+bool ViewWriter::Save(const ledger::View& view) {
+  const absl::Status status = SaveView(*folder_, name_, view);
+  if (!status.ok() && !failing_) {
+    log_.Warning(StrCat("Cannot store the map of the cluster (", ToStd(status.message()),
+                        "). The node keeps trying. Until then, a restart finds an older map."));
+  } else if (status.ok() && failing_) {
+    log_.Notice("The map of the cluster is stored again");
+  }
+  failing_ = !status.ok();
+  return status.ok();
+}
+
+}  // namespace slotmesh::node

@@ -1,0 +1,87 @@
+#include "node/cluster/policy/held_slots.h"
+
+#include "slots/strings.h"
+
+namespace slotmesh::node {
+
+HeldSlots::Output HeldSlots::Step(const Input& input, absl::FunctionRef<Held()> look) {
+  const slots::ShardInfo* own = input.map.ShardOf(input.self.node);
+  if (own == nullptr) return {};
+  const slots::LogId log = input.map.version().log;
+  if (input.map.data().nodes.size() > 1) {
+    member_of_ = log;
+    copied_ = own->primary != input.self.node;
+    primary_up_ = input.primary_up;
+  }
+  // A replica's keys are its primary's. A restarted primary first resumes its shard.
+  if (own->primary != input.self.node) settled_ = true;
+  if (own->primary != input.self.node || own->primary_boot != input.self.boot) return {};
+  if (HasLeft(input.map, input.decided)) {
+    member_of_ = {};
+    settled_ = true;
+    return Leave(input, *own, look());
+  }
+  if (settled_ || input.decided.seal.has_value() || input.now_ms < next_ms_) return {};
+  next_ms_ = input.now_ms + kRetryMillis;
+  return Claim(input, *own, look());
+}
+
+bool HeldSlots::HasLeft(const slots::SlotMap& map, const ledger::View& decided) const {
+  return !member_of_.is_zero() && member_of_ != map.version().log && map.data().nodes.size() == 1 &&
+         !decided.HasJoined(member_of_);
+}
+
+bool HeldSlots::IsAboutToDropCopy(const slots::SlotMap& map, const ledger::View& decided,
+                                  const slots::NodeId& self) const {
+  if (member_of_.is_zero() || !copied_ || !primary_up_) return false;
+  return map.FindNode(self) == nullptr || (HasLeft(map, decided) && map.assigned_slots() == 0);
+}
+
+HeldSlots::Output HeldSlots::Leave(const Input& input, const slots::ShardInfo& own,
+                                   const Held& held) {
+  Output out;
+  if (held.keys == 0 || !own.slots.empty()) return out;
+  out.drop_copy = copied_ ? primary_up_ : input.declared;
+  if (out.drop_copy) {
+    out.note = StrCat("This node is no member of its cluster any more: it removes its copy of ",
+                      Counted(held.keys, "key"),
+                      copied_ ? ", which its former primary has" : ", which is out of date");
+  } else {
+    out.note =
+        StrCat("This node is no member of its cluster any more, and still holds ",
+               Counted(held.keys, "key"),
+               ", which it does not serve. FLUSHALL removes them; a restart makes it the owner of "
+               "their slots in a cluster of its own");
+  }
+  return out;
+}
+
+HeldSlots::Output HeldSlots::Claim(const Input& input, const slots::ShardInfo& own,
+                                   const Held& held) {
+  Output out;
+  slots::SlotSet free;
+  slots::SlotSet others;
+  held.slots.ForEach([&](slots::Slot slot) {
+    const slots::ShardInfo* owner = input.map.Owner(slot);
+    if (owner == nullptr) free.Add(slot);
+    if (owner != nullptr && owner != &own) others.Add(slot);
+  });
+  if (!free.empty()) {
+    if (claimed_.empty()) {
+      out.note = StrCat("The loaded files hold keys of ", free.count(),
+                        " slots that nobody owns: this node takes responsibility for them");
+    }
+    claimed_ |= free;
+    out.claim = ledger::SlotsAssigned{own.id, own.epoch, free};
+    return out;
+  }
+  settled_ = true;
+  if (others.empty()) return out;
+  out.note = StrCat("The loaded files hold keys of ", others.count(),
+                    " slots that other shards own (", others.ToString(),
+                    "): they are not served here. CLUSTER GETKEYSINSLOT lists them, MIGRATE ... "
+                    "REPLACE brings them to their owner, CLUSTER FLUSHSLOT removes them");
+  return out;
+}
+
+}  // namespace slotmesh::node

@@ -1,0 +1,203 @@
+// The pubsub commands for clients of the single port, to which all nodes are one server.
+#include <algorithm>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "node/commands/pubsub/pubsub.h"
+#include "node/commands/pubsub/pubsub_handlers.h"
+#include "node/engine/reply_from_all.h"
+#include "node/engine/single_port.h"
+#include "node/resp/errors.h"
+#include "node/resp/glob.h"
+#include "slots/strings.h"
+
+namespace slotmesh::node {
+namespace {
+
+using Answer = AllNodes::Answer;
+using Answers = AllNodes::Answers;
+
+// The first word of a question: the verb of a kind, and for a tenant a space and its name.
+struct Subject {
+  ChannelKind kind;
+  Receivers among;
+};
+
+std::optional<Subject> SubjectOf(Args question) {
+  if (question.empty()) return std::nullopt;
+  const std::string_view verb = question[0].substr(0, question[0].find(' '));
+  const std::string_view tenant = question[0].substr(std::min(verb.size() + 1, question[0].size()));
+  for (const ChannelKind kind :
+       {ChannelKind::kChannel, ChannelKind::kPattern, ChannelKind::kShard}) {
+    if (verb == SubscribeVerb(kind)) return Subject{kind, Receivers::Of(tenant)};
+  }
+  return std::nullopt;
+}
+
+OwnedArgs QuestionAbout(const Client& client, ChannelKind kind, Args words) {
+  const std::string_view tenant = client.single.tenant();
+  const std::string subject = StrCat(SubscribeVerb(kind), tenant.empty() ? "" : " ", tenant);
+  std::vector<std::string_view> question = {subject};
+  question.insert(question.end(), words.begin(), words.end());
+  return OwnedArgs(question);
+}
+
+// The question is a subject and an optional glob pattern. The answer has the names that match.
+Answer AnswerChannels(const PubSub& pubsub, Args question) {
+  const std::optional<Subject> subject = SubjectOf(question);
+  Answer names;
+  if (!subject.has_value()) return names;
+  for (const std::string_view name : pubsub.Names(subject->kind, subject->among)) {
+    if (question.size() == 1 || GlobMatches(question[1], name)) names.emplace_back(name);
+  }
+  return names;
+}
+
+// The question is a subject and channels. The answer has the number of subscribers of each.
+Answer AnswerSubscribers(const PubSub& pubsub, Args question) {
+  const std::optional<Subject> subject = SubjectOf(question);
+  Answer counts;
+  if (!subject.has_value()) return counts;
+  for (const std::string_view name : question.subspan(1)) {
+    counts.push_back(StrCat(pubsub.CountOf(subject->kind, name, subject->among)));
+  }
+  return counts;
+}
+
+// The subscription is in force at once. It is confirmed when no node withholds messages any more.
+void SubscribeAndAnnounce(CommandContext& ctx, Args args, Handler subscribe) {
+  const uint64_t begin = ctx.client().output.end_position();
+  subscribe(ctx, args);
+  RemotePublisher* remote = ctx.engine().messages.pubsub.remote();
+  HoldReplyUntilAnswered(ctx, begin, remote == nullptr ? 0 : remote->AnnounceInterest());
+}
+
+void PublishAndCount(CommandContext& ctx, Args args, ChannelKind kind) {
+  Client& client = ctx.client();
+  Messages& messages = ctx.engine().messages;
+  RemotePublisher* remote = messages.pubsub.remote();
+  const Publication message{kind, args[1], args[2], client.single.tenant()};
+  const int64_t here = messages.pubsub.Deliver(message);
+  const AllNodes::Ticket ticket = remote == nullptr ? 0 : remote->PublishCounted(message);
+  if (ticket != 0) messages.pushes.NoteSentToNodes();
+  if (ticket == 0 || !MayAwaitNodes(ctx) || client.reply_mode != ReplyMode::kOn) {
+    return ctx.reply().Integer(here);
+  }
+  auto& counts = ctx.family<PubSubFamily>().counts;
+  RemoteCount& last = counts[client.id() % counts.size()];
+  if (last.client == client.id() && last.input_bytes == client.input_bytes &&
+      last.next_command == client.commands && last.command == &ctx.command() &&
+      last.channel == args[1]) {
+    ++last.next_command;
+    return ctx.reply().Integer(here + last.receivers);
+  }
+  const bool keeps = args[1].size() <= PubSubFamily::kChannelBytesMax;
+  const RemoteCount asked{.client = client.id(),
+                          .input_bytes = client.input_bytes,
+                          .next_command = client.commands + 1,
+                          .command = keeps ? &ctx.command() : nullptr,
+                          .channel = std::string(keeps ? args[1] : "")};
+  ReplyWhenAnswered(ctx, ticket, [here, asked, &last](Client& waiter, const Answers& answers) {
+    last = asked;
+    last.receivers = SumOfAnswers(answers);
+    waiter.reply().Integer(here + last.receivers);
+  });
+}
+
+using WriteNames = void (*)(Reply& reply, const std::set<std::string_view>& names);
+
+// `pattern` has one word or none.
+void ReplyChannelNames(CommandContext& ctx, ChannelKind kind, Args pattern, WriteNames write) {
+  const OwnedArgs words = QuestionAbout(ctx.client(), kind, pattern);
+  const Args question = words.view();
+  ReplyWhenAnswered(ctx, AskIfAwaitable(ctx, Topic::kChannels, question),
+                    [here = AnswerChannels(ctx.engine().messages.pubsub, question), write](
+                        Client& client, const Answers& answers) {
+                      std::set<std::string_view> names(here.begin(), here.end());
+                      for (const Answer& answer : answers)
+                        names.insert(answer.begin(), answer.end());
+                      write(client.reply(), names);
+                    });
+}
+
+void ListChannelsOfAllNodes(CommandContext& ctx, Args args, ChannelKind kind) {
+  if (args.size() > 3) return ctx.reply().Error(SubcommandSyntax("pubsub", args[1]));
+  ReplyChannelNames(ctx, kind, args.subspan(2),
+                    [](Reply& reply, const std::set<std::string_view>& names) {
+                      reply.Array(names.size());
+                      for (const std::string_view name : names) reply.Bulk(name);
+                    });
+}
+
+void CountSubscribersOfAllNodes(CommandContext& ctx, Args args, ChannelKind kind) {
+  const Args names = args.subspan(2);
+  const OwnedArgs question = QuestionAbout(ctx.client(), kind, names);
+  ReplyWhenAnswered(ctx, AskIfAwaitable(ctx, Topic::kSubscribers, question.view()),
+                    [here = AnswerSubscribers(ctx.engine().messages.pubsub, question.view()),
+                     names = std::vector<std::string>(names.begin(), names.end())](
+                        Client& client, Answers answers) {
+                      answers.push_back(here);
+                      client.reply().Array(names.size() * 2);
+                      for (size_t i = 0; i < names.size(); ++i) {
+                        client.reply().Bulk(names[i]);
+                        client.reply().Integer(SumOfAnswers(answers, i));
+                      }
+                    });
+}
+
+}  // namespace
+
+void ServePubSubToNodes(Engine& engine) {
+  PubSub& pubsub = engine.messages.pubsub;
+  engine.all_nodes->Serve(Topic::kChannels, [&pubsub](const AllNodes::Asker&, Args question) {
+    return AnswerChannels(pubsub, question);
+  });
+  engine.all_nodes->Serve(Topic::kSubscribers, [&pubsub](const AllNodes::Asker&, Args question) {
+    return AnswerSubscribers(pubsub, question);
+  });
+  // A subscriber sends no requests, but its user may get a database of its own meanwhile.
+  pubsub.set_resolve([&engine](Client& client) {
+    if (engine.single_port != nullptr) engine.single_port->Resolve(client);
+  });
+}
+
+void SubscribeOnAllNodes(CommandContext& ctx, Args args) {
+  SubscribeAndAnnounce(ctx, args, &Subscribe);
+}
+void PSubscribeOnAllNodes(CommandContext& ctx, Args args) {
+  SubscribeAndAnnounce(ctx, args, &PSubscribe);
+}
+void SSubscribeOnAllNodes(CommandContext& ctx, Args args) {
+  SubscribeAndAnnounce(ctx, args, &SSubscribe);
+}
+
+void PublishOnAllNodes(CommandContext& ctx, Args args) {
+  PublishAndCount(ctx, args, ChannelKind::kChannel);
+}
+void SPublishOnAllNodes(CommandContext& ctx, Args args) {
+  PublishAndCount(ctx, args, ChannelKind::kShard);
+}
+
+void PubSubChannelsOnAllNodes(CommandContext& ctx, Args args) {
+  ListChannelsOfAllNodes(ctx, args, ChannelKind::kChannel);
+}
+void PubSubShardChannelsOnAllNodes(CommandContext& ctx, Args args) {
+  ListChannelsOfAllNodes(ctx, args, ChannelKind::kShard);
+}
+void PubSubNumSubOnAllNodes(CommandContext& ctx, Args args) {
+  CountSubscribersOfAllNodes(ctx, args, ChannelKind::kChannel);
+}
+void PubSubShardNumSubOnAllNodes(CommandContext& ctx, Args args) {
+  CountSubscribersOfAllNodes(ctx, args, ChannelKind::kShard);
+}
+
+void PubSubNumPatOnAllNodes(CommandContext& ctx, Args) {
+  ReplyChannelNames(ctx, ChannelKind::kPattern, {},
+                    [](Reply& reply, const std::set<std::string_view>& names) {
+                      reply.Integer(static_cast<int64_t>(names.size()));
+                    });
+}
+
+}  // namespace slotmesh::node

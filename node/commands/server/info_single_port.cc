@@ -1,0 +1,140 @@
+#include "node/commands/server/info_single_port.h"
+
+#include <algorithm>
+#include <climits>
+#include <optional>
+#include <utility>
+
+#include "absl/strings/str_split.h"
+#include "node/commands/connection/client_line.h"
+#include "node/commands/server/info_sections.h"
+#include "node/engine/reply_from_all.h"
+#include "node/engine/single_port.h"
+#include "slots/strings.h"
+
+namespace slotmesh::node {
+namespace {
+
+// A question is a namespace, and a text with the selected database's index and the wanted sections.
+// A node of protocol 3 has "keysizes" or nothing in that text.
+//
+// An answer has the four ClientCounts, and then groups of three words: a database's number and its
+// two Lines; kWaitsGroup, the name of a field and its value; or kSectionGroup, the name of a
+// section and its text. A node of protocol 3 skips the groups that begin with no number.
+constexpr std::string_view kWaitsGroup = "waits";
+constexpr std::string_view kSectionGroup = "section";
+constexpr size_t kCountWords = 4;
+constexpr size_t kGroupWords = 3;
+
+ClientCounts CountClients(const ClientTable& clients) {
+  ClientCounts counts;
+  clients.ForEach([&](const Client& client) {
+    if (!client.single_port) return;
+    ++counts.connected;
+    if (ShowsAsBlocked(client)) ++counts.blocked;
+    if (client.tracking != nullptr) ++counts.tracking;
+    if (client.subscriptions != nullptr) ++counts.subscribed;
+  });
+  return counts;
+}
+
+void AddOwnersSections(Engine& engine, ServerFamily& family, int index, Args words,
+                       AllNodes::Answer& answer) {
+  const SinglePortInfo single{.selected = &std::as_const(engine.keyspace).database(index)};
+  const InfoSource source{engine, family, &single};
+  const auto add = [&answer](std::string_view name, std::string text) {
+    answer.insert(answer.end(), {std::string(kSectionGroup), std::string(name), std::move(text)});
+  };
+  for (const InfoSection& section : InfoSections()) {
+    if (section.place != InfoPlace::kOwner || !IsWanted(section, words)) continue;
+    InfoText text;
+    section.write(source, text);
+    add(section.name, text.text());
+  }
+  add(kSectionsOfModules, SectionsOfModules(source, words));
+}
+
+void TakeGroup(const std::string& first, const std::string& second, const std::string& third,
+               SinglePortInfo& info) {
+  if (first == kSectionGroup) {
+    info.of_owner[second] = third;
+  } else if (first == kWaitsGroup) {
+    const auto* field = std::ranges::find(kWaitFields, second);
+    if (field == kWaitFields.end()) return;
+    info.waits[field - kWaitFields.begin()] += ParseUint64(third).value_or(0);
+  } else if (const std::optional<uint64_t> number = ParseUint64(first)) {
+    // Two nodes may describe one database at the end of a move or a failover.
+    info.databases[*number] = {second, third};
+  }
+}
+
+}  // namespace
+
+WaitCounts CountWaits(const Engine& engine) {
+  return {engine.watches.watching_clients(), engine.blocked.with_deadline(),
+          engine.watches.watched_keys(), engine.key_waiters.keys(),
+          engine.key_waiters.keys_or_without()};
+}
+
+OwnedArgs InfoQuestion(const Client& client, Args words) {
+  std::string text = StrCat(client.database);
+  for (const std::string_view word : words) {
+    // A word with a space names no section, but its parts might.
+    text += StrCat(" ", word.empty() || word.find(' ') != std::string_view::npos ? "?" : word);
+  }
+  return OwnedArgs({client.single.namespace_name, text});
+}
+
+AllNodes::Answer AnswerInfo(Engine& engine, ServerFamily& family, Args question) {
+  if (question.size() != 2) return {};
+  std::vector<std::string_view> words;
+  for (const absl::string_view word : absl::StrSplit(ToAbsl(question[1]), ' ')) {
+    words.push_back(ToStd(word));
+  }
+  const ClientCounts counts = CountClients(family.clients);
+  AllNodes::Answer answer = {StrCat(counts.connected), StrCat(counts.blocked),
+                             StrCat(counts.tracking), StrCat(counts.subscribed)};
+  const WaitCounts waits = CountWaits(engine);
+  for (size_t i = 0; i < waits.size(); ++i) {
+    answer.insert(answer.end(),
+                  {std::string(kWaitsGroup), std::string(kWaitFields[i]), StrCat(waits[i])});
+  }
+  const int64_t selected = ParseInt64(words[0]).value_or(0);
+  if (selected > 0 && selected <= INT_MAX && engine.single_port->Owns(static_cast<int>(selected))) {
+    AddOwnersSections(engine, family, static_cast<int>(selected), Args(words).subspan(1), answer);
+  }
+  if (engine.replication.is_replica || engine.loading.active) return answer;
+  const bool with_key_sizes = std::ranges::any_of(
+      words, [](std::string_view word) { return EqualsIgnoreCase(word, "keysizes"); });
+  for (const int index : engine.keyspace.whole_indexes()) {
+    const Database& database = engine.keyspace.database(index);
+    const std::optional<slots::WholeDatabase>& record = database.record();
+    if (database.size() == 0 || !record.has_value() || record->name.user != question[0]) continue;
+    const uint32_t number = record->name.number;
+    InfoText keyspace;
+    WriteKeyCounts(engine, database, number, keyspace);
+    InfoText key_sizes;
+    if (with_key_sizes) WriteKeySizes(engine, database, number, key_sizes);
+    answer.insert(answer.end(), {StrCat(number), keyspace.text(), key_sizes.text()});
+  }
+  return answer;
+}
+
+SinglePortInfo CombineInfo(const Engine& engine, const Client& client,
+                           const AllNodes::Answers& answers) {
+  SinglePortInfo info;
+  info.clients = {.connected = SumOfAnswers(answers, 0),
+                  .blocked = SumOfAnswers(answers, 1),
+                  .tracking = SumOfAnswers(answers, 2),
+                  .subscribed = SumOfAnswers(answers, 3)};
+  for (const AllNodes::Answer& answer : answers) {
+    for (size_t i = kCountWords; i + kGroupWords <= answer.size(); i += kGroupWords) {
+      TakeGroup(answer[i], answer[i + 1], answer[i + 2], info);
+    }
+  }
+  info.port = client.tls ? engine.config.single_tls_port : engine.config.single_port;
+  info.selected = &std::as_const(engine.keyspace).database(client.database);
+  return info;
+}
+
+}  // namespace slotmesh::node

@@ -1,0 +1,505 @@
+#include "node/member/cluster_admin.h"
+
+#include <chrono>
+#include <optional>
+#include <random>
+#include <thread>
+#include <utility>
+
+#include "admin/rpc/peer_calls.h"
+#include "boost/asio/post.hpp"
+#include "functions/engine/flags.h"
+#include "node/cluster/commands/cluster_failover.h"
+#include "node/cluster/commands/cluster_migrations.h"
+#include "node/cluster/driver/resolver.h"
+#include "node/cluster/migration/migration_history.h"
+#include "node/cluster/policy/lost_shard.h"
+#include "node/engine/access_control.h"
+#include "node/member/accept_empty.h"
+#include "node/member/admin_requests.h"
+#include "node/member/database_changes.h"
+#include "node/member/engine_waits.h"
+#include "node/member/holdings.h"
+#include "node/member/library_states.h"
+#include "node/member/used_bytes.h"
+#include "slots/strings.h"
+
+namespace slotmesh::node {
+namespace {
+
+using admin::MoveState;
+
+constexpr absl::Duration kAnswerMax = absl::Seconds(10);
+// How long accept-empty waits on a node that has just started and has not heard its replicas yet.
+constexpr absl::Duration kReportsWait = absl::Seconds(3);
+constexpr absl::Duration kPoll = absl::Milliseconds(20);
+
+// The first IPv4 or IPv6 address of a host name.
+absl::StatusOr<std::string> Resolve(const std::string& host) {
+  const IpAddresses ips = LookUpHost(host);
+  if (ips.ok() && !ips->empty()) return ips->front();
+  return absl::InvalidArgumentError(StrCat(
+      "cannot resolve ", host, ": ", ips.ok() ? "it has no address" : ips.status().message()));
+}
+
+class Admin : public ClusterAdmin {
+ public:
+  explicit Admin(const Environment& env) : env_(env), random_(env.seed) {}
+
+  void Stop() override { waits_.Stop(); }
+  void SetFamily(const ClusterFamily* family) override {
+    family_ = family;
+    state_ = family->state;
+  }
+  void SetLibraries(const functions::Functions* functions,
+                    functions::ClusterLibraries* shared) override {
+    functions_ = functions;
+    shared_libraries_ = shared;
+  }
+  void SetModules(const modules::Modules& modules) override { modules_ = &modules; }
+
+  absl::StatusOr<admin::ClusterView> View() override;
+  absl::Status Meet(const std::string& host, uint16_t port, uint16_t bus_port,
+                    absl::Duration timeout) override;
+  absl::Status Forget(const slots::NodeId& node, absl::Duration timeout) override;
+  absl::Status AssignSlots(
+      const std::vector<std::pair<slots::ShardId, slots::SlotSet>>& assignments,
+      absl::Duration timeout) override;
+  absl::Status AssignReplica(const slots::NodeId& node, const slots::ShardId& shard,
+                             absl::Duration timeout) override;
+  absl::StatusOr<std::string> StartMove(const slots::ShardId& from, const slots::ShardId& to,
+                                        const slots::SlotSet& slots,
+                                        absl::Duration timeout) override;
+  absl::StatusOr<MoveState> FindMove(const std::string& id) override;
+  absl::Status CancelMove(const std::string& id, absl::Duration timeout) override;
+  absl::Status Failover(bool force, bool accept_data_loss, absl::Duration timeout) override;
+  absl::Status RecoverQuorum(absl::Duration timeout) override;
+  absl::Status CloseBus(absl::Duration timeout) override {
+    return AwaitDecision([this](ClusterState&, const auto& done) { env_.close_bus(done); },
+                         timeout);
+  }
+  absl::Status Restart() override;
+  absl::Status Detach(absl::Duration timeout) override;
+  absl::Status StartOver(absl::Duration timeout) override;
+  absl::Status ScaleDown(uint32_t ordinal_limit) override;
+  absl::StatusOr<slots::NodeId> AcceptEmpty(bool accept_data_loss, absl::Duration timeout) override;
+  absl::Status GiveUpShard(const slots::NodeId& primary, absl::Duration timeout) override;
+  absl::StatusOr<admin::Holdings> HoldingsOf(const slots::NodeId& node) override;
+  absl::StatusOr<admin::MoveTotals> TotalsOf(const std::string& id,
+                                             const slots::NodeId& source) override;
+  absl::Status CreateDatabase(const slots::DatabaseName& name, const slots::DatabaseLimit& limit,
+                              const slots::ShardId& shard, absl::Duration timeout) override {
+    return DecideDatabase(ledger::DatabaseCreated{name, limit, shard}, timeout);
+  }
+  absl::Status LimitDatabase(const slots::WholeDatabase& to, absl::Duration timeout) override {
+    return DecideDatabase(ledger::DatabaseLimited{to.slot, to.name, to.limit}, timeout);
+  }
+  absl::Status DeleteDatabase(const slots::WholeDatabase& which, absl::Duration timeout) override {
+    return DecideDatabase(ledger::DatabaseDeleted{which.slot, which.name}, timeout);
+  }
+  absl::Status ChangeNamespace(const slots::UserNamespace& record, bool remove,
+                               absl::Duration timeout) override {
+    return DecideDatabase(ledger::NamespaceChanged{record, remove}, timeout);
+  }
+  absl::StatusOr<bool> HasUser(const std::string& name) override {
+    return OnEngine<bool>(
+        [this, name](ClusterState&) { return env_.engine.access.users().Find(name) != nullptr; });
+  }
+  absl::StatusOr<admin::DataSizes> SizesOf(const slots::NodeId& node) override;
+  absl::StatusOr<admin::LibrariesState> Libraries() override;
+  absl::StatusOr<std::string> LoadLibrary(const std::string& text, bool replace,
+                                          absl::Duration timeout) override;
+  absl::Status DeleteLibrary(const std::string& name, absl::Duration timeout) override;
+  absl::StatusOr<std::vector<admin::ModuleState>> Modules() override;
+  std::vector<admin::LogEntry> Logs(uint64_t after, size_t limit) override;
+
+ private:
+  // Runs `begin` on the engine thread, and waits until it calls back with a result. After
+  // `timeout`, returns DEADLINE_EXCEEDED with the text `late`.
+  template <typename Result>
+  Result Await(std::function<void(ClusterState&, EngineWaits::Callback<Result>)> begin,
+               absl::Duration timeout, const char* late);
+  // Runs `ask` on the engine thread and waits for its result. After a timeout the caller returns,
+  // and `ask` still runs later. Every function that is passed to the helpers here must therefore
+  // own what it captures, except for `this`.
+  template <typename T>
+  absl::StatusOr<T> OnEngine(std::function<absl::StatusOr<T>(ClusterState&)> ask);
+  absl::Status RunOnEngine(std::function<absl::Status(ClusterState&)> run);
+  // Begins on the engine thread what is decided later, and waits for that.
+  using Begin = std::function<void(ClusterState&, ControlLink::Done)>;
+  absl::Status AwaitDecision(Begin begin, absl::Duration timeout);
+  absl::Status Propose(std::function<absl::StatusOr<ledger::Change>(ClusterState&)> make,
+                       absl::Duration timeout);
+  // Begins a change on the engine thread and waits until it is decided.
+  using Decide = std::function<void(ClusterState&, functions::ClusterLibraries&,
+                                    functions::LibraryAuthority::Done)>;
+  absl::Status ChangeLibraries(Decide decide, absl::Duration timeout);
+  template <typename Change>
+  absl::Status DecideDatabase(Change change, absl::Duration timeout) {
+    return AwaitDecision(
+        [this, change = std::move(change)](ClusterState& state, ControlLink::Done done) {
+          ChangeDatabase(env_.engine, state, change, std::move(done));
+        },
+        timeout);
+  }
+  // The entry of another member. Absent if `node` is zero or this node.
+  absl::StatusOr<std::optional<slots::NodeInfo>> FindOther(const slots::NodeId& node);
+  std::optional<uint64_t> ReportedKeys(const slots::NodeId& node) const;  // Engine thread.
+
+  Environment env_;
+  EngineWaits waits_;
+  // Engine thread, all of these.
+  const ClusterFamily* family_ = nullptr;
+  ClusterState* state_ = nullptr;
+  const functions::Functions* functions_ = nullptr;
+  functions::ClusterLibraries* shared_libraries_ = nullptr;
+  const modules::Modules* modules_ = nullptr;
+  std::mt19937_64 random_;  // Engine thread.
+};
+
+template <typename Result>
+Result Admin::Await(std::function<void(ClusterState&, EngineWaits::Callback<Result>)> begin,
+                    absl::Duration timeout, const char* late) {
+  const auto post = [&](EngineWaits::Callback<Result> done) {
+    boost::asio::post(env_.io, [this, begin = std::move(begin), done = std::move(done)] {
+      if (state_ == nullptr) return done(absl::UnavailableError("the node is still starting"));
+      begin(*state_, done);
+    });
+  };
+  std::optional<Result> result = waits_.Await<Result>(post, timeout);
+  if (result.has_value()) return *std::move(result);
+  if (waits_.stopped()) return absl::UnavailableError("the node is stopping");
+  return absl::DeadlineExceededError(late);
+}
+
+template <typename T>
+absl::StatusOr<T> Admin::OnEngine(std::function<absl::StatusOr<T>(ClusterState&)> ask) {
+  return Await<absl::StatusOr<T>>(
+      [ask = std::move(ask)](ClusterState& state, const auto& done) { done(ask(state)); },
+      kAnswerMax, "the node's engine is busy and did not answer in time");
+}
+
+absl::Status Admin::RunOnEngine(std::function<absl::Status(ClusterState&)> run) {
+  return OnEngine<bool>([run = std::move(run)](ClusterState& state) -> absl::StatusOr<bool> {
+           const absl::Status status = run(state);
+           if (!status.ok()) return status;
+           return true;
+         })
+      .status();
+}
+
+absl::Status Admin::AwaitDecision(Begin begin, absl::Duration timeout) {
+  return Await<absl::Status>(
+      std::move(begin), timeout,
+      "the cluster did not decide in time: is a majority of the voters up? It may still happen");
+}
+
+absl::Status Admin::Propose(std::function<absl::StatusOr<ledger::Change>(ClusterState&)> make,
+                            absl::Duration timeout) {
+  return AwaitDecision(
+      [make = std::move(make)](ClusterState& state, ControlLink::Done done) {
+        absl::StatusOr<ledger::Change> change = make(state);
+        if (!change.ok()) return done(change.status());
+        state.link().Propose(*std::move(change), std::move(done));
+      },
+      timeout);
+}
+
+absl::StatusOr<admin::ClusterView> Admin::View() {
+  return OnEngine<admin::ClusterView>([this](ClusterState&) { return env_.look(); });
+}
+
+absl::Status Admin::Meet(const std::string& host, uint16_t port, uint16_t bus_port,
+                         absl::Duration timeout) {
+  const absl::StatusOr<std::string> ip = Resolve(host);
+  if (!ip.ok()) return ip.status();
+  Clock& clock = env_.engine.clock;  // Any thread may read it.
+  const int64_t deadline_ns = clock.MonotonicNanos() + absl::ToInt64Nanoseconds(timeout);
+  absl::Status asked = RunOnEngine([ip = *ip, port, bus_port](ClusterState& state) {
+    return state.link().Meet(ip, port, bus_port);
+  });
+  if (!asked.ok()) return asked;
+  while (clock.MonotonicNanos() < deadline_ns) {
+    const absl::StatusOr<bool> joined = OnEngine<bool>(
+        [ip = *ip, bus_port](ClusterState& state) { return HasJoined(state.map(), ip, bus_port); });
+    if (!joined.ok()) return joined.status();
+    if (*joined) return absl::OkStatus();
+    std::this_thread::sleep_for(absl::ToChronoMilliseconds(kPoll));
+  }
+  return absl::DeadlineExceededError(
+      StrCat("the node at ", host, ":", port,
+             " did not join in time: is it up, in cluster mode, and with the same secret?"));
+}
+
+absl::Status Admin::Forget(const slots::NodeId& node, absl::Duration timeout) {
+  return Propose([node](ClusterState& state) { return ChangeToForget(state.picture(), node); },
+                 timeout);
+}
+
+absl::Status Admin::AssignSlots(
+    const std::vector<std::pair<slots::ShardId, slots::SlotSet>>& assignments,
+    absl::Duration timeout) {
+  for (const auto& [shard, slots] : assignments) {
+    if (slots.empty()) continue;
+    const absl::Status status = Propose(
+        [shard = shard, slots = slots](ClusterState& state) {
+          return ChangeToAssignSlots(state.picture(), shard, slots);
+        },
+        timeout);
+    if (!status.ok()) return status;
+  }
+  return absl::OkStatus();
+}
+
+absl::Status Admin::AssignReplica(const slots::NodeId& node, const slots::ShardId& shard,
+                                  absl::Duration timeout) {
+  return Propose(
+      [node, shard](ClusterState& state) {
+        return ChangeToAssignReplica(state.picture(), node, shard);
+      },
+      timeout);
+}
+
+absl::StatusOr<std::string> Admin::StartMove(const slots::ShardId& from, const slots::ShardId& to,
+                                             const slots::SlotSet& slots, absl::Duration timeout) {
+  auto id = std::make_shared<std::string>();
+  const absl::Status status = Propose(
+      [this, id, from, to, slots](ClusterState& state) -> absl::StatusOr<ledger::Change> {
+        const absl::StatusOr<ledger::MoveSide> source = SideOfMove(state, from);
+        if (!source.ok()) return source.status();
+        const absl::StatusOr<ledger::MoveSide> target = SideOfMove(state, to);
+        if (!target.ok()) return target.status();
+        const slots::PlanId plan = slots::PlanId::Random(random_);
+        *id = plan.ToHex();
+        return ledger::MovePlanned{plan, slots, *source, *target};
+      },
+      timeout);
+  if (!status.ok()) return status;
+  return *id;
+}
+
+absl::StatusOr<MoveState> Admin::FindMove(const std::string& id) {
+  const std::optional<slots::PlanId> plan = slots::PlanId::FromHex(id);
+  if (!plan.has_value()) return UnknownMove(id);
+  return OnEngine<MoveState>([this, plan = *plan](ClusterState& state) {
+    return FindMoveState(*state.picture().decided, plan, [this] { return env_.look().moves; });
+  });
+}
+
+absl::StatusOr<std::optional<slots::NodeInfo>> Admin::FindOther(const slots::NodeId& node) {
+  return OnEngine<std::optional<slots::NodeInfo>>(
+      [node](ClusterState& state) { return FindOtherMember(state.map(), state.self_id(), node); });
+}
+
+absl::StatusOr<admin::MoveTotals> Admin::TotalsOf(const std::string& id,
+                                                  const slots::NodeId& source) {
+  const std::optional<slots::PlanId> plan = slots::PlanId::FromHex(id);
+  if (!plan.has_value()) return UnknownMove(id);
+  const auto other = FindOther(source);
+  if (!other.ok()) return other.status();
+  if (other->has_value()) return admin::AskMoveTotals(env_.auth, **other, id);
+  return OnEngine<admin::MoveTotals>(
+      [this, plan = *plan](ClusterState&) -> absl::StatusOr<admin::MoveTotals> {
+        const MigrationRecord* record = family_->migrations->Find(plan);
+        if (record == nullptr) return UnknownMove(plan.ToHex());
+        return admin::MoveTotals{record->keys, record->bytes};
+      });
+}
+
+absl::StatusOr<admin::Holdings> Admin::HoldingsOf(const slots::NodeId& node) {
+  const auto other = FindOther(node);
+  if (!other.ok()) return other.status();
+  if (other->has_value()) return admin::AskHoldings(env_.auth, **other);
+  return OnEngine<admin::Holdings>(
+      [this](ClusterState& state) { return GatherHoldings(env_.engine, state.map()); });
+}
+
+absl::StatusOr<admin::DataSizes> Admin::SizesOf(const slots::NodeId& node) {
+  const auto other = FindOther(node);
+  if (!other.ok()) return other.status();
+  if (other->has_value()) return admin::AskSizes(env_.auth, **other);
+  return OnEngine<admin::DataSizes>(
+      [this](ClusterState&) { return MeasureData(env_.engine.keyspace); });
+}
+
+absl::Status Admin::GiveUpShard(const slots::NodeId& primary, absl::Duration timeout) {
+  return AwaitDecision(
+      [this, primary](ClusterState& state, ControlLink::Done done) {
+        node::GiveUpShard(state, env_.engine, primary, std::move(done));
+      },
+      timeout);
+}
+
+absl::Status Admin::CancelMove(const std::string& id, absl::Duration timeout) {
+  const std::optional<slots::PlanId> plan = slots::PlanId::FromHex(id);
+  if (!plan.has_value()) return UnknownMove(id);
+  return Propose(
+      [plan](ClusterState&) -> absl::StatusOr<ledger::Change> {
+        return ledger::MoveAborted{*plan, "cancelled by an operator"};
+      },
+      timeout);
+}
+
+absl::Status Admin::Failover(bool force, bool accept_data_loss, absl::Duration timeout) {
+  const FailoverWish wish{.force = force, .accept_data_loss = accept_data_loss};
+  return AwaitDecision(
+      [this, wish](ClusterState&, ControlLink::Done done) {
+        const absl::Status possible = CheckFailover(*family_, wish);
+        if (!possible.ok()) return done(possible);
+        BeginFailover(*family_, wish, std::move(done));
+      },
+      timeout);
+}
+
+absl::Status Admin::RecoverQuorum(absl::Duration timeout) {
+  return AwaitDecision([](ClusterState& state,
+                          ControlLink::Done done) { state.link().RecoverQuorum(std::move(done)); },
+                       timeout);
+}
+
+absl::Status Admin::Restart() {
+  return RunOnEngine([this](ClusterState&) { return env_.restart(); });
+}
+
+absl::Status Admin::Detach(absl::Duration timeout) {
+  return AwaitDecision(
+      [this](ClusterState& state, const ControlLink::Done& done) {
+        const absl::StatusOr<bool> needed = NeedsDetach(state.picture(), state.self_id());
+        if (!needed.ok() || !*needed) return done(needed.status());
+        DetachReplica(state, env_.engine, slots::ShardId::Random(random_), done);
+      },
+      timeout);
+}
+
+absl::Status Admin::StartOver(absl::Duration timeout) {
+  return AwaitDecision(
+      [this](ClusterState& state, const ControlLink::Done& done) {
+        const absl::Status allowed = CheckStartOver(env_.look());
+        if (!allowed.ok()) return done(allowed);
+        state.link().Reset(/*hard=*/true, done);
+      },
+      timeout);
+}
+
+absl::Status Admin::ScaleDown(uint32_t ordinal_limit) {
+  return RunOnEngine([this, ordinal_limit](ClusterState&) {
+    absl::Status allowed = CheckScaleDown(env_.engine.config, ordinal_limit);
+    if (allowed.ok()) env_.report_scale_down(ordinal_limit);
+    return allowed;
+  });
+}
+
+std::optional<uint64_t> Admin::ReportedKeys(const slots::NodeId& node) const {
+  const std::optional<admin::HealthReport> report = env_.look().StateOf(node).report;
+  return report.has_value() ? std::optional(report->keys) : std::nullopt;
+}
+
+absl::StatusOr<slots::NodeId> Admin::AcceptEmpty(bool accept_data_loss, absl::Duration timeout) {
+  for (absl::Duration waited; !accept_data_loss && waited < kReportsWait; waited += kPoll) {
+    const absl::StatusOr<bool> known = OnEngine<bool>([](ClusterState& state) {
+      return KnowsItsReplicas(state.picture(), {state.self_id(), state.link().boot()});
+    });
+    if (!known.ok()) return known.status();
+    if (*known) break;
+    std::this_thread::sleep_for(absl::ToChronoMilliseconds(kPoll));
+  }
+  auto successor = std::make_shared<slots::NodeId>();
+  const absl::Status status = AwaitDecision(
+      [this, accept_data_loss, successor](ClusterState& state, const ControlLink::Done& done) {
+        const auto promotion = DecideAcceptEmpty(
+            state.picture(),
+            {.self = state.self_id(),
+             .loading = env_.engine.loading.active,
+             .accept_data_loss = accept_data_loss,
+             .reported_keys = [this](const slots::NodeId& node) { return ReportedKeys(node); }});
+        if (!promotion.ok()) return done(promotion.status());
+        if (promotion->has_value()) {
+          *successor = (*promotion)->primary.node;
+          return state.link().Propose(**promotion, done);
+        }
+        state.link().AcceptData();
+        done(absl::OkStatus());
+      },
+      timeout);
+  if (!status.ok()) return status;
+  return *successor;
+}
+
+absl::StatusOr<admin::LibrariesState> Admin::Libraries() {
+  return OnEngine<admin::LibrariesState>([this](ClusterState& state) {
+    return GatherLibraries(*state.picture().decided, functions_, shared_libraries_);
+  });
+}
+
+absl::StatusOr<std::vector<admin::ModuleState>> Admin::Modules() {
+  return OnEngine<std::vector<admin::ModuleState>>([this](ClusterState&) {
+    std::vector<admin::ModuleState> states;
+    if (modules_ == nullptr) return states;
+    for (const auto& module : modules_->loaded()) {
+      states.push_back({.name = module->name, .version = module->version, .path = module->path});
+    }
+    return states;
+  });
+}
+
+absl::Status Admin::ChangeLibraries(Decide decide, absl::Duration timeout) {
+  return AwaitDecision(
+      [this, decide = std::move(decide)](ClusterState& state, ControlLink::Done done) {
+        if (functions_ == nullptr) {
+          return done(absl::UnavailableError("the node is still starting"));
+        }
+        if (shared_libraries_ == nullptr) {
+          return done(absl::FailedPreconditionError(
+              "this node decides about its libraries alone (cluster-functions no): use FUNCTION on "
+              "each node"));
+        }
+        decide(state, *shared_libraries_, std::move(done));
+      },
+      timeout);
+}
+
+absl::StatusOr<std::string> Admin::LoadLibrary(const std::string& text, bool replace,
+                                               absl::Duration timeout) {
+  const absl::StatusOr<functions::LibraryHead> head = functions::ParseLibrary(text);
+  if (!head.ok()) return head.status();
+  const absl::Status status = ChangeLibraries(
+      [text, replace](ClusterState&, functions::ClusterLibraries& libraries,
+                      functions::LibraryAuthority::Done done) {
+        libraries.LoadText(text, replace, std::move(done));
+      },
+      timeout);
+  if (!status.ok()) return status;
+  return head->name;
+}
+
+// The ledger is asked directly: ClusterLibraries::Delete would take this for the request of a
+// client that asks every primary, and succeed if another node has just deleted the library.
+absl::Status Admin::DeleteLibrary(const std::string& name, absl::Duration timeout) {
+  return ChangeLibraries(
+      [name](ClusterState& state, functions::ClusterLibraries& libraries,
+             functions::LibraryAuthority::Done done) {
+        state.link().ChangeLibraries({.removed = {name}}, {},
+                                     [&libraries, done = std::move(done)](const auto& status) {
+                                       libraries.Follow();
+                                       done(status);
+                                     });
+      },
+      timeout);
+}
+
+std::vector<admin::LogEntry> Admin::Logs(uint64_t after, size_t limit) {
+  std::vector<admin::LogEntry> entries;
+  for (LogRing::Line& line : env_.log.After(after, limit)) {
+    entries.push_back(
+        {line.number, absl::FromUnixMicros(line.wall_micros), line.level(), std::move(line.text)});
+  }
+  return entries;
+}
+
+}  // namespace
+
+std::unique_ptr<ClusterAdmin> ClusterAdmin::Make(const Environment& environment) {
+  return std::make_unique<Admin>(environment);
+}
+
+}  // namespace slotmesh::node

@@ -1,0 +1,165 @@
+#include "node/member/cluster_observer.h"
+
+#include <algorithm>
+
+#include "admin/view/cluster_control.h"
+#include "gossip/bus/frame.h"
+
+namespace slotmesh::node {
+namespace {
+
+using admin::NodeHealth;
+
+// Gossip counts a member as alive until it has evidence of the contrary. After a restart without a
+// majority there is no such evidence, so a remembered member is online only while it is connected.
+NodeHealth HealthOf(const PeerHealth* peer, bool remembered) {
+  const gossip::State state = peer == nullptr ? gossip::State::kAlive : peer->state;
+  if (remembered) {
+    const bool heard = peer != nullptr && peer->connected && state == gossip::State::kAlive;
+    return heard ? NodeHealth::kOnline : NodeHealth::kUnreachable;
+  }
+  switch (state) {
+    case gossip::State::kAlive:
+      return NodeHealth::kOnline;
+    case gossip::State::kSuspect:
+      return NodeHealth::kSuspected;
+    case gossip::State::kDead:
+      return NodeHealth::kFailed;
+  }
+  return NodeHealth::kOnline;
+}
+
+// A member without a vote has no log, so its own leader, term and index mean nothing.
+void AdoptLeadersReport(admin::ClusterView* view) {
+  const slots::NodeInfo* const self = view->map->FindNode(view->myself);
+  if (self == nullptr || self->voter) return;
+  const admin::NodeState* const leader = view->ReportedLeader();
+  if (leader == nullptr || !leader->report.has_value()) return;
+  view->ledger.leader = leader->id;
+  view->ledger.term = leader->report->leader_term;
+  view->ledger.index = leader->report->leader_index;
+}
+
+}  // namespace
+
+absl::Time ClusterObserver::Wall() const {
+  return absl::FromUnixMicros(sources_.engine.clock.WallMicros());
+}
+
+absl::Duration ClusterObserver::Uptime() const {
+  return absl::Nanoseconds(sources_.engine.clock.MonotonicNanos());
+}
+
+void ClusterObserver::Tick() {
+  faults_.Tick();
+  reports_.Update(sources_.state.picture().peers, Uptime());
+}
+
+void ClusterObserver::ReportScaleDown(uint32_t ordinal_limit) {
+  ordinal_limit_ = ordinal_limit;
+  ordinal_limit_until_ = Uptime() + admin::kScaleDownLease;
+}
+
+admin::HealthReport ClusterObserver::OwnHealth() const {
+  admin::HealthReport report = GatherOwnHealth(sources_);
+  faults_.AddTo(&report);
+  const std::vector<PeerFault>& faults = sources_.state.picture().faults;
+  if (!faults.empty()) {
+    report.fault = std::ranges::min(faults, {}, &PeerFault::kind);
+    report.fault->address = report.fault->address.substr(0, admin::HealthReport::kAddressBytesMax);
+  }
+  if (Uptime() < ordinal_limit_until_) report.ordinal_limit = ordinal_limit_;
+  return report;
+}
+
+std::string ClusterObserver::OwnReport() const { return admin::EncodeHealthReport(OwnHealth()); }
+
+admin::NodeState ClusterObserver::OwnState() const {
+  return {.id = sources_.state.self_id(),
+          .report = OwnHealth(),
+          .measured = true,
+          .replication_offset = role_.OfferedOffset(),
+          .clock_offset = absl::ZeroDuration()};
+}
+
+admin::NodeState ClusterObserver::PeerState(const slots::NodeId& id, bool remembered) const {
+  const PeerHealth* const peer = sources_.state.FindPeer(id);
+  admin::NodeState state{.id = id, .health = HealthOf(peer, remembered)};
+  if (peer == nullptr) return state;
+  if (peer->pong_received_ms != 0) {
+    state.heard_ago =
+        std::max(Wall() - absl::FromUnixMillis(peer->pong_received_ms), absl::ZeroDuration());
+  }
+  state.replication_offset = peer->replication_offset;
+  state.older_protocol = peer->protocol != 0 && peer->protocol < bus::kProtocolVersion;
+  reports_.Fill(Wall(), Uptime(), &state);
+  return state;
+}
+
+// The ledger says which moves run. Only their sources know how far they are.
+void ClusterObserver::AddMoves(admin::ClusterView* view) const {
+  const ledger::View& decided = *sources_.state.picture().decided;
+  for (const ledger::MovePlan& plan : decided.moves) {
+    admin::MoveState& move = view->moves.emplace_back();
+    move = {.id = plan.plan.ToHex(),
+            .from = plan.source.shard,
+            .to = plan.target.shard,
+            .slots = plan.slots,
+            .stage = admin::MoveStage::kCopying};
+    const slots::ShardInfo* const source = view->map->FindShard(move.from);
+    if (source == nullptr) continue;
+    const std::optional<admin::HealthReport>& report = view->StateOf(source->primary).report;
+    if (!report.has_value()) continue;
+    for (const admin::MoveReport& reported : report->moves) {
+      if (reported.plan != plan.plan) continue;
+      move.keys = reported.keys;
+      move.bytes = reported.bytes;
+      move.age = absl::Seconds(reported.age_seconds);
+      move.stalled = reported.stalled;
+    }
+  }
+  for (const ledger::OpenedSlot& open : decided.opened) view->open_slots.Add(open.slot);
+}
+
+admin::ClusterView ClusterObserver::BuildView() const {
+  const ClusterState& state = sources_.state;
+  const ClusterPicture& picture = state.picture();
+  const bool remembered = picture.remembered != nullptr;
+  admin::ClusterView view{
+      .myself = state.self_id(),
+      .map = remembered ? picture.remembered : picture.map,
+      .remembered = remembered,
+      .own_info = state.own_info(),
+      .ok = state.ok(),
+      .reason = state.down_reason(),
+      .now = Wall(),
+      .ledger = {.leader = picture.leader,
+                 .term = picture.ledger_term,
+                 .index = picture.ledger_index,
+                 .has_majority = picture.has_majority,
+                 .sealed = picture.decided->seal.has_value(),
+                 .missing = picture.ledger_missing,
+                 .fixed_voters = static_cast<size_t>(sources_.engine.config.cluster_voters)},
+      .faults = picture.faults,
+      .activity = activity_};
+  for (const slots::NodeInfo& node : view.map->data().nodes) {
+    admin::NodeState& out = view.nodes.emplace_back(
+        node.id == view.myself ? OwnState() : PeerState(node.id, remembered));
+    out.boot = picture.decided->BootOf(node.id);
+    const ledger::InSyncSet* const set = picture.decided->FindInSync(node.shard);
+    out.in_sync = set != nullptr && set->Has({node.id, out.boot});
+    out.map_sequence = view.map->version().sequence;
+  }
+  for (const ledger::InSyncSet& set : picture.decided->in_sync) {
+    if (set.synced) view.synced_shards.push_back(set.shard);
+  }
+  if (!remembered) {
+    view.databases = picture.decided->databases;
+    view.namespaces = picture.decided->namespaces;
+  }
+  AddMoves(&view);
+  AdoptLeadersReport(&view);
+  return view;
+}
+
+}  // namespace slotmesh::node

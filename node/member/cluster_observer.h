@@ -1,0 +1,56 @@
+// Combines the cluster's picture, this node's condition and its peers' reports into the view that
+// operators see.
+//
+// Engine thread only. Borrows its sources. BuildView() costs time linear in the number of members.
+#ifndef SLOTMESH_NODE_MEMBER_CLUSTER_OBSERVER_H_
+#define SLOTMESH_NODE_MEMBER_CLUSTER_OBSERVER_H_
+
+#include <cstdint>
+#include <string>
+#include <utility>
+
+#include "admin/view/cluster_view.h"
+#include "node/member/lasting_faults.h"
+#include "node/member/member_role.h"
+#include "node/member/own_health.h"
+#include "node/member/peer_conditions.h"
+
+namespace slotmesh::node {
+
+class ClusterObserver {
+ public:
+  ClusterObserver(const HealthSources& sources, const MemberRole& role)
+      : sources_(sources), role_(role), faults_(sources) {}
+
+  // Takes up the reports in the current picture, and looks for own faults.
+  // Call several times a second.
+  void Tick();
+  // This node's report, encoded for gossip.
+  std::string OwnReport() const;
+  admin::ClusterView BuildView() const;
+
+  // See ClusterControl::ScaleDown.
+  void ReportScaleDown(uint32_t ordinal_limit);
+  // See ClusterView::activity.
+  void set_activity(std::string activity) { activity_ = std::move(activity); }
+
+ private:
+  absl::Time Wall() const;
+  absl::Duration Uptime() const;
+  admin::HealthReport OwnHealth() const;
+  admin::NodeState OwnState() const;
+  admin::NodeState PeerState(const slots::NodeId& id, bool remembered) const;
+  void AddMoves(admin::ClusterView* view) const;
+
+  const HealthSources sources_;
+  const MemberRole& role_;
+  LastingFaults faults_;
+  PeerConditions reports_;
+  uint32_t ordinal_limit_ = 0;
+  absl::Duration ordinal_limit_until_;  // Of Uptime().
+  std::string activity_;
+};
+
+}  // namespace slotmesh::node
+
+#endif  // SLOTMESH_NODE_MEMBER_CLUSTER_OBSERVER_H_

@@ -1,0 +1,149 @@
+#include "node/member/member_role.h"
+
+#include <utility>
+
+#include "node/cluster/link/promotion.h"
+#include "node/member/holdings.h"
+#include "node/process/engine_pulse.h"
+#include "slots/redirect.h"
+#include "slots/strings.h"
+
+namespace slotmesh::node {
+
+MemberRole::MemberRole(const Dependencies& dependencies)
+    : ShardRole(/*in_cluster=*/true), deps_(dependencies), state_(dependencies.state) {
+  deps_.engine.role = this;
+}
+
+MemberRole::~MemberRole() { deps_.engine.role = &deps_.engine.standalone; }
+
+void MemberRole::OnLoaded() {
+  loaded_ = true;
+  FollowMap();
+}
+
+void MemberRole::FollowMap() {
+  if (!loaded_) return;
+  const slots::ShardInfo* shard = state_.self_shard();
+  const bool is_replica = shard != nullptr && !state_.IsPrimary();
+  const slots::NodeInfo* primary = is_replica ? state_.map().FindNode(shard->primary) : nullptr;
+  if (primary == nullptr) {
+    (void)deps_.replication.FollowNobody();
+  } else {
+    const bool by_tls = deps_.engine.config.tls_replication;
+    deps_.replication.FollowMember(primary->id.ToHex(), primary->ip,
+                                   slots::ClientPort(*primary, by_tls));
+  }
+}
+
+const ledger::InSyncSet* MemberRole::OwnInSyncSet() const {
+  const slots::ShardInfo* shard = state_.self_shard();
+  return shard == nullptr ? nullptr : state_.picture().decided->FindInSync(shard->id);
+}
+
+uint64_t MemberRole::OfferedOffset() const {
+  const Replication& replication = deps_.replication;
+  if (state_.self_shard() == nullptr || state_.IsPrimary()) return replication.copied_offset();
+  // An in-sync replica has every acknowledged write, however long its link has been down. It may
+  // never have reached the current primary, which may have died while it took over.
+  const ledger::InSyncSet* set = OwnInSyncSet();
+  if (set != nullptr && set->synced && set->Has({state_.self_id(), state_.link().boot()})) {
+    return replication.kept_offset();
+  }
+  const Config& config = deps_.engine.config;
+  const PrimaryLink* link = replication.link();
+  const bool down = link != nullptr && !link->connected();
+  const int64_t down_ms = down ? deps_.engine.now_ms - link->down_since_ms() : 0;
+  const int64_t factor = config.cluster_replica_validity_factor;
+  const int64_t valid_ms =
+      config.cluster_node_timeout * factor + config.repl_ping_replica_period * 1000;
+  return factor == 0 || down_ms <= valid_ms ? replication.copied_offset() : 0;
+}
+
+std::optional<uint64_t> MemberRole::KeysWithoutOffset() const {
+  const slots::ShardInfo* shard = state_.self_shard();
+  const PrimaryLink* link = deps_.replication.link();
+  if (!loaded_ || shard == nullptr || link == nullptr || OfferedOffset() > 0) return std::nullopt;
+  const bool copying = link->state() == PrimaryLink::State::kReceiving ||
+                       link->state() == PrimaryLink::State::kLoading;
+  if (copying || deps_.engine.loading.active) return std::nullopt;
+  return CountKeys(deps_.engine.keyspace, shard->slots);
+}
+
+int64_t MemberRole::InSyncCopies() const {
+  const InSync& in_sync = deps_.synced_writes.in_sync();
+  return in_sync.decided().primary ? in_sync.copies() : 0;
+}
+
+// A restarted node asks this before it has reached a majority, to decide which files it may load.
+bool MemberRole::PromisesSyncedWrites() const {
+  const ledger::InSyncSet* set = OwnInSyncSet();
+  const ledger::View* const stored = deps_.stored_view;
+  if (state_.picture().remembered != nullptr && stored != nullptr) {
+    const slots::ShardInfo* const shard = state_.picture().remembered->ShardOf(state_.self_id());
+    if (shard != nullptr) set = stored->FindInSync(shard->id);
+  }
+  return set != nullptr && set->synced;
+}
+
+bool MemberRole::GivesCopies() const {
+  const slots::ShardInfo* shard = state_.self_shard();
+  return shard != nullptr && shard->primary == state_.self_id() &&
+         shard->primary_boot == state_.link().boot() && !state_.picture().data_missing;
+}
+
+std::string MemberRole::ProcessName() const {
+  return StrCat(state_.self_id().ToHex(), ":", state_.link().boot());
+}
+
+// Prefers the node id, because a replica may connect from another address than it announces.
+// Replicas of older versions send no id.
+std::optional<ledger::NodeBoot> MemberRole::FindReplica(const ReplicaAddress& replica) const {
+  const slots::ShardInfo* shard = state_.self_shard();
+  for (const slots::NodeInfo& node : state_.map().data().nodes) {
+    const bool ours = shard != nullptr && node.shard == shard->id && node.id != state_.self_id();
+    const bool there = (node.port == replica.port || node.tls_port == replica.port) &&
+                       (node.ip == replica.host || node.hostname == replica.host);
+    if (ours && (replica.node.is_zero() ? there : node.id == replica.node)) {
+      return ledger::NodeBoot{node.id, state_.picture().decided->BootOf(node.id)};
+    }
+  }
+  return std::nullopt;
+}
+
+bool MemberRole::MayTakeOver(const ReplicaAddress& replica) const {
+  const std::optional<ledger::NodeBoot> taker = FindReplica(replica);
+  return taker.has_value() &&
+         MayBePromoted(*state_.picture().decided, *state_.self_shard(), *taker);
+}
+
+bool MemberRole::HandOver(const ReplicaAddress& replica, std::function<void(bool)> done) {
+  const std::optional<ledger::NodeBoot> found = FindReplica(replica);
+  if (!found.has_value()) {
+    done(false);
+    return true;
+  }
+  const auto is_up = [this](const slots::NodeId& node) { return state_.IsUp(node); };
+  state_.AwaitHandOver();
+  state_.link().GiveUpLease(true);
+  state_.link().Propose(
+      PromoteOnRequest(*state_.picture().decided, *state_.self_shard(), *found, is_up),
+      [this, done = std::move(done)](const absl::Status& status) {
+        if (!status.ok()) state_.link().GiveUpLease(false);
+        state_.Refresh();
+        FollowMap();
+        done(status.ok());
+      });
+  return true;
+}
+
+bool MemberRole::StagesMoves() const { return !deps_.staged.empty() || deps_.imports_running(); }
+
+bool MemberRole::ServesSlots() const {
+  return state_.IsPrimary() && !state_.self_shard()->slots.empty();
+}
+
+// A slow command must not cause a failover.
+void MemberRole::EngineTurned() { deps_.engine_turned(EngineSilenceMax(deps_.engine.config)); }
+
+}  // namespace slotmesh::node

@@ -1,0 +1,56 @@
+#include "node/member/member_settings.h"
+
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
+#include "node/acl/password.h"
+#include "slots/ledger/wire.h"
+#include "slots/strings.h"
+
+namespace slotmesh::node {
+namespace {
+
+// These change what clients see, or what survives, when a replica takes over.
+constexpr std::string_view kComparedDirectives[] = {
+    "appendonly",
+    "appendfsync",
+    "save",
+    "maxmemory",
+    "maxmemory-policy",
+    "write-safety",
+
+    "cluster-databases",
+    "cluster-node-timeout",
+    "cluster-require-full-coverage",
+    "notify-keyspace-events",
+};
+
+// Never 0. The same rules may have been given in another order, so the words are sorted.
+uint32_t DigestOfWords(std::string_view key, std::vector<std::string> words) {
+  std::sort(words.begin(), words.end());
+  const std::string hash = HashOfPassword(StrCat(key, "\n", absl::StrJoin(words, " ")));
+  return static_cast<uint32_t>(ledger::Checksum(hash)) | 1;
+}
+
+}  // namespace
+
+admin::MemberSettings GatherMemberSettings(const ConfigStore& settings, const AclUsers& users,
+                                           std::string_view secret) {
+  admin::MemberSettings result;
+  for (const std::string_view name : kComparedDirectives) {
+    result.directives.push_back({std::string(name), settings.Value(name)});
+  }
+  for (const auto& [name, user] : users.all()) {
+    std::vector<std::string> rules = absl::StrSplit(user->Describe(), ' ');
+    std::erase_if(rules, [](const std::string& word) { return word.starts_with('#'); });
+    const uint32_t passwords =
+        secret.empty() ? 0 : DigestOfWords(StrCat(secret, "\n", name), user->password_hashes());
+    result.users.push_back({name, DigestOfWords("", std::move(rules)), passwords});
+  }
+  return result;
+}
+
+}  // namespace slotmesh::node

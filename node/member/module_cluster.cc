@@ -1,0 +1,82 @@
+#include "node/member/module_cluster.h"
+
+#include <optional>
+#include <utility>
+
+#include "node/acl/password.h"
+#include "node/cluster/link/pubsub_tag.h"
+#include "node/engine/access_control.h"
+#include "slots/redirect.h"
+#include "slots/slot_map.h"
+#include "slots/strings.h"
+
+namespace slotmesh::node {
+namespace {
+
+void Count(std::string_view message, ServerStats::ModuleTraffic& traffic) {
+  ++traffic.messages;
+  traffic.bytes += message.size();
+}
+
+}  // namespace
+
+std::vector<modules::ClusterView::Node> ModuleCluster::Nodes() const {
+  std::vector<Node> nodes;
+  for (const slots::NodeInfo& info : state_.map().data().nodes) {
+    Node node{.id = info.id.ToHex(), .ip = info.ip, .port = slots::ClientPort(info, /*tls=*/false)};
+    node.self = info.id == state_.self_id();
+    for (const slots::ShardInfo& shard : state_.map().data().shards) {
+      const bool replica = shard.id == info.shard && shard.primary != info.id;
+      if (replica && !shard.primary.is_zero()) node.primary_id = shard.primary.ToHex();
+    }
+    if (const PeerHealth* peer = state_.FindPeer(info.id); peer != nullptr) {
+      node.suspected = peer->state == gossip::State::kSuspect;
+      node.failed = !node.suspected && !state_.IsUp(info.id);
+    }
+    nodes.push_back(std::move(node));
+  }
+  return nodes;
+}
+
+slots::SlotSet ModuleCluster::LocalSlots() const {
+  return state_.self_shard() == nullptr ? slots::SlotSet() : state_.self_shard()->slots.HashSlots();
+}
+
+bool ModuleCluster::HasKeysOf(slots::Slot slot) const {
+  const slots::OpenSlot* const open = state_.open_slots().Find(slot);
+  return state_.IsMine(slot) || (open != nullptr && !open->importing_from.is_zero());
+}
+
+std::string ModuleCluster::InternalSecret() const {
+  constexpr size_t kSecretSize = 40;  // As in Redis.
+  std::string seed = settings_.Get({"cluster-secret"}).front().second;
+  if (seed.empty()) {
+    // The log id is public. That is safe only while every client has all rights anyway.
+    const AccessControl& access = engine_.access;
+    if (access.default_needs_login() || !access.users().default_user().unrestricted()) return "";
+    seed = state_.map().version().log.ToHex();
+  }
+  return HashOfPassword(StrCat("internal connection:", seed)).substr(0, kSecretSize);
+}
+
+bool ModuleCluster::Send(std::string_view node_id, std::string message) {
+  const std::optional<slots::NodeId> id = slots::NodeId::FromHex(node_id);
+  if (!id.has_value() || state_.map().FindNode(*id) == nullptr) return false;
+  if (*id == state_.self_id()) return false;
+  if (!send_(*id, ByteOf(PubSubTag::kModuleMessage) + message)) return false;
+  Count(message, engine_.stats.module_sent);
+  return true;
+}
+
+void ModuleCluster::AllowFailover(bool allow) {
+  settings_.Assign("cluster-replica-no-failover", {allow ? "no" : "yes"});
+}
+
+void ModuleCluster::OnFrame(const slots::NodeId& from, std::string_view frame) {
+  const std::string_view message = frame.substr(1);
+  Count(message, engine_.stats.module_received);
+  // Modules get no message from a node that has left the cluster.
+  if (receive_ && state_.map().FindNode(from) != nullptr) receive_(from.ToHex(), message);
+}
+
+}  // namespace slotmesh::node

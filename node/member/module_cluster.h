@@ -1,0 +1,50 @@
+// The cluster for modules: a view of the node's own picture of it, and messages on the channel of
+// published ones.
+//
+// Engine thread only. Borrows all.
+#ifndef SLOTMESH_NODE_MEMBER_MODULE_CLUSTER_H_
+#define SLOTMESH_NODE_MEMBER_MODULE_CLUSTER_H_
+
+#include <functional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "modules/cluster_view.h"
+#include "node/cluster/serving/cluster_state.h"
+#include "node/config/config_store.h"
+
+namespace slotmesh::node {
+
+class ModuleCluster : public modules::ClusterView {
+ public:
+  // Returns false if the frame is lost.
+  using SendFrame = std::function<bool(const slots::NodeId& to, std::string frame)>;
+
+  ModuleCluster(ClusterState& state, const Engine& engine, ConfigStore& settings, SendFrame send)
+      : state_(state), engine_(engine), settings_(settings), send_(std::move(send)) {}
+
+  std::string self_id() const override { return state_.self_id().ToHex(); }
+  std::vector<Node> Nodes() const override;
+  uint32_t protocol() const override { return state_.picture().protocol; }
+  slots::SlotSet LocalSlots() const override;
+  bool HasKeysOf(slots::Slot slot) const override;
+  std::string InternalSecret() const override;
+  bool Send(std::string_view node_id, std::string message) override;
+  void OnMessage(Receive receive) override { receive_ = std::move(receive); }
+  void AllowFailover(bool allow) override;
+
+  // REQUIRES: the frame's tag is PubSubTag::kModuleMessage. The other bytes are the message.
+  void OnFrame(const slots::NodeId& from, std::string_view frame);
+
+ private:
+  ClusterState& state_;
+  const Engine& engine_;
+  ConfigStore& settings_;
+  const SendFrame send_;
+  Receive receive_;
+};
+
+}  // namespace slotmesh::node
+
+#endif  // SLOTMESH_NODE_MEMBER_MODULE_CLUSTER_H_

@@ -1,0 +1,132 @@
+#include "node/member/urgent_admin.h"
+
+#include <algorithm>
+#include <array>
+#include <future>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "node/engine/access_control.h"
+#include "node/engine/expiry_role.h"
+#include "node/engine/script_run.h"
+#include "node/member/member_settings.h"
+#include "node/member/own_health.h"
+#include "slots/strings.h"
+
+namespace slotmesh::node {
+namespace {
+
+constexpr absl::Duration kKeepViewEvery = absl::Seconds(1);
+// An engine counts as stuck only if it has also ignored a task for kUrgentWaitMin.
+constexpr absl::Duration kUrgentWaitMin = absl::Milliseconds(400);
+constexpr absl::Duration kUrgentWaitMax = absl::Seconds(10);
+constexpr absl::Duration kUrgentPoll = absl::Milliseconds(20);
+// Leaves room for replicas and tools under a tiny maxclients.
+constexpr uint64_t kClientsAddedMin = 16;
+
+}  // namespace
+
+absl::Duration UrgentAdmin::Uptime() const {
+  return absl::Nanoseconds(env_.engine.clock.MonotonicNanos());
+}
+
+void UrgentAdmin::Tick() {
+  const absl::Duration now = Uptime();
+  const std::lock_guard<std::mutex> lock(mutex_);
+  if (kept_.has_value() && now < kept_at_ + kKeepViewEvery) return;
+  kept_ = env_.look();
+  kept_at_ = now;
+  overdue_at_ = now + kKeepViewEvery + absl::Milliseconds(env_.engine.config.cluster_node_timeout);
+}
+
+bool UrgentAdmin::IsKeptViewOverdue() {
+  const std::lock_guard<std::mutex> lock(mutex_);
+  return Uptime() > overdue_at_;
+}
+
+template <typename T>
+absl::StatusOr<T> UrgentAdmin::Ask(Queue queue, std::function<absl::StatusOr<T>()> ask) {
+  auto answer = std::make_shared<std::promise<absl::StatusOr<T>>>();
+  std::future<absl::StatusOr<T>> future = answer->get_future();
+  const UrgentTasks::Task task = [answer, ask = std::move(ask)] { answer->set_value(ask()); };
+  if (queue == Queue::kUrgent) {
+    env_.urgent.Post(task);
+  } else {
+    env_.post(task);
+  }
+  for (absl::Duration waited; waited < kUrgentWaitMax; waited += kUrgentPoll) {
+    if (stopped_) return absl::UnavailableError("the node is stopping");
+    if (future.wait_for(absl::ToChronoMilliseconds(kUrgentPoll)) == std::future_status::ready) {
+      return future.get();
+    }
+    if (waited >= kUrgentWaitMin && IsKeptViewOverdue()) break;
+  }
+  return absl::DeadlineExceededError("the node's engine is busy and did not answer in time");
+}
+
+absl::StatusOr<admin::ClusterView> UrgentAdmin::View() {
+  auto view = Ask<admin::ClusterView>(Queue::kUrgent, env_.look);
+  if (!absl::IsDeadlineExceeded(view.status())) return view;
+  const std::lock_guard<std::mutex> lock(mutex_);
+  if (!kept_.has_value()) return view;
+  admin::ClusterView kept = *kept_;
+  kept.stuck_for = Uptime() - kept_at_;
+  return kept;
+}
+
+absl::StatusOr<admin::MemberSettings> UrgentAdmin::Settings() {
+  return Ask<admin::MemberSettings>(Queue::kUrgent, [this] {
+    return GatherMemberSettings(env_.settings, env_.engine.access.users(), env_.auth.secret());
+  });
+}
+
+absl::StatusOr<bool> UrgentAdmin::KillScript() {
+  ScriptRun* const run = env_.engine.script;
+  if (run == nullptr) return false;
+  if (!run->busy_error.empty()) {
+    return absl::FailedPreconditionError("a module's command runs, which cannot be killed");
+  }
+  if (run->wrote) {
+    return absl::FailedPreconditionError("the busy script has written, so it cannot be killed");
+  }
+  run->killed = true;
+  env_.log.Notice("slotmesh unblock has killed the busy script.");
+  return true;
+}
+
+absl::StatusOr<admin::Unblocked> UrgentAdmin::AdmitClients() {
+  Engine& engine = env_.engine;
+  admin::Unblocked done{.ended_pause = ClientPauseOf(engine) != Pause::Kind::kNone};
+  if (done.ended_pause) {
+    engine.pause.Lift(Pause::Purpose::kClients);
+    FollowPause(engine);
+    engine.parking.Release(
+        [](const ParkingLot::Place& place) { return place.reason == ParkReason::kPause; });
+    env_.log.Notice("slotmesh unblock has ended the pause of the clients.");
+  }
+  if (!IsNearClientLimit(engine, env_.clients)) return done;
+  // The limit may have been lowered below the number of clients.
+  const uint64_t reached = std::max<uint64_t>(engine.config.maxclients, env_.clients.size());
+  done.maxclients = reached + std::max(reached / 2, kClientsAddedMin);
+  const std::string limit = StrCat(done.maxclients);
+  const absl::Status raised =
+      env_.settings.Set(std::array<std::string_view, 2>{"maxclients", limit});
+  if (!raised.ok()) {
+    return absl::FailedPreconditionError(
+        StrCat("maxclients cannot be raised to ", limit, ": ", ConfigStore::ReasonIn(raised)));
+  }
+  env_.log.Notice(StrCat("slotmesh unblock has raised maxclients to ", limit, "."));
+  return done;
+}
+
+// A change of the settings notifies modules, so it has to wait until the script has ended.
+absl::StatusOr<admin::Unblocked> UrgentAdmin::Unblock() {
+  const absl::StatusOr<bool> killed = Ask<bool>(Queue::kUrgent, [this] { return KillScript(); });
+  if (!killed.ok()) return killed.status();
+  auto done = Ask<admin::Unblocked>(Queue::kBetweenCommands, [this] { return AdmitClients(); });
+  if (done.ok()) done->killed_script = *killed;
+  return done;
+}
+
+}  // namespace slotmesh::node

@@ -1,0 +1,70 @@
+// admin::UrgentControl over the engine thread.
+//
+// Calls reach a busy engine as urgent tasks. An engine that is stuck runs no task at all, so this
+// class keeps a recent view to show instead. Borrows everything in its environment.
+#ifndef SLOTMESH_NODE_MEMBER_URGENT_ADMIN_H_
+#define SLOTMESH_NODE_MEMBER_URGENT_ADMIN_H_
+
+#include <atomic>
+#include <functional>
+#include <mutex>
+#include <optional>
+
+#include "absl/time/time.h"
+#include "admin/view/urgent_control.h"
+#include "gossip/bus/auth.h"
+#include "node/clients/client_table.h"
+#include "node/config/config_store.h"
+#include "node/engine/engine.h"
+#include "node/member/urgent_tasks.h"
+#include "node/stats/log.h"
+
+namespace slotmesh::node {
+
+class UrgentAdmin : public admin::UrgentControl {
+ public:
+  struct Environment {
+    Engine& engine;
+    const ClientTable& clients;
+    ConfigStore& settings;
+    const bus::Authenticator& auth;
+    Log& log;
+    UrgentTasks& urgent;
+    std::function<void(UrgentTasks::Task)> post;  // Runs a task between commands.
+    std::function<admin::ClusterView()> look;     // Engine thread.
+  };
+
+  explicit UrgentAdmin(Environment environment) : env_(std::move(environment)) {}
+
+  // Renews the kept view if it is due. Engine thread, several times a second.
+  void Tick();
+  // Makes running and later calls fail without waiting for the engine, which has stopped.
+  void Stop() { stopped_ = true; }
+
+  absl::StatusOr<admin::ClusterView> View() override;
+  absl::StatusOr<admin::MemberSettings> Settings() override;
+  absl::StatusOr<admin::Unblocked> Unblock() override;
+
+ private:
+  enum class Queue : uint8_t { kUrgent, kBetweenCommands };
+
+  // Runs `ask` on the engine thread. DEADLINE_EXCEEDED if the engine is stuck; `ask` then still
+  // runs later.
+  template <typename T>
+  absl::StatusOr<T> Ask(Queue queue, std::function<absl::StatusOr<T>()> ask);
+  absl::Duration Uptime() const;
+  bool IsKeptViewOverdue();
+  absl::StatusOr<bool> KillScript();
+  absl::StatusOr<admin::Unblocked> AdmitClients();
+
+  const Environment env_;
+  std::atomic<bool> stopped_ = false;
+  std::mutex mutex_;  // Guards the three fields below.
+  std::optional<admin::ClusterView> kept_;
+  absl::Duration kept_at_;  // Both are values of Uptime().
+  absl::Duration overdue_at_ = absl::InfiniteDuration();
+};
+
+}  // namespace slotmesh::node
+
+#endif  // SLOTMESH_NODE_MEMBER_URGENT_ADMIN_H_
