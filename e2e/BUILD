@@ -70,6 +70,17 @@ python_test(
 )
 
 python_test(
+    name = "differential_test",
+    size = "small",
+    srcs = glob([
+        "differential/*.py",
+        "harness/*.py",
+    ]),
+    data = ["differential/exceptions.txt"],
+    main = "differential_test.py",
+)
+
+python_test(
     name = "fault_search_test",
     size = "small",
     srcs = glob(["fault_search/*.py"]),

@@ -123,6 +123,7 @@ class Generator:
         arguments = table[name][1](self._values)
         # Ranges of names want that all scores are equal.
         as_made = name in _AS_MADE or sorted_sets.LEX_KEY in arguments
+        as_made = as_made or places.may_write_distinct_key(name, arguments)
         if not as_made and random.random() < _ODD_SHARE:
             arguments = _made_odd(self._values, arguments)
         return [name.lower() if random.random() < 0.1 else name, *arguments]

@@ -17,7 +17,6 @@ _MILLISECONDS_APART = 3000
 _ERROR_TEXT = re.compile(rb"^(-\w+) [^\r\n]*", re.MULTILINE)
 _BEHIND_ZERO = re.compile(rb"^([-+][^\0\r\n]*)\0[^\r\n]*", re.MULTILINE)
 _SEVENTEEN_DIGITS = re.compile(rb",?-?[0.]*[1-9](\.?\d){16}")
-_COMPACT = (b"$9\r\nhashtable\r\n", b"$8\r\nlistpack\r\n")
 _IN_SCRIPT = re.compile(rb" script: (?:\w+, )?on @user_(script|function):")
 
 
@@ -69,8 +68,6 @@ class Exceptions:
         if self.holds("wording", command):
             left, right = (_ERROR_TEXT.sub(rb"\1", one) for one in (left, right))
         if self.holds("form", command):
-            if left.replace(*_COMPACT) == right:
-                return True
             left, right = (_FORMS.sub(_form, one) for one in (left, right))
         return same(self.rule(command), left, right)
 

@@ -188,7 +188,8 @@ class Tester:
         values = Values(chance)
         generator = Generator(values, self._family, self._pair.supported)
         commands = [generator.next() for _ in range(_SEQUENCE)]
-        commands = [one for one in commands if not self._exceptions.holds("skip", one)]
+        commands = [one for one in commands
+                    if not self._exceptions.holds("skip", one) and not way.omits(one)]
         directives = server.NAMES if self._family == "server" else ()
         sequence = Sequence(way, chance.choice(EVENTS), directives)
         self.sent += len(commands)

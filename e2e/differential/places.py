@@ -12,6 +12,14 @@ _PLACES = {
 _CORNERS = [(b"-5", b"-6"), (b"25", b"-4"), (b"27", b"55"), (b"-7", b"53"), (b"14", b"30"),
             (b"14.5", b"45"), (b"5", b"41")]
 _BAD_POSITIONS = [(b"181", b"0"), (b"0", b"86"), (b"x", b"0"), (b"0", b"nan"), (b"inf", b"0")]
+# No two members of this key share a position. Only its searches get a COUNT, because each server
+# has its own order for places at the same distance when it sorts only the first few.
+DISTINCT_KEY = b"g1"
+
+
+def may_write_distinct_key(name: bytes, arguments: list[bytes]) -> bool:
+    """True if an odd form of the command could put two members of DISTINCT_KEY at one position."""
+    return name in (b"GEOADD", b"GEOSEARCHSTORE") and DISTINCT_KEY in arguments
 
 
 def _pair(v):
@@ -33,7 +41,7 @@ def _length(v):
 
 
 def _geo_key(v):
-    return v.random.choice([b"g1", b"g2", b"g1", b"z9"])
+    return v.random.choice([DISTINCT_KEY, b"g2", DISTINCT_KEY, b"z9"])
 
 
 def _geoadd(v):
@@ -45,20 +53,25 @@ def _geoadd(v):
     return [_geo_key(v), *options, *words]
 
 
-def _with(v):
+def _count(v, key):
+    return v.maybe(0.6 if key == DISTINCT_KEY else 0, v.word(b"COUNT"), v.small())
+
+
+def _with(v, key):
     return [
         *v.maybe(0.3, v.word(b"WITHDIST")), *v.maybe(0.2, v.word(b"WITHHASH")),
-        *v.maybe(0.2, v.word(b"WITHCOORD")), *v.maybe(0.3, v.word(b"COUNT"), v.small()),
-        *v.maybe(0.1, v.word(b"ANY")),
+        *v.maybe(0.2, v.word(b"WITHCOORD")), *_count(v, key), *v.maybe(0.1, v.word(b"ANY")),
     ]
 
 
 def _georadius(v):
-    return [_geo_key(v), *_pair(v), _length(v), _unit(v), v.word(b"ASC", b"DESC"), *_with(v)]
+    key = _geo_key(v)
+    return [key, *_pair(v), _length(v), _unit(v), v.word(b"ASC", b"DESC"), *_with(v, key)]
 
 
 def _georadius_bymember(v):
-    return [_geo_key(v), _place(v), _length(v), _unit(v), v.word(b"ASC", b"DESC"), *_with(v)]
+    key = _geo_key(v)
+    return [key, _place(v), _length(v), _unit(v), v.word(b"ASC", b"DESC"), *_with(v, key)]
 
 
 def _store(v):
@@ -85,9 +98,15 @@ def _area(v):
     return words if v.random.random() < 0.95 else words[len(center):]
 
 
+def _geosearch(v):
+    key = _geo_key(v)
+    return [key, *_area(v), *_with(v, key)]
+
+
 def _geosearchstore(v):
-    return [v.random.choice([b"g2", b"g3"]), _geo_key(v), *_area(v),
-            *v.maybe(0.3, v.word(b"COUNT"), v.small()), *v.maybe(0.3, v.word(b"STOREDIST"))]
+    key = _geo_key(v)
+    return [v.random.choice([b"g2", b"g3"]), key, *_area(v), *_count(v, key),
+            *v.maybe(0.3, v.word(b"STOREDIST"))]
 
 
 COMMANDS = {
@@ -99,6 +118,6 @@ COMMANDS = {
     b"GEORADIUSBYMEMBER": (4, lambda v: _georadius_bymember(v) + _store(v)),
     b"GEORADIUS_RO": (3, _georadius),
     b"GEORADIUSBYMEMBER_RO": (3, _georadius_bymember),
-    b"GEOSEARCH": (6, lambda v: [_geo_key(v), *_area(v), *_with(v)]),
+    b"GEOSEARCH": (6, _geosearch),
     b"GEOSEARCHSTORE": (4, _geosearchstore),
 }

@@ -38,6 +38,11 @@ def _in_transactions(commands):
     return requests
 
 
+def _repeats_a_member(command: list[bytes]) -> bool:
+    """Valkey counts a repeated member of SADD twice when it chooses the set's encoding."""
+    return command[0].upper() == b"SADD" and len(set(command[2:])) < len(command[2:])
+
+
 @dataclasses.dataclass(frozen=True)
 class Way:
     """`requests` turns commands into pairs: what is sent, and the command that its reply is of."""
@@ -46,9 +51,11 @@ class Way:
     protocol: int = 2
     requests: typing.Callable[[list], list] = _as_they_are
     directives: typing.Mapping[bytes, bytes] = dataclasses.field(default_factory=dict)
+    omits: typing.Callable[[list[bytes]], bool] = lambda command: False
 
 
-PLAIN = (Way("alone"), Way("RESP3", protocol=3), Way("small encodings", directives=_SMALL))
+PLAIN = (Way("alone"), Way("RESP3", protocol=3),
+         Way("small encodings", directives=_SMALL, omits=_repeats_a_member))
 WAYS = (*PLAIN, Way("scripts", requests=_in_scripts), Way("scripts, RESP3", 3, _in_scripts),
         Way("transactions", requests=_in_transactions),
         Way("transactions, memory full", 2, _in_transactions, {b"maxmemory": b"1"}))
