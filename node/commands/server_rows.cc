@@ -14,7 +14,7 @@ constexpr CommandSpec kServerRows[] = {
         .place = CommandPlace::kOwnersNode,
         .group = "server",
         .since = "1.0.0",
-        .summary = "Writes the append-only file anew (not available yet).",
+        .summary = "Writes the append-only file anew.",
         .complexity = "O(1)",
     },
     {
@@ -25,7 +25,7 @@ constexpr CommandSpec kServerRows[] = {
         .place = CommandPlace::kOwnersNode,
         .group = "server",
         .since = "1.0.0",
-        .summary = "Saves all data in the background (not available yet).",
+        .summary = "Saves all data in the background.",
         .complexity = "O(1)",
         .history = {{"3.2.2", "`SCHEDULE` waits for its turn."}, {"8.1.0", "`CANCEL` ends it."}},
         .arguments = "[operation<!SCHEDULE@3.2.2|!CANCEL@8.1.0>]",
