@@ -6,6 +6,11 @@ exports_files([
     "ruff.toml",
 ])
 
+filegroup(
+    name = "reference_pages",
+    srcs = glob(["docs/reference/*.md"]),
+)
+
 # Clusters under virtual time, network and disks. gossip/sim/seeds.h says how to let them run for a
 # night.
 test_suite(

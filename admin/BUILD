@@ -510,6 +510,16 @@ cc_library(
     ],
 )
 
+cc_library(
+    name = "metrics_testing",
+    testonly = True,
+    hdrs = ["metrics_testing.h"],
+    visibility = ["//visibility:public"],
+    deps = [":metrics"],
+)
+
+exports_files(["monitoring/alerts.yml"])
+
 cc_test(
     name = "metrics_test",
     size = "small",
@@ -520,6 +530,7 @@ cc_test(
     ],
     deps = [
         ":metrics",
+        ":metrics_testing",
         "@gtest",
     ],
 )

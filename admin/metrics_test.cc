@@ -7,6 +7,7 @@
 #include <set>
 #include <sstream>
 
+#include "admin/metrics_testing.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 
@@ -72,117 +73,6 @@ constexpr bool kCompilesWithoutKeys = requires {
 static_assert(kCompilesComplete<DatabaseMetrics>);
 static_assert(!kCompilesWithoutKeys<DatabaseMetrics>);
 
-ClusterMetrics FullCluster() {
-  bus::TransportStats bus;
-  bus.kinds[1].bytes_sent = 4096;
-  bus.refused["unauthenticated"] = 9;
-  return {
-      .ok = true,
-      .findings = std::vector<Finding>(
-          2, {.severity = Finding::Severity::kError, .state = ClusterCondition::kNodeDown}),
-      .nodes_online = 0,
-      .nodes_suspected = 0,
-      .nodes_failed = 0,
-      .shards = 0,
-      .slots_assigned = 0,
-      .slots_owned = 5461,
-      .shard = ShardMetrics{.members = 3, .in_sync_copies = 2},
-      .current_epoch = 0,
-      .map_sequence = 0,
-      .holds_lease = false,
-      .redirects = 0,
-      .ledger_term = 0,
-      .ledger_index = 0,
-      .ledger_applied_index = 0,
-      .ledger_leader = false,
-      .ledger_voter = false,
-      .ledger_elections = 0,
-      .migrations_running = 0,
-      .migrations_committed = 0,
-      .migrations_aborted = 0,
-      .migration_keys_sent = 0,
-      .migration_bytes_sent = 0,
-      .migration_keys_received = 0,
-      .migration_bytes_received = 0,
-      .fence = EmptyLatency(),
-      .bus = bus,
-  };
-}
-
-PersistenceMetrics FullPersistence() {
-  return {
-      .saving = false,
-      .last_save_ok = false,
-      .last_save_unix_seconds = 1'700'000'001,
-      .saves = 2,
-      .unsaved_changes = 3,
-      .aof_enabled = true,
-      .aof_last_write_ok = true,
-      .aof_last_rewrite_ok = false,
-      .aof_bytes = 4,
-      .aof_buffered_bytes = 5,
-      .aof_rewrites = 6,
-      .aof_delayed_fsyncs = 7,
-  };
-}
-
-// A replica that has a replica of its own.
-ReplicationMetrics FullReplication() {
-  const ReplicaMetrics replica{.address = "10.0.0.2:6379", .offset = 900, .seconds_since_ack = 1.5};
-  return {
-      .link_up = false, .offset = 1000, .replicas = std::vector{replica}, .replicas_copying = 2};
-}
-
-// The snapshot that every test starts from.
-MetricsSnapshot Full() {
-  const LatencySnapshot three_calls{
-      .up_to = LatencyBuckets{1, 1, 2, 2, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3},
-      .count = 3,
-      .sum_micros = 300};
-  const std::vector<CommandMetrics> commands = {
-      {.name = "get", .rejected = 0, .failed = 2, .latency = three_calls},
-      {.name = "config|set", .rejected = 0, .failed = 0, .latency = EmptyLatency()}};
-  return {
-      .version = "0.1.0",
-      .node_id = "abc",
-      .uptime_seconds = 12.5,
-      .cpu_user_seconds = 0,
-      .cpu_system_seconds = 0,
-      .connected_clients = 0,
-      .blocked_clients = 0,
-      .max_clients = 0,
-      .connections_received = 0,
-      .connections_rejected = 0,
-      .input_bytes = 0,
-      .output_bytes = 0,
-      .commands_processed = 0,
-      .commands = commands,
-      .errors = std::vector<ErrorMetrics>{{"ERR", 4}, {"we\"ird\n", 1}},
-      .protocol_errors = 0,
-      .acl_denials = std::vector<ErrorMetrics>{{"auth", 0}, {"key", 5}},
-      .memory_used_bytes = uint64_t{1} << 40,
-      .memory_peak_bytes = 0,
-      .memory_resident_bytes = 0,
-      .memory_max_bytes = 0,
-      .memory_counted_bytes = 77,
-      .evictable_keys = 7,
-      .databases = std::vector<DatabaseMetrics>{{0, 100, 7}, {3, 1, 0}},
-      .whole_databases = std::vector<WholeDatabaseMetrics>{{"shop", 5, 3, 4096, 8192, 2}},
-      .expired_keys = 0,
-      .evicted_keys = 0,
-      .keyspace_hits = 0,
-      .keyspace_misses = 0,
-      .discarded_bytes = 0,
-      .discarded_commands = 0,
-      .persistence = FullPersistence(),
-      .replication = FullReplication(),
-      .writes_refused =
-          WriteRefusalMetrics{.disk = false, .min_replicas = false, .min_in_sync = true},
-      .certificates = std::vector<CertificateMetrics>{{"server", -60}, {"ca", 3600}},
-      .cluster = FullCluster(),
-  };
-}
-
 // Runs promtool; skips where the package prometheus is not installed.
 int Promtool(const std::string& arguments, std::string* output) {
   FILE* const pipe = popen(("promtool " + arguments + " 2>&1").c_str(), "r");
@@ -193,7 +83,7 @@ int Promtool(const std::string& arguments, std::string* output) {
 bool HasPromtool() { return std::system("promtool --version >/dev/null 2>&1") == 0; }
 
 TEST(Metrics, NumbersStandUnderTheirNamesAndLabels) {
-  const std::string text = RenderMetrics(Full());
+  const std::string text = RenderMetrics(FullSnapshot());
   EXPECT_THAT(text, HasSubstr("slotmesh_build_info{version=\"0.1.0\",node=\"abc\"} 1\n"));
   EXPECT_THAT(text, HasSubstr("slotmesh_uptime_seconds 12.5\n"));
   EXPECT_THAT(text, HasSubstr("slotmesh_memory_used_bytes 1099511627776\n"));
@@ -211,7 +101,7 @@ TEST(Metrics, NumbersStandUnderTheirNamesAndLabels) {
 }
 
 TEST(Metrics, ASingleServerReportsPersistenceReplicationMemoryAndCertificates) {
-  MetricsSnapshot snapshot = Full();
+  MetricsSnapshot snapshot = FullSnapshot();
   snapshot.cluster->reset();
   const std::string text = RenderMetrics(snapshot);
   for (const std::string line : {
@@ -251,7 +141,7 @@ TEST(Metrics, ASingleServerReportsPersistenceReplicationMemoryAndCertificates) {
 }
 
 TEST(Metrics, APrimaryHasNoLinkMetric) {
-  MetricsSnapshot snapshot = Full();
+  MetricsSnapshot snapshot = FullSnapshot();
   snapshot.replication->link_up->reset();
   const std::string text = RenderMetrics(snapshot);
   EXPECT_THAT(text, HasSubstr("\nslotmesh_replication_is_replica 0\n"));
@@ -259,13 +149,13 @@ TEST(Metrics, APrimaryHasNoLinkMetric) {
 }
 
 TEST(Metrics, AReplicaThatAcknowledgesTooMuchHasNoLag) {
-  MetricsSnapshot snapshot = Full();
+  MetricsSnapshot snapshot = FullSnapshot();
   snapshot.replication->offset = 800;
   EXPECT_THAT(RenderMetrics(snapshot), HasSubstr("lag_bytes{replica=\"10.0.0.2:6379\"} 0\n"));
 }
 
 TEST(Metrics, CountersThatAlertsWatchStartAtZero) {
-  MetricsSnapshot snapshot = Full();
+  MetricsSnapshot snapshot = FullSnapshot();
   (*snapshot.cluster)->bus->refused.clear();
   const std::string text = RenderMetrics(snapshot);
   EXPECT_THAT(text, HasSubstr("slotmesh_error_replies_total{code=\"OOM\"} 0\n"));
@@ -273,7 +163,7 @@ TEST(Metrics, CountersThatAlertsWatchStartAtZero) {
 }
 
 TEST(Metrics, LabelsAreUtf8AndStandOnce) {
-  MetricsSnapshot snapshot = Full();
+  MetricsSnapshot snapshot = FullSnapshot();
   *snapshot.errors = {{"\xfe", 2}, {"\xff", 3}, {std::string(1000, 'X'), 1}};
   std::vector<CommandMetrics>& commands = *snapshot.commands;
   commands[0].name = "f\xfe";
@@ -288,7 +178,7 @@ TEST(Metrics, LabelsAreUtf8AndStandOnce) {
 }
 
 TEST(Metrics, HistogramsAreCumulativeInSeconds) {
-  const std::string text = RenderMetrics(Full());
+  const std::string text = RenderMetrics(FullSnapshot());
   const std::string name = "slotmesh_command_duration_seconds";
   EXPECT_THAT(text, HasSubstr(name + "_count{command=\"get\"} 3\n"));
   EXPECT_THAT(text, HasSubstr(name + "_sum{command=\"get\"} 0.0003"));
@@ -298,7 +188,7 @@ TEST(Metrics, HistogramsAreCumulativeInSeconds) {
 }
 
 TEST(Metrics, EveryFamilyStandsOnceWithHelpAndType) {
-  std::istringstream lines(RenderMetrics(Full()));
+  std::istringstream lines(RenderMetrics(FullSnapshot()));
   std::map<std::string, int> helps, types;
   for (std::string line; std::getline(lines, line);) {
     std::istringstream words(line);
@@ -317,7 +207,7 @@ TEST(Metrics, EveryFamilyStandsOnceWithHelpAndType) {
 }
 
 TEST(Metrics, NodeOutsideAClusterHasNoClusterMetrics) {
-  MetricsSnapshot snapshot = Full();
+  MetricsSnapshot snapshot = FullSnapshot();
   snapshot.cluster->reset();
   const std::string text = RenderMetrics(snapshot);
   EXPECT_THAT(text, Not(HasSubstr("slotmesh_cluster")));
@@ -327,7 +217,7 @@ TEST(Metrics, NodeOutsideAClusterHasNoClusterMetrics) {
 TEST(Metrics, PromtoolFindsNothingToCriticise) {
   if (!HasPromtool()) GTEST_SKIP() << "promtool (package prometheus) is not installed";
   const std::string path = testing::TempDir() + "/metrics.txt";
-  std::ofstream(path) << RenderMetrics(Full());
+  std::ofstream(path) << RenderMetrics(FullSnapshot());
   std::string output;
   EXPECT_EQ(Promtool("check metrics < " + path, &output), 0) << output;
   EXPECT_EQ(output, "");
@@ -338,7 +228,7 @@ TEST(Metrics, AlertRulesAreValidAndNameOnlyMetricsThatExist) {
   if (HasPromtool()) {
     EXPECT_EQ(Promtool("check rules admin/monitoring/alerts.yml", &output), 0) << output;
   }
-  const std::string metrics = RenderMetrics(Full());
+  const std::string metrics = RenderMetrics(FullSnapshot());
   for (const char* path : {"admin/monitoring/alerts.yml", "admin/monitoring/dashboard.json"}) {
     std::ifstream file(path);
     const std::string text{std::istreambuf_iterator<char>(file), std::istreambuf_iterator<char>()};

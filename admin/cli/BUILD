@@ -543,4 +543,16 @@ cc_test(
     ],
 )
 
+cc_binary(
+    name = "print_subcommands",
+    testonly = True,
+    srcs = ["print_subcommands.cc"],
+    copts = ["-O0"],
+    visibility = ["//bazel/reference:__pkg__"],
+    deps = [
+        ":cli",
+        "@nlohmann_json",
+    ],
+)
+
 compile_in_groups(copts = QUICK_TO_COMPILE)

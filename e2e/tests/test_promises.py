@@ -6,12 +6,14 @@ CONTRIBUTING.md says how a release adds to both.
 import contextlib
 import json
 import os
+import re
 import shutil
 import typing
 import unittest
 
 from harness.cluster import Cluster
 from harness.node import Node
+from harness.settings import ROOT
 from harness.suite import E2eTest, cases, expand_cases, slotmesh_only
 from harness.waits import wait_until
 from promises import stored, surface, whole
@@ -30,12 +32,25 @@ WITH_DATABASES = [release for release in RELEASES if whole.DATABASES in contents
 
 @slotmesh_only("its own promises")
 class SurfaceTest(E2eTest):
-    def test_nothing_has_vanished(self):
-        released = surface.released()
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        cls.released = surface.released()
         with contextlib.ExitStack() as stack:
-            found = surface.collect(self.settings, self.folder, stack, released)
-        self.assertEqual("\n".join(surface.missing(released, found)), "")
-        self.assertGreater(len(released), 1000)
+            cls.found = surface.collect(cls.settings, cls.folder, stack, cls.released)
+
+    def test_nothing_has_vanished(self):
+        self.assertEqual("\n".join(surface.missing(self.released, self.found)), "")
+        self.assertGreater(len(self.released), 1000)
+
+    def test_the_reference_lists_every_metric_of_running_nodes(self):
+        """The page comes from admin/metrics_testing.h, where an empty list would hide a metric."""
+        with open(os.path.join(ROOT, "docs/reference/metrics.md"), encoding="utf-8") as file:
+            rows = re.findall(r"^\| `(slotmesh_\w+)` \| (\w+) ", file.read(), re.MULTILINE)
+        suffixes = {"histogram": ("_bucket", "_sum", "_count")}
+        listed = {name + suffix for name, kind in rows for suffix in suffixes.get(kind, ("",))}
+        shown = {line.split(" ")[1] for line in self.found if line.startswith("metric ")}
+        self.assertEqual(shown - listed, set())
 
 
 @slotmesh_only("its own files")

@@ -966,6 +966,30 @@ cc_test(
 )
 
 cc_binary(
+    name = "print_tables",
+    testonly = True,
+    srcs = ["print_tables.cc"],
+    copts = ["-O0"],
+    visibility = ["//bazel/reference:__pkg__"],
+    deps = [
+        ":node",
+        ":stop_signals",
+        ":supervisor",
+        "//admin:finding",
+        "//admin:metrics",
+        "//admin:metrics_testing",
+        "//node/command:argument_notation",
+        "//node/command:dispatcher",
+        "//node/config:config_store",
+        "//node/config:directives",
+        "//node/stats:log",
+        "//node/stats:system_clock",
+        "@absl",
+        "@nlohmann_json",
+    ],
+)
+
+cc_binary(
     name = "slotmesh-node",
     srcs = ["main.cc"],
     linkopts = [

@@ -50,6 +50,8 @@ cc_library(
     ],
 )
 
+exports_files(["directive_notes.yml"])
+
 cc_library(
     name = "maxmemory_policy",
     srcs = ["maxmemory_policy.cc"],

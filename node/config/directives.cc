@@ -142,6 +142,7 @@ constexpr EnumName kPropagationErrors[] = {{"ignore", 0}, {"panic", 1}, {"panic-
 constexpr EnumName kRdbVersionChecks[] = {{"strict", 0}, {"relaxed", 1}};
 constexpr EnumName kWriteSafeties[] = {{"async", 0}, {"synced", 1}};
 
+// directive_notes.yml explains the rows that Redis and Valkey lack, and the values of Special rows.
 constexpr Directive kTable[] = {
     // Network.
     Int("port", "", kNeedsApply | kOfOneNode, kLive, &Config::port, 0, kPortMax),

@@ -1,0 +1,106 @@
+# The meaning of each finding of `slotmesh check`, and of each alert of alerts.yml, in Markdown. The
+# pages of reference cannot be written while a name is missing here, or is no longer in use.
+
+findings:
+  duplicate-node: >-
+    A second process has the id of a running member, as after a machine was cloned. On that process
+    this is an error.
+  cluster-split: >-
+    `recover-quorum` ran on a minority while the majority kept working.
+  wrong-credentials: Members run, but reject each other's `cluster-secret` or certificate.
+  ledger-missing: The node's `ledger` folder is gone, and no member answers.
+  address-changed: The node has a new address, and finds no majority.
+  node-cut-off: A member runs, but the asked member does not hear it on the bus.
+  majority-away: Half of the voters or more do not answer.
+  no-lease: A primary gets no lease from the ledger's leader, so it refuses writes.
+  no-leader: A majority answers, but has elected no leader, or the asked member does not follow it.
+  not-formed: No slot has an owner.
+  loading: A primary, or the replica of a lost one, is reading its files.
+  failover-pending: A primary has failed or restarted, and a live replica has a copy.
+  data-missing: A primary came back without its data files.
+  shard-down: A primary has failed, and no live replica has a copy.
+  slots-unassigned: Some slots have no owner.
+  node-busy: >-
+    A script, a function or one slow command occupies a node. Its clients get `BUSY`, or no answer.
+  clients-full: A node has been at `maxclients` for a node timeout.
+  clients-paused: A `CLIENT PAUSE` has lasted for a node timeout.
+  certificate-expired: A certificate has expired, so new TLS connections fail.
+  save-failing: A node cannot write its RDB or append-only file. Writes get `MISCONF`.
+  memory-full: >-
+    A node is at `maxmemory` and cannot evict, so writes get `OOM`. A warning starts at 90%.
+  too-few-copies: >-
+    A primary has fewer copies than `min-in-sync` or `min-replicas-to-write` requires. Writes get
+    `NOREPLICAS`.
+  relay-fails: >-
+    Clients of a member's single port wait, because it cannot connect to the owner of their
+    database.
+  node-down: A member that serves no slots has failed.
+  not-serving: A member refuses requests for another reason, which the finding names.
+  requests-fail: A request of `check` has failed twice, and no member knows why.
+  node-suspected: A member has missed some heartbeats.
+  files-missing: Files of a running node were deleted.
+  link-broken: Two members reach each other only through a third.
+  few-voters: One more lost voter would stop the cluster.
+  replica-link-down: >-
+    A replica has had no link for a node timeout, its full copy has stalled, or its primary gets no
+    acknowledgements.
+  move-stalled: A slot move has made no progress for three node timeouts.
+  slots-open: A key-by-key move was interrupted. Clients get `ASK` and `TRYAGAIN`.
+  shard-without-copy: >-
+    A primary has no replica, although other shards have one or its writes are synced.
+  copies-together: >-
+    All copies of a shard share a host or a zone, although the cluster has several.
+    `cluster-machine` names the host, or else the announced address does.
+  users-differ: A user is missing on some members, or has other rules or passwords there.
+  settings-differ: >-
+    A replica differs from its primary in an important directive, such as `appendonly` or
+    `maxmemory`.
+  modules-differ: A module is missing on some members, or has another version there.
+  databases-exposed: >-
+    Users have whole databases of their own, and a module subscribes to keyspace notifications.
+  clock-skew: A member's clock is more than 10 s from the median. Keys expire at the wrong time.
+  certificate-expiring: A certificate expires within 14 days.
+  versions-mixed: Members run different releases.
+  node-joining: A node is joining the cluster. This is a note.
+  replica-syncing: A replica is connecting to its primary, or taking a full copy. This is a note.
+  slots-moving: Slots are moving to another shard. This note becomes a warning after ten minutes.
+  slots-uneven: A shard owns more or fewer slots than an even share. This is a note.
+
+alerts:
+  SlotmeshAllNodesDown: >-
+    No node of a job answers. The alert lasts for a day after the targets leave service discovery.
+  SlotmeshAofRewriteFailing: The last rewrite failed, so the append-only file keeps growing.
+  SlotmeshAofWriteFailing: Writes to the append-only file fail.
+  SlotmeshCertificateExpiresNow: A loaded certificate has expired, or expires within a day.
+  SlotmeshCertificateExpiresSoon: A loaded certificate expires within 14 days.
+  SlotmeshCheckFails: >-
+    `slotmesh check` reports an error. The label `state` names it, such as `data-missing`. A more
+    specific alert may fire too.
+  SlotmeshClockSkew: A member's clock is over 10 seconds off, so keys can expire at the wrong time.
+  SlotmeshClusterNotOk: A node answers `CLUSTERDOWN`.
+  SlotmeshConnectionsRejected: A node reached `maxclients` in the last 5 minutes.
+  SlotmeshCopiesOutOfSync: A replica is outside its shard's in-sync set.
+  SlotmeshDatabaseNearlyFull: >-
+    A whole database uses over 90% of its own limit, and its policy allows no key to be evicted.
+  SlotmeshElections: The voters started more than 5 elections in 10 minutes.
+  SlotmeshEvictingKeys: A cache evicts more keys in 5 minutes than it holds, and most reads miss.
+  SlotmeshFilesMissing: The data files or the ledger of a running member were deleted.
+  SlotmeshLongFence: >-
+    Over 1% of the slot moves of the last 15 minutes blocked writes for more than 50 ms.
+  SlotmeshMapsDiffer: A node follows a slot map that was outdated a minute ago.
+  SlotmeshMemoryNearlyFull: >-
+    A node uses over 90% of `maxmemory`, and its policy allows no key to be evicted.
+  SlotmeshMigrationsAborted: More than 3 slot moves from one node aborted in 15 minutes.
+  SlotmeshNoLeader: The voters have no leader, so writes and failovers stop.
+  SlotmeshNodeDown: Prometheus cannot scrape a node.
+  SlotmeshNodeFailed: The cluster considers a member dead.
+  SlotmeshOutOfMemory: A client got an `OOM` error in the last 5 minutes.
+  SlotmeshReplicaLagging: A connected replica lacks writes that are over a minute old.
+  SlotmeshReplicaLinkDown: A replica is disconnected, or still takes a full copy.
+  SlotmeshSaveFailing: The last background save failed.
+  SlotmeshSlotsUnassigned: Some slots have no owner.
+  SlotmeshSlowCommands: Over 1% of a node's commands take more than 10 ms.
+  SlotmeshStrangersOnTheBus: A caller lacked the cluster's secret in the last 10 minutes.
+  SlotmeshWritesRefused: >-
+    A node refuses all writes. The label `reason` is `disk`, `min-replicas-to-write` or
+    `min-in-sync`.

@@ -1,0 +1,115 @@
+# What docs/reference/directives.md says beyond the table in directives.cc.
+#
+#   meaning  One or two sentences. Exactly the directives that Redis and Valkey lack have one.
+#   values   What the directive accepts. Required where the table has a function instead of bounds.
+#   default  Replaces a default that depends on the machine.
+#
+# //bazel/reference:reference_test checks these rules.
+
+# Directives that only slotmesh has.
+arbiter:
+  meaning: The node votes in the ledger, but holds no data and no slots. It implies `cluster-enabled yes`.
+cluster-auto-rebalance:
+  meaning: >-
+    Keeps the shards of a declared cluster within 2% of an even share, and undoes a manual `reshard`.
+    Otherwise a new shard waits for `slotmesh rebalance`.
+cluster-bind:
+  values: up to 16 addresses
+  meaning: >-
+    The addresses on which the bus listens. Any address but loopback requires `cluster-secret` or
+    `tls-cluster yes`.
+cluster-functions:
+  meaning: >-
+    With `yes`, all nodes share their function libraries and scripts. With `no`, each node has its
+    own, as in Redis. Use the same value on all nodes.
+cluster-machine:
+  meaning: >-
+    The machine that runs the node's container, so that copies and votes are spread over machines.
+    By default, the announced address names the machine.
+cluster-primaries:
+  meaning: >-
+    Declares the number of shards at which the cluster forms by itself. It then also repairs and
+    scales itself. `0` leaves all of that to the operator.
+cluster-replicas:
+  meaning: The replicas of each primary in a cluster with `cluster-primaries`.
+cluster-secret:
+  meaning: >-
+    The secret that members and the tool must prove on the bus. Without it, the members agree on a
+    random secret if clients need a password.
+cluster-seeds:
+  values: up to 256 of `host:port` or `host:port@busport`
+  meaning: >-
+    Client addresses at which the node looks for members, to form a declared cluster or to find
+    members at new addresses. The lines of a file add up, and `CONFIG SET` replaces them.
+cluster-voters:
+  meaning: >-
+    The number of the ledger's voters. An even number counts as the odd one below it, and `0` follows
+    the number of primaries. Set it on all members.
+http-auth:
+  meaning: >-
+    With `yes`, the status page and `/metrics` require basic authentication as a user who has a
+    password and may run `INFO`.
+http-bind:
+  values: up to 16 addresses
+  meaning: The addresses of the HTTP port, written as for `bind`.
+http-port:
+  meaning: >-
+    The port of the status page, the metrics and the probes. `0` means the client port + 30000, and
+    `-1` turns HTTP off.
+min-in-sync:
+  meaning: >-
+    The primary refuses synced writes with `NOREPLICAS` while its in-sync set has fewer copies. The
+    primary counts as one.
+reported-redis-version:
+  values: a version such as `7.2.4`
+  meaning: >-
+    The Redis version that `HELLO`, `INFO` and modules see. Clients enable features by it. Scripts
+    always see 7.2.4.
+sentinel-announce-ip:
+  meaning: >-
+    The address that `SENTINEL` gives for this node's single port, such as that of a load balancer.
+    By default, it gives the node's own.
+sentinel-announce-port:
+  meaning: The port that goes with `sentinel-announce-ip`. `0` means the single port itself.
+sentinel-master-names:
+  values: names
+  meaning: The service names that `SENTINEL MASTERS` lists. redis-py needs its service name here.
+single-port:
+  meaning: >-
+    The port on which the cluster acts as one ordinary server, for clients without cluster support.
+    `0` turns it off.
+single-tls-port:
+  meaning: The single port with TLS. `0` turns it off.
+write-safety:
+  meaning: >-
+    With `synced`, a primary replies only after every in-sync replica has the data, so acknowledged
+    writes survive a failover. It has no effect outside cluster mode.
+
+# Directives of Redis or Valkey.
+appenddirname: {values: a name without a path}
+appendfilename: {values: a name without a path}
+bind: {values: up to 16 addresses; `-` marks one that the machine may lack}
+client-output-buffer-limit:
+  values: "`normal`, `replica` or `pubsub`, then hard limit, soft limit and seconds"
+cluster-announce-client-ipv4: {values: an IPv4 address}
+cluster-announce-client-ipv6: {values: an IPv6 address}
+cluster-announce-hostname: {values: a host name}
+cluster-announce-human-nodename: {values: "letters, digits, `-`, `.` and `_`"}
+cluster-slot-stats-enabled: {values: "`yes`, `no`; `cpu`, `net` and `mem` mean `yes`"}
+dbfilename: {values: a name without a path}
+dir: {values: an existing directory, default: the working directory}
+hz: {values: 1 to 500; other numbers are clamped}
+io-threads-always-active: {values: "`yes`, `no`; `yes` means `events-per-io-thread 0`"}
+latency-tracking-info-percentiles: {values: numbers from 0 to 100}
+loadmodule: {values: a file and its arguments; one line for each module}
+locale-collate: {values: an installed locale}
+notify-keyspace-events: {values: letters of `Ag$lshzxeKEtmdnocaSTIV`}
+oom-score-adj-values: {values: three numbers from -2000 to 2000}
+proc-title-template: {values: "text with variables such as `{title}`"}
+rename-command: {values: a command and its new name; one line for each}
+replicaof: {values: host and port}
+save: {values: pairs of seconds and changes; `""` turns saves off}
+shutdown-on-sigint: &shutdown
+  values: any of `default`, `save`, `nosave`, `now`, `force`, `safe`, `failover`
+shutdown-on-sigterm: *shutdown
+user: {values: a name and its ACL rules; one line for each user}
