@@ -49,6 +49,18 @@ def lease_port():
     raise RuntimeError("no free port for a node")
 
 
+def lease_ports(count: int) -> list[PortLease]:
+    """Leases of `count` consecutive ports, as `slotmesh dev up` needs them."""
+    for first in itertools.islice(_CANDIDATES, _COUNT):
+        ports = range(first, min(first + count, _LAST + 1))
+        leases = list(itertools.takewhile(bool, map(_try_lease, ports)))
+        if len(leases) == count:
+            return leases
+        for lease in leases:
+            lease.release()
+    raise RuntimeError(f"no {count} free ports in a row")
+
+
 def lease_fixed_port(port):
     """A PortLease of this one of FIXED, as soon as it is free."""
     return wait_until(lambda: _try_lease(port), _FIXED_SECONDS, f"port {port} is free", pause=0.1)
