@@ -3,6 +3,8 @@ load("//bazel:groups.bzl", "QUICK_TO_COMPILE", "cc_library", "cc_test", "compile
 
 package(default_visibility = ["//admin:__subpackages__"])
 
+exports_files(["alerts.yml"])
+
 cc_library(
     name = "label_text",
     srcs = ["label_text.cc"],
@@ -39,6 +41,14 @@ cc_library(
     ],
 )
 
+cc_library(
+    name = "full_snapshot",
+    testonly = True,
+    hdrs = ["testing/full_snapshot.h"],
+    visibility = ["//node/app:__pkg__"],
+    deps = [":metrics"],
+)
+
 cc_test(
     name = "metrics_test",
     size = "small",
@@ -48,6 +58,7 @@ cc_test(
         "dashboard.json",
     ],
     deps = [
+        ":full_snapshot",
         ":metrics",
         "@gtest",
     ],

@@ -133,7 +133,10 @@ cc_library(
         "rdb_check.h",
     ],
     part = "readers",
-    visibility = ["//admin/cli:__pkg__"],
+    visibility = [
+        "//admin/cli:__pkg__",
+        "//node/app:__pkg__",
+    ],
     deps = [
         ":aof_commands",
         ":aof_manifest",
