@@ -20,6 +20,13 @@ python_test(
 )
 
 python_test(
+    name = "folders_unit_test",
+    size = "small",
+    srcs = MODULES,
+    main = "folders_unit_test.py",
+)
+
+python_test(
     name = "links_unit_test",
     size = "small",
     srcs = MODULES,

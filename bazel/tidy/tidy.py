@@ -24,6 +24,7 @@ sys.path.append(os.path.join(_HERE, "..", "common"))
 import formatting  # noqa: E402
 import rules_build  # noqa: E402
 import rules_classes  # noqa: E402
+import rules_folders  # noqa: E402
 import rules_functions  # noqa: E402
 import rules_include  # noqa: E402
 import rules_links  # noqa: E402
@@ -138,6 +139,7 @@ def run(root):
     cache.save()
     findings += rules_build.check_all(sources)
     findings += rules_classes.check_all(sources)
+    findings += rules_folders.check_all(sources)
     findings += rules_unused.check_all(sources)
     findings += rules_links.check_all(root, sources)
     findings += rules_names.check_all(sources)
