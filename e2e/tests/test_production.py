@@ -71,9 +71,9 @@ class ProductionPageTest(E2eTest):
             connection.call("AUTH", user.lower(), f"{user}_PASSWORD")
             return connection.call(*words)
 
-    def test_the_cluster_serves_each_user_and_survives_a_rolling_restart(self) -> None:
+    def test_the_cluster_serves_each_user_and_survives_a_failover(self) -> None:
         self.call(HOSTS[0], "APP", "MSET", "a", 1, "b", 2, offset=SINGLE_PORT_OFFSET)
-        self.operator("slotmesh --profile prod rolling-restart")
+        self.operator(f"slotmesh --profile prod failover {HOSTS[0]}")
         for host in HOSTS:
             self.assertEqual(self.call(host, "APP", "MGET", "a", "b", offset=SINGLE_PORT_OFFSET),
                              [b"1", b"2"])
