@@ -1,5 +1,6 @@
 // Prints the subcommands and options of `slotmesh` as JSON, from which bazel/reference writes the
 // tool's page of reference.
+#include <exception>
 #include <iostream>
 #include <nlohmann/json.hpp>
 #include <optional>
@@ -63,4 +64,11 @@ int PrintSubcommands() {
 }  // namespace
 }  // namespace slotmesh::admin
 
-int main() { return slotmesh::admin::PrintSubcommands(); }
+int main() {
+  try {
+    return slotmesh::admin::PrintSubcommands();
+  } catch (const std::exception& error) {
+    std::cerr << error.what() << "\n";
+    return 1;
+  }
+}

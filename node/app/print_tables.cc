@@ -4,6 +4,7 @@
 // runs. It only creates a Unix socket in the working directory.
 #include <algorithm>
 #include <cstdlib>
+#include <exception>
 #include <iostream>
 #include <nlohmann/json.hpp>
 #include <string_view>
@@ -175,4 +176,11 @@ int PrintTables() {
 }  // namespace
 }  // namespace slotmesh::node
 
-int main() { return slotmesh::node::PrintTables(); }
+int main() {
+  try {
+    return slotmesh::node::PrintTables();
+  } catch (const std::exception& error) {
+    std::cerr << error.what() << "\n";
+    return 1;
+  }
+}
