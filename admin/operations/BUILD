@@ -6,11 +6,19 @@ package(default_visibility = ["//admin:__subpackages__"])
 cc_library(
     name = "operations",
     srcs = [
+        "database_catalog.cc",
         "database_operations.cc",
         "member_operations.cc",
+        "operation.cc",
         "operations.cc",
+        "plan_runner.cc",
     ],
-    hdrs = ["operations.h"],
+    hdrs = [
+        "database_catalog.h",
+        "operation.h",
+        "operations.h",
+        "plan_runner.h",
+    ],
     deps = [
         "//admin/diagnosis:check",
         "//admin/diagnosis:shard_health",

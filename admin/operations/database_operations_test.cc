@@ -3,6 +3,7 @@
 #include <utility>
 #include <vector>
 
+#include "admin/operations/database_catalog.h"
 #include "admin/operations/operations.h"
 #include "admin/view/testing/fake_control.h"
 #include "gmock/gmock.h"
@@ -57,9 +58,10 @@ TEST_F(DatabaseOperationsTest, NoDatabaseIsCreatedOnOrMovedToOrFromADeadPrimary)
   Create(1, 1);
   Create(2, 2);
   control_.health_[TestNode(2)] = NodeHealth::kFailed;
-  for (const absl::Status& status : {operations_.CreateDatabase({.number = 3}, {}, "7001"),
-                                     operations_.MoveDatabase({.number = 1}, "7001"),
-                                     operations_.MoveDatabase({.number = 2}, "7000")}) {
+  for (const absl::Status& status :
+       {DatabaseCatalog(control_).CreateDatabase({.number = 3}, {}, "7001"),
+        operations_.MoveDatabase({.number = 1}, "7001"),
+        operations_.MoveDatabase({.number = 2}, "7000")}) {
     EXPECT_THAT(Message(status), HasSubstr("127.0.0.1:7001 is down"));
   }
   EXPECT_EQ(control_.databases_.size(), 2);

@@ -109,7 +109,7 @@ absl::Status Operations::AddNode(const NodeAddress& node, const std::string& rep
     if (!found.ok()) return found.status();
     shard = *found;
   }
-  Report("join", StrCat("joining ", ToText(node)));
+  environment_.Report("join", StrCat("joining ", ToText(node)));
   if (auto status = Join(node); !status.ok()) return status;
   std::optional<NodeId> joined;
   const auto is_member = [&](const ClusterView& now) {
@@ -125,23 +125,24 @@ absl::Status Operations::AddNode(const NodeAddress& node, const std::string& rep
   if (auto status = WaitUntil("the joining", is_member); !status.ok()) return status;
   if (auto status = CloseBus(); !status.ok()) return status;
   if (!shard.has_value()) {
-    Report("done",
-           StrCat(ToText(node), " is a member; it owns no slots yet (next: slotmesh rebalance)"),
-           true);
+    environment_.Report(
+        "done",
+        StrCat(ToText(node), " is a member; it owns no slots yet (next: slotmesh rebalance)"),
+        true);
     return absl::OkStatus();
   }
   if (!accept_data_loss && before->map->FindNode(*joined) != nullptr) {
     if (auto status = CheckMayFollow(*joined, *shard); !status.ok()) return status;
   }
   if (auto status = MakeReplica(*joined, *shard); !status.ok()) return status;
-  Report("done", StrCat(ToText(node), " is a replica and has a copy"), true);
+  environment_.Report("done", StrCat(ToText(node), " is a replica and has a copy"), true);
   return absl::OkStatus();
 }
 
 absl::Status Operations::MakeReplica(const NodeId& node, const ShardId& shard) {
-  Report("replicas", "making it a replica");
+  environment_.Report("replicas", "making it a replica");
   if (auto status = control_.AssignReplica(node, shard, kStepTimeout); !status.ok()) return status;
-  Report("copy", "waiting until it has a copy");
+  environment_.Report("copy", "waiting until it has a copy");
   const absl::Time start = environment_.now();
   absl::Time reported = start;
   absl::Time unhindered = start;
@@ -155,8 +156,8 @@ absl::Status Operations::MakeReplica(const NodeId& node, const ShardId& shard) {
     if (obstacle.empty()) unhindered = now;
     if (!copied && now - reported >= kReportWaitEvery) {
       reported = now;
-      Report("copy", StrCat("no copy after ", absl::ToInt64Seconds(now - start), " s",
-                            obstacle.empty() ? "" : ", because ", obstacle));
+      environment_.Report("copy", StrCat("no copy after ", absl::ToInt64Seconds(now - start), " s",
+                                         obstacle.empty() ? "" : ", because ", obstacle));
     }
     return copied || now - unhindered >= kSettleTimeout;
   };
@@ -245,15 +246,16 @@ absl::Status Operations::GiveUpShard(const ClusterView& view, const ShardInfo& s
   if (auto status = control_.GiveUpShard(shard.primary, kSettleTimeout); !status.ok())
     return status;
   if (!shard.slots.empty()) {
-    Report("discard",
-           StrCat("discarded the shard of ", AddressOf(*view.map->FindNode(shard.primary)), ": ",
-                  keys, " in ", slots::DescribeOwned(shard.slots)));
+    environment_.Report(
+        "discard", StrCat("discarded the shard of ", AddressOf(*view.map->FindNode(shard.primary)),
+                          ": ", keys, " in ", slots::DescribeOwned(shard.slots)));
   }
   const absl::StatusOr<ClusterView> now = SettledView();
   if (!now.ok()) return now.status();
   for (const NodeId& id : shard.replicas) {
     if (now->map->FindNode(id) != nullptr) continue;
-    Report("remove", StrCat("removed its dead replica ", AddressOf(*view.map->FindNode(id))));
+    environment_.Report("remove",
+                        StrCat("removed its dead replica ", AddressOf(*view.map->FindNode(id))));
   }
   const absl::StatusOr<Plan> plan = PlanAssign(*now->map, FindDownShards(*now));
   return plan.ok() ? RunAssignments(*plan).status() : plan.status();
@@ -286,7 +288,7 @@ absl::Status Operations::Drain(const std::string& name) {
   if (IsPrimary(shard, node->id) && !shard->slots.empty()) {
     if (auto status = DrainShard(shard->id); !status.ok()) return status;
   }
-  Report("done", StrCat(AddressOf(*node), " owns no slots"), true);
+  environment_.Report("done", StrCat(AddressOf(*node), " owns no slots"), true);
   return absl::OkStatus();
 }
 
@@ -299,8 +301,8 @@ absl::Status Operations::DealOutReplicas(const NodeInfo& primary) {
     const NodeId replica = shard->replicas.front();
     const ShardInfo* const next = NeediestShard(*view, shard->id);
     if (next == nullptr) return absl::OkStatus();
-    Report("replicas", StrCat("giving ", AddressOf(*view->map->FindNode(replica)),
-                              ", its replica, to another primary"));
+    environment_.Report("replicas", StrCat("giving ", AddressOf(*view->map->FindNode(replica)),
+                                           ", its replica, to another primary"));
     auto status = control_.AssignReplica(replica, next->id, kStepTimeout);
     if (!status.ok()) return status;
     status = WaitUntil("the change of primary", [&](const ClusterView& now) {
@@ -326,7 +328,7 @@ absl::Status Operations::RemoveNode(const std::string& name, bool accept_data_lo
     if (auto status = EmptyShard(*node, accept_data_loss); !status.ok()) return status;
   }
   if (auto status = DealOutReplicas(*node); !status.ok()) return status;
-  Report("remove", StrCat("taking ", AddressOf(*node), " out"));
+  environment_.Report("remove", StrCat("taking ", AddressOf(*node), " out"));
   if (auto refused = control_.Forget(node->id, kStepTimeout); !refused.ok()) {
     // The leader of a declared cluster may have removed the member first.
     const absl::StatusOr<ClusterView> now = control_.View();
@@ -336,7 +338,7 @@ absl::Status Operations::RemoveNode(const std::string& name, bool accept_data_lo
     return now.map->FindNode(node->id) == nullptr || now.myself == node->id;
   });
   if (!status.ok()) return status;
-  Report("done", StrCat(AddressOf(*node), " is no member any more"), true);
+  environment_.Report("done", StrCat(AddressOf(*node), " is no member any more"), true);
   return absl::OkStatus();
 }
 
@@ -348,14 +350,15 @@ absl::Status Operations::Failover(bool force, bool accept_data_loss) {
     return IsPrimary(now.map->ShardOf(self), self);
   };
   if (!leads(*view)) {
-    Report("failover", force ? "taking over" : "asking the primary to make way");
+    environment_.Report("failover", force ? "taking over" : "asking the primary to make way");
     auto status = control_.Failover(force, accept_data_loss, kStepTimeout);
     if (!status.ok()) return status;
     status = WaitUntil("the failover", leads, kFailoverTimeout);
     if (!status.ok()) return status;
   }
   const NodeInfo* const node = view->map->FindNode(self);
-  Report("done", StrCat(node == nullptr ? "the node" : AddressOf(*node), " is the primary"), true);
+  environment_.Report(
+      "done", StrCat(node == nullptr ? "the node" : AddressOf(*node), " is the primary"), true);
   return absl::OkStatus();
 }
 

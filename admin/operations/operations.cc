@@ -5,7 +5,6 @@
 
 #include "admin/diagnosis/check.h"
 #include "admin/diagnosis/shard_health.h"
-#include "admin/view/member_name.h"
 #include "admin/view/voters.h"
 #include "slots/database_text.h"
 #include "slots/strings.h"
@@ -21,28 +20,6 @@ using slots::SlotMap;
 using slots::SlotSet;
 
 constexpr uint16_t kBusPortOffset = 10000;
-
-// The status with `prefix` before its message.
-absl::Status Prefixed(const absl::Status& status, const std::string& prefix) {
-  return {status.code(), absl::StrCat(prefix, status.message())};
-}
-
-// For example "assign 10 slots without an owner and move 20 slots", with the two given verbs.
-std::string DescribePlan(const Plan& plan, std::string_view assign, std::string_view move) {
-  int unowned = 0;
-  for (const Move& step : plan) unowned += step.from.is_zero() ? step.slots.count() : 0;
-  const int moved = CountSlots(plan) - unowned;
-  const int databases = CountDatabases(plan);
-  std::string moves = StrCat(move, " ", slots::DescribeOwned(moved, databases));
-  if (unowned == 0) return moves;
-  return StrCat(assign, " ", unowned, " slots without an owner",
-                moved + databases == 0 ? "" : " and " + moves);
-}
-
-std::string CargoOf(const Move& move) {
-  return move.database.has_value() ? slots::Describe(*move.database)
-                                   : StrCat("slots ", move.slots.ToString());
-}
 
 // Every replica has said that it has its primary's data.
 bool AllHaveCopies(const ClusterView& view) {
@@ -66,45 +43,9 @@ bool AllHaveSlots(const SlotMap& map) {
   });
 }
 
-bool Owns(const SlotMap& map, const ShardId& shard, const SlotSet& slots) {
-  const ShardInfo* const info = map.FindShard(shard);
-  return info != nullptr && info->slots.ContainsAll(slots);
-}
-
 }  // namespace
 
-std::vector<Move> CutMove(const Move& move) {
-  std::vector<Move> parts;
-  move.slots.ForEach([&](slots::Slot slot) {
-    if (parts.empty() || parts.back().slots.count() == kSlotsPerMove)
-      parts.push_back({move.from, move.to, {}});
-    parts.back().slots.Add(slot);
-  });
-  return parts;
-}
-
 std::string ToText(const NodeAddress& address) { return StrCat(address.host, ":", address.port); }
-
-absl::StatusOr<NodeInfo> FindMember(const SlotMap& map, const std::string& name) {
-  std::vector<MemberNames> members;
-  for (const NodeInfo& node : map.data().nodes) {
-    const ShardInfo* const shard = map.FindShard(node.shard);
-    const bool primary = shard != nullptr && shard->primary == node.id;
-    members.push_back({.id = node.id.ToHex(),
-                       .shard = primary ? shard->id.ToHex() : "",
-                       .ip = node.ip,
-                       .hostname = node.hostname,
-                       .port = node.port,
-                       .tls_port = node.tls_port});
-  }
-  const absl::StatusOr<size_t> index = FindNamed(members, name);
-  if (!index.ok()) return index.status();
-  return map.data().nodes[*index];
-}
-
-void Operations::Report(std::string phase, std::string text, bool finished) {
-  environment_.report({.phase = std::move(phase), .text = std::move(text), .finished = finished});
-}
 
 absl::Status Operations::WaitUntil(const std::string& what,
                                    const std::function<bool(const ClusterView&)>& holds,
@@ -143,7 +84,7 @@ absl::Status Operations::Join(const NodeAddress& node) {
     if (environment_.now() >= end) return Prefixed(status, StrCat(ToText(node), ": "));
     if (environment_.now() - reported >= kReportWaitEvery) {
       reported = environment_.now();
-      Report("join", absl::StrCat("still trying: ", status.message()));
+      environment_.Report("join", absl::StrCat("still trying: ", status.message()));
     }
     environment_.sleep(10 * kPollEvery);
   }
@@ -154,7 +95,7 @@ absl::Status Operations::CloseBus() {
   if (status.ok()) return status;
   const std::string open = "the cluster's bus is still open to callers without a password. ";
   if (!absl::IsUnimplemented(status)) return Prefixed(status, open);
-  Report("secret", absl::StrCat("warning: ", open, status.message()));
+  environment_.Report("secret", absl::StrCat("warning: ", open, status.message()));
   return absl::OkStatus();
 }
 
@@ -230,7 +171,7 @@ absl::Status Operations::Form(const std::vector<NodeAddress>& others, int replic
   const size_t known = view->map->data().nodes.size();
   if (assigned == slots::kSlotCount && known == members && view->ok && AllHaveSlots(*view->map)) {
     if (auto status = CloseBus(); !status.ok()) return status;
-    Report("done", "the cluster is formed already", true);
+    environment_.Report("done", "the cluster is formed already", true);
     return absl::OkStatus();
   }
   // A node alone brings the slots of its keys along.
@@ -240,10 +181,10 @@ absl::Status Operations::Form(const std::vector<NodeAddress>& others, int replic
                " slots: add nodes to it with slotmesh add-node, or start with fresh nodes"));
   }
   for (const NodeAddress& node : others) {
-    Report("join", StrCat("joining ", ToText(node)));
+    environment_.Report("join", StrCat("joining ", ToText(node)));
     if (auto status = Join(node); !status.ok()) return status;
   }
-  Report("settle", "waiting until all members know each other");
+  environment_.Report("settle", "waiting until all members know each other");
   auto status = WaitUntil("the joining", [&](const ClusterView& now) {
     // A node that joins just after its start creates its shard only afterwards.
     const std::vector<NodeInfo>& nodes = now.map->data().nodes;
@@ -258,7 +199,7 @@ absl::Status Operations::Form(const std::vector<NodeAddress>& others, int replic
   const size_t primaries = parts->placement.primaries.size();
   const size_t replicas_made = parts->nodes.size() - primaries;
   if (replicas_made > 0) {
-    Report("replicas", StrCat("making ", replicas_made, " nodes replicas"));
+    environment_.Report("replicas", StrCat("making ", replicas_made, " nodes replicas"));
     if (status = AssignReplicas(*parts); !status.ok()) return status;
   }
   if (status = AssignSlots(*parts); !status.ok()) return status;
@@ -269,14 +210,14 @@ absl::Status Operations::Form(const std::vector<NodeAddress>& others, int replic
                      [](const ClusterView& now) { return now.ok && VotersHaveSettled(now); });
   if (!status.ok()) return status;
   if (replicas_made > 0) {
-    Report("copy", "waiting until the replicas have copies");
+    environment_.Report("copy", "waiting until the replicas have copies");
     if (status = WaitUntil("the copying", &AllHaveCopies); !status.ok()) return status;
   }
   const std::string with = replicas_made == 0 ? "" : StrCat(" and ", replicas_made, " replicas");
-  Report("done",
-         StrCat("the cluster of ", primaries, " primaries", with, " serves all ", slots::kSlotCount,
-                " slots"),
-         true);
+  environment_.Report("done",
+                      StrCat("the cluster of ", primaries, " primaries", with, " serves all ",
+                             slots::kSlotCount, " slots"),
+                      true);
   return absl::OkStatus();
 }
 
@@ -286,33 +227,15 @@ absl::Status Operations::AssignSlots(const Parts& parts) {
   const int owned = before->map->assigned_slots();
   const size_t primaries = parts.placement.primaries.size();
   if (owned < slots::kSlotCount) {
-    Report("assign", StrCat("dealing ", slots::kSlotCount - owned, " slots out to ", primaries,
-                            " primaries"));
+    environment_.Report("assign", StrCat("dealing ", slots::kSlotCount - owned, " slots out to ",
+                                         primaries, " primaries"));
     if (auto status = AssignEvenly(parts); !status.ok()) return status;
   }
   if (owned == 0 || primaries == 1) return absl::OkStatus();
-  Report("assign", StrCat(owned, " slots are owned already, with their keys: sharing them out"));
+  environment_.Report("assign",
+                      StrCat(owned, " slots are owned already, with their keys: sharing them out"));
   auto status = WaitUntil("the assigning of slots", [](const ClusterView& now) { return now.ok; });
   return status.ok() ? Rebalance({}, kEvenPercent, /*dry_run=*/false) : status;
-}
-
-absl::StatusOr<ShardId> Operations::FindShard(const SlotMap& map, const std::string& name) const {
-  const absl::StatusOr<NodeInfo> node = FindMember(map, name);
-  if (!node.ok()) return node.status();
-  const ShardInfo* const shard = map.FindShard(node->shard);
-  if (shard == nullptr) {
-    return absl::FailedPreconditionError(
-        StrCat(AddressOf(*node), " holds no shard: it can own no slots"));
-  }
-  return shard->id;
-}
-
-absl::StatusOr<ShardId> Operations::FindServingShard(const ClusterView& view,
-                                                     const std::string& name) const {
-  absl::StatusOr<ShardId> id = FindShard(*view.map, name);
-  if (!id.ok()) return id;
-  if (auto status = CheckServing(view, *view.map->FindShard(*id)); !status.ok()) return status;
-  return id;
 }
 
 absl::StatusOr<ClusterView> Operations::SettledView() {
@@ -332,8 +255,9 @@ DownShards Operations::SkipDownShards(const ClusterView& view) {
   DownShards down = FindDownShards(view);
   for (const ShardInfo& shard : view.map->data().shards) {
     if (!down.contains(shard.id) || shard.primary.is_zero()) continue;
-    Report("skip", StrCat(WhyNotServing(view, shard), ": it is left out, and keeps its ",
-                          slots::DescribeOwned(shard.slots)));
+    environment_.Report("skip",
+                        StrCat(WhyNotServing(view, shard), ": it is left out, and keeps its ",
+                               slots::DescribeOwned(shard.slots)));
   }
   return down;
 }
@@ -396,136 +320,6 @@ absl::Status Operations::FindHeldSlots(const SlotMap& map, RebalanceScope* scope
     scope->held[shard.id] = holdings->unowned_slots;
   }
   return absl::OkStatus();
-}
-
-absl::StatusOr<int> Operations::RunAssignments(const Plan& plan) {
-  std::vector<std::pair<ShardId, SlotSet>> assignments;
-  SlotSet all;
-  for (const Move& move : plan) {
-    if (!move.from.is_zero()) continue;
-    assignments.emplace_back(move.to, move.slots);
-    all |= move.slots;
-  }
-  if (all.empty()) return 0;
-  Report("assign", StrCat("assigning ", all.count(), " slots that have no owner to ",
-                          assignments.size(), assignments.size() == 1 ? " shard" : " shards"));
-  if (auto status = control_.AssignSlots(assignments, kStepTimeout); !status.ok()) return status;
-  return all.count();
-}
-
-// A move waits only for the in-sync set, but an async failover may promote any replica with a copy.
-void Operations::WarnOfStaleReplicas(const Plan& plan) {
-  const absl::StatusOr<ClusterView> view = control_.View();
-  if (!view.ok()) return;
-  for (const ShardInfo& shard : view->map->data().shards) {
-    if (view->IsSynced(shard) || std::ranges::count(plan, shard.id, &Move::to) == 0) continue;
-    const slots::NodeInfo* const primary = view->map->PrimaryOf(shard);
-    for (const slots::NodeId& replica : shard.replicas) {
-      if (primary == nullptr || view->LinkOf(replica) != "down") continue;
-      Report("risk",
-             StrCat("warning: ", AddressOf(*view->map->FindNode(replica)),
-                    " does not replicate, so it gets no keys that move to ", AddressOf(*primary),
-                    ". They are lost if it takes over before it has caught up"));
-    }
-  }
-}
-
-absl::Status Operations::RunPlan(const Plan& plan, bool dry_run) {
-  const int total = CountSlots(plan);
-  environment_.report({.phase = "plan", .slots_total = total, .plan = plan});
-  if (plan.empty()) {
-    Report("done", "nothing to move", true);
-    return absl::OkStatus();
-  }
-  WarnOfStaleReplicas(plan);
-  if (dry_run) {
-    Report("done", StrCat("would ", DescribePlan(plan, "assign", "move")), true);
-    return absl::OkStatus();
-  }
-  const absl::StatusOr<int> assigned = RunAssignments(plan);
-  if (!assigned.ok()) return assigned.status();
-  ProgressReport progress{.slots_done = *assigned, .slots_total = total};
-  // Databases go first. A primary that lost its last hash slot before its database arrived would
-  // become a replica (cluster-allow-replica-migration).
-  for (const Move& move : plan) {
-    if (!move.database.has_value()) continue;
-    if (auto status = RunDatabaseMove(move, &progress); !status.ok()) {
-      return Prefixed(status, StrCat("after ", progress.databases_done, " of ",
-                                     Counted(CountDatabases(plan), "database"), ": "));
-    }
-  }
-  progress.phase = "move";
-  progress.text.clear();
-  for (const Move& move : plan) {
-    if (move.from.is_zero() || move.database.has_value()) continue;
-    for (const Move& part : CutMove(move)) {
-      if (auto status = RunMove(part, &progress); !status.ok()) {
-        return Prefixed(status, StrCat("after ", progress.slots_done, " of ", total, " slots: "));
-      }
-      progress.slots_done += part.slots.count();
-      environment_.report(progress);
-    }
-  }
-  progress.phase = "done";
-  progress.text = DescribePlan(plan, "assigned", "moved");
-  progress.finished = true;
-  environment_.report(progress);
-  return absl::OkStatus();
-}
-
-absl::Status Operations::RunMove(const Move& move, ProgressReport* progress) {
-  const absl::Time end = environment_.now() + kSettleTimeout;
-  absl::StatusOr<std::string> id;
-  for (;;) {
-    if (environment_.cancelled()) return absl::CancelledError("the caller has gone");
-    id = control_.StartMove(move.from, move.to, move.slots, kStepTimeout);
-    if (id.ok()) break;
-    // An election, or the restart of a primary.
-    const bool passes = absl::IsUnavailable(id.status()) || absl::IsAborted(id.status());
-    if (!passes || environment_.now() >= end) return id.status();
-    environment_.sleep(10 * kPollEvery);
-  }
-  const absl::StatusOr<ClusterView> view = control_.View();
-  const ShardInfo* const from = view.ok() ? view->map->FindShard(move.from) : nullptr;
-  const NodeId source = from == nullptr ? NodeId() : from->primary;
-  const ProgressReport before = *progress;
-  if (auto status = WaitForMove(*id, move, progress); !status.ok()) return status;
-  // Reports lag behind, and a short move ends before its first one. The source has exact totals.
-  if (const absl::StatusOr<MoveTotals> totals = control_.TotalsOf(*id, source); totals.ok()) {
-    progress->keys = before.keys + totals->keys;
-    progress->bytes = before.bytes + totals->bytes;
-  }
-  return absl::OkStatus();
-}
-
-absl::Status Operations::WaitForMove(const std::string& id, const Move& move,
-                                     ProgressReport* progress) {
-  const ProgressReport before = *progress;
-  for (;;) {
-    if (environment_.cancelled()) {
-      (void)control_.CancelMove(id, kStepTimeout);
-      return absl::CancelledError("the caller has gone; the running move was cancelled");
-    }
-    const absl::StatusOr<MoveState> state = control_.FindMove(id);
-    if (state.ok() && state->stage == MoveStage::kCommitted) return absl::OkStatus();
-    if (state.ok() && state->stage == MoveStage::kAborted) {
-      return absl::AbortedError(StrCat("moving ", CargoOf(move), " was aborted: ",
-                                       state->error.empty() ? "no reason given" : state->error,
-                                       " (nothing is lost; run the command again)"));
-    }
-    if (absl::IsNotFound(state.status())) {  // Over and forgotten: the map knows how it ended.
-      const absl::StatusOr<ClusterView> view = control_.View();
-      if (view.ok() && Owns(*view->map, move.to, move.slots)) return absl::OkStatus();
-      if (view.ok())
-        return absl::AbortedError(StrCat("moving ", CargoOf(move), " did not complete"));
-    }
-    if (state.ok()) {
-      progress->keys = std::max(progress->keys, before.keys + state->keys);
-      progress->bytes = std::max(progress->bytes, before.bytes + state->bytes);
-      environment_.report(*progress);
-    }
-    environment_.sleep(kPollEvery);
-  }
 }
 
 }  // namespace slotmesh::admin

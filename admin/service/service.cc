@@ -8,6 +8,7 @@
 
 #include "absl/synchronization/mutex.h"
 #include "admin/diagnosis/check.h"
+#include "admin/operations/database_catalog.h"
 #include "admin/operations/operations.h"
 #include "admin/rpc/admin.grpc.pb.h"
 #include "admin/rpc/wire.h"
@@ -265,7 +266,7 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
                               wire::CreateDatabaseReply* reply) override {
     return Answer(context, "CreateDatabase", reply, [&] {
       const slots::DatabaseName name = FromWire(request->name());
-      const absl::Status created = Silently(context).CreateDatabase(
+      const absl::Status created = DatabaseCatalog(control_).CreateDatabase(
           name, {request->maxmemory(), request->policy()}, request->on(), request->isolated());
       if (created.ok() && !name.user.empty()) {
         reply->set_unknown_user(!control_.HasUser(name.user).value_or(true));
@@ -280,9 +281,9 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
     return Answer(context, "LimitDatabase", reply, [&]() -> absl::Status {
       const slots::DatabaseName name = FromWire(request->name());
       if (request->isolated()) {
-        if (auto status = Silently(context).IsolateUser(name); !status.ok()) return status;
+        if (auto status = DatabaseCatalog(control_).IsolateUser(name); !status.ok()) return status;
       }
-      const absl::Status limited = Silently(context).LimitDatabase(
+      const absl::Status limited = DatabaseCatalog(control_).LimitDatabase(
           name, request->has_maxmemory() ? std::optional(request->maxmemory()) : std::nullopt,
           request->has_policy() ? std::optional(request->policy()) : std::nullopt);
       return limited.ok() ? Fill(name, reply->mutable_database()) : limited;
@@ -293,14 +294,14 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
                               const wire::DeleteDatabaseRequest* request,
                               wire::DeleteDatabaseReply*) override {
     return Run(context, "DeleteDatabase",
-               [&] { return Silently(context).DeleteDatabase(FromWire(request->name())); });
+               [&] { return DatabaseCatalog(control_).DeleteDatabase(FromWire(request->name())); });
   }
 
   grpc::Status ShareDatabases(grpc::ServerContext* context,
                               const wire::ShareDatabasesRequest* request,
                               wire::ShareDatabasesReply*) override {
     return Run(context, "ShareDatabases",
-               [&] { return Silently(context).ShareDatabases(request->user()); });
+               [&] { return DatabaseCatalog(control_).ShareDatabases(request->user()); });
   }
 
   grpc::Status MoveDatabase(grpc::ServerContext* context, const wire::MoveDatabaseRequest* request,

@@ -1,0 +1,64 @@
+#include "admin/operations/operation.h"
+
+#include <vector>
+
+#include "admin/diagnosis/shard_health.h"
+#include "admin/view/member_name.h"
+#include "admin/view/ownership_text.h"
+#include "slots/strings.h"
+
+namespace slotmesh::admin {
+
+absl::StatusOr<slots::NodeInfo> FindMember(const slots::SlotMap& map, const std::string& name) {
+  std::vector<MemberNames> members;
+  for (const slots::NodeInfo& node : map.data().nodes) {
+    const slots::ShardInfo* const shard = map.FindShard(node.shard);
+    const bool primary = shard != nullptr && shard->primary == node.id;
+    members.push_back({.id = node.id.ToHex(),
+                       .shard = primary ? shard->id.ToHex() : "",
+                       .ip = node.ip,
+                       .hostname = node.hostname,
+                       .port = node.port,
+                       .tls_port = node.tls_port});
+  }
+  const absl::StatusOr<size_t> index = FindNamed(members, name);
+  if (!index.ok()) return index.status();
+  return map.data().nodes[*index];
+}
+
+absl::StatusOr<slots::ShardId> FindShard(const slots::SlotMap& map, const std::string& name) {
+  const absl::StatusOr<slots::NodeInfo> node = FindMember(map, name);
+  if (!node.ok()) return node.status();
+  const slots::ShardInfo* const shard = map.FindShard(node->shard);
+  if (shard == nullptr) {
+    return absl::FailedPreconditionError(
+        StrCat(AddressOf(*node), " holds no shard: it can own no slots"));
+  }
+  return shard->id;
+}
+
+absl::StatusOr<slots::ShardId> FindServingShard(const ClusterView& view, const std::string& name) {
+  absl::StatusOr<slots::ShardId> id = FindShard(*view.map, name);
+  if (!id.ok()) return id;
+  if (auto status = CheckServing(view, *view.map->FindShard(*id)); !status.ok()) return status;
+  return id;
+}
+
+absl::StatusOr<slots::WholeDatabase> FindDatabase(const absl::StatusOr<ClusterView>& view,
+                                                  const slots::DatabaseName& name) {
+  if (!view.ok()) return view.status();
+  if (const slots::WholeDatabase* const database = view->FindDatabase(name)) return *database;
+  return view->remembered ? DatabasesUnknown() : NoSuchDatabase(name);
+}
+
+std::string PrimaryAddress(const slots::SlotMap& map, const slots::ShardId& id) {
+  const slots::ShardInfo* const shard = map.FindShard(id);
+  const slots::NodeInfo* const primary = shard == nullptr ? nullptr : map.PrimaryOf(*shard);
+  return primary == nullptr ? StrCat("shard ", id.ToHex()) : AddressOf(*primary);
+}
+
+absl::Status Prefixed(const absl::Status& status, const std::string& prefix) {
+  return {status.code(), absl::StrCat(prefix, status.message())};
+}
+
+}  // namespace slotmesh::admin

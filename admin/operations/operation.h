@@ -1,0 +1,78 @@
+// The time limits, progress reports and look-ups that all operations share.
+#ifndef SLOTMESH_ADMIN_OPERATIONS_OPERATION_H_
+#define SLOTMESH_ADMIN_OPERATIONS_OPERATION_H_
+
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <utility>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "absl/time/time.h"
+#include "admin/planning/plan.h"
+#include "admin/view/cluster_view.h"
+
+namespace slotmesh::admin {
+
+inline constexpr int kSlotsPerMove = 512;
+inline constexpr absl::Duration kPollEvery = absl::Milliseconds(50);
+inline constexpr absl::Duration kStepTimeout = absl::Seconds(15);  // One call of ClusterControl.
+inline constexpr absl::Duration kSettleTimeout =
+    absl::Seconds(60);                                           // Until a change shows everywhere.
+inline constexpr absl::Duration kCopyTimeout = absl::Hours(24);  // Of a shard's data.
+// Between two reports of a wait that has no other progress.
+inline constexpr absl::Duration kReportWaitEvery = absl::Seconds(10);
+// Until a primary has made way.
+inline constexpr absl::Duration kFailoverTimeout = absl::Seconds(15);
+// How long a plan waits for a primary that is suspected or has just restarted.
+inline constexpr absl::Duration kDoubtTimeout = absl::Seconds(10);
+
+// How far a primary may be from its even share before slots move without being asked to.
+inline constexpr double kEvenPercent = 2;
+
+struct ProgressReport {
+  // join, secret, assign, replicas, settle, copy, skip, plan, risk, move, database, cancel,
+  // discard, remove, failover or done
+  std::string phase;
+  std::string text;
+  int slots_done = 0;
+  int slots_total = 0;
+  int databases_done = 0;
+  uint64_t keys = 0;
+  uint64_t bytes = 0;
+  bool finished = false;
+  Plan plan;  // Phase "plan".
+};
+
+struct OperationEnvironment {
+  std::function<absl::Time()> now;
+  std::function<void(absl::Duration)> sleep;
+  std::function<bool()> cancelled;  // The caller has gone.
+  std::function<void(const ProgressReport&)> report;
+
+  void Report(std::string phase, std::string text, bool finished = false) const {
+    report({.phase = std::move(phase), .text = std::move(text), .finished = finished});
+  }
+};
+
+// The member that `name` means: its id, a unique start of it (4 digits at least), its shard's id,
+// or "host:port". NOT_FOUND or INVALID_ARGUMENT (several), saying how to see the names.
+absl::StatusOr<slots::NodeInfo> FindMember(const slots::SlotMap& map, const std::string& name);
+
+// The shard of that member. FAILED_PRECONDITION if it has none.
+absl::StatusOr<slots::ShardId> FindShard(const slots::SlotMap& map, const std::string& name);
+// Also FAILED_PRECONDITION if the shard's primary does not serve.
+absl::StatusOr<slots::ShardId> FindServingShard(const ClusterView& view, const std::string& name);
+// NOT_FOUND if the view lacks the database. Returns the error of a failed `view`.
+absl::StatusOr<slots::WholeDatabase> FindDatabase(const absl::StatusOr<ClusterView>& view,
+                                                  const slots::DatabaseName& name);
+
+// The address of the shard's primary, or the shard's id if it has none.
+std::string PrimaryAddress(const slots::SlotMap& map, const slots::ShardId& id);
+// The status with `prefix` before its message.
+absl::Status Prefixed(const absl::Status& status, const std::string& prefix);
+
+}  // namespace slotmesh::admin
+
+#endif  // SLOTMESH_ADMIN_OPERATIONS_OPERATION_H_

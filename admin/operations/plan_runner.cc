@@ -1,0 +1,192 @@
+#include "admin/operations/plan_runner.h"
+
+#include <algorithm>
+#include <string_view>
+#include <utility>
+
+#include "slots/database_text.h"
+#include "slots/strings.h"
+
+namespace slotmesh::admin {
+namespace {
+
+// For example "assign 10 slots without an owner and move 20 slots", with the two given verbs.
+std::string DescribePlan(const Plan& plan, std::string_view assign, std::string_view move) {
+  int unowned = 0;
+  for (const Move& step : plan) unowned += step.from.is_zero() ? step.slots.count() : 0;
+  const int moved = CountSlots(plan) - unowned;
+  const int databases = CountDatabases(plan);
+  std::string moves = StrCat(move, " ", slots::DescribeOwned(moved, databases));
+  if (unowned == 0) return moves;
+  return StrCat(assign, " ", unowned, " slots without an owner",
+                moved + databases == 0 ? "" : " and " + moves);
+}
+
+std::string CargoOf(const Move& move) {
+  return move.database.has_value() ? slots::Describe(*move.database)
+                                   : StrCat("slots ", move.slots.ToString());
+}
+
+bool Owns(const slots::SlotMap& map, const slots::ShardId& shard, const slots::SlotSet& slots) {
+  const slots::ShardInfo* const info = map.FindShard(shard);
+  return info != nullptr && info->slots.ContainsAll(slots);
+}
+
+}  // namespace
+
+std::vector<Move> CutMove(const Move& move) {
+  std::vector<Move> parts;
+  move.slots.ForEach([&](slots::Slot slot) {
+    if (parts.empty() || parts.back().slots.count() == kSlotsPerMove)
+      parts.push_back({move.from, move.to, {}});
+    parts.back().slots.Add(slot);
+  });
+  return parts;
+}
+
+absl::StatusOr<int> PlanRunner::RunAssignments(const Plan& plan) {
+  std::vector<std::pair<slots::ShardId, slots::SlotSet>> assignments;
+  slots::SlotSet all;
+  for (const Move& move : plan) {
+    if (!move.from.is_zero()) continue;
+    assignments.emplace_back(move.to, move.slots);
+    all |= move.slots;
+  }
+  if (all.empty()) return 0;
+  environment_.Report("assign",
+                      StrCat("assigning ", all.count(), " slots that have no owner to ",
+                             assignments.size(), assignments.size() == 1 ? " shard" : " shards"));
+  if (auto status = control_.AssignSlots(assignments, kStepTimeout); !status.ok()) return status;
+  return all.count();
+}
+
+// A move waits only for the in-sync set, but an async failover may promote any replica with a copy.
+void PlanRunner::WarnOfStaleReplicas(const Plan& plan) {
+  const absl::StatusOr<ClusterView> view = control_.View();
+  if (!view.ok()) return;
+  for (const slots::ShardInfo& shard : view->map->data().shards) {
+    if (view->IsSynced(shard) || std::ranges::count(plan, shard.id, &Move::to) == 0) continue;
+    const slots::NodeInfo* const primary = view->map->PrimaryOf(shard);
+    for (const slots::NodeId& replica : shard.replicas) {
+      if (primary == nullptr || view->LinkOf(replica) != "down") continue;
+      environment_.Report(
+          "risk",
+          StrCat("warning: ", AddressOf(*view->map->FindNode(replica)),
+                 " does not replicate, so it gets no keys that move to ", AddressOf(*primary),
+                 ". They are lost if it takes over before it has caught up"));
+    }
+  }
+}
+
+absl::Status PlanRunner::RunPlan(const Plan& plan, bool dry_run) {
+  const int total = CountSlots(plan);
+  environment_.report({.phase = "plan", .slots_total = total, .plan = plan});
+  if (plan.empty()) {
+    environment_.Report("done", "nothing to move", true);
+    return absl::OkStatus();
+  }
+  WarnOfStaleReplicas(plan);
+  if (dry_run) {
+    environment_.Report("done", StrCat("would ", DescribePlan(plan, "assign", "move")), true);
+    return absl::OkStatus();
+  }
+  const absl::StatusOr<int> assigned = RunAssignments(plan);
+  if (!assigned.ok()) return assigned.status();
+  ProgressReport progress{.slots_done = *assigned, .slots_total = total};
+  // Databases go first. A primary that lost its last hash slot before its database arrived would
+  // become a replica (cluster-allow-replica-migration).
+  for (const Move& move : plan) {
+    if (!move.database.has_value()) continue;
+    if (auto status = RunDatabaseMove(move, &progress); !status.ok()) {
+      return Prefixed(status, StrCat("after ", progress.databases_done, " of ",
+                                     Counted(CountDatabases(plan), "database"), ": "));
+    }
+  }
+  progress.phase = "move";
+  progress.text.clear();
+  for (const Move& move : plan) {
+    if (move.from.is_zero() || move.database.has_value()) continue;
+    for (const Move& part : CutMove(move)) {
+      if (auto status = RunMove(part, &progress); !status.ok()) {
+        return Prefixed(status, StrCat("after ", progress.slots_done, " of ", total, " slots: "));
+      }
+      progress.slots_done += part.slots.count();
+      environment_.report(progress);
+    }
+  }
+  progress.phase = "done";
+  progress.text = DescribePlan(plan, "assigned", "moved");
+  progress.finished = true;
+  environment_.report(progress);
+  return absl::OkStatus();
+}
+
+absl::Status PlanRunner::RunDatabaseMove(const Move& move, ProgressReport* progress) {
+  const absl::StatusOr<ClusterView> view = control_.View();
+  if (!view.ok()) return view.status();
+  progress->phase = "database";
+  progress->text =
+      StrCat("moving ", slots::Describe(*move.database), " from ",
+             PrimaryAddress(*view->map, move.from), " to ", PrimaryAddress(*view->map, move.to));
+  environment_.report(*progress);
+  if (auto status = RunMove(move, progress); !status.ok()) return status;
+  ++progress->databases_done;
+  return absl::OkStatus();
+}
+
+absl::Status PlanRunner::RunMove(const Move& move, ProgressReport* progress) {
+  const absl::Time end = environment_.now() + kSettleTimeout;
+  absl::StatusOr<std::string> id;
+  for (;;) {
+    if (environment_.cancelled()) return absl::CancelledError("the caller has gone");
+    id = control_.StartMove(move.from, move.to, move.slots, kStepTimeout);
+    if (id.ok()) break;
+    // An election, or the restart of a primary.
+    const bool passes = absl::IsUnavailable(id.status()) || absl::IsAborted(id.status());
+    if (!passes || environment_.now() >= end) return id.status();
+    environment_.sleep(10 * kPollEvery);
+  }
+  const absl::StatusOr<ClusterView> view = control_.View();
+  const slots::ShardInfo* const from = view.ok() ? view->map->FindShard(move.from) : nullptr;
+  const slots::NodeId source = from == nullptr ? slots::NodeId() : from->primary;
+  const ProgressReport before = *progress;
+  if (auto status = WaitForMove(*id, move, progress); !status.ok()) return status;
+  // Reports lag behind, and a short move ends before its first one. The source has exact totals.
+  if (const absl::StatusOr<MoveTotals> totals = control_.TotalsOf(*id, source); totals.ok()) {
+    progress->keys = before.keys + totals->keys;
+    progress->bytes = before.bytes + totals->bytes;
+  }
+  return absl::OkStatus();
+}
+
+absl::Status PlanRunner::WaitForMove(const std::string& id, const Move& move,
+                                     ProgressReport* progress) {
+  const ProgressReport before = *progress;
+  for (;;) {
+    if (environment_.cancelled()) {
+      (void)control_.CancelMove(id, kStepTimeout);
+      return absl::CancelledError("the caller has gone; the running move was cancelled");
+    }
+    const absl::StatusOr<MoveState> state = control_.FindMove(id);
+    if (state.ok() && state->stage == MoveStage::kCommitted) return absl::OkStatus();
+    if (state.ok() && state->stage == MoveStage::kAborted) {
+      return absl::AbortedError(StrCat("moving ", CargoOf(move), " was aborted: ",
+                                       state->error.empty() ? "no reason given" : state->error,
+                                       " (nothing is lost; run the command again)"));
+    }
+    if (absl::IsNotFound(state.status())) {  // Over and forgotten: the map knows how it ended.
+      const absl::StatusOr<ClusterView> view = control_.View();
+      if (view.ok() && Owns(*view->map, move.to, move.slots)) return absl::OkStatus();
+      if (view.ok())
+        return absl::AbortedError(StrCat("moving ", CargoOf(move), " did not complete"));
+    }
+    if (state.ok()) {
+      progress->keys = std::max(progress->keys, before.keys + state->keys);
+      progress->bytes = std::max(progress->bytes, before.bytes + state->bytes);
+      environment_.report(*progress);
+    }
+    environment_.sleep(kPollEvery);
+  }
+}
+
+}  // namespace slotmesh::admin
