@@ -1,6 +1,6 @@
 // What modules see of the cluster, and the way of their messages.
 //
-// Implemented by node/app. Engine thread only.
+// Implemented by node/member. Engine thread only.
 #ifndef SLOTMESH_MODULES_CLUSTER_VIEW_H_
 #define SLOTMESH_MODULES_CLUSTER_VIEW_H_
 

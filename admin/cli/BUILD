@@ -436,7 +436,7 @@ cc_test(
 cc_binary(
     name = "print_subcommands",
     testonly = True,
-    srcs = ["print_subcommands.cc"],
+    srcs = ["testing/print_subcommands.cc"],
     copts = ["-O0"],
     visibility = ["//bazel/reference:__pkg__"],
     deps = [

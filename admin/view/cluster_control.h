@@ -1,4 +1,4 @@
-// What administration needs from a member of a cluster; node/cluster implements it.
+// What administration needs from a member of a cluster; node/member implements it.
 //
 // Threads: every method may be called from any thread and may block it until `timeout` has passed;
 // the implementation hands the work to its own thread. Nothing here speaks of gRPC or RESP.

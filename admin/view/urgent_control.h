@@ -1,5 +1,5 @@
 // The part of a node's administration that also works while the node is busy, paused or at
-// maxclients. node/app implements it.
+// maxclients. node/member implements it.
 //
 // Any thread may call a method, which blocks for a bounded time.
 #ifndef SLOTMESH_ADMIN_VIEW_URGENT_CONTROL_H_

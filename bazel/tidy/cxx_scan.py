@@ -153,6 +153,8 @@ class Scan:
         bare = outside_parentheses(text)
         if _TYPE.match(text) and "=" not in bare and not text.rstrip().endswith(")"):
             return "class"
+        if re.search(r"\)[^()]*:(?!:)", bare) and text.count("(") > text.count(")"):
+            return "member-init"  # A braced argument, as in `: member({1, 2}, 3)`.
         if "(" not in text and not re.search(r"\]\s*(?:mutable\s*)?$", text):
             return "init"
         if re.search(r"[=,(]\s*$|\breturn\s*$", text):

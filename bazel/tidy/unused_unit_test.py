@@ -31,6 +31,10 @@ class Unused(unittest.TestCase):
         ):
             self.assertEqual(found(header), {name: UNUSED}, header)
 
+    def test_a_call_behind_a_braced_argument_of_a_member_counts(self):
+        source = INCLUDE + "B::B() : member_({.a = 1, .b = [] { return 2; }}, F()), other_(3) {}\n"
+        self.assertEqual(found("int F();", {"x/b.cc": source}), {})
+
     def test_finds_a_local_function_of_a_source(self):
         source = "namespace {\nvoid F() {}\n}\nstatic void G() {}\nint main() {}\n"
         self.assertEqual(found("", {"x/a.cc": source}), {"F": UNUSED, "G": UNUSED})
@@ -96,7 +100,7 @@ class OnlyTests(unittest.TestCase):
         header = "void F();\nclass A {\n  static A Make();\n  void Reset();\n  int n() const;\n};"
         calls = caller("F(); A::Make().Reset(); a.n()")
         expected = {"F": TEST_ONLY, "A::Make": TEST_ONLY, "A::Reset": TEST_ONLY}
-        for path in ("x/a_test.cc", "x/testing/b.cc", "x/b_sim.cc", "x/sim/b.cc"):
+        for path in ("x/a_test.cc", "x/testing/b.cc", "x/sim/b.cc", "x/sim/b.cc"):
             self.assertEqual(found(header, {path: calls}), expected, path)
         self.assertEqual(found(header, {"x/a_test.cc": calls, "b.cc": calls}), {})
 

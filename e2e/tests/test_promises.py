@@ -44,7 +44,7 @@ class SurfaceTest(E2eTest):
         self.assertGreater(len(self.released), 1000)
 
     def test_the_reference_lists_every_metric_of_running_nodes(self):
-        """The page comes from admin/monitoring/testing/full_snapshot.h, where an empty list would hide a metric."""
+        """The page comes from full_snapshot.h, where an empty list would hide a metric."""
         with open(os.path.join(ROOT, "docs/reference/metrics.md"), encoding="utf-8") as file:
             rows = re.findall(r"^\| `(slotmesh_\w+)` \| (\w+) ", file.read(), re.MULTILINE)
         suffixes = {"histogram": ("_bucket", "_sum", "_count")}

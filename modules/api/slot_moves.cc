@@ -93,8 +93,8 @@ int CheckSendAhead(const node::Engine& engine, const node::SlotMoveEvent* move, 
   for (const slots::KeyRef& key : keys) {
     if (!move->slots.Contains(slots::HashSlot(words[key.word]))) return ERANGE;
   }
-  const bool writes_keys = Has(row.flags, node::Flag::kWrite) && !keys.empty();
-  return writes_keys || Has(row.flags, node::Flag::kModule) ? 0 : ENOTSUP;
+  const bool writes_keys = Has(command->flags(), node::Flag::kWrite) && !keys.empty();
+  return writes_keys || Has(command->flags(), node::Flag::kModule) ? 0 : ENOTSUP;
 }
 
 int ClusterPropagateForSlotMigration(RedisModuleCtx* ctx, const char* name, const char* format,

@@ -331,7 +331,7 @@ cc_library(
 cc_binary(
     name = "print_tables",
     testonly = True,
-    srcs = ["print_tables.cc"],
+    srcs = ["testing/print_tables.cc"],
     copts = ["-O0"],
     visibility = ["//bazel/reference:__pkg__"],
     deps = [

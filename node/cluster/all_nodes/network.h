@@ -1,4 +1,4 @@
-// The cluster as this package sees it. node/app implements it over the bus, and tests in memory.
+// The cluster as this package sees it. node/member implements it over the bus, tests in memory.
 //
 // Engine thread only.
 #ifndef SLOTMESH_NODE_CLUSTER_ALL_NODES_NETWORK_H_
