@@ -258,7 +258,7 @@ absl::Status Operations::GiveUpShard(const ClusterView& view, const ShardInfo& s
                         StrCat("removed its dead replica ", AddressOf(*view.map->FindNode(id))));
   }
   const absl::StatusOr<Plan> plan = PlanAssign(*now->map, FindDownShards(*now));
-  return plan.ok() ? RunAssignments(*plan).status() : plan.status();
+  return plan.ok() ? runner_.RunAssignments(*plan).status() : plan.status();
 }
 
 absl::Status Operations::EmptyShard(const NodeInfo& node, bool accept_data_loss) {

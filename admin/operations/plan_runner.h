@@ -26,13 +26,13 @@ class PlanRunner {
 
   // An error says how far the run has come.
   absl::Status RunPlan(const Plan& plan, bool dry_run);
+  // Performs the steps of `plan` that assign slots without an owner. Returns the number of slots.
+  absl::StatusOr<int> RunAssignments(const Plan& plan);
   // Adds the database, its keys and its bytes to *progress. REQUIRES: `move` names a database.
   absl::Status RunDatabaseMove(const Move& move, ProgressReport* progress);
 
  private:
   void WarnOfStaleReplicas(const Plan& plan);
-  // Performs the steps of `plan` that assign slots without an owner. Returns the number of slots.
-  absl::StatusOr<int> RunAssignments(const Plan& plan);
   absl::Status RunMove(const Move& move, ProgressReport* progress);
   // Adds the keys and bytes of the move to *progress, as far as they were reported while it ran.
   absl::Status WaitForMove(const std::string& id, const Move& move, ProgressReport* progress);

@@ -100,7 +100,7 @@ class OnlyTests(unittest.TestCase):
         header = "void F();\nclass A {\n  static A Make();\n  void Reset();\n  int n() const;\n};"
         calls = caller("F(); A::Make().Reset(); a.n()")
         expected = {"F": TEST_ONLY, "A::Make": TEST_ONLY, "A::Reset": TEST_ONLY}
-        for path in ("x/a_test.cc", "x/testing/b.cc", "x/sim/b.cc", "x/sim/b.cc"):
+        for path in ("x/a_test.cc", "x/testing/b.cc", "x/sim/b.cc"):
             self.assertEqual(found(header, {path: calls}), expected, path)
         self.assertEqual(found(header, {"x/a_test.cc": calls, "b.cc": calls}), {})
 
