@@ -81,15 +81,14 @@ TEST_F(AdminRequestsTest, AReplicaMayLeaveADeadPrimaryWithoutSlots) {
 TEST_F(AdminRequestsTest, OnlyANodeWithoutKeysAndWithoutAClusterStartsOver) {
   machine_sim::Log lone;
   lone.MustApply(ledger::MemberJoined{machine_sim::InfoOf(1), 1});
-  admin::ClusterView view{.myself = NodeOf(1),
-                          .map = lone.state().map(),
-                          .nodes = {{.id = NodeOf(1), .report = admin::HealthReport()}}};
+  admin::ClusterView view{.myself = NodeOf(1), .map = lone.state().map()};
+  admin::NodeState& own = view.nodes.emplace_back();
+  own.id = NodeOf(1);
+  EXPECT_TRUE(absl::IsFailedPrecondition(CheckStartOver(view)));
+  own.report.emplace().keys = 1;
+  EXPECT_TRUE(absl::IsFailedPrecondition(CheckStartOver(view)));
+  own.report->keys = 0;
   EXPECT_TRUE(CheckStartOver(view).ok());
-  view.nodes[0].report = admin::HealthReport{.keys = 1};
-  EXPECT_TRUE(absl::IsFailedPrecondition(CheckStartOver(view)));
-  view.nodes[0].report = std::nullopt;
-  EXPECT_TRUE(absl::IsFailedPrecondition(CheckStartOver(view)));
-  view.nodes[0].report = admin::HealthReport();
   view.map = Picture().map;
   EXPECT_TRUE(absl::IsFailedPrecondition(CheckStartOver(view)));
 }

@@ -43,9 +43,9 @@ TEST_F(ClusterObserverTest, TheViewHasAMeasuredOwnReportAndTheGossipedOnesOfPeer
   HearFromMember1({.version = "1.0.0", .keys = 42});
   const admin::ClusterView view = View();
   EXPECT_TRUE(view.StateOf(IdOf(2)).measured);
-  EXPECT_EQ(view.StateOf(IdOf(2)).report.value_or(admin::HealthReport()).keys, 1U);
+  EXPECT_EQ(view.StateOf(IdOf(2)).report.value().keys, 1U);
   EXPECT_FALSE(view.StateOf(IdOf(1)).measured);
-  EXPECT_EQ(view.StateOf(IdOf(1)).report.value_or(admin::HealthReport()).keys, 42U);
+  EXPECT_EQ(view.StateOf(IdOf(1)).report.value().keys, 42U);
 }
 
 TEST_F(ClusterObserverTest, APeersHealthFollowsGossip) {
