@@ -1,3 +1,4 @@
+#!/usr/bin/python3
 """Tests of rules_folders.py."""
 
 import unittest

@@ -75,6 +75,8 @@ TEST_F(MemberRoleTest, Safety07APrimaryAcknowledgesOnlyUntilItsLeaseEnds) {
   EXPECT_TRUE(primary_.engine.role->MayAcknowledge());
   Advance(1);
   EXPECT_FALSE(primary_.engine.role->MayAcknowledge());
+  // For a node timeout after it has got its slots, a primary lets writes wait for a lease.
+  Advance(primary_.engine.config.cluster_node_timeout);
   EXPECT_TRUE(primary_.node.Run({"SET", "k", "v"}).starts_with("-CLUSTERDOWN"));
 }
 

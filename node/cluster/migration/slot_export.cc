@@ -33,11 +33,11 @@ MoveStage StageOfSource(const MigrationSource& source) {
 
 }  // namespace
 
-SlotExport::SlotExport(const Environment& environment, ledger::MovePlan plan,
+SlotExport::SlotExport(const Environment& environment, const ledger::MovePlan& plan,
                        const slots::NodeId& target, const slots::MapVersion& known_at)
     : env_(environment),
       reporter_(env_.engine, env_.history),
-      machine_(std::move(plan), Now()),
+      machine_(plan, Now()),
       target_(target),
       leaving_{machine_.plan().plan, machine_.plan().slots, known_at},
       parts_(env_.part_sizes) {

@@ -50,8 +50,8 @@ class SlotExport : private SnapshotConsumer {
 
   // `known_at` is the version of a map in which the plan is running. REQUIRES: the history has a
   // running record of the plan.
-  SlotExport(const Environment& environment, ledger::MovePlan plan, const slots::NodeId& target,
-             const slots::MapVersion& known_at);
+  SlotExport(const Environment& environment, const ledger::MovePlan& plan,
+             const slots::NodeId& target, const slots::MapVersion& known_at);
 
   const ledger::MovePlan& plan() const { return machine_.plan(); }
   const slots::NodeId& target() const { return target_; }

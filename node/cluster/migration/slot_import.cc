@@ -33,11 +33,11 @@ bool IsFull(Engine& engine) {
 
 }  // namespace
 
-SlotImport::SlotImport(Environment environment, ledger::MovePlan plan, const slots::NodeId& source,
-                       const slots::MapVersion& known_at)
+SlotImport::SlotImport(Environment environment, const ledger::MovePlan& plan,
+                       const slots::NodeId& source, const slots::MapVersion& known_at)
     : env_(std::move(environment)),
       reporter_(env_.engine, env_.history),
-      machine_(std::move(plan)),
+      machine_(plan),
       source_(source),
       arriving_{machine_.plan().plan, machine_.plan().slots, known_at} {}
 

@@ -60,7 +60,7 @@ class SlotImport {
 
   // `known_at` is the version of a map in which the plan is running. REQUIRES: the history has a
   // running record of the plan.
-  SlotImport(Environment environment, ledger::MovePlan plan, const slots::NodeId& source,
+  SlotImport(Environment environment, const ledger::MovePlan& plan, const slots::NodeId& source,
              const slots::MapVersion& known_at);
 
   const ledger::MovePlan& plan() const { return machine_.plan(); }

@@ -23,7 +23,7 @@ void StagedRecovery::UpdateFence(const slots::SlotMap& map, const RunningImports
   fenced -= imports.slots;
   const slots::SlotSet raised = fenced - fenced_;
   const slots::SlotSet lifted = fenced_ - fenced;
-  fenced_ = std::move(fenced);
+  fenced_ = fenced;
   if (!raised.empty()) state_.SetFence(raised, Fence::kWritesAndReads);
   if (!lifted.empty()) state_.LiftFence(lifted);
 }
