@@ -68,7 +68,7 @@ absl::StatusOr<std::string> AskText(const DevNode& node, const std::vector<std::
   if (!client.ok()) return client.status();
   auto reply = client->Ask(words);
   if (!reply.ok()) return reply.status();
-  if (reply->is_error()) return absl::FailedPreconditionError(reply->text);
+  if (reply->is_error()) return FromError(node.address(), reply->text);
   return reply->text;
 }
 
@@ -137,6 +137,7 @@ absl::Status WaitForAnswer(const DevNode& node, const std::vector<std::string>& 
   for (;;) {
     const auto text = AskText(node, question);
     if (text.ok() && absl::StrContains(*text, answer)) return absl::OkStatus();
+    if (absl::IsUnauthenticated(text.status())) return text.status();
     if (!FindDaemon(node.pid_path(), node.directory)) {
       return WithLog(
           absl::UnavailableError(absl::StrCat("the node on port ", node.port, " has ended")), node);

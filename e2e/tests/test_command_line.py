@@ -110,6 +110,19 @@ class DevTest(E2eTest):
             with self.assertRaises(OSError):
                 Connection(port, timeout=2)
 
+    def test_dev_up_names_a_missing_password(self):
+        first = next(
+            lease for lease in (lease_port() for _ in range(100)) if self.is_free_after(lease)
+        )
+        cli, folder = self.settings.cli_binary, self.path("locked")
+        path = os.path.dirname(os.path.realpath(self.settings.node_binary))
+        self.addCleanup(attempt, cli, "dev", "down", "--dir", folder)
+        code, text = attempt(cli, "dev", "up", "--port", first.port, "--dir", folder,
+                             "--primaries", 1, "--server-arg=--requirepass pw",
+                             environment=dict(os.environ, PATH=f"{path}:{os.environ['PATH']}"))
+        self.assertEqual(code, 4, text)
+        self.assertIn("SLOTMESH_PASSWORD", text)
+
     def is_free_after(self, lease):
         """Whether the two ports after this one are free at the moment."""
         for port in (lease.port + 1, lease.port + 2):
