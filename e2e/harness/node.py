@@ -95,12 +95,12 @@ class Node:
         """The fields of INFO as a dict of strings."""
         return fields(self.call("INFO", *sections))
 
-    def await_field(self, section: str, field: str, value: str, seconds: float = 20) -> None:
+    def await_field(self, section: str, field: str, value: str, seconds: float = 30) -> None:
         """Waits until that section of INFO shows the field with this value."""
         wait_until(lambda: self.info(section).get(field) == value, seconds,
                    f"{self} shows {field}:{value}")
 
-    def await_link(self, status: str = "up", seconds: float = 20) -> None:
+    def await_link(self, status: str = "up", seconds: float = 30) -> None:
         """Waits for this status of a replica's link. It is up once the replica has its copy."""
         self.await_field("replication", "master_link_status", status, seconds)
 

@@ -5,7 +5,7 @@ import os
 import unittest
 
 from harness.node import Node
-from harness.ports import lease_port
+from harness.ports import lease_port, lease_ports
 from harness.process import attempt
 from harness.resp import Connection, RespError
 from harness.suite import ClusterTest, E2eTest, FreshClusterTest, slotmesh_only
@@ -86,11 +86,13 @@ class MembershipTest(FreshClusterTest):
 
 @slotmesh_only("its command line")
 class DevTest(E2eTest):
+    def setUp(self):
+        self.leases = lease_ports(3)  # They stand in for 7000 to 7002.
+        for lease in self.leases:
+            self.addCleanup(lease.release)
+
     def test_dev_up_twice_and_down(self):
-        """Free ports stand in for 7000: three in a row that nobody else has."""
-        first = next(
-            lease for lease in (lease_port() for _ in range(100)) if self.is_free_after(lease)
-        )
+        first = self.leases[0]
         folder = self.path("dev")
         cli = self.settings.cli_binary
         path = os.path.dirname(os.path.realpath(self.settings.node_binary))
@@ -111,9 +113,7 @@ class DevTest(E2eTest):
                 Connection(port, timeout=2)
 
     def test_dev_up_names_a_missing_password(self):
-        first = next(
-            lease for lease in (lease_port() for _ in range(100)) if self.is_free_after(lease)
-        )
+        first = self.leases[0]
         cli, folder = self.settings.cli_binary, self.path("locked")
         path = os.path.dirname(os.path.realpath(self.settings.node_binary))
         self.addCleanup(attempt, cli, "dev", "down", "--dir", folder)
@@ -122,16 +122,6 @@ class DevTest(E2eTest):
                              environment=dict(os.environ, PATH=f"{path}:{os.environ['PATH']}"))
         self.assertEqual(code, 4, text)
         self.assertIn("SLOTMESH_PASSWORD", text)
-
-    def is_free_after(self, lease):
-        """Whether the two ports after this one are free at the moment."""
-        for port in (lease.port + 1, lease.port + 2):
-            try:
-                Connection(port, timeout=1).close()
-                return False
-            except OSError:
-                continue
-        return True
 
 
 @slotmesh_only("its configuration")

@@ -28,13 +28,16 @@ class DiscardedTailTest(E2eTest):
         wait_until(lambda: new.call("CLUSTER", "REPLICATE", old.node_id()) == "OK", 10,
                    "it is a replica")
         wait_until(lambda: old.info("replication").get("in_sync_copies") == "2", 20, "in sync")
+        self.addCleanup(new.process.resume)
         with old.connect() as connection:
-            # Its replica hears nothing of these: the link goes first, and the process stops before
-            # it is back.
+            # The replica gets none of these writes: its link is closed first, and it stays frozen
+            # until the primary is, so that it cannot reconnect.
+            new.process.pause()
             connection.pipeline([("CLIENT", "KILL", "TYPE", "replica")]
                                 + [("SET", f"key:{i}", "v" * 50) for i in range(WRITES)])
             old.process.pause()
         self.addCleanup(old.process.resume)
+        new.process.resume()
         wait_until(lambda: self.leads(new), 20, "the replica took over")
         self.assertEqual(new.call("DBSIZE"), 0)
         self.assertEqual(new.call("SET", "after", "1"), "OK")
