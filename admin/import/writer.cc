@@ -246,8 +246,8 @@ absl::Status ClusterWriter::Prepare(const std::set<int>& databases, bool replace
   if (!there.ok()) return there.status();
   if (*there > 0 && !replace) {
     return absl::FailedPreconditionError(
-        absl::StrCat(env_.name, " has ", *there,
-                     " keys already: with --replace they stay, and those of the same name get what "
+        absl::StrCat(env_.name, " has ", Counted(*there, "key"),
+                     " already: with --replace they stay, and those of the same name get what "
                      "the source has"));
   }
   for (const std::string& code : libraries) {

@@ -263,7 +263,7 @@ class ImportTest(ImportCase):
         owner.call("SET", "both", "old")
         code, says = self.import_once(source)
         self.assertEqual(code, 1, says)
-        self.assertIn("the cluster has 1 keys already", says)
+        self.assertIn("the cluster has 1 key already", says)
         self.assertEqual(owner.call("GET", "both"), b"old")
         code, says = self.import_once(source, "--replace")
         self.assertEqual(code, 0, says)

@@ -98,7 +98,7 @@ class ImportFileTest(FileCase):
         path = self.write(rdb(select(3), string(b"key")))
         code, says = self.import_file(path)
         self.assertEqual(code, 1, says)
-        self.assertIn("the cluster has 1 keys already", says)
+        self.assertIn("the cluster has 1 key already", says)
         self.assertEqual(self.import_file(path, "--replace")[0], 0)
         self.assertEqual(self.node.call_single("GET", "key", database=3), b"v")
 
