@@ -15,6 +15,7 @@
 #include "modules/process.h"
 #include "modules/user.h"
 #include "modules/words.h"
+#include "node/clients/caller_modes.h"
 #include "node/dispatch/module_call.h"
 #include "node/engine/access_control.h"
 
@@ -103,7 +104,10 @@ inline void Prepare(node::Client& client, const RedisModuleCtx& ctx, const Marks
   client.database = ctx.database;
   // A command that may wait runs without its caller later, so the single port cannot route it.
   client.single_port = ctx.client != nullptr && ctx.client->single_port && !marks.may_block;
-  client.single.FollowCaller(client.single_port ? ctx.client->single : node::SinglePortState());
+  client.single.number = client.single_port ? ctx.client->single.number : 0;
+  node::CallerModes modes = client.single_port ? ModesOf(*ctx.client) : node::CallerModes();
+  modes.write_safety = node::SafetyChoice::kServers;
+  InheritModes(modes, client);
   // Nothing is refused to what is not called in a user's name.
   const bool for_user = IsForUser(marks, ctx);
   if (for_user) client.user = UserOf(ctx);
@@ -112,7 +116,6 @@ inline void Prepare(node::Client& client, const RedisModuleCtx& ctx, const Marks
   client.internal = !for_user || IsInternal(ctx);
   client.asking = false;
   client.readonly = false;
-  client.write_safety = node::SafetyChoice::kServers;
   const bool resp3 = marks.resp3 || (marks.callers_protocol && ctx.client != nullptr &&
                                      ctx.client->reply().resp3());
   client.reply().set_protocol(resp3 ? node::Protocol::kResp3 : node::Protocol::kResp2);

@@ -1,5 +1,5 @@
 // The modes of a client that also govern the commands which another client runs on its behalf: the
-// inner client of a script, or a proxy client on the owner of a whole database.
+// inner client of a script or a module, or a proxy client on the owner of a whole database.
 //
 // A new field of CallerModes breaks the build until InheritModes() and the relay handle it.
 #ifndef SLOTMESH_NODE_CLIENTS_CALLER_MODES_H_

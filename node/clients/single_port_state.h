@@ -23,12 +23,6 @@ struct SinglePortState {
 
   // The user's name if it is isolated, and otherwise empty.
   std::string_view tenant() const { return isolated ? std::string_view(namespace_name) : ""; }
-  // Gives a module's inner client the databases of its caller.
-  void FollowCaller(const SinglePortState& caller) {
-    number = caller.number;
-    if (namespace_name != caller.namespace_name) namespace_name = caller.namespace_name;
-    isolated = caller.isolated;
-  }
   bool relayed() const { return relay != Relay::kNone && relay != Relay::kAnswered; }
   // Makes the next request look up Client::database again.
   void Select(int selected) {
