@@ -103,7 +103,7 @@ void ClusterLibraries::AwaitOthers(std::function<void()> then) {
 
 void ClusterLibraries::PollOthers(uint64_t version, int64_t deadline_ns,
                                   const std::function<void()>& then) {
-  const auto ticket = engine_.all_nodes->Ask(node::Topic::kLibrariesBehind, {StrCat(version)});
+  const auto ticket = engine_.all_nodes->Call(node::Topic::kLibrariesBehind, {StrCat(version)});
   if (ticket == 0) return then();
   engine_.all_nodes->Await(ticket, [=, this](const node::AllNodes::Answers& answers) {
     const bool late = engine_.clock.MonotonicNanos() >= deadline_ns;

@@ -65,7 +65,7 @@ void KillAndReply(node::CommandContext& ctx, bool eval) {
   node::ScriptRun* run = KillableBy(ctx.client().single.tenant(), ctx.engine().script);
   const std::vector<std::string_view> question = WithTenant(ctx, {eval ? kEval : "function"});
   ReplyWhenAnswered(
-      ctx, elsewhere ? AskIfAwaitable(ctx, node::Topic::kScriptKill, question) : 0,
+      ctx, elsewhere ? CallIfAwaitable(ctx, node::Topic::kScriptKill, question) : 0,
       [here = Kill(run, eval)](node::Client& client, const node::AllNodes::Answers& answers) {
         std::string_view error = here;
         for (const node::AllNodes::Answer& answer : answers) {
@@ -103,18 +103,18 @@ void ServeScriptsToNodes(Functions& functions) {
   node::Engine& engine = functions.host().engine;
   // The question is the script's text, which has compiled on the asker. The answer is empty.
   engine.all_nodes->Serve(node::Topic::kScriptLoad,
-                          [&functions](const AllNodes::Asker&, node::Args question) {
+                          [&functions](const AllNodes::Caller&, node::Args question) {
                             ScriptCache& scripts = functions.scripts(TenantIn(question, 1));
                             if (!question.empty()) (void)scripts.Load(question[0], /*pin=*/true);
                             return AllNodes::Answer();
                           });
   engine.all_nodes->Serve(node::Topic::kScriptFlush,
-                          [&functions](const AllNodes::Asker&, node::Args question) {
+                          [&functions](const AllNodes::Caller&, node::Args question) {
                             functions.scripts(TenantIn(question, 0)).Flush();
                             return AllNodes::Answer();
                           });
   engine.all_nodes->Serve(node::Topic::kScriptKill,
-                          [&engine](const AllNodes::Asker&, node::Args question) {
+                          [&engine](const AllNodes::Caller&, node::Args question) {
                             return AnswerKill(engine.script, question);
                           });
 }

@@ -42,8 +42,8 @@ cc_library(
     name = "layout",
     srcs = [
         "layout.cc",
-        "staffing.cc",
-        "staffing.h",
+        "member_placement.cc",
+        "member_placement.h",
     ],
     hdrs = [
         "layout.h",

@@ -21,7 +21,7 @@ FormingStep Meet(const SeedAnswer& seed, std::string_view purpose) {
 }
 
 // A stale DNS record can lead to a node of another cluster, whose host names differ (SAFETY 28).
-bool IsStranger(const Standing& own, const Standing& other) {
+bool IsOfOtherCluster(const Standing& own, const Standing& other) {
   return DomainIn(own.hostname) != DomainIn(other.hostname);
 }
 
@@ -45,7 +45,7 @@ std::string Obstacle(const Declaration& declared, const Standing& own, const Sur
       return StrCat("the seed ", seed.host, " does not answer (", seed.error, ")");
     }
     const Standing& node = *seed.standing;
-    if (IsStranger(own, node)) {
+    if (IsOfOtherCluster(own, node)) {
       return StrCat("the seed ", seed.host, " has the host name '", node.hostname,
                     "', which is not in this node's domain");
     }
@@ -104,7 +104,8 @@ FormingStep FormingMachine::Step(const Declaration& declared, const Standing& ow
   std::vector<const SeedAnswer*> members;
   for (const SeedAnswer& seed : survey) {
     const std::optional<Standing>& node = seed.standing;
-    if (!node.has_value() || node->history != History::kFormed || IsStranger(own, *node)) continue;
+    if (!node.has_value() || node->history != History::kFormed || IsOfOtherCluster(own, *node))
+      continue;
     if (node->log == own.log) return Wait("the cluster is formed, and this node awaits its map");
     if (node->decides) members.push_back(&seed);
   }

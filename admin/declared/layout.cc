@@ -5,8 +5,8 @@
 #include <string>
 #include <tuple>
 
+#include "admin/declared/member_placement.h"
 #include "admin/declared/roster.h"
-#include "admin/declared/staffing.h"
 #include "admin/operations/operations.h"
 #include "admin/view/voters.h"
 #include "slots/strings.h"
@@ -143,7 +143,7 @@ MaybeStep Shrink(const Facts& facts) {
   return WaitStep(StrCat("no shard can take the slots of ", NameOf(*extra.primary)));
 }
 
-MaybeStep Staff(const Facts& facts) {
+MaybeStep PlaceMembers(const Facts& facts) {
   if (MaybeStep step = FillShard(facts.declared, facts.roster)) return step;
   const std::vector<Group>& groups = facts.roster.groups();
   // The spares are reserved for a shard that lacks members but cannot take one now.
@@ -277,7 +277,7 @@ LayoutStep LayoutPlanner::Step(const Declaration& declared, const ClusterView& v
   if (view.map->assigned_slots() == 0 && !may_form) return WaitStep("the cluster may not form yet");
   if (!view.moves.empty() || !view.open_slots.empty()) return WaitStep("slots are moving");
   for (const auto rule :
-       {AwaitNewcomers, Shrink, Staff, RetireLeavers, PlaceLeftOver, AssignSlots, EvenOut}) {
+       {AwaitNewcomers, Shrink, PlaceMembers, RetireLeavers, PlaceLeftOver, AssignSlots, EvenOut}) {
     if (MaybeStep step = rule(facts)) return *std::move(step);
   }
   return {};

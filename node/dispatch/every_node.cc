@@ -11,10 +11,10 @@
 namespace slotmesh::node {
 namespace {
 
-// The question is the request, with the name of the command's row. The answer is empty, or this
+// The request is the client's command, with the name of its row. The answer is empty, or this
 // node's id and its error. The inner client is not local, so the enable-* directives refuse it
 // unless they say yes.
-AllNodes::Answer RunForNode(Engine& engine, Dispatcher& dispatcher, const AllNodes::Asker& asker,
+AllNodes::Answer RunForNode(Engine& engine, Dispatcher& dispatcher, const AllNodes::Caller& caller,
                             Args request) {
   const Command* command = request.empty() ? nullptr : engine.registry.ResolveOriginal(request);
   if (command == nullptr || PlaceOf(*command) != CommandPlace::kEveryNode ||
@@ -22,7 +22,7 @@ AllNodes::Answer RunForNode(Engine& engine, Dispatcher& dispatcher, const AllNod
     return {engine.all_nodes->self().ToHex(), "it does not know the command"};
   }
   Client client(0, nullptr);
-  client.address = StrCat("node-", asker.node.ToHex());
+  client.address = StrCat("node-", caller.node.ToHex());
   dispatcher.BeginTurn();
   dispatcher.Call(client, *command, request, RequestOrigin::kClient);
   const std::string reply = client.output.ToString();
@@ -58,8 +58,8 @@ void RunOnEveryNode(CommandContext& ctx, Args args) {
 
 void ServeCommandsToNodes(Engine& engine, Dispatcher& dispatcher) {
   engine.all_nodes->Serve(Topic::kCommand,
-                          [&engine, &dispatcher](const AllNodes::Asker& asker, Args request) {
-                            return RunForNode(engine, dispatcher, asker, request);
+                          [&engine, &dispatcher](const AllNodes::Caller& caller, Args request) {
+                            return RunForNode(engine, dispatcher, caller, request);
                           });
 }
 

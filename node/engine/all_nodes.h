@@ -1,8 +1,8 @@
-// Questions to the other live members of the cluster, by which the single port acts as one server.
+// RPCs to the other live members of the cluster, by which the single port acts as one server.
 //
-// A question and an answer are lists of words. Each topic has one function that answers it on every
-// node. Answers are best effort: a member that is dead, unreachable or too slow is left out, so a
-// question always ends in bounded time. A member reads a question after everything that this node
+// A request and an answer are lists of words. Each topic has one function that answers it on every
+// node. Answers are best effort: a member that is dead, unreachable or too slow is left out, so an
+// RPC always ends in bounded time. A member reads a request after everything that this node
 // published to it before. Engine thread only. Implemented in node/cluster/all_nodes/.
 #ifndef SLOTMESH_NODE_ENGINE_ALL_NODES_H_
 #define SLOTMESH_NODE_ENGINE_ALL_NODES_H_
@@ -46,17 +46,17 @@ enum class Topic : uint8_t {
 
 class AllNodes {
  public:
-  // Names a question while answers are outstanding. 0 means that there is nothing to wait for.
+  // Names an RPC while answers are outstanding. 0 means that there is nothing to wait for.
   using Ticket = uint64_t;
   using Answer = std::vector<std::string>;
   using Answers = std::vector<Answer>;  // One for each member that answered, in order of arrival.
-  struct Asker {
+  struct Caller {
     slots::NodeId node;
     slots::BootId boot = 0;
   };
-  // The question comes from outside, so the function must check its words. It runs between
+  // The request comes from outside, so the function must check its words. It runs between
   // commands. Only that of kScriptKill may also run while a script is busy.
-  using Answerer = std::function<Answer(const Asker& asker, Args question)>;
+  using Answerer = std::function<Answer(const Caller& caller, Args request)>;
 
   virtual ~AllNodes() = default;
 
@@ -65,13 +65,13 @@ class AllNodes {
   // A topic without a function has the empty answer.
   virtual void Serve(Topic topic, Answerer answerer) = 0;
 
-  // Sends the question to every other live member. The caller need not await the answers.
-  virtual Ticket Ask(Topic topic, Args question) = 0;
-  // False for a member whose release knows no questions.
-  virtual bool CanAsk(const slots::NodeId& node) const = 0;
-  // Sends the question to one member, and adds that member to `*ticket`, which starts as 0. Returns
-  // false if the connection did not take the question.
-  virtual bool AskOne(const slots::NodeId& node, Topic topic, Args question, Ticket* ticket) = 0;
+  // Sends the request to every other live member. The caller need not await the answers.
+  virtual Ticket Call(Topic topic, Args request) = 0;
+  // False for a member whose release knows no such RPCs.
+  virtual bool CanCall(const slots::NodeId& node) const = 0;
+  // Sends the request to one member, and adds that member to `*ticket`, which starts as 0. Returns
+  // false if the connection did not take the request.
+  virtual bool CallOne(const slots::NodeId& node, Topic topic, Args request, Ticket* ticket) = 0;
 
   virtual bool IsPending(Ticket ticket) const = 0;
   // Calls `done` once, and never from within this call. Several callers may await one ticket.

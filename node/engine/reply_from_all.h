@@ -1,6 +1,6 @@
-// Lets a command of the single port ask the other nodes, and reply once they have answered.
+// Lets a command of the single port call the other nodes, and reply once they have answered.
 //
-//   ReplyWhenAnswered(ctx, AskIfAwaitable(ctx, Topic::kInfo, words),
+//   ReplyWhenAnswered(ctx, CallIfAwaitable(ctx, Topic::kInfo, words),
 //                     [](Client& client, const AllNodes::Answers& answers) { ... });
 //
 // A command in a transaction or a script cannot wait, so it replies at once without any answers.
@@ -23,15 +23,15 @@ inline bool MayAwaitNodes(CommandContext& ctx) {
   return ctx.may_block() && ctx.engine().script == nullptr;
 }
 
-// For a question with an effect, which the other nodes get even if the command cannot wait.
-inline AllNodes::Ticket SendToAllNodes(CommandContext& ctx, Topic topic, Args question) {
+// For an RPC with an effect, which the other nodes get even if the command cannot wait.
+inline AllNodes::Ticket SendToAllNodes(CommandContext& ctx, Topic topic, Args request) {
   AllNodes* nodes = ctx.engine().all_nodes;
-  return nodes == nullptr ? 0 : nodes->Ask(topic, question);
+  return nodes == nullptr ? 0 : nodes->Call(topic, request);
 }
 
-// For a question without an effect.
-inline AllNodes::Ticket AskIfAwaitable(CommandContext& ctx, Topic topic, Args question) {
-  return MayAwaitNodes(ctx) ? SendToAllNodes(ctx, topic, question) : 0;
+// For an RPC without an effect.
+inline AllNodes::Ticket CallIfAwaitable(CommandContext& ctx, Topic topic, Args request) {
+  return MayAwaitNodes(ctx) ? SendToAllNodes(ctx, topic, request) : 0;
 }
 
 // Calls write(Client&, const AllNodes::Answers&), unless the client leaves first. That call may

@@ -206,7 +206,7 @@ absl::Status Admin::Propose(std::function<absl::StatusOr<ledger::Change>(Cluster
 }
 
 absl::StatusOr<admin::ClusterView> Admin::View() {
-  return OnEngine<admin::ClusterView>([this](ClusterState&) { return env_.look(); });
+  return OnEngine<admin::ClusterView>([this](ClusterState&) { return env_.build_view(); });
 }
 
 absl::Status Admin::Meet(const std::string& host, uint16_t port, uint16_t bus_port,
@@ -282,7 +282,8 @@ absl::StatusOr<MoveState> Admin::FindMove(const std::string& id) {
   const std::optional<slots::PlanId> plan = slots::PlanId::FromHex(id);
   if (!plan.has_value()) return UnknownMove(id);
   return OnEngine<MoveState>([this, plan = *plan](ClusterState& state) {
-    return FindMoveState(*state.picture().decided, plan, [this] { return env_.look().moves; });
+    return FindMoveState(*state.picture().decided, plan,
+                         [this] { return env_.build_view().moves; });
   });
 }
 
@@ -374,7 +375,7 @@ absl::Status Admin::Detach(absl::Duration timeout) {
 absl::Status Admin::StartOver(absl::Duration timeout) {
   return AwaitDecision(
       [this](ClusterState& state, const ControlLink::Done& done) {
-        const absl::Status allowed = CheckStartOver(env_.look());
+        const absl::Status allowed = CheckStartOver(env_.build_view());
         if (!allowed.ok()) return done(allowed);
         state.link().Reset(/*hard=*/true, done);
       },
@@ -390,7 +391,7 @@ absl::Status Admin::ScaleDown(uint32_t ordinal_limit) {
 }
 
 std::optional<uint64_t> Admin::ReportedKeys(const slots::NodeId& node) const {
-  const std::optional<admin::HealthReport> report = env_.look().StateOf(node).report;
+  const std::optional<admin::HealthReport> report = env_.build_view().StateOf(node).report;
   return report.has_value() ? std::optional(report->keys) : std::nullopt;
 }
 

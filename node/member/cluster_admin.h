@@ -27,7 +27,7 @@ class ClusterAdmin : public admin::ClusterControl {
     // Begins to end the process, to start it anew; an error if it cannot be. Engine thread.
     std::function<absl::Status()> restart;
     // Returns the current view. Called on the engine thread, and only after SetFamily().
-    std::function<admin::ClusterView()> look;
+    std::function<admin::ClusterView()> build_view;
     // Makes this node's reports carry HealthReport::ordinal_limit. Engine thread.
     std::function<void(uint32_t)> report_scale_down;
     // Begins ClusterControl::CloseBus. Engine thread.

@@ -88,7 +88,7 @@ void ClusterNode::MakeAdministration(uint64_t seed, slots::BootId boot) {
        .log = env_.log,
        .auth = *auth_,
        .restart = env_.restart,
-       .look = [this] { return BuildView(); },
+       .build_view = [this] { return BuildView(); },
        .report_scale_down = [this](uint32_t limit) { observer_->ReportScaleDown(limit); },
        .close_bus =
            [this](const ControlLink::Done& done) {
@@ -104,7 +104,7 @@ void ClusterNode::MakeAdministration(uint64_t seed, slots::BootId boot) {
       .log = env_.log,
       .urgent = env_.urgent,
       .post = [this](std::function<void()> task) { boost::asio::post(env_.io, std::move(task)); },
-      .look = [this] { return BuildView(); }});
+      .build_view = [this] { return BuildView(); }});
   admin::AdminServiceOptions service;
   service.urgent = urgent_admin_.get();
   service.check_restart = env_.check_restart;

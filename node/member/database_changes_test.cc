@@ -16,10 +16,10 @@ namespace {
 struct SlowMembers : AllNodes {
   slots::NodeId self() const override { return {}; }
   void Serve(Topic /*topic*/, Answerer /*answerer*/) override {}
-  Ticket Ask(Topic /*topic*/, Args /*question*/) override { return 0; }
-  bool CanAsk(const slots::NodeId& /*node*/) const override { return false; }
-  bool AskOne(const slots::NodeId& /*node*/, Topic /*topic*/, Args /*question*/,
-              Ticket* /*ticket*/) override {
+  Ticket Call(Topic /*topic*/, Args /*request*/) override { return 0; }
+  bool CanCall(const slots::NodeId& /*node*/) const override { return false; }
+  bool CallOne(const slots::NodeId& /*node*/, Topic /*topic*/, Args /*request*/,
+               Ticket* /*ticket*/) override {
     return false;
   }
   bool IsPending(Ticket /*ticket*/) const override { return false; }

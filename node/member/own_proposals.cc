@@ -95,7 +95,7 @@ void OwnProposals::SettleDatabases() {
     return record.has_value() ? &*record : nullptr;
   };
   // A full copy, taken as a replica in the meantime, may have lowered the journal's offset.
-  const auto drops_are_kept = [this] {
+  const auto drops_are_durable = [this] {
     return is_durable_(std::min(dropped_offset_, engine_.journal.data_offset()));
   };
   const ClusterPicture& picture = state_.picture();
@@ -105,7 +105,7 @@ void OwnProposals::SettleDatabases() {
                             .self = {state_.self_id(), state_.link().boot()},
                             .held = WholeSlotsWithKeys(keyspace),
                             .record_of = record_of,
-                            .drops_are_kept = drops_are_kept,
+                            .drops_are_durable = drops_are_durable,
                             .now_ms = engine_.now_ms});
   for (const std::string& warning : out.warnings) log_.Warning(warning);
   if (out.proposal.has_value()) state_.link().Propose(*out.proposal, [](const absl::Status&) {});

@@ -34,22 +34,22 @@ absl::Duration UrgentAdmin::Uptime() const {
 void UrgentAdmin::Tick() {
   const absl::Duration now = Uptime();
   const std::lock_guard<std::mutex> lock(mutex_);
-  if (kept_.has_value() && now < kept_at_ + kKeepViewEvery) return;
-  kept_ = env_.look();
-  kept_at_ = now;
+  if (cached_.has_value() && now < cached_at_ + kKeepViewEvery) return;
+  cached_ = env_.build_view();
+  cached_at_ = now;
   overdue_at_ = now + kKeepViewEvery + absl::Milliseconds(env_.engine.config.cluster_node_timeout);
 }
 
-bool UrgentAdmin::IsKeptViewOverdue() {
+bool UrgentAdmin::IsCachedViewOverdue() {
   const std::lock_guard<std::mutex> lock(mutex_);
   return Uptime() > overdue_at_;
 }
 
 template <typename T>
-absl::StatusOr<T> UrgentAdmin::Ask(Queue queue, std::function<absl::StatusOr<T>()> ask) {
+absl::StatusOr<T> UrgentAdmin::RunOnEngine(Queue queue, std::function<absl::StatusOr<T>()> call) {
   auto answer = std::make_shared<std::promise<absl::StatusOr<T>>>();
   std::future<absl::StatusOr<T>> future = answer->get_future();
-  const UrgentTasks::Task task = [answer, ask = std::move(ask)] { answer->set_value(ask()); };
+  const UrgentTasks::Task task = [answer, call = std::move(call)] { answer->set_value(call()); };
   if (queue == Queue::kUrgent) {
     env_.urgent.Post(task);
   } else {
@@ -60,23 +60,23 @@ absl::StatusOr<T> UrgentAdmin::Ask(Queue queue, std::function<absl::StatusOr<T>(
     if (future.wait_for(absl::ToChronoMilliseconds(kUrgentPoll)) == std::future_status::ready) {
       return future.get();
     }
-    if (waited >= kUrgentWaitMin && IsKeptViewOverdue()) break;
+    if (waited >= kUrgentWaitMin && IsCachedViewOverdue()) break;
   }
   return absl::DeadlineExceededError("the node's engine is busy and did not answer in time");
 }
 
 absl::StatusOr<admin::ClusterView> UrgentAdmin::View() {
-  auto view = Ask<admin::ClusterView>(Queue::kUrgent, env_.look);
+  auto view = RunOnEngine<admin::ClusterView>(Queue::kUrgent, env_.build_view);
   if (!absl::IsDeadlineExceeded(view.status())) return view;
   const std::lock_guard<std::mutex> lock(mutex_);
-  if (!kept_.has_value()) return view;
-  admin::ClusterView kept = *kept_;
-  kept.stuck_for = Uptime() - kept_at_;
-  return kept;
+  if (!cached_.has_value()) return view;
+  admin::ClusterView cached = *cached_;
+  cached.stuck_for = Uptime() - cached_at_;
+  return cached;
 }
 
 absl::StatusOr<admin::MemberSettings> UrgentAdmin::Settings() {
-  return Ask<admin::MemberSettings>(Queue::kUrgent, [this] {
+  return RunOnEngine<admin::MemberSettings>(Queue::kUrgent, [this] {
     return GatherMemberSettings(env_.settings, env_.engine.access.users(), env_.auth.secret());
   });
 }
@@ -122,9 +122,11 @@ absl::StatusOr<admin::Unblocked> UrgentAdmin::AdmitClients() {
 
 // A change of the settings notifies modules, so it has to wait until the script has ended.
 absl::StatusOr<admin::Unblocked> UrgentAdmin::Unblock() {
-  const absl::StatusOr<bool> killed = Ask<bool>(Queue::kUrgent, [this] { return KillScript(); });
+  const absl::StatusOr<bool> killed =
+      RunOnEngine<bool>(Queue::kUrgent, [this] { return KillScript(); });
   if (!killed.ok()) return killed.status();
-  auto done = Ask<admin::Unblocked>(Queue::kBetweenCommands, [this] { return AdmitClients(); });
+  auto done =
+      RunOnEngine<admin::Unblocked>(Queue::kBetweenCommands, [this] { return AdmitClients(); });
   if (done.ok()) done->killed_script = *killed;
   return done;
 }

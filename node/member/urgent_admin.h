@@ -30,13 +30,13 @@ class UrgentAdmin : public admin::UrgentControl {
     const bus::Authenticator& auth;
     Log& log;
     UrgentTasks& urgent;
-    std::function<void(UrgentTasks::Task)> post;  // Runs a task between commands.
-    std::function<admin::ClusterView()> look;     // Engine thread.
+    std::function<void(UrgentTasks::Task)> post;     // Runs a task between commands.
+    std::function<admin::ClusterView()> build_view;  // Engine thread.
   };
 
   explicit UrgentAdmin(Environment environment) : env_(std::move(environment)) {}
 
-  // Renews the kept view if it is due. Engine thread, several times a second.
+  // Renews the cached view if it is due. Engine thread, several times a second.
   void Tick();
   // Makes running and later calls fail without waiting for the engine, which has stopped.
   void Stop() { stopped_ = true; }
@@ -48,20 +48,20 @@ class UrgentAdmin : public admin::UrgentControl {
  private:
   enum class Queue : uint8_t { kUrgent, kBetweenCommands };
 
-  // Runs `ask` on the engine thread. DEADLINE_EXCEEDED if the engine is stuck; `ask` then still
+  // Runs `call` on the engine thread. DEADLINE_EXCEEDED if the engine is stuck; `call` then still
   // runs later.
   template <typename T>
-  absl::StatusOr<T> Ask(Queue queue, std::function<absl::StatusOr<T>()> ask);
+  absl::StatusOr<T> RunOnEngine(Queue queue, std::function<absl::StatusOr<T>()> call);
   absl::Duration Uptime() const;
-  bool IsKeptViewOverdue();
+  bool IsCachedViewOverdue();
   absl::StatusOr<bool> KillScript();
   absl::StatusOr<admin::Unblocked> AdmitClients();
 
   const Environment env_;
   std::atomic<bool> stopped_ = false;
   std::mutex mutex_;  // Guards the three fields below.
-  std::optional<admin::ClusterView> kept_;
-  absl::Duration kept_at_;  // Both are values of Uptime().
+  std::optional<admin::ClusterView> cached_;
+  absl::Duration cached_at_;  // Both are values of Uptime().
   absl::Duration overdue_at_ = absl::InfiniteDuration();
 };
 

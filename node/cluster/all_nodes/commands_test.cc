@@ -191,7 +191,7 @@ TEST_F(AllNodesTest, ClientCommandsPassOverTheOrdinaryPortOfOtherNodes) {
 }
 
 TEST_F(AllNodesTest, NonsenseInAnAnswerCountsAsNothing) {
-  two_.exchange.Serve(Topic::kSubscribers, [](const AllNodes::Asker&, Args) {
+  two_.exchange.Serve(Topic::kSubscribers, [](const AllNodes::Caller&, Args) {
     return AllNodes::Answer{"-3", StrCat(INT64_MAX), "x"};
   });
   const std::string zero = "$1\r\nc\r\n:0\r\n";
@@ -199,10 +199,10 @@ TEST_F(AllNodesTest, NonsenseInAnAnswerCountsAsNothing) {
             StrCat("*8\r\n", zero, zero, zero, zero));
 }
 
-TEST_F(AllNodesTest, NonsenseInAQuestionHasNoEffect) {
-  const std::vector<std::vector<std::string_view>> questions = {{"x"}, {"x", "y"}, {"", "", ""}};
+TEST_F(AllNodesTest, NonsenseInARequestHasNoEffect) {
+  const std::vector<std::vector<std::string_view>> requests = {{"x"}, {"x", "y"}, {"", "", ""}};
   for (int topic = 0; topic <= UINT8_MAX; ++topic) {
-    for (const auto& words : questions) one_.exchange.Ask(static_cast<Topic>(topic), words);
+    for (const auto& words : requests) one_.exchange.Call(static_cast<Topic>(topic), words);
   }
   Deliver();
   EXPECT_FALSE(two_.closed);

@@ -1,4 +1,4 @@
-// A node understands the questions and answers of every protocol version (bazel/corpus.h).
+// A node understands the requests and answers of every protocol version (bazel/corpus.h).
 #include "bazel/corpus.h"
 
 #include "gtest/gtest.h"
@@ -10,10 +10,10 @@ namespace {
 TEST(AllNodesCorpus, FramesOfEachVersionAreUnderstood) {
   const slots::MapVersion version{slots::LogId::FromBytes(std::string(20, 'L')), 2, 300};
   Corpus corpus{.package = "node/cluster/all_nodes"};
-  corpus.today["question"] = Encode(QuestionFrame{1, Topic::kInfo, {"app", ""}});
-  corpus.today["urgent_question"] = Encode(QuestionFrame{1, Topic::kScriptKill, {"eval"}});
+  corpus.today["request"] = Encode(RequestFrame{1, Topic::kInfo, {"app", ""}});
+  corpus.today["urgent_request"] = Encode(RequestFrame{1, Topic::kScriptKill, {"eval"}});
   corpus.today["answer"] = Encode(AnswerFrame{1, {"12", "0"}});
-  corpus.today["map_question"] = Encode(MapQuestionFrame{version});
+  corpus.today["map_request"] = Encode(MapRequestFrame{version});
   corpus.today["map_report"] = Encode(MapReportFrame{version});
   corpus.again = [](const std::string&, const std::string& bytes) -> absl::StatusOr<std::string> {
     const std::optional<Frame> frame = Decode(bytes);

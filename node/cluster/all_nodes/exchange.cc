@@ -8,25 +8,25 @@
 namespace slotmesh::node::all_nodes {
 namespace {
 
-// The memory that a word takes at the asker. It also exceeds the word's size in a frame.
+// The memory that a word takes at the caller. It also exceeds the word's size in a frame.
 size_t BytesOf(std::string_view word) { return word.size() + sizeof(std::string); }
 
 }  // namespace
 
-AllNodes::Ticket Exchange::Ask(Topic topic, Args question) {
+AllNodes::Ticket Exchange::Call(Topic topic, Args request) {
   Ticket ticket = 0;
-  network_.ForEachLive([&](const slots::NodeId& node) { AskOne(node, topic, question, &ticket); });
+  network_.ForEachLive([&](const slots::NodeId& node) { CallOne(node, topic, request, &ticket); });
   return ticket;
 }
 
-bool Exchange::AskOne(const slots::NodeId& node, Topic topic, Args question, Ticket* ticket) {
-  if (question.size() > kWordsMax) return false;
-  // A busy script makes a node silent, and urgent questions are meant for just that node.
+bool Exchange::CallOne(const slots::NodeId& node, Topic topic, Args request, Ticket* ticket) {
+  if (request.size() > kWordsMax) return false;
+  // A busy script makes a node silent, and urgent requests are meant for just that node.
   const bool awaits = (IsUrgent(topic) || !silent_.contains(node)) &&
                       (*ticket != 0 || pending_.size() < kPendingMax);
   Ticket sent = 0;
   if (awaits) sent = *ticket != 0 ? *ticket : ++last_ticket_;
-  const QuestionFrame frame{sent, topic, {question.begin(), question.end()}};
+  const RequestFrame frame{sent, topic, {request.begin(), request.end()}};
   if (!network_.Send(node, Encode(frame))) return false;
   if (!awaits) return true;
   *ticket = sent;
@@ -42,7 +42,7 @@ void Exchange::Await(Ticket ticket, std::function<void(const Answers&)> done) {
   found->second.waiters.push_back(std::move(done));
 }
 
-bool Exchange::OnFrame(const Asker& from, std::string_view bytes) {
+bool Exchange::OnFrame(const Caller& from, std::string_view bytes) {
   if (!IsFrame(bytes)) return false;
   const std::optional<Frame> frame = Decode(bytes);
   if (!frame.has_value() || !network_.IsMember(from.node)) {
@@ -54,21 +54,21 @@ bool Exchange::OnFrame(const Asker& from, std::string_view bytes) {
   return true;
 }
 
-void Exchange::On(const Asker& from, const QuestionFrame& frame) {
+void Exchange::On(const Caller& from, const RequestFrame& frame) {
   const auto found = answerers_.find(frame.topic);
   const Answer answer = found == answerers_.end() ? Answer() : found->second(from, frame.words);
   AnswerFrame reply{.ticket = frame.ticket, .words = {}};
   size_t bytes = 0;
   for (const std::string& word : answer) {
     bytes += BytesOf(word);
-    // The asker of ticket 0 needs only a sign of life.
+    // The caller of ticket 0 needs only a sign of life.
     if (frame.ticket == 0 || bytes > kAnswerBytesMax) break;
     reply.words.push_back(word);
   }
   network_.Send(from.node, Encode(reply));
 }
 
-void Exchange::On(const Asker& from, const AnswerFrame& frame) {
+void Exchange::On(const Caller& from, const AnswerFrame& frame) {
   const auto found = pending_.find(frame.ticket);
   if (found == pending_.end()) return;
   Pending& pending = found->second;
@@ -91,7 +91,7 @@ void Exchange::Finish(Ticket ticket) {
 }
 
 void Exchange::StopAwaiting(absl::FunctionRef<bool(const slots::NodeId&, const Pending&)> skips) {
-  // A waiter may ask another question, so the waiters run after the walk.
+  // A waiter may start another RPC, so the waiters run after the walk.
   std::vector<Ticket> over;
   for (auto& entry : pending_) {
     Pending& pending = entry.second;

@@ -1,9 +1,9 @@
-// Implements AllNodes: sends questions, answers those of other members, and collects answers.
+// Implements AllNodes: sends requests, answers those of other members, and collects answers.
 //
-// A question ends when every member that took it has answered, lost its connection or been declared
+// An RPC ends when every member that took it has answered, lost its connection or been declared
 // dead, and after kWaitMillis at the latest. A member that missed this deadline is "silent". It
-// still gets questions, but nobody waits for it until it sends a frame or its connection changes.
-// So a frozen node delays only the questions of its first second. Questions are never repeated.
+// still gets requests, but nobody waits for it until it sends a frame or its connection changes.
+// So a frozen node delays only the requests of its first second. Requests are never repeated.
 //
 // Engine thread only; borrows the network.
 #ifndef SLOTMESH_NODE_CLUSTER_ALL_NODES_EXCHANGE_H_
@@ -30,23 +30,23 @@ namespace slotmesh::node::all_nodes {
 class Exchange : public AllNodes {
  public:
   static constexpr int64_t kWaitMillis = 1000;
-  // Further questions are sent, but not awaited.
+  // Further requests are sent, but not awaited.
   static constexpr size_t kPendingMax = 65'536;
   // An answer loses its last words beyond this size, so that it fits into a frame of the bus.
   static constexpr size_t kAnswerBytesMax = size_t{6} << 20;
-  // The answers to all pending questions together. Further answers are dropped.
+  // The answers to all pending requests together. Further answers are dropped.
   static constexpr size_t kHeldBytesMax = size_t{128} << 20;
 
-  // Tickets start from `boot`, so that a late answer to an earlier process matches no question.
+  // Tickets start from `boot`, so that a late answer to an earlier process matches no request.
   Exchange(Network& network, slots::BootId boot)
       : network_(network), maps_(network), last_ticket_(boot / 2) {}
 
   // AllNodes.
   slots::NodeId self() const override { return network_.self(); }
   void Serve(Topic topic, Answerer answerer) override { answerers_[topic] = std::move(answerer); }
-  Ticket Ask(Topic topic, Args question) override;
-  bool CanAsk(const slots::NodeId& node) const override { return network_.IsLive(node); }
-  bool AskOne(const slots::NodeId& node, Topic topic, Args question, Ticket* ticket) override;
+  Ticket Call(Topic topic, Args request) override;
+  bool CanCall(const slots::NodeId& node) const override { return network_.IsLive(node); }
+  bool CallOne(const slots::NodeId& node, Topic topic, Args request, Ticket* ticket) override;
   bool IsPending(Ticket ticket) const override { return pending_.contains(ticket); }
   void Await(Ticket ticket, std::function<void(const Answers&)> done) override;
   void AwaitMapKnown(slots::MapVersion version, std::function<void()> done) override {
@@ -54,7 +54,7 @@ class Exchange : public AllNodes {
   }
 
   // Returns false if the frame belongs to another user of the channel.
-  bool OnFrame(const Asker& from, std::string_view bytes);
+  bool OnFrame(const Caller& from, std::string_view bytes);
   // The connection to or from the peer broke, so frames may be lost.
   void OnLost(const slots::NodeId& peer);
   // Call after the engine has taken up a picture, and several times a second.
@@ -71,15 +71,15 @@ class Exchange : public AllNodes {
     std::vector<std::function<void(const Answers&)>> waiters;
   };
 
-  void On(const Asker& from, const QuestionFrame& frame);
-  void On(const Asker& from, const AnswerFrame& frame);
-  void On(const Asker& from, const MapQuestionFrame& frame) {
-    maps_.OnQuestion(from.node, frame.version);
+  void On(const Caller& from, const RequestFrame& frame);
+  void On(const Caller& from, const AnswerFrame& frame);
+  void On(const Caller& from, const MapRequestFrame& frame) {
+    maps_.OnRequest(from.node, frame.version);
   }
-  void On(const Asker& from, const MapReportFrame& frame) {
+  void On(const Caller& from, const MapReportFrame& frame) {
     maps_.OnReport(from.node, frame.version);
   }
-  // Stops waiting for the members that `skips` selects, and ends the questions that await nobody.
+  // Stops waiting for the members that `skips` selects, and ends the requests that await nobody.
   void StopAwaiting(absl::FunctionRef<bool(const slots::NodeId&, const Pending&)> skips);
   void Finish(Ticket ticket);
 

@@ -20,14 +20,14 @@ using ::testing::SizeIs;
 using Answer = AllNodes::Answer;
 using Answers = AllNodes::Answers;
 
-// Answers kInfo with its number and the question's words.
+// Answers kInfo with its number and the request's words.
 struct ExchangeMember {
   ExchangeMember(Wire& wire, int number, slots::BootId boot)
       : network(wire, number, boot), exchange(network, boot) {
-    exchange.Serve(Topic::kInfo, [this, number](const AllNodes::Asker&, Args question) {
+    exchange.Serve(Topic::kInfo, [this, number](const AllNodes::Caller&, Args request) {
       ++asked;
       Answer answer = {std::to_string(number)};
-      answer.insert(answer.end(), question.begin(), question.end());
+      answer.insert(answer.end(), request.begin(), request.end());
       return answer;
     });
   }
@@ -49,12 +49,12 @@ class ExchangeTest : public testing::Test {
     members_[IdOf(number)] = std::make_unique<ExchangeMember>(wire_, number, boot);
   }
   ExchangeMember& At(int number) { return *members_.at(IdOf(number)); }
-  Exchange& asker() { return At(1).exchange; }
+  Exchange& caller() { return At(1).exchange; }
 
-  // The result gets its value when the question ends.
-  const std::optional<Answers>& Ask(Topic topic = Topic::kInfo, Args question = {}) {
+  // The result gets its value when the request ends.
+  const std::optional<Answers>& Call(Topic topic = Topic::kInfo, Args request = {}) {
     std::optional<Answers>& result = results_.emplace_back();
-    asker().Await(asker().Ask(topic, question), [&result](const Answers& answers) {
+    caller().Await(caller().Call(topic, request), [&result](const Answers& answers) {
       EXPECT_FALSE(result.has_value());
       result = answers;
     });
@@ -71,7 +71,7 @@ class ExchangeTest : public testing::Test {
     Deliver();
   }
   void AwaitMap(uint64_t sequence) {
-    asker().AwaitMapKnown(Version(sequence), [this] { ++maps_known_; });
+    caller().AwaitMapKnown(Version(sequence), [this] { ++maps_known_; });
     Deliver();
   }
   void GiveMap(int number, uint64_t sequence) {
@@ -85,9 +85,9 @@ class ExchangeTest : public testing::Test {
   int maps_known_ = 0;
 };
 
-TEST_F(ExchangeTest, EveryOtherMemberAnswersEachQuestion) {
-  const auto& first = Ask(Topic::kInfo, {"a", ""});
-  const auto& second = Ask(Topic::kInfo, {"b"});
+TEST_F(ExchangeTest, EveryOtherMemberAnswersEachRequest) {
+  const auto& first = Call(Topic::kInfo, {"a", ""});
+  const auto& second = Call(Topic::kInfo, {"b"});
   EXPECT_FALSE(first.has_value());
   Deliver();
   EXPECT_THAT(first, Optional(ElementsAre(Answer{"2", "a", ""}, Answer{"3", "a", ""})));
@@ -96,24 +96,24 @@ TEST_F(ExchangeTest, EveryOtherMemberAnswersEachQuestion) {
 }
 
 TEST_F(ExchangeTest, AnUnknownTopicHasTheEmptyAnswer) {
-  const auto& result = Ask(static_cast<Topic>(200));
+  const auto& result = Call(static_cast<Topic>(200));
   Deliver();
   EXPECT_THAT(result, Optional(ElementsAre(IsEmpty(), IsEmpty())));
 }
 
-TEST_F(ExchangeTest, NobodyIsAwaitedWhoIsDeadOrDidNotTakeTheQuestion) {
+TEST_F(ExchangeTest, NobodyIsAwaitedWhoIsDeadOrDidNotTakeTheRequest) {
   wire_.full = true;
-  EXPECT_EQ(asker().Ask(Topic::kInfo, {}), 0U);
+  EXPECT_EQ(caller().Call(Topic::kInfo, {}), 0U);
   wire_.full = false;
   wire_.dead = {IdOf(2), IdOf(3)};
-  EXPECT_EQ(asker().Ask(Topic::kInfo, {}), 0U);
+  EXPECT_EQ(caller().Call(Topic::kInfo, {}), 0U);
   EXPECT_THAT(wire_.frames, IsEmpty());
 }
 
 TEST_F(ExchangeTest, ALostConnectionOrADeathEndsTheWait) {
   wire_.frozen = {IdOf(2), IdOf(3)};
-  const auto& result = Ask();
-  asker().OnLost(IdOf(2));
+  const auto& result = Call();
+  caller().OnLost(IdOf(2));
   Pass(0);
   EXPECT_FALSE(result.has_value());
   wire_.dead = {IdOf(3)};
@@ -121,85 +121,85 @@ TEST_F(ExchangeTest, ALostConnectionOrADeathEndsTheWait) {
   EXPECT_THAT(result, Optional(IsEmpty()));
 }
 
-TEST_F(ExchangeTest, AFrozenMemberDelaysOnlyTheFirstQuestionAndCountsAgainOnceItAnswers) {
+TEST_F(ExchangeTest, AFrozenMemberDelaysOnlyTheFirstRequestAndCountsAgainOnceItAnswers) {
   wire_.frozen = {IdOf(3)};
-  const auto& first = Ask();
+  const auto& first = Call();
   Pass(Exchange::kWaitMillis - 1);
   EXPECT_FALSE(first.has_value());
   Pass(1);
   EXPECT_THAT(first, Optional(ElementsAre(Answer{"2"})));
-  const auto& second = Ask();
+  const auto& second = Call();
   Deliver();
   EXPECT_THAT(second, Optional(SizeIs(1)));
   wire_.frozen.clear();
   Deliver();
   EXPECT_EQ(At(3).asked, 2);
-  const auto& third = Ask();
+  const auto& third = Call();
   Deliver();
   EXPECT_THAT(third, Optional(SizeIs(2)));
 }
 
-TEST_F(ExchangeTest, AnUrgentQuestionWaitsForASilentMemberToo) {
+TEST_F(ExchangeTest, AnUrgentRequestWaitsForASilentMemberToo) {
   wire_.frozen = {IdOf(3)};
-  Ask();
+  Call();
   Deliver();
   Pass(Exchange::kWaitMillis);
-  const auto& result = Ask(Topic::kScriptKill);
+  const auto& result = Call(Topic::kScriptKill);
   EXPECT_TRUE(IsUrgentFrame(wire_.frames.back().bytes));
   Deliver();
   EXPECT_FALSE(result.has_value());
 }
 
-TEST_F(ExchangeTest, AnAnswerToAnEarlierProcessMatchesNoQuestion) {
-  Ask(Topic::kInfo, {"old"});
+TEST_F(ExchangeTest, AnAnswerToAnEarlierProcessMatchesNoRequest) {
+  Call(Topic::kInfo, {"old"});
   Start(1, /*boot=*/2000);
-  const auto& result = Ask(Topic::kInfo, {"new"});
+  const auto& result = Call(Topic::kInfo, {"new"});
   Deliver();
   EXPECT_THAT(result, Optional(ElementsAre(Answer{"2", "new"}, Answer{"3", "new"})));
 }
 
 TEST_F(ExchangeTest, StrangersAndDamagedFramesAreCountedAndOtherUsersFramesPassedOver) {
-  const std::string question = Encode(QuestionFrame{1, Topic::kInfo, {}});
-  EXPECT_TRUE(asker().OnFrame({IdOf(9), 1}, question));
-  EXPECT_TRUE(asker().OnFrame({IdOf(2), 1}, question + "x"));
+  const std::string request = Encode(RequestFrame{1, Topic::kInfo, {}});
+  EXPECT_TRUE(caller().OnFrame({IdOf(9), 1}, request));
+  EXPECT_TRUE(caller().OnFrame({IdOf(2), 1}, request + "x"));
   // Only an urgent topic may be marked as urgent.
-  EXPECT_TRUE(asker().OnFrame({IdOf(2), 1}, "\x08" + question.substr(1)));
-  EXPECT_FALSE(asker().OnFrame({IdOf(2), 1}, "\x01"));
-  EXPECT_EQ(asker().bad_frames(), 3U);
+  EXPECT_TRUE(caller().OnFrame({IdOf(2), 1}, "\x08" + request.substr(1)));
+  EXPECT_FALSE(caller().OnFrame({IdOf(2), 1}, "\x01"));
+  EXPECT_EQ(caller().bad_frames(), 3U);
   EXPECT_EQ(At(1).asked, 0);
 }
 
 TEST_F(ExchangeTest, AnOverlongAnswerLosesItsLastWords) {
   const std::string half(Exchange::kAnswerBytesMax / 2, 'x');
-  const auto& result = Ask(Topic::kInfo, {half, half});
+  const auto& result = Call(Topic::kInfo, {half, half});
   Deliver();
   EXPECT_THAT(result, Optional(ElementsAre(SizeIs(2), SizeIs(2))));
 }
 
 TEST_F(ExchangeTest, HeldAnswersAreBoundedAndReleased) {
   const std::string word(Exchange::kAnswerBytesMax - 1000, 'x');
-  At(2).exchange.Serve(Topic::kInfo, [&](const AllNodes::Asker&, Args) { return Answer{word}; });
+  At(2).exchange.Serve(Topic::kInfo, [&](const AllNodes::Caller&, Args) { return Answer{word}; });
   wire_.frozen = {IdOf(3)};
   const size_t fitting = Exchange::kHeldBytesMax / word.size();
   for (int round = 0; round < 2; ++round) {
     size_t answered = 0;
     for (size_t i = 0; i < fitting + 2; ++i) {
-      asker().Await(asker().Ask(Topic::kInfo, {}),
-                    [&](const Answers& answers) { answered += answers.size(); });
+      caller().Await(caller().Call(Topic::kInfo, {}),
+                     [&](const Answers& answers) { answered += answers.size(); });
       Deliver();
     }
-    asker().OnLost(IdOf(3));
+    caller().OnLost(IdOf(3));
     EXPECT_EQ(answered, fitting);
   }
 }
 
-TEST_F(ExchangeTest, QuestionsBeyondTheLimitAreSentButNotAwaited) {
+TEST_F(ExchangeTest, RequestsBeyondTheLimitAreSentButNotAwaited) {
   wire_.dead = {IdOf(3)};
-  for (size_t i = 0; i < Exchange::kPendingMax; ++i) ASSERT_NE(asker().Ask(Topic::kInfo, {}), 0U);
-  EXPECT_EQ(asker().Ask(Topic::kInfo, {}), 0U);
+  for (size_t i = 0; i < Exchange::kPendingMax; ++i) ASSERT_NE(caller().Call(Topic::kInfo, {}), 0U);
+  EXPECT_EQ(caller().Call(Topic::kInfo, {}), 0U);
   EXPECT_THAT(wire_.frames, SizeIs(Exchange::kPendingMax + 1));
   Deliver();
-  EXPECT_NE(asker().Ask(Topic::kInfo, {}), 0U);
+  EXPECT_NE(caller().Call(Topic::kInfo, {}), 0U);
 }
 
 TEST_F(ExchangeTest, AMapIsKnownOnceEveryMemberHasItOrANewerOne) {
@@ -210,7 +210,7 @@ TEST_F(ExchangeTest, AMapIsKnownOnceEveryMemberHasItOrANewerOne) {
   EXPECT_EQ(maps_known_, 0);
   GiveMap(3, 5);
   EXPECT_EQ(maps_known_, 1);
-  asker().AwaitMapKnown(Version(5), [this] { ++maps_known_; });
+  caller().AwaitMapKnown(Version(5), [this] { ++maps_known_; });
   EXPECT_EQ(maps_known_, 2);
   EXPECT_THAT(wire_.frames, IsEmpty());
 }
@@ -224,7 +224,7 @@ TEST_F(ExchangeTest, AMapIsNotKnownBeforeTheAskerHasItItself) {
   EXPECT_EQ(maps_known_, 1);
 }
 
-TEST_F(ExchangeTest, ALostMapQuestionIsRepeated) {
+TEST_F(ExchangeTest, ALostMapRequestIsRepeated) {
   for (int number = 1; number <= 3; ++number) GiveMap(number, 5);
   wire_.full = true;
   AwaitMap(5);

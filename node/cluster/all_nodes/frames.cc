@@ -12,9 +12,9 @@ namespace {
 constexpr char kOrdinary = ByteOf(PubSubTag::kAllNodes);
 constexpr char kUrgent = ByteOf(PubSubTag::kAllNodesUrgent);
 
-constexpr char kQuestion = 1;
+constexpr char kRequest = 1;
 constexpr char kAnswer = 2;
-constexpr char kMapQuestion = 3;
+constexpr char kMapRequest = 3;
 constexpr char kMapReport = 4;
 
 void AppendWords(std::string* out, const std::vector<std::string_view>& words) {
@@ -54,8 +54,8 @@ std::optional<slots::MapVersion> ReadVersion(std::string_view bytes) {
   return slots::MapVersion{slots::LogId::FromBytes(*log), *generation, *sequence};
 }
 
-std::string EncodeOne(const QuestionFrame& frame) {
-  std::string out{IsUrgent(frame.topic) ? kUrgent : kOrdinary, kQuestion};
+std::string EncodeOne(const RequestFrame& frame) {
+  std::string out{IsUrgent(frame.topic) ? kUrgent : kOrdinary, kRequest};
   AppendVarint(&out, frame.ticket);
   out += static_cast<char>(frame.topic);
   AppendWords(&out, frame.words);
@@ -69,15 +69,15 @@ std::string EncodeOne(const AnswerFrame& frame) {
   return out;
 }
 
-std::string EncodeOne(const MapQuestionFrame& frame) {
-  return EncodeVersion(kMapQuestion, frame.version);
+std::string EncodeOne(const MapRequestFrame& frame) {
+  return EncodeVersion(kMapRequest, frame.version);
 }
 
 std::string EncodeOne(const MapReportFrame& frame) {
   return EncodeVersion(kMapReport, frame.version);
 }
 
-std::optional<Frame> DecodeQuestion(std::string_view bytes, bool urgent) {
+std::optional<Frame> DecodeRequest(std::string_view bytes, bool urgent) {
   const std::optional<uint64_t> ticket = TakeVarint(&bytes);
   if (!ticket || bytes.empty()) return std::nullopt;
   const auto topic = static_cast<Topic>(bytes[0]);
@@ -85,7 +85,7 @@ std::optional<Frame> DecodeQuestion(std::string_view bytes, bool urgent) {
   if (urgent != IsUrgent(topic)) return std::nullopt;
   std::optional<std::vector<std::string_view>> words = ReadWords(bytes.substr(1));
   if (!words) return std::nullopt;
-  return QuestionFrame{*ticket, topic, *std::move(words)};
+  return RequestFrame{*ticket, topic, *std::move(words)};
 }
 
 std::optional<Frame> DecodeAnswer(std::string_view bytes) {
@@ -113,11 +113,11 @@ std::optional<Frame> Decode(std::string_view bytes) {
   const bool urgent = IsUrgentFrame(bytes);
   const char kind = bytes[1];
   bytes.remove_prefix(2);
-  if (kind == kQuestion) return DecodeQuestion(bytes, urgent);
+  if (kind == kRequest) return DecodeRequest(bytes, urgent);
   if (urgent) return std::nullopt;
   if (kind == kAnswer) return DecodeAnswer(bytes);
   const std::optional<slots::MapVersion> version = ReadVersion(bytes);
-  if (version && kind == kMapQuestion) return MapQuestionFrame{*version};
+  if (version && kind == kMapRequest) return MapRequestFrame{*version};
   if (version && kind == kMapReport) return MapReportFrame{*version};
   return std::nullopt;
 }

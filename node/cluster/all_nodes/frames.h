@@ -1,11 +1,11 @@
 // The frames of AllNodes, as bytes on the bus's pub/sub channel. They exist since protocol 3.
 //
-//   question      7 or 8, 1, ticket, topic, words
+//   request       7 or 8, 1, ticket, topic, words
 //   answer        7, 2, ticket, words
-//   map question  7, 3, version       the receiver reports its map once that is as new
+//   map request   7, 3, version       the receiver reports its map once that is as new
 //   map report    7, 4, version
 //
-// A first byte of 8 marks an urgent question, which a node answers even while a script keeps it
+// A first byte of 8 marks an urgent request, which a node answers even while a script keeps it
 // busy. Numbers are varints, and a topic is one byte. Words have their count before them, and each
 // word its length. A version is the log's id as a word, the generation and the sequence. Pure
 // functions; damaged bytes decode to nothing.
@@ -29,7 +29,7 @@ inline constexpr uint32_t kSince = 3;
 inline constexpr size_t kWordsMax = size_t{1} << 20;  // In one frame.
 
 // The words of a decoded frame point into its bytes.
-struct QuestionFrame {
+struct RequestFrame {
   uint64_t ticket = 0;
   Topic topic = Topic::kPublish;  // May be a topic that only a later release knows.
   std::vector<std::string_view> words;
@@ -38,13 +38,13 @@ struct AnswerFrame {
   uint64_t ticket = 0;
   std::vector<std::string_view> words;
 };
-struct MapQuestionFrame {
+struct MapRequestFrame {
   slots::MapVersion version;
 };
 struct MapReportFrame {
   slots::MapVersion version;
 };
-using Frame = std::variant<QuestionFrame, AnswerFrame, MapQuestionFrame, MapReportFrame>;
+using Frame = std::variant<RequestFrame, AnswerFrame, MapRequestFrame, MapReportFrame>;
 
 constexpr bool IsUrgent(Topic topic) { return topic == Topic::kScriptKill; }
 

@@ -1,4 +1,4 @@
-// No bytes from a peer crash the decoder or an exchange with pending questions. A decoded frame
+// No bytes from a peer crash the decoder or an exchange with pending requests. A decoded frame
 // encodes to bytes that mean the same.
 #include <cstddef>
 #include <cstdint>
@@ -28,7 +28,7 @@ void CheckThatWaitsEndOnce(std::string_view input) {
   TestNetwork network(wire, 1, /*boot=*/1);
   Exchange exchange(network, /*boot=*/1);
   int ended = 0;
-  exchange.Await(exchange.Ask(Topic::kInfo, {}), [&](const AllNodes::Answers&) { ++ended; });
+  exchange.Await(exchange.Call(Topic::kInfo, {}), [&](const AllNodes::Answers&) { ++ended; });
   exchange.AwaitMapKnown({}, [&] { ++ended; });
   for (int i = 0; i < 2; ++i) exchange.OnFrame({IdOf(2), 1}, input);
   wire.dead = wire.members;

@@ -40,20 +40,20 @@ void MapWaits::AskLaggards(Wait& wait) {
   wait.asked_ms = network_.MonotonicMillis();
   network_.ForEachLive([&](const slots::NodeId& node) {
     if (HasReported(node, wait.version)) return;
-    network_.Send(node, Encode(MapQuestionFrame{wait.version}));
+    network_.Send(node, Encode(MapRequestFrame{wait.version}));
   });
 }
 
-void MapWaits::OnQuestion(const slots::NodeId& from, const slots::MapVersion& wanted) {
+void MapWaits::OnRequest(const slots::NodeId& from, const slots::MapVersion& wanted) {
   askers_[from] = wanted;
   AnswerAskers();
 }
 
 void MapWaits::AnswerAskers() {
   const slots::MapVersion own = network_.map_version();
-  std::erase_if(askers_, [&](const auto& asker) {
-    if (!Covers(own, asker.second)) return !network_.IsMember(asker.first);
-    network_.Send(asker.first, Encode(MapReportFrame{own}));
+  std::erase_if(askers_, [&](const auto& caller) {
+    if (!Covers(own, caller.second)) return !network_.IsMember(caller.first);
+    network_.Send(caller.first, Encode(MapReportFrame{own}));
     return true;
   });
 }

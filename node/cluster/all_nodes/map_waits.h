@@ -2,7 +2,7 @@
 //
 // The waiting node sends the wanted version to every live member. A member reports its own version
 // as soon as that is new enough. Lost frames do no harm, because the waiting node repeats its
-// question. Engine thread only; borrows the network.
+// request. Engine thread only; borrows the network.
 #ifndef SLOTMESH_NODE_CLUSTER_ALL_NODES_MAP_WAITS_H_
 #define SLOTMESH_NODE_CLUSTER_ALL_NODES_MAP_WAITS_H_
 
@@ -27,7 +27,7 @@ class MapWaits {
 
   void Await(const slots::MapVersion& version, std::function<void()> done);
 
-  void OnQuestion(const slots::NodeId& from, const slots::MapVersion& wanted);
+  void OnRequest(const slots::NodeId& from, const slots::MapVersion& wanted);
   void OnReport(const slots::NodeId& from, const slots::MapVersion& version);
   // The peer may have restarted, so its report no longer counts.
   void OnLost(const slots::NodeId& peer) { reported_.erase(peer); }
@@ -51,7 +51,7 @@ class MapWaits {
   Network& network_;
   std::vector<Wait> waits_;
   std::map<slots::NodeId, slots::MapVersion> reported_;
-  // The latest question of each member that this node cannot confirm yet.
+  // The latest request of each member that this node cannot confirm yet.
   std::map<slots::NodeId, slots::MapVersion> askers_;
 };
 

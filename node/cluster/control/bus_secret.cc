@@ -60,7 +60,7 @@ bool BusSecret::Handles(std::string_view method) {
   return method == kAskSecret || method == kAskPinSecret || method == kAskIntroduce;
 }
 
-void BusSecret::OnAsked(const Own& own, const AskedBy& input, ControlOutput* out) {
+void BusSecret::OnRpcRequest(const Own& own, const RpcRequest& input, ControlOutput* out) {
   absl::Status disk;
   absl::StatusOr<std::string> answer = absl::FailedPreconditionError(kSecretIsConfigured);
   if (agreement_.has_value() && input.method != kAskIntroduce) {

@@ -45,7 +45,7 @@ class BusSecret {
 
   static bool Handles(std::string_view method);
   // REQUIRES: Handles(input.method).
-  void OnAsked(const Own& own, const AskedBy& input, ControlOutput* out);
+  void OnRpcRequest(const Own& own, const RpcRequest& input, ControlOutput* out);
   // Returns false if the request was not one of this object's.
   bool OnAnswered(const Own& own, const Answered& input, ControlOutput* out);
   void OnMeet(absl::Time now, const MeetNode& input);

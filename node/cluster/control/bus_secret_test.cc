@@ -54,8 +54,8 @@ class BusSecretTest : public testing::Test {
   }
   void ReceiveOffer(std::string_view method) {
     const SecretRequest request{.log = Own().facts.log, .secret = kOfferedSecret};
-    secret_.OnAsked(Own(), {.call = 7, .method = std::string(method), .payload = Encode(request)},
-                    &out_);
+    secret_.OnRpcRequest(
+        Own(), {.call = 7, .method = std::string(method), .payload = Encode(request)}, &out_);
   }
   // The members that get the secret when an operator closes the bus while node 2 is dead.
   std::vector<slots::NodeId> CalledMembers(uint32_t protocol_of_node_1) {

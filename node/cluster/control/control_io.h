@@ -49,7 +49,7 @@ struct PeerRefused {
   PeerFault fault;
 };
 // A request from another node. The answer appears in ControlOutput::answers.
-struct AskedBy {
+struct RpcRequest {
   uint64_t call = 0;
   std::string method;
   std::string payload;
@@ -149,7 +149,7 @@ struct Resolved {
   absl::StatusOr<std::vector<std::string>> ips = absl::UnknownError("");
 };
 
-using ControlInput = std::variant<TimePassed, FrameCame, LinkChanged, AskedBy, Answered,
+using ControlInput = std::variant<TimePassed, FrameCame, LinkChanged, RpcRequest, Answered,
                                   ProposeChange, ChangeLibraries, MeetNode, ResetNode, LocalState,
                                   DataAccepted, LeaseGivenUp, RecoverQuorum, AnnounceSelf,
                                   EngineSilent, SetHints, Resolved, PeerRefused, CloseBus>;

@@ -120,7 +120,7 @@ absl::Status ControlNode::Step(absl::Time now, const ControlInput& input, Contro
   const size_t sends = out->sends.size();
   const size_t answers = out->answers.size();
   const bool from_others =
-      std::holds_alternative<FrameCame>(input) || std::holds_alternative<AskedBy>(input);
+      std::holds_alternative<FrameCame>(input) || std::holds_alternative<RpcRequest>(input);
   const absl::Status status =
       StepAll(from_others && IsSilent() ? ControlInput(TimePassed{}) : input, out);
   if (IsSilent()) {
@@ -215,19 +215,20 @@ absl::Time ControlNode::NextDeadline() const {
                    publisher_.NextDeadline()});
 }
 
-absl::Status ControlNode::On(const AskedBy& input, ControlOutput* out) {
+absl::Status ControlNode::On(const RpcRequest& input, ControlOutput* out) {
   if (input.method == kAskHello || input.method == kAskMeet || input.method == kAskJoin) {
-    return Perform(membership_.OnAsked(Facts(), input, out), out);
+    return Perform(membership_.OnRpcRequest(Facts(), input, out), out);
   }
   if (BusSecret::Handles(input.method)) {
-    secret_.OnAsked(SecretOwn(), input, out);
+    secret_.OnRpcRequest(SecretOwn(), input, out);
     return absl::OkStatus();
   }
   if (input.method == kAskStanding || input.method == kAskRecover) {
-    if (recovery_.OnAsked(RecoveryOwn(), input, out)) guard_.OnSurveyed(now_);
+    if (recovery_.OnRpcRequest(RecoveryOwn(), input, out)) guard_.OnSurveyed(now_);
     return absl::OkStatus();
   }
-  if (ReplicatedLibraries::Handles(input.method)) return libraries_->OnAsked(Facts(), input, out);
+  if (ReplicatedLibraries::Handles(input.method))
+    return libraries_->OnRpcRequest(Facts(), input, out);
   out->answers.push_back(
       {input.call, absl::UnimplementedError(StrCat("unknown question: ", input.method))});
   return absl::OkStatus();

@@ -138,7 +138,7 @@ class ControlNode {
 
   // control_node.cc: inputs.
   absl::Status On(const TimePassed&, ControlOutput*) { return absl::OkStatus(); }
-  absl::Status On(const AskedBy& input, ControlOutput* out);
+  absl::Status On(const RpcRequest& input, ControlOutput* out);
   absl::Status On(const Answered& input, ControlOutput* out);
   absl::Status On(const ProposeChange& input, ControlOutput* out);
   absl::Status On(const ChangeLibraries& input, ControlOutput* out);

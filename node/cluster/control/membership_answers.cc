@@ -8,8 +8,8 @@
 
 namespace slotmesh::node {
 
-MembershipOrders MembershipMachine::OnAsked(const ControlFacts& facts, const AskedBy& request,
-                                            ControlOutput* out) {
+MembershipOrders MembershipMachine::OnRpcRequest(const ControlFacts& facts,
+                                                 const RpcRequest& request, ControlOutput* out) {
   if (request.method == kAskJoin) return AnswerJoin(facts, request, out);
   out->answers.push_back({request.call, request.method == kAskHello
                                             ? AnswerHello(facts, request.payload)
@@ -63,7 +63,7 @@ absl::StatusOr<std::string> MembershipMachine::AnswerMeet(absl::Time now,
   return std::string();
 }
 
-MembershipOrders MembershipMachine::AnswerJoin(const ControlFacts& facts, const AskedBy& asked,
+MembershipOrders MembershipMachine::AnswerJoin(const ControlFacts& facts, const RpcRequest& asked,
                                                ControlOutput* out) {
   const auto answer = [&](absl::StatusOr<std::string> text) {
     out->answers.push_back({asked.call, std::move(text)});

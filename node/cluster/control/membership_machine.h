@@ -107,8 +107,9 @@ class MembershipMachine {
   // Call before the ledger is reopened. Then report each open proposal as kUnknownOutcome.
   void OnLedgerClosed();
 
-  // Events of other nodes. REQUIRES for OnAsked: the method is kAskHello, kAskMeet or kAskJoin.
-  MembershipOrders OnAsked(const ControlFacts& facts, const AskedBy& request, ControlOutput* out);
+  // Events of other nodes. REQUIRES: a request's method is kAskHello, kAskMeet or kAskJoin.
+  MembershipOrders OnRpcRequest(const ControlFacts& facts, const RpcRequest& request,
+                                ControlOutput* out);
   MembershipOrders OnAnswered(const ControlFacts& facts, const Answered& answer,
                               ControlOutput* out);
   void OnHeard(const ControlFacts& facts, const slots::NodeId& node);
@@ -173,7 +174,8 @@ class MembershipMachine {
   // membership_answers.cc: answers to other nodes.
   absl::StatusOr<std::string> AnswerHello(const ControlFacts& facts, const std::string& payload);
   absl::StatusOr<std::string> AnswerMeet(absl::Time now, const std::string& payload);
-  MembershipOrders AnswerJoin(const ControlFacts& facts, const AskedBy& asked, ControlOutput* out);
+  MembershipOrders AnswerJoin(const ControlFacts& facts, const RpcRequest& asked,
+                              ControlOutput* out);
   MembershipOrders OnJoinerDecided(const ControlFacts& facts, const ForJoiner& joiner,
                                    const ledger::ApplyResult& result, ControlOutput* out);
   std::string EncodeJoinAnswer(const ControlFacts& facts, const ledger::ApplyResult& result,

@@ -171,8 +171,8 @@ class MembershipCluster {
     events_.emplace_back([this, call, ask] {
       int to = 0;
       while (BusAddress(InfoOf(to)) != ask.address) ++to;
-      const AskedBy asked{call, ask.method, ask.payload};
-      Call(to, [&](auto& m, auto* out) { return m.OnAsked(Facts(to), asked, out); });
+      const RpcRequest asked{call, ask.method, ask.payload};
+      Call(to, [&](auto& m, auto* out) { return m.OnRpcRequest(Facts(to), asked, out); });
     });
   }
 

@@ -38,7 +38,7 @@ void RecoveryMachine::Wake(absl::Time now) {
   next_step_ = now;
 }
 
-bool RecoveryMachine::OnAsked(const Own& own, const AskedBy& request, ControlOutput* out) {
+bool RecoveryMachine::OnRpcRequest(const Own& own, const RpcRequest& request, ControlOutput* out) {
   const auto answer = [&](absl::StatusOr<std::string> text) {
     out->answers.push_back({request.call, std::move(text)});
   };

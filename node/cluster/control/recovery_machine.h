@@ -60,7 +60,7 @@ class RecoveryMachine {
   void Request(absl::Time now, const RecoverQuorum& request, ControlOutput* out);
   // Returns false if the request is invalid or meant for another node. REQUIRES: the method is
   // kAskStanding or kAskRecover.
-  bool OnAsked(const Own& own, const AskedBy& request, ControlOutput* out);
+  bool OnRpcRequest(const Own& own, const RpcRequest& request, ControlOutput* out);
   // Returns false if the answer is not for this machine.
   bool OnAnswered(absl::Time now, const Answered& answer, ControlOutput* out);
   // Returns true if this node must start the next generation now. The caller does so, and then

@@ -23,8 +23,8 @@ bool ReplicatedLibraries::Handles(std::string_view method) {
   return method == kAskKeepLibraries || method == kAskLibrary;
 }
 
-absl::Status ReplicatedLibraries::OnAsked(const ControlFacts& facts, const AskedBy& input,
-                                          ControlOutput* out) {
+absl::Status ReplicatedLibraries::OnRpcRequest(const ControlFacts& facts, const RpcRequest& input,
+                                               ControlOutput* out) {
   absl::Status disk;
   absl::StatusOr<std::string> answer =
       input.method == kAskLibrary

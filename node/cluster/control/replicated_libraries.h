@@ -53,7 +53,7 @@ class ReplicatedLibraries {
 
   static bool Handles(std::string_view method);
   // REQUIRES: Handles(input.method).
-  absl::Status OnAsked(const ControlFacts& facts, const AskedBy& input, ControlOutput* out);
+  absl::Status OnRpcRequest(const ControlFacts& facts, const RpcRequest& input, ControlOutput* out);
   // Returns false if the request was not one of this object's.
   bool OnAnswered(absl::Time now, const Answered& input) {
     return replicator_.OnAnswer(now, input.ask, input.answer);

@@ -59,7 +59,7 @@ class ReplicatedLibrariesTest : public testing::Test {
     const ControlOutput::Ask& ask = proposer_.out.asks.at(0);
     EXPECT_TRUE(ReplicatedLibraries::Handles(ask.method));
     absl::Status disk =
-        voter_.libraries->OnAsked(FactsOf(1), {ask.ask, ask.method, ask.payload}, &voter_.out);
+        voter_.libraries->OnRpcRequest(FactsOf(1), {ask.ask, ask.method, ask.payload}, &voter_.out);
     EXPECT_TRUE(proposer_.libraries->OnAnswered(kNow, {ask.ask, voter_.out.answers.at(0).answer}));
     return disk;
   }

@@ -134,8 +134,8 @@ class Driver : public ControlDriver {
   void OnFrame(const bus::Sender& sender, Channel channel, bus::Frame frame);
   void OnPubSubFrame(const bus::Sender& sender, std::string payload);
   // Sets `question.call`.
-  void OnCall(AskedBy question, bus::CallReply reply);
-  void OnStranger(AskedBy question, bus::CallReply reply);
+  void OnCall(RpcRequest question, bus::CallReply reply);
+  void OnStranger(RpcRequest question, bus::CallReply reply);
   absl::Status OpenNode(ControlOutput* out);
   void UseSecret(const ControlOutput& out);
   // Closes what is open to the node; it is dialed again.
@@ -267,10 +267,10 @@ absl::Status Driver::OpenTransport() {
   handlers.on_peer = [this](const PeerEvent& event) { OnPeer(event); };
   handlers.on_call = [this](const bus::Sender& sender, std::string method, std::string payload,
                             bus::CallReply reply) {
-    AskedBy question{.method = std::move(method),
-                     .payload = std::move(payload),
-                     .proven = sender.proven,
-                     .protocol = sender.protocol};
+    RpcRequest question{.method = std::move(method),
+                        .payload = std::move(payload),
+                        .proven = sender.proven,
+                        .protocol = sender.protocol};
     if (!sender.proven) return OnStranger(std::move(question), std::move(reply));
     OnCall(std::move(question), std::move(reply));
   };
@@ -496,7 +496,7 @@ void Driver::DeliverUrgentFrames() {
 }
 
 // Only the engine knows passwords.
-void Driver::OnStranger(AskedBy question, bus::CallReply reply) {
+void Driver::OnStranger(RpcRequest question, bus::CallReply reply) {
   ToEngine([this, question = std::move(question), reply = std::move(reply)]() mutable {
     const absl::StatusOr<Introduction> asker = DecodeIntroduction(question.payload);
     question.proven = asker.ok() && env_.proves_administrator(asker->proofs);
@@ -507,7 +507,7 @@ void Driver::OnStranger(AskedBy question, bus::CallReply reply) {
   });
 }
 
-void Driver::OnCall(AskedBy question, bus::CallReply reply) {
+void Driver::OnCall(RpcRequest question, bus::CallReply reply) {
   if (filter_.DropsQuestions()) [[unlikely]]
     return;
   question.call = ++next_call_;

@@ -66,7 +66,7 @@ HeldDatabases::Output HeldDatabases::Step(const Input& input) {
   const ledger::Leftover* leftover = FindLeftover(input.decided, own->id);
   if (restored.has_value() && MayRestore(input)) {
     Propose(Restoration(input, own->id, *restored), input.now_ms, &out);
-  } else if (leftover != nullptr && out.drop.empty() && input.drops_are_kept()) {
+  } else if (leftover != nullptr && out.drop.empty() && input.drops_are_durable()) {
     Propose(ledger::DatabaseDropped{leftover->slot, leftover->deleted_at}, input.now_ms, &out);
   }
   return out;

@@ -43,7 +43,7 @@ class HeldDatabases {
     // The record that the node's files gave the database in a slot. Null if they gave none.
     absl::FunctionRef<const slots::WholeDatabase*(slots::Slot)> record_of;
     // True if the files and the in-sync replicas have all earlier drops.
-    absl::FunctionRef<bool()> drops_are_kept;
+    absl::FunctionRef<bool()> drops_are_durable;
     int64_t now_ms = 0;
   };
   struct Output {

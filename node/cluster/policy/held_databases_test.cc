@@ -31,9 +31,9 @@ class HeldDatabasesTest : public testing::Test {
     const auto record_of = [this](Slot slot) {
       return records_.contains(slot) ? &records_.at(slot) : nullptr;
     };
-    const auto drops_are_kept = [this] { return kept_; };
+    const auto drops_are_durable = [this] { return kept_; };
     HeldDatabases::Output out = machine_.Step(
-        {*log_.state().map(), log_.view(), self_, held_, record_of, drops_are_kept, now_ms_});
+        {*log_.state().map(), log_.view(), self_, held_, record_of, drops_are_durable, now_ms_});
     held_ -= out.drop;
     return out;
   }

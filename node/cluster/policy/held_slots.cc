@@ -4,7 +4,7 @@
 
 namespace slotmesh::node {
 
-HeldSlots::Output HeldSlots::Step(const Input& input, absl::FunctionRef<Held()> look) {
+HeldSlots::Output HeldSlots::Step(const Input& input, absl::FunctionRef<Held()> find_held) {
   const slots::ShardInfo* own = input.map.ShardOf(input.self.node);
   if (own == nullptr) return {};
   const slots::LogId log = input.map.version().log;
@@ -19,11 +19,11 @@ HeldSlots::Output HeldSlots::Step(const Input& input, absl::FunctionRef<Held()> 
   if (HasLeft(input.map, input.decided)) {
     member_of_ = {};
     settled_ = true;
-    return Leave(input, *own, look());
+    return Leave(input, *own, find_held());
   }
   if (settled_ || input.decided.seal.has_value() || input.now_ms < next_ms_) return {};
   next_ms_ = input.now_ms + kRetryMillis;
-  return Claim(input, *own, look());
+  return Claim(input, *own, find_held());
 }
 
 bool HeldSlots::HasLeft(const slots::SlotMap& map, const ledger::View& decided) const {

@@ -51,9 +51,9 @@ class HeldSlots {
   void NoteStartingMap(const slots::SlotMap& map) {
     if (map.data().nodes.size() > 1) member_of_ = map.version().log;
   }
-  // To be called now and then, not while the node's files are being loaded. `look` is called only
-  // where its answer matters.
-  Output Step(const Input& input, absl::FunctionRef<Held()> look);
+  // To be called now and then, not while the node's files are being loaded. `find_held` is called
+  // only where its answer matters.
+  Output Step(const Input& input, absl::FunctionRef<Held()> find_held);
 
   // True from the moment the map shows this replica's removal until Step() drops its copy.
   bool IsAboutToDropCopy(const slots::SlotMap& map, const ledger::View& decided,

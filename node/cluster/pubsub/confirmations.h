@@ -1,6 +1,6 @@
 // Finds out when other nodes have delivered the messages that this node has sent them.
 //
-// A node reads a question after all earlier frames of its asker, so its answer is the confirmation.
+// A node reads a request after all earlier frames of its caller, so its answer is the confirmation.
 // Only nodes that were sent something are asked. Engine thread only.
 #ifndef SLOTMESH_NODE_CLUSTER_PUBSUB_CONFIRMATIONS_H_
 #define SLOTMESH_NODE_CLUSTER_PUBSUB_CONFIRMATIONS_H_
@@ -28,7 +28,7 @@ class Confirmations {
     unasked_.clear();
     ticket_ = 0;
     for (const slots::NodeId& node : asked_) {
-      if (all_nodes_.CanAsk(node)) all_nodes_.AskOne(node, Topic::kDelivered, {}, &ticket_);
+      if (all_nodes_.CanCall(node)) all_nodes_.CallOne(node, Topic::kDelivered, {}, &ticket_);
     }
     return ticket_;
   }

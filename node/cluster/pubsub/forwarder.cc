@@ -52,7 +52,7 @@ bool PubSubForwarder::Publish(const Publication& message) {
   });
   if (sharded) {
     for (const slots::NodeId& node : any_shard_) {
-      if (all_nodes_.CanAsk(node)) offer(node);
+      if (all_nodes_.CanCall(node)) offer(node);
     }
   }
   return stats_.sent != sent_before;
@@ -64,15 +64,15 @@ uint64_t PubSubForwarder::PublishCounted(const Publication& message) {
   network_.ForEachTarget(ChannelKind::kChannel, message.channel, [&](const slots::NodeId& node) {
     Offer(node, message.kind, message.channel, [&](uint64_t known) {
       std::string frame = FrameOf(message, known);
-      if (!all_nodes_.CanAsk(node)) return network_.Send(node, std::move(frame));
-      return all_nodes_.AskOne(node, Topic::kPublish, {frame}, &ticket);
+      if (!all_nodes_.CanCall(node)) return network_.Send(node, std::move(frame));
+      return all_nodes_.CallOne(node, Topic::kPublish, {frame}, &ticket);
     });
   });
   return ticket;
 }
 
 // The question is a message frame. The answer is the number of receivers.
-AllNodes::Answer PubSubForwarder::AnswerPublish(const AllNodes::Asker& asker, Args question) {
+AllNodes::Answer PubSubForwarder::AnswerPublish(const AllNodes::Caller& asker, Args question) {
   const std::optional<PubSubFrame> frame =
       question.size() == 1 ? DecodePubSub(question[0]) : std::nullopt;
   const MessageFrame* message = frame ? std::get_if<MessageFrame>(&*frame) : nullptr;
@@ -109,13 +109,13 @@ void PubSubForwarder::Announce() {
   announced_ = {
       .version = version_,
       .any_shard = any_shard,
-      .ticket = all_nodes_.Ask(Topic::kInterest, {StrCat(version_), any_shard ? "1" : "0"}),
+      .ticket = all_nodes_.Call(Topic::kInterest, {StrCat(version_), any_shard ? "1" : "0"}),
       .at_ms = now_ms_};
 }
 
 // The question is the version of the asker's interest, and "1" if the asker may have subscribers of
 // any shard channel. The answer is empty.
-AllNodes::Answer PubSubForwarder::AnswerInterest(const AllNodes::Asker& asker, Args question) {
+AllNodes::Answer PubSubForwarder::AnswerInterest(const AllNodes::Caller& asker, Args question) {
   if (question.size() != 2) {
     ++stats_.bad_frames;
     return {};

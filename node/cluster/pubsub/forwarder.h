@@ -118,8 +118,8 @@ class PubSubForwarder : public RemotePublisher {
   void Offer(const slots::NodeId& node, ChannelKind kind, std::string_view channel,
              absl::FunctionRef<bool(uint64_t known_version)> send);
   void Announce();
-  AllNodes::Answer AnswerPublish(const AllNodes::Asker& asker, Args question);
-  AllNodes::Answer AnswerInterest(const AllNodes::Asker& asker, Args question);
+  AllNodes::Answer AnswerPublish(const AllNodes::Caller& asker, Args question);
+  AllNodes::Answer AnswerInterest(const AllNodes::Caller& asker, Args question);
   // Counts a message, and sends this node's interest if the sender's knowledge is out of date.
   void NoteMessage(const slots::NodeId& from, slots::BootId boot, uint64_t known_version);
   void On(const slots::NodeId& from, slots::BootId boot, const EventFrame& frame);

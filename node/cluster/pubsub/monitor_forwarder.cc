@@ -21,9 +21,9 @@ bool IsOneLine(std::string_view line) {
 MonitorForwarder::MonitorForwarder(Monitors& monitors, PubSubNetwork& network, AllNodes& all_nodes,
                                    Confirmations& confirmations)
     : monitors_(monitors), network_(network), all_nodes_(all_nodes), confirmations_(confirmations) {
-  // The question and the answer are empty.
-  all_nodes.Serve(Topic::kMonitor, [this](const AllNodes::Asker& asker, Args) {
-    watchers_[asker.node] = now_ms_;
+  // The request and the answer are empty.
+  all_nodes.Serve(Topic::kMonitor, [this](const AllNodes::Caller& caller, Args) {
+    watchers_[caller.node] = now_ms_;
     monitors_.set_remote(std::bind_front(&MonitorForwarder::Send, this));
     return AllNodes::Answer();
   });
@@ -52,7 +52,7 @@ void MonitorForwarder::Tick(int64_t now_ms) {
   if (std::erase_if(watchers_, has_ended) > 0 && watchers_.empty()) monitors_.set_remote(nullptr);
   if (now_ms - announced_ms_ < kAnnounceMillis || !monitors_.has_single_port_client()) return;
   announced_ms_ = now_ms;
-  all_nodes_.Ask(Topic::kMonitor, {});
+  all_nodes_.Call(Topic::kMonitor, {});
 }
 
 }  // namespace slotmesh::node

@@ -178,7 +178,7 @@ void AclLogOfAllNodes(CommandContext& ctx, Args args) {
   }
   const std::string count = StrCat(*wanted);
   const std::string_view question[] = {count, ctx.reply().resp3() ? "3" : "2"};
-  ReplyWhenAnswered(ctx, AskIfAwaitable(ctx, Topic::kAclLog, question),
+  ReplyWhenAnswered(ctx, CallIfAwaitable(ctx, Topic::kAclLog, question),
                     [here = AnswerAclLog(ctx.engine(), question), wanted](
                         Client& client, AllNodes::Answers answers) {
                       answers.insert(answers.begin(), here);
@@ -187,7 +187,7 @@ void AclLogOfAllNodes(CommandContext& ctx, Args args) {
 }
 
 void ServeAclToNodes(Engine& engine) {
-  engine.all_nodes->Serve(Topic::kAclLog, [&engine](const AllNodes::Asker&, Args question) {
+  engine.all_nodes->Serve(Topic::kAclLog, [&engine](const AllNodes::Caller&, Args question) {
     return AnswerAclLog(engine, question);
   });
 }

@@ -116,11 +116,11 @@ void ServeClientsToNodes(Engine& engine, ClientTable& clients) {
   const Scope scope{engine, clients, /*single_port=*/true, /*caller=*/nullptr};
   AllNodes& nodes = *engine.all_nodes;
   nodes.Serve(Topic::kClientList,
-              [scope](const AllNodes::Asker&, Args words) { return ListClients(scope, words); });
-  nodes.Serve(Topic::kClientKill, [scope](const AllNodes::Asker&, Args words) {
+              [scope](const AllNodes::Caller&, Args words) { return ListClients(scope, words); });
+  nodes.Serve(Topic::kClientKill, [scope](const AllNodes::Caller&, Args words) {
     return Answer{StrCat(Kill(scope, words))};
   });
-  nodes.Serve(Topic::kClientUnblock, [scope](const AllNodes::Asker&, Args words) {
+  nodes.Serve(Topic::kClientUnblock, [scope](const AllNodes::Caller&, Args words) {
     return Answer{StrCat(Unblock(scope, words))};
   });
   ServeRedirects(engine, clients);
@@ -138,7 +138,7 @@ void ClientList(CommandContext& ctx, Args args) {
   const absl::Status status = FilterOf(scope, words).status();
   if (!status.ok()) return ctx.reply().Error(status);
   ctx.client().last_command = &ctx.command();
-  ReplyWhenAnswered(ctx, scope.single_port ? AskIfAwaitable(ctx, Topic::kClientList, words) : 0,
+  ReplyWhenAnswered(ctx, scope.single_port ? CallIfAwaitable(ctx, Topic::kClientList, words) : 0,
                     [here = ListClients(scope, words)](Client& client, const Answers& answers) {
                       std::string text = absl::StrJoin(here, "");
                       for (const Answer& lines : answers) text += absl::StrJoin(lines, "");

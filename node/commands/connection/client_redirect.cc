@@ -11,17 +11,17 @@ namespace slotmesh::node {
 namespace {
 
 // Returns the single-port client whose id is the first word, or null.
-Client* TargetIn(const ClientTable& clients, Args question) {
-  Client* client = question.empty() ? nullptr : clients.Find(ParseUint64(question[0]).value_or(0));
+Client* TargetIn(const ClientTable& clients, Args request) {
+  Client* client = request.empty() ? nullptr : clients.Find(ParseUint64(request[0]).value_or(0));
   return client != nullptr && client->single_port ? client : nullptr;
 }
 
-// The question is the target's id and the keys. No keys mean all keys. The answer is 1, or 0 if the
+// The request is the target's id and the keys. No keys mean all keys. The answer is 1, or 0 if the
 // target is gone.
-AllNodes::Answer AnswerInvalidate(Tracking& tracking, const ClientTable& clients, Args question) {
-  Client* target = TargetIn(clients, question);
+AllNodes::Answer AnswerInvalidate(Tracking& tracking, const ClientTable& clients, Args request) {
+  Client* target = TargetIn(clients, request);
   if (target == nullptr) return {"0"};
-  const Args keys = question.subspan(1);
+  const Args keys = request.subspan(1);
   tracking.Deliver(*target, /*redirected=*/true, keys.empty() ? nullptr : &keys);
   return {"1"};
 }
@@ -33,10 +33,10 @@ void CloseRedirected(Client& client) {
 void Forward(Engine& engine, ClientTable& clients, Client& client, const Args* keys) {
   const uint64_t target = client.tracking->redirect;
   const std::string target_word = StrCat(target);
-  std::vector<std::string_view> question = {target_word};
-  if (keys != nullptr) question.insert(question.end(), keys->begin(), keys->end());
+  std::vector<std::string_view> request = {target_word};
+  if (keys != nullptr) request.insert(request.end(), keys->begin(), keys->end());
   AllNodes::Ticket ticket = 0;
-  engine.all_nodes->AskOne(client.tracking->redirect_node, Topic::kInvalidate, question, &ticket);
+  engine.all_nodes->CallOne(client.tracking->redirect_node, Topic::kInvalidate, request, &ticket);
   if (ticket == 0) return CloseRedirected(client);
   engine.all_nodes->Await(
       ticket, [&engine, &clients, id = client.id(), target](const AllNodes::Answers& answers) {
@@ -54,14 +54,14 @@ void Forward(Engine& engine, ClientTable& clients, Client& client, const Args* k
 void ServeRedirects(Engine& engine, ClientTable& clients) {
   AllNodes& nodes = *engine.all_nodes;
   Tracking& tracking = engine.messages.tracking;
-  nodes.Serve(Topic::kClientExists, [&nodes, &clients](const AllNodes::Asker&, Args question) {
-    const Client* target = TargetIn(clients, question);
-    const std::string_view tenant = question.size() > 1 ? question[1] : "";  // From protocol 4.
+  nodes.Serve(Topic::kClientExists, [&nodes, &clients](const AllNodes::Caller&, Args request) {
+    const Client* target = TargetIn(clients, request);
+    const std::string_view tenant = request.size() > 1 ? request[1] : "";  // From protocol 4.
     if (target == nullptr || target->single.tenant() != tenant) return AllNodes::Answer();
     return AllNodes::Answer{nodes.self().ToHex()};
   });
-  nodes.Serve(Topic::kInvalidate, [&tracking, &clients](const AllNodes::Asker&, Args question) {
-    return AnswerInvalidate(tracking, clients, question);
+  nodes.Serve(Topic::kInvalidate, [&tracking, &clients](const AllNodes::Caller&, Args request) {
+    return AnswerInvalidate(tracking, clients, request);
   });
   tracking.set_send_to_node([&engine, &clients](Client& client, const Args* keys) {
     Forward(engine, clients, client, keys);

@@ -19,7 +19,7 @@ namespace slotmesh::node {
 // Sets up both sides. REQUIRES: cluster mode.
 void ServeRedirects(Engine& engine, ClientTable& clients);
 
-// Reads the answers to Topic::kClientExists, whose question is a client's id.
+// Reads the answers to Topic::kClientExists, whose request is a client's id.
 std::optional<slots::NodeId> NodeOfClient(const AllNodes::Answers& answers);
 
 }  // namespace slotmesh::node

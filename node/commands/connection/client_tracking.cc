@@ -87,8 +87,8 @@ void EnableWithRemoteTarget(CommandContext& ctx, Tracking::Options options) {
   auto prefixes = std::make_shared<OwnedArgs>(options.prefixes);
   options.prefixes.assign(prefixes->view().begin(), prefixes->view().end());
   ReplyWhenAnswered(ctx,
-                    AskIfAwaitable(ctx, Topic::kClientExists,
-                                   {StrCat(options.redirect), ctx.client().single.tenant()}),
+                    CallIfAwaitable(ctx, Topic::kClientExists,
+                                    {StrCat(options.redirect), ctx.client().single.tenant()}),
                     [&engine, options, prefixes](Client& client, const AllNodes::Answers& answers) {
                       const std::optional<slots::NodeId> node = NodeOfClient(answers);
                       if (!node.has_value()) return client.reply().Error(kNoSuchRedirect);

@@ -19,16 +19,16 @@ namespace {
 using Answer = AllNodes::Answer;
 using Answers = AllNodes::Answers;
 
-// The first word of a question: the verb of a kind, and for a tenant a space and its name.
+// The first word of a request: the verb of a kind, and for a tenant a space and its name.
 struct Subject {
   ChannelKind kind;
   Receivers among;
 };
 
-std::optional<Subject> SubjectOf(Args question) {
-  if (question.empty()) return std::nullopt;
-  const std::string_view verb = question[0].substr(0, question[0].find(' '));
-  const std::string_view tenant = question[0].substr(std::min(verb.size() + 1, question[0].size()));
+std::optional<Subject> SubjectOf(Args request) {
+  if (request.empty()) return std::nullopt;
+  const std::string_view verb = request[0].substr(0, request[0].find(' '));
+  const std::string_view tenant = request[0].substr(std::min(verb.size() + 1, request[0].size()));
   for (const ChannelKind kind :
        {ChannelKind::kChannel, ChannelKind::kPattern, ChannelKind::kShard}) {
     if (verb == SubscribeVerb(kind)) return Subject{kind, Receivers::Of(tenant)};
@@ -36,31 +36,31 @@ std::optional<Subject> SubjectOf(Args question) {
   return std::nullopt;
 }
 
-OwnedArgs QuestionAbout(const Client& client, ChannelKind kind, Args words) {
+OwnedArgs RequestAbout(const Client& client, ChannelKind kind, Args words) {
   const std::string_view tenant = client.single.tenant();
   const std::string subject = StrCat(SubscribeVerb(kind), tenant.empty() ? "" : " ", tenant);
-  std::vector<std::string_view> question = {subject};
-  question.insert(question.end(), words.begin(), words.end());
-  return OwnedArgs(question);
+  std::vector<std::string_view> request = {subject};
+  request.insert(request.end(), words.begin(), words.end());
+  return OwnedArgs(request);
 }
 
-// The question is a subject and an optional glob pattern. The answer has the names that match.
-Answer AnswerChannels(const PubSub& pubsub, Args question) {
-  const std::optional<Subject> subject = SubjectOf(question);
+// The request is a subject and an optional glob pattern. The answer has the names that match.
+Answer AnswerChannels(const PubSub& pubsub, Args request) {
+  const std::optional<Subject> subject = SubjectOf(request);
   Answer names;
   if (!subject.has_value()) return names;
   for (const std::string_view name : pubsub.Names(subject->kind, subject->among)) {
-    if (question.size() == 1 || GlobMatches(question[1], name)) names.emplace_back(name);
+    if (request.size() == 1 || GlobMatches(request[1], name)) names.emplace_back(name);
   }
   return names;
 }
 
-// The question is a subject and channels. The answer has the number of subscribers of each.
-Answer AnswerSubscribers(const PubSub& pubsub, Args question) {
-  const std::optional<Subject> subject = SubjectOf(question);
+// The request is a subject and channels. The answer has the number of subscribers of each.
+Answer AnswerSubscribers(const PubSub& pubsub, Args request) {
+  const std::optional<Subject> subject = SubjectOf(request);
   Answer counts;
   if (!subject.has_value()) return counts;
-  for (const std::string_view name : question.subspan(1)) {
+  for (const std::string_view name : request.subspan(1)) {
     counts.push_back(StrCat(pubsub.CountOf(subject->kind, name, subject->among)));
   }
   return counts;
@@ -110,10 +110,10 @@ using WriteNames = void (*)(Reply& reply, const std::set<std::string_view>& name
 
 // `pattern` has one word or none.
 void ReplyChannelNames(CommandContext& ctx, ChannelKind kind, Args pattern, WriteNames write) {
-  const OwnedArgs words = QuestionAbout(ctx.client(), kind, pattern);
-  const Args question = words.view();
-  ReplyWhenAnswered(ctx, AskIfAwaitable(ctx, Topic::kChannels, question),
-                    [here = AnswerChannels(ctx.engine().messages.pubsub, question), write](
+  const OwnedArgs words = RequestAbout(ctx.client(), kind, pattern);
+  const Args request = words.view();
+  ReplyWhenAnswered(ctx, CallIfAwaitable(ctx, Topic::kChannels, request),
+                    [here = AnswerChannels(ctx.engine().messages.pubsub, request), write](
                         Client& client, const Answers& answers) {
                       std::set<std::string_view> names(here.begin(), here.end());
                       for (const Answer& answer : answers)
@@ -133,9 +133,9 @@ void ListChannelsOfAllNodes(CommandContext& ctx, Args args, ChannelKind kind) {
 
 void CountSubscribersOfAllNodes(CommandContext& ctx, Args args, ChannelKind kind) {
   const Args names = args.subspan(2);
-  const OwnedArgs question = QuestionAbout(ctx.client(), kind, names);
-  ReplyWhenAnswered(ctx, AskIfAwaitable(ctx, Topic::kSubscribers, question.view()),
-                    [here = AnswerSubscribers(ctx.engine().messages.pubsub, question.view()),
+  const OwnedArgs request = RequestAbout(ctx.client(), kind, names);
+  ReplyWhenAnswered(ctx, CallIfAwaitable(ctx, Topic::kSubscribers, request.view()),
+                    [here = AnswerSubscribers(ctx.engine().messages.pubsub, request.view()),
                      names = std::vector<std::string>(names.begin(), names.end())](
                         Client& client, Answers answers) {
                       answers.push_back(here);
@@ -151,11 +151,11 @@ void CountSubscribersOfAllNodes(CommandContext& ctx, Args args, ChannelKind kind
 
 void ServePubSubToNodes(Engine& engine) {
   PubSub& pubsub = engine.messages.pubsub;
-  engine.all_nodes->Serve(Topic::kChannels, [&pubsub](const AllNodes::Asker&, Args question) {
-    return AnswerChannels(pubsub, question);
+  engine.all_nodes->Serve(Topic::kChannels, [&pubsub](const AllNodes::Caller&, Args request) {
+    return AnswerChannels(pubsub, request);
   });
-  engine.all_nodes->Serve(Topic::kSubscribers, [&pubsub](const AllNodes::Asker&, Args question) {
-    return AnswerSubscribers(pubsub, question);
+  engine.all_nodes->Serve(Topic::kSubscribers, [&pubsub](const AllNodes::Caller&, Args request) {
+    return AnswerSubscribers(pubsub, request);
   });
   // A subscriber sends no requests, but its user may get a database of its own meanwhile.
   pubsub.set_resolve([&engine](Client& client) {

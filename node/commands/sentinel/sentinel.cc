@@ -106,12 +106,12 @@ void Replicas(CommandContext& ctx, Args) {
                  {"slave-repl-offset", "0"}});
 }
 
-// The question is kOverTls or an empty word. The answer is the IP and the port of that single port,
+// The request is kOverTls or an empty word. The answer is the IP and the port of that single port,
 // and the run id. It is empty if the node has no such port.
 AllNodes::Answer AnswerSentinels(const Config& config, const ServerIdentity& identity,
-                                 Args question) {
-  if (question.size() != 1) return {};
-  const int64_t port = question[0] == kOverTls ? config.single_tls_port : config.single_port;
+                                 Args request) {
+  if (request.size() != 1) return {};
+  const int64_t port = request[0] == kOverTls ? config.single_tls_port : config.single_port;
   if (port == 0) return {};
   // A member without cluster-announce-ip announces this address on the bus too.
   const SentinelAddress address = WithDirectives(config, "127.0.0.1", StrCat(port));
@@ -121,7 +121,8 @@ AllNodes::Answer AnswerSentinels(const Config& config, const ServerIdentity& ide
 // Nodes behind a load balancer announce one address, which is listed once. A node without others
 // lists itself, because some clients refuse an empty list.
 void Sentinels(CommandContext& ctx, Args) {
-  ReplyWhenAnswered(ctx, AskIfAwaitable(ctx, Topic::kSentinels, {ctx.client().tls ? kOverTls : ""}),
+  ReplyWhenAnswered(ctx,
+                    CallIfAwaitable(ctx, Topic::kSentinels, {ctx.client().tls ? kOverTls : ""}),
                     [own = OwnInstance(ctx)](Client& client, const AllNodes::Answers& answers) {
                       std::map<SentinelAddress, std::string> others;
                       for (const AllNodes::Answer& answer : answers) {
@@ -209,8 +210,8 @@ SentinelAddress AnnouncedAddress(const Config& config, const Client& client) {
 
 void ServeSentinelToNodes(Engine& engine, const ServerIdentity& identity) {
   engine.all_nodes->Serve(Topic::kSentinels,
-                          [&engine, &identity](const AllNodes::Asker&, Args question) {
-                            return AnswerSentinels(engine.config, identity, question);
+                          [&engine, &identity](const AllNodes::Caller&, Args request) {
+                            return AnswerSentinels(engine.config, identity, request);
                           });
 }
 

@@ -27,7 +27,7 @@ struct SentinelAddress {
 // The address at which the client has reached this node, unless a directive announces another.
 SentinelAddress AnnouncedAddress(const Config& config, const Client& client);
 
-// Answers the questions of other nodes for SENTINEL SENTINELS. REQUIRES: cluster mode.
+// Answers the requests of other nodes for SENTINEL SENTINELS. REQUIRES: cluster mode.
 void ServeSentinelToNodes(Engine& engine, const ServerIdentity& identity);
 
 }  // namespace slotmesh::node

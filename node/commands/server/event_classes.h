@@ -21,7 +21,7 @@ class EventClasses {
   static constexpr std::string_view kDirective = "notify-keyspace-events";
   static constexpr int64_t kRepeatNanos = 1'000'000'000;
 
-  // Answers the questions of other nodes from now on. REQUIRES: cluster mode.
+  // Answers the requests of other nodes from now on. REQUIRES: cluster mode.
   void Serve(Engine& engine, ConfigStore& settings, Log& log);
   // A client of the single port has set this value here. It is the text as typed, because the
   // directive's own text form omits some classes beside "A".

@@ -15,8 +15,8 @@
 namespace slotmesh::node {
 namespace {
 
-// A question is a namespace, and a text with the selected database's index and the wanted sections.
-// A node of protocol 3 has "keysizes" or nothing in that text.
+// The request is a namespace, and a text with the selected database's index and the wanted
+// sections. A node of protocol 3 has "keysizes" or nothing in that text.
 //
 // An answer has the four ClientCounts, and then groups of three words: a database's number and its
 // two Lines; kWaitsGroup, the name of a field and its value; or kSectionGroup, the name of a
@@ -76,7 +76,7 @@ WaitCounts CountWaits(const Engine& engine) {
           engine.key_waiters.keys_or_without()};
 }
 
-OwnedArgs InfoQuestion(const Client& client, Args words) {
+OwnedArgs InfoRequest(const Client& client, Args words) {
   std::string text = StrCat(client.database);
   for (const std::string_view word : words) {
     // A word with a space names no section, but its parts might.
@@ -85,10 +85,10 @@ OwnedArgs InfoQuestion(const Client& client, Args words) {
   return OwnedArgs({client.single.namespace_name, text});
 }
 
-AllNodes::Answer AnswerInfo(Engine& engine, ServerFamily& family, Args question) {
-  if (question.size() != 2) return {};
+AllNodes::Answer AnswerInfo(Engine& engine, ServerFamily& family, Args request) {
+  if (request.size() != 2) return {};
   std::vector<std::string_view> words;
-  for (const absl::string_view word : absl::StrSplit(ToAbsl(question[1]), ' ')) {
+  for (const absl::string_view word : absl::StrSplit(ToAbsl(request[1]), ' ')) {
     words.push_back(ToStd(word));
   }
   const ClientCounts counts = CountClients(family.clients);
@@ -109,7 +109,7 @@ AllNodes::Answer AnswerInfo(Engine& engine, ServerFamily& family, Args question)
   for (const int index : engine.keyspace.whole_indexes()) {
     const Database& database = engine.keyspace.database(index);
     const std::optional<slots::WholeDatabase>& record = database.record();
-    if (database.size() == 0 || !record.has_value() || record->name.user != question[0]) continue;
+    if (database.size() == 0 || !record.has_value() || record->name.user != request[0]) continue;
     const uint32_t number = record->name.number;
     InfoText keyspace;
     WriteKeyCounts(engine, database, number, keyspace);

@@ -54,9 +54,9 @@ struct SinglePortInfo {
   std::map<std::string, std::string, std::less<>> of_owner;
 };
 
-// The question of Topic::kInfo for a request with these words.
-OwnedArgs InfoQuestion(const Client& client, Args words);
-AllNodes::Answer AnswerInfo(Engine& engine, ServerFamily& family, Args question);
+// The request of Topic::kInfo for an INFO command with these words.
+OwnedArgs InfoRequest(const Client& client, Args words);
+AllNodes::Answer AnswerInfo(Engine& engine, ServerFamily& family, Args request);
 // `answers` includes that of this node.
 SinglePortInfo CombineInfo(const Engine& engine, const Client& client,
                            const AllNodes::Answers& answers);

@@ -42,7 +42,7 @@ std::string WhyNotOnSinglePort(CommandContext& ctx, const Directive& directive) 
 }  // namespace
 
 void ServeServerToNodes(Engine& engine, ServerFamily& family) {
-  engine.all_nodes->Serve(Topic::kInfo, [&engine, &family](const AllNodes::Asker&, Args question) {
+  engine.all_nodes->Serve(Topic::kInfo, [&engine, &family](const AllNodes::Caller&, Args question) {
     return AnswerInfo(engine, family, question);
   });
   family.event_classes.Serve(engine, family.settings, family.log);

@@ -86,9 +86,9 @@ void InfoOnAllNodes(CommandContext& ctx, Args args) {
   const bool asks = wants_owner || WantsAny(InfoPlace::kAllNodes, words) ||
                     !std::all_of(words.begin(), words.end(), &IsServersWord);
   const bool needs_owner = wants_owner && ctx.client().database != kAbsentDatabase;
-  const OwnedArgs question = InfoQuestion(ctx.client(), words);
+  const OwnedArgs question = InfoRequest(ctx.client(), words);
   ReplyWhenAnswered(
-      ctx, asks ? AskIfAwaitable(ctx, Topic::kInfo, question.view()) : 0,
+      ctx, asks ? CallIfAwaitable(ctx, Topic::kInfo, question.view()) : 0,
       [&engine, &family, needs_owner,
        here = asks ? AnswerInfo(engine, family, question.view()) : AllNodes::Answer(),
        words = std::make_shared<OwnedArgs>(words)](Client& client, AllNodes::Answers answers) {

@@ -478,8 +478,8 @@ void ControlSim::On(int from, int to, AskMessage message) {
   } else {
     Transmit(to, from, AnswerMessage{message.ask, absl::UnavailableError("another node answers")});
   }
-  Step(to, AskedBy{call, std::move(message.method), std::move(message.payload), /*proven=*/true,
-                   std::min(ProtocolOf(from), ProtocolOf(to))});
+  Step(to, RpcRequest{call, std::move(message.method), std::move(message.payload), /*proven=*/true,
+                      std::min(ProtocolOf(from), ProtocolOf(to))});
 }
 
 void ControlSim::On(int, int to, AnswerMessage message) {

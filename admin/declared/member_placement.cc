@@ -1,4 +1,4 @@
-#include "admin/declared/staffing.h"
+#include "admin/declared/member_placement.h"
 
 #include <algorithm>
 #include <tuple>

@@ -5,8 +5,8 @@
 // keeps a shard's copies on different machines, then in different zones, where it can.
 //
 // Pure functions. Each returns nothing if it has no work to do.
-#ifndef SLOTMESH_ADMIN_DECLARED_STAFFING_H_
-#define SLOTMESH_ADMIN_DECLARED_STAFFING_H_
+#ifndef SLOTMESH_ADMIN_DECLARED_MEMBER_PLACEMENT_H_
+#define SLOTMESH_ADMIN_DECLARED_MEMBER_PLACEMENT_H_
 
 #include <optional>
 
@@ -30,4 +30,4 @@ LayoutStep HandOver(const Group& group);
 
 }  // namespace slotmesh::admin
 
-#endif  // SLOTMESH_ADMIN_DECLARED_STAFFING_H_
+#endif  // SLOTMESH_ADMIN_DECLARED_MEMBER_PLACEMENT_H_
