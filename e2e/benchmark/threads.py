@@ -15,6 +15,7 @@ import resource
 from collections.abc import Iterator
 
 from benchmark import measure, thread_goals
+from benchmark.contenders import peer_binary
 from benchmark.measure import Server
 from benchmark.thread_goals import (
     ALWAYS_ACTIVE,
@@ -31,7 +32,6 @@ from benchmark.thread_goals import (
     Speeds,
 )
 from benchmark.workloads import DATA, SMALL_HASH, WORKLOADS
-from harness import conda
 from harness.settings import REDIS_PACKAGE, ROOT, VALKEY_PACKAGE
 from harness.threads import Thread, io_threads, threads_of
 from harness.waits import wait_until
@@ -81,10 +81,7 @@ def _binary(name: str, ours: str, options: argparse.Namespace) -> str:
         return _BARE_BINARY
     if name not in _PACKAGES:
         return os.path.realpath(options.baseline if name == BASELINE else ours)
-    programs = conda.install(_PACKAGES[name])
-    if programs is None:
-        raise SystemExit(f"this benchmark needs {_PACKAGES[name]} from conda-forge")
-    return os.path.join(programs, _PACKAGES[name].partition("=")[0])
+    return peer_binary(_PACKAGES[name])
 
 
 def _prepare(server: Server, tests: set[str], options: argparse.Namespace) -> None:

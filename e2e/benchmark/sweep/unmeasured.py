@@ -1,0 +1,36 @@
+"""The commands that have no workload, by reason. A name is written as COMMAND LIST writes it."""
+
+_NAMES_BY_REASON = {
+    "It returns a fixed text for people.": """
+        acl|help client|help cluster|help command|help commandlog|help config|help function|help
+        hotkeys|help latency|help lolwut memory|help module|help object|help pubsub|help script|help
+        slowlog|help xgroup|help xinfo|help""",
+    "An operator sends it occasionally, to inspect or debug the server.": """
+        acl|cat acl|dryrun acl|genpass acl|getuser acl|list acl|log acl|users
+        cluster|count-failure-reports cluster|getslotmigrations cluster|replicas cluster|slaves
+        cluster|staged command|list debug function|dump hotkeys|get hotkeys|reset hotkeys|start
+        hotkeys|stop latency|doctor latency|graph latency|history memory|doctor memory|malloc-stats
+        pfdebug pfselftest script|debug script|show serverlog""",
+    "An operator or a deployment sends it occasionally, to change the server.": """
+        acl|deluser acl|load acl|save acl|setuser client|import-source client|kill client|pause
+        client|unblock client|unpause commandlog|reset config|resetstat config|rewrite config|set
+        function|delete function|flush function|kill function|restore latency|reset memory|purge
+        module|load module|loadex module|unload script|flush script|kill slowlog|reset""",
+    "It changes the cluster's members, roles or slots.": """
+        cluster|addslots cluster|addslotsrange cluster|bumpepoch cluster|cancelslotmigrations
+        cluster|delslots cluster|delslotsrange cluster|failover cluster|flushslots cluster|forget
+        cluster|meet cluster|migrateslots cluster|migration cluster|replicate cluster|reset
+        cluster|saveconfig cluster|set-config-epoch cluster|setslot failover replicaof slaveof""",
+    "It deletes the keys of all clients, so no steady state exists.": """
+        cluster|flushslot flushall flushdb sflush trimslots""",
+    "It ends the connection, or turns it into a stream.": "monitor quit shutdown",
+    "A cluster has only one database by default.": "move swapdb",
+    "It needs an eviction policy that is not the default.": "object|freq",
+    "No peer has it.": "client|write-safety",
+    "`e2e/bench --persistence` measures it.": "bgrewriteaof bgsave save",
+    "`e2e/bench --replication` measures it.": "psync replconf sync",
+    "`e2e/bench --cluster-tool` measures it.": "migrate",
+    "`e2e/bench --scripts` measures it.": "function|load",
+}
+
+UNMEASURED = {name for names in _NAMES_BY_REASON.values() for name in names.split()}
