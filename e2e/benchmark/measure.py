@@ -4,6 +4,8 @@ import itertools
 import os
 import re
 import shutil
+import time
+from collections.abc import Callable
 
 from benchmark.workloads import DATA, MEMORY, WORKLOADS
 from harness.node import fields
@@ -16,6 +18,8 @@ _TICKS_PER_SECOND = os.sysconf("SC_CLK_TCK")
 _FILL_BATCH = 2000
 # Requests of the first, calibrating run; the others are as long as --seconds asks for.
 _CALIBRATION = 50000
+_POLL_SECONDS = 0.02
+_WAIT_SECONDS_MAX = 3600
 
 
 def _read(path):
@@ -111,6 +115,15 @@ def fill(port, commands):
             for reply in connection.pipeline(batch):
                 if isinstance(reply, RespError):
                     raise reply
+
+
+def poll_until(condition: Callable[[], object], what: str) -> None:
+    """Waits for an event whose time is measured. Unlike wait_until, it keeps its pauses short."""
+    deadline = time.monotonic() + _WAIT_SECONDS_MAX
+    while not condition():
+        if time.monotonic() > deadline:
+            raise TimeoutError(f"after {_WAIT_SECONDS_MAX} s still not: {what}")
+        time.sleep(_POLL_SECONDS)
 
 
 def run_once(server, workload, pipeline, requests, options):

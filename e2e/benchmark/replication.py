@@ -37,11 +37,11 @@ def _same_offset(primary, replica):
     return both[0] == both[1]
 
 
-def _copy(primary, replica):
+def copy_seconds(primary, replica):
     """Seconds until the replica has everything."""
     begin = time.monotonic()
     _follow(replica, "127.0.0.1", primary.port)
-    wait_until(lambda: _is_up(replica), _COPY_SECONDS, "the copy is complete", pause=0.02)
+    measure.poll_until(lambda: _is_up(replica), "the copy is complete")
     return time.monotonic() - begin
 
 
@@ -74,7 +74,7 @@ def run(options, kinds):
             primary.configure({"repl-diskless-sync-delay": "0", "repl-backlog-size": "100mb"})
             write_keys(primary.port, range(options.keys), noise)
             replica.start()
-            times.append(_copy(primary, replica))
+            times.append(copy_seconds(primary, replica))
             if len(times) == options.rounds:
                 alone = _cpu_with(primary, replica, options)
                 note("us of CPU per SET at pipeline 16, one replica", name, alone)
