@@ -94,6 +94,12 @@ header_library(
     header = "spdlog/spdlog.h",
 )
 
+# Debian has no static build of Highway either. node/simd/kernels.cc needs only its headers.
+header_library(
+    name = "highway",
+    header = "hwy/highway.h",
+)
+
 # modules/library.h explains why these are static. libstdc++ stays shared, because prometheus-cpp
 # needs it and Debian has no static build of that.
 static_libraries(

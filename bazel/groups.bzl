@@ -44,7 +44,15 @@ _QUICKER_TO_COMPILE = select({
     "//conditions:default": [],
 })
 
-def cc_library(name, srcs = [], hdrs = [], deps = [], copts = [], part = "main", **kwargs):
+def cc_library(
+        name,
+        srcs = [],
+        hdrs = [],
+        deps = [],
+        implementation_deps = [],
+        copts = [],
+        part = "main",
+        **kwargs):
     """A library whose sources compile_in_groups() compiles.
 
     Args:
@@ -52,6 +60,8 @@ def cc_library(name, srcs = [], hdrs = [], deps = [], copts = [], part = "main",
       srcs: its C++ sources and private headers.
       hdrs: its headers.
       deps: its dependencies.
+      implementation_deps: dependencies of its sources only. Their headers and flags do not reach
+        the library's dependents, so a change to them recompiles less.
       copts: compiler options. They apply to all sources of the library's part.
       part: libraries share groups only with those of the same part. Name another part where Bazel
         reports a cycle between packages, or to keep code out of a program. Libraries for tests
@@ -66,7 +76,7 @@ def cc_library(name, srcs = [], hdrs = [], deps = [], copts = [], part = "main",
         srcs = srcs,
         hdrs = hdrs,
         copts = copts + PRECOMPILED.copts,
-        deps = deps + PRECOMPILED.deps,
+        deps = deps + implementation_deps + PRECOMPILED.deps,
         tags = ["manual", _PART_TAG + part],
         **dict(kwargs, visibility = ["//visibility:private"])
     )

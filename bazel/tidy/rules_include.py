@@ -13,6 +13,7 @@ LAYERS = (
     "gossip",
     "gossip/bus",
     "gossip/sim",
+    "node/simd",
     "node/resp",
     "node/data",
     "node/codec",
@@ -103,6 +104,7 @@ _LIBRARIES = (
      ("*/net", "node/cluster/driver", "admin/http", "node/member", "node/app")),
     ("prometheus-cpp", r"prometheus/", ("admin/monitoring",)),
     ("CLI11", r"CLI/", ("admin/cli",)),
+    ("Highway", r"hwy/", ("node/simd",)),
     ("Lua", r"lua|.*/lua", ("functions/lua",)),
 )
 # Headers that nobody includes, with the reason.

@@ -11,7 +11,8 @@ cc_library(
     name = "bits",
     srcs = ["bits.cc"],
     hdrs = ["bits.h"],
-    deps = ["@absl"],
+    implementation_deps = ["//node/simd:kernels"],
+    deps = ["//node/simd:bit_operation"],
 )
 
 cc_test(
@@ -308,6 +309,7 @@ cc_library(
     name = "hyperloglog",
     srcs = ["hyperloglog.cc"],
     hdrs = ["hyperloglog.h"],
+    implementation_deps = ["//node/simd:kernels"],
     deps = [
         "//slots:check",
         "@absl",

@@ -7,14 +7,14 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
-#include <string>
+#include <span>
 #include <string_view>
 
-#include "absl/types/span.h"
+#include "node/simd/bit_operation.h"
 
 namespace slotmesh::node {
 
-// Bits that are 1. About 4 bytes a nanosecond.
+// Bits that are 1.
 uint64_t CountBits(std::string_view bytes);
 // Those from bit `first` to bit `last`. REQUIRES: first <= last < 8 * bytes.size().
 uint64_t CountBits(std::string_view bytes, uint64_t first, uint64_t last);
@@ -32,20 +32,10 @@ uint64_t LoadBits(std::string_view bytes, uint64_t at, int bits);
 // REQUIRES: the bytes are there.
 void StoreBits(char* bytes, uint64_t at, int bits, uint64_t value);
 
-enum class BitOperation : uint8_t {
-  kAnd,
-  kOr,
-  kXor,
-  kNot,    // Of the only source.
-  kDiff,   // In the first source and in none of the others.
-  kDiff1,  // In any of the others and not in the first.
-  kAndOr,  // In the first and in any of the others.
-  kOne,    // In exactly one.
-};
-
-// As long as the longest source; the others go on with zeros. Reads each source once, about 5 bytes
-// a nanosecond. REQUIRES: there is a source.
-std::string CombineBits(BitOperation operation, absl::Span<const std::string_view> sources);
+// Fills `result`, and reads each source once. A shorter source continues with zeros.
+// REQUIRES: there is a source, and none overlaps `result`.
+void CombineBits(BitOperation operation, std::span<const std::string_view> sources,
+                 std::span<char> result);
 
 // An integer of up to 64 bits, or up to 63 if it has no sign.
 struct BitField {

@@ -75,16 +75,17 @@ TEST(BitsTest, CombinesAsALookAtEachBitDoes) {
       size = std::max(size, text.size());
     }
     const std::vector<std::string_view> sources(texts.begin(), texts.end());
-    const std::string result = CombineBits(operation, sources);
-    ASSERT_EQ(result.size(), size);
+    std::string result(size, 'x');
+    CombineBits(operation, sources, result);
     for (uint64_t at = 0; at < 8 * size; ++at) {
       int others = 0;
       for (size_t i = 1; i < sources.size(); ++i) others += BitAt(sources[i], at) ? 1 : 0;
       ASSERT_EQ(BitAt(result, at), Combined(operation, BitAt(sources[0], at), others)) << at;
     }
   }
-  EXPECT_EQ(CombineBits(BitOperation::kOne, {"\xff"}), "\xff");
-  EXPECT_EQ(CombineBits(BitOperation::kNot, {""}), "");
+  std::string result = "x";
+  CombineBits(BitOperation::kOne, std::vector<std::string_view>{"\xff"}, result);
+  EXPECT_EQ(result, "\xff");
 }
 
 TEST(BitsTest, WhatIsStoredIsLoadedAndNothingElseChanges) {

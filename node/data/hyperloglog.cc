@@ -5,8 +5,9 @@
 #include <cmath>
 #include <cstring>
 
-#include "absl/functional/function_ref.h"
+#include "absl/container/inlined_vector.h"
 #include "absl/strings/str_cat.h"
+#include "node/simd/kernels.h"
 #include "slots/check.h"
 
 namespace slotmesh::node {
@@ -130,7 +131,8 @@ void AppendRun(int value, int length, std::string* out) {
 }
 
 // Calls visit(first register, run) for each run. False unless they are exactly all registers.
-bool ForEachRun(std::string_view bytes, absl::FunctionRef<void(int first, const Run& run)> visit) {
+template <typename Visit>
+bool ForEachRun(std::string_view bytes, Visit visit) {
   int first = 0;
   Run run;
   for (size_t at = kHllHeaderSize; at < bytes.size(); at += run.size) {
@@ -161,12 +163,31 @@ HllChange Promote(std::string* bytes, HllRegister to) {
   return RaiseDenseHll(bytes->data(), to) ? HllChange::kRaised : HllChange::kNone;
 }
 
-HllChange RaiseSparse(std::string* bytes, HllRegister to, size_t sparse_max) {
+// The offset of a run, and the index of its first register.
+struct RunStart {
+  size_t at = kHllHeaderSize;
+  int first = 0;
+};
+
+// Advances `start` to two runs before the run that has register `index`. Raising that register or
+// a later one leaves this run in place.
+void SkipRunsBefore(std::string_view bytes, int index, RunStart* start) {
+  Run runs[3];
+  while (ReadRun(bytes, start->at, &runs[0]) &&
+         ReadRun(bytes, start->at + runs[0].size, &runs[1]) &&
+         ReadRun(bytes, start->at + runs[0].size + runs[1].size, &runs[2]) &&
+         start->first + runs[0].length + runs[1].length + runs[2].length <= index) {
+    start->at += runs[0].size;
+    start->first += runs[0].length;
+  }
+}
+
+HllChange RaiseSparse(std::string* bytes, HllRegister to, size_t sparse_max, RunStart start = {}) {
   if (to.value > kValueMax) return Promote(bytes, to);
   // The run that has the register.
-  size_t at = kHllHeaderSize;
+  size_t at = start.at;
   size_t previous = at;
-  int first = 0;
+  int first = start.first;
   Run run;
   while (true) {
     if (!ReadRun(*bytes, at, &run)) return HllChange::kCorrupt;
@@ -217,6 +238,21 @@ double Tau(double x) {
     z -= std::pow(1 - x, 2) * y;
   } while (before != z);
   return z / 3;
+}
+
+// The number of registers with each value.
+using Histogram = std::array<int, simd::kRegisterValues>;
+
+uint64_t Estimate(const Histogram& with_value) {
+  constexpr double kAlpha = 0.721347520444481703680;
+  constexpr double kCount = kHllRegisters;
+  double z = kCount * Tau((kCount - with_value[kHashBits + 1]) / kCount);
+  for (int value = kHashBits; value >= 1; --value) {
+    z += with_value[value];
+    z *= 0.5;
+  }
+  z += kCount * Sigma(with_value[0] / kCount);
+  return static_cast<uint64_t>(std::llroundl(kAlpha * kCount * kCount / z));
 }
 
 }  // namespace
@@ -296,10 +332,7 @@ std::optional<uint64_t> CachedHllCount(std::string_view bytes) {
 
 bool MergeHll(std::string_view bytes, HllRegisters* registers) {
   if (IsHllDense(bytes)) {
-    const uint8_t* const from = Registers(bytes);
-    for (int i = 0; i < kHllRegisters; ++i) {
-      (*registers)[i] = std::max((*registers)[i], GetDense(from, i));
-    }
+    simd::kKernels.merge_registers(Registers(bytes), *registers);
     return true;
   }
   return ForEachRun(bytes, [&](int first, const Run& run) {
@@ -311,17 +344,61 @@ bool MergeHll(std::string_view bytes, HllRegisters* registers) {
 }
 
 uint64_t CountHll(const HllRegisters& registers) {
-  constexpr double kAlpha = 0.721347520444481703680;
-  constexpr double kCount = kHllRegisters;
-  std::array<int, 64> with_value = {};
-  for (const uint8_t value : registers) ++with_value[value & 63];
-  double z = kCount * Tau((kCount - with_value[kHashBits + 1]) / kCount);
-  for (int value = kHashBits; value >= 1; --value) {
-    z += with_value[value];
-    z *= 0.5;
+  Histogram histogram = {};
+  simd::kKernels.count_registers(registers, histogram);
+  return Estimate(histogram);
+}
+
+std::optional<uint64_t> CountHll(std::string_view bytes) {
+  if (IsHllDense(bytes)) {
+    HllRegisters registers = {};
+    MergeHll(bytes, &registers);
+    return CountHll(registers);
   }
-  z += kCount * Sigma(with_value[0] / kCount);
-  return static_cast<uint64_t>(std::llroundl(kAlpha * kCount * kCount / z));
+  Histogram histogram = {};
+  if (!ForEachRun(bytes, [&](int, const Run& run) { histogram[run.value] += run.length; })) {
+    return std::nullopt;
+  }
+  return Estimate(histogram);
+}
+
+void RaiseHllRegisters(std::string* bytes, const HllRegisters& registers, size_t sparse_max) {
+  constexpr int kBlock = 8;
+  HllRegisters present = {};
+  MergeHll(*bytes, &present);
+  RunStart start;
+  for (int first = 0; first < kHllRegisters; first += kBlock) {
+    if (std::memcmp(&present[first], &registers[first], kBlock) == 0) continue;
+    for (int i = first; i < first + kBlock; ++i) {
+      if (registers[i] <= present[i]) continue;
+      if (IsHllDense(*bytes)) {
+        RaiseDenseHll(bytes->data(), {i, registers[i]});
+      } else {
+        SkipRunsBefore(*bytes, i, &start);
+        RaiseSparse(bytes, {i, registers[i]}, sparse_max, start);
+      }
+    }
+  }
+}
+
+PackedHllRegisters PackHll(const HllRegisters& registers) {
+  PackedHllRegisters packed;
+  simd::kKernels.pack_registers(registers, packed.data());
+  return packed;
+}
+
+PackedHllRegisters UniteDenseHlls(std::span<const std::string_view> sources) {
+  absl::InlinedVector<const uint8_t*, 8> registers;
+  for (const std::string_view source : sources) registers.push_back(Registers(source));
+  PackedHllRegisters packed;
+  simd::kKernels.unite_registers(registers, packed);
+  return packed;
+}
+
+void StoreDenseHll(const PackedHllRegisters& registers, char* bytes) {
+  bytes[kFormAt] = kDense;
+  DropHllCount(bytes);
+  std::memcpy(Registers(bytes), registers.data(), registers.size());
 }
 
 std::optional<std::string> DescribeSparseHll(std::string_view bytes) {

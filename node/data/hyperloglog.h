@@ -22,6 +22,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -31,8 +32,8 @@ inline constexpr int kHllRegisters = 16384;
 inline constexpr size_t kHllHeaderSize = 16;
 inline constexpr size_t kHllDenseSize = kHllHeaderSize + kHllRegisters * 6 / 8;
 
-// A value for each register.
-using HllRegisters = std::array<uint8_t, kHllRegisters>;
+// A value below 64 for each register. The alignment keeps each vector within one cache line.
+struct alignas(64) HllRegisters : std::array<uint8_t, kHllRegisters> {};
 
 // Where an element goes, and with what value.
 struct HllRegister {
@@ -69,6 +70,21 @@ std::optional<uint64_t> CachedHllCount(std::string_view bytes);
 // Raises each of *registers to at least what it is here. False if this is corrupt.
 bool MergeHll(std::string_view bytes, HllRegisters* registers);
 uint64_t CountHll(const HllRegisters& registers);
+// Ignores the cached count. Returns nothing if the runs are corrupt.
+std::optional<uint64_t> CountHll(std::string_view bytes);
+// Raises each register of *bytes to at least its value in `registers`, as RaiseHll does.
+// REQUIRES: *bytes is not corrupt.
+void RaiseHllRegisters(std::string* bytes, const HllRegisters& registers, size_t sparse_max);
+
+// The registers as a dense HyperLogLog stores them.
+using PackedHllRegisters = std::array<uint8_t, kHllDenseSize - kHllHeaderSize>;
+PackedHllRegisters PackHll(const HllRegisters& registers);
+// Returns the highest value of each register. This is faster than MergeHll and PackHll.
+// REQUIRES: all sources are dense.
+PackedHllRegisters UniteDenseHlls(std::span<const std::string_view> sources);
+// Makes `bytes` a dense HyperLogLog with these registers, whose cached count is out of date.
+// REQUIRES: `bytes` starts with a header of either form, and has kHllDenseSize bytes.
+void StoreDenseHll(const PackedHllRegisters& registers, char* bytes);
 
 // The runs of a sparse one as text: "Z:16384", "z:5 v:3,1 Z:16378". Nothing if it is corrupt.
 std::optional<std::string> DescribeSparseHll(std::string_view bytes);

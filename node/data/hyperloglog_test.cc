@@ -76,9 +76,50 @@ TEST(HyperLogLog, RandomRegistersAgreeWithModel) {
       }
     }
     EXPECT_EQ(RegistersOf(bytes), model);
+    EXPECT_EQ(CountHll(bytes), CountHll(model));
     EXPECT_TRUE(MakeHllDense(&bytes));
     EXPECT_EQ(bytes.size(), kHllDenseSize);
     EXPECT_EQ(RegistersOf(bytes), model);
+    EXPECT_EQ(CountHll(bytes), CountHll(model));
+    std::string stored = EmptyHll();
+    stored.resize(kHllDenseSize, '\xff');
+    StoreDenseHll(PackHll(model), stored.data());
+    EXPECT_EQ(stored, bytes);
+  }
+}
+
+// Few values in a narrow range of registers give many runs that split and join.
+std::string RandomHll(std::mt19937_64& random, int changes, int range) {
+  std::string bytes = EmptyHll();
+  for (int i = 0; i < changes; ++i) {
+    const HllRegister to = {static_cast<int>(random() % static_cast<uint64_t>(range)),
+                            static_cast<uint8_t>(1 + random() % 3)};
+    RaiseHll(&bytes, to, kSparseMax);
+  }
+  return bytes;
+}
+
+TEST(HyperLogLog, MergingAtOnceEqualsRaisingEachRegister) {
+  constexpr int kChanges[] = {0, 1, 100, 1000, 5000};
+  for (uint64_t seed = 1; seed <= 50; ++seed) {
+    SCOPED_TRACE(seed);
+    std::mt19937_64 random(seed);
+    const int range = seed % 2 == 0 ? kHllRegisters : 300;
+    std::string first = RandomHll(random, kChanges[seed % 5], range);
+    std::string second = RandomHll(random, kChanges[seed / 10 % 5], range);
+    HllRegisters both = RegistersOf(first);
+    ASSERT_TRUE(MergeHll(second, &both));
+    std::string expected = first;
+    for (int i = 0; i < kHllRegisters; ++i) {
+      if (both[i] > 0) RaiseHll(&expected, {i, both[i]}, kSparseMax);
+    }
+    std::string raised = first;
+    RaiseHllRegisters(&raised, both, kSparseMax);
+    EXPECT_EQ(raised, expected);
+
+    ASSERT_TRUE(MakeHllDense(&first) && MakeHllDense(&second));
+    StoreDenseHll(UniteDenseHlls(std::array<std::string_view, 2>{first, second}), first.data());
+    EXPECT_EQ(RegistersOf(first), both);
   }
 }
 
@@ -114,6 +155,7 @@ TEST(HyperLogLog, CorruptRunsAreNoticed) {
     ASSERT_TRUE(IsHll(bytes));
     HllRegisters registers = {};
     EXPECT_FALSE(MergeHll(bytes, &registers));
+    EXPECT_FALSE(CountHll(bytes).has_value());
     EXPECT_FALSE(MakeHllDense(&bytes));
     EXPECT_FALSE(DescribeSparseHll(bytes).has_value());
     EXPECT_EQ(RaiseHll(&bytes, {16383, 60}, kSparseMax), HllChange::kCorrupt);

@@ -19,8 +19,10 @@ cc_library(
     deps = [
         "//node/commands/common:lookup",
         "//node/data:bits",
+        "//node/data:size_class",
         "//node/engine",
         "//node/registry:spec",
+        "//node/resp:string_buffer",
         "//slots:movable_keys",
         "//slots:strings",
         "@absl",

@@ -2,13 +2,14 @@
 #include <algorithm>
 #include <cstdint>
 #include <optional>
-#include <string>
 #include <string_view>
-#include <vector>
 
+#include "absl/container/inlined_vector.h"
 #include "node/commands/bitmaps/bitmaps_handlers.h"
 #include "node/commands/common/lookup.h"
 #include "node/data/bits.h"
+#include "node/data/size_class.h"
+#include "node/resp/string_buffer.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -97,6 +98,15 @@ bool NeedsOthers(BitOperation operation) {
 // Of version 8.2: not every copy may know it.
 bool IsNewer(BitOperation operation) {
   return NeedsOthers(operation) || operation == BitOperation::kOne;
+}
+
+// A buffer of `size` bytes that are not initialised. Like the buffers that an Entry allocates, it
+// includes the room that the allocator adds.
+StringBuffer::Reference NewResultBuffer(size_t size) {
+  StringBuffer::Reference buffer =
+      StringBuffer::New(RoundToSizeClass(sizeof(StringBuffer) + size) - sizeof(StringBuffer));
+  buffer->set_length(size);
+  return buffer;
 }
 
 }  // namespace
@@ -201,17 +211,25 @@ void BitOp(CommandContext& ctx, Args args) {
     return ctx.reply().Error(
         StrCat("ERR BITOP ", chosen->name, " must be called with at least two source keys."));
   }
-  std::vector<std::string_view> sources(count);
-  std::vector<IntText> scratch(count);
+  constexpr size_t kUsualSources = 4;
+  absl::InlinedVector<std::string_view, kUsualSources> sources(count);
+  absl::InlinedVector<IntText, kUsualSources> scratch(count);
+  size_t size = 0;
   for (size_t i = 0; i < count; ++i) {
     const Entry* entry = nullptr;
     if (!FindString(ctx, ctx.Key(i + 3), &entry)) return;
     if (entry != nullptr) sources[i] = entry->string_bytes(scratch[i]);
+    size = std::max(size, sources[i].size());
   }
-  const std::string result = CombineBits(chosen->operation, sources);
+  // The key shares the buffer of a long result, which saves a copy.
+  char embedded[kEmbeddedValueMax];
+  const StringBuffer::Reference buffer = size > sizeof(embedded) ? NewResultBuffer(size) : nullptr;
+  char* const bytes = buffer ? buffer->bytes() : embedded;
+  CombineBits(chosen->operation, sources, {bytes, size});
+  const std::string_view result(bytes, size);
   const HashedKey key = ctx.Key(2);
   if (!result.empty()) {
-    ctx.db().SetString(key, result, {}, ctx.now_ms());
+    ctx.db().SetString(key, result, {.source = buffer.get()}, ctx.now_ms());
     ctx.MarkChanged();
     ctx.Notify(kNotifyString, "set", key.bytes);
   } else if (ctx.db().Delete(key, ctx.now_ms())) {

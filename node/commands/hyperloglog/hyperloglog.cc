@@ -3,11 +3,11 @@
 #include "node/commands/hyperloglog/hyperloglog.h"
 
 #include <cstring>
-#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 
+#include "absl/container/inlined_vector.h"
 #include "node/commands/common/lookup.h"
 #include "node/commands/hyperloglog/hyperloglog_handlers.h"
 #include "node/data/hyperloglog.h"
@@ -87,16 +87,69 @@ void CountOne(CommandContext& ctx) {
   if (!bytes) return;
   const std::optional<uint64_t> cached = CachedHllCount(*bytes);
   if (cached) return ctx.reply().Integer(static_cast<int64_t>(*cached));
-  const auto registers = std::make_unique<HllRegisters>();
-  registers->fill(0);
-  if (!MergeHll(*bytes, registers.get())) return ctx.reply().Error(kCorruptHll);
-  const uint64_t count = CountHll(*registers);
-  ctx.reply().Integer(static_cast<int64_t>(count));
+  const std::optional<uint64_t> count = CountHll(*bytes);
+  if (!count) return ctx.reply().Error(kCorruptHll);
+  ctx.reply().Integer(static_cast<int64_t>(*count));
   if (!MayStoreCount(ctx, key)) return;
   EntryRef ref = ctx.db().FindWrite(key, ctx.now_ms());
   if (!ref) return;
-  CacheHllCount(ctx.db().ResizeString(ref, key, ref->string_length()), count);
+  CacheHllCount(ctx.db().ResizeString(ref, key, ref->string_length()), *count);
   ctx.MarkChanged();
+}
+
+// Replaces the key's registers in place, and keeps its header.
+void StoreDense(CommandContext& ctx, const HashedKey& key, const PackedHllRegisters& registers) {
+  EntryRef ref = ctx.db().FindWrite(key, ctx.now_ms());
+  const bool created = !ref;
+  // A string that grows from empty gets no spare room.
+  if (created) PutString(ctx, ref, key, "", {});
+  char* const bytes = ctx.db().ResizeString(ref, key, kHllDenseSize);
+  if (created) EmptyHll().copy(bytes, kHllHeaderSize);
+  StoreDenseHll(registers, bytes);
+}
+
+// Raises the registers of a sparse or absent key. The key becomes dense if its runs do not fit.
+void StoreSparse(CommandContext& ctx, const HashedKey& key, const HllRegisters& registers) {
+  EntryRef ref = ctx.db().FindWrite(key, ctx.now_ms());
+  IntText scratch;
+  std::string merged = ref ? std::string(ref->string_bytes(scratch)) : EmptyHll();
+  RaiseHllRegisters(&merged, registers, ctx.engine().config.hll_sparse_max_bytes);
+  DropHllCount(merged.data());
+  PutHll(ctx, ref, key, merged);
+}
+
+// PFMERGE in one pass. Returns false and does nothing unless there are keys, and all of them are
+// dense and unexpired.
+bool MergeDenseKeys(CommandContext& ctx, Args args) {
+  absl::InlinedVector<std::string_view, 8> sources;
+  for (size_t at = 1; at < args.size(); ++at) {
+    const Entry* const entry = ctx.db().FindRaw(ctx.Key(at));
+    if (entry == nullptr) continue;
+    if (!entry->is_string() || entry->IsExpired(ctx.now_ms())) return false;
+    IntText scratch;  // An integer is no HyperLogLog, so no source points here.
+    const std::string_view bytes = entry->string_bytes(scratch);
+    if (!IsHll(bytes) || !IsHllDense(bytes)) return false;
+    sources.push_back(bytes);
+  }
+  if (sources.empty()) return false;
+  const PackedHllRegisters registers = UniteDenseHlls(sources);
+  // These lookups count hits and misses. They come last, because a module that is notified of a
+  // miss may free a source.
+  for (size_t at = 1; at < args.size(); ++at) FindForReading(ctx, ctx.Key(at), ClientLookup(ctx));
+  StoreDense(ctx, ctx.Key(1), registers);
+  return true;
+}
+
+// PFMERGE of any keys. Returns false after it has replied with an error.
+bool MergeAnyKeys(CommandContext& ctx, Args args) {
+  HllRegisters registers = {};
+  bool dense = false;
+  for (size_t at = 1; at < args.size(); ++at) {
+    if (!MergeKey(ctx, at, &registers, &dense)) return false;
+  }
+  const HashedKey key = ctx.Key(1);
+  dense ? StoreDense(ctx, key, PackHll(registers)) : StoreSparse(ctx, key, registers);
+  return true;
 }
 
 }  // namespace
@@ -144,36 +197,19 @@ void PfAdd(CommandContext& ctx, Args args) {
 // PFCOUNT key ...: about how many different elements all of them have together.
 void PfCount(CommandContext& ctx, Args args) {
   if (args.size() == 2) return CountOne(ctx);
-  const auto registers = std::make_unique<HllRegisters>();
-  registers->fill(0);
+  HllRegisters registers = {};
   bool dense = false;
   for (size_t at = 1; at < args.size(); ++at) {
-    if (!MergeKey(ctx, at, registers.get(), &dense)) return;
+    if (!MergeKey(ctx, at, &registers, &dense)) return;
   }
-  ctx.reply().Integer(static_cast<int64_t>(CountHll(*registers)));
+  ctx.reply().Integer(static_cast<int64_t>(CountHll(registers)));
 }
 
 // PFMERGE destination [source ...]
 void PfMerge(CommandContext& ctx, Args args) {
-  const auto registers = std::make_unique<HllRegisters>();
-  registers->fill(0);
-  bool dense = false;
-  for (size_t at = 1; at < args.size(); ++at) {
-    if (!MergeKey(ctx, at, registers.get(), &dense)) return;
-  }
-  const HashedKey key = ctx.Key(1);
-  EntryRef ref = ctx.db().FindWrite(key, ctx.now_ms());
-  IntText scratch;
-  std::string merged = ref ? std::string(ref->string_bytes(scratch)) : EmptyHll();
-  if (dense) MakeHllDense(&merged);
-  const size_t sparse_max = ctx.engine().config.hll_sparse_max_bytes;
-  for (int i = 0; i < kHllRegisters; ++i) {
-    if ((*registers)[i] > 0) RaiseHll(&merged, {i, (*registers)[i]}, sparse_max);
-  }
-  DropHllCount(merged.data());
-  PutHll(ctx, ref, key, merged);
+  if (!MergeDenseKeys(ctx, args) && !MergeAnyKeys(ctx, args)) return;
   ctx.MarkChanged();
-  ctx.Notify(kNotifyString, "pfadd", key.bytes);
+  ctx.Notify(kNotifyString, "pfadd", args[1]);
   ctx.reply().Ok();
 }
 
