@@ -14,12 +14,17 @@ cc_library(
     name = "kernels",
     srcs = [
         "bits_inl.h",
+        "distances_inl.h",
         "kernels.cc",
         "registers_inl.h",
     ],
     hdrs = ["kernels.h"],
     # -O3 unrolls the loops over arrays of vectors, which keeps those in registers.
-    copts = ["-O3"],
+    # A fused multiply-add would round differently on the processors that have it.
+    copts = [
+        "-O3",
+        "-ffp-contract=off",
+    ],
     deps = [
         ":bit_operation",
         "@highway",
@@ -30,6 +35,7 @@ cc_test(
     name = "kernels_test",
     size = "small",
     srcs = ["kernels_test.cc"],
+    copts = ["-ffp-contract=off"],
     deps = [
         ":kernels",
         "//slots:check",

@@ -22,8 +22,10 @@
 
 // Each instruction set needs its own copy of these headers.
 #undef SLOTMESH_NODE_SIMD_BITS_INL_H_
+#undef SLOTMESH_NODE_SIMD_DISTANCES_INL_H_
 #undef SLOTMESH_NODE_SIMD_REGISTERS_INL_H_
 #include "node/simd/bits_inl.h"
+#include "node/simd/distances_inl.h"
 #include "node/simd/registers_inl.h"
 
 // This function is outside HWY_BEFORE_NAMESPACE, so any processor can run it.
@@ -37,7 +39,10 @@ Kernels Variant() {
           .merge_registers = MergeRegisters,
           .unite_registers = UniteRegisters,
           .pack_registers = PackRegisters,
-          .count_registers = CountRegisters};
+          .count_registers = CountRegisters,
+          .dot_floats = DotFloats,
+          .dot_int8 = DotInt8,
+          .count_differing_bits = CountDifferingBits};
 }
 
 }  // namespace slotmesh::node::simd::HWY_NAMESPACE

@@ -21,6 +21,9 @@ namespace slotmesh::node::simd {
 inline constexpr size_t kRegisterValues = 64;
 inline constexpr size_t kRegisterBlock = 64;
 
+// The operands of a distance consist of whole blocks of this many bytes.
+inline constexpr size_t kDistanceBlock = 32;
+
 struct Kernels {
   // Highway's name of the instruction set.
   const char* name;
@@ -44,6 +47,15 @@ struct Kernels {
   // Adds the number of registers with each value to `histogram`.
   void (*count_registers)(std::span<const uint8_t> registers,
                           std::span<int, kRegisterValues> histogram);
+
+  // Distances take two operands of `size` bytes each.
+  //
+  // Rounds each product, and adds the i-th product to partial sum i % 16. Then adds sum i + 8 to
+  // sum i, and adds those eight as a balanced tree of neighbours.
+  float (*dot_floats)(const char* a, const char* b, size_t size);
+  // Multiplies signed bytes. REQUIRES: the result fits.
+  int32_t (*dot_int8)(const char* a, const char* b, size_t size);
+  uint64_t (*count_differing_bits)(const char* a, const char* b, size_t size);
 };
 
 // The variants that this processor can run, the fastest first. There is at least one.

@@ -4,6 +4,7 @@
 //   bazel run //node/simd:kernels_bench
 #include <benchmark/benchmark.h>
 
+#include <algorithm>
 #include <array>
 #include <bit>
 #include <cstring>
@@ -48,6 +49,17 @@ void AddBits(const Kernels& kernels, size_t size) {
   });
 }
 
+void AddDistances(const Kernels& kernels, size_t size) {
+  const auto add = [&](const char* name, auto distance) {
+    Add(std::string(kernels.name) + name, size, [=](auto& a, auto& b, auto&) {
+      benchmark::DoNotOptimize(distance(a.data(), b.data(), size));
+    });
+  };
+  add("/dot_floats", kernels.dot_floats);
+  add("/dot_int8", kernels.dot_int8);
+  add("/count_differing_bits", kernels.count_differing_bits);
+}
+
 // `registers` must outlive the benchmarks.
 void AddRegisters(const Kernels& kernels, std::span<uint8_t> registers) {
   const std::string variant = kernels.name;
@@ -87,6 +99,9 @@ void RunBenchmarks() {
     for (const Kernels& kernels : SupportedKernels()) AddBits(kernels, size);
   }
   for (const Kernels& kernels : SupportedKernels()) AddRegisters(kernels, registers);
+  for (const size_t size : {32, 128, 768, 3072}) {
+    for (const Kernels& kernels : SupportedKernels()) AddDistances(kernels, size);
+  }
   benchmark::RunSpecifiedBenchmarks();
 }
 

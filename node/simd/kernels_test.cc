@@ -247,5 +247,67 @@ TEST_P(KernelsTest, CountsRegistersOfAnyRangeAtAllAlignments) {
   }
 }
 
+constexpr size_t kOperandMax = 40 * kDistanceBlock;
+
+float PlainDotFloats(std::span<const float> a, std::span<const float> b) {
+  float sums[16] = {};
+  for (size_t i = 0; i < a.size(); ++i) sums[i % 16] += a[i] * b[i];
+  for (size_t i = 0; i < 8; ++i) sums[i] += sums[i + 8];
+  for (size_t step = 1; step < 8; step *= 2) {
+    for (size_t i = 0; i < 8; i += 2 * step) sums[i] += sums[i + step];
+  }
+  return sums[0];
+}
+
+TEST_P(KernelsTest, SumsFloatsInTheStatedOrderAtAllLengthsAndAlignments) {
+  GuardedBytes left(kOperandMax + kAlignments, random_);
+  GuardedBytes right(kOperandMax + kAlignments, random_);
+  const auto fill = [this](std::span<char> bytes) {
+    std::vector<float> numbers(bytes.size() / sizeof(float));
+    for (float& number : numbers) number = std::normal_distribution<float>()(random_);
+    std::copy_n(reinterpret_cast<const char*>(numbers.data()), bytes.size(), bytes.data());
+    return numbers;
+  };
+  for (size_t size = 0; size <= kOperandMax; size += kDistanceBlock) {
+    for (size_t place = 0; place < kPlaces; ++place) {
+      const std::span<char> a = left.At(place, size);
+      const std::span<char> b = right.At(place * 7 % kPlaces, size);
+      const std::vector<float> numbers = fill(a);
+      const float expected = PlainDotFloats(numbers, fill(b));
+      ASSERT_EQ(std::bit_cast<uint32_t>(kernels_.dot_floats(a.data(), b.data(), size)),
+                std::bit_cast<uint32_t>(expected))
+          << size << " " << place;
+    }
+  }
+}
+
+TEST_P(KernelsTest, MeasuresBytesAndBitsAtAllLengthsAndAlignments) {
+  GuardedBytes left(kOperandMax + kAlignments, random_);
+  GuardedBytes right(kOperandMax + kAlignments, random_);
+  for (size_t size = 0; size <= kOperandMax; size += kDistanceBlock) {
+    for (size_t place = 0; place < kPlaces; ++place) {
+      const char* const a = left.At(place, size).data();
+      const char* const b = right.At(place * 7 % kPlaces, size).data();
+      int32_t product = 0;
+      uint64_t differing = 0;
+      for (size_t i = 0; i < size; ++i) {
+        product += static_cast<int8_t>(a[i]) * static_cast<int8_t>(b[i]);
+        differing += std::popcount(static_cast<uint8_t>(a[i] ^ b[i]));
+      }
+      ASSERT_EQ(kernels_.dot_int8(a, b, size), product) << size << " " << place;
+      ASSERT_EQ(kernels_.count_differing_bits(a, b, size), differing) << size << " " << place;
+    }
+  }
+}
+
+TEST_P(KernelsTest, DistancesOfExtremeOperandsDoNotSaturate) {
+  constexpr int kSize = 65536;
+  const std::string lowest(kSize, '\x80');
+  const std::string highest(kSize, '\x7f');
+  EXPECT_EQ(kernels_.dot_int8(lowest.data(), lowest.data(), kSize), kSize * 128 * 128);
+  EXPECT_EQ(kernels_.dot_int8(lowest.data(), highest.data(), kSize), kSize * -128 * 127);
+  EXPECT_EQ(kernels_.count_differing_bits(lowest.data(), highest.data(), kSize), kSize * 8u);
+}
+
 }  // namespace
 }  // namespace slotmesh::node::simd

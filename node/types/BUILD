@@ -485,7 +485,7 @@ cc_library(
     name = "vector_distance",
     srcs = ["vector_distance.cc"],
     hdrs = ["vector_distance.h"],
-    copts = ["-O3"],  # Makes vector instructions of loops.
+    implementation_deps = ["//node/simd:kernels"],
     part = "vector_distance",
 )
 
