@@ -65,7 +65,7 @@ class PackageScriptTest(E2eTest):
     def test_the_libraries_come_with_their_licences(self):
         folder = f"{self.top}/share/doc/slotmesh/licenses"
         for name in ("libgrpc*", "libjemalloc*", "libssl*", "libluajit*", "libboost*", "libstdc*",
-                     "common-licenses/Apache-2.0", "common-licenses/GPL-3"):
+                     "libhwy*", "common-licenses/Apache-2.0", "common-licenses/GPL-3"):
             self.assertTrue(glob.glob(f"{folder}/{name}"), name)
 
     def test_the_manual_compiles_the_examples_and_the_node_loads_them(self) -> None:
