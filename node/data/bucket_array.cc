@@ -1,6 +1,5 @@
 #include "node/data/bucket_array.h"
 
-#include <algorithm>
 #include <bit>
 #include <cstdlib>
 
@@ -23,11 +22,6 @@ uint32_t NextCapacity(uint32_t capacity) {
   return capacity < 8 ? capacity + 1 : capacity + std::bit_floor(capacity) / 4;
 }
 
-// Directories double; one that has shrunk may have more room than this.
-uint32_t DirectoryCapacity(uint32_t segments) {
-  return std::max<uint32_t>(8, std::bit_ceil(segments));
-}
-
 }  // namespace
 
 BucketArray::BucketArray() : directory_(&first_), first_(const_cast<Bucket*>(&kEmptyBucket)) {}
@@ -42,10 +36,6 @@ int BucketArray::DepthOf(uint32_t index) const {
 void BucketArray::SetSize(uint32_t size) {
   size_ = size;
   mask_ = std::bit_ceil(size) - 1;
-}
-
-void BucketArray::Allocate() {
-  if (!allocated()) ResizeLast(1);
 }
 
 // Gives the last segment another capacity, its buckets staying what they are.
@@ -128,13 +118,6 @@ Bucket* BucketArray::NewOverflow() {
 void BucketArray::FreeOverflow(Bucket* bucket) {
   --overflow_;
   std::free(bucket);
-}
-
-size_t BucketArray::MemoryUsage() const {
-  if (!allocated()) return 0;
-  const size_t buckets = size_t{segments() - 1} * kSegmentBuckets + capacity_ + overflow_;
-  return buckets * sizeof(Bucket) +
-         (is_directory() ? DirectoryCapacity(segments()) * sizeof(Bucket*) : 0);
 }
 
 void BucketArray::CheckInvariants() const {

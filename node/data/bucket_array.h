@@ -13,6 +13,8 @@
 #ifndef SLOTMESH_NODE_DATA_BUCKET_ARRAY_H_
 #define SLOTMESH_NODE_DATA_BUCKET_ARRAY_H_
 
+#include <algorithm>
+#include <bit>
 #include <cstddef>
 #include <cstdint>
 #include <cstring>
@@ -104,7 +106,9 @@ class BucketArray {
   }
 
   // Makes the first bucket writable.
-  void Allocate();
+  void Allocate() {
+    if (!allocated()) ResizeLast(1);
+  }
   // Appends an empty bucket. Invalidates Bucket pointers. REQUIRES: allocated().
   void Grow();
   // Drops the last bucket. REQUIRES: size() > 1 and it is empty and unchained. Invalidates Bucket
@@ -123,10 +127,19 @@ class BucketArray {
   void FreeOverflow(Bucket* bucket);
 
   // Bytes allocated, chains included.
-  size_t MemoryUsage() const;
+  size_t MemoryUsage() const {
+    const size_t buckets = size_t{capacity_} + overflow_;
+    if (!is_directory()) return buckets * sizeof(Bucket);
+    return (size_t{segments() - 1} * kSegmentBuckets + buckets) * sizeof(Bucket) +
+           DirectoryCapacity(segments()) * sizeof(Bucket*);
+  }
   void CheckInvariants() const;
 
  private:
+  // Directories double; one that has shrunk may have more room than this.
+  static uint32_t DirectoryCapacity(uint32_t segments) {
+    return std::max<uint32_t>(8, std::bit_ceil(segments));
+  }
   uint32_t segments() const { return (size_ + kSegmentBuckets - 1) >> kSegmentShift; }
   bool is_directory() const { return directory_ != &first_; }
   void ResizeLast(uint32_t capacity);

@@ -77,6 +77,7 @@ SlotTable& Database::TableFor(const HashedKey& key) {
                     : std::make_unique<SlotTable>(shared_.hash_seed);
     table->slot = static_cast<uint16_t>(SlotOf(key));
     table->walk_epoch = shared_.walk_epoch;
+    table_bytes_ += table->CountedBytes();
   }
   return *table;
 }
@@ -169,7 +170,9 @@ EntryRef Database::InsertNew(const HashedKey& key, Entry* entry) {
   BeforeChange(table, key, nullptr);
   entry->set_access_clock(access_policy_ != AccessPolicy::kLfu ? LruClock(now_)
                                                                : LfuClock(kLfuInitial, now_));
+  table_bytes_ -= table.CountedBytes();
   const auto at = table.Insert(key.hash, entry, NoteOf(*entry, now_));
+  table_bytes_ += table.CountedBytes();
   index_of_slots_.Add(PositionOf(key), 1);
   Count(table, {false, false}, KindsOf(*entry));
   return {entry, &table, at};
@@ -217,10 +220,15 @@ void Database::Place(EntryRef& ref, Entry* entry, Kinds before) {
 
 Entry* Database::Remove(EntryRef& ref, const HashedKey& key) {
   SlotTable* table = ref.table;
+  table_bytes_ -= table->CountedBytes();
   Entry* entry = table->Erase(key.hash, ref.position);
   index_of_slots_.Add(PositionOf(key), -1);
   Count(*table, KindsOf(*entry), {false, false});
-  if (table->size() == 0 && !table->walking()) tables_[PositionOf(key)].reset();
+  if (table->size() == 0 && !table->walking()) {
+    tables_[PositionOf(key)].reset();
+  } else {
+    table_bytes_ += table->CountedBytes();
+  }
   ref = {};
   return entry;
 }
@@ -465,14 +473,6 @@ void Database::ForEach(absl::FunctionRef<void(int slot, const Entry&)> visit) co
   for (int slot = NextSlotWithKeys(0); slot >= 0; slot = NextSlotWithKeys(slot + 1)) {
     table(slot)->ForEach([&](const Entry& entry) { visit(slot, entry); });
   }
-}
-
-size_t Database::TableMemory() const {
-  size_t bytes = tables_.capacity() * sizeof(tables_[0]);
-  for (const auto& table : tables_) {
-    if (table != nullptr) bytes += sizeof(SlotTable) + table->MemoryUsage();
-  }
-  return bytes;
 }
 
 // --- Active expiry ---

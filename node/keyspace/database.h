@@ -247,8 +247,8 @@ class Database {
   ExpiryStep ExpireSome(UnixMillis now, uint64_t max_buckets, absl::FunctionRef<bool()> out_of_time,
                         Due due = Due::kRemove);
 
-  // Bytes of tables (not of entries). O(slots).
-  size_t TableMemory() const;
+  // Bytes of tables (not of entries). O(1).
+  size_t TableMemory() const { return tables_.capacity() * sizeof(tables_[0]) + table_bytes_; }
   void CheckInvariants() const;
 
   // --- For node/snapshot and node/keyspace. ---
@@ -314,7 +314,8 @@ class Database {
   SlotIndex index_of_slots_;
   SlotIndex index_of_expiring_;
   uint64_t with_expiring_parts_ = 0;
-  UnixMillis now_ = 0;  // Of the last operation that changes something.
+  size_t table_bytes_ = 0;  // The sum of SlotTable::CountedBytes() over `tables_`.
+  UnixMillis now_ = 0;      // Of the last operation that changes something.
   // Where active expiry goes on.
   int expiry_position_ = 0;
   uint32_t expiry_bucket_ = 0;

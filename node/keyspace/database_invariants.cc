@@ -11,6 +11,7 @@ void Database::CheckInvariants() const {
   uint64_t size = 0;
   uint64_t expiring = 0;
   uint64_t with_parts = 0;
+  size_t table_bytes = 0;
   for (int position = 0; position < static_cast<int>(tables_.size()); ++position) {
     const SlotTable* table = TableAt(position);
     CHECK_EQ(index_of_slots_.Count(position), table == nullptr ? 0 : table->size());
@@ -36,10 +37,12 @@ void Database::CheckInvariants() const {
     size += table->size();
     expiring += here;
     with_parts += with_parts_here;
+    table_bytes += table->CountedBytes();
   }
   CHECK_EQ(size, this->size());
   CHECK_EQ(expiring, this->expiring());
   CHECK_EQ(with_parts, with_expiring_parts_);
+  CHECK_EQ(table_bytes, table_bytes_);
 }
 
 }  // namespace slotmesh::node

@@ -42,6 +42,7 @@ std::unique_ptr<SlotTable> Database::Unlink(int slot) {
   index_of_slots_.Add(position, -static_cast<int64_t>(table->size()));
   index_of_expiring_.Add(position, -static_cast<int64_t>(table->expiring));
   with_expiring_parts_ -= table->with_expiring_parts;
+  table_bytes_ -= table->CountedBytes();
   return table;
 }
 
@@ -91,6 +92,7 @@ void Database::AdoptSlot(std::unique_ptr<SlotTable> table) {
   index_of_slots_.Add(position, static_cast<int64_t>(table->size()));
   index_of_expiring_.Add(position, static_cast<int64_t>(table->expiring));
   with_expiring_parts_ += table->with_expiring_parts;
+  table_bytes_ += table->CountedBytes();
   tables_[position] = std::move(table);
 }
 

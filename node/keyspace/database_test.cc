@@ -126,6 +126,37 @@ TEST_P(DatabaseTest, DueKeysCanBeNamedInsteadOfRemoved) {
   EXPECT_EQ(db_.size(), 1u);
 }
 
+TEST_P(DatabaseTest, TableMemoryFollowsEveryChangeOfTheTables) {
+  const auto measured = [&] {
+    size_t bytes = db_.slot_count() * sizeof(void*);
+    for (int slot = 0; slot < db_.end_slot(); ++slot) {
+      if (const SlotTable* table = db_.table(slot)) bytes += sizeof(*table) + table->MemoryUsage();
+    }
+    return bytes;
+  };
+  std::mt19937 random(1);
+  for (int round = 0; round < 60; ++round) {
+    // Phases of growth and of shrinking alternate.
+    const uint32_t set_percent = round / 10 % 2 == 0 ? 90 : 10;
+    for (int i = 0; i < 3000; ++i) {
+      const std::string name = std::to_string(random() % 20'000);
+      const HashedKey key = keyspace_.Hash(name, name.back() % 3);
+      if (random() % 100 < set_percent) {
+        db_.SetString(key, "v", {}, kNow);
+      } else {
+        db_.Delete(key, kNow);
+      }
+    }
+    ASSERT_EQ(db_.TableMemory(), measured()) << round;
+  }
+  std::unique_ptr<SlotTable> taken = db_.TakeSlot(0);
+  EXPECT_EQ(db_.TableMemory(), measured());
+  db_.AdoptSlot(std::move(taken));
+  EXPECT_EQ(db_.TableMemory(), measured());
+  db_.Flush();
+  EXPECT_EQ(db_.TableMemory(), measured());
+}
+
 TEST_P(DatabaseTest, SetThenFind) {
   EXPECT_EQ(Get("a"), "(nil)");
   Set("a", "1");

@@ -6,6 +6,7 @@
 #ifndef SLOTMESH_NODE_KEYSPACE_SLOT_TABLE_H_
 #define SLOTMESH_NODE_KEYSPACE_SLOT_TABLE_H_
 
+#include <cstddef>
 #include <cstdint>
 #include <new>
 #include <string_view>
@@ -31,6 +32,10 @@ struct alignas(64) SlotTable : EntryTable {
   // Destroys the table of a whole slot as the WholeTable that it is. A virtual destructor would
   // need a second cache line.
   static void operator delete(SlotTable* table, std::destroying_delete_t);
+
+  // The bytes of the table without its entries. Only an insertion or a removal changes the result.
+  // It therefore omits the buckets of an empty table, which a snapshot's walk allocates and frees.
+  size_t CountedBytes() const { return sizeof(SlotTable) + (size() == 0 ? 0 : MemoryUsage()); }
 
   uint16_t slot = 0;
   // The last walk that was begun here, or the one under way when the table was made. For
