@@ -1,11 +1,12 @@
 #include "node/stats/memory.h"
 
+#include <fcntl.h>
 #include <malloc.h>
 #include <sys/prctl.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <cstdio>
+#include <charconv>
 #include <iterator>
 #include <string_view>
 
@@ -60,14 +61,23 @@ MemoryUse ReadMemoryUse() {
   return use;
 }
 
-uint64_t ProcessResidentBytes() {
-  std::FILE* file = std::fopen("/proc/self/statm", "re");
-  if (file == nullptr) return 0;
-  unsigned long long total = 0;
-  unsigned long long resident = 0;
-  const int read = std::fscanf(file, "%llu %llu", &total, &resident);
-  std::fclose(file);
-  return read == 2 ? resident * static_cast<uint64_t>(sysconf(_SC_PAGESIZE)) : 0;
+uint64_t ProcessResidentBytes() { return ResidentSetReader().Bytes(); }
+
+ResidentSetReader::ResidentSetReader()
+    : descriptor_(open("/proc/self/statm", O_RDONLY | O_CLOEXEC)) {}
+
+ResidentSetReader::~ResidentSetReader() {
+  if (descriptor_ >= 0) close(descriptor_);
+}
+
+// The file begins with the total and the resident pages (proc(5)).
+uint64_t ResidentSetReader::Bytes() const {
+  char text[64];
+  const char* const end = text + std::max<ssize_t>(pread(descriptor_, text, sizeof(text), 0), 0);
+  const char* const blank = std::find<const char*>(text, end, ' ');
+  uint64_t pages = 0;
+  if (blank == end || std::from_chars(blank + 1, end, pages).ec != std::errc()) return 0;
+  return pages * static_cast<uint64_t>(sysconf(_SC_PAGESIZE));
 }
 
 std::string AllocatorName() {

@@ -25,6 +25,23 @@ struct MemoryUse {
 MemoryUse ReadMemoryUse();
 // The process's resident set, from the kernel.
 uint64_t ProcessResidentBytes();
+
+// Reads the resident set repeatedly. It keeps the kernel's file open, because opening the file
+// costs several times as much as reading it.
+class ResidentSetReader {
+ public:
+  ResidentSetReader();
+  ~ResidentSetReader();
+  ResidentSetReader(const ResidentSetReader&) = delete;
+  ResidentSetReader& operator=(const ResidentSetReader&) = delete;
+
+  // Returns the current size for the process that made the reader, or 0 without /proc.
+  uint64_t Bytes() const;
+
+ private:
+  int descriptor_;
+};
+
 // "jemalloc-5.3.0", or "libc" where a sanitizer brings its own.
 std::string AllocatorName();
 // The allocator's own account of itself, for people.

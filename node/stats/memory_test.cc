@@ -1,6 +1,7 @@
 #include "node/stats/memory.h"
 
 #include <gtest/gtest.h>
+#include <sys/mman.h>
 
 #include <cstdlib>
 #include <thread>
@@ -77,6 +78,20 @@ TEST(ReadMemoryUseTest, LeavesOutWhatThreadsKeepInCaches) {
   const auto before = static_cast<int64_t>(ReadMemoryUse().allocated_bytes);
   for (void* block : Blocks()) std::free(block);
   EXPECT_NEAR(static_cast<int64_t>(ReadMemoryUse().allocated_bytes), before, 4096);
+}
+
+TEST(ResidentSetReaderTest, EachReadingIsCurrent) {
+  constexpr size_t kBytes = 64 << 20;
+  const ResidentSetReader reader;
+  const uint64_t before = reader.Bytes();
+  EXPECT_GT(before, 0u);
+  void* const pages = mmap(nullptr, kBytes, PROT_READ | PROT_WRITE,
+                           MAP_PRIVATE | MAP_ANONYMOUS | MAP_POPULATE, -1, 0);
+  ASSERT_NE(pages, MAP_FAILED);
+  const uint64_t with_pages = reader.Bytes();
+  EXPECT_GT(with_pages, before + kBytes / 2);
+  munmap(pages, kBytes);
+  EXPECT_LT(reader.Bytes(), with_pages - kBytes / 2);
 }
 
 }  // namespace

@@ -29,6 +29,8 @@ cc_library(
     hdrs = ["info_text.h"],
     visibility = ["//visibility:private"],
     deps = [
+        "//node/resp:numbers",
+        "//node/resp:output_buffer",
         "//node/stats:time_units",
         "//slots:strings",
         "@absl",

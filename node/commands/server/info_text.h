@@ -9,32 +9,36 @@
 #define SLOTMESH_NODE_COMMANDS_SERVER_INFO_TEXT_H_
 
 #include <concepts>
+#include <cstddef>
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <type_traits>
 
+#include "node/resp/numbers.h"
+#include "node/resp/output_buffer.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
 
 // "0B", "894.78K", "1.00G": the largest unit of 1024 that leaves at least 1.
 std::string HumanBytes(uint64_t bytes);
-// With `digits` digits behind the point.
+// With `digits` digits behind the point, like printf's %.*f. REQUIRES: 0 <= digits <= 17.
 std::string FixedPoint(double value, int digits);
-// "1.234567" of 1234567.
+// "1.234567" of 1234567. REQUIRES: micros >= 0.
 std::string SecondsOfMicros(int64_t micros);
 
 class InfoText {
  public:
   // Begins a section; an empty line stands between two.
-  void Section(std::string_view title) {
-    if (!text_.empty()) text_ += "\r\n";
-    text_ += StrCat("# ", title, "\r\n");
-  }
+  void Section(std::string_view title);
 
   template <std::integral Number>
   void Add(std::string_view name, Number value) {
-    Line(name, absl::StrCat(value));
+    char digits[kInt64TextMax];
+    const size_t size =
+        std::is_signed_v<Number> ? FormatInt64(value, digits) : FormatUint64(value, digits);
+    Line(name, {digits, size});
   }
   void Add(std::string_view name, bool value) { Line(name, value ? "1" : "0"); }
   void Add(std::string_view name, std::string_view value) { Line(name, value); }
@@ -44,28 +48,20 @@ class InfoText {
     Line(name, FixedPoint(value, digits));
   }
   // Bytes, and the same again for people as <name>_human.
-  void AddBytes(std::string_view name, uint64_t bytes) {
-    Add(name, bytes);
-    Line(StrCat(name, "_human"), HumanBytes(bytes));
-  }
+  void AddBytes(std::string_view name, uint64_t bytes);
 
   // Lines that are written already, with their ends.
-  void AddLines(std::string_view lines) { text_ += lines; }
+  void AddLines(std::string_view lines) { text_.Append(lines); }
   // Sections that are written already.
-  void AddSections(std::string_view sections) {
-    if (sections.empty()) return;
-    if (!text_.empty()) text_ += "\r\n";
-    text_ += sections;
-  }
+  void AddSections(std::string_view sections);
 
-  const std::string& text() const { return text_; }
+  // Returns a copy.
+  std::string text() const { return text_.ToString(); }
 
  private:
-  void Line(std::string_view name, std::string_view value) {
-    text_ += StrCat(name, ":", value, "\r\n");
-  }
+  void Line(std::string_view name, std::string_view value);
 
-  std::string text_;
+  OutputBuffer text_;
 };
 
 }  // namespace slotmesh::node

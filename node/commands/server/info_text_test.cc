@@ -2,6 +2,12 @@
 
 #include <gtest/gtest.h>
 
+#include <cmath>
+#include <cstdio>
+#include <limits>
+#include <random>
+#include <vector>
+
 namespace slotmesh::node {
 namespace {
 
@@ -33,6 +39,32 @@ TEST(InfoText, AnEmptyLineStandsBetweenSectionsOnly) {
   text.Add("d", 0.5, 2);
   EXPECT_EQ(text.text(),
             "# One\r\na:1\r\nb:1\r\n\r\n# Two\r\nc:2048\r\nc_human:2.00K\r\nd:0.50\r\n");
+}
+
+TEST(InfoText, FixedPointWritesWhatPrintfWrites) {
+  using Limits = std::numeric_limits<double>;
+  std::vector<double> values = {
+      -0.0, 0.125, 0.375, 2.5, 99.995, Limits::lowest(), Limits::infinity(), Limits::quiet_NaN()};
+  std::mt19937_64 random(1);
+  for (int i = 0; i < 2000; ++i) values.push_back(std::ldexp(random(), -(i % 90)));
+  for (const double value : values) {
+    for (const int digits : {0, 2, 3, 6, 17}) {
+      char wanted[400];
+      std::snprintf(wanted, sizeof(wanted), "%.*f", digits, value);
+      ASSERT_EQ(FixedPoint(value, digits), wanted);
+    }
+  }
+}
+
+TEST(InfoText, KeepsEveryLineOfALongTextWithExtremeNumbers) {
+  InfoText text;
+  std::string wanted;
+  for (int i = 0; i < 2000; ++i) {
+    text.Add("low", INT64_MIN);
+    text.Add("high", UINT64_MAX);
+    wanted += "low:-9223372036854775808\r\nhigh:18446744073709551615\r\n";
+  }
+  EXPECT_EQ(text.text(), wanted);
 }
 
 }  // namespace

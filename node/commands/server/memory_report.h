@@ -53,7 +53,7 @@ struct MemoryReport {
   double peak_percent() const { return Percent(used(), peak); }
 };
 
-// Takes some microseconds, and more with many clients or slots.
+// Takes some microseconds, and more with many clients.
 MemoryReport MeasureMemory(Engine& engine, const ServerFamily& family);
 
 }  // namespace slotmesh::node

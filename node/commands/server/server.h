@@ -26,6 +26,7 @@
 #include "node/stats/hot_keys.h"
 #include "node/stats/latency_monitor.h"
 #include "node/stats/log.h"
+#include "node/stats/memory.h"
 #include "node/stats/slow_log.h"
 
 namespace slotmesh::node {
@@ -126,6 +127,7 @@ struct ServerFamily {
   BusFaults* bus_faults = nullptr;             // For DEBUG; null outside cluster mode.
   std::unique_ptr<HotKeys> hot_keys = {};      // What HOTKEYS has found; null: it was not asked.
   EventClasses event_classes = {};
+  ResidentSetReader resident_set = {};
 };
 
 // Handlers expect a ServerFamily as their family's state. Two tables: commands with subcommands
