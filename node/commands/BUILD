@@ -221,6 +221,20 @@ cc_test(
 )
 
 cc_test(
+    name = "sort_order_test",
+    size = "small",
+    srcs = ["sort_order_test.cc"],
+    deps = [
+        ":data_families",
+        "//node/commands/sort",
+        "//node/commands/testing:test_engine",
+        "//node/resp:split_args",
+        "//slots:strings",
+        "@gtest",
+    ],
+)
+
+cc_test(
     name = "key_access_test",
     size = "small",
     srcs = ["key_access_test.cc"],

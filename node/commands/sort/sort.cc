@@ -28,10 +28,10 @@ struct SortRequest {
   std::optional<std::string_view> store;
 };
 
-struct SortElement {
-  std::string text;
+// What is sorted in place of an element, since it is cheaper to move.
+struct SortItem {
   double score = 0;
-  std::optional<std::string> weight;  // With BY and ALPHA.
+  size_t index = 0;  // Of the element in the source.
 };
 
 // False, with the error replied, if the pattern may lead out of the key's slot.
@@ -108,74 +108,113 @@ bool ParseSort(CommandContext& ctx, Args args, bool may_store, SortRequest* requ
   return true;
 }
 
-// Looks up what the elements are sorted by. False if that is no number.
-bool Weigh(CommandContext& ctx, const SortRequest& request, std::vector<SortElement>& elements) {
-  for (SortElement& element : elements) {
-    if (request.alpha) {
-      if (request.by) element.weight = request.by->Find(ctx, element.text);
-      continue;
+// The order of a request's elements. No two items are equal in it, so every sorting algorithm
+// gives the same result.
+class SortOrder {
+ public:
+  // Borrows both arguments.
+  SortOrder(const SortRequest& request, const std::vector<std::string>& elements)
+      : request_(request), elements_(elements) {}
+
+  // Looks up what the elements are sorted by. False if that is no number.
+  bool Weigh(CommandContext& ctx, std::vector<SortItem>& items) {
+    if (request_.alpha && !request_.by) return true;
+    for (SortItem& item : items) {
+      const std::string& element = elements_[item.index];
+      std::optional<std::string> weight;
+      if (request_.by) weight = request_.by->Find(ctx, element);
+      if (request_.alpha) {
+        weights_.push_back(std::move(weight));
+      } else if (weight || !request_.by) {
+        // The number ends at a zero byte.
+        const std::optional<double> score = ParseDouble((weight ? *weight : element).c_str());
+        if (!score) return false;
+        item.score = *score;
+      }
     }
-    const std::optional<std::string> text =
-        request.by ? request.by->Find(ctx, element.text) : element.text;
-    if (!text) continue;
-    const std::optional<double> score = ParseDouble(text->c_str());  // Up to a zero byte.
-    if (!score) return false;
-    element.score = *score;
+    return true;
   }
-  return true;
-}
 
-bool IsBefore(const SortRequest& request, const std::string& a, const std::string& b) {
-  return request.language == nullptr ? a < b : request.language->IsBefore(a, b);
-}
+  bool IsBefore(const SortItem& a, const SortItem& b) const {
+    if (a.score != b.score) return (a.score < b.score) != request_.descending;
+    // Elements that compare equal keep their order, also with DESC.
+    const size_t early = std::min(a.index, b.index);
+    const size_t late = std::max(a.index, b.index);
+    const bool swaps =
+        request_.descending ? HasLesserText(early, late) : HasLesserText(late, early);
+    return a.index == (swaps ? late : early) && early != late;
+  }
 
-bool IsBefore(const SortRequest& request, const SortElement& a, const SortElement& b) {
-  if (!request.alpha) return a.score != b.score ? a.score < b.score : a.text < b.text;
-  if (!request.by) return IsBefore(request, a.text, b.text);
-  // Who has no weight comes first.
-  if (!a.weight || !b.weight) return !a.weight && b.weight;
-  return IsBefore(request, *a.weight, *b.weight);
+ private:
+  bool HasLesserText(size_t a, size_t b) const {
+    if (weights_.empty()) return IsLesser(elements_[a], elements_[b]);
+    // An element without a weight comes first.
+    if (!weights_[a] || !weights_[b]) return !weights_[a] && weights_[b];
+    return IsLesser(*weights_[a], *weights_[b]);
+  }
+  bool IsLesser(const std::string& a, const std::string& b) const {
+    return request_.language == nullptr ? a < b : request_.language->IsBefore(a, b);
+  }
+
+  const SortRequest& request_;
+  const std::vector<std::string>& elements_;
+  std::vector<std::optional<std::string>> weights_;  // Only with BY and ALPHA.
+};
+
+// Sorts at least the first `wanted` items.
+void SortFirst(const SortOrder& order, size_t wanted, std::vector<SortItem>& items) {
+  // A heap is faster than a merge sort only for a small share of the items.
+  constexpr size_t kHeapShare = 8;
+  const auto before = [&](const SortItem& a, const SortItem& b) { return order.IsBefore(a, b); };
+  if (wanted <= items.size() / kHeapShare) {
+    std::partial_sort(items.begin(), items.begin() + static_cast<ptrdiff_t>(wanted), items.end(),
+                      before);
+  } else {
+    std::stable_sort(items.begin(), items.end(), before);
+  }
 }
 
 // From the source's elements those that the request wants, in its order. `ordered`: the source has
 // an order of its own. False, with the error replied, if they cannot be sorted.
 bool ArrangeElements(CommandContext& ctx, const SortRequest& request, bool ordered,
-                     std::vector<SortElement>& elements) {
-  if (!request.keep_order) {
-    if (!Weigh(ctx, request, elements)) {
-      ctx.reply().Error(kNotNumbers);
-      return false;
-    }
-    std::stable_sort(
-        elements.begin(), elements.end(), [&](const SortElement& a, const SortElement& b) {
-          return request.descending ? IsBefore(request, b, a) : IsBefore(request, a, b);
-        });
-  } else if (ordered && request.descending) {
-    std::reverse(elements.begin(), elements.end());
-  }
+                     std::vector<std::string>& elements) {
   const auto size = static_cast<int64_t>(elements.size());
   const int64_t begin = std::clamp<int64_t>(request.offset, 0, size);
   int64_t end = size;
   if (request.count >= 0) end = begin + std::min(request.count, size - begin);
-  elements.erase(elements.begin() + end, elements.end());
-  elements.erase(elements.begin(), elements.begin() + begin);
+  std::vector<SortItem> items(elements.size());
+  for (size_t i = 0; i < items.size(); ++i) items[i].index = i;
+  if (!request.keep_order) {
+    SortOrder order(request, elements);
+    if (!order.Weigh(ctx, items)) {
+      ctx.reply().Error(kNotNumbers);
+      return false;
+    }
+    SortFirst(order, end, items);
+  } else if (ordered && request.descending) {
+    std::reverse(items.begin(), items.end());
+  }
+  std::vector<std::string> chosen;
+  chosen.reserve(end - begin);
+  for (int64_t i = begin; i < end; ++i) chosen.push_back(std::move(elements[items[i].index]));
+  elements = std::move(chosen);
   return true;
 }
 
 // Visits what is replied or stored; absent for what a GET pattern does not find.
 template <typename Visit>
 void VisitResults(CommandContext& ctx, const SortRequest& request,
-                  const std::vector<SortElement>& elements, Visit visit) {
-  for (const SortElement& element : elements) {
-    if (request.get.empty()) visit(std::optional<std::string>(element.text));
-    for (const SortPattern& pattern : request.get) visit(pattern.Find(ctx, element.text));
+                  const std::vector<std::string>& elements, Visit visit) {
+  for (const std::string& element : elements) {
+    if (request.get.empty()) visit(element);
+    for (const SortPattern& pattern : request.get) visit(pattern.Find(ctx, element));
   }
 }
 
 void ReplyResults(CommandContext& ctx, const SortRequest& request,
-                  const std::vector<SortElement>& elements) {
+                  const std::vector<std::string>& elements) {
   ctx.reply().Array(elements.size() * std::max<size_t>(request.get.size(), 1));
-  VisitResults(ctx, request, elements, [&](const std::optional<std::string>& text) {
+  VisitResults(ctx, request, elements, [&](std::optional<std::string_view> text) {
     text ? ctx.reply().Bulk(*text) : ctx.reply().Null();
   });
 }
@@ -209,11 +248,11 @@ void ResultEffects(CommandContext& ctx, const HashedKey& key, const List& list) 
 }
 
 void StoreResults(CommandContext& ctx, const SortRequest& request,
-                  const std::vector<SortElement>& elements) {
+                  const std::vector<std::string>& elements) {
   List* const list = new List;
   const TypeSettings& settings = ctx.engine().type_settings;
-  VisitResults(ctx, request, elements, [&](const std::optional<std::string>& text) {
-    const std::string_view element = text ? std::string_view(*text) : std::string_view();
+  VisitResults(ctx, request, elements, [&](std::optional<std::string_view> text) {
+    const std::string_view element = text.value_or(std::string_view());
     list->ExpectGrowth(element.size(), 1, settings);
     list->Push(ListEnd::kTail, element, settings);
   });
@@ -236,13 +275,12 @@ void SortKey(CommandContext& ctx, Args args, bool may_store) {
   SortRequest request;
   if (!ParseSort(ctx, args, may_store, &request)) return;
   const Entry* entry = FindForReading(ctx, ctx.Key(1), ClientLookup(ctx));
-  std::vector<SortElement> elements;
+  std::vector<std::string> elements;
   if (entry != nullptr) {
     const bool sortable =
         !entry->is_string() &&
-        entry->object()->type->VisitElements(*entry->object(), [&](std::string_view element) {
-          elements.push_back({.text = std::string(element)});
-        });
+        entry->object()->type->VisitElements(
+            *entry->object(), [&](std::string_view element) { elements.emplace_back(element); });
     if (!sortable) return ctx.reply().Error(errors::kWrongType);
     // A set has no order that copies would share: what is stored, or computed by a script, gets
     // one.
