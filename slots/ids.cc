@@ -51,11 +51,11 @@ Id160<Tag> Id160<Tag>::FromBytes(std::string_view bytes) {
 
 template <typename Tag>
 std::string Id160<Tag>::ToHex() const {
-  std::string hex;
-  hex.reserve(kHexLength);
-  for (unsigned char byte : bytes_) {
-    hex.push_back(kHexDigits[byte >> 4]);
-    hex.push_back(kHexDigits[byte & 15]);
+  std::string hex(kHexLength, '0');
+  char* out = hex.data();
+  for (const unsigned char byte : bytes_) {
+    *out++ = kHexDigits[byte >> 4];
+    *out++ = kHexDigits[byte & 15];
   }
   return hex;
 }

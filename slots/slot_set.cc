@@ -77,10 +77,10 @@ int SlotSet::count() const {
   return count;
 }
 
+// The comparison is a memcmp, which uses the widest vectors and stops at the first member.
 bool SlotSet::empty() const {
-  uint64_t any = 0;
-  for (uint64_t word : words_) any |= word;
-  return any == 0;
+  static constexpr SlotSet kNone;
+  return words_ == kNone.words_;
 }
 
 std::optional<Slot> SlotSet::First() const { return NextFrom(0); }
@@ -142,13 +142,20 @@ bool SlotSet::ContainsAll(const SlotSet& other) const {
 
 std::vector<SlotRange> SlotSet::Ranges() const {
   std::vector<SlotRange> ranges;
-  const SlotSet holes = Of(0, kAllSlotCount - 1) - *this;
-  std::optional<Slot> first = First();
-  while (first.has_value()) {
-    const std::optional<Slot> hole = holes.NextFrom(*first);
-    const int end = hole.has_value() ? *hole : kAllSlotCount;
-    ranges.push_back({*first, static_cast<Slot>(end - 1)});
-    first = NextFrom(end);
+  constexpr Slot kLastSlot = kAllSlotCount - 1;
+  uint64_t inside = 0;  // All ones while the last range is open, else 0.
+  for (int w = 0; w < kWords; ++w) {
+    if (words_[w] == inside) continue;
+    // A bit of `edges` marks a slot that differs from the slot before it.
+    uint64_t edges = words_[w] ^ (words_[w] << 1 | (inside & 1));
+    for (; edges != 0; edges &= edges - 1, inside = ~inside) {
+      const int slot = w * 64 + std::countr_zero(edges);
+      if (inside == 0) {
+        ranges.push_back({static_cast<Slot>(slot), kLastSlot});
+      } else {
+        ranges.back().last = static_cast<Slot>(slot - 1);
+      }
+    }
   }
   return ranges;
 }

@@ -59,6 +59,15 @@ TEST(SlotSet, RangesAtWordBorders) {
   }
 }
 
+TEST(SlotSet, TheLastWholeSlotIsAMemberAndEndsARange) {
+  constexpr Slot kLast = kAllSlotCount - 1;
+  SlotSet set = SlotSet::Of(kLast, kLast);
+  EXPECT_FALSE(set.empty());
+  EXPECT_EQ(set.Ranges(), (std::vector<SlotRange>{{kLast, kLast}}));
+  set.AddRange(1, kLast - 2);
+  EXPECT_EQ(set.Ranges(), (std::vector<SlotRange>{{1, kLast - 2}, {kLast, kLast}}));
+}
+
 TEST(SlotSet, TextForm) {
   SlotSet set = SlotSet::Of(0, 5);
   set.Add(7);

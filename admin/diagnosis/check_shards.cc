@@ -117,12 +117,10 @@ Finding BarredPrimary(const ClusterView& view, const ShardInfo& shard, Finding f
   return finding;
 }
 
-// Returns nothing if the shard's primary serves, or is only suspected.
+// Returns nothing if the shard's primary serves, or is only suspected. The caller adds the
+// consequence, which is costly to word for every healthy shard.
 std::optional<Finding> CheckPrimary(const ClusterView& view, const ShardInfo& shard) {
-  Finding finding{.severity = Severity::kError,
-                  .state = State::kShardDown,
-                  .node = shard.primary,
-                  .consequence = Unserved(view, shard.slots)};
+  Finding finding{.severity = Severity::kError, .state = State::kShardDown, .node = shard.primary};
   if (shard.primary.is_zero()) {
     finding.cause = StrCat("shard ", shard.id.ToHex(), " has no primary");
     finding.advice = "Start one of its nodes again.";
@@ -300,6 +298,7 @@ void CheckShards(const ClusterView& view, Findings* out) {
   for (const ShardInfo& shard : shards) {
     if (shard.slots.empty()) continue;
     if (std::optional<Finding> finding = CheckPrimary(view, shard)) {
+      finding->consequence = Unserved(view, shard.slots);
       out->push_back(*std::move(finding));
       continue;
     }

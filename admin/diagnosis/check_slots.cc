@@ -103,9 +103,10 @@ void CheckBalance(const ClusterView& view, Findings* out) {
       std::ranges::none_of(shards, [](const ShardInfo* shard) { return shard->slots.empty(); })) {
     return;
   }
+  if (shards.size() < 2) return;
   int owned = 0;
   for (const ShardInfo* const shard : shards) owned += shard->slots.HashSlots().count();
-  if (shards.size() < 2 || owned == 0) return;
+  if (owned == 0) return;
   const double mean = static_cast<double>(owned) / static_cast<double>(shards.size());
   const auto distance = [mean](const ShardInfo* shard) {
     return std::abs(shard->slots.HashSlots().count() - mean);

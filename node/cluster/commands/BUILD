@@ -4,6 +4,17 @@ load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
 package(default_visibility = ["//node:__subpackages__"])
 
 cc_library(
+    name = "served_ranges",
+    srcs = ["served_ranges.cc"],
+    hdrs = ["served_ranges.h"],
+    visibility = ["//visibility:private"],
+    deps = [
+        "//slots:slot_map",
+        "//slots:slot_set",
+    ],
+)
+
+cc_library(
     name = "commands",
     srcs = [
         "cluster_change.cc",
@@ -26,6 +37,7 @@ cc_library(
         "cluster_migrations.h",
     ],
     deps = [
+        ":served_ranges",
         "//node/cluster/link:control_link",
         "//node/cluster/link:decision_status",
         "//node/cluster/link:promotion",

@@ -11,6 +11,7 @@
 
 #include "absl/types/span.h"
 #include "gossip/bus/transport.h"
+#include "node/cluster/commands/served_ranges.h"
 #include "node/cluster/serving/cluster_state.h"
 #include "node/engine/command_context.h"
 #include "node/registry/command_spec.h"
@@ -44,6 +45,7 @@ struct ClusterFamily {
   std::function<absl::Status()> save_nodes_conf;
   // The diagnosis as lines for CLUSTER INFO. May be null.
   std::function<std::string()> health_fields;
+  ServedRanges served_ranges;
 };
 
 absl::Span<const CommandSpec> ClusterCommands();

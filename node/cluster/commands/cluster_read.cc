@@ -23,6 +23,7 @@ struct ByState {
   uint64_t suspect = 0;
   uint64_t dead = 0;
 
+  uint64_t all() const { return alive + suspect + dead; }
   void Add(gossip::State state, uint64_t count) {
     switch (state) {
       case gossip::State::kAlive:
@@ -108,14 +109,6 @@ std::string MigrationFields(const MigrationHistory* history) {
       "\r\ncluster_slot_migration_active_trim_running:0\r\n");
 }
 
-int ShardsWithSlots(const slots::SlotMap& map) {
-  int shards = 0;
-  for (const slots::ShardInfo& shard : map.data().shards) {
-    shards += shard.slots.HashSlots().empty() ? 0 : 1;
-  }
-  return shards;
-}
-
 }  // namespace
 
 ClusterState* StateOrRefuse(CommandContext& ctx) {
@@ -151,7 +144,7 @@ void Info(CommandContext& ctx, Args) {
                             "\r\ncluster_voting_nodes_pfail:", health.primaries.suspect,
                             "\r\ncluster_voting_nodes_fail:", health.primaries.dead);
   text += StrCat("\r\ncluster_known_nodes:", std::max<size_t>(1, map.data().nodes.size()),
-                 "\r\ncluster_size:", ShardsWithSlots(map),
+                 "\r\ncluster_size:", health.primaries.all(),
                  "\r\ncluster_current_epoch:", map.data().current_epoch,
                  "\r\ncluster_my_epoch:", shard == nullptr ? 0 : shard->epoch, "\r\n",
                  BusFields(ctx.family<ClusterFamily>(), state->picture()),

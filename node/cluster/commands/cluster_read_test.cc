@@ -1,4 +1,4 @@
-// What CLUSTER INFO and CLUSTER LINKS say, in the order that programs expect.
+// What CLUSTER INFO, LINKS and SLOTS say, in the order that programs expect.
 #include <string>
 #include <vector>
 
@@ -58,6 +58,18 @@ TEST_F(ClusterReadTest, EachConnectedPeerHasALinkEitherWay) {
   EXPECT_THAT(reply, StartsWith("*2\r\n"));
   EXPECT_THAT(reply, HasSubstr(link("to")));
   EXPECT_THAT(reply, HasSubstr(link("from")));
+}
+
+TEST_F(ClusterReadTest, SlotsFollowEachChangeOfTheMap) {
+  const std::string whole = world.node(1).Connect()->Run("CLUSTER SLOTS");
+  EXPECT_THAT(whole, StartsWith("*1\r\n*3\r\n:0\r\n:16383\r\n"));
+  EXPECT_EQ(world.node(1).Connect()->Run("CLUSTER SLOTS"), whole);
+  const auto client = world.node(1).Connect();
+  client->Run("CLUSTER DELSLOTSRANGE 5 6");
+  world.Settle();
+  const std::string split = world.node(1).Connect()->Run("CLUSTER SLOTS");
+  EXPECT_THAT(split, StartsWith("*2\r\n*3\r\n:0\r\n:4\r\n"));
+  EXPECT_THAT(split, HasSubstr("*3\r\n:7\r\n:16383\r\n"));
 }
 
 }  // namespace

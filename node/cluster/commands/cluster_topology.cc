@@ -1,6 +1,5 @@
 // CLUSTER subcommands that describe members and slots. A restarted node that has not reached a
 // majority describes the map that it remembers.
-#include <algorithm>
 #include <optional>
 #include <string>
 #include <vector>
@@ -146,24 +145,6 @@ void WriteSlotsNode(CommandContext& ctx, const ClusterState& state, const NodeIn
   WriteMetadata(ctx, node);
 }
 
-struct ServedRange {
-  slots::SlotRange range;
-  const ShardInfo* shard;
-};
-
-// All owned ranges in the order of slots.
-std::vector<ServedRange> ServedRanges(const slots::SlotMap& map) {
-  std::vector<ServedRange> served;
-  for (const ShardInfo& shard : map.data().shards) {
-    for (const slots::SlotRange& range : shard.slots.HashSlots().Ranges())
-      served.push_back({range, &shard});
-  }
-  std::sort(served.begin(), served.end(), [](const ServedRange& a, const ServedRange& b) {
-    return a.range.first < b.range.first;
-  });
-  return served;
-}
-
 // A replica gossips offset 0 until it has its primary's data.
 bool LacksCopy(const ClusterState& state, const slots::NodeId& replica) {
   const PeerHealth* peer = state.FindPeer(replica);
@@ -262,7 +243,9 @@ void Nodes(CommandContext& ctx, Args) {
 void Slots(CommandContext& ctx, Args) {
   const ClusterState* state = StateOrRefuse(ctx);
   if (state == nullptr) return;
-  const std::vector<ServedRange> served = ServedRanges(state->picture().Shown());
+  const ClusterPicture& picture = state->picture();
+  const std::vector<ServedRange>& served = ctx.family<ClusterFamily>().served_ranges.Of(
+      picture.remembered != nullptr ? picture.remembered : picture.map);
   ctx.reply().Array(served.size());
   for (const ServedRange& part : served) {
     const std::vector<const NodeInfo*> members = UsableMembers(*state, *part.shard);
