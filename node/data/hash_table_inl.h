@@ -2,6 +2,8 @@
 #ifndef SLOTMESH_NODE_DATA_HASH_TABLE_INL_H_
 #define SLOTMESH_NODE_DATA_HASH_TABLE_INL_H_
 
+#include <algorithm>
+
 #include "node/data/hash_table.h"
 
 namespace slotmesh::node {
@@ -140,10 +142,12 @@ template <typename Below>
 auto HashTable<Policy>::Sample(Below&& below) const -> Element* {
   if (size_ == 0) return nullptr;
   // A bucket and a place in its chain, until that place is taken: so each element is as likely as
-  // any other. (Chains longer than kSampleChain have odds of one in millions.)
+  // any other. (Chains longer than kSampleChain have odds of one in millions.) No chain is longer
+  // than the table, so a table of one bucket needs one try.
+  const uint64_t places = std::min<uint64_t>(size_, kSampleChain);
   for (;;) {
     Bucket* bucket = buckets_.At(static_cast<uint32_t>(below(buckets_.size())));
-    uint64_t rank = below(uint64_t{kSampleChain});
+    uint64_t rank = below(places);
     for (;; bucket = bucket->next()) {
       uint32_t used = bucket->Used();
       const uint64_t count = std::popcount(used);

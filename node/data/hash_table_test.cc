@@ -314,5 +314,18 @@ TEST(HashTable, WalkIsRightAfterHundredsOfAbortedOnes) {
   EXPECT_EQ(count, 500u);
 }
 
+TEST(HashTable, SampleOfOneBucketNeedsOneTry) {
+  Owner owner;
+  for (uint64_t key = 0; key < 3; ++key) owner.Insert(key);
+  std::mt19937_64 random(1);
+  int draws = 0;
+  const auto below = [&](uint64_t n) {
+    ++draws;
+    return random() % n;
+  };
+  for (int i = 0; i < 100; ++i) owner.table.Sample(below);
+  EXPECT_EQ(draws, 200);  // A bucket and a place for each sample.
+}
+
 }  // namespace
 }  // namespace slotmesh::node

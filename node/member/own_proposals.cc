@@ -147,6 +147,7 @@ bool OwnProposals::IsElsewhere(slots::Slot slot) const {
 
 slots::SlotSet OwnProposals::LeftoverSlots() const {
   slots::SlotSet leftover;
+  if (leftover_.empty()) return leftover;
   leftover_.ForEach([&](slots::Slot slot) {
     if (IsElsewhere(slot)) leftover.Add(slot);
   });

@@ -18,7 +18,7 @@ inline std::optional<std::string> RandomLiveKey(Engine& engine, Database& db) {
     const Entry* entry = db.RandomKey(engine.random);
     if (entry == nullptr) return std::nullopt;
     std::string key(entry->key());
-    if (!removes && met == kExpiredMax) return key;
+    if (!entry->has_expiry() || (!removes && met == kExpiredMax)) return key;
     const HashedKey hashed = HashKey(engine.keyspace, key);
     if (db.FindRead(hashed, engine.now_ms, {.touch = false, .count = false}) != nullptr) return key;
   }

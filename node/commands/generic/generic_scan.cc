@@ -74,7 +74,9 @@ void RandomKey(CommandContext& ctx, Args args) {
 // DBSIZE
 void DbSize(CommandContext& ctx, Args args) {
   uint64_t size = ctx.db().size();
-  LeftoverOf(ctx).ForEach([&](slots::Slot slot) { size -= ctx.db().slot_size(slot); });
+  if (const slots::SlotSet leftover = LeftoverOf(ctx); !leftover.empty()) {
+    leftover.ForEach([&](slots::Slot slot) { size -= ctx.db().slot_size(slot); });
+  }
   ctx.reply().Integer(static_cast<int64_t>(size));
 }
 
