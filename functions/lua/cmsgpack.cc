@@ -7,6 +7,7 @@
 #include <cstring>
 #include <functional>
 #include <new>
+#include <utility>
 
 #include "absl/types/span.h"
 
@@ -43,13 +44,46 @@ enum Mark : uint8_t {
   kMap32 = 0xdf,
 };
 
-// Packs into a luaL_Buffer, so that an error of the interpreter leaves nothing behind. While it is
-// at work the buffer owns the top of the stack; values are at fixed indices below.
+// The packed bytes. A short message stays on the C stack. A longer one moves into a userdata, so
+// that an error of the interpreter leaves nothing behind. A luaL_Buffer would need the top of the
+// Lua stack, which the walk through the tables uses.
+class PackedBytes {
+ public:
+  // Pushes one value, which must stay on the stack while the object lives.
+  explicit PackedBytes(lua_State* L) : L_(L), index_(lua_gettop(L) + 1) { lua_pushnil(L); }
+  PackedBytes(const PackedBytes&) = delete;
+  PackedBytes& operator=(const PackedBytes&) = delete;
+
+  // Appends `count` bytes, which the caller must write, and returns their address.
+  char* Extend(size_t count) {
+    if (count > capacity_ - size_) Grow(2 * size_ + count);
+    return data_ + std::exchange(size_, size_ + count);
+  }
+  std::string_view view() const { return {data_, size_}; }
+
+ private:
+  static constexpr size_t kOnStack = 1024;
+
+  void Grow(size_t capacity) {
+    data_ = static_cast<char*>(std::memcpy(lua_newuserdata(L_, capacity), data_, size_));
+    capacity_ = capacity;
+    lua_replace(L_, index_);
+  }
+
+  lua_State* L_;
+  int index_;
+  char on_stack_[kOnStack];
+  char* data_ = on_stack_;
+  size_t size_ = 0;
+  size_t capacity_ = kOnStack;
+};
+
+// Writes the elements of the format.
 class Packer {
  public:
-  explicit Packer(luaL_Buffer* out) : out_(out) {}
+  explicit Packer(PackedBytes* out) : out_(out) {}
 
-  void Byte(int byte) { luaL_addchar(out_, static_cast<char>(byte)); }
+  void Byte(int byte) { *out_->Extend(1) = static_cast<char>(byte); }
   void BigEndian(uint64_t value, int bytes) {
     while (bytes-- > 0) Byte(static_cast<int>(value >> (8 * bytes) & 0xff));
   }
@@ -93,7 +127,7 @@ class Packer {
     } else {
       Tagged(kString32, size, 4);
     }
-    luaL_addlstring(out_, bytes.data(), bytes.size());
+    std::ranges::copy(bytes, out_->Extend(size));
   }
 
   void Header(Mark fixed, Mark wide, size_t count) {
@@ -108,141 +142,89 @@ class Packer {
     BigEndian(bits, bytes);
   }
 
-  luaL_Buffer* out_;
+  PackedBytes* out_;
 };
 
-// The number of pairs of the table at `index`; *array: its keys are 1 to that number.
-size_t CountPairs(lua_State* L, int index, bool* array) {
-  size_t count = 0;
+// What the keys of a table say about its packed form.
+struct TableShape {
+  size_t pairs = 0;
+  bool array = true;        // The keys are 1 to `pairs`.
+  bool string_keys = true;  // All keys are strings.
+};
+
+TableShape ShapeOf(lua_State* L, int index) {
+  TableShape shape;
   double largest = 0;
-  *array = true;
   lua_pushnil(L);
   while (lua_next(L, index) != 0) {
     lua_pop(L, 1);
-    ++count;
-    if (!*array) continue;
-    const double key = lua_type(L, -1) == LUA_TNUMBER ? lua_tonumber(L, -1) : 0;
-    *array = key >= 1 && key == std::floor(key);
+    ++shape.pairs;
+    const int type = lua_type(L, -1);
+    shape.string_keys = shape.string_keys && type == LUA_TSTRING;
+    if (!shape.array) continue;
+    const double key = type == LUA_TNUMBER ? lua_tonumber(L, -1) : 0;
+    shape.array = key >= 1 && key == std::floor(key);
     if (key > largest) largest = key;
   }
-  *array = *array && largest == static_cast<double>(count);
-  return count;
+  shape.array = shape.array && largest == static_cast<double>(shape.pairs);
+  return shape;
 }
 
-// Pushes the value at `index`, packed.
-void PushPacked(lua_State* L, int index, int depth);
+void PackValue(lua_State* L, int index, int depth, Packer& packer);
 
-// The parts of a table lie in a table of their own until all are there: no buffer stays open while
-// the stack moves, and nothing is copied twice.
-class Pieces {
- public:
-  explicit Pieces(lua_State* L) : L_(L) {
-    lua_newtable(L);
-    index_ = lua_gettop(L);
-  }
-  // Takes the string on top.
-  void Add() { lua_rawseti(L_, index_, ++count_); }
-  // Puts one string into the place of all of them.
-  void Join() {
-    luaL_Buffer buffer;
-    luaL_buffinit(L_, &buffer);
-    for (int i = 1; i <= count_; ++i) {
-      lua_rawgeti(L_, index_, i);
-      luaL_addvalue(&buffer);
-    }
-    luaL_pushresult(&buffer);
-    lua_replace(L_, index_);
-  }
-
- private:
-  lua_State* L_;
-  int index_ = 0;
-  int count_ = 0;
-};
-
-void PushHeader(lua_State* L, Mark fixed, Mark wide, size_t count) {
-  luaL_Buffer buffer;
-  luaL_buffinit(L, &buffer);
-  Packer(&buffer).Header(fixed, wide, count);
-  luaL_pushresult(&buffer);
-}
-
-// Where all keys of the table at `index` are strings: pushes a block of them, the last first. Else
-// null, and nothing is pushed.
-const std::string_view* PushSortedKeys(lua_State* L, int index, size_t count) {
-  auto* const keys =
-      static_cast<std::string_view*>(lua_newuserdata(L, count * sizeof(std::string_view)));
-  std::string_view* next = keys;
-  bool all = true;
+// Equal tables give equal bytes, whatever order they have in memory: their keys go out sorted, the
+// last first. REQUIRES: the table at `index` has `pairs` keys, which are all strings.
+void PackSortedPairs(lua_State* L, int index, size_t pairs, int depth, Packer& packer) {
+  constexpr size_t kKeysOnStack = 16;
+  const int top = lua_gettop(L);
+  std::string_view few[kKeysOnStack];
+  void* const block =
+      pairs <= kKeysOnStack ? few : lua_newuserdata(L, pairs * sizeof(std::string_view));
+  const absl::Span<std::string_view> keys(static_cast<std::string_view*>(block), pairs);
   lua_pushnil(L);
-  while (lua_next(L, index) != 0) {
+  for (std::string_view* next = keys.data(); lua_next(L, index) != 0; ++next) {
     lua_pop(L, 1);
-    all = all && lua_type(L, -1) == LUA_TSTRING;
-    if (all) new (next++) std::string_view(StringAt(L, -1));
+    new (next) std::string_view(StringAt(L, -1));
   }
-  if (!all) {
-    lua_pop(L, 1);
-    return nullptr;
-  }
-  std::sort(keys, next, std::greater<>());
-  return keys;
-}
-
-// Equal tables give equal bytes, whatever order they have in memory: their keys go out sorted.
-void AddSorted(lua_State* L, int index, int depth, absl::Span<const std::string_view> keys,
-               Pieces& pieces) {
+  std::sort(keys.begin(), keys.end(), std::greater<>());
   for (const std::string_view key : keys) {
-    lua_pushlstring(L, key.data(), key.size());
-    const int at = lua_gettop(L);
-    PushPacked(L, at, depth + 1);
-    pieces.Add();
+    packer.String(key);
+    PushString(L, key);
     lua_rawget(L, index);
-    PushPacked(L, at, depth + 1);
-    pieces.Add();
+    PackValue(L, lua_gettop(L), depth + 1, packer);
     lua_pop(L, 1);
   }
-  lua_pop(L, 1);  // The block.
+  lua_settop(L, top);
 }
 
-void PushTable(lua_State* L, int index, int depth) {
+void PackTable(lua_State* L, int index, int depth, Packer& packer) {
   luaL_checkstack(L, 10, "cmsgpack");
-  bool array = false;
-  const size_t count = CountPairs(L, index, &array);
-  Pieces pieces(L);
-  PushHeader(L, array ? kFixArray : kFixMap, array ? kArray16 : kMap16, count);
-  pieces.Add();
-  if (array) {
-    for (size_t i = 1; i <= count; ++i) {
+  const TableShape shape = ShapeOf(L, index);
+  const int top = lua_gettop(L);
+  if (shape.array) {
+    packer.Header(kFixArray, kArray16, shape.pairs);
+    for (size_t i = 1; i <= shape.pairs; ++i) {
       lua_rawgeti(L, index, static_cast<int>(i));
-      PushPacked(L, lua_gettop(L), depth + 1);
-      pieces.Add();
+      PackValue(L, top + 1, depth + 1, packer);
       lua_pop(L, 1);
     }
-    return pieces.Join();
+    return;
   }
-  if (const std::string_view* keys = PushSortedKeys(L, index, count); keys != nullptr) {
-    AddSorted(L, index, depth, {keys, count}, pieces);
-    return pieces.Join();
-  }
+  packer.Header(kFixMap, kMap16, shape.pairs);
+  if (shape.string_keys) return PackSortedPairs(L, index, shape.pairs, depth, packer);
   lua_pushnil(L);
   while (lua_next(L, index) != 0) {
-    const int value = lua_gettop(L);
-    PushPacked(L, value - 1, depth + 1);
-    pieces.Add();
-    PushPacked(L, value, depth + 1);
-    pieces.Add();
+    PackValue(L, top + 1, depth + 1, packer);
+    PackValue(L, top + 2, depth + 1, packer);
     lua_pop(L, 1);
   }
-  pieces.Join();
 }
 
-void PushPacked(lua_State* L, int index, int depth) {
+void PackValue(lua_State* L, int index, int depth, Packer& packer) {
   const int type = lua_type(L, index);
-  if (type == LUA_TTABLE && depth <= kPackDepthMax) return PushTable(L, index, depth);
-  luaL_Buffer buffer;
-  luaL_buffinit(L, &buffer);
-  Packer packer(&buffer);
-  if (type == LUA_TSTRING) {
+  if (type == LUA_TTABLE && depth <= kPackDepthMax) {
+    PackTable(L, index, depth, packer);
+  } else if (type == LUA_TSTRING) {
     packer.String(StringAt(L, index));
   } else if (type == LUA_TNUMBER) {
     packer.Number(lua_tonumber(L, index));
@@ -251,18 +233,15 @@ void PushPacked(lua_State* L, int index, int depth) {
   } else {
     packer.Byte(kNil);
   }
-  luaL_pushresult(&buffer);
 }
 
 int PackMessage(lua_State* L) {
   const int count = lua_gettop(L);
   if (count == 0) return luaL_argerror(L, 0, "MessagePack pack needs input.");
-  Pieces pieces(L);
-  for (int i = 1; i <= count; ++i) {
-    PushPacked(L, i, 1);
-    pieces.Add();
-  }
-  pieces.Join();
+  PackedBytes bytes(L);
+  Packer packer(&bytes);
+  for (int i = 1; i <= count; ++i) PackValue(L, i, 1, packer);
+  PushString(L, bytes.view());
   return 1;
 }
 
