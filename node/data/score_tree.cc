@@ -73,6 +73,9 @@ ScoredMember* ScoreTree::Place::get() const { return leaf_->Get(index_); }
 int ScoreTree::SearchLeaf(const Leaf& leaf, double score, std::string_view member) {
   int low = 0;
   int high = leaf.count;
+  // Time series, copies and stored results add their members in ascending order.
+  const bool is_last = leaf.next == nullptr && high > 0;
+  if (is_last && CompareScored(score, member, *leaf.Get(high - 1)) > 0) return high;
   while (low < high) {
     const int middle = (low + high) / 2;
     if (high - low > 3) {  // The next two that may be looked at.

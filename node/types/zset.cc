@@ -37,6 +37,16 @@ class PackedScore {
   ListpackItem item_;
 };
 
+bool HasRoomFor(const Listpack& members, std::string_view name) {
+  return members.CanGrow(name.size() + kDoubleTextMax + 2 * kListpackOverheadMax);
+}
+
+void InsertBefore(Listpack& members, ListpackPos at, std::string_view name, double score) {
+  const PackedScore packed(score);
+  const ListpackItem items[] = {ListpackItem(name), packed.item()};
+  members.Splice(at, 0, items);
+}
+
 bool IsBefore(double score, std::string_view name, double other_score, std::string_view other) {
   return score != other_score ? score < other_score : name < other;
 }
@@ -85,8 +95,7 @@ void Zset::Insert(const Spot& spot, double score, const TypeSettings& settings) 
   const std::string_view name = spot.key_.name;
   if (!is_small()) return big().Insert(spot.key_, score);
   if (small().count() / 2 + 1 > settings.zset_max_listpack_entries ||
-      name.size() > settings.zset_max_listpack_value ||
-      !small().CanGrow(name.size() + kDoubleTextMax + 2 * kListpackOverheadMax)) {
+      name.size() > settings.zset_max_listpack_value || !HasRoomFor(small(), name)) {
     Enlarge(settings.hash_seed);
     return big().Insert(big().KeyOf(name), score);
   }
@@ -100,6 +109,12 @@ void Zset::Put(std::string_view name, double score, const TypeSettings& settings
   } else {
     Insert(spot, score, settings);
   }
+}
+
+void Zset::Append(std::string_view name, double score, const TypeSettings& settings) {
+  if (is_small() && !HasRoomFor(small(), name)) Enlarge(settings.hash_seed);
+  if (!is_small()) return big().Insert(big().KeyOf(name), score);
+  InsertBefore(small(), small().end(), name, score);
 }
 
 bool Zset::Remove(std::string_view name) {
@@ -120,9 +135,7 @@ void Zset::InsertSmall(std::string_view name, double score) {
     if (score == other && name < ListpackView::Get(at).Text(scratch)) break;
     at = small().Next(score_at);
   }
-  const PackedScore packed(score);
-  const ListpackItem items[] = {ListpackItem(name), packed.item()};
-  small().Splice(at != nullptr ? at : small().end(), 0, items);
+  InsertBefore(small(), at != nullptr ? at : small().end(), name, score);
 }
 
 void Zset::Enlarge(uint64_t hash_seed) {

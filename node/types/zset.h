@@ -104,6 +104,9 @@ class Zset final : public Object {
   void Insert(const Spot& spot, double score, const TypeSettings& settings);
   // Both at once.
   void Put(std::string_view name, double score, const TypeSettings& settings);
+  // Adds a member without searching for its name. REQUIRES: the name is absent; the member sorts
+  // after all others; the constructor was given the final number of members and the longest name.
+  void Append(std::string_view name, double score, const TypeSettings& settings);
   // False if it is absent.
   bool Remove(std::string_view name);
 

@@ -279,5 +279,20 @@ TEST(Zset, MalformedFormsAreRefused) {
   EXPECT_FALSE(refused(RdbType::kZsetListpack, PackedPairs({"a", "1", "b", "1"})));
 }
 
+TEST(Zset, AppendingInOrderMakesTheSameSetAsPut) {
+  for (uint64_t seed = 1; seed <= 10; ++seed) {
+    SCOPED_TRACE(seed);
+    TypeSettings settings;
+    settings.zset_max_listpack_entries = seed % 2 == 0 ? 1000 : 0;
+    Twin twin(seed, settings);
+    for (int i = 0; i < 600; ++i) twin.Step();
+    Zset appended(settings, twin.order.size(), /*longest=*/30);
+    for (const auto& [score, name] : twin.order) appended.Append(name, score, settings);
+    appended.CheckInvariants();
+    EXPECT_EQ(appended.is_small(), seed % 2 == 0);
+    EXPECT_EQ(SerialisedZset(appended), SerialisedZset(twin.zset));
+  }
+}
+
 }  // namespace
 }  // namespace slotmesh::node

@@ -2,8 +2,8 @@
 // members count as scored 1).
 #include <algorithm>
 #include <cmath>
+#include <memory_resource>
 #include <optional>
-#include <string>
 #include <string_view>
 #include <vector>
 
@@ -56,8 +56,23 @@ struct CombineRequest {
   uint64_t limit = 0;  // 0: none.
 };
 
-// A result: names are owned, because numbers in small sets have no text of their own.
-using Result = std::vector<std::pair<std::string, double>>;
+// The members of a result. It owns their names, because numbers in small sets have no text of
+// their own.
+class Result {
+ public:
+  // Returns the copy of the name, which lives as long as the result.
+  std::string_view Add(std::string_view member, double score) {
+    auto* const copy = static_cast<char*>(names_.allocate(member.size(), /*alignment=*/1));
+    std::ranges::copy(member, copy);
+    members_.push_back({{copy, member.size()}, score});
+    return members_.back().member;
+  }
+  std::vector<MemberScore>& members() { return members_; }
+
+ private:
+  std::pmr::monotonic_buffer_resource names_;
+  std::vector<MemberScore> members_;
+};
 
 double Weighted(Aggregate aggregate, const Source& source, double score) {
   const double value = aggregate == Aggregate::kCount ? source.weight : source.weight * score;
@@ -164,19 +179,25 @@ bool ParseCombineOptions(CommandContext& ctx, Args args, size_t at, CombineReque
   return true;
 }
 
-Result Union(const CombineRequest& request) {
-  Result result;
-  absl::flat_hash_map<std::string, double> scores;
+// REQUIRES: the last source is the largest.
+void Union(const CombineRequest& request, Result* result) {
+  std::vector<MemberScore>& members = result->members();
+  absl::flat_hash_map<std::string_view, size_t> indexes;
+  indexes.reserve(request.sources.back().size());
   for (const Source& source : request.sources) {
+    const bool is_last = &source == &request.sources.back();
     source.Visit([&](std::string_view member, double score) {
       const double value = Weighted(request.aggregate, source, score);
-      const auto [at, is_new] = scores.try_emplace(std::string(member), value);
-      if (!is_new) at->second = Combine(request.aggregate, at->second, value);
+      if (const auto known = indexes.find(member); known != indexes.end()) {
+        double& so_far = members[known->second].score;
+        so_far = Combine(request.aggregate, so_far, value);
+        return;
+      }
+      const std::string_view name = result->Add(member, value);
+      // Only later sources look a member up.
+      if (!is_last) indexes.emplace(name, members.size() - 1);
     });
   }
-  result.reserve(scores.size());
-  for (auto& [member, score] : scores) result.emplace_back(member, score);
-  return result;
 }
 
 // Calls found(member, score) for each common member until it returns false.
@@ -197,42 +218,36 @@ void IntersectSources(const CombineRequest& request,
   });
 }
 
-Result Difference(const CombineRequest& request) {
-  Result result;
+void Difference(const CombineRequest& request, Result* result) {
   request.sources[0].Visit([&](std::string_view member, double score) {
     for (size_t i = 1; i < request.sources.size(); ++i) {
       if (request.sources[i].Score(member)) return;
     }
-    result.emplace_back(member, score);
+    result->Add(member, score);
   });
-  return result;
 }
 
-Result Evaluate(CombineRequest& request) {
+void Evaluate(CombineRequest& request, Result* result) {
   // Small ones first, as sums of scores may depend on the order.
   if (request.operation != CombineOperation::kDifference) {
     std::stable_sort(request.sources.begin(), request.sources.end(),
                      [](const Source& a, const Source& b) { return a.size() < b.size(); });
   }
-  Result result;
   switch (request.operation) {
     case CombineOperation::kUnion:
-      result = Union(request);
+      Union(request, result);
       break;
     case CombineOperation::kIntersection:
       IntersectSources(request, [&](std::string_view member, double score) {
-        result.emplace_back(member, score);
+        result->Add(member, score);
         return true;
       });
       break;
     case CombineOperation::kDifference:
-      result = Difference(request);
+      Difference(request, result);
       break;
   }
-  std::sort(result.begin(), result.end(), [](const auto& a, const auto& b) {
-    return a.second != b.second ? a.second < b.second : a.first < b.first;
-  });
-  return result;
+  std::sort(result->members().begin(), result->members().end());
 }
 
 void ReplyCardinality(CommandContext& ctx, CombineRequest& request) {
@@ -249,16 +264,15 @@ void RunCombine(CommandContext& ctx, Args args, size_t count_at, CombineRequest 
   if (!FindSources(ctx, args, count_at, &request)) return;
   if (!ParseCombineOptions(ctx, args, count_at + 1 + request.sources.size(), &request)) return;
   if (request.cardinality) return ReplyCardinality(ctx, request);
-  const Result result = Evaluate(request);
+  Result result;
+  Evaluate(request, &result);
+  const std::vector<MemberScore>& members = result.members();
   if (!request.store) {
     MemberReply reply(ctx.reply(), request.with_scores);
-    reply.Begin(result.size());
-    for (const auto& [member, score] : result) reply.Member(member, score);
+    reply.Begin(members.size());
+    for (const auto& [member, score] : members) reply.Member(member, score);
     return;
   }
-  std::vector<MemberScore> members;
-  members.reserve(result.size());
-  for (const auto& [member, score] : result) members.push_back({member, score});
   StoreZset(ctx, ctx.Key(1), members, event);
   // Older copies do not know AGGREGATE COUNT.
   if (request.aggregate == Aggregate::kCount) JournalStored(ctx, args[1], members);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <cstdlib>
+#include <functional>
 #include <string>
 
 namespace slotmesh::node {
@@ -113,7 +114,11 @@ void StoreZset(CommandContext& ctx, const HashedKey& key, absl::Span<const Membe
   for (const MemberScore& member : members) longest = std::max(longest, member.member.size());
   const TypeSettings& settings = ctx.engine().type_settings;
   auto* zset = new Zset(settings, members.size(), longest);
-  for (const MemberScore& member : members) zset->Put(member.member, member.score, settings);
+  const bool ascending = std::adjacent_find(members.begin(), members.end(),
+                                            std::not_fn(std::less<>())) == members.end();
+  for (const auto& [member, score] : members) {
+    ascending ? zset->Append(member, score, settings) : zset->Put(member, score, settings);
+  }
   ReplaceObject(ctx, key, zset);
   ctx.Notify(kNotifyZset, event, key.bytes);
   ctx.MarkChanged();

@@ -38,6 +38,11 @@ void RemoveRanks(CommandContext& ctx, const HashedKey& key, Zset& zset, RankInte
 struct MemberScore {
   std::string_view member;
   double score = 0;
+
+  // The order of a sorted set.
+  friend bool operator<(const MemberScore& a, const MemberScore& b) {
+    return a.score != b.score ? a.score < b.score : a.member < b.member;
+  }
 };
 
 // What ZADD, ZINCRBY and GEOADD do.
@@ -54,7 +59,8 @@ struct ZsetAddition {
 void AddToZset(CommandContext& ctx, const HashedKey& key, const ZsetAddition& request);
 
 // The key becomes a sorted set of these members, or goes if there are none. Replies how many there
-// are. `members` may borrow from the key's old value.
+// are. `members` may borrow from the key's old value. It is fastest with members in order.
+// REQUIRES: no name occurs with two scores.
 void StoreZset(CommandContext& ctx, const HashedKey& key, absl::Span<const MemberScore> members,
                std::string_view event);
 // Copies get what StoreZset() has stored instead of the command, because older ones do not know an
