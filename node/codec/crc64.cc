@@ -46,6 +46,7 @@ uint64_t Load64(const char* p) {
 // The effect of 8 bytes that end `after` bytes before the checksum is taken.
 uint64_t Slice8(uint64_t word, size_t after) {
   uint64_t crc = 0;
+#pragma GCC unroll 8
   for (size_t i = 0; i < 8; ++i) crc ^= kTables[after + 7 - i][(word >> (8 * i)) & 0xff];
   return crc;
 }

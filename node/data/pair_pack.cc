@@ -180,6 +180,25 @@ uint8_t* WritePair(const Element& field, const Element& value, uint8_t* out) {
   return value.Write(field.Write(out + 1));
 }
 
+// Copies `size` bytes and returns their end. Two overlapping words cover the usual fields and
+// values in less time than a call of memcpy takes.
+inline uint8_t* CopyShortText(const char* from, size_t size, uint8_t* to) {
+  const auto copy_both_ends = [&](size_t word) {
+    std::memcpy(to, from, word);
+    std::memcpy(to + size - word, from + size - word, word);
+  };
+  if (size > 32 || size < 4) {
+    std::memcpy(to, from, size);
+  } else if (size >= 16) {
+    copy_both_ends(16);
+  } else if (size >= 8) {
+    copy_both_ends(8);
+  } else {
+    copy_both_ends(4);
+  }
+  return to + size;
+}
+
 // Equals ListpackItem::Encode. Short strings skip that call, because a snapshot converts every
 // small hash on the engine thread.
 inline uint8_t* WriteToListpack(const ListpackValue& value, uint8_t* out) {
@@ -188,7 +207,7 @@ inline uint8_t* WriteToListpack(const ListpackValue& value, uint8_t* out) {
     return ListpackItem(value).Encode(out);
   }
   *out++ = static_cast<uint8_t>(0x80 | value.length);
-  out = std::copy_n(reinterpret_cast<const uint8_t*>(value.text), value.length, out);
+  out = CopyShortText(value.text, value.length, out);
   *out++ = static_cast<uint8_t>(1 + value.length);
   return out;
 }

@@ -120,5 +120,15 @@ TEST(PairPack, TakesOneByteOfOverheadForAShortPair) {
   EXPECT_EQ(pack.MemoryUsage(), 2 + 10 * (1 + 2 + 8));
 }
 
+TEST(PairPack, ConvertsTextsOfEveryShortLengthToAListpack) {
+  PairPack pack;
+  Pairs pairs;
+  for (std::string text; text.size() < 70; text += static_cast<char>('A' + text.size())) {
+    pairs.emplace_back(text, std::string(text.rbegin(), text.rend()));
+    pack.Put(pairs.back().first, pairs.back().second);
+  }
+  EXPECT_EQ(pack.ToListpack(), ListpackOf(pairs).raw());
+}
+
 }  // namespace
 }  // namespace slotmesh::node
