@@ -68,8 +68,7 @@ absl::StatusOr<Proposing> AddTo(ClusterState& state, SlotSet slots, const SlotSe
   const absl::StatusOr<const slots::ShardInfo*> shard = OwnShard(state);
   if (!shard.ok()) return shard.status();
   if (slots.empty()) return Proposing();
-  return [&state, change = ledger::SlotsAssigned{(*shard)->id, (*shard)->epoch, slots}](
-             ControlLink::Done done) { state.link().Propose(change, std::move(done)); };
+  return ProposingOf(state, ledger::SlotsAssigned{(*shard)->id, (*shard)->epoch, slots});
 }
 
 void Add(CommandContext& ctx, const std::optional<SlotSet>& slots) {
@@ -89,11 +88,16 @@ void TakeAway(CommandContext& ctx, ClusterState& state, const SlotSet& slots) {
   if (slots.count() != 1 || handover == nullptr) {
     return ctx.reply().Error("Others' slots can be taken over one at a time only");
   }
-  const slots::ShardInfo* owner = state.map().Owner(*slots.First());
-  if (state.IsUp(owner->primary)) {
-    return handover->Ask(*slots.First(), slots::NodeId(), ReplyWhenDecided(ctx));
-  }
-  Propose(ctx, state, ledger::SlotsUnassigned{owner->id, owner->epoch, slots});
+  ProposeOnceFormed(ctx, state, [&state, handover, slots](bool) -> Proposing {
+    const slots::ShardInfo* owner = state.map().Owner(*slots.First());
+    if (owner == nullptr) return nullptr;
+    if (!state.IsUp(owner->primary)) {
+      return ProposingOf(state, ledger::SlotsUnassigned{owner->id, owner->epoch, slots});
+    }
+    return [handover, slot = *slots.First()](ControlLink::Done done) {
+      handover->Ask(slot, slots::NodeId(), std::move(done));
+    };
+  });
 }
 
 absl::StatusOr<Proposing> RemoveFrom(ClusterState& state, const SlotSet& slots, bool again) {
@@ -173,8 +177,7 @@ absl::StatusOr<Proposing> ReplicaOf(ClusterState& state, Engine& engine,
     if (!whole.ok()) return whole;
   }
   const ledger::NodeBoot self{state.self_id(), state.link().boot()};
-  return [&state, change = ledger::ReplicaAssigned{self, shard->id, shard->epoch}](
-             ControlLink::Done done) { state.link().Propose(change, std::move(done)); };
+  return ProposingOf(state, ledger::ReplicaAssigned{self, shard->id, shard->epoch});
 }
 
 // CLUSTER REPLICATE NO ONE: a replica discards its data and becomes the primary of the empty shard
@@ -202,9 +205,7 @@ absl::StatusOr<Proposing> FirstEpoch(ClusterState& state, slots::Epoch epoch, bo
   if ((*shard)->epoch != 0) {
     return absl::FailedPreconditionError("Node config epoch is already non-zero");
   }
-  return [&state, change = ledger::ConfigEpochSet{(*shard)->id, epoch}](ControlLink::Done done) {
-    state.link().Propose(change, std::move(done));
-  };
+  return ProposingOf(state, ledger::ConfigEpochSet{(*shard)->id, epoch});
 }
 
 // CLUSTER RESET. Slots of the node, which hold no keys, go back to nobody first.
@@ -420,7 +421,10 @@ void FlushSlots(CommandContext& ctx, Args) {
   if (shard == nullptr) return;
   const SlotSet slots = shard->slots.HashSlots();
   if (slots.empty()) return ctx.reply().Ok();
-  if (RefusedWhileFenced(ctx, *state, slots)) return;
+  if (RefusedWhereItCannotWait(ctx)) return;
+  if (const absl::Status busy = CheckFenced(*state, slots); !busy.ok()) {
+    return ctx.reply().Error(busy);
+  }
   GiveAway(*state, ledger::SlotsUnassigned{shard->id, shard->epoch, slots}, slots,
            ReplyWhenDecided(ctx));
 }
@@ -449,10 +453,11 @@ void BumpEpoch(CommandContext& ctx, Args) {
   state->link().Propose(ledger::EpochBumped{shard->id, before}, [&blocked, state, ticket, before](
                                                                     const absl::Status& status) {
     blocked.Complete(ticket, [&](Client& client) {
-      if (!status.ok()) return client.reply().Error(status);
       state->Refresh();
       const slots::ShardInfo* now = state->self_shard();
       const slots::Epoch epoch = now == nullptr ? before : now->epoch;
+      // The ledger refuses the change if another one has given the shard a new epoch first.
+      if (!status.ok() && epoch == before) return client.reply().Error(status);
       client.reply().Simple(StrCat(epoch == before ? "STILL " : "BUMPED ", epoch));
     });
   });

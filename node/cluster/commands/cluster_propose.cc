@@ -76,6 +76,12 @@ ControlLink::Done UnlessGivenUp(ClusterState& state, std::function<bool()> give_
   };
 }
 
+Proposing ProposingOf(ClusterState& state, ledger::Change change) {
+  return [&state, change = std::move(change)](ControlLink::Done done) {
+    state.link().Propose(change, std::move(done));
+  };
+}
+
 void ProposeOnceFormed(CommandContext& ctx, ClusterState& state, Attempt attempt) {
   const absl::StatusOr<Proposing> first = attempt(/*again=*/false);
   if (!first.ok() && !absl::IsAborted(first.status())) {
@@ -112,19 +118,6 @@ bool RefusedWhereItCannotWait(CommandContext& ctx) {
   ctx.reply().Error(StrCat("ERR CLUSTER ", ctx.command().spec().name,
                            " is not allowed inside a transaction or script"));
   return true;
-}
-
-void Propose(CommandContext& ctx, ClusterState& state, ledger::Change change) {
-  if (RefusedWhereItCannotWait(ctx)) return;
-  state.link().Propose(std::move(change), ReplyWhenDecided(ctx));
-}
-
-bool RefusedWhileFenced(CommandContext& ctx, const ClusterState& state,
-                        const slots::SlotSet& slots) {
-  if (RefusedWhereItCannotWait(ctx)) return true;
-  const absl::Status free = CheckFenced(state, slots);
-  if (!free.ok()) ctx.reply().Error(free);
-  return !free.ok();
 }
 
 absl::Status CheckFenced(const ClusterState& state, const slots::SlotSet& slots) {

@@ -24,11 +24,11 @@ inline constexpr int64_t kMajorityWaitMillis = 5'000;
 ControlLink::Done ReplyWhenDecided(CommandContext& ctx);
 // The ledger decides later; where a command cannot wait for its reply it cannot be given.
 bool RefusedWhereItCannotWait(CommandContext& ctx);
-void Propose(CommandContext& ctx, ClusterState& state, ledger::Change change);
 // How long a change waits for a cluster that is being formed, or is joining another one.
 inline constexpr int64_t kFormingMillis = 10'000;
 // Hands a change to the ledger; null: there is nothing to change.
 using Proposing = std::function<void(ControlLink::Done)>;
+Proposing ProposingOf(ClusterState& state, ledger::Change change);
 // What is to be proposed by the present map. An error's message is the reply; aborted: of a cluster
 // that is still forming, so that it is worth asking again. `again`: what was proposed before may
 // have come to pass all the same.
@@ -37,8 +37,6 @@ using Attempt = std::function<absl::StatusOr<Proposing>(bool again)>;
 // anew, for at most kFormingMillis.
 void ProposeOnceFormed(CommandContext& ctx, ClusterState& state, Attempt attempt);
 // A slot changes hands by one way at a time.
-bool RefusedWhileFenced(CommandContext& ctx, const ClusterState& state,
-                        const slots::SlotSet& slots);
 absl::Status CheckFenced(const ClusterState& state, const slots::SlotSet& slots);
 // This node's shard, of which it is the primary. Aborted if it has none yet.
 absl::StatusOr<const slots::ShardInfo*> OwnShard(const ClusterState& state);

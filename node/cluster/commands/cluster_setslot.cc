@@ -17,6 +17,7 @@ namespace {
 
 constexpr std::string_view kBadAction =
     "Invalid CLUSTER SETSLOT action or number of arguments. Try CLUSTER HELP";
+constexpr char kTargetNotPrimary[] = "Target node is not a master";
 
 const slots::NodeInfo* PrimaryOrRefuse(CommandContext& ctx, const ClusterState& state,
                                        std::string_view word, std::string_view unknown) {
@@ -24,21 +25,28 @@ const slots::NodeInfo* PrimaryOrRefuse(CommandContext& ctx, const ClusterState& 
   if (node == nullptr) return nullptr;
   const slots::ShardInfo* shard = state.map().ShardOf(node->id);
   if (shard != nullptr && shard->primary == node->id) return node;
-  ctx.reply().Error("Target node is not a master");
+  ctx.reply().Error(kTargetNotPrimary);
   return nullptr;
 }
 
-void Open(CommandContext& ctx, ClusterState& state, const slots::ShardInfo& shard, slots::Slot slot,
-          const slots::OpenSlot& open) {
+absl::StatusOr<Proposing> OpenAs(ClusterState& state, slots::Slot slot,
+                                 const slots::OpenSlot& open) {
   const slots::OpenSlot* before = state.open_slots().Find(slot);
-  if (before == nullptr ? open == slots::OpenSlot() : *before == open) return ctx.reply().Ok();
-  if (RefusedWhileFenced(ctx, state, slots::SlotSet::Of(slot, slot))) return;
-  Propose(ctx, state,
-          ledger::SlotOpened{slot, shard.id, shard.epoch, open.migrating_to, open.importing_from});
+  if (before == nullptr ? open == slots::OpenSlot() : *before == open) return Proposing();
+  const absl::StatusOr<const slots::ShardInfo*> shard = OwnShard(state);
+  if (!shard.ok()) return shard.status();
+  const absl::Status busy = CheckFenced(state, slots::SlotSet::Of(slot, slot));
+  if (!busy.ok()) return busy;
+  return ProposingOf(state, ledger::SlotOpened{slot, (*shard)->id, (*shard)->epoch,
+                                               open.migrating_to, open.importing_from});
 }
 
-void SetMigrating(CommandContext& ctx, ClusterState& state, const slots::ShardInfo& shard,
-                  slots::Slot slot, std::string_view word) {
+void Open(CommandContext& ctx, ClusterState& state, slots::Slot slot, const slots::OpenSlot& open) {
+  ProposeOnceFormed(ctx, state, [&state, slot, open](bool) { return OpenAs(state, slot, open); });
+}
+
+void SetMigrating(CommandContext& ctx, ClusterState& state, slots::Slot slot,
+                  std::string_view word) {
   if (!state.IsMine(slot)) {
     return ctx.reply().Error(StrCat("I'm not the owner of hash slot ", slot));
   }
@@ -47,43 +55,58 @@ void SetMigrating(CommandContext& ctx, ClusterState& state, const slots::ShardIn
   if (node->id == state.self_id()) {
     return ctx.reply().Error("I'm the owner of the hash slot already: it cannot move here");
   }
-  Open(ctx, state, shard, slot, {.migrating_to = node->id});
+  Open(ctx, state, slot, {.migrating_to = node->id});
 }
 
-void SetImporting(CommandContext& ctx, ClusterState& state, const slots::ShardInfo& shard,
-                  slots::Slot slot, std::string_view word) {
+void SetImporting(CommandContext& ctx, ClusterState& state, slots::Slot slot,
+                  std::string_view word) {
   if (state.IsMine(slot)) {
     return ctx.reply().Error(StrCat("I'm already the owner of hash slot ", slot));
   }
   const slots::NodeInfo* node = PrimaryOrRefuse(ctx, state, word, "I don't know about node ");
   if (node == nullptr) return;
-  Open(ctx, state, shard, slot, {.importing_from = node->id});
+  Open(ctx, state, slot, {.importing_from = node->id});
 }
 
 // To this node, away from it, or between others. Its owner gives the slot away; if that is dead for
 // all that is known here, the ledger waits until its lease is over (SAFETY 8).
+absl::StatusOr<Proposing> GiveTo(Engine& engine, const ClusterFamily& family, slots::Slot slot,
+                                 const slots::NodeId& node) {
+  ClusterState& state = *family.state;
+  const slots::ShardInfo* target = state.map().ShardOf(node);
+  if (target == nullptr || target->primary != node) {
+    return absl::FailedPreconditionError(kTargetNotPrimary);
+  }
+  const slots::ShardInfo* owner = state.map().Owner(slot);
+  if (owner == target) return Proposing();
+  const slots::SlotSet slots = slots::SlotSet::Of(slot, slot);
+  if (owner == nullptr) {
+    return ProposingOf(state, ledger::SlotsAssigned{target->id, target->epoch, slots});
+  }
+  SlotHandover* handover = family.handover;
+  if (state.IsMine(slot) && (handover == nullptr || !state.fenced().Contains(slot))) {
+    const absl::Status refusal = CheckRelease(engine, state, slot);
+    if (!refusal.ok()) return refusal;
+    return [&state, slot, target = *target](ControlLink::Done done) {
+      ReleaseSlot(state, slot, target, std::move(done));
+    };
+  }
+  if (handover != nullptr && state.IsUp(owner->primary)) {
+    return [handover, slot, node](ControlLink::Done done) {
+      handover->Ask(slot, node, std::move(done));
+    };
+  }
+  return ProposingOf(
+      state, ledger::SlotsReassigned{slots, owner->id, owner->epoch, target->id, target->epoch});
+}
+
+// Tools send this to one node right after another, so the map here is often one change behind.
 void SetOwner(CommandContext& ctx, ClusterState& state, slots::Slot slot, std::string_view word) {
   const slots::NodeInfo* node = PrimaryOrRefuse(ctx, state, word, "Unknown node ");
   if (node == nullptr) return;
-  const slots::ShardInfo* target = state.map().ShardOf(node->id);
-  const slots::ShardInfo* owner = state.map().Owner(slot);
-  if (owner == target) return ctx.reply().Ok();
-  const slots::SlotSet slots = slots::SlotSet::Of(slot, slot);
-  if (owner == nullptr) {
-    return Propose(ctx, state, ledger::SlotsAssigned{target->id, target->epoch, slots});
-  }
-  if (RefusedWhereItCannotWait(ctx)) return;
-  SlotHandover* handover = ctx.family<ClusterFamily>().handover;
-  if (state.IsMine(slot) && (handover == nullptr || !state.fenced().Contains(slot))) {
-    const absl::Status refusal = CheckRelease(ctx.engine(), state, slot);
-    if (!refusal.ok()) return ctx.reply().Error(refusal);
-    return ReleaseSlot(state, slot, *target, ReplyWhenDecided(ctx));
-  }
-  if (handover != nullptr && state.IsUp(owner->primary)) {
-    return handover->Ask(slot, node->id, ReplyWhenDecided(ctx));
-  }
-  Propose(ctx, state,
-          ledger::SlotsReassigned{slots, owner->id, owner->epoch, target->id, target->epoch});
+  ProposeOnceFormed(ctx, state,
+                    [&engine = ctx.engine(), &family = ctx.family<ClusterFamily>(), slot,
+                     id = node->id](bool) { return GiveTo(engine, family, slot, id); });
 }
 
 // SETSLOT's words behind the slot, without a TIMEOUT at their end. False, with the refusal in the
@@ -121,16 +144,15 @@ void SetSlot(CommandContext& ctx, Args args) {
   if (EqualsIgnoreCase(action, "NODE") && words.size() == 2) {
     return SetOwner(ctx, *state, *slot, words[1]);
   }
-  shard = ShardOrRefuse(ctx, *state);
-  if (shard == nullptr) return;
+  if (ShardOrRefuse(ctx, *state) == nullptr) return;
   if (EqualsIgnoreCase(action, "STABLE") && words.size() == 1) {
-    return Open(ctx, *state, *shard, *slot, {});
+    return Open(ctx, *state, *slot, {});
   }
   if (EqualsIgnoreCase(action, "MIGRATING") && words.size() == 2) {
-    return SetMigrating(ctx, *state, *shard, *slot, words[1]);
+    return SetMigrating(ctx, *state, *slot, words[1]);
   }
   if (EqualsIgnoreCase(action, "IMPORTING") && words.size() == 2) {
-    return SetImporting(ctx, *state, *shard, *slot, words[1]);
+    return SetImporting(ctx, *state, *slot, words[1]);
   }
   ctx.reply().Error(kBadAction);
 }

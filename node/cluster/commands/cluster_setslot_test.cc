@@ -55,6 +55,29 @@ TEST_F(SetSlotTest, OpenSlotsShowAndCloseAgain) {
   EXPECT_TRUE(view().opened.empty());
 }
 
+TEST_F(SetSlotTest, ACommandSucceedsAlthoughAnEpochChangesUnderIt) {
+  const auto overtaken = [&](uint64_t bumped, uint64_t node, const std::string& words) {
+    const ledger::ShardId shard = FakeControl::ShardIdOf(bumped);
+    std::unique_ptr<MoveClient> client = world.node(node).Connect();
+    world.node(3).state.link().Propose(
+        ledger::EpochBumped{shard, world.control().state().map()->FindShard(shard)->epoch},
+        [](const absl::Status& status) { EXPECT_TRUE(status.ok()) << status; });
+    return Finish(*client, client->Run(words));
+  };
+  const std::string set = StrCat("CLUSTER SETSLOT ", slot, " ");
+  EXPECT_EQ(overtaken(2, 2, StrCat(set, "IMPORTING ", IdOf(1))), "+OK\r\n");
+  EXPECT_EQ(overtaken(1, 1, StrCat(set, "MIGRATING ", IdOf(2))), "+OK\r\n");
+  EXPECT_EQ(view().opened.size(), 2);
+  EXPECT_EQ(overtaken(2, 1, StrCat(set, "NODE ", IdOf(2))), "+OK\r\n");
+  EXPECT_TRUE(Owns(2));
+  world.Settle();
+  EXPECT_TRUE(overtaken(1, 1, "CLUSTER BUMPEPOCH").starts_with("+BUMPED"));
+  EXPECT_EQ(overtaken(2, 2, StrCat("CLUSTER DELSLOTS ", slot)), "+OK\r\n");
+  world.Settle();
+  EXPECT_EQ(overtaken(1, 3, StrCat(set, "NODE ", IdOf(1))), "+OK\r\n");
+  EXPECT_TRUE(Owns(1));
+}
+
 TEST_F(SetSlotTest, BadRequestsAreRefused) {
   const std::string set = StrCat("CLUSTER SETSLOT ", slot, " ");
   EXPECT_EQ(Run(2, StrCat(set, "MIGRATING ", IdOf(1))),
