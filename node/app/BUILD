@@ -373,6 +373,7 @@ cc_binary(
         "//node/persist:check_tools",
         "//node/process:crash_report",
         "//node/process:file_log",
+        "//node/process:huge_pages",
         "//node/process:open_files",
         "//node/process:own_command",
         "//node/process:pid_file",

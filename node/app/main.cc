@@ -20,6 +20,7 @@
 #include "node/persist/check_tools.h"
 #include "node/process/crash_report.h"
 #include "node/process/file_log.h"
+#include "node/process/huge_pages.h"
 #include "node/process/open_files.h"
 #include "node/process/own_command.h"
 #include "node/process/pid_file.h"
@@ -33,10 +34,10 @@
 #include "node/stats/system_clock.h"
 #include "slots/strings.h"
 
-// Read by jemalloc when the process starts. Huge pages spare millions of small values most of their
-// page faults, and the processor most of its look-ups of addresses.
+// jemalloc reads this when the process starts. Only the engine gets huge pages (huge_pages.h). It
+// also frees nearly all memory, so one background thread is enough to return pages to the kernel.
 extern "C" __attribute__((visibility("default"))) const char* malloc_conf;
-const char* malloc_conf = "thp:always";
+const char* malloc_conf = "thp:never,max_background_threads:1";
 
 namespace slotmesh::node {
 namespace {
@@ -249,6 +250,7 @@ int Main(int argc, char** argv) {
   if (!log.ok()) return Refuse(ToStd(log.status().message()));
   if (daemon) Daemonize();
   if (config.disable_thp) AvoidHugePages(true);
+  UseHugePagesForThisThread();
   StopSignals::Block();
   FileLog& file_log = **log;
   CrashReport crash_report(config, std::string(kVersion));

@@ -77,6 +77,27 @@ cc_library(
 )
 
 cc_library(
+    name = "huge_pages",
+    srcs = ["huge_pages.cc"],
+    hdrs = ["huge_pages.h"],
+    deps = ["//slots:strings"],
+)
+
+cc_test(
+    name = "huge_pages_test",
+    size = "small",
+    srcs = ["huge_pages_test.cc"],
+    # The sanitizers bring an allocator of their own.
+    program = "jemalloc",
+    tags = ["no-sanitizer"],
+    deps = [
+        ":huge_pages",
+        "@gtest",
+        "@jemalloc",
+    ],
+)
+
+cc_library(
     name = "cpu_list",
     srcs = ["cpu_list.cc"],
     hdrs = ["cpu_list.h"],
