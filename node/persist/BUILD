@@ -74,7 +74,6 @@ cc_library(
         "//node/resp:numbers",
         "//node/resp:request_text",
         "//node/snapshot",
-        "//node/stats:process",
         "//node/types:module_values",
         "//node/types:type_settings",
         "//slots:check",

@@ -1,17 +1,23 @@
 #include "node/persist/rdb_output_thread.h"
 
-#include <sys/resource.h>
-#include <unistd.h>
-
 #include <chrono>
 #include <utility>
 
 #include "node/codec/crc64.h"
 #include "node/codec/rdb_format.h"
-#include "node/stats/process.h"
 
 namespace slotmesh::node {
-namespace {}  // namespace
+namespace {
+
+// Lets the engine run if it waits for the same core. Else it would wait until the scheduler's next
+// tick, up to 4 ms. A short sleep keeps the thread's share of a busy machine, which a nice value
+// or a yield would give away.
+void LetTheEngineRun() { std::this_thread::sleep_for(std::chrono::nanoseconds(1)); }
+
+// About 400 µs of work. A pause takes the kernel's timer slack, 50 µs by default.
+constexpr size_t kBytesBetweenPauses = 64 << 10;
+
+}  // namespace
 
 RdbOutputThread::RdbOutputThread(std::unique_ptr<OutputFile> file, Options options,
                                  std::function<void()> on_idle)
@@ -65,11 +71,7 @@ void RdbOutputThread::Join() {
 }
 
 void RdbOutputThread::Run() {
-  // The engine's thread goes first where both share a core.
-  constexpr int kNice = 10;
-  if (!HasSystemCallFilter()) {
-    (void)setpriority(PRIO_PROCESS, static_cast<id_t>(gettid()), kNice);
-  }
+  size_t bytes_since_pause = 0;
   while (true) {
     std::unique_lock lock(mutex_);
     changed_.wait(lock, [this] { return !chunks_.empty() || finish_ || give_up_; });
@@ -83,8 +85,11 @@ void RdbOutputThread::Run() {
     if (!status_.ok()) break;
     Linger(chunk);
     TakenCareOf(chunk);
-    std::this_thread::yield();  // Else a time slice may last until the scheduler's next tick.
     if (idle) on_idle_();
+    bytes_since_pause += chunk.weight();
+    if (bytes_since_pause < kBytesBetweenPauses) continue;
+    bytes_since_pause = 0;
+    LetTheEngineRun();
   }
   if (status_.ok()) status_ = WriteEnd();
   file_.reset();

@@ -4,8 +4,6 @@
 #include <sys/utsname.h>
 #include <unistd.h>
 
-#include <fstream>
-
 #include "node/stats/time_units.h"
 
 namespace slotmesh::node {
@@ -37,14 +35,5 @@ std::string OperatingSystem() {
 }
 
 int ProcessId() { return getpid(); }
-
-bool HasSystemCallFilter() {
-  std::ifstream status("/proc/self/status");
-  std::string word;
-  while (status >> word) {
-    if (word == "Seccomp:") return !(status >> word) || word != "0";
-  }
-  return true;
-}
 
 }  // namespace slotmesh::node

@@ -21,10 +21,6 @@ uint64_t TotalSystemMemory();
 // "Linux 6.1.0-18-amd64 x86_64"
 std::string OperatingSystem();
 int ProcessId();
-// System calls are filtered (seccomp, as containers and systemd's SystemCallFilter= set it up). The
-// kernel may end a process that makes a call which the filter lacks, so that a call which is only
-// useful must not be tried. True if the kernel does not say.
-bool HasSystemCallFilter();
 
 }  // namespace slotmesh::node
 
