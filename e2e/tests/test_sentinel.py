@@ -14,6 +14,18 @@ SECONDS = 40
 CLIENTS = os.path.join(E2E, "clients")
 
 
+class QuorumCheckTest(SinglePortTest):
+    options = {"cluster-node-timeout": node_timeout(1000)}
+
+    def test_the_check_fails_without_a_majority(self):
+        first, *others = self.cluster.nodes
+        connection = self.connect(first)
+        for node in others:
+            node.kill()
+        wait_until(lambda: "NOQUORUM" in str(connection.try_call("SENTINEL", "CKQUORUM", "any")),
+                   20, "the check fails")
+
+
 class SentinelListTest(SinglePortTest):
     def listed(self, node):
         entries = self.connect(node, protocol=3).call("SENTINEL", "sentinels", "any")

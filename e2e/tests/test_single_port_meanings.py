@@ -50,6 +50,29 @@ class SinglePortMeaningsTest(SinglePortTest):
         self.client.call("SET", "unsaved", 1)
         self.assertEqual(info(self.client, "persistence")["rdb_changes_since_last_save"], "1")
 
+    @cases("owner", "relay", "third")
+    def test_without_its_database_a_client_saves_the_lowest_one_through(self, place):
+        self.client.call("SET", "saved", "through-" + place)
+        client = self.connect(getattr(self, place), 9)
+        self.assertEqual(info(client, "persistence")["rdb_changes_since_last_save"],
+                         self.owner.info("persistence")["rdb_changes_since_last_save"])
+        self.assertEqual(client.pipeline([("GET", "saved"), ("SAVE",), ("DBSIZE",)]),
+                         [None, "OK", 0])
+        folder, name = (client.call("CONFIG", "GET", one)[1] for one in ("dir", "dbfilename"))
+        with open(os.path.join(folder, name), "rb") as file:
+            self.assertIn(b"through-" + place.encode(), file.read())
+
+    def test_info_counts_the_connections_and_subscriptions_of_all_nodes(self):
+        names = ("total_connections_received", "pubsub_channels", "pubsub_patterns")
+        wait_until(lambda: [info(self.client, "stats")[name] for name in names[1:]] == ["0", "0"],
+                   SECONDS, "earlier subscribers are gone")
+        before = int(info(self.client, "stats")[names[0]])
+        self.connect(self.relay).call("SUBSCRIBE", "one", "two")
+        self.connect(self.third).call("PSUBSCRIBE", "p*")
+        wait_until(lambda: [info(self.client, "stats")[name] for name in names[1:]] == ["2", "1"],
+                   SECONDS, "INFO shows the subscriptions")
+        self.assertGreaterEqual(int(info(self.client, "stats")[names[0]]), before + 2)
+
     def test_statistics_and_the_slow_log_are_those_of_the_selected_database(self):
         self.configure("slowlog-log-slower-than", 0)
         self.client.pipeline([("SLOWLOG", "RESET"), ("SET", "k", "v"), ("GET", "k"), ("INCR", "k")])
@@ -140,6 +163,16 @@ class SinglePortMeaningsTest(SinglePortTest):
             self.client.call("EVAL", "redis.call('PUBLISH', 'c', ARGV[1])", 0, number)
             self.client.call("PUBLISH", "c", number + 1)
         self.assertEqual([int(subscriber.read()[2]) for _ in range(400)], list(range(400)))
+
+    def test_a_message_follows_the_many_that_a_script_has_published(self):
+        count = 100_000
+        subscriber = self.connect(self.third)
+        subscriber.call("SUBSCRIBE", "c")
+        script = "for i = 1, ARGV[1] do redis.call('PUBLISH', 'c', i) end"
+        self.client.call("EVAL", script, 0, count)
+        self.client.call("PUBLISH", "c", count + 1)
+        misplaced = [n for n in range(1, count + 2) if int(subscriber.read()[2]) != n]
+        self.assertEqual(misplaced[:1], [])
 
     def test_messages_keep_their_order_between_a_local_database_and_another(self):
         subscriber = self.connect(self.relay)

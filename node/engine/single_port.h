@@ -29,6 +29,9 @@ class SinglePort {
   virtual absl::StatusOr<int> FindHere(const Client& client, int number) = 0;
   // The same for all databases that the client sees.
   virtual absl::StatusOr<std::vector<int>> FindAllHere(const Client& client) = 0;
+  // The index of the database whose owner answers commands such as SAVE and INFO: the selected one,
+  // or the client's lowest if that does not exist. kAbsentDatabase if the client sees none.
+  virtual int RepresentativeDatabase(const Client& client) const = 0;
   // True if this node is the primary of the shard that owns the whole database with this index.
   virtual bool Owns(int index) const = 0;
   // True if, beyond that, the node has all keys of the database and no other node may change them.
@@ -41,6 +44,8 @@ class SinglePort {
   virtual bool HasMetPeers() = 0;
   // False while a restarted node cannot tell whether a user is a tenant.
   virtual bool KnowsTenants() const = 0;
+  // True while this node reaches a majority of the voters.
+  virtual bool HasMajority() const = 0;
 
   // Decides whether a request that uses a database runs on this node now. RefusalCode::kRelay
   // means that it does not. REQUIRES: the client is resolved.

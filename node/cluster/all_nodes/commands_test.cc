@@ -31,11 +31,13 @@ class NoRelay : public SinglePort {
   absl::StatusOr<std::vector<int>> FindAllHere(const Client&) override {
     return std::vector<int>();
   }
+  int RepresentativeDatabase(const Client& client) const override { return client.database; }
   bool Owns(int) const override { return false; }
   bool HasCurrentKeys(int) const override { return false; }
   std::string_view TenantOf(int) const override { return {}; }
   bool HasMetPeers() override { return true; }
   bool KnowsTenants() const override { return true; }
+  bool HasMajority() const override { return true; }
   void SendFile(Client&) override {}
   void NoteService(std::string_view) override {}
   Verdict Admit(Request&) override { return std::nullopt; }

@@ -97,6 +97,10 @@ Verdict Admission::Admit(Request& request) {
 // A proxy for another node's client cannot trust this catalog, because that node's is newer.
 Verdict Admission::AdmitAbsent(const Request& request) {
   const SinglePortState& single = request.client.single;
+  if (PlaceOf(*request.command) == CommandPlace::kOwnersNode) {
+    const std::optional<slots::Slot> lowest = catalog_.FindOrLowest(request.client, single.number);
+    if (lowest.has_value()) return Owns(*lowest) ? std::nullopt : Elsewhere();
+  }
   const bool known_absent = (!single.is_proxy || single.for_own_node) && catalog_.IsCurrent();
   if (!known_absent || NeedsDatabase(request)) return Elsewhere();
   tracked_absent_ = tracked_absent_ || request.client.tracking != nullptr;

@@ -18,6 +18,12 @@ std::optional<slots::Slot> Catalog::Find(const Client& client, int number) const
   return found == databases.end() ? std::nullopt : std::optional(found->second);
 }
 
+std::optional<slots::Slot> Catalog::FindOrLowest(const Client& client, int number) const {
+  const Namespace& databases = NamespaceOf(client);
+  if (databases.empty()) return std::nullopt;
+  return Find(client, number).value_or(databases.begin()->second);
+}
+
 bool Catalog::IsCurrent() const {
   const ClusterPicture& picture = state_.picture();
   return picture.remembered == nullptr && picture.has_majority && state_.self() != nullptr;

@@ -37,6 +37,8 @@ class Catalog {
   // The databases that a resolved client sees. Valid until the next Resolve().
   const Namespace& NamespaceOf(const Client& client) const;
   std::optional<slots::Slot> Find(const Client& client, int number) const;
+  // Falls back to the client's lowest database, on whose shard a missing one would be created.
+  std::optional<slots::Slot> FindOrLowest(const Client& client, int number) const;
 
   // False while this node may lack databases that others have long had: after a restart, and while
   // it is cut off. A database that is missing then may still exist.

@@ -137,14 +137,28 @@ void Sentinels(CommandContext& ctx, Args) {
                     });
 }
 
+void OwnId(CommandContext& ctx, Args) { ctx.reply().Bulk(OwnInstance(ctx).run_id); }
+
+// A majority of the voters authorises a failover, as a majority of Sentinels would.
+void CheckQuorum(CommandContext& ctx, Args) {
+  if (!ctx.engine().single_port->HasMajority()) {
+    return ctx.reply().Error("NOQUORUM This node does not reach a majority of the voters");
+  }
+  ctx.reply().Simple("OK Quorum and failover authorization can be reached");
+}
+
 void SentinelHelp(CommandContext& ctx, Args) {
   constexpr std::string_view kLines[] = {
+      "CKQUORUM <name>",
+      "    Fails unless this node reaches a majority of the voters.",
       "GET-MASTER-ADDR-BY-NAME <name>",
       "    The IP and the port of this node, for any name. Also GET-PRIMARY-ADDR-BY-NAME.",
       "MASTER <name>",
       "    Describes this node as the primary of that name. Also PRIMARY.",
       "MASTERS",
       "    The same for each name in sentinel-master-names. Also PRIMARIES.",
+      "MYID",
+      "    The id under which other nodes list this one.",
       "REPLICAS <name>",
       "    Describes this node as the only replica. Also SLAVES.",
       "SENTINELS <name>",
@@ -175,11 +189,13 @@ constexpr std::string_view kPrimaries = "Describes this node as the primary of e
 constexpr std::string_view kReplicas = "Describes this node as the replica of a service.";
 
 constexpr CommandSpec kSentinelSubcommands[] = {
+    Row("ckquorum", &CheckQuorum, true, "2.8.4", "Checks that a failover is possible."),
     Row("get-master-addr-by-name", &GetPrimaryAddress, true, "2.8.4", kAddress),
     Row("get-primary-addr-by-name", &GetPrimaryAddress, true, "8.0.0", kAddress),
     Row("help", &SentinelHelp, false, "6.2.0", "Lists the subcommands."),
     Row("master", &Primary, true, "2.8.4", kPrimary),
     Row("masters", &Primaries, false, "2.8.4", kPrimaries),
+    Row("myid", &OwnId, false, "6.2.0", "Returns this node's id as a Sentinel."),
     Row("primaries", &Primaries, false, "8.0.0", kPrimaries),
     Row("primary", &Primary, true, "8.0.0", kPrimary),
     Row("replicas", &Replicas, true, "5.0.0", kReplicas),

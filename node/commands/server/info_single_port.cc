@@ -19,9 +19,10 @@ namespace {
 // sections. A node of protocol 3 has "keysizes" or nothing in that text.
 //
 // An answer has the four ClientCounts, and then groups of three words: a database's number and its
-// two Lines; kWaitsGroup, the name of a field and its value; or kSectionGroup, the name of a
-// section and its text. A node of protocol 3 skips the groups that begin with no number.
+// two Lines; kWaitsGroup or kStatsGroup, the name of a field and its value; or kSectionGroup, the
+// name of a section and its text. A node of protocol 3 skips the groups that begin with no number.
 constexpr std::string_view kWaitsGroup = "waits";
+constexpr std::string_view kStatsGroup = "stats";
 constexpr std::string_view kSectionGroup = "section";
 constexpr size_t kCountWords = 4;
 constexpr size_t kGroupWords = 3;
@@ -36,6 +37,32 @@ ClientCounts CountClients(const ClientTable& clients) {
     if (client.subscriptions != nullptr) ++counts.subscribed;
   });
   return counts;
+}
+
+// The fields of the section Stats that a client's own node counts, rather than the owner.
+void AddConnectionStats(const Engine& engine, AllNodes::Answer& answer) {
+  const ServerStats& stats = engine.stats;
+  const PubSub& pubsub = engine.messages.pubsub;
+  const std::pair<std::string_view, uint64_t> fields[] = {
+      {"total_connections_received", stats.connections_received},
+      {"rejected_connections", stats.connections_rejected},
+      {"client_query_buffer_limit_disconnections", stats.query_buffer_limit_disconnections},
+      {"client_output_buffer_limit_disconnections", stats.output_buffer_limit_disconnections},
+      {"pubsub_channels", pubsub.names(ChannelKind::kChannel)},
+      {"pubsub_patterns", pubsub.names(ChannelKind::kPattern)},
+      {"pubsubshard_channels", pubsub.names(ChannelKind::kShard)}};
+  for (const auto& [name, value] : fields) {
+    answer.insert(answer.end(), {std::string(kStatsGroup), std::string(name), StrCat(value)});
+  }
+}
+
+// Does nothing if the section lacks the field.
+void ReplaceField(std::string& section, std::string_view name, uint64_t value) {
+  const std::string start = StrCat("\n", name, ":");
+  const size_t line = section.find(start);
+  if (line == std::string::npos) return;
+  const size_t begin = line + start.size();
+  section.replace(begin, section.find('\r', begin) - begin, StrCat(value));
 }
 
 void AddOwnersSections(Engine& engine, ServerFamily& family, int index, Args words,
@@ -76,8 +103,8 @@ WaitCounts CountWaits(const Engine& engine) {
           engine.key_waiters.keys_or_without()};
 }
 
-OwnedArgs InfoRequest(const Client& client, Args words) {
-  std::string text = StrCat(client.database);
+OwnedArgs InfoRequest(const Client& client, int database, Args words) {
+  std::string text = StrCat(database);
   for (const std::string_view word : words) {
     // A word with a space names no section, but its parts might.
     text += StrCat(" ", word.empty() || word.find(' ') != std::string_view::npos ? "?" : word);
@@ -99,6 +126,7 @@ AllNodes::Answer AnswerInfo(Engine& engine, ServerFamily& family, Args request) 
     answer.insert(answer.end(),
                   {std::string(kWaitsGroup), std::string(kWaitFields[i]), StrCat(waits[i])});
   }
+  AddConnectionStats(engine, answer);
   const int64_t selected = ParseInt64(words[0]).value_or(0);
   if (selected > 0 && selected <= INT_MAX && engine.single_port->Owns(static_cast<int>(selected))) {
     AddOwnersSections(engine, family, static_cast<int>(selected), Args(words).subspan(1), answer);
@@ -127,10 +155,15 @@ SinglePortInfo CombineInfo(const Engine& engine, const Client& client,
                   .blocked = SumOfAnswers(answers, 1),
                   .tracking = SumOfAnswers(answers, 2),
                   .subscribed = SumOfAnswers(answers, 3)};
+  std::map<std::string_view, uint64_t> sums;
   for (const AllNodes::Answer& answer : answers) {
     for (size_t i = kCountWords; i + kGroupWords <= answer.size(); i += kGroupWords) {
+      if (answer[i] == kStatsGroup) sums[answer[i + 1]] += ParseUint64(answer[i + 2]).value_or(0);
       TakeGroup(answer[i], answer[i + 1], answer[i + 2], info);
     }
+  }
+  if (const auto stats = info.of_owner.find("stats"); stats != info.of_owner.end()) {
+    for (const auto& [name, sum] : sums) ReplaceField(stats->second, name, sum);
   }
   info.port = client.tls ? engine.config.single_tls_port : engine.config.single_port;
   info.selected = &std::as_const(engine.keyspace).database(client.database);

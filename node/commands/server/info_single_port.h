@@ -3,7 +3,8 @@
 //
 // Each node counts the clients of its single port, and describes the user's databases of which it
 // is the primary. The owner of the selected database also writes the sections of InfoPlace::kOwner.
-// Engine thread only.
+// In those, the counts of connections and subscriptions are sums over all nodes. Engine thread
+// only.
 #ifndef SLOTMESH_NODE_COMMANDS_SERVER_INFO_SINGLE_PORT_H_
 #define SLOTMESH_NODE_COMMANDS_SERVER_INFO_SINGLE_PORT_H_
 
@@ -54,8 +55,9 @@ struct SinglePortInfo {
   std::map<std::string, std::string, std::less<>> of_owner;
 };
 
-// The request of Topic::kInfo for an INFO command with these words.
-OwnedArgs InfoRequest(const Client& client, Args words);
+// The request of Topic::kInfo for an INFO command with these words. The owner of the database with
+// index `database` is to write its sections.
+OwnedArgs InfoRequest(const Client& client, int database, Args words);
 AllNodes::Answer AnswerInfo(Engine& engine, ServerFamily& family, Args request);
 // `answers` includes that of this node.
 SinglePortInfo CombineInfo(const Engine& engine, const Client& client,

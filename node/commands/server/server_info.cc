@@ -7,6 +7,7 @@
 #include "node/commands/server/info_sections.h"
 #include "node/commands/server/server_handlers.h"
 #include "node/engine/reply_from_all.h"
+#include "node/engine/single_port.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -85,8 +86,9 @@ void InfoOnAllNodes(CommandContext& ctx, Args args) {
   const bool wants_owner = WantsAny(InfoPlace::kOwner, words);
   const bool asks = wants_owner || WantsAny(InfoPlace::kAllNodes, words) ||
                     !std::all_of(words.begin(), words.end(), &IsServersWord);
-  const bool needs_owner = wants_owner && ctx.client().database != kAbsentDatabase;
-  const OwnedArgs question = InfoRequest(ctx.client(), words);
+  const int database = engine.single_port->RepresentativeDatabase(ctx.client());
+  const bool needs_owner = wants_owner && database != kAbsentDatabase;
+  const OwnedArgs question = InfoRequest(ctx.client(), database, words);
   ReplyWhenAnswered(
       ctx, asks ? CallIfAwaitable(ctx, Topic::kInfo, question.view()) : 0,
       [&engine, &family, needs_owner,
