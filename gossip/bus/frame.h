@@ -25,7 +25,8 @@ namespace slotmesh::bus {
 //      gossip carries health reports; the ledger records whole databases
 //   4  the ledger records the ports that members announce to clients, and where a recovery forked
 //      it; control frames name their sender's generation, and take detours around broken links; the
-//      leader tells a voter that its ledger is an older copy; the ledger records users' namespaces
+//      leader tells a voter that its ledger is an older copy; the ledger records users' namespaces;
+//      small messages travel in batches
 inline constexpr uint32_t kProtocolVersion = 4;
 inline constexpr uint32_t kProtocolOldest = 1;  // That this build still speaks.
 

@@ -161,7 +161,6 @@ absl::Status ClusterNode::Open() {
   StartShard();
   StartForwarders();
   StartSinglePort();
-  FastTick();
   control_->SetFamily(&family_);
   env_.settings.OnChange(kAnnounced, [this](const Config& changed) {
     const absl::StatusOr<slots::NodeInfo> info = WhatToAnnounce(changed);
@@ -179,6 +178,7 @@ absl::Status ClusterNode::Open() {
 
 void ClusterNode::StartShard() {
   state_ = std::make_unique<ClusterState>(*driver_, env_.engine);
+  state_->set_on_timed_work([this] { ScheduleFastTick(); });
   synced_writes_ = std::make_unique<SyncedWrites>(*state_, env_.engine, env_.log);
   family_.state = state_.get();
   own_proposals_ = std::make_unique<OwnProposals>(
@@ -228,8 +228,14 @@ void ClusterNode::StartShard() {
 
 void ClusterNode::StartForwarders() {
   PubSubNetwork& network = *this;
-  frames_ = std::make_unique<PeerFrames>(std::bind_front(&ControlDriver::SendPubSub, driver_.get()),
-                                         PeerFrames::Limits());
+  frames_ = std::make_unique<PeerFrames>(
+      PeerFrames::Dependencies{
+          .send_on_bus = std::bind_front(&ControlDriver::SendPubSub, driver_.get()),
+          .post =
+              [this](std::function<void()> task) { boost::asio::post(env_.io, std::move(task)); },
+          .on_lost = std::bind_front(&ClusterNode::OnFramesLost, this),
+          .on_backlog = [this] { ScheduleFastTick(); }},
+      PeerFrames::Limits());
   module_view_ = std::make_unique<ModuleCluster>(*state_, env_.engine, env_.settings,
                                                  std::bind_front(&ClusterNode::Send, this));
   members_ = std::make_unique<MemberNetwork>(network, *state_, env_.engine);
@@ -246,13 +252,14 @@ void ClusterNode::StartForwarders() {
              frames_->Receive(from, payload,
                               [&](std::string_view frame) { OnFrame(from, boot, frame); });
            },
-       .on_lost =
-           [this](const slots::NodeId& peer) {
-             forwarder_->OnLost(peer);
-             all_nodes_->OnLost(peer);
-             frames_->OnLost(peer);
-             if (scripts_ != nullptr) scripts_->OnLost(peer);
-           }});
+       .on_lost = std::bind_front(&ClusterNode::OnFramesLost, this)});
+}
+
+void ClusterNode::OnFramesLost(const slots::NodeId& peer) {
+  forwarder_->OnLost(peer);
+  all_nodes_->OnLost(peer);
+  frames_->OnLost(peer);
+  if (scripts_ != nullptr) scripts_->OnLost(peer);
 }
 
 void ClusterNode::OnFrame(const slots::NodeId& from, slots::BootId boot, std::string_view frame) {
@@ -274,7 +281,8 @@ void ClusterNode::OnFrame(const slots::NodeId& from, slots::BootId boot, std::st
     case PubSubTag::kInterest:
     case PubSubTag::kInterestChange:
     case PubSubTag::kKeyspaceEvent:
-    case PubSubTag::kPartOfFrame:  // PeerFrames has joined all valid parts.
+    case PubSubTag::kPartOfFrame:  // PeerFrames has joined all valid parts, and split all batches.
+    case PubSubTag::kBatch:
     case PubSubTag::kNone:
       break;
   }
@@ -406,6 +414,21 @@ void ClusterNode::StartLibraries() {
   control_->SetLibraries(&functions, libraries_.get());
 }
 
+void ClusterNode::ScheduleFastTick() {
+  if (std::exchange(fast_tick_scheduled_, true)) return;
+  fast_timer_.expires_after(kFastTickPeriod);
+  fast_timer_.async_wait([this](const boost::system::error_code& error) {
+    if (error) return;
+    fast_tick_scheduled_ = false;
+    FastTick();
+  });
+}
+
+bool ClusterNode::HasTimedWork() const {
+  return state_->has_timed_work() || single_->has_timed_work() || frames_->has_backlog() ||
+         migrations_->active();
+}
+
 void ClusterNode::FastTick() {
   state_->EndWaitForLease();
   state_->RunLater();
@@ -415,10 +438,7 @@ void ClusterNode::FastTick() {
     env_.dispatcher.BeginTurn();
     migrations_->Tick();
   }
-  fast_timer_.expires_after(kFastTickPeriod);
-  fast_timer_.async_wait([this](const boost::system::error_code& error) {
-    if (!error) FastTick();
-  });
+  if (HasTimedWork()) ScheduleFastTick();
 }
 
 // True if the files (as appendfsync requires) and all in-sync replicas have `offset` (SAFETY 20).
@@ -453,10 +473,13 @@ void ClusterNode::Tick() {
   all_nodes_->Poll();
   if (libraries_ != nullptr) libraries_->Tick();
   if (scripts_ != nullptr) scripts_->Tick();
+  frames_->ResetBusyLinks();
+  if (HasTimedWork()) ScheduleFastTick();
 }
 
 void ClusterNode::TickWhileBusy() {
   driver_->DeliverUrgentFrames();
+  frames_->SendBatches();
   if (env_.engine.turn_ns < next_busy_report_ns_) return;
   next_busy_report_ns_ = env_.engine.turn_ns + kBusyReportNanos;
   ReportCondition();

@@ -125,7 +125,10 @@ class ClusterNode : private PubSubNetwork {
   void ReportCondition();
   void LogOutages();
   void OnFrame(const slots::NodeId& from, slots::BootId boot, std::string_view frame);
-  // Drives the work that cannot wait for Tick(), and schedules itself again in 10 ms.
+  void OnFramesLost(const slots::NodeId& peer);
+  void ScheduleFastTick();
+  bool HasTimedWork() const;
+  // Drives the work that cannot wait for Tick(). Runs every 10 ms while there is any.
   void FastTick();
   bool IsDurable(uint64_t offset);
 
@@ -163,6 +166,7 @@ class ClusterNode : private PubSubNetwork {
   std::unique_ptr<ClusterObserver> observer_;
   std::unique_ptr<ClusterSinglePort> single_;
   boost::asio::steady_timer fast_timer_;
+  bool fast_tick_scheduled_ = false;
   LocalState local_;  // As the control thread last got it.
   int64_t next_busy_report_ns_ = 0;
   ClusterFamily family_;

@@ -22,6 +22,7 @@ enum class PubSubTag : char {
   kMessageOfTenant = 10,
   kMonitorLine = 11,
   kScriptsOfTenant = 12,
+  kBatch = 13,
 };
 
 constexpr char ByteOf(PubSubTag tag) { return static_cast<char>(tag); }

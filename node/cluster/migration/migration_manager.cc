@@ -336,6 +336,7 @@ void MigrationManager::Tick() {
 void MigrationManager::Schedule() {
   if (scheduled_) return;
   scheduled_ = true;
+  parts_.state.NoteTimedWork();
   parts_.post(lifetime_.Guard([this] { RunSlice(); }));
 }
 

@@ -32,6 +32,7 @@ void SlotHandover::Ask(slots::Slot slot, const slots::NodeId& target, ControlLin
   const absl::Time now = Now();
   asks_.emplace(slots::PlanId::Random(engine_.random),
                 Asking{slot, target, std::move(done), now + kAskTimeout, now});
+  state_.NoteTimedWork();
   // The owner may know before this node does that it has lost the slot.
   if (target == state_.self_id()) state_.ExpectSlots(slots::SlotSet::Of(slot, slot));
   Step();

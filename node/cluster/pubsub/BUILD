@@ -39,6 +39,7 @@ cc_library(
         "//gossip/bus:transport",
         "//node/cluster/link:pubsub_tag",
         "//slots:ids",
+        "//slots:posted_tasks",
         "//slots:varint",
         "@absl",
     ],
@@ -64,6 +65,7 @@ cc_test(
     srcs = ["peer_frames_test.cc"],
     deps = [
         ":peer_frames",
+        "//node/cluster/link:pubsub_tag",
         "@gtest",
     ],
 )
@@ -85,6 +87,7 @@ fuzz_test(
     name = "frames_fuzz_test",
     srcs = ["frames_fuzz_test.cc"],
     corpus = [
+        "corpus/batch.bin",
         "corpus/change.bin",
         "corpus/event.bin",
         "corpus/interest.bin",
@@ -92,6 +95,7 @@ fuzz_test(
     ],
     deps = [
         ":forwarder",
+        ":peer_frames",
         "//slots:check",
     ],
 )

@@ -5,10 +5,17 @@
 #include <string_view>
 
 #include "node/cluster/pubsub/frames.h"
+#include "node/cluster/pubsub/peer_frames.h"
 #include "slots/check.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  const auto frame = slotmesh::node::DecodePubSub({reinterpret_cast<const char*>(data), size});
+  const std::string_view input(reinterpret_cast<const char*>(data), size);
+  size_t delivered_bytes = 0;
+  slotmesh::node::PeerFrames({}, {}).Receive(
+      {}, input, [&](std::string_view one) { delivered_bytes += std::string(one).size(); });
+  CHECK(delivered_bytes <= size);
+
+  const auto frame = slotmesh::node::DecodePubSub(input);
   if (!frame.has_value()) return 0;
   const std::string bytes = slotmesh::node::EncodePubSub(*frame);
   const auto again = slotmesh::node::DecodePubSub(bytes);

@@ -20,6 +20,53 @@ bool PeerFrames::Send(const slots::NodeId& to, uint32_t protocol, std::string fr
   if (frame.size() > (protocol < kSince ? limits_.bus_frame_bytes : limits_.frame_bytes)) {
     return false;
   }
+  if (const auto busy = batches_.find(to); busy != batches_.end()) {
+    std::string& batch = busy->second;
+    // The receiver's control thread recognises an urgent frame by its first byte.
+    if (protocol >= kSince && TagOf(frame) != PubSubTag::kAllNodesUrgent &&
+        batch.size() + kVarintBytesMax + frame.size() <= limits_.batch_bytes) {
+      AddToBatch(batch, frame);
+      return true;
+    }
+    SendBatch(to, batch);
+  }
+  if (!Transmit(to, std::move(frame))) {
+    batches_.erase(to);
+    return false;
+  }
+  batches_.try_emplace(to);
+  return true;
+}
+
+void PeerFrames::AddToBatch(std::string& batch, std::string_view frame) {
+  if (batch.empty()) batch += ByteOf(PubSubTag::kBatch);
+  AppendVarint(&batch, frame.size());
+  batch += frame;
+  if (std::exchange(send_posted_, true)) return;
+  deps_.post(lifetime_.Guard([this] {
+    send_posted_ = false;
+    SendBatches();
+  }));
+}
+
+bool PeerFrames::SendBatch(const slots::NodeId& to, std::string& batch) {
+  if (batch.empty() || Transmit(to, std::exchange(batch, {}))) return true;
+  deps_.post(lifetime_.Guard([this, to] { deps_.on_lost(to); }));
+  return false;
+}
+
+void PeerFrames::SendBatches() {
+  for (auto at = batches_.begin(); at != batches_.end();) {
+    at = SendBatch(at->first, at->second) ? std::next(at) : batches_.erase(at);
+  }
+}
+
+void PeerFrames::ResetBusyLinks() {
+  SendBatches();
+  batches_.clear();
+}
+
+bool PeerFrames::Transmit(const slots::NodeId& to, std::string frame) {
   if (const auto found = queues_.find(to); found != queues_.end()) {
     Queue& queue = found->second;
     if (queue.later_bytes >= limits_.waiting_bytes) return false;
@@ -33,18 +80,19 @@ bool PeerFrames::Send(const slots::NodeId& to, uint32_t protocol, std::string fr
   Queue& queue = queues_[to];
   queue.frames.push_back(std::move(frame));
   queue.sent_bytes = sent_bytes;
+  deps_.on_backlog();
   return true;
 }
 
 bus::SendResult PeerFrames::SendRest(const slots::NodeId& to, std::string_view frame,
                                      size_t* sent_bytes) {
-  if (frame.size() <= limits_.bus_frame_bytes) return send_(to, std::string(frame));
+  if (frame.size() <= limits_.bus_frame_bytes) return deps_.send_on_bus(to, std::string(frame));
   for (; *sent_bytes < frame.size(); *sent_bytes += limits_.part_bytes) {
     std::string part(1, ByteOf(PubSubTag::kPartOfFrame));
     AppendVarint(&part, frame.size());
     AppendVarint(&part, *sent_bytes);
     part += frame.substr(*sent_bytes, limits_.part_bytes);
-    const bus::SendResult result = send_(to, std::move(part));
+    const bus::SendResult result = deps_.send_on_bus(to, std::move(part));
     if (result != bus::SendResult::kQueued) return result;
   }
   return bus::SendResult::kQueued;
@@ -67,10 +115,19 @@ void PeerFrames::Tick() {
   }
 }
 
-// A part that does not continue the frame before it discards that frame.
 void PeerFrames::Receive(const slots::NodeId& from, std::string_view bytes, Deliver deliver) {
-  if (!IsPart(bytes)) return deliver(bytes);
+  if (IsPart(bytes)) return ReceivePart(from, bytes.substr(1), deliver);
+  if (TagOf(bytes) != PubSubTag::kBatch) return deliver(bytes);
   bytes.remove_prefix(1);
+  // A size that exceeds the batch discards the rest of it.
+  for (auto size = TakeVarint(&bytes); size && *size <= bytes.size(); size = TakeVarint(&bytes)) {
+    deliver(bytes.substr(0, *size));
+    bytes.remove_prefix(*size);
+  }
+}
+
+// A part that does not continue the frame before it discards that frame.
+void PeerFrames::ReceivePart(const slots::NodeId& from, std::string_view bytes, Deliver deliver) {
   Arrival arrival = std::move(arriving_[from]);
   arriving_.erase(from);
   const std::optional<uint64_t> size = TakeVarint(&bytes);

@@ -114,12 +114,14 @@ void ClusterState::AwaitLease(const ClusterPicture& before) {
   const slots::ShardInfo* had = before.map->ShardOf(self_id());
   if (had != nullptr && had->primary == self_id()) return;
   lease_awaited_until_ms_ = engine_.now_ms + engine_.config.cluster_node_timeout;
+  NoteTimedWork();
 }
 
 // If the ledger has just lost its leader, the next one commits the hand-over only a node timeout
 // after its election (SAFETY 6).
 void ClusterState::AwaitHandOver() {
   lease_awaited_until_ms_ = engine_.now_ms + 2 * engine_.config.cluster_node_timeout;
+  NoteTimedWork();
 }
 
 void ClusterState::EndWaitForLease() {

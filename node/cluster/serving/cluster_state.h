@@ -131,8 +131,21 @@ class ClusterState {
   // comes of it, as EndWaitForLease() has it.
   void AwaitHandOver();
   // Something to do a little later, outside commands: by the next RunLater().
-  void Later(std::function<void()> task) { later_.push_back(std::move(task)); }
+  void Later(std::function<void()> task) {
+    later_.push_back(std::move(task));
+    NoteTimedWork();
+  }
   void RunLater();
+  // An idle member has no fast timer. A part calls this when it begins work that needs a tick every
+  // few milliseconds, such as a retry.
+  void NoteTimedWork() const {
+    if (on_timed_work_) on_timed_work_();
+  }
+  void set_on_timed_work(std::function<void()> start_timer) {
+    on_timed_work_ = std::move(start_timer);
+  }
+  // True while RunLater() or EndWaitForLease() has something to do.
+  bool has_timed_work() const { return !later_.empty() || lease_awaited_until_ms_ != 0; }
   // These are this node's own by the map, but it does not have their data: they are refused until
   // it runs again or they have another owner.
   void RefuseSlots(const slots::SlotSet& slots);
@@ -176,6 +189,7 @@ class ClusterState {
   bool any_fence_ = false;              // Any of the four is not empty.
   int64_t lease_awaited_until_ms_ = 0;  // 0: it is not.
   std::vector<std::function<void()>> later_;
+  std::function<void()> on_timed_work_;
   PictureFollower* follower_ = nullptr;
   ReplySafety* safety_ = nullptr;
 };

@@ -42,7 +42,8 @@ class ClusterSinglePort final : public SinglePort {
   RelayHost& host() { return host_; }
   // Call after each new picture, outside any command. REQUIRES: Engine::all_nodes is set.
   void OnPicture();
-  // Call every few milliseconds.
+  bool has_timed_work() const { return relay_.has_timed_work() || !exports_.empty(); }
+  // Call every few milliseconds while has_timed_work().
   void Tick() {
     relay_.Tick();
     exports_.Tick();
@@ -58,11 +59,15 @@ class ClusterSinglePort final : public SinglePort {
   absl::StatusOr<std::vector<int>> FindAllHere(const Client& client) override {
     return admission_.FindAllHere(client);
   }
+  int RepresentativeDatabase(const Client& client) const override {
+    return catalog_.FindOrLowest(client, client.single.number).value_or(kAbsentDatabase);
+  }
   bool Owns(int index) const override { return admission_.Owns(index); }
   bool HasCurrentKeys(int index) const override { return admission_.HasCurrentKeys(index); }
   std::string_view TenantOf(int index) const override;
   bool HasMetPeers() override;
   bool KnowsTenants() const override;
+  bool HasMajority() const override { return state_.picture().has_majority; }
   Verdict Admit(Request& request) override { return admission_.Admit(request); }
   void Relay(const Request& request) override;
   bool RelaysMore(const Client& client) const override { return relay_.RelaysMore(client); }

@@ -38,6 +38,7 @@ class FileExports {
   void Begin(Client& client);
   // Ends the exports of which an owner has been silent for repl-timeout.
   void Tick();
+  bool empty() const { return exports_.empty(); }
 
  private:
   class Export;

@@ -129,6 +129,7 @@ void RequestRelay::Schedule(RelayedClient& relayed) {
 void RequestRelay::RetryLater(RelayedClient& relayed) {
   const int64_t pause_ms = std::clamp<int64_t>(relayed.waited_ms() / 4, 0, kRetryMillisMax);
   retries_[relayed.client().id()] = engine_.now_ms + pause_ms;
+  deps_.state.NoteTimedWork();
 }
 
 void RequestRelay::RetryAll() {
@@ -248,7 +249,10 @@ const slots::NodeInfo* RequestRelay::FindRunner(RelayedClient& relayed,
   if (request.creates) {
     return CreateDatabases(relayed, request) ? OwnerOf(client, request.number) : nullptr;
   }
-  if (deps_.catalog.Find(client, request.number)) return OwnerOf(client, request.number);
+  const std::optional<slots::Slot> slot = request.role == Role::kAboutOwner
+                                              ? deps_.catalog.FindOrLowest(client, request.number)
+                                              : deps_.catalog.Find(client, request.number);
+  if (slot.has_value()) return deps_.state.map().PrimaryOf(*slot);
   return deps_.catalog.IsCurrent() ? deps_.state.self() : nullptr;
 }
 

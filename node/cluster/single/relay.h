@@ -60,8 +60,9 @@ class RequestRelay final : private OwnerLink::Receiver {
 
   // Call after each new picture.
   void OnPicture();
-  // Call every few milliseconds.
+  // Call every few milliseconds while has_timed_work().
   void Tick();
+  bool has_timed_work() const { return !links_.empty() || !retries_.empty(); }
 
  private:
   // OwnerLink::Receiver.
