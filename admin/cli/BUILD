@@ -144,6 +144,7 @@ cc_library(
         "layout_commands.cc",
         "member_commands.cc",
         "modules_commands.cc",
+        "other_server.cc",
         "pod_commands.cc",
         "recovery_commands.cc",
         "view_commands.cc",
@@ -156,6 +157,7 @@ cc_library(
         "global_options.h",
         "import_file.h",
         "invocation.h",
+        "other_server.h",
         "subcommand.h",
     ],
     deps = [
@@ -180,6 +182,7 @@ cc_library(
         "//admin/session:choose",
         "//admin/session:profile",
         "//admin/view:ownership_text",
+        "//functions/engine:flags",
         "//gossip/bus:refusal",
         "//node/keyspace:entry_codec",
         "//node/persist:check_tools",

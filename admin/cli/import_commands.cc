@@ -8,8 +8,10 @@
 #include "absl/time/time.h"
 #include "admin/cli/commands.h"
 #include "admin/cli/import_file.h"
+#include "admin/cli/other_server.h"
 #include "admin/cli/progress.h"
 #include "admin/import/import.h"
+#include "admin/session/advice.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -55,12 +57,21 @@ class ImportLine {
 // The arguments of import and of export.
 struct ImportArguments {
   std::string other;  // The source of an import, or the target of an export.
-  ClientLogin login;  // For that server. It may differ from the cluster's.
-  bool tls = false;
-  std::string tls_ca_file;  // Empty: the cluster's.
+  OtherServer server;
   bool replace = false;
   bool once = false;
 };
+
+// Either server may deny a command at any step of a copy, so the advice is chosen here.
+int FailCopy(const Invocation& cli, const absl::Status& error) {
+  if (absl::StrContains(error.message(), ": READONLY ")) {
+    return cli.Fail(WithAdvice(absl::FailedPreconditionError(error.message()),
+                               "The target is a replica. Name its primary."));
+  }
+  if (!absl::StrContains(error.message(), ": NOPERM ")) return cli.Fail(error);
+  return cli.Fail(WithAdvice(absl::PermissionDeniedError(error.message()),
+                             "Grant that right with ACL SETUSER, or name another user."));
+}
 
 int RunImportFile(const Invocation& cli, const ImportArguments& args,
                   const ClusterWriter::Environment& cluster) {
@@ -72,7 +83,7 @@ int RunImportFile(const Invocation& cli, const ImportArguments& args,
         return !interrupted;
       });
   line.Close();
-  if (!done.ok()) return cli.Fail(done.status());
+  if (!done.ok()) return FailCopy(cli, done.status());
   cli.environment.out(
       cli.json ? absl::StrFormat("{\"copied\": %d, \"expired\": %d}\n", done->copied, done->expired)
                : absl::StrFormat("Copied %d keys from %s, and left out %d that had expired.\n",
@@ -80,17 +91,11 @@ int RunImportFile(const Invocation& cli, const ImportArguments& args,
   return kExitOk;
 }
 
-// Opens connections to the server outside the cluster. `variable` may hold its password.
-absl::StatusOr<OpenConnection> OtherPorts(const Invocation& cli, const ImportArguments& args,
-                                          const char* variable) {
-  ConnectOptions options = cli.connect;
-  options.login = args.login;
-  options.tls = args.tls;
-  if (!args.tls_ca_file.empty()) options.tls_ca_file = args.tls_ca_file;
-  if (options.login.password.empty()) {
-    options.login.password = cli.environment.getenv(variable).value_or("");
-  }
-  return ClientPorts(options);
+// The cluster's options for a copy, which works on either kind of port.
+ConnectOptions ForCopy(ConnectOptions options) {
+  options.accepts_single_port = true;
+  options.login.verify = true;
+  return options;
 }
 
 // Copies a running server until Ctrl-C, or `once`. Prints `success` if the target has all changes.
@@ -107,12 +112,22 @@ int CopyAndFollow(const Invocation& cli, const ImportOptions& options, bool once
     return !ends;
   });
   line.Close();
-  if (!done.ok()) return cli.Fail(done);
+  if (!done.ok()) return FailCopy(cli, done);
   if (last.copied_plainly > 0) {
     cli.environment.err(absl::StrFormat(
         "%d values have a newer encoding and were read with ordinary commands. They lack what only "
         "newer commands show.\n",
         last.copied_plainly));
+  }
+  if (last.skips_libraries) {
+    cli.environment.err(
+        "No function library was copied: the source's user lacks the right +function|list.\n");
+  }
+  for (const std::string& name : last.disputed_libraries) {
+    cli.environment.err(
+        absl::StrCat("The source's primaries have different code for the function "
+                     "library '",
+                     name, "'. Check which one was copied.\n"));
   }
   cli.environment.out(
       cli.json ? absl::StrFormat("{\"copied\": %d, \"changed\": %d}\n", last.copied, last.changed)
@@ -121,15 +136,15 @@ int CopyAndFollow(const Invocation& cli, const ImportOptions& options, bool once
 }
 
 int RunImport(const Invocation& cli, const ImportArguments& args) {
-  const auto member = ChooseNode(cli.connect, cli.environment);
+  const auto member = ChooseNode(ForCopy(cli.connect), cli.environment);
   if (!member.ok()) return cli.Fail(member.status());
-  const auto open_member = ClientPorts(cli.connect);
+  const auto open_member = ClientPorts(ForCopy(cli.connect));
   if (!open_member.ok()) return cli.Fail(open_member.status());
   const ClusterWriter::Environment cluster{*member, *open_member, cli.environment.now,
                                            cli.environment.sleep};
   const auto source = ParseHostPort(args.other);
   if (!source.ok() || absl::StrContains(args.other, '/')) return RunImportFile(cli, args, cluster);
-  const auto open_source = OtherPorts(cli, args, "SLOTMESH_SOURCE_PASSWORD");
+  const auto open_source = OtherPorts(cli, args.server);
   if (!open_source.ok()) return cli.Fail(open_source.status());
   return CopyAndFollow(cli, {*source, *open_source, cluster, args.replace}, args.once,
                        "The cluster has what the source had when it was last written to.\n");
@@ -138,11 +153,11 @@ int RunImport(const Invocation& cli, const ImportArguments& args) {
 int RunExport(const Invocation& cli, const ImportArguments& args) {
   const auto target = ParseHostPort(args.other);
   if (!target.ok()) return cli.Fail(target.status());
-  const auto member = ChooseNode(cli.connect, cli.environment);
+  const auto member = ChooseNode(ForCopy(cli.connect), cli.environment);
   if (!member.ok()) return cli.Fail(member.status());
-  const auto open_member = ClientPorts(cli.connect);
+  const auto open_member = ClientPorts(ForCopy(cli.connect));
   if (!open_member.ok()) return cli.Fail(open_member.status());
-  const auto open_target = OtherPorts(cli, args, "SLOTMESH_TARGET_PASSWORD");
+  const auto open_target = OtherPorts(cli, args.server);
   if (!open_target.ok()) return cli.Fail(open_target.status());
   const ImportOptions options{
       .source = *member,
@@ -156,58 +171,62 @@ int RunExport(const Invocation& cli, const ImportArguments& args) {
 
 Subcommand ImportCommand() {
   const auto args = std::make_shared<ImportArguments>();
+  args->server.role = "source";
   return {
       .name = "import",
       .summary = "Copy in an RDB file, or a running Redis or Valkey with what changes",
-      .options = {{.name = "source",
-                   .value = &args->other,
-                   .help = "An RDB file, or HOST:PORT of the server or of any in its cluster. To "
-                           "fill whole databases, give a single port as --node",
-                   .required = true,
-                   .completes = Completes::kFile},
-                  {.name = "--once",
-                   .value = &args->once,
-                   .help = "End when all is copied, instead of following until Ctrl-C"},
-                  {.name = "--replace",
-                   .value = &args->replace,
-                   .help = "Also into a cluster that has keys"},
-                  {.name = "--source-user", .value = &args->login.user, .help = "User there"},
-                  {.name = "--source-password",
-                   .value = &args->login.password,
-                   .help = "Password there (or SLOTMESH_SOURCE_PASSWORD)"},
-                  {.name = "--source-tls", .value = &args->tls, .help = "The source speaks TLS"},
-                  {.name = "--source-tls-ca",
-                   .value = &args->tls_ca_file,
-                   .help = "Certificate of its authority, if it is not the cluster's (PEM)",
-                   .completes = Completes::kFile}},
+      .options =
+          {{.name = "source",
+            .value = &args->other,
+            .help = "An RDB file, or HOST:PORT of the server or of any in its cluster. To "
+                    "fill whole databases, give a single port as --node",
+            .required = true,
+            .completes = Completes::kFile},
+           {.name = "--once",
+            .value = &args->once,
+            .help = "End when all is copied, instead of following until Ctrl-C"},
+           {.name = "--replace",
+            .value = &args->replace,
+            .help = "Also into a cluster that has keys"},
+           {.name = "--source-user", .value = &args->server.login.user, .help = "User there"},
+           {.name = "--source-password",
+            .value = &args->server.login.password,
+            .help = "Password there (or SLOTMESH_SOURCE_PASSWORD)"},
+           {.name = "--source-tls", .value = &args->server.tls, .help = "The source speaks TLS"},
+           {.name = "--source-tls-ca",
+            .value = &args->server.tls_ca_file,
+            .help = "Certificate of its authority, if it is not the cluster's (PEM)",
+            .completes = Completes::kFile}},
       .action = WithArguments(&RunImport, args),
   };
 }
 
 Subcommand ExportCommand() {
   const auto args = std::make_shared<ImportArguments>();
+  args->server.role = "target";
   return {
       .name = "export",
       .summary = "Copy whole databases out to a standalone Redis or Valkey, with what changes",
-      .options = {{.name = "target",
-                   .value = &args->other,
-                   .help = "HOST:PORT of the server. Give a single port as --node",
-                   .required = true},
-                  {.name = "--once",
-                   .value = &args->once,
-                   .help = "End when all is copied, instead of following until Ctrl-C"},
-                  {.name = "--replace",
-                   .value = &args->replace,
-                   .help = "Also into a server that has keys"},
-                  {.name = "--target-user", .value = &args->login.user, .help = "User there"},
-                  {.name = "--target-password",
-                   .value = &args->login.password,
-                   .help = "Password there (or SLOTMESH_TARGET_PASSWORD)"},
-                  {.name = "--target-tls", .value = &args->tls, .help = "The target speaks TLS"},
-                  {.name = "--target-tls-ca",
-                   .value = &args->tls_ca_file,
-                   .help = "Certificate of its authority, if it is not the cluster's (PEM)",
-                   .completes = Completes::kFile}},
+      .options =
+          {{.name = "target",
+            .value = &args->other,
+            .help = "HOST:PORT of the server. Give a single port as --node",
+            .required = true},
+           {.name = "--once",
+            .value = &args->once,
+            .help = "End when all is copied, instead of following until Ctrl-C"},
+           {.name = "--replace",
+            .value = &args->replace,
+            .help = "Also into a server that has keys"},
+           {.name = "--target-user", .value = &args->server.login.user, .help = "User there"},
+           {.name = "--target-password",
+            .value = &args->server.login.password,
+            .help = "Password there (or SLOTMESH_TARGET_PASSWORD)"},
+           {.name = "--target-tls", .value = &args->server.tls, .help = "The target speaks TLS"},
+           {.name = "--target-tls-ca",
+            .value = &args->server.tls_ca_file,
+            .help = "Certificate of its authority, if it is not the cluster's (PEM)",
+            .completes = Completes::kFile}},
       .action = WithArguments(&RunExport, args),
   };
 }

@@ -12,7 +12,9 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/time/time.h"
+#include "admin/import/library_copy.h"
 #include "admin/session/advice.h"
+#include "functions/engine/flags.h"
 #include "node/keyspace/entry_codec.h"
 #include "node/persist/mapped_file.h"
 #include "node/persist/rdb_file_reader.h"
@@ -96,6 +98,17 @@ absl::StatusOr<node::MappedFile> MapRdbFile(const std::string& path) {
                     "Name an RDB file, or a running server as HOST:PORT.");
 }
 
+absl::StatusOr<LibraryTexts> NameLibraries(const std::string& path,
+                                           const std::vector<std::string>& codes) {
+  LibraryTexts texts;
+  for (const std::string& code : codes) {
+    const absl::StatusOr<functions::LibraryHead> head = functions::ParseLibrary(code);
+    if (!head.ok()) return FaultOfFile(path, head.status());
+    texts[head->name] = code;
+  }
+  return texts;
+}
+
 // Gathers the keys of one database at a time, and writes them in batches.
 class FileBatches {
  public:
@@ -153,9 +166,12 @@ absl::StatusOr<ImportedFile> ImportFile(const std::string& path,
   };
   FilePass check(count);
   if (const absl::Status read = check.Read(path, file->bytes()); !read.ok()) return read;
+  const absl::StatusOr<LibraryTexts> libraries = NameLibraries(path, check.libraries());
+  if (!libraries.ok()) return libraries.status();
 
   ClusterWriter writer(cluster);
-  absl::Status done = writer.Prepare(databases, replace, check.libraries());
+  absl::Status done = writer.CheckRoom(databases, replace);
+  if (done.ok()) done = LibraryCopy(cluster, replace).Sync(*libraries);
   if (!done.ok()) return done;
   FileBatches batches(writer, counts.copied, go_on);
   const auto copy = [&](int database, const node::Entry& entry) {

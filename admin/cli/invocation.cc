@@ -1,6 +1,7 @@
 #include "admin/cli/invocation.h"
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "admin/cli/progress.h"
 #include "admin/cli/render.h"
@@ -41,6 +42,7 @@ absl::StatusOr<const wire::Node*> Invocation::FindMember(const wire::ClusterStat
   const auto open = ClientPorts(connect);
   if (!open.ok()) return found;
   const auto location = Locate({address->host, address->port}, *open, /*want_secret=*/false);
+  if (IsSinglePortError(location.status())) return absl::NotFoundError(location.status().message());
   const wire::Node* const member = location.ok() ? FindById(status, location->id) : nullptr;
   if (member == nullptr) return found;
   return member;
@@ -66,6 +68,8 @@ int Invocation::Fail(const absl::Status& status) const {
         "If that port speaks TLS, give --tls, --tls-ca, --tls-cert and --tls-key. To keep them for "
         "all commands,\nset SLOTMESH_TLS=yes, SLOTMESH_TLS_CA, SLOTMESH_TLS_CERT and "
         "SLOTMESH_TLS_KEY, or use a profile.";
+  } else if (advice.empty() && absl::StrContains(text, "certificate verify failed")) {
+    advice = "Check that --tls-ca names the authority of the node's certificate.";
   } else if (advice.empty() && IsUnreachable(status)) {
     advice =
         "Check that the node runs and is reachable. slotmesh check shows what the members see.";

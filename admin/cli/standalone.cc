@@ -4,7 +4,6 @@
 #include <string>
 #include <vector>
 
-#include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "admin/cli/standalone_status.h"
 #include "admin/view/plain_text.h"
@@ -25,14 +24,7 @@ absl::StatusOr<node::ReplyValue> AskStandalone(const HostPort& node, RespClient&
 
 absl::StatusOr<RespClient> OpenStandalone(const HostPort& node, const ConnectOptions& options) {
   const absl::StatusOr<OpenConnection> open = ClientPorts(options);
-  absl::StatusOr<RespClient> client = open.ok() ? (*open)(node) : open.status();
-  if (!client.ok()) return client;
-  // A standalone node answers this, and a single port refuses it with its own name.
-  const absl::StatusOr<node::ReplyValue> probe = client->Ask({"SERVERLOG", "0", "0"});
-  if (!probe.ok()) return About(node, probe.status());
-  if (!absl::StrContains(probe->text, "single port")) return client;
-  return absl::FailedPreconditionError(
-      StrCat(ToText(node), " is the single port of a cluster: name a member's ordinary port"));
+  return open.ok() ? (*open)(node) : open.status();
 }
 
 }  // namespace

@@ -7,6 +7,7 @@ cc_library(
     srcs = [
         "identity.cc",
         "import.cc",
+        "library_copy.cc",
         "plain_copy.cc",
         "routes.cc",
         "shard_copy.cc",
@@ -18,6 +19,7 @@ cc_library(
     hdrs = [
         "identity.h",
         "import.h",
+        "library_copy.h",
         "plain_copy.h",
         "routes.h",
         "shard_copy.h",

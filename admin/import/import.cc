@@ -13,6 +13,7 @@
 #include "absl/synchronization/mutex.h"
 #include "absl/time/time.h"
 #include "admin/import/identity.h"
+#include "admin/import/library_copy.h"
 #include "admin/import/shard_copy.h"
 #include "admin/import/source.h"
 #include "admin/import/source_map.h"
@@ -22,6 +23,7 @@ namespace {
 
 constexpr absl::Duration kLookInterval = absl::Milliseconds(200);  // At the copies.
 constexpr absl::Duration kMapInterval = absl::Seconds(1);
+constexpr absl::Duration kLibraryInterval = absl::Seconds(5);  // Each look reads all their code.
 // How long no server of the source may answer.
 constexpr absl::Duration kPatience = absl::Minutes(1);
 
@@ -57,6 +59,8 @@ class Copies {
   // What has changed until now is copied, and what moves meanwhile.
   absl::Status Finish(absl::FunctionRef<void()> report);
   void Stop();
+  // The primaries of the source. The server that the user has named is first, if it is one.
+  std::vector<HostPort> Primaries() const;
   // The databases that are copied so far.
   const std::set<int>& databases() const { return databases_; }
 
@@ -144,6 +148,17 @@ absl::StatusOr<uint64_t> Copies::Begin(bool clustered) {
     part.source = *std::move(source);
   }
   return keys;
+}
+
+std::vector<HostPort> Copies::Primaries() const {
+  if (!shared_.clustered) return {options_.source};
+  std::vector<HostPort> primaries;
+  for (const auto& [name, shard] : map_.shards()) {
+    if (shard.slots.empty()) continue;
+    const bool named = name == ToText(options_.source);
+    primaries.insert(named ? primaries.begin() : primaries.end(), shard.server);
+  }
+  return primaries;
 }
 
 void Copies::Run() {
@@ -324,9 +339,34 @@ absl::Status Prepare(const ImportOptions& options, const Routes& routes, RespCli
   const absl::Status apart =
       CheckApart(sources, options.open_source, targets, options.cluster.open);
   if (!apart.ok()) return apart;
-  const absl::StatusOr<std::vector<std::string>> libraries = ListLibraries(source);
-  if (!libraries.ok()) return About(options.source, libraries.status());
-  return writer.Prepare(databases, options.replace, *libraries);
+  return writer.CheckRoom(databases, options.replace);
+}
+
+absl::Status SyncLibraries(const ImportOptions& options, const Copies& copies,
+                           LibraryCopy& libraries, ImportProgress* progress) {
+  if (progress->skips_libraries) return absl::OkStatus();
+  const std::vector<HostPort> primaries = copies.Primaries();
+  if (primaries.empty()) return absl::UnavailableError("no server of the source has slots");
+  absl::StatusOr<SourceLibraries> source = ReadSourceLibraries(primaries, options.open_source);
+  if (!source.ok()) return source.status();
+  progress->disputed_libraries = std::move(source->disputed);
+  return libraries.Sync(source->texts);
+}
+
+// Retries for kPatience, because a primary of either side may be failing over.
+absl::Status FinishLibraries(const ImportOptions& options, Copies& copies, LibraryCopy& libraries,
+                             ImportProgress* progress) {
+  const absl::Time end = options.cluster.now() + kPatience;
+  while (copies.failure().ok()) {
+    absl::Status synced = SyncLibraries(options, copies, libraries, progress);
+    if (synced.ok() || absl::IsFailedPrecondition(synced) || options.cluster.now() > end) {
+      return synced;
+    }
+    options.cluster.sleep(kLookInterval);
+    bool moved = false;
+    if (absl::Status followed = copies.FollowMap(&moved); !followed.ok()) return followed;
+  }
+  return copies.failure();
 }
 
 }  // namespace
@@ -345,13 +385,17 @@ absl::Status Import(const ImportOptions& options,
   ImportProgress progress;
   const absl::StatusOr<uint64_t> keys = copies.Begin(routes->clustered);
   if (!keys.ok()) return keys.status();
-  const absl::Status ready = Prepare(options, *routes, *client, copies.databases());
+  LibraryCopy libraries(options.cluster, options.replace);
+  progress.skips_libraries = DeniesLibraries(*client);
+  absl::Status ready = Prepare(options, *routes, *client, copies.databases());
+  if (ready.ok()) ready = SyncLibraries(options, copies, libraries, &progress);
   if (!ready.ok()) return ready;
   progress.keys = *keys;
   progress.copying = 1;
   bool goes_on = go_on(progress);
   copies.Run();
   absl::Time map_at = options.cluster.now();
+  absl::Time libraries_at = map_at;
   while (goes_on && copies.failure().ok()) {
     options.cluster.sleep(kLookInterval);
     if (const absl::Time now = options.cluster.now(); now - map_at >= kMapInterval) {
@@ -359,13 +403,22 @@ absl::Status Import(const ImportOptions& options,
       if (const absl::Status followed = copies.FollowMap(&moved); !followed.ok()) return followed;
       map_at = now;
     }
+    if (options.cluster.now() - libraries_at >= kLibraryInterval) {
+      // The next look, or FinishLibraries(), makes up for any other error.
+      absl::Status synced = SyncLibraries(options, copies, libraries, &progress);
+      if (absl::IsFailedPrecondition(synced)) return synced;
+      libraries_at = options.cluster.now();
+    }
     copies.Report(&progress);
     goes_on = go_on(progress);
   }
+  // The keys get their last changes even if a library cannot be copied.
+  const absl::Status synced = FinishLibraries(options, copies, libraries, &progress);
   absl::Status done = copies.Finish([&] {
     copies.Report(&progress);
     (void)go_on(progress);
   });
+  done.Update(synced);
   copies.Stop();
   copies.Report(&progress);
   (void)go_on(progress);

@@ -9,6 +9,8 @@
 #define SLOTMESH_ADMIN_IMPORT_IMPORT_H_
 
 #include <cstdint>
+#include <set>
+#include <string>
 
 #include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
@@ -33,6 +35,9 @@ struct ImportProgress {
   int copying = 0;       // Primaries of the source whose keys have not all been copied once.
   // Values that were read with ordinary commands, because the cluster refused their payloads.
   uint64_t copied_plainly = 0;
+  // Function libraries for which the source's primaries have different code.
+  std::set<std::string> disputed_libraries;
+  bool skips_libraries = false;  // The source has denied their list from the start.
 };
 
 // `go_on` is called about once a second, with the last state at the end. When it returns false the

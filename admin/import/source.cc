@@ -88,19 +88,6 @@ absl::StatusOr<std::vector<int>> ProbeDatabases(RespClient& client) {
   return databases;
 }
 
-absl::StatusOr<std::vector<std::string>> ListLibraries(RespClient& client) {
-  const absl::StatusOr<node::ReplyValue> list = client.Ask({"FUNCTION", "LIST", "WITHCODE"});
-  if (!list.ok()) return list.status();
-  std::vector<std::string> code;
-  for (const node::ReplyValue& library : list->elements) {
-    const std::vector<node::ReplyValue>& fields = library.elements;
-    for (size_t i = 0; i + 1 < fields.size(); i += 2) {
-      if (fields[i].text == "library_code") code.push_back(fields[i + 1].text);
-    }
-  }
-  return code;
-}
-
 absl::StatusOr<std::unique_ptr<Source>> Source::Open(const HostPort& address,
                                                      const OpenConnection& open,
                                                      std::optional<int> only) {
@@ -142,6 +129,7 @@ uint64_t Source::CountSwaps() {
 absl::Status Source::Follow() {
   const absl::StatusOr<node::ReplyValue> id = news_.Ask({"CLIENT", "ID"});
   if (!id.ok()) return Explain(id.status());
+  if (id->is_error()) return Explain(absl::FailedPreconditionError(id->text));
   const absl::StatusOr<node::ReplyValue> listens = news_.Ask({"SUBSCRIBE", std::string(kNews)});
   if (!listens.ok()) return Explain(listens.status());
   if (listens->is_error()) return Explain(absl::FailedPreconditionError(listens->text));
@@ -264,7 +252,9 @@ absl::Status Source::TakeSome(int database, absl::Span<const std::string> keys, 
       taken->elsewhere.push_back({key, ServerIn(error, address_), error});
       continue;
     }
-    if (payload.is_error()) refused = absl::FailedPreconditionError(payload.text);
+    for (const node::ReplyValue& reply : replies) {
+      if (reply.is_error()) refused = absl::FailedPreconditionError(reply.text);
+    }
     bytes += payload.text.size();
     RelabelNewerPayload(&payload.text);
     taken->states.push_back({database, key, std::move(payload.text), TtlOf(ttl.integer)});

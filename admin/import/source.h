@@ -34,8 +34,6 @@ absl::StatusOr<std::vector<int>> ListDatabases(RespClient& client);
 // The same for a single port, whose INFO leaves out the nodes that do not answer. Also asks each
 // database below the directive `databases` for its size, and fails if one does not answer.
 absl::StatusOr<std::vector<int>> ProbeDatabases(RespClient& client);
-// Returns the code of all function libraries; none if the server knows no functions.
-absl::StatusOr<std::vector<std::string>> ListLibraries(RespClient& client);
 
 class Source {
  public:

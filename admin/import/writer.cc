@@ -79,6 +79,9 @@ absl::Status ClusterWriter::Select(RespClient& client, int database) const {
   const absl::StatusOr<node::ReplyValue> reply = client.Ask({"SELECT", absl::StrCat(database)});
   if (!reply.ok() || !reply->is_error()) return reply.status();
   if (PassesBy(reply->text)) return absl::UnavailableError(reply->text);
+  if (reply->text.starts_with("NOPERM ")) {
+    return absl::FailedPreconditionError(absl::StrCat(env_.name, ": ", reply->text));
+  }
   return absl::FailedPreconditionError(absl::StrCat(
       env_.name, " has no database ", database, " (", reply->text, "). ",
       routes_->clustered
@@ -240,8 +243,7 @@ absl::StatusOr<uint64_t> ClusterWriter::CountKeys(const std::set<int>& databases
   return count;
 }
 
-absl::Status ClusterWriter::Prepare(const std::set<int>& databases, bool replace,
-                                    const std::vector<std::string>& libraries) {
+absl::Status ClusterWriter::CheckRoom(const std::set<int>& databases, bool replace) {
   const absl::StatusOr<uint64_t> there = CountKeys(databases);
   if (!there.ok()) return there.status();
   if (*there > 0 && !replace) {
@@ -249,9 +251,6 @@ absl::Status ClusterWriter::Prepare(const std::set<int>& databases, bool replace
         absl::StrCat(env_.name, " has ", Counted(*there, "key"),
                      " already: with --replace they stay, and those of the same name get what "
                      "the source has"));
-  }
-  for (const std::string& code : libraries) {
-    if (absl::Status loaded = LoadLibrary(code); !loaded.ok()) return loaded;
   }
   return absl::OkStatus();
 }
@@ -275,7 +274,8 @@ absl::Status ClusterWriter::ScanAll(
     const absl::StatusOr<node::ReplyValue> selected =
         client->Ask({"SELECT", absl::StrCat(database)});
     if (!selected.ok()) return selected.status();
-    if (selected->is_error()) continue;  // It has no such database.
+    if (selected->text.starts_with("ERR ")) continue;  // It has no such database.
+    if (selected->is_error()) return About(primary, absl::UnavailableError(selected->text));
     std::string cursor = "0";
     do {
       const absl::StatusOr<node::ReplyValue> page =
@@ -287,17 +287,6 @@ absl::Status ClusterWriter::ScanAll(
     } while (cursor != "0");
   }
   return absl::OkStatus();
-}
-
-absl::Status ClusterWriter::LoadLibrary(const std::string& code) {
-  absl::StatusOr<RespClient> client = env_.open(env_.member);
-  if (!client.ok()) return client.status();
-  const absl::StatusOr<node::ReplyValue> loaded =
-      client->Ask({"FUNCTION", "LOAD", "REPLACE", code});
-  if (!loaded.ok()) return loaded.status();
-  if (!loaded->is_error()) return absl::OkStatus();
-  return absl::FailedPreconditionError(
-      absl::StrCat(env_.name, " refuses a function library: ", loaded->text));
 }
 
 }  // namespace slotmesh::admin

@@ -40,10 +40,9 @@ class ClusterWriter {
   // REQUIRES: all states are of one database.
   absl::Status Write(std::vector<KeyState> states, std::vector<std::string>* unreadable = nullptr);
   absl::StatusOr<std::vector<HostPort>> Primaries();
-  // Loads the function libraries. FAILED_PRECONDITION, before any change, if the target lacks one
-  // of the databases, or has keys in them and `replace` is false.
-  absl::Status Prepare(const std::set<int>& databases, bool replace,
-                       const std::vector<std::string>& libraries);
+  // FAILED_PRECONDITION if the target lacks one of the databases, or has keys in them and `replace`
+  // is false.
+  absl::Status CheckRoom(const std::set<int>& databases, bool replace);
   // Names of all keys of the database, some at a time. Those that come or go meanwhile may be left
   // out.
   absl::Status ForEachKey(int database,
@@ -66,7 +65,6 @@ class ClusterWriter {
   absl::Status Find();
   absl::Status Select(RespClient& client, int database) const;
   absl::StatusOr<uint64_t> CountKeys(const std::set<int>& databases);
-  absl::Status LoadLibrary(const std::string& code);
   // Makes the connection ready for writes to the database of `state`.
   absl::Status Enter(Owner& owner, const KeyState& state) const;
   absl::Status AwaitCopies(Owner& owner, const std::string& key) const;

@@ -18,6 +18,7 @@ namespace slotmesh::admin {
 namespace {
 
 constexpr char kStandalonePayload[] = "slotmesh/standalone";
+constexpr char kSinglePortPayload[] = "slotmesh/single-port";
 
 bool ParsePort(const std::string& text, uint16_t* port) {
   uint32_t number = 0;
@@ -37,15 +38,45 @@ bool IsUntranslated(const HostPort& node, RespClient& client) {
   return arrived_at(node.host);
 }
 
-// The port on which the bus listens. Absent if the node announces that port, or does not say.
-std::optional<uint16_t> UnannouncedBusPort(RespClient& client) {
-  const auto reply = client.Ask({"CONFIG", "GET", "cluster-announce-bus-port", "cluster-port",
-                                 "port", "tls-port", "tls-cluster"});
-  if (!reply.ok()) return std::nullopt;
+// Sends a CONFIG GET. The result is empty if the node refuses it.
+std::map<std::string, std::string> AskConfig(RespClient& client,
+                                             const std::vector<std::string>& request) {
+  const auto reply = client.Ask(request);
   std::map<std::string, std::string> config;
-  for (size_t i = 0; i + 1 < reply->elements.size(); i += 2) {
+  for (size_t i = 0; reply.ok() && i + 1 < reply->elements.size(); i += 2) {
     config[reply->elements[i].text] = reply->elements[i + 1].text;
   }
+  return config;
+}
+
+// Only a single port knows SENTINEL. A user without the right to it gets NOPERM there.
+bool IsSinglePort(RespClient& client) {
+  const auto reply = client.Ask({"SENTINEL", "HELP"});
+  return reply.ok() && (!reply->is_error() || reply->text.starts_with("NOPERM"));
+}
+
+absl::Status SinglePortError(const HostPort& node, RespClient& client) {
+  std::string message =
+      absl::StrCat(ToText(node), " is the single port of a cluster: name a member's ordinary port");
+  // The owner of database 0 answers. Its ports apply only if it has the port that was dialed.
+  std::map<std::string, std::string> config =
+      AskConfig(client, {"CONFIG", "GET", "port", "tls-port", "single-port", "single-tls-port"});
+  for (const std::string name : {"port", "tls-port"}) {
+    uint16_t port = 0;
+    if (config["single-" + name] == absl::StrCat(node.port) && ParsePort(config[name], &port)) {
+      absl::StrAppend(&message, ", such as ", ToText({node.host, port}));
+    }
+  }
+  absl::Status status = absl::FailedPreconditionError(message);
+  status.SetPayload(kSinglePortPayload, {});
+  return status;
+}
+
+// The port on which the bus listens. Absent if the node announces that port, or does not say.
+std::optional<uint16_t> UnannouncedBusPort(RespClient& client) {
+  std::map<std::string, std::string> config =
+      AskConfig(client, {"CONFIG", "GET", "cluster-announce-bus-port", "cluster-port", "port",
+                         "tls-port", "tls-cluster"});
   uint16_t port = 0;
   if (!ParsePort(config["cluster-announce-bus-port"], &port)) return std::nullopt;
   if (ParsePort(config["cluster-port"], &port)) return port;
@@ -64,12 +95,12 @@ absl::Status About(const HostPort& node, const absl::Status& status) {
   return {status.code(), absl::StrCat(ToText(node), ": ", status.message())};
 }
 
-absl::Status FromError(const HostPort& node, const std::string& error) {
+absl::Status FromError(const HostPort& node, const std::string& error,
+                       const std::string& login_advice) {
   if (absl::StartsWith(error, "NOAUTH") || absl::StartsWith(error, "WRONGPASS") ||
       absl::StartsWith(error, "NOPERM")) {
     return absl::UnauthenticatedError(
-        absl::StrCat(ToText(node), " says: ", absl::StripSuffix(error, "."),
-                     ". Give --user and --password-file, or set SLOTMESH_PASSWORD"));
+        absl::StrCat(ToText(node), " says: ", absl::StripSuffix(error, "."), ". ", login_advice));
   }
   if (absl::StartsWith(error, "BUSY ") || absl::StartsWith(error, "ERR max number of clients")) {
     return absl::ResourceExhaustedError(absl::StrCat(ToText(node), " says: ", error));
@@ -97,6 +128,10 @@ std::optional<HostPort> StandaloneNodeIn(const absl::Status& error) {
   return address.ok() ? std::optional(*address) : std::nullopt;
 }
 
+bool IsSinglePortError(const absl::Status& error) {
+  return error.GetPayload(kSinglePortPayload).has_value();
+}
+
 absl::StatusOr<NodeLocation> ParseMyself(const std::string& cluster_nodes) {
   for (const std::string& line : std::vector<std::string>(absl::StrSplit(cluster_nodes, '\n'))) {
     const std::vector<std::string> words = absl::StrSplit(line, ' ');
@@ -114,7 +149,13 @@ absl::StatusOr<RespClient> OpenClient(const HostPort& node, const ClientLogin& l
                                       absl::Duration timeout,
                                       std::unique_ptr<node::TlsSession> tls) {
   auto client = RespClient::Connect(node.host, node.port, timeout, std::move(tls));
-  if (!client.ok() || login.password.empty()) return client;
+  if (!client.ok() || (login.password.empty() && !login.verify)) return client;
+  if (login.password.empty()) {
+    const auto pong = client->Ask({"PING"});
+    if (!pong.ok()) return About(node, pong.status());
+    if (!pong->text.starts_with("NOAUTH")) return client;
+    return FromError(node, pong->text, login.advice);
+  }
   std::vector<std::string> auth = {"AUTH"};
   if (!login.user.empty()) auth.push_back(login.user);
   auth.push_back(login.password);
@@ -127,17 +168,25 @@ absl::StatusOr<RespClient> OpenClient(const HostPort& node, const ClientLogin& l
     const auto pong = client->Ask({"PING"});
     if (pong.ok() && !pong->is_error()) return client;
   }
-  return FromError(node, reply->text);
+  return FromError(node, reply->text, login.advice);
+}
+
+absl::StatusOr<std::string> AskClusterNodes(const HostPort& node, RespClient& client) {
+  auto nodes = client.Ask({"CLUSTER", "NODES"});
+  if (!nodes.ok()) return About(node, nodes.status());
+  if (!nodes->is_error()) return std::move(nodes->text);
+  absl::Status error = FromError(node, nodes->text);
+  // A single port gives this command the same reply as a standalone node.
+  return StandaloneNodeIn(error) && IsSinglePort(client) ? SinglePortError(node, client) : error;
 }
 
 absl::StatusOr<NodeLocation> Locate(const HostPort& node, const OpenConnection& open,
                                     bool want_secret) {
   auto client = open(node);
   if (!client.ok()) return client.status();
-  const auto nodes = client->Ask({"CLUSTER", "NODES"});
-  if (!nodes.ok()) return About(node, nodes.status());
-  if (nodes->is_error()) return FromError(node, nodes->text);
-  auto location = ParseMyself(nodes->text);
+  const auto nodes = AskClusterNodes(node, *client);
+  if (!nodes.ok()) return nodes.status();
+  auto location = ParseMyself(*nodes);
   if (!location.ok()) {
     return absl::FailedPreconditionError(
         absl::StrCat(ToText(node), ": ", location.status().message()));

@@ -26,13 +26,19 @@ absl::StatusOr<HostPort> ParseHostPort(const std::string& text);
 std::string ToText(const HostPort& address);
 // Returns the error `status` with `node` at the start of its message.
 absl::Status About(const HostPort& node, const absl::Status& status);
-// The status for the error reply `error` of `node`.
-absl::Status FromError(const HostPort& node, const std::string& error);
+
+inline constexpr char kLoginAdvice[] = "Give --user and --password-file, or set SLOTMESH_PASSWORD";
+
+// The status for the error reply `error` of `node`. A refused login ends with `login_advice`.
+absl::Status FromError(const HostPort& node, const std::string& error,
+                       const std::string& login_advice = kLoginAdvice);
 
 struct ClientLogin {
   std::string user;
   std::string password;   // Empty: none is sent.
   bool optional = false;  // If the node refuses the login, continue if it needs none.
+  bool verify = false;    // Without a password, ask the node at once whether it needs one.
+  std::string advice = kLoginAdvice;
 };
 
 // A connection with a client port, on which its user is logged in. Errors: those of
@@ -41,6 +47,9 @@ using OpenConnection = std::function<absl::StatusOr<RespClient>(const HostPort&)
 absl::StatusOr<RespClient> OpenClient(const HostPort& node, const ClientLogin& login,
                                       absl::Duration timeout,
                                       std::unique_ptr<node::TlsSession> tls);
+
+// Returns the text of CLUSTER NODES. Has the errors of Locate().
+absl::StatusOr<std::string> AskClusterNodes(const HostPort& node, RespClient& client);
 
 // What a node tells about itself on its client port.
 struct NodeLocation {
@@ -59,6 +68,8 @@ absl::StatusOr<NodeLocation> Locate(const HostPort& node, const OpenConnection& 
 
 // The node that has caused this error of Locate() by not being in cluster mode.
 std::optional<HostPort> StandaloneNodeIn(const absl::Status& error);
+// True if a single port has caused this error of Locate().
+bool IsSinglePortError(const absl::Status& error);
 
 // The id and bus port in the "myself" line of CLUSTER NODES. INVALID_ARGUMENT if there is none.
 absl::StatusOr<NodeLocation> ParseMyself(const std::string& cluster_nodes);

@@ -56,7 +56,8 @@ void Probe(Candidate* candidate, const ConnectOptions& options, const CliEnviron
   const absl::Time start = environment.now();
   const absl::StatusOr<NodeLocation> location =
       open.ok() ? Locate(candidate->address, *open, /*want_secret=*/false) : open.status();
-  candidate->answer = location.status();
+  const bool accepted = options.accepts_single_port && IsSinglePortError(location.status());
+  candidate->answer = accepted ? absl::OkStatus() : location.status();
   candidate->timed_out = !location.ok() && environment.now() - start >= options.timeout() / 2;
   if (!location.ok() || candidate->id.empty() || location->id == candidate->id) return;
   candidate->answer = absl::FailedPreconditionError(
@@ -205,8 +206,9 @@ absl::StatusOr<HostPort> AddressOfNamed(const std::string& name, const ConnectOp
     return ParseHostPort(name);
   }
   const auto session = Connect(options, environment);
-  // A standalone node has no members, so a port alone means this machine again.
-  if (parts->port != 0 && StandaloneNodeIn(session.status())) return ParseHostPort(name);
+  // A standalone node or a single port shows no members, so a port alone means this machine again.
+  const bool alone = StandaloneNodeIn(session.status()) || IsSinglePortError(session.status());
+  if (parts->port != 0 && alone) return ParseHostPort(name);
   if (!session.ok()) return session.status();
   const auto status = session->client->Status();
   if (!status.ok()) return status.status();

@@ -78,10 +78,10 @@ absl::Status Empty(const Newcomer& node, const OpenConnection& open) {
 absl::StatusOr<Newcomer> InspectNewcomer(const HostPort& address, const OpenConnection& open) {
   auto client = open(address);
   if (!client.ok()) return client.status();
-  const auto nodes = client->Ask({"CLUSTER", "NODES"});
+  const auto nodes = AskClusterNodes(address, *client);
   if (!nodes.ok()) return nodes.status();
   Newcomer newcomer{.address = address};
-  for (const std::string& line : std::vector<std::string>(absl::StrSplit(nodes->text, '\n'))) {
+  for (const std::string& line : std::vector<std::string>(absl::StrSplit(*nodes, '\n'))) {
     const std::vector<std::string> words = absl::StrSplit(line, ' ');
     if (words.size() < 8) continue;
     newcomer.members.push_back(words[0]);

@@ -28,7 +28,8 @@ struct ConnectOptions {
   std::string tls_certificate_file;
   std::string tls_key_file;
   std::string tls_ca_file;
-  bool tls = false;  // Clients, too, speak TLS with the node.
+  bool tls = false;                  // Clients, too, speak TLS with the node.
+  bool accepts_single_port = false;  // ChooseNode() may return a single port.
   double timeout_seconds = 10;
 
   absl::Duration timeout() const { return absl::Seconds(timeout_seconds); }

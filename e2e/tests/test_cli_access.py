@@ -123,6 +123,32 @@ class StandaloneTest(ToolTest):
         self.assertEqual(code, 1)
         self.assertIn("is the single port of a cluster", output)
 
+    def test_every_subcommand_recognises_a_single_port(self) -> None:
+        node = SinglePortNode(self.settings, self.folder)
+        member, fresh = (self.started(Node(self.settings, self.folder)) for _ in range(2))
+        for founder in (self.started(node), member):
+            self.output("create", founder.address)
+        node.call_single("SET", "key", 1)
+        single = f"{node.host}:{node.single_port}"
+        for words in (
+            ("database", "list", "--node", single),
+            ("functions", "list", "--node", single),
+            ("logs", single),
+            ("create", fresh.address, single),
+            ("add-node", single, "--accept-data-loss", "--node", member.address),
+            ("remove-node", single, "--node", node.address),
+        ):
+            with self.subTest(words):
+                code, output = self.tool(*words)
+                self.assertNotEqual(code, 0)
+                self.assertIn(f"single port of a cluster: name a member's ordinary port, such as "
+                              f"{node.address}", output)
+        self.assertEqual(node.call_single("GET", "key"), b"1")
+        node.call("ACL", "SETUSER", "app", "on", ">pw", "+@all", "-@admin")
+        _, output = self.tool("status", "--node", single, "--user", "app", "--password", "pw")
+        self.assertIn("is the single port of a cluster", output)
+        self.output("call", node.port, "PING", SLOTMESH_NODE=single)
+
 
 @slotmesh_only("its command line")
 class BadDayTest(ToolTest):

@@ -11,6 +11,7 @@ cc_library(
     srcs = ["flags.cc"],
     hdrs = ["flags.h"],
     visibility = [
+        "//admin/cli:__pkg__",
         "//functions:__subpackages__",
         "//node/app:__subpackages__",
         "//node/member:__pkg__",

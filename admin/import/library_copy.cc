@@ -1,0 +1,170 @@
+#include "admin/import/library_copy.h"
+
+#include <algorithm>
+#include <iterator>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+
+namespace slotmesh::admin {
+namespace {
+
+// A FUNCTION request that gets one of these errors may succeed later, or on the next primary.
+constexpr std::string_view kTransientLibraryErrors[] = {"BUSY ",
+                                                        "CLUSTERDOWN ",
+                                                        "LOADING ",
+                                                        "MASTERDOWN ",
+                                                        "NOREPLICAS ",
+                                                        "READONLY ",
+                                                        "TRYAGAIN ",
+                                                        "ERR max number of clients",
+                                                        "ERR Another node has done this already"};
+
+absl::Status LibraryError(const std::string& context, const std::string& error) {
+  const bool transient =
+      std::any_of(std::begin(kTransientLibraryErrors), std::end(kTransientLibraryErrors),
+                  [&](std::string_view start) { return error.starts_with(start); });
+  return {transient ? absl::StatusCode::kUnavailable : absl::StatusCode::kFailedPrecondition,
+          absl::StrCat(context, ": ", error)};
+}
+
+absl::StatusOr<LibraryTexts> ListLibraryTexts(const HostPort& server, RespClient& client) {
+  absl::StatusOr<node::ReplyValue> list = client.Ask({"FUNCTION", "LIST", "WITHCODE"});
+  if (!list.ok()) return About(server, list.status());
+  if (list->is_error()) {
+    absl::Status error = LibraryError(absl::StrCat(ToText(server), ": FUNCTION LIST"), list->text);
+    // Redis 6 and some hosted servers lack the command, and each has its own words for that.
+    if (absl::IsUnavailable(error) || !list->text.starts_with("ERR ")) return error;
+  }
+  LibraryTexts texts;
+  for (node::ReplyValue& library : list->elements) {
+    std::map<std::string, std::string> fields;
+    for (size_t i = 0; i + 1 < library.elements.size(); i += 2) {
+      fields[library.elements[i].text] = std::move(library.elements[i + 1].text);
+    }
+    texts[fields["library_name"]] = std::move(fields["library_code"]);
+  }
+  return texts;
+}
+
+}  // namespace
+
+bool DeniesLibraries(RespClient& client) {
+  const absl::StatusOr<node::ReplyValue> list = client.Ask({"FUNCTION", "LIST"});
+  return list.ok() && list->is_error() && list->text.starts_with("NOPERM");
+}
+
+absl::StatusOr<SourceLibraries> ReadSourceLibraries(absl::Span<const HostPort> servers,
+                                                    const OpenConnection& open) {
+  SourceLibraries all;
+  for (const HostPort& server : servers) {
+    absl::StatusOr<RespClient> client = open(server);
+    if (!client.ok()) return client.status();
+    const absl::StatusOr<LibraryTexts> texts = ListLibraryTexts(server, *client);
+    if (!texts.ok()) return texts.status();
+    for (const auto& [name, code] : *texts) {
+      if (all.texts.try_emplace(name, code).first->second != code) all.disputed.insert(name);
+    }
+  }
+  return all;
+}
+
+absl::Status LibraryCopy::Sync(const LibraryTexts& wanted) {
+  if (wanted.empty() && copied_.empty()) return absl::OkStatus();
+  const absl::StatusOr<std::vector<HostPort>> addresses = writer_.Primaries();
+  if (!addresses.ok()) return addresses.status();
+  // With `cluster-functions no`, each primary has libraries of its own.
+  std::vector<Primary> primaries;
+  for (const HostPort& address : *addresses) {
+    absl::StatusOr<Primary> primary = Inspect(address, wanted);
+    if (!primary.ok()) return primary.status();
+    primaries.push_back(*std::move(primary));
+  }
+  for (const auto& [name, code] : wanted) copied_.insert(name);
+  for (Primary& primary : primaries) {
+    // Primaries that share their libraries have received the changes from the first one.
+    absl::StatusOr<LibraryTexts> held = ListLibraryTexts(primary.address, primary.client);
+    if (!held.ok()) return held.status();
+    primary.held = *std::move(held);
+    if (absl::Status updated = Update(primary, wanted); !updated.ok()) return updated;
+  }
+  std::erase_if(copied_, [&](const std::string& name) { return !wanted.contains(name); });
+  return absl::OkStatus();
+}
+
+absl::StatusOr<LibraryCopy::Primary> LibraryCopy::Inspect(const HostPort& address,
+                                                          const LibraryTexts& wanted) const {
+  absl::StatusOr<RespClient> client = target_.open(address);
+  if (!client.ok()) return client.status();
+  const absl::StatusOr<LibraryTexts> held = ListLibraryTexts(address, *client);
+  if (!held.ok()) return held.status();
+  for (const auto& [name, code] : *held) {
+    const auto same = wanted.find(name);
+    if (replace_ || copied_.contains(name) || same == wanted.end() || same->second == code) {
+      continue;
+    }
+    return absl::FailedPreconditionError(
+        absl::StrCat(target_.name, " has a different function library '", name,
+                     "' already: with --replace it gets the source's code"));
+  }
+  return Primary{address, *std::move(client)};
+}
+
+absl::Status LibraryCopy::Update(Primary& primary, const LibraryTexts& wanted) const {
+  for (const std::string& name : copied_) {
+    if (wanted.contains(name) || !primary.held.contains(name)) continue;
+    if (absl::Status deleted = Delete(primary, name); !deleted.ok()) return deleted;
+  }
+  // A function may have moved between libraries. Its old library then has to change first.
+  while (true) {
+    std::vector<std::string> blocked;
+    absl::Status clash;
+    bool progressed = false;
+    for (const auto& [name, code] : wanted) {
+      const auto held = primary.held.find(name);
+      if (held != primary.held.end() && held->second == code) continue;
+      absl::Status loaded = Load(primary, name, code);
+      if (!loaded.ok() && !absl::IsAlreadyExists(loaded)) return loaded;
+      progressed = progressed || loaded.ok();
+      if (!loaded.ok() && primary.held.contains(name)) blocked.push_back(name);
+      clash.Update(loaded);
+    }
+    if (clash.ok()) return clash;
+    if (progressed) continue;
+    if (blocked.size() < 2) return absl::FailedPreconditionError(clash.message());
+    // Libraries that have exchanged functions block each other until one of them is deleted.
+    if (absl::Status deleted = Delete(primary, blocked[0]); !deleted.ok()) return deleted;
+  }
+}
+
+absl::Status LibraryCopy::Delete(Primary& primary, const std::string& name) const {
+  const absl::StatusOr<node::ReplyValue> reply = primary.client.Ask({"FUNCTION", "DELETE", name});
+  if (!reply.ok()) return About(primary.address, reply.status());
+  if (reply->is_error() && !absl::StrContains(reply->text, "not found")) {
+    return LibraryError(
+        absl::StrCat(target_.name, " does not delete the function library '", name, "'"),
+        reply->text);
+  }
+  primary.held.erase(name);
+  return absl::OkStatus();
+}
+
+absl::Status LibraryCopy::Load(Primary& primary, const std::string& name,
+                               const std::string& code) const {
+  const absl::StatusOr<node::ReplyValue> reply =
+      primary.client.Ask({"FUNCTION", "LOAD", "REPLACE", code});
+  if (!reply.ok()) return About(primary.address, reply.status());
+  if (!reply->is_error()) {
+    primary.held[name] = code;
+    return absl::OkStatus();
+  }
+  absl::Status error = LibraryError(
+      absl::StrCat(target_.name, " refuses the function library '", name, "'"), reply->text);
+  if (!absl::StrContains(reply->text, "already exists")) return error;
+  return absl::AlreadyExistsError(error.message());
+}
+
+}  // namespace slotmesh::admin

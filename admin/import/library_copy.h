@@ -1,0 +1,67 @@
+// Keeps the target's function libraries equal to the source's. Servers report no change to a
+// library, so each call of Sync() lists them again.
+//
+// The copy removes only libraries that the source has had. Used by one thread. Calls block.
+#ifndef SLOTMESH_ADMIN_IMPORT_LIBRARY_COPY_H_
+#define SLOTMESH_ADMIN_IMPORT_LIBRARY_COPY_H_
+
+#include <map>
+#include <set>
+#include <string>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "absl/types/span.h"
+#include "admin/import/writer.h"
+#include "admin/resp/locate.h"
+
+namespace slotmesh::admin {
+
+// The code of function libraries, by their names.
+using LibraryTexts = std::map<std::string, std::string>;
+
+struct SourceLibraries {
+  LibraryTexts texts;
+  std::set<std::string> disputed;  // The names for which the servers have different code.
+};
+
+// True if the user of that connection lacks the right to list libraries.
+bool DeniesLibraries(RespClient& client);
+// Returns the libraries that any of `servers` has. The first server with a name supplies its code.
+// A server without the FUNCTION command has none. Fails unless all servers answer.
+absl::StatusOr<SourceLibraries> ReadSourceLibraries(absl::Span<const HostPort> servers,
+                                                    const OpenConnection& open);
+
+class LibraryCopy {
+ public:
+  // With `replace`, a library of the source overwrites the target's own one of the same name.
+  LibraryCopy(const ClusterWriter::Environment& target, bool replace)
+      : target_(target), writer_(target), replace_(replace) {}
+
+  // Loads `wanted` into each primary of the target, and deletes the libraries that only earlier
+  // calls wanted. FAILED_PRECONDITION if the target refuses a change, or would lose a library of
+  // its own. After any other error, a later call completes the work.
+  absl::Status Sync(const LibraryTexts& wanted);
+
+ private:
+  struct Primary {
+    HostPort address;
+    RespClient client;
+    LibraryTexts held;
+  };
+
+  absl::StatusOr<Primary> Inspect(const HostPort& address, const LibraryTexts& wanted) const;
+  absl::Status Update(Primary& primary, const LibraryTexts& wanted) const;
+  absl::Status Delete(Primary& primary, const std::string& name) const;
+  // ALREADY_EXISTS if another library of the primary defines one of the functions.
+  absl::Status Load(Primary& primary, const std::string& name, const std::string& code) const;
+
+  const ClusterWriter::Environment target_;
+  ClusterWriter writer_;  // Finds the primaries.
+  const bool replace_;
+  std::set<std::string> copied_;  // The libraries that the target may have from the source.
+};
+
+}  // namespace slotmesh::admin
+
+#endif  // SLOTMESH_ADMIN_IMPORT_LIBRARY_COPY_H_
