@@ -1,5 +1,6 @@
 #include "node/data/intset.h"
 
+#include <algorithm>
 #include <cstdlib>
 #include <cstring>
 
@@ -39,6 +40,17 @@ Intset::Intset(std::string_view valid_bytes) {
   bytes_ = static_cast<char*>(std::malloc(RoundToSizeClass(valid_bytes.size())));
   CHECK(bytes_ != nullptr);
   std::memcpy(bytes_, valid_bytes.data(), valid_bytes.size());
+}
+
+Intset Intset::Of(std::span<const int64_t> values) {
+  Intset set;
+  if (values.empty()) return set;
+  const uint32_t width = std::max(WidthOf(values.front()), WidthOf(values.back()));
+  const auto size = static_cast<uint32_t>(values.size());
+  set.Reserve(width, size);
+  set.SetHeader(width, size);
+  for (uint32_t i = 0; i < size; ++i) set.Store(i, values[i]);
+  return set;
 }
 
 Intset::~Intset() { std::free(bytes_); }
@@ -165,6 +177,27 @@ bool Intset::Remove(int64_t value) {
   Reserve(width(), n - 1);
   SetHeader(width(), n - 1);
   return true;
+}
+
+std::vector<int64_t> Intset::ToVector() const {
+  std::vector<int64_t> values(size());
+  for (uint32_t i = 0; i < values.size(); ++i) values[i] = At(i);
+  return values;
+}
+
+void Intset::Filter(bool contained, std::vector<int64_t>* values) const {
+  // One pass over the set costs about as much as a binary search for each 16th of its integers.
+  constexpr size_t kStepsPerSearch = 16;
+  const uint32_t n = size();
+  const bool searches = values->size() * kStepsPerSearch < n;
+  uint32_t at = 0;
+  size_t kept = 0;
+  for (const int64_t value : *values) {
+    if (searches) at = LowerBound(value);
+    while (at < n && At(at) < value) ++at;
+    if ((at < n && At(at) == value) == contained) (*values)[kept++] = value;
+  }
+  values->resize(kept);
 }
 
 std::string_view Intset::raw() const {

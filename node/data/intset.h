@@ -14,8 +14,10 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <span>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "node/data/memory_mover.h"
 
@@ -30,6 +32,8 @@ class Intset {
   Intset() = default;
   // A copy of bytes that are valid.
   explicit Intset(std::string_view valid_bytes);
+  // REQUIRES: the values ascend strictly, and there are at most kCountMax.
+  static Intset Of(std::span<const int64_t> values);
   Intset(const Intset&) = delete;
   Intset(Intset&& other) noexcept : bytes_(std::exchange(other.bytes_, nullptr)) {}
   Intset& operator=(const Intset&) = delete;
@@ -54,6 +58,10 @@ class Intset {
   // REQUIRES: not empty.
   int64_t Min() const { return At(0); }
   int64_t Max() const { return At(size() - 1); }
+
+  std::vector<int64_t> ToVector() const;
+  // Keeps those of the ascending `values` for which Contains() gives `contained`.
+  void Filter(bool contained, std::vector<int64_t>* values) const;
 
   // All of it, as it is written to files. Valid until the next change.
   std::string_view raw() const;

@@ -5,6 +5,7 @@
 
 #include <set>
 #include <string>
+#include <vector>
 
 namespace slotmesh::node {
 namespace {
@@ -102,6 +103,32 @@ TEST(IntsetTest, AgreesWithStdSet) {
       RC_ASSERT(set.Contains(value) == model.contains(value));
     }
   });
+}
+
+TEST(Intset, FiltersValuesOfAnyWidthAndNumber) {
+  EXPECT_TRUE(rc::check([] {
+    const int64_t scale = int64_t{1} << *rc::gen::inRange(0, 50);
+    const auto draw = [&](int count_max) {
+      std::set<int64_t> drawn;
+      for (int left = *rc::gen::inRange(0, count_max); left > 0; --left) {
+        drawn.insert(*rc::gen::inRange<int64_t>(-300, 300) * scale);
+      }
+      return drawn;
+    };
+    const std::set<int64_t> model = draw(500);
+    const std::set<int64_t> asked = draw(*rc::gen::element(4, 500));
+    const std::vector<int64_t> members(model.begin(), model.end());
+    const Intset set = Intset::Of(members);
+    ExpectSame(set, model);
+    RC_ASSERT(set.ToVector() == members);
+    for (const bool contained : {false, true}) {
+      std::vector<int64_t> expected(asked.begin(), asked.end());
+      std::vector<int64_t> filtered = expected;
+      std::erase_if(expected, [&](int64_t value) { return model.contains(value) != contained; });
+      set.Filter(contained, &filtered);
+      RC_ASSERT(filtered == expected);
+    }
+  }));
 }
 
 }  // namespace

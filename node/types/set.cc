@@ -151,6 +151,21 @@ Set* Set::NewFor(std::string_view first, uint64_t expected, const TypeSettings& 
   return new Set(form, settings);
 }
 
+Set* Set::FromIntegers(std::span<const int64_t> integers, const TypeSettings& settings) {
+  if (integers.size() <= IntsetMax(settings)) {
+    auto* set = new Set(Form::kIntset, settings);
+    set->intset_ = Intset::Of(integers);
+    return set;
+  }
+  auto* set = new Set(Form::kTable, settings);
+  char digits[kInt64TextMax];
+  for (const int64_t integer : integers) {
+    const std::string_view text(digits, FormatInt64(integer, digits));
+    set->table_->Add(HashBytes(text, settings.hash_seed), text);
+  }
+  return set;
+}
+
 void Set::Release() {
   switch (form()) {
     case Form::kIntset:

@@ -15,6 +15,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <span>
 #include <string_view>
 
 #include "absl/container/flat_hash_set.h"
@@ -43,9 +44,13 @@ class Set : public Object {
   // What the bytes of an intset or listpack hold. REQUIRES: form is not kTable; the bytes are
   // valid.
   static Set* FromBytes(Form form, std::string_view valid_bytes, const TypeSettings& settings);
+  // REQUIRES: the integers ascend strictly.
+  static Set* FromIntegers(std::span<const int64_t> integers, const TypeSettings& settings);
   ~Set();
 
   Form form() const;
+  // REQUIRES: form() is kIntset.
+  const Intset& intset() const { return intset_; }
   uint64_t size() const;
   bool empty() const { return size() == 0; }
   bool Contains(std::string_view member) const;
@@ -151,7 +156,7 @@ void Set::Sample(uint64_t count, absl::BitGenRef random, Visit&& visit) const {
   const auto below = [&](uint64_t n) {
     return absl::uniform_int_distribution<uint64_t>(0, n - 1)(random);
   };
-  if (form() != Form::kTable || count > size() / kSparse) {
+  if (form() == Form::kListpack || count > size() / kSparse) {
     // Each member in turn is taken with the odds that are left for it.
     uint64_t left = size();
     ForEachUntil([&](std::string_view member) {
@@ -164,7 +169,17 @@ void Set::Sample(uint64_t count, absl::BitGenRef random, Visit&& visit) const {
     });
     return;
   }
-  absl::flat_hash_set<const SetMember*> taken;
+  if (form() == Form::kIntset) {
+    absl::flat_hash_set<uint32_t> ranks(count);
+    ListpackText scratch;
+    while (ranks.size() < count) {
+      const auto rank = static_cast<uint32_t>(below(intset_.size()));
+      if (ranks.insert(rank).second)
+        visit(ListpackValue{nullptr, 0, intset_.At(rank)}.Text(scratch));
+    }
+    return;
+  }
+  absl::flat_hash_set<const SetMember*> taken(count);
   while (taken.size() < count) {
     const SetMember* member = table_->Sample(below);
     if (taken.insert(member).second) visit(member->text());

@@ -142,9 +142,9 @@ TEST(SetTest, SamplesAreDistinctAndFair) {
   std::mt19937_64 random(5);
   TypeSettings settings;
   settings.set_max_listpack_entries = 16;
-  for (const int size : {10, 60}) {
-    SetPtr set = NewFor("m", settings);
-    for (int i = 0; i < size; ++i) set->Add("m" + std::to_string(i), settings);
+  for (const auto& [first, size] : {std::pair{"m", 10}, {"m", 60}, {"1", 60}}) {
+    SetPtr set = NewFor(first, settings);
+    for (int i = 0; i < size; ++i) set->Add(first + std::to_string(i), settings);
     for (const int count : {0, 1, 5, size / 2, size}) {
       std::map<std::string, int> drawn;
       constexpr int kRounds = 2000;
@@ -156,6 +156,7 @@ TEST(SetTest, SamplesAreDistinctAndFair) {
         });
         ASSERT_EQ(sample.size(), static_cast<size_t>(count));
       }
+      EXPECT_EQ(drawn.size(), count == 0 ? 0 : size);
       const double each = static_cast<double>(kRounds) * count / size;
       for (const auto& [member, times] : drawn) {
         EXPECT_NEAR(times, each, 6 * std::sqrt(each) + 1) << size << " " << count;

@@ -1,9 +1,12 @@
 // Set commands over several sets: intersection, union, difference.
 #include <algorithm>
 #include <cstdint>
+#include <iterator>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string_view>
+#include <vector>
 
 #include "absl/container/inlined_vector.h"
 #include "node/commands/common/lookup.h"
@@ -61,6 +64,55 @@ void Subtract(Sets sets, Visit&& visit) {
     }
     visit(member);
   });
+}
+
+// Intsets are combined as ascending integers, without a text or a search for each member.
+using Integers = std::vector<int64_t>;
+
+bool AreIntsets(const Sets& sets) {
+  return std::ranges::all_of(
+      sets, [](const Set* set) { return set == nullptr || set->form() == Set::Form::kIntset; });
+}
+
+Integers IntersectIntsets(const Sets& sets) {
+  if (std::ranges::find(sets, nullptr) != sets.end()) return {};
+  const Set* smallest = std::ranges::min(sets, {}, &Set::size);
+  Integers common = smallest->intset().ToVector();
+  for (const Set* set : sets) {
+    if (set != smallest) set->intset().Filter(/*contained=*/true, &common);
+  }
+  return common;
+}
+
+Integers SubtractIntsets(const Sets& sets) {
+  if (sets[0] == nullptr) return {};
+  Integers rest = sets[0]->intset().ToVector();
+  for (const Set* set : std::span(sets).subspan(1)) {
+    if (set != nullptr) set->intset().Filter(/*contained=*/false, &rest);
+  }
+  return rest;
+}
+
+// Merges halves, so that many sets cost O(n log sets).
+Integers UniteIntsets(std::span<const Set* const> sets) {
+  if (sets.size() == 1) return sets[0] == nullptr ? Integers() : sets[0]->intset().ToVector();
+  const Integers left = UniteIntsets(sets.first(sets.size() / 2));
+  const Integers right = UniteIntsets(sets.subspan(sets.size() / 2));
+  Integers both;
+  both.reserve(left.size() + right.size());
+  std::ranges::set_union(left, right, std::back_inserter(both));
+  return both;
+}
+
+// Null if there are none.
+std::unique_ptr<Set> SetOfIntegers(CommandContext& ctx, const Integers& integers) {
+  if (integers.empty()) return nullptr;
+  return std::unique_ptr<Set>(Set::FromIntegers(integers, ctx.engine().type_settings));
+}
+
+void ReplyIntegerSet(Reply& reply, const Integers& integers) {
+  reply.Set(integers.size());
+  for (const int64_t integer : integers) reply.BulkInt(integer);
 }
 
 // Members that come one by one, kept as a set. Null as long as there are none.
@@ -124,6 +176,7 @@ class SetReply {
 void SInter(CommandContext& ctx, Args args) {
   Sets sets;
   if (!FindSets(ctx, args.subspan(1), &sets)) return;
+  if (AreIntsets(sets)) return ReplyIntegerSet(ctx.reply(), IntersectIntsets(sets));
   SetReply reply(ctx.reply());
   Intersect(std::move(sets), [&](std::string_view member) {
     reply.Add(member);
@@ -151,6 +204,8 @@ void SInterCard(CommandContext& ctx, Args args) {
   }
   Sets sets;
   if (!FindSets(ctx, args.subspan(2, static_cast<size_t>(*keys)), &sets)) return;
+  if (limit == 0 && AreIntsets(sets))
+    return ctx.reply().Integer(std::ssize(IntersectIntsets(sets)));
   uint64_t count = 0;
   Intersect(std::move(sets), [&](std::string_view) { return ++count == limit; });
   ctx.reply().Integer(static_cast<int64_t>(count));
@@ -160,6 +215,9 @@ void SInterCard(CommandContext& ctx, Args args) {
 void SInterStore(CommandContext& ctx, Args args) {
   Sets sets;
   if (!FindSets(ctx, args.subspan(2), &sets)) return;
+  if (AreIntsets(sets)) {
+    return Store(ctx, ctx.Hash(args[1]), "sinterstore", SetOfIntegers(ctx, IntersectIntsets(sets)));
+  }
   const TypeSettings& settings = ctx.engine().type_settings;
   Collector result(settings);
   const bool missing = std::find(sets.begin(), sets.end(), nullptr) != sets.end();
@@ -183,6 +241,7 @@ void SInterStore(CommandContext& ctx, Args args) {
 void SUnion(CommandContext& ctx, Args args) {
   Sets sets;
   if (!FindSets(ctx, args.subspan(1), &sets)) return;
+  if (AreIntsets(sets)) return ReplyIntegerSet(ctx.reply(), UniteIntsets(sets));
   SetReply reply(ctx.reply());
   Collector seen(ctx.engine().type_settings);
   seen.StartWith(Set::Form::kTable);
@@ -199,6 +258,9 @@ void SUnion(CommandContext& ctx, Args args) {
 void SUnionStore(CommandContext& ctx, Args args) {
   Sets sets;
   if (!FindSets(ctx, args.subspan(2), &sets)) return;
+  if (AreIntsets(sets)) {
+    return Store(ctx, ctx.Hash(args[1]), "sunionstore", SetOfIntegers(ctx, UniteIntsets(sets)));
+  }
   Collector result(ctx.engine().type_settings);
   result.StartWith(Set::Form::kIntset);
   for (const Set* set : sets) {
@@ -211,6 +273,7 @@ void SUnionStore(CommandContext& ctx, Args args) {
 void SDiff(CommandContext& ctx, Args args) {
   Sets sets;
   if (!FindSets(ctx, args.subspan(1), &sets)) return;
+  if (AreIntsets(sets)) return ReplyIntegerSet(ctx.reply(), SubtractIntsets(sets));
   SetReply reply(ctx.reply());
   Subtract(std::move(sets), [&](std::string_view member) { reply.Add(member); });
   reply.Finish();
@@ -220,6 +283,9 @@ void SDiff(CommandContext& ctx, Args args) {
 void SDiffStore(CommandContext& ctx, Args args) {
   Sets sets;
   if (!FindSets(ctx, args.subspan(2), &sets)) return;
+  if (AreIntsets(sets)) {
+    return Store(ctx, ctx.Hash(args[1]), "sdiffstore", SetOfIntegers(ctx, SubtractIntsets(sets)));
+  }
   Collector result(ctx.engine().type_settings);
   result.StartWith(Set::Form::kIntset);
   Subtract(std::move(sets), [&](std::string_view member) { result.Add(member); });
