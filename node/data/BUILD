@@ -211,6 +211,22 @@ cc_test(
 )
 
 cc_library(
+    name = "lcs_table",
+    srcs = ["lcs_table.cc"],
+    hdrs = ["lcs_table.h"],
+)
+
+cc_test(
+    name = "lcs_table_test",
+    size = "small",
+    srcs = ["lcs_table_test.cc"],
+    deps = [
+        ":lcs_table",
+        "@gtest",
+    ],
+)
+
+cc_library(
     name = "odd_blocks",
     srcs = ["odd_blocks.cc"],
     hdrs = ["odd_blocks.h"],

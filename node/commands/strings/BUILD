@@ -25,6 +25,7 @@ cc_library(
         "//node/commands/common:expiry_option",
         "//node/commands/common:lookup",
         "//node/commands/common:string_comparison",
+        "//node/data:lcs_table",
         "//node/engine",
         "//node/registry:spec",
         "//slots:movable_keys",

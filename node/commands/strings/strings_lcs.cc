@@ -1,4 +1,4 @@
-// LCS: the longest common subsequence of two strings, by the classic table of dynamic programming.
+// LCS: the longest common subsequence of two strings.
 #include <algorithm>
 #include <cstdint>
 #include <optional>
@@ -8,6 +8,7 @@
 
 #include "node/commands/common/lookup.h"
 #include "node/commands/strings/strings_handlers.h"
+#include "node/data/lcs_table.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -45,33 +46,12 @@ bool ParseLcsOptions(CommandContext& ctx, Args args, LcsOptions* options) {
   return true;
 }
 
-// Lengths of the longest common subsequences of all pairs of prefixes.
-class LcsTable {
- public:
-  // Bytes that the table of two strings takes. REQUIRES: both are shorter than 4 GiB.
-  static uint64_t Bytes(std::string_view a, std::string_view b) {
-    const uint64_t cells = static_cast<uint64_t>(a.size() + 1) * (b.size() + 1);
-    return cells > UINT64_MAX / sizeof(uint32_t) ? UINT64_MAX : cells * sizeof(uint32_t);
-  }
-
-  LcsTable(std::string_view a, std::string_view b)
-      : width_(b.size() + 1), cells_((a.size() + 1) * width_) {
-    for (size_t i = 1; i <= a.size(); ++i) {
-      for (size_t j = 1; j <= b.size(); ++j) {
-        cells_[i * width_ + j] =
-            a[i - 1] == b[j - 1] ? at(i - 1, j - 1) + 1 : std::max(at(i - 1, j), at(i, j - 1));
-      }
-    }
-  }
-
-  uint32_t at(size_t a_prefix, size_t b_prefix) const {
-    return cells_[a_prefix * width_ + b_prefix];
-  }
-
- private:
-  size_t width_;
-  std::vector<uint32_t> cells_;
-};
+// The size of the table that Redis and Valkey build. They refuse a request by it, and it also
+// bounds the time here. REQUIRES: both strings are shorter than 4 GiB.
+uint64_t PlainTableBytes(std::string_view a, std::string_view b) {
+  const uint64_t cells = static_cast<uint64_t>(a.size() + 1) * (b.size() + 1);
+  return cells > UINT64_MAX / sizeof(uint32_t) ? UINT64_MAX : cells * sizeof(uint32_t);
+}
 
 // Equal runs, [begin, begin + length) in both strings.
 struct Match {
@@ -100,7 +80,7 @@ LcsResult WalkBack(const LcsTable& table, std::string_view a, std::string_view b
       } else {
         matches.push_back({i, j, 1});
       }
-    } else if (table.at(i - 1, j) > table.at(i, j - 1)) {
+    } else if (table.NeedsLastOfB(i, j)) {
       --i;
     } else {
       --j;
@@ -155,12 +135,12 @@ void Lcs(CommandContext& ctx, Args args) {
     return ctx.reply().Error("ERR String too long for LCS");
   }
   const auto limit = static_cast<uint64_t>(ctx.engine().config.proto_max_bulk_len);
-  if (LcsTable::Bytes(text[0], text[1]) > limit) {
+  if (PlainTableBytes(text[0], text[1]) > limit) {
     return ctx.reply().Error(
         "ERR Insufficient memory, transient memory for LCS exceeds proto-max-bulk-len");
   }
   const LcsTable table(text[0], text[1]);
-  if (options.length) return ctx.reply().Integer(table.at(text[0].size(), text[1].size()));
+  if (options.length) return ctx.reply().Integer(static_cast<int64_t>(table.Length()));
   const LcsResult result = WalkBack(table, text[0], text[1]);
   if (options.index) return ReplyMatches(ctx.reply(), result, options);
   ctx.reply().Bulk(result.text);
