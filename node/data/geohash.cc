@@ -267,6 +267,12 @@ GeoShape GeoPolygon(std::vector<GeoPoint> corners) {
 
 bool Covers(const GeoShape& shape, const GeoPoint& place, double* distance) {
   const bool is_circle = shape.kind == GeoShape::Kind::kCircle;
+  // This test needs no trigonometry. The margin leaves places near the edge to the exact one.
+  constexpr double kMarginMetres = 1;
+  if (is_circle &&
+      LatitudeDistance(shape.center.latitude, place.latitude) > shape.radius + kMarginMetres) {
+    return false;
+  }
   if (shape.kind == GeoShape::Kind::kPolygon && !IsInside(shape.corners, place)) return false;
   if (shape.kind == GeoShape::Kind::kBox) {
     if (LatitudeDistance(shape.center.latitude, place.latitude) > shape.height / 2) return false;

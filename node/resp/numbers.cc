@@ -206,7 +206,14 @@ size_t FormatDouble17(double value, char* out) {
 size_t FormatLongDouble(long double value, char* out) {
   if (std::isnan(value)) return std::strlen(std::strcpy(out, "nan"));
   if (std::isinf(value)) return std::strlen(std::strcpy(out, value > 0 ? "inf" : "-inf"));
-  size_t n = static_cast<size_t>(std::snprintf(out, kLongDoubleTextMax, "%.17Lf", value));
+  constexpr int kDecimals = 17;
+  // to_chars gives the same digits several times faster, but only for a double.
+  const auto narrow = static_cast<double>(value);
+  size_t n = narrow == value ? std::to_chars(out, out + kLongDoubleTextMax, narrow,
+                                             std::chars_format::fixed, kDecimals)
+                                       .ptr -
+                                   out
+                             : std::snprintf(out, kLongDoubleTextMax, "%.*Lf", kDecimals, value);
   if (std::memchr(out, '.', n) != nullptr) {
     while (out[n - 1] == '0') --n;
     if (out[n - 1] == '.') --n;

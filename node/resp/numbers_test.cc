@@ -148,6 +148,19 @@ TEST(NumbersTest, LongTextOfADoubleIsPercent17g) {
   }
 }
 
+TEST(NumbersTest, LongDoubleTextOfADoubleHasTheDigitsOfPrintf) {
+  std::mt19937_64 random(1);
+  for (int i = 0; i < 20'000; ++i) {
+    const double value = std::ldexp(static_cast<double>(static_cast<int64_t>(random())),
+                                    static_cast<int>(random() % 120) - 110);
+    char printed[kLongDoubleTextMax];
+    std::string expected(printed, std::snprintf(printed, sizeof(printed), "%.17f", value));
+    expected.erase(expected.find_last_not_of('0') + 1);
+    if (expected.ends_with('.')) expected.pop_back();
+    ASSERT_EQ(LongDoubleText(value), expected == "-0" ? "0" : expected);
+  }
+}
+
 TEST(NumbersTest, LongDoubleTextHasNoTrailingZeros) {
   EXPECT_EQ(LongDoubleText(10.6L), "10.6");
   EXPECT_EQ(LongDoubleText(5000), "5000");

@@ -1,5 +1,5 @@
 // GEOADD, and what is known of single places.
-#include <cstdio>
+#include <charconv>
 #include <optional>
 #include <string_view>
 
@@ -58,8 +58,8 @@ std::optional<GeoPoint> ParseGeoPoint(CommandContext& ctx, std::string_view long
 
 void ReplyGeoDistance(Reply& reply, double distance) {
   char text[kDistanceTextMax];
-  const int size = std::snprintf(text, sizeof(text), "%.4f", distance);
-  reply.Bulk({text, static_cast<size_t>(size)});
+  reply.Bulk(
+      {text, std::to_chars(text, std::end(text), distance, std::chars_format::fixed, 4).ptr});
 }
 
 void ReplyGeoPoint(Reply& reply, const GeoPoint& point) {

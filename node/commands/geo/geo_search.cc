@@ -334,6 +334,7 @@ void RunGeoSearch(CommandContext& ctx, Args args, GeoRequest request) {
     members.push_back(
         {one.member, request.store_distance ? one.distance / request.unit : one.score});
   }
+  std::sort(members.begin(), members.end());  // StoreZset() then only appends.
   StoreZset(ctx, ctx.Key(request.store_at), members,
             request.is_search() ? "geosearchstore" : "georadiusstore");
   // Older copies do not know BYPOLYGON.
