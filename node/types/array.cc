@@ -100,29 +100,10 @@ uint64_t Array::DeleteRange(uint64_t first, uint64_t last) {
 
 void Array::Walk(uint64_t first, uint64_t last,
                  absl::FunctionRef<bool(uint64_t, std::string_view)> visit) const {
-  const bool backwards = first > last;
-  if (backwards) std::swap(first, last);
   ArrayText scratch;
-  const auto walk = [&](const Slices::value_type& entry) {
-    const auto& [number, slice] = entry;
-    const uint32_t begin = number == SliceOf(first) ? OffsetOf(first) : 0;
-    const uint32_t end = number == SliceOf(last) ? OffsetOf(last) : kSliceIndices - 1;
-    const uint64_t base = number * kSliceIndices;
-    return slice.Walk(begin, end, backwards, [&](uint32_t offset, const ArrayCell& cell) {
-      return visit(base + offset, cell.Text(scratch));
-    });
-  };
-  const auto begin = slices_.lower_bound(SliceOf(first));
-  const auto end = slices_.upper_bound(SliceOf(last));
-  if (backwards) {
-    for (auto slice = end; slice != begin;) {
-      if (!walk(*--slice)) return;
-    }
-  } else {
-    for (auto slice = begin; slice != end; ++slice) {
-      if (!walk(*slice)) return;
-    }
-  }
+  WalkCells(first, last, [&](uint64_t index, const ArrayCell& cell) {
+    return visit(index, cell.Text(scratch));
+  });
 }
 
 // --- The cursor ---
@@ -185,9 +166,9 @@ Array::Shape Array::shape() const {
 Array* Array::Copy() const {
   auto* copy = new Array;
   for (const auto& [number, slice] : slices_) {
-    const auto at = copy->slices_.emplace_hint(copy->slices_.end(), number, slice.Copy());
-    copy->slice_bytes_ += BytesOf(at->second);
+    copy->slices_.emplace_hint(copy->slices_.end(), number, slice.Copy());
   }
+  copy->slice_bytes_ = slice_bytes_;
   copy->count_ = count_;
   copy->next_ = next_;
   return copy;

@@ -17,6 +17,7 @@
 #include <memory>
 #include <optional>
 #include <string_view>
+#include <utility>
 
 #include "absl/container/btree_map.h"
 #include "absl/functional/function_ref.h"
@@ -57,6 +58,9 @@ class Array : public Object {
   // until it returns false.
   void Walk(uint64_t first, uint64_t last,
             absl::FunctionRef<bool(uint64_t, std::string_view)> visit) const;
+  // The same with visit(index, const ArrayCell&), which spares integers their text.
+  template <typename Visit>
+  void WalkCells(uint64_t first, uint64_t last, Visit&& visit) const;
 
   // --- The cursor ---
 
@@ -103,6 +107,32 @@ class Array : public Object {
   uint64_t slice_bytes_ = 0;  // Of all slices and their cells.
   uint64_t next_ = 0;
 };
+
+template <typename Visit>
+void Array::WalkCells(uint64_t first, uint64_t last, Visit&& visit) const {
+  const bool backwards = first > last;
+  if (backwards) std::swap(first, last);
+  const auto walk = [&](const Slices::value_type& entry) {
+    const auto& [number, slice] = entry;
+    const uint32_t begin = number == first / kSliceIndices ? first % kSliceIndices : 0;
+    const uint32_t end = number == last / kSliceIndices ? last % kSliceIndices : kSliceIndices - 1;
+    const uint64_t base = number * kSliceIndices;
+    return slice.Walk(begin, end, backwards, [&](uint32_t offset, const ArrayCell& cell) {
+      return visit(base + offset, cell);
+    });
+  };
+  const auto begin = slices_.lower_bound(first / kSliceIndices);
+  const auto end = slices_.upper_bound(last / kSliceIndices);
+  if (backwards) {
+    for (auto slice = end; slice != begin;) {
+      if (!walk(*--slice)) return;
+    }
+  } else {
+    for (auto slice = begin; slice != end; ++slice) {
+      if (!walk(*slice)) return;
+    }
+  }
+}
 
 // See NewValueLoader; of the form kArray.
 std::unique_ptr<ValueLoader> NewArrayLoader();

@@ -44,7 +44,11 @@ class ArrayCell {
     if (is_long()) SetMember::Free(long_text());
     bits_ = 0;
   }
-  ArrayCell Copy() const { return is_long() ? ArrayCell(long_text()->text()) : *this; }
+  ArrayCell Copy() const {
+    ArrayCell copy = *this;
+    if (is_long()) copy.bits_ = reinterpret_cast<uint64_t>(SetMember::New(long_text()->text()));
+    return copy;
+  }
 
   // Valid as long as the cell is where it is, and `scratch`. REQUIRES: !empty().
   std::string_view Text(ArrayText& scratch) const {
@@ -56,7 +60,8 @@ class ArrayCell {
     }
     return long_text()->text();
   }
-  // REQUIRES: the cell holds an integer.
+  bool is_integer() const { return (bits_ & kTagMask) == kInteger; }
+  // REQUIRES: is_integer().
   int64_t integer() const { return static_cast<int64_t>(bits_) >> kTagBits; }
   // Bytes allocated besides the cell.
   size_t MemoryUsage() const { return is_long() ? long_text()->MemoryUsage() : 0; }

@@ -20,6 +20,18 @@ std::vector<uint64_t> Found(const Array& array, std::vector<TextPredicate> predi
   return search->Run(array, 0, kLastIndex).value();
 }
 
+TEST(ArrayNumbersTest, IntegersFoldAlsoBeyondTheRangeOfInt64) {
+  constexpr int64_t kLarge = int64_t{1} << 60;
+  Array array;
+  array.Set(0, "-7");
+  for (uint64_t index = 1; index <= 16; ++index) array.Set(index, std::to_string(kLarge));
+  EXPECT_EQ(FoldNumbers(array, 0, 2, NumberFold::kSum), 2.0L * kLarge - 7);
+  EXPECT_EQ(FoldNumbers(array, 0, 2, NumberFold::kLeast), -7);
+  EXPECT_EQ(FoldNumbers(array, 2, 0, NumberFold::kGreatest), kLarge);
+  EXPECT_EQ(FoldNumbers(array, 1, 16, NumberFold::kSum), 16.0L * kLarge);
+  EXPECT_EQ(FoldNumbers(array, 17, 20, NumberFold::kSum), std::nullopt);
+}
+
 TEST(ArrayNumbersTest, TextsThatAreNoNumbersArePassedOver) {
   Array array;
   Fill(array, {"1", "x", "2.5", "", "0x10", "nan"});

@@ -12,6 +12,8 @@ namespace {
 
 // As std::string_view::find, but linear whatever the texts are.
 bool HasPart(std::string_view text, std::string_view part) {
+  constexpr size_t kShortMax = 64;  // For these, memmem takes longer to prepare than to search.
+  if (text.size() <= kShortMax) return text.find(part) != std::string_view::npos;
   return part.empty() || memmem(text.data(), text.size(), part.data(), part.size()) != nullptr;
 }
 

@@ -31,8 +31,10 @@ ArraySlice ArraySlice::Copy() const {
   ArraySlice copy;
   if (size_ == 0) return copy;
   copy.MoveTo(dense_, first_, capacity_);
-  Walk(0, kIndices - 1, /*backwards=*/false,
-       [&](uint32_t offset, const ArrayCell& cell) { return copy.Put(offset, cell.Copy()); });
+  std::transform(cells_, cells_ + places(), copy.cells_,
+                 [](ArrayCell cell) { return cell.Copy(); });
+  if (!dense_) std::copy_n(offsets(), size_, copy.offsets());
+  copy.size_ = size_;
   return copy;
 }
 
