@@ -359,8 +359,8 @@ void Unpacker::Push(int depth) {
   Marked(mark, depth + 1);
 }
 
-// At most `limit` values (0: all) from `offset` on. With a limit the offset behind them comes
-// first.
+// Returns all values if `limit` and `offset` are 0. Else returns the next offset (-1 at the end),
+// and at most `limit` values from `offset` on.
 int UnpackFrom(lua_State* L, int64_t limit, int64_t offset) {
   const std::string_view bytes(luaL_checkstring(L, 1), lua_objlen(L, 1));
   if (offset < 0 || limit < 0) {
@@ -372,12 +372,12 @@ int UnpackFrom(lua_State* L, int64_t limit, int64_t offset) {
                       static_cast<int>(bytes.size()));
   }
   lua_settop(L, 1);
-  const bool tells_offset = limit > 0;
+  const bool tells_offset = limit > 0 || offset > 0;
   if (tells_offset) lua_pushnil(L);
   Unpacker unpacker(L, bytes);
   unpacker.Skip(static_cast<size_t>(offset));
   int64_t count = 0;
-  while (!unpacker.at_end() && (limit == 0 || count < limit)) {
+  while (!unpacker.at_end() && (!tells_offset || count < limit)) {
     unpacker.Push();
     ++count;
   }

@@ -54,6 +54,15 @@ absl::Status SetFailed(std::string_view name, std::string_view reason) {
   return Reason(reason.empty() ? text : StrCat(text, kBeforeReason, reason));
 }
 
+// Clients mostly ask for one name without wildcards, which needs no pass over all directives.
+absl::Span<const Directive> DirectivesThatMayMatch(absl::Span<const std::string_view> patterns) {
+  if (patterns.size() != 1 || patterns[0].find_first_of("*?[\\") != std::string_view::npos) {
+    return AllDirectives();
+  }
+  const Directive* directive = FindDirective(patterns[0]);
+  return {directive, directive == nullptr ? size_t{0} : 1};
+}
+
 }  // namespace
 
 bool ConfigStore::Hook::Concerns(const Directive* directive) const {
@@ -230,7 +239,7 @@ std::string ConfigStore::Shown(const Directive& directive) const {
 std::vector<ConfigStore::NameValue> ConfigStore::Get(
     absl::Span<const std::string_view> patterns) const {
   std::vector<NameValue> found;
-  for (const Directive& directive : AllDirectives()) {
+  for (const Directive& directive : DirectivesThatMayMatch(patterns)) {
     if (directive.Has(kRepeated)) continue;
     for (const std::string_view name : {directive.name, directive.alias}) {
       const auto wanted = [&](std::string_view pattern) {

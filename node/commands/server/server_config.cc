@@ -56,7 +56,11 @@ void ConfigGet(CommandContext& ctx, Args args) {
   }
   ctx.reply().Map(found.size());
   for (const auto& [name, value] : found) {
-    ctx.reply().Bulk(name);
+    // A name without wildcards comes back as the client has spelled it.
+    const auto asked = std::find_if(
+        args.begin() + 2, args.end(),
+        [&name = name](std::string_view word) { return EqualsIgnoreCase(word, name); });
+    ctx.reply().Bulk(asked == args.end() ? name : *asked);
     ctx.reply().Bulk(value);
   }
 }
