@@ -58,6 +58,19 @@ class PipelineTest(NodeTest):
         self.assertIn("unknown command", str(replies.pop(2)))
         self.assertEqual(replies, [b"v", "OK", "PONG"])
 
+    def test_the_listings_of_all_commands_follow_a_load_and_an_unload(self):
+        def listed():
+            described = {row[0] for row in self.node.call("COMMAND")}
+            self.assertEqual(set(self.node.call("COMMAND", "DOCS")[::2]), described)
+            self.assertEqual(self.node.call("COMMAND", "COUNT"), len(described))
+            return described
+
+        before = listed()
+        self.node.call("MODULE", "LOAD", module("gets"))
+        self.assertIn(b"gets.key", listed() - before)
+        self.node.call("MODULE", "UNLOAD", "gets")
+        self.assertEqual(listed(), before)
+
 
 @slotmesh_only("the log's words")
 class LoadErrorsTest(NodeTest):

@@ -110,10 +110,13 @@ node::TestEngine::Options ModuleTestOptions(std::function<void()> serve_others) 
   node::TestEngine::Options options;
   options.config = "enable-debug-command yes\nenable-module-command yes\n";
   options.families = node::SessionFamilies();
+  options.families.push_back({node::CommandCommands(), [](node::TestEngine&) {
+                                return std::make_shared<node::CommandListings>();
+                              }});
   for (const auto rows :
-       {node::CommandCommands(), node::StringCommands(), node::GenericCommands(),
-        node::HashCommands(), node::SetCommands(), node::ListCommands(), node::StreamCommands(),
-        node::PubSubCommands(), node::SortedSetReadCommands(), node::SortedSetWriteCommands()}) {
+       {node::StringCommands(), node::GenericCommands(), node::HashCommands(), node::SetCommands(),
+        node::ListCommands(), node::StreamCommands(), node::PubSubCommands(),
+        node::SortedSetReadCommands(), node::SortedSetWriteCommands()}) {
     options.families.push_back({.rows = rows});
   }
   for (auto& family : ModuleFamilies(std::move(serve_others))) options.families.push_back(family);

@@ -57,7 +57,7 @@ absl::Status Node::Parts::AddFamilies() {
       {ServerPlainCommands(), &server_family},
       {SentinelCommands(), &server_family},
       {ReplicationCommands(), &replication},
-      {CommandCommands(), &registry},
+      {CommandCommands(), &command_listings},
       {ServerLogCommands(), &log},
       {ClusterCommands(), cluster == nullptr ? &no_cluster : &cluster->family()},
   };

@@ -31,6 +31,7 @@
 #include "node/commands/generic/generic.h"
 #include "node/commands/migrate/migrate.h"
 #include "node/commands/pubsub/pubsub.h"
+#include "node/commands/server/command_listings.h"
 #include "node/commands/server/server.h"
 #include "node/commands/sort/sort.h"
 #include "node/commands/transactions/transactions.h"
@@ -164,6 +165,7 @@ struct Node::Parts {
   AclFamily acl_family{log};
   ClientFamily client_family{clients};
   PubSubFamily pubsub_family;
+  CommandListings command_listings;
   ServerFamily server_family;
   functions::Functions functions;
   modules::AsioDescriptors module_descriptors{io};

@@ -6,8 +6,10 @@
 
 int main(int argc, char** argv) {
   using namespace slotmesh::node;
-  return RunScriptTests(
-      argc, argv,
-      {.families = {
-           {.rows = StringCommands()}, {.rows = GenericCommands()}, {.rows = CommandCommands()}}});
+  return RunScriptTests(argc, argv,
+                        {.families = {{.rows = StringCommands()},
+                                      {.rows = GenericCommands()},
+                                      {CommandCommands(), [](TestEngine&) {
+                                         return std::make_shared<CommandListings>();
+                                       }}}});
 }

@@ -152,7 +152,9 @@ std::vector<std::string_view> KeyFlagNames(slots::KeyFlag flags) {
 
 void ReplyNames(Reply& reply, const std::vector<std::string_view>& names, std::string_view prefix) {
   reply.Set(names.size());
-  for (const std::string_view name : names) reply.Simple(StrCat(prefix, name));
+  for (const std::string_view name : names) {
+    prefix.empty() ? reply.Simple(name) : reply.Simple(StrCat(prefix, name));
+  }
 }
 
 void ReplyCommandInfo(const Command& command, const AclCategories& categories, Reply& reply) {

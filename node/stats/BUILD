@@ -143,6 +143,27 @@ cc_library(
 )
 
 cc_library(
+    name = "memory_sampler",
+    srcs = ["memory_sampler.cc"],
+    hdrs = ["memory_sampler.h"],
+    deps = [":memory"],
+)
+
+cc_test(
+    name = "memory_sampler_test",
+    size = "small",
+    srcs = ["memory_sampler_test.cc"],
+    # The sanitizers bring an allocator of their own.
+    program = "jemalloc",
+    tags = ["no-sanitizer"],
+    deps = [
+        ":memory_sampler",
+        "@gtest",
+        "@jemalloc",
+    ],
+)
+
+cc_library(
     name = "memory",
     srcs = ["memory.cc"],
     hdrs = ["memory.h"],

@@ -9,8 +9,14 @@ package(default_visibility = [
 
 cc_library(
     name = "command_family",
-    srcs = ["command_family.cc"],
-    hdrs = ["command_family.h"],
+    srcs = [
+        "command_family.cc",
+        "command_listings.cc",
+    ],
+    hdrs = [
+        "command_family.h",
+        "command_listings.h",
+    ],
     deps = [
         "//node/engine",
         "//node/registry:command_info",
@@ -174,6 +180,7 @@ cc_library(
         "//node/stats:latency_monitor",
         "//node/stats:log",
         "//node/stats:memory",
+        "//node/stats:memory_sampler",
         "//node/stats:process",
         "//node/stats:slow_log",
         "//node/stats:time_units",

@@ -48,16 +48,20 @@ void ForEachCommand(const std::vector<std::unique_ptr<Command>>& commands,
 
 // COMMAND: all of them.
 void CommandAll(CommandContext& ctx, Args args) {
-  const std::vector<const Command*> commands = VisibleCommands(ctx);
-  ctx.reply().Array(commands.size());
-  for (const auto& command : commands) {
-    ReplyCommandInfo(*command, ctx.engine().registry.categories(), ctx.reply());
-  }
+  ctx.family<CommandListings>().Send(ctx, CommandListings::Kind::kInfo, [&](Reply& reply) {
+    const std::vector<const Command*> commands = VisibleCommands(ctx);
+    reply.Array(commands.size());
+    for (const auto& command : commands) {
+      ReplyCommandInfo(*command, ctx.engine().registry.categories(), reply);
+    }
+  });
 }
 
 // COMMAND COUNT: without subcommands.
 void CommandCount(CommandContext& ctx, Args args) {
-  ctx.reply().Integer(static_cast<int64_t>(VisibleCommands(ctx).size()));
+  ctx.family<CommandListings>().Send(ctx, CommandListings::Kind::kCount, [&](Reply& reply) {
+    reply.Integer(std::ssize(VisibleCommands(ctx)));
+  });
 }
 
 // COMMAND INFO [name ...]: nil for a name that there is not.
@@ -74,16 +78,24 @@ void CommandInfo(CommandContext& ctx, Args args) {
   }
 }
 
+void ReplyDocsOf(const std::vector<const Command*>& commands, Reply& reply) {
+  reply.Map(commands.size());
+  for (const Command* command : commands) ReplyCommandDocs(*command, reply);
+}
+
 // COMMAND DOCS [name ...]: names that there are not are left out.
 void CommandDocs(CommandContext& ctx, Args args) {
+  if (args.size() == 2) {
+    return ctx.family<CommandListings>().Send(ctx, CommandListings::Kind::kDocs, [&](Reply& reply) {
+      ReplyDocsOf(VisibleCommands(ctx), reply);
+    });
+  }
   std::vector<const Command*> shown;
-  if (args.size() == 2) shown = VisibleCommands(ctx);
   for (const std::string_view name : args.subspan(2)) {
     const Command* command = FindByFullName(ctx, name);
     if (command != nullptr) shown.push_back(command);
   }
-  ctx.reply().Map(shown.size());
-  for (const Command* command : shown) ReplyCommandDocs(*command, ctx.reply());
+  ReplyDocsOf(shown, ctx.reply());
 }
 
 // COMMAND LIST [FILTERBY MODULE name | ACLCAT category | PATTERN pattern], subcommands included.

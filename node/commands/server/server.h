@@ -27,6 +27,7 @@
 #include "node/stats/latency_monitor.h"
 #include "node/stats/log.h"
 #include "node/stats/memory.h"
+#include "node/stats/memory_sampler.h"
 #include "node/stats/slow_log.h"
 
 namespace slotmesh::node {
@@ -128,6 +129,7 @@ struct ServerFamily {
   std::unique_ptr<HotKeys> hot_keys = {};      // What HOTKEYS has found; null: it was not asked.
   EventClasses event_classes = {};
   ResidentSetReader resident_set = {};
+  mutable MemorySampler allocator = {};
 };
 
 // Handlers expect a ServerFamily as their family's state. Two tables: commands with subcommands
