@@ -2,6 +2,7 @@
 
 #include <liblzf/lzf.h>
 
+#include <bit>
 #include <cstring>
 #include <limits>
 #include <memory>
@@ -36,7 +37,8 @@ void PackStrings(std::string_view bytes, absl::Span<const RdbPlainString> string
 }
 
 void RdbWriter::LittleEndian(uint64_t value, int bytes) {
-  for (int i = 0; i < bytes; ++i) Byte(static_cast<uint8_t>(value >> (8 * i)));
+  static_assert(std::endian::native == std::endian::little);
+  out_->append(reinterpret_cast<const char*>(&value), bytes);
 }
 
 void RdbWriter::Length(uint64_t length) {

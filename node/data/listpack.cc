@@ -121,7 +121,7 @@ uint8_t* EncodeString(std::string_view text, uint8_t* out) {
 
 // Bytes of encoding and data of the element at `at`, without its backward length. 0 if the first
 // byte starts none. REQUIRES: HeadSize() bytes are there.
-size_t BodySize(const uint8_t* at) {
+inline size_t BodySize(const uint8_t* at) {
   const uint8_t head = *at;
   if (head < 0x80) return 1;
   if (head < 0xc0) return 1 + (head & 0x3f);
@@ -155,6 +155,7 @@ size_t ValidElementSize(const uint8_t* at, const uint8_t* end) {
   if (room < HeadSize(*at)) return 0;
   const size_t body = BodySize(at);
   if (body == 0) return 0;
+  if (BacklengthSize(body) == 1) return body < room && at[body] == body ? body + 1 : 0;
   const size_t size = body + BacklengthSize(body);
   if (size > room || DecodeBacklength(at + body, at + size) != body) return 0;
   // The backward length must also begin where the body ends.
@@ -314,12 +315,14 @@ uint32_t ListpackView::CountElements() const {
 ListpackPos ListpackView::Find(const ListpackItem& item, ListpackPos from, uint32_t skip) const {
   if (from == nullptr) return nullptr;
   const uint8_t* at = from;
-  // Short strings, the common case, are compared by their first byte before anything else.
+  // Short strings are the common case. Their length and their last byte reject most without a call.
   const bool shortish = !item.is_integer() && item.text().size() <= kString6Max;
   const uint8_t head = static_cast<uint8_t>(0x80 | item.text().size());
+  const size_t size = item.text().size();
+  const uint8_t last = size == 0 ? head : static_cast<uint8_t>(item.text().back());
   while (*at != kEnd) {
     if (shortish) {
-      if (*at == head && std::memcmp(at + 1, item.text().data(), item.text().size()) == 0) {
+      if (*at == head && at[size] == last && std::memcmp(at + 1, item.text().data(), size) == 0) {
         return at;
       }
       if (*at >= 0xe0 && item.Matches(Get(at))) return at;

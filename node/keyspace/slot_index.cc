@@ -1,5 +1,7 @@
 #include "node/keyspace/slot_index.h"
 
+#include <algorithm>
+
 #include "slots/check.h"
 
 namespace slotmesh::node {
@@ -22,13 +24,22 @@ int SlotIndex::SlotOfRank(uint64_t rank) const {
 int SlotIndex::NextNonEmpty(int slot) const {
   if (total_ == 0) return -1;
   if (slots_ == 1) return slot == 0 ? 0 : -1;
+  constexpr int kRun = 8;  // Slots that one test skips.
+  const auto empty_run_at = [&](int first) {
+    uint64_t any = 0;
+#pragma GCC unroll 8
+    for (int i = 0; i < kRun; ++i) any |= counts_[first + i];
+    return any == 0;
+  };
   while (slot < slots_) {
-    if (slot % kGroup == 0 && groups_[slot / kGroup] == 0) {
-      slot += kGroup;
-    } else if (counts_[slot] == 0) {
-      ++slot;
+    if (groups_[slot >> kGroupShift] == 0) {
+      slot = (slot | (kGroup - 1)) + 1;
+    } else if (slot + kRun <= slots_ && empty_run_at(slot)) {
+      slot += kRun;
     } else {
-      return slot;
+      for (const int end = std::min(slot + kRun, slots_); slot < end; ++slot) {
+        if (counts_[slot] != 0) return slot;
+      }
     }
   }
   return -1;

@@ -29,6 +29,7 @@ class Matcher {
         while (p + 1 < pattern_.size() && pattern_[p + 1] == '*') ++p;
         if (++stars > kGlobStarsMax) return false;
         star = ++p;
+        if (star == pattern_.size()) return true;
         star_text = t;
         continue;
       }

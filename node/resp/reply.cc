@@ -42,9 +42,10 @@ std::string_view WithoutLineEnd(std::string_view text) {
 // Line breaks become spaces.
 void AppendLine(std::string_view text, OutputBuffer* out) {
   while (true) {
-    const size_t at = text.find_first_of("\r\n");
+    size_t at = 0;
+    while (at < text.size() && text[at] != '\r' && text[at] != '\n') ++at;
     out->Append(text.substr(0, at));
-    if (at == std::string_view::npos) return;
+    if (at == text.size()) return;
     out->Append(" ");
     text.remove_prefix(at + 1);
   }

@@ -164,13 +164,16 @@ class ScoresLoader final : public ValueLoader {
 // Whether the pairs of a valid listpack are a sorted set.
 bool IsSortedSet(const ListpackView& pairs) {
   if (pairs.count() % 2 != 0) return false;
-  absl::flat_hash_set<std::string> names;
+  absl::flat_hash_set<std::string> names(pairs.count() / 2);
   std::string previous;
   double previous_score = 0;
   for (ListpackPos at = pairs.First(); at != nullptr; at = pairs.Next(at)) {
     std::string name = ListpackView::Get(at).ToString();
     at = pairs.Next(at);
-    const std::optional<double> score = ParseDouble(ListpackView::Get(at).ToString());
+    const ListpackValue number = ListpackView::Get(at);
+    const std::optional<double> score = number.is_integer()
+                                            ? static_cast<double>(number.integer)
+                                            : ParseDouble({number.text, number.length});
     if (!score) return false;
     if (!names.empty() &&
         (*score < previous_score || (*score == previous_score && name <= previous))) {
