@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -58,8 +59,12 @@ class LocalServerTest : public testing::Test {
   LocalServerTest() { EXPECT_TRUE(server_.listeners().Open().ok()); }
   ~LocalServerTest() override { server_.Stop(); }
 
-  // A socket's path has at most 107 bytes, fewer than a test's own folder may have.
-  static std::string Path() { return StrCat("/tmp/slotmesh-net-test-", getpid()); }
+  // A socket's path has at most 107 bytes, fewer than a test's own folder may have. Tests in
+  // different sandboxes share /tmp and often have the same process id, but not the same folder.
+  static std::string Path() {
+    return StrCat("/tmp/slotmesh-net-test-", getpid(), "-",
+                  std::hash<std::string>()(testing::TempDir()));
+  }
   static TestEngine::Options Options() {
     TestEngine::Options options;
     options.config = StrCat("port 0\nunixsocket ", Path(), "\n");
