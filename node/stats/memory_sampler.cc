@@ -20,14 +20,15 @@ std::optional<int64_t> NetBytesOfThisThread() {
 }  // namespace
 
 MemoryUse MemorySampler::Read(int64_t now_ms) {
-  const std::optional<int64_t> thread_bytes = NetBytesOfThisThread();
-  if (!thread_bytes.has_value()) return ReadMemoryUse();
-  if (!sample_.has_value() || std::abs(now_ms - sample_->taken_ms) >= kSampleMillis ||
-      std::abs(*thread_bytes - sample_->thread_bytes) > kDriftBytesMax) {
-    sample_ = Sample{ReadMemoryUse(), now_ms, *thread_bytes};
+  const std::optional<int64_t> counted = NetBytesOfThisThread();
+  const int64_t thread_bytes = counted.value_or(0);
+  if (!counted.has_value() || !sample_.has_value() ||
+      std::abs(now_ms - sample_->taken_ms) >= kSampleMillis ||
+      std::abs(thread_bytes - sample_->thread_bytes) > kDriftBytesMax) {
+    sample_ = Sample{ReadMemoryUse(), resident_set_.Bytes(), now_ms, thread_bytes};
   }
   MemoryUse use = sample_->use;
-  use.allocated_bytes += *thread_bytes - sample_->thread_bytes;
+  use.allocated_bytes += thread_bytes - sample_->thread_bytes;
   use.active_bytes = std::max(use.active_bytes, use.allocated_bytes);
   use.resident_bytes = std::max(use.resident_bytes, use.active_bytes);
   return use;

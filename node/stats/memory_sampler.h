@@ -18,14 +18,18 @@ class MemorySampler {
   static constexpr int64_t kSampleMillis = 10;
 
   MemoryUse Read(int64_t now_ms);
+  // The process's resident set at the sample of the last Read(). REQUIRES: there was a Read().
+  uint64_t process_resident_bytes() const { return sample_->process_resident_bytes; }
 
  private:
   struct Sample {
     MemoryUse use;
+    uint64_t process_resident_bytes = 0;
     int64_t taken_ms = 0;
     int64_t thread_bytes = 0;  // What this thread had allocated and not freed.
   };
 
+  ResidentSetReader resident_set_;
   std::optional<Sample> sample_;
 };
 

@@ -27,6 +27,7 @@ TEST(MemorySamplerTest, ALargeChangeRenewsThePageCounts) {
   MemorySampler sampler;
   std::string large(64 << 20, 'x');
   const uint64_t before = sampler.Read(0).active_bytes;
+  EXPECT_GT(sampler.process_resident_bytes(), large.size());
   std::string().swap(large);
   EXPECT_LT(sampler.Read(0).active_bytes, before - (32 << 20));
 }

@@ -38,7 +38,10 @@ int VectorGraph::DrawLevel(absl::BitGenRef random) const {
 class VectorGraph::Walk {
  public:
   Walk(const VectorGraph& graph, size_t effort, const Filter* filter)
-      : graph_(graph), effort_(effort), filter_(filter), seen_(graph.size() / 64 + 1) {}
+      : graph_(graph), effort_(effort), filter_(filter), seen_(graph.size() / 64 + 1) {
+    found_.reserve(std::min<size_t>(effort, graph.size()));
+    open_.reserve(found_.capacity());
+  }
 
   // True the first time.
   bool See(uint32_t number) {

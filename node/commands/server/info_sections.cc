@@ -211,7 +211,8 @@ void InfoMemory(const InfoSource& source, InfoText& text) {
   text.Add("allocator_active", use.active_bytes);
   text.Add("allocator_resident", use.resident_bytes);
   text.Add("allocator_muzzy", use.muzzy_bytes);
-  text.AddBytes("total_system_memory", TotalSystemMemory());
+  static const uint64_t kSystemBytes = TotalSystemMemory();
+  text.AddBytes("total_system_memory", kSystemBytes);
   Scripts(source.family.scripts == nullptr ? ScriptUsage() : source.family.scripts->Measure(),
           text);
   text.AddBytes("maxmemory", own_limit ? selected->limit().maxmemory : engine.config.maxmemory);
@@ -225,7 +226,8 @@ void InfoMemory(const InfoSource& source, InfoText& text) {
   text.Add("mem_clients_normal", report.clients);
   text.Add("mem_cluster_links", 0);
   text.Add("mem_aof_buffer", report.aof_buffer);
-  text.Add("mem_allocator", AllocatorName());
+  static const std::string kAllocator = AllocatorName();
+  text.Add("mem_allocator", kAllocator);
   // Tables grow bucket by bucket: there is never a second one.
   text.Add("mem_overhead_db_hashtable_rehashing", 0);
   text.Add("active_defrag_running", engine.stats.defrag.running_percent);

@@ -17,7 +17,7 @@ ClientTotals MeasureClients(const Engine& engine, const ClientTable& clients) {
 MemoryReport MeasureMemory(Engine& engine, const ServerFamily& family) {
   MemoryReport report;
   report.allocator = family.allocator.Read(engine.now_ms);
-  report.resident = family.resident_set.Bytes();
+  report.resident = family.allocator.process_resident_bytes();
   engine.stats.peak_memory_bytes = std::max(engine.stats.peak_memory_bytes, report.used());
   report.peak = engine.stats.peak_memory_bytes;
   report.startup = engine.stats.startup_memory_bytes;

@@ -26,7 +26,6 @@
 #include "node/stats/hot_keys.h"
 #include "node/stats/latency_monitor.h"
 #include "node/stats/log.h"
-#include "node/stats/memory.h"
 #include "node/stats/memory_sampler.h"
 #include "node/stats/slow_log.h"
 
@@ -128,7 +127,6 @@ struct ServerFamily {
   BusFaults* bus_faults = nullptr;             // For DEBUG; null outside cluster mode.
   std::unique_ptr<HotKeys> hot_keys = {};      // What HOTKEYS has found; null: it was not asked.
   EventClasses event_classes = {};
-  ResidentSetReader resident_set = {};
   mutable MemorySampler allocator = {};
 };
 

@@ -12,6 +12,7 @@
 #include "node/keyspace/database.h"
 #include "node/resp/errors.h"
 #include "node/resp/numbers.h"
+#include "node/stats/memory.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
