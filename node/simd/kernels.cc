@@ -5,7 +5,7 @@
 // a shared one, and a module may bring another version of that (modules/library.h).
 #include "node/simd/kernels.h"
 
-#if defined(__x86_64__)
+#if defined(__SSE4_2__)
 // x86-64-v2 lacks AES and PCLMUL. Clang 14 cannot test for F16C. The kernels use none of them.
 #define HWY_DISABLE_PCLMUL_AES
 #define HWY_DISABLE_F16C
@@ -52,7 +52,7 @@ namespace slotmesh::node::simd {
 
 std::vector<Kernels> SupportedKernels() {
   std::vector<Kernels> variants;
-#if defined(__x86_64__)
+#if defined(__SSE4_2__)
   // These are the features that Highway lets the compiler use. The tests of AVX features also fail
   // if the operating system does not save their registers.
   __builtin_cpu_init();
