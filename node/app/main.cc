@@ -20,7 +20,6 @@
 #include "node/persist/check_tools.h"
 #include "node/process/crash_report.h"
 #include "node/process/file_log.h"
-#include "node/process/huge_pages.h"
 #include "node/process/open_files.h"
 #include "node/process/own_command.h"
 #include "node/process/pid_file.h"
@@ -34,10 +33,10 @@
 #include "node/stats/system_clock.h"
 #include "slots/strings.h"
 
-// jemalloc reads this when the process starts. Only the engine gets huge pages (huge_pages.h). It
-// also frees nearly all memory, so one background thread is enough to return pages to the kernel.
+// Read by jemalloc when the process starts. Huge pages spare millions of small values most of their
+// page faults, and the processor most of its look-ups of addresses.
 extern "C" __attribute__((visibility("default"))) const char* malloc_conf;
-const char* malloc_conf = "thp:never,max_background_threads:1";
+const char* malloc_conf = "thp:always";
 
 namespace slotmesh::node {
 namespace {
@@ -182,9 +181,9 @@ int Refuse(std::string_view reason) {
 }
 
 // Returns the exit code if the process cannot be replaced.
-int StartAgain(const OwnCommand& command, const Config& config, Log& log) {
+int StartAgain(const OwnCommand& command, Log& log) {
   log.Notice("Starting again.");
-  if (config.disable_thp || config.activedefrag) AvoidHugePages(false);  // Both may change.
+  AvoidHugePages(false);  // The new program inherits the setting, and decides again.
   log.Warning("Cannot start again: " + command.Execute());
   return 1;
 }
@@ -250,7 +249,6 @@ int Main(int argc, char** argv) {
   if (!log.ok()) return Refuse(ToStd(log.status().message()));
   if (daemon) Daemonize();
   if (config.disable_thp) AvoidHugePages(true);
-  UseHugePagesForThisThread();
   StopSignals::Block();
   FileLog& file_log = **log;
   CrashReport crash_report(config, std::string(kVersion));
@@ -283,7 +281,7 @@ int Main(int argc, char** argv) {
     code = RunReported(**node, crash_report);
     const bool again = (*node)->wants_restart();
     node->reset();
-    if (again) code = StartAgain(command, config, file_log);
+    if (again) code = StartAgain(command, file_log);
   } else {
     file_log.Warning(ToStd(node.status().message()));
   }

@@ -440,7 +440,12 @@ absl::StatusOr<std::unique_ptr<Node>> Node::Create(const Environment& environmen
   });
   parts->migrate_connections.OnWake([parts = parts.get()] { parts->migrator.Tick(); });
   parts->cron.OnTick([parts = parts.get()] { parts->migrator.Tick(); });
-  parts->cron.OnTick([parts = parts.get()] { parts->defragmentation.Tick(); });
+  parts->cron.OnTick([parts = parts.get()] {
+    parts->defragmentation.Tick();
+    // Defragmentation has turned huge pages off for good.
+    if (parts->engine.stats.defrag.running_percent != 0) parts->huge_pages.Cancel();
+    parts->huge_pages.OnMemoryUse(parts->engine.used_memory_bytes);
+  });
   status = parts->settings.Begin();
   if (!status.ok()) return status;
   parts->SetLimits();

@@ -53,6 +53,7 @@
 #include "node/persist/rdb_files.h"
 #include "node/process/engine_pulse.h"
 #include "node/process/file_claims.h"
+#include "node/process/huge_pages.h"
 #include "node/process/log_ring.h"
 #include "node/process/stop_signals.h"
 #include "node/process/supervisor.h"
@@ -109,6 +110,7 @@ struct Node::Parts {
   std::string_view Condition() const;
 
   Environment env;
+  DeferredHugePages huge_pages;  // Before any member starts a thread.
   LogRing log;
   int64_t start_micros;
   boost::asio::io_context io;

@@ -80,20 +80,17 @@ cc_library(
     name = "huge_pages",
     srcs = ["huge_pages.cc"],
     hdrs = ["huge_pages.h"],
-    deps = ["//slots:strings"],
+    deps = ["//node/stats:memory"],
 )
 
 cc_test(
     name = "huge_pages_test",
     size = "small",
     srcs = ["huge_pages_test.cc"],
-    # The sanitizers bring an allocator of their own.
-    program = "jemalloc",
-    tags = ["no-sanitizer"],
     deps = [
         ":huge_pages",
+        "//node/stats:memory",
         "@gtest",
-        "@jemalloc",
     ],
 )
 
