@@ -34,9 +34,10 @@
 #include "slots/strings.h"
 
 // Read by jemalloc when the process starts. Huge pages spare millions of small values most of their
-// page faults, and the processor most of its look-ups of addresses.
+// page faults, and the processor most of its look-ups of addresses. One background thread is enough
+// to return pages to the kernel, because few threads free much memory.
 extern "C" __attribute__((visibility("default"))) const char* malloc_conf;
-const char* malloc_conf = "thp:always";
+const char* malloc_conf = "thp:always,max_background_threads:1";
 
 namespace slotmesh::node {
 namespace {
