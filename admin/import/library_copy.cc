@@ -13,15 +13,17 @@ namespace slotmesh::admin {
 namespace {
 
 // A FUNCTION request that gets one of these errors may succeed later, or on the next primary.
-constexpr std::string_view kTransientLibraryErrors[] = {"BUSY ",
-                                                        "CLUSTERDOWN ",
-                                                        "LOADING ",
-                                                        "MASTERDOWN ",
-                                                        "NOREPLICAS ",
-                                                        "READONLY ",
-                                                        "TRYAGAIN ",
-                                                        "ERR max number of clients",
-                                                        "ERR Another node has done this already"};
+constexpr std::string_view kTransientLibraryErrors[] = {
+    "BUSY ",       "CLUSTERDOWN ", "LOADING ",  "MASTERDOWN ",
+    "NOREPLICAS ", "READONLY ",    "TRYAGAIN ", "ERR max number of clients"};
+
+// A node refuses a change once if it looks like a delayed copy of one that another node has made.
+absl::StatusOr<node::ReplyValue> AskForChange(RespClient& client,
+                                              const std::vector<std::string>& words) {
+  absl::StatusOr<node::ReplyValue> reply = client.Ask(words);
+  const bool repeats = reply.ok() && reply->text.starts_with("ERR Another node has done this");
+  return repeats ? client.Ask(words) : reply;
+}
 
 absl::Status LibraryError(const std::string& context, const std::string& error) {
   const bool transient =
@@ -141,7 +143,8 @@ absl::Status LibraryCopy::Update(Primary& primary, const LibraryTexts& wanted) c
 }
 
 absl::Status LibraryCopy::Delete(Primary& primary, const std::string& name) const {
-  const absl::StatusOr<node::ReplyValue> reply = primary.client.Ask({"FUNCTION", "DELETE", name});
+  const absl::StatusOr<node::ReplyValue> reply =
+      AskForChange(primary.client, {"FUNCTION", "DELETE", name});
   if (!reply.ok()) return About(primary.address, reply.status());
   if (reply->is_error() && !absl::StrContains(reply->text, "not found")) {
     return LibraryError(
@@ -155,7 +158,7 @@ absl::Status LibraryCopy::Delete(Primary& primary, const std::string& name) cons
 absl::Status LibraryCopy::Load(Primary& primary, const std::string& name,
                                const std::string& code) const {
   const absl::StatusOr<node::ReplyValue> reply =
-      primary.client.Ask({"FUNCTION", "LOAD", "REPLACE", code});
+      AskForChange(primary.client, {"FUNCTION", "LOAD", "REPLACE", code});
   if (!reply.ok()) return About(primary.address, reply.status());
   if (!reply->is_error()) {
     primary.held[name] = code;

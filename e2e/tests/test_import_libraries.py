@@ -69,7 +69,7 @@ class CopyLibrariesTest(SinglePortTest):
         self.assertEqual(codes_of(target), {own, *last})
 
     def test_an_import_follows_them(self):
-        self.check_changes_arrive(self.other.call, self.node.call,
+        self.check_changes_arrive(self.other.call, self.node.call_single,
                                   "import", self.other.address, "--node", self.node.address)
 
     def test_an_export_follows_them(self):
@@ -115,17 +115,27 @@ class CopyLibrariesTest(SinglePortTest):
     def test_a_library_that_the_target_loses_is_copied_again(self):
         load(self.other.call, library("stays"))
         tool = self.follow("import", self.other.address, "--node", self.node.address)
-        self.node.call("FUNCTION", "FLUSH")
+        self.node.call_single("FUNCTION", "FLUSH")
         self.assertEqual(tool.stop(), 0, tool.log())
         self.assertEqual(codes_of(self.node.call), {library("stays")})
+
+    def test_a_library_that_another_node_has_just_loaded_and_deleted_is_copied(self):
+        second = self.cluster.nodes[1]
+        load(second.call, library("brief"))
+        second.call("FUNCTION", "DELETE", "brief")
+        wait_until(lambda: not codes_of(self.node.call), COPY_SECONDS, "both nodes lack it")
+        load(self.other.call, library("brief"))
+        code, says = attempt(self.settings.cli_binary, "import", self.other.address, "--once",
+                             "--node", self.node.address)
+        self.assertEqual((code, codes_of(self.node.call)), (0, {library("brief")}), says)
 
     def test_a_library_of_the_same_name_needs_replace(self):
         own, theirs = library("both"), library("both", version=2)
         load(self.other.call, library("another"), theirs)
         self.other.call("SAVE")
         for source in (self.other.address, f"{self.other.folder}/dump.rdb"):
-            self.node.call("FUNCTION", "FLUSH")
-            load(self.node.call, own)
+            self.node.call_single("FUNCTION", "FLUSH")
+            load(self.node.call_single, own)
             words = [self.settings.cli_binary, "import", source, "--node", self.node.address]
             code, says = attempt(*words, "--once")
             self.assertEqual((code, codes_of(self.node.call)), (1, {own}), says)
