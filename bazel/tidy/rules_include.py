@@ -14,6 +14,7 @@ LAYERS = (
     "gossip/bus",
     "gossip/sim",
     "node/simd",
+    "node/threads",
     "node/resp",
     "node/data",
     "node/codec",

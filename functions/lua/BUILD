@@ -14,6 +14,7 @@ cc_library(
     name = "watchdog",
     srcs = ["watchdog.cc"],
     hdrs = ["watchdog.h"],
+    deps = ["//node/threads:lazy_thread"],
 )
 
 cc_library(

@@ -12,12 +12,13 @@ Watchdog::~Watchdog() {
     stop_ = true;
   }
   wake_.notify_all();
-  thread_.join();
 }
 
+// If the system refuses the thread, this run is not watched, and the next one tries again.
 void Watchdog::Wake() {
   const std::lock_guard lock(mutex_);
-  asleep_ = false;
+  has_thread_ = has_thread_ || thread_.Start();
+  asleep_ = !has_thread_;
   wake_.notify_all();
 }
 

@@ -2,8 +2,8 @@
 //
 // The interpreter runs without a hook, because a hook that counts instructions costs it two thirds
 // of its speed; a thread of its own looks every kTickMillis whether the same run is still there,
-// and after the run's limit calls its target, at every tick until the run ends. It sleeps while no
-// scripts run.
+// and after the run's limit calls its target, at every tick until the run ends. The thread starts
+// with the first run, and sleeps while no scripts run.
 //
 // Begin and End on the engine thread, alternately; the target is called on the watchdog's thread,
 // never after End has returned. A run costs two stores.
@@ -14,7 +14,8 @@
 #include <condition_variable>
 #include <cstdint>
 #include <mutex>
-#include <thread>
+
+#include "node/threads/lazy_thread.h"
 
 namespace slotmesh::functions::lua {
 
@@ -59,14 +60,15 @@ class Watchdog {
   std::atomic<uint64_t> run_{0};  // Its number; 0: none.
   std::atomic<Target*> target_{nullptr};
   std::atomic<int64_t> limit_ms_{0};
-  std::atomic<bool> asleep_{false};
+  std::atomic<bool> asleep_{true};
   std::atomic<bool> called_{false};  // Or is about to be.
   uint64_t last_run_ = 0;            // Engine thread.
 
   std::mutex mutex_;  // Held while the target is called.
   std::condition_variable wake_;
   bool stop_ = false;
-  std::thread thread_;
+  bool has_thread_ = false;
+  node::LazyThread thread_;  // The last member, because it uses the others.
 };
 
 }  // namespace slotmesh::functions::lua

@@ -58,6 +58,8 @@ TEST(Watchdog, ManyShortRunsAreNotOneLongRun) {
 TEST(Watchdog, WakesForARunAfterItHasFallenAsleep) {
   Watchdog watchdog;
   CountingTarget ticks;
+  watchdog.Begin(ticks, /*limit_ms=*/1'000'000);
+  EXPECT_FALSE(watchdog.End());
   // As long as it takes it to fall asleep, measured in its own ticks.
   Watchdog other;
   other.Begin(ticks, 0);

@@ -164,6 +164,7 @@ cc_library(
     deps = [
         ":keyspace",
         ":slot_table",
+        "//node/threads:lazy_thread",
     ],
 )
 

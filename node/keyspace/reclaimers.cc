@@ -13,7 +13,6 @@ BackgroundReclaimer::~BackgroundReclaimer() {
     stop_ = true;
   }
   wake_.notify_one();
-  thread_.join();
 }
 
 void BackgroundReclaimer::TakeTable(std::unique_ptr<SlotTable> table) {
@@ -27,12 +26,14 @@ void BackgroundReclaimer::TakeOther(std::shared_ptr<void> garbage) {
 }
 
 void BackgroundReclaimer::Take(Garbage garbage) {
+  has_thread_ = has_thread_ || thread_.Start();
   {
     const std::lock_guard<std::mutex> lock(mutex_);
     pending_ += garbage.keys();
-    queue_.push_back(std::move(garbage));
+    if (has_thread_) queue_.push_back(std::exchange(garbage, {}));
   }
-  wake_.notify_one();
+  if (has_thread_) return wake_.notify_one();
+  Free({&garbage, 1});
 }
 
 void BackgroundReclaimer::Run(const std::function<void()>& on_start) {
@@ -45,18 +46,22 @@ void BackgroundReclaimer::Run(const std::function<void()>& on_start) {
       if (queue_.empty()) return;
       batch.swap(queue_);
     }
-    uint64_t keys = 0;
-    for (Garbage& garbage : batch) {
-      keys += garbage.keys();
-      Entry::Free(garbage.entry);
-      garbage.table.reset();
-      garbage.other.reset();
-    }
+    Free(batch);
     batch.clear();
-    const std::lock_guard<std::mutex> lock(mutex_);
-    pending_ -= keys;
-    freed_ += keys;
   }
+}
+
+void BackgroundReclaimer::Free(std::span<Garbage> batch) {
+  uint64_t keys = 0;
+  for (Garbage& garbage : batch) {
+    keys += garbage.keys();
+    Entry::Free(garbage.entry);
+    garbage.table.reset();
+    garbage.other.reset();
+  }
+  const std::lock_guard<std::mutex> lock(mutex_);
+  pending_ -= keys;
+  freed_ += keys;
 }
 
 uint64_t BackgroundReclaimer::pending() const {

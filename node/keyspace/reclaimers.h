@@ -8,11 +8,12 @@
 #include <functional>
 #include <memory>
 #include <mutex>
-#include <thread>
+#include <span>
 #include <vector>
 
 #include "node/keyspace/observer.h"
 #include "node/keyspace/slot_table.h"
+#include "node/threads/lazy_thread.h"
 
 namespace slotmesh::node {
 
@@ -20,7 +21,7 @@ namespace slotmesh::node {
 // any. Destruction frees what is left first.
 class BackgroundReclaimer : public Reclaimer {
  public:
-  // `on_start` is called on the thread when it begins.
+  // `on_start` is called on the thread when it begins. It begins with the first garbage, and stays.
   explicit BackgroundReclaimer(std::function<void()> on_start = nullptr);
   ~BackgroundReclaimer() override;
   void TakeTable(std::unique_ptr<SlotTable> table) override;
@@ -39,15 +40,17 @@ class BackgroundReclaimer : public Reclaimer {
     uint64_t keys() const { return table != nullptr ? table->size() : 1; }
   };
   void Take(Garbage garbage);
+  void Free(std::span<Garbage> batch);
   void Run(const std::function<void()>& on_start);
 
+  bool has_thread_ = false;  // Only the engine's thread uses it.
   mutable std::mutex mutex_;
   std::condition_variable wake_;
   std::vector<Garbage> queue_;  // Guarded by mutex_, as all below.
   uint64_t pending_ = 0;
   uint64_t freed_ = 0;
   bool stop_ = false;
-  std::thread thread_;
+  LazyThread thread_;  // The last member, because it uses the others.
 };
 
 }  // namespace slotmesh::node

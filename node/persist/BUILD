@@ -300,6 +300,7 @@ cc_library(
     srcs = ["append_file.cc"],
     hdrs = ["append_file.h"],
     deps = [
+        "//node/threads:lazy_thread",
         "//slots:strings",
         "@absl",
     ],
@@ -309,6 +310,7 @@ cc_library(
     name = "file_remover",
     srcs = ["file_remover.cc"],
     hdrs = ["file_remover.h"],
+    deps = ["//node/threads:lazy_thread"],
 )
 
 cc_test(

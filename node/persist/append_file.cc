@@ -81,10 +81,14 @@ SyncThread::~SyncThread() {
     stop_ = true;
   }
   changed_.notify_one();
-  thread_.join();
 }
 
 void SyncThread::Begin(std::shared_ptr<AppendFile> file) {
+  has_thread_ = has_thread_ || thread_.Start();
+  if (!has_thread_) {
+    status_ = file->Sync();
+    return;
+  }
   {
     const std::lock_guard lock(mutex_);
     file_ = std::move(file);

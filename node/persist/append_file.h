@@ -8,10 +8,10 @@
 #include <mutex>
 #include <string>
 #include <string_view>
-#include <thread>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "node/threads/lazy_thread.h"
 
 namespace slotmesh::node {
 
@@ -42,7 +42,7 @@ class SyncThread {
   SyncThread(const SyncThread&) = delete;
   SyncThread& operator=(const SyncThread&) = delete;
 
-  // REQUIRES: not busy().
+  // Syncs at once if the system refuses the thread. REQUIRES: not busy().
   void Begin(std::shared_ptr<AppendFile> file);
   bool busy() const;
   // Until it is not.
@@ -53,13 +53,14 @@ class SyncThread {
  private:
   void Run();
 
+  bool has_thread_ = false;  // It starts with the first sync, and stays.
   mutable std::mutex mutex_;
   std::condition_variable changed_;
   std::condition_variable idle_;
   std::shared_ptr<AppendFile> file_;  // To be synced.
   absl::Status status_;
   bool stop_ = false;
-  std::thread thread_;  // The last member: it uses the others.
+  LazyThread thread_;  // The last member: it uses the others.
 };
 
 }  // namespace slotmesh::node

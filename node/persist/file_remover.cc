@@ -9,14 +9,7 @@ namespace slotmesh::node {
 
 FileRemover::FileRemover() : thread_([this] { Run(); }) {}
 
-FileRemover::~FileRemover() {
-  {
-    const std::lock_guard lock(mutex_);
-    stop_ = true;
-  }
-  changed_.notify_one();
-  thread_.join();
-}
+FileRemover::~FileRemover() = default;
 
 bool FileRemover::Remove(const std::string& path) {
   const int file = open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
@@ -24,9 +17,8 @@ bool FileRemover::Remove(const std::string& path) {
   if (file < 0) return removed;
   {
     const std::lock_guard lock(mutex_);
-    if (removed && files_.size() < kWaitingMax) {
+    if (removed && files_.size() < kWaitingMax && thread_.Start()) {
       files_.push_back(file);
-      changed_.notify_one();
       return true;
     }
   }
@@ -36,14 +28,9 @@ bool FileRemover::Remove(const std::string& path) {
 
 void FileRemover::Run() {
   std::unique_lock lock(mutex_);
-  while (true) {
-    changed_.wait(lock, [this] { return !files_.empty() || stop_; });
-    if (files_.empty()) return;
-    const std::vector<int> files = std::exchange(files_, {});
-    lock.unlock();
-    for (const int file : files) close(file);
-    lock.lock();
-  }
+  const std::vector<int> files = std::exchange(files_, {});
+  lock.unlock();
+  for (const int file : files) close(file);
 }
 
 }  // namespace slotmesh::node

@@ -6,12 +6,12 @@
 #ifndef SLOTMESH_NODE_PERSIST_FILE_REMOVER_H_
 #define SLOTMESH_NODE_PERSIST_FILE_REMOVER_H_
 
-#include <condition_variable>
 #include <cstddef>
 #include <mutex>
 #include <string>
-#include <thread>
 #include <vector>
+
+#include "node/threads/lazy_thread.h"
 
 namespace slotmesh::node {
 
@@ -33,10 +33,8 @@ class FileRemover {
   void Run();
 
   std::mutex mutex_;
-  std::condition_variable changed_;
   std::vector<int> files_;  // Open, without names: closing one frees it.
-  bool stop_ = false;
-  std::thread thread_;  // The last member: it uses the others.
+  LazyThread thread_;       // The last member: it uses the others.
 };
 
 }  // namespace slotmesh::node

@@ -66,6 +66,7 @@ cc_library(
     deps = [
         "//node/cluster/control:view_file",
         "//node/stats:log",
+        "//node/threads:lazy_thread",
         "//slots:strings",
         "//slots/ledger:storage",
         "//slots/ledger:view",
@@ -158,6 +159,7 @@ cc_library(
         "//node/cluster/control:node_record",
         "//node/cluster/link:control_link",
         "//node/stats:log",
+        "//node/threads:lazy_thread",
         "//slots:slot_map",
         "//slots:strings",
         "//slots/ledger:storage",

@@ -19,13 +19,14 @@ NodesConfWriter::~NodesConfWriter() {
     const absl::MutexLock lock(&mutex_);
     stopping_ = true;
   }
-  thread_.join();
+  thread_.Join();
+  Run();
 }
 
 void NodesConfWriter::SetId(const slots::NodeId& id) {
   const absl::MutexLock lock(&mutex_);
   state_.self.id = id;
-  pending_ = urgent_ = true;
+  MarkPending(/*urgent=*/true);
 }
 
 void NodesConfWriter::SetAddresses(const slots::NodeInfo& self) {
@@ -33,7 +34,7 @@ void NodesConfWriter::SetAddresses(const slots::NodeInfo& self) {
   const slots::NodeId id = state_.self.id;
   state_.self = self;
   state_.self.id = id;
-  pending_ = urgent_ = true;
+  MarkPending(/*urgent=*/true);
 }
 
 void NodesConfWriter::SetPicture(const ClusterPicture& picture) {
@@ -47,30 +48,31 @@ void NodesConfWriter::SetPicture(const ClusterPicture& picture) {
   const absl::MutexLock lock(&mutex_);
   const bool first_majority = has_majority && !state_.had_majority;
   if (map == state_.map && failed == state_.failed && !first_majority) return;
-  pending_ = true;
-  urgent_ = urgent_ || state_.map == nullptr || map->data().nodes != state_.map->data().nodes;
+  MarkPending(/*urgent=*/state_.map == nullptr || map->data().nodes != state_.map->data().nodes);
   state_.map = std::move(map);
   state_.view = picture.decided;
   state_.failed = std::move(failed);
   state_.had_majority = state_.had_majority || has_majority;
 }
 
+// If the system refuses a thread, the next change or the destructor writes the file.
+void NodesConfWriter::MarkPending(bool urgent) {
+  pending_ = true;
+  urgent_ = urgent_ || urgent;
+  if (!stopping_) thread_.Start();
+}
+
 void NodesConfWriter::Run() {
-  const auto has_work = [this]()
-                            ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) { return pending_ || stopping_; };
   const auto cannot_wait = [this]() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
     return urgent_ || stopping_;
   };
-  for (bool last = false; !last;) {
-    {
-      const absl::MutexLock lock(&mutex_, absl::Condition(&has_work));
-      if (!pending_) return;
-      last = stopping_;
-    }
-    Write(/*always=*/false).IgnoreError();  // Write logs the error.
+  {
     const absl::MutexLock lock(&mutex_);
-    mutex_.AwaitWithTimeout(absl::Condition(&cannot_wait), options_.interval);
+    if (!pending_) return;
   }
+  Write(/*always=*/false).IgnoreError();  // Write logs the error.
+  const absl::MutexLock lock(&mutex_);
+  mutex_.AwaitWithTimeout(absl::Condition(&cannot_wait), options_.interval);
 }
 
 absl::Status NodesConfWriter::Write(bool always) {
@@ -105,7 +107,7 @@ absl::Status NodesConfWriter::Write(bool always) {
                         ". The node keeps running and retries"));
   }
   const absl::MutexLock lock(&mutex_);
-  pending_ = true;
+  MarkPending(/*urgent=*/false);
   return status;
 }
 

@@ -14,7 +14,6 @@
 
 #include <memory>
 #include <string>
-#include <thread>
 #include <vector>
 
 #include "absl/base/thread_annotations.h"
@@ -24,6 +23,7 @@
 #include "node/cluster/driver/nodes_conf_text.h"
 #include "node/cluster/link/control_link.h"
 #include "node/stats/log.h"
+#include "node/threads/lazy_thread.h"
 #include "slots/ledger/log_disk.h"
 #include "slots/slot_map.h"
 
@@ -61,6 +61,7 @@ class NodesConfWriter {
     bool had_majority = false;
   };
 
+  void MarkPending(bool urgent) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   void Run();
   absl::Status Write(bool always);
 
@@ -79,7 +80,7 @@ class NodesConfWriter {
   bool urgent_ ABSL_GUARDED_BY(mutex_) = false;
   bool stopping_ ABSL_GUARDED_BY(mutex_) = false;
 
-  std::thread thread_;
+  LazyThread thread_;
 };
 
 }  // namespace slotmesh::node

@@ -27,7 +27,6 @@ ViewWriter::ViewWriter(std::unique_ptr<ledger::LogDisk> folder, std::string name
                         ToStd(found.status().message()),
                         "). The node starts without it, and replaces it with the next map."));
   }
-  thread_ = std::thread([this] { Run(); });
 }
 
 ViewWriter::~ViewWriter() {
@@ -35,8 +34,9 @@ ViewWriter::~ViewWriter() {
     const std::lock_guard<std::mutex> lock(mutex_);
     stopping_ = true;
   }
-  changed_.notify_one();
-  thread_.join();
+  stopped_.notify_one();
+  thread_.Join();
+  Run();
 }
 
 void ViewWriter::Store(std::shared_ptr<const ledger::View> view) {
@@ -44,20 +44,18 @@ void ViewWriter::Store(std::shared_ptr<const ledger::View> view) {
     const std::lock_guard<std::mutex> lock(mutex_);
     pending_.swap(view);
   }
-  if (view == nullptr) changed_.notify_one();
+  thread_.Start();  // If that fails, the next call or the destructor saves the view.
 }
 
 void ViewWriter::Run() {
   std::unique_lock<std::mutex> lock(mutex_);
-  for (bool last = false; !last;) {
-    changed_.wait(lock, [this] { return stopping_ || pending_ != nullptr; });
-    last = stopping_;
+  while (pending_ != nullptr) {
     std::shared_ptr<const ledger::View> view = std::exchange(pending_, nullptr);
     lock.unlock();
-    const bool saved = view == nullptr || Save(*view);
+    const bool saved = Save(*view);
     lock.lock();
     if (!saved && pending_ == nullptr) pending_ = std::move(view);
-    changed_.wait_for(lock, kPause, [this] { return stopping_; });
+    if (stopped_.wait_for(lock, kPause, [this] { return stopping_; })) return;
   }
 }
 

@@ -11,10 +11,10 @@
 #include <memory>
 #include <mutex>
 #include <string>
-#include <thread>
 
 #include "absl/status/statusor.h"
 #include "node/stats/log.h"
+#include "node/threads/lazy_thread.h"
 #include "slots/ledger/log_disk.h"
 #include "slots/ledger/view.h"
 
@@ -45,13 +45,13 @@ class ViewWriter {
   const std::string name_;
   Log& log_;
   std::shared_ptr<const ledger::View> found_;
-  bool failing_ = false;  // Only thread_ uses it.
+  bool failing_ = false;  // Only Run() uses it.
 
   std::mutex mutex_;
-  std::condition_variable changed_;
+  std::condition_variable stopped_;
   std::shared_ptr<const ledger::View> pending_;
   bool stopping_ = false;
-  std::thread thread_;
+  LazyThread thread_{[this] { Run(); }};
 };
 
 }  // namespace slotmesh::node

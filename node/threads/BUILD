@@ -1,0 +1,25 @@
+load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
+
+package(default_visibility = ["//visibility:private"])
+
+cc_library(
+    name = "lazy_thread",
+    srcs = ["lazy_thread.cc"],
+    hdrs = ["lazy_thread.h"],
+    visibility = [
+        "//functions/lua:__pkg__",
+        "//node:__subpackages__",
+    ],
+)
+
+cc_test(
+    name = "lazy_thread_test",
+    size = "small",
+    srcs = ["lazy_thread_test.cc"],
+    deps = [
+        ":lazy_thread",
+        "@gtest",
+    ],
+)
+
+compile_in_groups()

@@ -1,0 +1,42 @@
+#include "node/threads/lazy_thread.h"
+
+#include <system_error>
+#include <utility>
+
+namespace slotmesh::node {
+
+LazyThread::LazyThread(std::function<void()> body) : body_(std::move(body)) {
+  cpu_set_t processors;
+  if (sched_getaffinity(0, sizeof(processors), &processors) == 0) processors_ = processors;
+}
+
+bool LazyThread::Start() {
+  const std::lock_guard lock(mutex_);
+  requested_ = true;
+  if (running_) return true;
+  Join();
+  try {
+    thread_ = std::thread([this] { Run(); });
+  } catch (const std::system_error&) {
+    return false;
+  }
+  running_ = true;
+  return true;
+}
+
+void LazyThread::Join() {
+  if (thread_.joinable()) thread_.join();
+}
+
+void LazyThread::Run() {
+  if (processors_.has_value()) sched_setaffinity(0, sizeof(*processors_), &*processors_);
+  std::unique_lock lock(mutex_);
+  while (std::exchange(requested_, false)) {
+    lock.unlock();
+    body_();
+    lock.lock();
+  }
+  running_ = false;
+}
+
+}  // namespace slotmesh::node
