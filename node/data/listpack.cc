@@ -150,8 +150,12 @@ size_t HeadSize(uint8_t head) {
 
 // Bytes of the element that starts at `at`, all included, if it is a whole and consistent one that
 // ends before `end`; else 0.
-size_t ValidElementSize(const uint8_t* at, const uint8_t* end) {
+inline size_t ValidElementSize(const uint8_t* at, const uint8_t* end) {
   const size_t room = end - at;
+  if ((*at & 0xc0) == 0x80) [[likely]] {  // A string of up to kString6Max bytes.
+    const size_t body = *at - size_t{0x7f};
+    return body < room && at[body] == body ? body + 1 : 0;
+  }
   if (room < HeadSize(*at)) return 0;
   const size_t body = BodySize(at);
   if (body == 0) return 0;

@@ -20,6 +20,8 @@ constexpr unsigned kInt16Code = 12;
 constexpr unsigned kInt32Code = 13;
 constexpr unsigned kInt64Code = 14;
 constexpr unsigned kLongString = 15;
+// The longest string whose length fits into the first byte of a listpack's element.
+constexpr uint32_t kOneByteLengthMax = 63;
 
 unsigned FieldCode(uint8_t head) { return head >> 4; }
 unsigned ValueCode(uint8_t head) { return head & 15; }
@@ -202,7 +204,6 @@ inline uint8_t* CopyShortText(const char* from, size_t size, uint8_t* to) {
 // Equals ListpackItem::Encode. Short strings skip that call, because a snapshot converts every
 // small hash on the engine thread.
 inline uint8_t* WriteToListpack(const ListpackValue& value, uint8_t* out) {
-  constexpr uint32_t kOneByteLengthMax = 63;
   if (value.is_integer() || value.length > kOneByteLengthMax) {
     return ListpackItem(value).Encode(out);
   }
@@ -210,6 +211,22 @@ inline uint8_t* WriteToListpack(const ListpackValue& value, uint8_t* out) {
   out = CopyShortText(value.text, value.length, out);
   *out++ = static_cast<uint8_t>(1 + value.length);
   return out;
+}
+
+// Writes the listpack's element at `at` as a field or value, advances both pointers, and returns
+// the element's code. A short string that cannot be a number skips the general path.
+inline unsigned ReadFromListpack(ListpackPos& at, uint8_t*& out) {
+  const unsigned length = *at ^ 0x80u;
+  if (length >= 1 && length <= kOneByteLengthMax && at[1] > '9') [[likely]] {
+    if (length > kShortStringMax) *out++ = static_cast<uint8_t>(length);
+    out = CopyShortText(reinterpret_cast<const char*>(at + 1), length, out);
+    at += length + 2;
+    return length > kShortStringMax ? kLongString : length;
+  }
+  const Element element(ListpackView::Get(at));
+  out = element.Write(out);
+  at += ListpackView::ElementSize(at);
+  return element.code();
 }
 
 }  // namespace
@@ -221,10 +238,10 @@ PairPack::PairPack(const ListpackView& listpack) {
   std::string pairs(listpack.size_bytes(), '\0');
   auto* const first = reinterpret_cast<uint8_t*>(pairs.data());
   uint8_t* out = first;
-  for (ListpackPos field = listpack.First(); field != nullptr;) {
-    const ListpackPos value = listpack.Next(field);
-    out = WritePair(Element(ListpackView::Get(field)), Element(ListpackView::Get(value)), out);
-    field = listpack.Next(value);
+  for (ListpackPos at = listpack.bytes() + kListpackHeaderSize; *at != ListpackView::kEnd;) {
+    uint8_t* const head = out++;
+    const unsigned field_code = ReadFromListpack(at, out);
+    *head = Head(field_code, ReadFromListpack(at, out));
   }
   std::memcpy(Allocate(out - first, listpack.count() / 2), first, out - first);
 }

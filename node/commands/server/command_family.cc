@@ -73,7 +73,10 @@ void CommandInfo(CommandContext& ctx, Args args) {
     if (command == nullptr) {
       ctx.reply().Null();
     } else {
-      ReplyCommandInfo(*command, ctx.engine().registry.categories(), ctx.reply());
+      const auto build = [&](Reply& reply) {
+        ReplyCommandInfo(*command, ctx.engine().registry.categories(), reply);
+      };
+      ctx.family<CommandListings>().Send(ctx, CommandListings::Kind::kInfo, build, command);
     }
   }
 }

@@ -1,5 +1,5 @@
-// Caches the replies that describe all commands. Cluster clients request COMMAND when they connect,
-// and redis-cli requests COMMAND DOCS. Each reply takes several hundred microseconds to build.
+// Caches the replies that describe commands. Cluster clients request COMMAND when they connect,
+// and redis-cli requests COMMAND DOCS. Each of these takes several hundred microseconds to build.
 //
 // Engine thread only.
 #ifndef SLOTMESH_NODE_COMMANDS_SERVER_COMMAND_LISTINGS_H_
@@ -21,12 +21,13 @@ class CommandListings {
   enum class Kind : uint8_t { kCount, kInfo, kDocs };
 
   // Replies what `build` writes. Calls it only if no client that sees the same commands has asked
-  // since the registry last changed.
-  void Send(CommandContext& ctx, Kind kind, absl::FunctionRef<void(Reply&)> build);
+  // since the registry last changed. `only` is set if the reply describes just that command.
+  void Send(CommandContext& ctx, Kind kind, absl::FunctionRef<void(Reply&)> build,
+            const Command* only = nullptr);
 
  private:
-  // The kind, the protocol, and the two fields that Client::Sees() reads.
-  using Key = std::tuple<Kind, Protocol, bool, bool>;
+  // The kind, the one command, the protocol, and the two fields that Client::Sees() reads.
+  using Key = std::tuple<Kind, const Command*, Protocol, bool, bool>;
 
   uint64_t registry_version_ = 0;
   std::map<Key, std::shared_ptr<const std::string>> replies_;
