@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdlib>
 
 #include "boost/asio/post.hpp"
 #include "node/commands/hashes/field_expiry.h"
@@ -111,8 +112,20 @@ void Cron::ArmDeadline() {
   });
 }
 
+// Reading the allocator's statistics costs more than the rest of an idle tick. Between two readings
+// the gauge misses only what threads other than the engine's and the reclaimer's allocate.
+bool Cron::IsAllocatorDue() const {
+  constexpr int64_t kIdleIntervalMs = 1000;
+  return engine_.stats.commands_processed != allocator_read_commands_ || engine_.loading.active ||
+         std::abs(engine_.now_ms - allocator_read_ms_) >= kIdleIntervalMs;
+}
+
 void Cron::RefreshMemory() {
-  gauge_.Refresh();
+  if (IsAllocatorDue()) {
+    gauge_.Refresh();
+    allocator_read_ms_ = engine_.now_ms;
+    allocator_read_commands_ = engine_.stats.commands_processed;
+  }
   engine_.used_memory_bytes = gauge_.used_bytes();
   engine_.stats.peak_memory_bytes =
       std::max(engine_.stats.peak_memory_bytes, engine_.used_memory_bytes);

@@ -240,6 +240,13 @@ void Ledger::Impl::CheckInvariants() const {
 
 namespace {
 
+// Two heartbeats fit into the shortest election timeout, T/10. A short timeout gets up to four, so
+// that a delayed heartbeat starts no election.
+absl::Duration HeartbeatInterval(absl::Duration node_timeout) {
+  constexpr absl::Duration kToleratedDelay = absl::Milliseconds(150);
+  return std::clamp(node_timeout / 10 - kToleratedDelay, node_timeout / 40, node_timeout / 20);
+}
+
 // A stored log that another version of slotmesh wrote is refused whole, before this node has said
 // or done anything: what the first half of a log says is not what the log says.
 absl::Status CheckVersions(const absl::Status& snapshot, const std::vector<LogEntry>& entries) {
@@ -267,7 +274,7 @@ absl::StatusOr<std::unique_ptr<Ledger>> Ledger::Create(const LedgerOptions& opti
   if (!readable.ok()) return readable;
   const RaftOptions raft_options{.self = record.server,
                                  .election = options.node_timeout / 10,
-                                 .heartbeat = options.node_timeout / 40};
+                                 .heartbeat = HeartbeatInterval(options.node_timeout)};
   absl::StatusOr<Raft> raft = Raft::Create(raft_options, record.hard, std::move(record.snapshot),
                                            std::move(record.entries), now, random);
   if (!raft.ok()) return absl::DataLossError(raft.status().message());

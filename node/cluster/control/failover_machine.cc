@@ -40,6 +40,7 @@ void FailoverMachine::OnMap(std::shared_ptr<const slots::SlotMap> map) {
 
 std::vector<ledger::PrimaryChanged> FailoverMachine::Step(const ControlFacts& facts,
                                                           ControlOutput* out) {
+  leads_ = facts.leadership.settled;
   if (facts.now < next_check_) return {};
   next_check_ = facts.now + node_timeout_ / 10;
   NoteElection(facts, out);

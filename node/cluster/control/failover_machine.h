@@ -58,7 +58,8 @@ class FailoverMachine {
   void OnDecided(const slots::ShardId& shard, const ledger::ApplyResult& result,
                  ControlOutput* out);
   // A Step before this time has no effect.
-  absl::Time NextDeadline() const { return next_check_; }
+  // Only the ledger's leader needs a step at a given time. Other nodes use the steps of gossip.
+  absl::Time NextDeadline() const { return leads_ ? next_check_ : absl::InfiniteFuture(); }
 
   // This node's replication offset. 0 if the engine counted it for another primary.
   static uint64_t OwnOffset(const ControlFacts& facts);
@@ -103,6 +104,7 @@ class FailoverMachine {
   std::map<slots::NodeId, uint64_t> replica_since_;
   std::set<slots::ShardId> proposed_;  // Shards with an open promotion.
   absl::Time next_check_ = absl::InfinitePast();
+  bool leads_ = false;
   slots::NodeId lost_primary_;  // This node's primary while it is lost, otherwise zero.
   bool data_accepted_ = false;
   bool data_missing_ = false;
