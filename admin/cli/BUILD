@@ -368,6 +368,7 @@ cc_library(
         "//admin/view:fake_control",
         "//gossip/bus:auth",
         "//gossip/bus:grpc_transport",
+        "//gossip/bus:loop_thread",
         "//node/resp:reply_reader",
         "//slots:strings",
         "@absl",

@@ -5,6 +5,8 @@
  * and what was written since the last good one is lost at once: it reads as zeros, and later syncs
  * succeed without it, as Linux has it.
  *
+ * While $FAILING_DISK/hang exists, syncs wait. A sync that waits creates $FAILING_DISK/hanging.
+ *
  * After each sync of a directory, $FAILING_DISK/NAME.entries lists its names and inode numbers. */
 #define _GNU_SOURCE
 #include <dirent.h>
@@ -35,6 +37,19 @@ static int disk_fails(void) {
   if (folder == NULL) return 0;
   snprintf(path, sizeof path, "%s/fail", folder);
   return access(path, F_OK) == 0;
+}
+
+static void wait_while_disk_hangs(void) {
+  char path[4096];
+  char note[4096];
+  const char* folder = getenv("FAILING_DISK");
+  if (folder == NULL) return;
+  snprintf(path, sizeof path, "%s/hang", folder);
+  snprintf(note, sizeof note, "%s/hanging", folder);
+  while (access(path, F_OK) == 0) {
+    close(open(note, O_WRONLY | O_CREAT, 0644));
+    usleep(10000);
+  }
 }
 
 static void lose_unsynced(int fd) {
@@ -92,6 +107,7 @@ static void note_entries(int fd) {
 
 static int sync_by(const char* name, int fd) {
   int (*sync)(int) = (int (*)(int))dlsym(RTLD_NEXT, name);
+  wait_while_disk_hangs();
   if (disk_fails()) {
     lose_unsynced(fd);
     errno = EIO;

@@ -74,21 +74,45 @@ cc_grpc_library(
 )
 
 cc_library(
-    name = "inbox",
-    srcs = ["inbox.cc"],
-    hdrs = ["inbox.h"],
+    name = "grpc_loop",
+    srcs = ["grpc_loop.cc"],
+    hdrs = ["grpc_loop.h"],
     deps = [
-        "//slots:posted_tasks",
         "@absl",
+        "@grpc",
     ],
 )
 
 cc_test(
-    name = "inbox_test",
+    name = "grpc_loop_test",
     size = "small",
-    srcs = ["inbox_test.cc"],
+    srcs = ["grpc_loop_test.cc"],
     deps = [
-        ":inbox",
+        ":bus_proto",
+        ":grpc_loop",
+        "@absl",
+        "@grpc",
+        "@gtest",
+    ],
+)
+
+cc_library(
+    name = "grpc_tasks",
+    srcs = ["grpc_tasks.cc"],
+    hdrs = ["grpc_tasks.h"],
+    deps = [
+        "@absl",
+        "@grpc",
+    ],
+)
+
+cc_test(
+    name = "grpc_tasks_test",
+    size = "small",
+    srcs = ["grpc_tasks_test.cc"],
+    deps = [
+        ":grpc_tasks",
+        "@absl",
         "@gtest",
     ],
 )
@@ -125,6 +149,8 @@ cc_library(
     srcs = [
         "grpc_answers.cc",
         "grpc_answers.h",
+        "grpc_incoming.cc",
+        "grpc_incoming.h",
         "grpc_links.cc",
         "grpc_links.h",
         "grpc_transport.cc",
@@ -140,14 +166,25 @@ cc_library(
         ":bus_proto",
         ":grpc_call",
         ":grpc_credentials",
-        ":inbox",
+        ":grpc_loop",
+        ":grpc_tasks",
         ":outbox",
         ":refusal",
         ":transport",
         "//slots:check",
-        "//slots:posted_tasks",
         "@absl",
         "@grpc",
+    ],
+)
+
+cc_library(
+    name = "loop_thread",
+    testonly = True,
+    hdrs = ["testing/loop_thread.h"],
+    visibility = ["//admin/cli:__pkg__"],
+    deps = [
+        ":grpc_transport",
+        "@absl",
     ],
 )
 
@@ -158,6 +195,7 @@ cc_library(
     deps = [
         ":auth",
         ":grpc_transport",
+        ":loop_thread",
         "@absl",
     ],
 )

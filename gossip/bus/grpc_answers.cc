@@ -2,8 +2,6 @@
 
 #include <utility>
 
-#include "gossip/bus/grpc_call.h"
-
 namespace slotmesh::bus {
 
 class Answers::Ticket {
@@ -20,37 +18,33 @@ class Answers::Ticket {
   const uint64_t id_;
 };
 
-bus::CallReply Answers::Add(grpc::ServerUnaryReactor* reactor, wire::CallReply* reply) {
+bus::CallReply Answers::Add(std::unique_ptr<IncomingCall> call) {
   absl::MutexLock lock(&mu_);
-  if (closed_ || waiting_.size() >= kCallsMax) return nullptr;
+  if (waiting_.size() >= kCallsMax) {
+    FinishCall(std::move(call),
+               absl::ResourceExhaustedError("this node is busy with other questions"));
+    return nullptr;
+  }
   const uint64_t id = next_id_++;
-  waiting_.emplace(id, Waiting{reactor, reply});
+  waiting_.emplace(id, std::move(call));
   return [ticket = std::make_shared<Ticket>(shared_from_this(), id)](
              absl::StatusOr<std::string> answer) { ticket->Answer(std::move(answer)); };
 }
 
+// Finishes the call under the lock, so that no operation starts after Close() has returned.
 void Answers::Answer(uint64_t id, absl::StatusOr<std::string> answer) {
-  Waiting waiting;
-  {
-    absl::MutexLock lock(&mu_);
-    const auto found = waiting_.find(id);
-    if (found == waiting_.end()) return;
-    waiting = found->second;
-    waiting_.erase(found);
-  }
-  if (answer.ok()) waiting.reply->set_payload(*std::move(answer));
-  waiting.reactor->Finish(ToGrpc(answer.status()));
+  absl::MutexLock lock(&mu_);
+  auto waiting = waiting_.extract(id);
+  if (waiting.empty()) return;
+  wire::CallReply reply;
+  if (answer.ok()) reply.set_payload(std::move(*answer));
+  FinishCall(std::move(waiting.mapped()), answer.status(), reply);
 }
 
 void Answers::Close() {
-  absl::flat_hash_map<uint64_t, Waiting> waiting;
-  {
-    absl::MutexLock lock(&mu_);
-    closed_ = true;
-    waiting.swap(waiting_);
-  }
-  for (auto& [id, entry] : waiting) {
-    entry.reactor->Finish({grpc::StatusCode::UNAVAILABLE, "the node is shutting down"});
+  absl::MutexLock lock(&mu_);
+  for (auto& [id, call] : std::exchange(waiting_, {})) {
+    FinishCall(std::move(call), absl::UnavailableError("the node is shutting down"));
   }
 }
 

@@ -5,8 +5,6 @@
 #ifndef SLOTMESH_GOSSIP_BUS_GRPC_ANSWERS_H_
 #define SLOTMESH_GOSSIP_BUS_GRPC_ANSWERS_H_
 
-#include <grpcpp/support/server_callback.h>
-
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -15,31 +13,27 @@
 #include "absl/container/flat_hash_map.h"
 #include "absl/status/statusor.h"
 #include "absl/synchronization/mutex.h"
-#include "gossip/bus/bus.pb.h"
+#include "gossip/bus/grpc_incoming.h"
 #include "gossip/bus/transport.h"
 
 namespace slotmesh::bus {
 
 class Answers : public std::enable_shared_from_this<Answers> {
  public:
-  // What the handler is to call; it finishes `reactor`. Null if too many wait or after Close().
-  bus::CallReply Add(grpc::ServerUnaryReactor* reactor, wire::CallReply* reply);
+  // What the handler is to call; it finishes `call`. Refuses the call and returns null if too many
+  // wait. REQUIRES: Close() has not been called.
+  bus::CallReply Add(std::unique_ptr<IncomingCall> call);
   // Answers everything that waits with UNAVAILABLE.
   void Close();
 
  private:
-  struct Waiting {
-    grpc::ServerUnaryReactor* reactor;
-    wire::CallReply* reply;
-  };
   class Ticket;  // Answers when it is dropped.
 
   void Answer(uint64_t id, absl::StatusOr<std::string> answer);
 
   absl::Mutex mu_;
-  absl::flat_hash_map<uint64_t, Waiting> waiting_ ABSL_GUARDED_BY(mu_);
+  absl::flat_hash_map<uint64_t, std::unique_ptr<IncomingCall>> waiting_ ABSL_GUARDED_BY(mu_);
   uint64_t next_id_ ABSL_GUARDED_BY(mu_) = 1;
-  bool closed_ ABSL_GUARDED_BY(mu_) = false;
 };
 
 }  // namespace slotmesh::bus

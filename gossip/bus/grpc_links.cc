@@ -2,16 +2,31 @@
 
 #include <grpcpp/channel.h>
 
+#include <utility>
+
 namespace slotmesh::bus {
 
+void* Link::Begin(LinkOperation operation) {
+  ++under_way_;
+  Tag& tag = tags_[static_cast<size_t>(operation)];
+  tag.link = this;
+  tag.operation = operation;
+  return tag.tag();
+}
+
+bool Link::Advance(LinkOperation operation) {
+  --under_way_;
+  Continue(operation);
+  return finishing_ && under_way_ == 0;
+}
+
 void DialedLink::Dial(Authenticator& auth, const Sender& self, uint16_t client_port,
-                      const std::shared_ptr<grpc::Channel>& grpc_channel) {
+                      const std::shared_ptr<grpc::Channel>& grpc_channel, GrpcLoop& loop) {
   stub_ = wire::Bus::NewStub(grpc_channel);
   proof_ = AddCaller(auth, kStreamMethod, self, channel, &context_);
   AddClientPort(client_port, &context_);
-  stub_->async()->Stream(&context_, this);
-  AddHold();  // Reads and writes start outside reactions; Close() gives it back.
-  StartCall();
+  stream_ = stub_->PrepareAsyncStream(&context_, loop.queue());
+  stream_->StartCall(Begin(LinkOperation::kOpen));
 }
 
 absl::StatusOr<Sender> DialedLink::CheckPeer(const Authenticator& auth, const Sender& self) const {
@@ -21,7 +36,7 @@ absl::StatusOr<Sender> DialedLink::CheckPeer(const Authenticator& auth, const Se
 void DialedLink::HalfClose() {
   if (closed || half_closed) return;
   half_closed = true;
-  StartWritesDone();
+  stream_->WritesDone(Begin(LinkOperation::kHalfClose));
 }
 
 void DialedLink::Close(const absl::Status& reason) {
@@ -31,7 +46,18 @@ void DialedLink::Close(const absl::Status& reason) {
     error = std::string(reason.message());
     context_.TryCancel();
   }
-  RemoveHold();
+  FinishIfIdle();
+}
+
+void DialedLink::Continue(LinkOperation operation) {
+  if (operation == LinkOperation::kOpen)
+    stream_->ReadInitialMetadata(Begin(LinkOperation::kAnswer));
+  FinishIfIdle();
+}
+
+void DialedLink::FinishIfIdle() {
+  if (!closed || under_way_ > 0 || std::exchange(finishing_, true)) return;
+  stream_->Finish(&status_, Begin(LinkOperation::kFinish));
 }
 
 void AcceptedLink::Close(const absl::Status& reason) {
@@ -39,17 +65,14 @@ void AcceptedLink::Close(const absl::Status& reason) {
   closed = true;
   error = std::string(reason.message());
   reason_ = reason;
-  if (writing) {  // The end is sent after the write; with an error the write is broken off.
-    if (!reason.ok()) context_->TryCancel();
-    return;
-  }
-  OnWrittenAfterClose();
+  // The end is sent after the write; with an error the write is broken off.
+  if (writing && !reason.ok()) Cancel();
+  FinishIfWritten();
 }
 
-void AcceptedLink::OnWrittenAfterClose() {
-  if (finished_) return;
-  finished_ = true;
-  Finish(ToGrpc(reason_));
+void AcceptedLink::FinishIfWritten() {
+  if (!closed || writing || std::exchange(finishing_, true)) return;
+  incoming_->stream.Finish(ToGrpc(reason_), Begin(LinkOperation::kFinish));
 }
 
 }  // namespace slotmesh::bus

@@ -4,11 +4,13 @@
 #include <grpcpp/create_channel.h>
 #include <grpcpp/server_builder.h>
 
+#include <algorithm>
 #include <cstring>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "gossip/bus/grpc_credentials.h"
+#include "gossip/bus/grpc_tasks.h"
 #include "gossip/bus/grpc_transport_impl.h"
 #include "gossip/bus/refusal.h"
 #include "slots/check.h"
@@ -18,35 +20,24 @@ namespace {
 
 constexpr int kMessageBytesMax = static_cast<int>(kFrameBytesMax) + 4096;
 constexpr int kStreamsPerConnection = 256;
-constexpr int kShutdownMs = 500;
+constexpr absl::Duration kShutdownGrace = absl::Milliseconds(500);
+// The owner counts as stuck if its next RunOnce() is this late.
+constexpr absl::Duration kStandInAfter = absl::Milliseconds(250);
+// The listeners' thread looks this often whether the owner is stuck, and at each new connection.
+constexpr absl::Duration kStandInCheck = absl::Seconds(1);
+// While that thread stands in, a new connection waits at most this long.
+constexpr absl::Duration kStandInSlice = absl::Milliseconds(20);
 
 }  // namespace
-
-class GrpcTransportImpl::Service final : public wire::Bus::CallbackService {
- public:
-  explicit Service(GrpcTransportImpl* transport) : transport_(transport) {}
-  grpc::ServerBidiReactor<wire::Envelope, wire::Envelope>* Stream(
-      grpc::CallbackServerContext* context) override {
-    return transport_->Accept(context);
-  }
-  grpc::ServerUnaryReactor* Call(grpc::CallbackServerContext* context,
-                                 const wire::CallRequest* request,
-                                 wire::CallReply* reply) override {
-    return transport_->Answer(context, *request, reply);
-  }
-
- private:
-  GrpcTransportImpl* const transport_;
-};
 
 GrpcTransportImpl::GrpcTransportImpl(GrpcTransportOptions options, Authenticator* auth,
                                      Handlers handlers)
     : options_(std::move(options)),
       auth_(auth),
       handlers_(std::move(handlers)),
-      inbox_(std::make_shared<Inbox>(options_.post)),
       self_(options_.self) {
-  CHECK(options_.post && options_.now && options_.random && handlers_.on_frame && auth_ != nullptr);
+  CHECK(options_.now && options_.random && handlers_.on_frame && auth_ != nullptr);
+  run_due_ = options_.now();
 }
 
 absl::Status GrpcTransportImpl::Bind() {
@@ -66,13 +57,13 @@ absl::Status GrpcTransportImpl::Bind() {
 absl::Status GrpcTransportImpl::Start() {
   if (absl::Status bound = Bind(); !bound.ok()) return bound;
   server_credentials_ = MakeServerCredentials(*auth_);
-  service_ = std::make_unique<Service>(this);
   grpc::ServerBuilder builder;
   const std::shared_ptr<grpc::experimental::ExternalConnectionAcceptor> acceptor =
       builder.experimental().AddExternalConnectionAcceptor(
           grpc::ServerBuilder::experimental_type::ExternalConnectionType::FROM_FD,
           server_credentials_);
-  builder.RegisterService(service_.get());
+  builder.RegisterService(&service_);
+  loop_.emplace(builder.AddCompletionQueue());
   for (grpc::Service* const service : options_.services) builder.RegisterService(service);
   // For the further services, which may block a thread for each call: few threads wait for new
   // calls.
@@ -87,7 +78,9 @@ absl::Status GrpcTransportImpl::Start() {
                              kKeepaliveMs / 2);
   server_ = builder.BuildAndStart();
   if (server_ == nullptr) return absl::UnavailableError("the cluster bus could not start");
-  absl::Status started = listeners_->Start(
+  streams_.Start(service_, *loop_, [this](auto stream) { Accept(std::move(stream)); });
+  calls_.Start(service_, *loop_, [this](auto call) { Answer(std::move(call)); });
+  return listeners_->Start(
       {.on_connection =
            [acceptor](int listener, int socket) {
              grpc::experimental::ExternalConnectionAcceptor::NewConnectionParameters connection;
@@ -97,39 +90,75 @@ absl::Status GrpcTransportImpl::Start() {
            },
        .on_failure =
            [this](int error) {
-             const Locked locked(*this);
+             absl::MutexLock lock(&mu_);
              Refuse("accept", "a connection", absl::UnavailableError(std::strerror(error)));
-           }});
-  if (!started.ok()) return started;
-  ticker_ = std::thread([this] { RunTicks(); });
-  return absl::OkStatus();
+           },
+       .between_waits = [this] { return StandIn(); }});
 }
 
 GrpcTransportImpl::~GrpcTransportImpl() {
   listeners_.reset();
-  inbox_->Close();
+  if (!loop_.has_value()) return;
+  loop_->Close();
+  streams_.Stop();
+  calls_.Stop();
   {
     absl::MutexLock lock(&mu_);
-    stopping_ = true;
-    for (auto& [id, link] : links_) {
-      link->Close(absl::UnavailableError("the node is shutting down"));
-      if (link->dialed) link->Cancel();
-    }
-    for (auto& [id, ask] : asks_) ask->context.TryCancel();
+    CloseAll(absl::UnavailableError("the node is shutting down"));
   }
   answers_->Close();
-  if (server_ != nullptr) {
-    server_->Shutdown(gpr_time_add(gpr_now(GPR_CLOCK_MONOTONIC),
-                                   gpr_time_from_millis(kShutdownMs, GPR_TIMESPAN)));
+  if (server_ != nullptr) server_->Shutdown(DeadlineAfter(kShutdownGrace));
+  while (!IsAllClosed()) loop_->RunOnce(kTick);
+  loop_.reset();
+}
+
+void GrpcTransportImpl::CloseAll(const absl::Status& reason) {
+  for (auto& [id, link] : links_) {
+    link->Close(reason);
+    if (link->dialed) link->Cancel();
   }
+  for (auto& [id, ask] : asks_) {
+    ask->done = nullptr;
+    ask->context.TryCancel();
+  }
+  peers_.clear();
+  stats_.connected_peers = 0;
+}
+
+bool GrpcTransportImpl::IsAllClosed() const {
+  absl::MutexLock lock(&mu_);
+  return links_.empty() && asks_.empty();
+}
+
+void GrpcTransportImpl::BecomeNode(const slots::NodeId& node, const slots::LogId& log) {
+  absl::MutexLock lock(&mu_);
+  ++identities_;
+  self_.node = node;
+  self_.log = log;
+  CloseAll(absl::UnavailableError("the node was reset"));
+}
+
+void GrpcTransportImpl::RunOnce(absl::Duration timeout) {
   {
     absl::MutexLock lock(&mu_);
-    const auto quiet = [this]() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_) {
-      return links_.empty() && asks_.empty();
-    };
-    mu_.Await(absl::Condition(&quiet));
+    const absl::Time now = options_.now();
+    if (now >= next_tick_) Tick(now);
+    timeout = std::min(timeout, next_tick_ - now);
+    run_due_ = now + std::max(timeout, absl::ZeroDuration());
   }
-  if (ticker_.joinable()) ticker_.join();
+  loop_->RunOnce(timeout);
+}
+
+// All of gRPC's pollers share one epoll set, so a wait on any queue serves every socket.
+absl::Duration GrpcTransportImpl::StandIn() {
+  {
+    absl::MutexLock lock(&mu_);
+    if (options_.now() < run_due_ + kStandInAfter) return kStandInCheck;
+  }
+  void* tag = nullptr;
+  bool ok = false;
+  stand_in_queue_.AsyncNext(&tag, &ok, DeadlineAfter(kStandInSlice));
+  return absl::ZeroDuration();
 }
 
 GrpcTransportImpl::Peer* GrpcTransportImpl::FindPeer(const slots::NodeId& id) const {
@@ -144,8 +173,8 @@ GrpcTransportImpl::Peer* GrpcTransportImpl::FindOrAddPeer(const slots::NodeId& i
 }
 
 void GrpcTransportImpl::SetPeer(const slots::NodeId& id, std::string address, bool keep) {
-  Locked locked(*this);
-  Peer* const peer = stopping_ || id == options_.self.node ? nullptr : FindOrAddPeer(id);
+  absl::MutexLock lock(&mu_);
+  Peer* const peer = id == self_.node ? nullptr : FindOrAddPeer(id);
   if (peer == nullptr) return;
   if (peer->address != address) {
     peer->address = std::move(address);
@@ -165,7 +194,7 @@ void GrpcTransportImpl::SetPeer(const slots::NodeId& id, std::string address, bo
 }
 
 void GrpcTransportImpl::RemovePeer(const slots::NodeId& id) {
-  Locked locked(*this);
+  absl::MutexLock lock(&mu_);
   Peer* const peer = FindPeer(id);
   if (peer == nullptr) return;
   const absl::Status reason = absl::UnavailableError("the peer was removed");
@@ -179,7 +208,7 @@ void GrpcTransportImpl::RemovePeer(const slots::NodeId& id) {
 }
 
 void GrpcTransportImpl::SetLog(const slots::LogId& log) {
-  Locked locked(*this);
+  absl::MutexLock lock(&mu_);
   if (self_.log == log) return;
   self_.log = log;
   for (auto& [id, link] : links_) link->tell_log = true;
@@ -189,8 +218,7 @@ void GrpcTransportImpl::SetLog(const slots::LogId& log) {
 }
 
 SendResult GrpcTransportImpl::Send(const slots::NodeId& to, Channel channel, Frame frame) {
-  Locked locked(*this);
-  if (stopping_) return SendResult::kStopped;
+  absl::MutexLock lock(&mu_);
   Peer* const peer = FindPeer(to);
   if (peer == nullptr) return SendResult::kNotConnected;
   ChannelState& state = peer->state(channel);
@@ -210,6 +238,8 @@ std::shared_ptr<grpc::Channel> GrpcTransportImpl::MakeChannel(
   grpc::ChannelArguments arguments;
   arguments.SetInt(GRPC_ARG_USE_LOCAL_SUBCHANNEL_POOL, 1);  // A connection of its own.
   arguments.SetInt(GRPC_ARG_ENABLE_HTTP_PROXY, 0);
+  // These pings size the receive window, and the side that dials receives no bulk data.
+  arguments.SetInt(GRPC_ARG_HTTP2_BDP_PROBE, 0);
   arguments.SetInt(GRPC_ARG_INITIAL_RECONNECT_BACKOFF_MS, 50);
   arguments.SetInt(GRPC_ARG_MIN_RECONNECT_BACKOFF_MS,
                    static_cast<int>(kHandshakeMax / absl::Milliseconds(1)));
@@ -220,19 +250,18 @@ std::shared_ptr<grpc::Channel> GrpcTransportImpl::MakeChannel(
 }
 
 void GrpcTransportImpl::Dial(Peer& peer, Channel channel) {
-  if (stopping_) return;
   ChannelState& state = peer.state(channel);
   std::shared_ptr<const CertificateTexts> certificates = auth_->certificates();
   if (state.grpc_channel == nullptr || state.certificates != certificates) {
     state.grpc_channel = MakeChannel(peer.address, certificates.get());
     state.certificates = std::move(certificates);
   }
-  auto* const link =
-      new DialedLink(this, next_id_++, peer.id, channel);  // OnLinkDone() takes it back.
+  auto owned = std::make_unique<DialedLink>(this, next_id_++, peer.id, channel);
+  DialedLink* const link = owned.get();
   link->started = link->last_used = options_.now();
-  links_.emplace(link->id, link);
+  links_.emplace(link->id, std::move(owned));
   state.dialed = link;
-  link->Dial(*auth_, self_, options_.client_port, state.grpc_channel);
+  link->Dial(*auth_, self_, options_.client_port, state.grpc_channel, *loop_);
 }
 
 void GrpcTransportImpl::Refuse(const char* reason, const std::string& caller,
@@ -246,15 +275,14 @@ void GrpcTransportImpl::Refuse(const char* reason, const std::string& caller,
   }
   std::string line = absl::StrCat("bus: refused ", caller, ": ", std::string(status.message()));
   if (refusals.unlogged > 0) absl::StrAppend(&line, " (and ", refusals.unlogged, " like it)");
-  inbox_->Add([this, line = std::move(line)] { options_.log(line); });
+  loop_->Post([this, line = std::move(line)] { options_.log(line); });
   refusals.unlogged = 0;
   refusals.logged = now;
 }
 
 absl::Status GrpcTransportImpl::CheckAccepted(const Caller& caller) {
-  if (stopping_) return absl::UnavailableError("the node is shutting down");
   if (caller.sender.node.is_zero()) return absl::InvalidArgumentError("a stream needs a node id");
-  if (caller.sender.node == options_.self.node) {
+  if (caller.sender.node == self_.node) {
     return absl::InvalidArgumentError(
         "the caller has this node's own id: two nodes share one, or a node dials itself");
   }
@@ -274,7 +302,7 @@ absl::Status GrpcTransportImpl::CheckIncumbent(const Sender& sender) const {
       absl::StrCat("another process of node ", sender.node.ToHex(), " is running"));
 }
 
-void GrpcTransportImpl::TellOfRefusedStream(const grpc::CallbackServerContext& context,
+void GrpcTransportImpl::TellOfRefusedStream(const grpc::ServerContext& context,
                                             const absl::Status& status) {
   const absl::StatusOr<Caller> caller = ReadStranger(options_.self, context);
   if (!caller.ok() || caller->channel != Channel::kControl) return;
@@ -290,9 +318,10 @@ void GrpcTransportImpl::TellOfRefusedStream(const grpc::CallbackServerContext& c
   }
 }
 
-void GrpcTransportImpl::Register(AcceptedLink* link) {
+void GrpcTransportImpl::Register(std::unique_ptr<AcceptedLink> owned) {
+  AcceptedLink* const link = owned.get();
   link->started = link->last_used = options_.now();
-  links_.emplace(link->id, link);
+  links_.emplace(link->id, std::move(owned));
   ++accepted_links_;
   Peer& peer = *FindPeer(link->peer);
   ChannelState& state = peer.state(link->channel);
@@ -309,11 +338,11 @@ void GrpcTransportImpl::Register(AcceptedLink* link) {
   Changed(peer, link->channel, "the peer was restarted");
 }
 
-grpc::ServerBidiReactor<wire::Envelope, wire::Envelope>* GrpcTransportImpl::Accept(
-    grpc::CallbackServerContext* context) {
+void GrpcTransportImpl::Accept(std::unique_ptr<IncomingStream> incoming) {
+  grpc::ServerContext* const context = &incoming->context;
   const bool asked = auth_->asks_for_secret();  // Before the check: it may begin to, meanwhile.
   absl::StatusOr<Caller> caller = CheckCaller(*auth_, kStreamMethod, options_.self, *context);
-  Locked locked(*this);
+  absl::MutexLock lock(&mu_);
   const absl::Status status = caller.ok() ? CheckAccepted(*caller) : caller.status();
   if (!status.ok()) {
     Refuse(absl::IsUnauthenticated(status) ? "unauthenticated"
@@ -321,86 +350,75 @@ grpc::ServerBidiReactor<wire::Envelope, wire::Envelope>* GrpcTransportImpl::Acce
                                            : "identity",
            context->peer(), status);
     TellOfRefusedStream(*context, status);
-    return new RefusedStream(status);
+    return FinishStream(std::move(incoming), status);
   }
   AddAnswerer(*auth_, self_, *caller, context);
-  auto* const link =
-      new AcceptedLink(this, next_id_++, *caller, context);  // OnLinkDone() takes it back.
+  auto link = std::make_unique<AcceptedLink>(this, next_id_++, *caller, std::move(incoming));
   link->before_secret = !asked;
   link->Open();
-  Register(link);
-  return link;
+  Register(std::move(link));
 }
 
-grpc::ServerUnaryReactor* GrpcTransportImpl::Answer(grpc::CallbackServerContext* context,
-                                                    const wire::CallRequest& request,
-                                                    wire::CallReply* reply) {
-  grpc::ServerUnaryReactor* const reactor = context->DefaultReactor();
+void GrpcTransportImpl::Answer(std::unique_ptr<IncomingCall> call) {
+  grpc::ServerContext* const context = &call->context;
+  wire::CallRequest request = std::move(call->request);
   absl::StatusOr<Caller> caller = CheckCaller(*auth_, kCallMethod, options_.self, *context);
   if (absl::IsUnauthenticated(caller.status()) && IsOpen(request.method())) {
     caller = ReadStranger(options_.self, *context);
   }
-  Locked locked(*this);
+  absl::MutexLock lock(&mu_);
   if (caller.ok()) {
     if (absl::Status free = CheckIncumbent(caller->sender); !free.ok()) caller = free;
   }
   if (!caller.ok()) {
     Refuse(absl::IsUnauthenticated(caller.status()) ? "unauthenticated" : "identity",
            context->peer(), caller.status());
-    reactor->Finish(ToGrpc(caller.status()));
-    return reactor;
+    return FinishCall(std::move(call), caller.status());
   }
   AddAnswerer(*auth_, self_, *caller, context);
   if (!handlers_.on_call) {
-    reactor->Finish({grpc::StatusCode::UNIMPLEMENTED, "this node answers no questions"});
-    return reactor;
+    return FinishCall(std::move(call), absl::UnimplementedError("this node answers no questions"));
   }
-  bus::CallReply answer = answers_->Add(reactor, reply);
-  if (answer == nullptr) {
-    reactor->Finish(
-        {grpc::StatusCode::RESOURCE_EXHAUSTED, "this node is busy with other questions"});
-    return reactor;
-  }
-  inbox_->Add([this, sender = caller->sender, method = request.method(),
-               payload = request.payload(),
-               answer = std::move(answer)] { handlers_.on_call(sender, method, payload, answer); });
-  return reactor;
+  bus::CallReply answer = answers_->Add(std::move(call));
+  if (answer == nullptr) return;
+  PostToOwner(
+      [this, sender = caller->sender, request = std::move(request), answer = std::move(answer)] {
+        handlers_.on_call(sender, request.method(), request.payload(), answer);
+      });
 }
 
 void GrpcTransportImpl::CallNode(const slots::NodeId& node, std::string address, std::string method,
                                  std::string payload, absl::Duration timeout,
                                  std::function<void(absl::StatusOr<std::string>)> done) {
-  Locked locked(*this);
-  if (stopping_) return;
+  absl::MutexLock lock(&mu_);
   if (asks_.size() >= kCallsMax) {
-    inbox_->Add([done = std::move(done)] {
+    PostToOwner([done = std::move(done)] {
       done(absl::ResourceExhaustedError("too many questions to other nodes are unanswered"));
     });
     return;
   }
   const uint64_t id = next_id_++;
   Ask& ask = *asks_.emplace(id, std::make_unique<Ask>()).first->second;
+  ask.transport = this;
+  ask.id = id;
   ask.stub = wire::Bus::NewStub(MakeChannel(address, auth_->certificates().get()));
   ask.request.set_method(std::move(method));
   ask.request.set_payload(std::move(payload));
   ask.node = node;
   ask.done = std::move(done);
-  ask.context.set_deadline(
-      gpr_time_add(gpr_now(GPR_CLOCK_MONOTONIC),
-                   gpr_time_from_millis(absl::ToInt64Milliseconds(timeout), GPR_TIMESPAN)));
+  ask.context.set_deadline(DeadlineAfter(timeout));
   ask.proof = AddCaller(*auth_, kCallMethod, self_, Channel::kControl, &ask.context);
-  ask.stub->async()->Call(&ask.context, &ask.request, &ask.reply,
-                          [this, id](grpc::Status status) { FinishAsk(id, status); });
+  ask.reader = ask.stub->AsyncCall(&ask.context, ask.request, loop_->queue());
+  ask.reader->Finish(&ask.reply, &ask.status, ask.tag());
 }
 
-void GrpcTransportImpl::FinishAsk(uint64_t id, const grpc::Status& status) {
-  Locked locked(*this);
-  const auto found = asks_.find(id);
-  Ask* const ask = ended_.asks.emplace_back(std::move(found->second)).get();
-  asks_.erase(found);
+void GrpcTransportImpl::FinishAsk(uint64_t id) {
+  absl::MutexLock lock(&mu_);
+  const std::unique_ptr<Ask> ask = std::move(asks_.extract(id).mapped());
+  if (ask->done == nullptr) return;
   absl::StatusOr<std::string> answer = std::string();
-  if (!status.ok()) {
-    answer = FromGrpc(status);
+  if (!ask->status.ok()) {
+    answer = FromGrpc(ask->status);
   } else if (IsOpen(ask->request.method())) {
     answer = std::move(*ask->reply.mutable_payload());
   } else {
@@ -413,7 +431,7 @@ void GrpcTransportImpl::FinishAsk(uint64_t id, const grpc::Status& status) {
           absl::StrCat("node ", answerer->node.ToHex(), " answers at that address"));
     }
   }
-  inbox_->Add([done = std::move(ask->done), answer = std::move(answer)] { done(answer); });
+  PostToOwner([done = std::move(ask->done), answer = std::move(answer)] { done(answer); });
 }
 
 bool GrpcTransportImpl::IsConnected(const slots::NodeId& id, Channel channel) const {
@@ -429,28 +447,14 @@ TransportStats GrpcTransportImpl::stats() const {
   return stats;
 }
 
-void GrpcTransportImpl::RunTicks() {
-  const std::shared_ptr<Inbox> inbox = inbox_;
-  for (;;) {
-    Ended ended;  // Deleted without the lock.
-    {
-      absl::MutexLock lock(&mu_);
-      std::swap(ended, ended_);
-      if (mu_.AwaitWithTimeout(absl::Condition(&stopping_), kTick)) return;
-      Tick();
-    }
-    inbox->Flush();
-  }
-}
-
-void GrpcTransportImpl::Tick() {
-  const absl::Time now = options_.now();
+void GrpcTransportImpl::Tick(absl::Time now) {
+  next_tick_ = now + kQuietTick;
   for (auto& [id, peer] : peers_) {
+    if (!peer->keep || peer->address.empty() || Active(*peer, Channel::kControl) != nullptr)
+      continue;
+    next_tick_ = now + kTick;
     const ChannelState& control = peer->state(Channel::kControl);
-    if (peer->keep && !peer->address.empty() && control.dialed == nullptr &&
-        Active(*peer, Channel::kControl) == nullptr && now >= control.next_dial) {
-      Dial(*peer, Channel::kControl);
-    }
+    if (control.dialed == nullptr && now >= control.next_dial) Dial(*peer, Channel::kControl);
   }
   const bool asks_for_secret = auth_->asks_for_secret();
   for (auto& [id, link] : links_) {
@@ -478,6 +482,10 @@ bool GrpcTransportImpl::IsSuperfluous(const Link& link, absl::Time now) const {
   if (active != nullptr && active != &link && now - active->started > kCrossedGrace) return true;
   const bool keep = peer->keep && link.channel == Channel::kControl;
   return !keep && now - link.last_used > kIdleClose;
+}
+
+void AvoidGrpcThreadPool() {
+  grpc_event_engine::experimental::SetEventEngineFactory(MakeTaskEngine);
 }
 
 absl::StatusOr<std::unique_ptr<GrpcTransport>> MakeGrpcTransport(GrpcTransportOptions options,

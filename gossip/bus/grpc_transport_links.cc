@@ -30,12 +30,12 @@ Link* GrpcTransportImpl::Active(const Peer& peer, Channel channel) const {
   const bool dialed = Usable(state.dialed);
   if (channel != Channel::kControl) return dialed ? state.dialed : nullptr;
   const bool accepted = Usable(state.accepted);
-  if (dialed && accepted) return options_.self.node < peer.id ? state.dialed : state.accepted;
+  if (dialed && accepted) return self_.node < peer.id ? state.dialed : state.accepted;
   return dialed ? static_cast<Link*>(state.dialed) : accepted ? state.accepted : nullptr;
 }
 
 void GrpcTransportImpl::Tell(PeerEvent event) {
-  inbox_->Add([this, event = std::move(event)] {
+  PostToOwner([this, event = std::move(event)] {
     if (handlers_.on_peer) handlers_.on_peer(event);
   });
 }
@@ -102,8 +102,17 @@ void GrpcTransportImpl::Pump(Peer& peer, Channel channel) {
   }
 }
 
+void GrpcTransportImpl::OnLinkOperation(Link* link, LinkOperation operation, bool ok) {
+  absl::MutexLock lock(&mu_);
+  if (operation == LinkOperation::kAnswer) OnLinkAnswered(link);
+  if (operation == LinkOperation::kRead) OnLinkRead(link, ok);
+  if (operation == LinkOperation::kWrite) OnLinkWritten(link, ok);
+  if (!link->Advance(operation)) return;
+  const std::unique_ptr<Link> ended = std::move(links_.extract(link->id).mapped());
+  OnLinkDone(link, link->status());
+}
+
 void GrpcTransportImpl::OnLinkAnswered(Link* link) {
-  Locked locked(*this);
   Peer* const peer = FindPeer(link->peer);
   if (link->closed || peer == nullptr) return;
   link->before_secret = !auth_->asks_for_secret();
@@ -137,10 +146,6 @@ void GrpcTransportImpl::OnLinkAnswered(Link* link) {
 
 void GrpcTransportImpl::MaybeRead(Link* link) {
   if (link->reading || link->closed || !link->ready) return;
-  if (link->unhandled_frames >= kReceiveWindowFrames ||
-      link->unhandled_bytes >= kReceiveWindowBytes) {
-    return;
-  }
   link->reading = true;
   link->StartReading();
 }
@@ -169,30 +174,17 @@ void GrpcTransportImpl::Deliver(Link* link) {
   ++counters.frames_received;
   counters.bytes_received += bytes;
   link->last_used = link->last_received = options_.now();
-  ++link->unhandled_frames;
-  link->unhandled_bytes += bytes;
   Frame frame{.kind = static_cast<FrameKind>(in.kind()),
               .stream = in.stream(),
               .log = in.log().empty() ? link->sender.log : slots::LogId::FromBytes(in.log()),
               .payload = std::move(*in.mutable_payload())};
-  inbox_->Add([this, bytes, id = link->id, sender = link->sender, channel = link->channel,
-               frame = std::move(frame)]() mutable {
-    handlers_.on_frame(sender, channel, std::move(frame));
-    Handled(id, bytes);
-  });
-}
-
-void GrpcTransportImpl::Handled(uint64_t id, size_t bytes) {
-  absl::MutexLock lock(&mu_);
-  const auto found = links_.find(id);
-  if (found == links_.end()) return;
-  --found->second->unhandled_frames;
-  found->second->unhandled_bytes -= bytes;
-  MaybeRead(found->second);
+  PostToOwner(
+      [this, sender = link->sender, channel = link->channel, frame = std::move(frame)]() mutable {
+        handlers_.on_frame(sender, channel, std::move(frame));
+      });
 }
 
 void GrpcTransportImpl::OnLinkRead(Link* link, bool ok) {
-  Locked locked(*this);
   link->reading = false;
   if (!ok) {
     link->Close(absl::OkStatus());
@@ -202,16 +194,17 @@ void GrpcTransportImpl::OnLinkRead(Link* link, bool ok) {
   }
   if (link->closed) return;
   Deliver(link);
-  MaybeRead(link);
+  // A read makes gRPC send a window update at once, unless a write has just carried it. The next
+  // read therefore starts after the handler, which may send a reply.
+  loop_->Post([this, id = link->id] {
+    absl::MutexLock lock(&mu_);
+    if (const auto found = links_.find(id); found != links_.end()) MaybeRead(found->second.get());
+  });
 }
 
 void GrpcTransportImpl::OnLinkWritten(Link* link, bool ok) {
-  Locked locked(*this);
   link->writing = false;
-  if (link->closed) {
-    link->OnWrittenAfterClose();
-    return;
-  }
+  if (link->closed) return;
   // A failed write means a broken stream, and the read says so too; stop sending on it now.
   if (!ok) link->Close(absl::UnavailableError("the connection broke"));
   if (Peer* const peer = FindPeer(link->peer))
@@ -248,9 +241,7 @@ void GrpcTransportImpl::DialedLinkDone(Peer& peer, const Link& link, const absl:
 }
 
 void GrpcTransportImpl::OnLinkDone(Link* link, const absl::Status& status) {
-  Locked locked(*this);
-  ended_.links.emplace_back(link);
-  links_.erase(link->id);
+  next_tick_ = std::min(next_tick_, options_.now() + kTick);  // The peer may need a redial.
   if (!link->dialed) --accepted_links_;
   Peer* const peer = FindPeer(link->peer);
   if (peer == nullptr) return;

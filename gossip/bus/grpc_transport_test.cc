@@ -175,7 +175,7 @@ TEST(GrpcTransport, ControlQueueDropsTheOldestWhileThePeerDoesNotRead) {
   TestNode a({.number = 1}), b({.number = 2});
   a.Knows(b, true);
   ASSERT_TRUE(a.WaitForEvent(What::kConnected));
-  b.executor.Hold(true);  // b's window fills, then HTTP/2's, then a's queue.
+  b.Suspend();  // HTTP/2's window fills, and then a's queue.
   const std::string payload(100'000, 'x');
   bool dropped = false;
   uint64_t sent = 0;
@@ -184,7 +184,7 @@ TEST(GrpcTransport, ControlQueueDropsTheOldestWhileThePeerDoesNotRead) {
               SendResult::kQueuedDroppedOldest;
   }
   EXPECT_TRUE(dropped);
-  b.executor.Hold(false);
+  b.Resume();
   // The newest frame is never the one that is dropped.
   EXPECT_TRUE(
       b.WaitFor([&] { return !b.frames.empty() && b.frames.back().frame.stream == sent - 1; }));
@@ -194,7 +194,7 @@ TEST(GrpcTransport, ControlQueueDropsTheOldestWhileThePeerDoesNotRead) {
 TEST(GrpcTransport, BulkPushesBackAndLosesNothing) {
   TestNode a({.number = 1}), b({.number = 2});
   a.Knows(b);
-  b.executor.Hold(true);
+  b.Suspend();
   const std::string payload(1 << 20, 'x');
   uint64_t sent = 0;
   SendResult result = SendResult::kQueued;
@@ -205,7 +205,7 @@ TEST(GrpcTransport, BulkPushesBackAndLosesNothing) {
   ASSERT_EQ(result, SendResult::kFull);
   // Heartbeats pass meanwhile: the control channel has its own connection and queue.
   EXPECT_EQ(a->Send(b.id(), Channel::kControl, Text("beat")), SendResult::kQueued);
-  b.executor.Hold(false);
+  b.Resume();
   ASSERT_TRUE(a.WaitForEvent(What::kWritable));
   EXPECT_EQ(a->Send(b.id(), Channel::kBulk, Text(payload, FrameKind::kMigration, sent)),
             SendResult::kQueued);
@@ -265,6 +265,27 @@ TEST(GrpcTransport, RemovedPeerIsForgotten) {
   EXPECT_EQ(a->Send(b.id(), Channel::kControl, Text("x")), SendResult::kNotConnected);
   EXPECT_TRUE(b.WaitForEvent(What::kDisconnected));
   EXPECT_EQ(a->stats().connected_peers, 0u);
+}
+
+TEST(GrpcTransport, ANodeContinuesUnderANewIdWithoutItsOldStreamsAndQuestions) {
+  TestNode a({.number = 1}), b({.number = 2});
+  a.Knows(b, true);
+  ASSERT_TRUE(b.WaitForEvent(What::kConnected));
+  a->Call(b.address(), "hold", "", absl::Seconds(60),
+          [](const absl::StatusOr<std::string>&) { ADD_FAILURE() << "an old question ended"; });
+  ASSERT_TRUE(b.WaitFor([&] { return !b.held_replies.empty(); }));
+  a.Suspend();
+  a->Post([&] { a->BecomeNode(TestNodeId(3), TestLogId(3)); });
+  a->RunOnce(absl::ZeroDuration());
+  a.Resume();
+  EXPECT_EQ(a->Send(b.id(), Channel::kControl, Text("x")), SendResult::kNotConnected);
+  ASSERT_TRUE(b.WaitForEvent(What::kDisconnected));
+  a.Knows(b);
+  a->Send(b.id(), Channel::kControl, Text("again"));
+  ASSERT_TRUE(b.WaitForFrames(1));
+  EXPECT_EQ(b.frames[0].sender.node, TestNodeId(3));
+  EXPECT_EQ(b.frames[0].sender.log, TestLogId(3));
+  EXPECT_TRUE(Ask(b, a.address(), "echo", absl::Seconds(60), TestNodeId(3)).ok());
 }
 
 TEST(GrpcTransport, ManyBigFramesArrive) {

@@ -113,7 +113,8 @@ void Listeners::Run() {
   for (const int socket : sockets_) watched.push_back({.fd = socket, .events = POLLIN});
   pollfd& stop = watched.front();
   while (stop.revents == 0) {
-    bool failed = poll(watched.data(), watched.size(), -1) < 0 && errno != EINTR;
+    const auto wait_ms = static_cast<int>(absl::ToInt64Milliseconds(callbacks_.between_waits()));
+    bool failed = poll(watched.data(), watched.size(), wait_ms) < 0 && errno != EINTR;
     for (size_t i = 1; i < watched.size(); ++i) {
       if (watched[i].revents != 0 && !Accept(watched[i].fd)) failed = true;
     }

@@ -25,6 +25,8 @@ class Listeners {
     std::function<void(int listener, int socket)> on_connection;
     // Receives the errno of a failed accept(). The thread retries after kAcceptPause.
     std::function<void(int error)> on_failure;
+    // Lets the thread do other work. Returns the longest time until it must be called again.
+    std::function<absl::Duration()> between_waits;
   };
 
   static constexpr absl::Duration kAcceptPause = absl::Milliseconds(100);

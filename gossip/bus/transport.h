@@ -5,9 +5,7 @@
 // is MakeGrpcTransport() in grpc_transport.h. No gRPC or Protobuf in here.
 //
 // Threads: every method may be called from any thread and returns at once. Handlers run one at a
-// time, in one order, as tasks given to the owner's `post`; after the destructor has returned none
-// runs. Destroy a transport on the thread that runs those tasks, or when nothing runs them any
-// more.
+// time, in one order, on the thread that runs the transport's loop.
 //
 // Delivery: frames may be lost (a connection breaks, a queue overflows), never duplicated or
 // changed. On kBulk and kPubSub the frames from one sender arrive in the order sent, without gaps,
@@ -15,8 +13,7 @@
 // they may overtake one another around a change of connection; what uses it must tolerate that.
 //
 // Bounds: a peer's queue holds kPeerQueueMax frames and the bytes below; a frame kFrameBytesMax.
-// Received frames that the owner has not yet handled stop the reading of their connection at
-// kReceiveWindow*.
+// A slow handler stops the reading of all connections, and so slows their senders.
 #ifndef SLOTMESH_GOSSIP_BUS_TRANSPORT_H_
 #define SLOTMESH_GOSSIP_BUS_TRANSPORT_H_
 
@@ -39,8 +36,6 @@ inline constexpr size_t kPeerQueueMax = 1024;              // Frames, for each p
 inline constexpr size_t kFrameBytesMax = size_t{8} << 20;  // Of payload.
 inline constexpr size_t kControlQueueBytesMax = size_t{4} << 20;
 inline constexpr size_t kBulkQueueBytesMax = size_t{8} << 20;
-inline constexpr size_t kReceiveWindowFrames = 128;  // For each connection.
-inline constexpr size_t kReceiveWindowBytes = size_t{4} << 20;
 inline constexpr size_t kPeersMax = 8192;
 inline constexpr size_t kLinksMax = 3 * kPeersMax;  // Connections that others have opened.
 inline constexpr size_t kCallsMax = 256;            // Unanswered, each way.
@@ -52,7 +47,6 @@ enum class SendResult {
   kNotConnected,  // The last attempt failed and the next one is not due; or the peer's address is
                   // unknown.
   kTooBig,
-  kStopped,
 };
 
 struct PeerEvent {

@@ -59,7 +59,6 @@ FakeNode::FakeNode(FakeNodeOptions options, slots::SlotMapData map)
   auto transport = bus::MakeGrpcTransport(
       {.self = self,
        .binds = {bind},
-       .post = [](std::function<void()>) {},
        .now = [] { return absl::Now(); },
        .random = NoRandom,
        .services = {admin_->service()}},
@@ -67,6 +66,7 @@ FakeNode::FakeNode(FakeNodeOptions options, slots::SlotMapData map)
   status_ = transport.status();
   if (!status_.ok()) return;
   transport_ = *std::move(transport);
+  loop_.emplace(*transport_);
   for (slots::NodeInfo& node : control_.data_.nodes) {
     node.bus_port = node.id == TestNode(1) ? static_cast<uint16_t>(bus_port()) : dead_.port();
   }

@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <thread>
 #include <vector>
@@ -17,6 +18,7 @@
 #include "admin/view/testing/fake_control.h"
 #include "gossip/bus/auth.h"
 #include "gossip/bus/grpc_transport.h"
+#include "gossip/bus/testing/loop_thread.h"
 #include "node/resp/reply_reader.h"
 
 namespace slotmesh::admin {
@@ -76,6 +78,7 @@ class FakeNode {
   std::unique_ptr<bus::Authenticator> auth_;
   std::unique_ptr<AdminService> admin_;
   std::unique_ptr<bus::GrpcTransport> transport_;
+  std::optional<bus::LoopThread> loop_;
   std::thread thread_;
 };
 

@@ -1,14 +1,13 @@
-// Nodes for the transport's tests: each with its own executor thread and a record of what it was
+// Nodes for the transport's tests: each with its own thread and a record of what it was
 // told.
 #ifndef SLOTMESH_GOSSIP_BUS_TESTING_SUPPORT_H_
 #define SLOTMESH_GOSSIP_BUS_TESTING_SUPPORT_H_
 
 #include <cstdint>
-#include <deque>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
-#include <thread>
 #include <utility>
 #include <vector>
 
@@ -17,64 +16,9 @@
 #include "absl/time/clock.h"
 #include "gossip/bus/auth.h"
 #include "gossip/bus/grpc_transport.h"
+#include "gossip/bus/testing/loop_thread.h"
 
 namespace slotmesh::bus {
-
-// A thread that runs tasks in order. Can be held, to let things pile up.
-class Executor {
- public:
-  Executor() : thread_([this] { Run(); }) {}
-  ~Executor() {
-    {
-      absl::MutexLock lock(&mu_);
-      stopping_ = true;
-      held_ = false;
-    }
-    thread_.join();
-  }
-  void Post(std::function<void()> task) {
-    absl::MutexLock lock(&mu_);
-    tasks_.push_back(std::move(task));
-  }
-  void Hold(bool held) {
-    absl::MutexLock lock(&mu_);
-    held_ = held;
-  }
-  // Runs `task` on the thread and waits for it.
-  void RunAndWait(std::function<void()> task) {
-    bool done = false;
-    absl::Mutex mu;
-    Post([&] {
-      task();
-      absl::MutexLock lock(&mu);
-      done = true;
-    });
-    absl::MutexLock lock(&mu);
-    mu.Await(absl::Condition(&done));
-  }
-
- private:
-  void Run() {
-    for (;;) {
-      std::function<void()> task;
-      {
-        absl::MutexLock lock(&mu_);
-        const auto due = [this] { return stopping_ || (!held_ && !tasks_.empty()); };
-        mu_.Await(absl::Condition(&due));
-        if (tasks_.empty()) return;
-        task = std::move(tasks_.front());
-        tasks_.pop_front();
-      }
-      task();
-    }
-  }
-
-  absl::Mutex mu_;
-  std::deque<std::function<void()>> tasks_;
-  bool stopping_ = false;
-  bool held_ = false;
-  std::thread thread_;
-};
 
 inline slots::NodeId TestNodeId(uint8_t number) {
   return slots::NodeId::FromBytes(std::string(20, static_cast<char>(number)));
@@ -112,32 +56,32 @@ class TestNode {
     status_ = auth.status();
     if (!status_.ok()) return;
     auth_ = *std::move(auth);
-    auto transport = MakeGrpcTransport(
-        {.self = {.node = TestNodeId(options_.number),
-                  .boot = options_.boot,
-                  .log = TestLogId(options_.number),
-                  .protocol = options_.protocol,
-                  .oldest_protocol = options_.oldest_protocol},
-         .client_port = kTestClientPort,
-         .incumbency = options_.incumbency,
-         .binds = {bind},
-         .post = [this](std::function<void()> task) { executor.Post(std::move(task)); },
-         .now = [] { return absl::Now(); },
-         .random = [this] { return Random(); },
-         .log =
-             [this](const std::string& line) {
-               absl::MutexLock lock(&mu);
-               log_lines.push_back(line);
-             },
-         .open_method = "introduce"},
-        auth_.get(), MakeHandlers());
+    auto transport = MakeGrpcTransport({.self = {.node = TestNodeId(options_.number),
+                                                 .boot = options_.boot,
+                                                 .log = TestLogId(options_.number),
+                                                 .protocol = options_.protocol,
+                                                 .oldest_protocol = options_.oldest_protocol},
+                                        .client_port = kTestClientPort,
+                                        .incumbency = options_.incumbency,
+                                        .binds = {bind},
+                                        .now = [] { return absl::Now(); },
+                                        .random = [this] { return Random(); },
+                                        .log =
+                                            [this](const std::string& line) {
+                                              absl::MutexLock lock(&mu);
+                                              log_lines.push_back(line);
+                                            },
+                                        .open_method = "introduce"},
+                                       auth_.get(), MakeHandlers());
     status_ = transport.status();
-    if (status_.ok()) transport_ = *std::move(transport);
+    if (!status_.ok()) return;
+    transport_ = *std::move(transport);
+    Resume();
   }
-  ~TestNode() {
-    executor.Hold(false);
-    executor.RunAndWait([this] { transport_ = nullptr; });
-  }
+
+  // Stops the node's loop until Resume(), as a stuck handler would.
+  void Suspend() { loop_.reset(); }
+  void Resume() { loop_.emplace(*transport_); }
 
   GrpcTransport& operator*() { return *transport_; }
   GrpcTransport* operator->() { return transport_.get(); }
@@ -180,7 +124,6 @@ class TestNode {
   std::vector<PeerEvent> events;
   std::vector<std::string> log_lines;
   std::vector<CallReply> held_replies;
-  Executor executor;
 
  private:
   uint64_t Random() {
@@ -220,6 +163,7 @@ class TestNode {
   absl::Status status_;
   std::unique_ptr<Authenticator> auth_;
   std::unique_ptr<GrpcTransport> transport_;
+  std::optional<LoopThread> loop_;
 };
 
 }  // namespace slotmesh::bus

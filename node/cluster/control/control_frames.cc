@@ -49,7 +49,7 @@ absl::Status ControlNode::Receive(const bus::Sender& sender, const bus::Frame& f
     ledger_->Ping(sender.node, &ping);
     return Perform(&ping, out);
   }
-  publisher_.MarkChanged();
+  publisher_.MarkHeard();
   StepGossip(gossip::Received{sender.node, *std::move(message)}, out);
   membership_.OnHeard(Facts(), sender.node);
   return absl::OkStatus();

@@ -105,6 +105,8 @@ struct LocalState {
   slots::NodeId unreachable_owner = {};
   // As in MeetNode. Set only while the other members may require a secret that this node lacks.
   std::vector<std::string> password_proofs = {};
+
+  friend bool operator==(const LocalState&, const LocalState&) = default;
 };
 // The members agree on a secret for the bus now (SecretAgreement::Hurry). The outcome appears in
 // ControlOutput::decided.
@@ -197,11 +199,13 @@ struct ControlOutput {
   // it for a newer one.
   std::shared_ptr<const ledger::View> store;
   std::shared_ptr<const ClusterPicture> picture;  // Null unless the picture has changed.
-  std::optional<Lease> lease;                     // Absent unless the lease has changed.
-  std::vector<Decided> decided;                   // `picture` already shows their effects.
-  std::vector<std::string> notes;                 // Log lines of level notice.
-  std::vector<std::string> warnings;              // Log lines of level warning.
-  std::vector<std::string> details;               // Log lines of level verbose.
+  // Only the peers' figures have changed, so the picture may wait for the engine's next tick.
+  bool picture_is_routine = false;
+  std::optional<Lease> lease;         // Absent unless the lease has changed.
+  std::vector<Decided> decided;       // `picture` already shows their effects.
+  std::vector<std::string> notes;     // Log lines of level notice.
+  std::vector<std::string> warnings;  // Log lines of level warning.
+  std::vector<std::string> details;   // Log lines of level verbose.
 };
 
 // The outcome of a proposal, as ControlOutput::Decided reports it (decision_status.h).

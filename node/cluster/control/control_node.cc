@@ -162,7 +162,7 @@ absl::Status ControlNode::StepAll(const ControlInput& input, ControlOutput* out)
   StepLease(out);
   StepGuard();
   if (gossip_->view().isolated()) publisher_.MarkChanged();
-  if (now_ >= publisher_.NextDeadline()) Publish(out);
+  if (publisher_.IsDue(now_)) Publish(out);
   return ledger_->status();
 }
 

@@ -34,12 +34,14 @@ void PicturePublisher::MarkUrgent() {
 }
 
 absl::Time PicturePublisher::NextDeadline() const {
-  return changed_ ? published_at_ + kInterval : absl::InfiniteFuture();
+  if (changed_) return published_at_ + kInterval;
+  return heard_ ? published_at_ + kRoutineInterval : absl::InfiniteFuture();
 }
 
 void PicturePublisher::Publish(const Sources& sources, ClusterPicture picture, ControlOutput* out) {
   const ControlFacts& facts = sources.facts;
-  changed_ = false;
+  out->picture_is_routine = !changed_ && (out->picture == nullptr || out->picture_is_routine);
+  changed_ = heard_ = false;
   published_at_ = facts.now;
   picture.map = map_;
   picture.decided = view_;

@@ -26,6 +26,8 @@ class PicturePublisher {
  public:
   // The shortest time between two pictures, unless a change is urgent.
   static constexpr absl::Duration kInterval = absl::Milliseconds(200);
+  // The longest time between two pictures, if only gossip has arrived since the first.
+  static constexpr absl::Duration kRoutineInterval = absl::Milliseconds(500);
 
   struct Sources {
     ControlFacts facts;
@@ -45,10 +47,13 @@ class PicturePublisher {
   void ClearMap();
 
   void MarkChanged() { changed_ = true; }
+  // Gossip has brought newer figures about a peer. They are not worth waking a thread.
+  void MarkHeard() { heard_ = true; }
   // Makes the next picture due at once.
   void MarkUrgent();
-  bool changed() const { return changed_; }
-  // When the next picture is due. InfiniteFuture if nothing has changed.
+  bool changed() const { return changed_ || heard_; }
+  bool IsDue(absl::Time now) const { return changed() && now >= published_at_ + kInterval; }
+  // When the node needs a step to publish the next picture. InfiniteFuture if nothing has changed.
   absl::Time NextDeadline() const;
 
   // Adds the map, the leader and the peers' health to `picture`, and moves it to out->picture.
@@ -66,6 +71,7 @@ class PicturePublisher {
   const std::shared_ptr<const slots::SlotMap> empty_map_ = slots::SlotMap::Empty();
   const std::shared_ptr<const ledger::View> empty_view_ = std::make_shared<ledger::View>();
   bool changed_ = true;
+  bool heard_ = false;
   absl::Time published_at_ = absl::InfinitePast();
 };
 

@@ -60,6 +60,24 @@ TEST_F(PicturePublisherTest, DelaysAChangeUnlessItIsUrgent) {
   EXPECT_LE(publisher_.NextDeadline(), now_);
 }
 
+TEST_F(PicturePublisherTest, GossipAloneMakesARoutinePictureThatWaitsForAnotherStep) {
+  const auto publishes_routine = [this] {
+    ControlOutput out;
+    publisher_.Publish({log_.Facts(now_, NodeOf(0), peers_, local_), failover_, stored_, linked_},
+                       {}, &out);
+    return out.picture_is_routine;
+  };
+  EXPECT_FALSE(publishes_routine());
+  publisher_.MarkHeard();
+  EXPECT_FALSE(publisher_.IsDue(now_));
+  EXPECT_TRUE(publisher_.IsDue(now_ + PicturePublisher::kInterval));
+  EXPECT_EQ(publisher_.NextDeadline(), now_ + PicturePublisher::kRoutineInterval);
+  EXPECT_TRUE(publishes_routine());
+  publisher_.MarkHeard();
+  publisher_.MarkChanged();
+  EXPECT_FALSE(publishes_routine());
+}
+
 TEST_F(PicturePublisherTest, AddsTheMapAndTheOtherMembersToTheCallersFields) {
   const ClusterPicture picture = Publish();
   EXPECT_EQ(picture.lease_tenure, 7);

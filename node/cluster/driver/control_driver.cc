@@ -1,7 +1,7 @@
 #include "node/cluster/driver/control_driver.h"
 
+#include <algorithm>
 #include <atomic>
-#include <chrono>
 #include <map>
 #include <mutex>
 #include <optional>
@@ -10,11 +10,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "boost/asio/executor_work_guard.hpp"
-#include "boost/asio/io_context.hpp"
 #include "boost/asio/ip/address.hpp"
-#include "boost/asio/post.hpp"
-#include "boost/asio/steady_timer.hpp"
 #include "gossip/bus/grpc_transport.h"
 #include "node/cluster/control/incumbents.h"
 #include "node/cluster/control/peer_faults.h"
@@ -41,18 +37,13 @@ class Driver : public ControlDriver {
         random_(env.seed),
         start_ns_(env.clock.MonotonicNanos()),
         start_(absl::FromUnixMicros(env.clock.WallMicros())),
-        boot_(options.boot),
-        timer_(io_),
-        work_(boost::asio::make_work_guard(io_)) {}
+        boot_(options.boot) {}
 
   ~Driver() override {
     alive_->store(false);
-    boost::asio::post(io_, [this] {
-      CloseTransport();
-      io_.stop();
-    });
-    if (thread_.joinable()) thread_.join();
-    CloseTransport();
+    if (!thread_.joinable()) return;
+    transport_->Post([this] { stopped_ = true; });
+    thread_.join();
   }
 
   absl::Status Open();
@@ -94,13 +85,10 @@ class Driver : public ControlDriver {
     engine_due_ns_.store(env_.clock.MonotonicNanos() + absl::ToInt64Nanoseconds(again_within));
   }
   const ledger::View* stored_view() const override { return views_->found().get(); }
-  bus::TransportStats bus_stats() const override {
-    const std::lock_guard<std::mutex> lock(transport_mutex_);
-    return transport_ == nullptr ? bus::TransportStats{} : transport_->stats();
-  }
+  bus::TransportStats bus_stats() const override { return transport_->stats(); }
   slots::NodeId self_now() const override {
-    const std::lock_guard<std::mutex> lock(transport_mutex_);
-    return transport_self_;
+    const std::lock_guard<std::mutex> lock(mutex_);
+    return bus_self_;
   }
   void DeliverUrgentFrames() override;
 
@@ -112,24 +100,22 @@ class Driver : public ControlDriver {
     return start_ns_ + absl::ToInt64Nanoseconds(time - start_);
   }
 
-  // Any thread.
-  bus::SendResult SendNow(const slots::NodeId& to, Channel channel, bus::Frame frame);
   absl::Status OpenTransport();
   // Control thread.
-  void CloseTransport();
-  // Control thread.
+  void Run();
   void Step(const ControlInput& input);
   void StepNode(const ControlInput& input);
   void Fail(const absl::Status& status);
-  absl::Status BecomeNode(const slots::NodeId& self);
+  void BecomeNode(const slots::NodeId& self);
   void Perform(ControlOutput out);
-  void Arm();
   // Any thread. Steps the node on the control thread.
   void Post(ControlInput input) {
-    boost::asio::post(io_, [this, input = std::move(input)] { Step(input); });
+    transport_->Post([this, input = std::move(input)] { Step(input); });
   }
   // Engine thread. `done` gets the outcome of the input that carries the ticket.
   uint64_t TicketFor(Done done);
+  // Any thread. REQUIRES: mutex_ is held, which keeps the pictures in order.
+  void SendPicture();
   void OnPeer(const PeerEvent& event);
   void OnFrame(const bus::Sender& sender, Channel channel, bus::Frame frame);
   void OnPubSubFrame(const bus::Sender& sender, std::string payload);
@@ -151,9 +137,6 @@ class Driver : public ControlDriver {
   std::atomic<int64_t> engine_due_ns_{INT64_MAX};
   slots::NodeId self_;
   slots::BootId boot_;
-  boost::asio::io_context io_;
-  boost::asio::steady_timer timer_;
-  boost::asio::executor_work_guard<boost::asio::io_context::executor_type> work_;
   std::thread thread_;
   std::shared_ptr<std::atomic<bool>> alive_ = std::make_shared<std::atomic<bool>>(true);
 
@@ -161,11 +144,9 @@ class Driver : public ControlDriver {
   std::unique_ptr<NodeDirectory> directory_;
   std::unique_ptr<ViewWriter> views_;
   std::unique_ptr<ControlNode> node_;
-  // Replaced on the control thread alone, under the mutex for the others that use it.
   PacketFilter filter_;  // Set on the engine thread.
-  mutable std::mutex transport_mutex_;
-  std::shared_ptr<bus::GrpcTransport> transport_;
-  slots::NodeId transport_self_;
+  absl::Time next_step_ = absl::InfinitePast();
+  bool stopped_ = false;
   std::map<slots::NodeId, ControlOutput::Peer> peers_;  // As the transport was told.
   std::map<uint64_t, bus::CallReply> calls_;
   uint64_t next_call_ = 0;
@@ -173,9 +154,11 @@ class Driver : public ControlDriver {
   bool engine_silent_ = false;
   uint64_t tenure_ = 0;
   uint64_t pubsub_overflows_ = 0;
-  Resolver resolver_{[this](const std::string& host, IpAddresses ips) {
-    boost::asio::post(io_, [this, host, ips = std::move(ips)] { Step(Resolved{host, ips}); });
-  }};
+
+  mutable std::mutex mutex_;
+  slots::NodeId bus_self_;              // Guarded by mutex_.
+  std::optional<LocalState> reported_;  // Guarded by mutex_. The node has not seen it yet.
+  std::shared_ptr<const ClusterPicture> unsent_picture_;  // Guarded by mutex_.
 
   LeaseClock lease_;
   std::atomic<size_t> pubsub_waiting_bytes_{0};
@@ -185,12 +168,19 @@ class Driver : public ControlDriver {
 
   // Engine thread.
   slots::NodeInfo own_info_;
+  std::optional<LocalState> last_report_;
   std::shared_ptr<const ClusterPicture> picture_ = std::make_shared<ClusterPicture>();
   std::function<void()> on_picture_;
   BulkHandlers bulk_;
   PubSubHandlers pubsub_;
   std::map<uint64_t, Done> proposals_;
   uint64_t next_proposal_ = 0;
+
+  // Any thread. These are last, because their threads use the other members until they end.
+  std::unique_ptr<bus::GrpcTransport> transport_;
+  Resolver resolver_{[this](const std::string& host, IpAddresses ips) {
+    Post(Resolved{host, std::move(ips)});
+  }};
 };
 
 absl::Status Driver::Open() {
@@ -206,7 +196,7 @@ absl::Status Driver::Open() {
   if (!node.ok()) return node;
   self_ = node_->self();
   own_info_ = options_.info;
-  own_info_.id = self_;
+  own_info_.id = bus_self_ = self_;
   if (out.picture != nullptr) picture_ = out.picture;
   if (picture_->remembered != nullptr) directory_->AddHostnames(*picture_->remembered);
   directory_->nodes_conf().SetId(self_);
@@ -215,12 +205,18 @@ absl::Status Driver::Open() {
   directory_->nodes_conf().Save().IgnoreError();  // The writer logs a failure and retries.
   const absl::Status opened = OpenTransport();
   if (!opened.ok()) return opened;
-  boost::asio::post(io_, [this, out = std::make_shared<ControlOutput>(std::move(out))] {
-    Perform(std::move(*out));
-    Arm();
+  thread_ = std::thread([this, out = std::move(out)]() mutable {
+    Perform(std::move(out));
+    Run();
   });
-  thread_ = std::thread([this] { io_.run(); });
   return absl::OkStatus();
+}
+
+void Driver::Run() {
+  while (!stopped_) {
+    if (Now() >= next_step_) Step(TimePassed{});
+    transport_->RunOnce(next_step_ - Now());
+  }
 }
 
 absl::Status Driver::OpenNode(ControlOutput* out) {
@@ -247,6 +243,7 @@ void Driver::UseSecret(const ControlOutput& out) {
 }
 
 absl::Status Driver::OpenTransport() {
+  bus::AvoidGrpcThreadPool();
   bus::GrpcTransportOptions options;
   options.self.node = node_->self();
   options.self.boot = boot_;
@@ -254,7 +251,6 @@ absl::Status Driver::OpenTransport() {
   options.client_port = options_.info.port != 0 ? options_.info.port : options_.info.tls_port;
   options.incumbency = IncumbencyOf(options_.node_timeout);
   options.binds = env_.binds;
-  options.post = [this](std::function<void()> task) { boost::asio::post(io_, std::move(task)); };
   options.now = [this] { return Now(); };
   options.random = env_.unpredictable;
   options.log = [this](const std::string& line) { env_.log.Warning(line); };
@@ -277,17 +273,8 @@ absl::Status Driver::OpenTransport() {
   absl::StatusOr<std::unique_ptr<bus::GrpcTransport>> transport =
       bus::MakeGrpcTransport(std::move(options), &env_.auth, std::move(handlers));
   if (!transport.ok()) return transport.status();
-  const std::lock_guard<std::mutex> lock(transport_mutex_);
   transport_ = *std::move(transport);
-  transport_self_ = node_->self();
   return absl::OkStatus();
-}
-
-void Driver::CloseTransport() {
-  peers_.clear();
-  std::shared_ptr<bus::GrpcTransport> closing;
-  const std::lock_guard<std::mutex> lock(transport_mutex_);
-  closing.swap(transport_);
 }
 
 void Driver::ToEngine(std::function<void()> task) {
@@ -302,49 +289,38 @@ void Driver::Step(const ControlInput& input) {
     engine_silent_ = silent;
     StepNode(EngineSilent{silent});
   }
+  std::unique_lock<std::mutex> lock(mutex_);
+  std::optional<LocalState> reported = std::exchange(reported_, std::nullopt);
+  lock.unlock();
+  if (reported.has_value()) StepNode(*std::move(reported));
   StepNode(input);
 }
 
 void Driver::StepNode(const ControlInput& input) {
   if (failed_) return;
   ControlOutput out;
-  absl::Status status = node_->Step(Now(), input, &out);
-  if (status.ok() && out.self.has_value()) status = BecomeNode(*out.self);
+  const absl::Status status = node_->Step(Now(), input, &out);
   if (!status.ok()) return Fail(status);
+  if (out.self.has_value()) BecomeNode(*out.self);
   Perform(std::move(out));
-  Arm();
+  next_step_ = std::max(node_->NextDeadline(), Now() + absl::Milliseconds(1));
 }
 
 void Driver::Fail(const absl::Status& status) {
   failed_ = true;
+  next_step_ = absl::InfiniteFuture();
   lease_.Set(tenure_, 0);
   ToEngine([this, status] { env_.on_fatal(status); });
 }
 
-// The bus says who this node is when it connects: it begins anew.
-absl::Status Driver::BecomeNode(const slots::NodeId& self) {
+void Driver::BecomeNode(const slots::NodeId& self) {
   directory_->nodes_conf().SetId(self);
   ToEngine([this, self] { own_info_.id = self_ = self; });
-  CloseTransport();
-  // The old listener can hold the port a little longer: gRPC closes it on a thread of its own, and
-  // a sender may still own the old transport. Blocking is harmless, as the node is in no cluster.
-  constexpr int kRetriesMax = 100;
-  constexpr std::chrono::milliseconds kRetryPause(50);
-  absl::Status opened = OpenTransport();
-  for (int retries = 0; absl::IsUnavailable(opened) && retries < kRetriesMax; ++retries) {
-    std::this_thread::sleep_for(kRetryPause);
-    opened = OpenTransport();
-  }
-  return opened;
-}
-
-void Driver::Arm() {
-  const absl::Time next = node_->NextDeadline();
-  const absl::Duration wait = std::max(absl::Milliseconds(1), next - Now());
-  timer_.expires_after(absl::ToChronoMicroseconds(std::min(wait, absl::Seconds(1))));
-  timer_.async_wait([this](const boost::system::error_code& error) {
-    if (!error) Step(TimePassed{});
-  });
+  peers_.clear();
+  calls_.clear();
+  transport_->BecomeNode(self, node_->ledger().log());
+  const std::lock_guard<std::mutex> lock(mutex_);
+  bus_self_ = self;
 }
 
 void Driver::Perform(ControlOutput out) {
@@ -367,9 +343,7 @@ void Driver::Perform(ControlOutput out) {
   for (const ControlOutput::Ask& ask : out.asks) {
     transport_->CallNode(ask.node, ask.address, ask.method, ask.payload, ControlNode::kAskTimeout,
                          [this, id = ask.ask](absl::StatusOr<std::string> answer) {
-                           boost::asio::post(io_, [this, id, answer = std::move(answer)] {
-                             Step(Answered{id, answer});
-                           });
+                           Step(Answered{id, std::move(answer)});
                          });
   }
   for (const std::string& host : out.lookups) resolver_.Resolve(host);
@@ -387,10 +361,9 @@ void Driver::Perform(ControlOutput out) {
   }
   if (out.picture != nullptr) {
     directory_->nodes_conf().SetPicture(*out.picture);
-    ToEngine([this, picture = std::move(out.picture)] {
-      picture_ = picture;
-      if (on_picture_) on_picture_();
-    });
+    const std::lock_guard<std::mutex> lock(mutex_);
+    unsent_picture_ = std::move(out.picture);
+    if (!out.picture_is_routine) SendPicture();
   }
   for (const ControlOutput::Decided& decided : out.decided) {
     ToEngine([this, decided] {
@@ -401,6 +374,14 @@ void Driver::Perform(ControlOutput out) {
       done(decided.status);
     });
   }
+}
+
+void Driver::SendPicture() {
+  if (unsent_picture_ == nullptr) return;
+  ToEngine([this, picture = std::exchange(unsent_picture_, nullptr)] {
+    picture_ = picture;
+    if (on_picture_) on_picture_();
+  });
 }
 
 void Driver::OnPeer(const PeerEvent& event) {
@@ -430,13 +411,13 @@ void Driver::OnPeer(const PeerEvent& event) {
 
 bool Driver::KillLinks(const slots::NodeId& node) {
   if (picture_->map->FindNode(node) == nullptr) return false;
-  boost::asio::post(io_, [this, node] { Redial(node); });
+  transport_->Post([this, node] { Redial(node); });
   return true;
 }
 
 void Driver::Redial(const slots::NodeId& node) {
   const auto found = peers_.find(node);
-  if (transport_ == nullptr || found == peers_.end()) return;
+  if (found == peers_.end()) return;
   transport_->RemovePeer(node);
   transport_->SetPeer(node, found->second.address, found->second.keep);
 }
@@ -500,10 +481,9 @@ void Driver::OnStranger(RpcRequest question, bus::CallReply reply) {
   ToEngine([this, question = std::move(question), reply = std::move(reply)]() mutable {
     const absl::StatusOr<Introduction> asker = DecodeIntroduction(question.payload);
     question.proven = asker.ok() && env_.proves_administrator(asker->proofs);
-    boost::asio::post(io_,
-                      [this, question = std::move(question), reply = std::move(reply)]() mutable {
-                        OnCall(std::move(question), std::move(reply));
-                      });
+    transport_->Post([this, question = std::move(question), reply = std::move(reply)]() mutable {
+      OnCall(std::move(question), std::move(reply));
+    });
   });
 }
 
@@ -561,28 +541,31 @@ bus::SendResult Driver::SendBulk(const slots::NodeId& to, std::string payload) {
   bus::Frame frame;
   frame.kind = bus::FrameKind::kMigration;
   frame.payload = std::move(payload);
-  return SendNow(to, Channel::kBulk, std::move(frame));
+  return transport_->Send(to, Channel::kBulk, std::move(frame));
 }
 
 bus::SendResult Driver::SendPubSub(const slots::NodeId& to, std::string payload) {
   bus::Frame frame;
   frame.kind = bus::FrameKind::kPubSub;
   frame.payload = std::move(payload);
-  return SendNow(to, Channel::kPubSub, std::move(frame));
+  return transport_->Send(to, Channel::kPubSub, std::move(frame));
 }
 
-bus::SendResult Driver::SendNow(const slots::NodeId& to, Channel channel, bus::Frame frame) {
-  std::shared_ptr<bus::GrpcTransport> transport;
-  {
-    const std::lock_guard<std::mutex> lock(transport_mutex_);
-    transport = transport_;
-  }
-  if (transport == nullptr) return bus::SendResult::kStopped;
-  return transport->Send(to, channel, std::move(frame));
-}
-
+// The control thread takes the state at its next step. It is not woken for the values that only
+// its gossip carries, because it takes a step before it sends any.
 void Driver::Report(const LocalState& local) {
-  boost::asio::post(io_, [this, local] { Step(local); });
+  {
+    const std::lock_guard<std::mutex> lock(mutex_);
+    reported_ = local;
+    SendPicture();
+  }
+  if (last_report_.has_value()) {
+    last_report_->report = local.report;
+    last_report_->replication_offset = local.replication_offset;
+  }
+  if (last_report_ == local) return;
+  last_report_ = local;
+  Post(TimePassed{});
 }
 
 }  // namespace

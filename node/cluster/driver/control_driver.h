@@ -59,7 +59,8 @@ class ControlDriver : public ControlLink, public BusFaults {
   static absl::StatusOr<std::unique_ptr<ControlDriver>> Start(const ControlOptions& options,
                                                               const ControlEnvironment& env);
 
-  // Figures for heartbeats and joins. Engine thread.
+  // Figures for heartbeats and joins. The engine thread calls it at each tick, and then also
+  // receives a routine picture (ControlOutput::picture_is_routine).
   virtual void Report(const LocalState& local) = 0;
   // Passes the words of cluster-seeds and the hints from the files to the member search. Call it
   // after Start, and after each change. Engine thread.

@@ -63,7 +63,6 @@ class PeerOutbox {
         return Result::kFull;
       case bus::SendResult::kNotConnected:
       case bus::SendResult::kTooBig:
-      case bus::SendResult::kStopped:
         break;
     }
     return Result::kLost;

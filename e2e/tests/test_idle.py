@@ -1,0 +1,53 @@
+"""What an idle member keeps running, and what still answers while its control thread is stuck."""
+
+import os
+from pathlib import Path
+
+from harness.cluster import Cluster
+from harness.node import Node
+from harness.preloads import build_preload
+from harness.suite import E2eTest, slotmesh_only
+from harness.threads import threads_of
+from harness.waits import wait_until
+
+# The engine, control, signals, HTTP, the bus's listener, and gRPC's deferred tasks. The threads of
+# libraries have other names, and gRPC varies their number.
+OWN_THREADS = 6
+# gRPC starts these by the number of cores, unless the bus avoids them.
+POOLS = {"event_engine", "nexting_thread"}
+
+
+@slotmesh_only("its threads")
+class IdleTest(E2eTest):
+    def test_threads_end_with_their_work(self):
+        cluster = Cluster(self.settings, self.path("threads"))
+        self.addCleanup(cluster.close)
+        cluster.start()
+        cluster.form()
+        for node in cluster.nodes:
+            def has_only_its_own(pid=node.process.pid):
+                names = [thread.name for thread in threads_of(pid)]
+                self.assertEqual(POOLS.intersection(names), set())
+                return names.count(names[0]) == OWN_THREADS
+
+            wait_until(has_only_its_own, 10, f"the other threads of {node} have ended")
+
+    def test_the_admin_service_answers_while_the_ledgers_disk_hangs(self):
+        node = Node(self.settings, self.path("disk"))
+        self.addCleanup(node.release)
+        disk = Path(node.folder)
+        library = build_preload("failing_disk", self.folder)
+        node.environment = {**os.environ, "LD_PRELOAD": library, "FAILING_DISK": str(disk / "disk")}
+        (disk / "disk").mkdir(parents=True)
+        node.start()
+        cluster = Cluster.of(self.settings, [node])
+        node.call("CLUSTER", "ADDSLOTSRANGE", 1, 16383)
+        with node.connect() as connection:
+            (disk / "disk/hang").touch()
+            try:
+                connection.send("CLUSTER", "ADDSLOTS", 0)
+                wait_until((disk / "disk/hanging").exists, 10, "a sync hangs")
+                self.assertIn("Ready to accept connections", cluster.slotmesh("logs"))
+            finally:
+                (disk / "disk/hang").unlink()
+            self.assertEqual(connection.read(), "OK")
