@@ -192,11 +192,17 @@ void Machine::RunBeats(Output* out) {
   const absl::Duration interval = options_.beat_interval();
   if (next_beat_ >= direct_.size()) {
     next_beat_ = 0;
-    // A little jitter keeps the nodes of a cluster from beating in step.
+    // A little jitter keeps the nodes of a large cluster from beating in step.
     beat_at_ = std::max(now_, round_start_ + interval * absl::Uniform(random_, 0.95, 1.0));
     return;
   }
   beat_at_ = std::max(now_, round_start_ + interval * next_beat_ / direct_.size() * 0.9);
+}
+
+void Machine::JoinRound() {
+  if (table_.size() > kMembersInStepMax || now_ < round_start_ + options_.beat_interval() / 2)
+    return;
+  beat_at_ = now_;
 }
 
 void Machine::ServeBeats(Output* out) {

@@ -116,6 +116,8 @@ struct Output {
 };
 
 inline constexpr size_t kBeatsPerStep = 64;
+// Up to this many members beat at the same moment, so that each of them wakes once for a round.
+inline constexpr size_t kMembersInStepMax = 16;
 inline constexpr size_t kSendsPerStepMax = 1024;
 inline constexpr size_t kLinksMax = 16384;
 inline constexpr int kSyncsServedPerBeatMax = 16;
@@ -202,6 +204,8 @@ class Machine {
   void NotePause(absl::Time now);
   void RunDue(Output* out);
   void RunBeats(Output* out);
+  // A peer has sent a beat. In a small cluster, that starts a round which is at least half due.
+  void JoinRound();
   void ServeBeats(Output* out);
   void UpdateOverlay(Output* out);
   void PushToAll(Output* out);

@@ -31,6 +31,7 @@ void Machine::On(const Received& received, Output* out) {
   for (const MemberRecord& record : message.updates) Merge(received.from, record, out);
   CorrectErrors(message, out);
   Dispatch(index, message, out);
+  if (message.kind == Kind::kBeat) JoinRound();
   LookAtView(index, message.beat, out);
 }
 

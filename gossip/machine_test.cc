@@ -121,6 +121,20 @@ class MachineTest : public testing::Test {
   uint64_t number_ = 0;
 };
 
+TEST_F(MachineTest, APeersBeatStartsARoundThatIsAtLeastHalfDue) {
+  const auto beats_when_beaten = [&] {
+    return FindSend(Step(Received{ids_[1], From(1)}), ids_[2], Kind::kBeat) != nullptr;
+  };
+  now_ += kT / 10;
+  Step(Tick{});
+  now_ += kT / 25;
+  EXPECT_FALSE(beats_when_beaten());
+  now_ += kT / 50;
+  EXPECT_TRUE(beats_when_beaten());
+  EXPECT_FALSE(beats_when_beaten());
+  EXPECT_EQ(FindSend(Step(Tick{}), ids_[2], Kind::kBeat), nullptr);
+}
+
 TEST_F(MachineTest, WantsStreamsToAllOfASmallCluster) {
   machine_ = Make(100);
   const Output out = Step(MapChange{Version(5), 55, Members::Make(members_)});

@@ -114,7 +114,7 @@ void BusSecret::Step(const Own& own, ControlOutput* out) {
 }
 
 absl::Time BusSecret::NextDeadline() const {
-  return agreement_.has_value() ? agreement_->NextDeadline() : absl::InfiniteFuture();
+  return agreement_.has_value() ? agreement_->NextDeadline() + kCheckSlack : absl::InfiniteFuture();
 }
 
 }  // namespace slotmesh::node

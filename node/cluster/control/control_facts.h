@@ -19,6 +19,10 @@
 
 namespace slotmesh::node {
 
+// How late a periodic check may run. It then shares a step that happens anyway, such as a round of
+// gossip, and does not wake the control thread by itself.
+inline constexpr absl::Duration kCheckSlack = absl::Milliseconds(300);
+
 // What gossip knows about the members. The methods mean the same as those of gossip::View.
 // Simulations implement this interface without running gossip.
 class PeerReports {

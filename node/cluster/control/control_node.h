@@ -84,7 +84,7 @@ class ControlNode {
   // Appends to *out. An error is final: a file could not be written, the node must stop. REQUIRES:
   // `now` does not go back.
   absl::Status Step(absl::Time now, const ControlInput& input, ControlOutput* out);
-  // TimePassed before this has no effect.
+  // The latest time for the next step.
   absl::Time NextDeadline() const;
 
   const slots::NodeId& self() const { return membership_.record().id; }

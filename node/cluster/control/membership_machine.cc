@@ -23,7 +23,8 @@ MembershipMachine::MembershipMachine(const ControlOptions& options, NodeRecord r
 }
 
 absl::Time MembershipMachine::NextDeadline() const {
-  return std::min({join_.NextDeadline(), search_.NextDeadline(), voters_at_, search_at_});
+  const absl::Time check = std::min({search_.NextDeadline(), voters_at_, search_at_});
+  return std::min(join_.NextDeadline(), check + kCheckSlack);
 }
 
 void MembershipMachine::Announce(const slots::NodeInfo& info) {
@@ -187,7 +188,7 @@ std::optional<ledger::VoterHealth> MembershipMachine::StepVoters(const ControlFa
 void MembershipMachine::OnHeard(const ControlFacts& facts, const slots::NodeId& node) {
   if (facts.leadership.leader == record_.id && facts.map.FindNode(node) != nullptr &&
       !std::binary_search(reported_alive_.begin(), reported_alive_.end(), node)) {
-    voters_at_ = facts.now;
+    voters_at_ = absl::InfinitePast();
   }
 }
 
