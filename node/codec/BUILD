@@ -57,12 +57,12 @@ cc_library(
     srcs = ["rdb_reader.cc"],
     hdrs = ["rdb_reader.h"],
     deps = [
+        ":lzf",
         ":rdb_format",
         "//node/resp:numbers",
         "//slots:check",
         "//slots:strings",
         "@absl",
-        "@lzf",
     ],
 )
 
@@ -167,6 +167,23 @@ cc_test(
     deps = [
         ":zipmap",
         "@gtest",
+    ],
+)
+
+cc_library(
+    name = "lzf",
+    srcs = ["lzf.cc"],
+    hdrs = ["lzf.h"],
+)
+
+cc_test(
+    name = "lzf_test",
+    size = "small",
+    srcs = ["lzf_test.cc"],
+    deps = [
+        ":lzf",
+        "@gtest",
+        "@lzf",
     ],
 )
 

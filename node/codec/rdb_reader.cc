@@ -1,10 +1,9 @@
 #include "node/codec/rdb_reader.h"
 
-#include <liblzf/lzf.h>
-
 #include <cstring>
 #include <limits>
 
+#include "node/codec/lzf.h"
 #include "node/resp/numbers.h"
 #include "slots/check.h"
 #include "slots/strings.h"
@@ -146,9 +145,7 @@ bool RdbReader::LzfString(std::string* scratch) {
     return Fail("impossible size of a compressed string");
   }
   scratch->resize(size);
-  const unsigned int got = lzf_decompress(packed.data(), static_cast<unsigned int>(packed_size),
-                                          scratch->data(), static_cast<unsigned int>(size));
-  return got == size || Fail("bad compressed string");
+  return ExpandLzf(packed, *scratch) || Fail("bad compressed string");
 }
 
 bool RdbReader::Strings(std::vector<std::string>* values) {

@@ -215,7 +215,7 @@ inline uint8_t* WriteToListpack(const ListpackValue& value, uint8_t* out) {
 
 // Writes the listpack's element at `at` as a field or value, advances both pointers, and returns
 // the element's code. A short string that cannot be a number skips the general path.
-inline unsigned ReadFromListpack(ListpackPos& at, uint8_t*& out) {
+[[gnu::always_inline]] inline unsigned ReadFromListpack(ListpackPos& at, uint8_t*& out) {
   const unsigned length = *at ^ 0x80u;
   if (length >= 1 && length <= kOneByteLengthMax && at[1] > '9') [[likely]] {
     if (length > kShortStringMax) *out++ = static_cast<uint8_t>(length);
