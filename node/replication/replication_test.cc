@@ -215,9 +215,9 @@ TEST(Replication, AReplicaThatWantsAReplyIsLetGo) {
   EXPECT_EQ(world.node(0).Run({"PING"}), "(closed)");
 }
 
-void RunUntil(World& world, absl::FunctionRef<bool()> done) {
+void RunUntil(World& world, absl::FunctionRef<bool()> done, int64_t step_ms = 1) {
   for (int i = 0; i < 10'000 && !done(); ++i) {
-    world.AdvanceMillis(1);
+    world.AdvanceMillis(step_ms);
     world.Step();
     world.tasks().Wait();
   }
@@ -320,7 +320,9 @@ TEST_F(ArrivingCopyTest, ThatIsDamagedIsNotTakenForData) {
   Begin("swapdb");
   LetHalfArrive();
   world_->Damage();
-  RunUntil(*world_, [&] { return !replica().engine().engine().loading.any(); });
+  // If the damage hits a length, the replica waits for further bytes until repl-timeout.
+  RunUntil(
+      *world_, [&] { return !replica().engine().engine().loading.any(); }, /*step_ms=*/50);
   EXPECT_EQ(replica().Run({"GET", "k"}), "$3\r\nold\r\n");
   EXPECT_EQ(replica().Run({"DBSIZE"}), ":1\r\n");
   world_->Settle();
