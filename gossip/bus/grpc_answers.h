@@ -20,7 +20,7 @@ namespace slotmesh::bus {
 
 class Answers : public std::enable_shared_from_this<Answers> {
  public:
-  // What the handler is to call; it finishes `call`. Refuses the call and returns null if too many
+  // Returns the function that finishes `call`. Refuses the call and returns null if too many
   // wait. REQUIRES: Close() has not been called.
   bus::CallReply Add(std::unique_ptr<IncomingCall> call);
   // Answers everything that waits with UNAVAILABLE.

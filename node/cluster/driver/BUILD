@@ -11,6 +11,7 @@ cc_library(
     deps = [
         ":node_directory",
         ":packet_filter",
+        ":picture_handover",
         ":resolver",
         ":view_writer",
         "//gossip/bus:auth",
@@ -231,6 +232,26 @@ cc_test(
     deps = [
         ":resolver",
         "@absl",
+        "@gtest",
+    ],
+)
+
+cc_library(
+    name = "picture_handover",
+    srcs = ["picture_handover.cc"],
+    hdrs = ["picture_handover.h"],
+    deps = [
+        "//node/cluster/link:control_link",
+        "//slots:posted_tasks",
+    ],
+)
+
+cc_test(
+    name = "picture_handover_test",
+    size = "small",
+    srcs = ["picture_handover_test.cc"],
+    deps = [
+        ":picture_handover",
         "@gtest",
     ],
 )

@@ -17,6 +17,7 @@
 #include "node/cluster/control/questions.h"
 #include "node/cluster/driver/node_directory.h"
 #include "node/cluster/driver/packet_filter.h"
+#include "node/cluster/driver/picture_handover.h"
 #include "node/cluster/driver/resolver.h"
 #include "node/cluster/driver/view_writer.h"
 #include "node/cluster/pubsub/peer_frames.h"
@@ -114,8 +115,6 @@ class Driver : public ControlDriver {
   }
   // Engine thread. `done` gets the outcome of the input that carries the ticket.
   uint64_t TicketFor(Done done);
-  // Any thread. REQUIRES: mutex_ is held, which keeps the pictures in order.
-  void SendPicture();
   void OnPeer(const PeerEvent& event);
   void OnFrame(const bus::Sender& sender, Channel channel, bus::Frame frame);
   void OnPubSubFrame(const bus::Sender& sender, std::string payload);
@@ -158,7 +157,11 @@ class Driver : public ControlDriver {
   mutable std::mutex mutex_;
   slots::NodeId bus_self_;              // Guarded by mutex_.
   std::optional<LocalState> reported_;  // Guarded by mutex_. The node has not seen it yet.
-  std::shared_ptr<const ClusterPicture> unsent_picture_;  // Guarded by mutex_.
+  PictureHandover pictures_{[this](std::function<void()> task) { ToEngine(std::move(task)); },
+                            [this](PictureHandover::Picture picture) {
+                              picture_ = std::move(picture);
+                              if (on_picture_) on_picture_();
+                            }};
 
   LeaseClock lease_;
   std::atomic<size_t> pubsub_waiting_bytes_{0};
@@ -361,9 +364,7 @@ void Driver::Perform(ControlOutput out) {
   }
   if (out.picture != nullptr) {
     directory_->nodes_conf().SetPicture(*out.picture);
-    const std::lock_guard<std::mutex> lock(mutex_);
-    unsent_picture_ = std::move(out.picture);
-    if (!out.picture_is_routine) SendPicture();
+    pictures_.Offer(std::move(out.picture), out.picture_is_routine);
   }
   for (const ControlOutput::Decided& decided : out.decided) {
     ToEngine([this, decided] {
@@ -374,14 +375,6 @@ void Driver::Perform(ControlOutput out) {
       done(decided.status);
     });
   }
-}
-
-void Driver::SendPicture() {
-  if (unsent_picture_ == nullptr) return;
-  ToEngine([this, picture = std::exchange(unsent_picture_, nullptr)] {
-    picture_ = picture;
-    if (on_picture_) on_picture_();
-  });
 }
 
 void Driver::OnPeer(const PeerEvent& event) {
@@ -554,10 +547,10 @@ bus::SendResult Driver::SendPubSub(const slots::NodeId& to, std::string payload)
 // The control thread takes the state at its next step. It is not woken for the values that only
 // its gossip carries, because it takes a step before it sends any.
 void Driver::Report(const LocalState& local) {
+  pictures_.OnTick();
   {
     const std::lock_guard<std::mutex> lock(mutex_);
     reported_ = local;
-    SendPicture();
   }
   if (last_report_.has_value()) {
     last_report_->report = local.report;
