@@ -355,8 +355,30 @@ TEST(SyncedSimRules, Safety36TheOtherMembersGoOnIfARequestedSuccessorDies) {
   });
 }
 
+// A primary is cut off while no write is open, so its reads wait for no replica. It gets requests
+// again after its successor has acknowledged writes.
+absl::Status ReadFromAReplacedPrimary(uint64_t seed, Without without) {
+  SyncedSimOptions options;
+  options.control.seed = seed;
+  options.without = without;
+  SyncedSim sim(options);
+  EXPECT_TRUE(sim.Form());
+  LoadFor(sim, absl::Seconds(1));
+  CutOff(sim, {0});
+  sim.control().hosts().Pause(0);
+  sim.scheduler().RunFor(kTakenOverWithin);
+  LoadFor(sim, absl::Seconds(1));
+  sim.control().hosts().Resume(0);
+  LoadFor(sim, absl::Seconds(1));
+  sim.control().Heal();
+  sim.scheduler().RunFor(absl::Seconds(5));
+  return CheckOnceServed(sim);
+}
+
 TEST(SyncedSimRules, Safety07And16APrimaryWithoutALeaseAnswersWithWhatIsOld) {
-  EXPECT_TRUE(EndsInWithout(Without::kLease, kOutOfOrder));
+  ExpectNeedsItsRule(kOutOfOrder, [](uint64_t seed, bool with_rule) {
+    return ReadFromAReplacedPrimary(seed, with_rule ? Without::kNothing : Without::kLease);
+  });
 }
 
 }  // namespace
