@@ -92,6 +92,10 @@ class AdminClientImpl final : public AdminClient {
   // gRPC's own messages for a member that does not answer name no address.
   absl::Status ErrorOf(const grpc::Status& status) const {
     absl::Status error = bus::FromGrpc(status);
+    // gRPC cancels the calls that reach a member while its server shuts down.
+    if (absl::IsCancelled(error) && error.message() == "CANCELLED") {
+      return absl::UnavailableError(absl::StrCat("the bus at ", address_, " is shutting down"));
+    }
     const bool connected = channel_->GetState(/*try_to_connect=*/false) == GRPC_CHANNEL_READY;
     const bool silent = (absl::IsUnavailable(error) && !connected) ||
                         (absl::IsDeadlineExceeded(error) && error.message() == "Deadline Exceeded");
