@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdlib>
+#include <optional>
 
 #include "boost/asio/post.hpp"
 #include "node/commands/hashes/field_expiry.h"
@@ -112,19 +113,22 @@ void Cron::ArmDeadline() {
   });
 }
 
-// Reading the allocator's statistics costs more than the rest of an idle tick. Between two readings
-// the gauge misses only what threads other than the engine's and the reclaimer's allocate.
-bool Cron::IsAllocatorDue() const {
-  constexpr int64_t kIdleIntervalMs = 1000;
-  return engine_.stats.commands_processed != allocator_read_commands_ || engine_.loading.active ||
-         std::abs(engine_.now_ms - allocator_read_ms_) >= kIdleIntervalMs;
-}
-
+// Reading the allocator's statistics costs more than the rest of an idle tick, so an idle engine
+// skips it. The target of a move runs no commands, but is not idle: it frees frames that the
+// control thread has allocated, which makes the gauge too low until the next reading.
 void Cron::RefreshMemory() {
-  if (IsAllocatorDue()) {
+  constexpr int64_t kIdleIntervalMs = 1000;
+  constexpr uint64_t kIdleFreedBytesMax = 256 << 10;
+  const std::optional<uint64_t> freed_bytes = AllocatorNumber("thread.deallocated");
+  const bool is_idle = engine_.stats.commands_processed == allocator_read_commands_ &&
+                       freed_bytes.has_value() &&
+                       *freed_bytes - allocator_read_freed_bytes_ < kIdleFreedBytesMax;
+  if (!is_idle || engine_.loading.active ||
+      std::abs(engine_.now_ms - allocator_read_ms_) >= kIdleIntervalMs) {
     gauge_.Refresh();
     allocator_read_ms_ = engine_.now_ms;
     allocator_read_commands_ = engine_.stats.commands_processed;
+    allocator_read_freed_bytes_ = freed_bytes.value_or(0);
   }
   engine_.used_memory_bytes = gauge_.used_bytes();
   engine_.stats.peak_memory_bytes =

@@ -51,7 +51,6 @@ class Cron {
   // A wait that ends before the next tick ends in time.
   void ArmDeadline();
   void RefreshMemory();
-  bool IsAllocatorDue() const;
   bool MayExpire() const;
   void ExpirySlice();
   uint64_t ExpireFields(int database, std::string_view key);
@@ -69,8 +68,10 @@ class Cron {
   bool active_expiry_ = true;
   int expiry_database_ = 0;
   int64_t expiry_budget_micros_ = 0;  // Left of this period's.
+  // When the allocator's statistics were last read, and two of the engine's counters at that time.
   int64_t allocator_read_ms_ = 0;
-  uint64_t allocator_read_commands_ = UINT64_MAX;  // The count of commands at that time.
+  uint64_t allocator_read_commands_ = UINT64_MAX;
+  uint64_t allocator_read_freed_bytes_ = 0;
 };
 
 }  // namespace slotmesh::node
