@@ -64,6 +64,9 @@ class ProcessTest(FilesTest):
         node.start()
         tasks = f"/proc/{node.process.pid}/task"
         self.assertEqual(processors(f"{tasks}/{node.process.pid}"), other)
+        node.call("SET", "key", "value")
+        node.call("FLUSHALL", "ASYNC")  # Starts the thread that frees.
+        node.await_field("memory", "lazyfreed_objects", "1")
         self.assertIn(one, [processors(task) for task in glob.glob(f"{tasks}/*")])
 
     def test_the_watchdog_tells_where_the_time_goes(self):

@@ -98,6 +98,7 @@ cc_library(
     name = "cpu_list",
     srcs = ["cpu_list.cc"],
     hdrs = ["cpu_list.h"],
+    deps = ["//node/threads:pinning"],
 )
 
 cc_test(

@@ -3,6 +3,8 @@
 #include <charconv>
 #include <cstdint>
 
+#include "node/threads/pinning.h"
+
 namespace slotmesh::node {
 namespace {
 
@@ -42,12 +44,12 @@ CpuScope::CpuScope(std::string_view list) {
   const std::optional<cpu_set_t> wanted = ParseCpuList(list);
   cpu_set_t before;
   if (!wanted.has_value() || sched_getaffinity(0, sizeof(before), &before) != 0) return;
-  ok_ = sched_setaffinity(0, sizeof(*wanted), &*wanted) == 0;
+  ok_ = PinThisThread(*wanted);
   if (ok_) before_ = before;
 }
 
 CpuScope::~CpuScope() {
-  if (before_.has_value()) sched_setaffinity(0, sizeof(*before_), &*before_);
+  if (before_.has_value()) PinThisThread(*before_);
 }
 
 }  // namespace slotmesh::node

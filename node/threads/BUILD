@@ -10,6 +10,7 @@ cc_library(
         "//functions/lua:__pkg__",
         "//node:__subpackages__",
     ],
+    deps = [":pinning"],
 )
 
 cc_test(
@@ -18,8 +19,16 @@ cc_test(
     srcs = ["lazy_thread_test.cc"],
     deps = [
         ":lazy_thread",
+        ":pinning",
         "@gtest",
     ],
+)
+
+cc_library(
+    name = "pinning",
+    srcs = ["pinning.cc"],
+    hdrs = ["pinning.h"],
+    visibility = ["//node/process:__pkg__"],
 )
 
 compile_in_groups()

@@ -3,6 +3,8 @@
 #include <system_error>
 #include <utility>
 
+#include "node/threads/pinning.h"
+
 namespace slotmesh::node {
 
 LazyThread::LazyThread(std::function<void()> body) : body_(std::move(body)) {
@@ -29,7 +31,7 @@ void LazyThread::Join() {
 }
 
 void LazyThread::Run() {
-  if (processors_.has_value()) sched_setaffinity(0, sizeof(*processors_), &*processors_);
+  if (processors_.has_value() && HasPinnedThreads()) PinThisThread(*processors_);
   std::unique_lock lock(mutex_);
   while (std::exchange(requested_, false)) {
     lock.unlock();

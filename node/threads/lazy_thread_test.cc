@@ -6,6 +6,7 @@
 #include <thread>
 
 #include "gtest/gtest.h"
+#include "node/threads/pinning.h"
 
 namespace slotmesh::node {
 namespace {
@@ -52,7 +53,7 @@ TEST(LazyThread, KeepsTheProcessorsOfItsConstruction) {
       cpu_set_t one;
       CPU_ZERO(&one);
       CPU_SET(sched_getcpu(), &one);
-      ASSERT_EQ(sched_setaffinity(0, sizeof(one), &one), 0);
+      ASSERT_TRUE(PinThisThread(one));
       EXPECT_TRUE(thread.Start());
     }).join();
   }
