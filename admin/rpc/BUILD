@@ -91,6 +91,7 @@ cc_library(
         "//gossip/bus:auth",
         "//gossip/bus:grpc_call",
         "//gossip/bus:grpc_credentials",
+        "//gossip/bus:grpc_loop",
         "//slots:check",
         "@absl",
         "@grpc",

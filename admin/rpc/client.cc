@@ -15,6 +15,7 @@
 #include "admin/rpc/wire_text.h"
 #include "gossip/bus/grpc_call.h"
 #include "gossip/bus/grpc_credentials.h"
+#include "gossip/bus/grpc_loop.h"
 #include "slots/check.h"
 
 namespace slotmesh::admin {
@@ -106,9 +107,7 @@ class AdminClientImpl final : public AdminClient {
 
   absl::Status CallOnce(const std::string& path, const MessageLite& request, MessageLite* reply) {
     grpc::ClientContext context;
-    context.set_deadline(
-        gpr_time_add(gpr_now(GPR_CLOCK_MONOTONIC),
-                     gpr_time_from_millis(absl::ToInt64Milliseconds(timeout_), GPR_TIMESPAN)));
+    context.set_deadline(bus::DeadlineAfter(timeout_));
     const std::string proof = Prove(path, &context);
     const RpcMethod method(path.c_str(), RpcMethod::NORMAL_RPC);
     const grpc::Status status = BlockingUnaryCall(channel_.get(), method, &context, request, reply);

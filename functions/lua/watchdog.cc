@@ -17,8 +17,7 @@ Watchdog::~Watchdog() {
 // If the system refuses the thread, this run is not watched, and the next one tries again.
 void Watchdog::Wake() {
   const std::lock_guard lock(mutex_);
-  has_thread_ = has_thread_ || thread_.Start();
-  asleep_ = !has_thread_;
+  asleep_ = !thread_.StartOnce();
   wake_.notify_all();
 }
 

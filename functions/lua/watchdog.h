@@ -67,7 +67,6 @@ class Watchdog {
   std::mutex mutex_;  // Held while the target is called.
   std::condition_variable wake_;
   bool stop_ = false;
-  bool has_thread_ = false;
   node::LazyThread thread_;  // The last member, because it uses the others.
 };
 

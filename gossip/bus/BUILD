@@ -77,6 +77,7 @@ cc_library(
     name = "grpc_loop",
     srcs = ["grpc_loop.cc"],
     hdrs = ["grpc_loop.h"],
+    visibility = ["//admin/rpc:__pkg__"],
     deps = [
         "@absl",
         "@grpc",

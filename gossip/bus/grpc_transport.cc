@@ -142,7 +142,8 @@ void GrpcTransportImpl::RunOnce(absl::Duration timeout) {
   {
     absl::MutexLock lock(&mu_);
     const absl::Time now = options_.now();
-    if (now >= next_tick_) Tick(now);
+    const bool asks = auth_->asks_for_secret();
+    if (std::exchange(asked_for_secret_, asks) != asks || now >= next_tick_) Tick(now);
     timeout = std::min(timeout, next_tick_ - now);
     run_due_ = now + std::max(timeout, absl::ZeroDuration());
   }
@@ -233,13 +234,14 @@ SendResult GrpcTransportImpl::Send(const slots::NodeId& to, Channel channel, Fra
   return result;
 }
 
-std::shared_ptr<grpc::Channel> GrpcTransportImpl::MakeChannel(
-    const std::string& address, const CertificateTexts* certificates) {
+std::shared_ptr<grpc::Channel> GrpcTransportImpl::MakeChannel(const std::string& address,
+                                                              const CertificateTexts* certificates,
+                                                              bool receives_bulk) {
   grpc::ChannelArguments arguments;
   arguments.SetInt(GRPC_ARG_USE_LOCAL_SUBCHANNEL_POOL, 1);  // A connection of its own.
   arguments.SetInt(GRPC_ARG_ENABLE_HTTP_PROXY, 0);
-  // These pings size the receive window, and the side that dials receives no bulk data.
-  arguments.SetInt(GRPC_ARG_HTTP2_BDP_PROBE, 0);
+  // These pings widen the receive window for long links, but each one wakes both sides.
+  arguments.SetInt(GRPC_ARG_HTTP2_BDP_PROBE, receives_bulk ? 1 : 0);
   arguments.SetInt(GRPC_ARG_INITIAL_RECONNECT_BACKOFF_MS, 50);
   arguments.SetInt(GRPC_ARG_MIN_RECONNECT_BACKOFF_MS,
                    static_cast<int>(kHandshakeMax / absl::Milliseconds(1)));
@@ -253,7 +255,7 @@ void GrpcTransportImpl::Dial(Peer& peer, Channel channel) {
   ChannelState& state = peer.state(channel);
   std::shared_ptr<const CertificateTexts> certificates = auth_->certificates();
   if (state.grpc_channel == nullptr || state.certificates != certificates) {
-    state.grpc_channel = MakeChannel(peer.address, certificates.get());
+    state.grpc_channel = MakeChannel(peer.address, certificates.get(), /*receives_bulk=*/false);
     state.certificates = std::move(certificates);
   }
   auto owned = std::make_unique<DialedLink>(this, next_id_++, peer.id, channel);
@@ -401,7 +403,8 @@ void GrpcTransportImpl::CallNode(const slots::NodeId& node, std::string address,
   Ask& ask = *asks_.emplace(id, std::make_unique<Ask>()).first->second;
   ask.transport = this;
   ask.id = id;
-  ask.stub = wire::Bus::NewStub(MakeChannel(address, auth_->certificates().get()));
+  ask.stub =
+      wire::Bus::NewStub(MakeChannel(address, auth_->certificates().get(), /*receives_bulk=*/true));
   ask.request.set_method(std::move(method));
   ask.request.set_payload(std::move(payload));
   ask.node = node;

@@ -10,7 +10,7 @@
 // and pub/sub streams carry frames from the opener only, so that their order is one connection's.
 //
 // When the authenticator begins to ask for the secret, streams that others opened before are closed
-// within kQuietTick: members open them again, with a proof.
+// at the next RunOnce(): members open them again, with a proof.
 //
 // While a control stream delivers the frames of one process, the streams and questions of another
 // process with the same node id get ALREADY_EXISTS. They would otherwise replace the first one's.

@@ -120,7 +120,8 @@ class GrpcTransportImpl final : public GrpcTransport, public LinkOwner {
   bool IsAllClosed() const;
 
   static std::shared_ptr<grpc::Channel> MakeChannel(const std::string& address,
-                                                    const CertificateTexts* certificates);
+                                                    const CertificateTexts* certificates,
+                                                    bool receives_bulk);
   void Dial(Peer& peer, Channel channel) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   Peer* FindPeer(const slots::NodeId& id) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   Peer* FindOrAddPeer(const slots::NodeId& id) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
@@ -169,8 +170,10 @@ class GrpcTransportImpl final : public GrpcTransport, public LinkOwner {
   grpc::CompletionQueue stand_in_queue_;  // Stays empty.
   std::optional<Listeners> listeners_;
   int port_ = 0;
-  std::atomic<uint64_t> identities_ = 0;         // Calls of BecomeNode().
-  absl::Time next_tick_ = absl::InfinitePast();  // Only the loop's thread uses it.
+  std::atomic<uint64_t> identities_ = 0;  // Calls of BecomeNode().
+  // Only the loop's thread uses these two.
+  absl::Time next_tick_ = absl::InfinitePast();
+  bool asked_for_secret_ = false;
 
   mutable absl::Mutex mu_;
   absl::Time run_due_ ABSL_GUARDED_BY(mu_);  // When the owner should call RunOnce() again.

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cstdlib>
 #include <optional>
+#include <utility>
 
 #include "boost/asio/post.hpp"
 #include "node/commands/hashes/field_expiry.h"
@@ -113,23 +114,10 @@ void Cron::ArmDeadline() {
   });
 }
 
-// Reading the allocator's statistics costs more than the rest of an idle tick, so an idle engine
-// skips it. The target of a move runs no commands, but is not idle: it frees frames that the
-// control thread has allocated, which makes the gauge too low until the next reading.
 void Cron::RefreshMemory() {
-  constexpr int64_t kIdleIntervalMs = 1000;
-  constexpr uint64_t kIdleFreedBytesMax = 256 << 10;
-  const std::optional<uint64_t> freed_bytes = AllocatorNumber("thread.deallocated");
-  const bool is_idle = engine_.stats.commands_processed == allocator_read_commands_ &&
-                       freed_bytes.has_value() &&
-                       *freed_bytes - allocator_read_freed_bytes_ < kIdleFreedBytesMax;
-  if (!is_idle || engine_.loading.active ||
-      std::abs(engine_.now_ms - allocator_read_ms_) >= kIdleIntervalMs) {
-    gauge_.Refresh();
-    allocator_read_ms_ = engine_.now_ms;
-    allocator_read_commands_ = engine_.stats.commands_processed;
-    allocator_read_freed_bytes_ = freed_bytes.value_or(0);
-  }
+  const uint64_t commands = engine_.stats.commands_processed;
+  const bool ran_commands = std::exchange(commands_at_last_tick_, commands) != commands;
+  gauge_.RefreshIfDue(engine_.now_ms, ran_commands || engine_.loading.active);
   engine_.used_memory_bytes = gauge_.used_bytes();
   engine_.stats.peak_memory_bytes =
       std::max(engine_.stats.peak_memory_bytes, engine_.used_memory_bytes);

@@ -69,9 +69,7 @@ class Cron {
   int expiry_database_ = 0;
   int64_t expiry_budget_micros_ = 0;  // Left of this period's.
   // When the allocator's statistics were last read, and two of the engine's counters at that time.
-  int64_t allocator_read_ms_ = 0;
-  uint64_t allocator_read_commands_ = UINT64_MAX;
-  uint64_t allocator_read_freed_bytes_ = 0;
+  uint64_t commands_at_last_tick_ = 0;
 };
 
 }  // namespace slotmesh::node

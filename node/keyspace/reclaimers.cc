@@ -26,13 +26,13 @@ void BackgroundReclaimer::TakeOther(std::shared_ptr<void> garbage) {
 }
 
 void BackgroundReclaimer::Take(Garbage garbage) {
-  has_thread_ = has_thread_ || thread_.Start();
+  const bool has_thread = thread_.StartOnce();
   {
     const std::lock_guard<std::mutex> lock(mutex_);
     pending_ += garbage.keys();
-    if (has_thread_) queue_.push_back(std::exchange(garbage, {}));
+    if (has_thread) queue_.push_back(std::exchange(garbage, {}));
   }
-  if (has_thread_) return wake_.notify_one();
+  if (has_thread) return wake_.notify_one();
   Free({&garbage, 1});
 }
 

@@ -43,7 +43,6 @@ class BackgroundReclaimer : public Reclaimer {
   void Free(std::span<Garbage> batch);
   void Run(const std::function<void()>& on_start);
 
-  bool has_thread_ = false;  // Only the engine's thread uses it.
   mutable std::mutex mutex_;
   std::condition_variable wake_;
   std::vector<Garbage> queue_;  // Guarded by mutex_, as all below.

@@ -84,8 +84,7 @@ SyncThread::~SyncThread() {
 }
 
 void SyncThread::Begin(std::shared_ptr<AppendFile> file) {
-  has_thread_ = has_thread_ || thread_.Start();
-  if (!has_thread_) {
+  if (!thread_.StartOnce()) {
     status_ = file->Sync();
     return;
   }

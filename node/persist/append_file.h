@@ -53,7 +53,6 @@ class SyncThread {
  private:
   void Run();
 
-  bool has_thread_ = false;  // It starts with the first sync, and stays.
   mutable std::mutex mutex_;
   std::condition_variable changed_;
   std::condition_variable idle_;

@@ -196,6 +196,19 @@ void AllocatorGauge::Refresh() {
   others_ = static_cast<int64_t>(ReadMemoryUse().allocated_bytes) - NetOfThreads();
 }
 
+// A thread that frees much is not idle. The target of a move frees frames that another thread has
+// allocated, which makes the gauge too low until the next reading.
+void AllocatorGauge::RefreshIfDue(int64_t now_ms, bool busy) {
+  constexpr int64_t kIdleIntervalMs = 1000;
+  constexpr uint64_t kIdleFreedBytesMax = 256 << 10;
+  const std::optional<uint64_t> freed = AllocatorNumber("thread.deallocated");
+  const bool idle = !busy && freed.has_value() && *freed - freed_at_reading_ < kIdleFreedBytesMax;
+  if (idle && std::abs(now_ms - read_at_ms_) < kIdleIntervalMs) return;
+  Refresh();
+  read_at_ms_ = now_ms;
+  freed_at_reading_ = freed.value_or(0);
+}
+
 uint64_t AllocatorGauge::used_bytes() const {
   return static_cast<uint64_t>(std::max<int64_t>(others_ + NetOfThreads(), 0));
 }

@@ -93,6 +93,9 @@ class AllocatorGauge : public MemoryGauge {
   // No effect for more threads than kThreadsMax.
   void FollowThisThread();
   void Refresh();
+  // Refreshes unless the calling thread is idle and the last reading is less than a second old.
+  // Reading the allocator's statistics costs more than the rest of an idle tick.
+  void RefreshIfDue(int64_t now_ms, bool busy);
   uint64_t used_bytes() const override;
 
  private:
@@ -105,6 +108,8 @@ class AllocatorGauge : public MemoryGauge {
   std::array<Thread, kThreadsMax> threads_;
   std::atomic<size_t> count_{0};
   std::atomic<int64_t> reported_{0};  // The sum of all reporters, in bytes.
+  int64_t read_at_ms_ = 0;
+  uint64_t freed_at_reading_ = 0;  // By the thread that calls RefreshIfDue().
   int64_t others_ = 0;  // In use at the last Refresh() that the threads have not allocated.
 };
 

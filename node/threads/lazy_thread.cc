@@ -26,6 +26,13 @@ bool LazyThread::Start() {
   return true;
 }
 
+bool LazyThread::StartOnce() {
+  if (started_once_.load() || started_once_.exchange(true)) return true;
+  const bool started = Start();
+  started_once_ = started;
+  return started;
+}
+
 void LazyThread::Join() {
   if (thread_.joinable()) thread_.join();
 }

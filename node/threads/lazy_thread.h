@@ -7,6 +7,7 @@
 
 #include <sched.h>
 
+#include <atomic>
 #include <functional>
 #include <mutex>
 #include <optional>
@@ -24,6 +25,9 @@ class LazyThread {
   // Starts the body. If it is running, it runs once more after it returns. Returns false if the
   // system refuses another thread.
   bool Start();
+  // For a body that runs until its owner ends. Starts it unless an earlier call has. Returns false
+  // if the system refuses another thread, and the next call then tries again.
+  bool StartOnce();
   // Waits until the body has returned. REQUIRES: no call of Start() is concurrent.
   void Join();
 
@@ -35,6 +39,7 @@ class LazyThread {
   std::mutex mutex_;
   bool running_ = false;
   bool requested_ = false;  // Start() has been called since the body last began.
+  std::atomic<bool> started_once_ = false;
   std::thread thread_;
 };
 

@@ -445,20 +445,6 @@ class MembersLoader final : public ValueLoader {
   std::string scratch_;
 };
 
-// True if RefillSet would build the same listpack: it has distinct strings within the limits, each
-// in its shortest form.
-bool NeedsNoRefill(const ListpackView& members, const TypeSettings& settings) {
-  if (members.count() > settings.set_max_listpack_entries) return false;
-  for (ListpackPos at = members.First(); at != nullptr; at = members.Next(at)) {
-    const ListpackValue value = ListpackView::Get(at);
-    if (value.is_integer() || value.length > settings.set_max_listpack_value) return false;
-    const ListpackItem item(std::string_view(value.text, value.length));
-    if (item.is_integer() || item.EncodedSize() != ListpackView::ElementSize(at)) return false;
-    if (members.Find(item) != at) return false;
-  }
-  return true;
-}
-
 // The members of a compact form that has been checked, in the form that the settings want.
 absl::StatusOr<Object*> RefillSet(std::unique_ptr<Set> set, RdbReader& reader,
                                   const TypeSettings& settings) {
@@ -495,8 +481,6 @@ absl::StatusOr<Object*> LoadSet(RdbType form, RdbReader& reader, const TypeSetti
   if (!ListpackView::Valid(bytes, /*deep=*/true)) return MalformedSet(reader, "not a listpack");
   std::unique_ptr<Set> set(Set::FromBytes(Set::Form::kListpack, bytes, settings));
   if (set->empty()) return EmptySet(reader);
-  const ListpackView members(reinterpret_cast<const uint8_t*>(bytes.data()));
-  if (NeedsNoRefill(members, settings)) return set.release();
   return RefillSet(std::move(set), reader, settings);
 }
 

@@ -57,7 +57,6 @@ class FailoverMachine {
                                                          ControlOutput* out);
   void OnDecided(const slots::ShardId& shard, const ledger::ApplyResult& result,
                  ControlOutput* out);
-  // A Step before this time has no effect.
   // Only the ledger's leader needs a step at a given time. Other nodes use the steps of gossip.
   absl::Time NextDeadline() const { return leads_ ? next_check_ : absl::InfiniteFuture(); }
 
