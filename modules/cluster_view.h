@@ -39,6 +39,8 @@ class ClusterView {
   // The password of AUTH "internal connection", equal on all members. Empty if the cluster has no
   // secret that is safe to grant all rights by.
   virtual std::string InternalSecret() const = 0;
+  // True for that password. While the cluster's secret is rotated, also for that of other members.
+  virtual bool IsInternalSecret(std::string_view password) const = 0;
   // To one node; false if there is none of that id, or its queue is full. What is taken may be
   // lost.
   virtual bool Send(std::string_view node_id, std::string message) = 0;

@@ -20,13 +20,9 @@ bool IsOption(const std::string& word) {
   return word == "-h" || word == "-o" || word == "-ojson" || word == "-otable";
 }
 
-// A verbatim option is the last option of its subcommand.
-const Option* VerbatimOptionOf(const std::vector<Subcommand>& commands, const std::string& name) {
-  for (const Subcommand& command : commands) {
-    if (command.name != name || command.options.empty()) continue;
-    if (command.options.back().verbatim) return &command.options.back();
-  }
-  return nullptr;
+const Subcommand* FindSubcommand(const std::vector<Subcommand>& commands, const std::string& name) {
+  const auto found = std::ranges::find(commands, name, &Subcommand::name);
+  return found == commands.end() ? nullptr : &*found;
 }
 
 }  // namespace
@@ -34,10 +30,9 @@ const Option* VerbatimOptionOf(const std::vector<Subcommand>& commands, const st
 ScannedArguments ScanArguments(const std::vector<std::string>& arguments,
                                const std::vector<Option>& global_options,
                                const std::vector<Subcommand>& commands) {
-  // The subcommand's name and its first positional argument precede the verbatim words.
-  constexpr int kWordsBeforeVerbatim = 2;
   ScannedArguments scanned;
-  int words = 0;
+  const Subcommand* command = nullptr;  // The innermost one so far.
+  int positionals = 0;  // Of that subcommand. The first one precedes the verbatim words.
   bool options_ended = false;
   for (size_t i = 0; i < arguments.size(); ++i) {
     const std::string& word = arguments[i];
@@ -47,15 +42,23 @@ ScannedArguments ScanArguments(const std::vector<std::string>& arguments,
     } else if (!options_ended && IsOption(word)) {
       scanned.for_parser.push_back(word);
       scanned.json = scanned.json || word == "-ojson" || word == "--output=json";
-      if (!TakesValue(global_options, word) || ++i == arguments.size()) continue;
+      const bool takes_value =
+          TakesValue(global_options, word) ||
+          (scanned.verbatim_option != nullptr && TakesValue(command->options, word));
+      if (!takes_value || ++i == arguments.size()) continue;
       scanned.for_parser.push_back(arguments[i]);
       if (word == "-o" || word == "--output") scanned.json = arguments[i] == "json";
-    } else if (++words > kWordsBeforeVerbatim && scanned.verbatim_option != nullptr) {
+    } else if (scanned.verbatim_option != nullptr && ++positionals > 1) {
       scanned.verbatim.push_back(word);
       scanned.for_parser.emplace_back("word");
     } else {
-      if (words == 1) scanned.verbatim_option = VerbatimOptionOf(commands, word);
       scanned.for_parser.push_back(word);
+      const Subcommand* const inner =
+          FindSubcommand(command == nullptr ? commands : command->subcommands, word);
+      if (inner == nullptr) continue;
+      command = inner;
+      if (!inner->options.empty() && inner->options.back().verbatim)
+        scanned.verbatim_option = &inner->options.back();
     }
   }
   return scanned;

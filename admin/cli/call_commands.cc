@@ -1,6 +1,10 @@
 // slotmesh call.
+#include <algorithm>
+#include <atomic>
 #include <memory>
 #include <string>
+#include <thread>
+#include <utility>
 #include <vector>
 
 #include "absl/strings/match.h"
@@ -8,6 +12,7 @@
 #include "admin/cli/commands.h"
 #include "admin/cli/render_reply.h"
 #include "admin/session/advice.h"
+#include "admin/session/choose.h"
 #include "admin/session/connect.h"
 
 namespace slotmesh::admin {
@@ -16,6 +21,9 @@ namespace {
 struct CallArguments {
   std::string member;
   std::vector<std::string> words;
+  bool all = false;
+  bool primaries = false;
+  bool replicas = false;
 };
 
 absl::Status FromErrorReply(const std::string& error) {
@@ -24,27 +32,91 @@ absl::Status FromErrorReply(const std::string& error) {
   return WithAdvice(status, "Give --user and --password, or set SLOTMESH_PASSWORD.");
 }
 
-int Call(const Invocation& cli, const CallArguments& args) {
+// An error reply becomes an error.
+absl::StatusOr<node::ReplyValue> AskNode(const OpenConnection& open, const HostPort& address,
+                                         const std::vector<std::string>& words) {
+  auto client = open(address);
+  if (!client.ok()) return client.status();
+  auto reply = client->Ask(words);
+  // A node that obeys SHUTDOWN closes the connection without a reply.
+  if (absl::IsUnavailable(reply.status()) && absl::EqualsIgnoreCase(words[0], "SHUTDOWN") &&
+      !absl::StartsWith(reply.status().message(), "TLS")) {
+    return node::ReplyValue{.kind = node::ReplyKind::kSimple, .text = "OK"};
+  }
+  if (!reply.ok()) {
+    return WithAdvice(About(address, reply.status()),
+                      "The node may have run the command. Check before you repeat it.");
+  }
+  if (reply->is_error()) return FromErrorReply(reply->text);
+  return reply;
+}
+
+int CallOne(const Invocation& cli, const CallArguments& args) {
   const auto address = AddressOfNamed(args.member, cli.connect, cli.environment);
   if (!address.ok()) return cli.Fail(address.status());
   const auto open = ClientPorts(cli.connect);
   if (!open.ok()) return cli.Fail(open.status());
-  auto client = (*open)(*address);
-  if (!client.ok()) return cli.Fail(client.status());
-  auto reply = client->Ask(args.words);
-  // A node that obeys SHUTDOWN closes the connection without a reply.
-  if (absl::IsUnavailable(reply.status()) && absl::EqualsIgnoreCase(args.words[0], "SHUTDOWN") &&
-      !absl::StartsWith(reply.status().message(), "TLS")) {
-    reply = node::ReplyValue{.kind = node::ReplyKind::kSimple, .text = "OK"};
-  }
-  if (!reply.ok()) {
-    return cli.Fail(WithAdvice(About(*address, reply.status()),
-                               "The node may have run the command. Check before you repeat it."));
-  }
-  if (reply->is_error()) return cli.Fail(FromErrorReply(reply->text));
+  const auto reply = AskNode(*open, *address, args.words);
+  if (!reply.ok()) return cli.Fail(reply.status());
   cli.environment.out(cli.json ? ReplyJson(ToText(*address), *reply)
                                : ReplyText(*reply, cli.environment.out_terminal));
   return kExitOk;
+}
+
+std::vector<const wire::Node*> ChooseMembers(const wire::ClusterStatus& status,
+                                             const CallArguments& args) {
+  std::vector<const wire::Node*> members;
+  for (const wire::Node& node : status.nodes()) {
+    if (args.all || (args.primaries && node.role() == "primary") ||
+        (args.replicas && node.role() == "replica"))
+      members.push_back(&node);
+  }
+  std::ranges::sort(members, {}, [](const wire::Node* node) {
+    return std::pair(node->host(), ClientPort(*node));
+  });
+  return members;
+}
+
+// Asks several members at a time, so that silent ones share their timeouts.
+int CallMany(const Invocation& cli, const CallArguments& args) {
+  constexpr size_t kCallsAtOnce = 32;
+  const auto session = cli.Connect();
+  if (!session.ok()) return cli.Fail(session.status());
+  const auto status = session->client->Status();
+  if (!status.ok()) return cli.Fail(status.status());
+  const auto open = ClientPorts(cli.connect);
+  if (!open.ok()) return cli.Fail(open.status());
+  const std::vector<const wire::Node*> members = ChooseMembers(*status, args);
+  if (members.empty())
+    return cli.Fail(absl::FailedPreconditionError("the cluster has no such member"));
+  // No member is named, so the first argument is the command's name.
+  std::vector<std::string> words = {args.member};
+  words.insert(words.end(), args.words.begin(), args.words.end());
+  std::vector<NodeReply> replies(members.size());
+  std::atomic<size_t> next = 0;
+  const auto ask = [&] {
+    for (size_t i = next++; i < members.size(); i = next++) {
+      const auto address = ClientAddressOf(*members[i], AddressText(*members[i]), cli.connect);
+      replies[i] = address.ok() ? NodeReply{ToText(*address), AskNode(*open, *address, words)}
+                                : NodeReply{AddressText(*members[i]), address.status()};
+    }
+  };
+  std::vector<std::thread> askers(std::min(members.size(), kCallsAtOnce));
+  for (std::thread& asker : askers) asker = std::thread(ask);
+  for (std::thread& asker : askers) asker.join();
+  cli.environment.out(cli.json ? RepliesJson(replies)
+                               : RepliesText(replies, cli.environment.out_terminal));
+  return std::ranges::all_of(replies, [](const NodeReply& one) { return one.reply.ok(); })
+             ? kExitOk
+             : kExitFailed;
+}
+
+int Call(const Invocation& cli, const CallArguments& args) {
+  if (args.all || args.primaries || args.replicas) return CallMany(cli, args);
+  if (!args.words.empty()) return CallOne(cli, args);
+  return cli.Fail(
+      WithAdvice(absl::InvalidArgumentError("command is required"),
+                 "Name a member before the command, or give --all, --primaries or --replicas."));
 }
 
 }  // namespace
@@ -53,16 +125,18 @@ std::vector<Subcommand> CallCommands() {
   const auto args = std::make_shared<CallArguments>();
   return {{
       .name = "call",
-      .summary = "Send one client command to one node and print its reply",
+      .summary = "Send one client command to one node or to many, and print the replies",
       .options = {{.name = "member",
                    .value = &args->member,
-                   .help = "The node",
+                   .help = "The node. Leave it out with --all, --primaries or --replicas",
                    .required = true,
                    .completes = Completes::kMember},
+                  {.name = "--all", .value = &args->all, .help = "Every member, arbiters too"},
+                  {.name = "--primaries", .value = &args->primaries, .help = "Every primary"},
+                  {.name = "--replicas", .value = &args->replicas, .help = "Every replica"},
                   {.name = "command",
                    .value = &args->words,
                    .help = "The command and its arguments; no word after -- is read as an option",
-                   .required = true,
                    .verbatim = true}},
       .action = WithArguments(&Call, args),
   }};

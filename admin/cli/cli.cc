@@ -148,7 +148,9 @@ class Cli {
  private:
   // Run() calls `action` after parsing, if the arguments name `subcommand`.
   void On(CLI::App* subcommand, Action action) {
-    subcommand->callback([this, action = std::move(action)] { chosen_ = action; });
+    subcommand->callback([this, action = std::move(action)] {
+      if (chosen_ == nullptr) chosen_ = action;  // An inner subcommand comes first.
+    });
   }
 
   // The help of the subcommand that was asked about.
@@ -167,8 +169,9 @@ class Cli {
   void Add(const Subcommand& subcommand, CLI::App* parent) {
     CLI::App* const app = parent->add_subcommand(subcommand.name, subcommand.summary);
     for (const Option& option : subcommand.options) AddOption(option, app);
-    if (subcommand.subcommands.empty()) return On(app, subcommand.action);
-    app->require_subcommand(1);
+    if (subcommand.action != nullptr) On(app, subcommand.action);
+    if (subcommand.subcommands.empty()) return;
+    app->require_subcommand(subcommand.action == nullptr ? 1 : 0, 1);
     for (const Subcommand& inner : subcommand.subcommands) Add(inner, app);
   }
 

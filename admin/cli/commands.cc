@@ -25,7 +25,8 @@ std::vector<Subcommand> AllCommands(const CliEnvironment& environment) {
   for (const std::vector<Subcommand>& group :
        {ViewCommands(), LayoutCommands(), MemberCommands(), DatabaseCommands(), RecoveryCommands(),
         PodCommands(), CallCommands(), ImportCommands(), FunctionsCommands(), ModulesCommands(),
-        DevCommands(environment), FileCommands(), CompletionCommands()}) {
+        UsersCommands(), ConfigCommands(), SecretCommands(), DevCommands(environment),
+        FileCommands(), CompletionCommands()}) {
     all.insert(all.end(), group.begin(), group.end());
   }
   for (Subcommand& command : all) AcceptYes(&command);

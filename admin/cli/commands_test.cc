@@ -27,7 +27,7 @@ std::vector<Leaf> LeavesOf(const std::vector<Subcommand>& commands, const Words&
   for (const Subcommand& command : commands) {
     Words path = before;
     path.push_back(command.name);
-    if (command.subcommands.empty()) leaves.push_back({path, command});
+    if (command.action != nullptr) leaves.push_back({path, command});
     for (const Leaf& inner : LeavesOf(command.subcommands, path)) leaves.push_back(inner);
   }
   return leaves;
@@ -85,10 +85,10 @@ TEST_F(CommandsTest, EveryCommandThatChangesSomethingAcceptsYes) {
       refusing.insert(absl::StrJoin(leaf.path, " "));
     }
   }
-  EXPECT_THAT(refusing,
-              testing::UnorderedElementsAre("status", "nodes", "slots", "check", "watch", "logs",
-                                            "modules", "functions list", "functions diff",
-                                            "database list", "check-rdb", "completion"));
+  EXPECT_THAT(refusing, testing::UnorderedElementsAre(
+                            "status", "nodes", "slots", "check", "watch", "logs", "modules",
+                            "functions list", "functions diff", "database list", "users list",
+                            "config get", "config diff", "check-rdb", "completion"));
 }
 
 TEST_F(CommandsTest, NamesInJsonAreEscaped) {

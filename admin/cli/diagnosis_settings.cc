@@ -139,7 +139,7 @@ void CompareUsers(const Survey& survey, wire::ClusterStatus* status) {
          .state = State::kUsersDiffer,
          .cause = StrCat("the user '", shown, "' ", difference),
          .consequence = "Its clients can get WRONGPASS or NOPERM after a redirect or a failover.",
-         .advice = "Run the same ACL SETUSER on every node, and save it. To see the rules",
+         .advice = "Set it once for all nodes with slotmesh users set. To see the rules",
          .command = CallCommandFor(
              *example, shown == name ? StrCat("ACL GETUSER ", ShellWord(name)) : "ACL LIST")},
         nullptr, status);

@@ -1,8 +1,10 @@
 // The `slotmesh` program: the real environment for the command line.
+#include <openssl/evp.h>
 #include <openssl/rand.h>
 #include <sys/ioctl.h>
 #include <unistd.h>
 
+#include <array>
 #include <atomic>
 #include <csignal>
 #include <cstdio>
@@ -28,6 +30,20 @@ namespace {
 void Print(FILE* stream, const std::string& text) {
   fwrite(text.data(), 1, text.size(), stream);
   fflush(stream);
+}
+
+std::string ReadLine() {
+  std::string line;
+  std::getline(std::cin, line);
+  return line;
+}
+
+// OpenSSL also restores the terminal if a signal ends the input.
+std::string ReadHiddenLine() {
+  if (isatty(STDIN_FILENO) == 0) return ReadLine();
+  constexpr int kLineBytesMax = 1023;
+  std::array<char, kLineBytesMax + 1> line{};
+  return EVP_read_pw_string(line.data(), kLineBytesMax, "", /*verify=*/0) == 0 ? line.data() : "";
 }
 
 int TerminalWidth() {
@@ -77,12 +93,8 @@ CliEnvironment MakeEnvironment() {
   std::error_code ignored;
   return {.out = [](const std::string& text) { Print(stdout, text); },
           .err = [](const std::string& text) { Print(stderr, text); },
-          .read_line =
-              [] {
-                std::string line;
-                std::getline(std::cin, line);
-                return line;
-              },
+          .read_line = ReadLine,
+          .read_hidden_line = ReadHiddenLine,
           .in_terminal = isatty(STDIN_FILENO) != 0,
           .out_terminal = isatty(STDOUT_FILENO) != 0,
           .width = TerminalWidth(),

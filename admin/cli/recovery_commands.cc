@@ -48,7 +48,8 @@ std::string Explanation(const std::vector<std::string>& lost) {
   constexpr char kEffect[] =
       "The reachable member that has most of the ledger becomes the only voter.\n"
       "Changes that only unreachable members knew are lost. Start every member that still exists "
-      "first.\n";
+      "first.\nA user who was deleted or disabled just before the loss may return: check slotmesh "
+      "users list.\n";
   if (lost.empty()) return kEffect;
   return absl::StrCat("These voters do not answer: ", absl::StrJoin(lost, ", "), "\n", kEffect,
                       "Never start the lost voters with their old ledger again.\n");

@@ -380,6 +380,13 @@ std::string ModulesText(const ModuleReport& report) {
     }
     text = table.Render();
   }
+  for (const wire::RequiredModule& module : report.required) {
+    absl::StrAppend(&text, "Required: ", PrintableText(module.name()),
+                    module.min_version() == 0
+                        ? ""
+                        : absl::StrCat(", version ", module.min_version(), " or later"),
+                    "\n");
+  }
   for (const std::string& warning : report.warnings) absl::StrAppend(&text, warning, "\n");
   return text;
 }

@@ -62,6 +62,7 @@ struct ModuleReport {
   };
   std::vector<Loaded> loaded;         // By name and version.
   std::vector<std::string> warnings;  // Sentences.
+  std::vector<wire::RequiredModule> required = {};
 };
 std::string ModulesText(const ModuleReport& report);
 std::string ModulesJson(const ModuleReport& report);

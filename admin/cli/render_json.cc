@@ -166,7 +166,13 @@ std::string ModulesJson(const ModuleReport& report) {
     modules.push_back(
         {{"name", loaded.module}, {"version", loaded.version}, {"nodes", loaded.nodes}});
   }
-  return Dump({{"modules", std::move(modules)}, {"warnings", report.warnings}});
+  Json required = Json::array();
+  for (const wire::RequiredModule& module : report.required) {
+    required.push_back({{"name", module.name()}, {"min_version", module.min_version()}});
+  }
+  return Dump({{"modules", std::move(modules)},
+               {"required", std::move(required)},
+               {"warnings", report.warnings}});
 }
 
 std::string DiffJson(const LibraryDiff& diff) {

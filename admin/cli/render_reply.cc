@@ -90,4 +90,33 @@ std::string ReplyJson(const std::string& address, const ReplyValue& reply) {
   return json.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
 }
 
+std::string RepliesText(const std::vector<NodeReply>& replies, bool terminal) {
+  std::string text;
+  for (const auto& [address, reply] : replies) {
+    const std::string own = ReplyText(
+        reply.ok() ? *reply
+                   : ReplyValue{.kind = node::ReplyKind::kSimple,
+                                .text = "(error) " + std::string(reply.status().message())},
+        terminal);
+    const bool one_line = own.find('\n') + 1 == own.size();
+    text.append(address).append(one_line ? ": " : ":\n").append(own);
+  }
+  return text;
+}
+
+std::string RepliesJson(const std::vector<NodeReply>& replies) {
+  Json list = Json::array();
+  size_t failed = 0;
+  for (const auto& [address, reply] : replies) {
+    list.push_back({{"node", address},
+                    reply.ok() ? Json{"reply", ToJson(*reply)}
+                               : Json{"error", std::string(reply.status().message())}});
+    failed += reply.ok() ? 0 : 1;
+  }
+  Json json = {{"ok", failed == 0}, {"replies", std::move(list)}};
+  if (failed > 0)
+    json["error"] = "the command failed on " + std::to_string(failed) + " of the nodes";
+  return json.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
+}
+
 }  // namespace slotmesh::admin

@@ -3,7 +3,9 @@
 #define SLOTMESH_ADMIN_CLI_RENDER_REPLY_H_
 
 #include <string>
+#include <vector>
 
+#include "absl/status/statusor.h"
 #include "node/resp/reply_reader.h"
 
 namespace slotmesh::admin {
@@ -15,6 +17,16 @@ std::string ReplyText(const node::ReplyValue& reply, bool terminal);
 // {"ok": true, "node": ..., "reply": ...}. A string that is not UTF-8 becomes {"base64": ...}. An
 // error inside an array becomes {"error": ...}. A RESP3 map is a list of keys and values.
 std::string ReplyJson(const std::string& address, const node::ReplyValue& reply);
+
+// One of many nodes' replies to the same command.
+struct NodeReply {
+  std::string address;
+  absl::StatusOr<node::ReplyValue> reply = absl::UnknownError("");  // An error reply is an error.
+};
+// Each reply follows its node's address, on the same line if it has only one.
+std::string RepliesText(const std::vector<NodeReply>& replies, bool terminal);
+// {"ok": ..., "replies": [{"node": ..., "reply": ...}, {"node": ..., "error": ...}]}
+std::string RepliesJson(const std::vector<NodeReply>& replies);
 
 }  // namespace slotmesh::admin
 

@@ -53,7 +53,8 @@ struct Option {
 // Prints the subcommand's result and returns its ExitCode.
 using Action = std::function<int(const Invocation&)>;
 
-// Has either an action or subcommands of its own, such as `dev` with `up` and `down`.
+// Has an action, or subcommands of its own, such as `dev` with `up` and `down`. With both, the
+// action runs if no subcommand is named.
 struct Subcommand {
   std::string name;
   std::string summary;

@@ -19,6 +19,7 @@ cc_library(
     name = "check",
     srcs = [
         "check.cc",
+        "check_config.cc",
         "check_ledger.cc",
         "check_members.cc",
         "check_modules.cc",
@@ -37,6 +38,7 @@ cc_library(
         ":shard_health",
         "//admin/view:cluster_view",
         "//admin/view:ownership_text",
+        "//admin/view:plain_text",
         "//admin/view:voters",
         "//slots:slot_map",
         "//slots:strings",

@@ -37,6 +37,9 @@ void CheckPeers(const ClusterView& view, Findings* out);
 void CheckPlacement(const ClusterView& view, Findings* out);
 // Reports modules that may show one user the whole databases of another.
 void CheckModules(const ClusterView& view, Findings* out);
+// Reports members that lack a required module or have not applied the shared configuration, and an
+// unfinished rotation of the secret.
+void CheckSharedConfig(const ClusterView& view, Findings* out);
 
 bool IsOnline(const ClusterView& view, const slots::NodeId& id);
 // True if the member is online and reports the symptom.

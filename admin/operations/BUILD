@@ -69,4 +69,16 @@ cc_test(
     ],
 )
 
+cc_library(
+    name = "rotate_secret",
+    srcs = ["rotate_secret.cc"],
+    hdrs = ["rotate_secret.h"],
+    deps = [
+        "//admin/diagnosis:finding",
+        "//admin/view:config_control",
+        "//slots:strings",
+        "@absl",
+    ],
+)
+
 compile_in_groups(copts = QUICK_TO_COMPILE)

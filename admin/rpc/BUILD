@@ -99,4 +99,15 @@ cc_library(
     ],
 )
 
+cc_library(
+    name = "wire_config",
+    srcs = ["wire_config.cc"],
+    hdrs = ["wire_config.h"],
+    deps = [
+        ":admin_proto",
+        "//admin/view:config_control",
+        "@absl",
+    ],
+)
+
 compile_in_groups(copts = QUICK_TO_COMPILE)

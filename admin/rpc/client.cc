@@ -169,6 +169,8 @@ absl::StatusOr<std::unique_ptr<AdminClient>> MakeAdminClient(const std::string& 
   arguments.SetInt(GRPC_ARG_ENABLE_HTTP_PROXY, 0);
   arguments.SetInt(GRPC_ARG_USE_LOCAL_SUBCHANNEL_POOL, 1);
   bus::AddKeepalive(&arguments);
+  constexpr int kReplyBytesMax = 64 << 20;  // A list of all users exceeds gRPC's default.
+  arguments.SetMaxReceiveMessageSize(kReplyBytesMax);
   auto channel = grpc::CreateCustomChannel(bus_address, credentials, arguments);
   return std::make_unique<AdminClientImpl>(bus_address, std::move(channel), auth, timeout);
 }

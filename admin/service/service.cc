@@ -10,8 +10,10 @@
 #include "admin/diagnosis/check.h"
 #include "admin/operations/database_catalog.h"
 #include "admin/operations/operations.h"
+#include "admin/operations/rotate_secret.h"
 #include "admin/rpc/admin.grpc.pb.h"
 #include "admin/rpc/wire.h"
+#include "admin/rpc/wire_config.h"
 #include "admin/rpc/wire_names.h"
 #include "admin/rpc/wire_text.h"
 #include "admin/service/planned_stop.h"
@@ -354,6 +356,43 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
                [&] { return control_.DeleteLibrary(request->name(), kLibrariesTimeout); });
   }
 
+  grpc::Status Config(grpc::ServerContext* context, const wire::ConfigRequest* request,
+                      wire::ConfigReply* reply) override {
+    return WithConfig(context, "Config", reply, [&](ConfigControl& config) {
+      const auto report = config.Report(request->with_users());
+      if (report.ok()) *reply = ToWire(*report);
+      return report.status();
+    });
+  }
+
+  grpc::Status ChangeConfig(grpc::ServerContext* context, const wire::ChangeConfigRequest* request,
+                            wire::ChangeConfigReply* reply) override {
+    return WithConfig(context, "ChangeConfig", reply, [&](ConfigControl& config) {
+      auto edits = FromWire(*request);
+      const auto outcome = edits.ok() ? config.Change(*std::move(edits)) : edits.status();
+      if (outcome.ok()) *reply = ToWire(*outcome);
+      reply->set_bus_is_exposed(config.IsBusExposed());
+      return outcome.status();
+    });
+  }
+
+  grpc::Status RequireModule(grpc::ServerContext* context,
+                             const wire::RequireModuleRequest* request,
+                             wire::RequireModuleReply* reply) override {
+    return WithConfig(context, "RequireModule", reply, [&](ConfigControl& config) {
+      const wire::RequiredModule& module = request->module();
+      return config.RequireModule({module.name(), module.min_version()}, request->release());
+    });
+  }
+
+  grpc::Status RotateSecret(grpc::ServerContext* context, const wire::RotateSecretRequest* request,
+                            wire::RotateSecretReply* reply) override {
+    return WithConfig(context, "RotateSecret", reply, [&](ConfigControl& config) {
+      reply->set_bus_is_exposed(config.IsBusExposed());
+      return admin::RotateSecret(config, request->secret(), request->keep_old());
+    });
+  }
+
   grpc::Status Logs(grpc::ServerContext* context, const wire::LogsRequest* request,
                     grpc::ServerWriter<wire::LogLine>* writer) override {
     return Run(context, "Logs", [&] {
@@ -440,6 +479,15 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
     grpc::Status status = Run(context, method, std::move(call));
     MakeStringsValid(reply);
     return status;
+  }
+
+  grpc::Status WithConfig(grpc::ServerContext* context, const char* method,
+                          google::protobuf::Message* reply,
+                          absl::FunctionRef<absl::Status(ConfigControl&)> call) {
+    return Answer(context, method, reply, [&] {
+      if (options_.config != nullptr) return call(*options_.config);
+      return absl::UnimplementedError("the node has no shared configuration");
+    });
   }
 
   template <typename Body>

@@ -13,6 +13,7 @@
 #include "absl/status/status.h"
 #include "absl/time/time.h"
 #include "admin/view/cluster_control.h"
+#include "admin/view/config_control.h"
 #include "admin/view/urgent_control.h"
 #include "gossip/bus/auth.h"
 #include "gossip/bus/frame.h"
@@ -33,6 +34,7 @@ struct AdminServiceOptions {
   std::function<void(absl::Duration)> sleep;
   // Outlives the service. Null: ClusterControl supplies the view, and the rest is UNIMPLEMENTED.
   UrgentControl* urgent = nullptr;
+  ConfigControl* config = nullptr;  // Outlives the service. Null: its RPCs are UNIMPLEMENTED.
   // Returns why the node would not start again. It may block. Any thread calls these two.
   std::function<absl::Status()> check_restart = [] { return absl::OkStatus(); };
   std::function<void(const std::string&)> log = [](const std::string&) {};

@@ -125,13 +125,9 @@ absl::StatusOr<Candidate> LookUp(const wire::ClusterStatus& status, const std::s
   const auto found = FindMember(status, name, environment.resolve);
   if (!found.ok()) return found.status();
   const wire::Node& node = **found;
-  const uint32_t port = options.tls ? node.tls_port() : node.port();
-  if (port == 0) {
-    return absl::FailedPreconditionError(
-        absl::StrCat("member ", name, " has no known ", options.tls ? "TLS" : "plain-text",
-                     " client port: name it as HOST:PORT, with --tls if that port speaks TLS"));
-  }
-  return Candidate{.address = {node.host(), static_cast<uint16_t>(port)}, .id = node.id()};
+  const absl::StatusOr<HostPort> address = ClientAddressOf(node, name, options);
+  if (!address.ok()) return address.status();
+  return Candidate{.address = *address, .id = node.id()};
 }
 
 // Returns the status in which the `name` from --node is looked up. The member that supplies it is
@@ -197,6 +193,15 @@ absl::StatusOr<Session> Connect(const ConnectOptions& options, const CliEnvironm
   auto session = ConnectTo(*node, options, environment);
   if (!session.ok()) return WithConnectAdvice(session.status());
   return session;
+}
+
+absl::StatusOr<HostPort> ClientAddressOf(const wire::Node& node, const std::string& name,
+                                         const ConnectOptions& options) {
+  const uint32_t port = options.tls ? node.tls_port() : node.port();
+  if (port != 0) return HostPort{node.host(), static_cast<uint16_t>(port)};
+  return absl::FailedPreconditionError(
+      absl::StrCat("member ", name, " has no known ", options.tls ? "TLS" : "plain-text",
+                   " client port: name it as HOST:PORT, with --tls if that port speaks TLS"));
 }
 
 absl::StatusOr<HostPort> AddressOfNamed(const std::string& name, const ConnectOptions& options,

@@ -26,6 +26,10 @@ absl::StatusOr<HostPort> ChooseNode(const ConnectOptions& options,
 // Connects to the member that ChooseNode() returns, or to --bus.
 absl::StatusOr<Session> Connect(const ConnectOptions& options, const CliEnvironment& environment);
 
+// The member's TLS port with --tls, and otherwise its plain-text port. An error calls it `name`.
+absl::StatusOr<HostPort> ClientAddressOf(const wire::Node& node, const std::string& name,
+                                         const ConnectOptions& options);
+
 // Returns the client address of exactly the node `name`. HOST:PORT needs no other member. A port
 // alone means this machine, unless the user has set --node or SLOTMESH_NODE.
 absl::StatusOr<HostPort> AddressOfNamed(const std::string& name, const ConnectOptions& options,

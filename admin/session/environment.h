@@ -16,6 +16,8 @@ struct CliEnvironment {
   std::function<void(const std::string&)> out;
   std::function<void(const std::string&)> err;
   std::function<std::string()> read_line;  // The user's answer, without its newline; "" at the end.
+  // As read_line, but a terminal does not show what the user types. Null: read_line stands in.
+  std::function<std::string()> read_hidden_line = nullptr;
   bool in_terminal = false;
   bool out_terminal = false;
   int width = 80;

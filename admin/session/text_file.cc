@@ -9,14 +9,15 @@
 
 namespace slotmesh::admin {
 
-absl::StatusOr<std::string> ReadSmallFile(const std::string& path) {
-  constexpr size_t kSmallFileBytesMax = 64 << 10;
+absl::StatusOr<std::string> ReadSmallFile(const std::string& path, size_t kilobytes_max) {
+  const size_t bytes_max = kilobytes_max << 10;
   std::ifstream file(path, std::ios::binary);
-  std::string text(kSmallFileBytesMax + 1, '\0');
+  std::string text(bytes_max + 1, '\0');
   file.read(text.data(), static_cast<std::streamsize>(text.size()));
   if (!file.is_open() || file.bad()) return absl::InvalidArgumentError(std::strerror(errno));
   text.resize(static_cast<size_t>(file.gcount()));
-  if (text.size() > kSmallFileBytesMax) return absl::InvalidArgumentError("it exceeds 64 kB");
+  if (text.size() > bytes_max)
+    return absl::InvalidArgumentError("it exceeds " + std::to_string(kilobytes_max) + " kB");
   const absl::Status encoding = node::CheckTextEncoding(text);
   if (!encoding.ok()) return encoding;
   return text;

@@ -8,8 +8,8 @@
 
 namespace slotmesh::admin {
 
-// INVALID_ARGUMENT gives the cause without the path, also if the file exceeds 64 kB or is UTF-16.
-absl::StatusOr<std::string> ReadSmallFile(const std::string& path);
+// INVALID_ARGUMENT gives the cause without the path, also if the file is too large or is UTF-16.
+absl::StatusOr<std::string> ReadSmallFile(const std::string& path, size_t kilobytes_max = 64);
 
 // Returns the first line without a byte order mark and line end. Fails as ReadSmallFile() does.
 absl::StatusOr<std::string> ReadFirstLine(const std::string& path);

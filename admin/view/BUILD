@@ -189,4 +189,13 @@ cc_library(
     ],
 )
 
+cc_library(
+    name = "config_control",
+    hdrs = ["config_control.h"],
+    deps = [
+        "//node/config:shared_edit",
+        "@absl",
+    ],
+)
+
 compile_in_groups(copts = QUICK_TO_COMPILE)

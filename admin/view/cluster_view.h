@@ -48,6 +48,7 @@ struct NodeState {
   bool older_protocol = false;  // It runs a release with an older bus protocol than this node's.
   // The member's wall clock minus this node's, to about a second. Absent if unknown.
   std::optional<absl::Duration> clock_offset;
+  std::vector<std::string> lacked_modules = {};  // Required ones, each as DescribeRequirement().
 };
 
 enum class MoveStage { kPlanned, kCopying, kFenced, kCommitted, kAborted };

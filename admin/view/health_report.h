@@ -55,6 +55,10 @@ enum class Symptom : uint8_t {
   kDatabaseFull = 26,      // Writes to a whole database get OOM because of its own limit.
   // No fault by itself: a module subscribes to keyspace notifications.
   kModuleFollowsKeys = 27,
+  kConfigNotApplied = 28,  // It cannot apply a shared user or setting.
+  // These two are reported only after they have lasted for a node timeout.
+  kConfigBehind = 29,  // It cannot fetch the shared configuration that the ledger has decided.
+  kSecretRotating = 30,
 };
 
 // The progress of a slot move, as its source knows it.

@@ -26,7 +26,12 @@ The column "At run time" says whether `CONFIG SET` changes a directive:
 | yes | On any port. On the single port, the change reaches all running nodes. |
 | per node | Only on a node's ordinary port, because the value describes that node. |
 | protected | As "per node", and only if `enable-protected-configs` allows it. |
-| no | The node reads it only at start. |"""
+| at start | The node reads it only at start, from its file or from the cluster's settings. |
+| no | The node reads it only at start, from its file. |
+
+[`slotmesh config set`](../operating/shared.md#settings) takes the directives with "yes" or
+"at start".\
+"""
 
 _SHARED = """\
 ## As in Redis and Valkey
@@ -81,7 +86,7 @@ def _default(row: Row, note: Row) -> str:
 
 def _at_run_time(row: Row) -> str:
     if row["only_at_start"]:
-        return "no"
+        return "at start" if row["shareable"] else "no"
     if row["protected"]:
         return "protected"
     return "per node" if row["of_one_node"] else "yes"

@@ -51,6 +51,9 @@ findings:
   copies-together: >-
     All copies of a shard share a host or a zone, although the cluster has several.
     `cluster-machine` names the host, or else the announced address does.
+  module-missing: A member lacks a module that the cluster requires, or has too old a version.
+  config-not-applied: A user or a setting of the cluster is not in force on a member.
+  rotation-unfinished: A rotation of the cluster's secret has begun, and the old one still works.
   users-differ: A user is missing on some members, or has other rules or passwords there.
   settings-differ: >-
     A replica differs from its primary in an important directive, such as `appendonly` or

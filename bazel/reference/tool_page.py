@@ -66,11 +66,10 @@ def _sections(parent: Row, path: tuple[str, ...] = ()) -> Iterator[str]:
         words = (*path, command["name"])
         yield f"{'#' * (len(words) + 2)} {' '.join(words)}"
         yield prose(command["summary"])
-        if command["subcommands"]:
-            yield from _sections(command, words)
-        else:
+        if command["runs"]:
             yield _usage(" ".join(words), command)
             yield from _options(command)
+        yield from _sections(command, words)
 
 
 def blocks(tool: Row) -> list[str]:

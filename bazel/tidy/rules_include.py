@@ -60,6 +60,7 @@ LAYERS = (
     "node/cluster/policy",
     "node/cluster/all_nodes",
     "node/cluster/pubsub",
+    "node/cluster/shared",
     "node/cluster/single",
     "node/cluster/commands",
     "node/cluster/control",

@@ -7,6 +7,7 @@
 #include <openssl/pem.h>
 #include <openssl/x509.h>
 
+#include <algorithm>
 #include <array>
 #include <fstream>
 #include <sstream>
@@ -188,10 +189,22 @@ void Authenticator::SetAgreed(std::string secret, bool required) {
   agreed_ = std::move(secret);
 }
 
-std::string Authenticator::secret() const {
-  if (!options_.secret.empty()) return options_.secret;
-  absl::MutexLock lock(&mu_);
-  return agreed_;
+void Authenticator::SetRotated(std::string current, std::string other) {
+  const absl::MutexLock lock(&mu_);
+  rotated_ = std::move(current);
+  also_accepted_ = std::move(other);
+}
+
+std::string Authenticator::secret() const { return AcceptedSecrets().front(); }
+
+std::vector<std::string> Authenticator::AcceptedSecrets() const {
+  const absl::MutexLock lock(&mu_);
+  const bool configured = !options_.secret.empty();
+  if (rotated_.empty() || !(configured || agreed_required_)) {
+    return {configured ? options_.secret : agreed_};
+  }
+  if (also_accepted_.empty()) return {rotated_};
+  return {rotated_, also_accepted_};
 }
 
 bool Authenticator::asks_for_secret() const {
@@ -218,7 +231,8 @@ std::string Authenticator::Prove(std::string_view method, std::string_view subje
 }
 
 absl::Status Authenticator::Check(std::string_view method, std::string_view subject,
-                                  std::string_view proof, std::string_view caller_address) {
+                                  std::string_view proof, std::string_view caller_address,
+                                  std::string* proven) {
   if (!asks_for_secret()) {
     if (options_.tls() || IsLoopback(caller_address)) return absl::OkStatus();
     return absl::UnauthenticatedError(
@@ -237,7 +251,11 @@ absl::Status Authenticator::Check(std::string_view method, std::string_view subj
     return absl::UnauthenticatedError("the proof of the cluster secret is malformed");
   }
   const std::string_view fresh = proof.substr(0, proof.size() - kMacHexLength - 1);
-  if (!SameInConstantTime(Mac(secret(), "caller", fresh, method, subject), parts[3])) {
+  const std::vector<std::string> secrets = AcceptedSecrets();
+  const auto used = std::ranges::find_if(secrets, [&](const std::string& secret) {
+    return SameInConstantTime(Mac(secret, "caller", fresh, method, subject), parts[3]);
+  });
+  if (used == secrets.end()) {
     return absl::UnauthenticatedError(
         "wrong cluster secret: it differs from this node's cluster-secret");
   }
@@ -251,6 +269,7 @@ absl::Status Authenticator::Check(std::string_view method, std::string_view subj
         StrCat("the caller's clock differs by ", absl::FormatDuration(absl::AbsDuration(age)),
                " from this node's; at most ", absl::FormatDuration(kProofAgeMax), " is accepted"));
   }
+  if (proven != nullptr) *proven = *used;
   return RememberNonce(parts[2], now);
 }
 
@@ -271,16 +290,18 @@ absl::Status Authenticator::RememberNonce(std::string_view nonce, absl::Time now
   return absl::OkStatus();
 }
 
-std::string Authenticator::Answer(std::string_view proof, std::string_view subject) const {
-  const std::string secret = this->secret();
+std::string Authenticator::Answer(std::string_view proof, std::string_view subject,
+                                  std::string_view proven) const {
+  const std::string secret = proven.empty() ? this->secret() : std::string(proven);
   return secret.empty() ? "" : Mac(secret, "answer", proof, subject, "");
 }
 
 absl::Status Authenticator::CheckAnswer(std::string_view proof, std::string_view subject,
                                         std::string_view answer) const {
   if (!asks_for_secret()) return absl::OkStatus();
-  if (SameInConstantTime(Mac(secret(), "answer", proof, subject, ""), answer)) {
-    return absl::OkStatus();
+  for (const std::string& secret : AcceptedSecrets()) {
+    if (SameInConstantTime(Mac(secret, "answer", proof, subject, ""), answer))
+      return absl::OkStatus();
   }
   return absl::UnauthenticatedError(
       "the node that answered did not prove that it knows the cluster secret");

@@ -8,7 +8,9 @@
 // Where no secret is configured the members of a cluster may agree on one (SetAgreed). They prove
 // it from then on, and ask for it once all of them have it; until then the rules above hold.
 //
-// The secret itself never travels. A caller sends "v1:<ms>:<nonce>:<mac>": the wall clock, 16
+// A rotation (SetRotated) replaces either secret. While it runs, a second secret is accepted too.
+//
+// A proof does not reveal the secret. A caller sends "v1:<ms>:<nonce>:<mac>": the wall clock, 16
 // random bytes and HMAC-SHA256 under the secret of these, the method and who it says it is. The
 // answering side checks the clock (within kProofAgeMax), that the nonce is new, and the MAC in
 // constant time; then proves itself with a MAC over the caller's proof and its own identity. Each
@@ -83,11 +85,14 @@ class Authenticator {
   // The caller's proof for `method`, `subject` being all that it says about itself. Empty without a
   // secret.
   std::string Prove(std::string_view method, std::string_view subject);
-  // UNAUTHENTICATED, saying what the caller lacks, or RESOURCE_EXHAUSTED.
+  // UNAUTHENTICATED, saying what the caller lacks, or RESOURCE_EXHAUSTED. Stores the secret that
+  // the caller has proved in *proven, unless that is null.
   absl::Status Check(std::string_view method, std::string_view subject, std::string_view proof,
-                     std::string_view caller_address);
-  // The answering side's proof; empty without a secret.
-  std::string Answer(std::string_view proof, std::string_view subject) const;
+                     std::string_view caller_address, std::string* proven = nullptr);
+  // The answering side's proof; empty without a secret. It uses `proven` from Check() if that is
+  // not empty, because the caller may know no other secret.
+  std::string Answer(std::string_view proof, std::string_view subject,
+                     std::string_view proven = {}) const;
   // UNAUTHENTICATED unless `answer` is the Answer() of someone who has the secret, if one is asked
   // for.
   absl::Status CheckAnswer(std::string_view proof, std::string_view subject,
@@ -105,8 +110,13 @@ class Authenticator {
   // The secret that stands in for one that is not configured; empty: none. `required`: callers and
   // answerers have to prove it.
   void SetAgreed(std::string secret, bool required);
-  // The configured secret, else the agreed one.
+  // Replaces the secret that callers have to prove by `current`. Callers may also prove `other`,
+  // unless it is empty. An empty `current` undoes this.
+  void SetRotated(std::string current, std::string other);
+  // The rotated secret, else the configured one, else the agreed one.
   std::string secret() const;
+  // secret(), and during a rotation the other secret that is accepted.
+  std::vector<std::string> AcceptedSecrets() const;
   // Callers have to prove the secret.
   bool asks_for_secret() const;
   // After a call was refused. True if Sources::find_secret has found another secret than the one
@@ -126,6 +136,8 @@ class Authenticator {
   std::shared_ptr<const CertificateTexts> certificates_ ABSL_GUARDED_BY(mu_);
   std::string agreed_ ABSL_GUARDED_BY(mu_);
   bool agreed_required_ ABSL_GUARDED_BY(mu_) = false;
+  std::string rotated_ ABSL_GUARDED_BY(mu_);
+  std::string also_accepted_ ABSL_GUARDED_BY(mu_);
   absl::flat_hash_set<std::string> nonces_ ABSL_GUARDED_BY(mu_);
   std::deque<std::pair<absl::Time, std::string>> nonce_ends_ ABSL_GUARDED_BY(mu_);
 };

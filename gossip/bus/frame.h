@@ -27,7 +27,8 @@ namespace slotmesh::bus {
 //      it; control frames name their sender's generation, and take detours around broken links; the
 //      leader tells a voter that its ledger is an older copy; the ledger records users' namespaces;
 //      small messages travel in batches
-inline constexpr uint32_t kProtocolVersion = 4;
+//   5  members share users, settings and rotated secrets; the ledger records required modules
+inline constexpr uint32_t kProtocolVersion = 5;
 inline constexpr uint32_t kProtocolOldest = 1;  // That this build still speaks.
 
 // The same numbers as bus.proto's Kind.

@@ -139,11 +139,14 @@ absl::StatusOr<Caller> CheckCaller(Authenticator& auth, const char* method, cons
                                    const grpc::ServerContextBase& context) {
   const Metadata& metadata = context.client_metadata();
   const std::string proof(Get(metadata, kAuthKey));
-  if (auto status = auth.Check(method, SubjectOf(metadata), proof, context.peer()); !status.ok()) {
-    return status;
-  }
+  std::string secret;
+  const absl::Status proven =
+      auth.Check(method, SubjectOf(metadata), proof, context.peer(), &secret);
+  if (!proven.ok()) return proven;
   absl::StatusOr<Caller> caller = ParseCaller(metadata, self);
-  if (caller.ok()) caller->proof = proof;
+  if (!caller.ok()) return caller;
+  caller->proof = proof;
+  caller->secret = std::move(secret);
   return caller;
 }
 
@@ -159,7 +162,7 @@ void AddAnswerer(const Authenticator& auth, const Sender& self, const Caller& ca
     context->AddInitialMetadata(key, value);
   });
   if (!caller.sender.proven) return;
-  const std::string answer = auth.Answer(caller.proof, Subject(self, ""));
+  const std::string answer = auth.Answer(caller.proof, Subject(self, ""), caller.secret);
   if (!answer.empty()) context->AddInitialMetadata(kAuthKey, answer);
 }
 

@@ -41,6 +41,7 @@ struct Caller {
   Sender sender;
   Channel channel = Channel::kControl;
   std::string proof;
+  std::string secret = {};  // The one that `proof` is of. Empty if none is asked for.
 };
 // Identity and proof of who called `method`: UNAUTHENTICATED, INVALID_ARGUMENT (malformed metadata)
 // or FAILED_PRECONDITION (no protocol version that `self` speaks, too).

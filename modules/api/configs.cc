@@ -187,6 +187,7 @@ std::vector<node::ConfigExtension::Setting> ConfigPart::Settings() const {
   for (const auto& config : configs_) {
     Setting setting{.name = config->full_name, .value = config->Value()};
     setting.hidden = config->Has(REDISMODULE_CONFIG_HIDDEN);
+    setting.sensitive = config->Has(REDISMODULE_CONFIG_SENSITIVE);
     setting.is_default = setting.value == config->Default();
     settings.push_back(setting);
     if (config->alias.empty()) continue;

@@ -145,9 +145,7 @@ node::Authenticator::Outcome UserPart::LogInAsInternal(node::Client& client,
     return Outcome::kRefused;
   }
   node::AccessControl& access = modules_.engine().access;
-  const std::string secret = modules_.InternalSecret();
-  if (secret.empty() ||
-      !node::HashesEqual(node::HashOfPassword(secret), node::HashOfPassword(password))) {
+  if (!modules_.cluster()->IsInternalSecret(password)) {
     access.Report(&client, {.denial = node::AclDenial::kAuth,
                             .context = node::AclLog::Context::kTopLevel,
                             .object = "AUTH",

@@ -370,6 +370,8 @@ cc_binary(
     deps = [
         ":config_check",
         ":node",
+        "//node/cluster/driver:node_directory",
+        "//node/cluster/shared:config_follower",
         "//node/config:config_store",
         "//node/persist:check_tools",
         "//node/process:crash_report",

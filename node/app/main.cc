@@ -16,6 +16,8 @@
 #include "absl/synchronization/mutex.h"
 #include "node/app/config_check.h"
 #include "node/app/node.h"
+#include "node/cluster/driver/node_directory.h"
+#include "node/cluster/shared/config_follower.h"
 #include "node/config/config_store.h"
 #include "node/persist/check_tools.h"
 #include "node/process/crash_report.h"
@@ -243,6 +245,8 @@ int Main(int argc, char** argv) {
   const absl::Status loaded = LoadSettings(args, settings);
   if (!loaded.ok()) return Refuse(ToStd(loaded.message()));
   const Config& config = settings.config();
+  if (config.cluster_enabled)
+    PreloadSettings(*NodeDirectory::PeekAtConfig(config.cluster_config_file), settings);
   Supervisor supervisor(config.supervised);
   const bool daemon = config.daemonize && !supervisor.present();
   // A daemon has no standard error on which it could report that the log cannot be opened.

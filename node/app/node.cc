@@ -149,6 +149,7 @@ absl::Status Node::Parts::StartCluster() {
   if (!claimed.ok()) return claimed.status();
   file_claims = *std::move(claimed);
   server_family.bus_faults = &cluster->bus_faults();
+  server_family.shared = acl_family.shared = &cluster->shared_changes();
   messages.pubsub.set_slot_stats(&slot_stats);
   ServePubSubToNodes(engine);
   ServeClientsToNodes(engine, clients);
@@ -449,6 +450,7 @@ absl::StatusOr<std::unique_ptr<Node>> Node::Create(const Environment& environmen
   status = parts->settings.Begin();
   if (!status.ok()) return status;
   parts->SetLimits();
+  if (parts->cluster != nullptr) parts->cluster->ApplySharedConfig();
   LogConnectionFaults(parts->server, parts->log);
   parts->server.hooks().on_tls_open = [parts = parts.get()](Client& client,
                                                             const TlsSession& session) {

@@ -109,6 +109,7 @@ cc_library(
     name = "config_store",
     srcs = [
         "config_rewrite.cc",
+        "config_shared.cc",
         "config_store.cc",
     ],
     hdrs = [
@@ -162,6 +163,11 @@ fuzz_test(
         ":config_store",
         "//slots:check",
     ],
+)
+
+cc_library(
+    name = "shared_edit",
+    hdrs = ["shared_edit.h"],
 )
 
 compile_in_groups()

@@ -334,6 +334,7 @@ struct Config {
   int64_t cluster_compatibility_sample_ratio = 0;
   ConfigSave cluster_config_save_behavior = ConfigSave::kSync;
   bool cluster_functions = true;  // The ledger decides which function libraries there are.
+  bool cluster_wide_changes = false;
 
   // Scripts.
   int64_t busy_reply_threshold = 5000;  // Milliseconds.

@@ -21,7 +21,8 @@ class ConfigExtension {
     std::string value;
     bool hidden = false;      // CONFIG GET needs its exact name.
     bool is_default = false;  // A file need not say it.
-    bool is_alias = false;    // Files get the other name.
+    bool is_alias = false;    // Files get the other name, which precedes it in Settings().
+    bool sensitive = false;   // Tools do not show its value.
   };
   using NameValue = std::pair<std::string, std::string>;
 

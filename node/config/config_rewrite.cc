@@ -173,16 +173,17 @@ std::string ConfigStore::RewriteText(std::string_view old_text, RewriteExtent ex
   const bool is_signed = std::any_of(lines.begin(), lines.end(),
                                      [](const Line& line) { return line.text == kSignature; });
   const Config defaults;
+  const Config own = OwnConfig();
   std::string appended;
   for (const Directive& directive : AllDirectives()) {
     if (directive.Has(kRepeated)) continue;
-    const std::string value = directive.Get(config_);
+    const std::string value = directive.Get(own);
     const Occurrences& found = occurrences[&directive];
     const bool stays = !found.all.empty()
                            ? value == ValueOf(directive, found.all)
                            : extent == RewriteExtent::kChanged && value == directive.Get(defaults);
     if (stays) continue;
-    std::vector<std::string> texts = directive.FileLines(config_);
+    std::vector<std::string> texts = directive.FileLines(own);
     for (std::string& text : texts) text = StrCat(directive.name, " ", text);
     if (!found.included.empty()) {
       ReplaceLines(found.numbers, {}, &lines);
@@ -238,6 +239,12 @@ std::vector<std::vector<std::string>> ConfigStore::IncludedLines(std::string_vie
 std::string ConfigStore::RewriteOthers(std::string_view old_text) const {
   std::vector<ConfigExtension::Setting> settings = extension_->Settings();
   std::erase_if(settings, [](const auto& setting) { return setting.is_alias; });
+  for (ConfigExtension::Setting& setting : settings) {
+    const auto own = hidden_.find(setting.name);
+    if (own == hidden_.end()) continue;
+    setting.value = own->second.value;
+    setting.is_default = own->second.is_default;
+  }
   std::string text;
   for (const Line& line : SplitLines(old_text)) {
     const auto words = SplitArgs(line.text);

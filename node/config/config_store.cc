@@ -231,9 +231,8 @@ absl::Status ConfigStore::Include(const std::string& pattern, int depth) {
 }
 
 std::string ConfigStore::Shown(const Directive& directive) const {
-  std::string value = directive.Get(config_);
   const auto in_force = in_force_.find(directive.name);
-  return value.empty() && in_force != in_force_.end() ? in_force->second() : value;
+  return in_force != in_force_.end() ? in_force->second() : directive.Get(config_);
 }
 
 std::vector<ConfigStore::NameValue> ConfigStore::Get(
@@ -337,7 +336,35 @@ absl::Status ConfigStore::SetOthers(const std::vector<NameValue>& changes,
   return status.ok() ? status : SetFailed(failed, ToStd(status.message()));
 }
 
+absl::Status ConfigStore::SetFromText(const Directive& directive, std::string_view text,
+                                      Config* config) {
+  std::vector<std::string> words = {std::string(text)};
+  if (directive.Has(kMultiArg)) words = SplitArgs(text).value_or(words);
+  const std::vector<std::string_view> views(words.begin(), words.end());
+  return directive.Set(views, /*append=*/false, config);
+}
+
 absl::Status ConfigStore::Set(absl::Span<const std::string_view> names_and_values, bool local) {
+  std::vector<std::string_view> names;
+  std::vector<SettingState> before;
+  for (size_t i = 0; i < names_and_values.size(); i += 2) {
+    names.push_back(names_and_values[i]);
+    if (std::optional<SettingState> state = StateOf(names.back()))
+      before.push_back(*std::move(state));
+  }
+  absl::Status status = SetValues(names_and_values, local);
+  if (!status.ok()) return status;
+  for (const SettingState& old : before) {
+    if (StateOf(old.name).value_or(old).value == old.value) continue;
+    hidden_.erase(old.name);
+    set_here_.insert(old.name);
+  }
+  if (on_set_) on_set_(names);
+  return status;
+}
+
+absl::Status ConfigStore::SetValues(absl::Span<const std::string_view> names_and_values,
+                                    bool local) {
   if (names_and_values.empty() || names_and_values.size() % 2 != 0) return Reason("syntax error");
   std::vector<Change> changes;
   std::vector<NameValue> others;
@@ -346,10 +373,7 @@ absl::Status ConfigStore::Set(absl::Span<const std::string_view> names_and_value
   const Config before = config_;
   for (const Change& change : changes) {
     if (change.directive->Has(kImmutable)) continue;  // It has this value (CheckSettable).
-    std::vector<std::string> words = {std::string(change.value)};
-    if (change.directive->Has(kMultiArg)) words = SplitArgs(change.value).value_or(words);
-    const std::vector<std::string_view> views(words.begin(), words.end());
-    status = change.directive->Set(views, /*append=*/false, &config_);
+    status = SetFromText(*change.directive, change.value, &config_);
     if (!status.ok()) {
       config_ = before;
       return SetFailed(change.name, ToStd(status.message()));
@@ -362,17 +386,11 @@ absl::Status ConfigStore::Set(absl::Span<const std::string_view> names_and_value
     return status;
   }
   status = RunHooks(changes, before);
-  if (!status.ok()) {
+  if (!status.ok() && !others.empty()) {
     std::string failed;
-    if (!others.empty()) extension_->Set(others_before, &failed).IgnoreError();
-    return status;
+    extension_->Set(others_before, &failed).IgnoreError();
   }
-  if (on_set_) {
-    std::vector<std::string_view> names;
-    for (size_t i = 0; i < names_and_values.size(); i += 2) names.push_back(names_and_values[i]);
-    on_set_(names);
-  }
-  return absl::OkStatus();
+  return status;
 }
 
 std::string_view ConfigStore::ReasonIn(const absl::Status& error) {

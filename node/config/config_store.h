@@ -16,12 +16,15 @@
 #include <functional>
 #include <initializer_list>
 #include <map>
+#include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
+#include "absl/status/statusor.h"
 #include "absl/types/span.h"
 #include "node/config/config.h"
 #include "node/config/config_extension.h"
@@ -32,6 +35,18 @@ namespace slotmesh::node {
 // What a rewritten file tells of settings that it did not: those that differ from their default, or
 // all.
 enum class RewriteExtent : uint8_t { kChanged, kAll };
+
+// Where the value of a setting comes from. kNode is a CONFIG SET since the start.
+enum class SettingOrigin : uint8_t { kDefault, kFile, kCluster, kNode };
+
+struct SettingState {
+  std::string name;  // Never an alias.
+  std::string value;
+  SettingOrigin origin = SettingOrigin::kDefault;
+  bool sensitive = false;
+  bool shareable = false;
+  bool is_default = false;
+};
 
 class ConfigStore {
  public:
@@ -111,8 +126,7 @@ class ConfigStore {
   void set_lines(std::string_view directive, RepeatedLines lines) {
     lines_.insert_or_assign(std::string(directive), std::move(lines));
   }
-  // What CONFIG GET says of a text directive that is empty: the value in force in its place. It is
-  // never written to a file.
+  // What CONFIG GET says of a directive in place of its own value. It is never written to a file.
   void set_value_in_force(std::string_view directive, std::function<std::string()> value) {
     in_force_.insert_or_assign(std::string(directive), std::move(value));
   }
@@ -126,6 +140,24 @@ class ConfigStore {
   void set_on_set(std::function<void(absl::Span<const std::string_view> names)> on_set) {
     on_set_ = std::move(on_set);
   }
+
+  // --- Values that the cluster has set (config_shared.cc). Such a value hides the node's own one
+  // until Unshare(), or until a Set() of another value. CONFIG REWRITE writes the hidden one.
+
+  // The state of a directive or a module's setting, by name or alias. Absent if there is none.
+  std::optional<SettingState> StateOf(std::string_view name) const;
+  std::vector<SettingState> States() const;
+  // The value that the setting would have without the cluster's.
+  std::string OwnValue(std::string_view name) const;
+  // Returns the name and the value as CONFIG GET would show them, or why the cluster cannot set
+  // them. A value that only its owner can check is applied and undone.
+  absl::StatusOr<NameValue> CheckShared(std::string_view name, std::string_view value);
+  // Applies the cluster's value as Set() does. An error's message() is the reason alone.
+  absl::Status Share(std::string_view name, std::string_view value);
+  // The same for a directive, without calling any hook.
+  absl::Status AssignShared(const Directive& directive, std::string_view value);
+  // Applies the node's own value again.
+  absl::Status Unshare(std::string_view name);
 
   // Directives that were set to something other than their default or nothing, and have no effect
   // yet or never will: for a start-up warning.
@@ -144,6 +176,16 @@ class ConfigStore {
     std::string_view value;
   };
 
+  // Sets a field from the one text that CONFIG SET takes.
+  static absl::Status SetFromText(const Directive& directive, std::string_view text,
+                                  Config* config);
+  // Set() without its effect on origins, and without the notification.
+  absl::Status SetValues(absl::Span<const std::string_view> names_and_values, bool local);
+  absl::Status ChangeForCluster(const SettingState& setting, std::string_view value);
+  SettingState StateOf(const Directive& directive) const;
+  SettingState StateOf(const ConfigExtension::Setting& setting) const;
+  // config_ with the node's own values in place of the cluster's.
+  Config OwnConfig() const;
   absl::Status LoadLines(std::string_view text, std::string_view source, int depth);
   absl::Status LoadSources(absl::Span<const std::string> args);
   // An unknown directive is an error at once if no module could claim it.
@@ -179,6 +221,8 @@ class ConfigStore {
   std::map<std::string, std::string> declared_;  // The source of each user and module.
   std::map<std::string, RepeatedLines> lines_;
   std::map<std::string, std::function<std::string()>, std::less<>> in_force_;
+  std::map<std::string, SettingState, std::less<>> hidden_;  // By the cluster's values.
+  std::set<std::string, std::less<>> set_here_;              // Changed by Set().
   ConfigExtension* extension_ = nullptr;
   std::vector<NameValue> unclaimed_;
   std::map<std::string, absl::Status> unknown_;  // For CheckUnclaimed, by name.

@@ -18,6 +18,10 @@ cluster-bind:
   meaning: >-
     The addresses on which the bus listens. Any address but loopback requires `cluster-secret` or
     `tls-cluster yes`.
+cluster-wide-changes:
+  meaning: >-
+    With `yes`, `ACL SETUSER`, `ACL DELUSER` and `CONFIG SET` change the users and settings of the
+    whole cluster.
 cluster-functions:
   meaning: >-
     With `yes`, all nodes share their function libraries and scripts. With `no`, each node has its

@@ -38,6 +38,8 @@ enum DirectiveFlag : uint32_t {
   kNotWhileBeside = 1u << 8,   // The same only of what is loaded beside the data that is served.
   kNamesFile = 1u << 9,        // CONFIG SET of the same name counts as a change: the file may have.
   kOfOneNode = 1u << 10,       // Its value describes one node, so the single port cannot set it.
+  kSharedAtStart = 1u << 11,   // Immutable, but the cluster may set it for a node's next start.
+  kCheckedByUse = 1u << 12,    // Only the hook that applies a value can tell whether it is valid.
 };
 
 using DirectiveWords = absl::Span<const std::string_view>;
@@ -91,6 +93,12 @@ struct Directive {
   DirectiveField field;
 
   bool Has(DirectiveFlag flag) const { return (flags & flag) != 0; }
+
+  // True if the cluster may set it for all its members.
+  bool IsShareable() const {
+    if (Has(kOfOneNode) || Has(kProtected) || Has(kRepeated)) return false;
+    return !Has(kImmutable) || Has(kSharedAtStart);
+  }
 
   // The value as CONFIG GET shows it.
   std::string Get(const Config& config) const;

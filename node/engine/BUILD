@@ -58,6 +58,7 @@ cc_library(
     srcs = [
         "access_changes.cc",
         "access_control.cc",
+        "access_shared.cc",
         "client_limit.cc",
         "command_context.cc",
         "evictors.cc",
@@ -138,6 +139,17 @@ cc_library(
     deps = [
         ":engine",
         "//node/config:config_store",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "shared_changes",
+    srcs = ["shared_changes.cc"],
+    hdrs = ["shared_changes.h"],
+    deps = [
+        ":engine",
+        "//node/config:shared_edit",
         "@absl",
     ],
 )

@@ -69,7 +69,12 @@ absl::Status AccessControl::SetUser(std::string_view name,
                                     absl::Span<const std::string_view> rules) {
   const absl::StatusOr<AclUser> changed = users_.WithRules(name, rules);
   if (!changed.ok()) return changed.status();
-  if (const std::shared_ptr<AclUser> user = users_.Find(name); user != nullptr) {
+  const std::shared_ptr<AclUser> user = users_.Find(name);
+  if (IsShared(name)) {
+    const bool same = user != nullptr && user->Describe() == changed->Describe();
+    return same ? absl::OkStatus() : CheckOwn(name);
+  }
+  if (user != nullptr) {
     Change(*user, *changed);
   } else {
     users_.Put(*changed);
@@ -94,22 +99,24 @@ void AccessControl::Replace(const std::vector<AclUser>& users) {
   for (const AclUser& user : users) kept.insert(user.name());
   std::vector<std::shared_ptr<AclUser>> gone;
   for (const auto& [name, user] : users_.all()) {
-    if (!kept.contains(name) && name != kDefaultUserName) gone.push_back(user);
+    if (!kept.contains(name) && name != kDefaultUserName && !IsShared(name)) gone.push_back(user);
   }
   for (const std::shared_ptr<AclUser>& user : gone) {
     (void)users_.Remove(user->name());
     Abandon(*user);
   }
-  if (!kept.contains(kDefaultUserName)) {
-    Change(users_.default_user(), AclUsers::MakeDefault(environment_));
-  }
-  for (const AclUser& user : users) {
-    if (const std::shared_ptr<AclUser> old = users_.Find(user.name()); old != nullptr) {
+  for (auto& [name, own] : hidden_) own.reset();
+  const auto take = [this](const AclUser& user) {
+    if (IsShared(user.name())) {
+      hidden_[user.name()] = user;
+    } else if (const std::shared_ptr<AclUser> old = users_.Find(user.name()); old != nullptr) {
       Change(*old, user);
     } else {
       users_.Put(user);
     }
-  }
+  };
+  if (!kept.contains(kDefaultUserName)) take(AclUsers::MakeDefault(environment_));
+  for (const AclUser& user : users) take(user);
 }
 
 absl::Status AccessControl::LoadFile(const std::string& path) {
@@ -133,7 +140,7 @@ absl::Status AccessControl::LoadFile(const std::string& path) {
 }
 
 absl::Status AccessControl::SaveFile(const std::string& path) const {
-  return ReplaceFile(path, WriteUsers(users_));
+  return ReplaceFile(path, WriteUsers(OwnUsers()));
 }
 
 }  // namespace slotmesh::node

@@ -85,18 +85,19 @@ void AccessControl::FollowSettings(ConfigStore& store) {
   (void)follow(store.config());
   store.OnChange({"acl-pubsub-default", "acllog-max-len"}, follow);
   const auto follow_password = [this](const Config& config) {
+    if (IsShared(kDefaultUserName)) return CheckOwn(kDefaultUserName);
     SetPassword(config.requirepass, users_.default_user());
     return absl::OkStatus();
   };
   if (!store.config().requirepass.empty()) (void)follow_password(store.config());
   store.OnChange({"requirepass"}, follow_password);
-  const auto implied = [this](const std::vector<std::vector<std::string>>& declared) {
+  const auto implied = [this, &store](const std::vector<std::vector<std::string>>& declared) {
     AclUsers users(environment_);
-    SetPassword(engine_.config.requirepass, users.default_user());
+    SetPassword(store.OwnValue("requirepass"), users.default_user());
     return Declare(declared, users).ok() ? LinesOf(users) : std::vector<std::string>();
   };
   const auto wanted = [this] {
-    return engine_.config.aclfile.empty() ? LinesOf(users_) : std::vector<std::string>();
+    return engine_.config.aclfile.empty() ? LinesOf(OwnUsers()) : std::vector<std::string>();
   };
   store.set_lines("user", {.wanted = wanted, .implied = implied});
 }

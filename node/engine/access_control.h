@@ -9,7 +9,9 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -121,11 +123,27 @@ class AccessControl {
   absl::Status LoadFile(const std::string& path);
   absl::Status SaveFile(const std::string& path) const;
 
+  // --- Users that the cluster has set (access_shared.cc). Such a user hides the node's own user
+  // of that name. Files are read into the node's own users, and written from them.
+
+  // `user` is null if the cluster has deleted it. Closes the connections of a user who is deleted
+  // or disabled. REQUIRES: `default` is not deleted.
+  void Share(const std::string& name, const AclUser* user);
+  // Returns to the node's own user of that name, or to none.
+  void Unshare(const std::string& name);
+  bool IsShared(std::string_view name) const { return hidden_.contains(name); }
+  // Fails if the cluster decides about that name.
+  absl::Status CheckOwn(std::string_view name) const;
+  // Null if the node has no user of that name besides the cluster's.
+  const AclUser* FindOwn(std::string_view name) const;
+  AclUsers OwnUsers() const;
+
   // ACL GENPASS.
   std::string MakePassword(size_t hex_digits) const;
 
  private:
   void Replace(const std::vector<AclUser>& users);
+  void Install(const std::string& name, const AclUser* user);
   void CloseSoon(Client& client);
   // A script's or a module's commands are those of whoever runs it.
   Client* ConnectionOf(Client* client) const;
@@ -137,6 +155,8 @@ class AccessControl {
   RegistryAclCommands commands_;
   AclEnvironment environment_{commands_};
   AclUsers users_{environment_};
+  // For each name that the cluster decides about, the node's own user if it has one.
+  std::map<std::string, std::optional<AclUser>, std::less<>> hidden_;
   AclLog log_;
   DescribeClient describe_client_;
   SecretBytes secret_bytes_;

@@ -42,6 +42,8 @@ enum class Topic : uint8_t {
   kDelivered = 19,
   kSentinels = 20,
   kLibrariesBehind = 21,
+  // Since protocol 5.
+  kConfigApplied = 22,
 };
 
 class AllNodes {

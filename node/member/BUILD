@@ -186,6 +186,7 @@ cc_library(
         ":own_health",
         "//admin/view:health_report",
         "//node/cluster/driver:node_folders",
+        "//node/cluster/link:rotated_secret",
         "//node/engine",
         "//node/stats:time_units",
         "//slots:ids",
@@ -214,6 +215,7 @@ cc_library(
         "//node/acl:password",
         "//node/acl:users",
         "//node/config:config_store",
+        "//node/engine",
         "//slots:strings",
         "//slots/ledger:wire",
         "@absl",
@@ -299,6 +301,7 @@ cc_library(
         "//admin/view:cluster_control",
         "//admin/view:cluster_view",
         "//gossip/bus:transport",
+        "//slots/ledger:required_modules",
     ],
 )
 
@@ -397,6 +400,7 @@ cc_library(
         "//modules",
         "//node/acl:password",
         "//node/cluster/link:pubsub_tag",
+        "//node/cluster/link:rotated_secret",
         "//node/cluster/serving:cluster_state",
         "//node/config:config_store",
         "//node/engine",
@@ -542,6 +546,7 @@ cc_library(
         ":cluster_metrics",
         ":cluster_observer",
         ":cluster_settings",
+        ":config_admin",
         ":database_changes",
         ":declared_cluster",
         ":engine_waits",
@@ -583,6 +588,7 @@ cc_library(
         "//node/cluster/serving:cluster_state",
         "//node/cluster/serving:outage_log",
         "//node/cluster/serving:synced_writes",
+        "//node/cluster/shared:member_config",
         "//node/cluster/single:cluster_single_port",
         "//node/cluster/single:placement",
         "//node/engine",
@@ -613,6 +619,23 @@ cc_library(
         "//node/config:config_store",
         "//node/net",
         "//node/replication",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "config_admin",
+    srcs = ["config_admin.cc"],
+    hdrs = ["config_admin.h"],
+    deps = [
+        ":engine_waits",
+        "//admin/view:config_control",
+        "//node/acl:password",
+        "//node/cluster/serving:cluster_state",
+        "//node/cluster/shared:member_config",
+        "//node/engine",
+        "//slots:strings",
+        "//slots/ledger:wire",
         "@absl",
     ],
 )

@@ -93,6 +93,10 @@ std::string WarningOfUnreachableBus(const Config& config) {
                 "directive bind does not apply to the bus.");
 }
 
+bool IsBusExposed(const Config& config) {
+  return !config.tls_cluster && !std::ranges::all_of(BusAddresses(config), bus::IsLoopback);
+}
+
 absl::StatusOr<bus::SecurityOptions> BusSecurity(const Config& config) {
   bus::SecurityOptions security;
   security.secret = config.cluster_secret;

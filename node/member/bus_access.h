@@ -28,6 +28,9 @@ std::vector<std::string> BusBinds(const Config& config, uint16_t port);
 // Empty unless the node announces an address at which other hosts cannot reach its bus.
 std::string WarningOfUnreachableBus(const Config& config);
 
+// True if the bus leaves loopback without TLS.
+bool IsBusExposed(const Config& config);
+
 // INVALID_ARGUMENT if the key of the certificate cannot be used.
 absl::StatusOr<bus::SecurityOptions> BusSecurity(const Config& config);
 

@@ -37,6 +37,7 @@ ClusterNode::~ClusterNode() {
   if (admin_ != nullptr) admin_->Stop();
   if (control_ != nullptr) control_->Stop();
   if (urgent_admin_ != nullptr) urgent_admin_->Stop();
+  if (config_admin_ != nullptr) config_admin_->Stop();
   declared_.reset();
   single_.reset();
   env_.engine.messages.pubsub.set_remote(nullptr);
@@ -106,7 +107,9 @@ void ClusterNode::MakeAdministration(uint64_t seed, slots::BootId boot) {
       .post = [this](std::function<void()> task) { boost::asio::post(env_.io, std::move(task)); },
       .build_view = [this] { return BuildView(); }});
   admin::AdminServiceOptions service;
+  MakeConfigAdmin();
   service.urgent = urgent_admin_.get();
+  service.config = config_admin_.get();
   service.check_restart = env_.check_restart;
   service.log = [this](const std::string& line) { env_.log.Warning(line); };
   service.self = [this, boot] {
@@ -120,6 +123,21 @@ void ClusterNode::MakeAdministration(uint64_t seed, slots::BootId boot) {
     std::this_thread::sleep_for(absl::ToChronoMicroseconds(duration));
   };
   admin_ = admin::MakeAdminService(control_.get(), auth_.get(), std::move(service));
+}
+
+void ClusterNode::MakeConfigAdmin() {
+  config_admin_ = std::make_unique<ConfigAdmin>(ConfigAdmin::Environment{
+      .engine = env_.engine,
+      .settings = env_.settings,
+      .post = [this](std::function<void()> task) { boost::asio::post(env_.io, std::move(task)); },
+      .config = [this]() -> MemberConfig& { return *shared_; },
+      .state = [this]() -> ClusterState& { return *state_; },
+      .close_open_bus =
+          [this](const ControlLink::Done& done) {
+            const bool open = WantsSecret(env_.engine) && !auth_->asks_for_secret();
+            open ? driver_->CloseBus(done) : done(absl::OkStatus());
+          },
+      .bus_is_exposed = IsBusExposed(env_.engine.config)});
 }
 
 absl::Status ClusterNode::Open() {
@@ -160,6 +178,7 @@ absl::Status ClusterNode::Open() {
   driver_ = *std::move(driver);
   StartShard();
   StartForwarders();
+  StartSharedConfig();
   StartSinglePort();
   control_->SetFamily(&family_);
   env_.settings.OnChange(kAnnounced, [this](const Config& changed) {
@@ -290,6 +309,28 @@ void ClusterNode::OnFrame(const slots::NodeId& from, slots::BootId boot, std::st
   forwarder_->OnFrame(from, boot, frame, env_.engine.now_ms);
 }
 
+void ClusterNode::StartSharedConfig() {
+  const auto loaded_modules = [this] {
+    std::vector<ledger::ModuleVersion> loaded;
+    for (const auto& module : env_.modules.loaded()) {
+      loaded.push_back({module->name, static_cast<uint32_t>(std::max(module->version, 0))});
+    }
+    return loaded;
+  };
+  const auto draw_secret = [this] {
+    constexpr size_t kSecretDigits = 64;
+    return env_.engine.access.MakePassword(kSecretDigits);
+  };
+  shared_ =
+      std::make_unique<MemberConfig>(MemberConfig::Dependencies{.engine = env_.engine,
+                                                                .settings = env_.settings,
+                                                                .state = *state_,
+                                                                .nodes = *all_nodes_,
+                                                                .log = env_.log,
+                                                                .loaded_modules = loaded_modules,
+                                                                .draw_secret = draw_secret});
+}
+
 void ClusterNode::StartSinglePort() {
   single_ = std::make_unique<ClusterSinglePort>(ClusterSinglePort::Dependencies{
       .engine = env_.engine,
@@ -341,6 +382,7 @@ void ClusterNode::WantSpread() {
 void ClusterNode::TakePicture() {
   env_.dispatcher.BeginTurn();
   state_->Refresh();
+  shared_->Step();  // Before the role, because a new replica may need the cluster's masterauth.
   role_->FollowMap();
   own_proposals_->SettleKeys(/*has_loaded=*/role_->loaded());
   // A new primary acknowledges nothing before those who are gone are out of the in-sync set.
@@ -380,6 +422,7 @@ void ClusterNode::OnLoaded(bool had_files) {
   family_.held_keys = [this] { return role_->KeysWithoutOffset().value_or(0); };
   WireSyncedWrites(*synced_writes_, env_.replication, env_.server, env_.settings);
   migrations_->Poll();
+  shared_->OnLoaded();
   role_->OnLoaded();
   if (env_.engine.config.cluster_primaries > 0) StartReconciler();
 }
@@ -463,6 +506,8 @@ void ClusterNode::Tick() {
   local.files_missing = files_missing_;
   local.unreachable_owner = single_->UnreachableOwner();
   local_ = std::move(local);
+  shared_->Step();
+  observer_->set_has_config_problems(!shared_->follower().problems().empty());
   ReportCondition();
   LogOutages();
   state_->EndWaitForLease();

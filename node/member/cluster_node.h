@@ -32,10 +32,12 @@
 #include "node/cluster/pubsub/monitor_forwarder.h"
 #include "node/cluster/pubsub/peer_frames.h"
 #include "node/cluster/serving/outage_log.h"
+#include "node/cluster/shared/member_config.h"
 #include "node/cluster/single/cluster_single_port.h"
 #include "node/config/config_store.h"
 #include "node/member/cluster_admin.h"
 #include "node/member/cluster_observer.h"
+#include "node/member/config_admin.h"
 #include "node/member/declared_cluster.h"
 #include "node/member/member_network.h"
 #include "node/member/member_role.h"
@@ -82,6 +84,9 @@ class ClusterNode : private PubSubNetwork {
   static absl::StatusOr<std::unique_ptr<ClusterNode>> Start(const Environment& environment);
   ~ClusterNode() override;
 
+  // Applies the users and settings that the node has stored for its cluster. Call once, when it has
+  // its own users and modules, and before it opens a client's port.
+  void ApplySharedConfig() { shared_->Start(); }
   // Starts the work that needs the data: libraries, replication and slot moves. Call once, after
   // the data is loaded and Replication::Begin() has run.
   void OnLoaded(bool had_files);
@@ -93,6 +98,7 @@ class ClusterNode : private PubSubNetwork {
   void ReloadCertificates();
 
   ClusterFamily& family() { return family_; }
+  SharedChanges& shared_changes() { return *shared_; }
   RelayHost& relay_host() { return single_->host(); }
   BusFaults& bus_faults() { return *driver_; }
   modules::ClusterView& module_view() { return *module_view_; }
@@ -118,6 +124,8 @@ class ClusterNode : private PubSubNetwork {
   void MakeAdministration(uint64_t seed, slots::BootId boot);
   void StartShard();
   void StartForwarders();
+  void MakeConfigAdmin();
+  void StartSharedConfig();
   void StartSinglePort();
   void StartLibraries();
   void StartReconciler();
@@ -145,6 +153,7 @@ class ClusterNode : private PubSubNetwork {
   std::unique_ptr<bus::Authenticator> auth_;
   std::unique_ptr<ClusterAdmin> control_;
   std::unique_ptr<UrgentAdmin> urgent_admin_;
+  std::unique_ptr<ConfigAdmin> config_admin_;
   std::unique_ptr<admin::AdminService> admin_;
   std::unique_ptr<ControlDriver> driver_;
   std::unique_ptr<ClusterState> state_;
@@ -154,6 +163,7 @@ class ClusterNode : private PubSubNetwork {
   std::unique_ptr<PeerFrames> frames_;
   std::unique_ptr<MemberNetwork> members_;
   std::unique_ptr<all_nodes::Exchange> all_nodes_;
+  std::unique_ptr<MemberConfig> shared_;
   std::unique_ptr<PubSubForwarder> forwarder_;
   std::unique_ptr<MonitorForwarder> monitors_;
   std::unique_ptr<ModuleCluster> module_view_;

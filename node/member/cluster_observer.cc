@@ -4,6 +4,7 @@
 
 #include "admin/view/cluster_control.h"
 #include "gossip/bus/frame.h"
+#include "slots/ledger/required_modules.h"
 
 namespace slotmesh::node {
 namespace {
@@ -63,6 +64,7 @@ void ClusterObserver::ReportScaleDown(uint32_t ordinal_limit) {
 admin::HealthReport ClusterObserver::OwnHealth() const {
   admin::HealthReport report = GatherOwnHealth(sources_);
   faults_.AddTo(&report);
+  report.Set(admin::Symptom::kConfigNotApplied, has_config_problems_);
   const std::vector<PeerFault>& faults = sources_.state.picture().faults;
   if (!faults.empty()) {
     report.fault = std::ranges::min(faults, {}, &PeerFault::kind);
@@ -148,6 +150,9 @@ admin::ClusterView ClusterObserver::BuildView() const {
     out.boot = picture.decided->BootOf(node.id);
     const ledger::InSyncSet* const set = picture.decided->FindInSync(node.shard);
     out.in_sync = set != nullptr && set->Has({node.id, out.boot});
+    for (const ledger::ModuleVersion& module : ledger::LackedModules(*picture.decided, node.id)) {
+      if (!node.arbiter) out.lacked_modules.push_back(ledger::DescribeRequirement(module));
+    }
     out.map_sequence = view.map->version().sequence;
   }
   for (const ledger::InSyncSet& set : picture.decided->in_sync) {

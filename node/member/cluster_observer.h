@@ -31,6 +31,7 @@ class ClusterObserver {
 
   // See ClusterControl::ScaleDown.
   void ReportScaleDown(uint32_t ordinal_limit);
+  void set_has_config_problems(bool has) { has_config_problems_ = has; }
   // See ClusterView::activity.
   void set_activity(std::string activity) { activity_ = std::move(activity); }
 
@@ -49,6 +50,7 @@ class ClusterObserver {
   uint32_t ordinal_limit_ = 0;
   absl::Duration ordinal_limit_until_;  // Of Uptime().
   std::string activity_;
+  bool has_config_problems_ = false;
 };
 
 }  // namespace slotmesh::node

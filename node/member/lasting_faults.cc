@@ -6,6 +6,7 @@
 #include <cerrno>
 
 #include "node/cluster/driver/node_folders.h"
+#include "node/cluster/link/rotated_secret.h"
 #include "node/engine/memory_limit.h"
 #include "node/stats/time_units.h"
 #include "slots/strings.h"
@@ -72,6 +73,9 @@ void LastingFaults::Tick() {
   const bool current = engine.script == nullptr;
   Note(Symptom::kNoLease, loaded && current && leads_shard && !state.HasLease(now_ns));
   Note(Symptom::kNoMajority, !picture.has_majority);
+  Note(Symptom::kConfigBehind, picture.config.behind);
+  Note(Symptom::kSecretRotating,
+       !RotatedSecret::For(picture.config, engine.config.cluster_secret).other().empty());
   Note(Symptom::kSlotsFenced, !state.fenced().empty());
   const slots::ShardInfo* const shard = picture.Shown().ShardOf(state.self_id());
   const bool is_replica = shard != nullptr && shard->primary != state.self_id();

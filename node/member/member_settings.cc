@@ -37,13 +37,14 @@ uint32_t DigestOfWords(std::string_view key, std::vector<std::string> words) {
 
 }  // namespace
 
-admin::MemberSettings GatherMemberSettings(const ConfigStore& settings, const AclUsers& users,
+admin::MemberSettings GatherMemberSettings(const ConfigStore& settings, const AccessControl& access,
                                            std::string_view secret) {
   admin::MemberSettings result;
   for (const std::string_view name : kComparedDirectives) {
     result.directives.push_back({std::string(name), settings.Value(name)});
   }
-  for (const auto& [name, user] : users.all()) {
+  for (const auto& [name, user] : access.users().all()) {
+    if (access.IsShared(name)) continue;  // The finding config-not-applied covers it.
     std::vector<std::string> rules = absl::StrSplit(user->Describe(), ' ');
     std::erase_if(rules, [](const std::string& word) { return word.starts_with('#'); });
     const uint32_t passwords =

@@ -7,14 +7,14 @@
 #include <string_view>
 
 #include "admin/view/urgent_control.h"
-#include "node/acl/users.h"
 #include "node/config/config_store.h"
+#include "node/engine/access_control.h"
 
 namespace slotmesh::node {
 
 // `secret` keys the digests of passwords, so that nobody can test a guess against them without it.
 // If it is empty, the result says nothing about passwords.
-admin::MemberSettings GatherMemberSettings(const ConfigStore& settings, const AclUsers& users,
+admin::MemberSettings GatherMemberSettings(const ConfigStore& settings, const AccessControl& access,
                                            std::string_view secret);
 
 }  // namespace slotmesh::node

@@ -14,12 +14,12 @@ admin::MemberSettings::User DigestsOf(const std::vector<std::string_view>& rules
                                       std::string_view secret) {
   TestEngine node(TestEngine::Options{});
   EXPECT_TRUE(node.engine().access.SetUser("app", rules).ok());
-  return GatherMemberSettings(ConfigStore(), node.engine().access.users(), secret).users.at(0);
+  return GatherMemberSettings(ConfigStore(), node.engine().access, secret).users.at(0);
 }
 
 TEST(MemberSettings, EveryComparedDirectiveExists) {
   TestEngine node(TestEngine::Options{});
-  const auto settings = GatherMemberSettings(ConfigStore(), node.engine().access.users(), "");
+  const auto settings = GatherMemberSettings(ConfigStore(), node.engine().access, "");
   ASSERT_FALSE(settings.directives.empty());
   for (const auto& directive : settings.directives) {
     EXPECT_NE(FindDirective(directive.name), nullptr) << directive.name;

@@ -5,6 +5,7 @@
 
 #include "node/acl/password.h"
 #include "node/cluster/link/pubsub_tag.h"
+#include "node/cluster/link/rotated_secret.h"
 #include "node/engine/access_control.h"
 #include "slots/redirect.h"
 #include "slots/slot_map.h"
@@ -16,6 +17,11 @@ namespace {
 void Count(std::string_view message, ServerStats::ModuleTraffic& traffic) {
   ++traffic.messages;
   traffic.bytes += message.size();
+}
+
+std::string InternalSecretOf(std::string_view seed) {
+  constexpr size_t kSecretSize = 40;  // As in Redis.
+  return HashOfPassword(StrCat("internal connection:", seed)).substr(0, kSecretSize);
 }
 
 }  // namespace
@@ -48,7 +54,6 @@ bool ModuleCluster::HasKeysOf(slots::Slot slot) const {
 }
 
 std::string ModuleCluster::InternalSecret() const {
-  constexpr size_t kSecretSize = 40;  // As in Redis.
   std::string seed = settings_.Get({"cluster-secret"}).front().second;
   if (seed.empty()) {
     // The log id is public. That is safe only while every client has all rights anyway.
@@ -56,7 +61,21 @@ std::string ModuleCluster::InternalSecret() const {
     if (access.default_needs_login() || !access.users().default_user().unrestricted()) return "";
     seed = state_.map().version().log.ToHex();
   }
-  return HashOfPassword(StrCat("internal connection:", seed)).substr(0, kSecretSize);
+  return InternalSecretOf(seed);
+}
+
+bool ModuleCluster::IsInternalSecret(std::string_view password) const {
+  const std::string own = InternalSecret();
+  if (own.empty()) return false;
+  const std::string given = HashOfPassword(password);
+  bool accepted = HashesEqual(HashOfPassword(own), given);
+  const RotatedSecret rotated =
+      RotatedSecret::For(state_.picture().config, engine_.config.cluster_secret);
+  for (const std::string& seed : {rotated.current, rotated.other()}) {
+    accepted =
+        accepted || (!seed.empty() && HashesEqual(HashOfPassword(InternalSecretOf(seed)), given));
+  }
+  return accepted;
 }
 
 bool ModuleCluster::Send(std::string_view node_id, std::string message) {

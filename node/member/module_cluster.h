@@ -30,6 +30,7 @@ class ModuleCluster : public modules::ClusterView {
   slots::SlotSet LocalSlots() const override;
   bool HasKeysOf(slots::Slot slot) const override;
   std::string InternalSecret() const override;
+  bool IsInternalSecret(std::string_view password) const override;
   bool Send(std::string_view node_id, std::string message) override;
   void OnMessage(Receive receive) override { receive_ = std::move(receive); }
   void AllowFailover(bool allow) override;

@@ -77,7 +77,7 @@ absl::StatusOr<admin::ClusterView> UrgentAdmin::View() {
 
 absl::StatusOr<admin::MemberSettings> UrgentAdmin::Settings() {
   return RunOnEngine<admin::MemberSettings>(Queue::kUrgent, [this] {
-    return GatherMemberSettings(env_.settings, env_.engine.access.users(), env_.auth.secret());
+    return GatherMemberSettings(env_.settings, env_.engine.access, env_.auth.secret());
   });
 }
 

@@ -103,6 +103,7 @@ cc_library(
         "apply.cc",
         "apply.h",
         "state.cc",
+        "state_config.cc",
         "state_databases.cc",
         "state_join.cc",
         "state_libraries.cc",
@@ -117,6 +118,7 @@ cc_library(
         ":fields",
         ":map_codec",
         ":refusal",
+        ":required_modules",
         ":view",
         ":wire",
         "//slots:check",
@@ -564,6 +566,25 @@ cc_test(
         "//bazel:corpus",
         "//gossip/sim:disk",
         "@gtest",
+    ],
+)
+
+cc_library(
+    name = "required_modules",
+    srcs = ["required_modules.cc"],
+    hdrs = ["required_modules.h"],
+    deps = [
+        ":view",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "replace_whole",
+    hdrs = ["replace_whole.h"],
+    deps = [
+        ":storage",
+        "@absl",
     ],
 )
 

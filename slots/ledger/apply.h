@@ -66,6 +66,14 @@ Verdict Apply(View& view, const DatabaseDropped& change);
 Verdict Apply(View& view, const NamespaceChanged& change);
 // state_libraries.cc
 Verdict Apply(View& view, const LibrariesChanged& change);
+// state_config.cc
+Verdict Apply(View& view, const ConfigChanged& change);
+Verdict Apply(View& view, const ModuleRequired& change);
+Verdict Apply(View& view, const ModulesReported& change);
+// Refuses a change that gives slots, a shard or a place in an in-sync set to a member without the
+// required modules.
+Verdict CheckRequiredModules(const View& view, const Change& change);
+
 // state_join.cc
 Verdict Apply(View& view, const LogSealed& change);
 Verdict Apply(View& view, const LogUnsealed& change);

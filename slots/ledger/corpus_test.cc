@@ -169,6 +169,19 @@ void AddNamespace(std::map<std::string, std::string>& messages) {
   messages["view.spaces"] = EncodeView(state.view());
 }
 
+void AddSharedConfig(std::map<std::string, std::string>& messages) {
+  State state = SomeState();
+  for (const Change& change :
+       {Change(ConfigChanged{{}, testing::IdOf<ConfigDigest>(5)}),
+        Change(ModuleRequired{{"search", 20800}}),
+        Change(ModulesReported{{Node(1), 7}, {{"json", 1}, {"search", 20801}}})}) {
+    const Entry entry{{}, change};
+    EXPECT_TRUE(state.Apply(entry).changed) << ChangeName(change);
+    messages["entry." + std::string(ChangeName(change))] = EncodeEntry(entry);
+  }
+  messages["view.config"] = EncodeView(state.view());
+}
+
 template <typename Value, typename Encode>
 absl::StatusOr<std::string> Again(const absl::StatusOr<Value>& value, Encode encode) {
   if (!value.ok()) return value.status();
@@ -196,6 +209,7 @@ TEST(LedgerCorpus, WhatEachVersionWroteIsUnderstood) {
   AddDatabases(corpus.today);
   AddPorts(corpus.today);
   AddNamespace(corpus.today);
+  AddSharedConfig(corpus.today);
   const auto is_entry = [](const auto& message) { return message.first.starts_with("entry."); };
   EXPECT_EQ(static_cast<size_t>(std::count_if(corpus.today.begin(), corpus.today.end(), is_entry)),
             std::variant_size_v<Change>);

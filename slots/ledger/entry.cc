@@ -21,6 +21,7 @@ constexpr std::string_view kEntryNames[] = {
     "LogJoined",        "WriteSafetyChanged", "MemberLabelled",  "DatabaseCreated",
     "DatabaseDeleted",  "DatabaseLimited",    "DatabaseDropped", "PortsAnnounced",
     "SpaceChanged",  // NamespaceChanged. Refusals and the corpus use the former name.
+    "ConfigChanged",    "ModuleRequired",     "ModulesReported",
 };
 static_assert(std::size(kEntryNames) == std::variant_size_v<Change>);
 

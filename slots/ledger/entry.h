@@ -425,6 +425,46 @@ struct NamespaceChanged {
   friend bool operator==(const NamespaceChanged&, const NamespaceChanged&) = default;
 };
 
+// The protocol version that brought the shared configuration and required modules.
+inline constexpr uint32_t kSharedConfigSince = 5;
+
+// Names one state of the shared configuration (node/cluster/link/shared_config.h), by the same hash
+// as a library's text. Zero names the empty state.
+using ConfigDigest = LibraryDigest;
+
+// Replaces the digest of the shared configuration, unless another change came first.
+struct ConfigChanged {
+  static constexpr uint32_t kTag = 35;
+  static constexpr uint32_t kSince = kSharedConfigSince;
+  ConfigDigest expected;
+  ConfigDigest next;
+  friend bool operator==(const ConfigChanged&, const ConfigChanged&) = default;
+};
+
+struct ModuleVersion {
+  std::string name;
+  uint32_t version = 0;
+  friend auto operator<=>(const ModuleVersion&, const ModuleVersion&) = default;
+};
+
+// Requires a module of at least this version from every member that holds data, or ends that.
+struct ModuleRequired {
+  static constexpr uint32_t kTag = 36;
+  static constexpr uint32_t kSince = kSharedConfigSince;
+  ModuleVersion module;
+  bool released = false;
+  friend bool operator==(const ModuleRequired&, const ModuleRequired&) = default;
+};
+
+// All modules that a process has loaded. Members report them only while a module is required.
+struct ModulesReported {
+  static constexpr uint32_t kTag = 37;
+  static constexpr uint32_t kSince = kSharedConfigSince;
+  NodeBoot member;
+  std::vector<ModuleVersion> modules;
+  friend bool operator==(const ModulesReported&, const ModulesReported&) = default;
+};
+
 using Change =
     std::variant<LogCreated, MemberJoined, MemberUpdated, MemberLeft, ShardCreated, ReplicaAssigned,
                  SlotsAssigned, SlotsUnassigned, SlotsReassigned, MovePlanned, MoveCommitted,
@@ -432,7 +472,7 @@ using Change =
                  LogSealed, LogUnsealed, ConfigEpochSet, EpochBumped, GenerationRaised,
                  JoinCancelled, SlotOpened, LibrariesChanged, LogJoined, WriteSafetyChanged,
                  MemberLabelled, DatabaseCreated, DatabaseDeleted, DatabaseLimited, DatabaseDropped,
-                 PortsAnnounced, NamespaceChanged>;
+                 PortsAnnounced, NamespaceChanged, ConfigChanged, ModuleRequired, ModulesReported>;
 
 struct Entry {
   ProposalId

@@ -218,6 +218,23 @@ void Fields(Archive& a, NamespaceChanged& x) {
   a(x.record, x.removed);
 }
 
+template <typename Archive>
+void Fields(Archive& a, ConfigChanged& x) {
+  a(x.expected, x.next);
+}
+template <typename Archive>
+void Fields(Archive& a, ModuleVersion& x) {
+  a(x.name, x.version);
+}
+template <typename Archive>
+void Fields(Archive& a, ModuleRequired& x) {
+  a(x.module, x.released);
+}
+template <typename Archive>
+void Fields(Archive& a, ModulesReported& x) {
+  a(x.member, x.modules);
+}
+
 }  // namespace slotmesh::ledger
 
 #endif  // SLOTMESH_SLOTS_LEDGER_FIELDS_H_

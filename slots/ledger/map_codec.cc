@@ -60,6 +60,11 @@ template <typename Archive>
 void Fields(Archive& a, Leftover& x) {
   a(x.slot, x.shard, x.deleted_at);
 }
+template <typename Archive>
+void Fields(Archive& a, ConfigHead& x) {
+  a(x.digest, x.generation);
+}
+
 // A member's labels, which follow the view's own fields.
 struct Labelled {
   NodeId node;
@@ -99,6 +104,9 @@ constexpr uint8_t kVersionWithPorts = 7;
 constexpr uint8_t kVersionWithFork = 8;
 // All of the above, and then View::namespaces. Used only while that list is not empty.
 constexpr uint8_t kVersionWithNamespaces = 9;
+// All of the above, and then the shared configuration's digest and the modules. Used only while
+// View::SharesConfig().
+constexpr uint8_t kVersionWithConfig = 10;
 // The second byte of every encoded view.
 constexpr uint8_t kKindOfView = 2;
 
@@ -126,6 +134,7 @@ uint8_t VersionOf(const slots::SlotMapData& map) {
 }
 
 uint8_t VersionOf(const View& view) {
+  if (view.SharesConfig()) return kVersionWithConfig;
   if (!view.namespaces.empty()) return kVersionWithNamespaces;
   if (view.forked_at != 0) return kVersionWithFork;
   if (view.databases.empty() && view.retired.empty()) return VersionOf(view.map);
@@ -174,9 +183,9 @@ absl::StatusOr<View> ReadView(std::string_view bytes) {
   if (reader.ok() && version < kMapVersion) {
     return absl::UnimplementedError(
         absl::StrCat("view: it was written by an older version of slotmesh (format ", version,
-                     ", this one reads ", kMapVersion, " to ", kVersionWithNamespaces, ")"));
+                     ", this one reads ", kMapVersion, " to ", kVersionWithConfig, ")"));
   }
-  if (version < kMapVersion || version > kVersionWithNamespaces) {
+  if (version < kMapVersion || version > kVersionWithConfig) {
     return absl::UnimplementedError(
         absl::StrCat("view: format version ", version, " is not known to this build"));
   }
@@ -188,6 +197,8 @@ absl::StatusOr<View> ReadView(std::string_view bytes) {
   if (version >= kVersionWithPorts) ReadPorts(reader, view.map);
   if (version >= kVersionWithFork) reader(view.forked_at);
   if (version >= kVersionWithNamespaces) reader(view.namespaces);
+  if (version >= kVersionWithConfig)
+    reader(view.config, view.required_modules, view.module_reports);
   if (version != VersionOf(view)) reader.Fail("its version does not fit its content");
   if (absl::Status status = reader.Finish("view"); !status.ok()) return status;
   return view;
@@ -204,6 +215,8 @@ std::string EncodeView(const View& view) {
   if (version >= kVersionWithPorts) writer(PortsOf(view.map));
   if (version >= kVersionWithFork) writer(view.forked_at);
   if (version >= kVersionWithNamespaces) writer(view.namespaces);
+  if (version >= kVersionWithConfig)
+    writer(view.config, view.required_modules, view.module_reports);
   writer.PutChecksum();
   return writer.Take();
 }

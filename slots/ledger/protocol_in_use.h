@@ -14,6 +14,7 @@ inline constexpr uint32_t kForkSince = 4;  // View::forked_at.
 
 // Returns 0 if every version can read `view`.
 inline uint32_t ProtocolInUse(const View& view) {
+  if (view.SharesConfig()) return kSharedConfigSince;
   if (view.forked_at != 0) return kForkSince;
   if (!view.namespaces.empty()) return NamespaceChanged::kSince;
   for (const LibraryRecord& library : view.libraries) {

@@ -36,7 +36,7 @@ Verdict CheckGates(const View& view, const Change& change) {
     return Refuse(Refusal::kSealed, "log ", view.map.version.log.ToHex(), " is sealed into log ",
                   view.seal->into.ToHex());
   }
-  return Unchanged();
+  return CheckRequiredModules(view, change);
 }
 
 // Makes the change in *next, if it is to be made.

@@ -120,6 +120,12 @@ Verdict Apply(View& view, const LogSealed& change) {
     return Refuse(Refusal::kConflict,
                   "a cluster that has whole databases cannot be joined into another");
   }
+  if (view.SharesConfig()) {
+    return Refuse(Refusal::kConflict,
+                  "a cluster with shared users or settings, or with required modules, cannot be "
+                  "joined into another: run 'slotmesh config clear' or 'slotmesh modules release' "
+                  "there");
+  }
   if (view.members.size() > 1 && change.owns_keys) {
     return Refuse(Refusal::kConflict, "a cluster of ", view.members.size(),
                   " members that owns keys cannot be joined into another");

@@ -141,6 +141,9 @@ Verdict Apply(View& view, const MemberLeft& change) {
   std::erase_if(view.map.nodes,
                 [&](const slots::NodeInfo& n) { return n.id == change.member.node; });
   std::erase(view.members, change.member);
+  std::erase_if(view.module_reports, [&](const ModulesReported& report) {
+    return report.member.node == change.member.node;
+  });
   std::erase_if(view.opened, [&](const OpenedSlot& open) {
     return open.migrating_to == change.member.node || open.importing_from == change.member.node;
   });

@@ -136,6 +136,14 @@ absl::Status CheckDatabases(const View& view) {
   return absl::OkStatus();
 }
 
+absl::Status CheckModules(const View& view) {
+  const auto node_of = [](const ModulesReported& report) { return report.member.node; };
+  if (!Rises(view.required_modules, &ModuleVersion::name) || !Rises(view.module_reports, node_of)) {
+    return Wrong("modules are out of order");
+  }
+  return absl::OkStatus();
+}
+
 absl::Status CheckRetired(const View& view) {
   slots::SlotSet retired;
   for (const slots::Slot slot : view.retired) {
@@ -236,7 +244,7 @@ bool IsOlderLog(absl::Time a_created, const LogId& a, absl::Time b_created, cons
 
 absl::Status CheckView(const View& view) {
   for (const auto check : {CheckMembers, CheckInSync, CheckMoves, CheckOpened, CheckLibraries,
-                           CheckDatabases, CheckRetired}) {
+                           CheckDatabases, CheckRetired, CheckModules}) {
     if (absl::Status status = check(view); !status.ok()) return status;
   }
   return absl::OkStatus();

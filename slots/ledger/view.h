@@ -36,6 +36,7 @@ inline constexpr uint64_t kLibraryBytesMax = 1 << 20;       // Of one library's 
 inline constexpr uint64_t kLibrariesBytesMax = 64 << 20;    // Of all texts.
 inline constexpr size_t kLibraryNamesBytesMax = 256 << 10;  // Of all names, functions' too.
 inline constexpr size_t kNamespacesMax = 4096;
+inline constexpr size_t kModulesMax = 256;            // Required ones, and those of one member.
 inline constexpr size_t kDatabaseTextBytesMax = 256;  // Of a database's user, and of its policy.
 
 struct MovePlan {
@@ -94,6 +95,14 @@ struct Leftover {
   friend bool operator==(const Leftover&, const Leftover&) = default;
 };
 
+// The decided state of the shared configuration. Its content is not in the ledger, because the
+// ledger's files are readable by all and every view travels whole.
+struct ConfigHead {
+  ConfigDigest digest;
+  uint64_t generation = 0;  // In which the digest was decided. 0 with a zero digest.
+  friend bool operator==(const ConfigHead&, const ConfigHead&) = default;
+};
+
 struct View {
   slots::SlotMapData map;  // version.log is zero before the log's first entry.
   absl::Time created;
@@ -117,6 +126,11 @@ struct View {
   // The last sequence that this generation shares with the one before. 0 in the first generation,
   // and after a recovery in which a member of protocol 3 took part.
   uint64_t forked_at = 0;
+  ConfigHead config;
+  std::vector<ModuleVersion> required_modules;  // Sorted by name.
+  std::vector<ModulesReported> module_reports;  // Sorted by node. Empty while none is required.
+
+  bool SharesConfig() const { return !config.digest.is_zero() || !required_modules.empty(); }
 
   // Present process of a member, 0 if it is none.
   BootId BootOf(const NodeId& node) const;

@@ -35,6 +35,7 @@ Json SubcommandRow(const Subcommand& command) {
   Json row = {{"name", command.name},
               {"summary", command.summary},
               {"options", Json::array()},
+              {"runs", command.action != nullptr},
               {"subcommands", Json::array()}};
   for (const Option& option : command.options) row["options"].push_back(OptionRow(option));
   for (const Subcommand& inner : command.subcommands) {

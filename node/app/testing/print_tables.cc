@@ -67,6 +67,7 @@ Json DirectiveRows() {
                     {"has_effect", directive.effect == DirectiveEffect::kLive},
                     {"only_at_start", directive.Has(kImmutable) || directive.Has(kRepeated)},
                     {"protected", directive.Has(kProtected)},
+                    {"shareable", directive.IsShareable()},
                     {"of_one_node", directive.Has(kOfOneNode)}});
   }
   return rows;

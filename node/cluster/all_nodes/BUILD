@@ -30,6 +30,7 @@ cc_library(
     ],
     deps = [
         ":frames",
+        "//node/cluster/link:map_versions",
         "//node/engine:all_nodes",
         "//slots:check",
         "//slots:ids",

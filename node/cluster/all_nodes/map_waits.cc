@@ -3,15 +3,9 @@
 #include <utility>
 
 #include "node/cluster/all_nodes/frames.h"
+#include "node/cluster/link/map_versions.h"
 
 namespace slotmesh::node::all_nodes {
-namespace {
-
-bool Covers(const slots::MapVersion& version, const slots::MapVersion& wanted) {
-  return version == wanted || slots::IsNewer(version, wanted);
-}
-
-}  // namespace
 
 void MapWaits::Await(const slots::MapVersion& version, std::function<void()> done) {
   Wait wait{.version = version,
@@ -25,12 +19,12 @@ void MapWaits::Await(const slots::MapVersion& version, std::function<void()> don
 
 bool MapWaits::HasReported(const slots::NodeId& node, const slots::MapVersion& wanted) const {
   const auto found = reported_.find(node);
-  return found != reported_.end() && Covers(found->second, wanted);
+  return found != reported_.end() && Includes(found->second, wanted);
 }
 
 bool MapWaits::IsOver(const Wait& wait) const {
   if (network_.MonotonicMillis() >= wait.until_ms) return true;
-  bool known = Covers(network_.map_version(), wait.version);
+  bool known = Includes(network_.map_version(), wait.version);
   network_.ForEachLive(
       [&](const slots::NodeId& node) { known = known && HasReported(node, wait.version); });
   return known;
@@ -52,7 +46,7 @@ void MapWaits::OnRequest(const slots::NodeId& from, const slots::MapVersion& wan
 void MapWaits::AnswerAskers() {
   const slots::MapVersion own = network_.map_version();
   std::erase_if(askers_, [&](const auto& caller) {
-    if (!Covers(own, caller.second)) return !network_.IsMember(caller.first);
+    if (!Includes(own, caller.second)) return !network_.IsMember(caller.first);
     network_.Send(caller.first, Encode(MapReportFrame{own}));
     return true;
   });

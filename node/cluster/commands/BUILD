@@ -63,6 +63,7 @@ cc_library(
         "//slots:redirect",
         "//slots:slot_tag",
         "//slots:strings",
+        "//slots/ledger:required_modules",
         "@absl",
     ],
 )

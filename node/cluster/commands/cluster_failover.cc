@@ -6,6 +6,7 @@
 #include "node/cluster/link/promotion.h"
 #include "node/engine/flush.h"
 #include "node/resp/errors.h"
+#include "slots/ledger/required_modules.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -22,7 +23,9 @@ void TakeOver(ClusterState* state, bool may_lose, int tries, const ControlLink::
   if (shard == nullptr || shard->primary == state->self_id()) return done(absl::OkStatus());
   const ledger::NodeBoot self{state->self_id(), state->link().boot()};
   const ledger::View& decided = *state->picture().decided;
-  if (!may_lose && !MayBePromoted(decided, *shard, self)) {
+  // The ledger refuses a replica without the required modules, and names the module.
+  const bool has_modules = ledger::HasRequiredModules(decided, self.node);
+  if (!may_lose && has_modules && !MayBePromoted(decided, *shard, self)) {
     return done(
         Refused("This replica is not in sync: acknowledged writes would be lost. To do it all the "
                 "same add ACCEPT-DATA-LOSS"));

@@ -25,6 +25,7 @@ cc_library(
     hdrs = ["agreed_secret.h"],
     deps = [
         "//slots:strings",
+        "//slots/ledger:replace_whole",
         "//slots/ledger:storage",
         "@absl",
     ],
@@ -125,6 +126,7 @@ cc_library(
         "//node/cluster/link:decision_status",
         "//node/cluster/link:library_digest",
         "//node/cluster/link:peer_fault",
+        "//node/cluster/link:shared_config",
         "//slots:ids",
         "//slots:slot_map",
         "//slots/ledger:entry",
@@ -527,6 +529,7 @@ cc_test(
 cc_library(
     name = "control_node",
     srcs = [
+        "control_config.cc",
         "control_frames.cc",
         "control_ledger.cc",
         "control_node.cc",
@@ -537,6 +540,7 @@ cc_library(
     deps = [
         ":agreed_secret",
         ":bus_secret",
+        ":config_replicator",
         ":control_facts",
         ":control_io",
         ":failover_machine",
@@ -556,6 +560,8 @@ cc_library(
         "//gossip/bus:codec",
         "//gossip/bus:transport",
         "//node/cluster/link:control_link",
+        "//node/cluster/link:library_digest",
+        "//node/cluster/link:rotated_secret",
         "//slots:ids",
         "//slots:slot_map",
         "//slots:strings",
@@ -927,6 +933,52 @@ cc_test(
         "//bazel:corpus",
         "//node/cluster/testing:ids",
         "@gtest",
+    ],
+)
+
+cc_library(
+    name = "config_file",
+    srcs = ["config_file.cc"],
+    hdrs = ["config_file.h"],
+    deps = [
+        "//node/cluster/link:library_digest",
+        "//node/cluster/link:shared_config",
+        "//slots:check",
+        "//slots:strings",
+        "//slots/ledger:replace_whole",
+        "//slots/ledger:storage",
+        "//slots/ledger:wire",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "config_questions",
+    srcs = ["config_questions.cc"],
+    hdrs = ["config_questions.h"],
+    deps = [
+        "//slots:slot_map",
+        "//slots/ledger:entry",
+        "//slots/ledger:wire",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "config_replicator",
+    srcs = ["config_replicator.cc"],
+    hdrs = ["config_replicator.h"],
+    deps = [
+        ":config_file",
+        ":config_questions",
+        ":control_facts",
+        ":control_io",
+        ":node_record",
+        "//node/cluster/link:decision_status",
+        "//node/cluster/link:library_digest",
+        "//node/cluster/link:map_versions",
+        "//slots:strings",
+        "@absl",
     ],
 )
 

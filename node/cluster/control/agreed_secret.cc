@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "absl/strings/str_split.h"
+#include "slots/ledger/replace_whole.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -31,15 +32,7 @@ class DiskSecretFile : public SecretFile {
   }
 
   absl::Status Save(const AgreedSecret& secret) override {
-    const std::string fresh = name_ + ".new";
-    // What a crash left there.
-    absl::Status status = folder_->Remove(fresh);
-    if (!status.ok() && !absl::IsNotFound(status)) return status;
-    status = folder_->Append(fresh, EncodeSecretFile(secret));
-    if (status.ok()) status = folder_->Fsync(fresh);
-    if (status.ok()) status = folder_->Rename(fresh, name_);
-    if (status.ok()) status = folder_->SyncDir();
-    return status;
+    return ledger::ReplaceWhole(*folder_, name_, EncodeSecretFile(secret));
   }
 
  private:

@@ -89,6 +89,10 @@ void BusSecret::OnMeet(absl::Time now, const MeetNode& input) {
   if (agreement_.has_value()) agreement_->Introduce(input.address, input.proofs, now);
 }
 
+void BusSecret::OnRotated(const std::string& secret, ControlOutput* out) {
+  if (agreement_.has_value() && !secret.empty()) WarnIfUnsaved(agreement_->Rotate(secret), out);
+}
+
 void BusSecret::OnCloseBus(absl::Time now, const CloseBus& input, ControlOutput* out) {
   if (agreement_.has_value()) {
     agreement_->Hurry(input.ticket, now);

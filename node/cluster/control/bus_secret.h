@@ -49,6 +49,8 @@ class BusSecret {
   // Returns false if the request was not one of this object's.
   bool OnAnswered(const Own& own, const Answered& input, ControlOutput* out);
   void OnMeet(absl::Time now, const MeetNode& input);
+  // Stores the result of `slotmesh secret rotate` as the agreed secret, unless it is empty.
+  void OnRotated(const std::string& secret, ControlOutput* out);
   void OnCloseBus(absl::Time now, const CloseBus& input, ControlOutput* out);
 
   // Call after each input, which may have changed the secret.

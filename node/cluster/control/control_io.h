@@ -16,6 +16,7 @@
 #include "node/cluster/control/agreed_secret.h"
 #include "node/cluster/link/library_digest.h"
 #include "node/cluster/link/peer_fault.h"
+#include "node/cluster/link/shared_config.h"
 #include "slots/ids.h"
 #include "slots/ledger/entry.h"
 #include "slots/ledger/state.h"
@@ -70,6 +71,11 @@ struct ChangeLibraries {
   uint64_t ticket = 0;
   ledger::LibrariesChanged change;
   std::vector<LibraryText> texts;
+};
+// Proposes a change of the shared configuration. The node sends it to the voters first.
+struct ChangeConfig {
+  uint64_t ticket = 0;
+  ConfigProposal proposal;
 };
 struct MeetNode {
   std::string address;
@@ -151,10 +157,11 @@ struct Resolved {
   absl::StatusOr<std::vector<std::string>> ips = absl::UnknownError("");
 };
 
-using ControlInput = std::variant<TimePassed, FrameCame, LinkChanged, RpcRequest, Answered,
-                                  ProposeChange, ChangeLibraries, MeetNode, ResetNode, LocalState,
-                                  DataAccepted, LeaseGivenUp, RecoverQuorum, AnnounceSelf,
-                                  EngineSilent, SetHints, Resolved, PeerRefused, CloseBus>;
+using ControlInput =
+    std::variant<TimePassed, FrameCame, LinkChanged, RpcRequest, Answered, ProposeChange,
+                 ChangeLibraries, MeetNode, ResetNode, LocalState, DataAccepted, LeaseGivenUp,
+                 RecoverQuorum, AnnounceSelf, EngineSilent, SetHints, Resolved, PeerRefused,
+                 CloseBus, ChangeConfig>;
 
 // The driver performs these effects in field order.
 struct ControlOutput {

@@ -85,6 +85,7 @@ absl::Status ControlNode::Begin(bool ledger_was_empty, ControlOutput* out) {
   if (!libraries.ok()) return libraries.status();
   libraries_ = *std::move(libraries);
   absl::Status status = secret_.Open(files_.secret, files_.make_secret, out);
+  if (status.ok()) status = OpenConfig();
   if (!status.ok()) return status;
   OpenGossip();
   status = OpenLog(out);
@@ -156,6 +157,7 @@ absl::Status ControlNode::StepAll(const ControlInput& input, ControlOutput* out)
   status = StepFailover(out);
   if (!status.ok()) return status;
   status = StepLibraries(out);
+  if (status.ok()) status = StepConfig(out);
   if (!status.ok()) return status;
   secret_.Step(SecretOwn(), out);
   membership_.StepSearch(Facts(), out);
@@ -212,7 +214,7 @@ absl::Time ControlNode::NextDeadline() const {
   return std::min({secret_.NextDeadline(), ledger_->NextDeadline(), gossip_->NextDeadline(),
                    libraries_->NextDeadline(), failover_.NextDeadline(), lease_.NextDeadline(),
                    membership_.NextDeadline(), recovery_.NextDeadline(), stored_map_.NextDeadline(),
-                   publisher_.NextDeadline()});
+                   publisher_.NextDeadline(), config_->NextDeadline()});
 }
 
 absl::Status ControlNode::On(const RpcRequest& input, ControlOutput* out) {
@@ -227,6 +229,8 @@ absl::Status ControlNode::On(const RpcRequest& input, ControlOutput* out) {
     if (recovery_.OnRpcRequest(RecoveryOwn(), input, out)) guard_.OnSurveyed(now_);
     return absl::OkStatus();
   }
+  if (ConfigReplicator::Handles(input.method))
+    return config_->OnRpcRequest(ConfigOwn(), input, out);
   if (ReplicatedLibraries::Handles(input.method))
     return libraries_->OnRpcRequest(Facts(), input, out);
   out->answers.push_back(
@@ -236,6 +240,7 @@ absl::Status ControlNode::On(const RpcRequest& input, ControlOutput* out) {
 
 absl::Status ControlNode::On(const Answered& input, ControlOutput* out) {
   if (libraries_->OnAnswered(now_, input)) return absl::OkStatus();
+  if (std::optional<absl::Status> taken = config_->OnAnswered(ConfigOwn(), input)) return *taken;
   if (recovery_.OnAnswered(now_, input, out)) return absl::OkStatus();
   if (secret_.OnAnswered(SecretOwn(), input, out)) return absl::OkStatus();
   return Perform(membership_.OnAnswered(Facts(), input, out), out);

@@ -3,18 +3,19 @@
 //   LeaseMachine       which lease the engine may use, and whether the ledger has a majority
 //   MembershipMachine  which log this node belongs to, and what that log records about the node
 //   RecoveryMachine    which survivor continues the log after the majority is lost
-// ControlNode passes ControlFacts to the machines and performs what they return. Five further parts
+// ControlNode passes ControlFacts to the machines and performs what they return. Six further parts
 // have their own state:
 //   FrameRouter          which frames reach the node, and which way its own frames take
 //   BusSecret            the secret that the members agree on
 //   ReplicatedLibraries  the texts of the function libraries
+//   ConfigReplicator     the shared users and settings
 //   StoredMap            what the node knows of its cluster across a restart
 //   PicturePublisher     what the engine sees, and when
 //
 // It owns no thread, socket or clock. ControlDriver runs it on the control thread, and the
 // simulator runs it in virtual time. control_io.h lists its inputs and outputs. Step itself writes
-// the ledger's storage, the node's file and the folder of function libraries. These writes are rare
-// and small, and they must be durable before any output depends on them.
+// the ledger's storage, the node's file, the function libraries and the shared configuration.
+// These writes are rare and small, and they must be durable before any output depends on them.
 //
 // Thread-compatible. Invalid bytes from peers are never fatal.
 #ifndef SLOTMESH_NODE_CLUSTER_CONTROL_CONTROL_NODE_H_
@@ -37,6 +38,7 @@
 #include "gossip/machine.h"
 #include "node/cluster/control/agreed_secret.h"
 #include "node/cluster/control/bus_secret.h"
+#include "node/cluster/control/config_replicator.h"
 #include "node/cluster/control/control_facts.h"
 #include "node/cluster/control/control_io.h"
 #include "node/cluster/control/failover_machine.h"
@@ -66,6 +68,8 @@ class ControlNode {
     NodeFile& file;
     ledger::Storage& storage;
     ledger::LogDisk& libraries;
+    ledger::LogDisk& config_folder;  // Makes files that only their owner can read.
+    std::string config_name;
     // Null: the members do not agree on a secret by themselves (it is configured).
     SecretFile* secret = nullptr;
     std::function<std::string()> make_secret = nullptr;  // Random text that nobody can guess.
@@ -134,6 +138,7 @@ class ControlNode {
   // Valid until the ledger or gossip is stepped.
   ControlFacts Facts() const;
   BusSecret::Own SecretOwn() const;
+  ConfigReplicator::Own ConfigOwn() const { return {Facts(), NewestCommitted(), options_.boot}; }
   FrameRouter::Own RouterOwn() const { return {now_, self(), ledger_->log()}; }
 
   // control_node.cc: inputs.
@@ -182,6 +187,11 @@ class ControlNode {
                       ControlOutput* out);
   absl::Status TakeMap(ControlOutput* out);
 
+  // control_config.cc: the shared configuration.
+  absl::Status OpenConfig();
+  absl::Status On(const ChangeConfig& input, ControlOutput* out);
+  absl::Status StepConfig(ControlOutput* out);
+
   // control_restart.cc: the stored map and the recovery of a quorum.
   void RestoreStoredMap(bool ledger_was_empty, ControlOutput* out);
   absl::Status StepStoredMap(ControlOutput* out);
@@ -221,6 +231,8 @@ class ControlNode {
   BusSecret secret_{last_ask_};
   std::unique_ptr<ReplicatedLibraries> libraries_;
 
+  std::unique_ptr<ConfigReplicator> config_;
+  ConfigState config_seen_;  // At the last StepConfig().
   std::unique_ptr<ledger::Ledger> ledger_;
   std::map<uint64_t, Waiting> waiting_;  // By the ledger's ticket.
   uint64_t earlier_elections_ = 0;       // Elections of the ledgers that this process has closed.

@@ -67,6 +67,7 @@ void ControlNode::Publish(ControlOutput* out) {
   if (!publisher_.changed()) return;
   ClusterPicture picture;
   picture.libraries = libraries_->texts();
+  picture.config = config_->state();
   picture.faults = faults_.Lasting();
   picture.ledger_index = ledger_->applied_index();
   picture.ledger_elections = ledger_elections();

@@ -17,6 +17,7 @@ bool IsLaterThanMembership(const Join::Own& own, const slots::NodeId& self, uint
 }  // namespace
 bool IsBare(const Join::Own& own) {
   if (own.view->members.size() != 1 || own.has_keys || own.view->seal.has_value()) return false;
+  if (own.view->SharesConfig()) return false;
   return std::all_of(own.view->map.shards.begin(), own.view->map.shards.end(),
                      [](const slots::ShardInfo& shard) { return shard.slots.empty(); });
 }

@@ -94,7 +94,8 @@ MembershipOrders MembershipMachine::AnswerJoin(const ControlFacts& facts, const 
     const ledger::ApplyResult refused{
         ledger::Refusal::kInvalid,
         "the cluster's ledger needs a newer version of slotmesh, because of whole databases, ports "
-        "announced for clients, or a recovery. Upgrade the joining node first"};
+        "announced for clients, a recovery, or shared users and settings. Upgrade the joining node "
+        "first"};
     return OnJoinerDecided(facts, joiner, refused, out);
   }
   MembershipOrders orders;

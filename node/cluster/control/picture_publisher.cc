@@ -51,7 +51,11 @@ void PicturePublisher::Publish(const Sources& sources, ClusterPicture picture, C
   picture.data_missing = sources.failover.LacksData(facts);
   picture.ledger_missing = sources.stored_map.ledger_missing();
   AddPeers(sources, &picture);
-  if (sources.stored_map.map() != nullptr) ShowStoredMap(sources, &picture);
+  if (sources.stored_map.map() != nullptr) {
+    ShowStoredMap(sources, &picture);
+  } else if (picture.config.awaited) {
+    ShowOnly(map_, &picture);  // The node would serve keys to users that the cluster has revoked.
+  }
   out->picture = std::make_shared<const ClusterPicture>(std::move(picture));
 }
 
@@ -79,14 +83,19 @@ void PicturePublisher::AddPeers(const Sources& sources, ClusterPicture* picture)
   }
 }
 
-// The peers become the stored map's members. Each keeps what gossip knows about it.
-void PicturePublisher::ShowStoredMap(const Sources& sources, ClusterPicture* picture) const {
-  const StoredMap& stored = sources.stored_map;
-  picture->remembered = stored.map();
+void PicturePublisher::ShowOnly(std::shared_ptr<const slots::SlotMap> map,
+                                ClusterPicture* picture) const {
+  picture->remembered = std::move(map);
   picture->map = empty_map_;
   picture->decided = empty_view_;
   picture->has_majority = false;
   picture->data_missing = false;
+}
+
+// The peers become the stored map's members. Each keeps what gossip knows about it.
+void PicturePublisher::ShowStoredMap(const Sources& sources, ClusterPicture* picture) const {
+  const StoredMap& stored = sources.stored_map;
+  ShowOnly(stored.map(), picture);
   const std::vector<PeerHealth> gossiped = std::exchange(picture->peers, {});
   auto known = gossiped.begin();
   for (const slots::NodeInfo& node : stored.map()->data().nodes) {

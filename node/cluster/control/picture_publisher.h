@@ -62,6 +62,8 @@ class PicturePublisher {
 
  private:
   void AddPeers(const Sources& sources, ClusterPicture* picture) const;
+  // The engine displays `map`, but does not serve by it.
+  void ShowOnly(std::shared_ptr<const slots::SlotMap> map, ClusterPicture* picture) const;
   void ShowStoredMap(const Sources& sources, ClusterPicture* picture) const;
 
   const absl::Duration node_timeout_;

@@ -113,6 +113,10 @@ class SecretAgreement {
   absl::Status Step(const Own& own, absl::Time now, uint64_t* next_ask, Output* out);
   // An operator wants this node to join with the one at `address`.
   void Introduce(const std::string& address, std::vector<std::string> proofs, absl::Time now);
+  // The cluster has rotated its secret. No effect unless this node requires one.
+  absl::Status Rotate(const std::string& secret) {
+    return secret_.required ? Take({secret, true}) : absl::OkStatus();
+  }
   // Closes the bus without waiting for kQuiet. The outcome is OK once all live members require the
   // secret, UNIMPLEMENTED if a member is too old for that, and DEADLINE_EXCEEDED after kHurryFor.
   void Hurry(uint64_t ticket, absl::Time now);

@@ -20,6 +20,7 @@
 #include "node/cluster/driver/picture_handover.h"
 #include "node/cluster/driver/resolver.h"
 #include "node/cluster/driver/view_writer.h"
+#include "node/cluster/link/rotated_secret.h"
 #include "node/cluster/pubsub/peer_frames.h"
 #include "slots/host_port.h"
 #include "slots/strings.h"
@@ -59,6 +60,9 @@ class Driver : public ControlDriver {
   void Propose(ledger::Change change, Done done) override;
   void ChangeLibraries(ledger::LibrariesChanged change, std::vector<LibraryText> texts,
                        Done done) override;
+  void ChangeConfig(ConfigProposal proposal, Done done) override {
+    Post(node::ChangeConfig{TicketFor(std::move(done)), std::move(proposal)});
+  }
   void Announce(const slots::NodeInfo& info) override;
   absl::Status Meet(const std::string& ip, uint16_t port, uint16_t bus_port) override;
   void Reset(bool hard, Done done) override;
@@ -243,6 +247,9 @@ absl::Status Driver::OpenNode(ControlOutput* out) {
 
 void Driver::UseSecret(const ControlOutput& out) {
   if (out.secret.has_value()) env_.auth.SetAgreed(out.secret->secret, out.secret->required);
+  if (out.picture == nullptr) return;
+  const RotatedSecret rotated = RotatedSecret::For(out.picture->config, env_.auth.options().secret);
+  env_.auth.SetRotated(rotated.current, rotated.other());
 }
 
 absl::Status Driver::OpenTransport() {

@@ -3,11 +3,33 @@
 #include <filesystem>
 #include <utility>
 
+#include "node/cluster/control/config_file.h"
 #include "node/cluster/driver/node_folders.h"
 #include "node/cluster/driver/nodes_conf_start.h"
 #include "node/config/seed_address.h"
 
 namespace slotmesh::node {
+namespace {
+
+std::string FolderOfFile(const std::filesystem::path& path) {
+  return path.has_parent_path() ? path.parent_path().string() : ".";
+}
+
+std::string ConfigNameOf(const std::filesystem::path& node_file) {
+  return node_file.filename().string().append(kConfigFileSuffix);
+}
+
+}  // namespace
+
+std::shared_ptr<const SharedConfig> NodeDirectory::PeekAtConfig(const std::string& node_file) {
+  std::error_code error;
+  if (std::filesystem::exists(std::string(node_file).append(kConfigFileSuffix), error)) {
+    const auto disk = ledger::OpenSharedLogDisk(FolderOfFile(node_file));
+    const auto file = disk.ok() ? ConfigFile::Open(**disk, ConfigNameOf(node_file)) : disk.status();
+    if (file.ok()) return (*file)->config();
+  }
+  return std::make_shared<SharedConfig>();
+}
 
 absl::StatusOr<std::unique_ptr<NodeDirectory>> NodeDirectory::Open(const Options& options,
                                                                    Log& log) {
@@ -23,6 +45,10 @@ absl::StatusOr<std::unique_ptr<NodeDirectory>> NodeDirectory::Open(const Options
   disk = ledger::OpenLogDisk(folders.libraries);
   if (!disk.ok()) return disk.status();
   directory->library_disk_ = *std::move(disk);
+  disk = ledger::OpenSharedLogDisk(FolderOfFile(options.node_file), ledger::kOwnerOnly);
+  if (!disk.ok()) return disk.status();
+  directory->private_disk_ = *std::move(disk);
+  directory->config_name_ = ConfigNameOf(options.node_file);
   absl::StatusOr<std::unique_ptr<NodeFile>> record = OpenNodeFile(RecordFileOf(options.node_file));
   if (!record.ok()) return record.status();
   directory->record_ = *std::move(record);
@@ -37,7 +63,7 @@ absl::StatusOr<std::unique_ptr<NodeDirectory>> NodeDirectory::Open(const Options
 absl::Status NodeDirectory::OpenNodesConf(const Options& options, Log& log) {
   const std::filesystem::path path(options.node_file);
   absl::StatusOr<std::unique_ptr<ledger::LogDisk>> disk =
-      ledger::OpenSharedLogDisk(path.has_parent_path() ? path.parent_path().string() : ".");
+      ledger::OpenSharedLogDisk(FolderOfFile(path));
   if (!disk.ok()) return disk.status();
   conf_disk_ = *std::move(disk);
   const std::string name = path.filename().string();

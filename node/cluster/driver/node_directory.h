@@ -1,5 +1,5 @@
 // The cluster's files in a node's directory: the ledger, the function libraries, the node's record,
-// the secret of the bus, and nodes.conf.
+// the secret of the bus, the shared configuration, and nodes.conf.
 //
 // The object holds the locks on the folders. The control thread uses files(). Any thread may use
 // nodes_conf() and Hints().
@@ -34,8 +34,14 @@ class NodeDirectory {
   // Borrows `log`. An error's message is ready for the log.
   static absl::StatusOr<std::unique_ptr<NodeDirectory>> Open(const Options& options, Log& log);
 
+  // The shared configuration that a node with this cluster-config-file has stored. Needs no lock.
+  // Empty if it cannot be read, which Open() and ControlNode then report.
+  static std::shared_ptr<const SharedConfig> PeekAtConfig(const std::string& node_file);
+
   // The caller adds Files::make_secret.
-  ControlNode::Files files() { return {*record_, *storage_, *library_disk_, secret_.get()}; }
+  ControlNode::Files files() {
+    return {*record_, *storage_, *library_disk_, *private_disk_, config_name_, secret_.get()};
+  }
   NodesConfWriter& nodes_conf() { return *writer_; }
   // Adds the host names of the members that nodes.conf did not list. Call it before Hints.
   void AddHostnames(const slots::SlotMap& map);
@@ -49,6 +55,8 @@ class NodeDirectory {
   std::unique_ptr<ledger::LogDisk> ledger_disk_;
   std::unique_ptr<ledger::FileStorage> storage_;
   std::unique_ptr<ledger::LogDisk> library_disk_;
+  std::unique_ptr<ledger::LogDisk> private_disk_;  // Its files are for their owner alone.
+  std::string config_name_;
   std::unique_ptr<NodeFile> record_;
   std::unique_ptr<SecretFile> secret_;
   std::unique_ptr<ledger::LogDisk> conf_disk_;

@@ -55,6 +55,7 @@ cc_library(
     deps = [
         ":library_digest",
         ":peer_fault",
+        ":shared_config",
         "//gossip:message",
         "//gossip/bus:transport",
         "//slots:ids",
@@ -73,6 +74,7 @@ cc_library(
     deps = [
         "//slots:slot_map",
         "//slots/ledger:entry",
+        "//slots/ledger:required_modules",
         "//slots/ledger:view",
         "@absl",
     ],
@@ -109,6 +111,39 @@ cc_test(
         "//node/resp:errors",
         "@gtest",
     ],
+)
+
+cc_library(
+    name = "rotated_secret",
+    srcs = ["rotated_secret.cc"],
+    hdrs = ["rotated_secret.h"],
+    deps = [
+        ":library_digest",
+        ":shared_config",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "shared_config",
+    srcs = ["shared_config.cc"],
+    hdrs = ["shared_config.h"],
+    visibility = [
+        "//admin/cli:__pkg__",
+        "//node:__subpackages__",
+    ],
+    deps = [
+        "//slots:slot_map",
+        "//slots/ledger:entry",
+        "//slots/ledger:wire",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "map_versions",
+    hdrs = ["map_versions.h"],
+    deps = ["//slots:slot_map"],
 )
 
 compile_in_groups()

@@ -23,6 +23,7 @@
 #include "gossip/message.h"
 #include "node/cluster/link/library_digest.h"
 #include "node/cluster/link/peer_fault.h"
+#include "node/cluster/link/shared_config.h"
 #include "slots/ids.h"
 #include "slots/ledger/entry.h"
 #include "slots/ledger/view.h"
@@ -53,8 +54,10 @@ struct ClusterPicture {
   // Texts of function libraries that this node keeps, those among them that `decided` declares (as
   // far as they have come). Never null.
   std::shared_ptr<const LibraryTexts> libraries = std::make_shared<LibraryTexts>();
+  ConfigState config;
   // The newest map in this node's files, until the ledger gives the restarted node a current one;
   // null from then on. It is for display and recovery only, never for votes, leases or serving.
+  // The ledger's map stands here too while `config` is awaited.
   std::shared_ptr<const slots::SlotMap> remembered;
   // This node's record names a cluster, but its ledger folder is gone and no member has answered.
   bool ledger_missing = false;
@@ -154,6 +157,9 @@ class ControlLink {
   // nothing has changed.
   virtual void ChangeLibraries(ledger::LibrariesChanged change, std::vector<LibraryText> texts,
                                Done done) = 0;
+  // Proposes a change of the shared configuration, once a majority of the voters has stored it.
+  // `done` as Propose's. It gets an error if ConfigState::decided is no longer the expected one.
+  virtual void ChangeConfig(ConfigProposal proposal, Done done) = 0;
   // CLUSTER MEET: joins this node's cluster with the one at that address (SAFETY 23). Answers when
   // accepted for trying, as CLUSTER MEET does; goes on by itself, and gives up after a while.
   virtual absl::Status Meet(const std::string& ip, uint16_t port, uint16_t bus_port) = 0;

@@ -2,6 +2,8 @@
 
 #include <vector>
 
+#include "slots/ledger/required_modules.h"
+
 namespace slotmesh::node {
 namespace {
 
@@ -34,7 +36,7 @@ ledger::PrimaryChanged PromotionOf(const ledger::View& view, const slots::ShardI
 bool MayBePromoted(const ledger::View& view, const slots::ShardInfo& shard,
                    const ledger::NodeBoot& replica) {
   const ledger::InSyncSet& set = *view.FindInSync(shard.id);
-  return !set.synced || set.Has(replica);
+  return (!set.synced || set.Has(replica)) && ledger::HasRequiredModules(view, replica.node);
 }
 
 bool MayBePromotedUnasked(const ledger::View& view, const slots::ShardInfo& shard,

@@ -28,7 +28,8 @@ namespace slotmesh::node {
 // True if the caller takes that member for alive.
 using SeemsAlive = absl::FunctionRef<bool(const slots::NodeId&)>;
 
-// False if the shard is synced and this process may lack acknowledged writes (SAFETY 13).
+// False if the shard is synced and this process may lack acknowledged writes (SAFETY 13), or if it
+// may lack a required module.
 bool MayBePromoted(const ledger::View& view, const slots::ShardInfo& shard,
                    const ledger::NodeBoot& replica);
 // The same for the member's current process, and also false with cluster-replica-no-failover.

@@ -98,6 +98,7 @@ cc_library(
         "//node/stats:log",
         "//slots:posted_tasks",
         "//slots:strings",
+        "//slots/ledger:required_modules",
     ],
 )
 

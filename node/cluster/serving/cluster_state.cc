@@ -178,7 +178,9 @@ bool ClusterState::WasForgotten(const slots::NodeId& node) const {
 void ClusterState::FindDownReason() {
   const Config& config = engine_.config;
   down_reason_.clear();
-  if (!picture_->has_majority) {
+  if (picture_->config.awaited) {
+    down_reason_ = "the cluster's users and settings have not arrived yet";
+  } else if (!picture_->has_majority) {
     down_reason_ = "no majority of the voters is reachable";
   } else if (picture_->data_missing) {
     down_reason_ = "the data of this node's slots is not here (yet)";

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "slots/ledger/required_modules.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -38,7 +39,13 @@ InSync::Decided SyncedWrites::Decided() const {
   decided.version = shard->in_sync_version;
   decided.synced = set->synced;
   decided.members = set->members;
-  for (const slots::NodeId& id : shard->replicas) decided.replicas.push_back({id, view.BootOf(id)});
+  for (const slots::NodeId& id : shard->replicas) {
+    const ledger::NodeBoot process{id, view.BootOf(id)};
+    // A member of the set stays while its report of modules is on its way.
+    const bool counts = set->Has(process) ? ledger::LackedModules(view, id).empty()
+                                          : ledger::HasRequiredModules(view, id);
+    if (counts) decided.replicas.push_back(process);
+  }
   return decided;
 }
 

@@ -21,7 +21,10 @@ cc_library(
     name = "placement",
     srcs = ["placement.cc"],
     hdrs = ["placement.h"],
-    deps = ["//node/cluster/link:control_link"],
+    deps = [
+        "//node/cluster/link:control_link",
+        "//slots/ledger:required_modules",
+    ],
 )
 
 cc_library(

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "node/cluster/link/peers.h"
+#include "slots/ledger/required_modules.h"
 
 namespace slotmesh::node {
 namespace {
@@ -42,6 +43,7 @@ const slots::ShardInfo* LeastLoadedShard(const ClusterPicture& picture,
   std::pair<uint64_t, int> least;
   for (const slots::ShardInfo& shard : picture.map->data().shards) {
     if (shard.slots.empty() || shard.primary.is_zero() || IsDead(picture, shard.primary)) continue;
+    if (!ledger::HasRequiredModules(*picture.decided, shard.primary)) continue;
     const std::pair<uint64_t, int> load = {bytes_of(shard.primary).value_or(0) / kSimilarBytes,
                                            shard.slots.WholeSlots().count()};
     if (best != nullptr && load >= least) continue;

@@ -43,6 +43,19 @@ void FakeControlLink::ChangeLibraries(ledger::LibrariesChanged change,
   Propose(std::move(change), std::move(done));
 }
 
+void FakeControlLink::ChangeConfig(ConfigProposal proposal, Done done) {
+  ledger::ConfigChanged change{proposal.expected, proposal.expected};
+  if (proposal.clears) {
+    change.next = {};
+  } else if (!proposal.change.empty()) {
+    const auto next = std::make_shared<const SharedConfig>(picture_->config.stored->With(
+        proposal.change, ledger::ConfigDigest::Random(control_.random_)));
+    change.next = next->digest();
+    control_.configs_[change.next] = next;
+  }
+  Propose(change, std::move(done));
+}
+
 absl::Status FakeControlLink::Meet(const std::string&, uint16_t, uint16_t) {
   return absl::UnimplementedError("a fake cluster does not grow by MEET");
 }
@@ -177,6 +190,10 @@ std::shared_ptr<ClusterPicture> FakeControl::MakePicture(const slots::NodeId& se
   picture->map = state_.map();
   picture->decided = state_.SharedView();
   picture->libraries = libraries_;
+  picture->config.decided = state_.view().config.digest;
+  picture->config.as_of = state_.map()->version();
+  if (!picture->config.decided.is_zero())
+    picture->config.stored = configs_.at(picture->config.decided);
   for (const slots::NodeInfo& node : state_.map()->data().nodes) {
     if (node.id == self) continue;
     PeerHealth& peer = picture->peers.emplace_back();

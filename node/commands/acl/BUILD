@@ -23,6 +23,7 @@ cc_library(
         "//node/engine",
         "//node/engine:ignored_password",
         "//node/engine:reply_from_all",
+        "//node/engine:shared_changes",
         "//node/registry:spec",
         "//node/resp:errors",
         "//node/resp:numbers",

@@ -9,10 +9,12 @@
 
 namespace slotmesh::node {
 
+class SharedChanges;
 struct Engine;
 
 struct AclFamily {
   Log& log;
+  SharedChanges* shared = nullptr;  // Null outside cluster mode.
 };
 
 // Handlers expect an AclFamily as their family's state.

@@ -7,6 +7,7 @@
 namespace slotmesh::node {
 
 // acl_users.cc
+void AclChangeOnSinglePort(CommandContext& ctx, Args args);
 void AclDelUser(CommandContext& ctx, Args args);
 void AclGetUser(CommandContext& ctx, Args args);
 void AclList(CommandContext& ctx, Args args);

@@ -5,8 +5,10 @@
 #include "node/acl/users.h"
 #include "node/commands/acl/acl.h"
 #include "node/commands/acl/acl_handlers.h"
+#include "node/dispatch/every_node.h"
 #include "node/engine/access_control.h"
 #include "node/engine/ignored_password.h"
+#include "node/engine/shared_changes.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -60,6 +62,13 @@ void AclSetUser(CommandContext& ctx, Args args) {
   if (!IsUserName(name)) {
     return ctx.reply().Error("ERR Usernames can't contain spaces or null characters");
   }
+  if (SharedChanges* shared = ctx.family<AclFamily>().shared; IsClusterWide(ctx, shared)) {
+    return ChangeCluster(ctx, *shared,
+                         {{.kind = SharedEdit::Kind::kSetUser,
+                           .name = std::string(name),
+                           .words = {args.begin() + 3, args.end()},
+                           .lenient = true}});
+  }
   const absl::Status status = ctx.engine().access.SetUser(name, args.subspan(3));
   if (!status.ok()) return ctx.reply().Error(StrCat("ERR ", ToStd(status.message())));
   ctx.reply().Ok();
@@ -71,7 +80,25 @@ void AclDelUser(CommandContext& ctx, Args args) {
   if (std::find(names.begin(), names.end(), kDefaultUserName) != names.end()) {
     return ctx.reply().Error("ERR The 'default' user cannot be removed");
   }
-  ctx.reply().Integer(ctx.engine().access.DeleteUsers(names));
+  if (SharedChanges* shared = ctx.family<AclFamily>().shared; IsClusterWide(ctx, shared)) {
+    std::vector<SharedEdit> edits;
+    for (const std::string_view name : names) {
+      edits.push_back(
+          {.kind = SharedEdit::Kind::kDeleteUser, .name = std::string(name), .lenient = true});
+    }
+    return ChangeCluster(ctx, *shared, std::move(edits));
+  }
+  AccessControl& access = ctx.engine().access;
+  for (const std::string_view name : names) {
+    const absl::Status own = access.CheckOwn(name);
+    if (!own.ok() && access.users().Find(name) != nullptr) return ctx.reply().Error(own);
+  }
+  ctx.reply().Integer(access.DeleteUsers(names));
+}
+
+void AclChangeOnSinglePort(CommandContext& ctx, Args args) {
+  if (!IsClusterWide(ctx, ctx.family<AclFamily>().shared)) return RunOnEveryNode(ctx, args);
+  ctx.command().spec().handler(ctx, args);
 }
 
 void AclGetUser(CommandContext& ctx, Args args) {

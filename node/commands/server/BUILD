@@ -171,6 +171,7 @@ cc_library(
         "//node/engine:all_nodes",
         "//node/engine:bus_faults",
         "//node/engine:reply_from_all",
+        "//node/engine:shared_changes",
         "//node/keyspace",
         "//node/keyspace:entry_codec",
         "//node/resp:errors",

@@ -32,6 +32,7 @@
 namespace slotmesh::node {
 
 class BusFaults;
+class SharedChanges;
 struct Certificates;
 
 // The Valkey whose commands and replies clients may expect.
@@ -125,6 +126,7 @@ struct ServerFamily {
   GenericFamily* restore = nullptr;            // For DEBUG; null: there is none.
   const Certificates* certificates = nullptr;  // For INFO; null: there are none.
   BusFaults* bus_faults = nullptr;             // For DEBUG; null outside cluster mode.
+  SharedChanges* shared = nullptr;             // Null outside cluster mode.
   std::unique_ptr<HotKeys> hot_keys = {};      // What HOTKEYS has found; null: it was not asked.
   EventClasses event_classes = {};
   mutable MemorySampler allocator = {};

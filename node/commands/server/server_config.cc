@@ -9,6 +9,7 @@
 #include "node/config/directives.h"
 #include "node/dispatch/every_node.h"
 #include "node/engine/reply_from_all.h"
+#include "node/engine/shared_changes.h"
 #include "node/resp/errors.h"
 #include "slots/strings.h"
 
@@ -37,6 +38,32 @@ std::string WhyNotOnSinglePort(CommandContext& ctx, const Directive& directive) 
                   "; change it with 'slotmesh database set'");
   }
   return {};
+}
+
+// The edits by which this CONFIG SET changes the cluster. Empty if it concerns this node alone.
+std::vector<SharedEdit> ClusterEditsOf(CommandContext& ctx, Args args) {
+  const ServerFamily& family = ctx.family<ServerFamily>();
+  if (!IsClusterWide(ctx, family.shared) || args.size() % 2 != 0) return {};
+  std::vector<SharedEdit> edits;
+  bool any_shareable = false;
+  for (size_t i = 2; i < args.size(); i += 2) {
+    const std::optional<SettingState> state = family.settings.StateOf(args[i]);
+    const Directive* const directive = FindDirective(args[i]);
+    const bool immutable = directive != nullptr && directive->Has(kImmutable);
+    if (!state.has_value()) return {};
+    if (state->shareable && !immutable) {
+      any_shareable = true;
+    } else if (state->value == args[i + 1]) {
+      continue;  // Tools send back all that CONFIG GET has given them.
+    } else if (immutable) {
+      return {};
+    }
+    edits.push_back({.kind = SharedEdit::Kind::kSetSetting,
+                     .name = std::string(args[i]),
+                     .value = std::string(args[i + 1]),
+                     .lenient = true});
+  }
+  return any_shareable ? edits : std::vector<SharedEdit>();
 }
 
 }  // namespace
@@ -76,6 +103,9 @@ void ConfigSet(CommandContext& ctx, Args args) {
             (loading.beside && directive->Has(kNotWhileBeside));
   }
   if (waits) return ctx.reply().Error(errors::kLoading);
+  if (std::vector<SharedEdit> edits = ClusterEditsOf(ctx, args); !edits.empty()) {
+    return ChangeCluster(ctx, *ctx.family<ServerFamily>().shared, std::move(edits));
+  }
   ConfigStore& settings = ctx.family<ServerFamily>().settings;
   const absl::Status status = settings.Set(args.subspan(2), IsLocalClient(ctx.client()));
   if (!status.ok()) return ctx.reply().Error(status);
@@ -93,6 +123,7 @@ void ConfigSetOnEveryNode(CommandContext& ctx, Args args) {
     if (refusal.empty()) refusal = WhyNotOnSinglePort(ctx, *directive);
   }
   if (!refusal.empty()) return ctx.reply().Error(refusal);
+  if (!ClusterEditsOf(ctx, args).empty()) return ConfigSet(ctx, args);
   const auto errors_before = ctx.reply().error_count();
   RunOnEveryNode(ctx, args);
   if (events.has_value() && ctx.reply().error_count() == errors_before) {

@@ -148,6 +148,8 @@ LibraryDeclaration RandomEntries::AnyLibrary() {
   return library;
 }
 
+void RandomEntries::Fill(ConfigChanged& x) { x = {AnyId<ConfigDigest>(), AnyId<ConfigDigest>()}; }
+
 void RandomEntries::Fill(LibrariesChanged& x) {
   x.flush = Percent(20);
   for (uint64_t i = Below(3); i > 0; --i) x.removed.push_back(AnyText());

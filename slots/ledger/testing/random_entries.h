@@ -55,6 +55,7 @@ class RandomEntries {
   LibraryDeclaration AnyLibrary();
   slots::DatabaseName AnyName() { return {AnyText(), static_cast<uint32_t>(Next())}; }
   slots::DatabaseLimit AnyLimit() { return {Next() >> Below(64), AnyText()}; }
+  ModuleVersion AnyModule() { return {AnyText(), static_cast<uint32_t>(Next())}; }
   MoveSide AnySide() { return {AnyId<ShardId>(), Next() >> Below(64), Next()}; }
   template <size_t I = 0>
   Change AnyChange(size_t index);
@@ -91,6 +92,9 @@ class RandomEntries {
   void Fill(DatabaseLimited& x);
   void Fill(DatabaseDropped& x);
   void Fill(NamespaceChanged& x) { x = {{AnyText(), Percent(50), AnyLimit()}, Percent(50)}; }
+  void Fill(ConfigChanged& x);
+  void Fill(ModuleRequired& x) { x = {AnyModule(), Percent(50)}; }
+  void Fill(ModulesReported& x) { x = {AnyProcess(), {AnyModule(), AnyModule()}}; }
 
   Change MemberChange(const View& view, uint64_t nodes);
   Change SlotChange(const View& view, const slots::ShardInfo& shard);

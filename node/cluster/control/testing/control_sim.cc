@@ -70,7 +70,8 @@ void ControlSim::Start(int host) {
   options.protocol = ProtocolOf(host);
   options.keeps_every_write = options_.keeps_every_write;
   ControlOutput out;
-  ControlNode::Files files{*process->file, *process->storage, *process->library_disk};
+  ControlNode::Files files{*process->file, *process->storage, *process->library_disk,
+                           *process->file_disk, "nodes.conf.shared"};
   files.stored_view = stored_views_[host];
   absl::StatusOr<std::unique_ptr<ControlNode>> node =
       ControlNode::Open(options, files, hosts_.LocalNow(host), process->random, &out);
@@ -208,6 +209,15 @@ void ControlSim::ChangeLibraries(int host, ledger::LibrariesChanged change,
   Note(host, StrCat("changes libraries ", ticket));
   process.proposals.emplace(ticket, std::move(done));
   Step(host, node::ChangeLibraries{ticket, std::move(change), std::move(texts)});
+}
+
+void ControlSim::ChangeConfig(int host, ConfigProposal proposal, Done done) {
+  if (!Runs(host)) return;
+  Process& process = *processes_[host];
+  const uint64_t ticket = ++process.next_proposal;
+  Note(host, StrCat("changes the configuration ", ticket));
+  process.proposals.emplace(ticket, std::move(done));
+  Step(host, node::ChangeConfig{ticket, std::move(proposal)});
 }
 
 void ControlSim::Reset(int host, bool hard, Done done) {

@@ -50,7 +50,7 @@ struct ControlSimOptions {
   int spare_hosts = 0;      // The last ones are outside that cluster, and start down.
   size_t fixed_voters = 0;  // The directive cluster-voters.
   int old_hosts = 0;        // The last ones speak `old_protocol`.
-  uint32_t old_protocol = bus::kProtocolVersion - 1;
+  uint32_t old_protocol = 3;
   bool boots_repeat = false;       // SAFETY 1 left out: a host's processes are one to all others.
   bool keeps_every_write = false;  // As with appendfsync always.
   bool hostnames = false;          // Each host announces the name "host-<number>".
@@ -95,6 +95,7 @@ class ControlSim {
   void GiveAway(int host, const ledger::Change& change, const slots::SlotSet& slots);
   void ChangeLibraries(int host, ledger::LibrariesChanged change, std::vector<LibraryText> texts,
                        Done done);
+  void ChangeConfig(int host, ConfigProposal proposal, Done done);
   void Reset(int host, bool hard, Done done);
   void AcceptEmpty(int host);
   void RecoverQuorum(int host, Done done);

@@ -1,0 +1,51 @@
+// What the subcommands share that change the cluster's users, settings or secret. Calls block.
+#ifndef SLOTMESH_ADMIN_CLI_CONFIG_CHANGE_H_
+#define SLOTMESH_ADMIN_CLI_CONFIG_CHANGE_H_
+
+#include <string>
+
+#include "absl/status/statusor.h"
+#include "admin/cli/invocation.h"
+#include "admin/rpc/admin.pb.h"
+
+namespace slotmesh::admin {
+
+using ConfigEdit = wire::ChangeConfigRequest::Edit;
+
+// A value that must not appear among the program's arguments.
+struct HiddenValue {
+  std::string file;  // Its first line is the value.
+  bool ask = false;
+
+  bool given() const { return ask || !file.empty(); }
+  // Reads the file, or asks for `what` twice. INVALID_ARGUMENT if the value is empty.
+  absl::StatusOr<std::string> Read(const Invocation& cli, const std::string& what) const;
+};
+
+// Replaces the UNIMPLEMENTED of a member that lacks the RPC by a message for the operator.
+absl::Status ExplainOlderMember(const absl::Status& status);
+
+// Warns that a password or the secret has crossed the network readably.
+void WarnOfExposedBus(const Invocation& cli);
+
+struct EditRequest {
+  wire::ChangeConfigRequest request;
+  std::string done;  // The sentence for a success, without a full stop.
+  bool carries_password = false;
+
+  ConfigEdit& Add(ConfigEdit::Kind kind, const std::string& name);
+};
+
+// Prints the outcome, and returns the exit code. A member that has not confirmed is no failure,
+// because it applies the change when it returns.
+int ShowOutcome(const Invocation& cli, const EditRequest& change,
+                const absl::StatusOr<wire::ChangeConfigReply>& reply);
+// Connects, sends the change, and shows the outcome.
+int SendChange(const Invocation& cli, const EditRequest& change);
+
+// The report of the member of --node.
+absl::StatusOr<wire::ConfigReply> AskForConfig(const Invocation& cli, bool with_users);
+
+}  // namespace slotmesh::admin
+
+#endif  // SLOTMESH_ADMIN_CLI_CONFIG_CHANGE_H_

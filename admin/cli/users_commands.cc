@@ -1,0 +1,161 @@
+// slotmesh users.
+#include <algorithm>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "admin/cli/commands.h"
+#include "admin/cli/config_change.h"
+#include "admin/cli/config_report.h"
+#include "admin/cli/members.h"
+#include "admin/session/text_file.h"
+#include "node/cluster/link/shared_config.h"
+
+namespace slotmesh::admin {
+namespace {
+
+struct UserArguments {
+  std::string name;
+  std::vector<std::string> rules;
+  HiddenValue password;
+};
+
+Option UserNameOption(UserArguments* args) {
+  return {.name = "name", .value = &args->name, .help = "The user", .required = true};
+}
+
+int SetUser(const Invocation& cli, const UserArguments& args) {
+  EditRequest change{.done = absl::StrCat("The user '", args.name, "' is set")};
+  ConfigEdit& edit = change.Add(ConfigEdit::SET_USER, args.name);
+  for (const std::string& rule : args.rules) edit.add_words(rule);
+  if (args.password.given()) {
+    const absl::StatusOr<std::string> password = args.password.Read(cli, "password");
+    if (!password.ok()) return cli.Fail(password.status());
+    edit.add_words(">" + *password);
+  }
+  change.carries_password = std::ranges::any_of(edit.words(), [](const std::string& rule) {
+    return rule.starts_with('>') || rule.starts_with('#');
+  });
+  return SendChange(cli, change);
+}
+
+Subcommand SetUserCommand() {
+  const auto args = std::make_shared<UserArguments>();
+  return {
+      .name = "set",
+      .summary = "Create or change a user on every node",
+      .options = {UserNameOption(args.get()),
+                  {.name = "--new-password-file",
+                   .value = &args->password.file,
+                   .help = "Add the password in this file's first line, after the rules",
+                   .completes = Completes::kFile},
+                  {.name = "--ask-password",
+                   .value = &args->password.ask,
+                   .help = "Add a password from a prompt or from standard input",
+                   .excludes = "--new-password-file"},
+                  {.name = "rules",
+                   .value = &args->rules,
+                   .help = "Rules of ACL SETUSER, such as on '~app:*' +@all -@dangerous",
+                   .verbatim = true}},
+      .action = WithArguments(&SetUser, args),
+  };
+}
+
+int ListUsers(const Invocation& cli) {
+  const auto reply = AskForConfig(cli, /*with_users=*/true);
+  if (!reply.ok()) return cli.Fail(reply.status());
+  cli.environment.out(cli.json ? UsersJson(*reply) : UsersText(*reply));
+  return kExitOk;
+}
+
+bool AnyMemberHasOwnUser(const Session& session, const std::string& name) {
+  const auto status = session.client->Status();
+  if (!status.ok()) return false;
+  const auto members =
+      Members(*session.auth).AskAll<wire::SettingsReply>(*status, wire::SettingsRequest());
+  return std::ranges::any_of(members, [&name](const auto& member) {
+    return member.reply.ok() &&
+           std::ranges::count(member.reply->users(), name, &wire::SettingsReply::User::name) > 0;
+  });
+}
+
+int DeleteUser(const Invocation& cli, const UserArguments& args) {
+  EditRequest change{.done = absl::StrCat("The user '", args.name, "' is deleted")};
+  ConfigEdit& edit = change.Add(ConfigEdit::DELETE_USER, args.name);
+  const auto session = cli.Connect();
+  if (!session.ok()) return cli.Fail(session.status());
+  auto reply = session->client->Call<wire::ChangeConfigReply>(change.request);
+  if (absl::IsNotFound(reply.status()) && AnyMemberHasOwnUser(*session, args.name)) {
+    edit.set_lenient(true);
+    reply = session->client->Call<wire::ChangeConfigReply>(change.request);
+  }
+  return ShowOutcome(cli, change, reply);
+}
+
+int ResetUser(const Invocation& cli, const UserArguments& args) {
+  EditRequest change{.done = absl::StrCat("The user '", args.name, "' is reset")};
+  change.Add(ConfigEdit::RESET_USER, args.name);
+  return SendChange(cli, change);
+}
+
+Subcommand CommandOnUser(std::string name, std::string summary,
+                         int (*run)(const Invocation&, const UserArguments&)) {
+  const auto args = std::make_shared<UserArguments>();
+  return {.name = std::move(name),
+          .summary = std::move(summary),
+          .options = {UserNameOption(args.get())},
+          .action = WithArguments(run, args)};
+}
+
+struct ImportUsersArguments {
+  std::string file;
+};
+
+int ImportUsers(const Invocation& cli, const ImportUsersArguments& args) {
+  const auto text = ReadSmallFile(args.file, node::kSharedConfigBytesMax >> 10);
+  if (!text.ok())
+    return cli.Fail(absl::InvalidArgumentError(
+        absl::StrCat("cannot read ", args.file, ": ", text.status().message())));
+  EditRequest change{.done = absl::StrCat("The users of ", args.file, " are set"),
+                     .carries_password = true};
+  change.Add(ConfigEdit::IMPORT_USERS, args.file).set_value(*text);
+  return SendChange(cli, change);
+}
+
+Subcommand ImportUsersCommand() {
+  const auto args = std::make_shared<ImportUsersArguments>();
+  return {
+      .name = "import",
+      .summary = "Set all users of an ACL file on every node, and keep the others",
+      .options = {{.name = "file",
+                   .value = &args->file,
+                   .help = "Lines as in an aclfile, or as ACL LIST prints them",
+                   .required = true,
+                   .completes = Completes::kFile}},
+      .action = WithArguments(&ImportUsers, args),
+  };
+}
+
+}  // namespace
+
+std::vector<Subcommand> UsersCommands() {
+  return {{
+      .name = "users",
+      .summary = "The users of the whole cluster",
+      .subcommands = {SetUserCommand(),
+                      {.name = "list",
+                       .summary = "All users of --node, without their passwords",
+                       .action = &ListUsers,
+                       .read_only = true},
+                      CommandOnUser("delete",
+                                    "Remove a user and close its connections on every node",
+                                    &DeleteUser),
+                      CommandOnUser("reset",
+                                    "Let each node return to its own user of that name, or to none",
+                                    &ResetUser),
+                      ImportUsersCommand()},
+  }};
+}
+
+}  // namespace slotmesh::admin

@@ -1,0 +1,75 @@
+// Findings about the shared configuration and required modules.
+#include <map>
+#include <vector>
+
+#include "admin/diagnosis/check_parts.h"
+#include "admin/view/plain_text.h"
+#include "slots/strings.h"
+
+namespace slotmesh::admin::check {
+namespace {
+
+std::vector<slots::NodeId> MembersThatShow(const ClusterView& view, Symptom symptom) {
+  std::vector<slots::NodeId> members;
+  for (const NodeState& member : view.nodes) {
+    if (Shows(view, member.id, symptom)) members.push_back(member.id);
+  }
+  return members;
+}
+
+void CheckRequiredModules(const ClusterView& view, Findings* out) {
+  std::map<std::string, std::vector<slots::NodeId>> lacking;
+  for (const NodeState& member : view.nodes) {
+    for (const std::string& module : member.lacked_modules) lacking[module].push_back(member.id);
+  }
+  for (const auto& [module, members] : lacking) {
+    out->push_back(
+        {.severity = Severity::kWarning,
+         .state = State::kModuleMissing,
+         .node = members.size() == 1 ? members.front() : slots::NodeId(),
+         .cause = StrCat("the required module ", PrintableText(module), " is missing on ",
+                         Addresses(view, members)),
+         .consequence = "Such a node gets no slots, does not count as in sync, and cannot replace "
+                        "its primary.",
+         .advice = "Add loadmodule to its configuration and restart it. To see the modules",
+         .command = Slotmesh(view, "modules")});
+  }
+}
+
+}  // namespace
+
+void CheckSharedConfig(const ClusterView& view, Findings* out) {
+  CheckRequiredModules(view, out);
+  if (const auto members = MembersThatShow(view, Symptom::kConfigNotApplied); !members.empty()) {
+    out->push_back(
+        {.severity = Severity::kWarning,
+         .state = State::kConfigNotApplied,
+         .cause = StrCat("a user or a setting of the cluster is not in force on ",
+                         Addresses(view, members)),
+         .consequence = "Clients find other rights or another behaviour there.",
+         .advice = "Remove the cause on that node, or choose another value. To see the cause",
+         .command = Slotmesh(view, "config diff")});
+  }
+  if (const auto members = MembersThatShow(view, Symptom::kConfigBehind); !members.empty()) {
+    out->push_back(
+        {.severity = Severity::kWarning,
+         .state = State::kConfigNotApplied,
+         .cause = StrCat("the latest change of users or settings has not reached ",
+                         Addresses(view, members)),
+         .consequence =
+             "A revoked user may still work there. After a restart, such a node serves no keys.",
+         .advice =
+             "Start the other members, and check that the node reaches their bus. To see its log",
+         .command = AskMember(view, "logs", members.front())});
+  }
+  if (!MembersThatShow(view, Symptom::kSecretRotating).empty()) {
+    out->push_back({.severity = Severity::kWarning,
+                    .state = State::kRotationUnfinished,
+                    .cause = "a rotation of the cluster's secret is unfinished",
+                    .consequence = "The members still accept the old secret.",
+                    .advice = "Once all members run and all tools have the new secret, finish it",
+                    .command = Slotmesh(view, "secret rotate")});
+  }
+}
+
+}  // namespace slotmesh::admin::check

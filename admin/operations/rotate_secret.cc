@@ -1,0 +1,26 @@
+#include "admin/operations/rotate_secret.h"
+
+#include "admin/diagnosis/finding.h"
+#include "slots/strings.h"
+
+namespace slotmesh::admin {
+
+absl::Status RotateSecret(ConfigControl& control, std::string secret, bool keep_old) {
+  using Kind = node::SharedEdit::Kind;
+  for (const Kind step : {Kind::kAcceptSecret, Kind::kProveSecret, Kind::kRetireSecret}) {
+    if (step == Kind::kRetireSecret && keep_old) break;
+    const absl::StatusOr<node::SharedOutcome> outcome =
+        control.Change({{.kind = step, .value = secret}});
+    if (!outcome.ok()) return outcome.status();
+    if (!outcome->pending.empty()) {
+      return absl::FailedPreconditionError(
+          StrCat("the rotation is unfinished, because it lacks the confirmation of ",
+                 ListOfNames(outcome->pending),
+                 ". Start or remove what is down, and run the same command again"));
+    }
+    secret = outcome->secret;
+  }
+  return absl::OkStatus();
+}
+
+}  // namespace slotmesh::admin

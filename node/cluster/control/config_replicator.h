@@ -1,0 +1,119 @@
+// Keeps a node's copy of the shared configuration at the digest that the ledger has decided.
+//
+//   1. The proposer sends its change to the voters. A voter stores it only if it also has the state
+//      that the change builds on.
+//   2. Once a majority has stored it, the proposer asks the ledger to replace the digest. So a
+//      majority of the voters can rebuild every decided state (SAFETY 43).
+//   3. A node that cannot rebuild the decided state fetches it from another member: the missing
+//      changes if that member still has them, and otherwise the whole state.
+//
+// `recover-quorum` may continue from a digest whose change no survivor has. After kLostAfter, the
+// leader then proposes its own state in its place.
+//
+// A step machine that writes its file synchronously. Every error that a method returns is one of
+// the disk, and the node must then stop. Thread-compatible.
+#ifndef SLOTMESH_NODE_CLUSTER_CONTROL_CONFIG_REPLICATOR_H_
+#define SLOTMESH_NODE_CLUSTER_CONTROL_CONFIG_REPLICATOR_H_
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "absl/random/bit_gen_ref.h"
+#include "node/cluster/control/config_file.h"
+#include "node/cluster/control/config_questions.h"
+#include "node/cluster/control/control_facts.h"
+#include "node/cluster/control/control_io.h"
+
+namespace slotmesh::node {
+
+class ConfigReplicator {
+ public:
+  static constexpr size_t kOffersMax = 16;
+  static constexpr absl::Duration kOfferTimeout = absl::Seconds(5);
+  static constexpr absl::Duration kRetryMin = absl::Milliseconds(10);
+  static constexpr absl::Duration kRetryMax = absl::Seconds(1);
+  // A fetch that takes longer no longer keeps the node from asking another member.
+  static constexpr absl::Duration kFetchPatience = absl::Milliseconds(500);
+  static constexpr size_t kFetchesMax = 4;
+  static constexpr absl::Duration kLostAfter = absl::Seconds(15);
+
+  struct Own {
+    ControlFacts facts;
+    const ledger::View& view;  // The newest that the node knows to be committed.
+    slots::BootId boot = 0;
+  };
+  // Entries to propose, each with the ticket of its ChangeConfig. Ticket 0 has no caller.
+  using Ready = std::vector<std::pair<uint64_t, ledger::ConfigChanged>>;
+
+  // `draw_salt` returns what nobody can guess. `random` and `last_ask` must outlive this object.
+  ConfigReplicator(std::unique_ptr<ConfigFile> file,
+                   std::function<ledger::ConfigDigest()> draw_salt, absl::BitGenRef random,
+                   uint64_t& last_ask);
+
+  // Takes up own.view, and updates state(). Step() does so too.
+  absl::Status Follow(const Own& own, ControlOutput* out);
+  const ConfigState& state() const { return state_; }
+
+  // The change later appears in Step()'s result, or its failure in ControlOutput::decided.
+  absl::Status OnChange(const Own& own, const ChangeConfig& input, ControlOutput* out);
+  void OnLogSwitched();
+  static bool Handles(std::string_view method) {
+    return method == kAskStageConfig || method == kAskConfig;
+  }
+  absl::Status OnRpcRequest(const Own& own, const RpcRequest& input, ControlOutput* out);
+  // Absent if the request was not one of this object's.
+  std::optional<absl::Status> OnAnswered(const Own& own, const Answered& input);
+
+  absl::StatusOr<Ready> Step(const Own& own, ControlOutput* out);
+  absl::Time NextDeadline() const;
+
+ private:
+  struct Voter {
+    bool has_stored = false;
+    uint64_t ask = 0;  // The open question, or 0.
+    absl::Time ask_at = absl::InfinitePast();
+    absl::Duration pause = kRetryMin;
+  };
+  struct Offer {
+    uint64_t ticket = 0;
+    ledger::ConfigChanged entry;
+    std::string question = {};  // Empty if the voters have nothing to store.
+    absl::Time give_up = {};
+    std::map<slots::NodeId, Voter> voters = {};
+  };
+
+  absl::Status Reach(const ledger::ConfigDigest& digest, const slots::MapVersion& version);
+  // The answer's error, or the disk's in *disk.
+  absl::StatusOr<std::string> AnswerStage(const ConfigMessage& request, absl::Status* disk);
+  absl::StatusOr<std::string> AnswerFetch(const ConfigMessage& request, absl::Status* disk);
+  absl::Status TakeFetched(ConfigMessage answer);
+  // Returns true when the offer has ended.
+  bool StepOffer(const Own& own, Offer& offer, Ready* ready, ControlOutput* out);
+  void StepFetch(const Own& own, ControlOutput* out);
+  const slots::NodeInfo* ChooseSource(const Own& own);
+  void ReplaceLostState(const Own& own, Ready* ready, ControlOutput* out);
+
+  const std::unique_ptr<ConfigFile> file_;
+  const std::function<ledger::ConfigDigest()> draw_salt_;
+  absl::BitGenRef random_;
+  uint64_t& last_ask_;
+
+  ConfigState state_;
+  bool caught_up_ = false;  // Since this process became a member of its log.
+  std::vector<Offer> offers_;
+
+  std::vector<uint64_t> fetches_;  // The open questions.
+  size_t failed_fetches_ = 0;
+  absl::Time fetch_at_ = absl::InfinitePast();
+  absl::Time behind_since_ = absl::InfiniteFuture();
+};
+
+}  // namespace slotmesh::node
+
+#endif  // SLOTMESH_NODE_CLUSTER_CONTROL_CONFIG_REPLICATOR_H_

@@ -1,0 +1,153 @@
+#include "node/cluster/shared/config_follower.h"
+
+#include <utility>
+#include <vector>
+
+#include "absl/strings/escaping.h"
+#include "node/cluster/shared/user_record.h"
+#include "node/engine/access_control.h"
+#include "slots/strings.h"
+
+namespace slotmesh::node {
+namespace {
+
+// The keys whose records are not the same in both, sorted.
+std::vector<ConfigKey> DifferingKeys(SharedConfig::Records a, SharedConfig::Records b) {
+  std::vector<ConfigKey> keys;
+  while (!a.empty() || !b.empty()) {
+    const bool both = !a.empty() && !b.empty();
+    if (both && (a[0] == b[0] || a[0]->key == b[0]->key)) {
+      if (a[0] != b[0] && *a[0] != *b[0]) keys.push_back(a[0]->key);
+      a = a.subspan(1);
+      b = b.subspan(1);
+      continue;
+    }
+    SharedConfig::Records& first = b.empty() || (both && a[0]->key < b[0]->key) ? a : b;
+    keys.push_back(first[0]->key);
+    first = first.subspan(1);
+  }
+  return keys;
+}
+
+}  // namespace
+
+void PreloadSettings(const SharedConfig& config, ConfigStore& settings) {
+  for (const auto& record : config.OfKind(ConfigKind::kSetting)) {
+    const Directive* const directive = FindDirective(record->key.name);
+    if (directive == nullptr || !directive->IsShareable() || directive->Has(kCheckedByUse) ||
+        directive->name == kRequirepass) {
+      continue;
+    }
+    settings.AssignShared(*directive, record->value).IgnoreError();  // Start() reports it.
+  }
+}
+
+std::string DescribeRecord(const ConfigKey& key) {
+  if (key.kind == ConfigKind::kSecret) return "the secret";
+  return StrCat(key.kind == ConfigKind::kSetting ? "the setting '" : "the user '",
+                absl::Utf8SafeCHexEscape(key.name), "'");
+}
+
+void ConfigFollower::Start(const ConfigState& state) {
+  std::shared_ptr<const SharedConfig> config = state.stored;
+  const bool open = !engine_.access.default_needs_login();
+  if (state.missing && open && config->Find(ConfigKind::kUser, kDefaultUserName) == nullptr) {
+    log_.Warning(
+        "The cluster shares users or settings, but this node has no copy of them. Its default user "
+        "is disabled until another member has sent them.");
+    const ConfigChange disable{
+        .written = {{{ConfigKind::kUser, std::string(kDefaultUserName)}, "off"}}};
+    config = std::make_shared<const SharedConfig>(config->With(disable, config->digest()));
+  }
+  ApplyDifference(std::move(config));
+  as_of_ = state.as_of;
+  started_ = true;
+}
+
+bool ConfigFollower::MayChangeSettings() const {
+  return !started_ || (loaded_ && !engine_.loading.any());
+}
+
+void ConfigFollower::Follow(const ConfigState& state) {
+  if (!started_ || state.missing) return;
+  if (state.stored != applied_) ApplyDifference(state.stored);
+  as_of_ = state.as_of;
+  if (postponed_.empty() || !MayChangeSettings()) return;
+  for (const std::string& name : std::exchange(postponed_, {})) ApplySetting(name);
+}
+
+void ConfigFollower::ApplyDifference(std::shared_ptr<const SharedConfig> next) {
+  const std::shared_ptr<const SharedConfig> before = std::exchange(applied_, std::move(next));
+  const std::vector<ConfigKey> keys = DifferingKeys(before->records(), applied_->records());
+  if (keys.empty()) return;
+  const bool one = DescribeRecord(keys.front()) == DescribeRecord(keys.back());
+  log_.Notice(StrCat("Applying the cluster's configuration: ", DescribeRecord(keys.front()),
+                     one ? "" : StrCat(" and ", keys.size() - 1, " more")));
+  for (const ConfigKey& key : keys) {
+    if (key.kind == ConfigKind::kUser || key.kind == ConfigKind::kDeletedUser) ApplyUser(key.name);
+    if (key.kind == ConfigKind::kSetting) ApplySetting(key.name);
+  }
+}
+
+void ConfigFollower::OnModulesChanged() {
+  if (!started_) return;
+  for (const auto& [key, problem] : std::map(problems_)) {
+    if (key.kind == ConfigKind::kUser) ApplyUser(key.name);
+  }
+  for (const auto& record : applied_->OfKind(ConfigKind::kSetting)) {
+    const std::string& name = record->key.name;
+    const bool set_here =
+        settings_.StateOf(name).value_or(SettingState()).origin == SettingOrigin::kNode;
+    if (FindDirective(name) == nullptr && !set_here) ApplySetting(name);
+  }
+}
+
+void ConfigFollower::ApplyUser(const std::string& name) {
+  AccessControl& access = engine_.access;
+  std::string problem;
+  if (const ConfigRecord* const record = applied_->Find(ConfigKind::kUser, name)) {
+    RecordedUser recorded = UserOfRecord(*record, access.environment());
+    access.Share(name, &recorded.user);
+    problem = std::move(recorded.problem);
+  } else if (applied_->Find(ConfigKind::kDeletedUser, name) != nullptr &&
+             name != kDefaultUserName) {
+    access.Share(name, nullptr);
+  } else {
+    access.Unshare(name);
+  }
+  SetProblem({ConfigKind::kUser, name}, std::move(problem));
+}
+
+void ConfigFollower::ApplySetting(const std::string& name) {
+  const ConfigKey key{ConfigKind::kSetting, name};
+  if (!MayChangeSettings()) {
+    postponed_.insert(name);
+    problems_[key] = "it changes when the node has loaded its data";
+    return;
+  }
+  const ConfigRecord* const record = applied_->Find(ConfigKind::kSetting, name);
+  if (name == kRequirepass) {
+    // Its hook would overwrite the password of the node's own default user.
+    const std::string value = record != nullptr ? record->value : settings_.OwnValue(name);
+    settings_.AssignShared(*FindDirective(name), value).IgnoreError();
+  }
+  const absl::Status status =
+      record != nullptr ? settings_.Share(name, record->value) : settings_.Unshare(name);
+  // An arbiter holds no data, so it needs no module.
+  const bool needless = absl::IsNotFound(status) && engine_.config.arbiter;
+  if (status.ok() || needless) return SetProblem(key, "");
+  SetProblem(key, status.message().empty() ? "its module refuses the value"
+                                           : std::string(status.message()));
+}
+
+void ConfigFollower::SetProblem(const ConfigKey& key, std::string problem) {
+  if (problem.empty()) {
+    problems_.erase(key);
+    return;
+  }
+  if (std::exchange(problems_[key], problem) == problem) return;
+  log_.Warning(
+      StrCat("This node has not applied ", DescribeRecord(key), " of the cluster: ", problem));
+}
+
+}  // namespace slotmesh::node

@@ -1,0 +1,76 @@
+// Applies the shared configuration to this node's users and settings.
+//
+// What the node cannot apply becomes a problem, and everything else still applies. Users change at
+// once. Settings wait while the node loads data, because some would disturb the loading. Requests
+// read the same users and settings as without a cluster, so they cost nothing more.
+//
+// Engine thread only. Following a change takes one comparison for each record.
+#ifndef SLOTMESH_NODE_CLUSTER_SHARED_CONFIG_FOLLOWER_H_
+#define SLOTMESH_NODE_CLUSTER_SHARED_CONFIG_FOLLOWER_H_
+
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <string_view>
+
+#include "node/cluster/link/shared_config.h"
+#include "node/config/config_store.h"
+#include "node/engine/engine.h"
+#include "node/stats/log.h"
+
+namespace slotmesh::node {
+
+// The default user's password. The cluster keeps it in that user, and the setting only shows it.
+inline constexpr std::string_view kRequirepass = "requirepass";
+
+// Puts the stored directives in place of those of the files, before any part of the node has read
+// them. It leaves out those that could keep the node from starting, which Start() applies.
+void PreloadSettings(const SharedConfig& config, ConfigStore& settings);
+
+// "the user 'app'", "the setting 'maxmemory'".
+std::string DescribeRecord(const ConfigKey& key);
+
+class ConfigFollower {
+ public:
+  // Borrows all three.
+  ConfigFollower(Engine& engine, ConfigStore& settings, Log& log)
+      : engine_(engine), settings_(settings), log_(log) {}
+
+  // Call once, when the node has its own users and modules and before it opens a client's port.
+  void Start(const ConfigState& state);
+  // From now on, settings change whenever the node loads nothing.
+  void OnLoaded() { loaded_ = true; }
+  // Call with each picture, and several times a second. Not within a command.
+  void Follow(const ConfigState& state);
+  // A module has come or gone, which may solve or cause problems.
+  void OnModulesChanged();
+
+  const SharedConfig& applied() const { return *applied_; }
+  // applied() has all changes up to this map.
+  const slots::MapVersion& as_of() const { return as_of_; }
+  // Why a user or a setting is not as the cluster has decided.
+  const std::map<ConfigKey, std::string>& problems() const { return problems_; }
+
+ private:
+  void ApplyDifference(std::shared_ptr<const SharedConfig> next);
+  // Both make the node agree with applied() about that name.
+  void ApplyUser(const std::string& name);
+  void ApplySetting(const std::string& name);
+  void SetProblem(const ConfigKey& key, std::string problem);
+  bool MayChangeSettings() const;
+
+  Engine& engine_;
+  ConfigStore& settings_;
+  Log& log_;
+  std::shared_ptr<const SharedConfig> applied_ = std::make_shared<SharedConfig>();
+  slots::MapVersion as_of_;
+  std::map<ConfigKey, std::string> problems_;
+  std::set<std::string> postponed_;  // Settings that wait for the end of a load.
+  bool started_ = false;
+  bool loaded_ = false;
+};
+
+}  // namespace slotmesh::node
+
+#endif  // SLOTMESH_NODE_CLUSTER_SHARED_CONFIG_FOLLOWER_H_

@@ -1,0 +1,166 @@
+#include "node/cluster/shared/member_config.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "absl/strings/str_join.h"
+#include "node/cluster/link/decision_status.h"
+#include "node/cluster/link/rotated_secret.h"
+#include "slots/ledger/required_modules.h"
+#include "slots/strings.h"
+
+namespace slotmesh::node {
+namespace {
+
+constexpr int64_t kReportRetryMillis = 500;
+
+bool HasReplicas(const slots::SlotMap& map) {
+  return std::ranges::any_of(map.data().shards,
+                             [](const slots::ShardInfo& shard) { return !shard.replicas.empty(); });
+}
+
+}  // namespace
+
+MemberConfig::MemberConfig(Dependencies dependencies)
+    : deps_(std::move(dependencies)),
+      follower_(deps_.engine, deps_.settings, deps_.log),
+      poll_(deps_.state, deps_.nodes, follower_, deps_.engine.clock) {}
+
+void MemberConfig::Start() {
+  const ConfigState& state = deps_.state.picture().config;
+  follower_.Start(state);
+  const std::string& configured = deps_.engine.config.cluster_secret;
+  const std::string current = RotatedSecret::For(state, configured).current;
+  if (configured.empty() || current.empty() || current == configured) return;
+  deps_.log.Warning(
+      "The cluster's secret has been rotated, and this node uses the rotated one in place of its "
+      "cluster-secret. Update the directive, because the node needs it if it loses its files.");
+}
+
+void MemberConfig::OnLoaded() {
+  follower_.OnLoaded();
+  Step();
+}
+
+void MemberConfig::Step() {
+  if (deps_.engine.script != nullptr) return;
+  follower_.Follow(deps_.state.picture().config);
+  FollowModules();
+  while (!proposing_ && !waiting_.empty() && ProposeFirst()) {
+  }
+}
+
+void MemberConfig::FollowModules() {
+  const ledger::View& view = *deps_.state.picture().decided;
+  if (view.required_modules.empty() && follower_.applied().empty()) return;
+  std::vector<ledger::ModuleVersion> loaded = deps_.loaded_modules();
+  const uint64_t commands = deps_.engine.registry.version();
+  if (std::exchange(registry_version_, commands) != commands || loaded != modules_) {
+    modules_ = std::move(loaded);
+    follower_.OnModulesChanged();
+  }
+  const ledger::NodeBoot self{deps_.state.self_id(), deps_.state.link().boot()};
+  const ledger::ModulesReported* const report = ledger::FindModuleReport(view, self.node);
+  if (view.required_modules.empty() || view.BootOf(self.node) != self.boot || reporting_ ||
+      (report != nullptr && report->modules == modules_) || deps_.engine.now_ms < report_at_ms_) {
+    return;
+  }
+  reporting_ = true;
+  deps_.state.link().Propose(ledger::ModulesReported{self, modules_},
+                             [this](const absl::Status& status) {
+                               reporting_ = false;
+                               if (!status.ok())
+                                 report_at_ms_ = deps_.engine.now_ms + kReportRetryMillis;
+                             });
+}
+
+absl::Status MemberConfig::CheckProtocol() const {
+  if (deps_.state.picture().protocol >= ledger::kSharedConfigSince) return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      "A member runs an older version of slotmesh, which cannot share users, settings or required "
+      "modules. Upgrade all members first");
+}
+
+void MemberConfig::Submit(std::vector<SharedEdit> edits, Done done) {
+  if (waiting_.size() >= kWaitingMax)
+    return done(absl::ResourceExhaustedError("Too many changes of users and settings are waiting"));
+  waiting_.push_back({std::move(edits), std::move(done)});
+  // Applying a change may close the caller's connection, which must not happen within its command.
+  if (deps_.engine.running.client == nullptr) return Step();
+  const bool current = deps_.state.picture().config.stored.get() == &follower_.applied();
+  if (current && !proposing_ && waiting_.size() == 1) ProposeFirst();
+}
+
+void MemberConfig::FailFirst(const absl::Status& status) {
+  const Done done = std::move(waiting_.front().done);
+  waiting_.pop_front();
+  done(status);
+}
+
+bool MemberConfig::ProposeFirst() {
+  Waiting& first = waiting_.front();
+  const ClusterPicture& picture = deps_.state.picture();
+  const ConfigState& config = picture.config;
+  const int64_t now_ns = deps_.engine.clock.MonotonicNanos();
+  if (first.give_up_ns == 0) first.give_up_ns = now_ns + kGiveUpMillis * kNanosPerMilli;
+  // Clearing is the way out if no member has the decided state any more.
+  const bool clears = first.edits.size() == 1 && first.edits[0].kind == SharedEdit::Kind::kClear;
+  const bool current =
+      !config.behind && (config.inherited || config.stored->digest() == config.decided);
+  absl::Status status = CheckProtocol();
+  if (status.ok() && !picture.has_majority && !config.awaited) {
+    status = NoMajorityError("Nothing was changed: no majority of the voters answers");
+  }
+  if (status.ok() && now_ns >= first.give_up_ns) {
+    status = absl::AbortedError(
+        "Nothing was changed: this node has not caught up with the other changes of users and "
+        "settings. Try again");
+  }
+  if (status.ok() && !current && !clears) return false;
+  const PlanningInput input{.stored = *config.stored,
+                            .engine = deps_.engine,
+                            .settings = deps_.settings,
+                            .has_replicas = HasReplicas(*picture.map),
+                            .draw_secret = deps_.draw_secret};
+  absl::StatusOr<PlannedChange> planned = status.ok() ? PlanChange(input, first.edits) : status;
+  if (!planned.ok()) {
+    FailFirst(planned.status());
+    return true;
+  }
+  proposing_ = true;
+  const uint64_t changed_ms =
+      planned->change.written.empty() ? 0 : planned->change.written[0].changed_ms;
+  deps_.state.link().ChangeConfig(
+      {.expected = config.decided, .change = std::move(planned->change), .clears = planned->clears},
+      [this, expected = config.decided, changed_ms, outcome = std::move(planned->outcome)](
+          const absl::Status& decided) { OnDecided(decided, expected, changed_ms, outcome); });
+  return true;
+}
+
+void MemberConfig::OnDecided(const absl::Status& status, const ledger::ConfigDigest& expected,
+                             uint64_t changed_ms, SharedOutcome outcome) {
+  proposing_ = false;
+  if (status.ok()) {
+    Done done = std::move(waiting_.front().done);
+    waiting_.pop_front();
+    Step();
+    return poll_.Await(changed_ms, std::move(outcome),
+                       [this, done = std::move(done)](const SharedOutcome& confirmed) {
+                         if (!confirmed.pending.empty()) {
+                           deps_.log.Warning(
+                               StrCat("These members have not confirmed a change of the "
+                                      "cluster's users or settings yet: ",
+                                      absl::StrJoin(confirmed.pending, ", ")));
+                         }
+                         done(confirmed);
+                       });
+  }
+  // After an unknown outcome, the other digest may be this very change.
+  const bool overtaken =
+      absl::IsAborted(status) ||
+      (!absl::IsUnavailable(status) && deps_.state.picture().config.decided != expected);
+  if (!overtaken) FailFirst(status);
+  deps_.state.Later([this] { Step(); });
+}
+
+}  // namespace slotmesh::node

@@ -1,0 +1,79 @@
+// The shared configuration and the required modules on one member: it applies what the cluster has
+// decided, proposes this node's changes one at a time, and reports the node's modules.
+//
+// A change that another one overtakes is planned again on the new state. Engine thread only.
+#ifndef SLOTMESH_NODE_CLUSTER_SHARED_MEMBER_CONFIG_H_
+#define SLOTMESH_NODE_CLUSTER_SHARED_MEMBER_CONFIG_H_
+
+#include <deque>
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "node/cluster/serving/cluster_state.h"
+#include "node/cluster/shared/applied_poll.h"
+#include "node/cluster/shared/change_planner.h"
+#include "node/cluster/shared/config_follower.h"
+#include "node/engine/shared_changes.h"
+
+namespace slotmesh::node {
+
+class MemberConfig : public SharedChanges {
+ public:
+  static constexpr size_t kWaitingMax = 4096;
+  // A change fails if the node cannot propose it, or keeps being overtaken, for this long.
+  static constexpr int64_t kGiveUpMillis = 8000;
+
+  // All of it outlives the MemberConfig.
+  struct Dependencies {
+    Engine& engine;
+    ConfigStore& settings;
+    ClusterState& state;
+    AllNodes& nodes;
+    Log& log;
+    std::function<std::vector<ledger::ModuleVersion>()> loaded_modules;
+    std::function<std::string()> draw_secret;
+  };
+
+  explicit MemberConfig(Dependencies dependencies);
+
+  // As in ConfigFollower.
+  void Start();
+  void OnLoaded();
+  // Call with each picture, and several times a second.
+  void Step();
+
+  void Submit(std::vector<SharedEdit> edits, Done done) override;
+  // FAILED_PRECONDITION while a member runs a release without the shared configuration.
+  absl::Status CheckProtocol() const;
+
+  const ConfigFollower& follower() const { return follower_; }
+
+ private:
+  struct Waiting {
+    std::vector<SharedEdit> edits;
+    Done done;
+    int64_t give_up_ns = 0;  // 0 until the change is first in line.
+  };
+
+  void FollowModules();
+  // Returns false if the first waiting change has to wait.
+  bool ProposeFirst();
+  void OnDecided(const absl::Status& status, const ledger::ConfigDigest& expected,
+                 uint64_t changed_ms, SharedOutcome outcome);
+  void FailFirst(const absl::Status& status);
+
+  const Dependencies deps_;
+  ConfigFollower follower_;
+  AppliedPoll poll_;
+  std::deque<Waiting> waiting_;
+  bool proposing_ = false;  // The first waiting change.
+  std::vector<ledger::ModuleVersion> modules_;
+  uint64_t registry_version_ = 0;
+  bool reporting_ = false;
+  int64_t report_at_ms_ = 0;
+};
+
+}  // namespace slotmesh::node
+
+#endif  // SLOTMESH_NODE_CLUSTER_SHARED_MEMBER_CONFIG_H_

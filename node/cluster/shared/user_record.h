@@ -1,0 +1,24 @@
+// Turns the record of a shared user into a user of this node. Engine thread only.
+#ifndef SLOTMESH_NODE_CLUSTER_SHARED_USER_RECORD_H_
+#define SLOTMESH_NODE_CLUSTER_SHARED_USER_RECORD_H_
+
+#include <string>
+
+#include "node/acl/user.h"
+#include "node/cluster/link/shared_config.h"
+
+namespace slotmesh::node {
+
+struct RecordedUser {
+  AclUser user;
+  // Why `user` differs from the record; empty if it does not. It quotes no password.
+  std::string problem;
+};
+
+// Leaves out the rules for commands and categories that this node lacks, such as a module's. Any
+// other rule that the node cannot read disables the user.
+RecordedUser UserOfRecord(const ConfigRecord& record, const AclEnvironment& environment);
+
+}  // namespace slotmesh::node
+
+#endif  // SLOTMESH_NODE_CLUSTER_SHARED_USER_RECORD_H_

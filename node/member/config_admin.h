@@ -1,0 +1,49 @@
+// admin::ConfigControl over the engine thread: each call is posted there and waited for.
+#ifndef SLOTMESH_NODE_MEMBER_CONFIG_ADMIN_H_
+#define SLOTMESH_NODE_MEMBER_CONFIG_ADMIN_H_
+
+#include <functional>
+
+#include "admin/view/config_control.h"
+#include "node/cluster/serving/cluster_state.h"
+#include "node/cluster/shared/member_config.h"
+#include "node/member/engine_waits.h"
+
+namespace slotmesh::node {
+
+class ConfigAdmin : public admin::ConfigControl {
+ public:
+  // The functions run on the engine thread, except for `post`.
+  struct Environment {
+    Engine& engine;
+    const ConfigStore& settings;
+    std::function<void(std::function<void()>)> post;
+    std::function<MemberConfig&()> config;
+    std::function<ClusterState&()> state;
+    // Makes the members agree on a secret for the bus, if they need one and have none.
+    std::function<void(ControlLink::Done)> close_open_bus;
+    bool bus_is_exposed = false;
+  };
+
+  explicit ConfigAdmin(Environment environment) : env_(std::move(environment)) {}
+
+  // Makes running and later calls fail without waiting for the engine, which has stopped.
+  void Stop() { waits_.Stop(); }
+
+  absl::StatusOr<admin::ConfigReport> Report(bool with_users) override;
+  absl::StatusOr<SharedOutcome> Change(std::vector<SharedEdit> edits) override;
+  absl::Status RequireModule(const admin::ConfigReport::Module& module, bool released) override;
+  bool IsBusExposed() const override { return env_.bus_is_exposed; }
+
+ private:
+  // `begin` runs on the engine thread, even after a timeout, so it must own what it captures.
+  template <typename Result>
+  Result Await(std::function<void(EngineWaits::Callback<Result>)> begin, absl::Duration timeout);
+
+  const Environment env_;
+  EngineWaits waits_;
+};
+
+}  // namespace slotmesh::node
+
+#endif  // SLOTMESH_NODE_MEMBER_CONFIG_ADMIN_H_
