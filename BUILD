@@ -21,6 +21,7 @@ test_suite(
         "//admin/declared:layout_test",
         "//gossip:chaos_sim_test",
         "//node/cluster/commands:reshard_sim_test",
+        "//node/cluster/control:control_config_test",
         "//node/cluster/control:control_memory_test",
         "//node/cluster/control:control_sim_test",
         "//node/cluster/control:fault_search_test",

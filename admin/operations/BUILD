@@ -81,4 +81,14 @@ cc_library(
     ],
 )
 
+cc_test(
+    name = "rotate_secret_test",
+    size = "small",
+    srcs = ["rotate_secret_test.cc"],
+    deps = [
+        ":rotate_secret",
+        "@gtest",
+    ],
+)
+
 compile_in_groups(copts = QUICK_TO_COMPILE)

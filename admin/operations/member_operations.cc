@@ -210,12 +210,15 @@ absl::Status Operations::CheckMayFollow(const NodeId& node, const ShardId& shard
 
 absl::StatusOr<Plan> Operations::PlanToEmpty(const ClusterView& view, const ShardInfo& shard) {
   if (HealthOfPrimary(view, shard) != PrimaryHealth::kServing) return CannotDrain(view, shard);
-  absl::StatusOr<Plan> plan = PlanDrain(*view.map, shard.id, SkipDownShards(view));
+  const DownShards skipped = SkipUnfitShards(view, {shard.id});
+  absl::StatusOr<Plan> plan = PlanDrain(*view.map, shard.id, skipped);
   if (!plan.ok() || shard.slots.WholeSlots().empty()) return plan;
   const absl::StatusOr<ClusterLoad> load = MeasureLoad(view);
   if (!load.ok()) return load.status();
   std::vector<ShardId> receivers;
-  for (const ShardLoad& other : *load) receivers.push_back(other.shard);
+  for (const ShardLoad& other : *load) {
+    if (!skipped.contains(other.shard)) receivers.push_back(other.shard);
+  }
   absl::StatusOr<Plan> databases = PlanDatabaseDrain(*load, shard.id, receivers);
   if (!databases.ok()) return databases;
   plan->insert(plan->end(), databases->begin(), databases->end());
@@ -257,7 +260,7 @@ absl::Status Operations::GiveUpShard(const ClusterView& view, const ShardInfo& s
     environment_.Report("remove",
                         StrCat("removed its dead replica ", AddressOf(*view.map->FindNode(id))));
   }
-  const absl::StatusOr<Plan> plan = PlanAssign(*now->map, FindDownShards(*now));
+  const absl::StatusOr<Plan> plan = PlanAssign(*now->map, SkipUnfitShards(*now));
   return plan.ok() ? runner_.RunAssignments(*plan).status() : plan.status();
 }
 

@@ -262,6 +262,19 @@ DownShards Operations::SkipDownShards(const ClusterView& view) {
   return down;
 }
 
+DownShards Operations::SkipUnfitShards(const ClusterView& view, const DownShards& emptied) {
+  DownShards skipped = SkipDownShards(view);
+  for (const ShardInfo& shard : view.map->data().shards) {
+    const std::vector<std::string>& lacked = view.StateOf(shard.primary).lacked_modules;
+    if (lacked.empty() || emptied.contains(shard.id) || !skipped.insert(shard.id).second) continue;
+    environment_.Report(
+        "skip",
+        StrCat(PrimaryAddress(*view.map, shard.id), " lacks the required module ", lacked.front(),
+               ": it is left out, and keeps its ", slots::DescribeOwned(shard.slots)));
+  }
+  return skipped;
+}
+
 absl::Status Operations::Reshard(const std::string& to, int slots,
                                  const std::vector<std::string>& from, bool dry_run) {
   const absl::StatusOr<ClusterView> view = SettledView();
@@ -285,14 +298,16 @@ absl::Status Operations::Rebalance(const std::vector<std::pair<std::string, doub
   if (!view.ok()) return view.status();
   const SlotMap& map = *view->map;
   absl::flat_hash_map<ShardId, double> by_shard;
+  DownShards emptied;
   for (const auto& [name, weight] : weights) {
     const absl::StatusOr<ShardId> shard = FindShard(map, name);
     if (!shard.ok()) return shard.status();
     by_shard[*shard] = weight;
+    if (weight == 0) emptied.insert(*shard);
   }
   // A fresh node that is alone waits for slotmesh create.
   const bool formed = map.assigned_slots() > 0 || map.data().nodes.size() > 1;
-  RebalanceScope scope{.down = SkipDownShards(*view), .assigns_unowned = formed};
+  RebalanceScope scope{.down = SkipUnfitShards(*view, emptied), .assigns_unowned = formed};
   if (formed && map.assigned_slots() < slots::kSlotCount) {
     if (auto status = FindHeldSlots(map, &scope); !status.ok()) return status;
   }
@@ -300,8 +315,9 @@ absl::Status Operations::Rebalance(const std::vector<std::pair<std::string, doub
   if (view->databases.empty()) {
     plan = PlanRebalance(map, by_shard, threshold_percent, scope);
   } else {
-    const absl::StatusOr<ClusterLoad> load = MeasureLoad(*view);
+    absl::StatusOr<ClusterLoad> load = MeasureLoad(*view);
     if (!load.ok()) return load.status();
+    std::erase_if(*load, [&](const ShardLoad& one) { return scope.down.contains(one.shard); });
     plan = PlanRebalanceByBytes(map, *load, by_shard, threshold_percent, scope);
   }
   return plan.ok() ? RunPlan(*plan, dry_run) : plan.status();

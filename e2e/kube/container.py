@@ -110,12 +110,14 @@ class Container:
         self.signal(signal.SIGKILL)
         return self._outer.wait()
 
-    def spawn(self, command: Sequence[str], log: BinaryIO | None = None) -> subprocess.Popen[bytes]:
+    def spawn(
+        self, command: Sequence[str], log: BinaryIO | None = None, stdin: int = subprocess.DEVNULL
+    ) -> subprocess.Popen[bytes]:
         """Starts another process in the container. Without `log`, its outputs are pipes."""
         if self.exit_code() is not None:
             raise ProcessLookupError(f"the container of {self._launch.hostname} has ended")
         enter = ["/usr/bin/setpriv", "--no-new-privs", "/usr/bin/nsenter", f"--target={self._pid}",
                  "--mount", "--uts", "--pid", "--net", "--root", "--wd", *self._identity]
         return subprocess.Popen([*enter, *command], env=self._launch.environment,
-                                stdin=subprocess.DEVNULL, stdout=log or subprocess.PIPE,
+                                stdin=stdin, stdout=log or subprocess.PIPE,
                                 stderr=log or subprocess.PIPE)

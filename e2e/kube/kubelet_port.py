@@ -1,16 +1,19 @@
 """Serves `kubectl exec` and `kubectl logs`, which the API server forwards to a node's kubelet.
 
 An exec request is a WebSocket (RFC 6455) with the protocol v5.channel.k8s.io. The first byte of
-each message names its channel. The command gets no input, and its output is sent when it ends.
+each message names its channel. The command starts when its input has ended, and its output is sent
+when it ends.
 """
 
 import base64
 import contextlib
 import hashlib
 import http.server
+import itertools
 import json
 import ssl
 import struct
+import subprocess
 import urllib.parse
 from typing import Any
 
@@ -24,7 +27,7 @@ from kube.tasks import Tasks
 _KEY_SUFFIX = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11"
 _BINARY_FRAME, _CLOSE_FRAME = 0x82, 0x88
 _NORMAL_CLOSURE = struct.pack(">H", 1000)
-_STDOUT, _STDERR, _RESULT = b"\1", b"\2", b"\3"
+_STDIN, _STDOUT, _STDERR, _RESULT, _END_OF_CHANNEL = b"\0", b"\1", b"\2", b"\3", b"\xff"
 
 
 def _frame(kind: int, payload: bytes) -> bytes:
@@ -56,7 +59,8 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         _, action, _, name, _ = url.path.split("/")
         pod = self._kubelet.pods().get(name)
         if pod and pod.address and action == "exec":
-            self._execute(pod, urllib.parse.parse_qs(url.query)["command"])
+            query = urllib.parse.parse_qs(url.query)
+            self._execute(pod, query["command"], has_input="input" in query)
         elif pod and action == "containerLogs":
             self.send_response(200)
             self.end_headers()
@@ -64,7 +68,18 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         else:
             self.send_error(404)
 
-    def _execute(self, pod: Pod, command: list[str]) -> None:
+    def _read_input(self) -> bytes:
+        """REQUIRES: each message is one frame, and has fewer than 126 bytes."""
+        text = b""
+        while True:
+            size = self.rfile.read(2)[1] & 0x7F
+            mask = itertools.cycle(self.rfile.read(4))
+            message = bytes(byte ^ next(mask) for byte in self.rfile.read(size))
+            if message == _END_OF_CHANNEL + _STDIN:
+                return text
+            text += message[1:] if message.startswith(_STDIN) else b""
+
+    def _execute(self, pod: Pod, command: list[str], has_input: bool) -> None:
         assert pod.container
         digest = hashlib.sha1(f"{self.headers['Sec-WebSocket-Key']}{_KEY_SUFFIX}".encode()).digest()
         self.send_response(101)
@@ -73,8 +88,9 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         self.send_header("Sec-WebSocket-Accept", base64.b64encode(digest).decode())
         self.send_header("Sec-WebSocket-Protocol", "v5.channel.k8s.io")
         self.end_headers()
-        process = pod.container.spawn(command)
-        output, errors = process.communicate()
+        text = self._read_input() if has_input else b""
+        process = pod.container.spawn(command, stdin=subprocess.PIPE)
+        output, errors = process.communicate(text)
         result = json.dumps(_result(process.returncode)).encode()
         for channel, data in ((_STDOUT, output), (_STDERR, errors), (_RESULT, result)):
             if data:

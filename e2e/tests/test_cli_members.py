@@ -7,6 +7,7 @@ import subprocess
 
 from harness.api_server import ApiServer
 from harness.cluster import Cluster
+from harness.modules import module
 from harness.node import Node, PasswordNode
 from harness.ports import lease_port
 from harness.process import die_with_parent
@@ -204,9 +205,8 @@ class JsonTest(CliTest):
         """The commands that --help lists, such as "status" and "dev up"."""
         listed = self.cli(*path, "--help").stdout.partition("Subcommands:\n")[2].split("\n\n")[0]
         names = re.findall(r"^  (\S+)", listed, re.MULTILINE)
-        return {leaf for name in names for leaf in self.subcommands(*path, name)} or {
-            " ".join(path)
-        }
+        inner = {leaf for name in names for leaf in self.subcommands(*path, name)}
+        return inner if inner and path != ("modules",) else inner | {" ".join(path)}
 
     def succeeds(self, command, *words):
         """Runs the command, whose whole standard output must be one JSON object."""
@@ -236,6 +236,7 @@ class JsonTest(CliTest):
         self.succeeds("rebalance", "--yes")
         self.run_members(first, second, third)
         self.run_dev()
+        self.run_shared_config()
         self.assertEqual(self.covered, self.subcommands())
 
     def run_functions(self):
@@ -256,6 +257,21 @@ class JsonTest(CliTest):
         self.succeeds("database share", "--user", "default")
         self.succeeds("database delete", 1, "--user", "default", "--yes")
         self.succeeds("database share", "--user", "default")
+
+    def run_shared_config(self):
+        options = {"loadmodule": module("values"), "cluster-secret": "of-a-cluster-of-one"}
+        node = self.start(Node(self.settings, self.folder, options))
+        self.variables["SLOTMESH_NODE"] = node.address
+        with open(self.path("users.acl"), "w", encoding="utf-8") as file:
+            file.write("user app on nopass\n")
+        for command, *words in (
+            ("users import", file.name), ("users set", "app", "off"), ("users list",),
+            ("users delete", "app"), ("users reset", "app"), ("config set", "timeout", 100),
+            ("config get",), ("config diff",), ("config reset", "timeout"),
+            ("config clear", "--yes"), ("modules require", "values"),
+            ("modules release", "values"), ("secret rotate",),
+        ):
+            self.succeeds(command, *words)
 
     def run_pod_commands(self):
         """The pod is within the StatefulSet's size and has no replica, so nothing changes."""

@@ -209,6 +209,20 @@ class KubernetesTest(KubernetesSuite):
             self.assertEqual(ids(after), ids(before))
             self.assertEqual({member["version"][0] for member in after.values()}, {"9"})
 
+    def test_changing_the_password_and_the_secret_causes_no_error(self):
+        heading = "Changing the password and the secret"
+        password, secret = "p" * 64, "s" * 64
+        with self.scenario(planned=True) as mesh:
+            old = mesh.password
+            self.follow_page(heading, PASSWORD=password, SECRET=secret)
+            mesh.password = mesh.login.password = password
+            self.follow_page(heading, 1)
+            mesh.settle(SIZE)
+            for pod in mesh.pods().values():
+                self.assertRaises(RespError, mesh.call, pod.address, "AUTH", old)
+                self.assertEqual(mesh.call(pod.address, "CONFIG", "GET", "cluster-secret")[1],
+                                 secret.encode())
+
     def test_a_rollout_waits_for_the_other_pod_of_a_shard(self):
         mesh = self.take_installation()
         with mesh.under_traffic(planned=True):
@@ -460,6 +474,23 @@ class KubernetesTest(KubernetesSuite):
         self.assertIn("has taken over", primary.hook_log.read_text())
         with contextlib.closing(mesh.client()) as client:
             self.assertEqual(client.call("values.get", "value"), [8, b"first"])
+
+    def test_with_helm_a_new_certificate_authority_causes_no_error(self):
+        mesh = self.install_for_production("authority")
+        mesh.settle(3)
+        new = Certificates(self.path("new"), days=90)
+        mesh.login.tls.load_verify_locations(new.ca)
+        steps = ("cat new/ca.crt >> ca.crt",
+                 "cp new/node.key tls.key\n"
+                 "openssl x509 -req -in new/node.csr -CA new/ca.crt -CAkey new/ca.key -days 90 "
+                 "-extfile names -out tls.crt",
+                 "cp new/ca.crt ca.crt")
+        with mesh.under_traffic(planned=True):
+            for step in steps:
+                self.cluster.shell(step)
+                self.follow_helm_page(mesh.namespace, "TLS", 1)
+            mesh.login.tls = ssl.create_default_context(cafile=new.ca)
+            mesh.settle(3)
 
     def test_when_it_is_removed_nothing_is_left(self):
         self.take_installation()

@@ -10,6 +10,7 @@ from typing import Any
 import redis
 
 from harness import network
+from harness.modules import module
 from harness.node import Node
 from harness.on_call import await_reported_keys, page
 from harness.outages import KEYS, PERSISTENT, YEAR, OutageTest
@@ -68,6 +69,31 @@ class LostNodesTest(OutageTest):
         second.kill()
         self.operator.follow(first, "failover-pending")
         second.start()
+        self.assert_healthy()
+
+
+@slotmesh_only("the diagnosis")
+class SharedConfigOutageTest(OutageTest):
+    def test_module_missing_and_config_not_applied_end_when_the_module_is_loaded(self):
+        first, second, _ = self.form(loadmodule=module("watcher"), **PERSISTENT)
+        self.cluster.slotmesh("modules", "require", "watcher")
+        self.cluster.slotmesh("config", "set", "watcher.size", 77)
+        second.stop()
+        path = second.options.pop("loadmodule")
+        second.start()
+        for state, cause in (("module-missing", "watcher"), ("config-not-applied", "watcher.size")):
+            finding = self.operator.await_state(first, state, command=True)
+            self.assertIn(second.address, finding["text"])
+            self.assertIn(cause, self.operator.try_command(finding["command"])[1])
+        second.stop()
+        second.options["loadmodule"] = path
+        second.start()
+        self.assert_healthy()
+
+    def test_rotation_unfinished(self):
+        first, _, _ = self.form(**{"cluster-secret": "before-the-rotation"})
+        self.cluster.slotmesh("secret", "rotate", "--keep-old")
+        self.operator.follow(first, "rotation-unfinished")
         self.assert_healthy()
 
 

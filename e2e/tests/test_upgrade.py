@@ -106,6 +106,26 @@ class UpgradeTest(E2eTest):
             self.assertTrue(closed())
             self.assertEqual(sum(each.call("DBSIZE") for each in cluster.nodes), 100)
 
+    def test_nothing_is_shared_until_every_member_knows_how(self) -> None:
+        old, new = self.settings.old_node_binary, self.settings.node_binary
+        cluster = Cluster(self.settings, self.path("shared"), 3, {"appendonly": "yes"})
+        self.start_released(cluster)
+        first, _, last = cluster.nodes
+        for node in cluster.nodes[:2]:
+            self.restart(node, new)
+        change = ("users", "set", "app", "on")
+        for node in (first, last):
+            code, output = attempt(self.settings.cli_binary, "--node", node.address, *change)
+            self.assertEqual(code, 1, output)
+            self.assertIn("Upgrade all members first", output)
+        self.assertEqual(first.call("ACL", "USERS"), [b"default"])
+        self.restart(last, new)
+        wait_until(lambda: cluster.slotmesh(*change), SECONDS, "all members speak the protocol")
+        self.assertEqual(last.call("ACL", "USERS"), [b"app", b"default"])
+        # The way back is as docs/operating/upgrades.md says.
+        cluster.slotmesh("config", "clear", "--yes")
+        self.restart(last, old)
+
     def test_clients_lose_nothing_while_nodes_go_forward_and_one_goes_back(self) -> None:
         old, new = self.settings.old_node_binary, self.settings.node_binary
         cluster = SinglePortCluster(self.settings, self.path("traffic"), 6, OPTIONS)

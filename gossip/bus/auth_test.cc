@@ -77,6 +77,26 @@ TEST_F(AuthTest, LoopbackBusTakesLoopbackCallersOnly) {
   EXPECT_EQ(auth->Check("m", "s", "", kElsewhere).code(), absl::StatusCode::kUnauthenticated);
 }
 
+TEST_F(AuthTest, DuringARotationEachCallerIsAnsweredWithTheSecretThatItKnows) {
+  constexpr char kNewSecret[] = "fedcba9876543210";
+  const auto node = Make(kSecret);
+  const auto is_admitted = [&](std::string_view secret) {
+    const auto caller = Make(secret);
+    const std::string proof = caller->Prove("m", "s");
+    std::string proven;
+    return node->Check("m", "s", proof, kElsewhere, &proven).ok() &&
+           caller->CheckAnswer(proof, "node", node->Answer(proof, "node", proven)).ok();
+  };
+  EXPECT_FALSE(is_admitted(kNewSecret));
+  node->SetRotated(kNewSecret, kSecret);
+  EXPECT_EQ(node->secret(), kNewSecret);
+  EXPECT_TRUE(is_admitted(kSecret) && is_admitted(kNewSecret));
+  EXPECT_FALSE(is_admitted("a third long secret"));
+  node->SetRotated(kNewSecret, "");
+  EXPECT_TRUE(is_admitted(kNewSecret));
+  EXPECT_FALSE(is_admitted(kSecret));
+}
+
 TEST_F(AuthTest, AgreedSecretIsProvenAtOnceAndAskedForOnceItIsRequired) {
   auto caller = Make("", "127.0.0.1:17000"), node = Make("", "127.0.0.1:17000");
   const std::string_view near = "ipv4:127.0.0.1:40000";

@@ -170,4 +170,14 @@ cc_library(
     hdrs = ["shared_edit.h"],
 )
 
+cc_test(
+    name = "config_shared_test",
+    size = "small",
+    srcs = ["config_shared_test.cc"],
+    deps = [
+        ":config_store",
+        "@gtest",
+    ],
+)
+
 compile_in_groups()

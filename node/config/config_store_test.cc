@@ -79,8 +79,8 @@ TEST(ConfigStoreTest, ValueInForceIsShownAndNeverWritten) {
   EXPECT_EQ(store.config().cluster_secret, "");
   EXPECT_EQ(store.RewriteText("", RewriteExtent::kAll).find("agreed"), std::string::npos);
   ASSERT_EQ(Message(store.LoadText("cluster-secret configured\n", "")), "OK");
-  const std::vector<ConfigStore::NameValue> configured = {{"cluster-secret", "configured"}};
-  EXPECT_EQ(store.Get({"cluster-secret"}), configured);
+  EXPECT_EQ(store.Get({"cluster-secret"}), shown) << "a rotation replaces a configured secret too";
+  EXPECT_NE(store.RewriteText("").find("cluster-secret configured"), std::string::npos);
 }
 
 TEST(ConfigStoreTest, ErrorInAnIncludedFileNamesThatFile) {

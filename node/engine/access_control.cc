@@ -137,6 +137,10 @@ void AccessControl::Dismiss(Client& client) {
 // Its own reply is still sent to whoever does this to itself.
 void AccessControl::CloseSoon(Client& client) {
   if (client.host() == nullptr) return;
+  if (const auto waiting = changing_.find(client.id()); waiting != changing_.end()) {
+    waiting->second = true;
+    return;
+  }
   client.host()->Close(client, /*after_replies=*/engine_.running.client == &client);
 }
 

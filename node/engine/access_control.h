@@ -137,6 +137,10 @@ class AccessControl {
   // Null if the node has no user of that name besides the cluster's.
   const AclUser* FindOwn(std::string_view name) const;
   AclUsers OwnUsers() const;
+  // Keeps a blocked client open until EndClusterChange(), so that it gets the reply to a change
+  // that revokes its own user. That returns true if the caller must now close it.
+  void BeginClusterChange(uint64_t client_id) { changing_[client_id] = false; }
+  bool EndClusterChange(uint64_t client_id);
 
   // ACL GENPASS.
   std::string MakePassword(size_t hex_digits) const;
@@ -157,6 +161,7 @@ class AccessControl {
   AclUsers users_{environment_};
   // For each name that the cluster decides about, the node's own user if it has one.
   std::map<std::string, std::optional<AclUser>, std::less<>> hidden_;
+  std::map<uint64_t, bool> changing_;  // By client id: true if the client is to be closed.
   AclLog log_;
   DescribeClient describe_client_;
   SecretBytes secret_bytes_;

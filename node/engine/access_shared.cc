@@ -49,6 +49,11 @@ const AclUser* AccessControl::FindOwn(std::string_view name) const {
   return own.has_value() ? &*own : nullptr;
 }
 
+bool AccessControl::EndClusterChange(uint64_t client_id) {
+  const auto entry = changing_.extract(client_id);
+  return !entry.empty() && entry.mapped();
+}
+
 AclUsers AccessControl::OwnUsers() const {
   AclUsers own(environment_);
   for (const auto& [name, user] : users_.all()) {

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "node/engine/access_control.h"
+
 namespace slotmesh::node {
 
 bool IsClusterWide(CommandContext& ctx, const SharedChanges* changes) {
@@ -15,16 +17,26 @@ void ChangeCluster(CommandContext& ctx, SharedChanges& changes, std::vector<Shar
         "ERR With cluster-wide-changes yes, a transaction that uses keys cannot change users or "
         "settings");
   }
-  BlockedClients& blocked = ctx.engine().blocked;
-  const BlockedClients::Ticket ticket = blocked.Block(ctx.client());
+  Engine& engine = ctx.engine();
+  const uint64_t client_id = ctx.client().id();
+  // The rest of a transaction must not run once its user is revoked.
+  if (ctx.may_block()) engine.access.BeginClusterChange(client_id);
+  const BlockedClients::Ticket ticket = engine.blocked.Block(ctx.client());
   const bool counts = edits.front().kind == SharedEdit::Kind::kDeleteUser;
-  changes.Submit(std::move(edits),
-                 [&blocked, ticket, counts](const absl::StatusOr<SharedOutcome>& outcome) {
-                   blocked.Complete(ticket, [&](Client& client) {
-                     if (!outcome.ok()) return client.reply().Error(outcome.status());
-                     counts ? client.reply().Integer(outcome->deleted_users) : client.reply().Ok();
-                   });
-                 });
+  const auto answer = [=, &engine](const absl::StatusOr<SharedOutcome>& outcome) {
+    const bool revoked = engine.access.EndClusterChange(client_id);
+    engine.blocked.Complete(ticket, [&](Client& client) {
+      if (!outcome.ok()) {
+        client.reply().Error(outcome.status());
+      } else if (counts) {
+        client.reply().Integer(outcome->deleted_users);
+      } else {
+        client.reply().Ok();
+      }
+      if (revoked) client.host()->Close(client, /*after_replies=*/true);
+    });
+  };
+  changes.Submit(std::move(edits), answer);
 }
 
 }  // namespace slotmesh::node

@@ -2,6 +2,7 @@
 
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "admin/view/cluster_control.h"
 #include "gtest/gtest.h"
@@ -29,7 +30,10 @@ class ClusterObserverTest : public testing::Test, protected MemberWorld {
   // The observer has only the map of its files, as after a restart without a majority.
   void LoseCurrentMap() {
     self_.link.EditPictures([](ClusterPicture& picture) {
-      picture = {.remembered = picture.map, .peers = picture.peers, .has_majority = false};
+      const ClusterPicture before = std::exchange(picture, ClusterPicture());
+      picture.remembered = before.map;
+      picture.peers = before.peers;
+      picture.has_majority = false;
     });
   }
 

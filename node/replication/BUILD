@@ -184,6 +184,11 @@ cc_library(
         "primary_link.h",
         "replication.h",
     ],
+    visibility = [
+        "//node/app:__pkg__",
+        "//node/cluster/shared:__pkg__",
+        "//node/member:__pkg__",
+    ],
     deps = [
         ":copy_receiver",
         ":discarded_tail",

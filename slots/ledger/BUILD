@@ -588,4 +588,17 @@ cc_library(
     ],
 )
 
+cc_test(
+    name = "state_config_test",
+    size = "small",
+    srcs = ["state_config_test.cc"],
+    deps = [
+        ":map_codec",
+        ":protocol_in_use",
+        ":required_modules",
+        ":state_fixture",
+        "@gtest",
+    ],
+)
+
 compile_in_groups()

@@ -153,10 +153,10 @@ TEST(MapCodecTest, AnOlderVersionIsNamedSo) {
   body[0] = 3;
   EXPECT_EQ(
       DecodeView(WithChecksum(body)).status().message(),
-      "view: it was written by an older version of slotmesh (format 3, this one reads 4 to 9)");
-  body[0] = 10;
+      "view: it was written by an older version of slotmesh (format 3, this one reads 4 to 10)");
+  body[0] = 11;
   EXPECT_EQ(DecodeView(WithChecksum(body)).status().message(),
-            "view: format version 10 is not known to this build");
+            "view: format version 11 is not known to this build");
 }
 
 TEST(MapCodecTest, LabelsAreBehindWhatBuildsWithoutThemRead) {

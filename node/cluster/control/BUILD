@@ -926,12 +926,17 @@ cc_test(
     srcs = ["corpus_test.cc"],
     data = glob(["corpus/protocol*.txt"]),
     deps = [
+        ":config_file",
+        ":config_questions",
         ":detour_frame",
         ":join",
         ":node_record",
         ":recovery_machine",
         "//bazel:corpus",
+        "//gossip/sim:disk",
+        "//node/cluster/link:library_digest",
         "//node/cluster/testing:ids",
+        "//slots/ledger:log_disk_sim",
         "@gtest",
     ],
 )
@@ -979,6 +984,50 @@ cc_library(
         "//node/cluster/link:map_versions",
         "//slots:strings",
         "@absl",
+    ],
+)
+
+cc_test(
+    name = "control_config_test",
+    size = "medium",
+    srcs = ["control_config_test.cc"],
+    program = "simulations",
+    deps = [
+        ":config_replicator",
+        ":control_safety_fixture",
+        "//gossip/sim:scheduler",
+        "//slots:strings",
+        "@gtest",
+    ],
+)
+
+fuzz_test(
+    name = "config_file_fuzz_test",
+    srcs = ["config_file_fuzz_test.cc"],
+    corpus = glob(["corpus/config_*.bin"]),
+    deps = [
+        ":config_file",
+        ":config_questions",
+        "//gossip/sim:disk",
+        "//slots:check",
+        "//slots/ledger:log_disk_sim",
+        "//slots/ledger:wire",
+    ],
+)
+
+cc_test(
+    name = "config_file_test",
+    size = "small",
+    srcs = ["config_file_test.cc"],
+    deps = [
+        ":config_file",
+        "//gossip/sim:disk",
+        "//gossip/sim:scheduler",
+        "//node/cluster/link:library_digest",
+        "//node/cluster/testing:ids",
+        "//slots:strings",
+        "//slots/ledger:log_disk_sim",
+        "@gtest",
     ],
 )
 

@@ -2,12 +2,17 @@
 // understood, whatever version wrote it (bazel/corpus.h).
 #include "bazel/corpus.h"
 
+#include "gossip/sim/disk.h"
 #include "gtest/gtest.h"
+#include "node/cluster/control/config_file.h"
+#include "node/cluster/control/config_questions.h"
 #include "node/cluster/control/detour_frame.h"
 #include "node/cluster/control/node_record.h"
 #include "node/cluster/control/questions.h"
 #include "node/cluster/control/recovery_questions.h"
+#include "node/cluster/link/library_digest.h"
 #include "node/cluster/testing/ids.h"
+#include "slots/ledger/testing/log_disk_sim.h"
 
 namespace slotmesh::node {
 namespace {
@@ -18,6 +23,34 @@ template <typename Value>
 absl::StatusOr<std::string> Again(const absl::StatusOr<Value>& value) {
   if (!value.ok()) return value.status();
   return Encode(*value);
+}
+
+ConfigChange SomeConfigChange() {
+  return {.salt = IdOf<ledger::ConfigDigest>('s'),
+          .erased = {{ConfigKind::kDeletedUser, "app"}},
+          .written = {{{ConfigKind::kUser, "app"}, "on nopass", 1'700'000'000'000, "request"},
+                      {{ConfigKind::kSetting, "timeout"}, "7"}}};
+}
+
+// The file has a frame of each kind.
+std::string SomeConfigFile() {
+  sim::SimDisk disk{sim::Random(1)};
+  ledger::SimLogDisk folder(disk);
+  const std::unique_ptr<ConfigFile> file = *ConfigFile::Open(folder, "file");
+  const std::string change = Encode(SomeConfigChange());
+  EXPECT_TRUE(file->Stage(change).ok() &&
+              file->Reach(LibraryDigestOf(change), {IdOf<slots::LogId>('l'), 1, 300}).ok());
+  return disk.Read("file").value_or("");
+}
+
+absl::StatusOr<std::string> ConfigFileAgain(const std::string& bytes) {
+  sim::SimDisk disk{sim::Random(1)};
+  ledger::SimLogDisk folder(disk);
+  EXPECT_TRUE(disk.Append("file", bytes).ok());
+  const absl::StatusOr<std::unique_ptr<ConfigFile>> file = ConfigFile::Open(folder, "file");
+  if (!file.ok()) return file.status();
+  EXPECT_EQ((*file)->config()->AsChange().written, SomeConfigChange().written);
+  return bytes;
 }
 
 absl::StatusOr<std::string> ReadAndWrite(const std::string& name, const std::string& bytes) {
@@ -31,6 +64,9 @@ absl::StatusOr<std::string> ReadAndWrite(const std::string& name, const std::str
   if (name == "introduction") return Again(DecodeIntroduction(bytes));
   if (name == "introduced") return Again(DecodeIntroduced(bytes));
   if (name == "recovery_request") return Again(DecodeRecoveryRequest(bytes));
+  if (name == "config_message") return Again(DecodeConfigMessage(bytes));
+  if (name == "config_change") return Again(DecodeConfigChange(bytes));
+  if (name == "config_file") return ConfigFileAgain(bytes);
   if (name == "detour") return Again(DecodeDetourFrame(bytes));
   if (name == "standing") return Again(DecodeStandingAnswer(bytes));
   const absl::StatusOr<NodeRecord> record = DecodeNodeRecord(bytes);
@@ -66,6 +102,11 @@ TEST(ControlCorpus, WhatEachVersionSaidIsUnderstood) {
                                                  .member_since = 300,
                                                  .peers = peers,
                                                  .ended = {log}});
+  corpus.today["config_change"] = Encode(SomeConfigChange());
+  corpus.today["config_message"] = Encode(ConfigMessage{.version = {log, 1, 300},
+                                                        .digest = IdOf<ledger::ConfigDigest>('d'),
+                                                        .changes = {Encode(SomeConfigChange())}});
+  corpus.today["config_file"] = SomeConfigFile();
   CheckCorpus(corpus);
 }
 

@@ -146,4 +146,14 @@ cc_library(
     deps = ["//slots:slot_map"],
 )
 
+cc_test(
+    name = "shared_config_test",
+    size = "small",
+    srcs = ["shared_config_test.cc"],
+    deps = [
+        ":shared_config",
+        "@gtest",
+    ],
+)
+
 compile_in_groups()

@@ -122,4 +122,30 @@ cc_library(
     ],
 )
 
+cc_test(
+    name = "change_planner_test",
+    size = "small",
+    srcs = ["change_planner_test.cc"],
+    deps = [
+        ":change_planner",
+        ":config_follower",
+        "//node/commands/acl",
+        "//node/commands/server",
+        "//node/commands/testing:test_engine",
+        "//node/replication",
+        "//slots:strings",
+        "@gtest",
+    ],
+)
+
+cc_test(
+    name = "secret_steps_test",
+    size = "small",
+    srcs = ["secret_steps_test.cc"],
+    deps = [
+        ":secret_steps",
+        "@gtest",
+    ],
+)
+
 compile_in_groups()
