@@ -10,6 +10,7 @@
 #include "admin/cli/config_change.h"
 #include "admin/cli/config_report.h"
 #include "admin/cli/members.h"
+#include "admin/view/plain_text.h"
 #include "node/config/directives.h"
 #include "node/resp/glob.h"
 
@@ -92,6 +93,9 @@ int GetConfig(const Invocation& cli, const SettingNames& args) {
   std::sort(shown.begin(), shown.end(),
             [](const auto& a, const auto& b) { return a.name() < b.name(); });
   cli.environment.out(cli.json ? SettingsJson(shown) : SettingsText(shown));
+  for (const std::string& problem : reply->problems()) {
+    cli.environment.err(absl::StrCat("This node has not applied ", PrintableText(problem), "\n"));
+  }
   return kExitOk;
 }
 
@@ -147,8 +151,8 @@ int ClearConfig(const Invocation& cli, const ClearConfigArguments& args) {
     return cli.Fail(absl::InvalidArgumentError(
         "there is no terminal to ask on: add --yes to remove all shared users and settings"));
   }
-  if (!args.yes && !cli.Confirm("Each node returns to the users and settings of its own files, "
-                                "which may have no password.\nRemove all shared ones?")) {
+  if (!args.yes && !cli.Confirm("Each node returns to the users and settings that it read when it "
+                                "started.\nRemove all shared ones?")) {
     return cli.Fail(absl::CancelledError("nothing was changed"));
   }
   EditRequest change{.done = "The shared users and settings are removed"};

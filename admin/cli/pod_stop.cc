@@ -92,7 +92,8 @@ absl::StatusOr<std::string> HandOver(const PodStopEnvironment& env) {
                                : StrCat(successor, " has taken over. The node stays a member.");
     }
     const bool has_replica = std::any_of(nodes.begin(), nodes.end(), [&](const wire::Node& node) {
-      return node.role() == "replica" && node.shard() == self->shard() && node.health() == "online";
+      return node.role() == "replica" && node.shard() == self->shard() &&
+             node.health() == "online" && !node.lacks_module();
     });
     if (!has_replica || status->remembered()) {
       return "No replica can take over. The node stays a member and a primary.";

@@ -210,7 +210,7 @@ absl::Status Operations::CheckMayFollow(const NodeId& node, const ShardId& shard
 
 absl::StatusOr<Plan> Operations::PlanToEmpty(const ClusterView& view, const ShardInfo& shard) {
   if (HealthOfPrimary(view, shard) != PrimaryHealth::kServing) return CannotDrain(view, shard);
-  const DownShards skipped = SkipUnfitShards(view, {shard.id});
+  const DownShards skipped = SkipUnfitShards(view, environment_, {shard.id});
   absl::StatusOr<Plan> plan = PlanDrain(*view.map, shard.id, skipped);
   if (!plan.ok() || shard.slots.WholeSlots().empty()) return plan;
   const absl::StatusOr<ClusterLoad> load = MeasureLoad(view);
@@ -260,7 +260,7 @@ absl::Status Operations::GiveUpShard(const ClusterView& view, const ShardInfo& s
     environment_.Report("remove",
                         StrCat("removed its dead replica ", AddressOf(*view.map->FindNode(id))));
   }
-  const absl::StatusOr<Plan> plan = PlanAssign(*now->map, SkipUnfitShards(*now));
+  const absl::StatusOr<Plan> plan = PlanAssign(*now->map, SkipUnfitShards(*now, environment_));
   return plan.ok() ? runner_.RunAssignments(*plan).status() : plan.status();
 }
 

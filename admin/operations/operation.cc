@@ -57,6 +57,31 @@ std::string PrimaryAddress(const slots::SlotMap& map, const slots::ShardId& id) 
   return primary == nullptr ? StrCat("shard ", id.ToHex()) : AddressOf(*primary);
 }
 
+DownShards SkipDownShards(const ClusterView& view, const OperationEnvironment& environment) {
+  DownShards down = FindDownShards(view);
+  for (const slots::ShardInfo& shard : view.map->data().shards) {
+    if (!down.contains(shard.id) || shard.primary.is_zero()) continue;
+    environment.Report("skip",
+                       StrCat(WhyNotServing(view, shard), ": it is left out, and keeps its ",
+                              slots::DescribeOwned(shard.slots)));
+  }
+  return down;
+}
+
+DownShards SkipUnfitShards(const ClusterView& view, const OperationEnvironment& environment,
+                           const DownShards& emptied) {
+  DownShards skipped = SkipDownShards(view, environment);
+  for (const slots::ShardInfo& shard : view.map->data().shards) {
+    const std::vector<std::string>& lacked = view.StateOf(shard.primary).lacked_modules;
+    if (lacked.empty() || emptied.contains(shard.id) || !skipped.insert(shard.id).second) continue;
+    environment.Report(
+        "skip",
+        StrCat(PrimaryAddress(*view.map, shard.id), " lacks the required module ", lacked.front(),
+               ": it is left out, and keeps its ", slots::DescribeOwned(shard.slots)));
+  }
+  return skipped;
+}
+
 absl::Status Prefixed(const absl::Status& status, const std::string& prefix) {
   return {status.code(), absl::StrCat(prefix, status.message())};
 }

@@ -68,6 +68,12 @@ absl::StatusOr<slots::ShardId> FindServingShard(const ClusterView& view, const s
 absl::StatusOr<slots::WholeDatabase> FindDatabase(const absl::StatusOr<ClusterView>& view,
                                                   const slots::DatabaseName& name);
 
+// Reports each primary that does not serve, and returns their shards.
+DownShards SkipDownShards(const ClusterView& view, const OperationEnvironment& environment);
+// The same, and also for each primary that lacks a required module unless it is to be `emptied`.
+DownShards SkipUnfitShards(const ClusterView& view, const OperationEnvironment& environment,
+                           const DownShards& emptied = {});
+
 // The address of the shard's primary, or the shard's id if it has none.
 std::string PrimaryAddress(const slots::SlotMap& map, const slots::ShardId& id);
 // The status with `prefix` before its message.

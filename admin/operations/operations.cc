@@ -251,30 +251,6 @@ absl::StatusOr<ClusterView> Operations::SettledView() {
   return control_.View();
 }
 
-DownShards Operations::SkipDownShards(const ClusterView& view) {
-  DownShards down = FindDownShards(view);
-  for (const ShardInfo& shard : view.map->data().shards) {
-    if (!down.contains(shard.id) || shard.primary.is_zero()) continue;
-    environment_.Report("skip",
-                        StrCat(WhyNotServing(view, shard), ": it is left out, and keeps its ",
-                               slots::DescribeOwned(shard.slots)));
-  }
-  return down;
-}
-
-DownShards Operations::SkipUnfitShards(const ClusterView& view, const DownShards& emptied) {
-  DownShards skipped = SkipDownShards(view);
-  for (const ShardInfo& shard : view.map->data().shards) {
-    const std::vector<std::string>& lacked = view.StateOf(shard.primary).lacked_modules;
-    if (lacked.empty() || emptied.contains(shard.id) || !skipped.insert(shard.id).second) continue;
-    environment_.Report(
-        "skip",
-        StrCat(PrimaryAddress(*view.map, shard.id), " lacks the required module ", lacked.front(),
-               ": it is left out, and keeps its ", slots::DescribeOwned(shard.slots)));
-  }
-  return skipped;
-}
-
 absl::Status Operations::Reshard(const std::string& to, int slots,
                                  const std::vector<std::string>& from, bool dry_run) {
   const absl::StatusOr<ClusterView> view = SettledView();
@@ -287,7 +263,7 @@ absl::Status Operations::Reshard(const std::string& to, int slots,
     if (!source.ok()) return source.status();
     sources.push_back(*source);
   }
-  const DownShards down = from.empty() ? SkipDownShards(*view) : DownShards();
+  const DownShards down = from.empty() ? SkipDownShards(*view, environment_) : DownShards();
   const absl::StatusOr<Plan> plan = PlanReshard(*view->map, *target, slots, sources, down);
   return plan.ok() ? RunPlan(*plan, dry_run) : plan.status();
 }
@@ -307,7 +283,8 @@ absl::Status Operations::Rebalance(const std::vector<std::pair<std::string, doub
   }
   // A fresh node that is alone waits for slotmesh create.
   const bool formed = map.assigned_slots() > 0 || map.data().nodes.size() > 1;
-  RebalanceScope scope{.down = SkipUnfitShards(*view, emptied), .assigns_unowned = formed};
+  RebalanceScope scope{.down = SkipUnfitShards(*view, environment_, emptied),
+                       .assigns_unowned = formed};
   if (formed && map.assigned_slots() < slots::kSlotCount) {
     if (auto status = FindHeldSlots(map, &scope); !status.ok()) return status;
   }

@@ -102,10 +102,6 @@ class Operations {
   absl::Status GiveUpShard(const ClusterView& view, const slots::ShardInfo& shard);
   // The view once no primary is suspected or restarting, or after kDoubtTimeout.
   absl::StatusOr<ClusterView> SettledView();
-  // Reports each primary that does not serve, and returns their shards.
-  DownShards SkipDownShards(const ClusterView& view);
-  // The same, and also for each primary that lacks a required module unless it is to be `emptied`.
-  DownShards SkipUnfitShards(const ClusterView& view, const DownShards& emptied = {});
   // Asks the serving primaries for slots without an owner of which they hold keys.
   absl::Status FindHeldSlots(const slots::SlotMap& map, RebalanceScope* scope);
   // Asks the serving primaries for the sizes of their data.

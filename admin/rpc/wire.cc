@@ -39,6 +39,7 @@ void AddState(const NodeState& state, wire::Node* out) {
   out->set_heard_ms(absl::ToDoubleMilliseconds(state.heard_ago));
   out->set_replication_offset(state.replication_offset);
   out->set_map_sequence(state.map_sequence);
+  out->set_lacks_module(!state.lacked_modules.empty());
   if (!state.report.has_value()) return;
   out->set_measured(state.measured);
   out->set_version(state.report->version);

@@ -58,7 +58,7 @@ const wire::Node* BestReplica(const wire::ClusterStatus& status, const std::stri
   for (const wire::Node& node : status.nodes()) {
     const bool able = node.shard() == shard && node.role() == "replica" &&
                       node.health() == "online" && node.replication_offset() > 0;
-    if (!able) continue;
+    if (!able || node.lacks_module()) continue;
     if (best == nullptr || node.replication_offset() > best->replication_offset()) best = &node;
   }
   return best;

@@ -33,7 +33,8 @@ const wire::Node* FindById(const wire::ClusterStatus& status, const std::string&
 const wire::Node* PrimaryOf(const wire::ClusterStatus& status, const std::string& shard);
 // The id of a replica's primary. Empty for other roles, and if the shard has no primary.
 std::string PrimaryIdOf(const wire::ClusterStatus& status, const wire::Node& node);
-// The online replica of the shard that has most of its data; null if none has any.
+// The online replica of the shard that has most of its data, and the required modules. Null if none
+// has any data.
 const wire::Node* BestReplica(const wire::ClusterStatus& status, const std::string& shard);
 // Ids of all members, shard by shard, replicas before their primary; those without a shard first.
 std::vector<std::string> RestartOrder(const wire::ClusterStatus& status);

@@ -41,7 +41,7 @@ def _change_times(cluster: Cluster, users: int) -> str:
 
 def _import_users(cluster: Cluster, folder: str) -> str:
     with open(os.path.join(folder, "users.acl"), "w", encoding="ascii") as file:
-        file.writelines(f"user u{i} on >password{i} ~u{i}:* +@read +@write\n" for i in range(_USERS))
+        file.writelines(f"user u{i} on >secret{i} ~u{i}:* +@read +@write\n" for i in range(_USERS))
     begin = time.monotonic()
     cluster.slotmesh("users", "import", file.name)
     return f"importing {_USERS} users, s: {time.monotonic() - begin:.2f}"

@@ -1,12 +1,12 @@
 """Settings and modules of the whole cluster: `slotmesh config`, `modules require`, `call --all`."""
 
 import os
-from pathlib import Path
 
 from harness.modules import module
 from harness.resp import RespError
 from harness.shared_config import SECONDS, SharedConfigTest
 from harness.suite import slotmesh_only
+from harness.tls import Certificates
 from harness.waits import wait_until
 
 EXIT_USAGE = 2
@@ -50,16 +50,18 @@ class SharedSettingsTest(SharedConfigTest):
         self.assertEqual(self.values("timeout"), 3 * ["0"])
 
     def test_a_value_that_one_node_cannot_apply_leaves_it_running(self):
-        first, second, _ = self.form(options={"appendonly": "no"})
-        obstacle = Path(second.folder, "appendonlydir")
-        obstacle.write_text("a file in place of the folder")
-        (problem,) = self.json("config", "set", "appendonly", "yes", "timeout", 77)["problems"]
-        self.assertRegex(problem, f"{second.address} .* 'appendonly'")
-        self.assertEqual(self.values("appendonly"), ["yes", "no", "yes"])
+        files = Certificates(self.home, days=90).options()
+        for _ in range(2):
+            self.make_node(files)
+        first, _, plain = self.form()
+        (problem,) = self.json("config", "set", "tls-replication", "yes", "timeout", 77)["problems"]
+        self.assertRegex(problem, f"{plain.address} .* 'tls-replication'")
+        self.assertEqual(self.values("tls-replication"), ["yes", "yes", "no"])
         self.assertEqual(self.values("timeout"), 3 * ["77"])
         self.await_findings({"config-not-applied"}, node=first)
-        obstacle.unlink()
-        self.tool("config", "set", "appendonly", "yes")
+        self.assertIn("on all nodes", self.tool("config", "set", "hz", 11))
+        plain.call("CONFIG", "SET", *(word for pair in files.items() for word in pair))
+        self.tool("config", "set", "tls-replication", "yes")
         self.await_findings(set())
 
     def test_a_restarted_node_loads_the_files_that_the_clusters_settings_wrote(self):
@@ -73,10 +75,23 @@ class SharedSettingsTest(SharedConfigTest):
         self.assertEqual(wait_until(lambda: first.call("GET", "b"), SECONDS, "it serves"), b"kept")
         self.assertEqual(self.values("tcp-backlog"), ["100", "511", "511"])
 
+    def test_a_node_that_has_lost_its_copy_of_the_settings_keeps_its_append_only_file(self):
+        first, *_ = self.form(options={"appendonly": "no"})
+        self.tool("config", "set", "appendonly", "yes")
+        first.await_idle()
+        first.call("SET", "b", "kept")
+        for damage in (os.remove, lambda path: os.truncate(path, 100)):
+            first.stop()
+            damage(os.path.join(first.folder, "nodes.conf.shared"))
+            first.start()
+            self.await_findings(set())
+            self.assertEqual(wait_until(lambda: first.call("GET", "b"), SECONDS, "it serves"),
+                             b"kept")
+
     def test_a_modules_setting_applies_when_a_node_loads_the_module(self):
-        for _ in range(2):
-            self.make_node({"loadmodule": module("watcher")})
-        *_, late = self.form(options={"enable-module-command": "yes"})
+        *_, late = self.form(options={"loadmodule": module("watcher"),
+                                      "enable-module-command": "yes"})
+        late.call("MODULE", "UNLOAD", "watcher")
         self.tool("config", "set", "watcher.size", 1, code=EXIT_USAGE)
         (problem,) = self.json("config", "set", "watcher.size", "2kb")["problems"]
         self.assertIn(late.address, problem)
@@ -120,8 +135,7 @@ class RequiredModulesTest(SharedConfigTest):
         self.tool("drain", self.nodes[2].address, "--yes")
         self.assertEqual(self.cluster.slots_of(new), [])
         self.load_module(new)
-        self.await_findings(set())
-        self.tool(*move)
+        wait_until(lambda: self.tool(*move), SECONDS, "the node has reported the module")
         self.assertEqual([path for path in os.listdir(new.folder) if path.endswith(".so")], [])
 
     def test_a_replica_without_the_module_is_not_in_sync_and_is_never_promoted(self):
@@ -135,9 +149,10 @@ class RequiredModulesTest(SharedConfigTest):
         self.await_findings({"module-missing", "modules-differ"})
         replica.await_link()
         self.assertEqual(primary.info("replication")["in_sync_copies"], "1")
+        self.assertIn("required module", self.tool("failover", replica.address, "--yes", code=1))
         primary.kill()
+        wait_until(lambda: replica.cluster_info()["cluster_state"] == "fail", SECONDS, "it is down")
         with self.assertRaisesRegex(RespError, "required module"):
-            wait_until(lambda: replica.cluster_info()["cluster_state"] == "fail", SECONDS, "down")
             replica.call("CLUSTER", "FAILOVER", "TAKEOVER", "ACCEPT-DATA-LOSS")
         self.assertEqual(replica.info("replication")["role"], "slave")
         primary.start()

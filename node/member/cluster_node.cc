@@ -331,6 +331,8 @@ void ClusterNode::StartSharedConfig() {
                                                                 .draw_secret = draw_secret});
 }
 
+void ClusterNode::ApplySharedConfig() { shared_->Start(HasCurrentAof(env_.engine.config)); }
+
 void ClusterNode::StartSinglePort() {
   single_ = std::make_unique<ClusterSinglePort>(ClusterSinglePort::Dependencies{
       .engine = env_.engine,

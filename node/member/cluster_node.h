@@ -86,7 +86,7 @@ class ClusterNode : private PubSubNetwork {
 
   // Applies the users and settings that the node has stored for its cluster. Call once, when it has
   // its own users and modules, and before it opens a client's port.
-  void ApplySharedConfig() { shared_->Start(); }
+  void ApplySharedConfig();
   // Starts the work that needs the data: libraries, replication and slot moves. Call once, after
   // the data is loaded and Replication::Begin() has run.
   void OnLoaded(bool had_files);

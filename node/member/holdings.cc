@@ -30,9 +30,12 @@ uint64_t CountKeys(const Keyspace& keyspace, const slots::SlotSet& slots) {
   return keys;
 }
 
+bool HasCurrentAof(const Config& config) {
+  return IsCurrentFile(StrCat(config.appenddirname, "/", config.appendfilename, ".manifest"));
+}
+
 bool KeepsNoFiles(const Config& config) {
-  return PersistenceIsOff(config) &&
-         !IsCurrentFile(StrCat(config.appenddirname, "/", config.appendfilename, ".manifest"));
+  return PersistenceIsOff(config) && !HasCurrentAof(config);
 }
 
 admin::Holdings GatherHoldings(const Engine& engine, const slots::SlotMap& map) {

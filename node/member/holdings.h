@@ -17,6 +17,9 @@ namespace slotmesh::node {
 // The number of keys in these slots, over all databases.
 uint64_t CountKeys(const Keyspace& keyspace, const slots::SlotSet& slots);
 
+// True if an append-only file is on disk that no later write has left behind.
+bool HasCurrentAof(const Config& config);
+
 // True if the node has neither save points nor an append-only file. False also if a current
 // append-only file is on disk, because the node may have been started with a wrong configuration.
 bool KeepsNoFiles(const Config& config);

@@ -123,6 +123,7 @@ cc_library(
         ":wire",
         "//slots:check",
         "//slots:database_text",
+        "//slots:host_port",
         "//slots:slot_map",
         "//slots:whole_slots",
         "@absl",

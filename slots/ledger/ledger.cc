@@ -173,6 +173,9 @@ void Ledger::Impl::ApplyProposal(const LogEntry& logged, LedgerOutput* out) {
   }
   const ApplyResult result = state_.Apply(*entry);
   NoteChange(result, logged.data);
+  if (SinceProtocol(entry->change) == kSharedConfigSince) {
+    log_blocks_downgrade_ = !state_.view().SharesConfig();
+  }
   ++stats_.entries_applied;
   in_log_.erase(entry->proposal);
   NoteLeases(*entry, result);
@@ -185,9 +188,12 @@ void Ledger::Impl::NoteChange(const ApplyResult& result, const std::string& entr
 }
 
 void Ledger::Impl::MaybeCompact(LedgerOutput* out) {
-  if (raft_.applied_index() - raft_.log().snapshot_index() < options_.snapshot_after) return;
+  const bool purges = std::exchange(log_blocks_downgrade_, false);
+  if (!purges && raft_.applied_index() - raft_.log().snapshot_index() < options_.snapshot_after) {
+    return;
+  }
   RaftOutput raft_out;
-  raft_.Compact(state_.Serialize(), &raft_out);
+  raft_.Compact(state_.Serialize(), &raft_out, purges ? 0 : kTrailingEntries);
   Absorb(std::move(raft_out), out);
 }
 

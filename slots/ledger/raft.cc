@@ -421,14 +421,14 @@ void Raft::Stored(absl::Time now, uint64_t id, RaftOutput* out) {
   Flush(out);
 }
 
-void Raft::Compact(std::string state, RaftOutput* out) {
+void Raft::Compact(std::string state, RaftOutput* out, size_t trailing) {
   if (applied_ <= log_.snapshot_index()) return;
   auto snapshot = std::make_shared<Snapshot>();
   snapshot->index = applied_;
   snapshot->term = *log_.TermAt(applied_);
   snapshot->configuration = log_.ConfigurationAt(applied_);
   snapshot->data = std::move(state);
-  log_.Compact(snapshot, kTrailingEntries);
+  log_.Compact(snapshot, trailing);
   unwritten_snapshot_ = log_.snapshot();
   Flush(out);
 }

@@ -97,7 +97,8 @@ class Raft {
   // is empty.
   void Bootstrap(absl::Time now, const NodeId& node, RaftOutput* out);
   // Puts a snapshot in the place of all entries up to the last that was given out as committed.
-  void Compact(std::string state, RaftOutput* out);
+  // The newest `trailing` of them stay in memory, for followers that lag.
+  void Compact(std::string state, RaftOutput* out, size_t trailing = kTrailingEntries);
   // A tick before this has no effect.
   absl::Time NextDeadline() const;
 

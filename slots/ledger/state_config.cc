@@ -1,7 +1,10 @@
 // The digest of the shared configuration, and the modules that the cluster requires.
 #include <algorithm>
+#include <string>
 #include <utility>
+#include <vector>
 
+#include "slots/host_port.h"
 #include "slots/ledger/apply.h"
 #include "slots/ledger/required_modules.h"
 
@@ -11,11 +14,16 @@ namespace {
 Verdict ExpectModules(const View& view, const NodeId& node) {
   if (HasRequiredModules(view, node)) return Unchanged();
   const std::vector<ModuleVersion> lacked = LackedModules(view, node);
+  const auto info = std::ranges::find(view.map.nodes, node, &slots::NodeInfo::id);
+  const std::string name =
+      info == view.map.nodes.end()
+          ? node.ToHex()
+          : JoinHostPort(info->ip, info->port != 0 ? info->port : info->tls_port);
   if (lacked.empty()) {
-    return Refuse(Refusal::kConflict, "node ", node.ToHex(),
+    return Refuse(Refusal::kConflict, "node ", name,
                   " has not reported yet whether it has the required modules");
   }
-  return Refuse(Refusal::kConflict, "node ", node.ToHex(), " lacks the required module ",
+  return Refuse(Refusal::kConflict, "node ", name, " lacks the required module ",
                 DescribeRequirement(lacked.front()));
 }
 

@@ -23,9 +23,7 @@ void TakeOver(ClusterState* state, bool may_lose, int tries, const ControlLink::
   if (shard == nullptr || shard->primary == state->self_id()) return done(absl::OkStatus());
   const ledger::NodeBoot self{state->self_id(), state->link().boot()};
   const ledger::View& decided = *state->picture().decided;
-  // The ledger refuses a replica without the required modules, and names the module.
-  const bool has_modules = ledger::HasRequiredModules(decided, self.node);
-  if (!may_lose && has_modules && !MayBePromoted(decided, *shard, self)) {
+  if (!may_lose && !MayBePromoted(decided, *shard, self)) {
     return done(
         Refused("This replica is not in sync: acknowledged writes would be lost. To do it all the "
                 "same add ACCEPT-DATA-LOSS"));
@@ -53,6 +51,12 @@ absl::Status CheckFailover(const ClusterFamily& family, const FailoverWish& wish
     return Refused("You should send CLUSTER FAILOVER to a replica");
   }
   if (!picture.has_majority) return cluster_commands::MajorityMissing();
+  if (!ledger::HasRequiredModules(*picture.decided, family.state->self_id())) {
+    const auto lacked = ledger::LackedModules(*picture.decided, family.state->self_id());
+    return Refused(lacked.empty() ? "This replica has not reported its modules yet. Try again"
+                                  : StrCat("This replica lacks the required module ",
+                                           ledger::DescribeRequirement(lacked.front())));
+  }
   if (family.has_copy == nullptr || !family.has_copy()) {
     const uint64_t keys = family.held_keys == nullptr ? 0 : family.held_keys();
     if (keys == 0) return Refused("This replica has no copy of its primary's data yet");

@@ -529,7 +529,6 @@ cc_test(
 cc_library(
     name = "control_node",
     srcs = [
-        "control_config.cc",
         "control_frames.cc",
         "control_ledger.cc",
         "control_node.cc",
@@ -982,6 +981,7 @@ cc_library(
         "//node/cluster/link:decision_status",
         "//node/cluster/link:library_digest",
         "//node/cluster/link:map_versions",
+        "//node/cluster/link:rotated_secret",
         "//slots:strings",
         "@absl",
     ],

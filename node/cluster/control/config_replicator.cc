@@ -7,6 +7,7 @@
 #include "node/cluster/link/decision_status.h"
 #include "node/cluster/link/library_digest.h"
 #include "node/cluster/link/map_versions.h"
+#include "node/cluster/link/rotated_secret.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -18,14 +19,17 @@ absl::Status Overtaken() {
 
 }  // namespace
 
-ConfigReplicator::ConfigReplicator(std::unique_ptr<ConfigFile> file,
-                                   std::function<ledger::ConfigDigest()> draw_salt,
-                                   absl::BitGenRef random, uint64_t& last_ask)
-    : file_(std::move(file)),
-      draw_salt_(std::move(draw_salt)),
-      random_(random),
-      last_ask_(last_ask),
-      state_{.stored = file_->config(), .as_of = file_->version()} {}
+absl::Status ConfigReplicator::Open(const Location& location,
+                                    std::function<std::string()> make_secret) {
+  absl::StatusOr<std::unique_ptr<ConfigFile>> file =
+      ConfigFile::Open(location.folder, location.name);
+  if (!file.ok()) return file.status();
+  file_ = *std::move(file);
+  make_secret_ = std::move(make_secret);
+  state_.stored = file_->config();
+  state_.as_of = file_->version();
+  return absl::OkStatus();
+}
 
 absl::Status ConfigReplicator::Reach(const ledger::ConfigDigest& digest,
                                      const slots::MapVersion& version) {
@@ -89,7 +93,8 @@ absl::Status ConfigReplicator::OnChange(const Own& own, const ChangeConfig& inpu
                                             .give_up = own.facts.now + kOfferTimeout});
   if (proposal.change.empty() && !proposal.clears) return absl::OkStatus();
   ConfigChange change = proposal.change;
-  change.salt = draw_salt_();
+  change.salt = make_secret_ == nullptr ? ledger::ConfigDigest::Random(random_)
+                                        : LibraryDigestOf(make_secret_());
   std::string bytes = Encode(change);
   offer.entry.next = proposal.clears ? ledger::ConfigDigest()
                                      : stored.With(change, LibraryDigestOf(bytes)).digest();
@@ -278,23 +283,33 @@ void ConfigReplicator::ReplaceLostState(const Own& own, Ready* ready, ControlOut
   ready->emplace_back(0, ledger::ConfigChanged{state_.decided, file_->config()->digest()});
 }
 
-absl::StatusOr<ConfigReplicator::Ready> ConfigReplicator::Step(const Own& own, ControlOutput* out) {
+absl::StatusOr<ConfigReplicator::Progress> ConfigReplicator::Step(const Own& own,
+                                                                  ControlOutput* out) {
   const absl::Status followed = Follow(own, out);
   if (!followed.ok()) return followed;
-  Ready ready;
+  Progress progress;
+  if (state_ != reported_) {
+    // Each map changes `as_of`, which matters only while something is shared.
+    progress.changed =
+        !state_.stored->empty() || !reported_.stored->empty() || state_.behind != reported_.behind;
+    if (state_.stored != reported_.stored) {
+      progress.rotated_secret = RotatedSecret::For(state_, /*configured=*/"").current;
+    }
+    reported_ = state_;
+  }
   for (auto offer = offers_.begin(); offer != offers_.end();) {
-    offer = StepOffer(own, *offer, &ready, out) ? offers_.erase(offer) : offer + 1;
+    offer = StepOffer(own, *offer, &progress.ready, out) ? offers_.erase(offer) : offer + 1;
   }
   if (!state_.behind) {
     failed_fetches_ = 0;
     fetch_at_ = absl::InfinitePast();
     behind_since_ = absl::InfiniteFuture();
-    return ready;
+    return progress;
   }
   StepFetch(own, out);
   behind_since_ = std::min(behind_since_, own.facts.now);
-  if (own.facts.now - behind_since_ >= kLostAfter) ReplaceLostState(own, &ready, out);
-  return ready;
+  if (own.facts.now - behind_since_ >= kLostAfter) ReplaceLostState(own, &progress.ready, out);
+  return progress;
 }
 
 absl::Time ConfigReplicator::NextDeadline() const {

@@ -50,11 +50,23 @@ class ConfigReplicator {
   };
   // Entries to propose, each with the ticket of its ChangeConfig. Ticket 0 has no caller.
   using Ready = std::vector<std::pair<uint64_t, ledger::ConfigChanged>>;
+  struct Progress {
+    Ready ready;
+    bool changed = false;        // The engine needs state() at once.
+    std::string rotated_secret;  // The secret to prove from now on. Empty if there is no news.
+  };
+  struct Location {
+    ledger::LogDisk& folder;  // Makes files that only their owner can read.
+    std::string name;
+  };
 
-  // `draw_salt` returns what nobody can guess. `random` and `last_ask` must outlive this object.
-  ConfigReplicator(std::unique_ptr<ConfigFile> file,
-                   std::function<ledger::ConfigDigest()> draw_salt, absl::BitGenRef random,
-                   uint64_t& last_ask);
+  // `random` and `last_ask` must outlive this object.
+  ConfigReplicator(absl::BitGenRef random, uint64_t& last_ask)
+      : random_(random), last_ask_(last_ask) {}
+
+  // Call first. `make_secret` returns text that nobody can guess, for salts. If it is null, they
+  // come from `random`.
+  absl::Status Open(const Location& location, std::function<std::string()> make_secret);
 
   // Takes up own.view, and updates state(). Step() does so too.
   absl::Status Follow(const Own& own, ControlOutput* out);
@@ -70,7 +82,7 @@ class ConfigReplicator {
   // Absent if the request was not one of this object's.
   std::optional<absl::Status> OnAnswered(const Own& own, const Answered& input);
 
-  absl::StatusOr<Ready> Step(const Own& own, ControlOutput* out);
+  absl::StatusOr<Progress> Step(const Own& own, ControlOutput* out);
   absl::Time NextDeadline() const;
 
  private:
@@ -99,12 +111,13 @@ class ConfigReplicator {
   const slots::NodeInfo* ChooseSource(const Own& own);
   void ReplaceLostState(const Own& own, Ready* ready, ControlOutput* out);
 
-  const std::unique_ptr<ConfigFile> file_;
-  const std::function<ledger::ConfigDigest()> draw_salt_;
+  std::unique_ptr<ConfigFile> file_;
+  std::function<std::string()> make_secret_;
   absl::BitGenRef random_;
   uint64_t& last_ask_;
 
   ConfigState state_;
+  ConfigState reported_;    // At the last Step().
   bool caught_up_ = false;  // Since this process became a member of its log.
   std::vector<Offer> offers_;
 

@@ -123,6 +123,22 @@ TEST_F(ControlConfig, NothingIsSharedWhileAMemberIsOlder) {
   EXPECT_FALSE(ViewOf(0).SharesConfig());
 }
 
+TEST_F(ControlConfig, ClearingLeavesNoEntryThatAnOlderBuildCannotRead) {
+  Form(3);
+  ASSERT_EQ(Await(Append(0, "a")), absl::OkStatus());
+  const std::string digest(ConfigOf(0).decided.bytes());
+  const auto has_entry = [&](int host) {
+    return std::ranges::any_of(sim_->CopyFolder(host).disks[0], [&](const auto& file) {
+      return file.second.find(digest) != std::string::npos;
+    });
+  };
+  ASSERT_TRUE(has_entry(0));
+  sim_->ChangeConfig(0, {.expected = ConfigOf(0).decided, .clears = true}, nullptr);
+  ASSERT_TRUE(AllHave("", {0, 1, 2}));
+  Run(absl::Seconds(1));
+  for (const int host : {0, 1, 2}) EXPECT_FALSE(has_entry(host)) << host;
+}
+
 TEST_F(ControlConfig, ChangingOneOfTenThousandUsersSendsOnlyThatOne) {
   options_.fixed_voters = 3;  // The others have to fetch each change.
   Form(5);

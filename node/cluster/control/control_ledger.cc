@@ -163,7 +163,7 @@ absl::Status ControlNode::Perform(const MembershipOrders& orders, ControlOutput*
     if (!status.ok()) return status;
     if (orders.log == MembershipOrders::Log::kSwitch) {
       libraries_->OnLogSwitched();
-      config_->OnLogSwitched();
+      config_.OnLogSwitched();
       // If the node was waiting, the engine must not get the old log's map now.
       if (stored_map_.map() != nullptr) publisher_.ClearMap();
       stored_map_.StopWaiting();
@@ -204,7 +204,7 @@ absl::Status ControlNode::TakeMap(ControlOutput* out) {
   publisher_.SetMap(map, ledger_->SharedView());
   failover_.OnMap(map);
   stored_map_.OnView(publisher_.view(), out);
-  if (absl::Status followed = config_->Follow(ConfigOwn(), out); !followed.ok()) return followed;
+  if (absl::Status followed = config_.Follow(ConfigOwn(), out); !followed.ok()) return followed;
   // A restarted voter passes through old maps, whose members and addresses are obsolete.
   const bool obsolete = stored_map_.IsObsolete(map->version());
   const MembershipOrders orders = obsolete ? MembershipOrders() : membership_.OnMap(Facts(), out);

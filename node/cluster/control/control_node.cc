@@ -85,7 +85,7 @@ absl::Status ControlNode::Begin(bool ledger_was_empty, ControlOutput* out) {
   if (!libraries.ok()) return libraries.status();
   libraries_ = *std::move(libraries);
   absl::Status status = secret_.Open(files_.secret, files_.make_secret, out);
-  if (status.ok()) status = OpenConfig();
+  if (status.ok()) status = config_.Open(files_.config, files_.make_secret);
   if (!status.ok()) return status;
   OpenGossip();
   status = OpenLog(out);
@@ -148,17 +148,11 @@ absl::Status ControlNode::StepAll(const ControlInput& input, ControlOutput* out)
     status = StepLedger(*std::exchange(newer_map_, std::nullopt), out);
     if (!status.ok()) return status;
   }
-  status = StepRecovery(out);
-  if (!status.ok()) return status;
-  status = StepMembership(out);
-  if (!status.ok()) return status;
-  status = StepStoredMap(out);
-  if (!status.ok()) return status;
-  status = StepFailover(out);
-  if (!status.ok()) return status;
-  status = StepLibraries(out);
-  if (status.ok()) status = StepConfig(out);
-  if (!status.ok()) return status;
+  for (const auto step :
+       {&ControlNode::StepRecovery, &ControlNode::StepMembership, &ControlNode::StepStoredMap,
+        &ControlNode::StepFailover, &ControlNode::StepLibraries, &ControlNode::StepConfig}) {
+    if (status = (this->*step)(out); !status.ok()) return status;
+  }
   secret_.Step(SecretOwn(), out);
   membership_.StepSearch(Facts(), out);
   StepLease(out);
@@ -201,6 +195,17 @@ absl::Status ControlNode::StepLibraries(ControlOutput* out) {
   return absl::OkStatus();
 }
 
+absl::Status ControlNode::StepConfig(ControlOutput* out) {
+  const absl::StatusOr<ConfigReplicator::Progress> progress = config_.Step(ConfigOwn(), out);
+  if (!progress.ok()) return progress.status();
+  if (progress->changed) publisher_.MarkUrgent();
+  secret_.OnRotated(progress->rotated_secret, out);
+  for (const auto& [ticket, entry] : progress->ready) {
+    if (absl::Status status = Propose(entry, ForCaller{ticket}, out); !status.ok()) return status;
+  }
+  return absl::OkStatus();
+}
+
 void ControlNode::StepLease(ControlOutput* out) {
   const LeaseInput input{.map = publisher_.map(),
                          .view = publisher_.view(),
@@ -214,7 +219,7 @@ absl::Time ControlNode::NextDeadline() const {
   return std::min({secret_.NextDeadline(), ledger_->NextDeadline(), gossip_->NextDeadline(),
                    libraries_->NextDeadline(), failover_.NextDeadline(), lease_.NextDeadline(),
                    membership_.NextDeadline(), recovery_.NextDeadline(), stored_map_.NextDeadline(),
-                   publisher_.NextDeadline(), config_->NextDeadline()});
+                   publisher_.NextDeadline(), config_.NextDeadline()});
 }
 
 absl::Status ControlNode::On(const RpcRequest& input, ControlOutput* out) {
@@ -229,8 +234,7 @@ absl::Status ControlNode::On(const RpcRequest& input, ControlOutput* out) {
     if (recovery_.OnRpcRequest(RecoveryOwn(), input, out)) guard_.OnSurveyed(now_);
     return absl::OkStatus();
   }
-  if (ConfigReplicator::Handles(input.method))
-    return config_->OnRpcRequest(ConfigOwn(), input, out);
+  if (ConfigReplicator::Handles(input.method)) return config_.OnRpcRequest(ConfigOwn(), input, out);
   if (ReplicatedLibraries::Handles(input.method))
     return libraries_->OnRpcRequest(Facts(), input, out);
   out->answers.push_back(
@@ -240,7 +244,7 @@ absl::Status ControlNode::On(const RpcRequest& input, ControlOutput* out) {
 
 absl::Status ControlNode::On(const Answered& input, ControlOutput* out) {
   if (libraries_->OnAnswered(now_, input)) return absl::OkStatus();
-  if (std::optional<absl::Status> taken = config_->OnAnswered(ConfigOwn(), input)) return *taken;
+  if (std::optional<absl::Status> taken = config_.OnAnswered(ConfigOwn(), input)) return *taken;
   if (recovery_.OnAnswered(now_, input, out)) return absl::OkStatus();
   if (secret_.OnAnswered(SecretOwn(), input, out)) return absl::OkStatus();
   return Perform(membership_.OnAnswered(Facts(), input, out), out);
@@ -254,6 +258,10 @@ absl::Status ControlNode::On(const ProposeChange& input, ControlOutput* out) {
 absl::Status ControlNode::On(const ChangeLibraries& input, ControlOutput*) {
   libraries_->OnChange(now_, input);
   return absl::OkStatus();
+}
+
+absl::Status ControlNode::On(const ChangeConfig& input, ControlOutput* out) {
+  return config_.OnChange(ConfigOwn(), input, out);
 }
 
 absl::Status ControlNode::On(const CloseBus& input, ControlOutput* out) {

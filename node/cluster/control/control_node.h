@@ -68,8 +68,7 @@ class ControlNode {
     NodeFile& file;
     ledger::Storage& storage;
     ledger::LogDisk& libraries;
-    ledger::LogDisk& config_folder;  // Makes files that only their owner can read.
-    std::string config_name;
+    ConfigReplicator::Location config;
     // Null: the members do not agree on a secret by themselves (it is configured).
     SecretFile* secret = nullptr;
     std::function<std::string()> make_secret = nullptr;  // Random text that nobody can guess.
@@ -147,6 +146,7 @@ class ControlNode {
   absl::Status On(const Answered& input, ControlOutput* out);
   absl::Status On(const ProposeChange& input, ControlOutput* out);
   absl::Status On(const ChangeLibraries& input, ControlOutput* out);
+  absl::Status On(const ChangeConfig& input, ControlOutput* out);
   absl::Status On(const CloseBus& input, ControlOutput* out);
   absl::Status On(const MeetNode& input, ControlOutput* out);
   absl::Status On(const ResetNode& input, ControlOutput* out);
@@ -161,6 +161,7 @@ class ControlNode {
   absl::Status StepMembership(ControlOutput* out);
   absl::Status StepFailover(ControlOutput* out);
   absl::Status StepLibraries(ControlOutput* out);
+  absl::Status StepConfig(ControlOutput* out);
   void StepLease(ControlOutput* out);
 
   // control_frames.cc: frames to and from other members.
@@ -186,11 +187,6 @@ class ControlNode {
   absl::Status Settle(const Waiting& waiting, const ledger::ApplyResult& result,
                       ControlOutput* out);
   absl::Status TakeMap(ControlOutput* out);
-
-  // control_config.cc: the shared configuration.
-  absl::Status OpenConfig();
-  absl::Status On(const ChangeConfig& input, ControlOutput* out);
-  absl::Status StepConfig(ControlOutput* out);
 
   // control_restart.cc: the stored map and the recovery of a quorum.
   void RestoreStoredMap(bool ledger_was_empty, ControlOutput* out);
@@ -230,9 +226,8 @@ class ControlNode {
   PicturePublisher publisher_;
   BusSecret secret_{last_ask_};
   std::unique_ptr<ReplicatedLibraries> libraries_;
+  ConfigReplicator config_{random_, last_ask_};
 
-  std::unique_ptr<ConfigReplicator> config_;
-  ConfigState config_seen_;  // At the last StepConfig().
   std::unique_ptr<ledger::Ledger> ledger_;
   std::map<uint64_t, Waiting> waiting_;  // By the ledger's ticket.
   uint64_t earlier_elections_ = 0;       // Elections of the ledgers that this process has closed.

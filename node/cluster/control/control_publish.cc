@@ -23,16 +23,22 @@ void LogGossip(const slots::SlotMap& map, const gossip::Output& said, ControlOut
   }
 }
 
+gossip::Options GossipOptionsOf(const ControlOptions& options, const slots::NodeId& self,
+                                absl::Time now) {
+  gossip::Options gossip;
+  gossip.self = self;
+  gossip.boot = options.boot;
+  gossip.first_incarnation = std::max<int64_t>(1, absl::ToUnixMillis(now));
+  gossip.node_timeout = options.node_timeout;
+  gossip.protocol = options.protocol;
+  return gossip;
+}
+
 }  // namespace
 
 void ControlNode::OpenGossip() {
-  gossip::Options gossip;
-  gossip.self = self();
-  gossip.boot = options_.boot;
-  gossip.first_incarnation = std::max<int64_t>(1, absl::ToUnixMillis(now_));
-  gossip.node_timeout = options_.node_timeout;
-  gossip.protocol = options_.protocol;
-  gossip_ = std::make_unique<gossip::Machine>(gossip, now_, random_);
+  gossip_ =
+      std::make_unique<gossip::Machine>(GossipOptionsOf(options_, self(), now_), now_, random_);
 }
 
 // Sets the values that this node's gossip beats report about it.
@@ -67,7 +73,7 @@ void ControlNode::Publish(ControlOutput* out) {
   if (!publisher_.changed()) return;
   ClusterPicture picture;
   picture.libraries = libraries_->texts();
-  picture.config = config_->state();
+  picture.config = config_.state();
   picture.faults = faults_.Lasting();
   picture.ledger_index = ledger_->applied_index();
   picture.ledger_elections = ledger_elections();

@@ -40,7 +40,7 @@ class NodeDirectory {
 
   // The caller adds Files::make_secret.
   ControlNode::Files files() {
-    return {*record_, *storage_, *library_disk_, *private_disk_, config_name_, secret_.get()};
+    return {*record_, *storage_, *library_disk_, {*private_disk_, config_name_}, secret_.get()};
   }
   NodesConfWriter& nodes_conf() { return *writer_; }
   // Adds the host names of the members that nodes.conf did not list. Call it before Hints.

@@ -129,6 +129,7 @@ cc_test(
     deps = [
         ":change_planner",
         ":config_follower",
+        "//node/cluster/commands",
         "//node/commands/acl",
         "//node/commands/server",
         "//node/commands/testing:test_engine",

@@ -36,7 +36,10 @@ AllNodes::Answer AppliedPoll::Answer(Args request) const {
   for (const auto& [key, problem] : follower_.problems()) {
     // A setting that was reset has no record.
     const ConfigRecord* const record = follower_.applied().Find(key.kind, key.name);
-    if (record != nullptr && record->changed_ms != ParseUint64(request[2])) continue;
+    const bool concerned = record != nullptr
+                               ? record->changed_ms == ParseUint64(request[2])
+                               : std::ranges::binary_search(follower_.last_changed(), key);
+    if (!concerned) continue;
     answer.push_back(StrCat(DescribeRecord(key), ": ", problem));
     if (answer.size() > kProblemsMax) break;
   }

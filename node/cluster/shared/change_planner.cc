@@ -161,10 +161,10 @@ absl::Status ChangePlanner::SetSetting(const SharedEdit& edit) {
   return name == kRequirepass ? SetPassword(value) : absl::OkStatus();
 }
 
-// The replicas get the password too, if they log in as the default user.
+// The replicas get the password too, if they log in as the default user or have none yet.
 absl::Status ChangePlanner::SetPassword(const std::string& password) {
   const std::string user = draft_.Setting(kPrimaryuser);
-  if ((user.empty() || user == kDefaultUserName) &&
+  if ((user.empty() || user == kDefaultUserName || draft_.Setting(kPrimaryauth).empty()) &&
       !named_settings_.contains(std::string(kPrimaryauth))) {
     draft_.Write({{ConfigKind::kSetting, std::string(kPrimaryauth)}, password});
   }
@@ -176,6 +176,11 @@ absl::Status ChangePlanner::ResetSetting(const std::string& given) {
   const std::optional<SettingState> state = input_.settings.StateOf(given);
   const std::string name = state.has_value() ? state->name : given;
   const ConfigRecord* const record = draft_.Find(ConfigKind::kSetting, name);
+  if (record == nullptr && name == kRequirepass && access_.IsShared(kDefaultUserName)) {
+    return absl::FailedPreconditionError(
+        "the passwords of the user 'default' were set with 'slotmesh users'. Reset them with "
+        "'slotmesh users reset default'");
+  }
   if (record == nullptr) {
     if (state.has_value()) return absl::OkStatus();
     return absl::InvalidArgumentError(
@@ -202,7 +207,20 @@ absl::Status ChangePlanner::Clear() {
         "every node, and restart them first");
   }
   planned_.clears = true;
-  return absl::OkStatus();
+  if (!input_.is_current) return absl::OkStatus();
+  for (const auto& record : input_.stored.records()) {
+    const auto& [kind, name] = record->key;
+    if (kind == ConfigKind::kUser || kind == ConfigKind::kDeletedUser) draft_.ResetUser(name);
+    if (kind == ConfigKind::kSetting) draft_.Erase(kind, name);
+  }
+  const AclUser& own = *draft_.User(kDefaultUserName);
+  if (!access_.default_needs_login() || !own.enabled() || !own.needs_no_password()) {
+    return absl::OkStatus();
+  }
+  return absl::FailedPreconditionError(
+      "this would admit clients without a password. Put the users into the nodes' files and "
+      "restart "
+      "the nodes first. To remove the password, run 'slotmesh users reset default'");
 }
 
 absl::Status ChangePlanner::StepRotation(const SharedEdit& edit) {
@@ -235,6 +253,7 @@ void ChangePlanner::ForgetOldDeletions() {
 absl::StatusOr<PlannedChange> ChangePlanner::Finish() {
   const absl::Status safe = CheckLockout(input_.engine, before_, draft_, input_.has_replicas);
   if (!safe.ok()) return safe;
+  if (planned_.clears) return std::move(planned_);
   if (!draft_.touched_users().empty()) ForgetOldDeletions();
   planned_.change = draft_.ToChange();
   const size_t bytes = input_.stored.With(planned_.change, {}).bytes();

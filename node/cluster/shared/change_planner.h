@@ -28,6 +28,7 @@ struct PlanningInput {
   ConfigStore& settings;  // Some values are checked by applying and undoing them.
   bool has_replicas = false;
   std::function<std::string()> draw_secret;
+  bool is_current = true;  // `stored` is the decided state. Only a clearing is planned without it.
 };
 
 struct PlannedChange {

@@ -9,6 +9,7 @@
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
+#include "node/cluster/commands/cluster_family.h"
 #include "node/cluster/shared/config_follower.h"
 #include "node/commands/acl/acl.h"
 #include "node/commands/server/server.h"
@@ -33,11 +34,14 @@ class ChangePlannerTest : public testing::Test {
   void SetUp() override { StartNode(""); }
 
   void StartNode(const std::string& config) {
-    node_ = std::make_unique<TestEngine>(TestEngine::Options{
-        .families = {{AclCommandRows()}, {ServerContainerCommands()}, {ReplicationCommands()}},
-        .config = config});
+    node_ =
+        std::make_unique<TestEngine>(TestEngine::Options{.families = {{AclCommandRows()},
+                                                                      {ServerContainerCommands()},
+                                                                      {ReplicationCommands()},
+                                                                      {ClusterCommands()}},
+                                                         .config = config});
     follower_ = std::make_unique<ConfigFollower>(node_->engine(), node_->settings(), log_);
-    follower_->Start(state_);
+    follower_->Start(state_, /*has_current_aof=*/false);
     follower_->OnLoaded();
   }
 
@@ -52,7 +56,7 @@ class ChangePlannerTest : public testing::Test {
     const absl::StatusOr<PlannedChange> planned = PlanChange(
         {*state_.stored, node_->engine(), node_->settings(), has_replicas_, nullptr}, edits);
     if (!planned.ok()) return std::string(planned.status().message());
-    Decide(planned->change);
+    if (!planned->clears) Decide(planned->change);
     return "OK";
   }
 
@@ -110,7 +114,8 @@ TEST_F(ChangePlannerTest, OneWrongEditChangesNothing) {
 }
 
 TEST_F(ChangePlannerTest, TheLastAdministratorCannotBeLockedOut) {
-  for (const char* rule : {"off", "-@admin", "resetpass", "-acl|setuser", "reset"}) {
+  for (const char* rule :
+       {"off", "-@admin", "resetpass", "-acl|setuser", "-cluster|nodes", "reset"}) {
     EXPECT_THAT(SetUser("default", {rule}), HasSubstr("last administrator")) << rule;
   }
   ASSERT_EQ(SetUser("admin", {"on", ">secret", "+@all"}), "OK");
@@ -130,6 +135,8 @@ TEST_F(ChangePlannerTest, TheReplicasCannotBeLockedOutButTheirPasswordCanRotate)
         Set("masterauth", "new"), Set("masteruser", "nobody")}) {
     EXPECT_THAT(refusal, HasSubstr("lock out the replicas"));
   }
+  has_replicas_ = true;
+  EXPECT_THAT(Set("tls-replication", "yes"), HasSubstr("has no port"));
   EXPECT_EQ(SetUser("copier", {">new"}), "OK");
   EXPECT_EQ(Set("masterauth", "new"), "OK");
   EXPECT_EQ(SetUser("copier", {"<old"}), "OK");
@@ -148,6 +155,26 @@ TEST_F(ChangePlannerTest, RequirepassChangesTheDefaultUserAndTheReplicasTogether
   EXPECT_EQ(node_->settings().Value("masterauth"), "own");
   EXPECT_EQ(node_->settings().Value("requirepass"), "own");
   EXPECT_TRUE(state_.stored->empty());
+}
+
+TEST_F(ChangePlannerTest, ClearingRemovesNeitherTheLastPasswordNorTheLastAdministrator) {
+  ASSERT_EQ(Set("requirepass", "shared"), "OK");
+  EXPECT_THAT(Edit({{Kind::kClear}}), HasSubstr("without a password"));
+  StartNode("requirepass own\nmasterauth own\n");
+  EXPECT_EQ(Edit({{Kind::kClear}}), "OK");
+  state_ = {};
+  StartNode("");
+  ASSERT_TRUE(access().SetUser("default", {"off"}).ok());
+  ASSERT_EQ(SetUser("admin", {"on", ">secret", "+@all"}), "OK");
+  EXPECT_THAT(Edit({{Kind::kClear}}), HasSubstr("last administrator"));
+}
+
+TEST_F(ChangePlannerTest, ResettingRequirepassSaysWhenTheUserHasOtherPasswords) {
+  ASSERT_EQ(Set("requirepass", "old"), "OK");
+  ASSERT_EQ(SetUser("default", {">new"}), "OK");
+  ASSERT_EQ(Set("masterauth", "new"), "OK");
+  ASSERT_EQ(SetUser("default", {"<old"}), "OK");
+  EXPECT_THAT(Edit({{Kind::kResetSetting, "requirepass"}}), HasSubstr("users reset default"));
 }
 
 TEST_F(ChangePlannerTest, AClientThatRepeatsItsRulesAtEachNodeAddsOneSelector) {

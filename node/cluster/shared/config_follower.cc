@@ -48,18 +48,22 @@ std::string DescribeRecord(const ConfigKey& key) {
                 absl::Utf8SafeCHexEscape(key.name), "'");
 }
 
-void ConfigFollower::Start(const ConfigState& state) {
-  std::shared_ptr<const SharedConfig> config = state.stored;
-  const bool open = !engine_.access.default_needs_login();
-  if (state.missing && open && config->Find(ConfigKind::kUser, kDefaultUserName) == nullptr) {
+void ConfigFollower::Start(const ConfigState& state, bool has_current_aof) {
+  ConfigChange assumed;
+  if (state.missing && !engine_.access.default_needs_login() &&
+      state.stored->Find(ConfigKind::kUser, kDefaultUserName) == nullptr) {
     log_.Warning(
         "The cluster shares users or settings, but this node has no copy of them. Its default user "
         "is disabled until another member has sent them.");
-    const ConfigChange disable{
-        .written = {{{ConfigKind::kUser, std::string(kDefaultUserName)}, "off"}}};
-    config = std::make_shared<const SharedConfig>(config->With(disable, config->digest()));
+    assumed.written.push_back({{ConfigKind::kUser, std::string(kDefaultUserName)}, "off"});
   }
-  ApplyDifference(std::move(config));
+  // Otherwise the cluster's appendonly would replace the unread file with an empty one.
+  if (state.behind && has_current_aof && !engine_.config.appendonly) {
+    assumed.written.push_back({{ConfigKind::kSetting, "appendonly"}, "yes"});
+  }
+  ApplyDifference(assumed.empty() ? state.stored
+                                  : std::make_shared<const SharedConfig>(
+                                        state.stored->With(assumed, state.stored->digest())));
   as_of_ = state.as_of;
   started_ = true;
 }
@@ -80,6 +84,7 @@ void ConfigFollower::ApplyDifference(std::shared_ptr<const SharedConfig> next) {
   const std::shared_ptr<const SharedConfig> before = std::exchange(applied_, std::move(next));
   const std::vector<ConfigKey> keys = DifferingKeys(before->records(), applied_->records());
   if (keys.empty()) return;
+  last_changed_ = keys;
   const bool one = DescribeRecord(keys.front()) == DescribeRecord(keys.back());
   log_.Notice(StrCat("Applying the cluster's configuration: ", DescribeRecord(keys.front()),
                      one ? "" : StrCat(" and ", keys.size() - 1, " more")));

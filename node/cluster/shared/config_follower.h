@@ -13,6 +13,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "node/cluster/link/shared_config.h"
 #include "node/config/config_store.h"
@@ -37,8 +38,9 @@ class ConfigFollower {
   ConfigFollower(Engine& engine, ConfigStore& settings, Log& log)
       : engine_(engine), settings_(settings), log_(log) {}
 
-  // Call once, when the node has its own users and modules and before it opens a client's port.
-  void Start(const ConfigState& state);
+  // Call once, when the node has its own users and modules and before it opens a client's port. A
+  // node that lacks the latest state assumes what loses no data and admits no stranger.
+  void Start(const ConfigState& state, bool has_current_aof);
   // From now on, settings change whenever the node loads nothing.
   void OnLoaded() { loaded_ = true; }
   // Call with each picture, and several times a second. Not within a command.
@@ -51,6 +53,8 @@ class ConfigFollower {
   const slots::MapVersion& as_of() const { return as_of_; }
   // Why a user or a setting is not as the cluster has decided.
   const std::map<ConfigKey, std::string>& problems() const { return problems_; }
+  // The records that the latest change has written or erased. Sorted.
+  const std::vector<ConfigKey>& last_changed() const { return last_changed_; }
 
  private:
   void ApplyDifference(std::shared_ptr<const SharedConfig> next);
@@ -66,6 +70,7 @@ class ConfigFollower {
   std::shared_ptr<const SharedConfig> applied_ = std::make_shared<SharedConfig>();
   slots::MapVersion as_of_;
   std::map<ConfigKey, std::string> problems_;
+  std::vector<ConfigKey> last_changed_;
   std::set<std::string> postponed_;  // Settings that wait for the end of a load.
   bool started_ = false;
   bool loaded_ = false;

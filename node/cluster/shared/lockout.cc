@@ -15,13 +15,14 @@ bool MayRun(const Engine& engine, const AclUser& user,
   return command != nullptr && AccessControl::Check(user, *command, args).allowed();
 }
 
-// An administrator can log in, and can repair users and settings.
+// An administrator can log in, can change users, and may run what the tool needs to reach the bus.
 bool IsAdministrator(const Engine& engine, const AclUser* user) {
   if (user == nullptr || !user->enabled()) return false;
   const bool by_certificate = engine.config.tls_auth_clients_user != TlsUser::kOff;
   return (user->needs_no_password() || !user->password_hashes().empty() || by_certificate) &&
          MayRun(engine, *user, {"acl", "setuser", "name"}) &&
-         MayRun(engine, *user, {"config", "get", "name"});
+         MayRun(engine, *user, {"config", "get", "name"}) &&
+         MayRun(engine, *user, {"cluster", "nodes"});
 }
 
 bool LosesLastAdministrator(const Engine& engine, const ConfigDraft& before,
@@ -52,6 +53,10 @@ bool ReplicasCanLogIn(const Engine& engine, const ConfigDraft& draft) {
          MayRun(engine, *user, {"replconf", "ack", "0"});
 }
 
+bool HasPortForReplicas(const Config& config, const ConfigDraft& draft) {
+  return (draft.Setting("tls-replication") == "yes" ? config.tls_port : config.port) != 0;
+}
+
 }  // namespace
 
 absl::Status CheckLockout(const Engine& engine, const ConfigDraft& before, const ConfigDraft& after,
@@ -59,7 +64,12 @@ absl::Status CheckLockout(const Engine& engine, const ConfigDraft& before, const
   if (LosesLastAdministrator(engine, before, after)) {
     return absl::FailedPreconditionError(
         "This would lock out the last administrator. First add another user who may run ACL "
-        "SETUSER and CONFIG GET");
+        "SETUSER, CONFIG GET and CLUSTER NODES");
+  }
+  if (has_replicas && HasPortForReplicas(engine.config, before) &&
+      !HasPortForReplicas(engine.config, after)) {
+    return absl::FailedPreconditionError(
+        "This would lock out the replicas, because this node has no port for that tls-replication");
   }
   const bool replicates = has_replicas || !before.Setting(kPrimaryauth).empty();
   if (!replicates || !ReplicasCanLogIn(engine, before) || ReplicasCanLogIn(engine, after))

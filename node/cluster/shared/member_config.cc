@@ -26,9 +26,9 @@ MemberConfig::MemberConfig(Dependencies dependencies)
       follower_(deps_.engine, deps_.settings, deps_.log),
       poll_(deps_.state, deps_.nodes, follower_, deps_.engine.clock) {}
 
-void MemberConfig::Start() {
+void MemberConfig::Start(bool has_current_aof) {
   const ConfigState& state = deps_.state.picture().config;
-  follower_.Start(state);
+  follower_.Start(state, has_current_aof);
   const std::string& configured = deps_.engine.config.cluster_secret;
   const std::string current = RotatedSecret::For(state, configured).current;
   if (configured.empty() || current.empty() || current == configured) return;
@@ -78,7 +78,7 @@ absl::Status MemberConfig::CheckProtocol() const {
   if (deps_.state.picture().protocol >= ledger::kSharedConfigSince) return absl::OkStatus();
   return absl::FailedPreconditionError(
       "A member runs an older version of slotmesh, which cannot share users, settings or required "
-      "modules. Upgrade all members first");
+      "modules. Upgrade all members first. slotmesh nodes shows their versions");
 }
 
 void MemberConfig::Submit(std::vector<SharedEdit> edits, Done done) {
@@ -121,7 +121,8 @@ bool MemberConfig::ProposeFirst() {
                             .engine = deps_.engine,
                             .settings = deps_.settings,
                             .has_replicas = HasReplicas(*picture.map),
-                            .draw_secret = deps_.draw_secret};
+                            .draw_secret = deps_.draw_secret,
+                            .is_current = current};
   absl::StatusOr<PlannedChange> planned = status.ok() ? PlanChange(input, first.edits) : status;
   if (!planned.ok()) {
     FailFirst(planned.status());

@@ -38,7 +38,7 @@ class MemberConfig : public SharedChanges {
   explicit MemberConfig(Dependencies dependencies);
 
   // As in ConfigFollower.
-  void Start();
+  void Start(bool has_current_aof);
   void OnLoaded();
   // Call with each picture, and several times a second.
   void Step();

@@ -52,7 +52,9 @@ std::vector<SharedEdit> ClusterEditsOf(CommandContext& ctx, Args args) {
     const bool immutable = directive != nullptr && directive->Has(kImmutable);
     if (!state.has_value()) return {};
     if (state->shareable && !immutable) {
-      any_shareable = true;
+      // A node that has turned this on by itself must be able to turn it off without the cluster.
+      any_shareable |=
+          state->name != "cluster-wide-changes" || state->origin == SettingOrigin::kCluster;
     } else if (state->value == args[i + 1]) {
       continue;  // Tools send back all that CONFIG GET has given them.
     } else if (immutable) {

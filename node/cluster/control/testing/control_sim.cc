@@ -70,8 +70,10 @@ void ControlSim::Start(int host) {
   options.protocol = ProtocolOf(host);
   options.keeps_every_write = options_.keeps_every_write;
   ControlOutput out;
-  ControlNode::Files files{*process->file, *process->storage, *process->library_disk,
-                           *process->file_disk, "nodes.conf.shared"};
+  ControlNode::Files files{*process->file,
+                           *process->storage,
+                           *process->library_disk,
+                           {*process->file_disk, "nodes.conf.shared"}};
   files.stored_view = stored_views_[host];
   absl::StatusOr<std::unique_ptr<ControlNode>> node =
       ControlNode::Open(options, files, hosts_.LocalNow(host), process->random, &out);
