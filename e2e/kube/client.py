@@ -51,6 +51,8 @@ class Client:
                 if error.code != "MOVED":
                     raise RespError(f"{error} (from {address[0]})") from None
                 host, _, port = str(error).split()[2].rpartition(":")
+            # That pod may restart before its name is the target of a redirection again.
+            self._connections.pop(address).close()
             address = (host, int(port))
             self._ranges = self._ask(address, "CLUSTER", "SLOTS")
         raise ConnectionError("the redirections do not end")
