@@ -1,4 +1,4 @@
-// What the subcommands share that change the cluster's users, settings or secret. Calls block.
+// Helpers of the subcommands `users`, `config` and `secret`. Their calls block.
 #ifndef SLOTMESH_ADMIN_CLI_CONFIG_CHANGE_H_
 #define SLOTMESH_ADMIN_CLI_CONFIG_CHANGE_H_
 

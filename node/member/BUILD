@@ -629,6 +629,7 @@ cc_library(
     hdrs = ["config_admin.h"],
     deps = [
         ":engine_waits",
+        ":member_settings",
         "//admin/view:config_control",
         "//node/acl:password",
         "//node/cluster/serving:cluster_state",

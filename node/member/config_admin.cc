@@ -3,9 +3,9 @@
 #include <utility>
 
 #include "absl/strings/str_join.h"
-#include "absl/strings/str_split.h"
 #include "node/acl/password.h"
 #include "node/engine/access_control.h"
+#include "node/member/member_settings.h"
 #include "slots/ledger/wire.h"
 #include "slots/strings.h"
 
@@ -56,10 +56,8 @@ void AddSettings(const ConfigStore& settings, const SharedConfig& shared, Config
 
 void AddUsers(const AccessControl& access, ConfigReport* report) {
   for (const auto& [name, user] : access.users().all()) {
-    std::vector<std::string> rules = absl::StrSplit(user->Describe(), ' ');
-    std::erase_if(rules, [](const std::string& word) { return word.starts_with('#'); });
     report->users.push_back({.name = name,
-                             .rules = absl::StrJoin(rules, " "),
+                             .rules = absl::StrJoin(RulesWithoutPasswords(*user), " "),
                              .passwords = static_cast<uint32_t>(user->password_hashes().size()),
                              .shared = access.IsShared(name)});
   }

@@ -37,6 +37,12 @@ uint32_t DigestOfWords(std::string_view key, std::vector<std::string> words) {
 
 }  // namespace
 
+std::vector<std::string> RulesWithoutPasswords(const AclUser& user) {
+  std::vector<std::string> rules = absl::StrSplit(user.Describe(), ' ');
+  std::erase_if(rules, [](const std::string& word) { return word.starts_with('#'); });
+  return rules;
+}
+
 admin::MemberSettings GatherMemberSettings(const ConfigStore& settings, const AccessControl& access,
                                            std::string_view secret) {
   admin::MemberSettings result;
@@ -45,8 +51,7 @@ admin::MemberSettings GatherMemberSettings(const ConfigStore& settings, const Ac
   }
   for (const auto& [name, user] : access.users().all()) {
     if (access.IsShared(name)) continue;  // The finding config-not-applied covers it.
-    std::vector<std::string> rules = absl::StrSplit(user->Describe(), ' ');
-    std::erase_if(rules, [](const std::string& word) { return word.starts_with('#'); });
+    std::vector<std::string> rules = RulesWithoutPasswords(*user);
     const uint32_t passwords =
         secret.empty() ? 0 : DigestOfWords(StrCat(secret, "\n", name), user->password_hashes());
     result.users.push_back({name, DigestOfWords("", std::move(rules)), passwords});

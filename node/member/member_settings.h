@@ -4,13 +4,18 @@
 #ifndef SLOTMESH_NODE_MEMBER_MEMBER_SETTINGS_H_
 #define SLOTMESH_NODE_MEMBER_MEMBER_SETTINGS_H_
 
+#include <string>
 #include <string_view>
+#include <vector>
 
 #include "admin/view/urgent_control.h"
 #include "node/config/config_store.h"
 #include "node/engine/access_control.h"
 
 namespace slotmesh::node {
+
+// The words of AclUser::Describe(), without the hashes of passwords.
+std::vector<std::string> RulesWithoutPasswords(const AclUser& user);
 
 // `secret` keys the digests of passwords, so that nobody can test a guess against them without it.
 // If it is empty, the result says nothing about passwords.

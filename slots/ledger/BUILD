@@ -580,15 +580,6 @@ cc_library(
     ],
 )
 
-cc_library(
-    name = "replace_whole",
-    hdrs = ["replace_whole.h"],
-    deps = [
-        ":storage",
-        "@absl",
-    ],
-)
-
 cc_test(
     name = "state_config_test",
     size = "small",

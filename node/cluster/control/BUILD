@@ -24,8 +24,8 @@ cc_library(
     srcs = ["agreed_secret.cc"],
     hdrs = ["agreed_secret.h"],
     deps = [
+        ":node_record",
         "//slots:strings",
-        "//slots/ledger:replace_whole",
         "//slots/ledger:storage",
         "@absl",
     ],
@@ -945,11 +945,11 @@ cc_library(
     srcs = ["config_file.cc"],
     hdrs = ["config_file.h"],
     deps = [
+        ":node_record",
         "//node/cluster/link:library_digest",
         "//node/cluster/link:shared_config",
         "//slots:check",
         "//slots:strings",
-        "//slots/ledger:replace_whole",
         "//slots/ledger:storage",
         "//slots/ledger:wire",
         "@absl",

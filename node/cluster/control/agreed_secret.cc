@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "absl/strings/str_split.h"
-#include "slots/ledger/replace_whole.h"
+#include "node/cluster/control/node_record.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -32,7 +32,7 @@ class DiskSecretFile : public SecretFile {
   }
 
   absl::Status Save(const AgreedSecret& secret) override {
-    return ledger::ReplaceWhole(*folder_, name_, EncodeSecretFile(secret));
+    return ReplaceDiskFile(*folder_, name_, EncodeSecretFile(secret));
   }
 
  private:

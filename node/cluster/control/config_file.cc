@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/cluster/control/node_record.h"
 #include "node/cluster/link/library_digest.h"
 #include "slots/check.h"
-#include "slots/ledger/replace_whole.h"
 #include "slots/ledger/wire.h"
 #include "slots/strings.h"
 
@@ -213,7 +213,7 @@ absl::Status ConfigFile::Rewrite() {
   }
   frames_ = 1 + staged_.size();
   file_bytes_ = bytes.size();
-  return ledger::ReplaceWhole(folder_, name_, bytes);
+  return ReplaceDiskFile(folder_, name_, bytes);
 }
 
 }  // namespace slotmesh::node

@@ -104,6 +104,13 @@ TEST_F(ControlConfig, WithoutAMajorityNothingChangesAndARestartedNodeKeepsWhatIt
   EXPECT_TRUE(AllHave("a,", {0, 1, 2}));
 }
 
+TEST_F(ControlConfig, OnlySoManyChangesWaitForTheVoters) {
+  Form(3);
+  Cut(2);
+  for (size_t i = 0; i < ConfigReplicator::kOffersMax; ++i) Append(2, StrCat(i));
+  EXPECT_TRUE(absl::IsResourceExhausted(Await(Append(2, "one more"))));
+}
+
 TEST_F(ControlConfig, AJoinerGetsEverythingEvenIfItsLogIsOlder) {
   Begin(3);
   ASSERT_EQ(Await(Append(2, "a")), absl::OkStatus());

@@ -57,12 +57,12 @@ cc_library(
     hdrs = ["applied_poll.h"],
     deps = [
         ":config_follower",
+        "//node/cluster/link:control_link",
         "//node/cluster/link:map_versions",
         "//node/cluster/serving:cluster_state",
         "//node/config:shared_edit",
         "//node/engine:all_nodes",
         "//node/resp:numbers",
-        "//slots:host_port",
         "//slots:strings",
     ],
 )

@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "node/cluster/link/map_versions.h"
+#include "node/cluster/link/peers.h"
 #include "node/resp/numbers.h"
-#include "slots/host_port.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -55,7 +55,7 @@ void AppliedPoll::Await(uint64_t changed_ms, SharedOutcome outcome, Done done) {
            .outcome = std::move(outcome),
            .done = std::move(done)});
   for (const slots::NodeInfo& node : map.data().nodes) {
-    wait->pending[node.id] = JoinHostPort(node.ip, node.port != 0 ? node.port : node.tls_port);
+    wait->pending[node.id] = NameOf(map, node.id);
   }
   Ask(wait);
 }
