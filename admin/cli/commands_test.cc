@@ -91,6 +91,13 @@ TEST_F(CommandsTest, EveryCommandThatChangesSomethingAcceptsYes) {
                             "config get", "config diff", "check-rdb", "completion"));
 }
 
+TEST_F(CommandsTest, ACallThatGrpcCancelsNamesTheMemberThatShutsDown) {
+  FakeNode node({}, TestMapData({"0-16383"}));
+  node.control().view_error_ = absl::CancelledError("CANCELLED");
+  EXPECT_EQ(Run({"nodes"}, &node), kExitUnreachable);
+  EXPECT_THAT(err_, testing::HasSubstr(absl::StrCat(node.bus_port(), " is shutting down")));
+}
+
 TEST_F(CommandsTest, NamesInJsonAreEscaped) {
   FakeNode node({}, TestMapData({"0-16383"}));
   node.control().libraries_.libraries.push_back({.name = "a\"b\\"});

@@ -29,6 +29,7 @@ cc_library(
         "//admin/view:ownership_text",
         "//admin/view:voters",
         "//slots:database_text",
+        "//slots:host_port",
         "//slots:slot_map",
         "//slots:strings",
         "@absl",

@@ -112,6 +112,7 @@ absl::Status Operations::AddNode(const NodeAddress& node, const std::string& rep
   environment_.Report("join", StrCat("joining ", ToText(node)));
   if (auto status = Join(node); !status.ok()) return status;
   std::optional<NodeId> joined;
+  bool arbiter = false;
   const auto is_member = [&](const ClusterView& now) {
     if (const NodeInfo* found = FindByAddress(*now.map, node)) joined = found->id;
     // It may call itself by another address than the user does.
@@ -120,15 +121,14 @@ absl::Status Operations::AddNode(const NodeAddress& node, const std::string& rep
     }
     // A node that joins just after its start creates its shard only afterwards.
     const NodeInfo* const member = joined.has_value() ? now.map->FindNode(*joined) : nullptr;
-    return member != nullptr && (member->arbiter || !member->shard.is_zero());
+    arbiter = member != nullptr && member->arbiter;
+    return arbiter || (member != nullptr && !member->shard.is_zero());
   };
   if (auto status = WaitUntil("the joining", is_member); !status.ok()) return status;
   if (auto status = CloseBus(); !status.ok()) return status;
   if (!shard.has_value()) {
-    environment_.Report(
-        "done",
-        StrCat(ToText(node), " is a member; it owns no slots yet (next: slotmesh rebalance)"),
-        true);
+    const char* const next = arbiter ? "" : "; it owns no slots yet (next: slotmesh rebalance)";
+    environment_.Report("done", StrCat(ToText(node), " is a member", next), true);
     return absl::OkStatus();
   }
   if (!accept_data_loss && before->map->FindNode(*joined) != nullptr) {

@@ -7,6 +7,7 @@
 #include "admin/diagnosis/shard_health.h"
 #include "admin/view/voters.h"
 #include "slots/database_text.h"
+#include "slots/host_port.h"
 #include "slots/strings.h"
 
 namespace slotmesh::admin {
@@ -45,7 +46,7 @@ bool AllHaveSlots(const SlotMap& map) {
 
 }  // namespace
 
-std::string ToText(const NodeAddress& address) { return StrCat(address.host, ":", address.port); }
+std::string ToText(const NodeAddress& address) { return JoinHostPort(address.host, address.port); }
 
 absl::Status Operations::WaitUntil(const std::string& what,
                                    const std::function<bool(const ClusterView&)>& holds,

@@ -196,7 +196,8 @@ absl::StatusOr<bool> AofLoader::StepCommands(size_t bytes) {
         // Too late to cut it off: it has taken effect.
         return At(absl::StatusCode::kDataLoss, path, commands_->position(),
                   "The append only file is damaged: its bytes from here on do not match the "
-                  "checksum behind them");
+                  "checksum behind them. 'slotmesh check-aof --fix' discards them and all later "
+                  "writes, so copy the file first");
       case AofCommands::Step::kEnd:
         return EndOfCommands(/*cut_short=*/false);
       case AofCommands::Step::kCutShort:

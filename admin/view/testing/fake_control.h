@@ -24,6 +24,7 @@ class FakeControl : public ClusterControl {
 
   absl::StatusOr<ClusterView> View() override {
     absl::MutexLock lock(&mu_);
+    if (!view_error_.ok()) return view_error_;
     ClusterView view{.myself = TestNode(1), .map = TestMap(data_)};
     view.ok = view.map->assigned_slots() == slots::kSlotCount;
     if (!view.ok) view.reason = "not all slots are assigned";
@@ -313,7 +314,8 @@ class FakeControl : public ClusterControl {
   absl::Status closing_;               // The outcome of CloseBus.
   size_t closed_members_ = 0;          // The number of members at the last CloseBus.
   int polls_per_move_ = 2;
-  int abort_move_ = 0;   // The move of this number is aborted.
+  int abort_move_ = 0;  // The move of this number is aborted.
+  absl::Status view_error_;
   int unavailable_ = 0;  // So many calls fail first.
   int restarting_ = 0;   // So many moves cannot begin, behind those.
   bool forget_moves_ = false;
