@@ -1,4 +1,4 @@
-// slotmesh import, export.
+// slotmesh import, export, restore.
 #include <memory>
 #include <string>
 
@@ -7,11 +7,13 @@
 #include "absl/strings/str_format.h"
 #include "absl/time/time.h"
 #include "admin/cli/commands.h"
-#include "admin/cli/import_file.h"
 #include "admin/cli/other_server.h"
 #include "admin/cli/progress.h"
 #include "admin/import/import.h"
+#include "admin/restore/import_file.h"
+#include "admin/restore/restore.h"
 #include "admin/session/advice.h"
+#include "slots/strings.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -135,18 +137,23 @@ int CopyAndFollow(const Invocation& cli, const ImportOptions& options, bool once
   return kExitOk;
 }
 
-int RunImport(const Invocation& cli, const ImportArguments& args) {
+absl::StatusOr<ClusterWriter::Environment> ClusterToFill(const Invocation& cli) {
   const auto member = ChooseNode(ForCopy(cli.connect), cli.environment);
-  if (!member.ok()) return cli.Fail(member.status());
+  if (!member.ok()) return member.status();
   const auto open_member = ClientPorts(ForCopy(cli.connect));
-  if (!open_member.ok()) return cli.Fail(open_member.status());
-  const ClusterWriter::Environment cluster{*member, *open_member, cli.environment.now,
-                                           cli.environment.sleep};
+  if (!open_member.ok()) return open_member.status();
+  return ClusterWriter::Environment{*member, *open_member, cli.environment.now,
+                                    cli.environment.sleep};
+}
+
+int RunImport(const Invocation& cli, const ImportArguments& args) {
+  const auto cluster = ClusterToFill(cli);
+  if (!cluster.ok()) return cli.Fail(cluster.status());
   const auto source = ParseHostPort(args.other);
-  if (!source.ok() || absl::StrContains(args.other, '/')) return RunImportFile(cli, args, cluster);
+  if (!source.ok() || absl::StrContains(args.other, '/')) return RunImportFile(cli, args, *cluster);
   const auto open_source = OtherPorts(cli, args.server);
   if (!open_source.ok()) return cli.Fail(open_source.status());
-  return CopyAndFollow(cli, {*source, *open_source, cluster, args.replace}, args.once,
+  return CopyAndFollow(cli, {*source, *open_source, *cluster, args.replace}, args.once,
                        "The cluster has what the source had when it was last written to.\n");
 }
 
@@ -167,6 +174,87 @@ int RunExport(const Invocation& cli, const ImportArguments& args) {
       .from_single_port = true};
   return CopyAndFollow(cli, options, args.once,
                        "The target has what the databases had when they were last written to.\n");
+}
+
+struct RestoreArguments {
+  RestoreOptions options;
+  int database = -1;
+  std::string expiries = "keep";
+};
+
+std::string RestoreText(const RestoreReport& report, const RestoreOptions& options) {
+  std::string text = absl::StrCat(
+      options.dry_run ? "Would restore " : "Restored ", Counted(report.restored, "key"),
+      report.libraries > 0 ? absl::StrCat(". Function libraries: ", report.libraries) : "", ".\n");
+  const auto add = [&text](uint64_t keys, const char* what) {
+    if (keys > 0) absl::StrAppend(&text, Counted(keys, "key"), what, "\n");
+  };
+  add(report.existing, options.replace ? " would be replaced."
+                                       : " appeared meanwhile, and the restore left those alone.");
+  add(report.expired, options.shifts_expiries
+                          ? " had expired before the files were saved."
+                          : " had expired. --expiries shift gives each the time that it had left.");
+  add(report.other_databases,
+      " cannot go to this port. The ordinary port takes hash slots, and the single port takes the "
+      "whole databases that belong to no user.");
+  return text;
+}
+
+int RunRestore(const Invocation& cli, const RestoreArguments& args) {
+  const auto cluster = ClusterToFill(cli);
+  if (!cluster.ok()) return cli.Fail(cluster.status());
+  RestoreOptions options = args.options;
+  if (args.database >= 0) options.database = args.database;
+  options.shifts_expiries = args.expiries == "shift";
+  ImportLine line(cli.environment);
+  const auto report = Restore(options, *cluster, [&](const ImportProgress& progress) {
+    const bool interrupted = cli.environment.interrupted();
+    if (!cli.json && progress.keys > 0) line.Show(progress);
+    return !interrupted;
+  });
+  line.Close();
+  if (!report.ok()) return FailCopy(cli, report.status());
+  cli.environment.out(cli.json
+                          ? absl::StrFormat("{\"restored\": %d, \"expired\": %d, \"existing\": %d, "
+                                            "\"other_databases\": %d, \"libraries\": %d}\n",
+                                            report->restored, report->expired, report->existing,
+                                            report->other_databases, report->libraries)
+                          : RestoreText(*report, options));
+  return kExitOk;
+}
+
+Subcommand RestoreCommand() {
+  const auto args = std::make_shared<RestoreArguments>();
+  RestoreOptions& options = args->options;
+  return {
+      .name = "restore",
+      .summary = "Bring back the keys of RDB files, or some of them",
+      .options = {{.name = "files",
+                   .value = &options.paths,
+                   .help = "RDB files of any server, one for each shard, or a folder that has them",
+                   .required = true,
+                   .completes = Completes::kFile},
+                  {.name = "--match",
+                   .value = &options.patterns,
+                   .help = "Only keys that match this glob pattern; repeatable",
+                   .one_value_each = true},
+                  {.name = "--database",
+                   .value = &args->database,
+                   .help = "Only this database",
+                   .non_negative = true},
+                  {.name = "--expiries",
+                   .value = &args->expiries,
+                   .help = "With shift, each key and field gets the time that it had left",
+                   .shows_default = true,
+                   .choices = {"keep", "shift"}},
+                  {.name = "--replace",
+                   .value = &options.replace,
+                   .help = "Overwrite keys and function libraries that exist"},
+                  {.name = "--dry-run",
+                   .value = &options.dry_run,
+                   .help = "Say what would happen, and change nothing"}},
+      .action = WithArguments(&RunRestore, args),
+  };
 }
 
 Subcommand ImportCommand() {
@@ -233,6 +321,8 @@ Subcommand ExportCommand() {
 
 }  // namespace
 
-std::vector<Subcommand> ImportCommands() { return {ImportCommand(), ExportCommand()}; }
+std::vector<Subcommand> ImportCommands() {
+  return {ImportCommand(), ExportCommand(), RestoreCommand()};
+}
 
 }  // namespace slotmesh::admin

@@ -302,7 +302,7 @@ absl::Status ShardCopy::Copy(int database, absl::Span<const std::string> keys,
     NoteStreams(taken->states);
     NoteNames(&taken->states);
     std::vector<std::string> unreadable;
-    absl::Status done = writer_.Write(std::move(taken->states), &unreadable);
+    absl::Status done = writer_.Write(std::move(taken->states), {.unreadable = &unreadable});
     if (done.ok() && !unreadable.empty())
       done = CopyPlainly(database, unreadable, asks, &elsewhere);
     if (!done.ok()) return done;
@@ -323,7 +323,7 @@ absl::Status ShardCopy::CopyPlainly(int database, absl::Span<const std::string> 
       ++shared_.copied_plainly;
   }
   NoteStreams(taken->states);
-  return writer_.Write(std::move(taken->states));
+  return writer_.Write(std::move(taken->states), {});
 }
 
 absl::Status ShardCopy::Redirect(std::vector<Source::Elsewhere> elsewhere) {

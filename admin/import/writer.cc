@@ -31,14 +31,20 @@ bool RefusesPayload(std::string_view error) {
   return error == node::errors::kBadPayload || error == node::errors::kBadDataFormat;
 }
 
-void AppendChange(const KeyState& state, std::string* requests) {
+void AppendChange(const KeyState& state, ClusterWriter::Action action, std::string* requests) {
+  using Action = ClusterWriter::Action;
+  if (action == Action::kLookUp) return node::AppendRequest(*requests, {"EXISTS", state.key});
   if (state.payload.empty()) return node::AppendRequest(*requests, {"DEL", state.key});
   const std::string ttl = absl::StrCat(state.ttl_ms);
-  if (state.absolute_ttl) {
-    node::AppendRequest(*requests, {"RESTORE", state.key, ttl, state.payload, "REPLACE", "ABSTTL"});
-  } else {
-    node::AppendRequest(*requests, {"RESTORE", state.key, ttl, state.payload, "REPLACE"});
-  }
+  std::vector<std::string_view> words = {"RESTORE", state.key, ttl, state.payload};
+  if (action == Action::kReplace) words.emplace_back("REPLACE");
+  if (state.absolute_ttl) words.emplace_back("ABSTTL");
+  node::AppendRequest(*requests, words);
+}
+
+bool SaysKeyExists(const node::ReplyValue& reply, ClusterWriter::Action action) {
+  if (reply.is_error()) return reply.text.starts_with("BUSYKEY ");
+  return action == ClusterWriter::Action::kLookUp && reply.integer > 0;
 }
 
 }  // namespace
@@ -90,13 +96,14 @@ absl::Status ClusterWriter::Select(RespClient& client, int database) const {
 }
 
 // SELECT is not pipelined, because the writes behind a refused one would reach another database.
-absl::Status ClusterWriter::Enter(Owner& owner, const KeyState& state) const {
+absl::Status ClusterWriter::Enter(Owner& owner, const KeyState& state, Action action) const {
   if (owner.database != state.database) {
     if (absl::Status done = Select(owner.client, state.database); !done.ok()) return done;
     owner.database = state.database;
     owner.probed = false;
   }
-  if (routes_->clustered || !owner.synced || std::exchange(owner.probed, true)) {
+  if (routes_->clustered || !owner.synced || action == Action::kLookUp ||
+      std::exchange(owner.probed, true)) {
     return absl::OkStatus();
   }
   return AwaitCopies(owner, state.key);
@@ -130,12 +137,15 @@ absl::StatusOr<bool> ClusterWriter::LacksCopies(Owner& owner, const std::string&
 
 absl::Status ClusterWriter::ReadReplies(Owner& owner, std::vector<KeyState>& states,
                                         std::vector<bool>* again, std::string* why,
-                                        std::vector<std::string>* unreadable) {
+                                        const Wish& wish) {
   absl::Status refused;
   for (const int index : owner.asked) {
     const absl::StatusOr<node::ReplyValue> reply = owner.client.Next();
     if (!reply.ok()) return reply.status();
-    if (!reply->is_error()) {
+    if (index >= 0 && SaysKeyExists(*reply, wish.action)) {
+      (*again)[static_cast<size_t>(index)] = false;
+      wish.existing->push_back(states[static_cast<size_t>(index)].key);
+    } else if (!reply->is_error()) {
       if (index >= 0) (*again)[static_cast<size_t>(index)] = false;
     } else if (PassesBy(reply->text)) {
       *why = reply->text;
@@ -143,9 +153,9 @@ absl::Status ClusterWriter::ReadReplies(Owner& owner, std::vector<KeyState>& sta
     } else if (index >= 0 && RefusesPayload(reply->text) &&
                RewriteHashForRedis(&states[static_cast<size_t>(index)].payload)) {
       continue;
-    } else if (index >= 0 && unreadable != nullptr && RefusesPayload(reply->text)) {
+    } else if (index >= 0 && wish.unreadable != nullptr && RefusesPayload(reply->text)) {
       (*again)[static_cast<size_t>(index)] = false;
-      unreadable->push_back(states[static_cast<size_t>(index)].key);
+      wish.unreadable->push_back(states[static_cast<size_t>(index)].key);
     } else if (index >= 0) {
       refused = absl::FailedPreconditionError(absl::StrCat(
           env_.name, " refuses the key \"",
@@ -159,7 +169,7 @@ absl::Status ClusterWriter::ReadReplies(Owner& owner, std::vector<KeyState>& sta
 }
 
 absl::StatusOr<std::string> ClusterWriter::TryOnce(std::vector<KeyState>* states,
-                                                   std::vector<std::string>* unreadable) {
+                                                   const Wish& wish) {
   std::string why;
   std::vector<bool> again(states->size(), true);
   for (size_t i = 0; i < states->size(); ++i) {
@@ -169,12 +179,12 @@ absl::StatusOr<std::string> ClusterWriter::TryOnce(std::vector<KeyState>* states
       why = ToStd(owner.status().message());
       continue;
     }
-    if (const absl::Status entered = Enter(**owner, state); !entered.ok()) {
+    if (const absl::Status entered = Enter(**owner, state, wish.action); !entered.ok()) {
       owners_.clear();  // Nothing has been sent, and a reply may be outstanding.
       if (absl::IsFailedPrecondition(entered)) return entered;
       return std::string(entered.message());
     }
-    AppendChange(state, &(*owner)->requests);
+    AppendChange(state, wish.action, &(*owner)->requests);
     (*owner)->asked.push_back(static_cast<int>(i));
   }
   for (auto& [index, owner] : owners_) {
@@ -183,7 +193,7 @@ absl::StatusOr<std::string> ClusterWriter::TryOnce(std::vector<KeyState>* states
     owner.asked.clear();
   }
   for (auto& [index, owner] : owners_) {
-    const absl::Status read = ReadReplies(owner, *states, &again, &why, unreadable);
+    const absl::Status read = ReadReplies(owner, *states, &again, &why, wish);
     if (absl::IsFailedPrecondition(read)) return read;
     if (!read.ok()) why = ToStd(read.message());
     owner.asked.clear();
@@ -201,14 +211,13 @@ absl::StatusOr<std::string> ClusterWriter::TryOnce(std::vector<KeyState>* states
   return why;
 }
 
-absl::Status ClusterWriter::Write(std::vector<KeyState> states,
-                                  std::vector<std::string>* unreadable) {
+absl::Status ClusterWriter::Write(std::vector<KeyState> states, const Wish& wish) {
   const absl::Time begin = env_.now();
   if (!routes_) {
     if (const absl::Status found = Find(); !found.ok()) return found;
   }
   while (true) {
-    const absl::StatusOr<std::string> why = TryOnce(&states, unreadable);
+    const absl::StatusOr<std::string> why = TryOnce(&states, wish);
     if (!why.ok()) return why.status();
     if (states.empty()) return absl::OkStatus();
     if (env_.now() - begin > kPatience) {
@@ -219,6 +228,11 @@ absl::Status ClusterWriter::Write(std::vector<KeyState> states,
     if (!why->starts_with("MOVED ")) env_.sleep(kWriterPause);
     (void)Find();
   }
+}
+
+absl::StatusOr<bool> ClusterWriter::IsClustered() {
+  if (const absl::Status found = Find(); !found.ok()) return found;
+  return routes_->clustered;
 }
 
 absl::StatusOr<std::vector<HostPort>> ClusterWriter::Primaries() {

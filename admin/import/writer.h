@@ -34,11 +34,25 @@ class ClusterWriter {
   };
   explicit ClusterWriter(Environment environment) : env_(std::move(environment)) {}
 
-  // UNAVAILABLE with the last reason if no owner took a key for
-  // kPatience; what a server refuses for good is an error with the key. If `unreadable` is given,
-  // keys whose payload the owner cannot load are added to it instead.
-  // REQUIRES: all states are of one database.
-  absl::Status Write(std::vector<KeyState> states, std::vector<std::string>* unreadable = nullptr);
+  enum class Action : uint8_t {
+    kReplace,
+    kAdd,     // Leaves an existing key alone. After a broken connection, that may be its own.
+    kLookUp,  // Changes nothing.
+  };
+  struct Wish {
+    Action action = Action::kReplace;
+    // If given, it gets the keys whose payload the owner cannot load, which are then no error.
+    std::vector<std::string>* unreadable = nullptr;
+    // Gets the keys that kAdd and kLookUp find. REQUIRES for those: it is given.
+    std::vector<std::string>* existing = nullptr;
+  };
+
+  // UNAVAILABLE with the last reason if no owner took a key for kPatience; what a server refuses
+  // for good is an error with the key. REQUIRES: all states are of one database.
+  absl::Status Write(std::vector<KeyState> states, const Wish& wish);
+
+  // False for a standalone server and for a single port.
+  absl::StatusOr<bool> IsClustered();
   absl::StatusOr<std::vector<HostPort>> Primaries();
   // FAILED_PRECONDITION if the target lacks one of the databases, or has keys in them and `replace`
   // is false.
@@ -66,7 +80,7 @@ class ClusterWriter {
   absl::Status Select(RespClient& client, int database) const;
   absl::StatusOr<uint64_t> CountKeys(const std::set<int>& databases);
   // Makes the connection ready for writes to the database of `state`.
-  absl::Status Enter(Owner& owner, const KeyState& state) const;
+  absl::Status Enter(Owner& owner, const KeyState& state, Action action) const;
   absl::Status AwaitCopies(Owner& owner, const std::string& key) const;
   // True if a write to `key` that changes nothing gets NOREPLICAS. Waits for up to kPatience.
   absl::StatusOr<bool> LacksCopies(Owner& owner, const std::string& key) const;
@@ -75,10 +89,9 @@ class ClusterWriter {
   absl::StatusOr<Owner*> OwnerOf(const KeyState& state);
   // One try for all. Those that have to be tried again are left in *states; why, if any.
   // A payload that was rewritten for the target needs no reason.
-  absl::StatusOr<std::string> TryOnce(std::vector<KeyState>* states,
-                                      std::vector<std::string>* unreadable);
+  absl::StatusOr<std::string> TryOnce(std::vector<KeyState>* states, const Wish& wish);
   absl::Status ReadReplies(Owner& owner, std::vector<KeyState>& states, std::vector<bool>* again,
-                           std::string* why, std::vector<std::string>* unreadable);
+                           std::string* why, const Wish& wish);
 
   const Environment env_;
   std::optional<Routes> routes_;

@@ -88,6 +88,7 @@ LAYERS = (
     "admin/resp",
     "admin/import",
     "admin/session",
+    "admin/restore",
     "admin/cli",
     "node/member",
     "node/app",

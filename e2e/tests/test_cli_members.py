@@ -289,6 +289,7 @@ class JsonTest(CliTest):
         new = self.start(Node(self.settings, self.folder, cluster=False))
         self.succeeds("export", new.address, "--once", "--node", old.address)
         old.stop()
+        self.succeeds("restore", f"{old.folder}/dump.rdb", "--replace")
         self.assertTrue(self.succeeds("check-rdb", f"{old.folder}/dump.rdb")["ok"])
         with open(self.path("cut.aof"), "wb") as file:
             file.write(b"*1\r\n$4\r\nPING\r\n*2\r\n$3\r\nDE")

@@ -12,6 +12,7 @@ cc_library(
     hdrs = ["flags.h"],
     visibility = [
         "//admin/cli:__pkg__",
+        "//admin/restore:__pkg__",
         "//functions:__subpackages__",
         "//node/app:__subpackages__",
         "//node/member:__pkg__",

@@ -13,6 +13,7 @@ cc_library(
     hdrs = ["entry_codec.h"],
     visibility = [
         "//admin/cli:__pkg__",
+        "//admin/restore:__pkg__",
         "//modules:__subpackages__",
         "//node:__subpackages__",
     ],
@@ -78,6 +79,12 @@ cc_library(
     name = "entry",
     srcs = ["entry.cc"],
     hdrs = ["entry.h"],
+    visibility = [
+        "//admin/restore:__pkg__",
+        "//functions:__subpackages__",
+        "//modules:__subpackages__",
+        "//node:__subpackages__",
+    ],
     deps = [
         "//node/data:memory_mover",
         "//node/data:size_class",

@@ -35,6 +35,7 @@ cc_library(
     part = "readers",
     visibility = [
         "//admin/cli:__pkg__",
+        "//admin/restore:__pkg__",
         "//modules:__pkg__",
         "//node/replication:__pkg__",
     ],
@@ -97,6 +98,11 @@ cc_library(
     srcs = ["rdb_file_reader.cc"],
     hdrs = ["rdb_file_reader.h"],
     part = "readers",
+    visibility = [
+        "//admin/cli:__pkg__",
+        "//admin/restore:__pkg__",
+        "//node/replication:__pkg__",
+    ],
     deps = [
         "//node/codec:crc64",
         "//node/codec:key_metadata",
@@ -112,10 +118,6 @@ cc_library(
         "//slots:slot_set",
         "//slots:strings",
         "@absl",
-    ],
-    visibility = [
-        "//admin/cli:__pkg__",
-        "//node/replication:__pkg__",
     ],
 )
 
@@ -153,7 +155,10 @@ cc_library(
     name = "whole_databases",
     srcs = ["whole_databases.cc"],
     hdrs = ["whole_databases.h"],
-    visibility = ["//node:__subpackages__"],
+    visibility = [
+        "//admin/restore:__pkg__",
+        "//node:__subpackages__",
+    ],
     deps = [
         "//node/keyspace",
         "//node/resp:args",

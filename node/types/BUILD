@@ -384,6 +384,12 @@ cc_library(
         "hash.h",
         "hash_field.h",
     ],
+    visibility = [
+        "//admin/import:__pkg__",
+        "//admin/restore:__pkg__",
+        "//modules:__subpackages__",
+        "//node:__subpackages__",
+    ],
     deps = [
         ":expiry_note",
         ":type_settings",

@@ -3,8 +3,8 @@
 // Blocks until the cluster has all of them. Reads the file twice, and never writes to it. The first
 // pass checks all of it, so a bad file leaves the cluster unchanged. Holds one value and one batch
 // of payloads in memory at a time.
-#ifndef SLOTMESH_ADMIN_CLI_IMPORT_FILE_H_
-#define SLOTMESH_ADMIN_CLI_IMPORT_FILE_H_
+#ifndef SLOTMESH_ADMIN_RESTORE_IMPORT_FILE_H_
+#define SLOTMESH_ADMIN_RESTORE_IMPORT_FILE_H_
 
 #include <cstdint>
 #include <string>
@@ -30,4 +30,4 @@ absl::StatusOr<ImportedFile> ImportFile(const std::string& path,
 
 }  // namespace slotmesh::admin
 
-#endif  // SLOTMESH_ADMIN_CLI_IMPORT_FILE_H_
+#endif  // SLOTMESH_ADMIN_RESTORE_IMPORT_FILE_H_

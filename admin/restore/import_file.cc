@@ -1,0 +1,48 @@
+#include "admin/restore/import_file.h"
+
+#include <set>
+
+#include "absl/time/time.h"
+#include "admin/import/library_copy.h"
+#include "admin/restore/key_batches.h"
+#include "admin/restore/rdb_source.h"
+#include "admin/session/advice.h"
+
+namespace slotmesh::admin {
+
+absl::StatusOr<ImportedFile> ImportFile(const std::string& path,
+                                        const ClusterWriter::Environment& cluster, bool replace,
+                                        absl::FunctionRef<bool(const ImportProgress&)> go_on) {
+  const absl::StatusOr<RdbSource> file = RdbSource::Open(path);
+  if (absl::IsNotFound(file.status())) {
+    return WithAdvice(absl::InvalidArgumentError(file.status().message()),
+                      "Name an RDB file, or a running server as HOST:PORT.");
+  }
+  if (!file.ok()) return file.status();
+  const int64_t now_ms = absl::ToUnixMillis(cluster.now());
+  ImportedFile counts;
+  std::set<int> databases;
+  const absl::StatusOr<RdbNotes> notes = file->Read([&](int database, const node::Entry& entry) {
+    const bool expired = entry.IsExpired(now_ms);
+    ++(expired ? counts.expired : counts.copied);
+    if (!expired) databases.insert(database);
+    return absl::OkStatus();
+  });
+  if (!notes.ok()) return notes.status();
+
+  ClusterWriter writer(cluster);
+  absl::Status done = writer.CheckRoom(databases, replace);
+  if (done.ok()) done = LibraryCopy(cluster, replace).Sync(notes->libraries);
+  if (!done.ok()) return done;
+  KeyBatches batches(writer, ClusterWriter::Action::kReplace, counts.copied, go_on);
+  const auto copy = [&](int database, const node::Entry& entry) {
+    return entry.IsExpired(now_ms) ? absl::OkStatus()
+                                   : batches.Add(database, entry, entry.expiry());
+  };
+  done = file->Read(copy).status();
+  if (done.ok()) done = batches.Flush();
+  if (!done.ok()) return done;
+  return counts;
+}
+
+}  // namespace slotmesh::admin

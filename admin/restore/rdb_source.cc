@@ -1,0 +1,128 @@
+#include "admin/restore/rdb_source.h"
+
+#include <climits>
+#include <filesystem>
+#include <string_view>
+#include <system_error>
+#include <utility>
+
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "admin/session/advice.h"
+#include "functions/engine/flags.h"
+#include "node/persist/rdb_file_reader.h"
+#include "node/persist/whole_databases.h"
+#include "node/resp/numbers.h"
+#include "node/stats/time_units.h"
+
+namespace slotmesh::admin {
+namespace {
+
+constexpr size_t kFileStepBytes = 1 << 20;
+
+absl::Status FaultOfFile(const std::string& path, const absl::Status& fault) {
+  if (!absl::IsUnimplemented(fault)) {
+    return absl::DataLossError(absl::StrCat(path, " is truncated or damaged: ", fault.message()));
+  }
+  return WithAdvice(
+      absl::UnimplementedError(absl::StrCat(path, " cannot be imported: ", fault.message())),
+      absl::StrContains(fault.message(), "module")
+          ? "The import loads no modules. Start a server with the module on this file, and run: "
+            "slotmesh import HOST:PORT"
+          : "Start the old server on this file, and run: slotmesh import HOST:PORT");
+}
+
+// One pass over the bytes of an RDB file.
+class FilePass : private node::RdbFileReader::Handler {
+ public:
+  // Borrows `on_key` for its lifetime.
+  explicit FilePass(RdbSource::OnKey on_key) : on_key_(on_key) {}
+
+  // Returns the first error of `on_key` or of the file.
+  absl::Status Read(const std::string& path, std::string_view bytes);
+  // The notes so far.
+  absl::StatusOr<RdbNotes> TakeNotes(const std::string& path);
+
+ private:
+  absl::Status OnDatabase(uint64_t index) override {
+    if (index <= INT_MAX) return absl::OkStatus();
+    return absl::DataLossError("a database's number is out of range");
+  }
+  void OnAux(std::string_view name, std::string_view value) override;
+  void OnFunction(std::string_view code) override { libraries_.emplace_back(code); }
+  absl::Status OnEntry(const node::RdbEntryNotes& notes, node::Entry* entry) override {
+    refused_ = on_key_(static_cast<int>(notes.database), *entry);
+    node::Entry::Free(entry);
+    return refused_;
+  }
+  void OnEmpty(std::string_view /*key*/) override {}
+  void OnCorrected(std::string_view /*key*/, std::string_view /*fault*/) override {}
+
+  const RdbSource::OnKey on_key_;
+  absl::Status refused_;  // By on_key_.
+  std::vector<std::string> libraries_;
+  RdbNotes notes_;
+};
+
+void FilePass::OnAux(std::string_view name, std::string_view value) {
+  if (name == "ctime") {
+    const uint64_t seconds = node::ParseUint64(value).value_or(0);
+    if (seconds > 0 && seconds <= UINT32_MAX) {
+      notes_.saved_ms = static_cast<int64_t>(seconds) * node::kMillisPerSecond;
+    }
+  }
+  if (name != node::kDatabaseRecordNote) return;
+  if (const auto record = node::ParseRecord(value)) notes_.whole_databases.push_back(*record);
+}
+
+absl::Status FilePass::Read(const std::string& path, std::string_view bytes) {
+  if (absl::IsDataLoss(node::CheckRdbHeader(bytes, /*any_version=*/true))) {
+    return absl::DataLossError(absl::StrCat(path, " is not an RDB file"));
+  }
+  const node::TypeSettings settings{.sanitize = true};
+  node::RdbFileReader reader(bytes, {settings}, *this);
+  absl::StatusOr<bool> done = false;
+  while (done.ok() && !*done) done = reader.Step(kFileStepBytes);
+  if (!refused_.ok()) return refused_;
+  if (!done.ok()) return FaultOfFile(path, done.status());
+  if (reader.position() == bytes.size()) return absl::OkStatus();
+  return absl::DataLossError(
+      absl::StrCat(path, " has ", bytes.size() - reader.position(),
+                   " bytes behind its RDB data, as an append-only file has"));
+}
+
+absl::StatusOr<RdbNotes> FilePass::TakeNotes(const std::string& path) {
+  for (const std::string& code : libraries_) {
+    const absl::StatusOr<functions::LibraryHead> head = functions::ParseLibrary(code);
+    if (!head.ok()) return FaultOfFile(path, head.status());
+    notes_.libraries[head->name] = code;
+  }
+  return std::move(notes_);
+}
+
+}  // namespace
+
+absl::StatusOr<RdbSource> RdbSource::Open(const std::string& path) {
+  std::error_code ignored;
+  if (std::filesystem::exists(path, ignored) && !std::filesystem::is_regular_file(path, ignored)) {
+    return absl::InvalidArgumentError(absl::StrCat(path, " is not a regular file"));
+  }
+  absl::StatusOr<node::MappedFile> file = node::MappedFile::Open(path);
+  if (!file.ok()) return absl::NotFoundError(file.status().message());
+  return RdbSource(path, *std::move(file));
+}
+
+absl::StatusOr<RdbNotes> RdbSource::ReadHead() const {
+  const auto stop = [](int, node::Entry&) { return absl::CancelledError(); };
+  FilePass pass(stop);
+  const absl::Status read = pass.Read(path_, file_.bytes());
+  return read.ok() || absl::IsCancelled(read) ? pass.TakeNotes(path_) : read;
+}
+
+absl::StatusOr<RdbNotes> RdbSource::Read(OnKey on_key) const {
+  FilePass pass(on_key);
+  const absl::Status read = pass.Read(path_, file_.bytes());
+  return read.ok() ? pass.TakeNotes(path_) : read;
+}
+
+}  // namespace slotmesh::admin

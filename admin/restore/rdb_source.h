@@ -1,0 +1,51 @@
+// An RDB file of any server, as a source of keys. It is mapped, and never written to.
+//
+// Thread-compatible. A pass holds one value in memory at a time. Errors name the file and its
+// fault.
+#ifndef SLOTMESH_ADMIN_RESTORE_RDB_SOURCE_H_
+#define SLOTMESH_ADMIN_RESTORE_RDB_SOURCE_H_
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "absl/functional/function_ref.h"
+#include "absl/status/statusor.h"
+#include "admin/import/library_copy.h"
+#include "node/keyspace/entry.h"
+#include "node/persist/mapped_file.h"
+#include "slots/whole_slots.h"
+
+namespace slotmesh::admin {
+
+// What a file says besides its keys.
+struct RdbNotes {
+  LibraryTexts libraries;
+  std::optional<int64_t> saved_ms;  // Unix time, to a second.
+  std::vector<slots::WholeDatabase> whole_databases;
+};
+
+class RdbSource {
+ public:
+  // It may change the entry's value, which is freed afterwards.
+  using OnKey = absl::FunctionRef<absl::Status(int database, node::Entry&)>;
+
+  static absl::StatusOr<RdbSource> Open(const std::string& path);
+
+  const std::string& path() const { return path_; }
+  // Reads up to the first key. Servers write all notes before it.
+  absl::StatusOr<RdbNotes> ReadHead() const;
+  // Reads and checks the whole file. Stops at the first error of `on_key`, and returns it.
+  absl::StatusOr<RdbNotes> Read(OnKey on_key) const;
+
+ private:
+  RdbSource(std::string path, node::MappedFile file)
+      : path_(std::move(path)), file_(std::move(file)) {}
+
+  std::string path_;
+  node::MappedFile file_;
+};
+
+}  // namespace slotmesh::admin
+
+#endif  // SLOTMESH_ADMIN_RESTORE_RDB_SOURCE_H_
