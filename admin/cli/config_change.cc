@@ -69,7 +69,7 @@ int ShowOutcome(const Invocation& cli, const EditRequest& change,
                                   pending.empty() && problems.empty() ? " on all nodes.\n" : ".\n");
   if (!pending.empty()) {
     absl::StrAppend(&text, "Not applied yet on ", absl::StrJoin(pending, ", "),
-                    ".\nA node applies it as soon as it reaches the others.\n");
+                    ".\nA node that is down, cut off or busy applies it later.\n");
   }
   for (const std::string& problem : problems) absl::StrAppend(&text, PrintableText(problem), "\n");
   cli.environment.out(text);

@@ -10,6 +10,8 @@
 #include "admin/cli/config_change.h"
 #include "admin/cli/config_report.h"
 #include "admin/cli/members.h"
+#include "admin/session/advice.h"
+#include "admin/session/choose.h"
 #include "admin/view/plain_text.h"
 #include "node/config/directives.h"
 #include "node/resp/glob.h"
@@ -142,6 +144,23 @@ int DiffConfig(const Invocation& cli) {
   return diff.empty() ? kExitOk : kExitFailed;
 }
 
+absl::Status CheckAllKeepAPassword(const Session& session) {
+  const auto status = session.client->Status();
+  if (!status.ok()) return status.status();
+  std::vector<std::string> opened;
+  for (const auto& [node, reply] :
+       Members(*session.auth).AskAll<wire::ConfigReply>(*status, wire::ConfigRequest())) {
+    if (reply.ok() && reply->has_only_shared_password()) opened.push_back(AddressText(*node));
+  }
+  if (opened.empty()) return absl::OkStatus();
+  std::ranges::sort(opened);
+  return WithAdvice(
+      absl::FailedPreconditionError(absl::StrCat("this would admit clients without a password on ",
+                                                 absl::StrJoin(opened, ", "))),
+      "Put the users into their files, and restart them first. To remove the password, run: "
+      "slotmesh users reset default");
+}
+
 struct ClearConfigArguments {
   bool yes = false;
 };
@@ -157,7 +176,10 @@ int ClearConfig(const Invocation& cli, const ClearConfigArguments& args) {
   }
   EditRequest change{.done = "The shared users and settings are removed"};
   change.Add(ConfigEdit::CLEAR, "");
-  return SendChange(cli, change);
+  const auto session = cli.Connect();
+  const absl::Status safe = session.ok() ? CheckAllKeepAPassword(*session) : session.status();
+  if (!safe.ok()) return cli.Fail(safe);
+  return ShowOutcome(cli, change, session->client->Call<wire::ChangeConfigReply>(change.request));
 }
 
 Subcommand ClearConfigCommand() {

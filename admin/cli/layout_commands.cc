@@ -80,7 +80,7 @@ int AddNode(const Invocation& cli, const AddNodeArguments& args) {
   if (!args.replica_of.empty()) {
     const auto member = cli.FindMember(*before, args.replica_of);
     if (!member.ok()) return cli.Fail(member.status());
-    const absl::Status able = CheckCanReplicate(args.node, **member, cli.connect);
+    const absl::Status able = CheckCanReplicate(*session, args.node, **member, cli.connect);
     if (!able.ok()) return cli.Fail(able);
     request.set_replica_of((*member)->id());
   }
@@ -88,13 +88,14 @@ int AddNode(const Invocation& cli, const AddNodeArguments& args) {
       !ready.ok()) {
     return cli.Fail(ready);
   }
-  WarnIfOpen(args.node, cli.connect, cli.environment);
   auto address = LocateForJoin(args.node, cli.connect);
   if (!address.ok()) return cli.Fail(address.status());
   *request.mutable_node() = *std::move(address);
-  return cli.ShowProgress([&](const AdminClient::OnProgress& on_progress) {
+  const int code = cli.ShowProgress([&](const AdminClient::OnProgress& on_progress) {
     return session->client->Change(request, on_progress);
   });
+  WarnIfOpen(args.node, cli.connect, cli.environment);  // The join may change its users.
+  return code;
 }
 
 Subcommand AddNodeCommand() {

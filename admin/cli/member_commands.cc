@@ -147,14 +147,13 @@ int ReplaceNode(const Invocation& cli, const ReplaceNodeArguments& args) {
   }
   const wire::Node* const primary = PrimaryOf(*before, old.shard());
   if (primary != nullptr) {
-    const absl::Status able = CheckCanReplicate(args.new_address, *primary, cli.connect);
+    const absl::Status able = CheckCanReplicate(*session, args.new_address, *primary, cli.connect);
     if (!able.ok()) return cli.Fail(able);
   }
   if (auto ready = PrepareJoiner(args.new_address, cli.connect, *before, args.accept_data_loss);
       !ready.ok()) {
     return cli.Fail(ready);
   }
-  WarnIfOpen(args.new_address, cli.connect, cli.environment);
   std::string new_id;  // The new node may have the address of the old one.
   auto address = LocateForJoin(args.new_address, cli.connect, &new_id);
   if (!address.ok()) return cli.Fail(address.status());
@@ -181,7 +180,9 @@ int ReplaceNode(const Invocation& cli, const ReplaceNodeArguments& args) {
     return members.With(**joined,
                         [&](AdminClient& client) { return client.Change(remove, on_progress); });
   };
-  return cli.ShowProgress(work);
+  const int code = cli.ShowProgress(work);
+  WarnIfOpen(args.new_address, cli.connect, cli.environment);  // The join may change its users.
+  return code;
 }
 
 Subcommand ReplaceNodeCommand() {

@@ -23,16 +23,17 @@ void CheckRequiredModules(const ClusterView& view, Findings* out) {
     for (const std::string& module : member.lacked_modules) lacking[module].push_back(member.id);
   }
   for (const auto& [module, members] : lacking) {
-    out->push_back(
-        {.severity = Severity::kWarning,
-         .state = State::kModuleMissing,
-         .node = members.size() == 1 ? members.front() : slots::NodeId(),
-         .cause = StrCat("the required module ", PrintableText(module), " is missing on ",
-                         Addresses(view, members)),
-         .consequence = "Such a node gets no slots, does not count as in sync, and cannot replace "
+    out->push_back({.severity = Severity::kWarning,
+                    .state = State::kModuleMissing,
+                    .node = members.size() == 1 ? members.front() : slots::NodeId(),
+                    .cause = StrCat("the required module ", PrintableText(module),
+                                    " is missing on ", Addresses(view, members)),
+                    .consequence =
+                        "Such a node gets no slots, does not count as in sync, and cannot replace "
                         "its primary.",
-         .advice = "Add loadmodule to its configuration and restart it. To see the modules",
-         .command = Slotmesh(view, "modules")});
+                    .advice = "Add loadmodule to its configuration. Restart it while its shard has "
+                              "another copy, or run MODULE LOAD. To see the modules",
+                    .command = Slotmesh(view, "modules")});
   }
 }
 

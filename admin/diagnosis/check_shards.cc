@@ -5,6 +5,7 @@
 #include "admin/diagnosis/check_parts.h"
 #include "admin/diagnosis/shard_health.h"
 #include "admin/view/ownership_text.h"
+#include "admin/view/plain_text.h"
 #include "slots/strings.h"
 
 namespace slotmesh::admin::check {
@@ -21,7 +22,7 @@ bool HasFailed(const ClusterView& view, const NodeId& id) {
 bool IsPromotedUnasked(const ClusterView& view, const ShardInfo& shard, const NodeId& replica) {
   return IsOnline(view, replica) && view.StateOf(replica).replication_offset > 0 &&
          !view.map->FindNode(replica)->labels.no_failover &&
-         !view.LacksSyncedWrites(shard, replica);
+         !view.LacksSyncedWrites(shard, replica) && view.StateOf(replica).lacked_modules.empty();
 }
 
 // The live replica with the newest data, or nothing if no live replica has finished loading any.
@@ -29,7 +30,7 @@ bool IsPromotedUnasked(const ClusterView& view, const ShardInfo& shard, const No
 // keys.
 std::optional<NodeId> BestCopy(const ClusterView& view, const ShardInfo& shard) {
   const auto rank = [&](const NodeId& id) {
-    return std::tuple(IsPromotedUnasked(view, shard, id),
+    return std::tuple(IsPromotedUnasked(view, shard, id), view.StateOf(id).lacked_modules.empty(),
                       std::ranges::binary_search(shard.in_sync, id),
                       view.StateOf(id).replication_offset, KeysOf(view, id));
   };
@@ -47,6 +48,13 @@ void AdviseFailover(const ClusterView& view, const ShardInfo& shard, const NodeI
   finding->state = State::kFailoverPending;
   if (IsPromotedUnasked(view, shard, replica)) {
     finding->advice = StrCat("Its replica ", name, " takes over within seconds.");
+  } else if (!view.StateOf(replica).lacked_modules.empty()) {
+    finding->advice = StrCat(
+        "Its replica ", name, " is not promoted, because it lacks the required module ",
+        PrintableText(view.StateOf(replica).lacked_modules.front()),
+        ". A restart may lose its copy. Load the module with MODULE LOAD, or run slotmesh modules "
+        "release. To see the modules");
+    finding->command = Slotmesh(view, "modules");
   } else if (view.StateOf(replica).replication_offset == 0 ||
              view.LacksSyncedWrites(shard, replica)) {
     std::vector<NodeId> others = shard.replicas;

@@ -16,7 +16,7 @@ absl::Status RotateSecret(ConfigControl& control, std::string secret, bool keep_
       return absl::FailedPreconditionError(
           StrCat("the rotation is unfinished, because it lacks the confirmation of ",
                  ListOfNames(outcome->pending),
-                 ". Start or remove what is down, and run the same command again"));
+                 ". Run the same command again when all members answer, or remove a lost one"));
     }
     secret = outcome->secret;
   }

@@ -23,6 +23,7 @@ struct RotatingCluster : ConfigControl {
   absl::Status RequireModule(const ConfigReport::Module&, bool) override {
     return absl::UnimplementedError("");
   }
+  absl::Status AwaitApplied() override { return absl::UnimplementedError(""); }
   bool IsBusExposed() const override { return false; }
 
   size_t unconfirmed_step = 0;  // From 1.

@@ -55,6 +55,7 @@ wire::ConfigReply ToWire(const ConfigReport& report) {
     out.set_min_version(module.version);
   }
   for (const std::string& problem : report.problems) reply.add_problems(problem);
+  reply.set_has_only_shared_password(report.has_only_shared_password);
   return reply;
 }
 

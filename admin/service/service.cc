@@ -218,7 +218,9 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
     return Change(context, "AddNode", writer, [&](Operations& operations) {
       const auto node = ReadAddress(request->node());
       if (!node.ok()) return node.status();
-      return operations.AddNode(*node, request->replica_of(), request->accept_data_loss());
+      const absl::Status added =
+          operations.AddNode(*node, request->replica_of(), request->accept_data_loss());
+      return added.ok() && options_.config != nullptr ? options_.config->AwaitApplied() : added;
     });
   }
 

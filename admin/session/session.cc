@@ -1,5 +1,6 @@
 #include "admin/session/session.h"
 
+#include <algorithm>
 #include <utility>
 #include <vector>
 
@@ -95,8 +96,8 @@ void WarnIfOpen(const std::string& node, const ConnectOptions& options,
       "members.\n"));
 }
 
-absl::Status CheckCanReplicate(const std::string& node, const wire::Node& primary,
-                               const ConnectOptions& options) {
+absl::Status CheckCanReplicate(const Session& cluster, const std::string& node,
+                               const wire::Node& primary, const ConnectOptions& options) {
   const auto address = ParseHostPort(node);
   const auto open = ClientPorts(ForNewcomer(options));
   // With TLS, the replica's certificate may log it in.
@@ -109,6 +110,12 @@ absl::Status CheckCanReplicate(const std::string& node, const wire::Node& primar
   if (!setting.ok() || setting->elements.size() != 2 || !setting->elements[1].text.empty()) {
     return absl::OkStatus();
   }
+  const auto shared = cluster.client->Call<wire::ConfigReply>(wire::ConfigRequest());
+  const auto gives_password = [](const wire::ConfigReply::Setting& one) {
+    return one.shared() && one.alias() == "masterauth";
+  };
+  if (shared.ok() && std::ranges::any_of(shared->settings(), gives_password))
+    return absl::OkStatus();
   const HostPort source{primary.host(), static_cast<uint16_t>(primary.port())};
   auto anonymous = OpenClient(source, {}, options.timeout(), /*tls=*/nullptr);
   if (!anonymous.ok()) return absl::OkStatus();

@@ -61,10 +61,10 @@ absl::StatusOr<wire::Address> LocateForJoin(const std::string& node, const Conne
 void WarnIfOpen(const std::string& node, const ConnectOptions& options,
                 const CliEnvironment& environment);
 
-// FAILED_PRECONDITION if `primary` needs a password and the newcomer `node` has no masterauth. Its
-// first copy would never finish. Returns OK if either fact cannot be established.
-absl::Status CheckCanReplicate(const std::string& node, const wire::Node& primary,
-                               const ConnectOptions& options);
+// FAILED_PRECONDITION if `primary` needs a password and the newcomer `node` has no masterauth, nor
+// gets one from `cluster`. Its first copy would never finish. OK if a fact cannot be established.
+absl::Status CheckCanReplicate(const Session& cluster, const std::string& node,
+                               const wire::Node& primary, const ConnectOptions& options);
 
 // Checks that `node` is empty or already a member of `cluster`. With `accept_data_loss`, removes
 // the node's keys instead of failing.

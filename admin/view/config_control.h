@@ -39,7 +39,8 @@ struct ConfigReport {
   std::vector<Setting> settings;
   std::vector<User> users;
   std::vector<Module> required_modules;
-  std::vector<std::string> problems;  // What the member has not applied, and why.
+  std::vector<std::string> problems;      // What the member has not applied, and why.
+  bool has_only_shared_password = false;  // Its own users would admit clients without a password.
 };
 
 class ConfigControl {
@@ -49,6 +50,8 @@ class ConfigControl {
   virtual absl::StatusOr<ConfigReport> Report(bool with_users) = 0;
   // As SharedChanges::Submit.
   virtual absl::StatusOr<node::SharedOutcome> Change(std::vector<node::SharedEdit> edits) = 0;
+  // Returns once the live members have applied the shared configuration, or have had their time.
+  virtual absl::Status AwaitApplied() = 0;
   // Returns once the live members know the change.
   virtual absl::Status RequireModule(const ConfigReport::Module& module, bool released) = 0;
   // True if the bus leaves loopback without TLS, so that what is shared travels readably.

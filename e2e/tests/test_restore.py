@@ -9,6 +9,7 @@ from harness.cluster import Cluster
 from harness.contents import contents
 from harness.node import Node
 from harness.process import attempt, run
+from harness.shifted_clock import ShiftedClock
 from harness.single_port import SinglePortCluster, SinglePortTest
 from harness.slots import hash_slot
 from harness.waits import wait_until
@@ -28,9 +29,9 @@ class RestoreTest(SinglePortTest):
         self.cluster.slotmesh("call", "--primaries", "FLUSHALL")
         self.node.call("FUNCTION", "FLUSH")
 
-    def restore(self, *words, to=None, code=0):
+    def restore(self, *words, to=None, code=0, environment=None):
         got, output = attempt(self.settings.cli_binary, "restore", *words, "-o", "json",
-                              "--node", to or self.node.address)
+                              "--node", to or self.node.address, environment=environment)
         self.assertEqual(got, code, output)
         return json.JSONDecoder().raw_decode(output[output.index("{"):])[0]
 
@@ -39,7 +40,8 @@ class RestoreTest(SinglePortTest):
         return self.home / name
 
     def call(self, command, key, *words):
-        return self.cluster.node_of(self.cluster.owners()[hash_slot(key)]).call(command, key, *words)
+        owner = self.cluster.node_of(self.cluster.owners()[hash_slot(key)])
+        return owner.call(command, key, *words)
 
     def held(self, nodes=None):
         return {key: value for node in nodes or self.cluster.nodes
@@ -105,18 +107,18 @@ class RestoreTest(SinglePortTest):
                      *old.call("HPEXPIRETIME", "hash", "FIELDS", 1, "short")]
         old.call("SAVE")
         file = f"{old.folder}/dump.rdb"
-
-        def restore_later(*words):
-            return json.loads(run(["faketime", "-f", "+2d", self.settings.cli_binary, "restore", file,
-                                   "--node", self.node.address, "-o", "json", "--replace", *words]))
-
-        report = restore_later()
+        clock = ShiftedClock(str(self.home))
+        clock.shift(2 * DAY_MS // 1000)
+        report = self.restore(file, environment=clock.environment)
         self.assertEqual((report["restored"], report["expired"]), (2, 1))
         self.assertEqual(self.call("PEXPIRETIME", "long"), old.call("PEXPIRETIME", "long"))
-        self.assertEqual(restore_later("--expiries", "shift")["restored"], 3)
+        report = self.restore(file, "--replace", "--expiries", "shift",
+                              environment=clock.environment)
+        self.assertEqual(report["restored"], 3)
         age_ms = (time.time() - os.stat(file).st_mtime + 2) * 1000
         field, lasting = self.call("HPEXPIRETIME", "hash", "FIELDS", 2, "short", "lasting")
-        for before, after in zip(deadlines, (self.call("PEXPIRETIME", "short"), field), strict=True):
+        shifted = (self.call("PEXPIRETIME", "short"), field)
+        for before, after in zip(deadlines, shifted, strict=True):
             self.assertAlmostEqual(after - before, 2 * DAY_MS, delta=age_ms)
         self.assertEqual(lasting, -1)
 
@@ -155,7 +157,7 @@ class RestoreTest(SinglePortTest):
         self.assertEqual(self.call("GET", "b"), b"1")
         self.assertEqual(self.node.call_single("KEYS", "*", database=5), [b"whole"])
         self.assertEqual(self.node.call_single("DBSIZE"), 0)
-        self.cluster.database("delete", 5, "--yes", "--accept-data-loss")
+        self.cluster.database("delete", 5, "--yes")
 
     def test_no_key_is_lost_while_slots_move(self):
         file = self.write("many.rdb", *(string(b"key:%d" % number) for number in range(60_000)))

@@ -152,6 +152,8 @@ class RequiredModulesTest(SharedConfigTest):
         self.assertIn("required module", self.tool("failover", replica.address, "--yes", code=1))
         primary.kill()
         wait_until(lambda: replica.cluster_info()["cluster_state"] == "fail", SECONDS, "it is down")
+        wait_until(lambda: "is not promoted, because it lacks" in self.tool("check", code=None),
+                   SECONDS, "check names the obstacle")
         with self.assertRaisesRegex(RespError, "required module"):
             replica.call("CLUSTER", "FAILOVER", "TAKEOVER", "ACCEPT-DATA-LOSS")
         self.assertEqual(replica.info("replication")["role"], "slave")
@@ -159,3 +161,16 @@ class RequiredModulesTest(SharedConfigTest):
         self.cluster.wait_healthy()
         self.tool("modules", "release", "values")
         primary.await_field("replication", "in_sync_copies", "2")
+
+    def test_an_async_replica_gets_the_writes_that_it_skipped_once_it_has_the_module(self):
+        primary, *replicas = self.form(3, 2, {"enable-module-command": "yes", "appendonly": "no",
+                                              "save": "3600 1"})
+        primary.call("MODULE", "LOAD", module("values"))
+        self.tool("modules", "require", "values")
+        with primary.connect() as connection:
+            connection.call("values.set", "skipped", 8, "text")
+            self.assertEqual(connection.call("WAIT", 2, 0), 2)
+        replicas[0].call("MODULE", "LOAD", module("values"))
+        self.load_module(replicas[1])
+        wait_until(lambda: [node.call("DBSIZE") for node in replicas] == [1, 1], SECONDS,
+                   "both have taken a full copy")

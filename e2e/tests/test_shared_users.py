@@ -35,6 +35,31 @@ class SharedUsersTest(SharedConfigTest):
         self.assertTrue(self.log_in(joiner, "app", "app-password"))
         wait_until(lambda: self.log_in(away, "app", "app-password"), SECONDS, "it has the user")
 
+    def test_a_fresh_replica_has_the_shared_passwords_when_add_node_returns(self):
+        first, *_ = self.form()
+        self.tool("config", "set", "requirepass", "shared")
+        self.password = "shared"
+        for options in ((), ("--replica-of", first.address)):
+            joiner = self.make_node()
+            joiner.start()
+            self.assertNotIn("warning", self.tool("add-node", joiner.address, *options))
+            with Connection(joiner.port) as anonymous:
+                self.assertRaisesRegex(RespError, "NOAUTH", anonymous.call, "PING")
+
+    def test_clearing_leaves_no_member_without_a_password(self):
+        *_, forgotten = self.form()
+        self.tool("config", "set", "requirepass", "shared")
+        self.password = "shared"
+        for node in self.nodes:
+            if node is forgotten:
+                output = self.tool("config", "clear", "--yes", code=1)
+                self.assertIn(f"without a password on {forgotten.address}\n", output)
+            node.options["requirepass"] = self.password
+            node.stop()
+            node.start()
+            self.await_findings(set())
+        self.tool("config", "clear", "--yes")
+
     def test_deleting_or_disabling_a_user_closes_its_connections_everywhere(self):
         nodes = self.form()
         for revoke in (("set", "app", "off"), ("delete", "app")):

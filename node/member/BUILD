@@ -633,6 +633,7 @@ cc_library(
         "//admin/view:config_control",
         "//node/acl:password",
         "//node/cluster/serving:cluster_state",
+        "//node/cluster/shared:lockout",
         "//node/cluster/shared:member_config",
         "//node/engine",
         "//slots:strings",

@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_join.h"
 #include "node/acl/password.h"
+#include "node/cluster/shared/lockout.h"
 #include "node/engine/access_control.h"
 #include "node/member/member_settings.h"
 #include "slots/ledger/wire.h"
@@ -82,6 +83,8 @@ absl::StatusOr<ConfigReport> ConfigAdmin::Report(bool with_users) {
     const ConfigFollower& follower = env_.config().follower();
     const ClusterPicture& picture = env_.state().picture();
     ConfigReport report;
+    report.has_only_shared_password =
+        !picture.config.behind && HasOnlySharedPassword(env_.engine.access);
     AddSettings(env_.settings, follower.applied(), &report);
     if (with_users) AddUsers(env_.engine.access, &report);
     for (const ledger::ModuleVersion& module : picture.decided->required_modules) {
@@ -106,6 +109,13 @@ absl::StatusOr<SharedOutcome> ConfigAdmin::Change(std::vector<SharedEdit> edits)
   // The change may have brought the first password. If this fails, the members agree later.
   if (outcome.ok()) Await<absl::Status>(env_.close_open_bus, kCloseBusMax).IgnoreError();
   return outcome;
+}
+
+absl::Status ConfigAdmin::AwaitApplied() {
+  const auto poll = [this](const auto& done) {
+    env_.config().AwaitApplied([done] { done(absl::OkStatus()); });
+  };
+  return Await<absl::Status>(poll, kConfigAnswerMax);
 }
 
 absl::Status ConfigAdmin::RequireModule(const ConfigReport::Module& module, bool released) {

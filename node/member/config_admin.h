@@ -32,6 +32,7 @@ class ConfigAdmin : public admin::ConfigControl {
 
   absl::StatusOr<admin::ConfigReport> Report(bool with_users) override;
   absl::StatusOr<SharedOutcome> Change(std::vector<SharedEdit> edits) override;
+  absl::Status AwaitApplied() override;
   absl::Status RequireModule(const admin::ConfigReport::Module& module, bool released) override;
   bool IsBusExposed() const override { return env_.bus_is_exposed; }
 

@@ -298,6 +298,7 @@ void PrimaryLink::OnLoaded(const absl::StatusOr<int>& database) {
   // The connection may have ended meanwhile; the copy is good all the same.
   client_.database = *database;
   needs_copy_ = false;
+  skipped_command_.clear();
   if (state_ != State::kLoading) return;
   env_.log.Notice("PRIMARY <-> REPLICA sync: Finished with success");
   GoOnline();
@@ -383,6 +384,10 @@ void PrimaryLink::OnError(std::string_view command, std::string_view error) {
                           error, "'", after));
   // Other errors are harmless if the command has failed on the primary too.
   if (error == errors::kBadDataFormat && !reader_.MaySkipWrites()) needs_copy_ = true;
+  if (error.starts_with("ERR unknown command") && env_.engine.role->in_cluster() &&
+      skipped_command_.empty()) {
+    skipped_command_ = command;
+  }
   const Config& config = env_.engine.config;
   // One that clients write to differs from its primary anyway.
   if (!config.replica_read_only) return;
@@ -413,6 +418,12 @@ void PrimaryLink::KeepAlive() {
 }
 
 void PrimaryLink::Tick() {
+  const std::string_view skipped = skipped_command_;
+  if (!skipped.empty() && !needs_copy_ && connected() &&
+      env_.engine.registry.ResolveOriginal(Args(&skipped, 1)) != nullptr) {
+    needs_copy_ = true;
+    Drop("this replica has skipped writes of a module that it now has, and needs a full copy");
+  }
   const int64_t now = env_.engine.now_ms;
   if (env_.engine.loading.active && receiver_ == nullptr) return KeepAlive();
   if (close_) Drop("closed by CLIENT KILL");

@@ -213,10 +213,7 @@ absl::Status ChangePlanner::Clear() {
     if (kind == ConfigKind::kUser || kind == ConfigKind::kDeletedUser) draft_.ResetUser(name);
     if (kind == ConfigKind::kSetting) draft_.Erase(kind, name);
   }
-  const AclUser& own = *draft_.User(kDefaultUserName);
-  if (!access_.default_needs_login() || !own.enabled() || !own.needs_no_password()) {
-    return absl::OkStatus();
-  }
+  if (!HasOnlySharedPassword(access_)) return absl::OkStatus();
   return absl::FailedPreconditionError(
       "this would admit clients without a password. Put the users into the nodes' files and "
       "restart "

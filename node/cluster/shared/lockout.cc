@@ -59,6 +59,11 @@ bool HasPortForReplicas(const Config& config, const ConfigDraft& draft) {
 
 }  // namespace
 
+bool HasOnlySharedPassword(const AccessControl& access) {
+  const AclUser& own = *access.FindOwn(kDefaultUserName);
+  return access.default_needs_login() && own.enabled() && own.needs_no_password();
+}
+
 absl::Status CheckLockout(const Engine& engine, const ConfigDraft& before, const ConfigDraft& after,
                           bool has_replicas) {
   if (LosesLastAdministrator(engine, before, after)) {

@@ -14,6 +14,9 @@ namespace slotmesh::node {
 inline constexpr std::string_view kPrimaryauth = "primaryauth";
 inline constexpr std::string_view kPrimaryuser = "primaryuser";
 
+// True if the node needs a login only because of the cluster's default user.
+bool HasOnlySharedPassword(const AccessControl& access);
+
 // FAILED_PRECONDITION says who is locked out, and how to avoid it. A login that already fails in
 // `before` does not count.
 absl::Status CheckLockout(const Engine& engine, const ConfigDraft& before, const ConfigDraft& after,

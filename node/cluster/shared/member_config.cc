@@ -91,6 +91,11 @@ void MemberConfig::Submit(std::vector<SharedEdit> edits, Done done) {
   if (current && !proposing_ && waiting_.size() == 1) ProposeFirst();
 }
 
+void MemberConfig::AwaitApplied(std::function<void()> done) {
+  if (deps_.state.picture().config.decided.is_zero()) return done();
+  poll_.Await(/*changed_ms=*/0, {}, [done = std::move(done)](const SharedOutcome&) { done(); });
+}
+
 void MemberConfig::FailFirst(const absl::Status& status) {
   const Done done = std::move(waiting_.front().done);
   waiting_.pop_front();

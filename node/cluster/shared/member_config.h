@@ -44,6 +44,8 @@ class MemberConfig : public SharedChanges {
   void Step();
 
   void Submit(std::vector<SharedEdit> edits, Done done) override;
+  // Calls `done` when the live members have applied what is shared, or have had their time.
+  void AwaitApplied(std::function<void()> done);
   // FAILED_PRECONDITION while a member runs a release without the shared configuration.
   absl::Status CheckProtocol() const;
 
