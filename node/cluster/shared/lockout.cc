@@ -76,7 +76,7 @@ absl::Status CheckLockout(const Engine& engine, const ConfigDraft& before, const
     return absl::FailedPreconditionError(
         "This would lock out the replicas, because this node has no port for that tls-replication");
   }
-  const bool replicates = has_replicas || !before.Setting(kPrimaryauth).empty();
+  const bool replicates = has_replicas || !after.Setting(kPrimaryauth).empty();
   if (!replicates || !ReplicasCanLogIn(engine, before) || ReplicasCanLogIn(engine, after))
     return absl::OkStatus();
   const std::string user = ReplicationUser(after);
