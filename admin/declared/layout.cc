@@ -52,6 +52,10 @@ MaybeStep AwaitPrimaries(const Facts& facts) {
 
 MaybeStep AwaitCopies(const Facts& facts) {
   for (const Member& member : facts.roster.members()) {
+    const std::vector<std::string>& lacked = facts.view.StateOf(member.node->id).lacked_modules;
+    if (!lacked.empty()) {
+      return WaitStep(StrCat(NameOf(member), " lacks the required module ", lacked.front()));
+    }
     if (member.has_data || member.node->arbiter) continue;
     return WaitStep(
         StrCat(NameOf(member), member.online ? " is taking its copy" : " does not answer"));

@@ -74,6 +74,18 @@ TEST(Layout, SpreadsCopiesOverMachinesWithinOneZone) {
   }
 }
 
+TEST(Layout, SlotsWaitForAMemberThatLacksARequiredModule) {
+  TestCluster cluster({.primaries = 3, .replicas = 0, .auto_rebalance = true});
+  Grow(cluster, "abc");
+  const NodeId added = cluster.Join(3, "a");
+  cluster.states[added].lacked_modules = {"'search'"};
+  EXPECT_EQ(cluster.Settle().text, "db-3.test lacks the required module 'search'");
+  EXPECT_EQ(cluster.moved_slots, 0);
+  cluster.states[added].lacked_modules.clear();
+  EXPECT_EQ(cluster.Settle().kind, Kind::kNone);
+  ExpectLayout(cluster, 4);
+}
+
 TEST(Layout, DatabasesFollowAChangeOfSizeAndOtherwiseStay) {
   TestCluster cluster(kThreePairs);
   const NodeId first = Grow(cluster, "abcabc").front();

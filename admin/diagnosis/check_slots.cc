@@ -95,7 +95,9 @@ void CheckOpenSlots(const ClusterView& view, Findings* out) {
 void CheckBalance(const ClusterView& view, Findings* out) {
   std::vector<const ShardInfo*> shards;
   for (const ShardInfo& shard : view.map->data().shards) {
-    if (!shard.primary.is_zero() && IsOnline(view, shard.primary)) shards.push_back(&shard);
+    if (shard.primary.is_zero() || !IsOnline(view, shard.primary)) continue;
+    // Rebalance leaves out a primary that lacks a required module.
+    if (view.StateOf(shard.primary).lacked_modules.empty()) shards.push_back(&shard);
   }
   // With whole databases, rebalance evens out bytes and leaves the slots uneven on purpose. Only a
   // shard that owns nothing then deserves a note.

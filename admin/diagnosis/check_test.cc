@@ -314,6 +314,8 @@ TEST(Check, SlotsAreUnevenFromAFifthOffTheMean) {
   split_at(6554);
   EXPECT_THAT(Brief(test), ElementsAre(Asked("info slots-uneven: slotmesh rebalance --dry-run")));
   EXPECT_EQ(First(test).cause, "127.0.0.1:7000 owns 6554 slots, the mean is 5461");
+  test.node(1).lacked_modules = {"'search'"};
+  EXPECT_THAT(Brief(test), ElementsAre(HasSubstr("module-missing")));
 }
 
 TEST(Check, AFailedWriteOfTheAppendOnlyFileHidesAFailedRewrite) {

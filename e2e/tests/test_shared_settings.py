@@ -3,6 +3,7 @@
 import os
 
 from harness.modules import module
+from harness.node import Node
 from harness.resp import RespError
 from harness.shared_config import SECONDS, SharedConfigTest
 from harness.suite import slotmesh_only
@@ -162,15 +163,28 @@ class RequiredModulesTest(SharedConfigTest):
         self.tool("modules", "release", "values")
         primary.await_field("replication", "in_sync_copies", "2")
 
-    def test_an_async_replica_gets_the_writes_that_it_skipped_once_it_has_the_module(self):
+    def expect_full_copies_after(self, write):
+        """Two async replicas skip the write, and then get the module in different ways."""
         primary, *replicas = self.form(3, 2, {"enable-module-command": "yes", "appendonly": "no",
                                               "save": "3600 1"})
         primary.call("MODULE", "LOAD", module("values"))
         self.tool("modules", "require", "values")
         with primary.connect() as connection:
-            connection.call("values.set", "skipped", 8, "text")
+            connection.call(*write)
             self.assertEqual(connection.call("WAIT", 2, 0), 2)
+        self.assertEqual([node.call("DBSIZE") for node in replicas], [0, 0])
         replicas[0].call("MODULE", "LOAD", module("values"))
         self.load_module(replicas[1])
         wait_until(lambda: [node.call("DBSIZE") for node in replicas] == [1, 1], SECONDS,
                    "both have taken a full copy")
+
+    def test_an_async_replica_gets_a_command_that_it_skipped_once_it_has_the_module(self):
+        self.expect_full_copies_after(("values.set", "skipped", 8, "text"))
+
+    def test_an_async_replica_gets_a_value_that_it_skipped_once_it_has_the_module(self):
+        source = Node(self.settings, self.home, {"loadmodule": module("values")}, cluster=False)
+        self.addCleanup(source.release)
+        source.start()
+        source.call("values.set", "skipped", 8, "text")
+        payload = source.call("DUMP", "skipped")
+        self.expect_full_copies_after(("RESTORE", "skipped", 0, payload))

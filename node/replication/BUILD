@@ -183,6 +183,7 @@ cc_library(
     hdrs = [
         "primary_link.h",
         "replication.h",
+        "skipped_writes.h",
     ],
     visibility = [
         "//node/app:__pkg__",
@@ -205,6 +206,7 @@ cc_library(
         "//node/persist:copied_data",
         "//node/persist:rdb_save",
         "//node/persist:slot_commands",
+        "//node/registry",
         "//node/registry:spec",
         "//node/resp:errors",
         "//node/resp:numbers",

@@ -298,7 +298,7 @@ void PrimaryLink::OnLoaded(const absl::StatusOr<int>& database) {
   // The connection may have ended meanwhile; the copy is good all the same.
   client_.database = *database;
   needs_copy_ = false;
-  skipped_command_.clear();
+  skipped_ = {};
   if (state_ != State::kLoading) return;
   env_.log.Notice("PRIMARY <-> REPLICA sync: Finished with success");
   GoOnline();
@@ -383,10 +383,11 @@ void PrimaryLink::OnError(std::string_view command, std::string_view error) {
   env_.log.Warning(StrCat("== CRITICAL == This replica is sending an error to its primary: '",
                           error, "'", after));
   // Other errors are harmless if the command has failed on the primary too.
-  if (error == errors::kBadDataFormat && !reader_.MaySkipWrites()) needs_copy_ = true;
-  if (error.starts_with("ERR unknown command") && env_.engine.role->in_cluster() &&
-      skipped_command_.empty()) {
-    skipped_command_ = command;
+  if (error == errors::kBadDataFormat && !reader_.MaySkipWrites()) {
+    needs_copy_ = true;
+  } else if (env_.engine.role->in_cluster()) {
+    if (error == errors::kBadDataFormat) skipped_.AddUnreadableValue(env_.engine.registry);
+    if (error.starts_with("ERR unknown command")) skipped_.AddUnknownCommand(command);
   }
   const Config& config = env_.engine.config;
   // One that clients write to differs from its primary anyway.
@@ -418,9 +419,7 @@ void PrimaryLink::KeepAlive() {
 }
 
 void PrimaryLink::Tick() {
-  const std::string_view skipped = skipped_command_;
-  if (!skipped.empty() && !needs_copy_ && connected() &&
-      env_.engine.registry.ResolveOriginal(Args(&skipped, 1)) != nullptr) {
+  if (!needs_copy_ && connected() && skipped_.ModuleHasArrived(env_.engine.registry)) {
     needs_copy_ = true;
     Drop("this replica has skipped writes of a module that it now has, and needs a full copy");
   }

@@ -29,6 +29,7 @@
 #include "node/engine/peer_connection.h"
 #include "node/persist/copied_data.h"
 #include "node/replication/copy_receiver.h"
+#include "node/replication/skipped_writes.h"
 #include "node/replication/stream_reader.h"
 #include "node/stats/log.h"
 
@@ -116,10 +117,8 @@ class PrimaryLink : private PeerConnection::Listener, private ClientHost {
   // Since when there is no stream; meaningful while not connected.
   int64_t down_since_ms() const { return down_since_ms_; }
   void set_down_since_ms(int64_t time_ms) { down_since_ms_ = time_ms; }
-  // In a cluster, the first command that this replica has skipped since its last full copy, because
-  // it lacked the module. Empty if there is none. The link asks for a copy once it has the command.
-  const std::string& skipped_command() const { return skipped_command_; }
-  void set_skipped_command(std::string command) { skipped_command_ = std::move(command); }
+  const SkippedWrites& skipped() const { return skipped_; }
+  void set_skipped(SkippedWrites skipped) { skipped_ = std::move(skipped); }
   // The database that the stream is in.
   int database() const { return client_.database; }
   void set_database(int database) { client_.database = database; }
@@ -192,7 +191,7 @@ class PrimaryLink : private PeerConnection::Listener, private ClientHost {
   std::optional<uint64_t> stopped_at_commands_;
   // The stream had a value that this node could not load, so the link acknowledges nothing more.
   bool needs_copy_ = false;
-  std::string skipped_command_;
+  SkippedWrites skipped_;
   bool reading_ = false;
   bool close_ = false;  // Once the bytes that are being read are done.
   std::unique_ptr<CopyReceiver> receiver_;

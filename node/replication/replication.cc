@@ -117,7 +117,7 @@ bool Replication::Follow(const std::string& host, uint16_t port) {
   copied_ = false;
   const bool was_primary = link_ == nullptr;
   int database = was_primary ? 0 : link_->database();
-  std::string skipped_command = was_primary ? "" : link_->skipped_command();
+  SkippedWrites skipped = was_primary ? SkippedWrites() : link_->skipped();
   if (was_primary) {
     // The new primary may have been this one's replica, and can go on where it is.
     if (!replicas_.streaming()) replicas_.Restart(env_.engine.journal.offset());
@@ -137,7 +137,7 @@ bool Replication::Follow(const std::string& host, uint16_t port) {
                                *this, env_.slot_commands},
       host, port);
   link_->set_database(database);  // The stream goes on, from another node.
-  link_->set_skipped_command(std::move(skipped_command));
+  link_->set_skipped(std::move(skipped));
   SetRole(/*replica=*/true);
   // FAILOVER may still be aborted, so its clients wait until the target has answered.
   const bool tentative =
@@ -218,7 +218,7 @@ FileNotes Replication::Notes() const {
   if (!replicas_.streaming()) return {};
   // A node that resumed from such a file would lack the staged keys, or the skipped writes.
   if (env_.engine.role->StagesMoves()) return {};
-  if (link_ != nullptr && !link_->skipped_command().empty()) return {};
+  if (link_ != nullptr && !link_->skipped().empty()) return {};
   const int database = link_ != nullptr ? link_->database() : env_.engine.journal.stream_database();
   return {{std::string(kDatabaseNote), StrCat(database)},
           {std::string(kHistoryNote), replicas_.history().id},
