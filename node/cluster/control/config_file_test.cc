@@ -25,8 +25,9 @@ class ConfigFileTest : public testing::Test {
   absl::Status Reopen() {
     folder_ = std::make_unique<ledger::SimLogDisk>(*disk_);
     absl::StatusOr<std::unique_ptr<ConfigFile>> file = ConfigFile::Open(*folder_, kName);
-    if (file.ok()) file_ = *std::move(file);
-    return file.status();
+    if (!file.ok()) return file.status();
+    file_ = *std::move(file);
+    return absl::OkStatus();
   }
 
   // An encoded change that sets one user in the current state.

@@ -32,7 +32,7 @@ class ControlConfig : public ControlSafety {
   Outcome Append(int host, const std::string& name, ConfigChange more = {}) {
     more.parent = ConfigOf(host).stored->digest();
     more.written.push_back({{ConfigKind::kUser, "history"}, StrCat(HistoryOf(host), name, ",")});
-    const auto outcome = std::make_shared<std::optional<absl::Status>>();
+    Outcome outcome = std::make_shared<std::optional<absl::Status>>();
     sim_->ChangeConfig(host, {.expected = ConfigOf(host).decided, .change = std::move(more)},
                        [outcome](const absl::Status& status) { *outcome = status; });
     return outcome;

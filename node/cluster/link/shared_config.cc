@@ -57,9 +57,9 @@ absl::StatusOr<ConfigChange> DecodeConfigChange(std::string_view bytes) {
 }
 
 SharedConfig::Records SharedConfig::OfKind(ConfigKind kind) const {
-  const auto found = std::ranges::equal_range(records_, kind, {},
-                                              [](const auto& record) { return record->key.kind; });
-  return {found.begin(), found.end()};
+  const auto kind_of = [](const auto& record) { return record->key.kind; };
+  return {std::ranges::lower_bound(records_, kind, {}, kind_of),
+          std::ranges::upper_bound(records_, kind, {}, kind_of)};
 }
 
 const ConfigRecord* SharedConfig::Find(ConfigKind kind, std::string_view name) const {

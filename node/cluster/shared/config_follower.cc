@@ -120,7 +120,7 @@ void ConfigFollower::ApplyUser(const std::string& name) {
   } else {
     access.Unshare(name);
   }
-  SetProblem({ConfigKind::kUser, name}, std::move(problem));
+  SetProblem({ConfigKind::kUser, name}, problem);
 }
 
 void ConfigFollower::ApplySetting(const std::string& name) {
@@ -145,7 +145,7 @@ void ConfigFollower::ApplySetting(const std::string& name) {
                                            : std::string(status.message()));
 }
 
-void ConfigFollower::SetProblem(const ConfigKey& key, std::string problem) {
+void ConfigFollower::SetProblem(const ConfigKey& key, const std::string& problem) {
   if (problem.empty()) {
     problems_.erase(key);
     return;

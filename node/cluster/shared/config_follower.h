@@ -61,7 +61,7 @@ class ConfigFollower {
   // Both make the node agree with applied() about that name.
   void ApplyUser(const std::string& name);
   void ApplySetting(const std::string& name);
-  void SetProblem(const ConfigKey& key, std::string problem);
+  void SetProblem(const ConfigKey& key, const std::string& problem);
   bool MayChangeSettings() const;
 
   Engine& engine_;
