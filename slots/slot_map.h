@@ -31,6 +31,10 @@ struct MapVersion {
 
 // True if `a` and `b` are of one log and `a` is the later one.
 bool IsNewer(const MapVersion& a, const MapVersion& b);
+// True if the map of `version` is that of `wanted`, or a later one of the same log.
+inline bool Includes(const MapVersion& version, const MapVersion& wanted) {
+  return version == wanted || IsNewer(version, wanted);
+}
 
 // What a member says of itself that has no part in reaching it.
 struct NodeLabels {

@@ -7,6 +7,7 @@ cc_library(
     srcs = ["render_reply.cc"],
     hdrs = ["render_reply.h"],
     deps = [
+        ":json_output",
         "//node/resp:reply_reader",
         "@absl",
         "@nlohmann_json",
@@ -27,6 +28,7 @@ cc_library(
         "table.h",
     ],
     deps = [
+        ":json_output",
         "//admin/rpc:admin_proto",
         "//admin/rpc:wire_names",
         "//admin/session:choose",
@@ -49,6 +51,7 @@ cc_library(
         "//admin/resp:locate",
         "//admin/rpc:client",
         "//admin/session:choose",
+        "//node/threads:in_parallel",
         "@absl",
         "@grpc",
         "@protobuf",
@@ -101,6 +104,7 @@ cc_library(
         "//admin/session",
         "//admin/session:choose",
         "//admin/session:client_probe",
+        "//node/threads:in_parallel",
         "//slots:slot_set",
         "@absl",
     ],
@@ -201,6 +205,7 @@ cc_library(
         "//node/process:version",
         "//node/resp:glob",
         "//node/resp:numbers",
+        "//node/threads:in_parallel",
         "//slots:database_text",
         "//slots:strings",
         "@absl",
@@ -465,6 +470,7 @@ cc_library(
     srcs = ["config_report.cc"],
     hdrs = ["config_report.h"],
     deps = [
+        ":json_output",
         ":members",
         ":render",
         "//admin/rpc:admin_proto",
@@ -473,6 +479,12 @@ cc_library(
         "@absl",
         "@nlohmann_json",
     ],
+)
+
+cc_library(
+    name = "json_output",
+    hdrs = ["json_output.h"],
+    deps = ["@nlohmann_json"],
 )
 
 compile_in_groups(copts = QUICK_TO_COMPILE)

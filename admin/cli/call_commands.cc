@@ -1,9 +1,7 @@
 // slotmesh call.
 #include <algorithm>
-#include <atomic>
 #include <memory>
 #include <string>
-#include <thread>
 #include <utility>
 #include <vector>
 
@@ -14,6 +12,7 @@
 #include "admin/session/advice.h"
 #include "admin/session/choose.h"
 #include "admin/session/connect.h"
+#include "node/threads/in_parallel.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -79,7 +78,6 @@ std::vector<const wire::Node*> ChooseMembers(const wire::ClusterStatus& status,
 
 // Asks several members at a time, so that silent ones share their timeouts.
 int CallMany(const Invocation& cli, const CallArguments& args) {
-  constexpr size_t kCallsAtOnce = 32;
   const auto session = cli.Connect();
   if (!session.ok()) return cli.Fail(session.status());
   const auto status = session->client->Status();
@@ -93,17 +91,11 @@ int CallMany(const Invocation& cli, const CallArguments& args) {
   std::vector<std::string> words = {args.member};
   words.insert(words.end(), args.words.begin(), args.words.end());
   std::vector<NodeReply> replies(members.size());
-  std::atomic<size_t> next = 0;
-  const auto ask = [&] {
-    for (size_t i = next++; i < members.size(); i = next++) {
-      const auto address = ClientAddressOf(*members[i], AddressText(*members[i]), cli.connect);
-      replies[i] = address.ok() ? NodeReply{ToText(*address), AskNode(*open, *address, words)}
-                                : NodeReply{AddressText(*members[i]), address.status()};
-    }
-  };
-  std::vector<std::thread> askers(std::min(members.size(), kCallsAtOnce));
-  for (std::thread& asker : askers) asker = std::thread(ask);
-  for (std::thread& asker : askers) asker.join();
+  node::InParallel(members.size(), [&](size_t i) {
+    const auto address = ClientAddressOf(*members[i], AddressText(*members[i]), cli.connect);
+    replies[i] = address.ok() ? NodeReply{ToText(*address), AskNode(*open, *address, words)}
+                              : NodeReply{AddressText(*members[i]), address.status()};
+  });
   cli.environment.out(cli.json ? RepliesJson(replies)
                                : RepliesText(replies, cli.environment.out_terminal));
   return std::ranges::all_of(replies, [](const NodeReply& one) { return one.reply.ok(); })

@@ -166,10 +166,8 @@ struct ClearConfigArguments {
 };
 
 int ClearConfig(const Invocation& cli, const ClearConfigArguments& args) {
-  if (!args.yes && (cli.json || !cli.environment.in_terminal)) {
-    return cli.Fail(absl::InvalidArgumentError(
-        "there is no terminal to ask on: add --yes to remove all shared users and settings"));
-  }
+  const absl::Status can_ask = cli.CheckCanAsk("to remove all shared users and settings");
+  if (!args.yes && !can_ask.ok()) return cli.Fail(can_ask);
   if (!args.yes && !cli.Confirm("Each node returns to the users and settings that it read when it "
                                 "started.\nRemove all shared ones?")) {
     return cli.Fail(absl::CancelledError("nothing was changed"));

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 #include <map>
-#include <nlohmann/json.hpp>
 #include <set>
 #include <tuple>
 
 #include "absl/strings/str_cat.h"
+#include "admin/cli/json_output.h"
 #include "admin/cli/table.h"
 #include "admin/session/choose.h"
 #include "admin/view/plain_text.h"
@@ -15,13 +15,8 @@ namespace slotmesh::admin {
 namespace {
 
 using ReportedSetting = wire::ConfigReply::Setting;
-using ConfigJson = nlohmann::ordered_json;
 
 constexpr char kHiddenValue[] = "(hidden)";
-
-std::string DumpConfig(const ConfigJson& json) {
-  return json.dump(2, ' ', false, ConfigJson::error_handler_t::replace) + "\n";
-}
 
 std::string ValueCell(const std::string& value) {
   return value.empty() ? "\"\"" : PrintableText(value);
@@ -49,14 +44,14 @@ std::string UsersText(const wire::ConfigReply& reply) {
 }
 
 std::string UsersJson(const wire::ConfigReply& reply) {
-  ConfigJson users = ConfigJson::array();
+  Json users = Json::array();
   for (const wire::ConfigReply::User& user : reply.users()) {
     users.push_back({{"name", user.name()},
                      {"origin", user.shared() ? "cluster" : "node"},
                      {"passwords", user.passwords()},
                      {"rules", user.rules()}});
   }
-  return DumpConfig({{"users", std::move(users)}});
+  return Dump({{"users", std::move(users)}});
 }
 
 std::string SettingsText(const ShownSettings& settings) {
@@ -71,14 +66,14 @@ std::string SettingsText(const ShownSettings& settings) {
 }
 
 std::string SettingsJson(const ShownSettings& settings) {
-  ConfigJson rows = ConfigJson::array();
+  Json rows = Json::array();
   for (const ReportedSetting& setting : settings) {
     rows.push_back({{"name", setting.name()},
                     {"value", setting.digest() != 0 ? kHiddenValue : setting.value()},
                     {"origin", ShownOrigin(setting)},
                     {"shared", setting.shared()}});
   }
-  return DumpConfig({{"settings", std::move(rows)}});
+  return Dump({{"settings", std::move(rows)}});
 }
 
 ConfigDiff CompareConfigs(const std::vector<Members::Answer<wire::ConfigReply>>& members) {
@@ -139,16 +134,16 @@ std::string ConfigDiffText(const ConfigDiff& diff) {
 }
 
 std::string ConfigDiffJson(const ConfigDiff& diff) {
-  ConfigJson variants = ConfigJson::array();
+  Json variants = Json::array();
   for (const ConfigDiff::Variant& variant : diff.variants) {
     variants.push_back({{"name", variant.setting},
                         {"value", variant.value},
                         {"origin", variant.origin},
                         {"nodes", variant.nodes}});
   }
-  return DumpConfig({{"members", diff.members},
-                     {"differences", std::move(variants)},
-                     {"problems", diff.problems}});
+  return Dump({{"members", diff.members},
+               {"differences", std::move(variants)},
+               {"problems", diff.problems}});
 }
 
 }  // namespace slotmesh::admin

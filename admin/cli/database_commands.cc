@@ -260,10 +260,8 @@ absl::Status ConfirmDeletion(const Invocation& cli, const Session& session,
 }
 
 int DeleteDatabase(const Invocation& cli, const DatabaseArguments& args) {
-  if (!args.yes && (cli.json || !cli.environment.in_terminal)) {
-    return cli.Fail(absl::InvalidArgumentError(
-        "there is no terminal to ask on: add --yes to delete the database and its keys"));
-  }
+  const absl::Status can_ask = cli.CheckCanAsk("to delete the database and its keys");
+  if (!args.yes && !can_ask.ok()) return cli.Fail(can_ask);
   const auto session = cli.Connect();
   if (!session.ok()) return cli.Fail(session.status());
   if (!args.yes) {

@@ -201,6 +201,7 @@ void Diagnose(const Survey& survey, wire::ClusterStatus* status) {
   }
   diagnosis::AddFailedRequests(survey, status);
   diagnosis::CompareUsers(survey, status);
+  diagnosis::FindOnlySharedPasswords(survey, status);
   diagnosis::CompareDirectives(survey, status);
   diagnosis::CompareModules(survey, status);
   diagnosis::SortFindings(status);

@@ -19,6 +19,7 @@ using State = ClusterCondition;
 // discard their keys or overrule their votes.
 void ProtectRunningMembers(const Survey& survey, wire::ClusterStatus* status);
 void CompareUsers(const Survey& survey, wire::ClusterStatus* status);
+void FindOnlySharedPasswords(const Survey& survey, wire::ClusterStatus* status);
 void CompareDirectives(const Survey& survey, wire::ClusterStatus* status);
 void CompareModules(const Survey& survey, wire::ClusterStatus* status);
 

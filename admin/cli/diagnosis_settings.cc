@@ -147,6 +147,22 @@ void CompareUsers(const Survey& survey, wire::ClusterStatus* status) {
   }
 }
 
+void FindOnlySharedPasswords(const Survey& survey, wire::ClusterStatus* status) {
+  Holders members;
+  for (const wire::Node& node : status->nodes()) {
+    const wire::SettingsReply* const settings = SettingsOf(survey, node);
+    if (settings != nullptr && settings->has_only_shared_password()) members.push_back(&node);
+  }
+  if (members.empty()) return;
+  Add({.state = State::kPasswordOnlyShared,
+       .cause = StrCat("the files of ", AddressList(members), " set no password"),
+       .consequence = "Such a node admits everybody if it starts with an empty directory or an "
+                      "older release.",
+       .advice = "Add requirepass to their configuration files. The cluster's password overrides "
+                 "it."},
+      nullptr, status);
+}
+
 // Shards may differ on purpose, so a replica is compared only with its own primary.
 void CompareDirectives(const Survey& survey, wire::ClusterStatus* status) {
   for (const wire::Node& node : status->nodes()) {

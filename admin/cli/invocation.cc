@@ -79,6 +79,11 @@ int Invocation::Fail(const absl::Status& status) const {
   return ExitCodeOf(status);
 }
 
+absl::Status Invocation::CheckCanAsk(const std::string& what) const {
+  if (!json && environment.in_terminal) return absl::OkStatus();
+  return absl::InvalidArgumentError("there is no terminal to ask on: add --yes " + what);
+}
+
 bool Invocation::Confirm(const std::string& question) const {
   environment.out(question + " [y/N] ");
   const std::string answer = absl::AsciiStrToLower(environment.read_line());

@@ -41,6 +41,8 @@ struct Invocation {
   CliEnvironment ForText() const;
   // Prints the error and advice on what to do next. Returns the error's exit code.
   int Fail(const absl::Status& status) const;
+  // INVALID_ARGUMENT if Confirm() could not ask. `what` continues the sentence "add --yes ...".
+  absl::Status CheckCanAsk(const std::string& what) const;
   // Asks the user. True if the answer is yes.
   bool Confirm(const std::string& question) const;
   // Runs `change` and prints its progress and its result. Returns the exit code.

@@ -128,11 +128,8 @@ struct ReshardArguments {
 
 int Reshard(const Invocation& cli, const ReshardArguments& args) {
   const bool ask = !args.yes && !args.dry_run;
-  if (ask && (cli.json || !cli.environment.in_terminal)) {
-    return cli.Fail(
-        absl::InvalidArgumentError("there is no terminal to ask on: add --yes to move the slots, "
-                                   "or --dry-run to see the plan"));
-  }
+  const absl::Status can_ask = cli.CheckCanAsk("to move the slots, or --dry-run to see the plan");
+  if (ask && !can_ask.ok()) return cli.Fail(can_ask);
   const auto session = cli.Connect();
   if (!session.ok()) return cli.Fail(session.status());
   const auto names = session->client->Status();

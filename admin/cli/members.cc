@@ -1,11 +1,11 @@
 #include "admin/cli/members.h"
 
-#include <thread>
 #include <utility>
 #include <vector>
 
 #include "admin/resp/locate.h"
 #include "admin/session/choose.h"
+#include "node/threads/in_parallel.h"
 
 namespace slotmesh::admin {
 
@@ -57,16 +57,15 @@ StopClaimEnvironment Members::ForStopClaims() {
 }
 
 void Members::Complete(wire::ClusterStatus* status) {
-  std::vector<std::thread> askers;
+  std::vector<std::pair<wire::Node*, AdminClient*>> asked;
   for (wire::Node& node : *status->mutable_nodes()) {
     if (node.myself() || node.health() != "online" || node.bus_port() == 0) continue;
-    AdminClient* const client = ClientOf(node);
-    if (client == nullptr) continue;
-    askers.emplace_back([&node, client] {
-      if (const auto answer = client->Status(); answer.ok()) TakeNumbers(*answer, &node);
-    });
+    if (AdminClient* const client = ClientOf(node)) asked.emplace_back(&node, client);
   }
-  for (std::thread& asker : askers) asker.join();
+  node::InParallel(asked.size(), [&asked](size_t i) {
+    const auto answer = asked[i].second->Status();
+    if (answer.ok()) TakeNumbers(*answer, asked[i].first);
+  });
 }
 
 }  // namespace slotmesh::admin

@@ -8,7 +8,6 @@
 #include <map>
 #include <memory>
 #include <string>
-#include <thread>
 #include <vector>
 
 #include "absl/functional/function_ref.h"
@@ -16,6 +15,7 @@
 #include "absl/time/time.h"
 #include "admin/cli/stop_claim.h"
 #include "admin/rpc/client.h"
+#include "node/threads/in_parallel.h"
 
 namespace slotmesh::admin {
 
@@ -47,14 +47,12 @@ class Members {
       const bool asked = !online_only || node.health() == "online";
       if (asked && node.bus_port() != 0) members.push_back({.node = &node});
     }
-    std::vector<std::thread> askers;
-    for (Answer<Reply>& member : members) {
-      AdminClient* const client = ClientOf(*member.node);
-      if (client == nullptr) continue;
-      askers.emplace_back(
-          [&member, client, &request] { member.reply = client->Call<Reply>(request); });
-    }
-    for (std::thread& asker : askers) asker.join();
+    std::vector<AdminClient*> clients;
+    clients.reserve(members.size());
+    for (const Answer<Reply>& member : members) clients.push_back(ClientOf(*member.node));
+    node::InParallel(members.size(), [&](size_t i) {
+      if (clients[i] != nullptr) members[i].reply = clients[i]->Call<Reply>(request);
+    });
     return members;
   }
 

@@ -61,10 +61,8 @@ struct RecoverQuorumArguments {
 
 // The asked node finds the survivor that has most of the ledger, and passes the request to it.
 int RecoverQuorum(const Invocation& cli, const RecoverQuorumArguments& args) {
-  if (!args.yes && (cli.json || !cli.environment.in_terminal)) {
-    return cli.Fail(absl::InvalidArgumentError(
-        "there is no terminal to ask on: add --yes if the lost voters never come back"));
-  }
+  const absl::Status can_ask = cli.CheckCanAsk("if the lost voters never come back");
+  if (!args.yes && !can_ask.ok()) return cli.Fail(can_ask);
   const auto session = cli.Connect();
   if (!session.ok()) return cli.Fail(session.status());
   const auto status = session->client->Status();

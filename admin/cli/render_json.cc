@@ -4,18 +4,13 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/time/time.h"
+#include "admin/cli/json_output.h"
 #include "admin/cli/render.h"
 #include "admin/session/choose.h"
 #include "slots/slot_set.h"
 
 namespace slotmesh::admin {
 namespace {
-
-using Json = nlohmann::ordered_json;
-
-std::string Dump(const Json& json) {
-  return json.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
-}
 
 std::string DumpOnOneLine(const Json& json) {
   return json.dump(-1, ' ', false, Json::error_handler_t::replace);

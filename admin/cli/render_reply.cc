@@ -1,16 +1,14 @@
 #include "admin/cli/render_reply.h"
 
-#include <nlohmann/json.hpp>
-
 #include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "admin/cli/json_output.h"
 
 namespace slotmesh::admin {
 namespace {
 
-using Json = nlohmann::ordered_json;
 using node::ReplyKind;
 using node::ReplyValue;
 
@@ -87,7 +85,7 @@ std::string ReplyText(const ReplyValue& reply, bool terminal) {
 
 std::string ReplyJson(const std::string& address, const ReplyValue& reply) {
   const Json json = {{"ok", true}, {"node", address}, {"reply", ToJson(reply)}};
-  return json.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
+  return Dump(json);
 }
 
 std::string RepliesText(const std::vector<NodeReply>& replies, bool terminal) {
@@ -116,7 +114,7 @@ std::string RepliesJson(const std::vector<NodeReply>& replies) {
   Json json = {{"ok", failed == 0}, {"replies", std::move(list)}};
   if (failed > 0)
     json["error"] = "the command failed on " + std::to_string(failed) + " of the nodes";
-  return json.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
+  return Dump(json);
 }
 
 }  // namespace slotmesh::admin

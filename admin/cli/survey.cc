@@ -1,14 +1,15 @@
 #include "admin/cli/survey.h"
 
 #include <algorithm>
+#include <functional>
 #include <optional>
-#include <thread>
 #include <utility>
 #include <vector>
 
 #include "admin/cli/diagnosis.h"
 #include "admin/session/choose.h"
 #include "admin/session/client_probe.h"
+#include "node/threads/in_parallel.h"
 #include "slots/slot_set.h"
 
 namespace slotmesh::admin {
@@ -66,14 +67,14 @@ struct Surveyor {
     const absl::StatusOr<OpenConnection> open = ClientPorts(brief);
     if (!open.ok()) return open.status();
     Survey survey;
-    std::vector<std::thread> askers;
+    std::vector<std::function<void()>> questions;
     for (const wire::Node& node : status->nodes()) {
       if (node.bus_port() == 0) continue;
       AdminClient* const bus = node.myself() ? session.client.get() : members.ClientOf(node);
-      askers.emplace_back(
+      questions.emplace_back(
           [&, bus, answers = &survey[node.id()]] { Ask(*status, node, bus, *open, answers); });
     }
-    for (std::thread& asker : askers) asker.join();
+    node::InParallel(questions.size(), [&questions](size_t i) { questions[i](); });
     for (wire::Node& node : *status->mutable_nodes()) {
       const auto answers = survey.find(node.id());
       if (answers == survey.end() || !answers->second.status.ok() || node.myself()) continue;

@@ -62,6 +62,7 @@ constexpr ConditionName kConditionNames[] = {
     {ClusterCondition::kClockSkew, "clock-skew"},
     {ClusterCondition::kCertificateExpiring, "certificate-expiring"},
     {ClusterCondition::kVersionsMixed, "versions-mixed"},
+    {ClusterCondition::kPasswordOnlyShared, "password-only-shared"},
     {ClusterCondition::kNodeJoining, "node-joining"},
     {ClusterCondition::kReplicaSyncing, "replica-syncing"},
     {ClusterCondition::kSlotsMoving, "slots-moving"},

@@ -60,6 +60,7 @@ enum class ClusterCondition {
   kClockSkew,
   kCertificateExpiring,
   kVersionsMixed,
+  kPasswordOnlyShared,
   kNodeJoining,
   kReplicaSyncing,
   kSlotsMoving,

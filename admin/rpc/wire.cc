@@ -181,6 +181,7 @@ wire::Database ToWire(const slots::WholeDatabase& database, const ClusterView& v
 
 wire::SettingsReply ToWire(const MemberSettings& settings) {
   wire::SettingsReply reply;
+  reply.set_has_only_shared_password(settings.has_only_shared_password);
   for (const MemberSettings::Directive& directive : settings.directives) {
     wire::SettingsReply::Directive* const out = reply.add_directives();
     out->set_name(directive.name);

@@ -46,6 +46,7 @@ cc_library(
         "//admin/rpc:client",
         "//admin/view:member_name",
         "//gossip/bus:auth",
+        "//node/threads:in_parallel",
         "//slots:slot_set",
         "//slots:strings",
         "@absl",

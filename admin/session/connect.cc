@@ -1,7 +1,6 @@
 #include "admin/session/connect.h"
 
 #include <algorithm>
-#include <thread>
 #include <utility>
 
 #include "absl/strings/match.h"
@@ -11,6 +10,7 @@
 #include "admin/session/advice.h"
 #include "admin/session/choose.h"
 #include "admin/view/member_name.h"
+#include "node/threads/in_parallel.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -68,13 +68,10 @@ void Probe(Candidate* candidate, const ConnectOptions& options, const CliEnviron
 // Probes the first `count` candidates in parallel, except those whose answer is known.
 void ProbeAll(std::vector<Candidate>* candidates, size_t count, const ConnectOptions& options,
               const CliEnvironment& environment) {
-  std::vector<std::thread> probes;
-  for (size_t i = 0; i < count; ++i) {
-    Candidate* const candidate = &(*candidates)[i];
-    if (!candidate->timed_out) continue;
-    probes.emplace_back([&, candidate] { Probe(candidate, options, environment); });
-  }
-  for (std::thread& probe : probes) probe.join();
+  node::InParallel(count, [&](size_t i) {
+    Candidate& candidate = (*candidates)[i];
+    if (candidate.timed_out) Probe(&candidate, options, environment);
+  });
 }
 
 absl::Status NoneAnswers(const std::vector<Candidate>& candidates) {

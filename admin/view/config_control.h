@@ -1,5 +1,5 @@
-// What administration needs for the users, settings, modules and secret that a cluster shares.
-// node/member implements it.
+// The Admin service reads and changes a cluster's shared users, settings, modules and secret
+// through this interface. node/member implements it.
 //
 // Any thread may call a method, which blocks for a bounded time.
 #ifndef SLOTMESH_ADMIN_VIEW_CONFIG_CONTROL_H_
@@ -39,7 +39,7 @@ struct ConfigReport {
   std::vector<Setting> settings;
   std::vector<User> users;
   std::vector<Module> required_modules;
-  std::vector<std::string> problems;      // What the member has not applied, and why.
+  std::vector<std::string> problems;      // Unapplied records, each with its cause.
   bool has_only_shared_password = false;  // Its own users would admit clients without a password.
 };
 

@@ -29,6 +29,7 @@ struct MemberSettings {
 
   std::vector<Directive> directives;
   std::vector<User> users;
+  bool has_only_shared_password = false;  // Its own users would admit clients without a password.
 };
 
 struct Unblocked {

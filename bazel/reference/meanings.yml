@@ -64,6 +64,8 @@ findings:
   clock-skew: A member's clock is more than 10 s from the median. Keys expire at the wrong time.
   certificate-expiring: A certificate expires within 14 days.
   versions-mixed: Members run different releases.
+  password-only-shared: >-
+    A member needs a password only because the cluster shares one. This is a note.
   node-joining: A node is joining the cluster. This is a note.
   replica-syncing: A replica is connecting to its primary, or taking a full copy. This is a note.
   slots-moving: Slots are moving to another shard. This note becomes a warning after ten minutes.

@@ -68,7 +68,6 @@ class Cron {
   bool active_expiry_ = true;
   int expiry_database_ = 0;
   int64_t expiry_budget_micros_ = 0;  // Left of this period's.
-  // When the allocator's statistics were last read, and two of the engine's counters at that time.
   uint64_t commands_at_last_tick_ = 0;
 };
 

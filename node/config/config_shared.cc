@@ -25,9 +25,7 @@ SettingState ConfigStore::StateOf(const Directive& directive) const {
                      .sensitive = directive.Has(kSensitive),
                      .shareable = directive.IsShareable()};
   if (std::ranges::count(loaded_, &directive) > 0) state.origin = SettingOrigin::kFile;
-  if (set_here_.contains(state.name)) state.origin = SettingOrigin::kNode;
-  if (hidden_.contains(state.name)) state.origin = SettingOrigin::kCluster;
-  return state;
+  return WithChanges(std::move(state));
 }
 
 SettingState ConfigStore::StateOf(const ConfigExtension::Setting& setting) const {
@@ -37,6 +35,10 @@ SettingState ConfigStore::StateOf(const ConfigExtension::Setting& setting) const
                      .sensitive = setting.sensitive,
                      .shareable = extension_->CheckSettable(setting.name, /*local=*/false).ok(),
                      .is_default = setting.is_default};
+  return WithChanges(std::move(state));
+}
+
+SettingState ConfigStore::WithChanges(SettingState state) const {
   if (set_here_.contains(state.name)) state.origin = SettingOrigin::kNode;
   if (hidden_.contains(state.name)) state.origin = SettingOrigin::kCluster;
   return state;

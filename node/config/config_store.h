@@ -184,6 +184,8 @@ class ConfigStore {
   absl::Status ChangeForCluster(const SettingState& setting, std::string_view value);
   SettingState StateOf(const Directive& directive) const;
   SettingState StateOf(const ConfigExtension::Setting& setting) const;
+  // Sets the origin if a client or the cluster has changed the value.
+  SettingState WithChanges(SettingState state) const;
   // config_ with the node's own values in place of the cluster's.
   Config OwnConfig() const;
   absl::Status LoadLines(std::string_view text, std::string_view source, int depth);

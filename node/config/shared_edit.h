@@ -1,5 +1,4 @@
-// What an operator or a client asks to change in the cluster's shared configuration, and the
-// outcome. Plain values.
+// A request to change the cluster's shared configuration, and its outcome. Plain values.
 #ifndef SLOTMESH_NODE_CONFIG_SHARED_EDIT_H_
 #define SLOTMESH_NODE_CONFIG_SHARED_EDIT_H_
 

@@ -214,6 +214,7 @@ cc_library(
         "//admin/view:urgent_control",
         "//node/acl:password",
         "//node/acl:users",
+        "//node/cluster/shared:lockout",
         "//node/config:config_store",
         "//node/engine",
         "//slots:strings",

@@ -7,6 +7,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "node/acl/password.h"
+#include "node/cluster/shared/lockout.h"
 #include "slots/ledger/wire.h"
 #include "slots/strings.h"
 
@@ -45,7 +46,7 @@ std::vector<std::string> RulesWithoutPasswords(const AclUser& user) {
 
 admin::MemberSettings GatherMemberSettings(const ConfigStore& settings, const AccessControl& access,
                                            std::string_view secret) {
-  admin::MemberSettings result;
+  admin::MemberSettings result{.has_only_shared_password = HasOnlySharedPassword(access)};
   for (const std::string_view name : kComparedDirectives) {
     result.directives.push_back({std::string(name), settings.Value(name)});
   }

@@ -1,7 +1,7 @@
 // The writes that an async replica in a cluster has skipped since its last full copy, because it
 // lacked a module. The replica needs another copy once it has the module.
 //
-// Main thread.
+// Engine thread only.
 #ifndef SLOTMESH_NODE_REPLICATION_SKIPPED_WRITES_H_
 #define SLOTMESH_NODE_REPLICATION_SKIPPED_WRITES_H_
 

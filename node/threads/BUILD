@@ -31,4 +31,14 @@ cc_library(
     visibility = ["//node/process:__pkg__"],
 )
 
+cc_library(
+    name = "in_parallel",
+    hdrs = ["in_parallel.h"],
+    visibility = [
+        "//admin/cli:__pkg__",
+        "//admin/session:__pkg__",
+    ],
+    deps = ["@absl"],
+)
+
 compile_in_groups()

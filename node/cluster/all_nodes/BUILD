@@ -30,7 +30,6 @@ cc_library(
     ],
     deps = [
         ":frames",
-        "//node/cluster/link:map_versions",
         "//node/engine:all_nodes",
         "//slots:check",
         "//slots:ids",

@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "node/cluster/all_nodes/frames.h"
-#include "node/cluster/link/map_versions.h"
+#include "slots/slot_map.h"
 
 namespace slotmesh::node::all_nodes {
 

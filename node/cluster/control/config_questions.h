@@ -1,4 +1,4 @@
-// What members ask each other about the shared configuration, and the encoding. Pure functions.
+// The messages by which members exchange the shared configuration. Pure functions.
 #ifndef SLOTMESH_NODE_CLUSTER_CONTROL_CONFIG_QUESTIONS_H_
 #define SLOTMESH_NODE_CLUSTER_CONTROL_CONFIG_QUESTIONS_H_
 

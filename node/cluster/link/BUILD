@@ -140,12 +140,6 @@ cc_library(
     ],
 )
 
-cc_library(
-    name = "map_versions",
-    hdrs = ["map_versions.h"],
-    deps = ["//slots:slot_map"],
-)
-
 cc_test(
     name = "shared_config_test",
     size = "small",

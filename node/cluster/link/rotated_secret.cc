@@ -23,6 +23,7 @@ RotatedSecret RotatedSecret::For(const ConfigState& state, std::string_view conf
   RotatedSecret secret = In(*state.stored);
   // A node without cluster-secret has the current one in the file of the agreed secret too.
   if (configured.empty()) return state.inherited ? RotatedSecret() : secret;
+  if (secret.current.empty()) return {};
   const bool known = configured == secret.current || configured == secret.other() ||
                      std::ranges::count(secret.retired, LibraryDigestOf(configured).ToHex()) > 0;
   return known ? secret : RotatedSecret();

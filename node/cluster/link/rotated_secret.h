@@ -29,7 +29,7 @@ struct RotatedSecret {
   std::vector<std::string> retired;  // Digests of the latest earlier secrets, oldest first.
 
   static RotatedSecret In(const SharedConfig& config);
-  // What applies to a node whose cluster-secret is `configured`. Nothing applies if the cluster
+  // The secrets of a node whose cluster-secret is `configured`. They are empty if the cluster
   // never had that secret, so an operator can still replace it in the files of all nodes.
   static RotatedSecret For(const ConfigState& state, std::string_view configured);
 

@@ -84,7 +84,7 @@ class SharedConfig {
   size_t bytes_ = 0;
 };
 
-// What a node has of its cluster's shared configuration.
+// A node's copy of its cluster's shared configuration.
 struct ConfigState {
   std::shared_ptr<const SharedConfig> stored = std::make_shared<SharedConfig>();  // Never null.
   ledger::ConfigDigest decided;  // By the newest view that the node knows.

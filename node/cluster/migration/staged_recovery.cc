@@ -63,8 +63,8 @@ StagedRecovery::Decision StagedRecovery::FindDecision(const slots::PlanId& plan,
     return finished->committed && owns ? Decision::kCommitted : Decision::kAborted;
   }
   const slots::MapVersion& version = picture.map->version();
-  const bool later = version == move.known_at || IsNewer(version, move.known_at) ||
-                     picture.decided->HasJoined(move.known_at.log);
+  const bool later =
+      Includes(version, move.known_at) || picture.decided->HasJoined(move.known_at.log);
   if (!later) return Decision::kPending;
   return owns ? Decision::kCommitted : Decision::kAborted;
 }

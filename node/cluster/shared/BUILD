@@ -58,11 +58,11 @@ cc_library(
     deps = [
         ":config_follower",
         "//node/cluster/link:control_link",
-        "//node/cluster/link:map_versions",
         "//node/cluster/serving:cluster_state",
         "//node/config:shared_edit",
         "//node/engine:all_nodes",
         "//node/resp:numbers",
+        "//slots:slot_map",
         "//slots:strings",
     ],
 )

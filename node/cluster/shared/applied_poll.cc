@@ -4,9 +4,9 @@
 #include <utility>
 #include <vector>
 
-#include "node/cluster/link/map_versions.h"
 #include "node/cluster/link/peers.h"
 #include "node/resp/numbers.h"
+#include "slots/slot_map.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {

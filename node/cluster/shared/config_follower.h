@@ -1,6 +1,6 @@
 // Applies the shared configuration to this node's users and settings.
 //
-// What the node cannot apply becomes a problem, and everything else still applies. Users change at
+// The node reports a record that it cannot apply, and still applies the others. Users change at
 // once. Settings wait while the node loads data, because some would disturb the loading. Requests
 // read the same users and settings as without a cluster, so they cost nothing more.
 //
