@@ -161,7 +161,8 @@ void FunctionDelete(node::CommandContext& ctx, node::Args args) {
     return functions.authority()->Delete(StrCat(LibraryPrefixFor(ctx.client()), args[2]),
                                          ReplyWhenDecided(ctx));
   }
-  if (!functions.Delete(args[2])) {
+  // A replica follows the ledger, so its snapshot may lack a library that the stream deletes later.
+  if (!functions.Delete(args[2]) && !node::IsReplayed(ctx.origin())) {
     return ctx.reply().Error("ERR Library not found");
   }
   ctx.MarkChanged();

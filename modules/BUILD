@@ -115,6 +115,7 @@ cc_library(
         "//node/codec:key_metadata",
         "//node/codec:rdb_reader",
         "//node/codec:rdb_writer",
+        "//node/codec:type_id",
         "//node/commands/server",
         "//node/commands/server:persistence",
         "//node/config:config_store",

@@ -20,9 +20,6 @@ using slotmesh::modules::ModuleValue;
 
 namespace {
 
-constexpr std::string_view kNameCharacters =
-    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-
 // What a caller of that version gives, in bytes.
 size_t SizeOfMethods(uint64_t version) {
   switch (version) {
@@ -152,27 +149,6 @@ bool RedisModuleIO::Expect(IoOpcode opcode) {
 }
 
 namespace slotmesh::modules {
-
-uint64_t TypeId::Of(std::string_view name, int encoding_version) {
-  if (name.size() != kNameSize || encoding_version < 0 || encoding_version > kEncodingMax) return 0;
-  uint64_t id = 0;
-  for (const char character : name) {
-    const size_t at = kNameCharacters.find(character);
-    if (at == std::string_view::npos) return 0;
-    id = id << kCharacterBits | at;
-  }
-  return id << kEncodingBits | static_cast<uint64_t>(encoding_version);
-}
-
-std::string TypeId::NameOf(uint64_t id) {
-  std::string name(kNameSize, ' ');
-  uint64_t bits = NameBits(id);
-  for (size_t i = kNameSize; i > 0; --i) {
-    name[i - 1] = kNameCharacters[bits & (kNameCharacters.size() - 1)];
-    bits >>= kCharacterBits;
-  }
-  return name;
-}
 
 ModuleValue::ModuleValue(const RedisModuleType& type, void* module_value)
     : Object(type), value(module_value) {

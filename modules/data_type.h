@@ -20,27 +20,13 @@
 #include "modules/module.h"
 #include "modules/modules.h"
 #include "modules/sdk/abi.h"
+#include "node/codec/type_id.h"
 #include "node/types/module_values.h"
 #include "node/types/value_type.h"
 
 namespace slotmesh::modules {
 
-// The 64 bits by which files name a type: nine characters and the version of its encoding.
-class TypeId {
- public:
-  static constexpr size_t kNameSize = 9;
-  static constexpr int kEncodingMax = 1023;
-
-  // 0 for a name or version that is none.
-  static uint64_t Of(std::string_view name, int encoding_version);
-  static std::string NameOf(uint64_t id);
-  static int EncodingOf(uint64_t id) { return static_cast<int>(id & kEncodingMax); }
-  static uint64_t NameBits(uint64_t id) { return id >> kEncodingBits; }
-
- private:
-  static constexpr int kEncodingBits = 10;
-  static constexpr int kCharacterBits = 6;
-};
+using node::TypeId;
 
 // A value of a module's type.
 struct ModuleValue : node::Object {

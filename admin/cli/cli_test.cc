@@ -14,12 +14,12 @@
 #include "absl/time/clock.h"
 #include "admin/cli/dev.h"
 #include "admin/cli/invocation.h"
-#include "admin/cli/process.h"
 #include "admin/cli/table.h"
 #include "admin/cli/testing/cli_testing.h"
 #include "admin/cli/testing/fake_node.h"
 #include "admin/resp/locate.h"
 #include "admin/rpc/admin.pb.h"
+#include "admin/session/process.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 

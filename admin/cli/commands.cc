@@ -24,9 +24,9 @@ std::vector<Subcommand> AllCommands(const CliEnvironment& environment) {
   std::vector<Subcommand> all;
   for (const std::vector<Subcommand>& group :
        {ViewCommands(), LayoutCommands(), MemberCommands(), DatabaseCommands(), RecoveryCommands(),
-        PodCommands(), CallCommands(), ImportCommands(), FunctionsCommands(), ModulesCommands(),
-        UsersCommands(), ConfigCommands(), SecretCommands(), DevCommands(environment),
-        FileCommands(), CompletionCommands()}) {
+        PodCommands(), CallCommands(), ImportCommands(), BackupCommands(), RestoreCommands(),
+        FunctionsCommands(), ModulesCommands(), UsersCommands(), ConfigCommands(), SecretCommands(),
+        DevCommands(environment), FileCommands(), CompletionCommands()}) {
     all.insert(all.end(), group.begin(), group.end());
   }
   for (Subcommand& command : all) AcceptYes(&command);

@@ -21,6 +21,8 @@ std::vector<Subcommand> RecoveryCommands();
 std::vector<Subcommand> PodCommands();
 std::vector<Subcommand> CallCommands();
 std::vector<Subcommand> ImportCommands();
+std::vector<Subcommand> BackupCommands();
+std::vector<Subcommand> RestoreCommands();
 std::vector<Subcommand> FunctionsCommands();
 std::vector<Subcommand> ModulesCommands();
 std::vector<Subcommand> UsersCommands();

@@ -176,7 +176,7 @@ Subcommand CreateDatabaseCommand() {
           .action = WithArguments(&CreateDatabase, args)};
 }
 
-int ListDatabases(const Invocation& cli) {
+int ShowDatabases(const Invocation& cli) {
   const auto session = cli.Connect();
   if (!session.ok()) return cli.Fail(session.status());
   const auto status = session->client->Status();
@@ -328,7 +328,7 @@ std::vector<Subcommand> DatabaseCommands() {
       .subcommands = {CreateDatabaseCommand(),
                       {.name = "list",
                        .summary = "All databases, with their nodes, sizes and limits",
-                       .action = &ListDatabases,
+                       .action = &ShowDatabases,
                        .read_only = true},
                       MoveDatabaseCommand(),
                       LimitDatabaseCommand(),

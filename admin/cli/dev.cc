@@ -9,9 +9,9 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "admin/cli/process.h"
 #include "admin/resp/resp_client.h"
 #include "admin/session/advice.h"
+#include "admin/session/process.h"
 #include "admin/session/session.h"
 
 namespace slotmesh::admin {

@@ -136,6 +136,12 @@ std::string FindingsText(const Findings& findings) {
   return text;
 }
 
+// Empty without a continuous backup. `title` includes the blanks before the value.
+std::string BackupLine(const wire::ClusterStatus& status, const char* title) {
+  if (!status.has_backup_age_seconds()) return "";
+  return absl::StrCat(title, "restorable up to ", status.backup_age_seconds(), " s ago\n");
+}
+
 std::string StandaloneText(const wire::ClusterStatus& status) {
   Table table({"NODE", "ROLE", "VERSION", ">KEYS", ">MEMORY", ">CLIENTS", ">OPS/S"});
   for (const wire::Node& node : status.nodes()) {
@@ -143,8 +149,9 @@ std::string StandaloneText(const wire::ClusterStatus& status) {
                HumanBytes(node.memory_bytes()), absl::StrCat(node.clients()),
                HumanCount(node.commands_per_second())});
   }
-  return absl::StrCat("standalone  ", status.state(), "\n\n", table.Render(),
-                      status.findings().empty() ? "" : "\n", FindingsText(status.findings()));
+  return absl::StrCat("standalone  ", status.state(), "\n", BackupLine(status, "backup      "),
+                      "\n", table.Render(), status.findings().empty() ? "" : "\n",
+                      FindingsText(status.findings()));
 }
 
 // A line such as "findings 1 error, 2 notes (see below)". Empty if there are no findings.
@@ -214,7 +221,7 @@ std::string StatusText(const wire::ClusterStatus& status) {
     absl::StrAppend(&text, "single   ", slots::DescribeOwned(0, status.databases_size()),
                     " (see slotmesh database list)\n");
   }
-  absl::StrAppend(&text, "keys     ", KeysSummary(status), "\n",
+  absl::StrAppend(&text, "keys     ", KeysSummary(status), "\n", BackupLine(status, "backup   "),
                   FindingsSummary(status.findings()));
   absl::StrAppend(&text, "\n", table.Render(), MovesText(status));
   if (!status.findings().empty()) absl::StrAppend(&text, "\n", FindingsText(status.findings()));

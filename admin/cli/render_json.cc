@@ -200,6 +200,8 @@ std::string StatusJson(const wire::ClusterStatus& status) {
                {"migrations", MoveList(status)},
                {"remembered", status.remembered()},
                {"standalone", status.standalone()},
+               {"backup_age_seconds",
+                status.has_backup_age_seconds() ? Json(status.backup_age_seconds()) : Json()},
                {"findings", FindingList(status.findings())}});
 }
 

@@ -8,6 +8,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_split.h"
 #include "admin/diagnosis/finding.h"
+#include "admin/resp/info_fields.h"
 #include "admin/rpc/wire_finding.h"
 #include "admin/view/health_report.h"
 #include "slots/strings.h"
@@ -17,12 +18,8 @@ namespace {
 
 class StandaloneCheck {
  public:
-  StandaloneCheck(const HostPort& node, std::string_view info) : address_(ToText(node)) {
-    for (const absl::string_view line : absl::StrSplit(ToAbsl(info), "\r\n")) {
-      fields_.insert(
-          std::pair<std::string, std::string>(absl::StrSplit(line, absl::MaxSplits(':', 1))));
-    }
-  }
+  StandaloneCheck(const HostPort& node, std::string_view info)
+      : address_(ToText(node)), fields_(ParseInfoFields(info)) {}
 
   std::string Text(const std::string& name) const {
     const auto found = fields_.find(name);
@@ -47,6 +44,7 @@ class StandaloneCheck {
     CheckMemory();
     CheckReplication(min_replicas);
     CheckCertificate();
+    CheckBackup();
     return std::move(findings_);
   }
 
@@ -163,8 +161,20 @@ class StandaloneCheck {
          .command = Call("CONFIG SET tls-auto-reload-interval 60")});
   }
 
+  void CheckBackup() {
+    const uint64_t age = Number("backup_restorable_age_seconds");
+    if (Text("backup_error").empty() && age <= kBackupAgeSecondsMax) return;
+    findings_.push_back(
+        {.severity = Severity::kWarning,
+         .state = State::kBackupBehind,
+         .cause = StrCat("the continuous backup fails or is behind on ", address_),
+         .consequence = StrCat("The last moment that it can restore is ", age, " s old."),
+         .advice = "Repair the target or the node's disk. backup_error names the cause",
+         .command = Call("INFO persistence")});
+  }
+
   const std::string address_;
-  std::map<std::string, std::string> fields_;
+  const InfoFields fields_;
   std::vector<Finding> findings_;
 };
 
@@ -189,6 +199,8 @@ wire::ClusterStatus StandaloneStatus(const HostPort& node, std::string_view info
   row.set_commands_per_second(static_cast<double>(check.Number("instantaneous_ops_per_sec")));
   row.set_replication_offset(check.Number("master_repl_offset"));
   row.set_link(check.Text("master_link_status"));
+  if (uint32_t age = 0; absl::SimpleAtoi(check.Text("backup_restorable_age_seconds"), &age))
+    status.set_backup_age_seconds(age);
   const std::vector<Finding> findings = check.Run(min_replicas);
   for (const Finding& finding : findings) *status.add_findings() = ToWire(finding);
   status.set_state(HealthOf(findings) == "error" ? "fail" : "ok");

@@ -9,7 +9,7 @@
 #include "admin/cli/config_change.h"
 #include "admin/cli/config_report.h"
 #include "admin/cli/members.h"
-#include "admin/session/text_file.h"
+#include "admin/view/text_file.h"
 #include "node/cluster/link/shared_config.h"
 
 namespace slotmesh::admin {

@@ -19,6 +19,7 @@ cc_library(
     name = "check",
     srcs = [
         "check.cc",
+        "check_backup.cc",
         "check_config.cc",
         "check_ledger.cc",
         "check_members.cc",

@@ -17,6 +17,7 @@ std::vector<Finding> Check(const ClusterView& view) {
   check::CheckMembers(view, &findings);
   check::CheckModules(view, &findings);
   check::CheckSharedConfig(view, &findings);
+  check::CheckBackup(view, &findings);
   check::CheckPeers(view, &findings);
   check::CheckService(view, &findings);
   // A stuck engine's view is out of date, so the other findings may no longer be true.

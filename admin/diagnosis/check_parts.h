@@ -41,6 +41,9 @@ void CheckModules(const ClusterView& view, Findings* out);
 // unfinished rotation of the secret.
 void CheckSharedConfig(const ClusterView& view, Findings* out);
 
+// Reports a continuous backup that is behind or has a lasting error.
+void CheckBackup(const ClusterView& view, Findings* out);
+
 bool IsOnline(const ClusterView& view, const slots::NodeId& id);
 // True if the member is online and reports the symptom.
 bool Shows(const ClusterView& view, const slots::NodeId& id, Symptom symptom);

@@ -52,6 +52,7 @@ constexpr ConditionName kConditionNames[] = {
     {ClusterCondition::kSlotsOpen, "slots-open"},
     {ClusterCondition::kShardWithoutCopy, "shard-without-copy"},
     {ClusterCondition::kCopiesTogether, "copies-together"},
+    {ClusterCondition::kBackupBehind, "backup-behind"},
     {ClusterCondition::kModuleMissing, "module-missing"},
     {ClusterCondition::kConfigNotApplied, "config-not-applied"},
     {ClusterCondition::kRotationUnfinished, "rotation-unfinished"},

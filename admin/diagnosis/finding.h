@@ -50,6 +50,7 @@ enum class ClusterCondition {
   kSlotsOpen,
   kShardWithoutCopy,
   kCopiesTogether,
+  kBackupBehind,
   kModuleMissing,
   kConfigNotApplied,
   kRotationUnfinished,

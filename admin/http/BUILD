@@ -33,7 +33,20 @@ cc_library(
     part = "client",
     visibility = ["//admin/cli:__pkg__"],
     deps = [
+        ":http_client",
         "//slots:host_port",
+        "//slots:strings",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "http_client",
+    part = "client",
+    srcs = ["http_client.cc"],
+    hdrs = ["http_client.h"],
+    visibility = ["//admin/store:__pkg__"],
+    deps = [
         "//slots:strings",
         "@absl",
         "@boost",

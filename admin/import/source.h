@@ -27,6 +27,7 @@ struct KeyState {
   std::string payload;        // Of DUMP; empty: there is no such key.
   int64_t ttl_ms = 0;         // 0: none.
   bool absolute_ttl = false;  // `ttl_ms` is a Unix time.
+  bool is_text = false;       // `payload` is the value of a string, which SET takes faster.
 };
 
 // Returns the databases that INFO lists with keys.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/container/inlined_vector.h"
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "admin/import/plain_copy.h"
@@ -31,9 +32,18 @@ bool RefusesPayload(std::string_view error) {
   return error == node::errors::kBadPayload || error == node::errors::kBadDataFormat;
 }
 
+void AppendSet(const KeyState& state, ClusterWriter::Action action, std::string* requests) {
+  const std::string ttl = state.ttl_ms > 0 ? absl::StrCat(state.ttl_ms) : "";
+  absl::InlinedVector<std::string_view, 6> words = {"SET", state.key, state.payload};
+  if (action == ClusterWriter::Action::kAdd) words.emplace_back("NX");
+  if (!ttl.empty()) words.insert(words.end(), {state.absolute_ttl ? "PXAT" : "PX", ttl});
+  node::AppendRequest(*requests, words);
+}
+
 void AppendChange(const KeyState& state, ClusterWriter::Action action, std::string* requests) {
   using Action = ClusterWriter::Action;
   if (action == Action::kLookUp) return node::AppendRequest(*requests, {"EXISTS", state.key});
+  if (state.is_text) return AppendSet(state, action, requests);
   if (state.payload.empty()) return node::AppendRequest(*requests, {"DEL", state.key});
   const std::string ttl = absl::StrCat(state.ttl_ms);
   std::vector<std::string_view> words = {"RESTORE", state.key, ttl, state.payload};
@@ -44,12 +54,18 @@ void AppendChange(const KeyState& state, ClusterWriter::Action action, std::stri
 
 bool SaysKeyExists(const node::ReplyValue& reply, ClusterWriter::Action action) {
   if (reply.is_error()) return reply.text.starts_with("BUSYKEY ");
+  if (action == ClusterWriter::Action::kAdd) return reply.is_null();
   return action == ClusterWriter::Action::kLookUp && reply.integer > 0;
 }
 
 }  // namespace
 
 absl::Status ClusterWriter::Find() {
+  if (env_.one_server) {
+    routes_ = Routes{.primaries = {env_.member}, .owner = {}};
+    owners_.clear();
+    return absl::OkStatus();
+  }
   std::vector<HostPort> members = {env_.member};
   if (routes_) members.insert(members.end(), routes_->primaries.begin(), routes_->primaries.end());
   absl::Status last;
@@ -240,7 +256,7 @@ absl::StatusOr<std::vector<HostPort>> ClusterWriter::Primaries() {
   return routes_->primaries;
 }
 
-absl::StatusOr<uint64_t> ClusterWriter::CountKeys(const std::set<int>& databases) {
+absl::StatusOr<uint64_t> ClusterWriter::CountKeys(const std::set<int>& databases, bool* denied) {
   if (const absl::Status found = Find(); !found.ok()) return found;
   uint64_t count = 0;
   for (const HostPort& primary : routes_->primaries) {
@@ -251,14 +267,23 @@ absl::StatusOr<uint64_t> ClusterWriter::CountKeys(const std::set<int>& databases
       if (!selected.ok()) return selected;
       const absl::StatusOr<node::ReplyValue> keys = client->Ask({"DBSIZE"});
       if (!keys.ok()) return keys.status();
+      *denied = *denied || keys->is_error();
       count += static_cast<uint64_t>(keys->integer);
     }
   }
   return count;
 }
 
+absl::StatusOr<bool> ClusterWriter::IsEmpty(int database) {
+  bool denied = false;
+  const absl::StatusOr<uint64_t> there = CountKeys({database}, &denied);
+  if (!there.ok()) return there.status();
+  return *there == 0 && !denied;
+}
+
 absl::Status ClusterWriter::CheckRoom(const std::set<int>& databases, bool replace) {
-  const absl::StatusOr<uint64_t> there = CountKeys(databases);
+  bool denied = false;
+  const absl::StatusOr<uint64_t> there = CountKeys(databases, &denied);
   if (!there.ok()) return there.status();
   if (*there > 0 && !replace) {
     return absl::FailedPreconditionError(

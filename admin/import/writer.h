@@ -31,6 +31,7 @@ class ClusterWriter {
     std::function<absl::Time()> now;
     std::function<void(absl::Duration)> sleep;
     std::string name = "the cluster";  // Of the target, for errors.
+    bool one_server = false;  // `open` finds the server that takes all keys, whatever the address.
   };
   explicit ClusterWriter(Environment environment) : env_(std::move(environment)) {}
 
@@ -57,6 +58,9 @@ class ClusterWriter {
   // FAILED_PRECONDITION if the target lacks one of the databases, or has keys in them and `replace`
   // is false.
   absl::Status CheckRoom(const std::set<int>& databases, bool replace);
+  // False if the target has a key in the database, or does not say. FAILED_PRECONDITION if it lacks
+  // the database.
+  absl::StatusOr<bool> IsEmpty(int database);
   // Names of all keys of the database, some at a time. Those that come or go meanwhile may be left
   // out.
   absl::Status ForEachKey(int database,
@@ -78,7 +82,8 @@ class ClusterWriter {
 
   absl::Status Find();
   absl::Status Select(RespClient& client, int database) const;
-  absl::StatusOr<uint64_t> CountKeys(const std::set<int>& databases);
+  // Sets *denied if a primary refuses to count.
+  absl::StatusOr<uint64_t> CountKeys(const std::set<int>& databases, bool* denied);
   // Makes the connection ready for writes to the database of `state`.
   absl::Status Enter(Owner& owner, const KeyState& state, Action action) const;
   absl::Status AwaitCopies(Owner& owner, const std::string& key) const;

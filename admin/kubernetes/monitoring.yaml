@@ -241,6 +241,15 @@ spec:
       for: 10m
       labels:
         severity: warning
+    - alert: SlotmeshBackupBehind
+      annotations:
+        description: backup_error in INFO persistence names the cause. Repair the target.
+        summary: The continuous backup of {{ $labels.instance }} fails or is behind
+      expr: slotmesh_backup_restorable_age_seconds > 60 or slotmesh_backup_failing ==
+        1
+      for: 5m
+      labels:
+        severity: warning
     - alert: SlotmeshCertificateExpiresSoon
       annotations:
         description: Replace the file, then load it with CONFIG SET.

@@ -238,6 +238,17 @@ groups:
           summary: "{{ $labels.instance }} evicts keys before clients read them"
           description: "The cache is too small for its load. Raise maxmemory or add a shard."
 
+      # --- Backups ---
+
+      - alert: SlotmeshBackupBehind
+        expr: slotmesh_backup_restorable_age_seconds > 60 or slotmesh_backup_failing == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The continuous backup of {{ $labels.instance }} fails or is behind"
+          description: "backup_error in INFO persistence names the cause. Repair the target."
+
       # --- Certificates ---
 
       - alert: SlotmeshCertificateExpiresSoon

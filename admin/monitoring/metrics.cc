@@ -172,6 +172,20 @@ void AddKeyspace(const MetricsSnapshot& s, Page* page) {
                 s.discarded_commands);
 }
 
+void AddBackup(const BackupMetrics& backup, Page* page) {
+  if (const std::optional<double>& age = backup.restorable_age_seconds) {
+    page->Gauge("slotmesh_backup_restorable_age_seconds",
+                "Age of the last moment of this primary's shard that the backup can restore.",
+                *age);
+  }
+  page->Gauge("slotmesh_backup_failing", "1 while the continuous backup has a lasting error.",
+              backup.failing);
+  page->Gauge("slotmesh_backup_spool_bytes", "Bytes of the stream that the target may still lack.",
+              backup.spool_bytes);
+  page->Counter("slotmesh_backup_gaps_total",
+                "Times that this primary had to interrupt its recording.", backup.gaps);
+}
+
 void AddPersistence(const PersistenceMetrics& p, Page* page) {
   page->Gauge("slotmesh_rdb_save_in_progress", "1 while a background save runs.", p.saving);
   page->Gauge("slotmesh_rdb_last_save_ok",
@@ -341,6 +355,7 @@ std::string RenderMetrics(const MetricsSnapshot& snapshot) {
   AddClients(snapshot, &page);
   AddKeyspace(snapshot, &page);
   AddPersistence(snapshot.persistence, &page);
+  if (const std::optional<BackupMetrics>& backup = snapshot.backup) AddBackup(*backup, &page);
   AddReplication(snapshot.replication, &page);
   AddWriteRefusals(snapshot.writes_refused, &page);
   if (const std::optional<ClusterMetrics>& cluster = *snapshot.cluster) {

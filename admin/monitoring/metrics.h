@@ -91,6 +91,14 @@ struct PersistenceMetrics {
   Required<uint64_t> aof_delayed_fsyncs;
 };
 
+// The continuous backup of this node.
+struct BackupMetrics {
+  Required<std::optional<double>> restorable_age_seconds;  // Empty unless it is a primary.
+  Required<bool> failing;
+  Required<uint64_t> spool_bytes;
+  Required<uint64_t> gaps;
+};
+
 // A replica that receives this node's replication stream.
 struct ReplicaMetrics {
   Required<std::string> address;  // The host and port that the replica announces.
@@ -195,6 +203,7 @@ struct MetricsSnapshot {
   Required<uint64_t> discarded_commands;
 
   Required<PersistenceMetrics> persistence;
+  Required<std::optional<BackupMetrics>> backup;  // Empty without a backup-target.
   Required<ReplicationMetrics> replication;
   Required<WriteRefusalMetrics> writes_refused;
   Required<std::vector<CertificateMetrics>> certificates;

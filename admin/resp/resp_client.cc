@@ -4,6 +4,7 @@
 #include <netdb.h>
 #include <poll.h>
 #include <sys/socket.h>
+#include <sys/un.h>
 #include <unistd.h>
 
 #include <array>
@@ -95,6 +96,19 @@ absl::StatusOr<RespClient> RespClient::Connect(const std::string& host, uint16_t
   const absl::Status status = client.tls_ == nullptr ? absl::OkStatus() : client.ShakeHands();
   if (status.ok()) return client;
   return absl::Status(status.code(), StrCat(host, ":", port, ": ", ToStd(status.message())));
+}
+
+absl::StatusOr<RespClient> RespClient::ConnectLocal(const std::string& path,
+                                                    absl::Duration timeout) {
+  sockaddr_un local{.sun_family = AF_UNIX};
+  if (path.size() >= sizeof(local.sun_path)) return NoConnection(StrCat(path, " is too long"));
+  path.copy(local.sun_path, path.size());
+  const addrinfo address{.ai_family = AF_UNIX,
+                         .ai_addrlen = sizeof(local),
+                         .ai_addr = reinterpret_cast<sockaddr*>(&local)};
+  const int fd = ConnectSocket(address, timeout);
+  if (fd >= 0) return RespClient(fd, nullptr);
+  return NoConnection(StrCat("no node answers at ", path, " (", std::strerror(errno), ")"));
 }
 
 RespClient::RespClient(RespClient&& other) noexcept

@@ -30,6 +30,8 @@ class RespClient {
   static absl::StatusOr<RespClient> Connect(const std::string& host, uint16_t port,
                                             absl::Duration timeout,
                                             std::unique_ptr<node::TlsSession> tls = nullptr);
+  // The same for the Unix socket at `path`.
+  static absl::StatusOr<RespClient> ConnectLocal(const std::string& path, absl::Duration timeout);
   RespClient(RespClient&& other) noexcept;
   RespClient& operator=(RespClient&&) = delete;
   ~RespClient();

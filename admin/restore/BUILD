@@ -44,6 +44,7 @@ cc_library(
     srcs = ["rdb_source.cc"],
     hdrs = ["rdb_source.h"],
     deps = [
+        ":opaque_modules",
         "//admin/import",
         "//admin/session",
         "//functions/engine:flags",
@@ -66,6 +67,10 @@ cc_library(
         ":expiry_shift",
         ":key_batches",
         ":rdb_source",
+        ":restore_config",
+        ":restore_modules",
+        ":restore_target",
+        ":saved_keys",
         "//admin/import",
         "//admin/session",
         "//node/persist:rdb_file_reader",
@@ -73,6 +78,112 @@ cc_library(
         "//slots:hash_slot",
         "//slots:slot_set",
         "//slots:strings",
+        "//slots:tenant_libraries",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "backup_calls",
+    srcs = ["backup_calls.cc"],
+    hdrs = ["backup_calls.h"],
+    deps = [
+        "//admin/repository:records",
+        "//admin/resp:locate",
+        "//admin/resp:resp_client",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "opaque_modules",
+    srcs = ["opaque_modules.cc"],
+    hdrs = ["opaque_modules.h"],
+    deps = [
+        "//node/codec:key_metadata",
+        "//node/codec:rdb_reader",
+        "//node/codec:rdb_writer",
+        "//node/codec:type_id",
+        "//node/types:module_values",
+        "//node/types:value_loader",
+        "//node/types:value_type",
+    ],
+)
+
+cc_library(
+    name = "rdb_export",
+    srcs = ["rdb_export.cc"],
+    hdrs = ["rdb_export.h"],
+    deps = [
+        ":key_batches",
+        ":restore",
+        ":saved_keys",
+        "//admin/session",
+        "//node/codec:crc64",
+        "//node/persist:output_file",
+        "//node/persist:rdb_save",
+        "//slots:hash_slot",
+        "//slots:tenant_libraries",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "restore_config",
+    srcs = ["restore_config.cc"],
+    hdrs = ["restore_config.h"],
+    deps = [
+        ":restore_target",
+        "//admin/import",
+        "//admin/repository:records",
+        "//admin/rpc:wire_names",
+        "//node/config",
+        "//node/config:directives",
+        "//slots:tenant_libraries",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "restore_modules",
+    srcs = ["restore_modules.cc"],
+    hdrs = ["restore_modules.h"],
+    deps = [
+        ":restore_target",
+        ":saved_keys",
+        "//admin/session",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "restore_target",
+    srcs = ["restore_target.cc"],
+    hdrs = ["restore_target.h"],
+    deps = [
+        ":backup_calls",
+        "//admin/import",
+        "//admin/repository:records",
+        "//admin/session",
+        "//slots:database_text",
+        "//slots:whole_slots",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "saved_keys",
+    srcs = ["saved_keys.cc"],
+    hdrs = ["saved_keys.h"],
+    deps = [
+        ":expiry_shift",
+        ":rdb_source",
+        "//admin/repository:records",
+        "//admin/session",
+        "//node/resp:glob",
+        "//slots:hash_slot",
+        "//slots:slot_set",
+        "//slots:tenant_libraries",
         "@absl",
     ],
 )

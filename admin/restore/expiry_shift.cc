@@ -17,11 +17,11 @@ node::UnixMillis ExpiryShift::Shifted(node::UnixMillis deadline) const {
   return std::max<node::UnixMillis>(shifted, 1);  // To RESTORE, 0 means no deadline.
 }
 
-void ExpiryShift::ShiftFields(node::Entry& entry) const {
-  if (by_ms_ == 0 || entry.kind() != node::ValueKind::kHash ||
-      entry.PartsDue() == node::kNoExpiry) {
-    return;
-  }
+void ExpiryShift::Apply(node::Entry& entry) const {
+  if (by_ms_ == 0) return;
+  // An entry that has a deadline keeps its address.
+  if (entry.has_expiry()) node::Entry::WithExpiry(&entry, Shifted(entry.expiry()));
+  if (entry.kind() != node::ValueKind::kHash || entry.PartsDue() == node::kNoExpiry) return;
   auto& hash = static_cast<node::Hash&>(*entry.object());
   const node::FieldClock clock{.now = saved_ms_ + by_ms_, .hide_expired = false};
   std::vector<std::pair<std::string, node::UnixMillis>> fields;

@@ -16,11 +16,11 @@ class ExpiryShift {
 
   // True if the key is dead even with its new deadline.
   bool IsExpired(const node::Entry& entry) const { return entry.IsExpired(saved_ms_); }
-  // kNoExpiry stays as it is.
-  node::UnixMillis Shifted(node::UnixMillis deadline) const;
-  void ShiftFields(node::Entry& entry) const;
+  void Apply(node::Entry& entry) const;
 
  private:
+  node::UnixMillis Shifted(node::UnixMillis deadline) const;
+
   int64_t saved_ms_;
   int64_t by_ms_;
 };

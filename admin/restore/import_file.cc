@@ -36,8 +36,7 @@ absl::StatusOr<ImportedFile> ImportFile(const std::string& path,
   if (!done.ok()) return done;
   KeyBatches batches(writer, ClusterWriter::Action::kReplace, counts.copied, go_on);
   const auto copy = [&](int database, const node::Entry& entry) {
-    return entry.IsExpired(now_ms) ? absl::OkStatus()
-                                   : batches.Add(database, entry, entry.expiry());
+    return entry.IsExpired(now_ms) ? absl::OkStatus() : batches.Add(database, entry);
   };
   done = file->Read(copy).status();
   if (done.ok()) done = batches.Flush();

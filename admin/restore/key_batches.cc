@@ -8,31 +8,60 @@
 
 namespace slotmesh::admin {
 
-absl::Status KeyBatches::Add(int database, const node::Entry& entry, node::UnixMillis expiry) {
+absl::Status KeyBatches::Add(int database, const node::Entry& entry) {
   const bool full = states_.size() >= kKeysMax || bytes_ >= kBytesMax;
   if (full || (!states_.empty() && states_.back().database != database)) {
-    if (absl::Status written = Flush(); !written.ok()) return written;
+    if (absl::Status sent = Send(); !sent.ok()) return sent;
   }
-  const bool writes = action_ != ClusterWriter::Action::kLookUp;
-  const bool expires = expiry != node::kNoExpiry;
-  states_.push_back({.database = database,
-                     .key = std::string(entry.key()),
-                     .payload = writes ? node::DumpEntry(entry, /*compress=*/true, database) : "",
-                     .ttl_ms = expires ? expiry : 0,
-                     .absolute_ttl = expires});
-  bytes_ += states_.back().key.size() + states_.back().payload.size();
+  KeyState& state = states_.emplace_back(
+      KeyState{.database = database,
+               .key = std::string(entry.key()),
+               .ttl_ms = entry.has_expiry() ? entry.expiry() : 0,
+               .absolute_ttl = entry.has_expiry(),
+               .is_text = sends_text_ && entry.is_string() && !entry.has_metadata()});
+  if (node::IntText scratch; state.is_text) {
+    state.payload = entry.string_bytes(scratch);
+  } else if (action_ != ClusterWriter::Action::kLookUp) {
+    state.payload = node::DumpEntry(entry, /*compress=*/true, database);
+  }
+  bytes_ += state.key.size() + state.payload.size();
   return absl::OkStatus();
 }
 
+absl::Status KeyBatches::SwitchTo(ClusterWriter& writer) {
+  absl::Status flushed =
+      writer_ == &writer || (states_.empty() && !written_.valid()) ? absl::OkStatus() : Flush();
+  writer_ = &writer;
+  return flushed;
+}
+
 absl::Status KeyBatches::Flush() {
-  progress_.copied += states_.size();
+  const absl::Status sent = Send();
+  return sent.ok() ? Await() : sent;
+}
+
+absl::Status KeyBatches::Send() {
+  if (absl::Status done = Await(); !done.ok()) return done;
+  // During look-ups the caller uses the writer too. And `go_on` may block signals at its first
+  // call, which must precede all threads.
+  const bool overlaps = action_ != ClusterWriter::Action::kLookUp && progress_.copied > 0;
+  sent_ = states_.size();
   bytes_ = 0;
-  std::vector<std::string> existing;
-  absl::Status done =
-      writer_.Write(std::exchange(states_, {}), {.action = action_, .existing = &existing});
-  if (!done.ok()) return done;
-  if (existing_ == 0 && !existing.empty()) first_existing_ = existing.front();
-  existing_ += existing.size();
+  written_ = std::async(overlaps ? std::launch::async : std::launch::deferred,
+                        [this, writer = writer_, states = std::exchange(states_, {})]() mutable {
+                          return writer->Write(std::move(states),
+                                               {.action = action_, .existing = &found_});
+                        });
+  states_.reserve(sent_);
+  return absl::OkStatus();
+}
+
+absl::Status KeyBatches::Await() {
+  if (!written_.valid()) return absl::OkStatus();
+  if (absl::Status done = written_.get(); !done.ok()) return done;
+  progress_.copied += sent_;
+  if (existing_ == 0 && !found_.empty()) first_existing_ = found_.front();
+  existing_ += std::exchange(found_, {}).size();
   if (go_on_(progress_) || progress_.copied == progress_.keys) return absl::OkStatus();
   if (action_ == ClusterWriter::Action::kLookUp) {
     return absl::CancelledError("interrupted before anything was changed");

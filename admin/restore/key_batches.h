@@ -1,10 +1,11 @@
 // Gathers the keys of one database at a time, and hands them to a ClusterWriter in batches.
 //
-// Thread-compatible. A call blocks while the cluster takes a batch.
+// Thread-compatible. Another thread writes one batch while the caller gathers the next.
 #ifndef SLOTMESH_ADMIN_RESTORE_KEY_BATCHES_H_
 #define SLOTMESH_ADMIN_RESTORE_KEY_BATCHES_H_
 
 #include <cstdint>
+#include <future>
 #include <string>
 #include <vector>
 
@@ -25,26 +26,40 @@ class KeyBatches {
 
   // Borrows `writer` and `go_on`, which it calls after each batch. `keys` is the expected total.
   KeyBatches(ClusterWriter& writer, ClusterWriter::Action action, uint64_t keys, GoOn go_on)
-      : writer_(writer), action_(action), go_on_(go_on), progress_{.keys = keys, .copying = 1} {}
+      : writer_(&writer), action_(action), go_on_(go_on), progress_{.keys = keys, .copying = 1} {}
 
-  // Both return the writer's errors, or CANCELLED if `go_on` is false before the last key. The key
-  // gets `expiry` in place of the entry's.
-  absl::Status Add(int database, const node::Entry& entry, node::UnixMillis expiry);
-  absl::Status Flush();
+  // Strings go by SET, which the target must allow besides RESTORE.
+  void set_sends_text() { sends_text_ = true; }
+
+  // Both return the writer's errors, or CANCELLED if `go_on` is false before the last key.
+  absl::Status Add(int database, const node::Entry& entry);
+  absl::Status Flush();  // Returns when the cluster has all keys so far.
+  // Hands the next keys to `writer`, which it borrows instead. Flushes if that is another one.
+  absl::Status SwitchTo(ClusterWriter& writer);
 
   // The keys that the cluster had already, and the first of them. kReplace does not find out.
   uint64_t existing() const { return existing_; }
   const std::string& first_existing() const { return first_existing_; }
 
  private:
-  ClusterWriter& writer_;
+  // Waits for the batch that is under way.
+  absl::Status Await();
+  // Waits for the last batch, and starts the next.
+  absl::Status Send();
+
+  ClusterWriter* writer_;
   const ClusterWriter::Action action_;
   const GoOn go_on_;
+  bool sends_text_ = false;
   ImportProgress progress_;
   std::vector<KeyState> states_;
   size_t bytes_ = 0;  // Of states_.
   uint64_t existing_ = 0;
   std::string first_existing_;
+  // Of the batch that is under way: its size, the keys that it finds, and its result.
+  size_t sent_ = 0;
+  std::vector<std::string> found_;
+  std::future<absl::Status> written_;
 };
 
 }  // namespace slotmesh::admin

@@ -36,10 +36,11 @@ absl::Status FaultOfFile(const std::string& path, const absl::Status& fault) {
 class FilePass : private node::RdbFileReader::Handler {
  public:
   // Borrows `on_key` for its lifetime.
-  explicit FilePass(RdbSource::OnKey on_key) : on_key_(on_key) {}
+  FilePass(RdbSource::OnKey on_key, RdbSource::Modules modules)
+      : on_key_(on_key), keeps_modules_(modules == RdbSource::Modules::kKeepOpaque) {}
 
   // Returns the first error of `on_key` or of the file.
-  absl::Status Read(const std::string& path, std::string_view bytes);
+  absl::Status Read(const std::string& path, const node::MappedFile& file, bool trusted);
   // The notes so far.
   absl::StatusOr<RdbNotes> TakeNotes(const std::string& path);
 
@@ -59,6 +60,8 @@ class FilePass : private node::RdbFileReader::Handler {
   void OnCorrected(std::string_view /*key*/, std::string_view /*fault*/) override {}
 
   const RdbSource::OnKey on_key_;
+  const bool keeps_modules_;
+  OpaqueModules modules_;
   absl::Status refused_;  // By on_key_.
   std::vector<std::string> libraries_;
   RdbNotes notes_;
@@ -75,14 +78,19 @@ void FilePass::OnAux(std::string_view name, std::string_view value) {
   if (const auto record = node::ParseRecord(value)) notes_.whole_databases.push_back(*record);
 }
 
-absl::Status FilePass::Read(const std::string& path, std::string_view bytes) {
+absl::Status FilePass::Read(const std::string& path, const node::MappedFile& file, bool trusted) {
+  const std::string_view bytes = file.bytes();
   if (absl::IsDataLoss(node::CheckRdbHeader(bytes, /*any_version=*/true))) {
     return absl::DataLossError(absl::StrCat(path, " is not an RDB file"));
   }
-  const node::TypeSettings settings{.sanitize = true};
-  node::RdbFileReader reader(bytes, {settings}, *this);
+  const node::TypeSettings settings{.sanitize = true,
+                                    .module_values = keeps_modules_ ? &modules_ : nullptr};
+  node::RdbFileReader reader(bytes, {.type_settings = settings, .check_checksum = !trusted}, *this);
   absl::StatusOr<bool> done = false;
-  while (done.ok() && !*done) done = reader.Step(kFileStepBytes);
+  while (done.ok() && !*done) {
+    done = reader.Step(kFileStepBytes);
+    file.Release(reader.position());
+  }
   if (!refused_.ok()) return refused_;
   if (!done.ok()) return FaultOfFile(path, done.status());
   if (reader.position() == bytes.size()) return absl::OkStatus();
@@ -97,31 +105,32 @@ absl::StatusOr<RdbNotes> FilePass::TakeNotes(const std::string& path) {
     if (!head.ok()) return FaultOfFile(path, head.status());
     notes_.libraries[head->name] = code;
   }
+  notes_.module_records = modules_.records();
   return std::move(notes_);
 }
 
 }  // namespace
 
-absl::StatusOr<RdbSource> RdbSource::Open(const std::string& path) {
+absl::StatusOr<RdbSource> RdbSource::Open(const std::string& path, Modules modules) {
   std::error_code ignored;
   if (std::filesystem::exists(path, ignored) && !std::filesystem::is_regular_file(path, ignored)) {
     return absl::InvalidArgumentError(absl::StrCat(path, " is not a regular file"));
   }
   absl::StatusOr<node::MappedFile> file = node::MappedFile::Open(path);
   if (!file.ok()) return absl::NotFoundError(file.status().message());
-  return RdbSource(path, *std::move(file));
+  return RdbSource(path, *std::move(file), modules);
 }
 
 absl::StatusOr<RdbNotes> RdbSource::ReadHead() const {
   const auto stop = [](int, node::Entry&) { return absl::CancelledError(); };
-  FilePass pass(stop);
-  const absl::Status read = pass.Read(path_, file_.bytes());
+  FilePass pass(stop, modules_);
+  const absl::Status read = pass.Read(path_, file_, trusted_);
   return read.ok() || absl::IsCancelled(read) ? pass.TakeNotes(path_) : read;
 }
 
 absl::StatusOr<RdbNotes> RdbSource::Read(OnKey on_key) const {
-  FilePass pass(on_key);
-  const absl::Status read = pass.Read(path_, file_.bytes());
+  FilePass pass(on_key, modules_);
+  const absl::Status read = pass.Read(path_, file_, trusted_);
   return read.ok() ? pass.TakeNotes(path_) : read;
 }
 

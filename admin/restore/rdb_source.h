@@ -12,17 +12,19 @@
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
 #include "admin/import/library_copy.h"
+#include "admin/restore/opaque_modules.h"
 #include "node/keyspace/entry.h"
 #include "node/persist/mapped_file.h"
 #include "slots/whole_slots.h"
 
 namespace slotmesh::admin {
 
-// What a file says besides its keys.
+// The contents of a file besides its keys.
 struct RdbNotes {
   LibraryTexts libraries;
   std::optional<int64_t> saved_ms;  // Unix time, to a second.
   std::vector<slots::WholeDatabase> whole_databases;
+  std::vector<ModuleRecord> module_records;
 };
 
 class RdbSource {
@@ -30,20 +32,27 @@ class RdbSource {
   // It may change the entry's value, which is freed afterwards.
   using OnKey = absl::FunctionRef<absl::Status(int database, node::Entry&)>;
 
-  static absl::StatusOr<RdbSource> Open(const std::string& path);
+  enum class Modules : uint8_t { kRefuse, kKeepOpaque };
+
+  static absl::StatusOr<RdbSource> Open(const std::string& path,
+                                        Modules modules = Modules::kRefuse);
 
   const std::string& path() const { return path_; }
-  // Reads up to the first key. Servers write all notes before it.
+  // Reads up to the first key. Only modules write notes behind it.
   absl::StatusOr<RdbNotes> ReadHead() const;
   // Reads and checks the whole file. Stops at the first error of `on_key`, and returns it.
   absl::StatusOr<RdbNotes> Read(OnKey on_key) const;
+  // Later passes leave out the file's checksum.
+  void set_trusted() { trusted_ = true; }
 
  private:
-  RdbSource(std::string path, node::MappedFile file)
-      : path_(std::move(path)), file_(std::move(file)) {}
+  RdbSource(std::string path, node::MappedFile file, Modules modules)
+      : path_(std::move(path)), file_(std::move(file)), modules_(modules) {}
 
   std::string path_;
   node::MappedFile file_;
+  Modules modules_;
+  bool trusted_ = false;
 };
 
 }  // namespace slotmesh::admin

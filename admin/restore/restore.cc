@@ -1,209 +1,206 @@
 #include "admin/restore/restore.h"
 
 #include <algorithm>
-#include <filesystem>
+#include <map>
 #include <set>
-#include <system_error>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "admin/import/library_copy.h"
-#include "admin/restore/expiry_shift.h"
-#include "admin/restore/rdb_source.h"
+#include "admin/restore/restore_config.h"
+#include "admin/restore/restore_modules.h"
 #include "admin/session/advice.h"
 #include "node/persist/rdb_file_reader.h"
-#include "node/resp/glob.h"
-#include "slots/hash_slot.h"
-#include "slots/slot_set.h"
 #include "slots/strings.h"
+#include "slots/tenant_libraries.h"
 
 namespace slotmesh::admin {
 namespace {
 
-absl::StatusOr<std::vector<std::string>> FindRdbFiles(const std::string& path) {
-  std::error_code error;
-  if (!std::filesystem::is_directory(path, error)) return std::vector{path};
-  std::vector<std::string> files;
-  for (std::filesystem::directory_iterator entry(path, error), end; !error && entry != end;
-       entry.increment(error)) {
-    if (entry->path().extension() == ".rdb") files.push_back(entry->path().string());
-  }
-  if (error || files.empty()) {
-    return absl::InvalidArgumentError(
-        absl::StrCat(path, ": ", error ? error.message() : "it has no file named *.rdb"));
-  }
-  std::ranges::sort(files);
-  return files;
-}
-
 class Restorer {
  public:
-  Restorer(const RestoreOptions& options, const ClusterWriter::Environment& cluster)
-      : options_(options), cluster_(cluster), writer_(cluster) {}
+  // Borrows all.
+  Restorer(SavedKeys& keys, const backup::ClusterRecord& record, const RestoreOptions& options,
+           RestoreTarget& target)
+      : keys_(keys),
+        record_(record),
+        options_(options),
+        target_(target),
+        serves_one_user_(!target.clustered() && keys.HasChosenDatabase()) {}
 
-  absl::Status Open();
   absl::Status Check(KeyBatches::GoOn go_on);
   absl::Status Write(KeyBatches::GoOn go_on);
+
   const RestoreReport& report() const { return report_; }
 
  private:
-  struct File {
-    RdbSource source;
-    RdbNotes notes;
-    ExpiryShift shift;
-    slots::SlotSet slots = {};  // Of the chosen keys.
+  using Action = ClusterWriter::Action;
+  using Part = node::ModuleValues::Part;
+
+  struct Place {
+    ClusterWriter& writer;
+    int database = 0;
   };
 
-  absl::Status OpenFile(const std::string& path, int64_t now_ms);
-  // Passes the chosen keys to `batches`, and counts them in `counts`.
-  absl::Status Pass(File& file, KeyBatches* batches, RestoreReport* counts);
-  // The target's number for a database of the file. Absent if the target's port lacks that kind.
-  std::optional<int> TargetOf(const File& file, int database) const;
-  bool Matches(std::string_view key) const;
-  absl::Status CheckApart(const File& file) const;
+  // Absent if the target's port lacks that kind of database.
+  std::optional<Place> PlaceOf(const SavedKeys::Key& key);
+  // Asks once for each database.
+  absl::StatusOr<bool> MayExist(const SavedKeys::Key& key, const Place& place);
+  absl::Status CheckKeys(KeyBatches::GoOn go_on);
+  absl::Status PlanTheRest();
+  absl::Status WriteKeys(KeyBatches::GoOn go_on);
 
+  SavedKeys& keys_;
+  const backup::ClusterRecord& record_;
   const RestoreOptions& options_;
-  const ClusterWriter::Environment& cluster_;
-  ClusterWriter writer_;
-  std::vector<File> files_;
-  bool takes_whole_databases_ = false;
-  std::set<int> databases_;  // Of the target, that get keys.
+  RestoreTarget& target_;
+  const bool serves_one_user_;  // Whole databases become the target's numbered ones.
+
+  // For the target's databases that get keys. A whole one has its saved slot as its index.
+  std::map<int, bool> has_keys_;
+  std::set<std::string> module_types_;
+  std::vector<ModuleDelivery> module_records_;
+  std::vector<slots::WholeDatabase> databases_;
+  std::vector<slots::UserNamespace> namespaces_;
   LibraryTexts libraries_;
+  ConfigPlan config_;
   RestoreReport report_;
 };
 
-absl::Status Restorer::OpenFile(const std::string& path, int64_t now_ms) {
-  absl::StatusOr<RdbSource> source = RdbSource::Open(path);
-  if (!source.ok()) return source.status();
-  absl::StatusOr<RdbNotes> notes = source->ReadHead();
-  if (!notes.ok()) return notes.status();
-  if (options_.shifts_expiries && !notes->saved_ms.has_value()) {
-    return absl::FailedPreconditionError(
-        absl::StrCat(path, " does not say when it was saved, so its expiries cannot be shifted"));
-  }
-  const ExpiryShift shift(options_.shifts_expiries ? notes->saved_ms.value_or(0) : now_ms, now_ms);
-  files_.push_back({*std::move(source), *std::move(notes), shift});
-  return absl::OkStatus();
+std::optional<Restorer::Place> Restorer::PlaceOf(const SavedKeys::Key& key) {
+  if (key.whole != nullptr && target_.takes_whole_databases())
+    return Place{target_.WriterOf(key.whole->name), 0};
+  const bool served = serves_one_user_
+                          ? key.whole != nullptr && key.whole->name.user == options_.choice.user
+                          : key.whole == nullptr;
+  return served ? std::optional(Place{target_.writer(), key.database}) : std::nullopt;
 }
 
-absl::Status Restorer::Open() {
-  const int64_t now_ms = absl::ToUnixMillis(cluster_.now());
-  for (const std::string& given : options_.paths) {
-    const absl::StatusOr<std::vector<std::string>> paths = FindRdbFiles(given);
-    if (!paths.ok()) return paths.status();
-    for (const std::string& path : *paths) {
-      if (absl::Status opened = OpenFile(path, now_ms); !opened.ok()) return opened;
-    }
-  }
-  const absl::StatusOr<bool> clustered = writer_.IsClustered();
-  if (!clustered.ok()) return clustered.status();
-  takes_whole_databases_ = !*clustered && std::ranges::any_of(files_, [](const File& file) {
-    return !file.notes.whole_databases.empty();
+absl::StatusOr<bool> Restorer::MayExist(const SavedKeys::Key& key, const Place& place) {
+  const auto [known, is_new] =
+      has_keys_.emplace(key.whole != nullptr ? key.whole->slot : key.database, false);
+  const bool to_be_created = key.whole != nullptr && target_.clustered() && is_new &&
+                             !target_.HasDatabase(key.whole->name);
+  if (!is_new || to_be_created) return known->second;
+  const absl::StatusOr<bool> empty = place.writer.IsEmpty(place.database);
+  if (!empty.ok()) return empty.status();
+  return known->second = !*empty;
+}
+
+absl::Status Restorer::CheckKeys(KeyBatches::GoOn go_on) {
+  KeyBatches lookups(target_.writer(), Action::kLookUp, 0, go_on);
+  absl::Status status = keys_.ForEach([&](const SavedKeys::Key& key) {
+    const std::optional<Place> place = PlaceOf(key);
+    ++(place.has_value() ? report_.restored : report_.other_databases);
+    if (!place.has_value()) return absl::OkStatus();
+    if (key.entry.kind() == node::ValueKind::kModule)
+      module_types_.insert(TypeOfOpaqueValue(*key.entry.object()));
+    absl::Status added = lookups.SwitchTo(place->writer);
+    const absl::StatusOr<bool> may_exist = added.ok() ? MayExist(key, *place) : added;
+    if (!may_exist.ok()) return may_exist.status();
+    if (*may_exist && (!options_.replace || options_.dry_run))
+      return lookups.Add(place->database, key.entry);
+    return report_.restored % KeyBatches::kKeysMax == 0 ? lookups.Flush() : absl::OkStatus();
   });
-  return absl::OkStatus();
+  if (status.ok()) status = lookups.Flush();
+  report_.expired = keys_.expired();
+  report_.existing = lookups.existing();
+  if (!status.ok() || options_.replace || report_.existing == 0) return status;
+  return WithAdvice(absl::FailedPreconditionError(absl::StrCat(
+                        "nothing was restored, because ", target_.cluster().name, " has ",
+                        report_.existing, " of the ", Counted(report_.restored, "key"),
+                        " already, such as ", node::ShownKey(lookups.first_existing()))),
+                    "Add --replace to overwrite them, or choose other keys with --match.");
 }
 
-std::optional<int> Restorer::TargetOf(const File& file, int database) const {
-  const std::vector<slots::WholeDatabase>& whole = file.notes.whole_databases;
-  const auto record = std::ranges::find(whole, database, &slots::WholeDatabase::slot);
-  if (record == whole.end()) {
-    return takes_whole_databases_ ? std::nullopt : std::optional(database);
-  }
-  if (!takes_whole_databases_ || !record->name.user.empty()) return std::nullopt;
-  return static_cast<int>(record->name.number);
-}
-
-bool Restorer::Matches(std::string_view key) const {
-  return options_.patterns.empty() ||
-         std::ranges::any_of(options_.patterns, [key](const std::string& pattern) {
-           return node::GlobMatches(pattern, key);
-         });
-}
-
-absl::Status Restorer::Pass(File& file, KeyBatches* batches, RestoreReport* counts) {
-  const auto take = [&](int database, node::Entry& entry) {
-    const std::optional<int> target = TargetOf(file, database);
-    if (!Matches(entry.key()) || (options_.database.has_value() && target != options_.database)) {
-      return absl::OkStatus();
+absl::Status Restorer::PlanTheRest() {
+  const KeyChoice& choice = options_.choice;
+  libraries_ = keys_.ChosenLibraries();
+  if (target_.takes_whole_databases()) {
+    databases_ = keys_.ChosenDatabases();
+    for (const slots::WholeDatabase& database : databases_) {
+      if (!target_.HasDatabase(database.name)) ++report_.new_databases;
     }
-    if (!target.has_value() || file.shift.IsExpired(entry)) {
-      ++(target.has_value() ? counts->expired : counts->other_databases);
-      return absl::OkStatus();
+    for (const slots::UserNamespace& one : record_.namespaces) {
+      const auto is_theirs = [&](const slots::WholeDatabase& database) {
+        return database.name.user == one.user;
+      };
+      if (!choice.is_partial() || std::ranges::any_of(databases_, is_theirs))
+        namespaces_.push_back(one);
     }
-    ++counts->restored;
-    databases_.insert(*target);
-    file.slots.Add(takes_whole_databases_ ? static_cast<slots::Slot>(database)
-                                          : slots::HashSlot(entry.key()));
-    if (batches == nullptr) return absl::OkStatus();
-    file.shift.ShiftFields(entry);
-    return batches->Add(*target, entry, file.shift.Shifted(entry.expiry()));
-  };
-  return file.source.Read(take).status();
-}
-
-// Shards are saved at different moments, so a slot that moved in between is in two files.
-absl::Status Restorer::CheckApart(const File& file) const {
-  for (const File* earlier = files_.data(); earlier != &file; ++earlier) {
-    const slots::SlotSet both = earlier->slots & file.slots;
-    if (both.empty()) continue;
-    return WithAdvice(
-        absl::FailedPreconditionError(absl::StrCat(earlier->source.path(), " and ",
-                                                   file.source.path(), " both have keys of slot ",
-                                                   both.Ranges().front().first)),
-        "Give one file for each shard. To merge these, restore the older one, and then the newer "
-        "one with --replace.");
+  } else {
+    std::erase_if(libraries_,
+                  [](const auto& one) { return !slots::LibraryPrefixOf(one.first).empty(); });
   }
+  report_.libraries = libraries_.size();
+  if (choice.is_partial()) return absl::OkStatus();
+  if (!options_.without_module_data) {
+    absl::StatusOr<std::vector<ModuleDelivery>> deliveries = PlanModuleRecords(keys_, target_);
+    if (!deliveries.ok()) return deliveries.status();
+    module_records_ = *std::move(deliveries);
+  }
+  if (options_.without_config || !target_.layout().has_value()) return absl::OkStatus();
+  absl::StatusOr<ConfigPlan> config = PlanConfig(record_, options_.replace, target_);
+  if (!config.ok()) return config.status();
+  config_ = *std::move(config);
+  report_.users = config_.changes.users.size();
+  report_.settings = config_.changes.settings.size();
+  report_.kept = config_.kept;
   return absl::OkStatus();
 }
 
 absl::Status Restorer::Check(KeyBatches::GoOn go_on) {
-  KeyBatches lookups(writer_, ClusterWriter::Action::kLookUp, 0, go_on);
-  const bool looks_up = !options_.replace || options_.dry_run;
-  for (File& file : files_) {
-    absl::Status status = Pass(file, looks_up ? &lookups : nullptr, &report_);
-    if (status.ok()) status = CheckApart(file);
-    if (!status.ok()) return status;
-    if (!options_.patterns.empty() || options_.database.has_value()) continue;
-    libraries_.insert(file.notes.libraries.begin(), file.notes.libraries.end());
-  }
-  absl::Status status = lookups.Flush();
-  if (status.ok()) status = writer_.CheckRoom(databases_, /*replace=*/true);
-  if (!status.ok()) return status;
-  report_.libraries = libraries_.size();
-  report_.existing = lookups.existing();
-  if (options_.replace || report_.existing == 0) return absl::OkStatus();
+  absl::Status status = CheckKeys(go_on);
+  if (status.ok()) status = CheckModuleTypes(module_types_, target_);
+  if (status.ok()) status = PlanTheRest();
+  const bool in_use = std::ranges::any_of(has_keys_, [](const auto& one) { return one.second; });
+  if (!status.ok() || module_records_.empty() || options_.replace || !in_use) return status;
   return WithAdvice(absl::FailedPreconditionError(absl::StrCat(
-                        "nothing was restored, because ", cluster_.name, " has ", report_.existing,
-                        " of the ", Counted(report_.restored, "key"), " already, such as ",
-                        node::ShownKey(lookups.first_existing()))),
-                    "Add --replace to overwrite them, or choose other keys with --match.");
+                        "nothing was restored, because ", target_.cluster().name,
+                        " is in use, and a module's saved data would overwrite its own")),
+                    "Add --replace or --without-module-data.");
 }
 
-absl::Status Restorer::Write(KeyBatches::GoOn go_on) {
-  using Action = ClusterWriter::Action;
-  absl::Status status = libraries_.empty()
-                            ? absl::OkStatus()
-                            : LibraryCopy(cluster_, options_.replace).Sync(libraries_);
-  KeyBatches batches(writer_, options_.replace ? Action::kReplace : Action::kAdd, report_.restored,
-                     go_on);
-  RestoreReport again;
-  for (File& file : files_) {
-    if (status.ok()) status = Pass(file, &batches, &again);
-  }
+absl::Status Restorer::WriteKeys(KeyBatches::GoOn go_on) {
+  KeyBatches batches(target_.writer(), options_.replace ? Action::kReplace : Action::kAdd,
+                     report_.restored, go_on);
+  batches.set_sends_text();
+  absl::Status status = keys_.ForEach([&](const SavedKeys::Key& key) {
+    const std::optional<Place> place = PlaceOf(key);
+    if (!place.has_value()) return absl::OkStatus();
+    const absl::Status switched = batches.SwitchTo(place->writer);
+    return switched.ok() ? batches.Add(place->database, key.entry) : switched;
+  });
   if (status.ok()) status = batches.Flush();
   report_.existing = batches.existing();
   report_.restored -= report_.existing;
   return status;
 }
 
+absl::Status Restorer::Write(KeyBatches::GoOn go_on) {
+  absl::Status status = LoadLibraries(libraries_, options_.replace, target_);
+  if (status.ok()) status = CreateDatabases(databases_, namespaces_, target_);
+  if (status.ok()) status = DeliverModuleRecords(module_records_, Part::kBeforeKeys, target_);
+  if (status.ok()) status = WriteKeys(go_on);
+  if (status.ok()) status = DeliverModuleRecords(module_records_, Part::kAfterKeys, target_);
+  if (!status.ok()) return status;
+  status = ApplyConfig(config_.changes, target_);
+  if (status.ok()) return status;
+  return absl::FailedPreconditionError(
+      absl::StrCat("the keys are restored, but not all users and settings: ", status.message()));
+}
+
 }  // namespace
 
-absl::StatusOr<RestoreReport> Restore(const RestoreOptions& options,
-                                      const ClusterWriter::Environment& cluster,
+absl::StatusOr<RestoreReport> Restore(const SavedData& data, const RestoreOptions& options,
+                                      const RestoreTarget::Environment& environment,
                                       KeyBatches::GoOn go_on) {
-  Restorer restorer(options, cluster);
-  absl::Status status = restorer.Open();
-  if (status.ok()) status = restorer.Check(go_on);
+  absl::StatusOr<SavedKeys> keys =
+      SavedKeys::Open(data.files, options.choice, absl::ToUnixMillis(environment.cluster.now()));
+  if (!keys.ok()) return keys.status();
+  RestoreTarget target(environment);
+  if (absl::Status inspected = target.Inspect(); !inspected.ok()) return inspected;
+  Restorer restorer(*keys, data.record, options, target);
+  absl::Status status = restorer.Check(go_on);
   if (status.ok() && !options.dry_run) status = restorer.Write(go_on);
   if (!status.ok()) return status;
   return restorer.report();

@@ -99,6 +99,7 @@ wire::ClusterStatus ToWire(const ClusterView& view) {
   if (!view.ledger.leader.is_zero()) status.set_leader(view.ledger.leader.ToHex());
   status.set_term(view.ledger.term);
   status.set_index(view.ledger.index);
+  if (const auto age = view.BackupAgeSeconds()) status.set_backup_age_seconds(*age);
   for (const NodeInfo& node : view.map->data().nodes) AddNode(view, node, &status);
   for (const NodeState& state : view.nodes) {
     if (view.map->FindNode(state.id) != nullptr) continue;

@@ -16,16 +16,6 @@ cc_library(
 )
 
 cc_library(
-    name = "text_file",
-    srcs = ["text_file.cc"],
-    hdrs = ["text_file.h"],
-    deps = [
-        "//node/resp:text_lines",
-        "@absl",
-    ],
-)
-
-cc_library(
     name = "session",
     srcs = [
         "connect.cc",
@@ -41,10 +31,10 @@ cc_library(
     ],
     deps = [
         ":choose",
-        ":text_file",
         "//admin/resp:locate",
         "//admin/rpc:client",
         "//admin/view:member_name",
+        "//admin/view:text_file",
         "//gossip/bus:auth",
         "//node/threads:in_parallel",
         "//slots:slot_set",
@@ -88,7 +78,7 @@ cc_library(
     hdrs = ["profile.h"],
     deps = [
         ":session",
-        ":text_file",
+        "//admin/view:text_file",
         "//node/resp:split_args",
         "//node/resp:text_lines",
         "//slots:strings",
@@ -105,6 +95,13 @@ cc_test(
         "//node/resp:split_args",
         "@gtest",
     ],
+)
+
+cc_library(
+    name = "process",
+    srcs = ["process.cc"],
+    hdrs = ["process.h"],
+    deps = ["@absl"],
 )
 
 compile_in_groups(copts = QUICK_TO_COMPILE)

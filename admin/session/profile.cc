@@ -12,7 +12,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "admin/session/connect.h"
-#include "admin/session/text_file.h"
+#include "admin/view/text_file.h"
 #include "node/resp/split_args.h"
 #include "node/resp/text_lines.h"
 #include "slots/strings.h"

@@ -111,6 +111,11 @@ cc_library(
     name = "plain_text",
     srcs = ["plain_text.cc"],
     hdrs = ["plain_text.h"],
+    visibility = [
+        "//admin:__subpackages__",
+        "//node/backup:__pkg__",
+        "//node/member:__pkg__",
+    ],
     deps = ["@absl"],
 )
 
@@ -194,6 +199,21 @@ cc_library(
     hdrs = ["config_control.h"],
     deps = [
         "//node/config:shared_edit",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "text_file",
+    srcs = ["text_file.cc"],
+    hdrs = ["text_file.h"],
+    visibility = [
+        "//admin:__subpackages__",
+        "//node/backup:__pkg__",
+        "//node/member:__pkg__",
+    ],
+    deps = [
+        "//node/resp:text_lines",
         "@absl",
     ],
 )

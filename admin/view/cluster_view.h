@@ -104,6 +104,9 @@ struct ClusterView {
   const NodeState& StateOf(const slots::NodeId& id) const;
   // The live member that reports to lead the ledger, in the highest term. Null if none does.
   const NodeState* ReportedLeader() const;
+  // The highest backup age that a primary with slots reports. A dead primary's keeps growing.
+  // Absent if none records a backup.
+  std::optional<uint32_t> BackupAgeSeconds() const;
   // Null if there is no such database.
   const slots::WholeDatabase* FindDatabase(slots::Slot slot) const;
   const slots::WholeDatabase* FindDatabase(const slots::DatabaseName& name) const;

@@ -42,6 +42,11 @@ void Fields(Archive& a, HealthReport& x) {
   a(x.leader_term);
   if (x.leader_term != 0) a(x.leader_index);
   a(x.silent_replicas, x.fault);
+  if constexpr (Archive::kReading) {
+    if (a.left() > 0) a(x.backup_age_seconds);
+  } else if (x.backup_age_seconds.has_value()) {
+    a(x.backup_age_seconds);
+  }
 }
 
 std::string EncodeHealthReport(const HealthReport& report) {

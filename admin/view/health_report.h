@@ -20,6 +20,8 @@ namespace slotmesh::admin {
 
 // A limit counts as nearly reached from this share on.
 inline constexpr uint64_t kNearlyFullPercent = 90;
+// A continuous backup counts as behind if its last restorable moment is older than this.
+inline constexpr uint32_t kBackupAgeSecondsMax = 60;
 // A certificate is reported this long before it expires.
 inline constexpr uint64_t kCertificateNoticeDays = 14;
 
@@ -59,6 +61,7 @@ enum class Symptom : uint8_t {
   // These two are reported only after they have lasted for a node timeout.
   kConfigBehind = 29,  // It cannot fetch the shared configuration that the ledger has decided.
   kSecretRotating = 30,
+  kBackupFailing = 31,  // Its continuous backup has had an error for a while.
 };
 
 // The progress of a slot move, as its source knows it.
@@ -102,6 +105,9 @@ struct HealthReport {
   std::vector<slots::NodeId> silent_replicas;
   // Its gravest fault with another member. A gossip message has no room for more.
   std::optional<node::PeerFault> fault;
+  // The reports of a node that records no backup end here.
+  // On a primary, the age of the last moment of its shard that the backup can restore.
+  std::optional<uint32_t> backup_age_seconds;
 
   bool Has(Symptom symptom) const { return (symptoms >> static_cast<int>(symptom) & 1) != 0; }
   void Set(Symptom symptom, bool present = true) {

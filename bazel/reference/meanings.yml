@@ -62,6 +62,7 @@ findings:
   databases-exposed: >-
     Users have whole databases of their own, and a module subscribes to keyspace notifications.
   clock-skew: A member's clock is more than 10 s from the median. Keys expire at the wrong time.
+  backup-behind: The continuous backup has a lasting error, or lacks the last minute.
   certificate-expiring: A certificate expires within 14 days.
   versions-mixed: Members run different releases.
   password-only-shared: >-
@@ -76,6 +77,7 @@ alerts:
     No node of a job answers. The alert lasts for a day after the targets leave service discovery.
   SlotmeshAofRewriteFailing: The last rewrite failed, so the append-only file keeps growing.
   SlotmeshAofWriteFailing: Writes to the append-only file fail.
+  SlotmeshBackupBehind: The continuous backup has a lasting error, or lacks the last minute.
   SlotmeshCertificateExpiresNow: A loaded certificate has expired, or expires within a day.
   SlotmeshCertificateExpiresSoon: A loaded certificate expires within 14 days.
   SlotmeshCheckFails: >-

@@ -34,25 +34,25 @@ from harness.waits import wait_until
 _PIPELINE = 32
 _PEAK_CLIENTS = 4
 _VALUE_BYTES = 100
-_WARM_UP_SECONDS = 0.5
+WARM_UP_SECONDS = 0.5
 _LAST_MOVED_SLOT = SLOT_COUNT // 2 - 1
 # This lets a full sync or a move finish under any load, instead of starting again.
 _OPTIONS = {"client-output-buffer-limit": "replica 0 0 0"}
 
 
 @dataclasses.dataclass(frozen=True)
-class _Pair:
+class Pair:
     server: str
     source: Node  # Owns all slots.
     empty: Node
     rest_seconds: float
 
 
-def _rest(pair: _Pair) -> None:
+def _rest(pair: Pair) -> None:
     time.sleep(pair.rest_seconds)
 
 
-def _save(pair: _Pair) -> None:
+def _save(pair: Pair) -> None:
     pair.source.call("BGSAVE")
     poll_until(lambda: pair.source.info("persistence")["rdb_bgsave_in_progress"] == "0",
                "the save has ended")
@@ -60,13 +60,13 @@ def _save(pair: _Pair) -> None:
         raise AssertionError(f"{pair.server} failed to save")
 
 
-def _full_sync(pair: _Pair) -> None:
+def full_sync(pair: Pair) -> None:
     pair.empty.call("CLUSTER", "REPLICATE", pair.source.node_id())
     poll_until(lambda: pair.empty.info("replication").get("master_link_status") == "up",
                "the copy is complete")
 
 
-def _slot_move(pair: _Pair) -> None:
+def _slot_move(pair: Pair) -> None:
     """Moves half of the slots atomically. The load generator takes MOVED as a reply."""
     if pair.server == REDIS:
         pair.empty.call("CLUSTER", "MIGRATION", "IMPORT", 0, _LAST_MOVED_SLOT)
@@ -83,13 +83,13 @@ def _slot_move(pair: _Pair) -> None:
 
 
 # Each group needs a new pair, because its last phase uses up the empty node.
-_PHASE_GROUPS: tuple[dict[str, Callable[[_Pair], None]], ...] = (
-    {"at rest": _rest, "save": _save, "full sync": _full_sync},
+_PHASE_GROUPS: tuple[dict[str, Callable[[Pair], None]], ...] = (
+    {"at rest": _rest, "save": _save, "full sync": full_sync},
     {"slot move": _slot_move},
 )
 
 
-class _Bench:
+class Bench:
     def __init__(self, options: argparse.Namespace, folder: str) -> None:
         self._options = options
         self._folder = folder
@@ -107,7 +107,7 @@ class _Bench:
                           for _ in range(max(_PEAK_CLIENTS, options.keys // _PIPELINE))]
 
     @contextlib.contextmanager
-    def pair(self, server: str, settings: Settings) -> Iterator[_Pair]:
+    def pair(self, server: str, settings: Settings) -> Iterator[Pair]:
         launcher = pinned(self._options.server_core)
         with (tempfile.TemporaryDirectory(dir=self._folder) as folder,
               formed(settings, folder, 1, 0, launcher, _OPTIONS) as cluster):
@@ -117,7 +117,7 @@ class _Bench:
             empty.start()
             _join(cluster)
             write_keys(source.port, range(self._options.keys), self._noise)
-            yield _Pair(server, source, empty, self._options.seconds)
+            yield Pair(server, source, empty, self._options.seconds)
             if errors := source.info("errorstats").keys() - {"errorstat_MOVED"}:
                 raise AssertionError(f"{server} sent error replies: {errors}")
 
@@ -126,7 +126,7 @@ class _Bench:
         shares = [self.pipelines[client::_PEAK_CLIENTS] for client in range(_PEAK_CLIENTS)]
         with (self.pair(server, settings) as pair,
               contextlib.closing(Load(pair.source.port, shares)) as load):
-            load.run(_WARM_UP_SECONDS)
+            load.run(WARM_UP_SECONDS)
             begin = time.monotonic()
             return load.run(self._options.seconds) / (time.monotonic() - begin)
 
@@ -142,7 +142,7 @@ def _join(cluster: Cluster) -> None:
 def run(options: argparse.Namespace, settings: Settings, folder: str) -> str:
     """The medians over the rounds. The servers take turns in each round."""
     servers = contenders(settings, not options.no_peer)
-    bench = _Bench(options, folder)
+    bench = Bench(options, folder)
     os.sched_setaffinity(0, {options.client_core})
     rate = min(bench.peak_rate(name, own) for name, own in servers.items()) / 2
     table = Comparison(f"{rate * _PIPELINE:.0f} requests a second, {options.keys} keys")
@@ -152,7 +152,7 @@ def run(options: argparse.Namespace, settings: Settings, folder: str) -> str:
                 for title, phase in phases.items():
                     load = PacedLoad(pair.source.port, bench.pipelines, rate)
                     with contextlib.closing(load):
-                        time.sleep(_WARM_UP_SECONDS)
+                        time.sleep(WARM_UP_SECONDS)
                         begin = time.monotonic()
                         phase(pair)
                         seconds = time.monotonic() - begin

@@ -20,6 +20,7 @@ VALKEY_PACKAGE = "valkey-server=9.1.0"
 VALKEY_FOLDER = conda_folder(VALKEY_PACKAGE)
 # The newer Redis that benchmarks and e2e/peer_data use. e2e/install_valkey installs it too.
 REDIS_PACKAGE = "redis-server=8.8.0"
+RCLONE_PACKAGE = "rclone=1.73.3"  # The S3 server of the tests of backups.
 
 
 @dataclasses.dataclass(frozen=True)

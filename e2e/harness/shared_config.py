@@ -66,7 +66,8 @@ class SharedConfigTest(E2eTest):
 
     def json(self, *words: object, node: Node | None = None, code: int | None = 0) -> Any:
         output = self.tool("-o", "json", *words, node=node, code=code)
-        return json.loads(output[output.index("{"):])  # Warnings come first.
+        # Warnings come first, and the text of an error comes last.
+        return json.JSONDecoder().raw_decode(output[output.index("{"):])[0]
 
     def await_findings(self, states: set[str], node: Node | None = None) -> None:
         """Waits until `check` reports exactly these errors and warnings."""

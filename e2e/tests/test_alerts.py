@@ -268,6 +268,24 @@ class ServerAlertsTest(AlertTest):
         recording.passes(6)
         recording.silent("SlotmeshSlowCommands")
 
+    @causes("SlotmeshBackupBehind")
+    def test_the_target_of_a_backup_is_away(self):
+        target = self.path("backups")
+        node = self.server({"backup-target": target, "backup-upload-interval": 100})
+        node.await_field("persistence", "backup_state", "recording")
+        recording = self.record(node)
+        recording.never_fired()
+
+        os.rename(target, target + ".away")
+        await_value(node, "slotmesh_backup_failing", 1)
+        recording.passes(6)
+        recording.fires("SlotmeshBackupBehind", node)
+
+        os.rename(target + ".away", target)
+        await_value(node, "slotmesh_backup_failing", 0)
+        recording.passes(1)
+        recording.silent("SlotmeshBackupBehind")
+
     @causes("SlotmeshCertificateExpiresSoon", "SlotmeshCertificateExpiresNow")
     def test_a_certificate_expires(self):
         folder = self.path("certificates")

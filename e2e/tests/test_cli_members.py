@@ -232,6 +232,11 @@ class JsonTest(CliTest):
         self.run_databases(second)
         self.run_pod_commands()
         self.run_files()
+        for command in ("backup now", "backup start"):
+            self.succeeds(command, "--to", self.path("backups"))
+        self.succeeds("backup stop")
+        for command in ("backup list", "backup verify"):
+            self.succeeds(command, self.path("backups"))
         self.succeeds("reshard", "--to", first.port, "--slots", 1, "--yes")
         self.succeeds("rebalance", "--yes")
         self.run_members(first, second, third)

@@ -77,6 +77,20 @@ class KubernetesFilesTest(E2eTest):
         self.assertEqual([line for line in lines if line.split()[0] in config], [
             "appendonly no", "maxmemory 8000000000", 'save ""', "user one on", "user two off"])
 
+    def test_the_backups_directives_name_the_files_of_its_secrets(self):
+        values = {"backup": {"target": "s3://b/a b", "keepDays": 30, "keySecretName": "k",
+                             "credentialsSecretName": "c", "s3Endpoint": "http://store:9000"}}
+        self.assertEqual([line for line in self.directives(values) if line.startswith("backup")], [
+            'backup-target "s3://b/a b"', "backup-base-every 86400", "backup-keep 2592000",
+            "backup-spool-limit 1gb", 'backup-s3-endpoint "http://store:9000"',
+            "backup-s3-credentials-file /etc/slotmesh-s3/credentials",
+            "backup-key-file /etc/slotmesh-backup/key"])
+        pod = self.pod(values)
+        secrets = {one["name"]: one.get("secret", {}).get("secretName") for one in pod["volumes"]}
+        mounted = {one["mountPath"]: secrets.get(one["name"])
+                   for one in pod["containers"][0]["volumeMounts"]}
+        self.assertEqual((mounted["/etc/slotmesh-s3"], mounted["/etc/slotmesh-backup"]), ("c", "k"))
+
     def test_directives_change_the_pods_and_the_size_does_not(self):
         usual, larger, other = (self.rendered(values)["StatefulSet"]["spec"] for values in (
             {}, {"primaries": 5}, {"config": {"maxmemory": "2gb"}}))

@@ -141,7 +141,7 @@ class RestoreTest(SinglePortTest):
             self.assertIn(cause, self.restore(*words, code=code)["error"])
             self.assertEqual(self.held(), {})
 
-    def test_each_port_gets_its_kind_of_database_and_the_rest_is_counted(self):
+    def test_the_single_port_gets_the_shared_databases_and_the_ordinary_port_gets_all(self):
         old = self.formed(SinglePortCluster(self.settings, self.home, 2))
         old.slotmesh("users", "set", "shop", "on", ">shop", "~*", "+@all")
         old.database("create", 5, "--user", "shop", "--isolated")
@@ -151,13 +151,15 @@ class RestoreTest(SinglePortTest):
         old.nodes[0].call_single("SET", "whole", 1, database=5)
         old.nodes[0].call("SET", "b", 1)
         backup = self.back_up(old)
-        for to in (self.node.address, f"{self.node.host}:{self.node.single_port}"):
-            report = self.restore(backup, to=to)
-            self.assertEqual((report["restored"], report["other_databases"]), (1, 2))
+        report = self.restore(backup, to=f"{self.node.host}:{self.node.single_port}")
+        self.assertEqual((report["restored"], report["other_databases"]), (1, 2))
+        report = self.restore(backup, "--replace")
+        self.assertEqual((report["restored"], report["new_databases"]), (3, 1))
         self.assertEqual(self.call("GET", "b"), b"1")
         self.assertEqual(self.node.call_single("KEYS", "*", database=5), [b"whole"])
         self.assertEqual(self.node.call_single("DBSIZE"), 0)
         self.cluster.database("delete", 5, "--yes")
+        self.cluster.database("delete", 5, "--user", "shop", "--yes")
 
     def test_no_key_is_lost_while_slots_move(self):
         file = self.write("many.rdb", *(string(b"key:%d" % number) for number in range(60_000)))

@@ -52,6 +52,8 @@ class SharedUsersTest(SharedConfigTest):
         self.password = "shared"
         for node in self.nodes:
             if node is forgotten:
+                self.assertIn(f"the files of {forgotten.address} set no password",
+                              self.tool("check", code=None))
                 output = self.tool("config", "clear", "--yes", code=1)
                 self.assertIn(f"without a password on {forgotten.address}\n", output)
             node.options["requirepass"] = self.password

@@ -1,4 +1,4 @@
-"""Follows "Undoing a FLUSHALL" in docs/operating/files.md."""
+"""Follows "Undoing a FLUSHALL" in docs/operating/backups.md."""
 
 import os
 import re
@@ -17,7 +17,7 @@ class UndoFlushTest(FreshClusterTest):
     options = {"appendonly": "yes"}
 
     def follow_page(self, block, folder, **variables):
-        page = Path(ROOT, "docs/operating/files.md").read_text("utf-8")
+        page = Path(ROOT, "docs/operating/backups.md").read_text("utf-8")
         scripts = re.findall(r"```sh\n(.*?)```", page.partition("## Undoing")[2], re.DOTALL)
         tools = os.path.dirname(os.path.abspath(self.settings.cli_binary))
         variables.update(PATH=f"{tools}:{os.defpath}", SLOTMESH_NODE=self.cluster.nodes[0].address)

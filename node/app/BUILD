@@ -69,6 +69,7 @@ cc_library(
     hdrs = ["metrics_source.h"],
     deps = [
         "//admin/monitoring:metrics",
+        "//node/backup:backups",
         "//node/commands/server:persistence",
         "//node/engine",
         "//node/process:version",
@@ -274,6 +275,8 @@ cc_library(
         "//modules",
         "//modules/api",
         "//modules/net:asio_descriptors",
+        "//node/backup:backup_commands",
+        "//node/backup:backups",
         "//node/clients:client",
         "//node/cluster/migration:slot_commands",
         "//node/commands:data_families",

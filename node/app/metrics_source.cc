@@ -104,6 +104,16 @@ admin::PersistenceMetrics GatherPersistence(const Engine& engine, const Persiste
   };
 }
 
+std::optional<admin::BackupMetrics> GatherBackup(const BackupStatus& status) {
+  if (status.target.empty()) return std::nullopt;
+  std::optional<double> age_seconds;
+  if (status.age_ms.has_value()) age_seconds = static_cast<double>(*status.age_ms) / 1e3;
+  return admin::BackupMetrics{.restorable_age_seconds = age_seconds,
+                              .failing = status.failing,
+                              .spool_bytes = status.spool_bytes,
+                              .gaps = status.gaps};
+}
+
 admin::ReplicationMetrics GatherReplication(const Engine& engine, const Replication& replication) {
   std::vector<admin::ReplicaMetrics> online;
   uint64_t copying = 0;
@@ -198,6 +208,7 @@ admin::MetricsSnapshot GatherMetrics(MetricsSources sources) {
       .discarded_bytes = sources.replication.discarded().bytes,
       .discarded_commands = sources.replication.discarded().commands,
       .persistence = GatherPersistence(engine, sources.persistence),
+      .backup = GatherBackup(sources.backups.Status()),
       .replication = GatherReplication(engine, sources.replication),
       .writes_refused = GatherWriteRefusals(engine),
       .certificates = GatherCertificates(engine),

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "admin/monitoring/metrics.h"
+#include "node/backup/backups.h"
 #include "node/clients/client_table.h"
 #include "node/commands/server/persistence.h"
 #include "node/engine/engine.h"
@@ -19,6 +20,7 @@ struct MetricsSources {
   const ClientTable& clients;
   const Replication& replication;
   const Persistence& persistence;
+  const Backups& backups;
   int64_t start_micros;  // Wall-clock time at which the process started.
   std::string node_id;
   std::optional<admin::ClusterMetrics> cluster;  // Empty outside cluster mode.

@@ -16,6 +16,7 @@
 #include "node/app/metrics_source.h"
 #include "node/app/node_parts.h"
 #include "node/app/server_log.h"
+#include "node/backup/backup_commands.h"
 #include "node/commands/connection/client_line.h"
 #include "node/commands/data_families.h"
 #include "node/commands/pubsub/pubsub.h"
@@ -59,6 +60,7 @@ absl::Status Node::Parts::AddFamilies() {
       {ReplicationCommands(), &replication},
       {CommandCommands(), &command_listings},
       {ServerLogCommands(), &log},
+      {BackupCommands(), &backups},
       {ClusterCommands(), cluster == nullptr ? &no_cluster : &cluster->family()},
   };
   for (const auto& [rows, state] : families) {
@@ -124,6 +126,7 @@ absl::Status Node::Parts::StartCluster() {
        .network = peer_connections,
        .files = data_files,
        .replication = replication,
+       .backups = backups,
        .functions = functions,
        .modules = modules,
        .urgent = urgent,
@@ -167,7 +170,7 @@ absl::Status Node::Parts::StartCluster() {
 }
 
 admin::MetricsSnapshot Node::Parts::Metrics() const {
-  MetricsSources sources{engine, clients, replication, data_files, start_micros};
+  MetricsSources sources{engine, clients, replication, data_files, backups, start_micros};
   if (cluster != nullptr) {
     sources.node_id = cluster->id().ToHex();
     sources.cluster = cluster->Metrics();
@@ -256,6 +259,7 @@ void Node::Parts::SetLimits() {
   // What goes by itself, and would only be more if keys were evicted for it.
   memory_limit.AddUncounted([this] { return replication.replicas_bytes(); });
   memory_limit.AddUncounted([this] { return aof_files.Status().buffered_bytes; });
+  memory_limit.AddUncounted([this] { return backups.buffer_bytes(); });
   memory_limit.set_pending_frees([this] { return reclaimer.pending(); });
   memory_limit.set_wake([this] {
     boost::asio::post(io, [this] {
@@ -317,7 +321,9 @@ void Node::Parts::EndLoading(bool had_files) {
     generic_family.leftover = [this] { return cluster->LeftoverSlots(); };
     cluster->OnLoaded(had_files);
   }
+  backups.Begin();
   server.set_before_replies([this] {
+    backups.BeforeReplies();
     replication.BeforeReplies();
     return data_files.Flush();
   });
@@ -487,6 +493,7 @@ int Node::Run() {
     if (parts->engine.loading.active) return;
     parts->listener.ExpireOwn();
     parts->data_files.Tick();
+    parts->backups.Step();
   });
   parts_->env.on_tick();
   parts_->pulse.Beat(parts_->config());
@@ -500,6 +507,7 @@ int Node::Run() {
     parts_->cluster->relay_host().SayGoodbye();
     parts_->server.SendLastReplies();
   }
+  parts_->backups.Close();
   parts_->server.Stop();
   parts_->data_files.Close();
   parts_->http.reset();

@@ -110,6 +110,16 @@ Node::Parts::Parts(const Environment& environment)
                          env.on_role(is_replica);
                        },
                    .slot_commands = &slot_commands}),
+      backups({.snapshots = {.save = {engine, snapshots, Poster(), Delayer()},
+                             .notes = [this] { return data_files.NotesOfNow(); },
+                             .free_in_background =
+                                 [this](std::shared_ptr<void> garbage) {
+                                   reclaimer.TakeOther(std::move(garbage));
+                                 }},
+               .replication = replication,
+               .clients = clients,
+               .log = log,
+               .sleep = [this](int64_t micros) { control.Sleep(micros); }}),
       migrate_connections(io, engine.config.bind_source_addr, {.mark_id = config().socket_mark_id},
                           EncryptIf(&Config::tls_cluster)),
       migrator(engine, dispatcher, migrate_connections, &migrate_connections.blocking()),
@@ -143,7 +153,8 @@ Node::Parts::Parts(const Environment& environment)
                     .replication = &replication,
                     .modules = &modules,
                     .restore = &generic_family,
-                    .certificates = &tls.certificates()},
+                    .certificates = &tls.certificates(),
+                    .write_backup_info = [this](InfoText& text) { backups.WriteInfo(text); }},
       functions({.engine = engine,
                  .dispatcher = dispatcher,
                  .log = log,

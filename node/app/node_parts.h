@@ -22,6 +22,7 @@
 #include "node/app/node.h"
 #include "node/app/process_control.h"
 #include "node/app/settings.h"
+#include "node/backup/backups.h"
 #include "node/clients/client_table.h"
 #include "node/cluster/commands/cluster_family.h"
 #include "node/cluster/migration/slot_command_runner.h"
@@ -155,6 +156,7 @@ struct Node::Parts {
   ProcessControl control;
   PeerConnections peer_connections;
   Replication replication;
+  Backups backups;
   MigrateConnections migrate_connections;
   Migrator migrator;
   Settings settings;

@@ -13,6 +13,13 @@ cc_library(
     name = "crc64",
     srcs = ["crc64.cc"],
     hdrs = ["crc64.h"],
+    visibility = [
+        "//admin/import:__pkg__",
+        "//admin/restore:__pkg__",
+        "//functions:__subpackages__",
+        "//modules:__subpackages__",
+        "//node:__subpackages__",
+    ],
 )
 
 cc_test(
@@ -44,6 +51,13 @@ cc_library(
     name = "rdb_writer",
     srcs = ["rdb_writer.cc"],
     hdrs = ["rdb_writer.h"],
+    visibility = [
+        "//admin/import:__pkg__",
+        "//admin/restore:__pkg__",
+        "//functions:__subpackages__",
+        "//modules:__subpackages__",
+        "//node:__subpackages__",
+    ],
     deps = [
         ":rdb_format",
         "//node/resp:numbers",
@@ -56,6 +70,13 @@ cc_library(
     name = "rdb_reader",
     srcs = ["rdb_reader.cc"],
     hdrs = ["rdb_reader.h"],
+    visibility = [
+        "//admin/import:__pkg__",
+        "//admin/restore:__pkg__",
+        "//functions:__subpackages__",
+        "//modules:__subpackages__",
+        "//node:__subpackages__",
+    ],
     deps = [
         ":lzf",
         ":rdb_format",
@@ -70,8 +91,16 @@ cc_library(
     name = "key_metadata",
     srcs = ["key_metadata.cc"],
     hdrs = ["key_metadata.h"],
+    visibility = [
+        "//admin/import:__pkg__",
+        "//admin/restore:__pkg__",
+        "//functions:__subpackages__",
+        "//modules:__subpackages__",
+        "//node:__subpackages__",
+    ],
     deps = [
         ":rdb_reader",
+        ":type_id",
         "//slots:strings",
         "@absl",
     ],
@@ -184,6 +213,19 @@ cc_test(
         ":lzf",
         "@gtest",
         "@lzf",
+    ],
+)
+
+cc_library(
+    name = "type_id",
+    srcs = ["type_id.cc"],
+    hdrs = ["type_id.h"],
+    visibility = [
+        "//admin/import:__pkg__",
+        "//admin/restore:__pkg__",
+        "//functions:__subpackages__",
+        "//modules:__subpackages__",
+        "//node:__subpackages__",
     ],
 )
 

@@ -4,6 +4,7 @@
 #include <string>
 #include <string_view>
 
+#include "node/codec/type_id.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -15,8 +16,6 @@ constexpr uint32_t kMayBeSkipped = 1;
 constexpr int kNameShift = 8;
 constexpr int kNameCharacters = 4;
 constexpr int kCharacterBits = 6;
-constexpr std::string_view kCharacters =
-    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 
 // How an item of what a module has written follows.
 enum class Item : uint64_t {
@@ -63,7 +62,7 @@ std::optional<MetadataClass> MetadataClass::Of(std::string_view name, int versio
   if (name.size() != kNameCharacters || version < 0 || version > kVersionMax) return std::nullopt;
   uint32_t characters = 0;
   for (const char character : name) {
-    const size_t at = kCharacters.find(character);
+    const size_t at = kNameAlphabet.find(character);
     if (at == std::string_view::npos) return std::nullopt;
     characters = characters << kCharacterBits | static_cast<uint32_t>(at);
   }
@@ -74,7 +73,8 @@ std::optional<MetadataClass> MetadataClass::Of(std::string_view name, int versio
 std::string MetadataClass::name() const {
   std::string name;
   for (int i = kNameCharacters - 1; i >= 0; --i) {
-    name.push_back(kCharacters[(bits >> (kNameShift + i * kCharacterBits)) % kCharacters.size()]);
+    name.push_back(
+        kNameAlphabet[(bits >> (kNameShift + i * kCharacterBits)) % kNameAlphabet.size()]);
   }
   return name;
 }

@@ -43,6 +43,10 @@ class RdbReader {
   bool Raw(uint64_t n, std::string_view* bytes);
 
   size_t position() const { return position_; }
+  // The bytes that have been read from `position` on.
+  std::string_view Since(size_t position) const {
+    return bytes_.substr(position, position_ - position);
+  }
   size_t remaining() const { return bytes_.size() - position_; }
   bool at_end() const { return remaining() == 0; }
   // OK as long as no call has failed.

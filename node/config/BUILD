@@ -36,6 +36,7 @@ cc_library(
     srcs = [
         "directive.cc",
         "directives.cc",
+        "enum_names.h",
         "special_fields.cc",
         "special_fields.h",
     ],

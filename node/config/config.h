@@ -270,6 +270,16 @@ struct Config {
   int64_t aof_load_corrupt_tail_max_size = 0;  // Bytes.
   bool aof_rewrite_incremental_fsync = true, aof_disable_auto_gc = false;
 
+  // Continuous backup.
+  std::string backup_target;               // Empty: off.
+  int64_t backup_base_every = 86400;       // Seconds.
+  int64_t backup_keep = 7 * 86400;         // Seconds.
+  int64_t backup_upload_interval = 10000;  // Milliseconds.
+  uint64_t backup_spool_limit = 4ull << 30;
+  uint64_t backup_rate_limit = 0;  // Bytes a second for bases. 0: no limit.
+  std::string backup_key_file;
+  std::string backup_s3_endpoint, backup_s3_region, backup_s3_credentials_file, backup_s3_ca_file;
+
   // Replication.
   std::string replicaof_host;  // Empty: not a replica.
   int64_t replicaof_port = 0;

@@ -9,6 +9,30 @@
 # Directives that only slotmesh has.
 arbiter:
   meaning: The node votes in the ledger, but holds no data and no slots. It implies `cluster-enabled yes`.
+backup-base-every:
+  meaning: Seconds between two snapshots of a shard in the continuous backup.
+backup-keep:
+  meaning: Seconds for which a moment of the continuous backup stays restorable.
+backup-key-file:
+  meaning: The file with the key that encrypts the continuous backup.
+backup-rate-limit:
+  meaning: Bytes per second for the upload of a snapshot. 0 means no limit.
+backup-s3-ca-file:
+  meaning: The certificate of the S3 server's authority, instead of those of the system.
+backup-s3-credentials-file:
+  meaning: A credentials file of AWS, instead of the variables of the node's environment.
+backup-s3-endpoint:
+  values: a URL without a login
+  meaning: The S3 server, if it is not that of AWS.
+backup-s3-region:
+  meaning: The region of the bucket.
+backup-spool-limit:
+  meaning: The disk space for writes that the target lacks. Beyond it, the backup gets a gap.
+backup-target:
+  values: an absolute path, or `s3://BUCKET/PREFIX`
+  meaning: Turns on the continuous backup to this target.
+backup-upload-interval:
+  meaning: Milliseconds between two uploads of a shard's writes.
 cluster-auto-rebalance:
   meaning: >-
     Keeps the shards of a declared cluster within 2% of an even share, and undoes a manual `reshard`.

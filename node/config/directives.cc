@@ -5,6 +5,8 @@
 #include <limits>
 
 #include "absl/status/statusor.h"
+#include "absl/strings/ascii.h"
+#include "node/config/enum_names.h"
 #include "node/config/seed_address.h"
 #include "node/config/special_fields.h"
 #include "slots/strings.h"
@@ -115,32 +117,18 @@ constexpr Directive AlwaysActive(std::string_view name) {
   return Special(name, "", kHidden, kLive, {get, set, &NoLines});
 }
 
-constexpr EnumName kLogLevels[] = {
-    {"debug", 0}, {"verbose", 1}, {"notice", 2}, {"warning", 3}, {"nothing", 4}};
-constexpr EnumName kLogFormats[] = {{"legacy", 0}, {"logfmt", 1}, {"json", 2}};
-constexpr EnumName kLogTimestamps[] = {{"legacy", 0}, {"iso8601", 1}, {"milliseconds", 2}};
-constexpr EnumName kFsyncs[] = {{"everysec", 2}, {"always", 1}, {"no", 0}};
-constexpr EnumName kPolicies[] = {
-    {"volatile-lru", 0}, {"volatile-lfu", 1}, {"volatile-random", 2}, {"volatile-ttl", 3},
-    {"volatile-lrm", 8}, {"allkeys-lru", 4},  {"allkeys-lfu", 5},     {"allkeys-random", 6},
-    {"allkeys-lrm", 9},  {"noeviction", 7}};
-constexpr EnumName kSupervisions[] = {{"upstart", 3}, {"systemd", 2}, {"auto", 1}, {"no", 0}};
-constexpr EnumName kFacilities[] = {{"user", 1},    {"local0", 16}, {"local1", 17},
-                                    {"local2", 18}, {"local3", 19}, {"local4", 20},
-                                    {"local5", 21}, {"local6", 22}, {"local7", 23}};
-constexpr EnumName kProtectedActions[] = {{"no", 0}, {"yes", 1}, {"local", 2}};
-constexpr EnumName kDisklessLoads[] = {
-    {"disabled", 0}, {"on-empty-db", 1}, {"swapdb", 2}, {"flush-before-load", 3}, {"flushdb", 3}};
-constexpr EnumName kSanitizations[] = {{"no", 0}, {"yes", 1}, {"clients", 2}};
-constexpr EnumName kOomAdjustments[] = {{"no", 0}, {"yes", 1}, {"relative", 1}, {"absolute", 2}};
-constexpr EnumName kPubsubDefaults[] = {{"allchannels", 1}, {"resetchannels", 0}};
-constexpr EnumName kTlsAuths[] = {{"no", 0}, {"yes", 1}, {"optional", 2}};
-constexpr EnumName kTlsUsers[] = {{"CN", 1}, {"URI", 2}, {"off", 0}};
-constexpr EnumName kConfigSaves[] = {{"sync", 0}, {"best-effort", 1}};
-constexpr EnumName kEndpointTypes[] = {{"ip", 0}, {"hostname", 1}, {"unknown-endpoint", 2}};
-constexpr EnumName kPropagationErrors[] = {{"ignore", 0}, {"panic", 1}, {"panic-on-replicas", 2}};
-constexpr EnumName kRdbVersionChecks[] = {{"strict", 0}, {"relaxed", 1}};
-constexpr EnumName kWriteSafeties[] = {{"async", 0}, {"synced", 1}};
+// INFO and the log show these addresses.
+const char* CheckNoLogin(std::string_view url) {
+  return url.find('@') == std::string_view::npos ? nullptr : "put the credentials into a file";
+}
+
+const char* CheckBackupTarget(std::string_view target) {
+  if (std::any_of(target.begin(), target.end(), absl::ascii_iscntrl))
+    return "it has a control character";
+  if (target.starts_with("s3://")) return CheckNoLogin(target);
+  if (target.empty() || target.starts_with('/')) return nullptr;
+  return "it must be an absolute path or s3://BUCKET/PREFIX";
+}
 
 // directive_notes.yml explains the rows that Redis and Valkey lack, and the values of Special rows.
 constexpr Directive kTable[] = {
@@ -210,7 +198,7 @@ constexpr Directive kTable[] = {
     Enum<&Config::tls_auth_clients_user>("tls-auth-clients-user", "", 0, kLive, kTlsUsers),
     Int("tls-auto-reload-interval", "", 0, kLive, &Config::tls_auto_reload_interval, 0, kIntMax),
     Bool("tls-cluster", "", kImmutable, kLive, &Config::tls_cluster),
-    Bool("tls-replication", "", kCheckedByUse, kLive, &Config::tls_replication),
+    Bool("tls-replication", "", kCheckedByUse | kNotBackedUp, kLive, &Config::tls_replication),
     Special("rdma-bind", "", kMultiArg | kImmutable, kNever, fields::kList<&Config::rdma_bind>),
     Int("rdma-port", "", kImmutable, kNever, &Config::rdma_port, 0, kPortMax),
     Int("rdma-rx-size", "", kImmutable, kNever, &Config::rdma_rx_size, 64 * 1024, 16 * kMib),
@@ -377,6 +365,22 @@ constexpr Directive kTable[] = {
     Bool("aof-rewrite-incremental-fsync", "", 0, kLive, &Config::aof_rewrite_incremental_fsync),
     Bool("aof-disable-auto-gc", "", 0, kLive, &Config::aof_disable_auto_gc),
 
+    // Continuous backup.
+    Text("backup-target", "", kNotBackedUp, kLive, &Config::backup_target, &CheckBackupTarget),
+    Int("backup-base-every", "", kNotBackedUp, kLive, &Config::backup_base_every, 1, kIntMax),
+    Int("backup-keep", "", kNotBackedUp, kLive, &Config::backup_keep, 1, kIntMax),
+    Int("backup-upload-interval", "", kNotBackedUp, kLive, &Config::backup_upload_interval, 100,
+        30000),
+    Size("backup-spool-limit", "", kNotBackedUp, kLive, &Config::backup_spool_limit, kMib,
+         kULongMax),
+    Size("backup-rate-limit", "", kNotBackedUp, kLive, &Config::backup_rate_limit, 0, kULongMax),
+    Text("backup-key-file", "", kNotBackedUp, kLive, &Config::backup_key_file),
+    Text("backup-s3-endpoint", "", kNotBackedUp, kLive, &Config::backup_s3_endpoint, &CheckNoLogin),
+    Text("backup-s3-region", "", kNotBackedUp, kLive, &Config::backup_s3_region),
+    Text("backup-s3-credentials-file", "", kNotBackedUp, kLive,
+         &Config::backup_s3_credentials_file),
+    Text("backup-s3-ca-file", "", kNotBackedUp, kLive, &Config::backup_s3_ca_file),
+
     // Replication.
     Special("replicaof", "slaveof", kMultiArg | kImmutable, kLive, fields::kReplicaOf),
     Text("primaryauth", "masterauth", kSensitive, kLive, &Config::primaryauth),
@@ -439,10 +443,10 @@ constexpr Directive kTable[] = {
     Text("sentinel-announce-ip", "", kOfOneNode, kLive, &Config::sentinel_announce_ip),
     Int("sentinel-announce-port", "", kOfOneNode, kLive, &Config::sentinel_announce_port, 0,
         kPortMax),
-    Special("cluster-seeds", "", kMultiArg, kLive, fields::kSeeds),
+    Special("cluster-seeds", "", kMultiArg | kNotBackedUp, kLive, fields::kSeeds),
     Int("cluster-primaries", "", kImmutable, kLive, &Config::cluster_primaries, 0, 1000),
     Int("cluster-replicas", "", kImmutable, kLive, &Config::cluster_replicas, 0, 100),
-    Int("cluster-voters", "", 0, kLive, &Config::cluster_voters, 0, 15),
+    Int("cluster-voters", "", kNotBackedUp, kLive, &Config::cluster_voters, 0, 15),
     Bool("cluster-auto-rebalance", "", 0, kLive, &Config::cluster_auto_rebalance),
     Text("cluster-machine", "", kImmutable, kLive, &Config::cluster_machine),
     Text("cluster-secret", "", kImmutable | kSensitive, kLive, &Config::cluster_secret),

@@ -40,6 +40,7 @@ enum DirectiveFlag : uint32_t {
   kOfOneNode = 1u << 10,       // Its value describes one node, so the single port cannot set it.
   kSharedAtStart = 1u << 11,   // Immutable, but the cluster may set it for a node's next start.
   kCheckedByUse = 1u << 12,    // Only the hook that applies a value can tell whether it is valid.
+  kNotBackedUp = 1u << 13,     // A restored cluster must not take it over from the original.
 };
 
 using DirectiveWords = absl::Span<const std::string_view>;

@@ -553,6 +553,7 @@ cc_library(
         ":engine_waits",
         ":holdings",
         ":library_states",
+        ":member_backups",
         ":member_role",
         ":module_cluster",
         ":own_proposals",
@@ -640,6 +641,25 @@ cc_library(
         "//slots:strings",
         "//slots/ledger:wire",
         "@absl",
+    ],
+)
+
+cc_library(
+    name = "member_backups",
+    srcs = ["member_backups.cc"],
+    hdrs = ["member_backups.h"],
+    deps = [
+        ":cluster_observer",
+        "//admin/view:health_report",
+        "//node/backup:backup_source",
+        "//node/backup:backups",
+        "//node/cluster/migration:move_outcome",
+        "//node/cluster/migration:staging",
+        "//node/cluster/serving:cluster_state",
+        "//node/config:directives",
+        "//node/stats:time_units",
+        "//slots:redirect",
+        "//slots:strings",
     ],
 )
 

@@ -243,6 +243,8 @@ void ClusterNode::StartShard() {
                                                               .state = *state_,
                                                               .moves = history_},
                                                 *role_);
+  backups_ =
+      std::make_unique<MemberBackups>(env_.engine, *state_, *staged_, *observer_, env_.backups);
 }
 
 void ClusterNode::StartForwarders() {
@@ -386,6 +388,7 @@ void ClusterNode::TakePicture() {
   state_->Refresh();
   shared_->Step();  // Before the role, because a new replica may need the cluster's masterauth.
   role_->FollowMap();
+  env_.backups.Step();
   own_proposals_->SettleKeys(/*has_loaded=*/role_->loaded());
   // A new primary acknowledges nothing before those who are gone are out of the in-sync set.
   synced_writes_->Tick();
@@ -510,6 +513,7 @@ void ClusterNode::Tick() {
   local_ = std::move(local);
   shared_->Step();
   observer_->set_has_config_problems(!shared_->follower().problems().empty());
+  backups_->Tick();
   ReportCondition();
   LogOutages();
   state_->EndWaitForLease();

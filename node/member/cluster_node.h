@@ -39,6 +39,7 @@
 #include "node/member/cluster_observer.h"
 #include "node/member/config_admin.h"
 #include "node/member/declared_cluster.h"
+#include "node/member/member_backups.h"
 #include "node/member/member_network.h"
 #include "node/member/member_role.h"
 #include "node/member/module_cluster.h"
@@ -68,6 +69,7 @@ class ClusterNode : private PubSubNetwork {
     PeerNetwork& network;
     DataFiles& files;
     Replication& replication;
+    Backups& backups;
     functions::Functions& functions;
     const modules::Modules& modules;
     UrgentTasks& urgent;
@@ -174,6 +176,7 @@ class ClusterNode : private PubSubNetwork {
   std::unique_ptr<MigrationManager> migrations_;
   std::unique_ptr<MemberRole> role_;
   std::unique_ptr<ClusterObserver> observer_;
+  std::unique_ptr<MemberBackups> backups_;
   std::unique_ptr<ClusterSinglePort> single_;
   boost::asio::steady_timer fast_timer_;
   bool fast_tick_scheduled_ = false;

@@ -65,6 +65,8 @@ admin::HealthReport ClusterObserver::OwnHealth() const {
   admin::HealthReport report = GatherOwnHealth(sources_);
   faults_.AddTo(&report);
   report.Set(admin::Symptom::kConfigNotApplied, has_config_problems_);
+  report.Set(admin::Symptom::kBackupFailing, backup_fails_);
+  report.backup_age_seconds = backup_age_seconds_;
   const std::vector<PeerFault>& faults = sources_.state.picture().faults;
   if (!faults.empty()) {
     report.fault = std::ranges::min(faults, {}, &PeerFault::kind);

@@ -6,6 +6,7 @@
 #define SLOTMESH_NODE_MEMBER_CLUSTER_OBSERVER_H_
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -32,6 +33,10 @@ class ClusterObserver {
   // See ClusterControl::ScaleDown.
   void ReportScaleDown(uint32_t ordinal_limit);
   void set_has_config_problems(bool has) { has_config_problems_ = has; }
+  void set_backup(std::optional<uint32_t> age_seconds, bool failing) {
+    backup_age_seconds_ = age_seconds;
+    backup_fails_ = failing;
+  }
   // See ClusterView::activity.
   void set_activity(std::string activity) { activity_ = std::move(activity); }
 
@@ -51,6 +56,8 @@ class ClusterObserver {
   absl::Duration ordinal_limit_until_;  // Of Uptime().
   std::string activity_;
   bool has_config_problems_ = false;
+  std::optional<uint32_t> backup_age_seconds_;
+  bool backup_fails_ = false;
 };
 
 }  // namespace slotmesh::node

@@ -12,6 +12,14 @@ cc_library(
     name = "output_file",
     srcs = ["output_file.cc"],
     hdrs = ["output_file.h"],
+    visibility = [
+        "//admin/restore:__pkg__",
+        "//admin/store:__pkg__",
+        "//node/app:__pkg__",
+        "//node/backup:__pkg__",
+        "//node/member:__pkg__",
+        "//node/replication:__pkg__",
+    ],
     deps = [
         "//slots:strings",
         "@absl",
@@ -37,6 +45,7 @@ cc_library(
         "//admin/cli:__pkg__",
         "//admin/restore:__pkg__",
         "//modules:__pkg__",
+        "//node/backup:__pkg__",
         "//node/replication:__pkg__",
     ],
     deps = [
@@ -61,6 +70,12 @@ cc_library(
         "rdb_output_thread.h",
         "rdb_save.h",
         "snapshot_writer.h",
+    ],
+    visibility = [
+        "//admin/restore:__pkg__",
+        "//node/app:__pkg__",
+        "//node/member:__pkg__",
+        "//node/replication:__pkg__",
     ],
     deps = [
         ":output_file",
@@ -239,6 +254,12 @@ cc_library(
     name = "background_save",
     srcs = ["background_save.cc"],
     hdrs = ["background_save.h"],
+    visibility = [
+        "//node/app:__pkg__",
+        "//node/backup:__pkg__",
+        "//node/member:__pkg__",
+        "//node/replication:__pkg__",
+    ],
     deps = [
         ":output_file",
         ":rdb_save",
@@ -333,6 +354,12 @@ cc_library(
     srcs = ["aof_manifest.cc"],
     hdrs = ["aof_manifest.h"],
     part = "readers",
+    visibility = [
+        "//admin/backup:__pkg__",
+        "//node/app:__pkg__",
+        "//node/member:__pkg__",
+        "//node/replication:__pkg__",
+    ],
     deps = [
         "//node/resp:numbers",
         "//node/resp:split_args",
@@ -372,6 +399,13 @@ cc_library(
     srcs = ["aof_commands.cc"],
     hdrs = ["aof_commands.h"],
     part = "readers",
+    visibility = [
+        "//admin/backup:__pkg__",
+        "//admin/repository:__pkg__",
+        "//node/app:__pkg__",
+        "//node/member:__pkg__",
+        "//node/replication:__pkg__",
+    ],
     deps = [
         "//node/codec:crc64",
         "@absl",

@@ -74,6 +74,7 @@ absl::Status BackgroundSave::Begin() {
   options.form = FittingForm(env_.engine.keyspace, options.modules, job_.form, job_.only);
   options.keys = job_.keys;
   options.only = job_.only;
+  options.slots = job_.slots;
   // As in a slot move, modules hear nothing of a save that has only some databases.
   if (modules != nullptr && modules->HearsSaves() && job_.only.empty()) {
     options.announce_in_child = [this](bool ended) {

@@ -42,6 +42,7 @@ class BackgroundSave {
     SnapshotForm form = SnapshotForm::kRdb;
     bool keys = true;                                         // As SaveOptions has them.
     DatabaseNumbers only = {};                                // As SaveOptions has them.
+    std::optional<slots::SlotSet> slots = {};                 // As SaveOptions has them.
     ServerObserver::Save event = ServerObserver::Save::kRdb;  // Announces the save to modules.
     // Not yet, says this: the timer asks again. Null: at once.
     std::function<bool()> may_begin;
@@ -56,6 +57,10 @@ class BackgroundSave {
 
   // Goes on soon: from a timer, for a save that waits for another snapshot.
   void StepSoon();
+  // Begins within the call if it can. REQUIRES: no unit of the journal is open.
+  void TryToBegin() {
+    if (!begun()) Step();
+  }
   bool begun() const { return save_ != nullptr; }
   int64_t seconds() const;
   // Encoded, and written, so far.

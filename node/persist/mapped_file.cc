@@ -38,4 +38,9 @@ MappedFile::~MappedFile() {
   if (!bytes_.empty()) munmap(const_cast<char*>(bytes_.data()), bytes_.size());
 }
 
+void MappedFile::Release(size_t position) const {
+  const auto page = static_cast<size_t>(getpagesize());
+  madvise(const_cast<char*>(bytes_.data()), position / page * page, MADV_DONTNEED);
+}
+
 }  // namespace slotmesh::node

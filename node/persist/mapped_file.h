@@ -22,6 +22,8 @@ class MappedFile {
 
   // Valid as long as this is.
   std::string_view bytes() const { return bytes_; }
+  // Takes the bytes before `position` out of the resident memory. They stay readable.
+  void Release(size_t position) const;
 
  private:
   explicit MappedFile(std::string_view bytes) : bytes_(bytes) {}

@@ -27,7 +27,7 @@ std::unique_ptr<SnapshotWriter> MakeWriter(const SaveOptions& options) {
 }
 
 std::optional<slots::SlotSet> SlotsToWalk(const SaveOptions& options) {
-  if (options.only.empty()) return std::nullopt;
+  if (options.only.empty()) return options.slots;
   slots::SlotSet slots;
   for (const auto& [index, number] : options.only) slots.Add(static_cast<slots::Slot>(index));
   return slots;

@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -45,7 +46,8 @@ struct SaveOptions {
   bool keys = true;  // False: the notes are all.
   // If not empty, the file has only the keys of these whole databases, and no modules' own data.
   DatabaseNumbers only = {};
-  ModuleValues* modules = nullptr;  // Null if the node has no module support.
+  std::optional<slots::SlotSet> slots = {};  // If set, an RdbSave has only the keys of these.
+  ModuleValues* modules = nullptr;           // Null if the node has no module support.
   // If set, a child process writes all keys of an RdbSave, and calls this before and after them.
   // The first call's changes reach the file, but clients never see them.
   std::function<void(bool ended)> announce_in_child = nullptr;

@@ -11,6 +11,11 @@ cc_library(
     name = "backlog",
     srcs = ["backlog.cc"],
     hdrs = ["backlog.h"],
+    visibility = [
+        "//node/app:__pkg__",
+        "//node/backup:__pkg__",
+        "//node/member:__pkg__",
+    ],
     deps = ["//slots:check"],
 )
 
@@ -71,6 +76,7 @@ cc_library(
         ":history",
         ":replica",
         ":replica_watcher",
+        ":stream_tap",
         "//node/engine",
         "//node/journal",
         "//node/persist:background_save",
@@ -123,6 +129,7 @@ cc_library(
     srcs = ["stream_reader.cc"],
     hdrs = ["stream_reader.h"],
     deps = [
+        ":stream_tap",
         "//node/clients:client",
         "//node/dispatch:dispatcher",
         "//node/persist:aof_commands",
@@ -187,6 +194,7 @@ cc_library(
     ],
     visibility = [
         "//node/app:__pkg__",
+        "//node/backup:__pkg__",
         "//node/cluster/shared:__pkg__",
         "//node/member:__pkg__",
     ],
@@ -317,6 +325,19 @@ cc_test(
         ":world",
         "@gtest",
     ],
+)
+
+cc_library(
+    name = "stream_tap",
+    hdrs = ["stream_tap.h"],
+    visibility = [
+        "//admin/backup:__pkg__",
+        "//admin/repository:__pkg__",
+        "//node/app:__pkg__",
+        "//node/backup:__pkg__",
+        "//node/member:__pkg__",
+    ],
+    deps = ["//node/resp:args"],
 )
 
 compile_in_groups()

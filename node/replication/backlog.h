@@ -9,6 +9,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <memory>
 #include <string>
 #include <string_view>
 
@@ -30,13 +31,20 @@ class Backlog {
   // Bytes from there on, up to a block's end; empty at end(). Valid until the next call that is not
   // const. REQUIRES: begin() <= offset <= end().
   std::string_view Read(uint64_t offset) const;
+  // The same bytes, which stay valid on any thread for as long as `block` lives.
+  struct Piece {
+    std::shared_ptr<const void> block;
+    std::string_view bytes;
+  };
+  Piece Share(uint64_t offset) const;
+
   // Forgets whole blocks, as many as leave `keep` bytes and all from `needed` on.
   void Trim(uint64_t needed, size_t keep);
 
  private:
   uint64_t begin_ = 0;  // Of the first block.
   uint64_t end_ = 0;
-  std::deque<std::string> blocks_;  // All full but the last.
+  std::deque<std::shared_ptr<std::string>> blocks_;  // All full but the last.
 };
 
 }  // namespace slotmesh::node

@@ -38,6 +38,7 @@ PrimaryLink::PrimaryLink(const Environment& environment, std::string host, uint1
       reader_(environment.engine, environment.dispatcher, client_,
               {.on_applied = [this](std::string_view bytes) { env_.owner.Relay(bytes); },
                .on_get_ack = [this] { SendAck(); },
+               .on_mark = [this](std::string_view text) { env_.owner.OnMark(text); },
                .on_error = [this](std::string_view command,
                                   std::string_view error) { OnError(command, error); },
                .on_unsaved = [this] { OnUnsaved(); },
@@ -387,7 +388,8 @@ void PrimaryLink::OnError(std::string_view command, std::string_view error) {
     needs_copy_ = true;
   } else if (env_.engine.role->in_cluster()) {
     if (error == errors::kBadDataFormat) skipped_.AddUnreadableValue(env_.engine.registry);
-    if (error.starts_with("ERR unknown command")) skipped_.AddUnknownCommand(command);
+    if (env_.engine.registry.ResolveOriginal(Args(&command, 1)) == nullptr)
+      skipped_.AddUnknownCommand(command);
   }
   const Config& config = env_.engine.config;
   // One that clients write to differs from its primary anyway.

@@ -60,6 +60,7 @@ class PrimaryLink : private PeerConnection::Listener, private ClientHost {
     // A full copy has arrived in the file: it is loaded, which takes until OnLoaded is called.
     virtual void BeginLoad(const std::string& path, const Place& place) = 0;
     virtual void Relay(std::string_view bytes) = 0;
+    virtual void OnMark(std::string_view text) = 0;  // As in StreamTap.
     // Up to where the data is here: in memory, and on disk.
     virtual uint64_t offset() const = 0;
     virtual uint64_t synced_offset() const = 0;

@@ -163,6 +163,7 @@ bool Replicas::MayForget(const Replica& replica) const {
 // --- The stream. ---
 
 void Replicas::Restart(uint64_t offset) {
+  if (tap_ != nullptr) tap_->OnBreak();
   env_.engine.journal.set_offset(offset);
   backlog_.Restart(offset);
   streaming_ = true;
@@ -237,7 +238,7 @@ void Replicas::WakeAll() {
 void Replicas::Trim() {
   const uint64_t keep = env_.engine.config.repl_backlog_size;
   if (backlog_.size() < keep + Backlog::kBlockBytes) return;
-  uint64_t needed = backlog_.end();
+  uint64_t needed = tap_ == nullptr ? backlog_.end() : tap_->needs_from();
   for (const auto& [id, replica] : replicas_) {
     if (replica->needs_stream()) needed = std::min(needed, replica->position());
   }
@@ -413,7 +414,8 @@ void Replicas::TickSecond() {
     env_.engine.journal.Append({.origin = Origin::kControl, .argv = words});
   }
   const int64_t ttl = env_.engine.config.repl_backlog_ttl;
-  const bool forgotten = ttl > 0 && now - alone_since_ms_ > ttl * kMillisPerSecond;
+  const bool forgotten =
+      tap_ == nullptr && ttl > 0 && now - alone_since_ms_ > ttl * kMillisPerSecond;
   if (streaming_ && !relaying_ && count() == 0 && forgotten) EndStream();
 }
 

@@ -28,6 +28,7 @@
 #include "node/replication/history.h"
 #include "node/replication/replica.h"
 #include "node/replication/replica_watcher.h"
+#include "node/replication/stream_tap.h"
 #include "slots/posted_tasks.h"
 
 namespace slotmesh::node {
@@ -53,6 +54,9 @@ class Replicas : private JournalSink, private Replica::Owner {
 
   // Borrowed; null for none.
   void set_watcher(ReplicaWatcher* watcher) { watcher_ = watcher; }
+  // Likewise. The stream does not end while there is a tap.
+  void set_tap(StreamTap* tap) { tap_ = tap; }
+  StreamTap* tap() const { return tap_; }
 
   // --- What clients ask. ---
 
@@ -74,6 +78,8 @@ class Replicas : private JournalSink, private Replica::Owner {
   const History& history() const { return history_; }
   // The stream is kept from this offset on: what this node's data is now.
   void Restart(uint64_t offset);
+  // REQUIRES: this node is a primary, and !streaming().
+  void BeginStream();
   bool streaming() const { return streaming_; }
   // On: the stream comes from this node's own primary.
   void SetRelaying(bool on);
@@ -110,7 +116,6 @@ class Replicas : private JournalSink, private Replica::Owner {
   void CountSlots(SlotStats& stats, const JournalUnit& unit) const;
 
   bool GoOn(Replica& replica, std::string_view history, uint64_t offset);
-  void BeginStream();
   void EndStream();
   void Subscribe(bool on);
   void StartSyncSoon();
@@ -132,6 +137,7 @@ class Replicas : private JournalSink, private Replica::Owner {
   std::map<uint64_t, std::unique_ptr<Replica>> replicas_;  // By client.
   std::unique_ptr<FullSync> sync_;                         // Null: none is under way.
   ReplicaWatcher* watcher_ = nullptr;
+  StreamTap* tap_ = nullptr;
   bool streaming_ = false;
   bool subscribed_ = false;
   bool relaying_ = false;

@@ -184,6 +184,11 @@ uint64_t Replication::kept_offset() const {
   return std::max<uint64_t>(env_.engine.journal.offset(), 1);
 }
 
+bool Replication::MirrorsStream() const {
+  return link_ != nullptr && has_history_ && link_->skipped().empty() &&
+         !env_.engine.replication.has_own_writes;
+}
+
 void Replication::TellLinkEnds() {
   if (link_ == nullptr || !link_->connected()) return;
   Tell(env_.engine, &ServerObserver::OnPrimaryLink, false);
@@ -194,6 +199,7 @@ bool Replication::FollowNobody() {
   env_.engine.journal.CutUnit();
   AbortLoad();
   TellLinkEnds();
+  if (!MirrorsStream() && replicas_.tap() != nullptr) replicas_.tap()->OnBreak();
   link_.reset();
   SetRole(/*replica=*/false);
   if (!replicas_.streaming()) replicas_.Restart(env_.engine.journal.offset());
@@ -330,6 +336,7 @@ std::optional<OldData> Replication::WayToLoad(const PrimaryLink::Place& place) c
 }
 
 void Replication::LeaveHistory() {
+  if (replicas_.tap() != nullptr) replicas_.tap()->OnBreak();
   replicas_.Disconnect();
   has_history_ = false;
   env_.engine.role->DropStaged();

@@ -81,6 +81,9 @@ class Replication : public ReplicationView, private PrimaryLink::Owner {
   // it was one. At least 1; 0 if it was given up for a copy that is not there yet.
   uint64_t kept_offset() const;
 
+  // True for a replica whose data is exactly the result of its stream.
+  bool MirrorsStream() const;
+
   // At the start, once the data is loaded: what the files said of the history that they are from.
   void Begin(const FileNotes& notes);
   // For the files: the history, and how far the data is in it.
@@ -136,6 +139,9 @@ class Replication : public ReplicationView, private PrimaryLink::Owner {
   void OnArrived(bool all) override;
   void BeginLoad(const std::string& path, const PrimaryLink::Place& place) override;
   void Relay(std::string_view bytes) override { replicas_.Relay(bytes); }
+  void OnMark(std::string_view text) override {
+    if (replicas_.tap() != nullptr) replicas_.tap()->OnMark(text);
+  }
   uint64_t offset() const override { return env_.engine.journal.offset(); }
   uint64_t synced_offset() const override { return env_.data.synced_offset(); }
   void OnLinkChanged() override;

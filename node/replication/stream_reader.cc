@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "node/persist/whole_databases.h"
+#include "node/replication/stream_tap.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -114,6 +115,9 @@ absl::Status StreamReader::Read(std::string_view bytes) {
     if (!in_transaction_ && IsGetAck(words)) {
       HandOn(commands.position());
       handlers_.on_get_ack();
+    } else if (!in_transaction_ && IsMark(words)) {
+      HandOn(commands.position());
+      handlers_.on_mark(words[1]);
     } else if (!Take(words)) {
       constexpr size_t kShownBytesMax = 64;
       status = absl::UnimplementedError(

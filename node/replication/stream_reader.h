@@ -28,6 +28,8 @@ class StreamReader {
     std::function<void(std::string_view)> on_applied;
     // REPLCONF GETACK has been handed on, so the answer's offset includes it.
     std::function<void()> on_get_ack;
+    // The same for a mark (stream_tap.h).
+    std::function<void(std::string_view text)> on_mark;
     // A command that ended with an error, which it did not at the primary.
     std::function<void(std::string_view command, std::string_view error)> on_error;
     // A write is about to take effect that the disk does not take.

@@ -35,6 +35,7 @@ cc_library(
     name = "in_parallel",
     hdrs = ["in_parallel.h"],
     visibility = [
+        "//admin/backup:__pkg__",
         "//admin/cli:__pkg__",
         "//admin/session:__pkg__",
     ],

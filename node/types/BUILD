@@ -11,6 +11,12 @@ cc_library(
     name = "value_type",
     srcs = ["value_type.cc"],
     hdrs = ["value_type.h"],
+    visibility = [
+        "//admin/import:__pkg__",
+        "//admin/restore:__pkg__",
+        "//modules:__subpackages__",
+        "//node:__subpackages__",
+    ],
     deps = [
         ":unix_millis",
         "//node/codec:rdb_format",
@@ -27,6 +33,12 @@ cc_library(
 cc_library(
     name = "value_loader",
     hdrs = ["value_loader.h"],
+    visibility = [
+        "//admin/import:__pkg__",
+        "//admin/restore:__pkg__",
+        "//modules:__subpackages__",
+        "//node:__subpackages__",
+    ],
     deps = [
         ":value_type",
         "//node/codec:rdb_reader",
@@ -37,6 +49,12 @@ cc_library(
 cc_library(
     name = "module_values",
     hdrs = ["module_values.h"],
+    visibility = [
+        "//admin/import:__pkg__",
+        "//admin/restore:__pkg__",
+        "//modules:__subpackages__",
+        "//node:__subpackages__",
+    ],
     deps = [
         ":value_loader",
         ":value_type",

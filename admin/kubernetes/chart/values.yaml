@@ -41,6 +41,19 @@ acl:
   # of the cluster's Secret. The default is the user `default`.
   user: ""
 
+# The continuous backup.
+backup:
+  target: ""  # s3://BUCKET/PREFIX, or a folder that extraVolumeMounts gives all pods. Empty: none.
+  baseEveryHours: 24
+  keepDays: 7
+  s3Endpoint: ""  # The default is AWS.
+  s3Region: ""
+  # The Secret whose key `credentials` is a credentials file of AWS.
+  credentialsSecretName: ""
+  # The Secret whose key `key` encrypts the backups. Keep a copy outside the cluster.
+  keySecretName: ""
+  spoolLimit: 1gb  # Each pod's volume needs room for this, and for a snapshot.
+
 # The modules that each node loads, in this order. An item has these keys:
 #   path   the module's file
 #   image  optional: an image that has this file and `cp`. Otherwise the node's container has it.

@@ -112,6 +112,10 @@ inline MetricsSnapshot FullSnapshot() {
       .discarded_bytes = 0,
       .discarded_commands = 0,
       .persistence = FullPersistence(),
+      .backup = std::optional(BackupMetrics{.restorable_age_seconds = std::optional(7.5),
+                                            .failing = true,
+                                            .spool_bytes = 4096,
+                                            .gaps = 2}),
       .replication = FullReplication(),
       .writes_refused =
           WriteRefusalMetrics{.disk = false, .min_replicas = false, .min_in_sync = true},

@@ -4,7 +4,7 @@ _NAMES_BY_REASON = {
     "It returns a fixed text for people.": """
         acl|help client|help cluster|help command|help commandlog|help config|help function|help
         hotkeys|help latency|help lolwut memory|help module|help object|help pubsub|help script|help
-        slowlog|help xgroup|help xinfo|help""",
+        serverbackup|help slowlog|help xgroup|help xinfo|help""",
     "An operator sends it occasionally, to inspect or debug the server.": """
         acl|cat acl|dryrun acl|genpass acl|getuser acl|list acl|log acl|users
         cluster|count-failure-reports cluster|getslotmigrations cluster|replicas cluster|slaves
@@ -30,6 +30,10 @@ _NAMES_BY_REASON = {
     "`e2e/bench --persistence` measures it.": "bgrewriteaof bgsave save",
     "`e2e/bench --replication` measures it.": "psync replconf sync",
     "`e2e/bench --cluster-tool` measures it.": "migrate",
+    "`e2e/bench --backup` measures the tool that sends it.": """
+        serverbackup|config serverbackup|hastype serverbackup|layout serverbackup|moduledata
+        serverbackup|position serverbackup|progress serverbackup|read serverbackup|select
+        serverbackup|snapshot""",
     "`e2e/bench --scripts` measures it.": "function|load",
 }
 

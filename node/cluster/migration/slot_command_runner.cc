@@ -1,5 +1,6 @@
 #include "node/cluster/migration/slot_command_runner.h"
 
+#include <algorithm>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -124,7 +125,8 @@ void SlotCommandRunner::Remove(const slots::SlotSet& slots) {
     JournalDeparture(engine_, slots);
     return FlushKeysOfSlots(engine_, slots);
   }
-  for (int i = 0; i < keyspace.database_count(); ++i) {
+  // Whole databases, which have the higher numbers, are in no hash slot.
+  for (int i = 0; i < std::min(keyspace.database_count(), slots::kSlotCount); ++i) {
     Database& database = keyspace.database(i);
     std::vector<std::string> names;
     database.ForEach([&](int, const Entry& entry) {

@@ -29,10 +29,14 @@ bool IsStageable(const Command& command) {
 }
 
 // A server alone may have so many databases that it reaches whole ones by their indexes. A staging
-// area keeps keys by slot, and needs these indexes for the whole databases themselves.
-int OrdinaryDatabases(const Keyspace& live, const slots::SlotSet& slots) {
-  if (live.cluster() || slots.WholeSlots().empty()) return live.database_count();
-  return std::min(live.database_count(), slots::kSlotCount);
+// area keeps keys by slot, and needs these indexes for the whole databases themselves. Each of its
+// ordinary databases is large, so such a server may name the cluster's number of them.
+int OrdinaryDatabases(const Engine& live, const slots::SlotSet& slots) {
+  const int count = live.keyspace.database_count();
+  if (live.keyspace.cluster() || count <= slots::kSlotCount) return count;
+  const int64_t named = live.config.cluster_databases;
+  if (named > 1 && named <= slots::kSlotCount) return static_cast<int>(named);
+  return slots.WholeSlots().empty() ? count : slots::kSlotCount;
 }
 
 }  // namespace
@@ -47,7 +51,7 @@ Staging::Staging(Engine& live, const slots::SlotSet& slots, Reclaimer* reclaimer
     : live_(live),
       slots_(slots),
       clock_(live.clock),
-      keyspace_({.databases = OrdinaryDatabases(live.keyspace, slots),
+      keyspace_({.databases = OrdinaryDatabases(live, slots),
                  .cluster = true,
                  .hash_seed = live.keyspace.hash_seed()}),
       engine_{.registry = live.registry,

@@ -72,6 +72,7 @@ ClusterState::ClusterState(ControlLink& link, Engine& engine)
 bool ClusterState::Refresh() {
   const std::shared_ptr<const ClusterPicture> before = picture_;
   std::shared_ptr<const ClusterPicture> next = link_.picture();
+  if (before_map_ != nullptr && next->map != before->map) before_map_();
   if (follower_ != nullptr && next != before) follower_->BeforePicture(*next);
   picture_ = std::move(next);
   const bool map_changed = picture_->map != before->map;
@@ -94,6 +95,7 @@ bool ClusterState::Refresh() {
   // Who waits for keys may have to wait elsewhere.
   if (map_changed || was_down == down_reason_.empty()) engine_.key_waiters.CheckAll();
   if (follower_ != nullptr && picture_ != before) follower_->AfterPicture();
+  if (after_map_ != nullptr && map_changed) after_map_();
   if (safety_ != nullptr && picture_ != before) safety_->OnPicture();
   return map_changed;
 }

@@ -67,6 +67,11 @@ class ClusterState {
   // Borrowed; null for none.
   void set_follower(PictureFollower* follower) { follower_ = follower; }
   void set_reply_safety(ReplySafety* safety) { safety_ = safety; }
+  // Refresh() calls `before` ahead of all effects of a new map, and `after` behind them.
+  void set_on_map(std::function<void()> before, std::function<void()> after) {
+    before_map_ = std::move(before);
+    after_map_ = std::move(after);
+  }
 
   const ClusterPicture& picture() const { return *picture_; }
   const slots::SlotMap& map() const { return *picture_->map; }
@@ -190,6 +195,8 @@ class ClusterState {
   int64_t lease_awaited_until_ms_ = 0;  // 0: it is not.
   std::vector<std::function<void()>> later_;
   std::function<void()> on_timed_work_;
+  std::function<void()> before_map_;
+  std::function<void()> after_map_;
   PictureFollower* follower_ = nullptr;
   ReplySafety* safety_ = nullptr;
 };

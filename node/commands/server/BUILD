@@ -33,7 +33,7 @@ cc_library(
     name = "info_text",
     srcs = ["info_text.cc"],
     hdrs = ["info_text.h"],
-    visibility = ["//visibility:private"],
+    visibility = ["//node/backup:__pkg__"],
     deps = [
         "//node/resp:numbers",
         "//node/resp:output_buffer",
@@ -57,6 +57,12 @@ cc_library(
     name = "digest",
     srcs = ["digest.cc"],
     hdrs = ["digest.h"],
+    visibility = [
+        "//admin/backup:__pkg__",
+        "//functions:__subpackages__",
+        "//modules:__subpackages__",
+        "//node:__subpackages__",
+    ],
     deps = [
         "//node/keyspace:entry",
         "//slots:strings",

@@ -305,6 +305,7 @@ void InfoPersistence(const InfoSource& source, InfoText& text) {
   const ModulesReport* modules = source.family.modules;
   text.Add("module_fork_in_progress", modules != nullptr && modules->has_child());
   text.Add("module_fork_last_cow_size", 0);
+  if (source.family.write_backup_info != nullptr) source.family.write_backup_info(text);
 }
 
 void InfoReplication(const InfoSource& source, InfoText& text) {

@@ -4,6 +4,7 @@
 #define SLOTMESH_NODE_COMMANDS_SERVER_SERVER_H_
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -127,7 +128,8 @@ struct ServerFamily {
   const Certificates* certificates = nullptr;  // For INFO; null: there are none.
   BusFaults* bus_faults = nullptr;             // For DEBUG; null outside cluster mode.
   SharedChanges* shared = nullptr;             // Null outside cluster mode.
-  std::unique_ptr<HotKeys> hot_keys = {};      // What HOTKEYS has found; null: it was not asked.
+  std::function<void(InfoText&)> write_backup_info = nullptr;  // Null: there are no backups.
+  std::unique_ptr<HotKeys> hot_keys = {};  // What HOTKEYS has found; null: it was not asked.
   EventClasses event_classes = {};
   mutable MemorySampler allocator = {};
 };

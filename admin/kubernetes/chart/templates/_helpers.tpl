@@ -96,6 +96,26 @@ aclfile /etc/slotmesh-acl/users.acl
 {{- with .Values.acl.user }}
 masteruser {{ quote . }}
 {{- end }}
+{{- with .Values.backup }}
+{{- if .target }}
+backup-target {{ quote .target }}
+backup-base-every {{ mul 3600 (int .baseEveryHours) }}
+backup-keep {{ mul 86400 (int .keepDays) }}
+backup-spool-limit {{ kindIs "string" .spoolLimit | ternary .spoolLimit (toJson .spoolLimit) }}
+{{- end }}
+{{- with .s3Endpoint }}
+backup-s3-endpoint {{ quote . }}
+{{- end }}
+{{- with .s3Region }}
+backup-s3-region {{ quote . }}
+{{- end }}
+{{- if .credentialsSecretName }}
+backup-s3-credentials-file /etc/slotmesh-s3/credentials
+{{- end }}
+{{- if .keySecretName }}
+backup-key-file /etc/slotmesh-backup/key
+{{- end }}
+{{- end }}
 {{- range $index, $module := .Values.modules }}
 loadmodule {{ include "slotmesh.moduleFile" (list $index $module) | quote }}
 {{- range $module.args }} {{ kindIs "string" . | ternary . (toJson .) | quote }}{{ end }}

@@ -4,6 +4,8 @@
 {{- end -}}
 {{- $secret := include "slotmesh.secret" . -}}
 {{- $strictZones := or .Values.strictZones .Values.strictPlacement | default false -}}
+{{- $backup := .Values.backup | default dict -}}
+{{- $backupSecrets := dict "slotmesh-s3" $backup.credentialsSecretName "slotmesh-backup" $backup.keySecretName -}}
 {{- $copiesModules := false -}}
 {{- range .Values.modules }}{{ if .image }}{{ $copiesModules = true }}{{ end }}{{ end -}}
 apiVersion: apps/v1
@@ -169,6 +171,11 @@ spec:
             {{- if .Values.acl.secretName }}
             - {name: slotmesh-acl, mountPath: /etc/slotmesh-acl, readOnly: true}
             {{- end }}
+            {{- range $volume, $name := $backupSecrets }}
+            {{- if $name }}
+            - {name: {{ $volume }}, mountPath: /etc/{{ $volume }}, readOnly: true}
+            {{- end }}
+            {{- end }}
             {{- with .Values.extraVolumeMounts }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
@@ -187,6 +194,13 @@ spec:
         - name: slotmesh-acl
           secret:
             secretName: {{ quote . }}
+        {{- end }}
+        {{- range $volume, $name := $backupSecrets }}
+        {{- if $name }}
+        - name: {{ $volume }}
+          secret:
+            secretName: {{ quote $name }}
+        {{- end }}
         {{- end }}
         {{- with .Values.extraVolumes }}
         {{- toYaml . | nindent 8 }}

@@ -1,8 +1,9 @@
-#include "admin/cli/process.h"
+#include "admin/session/process.h"
 
 #include <fcntl.h>
 #include <netinet/in.h>
 #include <signal.h>
+#include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -23,8 +24,12 @@ namespace {
 // In the child: never returns. Tells the parent through `report_fd` why it failed; that closes on
 // exec.
 [[noreturn]] void RunChild(const char* binary, char* const* arguments, const char* directory,
-                           int log_fd, int report_fd) {
+                           int log_fd, int report_fd, Lifespan lifespan) {
   setsid();
+  if (lifespan == Lifespan::kOfCaller) prctl(PR_SET_PDEATHSIG, SIGKILL);
+  sigset_t none;  // The tool may have blocked some.
+  sigemptyset(&none);
+  sigprocmask(SIG_SETMASK, &none, nullptr);
   const int null_fd = open("/dev/null", O_RDONLY);
   if (chdir(directory) == 0 && dup2(null_fd, 0) >= 0 && dup2(log_fd, 1) >= 0 &&
       dup2(log_fd, 2) >= 0) {
@@ -39,7 +44,8 @@ namespace {
 
 absl::StatusOr<pid_t> StartDaemon(const std::string& binary,
                                   const std::vector<std::string>& arguments,
-                                  const std::string& directory, const std::string& log_path) {
+                                  const std::string& directory, const std::string& log_path,
+                                  Lifespan lifespan) {
   const int log_fd = open(log_path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
   if (log_fd < 0) {
     return absl::UnavailableError(
@@ -54,7 +60,8 @@ absl::StatusOr<pid_t> StartDaemon(const std::string& binary,
     return absl::UnavailableError(std::strerror(errno));
   }
   const pid_t pid = fork();
-  if (pid == 0) RunChild(binary.c_str(), argv.data(), directory.c_str(), log_fd, report[1]);
+  if (pid == 0)
+    RunChild(binary.c_str(), argv.data(), directory.c_str(), log_fd, report[1], lifespan);
   int error = pid < 0 ? errno : 0;
   close(log_fd);
   close(report[1]);

@@ -1,6 +1,6 @@
 // Reads the small text files that options name: profiles, passwords and secrets.
-#ifndef SLOTMESH_ADMIN_SESSION_TEXT_FILE_H_
-#define SLOTMESH_ADMIN_SESSION_TEXT_FILE_H_
+#ifndef SLOTMESH_ADMIN_VIEW_TEXT_FILE_H_
+#define SLOTMESH_ADMIN_VIEW_TEXT_FILE_H_
 
 #include <string>
 
@@ -16,4 +16,4 @@ absl::StatusOr<std::string> ReadFirstLine(const std::string& path);
 
 }  // namespace slotmesh::admin
 
-#endif  // SLOTMESH_ADMIN_SESSION_TEXT_FILE_H_
+#endif  // SLOTMESH_ADMIN_VIEW_TEXT_FILE_H_

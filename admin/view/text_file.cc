@@ -1,4 +1,4 @@
-#include "admin/session/text_file.h"
+#include "admin/view/text_file.h"
 
 #include <cerrno>
 #include <cstring>

@@ -1,9 +1,11 @@
-// Server processes of a local cluster: started as daemons, known by their pid files.
-#ifndef SLOTMESH_ADMIN_CLI_PROCESS_H_
-#define SLOTMESH_ADMIN_CLI_PROCESS_H_
+// The server processes that the tool starts: those of a local cluster, which are known by their pid
+// files, and scratch nodes.
+#ifndef SLOTMESH_ADMIN_SESSION_PROCESS_H_
+#define SLOTMESH_ADMIN_SESSION_PROCESS_H_
 
 #include <sys/types.h>
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
@@ -13,12 +15,18 @@
 
 namespace slotmesh::admin {
 
+enum class Lifespan : uint8_t {
+  kOwn,
+  kOfCaller,  // The system kills the process when the calling thread ends.
+};
+
 // Starts `binary` in a session of its own, with `directory` as its working directory and its output
 // added to `log_path`. REQUIRES: no threads have been started yet that the child would miss; it
 // only execs.
 absl::StatusOr<pid_t> StartDaemon(const std::string& binary,
                                   const std::vector<std::string>& arguments,
-                                  const std::string& directory, const std::string& log_path);
+                                  const std::string& directory, const std::string& log_path,
+                                  Lifespan lifespan = Lifespan::kOwn);
 
 // The process that `pid_path` names, if it runs and has `directory` among its arguments (a pid file
 // may be stale and its number taken by somebody else).
@@ -43,4 +51,4 @@ absl::StatusOr<std::string> FindServer(const std::string& given, const std::stri
 
 }  // namespace slotmesh::admin
 
-#endif  // SLOTMESH_ADMIN_CLI_PROCESS_H_
+#endif  // SLOTMESH_ADMIN_SESSION_PROCESS_H_

@@ -1,0 +1,61 @@
+#include "admin/backup/recording.h"
+
+#include "absl/strings/str_cat.h"
+#include "admin/resp/info_fields.h"
+
+namespace slotmesh::admin {
+
+absl::StatusOr<std::vector<RecorderInfo>> Recording::Ask() {
+  const absl::StatusOr<backup::Layout> layout = finder_.Ask();
+  if (!layout.ok()) return layout.status();
+  std::vector<RecorderInfo> recorders;
+  for (const backup::ShardLayout& shard : layout->shards) {
+    if (shard.slots.empty()) continue;
+    const HostPort node = ToHostPort(shard.primary);
+    absl::StatusOr<RespClient> client = open_(node);
+    if (!client.ok()) return client.status();
+    const absl::StatusOr<node::ReplyValue> info = client->Ask({"INFO", "persistence"});
+    if (absl::Status asked = StatusOfReply(node, info); !asked.ok()) return asked;
+    InfoFields fields = ParseInfoFields(info->text);
+    recorders.push_back(
+        {node, fields["backup_state"], fields["backup_target"], fields["backup_error"]});
+  }
+  if (recorders.empty()) return absl::FailedPreconditionError("no shard has a slot");
+  return recorders;
+}
+
+absl::StatusOr<std::string> Recording::ChangeServer(const Settings& settings) const {
+  const HostPort& node = finder_.member();
+  absl::StatusOr<RespClient> client = open_(node);
+  if (!client.ok()) return client.status();
+  std::vector<std::string> words = {"CONFIG", "SET"};
+  for (const auto& [name, value] : settings) {
+    if (value.has_value()) words.insert(words.end(), {name, *value});
+  }
+  if (absl::Status set = StatusOfReply(node, client->Ask(words)); !set.ok()) return set;
+  const absl::Status written = StatusOfReply(node, client->Ask({"CONFIG", "REWRITE"}));
+  return written.ok()
+             ? ""
+             : absl::StrCat("the node forgets this change when it restarts. ", written.message());
+}
+
+absl::StatusOr<std::string> Recording::Change(const Settings& settings) {
+  using Edit = wire::ChangeConfigRequest::Edit;
+  const absl::StatusOr<backup::Layout> layout = finder_.Ask();
+  if (!layout.ok()) return layout.status();
+  if (!layout->clustered) return ChangeServer(settings);
+  const absl::StatusOr<Session> session = connect_();
+  if (!session.ok()) return session.status();
+  wire::ChangeConfigRequest request;
+  for (const auto& [name, value] : settings) {
+    Edit& edit = *request.add_edits();
+    edit.set_kind(value.has_value() ? Edit::SET_SETTING : Edit::RESET_SETTING);
+    edit.set_name(name);
+    edit.set_value(value.value_or(""));
+  }
+  const auto reply = session->client->Call<wire::ChangeConfigReply>(request);
+  if (!reply.ok()) return reply.status();
+  return reply->problems().empty() ? "" : reply->problems(0);
+}
+
+}  // namespace slotmesh::admin

@@ -1,0 +1,52 @@
+// Turns the continuous backup of a cluster or a standalone node on and off, and watches it.
+//
+// Thread-compatible. Calls block.
+#ifndef SLOTMESH_ADMIN_BACKUP_RECORDING_H_
+#define SLOTMESH_ADMIN_BACKUP_RECORDING_H_
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "admin/restore/backup_calls.h"
+#include "admin/session/session.h"
+
+namespace slotmesh::admin {
+
+// The backup_* fields of one primary's INFO.
+struct RecorderInfo {
+  HostPort node;
+  std::string phase;
+  std::string target;
+  std::string error;
+};
+
+class Recording {
+ public:
+  // By directive. An absent value returns a cluster's nodes to their own.
+  using Settings = std::map<std::string, std::optional<std::string>>;
+
+  Recording(const HostPort& member, const OpenConnection& open,
+            std::function<absl::StatusOr<Session>()> connect)
+      : open_(open), finder_(member, open), connect_(std::move(connect)) {}
+
+  // Asks the primaries that have slots.
+  absl::StatusOr<std::vector<RecorderInfo>> Ask();
+  // Returns a warning, or nothing.
+  absl::StatusOr<std::string> Change(const Settings& settings);
+
+ private:
+  absl::StatusOr<std::string> ChangeServer(const Settings& settings) const;
+
+  const OpenConnection open_;
+  LayoutFinder finder_;
+  const std::function<absl::StatusOr<Session>()> connect_;
+};
+
+}  // namespace slotmesh::admin
+
+#endif  // SLOTMESH_ADMIN_BACKUP_RECORDING_H_

@@ -1,0 +1,49 @@
+#include "admin/backup/target_access.h"
+
+#include <unistd.h>
+
+#include <filesystem>
+#include <system_error>
+
+#include "admin/repository/names.h"
+#include "admin/store/crypto.h"
+
+namespace slotmesh::admin {
+
+absl::StatusOr<backup::Repository> OpenTarget(const backup::RepositoryOptions& options,
+                                              const CliEnvironment& environment, bool creates) {
+  const backup::StoreEnvironment store{
+      .now = environment.now,
+      .sleep = environment.sleep,
+      // Callers stop between objects, so that they can still delete after an interruption.
+      .cancelled = [] { return false; },
+      .getenv = environment.getenv};
+  return backup::Repository::Open(options, store,
+                                  creates ? backup::RandomBytes(backup::kRepositoryIdBytes) : "");
+}
+
+bool IsBackupTarget(const std::string& path) {
+  for (const char* const name :
+       {backup::kRepositoryObject, backup::kFullFolder, backup::kShardsFolder}) {
+    std::error_code ignored;
+    if (std::filesystem::exists(std::filesystem::path(path) / name, ignored)) return true;
+  }
+  return backup::IsS3Target(path);
+}
+
+absl::Status WithWorkbench(const UnpackOptions& options, const CliEnvironment& environment,
+                           const std::function<void(uint64_t bytes)>& on_progress,
+                           absl::FunctionRef<absl::Status(Workbench&)> use) {
+  absl::StatusOr<backup::Repository> repository =
+      OpenTarget(options.repository, environment, /*creates=*/false);
+  if (!repository.ok()) return repository.status();
+  environment.interrupted();  // From here on, an interruption leaves no file behind.
+  std::string parent =
+      options.work_dir.empty() ? environment.getenv("TMPDIR").value_or("") : options.work_dir;
+  if (parent.empty()) parent = access("/var/tmp", W_OK) == 0 ? "/var/tmp" : "/tmp";
+  WorkFolder folder(parent);
+  Workbench bench({*repository, folder, options.scratch, environment, on_progress});
+  return use(bench);
+}
+
+}  // namespace slotmesh::admin

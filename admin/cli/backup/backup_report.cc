@@ -1,0 +1,86 @@
+#include "admin/cli/backup/backup_report.h"
+
+#include <algorithm>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "admin/cli/json_output.h"
+#include "admin/cli/table.h"
+#include "admin/repository/restore_plan.h"
+#include "admin/repository/time_text.h"
+#include "slots/strings.h"
+
+namespace slotmesh::admin {
+namespace {
+
+struct BackupRow {
+  int64_t first_ms = 0;
+  int64_t last_ms = 0;
+  std::string kind;
+  std::string note = {};
+};
+
+BackupRow RowOfFull(const backup::FullBackup& full) {
+  if (!full.fault.ok())
+    return {full.started_ms, full.started_ms, "damaged", std::string(full.fault.message())};
+  if (!full.manifest.has_value())
+    return {full.started_ms, full.started_ms, "incomplete",
+            full.folder + " is being written, or was interrupted"};
+  uint64_t keys = 0;
+  uint64_t bytes = 0;
+  for (const backup::FullPart& part : full.manifest->parts) {
+    keys += part.file.keys;
+    bytes += part.file.bytes;
+  }
+  return {full.manifest->first_ms, full.manifest->last_ms, "full",
+          absl::StrCat(Counted(keys, "key"), ", ", HumanBytes(bytes), " in ", full.folder)};
+}
+
+std::vector<BackupRow> BackupRows(const backup::Contents& contents) {
+  std::vector<BackupRow> rows;
+  for (const backup::TimeRange& range : backup::RestorableRanges(contents.logs)) {
+    if (!rows.empty())
+      rows.push_back({rows.back().last_ms + 1, range.first_ms - 1, "gap", "not restorable"});
+    rows.push_back({range.first_ms, range.last_ms, "continuous", "any moment"});
+  }
+  for (const backup::ShardLog& log : contents.logs) {
+    for (const auto& [from_ms, to_ms, bytes] : log.DiscardedWrites()) {
+      rows.push_back({from_ms, to_ms, "discarded",
+                      absl::StrCat(HumanBytes(bytes), " of the stream of shard ",
+                                   log.shard().substr(0, 8), ", lost in a failover")});
+    }
+  }
+  for (const backup::FullBackup& full : contents.fulls) rows.push_back(RowOfFull(full));
+  std::ranges::stable_sort(rows, {}, &BackupRow::first_ms);
+  return rows;
+}
+
+}  // namespace
+
+std::string BackupsText(const backup::Contents& contents) {
+  const std::vector<BackupRow> rows = BackupRows(contents);
+  Table table({"KIND", "FROM", "TO", "NOTE"});
+  for (const BackupRow& row : rows)
+    table.Add(
+        {row.kind, backup::MomentText(row.first_ms), backup::MomentText(row.last_ms), row.note});
+  std::string text = rows.empty() ? "Nothing can be restored yet.\n" : table.Render();
+  for (const absl::Status& fault : contents.log_faults)
+    absl::StrAppend(&text, fault.message(), "\n");
+  return text;
+}
+
+std::string BackupsJson(const backup::Contents& contents) {
+  Json rows = Json::array();
+  for (const BackupRow& row : BackupRows(contents)) {
+    rows.push_back({{"kind", row.kind},
+                    {"from", backup::MomentText(row.first_ms)},
+                    {"to", backup::MomentText(row.last_ms)},
+                    {"note", row.note}});
+  }
+  Json faults = Json::array();
+  for (const absl::Status& fault : contents.log_faults)
+    faults.push_back(std::string(fault.message()));
+  return Dump({{"backups", rows}, {"faults", faults}});
+}
+
+}  // namespace slotmesh::admin

@@ -1,0 +1,269 @@
+// slotmesh restore.
+#include <algorithm>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "admin/backup/fetch.h"
+#include "admin/backup/target_access.h"
+#include "admin/cli/backup/backup_options.h"
+#include "admin/cli/commands.h"
+#include "admin/cli/copy_support.h"
+#include "admin/cli/json_output.h"
+#include "admin/cli/table.h"
+#include "admin/repository/time_text.h"
+#include "admin/restore/rdb_export.h"
+#include "admin/restore/restore.h"
+#include "admin/view/plain_text.h"
+#include "slots/strings.h"
+
+namespace slotmesh::admin {
+namespace {
+
+struct RestoreArguments {
+  std::vector<std::string> sources;
+  std::string at;
+  bool with_discarded = false;
+  UnpackOptions unpack;
+  RestoreOptions options;
+  int database = -1;
+  std::string expiries = "keep";
+  std::string to_rdb;
+  std::string rdb_for = "valkey";
+};
+
+// The result for people and for programs.
+struct RestoreOutput {
+  void Count(const char* field, uint64_t count, const std::string& sentence) {
+    json[field] = count;
+    if (count > 0) absl::StrAppend(&text, sentence, "\n");
+  }
+
+  std::string text;
+  Json json = Json::object();
+};
+
+void DescribeMoment(const FetchedBackup& fetched, RestoreOutput* out) {
+  out->json["moment"] = backup::MomentText(fetched.ms);
+  out->json["spread_ms"] = fetched.spread_ms;
+  out->json["inexact_slots"] = fetched.inexact.ToString();
+  absl::StrAppend(&out->text, "The data is that of ", backup::MomentText(fetched.ms), ", from ",
+                  fetched.continuous ? "the continuous backup" : "a full backup", ".\n");
+  if (fetched.data.files.size() > 1) {
+    absl::StrAppend(&out->text, "The moments of its slots differ by up to ", fetched.spread_ms,
+                    " ms.\n");
+  }
+  if (fetched.inexact.empty()) return;
+  absl::StrAppend(&out->text, "These slots were moving key by key, and have keys of two moments: ",
+                  fetched.inexact.ToString(), ".\n");
+}
+
+void DescribeExpired(uint64_t expired, const RestoreOptions& options, RestoreOutput* out) {
+  out->Count("expired", expired,
+             Counted(expired, "key") +
+                 (options.choice.shifts_expiries
+                      ? " had expired before the data was saved."
+                      : " had expired. --expiries shift gives each the time that it had left."));
+}
+
+void DescribeRestore(const RestoreReport& report, const RestoreOptions& options,
+                     RestoreOutput* out) {
+  out->json["restored"] = report.restored;
+  absl::StrAppend(&out->text, options.dry_run ? "Would restore " : "Restored ",
+                  Counted(report.restored, "key"), ".\n");
+  out->Count("existing", report.existing,
+             Counted(report.existing, "key") +
+                 (options.replace ? " would be replaced."
+                                  : " appeared meanwhile, and the restore left those alone."));
+  DescribeExpired(report.expired, options, out);
+  out->Count("other_databases", report.other_databases,
+             Counted(report.other_databases, "key") +
+                 " cannot go to this port. A cluster's ordinary port takes all databases, and "
+                 "--to-rdb writes them to files.");
+  out->Count("libraries", report.libraries,
+             absl::StrCat("Function libraries: ", report.libraries, "."));
+  out->Count("new_databases", report.new_databases,
+             absl::StrCat("New whole databases: ", report.new_databases, "."));
+  out->Count("users", report.users,
+             absl::StrCat("Users: ", report.users, ". They have their saved passwords."));
+  out->Count("settings", report.settings, absl::StrCat("Settings: ", report.settings, "."));
+  out->json["kept"] = report.kept;
+  if (report.kept.empty()) return;
+  absl::StrAppend(&out->text, "Without --replace, the target keeps its own ",
+                  PrintableText(absl::StrJoin(report.kept, ", ")), ".\n");
+}
+
+void DescribeExport(const ExportReport& report, const RestoreOptions& options, RestoreOutput* out) {
+  out->json["restored"] = report.keys;
+  out->json["files"] = Json::array();
+  for (const auto& [path, keys] : report.files) {
+    out->json["files"].push_back({{"path", path}, {"keys", keys}});
+    absl::StrAppend(&out->text, options.dry_run ? "Would write " : "Wrote ", Counted(keys, "key"),
+                    " to ", path, ".\n");
+  }
+  DescribeExpired(report.expired, options, out);
+}
+
+class RestoreRun {
+ public:
+  // Borrows both.
+  RestoreRun(const Invocation& cli, const RestoreArguments& args)
+      : cli_(cli), args_(args), options_(args.options), line_(cli) {
+    if (args.database >= 0) options_.choice.database = args.database;
+    options_.choice.shifts_expiries = args.expiries == "shift";
+  }
+
+  int Run() {
+    absl::Status done = FindTarget();
+    if (done.ok())
+      done = std::ranges::any_of(args_.sources, &IsBackupTarget) ? FromBackup() : FromFiles();
+    line_.Close();
+    if (!done.ok()) return FailCopy(cli_, done);
+    cli_.environment.out(cli_.json ? Dump(out_.json) : out_.text);
+    return kExitOk;
+  }
+
+ private:
+  // A wrong address or password is reported before the long download.
+  absl::Status FindTarget() {
+    if (!args_.to_rdb.empty()) return absl::OkStatus();
+    absl::StatusOr<ClusterWriter::Environment> cluster = ClusterToFill(cli_);
+    if (!cluster.ok()) return cluster.status();
+    target_ = {*cluster, [this] { return cli_.Connect(); }};
+    return ClusterWriter(*cluster).IsClustered().status();
+  }
+
+  absl::Status FromFiles() {
+    const absl::StatusOr<SavedData> data = FindRdbFiles(args_.sources);
+    if (!data.ok()) return data.status();
+    return args_.at.empty()
+               ? Deliver(*data)
+               : absl::InvalidArgumentError(absl::StrCat("--at needs the target of a backup, and ",
+                                                         args_.sources.front(), " is none"));
+  }
+
+  absl::Status FromBackup() {
+    if (args_.sources.size() > 1)
+      return absl::InvalidArgumentError("name one backup target, and no file besides");
+    std::optional<int64_t> at_ms;
+    if (!args_.at.empty()) {
+      const absl::StatusOr<int64_t> moment = backup::ParseMoment(args_.at, cli_.environment.now());
+      if (!moment.ok()) return moment.status();
+      at_ms = *moment;
+    }
+    UnpackOptions unpack = args_.unpack;
+    unpack.repository.store.target = args_.sources.front();
+    const auto show = [this](uint64_t bytes) { line_.Show("reading: " + HumanBytes(bytes)); };
+    return WithWorkbench(unpack, cli_.environment, show, [&](Workbench& bench) {
+      const absl::StatusOr<FetchedBackup> fetched = FetchBackup(bench, at_ms, args_.with_discarded);
+      if (!fetched.ok()) return fetched.status();
+      DescribeMoment(*fetched, &out_);
+      return Deliver(fetched->data);
+    });
+  }
+
+  absl::Status Deliver(const SavedData& data) {
+    const auto go_on = [this](const ImportProgress& progress) {
+      const bool interrupted = cli_.environment.interrupted();
+      if (progress.keys > 0)
+        line_.Show(absl::StrFormat("copying: %d of %d keys", progress.copied, progress.keys));
+      return !interrupted;
+    };
+    if (args_.to_rdb.empty()) {
+      const absl::StatusOr<RestoreReport> report = Restore(data, options_, target_, go_on);
+      if (report.ok()) DescribeRestore(*report, options_, &out_);
+      return report.status();
+    }
+    const absl::StatusOr<ExportReport> report =
+        ExportRdbFiles(data, options_, {args_.to_rdb, args_.rdb_for == "redis"},
+                       absl::ToUnixMillis(cli_.environment.now()), go_on);
+    if (report.ok()) DescribeExport(*report, options_, &out_);
+    return report.status();
+  }
+
+  const Invocation& cli_;
+  const RestoreArguments& args_;
+  RestoreOptions options_;
+  CopyLine line_;
+  RestoreTarget::Environment target_;
+  RestoreOutput out_;
+};
+
+int RunRestore(const Invocation& cli, const RestoreArguments& args) {
+  return RestoreRun(cli, args).Run();
+}
+
+std::vector<Option> RestoreChoiceOptions(RestoreArguments* args) {
+  KeyChoice& choice = args->options.choice;
+  return {{.name = "source",
+           .value = &args->sources,
+           .help = "A backup's folder or s3://BUCKET/PREFIX; or RDB files of any server, one for "
+                   "each shard, or a folder that has them",
+           .required = true,
+           .completes = Completes::kFile},
+          {.name = "--at",
+           .value = &args->at,
+           .help = "The moment, such as 2026-01-31T12:00:00Z or '10m ago' (else: the latest)"},
+          {.name = "--match",
+           .value = &choice.patterns,
+           .help = "Only keys that match this glob pattern; repeatable",
+           .one_value_each = true},
+          {.name = "--database",
+           .value = &args->database,
+           .help = "Only this database",
+           .non_negative = true},
+          {.name = "--database-user",
+           .value = &choice.user,
+           .help = "Only whole databases of this user"},
+          {.name = "--expiries",
+           .value = &args->expiries,
+           .help = "With shift, each key and field gets the time that it had left",
+           .shows_default = true,
+           .choices = {"keep", "shift"}},
+          {.name = "--with-discarded",
+           .value = &args->with_discarded,
+           .help = "Include writes up to that moment that a failover has discarded later"}};
+}
+
+}  // namespace
+
+std::vector<Subcommand> RestoreCommands() {
+  const auto args = std::make_shared<RestoreArguments>();
+  RestoreOptions& restore = args->options;
+  std::vector<Option> options = RestoreChoiceOptions(args.get());
+  options.insert(options.end(),
+                 {{.name = "--replace",
+                   .value = &restore.replace,
+                   .help = "Overwrite the keys, function libraries, users and settings that exist"},
+                  {.name = "--dry-run",
+                   .value = &restore.dry_run,
+                   .help = "Say what would happen, and change nothing"},
+                  {.name = "--without-config",
+                   .value = &restore.without_config,
+                   .help = "Leave out users and settings"},
+                  {.name = "--without-module-data",
+                   .value = &restore.without_module_data,
+                   .help = "Leave out what modules have saved besides keys"},
+                  {.name = "--to-rdb",
+                   .value = &args->to_rdb,
+                   .help = "Write RDB files into this folder instead of filling a cluster",
+                   .completes = Completes::kDirectory},
+                  {.name = "--rdb-for",
+                   .value = &args->rdb_for,
+                   .help = "The server that is to load hash fields with an expiry",
+                   .shows_default = true,
+                   .needs = "--to-rdb",
+                   .choices = {"valkey", "redis"}}});
+  AddUnpackOptions(&args->unpack, &options);
+  return {{.name = "restore",
+           .summary = "Bring back a backup or RDB files, or some of their keys",
+           .options = std::move(options),
+           .action = WithArguments(&RunRestore, args)}};
+}
+
+}  // namespace slotmesh::admin

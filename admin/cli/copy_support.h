@@ -1,0 +1,40 @@
+// What the subcommands that copy keys share: import, export, restore and backup.
+#ifndef SLOTMESH_ADMIN_CLI_COPY_SUPPORT_H_
+#define SLOTMESH_ADMIN_CLI_COPY_SUPPORT_H_
+
+#include <string>
+
+#include "absl/status/statusor.h"
+#include "admin/cli/invocation.h"
+#include "admin/import/writer.h"
+
+namespace slotmesh::admin {
+
+// Shows progress. Rewrites one line on a terminal, and prints a line every ten seconds elsewhere.
+// Shows nothing with JSON output.
+class CopyLine {
+ public:
+  // Borrows `cli`.
+  explicit CopyLine(const Invocation& cli) : cli_(cli) {}
+
+  // Without a terminal, a line whose first word has changed is printed at once.
+  void Show(const std::string& line);
+  void Close();
+
+ private:
+  const Invocation& cli_;
+  absl::Time shown_ = absl::InfinitePast();
+  std::string phase_;  // The first word of the last line. Empty after Close().
+};
+
+// As Invocation::Fail(), with advice for the refusals that any step of a copy may meet.
+int FailCopy(const Invocation& cli, const absl::Status& error);
+
+// The cluster's options for a copy, which works on either kind of port.
+ConnectOptions ForCopy(ConnectOptions options);
+
+absl::StatusOr<ClusterWriter::Environment> ClusterToFill(const Invocation& cli);
+
+}  // namespace slotmesh::admin
+
+#endif  // SLOTMESH_ADMIN_CLI_COPY_SUPPORT_H_

@@ -1,0 +1,169 @@
+#include "admin/repository/restore_plan.h"
+
+#include <algorithm>
+#include <functional>
+#include <map>
+#include <optional>
+#include <utility>
+
+#include "slots/strings.h"
+
+namespace slotmesh::backup {
+namespace {
+
+using Part = RestorePlan::Part;
+
+// The skew is measured to about a second, and a map takes a moment to reach all shards.
+constexpr int64_t kUnmeasuredSkewMillis = 2000;
+
+std::pair<uint64_t, uint64_t> VersionOf(const ShardState& state) {
+  return {state.generation, state.sequence};
+}
+
+// The cut of each shard that has one, with the newest map first. Empty if one is lacking.
+std::vector<Part> CutsAt(absl::Span<const ShardLog> logs, int64_t ms) {
+  std::vector<Part> cuts;
+  std::vector<std::string> shards;
+  for (const ShardLog& log : logs) {
+    const std::optional<ShardLog::Cut> cut = log.Find(ms);
+    if (!cut.has_value()) continue;
+    cuts.push_back({.log = &log, .cut = *cut});
+    shards.push_back(log.shard());
+  }
+  std::ranges::stable_sort(cuts, std::greater(),
+                           [](const Part& one) { return VersionOf(*one.cut.state); });
+  std::ranges::sort(shards);
+  if (cuts.empty() || !std::ranges::includes(shards, cuts[0].cut.state->shards)) return {};
+  return cuts;
+}
+
+bool Lists(const std::vector<slots::Slot>& list, slots::Slot slot) {
+  return std::ranges::find(list, slot) != list.end();
+}
+
+// A slot that cannot be taken from its owner's cut at the wanted moment.
+struct Displaced {
+  const ShardLog* log = nullptr;
+  int64_t ms = 0;  // The last moment at which that shard gives it.
+  const ShardState* state = nullptr;
+  bool has_overlay = false;
+};
+using DisplacedSlots = std::map<slots::Slot, Displaced>;
+
+// Finds the last moment at which `log` had each of the `missing` slots. A slot that has been
+// without an owner since is a new one.
+void FindSources(const ShardLog& log, int64_t ms, slots::SlotSet missing, DisplacedSlots* found) {
+  int64_t until_ms = ms;
+  log.ForEachStateBefore(ms, [&](const StateChange& change) {
+    (missing & change.state.slots).ForEach([&](slots::Slot slot) {
+      Displaced& source = (*found)[slot];
+      if (source.log == nullptr || VersionOf(*source.state) < VersionOf(change.state)) {
+        source = {&log, until_ms, &change.state};
+      }
+    });
+    missing &= change.state.assigned - change.state.slots;
+    until_ms = change.ms - 1;
+    return !missing.empty();
+  });
+}
+
+// Keys of an open slot move one way. The source's cut must therefore precede the target's, whatever
+// the clocks say. If the slot was still closed at `safe_ms`, the source alone has it exactly.
+void PrecedeTarget(slots::Slot slot, int64_t safe_ms, Displaced* source) {
+  Displaced earlier = *source;
+  bool closed = false;
+  source->log->ForEachStateBefore(source->ms, [&](const StateChange& change) {
+    if (!change.state.slots.Contains(slot)) return false;
+    closed = !Lists(change.state.open, slot);
+    if (closed) return false;
+    earlier.ms = std::min(earlier.ms, std::max(change.ms - 1, safe_ms));
+    return change.ms > safe_ms;
+  });
+  const std::optional<ShardLog::Cut> cut = source->log->Find(earlier.ms);
+  const bool usable = cut.has_value() && cut->state->slots.Contains(slot);
+  if (usable) source->ms = earlier.ms;
+  source->has_overlay = !usable || !closed;
+}
+
+// Each further cut costs a replay, so slots of one shard share a cut that is up to `slack_ms`
+// older.
+absl::Status AddDisplaced(const DisplacedSlots& displaced, int64_t slack_ms,
+                          std::vector<Part>* parts) {
+  std::vector<std::pair<slots::Slot, Displaced>> oldest_first(displaced.begin(), displaced.end());
+  std::ranges::stable_sort(oldest_first, {}, [](const auto& one) { return one.second.ms; });
+  for (const auto& one : oldest_first) {
+    const slots::Slot slot = one.first;
+    const Displaced& source = one.second;
+    const auto fits = std::ranges::find_if(*parts, [&](const Part& part) {
+      return part.log == source.log && !part.overlay && part.cut.ms <= source.ms &&
+             part.cut.ms >= source.ms - slack_ms && part.cut.state->slots.Contains(slot) &&
+             (source.has_overlay || !Lists(part.cut.state->open, slot));
+    });
+    if (fits != parts->end()) {
+      fits->slots.Add(slot);
+      continue;
+    }
+    const std::optional<ShardLog::Cut> cut = source.log->Find(source.ms);
+    if (!cut.has_value() || !cut->state->slots.Contains(slot)) {
+      return absl::FailedPreconditionError(StrCat("slot ", slot, " was leaving shard ",
+                                                  source.log->shard(),
+                                                  ", whose log has a gap there"));
+    }
+    parts->push_back({source.log, *cut, slots::SlotSet::Of(slot, slot)});
+  }
+  return absl::OkStatus();
+}
+
+}  // namespace
+
+std::vector<TimeRange> RestorableRanges(absl::Span<const ShardLog> logs) {
+  std::vector<int64_t> times;
+  for (const ShardLog& log : logs) {
+    const std::vector<int64_t> own = log.Breakpoints();
+    times.insert(times.end(), own.begin(), own.end());
+  }
+  std::ranges::sort(times);
+  std::vector<TimeRange> ranges;
+  for (size_t i = 0; i + 1 < times.size(); ++i) {
+    if (times[i] == times[i + 1] || CutsAt(logs, times[i]).empty()) continue;
+    if (ranges.empty() || ranges.back().last_ms + 1 < times[i]) ranges.push_back({times[i]});
+    ranges.back().last_ms = times[i + 1] - 1;
+  }
+  return ranges;
+}
+
+absl::StatusOr<RestorePlan> PlanRestore(absl::Span<const ShardLog> logs, int64_t ms) {
+  RestorePlan plan{.parts = CutsAt(logs, ms)};
+  if (plan.parts.empty()) return absl::FailedPreconditionError("a shard has not recorded it");
+  slots::SlotSet missing = plan.parts[0].cut.state->assigned;
+  DisplacedSlots displaced;
+  for (Part& part : plan.parts) {
+    const ShardState& state = *part.cut.state;
+    plan.skew_ms = std::max(plan.skew_ms, state.skew_ms);
+    part.slots = state.slots & missing;
+    missing -= part.slots;
+    for (const slots::Slot slot : state.open) {
+      if (part.slots.Contains(slot)) displaced[slot] = {part.log, ms, &state};
+      part.slots.Remove(slot);
+    }
+  }
+  if (!missing.empty()) {
+    for (const ShardLog& log : logs) FindSources(log, ms, missing, &displaced);
+  }
+  const int64_t slack_ms = plan.skew_ms + kUnmeasuredSkewMillis;
+  std::vector<Part> overlays = plan.parts;
+  for (Part& overlay : overlays) overlay = {overlay.log, overlay.cut, {}, /*overlay=*/true};
+  for (auto& [slot, source] : displaced) {
+    if (Lists(source.state->open, slot)) PrecedeTarget(slot, ms - slack_ms, &source);
+    for (Part& overlay : overlays) {
+      if (source.has_overlay && Lists(overlay.cut.state->importing, slot)) overlay.slots.Add(slot);
+    }
+  }
+  if (absl::Status added = AddDisplaced(displaced, slack_ms, &plan.parts); !added.ok())
+    return added;
+  plan.parts.insert(plan.parts.end(), overlays.begin(), overlays.end());
+  std::erase_if(plan.parts, [](const Part& part) { return part.slots.empty(); });
+  return plan;
+}
+
+}  // namespace slotmesh::backup

@@ -1,0 +1,88 @@
+#include "admin/repository/time_text.h"
+
+#include <algorithm>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_replace.h"
+#include "absl/strings/strip.h"
+#include "admin/view/plain_text.h"
+#include "slots/strings.h"
+
+namespace slotmesh::backup {
+namespace {
+
+struct TimeUnit {
+  std::string_view name;
+  int64_t seconds;
+};
+
+constexpr TimeUnit kTimeUnits[] = {{"seconds", 1},   {"secs", 1},       {"minutes", 60},
+                                   {"mins", 60},     {"hours", 3600},   {"hrs", 3600},
+                                   {"days", 86'400}, {"weeks", 604'800}};
+
+// Removes and returns the characters at the start of *text that are among `set`.
+absl::string_view TakeWhile(absl::string_view set, absl::string_view* text) {
+  const absl::string_view taken = text->substr(0, text->find_first_not_of(set));
+  *text = absl::StripLeadingAsciiWhitespace(text->substr(taken.size()));
+  return taken;
+}
+
+std::string Normalized(std::string_view text) {
+  return absl::AsciiStrToLower(absl::StripAsciiWhitespace(ToAbsl(text)));
+}
+
+}  // namespace
+
+absl::StatusOr<absl::Duration> ParseDurationText(std::string_view text) {
+  constexpr absl::Duration kLongest = absl::Hours(24 * 365 * 50);
+  const std::string lower = Normalized(text);
+  absl::string_view rest = lower;
+  absl::Duration sum;
+  do {
+    double number = 0;
+    const bool has_number = absl::SimpleAtod(TakeWhile("0123456789.", &rest), &number);
+    const std::string_view name = ToStd(TakeWhile("abcdefghijklmnopqrstuvwxyz", &rest));
+    const auto* const unit = std::ranges::find_if(kTimeUnits, [name](const TimeUnit& one) {
+      return !name.empty() && one.name.starts_with(name);
+    });
+    if (has_number && unit != std::end(kTimeUnits)) sum += number * absl::Seconds(unit->seconds);
+    if (!has_number || unit == std::end(kTimeUnits) || sum > kLongest) {
+      return absl::InvalidArgumentError(StrCat("'", admin::PrintableText(text),
+                                               "' is not a duration such as 30s, 10m, 24h or 7d"));
+    }
+  } while (!rest.empty());
+  return sum;
+}
+
+absl::StatusOr<int64_t> ParseMoment(std::string_view text, absl::Time now) {
+  const std::string lower = Normalized(text);
+  if (absl::string_view before = lower; absl::ConsumeSuffix(&before, "ago")) {
+    const auto ago = ParseDurationText(ToStd(absl::StripTrailingAsciiWhitespace(before)));
+    if (!ago.ok()) return ago.status();
+    return absl::ToUnixMillis(now - *ago);
+  }
+  // `date --rfc-3339` puts a space behind the day, and `date -Ins` a comma before the fraction.
+  const std::string upper =
+      absl::StrReplaceAll(absl::AsciiStrToUpper(lower), {{",", "."}, {"UTC", "Z"}});
+  for (const char* const day : {"%Y-%m-%dT", "%Y-%m-%d "}) {
+    for (const char* const clock : {"%H:%M:%E*S", "%H:%M"}) {
+      absl::Time time;
+      if (absl::ParseTime(StrCat(day, clock, " %Ez"), upper, &time, nullptr) &&
+          time >= absl::UnixEpoch() && time < absl::FromUnixSeconds(int64_t{1} << 37)) {
+        return absl::ToUnixMillis(time);
+      }
+    }
+  }
+  return absl::InvalidArgumentError(
+      StrCat("'", admin::PrintableText(text),
+             "' is not a time with a zone, such as 2027-01-31T14:05:00Z, "
+             "2027-01-31T15:05:00+01:00 or '10m ago'"));
+}
+
+std::string MomentText(int64_t unix_ms) {
+  return absl::FormatTime("%Y-%m-%dT%H:%M:%E3SZ", absl::FromUnixMillis(unix_ms),
+                          absl::UTCTimeZone());
+}
+
+}  // namespace slotmesh::backup

@@ -1,0 +1,240 @@
+#include "admin/restore/rdb_export.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <map>
+#include <memory>
+#include <system_error>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "admin/session/advice.h"
+#include "node/codec/crc64.h"
+#include "node/persist/output_file.h"
+#include "node/persist/rdb_file_writer.h"
+#include "node/persist/rdb_save.h"
+#include "slots/hash_slot.h"
+#include "slots/tenant_libraries.h"
+
+namespace slotmesh::admin {
+namespace {
+
+// One RDB file that is being written.
+class RdbOutput {
+ public:
+  RdbOutput(std::unique_ptr<node::OutputFile> file, node::RdbFileFor reader,
+            const node::RdbNotes& notes, std::vector<ModuleRecord> records)
+      : file_(std::move(file)), writer_({}, kChunkBytes, reader), modules_(std::move(records)) {
+    writer_.Begin(notes);
+    writer_.ModuleAux(modules_, node::ModuleValues::Part::kBeforeKeys);
+  }
+
+  absl::Status Add(int database, const node::Entry& entry) {
+    writer_.Entry(database, entry);
+    return writer_.size() < kChunkBytes ? absl::OkStatus() : WriteChunk();
+  }
+
+  absl::Status Commit() {
+    writer_.ModuleAux(modules_, node::ModuleValues::Part::kAfterKeys);
+    writer_.End();
+    absl::Status status = WriteChunk();
+    std::string trailer;
+    node::RdbWriter(&trailer).Millis(static_cast<int64_t>(checksum_));  // Little-endian.
+    if (status.ok()) status = file_->Write(trailer);
+    return status.ok() ? file_->Commit() : status;
+  }
+
+ private:
+  static constexpr size_t kChunkBytes = 64 << 10;
+
+  absl::Status WriteChunk() {
+    const node::RdbChunk chunk = writer_.Take();
+    std::string packed;
+    node::PackStrings(chunk.bytes, chunk.strings, &packed);
+    checksum_ = node::Crc64(checksum_, packed);
+    return file_->Write(packed);
+  }
+
+  const std::unique_ptr<node::OutputFile> file_;
+  node::RdbFileWriter writer_;
+  OpaqueModules modules_;
+  uint64_t checksum_ = 0;
+};
+
+class RdbExport {
+ public:
+  // Borrows all.
+  RdbExport(SavedKeys& keys, const RestoreOptions& restore, const ExportOptions& options,
+            KeyBatches::GoOn go_on)
+      : keys_(keys), restore_(restore), options_(options), go_on_(go_on) {}
+
+  absl::Status Plan();
+  absl::Status Write(int64_t now_ms);
+  ExportReport Report() const;
+
+ private:
+  struct Planned {
+    const SavedKeys::File* source = nullptr;  // The file that has its last key.
+    const slots::WholeDatabase* whole = nullptr;
+    node::RdbFileFor reader = node::RdbFileFor::kAnybody;
+    uint64_t keys = 0;
+    std::unique_ptr<RdbOutput> output;  // While it is open.
+    bool written = false;
+  };
+  // By the index of the source file, and by the slot of the whole database or 0.
+  using Files = std::map<std::pair<size_t, slots::Slot>, Planned>;
+
+  Files::value_type& FileOf(const SavedKeys::Key& key);
+  std::string PathOf(const Files::value_type& file) const;
+  absl::Status Open(Files::value_type& file, int64_t now_ms);
+  // Completes the files whose source comes before `end`.
+  absl::Status CommitBefore(const SavedKeys::File* end, int64_t now_ms);
+  absl::Status Count(uint64_t* count, uint64_t total) const;
+
+  SavedKeys& keys_;
+  const RestoreOptions& restore_;
+  const ExportOptions& options_;
+  const KeyBatches::GoOn go_on_;
+  Files files_;
+  uint64_t total_ = 0;
+};
+
+// The keys of an overlay join those of their slot's owner.
+RdbExport::Files::value_type& RdbExport::FileOf(const SavedKeys::Key& key) {
+  const SavedKeys::File* source = &key.file;
+  for (size_t i = 0; source->is_overlay() && i < keys_.files().size(); ++i) {
+    const SavedKeys::File& owner = keys_.files()[i];
+    if (!owner.is_overlay() && owner.origin->slots.Contains(slots::HashSlot(key.entry.key())))
+      source = &owner;
+  }
+  const auto index = static_cast<size_t>(source - keys_.files().data());
+  auto& file = *files_.try_emplace({index, key.whole == nullptr ? 0 : key.whole->slot}).first;
+  file.second.source = source;
+  file.second.whole = key.whole;
+  return file;
+}
+
+std::string RdbExport::PathOf(const Files::value_type& file) const {
+  const slots::WholeDatabase* const whole = file.second.whole;
+  std::string name = "dump";
+  if (whole != nullptr) {
+    std::string user = slots::LibraryPrefixFor(whole->name.user);  // It is safe in a file name.
+    if (!user.empty()) user.back() = '-';
+    name = absl::StrCat("database-", user, whole->name.number);
+  } else if (keys_.files().size() > 1) {
+    const auto overlays = std::ranges::count_if(keys_.files(), &SavedKeys::File::is_overlay);
+    name = absl::StrCat("shard-", static_cast<int64_t>(file.first.first) - overlays + 1);
+  }
+  return (std::filesystem::path(options_.folder) / (name + ".rdb")).string();
+}
+
+absl::Status RdbExport::Count(uint64_t* count, uint64_t total) const {
+  const bool stops = ++*count % KeyBatches::kKeysMax == 0 &&
+                     !go_on_({.keys = total, .copied = *count, .copying = 1});
+  return stops ? absl::CancelledError("interrupted before all files were written")
+               : absl::OkStatus();
+}
+
+absl::Status RdbExport::Plan() {
+  absl::Status status = keys_.ForEach([this](const SavedKeys::Key& key) {
+    Planned& file = FileOf(key).second;
+    ++file.keys;
+    const bool fields_expire = key.entry.PartsDue() != node::kNoExpiry;
+    if (key.entry.has_metadata() || (fields_expire && options_.for_redis))
+      file.reader = node::RdbFileFor::kRedis;
+    if (fields_expire && file.reader == node::RdbFileFor::kAnybody)
+      file.reader = node::RdbFileFor::kValkey9;
+    return Count(&total_, 0);
+  });
+  if (!status.ok()) return status;
+  // Function libraries need a file even if there is no key.
+  if (files_.empty()) files_[{keys_.files().size() - 1, 0}].source = &keys_.files().back();
+  for (const Files::value_type& file : files_) {
+    std::error_code ignored;
+    if (restore_.replace || !std::filesystem::exists(PathOf(file), ignored)) continue;
+    return WithAdvice(absl::FailedPreconditionError(
+                          absl::StrCat("nothing was written, because ", PathOf(file), " exists")),
+                      "Add --replace to overwrite it, or name another folder.");
+  }
+  return absl::OkStatus();
+}
+
+absl::Status RdbExport::Open(Files::value_type& file, int64_t now_ms) {
+  Planned& planned = file.second;
+  if (planned.output != nullptr) return absl::OkStatus();
+  auto created =
+      node::CreateOutputFile(PathOf(file), PathOf(file) + ".part", /*sync_as_it_grows=*/false);
+  if (!created.ok()) return absl::FailedPreconditionError(created.status().message());
+  node::RdbNotes notes{
+      .aux = {{"redis-ver", std::string(node::kRdbWriter)},
+              {"ctime", absl::StrCat(absl::ToUnixSeconds(absl::FromUnixMillis(now_ms)))}}};
+  const std::string prefix =
+      planned.whole == nullptr ? "" : slots::LibraryPrefixFor(planned.whole->name.user);
+  // A tenant's file has its own libraries, and every other file has the shared ones.
+  const LibraryTexts libraries = keys_.ChosenLibraries();
+  const bool has_own = std::ranges::any_of(
+      libraries, [&](const auto& one) { return one.first.starts_with(prefix); });
+  for (const auto& [name, code] : libraries) {
+    if (slots::LibraryPrefixOf(name) == (has_own ? prefix : ""))
+      notes.functions.emplace_back(slots::SplitPrefix(code).text);
+  }
+  const bool has_records = planned.whole == nullptr && !restore_.without_module_data;
+  planned.output = std::make_unique<RdbOutput>(
+      *std::move(created), planned.reader, notes,
+      has_records ? planned.source->notes.module_records : std::vector<ModuleRecord>());
+  return absl::OkStatus();
+}
+
+absl::Status RdbExport::CommitBefore(const SavedKeys::File* end, int64_t now_ms) {
+  for (Files::value_type& file : files_) {
+    if (file.second.source >= end || std::exchange(file.second.written, true)) continue;
+    absl::Status status = Open(file, now_ms);
+    if (status.ok()) status = std::exchange(file.second.output, nullptr)->Commit();
+    if (!status.ok()) return status;
+  }
+  return absl::OkStatus();
+}
+
+absl::Status RdbExport::Write(int64_t now_ms) {
+  std::error_code error;
+  std::filesystem::create_directories(options_.folder, error);
+  if (error)
+    return absl::FailedPreconditionError(
+        absl::StrCat("cannot create ", options_.folder, ": ", error.message()));
+  const SavedKeys::File* current = nullptr;
+  uint64_t written = 0;
+  absl::Status status = keys_.ForEach([&](const SavedKeys::Key& key) {
+    absl::Status done = std::exchange(current, &key.file) == &key.file
+                            ? absl::OkStatus()
+                            : CommitBefore(current, now_ms);
+    Files::value_type& file = FileOf(key);
+    if (done.ok()) done = Open(file, now_ms);
+    if (done.ok()) done = file.second.output->Add(key.database, key.entry);
+    return done.ok() ? Count(&written, total_) : done;
+  });
+  return status.ok() ? CommitBefore(keys_.files().data() + keys_.files().size(), now_ms) : status;
+}
+
+ExportReport RdbExport::Report() const {
+  ExportReport report{.keys = total_, .expired = keys_.expired()};
+  for (const Files::value_type& file : files_)
+    report.files.push_back({PathOf(file), file.second.keys});
+  return report;
+}
+
+}  // namespace
+
+absl::StatusOr<ExportReport> ExportRdbFiles(const SavedData& data, const RestoreOptions& restore,
+                                            const ExportOptions& options, int64_t now_ms,
+                                            KeyBatches::GoOn go_on) {
+  absl::StatusOr<SavedKeys> keys = SavedKeys::Open(data.files, restore.choice, now_ms);
+  if (!keys.ok()) return keys.status();
+  if (keys->files().empty()) return ExportReport();
+  RdbExport files(*keys, restore, options, go_on);
+  absl::Status status = files.Plan();
+  if (status.ok() && !restore.dry_run) status = files.Write(now_ms);
+  if (!status.ok()) return status;
+  return files.Report();
+}
+
+}  // namespace slotmesh::admin

@@ -1,0 +1,202 @@
+#include "admin/restore/restore_config.h"
+
+#include <algorithm>
+#include <map>
+
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
+#include "admin/rpc/wire_names.h"
+#include "node/config/config.h"
+#include "node/config/directives.h"
+#include "slots/tenant_libraries.h"
+
+namespace slotmesh::admin {
+namespace {
+
+using Values = std::map<std::string, std::string>;
+
+// The rules of the server's users, by name. A default user without a password counts as absent.
+absl::StatusOr<Values> AskOwnUsers(const HostPort& member, RespClient& client) {
+  const absl::StatusOr<node::ReplyValue> lines = client.Ask({"ACL", "LIST"});
+  if (absl::Status asked = StatusOfReply(member, lines); !asked.ok()) return asked;
+  Values users;
+  for (const node::ReplyValue& line : lines->elements) {
+    const std::vector<std::string> words = absl::StrSplit(line.text, absl::MaxSplits(' ', 2));
+    if (words.size() < 3 || (words[1] == "default" && absl::StrContains(words[2], " nopass ")))
+      continue;
+    users[words[1]] = words[2];
+  }
+  return users;
+}
+
+// The server's settings that differ from their defaults.
+absl::StatusOr<Values> AskOwnSettings(const HostPort& member, RespClient& client) {
+  const absl::StatusOr<node::ReplyValue> pairs = client.Ask({"CONFIG", "GET", "*"});
+  if (absl::Status asked = StatusOfReply(member, pairs); !asked.ok()) return asked;
+  const node::Config defaults;
+  Values settings;
+  for (size_t i = 0; i + 1 < pairs->elements.size(); i += 2) {
+    const std::string& name = pairs->elements[i].text;
+    const std::string& value = pairs->elements[i + 1].text;
+    const node::Directive* const directive = node::FindDirective(name);
+    if (directive == nullptr || directive->Get(defaults) != value) settings[name] = value;
+  }
+  return settings;
+}
+
+// Removes the names of `own` from *wanted, and adds those with another value to *kept.
+void KeepOwn(const Values& own, const std::string& kind, Values* wanted,
+             std::vector<std::string>* kept) {
+  for (const auto& [name, value] : own) {
+    const auto saved = wanted->extract(name);
+    if (!saved.empty() && saved.mapped() != value) kept->push_back(absl::StrCat(kind, " ", name));
+  }
+}
+
+std::vector<std::string> RulesFromScratch(const std::string& rules) {
+  return absl::StrSplit("reset " + rules, ' ', absl::SkipEmpty());
+}
+
+absl::Status ApplyToCluster(const backup::ClusterRecord& changes, AdminClient& admin) {
+  using Edit = wire::ChangeConfigRequest::Edit;
+  wire::ChangeConfigRequest request;
+  const auto add = [&request](Edit::Kind kind, const std::string& name) {
+    Edit* const edit = request.add_edits();
+    edit->set_kind(kind);
+    edit->set_name(name);
+    return edit;
+  };
+  for (const auto& [name, value] : changes.settings) add(Edit::SET_SETTING, name)->set_value(value);
+  for (const std::string& name : changes.deleted_users)
+    add(Edit::DELETE_USER, name)->set_lenient(true);
+  for (const auto& [name, rules] : changes.users) {
+    Edit* const edit = add(Edit::SET_USER, name);
+    for (const std::string& rule : RulesFromScratch(rules)) edit->add_words(rule);
+  }
+  return admin.Call<wire::ChangeConfigReply>(request).status();
+}
+
+absl::Status ApplyToServer(const backup::ClusterRecord& changes,
+                           const ClusterWriter::Environment& server) {
+  absl::StatusOr<RespClient> client = server.open(server.member);
+  if (!client.ok()) return client.status();
+  absl::Status first;
+  for (const auto& [name, value] : changes.settings) {
+    first.Update(StatusOfReply(server.member, client->Ask({"CONFIG", "SET", name, value})));
+  }
+  for (const auto& [name, rules] : changes.users) {
+    std::vector<std::string> words = RulesFromScratch(rules);
+    words.insert(words.begin(), {"ACL", "SETUSER", name});
+    first.Update(StatusOfReply(server.member, client->Ask(words)));
+  }
+  return first;
+}
+
+absl::Status CreateOneDatabase(const slots::DatabaseName& name, const slots::DatabaseLimit& limit,
+                               bool isolated, RestoreTarget& target) {
+  const absl::StatusOr<AdminClient*> admin = target.Admin();
+  if (!admin.ok()) return admin.status();
+  wire::CreateDatabaseRequest request;
+  *request.mutable_name() = ToWire(name);
+  request.set_maxmemory(limit.maxmemory);
+  request.set_policy(limit.policy);
+  request.set_isolated(isolated);
+  return (*admin)->Call<wire::CreateDatabaseReply>(request).status();
+}
+
+// A namespace begins with a user's first database, and outlasts it.
+absl::Status CreateEmptyNamespace(const slots::UserNamespace& wanted, RestoreTarget& target) {
+  const slots::DatabaseName name{wanted.user, 0};
+  absl::Status created = CreateOneDatabase(name, wanted.limit, wanted.isolated, target);
+  if (!created.ok()) return created;
+  wire::DeleteDatabaseRequest request;
+  *request.mutable_name() = ToWire(name);
+  return (*target.Admin())->Call<wire::DeleteDatabaseReply>(request).status();
+}
+
+}  // namespace
+
+absl::StatusOr<ConfigPlan> PlanConfig(const backup::ClusterRecord& saved, bool replace,
+                                      const RestoreTarget& target) {
+  ConfigPlan plan{{saved.users, saved.deleted_users, saved.settings}};
+  if (!target.clustered()) {
+    std::erase_if(plan.changes.settings, [](const auto& setting) {
+      const node::Directive* const directive = node::FindDirective(setting.first);
+      return setting.first.starts_with("cluster-") ||
+             (directive != nullptr && directive->Has(node::kImmutable));
+    });
+  }
+  if (!replace || !target.clustered()) plan.changes.deleted_users.clear();
+  if (replace || plan.changes == backup::ClusterRecord()) return plan;
+  const HostPort& member = target.cluster().member;
+  absl::StatusOr<RespClient> client = target.cluster().open(member);
+  if (!client.ok()) return client.status();
+  const absl::StatusOr<Values> users = AskOwnUsers(member, *client);
+  absl::StatusOr<Values> settings = users.ok() ? AskOwnSettings(member, *client) : users;
+  if (!settings.ok()) return settings.status();
+  // The saved passwords of clients and replicas do not fit a default user that stays.
+  for (const auto& [name, value] : saved.settings) {
+    const node::Directive* const directive = node::FindDirective(name);
+    if (users->contains("default") && directive != nullptr && directive->Has(node::kSensitive))
+      settings->emplace(name, "");
+  }
+  KeepOwn(*users, "user", &plan.changes.users, &plan.kept);
+  KeepOwn(*settings, "setting", &plan.changes.settings, &plan.kept);
+  return plan;
+}
+
+absl::Status ApplyConfig(const backup::ClusterRecord& changes, RestoreTarget& target) {
+  if (changes == backup::ClusterRecord()) return absl::OkStatus();
+  if (!target.clustered()) return ApplyToServer(changes, target.cluster());
+  const absl::StatusOr<AdminClient*> admin = target.Admin();
+  return admin.ok() ? ApplyToCluster(changes, **admin) : admin.status();
+}
+
+absl::Status CreateDatabases(const std::vector<slots::WholeDatabase>& databases,
+                             const std::vector<slots::UserNamespace>& namespaces,
+                             RestoreTarget& target) {
+  for (const slots::WholeDatabase& database : databases) {
+    if (target.HasDatabase(database.name)) continue;
+    const auto owner =
+        std::ranges::find(namespaces, database.name.user, &slots::UserNamespace::user);
+    absl::Status created = CreateOneDatabase(database.name, database.limit,
+                                             owner != namespaces.end() && owner->isolated, target);
+    if (!created.ok()) return created;
+  }
+  for (const slots::UserNamespace& wanted : namespaces) {
+    const auto is_theirs = [&](const slots::WholeDatabase& one) {
+      return one.name.user == wanted.user;
+    };
+    if (std::ranges::any_of(databases, is_theirs) ||
+        std::ranges::any_of(target.layout()->databases, is_theirs))
+      continue;
+    if (absl::Status created = CreateEmptyNamespace(wanted, target); !created.ok()) return created;
+  }
+  return absl::OkStatus();
+}
+
+absl::Status LoadLibraries(LibraryTexts libraries, bool replace, RestoreTarget& target) {
+  std::vector<std::string> of_tenants;
+  std::erase_if(libraries, [&](const auto& library) {
+    if (slots::LibraryPrefixOf(library.first).empty()) return false;
+    of_tenants.push_back(library.second);
+    return true;
+  });
+  absl::Status loaded =
+      libraries.empty() ? absl::OkStatus() : LibraryCopy(target.cluster(), replace).Sync(libraries);
+  if (!loaded.ok() || of_tenants.empty()) return loaded;
+  const absl::StatusOr<AdminClient*> admin = target.Admin();
+  if (!admin.ok()) return admin.status();
+  // Only the Admin service takes the libraries of another user.
+  for (const std::string& code : of_tenants) {
+    wire::LoadLibraryRequest request;
+    request.set_text(code);
+    request.set_replace(replace);
+    loaded = (*admin)->Call<wire::LoadLibraryReply>(request).status();
+    if (!loaded.ok() && !absl::StrContains(loaded.message(), "already exists")) return loaded;
+  }
+  return absl::OkStatus();
+}
+
+}  // namespace slotmesh::admin

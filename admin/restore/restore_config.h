@@ -1,0 +1,38 @@
+// Gives a restore's target the users, settings, whole databases and function libraries of the saved
+// data. Calls block.
+#ifndef SLOTMESH_ADMIN_RESTORE_RESTORE_CONFIG_H_
+#define SLOTMESH_ADMIN_RESTORE_RESTORE_CONFIG_H_
+
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "admin/import/library_copy.h"
+#include "admin/repository/records.h"
+#include "admin/restore/restore_target.h"
+
+namespace slotmesh::admin {
+
+struct ConfigPlan {
+  backup::ClusterRecord changes;
+  // The users and settings for which the target has other values of its own, which stay.
+  std::vector<std::string> kept;
+};
+
+// With `replace`, nothing is kept. REQUIRES: the target has a layout.
+absl::StatusOr<ConfigPlan> PlanConfig(const backup::ClusterRecord& saved, bool replace,
+                                      const RestoreTarget& target);
+// It may end the tool's own login, so it is a restore's last step.
+absl::Status ApplyConfig(const backup::ClusterRecord& changes, RestoreTarget& target);
+
+// Creates the `databases` that the target lacks, and the `namespaces` that have none.
+absl::Status CreateDatabases(const std::vector<slots::WholeDatabase>& databases,
+                             const std::vector<slots::UserNamespace>& namespaces,
+                             RestoreTarget& target);
+
+// REQUIRES: the target takes whole databases if a library is a tenant's.
+absl::Status LoadLibraries(LibraryTexts libraries, bool replace, RestoreTarget& target);
+
+}  // namespace slotmesh::admin
+
+#endif  // SLOTMESH_ADMIN_RESTORE_RESTORE_CONFIG_H_

@@ -1,0 +1,35 @@
+// Gives a restore's target what modules have saved besides keys. Calls block.
+#ifndef SLOTMESH_ADMIN_RESTORE_RESTORE_MODULES_H_
+#define SLOTMESH_ADMIN_RESTORE_RESTORE_MODULES_H_
+
+#include <set>
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "admin/restore/restore_target.h"
+#include "admin/restore/saved_keys.h"
+
+namespace slotmesh::admin {
+
+struct ModuleDelivery {
+  HostPort primary;
+  std::vector<ModuleRecord> records;
+};
+
+// FAILED_PRECONDITION if a primary lacks the module of one of these data types. OK if the target
+// cannot be asked.
+absl::Status CheckModuleTypes(const std::set<std::string>& types, const RestoreTarget& target);
+
+// A module's records belong to a shard. So they fit if all shards have saved the same ones, or if
+// the target's shards have the same slots. FAILED_PRECONDITION otherwise. REQUIRES: `keys` has made
+// a pass.
+absl::StatusOr<std::vector<ModuleDelivery>> PlanModuleRecords(const SavedKeys& keys,
+                                                              const RestoreTarget& target);
+
+absl::Status DeliverModuleRecords(const std::vector<ModuleDelivery>& deliveries,
+                                  node::ModuleValues::Part part, const RestoreTarget& target);
+
+}  // namespace slotmesh::admin
+
+#endif  // SLOTMESH_ADMIN_RESTORE_RESTORE_MODULES_H_

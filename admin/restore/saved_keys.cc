@@ -1,0 +1,176 @@
+#include "admin/restore/saved_keys.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <set>
+#include <system_error>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "admin/session/advice.h"
+#include "node/resp/glob.h"
+#include "slots/hash_slot.h"
+#include "slots/tenant_libraries.h"
+
+namespace slotmesh::admin {
+
+absl::StatusOr<SavedData> FindRdbFiles(const std::vector<std::string>& paths) {
+  SavedData data;
+  for (const std::string& path : paths) {
+    std::error_code error;
+    if (!std::filesystem::is_directory(path, error)) {
+      data.files.push_back({path});
+      continue;
+    }
+    std::set<std::string> files;
+    for (std::filesystem::directory_iterator entry(path, error), end; !error && entry != end;
+         entry.increment(error)) {
+      if (entry->path().extension() == ".rdb") files.insert(entry->path().string());
+    }
+    if (error || files.empty()) {
+      return absl::InvalidArgumentError(absl::StrCat(
+          path, ": ", error ? error.message() : "it has no backup, and no file named *.rdb"));
+    }
+    for (const std::string& file : files) data.files.push_back({file});
+  }
+  return data;
+}
+
+bool KeyChoice::Includes(const slots::DatabaseName& name) const {
+  if (!database.has_value()) return user.empty() || name.user == user;
+  return name == slots::DatabaseName{user, static_cast<uint32_t>(*database)};
+}
+
+absl::Status SavedKeys::Add(const SavedFile& file, int64_t now_ms) {
+  absl::StatusOr<RdbSource> source = RdbSource::Open(file.path, RdbSource::Modules::kKeepOpaque);
+  if (!source.ok()) return source.status();
+  absl::StatusOr<RdbNotes> notes = source->ReadHead();
+  if (!notes.ok()) return notes.status();
+  if (file.origin.has_value()) {
+    source->set_trusted();
+    notes->saved_ms = file.origin->ms;
+    notes->whole_databases = file.origin->state.databases;
+    std::erase_if(notes->whole_databases,
+                  [&](const auto& one) { return !file.origin->slots.Contains(one.slot); });
+  }
+  if (choice_.shifts_expiries && !notes->saved_ms.has_value()) {
+    return absl::FailedPreconditionError(absl::StrCat(
+        file.path, " does not say when it was saved, so its expiries cannot be shifted"));
+  }
+  const ExpiryShift shift(choice_.shifts_expiries ? notes->saved_ms.value_or(0) : now_ms, now_ms);
+  files_.push_back({file.origin, *std::move(source), *std::move(notes), shift});
+  return absl::OkStatus();
+}
+
+absl::StatusOr<SavedKeys> SavedKeys::Open(const std::vector<SavedFile>& files,
+                                          const KeyChoice& choice, int64_t now_ms) {
+  SavedKeys keys(choice);
+  for (const bool overlays : {true, false}) {
+    for (const SavedFile& file : files) {
+      if ((file.origin.has_value() && file.origin->overlay) != overlays) continue;
+      if (absl::Status added = keys.Add(file, now_ms); !added.ok()) return added;
+    }
+  }
+  return keys;
+}
+
+bool SavedKeys::Matches(std::string_view key) const {
+  return choice_.patterns.empty() ||
+         std::ranges::any_of(choice_.patterns, [key](const std::string& pattern) {
+           return node::GlobMatches(pattern, key);
+         });
+}
+
+std::optional<SavedKeys::Key> SavedKeys::Choose(File& file, int database,
+                                                const node::Entry& entry) const {
+  const std::vector<slots::WholeDatabase>& records = file.notes.whole_databases;
+  const auto record = slots::IsWholeSlot(database)
+                          ? std::ranges::find(records, database, &slots::WholeDatabase::slot)
+                          : records.end();
+  const slots::WholeDatabase* const whole = record == records.end() ? nullptr : &*record;
+  const slots::Slot slot = whole != nullptr ? whole->slot : slots::HashSlot(entry.key());
+  if (file.origin.has_value() && file.origin->state.clustered) {
+    const bool foreign_database = whole == nullptr && slots::IsWholeSlot(database);
+    if (foreign_database || !file.origin->slots.Contains(slot)) return std::nullopt;
+  }
+  const slots::DatabaseName name =
+      whole != nullptr ? whole->name : slots::DatabaseName{"", static_cast<uint32_t>(database)};
+  if (!choice_.Includes(name) || !Matches(entry.key())) return std::nullopt;
+  file.slots.Add(slot);
+  return Key{file, static_cast<int>(name.number), whole, entry};
+}
+
+// Shards are saved at different moments, so a slot that moved in between is in two files.
+absl::Status SavedKeys::CheckApart(const File& file) const {
+  for (const File* earlier = files_.data(); earlier != &file && !file.origin.has_value();
+       ++earlier) {
+    const slots::SlotSet both = earlier->slots & file.slots;
+    if (both.empty()) continue;
+    return WithAdvice(
+        absl::FailedPreconditionError(absl::StrCat(earlier->source.path(), " and ",
+                                                   file.source.path(), " both have keys of slot ",
+                                                   both.Ranges().front().first)),
+        "Give one file for each shard. To merge these, restore the older one, and then the newer "
+        "one with --replace.");
+  }
+  return absl::OkStatus();
+}
+
+absl::Status SavedKeys::ForEach(Visit visit) {
+  std::set<std::pair<int, std::string>> overlaid;
+  expired_ = 0;
+  for (File& file : files_) {
+    absl::StatusOr<RdbNotes> notes = file.source.Read([&](int database, node::Entry& entry) {
+      const std::optional<Key> key = Choose(file, database, entry);
+      if (!key.has_value()) return absl::OkStatus();
+      if (!overlaid.empty() && overlaid.contains({database, std::string(entry.key())}))
+        return absl::OkStatus();
+      if (file.is_overlay()) overlaid.emplace(database, entry.key());
+      if (file.shift.IsExpired(entry)) {
+        ++expired_;
+        return absl::OkStatus();
+      }
+      file.shift.Apply(entry);
+      return visit(*key);
+    });
+    if (!notes.ok()) return notes.status();
+    file.source.set_trusted();
+    file.notes.module_records = std::move(notes->module_records);
+    if (absl::Status apart = CheckApart(file); !apart.ok()) return apart;
+  }
+  return absl::OkStatus();
+}
+
+bool SavedKeys::HasChosenDatabase() const {
+  return std::ranges::any_of(files_, [this](const File& file) {
+    return std::ranges::any_of(file.notes.whole_databases, [this](const slots::WholeDatabase& one) {
+      return choice_.Includes(one.name);
+    });
+  });
+}
+
+std::vector<slots::WholeDatabase> SavedKeys::ChosenDatabases() const {
+  std::vector<slots::WholeDatabase> chosen;
+  for (const File& file : files_) {
+    for (const slots::WholeDatabase& database : file.notes.whole_databases) {
+      const bool matched = choice_.patterns.empty() || file.slots.Contains(database.slot);
+      const bool known = std::ranges::count(chosen, database.name, &slots::WholeDatabase::name) > 0;
+      if (matched && !known && choice_.Includes(database.name)) chosen.push_back(database);
+    }
+  }
+  return chosen;
+}
+
+LibraryTexts SavedKeys::ChosenLibraries() const {
+  LibraryTexts libraries;
+  if (!choice_.patterns.empty() || choice_.database.has_value()) return libraries;
+  const std::string prefix = slots::LibraryPrefixFor(choice_.user);
+  for (const File& file : files_) {
+    for (const auto& [name, code] : file.notes.libraries) {
+      if (name.starts_with(prefix)) libraries.emplace(name, code);
+    }
+  }
+  return libraries;
+}
+
+}  // namespace slotmesh::admin

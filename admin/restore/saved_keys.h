@@ -1,0 +1,102 @@
+// The keys that a restore chooses from RDB files: ordinary files, or those of a backup.
+//
+// Thread-compatible. A pass holds one value in memory, and the names of the keys of overlays.
+#ifndef SLOTMESH_ADMIN_RESTORE_SAVED_KEYS_H_
+#define SLOTMESH_ADMIN_RESTORE_SAVED_KEYS_H_
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "absl/functional/function_ref.h"
+#include "absl/status/statusor.h"
+#include "admin/repository/records.h"
+#include "admin/restore/expiry_shift.h"
+#include "admin/restore/rdb_source.h"
+#include "slots/slot_set.h"
+
+namespace slotmesh::admin {
+
+struct SavedFile {
+  // A backup knows these facts about its files.
+  struct Origin {
+    backup::ShardState state;
+    slots::SlotSet slots;  // Only the keys of these count, if `state` is of a cluster.
+    bool overlay = false;  // See backup::FullPart.
+    int64_t ms = 0;        // The Unix time of the data.
+  };
+
+  std::string path;
+  std::optional<Origin> origin = {};
+};
+
+struct SavedData {
+  std::vector<SavedFile> files;
+  backup::ClusterRecord record = {};
+};
+
+// The RDB files among `paths`, and those named *.rdb in the folders among them.
+absl::StatusOr<SavedData> FindRdbFiles(const std::vector<std::string>& paths);
+
+struct KeyChoice {
+  bool is_partial() const { return !patterns.empty() || database.has_value() || !user.empty(); }
+  bool Includes(const slots::DatabaseName& name) const;
+
+  std::vector<std::string> patterns;  // A key must match one of them, if there are any.
+  std::optional<int> database;        // An ordinary or a whole one.
+  std::string user;  // Only this user's whole databases. Without it, `database` is nobody's.
+  bool shifts_expiries = false;
+};
+
+class SavedKeys {
+ public:
+  struct File {
+    bool is_overlay() const { return origin.has_value() && origin->overlay; }
+
+    std::optional<SavedFile::Origin> origin;
+    RdbSource source;
+    RdbNotes notes;  // Its `module_records` are complete after a pass.
+    ExpiryShift shift;
+    slots::SlotSet slots = {};  // Of the keys that a pass has visited.
+  };
+  // Valid during the visit.
+  struct Key {
+    const File& file;
+    int database = 0;                             // Its number.
+    const slots::WholeDatabase* whole = nullptr;  // Null for an ordinary database.
+    const node::Entry& entry;                     // With its shifted deadlines.
+  };
+  using Visit = absl::FunctionRef<absl::Status(const Key&)>;
+
+  static absl::StatusOr<SavedKeys> Open(const std::vector<SavedFile>& files,
+                                        const KeyChoice& choice, int64_t now_ms);
+
+  // Visits each chosen key that has not expired, file by file. Stops at the first error.
+  absl::Status ForEach(Visit visit);
+
+  const std::vector<File>& files() const { return files_; }  // Overlays come first.
+  uint64_t expired() const { return expired_; }              // In the last pass.
+  // These two are about whole databases. With patterns, the second has those in which a pass has
+  // found a key.
+  bool HasChosenDatabase() const;
+  std::vector<slots::WholeDatabase> ChosenDatabases() const;
+  LibraryTexts ChosenLibraries() const;
+
+ private:
+  explicit SavedKeys(KeyChoice choice) : choice_(std::move(choice)) {}
+
+  absl::Status Add(const SavedFile& file, int64_t now_ms);
+  bool Matches(std::string_view key) const;
+  // Absent if the key is not chosen.
+  std::optional<Key> Choose(File& file, int database, const node::Entry& entry) const;
+  absl::Status CheckApart(const File& file) const;
+
+  KeyChoice choice_;
+  std::vector<File> files_;
+  uint64_t expired_ = 0;
+};
+
+}  // namespace slotmesh::admin
+
+#endif  // SLOTMESH_ADMIN_RESTORE_SAVED_KEYS_H_

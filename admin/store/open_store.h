@@ -1,0 +1,19 @@
+// Chooses the kind of store for a target.
+#ifndef SLOTMESH_ADMIN_STORE_OPEN_STORE_H_
+#define SLOTMESH_ADMIN_STORE_OPEN_STORE_H_
+
+#include <memory>
+
+#include "absl/status/statusor.h"
+#include "admin/store/object_store.h"
+
+namespace slotmesh::backup {
+
+// Does not contact the target yet. INVALID_ARGUMENT for a malformed target or endpoint, and for
+// missing credentials.
+absl::StatusOr<std::unique_ptr<ObjectStore>> OpenStore(const StoreOptions& options,
+                                                       const StoreEnvironment& environment);
+
+}  // namespace slotmesh::backup
+
+#endif  // SLOTMESH_ADMIN_STORE_OPEN_STORE_H_

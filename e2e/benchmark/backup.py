@@ -1,0 +1,138 @@
+"""A full backup, a restore and the continuous recording, each beside the work that it resembles.
+
+The data and the load are those of benchmark.tails. The tool runs on the load generator's core.
+"""
+
+import argparse
+import collections
+import contextlib
+import os
+import shutil
+import statistics
+import subprocess
+import time
+from collections.abc import Callable
+
+from benchmark.contenders import cpu_seconds, formed, pinned
+from benchmark.latency import percentiles
+from benchmark.measure import poll_until
+from benchmark.paced_load import PacedLoad
+from benchmark.pipelined_load import Load
+from benchmark.tails import WARM_UP_SECONDS, Bench, Pair, full_sync
+from harness.node import Node
+from harness.settings import Settings
+from harness.slots import SLOT_COUNT
+
+Figures = dict[str, float]
+
+
+def _timed(work: Callable[[], object]) -> float:
+    begin = time.monotonic()
+    work()
+    return time.monotonic() - begin
+
+
+def _engine_seconds(node: Node) -> float:
+    with open(f"/proc/{node.process.pid}/schedstat", encoding="ascii") as file:
+        return int(file.read().split()[0]) / 1e9
+
+
+class _Round:
+    def __init__(self, options: argparse.Namespace, settings: Settings, folder: str,
+                 bench: Bench) -> None:
+        self._options = options
+        self._settings = settings
+        self._folder = folder
+        self._bench = bench
+        self._target = os.path.join(folder, "backups")
+        self.figures: Figures = {}
+
+    def _tool(self, node: Node, *words: str) -> float:
+        """Returns the tool's peak resident memory in MB."""
+        report = os.path.join(self._folder, "peak")
+        # A forked child would count this process's memory, so another program forks the tool.
+        subprocess.run(["/usr/bin/time", "-f", "%M", "-o", report, self._settings.cli_binary,
+                        "--node", node.address, *words], stdout=subprocess.DEVNULL, check=True)
+        with open(report, encoding="ascii") as file:
+            return int(file.read()) / 1024
+
+    def _back_up(self, pair: Pair) -> None:
+        self.figures["backup: memory of the tool, MB"] = self._tool(
+            pair.source, "backup", "now", "--to", self._target)
+
+    def _tail(self, pair: Pair, rate: float, work: Callable[[], object]) -> float:
+        with contextlib.closing(PacedLoad(pair.source.port, self._bench.pipelines, rate)) as load:
+            time.sleep(WARM_UP_SECONDS)
+            begin = time.monotonic()
+            work()
+            return float(percentiles(load.finish(begin))[99.9]) * 1000
+
+    def _cpu_per_pipeline(self, node: Node) -> tuple[float, float]:
+        """Of the engine thread, and of the whole process."""
+        with contextlib.closing(Load(node.port, [self._bench.pipelines])) as load:
+            engine, process = _engine_seconds(node), cpu_seconds(node)
+            pipelines = load.run(self._options.seconds)
+        return ((_engine_seconds(node) - engine) / pipelines,
+                (cpu_seconds(node) - process) / pipelines)
+
+    def _recording(self, node: Node) -> None:
+        target = self._target + "-continuous"
+        before = self._cpu_per_pipeline(node)
+        self._tool(node, "backup", "start", "--to", target)
+        during = self._cpu_per_pipeline(node)
+        self._tool(node, "backup", "stop")
+        shutil.rmtree(target)
+        for index, part in enumerate(("engine thread", "whole process")):
+            self.figures[f"recording: CPU of the {part}, to that without"] = (
+                during[index] / before[index])
+
+    def measure_backup(self, rate: float) -> None:
+        with self._bench.pair("slotmesh", self._settings) as pair:
+            self._recording(pair.source)
+            rest = self._tail(pair, rate, lambda: time.sleep(self._options.seconds))
+            busy = self._tail(pair, rate, lambda: self._back_up(pair))
+            self.figures["backup: p99.9 at half load above that at rest, ms"] = busy - rest
+            shutil.rmtree(self._target)
+            backup = self.figures["backup: seconds"] = _timed(lambda: self._back_up(pair))
+            self.figures["backup: to a full sync"] = backup / _timed(lambda: full_sync(pair))
+
+    def _load_and_move(self) -> float:
+        with self._bench.pair("slotmesh", self._settings) as pair:
+            pair.source.call("SAVE")
+            pair.source.kill()
+            loading = _timed(pair.source.start)
+            poll_until(lambda: pair.source.cluster_info()["cluster_state"] == "ok", "it serves")
+            pair.source.call("CONFIG", "RESETSTAT")  # It has replied LOADING.
+            begin = time.monotonic()
+            pair.source.call("CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", 0, SLOT_COUNT - 1,
+                             "NODE", pair.empty.node_id())
+            poll_until(lambda: pair.empty.call("CLUSTER", "SLOTS")[0][2][1] == pair.empty.port,
+                       "the slots have moved")
+            return loading + time.monotonic() - begin
+
+    def measure_restore(self) -> None:
+        launcher = pinned(self._options.server_core)
+        with formed(self._settings, self._folder, 1, 0, launcher) as cluster:
+            begin = time.monotonic()
+            self.figures["restore: memory of the tool, MB"] = self._tool(
+                cluster.nodes[0], "restore", self._target, "--work-dir", self._folder)
+            restore = self.figures["restore: seconds"] = time.monotonic() - begin
+            if cluster.nodes[0].call("DBSIZE") != self._options.keys:
+                raise AssertionError("the restore lacks keys")
+        shutil.rmtree(self._target)
+        self.figures["restore: to loading and moving"] = restore / self._load_and_move()
+
+
+def run(options: argparse.Namespace, settings: Settings, folder: str) -> str:
+    bench = Bench(options, folder)
+    os.sched_setaffinity(0, {options.client_core})
+    rate = bench.peak_rate("slotmesh", settings) / 2
+    rows: dict[str, list[float]] = collections.defaultdict(list)
+    for _ in range(options.rounds):
+        one = _Round(options, settings, folder, bench)
+        one.measure_backup(rate)
+        one.measure_restore()
+        for row, figure in one.figures.items():
+            rows[row].append(figure)
+    return "\n".join(f"{row}: median {statistics.median(figures):.2f}, from {min(figures):.2f} to "
+                     f"{max(figures):.2f}" for row, figures in rows.items())

@@ -1,0 +1,208 @@
+#include "node/backup/backup_commands.h"
+
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "node/backup/backups.h"
+#include "node/codec/rdb_reader.h"
+#include "node/commands/common/help.h"
+#include "node/engine/command_context.h"
+#include "node/resp/errors.h"
+#include "node/resp/numbers.h"
+#include "node/types/module_values.h"
+
+namespace slotmesh::node {
+namespace {
+
+constexpr size_t kReadBytesMax = 1 << 20;
+
+void ReplyFault(CommandContext& ctx, const absl::Status& fault) {
+  ctx.reply().Error(StrCat("ERR ", fault.message()));
+}
+
+void BackupLayout(CommandContext& ctx, Args) {
+  ctx.reply().Bulk(backup::ToJson(ctx.family<Backups>().source().LayoutFor(ctx.client())));
+}
+
+void BackupConfig(CommandContext& ctx, Args) {
+  ctx.reply().Bulk(backup::ToJson(ctx.family<Backups>().source().Record()));
+}
+
+void BackupPosition(CommandContext& ctx, Args) {
+  Backups& backups = ctx.family<Backups>();
+  ctx.reply().Bulk(backup::ToJson(backups.readers().Position(backups.source())));
+}
+
+// SERVERBACKUP SNAPSHOT slots history offset
+void BackupSnapshot(CommandContext& ctx, Args args) {
+  const std::optional<slots::SlotSet> slots = slots::SlotSet::ParseAny(args[2]);
+  const std::optional<uint64_t> offset = ParseUint64(args[4]);
+  if (!slots.has_value() || !offset.has_value()) return ctx.reply().Error(errors::kSyntax);
+  Backups& backups = ctx.family<Backups>();
+  const absl::Status started = backups.readers().Start(
+      ctx.client(), {slots->empty() ? std::nullopt : slots, std::string(args[3]), *offset},
+      backups.source());
+  started.ok() ? ctx.reply().Ok() : ReplyFault(ctx, started);
+}
+
+void BackupProgress(CommandContext& ctx, Args) {
+  const auto progress = ctx.family<Backups>().readers().Progress(ctx.client());
+  progress.ok() ? ctx.reply().Bulk(backup::ToJson(*progress)) : ReplyFault(ctx, progress.status());
+}
+
+// SERVERBACKUP READ offset bytes
+void BackupRead(CommandContext& ctx, Args args) {
+  const std::optional<uint64_t> offset = ParseUint64(args[2]);
+  const std::optional<uint64_t> bytes = ParseUint64(args[3]);
+  if (!offset.has_value() || !bytes.has_value() || *bytes > kReadBytesMax) {
+    return ctx.reply().Error(errors::kSyntax);
+  }
+  auto content = ctx.family<Backups>().readers().Read(ctx.client(), *offset, *bytes);
+  content.ok() ? ctx.reply().BulkOwned(*std::move(content)) : ReplyFault(ctx, content.status());
+}
+
+// A restore cannot use the single port, because it knows no user's password.
+void BackupSelect(CommandContext& ctx, Args args) {
+  const int64_t slot = ParseInt64(args[2]).value_or(0);
+  const bool exists = ctx.keyspace().allows_whole() && slot >= slots::kSlotCount &&
+                      slot < slots::kAllSlotCount &&
+                      ctx.keyspace().database(static_cast<int>(slot)).record().has_value();
+  if (!exists)
+    return ctx.reply().Error("TRYAGAIN this node knows no whole database with that slot");
+  ctx.client().database = static_cast<int>(slot);
+  ctx.reply().Ok();
+}
+
+void BackupHasType(CommandContext& ctx, Args args) {
+  const ModuleValues* const modules = ctx.engine().type_settings.module_values;
+  ctx.reply().Integer(modules != nullptr && modules->HasType(args[2]) ? 1 : 0);
+}
+
+void BackupModuleData(CommandContext& ctx, Args args) {
+  ModuleValues* const modules = ctx.engine().type_settings.module_values;
+  if (modules == nullptr) return ctx.reply().Error("ERR no module is loaded");
+  RdbReader reader(args[2]);
+  const absl::Status loaded = modules->LoadAux(reader);
+  if (!loaded.ok()) return ReplyFault(ctx, loaded);
+  ctx.MarkChanged();
+  ctx.reply().Ok();
+}
+
+void BackupHelp(CommandContext& ctx, Args) {
+  constexpr std::string_view kLines[] = {
+      "LAYOUT | CONFIG | POSITION | SNAPSHOT | PROGRESS | READ",
+      "    Used by 'slotmesh backup now'.",
+      "SELECT | HASTYPE | MODULEDATA",
+      "    Used by 'slotmesh restore'.",
+  };
+  ReplyHelp(ctx.reply(), "SERVERBACKUP", kLines);
+}
+
+constexpr Flag kBackupFlags = Flag::kAdmin | Flag::kNoScript | Flag::kNoMulti | Flag::kStale;
+
+constexpr CommandSpec kBackupSubcommands[] = {
+    {.name = "layout",
+     .handler = &BackupLayout,
+     .arity = Arity::Exactly(2),
+     .flags = kBackupFlags,
+     .group = "server",
+     .since = "8.8.0",
+     .summary = "The shards with their slots and addresses, as JSON.",
+     .complexity = "O(N) for the size of the reply or argument"},
+    {.name = "config",
+     .handler = &BackupConfig,
+     .arity = Arity::Exactly(2),
+     .flags = kBackupFlags,
+     .group = "server",
+     .since = "8.8.0",
+     .summary = "The users and settings that a backup holds, as JSON.",
+     .complexity = "O(N) for the size of the reply or argument"},
+    {.name = "position",
+     .handler = &BackupPosition,
+     .arity = Arity::Exactly(2),
+     .flags = kBackupFlags,
+     .group = "server",
+     .since = "8.8.0",
+     .summary = "The node's replication offset and slots, as JSON.",
+     .complexity = "O(1)"},
+    {.name = "snapshot",
+     .handler = &BackupSnapshot,
+     .arity = Arity::Exactly(5),
+     .flags = kBackupFlags,
+     .group = "server",
+     .since = "8.8.0",
+     .summary = "Starts a snapshot for this connection. Empty arguments set no condition.",
+     .complexity = "O(N) for the N keys, in the background",
+     .arguments = "slots:string history:string offset:integer"},
+    {.name = "progress",
+     .handler = &BackupProgress,
+     .arity = Arity::Exactly(2),
+     .flags = kBackupFlags,
+     .group = "server",
+     .since = "8.8.0",
+     .summary = "The progress of this connection's snapshot, as JSON.",
+     .complexity = "O(1)"},
+    {.name = "read",
+     .handler = &BackupRead,
+     .arity = Arity::Exactly(4),
+     .flags = kBackupFlags,
+     .group = "server",
+     .since = "8.8.0",
+     .summary = "Bytes of this connection's snapshot.",
+     .complexity = "O(N) for the size of the reply or argument",
+     .arguments = "offset:integer bytes:integer"},
+    {.name = "select",
+     .handler = &BackupSelect,
+     .arity = Arity::Exactly(3),
+     .flags = kBackupFlags,
+     .group = "server",
+     .since = "8.8.0",
+     .summary = "Selects a whole database by its slot.",
+     .complexity = "O(1)",
+     .arguments = "slot:integer"},
+    {.name = "hastype",
+     .handler = &BackupHasType,
+     .arity = Arity::Exactly(3),
+     .flags = kBackupFlags,
+     .group = "server",
+     .since = "8.8.0",
+     .summary = "Tells whether a loaded module has this data type.",
+     .complexity = "O(1)",
+     .arguments = "name:string"},
+    {.name = "moduledata",
+     .handler = &BackupModuleData,
+     .arity = Arity::Exactly(3),
+     .flags = kBackupFlags | Flag::kWrite | Flag::kDenyOom,
+     .group = "server",
+     .since = "8.8.0",
+     .summary = "Gives a module the data that it has saved besides keys.",
+     .complexity = "O(N) for the size of the reply or argument",
+     .arguments = "record:string"},
+    {.name = "help",
+     .handler = &BackupHelp,
+     .arity = Arity::Exactly(2),
+     .flags = Flag::kLoading | Flag::kStale,
+     .group = "server",
+     .since = "8.8.0",
+     .summary = "Describes the subcommands.",
+     .complexity = "O(1)"},
+};
+
+constexpr CommandSpec kBackupRows[] = {{
+    .name = "serverbackup",
+    .arity = Arity::AtLeast(2),
+    .place = CommandPlace::kNotOnSinglePort,
+    .group = "server",
+    .since = "8.8.0",
+    .summary = "The commands by which the tool takes and restores backups.",
+    .complexity = "Depends on the subcommand.",
+    .subcommands = kBackupSubcommands,
+}};
+static_assert(AllValid(kBackupRows));
+
+}  // namespace
+
+absl::Span<const CommandSpec> BackupCommands() { return kBackupRows; }
+
+}  // namespace slotmesh::node

@@ -1,0 +1,93 @@
+#include "node/backup/backups.h"
+
+#include <filesystem>
+#include <utility>
+
+#include "admin/view/plain_text.h"
+#include "node/process/cpu_list.h"
+#include "node/stats/time_units.h"
+#include "slots/strings.h"
+
+namespace slotmesh::node {
+namespace {
+
+// A standalone server keeps its id, by which it may record to the same target again.
+void ClearSpool(const SpoolNotes& notes) {
+  Spool::Clear(notes.folder());
+  notes.Write(SpoolNotes::Note::kIntact, "");
+  notes.Write(SpoolNotes::Note::kTarget, "");
+}
+
+}  // namespace
+
+Backups::Backups(Environment environment)
+    : env_(std::move(environment)),
+      engine_(env_.snapshots.save.engine),
+      standalone_(engine_),
+      readers_(env_.snapshots, env_.replication, env_.clients) {}
+
+int64_t Backups::MonotonicMillis() const { return engine_.clock.MonotonicNanos() / kNanosPerMilli; }
+
+void Backups::Begin() {
+  // Nodes that share a directory have different names for their RDB files.
+  std::error_code ignored;
+  const SpoolNotes& notes =
+      notes_.emplace(std::filesystem::absolute(engine_.config.dbfilename + ".spool", ignored));
+  if (notes.Read(SpoolNotes::Note::kTarget) != engine_.config.backup_target) ClearSpool(notes);
+  Step();
+}
+
+void Backups::FollowTarget(const SpoolNotes& notes) {
+  const std::string& target = engine_.config.backup_target;
+  if (recorder_ != nullptr && recorder_->target() != target && !stop_by_ms_.has_value()) {
+    recorder_->Close();
+    stop_by_ms_ = MonotonicMillis() + kStopMillis;
+  }
+  if (stop_by_ms_.has_value()) {
+    if (!recorder_->Drained() && MonotonicMillis() < *stop_by_ms_) return;
+    if (!recorder_->Stop()) return;
+    env_.log.Notice(StrCat("Backup: the recording to ", recorder_->target(), " has ended."));
+    recorder_.reset();
+    stop_by_ms_.reset();
+    ClearSpool(notes);
+  }
+  if (recorder_ != nullptr || target.empty() || engine_.config.arbiter) return;
+  notes.Write(SpoolNotes::Note::kTarget, target);
+  const CpuScope place(engine_.config.bio_cpulist);
+  recorder_ = std::make_unique<Recorder>(
+      Recorder::Environment{env_.snapshots, env_.replication, *source_, env_.log}, notes);
+}
+
+void Backups::Step() {
+  if (!notes_.has_value() || engine_.journal.in_unit()) return;
+  readers_.Tick();
+  FollowTarget(*notes_);
+  if (recorder_ != nullptr) recorder_->Step();
+}
+
+void Backups::Close() {
+  constexpr int64_t kPollMicros = 5000;
+  readers_.Clear();
+  if (recorder_ != nullptr) {
+    recorder_->Close();
+    const int64_t end_ms = MonotonicMillis() + kShutdownMillis;
+    while (!recorder_->Drained() && MonotonicMillis() < end_ms) env_.sleep(kPollMicros);
+  }
+  recorder_.reset();
+  notes_.reset();
+}
+
+void Backups::WriteInfo(InfoText& text) const {
+  const BackupStatus status = Status();
+  text.Add("backup_state", status.phase);
+  if (recorder_ == nullptr) return;
+  text.Add("backup_target", admin::PrintableText(status.target));
+  if (status.age_ms.has_value())
+    text.Add("backup_restorable_age_seconds", *status.age_ms / kMillisPerSecond);
+  text.Add("backup_last_base_time", status.base_ms / kMillisPerSecond);
+  text.Add("backup_spool_bytes", status.spool_bytes);
+  text.Add("backup_gaps", status.gaps);
+  text.Add("backup_error", admin::PrintableText(status.failing ? status.error : ""));
+}
+
+}  // namespace slotmesh::node

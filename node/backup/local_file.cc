@@ -1,0 +1,84 @@
+#include "node/backup/local_file.h"
+
+#include <fcntl.h>
+#include <sys/statvfs.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdlib>
+#include <cstring>
+
+#include "slots/strings.h"
+
+namespace slotmesh::node {
+namespace {
+
+constexpr uint64_t kRoomCheckBytes = 1 << 20;
+// Backups leave this share of the disk free, up to kReserveBytesMax.
+constexpr uint64_t kReserveShare = 20;
+constexpr uint64_t kReserveBytesMax = 1 << 30;
+constexpr off_t kReadAheadBytes = 4 << 20;
+
+}  // namespace
+
+absl::StatusOr<std::shared_ptr<LocalFile>> LocalFile::Create(const std::string& folder,
+                                                             const std::string& name) {
+  std::string path = StrCat(folder, "/", name.empty() ? "temp-backup-XXXXXX" : name);
+  const int descriptor =
+      name.empty() ? mkostemp(path.data(), O_CLOEXEC)
+                   : open(path.c_str(), O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, S_IRUSR | S_IWUSR);
+  if (descriptor < 0) {
+    return absl::UnavailableError(
+        StrCat("cannot create a file in ", folder, ": ", std::strerror(errno)));
+  }
+  if (name.empty()) unlink(path.c_str());
+  return std::make_shared<LocalFile>(descriptor, folder);
+}
+
+LocalFile::~LocalFile() { close(descriptor_); }
+
+absl::Status LocalFile::Error(std::string_view action) const {
+  return absl::UnavailableError(
+      StrCat("cannot ", action, " a file in ", folder_, ": ", std::strerror(errno)));
+}
+
+absl::Status LocalFile::CheckRoom() const {
+  struct statvfs disk {};
+  if (fstatvfs(descriptor_, &disk) != 0) return absl::OkStatus();
+  const uint64_t reserve =
+      std::min(disk.f_blocks * disk.f_frsize / kReserveShare, kReserveBytesMax);
+  if (disk.f_bavail * disk.f_frsize >= reserve) return absl::OkStatus();
+  return absl::ResourceExhaustedError(StrCat("the disk of ", folder_, " is nearly full"));
+}
+
+absl::Status LocalFile::Append(std::string_view bytes) {
+  if (size_ >= room_checked_until_) {
+    if (absl::Status room = CheckRoom(); !room.ok()) return room;
+    room_checked_until_ = size_ + kRoomCheckBytes;
+  }
+  while (!bytes.empty()) {
+    const ssize_t written = write(descriptor_, bytes.data(), bytes.size());
+    if (written < 0 && errno == EINTR) continue;
+    if (written < 0) return Error("write");
+    bytes.remove_prefix(static_cast<size_t>(written));
+    size_ += static_cast<uint64_t>(written);
+  }
+  return absl::OkStatus();
+}
+
+absl::Status LocalFile::Sync() const {
+  return fdatasync(descriptor_) == 0 ? absl::OkStatus() : Error("sync");
+}
+
+absl::StatusOr<std::string> LocalFile::Read(uint64_t offset, size_t bytes) const {
+  std::string content(bytes, '\0');
+  const auto begin = static_cast<off_t>(offset);
+  if (pread(descriptor_, content.data(), bytes, begin) != static_cast<ssize_t>(bytes))
+    return Error("read");
+  posix_fadvise(descriptor_, begin + static_cast<off_t>(bytes) + kReadAheadBytes,
+                static_cast<off_t>(bytes), POSIX_FADV_WILLNEED);
+  return content;
+}
+
+}  // namespace slotmesh::node

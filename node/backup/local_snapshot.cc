@@ -1,0 +1,66 @@
+#include "node/backup/local_snapshot.h"
+
+#include <filesystem>
+#include <utility>
+
+namespace slotmesh::node {
+namespace {
+
+// The file does not outlive the process, so it needs no sync.
+class LocalOutput final : public OutputFile {
+ public:
+  explicit LocalOutput(std::shared_ptr<LocalFile> file) : file_(std::move(file)) {}
+
+  absl::Status Write(std::string_view bytes) override { return file_->Append(bytes); }
+  absl::Status Commit() override { return absl::OkStatus(); }
+
+ private:
+  const std::shared_ptr<LocalFile> file_;
+};
+
+}  // namespace
+
+LocalSnapshot::LocalSnapshot(const Environment& environment, Wish wish)
+    : free_in_background_(environment.free_in_background) {
+  std::error_code ignored;  // Create() reports it.
+  auto file = LocalFile::Create(std::filesystem::current_path(ignored));
+  if (!file.ok()) {
+    result_ = file.status();
+    return;
+  }
+  file_ = *std::move(file);
+  const auto may_begin = [&engine = environment.save.engine, wanted = std::move(wish.may_begin)] {
+    return !engine.loading.any() && wanted();
+  };
+  const auto on_begin = [begun = std::move(wish.on_begin)] {
+    begun();
+    return absl::OkStatus();
+  };
+  const auto on_end = [this](const absl::Status& status) {
+    result_ = status;
+    keys_ = save_->keys();
+    save_.reset();
+  };
+  save_ = std::make_unique<BackgroundSave>(
+      environment.save, BackgroundSave::Job{.file = std::make_unique<LocalOutput>(file_),
+                                            .notes = environment.notes,
+                                            .slots = wish.slots,
+                                            .may_begin = may_begin,
+                                            .on_begin = on_begin,
+                                            .on_end = on_end});
+}
+
+LocalSnapshot::~LocalSnapshot() {
+  save_.reset();
+  free_in_background_(std::move(file_));
+}
+
+void LocalSnapshot::Poll() {
+  if (save_ != nullptr && !save_->begun()) save_->StepSoon();
+}
+
+void LocalSnapshot::TryToBegin() {
+  if (save_ != nullptr) save_->TryToBegin();
+}
+
+}  // namespace slotmesh::node

@@ -1,0 +1,181 @@
+#include "node/backup/spool.h"
+
+#include <unistd.h>
+
+#include <filesystem>
+#include <map>
+#include <utility>
+
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_split.h"
+#include "slots/strings.h"
+
+namespace slotmesh::node {
+namespace {
+
+// A file is named "NUMBER-OFFSET".
+std::map<uint64_t, Spool::File> SpoolFilesIn(const std::string& folder) {
+  std::map<uint64_t, Spool::File> files;
+  std::error_code error;
+  for (std::filesystem::directory_iterator entry(folder, error), end; !error && entry != end;
+       entry.increment(error)) {
+    const std::pair<std::string, std::string> name =
+        absl::StrSplit(entry->path().filename().string(), absl::MaxSplits('-', 1));
+    uint64_t number = 0;
+    std::error_code unreadable;
+    Spool::File file{.path = entry->path(), .bytes = entry->file_size(unreadable), .due = true};
+    if (!unreadable && absl::SimpleAtoi(name.first, &number) &&
+        absl::SimpleAtoi(name.second, &file.begin)) {
+      files[number] = std::move(file);
+    }
+  }
+  return files;
+}
+
+uint64_t BytesOf(const std::vector<Backlog::Piece>& pieces) {
+  uint64_t bytes = 0;
+  for (const Backlog::Piece& piece : pieces) bytes += piece.bytes.size();
+  return bytes;
+}
+
+}  // namespace
+
+void Spool::Clear(const std::string& folder) {
+  for (const auto& [number, file] : SpoolFilesIn(folder)) unlink(file.path.c_str());
+}
+
+Spool::Spool(std::string folder, std::function<void()> on_due)
+    : folder_(std::move(folder)), on_due_(std::move(on_due)) {
+  for (auto& [number, file] : SpoolFilesIn(folder_)) {
+    next_number_ = number + 1;
+    disk_bytes_ += file.bytes;
+    files_.push_back(std::move(file));
+  }
+}
+
+void Spool::Finish() {
+  {
+    const std::lock_guard lock(mutex_);
+    ending_ = true;
+  }
+  called_.notify_one();
+  thread_.Join();
+}
+
+void Spool::Queue(Call call) {
+  {
+    const std::lock_guard lock(mutex_);
+    queued_bytes_ += BytesOf(call.pieces);
+    queued_due_seals_ += call.kind == Call::Kind::kSealDue ? 1 : 0;
+    calls_.push_back(std::move(call));
+  }
+  thread_.StartOnce();
+  called_.notify_one();
+}
+
+void Spool::Append(uint64_t offset, std::vector<Backlog::Piece> pieces) {
+  Queue({Call::Kind::kAppend, offset, std::move(pieces)});
+}
+
+void Spool::Seal(bool due) { Queue({due ? Call::Kind::kSealDue : Call::Kind::kSeal}); }
+
+void Spool::DropUpTo(uint64_t offset) { Queue({Call::Kind::kDrop, offset}); }
+
+void Spool::ClearError() {
+  const std::lock_guard lock(mutex_);
+  error_.clear();
+}
+
+Spool::Usage Spool::usage() const {
+  const std::lock_guard lock(mutex_);
+  return {.bytes = disk_bytes_ + queued_bytes_,
+          .queued_bytes = queued_bytes_,
+          .has_due = queued_due_seals_ > 0 || (!files_.empty() && files_.front().due),
+          .error = error_};
+}
+
+std::optional<Spool::File> Spool::OldestDue() const {
+  const std::lock_guard lock(mutex_);
+  return !files_.empty() && files_.front().due ? std::optional(files_.front()) : std::nullopt;
+}
+
+void Spool::RemoveOldest() {
+  std::unique_lock lock(mutex_);
+  const File file = std::move(files_.front());
+  files_.pop_front();
+  disk_bytes_ -= file.bytes;
+  lock.unlock();
+  unlink(file.path.c_str());
+}
+
+void Spool::Run() {
+  while (true) {
+    std::unique_lock lock(mutex_);
+    called_.wait(lock, [this] { return ending_ || !calls_.empty(); });
+    if (calls_.empty()) break;
+    const Call call = std::move(calls_.front());
+    calls_.pop_front();
+    lock.unlock();
+    Perform(call);
+  }
+  if (open_ != nullptr) open_->Sync().IgnoreError();
+}
+
+void Spool::Perform(const Call& call) {
+  if (call.kind == Call::Kind::kDrop) return DropFiles(call.offset);
+  if (call.kind == Call::Kind::kAppend) {
+    const absl::Status written = usage().error.empty() ? Write(call) : absl::OkStatus();
+    if (!written.ok()) CloseFile();
+    const std::lock_guard lock(mutex_);
+    queued_bytes_ -= BytesOf(call.pieces);
+    if (!written.ok()) error_ = std::string(written.message());
+    return;
+  }
+  CloseFile();
+  if (call.kind != Call::Kind::kSealDue) return;
+  {
+    const std::lock_guard lock(mutex_);
+    for (auto file = files_.rbegin(); file != files_.rend() && !file->due; ++file) file->due = true;
+    --queued_due_seals_;
+  }
+  on_due_();
+}
+
+absl::Status Spool::Write(const Call& call) {
+  if (open_ == nullptr) {
+    const std::string name = StrCat(next_number_++, "-", call.offset);
+    auto created = LocalFile::Create(folder_, name);
+    if (!created.ok()) return created.status();
+    open_ = *std::move(created);
+    opened_ = {.path = StrCat(folder_, "/", name), .begin = call.offset};
+  }
+  absl::Status status;
+  for (const Backlog::Piece& piece : call.pieces) {
+    if (status.ok()) status = open_->Append(piece.bytes);
+  }
+  const std::lock_guard lock(mutex_);
+  disk_bytes_ += open_->size() - std::exchange(opened_.bytes, open_->size());
+  return status;
+}
+
+void Spool::CloseFile() {
+  if (std::exchange(open_, nullptr) == nullptr) return;
+  const std::lock_guard lock(mutex_);
+  files_.push_back(opened_);
+}
+
+void Spool::DropFiles(uint64_t offset) {
+  std::vector<std::string> paths;
+  {
+    const std::lock_guard lock(mutex_);
+    std::erase_if(files_, [&](const File& file) {
+      if (file.due || file.begin + file.bytes > offset) return false;
+      disk_bytes_ -= file.bytes;
+      paths.push_back(file.path);
+      return true;
+    });
+  }
+  for (const std::string& path : paths) unlink(path.c_str());
+}
+
+}  // namespace slotmesh::node

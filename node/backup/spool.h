@@ -1,0 +1,100 @@
+// Keeps the part of the replication stream on the local disk that the target may still lack.
+//
+// The engine thread queues its calls for a thread that writes. A file is *due* once this node is to
+// upload it. The uploader's thread takes the due files in order. Files that an earlier process has
+// left are due. The spool syncs only when it ends, so a power loss may cost its last seconds.
+#ifndef SLOTMESH_NODE_BACKUP_SPOOL_H_
+#define SLOTMESH_NODE_BACKUP_SPOOL_H_
+
+#include <condition_variable>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "node/backup/local_file.h"
+#include "node/replication/backlog.h"
+#include "node/threads/lazy_thread.h"
+
+namespace slotmesh::node {
+
+class Spool {
+ public:
+  struct File {
+    std::string path;
+    uint64_t begin = 0;  // In the stream.
+    uint64_t bytes = 0;
+    bool due = false;
+  };
+  struct Usage {
+    uint64_t bytes = 0;  // With `queued_bytes`.
+    uint64_t queued_bytes = 0;
+    bool has_due = false;  // A file is due, or a queued call will make one due.
+    std::string error;     // The spool discards all appends until ClearError().
+  };
+
+  // Removes the files that a spool has left in `folder`.
+  static void Clear(const std::string& folder);
+
+  // The writing thread calls `on_due` when there are new due files.
+  Spool(std::string folder, std::function<void()> on_due);
+  ~Spool() { Finish(); }
+
+  // --- Engine thread. ---
+  // REQUIRES: the pieces are whole commands, and continue the open file if there is one.
+  void Append(uint64_t offset, std::vector<Backlog::Piece> pieces);
+  // Ends the open file. With `due`, all files become due.
+  void Seal(bool due);
+  // Removes the files that are not due, and that end at or before `offset`.
+  void DropUpTo(uint64_t offset);
+  void ClearError();
+  Usage usage() const;
+  // Writes what is queued, and ends the thread. No call that queues may follow.
+  void Finish();
+
+  // --- The uploader's thread. ---
+  std::optional<File> OldestDue() const;
+  // REQUIRES: OldestDue() has returned a file.
+  void RemoveOldest();
+
+ private:
+  struct Call {
+    enum class Kind : uint8_t { kAppend, kSeal, kSealDue, kDrop };
+    Kind kind;
+    uint64_t offset = 0;
+    std::vector<Backlog::Piece> pieces = {};
+  };
+
+  void Queue(Call call);
+  void Run();
+  void Perform(const Call& call);
+  absl::Status Write(const Call& call);
+  void CloseFile();
+  void DropFiles(uint64_t offset);
+
+  const std::string folder_;
+  const std::function<void()> on_due_;
+  // Of the writing thread.
+  uint64_t next_number_ = 0;
+  std::shared_ptr<LocalFile> open_;
+  File opened_;
+
+  mutable std::mutex mutex_;  // Guards the members below.
+  std::condition_variable called_;
+  std::deque<Call> calls_;
+  std::deque<File> files_;  // Sealed. The due ones come first.
+  uint64_t disk_bytes_ = 0;
+  uint64_t queued_bytes_ = 0;
+  size_t queued_due_seals_ = 0;
+  std::string error_;
+  bool ending_ = false;
+  LazyThread thread_{[this] { Run(); }};  // Last, because it uses the other members.
+};
+
+}  // namespace slotmesh::node
+
+#endif  // SLOTMESH_NODE_BACKUP_SPOOL_H_

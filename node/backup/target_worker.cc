@@ -1,0 +1,131 @@
+#include "node/backup/target_worker.h"
+
+#include <algorithm>
+#include <cstdlib>
+
+#include "admin/repository/names.h"
+#include "admin/store/crypto.h"
+#include "slots/strings.h"
+
+namespace slotmesh::node {
+namespace {
+
+constexpr absl::Duration kReopenPeriod = absl::Minutes(1);
+constexpr absl::Duration kRetryPauseMin = absl::Milliseconds(100);
+constexpr absl::Duration kRetryPauseMax = absl::Seconds(3);
+
+std::optional<std::string> Variable(const char* name) {
+  const char* const value = std::getenv(name);
+  return value == nullptr ? std::nullopt : std::optional<std::string>(value);
+}
+
+// Two clusters in one target would prune each other's objects.
+absl::Status ClaimTarget(backup::Repository& repository, const TargetAccess& access) {
+  const absl::StatusOr<std::string> source = repository.Get(backup::kSourceObject);
+  if (absl::IsNotFound(source.status()) && access.sets_up) {
+    return repository.Put(backup::kSourceObject, access.source);
+  }
+  if (!source.ok() || *source == access.source) return source.status();
+  return absl::FailedPreconditionError(
+      StrCat(access.repository.store.target,
+             " has the continuous backup of another cluster or server. Choose another target"));
+}
+
+}  // namespace
+
+void TargetWorker::Configure(const TargetAccess& access) {
+  const std::lock_guard lock(mutex_);
+  if (access.source.empty() || stopping_) return;
+  running_ = running_ || thread_.StartOnce();
+  if (access == access_) return;
+  if (access.repository != access_.repository) state_ = {};
+  access_ = access;
+  reconfigured_ = woken_ = true;
+  changed_.notify_one();
+}
+
+void TargetWorker::Wake() {
+  const std::lock_guard lock(mutex_);
+  woken_ = true;
+  changed_.notify_one();
+}
+
+void TargetWorker::Stop() {
+  const std::lock_guard lock(mutex_);
+  stopping_ = true;
+  changed_.notify_one();
+}
+
+bool TargetWorker::stopped() const {
+  const std::lock_guard lock(mutex_);
+  return stopping_ && !running_;
+}
+
+TargetWorker::State TargetWorker::state() const {
+  const std::lock_guard lock(mutex_);
+  return state_;
+}
+
+void TargetWorker::Pause(absl::Duration time) {
+  std::unique_lock lock(mutex_);
+  changed_.wait_for(lock, absl::ToChronoMicroseconds(time),
+                    [this] { return stopping_ || reconfigured_; });
+}
+
+absl::Status TargetWorker::Open(const TargetAccess& access) {
+  const backup::StoreEnvironment environment{
+      .now = [this] { return absl::FromUnixMicros(clock_.WallMicros()); },
+      .sleep = [this](absl::Duration time) { Pause(time); },
+      .cancelled =
+          [this] {
+            const std::lock_guard lock(mutex_);
+            return stopping_ || reconfigured_;
+          },
+      .getenv = &Variable};
+  // If the target is emptied, the other nodes' objects still fit the repository that replaces it.
+  const std::string id = backup::Sha256({access.source}).substr(0, backup::kRepositoryIdBytes);
+  auto opened = backup::Repository::Open(access.repository, environment, access.sets_up ? id : "");
+  absl::Status status = opened.ok() ? ClaimTarget(*opened, access) : opened.status();
+  if (status.ok()) repository_.emplace(*std::move(opened));
+  if (!absl::IsNotFound(status)) return status;
+  return absl::NotFoundError(StrCat("no other node has set up ", access.repository.store.target,
+                                    ". All nodes must see the same folder or bucket"));
+}
+
+absl::StatusOr<backup::Repository*> TargetWorker::Connect() {
+  std::unique_lock lock(mutex_);
+  if (std::exchange(reconfigured_, false) || clock_.MonotonicNanos() >= reopen_ns_)
+    repository_.reset();
+  if (repository_.has_value()) return &*repository_;
+  const TargetAccess access = access_;
+  lock.unlock();
+  if (absl::Status opened = Open(access); !opened.ok()) return opened;
+  reopen_ns_ = clock_.MonotonicNanos() + absl::ToInt64Nanoseconds(kReopenPeriod);
+  lock.lock();
+  state_.connected = !reconfigured_;
+  return &*repository_;
+}
+
+void TargetWorker::Run() {
+  absl::Duration retry_pause = kRetryPauseMin;
+  std::unique_lock lock(mutex_);
+  while (!stopping_) {
+    woken_ = false;
+    lock.unlock();
+    const absl::StatusOr<bool> more = step_();
+    if (!more.ok()) repository_.reset();
+    lock.lock();
+    if (more.ok() || !reconfigured_) state_.error = std::string(more.status().message());
+    if (!more.ok()) {
+      changed_.wait_for(lock, absl::ToChronoMicroseconds(retry_pause),
+                        [this] { return stopping_ || reconfigured_; });
+    } else if (!*more) {
+      changed_.wait_for(lock, absl::ToChronoMicroseconds(kReopenPeriod),
+                        [this] { return stopping_ || woken_; });
+    }
+    retry_pause = more.ok() ? kRetryPauseMin : std::min(2 * retry_pause, kRetryPauseMax);
+  }
+  running_ = false;
+}
+
+}  // namespace slotmesh::node

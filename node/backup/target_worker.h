@@ -1,0 +1,82 @@
+// A thread that works on the backup's target, so that a slow target never holds up the engine.
+//
+// It repeats its owner's step until that has nothing to do, and retries after an error. It reopens
+// the repository now and then, which takes up new credentials. Thread-safe.
+#ifndef SLOTMESH_NODE_BACKUP_TARGET_WORKER_H_
+#define SLOTMESH_NODE_BACKUP_TARGET_WORKER_H_
+
+#include <condition_variable>
+#include <cstdint>
+#include <functional>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "absl/status/statusor.h"
+#include "absl/time/time.h"
+#include "admin/repository/repository.h"
+#include "node/stats/clock.h"
+#include "node/threads/lazy_thread.h"
+
+namespace slotmesh::node {
+
+struct TargetAccess {
+  backup::RepositoryOptions repository;
+  std::string source;  // See ShardState. Empty while the node does not know it.
+  // Only one node sets up the target. The others then notice a folder that they do not share.
+  bool sets_up = false;
+
+  friend bool operator==(const TargetAccess&, const TargetAccess&) = default;
+};
+
+class TargetWorker {
+ public:
+  // Runs on the worker's thread. Returns true if there is more to do.
+  using Step = std::function<absl::StatusOr<bool>()>;
+  struct State {
+    bool connected = false;  // It has opened the repository with the current access.
+    std::string error;       // Of the last step.
+  };
+
+  TargetWorker(Clock& clock, Step step) : clock_(clock), step_(std::move(step)) {}
+  // Waits for the running step, which Stop() cuts short unless a system call hangs.
+  ~TargetWorker() { Stop(); }
+
+  // The thread starts with the first call.
+  void Configure(const TargetAccess& access);
+  void Wake();
+  void Stop();
+  bool stopped() const;
+  State state() const;
+
+  // --- For the step. ---
+  // The result is valid until the step returns.
+  absl::StatusOr<backup::Repository*> Connect();
+  // Returns early after Stop().
+  void Pause(absl::Duration time);
+
+ private:
+  void Run();
+  absl::Status Open(const TargetAccess& access);
+
+  Clock& clock_;
+  const Step step_;
+  // Of the worker's thread.
+  std::optional<backup::Repository> repository_;
+  int64_t reopen_ns_ = 0;
+
+  mutable std::mutex mutex_;  // Guards the members below.
+  std::condition_variable changed_;
+  TargetAccess access_;
+  bool reconfigured_ = false;
+  bool woken_ = false;
+  bool stopping_ = false;
+  bool running_ = false;
+  State state_;
+  LazyThread thread_{[this] { Run(); }};  // Last, because it uses the other members.
+};
+
+}  // namespace slotmesh::node
+
+#endif  // SLOTMESH_NODE_BACKUP_TARGET_WORKER_H_
