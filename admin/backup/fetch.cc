@@ -39,7 +39,12 @@ absl::Status NoSuchMoment(std::optional<int64_t> at_ms, std::optional<int64_t> b
     absl::StrAppend(&text, ". The last one before it is ", backup::MomentText(*before_ms));
   if (after_ms.has_value())
     absl::StrAppend(&text, ". The first one after it is ", backup::MomentText(*after_ms));
-  return WithAdvice(absl::FailedPreconditionError(text), kListAdvice);
+  return WithAdvice(
+      absl::FailedPreconditionError(text),
+      absl::StrCat(after_ms.has_value()
+                       ? ""
+                       : "A running backup has a moment 15 seconds later, so try again then. ",
+                   kListAdvice));
 }
 
 absl::StatusOr<FetchedBackup> FetchFull(Workbench& bench, const backup::FullManifest& manifest) {

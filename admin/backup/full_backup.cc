@@ -222,6 +222,7 @@ absl::Status FullBackupRun::CoverAllSlots(LayoutFinder& finder) {
           absl::StrCat("the backup was not stored, because some slots cannot be read",
                        passing.ok() ? "" : ": ", passing.message()));
     }
+    if (!passing.ok()) options_.on_progress({.obstacle = std::string(passing.message())});
     environment_.sleep(kRoundPause);
   }
 }
@@ -244,11 +245,11 @@ absl::StatusOr<StoredBackup> FullBackupRun::Run(LayoutFinder& finder) {
 
 absl::StatusOr<StoredBackup> TakeFullBackup(const FullBackupOptions& options,
                                             const CliEnvironment& environment) {
-  environment.interrupted();  // The threads must inherit the handling of signals.
   LayoutFinder finder(options.member, options.open);
   if (const auto layout = finder.Ask(); !layout.ok()) return layout.status();
   absl::StatusOr<backup::Repository> repository = options.open_repository();
   if (!repository.ok()) return repository.status();
+  environment.interrupted();  // The threads must inherit the handling of signals.
   FullBackupRun run(options, environment, *repository);
   absl::StatusOr<StoredBackup> stored = run.Run(finder);
   if (!stored.ok()) run.Discard();

@@ -20,7 +20,8 @@ namespace slotmesh::admin {
 struct FullProgress {
   uint64_t keys = 0;  // That the nodes have written.
   uint64_t keys_total = 0;
-  uint64_t bytes = 0;  // That have been read from the nodes.
+  uint64_t bytes = 0;         // That have been read from the nodes.
+  std::string obstacle = {};  // Not empty while the backup waits for a shard.
 };
 
 struct FullBackupOptions {
@@ -34,7 +35,7 @@ struct FullBackupOptions {
 };
 
 struct StoredBackup {
-  std::string location;  // For messages.
+  std::string location;  // Of its folder in the target.
   backup::FullManifest manifest;
 };
 

@@ -1,5 +1,6 @@
 #include "admin/backup/recording.h"
 
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "admin/resp/info_fields.h"
 
@@ -14,14 +15,30 @@ absl::StatusOr<std::vector<RecorderInfo>> Recording::Ask() {
     const HostPort node = ToHostPort(shard.primary);
     absl::StatusOr<RespClient> client = open_(node);
     if (!client.ok()) return client.status();
-    const absl::StatusOr<node::ReplyValue> info = client->Ask({"INFO", "persistence"});
+    const absl::StatusOr<node::ReplyValue> info =
+        client->Ask({"INFO", "persistence", "replication"});
     if (absl::Status asked = StatusOfReply(node, info); !asked.ok()) return asked;
     InfoFields fields = ParseInfoFields(info->text);
-    recorders.push_back(
-        {node, fields["backup_state"], fields["backup_target"], fields["backup_error"]});
+    RecorderInfo& one = recorders.emplace_back(RecorderInfo{
+        node, fields["backup_state"], fields["backup_target"], fields["backup_error"]});
+    if (!absl::SimpleAtoi(fields["backup_restorable_age_seconds"], &one.age_seconds))
+      one.age_seconds = 0;
+    one.is_replica = !layout->clustered && fields["role"] != "master";
+    one.has_own_replicas = !layout->clustered && fields["connected_slaves"] != "0";
   }
   if (recorders.empty()) return absl::FailedPreconditionError("no shard has a slot");
   return recorders;
+}
+
+absl::StatusOr<Recording::Settings> Recording::AskSettings() const {
+  absl::StatusOr<RespClient> client = open_(finder_.member());
+  if (!client.ok()) return client.status();
+  const absl::StatusOr<node::ReplyValue> pairs = client->Ask({"CONFIG", "GET", "backup-*"});
+  if (absl::Status asked = StatusOfReply(finder_.member(), pairs); !asked.ok()) return asked;
+  Settings settings;
+  for (size_t i = 0; i + 1 < pairs->elements.size(); i += 2)
+    settings[pairs->elements[i].text] = pairs->elements[i + 1].text;
+  return settings;
 }
 
 absl::StatusOr<std::string> Recording::ChangeServer(const Settings& settings) const {

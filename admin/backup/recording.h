@@ -4,6 +4,7 @@
 #ifndef SLOTMESH_ADMIN_BACKUP_RECORDING_H_
 #define SLOTMESH_ADMIN_BACKUP_RECORDING_H_
 
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <optional>
@@ -17,12 +18,17 @@
 
 namespace slotmesh::admin {
 
-// The backup_* fields of one primary's INFO.
+// From the INFO of a primary, or of a standalone node.
 struct RecorderInfo {
+  bool runs() const { return phase != "off" && phase != "stopping"; }
+
   HostPort node;
   std::string phase;
   std::string target;
   std::string error;
+  uint32_t age_seconds = 0;  // Of the last restorable moment, rounded down.
+  bool is_replica = false;
+  bool has_own_replicas = false;  // It is standalone, so a change of its settings misses them.
 };
 
 class Recording {
@@ -36,6 +42,8 @@ class Recording {
 
   // Asks the primaries that have slots.
   absl::StatusOr<std::vector<RecorderInfo>> Ask();
+  // The values of all directives backup-* on one node.
+  absl::StatusOr<Settings> AskSettings() const;
   // Returns a warning, or nothing.
   absl::StatusOr<std::string> Change(const Settings& settings);
 

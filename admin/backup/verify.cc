@@ -108,6 +108,10 @@ void Verifier::CheckObjects(const backup::Contents& contents) {
   for (const backup::ShardLog& log : contents.logs) {
     const backup::ShardFolders folders(log.shard());
     CheckFolder(folders.log);
+    if (log.Bases().empty() && log.last_ms() > 0) {
+      Note(absl::DataLossError(
+          absl::StrCat(repository_.Locate(folders.bases), " has no base for the shard's log")));
+    }
     for (const backup::Base* base : log.Bases())
       CheckFile(base->manifest.file, absl::StrCat(folders.bases, "/", base->name.Name()));
     for (const backup::ShardLog::Hole& hole : log.Holes()) Note(backup::HoleError(log, hole));

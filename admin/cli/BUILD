@@ -203,6 +203,7 @@ cc_library(
         "//admin/session:blocked_node",
         "//admin/session:choose",
         "//admin/session:profile",
+        "//admin/store:open_store",
         "//admin/view:ownership_text",
         "//admin/view:plain_text",
         "//admin/view:text_file",

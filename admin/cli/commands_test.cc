@@ -85,10 +85,11 @@ TEST_F(CommandsTest, EveryCommandThatChangesSomethingAcceptsYes) {
       refusing.insert(absl::StrJoin(leaf.path, " "));
     }
   }
-  EXPECT_THAT(refusing, testing::UnorderedElementsAre(
-                            "status", "nodes", "slots", "check", "watch", "logs", "modules",
-                            "functions list", "functions diff", "database list", "users list",
-                            "config get", "config diff", "check-rdb", "completion"));
+  EXPECT_THAT(refusing,
+              testing::UnorderedElementsAre(
+                  "status", "nodes", "slots", "check", "watch", "logs", "modules", "functions list",
+                  "functions diff", "database list", "users list", "config get", "config diff",
+                  "check-rdb", "completion", "backup list", "backup verify"));
 }
 
 TEST_F(CommandsTest, ACallThatGrpcCancelsNamesTheMemberThatShutsDown) {

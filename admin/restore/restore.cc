@@ -21,11 +21,7 @@ class Restorer {
   // Borrows all.
   Restorer(SavedKeys& keys, const backup::ClusterRecord& record, const RestoreOptions& options,
            RestoreTarget& target)
-      : keys_(keys),
-        record_(record),
-        options_(options),
-        target_(target),
-        serves_one_user_(!target.clustered() && keys.HasChosenDatabase()) {}
+      : keys_(keys), record_(record), options_(options), target_(target) {}
 
   absl::Status Check(KeyBatches::GoOn go_on);
   absl::Status Write(KeyBatches::GoOn go_on);
@@ -45,6 +41,7 @@ class Restorer {
   std::optional<Place> PlaceOf(const SavedKeys::Key& key);
   // Asks once for each database.
   absl::StatusOr<bool> MayExist(const SavedKeys::Key& key, const Place& place);
+  absl::Status ChooseKind();
   absl::Status CheckKeys(KeyBatches::GoOn go_on);
   absl::Status PlanTheRest();
   absl::Status WriteKeys(KeyBatches::GoOn go_on);
@@ -53,7 +50,7 @@ class Restorer {
   const backup::ClusterRecord& record_;
   const RestoreOptions& options_;
   RestoreTarget& target_;
-  const bool serves_one_user_;  // Whole databases become the target's numbered ones.
+  bool serves_one_user_ = false;  // Whole databases become the target's numbered ones.
 
   // For the target's databases that get keys. A whole one has its saved slot as its index.
   std::map<int, bool> has_keys_;
@@ -84,6 +81,24 @@ absl::StatusOr<bool> Restorer::MayExist(const SavedKeys::Key& key, const Place& 
   const absl::StatusOr<bool> empty = place.writer.IsEmpty(place.database);
   if (!empty.ok()) return empty.status();
   return known->second = !*empty;
+}
+
+// A target without hash slots has only one set of numbered databases.
+absl::Status Restorer::ChooseKind() {
+  if (target_.clustered() || !keys_.HasChosenDatabase()) return absl::OkStatus();
+  bool has_ordinary = false;
+  absl::Status read = keys_.ForEach([&](const SavedKeys::Key& key) {
+    has_ordinary = has_ordinary || key.whole == nullptr;
+    serves_one_user_ =
+        serves_one_user_ || (key.whole != nullptr && key.whole->name.user == options_.choice.user);
+    return absl::OkStatus();
+  });
+  const bool standalone = target_.layout().has_value();
+  if (!read.ok() || !standalone || !has_ordinary || !serves_one_user_) return read;
+  return WithAdvice(absl::FailedPreconditionError(
+                        "nothing was restored, because the data has ordinary and whole databases, "
+                        "and a standalone node takes only one kind"),
+                    "Add --only ordinary or --only whole.");
 }
 
 absl::Status Restorer::CheckKeys(KeyBatches::GoOn go_on) {
@@ -149,7 +164,8 @@ absl::Status Restorer::PlanTheRest() {
 }
 
 absl::Status Restorer::Check(KeyBatches::GoOn go_on) {
-  absl::Status status = CheckKeys(go_on);
+  absl::Status status = ChooseKind();
+  if (status.ok()) status = CheckKeys(go_on);
   if (status.ok()) status = CheckModuleTypes(module_types_, target_);
   if (status.ok()) status = PlanTheRest();
   const bool in_use = std::ranges::any_of(has_keys_, [](const auto& one) { return one.second; });

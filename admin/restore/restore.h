@@ -42,10 +42,10 @@ struct RestoreReport {
   std::vector<std::string> kept;  // See ConfigPlan.
 };
 
-// A cluster's ordinary port gets all databases. A single port or a standalone server gets the
-// ordinary ones, unless whole databases are chosen: it then gets those of the chosen user, or of
-// none. A partial choice leaves out users, settings and modules' records. Calls `go_on` as
-// KeyBatches does; `keys` is 0 in the first pass.
+// A cluster's ordinary port gets all databases. Any other target gets either the ordinary ones, or
+// the whole ones of the chosen user or of none. If both have keys, a single port gets the whole
+// ones, and a standalone node refuses. A partial choice leaves out users, settings and modules'
+// records. Calls `go_on` as KeyBatches does; `keys` is 0 in the first pass.
 absl::StatusOr<RestoreReport> Restore(const SavedData& data, const RestoreOptions& options,
                                       const RestoreTarget::Environment& environment,
                                       KeyBatches::GoOn go_on);

@@ -36,7 +36,8 @@ absl::StatusOr<SavedData> FindRdbFiles(const std::vector<std::string>& paths) {
   return data;
 }
 
-bool KeyChoice::Includes(const slots::DatabaseName& name) const {
+bool KeyChoice::Includes(const slots::DatabaseName& name, bool is_whole) const {
+  if (!(is_whole ? whole : ordinary)) return false;
   if (!database.has_value()) return user.empty() || name.user == user;
   return name == slots::DatabaseName{user, static_cast<uint32_t>(*database)};
 }
@@ -95,7 +96,8 @@ std::optional<SavedKeys::Key> SavedKeys::Choose(File& file, int database,
   }
   const slots::DatabaseName name =
       whole != nullptr ? whole->name : slots::DatabaseName{"", static_cast<uint32_t>(database)};
-  if (!choice_.Includes(name) || !Matches(entry.key())) return std::nullopt;
+  if (!choice_.Includes(name, whole != nullptr) || !Matches(entry.key())) return std::nullopt;
+  if (choice_.hash_slots.has_value() && !choice_.hash_slots->Contains(slot)) return std::nullopt;
   file.slots.Add(slot);
   return Key{file, static_cast<int>(name.number), whole, entry};
 }
@@ -153,7 +155,7 @@ std::vector<slots::WholeDatabase> SavedKeys::ChosenDatabases() const {
   std::vector<slots::WholeDatabase> chosen;
   for (const File& file : files_) {
     for (const slots::WholeDatabase& database : file.notes.whole_databases) {
-      const bool matched = choice_.patterns.empty() || file.slots.Contains(database.slot);
+      const bool matched = !choice_.chooses_keys() || file.slots.Contains(database.slot);
       const bool known = std::ranges::count(chosen, database.name, &slots::WholeDatabase::name) > 0;
       if (matched && !known && choice_.Includes(database.name)) chosen.push_back(database);
     }
@@ -163,7 +165,7 @@ std::vector<slots::WholeDatabase> SavedKeys::ChosenDatabases() const {
 
 LibraryTexts SavedKeys::ChosenLibraries() const {
   LibraryTexts libraries;
-  if (!choice_.patterns.empty() || choice_.database.has_value()) return libraries;
+  if (choice_.chooses_keys() || choice_.database.has_value()) return libraries;
   const std::string prefix = slots::LibraryPrefixFor(choice_.user);
   for (const File& file : files_) {
     for (const auto& [name, code] : file.notes.libraries) {

@@ -40,12 +40,16 @@ struct SavedData {
 absl::StatusOr<SavedData> FindRdbFiles(const std::vector<std::string>& paths);
 
 struct KeyChoice {
-  bool is_partial() const { return !patterns.empty() || database.has_value() || !user.empty(); }
-  bool Includes(const slots::DatabaseName& name) const;
+  bool chooses_keys() const { return !patterns.empty() || hash_slots.has_value(); }
+  bool is_partial() const { return chooses_keys() || database.has_value() || !user.empty(); }
+  bool Includes(const slots::DatabaseName& name, bool is_whole = true) const;
 
-  std::vector<std::string> patterns;  // A key must match one of them, if there are any.
-  std::optional<int> database;        // An ordinary or a whole one.
-  std::string user;  // Only this user's whole databases. Without it, `database` is nobody's.
+  std::vector<std::string> patterns;         // A key must match one of them, if there are any.
+  std::optional<slots::SlotSet> hash_slots;  // With these, no whole database is chosen.
+  std::optional<int> database;               // An ordinary or a whole one.
+  std::string user;      // Only this user's whole databases. Without it, `database` is nobody's.
+  bool ordinary = true;  // The kinds of database.
+  bool whole = true;
   bool shifts_expiries = false;
 };
 
@@ -77,8 +81,8 @@ class SavedKeys {
 
   const std::vector<File>& files() const { return files_; }  // Overlays come first.
   uint64_t expired() const { return expired_; }              // In the last pass.
-  // These two are about whole databases. With patterns, the second has those in which a pass has
-  // found a key.
+  // These two are about whole databases. If keys are chosen, the second has those in which a pass
+  // has found a key.
   bool HasChosenDatabase() const;
   std::vector<slots::WholeDatabase> ChosenDatabases() const;
   LibraryTexts ChosenLibraries() const;

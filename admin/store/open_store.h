@@ -3,11 +3,15 @@
 #define SLOTMESH_ADMIN_STORE_OPEN_STORE_H_
 
 #include <memory>
+#include <string>
 
 #include "absl/status/statusor.h"
 #include "admin/store/object_store.h"
 
 namespace slotmesh::backup {
+
+// INVALID_ARGUMENT for a mistyped URL, which would pass for a relative path.
+absl::Status CheckTargetForm(const std::string& target);
 
 // Does not contact the target yet. INVALID_ARGUMENT for a malformed target or endpoint, and for
 // missing credentials.

@@ -40,7 +40,9 @@ TEST(HealthReport, SurvivesEncoding) {
 }
 
 TEST(HealthReport, SkipsFieldsOfLaterVersions) {
-  EXPECT_EQ(DecodeHealthReport(EncodeHealthReport(Typical()) + "later"), Typical());
+  HealthReport complete = Typical();
+  complete.backup_age_seconds = 7;
+  EXPECT_EQ(DecodeHealthReport(EncodeHealthReport(complete) + "later"), complete);
 }
 
 TEST(HealthReport, RefusesEveryTruncationButTheReportOfProtocol3) {

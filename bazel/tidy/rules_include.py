@@ -93,6 +93,7 @@ LAYERS = (
     "admin/restore",
     "admin/backup",
     "admin/cli",
+    "admin/cli/backup",
     "node/backup",
     "node/member",
     "node/app",

@@ -236,6 +236,8 @@ class ContinuousBackupTest(BackupTest):
                 node.call("SET", f"key{number}", os.urandom(100_000))
             wait_until(lambda: self.json("check", node=node, code=None)["findings"], 20,
                        "check reports the target")
+            error = self.json("backup", "stop", node=node, code=1)["error"]
+            self.assertIn("the target lacks the last", error)
             os.remove(self.target)
             os.rename(self.target + ".away", self.target)
             self.checkpoint(node)
@@ -271,12 +273,64 @@ class ContinuousBackupTest(BackupTest):
         self.assertIn(os.path.basename(segments[3]), self.verify(code=1)["faults"][0])
         self.assertIn("lacks the segments", self.restore(node, code=1)["error"])
 
+    def test_an_emptied_target_gets_a_new_base(self):
+        node, alone = self.adopt(self.standalone()), self.standalone()
+        node.call("SET", "old", 1)
+        self.backup("start")
+        os.rename(self.target, self.target + ".old")
+        self.checkpoint()
+        self.assertEqual(self.restore(alone)["restored"], 1)
+
+    def test_a_shard_that_has_lost_its_data_uploads_its_spool(self):
+        self.form(3, options=QUICK)
+        self.backup("start")
+        owner = self.cluster.node_of(self.cluster.owners()[hash_slot("b")])
+        owner.call("CONFIG", "SET", "backup-key-file", "/missing")
+        owner.call("SET", "b", "only in the spool")
+        moment = time.time()
+        wait_until(lambda: owner.info("persistence")["backup_error"], 20, "its uploads fail")
+        owner.kill()
+        owner.start()
+        wait_until(lambda: self.rows("continuous")[0][1] > moment + 1, 20, "it is uploaded")
+        self.await_findings({"data-missing"})
+        self.tool("accept-empty", "--yes", node=owner)
+        self.checkpoint()
+        (restart, _), = self.rows("restart")
+        alone = self.standalone()
+        self.assertEqual(self.restore(alone)["restored"], 0)
+        before = ("--at", moment_text(restart - 0.002), "--slots")
+        self.assertEqual(self.restore(owner, *before, "0-9")["restored"], 0)
+        self.assertEqual(self.restore(owner, *before, hash_slot("b"))["restored"], 1)
+        self.assertEqual(self.rows("gap"), [])
+
+    def test_a_standalone_replica_continues_after_its_promotion(self):
+        primary = self.standalone({"repl-diskless-sync-delay": 0})
+        replica, alone = self.standalone(), self.standalone()
+        replica.call("REPLICAOF", primary.host, primary.port)
+        replica.await_link()
+        output = self.tool("backup", "start", "--to", self.target, node=primary)
+        self.assertIn("each replica", output)
+        self.backup("start", node=replica)
+        primary.call("SET", "before", 1)
+        self.checkpoint(primary)
+        primary.kill()
+        replica.call("REPLICAOF", "NO", "ONE")
+        replica.call("SET", "after", 1)
+        self.checkpoint(replica)
+        self.assertEqual((self.restore(alone)["restored"], self.rows("gap", replica)), (2, []))
+
     def test_a_start_that_cannot_work_is_undone(self):
         self.form(2, options=QUICK)
         missing = os.path.join(self.home, "no-key")
         self.assertIn(missing, self.backup("start", "--key-file", missing, code=1)["error"])
         self.assertEqual(self.values("backup-target"), ["", ""])
         self.backup("start")
+        self.assertEqual(len(self.rows("continuous")), 1)
+        key = self.write("key", "k" * 40)
+        error = self.backup("start", "--key-file", key, code=1)["error"]
+        self.assertIn("keeps its settings", error)
+        self.assertEqual(self.values("backup-key-file"), ["", ""])
+        self.json("backup", "start", "--to", "s3:/bucket", code=2)
         wait_until(lambda: self.json("status")["backup_age_seconds"] is not None, 20,
                    "status has the age")
         self.assertIn("is running", self.json("backup", "start", "--to", missing, code=1)["error"])

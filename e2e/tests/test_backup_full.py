@@ -80,7 +80,13 @@ class FullBackupTest(BackupTest):
         self.assertIn("already", self.restore(node, code=1)["error"])
         self.assertEqual(self.restore(node, "--replace")["restored"], 2)
         self.assertEqual(node.call("CONFIG", "GET", "maxmemory-samples")[1], b"9")
+        self.cluster.node_of(self.cluster.owners()[hash_slot("b")]).call("SET", "b", 1)
+        self.backup("now")
         alone = self.standalone()
+        self.assertIn("--only ordinary", self.restore(alone, code=1)["advice"])
+        self.assertEqual(self.restore(alone, "--only", "ordinary")["restored"], 1)
+        self.assertEqual(alone.call("GETDEL", "b"), b"1")
+        self.restore(alone, "--at", "", code=2)
         self.restore(alone, "--database-user", "shop")
         self.assertEqual(list(contents(alone)), [("db5", b"private")])
 

@@ -11,12 +11,13 @@ import shutil
 import typing
 import unittest
 
+from harness.backups import BackupTest
 from harness.cluster import Cluster
 from harness.node import Node
 from harness.settings import ROOT
 from harness.suite import E2eTest, cases, expand_cases, slotmesh_only
 from harness.waits import wait_until
-from promises import stored, surface, whole
+from promises import backups, stored, surface, whole
 
 Contents = dict[str, typing.Any]
 
@@ -154,3 +155,23 @@ class StoredClusterTest(E2eTest):
 
 if __name__ == "__main__":
     unittest.main()
+
+
+@slotmesh_only("its own promises")
+@expand_cases
+class StoredBackupTest(BackupTest):
+    @cases(*sorted(os.listdir(backups.FOLDER)))
+    def test_both_kinds_of_backup_restore(self, name):
+        self.target = os.path.join(backups.FOLDER, name)
+        if name.endswith("encrypted"):
+            self.target_options = ["--key-file", self.write("key", backups.KEY_TEXT)]
+        (node,) = self.form(1)
+        full = next(row for row in self.backup("list")["backups"] if row["kind"] == "full")
+        for words, wanted in ((("--at", full["to"]), backups.BEFORE), ((), backups.AFTER)):
+            node.call("FLUSHALL")
+            self.restore(node, "--replace", *words)
+            self.assertEqual({key: node.call("GET", key) for key in node.call("KEYS", "*")}, wanted)
+        self.assertEqual(node.call_single("GET", "whole"), b"1")
+        self.assertEqual(self.values("timeout"), ["77"])
+        self.assertIsNotNone(self.log_in(node, "app", "word"))
+        self.assertEqual(self.verify("--deep")["faults"], [])

@@ -16,6 +16,8 @@ constexpr int64_t kLateBaseShare = 4;
 constexpr int64_t kLateBaseMillisMin = 5 * kMillisPerSecond;
 // So many looks and prunings fall into backup-base-every and backup-keep.
 constexpr int64_t kChecksPerPeriod = 16;
+constexpr int64_t kLookMillisMax =
+    10 * kMillisPerSecond;  // A look finds out that a target was emptied.
 
 }  // namespace
 
@@ -102,7 +104,7 @@ void BaseKeeper::KeepRecord(int64_t ms) {
 void BaseKeeper::KeepHouse(const backup::ShardState& state, const backup::Mark& mark) {
   const int64_t every_ms = engine_.config.backup_base_every * kMillisPerSecond;
   const int64_t keep_ms = engine_.config.backup_keep * kMillisPerSecond;
-  if (IsTime(std::clamp(every_ms / kChecksPerPeriod, kMillisPerSecond, kMinuteMillis),
+  if (IsTime(std::clamp(every_ms / kChecksPerPeriod, kMillisPerSecond, kLookMillisMax),
              &looked_ms_)) {
     housekeeper_.LookForBases(state.shard);
   }

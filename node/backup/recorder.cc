@@ -27,8 +27,7 @@ Recorder::Recorder(const Environment& environment, const SpoolNotes& notes)
     : env_(environment),
       engine_(environment.snapshots.save.engine),
       notes_(notes),
-      access_{.repository = {{engine_.config.backup_target}},
-              .source = engine_.role->in_cluster() ? "" : notes.Read(Note::kSource)},
+      access_{.repository = {{engine_.config.backup_target}}, .source = notes.Read(Note::kSource)},
       began_ms_(WallMillis()),
       resumes_(!notes.Read(Note::kIntact).empty()),
       spool_(notes.folder(), [this] { uploader_.worker().Wake(); }),
@@ -87,8 +86,10 @@ void Recorder::MarkWrites() {
 }
 
 void Recorder::PutMark(bool announces_state) {
-  // A restore finds the moment before a new state by its time.
-  mark_.ms = std::max(WallMillis(), mark_.ms + (announces_state ? 1 : 0));
+  // A restore finds the moment before a new state by its time, and a run by its first mark's.
+  mark_.ms = mark_.ms < mark_.run.start_ms
+                 ? mark_.run.start_ms
+                 : std::max(WallMillis(), mark_.ms + (announces_state ? 1 : 0));
   const bool seals = IsSealDue();
   backup::Mark mark = mark_;
   mark.repeats = !announces_state && (seals || copies_ != engine_.journal.copies());
@@ -228,9 +229,12 @@ void Recorder::SpoolStream() {
   spool_.Append(begin, std::move(pieces));
 }
 
+// A young run uploads more often, so that all shards soon have a moment in common.
 bool Recorder::IsSealDue() const {
+  const int64_t young_ms = std::max(kIdleMarkMillis, mark_.ms - mark_.run.start_ms) / 2;
   return backlog().end() - sealed_at_offset_ >= kSegmentBytes ||
-         MonotonicMillis() - sealed_at_ms_ >= engine_.config.backup_upload_interval;
+         MonotonicMillis() - sealed_at_ms_ >=
+             std::min(engine_.config.backup_upload_interval, young_ms);
 }
 
 void Recorder::Seal() {

@@ -24,6 +24,7 @@
 #include "admin/repository/time_text.h"
 #include "admin/session/advice.h"
 #include "admin/session/connect.h"
+#include "admin/store/open_store.h"
 #include "admin/view/plain_text.h"
 #include "node/resp/numbers.h"
 #include "slots/strings.h"
@@ -46,6 +47,7 @@ struct BackupArguments {
   std::string keep;
   bool from_primaries = false;
   bool deep = false;
+  bool accept_data_loss = false;
 };
 
 absl::StatusOr<uint64_t> ParseRateLimit(const std::string& text) {
@@ -81,6 +83,8 @@ int BackUpNow(const Invocation& cli, const BackupArguments& args) {
        .from_primaries = args.from_primaries,
        .on_progress =
            [&line](const FullProgress& progress) {
+             if (!progress.obstacle.empty())
+               return line.Show("waiting for a shard: " + progress.obstacle);
              line.Show(absl::StrFormat("copying: %d of about %d keys, %s", progress.keys,
                                        progress.keys_total, HumanBytes(progress.bytes)));
            }},
@@ -96,23 +100,24 @@ int BackUpNow(const Invocation& cli, const BackupArguments& args) {
     nodes.push_back(part.node);
   }
   const std::string moment = backup::MomentText(stored->manifest.last_ms);
-  cli.environment.out(cli.json
-                          ? Dump({{"backup", stored->location},
-                                  {"moment", moment},
-                                  {"keys", keys},
-                                  {"bytes", bytes},
-                                  {"nodes", nodes}})
-                          : absl::StrCat("Stored ", Counted(keys, "key"), " (", HumanBytes(bytes),
-                                         ") of ", moment, " in ", stored->location, ".\n"));
+  cli.environment.out(cli.json ? Dump({{"backup", stored->location},
+                                       {"moment", moment},
+                                       {"keys", keys},
+                                       {"bytes", bytes},
+                                       {"nodes", nodes}})
+                               : absl::StrCat("Stored ", Counted(keys, "key"), " (",
+                                              HumanBytes(bytes), ") in ", args.target(),
+                                              ". The moment is ", moment, ".\n"));
   return kExitOk;
 }
 
-// A node has another working directory than the tool.
-std::string AbsolutePath(const std::string& path) {
+// A node has another working directory than the tool. A final slash makes no other target.
+std::string PathForNodes(std::string path) {
   std::error_code ignored;
-  return path.empty() || backup::IsS3Target(path)
-             ? path
-             : std::filesystem::absolute(path, ignored).lexically_normal().string();
+  if (!path.empty() && !backup::IsS3Target(path))
+    path = std::filesystem::absolute(path, ignored).lexically_normal().string();
+  while (path.size() > 1 && path.ends_with('/')) path.pop_back();
+  return path;
 }
 
 // An option that is not given returns to the nodes' own value, unless the recording only `changes`.
@@ -138,13 +143,13 @@ absl::StatusOr<Recording::Settings> RecordingSettings(const Invocation& cli,
                ? cli.environment.getenv(variable).value_or("")
                : value;
   };
-  set("backup-target", AbsolutePath(store.target));
+  set("backup-target", PathForNodes(store.target));
   set("backup-rate-limit", args.rate_limit.empty() ? "" : absl::StrCat(*rate));
-  set("backup-key-file", AbsolutePath(args.unpack.repository.key_file));
+  set("backup-key-file", PathForNodes(args.unpack.repository.key_file));
   set("backup-s3-endpoint", or_variable(store.s3_endpoint, "AWS_ENDPOINT_URL"));
   set("backup-s3-region", or_variable(store.s3_region, "AWS_REGION"));
-  set("backup-s3-credentials-file", AbsolutePath(store.s3_credentials_file));
-  set("backup-s3-ca-file", AbsolutePath(store.s3_ca_file));
+  set("backup-s3-credentials-file", PathForNodes(store.s3_credentials_file));
+  set("backup-s3-ca-file", PathForNodes(store.s3_ca_file));
   return settings;
 }
 
@@ -156,70 +161,124 @@ absl::Status ChangeRecording(const Invocation& cli, Recording& recording,
   return warning.status();
 }
 
-// Waits until all primaries are in `phase`. ABORTED if one of them has an error that lasts.
-absl::Status AwaitRecorders(const Invocation& cli, Recording& recording, const std::string& phase,
-                            absl::Duration patience) {
+// Waits until `is_done` holds for all recorders. It also gets the time since the call. ABORTED if a
+// recorder has an error that lasts.
+absl::Status AwaitRecorders(const Invocation& cli, Recording& recording, absl::Duration patience,
+                            absl::FunctionRef<bool(const RecorderInfo&, absl::Duration)> is_done) {
   const CliEnvironment& environment = cli.environment;
   const absl::Time begin = environment.now();
   absl::Time fine = begin;
   CopyLine line(cli);
   const absl::Cleanup close = [&line] { line.Close(); };
   while (!environment.interrupted() && environment.now() - begin < patience) {
+    const absl::Duration waited = environment.now() - begin;
     const auto recorders = recording.Ask();
     absl::Status trouble = recorders.status();
     size_t waiting = 0;
     for (const RecorderInfo& one : recorders.value_or(std::vector<RecorderInfo>())) {
-      if (one.phase != phase) ++waiting;
+      if (!is_done(one, waited)) ++waiting;
       if (!one.error.empty())
         trouble = absl::AbortedError(absl::StrCat(ToText(one.node), " says: ", one.error));
     }
     if (trouble.ok() && waiting == 0) return trouble;
     if (trouble.ok()) fine = environment.now();
     if (environment.now() - fine > kRecorderErrorPatience) return trouble;
-    if (environment.now() - begin > absl::Seconds(2))
+    if (waited > absl::Seconds(3))
       line.Show(absl::StrCat("waiting for ", Counted(waiting, "shard")));
     environment.sleep(kRecorderPoll);
   }
   return absl::CancelledError("the change is made, but not all shards have completed it yet");
 }
 
+// The second wait proves that the new settings work, and gives the shards a moment in common.
+absl::Status AwaitRestorable(const Invocation& cli, Recording& recording) {
+  const absl::Status started = AwaitRecorders(
+      cli, recording, absl::InfiniteDuration(), [](const RecorderInfo& one, absl::Duration) {
+        return one.phase == (one.is_replica ? "standby" : "recording");
+      });
+  if (!started.ok()) return started;
+  return AwaitRecorders(cli, recording, absl::InfiniteDuration(),
+                        [](const RecorderInfo& one, absl::Duration waited) {
+                          return one.is_replica || absl::Seconds(one.age_seconds + 1) <= waited;
+                        });
+}
+
+// Undoes the change if the nodes cannot record with it.
+absl::Status TryRecording(const Invocation& cli, Recording& recording,
+                          const Recording::Settings& settings, bool runs) {
+  absl::StatusOr<Recording::Settings> undo =
+      runs ? recording.AskSettings() : Recording::Settings{{"backup-target", ""}};
+  if (!undo.ok()) return undo.status();
+  std::erase_if(*undo, [&settings](const auto& one) { return !settings.contains(one.first); });
+  absl::Status status = ChangeRecording(cli, recording, settings);
+  if (status.ok()) status = AwaitRestorable(cli, recording);
+  if (!absl::IsAborted(status) || !recording.Change(*undo).ok()) return status;
+  return WithAdvice(absl::FailedPreconditionError(absl::StrCat(
+                        runs ? "the backup keeps its settings" : "the backup was not started",
+                        ", because ", status.message())),
+                    "The nodes open the target and the files themselves, not the tool.");
+}
+
+int ShowRecording(const Invocation& cli, const Recording& recording, const RecorderInfo& first,
+                  const std::string& target) {
+  const std::string key_file =
+      recording.AskSettings().value_or(Recording::Settings())["backup-key-file"].value_or("");
+  if (first.has_own_replicas) {
+    cli.environment.err(
+        "slotmesh: warning: run this command against each replica too, or the backup ends with a "
+        "failover\n");
+  }
+  cli.environment.out(
+      cli.json ? Dump({{"recording", target}, {"key_file", key_file}})
+               : absl::StrCat(first.is_replica ? "After a promotion, this replica records to "
+                                               : "Each moment from now on can be restored from ",
+                              target, ".\n",
+                              key_file.empty() ? "The backup is not encrypted"
+                                               : "The backup is encrypted with the key in ",
+                              key_file, ".\n"));
+  return kExitOk;
+}
+
 int StartRecording(const Invocation& cli, const BackupArguments& args) {
+  if (absl::Status formed = backup::CheckTargetForm(args.target()); !formed.ok())
+    return cli.Fail(formed);
   const auto source = SourceOfBackup(cli);
   if (!source.ok()) return cli.Fail(source.status());
   Recording recording(source->first, source->second, [&cli] { return cli.Connect(); });
   const auto before = recording.Ask();
   if (!before.ok()) return cli.Fail(before.status());
-  const std::string target = AbsolutePath(args.target());
-  const bool runs = before->front().phase != "off" && before->front().phase != "stopping";
-  if (runs && before->front().target != target) {
-    return cli.Fail(
-        WithAdvice(absl::FailedPreconditionError("a continuous backup to " +
-                                                 before->front().target + " is running"),
-                   "End it first with slotmesh backup stop."));
+  const RecorderInfo& first = before->front();
+  const std::string target = PathForNodes(args.target());
+  if (first.runs() && PathForNodes(first.target) != target) {
+    return cli.Fail(WithAdvice(
+        absl::FailedPreconditionError("a continuous backup to " + first.target + " is running"),
+        "End it first with slotmesh backup stop."));
   }
-  const absl::StatusOr<Recording::Settings> settings = RecordingSettings(cli, args, runs);
-  absl::Status status =
-      settings.ok() ? ChangeRecording(cli, recording, *settings) : settings.status();
-  if (!status.ok()) return cli.Fail(status);
-  status = AwaitRecorders(cli, recording, "recording", absl::InfiniteDuration());
-  if (absl::IsAborted(status) && !runs && recording.Change({{"backup-target", ""}}).ok()) {
-    status = WithAdvice(absl::FailedPreconditionError(
-                            absl::StrCat("the backup was not started, because ", status.message())),
-                        "Each node needs the target, the key file and the credentials itself.");
-  }
-  if (!status.ok()) return cli.Fail(status);
-  cli.environment.out(cli.json ? Dump({{"recording", target}})
-                               : absl::StrCat("Recording to ", target,
-                                              ". Each moment from now on can be restored.\n"));
-  return kExitOk;
+  absl::StatusOr<Recording::Settings> settings = RecordingSettings(cli, args, first.runs());
+  if (!settings.ok()) return cli.Fail(settings.status());
+  if (first.runs()) (*settings)["backup-target"] = first.target;
+  const absl::Status started = TryRecording(cli, recording, *settings, first.runs());
+  return started.ok() ? ShowRecording(cli, recording, first, target) : cli.Fail(started);
 }
 
-int StopRecording(const Invocation& cli) {
+int StopRecording(const Invocation& cli, const BackupArguments& args) {
   const auto source = SourceOfBackup(cli);
   if (!source.ok()) return cli.Fail(source.status());
   Recording recording(source->first, source->second, [&cli] { return cli.Connect(); });
+  for (const RecorderInfo& one : recording.Ask().value_or(std::vector<RecorderInfo>())) {
+    if (one.error.empty() || args.accept_data_loss) continue;
+    return cli.Fail(WithAdvice(
+        absl::FailedPreconditionError(absl::StrCat("the target lacks the last ", one.age_seconds,
+                                                   " s, because ", ToText(one.node),
+                                                   " says: ", one.error)),
+        "Repair the target, or add --accept-data-loss to end the backup without them."));
+  }
   absl::Status status = ChangeRecording(cli, recording, {{"backup-target", ""}});
-  if (status.ok()) status = AwaitRecorders(cli, recording, "off", kRecorderStopPatience);
+  if (status.ok()) {
+    status =
+        AwaitRecorders(cli, recording, kRecorderStopPatience,
+                       [](const RecorderInfo& one, absl::Duration) { return one.phase == "off"; });
+  }
   if (!status.ok()) return cli.Fail(status);
   cli.environment.out(cli.json ? Dump({{"recording", nullptr}})
                                : "The continuous backup is off. The target keeps what it has.\n");
@@ -308,6 +367,16 @@ Subcommand BackupStartCommand() {
           .action = WithArguments(&StartRecording, args)};
 }
 
+Subcommand BackupStopCommand() {
+  const auto args = std::make_shared<BackupArguments>();
+  return {.name = "stop",
+          .summary = "End the continuous backup",
+          .options = {{.name = "--accept-data-loss",
+                       .value = &args->accept_data_loss,
+                       .help = "Also if the target fails, and lacks the last writes"}},
+          .action = WithArguments(&StopRecording, args)};
+}
+
 Subcommand BackupListCommand() {
   const auto args = std::make_shared<BackupArguments>();
   std::vector<Option> options = {TargetOption("target", args.get())};
@@ -338,12 +407,8 @@ Subcommand BackupVerifyCommand() {
 std::vector<Subcommand> BackupCommands() {
   return {{.name = "backup",
            .summary = "Full and continuous backups",
-           .subcommands = {
-               BackupNowCommand(),
-               BackupStartCommand(),
-               {.name = "stop", .summary = "End the continuous backup", .action = &StopRecording},
-               BackupListCommand(),
-               BackupVerifyCommand()}}};
+           .subcommands = {BackupNowCommand(), BackupStartCommand(), BackupStopCommand(),
+                           BackupListCommand(), BackupVerifyCommand()}}};
 }
 
 }  // namespace slotmesh::admin

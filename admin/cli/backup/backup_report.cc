@@ -20,6 +20,10 @@ struct BackupRow {
   std::string note = {};
 };
 
+std::string ShortName(const backup::ShardLog& log) {
+  return log.shard().substr(0, sizeof(backup::kStandaloneShard) - 1);
+}
+
 BackupRow RowOfFull(const backup::FullBackup& full) {
   if (!full.fault.ok())
     return {full.started_ms, full.started_ms, "damaged", std::string(full.fault.message())};
@@ -44,10 +48,17 @@ std::vector<BackupRow> BackupRows(const backup::Contents& contents) {
     rows.push_back({range.first_ms, range.last_ms, "continuous", "any moment"});
   }
   for (const backup::ShardLog& log : contents.logs) {
+    for (const backup::Base* base : log.Bases()) {
+      if (!base->manifest.state.resumes || base->name.ms != base->name.position.run.start_ms)
+        continue;
+      rows.push_back({base->name.ms, base->name.ms, "restart",
+                      absl::StrCat("shard ", ShortName(log), " came back with ",
+                                   Counted(base->manifest.file.keys, "key"))});
+    }
     for (const auto& [from_ms, to_ms, bytes] : log.DiscardedWrites()) {
       rows.push_back({from_ms, to_ms, "discarded",
-                      absl::StrCat(HumanBytes(bytes), " of the stream of shard ",
-                                   log.shard().substr(0, 8), ", lost in a failover")});
+                      absl::StrCat(HumanBytes(bytes), " of the stream of shard ", ShortName(log),
+                                   ", lost in a failover")});
     }
   }
   for (const backup::FullBackup& full : contents.fulls) rows.push_back(RowOfFull(full));

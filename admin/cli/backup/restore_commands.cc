@@ -25,13 +25,17 @@
 namespace slotmesh::admin {
 namespace {
 
+constexpr char kLatest[] = "latest";
+
 struct RestoreArguments {
   std::vector<std::string> sources;
-  std::string at;
+  std::string at = kLatest;
   bool with_discarded = false;
   UnpackOptions unpack;
   RestoreOptions options;
   int database = -1;
+  std::string slots;
+  std::string only;
   std::string expiries = "keep";
   std::string to_rdb;
   std::string rdb_for = "valkey";
@@ -115,11 +119,14 @@ class RestoreRun {
   RestoreRun(const Invocation& cli, const RestoreArguments& args)
       : cli_(cli), args_(args), options_(args.options), line_(cli) {
     if (args.database >= 0) options_.choice.database = args.database;
+    options_.choice.ordinary = args.only != "whole";
+    options_.choice.whole = args.only != "ordinary";
     options_.choice.shifts_expiries = args.expiries == "shift";
   }
 
   int Run() {
-    absl::Status done = FindTarget();
+    absl::Status done = ChooseSlots();
+    if (done.ok()) done = FindTarget();
     if (done.ok())
       done = std::ranges::any_of(args_.sources, &IsBackupTarget) ? FromBackup() : FromFiles();
     line_.Close();
@@ -129,6 +136,14 @@ class RestoreRun {
   }
 
  private:
+  absl::Status ChooseSlots() {
+    if (args_.slots.empty()) return absl::OkStatus();
+    options_.choice.hash_slots = slots::SlotSet::Parse(args_.slots);
+    if (options_.choice.hash_slots.has_value()) return absl::OkStatus();
+    return absl::InvalidArgumentError(
+        absl::StrCat("not a list of slots: ", args_.slots, " (for example 0-5460,7000)"));
+  }
+
   // A wrong address or password is reported before the long download.
   absl::Status FindTarget() {
     if (!args_.to_rdb.empty()) return absl::OkStatus();
@@ -141,7 +156,7 @@ class RestoreRun {
   absl::Status FromFiles() {
     const absl::StatusOr<SavedData> data = FindRdbFiles(args_.sources);
     if (!data.ok()) return data.status();
-    return args_.at.empty()
+    return args_.at == kLatest
                ? Deliver(*data)
                : absl::InvalidArgumentError(absl::StrCat("--at needs the target of a backup, and ",
                                                          args_.sources.front(), " is none"));
@@ -151,7 +166,7 @@ class RestoreRun {
     if (args_.sources.size() > 1)
       return absl::InvalidArgumentError("name one backup target, and no file besides");
     std::optional<int64_t> at_ms;
-    if (!args_.at.empty()) {
+    if (args_.at != kLatest) {
       const absl::StatusOr<int64_t> moment = backup::ParseMoment(args_.at, cli_.environment.now());
       if (!moment.ok()) return moment.status();
       at_ms = *moment;
@@ -208,7 +223,8 @@ std::vector<Option> RestoreChoiceOptions(RestoreArguments* args) {
            .completes = Completes::kFile},
           {.name = "--at",
            .value = &args->at,
-           .help = "The moment, such as 2026-01-31T12:00:00Z or '10m ago' (else: the latest)"},
+           .help = "The moment, such as 2026-01-31T12:00:00Z or '10m ago'",
+           .shows_default = true},
           {.name = "--match",
            .value = &choice.patterns,
            .help = "Only keys that match this glob pattern; repeatable",
@@ -220,6 +236,13 @@ std::vector<Option> RestoreChoiceOptions(RestoreArguments* args) {
           {.name = "--database-user",
            .value = &choice.user,
            .help = "Only whole databases of this user"},
+          {.name = "--slots",
+           .value = &args->slots,
+           .help = "Only keys of these hash slots, such as 0-5460,7000"},
+          {.name = "--only",
+           .value = &args->only,
+           .help = "Only this kind of database",
+           .choices = {"ordinary", "whole"}},
           {.name = "--expiries",
            .value = &args->expiries,
            .help = "With shift, each key and field gets the time that it had left",
