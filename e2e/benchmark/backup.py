@@ -1,6 +1,7 @@
 """A full backup, a restore and the continuous recording, each beside the work that it resembles.
 
-The data and the load are those of benchmark.tails. The tool runs on the load generator's core.
+The data and the load are those of benchmark.tails. The tool runs on the load generator's core, and so
+do the threads that spool and upload.
 """
 
 import argparse
@@ -13,17 +14,19 @@ import subprocess
 import time
 from collections.abc import Callable
 
-from benchmark.contenders import cpu_seconds, formed, pinned
+from benchmark.contenders import formed, pinned
 from benchmark.latency import percentiles
 from benchmark.measure import poll_until
 from benchmark.paced_load import PacedLoad
 from benchmark.pipelined_load import Load
-from benchmark.tails import WARM_UP_SECONDS, Bench, Pair, full_sync
+from benchmark.tails import WARM_UP_SECONDS, Bench, Pair, full_sync, save
 from harness.node import Node
 from harness.settings import Settings
 from harness.slots import SLOT_COUNT
+from harness.threads import threads_of
 
 Figures = dict[str, float]
+_CPU_RUNS = 5
 
 
 def _timed(work: Callable[[], object]) -> float:
@@ -67,31 +70,40 @@ class _Round:
             work()
             return float(percentiles(load.finish(begin))[99.9]) * 1000
 
-    def _cpu_per_pipeline(self, node: Node) -> tuple[float, float]:
-        """Of the engine thread, and of the whole process."""
+    def _engine_cpu_per_pipeline(self, node: Node) -> float:
+        """The least of some runs, because other programs only add to it."""
+        runs = []
         with contextlib.closing(Load(node.port, [self._bench.pipelines])) as load:
-            engine, process = _engine_seconds(node), cpu_seconds(node)
-            pipelines = load.run(self._options.seconds)
-        return ((_engine_seconds(node) - engine) / pipelines,
-                (cpu_seconds(node) - process) / pipelines)
+            for _ in range(_CPU_RUNS):
+                before = _engine_seconds(node)
+                pipelines = load.run(self._options.seconds / 2)
+                runs.append((_engine_seconds(node) - before) / pipelines)
+        return min(runs)
 
     def _recording(self, node: Node) -> None:
         target = self._target + "-continuous"
-        before = self._cpu_per_pipeline(node)
+        alone = self._engine_cpu_per_pipeline(node)
         self._tool(node, "backup", "start", "--to", target)
-        during = self._cpu_per_pipeline(node)
+        for thread in threads_of(node.process.pid):
+            if thread.id != node.process.pid:
+                os.sched_setaffinity(thread.id, {self._options.client_core})
+        recording = self._engine_cpu_per_pipeline(node)
+        for thread in threads_of(node.process.pid):
+            os.sched_setaffinity(thread.id, {self._options.server_core})
         self._tool(node, "backup", "stop")
         shutil.rmtree(target)
-        for index, part in enumerate(("engine thread", "whole process")):
-            self.figures[f"recording: CPU of the {part}, to that without"] = (
-                during[index] / before[index])
+        # The node goes on building its replication stream, as one with a replica does.
+        streaming = self._engine_cpu_per_pipeline(node)
+        self.figures["recording: engine CPU, to that with a stream"] = recording / streaming
+        self.figures["recording: engine CPU, to that without a stream"] = recording / alone
 
     def measure_backup(self, rate: float) -> None:
         with self._bench.pair("slotmesh", self._settings) as pair:
             self._recording(pair.source)
-            rest = self._tail(pair, rate, lambda: time.sleep(self._options.seconds))
-            busy = self._tail(pair, rate, lambda: self._back_up(pair))
-            self.figures["backup: p99.9 at half load above that at rest, ms"] = busy - rest
+            for name, work in (("at rest", lambda: time.sleep(self._options.seconds)),
+                               ("in a backup", lambda: self._back_up(pair)),
+                               ("in a BGSAVE", lambda: save(pair))):
+                self.figures[f"p99.9 at half load {name}, ms"] = self._tail(pair, rate, work)
             shutil.rmtree(self._target)
             backup = self.figures["backup: seconds"] = _timed(lambda: self._back_up(pair))
             self.figures["backup: to a full sync"] = backup / _timed(lambda: full_sync(pair))

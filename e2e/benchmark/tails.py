@@ -52,7 +52,7 @@ def _rest(pair: Pair) -> None:
     time.sleep(pair.rest_seconds)
 
 
-def _save(pair: Pair) -> None:
+def save(pair: Pair) -> None:
     pair.source.call("BGSAVE")
     poll_until(lambda: pair.source.info("persistence")["rdb_bgsave_in_progress"] == "0",
                "the save has ended")
@@ -84,7 +84,7 @@ def _slot_move(pair: Pair) -> None:
 
 # Each group needs a new pair, because its last phase uses up the empty node.
 _PHASE_GROUPS: tuple[dict[str, Callable[[Pair], None]], ...] = (
-    {"at rest": _rest, "save": _save, "full sync": full_sync},
+    {"at rest": _rest, "save": save, "full sync": full_sync},
     {"slot move": _slot_move},
 )
 

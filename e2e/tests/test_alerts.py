@@ -277,10 +277,12 @@ class ServerAlertsTest(AlertTest):
         recording.never_fired()
 
         os.rename(target, target + ".away")
+        os.symlink(os.devnull, target)
         await_value(node, "slotmesh_backup_failing", 1)
         recording.passes(6)
         recording.fires("SlotmeshBackupBehind", node)
 
+        os.remove(target)
         os.rename(target + ".away", target)
         await_value(node, "slotmesh_backup_failing", 0)
         recording.passes(1)

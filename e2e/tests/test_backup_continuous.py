@@ -282,7 +282,7 @@ class ContinuousBackupTest(BackupTest):
         self.assertEqual(self.restore(alone)["restored"], 1)
 
     def test_a_shard_that_has_lost_its_data_uploads_its_spool(self):
-        self.form(3, options=QUICK)
+        self.form(3, options={**QUICK, "save": "3600 1"})
         self.backup("start")
         owner = self.cluster.node_of(self.cluster.owners()[hash_slot("b")])
         owner.call("CONFIG", "SET", "backup-key-file", "/missing")

@@ -192,7 +192,7 @@ absl::Status AwaitRecorders(const Invocation& cli, Recording& recording, absl::D
 
 // The second wait proves that the new settings work, and gives the shards a moment in common.
 absl::Status AwaitRestorable(const Invocation& cli, Recording& recording) {
-  const absl::Status started = AwaitRecorders(
+  absl::Status started = AwaitRecorders(
       cli, recording, absl::InfiniteDuration(), [](const RecorderInfo& one, absl::Duration) {
         return one.phase == (one.is_replica ? "standby" : "recording");
       });
