@@ -1,7 +1,7 @@
 """A full backup, a restore and the continuous recording, each beside the work that it resembles.
 
-The data and the load are those of benchmark.tails. The tool runs on the load generator's core, and so
-do the threads that spool and upload.
+The data and the load are those of benchmark.tails. The tool runs on the load generator's core,
+and so do the threads that spool and upload.
 """
 
 import argparse

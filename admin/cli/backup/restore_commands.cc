@@ -25,7 +25,9 @@
 namespace slotmesh::admin {
 namespace {
 
+// The defaults are words, so that an unset shell variable is refused.
 constexpr char kLatest[] = "latest";
+constexpr char kEverySlot[] = "all";
 
 struct RestoreArguments {
   std::vector<std::string> sources;
@@ -34,7 +36,7 @@ struct RestoreArguments {
   UnpackOptions unpack;
   RestoreOptions options;
   int database = -1;
-  std::string slots;
+  std::string slots = kEverySlot;
   std::string only;
   std::string expiries = "keep";
   std::string to_rdb;
@@ -137,9 +139,9 @@ class RestoreRun {
 
  private:
   absl::Status ChooseSlots() {
-    if (args_.slots.empty()) return absl::OkStatus();
+    if (args_.slots == kEverySlot) return absl::OkStatus();
     options_.choice.hash_slots = slots::SlotSet::Parse(args_.slots);
-    if (options_.choice.hash_slots.has_value()) return absl::OkStatus();
+    if (options_.choice.hash_slots.has_value() && !args_.slots.empty()) return absl::OkStatus();
     return absl::InvalidArgumentError(
         absl::StrCat("not a list of slots: ", args_.slots, " (for example 0-5460,7000)"));
   }
