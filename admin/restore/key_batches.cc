@@ -62,10 +62,11 @@ absl::Status KeyBatches::Await() {
   progress_.copied += sent_;
   if (existing_ == 0 && !found_.empty()) first_existing_ = found_.front();
   existing_ += std::exchange(found_, {}).size();
-  if (go_on_(progress_) || progress_.copied == progress_.keys) return absl::OkStatus();
+  if (go_on_(progress_)) return absl::OkStatus();
   if (action_ == ClusterWriter::Action::kLookUp) {
     return absl::CancelledError("interrupted before anything was changed");
   }
+  if (progress_.copied == progress_.keys) return absl::OkStatus();
   return WithAdvice(absl::CancelledError(absl::StrCat("interrupted after ", progress_.copied,
                                                       " of ", progress_.keys, " keys")),
                     "To copy the rest, run the command again with --replace.");
