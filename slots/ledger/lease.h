@@ -98,6 +98,11 @@ class LeaseGrantor {
   void Resume(const slots::ShardId& shard) { withheld_.erase(shard); }
   // True while it is withheld without an end.
   bool IsTakenOver(const slots::ShardId& shard) const;
+  // True while a lease that this leader has granted may still hold.
+  bool HasGranted(const slots::ShardId& shard, absl::Time now) const {
+    const auto granted = granted_.find(shard);
+    return granted != granted_.end() && now < granted->second.over_at;
+  }
   // From when on nobody holds a lease of the shard any more (SAFETY 6). Withhold it first, or it
   // may be renewed.
   absl::Time LeaseOverAt(const slots::ShardId& shard) const;

@@ -181,6 +181,7 @@ class Ledger::Impl {
   // kMembersMax.
   std::map<ShardId, uint64_t> lost_at_;
   uint64_t restored_at_ = 0;
+  uint64_t config_changed_at_ = 0;  // The map's sequence with the last ConfigChanged.
   Leadership told_;
 };
 

@@ -73,6 +73,8 @@ void Ledger::Impl::On(absl::Time now, const NodeId& from, const LeaseAskFrame& f
                        shard->epoch == frame.terms.epoch && shard->primary_boot == frame.terms.boot;
   // A process whose member has registered a successor gets no lease (SAFETY 40).
   if (!its_own || state_.view().BootOf(from) != frame.terms.boot || !KnowsItsLosses(frame)) return;
+  // A primary that was cut off must first learn of revoked users (SAFETY 43).
+  if (frame.sequence < config_changed_at_ && !grantor_.HasGranted(shard->id, now)) return;
   const std::optional<LeaseGrant> grant =
       grantor_.Grant(now, frame.terms, frame.stamp, raft_.majority_round());
   if (!grant.has_value()) return;
@@ -157,6 +159,7 @@ bool Ledger::Impl::WaitsForLease(absl::Time now, const Entry& entry) {
 void Ledger::Impl::NoteLeases(const Entry& entry, const ApplyResult& result) {
   if (const ShardId* shard = ShardTakenOver(entry)) grantor_.Resume(*shard);
   if (!result.changed || result.repeated) return;
+  if (std::holds_alternative<ConfigChanged>(entry.change)) config_changed_at_ = result.sequence;
   // WaitsForFormerProcess has withheld the lease from the old process, not from this one.
   const auto* booted = std::get_if<PrimaryBooted>(&entry.change);
   if (booted != nullptr && !grantor_.IsTakenOver(booted->shard)) grantor_.Resume(booted->shard);

@@ -90,6 +90,23 @@ TEST_F(ControlConfig, Safety43ARestartedNodeServesNothingBeforeItHasTheChangesTh
   EXPECT_EQ(HistoryOf(2), "a,");
 }
 
+TEST_F(ControlConfig, Safety43ANodeThatWasCutOffTakesNoWriteBeforeItHasTheChangesThatItMissed) {
+  Form(3);
+  std::string history;
+  for (int round = 0; round < 20; ++round) {
+    Cut(2);
+    Run(absl::Seconds(20) + round * absl::Milliseconds(37));
+    ASSERT_FALSE(Admits(2, 2));
+    ASSERT_EQ(Await(Append(0, StrCat(round))), absl::OkStatus());
+    history += StrCat(round, ",");
+    sim_->Heal();
+    ASSERT_TRUE(sim_->scheduler().RunUntil([&] { return Admits(2, 2); }, absl::Seconds(60),
+                                           absl::Microseconds(100)));
+    ASSERT_EQ(HistoryOf(2), history);
+    Run(absl::Seconds(5));
+  }
+}
+
 TEST_F(ControlConfig, WithoutAMajorityNothingChangesAndARestartedNodeKeepsWhatItHad) {
   Form(3);
   ASSERT_EQ(Await(Append(0, "a")), absl::OkStatus());

@@ -211,7 +211,9 @@ void ControlNode::StepLease(ControlOutput* out) {
                          .view = publisher_.view(),
                          .lease_deadline = ledger_->lease_deadline(),
                          .is_voter = ledger_->is_voter(),
-                         .majority_round = ledger_->majority_round()};
+                         .majority_round = ledger_->majority_round(),
+                         .config = config_.state().stored->digest(),
+                         .config_behind = config_.state().behind};
   if (lease_.Step(Facts(), input, out)) publisher_.MarkUrgent();
 }
 

@@ -68,11 +68,14 @@ bool LeaseMachine::UpdateLease(const ControlFacts& facts, const LeaseInput& inpu
   for (const uint64_t ticket : std::exchange(decided_offers_, {})) offers_.erase(ticket);
   map_ = input.map;
   view_ = input.view;
-  if (input.lease_deadline == until_ && !lost) return false;
+  const bool resumes = until_ <= facts.now && input.lease_deadline > until_;
+  const absl::Time until = resumes && input.config_behind ? until_ : input.lease_deadline;
+  if (until == until_ && !lost) return false;
   // A lease that ends earlier than announced has been revoked.
-  const bool new_tenure = input.lease_deadline < until_ || lost;
+  const bool new_tenure = until < until_ || lost || (resumes && input.config != config_);
   if (new_tenure) ++tenure_;
-  until_ = input.lease_deadline;
+  if (until > until_) config_ = input.config;
+  until_ = until;
   out->lease = ControlOutput::Lease{tenure_, until_};
   return new_tenure;
 }

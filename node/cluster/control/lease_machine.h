@@ -16,6 +16,8 @@
 //           stays until the engine has the new map, so the other slots stay writable.
 //   32      The deletion of a whole database starts no new tenure, because no other shard gets its
 //           slot before this one has dropped the keys.
+//   43      A lease that has ended resumes only once the node has the users and settings that its
+//           view has decided. If these have changed, a new tenure starts.
 //
 // Thread-compatible. No I/O, no clock and no randomness.
 #ifndef SLOTMESH_NODE_CLUSTER_CONTROL_LEASE_MACHINE_H_
@@ -44,6 +46,8 @@ struct LeaseInput {
   bool is_voter = false;                             // This node's replica of the log has a vote.
   // When a majority last answered this node. Used only while this node leads the ledger.
   absl::Time majority_round = absl::InfinitePast();
+  ledger::ConfigDigest config;  // Of the users and settings in the next picture.
+  bool config_behind = false;   // The view has decided later ones.
 };
 
 class LeaseMachine {
@@ -76,6 +80,7 @@ class LeaseMachine {
 
   uint64_t tenure_ = 0;
   absl::Time until_ = absl::InfinitePast();
+  ledger::ConfigDigest config_;                // When the engine last got a lease.
   std::shared_ptr<const slots::SlotMap> map_;  // From the last Step.
   std::shared_ptr<const ledger::View> view_;   // From the last Step.
   std::map<uint64_t, slots::SlotSet> offers_;  // Slots that the engine gives away, by ticket.

@@ -27,6 +27,7 @@ cc_library(
     srcs = ["library_digest.cc"],
     hdrs = ["library_digest.h"],
     visibility = [
+        "//admin/restore:__pkg__",
         "//functions:__subpackages__",
         "//node:__subpackages__",
     ],
