@@ -174,7 +174,8 @@ class BackupTest(SharedConfigTest):
         def restorable() -> float:
             return max(last for _, last in self.rows("continuous", node))
 
-        now = time.time() + ahead
+        # A write counts from its shard's next mark, which may follow another shard's last one.
+        now = time.time() + ahead + _MARK_SECONDS
         wait_until(lambda: restorable() > now, SECONDS, "the present is restorable", pause=0.1)
         return moment_text(restorable())
 

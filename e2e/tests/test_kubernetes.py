@@ -449,9 +449,10 @@ class KubernetesTest(KubernetesSuite):
         mesh = self.install_for_production("production")
         members = mesh.settle(3)
         primary = mesh.pods()[first_primary(members)]
-        single = self.cluster.endpoints("carts-single", mesh.namespace)
-        self.assertEqual(len(single), 2 * 3)
-        for endpoint in single:
+        # Kubernetes updates the endpoints of each service separately, after a pod is ready.
+        wait_until(lambda: len(self.cluster.endpoints("carts-single", mesh.namespace)) == 2 * 3, 20,
+                   "each pod serves the single port on both families")
+        for endpoint in self.cluster.endpoints("carts-single", mesh.namespace):
             with mesh.connect(*endpoint) as connection:
                 connection.call("INCR", "visits")
         for address in primary.addresses:
