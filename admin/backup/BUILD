@@ -49,6 +49,7 @@ cc_library(
     deps = [
         "//admin/resp:info_fields",
         "//admin/restore:backup_calls",
+        "//admin/rpc:config_edits",
         "//admin/session",
         "@absl",
     ],

@@ -163,9 +163,8 @@ absl::Status FullBackupRun::RunRound(const std::vector<SlotCover::Need>& needs,
   for (Job& job : jobs) {
     if (job.status.ok()) begun.push_back(&job);
   }
-  std::ranges::stable_sort(begun, std::greater(), [](const Job* job) {
-    return std::pair(job->part.state.generation, job->part.state.sequence);
-  });
+  std::ranges::stable_sort(begun, std::greater(),
+                           [](const Job* job) { return job->part.state.map_version(); });
   for (Job* const job : begun) {
     job->part.slots = cover_.Claim(job->need, job->part.state);
     job->part.file.name = absl::StrCat(folder_, "/", ++files_);

@@ -2,7 +2,9 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "admin/resp/info_fields.h"
+#include "admin/rpc/config_edits.h"
 
 namespace slotmesh::admin {
 
@@ -35,10 +37,8 @@ absl::StatusOr<Recording::Settings> Recording::AskSettings() const {
   if (!client.ok()) return client.status();
   const absl::StatusOr<node::ReplyValue> pairs = client->Ask({"CONFIG", "GET", "backup-*"});
   if (absl::Status asked = StatusOfReply(finder_.member(), pairs); !asked.ok()) return asked;
-  Settings settings;
-  for (size_t i = 0; i + 1 < pairs->elements.size(); i += 2)
-    settings[pairs->elements[i].text] = pairs->elements[i + 1].text;
-  return settings;
+  const std::map<std::string, std::string> values = ConfigPairs(*pairs);
+  return Settings(values.begin(), values.end());
 }
 
 absl::StatusOr<std::string> Recording::ChangeServer(const Settings& settings) const {
@@ -57,7 +57,6 @@ absl::StatusOr<std::string> Recording::ChangeServer(const Settings& settings) co
 }
 
 absl::StatusOr<std::string> Recording::Change(const Settings& settings) {
-  using Edit = wire::ChangeConfigRequest::Edit;
   const absl::StatusOr<backup::Layout> layout = finder_.Ask();
   if (!layout.ok()) return layout.status();
   if (!layout->clustered) return ChangeServer(settings);
@@ -65,14 +64,12 @@ absl::StatusOr<std::string> Recording::Change(const Settings& settings) {
   if (!session.ok()) return session.status();
   wire::ChangeConfigRequest request;
   for (const auto& [name, value] : settings) {
-    Edit& edit = *request.add_edits();
-    edit.set_kind(value.has_value() ? Edit::SET_SETTING : Edit::RESET_SETTING);
-    edit.set_name(name);
-    edit.set_value(value.value_or(""));
+    AddEdit(value.has_value() ? ConfigEdit::SET_SETTING : ConfigEdit::RESET_SETTING, name, &request)
+        .set_value(value.value_or(""));
   }
   const auto reply = session->client->Call<wire::ChangeConfigReply>(request);
   if (!reply.ok()) return reply.status();
-  return reply->problems().empty() ? "" : reply->problems(0);
+  return absl::StrJoin(Shortfalls(*reply), " ");
 }
 
 }  // namespace slotmesh::admin

@@ -198,6 +198,7 @@ cc_library(
         "//admin/restore",
         "//admin/restore:import_file",
         "//admin/restore:rdb_export",
+        "//admin/rpc:config_edits",
         "//admin/rpc:wire_names",
         "//admin/session",
         "//admin/session:blocked_node",

@@ -48,13 +48,6 @@ void WarnOfExposedBus(const Invocation& cli) {
       "seen this change. Set tls-cluster yes.\n");
 }
 
-ConfigEdit& EditRequest::Add(ConfigEdit::Kind kind, const std::string& name) {
-  ConfigEdit& edit = *request.add_edits();
-  edit.set_kind(kind);
-  edit.set_name(name);
-  return edit;
-}
-
 int ShowOutcome(const Invocation& cli, const EditRequest& change,
                 const absl::StatusOr<wire::ChangeConfigReply>& reply) {
   if (!reply.ok()) return cli.Fail(ExplainOlderMember(reply.status()));
@@ -67,11 +60,8 @@ int ShowOutcome(const Invocation& cli, const EditRequest& change,
   }
   std::string text = absl::StrCat(PrintableText(change.done),
                                   pending.empty() && problems.empty() ? " on all nodes.\n" : ".\n");
-  if (!pending.empty()) {
-    absl::StrAppend(&text, "Not applied yet on ", absl::StrJoin(pending, ", "),
-                    ".\nA node that is down, cut off or busy applies it later.\n");
-  }
-  for (const std::string& problem : problems) absl::StrAppend(&text, PrintableText(problem), "\n");
+  for (const std::string& line : Shortfalls(*reply))
+    absl::StrAppend(&text, PrintableText(line), "\n");
   cli.environment.out(text);
   return kExitOk;
 }

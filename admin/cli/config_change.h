@@ -7,10 +7,9 @@
 #include "absl/status/statusor.h"
 #include "admin/cli/invocation.h"
 #include "admin/rpc/admin.pb.h"
+#include "admin/rpc/config_edits.h"
 
 namespace slotmesh::admin {
-
-using ConfigEdit = wire::ChangeConfigRequest::Edit;
 
 // A value that must not appear among the program's arguments.
 struct HiddenValue {
@@ -33,7 +32,9 @@ struct EditRequest {
   std::string done;  // The sentence for a success, without a full stop.
   bool carries_password = false;
 
-  ConfigEdit& Add(ConfigEdit::Kind kind, const std::string& name);
+  ConfigEdit& Add(ConfigEdit::Kind kind, const std::string& name) {
+    return AddEdit(kind, name, &request);
+  }
 };
 
 // Prints the outcome, and returns the exit code. A member that has not confirmed is no failure,

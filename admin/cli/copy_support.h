@@ -1,4 +1,4 @@
-// What the subcommands that copy keys share: import, export, restore and backup.
+// The subcommands that copy keys use these helpers: import, export, restore and backup.
 #ifndef SLOTMESH_ADMIN_CLI_COPY_SUPPORT_H_
 #define SLOTMESH_ADMIN_CLI_COPY_SUPPORT_H_
 

@@ -137,9 +137,10 @@ std::string FindingsText(const Findings& findings) {
 }
 
 // Empty without a continuous backup. `title` includes the blanks before the value.
-std::string BackupLine(const wire::ClusterStatus& status, const char* title) {
-  if (!status.has_backup_age_seconds()) return "";
-  return absl::StrCat(title, "restorable up to ", status.backup_age_seconds(), " s ago\n");
+template <typename Reply>
+std::string BackupLine(const Reply& reply, const char* title) {
+  if (!reply.has_backup_age_seconds()) return "";
+  return absl::StrCat(title, "restorable up to ", reply.backup_age_seconds(), " s ago\n");
 }
 
 std::string StandaloneText(const wire::ClusterStatus& status) {
@@ -282,7 +283,7 @@ std::string SlotsText(const wire::ClusterStatus& status) {
 }
 
 std::string CheckText(const wire::CheckReply& reply, bool standalone) {
-  std::string text = FindingsText(reply.findings());
+  std::string text = FindingsText(reply.findings()) + BackupLine(reply, "backup   ");
   const auto is_note = [](const auto& finding) {
     return finding.severity() == wire::Finding::INFO;
   };

@@ -237,6 +237,8 @@ std::string CheckJson(const wire::CheckReply& reply) {
   return Dump({{"ok", ok},
                {"nodes", reply.nodes()},
                {"assigned_slots", reply.assigned_slots()},
+               {"backup_age_seconds",
+                reply.has_backup_age_seconds() ? Json(reply.backup_age_seconds()) : Json()},
                {"findings", FindingList(reply.findings())}});
 }
 

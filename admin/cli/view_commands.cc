@@ -112,6 +112,8 @@ int Check(const Invocation& cli) {
     reply.set_nodes(std::ranges::count_if(
         status->nodes(), [](const wire::Node& node) { return node.health() != "joining"; }));
     reply.set_assigned_slots(status->assigned_slots());
+    if (status->has_backup_age_seconds())
+      reply.set_backup_age_seconds(status->backup_age_seconds());
   } else if (asked.has_value() && absl::IsResourceExhausted(status.status()) &&
              !AdviceOf(status.status()).empty()) {
     *reply.add_findings() = FindingOfRefusal(*asked, status.status());

@@ -1,8 +1,5 @@
 #include "admin/import/library_copy.h"
 
-#include <algorithm>
-#include <iterator>
-#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -11,11 +8,6 @@
 
 namespace slotmesh::admin {
 namespace {
-
-// A FUNCTION request that gets one of these errors may succeed later, or on the next primary.
-constexpr std::string_view kTransientLibraryErrors[] = {
-    "BUSY ",       "CLUSTERDOWN ", "LOADING ",  "MASTERDOWN ",
-    "NOREPLICAS ", "READONLY ",    "TRYAGAIN ", "ERR max number of clients"};
 
 // A node refuses a change once if it looks like a delayed copy of one that another node has made.
 absl::StatusOr<node::ReplyValue> AskForChange(RespClient& client,
@@ -26,9 +18,7 @@ absl::StatusOr<node::ReplyValue> AskForChange(RespClient& client,
 }
 
 absl::Status LibraryError(const std::string& context, const std::string& error) {
-  const bool transient =
-      std::any_of(std::begin(kTransientLibraryErrors), std::end(kTransientLibraryErrors),
-                  [&](std::string_view start) { return error.starts_with(start); });
+  const bool transient = IsTransientError(error);
   return {transient ? absl::StatusCode::kUnavailable : absl::StatusCode::kFailedPrecondition,
           absl::StrCat(context, ": ", error)};
 }

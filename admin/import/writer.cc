@@ -19,15 +19,6 @@ constexpr absl::Duration kWriterPause = absl::Milliseconds(100);
 constexpr const char* kScannedAtOnce = "1000";
 constexpr std::string_view kNoCopies = "NOREPLICAS ";
 
-// Another server, or the same one soon, will take it.
-constexpr std::string_view kPassing[] = {"MOVED ",       "ASK ",     "TRYAGAIN ",
-                                         "CLUSTERDOWN ", "LOADING ", "READONLY ",
-                                         "MASTERDOWN ",  kNoCopies,  "BUSY "};
-bool PassesBy(std::string_view error) {
-  return std::any_of(std::begin(kPassing), std::end(kPassing),
-                     [&](std::string_view code) { return error.starts_with(code); });
-}
-
 bool RefusesPayload(std::string_view error) {
   return error == node::errors::kBadPayload || error == node::errors::kBadDataFormat;
 }
@@ -100,7 +91,7 @@ absl::StatusOr<ClusterWriter::Owner*> ClusterWriter::OwnerOf(const KeyState& sta
 absl::Status ClusterWriter::Select(RespClient& client, int database) const {
   const absl::StatusOr<node::ReplyValue> reply = client.Ask({"SELECT", absl::StrCat(database)});
   if (!reply.ok() || !reply->is_error()) return reply.status();
-  if (PassesBy(reply->text)) return absl::UnavailableError(reply->text);
+  if (IsTransientError(reply->text)) return absl::UnavailableError(reply->text);
   if (reply->text.starts_with("NOPERM ")) {
     return absl::FailedPreconditionError(absl::StrCat(env_.name, ": ", reply->text));
   }
@@ -163,7 +154,7 @@ absl::Status ClusterWriter::ReadReplies(Owner& owner, std::vector<KeyState>& sta
       wish.existing->push_back(states[static_cast<size_t>(index)].key);
     } else if (!reply->is_error()) {
       if (index >= 0) (*again)[static_cast<size_t>(index)] = false;
-    } else if (PassesBy(reply->text)) {
+    } else if (IsTransientError(reply->text)) {
       *why = reply->text;
       owner.lacks_copies = owner.lacks_copies || reply->text.starts_with(kNoCopies);
     } else if (index >= 0 && RefusesPayload(reply->text) &&

@@ -9,6 +9,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "admin/repository/names.h"
@@ -19,6 +20,8 @@ namespace slotmesh::backup {
 
 // The part of the cluster's map by which a restore assigns a shard's keys.
 struct ShardState {
+  std::pair<uint64_t, uint64_t> map_version() const { return {generation, sequence}; }
+
   std::string source;  // The id of the cluster's ledger, or of a standalone server's recording.
   std::string shard;
   bool clustered = false;
@@ -85,6 +88,14 @@ struct FullPart {
 };
 
 struct FullManifest {
+  // The keys and the bytes of all parts.
+  std::pair<uint64_t, uint64_t> Totals() const {
+    std::pair<uint64_t, uint64_t> totals;
+    for (const FullPart& part : parts)
+      totals = {totals.first + part.file.keys, totals.second + part.file.bytes};
+    return totals;
+  }
+
   // All snapshots were taken between these times, by the tool's clock.
   int64_t first_ms = 0;
   int64_t last_ms = 0;

@@ -16,10 +16,6 @@ using Part = RestorePlan::Part;
 // The skew is measured to about a second, and a map takes a moment to reach all shards.
 constexpr int64_t kUnmeasuredSkewMillis = 2000;
 
-std::pair<uint64_t, uint64_t> VersionOf(const ShardState& state) {
-  return {state.generation, state.sequence};
-}
-
 // The cut of each shard that has one, with the newest map first. Empty if one is lacking.
 std::vector<Part> CutsAt(absl::Span<const ShardLog> logs, int64_t ms) {
   std::vector<Part> cuts;
@@ -31,7 +27,7 @@ std::vector<Part> CutsAt(absl::Span<const ShardLog> logs, int64_t ms) {
     shards.push_back(log.shard());
   }
   std::ranges::stable_sort(cuts, std::greater(),
-                           [](const Part& one) { return VersionOf(*one.cut.state); });
+                           [](const Part& one) { return one.cut.state->map_version(); });
   std::ranges::sort(shards);
   if (cuts.empty() || !std::ranges::includes(shards, cuts[0].cut.state->shards)) return {};
   return cuts;
@@ -57,7 +53,7 @@ void FindSources(const ShardLog& log, int64_t ms, slots::SlotSet missing, Displa
   log.ForEachStateBefore(ms, [&](const StateChange& change) {
     (missing & change.state.slots).ForEach([&](slots::Slot slot) {
       Displaced& source = (*found)[slot];
-      if (source.log == nullptr || VersionOf(*source.state) < VersionOf(change.state)) {
+      if (source.log == nullptr || source.state->map_version() < change.state.map_version()) {
         source = {&log, until_ms, &change.state};
       }
     });

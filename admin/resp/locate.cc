@@ -1,5 +1,6 @@
 #include "admin/resp/locate.h"
 
+#include <algorithm>
 #include <map>
 #include <optional>
 #include <utility>
@@ -42,11 +43,7 @@ bool IsUntranslated(const HostPort& node, RespClient& client) {
 std::map<std::string, std::string> AskConfig(RespClient& client,
                                              const std::vector<std::string>& request) {
   const auto reply = client.Ask(request);
-  std::map<std::string, std::string> config;
-  for (size_t i = 0; reply.ok() && i + 1 < reply->elements.size(); i += 2) {
-    config[reply->elements[i].text] = reply->elements[i + 1].text;
-  }
-  return config;
+  return ConfigPairs(reply.value_or(node::ReplyValue()));
 }
 
 // Only a single port knows SENTINEL. A user without the right to it gets NOPERM there.
@@ -88,6 +85,20 @@ std::optional<uint16_t> UnannouncedBusPort(RespClient& client) {
 }
 
 }  // namespace
+
+bool IsTransientError(std::string_view error) {
+  constexpr std::string_view kStarts[] = {
+      "ASK ",   "BUSY ",       "CLUSTERDOWN ", "LOADING ",  "MASTERDOWN ",
+      "MOVED ", "NOREPLICAS ", "READONLY ",    "TRYAGAIN ", "ERR max number of clients"};
+  return std::ranges::any_of(kStarts, [&](std::string_view one) { return error.starts_with(one); });
+}
+
+std::map<std::string, std::string> ConfigPairs(const node::ReplyValue& reply) {
+  std::map<std::string, std::string> pairs;
+  for (size_t i = 0; i + 1 < reply.elements.size(); i += 2)
+    pairs[reply.elements[i].text] = reply.elements[i + 1].text;
+  return pairs;
+}
 
 std::string ToText(const HostPort& address) { return JoinHostPort(address.host, address.port); }
 

@@ -3,9 +3,11 @@
 #define SLOTMESH_ADMIN_RESP_LOCATE_H_
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
@@ -32,6 +34,12 @@ inline constexpr char kLoginAdvice[] = "Give --user and --password-file, or set 
 // The status for the error reply `error` of `node`. A refused login ends with `login_advice`.
 absl::Status FromError(const HostPort& node, const std::string& error,
                        const std::string& login_advice = kLoginAdvice);
+
+// True for an error reply after which the same request may succeed later, or on another node.
+bool IsTransientError(std::string_view error);
+
+// The names and values in a reply to CONFIG GET. Empty for an error reply.
+std::map<std::string, std::string> ConfigPairs(const node::ReplyValue& reply);
 
 struct ClientLogin {
   std::string user;

@@ -10,9 +10,7 @@ absl::Status StatusOfReply(const HostPort& node, const absl::StatusOr<node::Repl
     return absl::UnimplementedError(
         ToText(node) + " has no backups. It runs an older release, or is no slotmesh node");
   }
-  for (const char* const code : {"LOADING ", "TRYAGAIN ", "BUSY ", "CLUSTERDOWN ", "READONLY "}) {
-    if (error.starts_with(code)) return About(node, absl::UnavailableError(error));
-  }
+  if (IsTransientError(error)) return About(node, absl::UnavailableError(error));
   return FromError(node, error);
 }
 

@@ -69,7 +69,8 @@ absl::Status KeyBatches::Await() {
   if (progress_.copied == progress_.keys) return absl::OkStatus();
   return WithAdvice(absl::CancelledError(absl::StrCat("interrupted after ", progress_.copied,
                                                       " of ", progress_.keys, " keys")),
-                    "To copy the rest, run the command again with --replace.");
+                    "To copy the rest, run the command again with --replace. Add --without-config "
+                    "to keep the target's own users and settings.");
 }
 
 }  // namespace slotmesh::admin

@@ -1,4 +1,4 @@
-// Gathers the keys of one database at a time, and hands them to a ClusterWriter in batches.
+// KeyBatches gathers the keys of one database at a time, and hands each batch to a ClusterWriter.
 //
 // Thread-compatible. Another thread writes one batch while the caller gathers the next.
 #ifndef SLOTMESH_ADMIN_RESTORE_KEY_BATCHES_H_

@@ -1,5 +1,5 @@
-// Stands in for all modules while the tool reads an RDB file. It keeps their values, key metadata
-// and auxiliary data as bytes, so that these can be written again. Thread-compatible.
+// OpaqueModules replaces all modules while the tool reads an RDB file. It keeps their values, key
+// metadata and auxiliary data as bytes, so that the tool can write them again. Thread-compatible.
 #ifndef SLOTMESH_ADMIN_RESTORE_OPAQUE_MODULES_H_
 #define SLOTMESH_ADMIN_RESTORE_OPAQUE_MODULES_H_
 

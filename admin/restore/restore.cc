@@ -153,7 +153,12 @@ absl::Status Restorer::PlanTheRest() {
     if (!deliveries.ok()) return deliveries.status();
     module_records_ = *std::move(deliveries);
   }
-  if (options_.without_config || !target_.layout().has_value()) return absl::OkStatus();
+  if (options_.without_config || record_ == backup::ClusterRecord()) return absl::OkStatus();
+  if (!target_.layout().has_value()) {
+    report_.warnings.push_back(absl::StrCat("Users and settings are left out, because of ",
+                                            target_.why_no_layout().message()));
+    return absl::OkStatus();
+  }
   absl::StatusOr<ConfigPlan> config = PlanConfig(record_, options_.replace, target_);
   if (!config.ok()) return config.status();
   config_ = *std::move(config);
@@ -199,7 +204,7 @@ absl::Status Restorer::Write(KeyBatches::GoOn go_on) {
   if (status.ok()) status = WriteKeys(go_on);
   if (status.ok()) status = DeliverModuleRecords(module_records_, Part::kAfterKeys, target_);
   if (!status.ok()) return status;
-  status = ApplyConfig(config_.changes, target_);
+  status = ApplyConfig(config_.changes, target_, &report_.warnings);
   if (status.ok()) return status;
   return absl::FailedPreconditionError(
       absl::StrCat("the keys are restored, but not all users and settings: ", status.message()));

@@ -39,7 +39,8 @@ struct RestoreReport {
   uint64_t new_databases = 0;
   uint64_t users = 0;
   uint64_t settings = 0;
-  std::vector<std::string> kept;  // See ConfigPlan.
+  std::vector<std::string> kept;      // See ConfigPlan.
+  std::vector<std::string> warnings;  // Sentences.
 };
 
 // A cluster's ordinary port gets all databases. Any other target gets either the ordinary ones, or

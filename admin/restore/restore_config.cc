@@ -1,12 +1,15 @@
 #include "admin/restore/restore_config.h"
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
+#include "admin/rpc/config_edits.h"
 #include "admin/rpc/wire_names.h"
+#include "node/cluster/link/library_digest.h"
 #include "node/config/config.h"
 #include "node/config/directives.h"
 #include "slots/tenant_libraries.h"
@@ -36,9 +39,7 @@ absl::StatusOr<Values> AskOwnSettings(const HostPort& member, RespClient& client
   if (absl::Status asked = StatusOfReply(member, pairs); !asked.ok()) return asked;
   const node::Config defaults;
   Values settings;
-  for (size_t i = 0; i + 1 < pairs->elements.size(); i += 2) {
-    const std::string& name = pairs->elements[i].text;
-    const std::string& value = pairs->elements[i + 1].text;
+  for (const auto& [name, value] : ConfigPairs(*pairs)) {
     const node::Directive* const directive = node::FindDirective(name);
     if (directive == nullptr || directive->Get(defaults) != value) settings[name] = value;
   }
@@ -58,23 +59,20 @@ std::vector<std::string> RulesFromScratch(const std::string& rules) {
   return absl::StrSplit("reset " + rules, ' ', absl::SkipEmpty());
 }
 
-absl::Status ApplyToCluster(const backup::ClusterRecord& changes, AdminClient& admin) {
-  using Edit = wire::ChangeConfigRequest::Edit;
+absl::Status ApplyToCluster(const backup::ClusterRecord& changes, AdminClient& admin,
+                            std::vector<std::string>* warnings) {
   wire::ChangeConfigRequest request;
-  const auto add = [&request](Edit::Kind kind, const std::string& name) {
-    Edit* const edit = request.add_edits();
-    edit->set_kind(kind);
-    edit->set_name(name);
-    return edit;
-  };
-  for (const auto& [name, value] : changes.settings) add(Edit::SET_SETTING, name)->set_value(value);
+  for (const auto& [name, value] : changes.settings)
+    AddEdit(ConfigEdit::SET_SETTING, name, &request).set_value(value);
   for (const std::string& name : changes.deleted_users)
-    add(Edit::DELETE_USER, name)->set_lenient(true);
+    AddEdit(ConfigEdit::DELETE_USER, name, &request).set_lenient(true);
   for (const auto& [name, rules] : changes.users) {
-    Edit* const edit = add(Edit::SET_USER, name);
-    for (const std::string& rule : RulesFromScratch(rules)) edit->add_words(rule);
+    ConfigEdit& edit = AddEdit(ConfigEdit::SET_USER, name, &request);
+    for (const std::string& rule : RulesFromScratch(rules)) edit.add_words(rule);
   }
-  return admin.Call<wire::ChangeConfigReply>(request).status();
+  const auto reply = admin.Call<wire::ChangeConfigReply>(request);
+  if (reply.ok()) std::ranges::move(Shortfalls(*reply), std::back_inserter(*warnings));
+  return reply.status();
 }
 
 absl::Status ApplyToServer(const backup::ClusterRecord& changes,
@@ -115,6 +113,22 @@ absl::Status CreateEmptyNamespace(const slots::UserNamespace& wanted, RestoreTar
   return (*target.Admin())->Call<wire::DeleteDatabaseReply>(request).status();
 }
 
+// Removes from *libraries those that the cluster has already. Fails if it has another text.
+absl::Status DropPresentLibraries(AdminClient& admin, const std::string& target,
+                                  LibraryTexts* libraries) {
+  const auto held = admin.Call<wire::LibrariesReply>(wire::LibrariesRequest());
+  if (!held.ok()) return held.status();
+  for (const wire::Library& library : held->libraries()) {
+    const auto saved = libraries->extract(library.name());
+    const std::string& digest = held->clustered() ? library.digest() : library.here();
+    if (saved.empty() || digest == node::LibraryDigestOf(saved.mapped()).ToHex()) continue;
+    return absl::FailedPreconditionError(
+        absl::StrCat(target, " has a different function library '", library.name(),
+                     "' already: with --replace it gets the saved code"));
+  }
+  return absl::OkStatus();
+}
+
 }  // namespace
 
 absl::StatusOr<ConfigPlan> PlanConfig(const backup::ClusterRecord& saved, bool replace,
@@ -146,11 +160,12 @@ absl::StatusOr<ConfigPlan> PlanConfig(const backup::ClusterRecord& saved, bool r
   return plan;
 }
 
-absl::Status ApplyConfig(const backup::ClusterRecord& changes, RestoreTarget& target) {
+absl::Status ApplyConfig(const backup::ClusterRecord& changes, RestoreTarget& target,
+                         std::vector<std::string>* warnings) {
   if (changes == backup::ClusterRecord()) return absl::OkStatus();
   if (!target.clustered()) return ApplyToServer(changes, target.cluster());
   const absl::StatusOr<AdminClient*> admin = target.Admin();
-  return admin.ok() ? ApplyToCluster(changes, **admin) : admin.status();
+  return admin.ok() ? ApplyToCluster(changes, **admin, warnings) : admin.status();
 }
 
 absl::Status CreateDatabases(const std::vector<slots::WholeDatabase>& databases,
@@ -176,27 +191,25 @@ absl::Status CreateDatabases(const std::vector<slots::WholeDatabase>& databases,
   return absl::OkStatus();
 }
 
-absl::Status LoadLibraries(LibraryTexts libraries, bool replace, RestoreTarget& target) {
-  std::vector<std::string> of_tenants;
-  std::erase_if(libraries, [&](const auto& library) {
-    if (slots::LibraryPrefixOf(library.first).empty()) return false;
-    of_tenants.push_back(library.second);
-    return true;
-  });
-  absl::Status loaded =
-      libraries.empty() ? absl::OkStatus() : LibraryCopy(target.cluster(), replace).Sync(libraries);
-  if (!loaded.ok() || of_tenants.empty()) return loaded;
-  const absl::StatusOr<AdminClient*> admin = target.Admin();
-  if (!admin.ok()) return admin.status();
+absl::Status LoadLibraries(const LibraryTexts& libraries, bool replace, RestoreTarget& target) {
+  LibraryTexts shared;
+  LibraryTexts of_tenants;
+  for (const auto& library : libraries)
+    (slots::LibraryPrefixOf(library.first).empty() ? shared : of_tenants).insert(library);
+  if (of_tenants.empty()) return LibraryCopy(target.cluster(), replace).Sync(shared);
   // Only the Admin service takes the libraries of another user.
-  for (const std::string& code : of_tenants) {
+  const absl::StatusOr<AdminClient*> admin = target.Admin();
+  absl::Status status = admin.status();
+  if (status.ok() && !replace)
+    status = DropPresentLibraries(**admin, target.cluster().name, &of_tenants);
+  if (status.ok()) status = LibraryCopy(target.cluster(), replace).Sync(shared);
+  for (const auto& [name, code] : of_tenants) {
     wire::LoadLibraryRequest request;
     request.set_text(code);
     request.set_replace(replace);
-    loaded = (*admin)->Call<wire::LoadLibraryReply>(request).status();
-    if (!loaded.ok() && !absl::StrContains(loaded.message(), "already exists")) return loaded;
+    if (status.ok()) status = (*admin)->Call<wire::LoadLibraryReply>(request).status();
   }
-  return absl::OkStatus();
+  return status;
 }
 
 }  // namespace slotmesh::admin

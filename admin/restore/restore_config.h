@@ -22,8 +22,10 @@ struct ConfigPlan {
 // With `replace`, nothing is kept. REQUIRES: the target has a layout.
 absl::StatusOr<ConfigPlan> PlanConfig(const backup::ClusterRecord& saved, bool replace,
                                       const RestoreTarget& target);
-// It may end the tool's own login, so it is a restore's last step.
-absl::Status ApplyConfig(const backup::ClusterRecord& changes, RestoreTarget& target);
+// It may end the tool's own login, so it is a restore's last step. Adds to *warnings the
+// members that have not applied the change.
+absl::Status ApplyConfig(const backup::ClusterRecord& changes, RestoreTarget& target,
+                         std::vector<std::string>* warnings);
 
 // Creates the `databases` that the target lacks, and the `namespaces` that have none.
 absl::Status CreateDatabases(const std::vector<slots::WholeDatabase>& databases,
@@ -31,7 +33,7 @@ absl::Status CreateDatabases(const std::vector<slots::WholeDatabase>& databases,
                              RestoreTarget& target);
 
 // REQUIRES: the target takes whole databases if a library is a tenant's.
-absl::Status LoadLibraries(LibraryTexts libraries, bool replace, RestoreTarget& target);
+absl::Status LoadLibraries(const LibraryTexts& libraries, bool replace, RestoreTarget& target);
 
 }  // namespace slotmesh::admin
 

@@ -14,6 +14,7 @@ absl::Status RestoreTarget::Inspect() {
   // A user without the right to SERVERBACKUP can still restore keys.
   absl::StatusOr<backup::Layout> layout = finder_.Ask();
   if (absl::IsUnavailable(layout.status())) return layout.status();
+  why_no_layout_ = layout.status();
   if (layout.ok()) layout_ = *std::move(layout);
   return absl::OkStatus();
 }

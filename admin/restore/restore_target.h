@@ -38,6 +38,7 @@ class RestoreTarget {
   bool clustered() const { return clustered_; }
   // As of Inspect(). Absent for a single port, an older release and another server.
   const std::optional<backup::Layout>& layout() const { return layout_; }
+  const absl::Status& why_no_layout() const { return why_no_layout_; }
   bool takes_whole_databases() const { return layout_.has_value() && layout_->clustered; }
   bool HasDatabase(const slots::DatabaseName& name) const;
 
@@ -54,6 +55,7 @@ class RestoreTarget {
   LayoutFinder finder_;
   bool clustered_ = false;
   std::optional<backup::Layout> layout_;
+  absl::Status why_no_layout_;
   // The last used comes last.
   std::vector<std::pair<slots::DatabaseName, std::unique_ptr<ClusterWriter>>> database_writers_;
   std::optional<Session> session_;

@@ -110,4 +110,13 @@ cc_library(
     ],
 )
 
+cc_library(
+    name = "config_edits",
+    hdrs = ["config_edits.h"],
+    deps = [
+        ":admin_proto",
+        "@absl",
+    ],
+)
+
 compile_in_groups(copts = QUICK_TO_COMPILE)

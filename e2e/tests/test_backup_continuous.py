@@ -121,6 +121,61 @@ class ModelTest(BackupTest):
         self.check_moments(writer, begin + 5, seconds_of(self.checkpoint(ahead=5)), skew=5)
         self.assertGreater(self.restore(other, "--dry-run", "--replace")["spread_ms"], 3000)
 
+    def test_through_random_expiries_flushes_databases_module_values_and_outages(self):
+        loaded = {**QUICK, "loadmodule": module("values")}
+        node, _ = self.form(2, options=loaded)
+        self.backup("start", "--base-every", "2s")
+        chance, model, states = random.Random(44), {}, []
+
+        def write(number, key, step):
+            command = chance.choice([("SET", key, step), ("SET", key, step, "EX", 3600),
+                                     ("values.set", key, 5, step)])
+            node.call_single("DEL", key, database=number)
+            node.call_single(*command, database=number)
+            model[f"db{number}", key.encode()] = (command[0] == "SET", "EX" in command)
+
+        def expire(number, key, _):
+            node.call_single("PEXPIRE", key, 1, database=number)
+            wait_until(lambda: not node.call_single("EXISTS", key, database=number), 5, "it expires")
+            model.pop((f"db{number}", key.encode()), None)
+
+        def flush(number, *_):
+            node.call_single("FLUSHDB", database=number)
+            for name in [name for name in model if name[0] == f"db{number}"]:
+                del model[name]
+
+        def reuse_slot(number, key, step):
+            write(number, key, step)
+            self.tool("database", "delete", number, "--yes")
+            flush(number)
+
+        def write_in_outage(*arguments):
+            os.rename(self.target, self.target + ".away")
+            self.write("backups", "a file in place of the folder")
+            write(*arguments)
+            time.sleep(0.3)  # Three uploads fail.
+            os.remove(self.target)
+            os.rename(self.target + ".away", self.target)
+
+        changes = [write] * 12 + [expire, flush, reuse_slot] * 2
+        chance.shuffle(changes)
+        changes.insert(chance.randrange(len(changes)), write_in_outage)
+        for step, change in enumerate(changes):
+            change(chance.randrange(1, 3), chance.choice("ab"), step)
+            states.append((self.checkpoint(), dict(model)))
+        alone = self.standalone(loaded)
+        for moment, wanted in states:
+            alone.call("FLUSHALL")
+            self.restore(alone, "--at", moment, "--module", module("values"),
+                         "--without-module-data", "--without-config")
+            found = {}
+            with alone.connect() as connection:
+                for database, key in contents(alone):
+                    _, kind, ttl = connection.pipeline(
+                        [("SELECT", database.removeprefix("db")), ("TYPE", key), ("TTL", key)])
+                    found[database, key] = (kind == "string", ttl > 0)
+            self.assertEqual(found, wanted, moment)
+
     def test_writes_that_a_failover_discards_return_only_on_request(self):
         nodes = self.form(6, 1, {**QUICK, "cluster-node-timeout": 3000})
         primary = self.cluster.node_of(self.cluster.owners()[hash_slot("b")])
@@ -236,6 +291,7 @@ class ContinuousBackupTest(BackupTest):
                 node.call("SET", f"key{number}", os.urandom(100_000))
             wait_until(lambda: self.json("check", node=node, code=None)["findings"], 20,
                        "check reports the target")
+            self.assertIn("restorable up to", self.tool("check", node=node))
             error = self.json("backup", "stop", node=node, code=1)["error"]
             self.assertIn("the target lacks the last", error)
             os.remove(self.target)

@@ -78,6 +78,12 @@ class FullBackupTest(BackupTest):
         private = next(row for row in other.databases() if row["number"] == 5)
         self.assertEqual((private["maxmemory"], private["isolated"]), (9 << 20, True))
         self.assertIn("already", self.restore(node, code=1)["error"])
+        keyless = ("--database-user", "shop", "--only", "ordinary")
+        self.assertEqual(self.restore(node, *keyless)["libraries"], 1)
+        with node.connect_single() as connection:
+            connection.call("AUTH", "shop", "shop")
+            connection.call("FUNCTION", "LOAD", "REPLACE", LIBRARY + "\n-- changed")
+        self.assertIn("different function library", self.restore(node, *keyless, code=1)["error"])
         self.assertEqual(self.restore(node, "--replace")["restored"], 2)
         self.assertEqual(node.call("CONFIG", "GET", "maxmemory-samples")[1], b"9")
         self.cluster.node_of(self.cluster.owners()[hash_slot("b")]).call("SET", "b", 1)
@@ -89,6 +95,17 @@ class FullBackupTest(BackupTest):
         self.restore(alone, "--at", "", code=2)
         self.restore(alone, "--database-user", "shop")
         self.assertEqual(list(contents(alone)), [("db5", b"private")])
+
+    def test_the_users_of_a_server_return_or_the_report_says_why_not(self):
+        node, alone = self.standalone(), self.standalone()
+        node.call("ACL", "SETUSER", "shop", "on", ">shop", "~shop:*", "+get")
+        self.backup("now", node=node)
+        alone.call("ACL", "SETUSER", "default", "-serverbackup")
+        (warning,) = self.restore(alone)["warnings"]
+        self.assertRegex(warning, "Users and settings are left out.*serverbackup")
+        alone.call("ACL", "SETUSER", "default", "+@all")
+        self.assertEqual(self.restore(alone)["warnings"], [])
+        self.assertEqual(alone.call("ACL", "GETUSER", "shop"), node.call("ACL", "GETUSER", "shop"))
 
     def test_a_modules_values_and_data_return_or_nothing_changes(self):
         loaded = {**QUICK, "loadmodule": module("values")}

@@ -26,7 +26,7 @@ class BackupSource {
   virtual uint64_t slot_changes() const = 0;  // See NodePosition::changes.
   // False while another node may have replaced this primary.
   virtual bool IsSurelyPrimary() const = 0;
-  // Who takes the periodic bases of this node's shard.
+  // Returns which node of this shard takes the periodic bases.
   virtual BaseTaker WhoTakesBases() const = 0;
   // False while the backup of a shard is behind. Pruning could then remove the last moment that all
   // shards have.

@@ -58,7 +58,7 @@ class Housekeeper {
   absl::Status FindExpired(backup::Repository& repository, const Pruning& pruning);
 
   Clock& clock_;
-  std::deque<std::string> expired_;  // Of the worker's thread.
+  std::deque<std::string> expired_;  // Only the worker's thread uses it.
 
   mutable std::mutex mutex_;          // Guards the members below.
   std::shared_ptr<BaseUpload> base_;  // Only the worker's thread uses what it points to.

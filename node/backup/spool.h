@@ -78,7 +78,7 @@ class Spool {
 
   const std::string folder_;
   const std::function<void()> on_due_;
-  // Of the writing thread.
+  // Only the writing thread uses these members.
   uint64_t next_number_ = 0;
   std::shared_ptr<LocalFile> open_;
   File opened_;

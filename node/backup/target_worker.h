@@ -62,7 +62,7 @@ class TargetWorker {
 
   Clock& clock_;
   const Step step_;
-  // Of the worker's thread.
+  // Only the worker's thread uses these members.
   std::optional<backup::Repository> repository_;
   int64_t reopen_ns_ = 0;
 

@@ -91,14 +91,9 @@ int BackUpNow(const Invocation& cli, const BackupArguments& args) {
       cli.environment);
   line.Close();
   if (!stored.ok()) return cli.Fail(stored.status());
-  uint64_t keys = 0;
-  uint64_t bytes = 0;
+  const auto [keys, bytes] = stored->manifest.Totals();
   Json nodes = Json::array();
-  for (const backup::FullPart& part : stored->manifest.parts) {
-    keys += part.file.keys;
-    bytes += part.file.bytes;
-    nodes.push_back(part.node);
-  }
+  for (const backup::FullPart& part : stored->manifest.parts) nodes.push_back(part.node);
   const std::string moment = backup::MomentText(stored->manifest.last_ms);
   cli.environment.out(cli.json ? Dump({{"backup", stored->location},
                                        {"moment", moment},

@@ -30,12 +30,7 @@ BackupRow RowOfFull(const backup::FullBackup& full) {
   if (!full.manifest.has_value())
     return {full.started_ms, full.started_ms, "incomplete",
             full.folder + " is being written, or was interrupted"};
-  uint64_t keys = 0;
-  uint64_t bytes = 0;
-  for (const backup::FullPart& part : full.manifest->parts) {
-    keys += part.file.keys;
-    bytes += part.file.bytes;
-  }
+  const auto [keys, bytes] = full.manifest->Totals();
   return {full.manifest->first_ms, full.manifest->last_ms, "full",
           absl::StrCat(Counted(keys, "key"), ", ", HumanBytes(bytes), " in ", full.folder)};
 }

@@ -98,6 +98,9 @@ void DescribeRestore(const RestoreReport& report, const RestoreOptions& options,
   out->Count("users", report.users,
              absl::StrCat("Users: ", report.users, ". They have their saved passwords."));
   out->Count("settings", report.settings, absl::StrCat("Settings: ", report.settings, "."));
+  out->json["warnings"] = report.warnings;
+  for (const std::string& warning : report.warnings)
+    absl::StrAppend(&out->text, PrintableText(warning), "\n");
   out->json["kept"] = report.kept;
   if (report.kept.empty()) return;
   absl::StrAppend(&out->text, "Without --replace, the target keeps its own ",
