@@ -10,6 +10,7 @@ load(
     "header_library",
     "rapidcheck_library",
     "static_libraries",
+    "system_file",
     "system_library",
 )
 
@@ -180,6 +181,11 @@ rapidcheck_library(name = "rapidcheck")
 system_library(
     name = "luajit",
     packages = ["luajit"],
+)
+
+system_file(
+    name = "chart_js",
+    path = "/usr/share/javascript/chart.js/chart.min.js",
 )
 
 peers(name = "peers")

@@ -69,6 +69,24 @@ header_library = repository_rule(
     /usr/include, or an absolute path.""",
 )
 
+def _system_file_impl(ctx):
+    path = ctx.path(ctx.attr.path)
+    if not path.exists:
+        fail("{} is missing: ./up installs it".format(path))
+    ctx.symlink(path, path.basename)
+    ctx.file("BUILD", "filegroup(name = {}, srcs = [{}], visibility = {})".format(
+        repr(ctx.name),
+        repr(path.basename),
+        repr(["//visibility:public"]),
+    ))
+
+system_file = repository_rule(
+    implementation = _system_file_impl,
+    attrs = {"path": attr.string(mandatory = True)},
+    local = True,
+    doc = "One file of a package, which the build embeds in a program.",
+)
+
 _ARCHIVES_BUILD = """
 cc_library(
     name = "{name}",

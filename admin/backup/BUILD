@@ -47,7 +47,7 @@ cc_library(
     srcs = ["recording.cc"],
     hdrs = ["recording.h"],
     deps = [
-        "//admin/resp:info_fields",
+        "//admin/view:info_fields",
         "//admin/restore:backup_calls",
         "//admin/rpc:config_edits",
         "//admin/session",

@@ -3,8 +3,8 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "admin/resp/info_fields.h"
 #include "admin/rpc/config_edits.h"
+#include "admin/view/info_fields.h"
 
 namespace slotmesh::admin {
 

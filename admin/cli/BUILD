@@ -7,7 +7,7 @@ cc_library(
     srcs = ["render_reply.cc"],
     hdrs = ["render_reply.h"],
     deps = [
-        ":json_output",
+        "//admin/view:json_output",
         "//node/resp:reply_reader",
         "@absl",
         "@nlohmann_json",
@@ -28,10 +28,10 @@ cc_library(
         "table.h",
     ],
     deps = [
-        ":json_output",
         "//admin/rpc:admin_proto",
         "//admin/rpc:wire_names",
         "//admin/session:choose",
+        "//admin/view:json_output",
         "//admin/view:plain_text",
         "//slots:check",
         "//slots:database_text",
@@ -149,6 +149,12 @@ cc_library(
         "import_commands.cc",
         "invocation.cc",
         "layout_commands.cc",
+        "live_view.h",
+        "load/activity_commands.cc",
+        "load/keys_commands.cc",
+        "load/load_commands.cc",
+        "load/member_ports.cc",
+        "load/member_ports.h",
         "member_commands.cc",
         "modules_commands.cc",
         "other_server.cc",
@@ -173,7 +179,7 @@ cc_library(
         ":config_report",
         ":dev",
         ":diagnosis",
-        ":json_output",
+        ":key_search",
         ":kubernetes",
         ":members",
         ":module_report",
@@ -189,8 +195,12 @@ cc_library(
         "//admin/backup:recording",
         "//admin/backup:target_access",
         "//admin/backup:verify",
+        "//admin/console:load_json",
         "//admin/declared:declaration",
         "//admin/import",
+        "//admin/load:client_line",
+        "//admin/load:reports",
+        "//admin/load:totals",
         "//admin/repository:contents",
         "//admin/repository:restore_plan",
         "//admin/repository:time_text",
@@ -205,6 +215,7 @@ cc_library(
         "//admin/session:choose",
         "//admin/session:profile",
         "//admin/store:open_store",
+        "//admin/view:json_output",
         "//admin/view:ownership_text",
         "//admin/view:plain_text",
         "//admin/view:text_file",
@@ -269,12 +280,13 @@ cc_library(
     srcs = ["standalone_status.cc"],
     hdrs = ["standalone_status.h"],
     deps = [
+        "//admin/diagnosis:check",
         "//admin/diagnosis:finding",
-        "//admin/resp:info_fields",
         "//admin/resp:locate",
         "//admin/rpc:admin_proto",
         "//admin/rpc:wire_finding",
         "//admin/view:health_report",
+        "//admin/view:info_fields",
         "//slots:strings",
         "@absl",
     ],
@@ -486,11 +498,11 @@ cc_library(
     srcs = ["config_report.cc"],
     hdrs = ["config_report.h"],
     deps = [
-        ":json_output",
         ":members",
         ":render",
         "//admin/rpc:admin_proto",
         "//admin/session:choose",
+        "//admin/view:json_output",
         "//admin/view:plain_text",
         "@absl",
         "@nlohmann_json",
@@ -498,9 +510,23 @@ cc_library(
 )
 
 cc_library(
-    name = "json_output",
-    hdrs = ["json_output.h"],
-    deps = ["@nlohmann_json"],
+    name = "key_search",
+    srcs = ["load/key_search.cc"],
+    hdrs = ["load/key_search.h"],
+    deps = [
+        "//admin/load:reports",
+        "//admin/load:totals",
+    ],
+)
+
+cc_test(
+    name = "key_search_test",
+    size = "small",
+    srcs = ["load/key_search_test.cc"],
+    deps = [
+        ":key_search",
+        "@gtest",
+    ],
 )
 
 compile_in_groups(copts = QUICK_TO_COMPILE)

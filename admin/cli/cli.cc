@@ -14,6 +14,7 @@
 #include "admin/cli/global_options.h"
 #include "admin/cli/render.h"
 #include "admin/cli/subcommand.h"
+#include "admin/cli/table.h"
 #include "admin/session/advice.h"
 #include "admin/session/profile.h"
 #include "node/process/version.h"
@@ -123,7 +124,8 @@ class Cli {
     try {
       app_.parse(scanned.for_parser);
     } catch (const CLI::CallForHelp&) {
-      environment_.out(cli.json ? FieldsJson({{"help", HelpOf()}}) : HelpOf());
+      environment_.out(cli.json ? FieldsJson({{"help", HelpOf()}})
+                                : Wrapped(HelpOf(), cli.terminal_width()));
       return kExitOk;
     } catch (const CLI::CallForVersion&) {
       environment_.out(VersionOutput(cli.json));

@@ -173,6 +173,20 @@ TEST(ParseMyself, FindsTheBusPortAndSurvivesJunk) {
   EXPECT_FALSE(ParseMyself("a 1:2@x myself - 0 0 1 connected 0").ok());
 }
 
+TEST(Table, DropsColumnsAndThenCutsCellsToFit) {
+  Table table({"KEY~", "TYPE", ">N"});
+  table.Add({"éééééééééé0123456789abcdefghij", "string", "5"});
+  EXPECT_EQ(table.Render(41, {"TYPE"}), table.Render());
+  EXPECT_EQ(table.Render(15, {"TYPE"}), "KEY           N\néééééé...hij  5\n");
+}
+
+TEST(Wrapped, BreaksAtBlanksAndKeepsTheIndentation) {
+  EXPECT_EQ(Wrapped("note  one two three four five\nshort\n", 20),
+            "note  one two three\n      four five\nshort\n");
+  EXPECT_EQ(Wrapped(std::string(25, 'x'), 20), std::string(20, 'x') + "\nxxxxx");
+  EXPECT_EQ(Wrapped(std::string(25, 'x'), 0), std::string(25, 'x'));
+}
+
 TEST(Table, AlignsAndTrims) {
   Table table({"A", ">N", "B"});
   table.Add({"é", "5", ""});

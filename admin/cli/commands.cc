@@ -23,10 +23,12 @@ void AcceptYes(Subcommand* command) {
 std::vector<Subcommand> AllCommands(const CliEnvironment& environment) {
   std::vector<Subcommand> all;
   for (const std::vector<Subcommand>& group :
-       {ViewCommands(), LayoutCommands(), MemberCommands(), DatabaseCommands(), RecoveryCommands(),
-        PodCommands(), CallCommands(), ImportCommands(), BackupCommands(), RestoreCommands(),
-        FunctionsCommands(), ModulesCommands(), UsersCommands(), ConfigCommands(), SecretCommands(),
-        DevCommands(environment), FileCommands(), CompletionCommands()}) {
+       {ViewCommands(),      LoadCommands(),      KeysCommands(),           ActivityCommands(),
+        LayoutCommands(),    MemberCommands(),    DatabaseCommands(),       RecoveryCommands(),
+        PodCommands(),       CallCommands(),      ImportCommands(),         BackupCommands(),
+        RestoreCommands(),   FunctionsCommands(), ModulesCommands(),        UsersCommands(),
+        ConfigCommands(),    SecretCommands(),    DevCommands(environment), FileCommands(),
+        CompletionCommands()}) {
     all.insert(all.end(), group.begin(), group.end());
   }
   for (Subcommand& command : all) AcceptYes(&command);

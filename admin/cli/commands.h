@@ -14,6 +14,9 @@
 namespace slotmesh::admin {
 
 std::vector<Subcommand> ViewCommands();
+std::vector<Subcommand> LoadCommands();
+std::vector<Subcommand> KeysCommands();
+std::vector<Subcommand> ActivityCommands();
 std::vector<Subcommand> LayoutCommands();
 std::vector<Subcommand> MemberCommands();
 std::vector<Subcommand> DatabaseCommands();

@@ -89,7 +89,8 @@ TEST_F(CommandsTest, EveryCommandThatChangesSomethingAcceptsYes) {
               testing::UnorderedElementsAre(
                   "status", "nodes", "slots", "check", "watch", "logs", "modules", "functions list",
                   "functions diff", "database list", "users list", "config get", "config diff",
-                  "check-rdb", "completion", "backup list", "backup verify"));
+                  "check-rdb", "completion", "backup list", "backup verify", "top", "load", "keys",
+                  "slowlog", "clients", "events"));
 }
 
 TEST_F(CommandsTest, ACallThatGrpcCancelsNamesTheMemberThatShutsDown) {

@@ -6,9 +6,9 @@
 #include <tuple>
 
 #include "absl/strings/str_cat.h"
-#include "admin/cli/json_output.h"
 #include "admin/cli/table.h"
 #include "admin/session/choose.h"
+#include "admin/view/json_output.h"
 #include "admin/view/plain_text.h"
 
 namespace slotmesh::admin {

@@ -209,7 +209,7 @@ void PrintNextSteps(const std::vector<DevNode>& nodes, const fs::path& directory
       "\n  redis-cli -p ", nodes[0].single_port(),
       "              the single port, for any client (each node's at its port + ",
       kSinglePortOffset, ")\n  slotmesh status", node, "\n  http://", kHost, ":",
-      port + kHttpOffset, "/         status page\n  http://", kHost, ":", port + kHttpOffset,
+      port + kHttpOffset, "/         console\n  http://", kHost, ":", port + kHttpOffset,
       "/metrics  metrics (each node's at its port + ", kHttpOffset,
       ")\n\nData and logs: ", directory.string(), "\nStop it: slotmesh dev down", dir, "\n"));
 }

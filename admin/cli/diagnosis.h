@@ -17,13 +17,13 @@
 
 namespace slotmesh::admin {
 
-struct MemberAnswers {
+struct SurveyedMember {
   absl::StatusOr<wire::ClusterStatus> status = absl::UnavailableError("it was not asked");
   std::optional<wire::SettingsReply> settings = {};
   ProbeResult probe = {};
   std::optional<wire::ModulesReply> modules = {};
 };
-using Survey = std::map<std::string, MemberAnswers>;  // By the member's id.
+using Survey = std::map<std::string, SurveyedMember>;  // By the member's id.
 
 // Changes the findings of `status`:
 // - Adds the faults that a member reports about itself, and requests that failed.

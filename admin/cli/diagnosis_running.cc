@@ -21,7 +21,7 @@ bool Reports(const wire::ClusterStatus& status, std::initializer_list<State> sta
 
 // A node that refuses the tool cannot say who it is. It counts as the member, because a mistake
 // the other way would lose data.
-bool Runs(const MemberAnswers& answers, const wire::Node& node) {
+bool Runs(const SurveyedMember& answers, const wire::Node& node) {
   if (const wire::Node* const self = answers.status.ok() ? SelfOf(*answers.status) : nullptr) {
     return self->id() == node.id();
   }

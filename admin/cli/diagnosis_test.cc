@@ -30,7 +30,7 @@ class DiagnosisTest : public testing::Test {
     }
   }
 
-  MemberAnswers& member(int number) { return survey_[TestNode(number).ToHex()]; }
+  SurveyedMember& member(int number) { return survey_[TestNode(number).ToHex()]; }
   void Answer(int number, TestView& own) {
     own.view.myself = TestNode(number);
     member(number).status = ToWire(own.Build());
@@ -150,7 +150,7 @@ TEST_F(DiagnosisTest, ANewMemberThatNeverGotTheMapIsCutOffButHoldsNothingBack) {
 }
 
 TEST_F(DiagnosisTest, AShardIsNotGivenUpWhileOneOfItsNodesShowsAnySignOfLife) {
-  const std::vector<MemberAnswers> signs = {
+  const std::vector<SurveyedMember> signs = {
       member(6),
       {.status = absl::UnauthenticatedError("wrong cluster secret")},
       {.probe = {.kind = Kind::kServed, .id = TestNode(6).ToHex()}},
@@ -159,7 +159,7 @@ TEST_F(DiagnosisTest, AShardIsNotGivenUpWhileOneOfItsNodesShowsAnySignOfLife) {
   Kill(3);
   Kill(6);
   EXPECT_THAT(First().command(), HasSubstr("--accept-data-loss"));
-  for (const MemberAnswers& sign : signs) {
+  for (const SurveyedMember& sign : signs) {
     member(6) = sign;
     EXPECT_THAT(Brief(), ElementsAre(HasSubstr("node-cut-off"), "shard-down"));
   }

@@ -28,6 +28,9 @@ struct Invocation {
   const CliEnvironment& environment;
   bool json = false;  // --output json
 
+  // The columns that output must fit on a terminal. 0 elsewhere, because scripts read whole lines.
+  size_t terminal_width() const { return environment.out_terminal ? environment.width : 0; }
+
   // Connects to the first member of --node that answers.
   absl::StatusOr<Session> Connect() const { return admin::Connect(connect, environment); }
   // Finds the member `name` in `status`. If no member has the address `name`, asks the node at that

@@ -150,7 +150,7 @@ int Reshard(const Invocation& cli, const ReshardArguments& args) {
       });
   if (!planned.ok()) return cli.Fail(planned);
   if (args.dry_run && cli.json) cli.environment.out(PlanJson(plan));
-  if (!cli.json) cli.environment.out(PlanText(plan, *names));
+  if (!cli.json) cli.environment.out(PlanText(plan, *names, cli.terminal_width()));
   if (args.dry_run) return kExitOk;
   if (ask && !cli.Confirm(absl::StrCat("Move ", plan.slots_total(), " slots?"))) {
     return cli.Fail(absl::CancelledError("nothing was moved"));
@@ -188,14 +188,46 @@ Subcommand ReshardCommand() {
 }
 
 struct RebalanceArguments {
+  std::string by = "slots";
   std::vector<std::string> weights;  // Each is "NODE=WEIGHT".
-  double threshold_percent = 2;
+  double threshold_percent = -1;     // Negative if it is not given.
   bool dry_run = false;
 };
 
+// Prints the loads and the plan as text. With JSON, it adds the loads to the plan and the result.
+absl::Status RunRebalance(const Invocation& cli, const RebalanceArguments& args,
+                          const wire::RebalanceRequest& request, AdminClient& client,
+                          const wire::ClusterStatus& names, const AdminClient::OnProgress& next) {
+  wire::RebalanceByLoadRequest by_load;
+  by_load.set_by(args.by == "cpu" ? by_load.CPU : by_load.MEMORY);
+  *by_load.mutable_options() = request;
+  const size_t width = args.by == "slots" ? cli.terminal_width() : cli.environment.width;
+  wire::Progress balance;
+  const auto show = [&](wire::Progress progress) {
+    if (progress.phase() == "balance") {
+      balance = progress;
+      if (!cli.json) cli.environment.out(BalanceText(balance, names, args.by == "cpu", width));
+    }
+    if (!cli.json && !progress.plan().empty())
+      cli.environment.out(PlanText(progress, names, width));
+    if (progress.phase() == "plan" || progress.finished()) {
+      *progress.mutable_balances() = balance.balances();
+      *progress.mutable_obstacles() = balance.obstacles();
+    }
+    next(progress);
+  };
+  if (args.by == "slots") return client.Change(request, show);
+  const absl::Status status = client.Change(by_load, show);
+  if (!absl::IsUnimplemented(status)) return status;
+  return absl::FailedPreconditionError("the member runs an older release, which knows no --by");
+}
+
 int Rebalance(const Invocation& cli, const RebalanceArguments& args) {
+  // Measured loads vary more than numbers of slots do.
+  const double usual_threshold = args.by == "slots" ? 2 : 5;
   wire::RebalanceRequest request;
-  request.set_threshold_percent(args.threshold_percent);
+  request.set_threshold_percent(args.threshold_percent < 0 ? usual_threshold
+                                                           : args.threshold_percent);
   request.set_dry_run(args.dry_run);
   for (const std::string& text : args.weights) {
     wire::Weight* const weight = request.add_weights();
@@ -215,21 +247,16 @@ int Rebalance(const Invocation& cli, const RebalanceArguments& args) {
   for (wire::Weight& weight : *request.mutable_weights()) {
     if (auto named = cli.ToId(*names, weight.mutable_node()); !named.ok()) return cli.Fail(named);
   }
-  bool planned = false;
   const auto rebalance = [&](const AdminClient::OnProgress& on_progress) {
-    return session->client->Change(request, [&](const wire::Progress& progress) {
-      if (progress.phase() == "plan" && !progress.plan().empty()) {
-        planned = true;
-        if (cli.json && args.dry_run) cli.environment.out(PlanJson(progress));
-        if (!cli.json) cli.environment.out(PlanText(progress, *names));
-      }
-      on_progress(progress);
-    });
+    return RunRebalance(cli, args, request, *session->client, *names, on_progress);
   };
   if (!cli.json || !args.dry_run) return cli.ShowProgress(rebalance);
-  const absl::Status status = rebalance([](const wire::Progress&) {});
+  wire::Progress plan;
+  const absl::Status status = rebalance([&](const wire::Progress& progress) {
+    if (progress.phase() == "plan") plan = progress;
+  });
   if (!status.ok()) return cli.Fail(status);
-  if (!planned) cli.environment.out(PlanJson(wire::Progress()));
+  cli.environment.out(PlanJson(plan));
   return kExitOk;
 }
 
@@ -237,17 +264,22 @@ Subcommand RebalanceCommand() {
   const auto args = std::make_shared<RebalanceArguments>();
   return {
       .name = "rebalance",
-      .summary = "Even out the slots by weight, or the bytes if there are whole databases",
-      .options = {{.name = "--weight",
+      .summary = "Even out the slots, the memory or the CPU time of the shards",
+      .options = {{.name = "--by",
+                   .value = &args->by,
+                   .help = "What to even out. With whole databases, slots also weighs their bytes",
+                   .shows_default = true,
+                   .choices = {"slots", "memory", "cpu"}},
+                  {.name = "--weight",
                    .value = &args->weights,
                    .help = "NODE=WEIGHT; 1 where none is given, 0 empties a node",
                    .comma_separated = true,
                    .completes = Completes::kMember},
                   {.name = "--threshold",
                    .value = &args->threshold_percent,
-                   .help = "Do nothing if no node is off by more percent",
-                   .range = Option::Range{0, 100},
-                   .shows_default = true},
+                   .help = "Do nothing if no node is off by more percent (default: 2, and 5 for "
+                           "memory and cpu)",
+                   .range = Option::Range{0, 100}},
                   {.name = "--dry-run", .value = &args->dry_run, .help = "Show the plan only"}},
       .action = WithArguments(&Rebalance, args),
   };

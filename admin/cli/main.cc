@@ -46,9 +46,10 @@ std::string ReadHiddenLine() {
   return EVP_read_pw_string(line.data(), kLineBytesMax, "", /*verify=*/0) == 0 ? line.data() : "";
 }
 
-int TerminalWidth() {
+winsize TerminalSize() {
   winsize size{};
-  return ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0 ? size.ws_col : 80;
+  const bool known = ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0;
+  return known ? size : winsize{.ws_row = 0, .ws_col = 80, .ws_xpixel = 0, .ws_ypixel = 0};
 }
 
 // Becomes true at the first SIGINT or SIGTERM from now on. The next one ends the process, even
@@ -97,7 +98,8 @@ CliEnvironment MakeEnvironment() {
           .read_hidden_line = ReadHiddenLine,
           .in_terminal = isatty(STDIN_FILENO) != 0,
           .out_terminal = isatty(STDOUT_FILENO) != 0,
-          .width = TerminalWidth(),
+          .width = TerminalSize().ws_col,
+          .height = TerminalSize().ws_row,
           .now = [] { return absl::Now(); },
           .sleep = [](absl::Duration duration) { absl::SleepFor(duration); },
           .interrupted = Interrupted(),

@@ -86,7 +86,7 @@ class MemberTable {
     }
     table_.Add(Extended(std::move(cells), more));
   }
-  std::string Render() const { return table_.Render(); }
+  const Table& table() const { return table_; }
 
  private:
   std::vector<std::string> Extended(std::vector<std::string> cells,
@@ -120,15 +120,18 @@ const char* SeverityWord(wire::Finding::Severity severity) {
 }
 
 // The command stands alone on its line, so that the user can copy it.
-std::string FindingsText(const Findings& findings) {
+std::string FindingsText(const Findings& findings, size_t width) {
   std::string text;
   for (const wire::Finding& finding : findings) {
-    absl::StrAppendFormat(&text, "%-9s%s%s%s\n", SeverityWord(finding.severity()), finding.state(),
-                          finding.state().empty() ? "" : ": ", PrintableText(finding.text()));
+    text +=
+        Wrapped(absl::StrFormat("%-9s%s%s%s\n", SeverityWord(finding.severity()), finding.state(),
+                                finding.state().empty() ? "" : ": ", PrintableText(finding.text())),
+                width);
     const std::string prose(
         absl::StripTrailingAsciiWhitespace(absl::StripSuffix(finding.advice(), finding.command())));
     for (const std::string& line : {finding.consequence(), prose}) {
-      if (!line.empty()) absl::StrAppend(&text, "         ", PrintableText(line), "\n");
+      if (!line.empty())
+        text += Wrapped(absl::StrCat("         ", PrintableText(line), "\n"), width);
     }
     if (finding.command().empty()) continue;
     absl::StrAppend(&text, "           ", PrintableText(finding.command()), "\n");
@@ -143,7 +146,7 @@ std::string BackupLine(const Reply& reply, const char* title) {
   return absl::StrCat(title, "restorable up to ", reply.backup_age_seconds(), " s ago\n");
 }
 
-std::string StandaloneText(const wire::ClusterStatus& status) {
+std::string StandaloneText(const wire::ClusterStatus& status, size_t width) {
   Table table({"NODE", "ROLE", "VERSION", ">KEYS", ">MEMORY", ">CLIENTS", ">OPS/S"});
   for (const wire::Node& node : status.nodes()) {
     table.Add({AddressText(node), node.role(), node.version(), absl::StrCat(node.keys()),
@@ -151,8 +154,8 @@ std::string StandaloneText(const wire::ClusterStatus& status) {
                HumanCount(node.commands_per_second())});
   }
   return absl::StrCat("standalone  ", status.state(), "\n", BackupLine(status, "backup      "),
-                      "\n", table.Render(), status.findings().empty() ? "" : "\n",
-                      FindingsText(status.findings()));
+                      "\n", table.Render(width, {"VERSION"}), status.findings().empty() ? "" : "\n",
+                      FindingsText(status.findings(), width));
 }
 
 // A line such as "findings 1 error, 2 notes (see below)". Empty if there are no findings.
@@ -169,7 +172,7 @@ std::string FindingsSummary(const Findings& findings) {
   return absl::StrCat("findings ", absl::StrJoin(parts, ", "), " (see below)\n");
 }
 
-std::string MovesText(const wire::ClusterStatus& status) {
+std::string MovesText(const wire::ClusterStatus& status, size_t width) {
   if (status.migrations().empty()) return "";
   Table table({"MOVE", "FROM", "TO", ">SLOTS", "STATE", ">KEYS", ">BYTES", ">TIME"});
   for (const wire::Migration& move : status.migrations()) {
@@ -180,7 +183,7 @@ std::string MovesText(const wire::ClusterStatus& status) {
                move.state(), absl::StrCat(move.keys()), HumanBytes(move.bytes()),
                HumanTime(absl::Seconds(move.seconds()))});
   }
-  return "\n" + table.Render();
+  return "\n" + table.Render(width, {"MOVE", "STATE", "BYTES"});
 }
 
 }  // namespace
@@ -192,8 +195,8 @@ std::string NodeName(const wire::ClusterStatus& status, const std::string& id) {
   return id.empty() ? "-" : id;
 }
 
-std::string StatusText(const wire::ClusterStatus& status) {
-  if (status.standalone()) return StandaloneText(status);
+std::string StatusText(const wire::ClusterStatus& status, size_t width) {
+  if (status.standalone()) return StandaloneText(status, width);
   int voters = 0;
   MemberTable table(status,
                     {"NODE", "ROLE", "HEALTH", ">SLOTS", ">KEYS", ">MEMORY", ">CLIENTS", ">OPS/S"});
@@ -224,16 +227,22 @@ std::string StatusText(const wire::ClusterStatus& status) {
   }
   absl::StrAppend(&text, "keys     ", KeysSummary(status), "\n", BackupLine(status, "backup   "),
                   FindingsSummary(status.findings()));
-  absl::StrAppend(&text, "\n", table.Render(), MovesText(status));
-  if (!status.findings().empty()) absl::StrAppend(&text, "\n", FindingsText(status.findings()));
-  return text;
+  return absl::StrCat(
+      Wrapped(text, width), "\n",
+      table.table().Render(width, {"CLIENTS", "LAG", "OPS/S", "MEMORY", "KEYS", "LINK", "PRIMARY"}),
+      MovesText(status, width), status.findings().empty() ? "" : "\n",
+      FindingsText(status.findings(), width));
 }
 
-std::string NodesText(const wire::ClusterStatus& status) {
+std::string NodesText(const wire::ClusterStatus& status, size_t width) {
+  // All commands accept the start of an id.
+  constexpr size_t kFullIdWidth = 200;
+  const size_t id_digits = width == 0 || width >= kFullIdWidth ? std::string::npos : 8;
   MemberTable table(status, {"ID", "ADDRESS", "ROLE", "HEALTH", "VOTER", ">EPOCH", ">HEARD", "BUS",
-                             "HTTP", "VERSION", "SLOTS"});
+                             "HTTP", "VERSION", "SLOTS~"});
   for (const wire::Node* const node : Sorted(status)) {
-    table.Add(*node, {node->id(), AddressText(*node) + (node->myself() ? "*" : ""), node->role(),
+    table.Add(*node, {node->id().substr(0, id_digits),
+                      AddressText(*node) + (node->myself() ? "*" : ""), node->role(),
                       node->health(), node->voter() ? "yes" : "no", absl::StrCat(node->epoch()),
                       node->myself() || node->health() == "unreachable"
                           ? "-"
@@ -241,7 +250,9 @@ std::string NodesText(const wire::ClusterStatus& status) {
                       absl::StrCat(node->bus_port()), absl::StrCat(node->http_port()),
                       HasNumbers(*node) ? node->version() : "-", Shortened(node->slots())});
   }
-  return table.Render() + "* answered\n" + RememberedNote(status);
+  return table.table().Render(width, {"HTTP", "BUS", "EPOCH", "LAG", "HEARD", "LINK", "VERSION",
+                                      "VOTER", "PRIMARY"}) +
+         "* answered\n" + Wrapped(RememberedNote(status), width);
 }
 
 namespace {
@@ -271,7 +282,7 @@ std::vector<OwnedRange> Ranges(const wire::ClusterStatus& status) {
 
 }  // namespace
 
-std::string SlotsText(const wire::ClusterStatus& status) {
+std::string SlotsText(const wire::ClusterStatus& status, size_t width) {
   Table table({">FIRST", ">LAST", ">COUNT", "NODE", "ID"});
   for (const OwnedRange& owned : Ranges(status)) {
     table.Add({absl::StrCat(owned.range.first), absl::StrCat(owned.range.last),
@@ -279,11 +290,11 @@ std::string SlotsText(const wire::ClusterStatus& status) {
                owned.owner == nullptr ? "nobody" : AddressText(*owned.owner),
                owned.owner == nullptr ? "-" : owned.owner->id()});
   }
-  return table.Render() + RememberedNote(status);
+  return table.Render(width, {"ID"}) + Wrapped(RememberedNote(status), width);
 }
 
-std::string CheckText(const wire::CheckReply& reply, bool standalone) {
-  std::string text = FindingsText(reply.findings()) + BackupLine(reply, "backup   ");
+std::string CheckText(const wire::CheckReply& reply, bool standalone, size_t width) {
+  std::string text = FindingsText(reply.findings(), width) + BackupLine(reply, "backup   ");
   const auto is_note = [](const auto& finding) {
     return finding.severity() == wire::Finding::INFO;
   };
@@ -302,18 +313,40 @@ std::string LogLineText(const wire::LogLine& line) {
   return absl::StrCat(time, " ", line.level(), "  ", PrintableText(line.text()), "\n");
 }
 
-std::string PlanText(const wire::Progress& plan, const wire::ClusterStatus& status) {
-  Table table({"FROM", "TO", ">COUNT", "SLOTS"});
+std::string PlanText(const wire::Progress& plan, const wire::ClusterStatus& status, size_t width) {
+  Table table({"FROM", "TO", ">COUNT", "SLOTS~"});
   for (const wire::PlannedMove& move : plan.plan()) {
-    const std::string cargo = move.has_database()
-                                  ? absl::StrCat(slots::Describe(FromWire(move.database())), " (",
-                                                 HumanBytes(move.bytes()), ")")
-                                  : Shortened(move.slots());
+    std::string cargo =
+        move.has_database() ? slots::Describe(FromWire(move.database())) : Shortened(move.slots());
+    if (move.has_database() || move.bytes() > 0)
+      absl::StrAppend(&cargo, " (", HumanBytes(move.bytes()), ")");
     table.Add({move.from_node().empty() ? "(no owner)" : NodeName(status, move.from_node()),
                NodeName(status, move.to_node()),
                move.has_database() ? "-" : absl::StrCat(move.slot_count()), cargo});
   }
-  return table.Render();
+  return table.Render(width);
+}
+
+std::string BalanceText(const wire::Progress& balance, const wire::ClusterStatus& status,
+                        bool by_cpu, size_t width) {
+  const auto load = [by_cpu](double amount) {
+    return by_cpu ? HumanPercent(amount, 1e9) : HumanBytes(static_cast<uint64_t>(amount));
+  };
+  Table table({"SHARD~", by_cpu ? ">CPU" : ">MEMORY", ">OF SHARE", ">AFTER", ">OF SHARE", ">SLOTS",
+               ">AFTER"});
+  for (const wire::Node* const node : Sorted(status)) {
+    const auto shard = std::ranges::find_if(
+        balance.balances(), [&](const auto& one) { return one.node() == node->id(); });
+    if (shard == balance.balances().end()) continue;
+    table.Add({AddressText(*node), load(shard->before()),
+               HumanPercent(shard->before(), shard->share()), load(shard->after()),
+               HumanPercent(shard->after(), shard->share()), absl::StrCat(shard->slots_before()),
+               absl::StrCat(shard->slots_after())});
+  }
+  std::string text = table.Render(width) + "\n";
+  for (const std::string& obstacle : balance.obstacles())
+    text += Wrapped(PrintableText(obstacle) + "\n", width);
+  return balance.obstacles().empty() ? text : text + "\n";
 }
 
 std::string DatabasesText(const std::vector<DatabaseRow>& rows, const wire::ClusterStatus& status) {

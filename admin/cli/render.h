@@ -16,12 +16,17 @@
 
 namespace slotmesh::admin {
 
-std::string StatusText(const wire::ClusterStatus& status);
-std::string NodesText(const wire::ClusterStatus& status);
-std::string SlotsText(const wire::ClusterStatus& status);
-std::string CheckText(const wire::CheckReply& reply, bool standalone = false);
+// A text fits `width` columns, unless that is 0.
+std::string StatusText(const wire::ClusterStatus& status, size_t width = 0);
+std::string NodesText(const wire::ClusterStatus& status, size_t width = 0);
+std::string SlotsText(const wire::ClusterStatus& status, size_t width = 0);
+std::string CheckText(const wire::CheckReply& reply, bool standalone = false, size_t width = 0);
 // `status` names the nodes.
-std::string PlanText(const wire::Progress& plan, const wire::ClusterStatus& status);
+std::string PlanText(const wire::Progress& plan, const wire::ClusterStatus& status,
+                     size_t width = 0);
+// The shards' loads before and after a rebalance by memory or by CPU, and its obstacles.
+std::string BalanceText(const wire::Progress& balance, const wire::ClusterStatus& status,
+                        bool by_cpu, size_t width);
 
 struct DatabaseRow {
   wire::Database database;

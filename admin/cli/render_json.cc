@@ -1,20 +1,17 @@
 // The JSON half of render.h.
+#include <cmath>
 #include <nlohmann/json.hpp>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/time/time.h"
-#include "admin/cli/json_output.h"
 #include "admin/cli/render.h"
 #include "admin/session/choose.h"
+#include "admin/view/json_output.h"
 #include "slots/slot_set.h"
 
 namespace slotmesh::admin {
 namespace {
-
-std::string DumpOnOneLine(const Json& json) {
-  return json.dump(-1, ' ', false, Json::error_handler_t::replace);
-}
 
 Json NodeObject(const wire::ClusterStatus& status, const wire::Node& node) {
   return {{"id", node.id()},
@@ -114,11 +111,25 @@ Json PlanList(const wire::Progress& plan) {
                      {"to", move.to_node()},
                      {"slots", move.slots()},
                      {"slot_count", move.slot_count()}});
-    if (!move.has_database()) continue;
-    moves.back()["database"] = NameObject(move.database());
-    moves.back()["bytes"] = move.bytes();
+    if (move.has_database()) moves.back()["database"] = NameObject(move.database());
+    if (move.has_database() || !plan.balances().empty()) moves.back()["bytes"] = move.bytes();
   }
   return moves;
+}
+
+Json WithBalances(const wire::Progress& progress, Json object) {
+  if (progress.balances().empty()) return object;
+  for (const wire::ShardBalance& shard : progress.balances()) {
+    object["shards"].push_back({{"node", shard.node()},
+                                {"share", std::llround(shard.share())},
+                                {"before", std::llround(shard.before())},
+                                {"after", std::llround(shard.after())},
+                                {"slots_before", shard.slots_before()},
+                                {"slots_after", shard.slots_after()}});
+  }
+  object["obstacles"] =
+      std::vector<std::string>(progress.obstacles().begin(), progress.obstacles().end());
+  return object;
 }
 
 }  // namespace
@@ -243,17 +254,17 @@ std::string CheckJson(const wire::CheckReply& reply) {
 }
 
 std::string PlanJson(const wire::Progress& plan) {
-  return Dump({{"slots", plan.slots_total()}, {"moves", PlanList(plan)}});
+  return Dump(WithBalances(plan, {{"slots", plan.slots_total()}, {"moves", PlanList(plan)}}));
 }
 
 std::string ResultJson(const wire::Progress& last, double seconds) {
-  return Dump({{"ok", last.finished()},
-               {"text", last.text()},
-               {"moved_slots", last.slots_done()},
-               {"moved_databases", last.databases_done()},
-               {"keys", last.keys()},
-               {"bytes", last.bytes()},
-               {"seconds", seconds}});
+  return Dump(WithBalances(last, {{"ok", last.finished()},
+                                  {"text", last.text()},
+                                  {"moved_slots", last.slots_done()},
+                                  {"moved_databases", last.databases_done()},
+                                  {"keys", last.keys()},
+                                  {"bytes", last.bytes()},
+                                  {"seconds", seconds}}));
 }
 
 std::string RestartedJson(const std::vector<std::string>& ids, double seconds) {

@@ -4,7 +4,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "admin/cli/json_output.h"
+#include "admin/view/json_output.h"
 
 namespace slotmesh::admin {
 namespace {

@@ -75,8 +75,9 @@ TEST_F(RenderTest, MemberWithOnlyATlsPortShowsThatAddress) {
   primary_.set_tls_port(7400);
   primary_.set_host("2001:db8::1");
   primary_.set_slots("0-5");
-  for (const auto render : {StatusText, NodesText, SlotsText, NodesJson, SlotsJson}) {
-    EXPECT_THAT(render(status_), HasSubstr("[2001:db8::1]:7400"));
+  for (const std::string& text : {StatusText(status_), NodesText(status_), SlotsText(status_),
+                                  NodesJson(status_), SlotsJson(status_)}) {
+    EXPECT_THAT(text, HasSubstr("[2001:db8::1]:7400"));
   }
 }
 
@@ -118,7 +119,7 @@ TEST_F(RenderTest, RememberedMapIsMarkedAndUnknownKeysAreNotCountedAsZero) {
   EXPECT_THAT(StatusText(status_), Not(HasSubstr("remembered")));
   status_.set_remembered(true);
   for (const auto render : {StatusText, NodesText, SlotsText}) {
-    EXPECT_THAT(render(status_), HasSubstr("remembered from the asked node's files"));
+    EXPECT_THAT(render(status_, /*width=*/0), HasSubstr("remembered from the asked node's files"));
   }
   for (const auto render : {StatusJson, NodesJson, SlotsJson}) {
     EXPECT_EQ(Json::parse(render(status_))["remembered"], true);

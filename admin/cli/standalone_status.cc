@@ -1,207 +1,35 @@
 #include "admin/cli/standalone_status.h"
 
-#include <map>
-#include <string>
-#include <utility>
 #include <vector>
 
 #include "absl/strings/numbers.h"
-#include "absl/strings/str_split.h"
-#include "admin/diagnosis/finding.h"
-#include "admin/resp/info_fields.h"
+#include "admin/diagnosis/check_standalone.h"
 #include "admin/rpc/wire_finding.h"
-#include "admin/view/health_report.h"
-#include "slots/strings.h"
 
 namespace slotmesh::admin {
-namespace {
-
-class StandaloneCheck {
- public:
-  StandaloneCheck(const HostPort& node, std::string_view info)
-      : address_(ToText(node)), fields_(ParseInfoFields(info)) {}
-
-  std::string Text(const std::string& name) const {
-    const auto found = fields_.find(name);
-    return found == fields_.end() ? "" : found->second;
-  }
-  uint64_t Number(const std::string& name) const { return NumberIn(Text(name)); }
-
-  // A database's field is "db0:keys=1,expires=0".
-  uint64_t Keys() const {
-    uint64_t keys = 0;
-    for (const auto& [name, value] : fields_) {
-      if (!name.starts_with("db") || !value.starts_with("keys=")) continue;
-      const size_t begin = value.find('=') + 1;
-      keys += NumberIn(value.substr(begin, value.find(',') - begin));
-    }
-    return keys;
-  }
-
-  std::vector<Finding> Run(uint64_t min_replicas) {
-    CheckService();
-    CheckFiles();
-    CheckMemory();
-    CheckReplication(min_replicas);
-    CheckCertificate();
-    CheckBackup();
-    return std::move(findings_);
-  }
-
- private:
-  using Severity = Finding::Severity;
-  using State = ClusterCondition;
-
-  static uint64_t NumberIn(const std::string& text) {
-    uint64_t number = 0;
-    return absl::SimpleAtoi(text, &number) ? number : 0;
-  }
-  std::string Call(std::string_view command) const {
-    return StrCat("slotmesh call ", ShellWord(address_), " ", command);
-  }
-  std::string Logs() const { return StrCat("slotmesh logs ", ShellWord(address_)); }
-
-  void CheckService() {
-    if (Text("loading") == "1") {
-      findings_.push_back({.severity = Severity::kError,
-                           .state = State::kLoading,
-                           .cause = StrCat(address_, " is loading its data"),
-                           .consequence = "Requests to it fail with LOADING.",
-                           .advice = "Wait."});
-    }
-    if (Text("paused_reason") != "client_pause") return;
-    findings_.push_back({.severity = Severity::kError,
-                         .state = State::kClientsPaused,
-                         .cause = StrCat(address_, " is paused by CLIENT PAUSE"),
-                         .consequence = "Writes to it wait until the pause ends.",
-                         .advice = "If the pause is not intended, end it",
-                         .command = Call("CLIENT UNPAUSE")});
-  }
-
-  void CheckFiles() {
-    const std::pair<const char*, const char*> files[] = {
-        {"rdb_last_bgsave_status", "save its RDB file"},
-        {"aof_last_write_status", "write its append-only file"},
-        {"aof_last_bgrewrite_status", "rewrite its append-only file"}};
-    for (const auto& [field, what] : files) {
-      if (Text(field) != "err") continue;
-      findings_.push_back(
-          {.severity = Severity::kError,
-           .state = State::kSaveFailing,
-           .cause = StrCat(address_, " cannot ", what),
-           .consequence = "Writes may fail with MISCONF, and a restart may lose writes.",
-           .advice = "Free space on its disk, or repair its directory. Its log names the reason",
-           .command = Logs()});
-    }
-  }
-
-  // A cache that evicts is full by design. It stays above its limit only if it finds no key to
-  // evict.
-  void CheckMemory() {
-    constexpr uint64_t kMiB = 1 << 20;
-    const uint64_t limit = Number("maxmemory");
-    const uint64_t used = Number("used_memory") - Number("mem_not_counted_for_evict");
-    const bool evicts = Text("maxmemory_policy") != "noeviction";
-    const bool full = used > limit && (!evicts || Number("current_eviction_exceeded_time") >= 1000);
-    const bool nearly_full = !evicts && used >= limit / 100 * kNearlyFullPercent;
-    if (limit == 0 || Text("role") != "master" || (!full && !nearly_full)) return;
-    findings_.push_back(
-        {.severity = full ? Severity::kError : Severity::kWarning,
-         .state = State::kMemoryFull,
-         .cause = StrCat(address_, " uses ", used / kMiB, " MiB with a maxmemory of ", limit / kMiB,
-                         " MiB, and cannot evict keys"),
-         .consequence = "Above the limit, writes that need memory fail with OOM.",
-         .advice = "Delete keys, or set an evicting maxmemory-policy. If its machine has memory to "
-                   "spare, raise the limit",
-         .command = Call(StrCat("CONFIG SET maxmemory ", used / kMiB * 3 / 2 + 2, "mb"))});
-  }
-
-  void CheckReplication(uint64_t min_replicas) {
-    const std::string primary = StrCat(Text("master_host"), ":", Text("master_port"));
-    if (Text("master_sync_in_progress") == "1") {
-      findings_.push_back({.state = State::kReplicaSyncing,
-                           .cause = StrCat(address_, " is taking a copy from ", primary)});
-    } else if (Text("master_link_status") == "down") {
-      findings_.push_back(
-          {.severity = Severity::kWarning,
-           .state = State::kReplicaLinkDown,
-           .cause = StrCat(address_, " has no link to its primary ", primary),
-           .consequence = "Its copy gets older.",
-           .advice = "Check masterauth, TLS and the network. The log shows the attempts",
-           .command = Logs()});
-    }
-    const bool too_few =
-        !Text("min_slaves_good_slaves").empty() && Number("min_slaves_good_slaves") < min_replicas;
-    if (!too_few || Text("role") != "master") return;
-    findings_.push_back(
-        {.severity = Severity::kError,
-         .state = State::kTooFewCopies,
-         .cause =
-             StrCat(address_, " has fewer up-to-date replicas than min-replicas-to-write requires"),
-         .consequence = "Writes to it fail with NOREPLICAS.",
-         .advice = "Start or add a replica. To accept writes with fewer copies until then",
-         .command =
-             Call(StrCat("CONFIG SET min-replicas-to-write ", Number("min_slaves_good_slaves")))});
-  }
-
-  void CheckCertificate() {
-    constexpr uint64_t kDaySeconds = 24 * 60 * 60;
-    if (Text("tls_server_cert_serial").empty() || Text("tls_server_cert_serial") == "none") return;
-    const uint64_t seconds = Number("tls_server_cert_expires_in_seconds");
-    if (seconds > kCertificateNoticeDays * kDaySeconds) return;
-    findings_.push_back(
-        {.severity = seconds == 0 ? Severity::kError : Severity::kWarning,
-         .state = seconds == 0 ? State::kCertificateExpired : State::kCertificateExpiring,
-         .cause =
-             StrCat("the TLS certificate of ", address_,
-                    seconds == 0 ? " has expired"
-                                 : " expires within " + Counted(seconds / kDaySeconds + 1, "day")),
-         .consequence = "New TLS connections fail after its expiry.",
-         .advice = "Replace its certificate files, and let it check for new ones",
-         .command = Call("CONFIG SET tls-auto-reload-interval 60")});
-  }
-
-  void CheckBackup() {
-    const uint64_t age = Number("backup_restorable_age_seconds");
-    if (Text("backup_error").empty() && age <= kBackupAgeSecondsMax) return;
-    findings_.push_back(
-        {.severity = Severity::kWarning,
-         .state = State::kBackupBehind,
-         .cause = StrCat("the continuous backup fails or is behind on ", address_),
-         .consequence = StrCat("The last moment that it can restore is ", age, " s old."),
-         .advice = "Repair the target or the node's disk. backup_error names the cause",
-         .command = Call("INFO persistence")});
-  }
-
-  const std::string address_;
-  const InfoFields fields_;
-  std::vector<Finding> findings_;
-};
-
-}  // namespace
 
 wire::ClusterStatus StandaloneStatus(const HostPort& node, std::string_view info,
                                      uint64_t min_replicas) {
-  StandaloneCheck check(node, info);
+  const InfoFields fields = ParseInfoFields(info);
   wire::ClusterStatus status;
   status.set_standalone(true);
   wire::Node& row = *status.add_nodes();
   row.set_host(node.host);
   row.set_port(node.port);
-  row.set_role(check.Text("role") == "master" ? "primary" : "replica");
+  row.set_role(InfoField(fields, "role") == "master" ? "primary" : "replica");
   row.set_health("online");
   row.set_myself(true);
   row.set_measured(true);
-  row.set_version(check.Text("slotmesh_version"));
-  row.set_keys(check.Keys());
-  row.set_memory_bytes(check.Number("used_memory"));
-  row.set_clients(check.Number("connected_clients"));
-  row.set_commands_per_second(static_cast<double>(check.Number("instantaneous_ops_per_sec")));
-  row.set_replication_offset(check.Number("master_repl_offset"));
-  row.set_link(check.Text("master_link_status"));
-  if (uint32_t age = 0; absl::SimpleAtoi(check.Text("backup_restorable_age_seconds"), &age))
+  row.set_version(InfoField(fields, "slotmesh_version"));
+  row.set_keys(InfoKeys(fields));
+  row.set_memory_bytes(InfoNumber(fields, "used_memory"));
+  row.set_clients(InfoNumber(fields, "connected_clients"));
+  row.set_commands_per_second(static_cast<double>(InfoNumber(fields, "instantaneous_ops_per_sec")));
+  row.set_replication_offset(InfoNumber(fields, "master_repl_offset"));
+  row.set_link(InfoField(fields, "master_link_status"));
+  if (uint32_t age = 0; absl::SimpleAtoi(InfoField(fields, "backup_restorable_age_seconds"), &age))
     status.set_backup_age_seconds(age);
-  const std::vector<Finding> findings = check.Run(min_replicas);
+  const std::vector<Finding> findings = CheckStandalone(ToText(node), fields, min_replicas);
   for (const Finding& finding : findings) *status.add_findings() = ToWire(finding);
   status.set_state(HealthOf(findings) == "error" ? "fail" : "ok");
   return status;

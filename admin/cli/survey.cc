@@ -37,7 +37,7 @@ struct Surveyor {
   }
 
   void Ask(const wire::ClusterStatus& status, const wire::Node& node, AdminClient* bus,
-           const OpenConnection& open, MemberAnswers* answers) const {
+           const OpenConnection& open, SurveyedMember* answers) const {
     if (node.myself()) {
       answers->status = status;
     } else if (bus != nullptr) {

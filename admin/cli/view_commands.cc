@@ -9,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "admin/cli/commands.h"
 #include "admin/cli/diagnosis.h"
+#include "admin/cli/live_view.h"
 #include "admin/cli/members.h"
 #include "admin/cli/render.h"
 #include "admin/cli/standalone.h"
@@ -19,21 +20,20 @@
 namespace slotmesh::admin {
 namespace {
 
-constexpr char kClearScreen[] = "\x1b[H\x1b[2J\x1b[3J";
-
-using Renderer = std::string (*)(const wire::ClusterStatus&);
+using TextRenderer = std::string (*)(const wire::ClusterStatus&, size_t width);
+using JsonRenderer = std::string (*)(const wire::ClusterStatus&);
 
 absl::StatusOr<Session> ConnectToView(const Invocation& cli) {
   return ConnectEvenIfBlocked("", /*any_member=*/true, cli.connect, cli.environment);
 }
 
 // For the commands that show no findings.
-int ShowMembers(const Invocation& cli, Renderer as_text, Renderer as_json) {
+int ShowMembers(const Invocation& cli, TextRenderer as_text, JsonRenderer as_json) {
   const auto session = ConnectToView(cli);
   auto status = session.ok() ? session->client->Status() : session.status();
   if (!status.ok()) return cli.Fail(status.status());
   Members(*session->auth).Complete(&*status);
-  cli.environment.out(cli.json ? as_json(*status) : as_text(*status));
+  cli.environment.out(cli.json ? as_json(*status) : as_text(*status, cli.terminal_width()));
   return kExitOk;
 }
 
@@ -52,7 +52,7 @@ absl::StatusOr<wire::ClusterStatus> SurveyOnce(const Invocation& cli) {
 int Status(const Invocation& cli) {
   const auto status = SurveyOnce(cli);
   if (!status.ok()) return cli.Fail(status.status());
-  cli.environment.out(cli.json ? StatusJson(*status) : StatusText(*status));
+  cli.environment.out(cli.json ? StatusJson(*status) : StatusText(*status, cli.terminal_width()));
   return kExitOk;
 }
 
@@ -120,8 +120,9 @@ int Check(const Invocation& cli) {
   } else {
     return cli.Fail(status.status());
   }
-  cli.environment.out(cli.json ? CheckJson(reply)
-                               : CheckText(reply, status.ok() && status->standalone()));
+  cli.environment.out(
+      cli.json ? CheckJson(reply)
+               : CheckText(reply, status.ok() && status->standalone(), cli.terminal_width()));
   for (const wire::Finding& finding : reply.findings()) {
     if (finding.severity() == wire::Finding::ERROR) return kExitFailed;
   }
@@ -167,14 +168,9 @@ Subcommand UnblockCommand() {
   };
 }
 
-struct WatchArguments {
-  double interval_seconds = 1;
-  int count = 0;  // 0: until interrupted.
-};
-
 // Shows the status until the count is reached or the member fails. Counts the looks in *seen.
 // Each look is a call with a timeout, so a member that hangs cannot leave an old status on display.
-absl::Status WatchMember(const Invocation& cli, const WatchArguments& args, int64_t* seen) {
+absl::Status WatchMember(const Invocation& cli, const LiveArguments& args, int64_t* seen) {
   const auto session = ConnectToView(cli);
   const std::optional<HostPort> standalone = StandaloneNodeIn(session.status());
   if (!session.ok() && !standalone) return session.status();
@@ -185,15 +181,15 @@ absl::Status WatchMember(const Invocation& cli, const WatchArguments& args, int6
                             ? SurveyStandalone(*standalone, cli.connect)
                             : SurveyCluster(*session, *members, cli.connect, cli.environment);
     if (!status.ok()) return status.status();
-    const char* const before = cli.environment.out_terminal ? kClearScreen : *seen > 0 ? "\n" : "";
-    cli.environment.out(cli.json ? StatusJson(*status) : before + StatusText(*status));
+    if (cli.json) cli.environment.out(StatusJson(*status));
+    if (!cli.json) ShowLook(cli, *seen, StatusText(*status, cli.terminal_width()));
     if (++*seen == args.count) return absl::OkStatus();
     cli.environment.sleep(absl::Seconds(args.interval_seconds));
   }
 }
 
 // Continues with the next member of --node when the watched one stops answering.
-int Watch(const Invocation& cli, const WatchArguments& args) {
+int Watch(const Invocation& cli, const LiveArguments& args) {
   for (int64_t seen = 0;;) {
     const int64_t seen_before = seen;
     const absl::Status status = WatchMember(cli, args, &seen);
@@ -203,19 +199,11 @@ int Watch(const Invocation& cli, const WatchArguments& args) {
 }
 
 Subcommand WatchCommand() {
-  const auto args = std::make_shared<WatchArguments>();
+  const auto args = std::make_shared<LiveArguments>();
   return {
       .name = "watch",
       .summary = "The status, again and again",
-      .options = {{.name = "--interval",
-                   .value = &args->interval_seconds,
-                   .help = "Seconds between two looks",
-                   .range = Option::Range{0.1, 3600},
-                   .shows_default = true},
-                  {.name = "--count",
-                   .value = &args->count,
-                   .help = "Stop after so many looks (0: never)",
-                   .non_negative = true}},
+      .options = LiveOptions(args.get()),
       .action = WithArguments(&Watch, args),
       .read_only = true,
   };

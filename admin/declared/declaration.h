@@ -11,10 +11,15 @@
 
 namespace slotmesh::admin {
 
+// The cause of the events that the reconciler brings about.
+inline constexpr char kDeclaredCause[] = "the cluster's declared size";
+
 struct Declaration {
   int primaries = 0;  // cluster-primaries. 0: no size is declared.
   int replicas = 0;   // cluster-replicas, of each primary.
   bool auto_rebalance = false;
+  // With `auto_rebalance`: only a new shard gets its share, because an AutoBalancer does the rest.
+  bool balances_load = false;
 
   int shard_size() const { return 1 + replicas; }
   int members() const { return primaries * shard_size(); }

@@ -234,16 +234,23 @@ MaybeStep EvenOut(const Facts& facts) {
   std::vector<const Group*> all;
   for (const Group& group : facts.roster.groups()) all.push_back(&group);
   const Plan plan = PlanShares(facts.view, all);
-  if (plan.empty()) return std::nullopt;
+  const bool any_new =
+      std::ranges::any_of(all, [](const Group* one) { return one->shard->slots.empty(); });
+  if (plan.empty() || (facts.declared.balances_load && !any_new)) return std::nullopt;
   if (MaybeStep wait = AwaitCopies(facts)) return wait;
   // Only a new shard receives databases, so a database stays where an operator has put it until the
   // cluster changes its size. The step also gives slots to a new shard, so it is not repeated.
   LayoutStep spread{.kind = Kind::kSpreadDatabases, .text = "moving databases to the new shards"};
   for (const Move& move : plan) {
     const bool is_new = facts.view.map->FindShard(move.to)->slots.empty();
+    if (is_new && facts.declared.balances_load) spread.plan.push_back(move);
     if (!is_new || std::ranges::count(spread.receivers, move.to) > 0) continue;
     spread.receivers.push_back(move.to);
-    spread.plan.push_back(CutMove(move).front());
+    if (!facts.declared.balances_load) spread.plan.push_back(CutMove(move).front());
+  }
+  if (facts.declared.balances_load) {
+    spread.text = "giving the new shards their share";
+    return spread.plan.empty() ? std::nullopt : MaybeStep(spread);
   }
   const bool spreads = !facts.view.databases.empty() && !spread.receivers.empty();
   return spreads ? spread : MovePart(facts.view, plan.front());

@@ -164,6 +164,20 @@ TEST(Layout, ANewShardGetsSlotsOnlyIfDeclared) {
   EXPECT_LE(cluster.moved_slots, slots::kSlotCount / 4);
 }
 
+TEST(Layout, SlotsThatTheBalancerHasMovedStayAndANewShardStillGetsItsShare) {
+  TestCluster cluster(kThreePairs);
+  Grow(cluster, "abcabc");
+  cluster.declared.balances_load = true;
+  const slots::SlotSet moved =
+      cluster.map.shards[0].slots - *slots::SlotSet::ParseAny("0-99,5461-5560,10923-11022");
+  cluster.map.shards[0].slots -= moved;
+  cluster.map.shards[1].slots |= moved;
+  EXPECT_EQ(cluster.Settle().kind, Kind::kNone);
+  EXPECT_EQ(cluster.moved_slots, 0);
+  Grow(cluster, "ab");
+  EXPECT_NEAR(cluster.moved_slots, 4096, 1);
+}
+
 TEST(Layout, NewMembersOfOneZoneAreExchanged) {
   TestCluster cluster(kThreePairs);
   Grow(cluster, "abcabc");

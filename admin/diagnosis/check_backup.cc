@@ -14,14 +14,17 @@ void CheckBackup(const ClusterView& view, Findings* out) {
     if (behind || Shows(view, member.id, Symptom::kBackupFailing)) members.push_back(member.id);
   }
   if (members.empty()) return;
-  out->push_back(
-      {.severity = Severity::kWarning,
-       .state = State::kBackupBehind,
-       .cause = StrCat("the continuous backup fails or is behind on ", Addresses(view, members)),
-       .consequence = StrCat("The last moment that it can restore is ",
-                             view.BackupAgeSeconds().value_or(0), " s old."),
-       .advice = "Repair the target or the node's disk. backup_error names the cause",
-       .command = Call(view, members.front(), "INFO persistence")});
+  out->push_back(BackupBehind(Addresses(view, members), view.BackupAgeSeconds().value_or(0),
+                              Call(view, members.front(), "INFO persistence")));
+}
+
+Finding BackupBehind(const std::string& nodes, uint64_t age_seconds, const std::string& command) {
+  return {.severity = Severity::kWarning,
+          .state = State::kBackupBehind,
+          .cause = StrCat("the continuous backup fails or is behind on ", nodes),
+          .consequence = StrCat("The last moment that it can restore is ", age_seconds, " s old."),
+          .advice = "Repair the target or the node's disk. backup_error names the cause",
+          .command = command};
 }
 
 }  // namespace slotmesh::admin::check

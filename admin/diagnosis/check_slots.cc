@@ -99,9 +99,9 @@ void CheckBalance(const ClusterView& view, Findings* out) {
     // Rebalance leaves out a primary that lacks a required module.
     if (view.StateOf(shard.primary).lacked_modules.empty()) shards.push_back(&shard);
   }
-  // With whole databases, rebalance evens out bytes and leaves the slots uneven on purpose. Only a
-  // shard that owns nothing then deserves a note.
-  if (!view.databases.empty() &&
+  // The slots are uneven on purpose with whole databases, and if the cluster evens out its load.
+  // Only a shard that owns nothing then deserves a note.
+  if ((view.balances_load || !view.databases.empty()) &&
       std::ranges::none_of(shards, [](const ShardInfo* shard) { return shard->slots.empty(); })) {
     return;
   }
@@ -117,13 +117,15 @@ void CheckBalance(const ClusterView& view, Findings* out) {
       shards.begin(), shards.end(),
       [&](const ShardInfo* a, const ShardInfo* b) { return distance(a) < distance(b); });
   if (100 * distance(farthest) / mean < kUnevenPercent) return;
-  out->push_back({.state = State::kSlotsUneven,
-                  .node = farthest->primary,
-                  .cause = StrCat(Address(view, farthest->primary), " owns ",
-                                  farthest->slots.HashSlots().count(), " slots, the mean is ",
-                                  static_cast<int>(mean)),
-                  .advice = "To see the moves that would even it out",
-                  .command = Slotmesh(view, "rebalance --dry-run")});
+  out->push_back(
+      {.state = State::kSlotsUneven,
+       .node = farthest->primary,
+       .cause =
+           StrCat(Address(view, farthest->primary), " owns ", farthest->slots.HashSlots().count(),
+                  " slots, the mean is ", static_cast<int>(mean)),
+       .advice = "That is intended after a rebalance by memory or CPU. To see the moves that would "
+                 "even out the slots",
+       .command = Slotmesh(view, "rebalance --dry-run")});
 }
 
 }  // namespace

@@ -32,17 +32,22 @@ using boost::system::error_code;
 
 constexpr auto kAcceptRetry = std::chrono::milliseconds(200);  // When files run out.
 constexpr size_t kSpareDescriptors = 4;
+// A page loads only this server's files, and its scripts cannot turn a text into markup.
+constexpr char kContentPolicy[] =
+    "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "
+    "base-uri 'none'; form-action 'none'; frame-ancestors 'none'; "
+    "require-trusted-types-for 'script'; trusted-types 'none'";
 
 // What the server shows. The server and its sessions share it.
 struct Pages {
-  HttpResponse Show(const std::string& path, std::string_view authorization) const {
+  HttpResponse Show(const HttpRequest& request) const {
     if (guard != nullptr) {
-      std::optional<HttpResponse> refusal = guard(path, authorization);
+      std::optional<HttpResponse> refusal = guard(request.path, request.authorization);
       if (refusal.has_value()) return *std::move(refusal);
     }
-    const auto route = routes.find(path);
+    const auto route = routes.find(request.path);
     if (route == routes.end()) return {.status = 404, .body = "no such page\n"};
-    return route->second();
+    return route->second(request);
   }
 
   asio::io_context& io;  // The server's.
@@ -150,47 +155,51 @@ class Session : public std::enable_shared_from_this<Session> {
       return Reply({.status = 405, .body = "GET and HEAD only\n"}, keep);
     }
     const std::string target(parser_->get().target());
-    const std::string path = target.substr(0, target.find('?'));
-    const std::string authorization(parser_->get()[http::field::authorization]);
-    if (pages_->owner.post == nullptr) return Reply(pages_->Show(path, authorization), keep);
-    const auto direct = pages_->owner.direct.find(path);
-    if (direct != pages_->owner.direct.end()) return Reply(direct->second(), keep);
-    AskOwner(path, authorization, keep);
+    const size_t mark = target.find('?');
+    const HttpRequest request{target.substr(0, mark),
+                              mark == std::string::npos ? "" : target.substr(mark + 1),
+                              std::string(parser_->get()[http::field::authorization])};
+    if (pages_->owner.post == nullptr) return Reply(pages_->Show(request), keep);
+    const auto direct = pages_->owner.direct.find(request.path);
+    if (direct != pages_->owner.direct.end()) return Reply(direct->second(request), keep);
+    AskOwner(request, keep);
   }
 
   // Only `wait_` keeps the session alive meanwhile, because the owner's task may outlive the
   // server.
-  void AskOwner(const std::string& path, const std::string& authorization, bool keep) {
+  void AskOwner(const HttpRequest& request, bool keep) {
     const HttpOwner& owner = pages_->owner;
-    const auto found = owner.late.find(path);
+    const auto found = owner.late.find(request.path);
     const auto* const late = found == owner.late.end() ? nullptr : &found->second;
     wait_.expires_after(
         absl::ToChronoMilliseconds(late != nullptr ? owner.patience : kHttpTimeout));
     // The connection ends, so that the owner's answer cannot be taken for that to a later request.
-    wait_.async_wait([self = shared_from_this(), late](error_code error) {
+    wait_.async_wait([self = shared_from_this(), late, request](error_code error) {
       if (error) return;
       if (late == nullptr || self->sessions_ == nullptr) return self->Finish();
-      self->Reply((*late)(), /*keep=*/false);
+      self->Reply((*late)(request), /*keep=*/false);
     });
-    pages_->owner.post([weak_pages = std::weak_ptr(pages_), session = weak_from_this(), path,
-                        authorization, keep] {
-      const std::shared_ptr<const Pages> pages = weak_pages.lock();
-      if (pages == nullptr) return;
-      asio::post(pages->io, [session, keep, answer = pages->Show(path, authorization)]() mutable {
-        const std::shared_ptr<Session> self = session.lock();
-        if (self != nullptr && self->wait_.cancel() > 0) self->Reply(std::move(answer), keep);
-      });
-    });
+    pages_->owner.post(
+        [weak_pages = std::weak_ptr(pages_), session = weak_from_this(), request, keep] {
+          const std::shared_ptr<const Pages> pages = weak_pages.lock();
+          if (pages == nullptr) return;
+          asio::post(pages->io, [session, keep, answer = pages->Show(request)]() mutable {
+            const std::shared_ptr<Session> self = session.lock();
+            if (self != nullptr && self->wait_.cancel() > 0) self->Reply(std::move(answer), keep);
+          });
+        });
   }
 
   void Reply(HttpResponse answer, bool keep) {
+    if (answer.make_body != nullptr) answer.body = answer.make_body();
     response_ = {};
     response_.result(static_cast<unsigned>(answer.status));
     response_.set(http::field::content_type, answer.content_type);
     response_.set(http::field::server, "slotmesh");
     response_.set(http::field::cache_control, "no-store");
     response_.set("X-Content-Type-Options", "nosniff");
-    response_.set("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'");
+    response_.set("Content-Security-Policy", kContentPolicy);
+    response_.set("Referrer-Policy", "no-referrer");
     if (answer.status == 405) response_.set(http::field::allow, "GET, HEAD");
     if (answer.status == 401) {
       response_.set(http::field::www_authenticate, "Basic realm=\"slotmesh\", charset=\"UTF-8\"");

@@ -1,4 +1,4 @@
-// A small HTTP server for a node's own pages: /metrics, the probes and the status page.
+// A small HTTP server for a node's own pages: /metrics, the probes and the console.
 //
 // Runs on the caller's io_context, one thread's: handlers are called there and the server is to be
 // destroyed there, or when the io_context runs no more. GET and HEAD only. Bounds:
@@ -34,13 +34,21 @@ inline constexpr size_t kHttpHeaderBytesMax = 8192;
 inline constexpr int kHttpRequestsMax = 1000;
 inline constexpr absl::Duration kHttpTimeout = absl::Seconds(30);
 
+struct HttpRequest {
+  std::string path;
+  std::string query;          // Behind the question mark, and still encoded.
+  std::string authorization;  // The header of that name. Empty without one.
+};
+
 struct HttpResponse {
   int status = 200;
   std::string content_type = "text/plain; charset=utf-8";
   std::string body;
+  // If set, the server's thread calls it for the body, which spares the owner's thread that work.
+  std::function<std::string()> make_body = nullptr;
 };
 // By path, without the query.
-using HttpRoutes = std::map<std::string, std::function<HttpResponse()>>;
+using HttpRoutes = std::map<std::string, std::function<HttpResponse(const HttpRequest&)>>;
 // Decides on each GET and HEAD request before its route is called: absent if the page may be shown,
 // else the response that is sent instead. `authorization` is the request's header of that name,
 // empty without one. Status 401 asks browsers for a name and a password.

@@ -23,7 +23,7 @@ using testing::StartsWith;
 class HttpTest : public testing::Test {
  protected:
   HttpTest() {
-    const auto metrics = [this] {
+    const auto metrics = [this](const HttpRequest&) {
       ++calls_;
       return HttpResponse{.body = "x 1\n"};
     };
@@ -32,13 +32,19 @@ class HttpTest : public testing::Test {
       if (path != "/guarded" || authorization == "Basic YTpi") return std::nullopt;
       return HttpResponse{.status = 401, .body = "who is there?\n"};
     };
-    auto server =
-        StartHttpServer(&io_, {"127.0.0.1"}, 0,
-                        {{"/metrics", metrics},
-                         {"/guarded", metrics},
-                         {"/big", [] { return HttpResponse{.body = std::string(1 << 20, 'b')}; }},
-                         {"/sick", [] { return HttpResponse{.status = 503, .body = "down\n"}; }}},
-                        guard);
+    auto server = StartHttpServer(
+        &io_, {"127.0.0.1"}, 0,
+        {{"/metrics", metrics},
+         {"/guarded", metrics},
+         {"/big",
+          [](const HttpRequest&) { return HttpResponse{.body = std::string(1 << 20, 'b')}; }},
+         {"/echo",
+          [](const HttpRequest& request) {
+            return HttpResponse{.make_body = [request] { return request.query; }};
+          }},
+         {"/sick",
+          [](const HttpRequest&) { return HttpResponse{.status = 503, .body = "down\n"}; }}},
+        guard);
     EXPECT_TRUE(server.ok()) << server.status();
     server_ = *std::move(server);
     port_ = server_->port();
@@ -85,6 +91,12 @@ class HttpTest : public testing::Test {
   int calls_ = 0;
   std::thread thread_;
 };
+
+TEST_F(HttpTest, APageSeesItsQueryAndHasAStrictPolicy) {
+  const std::string reply = Exchange("GET /echo?a=1&b HTTP/1.1\r\nConnection: close\r\n\r\n");
+  EXPECT_THAT(reply, testing::EndsWith("\r\n\r\na=1&b"));
+  EXPECT_THAT(reply, HasSubstr("Content-Security-Policy: default-src 'none'; script-src 'self';"));
+}
 
 TEST_F(HttpTest, ServesItsRoutesWithLengthAndType) {
   const std::string reply =

@@ -1,4 +1,4 @@
-# The metrics and the status page, with the alerts and the dashboard that use them.
+# The metrics and the health texts, with the alerts and the dashboard that use them.
 load("//bazel:groups.bzl", "QUICK_TO_COMPILE", "cc_library", "cc_test", "compile_in_groups")
 
 package(default_visibility = ["//admin:__subpackages__"])
@@ -65,27 +65,26 @@ cc_test(
 )
 
 cc_library(
-    name = "page",
-    srcs = ["page.cc"],
-    hdrs = ["page.h"],
-    visibility = ["//visibility:public"],
+    name = "health_text",
+    srcs = ["health_text.cc"],
+    hdrs = ["health_text.h"],
+    visibility = [
+        "//node/app:__pkg__",
+        "//node/member:__pkg__",
+    ],
     deps = [
-        "//admin/diagnosis:check",
-        "//admin/view:cluster_control",
-        "//admin/view:ownership_text",
-        "//admin/view:plain_text",
+        "//admin/diagnosis:finding",
         "//slots:strings",
     ],
 )
 
 cc_test(
-    name = "page_test",
+    name = "health_text_test",
     size = "small",
-    srcs = ["page_test.cc"],
+    srcs = ["health_text_test.cc"],
     deps = [
-        ":page",
+        ":health_text",
         "//admin/diagnosis:check",
-        "//admin/view:fake_control",
         "//admin/view:test_view",
         "@gtest",
     ],

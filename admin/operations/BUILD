@@ -8,6 +8,7 @@ cc_library(
     srcs = [
         "database_catalog.cc",
         "database_operations.cc",
+        "load_planner.cc",
         "member_operations.cc",
         "operation.cc",
         "operations.cc",
@@ -15,6 +16,7 @@ cc_library(
     ],
     hdrs = [
         "database_catalog.h",
+        "load_planner.h",
         "operation.h",
         "operations.h",
         "plan_runner.h",
@@ -22,11 +24,14 @@ cc_library(
     deps = [
         "//admin/diagnosis:check",
         "//admin/diagnosis:shard_health",
+        "//admin/load:totals",
         "//admin/planning:database_plan",
+        "//admin/planning:load_plan",
         "//admin/planning:plan",
         "//admin/view:cluster_control",
         "//admin/view:member_name",
         "//admin/view:ownership_text",
+        "//admin/view:plain_text",
         "//admin/view:voters",
         "//slots:database_text",
         "//slots:host_port",
@@ -88,6 +93,37 @@ cc_test(
     srcs = ["rotate_secret_test.cc"],
     deps = [
         ":rotate_secret",
+        "@gtest",
+    ],
+)
+
+cc_library(
+    name = "auto_balancer",
+    srcs = ["auto_balancer.cc"],
+    hdrs = ["auto_balancer.h"],
+    visibility = [
+        "//admin:__subpackages__",
+        "//node/member:__pkg__",
+    ],
+    deps = [
+        ":operations",
+        "//admin/diagnosis:shard_health",
+        "//admin/planning:load_plan",
+        "//admin/view:cluster_control",
+        "//slots:database_text",
+        "//slots:strings",
+        "@absl",
+    ],
+)
+
+cc_test(
+    name = "auto_balancer_test",
+    size = "small",
+    srcs = ["auto_balancer_test.cc"],
+    deps = [
+        ":auto_balancer",
+        ":operations",
+        "//admin/view:fake_control",
         "@gtest",
     ],
 )

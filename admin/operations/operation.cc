@@ -51,6 +51,24 @@ absl::StatusOr<slots::WholeDatabase> FindDatabase(const absl::StatusOr<ClusterVi
   return view->remembered ? DatabasesUnknown() : NoSuchDatabase(name);
 }
 
+absl::StatusOr<ShardWeights> FindWeights(const slots::SlotMap& map, const NamedWeights& weights) {
+  ShardWeights by_shard;
+  for (const auto& [name, weight] : weights) {
+    const absl::StatusOr<slots::ShardId> shard = FindShard(map, name);
+    if (!shard.ok()) return shard.status();
+    by_shard[*shard] = weight;
+  }
+  return by_shard;
+}
+
+DownShards EmptiedShards(const ShardWeights& weights) {
+  DownShards emptied;
+  for (const auto& [shard, weight] : weights) {
+    if (weight == 0) emptied.insert(shard);
+  }
+  return emptied;
+}
+
 std::string PrimaryAddress(const slots::SlotMap& map, const slots::ShardId& id) {
   const slots::ShardInfo* const shard = map.FindShard(id);
   const slots::NodeInfo* const primary = shard == nullptr ? nullptr : map.PrimaryOf(*shard);

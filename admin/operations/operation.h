@@ -6,10 +6,12 @@
 #include <functional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
+#include "admin/planning/load_plan.h"
 #include "admin/planning/plan.h"
 #include "admin/view/cluster_view.h"
 
@@ -32,8 +34,8 @@ inline constexpr absl::Duration kDoubtTimeout = absl::Seconds(10);
 inline constexpr double kEvenPercent = 2;
 
 struct ProgressReport {
-  // join, secret, assign, replicas, settle, copy, skip, plan, risk, move, database, cancel,
-  // discard, remove, failover or done
+  // join, secret, assign, replicas, settle, copy, skip, measure, balance, plan, risk, move,
+  // database, cancel, discard, remove, failover or done
   std::string phase;
   std::string text;
   int slots_done = 0;
@@ -43,6 +45,9 @@ struct ProgressReport {
   uint64_t bytes = 0;
   bool finished = false;
   Plan plan;  // Phase "plan".
+  // Phase "balance": the shards' loads, and sentences on what keeps them uneven.
+  std::vector<ShardBalance> balances;
+  std::vector<std::string> obstacles;
 };
 
 struct OperationEnvironment {
@@ -73,6 +78,12 @@ DownShards SkipDownShards(const ClusterView& view, const OperationEnvironment& e
 // The same, and also for each primary that lacks a required module unless it is to be `emptied`.
 DownShards SkipUnfitShards(const ClusterView& view, const OperationEnvironment& environment,
                            const DownShards& emptied = {});
+
+// Weights by the name of a member, and by shard.
+using NamedWeights = std::vector<std::pair<std::string, double>>;
+using ShardWeights = absl::flat_hash_map<slots::ShardId, double>;
+absl::StatusOr<ShardWeights> FindWeights(const slots::SlotMap& map, const NamedWeights& weights);
+DownShards EmptiedShards(const ShardWeights& weights);  // Those of weight 0.
 
 // The address of the shard's primary, or the shard's id if it has none.
 std::string PrimaryAddress(const slots::SlotMap& map, const slots::ShardId& id);

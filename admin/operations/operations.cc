@@ -5,6 +5,7 @@
 
 #include "admin/diagnosis/check.h"
 #include "admin/diagnosis/shard_health.h"
+#include "admin/operations/load_planner.h"
 #include "admin/view/voters.h"
 #include "slots/database_text.h"
 #include "slots/host_port.h"
@@ -269,36 +270,48 @@ absl::Status Operations::Reshard(const std::string& to, int slots,
   return plan.ok() ? RunPlan(*plan, dry_run) : plan.status();
 }
 
-absl::Status Operations::Rebalance(const std::vector<std::pair<std::string, double>>& weights,
-                                   double threshold_percent, bool dry_run) {
+absl::Status Operations::Rebalance(const NamedWeights& weights, double threshold_percent,
+                                   bool dry_run) {
   const absl::StatusOr<ClusterView> view = SettledView();
   if (!view.ok()) return view.status();
   const SlotMap& map = *view->map;
-  absl::flat_hash_map<ShardId, double> by_shard;
-  DownShards emptied;
-  for (const auto& [name, weight] : weights) {
-    const absl::StatusOr<ShardId> shard = FindShard(map, name);
-    if (!shard.ok()) return shard.status();
-    by_shard[*shard] = weight;
-    if (weight == 0) emptied.insert(*shard);
-  }
+  const absl::StatusOr<ShardWeights> by_shard = FindWeights(map, weights);
+  if (!by_shard.ok()) return by_shard.status();
   // A fresh node that is alone waits for slotmesh create.
   const bool formed = map.assigned_slots() > 0 || map.data().nodes.size() > 1;
-  RebalanceScope scope{.down = SkipUnfitShards(*view, environment_, emptied),
+  RebalanceScope scope{.down = SkipUnfitShards(*view, environment_, EmptiedShards(*by_shard)),
                        .assigns_unowned = formed};
   if (formed && map.assigned_slots() < slots::kSlotCount) {
     if (auto status = FindHeldSlots(map, &scope); !status.ok()) return status;
   }
   absl::StatusOr<Plan> plan;
   if (view->databases.empty()) {
-    plan = PlanRebalance(map, by_shard, threshold_percent, scope);
+    plan = PlanRebalance(map, *by_shard, threshold_percent, scope);
   } else {
     absl::StatusOr<ClusterLoad> load = MeasureLoad(*view);
     if (!load.ok()) return load.status();
     std::erase_if(*load, [&](const ShardLoad& one) { return scope.down.contains(one.shard); });
-    plan = PlanRebalanceByBytes(map, *load, by_shard, threshold_percent, scope);
+    plan = PlanRebalanceByBytes(map, *load, *by_shard, threshold_percent, scope);
   }
   return plan.ok() ? RunPlan(*plan, dry_run) : plan.status();
+}
+
+absl::Status Operations::RebalanceByLoad(const NamedWeights& weights, const LoadGoal& goal,
+                                         bool dry_run) {
+  const absl::StatusOr<ClusterView> view = SettledView();
+  if (!view.ok()) return view.status();
+  const absl::StatusOr<ShardWeights> by_shard = FindWeights(*view->map, weights);
+  if (!by_shard.ok()) return by_shard.status();
+  LoadPlanner planner(control_, environment_, *view);
+  const absl::StatusOr<LoadPlan> plan =
+      planner.Plan({.goal = goal,
+                    .weights = *by_shard,
+                    .skipped = SkipUnfitShards(*view, environment_, EmptiedShards(*by_shard))});
+  if (!plan.ok()) return plan.status();
+  environment_.report({.phase = "balance",
+                       .balances = plan->shards,
+                       .obstacles = planner.Obstacles(*plan, goal.by, /*with_keys=*/true)});
+  return RunPlan(plan->moves, dry_run);
 }
 
 absl::Status Operations::FindHeldSlots(const SlotMap& map, RebalanceScope* scope) {

@@ -60,8 +60,9 @@ class Operations {
   // Also gives an owner to slots that have none. A primary that still holds keys of such a slot
   // gets it. Like Reshard and Drain, it leaves out primaries that do not serve. It weighs bytes
   // if the cluster has whole databases.
-  absl::Status Rebalance(const std::vector<std::pair<std::string, double>>& weights,
-                         double threshold_percent, bool dry_run);
+  absl::Status Rebalance(const NamedWeights& weights, double threshold_percent, bool dry_run);
+  // Measures the slots, reports each shard's load before and after, and runs a plan of load_plan.h.
+  absl::Status RebalanceByLoad(const NamedWeights& weights, const LoadGoal& goal, bool dry_run);
   // Performs a plan of plan.h, or a part of one.
   absl::Status RunPlan(const Plan& plan, bool dry_run) { return runner_.RunPlan(plan, dry_run); }
 

@@ -56,4 +56,67 @@ cc_test(
     ],
 )
 
+cc_library(
+    name = "load_plan",
+    srcs = [
+        "excess_load.cc",
+        "excess_load.h",
+        "large_slots.cc",
+        "large_slots.h",
+        "load_board.cc",
+        "load_board.h",
+        "load_plan.cc",
+    ],
+    hdrs = ["load_plan.h"],
+    deps = [
+        ":plan",
+        ":slot_choice",
+        "//admin/load:reports",
+        "//slots:slot_set",
+    ],
+)
+
+cc_library(
+    name = "slot_choice",
+    srcs = ["slot_choice.cc"],
+    hdrs = ["slot_choice.h"],
+    deps = [
+        "//slots:slot_set",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "skewed_shards",
+    testonly = True,
+    hdrs = ["testing/skewed_shards.h"],
+    deps = [
+        ":load_plan",
+        "@absl",
+    ],
+)
+
+cc_binary(
+    name = "load_plan_bench",
+    testonly = True,
+    srcs = ["load_plan_bench.cc"],
+    deps = [
+        ":load_plan",
+        ":skewed_shards",
+        "@benchmark",
+    ],
+)
+
+cc_test(
+    name = "load_plan_test",
+    size = "small",
+    srcs = ["load_plan_test.cc"],
+    deps = [
+        ":load_plan",
+        ":skewed_shards",
+        "//gossip/sim:scheduler",
+        "@gtest",
+    ],
+)
+
 compile_in_groups(copts = QUICK_TO_COMPILE)

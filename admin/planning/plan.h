@@ -29,7 +29,7 @@ struct Move {
   slots::ShardId to;
   slots::SlotSet slots;
   std::optional<slots::DatabaseName> database = {};
-  uint64_t bytes = 0;  // The size of `database`, if it was measured.
+  uint64_t bytes = 0;  // The size of what moves, if it was measured.
 };
 using Plan = std::vector<Move>;
 

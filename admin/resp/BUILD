@@ -31,13 +31,4 @@ cc_library(
     ],
 )
 
-cc_library(
-    name = "info_fields",
-    hdrs = ["info_fields.h"],
-    deps = [
-        "//slots:strings",
-        "@absl",
-    ],
-)
-
 compile_in_groups(copts = QUICK_TO_COMPILE)

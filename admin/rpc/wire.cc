@@ -161,6 +161,16 @@ wire::Progress ToWire(const ProgressReport& report, const slots::SlotMap& map) {
     if (move.database.has_value()) *planned->mutable_database() = ToWire(*move.database);
     planned->set_bytes(move.bytes);
   }
+  for (const ShardBalance& balance : report.balances) {
+    wire::ShardBalance* const shard = out.add_balances();
+    shard->set_node(PrimaryOf(map, balance.shard));
+    shard->set_share(balance.share);
+    shard->set_before(balance.before);
+    shard->set_after(balance.after);
+    shard->set_slots_before(balance.slots_before);
+    shard->set_slots_after(balance.slots_after);
+  }
+  for (const std::string& obstacle : report.obstacles) out.add_obstacles(obstacle);
   return out;
 }
 

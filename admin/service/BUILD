@@ -12,6 +12,7 @@ cc_library(
     hdrs = ["service.h"],
     visibility = ["//visibility:public"],
     deps = [
+        "//admin/declared:declaration",
         "//admin/diagnosis:check",
         "//admin/operations",
         "//admin/operations:rotate_secret",

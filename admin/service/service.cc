@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "absl/synchronization/mutex.h"
+#include "admin/declared/declaration.h"
 #include "admin/diagnosis/check.h"
 #include "admin/operations/database_catalog.h"
 #include "admin/operations/operations.h"
@@ -37,6 +38,19 @@ absl::StatusOr<NodeAddress> ReadAddress(const wire::Address& address) {
   return NodeAddress{address.host(), static_cast<uint16_t>(address.port()),
                      static_cast<uint16_t>(address.bus_port())};
 }
+
+NamedWeights ReadWeights(const wire::RebalanceRequest& request) {
+  NamedWeights weights;
+  for (const wire::Weight& weight : request.weights())
+    weights.emplace_back(weight.node(), weight.weight());
+  return weights;
+}
+
+struct ChangeName {
+  const char* method;
+  const char* subcommand;  // Of `slotmesh`. It is the cause of the events in `scope`.
+  CauseScope scope = CauseScope::kLayout;
+};
 
 // False if the caller has gone.
 template <typename Reply>
@@ -100,6 +114,7 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
   grpc::Status TakeOver(grpc::ServerContext* context, const wire::TakeOverRequest* request,
                         wire::TakeOverReply*) override {
     return Run(context, "TakeOver", [&] {
+      const auto cause = control_.Explain(CauseScope::kFailover, kDeclaredCause);
       const absl::Status meant = CheckIsSelf(request->node());
       return meant.ok() ? Silently(context).Failover(/*force=*/false, /*accept_data_loss=*/false)
                         : meant;
@@ -202,7 +217,7 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
 
   grpc::Status Form(grpc::ServerContext* context, const wire::FormRequest* request,
                     grpc::ServerWriter<wire::Progress>* writer) override {
-    return Change(context, "Form", writer, [&](Operations& operations) -> absl::Status {
+    return Change(context, {"Form", "create"}, writer, [&](Operations& operations) -> absl::Status {
       std::vector<NodeAddress> others;
       for (const wire::Address& address : request->others()) {
         const auto other = ReadAddress(address);
@@ -215,7 +230,7 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
 
   grpc::Status AddNode(grpc::ServerContext* context, const wire::AddNodeRequest* request,
                        grpc::ServerWriter<wire::Progress>* writer) override {
-    return Change(context, "AddNode", writer, [&](Operations& operations) {
+    return Change(context, {"AddNode", "add-node"}, writer, [&](Operations& operations) {
       const auto node = ReadAddress(request->node());
       if (!node.ok()) return node.status();
       const absl::Status added =
@@ -226,27 +241,28 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
 
   grpc::Status RemoveNode(grpc::ServerContext* context, const wire::RemoveNodeRequest* request,
                           grpc::ServerWriter<wire::Progress>* writer) override {
-    return Change(context, "RemoveNode", writer, [&](Operations& operations) {
+    return Change(context, {"RemoveNode", "remove-node"}, writer, [&](Operations& operations) {
       return operations.RemoveNode(request->node(), request->accept_data_loss());
     });
   }
 
   grpc::Status Drain(grpc::ServerContext* context, const wire::DrainRequest* request,
                      grpc::ServerWriter<wire::Progress>* writer) override {
-    return Change(context, "Drain", writer,
+    return Change(context, {"Drain", "drain"}, writer,
                   [&](Operations& operations) { return operations.Drain(request->node()); });
   }
 
   grpc::Status Failover(grpc::ServerContext* context, const wire::FailoverRequest* request,
                         grpc::ServerWriter<wire::Progress>* writer) override {
-    return Change(context, "Failover", writer, [&](Operations& operations) {
-      return operations.Failover(request->force(), request->accept_data_loss());
-    });
+    return Change(context, {"Failover", "failover", CauseScope::kFailover}, writer,
+                  [&](Operations& operations) {
+                    return operations.Failover(request->force(), request->accept_data_loss());
+                  });
   }
 
   grpc::Status Reshard(grpc::ServerContext* context, const wire::ReshardRequest* request,
                        grpc::ServerWriter<wire::Progress>* writer) override {
-    return Change(context, "Reshard", writer, [&](Operations& operations) {
+    return Change(context, {"Reshard", "reshard"}, writer, [&](Operations& operations) {
       const int slots =
           static_cast<int>(std::min<uint32_t>(request->slots(), slots::kSlotCount + 1));
       return operations.Reshard(request->to(), slots,
@@ -257,11 +273,24 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
 
   grpc::Status Rebalance(grpc::ServerContext* context, const wire::RebalanceRequest* request,
                          grpc::ServerWriter<wire::Progress>* writer) override {
-    return Change(context, "Rebalance", writer, [&](Operations& operations) {
-      std::vector<std::pair<std::string, double>> weights;
-      for (const wire::Weight& weight : request->weights())
-        weights.emplace_back(weight.node(), weight.weight());
-      return operations.Rebalance(weights, request->threshold_percent(), request->dry_run());
+    return Change(context, {"Rebalance", "rebalance"}, writer, [&](Operations& operations) {
+      return operations.Rebalance(ReadWeights(*request), request->threshold_percent(),
+                                  request->dry_run());
+    });
+  }
+
+  grpc::Status RebalanceByLoad(grpc::ServerContext* context,
+                               const wire::RebalanceByLoadRequest* request,
+                               grpc::ServerWriter<wire::Progress>* writer) override {
+    const bool by_cpu = request->by() == wire::RebalanceByLoadRequest::CPU;
+    const ChangeName name{"RebalanceByLoad",
+                          by_cpu ? "rebalance --by cpu" : "rebalance --by memory"};
+    return Change(context, name, writer, [&](Operations& operations) {
+      const double percent = request->options().threshold_percent();
+      return operations.RebalanceByLoad(
+          ReadWeights(request->options()),
+          {by_cpu ? LoadMetric::kCpu : LoadMetric::kMemory, percent, percent / 2},
+          request->options().dry_run());
     });
   }
 
@@ -310,7 +339,7 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
 
   grpc::Status MoveDatabase(grpc::ServerContext* context, const wire::MoveDatabaseRequest* request,
                             grpc::ServerWriter<wire::Progress>* writer) override {
-    return Change(context, "MoveDatabase", writer, [&](Operations& operations) {
+    return Change(context, {"MoveDatabase", "database move"}, writer, [&](Operations& operations) {
       return operations.MoveDatabase(FromWire(request->name()), request->to());
     });
   }
@@ -487,20 +516,22 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
                           google::protobuf::Message* reply,
                           absl::FunctionRef<absl::Status(ConfigControl&)> call) {
     return Answer(context, method, reply, [&] {
+      const auto cause = control_.Explain(CauseScope::kConfig, "the slotmesh tool");
       if (options_.config != nullptr) return call(*options_.config);
       return absl::UnimplementedError("the node has no shared configuration");
     });
   }
 
   template <typename Body>
-  grpc::Status Change(grpc::ServerContext* context, const char* method,
+  grpc::Status Change(grpc::ServerContext* context, const ChangeName& name,
                       grpc::ServerWriter<wire::Progress>* writer, Body body) {
-    return Run(context, method, [&]() -> absl::Status {
+    return Run(context, name.method, [&]() -> absl::Status {
       if (changing_.exchange(true)) {
         return absl::FailedPreconditionError(
             "this node is already changing the cluster for somebody: wait until that is done "
             "(slotmesh watch)");
       }
+      const auto cause = control_.Explain(name.scope, StrCat("slotmesh ", name.subcommand));
       bool gone = false;
       Operations operations(
           control_, {.now = options_.now,

@@ -21,6 +21,7 @@ struct CliEnvironment {
   bool in_terminal = false;
   bool out_terminal = false;
   int width = 80;
+  int height = 0;  // Of the terminal. 0 if it is unknown.
   std::function<absl::Time()> now;
   std::function<void(absl::Duration)> sleep;
   // From the first call on, the user's first Ctrl-C (or a SIGTERM) ends nothing: this says whether

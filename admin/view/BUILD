@@ -75,6 +75,8 @@ cc_library(
     visibility = ["//visibility:public"],
     deps = [
         ":cluster_view",
+        "//admin/load:events",
+        "//admin/load:reports",
         "//slots:ids",
         "//slots:slot_map",
         "//slots:slot_set",
@@ -113,6 +115,7 @@ cc_library(
     hdrs = ["plain_text.h"],
     visibility = [
         "//admin:__subpackages__",
+        "//node/app:__pkg__",
         "//node/backup:__pkg__",
         "//node/member:__pkg__",
     ],
@@ -214,6 +217,26 @@ cc_library(
     ],
     deps = [
         "//node/resp:text_lines",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "json_output",
+    hdrs = ["json_output.h"],
+    visibility = [
+        "//admin:__subpackages__",
+        "//node/app:__pkg__",
+        "//node/member:__pkg__",
+    ],
+    deps = ["@nlohmann_json"],
+)
+
+cc_library(
+    name = "info_fields",
+    hdrs = ["info_fields.h"],
+    deps = [
+        "//slots:strings",
         "@absl",
     ],
 )

@@ -14,6 +14,8 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
+#include "admin/load/events.h"
+#include "admin/load/reports.h"
 #include "admin/view/cluster_view.h"
 #include "slots/ids.h"
 #include "slots/slot_map.h"
@@ -170,6 +172,12 @@ class ClusterControl {
   virtual absl::StatusOr<bool> HasUser(const std::string& name) = 0;
   // Asks that member. Zero stands for this node. UNIMPLEMENTED if it runs an older release.
   virtual absl::StatusOr<DataSizes> SizesOf(const slots::NodeId& node) = 0;
+  // Asks all live members at once. One that is slow or runs an older release is left out.
+  virtual absl::StatusOr<MemberAnswers> AskAboutLoad(const LoadQuestion& question) = 0;
+  // While the result lives, this node records the events in `scope` with this cause.
+  virtual std::shared_ptr<const void> Explain(CauseScope /*scope*/, const std::string& /*cause*/) {
+    return nullptr;
+  }
 
   virtual absl::StatusOr<LibrariesState> Libraries() = 0;
   // Makes `text` a library of the cluster; its name. FAILED_PRECONDITION or INVALID_ARGUMENT with

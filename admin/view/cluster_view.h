@@ -1,5 +1,5 @@
-// All that one member knows about its cluster at one moment. The diagnosis (check.h), the status
-// page and the admin service read nothing else.
+// All that one member knows about its cluster at one moment. The diagnosis (check.h), the console
+// and the admin service read nothing else.
 //
 // Plain values that any thread may own.
 #ifndef SLOTMESH_ADMIN_VIEW_CLUSTER_VIEW_H_
@@ -61,6 +61,7 @@ struct MoveState {
   MoveStage stage = MoveStage::kPlanned;
   uint64_t keys = 0;  // Sent so far.
   uint64_t bytes = 0;
+  uint64_t keys_total = 0;  // See MoveReport.
   absl::Duration age;
   bool stalled = false;  // See MoveReport.
   std::string error;     // kAborted: why.
@@ -97,6 +98,7 @@ struct ClusterView {
   std::vector<node::PeerFault> faults;  // Between this node and others.
   // What this node does, or waits for, to make the cluster match its declared size. May be empty.
   std::string activity;
+  bool balances_load = false;  // cluster-auto-rebalance is memory or cpu.
   // Not zero: the engine thread has been stuck in one task, and this view is that old.
   absl::Duration stuck_for;
 

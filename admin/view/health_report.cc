@@ -42,11 +42,18 @@ void Fields(Archive& a, HealthReport& x) {
   a(x.leader_term);
   if (x.leader_term != 0) a(x.leader_index);
   a(x.silent_replicas, x.fault);
-  // Only a node with a backup sends this field. A version that adds another must always send it.
+  // Only a node with a backup or a move sends these. A version that adds more must always send
+  // them.
   if constexpr (Archive::kReading) {
     if (a.left() > 0) a(x.backup_age_seconds);
-  } else if (x.backup_age_seconds.has_value()) {
+  } else if (x.backup_age_seconds.has_value() || !x.moves.empty()) {
     a(x.backup_age_seconds);
+  }
+  for (MoveReport& move : x.moves) {
+    if constexpr (Archive::kReading) {
+      if (a.left() == 0) return;
+    }
+    a(move.keys_total);
   }
 }
 

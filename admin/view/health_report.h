@@ -70,7 +70,8 @@ struct MoveReport {
   uint64_t keys = 0;  // Sent so far.
   uint64_t bytes = 0;
   uint32_t age_seconds = 0;
-  bool stalled = false;  // The move has made no progress for several node timeouts.
+  bool stalled = false;     // The move has made no progress for several node timeouts.
+  uint64_t keys_total = 0;  // In the moving slots now. 0 from an older release.
 
   friend bool operator==(const MoveReport&, const MoveReport&) = default;
 };

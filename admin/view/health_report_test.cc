@@ -34,6 +34,7 @@ TEST(HealthReport, SurvivesEncoding) {
                    .bytes = 2,
                    .age_seconds = 3,
                    .stalled = true}};
+  report.moves[0].keys_total = 9;
   EXPECT_EQ(DecodeHealthReport(EncodeHealthReport(report)), report);
   EXPECT_TRUE(report.Has(Symptom::kMemoryFull));
   EXPECT_FALSE(report.Has(Symptom::kSaveFailed));

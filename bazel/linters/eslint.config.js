@@ -7,6 +7,10 @@ module.exports = [
   js.configs.recommended,
   { languageOptions: { globals: globals.node } },
   { files: ["**/*.js"], languageOptions: { sourceType: "commonjs" } },
+  {
+    files: ["admin/console/web/*.js"],
+    languageOptions: { sourceType: "module", globals: globals.browser },
+  },
   // Scripts that have a shebang line and no suffix.
   { files: ["**/!(*.*)"], languageOptions: { sourceType: "commonjs" } },
 ];

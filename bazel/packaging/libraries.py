@@ -19,6 +19,7 @@ COMMON_LICENSES = Path("/usr/share/common-licenses")
 # One header of each library whose code is inside the programs, and in no shared library.
 _HEADERS = ("boost/asio.hpp", "CLI/CLI.hpp", "fmt/core.h", "hwy/highway.h",
             "jemalloc/jemalloc.h", "nlohmann/json.hpp", "spdlog/spdlog.h")
+_EMBEDDED = Path("/usr/share/javascript/chart.js/chart.min.js")  # A part of the console.
 # This build of the C++ runtime needs only glibc 2.17. It is newer than Debian 13's, so it also
 # serves modules that were compiled there.
 _PORTABLE_VERSION = "15.2.0"
@@ -84,8 +85,8 @@ def portable_runtime() -> Path | None:
 
 
 def debian_packages(paths: Iterable[Path]) -> list[DebianPackage]:
-    """The packages of the files in `paths`, and those of the header libraries."""
-    paths = [*paths, *(Path("/usr/include", name) for name in _HEADERS)]
+    """The packages of the files in `paths`, and those whose code is inside the programs."""
+    paths = [*paths, _EMBEDDED, *(Path("/usr/include", name) for name in _HEADERS)]
     # dpkg knows a file under /lib or under /usr/lib, but not under both.
     patterns = [f"*{str(path.resolve()).removeprefix('/usr')}" for path in paths]
     owners = re.findall(r"^([^:\s]+(?::\w+)?): /", run("dpkg-query", "--search", *patterns), re.M)

@@ -3,7 +3,6 @@
 import json
 import os
 import pty
-import re
 import shlex
 import subprocess
 import urllib.error
@@ -30,13 +29,19 @@ def page(node: Node, path: str) -> tuple[int, str]:
         return error.code, error.read().decode()
 
 
+def shown_member(observer: Node, member: Node) -> dict[str, Any]:
+    """What the console of `observer` shows about the member of a shard. Empty if it has none."""
+    shards = json.loads(page(observer, "/api/cluster")[1])["shards"]
+    members = (one for shard in shards for one in shard["members"])
+    return next((one for one in members if one["address"] == member.address), {})
+
+
 def await_reported_keys(observer: Node, member: Node, count: int) -> None:
     """Waits until gossip has brought the member's number of keys to `observer`.
 
     `slotmesh status` cannot show this, because it asks each member directly.
     """
-    row = rf"<td>{re.escape(member.address)}[ <].*<td class=n>{count}</td><td class=n>\d+ MB"
-    wait_until(lambda: re.search(row, page(observer, "/")[1]), _SECONDS,
+    wait_until(lambda: shown_member(observer, member).get("keys") == count, _SECONDS,
                f"{observer} knows that {member} has {count} keys")
 
 
@@ -97,7 +102,8 @@ class Operator:
         lines = [line.strip() for line in text.stdout.splitlines()]
         assert not finding["command"] or finding["command"] in lines, text
         assert state in [one["state"] for one in self.findings(node, "status")], "status"
-        assert f"{severity} {state}</b>" in page(node, "/")[1], "status page"
+        shown = json.loads(page(node, "/api/cluster")[1])["findings"]
+        assert (state, severity) in [(one["state"], one["severity"]) for one in shown], "console"
         assert state in page(node, "/healthz")[1].splitlines()[-1].split(","), "/healthz"
         assert state in node.cluster_info()["cluster_findings"].split(","), "CLUSTER INFO"
         scrape = metrics.fetch(node.metrics_address)

@@ -136,7 +136,7 @@ class ModelTest(BackupTest):
 
         def expire(number, key, _):
             node.call_single("PEXPIRE", key, 1, database=number)
-            wait_until(lambda: not node.call_single("EXISTS", key, database=number), 5, "it expires")
+            wait_until(lambda: not node.call_single("EXISTS", key, database=number), 5, "its end")
             model.pop((f"db{number}", key.encode()), None)
 
         def flush(number, *_):

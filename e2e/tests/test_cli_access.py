@@ -3,11 +3,11 @@
 import json
 import os
 import pathlib
-import urllib.request
 
 from harness import metrics
 from harness.cluster import Cluster
 from harness.node import Node, PasswordNode
+from harness.on_call import shown_member
 from harness.process import Process, attempt
 from harness.single_port import SinglePortNode
 from harness.suite import E2eTest, slotmesh_only
@@ -176,8 +176,7 @@ class BadDayTest(ToolTest):
         for command in ("status", "nodes", "check"):
             self.output(command, "--node", node.address)
         self.assertIn("slotmesh_", metrics.fetch(node.metrics_address))
-        with urllib.request.urlopen(f"http://{node.metrics_address}/", timeout=10) as page:
-            self.assertNotIn("<b>", page.read().decode().partition(r"z\xe9")[2][:3])
+        self.assertEqual(shown_member(node, node)["zone"], r"z\xe9<b>")
 
     def test_following_the_log_of_a_frozen_node_ends(self) -> None:
         nodes = [Node(self.settings, self.folder, cluster=cluster) for cluster in (True, False)]

@@ -224,7 +224,9 @@ class JsonTest(CliTest):
         Cluster.of(self.settings, [first, second]).wait_healthy()
         for command in ("status", "nodes", "slots", "check", "modules", "accept-empty", "unblock"):
             self.succeeds(command)
-        self.succeeds("watch", "--count", 1)
+        for command in ("watch", "top", "load", "slowlog", "clients", "events"):
+            self.succeeds(command, "--count", 1)
+        self.succeeds("keys", "--big")
         self.succeeds("logs", "--lines", 1)
         self.succeeds("completion", "bash")
         self.succeeds("call", second.port, "PING")

@@ -188,7 +188,7 @@ class PagesTest(E2eTest):
         self.assertIn("are open to the network", node.process.log())
         self.assertEqual(node.call("CONFIG", "SET", "http-auth", "yes"), "OK")
         node.call("ACL", "SETUSER", "prometheus", "on", ">scrape", "+info")
-        for path in ("/", "/metrics"):
+        for path in ("/", "/api/cluster", "/metrics"):
             self.assertEqual(self.status(node, path), 401)
             self.assertEqual(self.status(node, path, "prometheus:wrong"), 401)
             self.assertEqual(self.status(node, path, "prometheus:scrape"), 200)

@@ -12,7 +12,7 @@ import redis
 from harness import network
 from harness.modules import module
 from harness.node import Node
-from harness.on_call import await_reported_keys, page
+from harness.on_call import await_reported_keys, page, shown_member
 from harness.outages import KEYS, PERSISTENT, YEAR, OutageTest
 from harness.ports import SINGLE_PORT_OFFSET
 from harness.process import run
@@ -211,7 +211,7 @@ class CopiesTest(OutageTest):
         wait_until(lambda: "NOPERM" in replica.process.log(), 5, "the replica has been refused")
         self.assertIn("NOPERM", self.operator.type_command(finding["command"]))
         # During each new handshake, the link shows as syncing.
-        wait_until(lambda: "link down" in page(first, "/")[1], 10, "the page shows the link")
+        wait_until(lambda: shown_member(first, replica)["link"] == "down", 10, "the link shows")
         second.call("ACL", "SETUSER", "default", "+@all")
         self.assert_healthy()
 

@@ -158,7 +158,8 @@ class SharedUsersTest(SharedConfigTest):
         self.assertTrue(all(self.log_in(nodes[2], user, secret) for user in ("asked", "app")))
         shown += [self.tool(*words.split()) for words in
                   ("users list", "config get *", "config diff", "check", "status -o json")]
-        shown += [page(node, path)[1] for node in nodes for path in ("/", "/metrics")]
+        paths = ("/api/cluster", "/api/events", "/metrics")
+        shown += [page(node, path)[1] for node in nodes for path in paths]
         shown.append(repr(nodes[1].call("SLOWLOG", "GET", -1)))
         files = [path for node in nodes for path in Path(node.folder).rglob("*") if path.is_file()]
         shown += [path.read_text("latin-1") for path in files if path.stat().st_mode & stat.S_IROTH]

@@ -136,6 +136,7 @@ cc_library(
     deps = [
         "//admin/http:http_server",
         "//gossip/bus:auth",
+        "//node/acl:users",
         "//node/engine",
         "//slots:strings",
         "@absl",
@@ -161,7 +162,7 @@ cc_library(
     deps = [
         "//admin/diagnosis:finding",
         "//admin/http:http_server",
-        "//admin/monitoring:page",
+        "//admin/monitoring:health_text",
         "//node/engine",
         "//node/process:engine_pulse",
         "//slots:strings",
@@ -260,6 +261,7 @@ cc_library(
         ":certificate_login",
         ":config_check",
         ":connection_log",
+        ":console_routes",
         ":cron",
         ":defragmentation",
         ":file_libraries",
@@ -270,7 +272,7 @@ cc_library(
         ":server_log",
         ":settings",
         "//admin/http:http_server",
-        "//admin/monitoring:page",
+        "//admin/monitoring:health_text",
         "//functions",
         "//modules",
         "//modules/api",
@@ -299,6 +301,8 @@ cc_library(
         "//node/engine",
         "//node/keyspace",
         "//node/keyspace:reclaimers",
+        "//node/load:load_commands",
+        "//node/load:load_reports",
         "//node/member:bus_access",
         "//node/member:cluster_node",
         "//node/member:cluster_settings",
@@ -324,6 +328,7 @@ cc_library(
         "//node/stats:clock",
         "//node/stats:log",
         "//node/stats:memory",
+        "//node/stats:process",
         "//node/tls",
         "//slots:posted_tasks",
         "//slots:strings",
@@ -399,6 +404,28 @@ cc_binary(
             "@static_libraries",
         ],
     }),
+)
+
+cc_library(
+    name = "console_routes",
+    srcs = ["console_routes.cc"],
+    hdrs = ["console_routes.h"],
+    deps = [
+        ":http_access",
+        "//admin/console:answers_json",
+        "//admin/console:cluster_json",
+        "//admin/console:files",
+        "//admin/http:http_server",
+        "//admin/view:cluster_view",
+        "//admin/view:json_output",
+        "//admin/view:plain_text",
+        "//node/acl:users",
+        "//node/commands/server",
+        "//node/load:load_reports",
+        "//node/stats:time_units",
+        "//slots:strings",
+        "@absl",
+    ],
 )
 
 compile_in_groups()

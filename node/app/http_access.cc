@@ -33,29 +33,37 @@ std::optional<Credentials> ParseBasic(std::string_view header) {
   return credentials;
 }
 
-bool MayRunInfo(const Engine& engine, const AclUser& user) {
-  constexpr std::array<std::string_view, 1> kRequest = {"info"};
-  const Command* info = engine.registry.FindOriginal("info");
-  return info != nullptr && AccessControl::Check(user, *info, kRequest).allowed();
+}  // namespace
+
+std::shared_ptr<const AclUser> FindHttpUser(Engine& engine, std::string_view authorization) {
+  const std::optional<Credentials> given = ParseBasic(authorization);
+  if (!given.has_value()) return nullptr;
+  std::shared_ptr<const AclUser> user = engine.access.users().Find(given->user);
+  if (user != nullptr && !user->needs_no_password() && user->Accepts(given->password)) return user;
+  engine.access.Report(nullptr,
+                       {.denial = AclDenial::kAuth, .object = "HTTP", .user = given->user});
+  return nullptr;
 }
 
-}  // namespace
+bool MayRunCommand(const Engine& engine, const AclUser& user, Args words) {
+  const Command* const command = engine.registry.ResolveOriginal(words);
+  return command != nullptr && AccessControl::Check(user, *command, words).allowed();
+}
+
+admin::HttpResponse AskForLogin(std::string_view authorization) {
+  return {.status = 401,
+          .body = ParseBasic(authorization).has_value()
+                      ? "Wrong name or password.\n"
+                      : "This page needs the name and password of a user.\n"};
+}
 
 std::optional<admin::HttpResponse> RefuseHttp(Engine& engine, std::string_view path,
                                               std::string_view authorization) {
   if (!engine.config.http_auth || path == "/healthz" || path == "/readyz") return std::nullopt;
-  const std::optional<Credentials> given = ParseBasic(authorization);
-  if (!given.has_value()) {
-    return admin::HttpResponse{.status = 401,
-                               .body = "This page needs the name and password of a user.\n"};
-  }
-  const std::shared_ptr<AclUser> user = engine.access.users().Find(given->user);
-  if (user == nullptr || user->needs_no_password() || !user->Accepts(given->password)) {
-    engine.access.Report(nullptr,
-                         {.denial = AclDenial::kAuth, .object = "HTTP", .user = given->user});
-    return admin::HttpResponse{.status = 401, .body = "Wrong name or password.\n"};
-  }
-  if (MayRunInfo(engine, *user)) return std::nullopt;
+  const std::shared_ptr<const AclUser> user = FindHttpUser(engine, authorization);
+  if (user == nullptr) return AskForLogin(authorization);
+  constexpr std::array<std::string_view, 1> kInfo = {"info"};
+  if (MayRunCommand(engine, *user, kInfo)) return std::nullopt;
   return admin::HttpResponse{.status = 403, .body = "This user may not run INFO.\n"};
 }
 
@@ -68,7 +76,7 @@ std::string WarningOfOpenPages(const Engine& engine) {
     const std::string address = entry.substr(entry.starts_with('-') ? 1 : 0);
     if (bus::IsLoopback(address)) continue;
     return StrCat(
-        "The status page and /metrics need no password and are open to the network: http-bind is ",
+        "The console and /metrics need no password and are open to the network: http-bind is ",
         address, ". Set http-auth yes, or bind them to 127.0.0.1.");
   }
   return "";

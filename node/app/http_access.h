@@ -4,14 +4,24 @@
 #ifndef SLOTMESH_NODE_APP_HTTP_ACCESS_H_
 #define SLOTMESH_NODE_APP_HTTP_ACCESS_H_
 
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 
 #include "admin/http/http_server.h"
+#include "node/acl/user.h"
 #include "node/engine/engine.h"
 
 namespace slotmesh::node {
+
+// The user that the header `authorization` proves to be. Null if there is none, and for a user
+// without a password. Wrong passwords are in ACL LOG.
+std::shared_ptr<const AclUser> FindHttpUser(Engine& engine, std::string_view authorization);
+// `words` has the command's original name.
+bool MayRunCommand(const Engine& engine, const AclUser& user, Args words);
+// The response to a request for which FindHttpUser() finds nobody.
+admin::HttpResponse AskForLogin(std::string_view authorization);
 
 // Absent if the request may see the page, else the response to send instead. With http-auth a page
 // needs the name and password of a user who may run INFO, in the request's `authorization` header

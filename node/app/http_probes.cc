@@ -1,6 +1,6 @@
 #include "node/app/http_probes.h"
 
-#include "admin/monitoring/page.h"
+#include "admin/monitoring/health_text.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {

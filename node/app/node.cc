@@ -6,7 +6,7 @@
 #include <functional>
 #include <utility>
 
-#include "admin/monitoring/page.h"
+#include "admin/monitoring/health_text.h"
 #include "boost/asio/post.hpp"
 #include "node/app/certificate_login.h"
 #include "node/app/config_check.h"
@@ -25,6 +25,7 @@
 #include "node/commands/sort/sort.h"
 #include "node/dispatch/every_node.h"
 #include "node/engine/server_observer.h"
+#include "node/load/load_commands.h"
 #include "node/member/bus_access.h"
 #include "node/member/cluster_settings.h"
 #include "node/process/cpu_list.h"
@@ -61,6 +62,7 @@ absl::Status Node::Parts::AddFamilies() {
       {CommandCommands(), &command_listings},
       {ServerLogCommands(), &log},
       {BackupCommands(), &backups},
+      {LoadCommands(), &load},
       {ClusterCommands(), cluster == nullptr ? &no_cluster : &cluster->family()},
   };
   for (const auto& [rows, state] : families) {
@@ -127,6 +129,7 @@ absl::Status Node::Parts::StartCluster() {
        .files = data_files,
        .replication = replication,
        .backups = backups,
+       .load = load,
        .functions = functions,
        .modules = modules,
        .urgent = urgent,
@@ -180,24 +183,19 @@ admin::MetricsSnapshot Node::Parts::Metrics() const {
 
 admin::HttpRoutes Node::Parts::Pages() {
   admin::HttpRoutes routes;
-  routes["/metrics"] = [this] {
+  routes["/metrics"] = [this](const admin::HttpRequest&) {
     return admin::HttpResponse{200, admin::kMetricsContentType, admin::RenderMetrics(Metrics())};
   };
-  routes["/healthz"] = [this] {
+  routes["/healthz"] = [this](const admin::HttpRequest&) {
     return HealthProbe(engine, [this] {
       return cluster != nullptr ? cluster->Findings() : std::vector<admin::Finding>();
     });
   };
-  routes["/readyz"] = [this] {
+  routes["/readyz"] = [this](const admin::HttpRequest&) {
     return ReadinessProbe(engine,
                           [this] { return cluster != nullptr ? cluster->WhyNotReady() : ""; });
   };
-  if (cluster != nullptr) {
-    routes["/"] = [this] {
-      return admin::HttpResponse{200, admin::kPageContentType,
-                                 admin::RenderPage(cluster->BuildView())};
-    };
-  }
+  console.AddTo(&routes);
   return routes;
 }
 
@@ -212,8 +210,9 @@ absl::Status Node::Parts::StartHttp() {
     return absl::OkStatus();
   }
   admin::HttpOwner owner{.post = [this](UrgentTasks::Task task) { urgent.Post(std::move(task)); }};
-  for (const char* const probe : {"/healthz", "/readyz"}) owner.late[probe] = &BusyProbe;
-  owner.direct["/livez"] = [this] { return LivenessProbe(pulse); };
+  for (const char* const probe : {"/healthz", "/readyz"})
+    owner.late[probe] = [](const admin::HttpRequest&) { return BusyProbe(); };
+  owner.direct["/livez"] = [this](const admin::HttpRequest&) { return LivenessProbe(pulse); };
   const auto guard = [this](std::string_view path, std::string_view authorization) {
     return RefuseHttp(engine, path, authorization);
   };
@@ -490,6 +489,8 @@ int Node::Run() {
     parts->shutdown.Tick();
     Tell(parts->engine, &ServerObserver::OnCron);
     parts->replication.Tick();
+    parts->load.Tick();
+    parts->console.Tick();
     if (parts->engine.loading.active) return;
     parts->listener.ExpireOwn();
     parts->data_files.Tick();
@@ -497,6 +498,7 @@ int Node::Run() {
   });
   parts_->env.on_tick();
   parts_->pulse.Beat(parts_->config());
+  parts_->load.Tick();
   parts_->cron.Start();
   parts_->BeginLoading();
   parts_->io.run();

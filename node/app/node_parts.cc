@@ -9,6 +9,7 @@
 #include "node/data/hash.h"
 #include "node/persist/output_file.h"
 #include "node/process/version.h"
+#include "node/stats/process.h"
 #include "slots/ids.h"
 #include "slots/strings.h"
 
@@ -120,6 +121,15 @@ Node::Parts::Parts(const Environment& environment)
                .clients = clients,
                .log = log,
                .sleep = [this](int64_t micros) { control.Sleep(micros); }}),
+      load({.engine = engine,
+            .accounting = dispatcher.accounting(),
+            .clients = clients,
+            .post_after = Delayer(),
+            .cpu_micros =
+                [] {
+                  const CpuUse use = ThreadCpuUse();
+                  return use.user_micros + use.system_micros;
+                }}),
       migrate_connections(io, engine.config.bind_source_addr, {.mark_id = config().socket_mark_id},
                           EncryptIf(&Config::tls_cluster)),
       migrator(engine, dispatcher, migrate_connections, &migrate_connections.blocking()),
@@ -181,7 +191,10 @@ Node::Parts::Parts(const Environment& environment)
                .serve_others = [this] { ServeOthers(); },
                .functions = &functions},
               modules::WholeApi()),
-      defragmentation(io, engine, modules.defragmenter()) {}
+      defragmentation(io, engine, modules.defragmenter()),
+      console({engine, server_family, load, Poster(), [this] {
+                 return cluster == nullptr ? std::nullopt : std::optional(cluster->BuildView());
+               }}) {}
 
 PeerTls Node::Parts::EncryptIf(bool Config::*setting) {
   return {.begin = [this, setting] { return config().*setting ? tls.Connect() : nullptr; },

@@ -16,6 +16,7 @@
 #include "functions/functions.h"
 #include "modules/modules.h"
 #include "modules/net/asio_descriptors.h"
+#include "node/app/console_routes.h"
 #include "node/app/cron.h"
 #include "node/app/defragmentation.h"
 #include "node/app/file_libraries.h"
@@ -43,6 +44,7 @@
 #include "node/engine/keyspace_listener.h"
 #include "node/engine/memory_limit.h"
 #include "node/keyspace/reclaimers.h"
+#include "node/load/load_reports.h"
 #include "node/member/cluster_node.h"
 #include "node/member/urgent_tasks.h"
 #include "node/net/migrate_connections.h"
@@ -157,6 +159,7 @@ struct Node::Parts {
   PeerConnections peer_connections;
   Replication replication;
   Backups backups;
+  LoadReports load;
   MigrateConnections migrate_connections;
   Migrator migrator;
   Settings settings;
@@ -178,6 +181,7 @@ struct Node::Parts {
   std::unique_ptr<FileClaims> file_claims;  // Null outside cluster mode.
   ClusterFamily no_cluster;
   std::unique_ptr<ClusterNode> cluster;  // Null outside cluster mode.
+  ConsoleRoutes console;
   EnginePulse pulse{engine.clock};
   std::unique_ptr<admin::HttpServer> http;
   StopSignals signals;                      // Goes before what it tells.

@@ -45,6 +45,7 @@ enum class RdbVersionCheck : uint8_t { kStrict = 0, kRelaxed = 1 };
 enum class TlsUser : uint8_t { kOff = 0, kCommonName = 1, kUri = 2 };
 enum class ConfigSave : uint8_t { kSync = 0, kBestEffort = 1 };
 enum class WriteSafety : uint8_t { kAsync = 0, kSynced = 1 };
+enum class AutoRebalance : uint8_t { kNo = 0, kSlots = 1, kMemory = 2, kCpu = 3 };
 // Bits: shutdown-on-sigterm and -sigint combine them ("save force").
 enum ShutdownFlag : uint32_t {
   kShutdownDefault = 0,
@@ -319,7 +320,9 @@ struct Config {
   int64_t cluster_primaries = 0;  // The declared size. 0: operators form and change the cluster.
   int64_t cluster_replicas = 0;   // Declared replicas of each primary.
   int64_t cluster_voters = 0;     // Voters of the ledger. 0: the number follows the primaries.
-  bool cluster_auto_rebalance = false;
+  AutoRebalance cluster_auto_rebalance = AutoRebalance::kNo;
+  int64_t cluster_auto_rebalance_interval = 60;   // Seconds.
+  int64_t cluster_auto_rebalance_threshold = 20;  // Percent.
   std::string cluster_machine;  // The host of this node's container. Empty: the announced address.
   std::string cluster_secret;
   std::string cluster_announce_ip, cluster_announce_hostname, cluster_announce_human_nodename;
@@ -359,6 +362,7 @@ struct Config {
   int64_t commandlog_reply_larger_than = 1 << 20, commandlog_large_reply_max_len = 128;
   int64_t latency_monitor_threshold = 0;  // Milliseconds; 0: off.
   bool latency_tracking = true;
+  bool load_sampling = true;
   std::vector<double> latency_tracking_info_percentiles = {50, 99, 99.9};
 };
 

@@ -35,8 +35,18 @@ backup-upload-interval:
   meaning: Milliseconds between two uploads of a shard's writes.
 cluster-auto-rebalance:
   meaning: >-
-    Keeps the shards of a declared cluster within 2% of an even share, and undoes a manual `reshard`.
-    Otherwise a new shard waits for `slotmesh rebalance`.
+    With `memory` or `cpu`, the cluster [evens out that load](../operating/load.md#automatic-rebalancing)
+    by itself. `yes` keeps the shards of a declared cluster within 2% of an even share of the slots,
+    and undoes a manual `reshard`. With `no`, a new shard waits for `slotmesh rebalance`.
+cluster-auto-rebalance-interval:
+  meaning: Seconds between two looks at the load, with `cluster-auto-rebalance memory` or `cpu`.
+cluster-auto-rebalance-threshold:
+  meaning: >-
+    Percent by which a shard's load must differ from the mean before `cluster-auto-rebalance memory`
+    or `cpu` moves slots.
+load-sampling:
+  meaning: >-
+    The node samples requests to learn the [CPU time of slots and the hot keys](../operating/load.md).
 cluster-bind:
   values: up to 16 addresses
   meaning: >-
@@ -75,14 +85,14 @@ cluster-voters:
     the number of primaries. Set it on all members.
 http-auth:
   meaning: >-
-    With `yes`, the status page and `/metrics` require basic authentication as a user who has a
+    With `yes`, the console and `/metrics` require basic authentication as a user who has a
     password and may run `INFO`.
 http-bind:
   values: up to 16 addresses
   meaning: The addresses of the HTTP port, written as for `bind`.
 http-port:
   meaning: >-
-    The port of the status page, the metrics and the probes. `0` means the client port + 30000, and
+    The port of the console, the metrics and the probes. `0` means the client port + 30000, and
     `-1` turns HTTP off.
 min-in-sync:
   meaning: >-

@@ -34,6 +34,7 @@ inline constexpr EnumName kEndpointTypes[] = {{"ip", 0}, {"hostname", 1}, {"unkn
 inline constexpr EnumName kPropagationErrors[] = {
     {"ignore", 0}, {"panic", 1}, {"panic-on-replicas", 2}};
 inline constexpr EnumName kRdbVersionChecks[] = {{"strict", 0}, {"relaxed", 1}};
+inline constexpr EnumName kAutoRebalances[] = {{"yes", 1}, {"no", 0}, {"memory", 2}, {"cpu", 3}};
 inline constexpr EnumName kWriteSafeties[] = {{"async", 0}, {"synced", 1}};
 
 }  // namespace slotmesh::node

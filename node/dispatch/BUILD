@@ -80,6 +80,8 @@ cc_library(
         "//node/resp:errors",
         "//node/resp:request_text",
         "//node/stats:hot_keys",
+        "//node/stats:load_meter",
+        "//node/stats:recent_keys",
         "//node/stats:time_units",
         "//slots:check",
         "//slots:hash_slot",

@@ -1,8 +1,10 @@
 #include "node/dispatch/command_accounting.h"
 
+#include <algorithm>
 #include <utility>
 #include <vector>
 
+#include "node/dispatch/hot_key_costs.h"
 #include "node/engine/script_run.h"
 #include "node/engine/server_observer.h"
 #include "node/resp/request_text.h"
@@ -116,6 +118,17 @@ void CommandAccounting::EndSlotCost(Client& client) {
   const Client::SlotCost cost = std::exchange(client.slot_cost, {});
   const bool is_hash_slot = cost.slot != kNoSlot && cost.slot < slots::kSlotCount;
   if (is_hash_slot && counts_slots()) engine_.slot_stats->Add(cost.slot, cost.usage);
+}
+
+void CommandAccounting::SampleLoad(const Request& request, uint64_t ticks) {
+  constexpr size_t kKeysMax = 16;
+  const uint64_t requests = load_.Add(request.slot, ticks);
+  const std::vector<std::string_view> keys = KeyNamesOf(*request.command, request.args);
+  const double nanos =
+      static_cast<double>(ticks * requests) * engine_.micros_per_tick * kNanosPerMicro;
+  const RecentKeys::Place place{request.client.database, std::max(request.slot, 0)};
+  for (size_t i = 0; i < std::min(keys.size(), kKeysMax); ++i)
+    recent_keys_.Add(place, keys[i], requests, static_cast<uint64_t>(nanos) / keys.size());
 }
 
 // --- The logs. ---

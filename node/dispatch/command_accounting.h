@@ -17,6 +17,8 @@
 #include "node/dispatch/request_checks.h"
 #include "node/engine/command_context.h"
 #include "node/engine/engine.h"
+#include "node/stats/load_meter.h"
+#include "node/stats/recent_keys.h"
 
 namespace slotmesh::node {
 
@@ -46,7 +48,16 @@ class CommandAccounting {
   // After a command of at least this length, the engine reads the time again.
   static constexpr uint64_t kSlowCommandMicros = 500;
 
-  explicit CommandAccounting(Engine& engine) : engine_(engine) {}
+  explicit CommandAccounting(Engine& engine)
+      : engine_(engine), load_(engine.random, engine.micros_per_tick) {}
+
+  LoadMeter& load() { return load_; }
+  RecentKeys& recent_keys() { return recent_keys_; }
+  // Call for each request of a client. The commands that it runs count as a part of it.
+  void RecordLoad(const Request& request, uint64_t ticks) {
+    if (load_.Picks(ticks)) [[unlikely]]
+      SampleLoad(request, ticks);
+  }
 
   void RecordRun(CommandContext& ctx, Args args, const HandlerRun& run);
   // The client's last command has got its reply while it waited, and does not run again.
@@ -77,6 +88,7 @@ class CommandAccounting {
     return origin == RequestOrigin::kAof ||
            (engine_.loading.active && origin != RequestOrigin::kClient);
   }
+  void SampleLoad(const Request& request, uint64_t ticks);
   void RecordSlowRun(CommandContext& ctx, Args args, uint64_t micros);
   void LogSizes(CommandContext& ctx, Args args, uint64_t reply_bytes);
   void Log(SlowLog* log, CommandContext& ctx, Args args, int64_t amount);
@@ -85,6 +97,8 @@ class CommandAccounting {
   void ReportRun(CommandContext& ctx, Args args, bool failed, uint64_t micros);
 
   Engine& engine_;
+  LoadMeter load_;
+  RecentKeys recent_keys_;
 };
 
 // These are inline because every command calls them.

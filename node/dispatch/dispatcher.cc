@@ -141,13 +141,15 @@ Dispatcher::Result Dispatcher::ExecuteAny(Client& client, Args args, const Reque
   const Command* command = plan.command;
   const uint64_t reply_begin = client.output.end_position();
   const bool outermost = engine_.messages.pushes.Begin(client);
+  uint64_t ticks = 0;
   if (accounting_.counts_slots()) [[unlikely]] {
-    RunCounted(request);
+    ticks = RunCounted(request);
   } else if (request.is_queued()) {
     Queue(client, *command, args);
   } else {
-    Call(client, *command, args, origin, plan.single_key());
+    ticks = Call(client, *command, args, origin, plan.single_key());
   }
+  if (origin == RequestOrigin::kClient) accounting_.RecordLoad(request, ticks);
   const Result result =
       Finish(client, IsPushReply(*command) ? client.output.end_position() : reply_begin);
   if (outermost) EndPushes(client, *command);
@@ -194,23 +196,24 @@ uint64_t Dispatcher::Call(Client& client, const Command& command, Args args, Req
 }
 
 // The commands inside a transaction, script or module count as part of the request that runs them.
-void Dispatcher::RunCounted(const Request& request) {
+uint64_t Dispatcher::RunCounted(const Request& request) {
   Client& client = request.client;
   const Command& command = *request.command;
   const RequestOrigin origin = request.origin;
   if (origin != RequestOrigin::kClient && origin != RequestOrigin::kReplication) {
-    Call(client, command, request.args, origin, request.single_key);
-    return;
+    return Call(client, command, request.args, origin, request.single_key);
   }
   accounting_.BeginSlotCost(request);
+  uint64_t ticks = 0;
   if (request.is_queued()) {
     Queue(client, command, request.args);
   } else {
     const uint64_t reply_begin = client.output.end_position();
-    const uint64_t ticks = Call(client, command, request.args, origin, request.single_key);
+    ticks = Call(client, command, request.args, origin, request.single_key);
     accounting_.AddSlotCost(request, ticks, reply_begin);
   }
   if (!client.waits()) accounting_.EndSlotCost(client);
+  return ticks;
 }
 
 // Within the outermost unit, so that what it does goes out with what brought it about.

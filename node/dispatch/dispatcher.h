@@ -117,7 +117,8 @@ class Dispatcher {
   // Writes the error, counts it, and makes an open transaction fail.
   void ReplyRefusal(const Request& request, const Refusal& refusal);
   // Queues or calls the request, and adds its cost to the statistics of its slot (SlotStats).
-  void RunCounted(const Request& request);
+  // Returns the ticks that it took.
+  uint64_t RunCounted(const Request& request);
   void EndAsking(Client& client);
   // For those who cache by reading, or watch what others do.
   void TellReadersAndMonitors(CommandContext& ctx, Args args, bool first_run);

@@ -11,6 +11,16 @@
 
 namespace slotmesh::node {
 
+std::vector<std::string_view> KeyNamesOf(const Command& command, Args args) {
+  slots::KeyRefs refs;
+  (void)command.FindKeys(args, &refs);
+  std::vector<std::string_view> keys;
+  for (const slots::KeyRef& ref : refs) {
+    if (!Has(ref.flags, slots::KeyFlag::kNotKey)) keys.push_back(args[ref.word]);
+  }
+  return keys;
+}
+
 void AddHotKeyCosts(CommandContext& ctx, Args args, uint64_t ticks, uint64_t reply_bytes) {
   // A script counts as a whole, a transaction by its commands.
   const bool is_own =
@@ -22,12 +32,7 @@ void AddHotKeyCosts(CommandContext& ctx, Args args, uint64_t ticks, uint64_t rep
     engine.hot_keys = nullptr;
     return;
   }
-  slots::KeyRefs refs;
-  (void)ctx.command().FindKeys(args, &refs);
-  std::vector<std::string_view> keys;
-  for (const slots::KeyRef& ref : refs) {
-    if (!Has(ref.flags, slots::KeyFlag::kNotKey)) keys.push_back(args[ref.word]);
-  }
+  const std::vector<std::string_view> keys = KeyNamesOf(ctx.command(), args);
   if (keys.empty()) return;
   const bool has_hash_slot = ctx.keyspace().cluster() && !ctx.db().whole();
   const int slot = has_hash_slot ? slots::HashSlot(keys[0]) : kNoSlot;

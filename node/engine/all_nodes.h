@@ -44,6 +44,8 @@ enum class Topic : uint8_t {
   kLibrariesBehind = 21,
   // Since protocol 5.
   kConfigApplied = 22,
+  kLoad = 23,
+  kEvents = 24,
 };
 
 class AllNodes {

@@ -153,6 +153,7 @@ cc_library(
     srcs = ["own_health.cc"],
     hdrs = ["own_health.h"],
     deps = [
+        ":holdings",
         "//admin/view:health_report",
         "//node/cluster/migration:migration_history",
         "//node/cluster/serving:cluster_state",
@@ -295,6 +296,7 @@ cc_library(
     srcs = ["cluster_observer.cc"],
     hdrs = ["cluster_observer.h"],
     deps = [
+        ":balancer_thread",
         ":lasting_faults",
         ":member_role",
         ":own_health",
@@ -379,6 +381,7 @@ cc_library(
     srcs = ["declared_cluster.cc"],
     hdrs = ["declared_cluster.h"],
     deps = [
+        ":balancer_thread",
         "//admin/declared:declaration",
         "//admin/declared:forming",
         "//admin/declared:reconciler",
@@ -551,9 +554,11 @@ cc_library(
         ":database_changes",
         ":declared_cluster",
         ":engine_waits",
+        ":event_causes",
         ":holdings",
         ":library_states",
         ":member_backups",
+        ":member_load",
         ":member_role",
         ":module_cluster",
         ":own_proposals",
@@ -562,8 +567,8 @@ cc_library(
         ":used_bytes",
         "//admin/declared:readiness",
         "//admin/diagnosis:check",
+        "//admin/monitoring:health_text",
         "//admin/monitoring:metrics",
-        "//admin/monitoring:page",
         "//admin/rpc:peer_calls",
         "//admin/service",
         "//admin/view:cluster_control",
@@ -596,6 +601,7 @@ cc_library(
         "//node/engine",
         "//node/keyspace",
         "//node/keyspace:reclaimers",
+        "//node/load:load_reports",
         "//node/net",
         "//node/persist:data_files",
         "//node/process:log_ring",
@@ -660,6 +666,82 @@ cc_library(
         "//node/stats:time_units",
         "//slots:redirect",
         "//slots:strings",
+    ],
+)
+
+cc_library(
+    name = "balancer_thread",
+    srcs = ["balancer_thread.cc"],
+    hdrs = ["balancer_thread.h"],
+    deps = [
+        "//admin/operations:auto_balancer",
+        "//node/config",
+        "//node/stats:clock",
+        "//node/stats:log",
+        "//node/threads:lazy_thread",
+        "//slots:strings",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "event_causes",
+    srcs = ["event_causes.cc"],
+    hdrs = ["event_causes.h"],
+    deps = [
+        "//admin/load:events",
+        "//admin/view:plain_text",
+        "//node/engine",
+        "//node/engine:shared_changes",
+        "//slots:strings",
+    ],
+)
+
+cc_library(
+    name = "event_finder",
+    srcs = ["event_finder.cc"],
+    hdrs = ["event_finder.h"],
+    deps = [
+        "//admin/load:events",
+        "//admin/view:cluster_view",
+        "//admin/view:plain_text",
+        "//node/cluster/link:control_link",
+        "//node/cluster/shared:config_follower",
+        "//node/config:directives",
+        "//slots:database_text",
+        "//slots:strings",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "member_events",
+    srcs = ["member_events.cc"],
+    hdrs = ["member_events.h"],
+    deps = [
+        ":event_causes",
+        ":event_finder",
+        "//admin/load:events",
+        "//node/cluster/control:node_record",
+        "//node/cluster/serving:cluster_state",
+        "//node/engine:all_nodes",
+        "//node/stats:log",
+        "//node/stats:time_units",
+        "//node/threads:paced_writer",
+        "//slots:strings",
+        "//slots/ledger:storage",
+    ],
+)
+
+cc_library(
+    name = "member_load",
+    srcs = ["member_load.cc"],
+    hdrs = ["member_load.h"],
+    deps = [
+        ":balancer_thread",
+        ":member_events",
+        "//admin/view:cluster_control",
+        "//node/load:load_reports",
     ],
 )
 

@@ -30,6 +30,7 @@ namespace {
 using admin::MoveState;
 
 constexpr absl::Duration kAnswerMax = absl::Seconds(10);
+constexpr char kEngineLate[] = "the node's engine is busy and did not answer in time";
 // How long accept-empty waits on a node that has just started and has not heard its replicas yet.
 constexpr absl::Duration kReportsWait = absl::Seconds(3);
 constexpr absl::Duration kPoll = absl::Milliseconds(20);
@@ -106,6 +107,14 @@ class Admin : public ClusterAdmin {
         [this, name](ClusterState&) { return env_.engine.access.users().Find(name) != nullptr; });
   }
   absl::StatusOr<admin::DataSizes> SizesOf(const slots::NodeId& node) override;
+  absl::StatusOr<admin::MemberAnswers> AskAboutLoad(const admin::LoadQuestion& question) override {
+    return Await<absl::StatusOr<admin::MemberAnswers>>(
+        [this, question](ClusterState&, const auto& done) { env_.load.AskAll(question, done); },
+        kAnswerMax, kEngineLate);
+  }
+  std::shared_ptr<const void> Explain(admin::CauseScope scope, const std::string& cause) override {
+    return env_.causes.Begin(scope, cause);
+  }
   absl::StatusOr<admin::LibrariesState> Libraries() override;
   absl::StatusOr<std::string> LoadLibrary(const std::string& text, bool replace,
                                           absl::Duration timeout) override;
@@ -176,7 +185,7 @@ template <typename T>
 absl::StatusOr<T> Admin::OnEngine(std::function<absl::StatusOr<T>(ClusterState&)> ask) {
   return Await<absl::StatusOr<T>>(
       [ask = std::move(ask)](ClusterState& state, const auto& done) { done(ask(state)); },
-      kAnswerMax, "the node's engine is busy and did not answer in time");
+      kAnswerMax, kEngineLate);
 }
 
 absl::Status Admin::RunOnEngine(std::function<absl::Status(ClusterState&)> run) {

@@ -13,6 +13,8 @@
 #include "node/cluster/commands/cluster_family.h"
 #include "node/cluster/serving/cluster_state.h"
 #include "node/engine/engine.h"
+#include "node/load/load_reports.h"
+#include "node/member/event_causes.h"
 #include "node/process/log_ring.h"
 
 namespace slotmesh::node {
@@ -24,6 +26,8 @@ class ClusterAdmin : public admin::ClusterControl {
     Engine& engine;
     LogRing& log;
     bus::Authenticator& auth;  // For questions to other members.
+    LoadReports& load;
+    EventCauses& causes;
     // Begins to end the process, to start it anew; an error if it cannot be. Engine thread.
     std::function<absl::Status()> restart;
     // Returns the current view. Called on the engine thread, and only after SetFamily().

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "admin/diagnosis/check.h"
-#include "admin/monitoring/page.h"
+#include "admin/monitoring/health_text.h"
 #include "boost/asio/post.hpp"
 #include "node/cluster/link/pubsub_tag.h"
 #include "node/member/bus_access.h"
@@ -39,6 +39,7 @@ ClusterNode::~ClusterNode() {
   if (urgent_admin_ != nullptr) urgent_admin_->Stop();
   if (config_admin_ != nullptr) config_admin_->Stop();
   declared_.reset();
+  load_.reset();
   single_.reset();
   env_.engine.messages.pubsub.set_remote(nullptr);
   env_.engine.all_nodes = nullptr;
@@ -88,6 +89,8 @@ void ClusterNode::MakeAdministration(uint64_t seed, slots::BootId boot) {
        .engine = env_.engine,
        .log = env_.log,
        .auth = *auth_,
+       .load = env_.load,
+       .causes = causes_,
        .restart = env_.restart,
        .build_view = [this] { return BuildView(); },
        .report_scale_down = [this](uint32_t limit) { observer_->ReportScaleDown(limit); },
@@ -331,6 +334,8 @@ void ClusterNode::StartSharedConfig() {
                                                                 .log = env_.log,
                                                                 .loaded_modules = loaded_modules,
                                                                 .draw_secret = draw_secret});
+  load_ = std::make_unique<MemberLoad>(MemberLoad::Dependencies{
+      {env_.engine, *state_, *all_nodes_, causes_, env_.log}, env_.load, *control_, *shared_});
 }
 
 void ClusterNode::ApplySharedConfig() { shared_->Start(HasCurrentAof(env_.engine.config)); }
@@ -386,6 +391,7 @@ void ClusterNode::WantSpread() {
 void ClusterNode::TakePicture() {
   env_.dispatcher.BeginTurn();
   state_->Refresh();
+  load_->Step();
   shared_->Step();  // Before the role, because a new replica may need the cluster's masterauth.
   role_->FollowMap();
   env_.backups.Step();
@@ -514,6 +520,7 @@ void ClusterNode::Tick() {
   shared_->Step();
   observer_->set_has_config_problems(!shared_->follower().problems().empty());
   backups_->Tick();
+  load_->Step();
   ReportCondition();
   LogOutages();
   state_->EndWaitForLease();

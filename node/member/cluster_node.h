@@ -40,6 +40,7 @@
 #include "node/member/config_admin.h"
 #include "node/member/declared_cluster.h"
 #include "node/member/member_backups.h"
+#include "node/member/member_load.h"
 #include "node/member/member_network.h"
 #include "node/member/member_role.h"
 #include "node/member/module_cluster.h"
@@ -70,6 +71,7 @@ class ClusterNode : private PubSubNetwork {
     DataFiles& files;
     Replication& replication;
     Backups& backups;
+    LoadReports& load;
     functions::Functions& functions;
     const modules::Modules& modules;
     UrgentTasks& urgent;
@@ -100,7 +102,7 @@ class ClusterNode : private PubSubNetwork {
   void ReloadCertificates();
 
   ClusterFamily& family() { return family_; }
-  SharedChanges& shared_changes() { return *shared_; }
+  SharedChanges& shared_changes() { return load_->changes(); }
   RelayHost& relay_host() { return single_->host(); }
   BusFaults& bus_faults() { return *driver_; }
   modules::ClusterView& module_view() { return *module_view_; }
@@ -153,6 +155,7 @@ class ClusterNode : private PubSubNetwork {
   std::random_device entropy_;
   std::mutex entropy_mutex_;
   std::unique_ptr<bus::Authenticator> auth_;
+  EventCauses causes_;
   std::unique_ptr<ClusterAdmin> control_;
   std::unique_ptr<UrgentAdmin> urgent_admin_;
   std::unique_ptr<ConfigAdmin> config_admin_;
@@ -177,6 +180,7 @@ class ClusterNode : private PubSubNetwork {
   std::unique_ptr<MemberRole> role_;
   std::unique_ptr<ClusterObserver> observer_;
   std::unique_ptr<MemberBackups> backups_;
+  std::unique_ptr<MemberLoad> load_;
   std::unique_ptr<ClusterSinglePort> single_;
   boost::asio::steady_timer fast_timer_;
   bool fast_tick_scheduled_ = false;

@@ -4,6 +4,7 @@
 
 #include "admin/view/cluster_control.h"
 #include "gossip/bus/frame.h"
+#include "node/member/balancer_thread.h"
 #include "slots/ledger/required_modules.h"
 
 namespace slotmesh::node {
@@ -118,6 +119,7 @@ void ClusterObserver::AddMoves(admin::ClusterView* view) const {
       if (reported.plan != plan.plan) continue;
       move.keys = reported.keys;
       move.bytes = reported.bytes;
+      move.keys_total = reported.keys_total;
       move.age = absl::Seconds(reported.age_seconds);
       move.stalled = reported.stalled;
     }
@@ -145,7 +147,8 @@ admin::ClusterView ClusterObserver::BuildView() const {
                  .missing = picture.ledger_missing,
                  .fixed_voters = static_cast<size_t>(sources_.engine.config.cluster_voters)},
       .faults = picture.faults,
-      .activity = activity_};
+      .activity = activity_,
+      .balances_load = BalancePolicyOf(sources_.engine.config).has_value()};
   for (const slots::NodeInfo& node : view.map->data().nodes) {
     admin::NodeState& out = view.nodes.emplace_back(
         node.id == view.myself ? OwnState() : PeerState(node.id, remembered));

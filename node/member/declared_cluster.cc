@@ -11,6 +11,7 @@
 #include "admin/rpc/peer_calls.h"
 #include "node/cluster/driver/resolver.h"
 #include "node/config/seed_address.h"
+#include "node/member/balancer_thread.h"
 
 namespace slotmesh::node {
 namespace {
@@ -35,7 +36,8 @@ IpAddresses LookUpUnlessStopped(const std::string& host, const absl::Notificatio
 admin::Declaration DeclarationOf(const Config& config) {
   return {.primaries = static_cast<int>(config.cluster_primaries),
           .replicas = static_cast<int>(config.cluster_replicas),
-          .auto_rebalance = config.cluster_auto_rebalance};
+          .auto_rebalance = config.cluster_auto_rebalance != AutoRebalance::kNo,
+          .balances_load = BalancePolicyOf(config).has_value()};
 }
 
 absl::Status CheckDeclaration(const Config& config) {

@@ -9,6 +9,7 @@
 #include "node/engine/memory_limit.h"
 #include "node/engine/script_run.h"
 #include "node/engine/too_few_copies.h"
+#include "node/member/holdings.h"
 #include "node/process/version.h"
 #include "node/stats/time_units.h"
 #include "node/tls/certificates.h"
@@ -121,7 +122,8 @@ void AddMoves(const HealthSources& sources, HealthReport* report) {
                              .keys = move->keys,
                              .bytes = move->bytes,
                              .age_seconds = ClampSeconds((now_ms - move->created_ms) / 1000),
-                             .stalled = now_ms - progress_ms > stalled_ms});
+                             .stalled = now_ms - progress_ms > stalled_ms,
+                             .keys_total = CountKeys(sources.engine.keyspace, move->slots)});
   }
 }
 

@@ -249,4 +249,31 @@ cc_library(
     deps = [":time_units"],
 )
 
+cc_library(
+    name = "load_meter",
+    srcs = ["load_meter.cc"],
+    hdrs = ["load_meter.h"],
+    deps = [
+        "//slots:slot_set",
+        "@absl",
+    ],
+)
+
+cc_library(
+    name = "recent_keys",
+    srcs = ["recent_keys.cc"],
+    hdrs = ["recent_keys.h"],
+    deps = [":top_keys"],
+)
+
+cc_test(
+    name = "load_meter_test",
+    size = "small",
+    srcs = ["load_meter_test.cc"],
+    deps = [
+        ":load_meter",
+        ":recent_keys",
+    ],
+)
+
 compile_in_groups()

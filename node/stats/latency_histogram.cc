@@ -1,5 +1,6 @@
 #include "node/stats/latency_histogram.h"
 
+#include <algorithm>
 #include <bit>
 #include <cmath>
 
@@ -21,6 +22,23 @@ uint64_t LatencyHistogram::UpperEnd(int bucket) {
   const int shift = bucket / kSubBuckets - 1;
   const uint64_t sub = bucket % kSubBuckets;
   return ((uint64_t{kSubBuckets} + sub + 1) << shift) - 1;
+}
+
+void LatencyHistogram::Add(const LatencyHistogram& other) {
+  for (int i = 0; i < kBuckets; ++i) counts_[i] += other.counts_[i];
+  count_ += other.count_;
+  sum_micros_ += other.sum_micros_;
+}
+
+LatencyHistogram LatencyHistogram::Since(const LatencyHistogram& earlier) const {
+  LatencyHistogram since = *this;
+  for (int i = 0; i < kBuckets; ++i) {
+    if (counts_[i] < earlier.counts_[i]) return *this;
+    since.counts_[i] -= earlier.counts_[i];
+  }
+  since.count_ -= earlier.count_;
+  since.sum_micros_ -= std::min(sum_micros_, earlier.sum_micros_);
+  return since;
 }
 
 uint64_t LatencyHistogram::CountUpTo(uint64_t micros) const {

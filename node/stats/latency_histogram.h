@@ -23,6 +23,11 @@ class LatencyHistogram {
     ++count_;
     sum_micros_ += micros;
   }
+  void Add(const LatencyHistogram& other);
+  // The durations that were recorded after `earlier` was copied from this histogram. All of them if
+  // the histogram has been reset meanwhile.
+  LatencyHistogram Since(const LatencyHistogram& earlier) const;
+
   uint64_t count() const { return count_; }
   uint64_t sum_micros() const { return sum_micros_; }
   // How many durations were at most `micros` (to the width of a bucket).

@@ -31,6 +31,11 @@ class TopKeys {
   };
 
   void Add(std::string_view key, uint64_t amount);
+  // 0 for a key that is not kept.
+  uint64_t SumOf(const std::string& key) const {
+    const auto found = sums_.find(key);
+    return found == sums_.end() ? 0 : found->second;
+  }
   // At most `count`, the greatest first; equal ones by name.
   std::vector<Sum> Greatest(size_t count) const;
 

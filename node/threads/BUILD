@@ -42,4 +42,15 @@ cc_library(
     deps = ["@absl"],
 )
 
+cc_library(
+    name = "paced_writer",
+    srcs = ["paced_writer.cc"],
+    hdrs = ["paced_writer.h"],
+    visibility = [
+        "//node/cluster/driver:__pkg__",
+        "//node/member:__pkg__",
+    ],
+    deps = [":lazy_thread"],
+)
+
 compile_in_groups()

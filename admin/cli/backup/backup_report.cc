@@ -4,10 +4,10 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "admin/cli/json_output.h"
 #include "admin/cli/table.h"
 #include "admin/repository/restore_plan.h"
 #include "admin/repository/time_text.h"
+#include "admin/view/json_output.h"
 #include "slots/strings.h"
 
 namespace slotmesh::admin {

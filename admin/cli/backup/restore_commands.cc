@@ -14,11 +14,11 @@
 #include "admin/cli/backup/backup_options.h"
 #include "admin/cli/commands.h"
 #include "admin/cli/copy_support.h"
-#include "admin/cli/json_output.h"
 #include "admin/cli/table.h"
 #include "admin/repository/time_text.h"
 #include "admin/restore/rdb_export.h"
 #include "admin/restore/restore.h"
+#include "admin/view/json_output.h"
 #include "admin/view/plain_text.h"
 #include "slots/strings.h"
 

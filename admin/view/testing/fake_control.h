@@ -145,6 +145,25 @@ class FakeControl : public ClusterControl {
     return sizes;
   }
 
+  // Each primary reports its slots among `slot_loads_`, and all of `notable_keys_`.
+  absl::StatusOr<MemberAnswers> AskAboutLoad(const LoadQuestion& question) override {
+    absl::MutexLock lock(&mu_);
+    MemberAnswers answers;
+    for (const slots::ShardInfo& shard : data_.shards) {
+      if (shard.primary == silent_about_load_) continue;
+      SlotLoads loads{.samples_requests = true, .maxmemory_bytes = maxmemory_[shard.primary]};
+      for (const auto& [slot, load] : slot_loads_) {
+        if (!shard.slots.Contains(slot)) continue;
+        loads.slots.emplace_back(load).slot = slot;
+        loads.memory_bytes += load.bytes;
+      }
+      const bool names_keys = question.kind == LoadQuestion::Kind::kNotableKeys;
+      answers.push_back({shard.primary.ToHex(), names_keys ? EncodeReport(KeyReport{notable_keys_})
+                                                           : EncodeReport(loads)});
+    }
+    return answers;
+  }
+
   absl::StatusOr<LibrariesState> Libraries() override {
     absl::MutexLock lock(&mu_);
     return libraries_;
@@ -307,6 +326,10 @@ class FakeControl : public ClusterControl {
   std::vector<slots::UserNamespace> namespaces_;
   std::map<uint32_t, uint64_t> database_bytes_;  // By number.
   uint64_t bytes_per_hash_slot_ = 0;
+  std::map<slots::Slot, SlotLoad> slot_loads_;
+  std::vector<KeyLoad> notable_keys_;
+  std::map<slots::NodeId, uint64_t> maxmemory_;
+  slots::NodeId silent_about_load_;
   std::map<std::string, MoveState> moves_;
   std::map<std::string, int> polls_left_;
   std::vector<LogEntry> logs_;

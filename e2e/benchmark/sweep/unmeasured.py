@@ -4,13 +4,14 @@ _NAMES_BY_REASON = {
     "It returns a fixed text for people.": """
         acl|help client|help cluster|help command|help commandlog|help config|help function|help
         hotkeys|help latency|help lolwut memory|help module|help object|help pubsub|help script|help
-        serverbackup|help slowlog|help xgroup|help xinfo|help""",
+        serverbackup|help serverload|help slowlog|help xgroup|help xinfo|help""",
     "An operator sends it occasionally, to inspect or debug the server.": """
         acl|cat acl|dryrun acl|genpass acl|getuser acl|list acl|log acl|users
         cluster|count-failure-reports cluster|getslotmigrations cluster|replicas cluster|slaves
         cluster|staged command|list debug function|dump hotkeys|get hotkeys|reset hotkeys|start
         hotkeys|stop latency|doctor latency|graph latency|history memory|doctor memory|malloc-stats
-        pfdebug pfselftest script|debug script|show serverlog""",
+        pfdebug pfselftest script|debug script|show serverlog serverload|countall serverload|events
+        serverload|hotkeys serverload|keys serverload|now serverload|slots""",
     "An operator or a deployment sends it occasionally, to change the server.": """
         acl|deluser acl|load acl|save acl|setuser client|import-source client|kill client|pause
         client|unblock client|unpause commandlog|reset config|resetstat config|rewrite config|set

@@ -68,7 +68,7 @@ cc_library(
     deps = [
         "//node/cluster/control:view_file",
         "//node/stats:log",
-        "//node/threads:lazy_thread",
+        "//node/threads:paced_writer",
         "//slots:strings",
         "//slots/ledger:storage",
         "//slots/ledger:view",

@@ -29,34 +29,8 @@ ViewWriter::ViewWriter(std::unique_ptr<ledger::LogDisk> folder, std::string name
   }
 }
 
-ViewWriter::~ViewWriter() {
-  {
-    const std::lock_guard<std::mutex> lock(mutex_);
-    stopping_ = true;
-  }
-  stopped_.notify_one();
-  thread_.Join();
-  Run();
-}
-
 void ViewWriter::Store(std::shared_ptr<const ledger::View> view) {
-  {
-    const std::lock_guard<std::mutex> lock(mutex_);
-    pending_.swap(view);
-  }
-  thread_.Start();  // If that fails, the next call or the destructor saves the view.
-}
-
-void ViewWriter::Run() {
-  std::unique_lock<std::mutex> lock(mutex_);
-  while (pending_ != nullptr) {
-    std::shared_ptr<const ledger::View> view = std::exchange(pending_, nullptr);
-    lock.unlock();
-    const bool saved = Save(*view);
-    lock.lock();
-    if (!saved && pending_ == nullptr) pending_ = std::move(view);
-    if (stopped_.wait_for(lock, kPause, [this] { return stopping_; })) return;
-  }
+  writer_.Store([this, view = std::move(view)] { return Save(*view); });
 }
 
 bool ViewWriter::Save(const ledger::View& view) {

@@ -1,20 +1,17 @@
 // Writes the view file (node/cluster/control/view_file.h) on a thread of its own, so that a slow
 // disk never delays heartbeats, leases or ledger entries.
 //
-// The writer saves a view at once if it is idle. After each write it pauses, and then saves only
-// the newest view. Thread-safe.
+// It saves only the newest view, and the last one when it is destroyed. Thread-safe.
 #ifndef SLOTMESH_NODE_CLUSTER_DRIVER_VIEW_WRITER_H_
 #define SLOTMESH_NODE_CLUSTER_DRIVER_VIEW_WRITER_H_
 
 #include <chrono>
-#include <condition_variable>
 #include <memory>
-#include <mutex>
 #include <string>
 
 #include "absl/status/statusor.h"
 #include "node/stats/log.h"
-#include "node/threads/lazy_thread.h"
+#include "node/threads/paced_writer.h"
 #include "slots/ledger/log_disk.h"
 #include "slots/ledger/view.h"
 
@@ -27,10 +24,6 @@ class ViewWriter {
   // Uses the file `<node_file>.map`. `log` must outlive the writer.
   static absl::StatusOr<std::unique_ptr<ViewWriter>> Open(const std::string& node_file, Log& log);
   ViewWriter(std::unique_ptr<ledger::LogDisk> folder, std::string name, Log& log);
-  // Saves the view that is still pending.
-  ~ViewWriter();
-  ViewWriter(const ViewWriter&) = delete;
-  ViewWriter& operator=(const ViewWriter&) = delete;
 
   // The file's view at the start. Null if it was absent or damaged. Damage is logged.
   const std::shared_ptr<const ledger::View>& found() const { return found_; }
@@ -38,20 +31,14 @@ class ViewWriter {
   void Store(std::shared_ptr<const ledger::View> view);
 
  private:
-  void Run();
   bool Save(const ledger::View& view);
 
   const std::unique_ptr<ledger::LogDisk> folder_;
   const std::string name_;
   Log& log_;
   std::shared_ptr<const ledger::View> found_;
-  bool failing_ = false;  // Only Run() uses it.
-
-  std::mutex mutex_;
-  std::condition_variable stopped_;
-  std::shared_ptr<const ledger::View> pending_;
-  bool stopping_ = false;
-  LazyThread thread_{[this] { Run(); }};
+  bool failing_ = false;  // Only Save() uses it.
+  PacedWriter writer_{kPause};
 };
 
 }  // namespace slotmesh::node

@@ -103,4 +103,21 @@ ConfigChange SharedConfig::AsChange() const {
   return change;
 }
 
+std::vector<ConfigKey> DifferingKeys(SharedConfig::Records a, SharedConfig::Records b) {
+  std::vector<ConfigKey> keys;
+  while (!a.empty() || !b.empty()) {
+    const bool both = !a.empty() && !b.empty();
+    if (both && (a[0] == b[0] || a[0]->key == b[0]->key)) {
+      if (a[0] != b[0] && *a[0] != *b[0]) keys.push_back(a[0]->key);
+      a = a.subspan(1);
+      b = b.subspan(1);
+      continue;
+    }
+    SharedConfig::Records& first = b.empty() || (both && a[0]->key < b[0]->key) ? a : b;
+    keys.push_back(first[0]->key);
+    first = first.subspan(1);
+  }
+  return keys;
+}
+
 }  // namespace slotmesh::node

@@ -84,6 +84,9 @@ class SharedConfig {
   size_t bytes_ = 0;
 };
 
+// The keys whose records are not the same in both, sorted.
+std::vector<ConfigKey> DifferingKeys(SharedConfig::Records a, SharedConfig::Records b);
+
 // A node's copy of its cluster's shared configuration.
 struct ConfigState {
   std::shared_ptr<const SharedConfig> stored = std::make_shared<SharedConfig>();  // Never null.

@@ -74,6 +74,7 @@ class ClusterState {
   }
 
   const ClusterPicture& picture() const { return *picture_; }
+  const std::shared_ptr<const ClusterPicture>& shared_picture() const { return picture_; }
   const slots::SlotMap& map() const { return *picture_->map; }
   ControlLink& link() { return link_; }
   const ControlLink& link() const { return link_; }

@@ -9,27 +9,6 @@
 #include "slots/strings.h"
 
 namespace slotmesh::node {
-namespace {
-
-// The keys whose records are not the same in both, sorted.
-std::vector<ConfigKey> DifferingKeys(SharedConfig::Records a, SharedConfig::Records b) {
-  std::vector<ConfigKey> keys;
-  while (!a.empty() || !b.empty()) {
-    const bool both = !a.empty() && !b.empty();
-    if (both && (a[0] == b[0] || a[0]->key == b[0]->key)) {
-      if (a[0] != b[0] && *a[0] != *b[0]) keys.push_back(a[0]->key);
-      a = a.subspan(1);
-      b = b.subspan(1);
-      continue;
-    }
-    SharedConfig::Records& first = b.empty() || (both && a[0]->key < b[0]->key) ? a : b;
-    keys.push_back(first[0]->key);
-    first = first.subspan(1);
-  }
-  return keys;
-}
-
-}  // namespace
 
 void PreloadSettings(const SharedConfig& config, ConfigStore& settings) {
   for (const auto& record : config.OfKind(ConfigKind::kSetting)) {

@@ -1,21 +1,14 @@
-// The diagnosis as a node shows it: the status page at "/", /healthz, and fields of CLUSTER INFO.
-// The status page has no scripts and reloads itself. All functions are pure.
-#ifndef SLOTMESH_ADMIN_MONITORING_PAGE_H_
-#define SLOTMESH_ADMIN_MONITORING_PAGE_H_
+// The diagnosis in few words: /healthz, and fields of CLUSTER INFO. Pure functions.
+#ifndef SLOTMESH_ADMIN_MONITORING_HEALTH_TEXT_H_
+#define SLOTMESH_ADMIN_MONITORING_HEALTH_TEXT_H_
 
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "admin/diagnosis/finding.h"
-#include "admin/view/cluster_view.h"
 
 namespace slotmesh::admin {
-
-// HTML; every text that comes from a node is escaped.
-std::string RenderPage(const ClusterView& view);
-
-inline constexpr char kPageContentType[] = "text/html; charset=utf-8";
 
 // The body of /healthz. Its first line is `down_reason`, or "ok" or "degraded" if that is empty. A
 // second line names the states, if there are any. The page needs no password, so it shows no
@@ -28,4 +21,4 @@ std::string RenderInfoFields(const std::vector<Finding>& findings);
 
 }  // namespace slotmesh::admin
 
-#endif  // SLOTMESH_ADMIN_MONITORING_PAGE_H_
+#endif  // SLOTMESH_ADMIN_MONITORING_HEALTH_TEXT_H_

@@ -1,0 +1,220 @@
+// slotmesh slowlog, clients and events.
+#include <algorithm>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
+#include "admin/cli/commands.h"
+#include "admin/cli/load/member_ports.h"
+#include "admin/cli/table.h"
+#include "admin/console/load_json.h"
+#include "admin/load/client_line.h"
+#include "admin/load/totals.h"
+#include "admin/view/plain_text.h"
+#include "slots/strings.h"
+
+namespace slotmesh::admin {
+namespace {
+
+constexpr int kListedRowsMax = 100'000;
+
+std::string UtcText(const char* format, absl::Time time) {
+  return absl::FormatTime(format, time, absl::UTCTimeZone());
+}
+
+// Asks each member for its rows. Returns the `count` rows with the greatest `amount`, and the
+// number of all rows.
+template <typename Row, typename Ask, typename Amount>
+std::pair<std::vector<Row>, size_t> GatherGreatest(MemberPorts& ports, int count, Amount amount,
+                                                   Ask ask) {
+  std::vector<Row> all;
+  size_t total = 0;
+  size_t answered = 0;
+  std::mutex mutex;
+  ports.ForEach([&](MemberPorts::Member& member, size_t) {
+    absl::StatusOr<std::vector<Row>> rows = ask(member);
+    if (!rows.ok()) return rows.status();
+    const std::lock_guard<std::mutex> lock(mutex);
+    total += rows->size();
+    for (Row& row : *rows) all.emplace_back(std::move(row)).node = member.name;
+    KeepGreatest(
+        count, [&](const Row& row) { return std::pair(row.*amount, row.node); }, &all);
+    ports.ShowProgress(
+        absl::StrCat("asking the nodes: ", ++answered, " of ", ports.members().size()));
+    return absl::OkStatus();
+  });
+  return {std::move(all), total};
+}
+
+struct ListArguments {
+  std::string sort;
+  int count = 20;
+};
+
+absl::StatusOr<std::vector<SlowCommand>> AskSlowLog(MemberPorts::Member& member, int count) {
+  const absl::StatusOr<node::ReplyValue> reply =
+      member.Ask({"SLOWLOG", "GET", absl::StrCat(count)});
+  if (!reply.ok()) return reply.status();
+  std::vector<SlowCommand> rows;
+  for (const node::ReplyValue& entry : reply->elements) {
+    const std::vector<node::ReplyValue>& fields = entry.elements;
+    if (fields.size() < 6) return absl::DataLossError(member.name + ": its slow log is malformed");
+    SlowCommand& row =
+        rows.emplace_back(SlowCommand{.unix_seconds = static_cast<uint64_t>(fields[1].integer),
+                                      .micros = static_cast<uint64_t>(fields[2].integer),
+                                      .client = fields[4].text,
+                                      .client_name = fields[5].text});
+    for (const node::ReplyValue& word : fields[3].elements) row.words.push_back(word.text);
+  }
+  return rows;
+}
+
+int SlowLog(const Invocation& cli, const ListArguments& args) {
+  MemberPorts ports(cli, MemberPorts::Choice::kAll);
+  if (absl::Status found = ports.Find(); !found.ok()) return cli.Fail(found);
+  const bool latest = args.sort == "time";
+  const int asked = latest ? args.count : std::max<int>(args.count, kReportedRowsMax);
+  const auto [rows, total] = GatherGreatest<SlowCommand>(
+      ports, args.count, latest ? &SlowCommand::unix_seconds : &SlowCommand::micros,
+      [asked](MemberPorts::Member& member) { return AskSlowLog(member, asked); });
+  Table table({"TIME (UTC)", ">TOOK", "NODE~", "CLIENT~", "COMMAND~"});
+  for (const SlowCommand& row : rows) {
+    table.Add(
+        {UtcText("%m-%d %H:%M:%S", absl::FromUnixSeconds(static_cast<int64_t>(row.unix_seconds))),
+         HumanMicros(row.micros), row.node, row.client_name.empty() ? row.client : row.client_name,
+         absl::StrJoin(row.words, " ")});
+  }
+  return ports.Finish(
+      rows.empty() ? "no slow commands\n" : table.Render(cli.environment.width, {"CLIENT"}),
+      {{"entries", JsonOf(rows)}});
+}
+
+absl::StatusOr<std::vector<ClientLoad>> AskClients(MemberPorts::Member& member) {
+  const absl::StatusOr<node::ReplyValue> reply = member.Ask({"CLIENT", "LIST"});
+  if (!reply.ok()) return reply.status();
+  std::vector<ClientLoad> rows;
+  for (const absl::string_view line : absl::StrSplit(reply->text, '\n', absl::SkipEmpty()))
+    rows.push_back(ParseClientLine(ToStd(line)));
+  return rows;
+}
+
+int Clients(const Invocation& cli, const ListArguments& args) {
+  MemberPorts ports(cli, MemberPorts::Choice::kAll);
+  if (absl::Status found = ports.Find(); !found.ok()) return cli.Fail(found);
+  const std::map<std::string, uint64_t ClientLoad::*> orders = {
+      {"memory", &ClientLoad::memory_bytes},
+      {"commands", &ClientLoad::commands},
+      {"age", &ClientLoad::age_seconds},
+      {"idle", &ClientLoad::idle_seconds}};
+  const auto [rows, total] =
+      GatherGreatest<ClientLoad>(ports, args.count, orders.at(args.sort), &AskClients);
+  Table table({"CLIENT~", "NAME~", "USER~", "NODE~", ">AGE", ">IDLE", ">MEMORY", ">CMDS", "LAST~",
+               "FLAGS"});
+  for (const ClientLoad& row : rows) {
+    table.Add({row.address, row.name.empty() ? row.library : row.name, row.user, row.node,
+               HumanTime(absl::Seconds(row.age_seconds)),
+               HumanTime(absl::Seconds(row.idle_seconds)), HumanBytes(row.memory_bytes),
+               HumanCount(static_cast<double>(row.commands)), row.command, row.flags});
+  }
+  // The column of --sort stays.
+  std::vector<std::string> dispensable = {"FLAGS", "AGE", "IDLE", "LAST", "USER", "CMDS", "MEMORY"};
+  std::erase(dispensable, args.sort == "commands" ? "CMDS" : absl::AsciiStrToUpper(args.sort));
+  return ports.Finish(absl::StrCat(table.Render(cli.environment.width, dispensable), "\n",
+                                   rows.size(), " of ", Counted(total, "client"), "\n"),
+                      {{"clients", JsonOf(rows)}, {"total", total}});
+}
+
+Subcommand ListCommand(const std::string& name, const std::string& summary,
+                       int (*run)(const Invocation&, const ListArguments&),
+                       const std::vector<std::string>& orders) {
+  const auto args = std::make_shared<ListArguments>(ListArguments{orders.front()});
+  return {.name = name,
+          .summary = summary,
+          .options = {{.name = "--sort",
+                       .value = &args->sort,
+                       .help = "The order, with the greatest first",
+                       .shows_default = true,
+                       .choices = orders},
+                      RowsOption(&args->count, kListedRowsMax)},
+          .action = WithArguments(run, args),
+          .read_only = true};
+}
+
+struct EventsArguments {
+  std::string kind;
+  int count = 30;
+};
+
+// A member that is down leaves no gap, because the others have seen the same events.
+absl::StatusOr<EventHistory> GatherEvents(MemberPorts& ports) {
+  std::vector<std::optional<EventHistory>> histories(ports.members().size());
+  ports.ForEach([&](MemberPorts::Member& member, size_t i) {
+    const absl::StatusOr<node::ReplyValue> reply = member.Ask({"SERVERLOAD", "EVENTS"});
+    if (reply.ok()) histories[i] = DecodeEvents(reply->text);
+    return reply.status();
+  });
+  if (ports.MissingJson().size() == histories.size()) return ports.members().front().fault;
+  EventHistory all{slots::LogId::FromHex(ports.status().log()).value_or(slots::LogId())};
+  for (const std::optional<EventHistory>& history : histories) {
+    if (history.has_value()) all.Merge(*history);
+  }
+  return all;
+}
+
+int Events(const Invocation& cli, const EventsArguments& args) {
+  MemberPorts ports(cli, MemberPorts::Choice::kAll);
+  ports.LimitWait(absl::Seconds(2));
+  if (absl::Status found = ports.Find(); !found.ok()) return cli.Fail(found);
+  const absl::StatusOr<EventHistory> history = GatherEvents(ports);
+  if (!history.ok()) return cli.Fail(history.status());
+  std::vector<ClusterEvent> events = history->Condensed();
+  std::erase_if(events, [&](const ClusterEvent& event) {
+    return !args.kind.empty() && NameOf(event.kind) != args.kind;
+  });
+  events.resize(std::min<size_t>(events.size(), args.count));
+  std::ranges::reverse(events);
+  std::string text =
+      events.empty() ? "no events\n" : "TIME (UTC)           KIND      EVENT AND CAUSE\n";
+  for (const ClusterEvent& event : events) {
+    absl::StrAppendFormat(&text, "%s  %-8s  %s%s\n", UtcText("%Y-%m-%d %H:%M:%S", event.time),
+                          ToAbsl(NameOf(event.kind)), PrintableText(event.Sentence()),
+                          event.cause.empty() ? "" : StrCat(" (", PrintableText(event.cause), ")"));
+  }
+  cli.environment.out(cli.json ? Dump({{"events", JsonOf(events)}})
+                               : Wrapped(text, cli.environment.width));
+  return kExitOk;
+}
+
+Subcommand EventsCommand() {
+  const auto args = std::make_shared<EventsArguments>();
+  return {.name = "events",
+          .summary = "Failovers, moves, joins, removals, and changes of users and settings",
+          .options = {{.name = "--kind",
+                       .value = &args->kind,
+                       .help = "Only events of this kind",
+                       .choices = {"failover", "move", "join", "removal", "role", "restart", "user",
+                                   "setting"}},
+                      RowsOption(&args->count, EventHistory::kEventsMax)},
+          .action = WithArguments(&Events, args),
+          .read_only = true};
+}
+
+}  // namespace
+
+std::vector<Subcommand> ActivityCommands() {
+  return {ListCommand("slowlog", "The slow commands of all nodes", &SlowLog, {"time", "duration"}),
+          ListCommand("clients", "The clients of all nodes", &Clients,
+                      {"memory", "commands", "age", "idle"}),
+          EventsCommand()};
+}
+
+}  // namespace slotmesh::admin

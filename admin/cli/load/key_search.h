@@ -1,0 +1,61 @@
+// Adds up the steps of one node's search for big keys, or of its tally of prefixes.
+//
+// Thread-compatible. It keeps a bounded number of rows, and adds the smaller ones to `rest`.
+#ifndef SLOTMESH_ADMIN_CLI_LOAD_KEY_SEARCH_H_
+#define SLOTMESH_ADMIN_CLI_LOAD_KEY_SEARCH_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "admin/load/reports.h"
+
+namespace slotmesh::admin {
+
+class KeySearch {
+ public:
+  // `question` says what to look for. The search samples a node that has more than `samples` keys.
+  KeySearch(KeyQuestion question, std::optional<uint64_t> samples, size_t rows_max)
+      : question_(std::move(question)), samples_(samples), rows_max_(rows_max) {}
+
+  // The first question asks only for the number of keys. REQUIRES: !done().
+  const KeyQuestion& question() const { return question_; }
+  void Take(const KeyReport& step);
+
+  bool done() const { return done_; }
+  bool sampled() const { return started_ && !question_.cursor.has_value(); }
+  uint64_t seen() const { return seen_; }
+  uint64_t total() const { return total_; }
+  uint64_t planned() const { return sampled() ? samples_.value_or(0) : total_; }
+  // The numbers of a sampled prefix are scaled up to all keys.
+  std::vector<KeyLoad> Rows() const;
+  KeyLoad Rest() const { return Scaled(rest_); }
+
+ private:
+  KeyLoad Scaled(KeyLoad row) const;
+  void DropSmallerHalf();
+
+  KeyQuestion question_;
+  std::optional<uint64_t> samples_;
+  size_t rows_max_;
+  bool started_ = false;
+  bool done_ = false;
+  uint64_t seen_ = 0;
+  uint64_t total_ = 0;
+  std::map<std::tuple<std::string, uint32_t, slots::Slot>, KeyLoad> rows_;
+  KeyLoad rest_;
+};
+
+// Adds the keys and the bytes.
+void AddSize(const KeyLoad& row, KeyLoad* sum);
+// Adds up the rows that have the same prefix and database.
+std::vector<KeyLoad> MergePrefixes(const std::vector<KeyLoad>& rows);
+
+}  // namespace slotmesh::admin
+
+#endif  // SLOTMESH_ADMIN_CLI_LOAD_KEY_SEARCH_H_

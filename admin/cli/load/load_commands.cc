@@ -1,0 +1,278 @@
+// slotmesh top and slotmesh load.
+#include <algorithm>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "admin/cli/commands.h"
+#include "admin/cli/live_view.h"
+#include "admin/cli/load/member_ports.h"
+#include "admin/cli/table.h"
+#include "admin/console/load_json.h"
+#include "admin/load/totals.h"
+#include "admin/rpc/wire_names.h"
+#include "admin/session/advice.h"
+#include "admin/session/choose.h"
+#include "admin/view/plain_text.h"
+#include "slots/database_text.h"
+#include "slots/strings.h"
+
+namespace slotmesh::admin {
+namespace {
+
+constexpr double kMicrosPerCore = 1e6;  // Per second.
+
+struct TopArguments {
+  LiveArguments live;
+  std::string sort = "address";
+  bool nodes = false;
+};
+
+struct TopRow {
+  std::string name;
+  NodeLoad load;
+  bool answered = false;
+};
+
+// A shard has the name of its primary, and counts as answered if that one has.
+std::vector<TopRow> GatherTopRows(MemberPorts& ports, const TopArguments& args) {
+  const std::vector<MemberPorts::Member>& members = ports.members();
+  std::vector<NodeLoad> loads(members.size());
+  ports.ForEach(
+      [&](MemberPorts::Member& member, size_t i) { return member.AskFor({"NOW"}, &loads[i]); });
+  std::vector<TopRow> rows;
+  for (size_t i = 0; i < members.size(); ++i) {
+    if (!args.nodes && members[i].node.role() != "primary") continue;
+    TopRow& row = rows.emplace_back(TopRow{members[i].name, loads[i], members[i].fault.ok()});
+    for (size_t other = 0; other < members.size() && !args.nodes; ++other) {
+      const wire::Node& node = members[other].node;
+      if (node.role() != "replica" || node.shard() != members[i].node.shard()) continue;
+      loads[other].primary = false;  // It may just have been promoted.
+      AddNodeLoad(loads[other], &row.load);
+    }
+  }
+  const std::map<std::string, uint64_t NodeLoad::*> orders = {{"requests", &NodeLoad::requests},
+                                                              {"latency", &NodeLoad::p99_micros},
+                                                              {"cpu", &NodeLoad::cpu_micros},
+                                                              {"memory", &NodeLoad::memory_bytes}};
+  if (const auto order = orders.find(args.sort); order != orders.end())
+    KeepGreatest(
+        rows.size(), [&](const TopRow& row) { return row.load.*order->second; }, &rows);
+  return rows;
+}
+
+std::vector<std::string> TopCells(const std::string& name, const NodeLoad& load) {
+  const auto number = [](uint64_t value) { return static_cast<double>(value); };
+  return {name,
+          HumanCount(number(load.requests)),
+          HumanMicros(load.p50_micros),
+          HumanMicros(load.p99_micros),
+          HumanPercent(number(load.cpu_micros), kMicrosPerCore),
+          HumanBytes(load.memory_bytes),
+          HumanPercent(number(load.memory_bytes), number(load.maxmemory_bytes)),
+          HumanCount(number(load.keys)),
+          HumanPercent(number(load.hits), number(load.hits + load.misses)),
+          HumanBytes(load.bytes_in),
+          HumanBytes(load.bytes_out),
+          absl::StrCat(load.clients)};
+}
+
+// The total comes first, so that a small screen shows it.
+std::string TopText(const std::vector<TopRow>& rows, const NodeLoad& total, bool nodes,
+                    size_t width) {
+  Table table({nodes ? "NODE~" : "SHARD~", ">REQ/S", ">P50", ">P99", ">CPU", ">MEMORY", ">OF MAX",
+               ">KEYS", ">HITS", ">IN/S", ">OUT/S", ">CLIENTS"});
+  if (rows.size() > 1) table.Add(TopCells("all", total));
+  for (const TopRow& row : rows) {
+    std::vector<std::string> cells = TopCells(row.name, row.load);
+    if (!row.answered) std::fill(cells.begin() + 1, cells.end(), "-");
+    table.Add(cells);
+  }
+  return table.Render(width, {"CLIENTS", "KEYS", "P50", "OF MAX"});
+}
+
+void ShowTop(const Invocation& cli, const TopArguments& args, MemberPorts& ports, int64_t look,
+             const std::vector<TopRow>& rows) {
+  NodeLoad total;
+  Json list = Json::array();
+  for (const TopRow& row : rows) {
+    AddNodeLoad(row.load, &total);
+    if (row.answered) list.emplace_back(Json{{"node", row.name}}).update(JsonOf(row.load));
+  }
+  const auto is_unlimited = [](const TopRow& row) {
+    return row.load.primary && row.load.maxmemory_bytes == 0;
+  };
+  if (std::ranges::any_of(rows, is_unlimited)) total.maxmemory_bytes = 0;
+  if (cli.json) {
+    return cli.environment.out(Dump({{"total", JsonOf(total)},
+                                     {args.nodes ? "nodes" : "shards", list},
+                                     {"missing", ports.MissingJson()}}));
+  }
+  std::string text = TopText(rows, total, args.nodes, cli.environment.width);
+  for (const MemberPorts::Member& member : ports.members()) {
+    if (member.fault.ok()) continue;
+    text += Wrapped(PrintableText(ToStd(member.fault.message())) + "\n", cli.environment.width);
+  }
+  ShowLook(cli, look, text);
+}
+
+int Top(const Invocation& cli, const TopArguments& args) {
+  MemberPorts ports(cli, MemberPorts::Choice::kAll);
+  ports.LimitWait(absl::Seconds(2));  // A member that hangs must not freeze the display.
+  for (int64_t look = 0;; cli.environment.sleep(absl::Seconds(args.live.interval_seconds))) {
+    // Once it runs, it continues with the known members if the named one is away.
+    if (absl::Status found = ports.Find(); !found.ok() && look == 0) return cli.Fail(found);
+    const std::vector<TopRow> rows = GatherTopRows(ports, args);
+    if (look == 0 && ports.MissingJson().size() == ports.members().size())
+      return cli.Fail(ports.members().front().fault);
+    ShowTop(cli, args, ports, look, rows);
+    if (++look == args.live.count) return ports.MissingJson().empty() ? kExitOk : kExitFailed;
+  }
+}
+
+Subcommand TopCommand() {
+  const auto args = std::make_shared<TopArguments>();
+  std::vector<Option> options = LiveOptions(&args->live);
+  options.push_back({.name = "--sort",
+                     .value = &args->sort,
+                     .help = "The order of the rows",
+                     .shows_default = true,
+                     .choices = {"address", "requests", "latency", "cpu", "memory"}});
+  options.push_back({.name = "--nodes",
+                     .value = &args->nodes,
+                     .help = "A row for each node instead of each shard"});
+  return {.name = "top",
+          .summary = "Requests, latency, memory, hit rate and network by shard, live",
+          .options = options,
+          .action = WithArguments(&Top, args),
+          .read_only = true};
+}
+
+struct SlotLoadArguments {
+  std::string sort = "memory";
+  int count = 10;
+};
+
+// One report for each member. It is empty for a member with an error.
+std::vector<SlotLoads> MeasureSlots(const Invocation& cli, MemberPorts& ports) {
+  std::vector<SlotLoads> reports(ports.members().size());
+  for (bool first = true;; first = false) {
+    ports.ForEach([&](MemberPorts::Member& member, size_t i) {
+      if (!first && !reports[i].percent_measured.has_value()) return absl::OkStatus();
+      reports[i] = {};
+      return member.AskFor({"SLOTS", first ? "1" : "0"}, &reports[i]);
+    });
+    int percent = 100;
+    for (const SlotLoads& report : reports)
+      percent = std::min<int>(percent, report.percent_measured.value_or(100));
+    if (percent == 100) break;
+    ports.ShowProgress(absl::StrCat("measuring the slots: ", percent, "%"));
+    cli.environment.sleep(absl::Milliseconds(50));
+  }
+  AddOverhead(absl::MakeSpan(reports));
+  return reports;
+}
+
+struct NamedLoad {
+  std::string node;
+  SlotLoad load;
+};
+
+void AddSlotLoad(const SlotLoad& load, SlotLoad* sum) {
+  sum->keys += load.keys;
+  sum->bytes += load.bytes;
+  sum->millirequests += load.millirequests;
+  sum->cpu_nanos += load.cpu_nanos;
+}
+
+// Each amount is followed by its share of `all`.
+void AddLoadRow(std::vector<std::string> cells, const SlotLoad& load, const SlotLoad& all,
+                Table* table) {
+  const auto number = [](uint64_t value) { return static_cast<double>(value); };
+  cells.insert(cells.end(), {HumanCount(number(load.keys)), HumanBytes(load.bytes),
+                             HumanPercent(number(load.bytes), number(all.bytes)),
+                             HumanCount(number(load.millirequests) / 1000),
+                             HumanPercent(number(load.cpu_nanos), kMicrosPerCore * 1000),
+                             HumanPercent(number(load.cpu_nanos), number(all.cpu_nanos))});
+  table->Add(std::move(cells));
+}
+
+int ShowSlotLoads(const Invocation& cli, MemberPorts& ports, const std::vector<NamedLoad>& shards,
+                  const std::vector<NamedLoad>& slots) {
+  SlotLoad all;
+  for (const NamedLoad& shard : shards) AddSlotLoad(shard.load, &all);
+  Json json = {{"shards", Json::array()}, {"slots", Json::array()}};
+  Table shard_table({"SHARD~", ">KEYS", ">MEMORY", ">SHARE", ">REQ/S", ">CPU", ">SHARE"});
+  for (const NamedLoad& shard : shards) {
+    AddLoadRow({shard.node}, shard.load, all, &shard_table);
+    Json& object = json["shards"].emplace_back(Json{{"node", shard.node}});
+    object.update(JsonOf(shard.load));
+    object.erase("slot");
+  }
+  Table slot_table({"SLOT~", "SHARD~", ">KEYS", ">MEMORY", ">SHARE", ">REQ/S", ">CPU", ">SHARE"});
+  for (const NamedLoad& slot : slots) {
+    Json& object = json["slots"].emplace_back(Json{{"node", slot.node}});
+    object.update(JsonOf(slot.load));
+    std::string name = absl::StrCat(slot.load.slot);
+    for (const wire::Database& database : ports.status().databases()) {
+      if (database.slot() != slot.load.slot) continue;
+      name = slots::Describe(FromWire(database.name()));
+      object["database"] = {{"number", database.name().number()}, {"user", database.name().user()}};
+    }
+    AddLoadRow({name, slot.node}, slot.load, all, &slot_table);
+  }
+  const size_t width = cli.environment.width;
+  return ports.Finish(shard_table.Render(width) + "\n" + slot_table.Render(width, {"KEYS"}), json);
+}
+
+int Load(const Invocation& cli, const SlotLoadArguments& args) {
+  MemberPorts ports(cli, MemberPorts::Choice::kPrimariesWithData);
+  if (absl::Status found = ports.Find(); !found.ok()) return cli.Fail(found);
+  if (ports.status().standalone()) {
+    return cli.Fail(WithAdvice(absl::FailedPreconditionError("a standalone node has no slots"),
+                               "slotmesh top and slotmesh keys show its load."));
+  }
+  const std::vector<SlotLoads> reports = MeasureSlots(cli, ports);
+  std::vector<NamedLoad> shards;
+  std::vector<NamedLoad> slots;
+  for (size_t i = 0; i < reports.size(); ++i) {
+    const MemberPorts::Member& member = ports.members()[i];
+    if (!member.fault.ok()) continue;
+    NamedLoad& shard = shards.emplace_back(NamedLoad{member.name});
+    for (const SlotLoad& load : reports[i].slots) {
+      AddSlotLoad(load, &shard.load);
+      slots.push_back({member.name, load});
+    }
+    if (!reports[i].samples_requests)
+      cli.environment.err(absl::StrCat("slotmesh: ", member.name, " has load-sampling no\n"));
+  }
+  const auto amount = args.sort == "memory" ? &SlotLoad::bytes
+                      : args.sort == "cpu"  ? &SlotLoad::cpu_nanos
+                                            : &SlotLoad::millirequests;
+  KeepGreatest(
+      args.count, [amount](const NamedLoad& slot) { return slot.load.*amount; }, &slots);
+  return ShowSlotLoads(cli, ports, shards, slots);
+}
+
+Subcommand SlotLoadCommand() {
+  const auto args = std::make_shared<SlotLoadArguments>();
+  return {.name = "load",
+          .summary = "The slots and whole databases with most memory or CPU time",
+          .options = {{.name = "--sort",
+                       .value = &args->sort,
+                       .help = "The order of the slots",
+                       .shows_default = true,
+                       .choices = {"memory", "cpu", "requests"}},
+                      RowsOption(&args->count, slots::kAllSlotCount)},
+          .action = WithArguments(&Load, args),
+          .read_only = true};
+}
+
+}  // namespace
+
+std::vector<Subcommand> LoadCommands() { return {TopCommand(), SlotLoadCommand()}; }
+
+}  // namespace slotmesh::admin

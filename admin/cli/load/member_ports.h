@@ -1,0 +1,92 @@
+// Asks the members of a cluster, or one standalone node, through their client ports.
+//
+// A member that fails keeps its error, and the others are still asked. Calls block. Borrows `cli`.
+#ifndef SLOTMESH_ADMIN_CLI_LOAD_MEMBER_PORTS_H_
+#define SLOTMESH_ADMIN_CLI_LOAD_MEMBER_PORTS_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/functional/function_ref.h"
+#include "absl/status/statusor.h"
+#include "admin/cli/invocation.h"
+#include "admin/cli/subcommand.h"
+#include "admin/load/reports.h"
+#include "admin/view/json_output.h"
+
+namespace slotmesh::admin {
+
+class MemberPorts {
+ public:
+  // At most this many members work on a question at a time.
+  static constexpr size_t kAskedAtOnceMax = 32;
+
+  enum class Choice : uint8_t { kAll, kPrimariesWithData };
+
+  struct Member {
+    // An error reply becomes an error.
+    absl::StatusOr<node::ReplyValue> Ask(const std::vector<std::string>& words);
+    // `words` follow SERVERLOAD.
+    template <typename Report>
+    absl::Status AskFor(std::vector<std::string> words, Report* report) {
+      words.insert(words.begin(), "SERVERLOAD");
+      const absl::StatusOr<node::ReplyValue> reply = Ask(words);
+      if (!reply.ok()) return reply.status();
+      std::optional<Report> decoded = DecodeReport<Report>(reply->text);
+      if (!decoded.has_value()) return absl::DataLossError(name + ": its report is malformed");
+      *report = *std::move(decoded);
+      return absl::OkStatus();
+    }
+
+    wire::Node node;
+    std::string name;  // Its address.
+    HostPort port;
+    std::optional<RespClient> client;
+    absl::Status fault;
+  };
+
+  MemberPorts(const Invocation& cli, Choice choice)
+      : cli_(cli), options_(cli.connect), choice_(choice), begin_(cli.environment.now()) {}
+
+  // Applies to connections from now on.
+  void LimitWait(absl::Duration timeout);
+  // Learns the members. A later call keeps the connections that work, and forgets the errors.
+  absl::Status Find();
+  const wire::ClusterStatus& status() const { return status_; }
+  const std::vector<Member>& members() const { return members_; }  // By address.
+
+  // Calls `ask` on several threads, for each member without an error, with its index.
+  void ForEach(absl::FunctionRef<absl::Status(Member&, size_t)> ask);
+
+  // Shows a line on standard error if the command has taken a while.
+  void ShowProgress(const std::string& line);
+  // A list of the members with an error.
+  Json MissingJson() const;
+  // Prints the result, and a warning for each member that is missing from it. Fails instead if all
+  // are. Returns the exit code.
+  int Finish(const std::string& text, Json json);
+
+ private:
+  absl::Status AskForStatus();
+
+  const Invocation& cli_;
+  ConnectOptions options_;
+  const Choice choice_;
+  const absl::Time begin_;
+  std::optional<Session> session_;
+  OpenConnection open_;
+  wire::ClusterStatus status_;
+  std::vector<Member> members_;
+  absl::Time progress_shown_ = absl::InfinitePast();
+};
+
+// The option --count of a list.
+Option RowsOption(int* count, int max);
+
+}  // namespace slotmesh::admin
+
+#endif  // SLOTMESH_ADMIN_CLI_LOAD_MEMBER_PORTS_H_

@@ -1,0 +1,168 @@
+#include "admin/console/cluster_json.h"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "admin/diagnosis/check.h"
+#include "admin/diagnosis/check_standalone.h"
+#include "admin/view/json_output.h"
+#include "admin/view/ownership_text.h"
+#include "admin/view/plain_text.h"
+#include "slots/database_text.h"
+
+namespace slotmesh::admin {
+namespace {
+
+template <typename T>
+Json OrNull(const std::optional<T>& value) {
+  return value.has_value() ? Json(*value) : Json();
+}
+
+Json FindingsJson(const std::vector<Finding>& findings) {
+  Json list = Json::array();
+  for (const Finding& finding : findings) {
+    list.push_back({{"severity", NameOf(finding.severity)},
+                    {"state", NameOf(finding.state)},
+                    {"text", PrintableText(finding.cause)},
+                    {"consequence", PrintableText(finding.consequence)},
+                    {"advice", PrintableText(finding.advice)},
+                    {"command", PrintableText(finding.command)}});
+  }
+  return list;
+}
+
+void AddReport(const HealthReport& report, Json* member) {
+  member->update(Json{{"version", report.version},
+                      {"keys", report.keys},
+                      {"memory_bytes", report.memory_bytes},
+                      {"maxmemory_bytes", report.memory_limit_bytes},
+                      {"clients", report.clients},
+                      {"commands_per_second", report.commands_per_second},
+                      {"backup_age_seconds", OrNull(report.backup_age_seconds)},
+                      {"backup_failing", report.Has(Symptom::kBackupFailing)}});
+}
+
+Json MemberJson(const ClusterView& view, const slots::NodeInfo& node, const char* role) {
+  const NodeState& state = view.StateOf(node.id);
+  Json member = {{"id", node.id.ToHex()},
+                 {"address", PrintableText(AddressOf(node))},
+                 {"hostname", PrintableText(node.hostname)},
+                 {"role", role},
+                 {"health", NameOf(state.health)},
+                 {"zone", PrintableText(node.zone)},
+                 {"voter", node.voter}};
+  if (state.report.has_value()) AddReport(*state.report, &member);
+  return member;
+}
+
+Json ShardJson(const ClusterView& view, const slots::ShardInfo& shard) {
+  Json members = Json::array();
+  if (const slots::NodeInfo* const primary = view.map->PrimaryOf(shard))
+    members.push_back(MemberJson(view, *primary, "primary"));
+  std::vector<const slots::NodeInfo*> replicas;
+  for (const slots::NodeId& id : shard.replicas) replicas.push_back(view.map->FindNode(id));
+  std::ranges::sort(replicas, {}, [](const slots::NodeInfo* one) { return AddressOf(*one); });
+  for (const slots::NodeInfo* const replica : replicas) {
+    members.emplace_back(MemberJson(view, *replica, "replica"))
+        .update(Json{{"link", view.LinkOf(replica->id)}, {"lag_bytes", view.LagOf(replica->id)}});
+  }
+  Json ranges = Json::array();
+  for (const slots::SlotRange& range : shard.slots.HashSlots().Ranges())
+    ranges.push_back({range.first, range.last});
+  Json databases = Json::array();
+  shard.slots.WholeSlots().ForEach([&](slots::Slot slot) {
+    if (const slots::WholeDatabase* const database = view.FindDatabase(slot))
+      databases.push_back(
+          {{"slot", slot}, {"name", PrintableText(slots::Describe(database->name))}});
+  });
+  return {
+      {"id", shard.id.ToHex()}, {"ranges", ranges}, {"databases", databases}, {"members", members}};
+}
+
+// Shards appear in the order of their slots, which a failover does not change.
+Json ShardsJson(const ClusterView& view) {
+  std::vector<std::pair<int, const slots::ShardInfo*>> shards;
+  for (const slots::ShardInfo& shard : view.map->data().shards)
+    shards.emplace_back(shard.slots.First().value_or(slots::kAllSlotCount), &shard);
+  std::ranges::sort(shards);
+  Json list = Json::array();
+  for (const auto& [first, shard] : shards) list.push_back(ShardJson(view, *shard));
+  return list;
+}
+
+Json MovesJson(const ClusterView& view) {
+  Json list = Json::array();
+  for (const MoveState& move : view.moves) {
+    list.push_back({{"id", move.id},
+                    {"from", move.from.ToHex()},
+                    {"to", move.to.ToHex()},
+                    {"cargo", PrintableText(NameOwned(view, move.slots))},
+                    {"keys", move.keys},
+                    {"keys_total", move.keys_total},
+                    {"bytes", move.bytes},
+                    {"seconds", absl::ToInt64Seconds(move.age)},
+                    {"stalled", move.stalled}});
+  }
+  return list;
+}
+
+}  // namespace
+
+std::string ClusterJson(const ClusterView& view) {
+  const std::vector<Finding> findings = Check(view);
+  Json others = Json::array();
+  for (const slots::NodeInfo& node : view.map->data().nodes) {
+    if (view.map->ShardOf(node.id) == nullptr)
+      others.push_back(MemberJson(view, node, node.arbiter ? "arbiter" : "none"));
+  }
+  return DumpOnOneLine({{"standalone", false},
+                        {"myself", view.myself.ToHex()},
+                        {"leader", view.ledger.leader.ToHex()},
+                        {"serves", view.ok},
+                        {"health", HealthOf(findings)},
+                        {"remembered", view.remembered},
+                        {"activity", PrintableText(view.activity)},
+                        {"assigned_slots", view.map->assigned_slots()},
+                        {"backup_age_seconds", OrNull(view.BackupAgeSeconds())},
+                        {"findings", FindingsJson(findings)},
+                        {"shards", ShardsJson(view)},
+                        {"other_members", others},
+                        {"moves", MovesJson(view)}});
+}
+
+std::string StandaloneJson(const std::string& address, const InfoFields& info,
+                           uint64_t min_replicas) {
+  const std::vector<Finding> findings = CheckStandalone(address, info, min_replicas);
+  HealthReport report{.version = InfoField(info, "slotmesh_version"),
+                      .keys = InfoKeys(info),
+                      .memory_bytes = InfoNumber(info, "used_memory"),
+                      .memory_limit_bytes = InfoNumber(info, "maxmemory"),
+                      .clients = InfoNumber(info, "connected_clients"),
+                      .commands_per_second = InfoNumber(info, "instantaneous_ops_per_sec")};
+  if (!InfoField(info, "backup_restorable_age_seconds").empty())
+    report.backup_age_seconds = InfoNumber(info, "backup_restorable_age_seconds");
+  report.Set(Symptom::kBackupFailing, !InfoField(info, "backup_error").empty());
+  Json member = {{"id", ""},
+                 {"address", PrintableText(address)},
+                 {"role", InfoField(info, "role") == "master" ? "primary" : "replica"},
+                 {"health", "online"},
+                 {"link", InfoField(info, "master_link_status")}};
+  AddReport(report, &member);
+  const Json shard = {{"id", ""},
+                      {"ranges", Json::array()},
+                      {"databases", Json::array()},
+                      {"members", Json::array({member})}};
+  return DumpOnOneLine({{"standalone", true},
+                        {"myself", ""},
+                        {"serves", InfoField(info, "loading") != "1"},
+                        {"health", HealthOf(findings)},
+                        {"backup_age_seconds", OrNull(report.backup_age_seconds)},
+                        {"findings", FindingsJson(findings)},
+                        {"shards", Json::array({shard})},
+                        {"other_members", Json::array()},
+                        {"moves", Json::array()}});
+}
+
+}  // namespace slotmesh::admin

@@ -1,0 +1,32 @@
+// The reports of admin/load/ as JSON, for the console and for `slotmesh -o json`. Pure functions.
+//
+// A user's bytes become printable text (admin/view/plain_text.h). Fields may be added, never
+// renamed.
+#ifndef SLOTMESH_ADMIN_CONSOLE_LOAD_JSON_H_
+#define SLOTMESH_ADMIN_CONSOLE_LOAD_JSON_H_
+
+#include <vector>
+
+#include "admin/load/events.h"
+#include "admin/load/reports.h"
+#include "admin/view/json_output.h"
+
+namespace slotmesh::admin {
+
+Json JsonOf(const NodeLoad& load);
+Json JsonOf(const SlotLoad& load);
+Json JsonOf(const KeyLoad& key);
+Json JsonOf(const SlowCommand& command);
+Json JsonOf(const ClientLoad& client);
+Json JsonOf(const ClusterEvent& event);
+
+template <typename Row>
+Json JsonOf(const std::vector<Row>& rows) {
+  Json list = Json::array();
+  for (const Row& row : rows) list.push_back(JsonOf(row));
+  return list;
+}
+
+}  // namespace slotmesh::admin
+
+#endif  // SLOTMESH_ADMIN_CONSOLE_LOAD_JSON_H_

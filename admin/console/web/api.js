@@ -1,0 +1,38 @@
+// Reads the JSON under api/ from the node that served the page.
+
+const TIMEOUT_MS = 8000;
+const RETRY_MS = 250;
+
+export class Refusal extends Error {
+  constructor(status, text) {
+    super(text.trim() || `HTTP status ${status}`);
+    this.status = status;
+  }
+}
+
+// The node answers 202 while it is asking the other members.
+export async function get(path, headers = {}) {
+  // The page's own URL may hold a password, which fetch() refuses.
+  const url = new URL(`api/${path}`, location.origin + location.pathname);
+  const signal = AbortSignal.timeout(TIMEOUT_MS);
+  for (;;) {
+    const response = await fetch(url, { headers, signal });
+    if (!response.ok) throw new Refusal(response.status, await response.text());
+    const answer = await response.json();
+    if (response.status !== 202) return answer;
+    await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+  }
+}
+
+export function membersOf(cluster) {
+  return [...cluster.shards.flatMap((shard) => shard.members), ...cluster.other_members];
+}
+
+// Returns a function from the id of a member, or of a shard, to its address or its primary's.
+export function addressBook(cluster) {
+  const addresses = new Map([
+    ...membersOf(cluster).map((member) => [member.id, member.address]),
+    ...cluster.shards.map((shard) => [shard.id, shard.members[0]?.address]),
+  ]);
+  return (id) => addresses.get(id) ?? id.slice(0, 8);
+}

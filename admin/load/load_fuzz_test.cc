@@ -1,0 +1,46 @@
+// Any bytes from a peer or a file are decoded or refused, and what is decoded survives encoding.
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "admin/load/client_line.h"
+#include "admin/load/events.h"
+#include "admin/load/reports.h"
+#include "slots/check.h"
+
+namespace slotmesh::admin {
+namespace {
+
+template <typename Report>
+void CheckRoundTrip(std::string_view bytes) {
+  const auto report = DecodeReport<Report>(bytes);
+  if (!report.has_value()) return;
+  const std::string encoded = EncodeReport(*report);
+  const auto again = DecodeReport<Report>(encoded);
+  CHECK(again.has_value() && EncodeReport(*again) == encoded);
+}
+
+template <typename... Reports>
+void CheckRoundTrips(std::string_view bytes) {
+  (CheckRoundTrip<Reports>(bytes), ...);
+}
+
+void CheckLoadInput(std::string_view bytes) {
+  CheckRoundTrips<NodeLoad, LoadHistory, SlotLoads, KeyQuestion, KeyReport, SlowReport,
+                  ClientReport, LoadQuestion>(bytes);
+  CheckRoundTrip<ClientReport>(EncodeReport(ClientReport{{ParseClientLine(bytes)}}));
+  if (const auto history = DecodeEvents(bytes)) {
+    EventHistory merged{history->log};
+    merged.Merge(*history);
+    CHECK(DecodeEvents(EncodeEvents(merged)) == merged);
+  }
+}
+
+}  // namespace
+}  // namespace slotmesh::admin
+
+extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
+  slotmesh::admin::CheckLoadInput({reinterpret_cast<const char*>(data), size});
+  return 0;
+}

@@ -1,0 +1,183 @@
+// The reports in which a node describes its load to the tool, the console and the rebalancer.
+//
+// They travel in the encoding of slots/ledger/wire.h. A later version may append fields to a whole
+// report, which this version skips, but not to the rows of its lists. Plain values. Every rate is
+// per second.
+#ifndef SLOTMESH_ADMIN_LOAD_REPORTS_H_
+#define SLOTMESH_ADMIN_LOAD_REPORTS_H_
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "slots/whole_slots.h"
+
+namespace slotmesh::admin {
+
+// Reports cut longer names of keys, and longer texts.
+inline constexpr size_t kReportedTextBytesMax = 256;
+inline constexpr uint32_t kReportedRowsMax = 1000;
+
+// A node's numbers over one second, or over one step of its history.
+struct NodeLoad {
+  uint64_t unix_seconds = 0;  // The end of that time.
+  bool primary = false;
+  uint64_t requests = 0;  // Of clients. These six are rates.
+  uint64_t hits = 0;
+  uint64_t misses = 0;
+  uint64_t bytes_in = 0;
+  uint64_t bytes_out = 0;
+  uint64_t cpu_micros = 0;  // Of the engine thread.
+  uint64_t p50_micros = 0;  // The run times of commands.
+  uint64_t p99_micros = 0;
+  uint64_t memory_bytes = 0;
+  uint64_t maxmemory_bytes = 0;
+  uint64_t keys = 0;
+  uint64_t clients = 0;
+};
+
+struct LoadHistory {
+  static constexpr int64_t kStepSeconds = 10;
+  static constexpr uint32_t kStepsMax = 360;
+
+  std::vector<NodeLoad> steps;  // Oldest first.
+};
+
+// The cost of a hash slot, or of a whole database.
+struct SlotLoad {
+  slots::Slot slot = 0;
+  uint64_t keys = 0;
+  uint64_t bytes = 0;
+  uint64_t millirequests = 0;
+  uint64_t cpu_nanos = 0;        // In commands, unless AddOverhead() has run.
+  uint64_t cpu_error_nanos = 0;  // The standard error of `cpu_nanos`.
+};
+
+// A primary's slots. One that is not listed is empty and idle.
+struct SlotLoads {
+  // Present while a measurement that was asked for is running. The report then lists no slot.
+  std::optional<uint8_t> percent_measured;
+  // The age of the last measurement. Without one, `bytes` assumes that all keys are equally large.
+  std::optional<uint64_t> measured_seconds_ago;
+  bool samples_requests = false;  // load-sampling.
+  uint64_t millirequests = 0;     // Of all slots, and of requests without a slot.
+  uint64_t samples = 0;           // The number of requests on which the rates are based.
+  uint64_t overhead_nanos = 0;    // The engine's CPU time outside commands, mostly in the network.
+  uint64_t memory_bytes = 0;
+  uint64_t maxmemory_bytes = 0;
+  std::vector<SlotLoad> slots;  // Ascending.
+};
+
+// One key, or all keys of a database that have one prefix.
+struct KeyLoad {
+  bool whole() const { return slots::IsWholeSlot(slot); }
+
+  std::string name;
+  slots::DatabaseName database;
+  slots::Slot slot = 0;  // 0 for a standalone node, and for a prefix of an ordinary database.
+  std::string type;
+  uint64_t keys = 0;
+  uint64_t bytes = 0;
+  uint64_t millirequests = 0;
+  uint64_t cpu_nanos = 0;  // In commands.
+  std::string node;        // Not sent. The receiver fills it in.
+};
+
+// A place in a walk over all keys of a node. Any value is safe.
+struct KeyCursor {
+  uint32_t database = 0;
+  uint32_t slot = 0;
+  uint64_t position = 0;
+};
+
+// Asks for one short step of a search for the biggest keys, or of a tally of prefixes.
+struct KeyQuestion {
+  std::optional<KeyCursor> cursor;  // Absent: the node looks at up to `samples` random keys.
+  uint64_t samples = 0;
+  uint32_t biggest = 0;  // The number of keys to report.
+  // If not 0, the node reports prefixes instead. A prefix ends after this many separators.
+  uint32_t depth = 0;
+  std::string separators;
+};
+
+struct KeyReport {
+  std::vector<KeyLoad> rows;
+  uint64_t seen = 0;   // The keys that this step has looked at.
+  uint64_t total = 0;  // All keys of the node.
+  uint64_t busy_micros = 0;
+  std::optional<KeyCursor> next;  // Absent at the end of a walk.
+};
+
+struct SlowCommand {
+  uint64_t unix_seconds = 0;
+  uint64_t micros = 0;
+  std::vector<std::string> words;
+  std::string client;
+  std::string client_name;
+  std::string node;  // Not sent.
+};
+
+struct SlowReport {
+  std::vector<SlowCommand> rows;
+  uint64_t total = 0;
+};
+
+// Some fields of a line of CLIENT LIST.
+struct ClientLoad {
+  uint64_t id = 0;
+  std::string address;
+  std::string name;
+  std::string user;
+  std::string library;
+  std::string flags;
+  std::string command;
+  uint64_t age_seconds = 0;
+  uint64_t idle_seconds = 0;
+  uint64_t memory_bytes = 0;
+  uint64_t commands = 0;
+  std::string node;  // Not sent.
+};
+
+struct ClientReport {
+  std::vector<ClientLoad> rows;
+  uint64_t total = 0;
+};
+
+// What one member asks all members. The numbers are sent.
+struct LoadQuestion {
+  enum class Kind : uint8_t {
+    kHistory = 1,  // Its last `count` steps.
+    // These three get SlotLoads. The first one takes the bytes as they are known, the second one
+    // starts to measure them, and the third one waits for that.
+    kSlots = 2,
+    kMeasureSlots = 3,
+    kMeasuredSlots = 4,
+    kNotableKeys = 5,  // A KeyReport with the hottest keys, and the biggest that are known.
+    kSlowLog = 6,      // The latest `count` entries.
+    kClients = 7,      // The `count` clients with most memory, and as many with most commands.
+  };
+
+  Kind kind = Kind::kHistory;
+  uint32_t count = 0;
+
+  friend auto operator<=>(const LoadQuestion&, const LoadQuestion&) = default;
+};
+
+struct MemberAnswer {
+  std::string node;  // Its id in hex. Empty for a standalone node.
+  std::string report;
+};
+using MemberAnswers = std::vector<MemberAnswer>;
+
+// These two exist for the questions and the whole reports above.
+template <typename Report>
+std::string EncodeReport(const Report& report);
+// Absent if `bytes` are malformed.
+template <typename Report>
+std::optional<Report> DecodeReport(std::string_view bytes);
+
+}  // namespace slotmesh::admin
+
+#endif  // SLOTMESH_ADMIN_LOAD_REPORTS_H_

@@ -1,0 +1,75 @@
+#include "admin/load/totals.h"
+
+#include <cmath>
+#include <iterator>
+#include <map>
+
+namespace slotmesh::admin {
+namespace {
+
+// A nearly idle node spends more than this for each request, but on its timers.
+constexpr double kOverheadNanosMax = 50'000;
+
+}  // namespace
+
+void AddNodeLoad(const NodeLoad& node, NodeLoad* total) {
+  total->unix_seconds = std::max(total->unix_seconds, node.unix_seconds);
+  total->requests += node.requests;
+  total->hits += node.hits;
+  total->misses += node.misses;
+  total->bytes_in += node.bytes_in;
+  total->bytes_out += node.bytes_out;
+  total->clients += node.clients;
+  total->cpu_micros = std::max(total->cpu_micros, node.cpu_micros);
+  total->p50_micros = std::max(total->p50_micros, node.p50_micros);
+  total->p99_micros = std::max(total->p99_micros, node.p99_micros);
+  if (!node.primary) return;
+  total->primary = true;
+  total->memory_bytes += node.memory_bytes;
+  total->maxmemory_bytes += node.maxmemory_bytes;
+  total->keys += node.keys;
+}
+
+LoadHistory CombineHistories(absl::Span<const LoadHistory> histories) {
+  struct Step {
+    NodeLoad total;
+    size_t nodes = 0;
+  };
+  std::map<uint64_t, Step> steps;
+  for (const LoadHistory& history : histories) {
+    for (const NodeLoad& load : history.steps) {
+      Step& step = steps[load.unix_seconds];
+      AddNodeLoad(load, &step.total);
+      ++step.nodes;
+    }
+  }
+  if (steps.size() > 1 && steps.rbegin()->second.nodes < std::next(steps.rbegin())->second.nodes)
+    steps.erase(steps.rbegin()->first);
+  LoadHistory combined;
+  for (const auto& [time, step] : steps) combined.steps.push_back(step.total);
+  return combined;
+}
+
+void AddOverhead(absl::Span<SlotLoads> reports) {
+  double nanos = 0;
+  double millirequests = 0;
+  for (const SlotLoads& report : reports) {
+    nanos += static_cast<double>(report.overhead_nanos);
+    millirequests += static_cast<double>(report.millirequests);
+  }
+  if (millirequests == 0) return;
+  const double share = std::min(nanos / millirequests, kOverheadNanosMax / 1000);
+  for (SlotLoads& report : reports) {
+    // A rate from N samples has a relative standard error of 1 / sqrt(N).
+    const double per_sample = static_cast<double>(report.millirequests) /
+                              std::max(1.0, static_cast<double>(report.samples));
+    for (SlotLoad& slot : report.slots) {
+      const auto requests = static_cast<double>(slot.millirequests);
+      const double error = share * std::sqrt(requests * per_sample);
+      slot.cpu_nanos += std::llround(share * requests);
+      slot.cpu_error_nanos = std::llround(std::hypot(error, slot.cpu_error_nanos));
+    }
+  }
+}
+
+}  // namespace slotmesh::admin

@@ -1,0 +1,60 @@
+// Combines the reports of several nodes. Pure functions.
+#ifndef SLOTMESH_ADMIN_LOAD_TOTALS_H_
+#define SLOTMESH_ADMIN_LOAD_TOTALS_H_
+
+#include <algorithm>
+#include <cstddef>
+#include <functional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/types/span.h"
+#include "admin/load/reports.h"
+
+namespace slotmesh::admin {
+
+// Adds up traffic and clients, and the data of primaries. Latency and CPU become those of the worst
+// node.
+void AddNodeLoad(const NodeLoad& node, NodeLoad* total);
+
+// One step for each time that any history has. Leaves out a last step that some nodes still lack.
+LoadHistory CombineHistories(absl::Span<const LoadHistory> histories);
+
+// Adds to each slot's CPU time its requests' share of the time outside commands. The share is the
+// same on all nodes. A node's own would mislead a plan, because it falls as the node gets busier.
+void AddOverhead(absl::Span<SlotLoads> reports);
+
+// Keeps the `count` rows for which `amount` is greatest, in descending order. Ties keep their
+// order.
+template <typename Row, typename Amount>
+void KeepGreatest(size_t count, Amount amount, std::vector<Row>* rows) {
+  std::ranges::stable_sort(*rows, std::greater(), amount);
+  if (rows->size() > count) rows->resize(count);
+}
+
+// The answers that hold a valid Report, each with its node.
+template <typename Report>
+std::vector<std::pair<std::string, Report>> DecodeAnswers(const MemberAnswers& answers) {
+  std::vector<std::pair<std::string, Report>> reports;
+  for (const MemberAnswer& answer : answers) {
+    if (auto report = DecodeReport<Report>(answer.report))
+      reports.emplace_back(answer.node, *std::move(report));
+  }
+  return reports;
+}
+
+// The rows of all answers in one Report. Each row names its node.
+template <typename Report>
+Report JoinAnswers(const MemberAnswers& answers) {
+  Report all;
+  for (auto& [node, report] : DecodeAnswers<Report>(answers)) {
+    all.total += report.total;
+    for (auto& row : report.rows) all.rows.emplace_back(std::move(row)).node = node;
+  }
+  return all;
+}
+
+}  // namespace slotmesh::admin
+
+#endif  // SLOTMESH_ADMIN_LOAD_TOTALS_H_

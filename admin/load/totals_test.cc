@@ -1,0 +1,56 @@
+#include "admin/load/totals.h"
+
+#include <vector>
+
+#include "admin/load/client_line.h"
+#include "gtest/gtest.h"
+
+namespace slotmesh::admin {
+namespace {
+
+TEST(CombineHistories, AddsTrafficButNotCopiesAndWaitsForTheLastStep) {
+  NodeLoad primary{
+      .unix_seconds = 10, .primary = true, .requests = 5, .p99_micros = 7, .memory_bytes = 100};
+  const NodeLoad replica{.unix_seconds = 10, .requests = 2, .p99_micros = 9, .memory_bytes = 100};
+  LoadHistory ahead{{primary}};
+  primary.unix_seconds = 20;
+  ahead.steps.push_back(primary);
+  const LoadHistory all = CombineHistories({ahead, LoadHistory{{replica}}});
+  ASSERT_EQ(all.steps.size(), 1);
+  EXPECT_EQ(all.steps[0].requests, 7);
+  EXPECT_EQ(all.steps[0].p99_micros, 9);
+  EXPECT_EQ(all.steps[0].memory_bytes, 100);
+}
+
+TEST(AddOverhead, ARequestCostsTheSameOnEveryNode) {
+  const auto report = [](uint64_t requests, uint64_t overhead_nanos) {
+    return SlotLoads{.millirequests = 1000 * requests,
+                     .overhead_nanos = overhead_nanos,
+                     .slots = {{.millirequests = 1000 * requests, .cpu_nanos = 1}}};
+  };
+  std::vector<SlotLoads> reports = {report(100, 200'000), report(300, 200'000)};
+  AddOverhead(absl::MakeSpan(reports));
+  EXPECT_EQ(reports[0].slots[0].cpu_nanos, 100'001);
+  EXPECT_EQ(reports[1].slots[0].cpu_nanos, 300'001);
+}
+
+TEST(JoinAnswers, SkipsMalformedAnswersAndFieldsOfLaterVersions) {
+  const std::string report = EncodeReport(SlowReport{{{.micros = 5, .words = {"a", ""}}}, 3});
+  const auto all = JoinAnswers<SlowReport>({{"x", report}, {"y", "\xff"}, {"z", report + "later"}});
+  ASSERT_EQ(all.rows.size(), 2);
+  EXPECT_EQ(all.rows[1].node, "z");
+  EXPECT_EQ(all.rows[1].words, std::vector<std::string>({"a", ""}));
+  EXPECT_EQ(all.total, 6);
+}
+
+TEST(ParseClientLine, ReadsTheKnownFields) {
+  const ClientLoad client =
+      ParseClientLine("id=7 addr=1.2.3.4:5 name=a=b age=x idle=3 tot-mem=900 cmd=get user=app");
+  EXPECT_EQ(std::tie(client.id, client.age_seconds, client.idle_seconds, client.memory_bytes),
+            std::tuple(7, 0, 3, 900));
+  EXPECT_EQ(std::tie(client.address, client.name, client.command, client.user),
+            std::tuple("1.2.3.4:5", "a=b", "get", "app"));
+}
+
+}  // namespace
+}  // namespace slotmesh::admin

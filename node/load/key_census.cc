@@ -1,0 +1,72 @@
+#include "node/load/key_census.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "node/stats/time_units.h"
+
+namespace slotmesh::node {
+
+void KeyCensus::Start() {
+  walk_.emplace().slots.resize(engine_.keyspace.cluster() ? slots::kSlotCount : 0);
+}
+
+void KeyCensus::Refresh() {
+  const int64_t rest_ns = std::max(kRestFactor * last_.busy_ns, kRestMillis * kNanosPerMilli);
+  const bool rests =
+      last_.end_ns.has_value() && engine_.clock.MonotonicNanos() - *last_.end_ns < rest_ns;
+  if (!running() && !rests) Start();
+}
+
+void KeyCensus::Remeasure() {
+  // A walk for which another caller waits must be allowed to end.
+  if (awaited_walks_ == 0) Start();
+  awaited_walks_ = awaited_walks_ == 0 ? 1 : 2;
+}
+
+void KeyCensus::Step() {
+  if (!walk_.has_value()) return;
+  Walk& walk = *walk_;
+  const int64_t begin_ns = engine_.clock.MonotonicNanos();
+  const auto next = WalkKeys(engine_, walk.cursor, [&walk](const MeasuredKey& key) {
+    walk.biggest.Add(key);
+    walk.all = {walk.all.keys + 1, walk.all.bytes + key.bytes};
+    if (key.slot >= walk.slots.size()) return;
+    ++walk.slots[key.slot].keys;
+    walk.slots[key.slot].bytes += key.bytes;
+  });
+  const int64_t now_ns = engine_.clock.MonotonicNanos();
+  walk.busy_ns += now_ns - begin_ns;
+  if (next.has_value()) {
+    walk.cursor = *next;
+    return;
+  }
+  walk.end_ns = now_ns;
+  last_ = std::move(walk);
+  walk_.reset();
+  if (awaited_walks_ > 0 && --awaited_walks_ > 0) Start();
+}
+
+std::optional<uint8_t> KeyCensus::percent_measured() const {
+  if (awaited_walks_ == 0 || !walk_.has_value()) return std::nullopt;
+  const uint64_t percent = 100 * walk_->all.keys / std::max<uint64_t>(1, engine_.keyspace.size());
+  return awaited_walks_ > 1 ? 0 : std::min<uint64_t>(percent, 99);
+}
+
+std::optional<uint64_t> KeyCensus::age_seconds() const {
+  if (!last_.end_ns.has_value()) return std::nullopt;
+  return (engine_.clock.MonotonicNanos() - *last_.end_ns) / kNanosPerSecond;
+}
+
+// A key that came or went since the walk counts as one of mean size, not as a share of a huge key.
+uint64_t KeyCensus::EstimateBytes(slots::Slot slot, uint64_t keys) const {
+  if (keys == 0) return 0;
+  const Size all =
+      last_.all.keys > 0 ? last_.all : Size{engine_.keyspace.size(), engine_.used_memory_bytes};
+  const Size known = SizeOf(slot);
+  uint64_t mean = all.bytes / std::max<uint64_t>(1, all.keys);
+  if (known.keys > 0) mean = std::min(mean, known.bytes / known.keys);
+  return known.bytes + keys * mean - known.keys * mean;
+}
+
+}  // namespace slotmesh::node

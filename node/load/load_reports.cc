@@ -1,0 +1,182 @@
+#include "node/load/load_reports.h"
+
+#include <algorithm>
+#include <cmath>
+#include <utility>
+
+#include "node/engine/all_nodes.h"
+#include "node/load/client_reports.h"
+#include "node/stats/time_units.h"
+
+namespace slotmesh::node {
+namespace {
+
+using QuestionKind = admin::LoadQuestion::Kind;
+
+uint64_t Thousandths(double value) { return static_cast<uint64_t>(std::llround(value * 1000)); }
+
+}  // namespace
+
+LoadReports::LoadReports(Environment environment)
+    : env_(std::move(environment)),
+      engine_(env_.engine),
+      meter_(env_.accounting.load()),
+      census_(engine_),
+      recorder_(engine_, env_.clients) {}
+
+int64_t LoadReports::MonotonicMillis() const { return engine_.turn_ns / kNanosPerMilli; }
+
+void LoadReports::Tick() {
+  const int64_t cpu_micros = env_.cpu_micros();
+  RecentKeys& keys = env_.accounting.recent_keys();
+  if (!std::exchange(started_, true)) keys.Restart(MonotonicMillis());
+  keys.Tick(MonotonicMillis());
+  meter_.Tick(MonotonicMillis(), cpu_micros);
+  FollowMode();
+  recorder_.Tick({meter_.requests(), static_cast<uint64_t>(cpu_micros)});
+}
+
+void LoadReports::FollowMode() {
+  using Mode = LoadMeter::Mode;
+  const Mode usual = engine_.config.load_sampling ? Mode::kSample : Mode::kOff;
+  meter_.SetMode(MonotonicMillis() < count_all_until_ms_ ? Mode::kEveryRequest : usual);
+}
+
+void LoadReports::CountAll(int64_t seconds) {
+  if (seconds > 0) env_.accounting.recent_keys().Restart(MonotonicMillis());
+  count_all_until_ms_ = MonotonicMillis() + seconds * kMillisPerSecond;
+  FollowMode();
+}
+
+void LoadReports::FollowSlots(const slots::SlotSet& served) {
+  meter_.Restart(served - served_);
+  served_ = served;
+}
+
+void LoadReports::ScheduleCensus() {
+  if (!census_.running() || std::exchange(census_scheduled_, true)) return;
+  env_.post_after(std::chrono::microseconds(KeyCensus::kPauseMicros), [this] {
+    census_scheduled_ = false;
+    census_.Step();
+    ScheduleCensus();
+  });
+}
+
+admin::SlotLoad LoadReports::LoadOf(slots::Slot slot, bool just_measured) const {
+  const Keyspace& keyspace = engine_.keyspace;
+  const LoadMeter::Rate rate = meter_.RateOf(slot);
+  admin::SlotLoad load{.slot = slot,
+                       .millirequests = Thousandths(rate.requests),
+                       .cpu_nanos = Thousandths(rate.micros),
+                       .cpu_error_nanos = Thousandths(rate.error_micros)};
+  if (keyspace.IsWhole(slot)) {
+    load.keys = keyspace.database(slot).size();
+    load.bytes = keyspace.database(slot).bytes();
+    return load;
+  }
+  for (int index = 0; index < keyspace.database_count(); ++index) {
+    const SlotTable* const table = keyspace.database(index).table(slot);
+    if (table == nullptr) continue;
+    load.keys += table->size();
+    load.bytes += table->CountedBytes();
+  }
+  // New keys may be far smaller than the mean, so a fresh measurement beats an extrapolation.
+  load.bytes +=
+      just_measured ? census_.MeasuredBytes(slot) : census_.EstimateBytes(slot, load.keys);
+  return load;
+}
+
+admin::SlotLoads LoadReports::ReportSlots(QuestionKind kind) {
+  if (served_.empty())
+    return {.memory_bytes = engine_.used_memory_bytes, .maxmemory_bytes = engine_.config.maxmemory};
+  if (kind == QuestionKind::kSlots) census_.Refresh();
+  if (kind == QuestionKind::kMeasureSlots) census_.Remeasure();
+  ScheduleCensus();
+  if (kind != QuestionKind::kSlots && census_.percent_measured().has_value())
+    return {.percent_measured = census_.percent_measured()};
+  const LoadMeter::Totals totals = meter_.totals();
+  admin::SlotLoads report{.measured_seconds_ago = census_.age_seconds(),
+                          .samples_requests = engine_.config.load_sampling,
+                          .millirequests = Thousandths(totals.requests),
+                          .samples = static_cast<uint64_t>(totals.samples),
+                          .overhead_nanos = Thousandths(totals.overhead_micros),
+                          .memory_bytes = engine_.used_memory_bytes,
+                          .maxmemory_bytes = engine_.config.maxmemory};
+  served_.ForEach([&](slots::Slot slot) {
+    const admin::SlotLoad load = LoadOf(slot, /*just_measured=*/kind != QuestionKind::kSlots);
+    if (load.keys > 0 || load.millirequests > 0) report.slots.push_back(load);
+  });
+  return report;
+}
+
+admin::KeyReport LoadReports::HotKeys(size_t count) const {
+  const Keyspace& keyspace = engine_.keyspace;
+  admin::KeyReport report{.total = keyspace.size()};
+  for (const RecentKeys::Key& key :
+       env_.accounting.recent_keys().Hottest(count, MonotonicMillis())) {
+    const auto slot = static_cast<slots::Slot>(key.place.slot);
+    const bool has_left = !served_.empty() && !served_.Contains(slot);
+    if (has_left || !keyspace.Has(key.place.database)) continue;
+    admin::KeyLoad& row =
+        report.rows.emplace_back(KeyRow(keyspace.database(key.place.database), slot, key.name));
+    row.millirequests = Thousandths(key.requests);
+    row.cpu_nanos = static_cast<uint64_t>(key.nanos);
+  }
+  return report;
+}
+
+std::string LoadReports::Answer(const admin::LoadQuestion& question) {
+  const size_t count = std::min(question.count, admin::kReportedRowsMax);
+  switch (question.kind) {
+    case QuestionKind::kHistory:
+      return admin::EncodeReport(recorder_.History(count));
+    case QuestionKind::kSlots:
+    case QuestionKind::kMeasureSlots:
+    case QuestionKind::kMeasuredSlots:
+      return admin::EncodeReport(ReportSlots(question.kind));
+    case QuestionKind::kNotableKeys: {
+      admin::KeyReport report = HotKeys(count);
+      if (engine_.replication.is_replica) return admin::EncodeReport(report);
+      census_.Refresh();
+      ScheduleCensus();
+      for (const admin::KeyLoad& key : census_.biggest()) {
+        if (!engine_.keyspace.cluster() || served_.Contains(key.slot)) report.rows.push_back(key);
+      }
+      return admin::EncodeReport(report);
+    }
+    case QuestionKind::kSlowLog:
+      return admin::EncodeReport(ReportSlowLog(engine_, count));
+    case QuestionKind::kClients:
+      return admin::EncodeReport(ReportClients(engine_, env_.clients, count));
+  }
+  return "";
+}
+
+// The request is an encoded LoadQuestion. The answer is this node's id and its report.
+void LoadReports::ServeToNodes() {
+  engine_.all_nodes->Serve(Topic::kLoad, [this](const AllNodes::Caller&, Args request) {
+    const auto question =
+        request.empty() ? std::nullopt : admin::DecodeReport<admin::LoadQuestion>(request[0]);
+    if (!question.has_value()) return AllNodes::Answer();
+    return AllNodes::Answer{engine_.all_nodes->self().ToHex(), Answer(*question)};
+  });
+}
+
+void LoadReports::AskAll(const admin::LoadQuestion& question,
+                         std::function<void(admin::MemberAnswers)> done) {
+  AllNodes* const nodes = engine_.all_nodes;
+  const admin::MemberAnswer own{nodes == nullptr ? "" : nodes->self().ToHex(), Answer(question)};
+  const std::string encoded = admin::EncodeReport(question);
+  const std::string_view request[] = {encoded};
+  const AllNodes::Ticket ticket = nodes == nullptr ? 0 : nodes->Call(Topic::kLoad, request);
+  if (ticket == 0) return done({own});
+  nodes->Await(ticket, [own, done = std::move(done)](const AllNodes::Answers& answers) {
+    admin::MemberAnswers all = {own};
+    for (const AllNodes::Answer& answer : answers) {
+      if (answer.size() >= 2) all.push_back({answer[0], answer[1]});
+    }
+    done(std::move(all));
+  });
+}
+
+}  // namespace slotmesh::node

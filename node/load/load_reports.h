@@ -1,0 +1,80 @@
+// Drives the measurements of a node's load, and answers the questions of admin/load/reports.h.
+//
+// Engine thread only. Borrows its environment. No method changes a key, so a page may call them
+// while a script is busy.
+#ifndef SLOTMESH_NODE_LOAD_LOAD_REPORTS_H_
+#define SLOTMESH_NODE_LOAD_LOAD_REPORTS_H_
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <string>
+
+#include "admin/load/events.h"
+#include "admin/load/reports.h"
+#include "node/clients/client_table.h"
+#include "node/dispatch/command_accounting.h"
+#include "node/engine/engine.h"
+#include "node/load/key_census.h"
+#include "node/load/load_recorder.h"
+#include "slots/slot_set.h"
+
+namespace slotmesh::node {
+
+class LoadReports {
+ public:
+  static constexpr int64_t kCountAllSecondsMax = 60;
+
+  struct Environment {
+    Engine& engine;
+    CommandAccounting& accounting;
+    const ClientTable& clients;
+    std::function<void(std::chrono::nanoseconds, std::function<void()>)> post_after;
+    std::function<int64_t()> cpu_micros;  // Of the engine thread.
+  };
+
+  explicit LoadReports(Environment environment);
+
+  // Call `hz` times a second.
+  void Tick();
+  // A cluster member calls these three. `served` is empty unless the node is a primary.
+  void ServeToNodes();
+  void FollowSlots(const slots::SlotSet& served);
+  void set_events(const admin::EventHistory* events) { events_ = events; }
+
+  // Null outside cluster mode.
+  const admin::EventHistory* events() const { return events_; }
+  admin::NodeLoad Now() const { return recorder_.Now(); }
+  bool counts_requests() const { return meter_.mode() != LoadMeter::Mode::kOff; }
+  admin::KeyReport HotKeys(size_t count) const;
+  // Forgets the hot keys, and counts every request for that time instead of a sample. 0 ends that.
+  void CountAll(int64_t seconds);
+
+  // The encoded report. Empty for a question of a later release.
+  std::string Answer(const admin::LoadQuestion& question);
+  // Asks all live members, and this node. Calls `done` once, perhaps within this call. A member
+  // that is slow or runs an older release is left out. Not within a command.
+  void AskAll(const admin::LoadQuestion& question, std::function<void(admin::MemberAnswers)> done);
+
+ private:
+  int64_t MonotonicMillis() const;
+  void FollowMode();
+  void ScheduleCensus();
+  admin::SlotLoads ReportSlots(admin::LoadQuestion::Kind kind);
+  admin::SlotLoad LoadOf(slots::Slot slot, bool just_measured) const;
+
+  const Environment env_;
+  Engine& engine_;
+  LoadMeter& meter_;
+  KeyCensus census_;
+  LoadRecorder recorder_;
+  const admin::EventHistory* events_ = nullptr;
+  slots::SlotSet served_;
+  bool started_ = false;
+  bool census_scheduled_ = false;
+  int64_t count_all_until_ms_ = 0;  // Monotonic.
+};
+
+}  // namespace slotmesh::node
+
+#endif  // SLOTMESH_NODE_LOAD_LOAD_REPORTS_H_

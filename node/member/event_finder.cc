@@ -1,0 +1,206 @@
+#include "node/member/event_finder.h"
+
+#include <algorithm>
+#include <map>
+#include <string>
+#include <utility>
+
+#include "absl/strings/ascii.h"
+#include "admin/view/cluster_view.h"
+#include "admin/view/plain_text.h"
+#include "node/cluster/link/peers.h"
+#include "node/cluster/shared/config_follower.h"
+#include "node/config/directives.h"
+#include "slots/database_text.h"
+#include "slots/strings.h"
+
+namespace slotmesh::node {
+namespace {
+
+using admin::ClusterEvent;
+using admin::EventKind;
+
+constexpr char kRequested[] = "on request";
+
+class EventFinder {
+ public:
+  EventFinder(const ClusterPicture& before, const ClusterPicture& after)
+      : before_(before), after_(after), old_map_(*before.map), map_(*after.map) {}
+
+  std::vector<ClusterEvent> Find() && {
+    if (slots::IsNewer(map_.version(), old_map_.version())) {
+      FindMembers();
+      FindFailovers();
+      FindMoves();
+      FindAborts();
+      Stamp(0, old_map_.version(), map_.version());
+    }
+    const size_t first = events_.size();
+    if (slots::IsNewer(after_.config.as_of, before_.config.as_of)) FindConfigChanges();
+    Stamp(first, before_.config.as_of, after_.config.as_of);
+    return std::move(events_);
+  }
+
+ private:
+  ClusterEvent& Add(EventKind kind, std::string subject, const std::string& text) {
+    return events_.emplace_back(ClusterEvent{
+        .kind = kind, .subject = std::move(subject), .text = Cut(text), .cause = kRequested});
+  }
+  static void Observe(const std::string& cause, ClusterEvent& event) {
+    event.cause = Cut(cause);
+    event.source = ClusterEvent::Source::kObserved;
+  }
+  static std::string Cut(const std::string& text) {
+    constexpr size_t kBytesMax = 200;  // Its escapes still fit into a text of the encoding.
+    return admin::PrintableText(text.substr(0, kBytesMax));
+  }
+  void Stamp(size_t first, const slots::MapVersion& from, const slots::MapVersion& to) {
+    for (size_t i = first; i < events_.size(); ++i) {
+      events_[i].generation = to.generation;
+      events_[i].sequence = to.sequence;
+      // A recovery may have gone back to an earlier sequence.
+      events_[i].after = std::min(from.sequence, to.sequence - 1);
+    }
+  }
+
+  std::string Address(const slots::NodeId& id) const {
+    const slots::NodeInfo* node = map_.FindNode(id);
+    if (node == nullptr) node = old_map_.FindNode(id);
+    return node == nullptr ? id.ToHex() : admin::AddressOf(*node);
+  }
+  std::string Address(const slots::ShardId& id) const {
+    const slots::ShardInfo* shard = map_.FindShard(id);
+    if (shard == nullptr) shard = old_map_.FindShard(id);
+    return shard == nullptr ? id.ToHex() : Address(shard->primary);
+  }
+  bool HasRestarted(const slots::NodeId& id) const {
+    const slots::BootId old = before_.decided->BootOf(id);
+    const slots::BootId now = after_.decided->BootOf(id);
+    return old != 0 && now != 0 && old != now;
+  }
+
+  void FindMembers() {
+    for (const slots::NodeInfo& node : map_.data().nodes) {
+      const slots::NodeInfo* const old = old_map_.FindNode(node.id);
+      if (old == nullptr) Add(EventKind::kJoin, node.id.ToHex(), Address(node.id) + " joined");
+      if (HasRestarted(node.id))
+        Add(EventKind::kRestart, node.id.ToHex(), Address(node.id) + " restarted").cause.clear();
+      const slots::ShardInfo* const shard = map_.ShardOf(node.id);
+      if (shard == nullptr || shard->primary == node.id) continue;
+      if (old != nullptr && old->shard == node.shard) continue;
+      Add(EventKind::kRole, node.id.ToHex(),
+          StrCat(Address(node.id), " became a replica of ", Address(shard->primary)));
+    }
+    for (const slots::NodeInfo& old : old_map_.data().nodes) {
+      if (map_.FindNode(old.id) == nullptr)
+        Add(EventKind::kRemoval, old.id.ToHex(), Address(old.id) + " left");
+    }
+  }
+
+  void FindFailovers() {
+    for (const slots::ShardInfo& shard : map_.data().shards) {
+      const slots::ShardInfo* const old = old_map_.FindShard(shard.id);
+      if (old == nullptr || old->primary == shard.primary || shard.primary.is_zero()) continue;
+      const std::string former = Address(old->primary);
+      ClusterEvent& event = Add(EventKind::kFailover, shard.id.ToHex(),
+                                StrCat(Address(shard.primary), " took over from ", former));
+      const PeerHealth* const peer = FindPeer(after_, old->primary);
+      if (old->primary_boot != after_.decided->BootOf(old->primary)) {
+        Observe(former + " had restarted", event);
+      } else if (peer != nullptr && peer->state != gossip::State::kAlive) {
+        Observe(former + " stopped answering", event);
+      } else if (std::ranges::count(shard.in_sync, old->primary) > 0) {
+        event.cause = "handed over on request or at a shutdown";
+      } else {
+        event.cause = "forced, or the primary was out of reach";
+      }
+    }
+  }
+
+  void FindMoves() {
+    for (const slots::ShardInfo& shard : map_.data().shards) {
+      const slots::ShardInfo* const old = old_map_.FindShard(shard.id);
+      std::map<slots::ShardId, uint32_t> by_source;  // Zero stands for no owner.
+      (old == nullptr ? shard.slots : shard.slots - old->slots).ForEach([&](slots::Slot slot) {
+        const slots::ShardInfo* const source = old_map_.Owner(slot);
+        if (!slots::IsWholeSlot(slot)) {
+          ++by_source[source == nullptr ? slots::ShardId() : source->id];
+        } else if (source != nullptr) {
+          Add(EventKind::kMove, StrCat(slot),
+              StrCat(slots::Describe(after_.decided->FindDatabase(slot)->name), " moved from ",
+                     Address(source->id), " to ", Address(shard.id)));
+        }
+      });
+      for (const auto& [source, count] : by_source) {
+        const std::string verb =
+            source.is_zero() ? "assigned" : StrCat("moved from ", Address(source));
+        Add(EventKind::kMove, source.ToHex() + shard.id.ToHex(),
+            StrCat(verb, " to ", Address(shard.id)))
+            .slots = count;
+      }
+    }
+  }
+
+  void FindAborts() {
+    for (const ledger::MovePlan& plan : before_.decided->moves) {
+      const ledger::FinishedMove* const finished = after_.decided->FindFinished(plan.plan);
+      if (finished == nullptr || finished->committed) continue;
+      Observe(finished->reason, Add(EventKind::kMove, plan.plan.ToHex(),
+                                    StrCat("a move of ", slots::DescribeOwned(plan.slots), " from ",
+                                           Address(plan.source.shard), " to ",
+                                           Address(plan.target.shard), " was aborted")));
+    }
+  }
+
+  // The console shows events without a login, so they hold only short values that are no secret.
+  static std::string ShownValue(const ConfigRecord& record) {
+    constexpr size_t kBytesMax = 24;
+    const Directive* const directive = FindDirective(record.key.name);
+    const bool plain = std::ranges::all_of(
+        record.value, [](char c) { return absl::ascii_isalnum(c) || c == '-'; });
+    const bool shown = record.key.kind == ConfigKind::kSetting && directive != nullptr &&
+                       !directive->Has(kSensitive) && plain && !record.value.empty() &&
+                       record.value.size() <= kBytesMax;
+    return shown ? StrCat(" to ", record.value) : "";
+  }
+
+  void FindConfigChanges() {
+    constexpr size_t kListedMax = 10;  // An import must not push all else out of the history.
+    const SharedConfig& config = *after_.config.stored;
+    if (after_.config.stored == before_.config.stored) return;
+    std::map<EventKind, std::vector<std::pair<std::string, std::string>>> changes;
+    for (const ConfigKey& key : DifferingKeys(before_.config.stored->records(), config.records())) {
+      const bool is_user = key.kind == ConfigKind::kUser || key.kind == ConfigKind::kDeletedUser;
+      const ConfigRecord* const record =
+          config.Find(is_user ? ConfigKind::kUser : key.kind, key.name);
+      const bool deleted = is_user && config.Find(ConfigKind::kDeletedUser, key.name) != nullptr;
+      const std::string what = record != nullptr ? " was set" + ShownValue(*record)
+                               : deleted         ? " was deleted"
+                                                 : " was reset";
+      const std::pair change(Cut(key.name), DescribeRecord(key) + what);
+      auto& list = changes[is_user ? EventKind::kUser : EventKind::kSetting];
+      if (list.size() > kListedMax || std::ranges::count(list, change) == 0) list.push_back(change);
+    }
+    for (const auto& [kind, list] : changes) {
+      if (list.size() > kListedMax) {
+        Add(kind, "", StrCat(Counted(list.size(), NameOf(kind)), " were changed"));
+        continue;
+      }
+      for (const auto& [name, text] : list) Add(kind, name, text);
+    }
+  }
+
+  const ClusterPicture& before_;
+  const ClusterPicture& after_;
+  const slots::SlotMap& old_map_;
+  const slots::SlotMap& map_;
+  std::vector<ClusterEvent> events_;
+};
+
+}  // namespace
+
+std::vector<ClusterEvent> FindEvents(const ClusterPicture& before, const ClusterPicture& after) {
+  return EventFinder(before, after).Find();
+}
+
+}  // namespace slotmesh::node
