@@ -150,8 +150,8 @@ class ScriptRunner {
         .own_path = "/nowhere/slotmesh"};
     const int code = RunCli(arguments, environment);
     // Control characters are shown, so that the script stays text.
-    output = absl::StrReplaceAll(
-        output, {{"\r\x1b[K", "<rewrite>\n"}, {"\x1b[H\x1b[2J\x1b[3J", "<clear>\n"}});
+    output =
+        absl::StrReplaceAll(output, {{"\r\x1b[K", "<rewrite>\n"}, {"\x1b[H\x1b[J", "<clear>\n"}});
     if (!output.empty() && output.back() != '\n') output += "\n";
     return code == 0 ? output : absl::StrCat(output, "[exit code ", code, "]\n");
   }

@@ -180,6 +180,13 @@ TEST(Table, DropsColumnsAndThenCutsCellsToFit) {
   EXPECT_EQ(table.Render(15, {"TYPE"}), "KEY           N\néééééé...hij  5\n");
 }
 
+TEST(Table, CountsWideCharactersTwiceAndEscapesAChangeOfDirection) {
+  Table table({"KEY~", "N"});
+  table.Add({"一二三四五六七八九十", "1"});
+  table.Add({"\xe2\x80\xae", "2"});
+  EXPECT_EQ(table.Render(15), "KEY           N\n一二...九十   1\n\\xe2\\x80\\xae  2\n");
+}
+
 TEST(Wrapped, BreaksAtBlanksAndKeepsTheIndentation) {
   EXPECT_EQ(Wrapped("note  one two three four five\nshort\n", 20),
             "note  one two three\n      four five\nshort\n");

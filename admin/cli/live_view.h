@@ -41,7 +41,7 @@ inline void ShowLook(const Invocation& cli, int64_t look, std::string text) {
     for (int64_t line = 0; line < shown; ++line) end = text.find('\n', end) + 1;
     text = absl::StrCat(text.substr(0, end), "(", lines - shown, " more lines do not fit)\n");
   }
-  cli.environment.out("\x1b[H\x1b[2J\x1b[3J" + text);
+  cli.environment.out("\x1b[H\x1b[J" + text);
 }
 
 }  // namespace slotmesh::admin

@@ -27,8 +27,10 @@ constexpr char kRemembered[] =
 
 using Findings = google::protobuf::RepeatedPtrField<wire::Finding>;
 
-std::string Shortened(const std::string& text) {
-  return text.size() <= kShownSlots ? text : text.substr(0, kShownSlots - 3).append("...");
+// Cuts a list of ranges behind a whole one.
+std::string Shortened(const std::string& text, size_t size = kShownSlots) {
+  if (text.size() <= size) return text;
+  return text.substr(0, text.find_last_of(", ", size - 4) + 1).append("...");
 }
 
 // By address, as people look for them; the wire's order is by id.
@@ -316,8 +318,11 @@ std::string LogLineText(const wire::LogLine& line) {
 std::string PlanText(const wire::Progress& plan, const wire::ClusterStatus& status, size_t width) {
   Table table({"FROM", "TO", ">COUNT", "SLOTS~"});
   for (const wire::PlannedMove& move : plan.plan()) {
+    constexpr size_t kBesideBytes = 20;  // With the addresses and the size, this fits 80 columns.
     std::string cargo =
-        move.has_database() ? slots::Describe(FromWire(move.database())) : Shortened(move.slots());
+        move.has_database()
+            ? slots::Describe(FromWire(move.database()))
+            : Shortened(move.slots(), move.bytes() > 0 ? kBesideBytes : kShownSlots);
     if (move.has_database() || move.bytes() > 0)
       absl::StrAppend(&cargo, " (", HumanBytes(move.bytes()), ")");
     table.Add({move.from_node().empty() ? "(no owner)" : NodeName(status, move.from_node()),

@@ -1,6 +1,7 @@
 #include "admin/cli/table.h"
 
 #include <algorithm>
+#include <string_view>
 #include <utility>
 
 #include "absl/strings/str_format.h"
@@ -10,9 +11,26 @@
 namespace slotmesh::admin {
 namespace {
 
+// The columns that a terminal gives to the UTF-8 character at `offset`. East Asian characters and
+// emoji take two. Advances `offset`.
+size_t ColumnsAt(const std::string& text, size_t* offset) {
+  constexpr std::pair<std::string_view, std::string_view> kWide[] = {
+      {"\u1100", "\u115f"},        {"\u2e80", "\ua4cf"}, {"\uac00", "\ud7a3"},
+      {"\uf900", "\ufaff"},        {"\uff01", "\uff60"}, {"\U0001f300", "\U0001faff"},
+      {"\U00020000", "\U0003fffd"}};
+  const std::string_view rest = std::string_view(text).substr(*offset);
+  const std::string_view character = rest.substr(0, std::max<size_t>(1, CharacterLength(rest)));
+  *offset += character.size();
+  const auto holds = [&](const auto& range) {
+    return range.first <= character && character <= range.second;
+  };
+  return character.size() > 2 && std::ranges::any_of(kWide, holds) ? 2 : 1;
+}
+
 size_t Width(const std::string& text) {
-  return static_cast<size_t>(
-      std::count_if(text.begin(), text.end(), [](char c) { return (c & 0xc0) != 0x80; }));
+  size_t width = 0;
+  for (size_t offset = 0; offset < text.size();) width += ColumnsAt(text, &offset);
+  return width;
 }
 
 // A flexible column keeps the first width as long as a dispensable one is left, and always the
@@ -21,20 +39,19 @@ constexpr size_t kComfortableWidth = 24;
 constexpr size_t kNarrowestWidth = 9;
 constexpr size_t kColumnGap = 2;
 
-// The position of character number `count`.
-size_t OffsetOf(const std::string& text, size_t count) {
+// The bytes of the longest beginning that fits `columns`.
+size_t OffsetOf(const std::string& text, size_t columns) {
   size_t offset = 0;
-  for (; offset < text.size() && count > 0; --count) {
-    while (++offset < text.size() && (text[offset] & 0xc0) == 0x80) continue;
+  for (size_t next = 0, used = 0; next < text.size(); offset = next) {
+    if ((used += ColumnsAt(text, &next)) > columns) break;
   }
   return offset;
 }
 
 std::string CutToWidth(const std::string& text, size_t width) {
   if (Width(text) <= width) return text;
-  const size_t tail = (width - 3) / 3;
-  return text.substr(0, OffsetOf(text, width - 3 - tail)) + "..." +
-         text.substr(OffsetOf(text, Width(text) - tail));
+  const std::string tail = text.substr(OffsetOf(text, Width(text) - (width - 3) / 3));
+  return text.substr(0, OffsetOf(text, width - 3 - Width(tail))) + "..." + tail;
 }
 
 void AppendWrapped(std::string line, size_t width, std::string* text) {

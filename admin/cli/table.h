@@ -11,7 +11,7 @@
 namespace slotmesh::admin {
 
 // Columns as wide as their widest cell, two blanks apart; a title that starts with '>' makes its
-// column right-aligned. Lines have no trailing blanks. Widths count UTF-8 characters. A title that
+// column right-aligned. Lines have no trailing blanks. Widths are a terminal's. A title that
 // ends with '~' lets Render() cut the middle out of its cells.
 class Table {
  public:

@@ -45,6 +45,11 @@ bool AllHaveSlots(const SlotMap& map) {
   });
 }
 
+void WarnOfAutoBalancer(const ClusterView& view, const OperationEnvironment& environment) {
+  if (!view.balances_load) return;
+  environment.Report("risk", "warning: cluster-auto-rebalance knows no weights, and may undo this");
+}
+
 }  // namespace
 
 std::string ToText(const NodeAddress& address) { return JoinHostPort(address.host, address.port); }
@@ -274,6 +279,7 @@ absl::Status Operations::Rebalance(const NamedWeights& weights, double threshold
                                    bool dry_run) {
   const absl::StatusOr<ClusterView> view = SettledView();
   if (!view.ok()) return view.status();
+  WarnOfAutoBalancer(*view, environment_);
   const SlotMap& map = *view->map;
   const absl::StatusOr<ShardWeights> by_shard = FindWeights(map, weights);
   if (!by_shard.ok()) return by_shard.status();
@@ -302,6 +308,7 @@ absl::Status Operations::RebalanceByLoad(const NamedWeights& weights, const Load
   if (!view.ok()) return view.status();
   const absl::StatusOr<ShardWeights> by_shard = FindWeights(*view->map, weights);
   if (!by_shard.ok()) return by_shard.status();
+  WarnOfAutoBalancer(*view, environment_);
   LoadPlanner planner(control_, environment_, *view);
   const absl::StatusOr<LoadPlan> plan =
       planner.Plan({.goal = goal,

@@ -20,7 +20,7 @@ class LargePlacer {
       : board_(board),
         bins_(board.bins()),
         items_(board.items()),
-        limit_(board.level() * (1 + slack)) {}
+        limit_(board.mean_level() * (1 + slack)) {}
 
   void Run() {
     std::vector<bool> stuck(bins_.size());

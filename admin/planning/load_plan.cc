@@ -22,22 +22,38 @@ const LoadBoard::Item* LargestOf(const LoadBoard& board, const LoadBoard::Bin& b
                                          [&](size_t item) { return board.items()[item].cost; })];
 }
 
-// A shard whose largest slot exceeds its share counts as even when it has nothing else.
-bool IsUneven(double threshold, LoadBoard* board) {
+double FairLoad(const LoadBoard& board, const LoadBoard::Bin& bin) {
+  return board.mean_level() * bin.weight;
+}
+
+// Next to a huge slot, the other shards' targets are small, and differences among them mean little.
+double Yardstick(const LoadBoard& board, const LoadBoard::Bin& bin) {
+  return std::max(bin.target, FairLoad(board, bin));
+}
+
+// A shard never goes below its fair load, because that would relieve no busy shard.
+template <typename Indivisible>
+void AimAtFairLoads(Indivisible indivisible, LoadBoard* board) {
   std::vector<double> floors;
   for (const LoadBoard::Bin& bin : board->bins())
-    floors.push_back(bin.items.empty() ? 0 : LargestOf(*board, bin)->cost);
+    floors.push_back(std::max(indivisible(bin), std::min(bin.load, FairLoad(*board, bin))));
   board->SetTargets(floors);
-  return std::ranges::any_of(board->bins(), [threshold](const LoadBoard::Bin& bin) {
-    return std::abs(bin.load - bin.target) > threshold * bin.target;
+}
+
+// A shard whose largest slot exceeds its share counts as even when it has nothing else.
+bool IsUneven(double threshold, LoadBoard* board) {
+  const auto largest_cost = [board](const LoadBoard::Bin& bin) {
+    return bin.items.empty() ? 0 : LargestOf(*board, bin)->cost;
+  };
+  AimAtFairLoads(largest_cost, board);
+  return std::ranges::any_of(board->bins(), [&](const LoadBoard::Bin& bin) {
+    return std::abs(bin.load - bin.target) > threshold * Yardstick(*board, bin);
   });
 }
 
 void EvenOutLoad(double slack, LoadBoard* board) {
   PlaceLargeSlots(slack, board);
-  std::vector<double> floors;
-  for (const LoadBoard::Bin& bin : board->bins()) floors.push_back(bin.large_load);
-  board->SetTargets(floors);
+  AimAtFairLoads([](const LoadBoard::Bin& bin) { return bin.large_load; }, board);
   ShedExcess(slack, board);
 }
 
@@ -47,7 +63,7 @@ bool Pays(const LoadBoard& before, const LoadBoard& after, double slack) {
     const LoadBoard::Bin& bin = after.bins()[i];
     const double gain =
         std::abs(before.bins()[i].load - bin.target) - std::abs(bin.load - bin.target);
-    if (gain > slack * bin.target / 2) return true;
+    if (gain > slack * Yardstick(after, bin) / 2) return true;
   }
   return false;
 }
@@ -85,9 +101,8 @@ std::vector<ShardBalance> BalancesOf(const LoadBoard& board, const std::vector<S
     ShardBalance& balance = balances[i];
     balance.shard = shards[i].shard;
     balance.share = total * bin.weight / weights;
-    const double fair = board.mean_level() * bin.weight;
     const LoadBoard::Item* const largest = LargestOf(board, bin);
-    const bool is_lumpy = bin.weight > 0 && bin.large_load > fair * (1 + threshold);
+    const bool is_lumpy = bin.weight > 0 && bin.large_load > FairLoad(board, bin) * (1 + threshold);
     if (is_lumpy && largest->large) {
       const std::vector<SlotLoad>& known = shards[largest->origin].slots;
       const auto load = std::ranges::lower_bound(known, largest->slot, {}, &SlotLoad::slot);

@@ -132,6 +132,18 @@ TEST(PlanByLoad, AHugeSlotStaysAloneAndIsNamed) {
   EXPECT_TRUE(PlanByLoad(ShardsAfter(shards, plan.moves), kEvenMemory).moves.empty());
 }
 
+TEST(PlanByLoad, NothingMovesAmongNearlyIdleShardsNextToAHotSlot) {
+  std::vector<ShardCosts> shards = SkewedShards(4, /*seed=*/1, /*shape=*/1.2);
+  shards[1].slots[0].cpu_nanos = 50'000'000'000;
+  const LoadPlan plan = PlanByLoad(shards, kEvenCpu);
+  EXPECT_TRUE(plan.moves.empty());
+  EXPECT_TRUE(plan.shards[1].obstacle.has_value());
+  shards[1].slots[0].cpu_nanos = 2'000'000'000;
+  const Plan relief = PlanByLoad(shards, kEvenCpu).moves;
+  EXPECT_FALSE(relief.empty());
+  for (const Move& move : relief) EXPECT_EQ(move.from, shards[1].shard);
+}
+
 TEST(PlanByLoad, FiveHundredShardsEndEvenWhereTheirSlotsAllowIt) {
   const LoadPlan plan = PlanByLoad(SkewedShards(500, /*seed=*/1, /*shape=*/1.5), kEvenMemory);
   for (const ShardBalance& shard : plan.shards) {

@@ -155,8 +155,8 @@ absl::Status Restorer::PlanTheRest() {
   }
   if (options_.without_config || record_ == backup::ClusterRecord()) return absl::OkStatus();
   if (!target_.layout().has_value()) {
-    report_.warnings.push_back(absl::StrCat("Users and settings are left out, because of ",
-                                            target_.why_no_layout().message()));
+    report_.warnings.push_back(
+        absl::StrCat("Users and settings are left out. ", target_.why_no_layout().message()));
     return absl::OkStatus();
   }
   absl::StatusOr<ConfigPlan> config = PlanConfig(record_, options_.replace, target_);

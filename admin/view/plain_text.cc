@@ -23,8 +23,11 @@ bool IsWithin(char c, unsigned char min, unsigned char max) {
   return byte >= min && byte <= max;
 }
 
-// C0 without tab, DEL, and C1 (U+0080 to U+009F).
+// C0 without tab, DEL, C1 (U+0080 to U+009F), and those that break a line or change its direction
+// (U+2028 to U+202E, U+2066 to U+2069).
 bool IsControl(std::string_view character) {
+  if (character.starts_with("\xe2\x80")) return IsWithin(character[2], 0xa8, 0xae);
+  if (character.starts_with("\xe2\x81")) return IsWithin(character[2], 0xa6, 0xa9);
   if (character.size() > 1) return character[0] == '\xc2' && IsWithin(character[1], 0x80, 0x9f);
   return character[0] == '\x7f' || (character[0] != '\t' && IsWithin(character[0], 0, 0x1f));
 }

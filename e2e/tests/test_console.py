@@ -169,10 +169,12 @@ class ConsoleTest(SkewedTest):
         self.fill(node, 1, 10, "private:")
         self.tool("users", "set", "slow", "on", ">pw", "+slowlog|get")
         self.tool("users", "set", "some", "on", ">pw", "~public:*", "+@all")
+        self.tool("users", "set", "viewer", "on", ">pw", "%R~*", "+serverload", "+client|list")
         self.tool("users", "set", "tenant", "on", ">pw", "~*", "+@all")
         self.tool("database", "create", 0, "--user", "tenant", "--isolated")
         expected = {None: [401] * 3, "default:": [401] * 3, "slow:wrong": [401] * 3,
-                    "slow:pw": [403, 200, 403], "some:pw": [403, 200, 200], "tenant:pw": [403] * 3}
+                    "slow:pw": [403, 200, 403], "some:pw": [403, 200, 200], "tenant:pw": [403] * 3,
+                    "viewer:pw": [200, 403, 200]}
         self.assertEqual({login: [self.status(node, f"/api/{name}", login) for name in
                                   ("keys", "slowlog", "clients")] for login in expected}, expected)
         for name in ("cluster", "slots", "history", "events", "login"):
@@ -185,7 +187,7 @@ class ConsoleTest(SkewedTest):
         self.enter("slow", "pw")
         self.browser.await_text("Logged in as slow")
         self.browser.do("click", "nav a[href='#clients']")
-        self.browser.await_text("Log in as a user who may run CLIENT LIST")
+        self.browser.await_text("slow may not see", "Log in as a user who may run CLIENT LIST")
         self.browser.do("click", "[data-action=logOut]")
         wait_until(lambda: "Logged in" not in self.browser.await_text("Log in"), 10, "logged out")
         self.assert_no_problems()

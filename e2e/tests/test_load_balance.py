@@ -42,10 +42,10 @@ class BalanceTest(SkewedTest):
 
     def test_a_target_stays_below_its_maxmemory_and_a_huge_key_is_named(self):
         first, second, third = self.form(3, options={"appendonly": "no"})
-        self.fill(first, 3000, 10_000)
+        self.fill(first, 4500, 10_000)
         limit = int(second.info("memory")["used_memory"]) + 10_000_000
         second.call("CONFIG", "SET", "maxmemory", limit)
-        [huge] = self.fill(third, 1, 60_000_000, "huge:")
+        [huge] = self.fill(third, 1, 40_000_000, "huge:")
         obstacles = " ".join(self.json("rebalance", "--by", "memory")["obstacles"])
         self.assertIn(f"{second.address} takes no more", obstacles)
         self.assertIn(f'Its key "{huge}" has 100% of its bytes', obstacles)
@@ -87,3 +87,4 @@ class BalanceTest(SkewedTest):
         self.assertGreater(third.call("DBSIZE"), 800)
         causes = {one["cause"] for one in self.json("events", "--kind", "move")["events"]}
         self.assertIn("cluster-auto-rebalance memory", causes)
+        self.assertIn("may undo this", self.tool("rebalance", "--dry-run", code=None))

@@ -140,7 +140,8 @@ bool AclSelector::AllowsKey(std::string_view key, AclAccess access) const {
 }
 
 bool AclSelector::AllowsPrefix(std::string_view prefix, AclAccess access) const {
-  return all_keys_ || std::any_of(keys_.begin(), keys_.end(), [&](const KeyPattern& one) {
+  return AllowsAnyKey(access) ||
+         std::any_of(keys_.begin(), keys_.end(), [&](const KeyPattern& one) {
            // The second match fails if the last '*' is escaped or stands in an open bracket.
            return Covers(one.access, access) && one.pattern.ends_with('*') &&
                   GlobMatches(one.pattern, prefix) &&

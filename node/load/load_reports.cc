@@ -13,6 +13,10 @@ namespace {
 
 using QuestionKind = admin::LoadQuestion::Kind;
 
+// Per second. A key below both is not listed, such as the one that `slotmesh check` reads.
+constexpr double kHotRequestsMin = 0.05;
+constexpr double kHotNanosMin = 100'000;
+
 uint64_t Thousandths(double value) { return static_cast<uint64_t>(std::llround(value * 1000)); }
 
 }  // namespace
@@ -116,7 +120,8 @@ admin::KeyReport LoadReports::HotKeys(size_t count) const {
        env_.accounting.recent_keys().Hottest(count, MonotonicMillis())) {
     const auto slot = static_cast<slots::Slot>(key.place.slot);
     const bool has_left = !served_.empty() && !served_.Contains(slot);
-    if (has_left || !keyspace.Has(key.place.database)) continue;
+    const bool is_cold = key.requests < kHotRequestsMin && key.nanos < kHotNanosMin;
+    if (has_left || is_cold || !keyspace.Has(key.place.database)) continue;
     admin::KeyLoad& row =
         report.rows.emplace_back(KeyRow(keyspace.database(key.place.database), slot, key.name));
     row.millirequests = Thousandths(key.requests);

@@ -154,13 +154,13 @@ class EventFinder {
 
   // The console shows events without a login, so they hold only short values that are no secret.
   static std::string ShownValue(const ConfigRecord& record) {
+    if (record.key.kind == ConfigKind::kSetting && record.value.empty()) return " to nothing";
     constexpr size_t kBytesMax = 24;
     const Directive* const directive = FindDirective(record.key.name);
     const bool plain = std::ranges::all_of(
         record.value, [](char c) { return absl::ascii_isalnum(c) || c == '-'; });
     const bool shown = record.key.kind == ConfigKind::kSetting && directive != nullptr &&
-                       !directive->Has(kSensitive) && plain && !record.value.empty() &&
-                       record.value.size() <= kBytesMax;
+                       !directive->Has(kSensitive) && plain && record.value.size() <= kBytesMax;
     return shown ? StrCat(" to ", record.value) : "";
   }
 

@@ -89,8 +89,8 @@ void DescribeRestore(const RestoreReport& report, const RestoreOptions& options,
   DescribeExpired(report.expired, options, out);
   out->Count("other_databases", report.other_databases,
              Counted(report.other_databases, "key") +
-                 " cannot go to this port. A cluster's ordinary port takes all databases, and "
-                 "--to-rdb writes them to files.");
+                 " cannot go to this target. A cluster's ordinary port takes all databases from a "
+                 "user with +serverbackup, and --to-rdb writes them to files.");
   out->Count("libraries", report.libraries,
              absl::StrCat("Function libraries: ", report.libraries, "."));
   out->Count("new_databases", report.new_databases,

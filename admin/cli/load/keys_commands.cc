@@ -40,6 +40,8 @@ std::string DatabaseCell(const KeyLoad& row) {
                       row.database.user.empty() ? "whole" : row.database.user, ")");
 }
 
+std::string NameCell(const KeyLoad& row) { return row.name.empty() ? "\"\"" : row.name; }
+
 std::string SlotCell(const KeyLoad& row, const MemberPorts& ports) {
   return row.whole() || ports.status().standalone() ? "-" : absl::StrCat(row.slot);
 }
@@ -84,8 +86,8 @@ std::vector<KeySearch> SearchKeys(const Invocation& cli, const KeysArguments& ar
 std::string BigKeysText(const std::vector<KeyLoad>& rows, const MemberPorts& ports, size_t width) {
   Table table({"KEY~", "TYPE", ">MEMORY", "DB~", ">SLOT", "NODE~"});
   for (const KeyLoad& row : rows) {
-    table.Add({row.name, row.type, HumanBytes(row.bytes), DatabaseCell(row), SlotCell(row, ports),
-               row.node});
+    table.Add({NameCell(row), row.type, HumanBytes(row.bytes), DatabaseCell(row),
+               SlotCell(row, ports), row.node});
   }
   return table.Render(width, {"SLOT"});
 }
@@ -133,9 +135,11 @@ int KeysBySize(const Invocation& cli, const KeysArguments& args, MemberPorts& po
   if (args.by_prefix) json["others"] = {{"keys", rest.keys}, {"bytes", rest.bytes}};
   const size_t width = cli.environment.width;
   const std::string basis =
-      sampled ? absl::StrCat("This is from ", seen, " random picks among ", total,
-                             " keys, which can miss a single big one. --exact looks at all keys.\n")
-              : absl::StrCat("This is from all ", Counted(seen, "key"), ".\n");
+      sampled
+          ? absl::StrCat("This is from ", seen, " random picks among ", total,
+                         " keys, which can miss a single big one. --exact looks at all keys.\n")
+          : absl::StrCat("This is from all ", Counted(seen, "key"),
+                         ports.MissingJson().empty() ? ".\n" : " of the nodes that answered.\n");
   return ports.Finish(absl::StrCat(args.big ? BigKeysText(rows, ports, width)
                                             : PrefixesText(rows, all, rest, width),
                                    "\n", Wrapped(basis, width)),
@@ -171,7 +175,8 @@ int HotKeys(const Invocation& cli, const KeysArguments& args, MemberPorts& ports
   Table table({"KEY~", ">REQ/S", ">CPU", "DB~", ">SLOT", "NODE~"});
   for (const KeyLoad& row : rows) {
     const double requests = static_cast<double>(row.millirequests) / 1000;
-    table.Add({row.name, requests < 9.95 ? absl::StrFormat("%.1f", requests) : HumanCount(requests),
+    table.Add({NameCell(row),
+               requests < 9.95 ? absl::StrFormat("%.1f", requests) : HumanCount(requests),
                HumanPercent(static_cast<double>(row.cpu_nanos), 1e9), DatabaseCell(row),
                SlotCell(row, ports), row.node});
   }

@@ -27,11 +27,14 @@ async function whoAmI() {
   return login;
 }
 
-function form(needs) {
+function form(needs, user) {
   const input = (label, attributes) => h("label", { class: "field" }, label,
     h("input", { required: true, autocapitalize: "off", ...attributes }));
   return h("form", { "class": "card login", "data-action": "logIn" },
-    h("p", {}, `This view shows users' data. Log in as a user who may ${needs}.`),
+    user !== null && h("p", { "class": "notice warning", "data-key": "rights" },
+      `${user} may not see this view.`),
+    h("p", { "data-key": "needs" },
+      `This view shows users' data. Log in as a user who may ${needs}.`),
     input("User", { name: "user", value: "default", autocomplete: "username" }),
     input("Password", { name: "password", type: "password", autocomplete: "current-password" }),
     refused && h("p", { class: "notice error", role: "alert" }, "Wrong name or password."),
@@ -69,7 +72,8 @@ export function behindLogin({ name, title, needs, draw }) {
       login.user !== null && h("p", { class: "spread" }, `Logged in as ${login.user}.`,
         headers.Authorization && h("button", { "type": "button", "data-action": "logOut" },
           "Log out")),
-      answer === null ? form(needs) : [missingMembers(cluster, answer), draw(cluster, answer)],
+      answer === null
+        ? form(needs, login.user) : [missingMembers(cluster, answer), draw(cluster, answer)],
     ],
   };
 }

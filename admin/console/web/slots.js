@@ -81,7 +81,8 @@ function heatMap(answer, surveyed) {
       "role": "application",
       "aria-label": "Heat map of the slots. The arrow keys choose a slot.",
     }),
-    h("p", { class: "legend" }, "0", h("span", { class: "scale" }), `${text(surveyed.max)} or more`),
+    h("p", { class: "legend" },
+      "0", h("span", { class: "scale" }), `${text(surveyed.max)} or more`),
     h("p", { id: "chosen-slot", role: "status" }, chosenText(answer, surveyed)),
     note("Each row has 128 slots. White lines separate the shards, and red rings mark outliers. ",
       accuracy(answer)));
