@@ -31,7 +31,7 @@ Json GreatestJson(std::vector<Row> rows, Amount amount) {
 
 }  // namespace
 
-// A slot is a list of numbers, because there may be 17,408 of them.
+// All slots form one list of numbers, because 17,408 objects or lists would take long to build.
 std::string SlotLoadsJson(const MemberAnswers& answers) {
   std::vector<SlotLoads> reports = ReportsIn<SlotLoads>(answers);
   AddOverhead(absl::MakeSpan(reports));
@@ -44,15 +44,18 @@ std::string SlotLoadsJson(const MemberAnswers& answers) {
     measured = measured && report.measured_seconds_ago.has_value();
     sampled = sampled && report.samples_requests;
     age_seconds = std::max(age_seconds, report.measured_seconds_ago.value_or(0));
-    for (const SlotLoad& one : report.slots)
-      slots.push_back({one.slot, one.keys, one.bytes, one.millirequests, one.cpu_nanos});
+    for (const SlotLoad& one : report.slots) {
+      for (const uint64_t number :
+           {uint64_t{one.slot}, one.keys, one.bytes, one.millirequests, one.cpu_nanos})
+        slots.push_back(number);
+    }
   }
-  return WithAnswerers(
-      answers,
-      {{"columns", {"slot", "keys", "bytes", "millirequests_per_second", "cpu_nanos_per_second"}},
-       {"slots", std::move(slots)},
-       {"measured_seconds_ago", measured ? Json(age_seconds) : Json()},
-       {"samples_requests", sampled}});
+  Json object = {
+      {"columns", {"slot", "keys", "bytes", "millirequests_per_second", "cpu_nanos_per_second"}},
+      {"measured_seconds_ago", measured ? Json(age_seconds) : Json()},
+      {"samples_requests", sampled}};
+  object["slots"] = std::move(slots);
+  return WithAnswerers(answers, std::move(object));
 }
 
 std::string HistoryJson(const MemberAnswers& answers) {

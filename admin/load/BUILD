@@ -66,6 +66,7 @@ cc_test(
     name = "events_test",
     size = "small",
     srcs = ["events_test.cc"],
+    data = ["corpus/events.bin"],
     deps = [
         ":events",
         "//gossip/sim:scheduler",

@@ -1,6 +1,8 @@
 #include "admin/load/events.h"
 
 #include <algorithm>
+#include <fstream>
+#include <iterator>
 #include <random>
 #include <string>
 #include <vector>
@@ -73,6 +75,15 @@ TEST(EventHistory, ThePartsOfOneMoveShowAsOne) {
   for (const ClusterEvent& event : history.Condensed()) sentences.push_back(event.Sentence());
   EXPECT_EQ(sentences,
             std::vector<std::string>({"10 slots moved", "10 slots moved", "20 slots moved"}));
+}
+
+TEST(EventHistory, ReadsAFileOfVersion1) {
+  std::ifstream file("admin/load/corpus/events.bin", std::ios::binary);
+  const std::string bytes(std::istreambuf_iterator<char>(file), {});
+  const EventHistory history = DecodeEvents(bytes).value_or(EventHistory());
+  ASSERT_EQ(history.events.size(), 2);
+  EXPECT_TRUE(history.events[1].Sentence().starts_with("16384 slots assigned to 127.0.0.1:"));
+  EXPECT_EQ(history.events[1].cause, "slotmesh create");
 }
 
 TEST(EventHistory, EveryDamagedByteIsNoticed) {

@@ -17,7 +17,7 @@ from harness.skewed import send_all
 from harness.slots import SLOT_COUNT
 
 _SHARDS = 100
-_VIEW_SECONDS = 20
+_VIEW_SECONDS = 24
 # The time from the start of the navigation until the frame after the one that has the last shard.
 _PAINTED = f"""new Promise(function look(resolve) {{
     const complete = document.querySelectorAll(".shard").length === {_SHARDS};
@@ -55,8 +55,6 @@ def run(options: argparse.Namespace, settings: Settings, folder: str) -> str:
             paints.append(browser.evaluate(_PAINTED))
         lines = [f"first paint of {2 * _SHARDS} nodes: median {statistics.median(paints):.0f} ms, "
                  f"at most {max(paints):.0f} ms"]
-        browser.open("about:blank")
-        idle = _core_percents(cluster)
         browser.open(f"http://{node.metrics_address}/#keys")
         browser.do("click", "[name=user]")
         browser.do("press", "Control+a")
@@ -64,9 +62,14 @@ def run(options: argparse.Namespace, settings: Settings, folder: str) -> str:
         browser.do("press", "Tab")
         browser.do("type", "bench\n")
         browser.await_text("Big keys")
+        used = {}
         for view in ("keys", "slots", "charts", "events", "slowlog", "clients", "overview"):
             browser.do("click", f"nav a[href='#{view}']")
-            own, *others = map(operator.sub, _core_percents(cluster), idle)
+            used[view] = _core_percents(cluster)
+        browser.open("about:blank")
+        idle = _core_percents(cluster)
+        for view, percents in used.items():
+            own, *others = map(operator.sub, percents, idle)
             lines.append(f"{view}: {own:.2f}% of a core on the node that serves it, "
                          f"at most {max(others):.2f}% on another")
     return "\n".join(lines)

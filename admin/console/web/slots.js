@@ -23,8 +23,11 @@ let chosen = null;
 
 async function load() {
   const answer = await get("slots");
-  const loads = answer.slots.map(([slot, keys, bytes, millirequests, cpuNanos]) => (
-    { slot, keys, bytes, requests: millirequests / 1e3, cores: cpuNanos / 1e9 }));
+  const loads = [];
+  for (let at = 0; at < answer.slots.length; at += answer.columns.length) {
+    const [slot, keys, bytes, millirequests, cpuNanos] = answer.slots.slice(at, at + 5);
+    loads.push({ slot, keys, bytes, requests: millirequests / 1e3, cores: cpuNanos / 1e9 });
+  }
   return { ...answer, loads };
 }
 
@@ -124,7 +127,7 @@ export const slots = {
   name: "slots",
   title: "Slots",
   clusterOnly: true,
-  seconds: 5,
+  seconds: 8,
   load,
   draw(cluster, answer) {
     const surveyed = survey(cluster, answer);
