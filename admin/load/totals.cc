@@ -67,7 +67,9 @@ void AddOverhead(absl::Span<SlotLoads> reports) {
       const auto requests = static_cast<double>(slot.millirequests);
       const double error = share * std::sqrt(requests * per_sample);
       slot.cpu_nanos += std::llround(share * requests);
-      slot.cpu_error_nanos = std::llround(std::hypot(error, slot.cpu_error_nanos));
+      // std::hypot would need glibc 2.35.
+      const auto own_error = static_cast<double>(slot.cpu_error_nanos);
+      slot.cpu_error_nanos = std::llround(std::sqrt(error * error + own_error * own_error));
     }
   }
 }

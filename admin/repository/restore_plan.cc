@@ -16,6 +16,17 @@ using Part = RestorePlan::Part;
 // The skew is measured to about a second, and a map takes a moment to reach all shards.
 constexpr int64_t kUnmeasuredSkewMillis = 2000;
 
+// A shard's log ends when its last slot leaves. The other shards may learn of that move later, and
+// their maps list the shard until then.
+bool WasEmptiedAfter(const ShardLog& log, int64_t ms, const ShardState& newest) {
+  bool emptied = false;
+  log.ForEachStateBefore(ms, [&](const StateChange& last) {
+    emptied = last.state.slots.empty() && last.state.map_version() > newest.map_version();
+    return false;
+  });
+  return emptied;
+}
+
 // The cut of each shard that has one, with the newest map first. Empty if one is lacking.
 std::vector<Part> CutsAt(absl::Span<const ShardLog> logs, int64_t ms) {
   std::vector<Part> cuts;
@@ -28,9 +39,13 @@ std::vector<Part> CutsAt(absl::Span<const ShardLog> logs, int64_t ms) {
   }
   std::ranges::stable_sort(cuts, std::greater(),
                            [](const Part& one) { return one.cut.state->map_version(); });
+  if (cuts.empty()) return {};
+  const ShardState& newest = *cuts[0].cut.state;
+  for (const ShardLog& log : logs) {
+    if (WasEmptiedAfter(log, ms, newest)) shards.push_back(log.shard());
+  }
   std::ranges::sort(shards);
-  if (cuts.empty() || !std::ranges::includes(shards, cuts[0].cut.state->shards)) return {};
-  return cuts;
+  return std::ranges::includes(shards, newest.shards) ? cuts : std::vector<Part>();
 }
 
 bool Lists(const std::vector<slots::Slot>& list, slots::Slot slot) {

@@ -80,6 +80,7 @@ class ConsoleTest(SkewedTest):
         with first.connect() as named, repeated(self.cluster, reads):
             named.call("CLIENT", "SETNAME", MARKUP)
             named.call("DEBUG", "SLEEP", 0.02)
+            self.tool("config", "set", "slowlog-log-slower-than", -1)
             texts = {
                 "overview": ("6 of 6", "zone zone-b", "lag ", "Slots 0-5460", "restorable moment"),
                 "slots": (f"Slot {hash_slot(hot)}", "Sizes were measured"),

@@ -13,6 +13,10 @@ class EventsTest(SkewedTest):
     def events(self):
         return self.json("events", "--count", 1000)["events"]
 
+    def sentences(self):
+        """Leaves out the times, because a member that returns may have seen an event earlier."""
+        return {(one["kind"], one["text"], one["cause"]) for one in self.events()}
+
     def await_event(self, kind, text, cause):
         def found():
             events = self.events()
@@ -40,12 +44,12 @@ class EventsTest(SkewedTest):
         second.kill()
         self.await_event("failover", f"{heir.address} took over", "stopped answering")
         self.assertNotIn("hunter2", self.narrow("events"))
-        before = self.events()
+        before = self.sentences()
         for node in self.nodes:
             node.stop()
         self.cluster.start()
         self.cluster.wait_healthy()
-        self.assertEqual(self.events()[:len(before)], before)
+        self.assertEqual(before - self.sentences(), set())
 
     def test_a_member_with_a_damaged_file_fetches_what_it_has_missed(self):
         first, second, third = self.form(3)

@@ -114,12 +114,12 @@ class QuestionsTest(SkewedTest):
             def both_busy():
                 rows = {one["node"]: one for one in self.json("top", "--count", 1)["shards"]}
                 assert rows[first.address]["hits_per_second"] > 30, rows
-                return rows[second.address]["misses_per_second"] > 10 and rows
+                assert rows[first.address]["misses_per_second"] == 0, rows
+                assert rows[first.address]["bytes_out_per_second"] > 500, rows
+                self.assertRegex(self.narrow("top", "--count", 1), rf"{first.address} .* 100% ")
+                return rows[second.address]["misses_per_second"] > 10
 
-            rows = wait_until(both_busy, 20, "top shows the traffic", pause=0.2)
-            self.assertEqual(rows[first.address]["misses_per_second"], 0)
-            self.assertGreater(rows[first.address]["bytes_out_per_second"], 500)
-            self.assertRegex(self.narrow("top", "--count", 1), rf"{first.address} .* 100% ")
+            wait_until(both_busy, 20, "top shows the traffic", pause=0.2)
             for words in ((), ("--exact", "--seconds", 1)):
                 hot = self.json("keys", "--hot", "--count", 2, *words)["keys"]
                 self.assertEqual([(one["name"], one["node"]) for one in hot],

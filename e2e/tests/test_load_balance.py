@@ -71,18 +71,20 @@ class BalanceTest(SkewedTest):
         with repeated(self.cluster, [("SORT", name, "LIMIT", 0, 1, "ALPHA") for name in names]):
             wait_until(lambda: self.loads("cpu_micros_per_second")[first.address] > 10_000, 20,
                        "the first node is busy", pause=0.3)
-            self.tool("rebalance", "--by", "cpu")
-        self.assertAlmostEqual(second.call("DBSIZE"), 20, delta=10)
+            shards = self.json("rebalance", "--by", "cpu")["shards"]
+        # The number of keys depends on the noise in their run times.
+        self.assertTrue(0 < second.call("DBSIZE") < len(names))
+        self.assertLess(max(one["after"] for one in shards), max(one["before"] for one in shards))
         second.call("CONFIG", "SET", "load-sampling", "no")
         self.assertIn("has load-sampling no", self.tool("rebalance", "--by", "cpu", code=1))
 
     def test_the_cluster_evens_out_its_memory_by_itself_after_a_failover(self):
         first, second, third = self.form(6, 1, {"appendonly": "no"})[:3]
         self.tool("config", "set", "cluster-auto-rebalance-interval", 1)
-        self.tool("config", "set", "cluster-auto-rebalance", "memory")
         self.tool("failover", self.cluster.replica_of(first).address)
         self.cluster.wait_healthy()
         self.fill(second, 4000, 10_000)
+        self.tool("config", "set", "cluster-auto-rebalance", "memory")
         wait_until(lambda: self.spread() < 1.2, 60, "the memory is even", pause=0.5)
         self.assertGreater(third.call("DBSIZE"), 800)
         causes = {one["cause"] for one in self.json("events", "--kind", "move")["events"]}
