@@ -217,7 +217,7 @@ absl::Status RunRebalance(const Invocation& cli, const RebalanceArguments& args,
     next(progress);
   };
   if (args.by == "slots") return client.Change(request, show);
-  const absl::Status status = client.Change(by_load, show);
+  absl::Status status = client.Change(by_load, show);
   if (!absl::IsUnimplemented(status)) return status;
   return absl::FailedPreconditionError("the member runs an older release, which knows no --by");
 }

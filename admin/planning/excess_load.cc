@@ -108,6 +108,7 @@ class Shedder {
     std::vector<size_t> chosen = Candidates(giver);
     if (bin.target > 0) {
       std::vector<SlotCost> costs;
+      costs.reserve(chosen.size());
       for (const size_t item : chosen) costs.push_back(items_[item]);
       std::vector<size_t> picked =
           ChooseSlots(costs, bin.load - top * bin.target, bin.load - (1 - slack_) * bin.target);

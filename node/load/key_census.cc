@@ -8,7 +8,7 @@
 namespace slotmesh::node {
 
 void KeyCensus::Start() {
-  walk_.emplace().slots.resize(engine_.keyspace.cluster() ? slots::kSlotCount : 0);
+  walk_.emplace(Walk()).slots.resize(engine_.keyspace.cluster() ? slots::kSlotCount : 0);
 }
 
 void KeyCensus::Refresh() {

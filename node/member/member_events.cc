@@ -22,8 +22,8 @@ MemberEvents::MemberEvents(const Dependencies& dependencies) : deps_(dependencie
   file_ = path.filename().string();
   auto folder =
       ledger::OpenSharedLogDisk(path.has_parent_path() ? path.parent_path().string() : ".");
+  const absl::StatusOr<std::string> bytes = folder.ok() ? (*folder)->Read(file_) : folder.status();
   if (folder.ok()) folder_ = *std::move(folder);
-  const absl::StatusOr<std::string> bytes = folder.ok() ? folder_->Read(file_) : folder.status();
   if (auto stored = bytes.ok() ? admin::DecodeEvents(*bytes) : std::nullopt) {
     history_ = *std::move(stored);
   } else if (!absl::IsNotFound(bytes.status())) {

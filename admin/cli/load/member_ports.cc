@@ -49,8 +49,9 @@ absl::Status MemberPorts::AskForStatus() {
     if (!session.ok()) return session.status();
     status = session_.emplace(*std::move(session)).client->Status();
   }
-  if (status.ok()) status_ = *std::move(status);
-  return status.status();
+  if (!status.ok()) return status.status();
+  status_ = *std::move(status);
+  return absl::OkStatus();
 }
 
 absl::Status MemberPorts::Find() {
