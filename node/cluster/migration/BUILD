@@ -552,6 +552,7 @@ cc_test(
     srcs = ["machines_test.cc"],
     deps = [
         ":machines",
+        "//gossip/bus:grpc_transport",
         "@gtest",
     ],
 )

@@ -1,7 +1,7 @@
 // The frames that the two ends of a slot move exchange on the bulk channel.
 //
-//   source -> target   Begin: ready to send? (repeated until Ready comes)
-//   target -> source   Ready: an empty staging area waits.
+//   source -> target   Begin: ready to send? (repeated until Ready comes, and in a silence)
+//   target -> source   Ready: the staging area waits for data.
 //   source -> target   Data: bytes of the record stream (records.h) from `offset` on.
 //   target -> source   Ack: all bytes before `offset` have been taken in.
 //   target -> source   Complete: the final record, which ends at `offset`, and all before it are

@@ -3,8 +3,10 @@
 #include <deque>
 #include <random>
 #include <string>
+#include <utility>
 #include <vector>
 
+#include "gossip/bus/grpc_transport.h"
 #include "gtest/gtest.h"
 #include "node/cluster/migration/source.h"
 #include "node/cluster/migration/target.h"
@@ -91,6 +93,23 @@ TEST_F(SourceTest, GreetsAgainUntilTheTargetIsReady) {
   out_ = {};
   Copy();
   EXPECT_FALSE(out_.begin_copy);
+}
+
+TEST_F(SourceTest, AWaitingMoveKeepsItsStreamFromBeingClosedAsIdle) {
+  source_.set_held(true);
+  Copy();
+  source_.WalkDone(now_, &out_);
+  for (absl::Time sent = now_; now_ < kStart + 3 * bus::kIdleClose;) {
+    TickAt(now_ + absl::Seconds(1));
+    if (!out_.frames.empty()) {
+      ASSERT_EQ(DecodeFrame(out_.frames[0])->kind, FrameKind::kBegin);
+      ASSERT_EQ(now_ - std::exchange(sent, now_), kSilenceMax);
+      Copy();
+    }
+    ASSERT_LT(now_ - sent, bus::kIdleClose / 2);
+    ASSERT_FALSE(out_.begin_copy);
+  }
+  EXPECT_TRUE(source_.held_before_fence());
 }
 
 TEST_F(SourceTest, GivesUpOnATargetThatDoesNotAnswer) {
@@ -382,7 +401,7 @@ class TargetTest : public testing::Test {
   CountingSink sink_;
 };
 
-TEST_F(TargetTest, AnswersBeginUntilDataComes) {
+TEST_F(TargetTest, AnswersEachBeginAlsoBetweenData) {
   Give(FrameKind::kBegin);
   ASSERT_EQ(out_.frames.size(), 1);
   EXPECT_EQ(DecodeFrame(out_.frames[0])->kind, FrameKind::kReady);
@@ -390,7 +409,8 @@ TEST_F(TargetTest, AnswersBeginUntilDataComes) {
   EXPECT_EQ(out_.frames.size(), 1);
   Give(FrameKind::kData, 0, Records(1));
   Give(FrameKind::kBegin);
-  EXPECT_TRUE(out_.frames.empty());
+  ASSERT_EQ(out_.frames.size(), 1);
+  EXPECT_EQ(DecodeFrame(out_.frames[0])->kind, FrameKind::kReady);
 }
 
 TEST_F(TargetTest, AcknowledgesWhatItHasTakenInAndCompletes) {

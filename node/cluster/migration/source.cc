@@ -177,6 +177,7 @@ void MigrationSource::OnReady(absl::Time now, Output* out) {
   phase_ = Phase::kCopying;
   copy_begin_ = now;
   last_ack_ = now;
+  next_begin_ = now + kSilenceMax;
   out->begin_copy = true;
 }
 
@@ -186,6 +187,7 @@ void MigrationSource::OnAck(absl::Time now, uint64_t offset, Output* out) {
     return GiveUp(now, "the target acknowledged what was not sent", out);
   }
   last_ack_ = now;
+  next_begin_ = now + kSilenceMax;
   Send(now, out);
   MaybeFence(now, out);
 }
@@ -267,8 +269,9 @@ void MigrationSource::CheckDeadlines(absl::Time now, Output* out) {
 
 void MigrationSource::Tick(absl::Time now, Output* out) {
   CheckDeadlines(now, out);
-  if (phase_ == Phase::kGreeting && now >= next_begin_) {
-    next_begin_ = now + kBeginRetry;
+  const bool greets = phase_ == Phase::kGreeting || takes_records();
+  if (greets && now >= next_begin_) {
+    next_begin_ = now + (phase_ == Phase::kGreeting ? kBeginRetry : kSilenceMax);
     SendFrame(FrameKind::kBegin, 0, {}, out);
   }
   Send(now, out);

@@ -41,6 +41,8 @@ inline constexpr absl::Duration kBeginRetry = absl::Milliseconds(100);
 inline constexpr absl::Duration kBeginTimeout = absl::Seconds(10);
 // The target has bytes and acknowledges none of them.
 inline constexpr absl::Duration kStallTimeout = absl::Seconds(10);
+// A move that is silent for this long greets again, because the bus closes idle streams.
+inline constexpr absl::Duration kSilenceMax = absl::Seconds(10);
 // From the fence to Complete.
 inline constexpr absl::Duration kDrainTimeout = absl::Seconds(5);
 inline constexpr absl::Duration kProposalRetry = absl::Milliseconds(100);

@@ -16,7 +16,8 @@ void MigrationTarget::SendFrame(FrameKind kind, uint64_t offset, std::string_vie
 void MigrationTarget::OnFrame(absl::Time now, const MigrationFrame& frame, Output* out) {
   switch (frame.kind) {
     case FrameKind::kBegin:
-      if (phase_ == Phase::kWaiting) SendFrame(FrameKind::kReady, 0, {}, out);
+      if (phase_ == Phase::kWaiting || phase_ == Phase::kReceiving)
+        SendFrame(FrameKind::kReady, 0, {}, out);
       if (phase_ == Phase::kFailed) SendFrame(FrameKind::kStop, 0, reason_, out);
       return;
     case FrameKind::kData:
