@@ -4,6 +4,7 @@ import time
 import unittest
 
 from harness.node import Node
+from harness.process import attempt
 from harness.resp import RespError
 from harness.settings import rounds
 from harness.suite import slotmesh_only
@@ -88,6 +89,21 @@ class SyncedTest(SyncedShardTest):
         self.assertEqual(self.in_sync(primary), 2)
         replica.process.resume()
         wait_until(lambda: self.in_sync(primary) == 3, SERVES_SECONDS, "it is back")
+
+    def test_setting_async_again_undoes_what_one_synced_connection_has_caused(self):
+        primary, replica = self.shard(2, voters=1, options={"write-safety": "async"})
+        wait_until(lambda: self.in_sync(primary) == 2, SERVES_SECONDS, "both are in sync")
+        with primary.connect() as connection:
+            connection.pipeline([("CLIENT", "WRITE-SAFETY", "synced"), ("SET", "{w}:held", "1")])
+        replica.kill()
+
+        def lacks_copies():
+            return "too-few-copies" in attempt(self.settings.cli_binary, "check", "--node",
+                                               primary.address)[1]
+
+        wait_until(lacks_copies, SERVES_SECONDS, "the shard is synced", pause=0.2)
+        primary.call("CONFIG", "SET", "write-safety", "async")
+        wait_until(lambda: not lacks_copies(), SERVES_SECONDS, "it is async", pause=0.2)
 
     def test_pipelines_are_answered_whole(self):
         nodes = self.shard(3)

@@ -411,7 +411,7 @@ absl::Status ConfigStore::RunHooks(absl::Span<const Change> changes, const Confi
   std::vector<const Hook*> told;
   for (const Hook& hook : hooks_) {
     const auto* change = std::find_if(changes.begin(), changes.end(), [&](const Change& c) {
-      return hook.Concerns(c.directive) && (c.directive->Has(kNamesFile) ||
+      return hook.Concerns(c.directive) && (c.directive->Has(kReapplied) ||
                                             c.directive->Get(before) != c.directive->Get(config_));
     });
     if (change == changes.end()) continue;

@@ -115,9 +115,11 @@ void SyncedWrites::Tick() {
   if (hooks_.holds_replies() && !state_.MayAcknowledge()) hooks_.on_lost();
   if (hooks_.hands_over()) return;
   const bool directive = engine_.config.write_safety == WriteSafety::kSynced;
+  // A reply that is held leaves only while the shard is synced.
+  const bool synced = directive || wanted_ || hooks_.holds_replies();
   const InSync::Settings settings{.node_timeout_ms = engine_.config.cluster_node_timeout,
-                                  .synced = directive || wanted_,
-                                  .async = allows_async_ && !directive && !wanted_,
+                                  .synced = synced,
+                                  .async = allows_async_ && !synced,
                                   .missed = state_.picture().Missed()};
   std::optional<ledger::Change> change =
       in_sync_.Step(settings, engine_.journal.data_offset(), engine_.now_ms);
