@@ -263,4 +263,15 @@ cc_test(
     ],
 )
 
+cc_test(
+    name = "request_text_test",
+    size = "small",
+    srcs = ["request_text_test.cc"],
+    deps = [
+        ":request_text",
+        "//slots:strings",
+        "@gtest",
+    ],
+)
+
 compile_in_groups()

@@ -1,5 +1,6 @@
 #include "node/resp/request_text.h"
 
+#include <algorithm>
 #include <charconv>
 
 #include "node/resp/numbers.h"
@@ -7,27 +8,52 @@
 namespace slotmesh::node {
 namespace {
 
-void AppendNumber(std::string& out, char type, uint64_t number) {
-  char digits[24];
-  const auto [end, error] = std::to_chars(digits, digits + sizeof(digits), number);
-  out += type;
-  out.append(digits, end);
-  out += "\r\n";
+// The mark, the digits of a uint64_t and the line end.
+constexpr size_t kHeaderBytesMax = 1 + 20 + 2;
+
+char* WriteLineEnd(char* at) {
+  at[0] = '\r';
+  at[1] = '\n';
+  return at + 2;
+}
+
+// Writes the line that announces a count or a length, and returns its end.
+char* WriteHeader(char* at, char type, uint64_t number) {
+  *at = type;
+  return WriteLineEnd(std::to_chars(at + 1, at + kHeaderBytesMax - 2, number).ptr);
+}
+
+void AppendHeader(std::string& out, char type, uint64_t number) {
+  char line[kHeaderBytesMax];
+  out.append(line, static_cast<size_t>(WriteHeader(line, type, number) - line));
 }
 
 }  // namespace
 
-void AppendWordCount(std::string& out, uint64_t count) { AppendNumber(out, '*', count); }
+void AppendWordCount(std::string& out, uint64_t count) { AppendHeader(out, '*', count); }
 
 void AppendWord(std::string& out, std::string_view word) {
-  AppendNumber(out, '$', word.size());
+  AppendHeader(out, '$', word.size());
   out += word;
   out += "\r\n";
 }
 
+// Short words gather on the stack, because an append costs more than their bytes.
 void AppendRequest(std::string& out, Args words) {
-  AppendWordCount(out, words.size());
-  for (const std::string_view word : words) AppendWord(out, word);
+  constexpr size_t kGatheredBytesMax = 512;
+  char gathered[kGatheredBytesMax];
+  char* end = WriteHeader(gathered, '*', words.size());
+  for (const std::string_view word : words) {
+    const auto used = static_cast<size_t>(end - gathered);
+    if (used + kHeaderBytesMax + word.size() + 2 <= kGatheredBytesMax) {
+      end = WriteLineEnd(std::copy(word.begin(), word.end(), WriteHeader(end, '$', word.size())));
+      continue;
+    }
+    out.append(gathered, used);
+    end = gathered;
+    AppendWord(out, word);
+  }
+  out.append(gathered, static_cast<size_t>(end - gathered));
 }
 
 uint64_t RequestLength(Args words) {
