@@ -57,6 +57,7 @@ cc_library(
 cc_library(
     name = "rdb_save",
     srcs = [
+        "chunk_packer.cc",
         "command_file_writer.cc",
         "element_commands.cc",
         "rdb_file_writer.cc",
@@ -64,6 +65,7 @@ cc_library(
         "rdb_save.cc",
     ],
     hdrs = [
+        "chunk_packer.h",
         "command_file_writer.h",
         "element_commands.h",
         "rdb_file_writer.h",
@@ -723,6 +725,30 @@ fuzz_test(
         ":aof_commands",
         ":aof_manifest",
         "//slots:check",
+    ],
+)
+
+cc_test(
+    name = "chunk_packer_test",
+    size = "small",
+    srcs = ["chunk_packer_test.cc"],
+    deps = [
+        ":rdb_save",
+        "//node/codec:rdb_writer",
+        "@gtest",
+    ],
+)
+
+cc_test(
+    name = "background_save_test",
+    size = "small",
+    srcs = ["background_save_test.cc"],
+    deps = [
+        ":background_save",
+        ":memory_file",
+        "//node/commands/testing:test_engine",
+        "//slots:strings",
+        "@gtest",
     ],
 )
 

@@ -1,5 +1,6 @@
 #include "node/persist/background_save.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "node/stats/time_units.h"
@@ -10,6 +11,8 @@ namespace {
 constexpr int64_t kSaveSliceNanos = 250'000;
 // So many times as long as a slice takes, clients are served in between.
 constexpr int64_t kRestShare = 3;
+// The keys that writes have had saved early lengthen a rest by at most this factor.
+constexpr double kRestFactorMax = 16;
 
 }  // namespace
 
@@ -95,7 +98,12 @@ absl::Status BackgroundSave::Begin() {
   return begun;
 }
 
-void BackgroundSave::GoOn(int64_t slice_nanos) {
+void BackgroundSave::GoOn(int64_t slice_nanos, uint64_t slice_keys) {
+  // Writes save keys too, so the walk leaves them its share of the engine's time. A slice within a
+  // big value has no keys to compare with.
+  const auto all_keys = static_cast<double>(keys() - std::exchange(keys_before_, keys()));
+  const double factor =
+      slice_keys == 0 ? 1 : std::min(all_keys / static_cast<double>(slice_keys), kRestFactorMax);
   const uint64_t commands = env_.engine.stats.commands_processed;
   const bool busy = std::exchange(commands_before_, commands) != commands;
   const bool rests = busy && env_.post_after != nullptr && !save_->waited_for();
@@ -105,7 +113,8 @@ void BackgroundSave::GoOn(int64_t slice_nanos) {
     rests_ = false;
     Step();
   };
-  env_.post_after(std::chrono::nanoseconds(slice_nanos * kRestShare), lifetime_.Guard(resume));
+  const auto rest = static_cast<int64_t>(factor * static_cast<double>(slice_nanos * kRestShare));
+  env_.post_after(std::chrono::nanoseconds(rest), lifetime_.Guard(resume));
 }
 
 void BackgroundSave::Step() {
@@ -116,8 +125,9 @@ void BackgroundSave::Step() {
     save_->set_key_delay(env_.engine.config.rdb_key_save_delay);
     Clock& clock = env_.engine.clock;
     const int64_t begin = clock.MonotonicNanos();
+    const uint64_t keys_at_begin = keys();
     if (!save_->Step([&] { return clock.MonotonicNanos() >= begin + kSaveSliceNanos; })) {
-      if (save_->has_work()) GoOn(clock.MonotonicNanos() - begin);
+      if (save_->has_work()) GoOn(clock.MonotonicNanos() - begin, keys() - keys_at_begin);
       return;
     }
     status = save_->status();

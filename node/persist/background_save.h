@@ -71,7 +71,7 @@ class BackgroundSave {
   absl::Status Begin();
   void Step();
   // After a slice: the next one soon, or after a rest if there is somebody to serve.
-  void GoOn(int64_t slice_nanos);
+  void GoOn(int64_t slice_nanos, uint64_t slice_keys);
 
   const Environment env_;
   Job job_;
@@ -81,6 +81,7 @@ class BackgroundSave {
   bool rests_ = false;
   std::optional<AnnouncedChild> announced_;
   uint64_t commands_before_ = 0;  // Of all clients, at the end of the last slice.
+  uint64_t keys_before_ = 0;      // keys() at the end of the last slice.
   Lifetime lifetime_;
 };
 

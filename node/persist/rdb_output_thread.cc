@@ -110,12 +110,7 @@ void RdbOutputThread::TakenCareOf(const RdbChunk& chunk) {
 }
 
 absl::Status RdbOutputThread::WriteChunk(const RdbChunk& chunk) {
-  std::string_view bytes = chunk.bytes;
-  if (options_.compress && !chunk.strings.empty()) {
-    packed_.clear();
-    PackStrings(chunk.bytes, chunk.strings, &packed_);
-    bytes = packed_;
-  }
+  const std::string_view bytes = options_.compress ? packer_.Pack(chunk) : chunk.bytes;
   if (options_.checksum) checksum_ = Crc64(checksum_, bytes);
   bytes_written_.fetch_add(bytes.size(), std::memory_order_relaxed);
   return file_->Write(bytes);

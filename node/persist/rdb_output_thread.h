@@ -15,10 +15,10 @@
 #include <functional>
 #include <memory>
 #include <mutex>
-#include <string>
 #include <thread>
 
 #include "absl/status/status.h"
+#include "node/persist/chunk_packer.h"
 #include "node/persist/output_file.h"
 #include "node/persist/snapshot_writer.h"
 
@@ -76,7 +76,7 @@ class RdbOutputThread {
   const std::function<void()> on_idle_;
   std::unique_ptr<OutputFile> file_;
   uint64_t checksum_ = 0;
-  std::string packed_;
+  ChunkPacker packer_;
   absl::Status status_;
   int64_t key_delay_micros_ = 0;
   std::atomic<size_t> pending_bytes_ = 0;
