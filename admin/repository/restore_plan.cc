@@ -31,9 +31,13 @@ bool WasEmptiedAfter(const ShardLog& log, int64_t ms, const ShardState& newest) 
 std::vector<Part> CutsAt(absl::Span<const ShardLog> logs, int64_t ms) {
   std::vector<Part> cuts;
   std::vector<std::string> shards;
+  std::vector<const ShardLog*> without_cut;
   for (const ShardLog& log : logs) {
     const std::optional<ShardLog::Cut> cut = log.Find(ms);
-    if (!cut.has_value()) continue;
+    if (!cut.has_value()) {
+      without_cut.push_back(&log);
+      continue;
+    }
     cuts.push_back({.log = &log, .cut = *cut});
     shards.push_back(log.shard());
   }
@@ -41,8 +45,8 @@ std::vector<Part> CutsAt(absl::Span<const ShardLog> logs, int64_t ms) {
                            [](const Part& one) { return one.cut.state->map_version(); });
   if (cuts.empty()) return {};
   const ShardState& newest = *cuts[0].cut.state;
-  for (const ShardLog& log : logs) {
-    if (WasEmptiedAfter(log, ms, newest)) shards.push_back(log.shard());
+  for (const ShardLog* const log : without_cut) {
+    if (WasEmptiedAfter(*log, ms, newest)) shards.push_back(log->shard());
   }
   std::ranges::sort(shards);
   return std::ranges::includes(shards, newest.shards) ? cuts : std::vector<Part>();
@@ -160,6 +164,11 @@ absl::StatusOr<RestorePlan> PlanRestore(absl::Span<const ShardLog> logs, int64_t
   }
   if (!missing.empty()) {
     for (const ShardLog& log : logs) FindSources(log, ms, missing, &displaced);
+  }
+  for (const auto& [slot, source] : displaced) missing.Remove(slot);
+  if (!missing.empty()) {
+    return absl::FailedPreconditionError(
+        StrCat("no shard's log has the slots ", missing.ToString(), " at that moment"));
   }
   const int64_t slack_ms = plan.skew_ms + kUnmeasuredSkewMillis;
   std::vector<Part> overlays = plan.parts;

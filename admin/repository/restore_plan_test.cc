@@ -84,24 +84,26 @@ TEST(RestorePlanTest, EachSlotComesOnceFromAShardThatHadItAtOrBeforeTheMoment) {
   }
 }
 
+// The log of shard a or b, in which b gives its only slot to a.
+ShardObjects HandOver(const std::string& shard, int64_t moved_ms, int64_t end_ms) {
+  const RunId run{0, 1, 1};
+  const slots::Slot own = shard == "a" ? 0 : 1;
+  ShardState state{.shard = shard, .clustered = true, .sequence = 1, .shards = {"a", "b"}};
+  state.assigned = slots::SlotSet::Of(0, 1);
+  state.slots = slots::SlotSet::Of(own, own);
+  ShardState moved = state;
+  moved.sequence = 2;
+  moved.slots = shard == "a" ? state.assigned : slots::SlotSet();
+  moved.shards = {"a"};
+  return {.shard = shard,
+          .segments = {{run, 0, 3, 1, end_ms, true}},
+          .bases = {{{{run, 0}, 1}, {.state = state}}},
+          .states = {{run, {{2, moved_ms, moved}}}}};
+}
+
 TEST(RestorePlanTest, AShardWhoseLogEndsWithItsLastSlotLeavesNoGap) {
-  // Shard b gives its slot away at 20. Shard a learns of that at 30, and records until 50.
-  const auto log_of = [](const std::string& shard, int64_t moved_ms, int64_t end_ms) {
-    const RunId run{0, 1, 1};
-    const slots::Slot own = shard == "a" ? 0 : 1;
-    ShardState state{.shard = shard, .clustered = true, .sequence = 1, .shards = {"a", "b"}};
-    state.assigned = slots::SlotSet::Of(0, 1);
-    state.slots = slots::SlotSet::Of(own, own);
-    ShardState moved = state;
-    moved.sequence = 2;
-    moved.slots = shard == "a" ? state.assigned : slots::SlotSet();
-    moved.shards = {"a"};
-    return ShardLog({.shard = shard,
-                     .segments = {{run, 0, 3, 1, end_ms, true}},
-                     .bases = {{{{run, 0}, 1}, {.state = state}}},
-                     .states = {{run, {{2, moved_ms, moved}}}}});
-  };
-  const std::vector<ShardLog> logs = {log_of("a", 30, 50), log_of("b", 20, 20)};
+  const std::vector<ShardLog> logs = {ShardLog(HandOver("a", 30, 50)),
+                                      ShardLog(HandOver("b", 20, 20))};
   const std::vector<TimeRange> ranges = RestorableRanges(logs);
   ASSERT_EQ(ranges.size(), 1U);
   EXPECT_EQ(ranges[0].last_ms, 50);
@@ -111,7 +113,15 @@ TEST(RestorePlanTest, AShardWhoseLogEndsWithItsLastSlotLeavesNoGap) {
   EXPECT_EQ(plan->parts[1].slots, slots::SlotSet::Of(1, 1));
   EXPECT_EQ(plan->parts[1].cut.ms, 19);
   // A log that ends while its shard has slots still leaves a gap.
-  EXPECT_FALSE(PlanRestore({log_of("a", 30, 50), log_of("b", 40, 20)}, 25).ok());
+  EXPECT_FALSE(PlanRestore({logs[0], ShardLog(HandOver("b", 40, 20))}, 25).ok());
+}
+
+TEST(RestorePlanTest, ASlotThatNoLogHasIsAnError) {
+  ShardObjects pruned = HandOver("b", 20, 20);
+  pruned.bases[0].manifest.state.slots = {};
+  const absl::StatusOr<RestorePlan> plan =
+      PlanRestore({ShardLog(HandOver("a", 30, 50)), ShardLog(pruned)}, 25);
+  EXPECT_EQ(plan.status().message(), "no shard's log has the slots 1 at that moment");
 }
 
 TEST(RestorePlanTest, NoMomentFromTheHorizonOnNeedsWhatPruningRemoves) {
