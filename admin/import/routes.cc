@@ -4,9 +4,17 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "absl/types/span.h"
 
 namespace slotmesh::admin {
 namespace {
+
+// `member` is [host, port, ...]. No host, or none that is known: the one that was asked.
+HostPort AddressIn(const node::ReplyValue& member, const HostPort& asked) {
+  const std::string& host = member.elements[0].text;
+  return {.host = !host.empty() && host != "?" ? host : asked.host,
+          .port = static_cast<uint16_t>(member.elements[1].integer)};
+}
 
 // A range of CLUSTER SLOTS: first slot, last slot, the primary as [host, port, ...], replicas.
 bool AddRange(const node::ReplyValue& range, const HostPort& asked, Routes* routes) {
@@ -14,16 +22,17 @@ bool AddRange(const node::ReplyValue& range, const HostPort& asked, Routes* rout
   const int64_t first = range.elements[0].integer;
   const int64_t last = range.elements[1].integer;
   if (first < 0 || first > last || last >= slots::kSlotCount) return false;
-  const std::vector<node::ReplyValue>& primary = range.elements[2].elements;
-  // No host, or none that is known: the one that was asked.
-  const bool told = !primary[0].text.empty() && primary[0].text != "?";
-  const HostPort address{.host = told ? primary[0].text : asked.host,
-                         .port = static_cast<uint16_t>(primary[1].integer)};
+  const HostPort address = AddressIn(range.elements[2], asked);
   const auto found = std::find_if(
       routes->primaries.begin(), routes->primaries.end(),
       [&](const HostPort& one) { return one.host == address.host && one.port == address.port; });
   const auto index = static_cast<int>(found - routes->primaries.begin());
-  if (found == routes->primaries.end()) routes->primaries.push_back(address);
+  if (found == routes->primaries.end()) {
+    routes->primaries.push_back(address);
+    for (const node::ReplyValue& replica : absl::MakeSpan(range.elements).subspan(3)) {
+      if (replica.elements.size() >= 2) routes->replicas.push_back(AddressIn(replica, asked));
+    }
+  }
   std::fill(routes->owner.begin() + first, routes->owner.begin() + last + 1, index);
   return true;
 }

@@ -16,7 +16,8 @@ struct Routes {
   bool clustered = false;  // Else the one server has all slots.
   static constexpr int kNobody = -1;
   std::vector<HostPort> primaries;
-  std::array<int, slots::kSlotCount> owner;  // Which of them; kNobody.
+  std::vector<HostPort> replicas = {};
+  std::array<int, slots::kSlotCount> owner;  // An index of `primaries`, or kNobody.
 };
 
 // Asks the server at `asked`, to which `client` leads. One that is in no cluster has all slots.

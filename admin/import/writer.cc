@@ -17,6 +17,7 @@ namespace {
 
 constexpr absl::Duration kWriterPause = absl::Milliseconds(100);
 constexpr const char* kScannedAtOnce = "1000";
+constexpr const char* kWaitMillis = "250";  // Below any timeout of the connection.
 constexpr std::string_view kNoCopies = "NOREPLICAS ";
 
 bool RefusesPayload(std::string_view error) {
@@ -43,6 +44,30 @@ void AppendChange(const KeyState& state, ClusterWriter::Action action, std::stri
   node::AppendRequest(*requests, words);
 }
 
+void AppendRun(absl::Span<const int> run, const std::vector<KeyState>& states,
+               ClusterWriter::Action action, std::string* requests) {
+  std::vector<std::string_view> words = {action == ClusterWriter::Action::kAdd ? "MSETNX" : "MSET"};
+  words.reserve(1 + 2 * run.size());
+  for (const int index : run) {
+    const KeyState& state = states[static_cast<size_t>(index)];
+    words.insert(words.end(), {state.key, state.payload});
+  }
+  node::AppendRequest(*requests, words);
+}
+
+// The reply says whether the server would take a write to `key`.
+absl::StatusOr<node::ReplyValue> AskEmptyWrite(RespClient& client, const std::string& key) {
+  return client.Ask({"SETRANGE", key, "0", ""});
+}
+
+void MarkUnconfirmed(const std::vector<int>& asked, ClusterWriter::Action action,
+                     std::vector<KeyState>* states) {
+  for (const int index : asked) {
+    if (index >= 0)
+      (*states)[static_cast<size_t>(index)].may_be_written = action == ClusterWriter::Action::kAdd;
+  }
+}
+
 bool SaysKeyExists(const node::ReplyValue& reply, ClusterWriter::Action action) {
   if (reply.is_error()) return reply.text.starts_with("BUSYKEY ");
   if (action == ClusterWriter::Action::kAdd) return reply.is_null();
@@ -52,13 +77,16 @@ bool SaysKeyExists(const node::ReplyValue& reply, ClusterWriter::Action action) 
 }  // namespace
 
 absl::Status ClusterWriter::Find() {
+  owners_.clear();
   if (env_.one_server) {
     routes_ = Routes{.primaries = {env_.member}, .owner = {}};
-    owners_.clear();
     return absl::OkStatus();
   }
   std::vector<HostPort> members = {env_.member};
-  if (routes_) members.insert(members.end(), routes_->primaries.begin(), routes_->primaries.end());
+  if (routes_) {
+    members.insert(members.end(), routes_->primaries.begin(), routes_->primaries.end());
+    members.insert(members.end(), routes_->replicas.begin(), routes_->replicas.end());
+  }
   absl::Status last;
   for (const HostPort& member : members) {
     absl::StatusOr<RespClient> client = env_.open(member);
@@ -68,7 +96,6 @@ absl::Status ClusterWriter::Find() {
     last = routes.status();
     if (!routes.ok()) continue;
     routes_ = *std::move(routes);
-    owners_.clear();
     return absl::OkStatus();
   }
   return last;
@@ -79,13 +106,11 @@ absl::StatusOr<ClusterWriter::Owner*> ClusterWriter::OwnerOf(const KeyState& sta
   if (index == Routes::kNobody) return absl::UnavailableError("nobody has the key's slot");
   const auto found = owners_.find(index);
   if (found != owners_.end()) return &found->second;
-  absl::StatusOr<RespClient> client = env_.open(routes_->primaries[static_cast<size_t>(index)]);
+  const HostPort& address = routes_->primaries[static_cast<size_t>(index)];
+  absl::StatusOr<RespClient> client = env_.open(address);
   if (!client.ok()) return client.status();
-  // A primary that dies must not take with it what it has confirmed. (Not all servers know that.)
-  const auto synced = client->Ask({"CLIENT", "WRITE-SAFETY", "synced"});
-  if (!synced.ok()) return synced.status();
-  Owner owner{.client = *std::move(client), .synced = !synced->is_error()};
-  return &owners_.emplace(index, std::move(owner)).first->second;
+  return &owners_.emplace(index, Owner{.address = address, .client = *std::move(client)})
+              .first->second;
 }
 
 absl::Status ClusterWriter::Select(RespClient& client, int database) const {
@@ -109,11 +134,13 @@ absl::Status ClusterWriter::Enter(Owner& owner, const KeyState& state, Action ac
     owner.database = state.database;
     owner.probed = false;
   }
-  if (routes_->clustered || !owner.synced || action == Action::kLookUp ||
-      std::exchange(owner.probed, true)) {
-    return absl::OkStatus();
+  if (action == Action::kLookUp || std::exchange(owner.probed, true)) return absl::OkStatus();
+  if (!routes_->clustered) {
+    if (absl::Status ready = AwaitCopies(owner, state.key); !ready.ok()) return ready;
   }
-  return AwaitCopies(owner, state.key);
+  const absl::StatusOr<node::ReplyValue> replicas = owner.client.Ask({"WAIT", "0", "0"});
+  owner.has_replica = replicas.ok() && replicas->integer > 0;
+  return replicas.status();
 }
 
 // The single port holds a synced write for two node timeouts before it replies NOREPLICAS, and
@@ -121,7 +148,6 @@ absl::Status ClusterWriter::Enter(Owner& owner, const KeyState& state, Action ac
 absl::Status ClusterWriter::AwaitCopies(Owner& owner, const std::string& key) const {
   absl::StatusOr<bool> lacks = LacksCopies(owner, key);
   if (!lacks.ok() || !*lacks) return lacks.status();
-  owner.synced = false;
   const auto async = owner.client.Ask({"CLIENT", "WRITE-SAFETY", "async"});
   lacks = async.ok() ? LacksCopies(owner, key) : async.status();
   if (!lacks.ok() || !*lacks) return lacks.status();
@@ -133,7 +159,7 @@ absl::Status ClusterWriter::AwaitCopies(Owner& owner, const std::string& key) co
 
 absl::StatusOr<bool> ClusterWriter::LacksCopies(Owner& owner, const std::string& key) const {
   const absl::Time end = env_.now() + kPatience;
-  absl::StatusOr<node::ReplyValue> reply = owner.client.Ask({"SETRANGE", key, "0", ""});
+  absl::StatusOr<node::ReplyValue> reply = AskEmptyWrite(owner.client, key);
   while (absl::IsDeadlineExceeded(reply.status()) && env_.now() < end) reply = owner.client.Next();
   if (reply.ok()) return reply->is_error() && reply->text.starts_with(kNoCopies);
   if (!absl::IsDeadlineExceeded(reply.status())) return reply.status();
@@ -142,37 +168,114 @@ absl::StatusOr<bool> ClusterWriter::LacksCopies(Owner& owner, const std::string&
                    " has no primary, or fewer live nodes than min-in-sync"));
 }
 
+// Small strings without an expiry go by MSET, which saves work at both ends. slotmesh saves
+// keys slot by slot, so its files give long runs.
+size_t ClusterWriter::RunLength(absl::Span<const int> asked,
+                                const std::vector<KeyState>& states) const {
+  constexpr size_t kRunKeysMax = 100;
+  constexpr size_t kRunValueBytesMax = 1024;
+  size_t length = 0;
+  slots::Slot slot = 0;
+  for (const int index : asked.first(std::min(asked.size(), kRunKeysMax))) {
+    if (index < 0) break;
+    const KeyState& state = states[static_cast<size_t>(index)];
+    if (!state.is_text || state.ttl_ms > 0 || state.goes_alone ||
+        state.payload.size() > kRunValueBytesMax)
+      break;
+    const slots::Slot own = routes_->clustered ? slots::HashSlot(state.key) : 0;
+    if (length > 0 && own != slot) break;
+    slot = own;
+    ++length;
+  }
+  return std::max<size_t>(length, 1);
+}
+
+// The owner works on the first requests while this thread writes the next ones.
+absl::Status ClusterWriter::SendChanges(Owner& owner, const std::vector<KeyState>& states,
+                                        Action action) const {
+  constexpr size_t kSentAtOnceBytes = 32 << 10;
+  owner.run_lengths.clear();
+  for (absl::Span<const int> rest = owner.asked; !rest.empty();) {
+    const absl::Span<const int> run =
+        rest.first(owner.run_lengths.emplace_back(RunLength(rest, states)));
+    rest.remove_prefix(run.size());
+    if (run.size() > 1) {
+      AppendRun(run, states, action, &owner.requests);
+    } else if (run[0] >= 0) {
+      AppendChange(states[static_cast<size_t>(run[0])], action, &owner.requests);
+    }
+    if (owner.requests.size() < kSentAtOnceBytes) continue;
+    if (absl::Status sent = owner.client.Send(owner.requests); !sent.ok()) return sent;
+    owner.requests.clear();
+  }
+  return owner.client.Send(owner.requests);
+}
+
+absl::StatusOr<ClusterWriter::Outcome> ClusterWriter::Judge(const Owner& owner,
+                                                            const node::ReplyValue& reply,
+                                                            KeyState& state,
+                                                            const Wish& wish) const {
+  if (SaysKeyExists(reply, wish.action)) {
+    if (state.may_be_written) return Outcome::kWritten;
+    wish.existing->push_back(state.key);
+    return Outcome::kNeedsNoWrite;
+  }
+  if (!reply.is_error())
+    return wish.action == Action::kLookUp ? Outcome::kNeedsNoWrite : Outcome::kWritten;
+  if (RefusesPayload(reply.text) && RewriteHashForRedis(&state.payload)) return Outcome::kTryAgain;
+  if (RefusesPayload(reply.text) && wish.unreadable != nullptr) {
+    wish.unreadable->push_back(state.key);
+    return Outcome::kNeedsNoWrite;
+  }
+  return absl::FailedPreconditionError(absl::StrCat(
+      env_.name, " refuses the key \"", absl::CHexEscape(state.key), "\"",
+      routes_->clustered ? " on " + ToText(owner.address) : "", ": ", reply.text,
+      RefusesPayload(reply.text) ? ". The value needs a newer server or a module" : ""));
+}
+
 absl::Status ClusterWriter::ReadReplies(Owner& owner, std::vector<KeyState>& states,
-                                        std::vector<bool>* again, std::string* why,
-                                        const Wish& wish) {
+                                        std::vector<bool>* again, std::vector<size_t>* written,
+                                        std::string* why, const Wish& wish) {
   absl::Status refused;
-  for (const int index : owner.asked) {
+  for (absl::Span<const int> rest = owner.asked; const size_t length : owner.run_lengths) {
+    const absl::Span<const int> run = rest.first(length);
+    rest.remove_prefix(length);
     const absl::StatusOr<node::ReplyValue> reply = owner.client.Next();
     if (!reply.ok()) return reply.status();
-    if (index >= 0 && SaysKeyExists(*reply, wish.action)) {
-      (*again)[static_cast<size_t>(index)] = false;
-      wish.existing->push_back(states[static_cast<size_t>(index)].key);
-    } else if (!reply->is_error()) {
-      if (index >= 0) (*again)[static_cast<size_t>(index)] = false;
-    } else if (IsTransientError(reply->text)) {
+    if (length > 1) {
+      // MSET replies OK, and MSETNX 1. Otherwise nothing is written, and each key tells its own
+      // cause.
+      const bool taken =
+          !reply->is_error() && (wish.action == Action::kReplace || reply->integer == 1);
+      for (const int index : run) states[static_cast<size_t>(index)].goes_alone = !taken;
+      if (taken) written->insert(written->end(), run.begin(), run.end());
+    }
+    if (reply->is_error() && IsTransientError(reply->text)) {
       *why = reply->text;
       owner.lacks_copies = owner.lacks_copies || reply->text.starts_with(kNoCopies);
-    } else if (index >= 0 && RefusesPayload(reply->text) &&
-               RewriteHashForRedis(&states[static_cast<size_t>(index)].payload)) {
-      continue;
-    } else if (index >= 0 && wish.unreadable != nullptr && RefusesPayload(reply->text)) {
-      (*again)[static_cast<size_t>(index)] = false;
-      wish.unreadable->push_back(states[static_cast<size_t>(index)].key);
-    } else if (index >= 0) {
-      refused = absl::FailedPreconditionError(absl::StrCat(
-          env_.name, " refuses the key \"",
-          absl::CHexEscape(states[static_cast<size_t>(index)].key), "\": ", reply->text,
-          RefusesPayload(reply->text) ? ". The value needs a newer server or a module" : ""));
-    } else {
+    } else if (run[0] < 0 && reply->is_error()) {
       refused = absl::FailedPreconditionError(absl::StrCat(env_.name, " says: ", reply->text));
+    } else if (run[0] >= 0 && length == 1) {
+      const auto index = static_cast<size_t>(run[0]);
+      const absl::StatusOr<Outcome> outcome = Judge(owner, *reply, states[index], wish);
+      if (!outcome.ok()) refused = outcome.status();
+      if (outcome.ok() && *outcome == Outcome::kWritten) written->push_back(index);
+      if (outcome.ok() && *outcome == Outcome::kNeedsNoWrite) (*again)[index] = false;
     }
   }
   return refused;
+}
+
+absl::Status ClusterWriter::Confirm(Owner& owner, const std::string& key) const {
+  for (const absl::Time end = env_.now() + kReplicaPatience; env_.now() < end;) {
+    const absl::StatusOr<node::ReplyValue> replicas = owner.client.Ask({"WAIT", "1", kWaitMillis});
+    if (!replicas.ok() || replicas->integer > 0) return replicas.status();
+    if (replicas->is_error()) return absl::UnavailableError(replicas->text);
+  }
+  owner.has_replica = false;
+  const absl::StatusOr<node::ReplyValue> reply = AskEmptyWrite(owner.client, key);
+  if (!reply.ok() || !reply->is_error() || !IsTransientError(reply->text)) return reply.status();
+  return absl::UnavailableError(reply->text);
 }
 
 absl::StatusOr<std::string> ClusterWriter::TryOnce(std::vector<KeyState>* states,
@@ -191,18 +294,26 @@ absl::StatusOr<std::string> ClusterWriter::TryOnce(std::vector<KeyState>* states
       if (absl::IsFailedPrecondition(entered)) return entered;
       return std::string(entered.message());
     }
-    AppendChange(state, wish.action, &(*owner)->requests);
     (*owner)->asked.push_back(static_cast<int>(i));
   }
   for (auto& [index, owner] : owners_) {
-    if (owner.client.Send(owner.requests).ok()) continue;
+    if (SendChanges(owner, *states, wish.action).ok()) continue;
     why = "a connection broke";
-    owner.asked.clear();
+    MarkUnconfirmed(std::exchange(owner.asked, {}), wish.action, states);
+    owner.run_lengths.clear();
   }
   for (auto& [index, owner] : owners_) {
-    const absl::Status read = ReadReplies(owner, *states, &again, &why, wish);
+    std::vector<size_t> written;
+    absl::Status read = ReadReplies(owner, *states, &again, &written, &why, wish);
     if (absl::IsFailedPrecondition(read)) return read;
-    if (!read.ok()) why = ToStd(read.message());
+    if (read.ok() && owner.has_replica && !written.empty())
+      read = Confirm(owner, (*states)[written.back()].key);
+    if (read.ok()) {
+      for (const size_t i : written) again[i] = false;
+    } else {
+      why = ToStd(read.message());
+      MarkUnconfirmed(owner.asked, wish.action, states);
+    }
     owner.asked.clear();
     owner.requests.clear();
     if (!std::exchange(owner.lacks_copies, false)) continue;

@@ -2,7 +2,9 @@
 //
 // Used by one thread. Blocks until every key has it: a key's owner that moved, is replaced or is
 // away for a while is asked for again. That can be done twice without harm, so a connection that
-// breaks costs nothing but time.
+// breaks costs nothing but time. A key counts as written once a replica has it too, if its owner
+// has one that answers. The writer uses WAIT for that, because one synced write would change how
+// the shard fails over from then on.
 #ifndef SLOTMESH_ADMIN_IMPORT_WRITER_H_
 #define SLOTMESH_ADMIN_IMPORT_WRITER_H_
 
@@ -18,6 +20,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
+#include "absl/types/span.h"
 #include "admin/import/routes.h"
 #include "admin/import/source.h"
 
@@ -37,7 +40,7 @@ class ClusterWriter {
 
   enum class Action : uint8_t {
     kReplace,
-    kAdd,     // Leaves an existing key alone. After a broken connection, that may be its own.
+    kAdd,     // Leaves an existing key alone. One that it has sent twice counts as added.
     kLookUp,  // Changes nothing.
   };
   struct Wish {
@@ -68,15 +71,21 @@ class ClusterWriter {
 
  private:
   static constexpr absl::Duration kPatience = absl::Minutes(1);
+  // Longer than the default node timeout, after which a primary that is cut off refuses writes.
+  static constexpr absl::Duration kReplicaPatience = absl::Seconds(5);
+
+  enum class Outcome : uint8_t { kWritten, kNeedsNoWrite, kTryAgain };
 
   struct Owner {
+    HostPort address;
     RespClient client;
     int database = 0;           // That the client is in.
     bool lacks_copies = false;  // It has just said so.
-    bool synced = false;        // It has accepted CLIENT WRITE-SAFETY synced.
-    bool probed = false;        // AwaitCopies has succeeded in `database`.
+    bool probed = false;        // Enter has asked about the copies of `database`.
+    bool has_replica = false;   // One that confirms writes.
     // Sent to it and not answered: the keys by their index, -1 for what sets up the connection.
     std::vector<int> asked;
+    std::vector<size_t> run_lengths;  // For each request, its number of elements of `asked`.
     std::string requests;
   };
 
@@ -95,8 +104,18 @@ class ClusterWriter {
   // One try for all. Those that have to be tried again are left in *states; why, if any.
   // A payload that was rewritten for the target needs no reason.
   absl::StatusOr<std::string> TryOnce(std::vector<KeyState>* states, const Wish& wish);
+  // The number of keys at the front of `asked` that one request can carry.
+  size_t RunLength(absl::Span<const int> asked, const std::vector<KeyState>& states) const;
+  absl::Status SendChanges(Owner& owner, const std::vector<KeyState>& states, Action action) const;
+  // Judges the reply to a request with one key. An error is a refusal for good.
+  absl::StatusOr<Outcome> Judge(const Owner& owner, const node::ReplyValue& reply, KeyState& state,
+                                const Wish& wish) const;
+  // Clears `again` for the keys that need no write, and lists those that the owner has written.
   absl::Status ReadReplies(Owner& owner, std::vector<KeyState>& states, std::vector<bool>* again,
-                           std::string* why, const Wish& wish);
+                           std::vector<size_t>* written, std::string* why, const Wish& wish);
+  // OK once a replica has the connection's writes, or if none answers and the owner still serves
+  // `key`.
+  absl::Status Confirm(Owner& owner, const std::string& key) const;
 
   const Environment env_;
   std::optional<Routes> routes_;

@@ -167,6 +167,7 @@ cc_library(
         "//admin/import",
         "//admin/repository:records",
         "//admin/session",
+        "//admin/view:info_fields",
         "//slots:database_text",
         "//slots:whole_slots",
         "@absl",

@@ -3,10 +3,18 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/strip.h"
 #include "admin/session/advice.h"
 #include "node/keyspace/entry_codec.h"
 
 namespace slotmesh::admin {
+namespace {
+
+constexpr char kResumeAdvice[] =
+    "To copy the rest, run the command again with --replace. With restore, add --without-config to "
+    "keep the target's own users and settings.";
+
+}  // namespace
 
 absl::Status KeyBatches::Add(int database, const node::Entry& entry) {
   const bool full = states_.size() >= kKeysMax || bytes_ >= kBytesMax;
@@ -58,7 +66,16 @@ absl::Status KeyBatches::Send() {
 
 absl::Status KeyBatches::Await() {
   if (!written_.valid()) return absl::OkStatus();
-  if (absl::Status done = written_.get(); !done.ok()) return done;
+  if (const absl::Status done = written_.get(); !done.ok()) {
+    if (action_ == ClusterWriter::Action::kLookUp) return done;
+    const std::string copied = progress_.copied == 0
+                                   ? "Some keys may be copied"
+                                   : absl::StrCat("At least ", progress_.copied, " of ",
+                                                  progress_.keys, " keys are copied");
+    return WithAdvice(absl::Status(done.code(), absl::StrCat(absl::StripSuffix(done.message(), "."),
+                                                             ". ", copied)),
+                      kResumeAdvice);
+  }
   progress_.copied += sent_;
   if (existing_ == 0 && !found_.empty()) first_existing_ = found_.front();
   existing_ += std::exchange(found_, {}).size();
@@ -69,8 +86,7 @@ absl::Status KeyBatches::Await() {
   if (progress_.copied == progress_.keys) return absl::OkStatus();
   return WithAdvice(absl::CancelledError(absl::StrCat("interrupted after ", progress_.copied,
                                                       " of ", progress_.keys, " keys")),
-                    "To copy the rest, run the command again with --replace. Add --without-config "
-                    "to keep the target's own users and settings.");
+                    kResumeAdvice);
 }
 
 }  // namespace slotmesh::admin

@@ -21,14 +21,14 @@ class KeyBatches {
   using GoOn = absl::FunctionRef<bool(const ImportProgress&)>;
 
   // A batch ends at whichever of these it reaches first.
-  static constexpr size_t kKeysMax = 1000;
+  static constexpr size_t kKeysMax = 4000;
   static constexpr size_t kBytesMax = 8 << 20;
 
   // Borrows `writer` and `go_on`, which it calls after each batch. `keys` is the expected total.
   KeyBatches(ClusterWriter& writer, ClusterWriter::Action action, uint64_t keys, GoOn go_on)
       : writer_(&writer), action_(action), go_on_(go_on), progress_{.keys = keys, .copying = 1} {}
 
-  // Strings go by SET, which the target must allow besides RESTORE.
+  // Strings go by SET, which the target must allow besides RESTORE, or by MSET if it allows that.
   void set_sends_text() { sends_text_ = true; }
 
   // Both return the writer's errors, or CANCELLED if `go_on` is false before the last key.

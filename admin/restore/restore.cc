@@ -45,6 +45,7 @@ class Restorer {
   absl::Status CheckKeys(KeyBatches::GoOn go_on);
   absl::Status PlanTheRest();
   absl::Status WriteKeys(KeyBatches::GoOn go_on);
+  void WarnOfEvictions(const std::map<std::string, uint64_t>& before);
 
   SavedKeys& keys_;
   const backup::ClusterRecord& record_;
@@ -181,10 +182,21 @@ absl::Status Restorer::Check(KeyBatches::GoOn go_on) {
                     "Add --replace or --without-module-data.");
 }
 
+void Restorer::WarnOfEvictions(const std::map<std::string, uint64_t>& before) {
+  for (const auto& [primary, now] : target_.CountEvictions()) {
+    const auto then = before.find(primary);
+    if (then == before.end() || now <= then->second) continue;
+    report_.warnings.push_back(absl::StrCat(primary, " has reached its memory limit, and evicted ",
+                                            Counted(now - then->second, "key"),
+                                            " meanwhile. Restored keys may be among them."));
+  }
+}
+
 absl::Status Restorer::WriteKeys(KeyBatches::GoOn go_on) {
   KeyBatches batches(target_.writer(), options_.replace ? Action::kReplace : Action::kAdd,
                      report_.restored, go_on);
   batches.set_sends_text();
+  const std::map<std::string, uint64_t> evicted = target_.CountEvictions();
   absl::Status status = keys_.ForEach([&](const SavedKeys::Key& key) {
     const std::optional<Place> place = PlaceOf(key);
     if (!place.has_value()) return absl::OkStatus();
@@ -194,6 +206,7 @@ absl::Status Restorer::WriteKeys(KeyBatches::GoOn go_on) {
   if (status.ok()) status = batches.Flush();
   report_.existing = batches.existing();
   report_.restored -= report_.existing;
+  if (status.ok()) WarnOfEvictions(evicted);
   return status;
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "admin/view/info_fields.h"
 #include "slots/database_text.h"
 
 namespace slotmesh::admin {
@@ -22,6 +23,17 @@ absl::Status RestoreTarget::Inspect() {
 bool RestoreTarget::HasDatabase(const slots::DatabaseName& name) const {
   return layout_.has_value() &&
          std::ranges::count(layout_->databases, name, &slots::WholeDatabase::name) > 0;
+}
+
+std::map<std::string, uint64_t> RestoreTarget::CountEvictions() {
+  std::map<std::string, uint64_t> evicted;
+  for (const HostPort& primary : writer_.Primaries().value_or(std::vector<HostPort>())) {
+    absl::StatusOr<RespClient> client = env_.cluster.open(primary);
+    const auto info = client.ok() ? client->Ask({"INFO", "stats"}) : client.status();
+    if (info.ok())
+      evicted[ToText(primary)] = InfoNumber(ParseInfoFields(info->text), "evicted_keys");
+  }
+  return evicted;
 }
 
 absl::StatusOr<RespClient> RestoreTarget::OpenDatabase(const slots::DatabaseName& name) {

@@ -2,9 +2,12 @@
 #ifndef SLOTMESH_ADMIN_RESTORE_RESTORE_TARGET_H_
 #define SLOTMESH_ADMIN_RESTORE_RESTORE_TARGET_H_
 
+#include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -41,6 +44,9 @@ class RestoreTarget {
   const absl::Status& why_no_layout() const { return why_no_layout_; }
   bool takes_whole_databases() const { return layout_.has_value() && layout_->clustered; }
   bool HasDatabase(const slots::DatabaseName& name) const;
+
+  // The number of keys that each primary has evicted so far. Lacks those that do not say.
+  std::map<std::string, uint64_t> CountEvictions();
 
   ClusterWriter& writer() { return writer_; }
   // The whole database is its database 0. The two last results stay valid.

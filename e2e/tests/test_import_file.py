@@ -133,6 +133,7 @@ class ImportWithoutReplicaTest(FileCase):
 
     def test_the_import_outwaits_the_hold_of_synced_writes(self):
         self.cluster.create_database(0, self.node)
+        self.node.call("CONFIG", "SET", "write-safety", "synced")
         self.cluster.await_replica(self.node).kill()
         wait_until(lambda: self.node.info("replication")["in_sync_copies"] == "1", 60,
                    "the replica has left the in-sync set")

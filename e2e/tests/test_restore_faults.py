@@ -1,0 +1,86 @@
+"""slotmesh restore into a target that fails over, lags or is full."""
+
+import concurrent.futures
+
+from harness.backups import QUICK, BackupTest
+from harness.suite import slotmesh_only
+from harness.waits import node_timeout, wait_until
+
+KEYS = 20_000
+
+
+@slotmesh_only("backups")
+class RestoreFaultTest(BackupTest):
+    def setUp(self):
+        super().setUp()
+        source = self.standalone()
+        source.call("DEBUG", "POPULATE", KEYS, "key", 500)
+        self.backup("now", node=source)
+
+    def shard_with_voter(self):
+        """A primary with all slots, its replica, and a third node that gives them a majority."""
+        options = {**QUICK, "cluster-node-timeout": node_timeout(2000)}
+        primary, replica, voter = self.form(3, 2, options)
+        voter.call("CONFIG", "SET", "cluster-replica-no-failover", "yes")
+        for node in (replica, voter):
+            node.await_link()
+        return primary, replica, voter
+
+    def test_a_failover_loses_no_key_and_each_is_counted_once(self):
+        primary, replica, voter = self.shard_with_voter()
+        for node in (replica, voter):
+            node.call("CLIENT", "PAUSE", 100_000, "WRITE")
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            report = pool.submit(self.restore, primary, "--without-config")
+            wait_until(lambda: primary.call("DBSIZE") > 0
+                       and primary.info("clients")["blocked_clients"] == "1", 20,
+                       "the tool waits for a replica")
+            primary.kill()
+            for node in (replica, voter):
+                node.call("CLIENT", "UNPAUSE")
+            self.assertEqual((report.result()["restored"], report.result()["existing"]), (KEYS, 0))
+        self.assertEqual(replica.call("DBSIZE"), KEYS)
+
+    def test_the_shard_still_promotes_a_replica_that_lags(self):
+        primary, replica, voter = self.shard_with_voter()
+        self.restore(primary, "--without-config")
+        for node in (replica, voter):
+            node.call("CONFIG", "SET", "masterauth", "cuts the link")
+        primary.call("CLIENT", "KILL", "TYPE", "replica")
+        primary.call("SET", "lost", 1)
+        primary.await_field("replication", "in_sync_copies", "1")
+        primary.kill()
+        replica.await_field("replication", "role", "master")
+        self.assertEqual(replica.call("DBSIZE"), KEYS)
+
+    def test_a_key_that_appears_among_others_stays_and_mset_may_be_denied(self):
+        node = self.standalone()
+        node.call("CLIENT", "PAUSE", 100_000, "WRITE")
+        with node.connect() as client, concurrent.futures.ThreadPoolExecutor() as pool:
+            client.send("SET", "key:7", "own")
+            node.await_field("clients", "blocked_clients", "1")
+            report = pool.submit(self.restore, node, "--without-config")
+            node.await_field("clients", "blocked_clients", "2")
+            node.call("CLIENT", "UNPAUSE")
+            self.assertEqual((report.result()["restored"], report.result()["existing"]),
+                             (KEYS - 1, 1))
+        self.assertEqual((node.call("DBSIZE"), node.call("GET", "key:7")), (KEYS, b"own"))
+        node.call("ACL", "SETUSER", "default", "-mset")
+        self.assertEqual(self.restore(node, "--without-config", "--replace")["restored"], KEYS)
+        self.assertEqual(node.call("STRLEN", "key:7"), 500)
+
+    def test_a_silent_replica_only_delays_it(self):
+        primary, replica = self.form(2, 1, {**QUICK, "cluster-node-timeout": 60_000})
+        replica.await_link()
+        replica.process.pause()
+        self.addCleanup(replica.process.resume)
+        self.assertEqual(self.restore(primary, "--without-config")["restored"], KEYS)
+
+    def test_a_full_node_is_named_with_the_keys_so_far_or_with_its_evictions(self):
+        [node] = self.form(1, options=QUICK)
+        node.call("CONFIG", "SET", "maxmemory", int(node.info("memory")["used_memory"]) + 6_000_000)
+        self.assertRegex(self.restore(node, "--without-config", code=1)["error"],
+                         rf"on {node.address}: OOM .* At least [1-9]\d+ of {KEYS} keys")
+        node.call("CONFIG", "SET", "maxmemory-policy", "allkeys-random")
+        [warning] = self.restore(node, "--without-config", "--replace")["warnings"]
+        self.assertRegex(warning, rf"{node.address} .* evicted \d+ keys")
