@@ -1,5 +1,6 @@
 #include "admin/operations/auto_balancer.h"
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -16,21 +17,20 @@ using testing::HasSubstr;
 
 class BalanceByLoadTest : public testing::Test {
  protected:
-  static constexpr BalancePolicy kPolicy{LoadMetric::kMemory, 20, absl::Minutes(1)};
-
   // Each sixteenth slot has `bytes`, and those from `first` to `last` have `more`.
   void Load(int first, int last, uint64_t more, uint64_t bytes = 100'000) {
     for (int slot = 0; slot < slots::kSlotCount; slot += 16)
       control_.slot_loads_[slot] = {.bytes = slot >= first && slot <= last ? more : bytes};
   }
   void Look(int times) {
-    for (; times > 0; --times, now_ += kPolicy.interval) balancer_.Look(kPolicy);
+    for (; times > 0; --times, now_ += policy_.interval) balancer_.Look(policy_);
   }
   absl::Status Rebalance(const NamedWeights& weights = {}) {
     return Operations(control_, environment_)
         .RebalanceByLoad(weights, {LoadMetric::kMemory, 5, 2.5}, /*dry_run=*/false);
   }
 
+  BalancePolicy policy_{LoadMetric::kMemory, 20, absl::Minutes(1)};
   FakeControl control_{TestMapData({"0-5460", "5461-10921", "10922-16383"})};
   absl::Time now_ = absl::FromUnixSeconds(1'700'000'000);
   std::vector<std::string> said_;
@@ -53,6 +53,25 @@ TEST_F(BalanceByLoadTest, ALastingImbalanceIsEvenedOutOnce) {
   Look(1);
   const size_t moves = control_.moves_.size();
   EXPECT_NEAR(control_.Shard(TestShard(1)).slots.count(), 2730, 200);
+  Look(2 * AutoBalancer::kPinnedIntervals);
+  EXPECT_EQ(control_.moves_.size(), moves);
+}
+
+TEST_F(BalanceByLoadTest, CpuTimeIsEvenedOutOnceWhateverTheBytes) {
+  policy_.by = LoadMetric::kCpu;
+  Load(10922, 16383, 400'000);
+  for (auto& [slot, load] : control_.slot_loads_) load.cpu_nanos = slot <= 5460 ? 800'000 : 200'000;
+  Look(AutoBalancer::kLooksNeeded);
+  const size_t moves = control_.moves_.size();
+  std::map<slots::ShardId, double> shares;
+  for (const auto& [slot, load] : control_.slot_loads_) {
+    for (const int shard : {1, 2, 3}) {
+      if (control_.Shard(TestShard(shard)).slots.Contains(slot))
+        shares[TestShard(shard)] += static_cast<double>(load.cpu_nanos) / 136.5e6;
+    }
+  }
+  ASSERT_EQ(shares.size(), 3);
+  for (const auto& [shard, share] : shares) EXPECT_NEAR(share, 1, 0.1);
   Look(2 * AutoBalancer::kPinnedIntervals);
   EXPECT_EQ(control_.moves_.size(), moves);
 }

@@ -133,6 +133,16 @@ absl::StatusOr<LoadPlan> LoadPlanner::Plan(const Request& request) {
   return plan;
 }
 
+absl::StatusOr<Plan> LoadPlanner::PlanAndReport(const LoadGoal& goal, const ShardWeights& weights) {
+  const absl::StatusOr<LoadPlan> plan =
+      Plan({goal, weights, SkipUnfitShards(view_, environment_, EmptiedShards(weights))});
+  if (!plan.ok()) return plan.status();
+  environment_.report({.phase = "balance",
+                       .balances = plan->shards,
+                       .obstacles = Obstacles(*plan, goal.by, /*with_keys=*/true)});
+  return plan->moves;
+}
+
 std::string LoadPlanner::NameOfSlot(slots::Slot slot) const {
   const slots::WholeDatabase* const database = view_.FindDatabase(slot);
   return database != nullptr ? slots::Describe(database->name) : StrCat("slot ", slot);

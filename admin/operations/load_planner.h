@@ -33,6 +33,8 @@ class LoadPlanner {
   // FAILED_PRECONDITION while slots move or have no owner, and if a shard of weight 0 cannot be
   // emptied.
   absl::StatusOr<LoadPlan> Plan(const Request& request);
+  // Plans for the shards that are fit for it, and reports the balances and the obstacles.
+  absl::StatusOr<admin::Plan> PlanAndReport(const LoadGoal& goal, const ShardWeights& weights);
   // Sentences on why shards stay uneven. With `with_keys`, they name a key that is to blame.
   std::vector<std::string> Obstacles(const LoadPlan& plan, LoadMetric by, bool with_keys);
 

@@ -50,20 +50,6 @@ void WarnOfAutoBalancer(const ClusterView& view, const OperationEnvironment& env
   environment.Report("risk", "warning: cluster-auto-rebalance knows no weights, and may undo this");
 }
 
-absl::StatusOr<Plan> PlanAndShowLoad(ClusterControl& control,
-                                     const OperationEnvironment& environment,
-                                     const ClusterView& view, const ShardWeights& weights,
-                                     const LoadGoal& goal) {
-  LoadPlanner planner(control, environment, view);
-  const absl::StatusOr<LoadPlan> plan =
-      planner.Plan({goal, weights, SkipUnfitShards(view, environment, EmptiedShards(weights))});
-  if (!plan.ok()) return plan.status();
-  environment.report({.phase = "balance",
-                      .balances = plan->shards,
-                      .obstacles = planner.Obstacles(*plan, goal.by, /*with_keys=*/true)});
-  return plan->moves;
-}
-
 }  // namespace
 
 std::string ToText(const NodeAddress& address) { return JoinHostPort(address.host, address.port); }
@@ -323,7 +309,8 @@ absl::Status Operations::RebalanceByLoad(const NamedWeights& weights, const Load
   const absl::StatusOr<ShardWeights> by_shard = FindWeights(*view->map, weights);
   if (!by_shard.ok()) return by_shard.status();
   WarnOfAutoBalancer(*view, environment_);
-  const absl::StatusOr<Plan> plan = PlanAndShowLoad(control_, environment_, *view, *by_shard, goal);
+  const absl::StatusOr<Plan> plan =
+      LoadPlanner(control_, environment_, *view).PlanAndReport(goal, *by_shard);
   return plan.ok() ? RunPlan(*plan, dry_run) : plan.status();
 }
 

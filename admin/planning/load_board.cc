@@ -7,19 +7,38 @@
 namespace slotmesh::admin {
 namespace {
 
-// Each slot counts this much more, so that the slots of an empty cluster spread by their number.
-constexpr double kSlotBytes = 16;
-constexpr double kSlotCpuNanos = 50;
 constexpr double kLargeShare = 0.1;  // Of a shard's load.
 
-LoadBoard::Item ItemOf(const SlotLoad& load, const LoadGoal& goal, size_t bin) {
+// Each slot counts this much more, so that the slots of an empty cluster spread by their number.
+struct SlotBase {
+  double bytes = 16;
+  double cpu_nanos = 50;
+};
+
+// In a cluster with little load, the bases together stay at a hundredth of it.
+SlotBase BaseFor(const std::vector<ShardCosts>& shards) {
+  SlotBase most{0, 0};
+  for (const ShardCosts& shard : shards) {
+    for (const SlotLoad& load : shard.slots) {
+      most.bytes += static_cast<double>(load.bytes) / 100 / slots::kSlotCount;
+      most.cpu_nanos += static_cast<double>(load.cpu_nanos) / 100 / slots::kSlotCount;
+    }
+  }
+  SlotBase base;
+  if (most.bytes > 0) base.bytes = std::min(base.bytes, most.bytes);
+  if (most.cpu_nanos > 0) base.cpu_nanos = std::min(base.cpu_nanos, most.cpu_nanos);
+  return base;
+}
+
+LoadBoard::Item ItemOf(const SlotLoad& load, const LoadGoal& goal, const SlotBase& base,
+                       size_t bin) {
   LoadBoard::Item item;
   const bool by_cpu = goal.by == LoadMetric::kCpu;
   item.slot = load.slot;
   item.own_bytes = load.bytes;
   item.own_cost = static_cast<double>(by_cpu ? load.cpu_nanos : load.bytes);
-  item.bytes = static_cast<double>(load.bytes) + kSlotBytes;
-  item.cost = item.own_cost + (by_cpu ? kSlotCpuNanos : kSlotBytes);
+  item.bytes = static_cast<double>(load.bytes) + base.bytes;
+  item.cost = item.own_cost + (by_cpu ? base.cpu_nanos : base.bytes);
   item.error = by_cpu ? static_cast<double>(load.cpu_error_nanos) : 0;
   item.origin = item.bin = bin;
   item.pinned = goal.pinned.Contains(load.slot);
@@ -29,12 +48,14 @@ LoadBoard::Item ItemOf(const SlotLoad& load, const LoadGoal& goal, size_t bin) {
 }  // namespace
 
 LoadBoard::LoadBoard(const std::vector<ShardCosts>& shards, const LoadGoal& goal) : by_(goal.by) {
+  const SlotBase base = BaseFor(shards);
   for (const ShardCosts& shard : shards) {
     auto listed = shard.slots.begin();
     shard.owned.ForEach([&](slots::Slot slot) {
       while (listed != shard.slots.end() && listed->slot < slot) ++listed;
       const bool is_listed = listed != shard.slots.end() && listed->slot == slot;
-      items_.push_back(ItemOf(is_listed ? *listed : SlotLoad{.slot = slot}, goal, bins_.size()));
+      items_.push_back(
+          ItemOf(is_listed ? *listed : SlotLoad{.slot = slot}, goal, base, bins_.size()));
       total_ += items_.back().cost;
       total_bytes_ += items_.back().bytes;
     });

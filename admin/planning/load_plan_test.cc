@@ -101,6 +101,15 @@ TEST(PlanByLoad, EqualSlotsMoveAsRanges) {
   EXPECT_TRUE(PlanByLoad(shards, kEvenCpu).moves.empty());
 }
 
+TEST(PlanByLoad, AFewSmallKeysAreEvenedOutToo) {
+  const std::vector<ShardCosts> shards = EqualRanges(2, [](int shard, slots::Slot slot) {
+    return SlotLoad{.bytes = shard == 0 && slot % 410 == 0 ? 100U : 0U};
+  });
+  const LoadPlan plan = PlanByLoad(shards, kEvenMemory);
+  EXPECT_LT(BusiestOverShare(plan, &ShardBalance::after), 1.1);
+  EXPECT_EQ(BytesMoved(plan.moves), 1000);
+}
+
 TEST(PlanByLoad, WeightsSetTheSharesAndZeroEmptiesAShard) {
   std::vector<ShardCosts> shards = FirstShardHeavy();
   shards[1].weight = 2;
