@@ -36,6 +36,7 @@ cc_library(
     hdrs = ["reports.h"],
     deps = [
         "//slots:whole_slots",
+        "//slots/ledger:entry",
         "//slots/ledger:wire",
     ],
 )

@@ -1,5 +1,6 @@
 #include "admin/load/reports.h"
 
+#include "slots/ledger/fields.h"
 #include "slots/ledger/wire.h"
 
 namespace slotmesh::admin {
@@ -38,8 +39,7 @@ void Fields(Archive& a, SlotLoads& x) {
 
 template <typename Archive>
 void Fields(Archive& a, KeyLoad& x) {
-  a(x.name, x.database.user, x.database.number, x.slot, x.type, x.keys, x.bytes, x.millirequests,
-    x.cpu_nanos);
+  a(x.name, x.database, x.slot, x.type, x.keys, x.bytes, x.millirequests, x.cpu_nanos);
   CheckReportedSlot(a, x.slot);
 }
 

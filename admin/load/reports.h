@@ -19,6 +19,8 @@ namespace slotmesh::admin {
 // Reports cut longer names of keys, and longer texts.
 inline constexpr size_t kReportedTextBytesMax = 256;
 inline constexpr uint32_t kReportedRowsMax = 1000;
+// The limit of the slow commands and the clients that the tool lists.
+inline constexpr uint32_t kListedRowsMax = 100'000;
 
 // A node's numbers over one second, or over one step of its history.
 struct NodeLoad {
@@ -145,7 +147,8 @@ struct ClientReport {
   uint64_t total = 0;
 };
 
-// What one member asks all members. The numbers are sent.
+// A member asks all members this for the console or the planner. The bus carries `kind` as its
+// number.
 struct LoadQuestion {
   enum class Kind : uint8_t {
     kHistory = 1,  // Its last `count` steps.

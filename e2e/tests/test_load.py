@@ -1,5 +1,6 @@
 """slotmesh top, load, keys, slowlog and clients."""
 
+from harness.modules import module
 from harness.node import Node
 from harness.skewed import SkewedTest, keys_of, repeated, send_all
 from harness.slot_moves import await_move, begin_move
@@ -70,6 +71,19 @@ class SlotCostTest(SkewedTest):
             await_move(first)
             wait_until(lambda: leaders(second), 20, "it leads on its new owner", pause=0.2)
         self.narrow("load")
+
+    def test_a_modules_values_and_commands_count_and_move(self):
+        first, second = self.form(2, options={"loadmodule": module("values")})
+        names = keys_of(self.cluster, first, 20)
+        send_all(self.cluster, [("values.set", name, 5, "x") for name in names])
+        # The module reports at least 1000 bytes for each value.
+        self.assertGreater(self.slots()[hash_slot(names[0])]["bytes"], 1000)
+        self.assertGreater(self.json("keys", "--big", "--exact")["keys"][0]["bytes"], 1000)
+        with repeated(self.cluster, [("values.get", names[1])] * 50):
+            wait_until(lambda: self.json("keys", "--hot")["keys"][0]["name"] == names[1], 20,
+                       "the module's key is hot", pause=0.2)
+        output = self.tool("rebalance", "--by", "memory")
+        self.assertEqual((first.call("DBSIZE"), second.call("DBSIZE")), (10, 10), output)
 
     def test_a_whole_database_counts_the_requests_that_a_relay_brings(self):
         first, second = self.form(2)
@@ -143,6 +157,11 @@ class QuestionsTest(SkewedTest):
             self.assertEqual([(one["node"], one["name"][:6]) for one in busiest],
                              [(nodes[1].address, "reader")])
             self.assertIn("ECHO", self.narrow("slowlog"))
+            wait_until(lambda: " age=0 " not in connection.call("CLIENT", "INFO").decode(), 5,
+                       "the reader is older than the tool's own connections")
+            oldest = self.json("clients", "--sort", "age", "--count", 2)
+            self.assertIn("reader", [one["name"][:6] for one in oldest["clients"]])
+            self.assertGreater(oldest["total"], 2)
             self.assertIn("reader", self.narrow("clients"))
 
     def test_a_member_that_is_down_is_named_also_without_a_majority(self):
@@ -156,6 +175,15 @@ class QuestionsTest(SkewedTest):
         self.assertIn("key:", self.narrow("keys", "--big", code=1))
         self.assertIn("joined", self.narrow("events"))
 
+    def test_a_member_that_hangs_is_waited_for_with_a_line_of_progress(self):
+        _, hanging = self.form(2, options={"cluster-node-timeout": 60_000})
+        hanging.process.pause()
+        self.addCleanup(hanging.process.resume)
+        asked = next(node for node in self.nodes if node is not hanging)
+        for question in ("top --count 1", "events", "clients --timeout 2"):
+            self.assertRegex(self.tool(*question.split(), node=asked, code=None),
+                             "asking the nodes: [01] of 2", question)
+
     def test_a_standalone_node_answers_what_it_can(self):
         node = self.adopt(Node(self.settings, self.home, cluster=False))
         node.start()
@@ -163,7 +191,7 @@ class QuestionsTest(SkewedTest):
             connection.pipeline([("SELECT", 9), ("SET", "a:b", 1)])
         self.assertEqual(self.json("keys", "--big")["keys"][0]["database"], 9)
         self.assertEqual(self.json("top", "--count", 1)["total"]["keys"], 1)
-        self.assertIn("client|list", self.narrow("clients"))
+        self.assertEqual(self.json("clients")["clients"][0]["command"], "serverload|clients")
         self.assertIn("has no slots", self.tool("load", code=1))
         self.assertIn("only a cluster has events", self.tool("events", code=1))
 

@@ -13,8 +13,8 @@ class BalanceTest(SkewedTest):
     def loads(self, field="bytes"):
         return {one["node"]: one[field] for one in self.json("load")["shards"]}
 
-    def spread(self, field="bytes"):
-        loads = self.loads(field).values()
+    def spread(self):
+        loads = self.loads().values()
         return max(loads) / statistics.mean(loads)
 
     def test_memory_is_evened_out_under_traffic_with_few_bytes_and_ranges(self):

@@ -15,6 +15,7 @@ cc_library(
         "//node/clients:client",
         "//node/commands/connection:client_line",
         "//node/engine",
+        "@absl",
     ],
 )
 
@@ -55,6 +56,7 @@ cc_library(
         "//node/registry:spec",
         "//node/resp:errors",
         "//node/resp:numbers",
+        "//slots:strings",
         "@absl",
     ],
 )
@@ -88,6 +90,18 @@ cc_library(
         "//node/engine:all_nodes",
         "//node/stats:time_units",
         "//slots:slot_set",
+    ],
+)
+
+cc_test(
+    name = "key_census_test",
+    size = "small",
+    srcs = ["key_census_test.cc"],
+    deps = [
+        ":key_census",
+        "//node/commands/testing:test_engine",
+        "//slots:strings",
+        "@gtest",
     ],
 )
 

@@ -12,6 +12,24 @@
 #include "node/engine/client_limit.h"
 
 namespace slotmesh::node {
+namespace {
+
+int64_t RankOf(const Engine& engine, Client& client, ClientOrder order) {
+  switch (order) {
+    case ClientOrder::kMemory:
+      if (client.host() != nullptr) client.host()->MeasureBuffers(client);
+      return static_cast<int64_t>(ClientMemory(client, engine.watches.CountOf(client)));
+    case ClientOrder::kCommands:
+      return static_cast<int64_t>(client.commands);
+    case ClientOrder::kAge:
+      return -client.created_ms;
+    case ClientOrder::kIdle:
+      return -client.last_interaction_ms;
+  }
+  return 0;
+}
+
+}  // namespace
 
 admin::SlowReport ReportSlowLog(const Engine& engine, size_t count) {
   const auto cut = [](const std::string& text) {
@@ -31,19 +49,17 @@ admin::SlowReport ReportSlowLog(const Engine& engine, size_t count) {
   return report;
 }
 
-admin::ClientReport ReportClients(const Engine& engine, const ClientTable& clients, size_t count) {
-  using Ranked = std::vector<std::pair<uint64_t, Client*>>;
-  Ranked by_memory;
-  Ranked by_commands;
-  clients.ForEach([&](Client& client) {
-    by_memory.emplace_back(ClientMemory(client, engine.watches.CountOf(client)), &client);
-    by_commands.emplace_back(client.commands, &client);
-  });
+admin::ClientReport ReportClients(const Engine& engine, const ClientTable& clients,
+                                  absl::Span<const ClientOrder> orders, size_t count) {
   std::set<Client*> chosen;
-  for (Ranked* const ranked : {&by_memory, &by_commands}) {
-    const auto end = ranked->begin() + static_cast<ptrdiff_t>(std::min(count, ranked->size()));
-    std::nth_element(ranked->begin(), end, ranked->end(), std::greater());
-    for (auto one = ranked->begin(); one != end; ++one) chosen.insert(one->second);
+  std::vector<std::pair<int64_t, Client*>> ranked;
+  for (const ClientOrder order : orders) {
+    ranked.clear();
+    clients.ForEach(
+        [&](Client& client) { ranked.emplace_back(RankOf(engine, client, order), &client); });
+    const auto end = ranked.begin() + static_cast<ptrdiff_t>(std::min(count, ranked.size()));
+    std::nth_element(ranked.begin(), end, ranked.end(), std::greater());
+    for (auto one = ranked.begin(); one != end; ++one) chosen.insert(one->second);
   }
   admin::ClientReport report{.total = clients.size()};
   for (Client* const client : chosen) {

@@ -1,9 +1,11 @@
-// Reports a node's slow log and its notable clients for the console. Engine thread only.
+// Reports a node's slow log and its notable clients. Engine thread only.
 #ifndef SLOTMESH_NODE_LOAD_CLIENT_REPORTS_H_
 #define SLOTMESH_NODE_LOAD_CLIENT_REPORTS_H_
 
 #include <cstddef>
+#include <cstdint>
 
+#include "absl/types/span.h"
 #include "admin/load/reports.h"
 #include "node/clients/client_table.h"
 #include "node/engine/engine.h"
@@ -13,8 +15,11 @@ namespace slotmesh::node {
 // The latest `count` entries.
 admin::SlowReport ReportSlowLog(const Engine& engine, size_t count);
 
-// The `count` clients with most memory, and as many with most commands. Each is listed once.
-admin::ClientReport ReportClients(const Engine& engine, const ClientTable& clients, size_t count);
+enum class ClientOrder : uint8_t { kMemory, kCommands, kAge, kIdle };
+
+// The `count` greatest clients in each of the `orders`. Each client is listed once.
+admin::ClientReport ReportClients(const Engine& engine, const ClientTable& clients,
+                                  absl::Span<const ClientOrder> orders, size_t count);
 
 }  // namespace slotmesh::node
 

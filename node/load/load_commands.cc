@@ -1,7 +1,9 @@
 #include "node/load/load_commands.h"
 
+#include <algorithm>
 #include <optional>
 #include <string_view>
+#include <utility>
 
 #include "node/commands/common/help.h"
 #include "node/engine/access_control.h"
@@ -10,6 +12,7 @@
 #include "node/load/load_reports.h"
 #include "node/resp/errors.h"
 #include "node/resp/numbers.h"
+#include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {
@@ -67,6 +70,22 @@ void LoadCountAll(CommandContext& ctx, Args args) {
   ctx.reply().Ok();
 }
 
+// SERVERLOAD CLIENTS order count
+void LoadClients(CommandContext& ctx, Args args) {
+  constexpr std::pair<std::string_view, ClientOrder> kOrders[] = {
+      {"memory", ClientOrder::kMemory},
+      {"commands", ClientOrder::kCommands},
+      {"age", ClientOrder::kAge},
+      {"idle", ClientOrder::kIdle}};
+  const auto* const order = std::ranges::find_if(
+      kOrders, [&](const auto& one) { return EqualsIgnoreCase(args[2], one.first); });
+  if (order == std::end(kOrders)) return ctx.reply().Error(errors::kSyntax);
+  const std::optional<uint32_t> count = ParseAtMost(ctx, args[3], admin::kListedRowsMax);
+  if (!count.has_value()) return;
+  ctx.client().last_command = &ctx.command();  // Its own row names this command.
+  ctx.reply().Bulk(admin::EncodeReport(ctx.family<LoadReports>().Clients({order->second}, *count)));
+}
+
 void LoadEvents(CommandContext& ctx, Args) {
   const admin::EventHistory* const events = ctx.family<LoadReports>().events();
   if (events == nullptr) return ctx.reply().Error("ERR only a cluster has events");
@@ -75,8 +94,8 @@ void LoadEvents(CommandContext& ctx, Args) {
 
 void LoadHelp(CommandContext& ctx, Args) {
   constexpr std::string_view kLines[] = {
-      "NOW | SLOTS | KEYS | HOTKEYS | COUNTALL | EVENTS",
-      "    Used by 'slotmesh top', 'load', 'keys' and 'events'. The replies are binary.",
+      "NOW | SLOTS | KEYS | HOTKEYS | COUNTALL | CLIENTS | EVENTS",
+      "    Used by 'slotmesh top', 'load', 'keys', 'clients' and 'events'. The replies are binary.",
   };
   ReplyHelp(ctx.reply(), "SERVERLOAD", kLines);
 }
@@ -132,6 +151,16 @@ constexpr CommandSpec kLoadSubcommands[] = {
      .summary = "Counts every request for the hot keys during this time, instead of a sample.",
      .complexity = "O(1)",
      .arguments = "seconds:integer"},
+    {.name = "clients",
+     .handler = &LoadClients,
+     .arity = Arity::Exactly(4),
+     .flags = kLoadFlags,
+     .databases = {.all = true},
+     .group = "server",
+     .since = "8.8.0",
+     .summary = "The clients with most memory or commands, or the oldest or longest idle ones.",
+     .complexity = "O(N) for the N clients",
+     .arguments = "order:string count:integer"},
     {.name = "events",
      .handler = &LoadEvents,
      .arity = Arity::Exactly(2),

@@ -152,7 +152,7 @@ std::string LoadReports::Answer(const admin::LoadQuestion& question) {
     case QuestionKind::kSlowLog:
       return admin::EncodeReport(ReportSlowLog(engine_, count));
     case QuestionKind::kClients:
-      return admin::EncodeReport(ReportClients(engine_, env_.clients, count));
+      return admin::EncodeReport(Clients({ClientOrder::kMemory, ClientOrder::kCommands}, count));
   }
   return "";
 }

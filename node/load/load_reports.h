@@ -15,6 +15,7 @@
 #include "node/clients/client_table.h"
 #include "node/dispatch/command_accounting.h"
 #include "node/engine/engine.h"
+#include "node/load/client_reports.h"
 #include "node/load/key_census.h"
 #include "node/load/load_recorder.h"
 #include "slots/slot_set.h"
@@ -47,6 +48,9 @@ class LoadReports {
   admin::NodeLoad Now() const { return recorder_.Now(); }
   bool counts_requests() const { return meter_.mode() != LoadMeter::Mode::kOff; }
   admin::KeyReport HotKeys(size_t count) const;
+  admin::ClientReport Clients(absl::Span<const ClientOrder> orders, size_t count) const {
+    return ReportClients(engine_, env_.clients, orders, count);
+  }
   // Forgets the hot keys, and counts every request for that time instead of a sample. 0 ends that.
   void CountAll(int64_t seconds);
 

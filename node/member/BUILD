@@ -745,4 +745,16 @@ cc_library(
     ],
 )
 
+cc_test(
+    name = "event_finder_test",
+    size = "small",
+    srcs = ["event_finder_test.cc"],
+    deps = [
+        ":event_finder",
+        "//admin/view:test_maps",
+        "//slots:strings",
+        "@gtest",
+    ],
+)
+
 compile_in_groups()

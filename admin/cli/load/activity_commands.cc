@@ -12,12 +12,10 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
-#include "absl/strings/str_split.h"
 #include "admin/cli/commands.h"
 #include "admin/cli/load/member_ports.h"
 #include "admin/cli/table.h"
 #include "admin/console/load_json.h"
-#include "admin/load/client_line.h"
 #include "admin/load/totals.h"
 #include "admin/view/plain_text.h"
 #include "slots/strings.h"
@@ -25,34 +23,27 @@
 namespace slotmesh::admin {
 namespace {
 
-constexpr int kListedRowsMax = 100'000;
-
 std::string UtcText(const char* format, absl::Time time) {
   return absl::FormatTime(format, time, absl::UTCTimeZone());
 }
 
-// Asks each member for its rows. Returns the `count` rows with the greatest `amount`, and the
-// number of all rows.
-template <typename Row, typename Ask, typename Amount>
-std::pair<std::vector<Row>, size_t> GatherGreatest(MemberPorts& ports, int count, Amount amount,
-                                                   Ask ask) {
-  std::vector<Row> all;
-  size_t total = 0;
-  size_t answered = 0;
+// Asks each member for a Report. Keeps the `count` rows with the greatest `amount`, and adds up the
+// totals.
+template <typename Report, typename Amount, typename Ask>
+Report GatherGreatest(MemberPorts& ports, int count, Amount amount, Ask ask) {
+  Report all;
   std::mutex mutex;
-  ports.ForEach([&](MemberPorts::Member& member, size_t) {
-    absl::StatusOr<std::vector<Row>> rows = ask(member);
-    if (!rows.ok()) return rows.status();
+  ports.ForEachWithProgress([&](MemberPorts::Member& member, size_t) {
+    Report report;
+    if (absl::Status asked = ask(member, &report); !asked.ok()) return asked;
     const std::lock_guard<std::mutex> lock(mutex);
-    total += rows->size();
-    for (Row& row : *rows) all.emplace_back(std::move(row)).node = member.name;
+    all.total += report.total;
+    for (auto& row : report.rows) all.rows.emplace_back(std::move(row)).node = member.name;
     KeepGreatest(
-        count, [&](const Row& row) { return std::pair(row.*amount, row.node); }, &all);
-    ports.ShowProgress(
-        absl::StrCat("asking the nodes: ", ++answered, " of ", ports.members().size()));
+        count, [&](const auto& row) { return std::pair(row.*amount, row.node); }, &all.rows);
     return absl::OkStatus();
   });
-  return {std::move(all), total};
+  return all;
 }
 
 struct ListArguments {
@@ -60,22 +51,21 @@ struct ListArguments {
   int count = 20;
 };
 
-absl::StatusOr<std::vector<SlowCommand>> AskSlowLog(MemberPorts::Member& member, int count) {
+absl::Status AskSlowLog(MemberPorts::Member& member, int count, SlowReport* report) {
   const absl::StatusOr<node::ReplyValue> reply =
       member.Ask({"SLOWLOG", "GET", absl::StrCat(count)});
   if (!reply.ok()) return reply.status();
-  std::vector<SlowCommand> rows;
   for (const node::ReplyValue& entry : reply->elements) {
     const std::vector<node::ReplyValue>& fields = entry.elements;
     if (fields.size() < 6) return absl::DataLossError(member.name + ": its slow log is malformed");
-    SlowCommand& row =
-        rows.emplace_back(SlowCommand{.unix_seconds = static_cast<uint64_t>(fields[1].integer),
-                                      .micros = static_cast<uint64_t>(fields[2].integer),
-                                      .client = fields[4].text,
-                                      .client_name = fields[5].text});
+    SlowCommand& row = report->rows.emplace_back(
+        SlowCommand{.unix_seconds = static_cast<uint64_t>(fields[1].integer),
+                    .micros = static_cast<uint64_t>(fields[2].integer),
+                    .client = fields[4].text,
+                    .client_name = fields[5].text});
     for (const node::ReplyValue& word : fields[3].elements) row.words.push_back(word.text);
   }
-  return rows;
+  return absl::OkStatus();
 }
 
 int SlowLog(const Invocation& cli, const ListArguments& args) {
@@ -83,9 +73,13 @@ int SlowLog(const Invocation& cli, const ListArguments& args) {
   if (absl::Status found = ports.Find(); !found.ok()) return cli.Fail(found);
   const bool latest = args.sort == "time";
   const int asked = latest ? args.count : std::max<int>(args.count, kReportedRowsMax);
-  const auto [rows, total] = GatherGreatest<SlowCommand>(
-      ports, args.count, latest ? &SlowCommand::unix_seconds : &SlowCommand::micros,
-      [asked](MemberPorts::Member& member) { return AskSlowLog(member, asked); });
+  const std::vector<SlowCommand> rows =
+      GatherGreatest<SlowReport>(ports, args.count,
+                                 latest ? &SlowCommand::unix_seconds : &SlowCommand::micros,
+                                 [asked](MemberPorts::Member& member, SlowReport* report) {
+                                   return AskSlowLog(member, asked, report);
+                                 })
+          .rows;
   Table table({"TIME (UTC)", ">TOOK", "NODE~", "CLIENT~", "COMMAND~"});
   for (const SlowCommand& row : rows) {
     table.Add(
@@ -98,15 +92,6 @@ int SlowLog(const Invocation& cli, const ListArguments& args) {
       {{"entries", JsonOf(rows)}});
 }
 
-absl::StatusOr<std::vector<ClientLoad>> AskClients(MemberPorts::Member& member) {
-  const absl::StatusOr<node::ReplyValue> reply = member.Ask({"CLIENT", "LIST"});
-  if (!reply.ok()) return reply.status();
-  std::vector<ClientLoad> rows;
-  for (const absl::string_view line : absl::StrSplit(reply->text, '\n', absl::SkipEmpty()))
-    rows.push_back(ParseClientLine(ToStd(line)));
-  return rows;
-}
-
 int Clients(const Invocation& cli, const ListArguments& args) {
   MemberPorts ports(cli, MemberPorts::Choice::kAll);
   if (absl::Status found = ports.Find(); !found.ok()) return cli.Fail(found);
@@ -115,13 +100,19 @@ int Clients(const Invocation& cli, const ListArguments& args) {
       {"commands", &ClientLoad::commands},
       {"age", &ClientLoad::age_seconds},
       {"idle", &ClientLoad::idle_seconds}};
-  const auto [rows, total] =
-      GatherGreatest<ClientLoad>(ports, args.count, orders.at(args.sort), &AskClients);
+  const auto [rows, total] = GatherGreatest<ClientReport>(
+      ports, args.count, orders.at(args.sort),
+      [&](MemberPorts::Member& member, ClientReport* report) {
+        return member.AskFor({"CLIENTS", args.sort, absl::StrCat(args.count)}, report);
+      });
   Table table({"CLIENT~", "NAME~", "USER~", "NODE~", ">AGE", ">IDLE", ">MEMORY", ">CMDS", "LAST~",
                "FLAGS"});
   for (const ClientLoad& row : rows) {
-    table.Add({row.address, row.name.empty() ? row.library : row.name, row.user, row.node,
-               HumanTime(absl::Seconds(row.age_seconds)),
+    // One long name would push out other columns. The names of clients are ASCII.
+    constexpr size_t kNameWidthMax = 20;
+    std::string name = row.name.empty() ? row.library : row.name;
+    if (name.size() > kNameWidthMax) name = name.substr(0, kNameWidthMax - 3) + "...";
+    table.Add({row.address, name, row.user, row.node, HumanTime(absl::Seconds(row.age_seconds)),
                HumanTime(absl::Seconds(row.idle_seconds)), HumanBytes(row.memory_bytes),
                HumanCount(static_cast<double>(row.commands)), row.command, row.flags});
   }
@@ -157,7 +148,7 @@ struct EventsArguments {
 // A member that is down leaves no gap, because the others have seen the same events.
 absl::StatusOr<EventHistory> GatherEvents(MemberPorts& ports) {
   std::vector<std::optional<EventHistory>> histories(ports.members().size());
-  ports.ForEach([&](MemberPorts::Member& member, size_t i) {
+  ports.ForEachWithProgress([&](MemberPorts::Member& member, size_t i) {
     const absl::StatusOr<node::ReplyValue> reply = member.Ask({"SERVERLOAD", "EVENTS"});
     if (reply.ok()) histories[i] = DecodeEvents(reply->text);
     return reply.status();

@@ -38,11 +38,14 @@ struct TopRow {
 };
 
 // A shard has the name of its primary, and counts as answered if that one has.
-std::vector<TopRow> GatherTopRows(MemberPorts& ports, const TopArguments& args) {
+std::vector<TopRow> GatherTopRows(MemberPorts& ports, const TopArguments& args,
+                                  bool is_first_look) {
   const std::vector<MemberPorts::Member>& members = ports.members();
   std::vector<NodeLoad> loads(members.size());
-  ports.ForEach(
-      [&](MemberPorts::Member& member, size_t i) { return member.AskFor({"NOW"}, &loads[i]); });
+  const auto ask = [&](MemberPorts::Member& member, size_t i) {
+    return member.AskFor({"NOW"}, &loads[i]);
+  };
+  is_first_look ? ports.ForEachWithProgress(ask) : ports.ForEach(ask);
   std::vector<TopRow> rows;
   for (size_t i = 0; i < members.size(); ++i) {
     if (!args.nodes && members[i].node.role() != "primary") continue;
@@ -125,7 +128,7 @@ int Top(const Invocation& cli, const TopArguments& args) {
   for (int64_t look = 0;; cli.environment.sleep(absl::Seconds(args.live.interval_seconds))) {
     // Once it runs, it continues with the known members if the named one is away.
     if (absl::Status found = ports.Find(); !found.ok() && look == 0) return cli.Fail(found);
-    const std::vector<TopRow> rows = GatherTopRows(ports, args);
+    const std::vector<TopRow> rows = GatherTopRows(ports, args, look == 0);
     if (look == 0 && ports.MissingJson().size() == ports.members().size())
       return cli.Fail(ports.members().front().fault);
     ShowTop(cli, args, ports, look, rows);

@@ -1,6 +1,9 @@
 #include "admin/cli/load/member_ports.h"
 
 #include <algorithm>
+#include <atomic>
+#include <chrono>
+#include <future>
 #include <map>
 
 #include "absl/strings/str_cat.h"
@@ -96,10 +99,30 @@ void MemberPorts::ForEach(absl::FunctionRef<absl::Status(Member&, size_t)> ask) 
   node::InParallel(members_.size(), ask_one, kAskedAtOnceMax);
 }
 
+void MemberPorts::ForEachWithProgress(absl::FunctionRef<absl::Status(Member&, size_t)> ask) {
+  std::atomic<size_t> answered = 0;
+  std::future<void> done = std::async(std::launch::async, [&] {
+    ForEach([&](Member& member, size_t i) {
+      absl::Status asked = ask(member, i);
+      if (asked.ok()) ++answered;
+      return asked;
+    });
+  });
+  while (done.wait_for(std::chrono::milliseconds(100)) == std::future_status::timeout)
+    ShowProgress(absl::StrCat("asking the nodes: ", answered.load(), " of ", members_.size()));
+  ClearProgress();
+}
+
+void MemberPorts::ClearProgress() {
+  const CliEnvironment& environment = cli_.environment;
+  if (environment.out_terminal && !cli_.json && progress_shown_ > begin_)
+    environment.err(RewriteLine("", environment.width));
+}
+
 void MemberPorts::ShowProgress(const std::string& line) {
   const CliEnvironment& environment = cli_.environment;
   const bool rewrites = environment.out_terminal && !cli_.json;
-  const absl::Duration every = rewrites ? absl::Milliseconds(200) : absl::Seconds(2);
+  const absl::Duration every = rewrites ? absl::Milliseconds(200) : absl::Seconds(1);
   if (environment.now() - std::max(begin_, progress_shown_) < every) return;
   progress_shown_ = environment.now();
   environment.err(rewrites ? RewriteLine(line, environment.width) : line + "\n");
@@ -116,8 +139,7 @@ Json MemberPorts::MissingJson() const {
 
 int MemberPorts::Finish(const std::string& text, Json json) {
   const CliEnvironment& environment = cli_.environment;
-  if (environment.out_terminal && !cli_.json && progress_shown_ > begin_)
-    environment.err(RewriteLine("", environment.width));
+  ClearProgress();
   const size_t missing = (json["missing"] = MissingJson()).size();
   if (missing == members_.size()) return cli_.Fail(members_.front().fault);
   environment.out(cli_.json ? Dump(json) : text);

@@ -61,6 +61,8 @@ class MemberPorts {
 
   // Calls `ask` on several threads, for each member without an error, with its index.
   void ForEach(absl::FunctionRef<absl::Status(Member&, size_t)> ask);
+  // The same. If that takes a while, it shows how many members have answered.
+  void ForEachWithProgress(absl::FunctionRef<absl::Status(Member&, size_t)> ask);
 
   // Shows a line on standard error if the command has taken a while.
   void ShowProgress(const std::string& line);
@@ -72,6 +74,7 @@ class MemberPorts {
 
  private:
   absl::Status AskForStatus();
+  void ClearProgress();
 
   const Invocation& cli_;
   ConnectOptions options_;

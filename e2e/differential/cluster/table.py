@@ -60,6 +60,7 @@ _ARGUMENTS = {
     "RESTORE-ASKING": f"{KEY} 0 {PAYLOAD} REPLACE",
     "SCRIPT LOAD": "return(1)",
     "SELECT": "0",
+    "SERVERLOAD CLIENTS": "memory 1",
     "SUNSUBSCRIBE": f"{KEY}",
     "TRIMSLOTS": "RANGES 1 9000 9000",
     "VADD": f"{KEY} VALUES 1 1 2",
