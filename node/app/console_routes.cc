@@ -114,15 +114,17 @@ HttpResponse ConsoleRoutes::History(const HttpRequest& request) {
   });
 }
 
-// A tenant's rights end at its own data, and these lists show everybody's.
-bool ConsoleRoutes::MaySee(const AclUser& user, const PrivateList& list) const {
+// A tenant's rights end at its own data, and the private lists show everybody's.
+bool ConsoleRoutes::MayBeTenant(const AclUser& user) const {
   const auto is_tenant = [&](const slots::UserNamespace& one) {
     return one.isolated && one.user == user.name();
   };
-  if (const std::optional<admin::ClusterView> view = env_.build_view()) {
-    // A node that has not reached its cluster does not know the tenants.
-    if (view->remembered || std::ranges::any_of(view->namespaces, is_tenant)) return false;
-  }
+  const std::optional<admin::ClusterView> view = env_.build_view();
+  // A node that has not reached its cluster does not know the tenants.
+  return view.has_value() && (view->remembered || std::ranges::any_of(view->namespaces, is_tenant));
+}
+
+bool ConsoleRoutes::HasRightsFor(const AclUser& user, const PrivateList& list) const {
   return MayRunCommand(env_.engine, user, list.command) &&
          (!list.names_any_key || user.AllowsPrefix("", AclAccess::kRead));
 }
@@ -131,8 +133,10 @@ bool ConsoleRoutes::MaySee(const AclUser& user, const PrivateList& list) const {
 HttpResponse ConsoleRoutes::Login(const HttpRequest& request) const {
   const std::shared_ptr<const AclUser> user = FindHttpUser(env_.engine, request.authorization);
   admin::Json allowed = admin::Json::array();
-  for (const PrivateList& list : kPrivateLists) {
-    if (user != nullptr && MaySee(*user, list)) allowed.push_back(list.name);
+  if (user != nullptr && !MayBeTenant(*user)) {
+    for (const PrivateList& list : kPrivateLists) {
+      if (HasRightsFor(*user, list)) allowed.push_back(list.name);
+    }
   }
   const admin::Json name =
       user == nullptr ? admin::Json() : admin::Json(admin::PrintableText(user->name()));
@@ -143,7 +147,8 @@ HttpResponse ConsoleRoutes::Login(const HttpRequest& request) const {
 HttpResponse ConsoleRoutes::Private(const PrivateList& list, const HttpRequest& request) {
   const std::shared_ptr<const AclUser> user = FindHttpUser(env_.engine, request.authorization);
   if (user == nullptr) return AskForLogin(request.authorization);
-  if (!MaySee(*user, list)) return {.status = 403, .body = "This user may not see this list.\n"};
+  if (MayBeTenant(*user) || !HasRightsFor(*user, list))
+    return {.status = 403, .body = "This user may not see this list.\n"};
   return FromAllMembers({list.question, admin::kConsoleRows}, list.render);
 }
 

@@ -56,7 +56,8 @@ class ConsoleRoutes {
   admin::HttpResponse Login(const admin::HttpRequest& request) const;
   admin::HttpResponse Private(const PrivateList& list, const admin::HttpRequest& request);
   admin::HttpResponse FromAllMembers(const admin::LoadQuestion& question, Render render);
-  bool MaySee(const AclUser& user, const PrivateList& list) const;
+  bool MayBeTenant(const AclUser& user) const;
+  bool HasRightsFor(const AclUser& user, const PrivateList& list) const;
 
   static const PrivateList kPrivateLists[3];
 

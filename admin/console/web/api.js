@@ -3,12 +3,7 @@
 const TIMEOUT_MS = 8000;
 const RETRY_MS = 250;
 
-export class Refusal extends Error {
-  constructor(status, text) {
-    super(text.trim() || `HTTP status ${status}`);
-    this.status = status;
-  }
-}
+export class Refusal extends Error {}
 
 // The node answers 202 while it is asking the other members.
 export async function get(path, headers = {}) {
@@ -17,7 +12,9 @@ export async function get(path, headers = {}) {
   const signal = AbortSignal.timeout(TIMEOUT_MS);
   for (;;) {
     const response = await fetch(url, { headers, signal });
-    if (!response.ok) throw new Refusal(response.status, await response.text());
+    if (!response.ok) {
+      throw new Refusal((await response.text()).trim() || `HTTP status ${response.status}`);
+    }
     const answer = await response.json();
     if (response.status !== 202) return answer;
     await new Promise((resolve) => setTimeout(resolve, RETRY_MS));

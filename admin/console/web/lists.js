@@ -67,7 +67,8 @@ export const keys = behindLogin({
       numberColumn("Size", "bytes", format.bytes),
     ];
     return [
-      section("Hot keys", list(hot, answer.hot, "There was no request in the last minute.")),
+      section("Hot keys", list(hot, answer.hot,
+        "No key was sampled in the last minute. The cluster is idle, or load-sampling is off.")),
       section("Big keys", list(big, answer.big, "No key has been measured yet.")),
       note("The tool lists more keys, and shows what fills the memory:"),
       command("slotmesh keys --by-prefix"),

@@ -31,7 +31,7 @@ function finding(one) {
   return h("li", { class: `card finding ${one.severity}`, "data-key": one.state },
     h("p", {}, badge(one.severity, one.severity), " ", h("strong", {}, one.state)),
     h("p", {}, `${one.text}. ${one.consequence}`),
-    one.advice && h("p", {}, `${one.advice}${one.command ? ":" : "."}`),
+    one.advice && h("p", {}, one.advice.replace(/\.?$/, one.command ? ":" : ".")),
     one.command && command(one.command));
 }
 
@@ -111,15 +111,18 @@ function shards(cluster) {
 }
 
 function backups(cluster) {
+  const list = [note("This command lists the restorable moments, and the full backups too:"),
+    command("slotmesh backup list TARGET")];
   if (cluster.backup_age_seconds === null) {
     return section("Backups", note("No continuous backup is running. This command starts one:"),
-      command("slotmesh backup start --to TARGET"));
+      command("slotmesh backup start --to TARGET"), list);
   }
   const failing = membersOf(cluster).filter((member) => member.backup_failing);
   return section("Backups",
     h("p", {}, `The last restorable moment is ${format.seconds(cluster.backup_age_seconds)} old.`),
     failing.length > 0 && h("p", { class: "notice warning" },
-      `Uploads fail on ${failing.map((member) => member.address).join(", ")}.`));
+      `Uploads fail on ${failing.map((member) => member.address).join(", ")}.`),
+    list);
 }
 
 export const overview = {

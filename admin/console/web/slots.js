@@ -20,6 +20,7 @@ const MARKED_RATIO = 4;
 
 let measure = "bytes";
 let chosen = null;
+let surveyed = null; // draw() makes it, and paint() follows each draw().
 
 async function load() {
   const answer = await get("slots");
@@ -71,7 +72,7 @@ function chosenText(answer, { owners, names }) {
   return `${what} on ${primaryOf(owners[chosen])}: ${facts.join(", ")}.`;
 }
 
-function heatMap(answer, surveyed) {
+function heatMap(answer) {
   const { text } = MEASURES[measure];
   return section("Heat map",
     h("canvas", {
@@ -130,18 +131,16 @@ export const slots = {
   seconds: 8,
   load,
   draw(cluster, answer) {
-    const surveyed = survey(cluster, answer);
+    surveyed = survey(cluster, answer);
     const options = Object.entries(MEASURES).map(([name, { label }]) => [name, label]);
     return [
       missingMembers(cluster, answer),
       choice("Show", "measure", options, measure),
       h("div", { class: "columns" },
-        heatMap(answer, surveyed), h("div", {}, shares(surveyed), heaviestSlots(surveyed))),
+        heatMap(answer), h("div", {}, shares(surveyed), heaviestSlots(surveyed))),
     ];
   },
-  paint(page, cluster, answer) {
-    paint(page.querySelector(".heat-map"), { ...survey(cluster, answer), chosen });
-  },
+  paint: (page) => paint(page.querySelector(".heat-map"), { ...surveyed, chosen }),
   actions: {
     measure: { change: (select) => { measure = select.value; } },
     choose: { click: (button) => { chosen = Number(button.value); } },
