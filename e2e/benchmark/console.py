@@ -56,11 +56,7 @@ def run(options: argparse.Namespace, settings: Settings, folder: str) -> str:
         lines = [f"first paint of {2 * _SHARDS} nodes: median {statistics.median(paints):.0f} ms, "
                  f"at most {max(paints):.0f} ms"]
         browser.open(f"http://{node.metrics_address}/#keys")
-        browser.do("click", "[name=user]")
-        browser.do("press", "Control+a")
-        browser.do("type", "bench")
-        browser.do("press", "Tab")
-        browser.do("type", "bench\n")
+        browser.log_in("bench", "bench")
         browser.await_text("Big keys")
         used = {}
         for view in ("keys", "slots", "charts", "events", "slowlog", "clients", "overview"):

@@ -6,7 +6,6 @@ times the keys of the others.
 
 import argparse
 import contextlib
-import json
 import os
 import random
 import statistics
@@ -16,6 +15,7 @@ from typing import Any
 from benchmark.contenders import cpu_seconds, formed, pinned
 from benchmark.pipelined_load import Load
 from harness.cluster import Cluster
+from harness.process import json_in
 from harness.resp import encode
 from harness.settings import Settings
 from harness.skewed import keys_of, repeated, send_all
@@ -50,8 +50,7 @@ def _sampling_cost(options: argparse.Namespace, settings: Settings, folder: str)
 
 
 def _ask(cluster: Cluster, *words: object) -> Any:
-    output = cluster.slotmesh(*words, "-o", "json")
-    return json.JSONDecoder().raw_decode(output[output.index("{"):])[0]
+    return json_in(cluster.slotmesh(*words, "-o", "json"))
 
 
 def _least_bytes(slots: list[dict[str, Any]], field: str, level: float) -> float:

@@ -7,7 +7,7 @@ import os
 import random
 import threading
 import time
-from collections.abc import Iterator
+from collections.abc import Container, Iterator
 from typing import Any
 
 from harness.cluster import Cluster
@@ -113,13 +113,19 @@ class ListWriter:
                 if begin - _MARK_SECONDS < write.acknowledged < time.time():
                     write.acknowledged = time.time()
 
-    def check(self, restored: Node, first: float, last: float) -> None:
-        """The node has all writes acknowledged before `first`, and none sent after `last`."""
+    def check(self, restored: Node, first: float, last: float, absent: Container[str] = ()) -> None:
+        """The node has all writes acknowledged before `first`, and none sent after `last`.
+
+        It has no write at all to the keys in `absent`.
+        """
         with restored.connect() as connection:
             lists = connection.pipeline([("LRANGE", key, 0, -1) for key in self.keys])
         for key, numbers in zip(self.keys, lists, strict=True):
             writes = self._writes[key]
             where = f"slot {hash_slot(key)} at {moment_text(last)}"
+            if key in absent:
+                assert not numbers, f"{where} has the discarded writes {numbers}"
+                continue
             assert len(set(numbers)) == len(numbers), f"{where} has a write twice: {numbers}"
             late = [number for number in numbers if writes[number].sent > last]
             assert not late, f"{where} has the later writes {late}"

@@ -40,6 +40,14 @@ class Browser:
     def evaluate(self, script: str) -> Any:
         return self.do("evaluate", script)
 
+    def log_in(self, user: str, password: str) -> None:
+        """Fills in the console's form by keyboard."""
+        self.await_text("Log in")
+        self.do("click", "[name=user]")
+        for action, word in (("press", "Control+a"), ("type", user), ("press", "Tab"),
+                             ("type", password), ("press", "Enter")):
+            self.do(action, word)
+
     def await_text(self, *parts: str, within: str = "main") -> str:
         """Waits until the element's visible text has all parts, and returns that text."""
 

@@ -1,5 +1,6 @@
 """An operator who reads the diagnosis of a cluster and runs what it advises, as it is printed."""
 
+import base64
 import json
 import os
 import pty
@@ -20,10 +21,13 @@ Finding = dict[str, Any]
 _SECONDS = 15
 
 
-def page(node: Node, path: str) -> tuple[int, str]:
-    """The status and the body of one of the node's HTTP pages."""
+def page(node: Node, path: str, login: str | None = None, method: str = "GET") -> tuple[int, str]:
+    """The status and the body of one of the node's HTTP pages. `login` is USER:PASSWORD."""
+    request = urllib.request.Request(f"http://{node.metrics_address}{path}", method=method)
+    if login is not None:
+        request.add_header("Authorization", f"Basic {base64.b64encode(login.encode()).decode()}")
     try:
-        with urllib.request.urlopen(f"http://{node.metrics_address}{path}", timeout=10) as response:
+        with urllib.request.urlopen(request, timeout=10) as response:
             return response.status, response.read().decode()
     except urllib.error.HTTPError as error:
         return error.code, error.read().decode()

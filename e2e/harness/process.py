@@ -2,9 +2,11 @@
 
 import contextlib
 import ctypes
+import json
 import os
 import signal
 import subprocess
+from typing import Any
 
 from harness.waits import PATIENCE, wait_until
 
@@ -132,6 +134,11 @@ def run(command, timeout=120, check=True, stdin=None, folder=None):
     if check and done.returncode != 0:
         raise AssertionError(f"{' '.join(words)} gave {done.returncode}:\n{done.stdout}")
     return done.stdout
+
+
+def json_in(output: str) -> Any:
+    """The object in the tool's output. Warnings may precede it, and an error's text may follow."""
+    return json.JSONDecoder().raw_decode(output[output.index("{"):])[0]
 
 
 def attempt(

@@ -1,12 +1,11 @@
 """The base class of the tests of shared users, settings, modules and secrets."""
 
-import json
 import os
 from typing import Any
 
 from harness.cluster import Cluster
 from harness.node import Node
-from harness.process import attempt
+from harness.process import attempt, json_in
 from harness.resp import Connection, RespError
 from harness.single_port import Options, SinglePortNode
 from harness.suite import E2eTest
@@ -65,9 +64,7 @@ class SharedConfigTest(E2eTest):
         return output
 
     def json(self, *words: object, node: Node | None = None, code: int | None = 0) -> Any:
-        output = self.tool("-o", "json", *words, node=node, code=code)
-        # Warnings come first, and the text of an error comes last.
-        return json.JSONDecoder().raw_decode(output[output.index("{"):])[0]
+        return json_in(self.tool("-o", "json", *words, node=node, code=code))
 
     def await_findings(self, states: set[str], node: Node | None = None) -> None:
         """Waits until `check` reports exactly these errors and warnings."""

@@ -7,9 +7,12 @@ import time
 from harness.backups import QUICK, BackupTest, ListWriter, moment_text, seconds_of
 from harness.contents import contents
 from harness.modules import module
+from harness.ports import SINGLE_PORT_OFFSET
+from harness.resp import Connection
 from harness.shifted_clock import ShiftedClock
 from harness.slots import hash_slot
 from harness.suite import slotmesh_only
+from harness.tls import Certificates, TlsNode
 from harness.waits import wait_until
 from tests.test_backup_full import held
 from tests.test_rdb import LIBRARY, fill
@@ -187,7 +190,11 @@ class ModelTest(BackupTest):
         replica.call("CONFIG", "SET", "masterauth", "cuts the link")
         primary.call("CLIENT", "KILL", "TYPE", "replica")
         primary.call("SET", "b", "discarded")
+        begin, writer = time.time(), ListWriter(nodes)
+        with writer.running():
+            writer.await_more(400)
         moment = self.checkpoint()
+        lost = {key for key in writer.keys if self.cluster.owners()[hash_slot(key)] == primary.port}
         primary.kill()
         replica.await_field("replication", "role", "master")
         self.assertEqual(replica.call("GET", "b"), b"kept")
@@ -198,6 +205,12 @@ class ModelTest(BackupTest):
                              (("--at", moment, "--with-discarded"), b"discarded")):
             self.restore(alone, "--replace", "--without-config", *words)
             self.assertEqual(alone.call("GET", "b"), value, words)
+        chance = random.Random(begin)
+        for at in (chance.uniform(begin, seconds_of(moment)) for _ in range(4)):
+            for words, absent in (((), lost), (("--with-discarded",), set())):
+                alone.call("FLUSHALL")
+                self.restore(alone, "--without-config", "--at", moment_text(at), *words)
+                writer.check(alone, at, at, absent)
 
 
 @slotmesh_only("backups")
@@ -266,6 +279,23 @@ class ContinuousBackupTest(BackupTest):
             self.assertEqual((set(contents(alone)), report["other_databases"]), (wanted, 0))
             self.assertEqual(report["libraries"], moment == before)
         self.assertIn(b"app", alone.call("ACL", "USERS"))
+
+    def test_writes_through_a_relay_are_recorded_with_tls_and_a_password(self):
+        files = Certificates(os.path.join(self.home, "tls"), days=30)
+        self.tool_options, self.password = files.slotmesh_cli(), "secret"
+        for _ in range(2):
+            node = self.adopt(TlsNode(files, self.settings, self.home,
+                                      {**QUICK, "requirepass": "secret", "masterauth": "secret"}))
+            node.options["single-tls-port"] = node.port + SINGLE_PORT_OFFSET
+        relay, owner = self.form(2)
+        self.backup("start")
+        self.tool("database", "create", 0, "--on", owner.address)
+        with Connection(relay.options["single-tls-port"], tls=files.context()) as client:
+            client.pipeline([("AUTH", "secret"), ("SET", "relayed", "kept")])
+            moment = self.checkpoint()
+            client.call("FLUSHDB")
+            self.assertEqual(self.restore(relay, "--at", moment, "--without-config")["restored"], 1)
+            self.assertEqual(client.call("GET", "relayed"), b"kept")
 
     def test_a_modules_commands_are_replayed_with_the_module(self):
         loaded = {**QUICK, "loadmodule": module("values")}

@@ -1,9 +1,6 @@
 """The console, in Chromium. The screenshots go into the class's folder."""
 
-import base64
 import json
-import urllib.error
-import urllib.request
 
 from harness.browser import DARK, LAPTOP, PHONE, Browser
 from harness.node import Node
@@ -12,7 +9,7 @@ from harness.skewed import SkewedTest, repeated, send_all
 from harness.slot_moves import begin_move
 from harness.slots import hash_slot, tag_of_each_slot
 from harness.suite import slotmesh_only
-from harness.waits import wait_until
+from harness.waits import node_timeout, wait_until
 
 MARKUP = "<img/src=x/onerror=alert(1)>" + "long" * 30
 USER = "opérateur"
@@ -34,15 +31,6 @@ class ConsoleTest(SkewedTest):
     def assert_no_problems(self):
         self.assertEqual(self.browser.do("problems"), [])
 
-    def enter(self, user, password):
-        self.browser.await_text("Log in")
-        self.browser.do("click", "[name=user]")
-        self.browser.do("press", "Control+a")
-        self.browser.do("type", user)
-        self.browser.do("press", "Tab")
-        self.browser.do("type", password)
-        self.browser.do("press", "Enter")
-
     def inspect(self, name):
         """The page passes axe-core, needs no sideways scrolling and has run no user's markup."""
         self.assertEqual(self.browser.do("violations"), [], name)
@@ -63,13 +51,15 @@ class ConsoleTest(SkewedTest):
                 if view == "keys":
                     self.browser.await_text("Log in")
                     self.inspect(f"{state}-{name}-login")
-                    self.enter(USER, "pass:wörd")
+                    self.browser.log_in(USER, "pass:wörd")
                 self.browser.await_text(*parts)
                 self.inspect(f"{state}-{name}-{view}")
 
     def test_each_view_on_each_device_while_healthy_and_in_an_outage(self):
+        # Chromium keeps all cores busy, and a false failover would end the held move.
+        options = {"enable-debug-command": "yes", "cluster-node-timeout": node_timeout(3000)}
         for zone in "abcabc":
-            self.make_node({"availability-zone": f"zone-{zone}", "enable-debug-command": "yes"})
+            self.make_node({**options, "availability-zone": f"zone-{zone}"})
         first, second, third = self.form(6, 1)[:3]
         self.tool("users", "set", USER, "on", ">pass:wörd", "~*", "+@all")
         self.tool("backup", "start", "--to", self.path("backups"))
@@ -96,7 +86,7 @@ class ConsoleTest(SkewedTest):
             for node in (self.cluster.replica_of(third), third):
                 node.kill()
             lacking = ("lacks the numbers of", third.address)
-            texts["overview"] = ("4 of 6", "failed", "Copy", " keys")
+            texts["overview"] = ("4 of 6", "failed", "Copy", "Moves")
             self.tour(first, "outage", {view: parts + (() if view in ("overview", "events") else
                                                        lacking) for view, parts in texts.items()})
             self.browser.do("click", "nav a[href='#overview']")
@@ -114,6 +104,7 @@ class ConsoleTest(SkewedTest):
         second.kill()
         self.browser.await_text("2 of 3", "Findings", "failed")
         self.assertEqual(self.browser.evaluate(kept), before)
+        self.assertNotRegex(self.browser.await_text("", within="[data-key=Findings]"), r"\.[.:]")
         self.browser.do("click", ".finding button")
         copied = self.browser.evaluate("String(getSelection())")
         self.assertIn(copied, [one["command"] for one in json.loads(
@@ -183,9 +174,9 @@ class ConsoleTest(SkewedTest):
             self.assertNotIn("private:", page(node, f"/api/{name}")[1])
         self.assertEqual(self.status(node, "/api/cluster", method="POST"), 405)
         self.browser.open(f"http://{node.metrics_address}/#slowlog")
-        self.enter("slow", "wrong")
+        self.browser.log_in("slow", "wrong")
         self.browser.await_text("Wrong name or password")
-        self.enter("slow", "pw")
+        self.browser.log_in("slow", "pw")
         self.browser.await_text("Logged in as slow")
         self.browser.do("click", "nav a[href='#clients']")
         self.browser.await_text("slow may not see", "Log in as a user who may run CLIENT LIST")
@@ -194,15 +185,8 @@ class ConsoleTest(SkewedTest):
         self.assert_no_problems()
 
     def status(self, node, path, login=None, method="GET"):
-        request = urllib.request.Request(f"http://{node.metrics_address}{path}", method=method)
-        if login is not None:
-            request.add_header("Authorization", b"Basic " + base64.b64encode(login.encode()))
-
         def final():
-            try:
-                with urllib.request.urlopen(request, timeout=10) as response:
-                    return response.status != 202 and response.status
-            except urllib.error.HTTPError as error:
-                return error.code
+            status, _ = page(node, path, login, method)
+            return status != 202 and status
 
         return wait_until(final, 10, f"{path} has its answer")

@@ -1,14 +1,12 @@
 """Who may administer a cluster, and see its pages: nobody without the password."""
 
-import base64
 import os
 import stat
 import unittest
-import urllib.error
-import urllib.request
 
 from harness.cluster import Cluster
 from harness.node import Node, PasswordNode
+from harness.on_call import page
 from harness.process import run
 from harness.suite import E2eTest, slotmesh_only
 from harness.tls import Certificates, TlsNode
@@ -196,15 +194,7 @@ class PagesTest(E2eTest):
         self.assertIn(self.status(node, "/healthz"), (200, 503))
 
     def status(self, node, path, login=None):
-        request = urllib.request.Request(f"http://{node.metrics_address}{path}")
-        if login is not None:
-            token = base64.b64encode(login.encode()).decode()
-            request.add_header("Authorization", f"Basic {token}")
-        try:
-            with urllib.request.urlopen(request, timeout=10) as response:
-                return response.status
-        except urllib.error.HTTPError as error:
-            return error.code
+        return page(node, path, login)[0]
 
 
 if __name__ == "__main__":

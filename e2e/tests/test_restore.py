@@ -8,7 +8,7 @@ from pathlib import Path
 from harness.cluster import Cluster
 from harness.contents import contents
 from harness.node import Node
-from harness.process import attempt, run
+from harness.process import attempt, json_in, run
 from harness.shifted_clock import ShiftedClock
 from harness.single_port import SinglePortCluster, SinglePortTest
 from harness.slots import hash_slot
@@ -33,7 +33,7 @@ class RestoreTest(SinglePortTest):
         got, output = attempt(self.settings.cli_binary, "restore", *words, "-o", "json",
                               "--node", to or self.node.address, environment=environment)
         self.assertEqual(got, code, output)
-        return json.JSONDecoder().raw_decode(output[output.index("{"):])[0]
+        return json_in(output)
 
     def write(self, name, *records):
         (self.home / name).write_bytes(rdb(*records))
