@@ -26,7 +26,9 @@ from harness.slots import SLOT_COUNT
 from harness.threads import threads_of
 
 Figures = dict[str, float]
-_CPU_RUNS = 5
+_TURNS = 200  # Short turns let a node and its reference meet the same noise.
+_TURN_SECONDS = 0.05
+_AGE_SECONDS = 25  # More than two default upload intervals.
 
 
 def _timed(work: Callable[[], object]) -> float:
@@ -38,6 +40,22 @@ def _timed(work: Callable[[], object]) -> float:
 def _engine_seconds(node: Node) -> float:
     with open(f"/proc/{node.process.pid}/schedstat", encoding="ascii") as file:
         return int(file.read().split()[0]) / 1e9
+
+
+def _engine_cost(node: Node, load: Load) -> float:
+    before = _engine_seconds(node)
+    pipelines = load.run(_TURN_SECONDS)
+    return (_engine_seconds(node) - before) / pipelines
+
+
+def _worst_age(node: Node) -> int:
+    """Writes so little that only the upload interval ends a segment."""
+    ages = []
+    for _ in range(10 * _AGE_SECONDS):
+        node.call("SET", "key:000000000000", "x")
+        ages.append(int(node.info("persistence")["backup_restorable_age_seconds"]))
+        time.sleep(0.1)
+    return max(ages)
 
 
 class _Round:
@@ -70,41 +88,40 @@ class _Round:
             work()
             return float(percentiles(load.finish(begin))[99.9]) * 1000
 
-    def _engine_cpu_per_pipeline(self, node: Node) -> float:
-        """The least of some runs, because other programs only add to it."""
-        runs = []
-        with contextlib.closing(Load(node.port, [self._bench.pipelines])) as load:
-            for _ in range(_CPU_RUNS):
-                before = _engine_seconds(node)
-                pipelines = load.run(self._options.seconds / 2)
-                runs.append((_engine_seconds(node) - before) / pipelines)
-        return min(runs)
+    def _cpu_ratio(self, node: Node, reference: Node) -> float:
+        """The engine's CPU time for a pipeline, to that of the reference."""
+        with (contextlib.closing(Load(node.port, [self._bench.pipelines])) as own,
+              contextlib.closing(Load(reference.port, [self._bench.pipelines])) as other):
+            return statistics.median(_engine_cost(node, own) / _engine_cost(reference, other)
+                                     for _ in range(_TURNS))
 
-    def _recording(self, node: Node) -> None:
+    def _recording(self, node: Node, reference: Node) -> None:
         target = self._target + "-continuous"
-        alone = self._engine_cpu_per_pipeline(node)
+        alone = self._cpu_ratio(node, reference)
         self._tool(node, "backup", "start", "--to", target)
         for thread in threads_of(node.process.pid):
             if thread.id != node.process.pid:
                 os.sched_setaffinity(thread.id, {self._options.client_core})
-        recording = self._engine_cpu_per_pipeline(node)
+        recording = self._cpu_ratio(node, reference)
+        self.figures["recording: greatest age of the last restorable moment, s"] = _worst_age(node)
         for thread in threads_of(node.process.pid):
             os.sched_setaffinity(thread.id, {self._options.server_core})
         self._tool(node, "backup", "stop")
         shutil.rmtree(target)
         # The node goes on building its replication stream, as one with a replica does.
-        streaming = self._engine_cpu_per_pipeline(node)
+        streaming = self._cpu_ratio(node, reference)
         self.figures["recording: engine CPU, to that with a stream"] = recording / streaming
         self.figures["recording: engine CPU, to that without a stream"] = recording / alone
 
     def measure_backup(self, rate: float) -> None:
         with self._bench.pair("slotmesh", self._settings) as pair:
-            self._recording(pair.source)
             for name, work in (("at rest", lambda: time.sleep(self._options.seconds)),
                                ("in a backup", lambda: self._back_up(pair)),
                                ("in a BGSAVE", lambda: save(pair))):
                 self.figures[f"p99.9 at half load {name}, ms"] = self._tail(pair, rate, work)
             shutil.rmtree(self._target)
+            with self._bench.pair("slotmesh", self._settings) as reference:
+                self._recording(pair.source, reference.source)
             backup = self.figures["backup: seconds"] = _timed(lambda: self._back_up(pair))
             self.figures["backup: to a full sync"] = backup / _timed(lambda: full_sync(pair))
 
