@@ -66,7 +66,7 @@ absl::Status KeyBatches::Send() {
 
 absl::Status KeyBatches::Await() {
   if (!written_.valid()) return absl::OkStatus();
-  if (const absl::Status done = written_.get(); !done.ok()) {
+  if (absl::Status done = written_.get(); !done.ok()) {
     if (action_ == ClusterWriter::Action::kLookUp) return done;
     const std::string copied = progress_.copied == 0
                                    ? "Some keys may be copied"

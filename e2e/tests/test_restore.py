@@ -1,6 +1,5 @@
 """slotmesh restore of RDB files, into clusters of another shape and beside live keys."""
 
-import json
 import os
 import time
 from pathlib import Path
