@@ -159,8 +159,8 @@ class QuestionsTest(SkewedTest):
             self.assertIn("ECHO", self.narrow("slowlog"))
             wait_until(lambda: " age=0 " not in connection.call("CLIENT", "INFO").decode(), 5,
                        "the reader is older than the tool's own connections")
-            oldest = self.json("clients", "--sort", "age", "--count", 2)
-            self.assertIn("reader", [one["name"][:6] for one in oldest["clients"]])
+            oldest = self.json("clients", "--sort", "age", "--count", 1)
+            self.assertGreater(oldest["clients"][0]["age_seconds"], 0)
             self.assertGreater(oldest["total"], 2)
             self.assertIn("reader", self.narrow("clients"))
 

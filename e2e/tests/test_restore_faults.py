@@ -44,6 +44,7 @@ class RestoreFaultTest(BackupTest):
     def test_the_shard_still_promotes_a_replica_that_lags(self):
         primary, replica, voter = self.shard_with_voter()
         self.restore(primary, "--without-config")
+        wait_until(lambda: replica.call("DBSIZE") == KEYS, 20, "the replica has the keys too")
         for node in (replica, voter):
             node.call("CONFIG", "SET", "masterauth", "cuts the link")
         primary.call("CLIENT", "KILL", "TYPE", "replica")
