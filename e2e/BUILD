@@ -23,6 +23,7 @@ filegroup(
     name = "peer_scripts",
     srcs = glob(["peer_data/*.py"]) + [
         "harness/__init__.py",
+        "harness/ends.py",
         "harness/load.py",
         "harness/node.py",
         "harness/ports.py",
@@ -31,6 +32,7 @@ filegroup(
         "harness/settings.py",
         "harness/valkey.py",
         "harness/waits.py",
+        "harness/watched.py",
     ],
 )
 
@@ -66,6 +68,7 @@ python_test(
     name = "runner_test",
     size = "small",
     srcs = glob(["runner/*.py"]),
+    data = ["stages.txt"] + glob(["tests/*.py"]),
     main = "runner_test.py",
 )
 

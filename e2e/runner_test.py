@@ -1,11 +1,13 @@
 #!/usr/bin/python3
-"""The order in which e2e/run starts classes, and the table behind it."""
+"""Which classes e2e/run starts and in which order, and the tables behind that."""
 
 import random
+import re
 import tempfile
 import unittest
+from pathlib import Path
 
-from runner import costs, schedule
+from runner import costs, schedule, stages
 from runner.costs import Cost
 
 
@@ -39,6 +41,38 @@ class Table(unittest.TestCase):
     def test_the_slowest_come_first(self):
         table = costs.slowest({"a": Cost(1, 1), "b": Cost(3, 0), "c": Cost(2, 2)}, 2)
         self.assertEqual([line.split()[-1] for line in table.splitlines()[1:]], ["b", "c"])
+
+
+class Stages(unittest.TestCase):
+    def read(self, text):
+        path = Path(self.enterContext(tempfile.TemporaryDirectory()), "stages.txt")
+        path.write_text(text)
+        return stages.read(path)
+
+    def test_the_row_of_a_class_overrides_that_of_its_module_and_the_rest_is_core(self):
+        table = self.read("# Text.\n\ndeploy a.One\nfaults a\ncore a.Two\n")
+        tests = {name: ["test"] for name in ("a.One", "a.Two", "a.Three", "ab.One")}
+        self.assertEqual(
+            {stage: list(stages.select(tests, [stage], table)) for stage in stages.NAMES},
+            dict(core=["a.Two", "ab.One"], faults=["a.Three"], deploy=["a.One"], upgrade=[]),
+        )
+
+    def test_a_stage_does_not_lose_a_module_that_cannot_be_imported(self):
+        (failure,) = unittest.TestLoader().loadTestsFromName("test_absent")
+        name, method = failure.id().rsplit(".", 1)
+        self.assertIn(name, stages.select({name: [method]}, ["faults"], {"test_absent": "faults"}))
+
+    def test_a_row_that_would_lose_or_repeat_a_test_is_refused(self):
+        for text in ("fault a", "faults", "faults a b", "faults a\ndeploy a"):
+            with self.subTest(text), self.assertRaises(ValueError):
+                self.read(text)
+
+    def test_each_row_names_a_module_or_a_class_that_exists(self):
+        known = set()
+        for path in stages.PATH.parent.glob("tests/test_*.py"):
+            classes = re.findall(r"^class (\w+)", path.read_text(encoding="utf-8"), re.MULTILINE)
+            known |= {path.stem, *(f"{path.stem}.{name}" for name in classes)}
+        self.assertEqual(set(stages.read()) - known, set())
 
 
 if __name__ == "__main__":

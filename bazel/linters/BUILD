@@ -22,6 +22,7 @@ python_test(
     main = "lint_test.py",
     tags = [
         "external",
+        "lint",
         "local",
     ],
 )

@@ -1,1 +1,1 @@
-"""How e2e/run orders the test classes and shares the machine among them."""
+"""How e2e/run selects and orders the test classes, and shares the machine among them."""

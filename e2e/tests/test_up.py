@@ -3,6 +3,7 @@
 A stand-in for Bazel delivers the programs of the archive, because a real build takes too long.
 """
 
+import glob
 import os
 import shutil
 import unittest
@@ -14,7 +15,11 @@ from harness.process import run
 from harness.settings import ROOT
 from harness.suite import E2eTest, slotmesh_only
 
-LISTS = ("bazel/packages.txt", "bazel/packaging/packages.txt", "e2e/packages.txt")
+LISTS = [
+    path
+    for folder in ("bazel/**", "e2e")
+    for path in glob.glob(f"{folder}/*packages.txt", root_dir=ROOT, recursive=True)
+]
 BAZEL = f"""#!/bin/sh
 echo "[1 / 2] bazel $*"
 tar xf {dist.ARCHIVE}

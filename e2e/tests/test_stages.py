@@ -1,0 +1,177 @@
+"""What ./test and .ci/run install, run and report."""
+
+import os
+import re
+import shutil
+import signal
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+from harness.settings import ROOT
+
+REAL = ("test", ".ci/run", ".ci/allowed_skips.txt", "bazel/binaries.sh", "bazel/report_tests")
+# Each fake records its call, and fails if the call matches $FAILING.
+PROLOGUE = """#!/bin/bash
+call="${0#$ROOT/bin/} $*"
+echo "$call" >>"$ROOT/calls"
+[[ -z $FAILING || ! $call =~ $FAILING ]] || exit 1
+"""
+FAKES = {
+    "bin/bazel": """
+        echo "$SLOTMESH_OUTSIDE_FILES" >outside
+        case $* in
+          info*) echo ordinary ;;
+          *--config=sanitize*) ln -sfn sanitized bazel-bin ;;
+          *) ln -sfn ordinary bazel-bin ;;
+        esac""",
+    "bin/git": "echo 1234",
+    "bin/npm": "mkdir node_modules",
+    "bazel/changes/select_tests": """
+        echo a.cc >"$2/paths"; echo //a:test >"$2/targets"; printf "$FILTERS" >"$2/filters" """,
+    "bazel/count_tests": """echo '{"passed": 100, "failed": '$2'}'""",
+    "bazel/install_packages": "",
+    "bazel/lint": """
+        [[ $* == *--summary* ]] || exit 0
+        [[ ! -p meeting ]] || timeout 60 cat meeting || exit
+        echo '{"passed": 10}' >"${@: -1}" """,
+    "e2e/build_release": "echo /releases/$1",
+    "e2e/install_kubernetes": "",
+    "e2e/install_valkey": "",
+    "e2e/run": """
+        if [[ $1 == --list ]]; then [[ $4 == *$3* ]]; exit; fi
+        [[ ! -p meeting ]] || timeout 60 tee meeting </dev/null || exit
+        [[ -z $INTERRUPT ]] || kill -INT $PPID $$
+        readlink bazel-bin >>tested
+        [[ -z $SKIP ]] || skipped='"a": "'$SKIP'"'
+        echo '{"passed": 1, "skipped": {'$skipped'}, "seconds": {"faults": 61}}' >"${@: -1}" """,
+}
+
+
+class Checkout(unittest.TestCase):
+    """Gives each test a copy of the scripts, in which the programs that they call are fakes."""
+
+    def setUp(self):
+        self.root = Path(self.enterContext(tempfile.TemporaryDirectory())).resolve() / "checkout"
+        for folder in (".ci", "bin", "bazel/changes", "e2e/clients"):
+            (self.root / folder).mkdir(parents=True)
+        for name in REAL:
+            shutil.copy(Path(ROOT, name), self.root / name)
+        for name, body in FAKES.items():
+            (self.root / name).write_text(PROLOGUE + body)
+            (self.root / name).chmod(0o755)
+        (self.root / "e2e/clients/package-lock.json").touch()
+
+    def run_script(self, line, **variables):
+        """Returns the exit code and the last line."""
+        (self.root / "calls").write_text("")
+        done = subprocess.run(
+            f"checkout/{line}".split(), cwd=self.root.parent, text=True, check=False,
+            env={"PATH": f"{self.root}/bin:/usr/bin:/bin", "ROOT": str(self.root), **variables},
+            stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+            # A background job ignores SIGINT, and the script would inherit that.
+            preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL),
+        )
+        self.output = done.stdout
+        return done.returncode, done.stdout.strip().rpartition("\n")[2]
+
+    def read(self, name):
+        return (self.root / name).read_text().strip()
+
+    def calls(self, pattern):
+        return re.findall(pattern, self.read("calls"))
+
+    def e2e_runs(self):
+        return self.calls("e2e/run (.*) --summary")
+
+
+class StagesTest(Checkout):
+    def test_a_plain_run_installs_and_runs_only_core_and_names_the_other_stages(self):
+        self.assertEqual(self.run_script("test"), (0, "101 passed, 0 failed"))
+        self.assertEqual(self.calls(r"\S*packages.txt"), ["bazel/packages.txt", "e2e/packages.txt"])
+        self.assertEqual(self.calls("bazel/lint|kubernetes|build_release"), [])
+        self.assertEqual(self.calls("--build_tests_only .*filters=(.*)"), ["-lint //..."])
+        self.assertEqual(self.e2e_runs(), ["--stage=core"])
+        others = re.findall(r"\n +(\w+)", self.output.partition("Other stages")[2])
+        self.assertEqual(others, ["lint", "faults", "deploy", "sanitize", "upgrade"])
+
+    def test_the_stages_of_one_call_overlap_and_have_their_times(self):
+        os.mkfifo(self.root / "meeting")  # The linters and e2e/run wait for each other there.
+        outcome = self.run_script("test --stage deploy lint faults")
+        self.assertEqual(outcome, (0, "111 passed, 0 failed"))
+        self.assertEqual(self.e2e_runs(), ["--stage=faults --stage=deploy"])
+        self.assertEqual(self.calls("filters=(.*)"), ["lint //..."])
+        self.assertRegex(self.output, r"faults +1 min  1 s\n +lint +\d+ min.*\n +total ")
+
+    def test_nightly_runs_all_stages_and_compiles_alone_without_sanitizers(self):
+        self.assertEqual(self.run_script("test --nightly")[0], 0)
+        first, *upgrades, last = self.e2e_runs()
+        self.assertEqual(first, "--nightly --stage=core --stage=faults --stage=deploy")
+        self.assertEqual(last, "--nightly --stage=core --sanitized")
+        self.assertTrue(upgrades)
+        self.assertEqual(self.calls(r"--stage=upgrade --old-node-binary /releases/(\w+)"),
+                         self.calls(r"build_release (\w+)"))
+        for call in self.calls("bazel (?:test|build) .*"):
+            self.assertNotEqual("=alone" in call, "=sanitize" in call, call)
+
+    def test_sanitize_tests_its_own_build_and_restores_the_link_even_if_interrupted(self):
+        for interrupt, code in (("", 0), ("yes", -signal.SIGINT)):
+            self.assertEqual(self.run_script("test --stage sanitize", INTERRUPT=interrupt)[0], code)
+            self.assertEqual(self.calls("filters=(.*)"), ["-lint,-python //..."])
+            self.assertEqual(self.read("tested"), "sanitized")
+            self.assertEqual(os.readlink(self.root / "bazel-bin"), "ordinary")
+
+    def test_any_step_that_fails_makes_the_run_fail(self):
+        for step in ("=-lint //", "=lint", "-python", "count_tests", "build.*keep_going",
+                     "build.*alone //node", "build.*sanitize", "lint --summary", "build_release",
+                     "=faults", "=upgrade", "--sanitized"):
+            with self.subTest(step):
+                code, last = self.run_script("test --nightly", FAILING=step)
+                self.assertEqual(code, 1)
+                self.assertRegex(last, r"^\d+ passed, [1-9] failed$")
+
+    def test_no_e2e_runs_the_unit_tests_and_the_linters(self):
+        self.assertEqual(self.run_script("test --no-e2e"), (0, "210 passed, 0 failed"))
+        self.assertEqual(self.calls("e2e/run|npm|kubernetes"), [])
+
+    def test_changed_installs_only_for_the_stages_of_its_selection(self):
+        for filters, passed, lists in (("", 110, []), ("a", 111, []), ("deploy", 111, ["deploy"])):
+            outcome = self.run_script("test --changed main", FILTERS=filters)
+            self.assertEqual(outcome, (0, f"{passed} passed, 0 failed"))
+            self.assertEqual(self.calls(r"(\w+)_packages.txt"), lists)
+            self.assertEqual(self.calls("--stage=(faults|deploy)"), lists)
+            self.assertEqual(self.calls(r"bazel test .* (\S+)"), ["//a:test"])
+
+    def test_wrong_arguments_start_nothing(self):
+        for words in ("--stage", "--stage lint fault", "--stage lint --nightly", "lint",
+                      "--changed a b", "--summary", "--stage @"):
+            self.assertEqual((self.run_script(f"test {words}")[0], self.read("calls")), (2, ""))
+
+
+class ContinuousIntegrationTest(Checkout):
+    def test_the_last_line_counts_all_stages(self):
+        self.assertEqual(self.run_script(".ci/run"), (0, "212 passed, 0 failed"))
+        self.assertEqual(self.e2e_runs(), ["--stage=core", "--stage=faults --stage=deploy"])
+
+    def test_later_stages_run_after_a_failure(self):
+        self.assertEqual(self.run_script(".ci/run", FAILING="=core"), (1, "211 passed, 1 failed"))
+
+    def test_a_failed_installation_fails(self):
+        outcome = self.run_script(".ci/run", FAILING="deploy_packages")
+        self.assertEqual(outcome, (1, "101 passed, 1 failed"))
+
+    def test_a_missing_peer_fails_only_there_and_a_missing_privilege_does_not(self):
+        peer = "e2e/install_valkey installs Valkey"
+        self.assertEqual(self.run_script("test", SKIP=peer)[0], 0)
+        self.assertEqual(self.run_script(".ci/run", SKIP=peer), (1, "212 passed, 1 failed"))
+        self.assertEqual(self.run_script(".ci/run", SKIP="network namespaces need root")[0], 0)
+
+    def test_it_names_the_outside_files_if_they_exist_and_the_caller_named_none(self):
+        self.run_script(".ci/run")
+        self.assertEqual(self.read("outside"), "")
+        (self.root.parent / "shared/reference").mkdir(parents=True)
+        self.run_script(".ci/run")
+        self.assertEqual(self.read("outside"), str(self.root.parent / "shared"))
+        self.run_script(".ci/run", SLOTMESH_OUTSIDE_FILES="/other")
+        self.assertEqual(self.read("outside"), "/other")
