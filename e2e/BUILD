@@ -76,10 +76,10 @@ python_test(
     name = "differential_test",
     size = "small",
     srcs = glob([
-        "differential/*.py",
+        "differential/**/*.py",
         "harness/*.py",
     ]),
-    data = ["differential/exceptions.txt"],
+    data = glob(["differential/**/exceptions.txt"]),
     main = "differential_test.py",
 )
 
