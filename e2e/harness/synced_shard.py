@@ -10,6 +10,7 @@ from harness.waits import node_timeout, wait_until
 
 SERVES_SECONDS = 30
 WRITERS = 6
+_AWAITED_WRITES = 100
 
 
 class Writer(threading.Thread):
@@ -22,6 +23,7 @@ class Writer(threading.Thread):
         self.nodes = nodes
         self.acknowledged = {}
         self.written = 0
+        self.acknowledgements = 0
         self.refused = {}
         self.ending = threading.Event()
 
@@ -51,6 +53,7 @@ class Writer(threading.Thread):
                     self.refused[reply.code] = self.refused.get(reply.code, 0) + 1
                     return
                 self.acknowledged[key] = [int(value)]
+                self.acknowledgements += 1
 
     def stop(self):
         self.ending.set()
@@ -114,6 +117,12 @@ class SyncedShardTest(E2eTest):
             writer.start()
             self.addCleanup(writer.stop)
         return writers
+
+    def await_writes(self, writers: list[Writer]) -> None:
+        """Waits for more acknowledged writes of each writer."""
+        goals = {writer: writer.acknowledgements + _AWAITED_WRITES for writer in writers}
+        wait_until(lambda: all(writer.acknowledgements >= goal for writer, goal in goals.items()),
+                   SERVES_SECONDS, "more writes of each writer are acknowledged")
 
     def read(self, connection, key):
         """The value, when it is served: on a busy machine a lease may run out for a moment."""

@@ -22,7 +22,7 @@ class SyncedTest(SyncedShardTest):
         writers = self.load(nodes)
         primary, replica = nodes
         for _ in range(ROUNDS):
-            time.sleep(1)
+            self.await_writes(writers)
             primary.kill()
             self.await_service(replica)
             primary.start()
@@ -38,7 +38,7 @@ class SyncedTest(SyncedShardTest):
         primary, replica = nodes
         wait_until(lambda: self.in_sync(primary) == 2, SERVES_SECONDS, "both are in sync")
         writers = self.load(nodes)
-        time.sleep(1)
+        self.await_writes(writers)
         primary.process.pause()
         time.sleep(1.2 * SLOWNESS)  # It would be taken for failed after 2.
         replica.kill()
@@ -118,10 +118,10 @@ class SyncedTest(SyncedShardTest):
         nodes = self.shard(3)
         wait_until(lambda: self.in_sync(nodes[0]) == 3, SERVES_SECONDS, "all are in sync")
         writers = self.load(nodes)
-        time.sleep(0.5)
+        self.await_writes(writers)
         nodes[1].call("CLUSTER", "FAILOVER")
         primary = self.await_service(nodes[1])
-        time.sleep(0.5)
+        self.await_writes(writers)
         self.check(writers, primary)
 
     def test_outside_of_clusters_it_is_refused(self):
