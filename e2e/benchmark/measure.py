@@ -13,6 +13,7 @@ from harness.ports import lease_port
 from harness.process import Process
 from harness.process import run as run_program
 from harness.resp import Connection, RespError
+from harness.watched import NodeProcess
 
 _TICKS_PER_SECOND = os.sysconf("SC_CLK_TCK")
 _FILL_BATCH = 2000
@@ -38,7 +39,8 @@ class Server:
         command = ["taskset", "-c", core, binary, "--port", self.port, "--bind", "127.0.0.1"]
         command += ["--save", "", "--appendonly", "no", "--dir", self._folder]
         command += [word for path in modules for word in ("--loadmodule", path)]
-        self._process = Process([*command, *arguments], self._folder)
+        kind = NodeProcess if name.startswith("slotmesh") else Process
+        self._process = kind([*command, *arguments], self._folder)
 
     def start(self):
         self._process.start()
@@ -81,9 +83,7 @@ class Server:
         self._process.resume()
 
     def release(self):
-        if self._process.is_running():
-            self._process.resume()
-            self._process.stop()
+        self._process.stop()
         self._lease.release()
 
     def cpu_seconds(self):

@@ -7,8 +7,8 @@ import shutil
 from collections.abc import Callable
 
 from harness.network import NetworkNode
-from harness.process import Process
 from harness.resp import Connection
+from harness.watched import NodeProcess
 
 from fault_search.scenario import Cut, Fault, Member, Mishap, NodeFault, Port
 from fault_search.testbed import Testbed
@@ -119,8 +119,9 @@ class Injector:
         copy.options = {**original.options, "dir": copy.folder}
         copy.move_to(copy.at.address)
         os.rename(_snapshot_of(original), copy.folder)
-        process = Process(copy.command(), copy.folder)
+        process = NodeProcess(copy.command(), copy.folder)
         process.start()
+        process.expect_exit(1)
         bed.stack.callback(process.kill)
         bed.note(f"the copy is {copy.address}, in {copy.folder}")
         self.copies.append(copy)

@@ -2,7 +2,7 @@
 
 import shutil
 
-from harness import dist, network, roots
+from harness import dist, ends, network, roots
 
 
 class CleanSystem:
@@ -26,6 +26,8 @@ class CleanSystem:
         super().setUp()
         self.root = roots.start(self.image, self.path(self._testMethodName))
         self.addCleanup(self.root.close)
+        for folder in (roots.HOME, "/var/log/slotmesh"):
+            self.addCleanup(ends.scan_folder, self.root.path(folder))
         shutil.copy(self.file, self.root.path(roots.HOME))
 
     def shell(self, script, check=True):

@@ -6,6 +6,7 @@ from harness.ports import lease_fixed_port, lease_port
 from harness.process import Process
 from harness.resp import Connection, RespError
 from harness.waits import SLOWNESS, node_timeout, wait_until
+from harness.watched import NodeProcess
 
 START_SECONDS = 20
 _HTTP_OFFSET = 30000
@@ -69,11 +70,36 @@ class Node:
     def start(self, loaded=True):
         """Starts the process and waits until it answers PING; with `loaded`, other than that it
         still loads its data."""
-        self._process = Process(self.command(), self.folder, environment=self.environment)
+        if not self.is_running():
+            self.stop()  # Judges the previous process while the log has only its lines.
+        kind = NodeProcess if self.settings.kind == "slotmesh" else Process
+        self._process = kind(self.command(), self.folder, environment=self.environment)
         self._process.start()
         self._process.wait_ready(
             lambda: self._answers(loaded), START_SECONDS, f"{self} answers PING"
         )
+
+    def try_start(self) -> bool:
+        """Like start(), but returns False if the server refuses to start, with exit code 1."""
+        try:
+            self.start()
+        except AssertionError:
+            if self.process.exit_code() != 1:
+                raise
+            self.expect_exit(1)
+            self.stop()
+            return False
+        return True
+
+    def expect_exit(self, code: int) -> None:
+        """Declares that the current process may end with this code. A negative one is a signal."""
+        if isinstance(self.process, NodeProcess):
+            self.process.expect_exit(code)
+
+    def expect_crash_report(self) -> None:
+        """Declares reports of the current process or its forked children, until the test ends."""
+        if isinstance(self.process, NodeProcess):
+            self.process.expect_crash_report()
 
     def _answers(self, loaded):
         with self.connect(timeout=2) as connection:

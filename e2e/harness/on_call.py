@@ -13,7 +13,7 @@ from typing import Any
 
 from harness import metrics
 from harness.node import Node
-from harness.process import die_with_parent, run
+from harness.process import complete, run
 from harness.settings import Settings
 from harness.waits import PATIENCE, wait_until
 
@@ -101,7 +101,7 @@ class Operator:
     def _assert_shown_everywhere(self, node: Node, finding: Finding) -> None:
         state, severity = finding["state"], finding["severity"]
         words = [self._cli, "check", "--node", node.address]
-        text = subprocess.run(words, capture_output=True, text=True, check=False, timeout=60)
+        text = complete(words, capture_output=True, timeout=60)
         assert severity != "error" or text.returncode != 0, text
         lines = [line.strip() for line in text.stdout.splitlines()]
         assert not finding["command"] or finding["command"] in lines, text
@@ -130,16 +130,13 @@ class Operator:
         keyboard, terminal = pty.openpty()
         try:
             os.write(keyboard, b"yes\n" * 3)
-            done = subprocess.run(
+            done = complete(
                 ["sh", "-c", command],
                 stdin=terminal,
                 stdout=subprocess.PIPE,
                 stderr=subprocess.STDOUT,
-                text=True,
                 env=environment,
                 timeout=seconds,
-                check=False,
-                preexec_fn=die_with_parent,
             )
         except subprocess.TimeoutExpired as error:
             return None, (error.stdout or b"").decode(errors="replace")

@@ -6,13 +6,14 @@ import json
 import os
 import signal
 import subprocess
+from collections.abc import Iterable
 from typing import Any
 
+from harness import ends
 from harness.waits import PATIENCE, wait_until
 
 _PR_SET_PDEATHSIG = 1
 _LIBC = ctypes.CDLL("libc.so.6", use_errno=True)
-_STOP_SECONDS = 15
 
 
 def die_with_parent():
@@ -39,7 +40,12 @@ def memory_of(pid: int) -> int:
 
 
 class Process:
-    """A program that runs until stop() or kill(); start() may be called again afterwards."""
+    """A program that runs until stop() or kill(); start() may be called again afterwards.
+
+    Its end is not judged. slotmesh's own programs use the subclasses in harness.watched.
+    """
+
+    stop_seconds: float = 15
 
     def __init__(self, command, folder, log_name="log", environment=None):
         self.command = [str(word) for word in command]
@@ -72,20 +78,25 @@ class Process:
         """Its exit code (negative: the signal), None while it runs."""
         return None if self._child is None else self._child.poll()
 
+    def wait(self, seconds: float) -> int:
+        """Returns the exit code. `seconds` is what an idle machine needs at most."""
+        return self._child.wait(seconds * PATIENCE)
+
     def stop(self):
         """SIGTERM, and SIGKILL if that does not end it in time. The exit code."""
         if self._child is None:
             return None
-        if not self.is_running():
-            with open(self.log_path, "a", encoding="utf-8") as log:
-                log.write(f"(It had ended by itself: exit code {self._child.returncode}.)\n")
-        else:
-            self._child.terminate()
-            try:
-                self._child.wait(_STOP_SECONDS)
-            except subprocess.TimeoutExpired:
-                self._child.kill()
+        if self.is_running():
+            self.resume()
+            self._terminate()
         return self._child.wait()
+
+    def _terminate(self) -> None:
+        self._child.terminate()
+        try:
+            self._child.wait(self.stop_seconds)
+        except subprocess.TimeoutExpired:
+            self._child.kill()
 
     def kill(self):
         """kill -9: no chance to say goodbye."""
@@ -117,19 +128,24 @@ class Process:
             raise AssertionError(f"{ended}:\n{self.log()[-2000:]}")
 
 
+def complete(command: Iterable[object], **options: Any) -> subprocess.CompletedProcess[str]:
+    """subprocess.run in text mode. A crash of the server or the tool fails the test."""
+    words = [str(word) for word in command]
+    done = subprocess.run(words, text=True, check=False, preexec_fn=die_with_parent, **options)
+    ends.judge_command(words, done.returncode, (done.stdout or "") + (done.stderr or ""))
+    return done
+
+
 def run(command, timeout=120, check=True, stdin=None, folder=None):
     """Runs a program to its end; its output, standard error in it. Raises with it on failure."""
     words = [str(word) for word in command]
-    done = subprocess.run(
+    done = complete(
         words,
         input=stdin,
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
-        text=True,
         timeout=timeout * PATIENCE,
         cwd=folder,
-        check=False,
-        preexec_fn=die_with_parent,
     )
     if check and done.returncode != 0:
         raise AssertionError(f"{' '.join(words)} gave {done.returncode}:\n{done.stdout}")
@@ -145,15 +161,12 @@ def attempt(
     *words: object, timeout: float = 120, environment: dict[str, str] | None = None
 ) -> tuple[int, str]:
     """Runs a program that may fail. Returns its exit code and both of its outputs."""
-    done = subprocess.run(
-        [str(word) for word in words],
+    done = complete(
+        words,
         stdin=subprocess.DEVNULL,
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
-        text=True,
         timeout=timeout,
-        check=False,
         env=environment,
-        preexec_fn=die_with_parent,
     )
     return done.returncode, done.stdout

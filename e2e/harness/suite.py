@@ -6,6 +6,7 @@ import os
 import tempfile
 import unittest
 
+from harness import watched
 from harness.cluster import Cluster
 from harness.settings import from_environment
 
@@ -16,7 +17,10 @@ def slotmesh_only(reason):
 
 
 class E2eTest(unittest.TestCase):
-    """A test with a folder. The runner keeps the folders of classes that failed."""
+    """A test with a folder. The runner keeps the folders of classes that failed.
+
+    An undeclared end of a node or of the tool fails the running test, or the class's clean-up.
+    """
 
     maxDiff = 4000
     io_threads = None  # If set, it replaces the number that e2e/run --io-threads gave.
@@ -27,6 +31,14 @@ class E2eTest(unittest.TestCase):
         if cls.io_threads:
             cls.settings = dataclasses.replace(cls.settings, io_threads=cls.io_threads)
         cls.folder = tempfile.mkdtemp(prefix=f"{cls.__name__}-", dir=cls.settings.logs or None)
+        # Clean-ups run in reverse order, so these follow all others.
+        cls.addClassCleanup(watched.check, cls.folder)
+        cls.addClassCleanup(watched.stop_all)
+
+    def run(self, result=None):
+        # Subclasses replace setUp without calling it. A skipped class has no folder.
+        self.addCleanup(lambda: watched.check(self.folder))
+        return super().run(result)
 
     def path(self, name):
         return os.path.join(self.folder, name)

@@ -17,6 +17,7 @@ import subprocess
 import urllib.parse
 from typing import Any
 
+from harness import ends
 from harness.network import SWITCH
 from kube.api import Object
 from kube.control_plane import ControlPlane
@@ -91,6 +92,7 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         text = self._read_input() if has_input else b""
         process = pod.container.spawn(command, stdin=subprocess.PIPE)
         output, errors = process.communicate(text)
+        ends.judge_command(command, process.returncode, errors.decode(errors="replace"))
         result = json.dumps(_result(process.returncode)).encode()
         for channel, data in ((_STDOUT, output), (_STDERR, errors), (_RESULT, result)):
             if data:

@@ -2,9 +2,9 @@
 
 import os
 import shutil
-import subprocess
 import unittest
 
+from harness.process import complete
 from harness.resp import RespError
 from harness.waits import wait_until
 from tests.test_rdb import FilesTest, fill
@@ -82,12 +82,10 @@ class AofTest(FilesTest):
         self.assertEqual(node.call("KEYS", "*"), [b"early"])
 
     def check_aof(self, *words, code=0):
-        done = subprocess.run(
+        done = complete(
             [self.settings.cli_binary, "check-aof", *map(str, words)],
             input="y\n",
             capture_output=True,
-            text=True,
-            check=False,
         )
         self.assertEqual(done.returncode, code, done.stdout)
         return done.stdout
@@ -115,8 +113,7 @@ class AofTest(FilesTest):
                 with open(path, "wb") as file:
                     file.write(good[:at] + with_ + good[at + len(with_) :])
                 self.assertIn("is not valid", self.check_aof(path, code=1))
-                with self.assertRaises(Exception):
-                    node.start()
+                self.assertFalse(node.try_start())
                 with open(f"{node.folder}/log", encoding="utf-8", errors="replace") as log:
                     self.assertRegex(log.read(), r"incr.aof: .*\(at byte \d+\). Exiting")
                 os.truncate(f"{node.folder}/log", 0)
@@ -174,8 +171,7 @@ class AofTest(FilesTest):
         with open(path, "r+b") as file:
             file.seek(os.path.getsize(path) // 2)
             file.write(b"\0" * 10)
-        with self.assertRaises(Exception):
-            node.start()
+        self.assertFalse(node.try_start())
         with open(f"{node.folder}/log", encoding="utf-8", errors="replace") as log:
             self.assertRegex(log.read(), r"appendonly.aof.1.incr.aof: .*at byte \d+")
 
@@ -199,8 +195,7 @@ class AofTest(FilesTest):
         folder = f"{node.folder}/appendonlydir"
         sizes = {name: os.path.getsize(f"{folder}/{name}") for name in os.listdir(folder)}
         os.rename(f"{folder}/appendonly.aof.manifest", f"{node.folder}/kept")
-        with self.assertRaises(AssertionError):
-            node.start()
+        self.assertFalse(node.try_start())
         self.assertRegex(
             node.process.log(),
             r"the manifest appendonlydir/appendonly.aof.manifest is missing, but "

@@ -116,7 +116,7 @@ class _Archive(CleanSystem):
     def test_a_module_loads_and_the_allocator_counts_memory(self):
         shutil.copy(module("values"), self.root.path(roots.HOME))
         self.shell(f"tar xf {dist.ARCHIVE}; slotmesh-*/bin/slotmesh-node --daemonize yes "
-                   "--loadmodule ~/values.so")
+                   "--logfile node.log --loadmodule ~/values.so")
         with wait_until(lambda: Connection(6379), 10, "the node listens") as node:
             self.assertEqual(len(wait_until(lambda: node.call("MODULE", "LIST"), 10, "loaded")), 1)
 

@@ -3,7 +3,6 @@
 import os
 import shutil
 import signal
-import subprocess
 import time
 from pathlib import Path
 
@@ -16,6 +15,7 @@ from harness.suite import slotmesh_only
 from harness.tls import Certificates, TlsNode
 from harness.valkey import as_valkey, needs_valkey
 from harness.waits import wait_until
+from harness.watched import ToolProcess
 from tests.test_rdb import LIBRARY, fill
 
 
@@ -135,13 +135,14 @@ class FullBackupTest(BackupTest):
             writer.await_more()
             for round_ in range(8):
                 source, target = nodes[round_ % 2], nodes[1 - round_ % 2]
-                mover = subprocess.Popen(
+                mover = ToolProcess(
                     [self.settings.cli_binary, "reshard", "--node", source.address, "--yes",
                      "--from", source.address, "--to", target.address, "--slots", "2000"],
-                    stdout=subprocess.DEVNULL)
+                    self.folder, "reshard.log")
+                mover.start()
                 time.sleep(0.02 * round_)
                 self.backup("now")
-                self.assertEqual(mover.wait(), 0)
+                self.assertEqual(mover.wait(120), 0, mover.log())
             self.cluster.replica_of(nodes[2]).await_link()
             nodes[2].kill()
             self.backup("now")
@@ -170,14 +171,15 @@ class FullBackupTest(BackupTest):
         node = self.standalone()
         node.call("SET", "ballast", os.urandom(4 << 20))
         for ending in (signal.SIGINT, signal.SIGKILL):
-            tool = subprocess.Popen(
+            tool = ToolProcess(
                 [self.settings.cli_binary, "backup", "now", "--node", node.address, "--to",
-                 self.target, "--rate-limit", "300kb"], stdout=subprocess.DEVNULL,
-                stderr=subprocess.DEVNULL)
+                 self.target, "--rate-limit", "300kb"], self.folder, "backup.log")
+            tool.start()
             self.addCleanup(tool.kill)
             wait_until(lambda: self.objects("full"), 20, "a piece is stored")
-            tool.send_signal(ending)
-            self.assertNotEqual(tool.wait(), 0)
+            tool.expect_exit(-ending)
+            os.kill(tool.pid, ending)
+            self.assertNotEqual(tool.wait(20), 0)
             self.assertEqual(bool(self.objects("full")), ending == signal.SIGKILL)
         self.assertEqual((len(self.rows("incomplete", node)), self.rows("full", node)), (1, []))
         self.assertIn("no complete backup", self.restore(node, code=1)["error"])

@@ -8,11 +8,12 @@ from harness import metrics
 from harness.cluster import Cluster
 from harness.node import Node, PasswordNode
 from harness.on_call import shown_member
-from harness.process import Process, attempt
+from harness.process import attempt
 from harness.single_port import SinglePortNode
 from harness.suite import E2eTest, slotmesh_only
 from harness.tls import Certificates, TlsNode
 from harness.waits import wait_until
+from harness.watched import ToolProcess
 
 EXIT_UNREACHABLE = 3
 EXIT_NOT_LET_IN = 4
@@ -32,9 +33,9 @@ class ToolTest(E2eTest):
         self.assertEqual(code, 0, output)
         return output
 
-    def follow_log(self, node: Node) -> Process:
+    def follow_log(self, node: Node) -> ToolProcess:
         words = [self.settings.cli_binary, "logs", "--follow", node.address]
-        follower = Process(words, self.path(self._testMethodName))
+        follower = ToolProcess(words, self.path(self._testMethodName))
         follower.start()
         self.addCleanup(follower.stop)
         wait_until(lambda: "Ready to accept" in follower.log(), 20, "the log is shown")

@@ -10,7 +10,7 @@ from harness.cluster import Cluster
 from harness.modules import module
 from harness.node import Node, PasswordNode
 from harness.ports import lease_port
-from harness.process import die_with_parent
+from harness.process import complete
 from harness.resp import Connection
 from harness.suite import E2eTest, slotmesh_only
 from harness.tls import Certificates, TlsNode
@@ -34,9 +34,8 @@ class CliTest(E2eTest):
         return node
 
     def run_program(self, words, code=0):
-        done = subprocess.run(
-            [str(word) for word in words], stdin=subprocess.DEVNULL, capture_output=True,
-            text=True, timeout=120 * PATIENCE, check=False, preexec_fn=die_with_parent,
+        done = complete(
+            words, stdin=subprocess.DEVNULL, capture_output=True, timeout=120 * PATIENCE,
             env={**os.environ, **self.variables},
         )
         self.assertEqual(done.returncode, code, f"{words}\n{done.stdout}{done.stderr}")
@@ -108,6 +107,7 @@ class NamesTest(CliTest):
 
     def test_call_shutdown_succeeds_without_a_reply(self):
         node = self.start(Node(self.settings, self.folder, cluster=False))
+        node.expect_exit(0)
         self.cli("call", node.address, "SHUTDOWN", "NOSAVE")
         wait_until(lambda: not node.is_running(), 20, "the node exits")
 

@@ -54,6 +54,8 @@ class ContainerTest(E2eTest):
             connection.send("DEBUG", crash)
             wait_until(lambda: not node.is_running(), 20, "the container has stopped")
         cause = signal.SIGABRT if crash == "ASSERT" else signal.SIGSEGV
+        node.expect_exit(128 + cause)
+        node.expect_crash_report()
         self.assertEqual(node.process.exit_code(), 128 + cause)
         self.assertIn("BUG REPORT END", node.process.log())
 
@@ -69,6 +71,7 @@ class ContainerTest(E2eTest):
             node.start()
             self.assertEqual(node.info("server")["process_id"], "1")
             self.assertEqual(node.call("INCR", "starts"), count)
+            node.expect_exit(0)
             os.kill(children_of(node.process.pid)[0], stop)
             wait_until(lambda: not node.is_running(), 10, "the container has stopped")
             self.assertEqual(node.process.exit_code(), 0)
@@ -116,6 +119,7 @@ class ContainerTest(E2eTest):
         for node in (replica, primary):
             self.assertEqual(probe(node, "ping"), "PONG")
             self.assertEqual(int(read_file(node.pid_file)), node.process.pid)
+            node.expect_exit(0)
             self.assertEqual(probe(node, "shutdown"), "")
             wait_until(lambda node=node: not node.is_running(), 10, "the server has stopped")
             self.assertEqual(node.process.exit_code(), 0)

@@ -223,9 +223,7 @@ class DamageTest(FilesTest):
             with open(path, "wb") as file:
                 file.write(bad)
             with self.subTest(round=number, kind=kind):
-                try:
-                    node.start()
-                except Exception:  # It has ended; why stands in its log.
+                if not node.try_start():
                     refused += 1
                     with open(f"{node.folder}/log", encoding="utf-8", errors="replace") as log:
                         self.assertRegex(log.read(), os.path.basename(path) + r".*at byte \d+")

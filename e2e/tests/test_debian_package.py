@@ -16,10 +16,11 @@ from harness import dist
 from harness.clean_system import CleanSystem
 from harness.cluster import Cluster
 from harness.installed import read_file, write_file
-from harness.process import Process, run
+from harness.process import run
 from harness.resp import Connection, RespError
 from harness.suite import E2eTest, slotmesh_only
 from harness.waits import wait_until
+from harness.watched import NodeProcess
 from promises import stored
 from tests.test_packages import DEBIAN_UNIT, OWN_UNIT, unit_settings
 
@@ -123,17 +124,20 @@ class _Package(CleanSystem):
         self.root.run(f"install -d -m 750 -o {user} -g {user} /var/lib/{unit['StateDirectory']}")
         script = f"umask {unit['UMask']}; cd {unit['WorkingDirectory']}; "
         script += f"{unit.get('ExecStartPre', 'true')}; exec {unit['ExecStart']}"
-        node = Process(self.root.command(script, user), self.folder, f"{port}.log")
+        node = NodeProcess(self.root.command(script, user), self.folder, f"{port}.log")
         node.start()
         self.addCleanup(node.kill)
         probe = ("AUTH", password) if password else ("PING",)
         node.wait_ready(lambda: self.call(port, *probe), 20, f"the node on {port} answers")
         return node
 
-    def stop(self, node):
+    def stop(self, *nodes):
+        """REQUIRES: `nodes` are all that run."""
         self.root.run("kill $(grep -lx slotmesh-node /proc/[0-9]*/comm | cut -d/ -f3)")
-        wait_until(lambda: not node.is_running(), 20, "the node has exited")
-        self.assertEqual(node.exit_code(), 0)
+        wait_until(lambda: not any(node.is_running() for node in nodes), 20, "all have exited")
+        for node in nodes:
+            node.expect_exit(0)
+            self.assertEqual(node.exit_code(), 0)
 
     def call(self, port, *command):
         with Connection(port) as connection:
@@ -238,8 +242,7 @@ class _Package(CleanSystem):
         wait_until(lambda: self.call(7000, "SET", "b", "in slot 3300"), 10, "a write")
         self.call(7000, "CONFIG", "SET", "maxmemory", 123456789)
         self.call(7000, "CONFIG", "REWRITE")
-        self.stop(nodes[0])
-        wait_until(lambda: not any(node.is_running() for node in nodes), 20, "all have exited")
+        self.stop(*nodes)
         for port in (7000, 7001, 7002):
             self.start("slotmesh@", port)
         self.assertEqual(wait_until(lambda: self.call(7000, "GET", "b"), 20, "a read"),

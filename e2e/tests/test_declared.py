@@ -10,7 +10,7 @@ import subprocess
 from harness.api_server import ApiServer
 from harness.node import Node
 from harness.on_call import page
-from harness.process import die_with_parent
+from harness.process import complete
 from harness.resp import RespError
 from harness.single_port import SinglePortNode
 from harness.suite import E2eTest, slotmesh_only
@@ -47,9 +47,8 @@ class Pod(SinglePortNode):
 
 class CliTest(E2eTest):
     def cli(self, *words, variables=None):
-        return subprocess.run(
-            [self.settings.cli_binary, *map(str, words)], capture_output=True, text=True,
-            timeout=120 * PATIENCE, check=False, preexec_fn=die_with_parent,
+        return complete(
+            [self.settings.cli_binary, *words], capture_output=True, timeout=120 * PATIENCE,
             env={**os.environ, **(variables or {})},
         )
 

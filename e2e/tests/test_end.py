@@ -47,6 +47,7 @@ class EndTest(FilesTest):
     def test_a_replica_that_is_behind_gets_everything_before_the_end(self):
         primary, replica = self.pair()
         self.leave_behind(primary, replica)
+        primary.expect_exit(0)
         os.kill(primary.process.pid, signal.SIGTERM)
         wait_until(lambda: int(primary.info("server").get("shutdown_in_milliseconds", 0)) > 0, 10,
                    "the end is announced")
@@ -60,6 +61,7 @@ class EndTest(FilesTest):
         primary, replica = self.pair({"shutdown-timeout": 1})
         self.leave_behind(primary, replica)
         begin = time.monotonic()
+        primary.expect_exit(0)
         os.kill(primary.process.pid, signal.SIGTERM)
         wait_until(lambda: exited(primary), 20, "the primary has ended")
         self.assertGreater(time.monotonic() - begin, 0.9)
@@ -94,6 +96,7 @@ class EndTest(FilesTest):
         os.kill(node.process.pid, signal.SIGINT)
         wait_until(lambda: any(name.startswith("temp-") for name in os.listdir(node.folder)), 5,
                    "it saves")
+        node.expect_exit(1)
         os.kill(node.process.pid, signal.SIGINT)
         wait_until(lambda: exited(node), 3, "it has ended")
         self.assertEqual(node.process.exit_code(), 1)
@@ -105,6 +108,8 @@ class CrashTest(FilesTest):
     def crash(self, options):
         node = self.node("crash", options)
         node.start()
+        node.expect_exit(-signal.SIGSEGV)
+        node.expect_crash_report()
         try:
             node.call("DEBUG", "SEGFAULT")
         except (OSError, EOFError):

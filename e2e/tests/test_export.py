@@ -4,10 +4,11 @@ import dataclasses
 import os
 
 from harness.node import Node
-from harness.process import Process, attempt
+from harness.process import attempt
 from harness.settings import REDIS_PACKAGE, conda_folder, valkey_binary
 from harness.single_port import SinglePortTest
 from harness.waits import wait_until
+from harness.watched import ToolProcess
 from tests.test_rdb import fill
 
 EXPORT_SECONDS = 60
@@ -46,7 +47,7 @@ class ExportCase(SinglePortTest):
         return [self.settings.cli_binary, "export", address, "--node", single_port, *options]
 
     def follow(self, target, *options):
-        tool = Process(self.words(target.address, *options), target.folder, "export.log")
+        tool = ToolProcess(self.words(target.address, *options), target.folder, "export.log")
         tool.start()
         self.addCleanup(tool.stop)
         tool.wait_ready(lambda: "following" in tool.log(), EXPORT_SECONDS, "all is copied once")

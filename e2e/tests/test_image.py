@@ -6,7 +6,7 @@ import shutil
 import signal
 import unittest
 
-from harness import dist, network, roots
+from harness import dist, ends, network, roots
 from harness.modules import module
 from harness.resp import Connection, RespError
 from harness.suite import E2eTest, slotmesh_only
@@ -59,6 +59,13 @@ class ImageTest(E2eTest):
 
     def setUp(self):
         self.addCleanup(self.host.run, "podman rm --all --force --volumes --time 0")
+        self.addCleanup(self.judge_containers)
+
+    def judge_containers(self) -> None:
+        for row in self.podman("ps --all --format '{{.Names}} {{.ExitCode}}'").splitlines():
+            name, code = row.split()
+            ends.judge_command(["slotmesh-node", "in", name], int(code),
+                               self.podman(f"logs {name}"))
 
     def podman(self, words, check=True):
         # Without systemd, podman logs that it cannot schedule the health check.
@@ -131,6 +138,7 @@ class ImageTest(E2eTest):
                 node.send("DEBUG", crash)
                 self.assertEqual(self.podman(f"wait {name}"), str(128 + cause))
             self.assertIn("BUG REPORT END", self.podman(f"logs {name}"))
+            self.podman(f"rm --volumes {name}")  # The clean-up would report this crash.
 
     def test_the_tool_asks_the_node_of_its_container(self) -> None:
         self.podman("run -d --name one -e SLOTMESH_PORT=7777 slotmesh --port 7778")

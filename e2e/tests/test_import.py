@@ -9,11 +9,12 @@ import time
 from harness.cluster import Cluster
 from harness.contents import contents
 from harness.node import Node
-from harness.process import Process, run
+from harness.process import run
 from harness.single_port import SinglePortTest
 from harness.slots import hash_slot
 from harness.suite import E2eTest, slotmesh_only
 from harness.waits import wait_until
+from harness.watched import ToolProcess
 from tests.test_rdb import fill
 from tests.test_replication import SYNC_SECONDS, churn
 
@@ -59,7 +60,7 @@ class ImportCase(E2eTest):
 
     def begin(self, source, *options):
         words = ["import", source.address, "--node", self.cluster.nodes[-1].address, *options]
-        tool = Process([self.settings.cli_binary, *words], self.source_folder, "import.log")
+        tool = ToolProcess([self.settings.cli_binary, *words], self.source_folder, "import.log")
         tool.start()
         self.addCleanup(tool.stop)
         return tool
@@ -215,6 +216,7 @@ class ImportTest(ImportCase):
         os.kill(tool.pid, signal.SIGINT)
         time.sleep(1)
         self.assertTrue(tool.is_running(), tool.log())
+        tool.expect_exit(-signal.SIGINT)
         os.kill(tool.pid, signal.SIGINT)
         wait_until(lambda: not tool.is_running(), 10, "the second signal ends it")
         self.assertEqual(tool.exit_code(), -signal.SIGINT)

@@ -4,9 +4,10 @@ import dataclasses
 
 from harness.cluster import Cluster
 from harness.node import Node
-from harness.process import Process, attempt
+from harness.process import attempt
 from harness.single_port import SinglePortTest
 from harness.waits import wait_until
+from harness.watched import ToolProcess
 
 COPY_SECONDS = 60
 
@@ -47,7 +48,7 @@ class CopyLibrariesTest(SinglePortTest):
         return cluster
 
     def follow(self, *words):
-        tool = Process([self.settings.cli_binary, *words], self.other.folder, f"{words[0]}.log")
+        tool = ToolProcess([self.settings.cli_binary, *words], self.other.folder, f"{words[0]}.log")
         tool.start()
         self.addCleanup(tool.stop)
         tool.wait_ready(lambda: "following" in tool.log(), COPY_SECONDS, "all is copied once")

@@ -8,11 +8,11 @@ import socketserver
 import threading
 
 from harness.node import Node
-from harness.process import Process
 from harness.resp import encode, parse_available
 from harness.settings import REDIS_PACKAGE, conda_folder
 from harness.suite import E2eTest, slotmesh_only
 from harness.waits import wait_until
+from harness.watched import ToolProcess
 
 # Replaces DUMP. The payload gets RDB version 16, the form ARGV[1] unless that is empty, and a
 # checksum of 0, which stands for none from version 15 on.
@@ -112,9 +112,9 @@ class ImportNewerTest(E2eTest):
         proxy = NewerServer(self.source, form)
         self.addCleanup(proxy.server_close)
         self.addCleanup(proxy.shutdown)
-        tool = Process([self.settings.cli_binary, "import", f"127.0.0.1:{proxy.server_address[1]}",
-                        "--node", self.target.address, "--once"],
-                       os.path.dirname(self.target.folder))
+        words = ["import", f"127.0.0.1:{proxy.server_address[1]}", "--node", self.target.address]
+        tool = ToolProcess([self.settings.cli_binary, *words, "--once"],
+                           os.path.dirname(self.target.folder))
         tool.start()
         self.addCleanup(tool.stop)
         wait_until(lambda: not tool.is_running(), 60, "the import ends")

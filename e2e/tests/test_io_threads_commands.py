@@ -194,6 +194,7 @@ class Commands:
         idle = [self.connect(), self.stalled_reader("stalled")]
         idle[0].send("BLPOP", "list", 0)
         with self.traffic(step):
+            self.node.expect_exit(0)
             self.connect().send("SHUTDOWN", "SAVE")
             wait_until(lambda: not self.node.is_running(), 10, "the node has exited")
         self.assertEqual(self.node.process.exit_code(), 0)

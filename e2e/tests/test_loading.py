@@ -119,6 +119,7 @@ class LoadingTest(FilesTest):
         for way in ("SIGTERM", "SHUTDOWN"):
             with self.subTest(way):
                 self.start_slowly(node)
+                node.expect_exit(0)
                 if way == "SIGTERM":
                     os.kill(node.process.pid, signal.SIGTERM)
                 else:

@@ -60,8 +60,7 @@ class ModuleLoadingTest(E2eTest):
 
     def test_a_setting_that_no_module_claims_still_stops_the_start(self):
         node = self.node(f"loadmodule {module('redis8')}", "requirepas secret")
-        with self.assertRaises(AssertionError):
-            node.start()
+        self.assertFalse(node.try_start())
         self.assertIn("requirepas", node.process.log())
 
     def test_a_node_ends_cleanly_while_a_thread_of_a_module_calls_it(self):

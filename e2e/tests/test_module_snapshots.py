@@ -91,6 +91,8 @@ class ModuleSnapshotsTest(E2eTest):
         node = self.node({"appendonly": "yes", "aof-use-rdb-preamble": "no"})
         before = fill(node)
         node.call("SAVE")
+        if fault == "abort":
+            node.expect_crash_report()
         node.call("blobs.fault", fault)
         node.call("BGSAVE")
         self.assertEqual(node.await_idle()["rdb_last_bgsave_status"], "err")
@@ -129,6 +131,7 @@ class ModuleSnapshotsTest(E2eTest):
     def test_a_replica_retries_after_an_abort_with_diskless(self, diskless):
         primary, replica = self.node({"repl-diskless-sync": diskless}), self.node()
         before = fill(primary)
+        primary.expect_crash_report()
         primary.call("blobs.fault", "abort")
         replica.call("REPLICAOF", primary.host, primary.port)
         wait_until(lambda: "the child process" in primary.process.log(), 20, "the copy has failed")
@@ -199,6 +202,7 @@ class MovedModuleValuesTest(FreshClusterTest):
 
     def test_an_abort_costs_the_move_alone(self):
         before = fill(self.source)
+        self.source.expect_crash_report()
         self.source.call("blobs.fault", "abort")
         begin_move(self.slot, self.source, self.target)
         move = await_move(self.source)

@@ -75,8 +75,7 @@ class ModuleValuesTest(E2eTest):
         node.call("SAVE")
         node.stop()
         del node.options["loadmodule"]
-        with self.assertRaises(Exception):
-            node.start()
+        self.assertFalse(node.try_start())
         log = node.process.log()
         self.assertIn("test-valu" if self.settings.kind == "slotmesh" else "module", log)
 

@@ -2,6 +2,7 @@
 
 import os
 import shutil
+import signal
 
 from harness.modules import module
 from harness.node import Node
@@ -116,6 +117,8 @@ class WrongArgumentsTest(NodeTest):
         self.assertRegex(log_of(self.node), "<relay> RedisModule_ReplySet.*ignored")
 
     def test_what_cannot_be_ignored_ends_in_a_report_that_names_module_and_function(self):
+        self.node.expect_exit(-signal.SIGSEGV)
+        self.node.expect_crash_report()
         with self.assertRaises((OSError, EOFError)):
             self.node.call("relay.wrong", "string")
         wait_until(lambda: exited(self.node), 10, "it is dead")

@@ -66,8 +66,8 @@ class MovedFilesTest(E2eTest):
         self.source.stop()
         manifest = f"{self.source.folder}/appendonlydir/appendonly.aof.manifest"
         os.rename(manifest, f"{self.source.folder}/kept")
-        with self.assertRaisesRegex(AssertionError, "appendonly.aof.manifest is missing"):
-            self.source.start()
+        self.assertFalse(self.source.try_start())
+        self.assertIn("appendonly.aof.manifest is missing", self.source.process.log())
         os.rename(f"{self.source.folder}/kept", manifest)
         self.source.start()
         self.cluster.wait_healthy()

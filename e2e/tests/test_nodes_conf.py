@@ -42,11 +42,8 @@ def await_current(node):
 
 def refusal_of(node):
     """The log of a start that fails."""
-    try:
-        node.start()
-    except AssertionError as error:
-        return str(error)
-    raise AssertionError(f"{node} has started")
+    assert not node.try_start(), f"{node} has started"
+    return node.process.log()[-2000:]
 
 
 @slotmesh_only("its files")

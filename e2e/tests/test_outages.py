@@ -379,6 +379,7 @@ class BlockedNodeTest(OutageTest):
 class SilentRisksTest(OutageTest):
     def test_files_missing(self) -> None:
         first, second, _ = self.form(replicas=1, **PERSISTENT)
+        second.expect_exit(1)  # A node shuts down when it cannot write its ledger.
         for name in ("appendonlydir", "ledger"):
             shutil.rmtree(os.path.join(second.folder, name))
         for path in glob.glob(os.path.join(second.folder, "nodes.conf*")):

@@ -79,6 +79,7 @@ class PackagesTest(E2eTest):
             self.assertEqual(node.call("INCR", "starts"), count)
             self.assertEqual(read_file(node.pid_file), f"{node.process.pid}\n")
             if unit == "fedora_redis":  # Its ExecStop; the other units send SIGTERM.
+                node.expect_exit(0)
                 self.assertEqual(run(["redis-cli", "-p", node.port, "shutdown"]), "")
                 wait_until(lambda: not node.is_running(), 5, "the node has exited")
             self.assertEqual(node.stop(), 0)

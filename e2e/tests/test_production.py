@@ -10,11 +10,12 @@ import urllib.request
 from pathlib import Path
 
 from harness.ports import SINGLE_PORT_OFFSET, lease_port
-from harness.process import Process, attempt, run
+from harness.process import attempt, run
 from harness.resp import Connection, RespError
 from harness.settings import ROOT
 from harness.suite import E2eTest, slotmesh_only
 from harness.waits import wait_until
+from harness.watched import NodeProcess
 
 HOSTS = [f"127.0.0.{number}" for number in range(11, 17)]
 ZONES = "aabbcc"
@@ -52,7 +53,7 @@ class ProductionPageTest(E2eTest):
         shutil.copy(self.keys / "ca.crt", folder)
         for suffix in ("crt", "key"):
             shutil.copy(self.keys / f"{host}.{suffix}", folder / f"node.{suffix}")
-        node = Process([self.settings.node_binary, folder / "7000.conf"], str(folder))
+        node = NodeProcess([self.settings.node_binary, folder / "7000.conf"], str(folder))
         node.start()
         self.addCleanup(node.kill)
         node.wait_ready(lambda: self.call(host, "ADMIN", "PING"), 30, f"{host} answers")

@@ -188,8 +188,7 @@ class RdbTest(FilesTest):
             file.write(bytes([byte[0] ^ 1]))
             file.seek(0)
             damaged = file.read()
-        with self.assertRaises(Exception):
-            node.start()
+        self.assertFalse(node.try_start())
         with open(path, "rb") as file:
             self.assertEqual(file.read(), damaged)
         with open(f"{node.folder}/log", encoding="utf-8", errors="replace") as log:

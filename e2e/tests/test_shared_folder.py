@@ -57,7 +57,6 @@ class SharedFolderTest(E2eTest):
             self.addCleanup(node.release)
         second.options["dbfilename"] = first.options["dbfilename"]
         first.start()
-        with self.assertRaises(AssertionError):
-            second.start()
+        self.assertFalse(second.try_start())
         with open(f"{folder}/{second.port}.log", encoding="utf-8") as log:
             self.assertIn(f"another node in this directory uses dump-{first.port}.rdb", log.read())

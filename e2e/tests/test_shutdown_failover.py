@@ -44,6 +44,7 @@ class ShutdownFailoverTest(E2eTest):
 
     def test_shutdown_failover_promotes_the_replica_first(self):
         def stop(primary):
+            primary.expect_exit(0)
             with contextlib.suppress(OSError):
                 primary.call("SHUTDOWN", "FAILOVER")
 

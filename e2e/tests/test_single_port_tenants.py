@@ -1,7 +1,7 @@
 """Users with databases of their own: isolation, deletion, inherited limits and placement."""
 
-import subprocess
 
+from harness.process import complete
 from harness.resp import Push, RespError
 from harness.single_port import SinglePortTest
 from harness.waits import node_timeout, wait_until
@@ -169,7 +169,8 @@ class OwnDatabasesTest(UsersTest):
     def test_create_says_what_the_user_shares_and_loses(self):
         words = [self.settings.cli_binary, "database", "create", "3", "--user", "misspelt",
                  "--node", self.relay.address]
-        result = subprocess.run(words, capture_output=True, text=True, check=True)
+        result = complete(words, capture_output=True)
+        self.assertEqual(result.returncode, 0, result.stderr)
         self.assertIn("shares channels, scripts, function libraries and tracking", result.stdout)
         self.assertIn("no ACL user 'misspelt'", result.stderr)
         self.assertIn("does not see the", result.stderr)

@@ -135,8 +135,8 @@ class UsersTest(E2eTest):
 
     def test_a_wrong_file_keeps_the_server_from_starting(self):
         path = self.users_file("user default on nopass ~* &* +@all\nuser a on +nosuch\n")
-        with self.assertRaises(AssertionError):
-            self.start(aclfile=path)
+        self.node.options["aclfile"] = path
+        self.assertFalse(self.node.try_start())
 
     @slotmesh_only("Redis 7.0 writes rules in another order")
     def test_config_rewrite_keeps_users(self):

@@ -136,8 +136,10 @@ class NothingIsIgnoredSilentlyTest(FilesTest):
         """Docker makes a folder where the file of a bind mount is missing."""
         folder = self.path("mounted.acl")
         os.mkdir(folder)
-        with self.assertRaisesRegex(AssertionError, "mounted.acl': Is a directory"):
-            self.start(options={"aclfile": folder})
+        node = FileNode(self.settings, self.folder, b"", {"aclfile": folder})
+        self.addCleanup(node.release)
+        self.assertFalse(node.try_start())
+        self.assertIn("mounted.acl': Is a directory", node.process.log())
 
     def test_a_directive_without_effect_is_logged_at_start_and_at_config_set(self):
         node = self.start(b"rdma-port 1\n")
