@@ -96,6 +96,13 @@ TEST_F(ClusterForming, WhatIsWrongIsRefusedAtOnce) {
             "-ERR To set a master the node must be empty and without assigned slots.\r\n");
 }
 
+TEST_F(ClusterForming, AReplicaIsListedWithoutANewline) {
+  ASSERT_EQ(Run(3, StrCat("CLUSTER REPLICATE ", IdOf(1))), "+OK\r\n");
+  world.Settle();
+  const std::string reply = Run(1, StrCat("CLUSTER REPLICAS ", IdOf(1)));
+  EXPECT_TRUE(reply.ends_with("connected\r\n")) << reply;
+}
+
 TEST_F(ClusterForming, ANodeShowsAtOnceWhatItSaysOfItself) {
   slots::NodeInfo info = world.node(1).state.own_info();
   info.ip = "192.0.2.1";

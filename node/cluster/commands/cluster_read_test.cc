@@ -48,6 +48,12 @@ TEST_F(ClusterReadTest, InfoBeginsWithTheStateAndHasTheOrderOfValkey) {
   EXPECT_THAT(text, HasSubstr("\r\ncluster_enabled:1\r\n"));
 }
 
+TEST_F(ClusterReadTest, HelpNamesTheCommandsThatChangeRolesAndSlots) {
+  for (const char* name : {"+FAILOVER ", "+FLUSHSLOT ", "+MIGRATION ", "+REPLICATE "}) {
+    EXPECT_THAT(Run("CLUSTER HELP"), HasSubstr(name));
+  }
+}
+
 TEST_F(ClusterReadTest, EachConnectedPeerHasALinkEitherWay) {
   const std::string peer = FakeControl::NodeIdOf(2).ToHex();
   const auto link = [&](std::string_view direction) {

@@ -83,7 +83,7 @@ std::optional<NodeInfo> WithoutUselessHost(CommandContext& ctx, const ClusterSta
   return self;
 }
 
-// One line of CLUSTER NODES.
+// One line of CLUSTER NODES, without its newline.
 std::string NodeLine(CommandContext& ctx, const ClusterState& state, const NodeInfo& member) {
   const slots::IpFamily family = FamilyOf(ctx.client());
   const bool tls = ctx.client().tls;
@@ -103,7 +103,7 @@ std::string NodeLine(CommandContext& ctx, const ClusterState& state, const NodeI
                   peer == nullptr || peer->connected ? "connected" : "disconnected");
   if (primary && shard != nullptr) AppendSlots(*shard, &line);
   if (node.id == state.self_id()) AppendOpenSlots(state, &line);
-  return line + "\n";
+  return line;
 }
 
 // The metadata that the preferred endpoint leaves out: the other names of the node.
@@ -232,10 +232,10 @@ void Nodes(CommandContext& ctx, Args) {
   std::string text;
   const slots::SlotMap& map = state->picture().Shown();
   if (map.FindNode(state->self_id()) == nullptr) {
-    text += NodeLine(ctx, *state, state->own_info());
+    absl::StrAppend(&text, NodeLine(ctx, *state, state->own_info()), "\n");
   }
   for (const NodeInfo& node : map.data().nodes) {
-    text += NodeLine(ctx, *state, node);
+    absl::StrAppend(&text, NodeLine(ctx, *state, node), "\n");
   }
   ctx.reply().Verbatim("txt", text);
 }
