@@ -8,6 +8,7 @@ import random
 import time
 
 from differential.driver import Difference, show
+from differential.rules import Call
 from differential.shrink import smallest, with_fewer_words
 
 CLIENTS = 4  # The last two speak RESP3.
@@ -22,8 +23,6 @@ _SHRINK_SECONDS = 60
 _KEYS = (b"q1", b"q2", b"q3")
 _CHANNELS = (b"c1", b"c2", b"__keyevent@0__:lpush", b"__keyspace@0__:q1")
 _NOT_FOR_LONG = (b"0.01", b"0.05")
-# What Valkey sends after FLUSHALL even to clients that speak RESP2, and what they understand.
-_NULL = b":invalidate\r\n_\r\n", b":invalidate\r\n$-1\r\n"
 _ANEW = b"redis.call('del', KEYS[1]) return redis.call('rpush', KEYS[1], 1, 2)"
 
 
@@ -124,10 +123,16 @@ class _Side:
             self.control.call("PING")
         for client, heard in zip(self.clients, self.heard, strict=True):
             try:
-                heard += client.read_available()
+                heard += map(self._without_ids, client.read_available())
             except (OSError, ValueError):
                 if heard[-1:] != [b"closed"]:
                     heard.append(b"closed")
+
+    def _without_ids(self, reply):
+        """Each server counts its own connections, so CLIENT TRACKINGINFO gets <N> for an id."""
+        for number, id_ in enumerate(self._ids):
+            reply = reply.replace(b"redirect\r\n:%d\r\n" % id_, b"redirect\r\n+<%d>\r\n" % number)
+        return reply
 
     def is_waiting(self, at):
         """Whether a client is blocked."""
@@ -162,20 +167,20 @@ class Crowd:
         try:
             for client, *command in sequence:
                 at = int(client)
-                if at in waiting or at in gone or self._exceptions.holds("skip", command):
+                if at in waiting or at in gone or self._exceptions.skips(command):
                     continue
                 if self._omits([client, *command]):
                     continue
                 for side in sides:
                     side.forget()
                     side.send(at, command)
-                difference = self._hear(sides, at, command, hangs)
+                difference = self._hear(sides, at, command, waiting, hangs)
                 if difference:
-                    return None if self._exceptions.rule(command) == "end" else difference
+                    return None if self._ends(sides, at, command, waiting) else difference
                 heard = sides[0].heard
-                if not self._comparable(heard[at]) and _may_wait(command):
+                if not _replies(self._comparable(heard[at])) and _may_wait(command):
                     waiting.add(at)
-                waiting -= {number for number, replies in enumerate(heard) if replies}
+                waiting -= {number for number, one in enumerate(heard) if _replies(one)}
                 gone |= {number for number, replies in enumerate(heard) if b"closed" in replies}
             return None
         except OSError as error:
@@ -184,7 +189,7 @@ class Crowd:
             for side in sides:
                 side.close()
 
-    def _hear(self, sides, at, command, hangs):
+    def _hear(self, sides, at, command, waiting, hangs):
         """Waits until both have said the same; what differs if they do not."""
         deadline = time.monotonic() + hangs
         while True:
@@ -199,13 +204,19 @@ class Crowd:
                 return None
             # Of an answer that is there and differs, nothing more will come.
             complete = over and all(len(a) == len(b) for a, b in zip(theirs, ours, strict=False))
-            if complete or time.monotonic() > deadline:
+            if complete or time.monotonic() > deadline or self._ends(sides, at, command, waiting):
                 return None if same else _difference(command, theirs, ours)
+
+    def _ends(self, sides, at, command, waiting):
+        """Whether the sender's replies agree, and an exception explains a waiter's states."""
+        theirs, ours = (_replies(side.heard[at]) for side in sides)
+        states = ([b"+blocked" if side.is_waiting(one) else b"+woken" for side in sides]
+                  for one in waiting)
+        return theirs == ours and any(self._exceptions.ends(command, *both) for both in states)
 
     def _same(self, command, theirs, ours):
         return len(theirs) == len(ours) and all(
-            self._exceptions.same(command, a.replace(*_NULL), b.replace(*_NULL))
-            for a, b in zip(theirs, ours, strict=True)
+            self._exceptions.same(Call(command), a, b) for a, b in zip(theirs, ours, strict=True)
         )
 
     def run(self, seed, count):
@@ -236,6 +247,11 @@ class Crowd:
                 f"  slotmesh-node: {found.ours[:400]!r}",
             ])
         return reports
+
+
+def _replies(heard):
+    """Without pushes, which also reach a client that still waits."""
+    return [one for one in heard if one[:1] != b">"]
 
 
 def _may_wait(command):

@@ -5,28 +5,36 @@ import json
 import random
 import time
 
-from differential import server
+from differential import races, server
 from differential.commands import Generator
 from differential.compare import comparable_events
-from differential.pair import exchange
+from differential.pair import LOST, exchange
+from differential.replies import elements, head
+from differential.rules import Call
 from differential.shrink import smallest, with_fewer_words
-from differential.values import Values
-from differential.ways import EVENTS, OF_FAMILY, WAYS
+from differential.values import MEMBERS, Values
+from differential.ways import EVENTS, OF_FAMILY, WAYS, unwrapped
 
 _SEQUENCE = 250
 _SHRINK_SECONDS = 20  # Of looking for the few commands behind a difference.
 _CONTAINERS = (b"ACL", b"CLIENT", b"COMMAND", b"CONFIG", b"DEBUG", b"FUNCTION", b"LATENCY",
                b"MEMORY", b"OBJECT", b"PUBSUB", b"SCRIPT", b"SLOWLOG", b"XGROUP", b"XINFO")
 _MARK = b"the end"
-# What a key of each type is read with, once a sequence is over.
+_DATABASES = (0, 1, 15)  # Those that the generators name.
+_CLOCK_SECONDS = 0.01  # A server's cached clock may be this old when a sequence starts.
+# What a key of each type is read with, once a sequence is over. None stands for the key.
 _LOOKS = {
-    "string": [[b"GET"]],
-    "list": [[b"LRANGE", b"0", b"-1"]],
-    "set": [[b"SMEMBERS"]],
-    "hash": [[b"HGETALL"]],
-    "zset": [[b"ZRANGE", b"0", b"-1", b"WITHSCORES"]],
-    "stream": [[b"XRANGE", b"-", b"+"], [b"XINFO", b"STREAM"], [b"XINFO", b"GROUPS"]],
+    "string": [[b"GET", None]],
+    "list": [[b"LRANGE", None, b"0", b"-1"]],
+    "set": [[b"SMEMBERS", None]],
+    "hash": [[b"HGETALL", None],
+             [b"HPEXPIRETIME", None, b"FIELDS", b"%d" % len(MEMBERS), *MEMBERS]],
+    "zset": [[b"ZRANGE", None, b"0", b"-1", b"WITHSCORES"]],
+    "stream": [[b"XRANGE", None, b"-", b"+"], [b"XINFO", b"STREAM", None],
+               [b"XINFO", b"GROUPS", None], [b"XINFO", b"STREAM", None, b"FULL", b"COUNT", b"0"]],
 }
+# Errors that depend on what a key holds. An expiry cannot cause any other.
+_DATA_ERRORS = (b"-ERR ", b"-WRONGTYPE ", b"-NOGROUP ", b"-BUSYKEY ", b"-BUSYGROUP ")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -36,6 +44,7 @@ class Difference:
     what: bytes
     theirs: bytes
     ours: bytes
+    may_be_expiry: bool = False  # A key may have expired on one server only.
 
     @property
     def kind(self):
@@ -59,19 +68,25 @@ class Player:
         self._pair = pair
         self._exceptions = exceptions
         self.compared = self.errors = 0  # Replies that agreed, and the errors among them.
+        self._start = 0.0  # Of the sequence.
+        self._succeeded = []  # Its commands so far.
 
     def play(self, sequence, commands):
         """The first Difference, None if there is none."""
         way = sequence.way
+        self._start, self._succeeded = time.monotonic(), []
         self._pair.clean(
             [(b"notify-keyspace-events", sequence.events), *way.directives.items()],
             sequence.directives,
         )
+        if any(_title(command) == [b"CLIENT", b"LIST"] for command in commands):
+            self._pair.await_no_clients()
         listeners = self._listen() if sequence.events else ()
         connections = self._pair.connect(way.protocol)
         try:
             requests = way.requests(commands)
             replies = exchange(connections, [sent for sent, _ in requests])
+            replies = [unwrapped(sent, *both) for (sent, _), both in zip(requests, replies)]
             difference, whole = self._compare([command for _, command in requests], replies)
             if difference is None and whole and listeners:
                 difference = self._compare_events(listeners)
@@ -84,28 +99,30 @@ class Player:
 
     def _compare(self, commands, replies):
         """(the first Difference, whether all of them were compared)"""
-        queued = []  # Since MULTI.
-        for command, (theirs, ours) in zip(commands, replies):
-            name = command[0].upper()
-            concerned = [command]
-            if name == b"EXEC":
-                agreed = self._exceptions.same_transaction(queued, theirs, ours)
-                concerned, queued = queued, []
-            elif theirs == b"+QUEUED\r\n":
-                queued.append(command)
-                agreed = theirs == ours
+        seconds, previous = self._seconds(), b""
+        for command, theirs, ours in _results(commands, replies):
+            what = b" ".join(_title(command))
+            if LOST in (theirs[:1], ours[:1]):
+                return Difference(what, theirs, ours), False
+            if not self._exceptions.same(Call(command, seconds, previous), theirs, ours):
+                if self._exceptions.ends(command, theirs, ours):
+                    return None, False
+                return self._difference(what, theirs, ours, command), False
+            previous = ours
+            self.compared += 1
+            if theirs[:1] == b"-":
+                self.errors += 1
             else:
-                if name in (b"MULTI", b"DISCARD", b"RESET") and theirs[:1] == b"+":
-                    queued = []
-                agreed = self._exceptions.same(command, theirs, ours)
-            if agreed:
-                self.compared += 1
-                self.errors += theirs[:1] == b"-"
-                continue
-            if "end" in map(self._exceptions.rule, concerned):
-                return None, False
-            return Difference(b" ".join(_title(command)), theirs, ours), False
-        return None, len(replies) == len(commands)
+                self._succeeded.append(command)
+        return None, True
+
+    def _seconds(self):
+        return time.monotonic() - self._start + _CLOCK_SECONDS
+
+    def _difference(self, what, theirs, ours, command):
+        is_data = ours[:1] != b"-" or ours.startswith(_DATA_ERRORS)
+        expiry = is_data and races.expiry_explains(self._succeeded, command, self._seconds())
+        return Difference(what, theirs, ours, expiry)
 
     def _listen(self):
         connections = self._pair.connect(2)
@@ -132,23 +149,51 @@ class Player:
                   min(len(theirs), len(ours)))
         names = b" and ".join(_event(events[at : at + 1]) for events in lists)
         shown = (b", ".join(b" ".join(event) for event in events[at : at + 3]) for events in lists)
-        return Difference(b"events " + names, *shown)
+        keys = [_key(*event) for events in lists for event in events[at : at + 1]]
+        return self._difference(b"events " + names, *shown, [b"EXISTS", *keys])
 
     def _compare_keys(self):
-        keys, ours = (sorted(reply[0]) for reply in self._pair.ask([[b"KEYS", b"*"]]))
-        if keys != ours:
-            return Difference(b"keys", b" ".join(keys), b" ".join(ours))
-        types = self._pair.ask([[b"TYPE", key] for key in keys])[0]
-        looks = [[b"PEXPIRETIME", key] for key in keys]
-        for key, kind in zip(keys, types):
-            for name, *words in _LOOKS.get(kind, []):
-                looks.append([name, words[0], key] if name == b"XINFO" else [name, key, *words])
+        looks = []
+        with self._pair.nodes[0].connect() as peer:
+            for database in _DATABASES:
+                if database < self._pair.databases:
+                    looks += _looks(peer, database)
         connections = self._pair.connect(2)
         try:
             return self._compare(looks, exchange(connections, looks))[0]
         finally:
             for connection in connections:
                 connection.close()
+
+
+def _results(commands, replies):
+    """(command, the peer's reply, ours). A queued command comes with its part of EXEC's reply."""
+    queued = []  # Since MULTI.
+    for command, (theirs, ours) in zip(commands, replies):
+        name = command[0].upper()
+        if theirs == ours == b"+QUEUED\r\n":
+            queued.append(command)
+            continue
+        if name == b"EXEC" and head(theirs) == head(ours) == b"*%d" % len(queued):
+            yield from zip(queued, elements(theirs), elements(ours))
+        else:
+            yield command, theirs, ours
+        if name == b"EXEC" or (name in (b"MULTI", b"DISCARD", b"RESET") and theirs[:1] == b"+"):
+            queued = []
+
+
+def _looks(peer, database):
+    """The commands that read all that the peer has in a database."""
+    looks = [[b"SELECT", b"%d" % database], [b"KEYS", b"*"]]
+    keys = sorted(peer.pipeline(looks)[1])
+    for key, kind in zip(keys, peer.pipeline([[b"TYPE", key] for key in keys])):
+        for look in ([b"PEXPIRETIME", None], *_LOOKS.get(kind, [])):
+            looks.append([key if word is None else word for word in look])
+    return looks
+
+
+def _key(channel, text):
+    return channel.partition(b":")[2] if channel.startswith(b"__keyspace") else text
 
 
 def _event(events):
@@ -172,7 +217,7 @@ class Tester:
         self._family = family
         self._seed = seed
         self.reports = {}
-        # Differences that a second play did not show, such as a key that expired in between.
+        # Differences that a second play did not show, and that an expiry can explain.
         self.unrepeated = []
         self.sent = 0
         self.compared = self.errors = 0  # Of the first time that each sequence was played.
@@ -187,9 +232,9 @@ class Tester:
         chance = random.Random(name)
         values = Values(chance)
         generator = Generator(values, self._family, self._pair.supported)
-        commands = [generator.next() for _ in range(_SEQUENCE)]
+        commands = races.without_ties(generator.next() for _ in range(_SEQUENCE))
         commands = [one for one in commands
-                    if not self._exceptions.holds("skip", one) and not way.omits(one)]
+                    if not self._exceptions.skips(one) and not way.omits(one)]
         directives = server.NAMES if self._family == "server" else ()
         sequence = Sequence(way, chance.choice(EVENTS), directives)
         self.sent += len(commands)
@@ -199,6 +244,8 @@ class Tester:
         self.errors += player.errors
         if found is None or found.kind in self.reports:
             return
+        if found.ours.startswith(LOST) and not self._pair.nodes[1].is_running():
+            raise AssertionError(self._report(f"{name} (crash)", sequence, commands, found))
 
         end = time.monotonic() + _SHRINK_SECONDS
 
@@ -209,7 +256,11 @@ class Tester:
             return again is not None and again.kind == found.kind
 
         if not fails(commands):
-            self.unrepeated.append(self._report(f"{name} (once)", sequence, commands, found))
+            report = self._report(f"{name} (once)", sequence, commands, found)
+            if found.may_be_expiry:
+                self.unrepeated.append(report)
+            else:
+                self.reports[found.kind] = report
             return
         commands = with_fewer_words(smallest(commands, fails), fails)
         found = player.play(sequence, commands) or found

@@ -1,9 +1,10 @@
 """Two servers that get the same commands: a peer and slotmesh-node."""
 
 from harness.resp import Connection, encode
-from harness.waits import wait_until
+from harness.waits import SLOWNESS, wait_until
 
 BATCH = 50
+LOST = b"?"  # Starts what stands in place of a reply that did not come.
 _DEFAULTS = (b"CONFIG", b"GET", b"*")
 # What a sequence may have left behind, besides what its connections take with them.
 _CLEAN = [
@@ -15,9 +16,10 @@ _CLEAN = [
 
 
 class Pair:
-    """`peer` and `ours` are harness nodes. The peer runs Valkey."""
+    """`peer` and `ours` are harness nodes. The peer runs Valkey. Both have `databases` or more."""
 
-    def __init__(self, peer, ours):
+    def __init__(self, peer, ours, databases=16):
+        self.databases = databases
         self.nodes = (peer, ours)
         self._control = [node.connect() for node in self.nodes]
         names = self._control[0].call("COMMAND", "LIST")
@@ -46,30 +48,38 @@ class Pair:
     def _has_freed_all(self) -> bool:
         return b"lazyfree_pending_objects:0" in self.ask([[b"INFO", b"memory"]])[1][0]
 
+    def await_no_clients(self) -> None:
+        """Waits until both servers have noticed the end of all other connections."""
+        wait_until(lambda: all(b"connected_clients:1\r" in info
+                               for (info,) in self.ask([[b"INFO", b"clients"]])),
+                   60, "earlier clients have left")
+
     def ask(self, commands):
         """The replies of both to commands on connections that no test has touched."""
-        replies = []
-        for at, node in enumerate(self.nodes):
-            try:
-                replies.append(self._control[at].pipeline(commands))
-            except (OSError, ValueError):
-                self.revive(at, node)
-                replies.append(self._control[at].pipeline(commands))
-        return replies
-
-    def revive(self, at, node):
-        """Starts a server that has ended, or is about to."""
-        self._control[at].close()
         try:
-            self._control[at] = node.connect()
-            self._control[at].call("PING")
+            theirs = self._control[0].pipeline(commands)
+        except (OSError, ValueError):
+            self._revive_peer()
+            theirs = self._control[0].pipeline(commands)
+        try:
+            return [theirs, self._control[1].pipeline(commands)]
+        except (OSError, ValueError) as error:
+            raise AssertionError(f"slotmesh does not answer: {error!r}") from error
+
+    def _revive_peer(self):
+        """Starts the peer if it has ended, or is about to."""
+        peer = self.nodes[0]
+        self._control[0].close()
+        try:
+            self._control[0] = peer.connect()
+            self._control[0].call("PING")
         except OSError:
-            wait_until(lambda: not node.is_running(), 60, "the server has ended")
-            node.start()
-            self._control[at] = node.connect()
+            wait_until(lambda: not peer.is_running(), 60, "the peer has ended")
+            peer.start()
+            self._control[0] = peer.connect()
 
     def connect(self, protocol):
-        return [Connection(node.port, node.host, timeout=20, protocol=protocol)
+        return [Connection(node.port, node.host, timeout=20 * SLOWNESS, protocol=protocol)
                 for node in self.nodes]
 
 
@@ -84,7 +94,7 @@ def exchange(connections, commands):
         for _ in batch:
             both = [_read(connection) for connection in connections]
             replies.append(tuple(both))
-            if any(reply.startswith(b"?") for reply in both):
+            if any(reply.startswith(LOST) for reply in both):
                 return replies
     return replies
 
@@ -100,6 +110,6 @@ def _read(connection):
     try:
         return connection.read_raw()
     except ConnectionError:
-        return b"?closed"  # The exception's text names the port, which differs.
+        return LOST + b"closed"  # The exception's text names the port, which differs.
     except (OSError, ValueError) as error:
-        return b"?" + repr(error).encode()
+        return LOST + repr(error).encode()

@@ -29,7 +29,7 @@ _UNIX_MS = [b"4102444800000", b"4102444800123", b"1000", b"0", b"-5", b"92233720
 _PATTERNS = [
     b"*", b"?", b"a*", b"[abc]", b"[^a]", b"[a-c]*", b"\\*", b"{t}*", b"*1", b"", b"[", b"nope",
 ]
-_MEMBERS = [
+MEMBERS = [
     b"1", b"2", b"3", b"-5", b"300", b"70000", b"5000000000", b"a", b"b", b"f", b"", b"x" * 70,
     b"bin\x00\xff", b"01",
 ]
@@ -86,7 +86,7 @@ class Values:
 
     def member(self):
         """Of a set or hash: few, so that they meet."""
-        return self.random.choice(_MEMBERS)
+        return self.random.choice(MEMBERS)
 
     def pattern(self):
         return self.random.choice(_PATTERNS)

@@ -3,6 +3,9 @@
 import dataclasses
 import typing
 
+from differential.choices import listing_for
+from differential.replies import elements
+
 _SCRIPTS = (
     b"return redis.call(unpack(ARGV))",
     b"return redis.pcall(unpack(ARGV))",
@@ -21,13 +24,25 @@ EVENTS = (b"", b"KEA", b"EA", b"EAn", b"Km", b"Eg$", b"KEhz")
 
 
 def _as_they_are(commands):
-    return [(command, command) for command in commands]
+    return [(one, one) for command in commands for one in (listing_for(command), command) if one]
 
 
 def _in_scripts(commands):
     """The same script for the same command, so that a part of a sequence sends the same."""
     return [([b"EVAL", _SCRIPTS[sum(map(len, command)) % len(_SCRIPTS)], b"0", *command], command)
-            for command in commands]
+            for _, command in _as_they_are(commands)]
+
+
+def unwrapped(sent: list[bytes], theirs: bytes, ours: bytes) -> tuple[bytes, bytes]:
+    """The command's own replies, without the name of the type that a script has put before them.
+
+    Different names stay, unless the peer's or our error is the reason.
+    """
+    if sent[:2] == [b"EVAL", _SCRIPTS[2]] and theirs[:4] == ours[:4] == b"*2\r\n":
+        (their_type, left), (our_type, right) = elements(theirs), elements(ours)
+        if their_type == our_type or left.startswith(b"-") != right.startswith(b"-"):
+            return left, right
+    return theirs, ours
 
 
 def _in_transactions(commands):

@@ -5,6 +5,7 @@ import concurrent.futures
 import dataclasses
 import os
 import random
+import time
 import unittest
 
 from differential.cluster import table
@@ -65,17 +66,19 @@ class ClusterDifferentialTest(E2eTest):
         self.assertEqual({words: one for words, one in by_words.items() if one[:1] == b"-"}, {})
 
     def test_each_case_agrees_with_a_peer_or_has_a_reason(self):
-        judge, chance = Judge(), random.Random(SEED)
+        judge, chance = Judge.load(), random.Random(SEED)
         all_cases = cases_of(self.shared)
         compared, explained, unexplained = 0, collections.Counter(), []
         for state in STATES:
             cases = [case for case in all_cases if chance.randrange(100) < PERCENT]
             compared += len(cases)
+            start = time.monotonic()
             answers = self.on_all_sites(state.answers, cases)
+            seconds = time.monotonic() - start
             for case, ours, *theirs in zip(cases, *answers, strict=True):
-                if ours in theirs or any(judge.agree(case, ours, one) for one in theirs):
-                    continue
                 name = f"{state.name} {case}"
+                if ours in theirs or any(judge.agree(name, ours, one, seconds) for one in theirs):
+                    continue
                 if rule := judge.explanation(name, ours):
                     explained[rule] += 1
                 else:
@@ -83,7 +86,7 @@ class ClusterDifferentialTest(E2eTest):
                     unexplained.append("\n    ".join([name, *replies]))
 
         neither = explained.total() + len(unexplained)
-        kinds = collections.Counter(rule.kind for rule in explained.elements())
+        kinds = collections.Counter(row.rule for row in explained.elements())
         print(f"{neither} of {compared} cases ({neither / compared:.3%}) agree with neither peer")
         print(f"by rule: {dict(kinds)}; without a reason: {len(unexplained)}")
         if unexplained:

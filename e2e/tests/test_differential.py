@@ -2,13 +2,16 @@
 
 import os
 import random
+import signal
 import unittest
+from unittest import mock
 
 from differential import crowd, protocol
 from differential.commands import FAMILIES
 from differential.compare import Exceptions
 from differential.driver import Tester
-from differential.pair import Pair
+from differential.pair import Pair, exchange
+from differential.rules import Call
 from harness.node import Node
 from harness.settings import rounds
 from harness.suite import E2eTest, cases, expand_cases, slotmesh_only
@@ -51,6 +54,28 @@ class DifferentialTest(E2eTest):
         self.assertGreater(tester.compared, tester.sent / 5, "most sequences end early")
         self.assertLess(tester.errors, 0.7 * tester.compared, "the generator mostly makes errors")
 
+    def test_a_crash_of_slotmesh_fails_the_comparison(self):
+        victim = Node(self.settings, self.folder, cluster=False)
+        self.addCleanup(victim.release)
+        victim.start()
+        victim.expect_exit(-signal.SIGSEGV)
+        victim.expect_crash_report()
+        self.pair.clean()  # A new pair takes the peer's directives for the defaults.
+        pair = Pair(self.peer, victim)
+        self.addCleanup(pair.close)
+        self.addCleanup(self.peer.call, "CONFIG", "SET", "notify-keyspace-events", "")
+        self.addCleanup(self.peer.call, "FLUSHALL")
+
+        def crash_and_exchange(connections, commands):
+            os.kill(victim.process.pid, signal.SIGSEGV)
+            victim.process.wait(30)
+            return exchange(connections, commands)
+
+        with mock.patch("differential.driver.exchange", crash_and_exchange):
+            with self.assertRaisesRegex(AssertionError, r"\(crash\)"):
+                Tester(pair, self.exceptions, "lists", SEED).run(COMMANDS)
+        self.assertFalse(victim.is_running())
+
     def assert_none(self, reports):
         """Fails with the whole text of the reports; assertEqual would cut a long one."""
         if reports:
@@ -63,8 +88,7 @@ class DifferentialTest(E2eTest):
     def test_more_arguments_than_a_mebi(self):
         members = [b"%d" % number for number in range((1 << 20) + 24)]
         for command in ([b"SADD", b"s"], [b"DEL"], [b"RPUSH", b"l"]):
-            if not self.exceptions.holds("skip", [*command, b"<MANY>"]):
-                self.assertEqual(*self.pair.ask([[*command, *members]]), command)
+            self.assertEqual(*self.pair.ask([[*command, *members]]), command)
 
     def test_odd_requests_get_the_same_answers_and_a_close(self):
         """Bytes that no client library sends, and those of other protocols."""
@@ -75,7 +99,7 @@ class DifferentialTest(E2eTest):
             theirs, ours = (protocol.answer(node, request) for node in self.pair.nodes)
             if theirs == ours:
                 continue
-            if not self.exceptions.same([b"REQUEST", request], theirs, ours):
+            if not self.exceptions.same(Call([b"REQUEST", request]), theirs, ours):
                 differences.append(f"{request!r}\n    {theirs!r}\n    {ours!r}")
             self.pair.clean()  # What one of both has run is not to make further differences.
         self.assert_none(differences[:20])
@@ -107,9 +131,8 @@ class DifferentialTest(E2eTest):
             b"*1\r\n$536870913\r\n", b"*-1\r\nPING\r\n", b"*0\r\nPING\r\n", b'"unbalanced\r\n',
             b"SET a \"b\"c\r\n", b"\r\n\r\nPING\r\n", b"PING\r\n", b"+PING\r\n",
         ):
-            if self.exceptions.rule([b"REQUEST", request]) != "ignore":
-                replies = [self.raw(node, request) for node in self.pair.nodes]
-                self.assertEqual(replies[0], replies[1], request[:40])
+            replies = [self.raw(node, request) for node in self.pair.nodes]
+            self.assertEqual(replies[0], replies[1], request[:40])
 
     def raw(self, node, request):
         """All bytes that come back until the server closes or has answered the PING after it."""

@@ -52,10 +52,10 @@ class WithinOneDatabase:
     def __getattr__(self, name):
         return getattr(self._exceptions, name)
 
-    def holds(self, rule, command):
+    def skips(self, command):
         words = {word.upper() for word in command}
         outside = words & {b"DB", b"MOVE", b"SWAPDB", b"SELECT", b"OBJECT", b"DEBUG", b"MEMORY"}
-        return (rule == "skip" and bool(outside)) or self._exceptions.holds(rule, command)
+        return bool(outside) or self._exceptions.skips(command)
 
 
 class RelayedPairTest(SinglePortTest):
@@ -75,7 +75,7 @@ class RelayedPairTest(SinglePortTest):
         relayed = types.SimpleNamespace(port=other.single_port, host=other.host,
                                         connect=other.connect_single, is_running=other.is_running)
         cls.exceptions = Exceptions.load()
-        cls.pair = Pair(peer, relayed)
+        cls.pair = Pair(peer, relayed, cls.databases)
         cls.addClassCleanup(cls.pair.close)
 
     def compare_family(self, family, seed="1"):

@@ -20,6 +20,7 @@ _OPTIONS = {
     "enable-module-command": "yes",
     "cluster-replica-no-failover": "yes",
     "hz": "100",  # The peers end a blocking command only at their next tick.
+    "slowlog-log-slower-than": "-1",  # The machine's load would decide what the log holds.
 }
 # RESET undoes whatever a case has done to its connection. The echo separates the cases' replies.
 _END = encode(["RESET"]) + encode(["ECHO", "end of case"])

@@ -133,7 +133,6 @@ class Request:
     words: tuple[str, ...]
     kind: str  # The command's group, which tells the type of its keys.
     flags: frozenset[str]
-    tips: frozenset[str]
 
     @property
     def key_count(self) -> int:
@@ -163,7 +162,7 @@ def _words(argument: dict[bytes, Any]) -> list[str]:
 
 def _requests(info: list[Any], docs: dict[bytes, Any]) -> Iterator[Request]:
     name = info[0].decode().upper().replace("|", " ")
-    arity, flags, tips, subcommands = info[1], info[2], info[7], info[9]
+    arity, flags, subcommands = info[1], info[2], info[9]
     for subcommand in subcommands:
         yield from _requests(subcommand, docs[b"subcommands"][subcommand[0]])
     if subcommands and arity != -1:
@@ -172,7 +171,7 @@ def _requests(info: list[Any], docs: dict[bytes, Any]) -> Iterator[Request]:
     generated = [word for argument in docs.get(b"arguments", ()) for word in _words(argument)]
     words = (*name.split(), *(generated if given is None else given.split()))
     kind = _KINDS_BY_COMMAND.get(name, docs[b"group"].decode())
-    yield Request(name, words, kind, frozenset(flags), frozenset(tip.decode() for tip in tips))
+    yield Request(name, words, kind, frozenset(flags))
 
 
 def requests_of(node: Node) -> dict[str, Request]:

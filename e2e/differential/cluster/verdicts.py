@@ -1,77 +1,59 @@
-"""Whether slotmesh's replies to a case agree with a peer's, or have a reason to differ."""
+"""Whether slotmesh's replies to a case agree with a peer's, or have a reason to differ.
 
-import dataclasses
-import os
+A case's name is "STATE WAY KEYS COMMAND".
+"""
+
 import re
+from pathlib import Path
 
-from differential.cluster.cases import Case
-from harness.resp import RespError, parse_available
+from differential.compare import Exceptions
+from differential.replies import elements, split
+from differential.rows import Row, read_rows
+from differential.rules import RULES, Call
 
-_SCRIPT_NAME = re.compile(rb" script: \w+, on @")
-_PRODUCT_NAME = re.compile(rb"ERR This (Redis|Valkey) command is")
-_PATH = os.path.join(os.path.dirname(os.path.realpath(__file__)), "exceptions.txt")
-
-
-def _without_names(replies: bytes) -> bytes:
-    """Each peer names itself in an error, and Valkey omits the name of the script that failed."""
-    return _PRODUCT_NAME.sub(b"ERR This command is", _SCRIPT_NAME.sub(b" script: on @", replies))
-
-
-def _unordered(value: object) -> object:
-    return sorted(map(_unordered, value), key=repr) if isinstance(value, list) else repr(value)
+_EXPLANATIONS = ("fault", "mixed", "differs")
+# What surrounds the part of a transaction's replies that an explanation describes.
+_TRANSACTIONS = (
+    rb"\+OK\r\n\+QUEUED\r\n(?:\*1|\+QUEUED\r\n\*2\r\n:[01])\r\n(.*)",
+    rb"\+OK\r\n(.*)-EXECABORT Transaction discarded because of previous errors\.\r\n",
+)
+_LINE_END = re.compile(rb"( script: \w+, on @user_(script|function):\d+\.)?\r\n\Z")
 
 
-def _outline(value: object) -> str:
-    return f"-{value}" if isinstance(value, RespError) else "a value"
+def _own_reply(way: str, replies: bytes) -> bytes:
+    """The end of `replies` that answers the command itself."""
+    if not way.startswith("multi") or not replies:
+        return replies
+    last = split(replies)[-1]
+    return (elements(last) or [last])[-1]
 
 
-@dataclasses.dataclass(frozen=True)
-class Rule:
-    """A line of exceptions.txt."""
-
-    kind: str
-    pattern: re.Pattern[str]
-    reason: str
-
-
-def _rule(line: str) -> Rule:
-    text, _, reason = line.partition("  # ")
-    kind, _, pattern = text.partition(" ")
-    if kind not in ("varies", "fault", "mixed", "differs") or not pattern or not reason.strip():
-        raise ValueError(f"{_PATH}: want RULE PATTERN  # reason, not {line!r}")
-    return Rule(kind, re.compile(pattern, re.DOTALL), reason.strip())
+def _outcome(replies: bytes) -> bytes:
+    matches = (re.fullmatch(pattern, replies, re.DOTALL) for pattern in _TRANSACTIONS)
+    return _LINE_END.sub(b"", next((match[1] for match in matches if match), replies))
 
 
 class Judge:
-    """Applies the rules of exceptions.txt."""
+    """Applies the rows of exceptions.txt."""
 
-    def __init__(self) -> None:
-        with open(_PATH, encoding="utf-8") as file:
-            rules = [_rule(line) for line in file if line.strip() and not line.startswith("#")]
-        self._varying = [rule.pattern for rule in rules if rule.kind == "varies"]
-        self.explanations = [rule for rule in rules if rule.kind != "varies"]
+    def __init__(self, rows: list[Row]) -> None:
+        self.rows = rows
+        self.explanations = [row for row in rows if row.rule in _EXPLANATIONS]
+        self._exceptions = Exceptions(rows)
 
-    def agree(self, case: Case, ours: bytes, theirs: bytes) -> bool:
-        ours, theirs = _without_names(ours), _without_names(theirs)
-        if ours == theirs:
-            return True
-        request = case.request
-        if "nondeterministic_output" in request.tips or any(
-            pattern.fullmatch(request.name) for pattern in self._varying
-        ):
-            return self._outlines(case, ours) == self._outlines(case, theirs)
-        if "nondeterministic_output_order" in request.tips:
-            return _unordered(parse_available(ours)[0]) == _unordered(parse_available(theirs)[0])
-        return False
+    @classmethod
+    def load(cls) -> "Judge":
+        return cls(read_rows(Path(__file__).with_name("exceptions.txt"), (*RULES, *_EXPLANATIONS)))
 
-    @staticmethod
-    def _outlines(case: Case, replies: bytes) -> list[str]:
-        values, _ = parse_available(replies)
-        if case.way.after and values and isinstance(values[-1], list):
-            values += values.pop()
-        return [_outline(value) for value in values]
+    def agree(self, name: str, ours: bytes, theirs: bytes, seconds: float) -> bool:
+        """Both clusters stored the case's keys and answered it within `seconds`."""
+        _, way, _, command = name.split(" ", 3)
+        left, right = _own_reply(way, theirs), _own_reply(way, ours)
+        if theirs.removesuffix(left) != ours.removesuffix(right):
+            return False
+        return self._exceptions.same(Call(command.encode().split(), seconds), left, right)
 
-    def explanation(self, name: str, ours: bytes) -> Rule | None:
-        """The first rule that explains slotmesh's replies to the case with this name."""
-        description = f"{name}: {ours.decode('latin-1')}"
-        return next((rule for rule in self.explanations if rule.pattern.match(description)), None)
+    def explanation(self, name: str, ours: bytes) -> Row | None:
+        """The first row that explains slotmesh's replies."""
+        rows = (row for row in self.explanations if row.pattern.fullmatch(name.encode()))
+        return next((row for row in rows if row.ours.fullmatch(_outcome(ours))), None)
