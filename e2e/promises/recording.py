@@ -3,19 +3,23 @@
 promises/stored.py describes the cluster and its folder.
 """
 
+import contextlib
 import json
 import os
 import shutil
+import time
 import typing
 
+from harness.backups import seconds_of
 from harness.cluster import Cluster
 from harness.node import Node
+from harness.process import run
 from harness.resp import Connection
 from harness.settings import Settings
 from harness.slots import hash_slot
 from harness.waits import wait_until
 
-from promises import stored, whole
+from promises import shared, stored, whole
 
 Examples = dict[str, list[list[str]]]
 
@@ -25,6 +29,20 @@ redis.register_function('greet', function(keys, args) return 'hello ' .. args[1]
 redis.register_function{function_name = 'length', flags = {'no-writes'},
                         callback = function(keys) return redis.call('strlen', keys[1]) end}
 """
+_TENANT_LIBRARY = "#!lua name=own\nredis.register_function('greet', function() return 'hi' end)"
+# The arguments of `slotmesh`. promises/shared.py reads their effects.
+_SHARED_CHANGES = (
+    ("users", "set", "app", "on", ">first", ">revoked", "~app:*", "&news", "+@all", "-@dangerous"),
+    ("users", "set", "app", ">second", "<revoked", "(~cache:* +del)"),
+    ("users", "set", "reader", "on", ">word", "%R~*", "+get", "+set", "+config|get"),
+    ("users", "set", "disabled", "off", ">word", "+@all"),
+    ("users", "set", "deleted", "on", ">word", "+@all"),
+    ("users", "delete", "deleted"),
+    ("config", "set", "timeout", "777", "maxmemory-policy", "volatile-lru", "slowlog-max-len", "7"),
+    ("config", "reset", "slowlog-max-len"),
+    ("secret", "rotate"),
+)
+_DECADES_SECONDS = 60 * 365 * 24 * 3600
 
 # Key: the commands that make it, the key left out. Every type, in a small and in a large encoding.
 _SMALL: Examples = {
@@ -63,7 +81,7 @@ _LARGE: Examples = {
 
 _PLAIN = whole.Name(0)
 _LIMITED = whole.Name(1)
-_PRIVATE = whole.Name(0, "shop")
+_PRIVATE = shared.TENANT
 _MOVED = whole.Name(100)  # Above the directive `databases`.
 _EMPTY = whole.Name(2)
 _DELETED = whole.Name(3)
@@ -72,7 +90,7 @@ _FILLED = (_PLAIN, _LIMITED, _PRIVATE, _MOVED)
 _DATABASES: dict[whole.Name, tuple[int, list[str]]] = {
     _PLAIN: (0, []),
     _LIMITED: (1, ["--maxmemory", "5gb", "--maxmemory-policy", "allkeys-lfu"]),
-    _PRIVATE: (1, ["--maxmemory", "1mb"]),
+    _PRIVATE: (1, ["--maxmemory", "1mb", "--isolated"]),
     _MOVED: (1, ["--maxmemory", "32mb", "--maxmemory-policy", "noeviction"]),
     _EMPTY: (0, ["--maxmemory-policy", "allkeys-random"]),
     _DELETED: (0, []),
@@ -117,6 +135,8 @@ def _fill_base(cluster: Cluster) -> None:
             "removed": [["SET", "x"]],
         })
     _write_whole(first, _MOVED, {key: _SMALL[key] for key in ("fields expire", "stream")})
+    with whole.connect(first, _PRIVATE) as connection:
+        connection.call("FUNCTION", "LOAD", _TENANT_LIBRARY)
 
 
 def _fill_increment(cluster: Cluster) -> None:
@@ -158,19 +178,55 @@ def _indexes(cluster: Cluster, databases: dict[str, typing.Any]) -> dict[str, di
     }
 
 
-def _fill(cluster: Cluster) -> dict[str, typing.Any]:
+def _agree_on_secret(cluster: Cluster) -> None:
+    """The members agree on a secret while clients need a password, and keep it afterwards."""
+    cluster.nodes[-1].await_link()
+    with contextlib.ExitStack() as stack:
+        connections = [stack.enter_context(node.connect()) for node in cluster.nodes]
+        for connection in connections:
+            connection.call("CONFIG", "SET", "requirepass", "word")
+            connection.call("AUTH", "word")
+            stack.callback(connection.call, "CONFIG", "SET", "requirepass", "")
+        wait_until(lambda: all(one.call("CONFIG", "GET", "cluster-secret")[1]
+                               for one in connections), 60, "all have a secret", pause=0.5)
+
+
+def _start_backup(cluster: Cluster) -> None:
+    """The target is relative to each node's folder, so a copy of the cluster writes to its own."""
+    cluster.slotmesh("config", "set", "backup-upload-interval", 1000,
+                     "backup-keep", _DECADES_SECONDS, "backup-base-every", _DECADES_SECONDS,
+                     "backup-target", f"/proc/self/cwd/../{stored.CONTINUOUS_BACKUP}")
+
+
+def _await_backup(cluster: Cluster, folder: str) -> None:
+    words = ["backup", "list", os.path.join(folder, stored.CONTINUOUS_BACKUP), "-o", "json"]
+    goal = time.time() + 1  # A write counts from its shard's next mark.
+
+    def restorable() -> bool:
+        rows = json.loads(run([cluster.settings.cli_binary, *words]))["backups"]
+        return any(row["kind"] == "continuous" and seconds_of(row["to"]) > goal for row in rows)
+
+    wait_until(restorable, 30, "the continuous backup has all writes", pause=0.2)
+
+
+def _fill(cluster: Cluster, folder: str) -> dict[str, typing.Any]:
     """Forms the cluster, writes all examples, and returns the value for `contents.json`."""
     first, second, replica = cluster.nodes
     cluster.slotmesh("create", first.address, second.address)
     cluster.slotmesh("add-node", replica.address, "--replica-of", first.node_id())
     cluster.wait_healthy()
+    _agree_on_secret(cluster)
     whole.prepare(cluster.nodes, _DATABASES)
     _fill_base(cluster)
     _await_copies(cluster)
     for node in cluster.nodes:
         node.call("BGREWRITEAOF")
         node.await_idle()
+    _start_backup(cluster)
+    _await_backup(cluster, folder)
     _fill_increment(cluster)
+    for words in _SHARED_CHANGES:
+        cluster.slotmesh(*words)
     databases = whole.databases(cluster, first)
     indexes = _indexes(cluster, databases)
 
@@ -183,7 +239,18 @@ def _fill(cluster: Cluster) -> dict[str, typing.Any]:
 
     wait_until(are_dropped, 30, "the former owners have dropped the moved and the deleted keys")
     _await_copies(cluster)
-    return {**stored.contents(cluster.nodes), whole.DATABASES: databases, whole.INDEXES: indexes}
+    cluster.slotmesh("backup", "now", "--to", os.path.join(folder, stored.FULL_BACKUP))
+    _await_backup(cluster, folder)
+    return {
+        **stored.contents(cluster.nodes),
+        whole.DATABASES: databases,
+        whole.INDEXES: indexes,
+        shared.ENTRY: {
+            "config": shared.config(first),
+            "events": shared.events(cluster),
+            "secret": first.call("CONFIG", "GET", "cluster-secret")[1].decode(),
+        },
+    }
 
 
 def record(settings: Settings, folder: str, name: str) -> str:
@@ -191,7 +258,7 @@ def record(settings: Settings, folder: str, name: str) -> str:
     cluster = Cluster.of(settings, stored.nodes_in(settings, folder))
     try:
         cluster.start()
-        found = _fill(cluster)
+        found = _fill(cluster, folder)
         for node in cluster.nodes:
             node.call("SAVE")
         # The replica stops first, so that it cannot take over from its primary.
@@ -199,7 +266,9 @@ def record(settings: Settings, folder: str, name: str) -> str:
             node.stop()
         target = os.path.join(stored.CLUSTERS, name)
         shutil.rmtree(target, ignore_errors=True)
-        shutil.copytree(folder, target, ignore=shutil.ignore_patterns("log"))
+        shutil.copytree(folder, target)
+        for node in cluster.nodes:
+            os.remove(os.path.join(target, os.path.basename(node.folder), "log"))
     finally:
         cluster.close()
     with open(os.path.join(target, stored.CONTENTS), "w", encoding="utf-8") as file:

@@ -4,6 +4,8 @@ It has two primaries with an append-only file each, and a replica of the first. 
 in the files, so the nodes have ports of their own (harness.ports.FIXED). A stored cluster is a
 folder with the folders of its nodes, and `contents.json`. That file holds the result of contents().
 If the release has whole databases, it also holds the entries that promises/whole.py describes.
+If it has shared users, the file has the entry of promises/shared.py, and the folder has two backups
+of the same data.
 """
 
 import os
@@ -15,6 +17,8 @@ from harness.settings import Settings
 
 CLUSTERS = os.path.join(os.path.dirname(os.path.realpath(__file__)), "clusters")
 CONTENTS = "contents.json"
+FULL_BACKUP = "full-backup"
+CONTINUOUS_BACKUP = "continuous-backup"
 _PORTS = FIXED[:3]
 SMALL_MAX = 16  # Elements of a value in its small encoding.
 _OPTIONS = {

@@ -235,6 +235,8 @@ def _start(
     cluster.await_replica(member)
     for command in _EACH_TYPE:
         member.call_single(*command)
+    cluster.slotmesh("config", "set", "backup-upload-interval", 100)
+    cluster.slotmesh("backup", "start", "--to", os.path.join(folder, "backups"))
     unformed = TlsNode(Certificates(os.path.join(folder, "certificates")), settings, folder)
     stack.callback(unformed.release)
     unformed.start()

@@ -6,6 +6,7 @@ CONTRIBUTING.md says how a release adds to both.
 import contextlib
 import json
 import os
+import pathlib
 import re
 import shutil
 import typing
@@ -14,12 +15,15 @@ import unittest
 from harness.backups import BackupTest
 from harness.cluster import Cluster
 from harness.node import Node
+from harness.process import attempt, json_in
 from harness.settings import ROOT
+from harness.slots import hash_slot
 from harness.suite import E2eTest, cases, expand_cases, slotmesh_only
 from harness.waits import wait_until
-from promises import backups, stored, surface, whole
+from promises import backups, shared, stored, surface, whole
 
 Contents = dict[str, typing.Any]
+EXIT_NOT_LET_IN = 4
 
 
 def contents_of(release: str) -> Contents:
@@ -29,6 +33,7 @@ def contents_of(release: str) -> Contents:
 
 RELEASES = sorted(os.listdir(stored.CLUSTERS))
 WITH_DATABASES = [release for release in RELEASES if whole.DATABASES in contents_of(release)]
+WITH_SHARED = [release for release in RELEASES if shared.ENTRY in contents_of(release)]
 
 
 @slotmesh_only("its own promises")
@@ -100,6 +105,7 @@ class StoredClusterTest(E2eTest):
         expected = contents_of(release)
         databases = expected.pop(whole.DATABASES, None)
         expected.pop(whole.INDEXES, None)
+        expected.pop(shared.ENTRY, None)
         self.assert_none(stored.lost(expected, stored.contents(cluster.nodes)))
         if databases is None:
             return
@@ -107,6 +113,31 @@ class StoredClusterTest(E2eTest):
         for node in cluster.nodes:
             found = whole.databases(cluster, node)
             self.assert_none(whole.differences(databases, found, str(node.port)))
+
+    @cases(*WITH_SHARED)
+    def test_users_settings_namespaces_events_and_the_secret_stay(self, release: str) -> None:
+        cluster = self.open_cluster(release)
+        expected = contents_of(release)[shared.ENTRY]
+        whole.prepare(cluster.nodes, [shared.TENANT])
+        secret = pathlib.Path(self.path(f"secret-{release}"))
+        secret.write_text(expected["secret"], encoding="utf-8")
+        for node in cluster.nodes:
+            self.assert_none(stored.lost(expected["config"], shared.config(node), str(node.port)))
+            bus = f"{node.host}:{node.port + 10000}"
+            words = (self.settings.cli_binary, "nodes", "--bus", bus)
+            self.assertEqual(attempt(*words)[0], EXIT_NOT_LET_IN)
+            self.assertEqual(attempt(*words, "--secret-file", secret)[0], 0)
+        self.assertEqual(set(expected["events"]) - set(shared.events(cluster)), set())
+
+    @cases(*WITH_SHARED)
+    def test_the_continuous_backup_resumes(self, release: str) -> None:
+        cluster = self.open_cluster(release)
+        target = pathlib.Path(cluster.nodes[0].folder).with_name(stored.CONTINUOUS_BACKUP)
+        cluster.node_of(cluster.owners()[hash_slot("later")]).call("SET", "later", 1)
+        words = ("restore", target, "--match", "later", "--replace", "--dry-run", "-o", "json",
+                 "--server-binary", self.settings.node_binary)
+        wait_until(lambda: json_in(cluster.slotmesh(*words))["restored"] == 1, 30,
+                   "the backup has the new key", pause=0.5)
 
     @cases(*WITH_DATABASES)
     def test_the_replica_takes_over_the_databases(self, release: str) -> None:
@@ -153,10 +184,6 @@ class StoredClusterTest(E2eTest):
             self.assert_none(whole.differences(wanted, filled, port))
 
 
-if __name__ == "__main__":
-    unittest.main()
-
-
 @slotmesh_only("its own promises")
 @expand_cases
 class StoredBackupTest(BackupTest):
@@ -175,3 +202,29 @@ class StoredBackupTest(BackupTest):
         self.assertEqual(self.values("timeout"), ["77"])
         self.assertIsNotNone(self.log_in(node, "app", "word"))
         self.assertEqual(self.verify("--deep")["faults"], [])
+
+    def assert_restores_the_cluster(self, release: str, folder: str) -> None:
+        expected = contents_of(release)
+        self.target = os.path.join(stored.CLUSTERS, release, folder)
+        (node,) = self.form(1)
+        self.restore(node)
+        whole.prepare([node], [shared.TENANT])
+        keys = {key: value for some in expected["keys"].values() for key, value in some.items()}
+        wanted = {name: {**database, "address": node.address}
+                  for name, database in expected[whole.DATABASES].items()}
+        found = {**whole.databases(self.cluster, node), "ordinary": {"keys": stored.keys_of(node)}}
+        self.assertEqual(whole.differences({**wanted, "ordinary": {"keys": keys}}, found), [])
+        self.assertEqual(stored.lost(expected[shared.ENTRY]["config"], shared.config(node)), [])
+        self.assertEqual(self.verify("--deep")["faults"], [])
+
+    @cases(*WITH_SHARED)
+    def test_the_full_backup_of_a_release_restores(self, release: str) -> None:
+        self.assert_restores_the_cluster(release, stored.FULL_BACKUP)
+
+    @cases(*WITH_SHARED)
+    def test_the_continuous_backup_of_a_release_restores(self, release: str) -> None:
+        self.assert_restores_the_cluster(release, stored.CONTINUOUS_BACKUP)
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -106,13 +106,39 @@ class UpgradeTest(E2eTest):
             self.assertTrue(closed())
             self.assertEqual(sum(each.call("DBSIZE") for each in cluster.nodes), 100)
 
-    def test_nothing_is_shared_until_every_member_knows_how(self) -> None:
-        old, new = self.settings.old_node_binary, self.settings.node_binary
+    def test_users_are_shared_exactly_when_every_member_knows_how(self) -> None:
         cluster = Cluster(self.settings, self.path("shared"), 3, {"appendonly": "yes"})
         self.start_released(cluster)
-        first, _, last = cluster.nodes
         for node in cluster.nodes[:2]:
-            self.restart(node, new)
+            self.restart(node, self.settings.node_binary)
+        if cluster.nodes[-1].call("CONFIG", "GET", "cluster-wide-changes"):
+            self.assert_shares_while_mixed(cluster)
+        else:
+            self.assert_shares_only_after_the_upgrade(cluster)
+
+    def assert_shares_while_mixed(self, cluster: Cluster) -> None:
+        """The last node is old, and speaks protocol 5 or later."""
+        first, _, last = cluster.nodes
+        users = {b"default"}
+
+        def share_through(node: Node) -> None:
+            name = f"app{len(users)}"
+            users.add(name.encode())
+            wait_until(lambda: cluster.slotmesh("users", "set", name, "on", node=node), SECONDS,
+                       f"{node} accepts the change")
+            wait_until(lambda: all(set(one.call("ACL", "USERS")) == users for one in cluster.nodes),
+                       SECONDS, f"all nodes have {users}")
+
+        share_through(first)
+        share_through(last)
+        for program in (self.settings.node_binary, self.settings.old_node_binary):
+            self.restart(last, program)
+            share_through(last)
+
+    def assert_shares_only_after_the_upgrade(self, cluster: Cluster) -> None:
+        """The last node is old, and speaks a protocol below 5."""
+        old, new = self.settings.old_node_binary, self.settings.node_binary
+        first, _, last = cluster.nodes
         change = ("users", "set", "app", "on")
         for node in (first, last):
             code, output = attempt(self.settings.cli_binary, "--node", node.address, *change)
