@@ -84,7 +84,7 @@ bool HasPromtool() { return std::system("promtool --version >/dev/null 2>&1") ==
 
 TEST(Metrics, NumbersStandUnderTheirNamesAndLabels) {
   const std::string text = RenderMetrics(FullSnapshot());
-  EXPECT_THAT(text, HasSubstr("slotmesh_build_info{version=\"0.1.0\",node=\"abc\"} 1\n"));
+  EXPECT_THAT(text, HasSubstr("slotmesh_build_info{version=\"0.2.0\",node=\"abc\"} 1\n"));
   EXPECT_THAT(text, HasSubstr("slotmesh_uptime_seconds 12.5\n"));
   EXPECT_THAT(text, HasSubstr("slotmesh_memory_used_bytes 1099511627776\n"));
   EXPECT_THAT(text, HasSubstr("slotmesh_keys{database=\"3\"} 1\n"));

@@ -9,7 +9,7 @@ namespace slotmesh::admin {
 namespace {
 
 HealthReport Typical() {
-  return {.version = "0.1.0",
+  return {.version = "0.2.0",
           .keys = 5'000'000,
           .memory_bytes = 900'000'000,
           .memory_limit_bytes = 2'000'000'000,

@@ -80,7 +80,7 @@ inline MetricsSnapshot FullSnapshot() {
       {.name = "get", .rejected = 0, .failed = 2, .latency = three_calls},
       {.name = "config|set", .rejected = 0, .failed = 0, .latency = EmptyLatency()}};
   return {
-      .version = "0.1.0",
+      .version = "0.2.0",
       .node_id = "abc",
       .uptime_seconds = 12.5,
       .cpu_user_seconds = 0,

@@ -31,7 +31,7 @@ class FakeControl : public ClusterControl {
     for (const slots::NodeInfo& node : data_.nodes) {
       NodeState state{.id = node.id, .map_sequence = data_.version.sequence};
       const uint64_t number = node.port - 6999;
-      state.report = {.version = "0.1.0",
+      state.report = {.version = "0.2.0",
                       .keys = 1000 * number,
                       .memory_bytes = 1'500'000 * number,
                       .clients = 5,
