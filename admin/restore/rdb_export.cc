@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "admin/session/advice.h"
 #include "node/codec/crc64.h"
+#include "node/persist/chunk_packer.h"
 #include "node/persist/output_file.h"
 #include "node/persist/rdb_file_writer.h"
 #include "node/persist/rdb_save.h"
@@ -49,14 +50,14 @@ class RdbOutput {
 
   absl::Status WriteChunk() {
     const node::RdbChunk chunk = writer_.Take();
-    std::string packed;
-    node::PackStrings(chunk.bytes, chunk.strings, &packed);
+    const std::string_view packed = packer_.Pack(chunk);
     checksum_ = node::Crc64(checksum_, packed);
     return file_->Write(packed);
   }
 
   const std::unique_ptr<node::OutputFile> file_;
   node::RdbFileWriter writer_;
+  node::ChunkPacker packer_;
   OpaqueModules modules_;
   uint64_t checksum_ = 0;
 };

@@ -1,5 +1,6 @@
 #include "node/persist/rdb_save.h"
 
+#include "node/persist/chunk_packer.h"
 #include "node/persist/command_file_writer.h"
 
 namespace slotmesh::node {
@@ -97,12 +98,11 @@ absl::Status RdbSave::BeginModules(ModuleValues& modules) {
 void RdbSave::EncodeInChild(ModuleValues& modules, ChildEncoder::Send send) const {
   using Kind = EncodedPiece::Kind;
   const std::unique_ptr<SnapshotWriter> writer = MakeWriter(options_);
+  ChunkPacker packer;
   const auto flush = [&](Kind kind) {
     RdbChunk chunk = writer->Take();
     if (!options_.output.compress) chunk.strings.clear();
-    std::string packed;
-    PackStrings(chunk.bytes, chunk.strings, &packed);
-    send(kind, static_cast<uint32_t>(chunk.keys), packed);
+    send(kind, static_cast<uint32_t>(chunk.keys), packer.Pack(chunk));
   };
   bool open = true;
   writer->set_drain([&] {
