@@ -24,12 +24,11 @@ namespace slotmesh::admin {
 struct KeyState {
   int database = 0;
   std::string key;
-  std::string payload;          // Of DUMP; empty: there is no such key.
-  int64_t ttl_ms = 0;           // 0: none.
-  bool absolute_ttl = false;    // `ttl_ms` is a Unix time.
-  bool is_text = false;         // `payload` is the value of a string, which SET takes faster.
-  bool may_be_written = false;  // ClusterWriter has sent it before, and got no confirmation.
-  bool goes_alone = false;      // ClusterWriter has tried it in one request with others, in vain.
+  std::string payload;        // Of DUMP; empty: there is no such key.
+  int64_t ttl_ms = 0;         // 0: none.
+  bool absolute_ttl = false;  // `ttl_ms` is a Unix time.
+  bool is_text = false;       // `payload` is the value of a string, which SET takes faster.
+  std::optional<slots::Slot> slot = {};  // The hash slot of `key`, if it is known already.
 };
 
 // Returns the databases that INFO lists with keys.

@@ -1,14 +1,8 @@
 #include "admin/import/writer.h"
 
-#include <algorithm>
 #include <utility>
 
-#include "absl/container/inlined_vector.h"
-#include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
-#include "admin/import/plain_copy.h"
-#include "node/resp/errors.h"
-#include "node/resp/request_text.h"
 #include "slots/hash_slot.h"
 #include "slots/strings.h"
 
@@ -17,61 +11,15 @@ namespace {
 
 constexpr absl::Duration kWriterPause = absl::Milliseconds(100);
 constexpr const char* kScannedAtOnce = "1000";
-constexpr const char* kWaitMillis = "250";  // Below any timeout of the connection.
-constexpr std::string_view kNoCopies = "NOREPLICAS ";
 
-bool RefusesPayload(std::string_view error) {
-  return error == node::errors::kBadPayload || error == node::errors::kBadDataFormat;
-}
-
-void AppendSet(const KeyState& state, ClusterWriter::Action action, std::string* requests) {
-  const std::string ttl = state.ttl_ms > 0 ? absl::StrCat(state.ttl_ms) : "";
-  absl::InlinedVector<std::string_view, 6> words = {"SET", state.key, state.payload};
-  if (action == ClusterWriter::Action::kAdd) words.emplace_back("NX");
-  if (!ttl.empty()) words.insert(words.end(), {state.absolute_ttl ? "PXAT" : "PX", ttl});
-  node::AppendRequest(*requests, words);
-}
-
-void AppendChange(const KeyState& state, ClusterWriter::Action action, std::string* requests) {
-  using Action = ClusterWriter::Action;
-  if (action == Action::kLookUp) return node::AppendRequest(*requests, {"EXISTS", state.key});
-  if (state.is_text) return AppendSet(state, action, requests);
-  if (state.payload.empty()) return node::AppendRequest(*requests, {"DEL", state.key});
-  const std::string ttl = absl::StrCat(state.ttl_ms);
-  std::vector<std::string_view> words = {"RESTORE", state.key, ttl, state.payload};
-  if (action == Action::kReplace) words.emplace_back("REPLACE");
-  if (state.absolute_ttl) words.emplace_back("ABSTTL");
-  node::AppendRequest(*requests, words);
-}
-
-void AppendRun(absl::Span<const int> run, const std::vector<KeyState>& states,
-               ClusterWriter::Action action, std::string* requests) {
-  std::vector<std::string_view> words = {action == ClusterWriter::Action::kAdd ? "MSETNX" : "MSET"};
-  words.reserve(1 + 2 * run.size());
-  for (const int index : run) {
-    const KeyState& state = states[static_cast<size_t>(index)];
-    words.insert(words.end(), {state.key, state.payload});
+std::vector<PendingKey> PendingKeysOf(std::vector<KeyState>& states, bool clustered) {
+  std::vector<PendingKey> keys;
+  keys.reserve(states.size());
+  for (KeyState& state : states) {
+    PendingKey& key = keys.emplace_back(PendingKey{.state = &state});
+    if (clustered) key.slot = state.slot.has_value() ? *state.slot : slots::HashSlot(state.key);
   }
-  node::AppendRequest(*requests, words);
-}
-
-// The reply says whether the server would take a write to `key`.
-absl::StatusOr<node::ReplyValue> AskEmptyWrite(RespClient& client, const std::string& key) {
-  return client.Ask({"SETRANGE", key, "0", ""});
-}
-
-void MarkUnconfirmed(const std::vector<int>& asked, ClusterWriter::Action action,
-                     std::vector<KeyState>* states) {
-  for (const int index : asked) {
-    if (index >= 0)
-      (*states)[static_cast<size_t>(index)].may_be_written = action == ClusterWriter::Action::kAdd;
-  }
-}
-
-bool SaysKeyExists(const node::ReplyValue& reply, ClusterWriter::Action action) {
-  if (reply.is_error()) return reply.text.starts_with("BUSYKEY ");
-  if (action == ClusterWriter::Action::kAdd) return reply.is_null();
-  return action == ClusterWriter::Action::kLookUp && reply.integer > 0;
+  return keys;
 }
 
 }  // namespace
@@ -101,244 +49,67 @@ absl::Status ClusterWriter::Find() {
   return last;
 }
 
-absl::StatusOr<ClusterWriter::Owner*> ClusterWriter::OwnerOf(const KeyState& state) {
-  const int index = routes_->owner[slots::HashSlot(state.key)];
-  if (index == Routes::kNobody) return absl::UnavailableError("nobody has the key's slot");
-  const auto found = owners_.find(index);
-  if (found != owners_.end()) return &found->second;
-  const HostPort& address = routes_->primaries[static_cast<size_t>(index)];
+absl::Status ClusterWriter::Connect(int owner) {
+  if (owner == Routes::kNobody) return absl::UnavailableError("nobody has the key's slot");
+  if (owners_.contains(owner)) return absl::OkStatus();
+  const HostPort& address = routes_->primaries[static_cast<size_t>(owner)];
   absl::StatusOr<RespClient> client = env_.open(address);
   if (!client.ok()) return client.status();
-  return &owners_.emplace(index, Owner{.address = address, .client = *std::move(client)})
-              .first->second;
+  absl::StatusOr<RespClient> probe = env_.open(address);
+  if (!probe.ok()) return probe.status();
+  owners_.try_emplace(owner, target(), address, *std::move(client), *std::move(probe), env_.now);
+  return absl::OkStatus();
 }
 
-absl::Status ClusterWriter::Select(RespClient& client, int database) const {
-  const absl::StatusOr<node::ReplyValue> reply = client.Ask({"SELECT", absl::StrCat(database)});
-  if (!reply.ok() || !reply->is_error()) return reply.status();
-  if (IsTransientError(reply->text)) return absl::UnavailableError(reply->text);
-  if (reply->text.starts_with("NOPERM ")) {
-    return absl::FailedPreconditionError(absl::StrCat(env_.name, ": ", reply->text));
-  }
-  return absl::FailedPreconditionError(absl::StrCat(
-      env_.name, " has no database ", database, " (", reply->text, "). ",
-      routes_->clustered
-          ? "Raise cluster-databases. To fill whole databases, give a single port as --node"
-          : "Raise its directive databases"));
-}
-
-// SELECT is not pipelined, because the writes behind a refused one would reach another database.
-absl::Status ClusterWriter::Enter(Owner& owner, const KeyState& state, Action action) const {
-  if (owner.database != state.database) {
-    if (absl::Status done = Select(owner.client, state.database); !done.ok()) return done;
-    owner.database = state.database;
-    owner.probed = false;
-  }
-  if (action == Action::kLookUp || std::exchange(owner.probed, true)) return absl::OkStatus();
-  if (!routes_->clustered) {
-    if (absl::Status ready = AwaitCopies(owner, state.key); !ready.ok()) return ready;
-  }
-  const absl::StatusOr<node::ReplyValue> replicas = owner.client.Ask({"WAIT", "0", "0"});
-  owner.has_replica = replicas.ok() && replicas->integer > 0;
-  return replicas.status();
-}
-
-// The single port holds a synced write for two node timeouts before it replies NOREPLICAS, and
-// reads nothing more meanwhile. A batch would time out, so one small write waits in its place.
-absl::Status ClusterWriter::AwaitCopies(Owner& owner, const std::string& key) const {
-  absl::StatusOr<bool> lacks = LacksCopies(owner, key);
-  if (!lacks.ok() || !*lacks) return lacks.status();
-  const auto async = owner.client.Ask({"CLIENT", "WRITE-SAFETY", "async"});
-  lacks = async.ok() ? LacksCopies(owner, key) : async.status();
-  if (!lacks.ok() || !*lacks) return lacks.status();
-  return absl::FailedPreconditionError(
-      absl::StrCat("the shard of database ", owner.database,
-                   " has too few replicas to accept writes (NOREPLICAS). Start its replicas, or "
-                   "lower min-in-sync or min-replicas-to-write"));
-}
-
-absl::StatusOr<bool> ClusterWriter::LacksCopies(Owner& owner, const std::string& key) const {
-  const absl::Time end = env_.now() + kPatience;
-  absl::StatusOr<node::ReplyValue> reply = AskEmptyWrite(owner.client, key);
-  while (absl::IsDeadlineExceeded(reply.status()) && env_.now() < end) reply = owner.client.Next();
-  if (reply.ok()) return reply->is_error() && reply->text.starts_with(kNoCopies);
-  if (!absl::IsDeadlineExceeded(reply.status())) return reply.status();
-  return absl::UnavailableError(
-      absl::StrCat("the shard of database ", owner.database,
-                   " has no primary, or fewer live nodes than min-in-sync"));
-}
-
-// Small strings without an expiry go by MSET, which saves work at both ends. slotmesh saves
-// keys slot by slot, so its files give long runs.
-size_t ClusterWriter::RunLength(absl::Span<const int> asked,
-                                const std::vector<KeyState>& states) const {
-  constexpr size_t kRunKeysMax = 100;
-  constexpr size_t kRunValueBytesMax = 1024;
-  size_t length = 0;
-  slots::Slot slot = 0;
-  for (const int index : asked.first(std::min(asked.size(), kRunKeysMax))) {
-    if (index < 0) break;
-    const KeyState& state = states[static_cast<size_t>(index)];
-    if (!state.is_text || state.ttl_ms > 0 || state.goes_alone ||
-        state.payload.size() > kRunValueBytesMax)
-      break;
-    const slots::Slot own = routes_->clustered ? slots::HashSlot(state.key) : 0;
-    if (length > 0 && own != slot) break;
-    slot = own;
-    ++length;
-  }
-  return std::max<size_t>(length, 1);
-}
-
-// The owner works on the first requests while this thread writes the next ones.
-absl::Status ClusterWriter::SendChanges(Owner& owner, const std::vector<KeyState>& states,
-                                        Action action) const {
-  constexpr size_t kSentAtOnceBytes = 32 << 10;
-  owner.run_lengths.clear();
-  for (absl::Span<const int> rest = owner.asked; !rest.empty();) {
-    const absl::Span<const int> run =
-        rest.first(owner.run_lengths.emplace_back(RunLength(rest, states)));
-    rest.remove_prefix(run.size());
-    if (run.size() > 1) {
-      AppendRun(run, states, action, &owner.requests);
-    } else if (run[0] >= 0) {
-      AppendChange(states[static_cast<size_t>(run[0])], action, &owner.requests);
-    }
-    if (owner.requests.size() < kSentAtOnceBytes) continue;
-    if (absl::Status sent = owner.client.Send(owner.requests); !sent.ok()) return sent;
-    owner.requests.clear();
-  }
-  return owner.client.Send(owner.requests);
-}
-
-absl::StatusOr<ClusterWriter::Outcome> ClusterWriter::Judge(const Owner& owner,
-                                                            const node::ReplyValue& reply,
-                                                            KeyState& state,
-                                                            const Wish& wish) const {
-  if (SaysKeyExists(reply, wish.action)) {
-    if (state.may_be_written) return Outcome::kWritten;
-    wish.existing->push_back(state.key);
-    return Outcome::kNeedsNoWrite;
-  }
-  if (!reply.is_error())
-    return wish.action == Action::kLookUp ? Outcome::kNeedsNoWrite : Outcome::kWritten;
-  if (RefusesPayload(reply.text) && RewriteHashForRedis(&state.payload)) return Outcome::kTryAgain;
-  if (RefusesPayload(reply.text) && wish.unreadable != nullptr) {
-    wish.unreadable->push_back(state.key);
-    return Outcome::kNeedsNoWrite;
-  }
-  return absl::FailedPreconditionError(absl::StrCat(
-      env_.name, " refuses the key \"", absl::CHexEscape(state.key), "\"",
-      routes_->clustered ? " on " + ToText(owner.address) : "", ": ", reply.text,
-      RefusesPayload(reply.text) ? ". The value needs a newer server or a module" : ""));
-}
-
-absl::Status ClusterWriter::ReadReplies(Owner& owner, std::vector<KeyState>& states,
-                                        std::vector<bool>* again, std::vector<size_t>* written,
-                                        std::string* why, const Wish& wish) {
-  absl::Status refused;
-  for (absl::Span<const int> rest = owner.asked; const size_t length : owner.run_lengths) {
-    const absl::Span<const int> run = rest.first(length);
-    rest.remove_prefix(length);
-    const absl::StatusOr<node::ReplyValue> reply = owner.client.Next();
-    if (!reply.ok()) return reply.status();
-    if (length > 1) {
-      // MSET replies OK, and MSETNX 1. Otherwise nothing is written, and each key tells its own
-      // cause.
-      const bool taken =
-          !reply->is_error() && (wish.action == Action::kReplace || reply->integer == 1);
-      for (const int index : run) states[static_cast<size_t>(index)].goes_alone = !taken;
-      if (taken) written->insert(written->end(), run.begin(), run.end());
-    }
-    if (reply->is_error() && IsTransientError(reply->text)) {
-      *why = reply->text;
-      owner.lacks_copies = owner.lacks_copies || reply->text.starts_with(kNoCopies);
-    } else if (run[0] < 0 && reply->is_error()) {
-      refused = absl::FailedPreconditionError(absl::StrCat(env_.name, " says: ", reply->text));
-    } else if (run[0] >= 0 && length == 1) {
-      const auto index = static_cast<size_t>(run[0]);
-      const absl::StatusOr<Outcome> outcome = Judge(owner, *reply, states[index], wish);
-      if (!outcome.ok()) refused = outcome.status();
-      if (outcome.ok() && *outcome == Outcome::kWritten) written->push_back(index);
-      if (outcome.ok() && *outcome == Outcome::kNeedsNoWrite) (*again)[index] = false;
-    }
-  }
-  return refused;
-}
-
-absl::Status ClusterWriter::Confirm(Owner& owner, const std::string& key) const {
-  for (const absl::Time end = env_.now() + kReplicaPatience; env_.now() < end;) {
-    const absl::StatusOr<node::ReplyValue> replicas = owner.client.Ask({"WAIT", "1", kWaitMillis});
-    if (!replicas.ok() || replicas->integer > 0) return replicas.status();
-    if (replicas->is_error()) return absl::UnavailableError(replicas->text);
-  }
-  owner.has_replica = false;
-  const absl::StatusOr<node::ReplyValue> reply = AskEmptyWrite(owner.client, key);
-  if (!reply.ok() || !reply->is_error() || !IsTransientError(reply->text)) return reply.status();
-  return absl::UnavailableError(reply->text);
-}
-
-absl::StatusOr<std::string> ClusterWriter::TryOnce(std::vector<KeyState>* states,
-                                                   const Wish& wish) {
+absl::StatusOr<std::string> ClusterWriter::TryOnce(std::vector<PendingKey>& keys,
+                                                   const WriteOptions& options) {
+  std::map<int, std::vector<PendingKey*>> shares;
+  for (PendingKey& key : keys) shares[routes_->owner[key.slot]].push_back(&key);
   std::string why;
-  std::vector<bool> again(states->size(), true);
-  for (size_t i = 0; i < states->size(); ++i) {
-    const KeyState& state = (*states)[i];
-    const absl::StatusOr<Owner*> owner = OwnerOf(state);
-    if (!owner.ok()) {
-      why = ToStd(owner.status().message());
+  for (const auto& [owner, share] : shares) {
+    if (const absl::Status connected = Connect(owner); !connected.ok()) {
+      why = ToStd(connected.message());
       continue;
     }
-    if (const absl::Status entered = Enter(**owner, state, wish.action); !entered.ok()) {
-      owners_.clear();  // Nothing has been sent, and a reply may be outstanding.
-      if (absl::IsFailedPrecondition(entered)) return entered;
-      return std::string(entered.message());
-    }
-    (*owner)->asked.push_back(static_cast<int>(i));
+    const absl::Status entered = owners_.at(owner).Enter(*share.front()->state, options.action);
+    if (entered.ok()) continue;
+    owners_.erase(owner);
+    if (absl::IsFailedPrecondition(entered)) return entered;
+    return std::string(entered.message());
   }
-  for (auto& [index, owner] : owners_) {
-    if (SendChanges(owner, *states, wish.action).ok()) continue;
-    why = "a connection broke";
-    MarkUnconfirmed(std::exchange(owner.asked, {}), wish.action, states);
-    owner.run_lengths.clear();
+  absl::Status refused;
+  const auto drop_if_failed = [&](int owner, const absl::Status& status) {
+    if (status.ok()) return;
+    if (absl::IsFailedPrecondition(status)) refused.Update(status);
+    why = ToStd(status.message());
+    for (PendingKey* key : shares.at(owner))
+      key->may_be_written = options.action == WriteAction::kAdd;
+    owners_.erase(owner);
+  };
+  // All owners get their keys before any reply is read, so that they work in parallel.
+  for (const auto& [owner, share] : shares) {
+    if (owners_.contains(owner))
+      drop_if_failed(owner, owners_.at(owner).Send(share, options.action));
   }
-  for (auto& [index, owner] : owners_) {
-    std::vector<size_t> written;
-    absl::Status read = ReadReplies(owner, *states, &again, &written, &why, wish);
-    if (absl::IsFailedPrecondition(read)) return read;
-    if (read.ok() && owner.has_replica && !written.empty())
-      read = Confirm(owner, (*states)[written.back()].key);
-    if (read.ok()) {
-      for (const size_t i : written) again[i] = false;
-    } else {
-      why = ToStd(read.message());
-      MarkUnconfirmed(owner.asked, wish.action, states);
-    }
-    owner.asked.clear();
-    owner.requests.clear();
-    if (!std::exchange(owner.lacks_copies, false)) continue;
-    // The only one there is: it confirms what it has.
-    node::AppendRequest(owner.requests, {"CLIENT", "WRITE-SAFETY", "async"});
-    owner.asked.push_back(-1);
+  for (const auto& [owner, share] : shares) {
+    if (owners_.contains(owner)) drop_if_failed(owner, owners_.at(owner).Receive(options, &why));
   }
-  size_t kept = 0;
-  for (size_t i = 0; i < states->size(); ++i) {
-    if (again[i]) std::swap((*states)[kept++], (*states)[i]);
-  }
-  states->resize(kept);
+  if (!refused.ok()) return refused;
   return why;
 }
 
-absl::Status ClusterWriter::Write(std::vector<KeyState> states, const Wish& wish) {
+absl::Status ClusterWriter::Write(std::vector<KeyState> states, const WriteOptions& options) {
   const absl::Time begin = env_.now();
   if (!routes_) {
     if (const absl::Status found = Find(); !found.ok()) return found;
   }
+  std::vector<PendingKey> keys = PendingKeysOf(states, routes_->clustered);
   while (true) {
-    const absl::StatusOr<std::string> why = TryOnce(&states, wish);
+    const absl::StatusOr<std::string> why = TryOnce(keys, options);
     if (!why.ok()) return why.status();
-    if (states.empty()) return absl::OkStatus();
-    if (env_.now() - begin > kPatience) {
+    std::erase_if(keys, [](const PendingKey& key) { return key.done; });
+    if (keys.empty()) return absl::OkStatus();
+    if (env_.now() - begin > kWritePatience) {
       return absl::UnavailableError(absl::StrCat(env_.name, " does not take writes: ", *why));
     }
     if (why->empty() || why->starts_with(kNoCopies)) continue;
@@ -365,7 +136,8 @@ absl::StatusOr<uint64_t> ClusterWriter::CountKeys(const std::set<int>& databases
     absl::StatusOr<RespClient> client = env_.open(primary);
     if (!client.ok()) return client.status();
     for (const int database : databases) {
-      const absl::Status selected = database == 0 ? absl::OkStatus() : Select(*client, database);
+      const absl::Status selected =
+          database == 0 ? absl::OkStatus() : SelectOnTarget(*client, database, target());
       if (!selected.ok()) return selected;
       const absl::StatusOr<node::ReplyValue> keys = client->Ask({"DBSIZE"});
       if (!keys.ok()) return keys.status();
@@ -402,7 +174,7 @@ absl::Status ClusterWriter::ForEachKey(
   while (true) {
     absl::Status status = Find();
     if (status.ok()) status = ScanAll(database, visit);
-    if (status.ok() || env_.now() - begin > kPatience) return status;
+    if (status.ok() || env_.now() - begin > kWritePatience) return status;
     env_.sleep(kWriterPause);
   }
 }

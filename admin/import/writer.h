@@ -2,9 +2,7 @@
 //
 // Used by one thread. Blocks until every key has it: a key's owner that moved, is replaced or is
 // away for a while is asked for again. That can be done twice without harm, so a connection that
-// breaks costs nothing but time. A key counts as written once a replica has it too, if its owner
-// has one that answers. The writer uses WAIT for that, because one synced write would change how
-// the shard fails over from then on.
+// breaks costs nothing but time. This class routes and retries. An OwnerLink talks to each owner.
 #ifndef SLOTMESH_ADMIN_IMPORT_WRITER_H_
 #define SLOTMESH_ADMIN_IMPORT_WRITER_H_
 
@@ -21,6 +19,7 @@
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
 #include "absl/types/span.h"
+#include "admin/import/owner_link.h"
 #include "admin/import/routes.h"
 #include "admin/import/source.h"
 
@@ -38,22 +37,9 @@ class ClusterWriter {
   };
   explicit ClusterWriter(Environment environment) : env_(std::move(environment)) {}
 
-  enum class Action : uint8_t {
-    kReplace,
-    kAdd,     // Leaves an existing key alone. One that it has sent twice counts as added.
-    kLookUp,  // Changes nothing.
-  };
-  struct Wish {
-    Action action = Action::kReplace;
-    // If given, it gets the keys whose payload the owner cannot load, which are then no error.
-    std::vector<std::string>* unreadable = nullptr;
-    // Gets the keys that kAdd and kLookUp find. REQUIRES for those: it is given.
-    std::vector<std::string>* existing = nullptr;
-  };
-
-  // UNAVAILABLE with the last reason if no owner took a key for kPatience; what a server refuses
-  // for good is an error with the key. REQUIRES: all states are of one database.
-  absl::Status Write(std::vector<KeyState> states, const Wish& wish);
+  // UNAVAILABLE with the last reason if no owner took a key for kWritePatience; what a server
+  // refuses for good is an error with the key. REQUIRES: all states are of one database.
+  absl::Status Write(std::vector<KeyState> states, const WriteOptions& options);
 
   // False for a standalone server and for a single port.
   absl::StatusOr<bool> IsClustered();
@@ -70,56 +56,21 @@ class ClusterWriter {
                           const std::function<void(absl::Span<const node::ReplyValue>)>& visit);
 
  private:
-  static constexpr absl::Duration kPatience = absl::Minutes(1);
-  // Longer than the default node timeout, after which a primary that is cut off refuses writes.
-  static constexpr absl::Duration kReplicaPatience = absl::Seconds(5);
-
-  enum class Outcome : uint8_t { kWritten, kNeedsNoWrite, kTryAgain };
-
-  struct Owner {
-    HostPort address;
-    RespClient client;
-    int database = 0;           // That the client is in.
-    bool lacks_copies = false;  // It has just said so.
-    bool probed = false;        // Enter has asked about the copies of `database`.
-    bool has_replica = false;   // One that confirms writes.
-    // Sent to it and not answered: the keys by their index, -1 for what sets up the connection.
-    std::vector<int> asked;
-    std::vector<size_t> run_lengths;  // For each request, its number of elements of `asked`.
-    std::string requests;
-  };
-
+  WriteTarget target() const { return {env_.name, routes_->clustered}; }
   absl::Status Find();
-  absl::Status Select(RespClient& client, int database) const;
   // Sets *denied if a primary refuses to count.
   absl::StatusOr<uint64_t> CountKeys(const std::set<int>& databases, bool* denied);
-  // Makes the connection ready for writes to the database of `state`.
-  absl::Status Enter(Owner& owner, const KeyState& state, Action action) const;
-  absl::Status AwaitCopies(Owner& owner, const std::string& key) const;
-  // True if a write to `key` that changes nothing gets NOREPLICAS. Waits for up to kPatience.
-  absl::StatusOr<bool> LacksCopies(Owner& owner, const std::string& key) const;
   absl::Status ScanAll(int database,
                        const std::function<void(absl::Span<const node::ReplyValue>)>& visit);
-  absl::StatusOr<Owner*> OwnerOf(const KeyState& state);
-  // One try for all. Those that have to be tried again are left in *states; why, if any.
-  // A payload that was rewritten for the target needs no reason.
-  absl::StatusOr<std::string> TryOnce(std::vector<KeyState>* states, const Wish& wish);
-  // The number of keys at the front of `asked` that one request can carry.
-  size_t RunLength(absl::Span<const int> asked, const std::vector<KeyState>& states) const;
-  absl::Status SendChanges(Owner& owner, const std::vector<KeyState>& states, Action action) const;
-  // Judges the reply to a request with one key. An error is a refusal for good.
-  absl::StatusOr<Outcome> Judge(const Owner& owner, const node::ReplyValue& reply, KeyState& state,
-                                const Wish& wish) const;
-  // Clears `again` for the keys that need no write, and lists those that the owner has written.
-  absl::Status ReadReplies(Owner& owner, std::vector<KeyState>& states, std::vector<bool>* again,
-                           std::vector<size_t>* written, std::string* why, const Wish& wish);
-  // OK once a replica has the connection's writes, or if none answers and the owner still serves
-  // `key`.
-  absl::Status Confirm(Owner& owner, const std::string& key) const;
+  // Adds the primary with this index in routes_ to owners_, unless it is there.
+  absl::Status Connect(int owner);
+  // Tries each key once, and returns why some are not done. The reason is empty if those keys only
+  // need another form of request.
+  absl::StatusOr<std::string> TryOnce(std::vector<PendingKey>& keys, const WriteOptions& options);
 
   const Environment env_;
   std::optional<Routes> routes_;
-  std::map<int, Owner> owners_;  // By their index in routes_.
+  std::map<int, OwnerLink> owners_;  // By their index in routes_.
 };
 
 }  // namespace slotmesh::admin

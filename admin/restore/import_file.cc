@@ -34,7 +34,7 @@ absl::StatusOr<ImportedFile> ImportFile(const std::string& path,
   absl::Status done = writer.CheckRoom(databases, replace);
   if (done.ok()) done = LibraryCopy(cluster, replace).Sync(notes->libraries);
   if (!done.ok()) return done;
-  KeyBatches batches(writer, ClusterWriter::Action::kReplace, counts.copied, go_on);
+  KeyBatches batches(writer, WriteAction::kReplace, counts.copied, go_on);
   const auto copy = [&](int database, const node::Entry& entry) {
     return entry.IsExpired(now_ms) ? absl::OkStatus() : batches.Add(database, entry);
   };

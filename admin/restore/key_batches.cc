@@ -16,7 +16,8 @@ constexpr char kResumeAdvice[] =
 
 }  // namespace
 
-absl::Status KeyBatches::Add(int database, const node::Entry& entry) {
+absl::Status KeyBatches::Add(int database, const node::Entry& entry,
+                             std::optional<slots::Slot> hash_slot) {
   const bool full = states_.size() >= kKeysMax || bytes_ >= kBytesMax;
   if (full || (!states_.empty() && states_.back().database != database)) {
     if (absl::Status sent = Send(); !sent.ok()) return sent;
@@ -26,10 +27,11 @@ absl::Status KeyBatches::Add(int database, const node::Entry& entry) {
                .key = std::string(entry.key()),
                .ttl_ms = entry.has_expiry() ? entry.expiry() : 0,
                .absolute_ttl = entry.has_expiry(),
-               .is_text = sends_text_ && entry.is_string() && !entry.has_metadata()});
+               .is_text = sends_text_ && entry.is_string() && !entry.has_metadata(),
+               .slot = hash_slot});
   if (node::IntText scratch; state.is_text) {
     state.payload = entry.string_bytes(scratch);
-  } else if (action_ != ClusterWriter::Action::kLookUp) {
+  } else if (action_ != WriteAction::kLookUp) {
     state.payload = node::DumpEntry(entry, /*compress=*/true, database);
   }
   bytes_ += state.key.size() + state.payload.size();
@@ -52,7 +54,7 @@ absl::Status KeyBatches::Send() {
   if (absl::Status done = Await(); !done.ok()) return done;
   // During look-ups the caller uses the writer too. And `go_on` may block signals at its first
   // call, which must precede all threads.
-  const bool overlaps = action_ != ClusterWriter::Action::kLookUp && progress_.copied > 0;
+  const bool overlaps = action_ != WriteAction::kLookUp && progress_.copied > 0;
   sent_ = states_.size();
   bytes_ = 0;
   written_ = std::async(overlaps ? std::launch::async : std::launch::deferred,
@@ -67,7 +69,7 @@ absl::Status KeyBatches::Send() {
 absl::Status KeyBatches::Await() {
   if (!written_.valid()) return absl::OkStatus();
   if (absl::Status done = written_.get(); !done.ok()) {
-    if (action_ == ClusterWriter::Action::kLookUp) return done;
+    if (action_ == WriteAction::kLookUp) return done;
     const std::string copied = progress_.copied == 0
                                    ? "Some keys may be copied"
                                    : absl::StrCat("At least ", progress_.copied, " of ",
@@ -80,7 +82,7 @@ absl::Status KeyBatches::Await() {
   if (existing_ == 0 && !found_.empty()) first_existing_ = found_.front();
   existing_ += std::exchange(found_, {}).size();
   if (go_on_(progress_)) return absl::OkStatus();
-  if (action_ == ClusterWriter::Action::kLookUp) {
+  if (action_ == WriteAction::kLookUp) {
     return absl::CancelledError("interrupted before anything was changed");
   }
   if (progress_.copied == progress_.keys) return absl::OkStatus();

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <future>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -25,14 +26,15 @@ class KeyBatches {
   static constexpr size_t kBytesMax = 8 << 20;
 
   // Borrows `writer` and `go_on`, which it calls after each batch. `keys` is the expected total.
-  KeyBatches(ClusterWriter& writer, ClusterWriter::Action action, uint64_t keys, GoOn go_on)
+  KeyBatches(ClusterWriter& writer, WriteAction action, uint64_t keys, GoOn go_on)
       : writer_(&writer), action_(action), go_on_(go_on), progress_{.keys = keys, .copying = 1} {}
 
   // Strings go by SET, which the target must allow besides RESTORE, or by MSET if it allows that.
   void set_sends_text() { sends_text_ = true; }
 
   // Both return the writer's errors, or CANCELLED if `go_on` is false before the last key.
-  absl::Status Add(int database, const node::Entry& entry);
+  absl::Status Add(int database, const node::Entry& entry,
+                   std::optional<slots::Slot> hash_slot = std::nullopt);
   absl::Status Flush();  // Returns when the cluster has all keys so far.
   // Hands the next keys to `writer`, which it borrows instead. Flushes if that is another one.
   absl::Status SwitchTo(ClusterWriter& writer);
@@ -48,7 +50,7 @@ class KeyBatches {
   absl::Status Send();
 
   ClusterWriter* writer_;
-  const ClusterWriter::Action action_;
+  const WriteAction action_;
   const GoOn go_on_;
   bool sends_text_ = false;
   ImportProgress progress_;

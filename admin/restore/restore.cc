@@ -29,7 +29,6 @@ class Restorer {
   const RestoreReport& report() const { return report_; }
 
  private:
-  using Action = ClusterWriter::Action;
   using Part = node::ModuleValues::Part;
 
   struct Place {
@@ -103,7 +102,7 @@ absl::Status Restorer::ChooseKind() {
 }
 
 absl::Status Restorer::CheckKeys(KeyBatches::GoOn go_on) {
-  KeyBatches lookups(target_.writer(), Action::kLookUp, 0, go_on);
+  KeyBatches lookups(target_.writer(), WriteAction::kLookUp, 0, go_on);
   absl::Status status = keys_.ForEach([&](const SavedKeys::Key& key) {
     const std::optional<Place> place = PlaceOf(key);
     ++(place.has_value() ? report_.restored : report_.other_databases);
@@ -114,7 +113,7 @@ absl::Status Restorer::CheckKeys(KeyBatches::GoOn go_on) {
     const absl::StatusOr<bool> may_exist = added.ok() ? MayExist(key, *place) : added;
     if (!may_exist.ok()) return may_exist.status();
     if (*may_exist && (!options_.replace || options_.dry_run))
-      return lookups.Add(place->database, key.entry);
+      return lookups.Add(place->database, key.entry, key.hash_slot);
     return report_.restored % KeyBatches::kKeysMax == 0 ? lookups.Flush() : absl::OkStatus();
   });
   if (status.ok()) status = lookups.Flush();
@@ -193,7 +192,7 @@ void Restorer::WarnOfEvictions(const std::map<std::string, uint64_t>& before) {
 }
 
 absl::Status Restorer::WriteKeys(KeyBatches::GoOn go_on) {
-  KeyBatches batches(target_.writer(), options_.replace ? Action::kReplace : Action::kAdd,
+  KeyBatches batches(target_.writer(), options_.replace ? WriteAction::kReplace : WriteAction::kAdd,
                      report_.restored, go_on);
   batches.set_sends_text();
   const std::map<std::string, uint64_t> evicted = target_.CountEvictions();
@@ -201,7 +200,7 @@ absl::Status Restorer::WriteKeys(KeyBatches::GoOn go_on) {
     const std::optional<Place> place = PlaceOf(key);
     if (!place.has_value()) return absl::OkStatus();
     const absl::Status switched = batches.SwitchTo(place->writer);
-    return switched.ok() ? batches.Add(place->database, key.entry) : switched;
+    return switched.ok() ? batches.Add(place->database, key.entry, key.hash_slot) : switched;
   });
   if (status.ok()) status = batches.Flush();
   report_.existing = batches.existing();

@@ -54,7 +54,7 @@ absl::StatusOr<RespClient> RestoreTarget::OpenDatabase(const slots::DatabaseName
 }
 
 ClusterWriter& RestoreTarget::WriterOf(const slots::DatabaseName& name) {
-  constexpr size_t kConnectionsMax = 64;
+  constexpr size_t kWritersMax = 64;
   auto& writers = database_writers_;
   const auto known = std::find_if(writers.rbegin(), writers.rend(),
                                   [&](const auto& one) { return one.first == name; });
@@ -62,7 +62,7 @@ ClusterWriter& RestoreTarget::WriterOf(const slots::DatabaseName& name) {
     std::rotate(std::prev(known.base()), known.base(), writers.end());
     return *writers.back().second;
   }
-  if (writers.size() == kConnectionsMax) writers.erase(writers.begin());
+  if (writers.size() == kWritersMax) writers.erase(writers.begin());
   ClusterWriter::Environment environment = env_.cluster;
   environment.open = [this, name](const HostPort&) { return OpenDatabase(name); };
   environment.name = slots::Describe(name);

@@ -99,7 +99,8 @@ std::optional<SavedKeys::Key> SavedKeys::Choose(File& file, int database,
   if (!choice_.Includes(name, whole != nullptr) || !Matches(entry.key())) return std::nullopt;
   if (choice_.hash_slots.has_value() && !choice_.hash_slots->Contains(slot)) return std::nullopt;
   file.slots.Add(slot);
-  return Key{file, static_cast<int>(name.number), whole, entry};
+  return Key{file, static_cast<int>(name.number), whole, entry,
+             whole == nullptr ? std::optional(slot) : std::nullopt};
 }
 
 // Shards are saved at different moments, so a slot that moved in between is in two files.

@@ -70,6 +70,7 @@ class SavedKeys {
     int database = 0;                             // Its number.
     const slots::WholeDatabase* whole = nullptr;  // Null for an ordinary database.
     const node::Entry& entry;                     // With its shifted deadlines.
+    std::optional<slots::Slot> hash_slot;         // Absent in a whole database.
   };
   using Visit = absl::FunctionRef<absl::Status(const Key&)>;
 

@@ -5,6 +5,7 @@ import concurrent.futures
 from harness.backups import QUICK, BackupTest
 from harness.suite import slotmesh_only
 from harness.waits import node_timeout, wait_until
+from harness.watched import ToolProcess
 
 KEYS = 20_000
 
@@ -76,6 +77,42 @@ class RestoreFaultTest(BackupTest):
         replica.process.pause()
         self.addCleanup(replica.process.resume)
         self.assertEqual(self.restore(primary, "--without-config")["restored"], KEYS)
+
+    def test_the_writer_waits_again_for_a_replica_that_joins_or_returns(self):
+        """An import has the restore's writer, and lets the test decide when a batch is sent."""
+        source, primary, replica = (self.standalone({"repl-diskless-sync-delay": 0})
+                                    for _ in range(3))
+        tool = ToolProcess([self.settings.cli_binary, "import", source.address,
+                            "--node", primary.address], self.home)
+        tool.start()
+        self.addCleanup(tool.stop)
+
+        def copy(key):
+            """Returns once the key has arrived. The batch before it is then confirmed."""
+            source.call("SET", key, 1)
+            wait_until(lambda: primary.call("EXISTS", key), 20, f"{key} is copied")
+
+        def owner_checks():
+            """Changes when the writer has waited in vain, because it then sends an empty write."""
+            return primary.info("commandstats")["cmdstat_setrange"]
+
+        copy("first")
+        copy("second")
+        replica.call("REPLICAOF", primary.host, primary.port)
+        self.addCleanup(replica.process.resume)
+        for phase in ("joined", "returned"):
+            with primary.connect() as client:
+                client.call("SET", "mark", phase)
+                self.assertEqual(client.call("WAIT", 1, 0), 1)
+            replica.process.pause()
+            before = owner_checks()
+            copy(phase)
+            copy(f"{phase} and silent")
+            after = owner_checks()
+            self.assertNotEqual(after, before, f"it has not waited for the replica that {phase}")
+            copy(f"{phase} and still silent")
+            self.assertEqual(owner_checks(), after, "it has waited twice for the silent replica")
+            replica.process.resume()
 
     def test_a_full_node_is_named_with_the_keys_so_far_or_with_its_evictions(self):
         [node] = self.form(1, options=QUICK)

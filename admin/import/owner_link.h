@@ -1,0 +1,83 @@
+// OwnerLink writes a batch's keys to one primary. It drives a BatchEncoder and a Confirmation.
+//
+// Blocking and thread-compatible. FAILED_PRECONDITION means that a retry cannot help. After any
+// error, replies may be outstanding, so the caller discards the link.
+#ifndef SLOTMESH_ADMIN_IMPORT_OWNER_LINK_H_
+#define SLOTMESH_ADMIN_IMPORT_OWNER_LINK_H_
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "absl/time/time.h"
+#include "admin/import/batch_encoder.h"
+#include "admin/import/confirmation.h"
+#include "admin/resp/locate.h"
+#include "admin/resp/resp_client.h"
+
+namespace slotmesh::admin {
+
+struct WriteOptions {
+  WriteAction action = WriteAction::kReplace;
+  // If given, it gets the keys whose payload the owner cannot load, which are then no error.
+  std::vector<std::string>* unreadable = nullptr;
+  // Gets the keys that kAdd and kLookUp find. REQUIRES for those: it is given.
+  std::vector<std::string>* existing = nullptr;
+};
+
+// What error messages say about the target.
+struct WriteTarget {
+  std::string name;
+  bool clustered = false;
+};
+
+// How long the target may refuse writes for a passing reason.
+inline constexpr absl::Duration kWritePatience = absl::Minutes(1);
+inline constexpr std::string_view kNoCopies = "NOREPLICAS ";
+
+// FAILED_PRECONDITION if the target lacks the database, or denies it to the user.
+absl::Status SelectOnTarget(RespClient& client, int database, const WriteTarget& target);
+
+class OwnerLink {
+ public:
+  // `client` and `probe` are two new connections to `address`.
+  OwnerLink(WriteTarget target, HostPort address, RespClient client, RespClient probe,
+            std::function<absl::Time()> now);
+
+  // Prepares the connections for the database of `state`.
+  absl::Status Enter(const KeyState& state, WriteAction action);
+  // Borrows `keys` until Receive returns.
+  absl::Status Send(BatchEncoder::Keys keys, WriteAction action);
+  // Reads the replies, and marks the keys that are done. Sets *why to the last transient error.
+  absl::Status Receive(const WriteOptions& options, std::string* why);
+
+ private:
+  absl::Status AwaitCopies(const std::string& key);
+  // True if a write to `key` that changes nothing gets NOREPLICAS. Waits up to kWritePatience.
+  absl::StatusOr<bool> LacksCopies(const std::string& key);
+  // True if the reply to the key's own request says that it is written. Marks a key that needs no
+  // write as done.
+  absl::StatusOr<bool> Judge(const node::ReplyValue& reply, PendingKey& key,
+                             const WriteOptions& options) const;
+  // `key` is any that the batch has written.
+  absl::Status Confirm(const std::string& key);
+
+  const WriteTarget target_;
+  const HostPort address_;
+  const std::function<absl::Time()> now_;
+  std::unique_ptr<RespClient> client_;
+  std::unique_ptr<RespClient> probe_;
+  int database_ = 0;           // Both connections have selected it.
+  bool prepared_ = false;      // Enter has prepared this client_ for writes to database_.
+  bool lacks_copies_ = false;  // The last batch got NOREPLICAS.
+  std::vector<BatchEncoder::Keys> unanswered_;
+  Confirmation confirmation_;
+};
+
+}  // namespace slotmesh::admin
+
+#endif  // SLOTMESH_ADMIN_IMPORT_OWNER_LINK_H_
