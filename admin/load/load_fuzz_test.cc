@@ -4,7 +4,6 @@
 #include <string>
 #include <string_view>
 
-#include "admin/load/client_line.h"
 #include "admin/load/events.h"
 #include "admin/load/reports.h"
 #include "slots/check.h"
@@ -29,7 +28,6 @@ void CheckRoundTrips(std::string_view bytes) {
 void CheckLoadInput(std::string_view bytes) {
   CheckRoundTrips<NodeLoad, LoadHistory, SlotLoads, KeyQuestion, KeyReport, SlowReport,
                   ClientReport, LoadQuestion>(bytes);
-  CheckRoundTrip<ClientReport>(EncodeReport(ClientReport{{ParseClientLine(bytes)}}));
   if (const auto history = DecodeEvents(bytes)) {
     EventHistory merged{history->log};
     merged.Merge(*history);

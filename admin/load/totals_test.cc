@@ -2,7 +2,6 @@
 
 #include <vector>
 
-#include "admin/load/client_line.h"
 #include "gtest/gtest.h"
 
 namespace slotmesh::admin {
@@ -41,15 +40,6 @@ TEST(JoinAnswers, SkipsMalformedAnswersAndFieldsOfLaterVersions) {
   EXPECT_EQ(all.rows[1].node, "z");
   EXPECT_EQ(all.rows[1].words, std::vector<std::string>({"a", ""}));
   EXPECT_EQ(all.total, 6);
-}
-
-TEST(ParseClientLine, ReadsTheKnownFields) {
-  const ClientLoad client =
-      ParseClientLine("id=7 addr=1.2.3.4:5 name=a=b age=x idle=3 tot-mem=900 cmd=get user=app");
-  EXPECT_EQ(std::tie(client.id, client.age_seconds, client.idle_seconds, client.memory_bytes),
-            std::tuple(7, 0, 3, 900));
-  EXPECT_EQ(std::tie(client.address, client.name, client.command, client.user),
-            std::tuple("1.2.3.4:5", "a=b", "get", "app"));
 }
 
 }  // namespace

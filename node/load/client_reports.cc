@@ -4,21 +4,49 @@
 #include <functional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
-#include "admin/load/client_line.h"
 #include "node/commands/connection/client_line.h"
+#include "node/engine/access_control.h"
 #include "node/engine/client_limit.h"
+#include "node/stats/time_units.h"
 
 namespace slotmesh::node {
 namespace {
 
+std::string ReportedText(std::string_view text) {
+  return std::string(text.substr(0, admin::kReportedTextBytesMax));
+}
+
+size_t MeasureClient(const Engine& engine, Client& client) {
+  if (client.host() != nullptr) client.host()->MeasureBuffers(client);
+  return ClientMemory(client, engine.watches.CountOf(client));
+}
+
+admin::ClientLoad LoadOfClient(const Engine& engine, Client& client) {
+  const auto seconds_since = [&](int64_t then_ms) {
+    return static_cast<uint64_t>(std::max<int64_t>(0, engine.now_ms - then_ms) / kMillisPerSecond);
+  };
+  return {.id = client.id(),
+          .address = ReportedText(client.address),
+          .name = ReportedText(client.name),
+          .user = ReportedText(AccessControl::NameOf(client)),
+          .library = ReportedText(client.lib_name),
+          .flags = ClientFlagLetters(client),
+          .command =
+              client.last_command == nullptr ? "" : ReportedText(client.last_command->full_name()),
+          .age_seconds = seconds_since(client.created_ms),
+          .idle_seconds = seconds_since(client.last_interaction_ms),
+          .memory_bytes = MeasureClient(engine, client),
+          .commands = client.commands};
+}
+
 int64_t RankOf(const Engine& engine, Client& client, ClientOrder order) {
   switch (order) {
     case ClientOrder::kMemory:
-      if (client.host() != nullptr) client.host()->MeasureBuffers(client);
-      return static_cast<int64_t>(ClientMemory(client, engine.watches.CountOf(client)));
+      return static_cast<int64_t>(MeasureClient(engine, client));
     case ClientOrder::kCommands:
       return static_cast<int64_t>(client.commands);
     case ClientOrder::kAge:
@@ -32,19 +60,16 @@ int64_t RankOf(const Engine& engine, Client& client, ClientOrder order) {
 }  // namespace
 
 admin::SlowReport ReportSlowLog(const Engine& engine, size_t count) {
-  const auto cut = [](const std::string& text) {
-    return text.substr(0, admin::kReportedTextBytesMax);
-  };
   admin::SlowReport report{.total = engine.slow_log.entries().size()};
   for (const SlowLog::Entry& entry : engine.slow_log.entries()) {
     if (report.rows.size() == count) break;
     admin::SlowCommand& row = report.rows.emplace_back(
         admin::SlowCommand{.unix_seconds = static_cast<uint64_t>(entry.unix_seconds),
                            .micros = static_cast<uint64_t>(entry.amount),
-                           .client = cut(entry.client_address),
-                           .client_name = cut(entry.client_name)});
+                           .client = ReportedText(entry.client_address),
+                           .client_name = ReportedText(entry.client_name)});
     for (size_t i = 0; i < std::min(entry.words.size(), SlowLog::EntrySize().words); ++i)
-      row.words.push_back(cut(entry.words[i]));
+      row.words.push_back(ReportedText(entry.words[i]));
   }
   return report;
 }
@@ -62,10 +87,7 @@ admin::ClientReport ReportClients(const Engine& engine, const ClientTable& clien
     for (auto one = ranked.begin(); one != end; ++one) chosen.insert(one->second);
   }
   admin::ClientReport report{.total = clients.size()};
-  for (Client* const client : chosen) {
-    report.rows.push_back(admin::ParseClientLine(
-        ClientLine(*client, engine.watches.CountOf(*client), engine.now_ms)));
-  }
+  for (Client* const client : chosen) report.rows.push_back(LoadOfClient(engine, *client));
   return report;
 }
 
