@@ -99,7 +99,7 @@ inline void Database::BeforeChange(SlotTable& table, const HashedKey& key, const
   return {EntryTable::At(at), table, at};
 }
 
-EntryRef Database::FindLive(const HashedKey& key, UnixMillis now) {
+[[gnu::flatten]] EntryRef Database::FindLive(const HashedKey& key, UnixMillis now) {
   EntryRef ref = Locate(key);
   if (!ref || !ref->has_expiry() || !ref->IsExpired(now)) return ref;
   switch (shared_.expiry_mode) {
@@ -207,6 +207,7 @@ void Database::PartsChanged(EntryRef& ref, bool had) {
 }
 
 // The entry stands for the one that `ref` pointed to.
+// Making `entry` may free the old one, so callers compute `before` in an earlier statement.
 void Database::Place(EntryRef& ref, Entry* entry, Kinds before) {
   if (entry != ref.entry) {
     EntryTable::Replace(ref.position, entry);
@@ -299,20 +300,23 @@ void Database::SetString(EntryRef& ref, const HashedKey& key, std::string_view v
 }
 
 void Database::SetInteger(EntryRef& ref, const HashedKey& key, int64_t value) {
-  Place(ref, Entry::WithInteger(ref.entry, value), {ref->has_expiry(), false});
+  const Kinds before = {ref->has_expiry(), false};
+  Place(ref, Entry::WithInteger(ref.entry, value), before);
   SignalModified(key);
 }
 
 char* Database::ResizeString(EntryRef& ref, const HashedKey& key, size_t length) {
   CHECK(ref->is_string());
-  Place(ref, Entry::WithLength(ref.entry, length), {ref->has_expiry(), false});
+  const Kinds before = {ref->has_expiry(), false};
+  Place(ref, Entry::WithLength(ref.entry, length), before);
   SignalModified(key);
   return ref->mutable_bytes();
 }
 
 char* Database::MutableString(EntryRef& ref) {
   CHECK(ref->is_string());
-  Place(ref, Entry::WithLength(ref.entry, ref->string_length()), {ref->has_expiry(), false});
+  const Kinds before = {ref->has_expiry(), false};
+  Place(ref, Entry::WithLength(ref.entry, ref->string_length()), before);
   return ref->mutable_bytes();
 }
 

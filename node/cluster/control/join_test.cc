@@ -79,7 +79,10 @@ class JoinTest : public testing::Test {
   void Answer(const absl::StatusOr<std::string>& answer) {
     join_.OnAnswer(Own(), now_, answer, &out_);
   }
-  void Decide(const ledger::Change& change) { join_.OnDecided(Own(), now_, Apply(change), &out_); }
+  void Decide(const ledger::Change& change) {
+    const auto outcome = Apply(change);
+    join_.OnDecided(Own(), now_, outcome, &out_);
+  }
 
   // Of another log, 100 s older unless said otherwise, with slots.
   static Hello OtherHello(int64_t created = 100) {
