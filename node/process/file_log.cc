@@ -6,83 +6,73 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <cstdio>
+#include <cstdlib>
 #include <cstring>
+#include <ctime>
 #include <filesystem>
 #include <mutex>
 #include <system_error>
 #include <utility>
 
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_replace.h"
 #include "nlohmann/json.hpp"
 #include "slots/strings.h"
-#include "spdlog/pattern_formatter.h"
-#include "spdlog/sinks/base_sink.h"
-#include "spdlog/sinks/stdout_sinks.h"
-#include "spdlog/spdlog.h"
 
 namespace slotmesh::node {
 namespace {
 
 struct Level {
-  char mark;
+  std::string_view mark;
   std::string_view name;
   int priority;
 };
-// By severity, which is spdlog's level: its lowest four.
-constexpr Level kLevels[] = {{'.', "debug", LOG_DEBUG},
-                             {'-', "info", LOG_INFO},
-                             {'*', "notice", LOG_NOTICE},
-                             {'#', "warning", LOG_WARNING}};
-
-const Level& LevelOf(const spdlog::details::log_msg& message) { return kLevels[message.level]; }
-
-void AddMark(const spdlog::details::log_msg& message, spdlog::memory_buf_t& out) {
-  out.push_back(LevelOf(message).mark);
-}
-
-void AddName(const spdlog::details::log_msg& message, spdlog::memory_buf_t& out) {
-  const std::string_view name = LevelOf(message).name;
-  out.append(name.data(), name.data() + name.size());
-}
+// By severity.
+constexpr Level kLevels[] = {{".", "debug", LOG_DEBUG},
+                             {"-", "info", LOG_INFO},
+                             {"*", "notice", LOG_NOTICE},
+                             {"#", "warning", LOG_WARNING}};
 
 // So that it stays one line's one value.
-void AddQuotable(const spdlog::details::log_msg& message, spdlog::memory_buf_t& out) {
-  for (const char c : message.payload) {
-    out.push_back(c == '"' ? '\'' : c == '\n' || c == '\r' ? ' ' : c);
-  }
+std::string Quotable(std::string_view message) {
+  return absl::StrReplaceAll(ToAbsl(message), {{"\"", "'"}, {"\n", " "}, {"\r", " "}});
 }
 
 // JSON must be valid UTF-8, so U+FFFD replaces other bytes.
-void AddJsonString(const spdlog::details::log_msg& message, spdlog::memory_buf_t& out) {
-  const std::string text =
-      nlohmann::json(std::string(message.payload.begin(), message.payload.end()))
-          .dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
-  out.append(text.data(), text.data() + text.size());
+std::string JsonString(std::string_view message) {
+  return nlohmann::json(message).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
 }
 
-// What stands for %, and a character in a pattern.
-class PatternFlag : public spdlog::custom_flag_formatter {
- public:
-  using Add = void (*)(const spdlog::details::log_msg&, spdlog::memory_buf_t&);
-
-  explicit PatternFlag(Add add) : add_(add) {}
-  void format(const spdlog::details::log_msg& message, const std::tm&,
-              spdlog::memory_buf_t& out) override {
-    add_(message, out);
+// The names of the months do not depend on the locale, which a module may change.
+std::string CurrentTime(LogTimestamp form) {
+  constexpr const char* kMonths[] = {"Jan", "Feb", "Mar", "Apr", "May", "Jun",
+                                     "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"};
+  timespec now = {};
+  clock_gettime(CLOCK_REALTIME, &now);
+  const int64_t millis = now.tv_nsec / 1'000'000;
+  if (form == LogTimestamp::kMilliseconds) return StrCat(now.tv_sec * 1000 + millis);
+  std::tm local = {};
+  localtime_r(&now.tv_sec, &local);
+  const int year = 1900 + local.tm_year;
+  const std::string time =
+      absl::StrFormat("%02d:%02d:%02d.%03d", local.tm_hour, local.tm_min, local.tm_sec, millis);
+  if (form == LogTimestamp::kLegacy) {
+    return absl::StrFormat("%02d %s %d %s", local.tm_mday, kMonths[local.tm_mon], year, time);
   }
-  std::unique_ptr<custom_flag_formatter> clone() const override {
-    return std::make_unique<PatternFlag>(add_);
-  }
+  const int64_t zone_minutes = std::abs(local.tm_gmtoff) / 60;
+  return absl::StrFormat("%d-%02d-%02dT%s%c%02d:%02d", year, local.tm_mon + 1, local.tm_mday, time,
+                         local.tm_gmtoff < 0 ? '-' : '+', zone_minutes / 60, zone_minutes % 60);
+}
 
- private:
-  const Add add_;
-};
+}  // namespace
 
 // Appends to the file that currently has the path. Debian's logrotate renames the file and sends no
 // signal, so the sink checks the path before each line.
-class PathSink final : public spdlog::sinks::base_sink<std::mutex> {
+class FileLog::PathSink {
  public:
   explicit PathSink(std::filesystem::path path) : path_(std::move(path)) {}
-  ~PathSink() override {
+  ~PathSink() {
     if (file_ >= 0) close(file_);
   }
 
@@ -97,18 +87,8 @@ class PathSink final : public spdlog::sinks::base_sink<std::mutex> {
     return true;
   }
 
- private:
-  bool Replaced() const {
-    struct stat named = {};
-    return stat(path_.c_str(), &named) != 0 || named.st_dev != opened_.st_dev ||
-           named.st_ino != opened_.st_ino;
-  }
-
-  void sink_it_(const spdlog::details::log_msg& message) override {
-    spdlog::memory_buf_t line;
-    formatter_->format(message, line);
+  void Append(std::string_view rest) {
     if (Replaced()) Open();
-    std::string_view rest(line.data(), line.size());
     while (!rest.empty()) {
       const ssize_t written = write(file_, rest.data(), rest.size());
       if (written < 0 && errno == EINTR) continue;
@@ -116,64 +96,32 @@ class PathSink final : public spdlog::sinks::base_sink<std::mutex> {
       rest.remove_prefix(static_cast<size_t>(written));
     }
   }
-  void flush_() override {}
+
+ private:
+  bool Replaced() const {
+    struct stat named = {};
+    return stat(path_.c_str(), &named) != 0 || named.st_dev != opened_.st_dev ||
+           named.st_ino != opened_.st_ino;
+  }
 
   const std::filesystem::path path_;
   int file_ = -1;
   struct stat opened_ = {};
 };
 
-absl::StatusOr<spdlog::sink_ptr> OpenSink(const std::string& path) {
-  if (path.empty()) return std::make_shared<spdlog::sinks::stdout_sink_mt>();
+absl::StatusOr<std::unique_ptr<FileLog>> FileLog::Open(const std::string& path) {
+  std::unique_ptr<FileLog> log(new FileLog);
+  if (path.empty()) return log;
   std::error_code ignored;  // Open() reports the consequence.
   // CONFIG SET dir changes the working directory.
   const std::filesystem::path absolute = std::filesystem::absolute(path, ignored);
   std::filesystem::create_directories(absolute.parent_path(), ignored);
-  auto sink = std::make_shared<PathSink>(absolute);
-  if (sink->Open()) return sink;
+  log->sink_ = std::make_unique<PathSink>(absolute);
+  if (log->sink_->Open()) return log;
   return absl::NotFoundError(StrCat("Can't open the log file: ", path, ": ", std::strerror(errno)));
 }
 
-std::string_view TimePattern(LogTimestamp timestamp) {
-  switch (timestamp) {
-    case LogTimestamp::kLegacy:
-      return "%d %b %Y %H:%M:%S.%e";
-    case LogTimestamp::kIso8601:
-      return "%Y-%m-%dT%H:%M:%S.%e%z";
-    case LogTimestamp::kMilliseconds:
-      return "%E%e";
-  }
-  return "";
-}
-
-std::string LinePattern(LogFormat format, std::string_view time, bool is_replica) {
-  const std::string_view role = is_replica ? "replica" : "primary";
-  switch (format) {
-    case LogFormat::kLegacy:
-      return StrCat("%P:", is_replica ? "S" : "M", " ", time, " %* %v");
-    case LogFormat::kLogfmt:
-      return StrCat("pid=%P role=", role, " timestamp=\"", time, "\" level=%& message=\"%~\"");
-    case LogFormat::kJson:
-      return StrCat(R"({"pid":%P,"role":")", role, R"(","timestamp":")", time,
-                    R"(","level":"%&","message":%j})");
-  }
-  return "";
-}
-
-}  // namespace
-
-absl::StatusOr<std::unique_ptr<FileLog>> FileLog::Open(const std::string& path) {
-  absl::StatusOr<spdlog::sink_ptr> sink = OpenSink(path);
-  if (!sink.ok()) return sink.status();
-  auto logger = std::make_shared<spdlog::logger>("slotmesh", *std::move(sink));
-  logger->set_level(spdlog::level::trace);
-  logger->flush_on(spdlog::level::trace);
-  return std::unique_ptr<FileLog>(new FileLog(std::move(logger)));
-}
-
-FileLog::FileLog(std::shared_ptr<spdlog::logger> logger) : logger_(std::move(logger)) {
-  UpdatePattern();
-}
+FileLog::FileLog() = default;
 
 FileLog::~FileLog() {
   if (to_syslog_) closelog();
@@ -186,29 +134,45 @@ void FileLog::UseSyslog(const std::string& ident, int facility) {
 }
 
 void FileLog::SetFormat(LogFormat format, LogTimestamp timestamp) {
+  const std::lock_guard lock(writing_);
   format_ = format;
   timestamp_ = timestamp;
-  UpdatePattern();
 }
 
 void FileLog::SetRole(bool is_replica) {
+  const std::lock_guard lock(writing_);
   is_replica_ = is_replica;
-  UpdatePattern();
 }
 
-void FileLog::UpdatePattern() {
-  auto formatter = std::make_unique<spdlog::pattern_formatter>();
-  formatter->add_flag<PatternFlag>('*', &AddMark).add_flag<PatternFlag>('&', &AddName);
-  formatter->add_flag<PatternFlag>('~', &AddQuotable).add_flag<PatternFlag>('j', &AddJsonString);
-  formatter->set_pattern(LinePattern(format_, TimePattern(timestamp_), is_replica_));
-  logger_->set_formatter(std::move(formatter));
+std::string FileLog::Format(Severity severity, std::string_view message) const {
+  const Level& level = kLevels[static_cast<int>(severity)];
+  const std::string_view role = is_replica_ ? "replica" : "primary";
+  const std::string time = CurrentTime(timestamp_);
+  switch (format_) {
+    case LogFormat::kLegacy:
+      return StrCat(getpid(), is_replica_ ? ":S " : ":M ", time, " ", level.mark, " ", message,
+                    "\n");
+    case LogFormat::kLogfmt:
+      return StrCat("pid=", getpid(), " role=", role, " timestamp=\"", time,
+                    "\" level=", level.name, " message=\"", Quotable(message), "\"\n");
+    case LogFormat::kJson:
+      return StrCat(R"({"pid":)", getpid(), R"(,"role":")", role, R"(","timestamp":")", time,
+                    R"(","level":")", level.name, R"(","message":)", JsonString(message), "}\n");
+  }
+  return "";
 }
 
 void FileLog::Write(Severity severity, std::string_view line) {
   if (severity < threshold_) return;
   const std::lock_guard lock(writing_);
   const int level = static_cast<int>(severity);
-  logger_->log(static_cast<spdlog::level::level_enum>(level), "{}", line);
+  const std::string text = Format(severity, line);
+  if (sink_ != nullptr) {
+    sink_->Append(text);
+  } else {
+    std::fwrite(text.data(), 1, text.size(), stdout);
+    std::fflush(stdout);
+  }
   if (!to_syslog_) return;
   syslog(kLevels[level].priority, "%.*s", static_cast<int>(line.size()), line.data());
 }

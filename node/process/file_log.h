@@ -19,10 +19,6 @@
 #include "node/config/config.h"
 #include "node/stats/log.h"
 
-namespace spdlog {
-class logger;
-}
-
 namespace slotmesh::node {
 
 class FileLog : public Log {
@@ -44,11 +40,14 @@ class FileLog : public Log {
   std::unique_lock<std::mutex> Pause() override { return std::unique_lock(writing_); }
 
  private:
-  explicit FileLog(std::shared_ptr<spdlog::logger> logger);
-  void UpdatePattern();
+  class PathSink;
+
+  FileLog();
+  // REQUIRES: `writing_` is held.
+  std::string Format(Severity severity, std::string_view message) const;
 
   std::mutex writing_;
-  std::shared_ptr<spdlog::logger> logger_;
+  std::unique_ptr<PathSink> sink_;  // Null for standard output.
   std::atomic<Severity> threshold_{Severity::kNotice};
   LogFormat format_ = LogFormat::kLegacy;
   LogTimestamp timestamp_ = LogTimestamp::kLegacy;

@@ -1,6 +1,6 @@
 // Where the server writes what happened: one line an event, levels as in redis.conf's loglevel.
 //
-// Thread-safe. Implemented over spdlog in node/process; tests collect lines.
+// Thread-safe. Implemented in node/process; tests collect lines.
 #ifndef SLOTMESH_NODE_STATS_LOG_H_
 #define SLOTMESH_NODE_STATS_LOG_H_
 
