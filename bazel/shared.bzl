@@ -1,7 +1,7 @@
 """@shared: optional files of other projects, which stay outside the repository.
 
-The nearest folder `shared` above the workspace gives `:rdb` from its data/rdb, and `:reference`
-from its reference. A target is empty if its folder is missing. The tests that need it then skip.
+The variable SLOTMESH_OUTSIDE_FILES names a folder. Its data/rdb gives `:rdb`, and its reference
+gives `:reference`. A target is empty without its folder. The tests that need it then skip.
 """
 
 _BUILD = """
@@ -12,28 +12,20 @@ filegroup(name = "reference", srcs = glob(["reference/module-*.json"]))
 filegroup(name = "rdb", srcs = glob(["rdb/*.rdb"]))
 """
 
-_MAX_DEPTH = 64
-
-def _nearest(workspace):
-    """Defaults to the place beside the workspace, where Bazel then notices a new folder."""
-    folder = workspace
-    for _ in range(_MAX_DEPTH):
-        if str(folder) == "/":
-            break
-        folder = folder.dirname
-        shared = folder.get_child("shared")
-        if shared.get_child("reference").exists or shared.get_child("data").get_child("rdb").exists:
-            return shared
-    return (workspace.dirname or workspace).get_child("shared")
+_VARIABLE = "SLOTMESH_OUTSIDE_FILES"
 
 def _shared_data_impl(ctx):
-    shared = _nearest(ctx.path(Label("@//:WORKSPACE")).dirname)
-    ctx.symlink(shared.get_child("reference"), "reference")
-    ctx.symlink(shared.get_child("data").get_child("rdb"), "rdb")
+    folder = ctx.os.environ.get(_VARIABLE)
+    if folder:
+        if not folder.startswith("/") or not ctx.path(folder).exists:
+            fail("{} must be the absolute path of a folder, not {}".format(_VARIABLE, folder))
+        ctx.symlink(folder + "/reference", "reference")
+        ctx.symlink(folder + "/data/rdb", "rdb")
     ctx.file("BUILD", _BUILD)
 
 shared_data = repository_rule(
     implementation = _shared_data_impl,
+    environ = [_VARIABLE],
     local = True,
-    doc = "The files of the folder `shared` above the workspace, if there is one.",
+    doc = "The files of the folder that SLOTMESH_OUTSIDE_FILES names, if it is set.",
 )

@@ -17,7 +17,7 @@ absl::StatusOr<std::string> SharedRdbFile(std::string_view name) {
   const std::filesystem::path folder = std::filesystem::path(runfiles) / "shared" / "rdb";
   if (!std::filesystem::exists(folder)) {
     return absl::NotFoundError(
-        "optional: put the RDB files of Valkey's tests/assets in ../shared/data/rdb");
+        "optional: put the RDB files of Valkey's tests/assets in $SLOTMESH_OUTSIDE_FILES/data/rdb");
   }
   const std::filesystem::path file = folder / name;
   if (!std::filesystem::exists(file)) {

@@ -2,7 +2,7 @@
 """Compares api.txt with the peers, and api.inc with api.txt.
 
 Only the peers' headers have the groups, versions and constants, and no package has those headers.
-The optional folder `shared` (bazel/shared.bzl) holds these facts.
+The optional outside files (bazel/shared.bzl) hold these facts.
 """
 
 import importlib.machinery
@@ -39,7 +39,7 @@ def text_of(name):
 
 def reference(case, name):
     if not os.path.isdir(REFERENCE):
-        case.skipTest(f"optional: put the headers' facts in ../shared/reference/{name}")
+        case.skipTest(f"optional: put {name} in $SLOTMESH_OUTSIDE_FILES/reference")
     with open(os.path.join(REFERENCE, name), encoding="utf-8") as source:
         return json.load(source)
 
