@@ -16,6 +16,7 @@ from harness.slots import SLOT_COUNT
 from harness.waits import wait_until
 
 OURS = "slotmesh"
+BASELINE = "baseline"
 VALKEY = "Valkey"
 REDIS = "Redis"
 _PACKAGES = {VALKEY: VALKEY_PACKAGE, REDIS: REDIS_PACKAGE}
@@ -34,8 +35,16 @@ def peer_binaries() -> dict[str, str]:
     return {name: peer_binary(package) for name, package in _PACKAGES.items()}
 
 
-def contenders(settings: Settings, with_peers: bool) -> dict[str, Settings]:
-    """The settings that start each server, by its name. slotmesh is the first."""
+def contenders(
+    settings: Settings, with_peers: bool, baseline: str | None = None
+) -> dict[str, Settings]:
+    """The settings that start each server, by its name. slotmesh is the first.
+
+    `baseline` is another slotmesh-node, which replaces the peers.
+    """
+    if baseline:
+        other = dataclasses.replace(settings, node_binary=os.path.realpath(baseline))
+        return {OURS: settings, BASELINE: other}
     peers = {name: dataclasses.replace(settings, kind="redis", redis_binary=binary)
              for name, binary in (peer_binaries() if with_peers else {}).items()}
     return {OURS: settings, **peers}

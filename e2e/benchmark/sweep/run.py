@@ -90,7 +90,7 @@ def run(options: argparse.Namespace, settings: Settings, folder: str) -> str:
     results = []
     with contextlib.ExitStack() as stack:
         subjects = []
-        for name, own in contenders(settings, not options.no_peer).items():
+        for name, own in contenders(settings, not options.no_peer, options.baseline).items():
             cluster = stack.enter_context(formed(own, folder, 1, launcher=launcher))
             subjects.append(Subject(name, cluster.nodes[0]))
         os.sched_setaffinity(0, {options.client_core})
