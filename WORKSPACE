@@ -85,17 +85,7 @@ system_library(
     packages = ["prometheus-cpp-core"],
 )
 
-# Debian has no static builds of spdlog and fmt, so the server uses them as headers.
-header_library(
-    name = "spdlog",
-    defines = [
-        "FMT_HEADER_ONLY",
-        "SPDLOG_FMT_EXTERNAL",
-    ],
-    header = "spdlog/spdlog.h",
-)
-
-# Debian has no static build of Highway either. node/simd/kernels.cc needs only its headers.
+# Debian has no static build of Highway. node/simd/kernels.cc needs only its headers.
 header_library(
     name = "highway",
     header = "hwy/highway.h",
@@ -186,6 +176,12 @@ system_library(
 system_file(
     name = "chart_js",
     path = "/usr/share/javascript/chart.js/chart.min.js",
+)
+
+# bazel/precompiled/BUILD explains why the build depends on this file.
+system_file(
+    name = "installed_packages",
+    path = "/var/lib/dpkg/status",
 )
 
 peers(name = "peers")

@@ -58,7 +58,7 @@ cc_library(
     hdrs = ["corpus.h"],
     visibility = ["//visibility:public"],
     deps = [
-        "//gossip/bus:transport",
+        "//gossip/bus",
         "@absl",
         "@gtest",
     ],

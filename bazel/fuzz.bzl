@@ -6,22 +6,21 @@ The source defines `extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, s
     bazel run --config=fuzz //node/resp:parser_fuzz_test -- -max_total_time=600 [folder for finds]
 """
 
-load("//bazel/precompiled:options.bzl", "PRECOMPILED")
+load("//bazel:folder.bzl", "program_code")
+load("//bazel:optimisation.bzl", "ONCE")
 
 def fuzz_test(
         name,
-        srcs,
         deps = [],
         corpus = [],
         data = [],
         runs = 20000,
         size = "small",
         **kwargs):
-    """A cc_test `name` that feeds `srcs` with inputs.
+    """A cc_test `name` that feeds NAME.cc with inputs.
 
     Args:
       name: the test.
-      srcs: the file with LLVMFuzzerTestOneInput.
       deps: what it needs.
       corpus: files with inputs worth starting from; each is replayed, then mutated.
       data: other files that the target opens.
@@ -32,19 +31,17 @@ def fuzz_test(
     seeds = ["$(location %s)" % file for file in corpus]
     native.cc_test(
         name = name,
-        srcs = srcs,
         args = select({
             # Given files as plain arguments, libFuzzer would replay them and exit without fuzzing.
             "//bazel:fuzz_mode": ["-seed_inputs=" + ",".join(seeds)] if seeds else [],
             "//conditions:default": ["--runs=%d" % runs] + seeds,
         }),
-        copts = PRECOMPILED.copts,
         data = corpus + data,
         linkopts = select({
             "//bazel:fuzz_mode": ["-fsanitize=fuzzer"],
             "//conditions:default": [],
         }),
-        deps = deps + PRECOMPILED.deps + select({
+        deps = [program_code(name, [name + ".cc"], deps, ONCE, testonly = True)] + select({
             "//bazel:fuzz_mode": [],
             "//conditions:default": ["//bazel/fuzz:driver"],
         }),

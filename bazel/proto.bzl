@@ -1,10 +1,11 @@
 """C++ code from .proto files: messages and gRPC services, by the system's protoc."""
 
-load("//bazel:groups.bzl", "QUICK_TO_COMPILE")
+load("//bazel:folder.bzl", "grouped_library")
+load("//bazel:optimisation.bzl", "COLD")
 
 _SUFFIXES = [".pb.h", ".pb.cc", ".grpc.pb.h", ".grpc.pb.cc"]
 
-def cc_grpc_library(name, srcs, deps = [], **kwargs):
+def cc_grpc_library(name, srcs, deps = [], services = COLD):
     """A cc_library with the messages and gRPC services of `srcs`.
 
     Include as "package/path/file.pb.h" and "package/path/file.grpc.pb.h". A .proto file names
@@ -14,12 +15,12 @@ def cc_grpc_library(name, srcs, deps = [], **kwargs):
       name: the library.
       srcs: .proto files of this package.
       deps: cc_grpc_library targets whose .proto files these import.
-      **kwargs: visibility and the like.
+      services: the level of bazel/optimisation.bzl for the code of the gRPC services.
     """
     native.filegroup(
         name = name + "_protos",
         srcs = srcs + [dep + "_protos" for dep in deps],
-        visibility = kwargs.get("visibility"),
+        visibility = ["//visibility:public"],
     )
     outs = [src[:-len(".proto")] + suffix for src in srcs for suffix in _SUFFIXES]
     native.genrule(
@@ -38,11 +39,7 @@ def cc_grpc_library(name, srcs, deps = [], **kwargs):
         ]),
         visibility = ["//visibility:private"],
     )
-    native.cc_library(
-        name = name,
-        srcs = [out for out in outs if out.endswith(".cc")],
-        hdrs = [out for out in outs if out.endswith(".h")],
-        copts = ["-Wno-unused-parameter", "-Wno-deprecated-declarations"] + QUICK_TO_COMPILE,
-        deps = deps + ["@grpc", "@protobuf"],
-        **kwargs
-    )
+
+    # Protobuf's sources all use the same file-local names, so a library has one .proto file.
+    levels = {out: services for out in outs if out.endswith(".grpc.pb.cc")}
+    grouped_library(name, outs, COLD, levels, deps + ["@grpc", "@protobuf"])

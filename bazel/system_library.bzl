@@ -53,14 +53,13 @@ def _header_library_impl(ctx):
         fail("{} is missing: ./up installs it".format(path))
     ctx.file("BUILD", _BUILD.format(
         name = ctx.name,
-        defines = repr(ctx.attr.defines),
+        defines = "[]",
         linkopts = repr(ctx.attr.link),
     ))
 
 header_library = repository_rule(
     implementation = _header_library_impl,
     attrs = {
-        "defines": attr.string_list(),
         "header": attr.string(mandatory = True),
         "link": attr.string_list(),
     },
@@ -84,7 +83,7 @@ system_file = repository_rule(
     implementation = _system_file_impl,
     attrs = {"path": attr.string(mandatory = True)},
     local = True,
-    doc = "One file of a package, which the build embeds in a program.",
+    doc = "One file of the system.",
 )
 
 _ARCHIVES_BUILD = """

@@ -148,13 +148,13 @@ std::string HumanMicros(uint64_t micros) {
   if (micros < 1000) return absl::StrFormat("%d µs", micros);
   const double millis = static_cast<double>(micros) / 1000;
   if (millis >= 999.5) return absl::StrFormat("%.1f s", millis / 1000);
-  return absl::StrFormat(millis < 9.95 ? "%.1f ms" : "%.0f ms", millis);
+  return absl::StrFormat("%.*f ms", millis < 9.95 ? 1 : 0, millis);
 }
 
 std::string HumanPercent(double part, double whole) {
   if (whole <= 0) return "-";
   const double percent = 100 * part / whole;
-  return absl::StrFormat(percent < 9.95 ? "%.1f%%" : "%.0f%%", percent);
+  return absl::StrFormat("%.*f%%", percent < 9.95 ? 1 : 0, percent);
 }
 
 std::string HumanBytes(uint64_t bytes) {
@@ -162,7 +162,7 @@ std::string HumanBytes(uint64_t bytes) {
   double value = static_cast<double>(bytes);
   for (const char* unit : {"kB", "MB", "GB", "TB", "PB"}) {
     value /= 1000;
-    if (value < 999.95) return absl::StrFormat(value < 9.995 ? "%.2f %s" : "%.1f %s", value, unit);
+    if (value < 999.95) return absl::StrFormat("%.*f %s", value < 9.995 ? 2 : 1, value, unit);
   }
   return absl::StrFormat("%.0f EB", value / 1000);
 }

@@ -1,10 +1,6 @@
 # The console's files, and the JSON that they read.
-load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
-
-package(default_visibility = [
-    "//admin:__subpackages__",
-    "//node/app:__pkg__",
-])
+load("//bazel:folder.bzl", "cc_folder")
+load("//bazel:optimisation.bzl", "COLD")
 
 genrule(
     name = "embed",
@@ -30,50 +26,14 @@ genrule(
     tools = ["embed_files"],
 )
 
-cc_library(
-    name = "files",
-    srcs = ["embedded_files.cc"],
-    hdrs = ["files.h"],
-    part = "files",
-)
-
-cc_library(
-    name = "answers_json",
-    srcs = ["answers_json.cc"],
-    hdrs = ["answers_json.h"],
+cc_folder(
+    name = "console",
+    generated = ["embedded_files.cc"],
+    optimise = COLD,
     deps = [
-        ":load_json",
-        "//admin/load:events",
-        "//admin/load:reports",
-        "//admin/load:totals",
+        "//admin/diagnosis",
+        "//admin/load",
+        "//admin/view",
+        "//slots",
     ],
 )
-
-cc_library(
-    name = "cluster_json",
-    srcs = ["cluster_json.cc"],
-    hdrs = ["cluster_json.h"],
-    deps = [
-        "//admin/diagnosis:check",
-        "//admin/view:cluster_view",
-        "//admin/view:info_fields",
-        "//admin/view:json_output",
-        "//admin/view:ownership_text",
-        "//admin/view:plain_text",
-        "//slots:database_text",
-    ],
-)
-
-cc_library(
-    name = "load_json",
-    srcs = ["load_json.cc"],
-    hdrs = ["load_json.h"],
-    deps = [
-        "//admin/load:events",
-        "//admin/load:reports",
-        "//admin/view:json_output",
-        "//admin/view:plain_text",
-    ],
-)
-
-compile_in_groups()

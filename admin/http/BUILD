@@ -1,57 +1,17 @@
-load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
+load("//bazel:folder.bzl", "cc_folder", "cc_tests")
+load("//bazel:optimisation.bzl", "COLD")
 
-package(default_visibility = ["//visibility:private"])
-
-cc_library(
-    name = "http_server",
-    srcs = ["http_server.cc"],
-    hdrs = ["http_server.h"],
-    visibility = ["//visibility:public"],
+cc_folder(
+    name = "http",
+    optimise = COLD,
     deps = [
-        "//slots:posted_tasks",
-        "//slots:strings",
+        "//slots",
         "@absl",
         "@boost",
     ],
 )
 
-cc_test(
-    name = "http_server_test",
-    size = "small",
-    srcs = ["http_server_test.cc"],
-    deps = [
-        ":http_server",
-        "@boost",
-        "@gtest",
-    ],
+cc_tests(
+    name = "unit_tests",
+    deps = [":http"],
 )
-
-cc_library(
-    name = "https_get",
-    srcs = ["https_get.cc"],
-    hdrs = ["https_get.h"],
-    part = "client",
-    visibility = ["//admin/cli:__pkg__"],
-    deps = [
-        ":http_client",
-        "//slots:host_port",
-        "//slots:strings",
-        "@absl",
-    ],
-)
-
-cc_library(
-    name = "http_client",
-    part = "client",
-    srcs = ["http_client.cc"],
-    hdrs = ["http_client.h"],
-    visibility = ["//admin/store:__pkg__"],
-    deps = [
-        "//slots:strings",
-        "@absl",
-        "@boost",
-        "@openssl",
-    ],
-)
-
-compile_in_groups()

@@ -1,37 +1,19 @@
 # The Admin service that each member offers on its bus.
-load("//bazel:groups.bzl", "QUICK_TO_COMPILE", "cc_library", "compile_in_groups")
+load("//bazel:folder.bzl", "cc_folder")
+load("//bazel:optimisation.bzl", "COLD")
 
-package(default_visibility = ["//admin:__subpackages__"])
-
-cc_library(
+cc_folder(
     name = "service",
-    srcs = [
-        "planned_stop.h",
-        "service.cc",
-    ],
-    hdrs = ["service.h"],
-    visibility = ["//visibility:public"],
+    optimise = COLD,
     deps = [
-        "//admin/declared:declaration",
-        "//admin/diagnosis:check",
+        "//admin/declared",
+        "//admin/diagnosis",
         "//admin/operations",
-        "//admin/operations:rotate_secret",
+        "//admin/rpc",
         "//admin/rpc:admin_proto",
-        "//admin/rpc:wire",
-        "//admin/rpc:wire_config",
-        "//admin/rpc:wire_names",
-        "//admin/rpc:wire_text",
-        "//admin/view:cluster_control",
-        "//admin/view:config_control",
-        "//admin/view:ownership_text",
-        "//admin/view:urgent_control",
-        "//gossip/bus:auth",
-        "//gossip/bus:grpc_call",
-        "//gossip/bus:transport",
-        "//slots:strings",
+        "//admin/view",
+        "//gossip/bus",
+        "//slots",
         "@absl",
-        "@grpc",
     ],
 )
-
-compile_in_groups(copts = QUICK_TO_COMPILE)

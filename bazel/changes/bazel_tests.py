@@ -1,7 +1,7 @@
 """Finds the Bazel tests that depend on changed files.
 
-It follows the dependencies that the BUILD files state. The groups of bazel/groups.bzl would make
-each library depend on its whole package, so it leaves their rules out.
+It follows the dependencies that the BUILD files state. A precompiled header would make a folder
+depend on others that it does not use, so it leaves those inputs out.
 """
 
 import collections
@@ -31,7 +31,7 @@ class Graph:
         for rule in xml.etree.ElementTree.fromstring(query_output).iter("rule"):
             label = rule.attrib["name"]
             tags = {tag.attrib["value"] for tag in rule.findall("list[@name='tags']/string")}
-            if "group" in tags:
+            if "headers-only" in tags:
                 continue
             self._rules_of[_package(label)].add(label)
             if rule.attrib["class"].endswith("_test") and "manual" not in tags:

@@ -19,9 +19,9 @@ def rule(kind, label, *inputs, tag="", output=""):
 
 
 RULES = (
-    rule("cc_library", "//a:x", "//a:x.cc", "//a:main.part", "//a:x.pb.h"),
-    rule("cc_library", "//a:y", "//a:y.cc", "//a:main.part"),
-    rule("cc_library", "//a:main.part", "//a:x.cc", "//a:y.cc", tag="group"),
+    rule("cc_library", "//a:x", "//a:x.cc", "//a:pch_inputs", "//a:x.pb.h"),
+    rule("cc_library", "//a:y", "//a:y.cc", "//a:pch_inputs"),
+    rule("cc_library", "//a:pch_inputs", "//a:x.cc", "//a:y.cc", tag="headers-only"),
     rule("genrule", "//a:proto", "//a:x.proto", output="//a:x.pb.h"),
     rule("sh_test", "//a:y_test", "//a:y", "//a:corpus/one"),
     rule("sh_test", "//a/b:x_test", "//a:x"),
@@ -38,7 +38,7 @@ class BazelTests(unittest.TestCase):
         self.assertIn(TIDY, found)
         return sorted(found - {TIDY})
 
-    def test_a_file_selects_its_dependents_and_not_those_of_its_group(self):
+    def test_a_file_selects_its_dependents_and_not_those_of_a_precompiled_header(self):
         self.assertEqual(self.selected("a/x.cc"), ["//a/b:x_test"])
         self.assertEqual(self.selected("a/x.proto"), ["//a/b:x_test"])
         self.assertEqual(self.selected("a/corpus/one"), ["//a:y_test"])

@@ -1,5 +1,6 @@
 # What a fuzz target runs on where libFuzzer is not: a driver with main(), and a test of it.
 
+load("//bazel:folder.bzl", "cc_tests")
 load("//bazel:fuzz.bzl", "fuzz_test")
 
 cc_library(
@@ -16,20 +17,14 @@ cc_library(
     hdrs = ["mutate.h"],
 )
 
-cc_test(
-    name = "mutate_test",
-    size = "small",
-    srcs = ["mutate_test.cc"],
-    deps = [
-        ":mutate",
-        "@gtest",
-    ],
+cc_tests(
+    name = "unit_tests",
+    deps = [":mutate"],
 )
 
 # The driver and libFuzzer on a target that checks itself: the checks of a fuzz target in small.
 fuzz_test(
     name = "mutate_fuzz_test",
-    srcs = ["mutate_fuzz_test.cc"],
     corpus = ["corpus/words.txt"],
     deps = [":mutate"],
 )

@@ -1,25 +1,82 @@
-# The headers of the standard library, Abseil and GoogleTest, parsed once for all sources. The
-# macros that compile C++ include them first. Sources include what they use all the same.
+# Headers that are parsed, and whose templates are instantiated, once for many groups.
+# Each header extends another, and options.bzl says which folders use it.
+# Sources include what they use all the same, which --config=alone checks.
 
 load(":options.bzl", "precompiled_header")
 
-# GCC 12 crashes on some sources if it is to use them and to add a sanitizer's checks.
-config_setting(
-    name = "only_text",
-    define_values = {"precompiled": "no"},
-)
+# The variants for tests add this file.
+exports_files(["test_headers.cc"])
 
 precompiled_header(
     name = "headers",
-    src = "headers.cc",
-    deps = ["@absl"],
+    deps = [":system"],
+)
+
+# Bazel does not watch the system's headers, so a change of any package parses them again.
+cc_library(
+    name = "system",
+    textual_hdrs = ["@installed_packages"],
 )
 
 precompiled_header(
-    name = "test_headers",
-    src = "test_headers.cc",
+    name = "engine",
+    extends = "headers",
     deps = [
-        ":headers",
-        "@gtest",
+        "//node/codec",
+        "//node/config",
+        "//node/engine",
+        "//node/stats",
+        "//node/types",
+    ],
+)
+
+precompiled_header(
+    name = "cluster",
+    extends = "engine",
+    deps = [
+        "//node/cluster/link",
+        "//slots/ledger",
+    ],
+)
+
+precompiled_header(
+    name = "admin",
+    extends = "cluster",
+    deps = [
+        "//admin/view",
+    ],
+)
+
+precompiled_header(
+    name = "tool",
+    extends = "admin",
+    deps = [
+        "//admin/rpc",
+        "//admin/view",
+    ],
+)
+
+precompiled_header(
+    name = "member",
+    extends = "admin",
+    deps = [
+        "//admin/declared",
+        "//admin/monitoring",
+        "//admin/operations",
+        "//admin/repository",
+        "//admin/service",
+        "//functions",
+        "//node/cluster/all_nodes",
+        "//node/cluster/commands",
+        "//node/cluster/driver",
+        "//node/cluster/migration",
+        "//node/cluster/pubsub",
+        "//node/cluster/serving",
+        "//node/cluster/shared",
+        "//node/cluster/single",
+        "//node/engine",
+        "//node/net",
+        "//node/persist",
+        "//node/replication",
     ],
 )

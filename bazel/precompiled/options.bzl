@@ -1,31 +1,74 @@
 """What a target needs to start each source with a precompiled header; see BUILD."""
 
-def _options(name):
+# The header of each package. The first matching prefix decides. A package cannot use a header that
+# depends on it.
+_HEADERS = [
+    ("member", ("node/member", "node/app")),
+    ("tool", ("admin/service", "admin/session", "admin/cli")),
+    ("cluster", ("admin/load", "admin/view", "node/backup", "node/load")),
+    ("admin", ("admin",)),
+    ("engine", ("node/cluster/link",)),
+    ("cluster", ("node/cluster/",)),
+    ("engine", ("node/dispatch", "node/commands", "node/persist", "node/replication")),
+    ("headers", ("modules/sdk",)),
+    ("engine", ("node/net", "node/process", "functions", "modules")),
+    ("headers", ("",)),
+]
+
+# Clang 19 crashes when it loads a header that extends one of these.
+_WITHOUT_GOOGLETEST = ["member", "tool"]
+
+_FOR_TESTS = "_for_tests"
+_PACKAGES = "external/installed_packages/status"
+
+def precompiled(with_googletest):
+    """The `copts` and `deps` with which a target of the current package uses its header."""
+    names = [name for name, prefixes in _HEADERS if native.package_name().startswith(prefixes)]
+    name = names[0]
+    if with_googletest and name not in _WITHOUT_GOOGLETEST:
+        name += _FOR_TESTS
     return struct(
-        copts = ["-includebazel/precompiled/%s.h" % name],
-        deps = ["//bazel/precompiled:" + name],
+        copts = select({"//bazel:alone": [], "//conditions:default": _copts(name)}),
+        deps = select({
+            "//bazel:alone": [],
+            "//conditions:default": ["//bazel/precompiled:" + name],
+        }),
     )
 
-PRECOMPILED = _options("headers")
-
-PRECOMPILED_FOR_TESTS = _options("test_headers")
-
-def precompiled_header(name, src, deps = []):
-    """A library with a header of its own name, which has the text of `src`, and its parsed form.
+def precompiled_header(name, deps, extends = None):
+    """Precompiles NAME.cc, and a second header that adds GoogleTest.
 
     Args:
-      name: the library.
-      src: the #include lines.
-      deps: libraries whose macros the header needs. GCC ignores a parsed header if they differ.
+      name: the header.
+      deps: the libraries of the files that it includes.
+      extends: the precompiled header that it starts with.
     """
+    _precompile(name, name + ".cc", deps, extends)
+    if name not in _WITHOUT_GOOGLETEST:
+        _precompile(name + _FOR_TESTS, "test_headers.cc", ["@gtest"], name)
 
-    # Compiled as any library is, so that GCC finds the flags it asks for; the object is the header.
+# Bazel keeps the header current. Clang's own check would refuse it at another optimisation level.
+def _copts(name):
+    path = "$(BINDIR)/bazel/precompiled/%s.pch" % name
+    return ["-include-pch", path, "-Xclang=-fno-validate-pch", "-Xclang=-fdepfile-entry=" + path]
+
+def _precompile(name, src, deps, extends):
+    # bazel/changes does not follow a rule with this tag.
+    _headers_of(name = name + "_inputs", libraries = deps, tags = ["headers-only"])
+    inputs = [name + "_inputs"] + ([extends] if extends else [])
+
+    # Compiled as any library is, so that it has the flags of its users. The object is the header.
     native.cc_library(
         name = name + "_object",
         srcs = [src],
-        copts = ["-x", "c++-header"],
+        copts = [
+            "-xc++-header",
+            "-fpch-instantiate-templates",
+            "-Xclang=-fno-pch-timestamp",
+        ] + (_copts(extends) if extends else ["-Xclang=-fdepfile-entry=" + _PACKAGES]),
         linkstatic = True,
-        deps = deps,
+        tags = ["manual"],
+        deps = inputs,
     )
     native.filegroup(
         name = name + "_object_file",
@@ -33,25 +76,24 @@ def precompiled_header(name, src, deps = []):
         output_group = "compilation_outputs",
     )
     native.genrule(
-        name = name + "_text",
-        srcs = [src],
-        outs = [name + ".h"],
-        cmd = "cp $< $@",
-    )
-
-    # GCC looks for x.h.gch beside x.h.
-    native.genrule(
         name = name + "_parsed",
         srcs = [name + "_object_file"],
-        outs = [name + ".h.gch"],
+        outs = [name + ".pch"],
         cmd = "cp $< $@",
     )
     native.cc_library(
         name = name,
-        hdrs = [name + ".h"] + select({
-            ":only_text": [],
-            "//conditions:default": [name + ".h.gch"],
-        }),
+        textual_hdrs = [src, name + ".pch"],
         visibility = ["//visibility:public"],
-        deps = deps,
+        deps = inputs,
     )
+
+def _headers_of_impl(ctx):
+    merged = cc_common.merge_cc_infos(cc_infos = [one[CcInfo] for one in ctx.attr.libraries])
+    return [CcInfo(compilation_context = merged.compilation_context)]
+
+_headers_of = rule(
+    implementation = _headers_of_impl,
+    attrs = {"libraries": attr.label_list(providers = [CcInfo])},
+    doc = "The headers of libraries, without their code.",
+)

@@ -1,24 +1,30 @@
-# main() of the test programs of bazel/groups.bzl, and the tests of how ./test counts and reports.
+# main() of the test programs of bazel/folder.bzl, and the tests of how ./test counts and reports.
+load("//bazel:folder.bzl", "cc_program", "grouped_library")
+load("//bazel:optimisation.bzl", "ONCE")
 load("//bazel:python.bzl", "python_test")
-load("//bazel/precompiled:options.bzl", "PRECOMPILED_FOR_TESTS")
 
 package(default_testonly = True)
 
-cc_library(
+grouped_library(
     name = "main",
-    srcs = ["main.cc"],
-    visibility = ["//visibility:public"],
+    files = ["main.cc"],
+    optimise = ONCE,
+    testonly = True,
     deps = ["@gtest"],
 )
 
-cc_binary(
+cc_program(
     name = "sample",
     srcs = [
         "first_sample.cc",
         "second_sample.cc",
     ],
-    copts = PRECOMPILED_FOR_TESTS.copts + ["-O1"],
-    deps = [":main"] + PRECOMPILED_FOR_TESTS.deps,
+    optimise = ONCE,
+    testonly = True,
+    deps = [
+        ":main",
+        "@gtest",
+    ],
 )
 
 python_test(

@@ -15,55 +15,15 @@ python_test(
     main = "tidy.py",
     tags = [
         "external",
+        "lint",
         "local",
     ],
 )
 
-python_test(
-    name = "folders_unit_test",
+[python_test(
+    name = main[:-len(".py")],
     size = "small",
     srcs = MODULES,
-    main = "folders_unit_test.py",
-)
-
-python_test(
-    name = "links_unit_test",
-    size = "small",
-    srcs = MODULES,
-    main = "links_unit_test.py",
-)
-
-python_test(
-    name = "tidy_unit_test",
-    size = "small",
-    srcs = MODULES,
-    main = "tidy_unit_test.py",
-)
-
-python_test(
-    name = "classes_unit_test",
-    size = "small",
-    srcs = MODULES,
-    main = "classes_unit_test.py",
-)
-
-python_test(
-    name = "unused_unit_test",
-    size = "small",
-    srcs = MODULES,
-    main = "unused_unit_test.py",
-)
-
-python_test(
-    name = "names_unit_test",
-    size = "small",
-    srcs = MODULES,
-    main = "names_unit_test.py",
-)
-
-python_test(
-    name = "references_unit_test",
-    size = "small",
-    srcs = MODULES,
-    main = "references_unit_test.py",
-)
+    main = main,
+    tags = ["lint"],
+) for main in glob(["*_unit_test.py"])]

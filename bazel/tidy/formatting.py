@@ -28,7 +28,8 @@ def check_all(root, paths):
     if not paths or is_unavailable():
         return []
     if not is_installed():
-        return [Finding(".clang-format", 0, "format", f"{PROGRAM} is missing: run ./test")]
+        text = f"{PROGRAM} is missing: run ./test --stage lint"
+        return [Finding(".clang-format", 0, "format", text)]
     batches = [paths[start : start + _BATCH] for start in range(0, len(paths), _BATCH)]
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count() or 1) as pool:
         results = pool.map(lambda batch: _run(root, batch), batches)

@@ -7,6 +7,14 @@ _NAMED_SUFFIXES = (".h", ".cc", ".proto", ".py", ".sh", ".js", ".script")
 _LITERAL = re.compile(r'"((?:\\.|[^"\\\n])*)"')
 _GLOB = re.compile(r"\bglob\(\s*(\[[^\]]*\])", re.DOTALL)
 _LOAD = re.compile(r'^load\(\s*"([^"]+)"', re.MULTILINE)
+# The files that the macros of bazel/folder.bzl take by their names.
+_PROGRAM = r"(?!main\.cc|.*(?:_bench|_benchmark|_fuzz_test|script_test)\.cc)"
+_TAKEN_BY = {
+    r"^cc_folder\(": _PROGRAM + r"(?!testing/|.*_test\.cc).*\.(?:h|cc)",
+    r"^cc_testing\(": r"testing/(?!.*_test\.cc)[^/]*\.(?:h|cc)",
+    r"^cc_tests\((?![^)]*\bsrcs =)": _PROGRAM + r".*_test\.cc",
+}
+_NAMED_AFTER_SOURCE = re.compile(r'^(?:fuzz_test|precompiled_header)\(\s*name = "(\w+)"', re.M)
 
 
 def check_all(sources):
@@ -48,13 +56,16 @@ def _package(folder, builds):
 
 
 class Build:
-    """What a BUILD file names: literals, and the patterns of its globs."""
+    """What a BUILD file names: literals, and the patterns of its globs and macros."""
 
     def __init__(self, text):
         text = re.sub(r"^\s*#.*$", "", text, flags=re.MULTILINE)
         globs = " ".join(_GLOB.findall(text))
         self._patterns = [_pattern(literal) for literal in _LITERAL.findall(globs)]
         self._literals = {name.lstrip(":") for name in _LITERAL.findall(text)}
+        self._literals |= {f"{name}.cc" for name in _NAMED_AFTER_SOURCE.findall(text)}
+        self._patterns += [re.compile(files) for macro, files in _TAKEN_BY.items()
+                           if re.search(macro, text, re.MULTILINE)]
 
     def names(self, relative):
         return relative in self._literals or any(p.fullmatch(relative) for p in self._patterns)

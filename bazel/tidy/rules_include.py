@@ -1,8 +1,7 @@
 """Which folder may include which, and the folders that may use outside libraries.
 
 Each folder with production code is a layer, and includes only layers before it in LAYERS. A folder
-`testing` belongs to its parent's layer. Tests may use any such folder, and the
-simulator. BUILD visibility narrows this further.
+`testing` belongs to its parent's layer. Tests may use any such folder, and the simulator.
 """
 
 import re
@@ -122,15 +121,15 @@ _LIBRARIES = (
 # Headers that nobody includes, with the reason.
 _BANNED = {
     "regex": "<regex> is slow to build and to run",
-    "format": "GCC 12 has no <format>: use absl::StrFormat",
-    "ranges": "clang 14, which builds the fuzz targets, cannot read <ranges>",
+    "format": "libstdc++ 12 has no <format>: use absl::StrFormat",
+    "ranges": "clang-tidy 14 cannot read <ranges>",
     "bits/stdc++.h": "include what you use",
 }
 _BANNED_IN_HEADERS = {"iostream": "<iostream> in a header slows every file that includes it"}
 # slots/ is arithmetic: nothing of the outside world but for its ledger.
 _NOT_IN_SLOTS = re.compile(
     r"chrono|ctime|thread|mutex|atomic|fstream|iostream|filesystem|sys/.*|unistd\.h|netinet/.*|"
-    r"absl/time/.*|absl/synchronization/.*|spdlog/.*|fcntl\.h"
+    r"absl/time/.*|absl/synchronization/.*|fcntl\.h"
 )
 _INCLUDE = re.compile(r'^[ \t]*#[ \t]*include[ \t]*([<"])([^>"]+)[>"]', re.MULTILINE)
 

@@ -210,6 +210,18 @@ class Builds(unittest.TestCase):
         sources = [Source("slots/BUILD", build)] + [Source(path, "") for path in paths]
         return [finding.path for finding in rules_build.check_all(sources)]
 
+    def test_a_macro_takes_only_its_kind_of_file(self):
+        kinds = {
+            'cc_folder(name = "slots")': "slots/a.cc",
+            'cc_testing(name = "testing")': "slots/testing/a.h",
+            'cc_tests(name = "unit_tests")': "slots/a_test.cc",
+            'cc_tests(name = "other", srcs = ["b_script_test.cc"])': "slots/b_script_test.cc",
+            'fuzz_test(name = "a_fuzz_test")': "slots/a_fuzz_test.cc",
+        }
+        paths = {*kinds.values(), "slots/a_bench.cc", "slots/main.cc"}
+        for build, taken in kinds.items():
+            self.assertEqual(set(self.unnamed(build, *paths)), paths - {taken}, build)
+
     def test_literals_globs_and_comments(self):
         build = 'cc_library(srcs = ["a.cc"], hdrs = glob(["d/*.h"]))\n# "c.cc"\n'
         self.assertEqual(self.unnamed(build, "slots/a.cc", "slots/d/x.h"), [])

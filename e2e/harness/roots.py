@@ -47,7 +47,7 @@ def require(*programs):
         raise unittest.SkipTest("mount and process namespaces need root")
     for program in programs:
         if not shutil.which(program):
-            raise unittest.SkipTest(f"{program} is missing: install the packages of ./test")
+            raise unittest.SkipTest(f"{program} is missing: ./test --stage deploy installs it")
     if refusal := run([*_UNSHARE, "--mount-proc", "true"], check=False):
         raise unittest.SkipTest(f"no namespaces can be made here: {refusal.strip()}")
 

@@ -16,6 +16,11 @@ def slotmesh_only(reason):
     return unittest.skipIf(from_environment().kind != "slotmesh", f"slotmesh only: {reason}")
 
 
+def not_sanitized(reason: str):
+    """Skips a test (or a class) of something that a build with sanitizers replaces."""
+    return unittest.skipIf(os.environ.get("SLOTMESH_E2E_SANITIZED"), f"sanitizers: {reason}")
+
+
 class E2eTest(unittest.TestCase):
     """A test with a folder. The runner keeps the folders of classes that failed.
 

@@ -5,7 +5,7 @@ import unittest
 
 from harness.node import Node, fields
 from harness.resp import RespError
-from harness.suite import E2eTest, slotmesh_only
+from harness.suite import E2eTest, not_sanitized, slotmesh_only
 from harness.waits import wait_until
 
 MIB = 1 << 20
@@ -155,6 +155,7 @@ class MemoryTest(E2eTest):
         wait_until(lambda: self.number("used_memory") < before + MIB, 20, "memory is back")
 
     @slotmesh_only("Debian's Redis has no allocator for it")
+    @not_sanitized("defragmentation needs jemalloc")
     def test_holes_between_keys_are_closed(self):
         self.start()
         chance = random.Random(1)

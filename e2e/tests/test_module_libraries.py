@@ -6,7 +6,7 @@ from pathlib import Path
 from harness.node import Node
 from harness.process import run
 from harness.settings import ROOT
-from harness.suite import E2eTest, slotmesh_only
+from harness.suite import E2eTest, not_sanitized, slotmesh_only
 
 # No version script hides anything, as in most modules that are written in C++.
 _CXX_MODULE = r"""
@@ -48,6 +48,7 @@ extern "C" int RedisModule_OnLoad(RedisModuleCtx* ctx) {
 
 
 @slotmesh_only("how slotmesh is linked")
+@not_sanitized("they need shared libraries, and refuse RTLD_DEEPBIND")
 class ModuleLibrariesTest(E2eTest):
     @classmethod
     def setUpClass(cls) -> None:

@@ -4,7 +4,7 @@ import os
 
 from harness.modules import module
 from harness.node import Node
-from harness.suite import ClusterTest, E2eTest, cases, expand_cases, slotmesh_only
+from harness.suite import ClusterTest, E2eTest, cases, expand_cases, not_sanitized, slotmesh_only
 from harness.waits import wait_until
 
 
@@ -33,6 +33,7 @@ class ModuleLoadingTest(E2eTest):
         return node
 
     @cases("bundled", "bundled_static")
+    @not_sanitized("they refuse RTLD_DEEPBIND")
     def test_a_module_gets_its_own_library_and_the_allocator_of_the_process(self, file):
         node = self.node()
         node.start()

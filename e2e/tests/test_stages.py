@@ -118,7 +118,7 @@ class StagesTest(Checkout):
     def test_sanitize_tests_its_own_build_and_restores_the_link_even_if_interrupted(self):
         for interrupt, code in (("", 0), ("yes", -signal.SIGINT)):
             self.assertEqual(self.run_script("test --stage sanitize", INTERRUPT=interrupt)[0], code)
-            self.assertEqual(self.calls("filters=(.*)"), ["-lint,-python //..."])
+            self.assertEqual(self.calls("filters=(.*)"), ["-lint,-python,-no-sanitizer //..."])
             self.assertEqual(self.read("tested"), "sanitized")
             self.assertEqual(os.readlink(self.root / "bazel-bin"), "ordinary")
 

@@ -60,7 +60,7 @@ class FunctionCaller(threading.Thread):
 @slotmesh_only("its releases")
 @unittest.skipUnless(
     from_environment().old_node_binary,
-    "it needs the programs of the last release, which ./test --nightly builds from the history",
+    "it needs the programs of an earlier release, which ./test --stage upgrade builds",
 )
 class UpgradeTest(E2eTest):
     def install(self, node: Node, program: str) -> None:

@@ -1,28 +1,15 @@
-load("//bazel:groups.bzl", "cc_library", "compile_in_groups")
+load("//bazel:folder.bzl", "cc_folder")
+load("//bazel:optimisation.bzl", "COLD")
 
-package(
-    default_testonly = True,
-    default_visibility = ["//functions:__subpackages__"],
-)
-
-cc_library(
-    name = "fake_engine",
-    hdrs = ["fake_engine.h"],
+cc_folder(
+    name = "testing",
+    testonly = True,
+    optimise = COLD,
     deps = [
+        "//functions",
         "//functions/engine",
+        "//node/commands/testing",
+        "//slots",
         "@absl",
     ],
 )
-
-cc_library(
-    name = "families",
-    srcs = ["families.cc"],
-    hdrs = ["families.h"],
-    deps = [
-        "//functions",
-        "//node/commands/testing:test_engine",
-        "//node/stats:log",
-    ],
-)
-
-compile_in_groups()

@@ -14,16 +14,14 @@ slotmesh_module(
 
 script_test(
     name = "rate_limit_test",
-    srcs = ["//modules/testing:script_test.cc"],
     data = [":rate_limit.so"],
     scripts = ["scripts/rate_limit.script"],
-    deps = ["//modules/testing:families"],
+    deps = ["//modules/testing:script_main"],
 )
 
 script_test(
     name = "word_list_test",
-    srcs = ["//modules/testing:script_test.cc"],
     data = [":word_list.so"],
     scripts = ["scripts/word_list.script"],
-    deps = ["//modules/testing:families"],
+    deps = ["//modules/testing:script_main"],
 )

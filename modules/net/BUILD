@@ -1,29 +1,15 @@
 # What modules' work needs of the loop itself.
-load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
+load("//bazel:folder.bzl", "cc_folder", "cc_tests")
 
-package(default_visibility = [
-    "//modules:__subpackages__",
-    "//node/app:__pkg__",
-])
-
-cc_library(
-    name = "asio_descriptors",
-    srcs = ["asio_descriptors.cc"],
-    hdrs = ["asio_descriptors.h"],
+cc_folder(
+    name = "net",
     deps = [
-        "//modules/runtime:descriptors",
+        "//modules/runtime",
         "@boost",
     ],
 )
 
-cc_test(
-    name = "asio_descriptors_test",
-    size = "small",
-    srcs = ["asio_descriptors_test.cc"],
-    deps = [
-        ":asio_descriptors",
-        "@gtest",
-    ],
+cc_tests(
+    name = "unit_tests",
+    deps = [":net"],
 )
-
-compile_in_groups()

@@ -1,4 +1,5 @@
 # The module interface: its types and functions as data (api.txt), and what modules include.
+load("//bazel:folder.bzl", "cc_tests")
 load("//bazel:python.bzl", "python_test")
 load("//modules/sdk:module.bzl", "slotmesh_module")
 
@@ -49,16 +50,6 @@ cc_library(
     deps = [":abi"],
 )
 
-cc_test(
-    name = "signatures_test",
-    size = "small",
-    srcs = ["signatures_test.cc"],
-    deps = [
-        ":signatures",
-        "@gtest",
-    ],
-)
-
 python_test(
     name = "api_test",
     size = "small",
@@ -95,14 +86,8 @@ slotmesh_module(
     deps = [":two_sources_c"],
 )
 
-cc_test(
-    name = "module_test",
-    size = "small",
-    srcs = ["module_test.cc"],
+cc_tests(
+    name = "unit_tests",
     data = [":two_sources.so"],
-    linkopts = ["-ldl"],
-    deps = [
-        ":abi",
-        "@gtest",
-    ],
+    deps = [":signatures"],
 )

@@ -1,5 +1,6 @@
 # What tests of modules share: an engine in memory that loads them, and the modules that they load.
-load("//bazel:groups.bzl", "cc_library", "compile_in_groups")
+load("//bazel:folder.bzl", "grouped_library")
+load("//bazel:optimisation.bzl", "ONCE")
 load("//modules/sdk:module.bzl", "slotmesh_module")
 
 package(
@@ -7,60 +8,26 @@ package(
     default_visibility = ["//modules:__subpackages__"],
 )
 
-exports_files(["script_test.cc"])
-
-cc_library(
-    name = "families",
-    srcs = ["families.cc"],
-    hdrs = ["families.h"],
+grouped_library(
+    name = "testing",
+    files = [
+        "families.cc",
+        "families.h",
+    ],
+    optimise = ONCE,
     deps = [
-        "//functions",
-        "//modules",
         "//modules/api",
-        "//node/commands/generic",
-        "//node/commands/hashes",
-        "//node/commands/lists",
+        "//node/commands",
         "//node/commands/pubsub",
-        "//node/commands/server:command_family",
-        "//node/commands/server:persistence",
-        "//node/commands/sets",
-        "//node/commands/streams",
-        "//node/commands/strings",
-        "//node/commands/testing:server_family",
-        "//node/commands/testing:test_engine",
-        "//node/commands/zsets",
-        "//node/stats:log",
+        "//node/commands/testing",
     ],
 )
 
-slotmesh_module(
-    name = "waits",
-    srcs = ["waits.c"],
-)
-
-slotmesh_module(
-    name = "users",
-    srcs = ["users.c"],
-)
-
-slotmesh_module(
-    name = "watcher",
-    srcs = ["watcher.c"],
-)
-
-slotmesh_module(
-    name = "departures",
-    srcs = ["departures.c"],
-)
-
-slotmesh_module(
-    name = "gets",
-    srcs = ["gets.c"],
-)
-
-slotmesh_module(
-    name = "relay",
-    srcs = ["relay.c"],
+grouped_library(
+    name = "script_main",
+    files = ["script_test.cc"],
+    optimise = ONCE,
+    deps = [":testing"],
 )
 
 [slotmesh_module(
@@ -69,47 +36,16 @@ slotmesh_module(
     copts = ["-DTALLY_NAME=\\\"%s\\\"" % name],
 ) for name in ("tally1", "tally2")]
 
-slotmesh_module(
-    name = "locks",
-    srcs = ["locks.c"],
-)
-
-slotmesh_module(
-    name = "languages",
-    srcs = ["languages.c"],
-)
-
-slotmesh_module(
-    name = "keys",
-    srcs = ["keys.c"],
-)
-
-slotmesh_module(
-    name = "values",
-    srcs = ["values.c"],
-)
-
-cc_library(
-    name = "helpers",
-    hdrs = ["helpers.h"],
-    deps = ["//modules/sdk:slotmesh_module"],
-)
-
 [slotmesh_module(
-    name = name,
-    srcs = [source],
-    deps = [":helpers"],
-) for name, source in {
-    "blobs": "blobs.c",
-    "frees": "frees.c",
-    "index": "index.c",
-    "labels": "labels.c",
-    "later": "later.c",
-    "moves": "moves.c",
-    "recorder": "recorder.c",
-    "redis8": "redis8.c",
-    "valkey9": "valkey9.c",
-}.items()]
+    name = source[:-len(".c")],
+    srcs = [
+        "helpers.h",
+        source,
+    ],
+) for source in glob(
+    ["*.c"],
+    exclude = ["bundled_library.c"],
+)]
 
 cc_binary(
     name = "libbundled_library.so",
@@ -136,5 +72,3 @@ cc_binary(
     linkshared = True,
     deps = ["//modules/sdk:slotmesh_module"],
 )
-
-compile_in_groups()

@@ -1,52 +1,42 @@
 # The list of the data types' families, and tests that span families. Each family has a folder.
-load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
+load("//bazel:folder.bzl", "cc_folder", "cc_tests")
 load("//node/commands/testing:scripts.bzl", "script_test")
 
-package(default_visibility = [
-    "//functions:__subpackages__",
-    "//modules:__subpackages__",
-    "//node:__subpackages__",
-])
-
-cc_test(
-    name = "flush_test",
-    size = "small",
-    srcs = ["flush_test.cc"],
+cc_folder(
+    name = "commands",
     deps = [
-        "//node/commands/testing:test_engine",
-        "//node/engine",
-        "//node/keyspace:sliced_reclaimer",
-        "@gtest",
-    ],
-)
-
-cc_test(
-    name = "metadata_test",
-    size = "small",
-    srcs = ["metadata_test.cc"],
-    deps = [
-        "//node/commands/acl",
+        "//node/commands/arrays",
         "//node/commands/bitmaps",
-        "//node/commands/connection",
-        "//node/commands/connection:client",
-        "//node/commands/generic",
         "//node/commands/geo",
         "//node/commands/hashes",
         "//node/commands/hyperloglog",
         "//node/commands/lists",
+        "//node/commands/sets",
+        "//node/commands/streams",
+        "//node/commands/strings",
+        "//node/commands/vector_sets",
+        "//node/commands/zsets",
+        "//node/registry",
+        "@absl",
+    ],
+)
+
+cc_tests(
+    name = "unit_tests",
+    deps = [
+        ":commands",
+        "//node/commands/acl",
+        "//node/commands/connection",
+        "//node/commands/generic",
         "//node/commands/migrate",
         "//node/commands/pubsub",
         "//node/commands/server",
-        "//node/commands/server:command_family",
-        "//node/commands/sets",
         "//node/commands/sort",
-        "//node/commands/streams",
-        "//node/commands/strings",
-        "//node/commands/testing:metadata",
+        "//node/commands/testing",
         "//node/commands/transactions",
-        "//node/commands/zsets",
-        "@gtest",
-        "@nlohmann_json",
+        "//node/dispatch",
+        "//node/keyspace:testing",
+        "//node/snapshot",
     ],
 )
 
@@ -55,9 +45,9 @@ script_test(
     srcs = ["command_script_test.cc"],
     scripts = glob(["scripts/command*.script"]),
     deps = [
+        ":commands",
         "//node/commands/generic",
-        "//node/commands/server:command_family",
-        "//node/commands/strings",
+        "//node/commands/server",
     ],
 )
 
@@ -69,14 +59,9 @@ script_test(
         "scripts/sort*.script",
     ]),
     deps = [
+        ":commands",
         "//node/commands/generic",
-        "//node/commands/hashes",
-        "//node/commands/lists",
-        "//node/commands/sets",
         "//node/commands/sort",
-        "//node/commands/strings",
-        "//node/commands/testing:server_family",
-        "//node/commands/zsets",
     ],
 )
 
@@ -85,10 +70,8 @@ script_test(
     srcs = ["streams_script_test.cc"],
     scripts = glob(["scripts/streams*.script"]),
     deps = [
+        ":commands",
         "//node/commands/generic",
-        "//node/commands/streams",
-        "//node/commands/strings",
-        "//node/commands/testing:server_family",
     ],
 )
 
@@ -101,11 +84,8 @@ script_test(
         "scripts/strings*.script",
     ]),
     deps = [
-        "//node/commands/bitmaps",
+        ":commands",
         "//node/commands/generic",
-        "//node/commands/lists",
-        "//node/commands/strings",
-        "//node/commands/testing:server_family",
     ],
 )
 
@@ -123,143 +103,9 @@ script_test(
         "scripts/transactions*.script",
     ]),
     deps = [
+        ":commands",
         "//node/commands/generic",
         "//node/commands/pubsub",
-        "//node/commands/strings",
-        "//node/commands/testing:server_family",
-    ],
-)
-
-cc_test(
-    name = "leftover_test",
-    size = "small",
-    srcs = ["leftover_test.cc"],
-    deps = [
-        "//node/commands/generic",
-        "//node/commands/strings",
-        "//node/commands/testing:reply_text",
-        "//node/commands/testing:test_engine",
-        "//slots:hash_slot",
-        "@gtest",
-    ],
-)
-
-cc_test(
-    name = "limits_test",
-    size = "small",
-    srcs = ["limits_test.cc"],
-    deps = [
-        "//node/commands/generic",
-        "//node/commands/strings",
-        "//node/commands/testing:reply_text",
-        "//node/commands/testing:server_family",
-        "@gtest",
-    ],
-)
-
-cc_test(
-    name = "database_limits_test",
-    size = "small",
-    srcs = ["database_limits_test.cc"],
-    deps = [
-        "//node/commands/generic",
-        "//node/commands/lists",
-        "//node/commands/strings",
-        "//node/commands/testing:reply_text",
-        "//node/commands/testing:server_family",
-        "@gtest",
-    ],
-)
-
-cc_test(
-    name = "refusals_test",
-    size = "small",
-    srcs = ["refusals_test.cc"],
-    deps = [
-        "//node/commands/strings",
-        "//node/commands/testing:test_engine",
-        "//node/commands/transactions",
-        "//node/dispatch:dispatcher",
-        "//node/engine",
-        "@gtest",
-    ],
-)
-
-cc_test(
-    name = "pinned_reply_test",
-    size = "small",
-    srcs = ["pinned_reply_test.cc"],
-    deps = [
-        ":data_families",
-        "//node/commands/generic",
-        "//node/commands/testing:server_family",
-        "//node/commands/testing:test_engine",
-        "//node/keyspace:reclaimers",
-        "//node/keyspace:relocator",
-        "//node/resp:split_args",
-        "//node/snapshot",
-        "//slots:strings",
-        "@gtest",
-    ],
-)
-
-cc_test(
-    name = "freeing_test",
-    size = "small",
-    srcs = ["freeing_test.cc"],
-    deps = [
-        ":data_families",
-        "//node/commands/generic",
-        "//node/commands/sort",
-        "//node/commands/testing:server_family",
-        "//node/commands/testing:test_engine",
-        "//node/keyspace:sliced_reclaimer",
-        "//node/resp:split_args",
-        "//slots:strings",
-        "@gtest",
-    ],
-)
-
-cc_test(
-    name = "sort_order_test",
-    size = "small",
-    srcs = ["sort_order_test.cc"],
-    deps = [
-        ":data_families",
-        "//node/commands/sort",
-        "//node/commands/testing:test_engine",
-        "//node/resp:split_args",
-        "//slots:strings",
-        "@gtest",
-    ],
-)
-
-cc_test(
-    name = "key_access_test",
-    size = "small",
-    srcs = ["key_access_test.cc"],
-    deps = [
-        ":data_families",
-        "//node/acl:request",
-        "//node/commands/generic",
-        "//node/commands/migrate",
-        "//node/commands/sort",
-        "//node/commands/testing:random_requests",
-        "//node/commands/testing:server_family",
-        "//node/commands/testing:test_engine",
-        "//slots:strings",
-        "@gtest",
-    ],
-)
-
-cc_test(
-    name = "memory_test",
-    size = "small",
-    srcs = ["memory_test.cc"],
-    deps = [
-        "//node/commands/server",
-        "//node/commands/testing:server_family",
-        "@gtest",
     ],
 )
 
@@ -271,12 +117,9 @@ script_test(
         "scripts/sets*.script",
     ]),
     deps = [
+        ":commands",
         "//node/commands/generic",
-        "//node/commands/hashes",
         "//node/commands/pubsub",
-        "//node/commands/sets",
-        "//node/commands/strings",
-        "//node/commands/testing:server_family",
     ],
 )
 
@@ -285,10 +128,8 @@ script_test(
     srcs = ["arrays_script_test.cc"],
     scripts = glob(["scripts/arrays*.script"]),
     deps = [
-        "//node/commands/arrays",
+        ":commands",
         "//node/commands/generic",
-        "//node/commands/strings",
-        "//node/commands/testing:server_family",
     ],
 )
 
@@ -301,12 +142,8 @@ script_test(
         "scripts/hyperloglog*.script",
     ]),
     deps = [
+        ":commands",
         "//node/commands/generic",
-        "//node/commands/geo",
-        "//node/commands/hyperloglog",
-        "//node/commands/strings",
-        "//node/commands/testing:server_family",
-        "//node/commands/zsets",
     ],
 )
 
@@ -315,33 +152,7 @@ script_test(
     srcs = ["vector_sets_script_test.cc"],
     scripts = glob(["scripts/vector_sets*.script"]),
     deps = [
+        ":commands",
         "//node/commands/generic",
-        "//node/commands/strings",
-        "//node/commands/testing:server_family",
-        "//node/commands/vector_sets",
     ],
 )
-
-# The families of all data types.
-cc_library(
-    name = "data_families",
-    srcs = ["data_families.cc"],
-    hdrs = ["data_families.h"],
-    deps = [
-        "//node/commands/arrays",
-        "//node/commands/bitmaps",
-        "//node/commands/geo",
-        "//node/commands/hashes",
-        "//node/commands/hyperloglog",
-        "//node/commands/lists",
-        "//node/commands/sets",
-        "//node/commands/streams",
-        "//node/commands/strings",
-        "//node/commands/vector_sets",
-        "//node/commands/zsets",
-        "//node/registry:spec",
-        "@absl",
-    ],
-)
-
-compile_in_groups()

@@ -60,6 +60,22 @@ bool AnyCommand(const Request& r, Test test) {
   return keys;
 }
 
+[[gnu::noinline]] slots::KeySlots SlotsOfAllKeys(const Request& r) {
+  slots::KeySlots slots;
+  const auto add = [&slots](const Command& command, Args args) {
+    for (const slots::KeyRef& key : KeysOf(command, args)) {
+      slots.Add(slots::HashSlot(args[key.word]));
+    }
+  };
+  const Transaction& transaction = r.client.transaction;
+  if (Has(r.command->flags(), Flag::kRunsTransaction) && transaction.active) {
+    for (const QueuedCommand& queued : transaction.queued) add(*queued.command, queued.args.view());
+  } else if (r.command->has_keys()) {
+    add(*r.command, r.args);
+  }
+  return slots;
+}
+
 // True if the request changes a key that `matches`. `if_all` is the result for commands that
 // change all keys, such as FLUSHALL.
 [[gnu::noinline]] bool ChangesKey(const Request& r, bool if_all, KeyPredicate matches) {
@@ -185,7 +201,7 @@ Verdict ModuleMayWrite(Request& r) {
 
 // --- Routing. ---
 
-Verdict SlotIsServed(Request& r) {
+[[gnu::flatten]] Verdict SlotIsServed(Request& r) {
   // A standalone server skips the search for the keys.
   if (!r.engine.role->in_cluster()) return kPass;
   const SlotRequest request{.command = *r.command,
@@ -268,7 +284,7 @@ bool MemoryAwaitsFrees(const Engine& engine) {
 
 // Every request triggers eviction, except while a script runs. Reads and deletes always pass,
 // because clients use them to make room.
-Verdict MemoryAfterEviction(Request& r) {
+[[gnu::flatten]] Verdict MemoryAfterEviction(Request& r) {
   Engine& engine = r.engine;
   if (engine.replication.is_replica && engine.config.replica_ignore_maxmemory) return kPass;
   if (!MemoryIsFull(r.engine, r.client.database, /*evict=*/engine.script == nullptr)) {
@@ -395,7 +411,7 @@ Verdict NoteScriptWrite(Request& r) {
 // --- Lists. They are template arguments, so that the compiler can inline every check. ---
 
 template <auto kFirst, auto... kRest>
-Verdict InOrder(Request& r) {
+[[gnu::always_inline, gnu::flatten]] inline Verdict InOrder(Request& r) {
   if (Verdict verdict = kFirst(r)) [[unlikely]]
     return verdict;
   if constexpr (sizeof...(kRest) == 0) {
@@ -406,7 +422,7 @@ Verdict InOrder(Request& r) {
 }
 
 template <auto kCondition, auto... kChecks>
-Verdict If(Request& r) {
+[[gnu::always_inline, gnu::flatten]] inline Verdict If(Request& r) {
   if (!kCondition(r)) return kPass;
   return InOrder<kChecks...>(r);
 }
@@ -561,19 +577,8 @@ slots::KeySlots SlotsOf(const Request& request) {
     }
     return slots;
   }
-  const auto add = [&slots](const Command& command, Args args) {
-    for (const slots::KeyRef& key : KeysOf(command, args)) {
-      slots.Add(slots::HashSlot(args[key.word]));
-    }
-  };
-  const Transaction& transaction = request.client.transaction;
-  if (request.single_key != nullptr) {
-    slots.Add(static_cast<slots::Slot>(request.single_key->slot));
-  } else if (Has(request.command->flags(), Flag::kRunsTransaction) && transaction.active) {
-    for (const QueuedCommand& queued : transaction.queued) add(*queued.command, queued.args.view());
-  } else if (request.command->has_keys()) {
-    add(*request.command, request.args);
-  }
+  if (request.single_key == nullptr) return SlotsOfAllKeys(request);
+  slots.Add(static_cast<slots::Slot>(request.single_key->slot));
   return slots;
 }
 

@@ -1,45 +1,23 @@
-load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
+load("//bazel:folder.bzl", "cc_folder", "cc_testing", "cc_tests")
 
-package(default_visibility = [
-    "//functions:__subpackages__",
-    "//modules:__subpackages__",
-    "//node:__subpackages__",
-])
-
-cc_library(
+cc_folder(
     name = "journal",
-    srcs = ["journal.cc"],
-    hdrs = [
-        "audience_scope.h",
-        "journal.h",
-    ],
     deps = [
-        "//node/resp:request_text",
-        "//slots:check",
+        "//node/resp",
+        "//slots",
         "@absl",
     ],
 )
 
-cc_library(
-    name = "memory_sink",
-    testonly = True,
-    srcs = ["testing/memory_sink.cc"],
-    hdrs = ["testing/memory_sink.h"],
-    deps = [
-        ":journal",
-        "@absl",
-    ],
+cc_testing(
+    name = "testing",
+    deps = [":journal"],
 )
 
-cc_test(
-    name = "journal_test",
-    size = "small",
-    srcs = ["journal_test.cc"],
+cc_tests(
+    name = "unit_tests",
     deps = [
         ":journal",
-        ":memory_sink",
-        "@gtest",
+        ":testing",
     ],
 )
-
-compile_in_groups()

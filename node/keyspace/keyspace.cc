@@ -67,7 +67,7 @@ void Keyspace::Flush() {
 }
 
 void Keyspace::LeaveToSystem() {
-#ifndef __SANITIZE_ADDRESS__  // It would call them leaks.
+#if !__has_feature(address_sanitizer)  // It would call them leaks.
   for (const int index : indexes()) {
     for (std::unique_ptr<SlotTable>& table : database(index).tables_) (void)table.release();
   }

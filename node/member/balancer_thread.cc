@@ -31,7 +31,7 @@ void BalancerThread::Follow(const Config& config) {
 }
 
 bool BalancerThread::AwaitChange(const admin::BalancePolicy& followed, absl::Duration time) {
-  const auto changed = [&] { return policy_ != followed; };
+  const auto changed = [&]() ABSL_SHARED_LOCKS_REQUIRED(mutex_) { return policy_ != followed; };
   const absl::MutexLock lock(&mutex_);
   return mutex_.AwaitWithTimeout(absl::Condition(&changed), time);
 }

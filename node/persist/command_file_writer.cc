@@ -157,7 +157,7 @@ bool CommandFileWriter::ValuePart(const node::Entry& entry) {
 bool CommandFileWriter::Part(int database, const node::Entry& entry) {
   if (!part_.has_value()) {
     WriteHead(database);
-    part_.emplace();
+    part_ = InParts();
   }
   if (!ValuePart(entry)) return false;
   part_.reset();

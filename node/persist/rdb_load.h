@@ -59,7 +59,7 @@ struct RdbLoaded {
 
 // A load in steps, between which others are served: they must leave the keyspace alone. Borrows
 // all; the bytes and the settings outlive it.
-class RdbLoader : private RdbFileReader::Handler {
+class RdbLoader final : private RdbFileReader::Handler {
  public:
   RdbLoader(std::string_view bytes, Keyspace& keyspace, const RdbLoadOptions& options)
       : keyspace_(keyspace),

@@ -47,7 +47,7 @@ class OpenFile {
   const uint64_t size_;
 };
 
-class Replica : public OutputFeed {
+class Replica final : public OutputFeed {
  public:
   class Owner {
    public:

@@ -1,61 +1,28 @@
-load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
+load("//bazel:folder.bzl", "cc_folder", "cc_tests")
 
-package(default_visibility = ["//node:__subpackages__"])
-
-cc_library(
+cc_folder(
     name = "snapshot",
-    srcs = [
-        "child_encoder.cc",
-        "snapshots.cc",
-    ],
-    hdrs = [
-        "child_encoder.h",
-        "snapshots.h",
-    ],
     deps = [
         "//node/journal",
         "//node/keyspace",
-        "//node/types:module_values",
-        "//slots:check",
-        "//slots:slot_set",
-        "//slots:strings",
+        "//node/types",
+        "//slots",
         "@absl",
     ],
 )
 
-cc_test(
-    name = "snapshots_test",
-    size = "small",
-    srcs = ["snapshots_test.cc"],
+cc_tests(
+    name = "unit_tests",
+    exclude = ["relocation_test.cc"],
     deps = [
         ":snapshot",
-        "//node/journal",
-        "//node/journal:memory_sink",
-        "//node/keyspace",
-        "//node/keyspace:sliced_reclaimer",
-        "//slots:slot_set",
-        "@absl",
-        "@gtest",
+        "//node/journal:testing",
+        "//node/keyspace:testing",
     ],
 )
 
-cc_test(
-    name = "relocation_test",
-    size = "small",
+cc_tests(
+    name = "relocation_tests",
     srcs = ["relocation_test.cc"],
-    program = "relocation",
-    deps = [
-        ":snapshot",
-        "//node/journal",
-        "//node/keyspace",
-        "//node/keyspace:relocator",
-        "//node/types:hash",
-        "//node/types:list",
-        "//node/types:set",
-        "//node/types:stream",
-        "//node/types:zset",
-        "@gtest",
-    ],
+    deps = [":snapshot"],
 )
-
-compile_in_groups()

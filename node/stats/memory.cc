@@ -10,6 +10,10 @@
 #include <iterator>
 #include <string_view>
 
+#if __has_feature(address_sanitizer)
+#include <sanitizer/allocator_interface.h>
+#endif
+
 // Of jemalloc, where the binary is linked with it.
 extern "C" int mallctl(const char* name, void* old_value, size_t* old_size, void* new_value,
                        size_t new_size) __attribute__((weak));
@@ -41,6 +45,14 @@ void RefreshStatistics() {
   mallctl("epoch", &epoch, &size, &epoch, size);
 }
 
+uint64_t AllocatedWithoutJemalloc() {
+#if __has_feature(address_sanitizer)
+  return __sanitizer_get_current_allocated_bytes();
+#else
+  return mallinfo2().uordblks;
+#endif
+}
+
 }  // namespace
 
 MemoryUse ReadMemoryUse() {
@@ -55,7 +67,7 @@ MemoryUse ReadMemoryUse() {
     use.muzzy_bytes =
         ReadSize("stats.arenas.4096.pmuzzy") * static_cast<uint64_t>(sysconf(_SC_PAGESIZE));
   } else {
-    use.allocated_bytes = mallinfo2().uordblks;
+    use.allocated_bytes = AllocatedWithoutJemalloc();
     use.active_bytes = use.resident_bytes = ProcessResidentBytes();
   }
   return use;
@@ -210,6 +222,7 @@ void AllocatorGauge::RefreshIfDue(int64_t now_ms, bool busy) {
 }
 
 uint64_t AllocatorGauge::used_bytes() const {
+  if (__has_feature(address_sanitizer)) return AllocatedWithoutJemalloc();
   return static_cast<uint64_t>(std::max<int64_t>(others_ + NetOfThreads(), 0));
 }
 

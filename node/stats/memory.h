@@ -70,7 +70,7 @@ void PurgeMemory();
 //
 // FollowThisThread() by the thread that is followed, which lives as long as the gauge is asked;
 // Refresh() and used_bytes() by one thread, the engine's. What other threads do shows at the next
-// Refresh(). An allocator without counters (sanitizers) makes it as exact as Refresh() is frequent.
+// Refresh(). An allocator without counters (libc's) makes it as exact as Refresh() is frequent.
 class AllocatorGauge : public MemoryGauge {
  public:
   static constexpr size_t kThreadsMax = 16;

@@ -56,7 +56,9 @@ class TlsTest : public testing::Test {
       while (const size_t read = to.Read(absl::MakeSpan(space))) clear->append(space, 0, read);
       return !bytes.empty();
     };
-    while (pass(client, server, &talk.to_server) | pass(server, client, &talk.to_client)) {
+    for (bool passed = true; passed;) {
+      passed = pass(client, server, &talk.to_server);
+      passed |= pass(server, client, &talk.to_client);
     }
     return talk;
   }

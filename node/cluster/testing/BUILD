@@ -1,41 +1,15 @@
 # What tests of clusters share.
-load("//bazel:groups.bzl", "cc_library", "compile_in_groups")
+load("//bazel:folder.bzl", "cc_folder")
+load("//bazel:optimisation.bzl", "COLD")
 
-package(
-    default_testonly = True,
-    default_visibility = [
-        "//functions:__subpackages__",
-        "//node:__subpackages__",
-    ],
-)
-
-cc_library(
-    name = "fake_control_link",
-    srcs = ["fake_control_link.cc"],
-    hdrs = ["fake_control_link.h"],
+cc_folder(
+    name = "testing",
+    testonly = True,
+    optimise = COLD,
     deps = [
-        "//node/cluster/link:control_link",
-        "//slots:check",
-        "//slots/ledger:state",
+        "//node/cluster/control:testing",
+        "//node/cluster/link",
+        "//slots",
+        "//slots/ledger",
     ],
 )
-
-cc_library(
-    name = "ids",
-    hdrs = ["ids.h"],
-    deps = [
-        "//slots:ids",
-        "//slots/ledger:entry",
-    ],
-)
-
-cc_library(
-    name = "picture_maker",
-    hdrs = ["picture_maker.h"],
-    deps = [
-        "//node/cluster/control:machine_sim",
-        "//node/cluster/link:control_link",
-    ],
-)
-
-compile_in_groups()

@@ -1,33 +1,14 @@
 # The commands of arrays.
-load("//bazel:groups.bzl", "cc_library", "compile_in_groups")
+load("//bazel:folder.bzl", "cc_folder")
 
-package(default_visibility = [
-    "//functions:__subpackages__",
-    "//modules:__subpackages__",
-    "//node:__subpackages__",
-])
-
-cc_library(
+cc_folder(
     name = "arrays",
-    srcs = [
-        "arrays_aggregate.cc",
-        "arrays_handlers.h",
-        "arrays_insert.cc",
-        "arrays_read.cc",
-        "arrays_search.cc",
-        "arrays_table.cc",
-        "arrays_write.cc",
-    ],
-    hdrs = ["arrays.h"],
     deps = [
-        "//node/commands/common:lookup",
+        "//node/commands/common",
         "//node/engine",
-        "//node/keyspace",
-        "//node/types:array",
-        "//node/types:array_queries",
-        "//slots:strings",
+        "//node/registry",
+        "//node/types",
+        "//slots",
         "@absl",
     ],
 )
-
-compile_in_groups()

@@ -1,46 +1,19 @@
 # The commands for keys of any type.
-load("//bazel:groups.bzl", "cc_library", "compile_in_groups")
+load("//bazel:folder.bzl", "cc_folder")
 
-package(default_visibility = [
-    "//functions:__subpackages__",
-    "//modules:__subpackages__",
-    "//node:__subpackages__",
-])
-
-cc_library(
+cc_folder(
     name = "generic",
-    srcs = [
-        "generic_dump.cc",
-        "generic_expire.cc",
-        "generic_handlers.h",
-        "generic_keys.cc",
-        "generic_move.cc",
-        "generic_object.cc",
-        "generic_scan.cc",
-        "generic_table.cc",
-    ],
-    hdrs = ["generic.h"],
     deps = [
-        "//node/acl:users",
-        "//node/codec:rdb_format",
-        "//node/commands/common:expiry_option",
-        "//node/commands/common:key_scan",
-        "//node/commands/common:lookup",
-        "//node/commands/common:other_database",
-        "//node/commands/common:random_key",
-        "//node/commands/common:scan_request",
+        "//node/acl",
+        "//node/codec",
+        "//node/commands/common",
         "//node/engine",
         "//node/keyspace",
-        "//node/keyspace:entry_codec",
-        "//node/registry:spec",
-        "//node/resp:glob",
-        "//node/stats:log",
-        "//node/types:module_values",
-        "//slots:hash_slot",
-        "//slots:slot_set",
-        "//slots:strings",
+        "//node/registry",
+        "//node/resp",
+        "//node/stats",
+        "//node/types",
+        "//slots",
         "@absl",
     ],
 )
-
-compile_in_groups()

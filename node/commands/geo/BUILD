@@ -1,31 +1,15 @@
 # The commands for places, which sorted sets store.
-load("//bazel:groups.bzl", "cc_library", "compile_in_groups")
+load("//bazel:folder.bzl", "cc_folder")
 
-package(default_visibility = [
-    "//functions:__subpackages__",
-    "//modules:__subpackages__",
-    "//node:__subpackages__",
-])
-
-cc_library(
+cc_folder(
     name = "geo",
-    srcs = [
-        "geo_handlers.h",
-        "geo_places.cc",
-        "geo_search.cc",
-        "geo_table.cc",
-    ],
-    hdrs = ["geo.h"],
     deps = [
-        "//node/commands/zsets:zsets_common",
-        "//node/data:geohash",
+        "//node/commands/zsets",
+        "//node/data",
         "//node/engine",
-        "//node/resp:numbers",
-        "//node/types:zset",
-        "//slots:movable_keys",
-        "//slots:strings",
+        "//node/registry",
+        "//node/types",
+        "//slots",
         "@absl",
     ],
 )
-
-compile_in_groups()

@@ -1,29 +1,15 @@
 # The commands of HyperLogLog.
-load("//bazel:groups.bzl", "cc_library", "compile_in_groups")
+load("//bazel:folder.bzl", "cc_folder")
 
-package(default_visibility = [
-    "//functions:__subpackages__",
-    "//modules:__subpackages__",
-    "//node:__subpackages__",
-])
-
-cc_library(
+cc_folder(
     name = "hyperloglog",
-    srcs = [
-        "hyperloglog.cc",
-        "hyperloglog_debug.cc",
-        "hyperloglog_handlers.h",
-        "hyperloglog_table.cc",
-    ],
-    hdrs = ["hyperloglog.h"],
     deps = [
-        "//node/commands/common:lookup",
-        "//node/data:hyperloglog",
+        "//node/commands/common",
+        "//node/data",
         "//node/engine",
         "//node/keyspace",
-        "//slots:strings",
+        "//node/registry",
+        "//slots",
         "@absl",
     ],
 )
-
-compile_in_groups()

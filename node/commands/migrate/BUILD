@@ -1,75 +1,28 @@
 # MIGRATE, and its exchange with the target.
-load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
+load("//bazel:folder.bzl", "cc_folder", "cc_tests")
 
-package(default_visibility = [
-    "//functions:__subpackages__",
-    "//modules:__subpackages__",
-    "//node:__subpackages__",
-])
-
-cc_library(
-    name = "migrate_exchange",
-    srcs = ["migrate_exchange.cc"],
-    hdrs = ["migrate_exchange.h"],
-    deps = [
-        "//node/resp:args",
-        "//node/resp:reply_reader",
-        "//node/resp:request_text",
-        "//slots:strings",
-        "@absl",
-    ],
-)
-
-cc_test(
-    name = "migrate_exchange_test",
-    size = "small",
-    srcs = ["migrate_exchange_test.cc"],
-    deps = [
-        ":migrate_exchange",
-        "@gtest",
-    ],
-)
-
-cc_library(
+cc_folder(
     name = "migrate",
-    srcs = [
-        "migrate.cc",
-        "migrator.cc",
-    ],
-    hdrs = [
-        "migrate.h",
-        "migrator.h",
-    ],
     deps = [
-        ":migrate_exchange",
-        "//node/commands/common:lookup",
-        "//node/dispatch:dispatcher",
-        "//node/engine:peer_connection",
+        "//node/commands/common",
+        "//node/dispatch",
+        "//node/engine",
         "//node/keyspace",
-        "//node/keyspace:entry_codec",
-        "//node/registry:spec",
-        "//slots:check",
-        "//slots:movable_keys",
-        "//slots:strings",
+        "//node/registry",
+        "//node/resp",
+        "//slots",
         "@absl",
     ],
 )
 
-cc_test(
-    name = "migrator_test",
-    size = "small",
-    srcs = ["migrator_test.cc"],
+cc_tests(
+    name = "unit_tests",
     deps = [
         ":migrate",
         "//node/commands/generic",
-        "//node/commands/lists",
         "//node/commands/strings",
-        "//node/commands/testing:test_engine",
+        "//node/commands/testing",
         "//node/commands/transactions",
-        "//node/journal:memory_sink",
-        "//slots:strings",
-        "@gtest",
+        "//node/journal:testing",
     ],
 )
-
-compile_in_groups()

@@ -1,31 +1,14 @@
 # The commands of Pub/Sub.
-load("//bazel:groups.bzl", "cc_library", "compile_in_groups")
+load("//bazel:folder.bzl", "cc_folder")
 
-package(default_visibility = [
-    "//functions:__subpackages__",
-    "//modules:__subpackages__",
-    "//node:__subpackages__",
-])
-
-cc_library(
+cc_folder(
     name = "pubsub",
-    srcs = [
-        "pubsub.cc",
-        "pubsub_all_nodes.cc",
-        "pubsub_handlers.h",
-        "pubsub_table.cc",
-    ],
-    hdrs = ["pubsub.h"],
     deps = [
-        "//node/commands/common:help",
+        "//node/commands/common",
         "//node/engine",
-        "//node/engine:reply_from_all",
-        "//node/registry:spec",
-        "//node/resp:errors",
-        "//node/resp:glob",
-        "//slots:strings",
+        "//node/registry",
+        "//node/resp",
+        "//slots",
         "@absl",
     ],
 )
-
-compile_in_groups()

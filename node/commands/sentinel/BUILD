@@ -1,26 +1,15 @@
 # The answers that Sentinel clients get on the single port.
-load("//bazel:groups.bzl", "cc_library", "compile_in_groups")
+load("//bazel:folder.bzl", "cc_folder")
 
-package(default_visibility = [
-    "//functions:__subpackages__",
-    "//modules:__subpackages__",
-    "//node:__subpackages__",
-])
-
-cc_library(
+cc_folder(
     name = "sentinel",
-    srcs = ["sentinel.cc"],
-    hdrs = ["sentinel.h"],
     deps = [
-        "//node/commands/common:help",
-        "//node/commands/connection:client_line",
+        "//node/commands/common",
+        "//node/commands/connection",
         "//node/commands/server",
         "//node/engine",
-        "//node/engine:reply_from_all",
-        "//node/registry:spec",
-        "//slots:strings",
+        "//node/registry",
+        "//slots",
         "@absl",
     ],
 )
-
-compile_in_groups()

@@ -1,34 +1,16 @@
 # SORT.
-load("//bazel:groups.bzl", "cc_library", "compile_in_groups")
+load("//bazel:folder.bzl", "cc_folder")
 
-package(default_visibility = [
-    "//functions:__subpackages__",
-    "//modules:__subpackages__",
-    "//node:__subpackages__",
-])
-
-cc_library(
+cc_folder(
     name = "sort",
-    srcs = [
-        "sort.cc",
-        "sort_pattern.cc",
-        "sort_pattern.h",
-    ],
-    hdrs = ["sort.h"],
     deps = [
-        "//node/commands/common:lookup",
-        "//node/commands/common:text_order",
-        "//node/commands/hashes:hash_change",
-        "//node/config:config_store",
+        "//node/commands/common",
+        "//node/commands/hashes",
+        "//node/config",
         "//node/engine",
-        "//node/registry:spec",
-        "//node/types:hash",
-        "//node/types:list",
-        "//slots:hash_slot",
-        "//slots:movable_keys",
-        "//slots:strings",
+        "//node/registry",
+        "//node/types",
+        "//slots",
         "@absl",
     ],
 )
-
-compile_in_groups()

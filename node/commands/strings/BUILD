@@ -1,37 +1,16 @@
 # The commands of strings.
-load("//bazel:groups.bzl", "cc_library", "compile_in_groups")
+load("//bazel:folder.bzl", "cc_folder")
 
-package(default_visibility = [
-    "//functions:__subpackages__",
-    "//modules:__subpackages__",
-    "//node:__subpackages__",
-])
-
-cc_library(
+cc_folder(
     name = "strings",
-    srcs = [
-        "string_reply.h",
-        "strings_change.cc",
-        "strings_handlers.h",
-        "strings_increx.cc",
-        "strings_lcs.cc",
-        "strings_read.cc",
-        "strings_set.cc",
-        "strings_table.cc",
-        "strings_take.cc",
-    ],
-    hdrs = ["strings.h"],
     deps = [
-        "//node/commands/common:expiry_option",
-        "//node/commands/common:lookup",
-        "//node/commands/common:string_comparison",
-        "//node/data:lcs_table",
+        "//node/commands/common",
+        "//node/data",
         "//node/engine",
-        "//node/registry:spec",
-        "//slots:movable_keys",
-        "//slots:strings",
+        "//node/keyspace",
+        "//node/registry",
+        "//node/resp",
+        "//slots",
         "@absl",
     ],
 )
-
-compile_in_groups()

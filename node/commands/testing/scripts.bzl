@@ -1,15 +1,16 @@
 """Tests of golden scripts (script_runner.h)."""
 
-load("//bazel:groups.bzl", "QUICK_TO_COMPILE")
-load("//bazel/precompiled:options.bzl", "PRECOMPILED")
+load("//bazel:folder.bzl", "program_code")
+load("//bazel:optimisation.bzl", "ONCE")
 
-def script_test(name, srcs, scripts, deps = [], data = [], **kwargs):
+def script_test(name, scripts, srcs = [], deps = [], data = [], **kwargs):
     """A cc_test that runs `scripts`; `bazel run :name -- --rewrite` accepts what came.
 
     Args:
       name: the test.
-      srcs: one file whose main() calls RunScriptTests with the families to serve.
       scripts: *.script files of this package.
+      srcs: one file whose main() calls RunScriptTests with the families to serve, unless one of
+        `deps` has that function.
       deps: the families.
       data: other files that the scripts name.
       **kwargs: other attributes of cc_test.
@@ -17,10 +18,8 @@ def script_test(name, srcs, scripts, deps = [], data = [], **kwargs):
     native.cc_test(
         name = name,
         size = "small",
-        srcs = srcs,
         args = ["$(location %s)" % script for script in scripts],
-        copts = PRECOMPILED.copts + QUICK_TO_COMPILE,
         data = scripts + data,
-        deps = deps + PRECOMPILED.deps + ["//node/commands/testing:script_runner"],
+        deps = [program_code(name, srcs, deps + ["//node/commands/testing"], ONCE, testonly = True)],
         **kwargs
     )

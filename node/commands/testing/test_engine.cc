@@ -89,7 +89,7 @@ void TestEngine::AdvanceMillis(int64_t millis) {
 std::vector<std::string> TestEngine::TakeEvents() { return std::exchange(events_, {}); }
 
 void TestEngine::EndTurn() {
-  while (RunPosted(posted_)) {
+  while (RunPosted(&posted_)) {
   }
   messages_.tracking.SendWaiting();
 }
@@ -112,14 +112,14 @@ bool TestEngine::AwaitPost() {
       return false;
     }
   }
-  return RunPosted(posted_by_others_);
+  return RunPosted(&posted_by_others_);
 }
 
-bool TestEngine::RunPosted(Tasks& from) {
+bool TestEngine::RunPosted(Tasks* from) {
   Tasks tasks;
   {
     const absl::MutexLock lock(&mutex_);
-    tasks.swap(from);
+    tasks.swap(*from);
   }
   for (const auto& task : tasks) task();
   return !tasks.empty();

@@ -112,7 +112,7 @@ class TestEngine : private NotifyListener {
  private:
   void OnEvent(const KeyEvent& event) override;
   using Tasks = std::vector<std::function<void()>>;
-  bool RunPosted(Tasks& from);
+  bool RunPosted(Tasks* from);
 
   absl::Mutex mutex_;
   Tasks posted_ ABSL_GUARDED_BY(mutex_);

@@ -1,35 +1,23 @@
 # MULTI, EXEC and WATCH.
-load("//bazel:groups.bzl", "cc_library", "cc_test", "compile_in_groups")
+load("//bazel:folder.bzl", "cc_folder", "cc_tests")
 
-package(default_visibility = [
-    "//functions:__subpackages__",
-    "//modules:__subpackages__",
-    "//node:__subpackages__",
-])
-
-cc_library(
+cc_folder(
     name = "transactions",
-    srcs = ["transactions.cc"],
-    hdrs = ["transactions.h"],
     deps = [
-        "//node/dispatch:dispatcher",
+        "//node/dispatch",
         "//node/engine",
-        "//node/resp:errors",
+        "//node/registry",
+        "//node/resp",
         "@absl",
     ],
 )
 
-cc_test(
-    name = "transactions_test",
-    size = "small",
-    srcs = ["transactions_test.cc"],
+cc_tests(
+    name = "unit_tests",
     deps = [
+        ":transactions",
         "//node/commands/generic",
         "//node/commands/strings",
-        "//node/commands/testing:reply_text",
-        "//node/commands/testing:server_family",
-        "@gtest",
+        "//node/commands/testing",
     ],
 )
-
-compile_in_groups()

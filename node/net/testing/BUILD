@@ -1,17 +1,15 @@
-package(default_visibility = ["//node:__subpackages__"])
+load("//bazel:folder.bzl", "cc_folder")
+load("//bazel:optimisation.bzl", "COLD")
 
-cc_library(
-    name = "local_server",
+cc_folder(
+    name = "testing",
     testonly = True,
-    hdrs = ["local_server.h"],
+    optimise = COLD,
     deps = [
         "//node/commands/strings",
-        "//node/commands/testing:server_family",
-        "//node/commands/testing:test_engine",
+        "//node/commands/testing",
         "//node/net",
-        "//node/stats:memory",
-        "//node/tls",
-        "//slots:strings",
+        "//slots",
         "@boost",
         "@gtest",
     ],

@@ -1,0 +1,32 @@
+"""The levels of optimisation. Optimising is half of a build's time, so only hot code gets all."""
+
+def _level(suffix, copts):
+    """`suffix` ends the name of each library that is compiled at this level."""
+    return struct(
+        suffix = suffix,
+        copts = select({"//bazel:optimised": copts, "//conditions:default": []}),
+    )
+
+# Code that every request passes. Clang takes the end of a long row of checks for cold, and would
+# inline nothing there. Most loops here are over the few words of a request.
+HOTTEST = _level(".hottest", [
+    "-fno-unroll-loops",
+    "-mllvm=-inline-threshold=600",
+    "-mllvm=-inline-cold-callsite-threshold=150",
+])
+
+# Code that runs for each request of some kind, or for each key.
+HOT = _level(".hot", [])
+
+# Code that runs for each tick or administrative request, and tests that compute much. Only small
+# functions are inlined, because -O1 alone saves little time.
+COLD = _level(".cold", ["-O1", "-mllvm=-inline-threshold=25", "-mllvm=-inlinehint-threshold=50"])
+
+# Code that runs once in a process, and most tests.
+ONCE = _level(".once", ["-O0"])
+
+LEVELS = [HOTTEST, HOT, COLD, ONCE]
+
+def rank_of(label):
+    """A key that sorts the libraries of a program from the most to the least optimised."""
+    return [label.name.endswith(level.suffix) for level in (ONCE, COLD)]

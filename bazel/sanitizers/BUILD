@@ -1,0 +1,7 @@
+# --config=sanitize links this library into every program.
+cc_library(
+    name = "options",
+    srcs = ["options.cc"],
+    visibility = ["//visibility:public"],
+    alwayslink = True,
+)
