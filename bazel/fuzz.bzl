@@ -17,7 +17,7 @@ def fuzz_test(
         runs = 20000,
         size = "small",
         **kwargs):
-    """A cc_test `name` that feeds NAME.cc with inputs.
+    """A cc_test `name` that feeds the source of that name with inputs.
 
     Args:
       name: the test.

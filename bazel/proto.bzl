@@ -13,7 +13,7 @@ def cc_grpc_library(name, srcs, deps = [], services = COLD):
 
     Args:
       name: the library.
-      srcs: .proto files of this package.
+      srcs: one .proto file of this package. The code of several cannot share a group.
       deps: cc_grpc_library targets whose .proto files these import.
       services: the level of bazel/optimisation.bzl for the code of the gRPC services.
     """
@@ -39,7 +39,5 @@ def cc_grpc_library(name, srcs, deps = [], services = COLD):
         ]),
         visibility = ["//visibility:private"],
     )
-
-    # Protobuf's sources all use the same file-local names, so a library has one .proto file.
     levels = {out: services for out in outs if out.endswith(".grpc.pb.cc")}
     grouped_library(name, outs, COLD, levels, deps + ["@grpc", "@protobuf"])

@@ -1,6 +1,4 @@
-# Who is alive and who knows what. The machine's floor plan: members and messages; the parts that
-# keep books (table, updates, probing, suspicion, overlay); the machine that decides; a simulated
-# cluster of machines for the tests.
+# Who is alive and who knows what.
 load("//bazel:folder.bzl", "cc_folder", "cc_program", "cc_testing", "cc_tests")
 load("//bazel:optimisation.bzl", "COLD")
 

@@ -36,7 +36,7 @@ def precompiled(with_googletest):
     )
 
 def precompiled_header(name, deps, extends = None):
-    """Precompiles NAME.cc, and a second header that adds GoogleTest.
+    """Precompiles the source called `name`, and a second header that adds GoogleTest.
 
     Args:
       name: the header.

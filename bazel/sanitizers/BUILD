@@ -1,4 +1,4 @@
-# --config=sanitize links this library into every program.
+# --config=sanitize links this library into every program, in the place of an allocator.
 cc_library(
     name = "options",
     srcs = ["options.cc"],

@@ -1,5 +1,7 @@
 // The sanitizers' default options. They are part of the programs, so they also apply where a test
 // starts one with an environment of its own. ASAN_OPTIONS and UBSAN_OPTIONS override them.
+#include <dlfcn.h>
+#include <link.h>
 
 // NOLINTBEGIN(clang-diagnostic-reserved-identifier): the runtimes look for these names.
 extern "C" {
@@ -13,5 +15,21 @@ const char* __asan_default_options() {
 }
 
 const char* __ubsan_default_options() { return "abort_on_error=1:print_stacktrace=1"; }
+
+// gRPC's resolver loses a few bytes in this library when it looks up a host name.
+const char* __lsan_default_suppressions() { return "leak:libcares.so"; }
+
+const char* __lsan_default_options() { return "print_suppressions=0"; }
+
+// A node with a module frees nothing at its end, because the module's threads may still run. Its
+// keys would count as leaks, since the tables store them in tagged pointers.
+int __lsan_is_turned_off() {
+  for (const link_map* map = _r_debug.r_map; map != nullptr; map = map->l_next) {
+    void* const library = dlopen(map->l_name, RTLD_LAZY | RTLD_NOLOAD);
+    if (library == nullptr) continue;
+    if (dlsym(library, "RedisModule_OnLoad") || dlsym(library, "ValkeyModule_OnLoad")) return 1;
+  }
+  return 0;
+}
 }
 // NOLINTEND(clang-diagnostic-reserved-identifier)

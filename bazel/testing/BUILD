@@ -3,8 +3,6 @@ load("//bazel:folder.bzl", "cc_program", "grouped_library")
 load("//bazel:optimisation.bzl", "ONCE")
 load("//bazel:python.bzl", "python_test")
 
-package(default_testonly = True)
-
 grouped_library(
     name = "main",
     files = ["main.cc"],

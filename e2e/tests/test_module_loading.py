@@ -95,6 +95,7 @@ class ModuleLoadingTest(E2eTest):
         node.start()
         self.assertEqual([node.call("labels.get", key) for key in "ab"], [7, 7])
 
+    @not_sanitized("defragmentation needs jemalloc")
     def test_defragmentation_resumes_a_module_until_it_has_visited_each_entry_once(self):
         lines = ["active-defrag-ignore-bytes 1", "active-defrag-threshold-lower 0"]
         node = self.node(f"loadmodule {module('redis8')}", "active-defrag-cycle-min 50", *lines)

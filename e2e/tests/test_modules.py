@@ -16,15 +16,20 @@ from tests.test_end import exited, log_of
 
 class NodeTest(E2eTest):
     options = {"enable-module-command": "yes"}
+    environment = None
 
     def setUp(self):
         self.node = Node(self.settings, self.path(self._testMethodName), self.options, False)
+        self.node.environment = self.environment
         self.addCleanup(self.node.release)
         self.node.start()
 
 
 class OwnNewTest(NodeTest):
     """Two modules in C++, each with an operator new of its own."""
+
+    # Their operator delete also frees strings that the C++ library has allocated.
+    environment = {**os.environ, "ASAN_OPTIONS": "alloc_dealloc_mismatch=0"}
 
     def test_each_uses_its_own_and_all_is_freed(self):
         node = self.node

@@ -42,6 +42,8 @@ grouped_library(
         "helpers.h",
         source,
     ],
+    # The peers load the recorder too, and have no sanitizer's runtime.
+    copts = ["-fno-sanitize=all"] if source == "recorder.c" else [],
 ) for source in glob(
     ["*.c"],
     exclude = ["bundled_library.c"],

@@ -82,8 +82,8 @@ cc_program(
         # Modules may use libm without naming it.
         "-Wl,--no-as-needed,-lm,--as-needed",
     ] + select({
-        # A sanitizer replaces malloc.
-        "//bazel:libc_malloc": ["-Wl,--exclude-libs,ALL"],
+        # A sanitizer replaces malloc, and exports its runtime to libraries and modules.
+        "//bazel:libc_malloc": [],
         "//conditions:default": [
             "-Wl,--export-dynamic,--version-script,$(location exports.lds)",
         ],

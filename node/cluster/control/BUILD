@@ -69,6 +69,16 @@ cc_tests(
     ],
 )
 
+# Takes its time; --test_output=all shows the figures.
+sh_test(
+    name = "control_scale_large_test",
+    size = "enormous",
+    srcs = [":simulations"],
+    args = ["--source=node/cluster/control/control_scale_sim_test.cc"],
+    env = {"SLOTMESH_SIM_NODES": "1000,2000"},
+    tags = ["manual"],
+)
+
 fuzz_test(
     name = "detour_frame_fuzz_test",
     corpus = ["corpus/detour.bin"],

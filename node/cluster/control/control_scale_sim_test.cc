@@ -2,7 +2,7 @@
 // what happens when a third of the primaries dies at once. Nothing here knows what an answer costs
 // a processor: those figures are the network's and the protocols'.
 //
-// SLOTMESH_SIM_NODES says how many nodes, "1000,2000" for instance. Those need --test_timeout=7200.
+// SLOTMESH_SIM_NODES says how many nodes, "1000,2000" for instance: see control_scale_large_test.
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>

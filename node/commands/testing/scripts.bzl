@@ -15,11 +15,12 @@ def script_test(name, scripts, srcs = [], deps = [], data = [], **kwargs):
       data: other files that the scripts name.
       **kwargs: other attributes of cc_test.
     """
+    libraries = deps + ["//node/commands/testing"]
     native.cc_test(
         name = name,
         size = "small",
         args = ["$(location %s)" % script for script in scripts],
         data = scripts + data,
-        deps = [program_code(name, srcs, deps + ["//node/commands/testing"], ONCE, testonly = True)],
+        deps = [program_code(name, srcs, libraries, ONCE, testonly = True)],
         **kwargs
     )
