@@ -38,7 +38,8 @@ TEST(KeyMetadataTest, WhatMayNotIsNamed) {
   const absl::Status status = SkipKeyMetadata(reader);
   EXPECT_TRUE(absl::IsUnimplemented(status));
   EXPECT_NE(status.message().find("'KMT1'"), std::string::npos) << status;
-  RdbReader unknown("\x01" + ClassBytes(true) + "\x09");
+  const std::string unknown_bytes = "\x01" + ClassBytes(true) + "\x09";
+  RdbReader unknown(unknown_bytes);
   EXPECT_TRUE(absl::IsDataLoss(SkipKeyMetadata(unknown)));
 }
 
