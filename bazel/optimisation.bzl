@@ -7,7 +7,7 @@ def _level(suffix, copts):
         copts = select({"//bazel:optimised": copts, "//conditions:default": []}),
     )
 
-# Code that every request passes. Clang takes the end of a long row of checks for cold, and would
+# Code that most requests pass. Clang takes the end of a long row of checks for cold, and would
 # inline nothing there. Most loops here are over the few words of a request.
 HOTTEST = _level(".hottest", [
     "-fno-unroll-loops",

@@ -12,14 +12,16 @@ constexpr size_t kLongRun = 7;
 constexpr size_t kRunStep = 8;
 
 // Appends `length` bytes that repeat the output from `distance` bytes back. `room` is the space at
-// `to`. Bytes behind the run may be overwritten.
+// `to`. Bytes behind the run may be overwritten. Most runs are too short for wider loops to pay.
 inline void RepeatOutput(char* to, size_t distance, size_t length, size_t room) {
   const char* const from = to - distance;
   if (distance >= kRunStep && length + kRunStep <= room) [[likely]] {
+#pragma clang loop vectorize(disable) interleave(disable) unroll(disable)
     for (size_t i = 0; i < length; i += kRunStep) std::memcpy(to + i, from + i, kRunStep);
   } else if (distance == 1) {
     std::memset(to, *from, length);
   } else {
+#pragma clang loop vectorize(disable) interleave(disable) unroll(disable)
     for (size_t i = 0; i < length; ++i) to[i] = from[i];
   }
 }

@@ -82,9 +82,11 @@ Decimal DecimalOf(double magnitude) {
       std::to_chars(text, std::end(text), magnitude, std::chars_format::scientific).ptr;
   Decimal decimal;
   const char* p = text;
+  int count = 0;  // As a field, it would be loaded again after each store of a character.
   for (; *p != 'e'; ++p) {
-    if (*p != '.') decimal.digits[decimal.count++] = *p;
+    if (*p != '.') decimal.digits[count++] = *p;
   }
+  decimal.count = count;
   const bool negative = *++p == '-';
   (void)std::from_chars(p + 1, end, decimal.exponent);
   if (negative) decimal.exponent = -decimal.exponent;

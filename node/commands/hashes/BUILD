@@ -1,8 +1,10 @@
 # The commands of hashes, and the expiry of their fields.
 load("//bazel:folder.bzl", "cc_folder", "cc_tests")
+load("//bazel:optimisation.bzl", "HOTTEST")
 
 cc_folder(
     name = "hashes",
+    optimise = HOTTEST,
     deps = [
         "//node/commands/common",
         "//node/engine",
