@@ -1,6 +1,6 @@
 """Counts the engine thread's instructions for pipelined requests, with Valgrind's Callgrind.
 
-Unlike times, the counts hardly depend on other work on the machine.
+The counts include the node's periodic work, so they vary by about 2% on an idle machine.
 """
 
 import argparse
