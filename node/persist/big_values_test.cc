@@ -123,6 +123,7 @@ class World {
     for (const auto& rows : AllTypeTables()) requests_.Add(rows);
     requests_.Add(ServerPlainCommands());  // FLUSHALL and its like.
     for (uint64_t n = random_() % 1500; n > 0; --n) Write(hasty_);
+    if (seed % 4 == 0) AddPendingEntries();
   }
 
   // What the rows have written, by their place among them.
@@ -153,6 +154,20 @@ class World {
   int waits() const { return waits_; }
 
  private:
+  // Random requests rarely leave an entry pending, and XACKDEL changes nothing without one.
+  void AddPendingEntries() {
+    Person reader(engine_, 3, /*can_wait=*/false);
+    for (const char* database : {"0", "1", "2"}) {
+      reader.Run({"SELECT", database});
+      reader.Run({"DEL", "x0"});
+      for (int i = 0; i < 4; ++i) reader.Run({"XADD", "x0", "*", "f", "v"});
+      for (const char* group : {"g0", "g1"}) {
+        reader.Run({"XGROUP", "CREATE", "x0", group, "0"});
+        reader.Run({"XREADGROUP", "GROUP", group, "c0", "STREAMS", "x0", ">"});
+      }
+    }
+  }
+
   // True if the person begins to wait.
   bool Write(Person& person) {
     if (random_() % 10 == 0) person.Run({"SELECT", std::to_string(random_() % 3)});
