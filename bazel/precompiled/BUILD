@@ -1,5 +1,5 @@
 # Headers that are parsed, and whose templates are instantiated, once for many groups.
-# Each header extends another, and options.bzl says which folders use it.
+# options.bzl says which other header each one extends, and which folders use it.
 # Sources include what they use all the same, which --config=alone checks.
 
 load(":options.bzl", "precompiled_header")
@@ -20,7 +20,6 @@ cc_library(
 
 precompiled_header(
     name = "engine",
-    extends = "headers",
     deps = [
         "//node/codec",
         "//node/config",
@@ -32,7 +31,6 @@ precompiled_header(
 
 precompiled_header(
     name = "cluster",
-    extends = "engine",
     deps = [
         "//node/cluster/link",
         "//slots/ledger",
@@ -41,7 +39,6 @@ precompiled_header(
 
 precompiled_header(
     name = "admin",
-    extends = "cluster",
     deps = [
         "//admin/view",
     ],
@@ -49,7 +46,6 @@ precompiled_header(
 
 precompiled_header(
     name = "tool",
-    extends = "admin",
     deps = [
         "//admin/rpc",
         "//admin/view",
@@ -58,7 +54,6 @@ precompiled_header(
 
 precompiled_header(
     name = "member",
-    extends = "admin",
     deps = [
         "//admin/declared",
         "//admin/monitoring",

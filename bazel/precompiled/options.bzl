@@ -15,6 +15,16 @@ _HEADERS = [
     ("headers", ("",)),
 ]
 
+# The precompiled headers that each one extends, the nearest first.
+_EXTENDS = {
+    "headers": [],
+    "engine": ["headers"],
+    "cluster": ["engine", "headers"],
+    "admin": ["cluster", "engine", "headers"],
+    "member": ["admin", "cluster", "engine", "headers"],
+    "tool": ["admin", "cluster", "engine", "headers"],
+}
+
 # Clang 19 crashes when it loads a header that extends one of these.
 _WITHOUT_GOOGLETEST = ["member", "tool"]
 
@@ -24,38 +34,39 @@ _PACKAGES = "external/installed_packages/status"
 def precompiled(with_googletest):
     """The `copts` and `deps` with which a target of the current package uses its header."""
     names = [name for name, prefixes in _HEADERS if native.package_name().startswith(prefixes)]
-    name = names[0]
-    if with_googletest and name not in _WITHOUT_GOOGLETEST:
-        name += _FOR_TESTS
+    chain = names[:1] + _EXTENDS[names[0]]
+    if with_googletest and names[0] not in _WITHOUT_GOOGLETEST:
+        chain.insert(0, names[0] + _FOR_TESTS)
     return struct(
-        copts = select({"//bazel:alone": [], "//conditions:default": _copts(name)}),
+        copts = select({"//bazel:alone": [], "//conditions:default": _copts(chain)}),
         deps = select({
             "//bazel:alone": [],
-            "//conditions:default": ["//bazel/precompiled:" + name],
+            "//conditions:default": ["//bazel/precompiled:" + chain[0]],
         }),
     )
 
-def precompiled_header(name, deps, extends = None):
+def precompiled_header(name, deps):
     """Precompiles the source called `name`, and a second header that adds GoogleTest.
 
     Args:
       name: the header.
       deps: the libraries of the files that it includes.
-      extends: the precompiled header that it starts with.
     """
-    _precompile(name, name + ".cc", deps, extends)
+    _precompile(name, name + ".cc", deps, _EXTENDS[name])
     if name not in _WITHOUT_GOOGLETEST:
-        _precompile(name + _FOR_TESTS, "test_headers.cc", ["@gtest"], name)
+        _precompile(name + _FOR_TESTS, "test_headers.cc", ["@gtest"], [name] + _EXTENDS[name])
 
 # Bazel keeps the header current. Clang's own check would refuse it at another optimisation level.
-def _copts(name):
-    path = "$(BINDIR)/bazel/precompiled/%s.pch" % name
-    return ["-include-pch", path, "-Xclang=-fno-validate-pch", "-Xclang=-fdepfile-entry=" + path]
+# Bazel must watch the whole chain, because a header can keep its bytes when one below it changes.
+def _copts(chain):
+    paths = ["$(BINDIR)/bazel/precompiled/%s.pch" % name for name in chain]
+    watched = ["-Xclang=-fdepfile-entry=" + path for path in paths]
+    return ["-include-pch", paths[0], "-Xclang=-fno-validate-pch"] + watched
 
 def _precompile(name, src, deps, extends):
     # bazel/changes does not follow a rule with this tag.
     _headers_of(name = name + "_inputs", libraries = deps, tags = ["headers-only"])
-    inputs = [name + "_inputs"] + ([extends] if extends else [])
+    inputs = [name + "_inputs"] + extends[:1]
 
     # Compiled as any library is, so that it has the flags of its users. The object is the header.
     native.cc_library(
