@@ -90,6 +90,13 @@ python_test(
     main = "fault_search_test.py",
 )
 
+python_test(
+    name = "pressure_test",
+    size = "small",
+    srcs = ["benchmark/__init__.py"] + glob(["benchmark/pressure/*.py"]),
+    main = "pressure_test.py",
+)
+
 # The test of bazel/changes checks subjects.txt against these files.
 filegroup(
     name = "subjects",

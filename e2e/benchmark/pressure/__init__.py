@@ -1,0 +1,1 @@
+"""Searches for combinations of data, load, memory and event in which Valkey does better."""

@@ -1,0 +1,77 @@
+"""The keys of a case. Valkey writes each data set once, as an RDB file that both servers load."""
+
+import os
+import random
+from collections.abc import Iterator, Sequence
+
+from benchmark.measure import fill
+from benchmark.pressure.cases import Case
+from harness.node import Node
+from harness.settings import Settings
+from harness.snapshots import MOVED_TAG
+
+HOT_KEY = MOVED_TAG + "hot"
+# Only the plain keys expire, so volatile-lru evicts neither the hot key nor the counter.
+EXPIRY = ("EX", 1_000_000)
+_TAGGED_EVERY = 50
+_ELEMENTS_PER_SCRIPT = 10_000
+_ADD_ELEMENT = {
+    "hash": "'HSET', KEYS[1], 'e' .. i, i",
+    "set": "'SADD', KEYS[1], 'e' .. i",
+    "zset": "'ZADD', KEYS[1], i, 'e' .. i",
+    "list": "'RPUSH', KEYS[1], 'e' .. i",
+    "stream": "'XADD', KEYS[1], '*', 'e', i",
+}
+
+
+def key_name(number: int) -> str:
+    """Some keys share the hot key's slot, which is the one that moves key by key."""
+    return f"{'key' if number % _TAGGED_EVERY else MOVED_TAG}:{number:012}"
+
+
+def values_of(case: Case) -> list[bytes]:
+    """Servers compress each value by itself, so a few distinct ones suffice."""
+    chance = random.Random(case.value_bytes)
+    period = case.value_bytes if case.content == "random" else 4
+    return [chance.randbytes(period) * (case.value_bytes // period) for _ in range(8)]
+
+
+def _plain_keys(case: Case) -> Iterator[Sequence[object]]:
+    values = values_of(case)
+    for number in range(case.keys):
+        yield ("SET", key_name(number), values[number % len(values)], *EXPIRY)
+
+
+def _hot_key(case: Case) -> Iterator[Sequence[object]]:
+    script = f"for i = ARGV[1], ARGV[2] - 1 do redis.call({_ADD_ELEMENT[case.hot]}) end"
+    for first in range(0, case.hot_elements, _ELEMENTS_PER_SCRIPT):
+        end = min(first + _ELEMENTS_PER_SCRIPT, case.hot_elements)
+        yield ("EVAL", script, 1, HOT_KEY, first, end)
+
+
+class DataSets:
+    def __init__(self, valkey: Settings, folder: str) -> None:
+        self._valkey = valkey
+        self._folder = folder
+
+    def files(self, case: Case) -> list[str]:
+        """The files that together have the case's keys."""
+        paths = [self._file(f"{case.keys}-{case.values}-{case.content}", _plain_keys(case))]
+        if case.hot != "none":
+            paths.append(self._file(f"{case.hot_elements}-{case.hot}", _hot_key(case)))
+        return paths
+
+    def _file(self, name: str, commands: Iterator[Sequence[object]]) -> str:
+        path = os.path.join(self._folder, f"{name}.rdb")
+        if os.path.exists(path):
+            return path
+        node = Node(self._valkey, self._folder, {"rdbcompression": "no"}, cluster=False)
+        try:
+            node.start()
+            fill(node.port, commands)
+            with node.connect(timeout=3600) as connection:
+                connection.call("SAVE")
+            os.rename(os.path.join(node.folder, "dump.rdb"), path)
+        finally:
+            node.release()
+        return path

@@ -1,0 +1,94 @@
+"""Runs slotmesh and Valkey through the selected cases, and lists those in which slotmesh is behind.
+
+Both servers get the same rate, which is a share of the slower one's peak rate in that case. No
+process is pinned, because I/O threads and forked children are part of the comparison.
+"""
+
+import argparse
+import contextlib
+import os
+import time
+import traceback
+from collections.abc import Iterator
+
+from benchmark.contenders import peer_binary
+from benchmark.pressure.cases import Case, select
+from benchmark.pressure.data import DataSets
+from benchmark.pressure.shard import Shard
+from benchmark.pressure.trial import Trial
+from benchmark.pressure.verdicts import Outcome, compare
+from benchmark.pressure.workload import Workload
+from harness.resp import RespError
+from harness.settings import VALKEY_PACKAGE, Settings
+from harness.tls import Certificates
+from harness.valkey import as_valkey
+
+# At the peak rate itself, the queue of a paced load grows without any event.
+_PEAK_SHARES = {"half": 0.5, "full": 0.9}
+
+
+class _Search:
+    def __init__(self, options: argparse.Namespace, settings: Settings, folder: str) -> None:
+        peer_binary(VALKEY_PACKAGE)
+        self._options = options
+        self._folder = folder
+        self._servers = [settings, as_valkey(settings)]
+        self._data = DataSets(as_valkey(settings), folder)
+        self._certificates = Certificates(os.path.join(folder, "tls"))
+
+    def _trials(
+        self, case: Case, workload: Workload, cleanup: contextlib.ExitStack
+    ) -> Iterator[Trial]:
+        """slotmesh's trial, then Valkey's. In a large case, each ends before the next is loaded."""
+        stacks = [cleanup.enter_context(contextlib.ExitStack()) for _ in self._servers]
+        # Valkey serves only 2 s after its start, so it starts before slotmesh is loaded.
+        shards = [Shard(case, settings, self._folder, self._certificates, stack)
+                  for settings, stack in zip(self._servers, stacks, strict=True)]
+        for shard, stack in zip(shards, stacks, strict=True):
+            shard.load(self._data.files(case))
+            yield Trial(shard, workload, self._options.seconds)
+            if case.large_keys:
+                stack.close()
+
+    def measure(self, case: Case) -> tuple[float, list[Outcome]]:
+        """Returns the writes a second, and the outcomes of slotmesh and Valkey."""
+        workload = Workload(case, self._options.seed)
+        with contextlib.ExitStack() as cleanup:
+            peaks = {trial: trial.peak_rate() for trial in self._trials(case, workload, cleanup)}
+            rate = min(peaks.values()) * _PEAK_SHARES[case.load]
+            trials = self._trials(case, workload, cleanup) if case.large_keys else iter(peaks)
+            outcomes = [trial.run(rate) for trial in trials]
+        return rate * workload.writes_per_pipeline, outcomes
+
+
+def _report(search: _Search, case: Case) -> list[str]:
+    """Runs and prints one case. Returns its findings."""
+    print(case.name, flush=True)
+    begin = time.monotonic()
+    try:
+        rate, outcomes = search.measure(case)
+        lines, findings = compare(case, *outcomes)
+        lines.insert(0, f"{case.keys} keys, {rate:.0f} writes a second, "
+                        f"measured in {time.monotonic() - begin:.0f} s")
+    except (AssertionError, EOFError, OSError, RespError) as error:
+        lines, findings = traceback.format_exc().splitlines(), [f"not measured: {error!r}"]
+    print("".join(f"    {line}\n" for line in lines), flush=True)
+    return findings
+
+
+def run(options: argparse.Namespace, settings: Settings, folder: str) -> int:
+    """Returns the exit code, which is 1 if any case has a finding."""
+    cases = select(options.filter, options.seed, options.scale)
+    if not cases:
+        print(f"no case matches {options.filter}")
+        return 2
+    if options.list:
+        print("\n".join(case.name for case in cases))
+        return 0
+    search = _Search(options, settings, folder)
+    behind = {case.name: findings for case in cases if (findings := _report(search, case))}
+    print(f"slotmesh is behind in {len(behind)} of {len(cases)} cases "
+          f"(seed {options.seed}, scale {options.scale:g})")
+    for name, findings in behind.items():
+        print(name, *findings, sep="\n    ")
+    return 1 if behind else 0

@@ -1,0 +1,72 @@
+"""Judges slotmesh's figures in a case against the goals, most of which are Valkey's figures."""
+
+import dataclasses
+import enum
+
+from benchmark.pressure.cases import Case
+
+_WAIT_GOAL_MS = 10.0
+_NOISE_SHARE = 0.1
+_LAG_NOISE_MB = 1.0
+
+
+class Measure(enum.Enum):
+    EVICTED = "evicted keys"
+    REFUSED = "refused writes"
+    FULL_SYNCS = "full syncs"
+    FAILOVERS = "unplanned failovers"
+    LAG = "greatest lag, MB"
+    LOST = "writes lost in a crash"
+    TAIL = "p99.9, ms"
+    LONGEST = "longest wait, ms"
+    HOT_TAIL = "big key's p99.9, ms"
+    HOT_LONGEST = "big key's longest wait, ms"
+    MEMORY = "peak memory, MB"
+
+
+_WAITS = (Measure.TAIL, Measure.LONGEST, Measure.HOT_TAIL, Measure.HOT_LONGEST)
+
+
+class Verdict(enum.Enum):
+    OK = "ok"
+    CLOSE = "close"  # Above the goal by less than one sampled run can resolve.
+    BEHIND = "BEHIND"
+
+
+@dataclasses.dataclass
+class Outcome:
+    figures: dict[Measure, float] = dataclasses.field(default_factory=dict)
+    event_seconds: float = 0
+    failure: str = ""  # Why the event or the trial did not finish.
+
+
+def judge(case: Case, measure: Measure, ours: float, theirs: float) -> Verdict:
+    goal, noise = theirs, 0.0
+    if measure is Measure.LOST and case.safety == "synced":
+        goal = 0
+    elif measure is Measure.TAIL and case.fixed_tail_goal:
+        goal = _WAIT_GOAL_MS
+    elif measure in _WAITS:
+        goal, noise = max(theirs, _WAIT_GOAL_MS), theirs * _NOISE_SHARE
+    elif measure is Measure.LAG:
+        noise = max(theirs * _NOISE_SHARE, _LAG_NOISE_MB)
+    if ours <= goal:
+        return Verdict.OK
+    return Verdict.CLOSE if noise and ours <= theirs + noise else Verdict.BEHIND
+
+
+def compare(case: Case, ours: Outcome, theirs: Outcome) -> tuple[list[str], list[str]]:
+    """Returns the lines of the case's table, and the findings against slotmesh."""
+    lines = [f"{'':28}{'slotmesh':>10}{'Valkey':>10}",
+             f"{'the event, s':28}{ours.event_seconds:10.1f}{theirs.event_seconds:10.1f}"]
+    findings = [f"unfinished: {ours.failure}"] if ours.failure else []
+    for measure in Measure:
+        if measure in ours.figures and measure in theirs.figures:
+            own, other = (round(outcome.figures[measure], 1) for outcome in (ours, theirs))
+            verdict = judge(case, measure, own, other)
+            lines.append(f"{measure.value:28}{own:10}{other:10}  {verdict.value}")
+            if verdict is Verdict.BEHIND:
+                findings.append(f"{measure.value}: {own} (Valkey: {other})")
+    lines += [f"unfinished on {name}: {outcome.failure}"
+              for name, outcome in (("slotmesh", ours), ("Valkey", theirs)) if outcome.failure]
+    return lines, findings

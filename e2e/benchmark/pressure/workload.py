@@ -1,0 +1,59 @@
+"""The requests of a case.
+
+Writes replace data of the same size. A full node therefore evicts or refuses only for its buffers.
+"""
+
+import random
+
+from benchmark.pressure.cases import Case
+from benchmark.pressure.data import EXPIRY, HOT_KEY, key_name, values_of
+from benchmark.pressure.generator import COUNTER, Flow
+from harness.resp import encode
+
+MAIN = "main"
+HOT = "hot"
+CLIENTS = 16
+# The writes of a shallow and of a deep pipeline. Each write comes with one read.
+_WRITES = {"tiny": (16, 256), "100B": (16, 256), "4kB": (4, 64), "1MB": (1, 4)}
+_DISTINCT_WRITES_MAX = 1_000_000
+_HOT_RATE = 100
+_HOT_CLIENTS = 4
+_HOT_WRITES: dict[str, list[tuple[object, ...]]] = {
+    "hash": [("HINCRBY", HOT_KEY, "e0", 1)],
+    "set": [("SADD", HOT_KEY, "new"), ("SREM", HOT_KEY, "new")],
+    "zset": [("ZINCRBY", HOT_KEY, 1, "e0")],
+    "list": [("RPOPLPUSH", HOT_KEY, HOT_KEY)],
+    "stream": [("XADD", HOT_KEY, "*", "e", 1)],
+}
+_SLOW = Flow([[encode(("DEBUG", "SLEEP", 0.05))]], rate=10)  # Takes half of the engine's time.
+
+
+class Workload:
+    def __init__(self, case: Case, seed: int) -> None:
+        self._case = case
+        self.writes_per_pipeline = _WRITES[case.values][case.requests == "deep"]
+        chance = random.Random(seed)
+        endings = [encode((value, *EXPIRY)).partition(b"\n")[2] for value in values_of(case)]
+
+        def read_and_write() -> tuple[bytes, bytes]:
+            read, written = (key_name(chance.randrange(case.keys)).encode() for _ in range(2))
+            return (b"*4\r\n$8\r\nGETRANGE\r\n$%d\r\n%s\r\n$1\r\n0\r\n$2\r\n99\r\n"
+                    b"*5\r\n$3\r\nSET\r\n$%d\r\n%s\r\n" % (len(read), read, len(written), written),
+                    chance.choice(endings))
+
+        count = max(CLIENTS, min(case.keys, _DISTINCT_WRITES_MAX) // self.writes_per_pipeline)
+        self._pipelines = [
+            [part for _ in range(self.writes_per_pipeline) for part in read_and_write()]
+            for _ in range(count)]
+
+    def flows(self, rate: float, ours: bool) -> dict[str, Flow]:
+        """`rate` is that of the main flow. On Valkey, WAIT stands in for synced writes."""
+        wait = encode(("WAIT", 1, 0)) if self._case.safety == "synced" and not ours else b""
+        ending = encode(("INCR", COUNTER)) + wait
+        flows = {MAIN: Flow([[*parts, ending] for parts in self._pipelines], rate, CLIENTS)}
+        if self._case.hot != "none":
+            writes = [*map(encode, _HOT_WRITES[self._case.hot]), wait]
+            flows[HOT] = Flow([writes], _HOT_RATE, _HOT_CLIENTS)
+        if self._case.requests == "slow":
+            flows["slow"] = _SLOW
+        return flows
