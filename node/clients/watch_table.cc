@@ -86,7 +86,9 @@ bool WatchTable::AnyWatchedExpired(Client& client, KeyTest expired) {
   for (const Keys::value_type* watched : found->second) {
     ++steps_;
     const auto& [key, watchers] = *watched;
-    if (!watchers.at(&client) && expired(key.first, key.second)) return true;
+    if (watchers.at(&client)) continue;
+    // The test may remove the key, which frees the client's watches and their names.
+    if (expired(key.first, std::string(key.second)) || client.watch_broken) return true;
   }
   return false;
 }

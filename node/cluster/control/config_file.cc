@@ -181,7 +181,8 @@ absl::Status ConfigFile::Replace(SharedConfig config, const slots::MapVersion& v
   config_ = std::make_shared<const SharedConfig>(std::move(config));
   recent_.clear();
   recent_bytes_ = 0;
-  Advance(config_->digest(), version);
+  const ledger::ConfigDigest digest = config_->digest();  // Advance may replace `config_`.
+  Advance(digest, version);
   return Rewrite();
 }
 
