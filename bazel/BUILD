@@ -32,6 +32,12 @@ config_setting(
     values = {"compilation_mode": "opt"},
 )
 
+config_setting(
+    name = "sanitized",
+    define_values = {"optimise": "cold"},
+    values = {"compilation_mode": "opt"},
+)
+
 cc_library(
     name = "shared_data",
     testonly = True,

@@ -1,10 +1,16 @@
 """The levels of optimisation. Optimising is half of a build's time, so only hot code gets all."""
 
-def _level(suffix, copts):
+_COLD = ["-O1", "-mllvm=-inline-threshold=25", "-mllvm=-inlinehint-threshold=50"]
+
+def _level(suffix, copts, sanitized = _COLD):
     """`suffix` ends the name of each library that is compiled at this level."""
     return struct(
         suffix = suffix,
-        copts = select({"//bazel:optimised": copts, "//conditions:default": []}),
+        copts = select({
+            "//bazel:optimised": copts,
+            "//bazel:sanitized": sanitized,
+            "//conditions:default": [],
+        }),
     )
 
 # Code that most requests pass. Clang takes the end of a long row of checks for cold, and would
@@ -20,13 +26,13 @@ HOT = _level(".hot", [])
 
 # Code that runs for each tick or administrative request, and tests that compute much. Only small
 # functions are inlined, because -O1 alone saves little time.
-COLD = _level(".cold", ["-O1", "-mllvm=-inline-threshold=25", "-mllvm=-inlinehint-threshold=50"])
+COLD = _level(".cold", _COLD)
 
 # Code that runs once in a process, and most tests.
-ONCE = _level(".once", ["-O0"])
+ONCE = _level(".once", ["-O0"], sanitized = ["-O0"])
 
 LEVELS = [HOTTEST, HOT, COLD, ONCE]
 
 def rank_of(label):
-    """A key that sorts the libraries of a program from the most to the least optimised."""
+    """A key that sorts the libraries of a program: hot ones, then COLD ones, then ONCE."""
     return [label.name.endswith(level.suffix) for level in (ONCE, COLD)]

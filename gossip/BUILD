@@ -1,4 +1,4 @@
-# Who is alive and who knows what.
+# Failure detection, and the spreading of members' reports.
 load("//bazel:folder.bzl", "cc_folder", "cc_program", "cc_testing", "cc_tests")
 load("//bazel:optimisation.bzl", "COLD")
 

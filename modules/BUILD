@@ -123,7 +123,10 @@ script_test(
 fuzz_test(
     name = "elf_symbols_fuzz_test",
     corpus = ["//modules/testing:libbundled_library.so"],
-    deps = [":modules"],
+    deps = [
+        ":modules",
+        "//modules/api",
+    ],
 )
 
 fuzz_test(

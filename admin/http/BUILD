@@ -8,6 +8,7 @@ cc_folder(
         "//slots",
         "@absl",
         "@boost",
+        "@openssl",
     ],
 )
 

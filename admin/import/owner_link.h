@@ -29,7 +29,7 @@ struct WriteOptions {
   std::vector<std::string>* existing = nullptr;
 };
 
-// What error messages say about the target.
+// The words with which error messages name the target.
 struct WriteTarget {
   std::string name;
   bool clustered = false;

@@ -15,14 +15,13 @@ _HEADERS = [
     ("headers", ("",)),
 ]
 
-# The precompiled headers that each one extends, the nearest first.
-_EXTENDS = {
-    "headers": [],
-    "engine": ["headers"],
-    "cluster": ["engine", "headers"],
-    "admin": ["cluster", "engine", "headers"],
-    "member": ["admin", "cluster", "engine", "headers"],
-    "tool": ["admin", "cluster", "engine", "headers"],
+# The header that each one extends.
+_PARENTS = {
+    "engine": "headers",
+    "cluster": "engine",
+    "admin": "cluster",
+    "member": "admin",
+    "tool": "admin",
 }
 
 # Clang 19 crashes when it loads a header that extends one of these.
@@ -34,7 +33,7 @@ _PACKAGES = "external/installed_packages/status"
 def precompiled(with_googletest):
     """The `copts` and `deps` with which a target of the current package uses its header."""
     names = [name for name, prefixes in _HEADERS if native.package_name().startswith(prefixes)]
-    chain = names[:1] + _EXTENDS[names[0]]
+    chain = _chain(names[0])
     if with_googletest and names[0] not in _WITHOUT_GOOGLETEST:
         chain.insert(0, names[0] + _FOR_TESTS)
     return struct(
@@ -52,9 +51,17 @@ def precompiled_header(name, deps):
       name: the header.
       deps: the libraries of the files that it includes.
     """
-    _precompile(name, name + ".cc", deps, _EXTENDS[name])
+    _precompile(name, name + ".cc", deps, _chain(name)[1:])
     if name not in _WITHOUT_GOOGLETEST:
-        _precompile(name + _FOR_TESTS, "test_headers.cc", ["@gtest"], [name] + _EXTENDS[name])
+        _precompile(name + _FOR_TESTS, "test_headers.cc", ["@gtest"], _chain(name))
+
+def _chain(name):
+    """The header, and then all that it extends."""
+    chain = [name]
+    for _ in _PARENTS:
+        if chain[-1] in _PARENTS:
+            chain.append(_PARENTS[chain[-1]])
+    return chain
 
 # Bazel keeps the header current. Clang's own check would refuse it at another optimisation level.
 # Bazel must watch the whole chain, because a header can keep its bytes when one below it changes.

@@ -16,8 +16,9 @@ const char* __asan_default_options() {
 
 const char* __ubsan_default_options() { return "abort_on_error=1:print_stacktrace=1"; }
 
-// gRPC's resolver loses a few bytes in this library when it looks up a host name.
-const char* __lsan_default_suppressions() { return "leak:libcares.so"; }
+// gRPC's resolver loses a few bytes in c-ares when it looks up a host name, and so does glibc when
+// it searches LOCPATH.
+const char* __lsan_default_suppressions() { return "leak:libcares.so\nleak:argz_add_sep"; }
 
 const char* __lsan_default_options() { return "print_suppressions=0"; }
 

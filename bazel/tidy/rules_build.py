@@ -56,7 +56,7 @@ def _package(folder, builds):
 
 
 class Build:
-    """What a BUILD file names: literals, and the patterns of its globs and macros."""
+    """The files that a BUILD file names: literals, and the patterns of its globs and macros."""
 
     def __init__(self, text):
         text = re.sub(r"^\s*#.*$", "", text, flags=re.MULTILINE)

@@ -22,7 +22,7 @@ _CONTAINERS = (b"ACL", b"CLIENT", b"COMMAND", b"CONFIG", b"DEBUG", b"FUNCTION", 
 _MARK = b"the end"
 _DATABASES = (0, 1, 15)  # Those that the generators name.
 _CLOCK_SECONDS = 0.01  # A server's cached clock may be this old when a sequence starts.
-# What a key of each type is read with, once a sequence is over. None stands for the key.
+# The command that reads a key of each type after a sequence. None stands for the key.
 _LOOKS = {
     "string": [[b"GET", None]],
     "list": [[b"LRANGE", None, b"0", b"-1"]],

@@ -1,4 +1,4 @@
-"""What ./test and .ci/run install, run and report."""
+"""The packages, tests and reports of ./test and .ci/run."""
 
 import os
 import re

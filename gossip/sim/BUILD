@@ -1,12 +1,10 @@
 # Simulated time, hosts, network and disks, for the tests of every protocol. Nothing here knows a
 # protocol.
 load("//bazel:folder.bzl", "cc_folder", "cc_tests")
-load("//bazel:optimisation.bzl", "COLD")
 
 cc_folder(
     name = "sim",
     testonly = True,
-    optimise = COLD,
     deps = [
         "//slots",
         "@absl",

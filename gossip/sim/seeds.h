@@ -19,6 +19,11 @@ struct Seeds {
   uint64_t end() const { return first + count; }
 
   static Seeds FromEnvironment(uint64_t count, uint64_t first = 1) {
+    // A sanitizer needs each path of the code once, and makes each seed five times slower.
+    return AllFromEnvironment(__has_feature(address_sanitizer) ? (count + 9) / 10 : count, first);
+  }
+  // For a test whose checks need all its seeds, also under a sanitizer.
+  static Seeds AllFromEnvironment(uint64_t count, uint64_t first = 1) {
     const auto number = [](const char* name, uint64_t otherwise) {
       const char* value = std::getenv(name);
       return value == nullptr ? otherwise : std::strtoull(value, nullptr, 10);

@@ -8,13 +8,14 @@
 namespace slotmesh::node {
 namespace {
 
+// The function is one that no sanitizer replaces.
 TEST(MappedFilesTest, AFunctionOfALibraryIsInItsFile) {
   MappedPlace place;
-  ASSERT_TRUE(FindMappedFile(reinterpret_cast<uintptr_t>(&std::strtol), &place));
+  ASSERT_TRUE(FindMappedFile(reinterpret_cast<uintptr_t>(&std::rand), &place));
   EXPECT_NE(std::string(place.path.data()).find("libc.so"), std::string::npos) << place.path.data();
   EXPECT_GT(place.offset, 0u);
   MappedPlace next;
-  ASSERT_TRUE(FindMappedFile(reinterpret_cast<uintptr_t>(&std::strtol) + 1, &next));
+  ASSERT_TRUE(FindMappedFile(reinterpret_cast<uintptr_t>(&std::rand) + 1, &next));
   EXPECT_EQ(next.offset, place.offset + 1);
 }
 

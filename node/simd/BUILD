@@ -7,11 +7,7 @@ cc_library(
     srcs = ["kernels.cc"],
     hdrs = glob(["*.h"]),
     # -O3 unrolls the loops over arrays of vectors, which keeps those in registers.
-    # By default, Clang tunes x86-64-v2 for an old processor, and splits each load of 32 bytes.
-    copts = [
-        "-O3",
-        "-mtune=generic",
-    ],
+    copts = ["-O3"],
     visibility = ["//visibility:public"],
     deps = ["@highway"],
 )

@@ -5,7 +5,6 @@ load("//bazel:optimisation.bzl", "COLD")
 
 cc_folder(
     name = "ledger",
-    optimise = COLD,
     deps = [
         "//slots",
         "@absl",

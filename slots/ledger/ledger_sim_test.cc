@@ -151,7 +151,7 @@ class LedgerSim : public ::testing::TestWithParam<uint64_t> {};
 constexpr uint64_t kParts = 8;
 
 TEST_P(LedgerSim, LogsAgreeTermsHaveOneLeaderAndHealedClustersComeToOneMap) {
-  const sim::Seeds seeds = sim::Seeds::FromEnvironment(kSeeds);
+  const sim::Seeds seeds = sim::Seeds::AllFromEnvironment(kSeeds);
   const uint64_t count = seeds.count;
   Done done;
   for (uint64_t seed = seeds.first; seed < seeds.end() && !HasFailure(); ++seed) {

@@ -12,7 +12,7 @@ from differential.rows import Row, read_rows
 from differential.rules import RULES, Call
 
 _EXPLANATIONS = ("fault", "mixed", "differs")
-# What surrounds the part of a transaction's replies that an explanation describes.
+# The text around the part of a transaction's replies that an explanation describes.
 _TRANSACTIONS = (
     rb"\+OK\r\n\+QUEUED\r\n(?:\*1|\+QUEUED\r\n\*2\r\n:[01])\r\n(.*)",
     rb"\+OK\r\n(.*)-EXECABORT Transaction discarded because of previous errors\.\r\n",

@@ -4,7 +4,6 @@ load("//bazel:optimisation.bzl", "COLD")
 
 cc_folder(
     name = "control",
-    optimise = COLD,
     deps = [
         "//gossip",
         "//gossip/bus",

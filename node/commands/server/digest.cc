@@ -13,7 +13,11 @@ static_assert(Digest::kSize == SHA_DIGEST_LENGTH);
 
 DigestBytes HashOf(std::string_view bytes) {
   DigestBytes hash;
-  SHA1(reinterpret_cast<const unsigned char*>(bytes.data()), bytes.size(), hash.data());
+  // SHA1() would look the algorithm up in each call, which takes longer than a short text's hash.
+  SHA_CTX context;
+  SHA1_Init(&context);
+  SHA1_Update(&context, bytes.data(), bytes.size());
+  SHA1_Final(hash.data(), &context);
   return hash;
 }
 

@@ -81,7 +81,7 @@ class ScriptRunner::ScriptClient : public ClientHost {
 };
 
 ScriptRunner::ScriptRunner(TestEngine::Options options) : options_(std::move(options)) {}
-ScriptRunner::~ScriptRunner() = default;
+ScriptRunner::~ScriptRunner() { CloseClients(); }
 
 std::string ScriptRunner::Run(std::string_view script) {
   out_.clear();
@@ -104,9 +104,16 @@ std::string ScriptRunner::Run(std::string_view script) {
   return out_;
 }
 
-void ScriptRunner::Reset(bool cluster) {
-  for (auto& [name, client] : clients_) engine_->Forget(client->client);
+void ScriptRunner::CloseClients() {
+  for (auto& [name, client] : clients_) {
+    if (client->client.feed != nullptr) client->client.feed->OnGone();
+    engine_->Forget(client->client);
+  }
   clients_.clear();
+}
+
+void ScriptRunner::Reset(bool cluster) {
+  CloseClients();
   engine_.reset();
   options_.cluster = cluster;
   engine_ = std::make_unique<TestEngine>(options_);

@@ -49,6 +49,7 @@ class ScriptRunner {
  private:
   class ScriptClient;
 
+  void CloseClients();
   void Reset(bool cluster);
   ScriptClient& ClientNamed(std::string_view name);
   void Directive(std::string_view line);
