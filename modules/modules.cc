@@ -21,6 +21,7 @@
 #include "modules/process.h"
 #include "modules/shared_functions.h"
 #include "node/engine/request_filter.h"
+#include "node/stats/time_units.h"
 #include "slots/strings.h"
 
 namespace slotmesh::modules {
@@ -109,6 +110,7 @@ void Modules::CallBack(Module* module, absl::FunctionRef<void(RedisModuleCtx&)> 
 }
 
 pid_t Modules::Fork() {
+  const int64_t begin_ns = host_.engine.clock.MonotonicNanos();
   pid_t child;
   {
     const std::unique_lock<std::mutex> paused = host_.log.Pause();
@@ -116,7 +118,8 @@ pid_t Modules::Fork() {
   }
   if (child < 0) {
     const int error = errno;
-    host_.log.Warning(StrCat("Can't fork for module: ", std::strerror(error)));
+    host_.log.Warning(
+        StrCat("Can't fork", loaded().empty() ? ": " : " for module: ", std::strerror(error)));
     errno = error;
   } else if (child == 0) {
     is_child_ = true;
@@ -128,6 +131,10 @@ pid_t Modules::Fork() {
     // The watch's thread does not exist in the child, so the old watch cannot be destroyed.
     (void)callback_watch_.release();
     callback_watch_ = std::make_unique<CallbackWatch>(host_.log);
+  } else {
+    ++host_.engine.stats.forks;
+    host_.engine.stats.latest_fork_micros =
+        (host_.engine.clock.MonotonicNanos() - begin_ns) / node::kNanosPerMicro;
   }
   return child;
 }

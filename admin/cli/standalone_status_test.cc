@@ -30,6 +30,10 @@ TEST(StandaloneStatusTest, FaultsHaveTheStatesOfACluster) {
   EXPECT_EQ(StandaloneStates("loading:1"), "loading!");
   EXPECT_EQ(StandaloneStates("aof_last_write_status:err"), "save-failing!");
   EXPECT_EQ(StandaloneStates("master_link_status:down"), "replica-link-down");
+  EXPECT_EQ(StandaloneStates("full_syncs_in_a_row:2"), "");
+  EXPECT_EQ(StandaloneStates("full_syncs_in_a_row:3"), "full-syncs-repeat");
+  EXPECT_EQ(StandaloneStates("replicas_lag_seconds:9"), "");
+  EXPECT_EQ(StandaloneStates("replicas_lag_seconds:10"), "replica-lagging");
   EXPECT_EQ(StandaloneStates("role:master\r\nmin_slaves_good_slaves:1", 2), "too-few-copies!");
   EXPECT_EQ(StandaloneStates("role:master\r\nmin_slaves_good_slaves:2", 2), "");
   const std::string certificate = "tls_server_cert_serial:1\r\ntls_server_cert_expires_in_seconds:";

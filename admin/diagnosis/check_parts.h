@@ -44,6 +44,9 @@ void CheckSharedConfig(const ClusterView& view, Findings* out);
 // Reports a continuous backup that is behind or has a lasting error.
 void CheckBackup(const ClusterView& view, Findings* out);
 Finding BackupBehind(const std::string& nodes, uint64_t age_seconds, const std::string& command);
+// Members and standalone nodes share these too. The commands show the log and INFO replication.
+Finding FullSyncsRepeat(const std::string& address, const std::string& command);
+Finding ReplicaLagging(const std::string& address, const std::string& command);
 
 bool IsOnline(const ClusterView& view, const slots::NodeId& id);
 // True if the member is online and reports the symptom.

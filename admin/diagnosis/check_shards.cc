@@ -235,6 +235,18 @@ void CheckLink(const ClusterView& view, const ShardInfo& shard, const NodeId& re
   }
 }
 
+void CheckPace(const ClusterView& view, const NodeId& primary, Findings* out) {
+  if (Shows(view, primary, Symptom::kFullSyncsRepeat)) {
+    out->emplace_back(FullSyncsRepeat(Address(view, primary), AskMember(view, "logs", primary)))
+        .node = primary;
+  }
+  if (Shows(view, primary, Symptom::kReplicaLags)) {
+    out->emplace_back(
+           ReplicaLagging(Address(view, primary), Call(view, primary, "INFO replication")))
+        .node = primary;
+  }
+}
+
 void CheckWriteMinimum(const ClusterView& view, const ShardInfo& shard, Findings* out) {
   const auto add = [&](std::string_view writes, std::string_view directive, size_t value) {
     out->push_back(
@@ -297,6 +309,29 @@ Finding WithoutCopy(const ClusterView& view, const ShardInfo& shard, std::vector
 
 }  // namespace
 
+Finding FullSyncsRepeat(const std::string& address, const std::string& command) {
+  return {.severity = Severity::kWarning,
+          .state = State::kFullSyncsRepeat,
+          .cause = StrCat("a replication link of ", address, " has begun at least ",
+                          kFullSyncsInARowMax, " full syncs in a row"),
+          .consequence = "Each sync loads the primary, and the replica cannot take over meanwhile.",
+          .advice =
+              "Raise client-output-buffer-limit, repl-backlog-size or repl-timeout, or write less. "
+              "The logs of both ends say why the link ends",
+          .command = command};
+}
+
+Finding ReplicaLagging(const std::string& address, const std::string& command) {
+  return {
+      .severity = Severity::kWarning,
+      .state = State::kReplicaLagging,
+      .cause = StrCat("a replica of ", address, " lacks writes that are at least ",
+                      kReplicaLagSecondsMax, " s old"),
+      .consequence = "A failover would lose those writes, and the replica may need a full sync.",
+      .advice = "Check the replica's load and network. It is the one with the lowest offset",
+      .command = command};
+}
+
 void CheckShards(const ClusterView& view, Findings* out) {
   const std::vector<ShardInfo>& shards = view.map->data().shards;
   // A cluster without any replica is taken to be designed that way.
@@ -312,6 +347,7 @@ void CheckShards(const ClusterView& view, Findings* out) {
     }
     if (!IsOnline(view, shard.primary)) continue;
     for (const NodeId& replica : shard.replicas) CheckLink(view, shard, replica, out);
+    CheckPace(view, shard.primary, out);
     CheckWriteMinimum(view, shard, out);
     if (shard.replicas.empty() && (replicated || view.IsSynced(shard))) {
       out->push_back(WithoutCopy(view, shard, &spares));

@@ -20,6 +20,7 @@ class StandaloneCheck {
     CheckFiles();
     CheckMemory();
     CheckReplication(min_replicas);
+    CheckPace();
     CheckCertificate();
     CheckBackup();
     return std::move(findings_);
@@ -118,6 +119,15 @@ class StandaloneCheck {
          .advice = "Start or add a replica. To accept writes with fewer copies until then",
          .command =
              Call(StrCat("CONFIG SET min-replicas-to-write ", Number("min_slaves_good_slaves")))});
+  }
+
+  void CheckPace() {
+    if (Number("full_syncs_in_a_row") >= kFullSyncsInARowMax) {
+      findings_.push_back(check::FullSyncsRepeat(address_, Logs()));
+    }
+    if (Number("replicas_lag_seconds") >= kReplicaLagSecondsMax) {
+      findings_.push_back(check::ReplicaLagging(address_, Call("INFO replication")));
+    }
   }
 
   void CheckCertificate() {

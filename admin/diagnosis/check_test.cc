@@ -467,6 +467,15 @@ TEST(Check, AMemberWithoutAMajorityIsAnErrorForTheOthers) {
   EXPECT_THAT(Brief(test), ElementsAre("error not-serving: slotmesh logs --node 127.0.0.1:7004"));
 }
 
+TEST(Check, ReplicationThatDoesNotKeepUpIsAWarning) {
+  TestView test(/*replicas=*/true);
+  test.report(2).Set(Symptom::kReplicaLags);
+  test.report(2).Set(Symptom::kFullSyncsRepeat);
+  EXPECT_THAT(Brief(test),
+              ElementsAre("warning full-syncs-repeat: slotmesh logs --node 127.0.0.1:7001",
+                          testing::StartsWith("warning replica-lagging: slotmesh call")));
+}
+
 TEST(Check, ALinkIsDownIfThePrimaryHearsNothingWhateverTheReplicaSays) {
   const std::string down = "warning replica-link-down: slotmesh logs --node 127.0.0.1:7004";
   TestView test(/*replicas=*/true);

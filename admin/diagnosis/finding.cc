@@ -48,6 +48,8 @@ constexpr ConditionName kConditionNames[] = {
     {ClusterCondition::kLinkBroken, "link-broken"},
     {ClusterCondition::kFewVoters, "few-voters"},
     {ClusterCondition::kReplicaLinkDown, "replica-link-down"},
+    {ClusterCondition::kFullSyncsRepeat, "full-syncs-repeat"},
+    {ClusterCondition::kReplicaLagging, "replica-lagging"},
     {ClusterCondition::kMoveStalled, "move-stalled"},
     {ClusterCondition::kSlotsOpen, "slots-open"},
     {ClusterCondition::kShardWithoutCopy, "shard-without-copy"},

@@ -46,6 +46,8 @@ enum class ClusterCondition {
   kLinkBroken,
   kFewVoters,
   kReplicaLinkDown,
+  kFullSyncsRepeat,
+  kReplicaLagging,
   kMoveStalled,
   kSlotsOpen,
   kShardWithoutCopy,

@@ -194,6 +194,15 @@ spec:
       for: 2m
       labels:
         severity: warning
+    - alert: SlotmeshFullSyncsRepeat
+      annotations:
+        description: The logs of both ends say why the link ends. Raise the limit that
+          they name.
+        summary: A replication link of {{ $labels.instance }} keeps starting full syncs
+      expr: slotmesh_full_syncs_in_a_row >= 3
+      for: 2m
+      labels:
+        severity: warning
     - alert: SlotmeshCopiesOutOfSync
       annotations:
         description: Run slotmesh check. Start or replace the missing replica.

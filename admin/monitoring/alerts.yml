@@ -181,6 +181,14 @@ groups:
         annotations:
           summary: "The replica {{ $labels.replica }} is over a minute behind {{ $labels.instance }}"
           description: "A failover would lose those writes. Check the replica's load and network."
+      - alert: SlotmeshFullSyncsRepeat
+        expr: slotmesh_full_syncs_in_a_row >= 3
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A replication link of {{ $labels.instance }} keeps starting full syncs"
+          description: "The logs of both ends say why the link ends. Raise the limit that they name."
       - alert: SlotmeshCopiesOutOfSync
         expr: slotmesh_shard_in_sync_copies < slotmesh_shard_members
         for: 5m

@@ -80,9 +80,10 @@ void AddProcess(const MetricsSnapshot& s, Page* page) {
               s.memory_resident_bytes);
   page->Gauge("slotmesh_memory_max_bytes", "The maxmemory setting; 0 is no limit.",
               s.memory_max_bytes);
-  page->Gauge("slotmesh_memory_counted_bytes",
-              "Memory that counts against maxmemory. Replica and AOF buffers do not count.",
-              s.memory_counted_bytes);
+  page->Gauge(
+      "slotmesh_memory_counted_bytes",
+      "Memory that counts against maxmemory. Replica, AOF and snapshot buffers do not count.",
+      s.memory_counted_bytes);
   for (const CertificateMetrics& certificate : *s.certificates) {
     page->Gauge("slotmesh_tls_certificate_expires_in_seconds",
                 "Time until a loaded certificate expires. Negative once it has expired.",
@@ -223,6 +224,9 @@ void AddReplication(const ReplicationMetrics& r, Page* page) {
   page->Gauge("slotmesh_replicas", "Replicas that are connected to this node, by state.",
               r.replicas->size(), {{"state", "online"}});
   page->Gauge("slotmesh_replicas", "", r.replicas_copying, {{"state", "copying"}});
+  page->Gauge("slotmesh_full_syncs_in_a_row",
+              "The most full syncs that one replication link has begun without a quiet minute.",
+              r.full_syncs_in_a_row);
   for (const ReplicaMetrics& replica : *r.replicas) {
     page->Gauge("slotmesh_replica_offset_bytes", "The offset that a replica has acknowledged.",
                 replica.offset, {{"replica", replica.address}});

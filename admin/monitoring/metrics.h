@@ -111,6 +111,7 @@ struct ReplicationMetrics {
   Required<uint64_t> offset;
   Required<std::vector<ReplicaMetrics>> replicas;
   Required<uint64_t> replicas_copying;  // Replicas that await or receive a full copy.
+  Required<uint64_t> full_syncs_in_a_row;
 };
 
 // The conditions under which the node refuses every write.

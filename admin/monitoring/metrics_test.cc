@@ -125,6 +125,7 @@ TEST(Metrics, ASingleServerReportsPersistenceReplicationMemoryAndCertificates) {
            "replica_offset_bytes{replica=\"10.0.0.2:6379\"} 900",
            "replica_lag_bytes{replica=\"10.0.0.2:6379\"} 100",
            "replica_lag_seconds{replica=\"10.0.0.2:6379\"} 1.5",
+           "full_syncs_in_a_row 3",
            "writes_refused{reason=\"disk\"} 0",
            "writes_refused{reason=\"min-in-sync\"} 1",
            "memory_counted_bytes 77",

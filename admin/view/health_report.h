@@ -22,6 +22,9 @@ namespace slotmesh::admin {
 inline constexpr uint64_t kNearlyFullPercent = 90;
 // A continuous backup counts as behind if its last restorable moment is older than this.
 inline constexpr uint32_t kBackupAgeSecondsMax = 60;
+// Replication is reported from this lag on, and from so many full syncs in a row.
+inline constexpr int64_t kReplicaLagSecondsMax = 10;
+inline constexpr uint64_t kFullSyncsInARowMax = 3;
 // A certificate is reported this long before it expires.
 inline constexpr uint64_t kCertificateNoticeDays = 14;
 
@@ -61,7 +64,9 @@ enum class Symptom : uint8_t {
   // These two are reported only after they have lasted for a node timeout.
   kConfigBehind = 29,  // It cannot fetch the shared configuration that the ledger has decided.
   kSecretRotating = 30,
-  kBackupFailing = 31,  // Its continuous backup has had an error for a while.
+  kBackupFailing = 31,    // Its continuous backup has had an error for a while.
+  kReplicaLags = 32,      // One of its replicas has reached kReplicaLagSecondsMax.
+  kFullSyncsRepeat = 33,  // One of its replicas has reached kFullSyncsInARowMax.
 };
 
 // The progress of a slot move, as its source knows it.

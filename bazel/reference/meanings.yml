@@ -44,6 +44,9 @@ findings:
   replica-link-down: >-
     A replica has had no link for a node timeout, its full copy has stalled, or its primary gets no
     acknowledgements.
+  full-syncs-repeat: >-
+    A replica has begun three full syncs, each within a minute after the one before.
+  replica-lagging: A connected replica lacks writes that are at least 10 s old.
   move-stalled: A slot move has made no progress for three node timeouts.
   slots-open: A key-by-key move was interrupted. Clients get `ASK` and `TRYAGAIN`.
   shard-without-copy: >-
@@ -103,6 +106,7 @@ alerts:
   SlotmeshNodeFailed: The cluster considers a member dead.
   SlotmeshOutOfMemory: A client got an `OOM` error in the last 5 minutes.
   SlotmeshReplicaLagging: A connected replica lacks writes that are over a minute old.
+  SlotmeshFullSyncsRepeat: A replica has begun three or more full syncs without a quiet minute.
   SlotmeshReplicaLinkDown: A replica is disconnected, or still takes a full copy.
   SlotmeshSaveFailing: The last background save failed.
   SlotmeshSlotsUnassigned: Some slots have no owner.

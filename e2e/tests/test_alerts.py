@@ -404,6 +404,20 @@ class ReplicationAlertsTest(AlertTest):
         recording.passes(1)
         recording.silent("SlotmeshReplicaLagging")
 
+    @causes("SlotmeshFullSyncsRepeat")
+    def test_a_replica_takes_one_full_sync_after_another(self):
+        primary, replica = self.pair()
+        recording = self.record(primary)
+        for syncs in (2, 3):
+            recording.passes(3)
+            recording.silent("SlotmeshFullSyncsRepeat")
+            replica.call("REPLICAOF", "NO", "ONE")
+            replica.call("REPLICAOF", *primary.address.rsplit(":", 1))
+            await_value(replica, "slotmesh_full_syncs_in_a_row", syncs)
+            await_value(replica, "slotmesh_replication_link_up", 1)
+        recording.passes(3)
+        recording.fires("SlotmeshFullSyncsRepeat", primary)
+
     @causes("SlotmeshCopiesOutOfSync", "SlotmeshWritesRefused")
     def test_a_synced_shard_loses_its_replica(self):
         cluster = self.members(3, {"write-safety": "synced"})

@@ -5,6 +5,7 @@ import subprocess
 import unittest
 
 from harness.resp import RespError
+from harness.snapshots import frozen_full_sync
 from harness.waits import wait_until
 from tests.test_rdb import FilesTest
 
@@ -12,10 +13,10 @@ SIZE = 4 << 20
 
 
 class FullDiskTest(FilesTest):
-    def small_disk(self, folder, options):
-        """A node whose folder is a file system of SIZE bytes."""
+    def small_disk(self, folder, options, size=SIZE):
+        """A node whose folder is a file system of `size` bytes."""
         node = self.node(folder, options)
-        command = ["mount", "-t", "tmpfs", "-o", f"size={SIZE}", "tmpfs", node.folder]
+        command = ["mount", "-t", "tmpfs", "-o", f"size={size}", "tmpfs", node.folder]
         done = subprocess.run(command, capture_output=True, text=True, check=False)
         if done.returncode != 0:
             why = done.stderr.strip()
@@ -23,6 +24,26 @@ class FullDiskTest(FilesTest):
         self.addCleanup(subprocess.run, ["umount", "-l", node.folder], check=False)
         self.addCleanup(node.stop)
         return node
+
+    def test_a_replicas_spill_leaves_the_disk_to_the_append_only_file(self):
+        node = self.small_disk("spill", {"appendonly": "yes", "auto-aof-rewrite-percentage": 0,
+                                         "repl-diskless-sync-delay": 0}, size=60_000_000)
+        node.start()
+        node.await_idle()
+
+        def write(megabytes):
+            for _ in range(megabytes):
+                node.call("SET", "key", bytes(1_000_000))
+
+        with frozen_full_sync(node):
+            wait_until(lambda: "send_bulk" in node.info("replication").get("slave0", ""), 9, "sent")
+            write(20)
+            wait_until(lambda: "stays in memory" in node.process.log(), 10, "the spill has stopped")
+            room = os.statvfs(node.folder)
+            write(room.f_bavail * room.f_frsize // 1_000_000 - 4)
+            wait_until(lambda: "needs the space" in node.process.log(), 10, "the replica is closed")
+        wait_until(lambda: os.statvfs(node.folder).f_bavail * room.f_frsize > 12_000_000, 9, "room")
+        write(10)
 
     def fill_disk(self, node, leave=0):
         """A file that leaves `leave` bytes free."""

@@ -201,6 +201,23 @@ class CopiesTest(OutageTest):
         wait_until(linked, 10, "the replica has its copy")
         self.assertNotIn("replica-link-down", seen)
 
+    def test_replica_lagging_and_full_syncs_repeat(self):
+        first, second, _ = self.form(replicas=1, **{"repl-ping-replica-period": 1,
+                                                    "enable-debug-command": "yes"})
+        replica = self.cluster.replica_of(second)
+        replica.call("CLIENT", "PAUSE", 600_000, "WRITE")
+        wait_until(lambda: int(second.info("replication")["replicas_lag_seconds"]) >= 10, 30, "lag")
+        finding = self.operator.await_state(first, "replica-lagging")
+        self.assertIn(f"port={replica.port}", self.operator.type_command(finding["command"]))
+        replica.call("CLIENT", "UNPAUSE")
+        self.assert_healthy()
+        for _ in range(3):
+            second.call("DEBUG", "CHANGE-REPL-ID")
+            second.call("CLIENT", "KILL", "TYPE", "replica")
+            wait_until(lambda: "online" in second.info("replication").get("slave0", ""), 30, "sync")
+        finding = self.operator.await_state(first, "full-syncs-repeat")
+        self.assertIn("another replication history", self.operator.type_command(finding["command"]))
+
     def test_replica_link_down(self):
         first, second, _ = self.form(replicas=1)
         replica = self.cluster.replica_of(second)

@@ -209,6 +209,22 @@ class FullMemoryTest(PressureTest):
             wait_until(begin_save(node), SECONDS, "the save has ended")
         self.assertEqual(harm_to(node), Harm())
 
+    @cases(*POLICIES)
+    def test_flushed_keys_that_a_save_still_needs_take_no_room(self, case: str) -> None:
+        node = self.standalone({"rdb-key-save-delay": 100_000})
+        fill(node, 4000)
+        send_all(node, [("SELECT", 1), ("DEBUG", "POPULATE", 5000), ("SETRANGE", BIG, 30 * MB, 1)])
+        limit_memory(node, self.POLICIES[case], 2 * MB)
+        keys = node.info("keyspace")
+        saved = begin_save(node)
+        send_all(node, [("SELECT", 1), ("FLUSHDB", "SYNC")])
+        fill(node, 4000, "new")
+        node.call("CONFIG", "SET", "rdb-key-save-delay", 0)
+        wait_until(saved, SECONDS, "the save has ended")
+        self.assertEqual(harm_to(node), Harm())
+        node.call("DEBUG", "RELOAD", "NOSAVE")
+        self.assertEqual(node.info("keyspace")["db1"], keys["db1"])
+
 
 class BigValueTest(PressureTest):
     io_threads = 1  # A starved I/O thread would let the requests of another overtake its own.

@@ -436,7 +436,8 @@ class ReplicationTest(FilesTest):
         primary.start()
         with primary.connect() as stuck, primary.connect() as writer:
             stuck.send("PSYNC", "?", "-1")
-            wait_until(lambda: primary.info("replication")["connected_slaves"] == "1", 5, "asked")
+            wait_until(lambda: "state=online" in primary.info("replication").get("slave0", ""),
+                       SYNC_SECONDS, "it has its copy")
             for _ in range(40):
                 writer.call("SET", "k", "x" * 500_000)
             wait_until(lambda: primary.info("replication")["connected_slaves"] == "0",

@@ -5,6 +5,7 @@
 #include "modules/api/event_listeners.h"
 #include "modules/api/groups.h"
 #include "modules/api/slot_moves.h"
+#include "node/keyspace/observer.h"
 
 namespace slotmesh::modules {
 namespace {
@@ -62,7 +63,7 @@ void MovedKeys::OnLeaving(const node::Keyspace& keyspace, const slots::SlotSet& 
 
 void MovedKeys::TakeValues(const node::Keyspace& keyspace, std::deque<Key>& keys,
                            bool notifies) const {
-  const node::BigValueGate* snapshots = modules_.engine().big_values;
+  const node::ChangeGuard* snapshots = modules_.engine().keyspace.change_guard();
   if (!modules_.types().has_values() || (snapshots != nullptr && snapshots->ReadsModuleValues())) {
     return;
   }
@@ -115,10 +116,12 @@ void MovedKeys::DeliverDepartures() {
 void MovedKeys::DeliverSoon() {
   modules_.set_backlog(this);
   if (std::exchange(posted_, true)) return;
+  budget_.ResumeAt(modules_.engine().clock.MonotonicNanos());
   modules_.host().post([this] {
     posted_ = false;
     node::Clock& clock = modules_.engine().clock;
-    const int64_t end = clock.MonotonicNanos() + kSliceNanos;
+    const int64_t begin = clock.MonotonicNanos();
+    const int64_t end = begin + budget_.Begin(begin, kSliceNanos);
     modules_.RunOutsideRequests([&] {
       // The end of an export precedes the departure of its keys.
       if (trims()) modules_.part<SlotMoveEvents>().FirePending();

@@ -21,6 +21,7 @@
 #include "absl/functional/function_ref.h"
 #include "modules/data_type.h"
 #include "modules/modules.h"
+#include "node/engine/slice_budget.h"
 #include "slots/slot_set.h"
 
 namespace slotmesh::modules {
@@ -70,6 +71,7 @@ class MovedKeys : public ModulePart, public NotificationBacklog {
   void DeliverArrival();
 
   Modules& modules_;
+  node::SliceBudget budget_{/*wait_per_work=*/4};
   std::deque<Departure> departures_;
   std::deque<Key> arrivals_;
   std::vector<node::BlockedClients::Ticket> waiting_;

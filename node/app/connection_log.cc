@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "absl/strings/escaping.h"
+#include "node/engine/client_limit.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -11,13 +12,33 @@ namespace {
 
 constexpr size_t kInputShownMax = 128;  // Bytes.
 
+std::string IdentityOf(const Client& client) {
+  return StrCat("id=", client.id(), " addr=", client.address, " name=", client.name);
+}
+
+std::string RoleOf(const Client& client, const Replicas& replicas) {
+  for (const Replica* replica : replicas.List()) {
+    if (&replica->client() == &client) return "replica " + replica->Name();
+  }
+  return "client";
+}
+
 std::string AddressesOf(const Client& client) {
   return StrCat("(addr=", client.address, " laddr=", client.local_address, ")");
 }
 
 }  // namespace
 
-void LogConnectionFaults(Server& server, Log& log) {
+void LogConnectionFaults(Server& server, const Replicas& replicas, Log& log) {
+  ClientLimit& limits = *server.engine().client_limit;
+  limits.set_on_past_limit([&log, &replicas](const Client& client, std::string_view limit) {
+    log.Warning(StrCat("Closing ", RoleOf(client, replicas), " ", IdentityOf(client),
+                       ", because it has passed ", limit));
+  });
+  limits.set_on_evicted([&log](const Client& client) {
+    log.Notice(StrCat("Evicting client: ", IdentityOf(client), " tot-mem=", client.counted_bytes,
+                      ", because the clients have passed maxmemory-clients"));
+  });
   server.set_on_accept_failure([&log](const std::string& why) {
     log.Warning(StrCat("Accepting client connection: ", why, ". New clients wait for a retry."));
   });

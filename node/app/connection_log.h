@@ -3,13 +3,14 @@
 #define SLOTMESH_NODE_APP_CONNECTION_LOG_H_
 
 #include "node/net/server.h"
+#include "node/replication/replicas.h"
 #include "node/stats/log.h"
 
 namespace slotmesh::node {
 
 // Covers failures of accept() and of TLS handshakes, HTTP requests and malformed requests. `log`
 // must outlive `server`. Engine thread only.
-void LogConnectionFaults(Server& server, Log& log);
+void LogConnectionFaults(Server& server, const Replicas& replicas, Log& log);
 
 }  // namespace slotmesh::node
 

@@ -87,8 +87,10 @@ void Cron::Tick() {
   FollowPause(engine_);
   // Keys that expired, slots that moved.
   server_.dispatcher().ServeReadyKeys();
-  expiry_budget_micros_ = PeriodMicros() * ExpiryPaceOf(engine_.config).percent / 100;
-  if (active_expiry_ && MayExpire()) ExpirySlice();
+  const int64_t elapsed_ns = engine_.turn_ns - std::exchange(last_tick_ns_, engine_.turn_ns);
+  const int64_t period = std::clamp(elapsed_ns / kNanosPerMicro, PeriodMicros(), kMicrosPerSecond);
+  expiry_budget_micros_ = period * ExpiryPaceOf(engine_.config).percent / 100;
+  if (active_expiry_ && MayExpire() && !expiry_posted_) ExpirySlice();
   if (engine_.memory_limit != nullptr) engine_.memory_limit->EnforceDatabases();
 }
 
@@ -124,11 +126,7 @@ void Cron::RefreshMemory() {
 }
 
 uint64_t Cron::ExpireFields(int database, std::string_view key) {
-  // What is left is met again by the sweep's next round; so is a value that a snapshot has in part,
-  // the rest of which would have to be saved at once.
-  BigValueGate* const gate = engine_.big_values;
-  if (gate != nullptr && gate->active() && gate->MustWait(database, HashKey(engine_.keyspace, key)))
-    return 0;
+  // What is left is met again by the sweep's next round.
   bool done;
   return ExpireFieldsOf(engine_, database, key,
                         {.fields_max = kExpiryFieldsPerKey, .buckets_max = kExpiryBucketsPerKey},
@@ -145,8 +143,11 @@ void Cron::ExpireAlone(Database& database, std::string_view key) {
 }
 
 void Cron::ExpirySlice() {
-  const ExpiryPace pace = ExpiryPaceOf(engine_.config);
+  ExpiryPace pace = ExpiryPaceOf(engine_.config);
   const int64_t begin = engine_.clock.MonotonicNanos();
+  const int64_t usual_micros = pace.slice_micros;
+  pace.slice_micros = expiry_slices_.Begin(begin, usual_micros * kNanosPerMicro) / kNanosPerMicro;
+  pace.slice_buckets *= static_cast<uint64_t>(pace.slice_micros / usual_micros);
   const auto spent = [&] { return (engine_.clock.MonotonicNanos() - begin) / 1000; };
   uint64_t removed = 0;
   uint64_t buckets = 0;
@@ -177,8 +178,11 @@ void Cron::ExpirySlice() {
     engine_.latency_monitor->Add("expire-cycle", engine_.now_ms / 1000, micros / 1000);
   }
   if (removed < pace.worthwhile || expiry_budget_micros_ <= 0) return;
+  expiry_slices_.ResumeAt(begin + micros * kNanosPerMicro);
+  expiry_posted_ = true;
   boost::asio::post(io_, [this] {
-    if (!stopped_ && MayExpire()) ExpirySlice();
+    expiry_posted_ = false;
+    if (!stopped_ && active_expiry_ && MayExpire()) ExpirySlice();
   });
 }
 

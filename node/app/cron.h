@@ -4,6 +4,7 @@
 // (dynamic-hz). Each piece of work is bounded: active
 // expiry goes in slices with other clients served in between. By default a slice takes at most a
 // millisecond, and all of them a quarter of the time. active-expire-effort raises these bounds.
+// After long turns the slices grow, so that expiry keeps that share.
 #ifndef SLOTMESH_NODE_APP_CRON_H_
 #define SLOTMESH_NODE_APP_CRON_H_
 
@@ -16,6 +17,7 @@
 #include "boost/asio/io_context.hpp"
 #include "boost/asio/steady_timer.hpp"
 #include "node/engine/engine.h"
+#include "node/engine/slice_budget.h"
 #include "node/net/server.h"
 #include "node/stats/memory.h"
 #include "node/stats/time_units.h"
@@ -68,6 +70,9 @@ class Cron {
   bool active_expiry_ = true;
   int expiry_database_ = 0;
   int64_t expiry_budget_micros_ = 0;  // Left of this period's.
+  SliceBudget expiry_slices_{/*wait_per_work=*/3};
+  bool expiry_posted_ = false;
+  int64_t last_tick_ns_ = 0;
   uint64_t commands_at_last_tick_ = 0;
 };
 

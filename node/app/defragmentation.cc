@@ -58,10 +58,12 @@ void Defragmentation::Arm(int64_t micros) {
 
 void Defragmentation::Slice() {
   constexpr int64_t kWaitMicros = 100'000;
+  const int64_t begin = engine_.clock.MonotonicNanos();
+  const int64_t usual = std::min(engine_.config.active_defrag_cycle_us, kSliceMicrosMax);
+  const int64_t deadline = begin + budget_.Begin(begin, usual * 1000);
   if (!engine_.config.activedefrag) return EndRound();
   if (engine_.loading.active || engine_.keyspace.walking()) return Arm(kWaitMicros);
-  const int64_t begin = engine_.clock.MonotonicNanos();
-  const bool done = Work();
+  const bool done = Work(deadline);
   const int64_t micros = (engine_.clock.MonotonicNanos() - begin) / 1000 + 1;
   const int64_t threshold = engine_.config.latency_monitor_threshold;
   if (threshold != 0 && micros / 1000 >= threshold && engine_.latency_monitor != nullptr) {
@@ -69,12 +71,11 @@ void Defragmentation::Slice() {
   }
   if (done) return EndRound();
   const int64_t percent = engine_.stats.defrag.running_percent;
+  budget_.ResumeAt(begin + micros * 1000 * 100 / percent);
   Arm(micros * (100 - percent) / percent);
 }
 
-bool Defragmentation::Work() {
-  const int64_t micros = std::min(engine_.config.active_defrag_cycle_us, kSliceMicrosMax);
-  const int64_t deadline = engine_.clock.MonotonicNanos() + micros * 1000;
+bool Defragmentation::Work(int64_t deadline) {
   DefragStats& stats = engine_.stats.defrag;
   const DefragStats before = {.moved = mover_.moved(),
                               .stayed = mover_.stayed(),

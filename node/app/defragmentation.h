@@ -17,6 +17,7 @@
 #include "boost/asio/steady_timer.hpp"
 #include "modules/defragmenter.h"
 #include "node/engine/engine.h"
+#include "node/engine/slice_budget.h"
 #include "node/keyspace/relocator.h"
 #include "node/stats/allocator_mover.h"
 #include "node/stats/memory.h"
@@ -48,12 +49,13 @@ class Defragmentation {
   void Arm(int64_t micros);
   void Slice();
   // True at the end of the round.
-  bool Work();
+  bool Work(int64_t deadline);
   void EndRound();
 
   Engine& engine_;
   modules::Defragmenter& modules_;
   boost::asio::steady_timer timer_;
+  SliceBudget budget_{/*wait_per_work=*/20};
   AllocatorMover mover_;
   Relocator relocator_;
   bool fruitless_ = false;  // The last round moved too little; see kFruitful.

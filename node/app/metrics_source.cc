@@ -80,11 +80,6 @@ std::vector<admin::WholeDatabaseMetrics> GatherWholeDatabases(const Engine& engi
   return databases;
 }
 
-uint64_t CountedMemoryBytes(const Engine& engine) {
-  const uint64_t used = engine.memory_limit->used_bytes();
-  return used - std::min(used, engine.memory_limit->uncounted_bytes());
-}
-
 admin::PersistenceMetrics GatherPersistence(const Engine& engine, const Persistence& persistence) {
   const PersistenceStatus rdb = persistence.Status();
   const AofStatus aof = persistence.StatusOfAof();
@@ -137,6 +132,7 @@ admin::ReplicationMetrics GatherReplication(const Engine& engine, const Replicat
       .offset = replication.replicas().streaming() ? engine.journal.offset() : 0,
       .replicas = std::move(online),
       .replicas_copying = copying,
+      .full_syncs_in_a_row = replication.replicas().trends().full_syncs_in_a_row(),
   };
 }
 
@@ -197,7 +193,7 @@ admin::MetricsSnapshot GatherMetrics(MetricsSources sources) {
       .memory_peak_bytes = stats.peak_memory_bytes,
       .memory_resident_bytes = ProcessResidentBytes(),
       .memory_max_bytes = engine.config.maxmemory,
-      .memory_counted_bytes = CountedMemoryBytes(engine),
+      .memory_counted_bytes = engine.memory_limit->counted_bytes(),
       .evictable_keys = engine.memory_limit->EvictableKeys(),
       .databases = GatherDatabases(engine),
       .whole_databases = GatherWholeDatabases(engine),

@@ -247,11 +247,6 @@ void Node::Parts::RetryHttp() {
 void Node::Parts::SetLimits() {
   gauge.FollowThisThread();
   gauge.Refresh();
-  engine.big_values = &snapshots;
-  snapshots.set_on_released([this] {
-    parking.Release(
-        [](const ParkingLot::Place& place) { return place.reason == ParkReason::kSavedValue; });
-  });
   engine.memory_limit = &memory_limit;
   engine.client_limit = &client_limit;
   memory_limit.FollowSettings(env.settings);
@@ -259,6 +254,8 @@ void Node::Parts::SetLimits() {
   memory_limit.AddUncounted([this] { return replication.replicas_bytes(); });
   memory_limit.AddUncounted([this] { return aof_files.Status().buffered_bytes; });
   memory_limit.AddUncounted([this] { return backups.buffer_bytes(); });
+  memory_limit.AddUncounted(
+      [this] { return snapshots.buffers().ExemptBytes([this] { gauge.Refresh(); }); });
   memory_limit.set_pending_frees([this] { return reclaimer.pending(); });
   memory_limit.set_wake([this] {
     boost::asio::post(io, [this] {
@@ -268,10 +265,6 @@ void Node::Parts::SetLimits() {
     });
   });
   client_limit.FollowSettings(env.settings);
-  client_limit.set_on_evicted([this](Client& client) {
-    log.Notice(StrCat("Evicting client: id=", client.id(), " addr=", client.address,
-                      " name=", client.name, " tot-mem=", client.counted_bytes));
-  });
 }
 
 // The files are loaded in slices, between which clients are served as far as that goes without the
@@ -361,6 +354,10 @@ void Node::Parts::ServeOthers() {
   server.ServeOthers();
   if (cluster != nullptr) cluster->TickWhileBusy();
   urgent.Run();
+  ReportProgress();
+}
+
+void Node::Parts::ReportProgress() {
   engine.role->EngineTurned();
   pulse.Beat(config());
 }
@@ -455,8 +452,9 @@ absl::StatusOr<std::unique_ptr<Node>> Node::Create(const Environment& environmen
   status = parts->settings.Begin();
   if (!status.ok()) return status;
   parts->SetLimits();
+  parts->peer_connections.set_clock(parts->engine.clock);
   if (parts->cluster != nullptr) parts->cluster->ApplySharedConfig();
-  LogConnectionFaults(parts->server, parts->log);
+  LogConnectionFaults(parts->server, parts->replication.replicas(), parts->log);
   parts->server.hooks().on_tls_open = [parts = parts.get()](Client& client,
                                                             const TlsSession& session) {
     LogInByCertificate(parts->engine, parts->log, client,
@@ -499,6 +497,8 @@ int Node::Run() {
   parts_->env.on_tick();
   parts_->pulse.Beat(parts_->config());
   parts_->load.Tick();
+  parts_->dispatcher.accounting().set_on_slow_request(
+      [parts = parts_.get()] { parts->ReportProgress(); });
   parts_->cron.Start();
   parts_->BeginLoading();
   parts_->io.run();

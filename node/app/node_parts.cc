@@ -53,7 +53,7 @@ Node::Parts::Parts(const Environment& environment)
       dispatcher(engine),
       listener(engine),
       keyspace_events(engine),
-      snapshots(keyspace, journal),
+      snapshots(keyspace, journal, MakeSnapshotHost()),
       reclaimer([this] { gauge.FollowThisThread(); }),
       server(io, engine, dispatcher, clients, tls, gauge),
       cron(io, engine, server, gauge),
@@ -164,7 +164,8 @@ Node::Parts::Parts(const Environment& environment)
                     .modules = &modules,
                     .restore = &generic_family,
                     .certificates = &tls.certificates(),
-                    .write_backup_info = [this](InfoText& text) { backups.WriteInfo(text); }},
+                    .write_backup_info = [this](InfoText& text) { backups.WriteInfo(text); },
+                    .snapshot_buffers = snapshots.buffers()},
       functions({.engine = engine,
                  .dispatcher = dispatcher,
                  .log = log,
@@ -195,6 +196,24 @@ Node::Parts::Parts(const Environment& environment)
       console({engine, server_family, load, Poster(), [this] {
                  return cluster == nullptr ? std::nullopt : std::optional(cluster->BuildView());
                }}) {}
+
+SnapshotHost Node::Parts::MakeSnapshotHost() {
+  return {
+      .now = [this] { return absl::FromUnixNanos(env.clock.MonotonicNanos()); },
+      .limits =
+          [this] { return SnapshotLimits::For(engine.used_memory_bytes, config().maxmemory != 0); },
+      .fork =
+          [this](std::string_view cause) {
+            const pid_t child = modules.Fork();
+            if (child > 0) {
+              log.Notice(
+                  StrCat("A snapshot continues in the child process ", child, ", because ", cause));
+            }
+            return child;
+          },
+      .discard =
+          [this](std::shared_ptr<void> garbage) { reclaimer.TakeOther(std::move(garbage)); }};
+}
 
 PeerTls Node::Parts::EncryptIf(bool Config::*setting) {
   return {.begin = [this, setting] { return config().*setting ? tls.Connect() : nullptr; },

@@ -93,6 +93,9 @@ struct Node::Parts {
   PeerTls EncryptIf(bool Config::*setting);
   // Within a long request (Server::ServeOthers).
   void ServeOthers();
+  // Shows the cluster and /livez that the engine is not stuck.
+  void ReportProgress();
+  SnapshotHost MakeSnapshotHost();
   absl::Status AddFamilies();
   void HandleSignals();
   void Stop(int signal);

@@ -14,8 +14,8 @@
 
 #include "absl/status/statusor.h"
 #include "admin/repository/shard_log.h"
-#include "node/backup/local_file.h"
 #include "node/backup/target_worker.h"
+#include "node/persist/local_file.h"
 
 namespace slotmesh::node {
 

@@ -11,8 +11,8 @@
 #include <optional>
 
 #include "absl/status/status.h"
-#include "node/backup/local_file.h"
 #include "node/persist/background_save.h"
+#include "node/persist/local_file.h"
 #include "slots/slot_set.h"
 
 namespace slotmesh::node {

@@ -16,7 +16,7 @@
 #include <string>
 #include <vector>
 
-#include "node/backup/local_file.h"
+#include "node/persist/local_file.h"
 #include "node/replication/backlog.h"
 #include "node/threads/lazy_thread.h"
 

@@ -116,8 +116,7 @@ class RequestTunnel {
 // and stream. Belongs to whoever hangs it into Client::feed.
 class OutputFeed {
  public:
-  // The output is empty: appends the next piece to it, nothing if there is none now.
-  // ClientHost::Flush says that there is again.
+  // Tops up the output before a send. The feed calls ClientHost::Flush when it has more again.
   virtual void Fill(OutputBuffer& output) = 0;
   // What is still to come, as far as it takes memory: client-output-buffer-limit counts it.
   virtual size_t waiting_bytes() const = 0;

@@ -414,7 +414,7 @@ constexpr Directive kTable[] = {
                                       kDisklessLoads),
     Bool("dual-channel-replication-enabled", "", 0, kLater,
          &Config::dual_channel_replication_enabled),
-    Int("replica-full-sync-buffer-limit", "", 0, kNever, &Config::replica_full_sync_buffer_limit, 0,
+    Int("replica-full-sync-buffer-limit", "", 0, kLive, &Config::replica_full_sync_buffer_limit, 0,
         kLongMax, NumberUnit::kMemory),
     AlwaysNo("repl-rdb-channel"),
     Bool("repl-mptcp", "", kImmutable, kLive, &Config::repl_mptcp),

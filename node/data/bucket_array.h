@@ -32,7 +32,11 @@ struct alignas(64) Bucket {
   static constexpr uint8_t kChained = 0x80;
   static constexpr uint8_t kMarkMask = 0x7f;
   static constexpr int kNoteShift = 48;
-  static constexpr uint64_t kPointerMask = (uint64_t{1} << kNoteShift) - 1;
+  // Set in the word of an element that the running walk has yet to visit. It is valid only in a
+  // chain with that walk's mark. Elements have even addresses.
+  static constexpr uint64_t kUnsaved = 1;
+  static constexpr uint64_t kNoteMask = ~uint64_t{0} << kNoteShift;
+  static constexpr uint64_t kPointerMask = ~(kNoteMask | kUnsaved);
 
   bool chained() const { return (meta & kChained) != 0; }
   uint8_t mark() const { return meta & kMarkMask; }

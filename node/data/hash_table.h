@@ -90,7 +90,7 @@ class HashTable {
   }
   static void SetNote(Position at, Note note) {
     uint64_t& word = at.bucket->words[at.place];
-    word = (word & Bucket::kPointerMask) | (uint64_t{note} << Bucket::kNoteShift);
+    word = (word & ~Bucket::kNoteMask) | (uint64_t{note} << Bucket::kNoteShift);
   }
 
   // REQUIRES: no element matches it.
@@ -161,21 +161,35 @@ class HashTable {
   // `finished`: every bucket is saved.
   void EndWalk(bool finished);
   bool walking() const { return walking_; }
-  // Visits the elements that share a bucket with `hash`, unless that was done before in this walk.
-  // Call it before anything in that bucket changes. True if it had to be done. REQUIRES: walking().
-  template <typename Visit>
-  bool SaveBucket(uint64_t hash, Visit&& visit) {
-    Bucket* head = buckets_.ForHash(hash);
-    if (head->mark() == mark_ || !buckets_.allocated()) return false;
-    head->set_mark(mark_);
-    VisitChain(head, [&](Position at) { visit(*At(at)); });
-    return true;
+  // Marks `element` as saved, and returns true if it was unsaved. Call it before the element
+  // changes, and with null before an insertion. REQUIRES: walking(), and `hash` is the element's.
+  bool TakeUnsaved(uint64_t hash, const Element* element) {
+    bool unsaved = false;
+    VisitChain(EnterChain(hash), [&](Position at) {
+      if (At(at) == element) unsaved = TakeUnsavedAt(at);
+    });
+    return unsaved;
   }
-  // Scan, but only over what is unsaved.
+  // Scan, but only over what is unsaved, which becomes saved.
   template <typename Visit>
   uint64_t WalkStep(uint64_t cursor, Visit&& visit) {
-    SaveBucket(cursor, visit);
+    Bucket* const head = EnterChain(cursor);
+    VisitChain(head, [](Position at) { Prefetch(At(at)); });
+    VisitChain(head, [&](Position at) {
+      if (TakeUnsavedAt(at)) visit(*At(at));
+    });
     return NextCursor(cursor);
+  }
+  // Visits what is unsaved. It writes nothing, so a forked child copies no page for it.
+  template <typename Visit>
+  void ForEachUnsaved(Visit&& visit) const {
+    for (uint32_t i = 0; i < buckets_.size(); ++i) {
+      PrefetchElementsAt(i + kForEachAhead);
+      const bool entered = buckets_.At(i)->mark() == mark_;
+      VisitChain(buckets_.At(i), [&](Position at) {
+        if (!entered || (at.bucket->words[at.place] & Bucket::kUnsaved) != 0) visit(*At(at));
+      });
+    }
   }
 
   // Empties the table from its end, up to `buckets` of them: visit(Element*), who may free it. True
@@ -227,6 +241,19 @@ class HashTable {
     }
   }
 
+  // Returns the hash's chain. Its elements become unsaved when the walk first gets there.
+  Bucket* EnterChain(uint64_t hash) {
+    Bucket* head = buckets_.ForHash(hash);
+    if (head->mark() == mark_ || !buckets_.allocated()) return head;
+    head->set_mark(mark_);
+    VisitChain(head, [](Position at) { at.bucket->words[at.place] |= Bucket::kUnsaved; });
+    return head;
+  }
+  static bool TakeUnsavedAt(Position at) {
+    uint64_t& word = at.bucket->words[at.place];
+    return (std::exchange(word, word & ~Bucket::kUnsaved) & Bucket::kUnsaved) != 0;
+  }
+
   uint64_t NextCursor(uint64_t cursor) const {
     const int depth = buckets_.DepthOf(buckets_.IndexOf(cursor));
     if (depth == 0) return 0;
@@ -259,6 +286,8 @@ class HashTable {
 };
 
 }  // namespace slotmesh::node
+
+#include <utility>
 
 #include "node/data/hash_table_inl.h"
 

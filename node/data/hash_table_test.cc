@@ -264,7 +264,7 @@ TEST(HashTable, DrainVisitsEachElementOnceInSlices) {
 }
 
 // What a walk returns is what was there when it began, whatever is inserted and erased meanwhile,
-// as long as SaveBucket comes before each change.
+// as long as TakeUnsaved comes before each change.
 TEST(HashTable, WalkReturnsExactlyWhatWasThereWhenItBegan) {
   std::mt19937_64 random(11);
   Owner owner;
@@ -282,15 +282,19 @@ TEST(HashTable, WalkReturnsExactlyWhatWasThereWhenItBegan) {
       cursor = owner.table.WalkStep(cursor, save);
       for (uint64_t i = random() % 12; i > 0; --i) {
         const uint64_t key = random() % range;
-        owner.table.SaveBucket(HashOf(key, 7), save);
+        const Table::Position at = owner.table.Find(HashOf(key, 7), key);
+        Item* const item = at ? Table::At(at) : nullptr;
+        if (owner.table.TakeUnsaved(HashOf(key, 7), item)) save(*item);
+        if (const auto other = owner.table.Find(HashOf(key + 1, 7), key + 1)) {
+          Table::SetNote(other, Table::NoteAt(other));
+        }
         random() % 2 == 0 ? owner.Insert(key) : owner.Erase(key);
       }
       if (!finish && random() % 50 == 0) break;
     } while (cursor != 0);
+    if (cursor != 0) owner.table.ForEachUnsaved(save);
     owner.table.EndWalk(cursor == 0);
-    if (cursor == 0) {
-      ASSERT_EQ(got, begin);
-    }
+    ASSERT_EQ(got, begin);
     owner.table.CheckInvariants();
   }
 }

@@ -136,6 +136,10 @@ void CommandAccounting::SampleLoad(const Request& request, uint64_t ticks) {
 void CommandAccounting::RecordSlowRun(CommandContext& ctx, Args args, uint64_t micros) {
   // A script sees the same time in all its commands.
   if (engine_.script == nullptr) ReadClock(engine_);
+  // A module that calls commands for ever is stuck.
+  const bool inner =
+      ctx.origin() == RequestOrigin::kScript || ctx.origin() == RequestOrigin::kModule;
+  if (!inner && on_slow_request_) on_slow_request_();
   const auto millis = static_cast<int64_t>(micros / kMicrosPerMilli);
   const int64_t threshold = engine_.config.latency_monitor_threshold;
   if (threshold != 0 && millis >= threshold && engine_.latency_monitor != nullptr) {

@@ -8,8 +8,10 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string_view>
+#include <utility>
 
 #include "absl/functional/function_ref.h"
 #include "node/clients/client.h"
@@ -53,6 +55,8 @@ class CommandAccounting {
 
   LoadMeter& load() { return load_; }
   RecentKeys& recent_keys() { return recent_keys_; }
+  // Called after each slow request. A batch of them can keep the engine's timers from running.
+  void set_on_slow_request(std::function<void()> call) { on_slow_request_ = std::move(call); }
   // Call for each request of a client. The commands that it runs count as a part of it.
   void RecordLoad(const Request& request, uint64_t ticks) {
     if (load_.Picks(ticks)) [[unlikely]]
@@ -99,6 +103,7 @@ class CommandAccounting {
   Engine& engine_;
   LoadMeter load_;
   RecentKeys recent_keys_;
+  std::function<void()> on_slow_request_;
 };
 
 // These are inline because every command calls them.

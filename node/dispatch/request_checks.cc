@@ -76,13 +76,12 @@ bool AnyCommand(const Request& r, Test test) {
   return slots;
 }
 
-// True if the request changes a key that `matches`. `if_all` is the result for commands that
-// change all keys, such as FLUSHALL.
-[[gnu::noinline]] bool ChangesKey(const Request& r, bool if_all, KeyPredicate matches) {
+// True if the request changes a key that `matches`. So do commands that change all keys.
+[[gnu::noinline]] bool ChangesKey(const Request& r, KeyPredicate matches) {
   return AnyCommand(r, [&](const Command& command, Args args) {
     const Flag flags = command.flags();
     if (!Has(flags, kHasEffects) || Has(flags, Flag::kShardPubSub)) return false;
-    if (command.changes_all_keys()) return if_all;
+    if (command.changes_all_keys()) return true;
     if (!command.has_keys()) return false;
     const slots::KeyRefs keys = KeysOf(command, args);
     return std::any_of(keys.begin(), keys.end(),
@@ -385,20 +384,8 @@ Verdict NoKeyIsHeld(Request& r) {
   const HeldKeys& held = r.engine.held_keys;
   if (!held.any() || r.is_queued()) return kPass;
   const auto is_held = [&held](std::string_view key) { return held.Contains(key); };
-  if (!ChangesKey(r, /*if_all=*/true, is_held)) return kPass;
+  if (!ChangesKey(r, is_held)) return kPass;
   return CanWait(r) ? Wait(ParkReason::kHeldKey) : Refused(Code::kKeyHeld, errors::kKeyHeld);
-}
-
-// A writer waits until the running snapshot has saved the big values that it would change.
-// FLUSHALL does not wait, because the snapshot keeps the tables that it needs.
-Verdict BigValuesAreSaved(Request& r) {
-  BigValueGate* snapshot = r.engine.big_values;
-  if (snapshot == nullptr || !snapshot->active() || r.is_queued() || !CanWait(r)) return kPass;
-  const auto is_unsaved = [&](std::string_view key) {
-    return snapshot->MustWait(r.client.database, HashKey(r.engine.keyspace, key));
-  };
-  if (!ChangesKey(r, /*if_all=*/false, is_unsaved)) return kPass;
-  return Wait(ParkReason::kSavedValue);
 }
 
 // Never refuses. After its first write a script cannot be killed, even if routing refuses the
@@ -470,8 +457,7 @@ bool ObeysRouting(const Request& r) { return r.call->obeys_routing; }
                  MemoryAfterEviction,
                  ServerTakesWrites,
                  NotPaused,
-                 NoKeyIsHeld,
-                 BigValuesAreSaved>(request);
+                 NoKeyIsHeld>(request);
 }
 // clang-format on
 
@@ -500,8 +486,7 @@ bool ObeysRouting(const Request& r) { return r.call->obeys_routing; }
                  DataIsNotStale,
                  DataIsLoaded,
                  NotPaused,
-                 NoKeyIsHeld,
-                 BigValuesAreSaved>(request);
+                 NoKeyIsHeld>(request);
 }
 
 // EXEC has passed the client's list with the flags and keys of all queued commands.

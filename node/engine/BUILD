@@ -1,5 +1,5 @@
 # The state that commands work on, its limits, and its interfaces to the cluster.
-load("//bazel:folder.bzl", "cc_folder")
+load("//bazel:folder.bzl", "cc_folder", "cc_tests")
 
 cc_folder(
     name = "engine",
@@ -16,4 +16,9 @@ cc_folder(
         "//slots",
         "@absl",
     ],
+)
+
+cc_tests(
+    name = "unit_tests",
+    deps = [":engine"],
 )

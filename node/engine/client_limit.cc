@@ -23,6 +23,11 @@ size_t TrackingBytes(const Client& client) {
 
 }  // namespace
 
+void ReportPastLimit(const Engine& engine, Client& client, std::string_view limit) {
+  const ClientLimit* const limits = engine.client_limit;
+  if (limits != nullptr && limits->on_past_limit_) limits->on_past_limit_(client, limit);
+}
+
 const OutputLimit& OutputLimitOf(const Engine& engine, const Client& client) {
   // A link carries the replies of many clients, whose own node applies the configured limits.
   static constexpr OutputLimit kNone;

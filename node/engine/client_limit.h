@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <functional>
 #include <set>
+#include <string_view>
 #include <utility>
 
 #include "node/clients/client_table.h"
@@ -26,11 +27,17 @@ size_t ClientMemory(const Client& client, size_t watched_keys);
 // The client's class of client-output-buffer-limit.
 const OutputLimit& OutputLimitOf(const Engine& engine, const Client& client);
 
+// Logs that a client is being closed because it has passed `limit`, which is a noun phrase.
+void ReportPastLimit(const Engine& engine, Client& client, std::string_view limit);
+
 class ClientLimit {
  public:
   ClientLimit(Engine& engine, const ClientTable& clients) : engine_(engine), clients_(clients) {}
   ClientLimit(const ClientLimit&) = delete;
   ClientLimit& operator=(const ClientLimit&) = delete;
+
+  using OnPastLimit = std::function<void(Client& client, std::string_view limit)>;
+  void set_on_past_limit(OnPastLimit call) { on_past_limit_ = std::move(call); }
 
   // Counts all clients when a limit is set.
   void FollowSettings(ConfigStore& store);
@@ -57,6 +64,8 @@ class ClientLimit {
   void ResetStats() { evicted_ = 0; }
 
  private:
+  friend void ReportPastLimit(const Engine& engine, Client& client, std::string_view limit);
+
   using Place = std::pair<size_t, uint64_t>;  // Bytes, and the client's id.
 
   void Count(Client& client);
@@ -64,6 +73,7 @@ class ClientLimit {
 
   Engine& engine_;
   const ClientTable& clients_;
+  OnPastLimit on_past_limit_;
   std::function<void(Client&)> on_evicted_;
   std::set<Place> by_size_;
   uint64_t total_ = 0;

@@ -23,7 +23,6 @@
 #include "node/engine/replication_state.h"
 #include "node/engine/shard_role.h"
 #include "node/journal/journal.h"
-#include "node/keyspace/big_value_gate.h"
 #include "node/keyspace/keyspace.h"
 #include "node/registry/registry.h"
 #include "node/stats/clock.h"
@@ -105,9 +104,8 @@ struct Engine {
   bool reports_results = false;        // To the observer, of every request.
   TypeSettings type_settings;
   HeldKeys held_keys;
-  bool in_exec = false;                // A transaction's commands run.
-  BigValueGate* big_values = nullptr;  // Null: there are no snapshots.
-  RunningCommand running;              // For reports of a crash.
+  bool in_exec = false;    // A transaction's commands run.
+  RunningCommand running;  // For reports of a crash.
   // Null: there are no limits.
   MemoryLimit* memory_limit = nullptr;
   ClientLimit* client_limit = nullptr;

@@ -1,5 +1,6 @@
 #include "node/engine/keyspace_listener.h"
 
+#include <algorithm>
 #include <string_view>
 #include <utility>
 
@@ -47,8 +48,9 @@ void KeyspaceListener::NoteOwn(int database, const HashedKey& key) {
 void KeyspaceListener::ExpireOwn() {
   // A primary finds them all.
   if (!engine_.replication.is_replica) return own_expiring_.clear();
-  for (int i = 0; i < kOwnExpiredAtOnceMax && !own_expiring_.empty(); ++i) {
-    if (own_expiring_.begin()->due >= engine_.now_ms) return;
+  const size_t noted = own_expiring_.size() - std::min(own_expiring_.size(), own_left_);
+  for (size_t i = 0; i < kOwnExpiredAtOnceMax + noted && !own_expiring_.empty(); ++i) {
+    if (own_expiring_.begin()->due >= engine_.now_ms) break;
     const OwnExpiry own = std::move(own_expiring_.extract(own_expiring_.begin()).value());
     const ExpiryMode mode = engine_.keyspace.expiry_mode();
     engine_.keyspace.set_expiry_mode(ExpiryMode::kDelete);
@@ -58,6 +60,7 @@ void KeyspaceListener::ExpireOwn() {
                   {.touch = false, .count = false});
     engine_.keyspace.set_expiry_mode(mode);
   }
+  own_left_ = own_expiring_.size();
 }
 
 void KeyspaceListener::OnTouched(int database, const HashedKey& key) {

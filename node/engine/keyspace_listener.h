@@ -37,6 +37,7 @@ class KeyspaceListener : public RemovalListener, public TouchListener {
   void ExpireOwn();
 
   static constexpr size_t kOwnExpiringMax = 1 << 20;  // More stay hidden, but are not removed.
+  // A call also removes one key for each that was noted since the last call, so it keeps pace.
   static constexpr int kOwnExpiredAtOnceMax = 1000;
 
  private:
@@ -56,6 +57,7 @@ class KeyspaceListener : public RemovalListener, public TouchListener {
 
   Engine& engine_;
   std::set<OwnExpiry> own_expiring_;  // As they were when they were noted.
+  size_t own_left_ = 0;               // Their number after the last ExpireOwn().
 };
 
 }  // namespace slotmesh::node

@@ -65,9 +65,9 @@ uint64_t MemoryLimit::uncounted_bytes() const {
 }
 
 uint64_t MemoryLimit::counted_bytes() const {
+  const uint64_t uncounted = uncounted_bytes();  // May refresh the gauge.
   const uint64_t used = gauge_.used_bytes();
-  if (uncounted_.empty()) return used;
-  return used - std::min(used, uncounted_bytes());
+  return used - std::min(used, uncounted);
 }
 
 int64_t MemoryLimit::exceeded_micros() const {

@@ -86,13 +86,13 @@ class MemoryLimit {
 
   uint64_t used_bytes() const { return gauge_.used_bytes(); }
   uint64_t uncounted_bytes() const;
+  uint64_t counted_bytes() const;
   // Time spent over the limit: since it was passed (0 if it is not), and altogether before.
   int64_t exceeded_micros() const;
   int64_t exceeded_micros_before() const { return exceeded_micros_; }
   void ResetStats() { exceeded_micros_ = 0; }
 
  private:
-  uint64_t counted_bytes() const;
   bool MayEvict() const;
   // Calls `evict_one` until `fits` returns true, no key may go, or the time is used up. The
   // argument of `fits` is true once in kKeysPerLook calls, when it may take a costly look.

@@ -84,7 +84,7 @@ SlotTable& Database::TableFor(const HashedKey& key) {
 
 inline void Database::BeforeChange(SlotTable& table, const HashedKey& key, const Entry* entry) {
   if (shared_.change_guard != nullptr) [[unlikely]] {
-    shared_.change_guard->BeforeChange(*this, table, key.hash);
+    shared_.change_guard->BeforeChange(*this, table, key.hash, entry);
   }
   if (whole()) WholeTable::Of(table).account.Open(key, entry);
 }
@@ -131,7 +131,11 @@ void Database::Touch(Entry& entry, UnixMillis now) {
     const auto random = static_cast<uint32_t>((state * 0x2545f4914f6cdd1d) >> 32);
     clock = LfuTouched(entry.access_clock(), now, random, shared_.lfu);
   }
-  if (entry.access_clock() != clock) entry.set_access_clock(clock);
+  if (entry.access_clock() == clock) return;
+  // As in Redis, reads must not double the memory while a child shares it.
+  if (shared_.change_guard != nullptr && shared_.change_guard->SharesEntries()) [[unlikely]]
+    return;
+  entry.set_access_clock(clock);
 }
 
 void Database::TouchModified(const HashedKey& key) {

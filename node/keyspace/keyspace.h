@@ -140,6 +140,7 @@ class Keyspace {
   }
   bool has_departure_listener() const { return shared_.departure_listener != nullptr; }
   void set_change_guard(ChangeGuard* guard) { shared_.change_guard = guard; }
+  const ChangeGuard* change_guard() const { return shared_.change_guard; }
   void set_reclaimer(Reclaimer* reclaimer) { shared_.reclaimer = reclaimer; }
   Reclaimer* reclaimer() const { return shared_.reclaimer; }
 

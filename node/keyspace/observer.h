@@ -69,11 +69,16 @@ class TouchListener {
 class ChangeGuard {
  public:
   virtual ~ChangeGuard() = default;
-  // Anything whose hash shares a bucket with `hash` may be about to change in this table.
-  virtual void BeforeChange(const Database& database, SlotTable& table, uint64_t hash) = 0;
+  // `entry` is about to change or leave. It is null if a key with this hash is about to be added.
+  virtual void BeforeChange(const Database& database, SlotTable& table, uint64_t hash,
+                            const Entry* entry) = 0;
   // The table has left the keyspace with all its keys (flush). A guard that still needs it moves it
   // out of `table`; otherwise its keys are released.
   virtual void OnDetached(const Database& database, std::unique_ptr<SlotTable>& table) = 0;
+  // True if this process may still read modules' values, also of keys that have left the keyspace.
+  virtual bool ReadsModuleValues() const = 0;
+  // True while a forked child encodes the entries. Each write to an entry then copies its page.
+  virtual bool SharesEntries() const = 0;
 };
 
 // Where garbage goes. Without one it is freed on the spot.

@@ -46,8 +46,7 @@ void AddMemory(const Engine& engine, HealthReport* report) {
   const bool exempt = engine.replication.is_replica && config.replica_ignore_maxmemory;
   if (config.maxmemory == 0 || exempt || engine.memory_limit == nullptr) return;
   const MemoryLimit& limit = *engine.memory_limit;
-  const uint64_t used = limit.used_bytes();
-  const uint64_t counted = used - std::min(used, limit.uncounted_bytes());
+  const uint64_t counted = limit.counted_bytes();
   // A whole database may evict by its own policy on a node whose policy is noeviction.
   const bool evicts =
       config.maxmemory_policy != MaxmemoryPolicy::kNoEviction || limit.EvictableKeys() > 0;
@@ -72,6 +71,11 @@ void AddReplication(const HealthSources& sources, HealthReport* report) {
         engine.now_ms - link->down_since_ms() < engine.config.cluster_node_timeout + delay_ms;
     report->Set(copying || recent ? Symptom::kLinkSyncing : Symptom::kLinkDown);
   }
+  const Replicas& replicas = sources.replication.replicas();
+  report->Set(Symptom::kReplicaLags, replicas.lag_seconds() >= admin::kReplicaLagSecondsMax);
+  report->Set(
+      Symptom::kFullSyncsRepeat,
+      link == nullptr && replicas.trends().full_syncs_in_a_row() >= admin::kFullSyncsInARowMax);
   if (!engine.role->ServesSlots()) return;
   report->Set(Symptom::kDataMissing, sources.state.picture().data_missing);
   report->Set(Symptom::kTooFewReplicas, TooFewReplicas(engine));

@@ -14,6 +14,7 @@
 #include "node/engine/server_observer.h"
 #include "node/engine/single_port.h"
 #include "node/stats/time_units.h"
+#include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {
@@ -172,6 +173,9 @@ void Connection::EndBatch() {
   ServerStats& stats = context_.engine.stats;
   if (status_ == ParseStatus::kBufferLimit) {
     ++stats.query_buffer_limit_disconnections;
+    ReportPastLimit(context_.engine, client_,
+                    StrCat("the client-query-buffer-limit of ",
+                           context_.engine.config.client_query_buffer_limit, " bytes"));
     return Close(client_, /*after_replies=*/false);
   }
   if (status_ != ParseStatus::kProtocolError) return ReadOn();
@@ -251,7 +255,10 @@ void Connection::Close(Client& /*client*/, bool after_replies) {
 }
 
 void Connection::CloseForOutputLimit() {
+  // A queued connection cannot close yet, and meets the limit again after its run.
+  if (queued()) return;
   ++context_.engine.stats.output_buffer_limit_disconnections;
+  ReportPastLimit(context_.engine, client_, OutputLimits::Describe(context_.engine, client_));
   CloseNow();
 }
 
@@ -291,7 +298,7 @@ void Connection::Housekeep(int64_t reply_idle_ms) {
   const int64_t timeout_ms = engine.config.timeout * kMillisPerSecond;
   const bool listens = client_.subscriptions != nullptr || client_.monitor || client_.is_replica ||
                        client_.tunnel != nullptr;
-  if (timeout_ms > 0 && idle_ms > timeout_ms && !client_.waits() && !listens) {
+  if (timeout_ms > 0 && idle_ms > timeout_ms && !client_.waits() && !listens && !queued()) {
     ++engine.stats.timed_out_clients;
     return CloseNow();
   }

@@ -6,6 +6,7 @@
 #include "node/engine/access_control.h"
 #include "node/engine/client_limit.h"
 #include "node/stats/time_units.h"
+#include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {
@@ -42,6 +43,18 @@ bool OutputLimits::PastHard(const Engine& engine, const Client& client) {
   if (client.output.overflowed()) return true;
   const uint64_t hard = Hard(engine, client);
   return hard != 0 && LimitedBytes(client) > hard;
+}
+
+std::string OutputLimits::Describe(const Engine& engine, const Client& client) {
+  if (PastHard(engine, client)) {
+    return StrCat("the hard client-output-buffer-limit of ", Hard(engine, client), " bytes");
+  }
+  if (PastLimitBeforeLogin(engine, client)) {
+    return StrCat("the limit of ", kUnsentBeforeLoginMax, " unread bytes before a login");
+  }
+  const OutputLimit& limit = OutputLimitOf(engine, client);
+  return StrCat("the soft client-output-buffer-limit of ", limit.soft_bytes, " bytes for ",
+                limit.soft_seconds, " s");
 }
 
 bool OutputLimits::PastAny(const Engine& engine, const Client& client) {

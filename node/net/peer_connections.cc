@@ -2,6 +2,7 @@
 
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <sys/socket.h>
 
 #include <array>
 #include <chrono>
@@ -12,6 +13,7 @@
 #include "boost/asio/ip/tcp.hpp"
 #include "boost/asio/post.hpp"
 #include "boost/asio/steady_timer.hpp"
+#include "node/engine/slice_budget.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -20,7 +22,8 @@ namespace {
 using boost::asio::ip::tcp;
 using Error = boost::system::error_code;
 
-constexpr size_t kPeerEncryptedAtOnceMax = 256 * 1024;
+constexpr size_t kPeerEncryptedAtOnceMax = 2 << 20;
+constexpr int64_t kPeerReadNanos = 500'000;
 constexpr std::chrono::milliseconds kSilenceCheck(500);
 
 // True if the kernel has sent a segment twice more in vain, and has had no acknowledgement for
@@ -34,13 +37,14 @@ bool IsUnacknowledged(int descriptor, int64_t millis) {
 
 class Link : public std::enable_shared_from_this<Link> {
  public:
-  Link(boost::asio::io_context& io, const SocketKind& kind, const PeerTls& tls,
+  Link(boost::asio::io_context& io, const SocketKind& kind, const PeerTls& tls, Clock* clock,
        PeerConnection::Listener& listener)
       : resolver_(io),
         socket_(io),
         timer_(io),
         kind_(kind),
         encryption_(tls),
+        clock_(clock),
         listener_(&listener) {}
 
   // From `source`, an address of this machine, unless it is empty.
@@ -135,21 +139,45 @@ class Link : public std::enable_shared_from_this<Link> {
     if (paused_ || std::exchange(reading_, true)) return;
     if (tls_ != nullptr && tls_->has_unread()) {
       return boost::asio::post(socket_.get_executor(),
-                               [self = shared_from_this()] { self->Decrypt(); });
+                               [self = shared_from_this()] { self->OnRead(0); });
     }
     socket_.async_read_some(boost::asio::buffer(input_),
                             [self = shared_from_this()](const Error& error, size_t bytes) {
                               if (self->listener_ == nullptr) return;
                               if (error) return self->Closed();
-                              const std::string_view arrived(self->input_.data(), bytes);
-                              if (self->tls_ != nullptr) {
-                                self->tls_->Take(arrived);
-                                return self->Decrypt();
-                              }
-                              self->listener_->OnBytes(arrived);
-                              self->reading_ = false;
-                              if (self->listener_ != nullptr) self->Read();
+                              self->OnRead(bytes);
                             });
+  }
+
+  // Delivers the bytes of `input_`, and then further ones until the slice ends.
+  void OnRead(size_t bytes) {
+    const auto now = [this] { return clock_ == nullptr ? 0 : clock_->MonotonicNanos(); };
+    const int64_t begin_ns = now();
+    const int64_t end_ns = begin_ns + budget_.Begin(begin_ns, kPeerReadNanos);
+    while (Deliver({input_.data(), bytes}) && !paused_ && bytes == input_.size() &&
+           clock_ != nullptr) {
+      if (const int64_t now_ns = now(); now_ns >= end_ns) {
+        budget_.ResumeAt(now_ns);
+        break;
+      }
+      const ssize_t more =
+          recv(socket_.native_handle(), input_.data(), input_.size(), MSG_DONTWAIT);
+      if (more <= 0) break;  // The next asynchronous read reports an end.
+      bytes = static_cast<size_t>(more);
+    }
+    reading_ = false;
+    if (listener_ != nullptr) Read();
+  }
+
+  // Returns false if the link has ended.
+  bool Deliver(std::string_view arrived) {
+    if (tls_ == nullptr) {
+      listener_->OnBytes(arrived);
+    } else {
+      if (!arrived.empty()) tls_->Take(arrived);
+      Decrypt();
+    }
+    return listener_ != nullptr;
   }
 
   // Passes on what has arrived, and goes on with the handshake.
@@ -171,9 +199,7 @@ class Link : public std::enable_shared_from_this<Link> {
     }
     if (!writing_) Write();
     if (tls_->state() != TlsSession::State::kOpen && open_) return Closed();
-    if (tls_->state() == TlsSession::State::kFailed) return Closed();
-    reading_ = false;
-    Read();
+    if (tls_->state() == TlsSession::State::kFailed) Closed();
   }
 
   // What is to be sent next, if there is anything.
@@ -229,6 +255,8 @@ class Link : public std::enable_shared_from_this<Link> {
   boost::asio::steady_timer timer_;
   const SocketKind kind_;
   const PeerTls& encryption_;
+  Clock* const clock_;
+  SliceBudget budget_{/*wait_per_work=*/1};
   std::unique_ptr<TlsSession> tls_;     // Null in clear text.
   PeerConnection::Listener* listener_;  // Null once it is not to be told any more.
   std::array<char, 65536> input_;
@@ -262,7 +290,7 @@ class Handle : public PeerConnection {
 
 std::unique_ptr<PeerConnection> PeerConnections::Connect(const std::string& host, uint16_t port,
                                                          PeerConnection::Listener& listener) {
-  auto link = std::make_shared<Link>(io_, kind_, tls_, listener);
+  auto link = std::make_shared<Link>(io_, kind_, tls_, clock_, listener);
   link->Open(host, port, source_);
   if (silence_ms_ != nullptr) link->EndAfterSilence(*silence_ms_);
   return std::make_unique<Handle>(std::move(link));

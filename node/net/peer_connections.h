@@ -15,6 +15,7 @@
 #include "boost/asio/io_context.hpp"
 #include "node/engine/peer_connection.h"
 #include "node/net/open_socket.h"
+#include "node/stats/clock.h"
 #include "node/tls/tls.h"
 
 namespace slotmesh::node {
@@ -35,6 +36,10 @@ class PeerConnections : public PeerNetwork {
                   PeerTls tls = {}, const int64_t* silence_ms = nullptr)
       : io_(io), source_(source), kind_(kind), tls_(std::move(tls)), silence_ms_(silence_ms) {}
 
+  // With a clock, a connection reads for as long as it has waited for the engine, so that busy
+  // clients cannot starve it. Without one, it reads once at a time. Borrows the clock.
+  void set_clock(Clock& clock) { clock_ = &clock; }
+
   std::unique_ptr<PeerConnection> Connect(const std::string& host, uint16_t port,
                                           PeerConnection::Listener& listener) override;
 
@@ -44,6 +49,7 @@ class PeerConnections : public PeerNetwork {
   const SocketKind kind_;
   const PeerTls tls_;
   const int64_t* const silence_ms_;
+  Clock* clock_ = nullptr;
 };
 
 }  // namespace slotmesh::node

@@ -1,6 +1,7 @@
 #include "node/net/reply_writer.h"
 
 #include <algorithm>
+#include <climits>
 #include <string_view>
 #include <utility>
 
@@ -42,7 +43,7 @@ void ReplyWriter::Send(bool writes_are_durable) {
     state_ = Writing::kFailed;
     return;
   }
-  if (client_.output.empty() && client_.feed != nullptr) client_.feed->Fill(client_.output);
+  if (client_.feed != nullptr) client_.feed->Fill(client_.output);
   if (!LendPieces()) return;
   state_ = Writing::kSending;
   send.pieces = absl::MakeSpan(pieces_);
@@ -85,8 +86,9 @@ bool ReplyWriter::LendPieces() {
     if (bytes > 0) pieces_.push_back({const_cast<char*>(part.data()), bytes});
     left -= bytes;
   };
-  absl::InlinedVector<std::string_view, 4> parts(
-      std::min(output.part_count(), OutputBuffer::kPartsMax));
+  // With I/O threads, a feed has one send in a turn, which must be able to fill the socket.
+  const size_t most = client_.feed != nullptr ? IOV_MAX : OutputBuffer::kPartsMax;
+  absl::InlinedVector<std::string_view, 4> parts(std::min(output.part_count(), most));
   std::for_each_n(parts.begin(), output.Lend(absl::MakeSpan(parts)), add);
   return true;
 }

@@ -2,28 +2,44 @@
 
 namespace slotmesh::node {
 
-void RunQueue::Add(Connection& connection) {
-  waiting_.push_back({.connection = &connection});
-  requests_ += connection.request_count();
-  const auto most = static_cast<size_t>(engine_.config.prefetch_batch_max_size);
-  if (requests_ >= kRequestsEnough || waiting_.size() - next_ >= most) RunAll();
+bool RunQueue::FillsGroup(size_t batches, size_t requests) const {
+  return requests >= kRequestsEnough ||
+         batches >= static_cast<size_t>(engine_.config.prefetch_batch_max_size);
 }
 
-// A nested call plans the remaining connections again, and leaves the queue empty.
-void RunQueue::RunAll() {
-  if (waiting_.empty()) return;
+void RunQueue::Add(Connection& connection) {
+  // A queued connection sends nothing, so a replica's stream would wait behind slow clients.
+  if (connection.client().is_replica) [[unlikely]]
+    return connection.Run({});
+  waiting_.push_back({.connection = &connection});
+  requests_ += connection.request_count();
+  if (FillsGroup(waiting_.size(), requests_)) Run();
+}
+
+void RunQueue::Run() {
   requests_ = 0;
+  while (!waiting_.empty() && !late_) RunGroup();
+}
+
+// A nested call plans the remaining connections again, and leaves no plan behind.
+void RunQueue::RunGroup() {
   Lookahead ahead(engine_);
-  for (size_t i = next_; i < waiting_.size(); ++i) {
-    waiting_[i].planned = waiting_[i].connection->Plan(ahead);
+  size_t requests = 0;
+  planned_ = 0;
+  for (Waiting& one : waiting_) {
+    one.planned = one.connection->Plan(ahead);
+    requests += one.connection->request_count();
+    if (FillsGroup(++planned_, requests)) break;
   }
   ahead.Prefetch();
-  while (next_ < waiting_.size()) {
-    const Waiting one = waiting_[next_++];
+  while (planned_ > 0 && !late_) {
+    const Waiting one = waiting_.front();
+    waiting_.pop_front();
+    --planned_;
     one.connection->Run(one.planned);
+    late_ = engine_.clock.MonotonicNanos() >= deadline_ns_;
   }
-  waiting_.clear();
-  next_ = 0;
+  planned_ = 0;
 }
 
 }  // namespace slotmesh::node

@@ -2,13 +2,14 @@
 //
 // Prefetching pays most for many keys at once (Lookahead). So short batches wait here until they
 // have kRequestsEnough requests together, prefetch-batch-max-size of them have come, or the turn
-// has no further ones. Engine thread only. RunAll() is re-entrant, because a long script lets the
+// has no further ones. Engine thread only. Run() is re-entrant, because a long script lets the
 // server serve other clients.
 #ifndef SLOTMESH_NODE_NET_RUN_QUEUE_H_
 #define SLOTMESH_NODE_NET_RUN_QUEUE_H_
 
 #include <cstddef>
-#include <vector>
+#include <cstdint>
+#include <deque>
 
 #include "node/dispatch/lookahead.h"
 #include "node/engine/engine.h"
@@ -23,20 +24,34 @@ class RunQueue {
 
   explicit RunQueue(const Engine& engine) : engine_(engine) {}
 
+  // After the batch that ends behind this monotonic time, the others wait for the next deadline.
+  void set_deadline(int64_t deadline_ns) {
+    deadline_ns_ = deadline_ns;
+    late_ = false;
+  }
+  bool late() const { return late_; }
+  bool empty() const { return waiting_.empty(); }
+
   // May run the queue. REQUIRES: connection.queued().
   void Add(Connection& connection);
-  void RunAll();
+  // Runs the batches until the queue is empty or late.
+  void Run();
 
  private:
   struct Waiting {
     Connection* connection;
-    PlannedRequests planned;  // Borrows from the stack of the RunAll() that has set it.
+    PlannedRequests planned;  // Borrows from the stack of the RunGroup() that has set it.
   };
 
+  bool FillsGroup(size_t batches, size_t requests) const;
+  void RunGroup();
+
   const Engine& engine_;
-  std::vector<Waiting> waiting_;
-  size_t next_ = 0;      // The connections before this index have run.
-  size_t requests_ = 0;  // Of the connections that came since RunAll() last began.
+  std::deque<Waiting> waiting_;
+  size_t planned_ = 0;   // So many at the front have a valid plan.
+  size_t requests_ = 0;  // Of the connections that came since Run() last began.
+  int64_t deadline_ns_ = INT64_MAX;
+  bool late_ = false;
 };
 
 }  // namespace slotmesh::node

@@ -83,6 +83,38 @@ TEST_F(RunQueueTest, ANestedTurnRunsThePlannedClientsOnce) {
   EXPECT_EQ(planned->Receive(), "$1\r\n2\r\n");
 }
 
+TEST_F(RunQueueTest, ALongTurnSendsItsRepliesAndLeavesTheRestToTheNextOne) {
+  const auto first = Connect();
+  const auto second = Connect();
+  const auto third = Connect();
+  for (Peer* peer : {first.get(), second.get(), third.get()}) peer->Send("INCR n\r\n");
+  engine_.clock().nanos_per_look = Server::kTurnNanos;
+  io_.restart();
+  io_.poll_one();
+  EXPECT_EQ(first->Receive(), ":1\r\n");
+  EXPECT_EQ(second->Receive(), "");
+  first->Send("INCR n\r\n");
+  Loop();
+  EXPECT_EQ(second->Receive(), ":2\r\n");
+  EXPECT_EQ(third->Receive(), ":3\r\n");
+  EXPECT_EQ(first->Receive(), ":4\r\n");
+}
+
+TEST_F(RunQueueTest, AStopClosesTheClientsThatALongTurnHasLeft) {
+  const size_t clients = engine_.clients().size();
+  const auto first = Connect();
+  const auto second = Connect();
+  first->Send("SET a 1\r\n");
+  second->Send("SET b 1\r\n");
+  engine_.clock().nanos_per_look = Server::kTurnNanos;
+  io_.restart();
+  io_.poll_one();
+  server_.Stop();
+  EXPECT_EQ(second->Receive(), "closed");
+  EXPECT_EQ(engine_.engine().keyspace.size(), 1u);
+  EXPECT_EQ(engine_.clients().size(), clients);
+}
+
 TEST_F(RunQueueTest, NobodyWaitsIfTheBatchIsOfOne) {
   for (const char* most : {"0", "1"}) {
     ASSERT_TRUE(engine_.settings().Set({"prefetch-batch-max-size", most}).ok());

@@ -20,8 +20,12 @@ namespace slotmesh::node {
 namespace {
 
 constexpr int64_t kAcceptReportMillis = 10'000;
-// The most sends that one connection gets in a turn. It bounds the share of a fast replica.
+// The most sends that one connection gets in a turn. It bounds the share of a huge reply.
 constexpr int kSendRoundsMax = 16;
+// Asio's other handlers run after a turn of this length.
+constexpr int64_t kYieldMicros = 200;
+// A turn may take this multiple of its fsync, so that many clients still share one.
+constexpr int64_t kTurnPerSync = 4;
 
 }  // namespace
 
@@ -64,6 +68,10 @@ void Server::SendLastReplies() {
 void Server::Stop() {
   listeners_.Close();
   SetIoThreads(0).IgnoreError();  // Only starting a thread can fail.
+  for (const auto& [id, connection] : connections_) connection->CloseNow();
+  // A queued connection closes only after its run, which now executes nothing.
+  run_queue_.set_deadline(INT64_MAX);
+  run_queue_.Run();
   for (const auto& [id, connection] : connections_) connection->CloseNow();
   loops_.inbox().clear();
   pending_.writes.clear();
@@ -141,6 +149,7 @@ void Server::RunTurn() {
   pending_.in_turn = false;
   AskForTurnIfNeeded();
   const int64_t micros = (engine().clock.MonotonicNanos() - begin_ns) / kNanosPerMicro;
+  if (micros >= kYieldMicros) trigger_.Yield();
   // CONFIG RESETSTAT may have lowered the counter during the turn.
   const uint64_t commands =
       stats.commands_processed - std::min(commands_before, stats.commands_processed);
@@ -159,11 +168,15 @@ void Server::ServeOthers() {
 // that a client which has left does not count against maxclients.
 void Server::RunRequests() {
   ShareSettings();
+  run_queue_.set_deadline(engine().turn_ns +
+                          std::max(kTurnNanos, kTurnPerSync * std::exchange(sync_ns_, 0)));
   loops_.CollectEvents();
   HandleEvents();
   SocketLoop& own = loops_.own();
-  for (size_t left = own.ready_count(); left > 0 && own.ReadNext(); --left) HandleEvents();
-  run_queue_.RunAll();
+  for (size_t left = own.ready_count(); left > 0 && !run_queue_.late() && own.ReadNext(); --left) {
+    HandleEvents();
+  }
+  run_queue_.Run();
   listeners_.Accept();
 }
 
@@ -197,12 +210,29 @@ void Server::RunResumed() {
   }
 }
 
+// Returns false if the turn's writes are not on disk as promised.
+bool Server::FlushWrites() {
+  if (!before_replies_) return true;
+  if (engine().config.appendfsync != Fsync::kAlways) return before_replies_();
+  const int64_t begin_ns = engine().clock.MonotonicNanos();
+  const bool durable = before_replies_();
+  sync_ns_ += engine().clock.MonotonicNanos() - begin_ns;
+  return durable;
+}
+
 // The replies of a turn leave together, so that the append-only file is flushed once for all.
 void Server::SendReplies() {
   ShareSettings();
+  if (run_queue_.late()) {
+    // A replica's socket may have emptied during the turn, and can take the turn's writes now.
+    loops_.own().poller().Poll();
+    loops_.CollectEvents();
+    HandleEvents();
+    trigger_.Post();
+  }
   std::deque<Connection*>& writes = pending_.writes;
   for (int round = 0; round == 0 || (round < kSendRoundsMax && !writes.empty()); ++round) {
-    const bool writes_are_durable = !before_replies_ || before_replies_();
+    const bool writes_are_durable = FlushWrites();
     for (size_t left = writes.size(); left > 0 && !writes.empty(); --left) {
       Connection* connection = writes.front();
       writes.pop_front();
@@ -210,7 +240,7 @@ void Server::SendReplies() {
     }
     // The engine's own sockets have reported their sends already.
     HandleEvents();
-    run_queue_.RunAll();
+    run_queue_.Run();
     if (engine().client_limit != nullptr) engine().client_limit->Enforce();
   }
   loops_.PublishMessages();
@@ -225,7 +255,7 @@ void Server::ShareSettings() {
 void Server::AskForTurnIfNeeded() {
   const bool has_work = !pending_.writes.empty() || !pending_.resumes.empty() ||
                         !loops_.inbox().empty() || loops_.own().ready_count() > 0 ||
-                        listeners_.ready();
+                        listeners_.ready() || !run_queue_.empty();
   if (has_work) trigger_.Post();
 }
 

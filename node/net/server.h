@@ -2,7 +2,10 @@
 // docs/internals/network.md follows a request through the files.
 //
 // A turn accepts new clients, runs the requests that the sockets have reported, resumes clients
-// whose wait has ended, and then sends all replies. Engine thread only. An error of one connection
+// whose wait has ended, and then sends all replies. Requests that do not fit into kTurnNanos wait
+// for the next turn, so replicas, timers and background jobs are served in between.
+//
+// Engine thread only. An error of one connection
 // ends only that connection.
 #ifndef SLOTMESH_NODE_NET_SERVER_H_
 #define SLOTMESH_NODE_NET_SERVER_H_
@@ -36,6 +39,7 @@ class Server {
   // The number of clients that one Housekeep() checks.
   static constexpr int64_t kHousekeepingSlice = 1000;
   static constexpr int64_t kReplyIdleMillis = 5000;
+  static constexpr int64_t kTurnNanos = 2'000'000;
 
   // All arguments outlive the server. It starts without I/O threads. These will read the
   // engine's clock, which must therefore be thread-safe.
@@ -94,6 +98,7 @@ class Server {
   void RunRequests();
   void HandleEvents();
   void RunResumed();
+  bool FlushWrites();
   void SendReplies();
   void ShareSettings();
   void AskForTurnIfNeeded();
@@ -113,6 +118,7 @@ class Server {
   std::function<void(const std::string& why)> on_accept_failure_;
   int64_t reply_idle_ms_ = kReplyIdleMillis;
   int64_t next_accept_report_ms_ = 0;
+  int64_t sync_ns_ = 0;        // How long the last turn has waited for `appendfsync always`.
   uint64_t housekept_id_ = 0;  // The next Housekeep() begins after this client.
 };
 

@@ -14,6 +14,8 @@ constexpr size_t kArrivedAtOnceMax = 17 * 1024;
 constexpr int kSilentReadsMax = 16;
 // Of clear text, before the socket has to take what became of it.
 constexpr size_t kEncryptedAtOnceMax = 256 * 1024;
+// Of clear text in one call. It is the size to which Linux lets a socket's buffer grow by default.
+constexpr size_t kEncryptedInCallMax = 4 << 20;
 
 }  // namespace
 
@@ -54,12 +56,19 @@ ssize_t SocketStream::SendTls(absl::Span<iovec> pieces) {
   if (!Flush()) return -1;
   size_t taken = 0;
   for (const iovec& piece : pieces) {
-    const size_t bytes = std::min(piece.iov_len, kEncryptedAtOnceMax - taken);
-    if (!tls_->Write({static_cast<const char*>(piece.iov_base), bytes})) {
-      errno = EPROTO;
-      return -1;
+    std::string_view rest(static_cast<const char*>(piece.iov_base), piece.iov_len);
+    while (!rest.empty()) {
+      const std::string_view next =
+          rest.substr(0, kEncryptedAtOnceMax - taken % kEncryptedAtOnceMax);
+      if (!tls_->Write(next)) {
+        errno = EPROTO;
+        return -1;
+      }
+      rest.remove_prefix(next.size());
+      taken += next.size();
+      if (taken % kEncryptedAtOnceMax != 0) continue;
+      if (!Flush() || taken == kEncryptedInCallMax) return static_cast<ssize_t>(taken);
     }
-    taken += bytes;
   }
   (void)Flush();
   return static_cast<ssize_t>(taken);

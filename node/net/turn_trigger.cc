@@ -34,8 +34,9 @@ void TurnTrigger::Turn() {
 void TurnTrigger::AwaitPoller() {
   set_.async_wait(decltype(set_)::wait_read, [this](const boost::system::error_code& error) {
     if (error) return;  // The trigger was destroyed.
+    yields_ = false;
     bool more = PollAndTurn();
-    for (int turns = 1; turns < kTurnsMax && more; ++turns) more = PollAgain();
+    for (int turns = 1; turns < kTurnsMax && more && !yields_; ++turns) more = PollAgain();
     AwaitPoller();
   });
 }

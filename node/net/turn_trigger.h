@@ -34,6 +34,8 @@ class TurnTrigger {
 
   // Queues a turn behind the handlers that Asio has already.
   void Post();
+  // Lets Asio's other handlers run after the current turn.
+  void Yield() { yields_ = true; }
   // Makes a turn begin after this call, for any thread. It bypasses Asio, which holds a mutex while
   // it wakes the engine, so that the engine would block again at once.
   // REQUIRES: a caller that polls outside a turn then calls Post(), because that poll can consume
@@ -53,6 +55,7 @@ class TurnTrigger {
   int skips_left_ = 0;
   int skips_ = 0;  // The last value that skips_left_ started from.
   bool posted_ = false;
+  bool yields_ = false;
   Waker waker_;
 };
 

@@ -11,6 +11,8 @@ namespace {
 constexpr int64_t kSaveSliceNanos = 250'000;
 // So many times as long as a slice takes, clients are served in between.
 constexpr int64_t kRestShare = 3;
+// Under full load, a save delays clients by at most the inverse of this.
+constexpr int64_t kWaitPerWork = 8;
 // The keys that writes have had saved early lengthen a rest by at most this factor.
 constexpr double kRestFactorMax = 16;
 
@@ -50,7 +52,10 @@ SaveOptions RdbOptionsOf(const Engine& engine) {
 }
 
 BackgroundSave::BackgroundSave(const Environment& environment, Job job)
-    : env_(environment), job_(std::move(job)), begin_ms_(env_.engine.now_ms) {
+    : env_(environment),
+      job_(std::move(job)),
+      begin_ms_(env_.engine.now_ms),
+      budget_(kWaitPerWork) {
   StepSoon();
 }
 
@@ -70,7 +75,7 @@ void BackgroundSave::StepSoon() {
 absl::Status BackgroundSave::Begin() {
   if (job_.may_begin != nullptr && !job_.may_begin()) return absl::OkStatus();
   // Another walk is under way, of slots that move perhaps: the timer tries again.
-  if (job_.keys && env_.snapshots.running() > 0) return absl::OkStatus();
+  if (job_.keys && !env_.snapshots.RequestTurn(std::nullopt)) return absl::OkStatus();
   const ServerObserver* const modules = env_.engine.observer;
   if (job_.keys && modules != nullptr && modules->LagsBehindKeys()) return absl::OkStatus();
   SaveOptions options = RdbOptionsOf(env_.engine);
@@ -106,14 +111,16 @@ void BackgroundSave::GoOn(int64_t slice_nanos, uint64_t slice_keys) {
       slice_keys == 0 ? 1 : std::min(all_keys / static_cast<double>(slice_keys), kRestFactorMax);
   const uint64_t commands = env_.engine.stats.commands_processed;
   const bool busy = std::exchange(commands_before_, commands) != commands;
-  const bool rests = busy && env_.post_after != nullptr && !save_->waited_for();
-  if (!rests) return StepSoon();
+  const int64_t now_ns = env_.engine.clock.MonotonicNanos();
+  budget_.ResumeAt(now_ns);
+  if (!busy || env_.post_after == nullptr) return StepSoon();
   rests_ = true;
   const auto resume = [this] {
     rests_ = false;
     Step();
   };
   const auto rest = static_cast<int64_t>(factor * static_cast<double>(slice_nanos * kRestShare));
+  budget_.ResumeAt(now_ns + rest);
   env_.post_after(std::chrono::nanoseconds(rest), lifetime_.Guard(resume));
 }
 
@@ -125,8 +132,9 @@ void BackgroundSave::Step() {
     save_->set_key_delay(env_.engine.config.rdb_key_save_delay);
     Clock& clock = env_.engine.clock;
     const int64_t begin = clock.MonotonicNanos();
+    const int64_t end = begin + budget_.Begin(begin, kSaveSliceNanos);
     const uint64_t keys_at_begin = keys();
-    if (!save_->Step([&] { return clock.MonotonicNanos() >= begin + kSaveSliceNanos; })) {
+    if (!save_->Step([&] { return clock.MonotonicNanos() >= end; })) {
       if (save_->has_work()) GoOn(clock.MonotonicNanos() - begin, keys() - keys_at_begin);
       return;
     }

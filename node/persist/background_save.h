@@ -1,4 +1,4 @@
-// An RDB file that is written in the background: it waits until no other snapshot runs, begins
+// An RDB file that is written in the background: it waits for its turn among the snapshots, begins
 // between two transactions, goes on in slices, and says how it ended.
 //
 // Engine thread only. Going away before the end gives the file up. Borrows what Environment does,
@@ -16,6 +16,7 @@
 #include "node/engine/announced_child.h"
 #include "node/engine/engine.h"
 #include "node/engine/server_observer.h"
+#include "node/engine/slice_budget.h"
 #include "node/persist/output_file.h"
 #include "node/persist/rdb_save.h"
 #include "node/snapshot/snapshots.h"
@@ -79,6 +80,7 @@ class BackgroundSave {
   std::unique_ptr<RdbSave> save_;  // Null while it waits.
   bool step_posted_ = false;
   bool rests_ = false;
+  SliceBudget budget_;
   std::optional<AnnouncedChild> announced_;
   uint64_t commands_before_ = 0;  // Of all clients, at the end of the last slice.
   uint64_t keys_before_ = 0;      // keys() at the end of the last slice.

@@ -20,7 +20,7 @@ class BackgroundSaveTest : public testing::Test {
     Keyspace& keyspace = node_.engine().keyspace;
     for (int i = first; i < first + count; ++i) {
       const std::string key = StrCat("key", i);
-      keyspace.database(0).Insert(keyspace.Hash(key), Entry::NewString(key, "value", kNoExpiry), 0);
+      keyspace.database(0).SetString(keyspace.Hash(key), "value", {}, 0);
     }
   }
   // Runs one slice after a client's command, and returns the rest that follows it.

@@ -1,11 +1,13 @@
-// Big values are saved in parts: the file holds what they were when the save began, and who changes
-// one waits, if it can.
+// Big values are saved in parts: the file holds what they were when the save began, also if a
+// child takes over. No writer waits.
 #include <gtest/gtest.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <map>
 #include <random>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include "node/commands/arrays/arrays.h"
@@ -75,21 +77,14 @@ class Person : private ClientHost {
     client_.output.Clear();
     return client_.waits();
   }
-  void GoOn() {
-    if (!std::exchange(resumed_, false)) return;
-    engine_.dispatcher().ExecuteParked(client_);
-    client_.output.Clear();
-  }
-  bool waits() const { return client_.waits(); }
 
  private:
-  void Resume(Client&) override { resumed_ = true; }
+  void Resume(Client&) override {}
   void Flush(Client&) override {}
   void Close(Client&, bool) override {}
 
   TestEngine& engine_;
   Client client_;
-  bool resumed_ = false;
 };
 
 using KeyDigests = std::map<std::string, std::string>;
@@ -114,12 +109,6 @@ class World {
  public:
   explicit World(uint64_t seed)
       : random_(seed), engine_(Options(random_(), random_() % 2 == 0 ? kSmallForms : "")) {
-    Engine& engine = engine_.engine();
-    engine.big_values = &snapshots_;
-    snapshots_.set_on_released([&engine] {
-      engine.parking.Release(
-          [](const ParkingLot::Place& place) { return place.reason == ParkReason::kSavedValue; });
-    });
     for (const auto& rows : AllTypeTables()) requests_.Add(rows);
     requests_.Add(ServerPlainCommands());  // FLUSHALL and its like.
     for (uint64_t n = random_() % 1500; n > 0; --n) Write(hasty_);
@@ -136,22 +125,26 @@ class World {
     written_ = written;
     written_->resize(rows().size());
     std::unique_ptr<OutputFile> file = std::make_unique<MemoryFile>(bytes);
-    const SaveOptions options{
-        .form = form, .big_effort = 4, .big_string_bytes = 40, .part_bytes = 1 + random_() % 100};
+    const SaveOptions options{.form = form,
+                              .big_weight = 1000,
+                              .big_string_bytes = 40,
+                              .part_bytes = 1 + random_() % 100};
     auto save = RdbSave::Start(snapshots_, file, {}, options, [] {});
     ASSERT_TRUE(save.ok());
+    constexpr int kStepsWithWritesMax = 300;
+    int steps = 0;
     const uint64_t hasty_ones = random_() % 6;
     while (!(*save)->Step([] { return true; })) {
-      patient_.GoOn();
-      for (uint64_t n = random_() % 4; n > 0; --n) waits_ += Write(patient_);
+      for (uint64_t n = random_() % 4; n > 0; --n) ASSERT_FALSE(Write(patient_));
       for (uint64_t n = random_() % (hasty_ones + 1); n > 0; --n) Write(hasty_);
       PassTime();
+      // While a thread or a child is at work, more writes would only cost time.
+      if (++steps > kStepsWithWritesMax) break;
     }
+    while (!(*save)->Step([] { return false; })) std::this_thread::yield();
     ASSERT_TRUE((*save)->status().ok());
-    patient_.GoOn();
-    EXPECT_FALSE(patient_.waits());
   }
-  int waits() const { return waits_; }
+  int forks() const { return forks_; }
 
  private:
   // Random requests rarely leave an entry pending, and XACKDEL changes nothing without one.
@@ -207,14 +200,23 @@ class World {
 
   std::mt19937_64 random_;
   TestEngine engine_;
-  Snapshots snapshots_{engine_.engine().keyspace, engine_.engine().journal};
+  Snapshots snapshots_{engine_.engine().keyspace,
+                       engine_.engine().journal,
+                       {.limits =
+                            [this] {
+                              return random_() % 2 == 0
+                                         ? SnapshotLimits()
+                                         : SnapshotLimits{.burst_weight = random_() % 10'000,
+                                                          .keeps_flushed_keys = false};
+                            },
+                        .fork = [this](std::string_view) { return ++forks_, fork(); }}};
   RandomRequests requests_{
       random_,
       {.keys = 2, .now_ms = engine_.engine().now_ms, .payload = [this] { return Payload(); }}};
   Person hasty_{engine_, 1, /*can_wait=*/false};
   Person patient_{engine_, 2, /*can_wait=*/true};
   Written* written_ = nullptr;
-  int waits_ = 0;
+  int forks_ = 0;
 };
 
 KeyDigests Loaded(SnapshotForm form, const std::string& bytes) {
@@ -243,7 +245,7 @@ KeyDigests Loaded(SnapshotForm form, const std::string& bytes) {
 TEST(SnapshotFileTest, Safety26TheFileIsTheStateAtItsStartWhateverIsWritten) {
   constexpr uint64_t kSeeds = 1000;
   World::Written written;
-  int waits = 0;
+  int forks = 0;
   // More of them while a rare one, as XACK of what is pending, has had no luck.
   const auto goes_on = [&](uint64_t seed) {
     return seed < kSeeds || (seed < 20 * kSeeds && std::count(written.begin(), written.end(), 0));
@@ -256,9 +258,9 @@ TEST(SnapshotFileTest, Safety26TheFileIsTheStateAtItsStartWhateverIsWritten) {
     KeyDigests expected;
     world.Save(form, &bytes, &expected, &written);
     ASSERT_EQ(Loaded(form, bytes), expected);
-    waits += world.waits();
+    forks += world.forks();
   }
-  EXPECT_GT(waits, 0);
+  EXPECT_GT(forks, 20);
   const World world(0);
   for (size_t i = 0; i < written.size(); ++i) {
     EXPECT_GT(written[i], 0u) << world.rows()[i].name.back() << " has changed nothing meanwhile";
@@ -320,21 +322,32 @@ TEST(BigValuesTest, ABigStringInCommandsIsOneOfThem) {
                           "\r\n*3\r\n$9\r\nPEXPIREAT\r\n$1\r\nk\r\n$14\r\n99999999999999\r\n"));
 }
 
-TEST(BigValuesTest, WhoReadsABigValueDoesNotWait) {
-  TestEngine from(Options(1));
-  Snapshots snapshots(from.engine().keyspace, from.engine().journal);
-  from.engine().big_values = &snapshots;
-  Person person(from, 1, /*can_wait=*/true);
-  for (int i = 0; i < 1000; ++i) person.Run({"HSET", "h", StrCat("f", i), "v"});
-  std::string bytes;
-  std::unique_ptr<OutputFile> file = std::make_unique<MemoryFile>(&bytes);
-  auto save = RdbSave::Start(snapshots, file, {}, {.big_effort = 100, .part_bytes = 16}, [] {});
-  ASSERT_TRUE(save.ok());
-  EXPECT_FALSE(person.Run({"HGET", "h", "f1"}));
-  EXPECT_FALSE(person.Run({"HSET", "other", "f", "v"}));
-  EXPECT_FALSE(person.Run({"MULTI"}));
-  EXPECT_FALSE(person.Run({"HSET", "h", "f1", "new"}));
-  EXPECT_TRUE(person.Run({"EXEC"}));
+TEST(BigValuesTest, AChildResumesAValueOfFewLargeElementsThatAWriteInterrupts) {
+  for (const SnapshotForm form : {SnapshotForm::kRdb, SnapshotForm::kCommands}) {
+    TestEngine from(Options(1));
+    int forks = 0;
+    Snapshots snapshots(from.engine().keyspace, from.engine().journal,
+                        {.fork = [&](std::string_view) { return ++forks, fork(); }});
+    Person person(from, 1, /*can_wait=*/true);
+    for (int i = 0; i < 100; ++i) person.Run({"HSET", "h", StrCat(i), std::string(100'000, 'v')});
+    person.Run({"SELECT", "1"});
+    person.Run({"MSET", "early", "old", "late", "old"});
+    const KeyDigests expected = KeyDigestsOf(from.engine().keyspace);
+    std::string bytes;
+    std::unique_ptr<OutputFile> file = std::make_unique<MemoryFile>(&bytes);
+    auto save = RdbSave::Start(snapshots, file, {}, {.form = form}, [] {});
+    ASSERT_FALSE((*save)->Step([] { return true; }));
+    EXPECT_EQ((*save)->keys(), 0u);
+    person.Run({"SET", "early", "new"});
+    person.Run({"SELECT", "0"});
+    EXPECT_FALSE(person.Run({"HGET", "h", "1"}));
+    EXPECT_EQ(forks, 0);
+    EXPECT_FALSE(person.Run({"HSET", "h", "1", "new"}));
+    EXPECT_EQ(forks, 1);
+    while (!(*save)->Step([] { return false; })) std::this_thread::yield();
+    EXPECT_EQ((*save)->keys(), 3u);
+    EXPECT_EQ(Loaded(form, bytes), expected);
+  }
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include <atomic>
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
@@ -42,12 +43,14 @@ class SystemOutputFile : public OutputFile {
       }
       bytes.remove_prefix(static_cast<size_t>(written));
       unsynced_ += static_cast<size_t>(written);
-      if (!sync_as_it_grows_ || unsynced_ < kSyncEvery) continue;
+      if (!sync_as_it_grows_ || unsynced_ < kSyncEvery || hurried_) continue;
       if (fdatasync(fd_) != 0) return SystemError("cannot sync", temporary_);
       unsynced_ = 0;
     }
     return absl::OkStatus();
   }
+
+  void SetHurried(bool hurried) override { hurried_ = hurried; }
 
   absl::Status Commit() override {
     if (fsync(fd_) != 0) return SystemError("cannot sync", temporary_);
@@ -66,6 +69,7 @@ class SystemOutputFile : public OutputFile {
   const std::string temporary_;
   const bool sync_as_it_grows_;
   size_t unsynced_ = 0;
+  std::atomic<bool> hurried_ = false;
 };
 
 }  // namespace

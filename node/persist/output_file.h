@@ -21,6 +21,9 @@ class OutputFile {
   virtual absl::Status Write(std::string_view bytes) = 0;
   // On disk, under its name, replacing what had it. The last call.
   virtual absl::Status Commit() = 0;
+  // While hurried, Write should avoid waiting, because the writer's buffers grow. Any thread may
+  // call this, also during a Write. It must not block.
+  virtual void SetHurried(bool /*hurried*/) {}
 };
 
 // Makes the creation, renaming or removal of `path` survive a power loss.

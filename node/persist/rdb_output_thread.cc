@@ -1,6 +1,8 @@
 #include "node/persist/rdb_output_thread.h"
 
+#include <algorithm>
 #include <chrono>
+#include <optional>
 #include <utility>
 
 #include "node/codec/crc64.h"
@@ -20,11 +22,13 @@ constexpr size_t kBytesBetweenPauses = 64 << 10;
 }  // namespace
 
 RdbOutputThread::RdbOutputThread(std::unique_ptr<OutputFile> file, Options options,
-                                 std::function<void()> on_idle)
+                                 std::function<void()> on_idle, const BufferAccount& buffers)
     : options_(options),
       on_idle_(std::move(on_idle)),
       file_(std::move(file)),
+      packer_memory_(buffers),
       key_delay_micros_(options.key_delay_micros),
+      pending_(buffers),
       thread_([this] { Run(); }) {}
 
 RdbOutputThread::~RdbOutputThread() {
@@ -37,9 +41,10 @@ RdbOutputThread::~RdbOutputThread() {
 }
 
 void RdbOutputThread::Append(RdbChunk chunk) {
-  pending_bytes_.fetch_add(chunk.weight(), std::memory_order_relaxed);
   {
     const std::lock_guard lock(mutex_);
+    if (!WantsMore()) SetSurplus(surplus_bytes_ + chunk.weight());
+    pending_.Add(chunk.weight());
     chunks_.push_back(std::move(chunk));
   }
   changed_.notify_one();
@@ -50,12 +55,10 @@ void RdbOutputThread::WaitForRoom() {
   room_.wait(lock, [this] { return WantsMore() || ended(); });
 }
 
-void RdbOutputThread::WaitOutFlood() {
-  const auto floods = [this] { return pending_bytes_.load(std::memory_order_relaxed) / kFlood; };
-  const size_t before = floods();
-  if (before == 0) return;
-  std::unique_lock lock(mutex_);
-  room_.wait_for(lock, kFloodWait * before, [&] { return floods() == 0 || ended(); });
+void RdbOutputThread::SetSurplus(uint64_t bytes) {
+  const bool was_hurried = surplus_bytes_.exchange(bytes) >= kSurplusToHurry;
+  const bool hurried = bytes >= kSurplusToHurry;
+  if (hurried != was_hurried && file_ != nullptr) file_->SetHurried(hurried);
 }
 
 void RdbOutputThread::Finish() {
@@ -77,40 +80,49 @@ void RdbOutputThread::Run() {
     changed_.wait(lock, [this] { return !chunks_.empty() || finish_ || give_up_; });
     if (give_up_) status_ = absl::CancelledError("given up");
     if (give_up_ || chunks_.empty()) break;
-    const RdbChunk chunk = std::move(chunks_.front());
+    std::optional<RdbChunk> chunk = std::move(chunks_.front());
     chunks_.pop_front();
     const bool idle = chunks_.empty();
     lock.unlock();
-    status_ = WriteChunk(chunk);
+    status_ = WriteChunk(*chunk);
     if (!status_.ok()) break;
-    Linger(chunk);
-    TakenCareOf(chunk);
+    Linger(*chunk);
+    const size_t weight = chunk->weight();
+    chunk.reset();
+    TakenCareOf(weight);
     if (idle) on_idle_();
-    bytes_since_pause += chunk.weight();
+    bytes_since_pause += weight;
     if (bytes_since_pause < kBytesBetweenPauses) continue;
     bytes_since_pause = 0;
     LetTheEngineRun();
   }
   if (status_.ok()) status_ = WriteEnd();
-  file_.reset();
-  {
-    const std::lock_guard lock(mutex_);
-    ended_.store(true, std::memory_order_release);
-  }
+  std::unique_lock lock(mutex_);
+  std::unique_ptr<OutputFile> file = std::move(file_);
+  lock.unlock();
+  file.reset();
+  lock.lock();
+  ended_.store(true, std::memory_order_release);
+  lock.unlock();
   room_.notify_one();
   on_idle_();
 }
 
-void RdbOutputThread::TakenCareOf(const RdbChunk& chunk) {
+void RdbOutputThread::TakenCareOf(size_t weight) {
   {
     const std::lock_guard lock(mutex_);
-    pending_bytes_.fetch_sub(chunk.weight(), std::memory_order_relaxed);
+    pending_.Release(weight);
+    SetSurplus(std::min(surplus_bytes(), std::max(pending_.bytes(), kPendingMax) - kPendingMax));
   }
   room_.notify_one();
 }
 
 absl::Status RdbOutputThread::WriteChunk(const RdbChunk& chunk) {
-  const std::string_view bytes = options_.compress ? packer_.Pack(chunk) : chunk.bytes;
+  const bool packs =
+      options_.compress && !chunk.strings.empty() && surplus_bytes_ < kSurplusToStayPlain;
+  // The packer keeps its output buffer, which grows by doubling. LZF needs a buffer too.
+  if (packs) packer_memory_.Set(std::max<uint64_t>(packer_memory_.bytes(), 3 * chunk.weight()));
+  const std::string_view bytes = packs ? packer_.Pack(chunk) : chunk.bytes;
   if (options_.checksum) checksum_ = Crc64(checksum_, bytes);
   bytes_written_.fetch_add(bytes.size(), std::memory_order_relaxed);
   return file_->Write(bytes);

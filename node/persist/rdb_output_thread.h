@@ -1,14 +1,13 @@
 // The thread behind a snapshot that is being saved: compresses, sums up and writes what the engine
 // thread has encoded.
 //
-// All methods on the engine thread. Memory: the chunks that wait; who appends asks WantsMore
-// before encoding more than it must, and gives the thread time (WaitOutFlood) if it must encode
-// more than that for long. The destructor gives up an unfinished file.
+// All methods on the engine thread. Append never waits. Chunks that it gets while WantsMore() is
+// false are the surplus, which the caller must bound. As the surplus grows, the thread first
+// hurries its file, and then stops compressing. The destructor gives up an unfinished file.
 #ifndef SLOTMESH_NODE_PERSIST_RDB_OUTPUT_THREAD_H_
 #define SLOTMESH_NODE_PERSIST_RDB_OUTPUT_THREAD_H_
 
 #include <atomic>
-#include <chrono>
 #include <condition_variable>
 #include <cstdint>
 #include <deque>
@@ -21,6 +20,7 @@
 #include "node/persist/chunk_packer.h"
 #include "node/persist/output_file.h"
 #include "node/persist/snapshot_writer.h"
+#include "node/snapshot/buffer_account.h"
 
 namespace slotmesh::node {
 
@@ -35,7 +35,8 @@ class RdbOutputThread {
 
   // `on_idle` is called on the thread when everything that was appended is written, and when it has
   // ended: for waking the engine thread.
-  RdbOutputThread(std::unique_ptr<OutputFile> file, Options options, std::function<void()> on_idle);
+  RdbOutputThread(std::unique_ptr<OutputFile> file, Options options, std::function<void()> on_idle,
+                  const BufferAccount& buffers = {});
   ~RdbOutputThread();
   RdbOutputThread(const RdbOutputThread&) = delete;
   RdbOutputThread& operator=(const RdbOutputThread&) = delete;
@@ -43,14 +44,10 @@ class RdbOutputThread {
   void Append(RdbChunk chunk);
   // For tests: time to lose per key, from now on.
   void set_key_delay(int64_t micros);
-  bool WantsMore() const { return pending_bytes_.load(std::memory_order_relaxed) < kPendingMax; }
+  bool WantsMore() const { return pending_.bytes() < kPendingMax; }
   // Until WantsMore(), or the file has failed.
   void WaitForRoom();
-  // Far more waits than is wanted.
-  bool flooded() const { return pending_bytes_.load(std::memory_order_relaxed) >= kFlood; }
-  // If flooded, lets the thread work for a moment, at most kFloodWait for each kFlood that waits:
-  // called for each small chunk then, which keeps memory near kFlood and nobody waiting for long.
-  void WaitOutFlood();
+  uint64_t surplus_bytes() const { return surplus_bytes_; }
   // The last chunk has been appended: checksum and commit.
   void Finish();
   // Committed or failed.
@@ -62,12 +59,14 @@ class RdbOutputThread {
   uint64_t bytes_written() const { return bytes_written_.load(std::memory_order_relaxed); }
 
  private:
-  static constexpr size_t kPendingMax = 8 << 20;
-  static constexpr size_t kFlood = 16 << 20;
-  static constexpr std::chrono::milliseconds kFloodWait{2};
+  static constexpr uint64_t kPendingMax = 4 << 20;
+  static constexpr uint64_t kSurplusToHurry = 2 << 20;
+  static constexpr uint64_t kSurplusToStayPlain = 8 << 20;
 
   void Run();
-  void TakenCareOf(const RdbChunk& chunk);
+  void TakenCareOf(size_t weight);
+  // REQUIRES: the caller holds the mutex.
+  void SetSurplus(uint64_t bytes);
   absl::Status WriteChunk(const RdbChunk& chunk);
   void Linger(const RdbChunk& chunk);
   absl::Status WriteEnd();
@@ -76,10 +75,12 @@ class RdbOutputThread {
   const std::function<void()> on_idle_;
   std::unique_ptr<OutputFile> file_;
   uint64_t checksum_ = 0;
+  BufferCharge packer_memory_;
   ChunkPacker packer_;
   absl::Status status_;
   int64_t key_delay_micros_ = 0;
-  std::atomic<size_t> pending_bytes_ = 0;
+  BufferCharge pending_;
+  std::atomic<uint64_t> surplus_bytes_ = 0;
   std::atomic<uint64_t> bytes_written_ = 0;
   std::atomic<bool> ended_ = false;
   std::mutex mutex_;

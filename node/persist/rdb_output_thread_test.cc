@@ -1,5 +1,6 @@
 #include "node/persist/rdb_output_thread.h"
 
+#include <atomic>
 #include <memory>
 #include <string>
 #include <utility>
@@ -11,7 +12,7 @@ namespace slotmesh::node {
 namespace {
 
 constexpr size_t kChunkBytes = 1 << 20;
-constexpr int kChunks = 48;  // More than a flood.
+constexpr int kChunks = 48;
 
 // A disk that takes nothing until it is told to.
 class BlockedFile : public OutputFile {
@@ -22,27 +23,38 @@ class BlockedFile : public OutputFile {
     return absl::OkStatus();
   }
   absl::Status Commit() override { return absl::OkStatus(); }
+  void SetHurried(bool now) override { hurried = now; }
+
+  std::atomic<bool> hurried = false;
 
  private:
   absl::Notification& released_;
 };
 
-TEST(RdbOutputThreadTest, AFloodIsWaitedOutAMomentAtATime) {
+TEST(RdbOutputThreadTest, AFloodIsCountedAndHurriesTheFile) {
   absl::Notification released;
-  RdbOutputThread output(std::make_unique<BlockedFile>(released), {.compress = false}, [] {});
+  const BufferAccount buffers;
+  auto owned = std::make_unique<BlockedFile>(released);
+  const BlockedFile& file = *owned;
+  RdbOutputThread output(
+      std::move(owned), {.compress = false}, [] {}, buffers);
+  while (output.WantsMore()) output.Append({.bytes = std::string(kChunkBytes, 'x')});
+  EXPECT_EQ(output.surplus_bytes(), 0u);
+  EXPECT_FALSE(file.hurried);
+
   for (int i = 0; i < kChunks; ++i) output.Append({.bytes = std::string(kChunkBytes, 'x')});
-  // Whatever the disk does, it comes back.
-  output.WaitOutFlood();
-  EXPECT_LE(output.bytes_written(), kChunkBytes);
+  EXPECT_GE(output.surplus_bytes(), kChunks * kChunkBytes);
+  EXPECT_GT(buffers.bytes(), output.surplus_bytes());
+  EXPECT_TRUE(file.hurried);
+
   released.Notify();
-  // Each gives the thread time: without, many more would go by.
-  int moments = 0;
-  for (; output.flooded(); ++moments) output.WaitOutFlood();
-  EXPECT_LT(moments, 10'000);
-  EXPECT_GE(output.bytes_written(), kChunks * kChunkBytes - (size_t{16} << 20));
+  output.WaitForRoom();
+  EXPECT_EQ(output.surplus_bytes(), 0u);
+  EXPECT_FALSE(file.hurried);
   output.Finish();
   output.Join();
   EXPECT_TRUE(output.status().ok());
+  EXPECT_EQ(buffers.bytes(), 0u);
 }
 
 }  // namespace

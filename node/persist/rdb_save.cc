@@ -7,7 +7,8 @@ namespace slotmesh::node {
 namespace {
 
 constexpr size_t kChunkBytes = 64 << 10;
-constexpr size_t kChunkBytesInFlood = 16 << 10;
+// Covers the chunks that are being filled, the threads' own memory, and small objects.
+constexpr size_t kFixedMemoryBytes = 1 << 20;
 
 std::unique_ptr<SnapshotWriter> MakeWriter(const SaveOptions& options) {
   const auto write_rdb = [&](RdbFileFor reader) {
@@ -41,6 +42,43 @@ RdbOutputThread::Options OutputOf(const SaveOptions& options) {
   return output;
 }
 
+// Sends a writer's output from a child to its parent.
+class PieceSender {
+ public:
+  using Kind = EncodedPiece::Kind;
+
+  PieceSender(SnapshotWriter& writer, bool compress, ChildEncoder::Send send)
+      : writer_(writer), compress_(compress), send_(send) {
+    writer_.set_drain([this] { Flush(Kind::kOpen); });
+  }
+
+  void Write(const SnapshotItem& item, bool in_parts) {
+    if (!in_parts) writer_.Entry(item.database, item.entry);
+    while (in_parts && !writer_.Part(item.database, item.entry)) {
+      if (writer_.size() >= kChunkBytes) Flush(Kind::kOpen);
+    }
+    ++keys_;
+    if (open_ || writer_.size() >= kChunkBytes) Flush(Kind::kClosed);
+  }
+
+  void Flush(Kind kind) {
+    RdbChunk chunk = writer_.Take();
+    if (!compress_) chunk.strings.clear();
+    send_(kind, std::exchange(keys_, 0), packer_.Pack(chunk));
+    open_ = kind == Kind::kOpen;
+    // The parent may put other entries behind a closed piece.
+    if (!open_) writer_.ForgetDatabase();
+  }
+
+ private:
+  SnapshotWriter& writer_;
+  const bool compress_;
+  const ChildEncoder::Send send_;
+  ChunkPacker packer_;
+  uint32_t keys_ = 0;
+  bool open_ = true;
+};
+
 }  // namespace
 
 SnapshotForm FittingForm(const Keyspace& keyspace, const ModuleValues* modules, SnapshotForm wanted,
@@ -55,14 +93,18 @@ SnapshotForm FittingForm(const Keyspace& keyspace, const ModuleValues* modules, 
   return wanted;
 }
 
-RdbSave::RdbSave(const SaveOptions& options) : options_(options), writer_(MakeWriter(options)) {}
+RdbSave::RdbSave(const SaveOptions& options, const BufferAccount& buffers)
+    : fixed_memory_(buffers, kFixedMemoryBytes),
+      options_(options),
+      writer_(MakeWriter(options)),
+      aside_memory_(buffers) {}
 
 absl::StatusOr<std::unique_ptr<RdbSave>> RdbSave::Start(Snapshots& snapshots,
                                                         std::unique_ptr<OutputFile>& file,
                                                         const RdbNotes& notes,
                                                         const SaveOptions& options,
                                                         std::function<void()> on_idle) {
-  std::unique_ptr<RdbSave> save(new RdbSave(options));
+  std::unique_ptr<RdbSave> save(new RdbSave(options, snapshots.buffers()));
   if (options.keys) {
     absl::StatusOr<std::unique_ptr<SnapshotWalk>> walk =
         snapshots.Begin(SlotsToWalk(options), *save);
@@ -70,8 +112,8 @@ absl::StatusOr<std::unique_ptr<RdbSave>> RdbSave::Start(Snapshots& snapshots,
     save->walk_ = *std::move(walk);
   }
   save->on_idle_ = on_idle;
-  save->output_ =
-      std::make_unique<RdbOutputThread>(std::move(file), OutputOf(options), std::move(on_idle));
+  save->output_ = std::make_unique<RdbOutputThread>(std::move(file), OutputOf(options),
+                                                    std::move(on_idle), snapshots.buffers());
   save->writer_->Begin(notes);
   if (!options.keys || options.modules == nullptr) return save;
   if (absl::Status begun = save->BeginModules(*options.modules); !begun.ok()) return begun;
@@ -83,9 +125,8 @@ absl::Status RdbSave::BeginModules(ModuleValues& modules) {
   const bool announces = options_.announce_in_child != nullptr;
   if (!announces && !modules.has_values() && !modules.has_aux()) return absl::OkStatus();
   // No entry may precede the child's first piece, which begins with the modules' own data.
-  in_parts_ = walk_->EncodeInChild(
-      modules, announces ? Share::kAllEntries : Share::kModuleValues,
-      [&](ChildEncoder::Send send) { EncodeInChild(modules, send); }, on_idle_);
+  in_parts_ = walk_->EncodeInChild(modules, announces ? Share::kAllEntries : Share::kModuleValues,
+                                   [&](ChildEncoder::Send send) { EncodeInChild(modules, send); });
   if (in_parts_) return absl::OkStatus();
   if (announces) return absl::ResourceExhaustedError("cannot fork the child that modules need");
   writer_->ModuleAux(modules, ModuleValues::Part::kBeforeKeys);
@@ -98,40 +139,34 @@ absl::Status RdbSave::BeginModules(ModuleValues& modules) {
 void RdbSave::EncodeInChild(ModuleValues& modules, ChildEncoder::Send send) const {
   using Kind = EncodedPiece::Kind;
   const std::unique_ptr<SnapshotWriter> writer = MakeWriter(options_);
-  ChunkPacker packer;
-  const auto flush = [&](Kind kind) {
-    RdbChunk chunk = writer->Take();
-    if (!options_.output.compress) chunk.strings.clear();
-    send(kind, static_cast<uint32_t>(chunk.keys), packer.Pack(chunk));
-  };
-  bool open = true;
-  writer->set_drain([&] {
-    open = true;
-    flush(Kind::kOpen);
-  });
-  const auto close_if_due = [&] {
-    if (!std::exchange(open, false) && writer->size() < kChunkBytes) return;
-    flush(Kind::kClosed);
-    writer->ForgetDatabase();
-  };
+  PieceSender sender(*writer, options_.output.compress, send);
   const auto& announce = options_.announce_in_child;
   if (announce != nullptr) announce(/*ended=*/false);
   writer->ModuleAux(modules, ModuleValues::Part::kBeforeKeys);
-  close_if_due();
+  sender.Flush(Kind::kClosed);
   if (announce != nullptr || modules.has_values()) {
-    walk_->ForEachOfChild([&](const SnapshotItem& item) {
-      writer->Entry(item.database, item.entry);
-      close_if_due();
-    });
+    walk_->ForEachOfChild(
+        [&](const SnapshotItem& item) { sender.Write(item, TakesInParts(item.entry)); });
   }
-  flush(Kind::kClosed);
-  writer->set_drain([&] { flush(Kind::kTrailer); });
+  sender.Flush(Kind::kClosed);
+  writer->set_drain([&] { sender.Flush(Kind::kTrailer); });
   writer->ModuleAux(modules, ModuleValues::Part::kAfterKeys);
-  flush(Kind::kTrailer);
+  sender.Flush(Kind::kTrailer);
   if (announce != nullptr) announce(/*ended=*/true);
 }
 
-void RdbSave::OnEncoded(EncodedPiece piece) {
+// The child's copy of the writer knows where a begun value resumes.
+void RdbSave::EncodeRest(ChildEncoder::Send send) {
+  (void)writer_->Take();  // The parent appends these bytes.
+  if (!writer_in_parts_) writer_->ForgetDatabase();
+  PieceSender sender(*writer_, options_.output.compress, send);
+  walk_->ForEachUnsaved([&](const SnapshotItem& item) {
+    sender.Write(item, std::exchange(writer_in_parts_, false) || TakesInParts(item.entry));
+  });
+  sender.Flush(EncodedPiece::Kind::kClosed);
+}
+
+void RdbSave::OnEncoded(EncodedPiece&& piece) {
   RdbChunk chunk{.bytes = std::move(piece.bytes), .keys = piece.keys};
   if (piece.kind == EncodedPiece::Kind::kTrailer) return trailer_.push_back(std::move(chunk));
   keys_ += piece.keys;
@@ -145,6 +180,8 @@ void RdbSave::OnEncoded(EncodedPiece piece) {
 void RdbSave::AppendAside() {
   if (aside_ == nullptr) return;
   output_->Append(writer_->Take());
+  for (RdbChunk& chunk : std::exchange(aside_chunks_, {})) output_->Append(std::move(chunk));
+  aside_memory_.Set(0);
   output_->Append(aside_->Take());
   aside_.reset();
   writer_->ForgetDatabase();
@@ -152,16 +189,15 @@ void RdbSave::AppendAside() {
 
 bool RdbSave::TakesInParts(const Entry& entry) const {
   if (!writer_->takes_parts(entry)) return false;
-  if (!entry.is_string()) return entry.FreeEffort() >= options_.big_effort;
+  if (!entry.is_string()) return WeightOf(entry) >= options_.big_weight;
   return !entry.is_integer() && entry.string_length() >= options_.big_string_bytes;
 }
 
 bool RdbSave::OnPart(const SnapshotItem& item) {
-  in_parts_ = true;
   const bool whole = writer_->Part(item.database, item.entry);
+  in_parts_ = writer_in_parts_ = !whole;
   if (writer_->size() >= kChunkBytes) output_->Append(writer_->Take());
   if (!whole) return false;
-  in_parts_ = false;
   ++keys_;
   AppendAside();
   return true;
@@ -169,15 +205,20 @@ bool RdbSave::OnPart(const SnapshotItem& item) {
 
 void RdbSave::OnEntry(const SnapshotItem& item) {
   ++keys_;
-  if (in_parts_) {
-    if (aside_ == nullptr) aside_ = MakeWriter(options_);
-    return aside_->Entry(item.database, item.entry);
+  if (in_parts_ && aside_ == nullptr) aside_ = MakeWriter(options_);
+  SnapshotWriter& writer = in_parts_ ? *aside_ : *writer_;
+  const bool in_parts = TakesInParts(item.entry);
+  if (!in_parts) writer.Entry(item.database, item.entry);
+  // A big value goes in parts here too, so that no buffer grows to its size.
+  for (bool whole = false; !whole;) {
+    whole = !in_parts || writer.Part(item.database, item.entry);
+    if (writer.size() < kChunkBytes) continue;
+    if (in_parts_) {
+      aside_memory_.Add(aside_chunks_.emplace_back(writer.Take()).weight());
+    } else {
+      output_->Append(writer.Take());
+    }
   }
-  writer_->Entry(item.database, item.entry);
-  if (writer_->size() < (output_->flooded() ? kChunkBytesInFlood : kChunkBytes)) return;
-  output_->Append(writer_->Take());
-  // Writers change more, and have it saved first, than the thread can take.
-  output_->WaitOutFlood();
 }
 
 bool RdbSave::Step(absl::FunctionRef<bool()> out_of_time) {

@@ -53,9 +53,8 @@ struct SaveOptions {
   std::function<void(bool ended)> announce_in_child = nullptr;
   RdbOutputThread::Options output;
   AccessNotes access;  // In RDB only.
-  // A value of at least so many allocations is written in parts of about so many bytes. Smaller
-  // ones are done within the fraction of a millisecond that a client would wait otherwise.
-  size_t big_effort = 1024;
+  // A value of at least this weight (WeightOf) is written in parts of about `part_bytes`.
+  size_t big_weight = kBigWeight;
   // So is a string of at least so many bytes, uncompressed then.
   size_t big_string_bytes = 16 << 20;
   size_t part_bytes = 4096;
@@ -76,10 +75,7 @@ class RdbSave : private SnapshotConsumer {
   // Encodes until `out_of_time` says so or the thread has enough to do. True when the file is
   // committed or has failed.
   bool Step(absl::FunctionRef<bool()> out_of_time);
-  // Clients that wait for a big value get it, whatever the file takes.
-  bool WantsMore() const override { return output_->WantsMore() || waited_for(); }
-  bool waited_for() const { return walk_ != nullptr && walk_->waited_for(); }
-
+  bool WantsMore() const override { return output_->WantsMore(); }
   void set_key_delay(int64_t micros) { output_->set_key_delay(micros); }
   // True if the next Step would make progress without waiting for the thread or the child.
   bool has_work() const { return walk_ != nullptr && WantsMore() && !walk_->awaits_child(); }
@@ -89,23 +85,31 @@ class RdbSave : private SnapshotConsumer {
   uint64_t bytes_written() const { return output_->bytes_written(); }
 
  private:
-  explicit RdbSave(const SaveOptions& options);
+  RdbSave(const SaveOptions& options, const BufferAccount& buffers);
   void OnEntry(const SnapshotItem& item) override;
   bool TakesInParts(const Entry& entry) const override;
   bool OnPart(const SnapshotItem& item) override;
-  void OnAwaited() override { on_idle_(); }
-  void OnEncoded(EncodedPiece piece) override;
+  uint64_t surplus_bytes() const override {
+    return output_->surplus_bytes() + aside_memory_.bytes();
+  }
+  void EncodeRest(ChildEncoder::Send send) override;
+  std::function<void()> MakeWaker() override { return on_idle_; }
+  void OnEncoded(EncodedPiece&& piece) override;
   absl::Status BeginModules(ModuleValues& modules);
   void EncodeInChild(ModuleValues& modules, ChildEncoder::Send send) const;
   // Appends the entries that came while a value was open.
   void AppendAside();
 
+  const BufferCharge fixed_memory_;
   std::unique_ptr<RdbOutputThread> output_;
   const SaveOptions options_;
   const std::unique_ptr<SnapshotWriter> writer_;
   // Of entries that came while a big one is being written: they go behind it.
   std::unique_ptr<SnapshotWriter> aside_;
-  bool in_parts_ = false;
+  BufferCharge aside_memory_;
+  std::vector<RdbChunk> aside_chunks_;
+  bool in_parts_ = false;          // The output ends within a value, which may be a child's.
+  bool writer_in_parts_ = false;   // `writer_` has begun that value.
   std::vector<RdbChunk> trailer_;  // What modules store behind all keys.
   absl::Status failure_;           // Of the walk.
   std::function<void()> on_idle_;

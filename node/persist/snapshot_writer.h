@@ -6,6 +6,7 @@
 #ifndef SLOTMESH_NODE_PERSIST_SNAPSHOT_WRITER_H_
 #define SLOTMESH_NODE_PERSIST_SNAPSHOT_WRITER_H_
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -15,6 +16,7 @@
 #include <vector>
 
 #include "node/codec/rdb_writer.h"
+#include "node/data/size_class.h"
 #include "node/keyspace/entry.h"
 #include "node/types/module_values.h"
 
@@ -32,7 +34,10 @@ struct RdbNotes {
 
 struct RdbChunk {
   // What it takes of memory.
-  size_t weight() const { return bytes.capacity() + strings.capacity() * sizeof(RdbPlainString); }
+  size_t weight() const {
+    return RoundToSizeClass(bytes.capacity() + 1) +
+           RoundToSizeClass(strings.capacity() * sizeof(RdbPlainString));
+  }
 
   std::string bytes;
   std::vector<RdbPlainString> strings;
@@ -64,9 +69,10 @@ class SnapshotWriter {
   size_t size() const { return chunk_.bytes.size(); }
   // What has been written since the last call. The next chunk is about to get as much.
   RdbChunk Take() {
+    constexpr size_t kReservedMax = (80 << 10) - 1;  // A full chunk, and the entry that ends it.
     RdbChunk next;
-    next.bytes.reserve(chunk_.bytes.size());
-    next.strings.reserve(chunk_.strings.size());
+    next.bytes.reserve(std::min(2 * chunk_.bytes.size(), kReservedMax));
+    next.strings.reserve(std::min(chunk_.strings.size(), kReservedMax / sizeof(RdbPlainString)));
     return std::exchange(chunk_, std::move(next));
   }
 

@@ -12,14 +12,12 @@ void Backlog::Restart(uint64_t offset) {
 }
 
 void Backlog::Append(std::string_view bytes) {
-  end_ += bytes.size();
   while (!bytes.empty()) {
-    if (blocks_.empty() || blocks_.back()->size() == kBlockBytes) {
-      blocks_.emplace_back(std::make_shared<std::string>())->reserve(kBlockBytes);
-    }
-    std::string& block = *blocks_.back();
-    const size_t part = std::min(bytes.size(), kBlockBytes - block.size());
-    block.append(bytes.data(), part);
+    const size_t filled = size() % kBlockBytes;
+    // With its counter in the same allocation, a block would fall into the next size class.
+    if (filled == 0) blocks_.emplace_back(std::make_unique_for_overwrite<Block>());
+    const size_t part = bytes.copy(blocks_.back()->data() + filled, kBlockBytes - filled);
+    end_ += part;
     bytes.remove_prefix(part);
   }
 }
@@ -28,7 +26,8 @@ std::string_view Backlog::Read(uint64_t offset) const {
   CHECK(begin_ <= offset && offset <= end_);
   if (offset == end_) return {};
   const uint64_t position = offset - begin_;
-  return std::string_view(*blocks_[position / kBlockBytes]).substr(position % kBlockBytes);
+  const std::string_view block(blocks_[position / kBlockBytes]->data(), kBlockBytes);
+  return block.substr(position % kBlockBytes, end_ - offset);
 }
 
 Backlog::Piece Backlog::Share(uint64_t offset) const {
@@ -39,7 +38,7 @@ Backlog::Piece Backlog::Share(uint64_t offset) const {
 
 void Backlog::Trim(uint64_t needed, size_t keep) {
   while (!blocks_.empty()) {
-    const size_t first = blocks_.front()->size();
+    const size_t first = std::min(size(), kBlockBytes);
     if (size() - first < keep || begin_ + first > needed) return;
     blocks_.pop_front();
     begin_ += first;

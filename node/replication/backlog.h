@@ -6,6 +6,7 @@
 #ifndef SLOTMESH_NODE_REPLICATION_BACKLOG_H_
 #define SLOTMESH_NODE_REPLICATION_BACKLOG_H_
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -13,11 +14,14 @@
 #include <string>
 #include <string_view>
 
+#include "node/resp/output_buffer.h"
+
 namespace slotmesh::node {
 
 class Backlog {
  public:
-  static constexpr size_t kBlockBytes = 16 * 1024 - 1;  // A string takes one byte more.
+  // A client's output buffer takes a full block without a copy.
+  static constexpr size_t kBlockBytes = OutputBuffer::kAttachMin;
 
   // Forgets all; the stream goes on at this offset.
   void Restart(uint64_t offset);
@@ -27,7 +31,7 @@ class Backlog {
   uint64_t begin() const { return begin_; }
   uint64_t end() const { return end_; }
   size_t size() const { return end_ - begin_; }
-  size_t memory_bytes() const { return blocks_.size() * (kBlockBytes + 1 + sizeof(std::string)); }
+  size_t memory_bytes() const { return blocks_.size() * (kBlockBytes + kOwnerBytes); }
   // Bytes from there on, up to a block's end; empty at end(). Valid until the next call that is not
   // const. REQUIRES: begin() <= offset <= end().
   std::string_view Read(uint64_t offset) const;
@@ -42,9 +46,12 @@ class Backlog {
   void Trim(uint64_t needed, size_t keep);
 
  private:
+  using Block = std::array<char, kBlockBytes>;
+  static constexpr size_t kOwnerBytes = 48;  // A shared pointer and its counter.
+
   uint64_t begin_ = 0;  // Of the first block.
   uint64_t end_ = 0;
-  std::deque<std::shared_ptr<std::string>> blocks_;  // All full but the last.
+  std::deque<std::shared_ptr<Block>> blocks_;  // All full but the last.
 };
 
 }  // namespace slotmesh::node

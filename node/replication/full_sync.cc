@@ -34,7 +34,8 @@ absl::StatusOr<std::unique_ptr<OutputFile>> FullSync::Create() {
                             env_.save.engine.config.rdb_save_incremental_fsync);
   }
   const auto take = lifetime_.Guard([this] { TakePieces(); });
-  pipe_ = std::make_shared<StreamPipe>([take, post = env_.save.post] { post(take); });
+  pipe_ = std::make_shared<StreamPipe>([take, post = env_.save.post] { post(take); },
+                                       env_.save.snapshots.buffers());
   return pipe_->MakeFile();
 }
 
@@ -52,6 +53,8 @@ absl::Status FullSync::OnBegin() {
     }
   }
   begun_ = true;
+  slow_from_ms_ = env_.save.engine.now_ms +
+                  absl::ToInt64Milliseconds(env_.save.snapshots.host().limits().slow_after);
   offset_ = env_.on_begin();
   for (Replica* replica : replicas_) Join(*replica);
   return absl::OkStatus();
@@ -95,14 +98,26 @@ void FullSync::Forget(Replica& replica) {
   on_end();
 }
 
-void FullSync::Tick() {
+void FullSync::Tick(bool awaited) {
+  awaited_ = awaited || env_.save.snapshots.has_waiters();
+  if (pipe_ != nullptr) TakePieces();
   if (save_ != nullptr) save_->StepSoon();
 }
 
+bool FullSync::MustSpill() const {
+  if (pipe_->hurried()) return true;
+  if (env_.save.engine.now_ms < slow_from_ms_) return false;
+  return awaited_ ||
+         (replicas_.size() > 1 && std::ranges::any_of(replicas_, &Replica::awaits_pieces));
+}
+
 void FullSync::TakePieces() {
+  const bool spills = MustSpill();
   for (const StreamPipe::Piece& piece : pipe_->Take()) {
     for (Replica* replica : replicas_) replica->SendPiece(piece);
   }
+  if (!spills) return;
+  for (Replica* replica : replicas_) replica->SpillPieces();
 }
 
 void FullSync::OnSaved(const absl::Status& status) {

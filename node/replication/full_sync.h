@@ -1,6 +1,9 @@
 // A full copy of the data on its way to those replicas that joined it: one snapshot, sent as it is
 // made (diskless) or from a file once that is complete.
 //
+// A diskless copy spills to temporary files while writes flood it, or once it is slow and holds up
+// another replica or snapshot.
+//
 // Engine thread only. Going away early gives it up and closes the connections of those who joined.
 // Borrows replicas: Forget one that goes. Memory: StreamPipe::kBytesMax without a disk.
 #ifndef SLOTMESH_NODE_REPLICATION_FULL_SYNC_H_
@@ -56,8 +59,8 @@ class FullSync {
   bool CanJoin(const Content& content, uint64_t kept_from) const;
   void Join(Replica& replica);
   void Forget(Replica& replica);
-  // From a timer.
-  void Tick();
+  // From a timer. `awaited` is true if another replica waits for the end of this copy.
+  void Tick(bool awaited);
 
  private:
   absl::StatusOr<std::unique_ptr<OutputFile>> Create();
@@ -65,6 +68,7 @@ class FullSync {
   absl::Status OnBegin();
   void OnSaved(const absl::Status& status);
   void TakePieces();
+  bool MustSpill() const;
   void SendFile();
 
   const Environment env_;
@@ -75,6 +79,8 @@ class FullSync {
   std::shared_ptr<StreamPipe> pipe_;
   std::vector<Replica*> replicas_;
   bool begun_ = false;
+  int64_t slow_from_ms_ = INT64_MAX;
+  bool awaited_ = false;  // Another replica or snapshot waits.
   uint64_t offset_ = 0;
   std::unique_ptr<BackgroundSave> save_;
   Lifetime lifetime_;

@@ -106,8 +106,10 @@ class PrimaryLink : private PeerConnection::Listener, private ClientHost {
 
   const std::string& host() const { return host_; }
   uint16_t port() const { return port_; }
+  const std::string& address() const { return client_.address; }
   State state() const { return state_; }
   bool connected() const { return state_ == State::kConnected; }
+  bool takes_copy() const { return state_ == State::kReceiving || state_ == State::kLoading; }
   // Of the stream, come and not carried out: a pause, a transaction or command cut in two.
   size_t held_bytes() const { return reader_.pending_bytes(); }
   // The same while a file is loaded.

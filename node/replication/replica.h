@@ -5,15 +5,16 @@
 // snapshot, gets the snapshot's file, then the stream from the snapshot's offset on; one that only
 // missed some of the stream gets that.
 //
-// Engine thread only. Borrows client, backlog and owner. The stream is copied from the backlog in
-// pieces as the socket takes them, so a slow replica costs no memory but the backlog it still
-// needs.
+// The socket reads the stream from the backlog, so a slow replica costs no memory but the backlog
+// that it still needs. From the start of a full copy until the replica has caught up, most of that
+// spills to a temporary file, which client-output-buffer-limit does not count.
+//
+// Engine thread only. Borrows the client and all of its environment.
 #ifndef SLOTMESH_NODE_REPLICATION_REPLICA_H_
 #define SLOTMESH_NODE_REPLICATION_REPLICA_H_
 
 #include <cstddef>
 #include <cstdint>
-#include <deque>
 #include <map>
 #include <memory>
 #include <optional>
@@ -21,10 +22,13 @@
 #include <string_view>
 
 #include "node/clients/client.h"
+#include "node/engine/engine.h"
 #include "node/replication/backlog.h"
 #include "node/replication/plain_stream.h"
+#include "node/replication/spill_queue.h"
 #include "node/replication/stream_output.h"
 #include "slots/ids.h"
+#include "slots/posted_tasks.h"
 
 namespace slotmesh::node {
 
@@ -90,17 +94,28 @@ class Replica final : public OutputFeed {
     slots::BootId boot = 0;
   };
 
-  Replica(Client& client, Backlog& backlog, Owner& owner)
-      : client_(client), backlog_(backlog), owner_(owner) {}
+  struct Environment {
+    const Engine& engine;
+    const Snapshots& snapshots;
+    Log& log;
+    TaskPoster post;  // To the engine thread, from any thread.
+  };
+
+  Replica(Client& client, Backlog& backlog, Owner& owner, Environment environment)
+      : env_(std::move(environment)), client_(client), backlog_(backlog), owner_(owner) {}
 
   Client& client() { return client_; }
   const Client& client() const { return client_; }
   Options& options() { return options_; }
   const Options& options() const { return options_; }
   State state() const { return state_; }
-  // It holds on to the stream from there on. Meaningful while it gets, or is to get, the stream.
-  bool needs_stream() const { return state_ >= State::kSaving; }
-  uint64_t position() const { return position_; }
+  // The address on which it listens, for the log.
+  std::string Name() const;
+  bool needs_stream() const { return state_ >= State::kSaving && !options_.only_file; }
+  // The first offset that it keeps in memory. REQUIRES: needs_stream().
+  uint64_t needs_from() const;
+  // True from the start of a full copy until the replica has got the whole stream once.
+  bool catches_up() const { return catches_up_; }
 
   // Its history is this node's up to there only, though it has more; it is told so with its copy.
   void set_diverged_at(uint64_t offset) { diverged_at_ = offset; }
@@ -115,6 +130,9 @@ class Replica final : public OutputFeed {
   void BeginPieces(std::string_view mark);
   void SendPiece(StreamPipe::Piece piece);
   void EndPieces(std::string_view mark);
+  // Releases the pieces that wait for the socket, unless they are few.
+  void SpillPieces();
+  bool awaits_pieces() const { return pieces_ != nullptr && pieces_->size() == 0; }
   // All of the file is here, if any is.
   bool file_is_whole() const { return file_ != nullptr || pieces_ended_; }
   // It is of no cluster, and this node is: the stream goes out as PlainStream has it. Before any of
@@ -124,10 +142,13 @@ class Replica final : public OutputFeed {
   void GoOnline(uint64_t offset, int64_t now_ms);
   // There is more of the stream.
   void Wake() {
+    if (catches_up_) [[unlikely]]
+      SpillStream();
     if (state_ == State::kOnline) client_.host()->Flush(client_);
   }
   // What it has, as it says. True if that is news.
   bool Acknowledge(uint64_t offset, uint64_t synced, int64_t now_ms);
+  bool has_acknowledged() const { return has_acknowledged_; }
   uint64_t acknowledged() const { return acknowledged_; }
   uint64_t synced() const { return synced_; }  // On its disk.
   int64_t last_ack_ms() const { return last_ack_ms_; }
@@ -149,7 +170,16 @@ class Replica final : public OutputFeed {
   void FillFromFile(OutputBuffer& output);
   void FillFromPieces(OutputBuffer& output);
   void FileSent();
+  void FillFromStream(OutputBuffer& output);
+  void OnQueueReady();
+  std::unique_ptr<SpillQueue> MakeQueue();
+  void SpillStream();
+  // Bytes that stay well below the replica's output limits.
+  uint64_t ShareOfLimit() const;
+  // The offset up to which the stream is sent or spilled.
+  uint64_t released_until() const;
 
+  const Environment env_;
   Client& client_;
   Backlog& backlog_;
   Owner& owner_;
@@ -159,15 +189,19 @@ class Replica final : public OutputFeed {
   int64_t waits_since_ms_ = 0;
   uint64_t position_ = 0;  // Of the next byte of the stream.
   std::optional<uint64_t> diverged_at_;
+  bool has_acknowledged_ = false;
   uint64_t acknowledged_ = 0;
   uint64_t synced_ = 0;
   int64_t last_ack_ms_ = 0;
   std::shared_ptr<const OpenFile> file_;
   uint64_t file_position_ = 0;
-  std::deque<StreamPipe::Piece> pieces_;
+  std::unique_ptr<SpillQueue> pieces_;  // Null unless a copy in pieces is under way.
   bool pieces_ended_ = false;
   bool begins_with_ack_ = false;
   std::unique_ptr<PlainStream> plain_;  // Null: the stream goes out as it is.
+  bool catches_up_ = false;
+  std::unique_ptr<SpillQueue> spilled_;  // The stream from `position_` on. May be null.
+  Lifetime lifetime_;
 };
 
 }  // namespace slotmesh::node

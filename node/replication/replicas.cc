@@ -16,6 +16,11 @@ namespace {
 
 bool HasAsked(const Replica& replica) { return replica.state() != Replica::State::kOptions; }
 
+// A member that restarts without files needs a full sync, so each of its processes counts apart.
+std::string PeerName(const Replica& replica) {
+  return StrCat(replica.Name(), " ", replica.options().boot);
+}
+
 SnapshotForm FormFor(int64_t valkey_version) {
   constexpr int64_t kFirstWithOwnFiles = 9;
   if (valkey_version >= kFirstWithOwnFiles) return SnapshotForm::kValkeyRdb;
@@ -58,7 +63,9 @@ Replica& Replicas::Of(Client& client) {
   std::unique_ptr<Replica>& replica = replicas_[client.id()];
   if (replica == nullptr) {
     Replica::Owner& owner = *this;
-    replica = std::make_unique<Replica>(client, backlog_, owner);
+    replica = std::make_unique<Replica>(
+        client, backlog_, owner,
+        Replica::Environment{env_.engine, env_.snapshots, env_.log, env_.post});
     client.feed = replica.get();
   }
   return *replica;
@@ -113,6 +120,8 @@ void Replicas::Sync(Replica& replica, std::string_view history, std::optional<ui
     ++env_.engine.stats.partial_syncs_refused;
   }
   ++env_.engine.stats.full_syncs;
+  // Tools that fetch a copy name no port.
+  if (replica.options().port != 0) trends_.BeginFullSync(PeerName(replica));
   replica.Wait(env_.engine.now_ms);
   if (sync_ != nullptr && !env_.engine.config.repl_diskless_sync && MayForget(replica) &&
       sync_->CanJoin(ContentFor(replica), backlog_.begin())) {
@@ -240,7 +249,7 @@ void Replicas::Trim() {
   if (backlog_.size() < keep + Backlog::kBlockBytes) return;
   uint64_t needed = tap_ == nullptr ? backlog_.end() : tap_->needs_from();
   for (const auto& [id, replica] : replicas_) {
-    if (replica->needs_stream()) needed = std::min(needed, replica->position());
+    if (replica->needs_stream()) needed = std::min(needed, replica->needs_from());
   }
   backlog_.Trim(needed, keep);
 }
@@ -396,14 +405,20 @@ void Replicas::DropSilent() {
     }
     const bool online = replica->state() == Replica::State::kOnline;
     env_.log.Warning(StrCat("Disconnecting timedout replica (", online ? "streaming" : "full",
-                            " sync): ", replica->client().address));
+                            " sync): ", replica->client().address, ", after the repl-timeout of ",
+                            env_.engine.config.repl_timeout, " s"));
     replica->client().host()->Close(replica->client(), /*after_replies=*/false);
   }
 }
 
 void Replicas::TickSecond() {
   const int64_t now = env_.engine.now_ms;
-  for (const auto& [id, replica] : replicas_) replica->KeepAlive();
+  for (const auto& [id, replica] : replicas_) {
+    replica->KeepAlive();
+    if (replica->state() != Replica::State::kOnline || replica->catches_up())
+      trends_.ContinueFullSync(PeerName(*replica));
+  }
+  trends_.Tick(env_.engine.turn_ns / kNanosPerMilli, backlog_.end());
   DropSilent();
   CountGood();
   Trim();
@@ -423,7 +438,9 @@ void Replicas::Tick() {
   for (const auto& [id, replica] : replicas_) replica->set_now_ms(env_.engine.now_ms);
   if (!waits_.empty()) waits_.OnNews();  // This node's own disk may have come along.
   if (sync_ != nullptr) {
-    sync_->Tick();
+    sync_->Tick(std::ranges::any_of(replicas_, [](const auto& one) {
+      return one.second->state() == Replica::State::kWaiting;
+    }));
   } else {
     StartSync();
   }
@@ -438,6 +455,16 @@ std::vector<Replica*> Replicas::List() const {
     if (HasAsked(*replica)) list.push_back(replica.get());
   }
   return list;
+}
+
+// A replica that has acknowledged nothing yet is loading its copy, or is a tool.
+int64_t Replicas::lag_seconds() const {
+  int64_t most = 0;
+  for (const auto& [id, replica] : replicas_) {
+    if (replica->state() != Replica::State::kOnline || !replica->has_acknowledged()) continue;
+    most = std::max(most, trends_.LagSeconds(replica->acknowledged()));
+  }
+  return most;
 }
 
 size_t Replicas::count() const {

@@ -28,6 +28,7 @@
 #include "node/replication/history.h"
 #include "node/replication/replica.h"
 #include "node/replication/replica_watcher.h"
+#include "node/replication/replication_trends.h"
 #include "node/replication/stream_tap.h"
 #include "slots/posted_tasks.h"
 
@@ -102,6 +103,10 @@ class Replicas : private JournalSink, private Replica::Owner {
   // Those that asked for a copy or the stream, in the order of their clients.
   std::vector<Replica*> List() const;
   size_t count() const;
+  // The greatest lag of a replica that is online.
+  int64_t lag_seconds() const;
+  ReplicationTrends& trends() { return trends_; }
+  const ReplicationTrends& trends() const { return trends_; }
 
  private:
   // JournalSink.
@@ -134,6 +139,7 @@ class Replicas : private JournalSink, private Replica::Owner {
   History history_;
   Backlog backlog_;
   AckWaits waits_;
+  ReplicationTrends trends_;
   std::map<uint64_t, std::unique_ptr<Replica>> replicas_;  // By client.
   std::unique_ptr<FullSync> sync_;                         // Null: none is under way.
   ReplicaWatcher* watcher_ = nullptr;

@@ -343,6 +343,7 @@ void Replication::LeaveHistory() {
 }
 
 CopiedData* Replication::BeginArriving(const PrimaryLink::Place& place, uint64_t total) {
+  replicas_.trends().BeginFullSync(link_->address());
   const std::optional<OldData> old = WayToLoad(place);
   if (!old.has_value()) return nullptr;
   loading_ = place;
@@ -490,6 +491,8 @@ void Replication::ForgetHistory() {
 
 void Replication::Tick() {
   if (link_ != nullptr) link_->Tick();
+  if (link_ != nullptr && link_->takes_copy())
+    replicas_.trends().ContinueFullSync(link_->address());
   if (env_.engine.loading.active) return;
   replicas_.Tick();
   failover_.Tick();

@@ -31,8 +31,7 @@ void Replication::WriteLink(InfoText& text) const {
   text.Add("master_link_status", link_->connected() ? "up" : "down");
   text.Add("master_last_io_seconds_ago",
            link_->connected() ? (now - link_->last_input_ms()) / kMillisPerSecond : -1);
-  const bool receiving = link_->state() == PrimaryLink::State::kReceiving ||
-                         link_->state() == PrimaryLink::State::kLoading;
+  const bool receiving = link_->takes_copy();
   text.Add("master_sync_in_progress", receiving);
   text.Add("slave_read_repl_offset", env_.engine.journal.offset() + link_->held_bytes());
   text.Add("slave_repl_offset", env_.engine.journal.offset());
@@ -79,6 +78,8 @@ void Replication::WriteReplicas(InfoText& text) const {
                     lag, ",type=", replica->options().only_file ? "rdb-channel" : "replica"));
   }
   text.Add("replicas_waiting_psync", waiting);
+  text.Add("replicas_lag_seconds", replicas_.lag_seconds());
+  text.Add("full_syncs_in_a_row", replicas_.trends().full_syncs_in_a_row());
 }
 
 std::vector<ReplicaProgress> Replication::Progress() const {

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "node/data/size_class.h"
+
 namespace slotmesh::node {
 
 class StreamPipe::File : public OutputFile {
@@ -9,6 +11,10 @@ class StreamPipe::File : public OutputFile {
   explicit File(std::shared_ptr<StreamPipe> pipe) : pipe_(std::move(pipe)) {}
   absl::Status Write(std::string_view bytes) override { return pipe_->Write(bytes); }
   absl::Status Commit() override { return absl::OkStatus(); }
+  void SetHurried(bool hurried) override {
+    pipe_->hurried_ = hurried;
+    if (hurried) pipe_->on_piece_();
+  }
 
  private:
   std::shared_ptr<StreamPipe> pipe_;
@@ -21,14 +27,19 @@ std::unique_ptr<OutputFile> StreamPipe::MakeFile() {
 absl::Status StreamPipe::Write(std::string_view bytes) {
   {
     std::unique_lock lock(mutex_);
-    room_.wait(lock, [this] { return bytes_ < kBytesMax || abandoned_; });
+    room_.wait(lock, [this] { return memory_.bytes() < kBytesMax || abandoned_; });
     if (abandoned_) return absl::CancelledError("no replica is left to receive the file");
-    bytes_ += bytes.size();
-    pieces_.push_back(
-        Piece(new std::string(bytes), [pipe = shared_from_this()](const std::string* piece) {
-          pipe->Release(piece->size());
-          delete piece;
-        }));
+    const size_t memory = RoundToSizeClass(bytes.size() + 1);
+    memory_.Add(memory);
+    // The engine must not wait for the copy.
+    lock.unlock();
+    Piece piece(new std::string(bytes),
+                [pipe = shared_from_this(), memory](const std::string* gone) {
+                  delete gone;
+                  pipe->Release(memory);
+                });
+    const std::lock_guard relock(mutex_);
+    if (!abandoned_) pieces_.push_back(std::move(piece));
   }
   on_piece_();
   return absl::OkStatus();
@@ -37,7 +48,7 @@ absl::Status StreamPipe::Write(std::string_view bytes) {
 void StreamPipe::Release(size_t bytes) {
   {
     const std::lock_guard lock(mutex_);
-    bytes_ -= bytes;
+    memory_.Release(bytes);
   }
   room_.notify_one();
 }

@@ -97,7 +97,8 @@ absl::Status StreamReader::Read(std::string_view bytes) {
   if (engine_.pause.active(engine_.now_ms) != Pause::Kind::kNone) {
     // It goes on with the first bytes after the pause, or Read({}).
     if (pending_.size() <= engine_.config.client_query_buffer_limit) return absl::OkStatus();
-    return absl::ResourceExhaustedError("too much has come while clients are paused");
+    return absl::ResourceExhaustedError(
+        "the stream has passed client-query-buffer-limit while clients are paused");
   }
   AofCommands commands(pending_, parsed_);
   if (!commands.Complete(&missing_)) return absl::OkStatus();

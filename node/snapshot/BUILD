@@ -3,6 +3,7 @@ load("//bazel:folder.bzl", "cc_folder", "cc_tests")
 cc_folder(
     name = "snapshot",
     deps = [
+        "//node/data",
         "//node/journal",
         "//node/keyspace",
         "//node/types",

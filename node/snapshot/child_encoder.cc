@@ -13,6 +13,7 @@
 #include <fstream>
 #include <utility>
 
+#include "node/data/size_class.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -59,10 +60,13 @@ void CloseSocketsAndLocks() {
   }
 }
 
-[[noreturn]] void RunChild(pid_t parent, int pipe,
+[[noreturn]] void RunChild(pid_t parent, bool of_main_thread, int pipe,
                            absl::FunctionRef<void(ChildEncoder::Send)> encode) {
-  prctl(PR_SET_PDEATHSIG, SIGKILL);
+  // The signal comes when the forking thread ends, which may be a module's. Without the signal, the
+  // child of a dead parent ends at its next write.
+  if (of_main_thread) prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (getppid() != parent) _exit(1);
+  prctl(PR_SET_NAME, "slotmesh-child");
   CloseSocketsAndLocks();
   const auto send = [pipe](const Header& header, std::string_view bytes) {
     if (!Transfer(write, pipe, reinterpret_cast<const char*>(&header), sizeof(header)) ||
@@ -81,28 +85,36 @@ void CloseSocketsAndLocks() {
 
 std::unique_ptr<ChildEncoder> ChildEncoder::Start(absl::FunctionRef<pid_t()> fork,
                                                   absl::FunctionRef<void(Send)> encode,
-                                                  std::function<void()> on_ready) {
+                                                  std::function<void()> on_ready,
+                                                  const BufferAccount& buffers) {
   int ends[2];
   if (pipe2(ends, O_CLOEXEC) != 0) return nullptr;
   const pid_t parent = getpid();
+  const bool of_main_thread = gettid() == parent;
   const pid_t child = fork();
   if (child <= 0) close(ends[0]);
-  if (child == 0) RunChild(parent, ends[1], encode);
+  if (child == 0) RunChild(parent, of_main_thread, ends[1], encode);
   close(ends[1]);
   if (child < 0) return nullptr;
-  return std::unique_ptr<ChildEncoder>(new ChildEncoder(child, ends[0], std::move(on_ready)));
+  return std::unique_ptr<ChildEncoder>(
+      new ChildEncoder(child, ends[0], std::move(on_ready), buffers));
 }
 
-ChildEncoder::ChildEncoder(pid_t child, int pipe, std::function<void()> on_ready)
-    : child_(child), pipe_(pipe), on_ready_(std::move(on_ready)), thread_([this] { Run(); }) {}
+ChildEncoder::ChildEncoder(pid_t child, int pipe, std::function<void()> on_ready,
+                           const BufferAccount& buffers)
+    : child_(child), pipe_(pipe), on_ready_(std::move(on_ready)), queued_(buffers), thread_([this] {
+        Run();
+      }) {}
+
+void ChildEncoder::Stop() {
+  const std::lock_guard lock(mutex_);
+  stopping_ = true;
+  if (!status_) kill(child_, SIGKILL);
+  room_.notify_one();
+}
 
 ChildEncoder::~ChildEncoder() {
-  {
-    const std::lock_guard lock(mutex_);
-    stopping_ = true;
-    if (!status_) kill(child_, SIGKILL);
-  }
-  room_.notify_one();
+  Stop();
   thread_.join();
   waitpid(child_, nullptr, WNOHANG);
   close(pipe_);
@@ -118,7 +130,7 @@ std::optional<EncodedPiece> ChildEncoder::Take() {
   if (queue_.empty()) return std::nullopt;
   EncodedPiece piece = std::move(queue_.front());
   queue_.pop_front();
-  queued_bytes_ -= piece.bytes.size();
+  queued_.Release(RoundToSizeClass(piece.bytes.size() + 1));
   room_.notify_one();
   return piece;
 }
@@ -127,15 +139,15 @@ bool ChildEncoder::ReadPieces() {
   Header header;
   while (Transfer(read, pipe_, reinterpret_cast<char*>(&header), sizeof(header))) {
     if (header.size == kEndMark) return true;
+    queued_.Add(RoundToSizeClass(header.size + 1));
     EncodedPiece piece{header.kind, header.keys, std::string(header.size, '\0')};
     if (!Transfer(read, pipe_, piece.bytes.data(), piece.bytes.size())) return false;
     std::unique_lock lock(mutex_);
-    room_.wait(lock, [this] { return stopping_ || queued_bytes_ < kQueuedBytesMax; });
+    room_.wait(lock,
+               [this] { return stopping_ || queue_.empty() || queued_.bytes() < kQueuedBytesMax; });
     if (stopping_) return false;
     const bool was_empty = queue_.empty();
-    queued_bytes_ += piece.bytes.size();
     queue_.push_back(std::move(piece));
-    lock.unlock();
     if (was_empty) on_ready_();
   }
   return false;
@@ -147,15 +159,11 @@ void ChildEncoder::Run() {
   siginfo_t end = {};
   while (waitid(P_PID, static_cast<id_t>(child_), &end, WEXITED | WNOWAIT) != 0 && errno == EINTR)
     continue;
-  {
-    const std::lock_guard lock(mutex_);
-    const char* how = end.si_code == CLD_EXITED ? "exited with code " : "was ended by signal ";
-    status_ = whole ? absl::OkStatus()
-                    : absl::AbortedError(StrCat("the child process that saves modules' values ",
-                                                how, end.si_status));
-    if (stopping_) return;
-  }
-  on_ready_();
+  const std::lock_guard lock(mutex_);
+  const char* how = end.si_code == CLD_EXITED ? "exited with code " : "was ended by signal ";
+  status_ = whole ? absl::OkStatus()
+                  : absl::AbortedError(StrCat("the snapshot's child process ", how, end.si_status));
+  if (!stopping_) on_ready_();
 }
 
 }  // namespace slotmesh::node

@@ -1,7 +1,6 @@
-// A forked child that encodes modules' values for one snapshot.
+// A forked child that encodes a part of one snapshot: modules' values, or all that is left of it.
 //
-// A module writes a value in one call, which may take seconds or crash. The child makes these calls
-// on its copy-on-write image of the snapshot's moment and sends the bytes through a pipe. A thread
+// The child works on its copy-on-write image and sends the bytes through a pipe. A thread
 // reads the pipe into a queue of kQueuedBytesMax plus one piece; the child blocks when it is full.
 //
 // Engine thread only. The destructor kills a child that still runs.
@@ -23,6 +22,7 @@
 
 #include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
+#include "node/snapshot/buffer_account.h"
 
 namespace slotmesh::node {
 
@@ -48,10 +48,15 @@ class ChildEncoder {
   // becomes true. Null if the system refuses the pipe or the fork.
   static std::unique_ptr<ChildEncoder> Start(absl::FunctionRef<pid_t()> fork,
                                              absl::FunctionRef<void(Send)> encode,
-                                             std::function<void()> on_ready);
+                                             std::function<void()> on_ready,
+                                             const BufferAccount& buffers);
   ~ChildEncoder();
   ChildEncoder(const ChildEncoder&) = delete;
   ChildEncoder& operator=(const ChildEncoder&) = delete;
+
+  // Kills the child, and ends the calls of `on_ready`. Any thread may then run the destructor,
+  // which waits until the system has freed the child's memory.
+  void Stop();
 
   // True if a piece is queued or the child has ended.
   bool ready() const;
@@ -63,7 +68,7 @@ class ChildEncoder {
  private:
   static constexpr size_t kQueuedBytesMax = 4 << 20;
 
-  ChildEncoder(pid_t child, int pipe, std::function<void()> on_ready);
+  ChildEncoder(pid_t child, int pipe, std::function<void()> on_ready, const BufferAccount& buffers);
   void Run();
   // True if the child sent its end mark.
   bool ReadPieces();
@@ -74,8 +79,8 @@ class ChildEncoder {
 
   mutable std::mutex mutex_;  // Guards the members below.
   std::condition_variable room_;
+  BufferCharge queued_;
   std::deque<EncodedPiece> queue_;
-  size_t queued_bytes_ = 0;
   bool stopping_ = false;
   std::optional<absl::Status> status_;
 

@@ -1,103 +1,80 @@
-// Snapshots: point-in-time walks over slots. Only modules' values need a fork (child_encoder.h).
+// Snapshots: point-in-time walks over slots, for saves, rewrites, full syncs, moves and backups.
 //
-// A walk is cut between two transactions: what it hands out is every key of its slots as it was at
-// that moment, each exactly once, however much is written meanwhile; begin_offset() is the
-// journal's offset of the same moment, so snapshot plus journal from there is the state of any
-// later moment. The engine thread advances it in slices; a bucket (4.5 keys on average) that a
-// write is about to change is handed out first. Nothing is copied or marked at the start: beginning
-// a walk costs the same for an empty node and for one with a billion keys. Whole tables that a
-// flush throws away during a walk are kept by the walk until they are handed out.
+// A walk is cut between two transactions. It hands out every key of its slots as it was at that
+// moment, exactly once, however much is written meanwhile (SAFETY 25). The engine advances it in
+// slices, and big values go in parts. A write hands out its own key first.
 //
-// Entries are handed out by reference for the length of the call: the consumer copies or encodes
-// what it needs (SAFETY 25). The same walk serves slot migration, BGSAVE, AOF rewriting and full
-// resynchronisation.
+// A walk does not fork while that stays cheap (snapshot_limits.h). Otherwise a child takes over all
+// that is left, which is a handover (SAFETY 26). The causes are a write to a huge unsaved value, a
+// consumer that writes have flooded, a flush under maxmemory, and a slow walk that holds up another
+// one. Modules' values always go to a child, because a module encodes a value in one call.
 //
-// A consumer may take big values in parts. From then on until its last part such a value stays as
-// it is: requests that can wait are told to (MustWait), which makes the value the next to be handed
-// out; for a writer that cannot wait the rest is handed out at once (SAFETY 26). A value that
-// nobody waits for takes its turn.
-//
-// A walk follows a whole database through SWAPDB. It reports the keys under the index and slot that
-// the database had at the cut.
-//
-// Several walks may run at a time if they share no slot; a caller that is refused tries again
-// later. While a walk runs, its tables grow but do not shrink.
-//
-// Engine thread only. Snapshots borrows keyspace and journal, walks borrow their consumer; walks go
-// before Snapshots, Snapshots before the keyspace. Invariants: a table is being walked by at most
-// one walk; a table made after the cut is never walked.
+// Engine thread only. Snapshots borrows keyspace and journal, and a walk borrows its consumer.
+// Walks are destroyed before Snapshots. Two walks that share a slot never both use the tables.
 #ifndef SLOTMESH_NODE_SNAPSHOT_SNAPSHOTS_H_
 #define SLOTMESH_NODE_SNAPSHOT_SNAPSHOTS_H_
 
-#include <cstddef>
+#include <sys/types.h>
+
 #include <cstdint>
 #include <deque>
 #include <functional>
 #include <memory>
 #include <optional>
-#include <utility>
+#include <string_view>
 #include <vector>
 
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
+#include "absl/time/time.h"
 #include "node/journal/journal.h"
-#include "node/keyspace/big_value_gate.h"
 #include "node/keyspace/keyspace.h"
+#include "node/snapshot/buffer_account.h"
 #include "node/snapshot/child_encoder.h"
+#include "node/snapshot/snapshot_consumer.h"
+#include "node/snapshot/snapshot_limits.h"
+#include "node/snapshot/unsaved_entries.h"
 #include "node/types/module_values.h"
 #include "slots/slot_set.h"
 
 namespace slotmesh::node {
 
-// One key of a snapshot.
-struct SnapshotItem {
-  int database;  // Its number when the walk began.
-  int slot;
-  // As it was at the cut, expiry included. A key whose expiry has passed is handed out too. Valid
-  // during the call.
-  const Entry& entry;
-};
-
-class SnapshotConsumer {
- public:
-  virtual ~SnapshotConsumer() = default;
-  // Must not change the keyspace. Cannot refuse: a write may be waiting for it.
-  virtual void OnEntry(const SnapshotItem& item) = 0;
-  // The value is to come in parts: by OnPart, again and again, until that says it has all. Other
-  // entries, other big ones too, may come whole in between.
-  virtual bool TakesInParts(const Entry&) const { return false; }
-  virtual bool OnPart(const SnapshotItem& item) { return OnEntry(item), true; }
-  // Somebody waits for a big value: asked for more than it wants, it had better take that.
-  virtual void OnAwaited() {}
-  // Output of SnapshotWalk::EncodeInChild. Never comes between the parts of a big value.
-  // Whole entries may come before the first piece and between any two.
-  virtual void OnEncoded(EncodedPiece) {}
-  // False pauses Step (buffers are full). Writes go on handing out what they change.
-  virtual bool WantsMore() const { return true; }
-};
-
 class SnapshotWalk;
 
-class Snapshots : public BigValueGate, private ChangeGuard {
+// The services of the process. With the defaults, time stands still and no handover succeeds.
+struct SnapshotHost {
+  std::function<absl::Time()> now = [] { return absl::UnixEpoch(); };  // Monotonic.
+  std::function<SnapshotLimits()> limits = [] { return SnapshotLimits(); };
+  std::function<pid_t(std::string_view cause)> fork = [](std::string_view) { return -1; };
+  // Destroys an object whose destructor may block.
+  std::function<void(std::shared_ptr<void>)> discard = [](const std::shared_ptr<void>&) {};
+};
+
+class Snapshots : private ChangeGuard {
  public:
-  Snapshots(Keyspace& keyspace, const Journal& journal);
+  // The most slow walks that others may overtake. Each has a child, which may copy all memory.
+  static constexpr int kOvertakenMax = 2;
+
+  Snapshots(Keyspace& keyspace, const Journal& journal, SnapshotHost host = {});
   // REQUIRES: all walks have gone.
   ~Snapshots() override;
   Snapshots(const Snapshots&) = delete;
   Snapshots& operator=(const Snapshots&) = delete;
 
+  // Returns true if a walk over these slots, or over all, can begin now. Otherwise the caller
+  // retries at least once a second, and may then overtake a walk that has proved slow.
+  bool RequestTurn(const std::optional<slots::SlotSet>& slots);
+  // True while somebody retries RequestTurn.
+  bool has_waiters() const;
   // Begins a walk over all keys (no `slots`) or those of some slots in all databases. Unavailable
-  // if another walk has one of the slots. REQUIRES: not within a unit of the journal; without
-  // cluster mode, no `slots`.
+  // if RequestTurn fails. REQUIRES: not within a unit of the journal; without cluster mode, no
+  // `slots`.
   absl::StatusOr<std::unique_ptr<SnapshotWalk>> Begin(std::optional<slots::SlotSet> slots,
                                                       SnapshotConsumer& consumer);
   size_t running() const { return walks_.size(); }
 
-  // BigValueGate.
-  bool MustWait(int database, const HashedKey& key) override;
-  bool ReadsModuleValues() const override;
-  // Called when those that wait may try again.
-  void set_on_released(std::function<void()> on_released) { on_released_ = std::move(on_released); }
+  const SnapshotHost& host() const { return host_; }
+  const BufferAccount& buffers() const { return buffers_; }
   // Called when a walk over all keys begins, whose consumer is about to read on in the journal,
   // maybe.
   void set_on_cut(std::function<void()> on_cut) { on_cut_ = std::move(on_cut); }
@@ -105,132 +82,122 @@ class Snapshots : public BigValueGate, private ChangeGuard {
  private:
   friend class SnapshotWalk;
 
-  void BeforeChange(const Database& database, SlotTable& table, uint64_t hash) override;
+  // ChangeGuard.
+  void BeforeChange(const Database& database, SlotTable& table, uint64_t hash,
+                    const Entry* entry) override;
   void OnDetached(const Database& database, std::unique_ptr<SlotTable>& table) override;
-  // The walk that covers this slot of the database, or null.
+  bool ReadsModuleValues() const override;
+  bool SharesEntries() const override;
+
+  // The walk that uses this slot's table, or null.
   SnapshotWalk* WalkOf(const Database& database, int slot) const;
-  bool Overlaps(const SnapshotWalk& walk, const std::optional<slots::SlotSet>& slots) const;
+  bool Overtake(SnapshotWalk& walk, absl::Time now);
   void Remove(SnapshotWalk* walk);
 
   Keyspace& keyspace_;
   const Journal& journal_;
+  const SnapshotHost host_;
+  BufferAccount buffers_;
   std::vector<SnapshotWalk*> walks_;
-  std::function<void()> on_released_;
+  absl::Time refused_at_ = absl::InfinitePast();
   std::function<void()> on_cut_;
 };
 
 class SnapshotWalk {
  public:
+  // If no child can take over, the walk fails at this multiple of SnapshotLimits::surplus_bytes.
+  static constexpr uint64_t kSurplusFactorMax = 8;
+
   // Aborts the walk unless it is done.
-  ~SnapshotWalk();
+  ~SnapshotWalk() { Abort(); }
   SnapshotWalk(const SnapshotWalk&) = delete;
   SnapshotWalk& operator=(const SnapshotWalk&) = delete;
 
   enum class ChildShare : uint8_t { kNothing, kModuleValues, kAllEntries };
   // Leaves `share` to a forked child, which runs `encode`. The child's output reaches
-  // SnapshotConsumer::OnEncoded. Another thread calls `on_ready` when Step can resume. False if
-  // there is no child; the share is then handed out as entries. REQUIRES: nothing has changed
-  // since Begin.
+  // SnapshotConsumer::OnEncoded. False if there is no child; the share is then handed out as
+  // entries. REQUIRES: nothing has changed since Begin.
   bool EncodeInChild(ModuleValues& modules, ChildShare share,
-                     absl::FunctionRef<void(ChildEncoder::Send)> encode,
-                     std::function<void()> on_ready);
-  // Visits the child's share, including what the child itself has written. Call in the child.
-  void ForEachOfChild(absl::FunctionRef<void(const SnapshotItem&)> visit) const;
-  bool has_child() const { return child_ != nullptr; }
-  // True if Step can do nothing before `on_ready` is called.
-  bool awaits_child() const { return ChildIsNext() && !child_->ready(); }
-  // An error if the walk ended because its child failed.
+                     absl::FunctionRef<void(ChildEncoder::Send)> encode);
+  // Visits the child's share, including what the child itself has written. Call in that child.
+  void ForEachOfChild(UnsavedEntries::Visit visit) const;
+  // Visits the entries that are left, beginning with the one of which OnPart has had a part. Call
+  // in SnapshotConsumer::EncodeRest.
+  void ForEachUnsaved(UnsavedEntries::Visit visit) const;
+  bool has_child() const { return !children_.empty(); }
+  // True if Step can do nothing before the consumer's waker is called.
+  bool awaits_child() const { return has_child() && !children_.front()->ready(); }
+  // An error if the walk has failed, which also makes it done.
   const absl::Status& status() const { return status_; }
 
-  // Hands out more, until `out_of_time` says so (asked every 16 buckets), the consumer wants no
-  // more, or all is done. True when done.
+  // Hands out more, until `out_of_time` says so, the consumer wants no more, or all is done. True
+  // when done.
   bool Step(absl::FunctionRef<bool()> out_of_time);
   bool done() const { return done_; }
-  // Hands out the key's bucket now, unless that was done: before a stream carries a command that
-  // reads the key without changing it.
+  // Treats the key as if it were about to change: before a stream carries a command that reads it.
   void SaveNow(int database, const HashedKey& key);
   // Stops; nothing more is handed out. O(slots).
   void Abort();
 
   // The journal's offset at the cut.
   uint64_t begin_offset() const { return begin_offset_; }
-  // Keys handed out by steps, and early because of writes.
+  // Keys taken by steps, and early because of writes.
   uint64_t walked() const { return walked_; }
   uint64_t saved_early() const { return saved_early_; }
-  // A request waits for a big value.
-  bool waited_for() const { return waited_for_; }
 
  private:
   friend class Snapshots;
 
-  // A database that the walk covers.
-  struct Home {
-    Database* database;
-    int index;  // At the cut.
-  };
-  // A table that has left the keyspace.
-  struct Detached {
-    std::unique_ptr<SlotTable> table;
-    int database;
-    uint64_t cursor;
-    bool walked = false;
-  };
-  // A value that is handed out in parts, or is to be.
+  // A big value that has been taken from its table, and not handed out completely.
   struct Big {
     SnapshotItem Item() const { return {database, slot, *entry}; }
 
     int database;
     int slot;
-    const SlotTable* table;
-    uint64_t hash;
     const Entry* entry;
-    bool begun = false;
+    size_t weight;
+    size_t part_weight = 0;  // An estimate. 0 until the consumer has got a part.
   };
 
   SnapshotWalk(Snapshots& owner, std::optional<slots::SlotSet> slots, SnapshotConsumer& consumer,
                uint16_t epoch);
-  bool Covers(const Database& database, int slot) const;
-  int NextCovered(const Database& database, int slot) const;
-  // Null for a whole database that the walk does not cover.
-  const Home* FindHome(const Database& database) const;
-  // The database's index at the cut. REQUIRES: the walk covers it.
-  int HomeOf(const Database& database) const;
-  bool Join(SlotTable& table);
-  // What shares the bucket, early; with `in_parts` big values are only put in line.
-  void Save(const Database& database, SlotTable& table, uint64_t hash, bool in_parts);
-  void HandOut(int database, SlotTable& table, const Entry& entry, bool in_parts);
-  std::deque<Big>::iterator FindBig(const SlotTable& table, uint64_t hash);
-  void FinishBig(std::deque<Big>::iterator big);
-  void StepBig();
-  // The child goes first, so that it shares memory for a short time. Only a big value may cut in.
-  bool ChildIsNext() const { return child_ != nullptr && (child_within_value_ || big_.empty()); }
+
+  bool Overlaps(const std::optional<slots::SlotSet>& slots) const;
   bool IsOfChild(const Entry& entry) const;
-  void StepChild();
-  bool PutForward(const Database& database, const HashedKey& key);
-  bool MustWait(const Database& database, const HashedKey& key);
-  void Release();
+  // Hands out the item, or queues it if it is big. Returns the weight that it has handed out.
+  size_t HandOut(const SnapshotItem& item);
+  void SaveEarly(const Database& database, SlotTable& table, uint64_t hash, const Entry* entry);
+  // Returns false if saving the value within a write would exceed SnapshotLimits::burst_weight.
+  bool FitsBurst(const Big& big);
+  void BoundSurplus();
   void Adopt(const Database& database, std::unique_ptr<SlotTable>& table);
-  bool StepDetached();
-  bool StepTable();
-  void Finish();
+  bool StartChild(absl::FunctionRef<pid_t()> fork,
+                  absl::FunctionRef<void(ChildEncoder::Send)> encode);
+  // Returns false if there can be no child.
+  bool HandOver(std::string_view cause);
+  // These return about the weight that they have handed out.
+  size_t StepOnce();
+  size_t StepBig();
+  size_t StepChild();
 
   Snapshots& owner_;
   const std::optional<slots::SlotSet> slots_;
   SnapshotConsumer& consumer_;
-  uint16_t epoch_;
-  uint64_t begin_offset_;
-  std::vector<Home> databases_;
-  // Where the next step resumes. `database_` is a position in `databases_`.
-  size_t database_ = 0;
-  int slot_ = 0;
-  uint64_t cursor_ = 0;
-  std::vector<Detached> detached_;
-  std::deque<Big> big_;                  // The first one is handed out, the others are to be.
-  std::unique_ptr<ChildEncoder> child_;  // Null again when all its output has been handed out.
+  const SnapshotLimits limits_;
+  const uint64_t begin_offset_;
+  const absl::Time begun_at_;
+  std::unique_ptr<UnsavedEntries> unsaved_;  // Null once children have all entries.
+  std::deque<Big> big_;                      // Of one bucket. Only the first one can be begun.
+  // The child for modules, then that of a handover. Their output precedes further steps, so that
+  // they share memory for a short time.
+  std::deque<std::unique_ptr<ChildEncoder>> children_;
   ChildShare child_share_ = ChildShare::kNothing;
-  bool child_within_value_ = true;
+  bool cannot_fork_ = false;
+  uint64_t forced_weight_ = 0;  // Of the values that writes have saved for lack of a child.
+  absl::Time burst_ends_at_ = absl::InfinitePast();
+  absl::Time holds_up_since_ = absl::InfiniteFuture();  // While it was slow already.
+  bool overtaken_ = false;
   absl::Status status_;
-  bool waited_for_ = false;
   bool done_ = false;
   uint64_t walked_ = 0;
   uint64_t saved_early_ = 0;

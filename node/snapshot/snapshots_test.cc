@@ -69,10 +69,8 @@ class PartsCollector : public Collector {
     Put(state, item.database, item.slot, item.entry);
     return true;
   }
-  void OnAwaited() override { ++awaited; }
 
   int in_parts = 0;
-  int awaited = 0;
 
  private:
   std::string begun_;
@@ -224,18 +222,14 @@ TEST(Snapshots, Safety25SnapshotIsExactlyTheStateAtItsCut) {
   }
 }
 
-// SAFETY 26: a value that is handed out in parts is the one at the cut, too, whether writers wait
-// for it or cannot.
+// SAFETY 26: a value that is handed out in parts is the one at the cut, too.
 TEST(Snapshots, Safety26ValuesInPartsAreTheStateAtTheCut) {
   int in_parts = 0;
-  int awaited = 0;
-  int released = 0;
   for (uint64_t seed = 0; seed < 500; ++seed) {
     SCOPED_TRACE(testing::Message() << "seed=" << seed);
     Writer writer(seed, seed % 2 == 1);
     Journal journal;
     Snapshots snapshots(writer.keyspace(), journal);
-    snapshots.set_on_released([&] { ++released; });
     for (uint64_t i = writer.Random(800); i > 0; --i) writer.WriteOnce();
     const State expected = StateOf(writer.keyspace(), std::nullopt);
     PartsCollector collector;
@@ -243,24 +237,12 @@ TEST(Snapshots, Safety26ValuesInPartsAreTheStateAtTheCut) {
     ASSERT_TRUE(walk.ok());
     const uint64_t writes_per_step = writer.Random(5);
     while (!(*walk)->Step(Always)) {
-      for (uint64_t i = writer.Random(3); i > 0; --i) {
-        const HashedKey key = writer.RandomKey();
-        const int before = collector.awaited;
-        if (snapshots.MustWait(writer.RandomIndex(), key)) {
-          EXPECT_TRUE((*walk)->waited_for());
-        }
-        EXPECT_LE(collector.awaited, before + 1);
-      }
       for (uint64_t i = writer.Random(writes_per_step + 1); i > 0; --i) writer.WriteOnce();
     }
     ASSERT_EQ(collector.state, expected);
-    EXPECT_FALSE((*walk)->waited_for());
     in_parts += collector.in_parts;
-    awaited += collector.awaited;
   }
   EXPECT_GT(in_parts, 1000);
-  EXPECT_GT(awaited, 1000);
-  EXPECT_EQ(released, awaited);
 }
 
 TEST(Snapshots, AWalkKeepsAWholeDatabaseThatIsSwapped) {
@@ -278,43 +260,21 @@ TEST(Snapshots, AWalkKeepsAWholeDatabaseThatIsSwapped) {
   EXPECT_EQ(collector.state, (State{{{kWhole, kWhole, "key"}, {"old", kNoExpiry}}}));
 }
 
-TEST(Snapshots, WhoWaitsForABigValueGetsItNextAndIsTold) {
+TEST(Snapshots, AWriteSavesOnlyItsOwnKeyEarly) {
   Keyspace keyspace({.databases = 1, .hash_seed = 1});
   Journal journal;
   Snapshots snapshots(keyspace, journal);
-  std::string name;
-  const auto key = [&](int i) {
-    name = "key" + std::to_string(i);
-    return keyspace.Hash(name);
+  const auto set = [&](int number, std::string_view value) {
+    keyspace.database(0).SetString(keyspace.Hash(std::to_string(number)), value, {}, kNow);
   };
-  const std::string value(1000, 'v');
-  for (int i = 0; i < 100; ++i) keyspace.database(0).SetString(key(i), value, {}, kNow);
-  int released = 0;
-  snapshots.set_on_released([&] { ++released; });
-  EXPECT_FALSE(snapshots.active());
-  PartsCollector collector;
+  for (int i = 0; i < 1000; ++i) set(i, "old");
+  const State expected = StateOf(keyspace, std::nullopt);
+  Collector collector;
   auto walk = snapshots.Begin(std::nullopt, collector);
-  EXPECT_TRUE(snapshots.active());
-  EXPECT_FALSE((*walk)->Step(Always));
-  ASSERT_EQ(collector.in_parts, 0);
-  // One is half done, then comes the one that is waited for.
-  EXPECT_TRUE(snapshots.MustWait(0, key(50)));
-  EXPECT_TRUE(snapshots.MustWait(0, key(50)));
-  EXPECT_EQ(collector.awaited, 1);
-  while (released == 0) ASSERT_FALSE((*walk)->Step(Always));
-  if (snapshots.MustWait(0, key(50))) {
-    while (released == 1) ASSERT_FALSE((*walk)->Step(Always));
-  }
-  EXPECT_FALSE(snapshots.MustWait(0, key(50)));
-  EXPECT_LE(collector.in_parts, 2);
-  EXPECT_FALSE(snapshots.MustWait(0, keyspace.Hash("no such key")));
-  // A writer that cannot wait.
-  EXPECT_TRUE(snapshots.MustWait(0, key(60)));
-  keyspace.database(0).SetString(key(60), "new", {}, kNow);
-  EXPECT_FALSE(snapshots.MustWait(0, key(60)));
-  EXPECT_EQ(collector.state.at({0, 0, "key60"}).first, value);
-  walk->reset();
-  EXPECT_FALSE(snapshots.active());
+  for (int i = 990; i < 2000; ++i) set(i, "new");
+  EXPECT_EQ(collector.state.size(), 10u);
+  EXPECT_TRUE((*walk)->Step(Never));
+  EXPECT_EQ(collector.state, expected);
 }
 
 TEST(Snapshots, WalksOverDifferentSlotsRunAtATime) {

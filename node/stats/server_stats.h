@@ -83,6 +83,8 @@ struct ServerStats {
   uint64_t query_buffer_limit_disconnections = 0;
   uint64_t output_buffer_limit_disconnections = 0;
   uint64_t timed_out_clients = 0;
+  uint64_t forks = 0;
+  int64_t latest_fork_micros = 0;
   AclDenials acl_denials;
   uint64_t peak_memory_bytes = 0;
   uint64_t startup_memory_bytes = 0;  // In use when the node was ready.

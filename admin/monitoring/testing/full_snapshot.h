@@ -67,8 +67,11 @@ inline PersistenceMetrics FullPersistence() {
 // A replica that has a replica of its own.
 inline ReplicationMetrics FullReplication() {
   const ReplicaMetrics replica{.address = "10.0.0.2:6379", .offset = 900, .seconds_since_ack = 1.5};
-  return {
-      .link_up = false, .offset = 1000, .replicas = std::vector{replica}, .replicas_copying = 2};
+  return {.link_up = false,
+          .offset = 1000,
+          .replicas = std::vector{replica},
+          .replicas_copying = 2,
+          .full_syncs_in_a_row = 3};
 }
 
 inline MetricsSnapshot FullSnapshot() {

@@ -20,7 +20,6 @@ AllNodes::Ticket Exchange::Call(Topic topic, Args request) {
 }
 
 bool Exchange::CallOne(const slots::NodeId& node, Topic topic, Args request, Ticket* ticket) {
-  if (request.size() > kWordsMax) return false;
   // A busy script makes a node silent, and urgent requests are meant for just that node.
   const bool awaits = (IsUrgent(topic) || !silent_.contains(node)) &&
                       (*ticket != 0 || pending_.size() < kPendingMax);

@@ -25,7 +25,7 @@ void AppendWords(std::string* out, const std::vector<std::string_view>& words) {
 // The words must fill `bytes` exactly.
 std::optional<std::vector<std::string_view>> ReadWords(std::string_view bytes) {
   const std::optional<uint64_t> count = TakeVarint(&bytes);
-  if (!count || *count > kWordsMax || *count > bytes.size()) return std::nullopt;
+  if (!count || *count > bytes.size()) return std::nullopt;
   std::vector<std::string_view> words;
   words.reserve(*count);
   while (words.size() < *count) {

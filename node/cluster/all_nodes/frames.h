@@ -26,7 +26,6 @@
 namespace slotmesh::node::all_nodes {
 
 inline constexpr uint32_t kSince = 3;
-inline constexpr size_t kWordsMax = size_t{1} << 20;  // In one frame.
 
 // The words of a decoded frame point into its bytes.
 struct RequestFrame {

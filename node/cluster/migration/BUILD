@@ -56,6 +56,7 @@ cc_tests(
     },
     deps = [
         ":migration",
+        "//gossip/sim",
         "//node/cluster/migration/testing",
     ],
 )

@@ -1,5 +1,6 @@
-// Moves of big values, which go in parts, while clients change them: who can wait does, nobody sees
+// Moves of big values, which go in parts, while clients change them: nobody waits or sees
 // half a value, and the target gets exactly what the source had when it fenced.
+#include "gossip/sim/seeds.h"
 #include "gtest/gtest.h"
 #include "node/cluster/migration/testing/big_value_requests.h"
 #include "node/cluster/migration/testing/move_writers.h"
@@ -18,35 +19,37 @@ slots::SlotSet BigValueSlots() {
 
 class BigValueSim : public testing::TestWithParam<int> {};
 
-// How many requests had to wait for a value.
-void MoveBigValueOnce(uint64_t seed, int* waits) {
+// With an odd seed, a write may hand the snapshot to a child.
+void MoveBigValueOnce(uint64_t seed, int* forks) {
   SCOPED_TRACE(testing::Message() << "seed=" << seed);
   MoveWorld world(seed);
+  if (seed % 2 == 1) world.node(1).snapshot_limits.burst_weight = world.Below(20'000);
   BigValueRequests requests(world.random());
   MoveWriters writers(world, {"a", "b", "x"}, [&](std::string_view tag, UnixMillis now) {
     return requests.Next(tag, now);
   });
   for (uint32_t i = world.Below(1500); i > 0; --i) writers.WriteOne();
   MoveUnderWrites(world, writers, BigValueSlots());
-  *waits += writers.waits();
+  EXPECT_EQ(writers.waits(), 0);
+  *forks += world.node(1).forks;
 }
 
 TEST_P(BigValueSim, TargetHasExactlyWhatTheSourceHadAtTheFence) {
   constexpr uint64_t kSeedsPerCase = 50;
-  int waits = 0;
+  int forks = 0;
   for (uint64_t i = 0; i < kSeedsPerCase; ++i) {
-    MoveBigValueOnce(static_cast<uint64_t>(GetParam()) * kSeedsPerCase + i, &waits);
+    MoveBigValueOnce(static_cast<uint64_t>(GetParam()) * kSeedsPerCase + i, &forks);
     if (HasFatalFailure() || HasNonfatalFailure()) return;
   }
-  EXPECT_GT(waits, 0);
+  EXPECT_GT(forks, 0);
 }
 
-INSTANTIATE_TEST_SUITE_P(Seeds, BigValueSim, testing::Range(0, 10));
+INSTANTIATE_TEST_SUITE_P(Seeds, BigValueSim,
+                         testing::Range(0,
+                                        static_cast<int>(sim::Seeds::FromEnvironment(10).count)));
 
-// A move that is given up in the midst of a value lets those go on who waited for it, and leaves
-// nothing at the target.
-TEST(BigValueMove, AMoveGivenUpMidwayLetsThoseGoOnWhoWait) {
-  int waited = 0;
+TEST(BigValueMove, AMoveGivenUpMidwayLeavesNothingAtTheTarget) {
+  int midway = 0;
   int given_up = 0;
   for (uint64_t seed = 1; seed <= 200 && !testing::Test::HasFailure(); ++seed) {
     SCOPED_TRACE(testing::Message() << "seed=" << seed);
@@ -56,12 +59,12 @@ TEST(BigValueMove, AMoveGivenUpMidwayLetsThoseGoOnWhoWait) {
     const auto admin = source.Connect();
     for (int i = 0; i < 300; ++i) client->Run(StrCat("HSET {a}h field", i, " value", i));
     const slots::PlanId plan = world.Plan(BigValueSlots(), 1, 2);
-    for (int i = 0; i < 200 && !client->waits(); ++i) {
-      client->TakeReply();
-      client->Run("HSET {a}h field0 new");
-      if (!client->waits() && !world.control().RunOne()) world.Tick();
+    source.snapshot_limits.burst_weight = seed % 2 == 0 ? 0 : SnapshotLimits().burst_weight;
+    for (int i = 0; i < 200 && source.snapshots.running() == 0; ++i) {
+      if (!world.control().RunOne()) world.Tick();
     }
-    const bool waits = client->waits() && source.state.fenced().empty();
+    const bool walks = source.snapshots.running() > 0;
+    if (walks) EXPECT_EQ(client->Run("HSET {a}h field0 new"), ":0\r\n");
     for (uint32_t i = world.Below(3); i > 0; --i) world.control().RunOne();
     admin->Run("CLUSTER CANCELSLOTMIGRATIONS");
     ASSERT_TRUE(world.RunUntil([&] {
@@ -69,12 +72,12 @@ TEST(BigValueMove, AMoveGivenUpMidwayLetsThoseGoOnWhoWait) {
              !world.node(2).manager->active();
     }));
     const bool committed = world.FindFinished(plan)->committed;
-    waited += waits && !committed;
+    midway += walks && !committed;
     given_up += !committed;
     EXPECT_EQ(world.node(committed ? 2 : 1).Connect()->Run("HLEN {a}h"), ":300\r\n");
     EXPECT_EQ(world.node(committed ? 1 : 2).keyspace().size(), 0);
   }
-  EXPECT_GT(waited, 10);
+  EXPECT_GT(midway, 10);
   EXPECT_GT(given_up, 20);
 }
 

@@ -40,6 +40,11 @@ EntryRecord RecordOf(int database, const Entry& entry, std::string_view payload)
           .payload = payload};
 }
 
+void AppendWholeEntry(int database, const Entry& entry, std::string* stream) {
+  const std::string payload = DumpEntry(entry, /*compress=*/false, database);
+  AppendEntry(stream, RecordOf(database, entry, payload));
+}
+
 void EncodeModuleValues(const SnapshotWalk& walk, bool in_parts, ChildEncoder::Send send) {
   std::string records;
   uint32_t keys = 0;
@@ -49,13 +54,11 @@ void EncodeModuleValues(const SnapshotWalk& walk, bool in_parts, ChildEncoder::S
     records.clear();
     open = kind == EncodedPiece::Kind::kOpen;
   };
-  flush(EncodedPiece::Kind::kClosed);  // Lets big values that clients wait for go ahead.
   walk.ForEachOfChild([&](const SnapshotItem& item) {
     if (in_parts && !item.entry.has_metadata()) {
       AppendModuleValue(item, &records, [&] { flush(EncodedPiece::Kind::kOpen); });
     } else {
-      const std::string payload = DumpEntry(item.entry, /*compress=*/false, item.database);
-      AppendEntry(&records, RecordOf(item.database, item.entry, payload));
+      AppendWholeEntry(item.database, item.entry, &records);
     }
     ++keys;
     if (open || records.size() >= RdbWriter::kDrainBytes) flush(EncodedPiece::Kind::kClosed);
@@ -69,7 +72,7 @@ bool EntryParts::Takes(const Entry& entry) const {
     return !entry.is_integer() && entry.string_length() >= sizes_.big_string_bytes;
   }
   const Object& object = *entry.object();
-  return LoadsInParts(object.type->RdbTypeOf(object)) && entry.FreeEffort() >= sizes_.big_effort;
+  return LoadsInParts(object.type->RdbTypeOf(object)) && WeightOf(entry) >= sizes_.big_weight;
 }
 
 bool EntryParts::NextOfString(const Entry& entry) {

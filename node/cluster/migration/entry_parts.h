@@ -16,10 +16,10 @@
 
 namespace slotmesh::node {
 
-// A value of at least so many allocations comes in parts of about so many bytes, and so does a
+// A value of at least this weight (WeightOf) comes in parts of about so many bytes, and so does a
 // string of at least so many bytes. Modules' values are cut by EncodeModuleValues.
 struct PartSizes {
-  size_t big_effort = 1024;
+  size_t big_weight = kBigWeight;
   size_t big_string_bytes = 1 << 20;
   size_t part_bytes = 4096;
 };
@@ -56,6 +56,9 @@ class EntryParts {
 // Sends the records of a walk's module values. Call in the walk's child. `in_parts` is false for
 // targets older than kModuleValuesProtocol.
 void EncodeModuleValues(const SnapshotWalk& walk, bool in_parts, ChildEncoder::Send send);
+
+// Appends one Entry record.
+void AppendWholeEntry(int database, const Entry& entry, std::string* stream);
 
 // What stands before the payload is from the entry.
 EntryRecord RecordOf(int database, const Entry& entry, std::string_view payload);

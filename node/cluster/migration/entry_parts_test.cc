@@ -20,7 +20,7 @@ namespace slotmesh::node {
 namespace {
 
 constexpr std::string_view kTag = "a";
-const PartSizes kOfAnySize = {.big_effort = 0, .big_string_bytes = 0, .part_bytes = 1};
+const PartSizes kOfAnySize = {.big_weight = 0, .big_string_bytes = 0, .part_bytes = 1};
 
 slots::SlotSet ItsSlot() {
   slots::SlotSet slots;
@@ -44,7 +44,7 @@ class EntryPartsTest : public testing::TestWithParam<int> {
   }
   // The records of the entry, one string each.
   static std::vector<std::string> RecordsOf(const Entry& entry, size_t part_bytes) {
-    EntryParts parts({.big_effort = 0, .big_string_bytes = 0, .part_bytes = part_bytes});
+    EntryParts parts({.big_weight = 0, .big_string_bytes = 0, .part_bytes = part_bytes});
     std::vector<std::string> records;
     for (bool last = false; !last;) {
       last = parts.Append(0, entry, &records.emplace_back());

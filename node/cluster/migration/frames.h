@@ -4,6 +4,8 @@
 //   target -> source   Ready: the staging area waits for data.
 //   source -> target   Data: bytes of the record stream (records.h) from `offset` on.
 //   target -> source   Ack: all bytes before `offset` have been taken in.
+//                      With kNoFenceYet as `bytes`, the source must await another Ack before it
+//                      fences. Older sources ignore that.
 //   target -> source   Complete: the final record, which ends at `offset`, and all before it are
 //                      applied.
 //   either way         Stop: the sender has given the move up; `bytes` says why.
@@ -41,6 +43,7 @@ inline constexpr uint8_t kFrameVersion = 1;
 inline constexpr size_t kFrameHeaderBytes = 30;
 // A reason that is longer is cut.
 inline constexpr size_t kStopReasonMax = 200;
+inline constexpr std::string_view kNoFenceYet = "wait";
 
 struct MigrationFrame {
   FrameKind kind = FrameKind::kBegin;

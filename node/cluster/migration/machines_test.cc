@@ -122,6 +122,34 @@ TEST_F(SourceTest, LosingTheLinkWhileGreetingIsNothing) {
   EXPECT_EQ(source_.phase(), Phase::kGreeting);
 }
 
+TEST_F(SourceTest, DoesNotFenceWhileTheTargetCatchesUpACopy) {
+  Copy();
+  source_.OnFrame(now_, Frame(FrameKind::kAck, 0, kNoFenceYet), &out_);
+  source_.WalkDone(now_, &out_);
+  TickAt(now_ + 2 * kDrainTimeout);
+  EXPECT_EQ(source_.phase(), Phase::kCatchingUp);
+  AddEffect(100);
+  EXPECT_FALSE(source_.slows_writers(now_));
+  source_.OnFrame(now_, Frame(FrameKind::kAck, 0), &out_);
+  EXPECT_EQ(source_.phase(), Phase::kDraining);
+}
+
+TEST_F(SourceTest, HeldEffectsRunOutWhileWritersGetAShareOfEachRound) {
+  Copy();
+  source_.HoldEffects();
+  for (int i = 0; i < 400; ++i) AddEffect(100'000);
+  EXPECT_GT(source_.buffered_bytes(), 40'000'000u);
+  for (int round = 0; !source_.ReleaseEffects(now_, &out_); ++round) {
+    ASSERT_LT(round, 100);
+    EXPECT_FALSE(source_.slows_writers(now_));
+    while (!source_.slows_writers(now_)) AddEffect(100'000);
+    out_ = {};
+    source_.Send(now_, &out_);
+    source_.OnFrame(now_, Frame(FrameKind::kAck, source_.stream().sent()), &out_);
+  }
+  EXPECT_EQ(source_.phase(), Phase::kCopying);
+}
+
 TEST_F(SourceTest, LosingTheLinkWhileCopyingEndsIt) {
   Copy();
   source_.OnLinkLost(now_, &out_);
@@ -313,19 +341,17 @@ TEST_F(SourceTest, TheBacklogHoldsAnyValueThatComesAtOnce) {
   ExpectGivenUp("the target cannot keep up with the writes to these slots");
 }
 
-TEST_F(SourceTest, WhoWaitsForAValueDoesNotWaitForTheTargetToo) {
+TEST_F(SourceTest, TheWalkPausesUntilTheTargetHasTakenAWindow) {
   Copy();
   const std::string part(kStreamWindowBytes, 'p');
   EXPECT_TRUE(source_.wants_entries());
   source_.AddPart(part, /*last=*/false, now_, &out_);
   EXPECT_FALSE(source_.wants_entries());
-  EXPECT_TRUE(source_.wants_entries(/*awaited=*/true));
-  for (uint64_t i = 1; i < kStreamBacklogMax / kStreamWindowBytes; ++i) {
-    source_.AddPart(part, /*last=*/false, now_, &out_);
-  }
-  EXPECT_FALSE(source_.wants_entries(/*awaited=*/true));
+  source_.Send(now_, &out_);
+  source_.OnFrame(now_, Frame(FrameKind::kAck, kStreamWindowBytes), &out_);
+  EXPECT_TRUE(source_.wants_entries());
   source_.OnLinkLost(now_, &out_);
-  EXPECT_FALSE(source_.wants_entries(/*awaited=*/true));
+  EXPECT_FALSE(source_.wants_entries());
 }
 
 TEST_F(SourceTest, AChangeBehindTheFenceEndsIt) {

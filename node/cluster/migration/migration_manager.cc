@@ -1,5 +1,6 @@
 #include "node/cluster/migration/migration_manager.h"
 
+#include <algorithm>
 #include <optional>
 #include <utility>
 
@@ -336,6 +337,7 @@ void MigrationManager::Tick() {
 void MigrationManager::Schedule() {
   if (scheduled_) return;
   scheduled_ = true;
+  budget_.ResumeAt(parts_.engine.clock.MonotonicNanos());
   parts_.state.NoteTimedWork();
   parts_.post(lifetime_.Guard([this] { RunSlice(); }));
 }
@@ -348,9 +350,12 @@ void MigrationManager::RunSlice() {
   scheduled_ = false;
   if (!data_missing_) recovery_.Resolve(ListImports());
   Clock& clock = parts_.engine.clock;
+  const auto moves = static_cast<int64_t>(std::max<size_t>(exports_.size() + imports_.size(), 1));
+  const int64_t slice_ns =
+      budget_.Begin(clock.MonotonicNanos(), kMoveSliceMicros * kNanosPerMicro) / moves;
   bool more = false;
   const auto step = [&](auto& move) {
-    const int64_t end = clock.MonotonicNanos() + kMoveSliceMicros * kNanosPerMicro;
+    const int64_t end = clock.MonotonicNanos() + slice_ns;
     more |= move.Step([&] { return clock.MonotonicNanos() >= end; });
   };
   for (const auto& [plan, move] : exports_) step(*move);

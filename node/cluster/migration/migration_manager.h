@@ -6,7 +6,7 @@
 // commit (PictureFollower), the source removes its keys and the target adopts the staged ones.
 // Afterwards the source lifts its fence, so the waiting clients get MOVED (SAFETY 22).
 //
-// Engine thread only; everything happens between commands, in slices of at most kMoveSliceMicros,
+// Engine thread only; everything happens between commands, in slices of usually kMoveSliceMicros,
 // except for handing entries out before they change and taking effects from the journal. Borrows
 // all its parts. Registers itself as follower of `state` and takes the link's bulk handlers.
 #ifndef SLOTMESH_NODE_CLUSTER_MIGRATION_MIGRATION_MANAGER_H_
@@ -34,6 +34,7 @@
 #include "node/cluster/serving/cluster_state.h"
 #include "node/dispatch/dispatcher.h"
 #include "node/engine/server_observer.h"
+#include "node/engine/slice_budget.h"
 #include "node/journal/journal.h"
 #include "node/keyspace/observer.h"
 #include "node/snapshot/snapshots.h"
@@ -148,6 +149,7 @@ class MigrationManager : private JournalSink, private PictureFollower, private M
   bool data_missing_ = false;
   bool subscribed_ = false;
   bool scheduled_ = false;
+  SliceBudget budget_{/*wait_per_work=*/4};  // All moves share it.
   Lifetime lifetime_;
 };
 

@@ -10,7 +10,7 @@ void OutStream::Append(std::string_view bytes, bool live) {
   if (live) live_end_ += bytes.size();
   while (!bytes.empty()) {
     if (chunks_.empty() || chunks_.back().bytes.size() == kStreamChunkBytes) {
-      chunks_.emplace_back().bytes.reserve(std::min(kStreamChunkBytes, 2 * bytes.size()));
+      chunks_.emplace_back().bytes.reserve(kStreamChunkBytes);
     }
     Chunk& chunk = chunks_.back();
     const size_t taken = std::min(bytes.size(), kStreamChunkBytes - chunk.bytes.size());

@@ -104,7 +104,7 @@ bool ParseEffect(std::string_view body, Record* record) {
   if (!TakeDatabase(&body, &record->database)) return false;
   const std::optional<uint64_t> count = TakeVarint(&body);
   // A word takes at least a byte.
-  if (!count || *count == 0 || *count > std::min(kEffectWordsMax, body.size())) return false;
+  if (!count || *count == 0 || *count > body.size()) return false;
   record->words.clear();
   for (uint64_t i = 0; i < *count; ++i) {
     const std::optional<std::string_view> word = TakeBytes(&body);
@@ -189,6 +189,13 @@ void RecordReader::Feed(std::string_view bytes) {
   buffer_ += bytes;
 }
 
+std::string RecordReader::Remainder() const {
+  std::string bytes;
+  if (time_.has_value()) AppendTime(&bytes, *time_);
+  bytes.append(buffer_, at_);
+  return bytes;
+}
+
 // Whether such a record may come here.
 bool RecordReader::NestsWell(RecordKind kind) {
   switch (kind) {
@@ -222,6 +229,7 @@ absl::StatusOr<bool> RecordReader::Next(Record* record) {
   if (!ParseBody(rest.substr(kRecordHeaderBytes, length), record) || !NestsWell(record->kind)) {
     return absl::InvalidArgumentError("a record of the move is damaged");
   }
+  if (record->kind == RecordKind::kTime) time_ = record->time;
   at_ += kRecordHeaderBytes + length;
   return true;
 }

@@ -12,9 +12,9 @@
 //   Final    the last one: nothing in these slots changes behind it.
 //
 // A key's Entry or Value, to its end, stands before any Effect that changes or reads it (the walk
-// hands out a bucket before it is first changed), so there is no backlog beside the stream and no
-// second pass. Records of other keys may stand between a value's parts; a big one that nobody could
-// wait for does so as a whole, so that no more than kValuesOpenMax are begun at a time.
+// hands out a key before it is first changed), so there is no backlog beside the stream and no
+// second pass. Records of other keys may stand between a value's parts; a big one that a write is
+// about to change does so as a whole, so that no more than kValuesOpenMax are begun at a time.
 //
 // Encoding: kind (1 byte), length of the body (8, little-endian), body; see records.cc. The stream
 // is cut into Data frames anywhere. Kinds are never reused. Thread-compatible; RecordReader owns
@@ -24,6 +24,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -48,7 +49,6 @@ enum class RecordKind : uint8_t {
 // A record whose body is longer is refused, by the writer's side too.
 inline constexpr size_t kRecordBytesMax = size_t{1} << 30;
 inline constexpr size_t kRecordHeaderBytes = 9;
-inline constexpr size_t kEffectWordsMax = size_t{1} << 20;
 inline constexpr int kValuesOpenMax = 2;
 
 struct EntryRecord {
@@ -100,6 +100,11 @@ class RecordReader {
   absl::StatusOr<bool> Next(Record* record);
   // Bytes that belong to no record read so far.
   size_t unread() const { return buffer_.size() - at_; }
+  // True between a Value and its ValueEnd.
+  bool within_value() const { return values_open_ > 0; }
+  // The bytes with which another reader joins the stream here: the current Time, and the unread
+  // bytes. REQUIRES: !within_value().
+  std::string Remainder() const;
 
  private:
   bool NestsWell(RecordKind kind);
@@ -107,6 +112,7 @@ class RecordReader {
   std::string buffer_;
   size_t at_ = 0;
   int values_open_ = 0;
+  std::optional<UnixMillis> time_;
 };
 
 }  // namespace slotmesh::node

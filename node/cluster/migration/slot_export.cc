@@ -1,5 +1,6 @@
 #include "node/cluster/migration/slot_export.h"
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -13,6 +14,9 @@
 
 namespace slotmesh::node {
 namespace {
+
+// The bus may hold a window's frames twice: in its queue, and in the buffers of gRPC.
+constexpr uint64_t kBusMemoryBytes = 3 * kStreamWindowBytes;
 
 MoveStage StageOfSource(const MigrationSource& source) {
   switch (source.phase()) {
@@ -37,6 +41,7 @@ SlotExport::SlotExport(const Environment& environment, const ledger::MovePlan& p
                        const slots::NodeId& target, const slots::MapVersion& known_at)
     : env_(environment),
       reporter_(env_.engine, env_.history),
+      memory_(env_.snapshots.buffers(), kBusMemoryBytes),
       machine_(plan, Now()),
       target_(target),
       leaving_{machine_.plan().plan, machine_.plan().slots, known_at},
@@ -89,6 +94,7 @@ void SlotExport::Perform(MigrationSource::Output& out) {
   if (out.fence) RaiseFence(*out.fence);
   bool lost = false;
   for (std::string& frame : out.frames) lost |= !env_.driver.Send(target_, std::move(frame));
+  memory_.Set(kBusMemoryBytes + machine_.buffered_bytes());
   if (out.begin_copy) wants_walk_ = true;
   // The next Step destroys the walk, because the walk may be the caller here.
   if (out.end_copy) copy_ended_ = true;
@@ -152,7 +158,7 @@ void SlotExport::OnEntry(const SnapshotItem& item) {
   if (flushed_.contains(item.database)) return;
   const Entry& entry = item.entry;
   if (parts_.Takes(entry)) {
-    // A writer could not wait for this big value. The target still applies it part by part.
+    // A write is about to change this big value. The target still applies it part by part.
     EntryParts parts(env_.part_sizes);
     while (!SendPart(parts, item)) continue;
     return;
@@ -169,15 +175,48 @@ bool SlotExport::OnPart(const SnapshotItem& item) {
   return SendPart(parts_, item);
 }
 
-void SlotExport::OnEncoded(EncodedPiece piece) {
+void SlotExport::OnEncoded(EncodedPiece&& piece) {
   MigrationSource::Output out;
   machine_.AddEncoded(piece.bytes, piece.keys, Now(), &out);
   Perform(out);
 }
 
-// A client that waits for a big value must not wait for the network as well.
-bool SlotExport::WantsMore() const {
-  return machine_.wants_entries(/*awaited=*/walk_ != nullptr && walk_->waited_for());
+uint64_t SlotExport::surplus_bytes() const {
+  const OutStream& stream = machine_.stream();
+  return stream.lag() - std::min(stream.lag(), stream.live_lag() + kStreamWindowBytes);
+}
+
+// The child's copy of `parts_` knows where a begun value resumes. A stream ignores a piece's kind.
+void SlotExport::EncodeRest(ChildEncoder::Send send) {
+  std::string records;
+  uint32_t keys = 0;
+  const auto flush = [&](size_t from_bytes) {
+    if (records.size() < from_bytes) return;
+    send(EncodedPiece::Kind::kClosed, std::exchange(keys, 0), records);
+    records.clear();
+  };
+  walk_->ForEachUnsaved([&](const SnapshotItem& item) {
+    if (flushed_.contains(item.database) && !parts_.begun()) return;
+    if (parts_.begun() || parts_.Takes(item.entry)) {
+      while (!parts_.Append(item.database, item.entry, &records)) flush(kStreamChunkBytes);
+    } else {
+      AppendWholeEntry(item.database, item.entry, &records);
+    }
+    ++keys;
+    flush(kStreamChunkBytes);
+  });
+  flush(1);
+}
+
+// The next step announces the child, because modules must get no event within a write.
+void SlotExport::OnHandedOver() {
+  machine_.HoldEffects();
+  owes_announcement_ = true;
+  env_.driver.Schedule();
+}
+
+void SlotExport::AnnounceChild() {
+  if (std::exchange(owes_announcement_, false) && !child_.has_value()) child_.emplace(env_.engine);
 }
 
 bool SlotExport::SendPart(EntryParts& parts, const SnapshotItem& item) {
@@ -219,6 +258,7 @@ void SlotExport::PrepareWalkFor(const Effect& effect) {
 // --- The walk ---
 
 bool SlotExport::Step(absl::FunctionRef<bool()> out_of_time) {
+  AnnounceChild();
   if (copy_ended_) {
     walk_.reset();
     child_.reset();
@@ -234,7 +274,7 @@ bool SlotExport::Step(absl::FunctionRef<bool()> out_of_time) {
   }
   machine_.Send(Now(), &out);
   Perform(out);
-  return walk_ != nullptr && WantsMore() && !walk_->awaits_child();
+  return walk_ != nullptr && !walk_->done() && WantsMore() && !walk_->awaits_child();
 }
 
 bool SlotExport::BeginWalk() {
@@ -265,7 +305,7 @@ void SlotExport::ForkForModules() {
     EncodeModuleValues(*walk_, in_parts, send);
   };
   constexpr auto kShare = SnapshotWalk::ChildShare::kModuleValues;
-  if (!walk_->EncodeInChild(*modules, kShare, encode, env_.driver.MakeWaker())) return;
+  if (!walk_->EncodeInChild(*modules, kShare, encode)) return;
   machine_.HoldEffects();
   child_.emplace(env_.engine);
 }
@@ -277,12 +317,7 @@ bool SlotExport::StepWalk(absl::FunctionRef<bool()> out_of_time) {
   MigrationSource::Output out;
   const absl::Status& status = walk_->status();
   if (!status.ok()) machine_.GiveUp(Now(), ToStd(status.message()), &out);
-  bool released = false;
-  // The stream's lag throttles the writers, so the held effects eventually run out.
-  constexpr int kChunksPerSlice = 16;
-  for (int i = 0; i < kChunksPerSlice && !released; ++i) {
-    released = machine_.ReleaseEffects(Now(), &out);
-  }
+  const bool released = machine_.ReleaseEffects(Now(), &out);
   Perform(out);
   return walked && released;
 }
@@ -300,6 +335,7 @@ void SlotExport::OnDecided(MoveOutcome outcome, const slots::SlotMap& next_map) 
 }
 
 void SlotExport::Finish() {
+  AnnounceChild();
   const slots::SlotSet& slots = plan().slots;
   if (throttles_writers_) env_.state.SlowWrites(slots, false);
   if (holds_modules_) env_.state.HoldModuleWrites(slots, false);

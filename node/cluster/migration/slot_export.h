@@ -93,9 +93,12 @@ class SlotExport : private SnapshotConsumer {
   void OnEntry(const SnapshotItem& item) override;
   bool TakesInParts(const Entry& entry) const override { return parts_.Takes(entry); }
   bool OnPart(const SnapshotItem& item) override;
-  void OnEncoded(EncodedPiece piece) override;
-  void OnAwaited() override { env_.driver.Schedule(); }
-  bool WantsMore() const override;
+  void OnEncoded(EncodedPiece&& piece) override;
+  bool WantsMore() const override { return machine_.wants_entries(); }
+  uint64_t surplus_bytes() const override;
+  void EncodeRest(ChildEncoder::Send send) override;
+  void OnHandedOver() override;
+  std::function<void()> MakeWaker() override { return env_.driver.MakeWaker(); }
 
   absl::Time Now() const { return absl::FromUnixNanos(env_.engine.clock.MonotonicNanos()); }
   void Perform(MigrationSource::Output& out);
@@ -111,11 +114,13 @@ class SlotExport : private SnapshotConsumer {
   // Returns false if the walk cannot begin yet. A later Step retries.
   bool BeginWalk();
   void ForkForModules();
+  void AnnounceChild();
   // Returns true when all entries and all held effects are in the stream.
   bool StepWalk(absl::FunctionRef<bool()> out_of_time);
 
   const Environment env_;
   MoveReporter reporter_;
+  BufferCharge memory_;
   MigrationSource machine_;
   const slots::NodeId target_;
   const StagedPlan leaving_;  // The arguments of LEAVE.
@@ -124,6 +129,7 @@ class SlotExport : private SnapshotConsumer {
   EntryParts parts_;     // Splits the big value that is being sent.
   std::unique_ptr<SnapshotWalk> walk_;
   std::optional<AnnouncedChild> child_;  // Set while the walk has a child process.
+  bool owes_announcement_ = false;       // The walk has forked since the last step.
   // Whole databases whose FLUSHDB is in the stream. The walk still hands out their older keys.
   std::set<int> flushed_;
   bool wants_walk_ = false;       // The walk starts as soon as no other snapshot has the slots.

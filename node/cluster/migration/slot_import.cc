@@ -89,6 +89,13 @@ bool SlotImport::Step(absl::FunctionRef<bool()> out_of_time) {
     Rejournal([] { return false; });
     if (env_.is_durable != nullptr) (void)env_.is_durable(env_.engine.journal.data_offset());
   }
+  const bool has_pieces = skipped_pieces_ || staged_.phase() != StagedPhase::kNone;
+  if (phase() == MigrationTarget::Phase::kReceiving && has_pieces && !IsJournaled()) {
+    MigrationTarget::Output out;
+    machine_.Pause(Now(), &out);
+    Perform(out);
+  }
+  if (machine_.paused()) return StepPaused(out_of_time);
   if (!machine_.has_work() || IsAheadOfCopies()) return false;
   if (IsFull(env_.engine)) {
     Abort("OOM the target has reached its maxmemory");
@@ -101,7 +108,7 @@ bool SlotImport::Step(absl::FunctionRef<bool()> out_of_time) {
   machine_.Apply(Now(), *staging_, out_of_time, &out);
   Perform(out);
   AbortIfFlushed();
-  return machine_.has_work() || phase() == MigrationTarget::Phase::kStoring;
+  return machine_.has_work() || machine_.paused() || phase() == MigrationTarget::Phase::kStoring;
 }
 
 // --- Outputs ---
@@ -110,7 +117,10 @@ void SlotImport::Perform(MigrationTarget::Output& out) {
   JournalPieces(out.staged);
   bool lost = false;
   for (std::string& frame : out.frames) lost |= !env_.driver.Send(source_, std::move(frame));
-  if (out.drop_staging) staging_.reset();
+  if (out.drop_staging) {
+    walk_.reset();
+    staging_.reset();
+  }
   if (!holds_requests_ && phase() == MigrationTarget::Phase::kComplete) {
     holds_requests_ = true;
     env_.state.ExpectSlots(plan().slots);
@@ -146,7 +156,7 @@ void SlotImport::JournalPieces(const std::vector<std::string>& pieces) {
     JournalStagingBegin(env_.engine, arriving_);
     copies_ = journal.copies();
   }
-  // If a copy lacks the BEGIN, Rejournal writes everything after the final record is staged.
+  // If a copy lacks the BEGIN, Rejournal writes everything.
   if (!IsJournaled()) return;
   for (const std::string& piece : pieces) JournalStagingData(env_.engine, arriving_, piece);
 }
@@ -155,13 +165,24 @@ bool SlotImport::Rejournal(absl::FunctionRef<bool()> out_of_time) {
   const uint64_t copies = env_.engine.journal.copies();
   if (walk_ == nullptr || copies_ != copies) {
     staged_.Apply(StagedEvent::kNewCopy);
-    walk_ = std::make_unique<StagingWalk>(arriving_, staging_->keyspace(), env_.part_sizes);
+    walk_ = std::make_unique<StagingWalk>(arriving_, staging_->keyspace(), env_.part_sizes,
+                                          /*is_final=*/!machine_.paused());
     copies_ = copies;
   }
   if (!walk_->Step(env_.engine, out_of_time)) return false;
   walk_.reset();
   staged_.Apply(StagedEvent::kWalkDone);
+  skipped_pieces_ = false;
   final_offset_.reset();
+  return true;
+}
+
+bool SlotImport::StepPaused(absl::FunctionRef<bool()> out_of_time) {
+  if (IsAheadOfCopies()) return false;
+  if (!Rejournal(out_of_time)) return true;
+  MigrationTarget::Output out;
+  machine_.Resume(Now(), &out);
+  Perform(out);
   return true;
 }
 

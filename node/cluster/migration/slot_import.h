@@ -111,6 +111,8 @@ class SlotImport {
   void JournalPieces(const std::vector<std::string>& pieces);
   // Journals the whole staging area in slices, and restarts if another copy begins. True when done.
   bool Rejournal(absl::FunctionRef<bool()> out_of_time);
+  // Rejournals while the source still serves the slots. Returns true if it needs another slice.
+  bool StepPaused(absl::FunctionRef<bool()> out_of_time);
   bool StepStoring(absl::FunctionRef<bool()> out_of_time);
   // `journaled` is true if every reader of the journal has staged the keys too.
   void Adopt(bool journaled);

@@ -22,8 +22,8 @@ class SlotImportTest : public testing::Test {
 
   SlotImportTest() { move_.BeginRecord(node_); }
 
-  void Stage(std::string_view key, bool last) {
-    const std::string records = RecordsOfKey(key, last);
+  void Stage(std::string_view key, bool last) { Receive(RecordsOfKey(key, last)); }
+  void Receive(std::string_view records) {
     import_.OnFrame(move_.source().id(), move_.plan().source.boot,
                     {FrameKind::kData, move_.plan().plan, offset_, records});
     offset_ += records.size();
@@ -107,6 +107,28 @@ TEST_F(SlotImportTest, JournalsEachKeyOfACommitForACopyThatLacksTheBegin) {
   Commit();
   ASSERT_THAT(StagedVerbsOf(journal_), ElementsAre("DROP"));
   EXPECT_EQ(journal_.lines().front().words.at(0), "RESTORE");
+}
+
+TEST_F(SlotImportTest, CatchesUpANewCopyBeforeTheFinalRecord) {
+  Stage("{a}1", /*last=*/false);
+  const std::string second = RecordsOfKey("{a}2", /*last=*/true);
+  Receive(second.substr(0, 12));
+  journal_.Cut();
+  StepUntilIdle();
+  EXPECT_THAT(StagedVerbsOf(journal_), ElementsAre("BEGIN", "DATA", "DATA"));
+  Receive(second.substr(12));
+  EXPECT_THAT(StagedVerbsOf(journal_), ElementsAre("BEGIN", "DATA", "DATA", "DATA"));
+
+  RecordReader reader;
+  for (size_t i = 1; i < journal_.lines().size(); ++i)
+    reader.Feed(journal_.lines()[i].words.back());
+  std::vector<std::string> keys;
+  Record record;
+  while (reader.Next(&record).value_or(false)) {
+    if (record.kind == RecordKind::kEntry) keys.emplace_back(record.entry.key);
+  }
+  EXPECT_THAT(keys, ElementsAre("{a}1", "{a}2"));
+  EXPECT_EQ(record.kind, RecordKind::kFinal);
 }
 
 TEST_F(SlotImportTest, DiscardsItsKeysAfterAnAbort) {

@@ -124,8 +124,7 @@ bool StagingWalk::FindTable() {
 
 void StagingWalk::AppendKey(const Entry& entry) {
   if (parts_.Takes(entry)) return big_.push_back(&entry);
-  const std::string payload = DumpEntry(entry, /*compress=*/false, database_);
-  AppendEntry(&bytes_, RecordOf(database_, entry, payload));
+  AppendWholeEntry(database_, entry, &bytes_);
 }
 
 bool StagingWalk::AppendMore() {
@@ -149,8 +148,8 @@ bool StagingWalk::Step(Engine& engine, absl::FunctionRef<bool()> out_of_time) {
     bytes_.clear();
     if (out_of_time()) return false;
   }
-  AppendFinal(&bytes_);
-  JournalStagingData(engine, plan_, bytes_);
+  if (is_final_) AppendFinal(&bytes_);
+  if (!bytes_.empty()) JournalStagingData(engine, plan_, bytes_);
   return true;
 }
 

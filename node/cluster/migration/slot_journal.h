@@ -61,12 +61,12 @@ void JournalLeaving(Engine& engine, const StagedPlan& plan);
 std::string MapVersionText(const slots::MapVersion& version);
 std::optional<slots::MapVersion> ParseMapVersion(std::string_view text);
 
-// Journals all that is staged of a plan, from BEGIN to the stream's end. REQUIRES: nothing of it
-// changes meanwhile.
+// Journals BEGIN and all that is staged of a plan, and the final record if `is_final`. REQUIRES:
+// nothing of it changes meanwhile.
 class StagingWalk {
  public:
-  StagingWalk(StagedPlan plan, const Keyspace& staged, const PartSizes& sizes)
-      : plan_(std::move(plan)), staged_(staged), parts_(sizes) {}
+  StagingWalk(StagedPlan plan, const Keyspace& staged, const PartSizes& sizes, bool is_final)
+      : plan_(std::move(plan)), staged_(staged), is_final_(is_final), parts_(sizes) {}
   // True when done. Not within a command.
   bool Step(Engine& engine, absl::FunctionRef<bool()> out_of_time);
 
@@ -79,6 +79,7 @@ class StagingWalk {
 
   const StagedPlan plan_;
   const Keyspace& staged_;
+  const bool is_final_;
   std::string bytes_;
   EntryParts parts_;
   std::deque<const Entry*> big_;  // Of the bucket before; the first one goes in parts.

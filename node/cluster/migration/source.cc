@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/data/size_class.h"
 #include "slots/check.h"
 #include "slots/strings.h"
 
@@ -65,13 +66,17 @@ void MigrationSource::AddEffect(int database, Args words, UnixMillis source_now,
   }
   AppendEffect(&record_, database, words);
   if (!holds_effects_) return Append(record_, /*live=*/true, 0, now, out);
-  if (held_effects_.empty() || held_effects_.back().size() >= kStreamChunkBytes) {
-    held_effects_.emplace_back();
+  if (held_effects_.empty() ||
+      held_effects_.back().size() + record_.size() > held_effects_.back().capacity()) {
+    // A string takes one byte more than its capacity.
+    held_effects_.emplace_back().reserve(
+        RoundToSizeClass(std::max(kStreamChunkBytes, record_.size() + 1)) - 1);
+    held_memory_ += held_effects_.back().capacity() + 1;
   }
   held_effects_.back() += record_;
   held_bytes_ += record_.size();
   if (held_bytes_ > kStreamBacklogMax + record_.size()) {
-    GiveUp(now, "too much was written to these slots while modules saved their values", out);
+    GiveUp(now, "too much was written to these slots while a child process copied them", out);
   }
 }
 
@@ -83,22 +88,28 @@ void MigrationSource::AddEncoded(std::string_view records, uint64_t entries, abs
 }
 
 bool MigrationSource::ReleaseEffects(absl::Time now, Output* out) {
-  holds_effects_ = takes_records() && !held_effects_.empty();
-  if (!holds_effects_) return true;
-  held_bytes_ -= held_effects_.front().size();
-  Append(held_effects_.front(), /*live=*/true, 0, now, out);
-  held_effects_.pop_front();
-  return false;
+  while (takes_records() && !held_effects_.empty()) {
+    if (stream_.live_lag() >= kStreamWindowBytes) return false;
+    const std::string& chunk = held_effects_.front();
+    held_bytes_max_ = std::min(held_bytes_max_, held_bytes_ + kLiveLagMax);
+    held_bytes_max_ -= std::min<uint64_t>(held_bytes_max_, chunk.size() / 2);
+    held_bytes_ -= chunk.size();
+    held_memory_ -= chunk.capacity() + 1;
+    Append(chunk, /*live=*/true, 0, now, out);
+    held_effects_.pop_front();
+  }
+  holds_effects_ = false;
+  return true;
 }
 
 bool MigrationSource::slows_writers(absl::Time now) const {
   if (!takes_records() || now >= last_ack_ + kSlowingPatience) return false;
   uint64_t most = kLiveLagMax;
-  if (phase_ == Phase::kCatchingUp && !held_) {
+  if (phase_ == Phase::kCatchingUp && !held_ && !target_defers_fence_) {
     const double left = 1 - absl::FDivDuration(now - catch_up_begin_, kCatchUpAim);
     most = static_cast<uint64_t>(static_cast<double>(most) * std::max(left, 0.0));
   }
-  return stream_.live_lag() > most || held_bytes_ > kHeldEffectsMax;
+  return stream_.live_lag() > most || held_bytes_ > held_bytes_max_;
 }
 
 void MigrationSource::WalkDone(absl::Time now, Output* out) {
@@ -136,7 +147,7 @@ bool MigrationSource::MayBeginWalk(absl::Time now, Output* out) {
 }
 
 void MigrationSource::MaybeFence(absl::Time now, Output* out) {
-  if (phase_ != Phase::kCatchingUp || held_) return;
+  if (phase_ != Phase::kCatchingUp || held_ || target_defers_fence_) return;
   const double seconds = absl::ToDoubleSeconds(std::max(now - copy_begin_, kRateTimeMin));
   const double bytes_per_second = static_cast<double>(stream_.acknowledged()) / seconds;
   const double lag_allowed = std::max(static_cast<double>(kSmallLagBytes),
@@ -159,7 +170,7 @@ void MigrationSource::OnFrame(absl::Time now, const MigrationFrame& frame, Outpu
     case FrameKind::kReady:
       return OnReady(now, out);
     case FrameKind::kAck:
-      return OnAck(now, frame.offset, out);
+      return OnAck(now, frame, out);
     case FrameKind::kComplete:
       return OnComplete(now, frame.offset, out);
     case FrameKind::kStop:
@@ -181,11 +192,12 @@ void MigrationSource::OnReady(absl::Time now, Output* out) {
   out->begin_copy = true;
 }
 
-void MigrationSource::OnAck(absl::Time now, uint64_t offset, Output* out) {
+void MigrationSource::OnAck(absl::Time now, const MigrationFrame& ack, Output* out) {
   if (phase_ == Phase::kGreeting || phase_ >= Phase::kCommitting) return;
-  if (!stream_.Acknowledge(offset)) {
+  if (!stream_.Acknowledge(ack.offset)) {
     return GiveUp(now, "the target acknowledged what was not sent", out);
   }
+  if (std::exchange(target_defers_fence_, ack.bytes == kNoFenceYet)) catch_up_begin_ = now;
   last_ack_ = now;
   next_begin_ = now + kSilenceMax;
   Send(now, out);

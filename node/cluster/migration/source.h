@@ -53,8 +53,9 @@ inline constexpr uint64_t kSmallLagBytes = 64 << 10;  // Never a reason to wait.
 // is done it shrinks to nothing within kCatchUpAim.
 inline constexpr uint64_t kLiveLagMax = 8 << 20;
 inline constexpr absl::Duration kCatchUpAim = absl::Seconds(2);
-// Writers to the slots also wait while more bytes of their effects than this are held.
-inline constexpr uint64_t kHeldEffectsMax = 64 << 20;
+// Writers to the slots also wait while more bytes of their effects than this are held. While those
+// are released, the bound falls, so that writers get half of what the target applies.
+inline constexpr uint64_t kHeldEffectsMax = 192 << 20;
 // Not for a target that is silent for longer: it may be dead, and writers are not to wait for that.
 inline constexpr absl::Duration kSlowingPatience = absl::Milliseconds(500);
 // For how long the walk and the fence each wait for the commands that modules run in the
@@ -90,10 +91,13 @@ class MigrationSource {
   const OutStream& stream() const { return stream_; }
   // Why it was given up; empty if it was not.
   const std::string& reason() const { return reason_; }
-  // The walk may hand out more now. While clients wait for a value it need not be sent at once.
-  bool wants_entries(bool awaited = false) const {
-    return phase_ == Phase::kCopying && stream_.lag() < kStreamBacklogMax &&
-           (awaited || stream_.has_room());
+  // The walk may hand out more now.
+  bool wants_entries() const {
+    return phase_ == Phase::kCopying && stream_.lag() < kStreamBacklogMax && stream_.has_room();
+  }
+  // The memory of the unsent stream and of the held effects.
+  uint64_t buffered_bytes() const {
+    return stream_.memory_bytes() + held_memory_ + record_.capacity();
   }
   bool takes_records() const { return phase_ == Phase::kCopying || phase_ == Phase::kCatchingUp; }
   // Writers to the plan's slots are to wait a moment, so that the target can follow.
@@ -106,12 +110,15 @@ class MigrationSource {
   void AddEntry(const EntryRecord& entry, absl::Time now, Output* out);
   // The next part of an entry, as records (entry_parts.h).
   void AddPart(std::string_view records, bool last, absl::Time now, Output* out);
-  // Records of module values from a snapshot's child; `entries` of them end here.
+  // Records from a snapshot's child; `entries` of them end here.
   void AddEncoded(std::string_view records, uint64_t entries, absl::Time now, Output* out);
   // From this call on, effects wait outside the stream. An effect must follow the entry of its key,
   // and the child cannot hand out a key early.
-  void HoldEffects() { holds_effects_ = true; }
-  // Moves the next chunk of held effects into the stream. True when none is held any more.
+  void HoldEffects() {
+    holds_effects_ = true;
+    held_bytes_max_ = kHeldEffectsMax;
+  }
+  // Moves held effects into the stream while that has room. True when none is held any more.
   bool ReleaseEffects(absl::Time now, Output* out);
   void AddEffect(int database, Args words, UnixMillis source_now, absl::Time now, Output* out);
   void WalkDone(absl::Time now, Output* out);
@@ -146,7 +153,7 @@ class MigrationSource {
   void Append(std::string_view records, bool live, uint64_t value_bytes, absl::Time now,
               Output* out);
   void OnReady(absl::Time now, Output* out);
-  void OnAck(absl::Time now, uint64_t offset, Output* out);
+  void OnAck(absl::Time now, const MigrationFrame& ack, Output* out);
   void OnComplete(absl::Time now, uint64_t offset, Output* out);
   // Gives up the move after kModuleWritersTimeout.
   bool AwaitsModules(absl::Time now, Output* out);
@@ -166,6 +173,9 @@ class MigrationSource {
   bool holds_effects_ = false;
   std::deque<std::string> held_effects_;  // Chunks of whole records.
   uint64_t held_bytes_ = 0;
+  uint64_t held_memory_ = 0;  // Of the chunks.
+  uint64_t held_bytes_max_ = kHeldEffectsMax;
+  bool target_defers_fence_ = false;
   UnixMillis stream_time_ = -1;  // Of the last Time record.
   uint64_t entries_ = 0;
   uint64_t value_bytes_ = 0;      // Of the value that comes in parts, so far.

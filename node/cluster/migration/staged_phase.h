@@ -39,7 +39,7 @@ enum class StagedPhase : uint8_t {
   // Crash: the keys survive. The successor is in kLeaving, or in kNone if it lacks the LEAVE.
   kLeaveJournaled,
   // The target journals each piece that it stages. If a copy begins, the target stops doing so. It
-  // raises kNewCopy once it has staged the final record.
+  // raises kNewCopy as soon as no value is half staged.
   // Journal: BEGIN, then DATA.
   // Held: from the moment the target reports to the source that it is complete.
   // Crash: the successor is in kComplete if it has the final record. Otherwise it is in kReceiving,
@@ -81,7 +81,7 @@ enum class StagedEvent : uint8_t {
   kFence,     // The source raises or tightens its fence.
   kPiece,     // The target stages a piece, and has had files or replicas since its first piece.
   kNewCopy,   // The writer notices that a copy lacks its BEGIN or LEAVE.
-  kWalkDone,  // The StagingWalk has journaled the final record.
+  kWalkDone,  // The StagingWalk has journaled all staged keys.
   kDecided,   // The ledger has committed or aborted the plan.
 
   // --- A reader. ---

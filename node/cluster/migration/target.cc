@@ -63,14 +63,14 @@ void MigrationTarget::Apply(absl::Time now, RecordSink& sink, absl::FunctionRef<
     if (!*read) {
       frame_in_reader_ = false;
       applied_ += queue_.front().size();
-      out->staged.push_back(std::move(queue_.front()));
+      StageFrame(out);
       queue_.pop_front();
     } else if (record.kind == RecordKind::kFinal) {
       applied_ = received_;
       if (reader_.unread() > 0 || queue_.size() > 1) {
         return GiveUp(now, "the source sent more behind the end of the stream", out);
       }
-      out->staged.push_back(std::move(queue_.front()));
+      StageFrame(out);
       queue_.clear();
       phase_ = Phase::kStoring;
       return;
@@ -81,7 +81,32 @@ void MigrationTarget::Apply(absl::Time now, RecordSink& sink, absl::FunctionRef<
     const bool check = record.kind == RecordKind::kPart || records % kRecordsPerClockCheck == 0;
     if (check && out_of_time()) break;
   }
-  if (applied_ != before) SendFrame(FrameKind::kAck, applied_, {}, out);
+  if (applied_ != before) SendAck(now, out);
+}
+
+void MigrationTarget::StageFrame(Output* out) {
+  std::string bytes = std::exchange(remainder_, std::nullopt).value_or(std::move(queue_.front()));
+  if (!bytes.empty()) out->staged.push_back(std::move(bytes));
+}
+
+// A pause repeats its Ack, so that the source does not take the target for stalled.
+void MigrationTarget::SendAck(absl::Time now, Output* out) {
+  next_ack_ = now + kStallTimeout / 4;
+  SendFrame(FrameKind::kAck, applied_, pauses_ ? kNoFenceYet : "", out);
+}
+
+void MigrationTarget::Pause(absl::Time now, Output* out) {
+  if (!std::exchange(pauses_, true) || now >= next_ack_) SendAck(now, out);
+}
+
+void MigrationTarget::Resume(absl::Time now, Output* out) {
+  pauses_ = false;
+  if (frame_in_reader_) {
+    remainder_ = reader_.Remainder();
+  } else if (std::string bytes = reader_.Remainder(); !bytes.empty()) {
+    out->staged.push_back(std::move(bytes));
+  }
+  SendAck(now, out);
 }
 
 void MigrationTarget::OnStored(Output* out) {

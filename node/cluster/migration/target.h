@@ -67,13 +67,19 @@ class MigrationTarget {
   const ledger::MovePlan& plan() const { return plan_; }
   Phase phase() const { return phase_; }
   const std::string& reason() const { return reason_; }
-  bool has_work() const { return phase_ == Phase::kReceiving && !queue_.empty(); }
+  bool has_work() const { return phase_ == Phase::kReceiving && !queue_.empty() && !paused(); }
   uint64_t received() const { return received_; }
 
   // A frame from the source's process.
   void OnFrame(absl::Time now, const MigrationFrame& frame, Output* out);
   // Applies what is queued, until `out_of_time` says so (asked every few records).
   void Apply(absl::Time now, RecordSink& sink, absl::FunctionRef<bool()> out_of_time, Output* out);
+  // Asks the source not to fence, and stops applying as soon as no value is half staged. The owner
+  // can then journal the staging area for a new copy. Call it at each step. REQUIRES: kReceiving.
+  void Pause(absl::Time now, Output* out);
+  bool paused() const { return pauses_ && phase_ == Phase::kReceiving && !reader_.within_value(); }
+  // From now on, Output::staged continues a stream that holds the staging area. REQUIRES: paused().
+  void Resume(absl::Time now, Output* out);
   // All that was staged is where it has to be. Does nothing unless it is storing.
   void OnStored(Output* out);
   // Frames to or from the source may be lost.
@@ -89,6 +95,8 @@ class MigrationTarget {
 
  private:
   void OnData(absl::Time now, const MigrationFrame& frame, Output* out);
+  void StageFrame(Output* out);
+  void SendAck(absl::Time now, Output* out);
   void Propose(absl::Time now, Output* out);
   void SendFrame(FrameKind kind, uint64_t offset, std::string_view bytes, Output* out);
 
@@ -99,6 +107,9 @@ class MigrationTarget {
   uint64_t received_ = 0;  // Stream positions.
   uint64_t applied_ = 0;   // Given to the reader; all whole records before it are applied.
   bool frame_in_reader_ = false;
+  bool pauses_ = false;
+  std::optional<std::string> remainder_;  // Replaces the reader's frame in Output::staged.
+  absl::Time next_ack_;                   // During a pause.
   std::string reason_;
   bool wants_abort_ = false;
   bool awaits_answer_ = false;

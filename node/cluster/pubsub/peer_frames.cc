@@ -72,6 +72,8 @@ bool PeerFrames::Transmit(const slots::NodeId& to, std::string frame) {
     if (queue.later_bytes >= limits_.waiting_bytes) return false;
     queue.later_bytes += WaitingCost(frame);
     queue.frames.push_back(std::move(frame));
+    // Tick() alone would cap the link at one full bus for each tick.
+    if (queue.later_bytes >= queue.retry_at_bytes && !Flush(to, queue)) queues_.erase(found);
     return true;
   }
   size_t sent_bytes = 0;
@@ -101,6 +103,7 @@ bus::SendResult PeerFrames::SendRest(const slots::NodeId& to, std::string_view f
 bool PeerFrames::Flush(const slots::NodeId& to, Queue& queue) {
   while (true) {
     const bus::SendResult result = SendRest(to, queue.frames.front(), &queue.sent_bytes);
+    queue.retry_at_bytes = queue.later_bytes + limits_.part_bytes;
     if (result != bus::SendResult::kQueued) return result == bus::SendResult::kFull;
     queue.frames.pop_front();
     if (queue.frames.empty()) return false;

@@ -75,6 +75,7 @@ class PeerFrames {
     std::deque<std::string> frames;  // Never empty.
     size_t later_bytes = 0;          // The memory of all frames but the oldest.
     size_t sent_bytes = 0;           // Of the oldest frame.
+    size_t retry_at_bytes = 0;  // Transmit tries the bus again when `later_bytes` reaches this.
   };
   struct Arrival {
     uint64_t size = 0;

@@ -7,6 +7,7 @@
 #include "absl/strings/str_split.h"
 #include "node/cluster/single/after_delivery.h"
 #include "node/engine/access_control.h"
+#include "node/engine/client_limit.h"
 #include "node/engine/forget_client.h"
 #include "slots/strings.h"
 
@@ -215,7 +216,12 @@ void ProxyClient::Continue() {
 void ProxyClient::Settle(Dispatcher::Result result) {
   if (link_ == nullptr) return;
   if (result == Dispatcher::Result::kClose) {
-    if (client_.output.overflowed()) ++deps_.engine.stats.output_buffer_limit_disconnections;
+    if (client_.output.overflowed()) {
+      ++deps_.engine.stats.output_buffer_limit_disconnections;
+      ReportPastLimit(deps_.engine, client_,
+                      "the limit of a relayed reply (client-output-buffer-limit, "
+                      "maxmemory-clients, or 768 MiB)");
+    }
     return Close(client_, /*after_replies=*/false);
   }
   if (client_.single.relayed()) {

@@ -7,6 +7,7 @@
 #include "node/cluster/single/after_delivery.h"
 #include "node/cluster/single/named_numbers.h"
 #include "node/engine/access_control.h"
+#include "node/engine/client_limit.h"
 #include "node/engine/request_place.h"
 #include "node/stats/time_units.h"
 #include "slots/redirect.h"
@@ -217,7 +218,11 @@ void RequestRelay::Advance(RelayedClient& relayed) {
                           " does not answer; use a node's ordinary port"));
     return Schedule(relayed);
   }
-  if (!request->waits_for_key && relayed.waited_ms() > GiveUpMillis()) return relayed.Abort();
+  if (!request->waits_for_key && relayed.waited_ms() > GiveUpMillis()) {
+    ReportPastLimit(engine_, relayed.client(),
+                    StrCat("the longest wait for a database's node, ", GiveUpMillis(), " ms"));
+    return relayed.Abort();
+  }
   if (HasTimedOut(*request, engine_.now_ms)) return relayed.TimeOut();
   if (request->role == Role::kFlushAll) {
     if (!SplitFlush(relayed)) return RetryLater(relayed);

@@ -14,6 +14,7 @@ cc_folder(
         "//node/keyspace",
         "//node/registry",
         "//node/resp",
+        "//node/snapshot",
         "//node/stats",
         "//node/tls",
         "//node/types",

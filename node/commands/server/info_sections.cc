@@ -222,6 +222,7 @@ void InfoMemory(const InfoSource& source, InfoText& text) {
   text.Add("mem_not_counted_for_evict", report.uncounted);
   text.Add("mem_replication_backlog", report.backlog);
   text.Add("mem_total_replication_buffers", report.backlog + report.replicas);
+  text.Add("mem_snapshot_buffers", report.snapshot_buffers);
   text.Add("mem_clients_slaves", report.replicas);
   text.Add("mem_clients_normal", report.clients);
   text.Add("mem_cluster_links", 0);
@@ -305,6 +306,7 @@ void InfoPersistence(const InfoSource& source, InfoText& text) {
   const ModulesReport* modules = source.family.modules;
   text.Add("module_fork_in_progress", modules != nullptr && modules->has_child());
   text.Add("module_fork_last_cow_size", 0);
+  text.Add("snapshot_spilled_bytes", source.family.snapshot_buffers.spilled_bytes());
   if (source.family.write_backup_info != nullptr) source.family.write_backup_info(text);
 }
 

@@ -127,8 +127,8 @@ void InfoStats(const InfoSource& source, InfoText& text) {
   text.Add("pubsub_channels", messages.pubsub.names(ChannelKind::kChannel));
   text.Add("pubsub_patterns", messages.pubsub.names(ChannelKind::kPattern));
   text.Add("pubsubshard_channels", messages.pubsub.names(ChannelKind::kShard));
-  text.Add("latest_fork_usec", 0);
-  text.Add("total_forks", 0);
+  text.Add("latest_fork_usec", stats.latest_fork_micros);
+  text.Add("total_forks", stats.forks);
   text.Add("migrate_cached_sockets", stats.migrate_cached_sockets);
   text.Add("slave_expires_tracked_keys", 0);
   const int64_t defrag_ms = stats.defrag.current_ms(source.engine.now_ms);

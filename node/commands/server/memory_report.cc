@@ -27,6 +27,7 @@ MemoryReport MeasureMemory(Engine& engine, const ServerFamily& family) {
   }
   report.clients = MeasureClients(engine, family.clients).memory_bytes;
   report.aof_buffer = family.persistence.StatusOfAof().buffered_bytes;
+  report.snapshot_buffers = family.snapshot_buffers.bytes();
   if (family.scripts != nullptr) {
     const ScriptUsage scripts = family.scripts->Measure();
     report.scripts = scripts.eval_cache_bytes;

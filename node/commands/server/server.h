@@ -24,6 +24,7 @@
 #include "node/engine/client_limit.h"
 #include "node/engine/memory_limit.h"
 #include "node/registry/command_spec.h"
+#include "node/snapshot/buffer_account.h"
 #include "node/stats/hot_keys.h"
 #include "node/stats/latency_monitor.h"
 #include "node/stats/log.h"
@@ -129,6 +130,7 @@ struct ServerFamily {
   BusFaults* bus_faults = nullptr;             // For DEBUG; null outside cluster mode.
   SharedChanges* shared = nullptr;             // Null outside cluster mode.
   std::function<void(InfoText&)> write_backup_info = nullptr;  // Null: there are no backups.
+  BufferAccount snapshot_buffers = {};
   std::unique_ptr<HotKeys> hot_keys = {};  // What HOTKEYS has found; null: it was not asked.
   EventClasses event_classes = {};
   mutable MemorySampler allocator = {};

@@ -1,5 +1,9 @@
 #include "node/cluster/migration/testing/move_world.h"
 
+#include <unistd.h>
+
+#include <thread>
+
 #include "absl/strings/str_split.h"
 #include "node/commands/generic/generic.h"
 #include "node/commands/hashes/hashes.h"
@@ -19,7 +23,7 @@ namespace slotmesh::node {
 namespace {
 
 // Values of a few elements are big ones, of some parts, then.
-constexpr PartSizes kSmallParts = {.big_effort = 4, .big_string_bytes = 20, .part_bytes = 40};
+constexpr PartSizes kSmallParts = {.big_weight = 1000, .big_string_bytes = 20, .part_bytes = 40};
 constexpr char kSmallForms[] =
     "hash-max-listpack-entries 2\nset-max-listpack-entries 2\nset-max-intset-entries 2\n"
     "zset-max-listpack-entries 2\nlist-max-listpack-size 2\nstream-node-max-entries 2\n";
@@ -124,15 +128,12 @@ MoveNode::MoveNode(FakeControl& control, FakeControlLink& link, uint64_t hash_se
       engine_(OptionsOf(hash_seed)),
       transactions_{engine_.dispatcher()},
       state(link, engine_.engine()),
-      snapshots(engine_.engine().keyspace, engine_.engine().journal),
+      snapshots(engine_.engine().keyspace, engine_.engine().journal,
+                {.limits = [this] { return snapshot_limits; },
+                 .fork = [this](std::string_view) { return ++forks, fork(); }}),
       staged(engine_.engine(), log, &reclaimer_) {
   engine().role = &role;
   keyspace().set_reclaimer(&reclaimer_);
-  engine().big_values = &snapshots;
-  snapshots.set_on_released([this] {
-    engine().parking.Release(
-        [](const ParkingLot::Place& place) { return place.reason == ParkReason::kSavedValue; });
-  });
   link_.OnPicture([this] { state.Refresh(); });
   manager = std::make_unique<MigrationManager>(MigrationManager::Parts{
       .engine = engine(),
@@ -143,7 +144,11 @@ MoveNode::MoveNode(FakeControl& control, FakeControlLink& link, uint64_t hash_se
       .staged = staged,
       .log = log,
       .reclaimer = &reclaimer_,
-      .post = [this](std::function<void()> task) { link_.Post(std::move(task)); },
+      // The link is not thread-safe, so the next tick stands in for a child's wake-up.
+      .post =
+          [this, own = std::this_thread::get_id()](std::function<void()> task) {
+            if (std::this_thread::get_id() == own) link_.Post(std::move(task));
+          },
       .is_durable = [this](uint64_t offset) { return is_durable == nullptr || is_durable(offset); },
       .part_sizes = kSmallParts,
       .durability_lag_max = 2000});

@@ -119,6 +119,8 @@ class MoveNode {
  public:
   ClusterState state;
   RoutingRole role{state};
+  SnapshotLimits snapshot_limits;
+  int forks = 0;
   Snapshots snapshots;
   MigrationHistory history;
   MemoryLog log;

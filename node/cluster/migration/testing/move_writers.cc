@@ -1,6 +1,7 @@
 #include "node/cluster/migration/testing/move_writers.h"
 
 #include <optional>
+#include <thread>
 #include <utility>
 
 #include "gtest/gtest.h"
@@ -61,6 +62,13 @@ void MoveUnderWrites(MoveWorld& world, MoveWriters& writers, const slots::SlotSe
   bool moved = false;
   for (int step = 0; step < kStepsMax && !moved; ++step) {
     Happen(world, writers);
+    // A child takes real time, which must not use up the steps.
+    const ChangeGuard* const guard = source.keyspace().change_guard();
+    while (step % 256 == 0 && guard != nullptr && guard->SharesEntries()) {
+      world.Tick();
+      world.control().RunOne();
+      std::this_thread::yield();
+    }
     if (!source.state.fenced().empty() && !at_fence) at_fence = source.ContentOf(slots);
     moved = target.state.IsMine(*slots.First());
     ASSERT_TRUE(moved || target.keyspace().size() == 0);

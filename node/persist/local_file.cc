@@ -1,4 +1,4 @@
-#include "node/backup/local_file.h"
+#include "node/persist/local_file.h"
 
 #include <fcntl.h>
 #include <sys/statvfs.h>
@@ -15,7 +15,7 @@ namespace slotmesh::node {
 namespace {
 
 constexpr uint64_t kRoomCheckBytes = 1 << 20;
-// Backups leave this share of the disk free, up to kReserveBytesMax.
+// These files leave this share of the disk free, up to kReserveBytesMax.
 constexpr uint64_t kReserveShare = 20;
 constexpr uint64_t kReserveBytesMax = 1 << 30;
 constexpr off_t kReadAheadBytes = 4 << 20;
@@ -43,18 +43,21 @@ absl::Status LocalFile::Error(std::string_view action) const {
       StrCat("cannot ", action, " a file in ", folder_, ": ", std::strerror(errno)));
 }
 
-absl::Status LocalFile::CheckRoom() const {
+uint64_t LocalFile::Room() const {
   struct statvfs disk {};
-  if (fstatvfs(descriptor_, &disk) != 0) return absl::OkStatus();
+  if (fstatvfs(descriptor_, &disk) != 0) return UINT64_MAX;
+  // Some file systems report no size.
+  if (disk.f_blocks == 0) return UINT64_MAX;
   const uint64_t reserve =
       std::min(disk.f_blocks * disk.f_frsize / kReserveShare, kReserveBytesMax);
-  if (disk.f_bavail * disk.f_frsize >= reserve) return absl::OkStatus();
-  return absl::ResourceExhaustedError(StrCat("the disk of ", folder_, " is nearly full"));
+  return std::max(disk.f_bavail * disk.f_frsize, reserve) - reserve;
 }
 
 absl::Status LocalFile::Append(std::string_view bytes) {
   if (size_ >= room_checked_until_) {
-    if (absl::Status room = CheckRoom(); !room.ok()) return room;
+    if (Room() == 0) {
+      return absl::ResourceExhaustedError(StrCat("the disk of ", folder_, " is nearly full"));
+    }
     room_checked_until_ = size_ + kRoomCheckBytes;
   }
   while (!bytes.empty()) {
@@ -65,6 +68,10 @@ absl::Status LocalFile::Append(std::string_view bytes) {
     size_ += static_cast<uint64_t>(written);
   }
   return absl::OkStatus();
+}
+
+void LocalFile::DiscardBefore(uint64_t end) const {
+  fallocate(descriptor_, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, 0, static_cast<off_t>(end));
 }
 
 absl::Status LocalFile::Sync() const {

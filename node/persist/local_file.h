@@ -1,9 +1,9 @@
-// A file in the node's directory that a backup needs for a while.
+// A file in the node's directory that a backup or a replica needs for a while.
 //
 // Writes fail before they fill the disk, which the RDB and append-only files need. One thread may
 // append while others read.
-#ifndef SLOTMESH_NODE_BACKUP_LOCAL_FILE_H_
-#define SLOTMESH_NODE_BACKUP_LOCAL_FILE_H_
+#ifndef SLOTMESH_NODE_PERSIST_LOCAL_FILE_H_
+#define SLOTMESH_NODE_PERSIST_LOCAL_FILE_H_
 
 #include <atomic>
 #include <cstddef>
@@ -34,9 +34,12 @@ class LocalFile {
   uint64_t size() const { return size_; }
   // Also makes the system read ahead. REQUIRES: the bytes lie within size().
   absl::StatusOr<std::string> Read(uint64_t offset, size_t bytes) const;
+  // Frees the disk space of the bytes before `end`, if the file system can.
+  void DiscardBefore(uint64_t end) const;
+  // The free bytes of the disk, beyond those that such files leave alone.
+  uint64_t Room() const;
 
  private:
-  absl::Status CheckRoom() const;
   absl::Status Error(std::string_view action) const;
 
   const int descriptor_;
@@ -47,4 +50,4 @@ class LocalFile {
 
 }  // namespace slotmesh::node
 
-#endif  // SLOTMESH_NODE_BACKUP_LOCAL_FILE_H_
+#endif  // SLOTMESH_NODE_PERSIST_LOCAL_FILE_H_
