@@ -1,5 +1,6 @@
 #include "node/process/process_title.h"
 
+#include <cstdlib>
 #include <cstring>
 #include <string>
 
@@ -33,6 +34,7 @@ TEST(ProcessTitleTest, ATitleTakesTheRoomOfArgumentsAndEnvironmentAndNoMore) {
   title.Set("short");
   EXPECT_EQ(memory.substr(0, 21), "short" + std::string(15, '\0') + "b");
   EXPECT_STREQ(environment[1], "B=2");
+  for (char* copy : environment) std::free(copy);  // A real environment keeps them for good.
 }
 
 }  // namespace
