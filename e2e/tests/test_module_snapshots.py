@@ -134,7 +134,8 @@ class ModuleSnapshotsTest(E2eTest):
         primary.expect_crash_report()
         primary.call("blobs.fault", "abort")
         replica.call("REPLICAOF", primary.host, primary.port)
-        wait_until(lambda: "the child process" in primary.process.log(), 20, "the copy has failed")
+        wait_until(lambda: "the snapshot's child process" in primary.process.log(), 20,
+                   "the copy has failed")
         primary.call("blobs.fault", "none")
         wait_until(lambda: contents(replica) == before, 30, "the replica has the values")
 
