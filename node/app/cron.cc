@@ -126,7 +126,7 @@ void Cron::RefreshMemory() {
 }
 
 uint64_t Cron::ExpireFields(int database, std::string_view key) {
-  // What is left is met again by the sweep's next round.
+  // The sweep's next round removes the due fields that this call leaves.
   bool done;
   return ExpireFieldsOf(engine_, database, key,
                         {.fields_max = kExpiryFieldsPerKey, .buckets_max = kExpiryBucketsPerKey},
@@ -178,11 +178,12 @@ void Cron::ExpirySlice() {
     engine_.latency_monitor->Add("expire-cycle", engine_.now_ms / 1000, micros / 1000);
   }
   if (removed < pace.worthwhile || expiry_budget_micros_ <= 0) return;
-  expiry_slices_.ResumeAt(begin + micros * kNanosPerMicro);
   expiry_posted_ = true;
-  boost::asio::post(io_, [this] {
+  boost::asio::post(io_, [this, due_ns = begin + micros * kNanosPerMicro] {
     expiry_posted_ = false;
-    if (!stopped_ && active_expiry_ && MayExpire()) ExpirySlice();
+    if (stopped_ || !active_expiry_ || !MayExpire()) return;
+    expiry_slices_.ResumeAt(due_ns);
+    ExpirySlice();
   });
 }
 

@@ -14,7 +14,7 @@ constexpr size_t kArrivedAtOnceMax = 17 * 1024;
 constexpr int kSilentReadsMax = 16;
 // Of clear text, before the socket has to take what became of it.
 constexpr size_t kEncryptedAtOnceMax = 256 * 1024;
-// Of clear text in one call. It is the size to which Linux lets a socket's buffer grow by default.
+// One send encrypts at most this many bytes, the default limit of a socket's buffer in Linux.
 constexpr size_t kEncryptedInCallMax = 4 << 20;
 
 }  // namespace

@@ -107,6 +107,8 @@ class SpillQueue::Store {
       if (!stopped_ && (std::exchange(awaited_, false) || !status_.ok())) on_ready_();
     }
     lock.unlock();
+    // A forked child may have the file open too, so closing it would free no space.
+    if (file_ != nullptr) file_->DiscardBefore(file_->size());
     file_.reset();
   }
 

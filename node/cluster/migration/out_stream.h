@@ -42,7 +42,7 @@ class OutStream {
   uint64_t lag() const { return end_ - acknowledged_; }
   // Of that, what writes of clients brought; to a chunk, so that it may be more.
   uint64_t live_lag() const { return live_end_ - live_acknowledged_; }
-  // Of the unsent chunks. With its terminator, a full one falls into the next size class.
+  // The memory of the unsent chunks. A string's terminator puts each into the next size class.
   uint64_t memory_bytes() const { return chunks_.size() * RoundToSizeClass(kStreamChunkBytes + 1); }
   // The walk may add to it: what it adds can be sent about at once.
   bool has_room() const { return lag() < live_lag() + kStreamWindowBytes; }
