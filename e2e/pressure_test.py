@@ -6,7 +6,7 @@ import unittest
 
 from benchmark.pressure.cases import DIMENSIONS, Case, select
 from benchmark.pressure.pairwise import covering
-from benchmark.pressure.verdicts import Measure, Outcome, Verdict, compare, judge
+from benchmark.pressure.verdicts import Measure, Outcome, Verdict, compare, judge, summary
 
 CASE = Case("plain", "save", "tiny")
 
@@ -46,6 +46,12 @@ class VerdictsTest(unittest.TestCase):
         case = Case("strict", "save", "tiny", safety="synced", fixed_tail_goal=True)
         self.assertIs(judge(case, Measure.LOST, 1, 5), Verdict.BEHIND)
         self.assertIs(judge(case, Measure.TAIL, 11, 50), Verdict.BEHIND)
+
+    def test_one_bad_round_counts_for_harm_but_not_for_a_wait(self) -> None:
+        good = Outcome({Measure.EVICTED: 0, Measure.TAIL: 1})
+        bad = Outcome({Measure.EVICTED: 5, Measure.TAIL: 99}, failure="late")
+        self.assertEqual(summary([good, bad, good]),
+                         Outcome({Measure.EVICTED: 5, Measure.TAIL: 1}, failure="late"))
 
     def test_an_unfinished_event_is_a_finding(self) -> None:
         self.assertEqual(compare(CASE, Outcome(failure="late"), Outcome())[1], ["unfinished: late"])

@@ -92,6 +92,25 @@ class ModelTest(BackupTest):
         self.check_moments(writer, begin, seconds_of(self.checkpoint()))
         self.assertEqual(self.verify("--deep")["faults"], [])
 
+    def test_a_moment_within_a_slow_failover_has_all_earlier_writes(self):
+        node, replica = self.standalone({"backup-target": self.target}), self.standalone()
+        self.adopt(node).await_field("persistence", "backup_state", "recording")
+        replica.call("REPLICAOF", node.host, node.port)
+        replica.await_link()
+        with node.connect() as connection:
+            self.assertEqual(connection.pipeline([("SET", "key", 1), ("WAIT", 1, 0)]), ["OK", 1])
+            self.checkpoint()
+            replica.process.pause()
+            self.assertEqual(connection.pipeline([("SET", "key", 2), ("FAILOVER",)]), ["OK"] * 2)
+        moment = time.time() + 0.05
+        wait_until(lambda: time.time() > moment + 0.05, 1, "the moment has passed")
+        node.call("FAILOVER", "ABORT")
+        replica.process.resume()
+        self.checkpoint()
+        alone = self.standalone()
+        self.restore(alone, "--at", moment_text(moment), "--without-config")
+        self.assertEqual(alone.call("GET", "key"), b"2")
+
     def test_a_server_restarts_without_a_gap(self):
         node = self.standalone({"appendonly": "yes", "appendfsync": "always",
                                 "backup-target": self.target})

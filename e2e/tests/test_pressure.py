@@ -6,6 +6,7 @@ The tests count bytes, keys and replies, so the machine's speed does not change 
 
 import contextlib
 import itertools
+import os
 import pathlib
 import random
 import re
@@ -16,6 +17,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from harness.cluster import Cluster
 from harness.node import Node
+from harness.preloads import build_preload
 from harness.pressure import (
     MB,
     Harm,
@@ -199,6 +201,24 @@ class FullMemoryTest(PressureTest):
         wait_until(lambda: source.call("DBSIZE") + target.call("DBSIZE") == keys, SECONDS,
                    "each key is on one node")
 
+    @slotmesh_only("a peer serves nobody during MIGRATE")
+    @cases(*POLICIES)
+    def test_migrating_a_big_key_takes_no_room(self, case: str) -> None:
+        source, target = self.standalone(), self.standalone()
+        fill(source, 2000)
+        source.call("SET", BIG, random.randbytes(30 * MB))
+        limit_memory(source, self.POLICIES[case], MB)
+        with source.connect() as mover:
+            target.process.pause()
+            mover.send("MIGRATE", target.host, target.port, BIG, 0, 600_000, "COPY")
+            wait_until(lambda: used_memory(source) > 60 * MB or harm_to(source) != Harm(), SECONDS,
+                       "the value is on its way")
+            fill(source, 100)
+            target.process.resume()
+            self.assertEqual(mover.read(), "OK")
+        fill(source, 100)  # The connection to the target is still open.
+        self.assertEqual(harm_to(source), Harm())
+
     @cases(*POLICIES)
     def test_a_save_of_a_full_cache_takes_no_room(self, case: str) -> None:
         node = self.standalone({"rdb-key-save-delay": 100})
@@ -224,6 +244,56 @@ class FullMemoryTest(PressureTest):
         self.assertEqual(harm_to(node), Harm())
         node.call("DEBUG", "RELOAD", "NOSAVE")
         self.assertEqual(node.info("keyspace")["db1"], keys["db1"])
+
+
+@expand_cases
+class HangingDiskTest(PressureTest):
+    def node_on_own_disk(self, options: Options) -> Node:
+        node = self.standalone(options)
+        node.stop()
+        self.disk = pathlib.Path(node.folder, "disk")
+        self.disk.mkdir()
+        node.environment = {**os.environ, "FAILING_DISK": str(self.disk),
+                            "LD_PRELOAD": build_preload("failing_disk", node.folder)}
+        node.start()
+        return node
+
+    @contextlib.contextmanager
+    def hanging_sync(self, cause: Callable[[], object]) -> Iterator[None]:
+        (self.disk / "hang").touch()
+        try:
+            cause()
+            wait_until((self.disk / "hanging").exists, SECONDS, "a sync hangs")
+            yield
+        finally:
+            (self.disk / "hang").unlink()
+
+    @not_sanitized("the allocator has no counters")
+    @cases(*FullMemoryTest.POLICIES)
+    def test_writes_that_wait_for_the_aof_take_no_room(self, case: str) -> None:
+        node = self.node_on_own_disk({"appendonly": "yes", "auto-aof-rewrite-percentage": 0})
+        fill(node, 5000)
+        limit_memory(node, FullMemoryTest.POLICIES[case], 3 * MB)
+        with self.hanging_sync(lambda: node.call("SET", "key", 1)):
+            fill(node, 5000)
+        node.await_field("persistence", "aof_buffer_length", "0")
+        self.assertEqual(harm_to(node), Harm())
+        digest = node.call("DEBUG", "DIGEST")
+        node.kill()
+        node.start()
+        self.assertEqual(node.call("DEBUG", "DIGEST"), digest)
+
+    @slotmesh_only("Redis lacks BGSAVE CANCEL")
+    def test_a_cancelled_save_holds_up_nobody_and_spares_its_successor(self) -> None:
+        node = self.node_on_own_disk({})
+        with self.hanging_sync(lambda: node.call("BGSAVE")):
+            node.call("BGSAVE", "CANCEL")
+            self.assertEqual(list(pathlib.Path(node.folder).glob("*.rdb")), [])
+            node.call("SET", "key", "later")
+            saved = begin_save(node)
+        wait_until(saved, SECONDS, "the second save has ended")
+        node.call("DEBUG", "RELOAD", "NOSAVE")
+        self.assertEqual(node.call("GET", "key"), b"later")
 
 
 class BigValueTest(PressureTest):
@@ -263,6 +333,33 @@ class BigValueTest(PressureTest):
         node.kill()
         node.start()
         self.assertEqual(node.call("DEBUG", "DIGEST"), digest)
+
+    @slotmesh_only("the log's wording")
+    def test_a_child_saves_a_huge_element_and_its_memory_is_shown(self) -> None:
+        node = self.standalone({"rdb-key-save-delay": 10**9})
+        node.call("HSET", BIG, "field", random.randbytes(20 * MB))
+        keys = 400
+        send_all(node, [("SELECT", 1),
+                        *(("SET", i, random.randbytes(100_000)) for i in range(keys))])
+        digest = node.call("DEBUG", "DIGEST")
+        saved = begin_save(node)
+        wait_until(lambda: "in small parts" in node.process.log(), SECONDS, "the save forks")
+        send_all(node, [("SELECT", 1), *(("SETRANGE", i, 0, bytes(100_000)) for i in range(keys))])
+        wait_until(lambda: int(node.info("persistence")["current_cow_size"]) > 20 * MB, SECONDS,
+                   "INFO shows the copied pages")
+        node.call("CONFIG", "SET", "rdb-key-save-delay", 0)
+        wait_until(saved, SECONDS, "the save has ended")
+        info = node.info("persistence")
+        self.assertEqual(info["current_cow_size"], "0")
+        self.assertGreater(int(info["rdb_last_cow_size"]), 20 * MB)
+        node.call("DEBUG", "RELOAD", "NOSAVE")
+        self.assertEqual(node.call("DEBUG", "DIGEST"), digest)
+
+    def test_a_reload_works_during_a_save(self) -> None:
+        node = self.standalone({"rdb-key-save-delay": 100_000})
+        fill(node, 10)
+        send_all(node, [("BGSAVE",), ("SET", "later", 1), ("DEBUG", "RELOAD")])
+        self.assertEqual(node.call("DBSIZE"), 11)
 
     def test_a_write_does_not_wait_for_a_full_sync(self) -> None:
         primary, replica = self.standalone(), self.standalone()
@@ -380,6 +477,15 @@ class OutputLimitTest(PressureTest):
             subscriber.call("CLIENT", "SETNAME", "sleeper")
             subscriber.call("SUBSCRIBE", "news")
             self.assert_dropped_and_logged(node, ("PUBLISH", "news", bytes(100_000)), "sleeper")
+
+    @slotmesh_only("a peer logs nothing")
+    def test_the_log_names_maxclients(self) -> None:
+        node = self.standalone()
+        with node.connect() as only:
+            only.call("CONFIG", "SET", "maxclients", 1)
+            with node.connect():
+                wait_until(lambda: "its maxclients of 1." in node.process.log(), SECONDS,
+                           "the refusal is logged")
 
 
 @not_sanitized("the allocator has no counters")

@@ -40,7 +40,7 @@ void LogConnectionFaults(Server& server, const Replicas& replicas, Log& log) {
                       ", because the clients have passed maxmemory-clients"));
   });
   server.set_on_accept_failure([&log](const std::string& why) {
-    log.Warning(StrCat("Accepting client connection: ", why, ". New clients wait for a retry."));
+    log.Warning(StrCat("Accepting client connection: ", why, "."));
   });
   server.hooks().on_tls_failure = [&log](const Client& client, const std::string& why) {
     log.Warning(StrCat("Error accepting a client connection: ", why, " ", AddressesOf(client)));

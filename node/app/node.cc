@@ -252,8 +252,9 @@ void Node::Parts::SetLimits() {
   memory_limit.FollowSettings(env.settings);
   // What goes by itself, and would only be more if keys were evicted for it.
   memory_limit.AddUncounted([this] { return replication.replicas_bytes(); });
-  memory_limit.AddUncounted([this] { return aof_files.Status().buffered_bytes; });
+  memory_limit.AddUncounted([this] { return aof_files.Status().buffer_memory_bytes; });
   memory_limit.AddUncounted([this] { return backups.buffer_bytes(); });
+  memory_limit.AddUncounted([this] { return migrator.buffer_bytes(); });
   memory_limit.AddUncounted(
       [this] { return snapshots.buffers().ExemptBytes([this] { gauge.Refresh(); }); });
   memory_limit.set_pending_frees([this] { return reclaimer.pending(); });

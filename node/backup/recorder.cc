@@ -85,6 +85,12 @@ void Recorder::MarkWrites() {
     PutMark(/*announces_state=*/false);
 }
 
+bool Recorder::BeforeHandOver() {
+  const bool unmarked = leads_ && engine_.journal.data_offset() > mark_end_;
+  if (unmarked) PutMark(/*announces_state=*/false);
+  return unmarked;
+}
+
 void Recorder::PutMark(bool announces_state) {
   // A restore finds the moment before a new state by its time, and a run by its first mark's.
   mark_.ms = mark_.ms < mark_.run.start_ms

@@ -83,6 +83,7 @@ class Recorder final : private StreamTap {
   // StreamTap.
   uint64_t needs_from() const override { return spooled_.value_or(backlog().end()); }
   void OnBreak() override;
+  bool BeforeHandOver() override;
   void OnMark(std::string_view text) override;
 
   const Backlog& backlog() const { return env_.replication.replicas().backlog(); }

@@ -152,6 +152,6 @@ shutdown-on-sigint: &shutdown
 shutdown-on-sigterm: *shutdown
 user: {values: a name and its ACL rules; one line for each user}
 replica-full-sync-buffer-limit:
-  meaning: >-
-    On a primary, the most writes that spill to disk for a replica in a full sync. `0` means 1 GiB
-    or the memory in use, whichever is more.
+  values: >-
+    bytes that a primary may spill to disk for a replica in a full sync; `0` means 1 GiB or the
+    memory in use, whichever is more

@@ -25,6 +25,8 @@ class SliceBudget {
   }
   // The job has work left, and waits only for the engine from this time on.
   void ResumeAt(int64_t due_ns) { due_ns_ = due_ns; }
+  // The job waits for something other than the engine, so its next slice is a usual one.
+  void Pause() { due_ns_ = kNever; }
 
  private:
   static constexpr int64_t kNever = INT64_MAX;

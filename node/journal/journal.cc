@@ -55,10 +55,11 @@ void Journal::AppendActive(const Effect& effect) {
   }
   pending_.push_back({effect.database, effect.slot, effect.origin, audience_,
                       pending_lengths_.size(), effect.argv.size()});
-  for (const std::string_view arg : effect.argv) {
-    pending_lengths_.push_back(arg.size());
-    pending_bytes_ += arg;
-  }
+  size_t bytes = pending_bytes_.size();
+  for (const std::string_view arg : effect.argv) bytes += pending_lengths_.emplace_back(arg.size());
+  // An option behind a big value would otherwise double and copy the buffer.
+  if (bytes > pending_bytes_.capacity()) pending_bytes_.reserve(bytes);
+  for (const std::string_view arg : effect.argv) pending_bytes_ += arg;
 }
 
 void Journal::EndUnit() {

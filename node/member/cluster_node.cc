@@ -258,7 +258,13 @@ void ClusterNode::StartForwarders() {
           .post =
               [this](std::function<void()> task) { boost::asio::post(env_.io, std::move(task)); },
           .on_lost = std::bind_front(&ClusterNode::OnFramesLost, this),
-          .on_backlog = [this] { ScheduleFastTick(); }},
+          .on_backlog = [this] { ScheduleFastTick(); },
+          .on_overflow =
+              [this](const slots::NodeId& to) {
+                env_.log.Warning(StrCat("Dropping messages to node ", to.ToHex(), ", because ",
+                                        PeerFrames::Limits().waiting_bytes,
+                                        " bytes already wait for it."));
+              }},
       PeerFrames::Limits());
   module_view_ = std::make_unique<ModuleCluster>(*state_, env_.engine, env_.settings,
                                                  std::bind_front(&ClusterNode::Send, this));

@@ -74,11 +74,16 @@ class Link : public std::enable_shared_from_this<Link> {
     });
   }
   void Send(std::string bytes) {
-    waiting_ += bytes;
+    if (waiting_.empty()) {
+      waiting_ = std::move(bytes);
+    } else {
+      waiting_ += bytes;
+    }
     if (!writing_) Write();
   }
   void SetReading(bool on) {
     paused_ = !on;
+    if (paused_) budget_.Pause();
     if (connected_) Read();
   }
   void EndSending() {
@@ -202,15 +207,16 @@ class Link : public std::enable_shared_from_this<Link> {
     if (tls_->state() == TlsSession::State::kFailed) Closed();
   }
 
-  // What is to be sent next, if there is anything.
+  // Takes what is to be sent next. It swaps, because assigning a short string would keep the memory
+  // of a long one.
   void FillOutput() {
     writing_at_ = 0;
     if (tls_ == nullptr) {
-      output_ = std::exchange(waiting_, std::string());
+      std::exchange(waiting_, std::string()).swap(output_);
       return;
     }
     if (clear_at_ == clear_.size()) {
-      clear_ = std::exchange(waiting_, std::string());
+      std::exchange(waiting_, std::string()).swap(clear_);
       clear_at_ = 0;
     }
     const std::string_view next =
@@ -219,7 +225,7 @@ class Link : public std::enable_shared_from_this<Link> {
       encrypted_ = next.size();
       clear_at_ += next.size();
     }
-    output_ = std::exchange(tls_->output(), std::string());
+    std::exchange(tls_->output(), std::string()).swap(output_);
   }
 
   void Write() {

@@ -42,7 +42,10 @@ Server::Server(boost::asio::io_context& io, Engine& engine, Dispatcher& dispatch
       listeners_(
           io, loops_.own().poller(), engine.config,
           {.on_client = [this](int descriptor, Entrance entrance) { Admit(descriptor, entrance); },
-           .on_failure = [this](const std::string& why) { NoteAcceptFailure(why); }}),
+           .on_failure =
+               [this](const std::string& why) {
+                 NoteAcceptFailure(why + ". New clients wait for a retry");
+               }}),
       run_queue_(engine) {}
 
 Server::~Server() { Stop(); }
@@ -87,6 +90,11 @@ void Server::Admit(int descriptor, Entrance entrance) {
   const std::string_view refusal = addresses ? ReasonToRefuse(addresses->loopback) : "";
   if (!refusal.empty()) ++engine().stats.connections_rejected;
   if (!refusal.empty() && !tls) SendRefusal(descriptor, refusal);
+  if (refusal == errors::kMaxClients) {
+    NoteAcceptFailure(
+        StrCat("refused ", addresses->unix_socket ? config.unixsocket : addresses->remote,
+               ", because the node has reached its maxclients of ", config.maxclients));
+  }
   // A refused TLS client learns the reason after its handshake, unless the node has no room for it.
   const bool stays = addresses && (refusal.empty() || (tls && refusal != errors::kMaxClients));
   std::unique_ptr<TlsSession> session = stays && tls ? tls_.Accept() : nullptr;

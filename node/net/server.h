@@ -76,7 +76,7 @@ class Server {
   // `before` runs once before the replies of a turn leave. It returns false if the writes of the
   // turn are not on disk as promised. The connections that made them are then closed.
   void set_before_replies(std::function<bool()> before) { before_replies_ = std::move(before); }
-  // `call` gets the system's reason when accept() fails, at most once in ten seconds.
+  // `call` gets the reason when accept() fails or maxclients refuses, at most once in ten seconds.
   void set_on_accept_failure(std::function<void(const std::string& why)> call) {
     on_accept_failure_ = std::move(call);
   }

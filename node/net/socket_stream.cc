@@ -16,10 +16,29 @@ constexpr int kSilentReadsMax = 16;
 constexpr size_t kEncryptedAtOnceMax = 256 * 1024;
 // One send encrypts at most this many bytes, the default limit of a socket's buffer in Linux.
 constexpr size_t kEncryptedInCallMax = 4 << 20;
+// One receive decrypts about this many bytes at most, which takes half a millisecond.
+constexpr size_t kDecryptedInCallMax = 512 << 10;
 
 }  // namespace
 
+// A big argument has room for many records, which would otherwise need a turn each.
 ssize_t SocketStream::ReceiveTls(absl::Span<char> space) {
+  const ssize_t first = ReceiveRecord(space);
+  if (first <= 0) return first;
+  auto filled = static_cast<size_t>(first);
+  const size_t room = std::min(space.size(), kDecryptedInCallMax);
+  while (filled + kArrivedAtOnceMax <= room && (!emptied_ || has_unread())) {
+    const ssize_t more = ReceiveRecord(space.subspan(filled));
+    if (more <= 0) {
+      emptied_ = false;  // The next call meets the same end or error.
+      break;
+    }
+    filled += static_cast<size_t>(more);
+  }
+  return static_cast<ssize_t>(filled);
+}
+
+ssize_t SocketStream::ReceiveRecord(absl::Span<char> space) {
   emptied_ = false;  // Records that the session still holds say nothing about the socket.
   for (int reads = 0; reads < kSilentReadsMax; ++reads) {
     const size_t bytes = tls_->Read(space);

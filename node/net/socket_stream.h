@@ -56,6 +56,7 @@ class SocketStream {
 
  private:
   ssize_t ReceiveTls(absl::Span<char> space);
+  ssize_t ReceiveRecord(absl::Span<char> space);
   ssize_t SendTls(absl::Span<iovec> pieces);
   bool FlushTls();
 

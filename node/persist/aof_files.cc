@@ -377,6 +377,7 @@ void AofFiles::EndRewrite(const absl::Status& status) {
   last_rewrite_ok_ = status.ok();
   // None if not even the file could be created.
   last_rewrite_s_ = rewriting_ == nullptr ? 0 : rewriting_->save->seconds();
+  last_cow_bytes_ = rewriting_ == nullptr ? 0 : rewriting_->save->cow_bytes();
   rewriting_.reset();
   if (status.ok()) {
     ++rewrites_;
@@ -442,8 +443,10 @@ AofStatus AofFiles::Status() const {
       .base_bytes = base_bytes_,
       .bytes = base_bytes_ + old_bytes_ + log_.size(),
       .buffered_bytes = log_.buffered(),
+      .buffer_memory_bytes = log_.memory_bytes(),
       .syncing = log_.syncing(),
-      .syncs_awaited = log_.syncs_awaited()};
+      .syncs_awaited = log_.syncs_awaited(),
+      .last_cow_bytes = last_cow_bytes_};
   if (rewriting_ != nullptr) status.current_rewrite_seconds = rewriting_->save->seconds();
   return status;
 }

@@ -139,6 +139,7 @@ class AofFiles {
   uint64_t old_bytes_ = 0;   // Of increments before the one that is written.
   bool last_rewrite_ok_ = true;
   int64_t last_rewrite_s_ = -1;
+  uint64_t last_cow_bytes_ = 0;
   int64_t last_failure_ms_ = 0;
   uint64_t rewrites_ = 0;
   uint64_t failures_in_a_row_ = 0;

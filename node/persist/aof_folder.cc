@@ -136,6 +136,7 @@ void AofFolder::EndAttempt() const {
   const std::string path = announcement_path();
   const absl::StatusOr<MappedFile> file = MappedFile::Open(path);
   if (!file.ok()) return;
+  (void)unlink(temporary_base_path().c_str());
   const absl::StatusOr<AofManifest> announced = AofManifest::Parse(file->bytes());
   absl::StatusOr<AofManifest> manifest = Read();
   if (absl::IsNotFound(manifest.status())) manifest = AofManifest();

@@ -84,6 +84,7 @@ TEST_F(AofFolderTest, OnlyAnnouncedFilesThatNoManifestNamesGo) {
 
   ASSERT_TRUE(folder_.Announce({left, manifest.increments[0]}).ok());
   Put(left.name);
+  Put("temp-appendonly.aof.base");
   // Who knows what a manifest names that cannot be read?
   Put("appendonly.aof.manifest", "neither");
   folder_.EndAttempt();
@@ -91,6 +92,7 @@ TEST_F(AofFolderTest, OnlyAnnouncedFilesThatNoManifestNamesGo) {
   ASSERT_TRUE(folder_.Write(manifest).ok());
   folder_.EndAttempt();
   EXPECT_FALSE(Has(left.name));
+  EXPECT_FALSE(Has("temp-appendonly.aof.base"));
   EXPECT_TRUE(Has(manifest.increments[0].name));
   EXPECT_TRUE(Has("appendonly.aof.7.incr.aof"));
 }

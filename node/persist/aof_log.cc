@@ -17,13 +17,6 @@ constexpr int64_t kPutOffMillis = 2000;
 // What the file says is summed up in pieces of that many bytes, or when so much time has passed.
 constexpr uint64_t kAofSumBytes = 64 << 10;
 constexpr int64_t kSumMillis = 1000;
-// A larger buffer is freed after use, because only its content is exempt from maxmemory.
-constexpr size_t kAofBufferKept = size_t{1} << 20;
-
-void ClearAofBuffer(std::string& buffer) {
-  buffer.clear();
-  if (buffer.capacity() > kAofBufferKept) buffer.shrink_to_fit();
-}
 
 }  // namespace
 
@@ -34,7 +27,7 @@ void AofLog::Use(std::shared_ptr<AppendFile> file) {
   file_ = std::move(file);
   if (std::exchange(spoilt_, false)) {
     status_ = absl::OkStatus();
-    ClearAofBuffer(buffer_);
+    buffer_.Clear();
   }
   noted_s_ = 0;
   sum_ = 0;
@@ -47,7 +40,7 @@ void AofLog::Stop() {
   if (file_ == nullptr) return;
   journal_.Unsubscribe(*this);
   file_.reset();
-  ClearAofBuffer(buffer_);
+  buffer_.Clear();
   spoilt_ = sync_begun_ = false;
   status_ = absl::OkStatus();
   // What comes next may be another stream, whose offsets have nothing to do with these.
@@ -59,7 +52,7 @@ void AofLog::OnUnit(const JournalUnit& unit) {
                                 [](const Effect& effect) { return effect.changes_data(); });
   if (data && unit.effects.front().origin != Origin::kAofLoad) {
     if (config_.aof_timestamp_enabled) NoteTime();
-    buffer_ += unit.resp;
+    buffer_.Append(unit.resp);
     return;
   }
   // It stands in the file already, or has no place there. The next one says its database anew.
@@ -71,7 +64,7 @@ void AofLog::NoteTime() {
   const int64_t now_s = wall_ms_() / kMillisPerSecond;
   if (now_s <= noted_s_) return;
   noted_s_ = now_s;
-  absl::StrAppend(&buffer_, "#TS:", now_s, "\r\n");
+  buffer_.Append(absl::StrCat("#TS:", now_s, "\r\n"));
 }
 
 Fsync AofLog::policy() const {
@@ -93,14 +86,17 @@ bool AofLog::MustWait(int64_t now_ms) {
 
 void AofLog::Write(int64_t now_ms) {
   if (before_write_) before_write_();
-  status_ = file_->Append(buffer_);
-  if (absl::IsDataLoss(status_)) Spoil(status_);
-  if (!status_.ok()) return;
-  if (summed_bytes_ == 0) summed_since_ms_ = now_ms;
-  sum_ = Crc64(sum_, buffer_);
-  summed_bytes_ += buffer_.size();
-  ClearAofBuffer(buffer_);
-  unsynced_ = true;
+  do {
+    const std::string_view chunk = buffer_.front();
+    status_ = file_->Append(chunk);
+    if (absl::IsDataLoss(status_)) Spoil(status_);
+    if (!status_.ok()) return;
+    if (summed_bytes_ == 0) summed_since_ms_ = now_ms;
+    sum_ = Crc64(sum_, chunk);
+    summed_bytes_ += chunk.size();
+    unsynced_ = true;
+    buffer_.PopFront();
+  } while (!buffer_.empty());
   written_offset_ = journal_.offset();
 }
 
@@ -174,7 +170,7 @@ bool AofLog::SyncAhead() {
 bool AofLog::Flush(int64_t now_ms) {
   if (file_ == nullptr) return true;
   if (!spoilt_) WriteAndSync(now_ms);
-  if (spoilt_) ClearAofBuffer(buffer_);
+  if (spoilt_) buffer_.Clear();
   const bool kept = !spoilt_ && buffer_.empty() && !unsynced_;
   return kept || policy() != Fsync::kAlways;
 }

@@ -19,6 +19,7 @@
 #include "absl/status/status.h"
 #include "node/config/config.h"
 #include "node/journal/journal.h"
+#include "node/persist/aof_buffer.h"
 #include "node/persist/append_file.h"
 
 namespace slotmesh::node {
@@ -62,6 +63,7 @@ class AofLog : public JournalSink {
   bool spoilt() const { return spoilt_; }
   uint64_t size() const { return file_ == nullptr ? 0 : file_->size(); }
   size_t buffered() const { return buffer_.size(); }
+  size_t memory_bytes() const { return on() ? buffer_.memory_bytes() : 0; }
   uint64_t syncs_awaited() const { return syncs_awaited_; }
   bool syncing() const { return sync_thread_.busy(); }
   // The journal's offset up to which all is on disk.
@@ -96,7 +98,7 @@ class AofLog : public JournalSink {
   const Config& config_;
   const std::function<int64_t()> wall_ms_;
   std::shared_ptr<AppendFile> file_;
-  std::string buffer_;
+  AofBuffer buffer_;
   std::function<void()> before_write_;
   std::function<bool()> others_write_;
   int64_t noted_s_ = 0;  // The time that the file says last.

@@ -67,6 +67,7 @@ class BackgroundSave {
   // Encoded, and written, so far.
   uint64_t keys() const { return begun() ? save_->keys() : 0; }
   uint64_t bytes_written() const { return begun() ? save_->bytes_written() : 0; }
+  uint64_t cow_bytes() const { return begun() ? save_->cow_bytes() : 0; }
 
  private:
   absl::Status Begin();

@@ -8,6 +8,7 @@
 #include <cstdio>
 #include <cstring>
 #include <filesystem>
+#include <mutex>
 #include <utility>
 
 #include "slots/strings.h"
@@ -21,7 +22,7 @@ absl::Status SystemError(std::string_view what, const std::string& path) {
   return absl::UnavailableError(StrCat(what, " ", path, ": ", std::strerror(errno)));
 }
 
-class SystemOutputFile : public OutputFile {
+class SystemOutputFile final : public OutputFile {
  public:
   SystemOutputFile(int fd, std::string path, std::string temporary, bool sync_as_it_grows)
       : fd_(fd),
@@ -29,9 +30,8 @@ class SystemOutputFile : public OutputFile {
         temporary_(std::move(temporary)),
         sync_as_it_grows_(sync_as_it_grows) {}
   ~SystemOutputFile() override {
-    if (fd_ < 0) return;
-    close(fd_);
-    unlink(temporary_.c_str());
+    Abandon();
+    if (fd_ >= 0) close(fd_);
   }
 
   absl::Status Write(std::string_view bytes) override {
@@ -52,24 +52,38 @@ class SystemOutputFile : public OutputFile {
 
   void SetHurried(bool hurried) override { hurried_ = hurried; }
 
+  // The unlink is quick, because the system frees an open file's blocks only when it is closed.
+  void Abandon() override {
+    const std::lock_guard lock(mutex_);
+    if (std::exchange(owns_temporary_, false)) unlink(temporary_.c_str());
+  }
+
   absl::Status Commit() override {
     if (fsync(fd_) != 0) return SystemError("cannot sync", temporary_);
-    const int fd = std::exchange(fd_, -1);
-    if (close(fd) != 0 || std::rename(temporary_.c_str(), path_.c_str()) != 0) {
-      const absl::Status status = SystemError("cannot give its name to", path_);
-      unlink(temporary_.c_str());
-      return status;
-    }
-    return SyncDirectoryOf(path_);
+    if (close(std::exchange(fd_, -1)) != 0) return SystemError("cannot close", temporary_);
+    const absl::Status renamed = Rename();
+    return renamed.ok() ? SyncDirectoryOf(path_) : renamed;
   }
 
  private:
+  absl::Status Rename() {
+    const std::lock_guard lock(mutex_);
+    if (!owns_temporary_) return absl::CancelledError(StrCat(temporary_, " was abandoned"));
+    if (std::rename(temporary_.c_str(), path_.c_str()) != 0) {
+      return SystemError("cannot give its name to", path_);
+    }
+    owns_temporary_ = false;
+    return absl::OkStatus();
+  }
+
   int fd_;  // -1 once committed.
   const std::string path_;
   const std::string temporary_;
   const bool sync_as_it_grows_;
   size_t unsynced_ = 0;
   std::atomic<bool> hurried_ = false;
+  std::mutex mutex_;  // Guards the member below.
+  bool owns_temporary_ = true;
 };
 
 }  // namespace

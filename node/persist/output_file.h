@@ -24,6 +24,9 @@ class OutputFile {
   // While hurried, Write should avoid waiting, because the writer's buffers grow. Any thread may
   // call this, also during a Write. It must not block.
   virtual void SetHurried(bool /*hurried*/) {}
+  // Frees the file's names for a successor, and makes Commit fail unless it has named the file.
+  // Any thread may call this, also during another call. It waits for no write or sync.
+  virtual void Abandon() {}
 };
 
 // Makes the creation, renaming or removal of `path` survive a power loss.

@@ -246,7 +246,10 @@ Persistence::Started RdbFiles::SaveInBackground() {
 void RdbFiles::EndBackground(const absl::Status& status) {
   // None if not even the file could be created.
   const std::unique_ptr<Running> running = std::move(running_);
-  if (running != nullptr) last_seconds_ = running->save->seconds();
+  if (running != nullptr) {
+    last_seconds_ = running->save->seconds();
+    last_cow_bytes_ = running->save->cow_bytes();
+  }
   if (status.ok()) {
     uint64_t& changes = env_.engine.stats.keyspace_changes;
     changes -= std::min(changes, running->changes_before);
@@ -296,6 +299,7 @@ void RdbFiles::Tick() {
 
 absl::Status RdbFiles::Reload(const ReloadOptions& options) {
   if (options.save) {
+    (void)CancelBackgroundSave();  // Its older file must not replace this one.
     const absl::Status saved = Save();
     if (!saved.ok()) return saved;
   }
@@ -327,7 +331,9 @@ PersistenceStatus RdbFiles::Status() const {
                            .last_seconds = last_seconds_,
                            .saves = saves_,
                            .keys_loaded = keys_loaded_,
-                           .keys_expired = keys_expired_};
+                           .keys_expired = keys_expired_,
+                           .cow_bytes = env_.snapshots.cow_bytes(),
+                           .last_cow_bytes = last_cow_bytes_};
   if (running_ == nullptr) return status;
   status.current_seconds = running_->save->seconds();
   status.keys_total = running_->keys_total;

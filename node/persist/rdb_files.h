@@ -118,6 +118,7 @@ class RdbFiles {
   int64_t last_try_ms_ = 0;
   bool last_background_ok_ = true;
   int64_t last_seconds_ = -1;
+  uint64_t last_cow_bytes_ = 0;
   uint64_t saves_ = 0;
   uint64_t keys_loaded_ = 0;
   uint64_t keys_expired_ = 0;

@@ -32,12 +32,20 @@ RdbOutputThread::RdbOutputThread(std::unique_ptr<OutputFile> file, Options optio
       thread_([this] { Run(); }) {}
 
 RdbOutputThread::~RdbOutputThread() {
-  {
-    const std::lock_guard lock(mutex_);
-    give_up_ = true;
-  }
-  changed_.notify_one();
+  GiveUp();
   Join();
+}
+
+void RdbOutputThread::GiveUp() {
+  const std::lock_guard lock(mutex_);
+  give_up_ = true;
+  if (file_ != nullptr) file_->Abandon();
+  changed_.notify_one();
+}
+
+void RdbOutputThread::ReportIdle() {
+  const std::lock_guard lock(mutex_);
+  if (!give_up_) on_idle_();
 }
 
 void RdbOutputThread::Append(RdbChunk chunk) {
@@ -90,7 +98,7 @@ void RdbOutputThread::Run() {
     const size_t weight = chunk->weight();
     chunk.reset();
     TakenCareOf(weight);
-    if (idle) on_idle_();
+    if (idle) ReportIdle();
     bytes_since_pause += weight;
     if (bytes_since_pause < kBytesBetweenPauses) continue;
     bytes_since_pause = 0;
@@ -98,6 +106,7 @@ void RdbOutputThread::Run() {
   }
   if (status_.ok()) status_ = WriteEnd();
   std::unique_lock lock(mutex_);
+  file_->Abandon();  // GiveUp cannot reach the file from here on.
   std::unique_ptr<OutputFile> file = std::move(file_);
   lock.unlock();
   file.reset();
@@ -105,7 +114,7 @@ void RdbOutputThread::Run() {
   ended_.store(true, std::memory_order_release);
   lock.unlock();
   room_.notify_one();
-  on_idle_();
+  ReportIdle();
 }
 
 void RdbOutputThread::TakenCareOf(size_t weight) {

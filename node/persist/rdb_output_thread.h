@@ -50,6 +50,9 @@ class RdbOutputThread {
   uint64_t surplus_bytes() const { return surplus_bytes_; }
   // The last chunk has been appended: checksum and commit.
   void Finish();
+  // Gives up an unfinished file without waiting for the disk, and ends the calls of `on_idle`. Any
+  // thread may then run the destructor, which waits.
+  void GiveUp();
   // Committed or failed.
   bool ended() const { return ended_.load(std::memory_order_acquire); }
   // Waits for the end. REQUIRES: Finish was called, or a chunk failed.
@@ -64,6 +67,7 @@ class RdbOutputThread {
   static constexpr uint64_t kSurplusToStayPlain = 8 << 20;
 
   void Run();
+  void ReportIdle();
   void TakenCareOf(size_t weight);
   // REQUIRES: the caller holds the mutex.
   void SetSurplus(uint64_t bytes);

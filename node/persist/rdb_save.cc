@@ -42,6 +42,15 @@ RdbOutputThread::Options OutputOf(const SaveOptions& options) {
   return output;
 }
 
+// Writes one entry. `flush` takes the full chunks within it, so that no buffer grows to its size.
+void WriteEntry(SnapshotWriter& writer, const SnapshotItem& item, bool in_parts,
+                absl::FunctionRef<void()> flush) {
+  if (!in_parts) return writer.Entry(item.database, item.entry);
+  while (!writer.Part(item.database, item.entry)) {
+    if (writer.size() >= kChunkBytes) flush();
+  }
+}
+
 // Sends a writer's output from a child to its parent.
 class PieceSender {
  public:
@@ -53,10 +62,7 @@ class PieceSender {
   }
 
   void Write(const SnapshotItem& item, bool in_parts) {
-    if (!in_parts) writer_.Entry(item.database, item.entry);
-    while (in_parts && !writer_.Part(item.database, item.entry)) {
-      if (writer_.size() >= kChunkBytes) Flush(Kind::kOpen);
-    }
+    WriteEntry(writer_, item, in_parts, [this] { Flush(Kind::kOpen); });
     ++keys_;
     if (open_ || writer_.size() >= kChunkBytes) Flush(Kind::kClosed);
   }
@@ -93,18 +99,25 @@ SnapshotForm FittingForm(const Keyspace& keyspace, const ModuleValues* modules, 
   return wanted;
 }
 
-RdbSave::RdbSave(const SaveOptions& options, const BufferAccount& buffers)
-    : fixed_memory_(buffers, kFixedMemoryBytes),
+RdbSave::RdbSave(const SaveOptions& options, const Snapshots& snapshots)
+    : host_(snapshots.host()),
+      fixed_memory_(snapshots.buffers(), kFixedMemoryBytes),
       options_(options),
       writer_(MakeWriter(options)),
-      aside_memory_(buffers) {}
+      aside_memory_(snapshots.buffers()) {}
+
+RdbSave::~RdbSave() {
+  if (output_ == nullptr || output_->ended()) return;
+  output_->GiveUp();
+  host_.discard(std::move(output_));
+}
 
 absl::StatusOr<std::unique_ptr<RdbSave>> RdbSave::Start(Snapshots& snapshots,
                                                         std::unique_ptr<OutputFile>& file,
                                                         const RdbNotes& notes,
                                                         const SaveOptions& options,
                                                         std::function<void()> on_idle) {
-  std::unique_ptr<RdbSave> save(new RdbSave(options, snapshots.buffers()));
+  std::unique_ptr<RdbSave> save(new RdbSave(options, snapshots));
   if (options.keys) {
     absl::StatusOr<std::unique_ptr<SnapshotWalk>> walk =
         snapshots.Begin(SlotsToWalk(options), *save);
@@ -207,18 +220,12 @@ void RdbSave::OnEntry(const SnapshotItem& item) {
   ++keys_;
   if (in_parts_ && aside_ == nullptr) aside_ = MakeWriter(options_);
   SnapshotWriter& writer = in_parts_ ? *aside_ : *writer_;
-  const bool in_parts = TakesInParts(item.entry);
-  if (!in_parts) writer.Entry(item.database, item.entry);
-  // A big value goes in parts here too, so that no buffer grows to its size.
-  for (bool whole = false; !whole;) {
-    whole = !in_parts || writer.Part(item.database, item.entry);
-    if (writer.size() < kChunkBytes) continue;
-    if (in_parts_) {
-      aside_memory_.Add(aside_chunks_.emplace_back(writer.Take()).weight());
-    } else {
-      output_->Append(writer.Take());
-    }
-  }
+  const auto flush = [&] {
+    if (!in_parts_) return output_->Append(writer.Take());
+    aside_memory_.Add(aside_chunks_.emplace_back(writer.Take()).weight());
+  };
+  WriteEntry(writer, item, TakesInParts(item.entry), flush);
+  if (writer.size() >= kChunkBytes) flush();
 }
 
 bool RdbSave::Step(absl::FunctionRef<bool()> out_of_time) {
@@ -227,7 +234,10 @@ bool RdbSave::Step(absl::FunctionRef<bool()> out_of_time) {
     return true;
   }
   if (!finished_ && (walk_ == nullptr || walk_->Step(out_of_time))) {
-    if (walk_ != nullptr) failure_ = walk_->status();
+    if (walk_ != nullptr) {
+      failure_ = walk_->status();
+      cow_bytes_ = walk_->cow_bytes();
+    }
     walk_.reset();
     if (!failure_.ok()) return true;
     output_->Append(writer_->Take());

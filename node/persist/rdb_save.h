@@ -71,6 +71,7 @@ class RdbSave : private SnapshotConsumer {
                                                         const RdbNotes& notes,
                                                         const SaveOptions& options,
                                                         std::function<void()> on_idle);
+  ~RdbSave() override;
 
   // Encodes until `out_of_time` says so or the thread has enough to do. True when the file is
   // committed or has failed.
@@ -82,10 +83,12 @@ class RdbSave : private SnapshotConsumer {
   // REQUIRES: Step said true.
   const absl::Status& status() const { return failure_.ok() ? output_->status() : failure_; }
   uint64_t keys() const { return keys_; }
+  // The memory that its children have cost, once the walk is over.
+  uint64_t cow_bytes() const { return cow_bytes_; }
   uint64_t bytes_written() const { return output_->bytes_written(); }
 
  private:
-  RdbSave(const SaveOptions& options, const BufferAccount& buffers);
+  RdbSave(const SaveOptions& options, const Snapshots& snapshots);
   void OnEntry(const SnapshotItem& item) override;
   bool TakesInParts(const Entry& entry) const override;
   bool OnPart(const SnapshotItem& item) override;
@@ -100,6 +103,7 @@ class RdbSave : private SnapshotConsumer {
   // Appends the entries that came while a value was open.
   void AppendAside();
 
+  const SnapshotHost& host_;
   const BufferCharge fixed_memory_;
   std::unique_ptr<RdbOutputThread> output_;
   const SaveOptions options_;
@@ -114,7 +118,8 @@ class RdbSave : private SnapshotConsumer {
   absl::Status failure_;           // Of the walk.
   std::function<void()> on_idle_;
   uint64_t keys_ = 0;
-  bool finished_ = false;               // All is with the thread.
+  bool finished_ = false;  // All is with the thread.
+  uint64_t cow_bytes_ = 0;
   std::unique_ptr<SnapshotWalk> walk_;  // Null once it is over.
 };
 

@@ -18,6 +18,7 @@
 #include "node/codec/rdb_writer.h"
 #include "node/data/size_class.h"
 #include "node/keyspace/entry.h"
+#include "node/snapshot/buffer_account.h"
 #include "node/types/module_values.h"
 
 namespace slotmesh::node {
@@ -35,7 +36,7 @@ struct RdbNotes {
 struct RdbChunk {
   // What it takes of memory.
   size_t weight() const {
-    return RoundToSizeClass(bytes.capacity() + 1) +
+    return MemoryOfString(bytes.capacity()) +
            RoundToSizeClass(strings.capacity() * sizeof(RdbPlainString));
   }
 

@@ -13,7 +13,6 @@
 namespace slotmesh::node {
 namespace {
 
-constexpr size_t kFilePiece = 256 * 1024;
 // The output that one send gets. For the stream it exceeds what a socket usually holds.
 constexpr uint64_t kCopyFillBytes = 2 << 20;
 constexpr uint64_t kStreamFillBytes = 8 << 20;
@@ -69,7 +68,6 @@ void Replica::SendFile(std::shared_ptr<const OpenFile> file) {
 
 void Replica::BeginPieces(std::string_view mark) {
   state_ = State::kSending;
-  begins_with_ack_ = true;
   pieces_ = MakeQueue();
   last_ack_ms_ = now_ms_;
   client_.output.Append(StrCat("$EOF:", mark, "\r\n"));
@@ -161,11 +159,12 @@ void Replica::FileSent() {
     client_.close_after_reply = true;
     return;
   }
-  if (!begins_with_ack_) GoOnline(position_, now_ms_);
+  // A replica that got pieces goes online when it acknowledges them.
+  if (pieces_ == nullptr) GoOnline(position_, now_ms_);
 }
 
 void Replica::FillFromFile(OutputBuffer& output) {
-  std::string bytes = file_->Read(file_position_, kFilePiece);
+  std::string bytes = file_->Read(file_position_, std::min(kCopyFillBytes, ShareOfLimit()));
   if (bytes.empty()) {
     // The disk does not give back what it took.
     client_.host()->Close(client_, /*after_replies=*/false);

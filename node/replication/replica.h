@@ -197,7 +197,6 @@ class Replica final : public OutputFeed {
   uint64_t file_position_ = 0;
   std::unique_ptr<SpillQueue> pieces_;  // Null unless a copy in pieces is under way.
   bool pieces_ended_ = false;
-  bool begins_with_ack_ = false;
   std::unique_ptr<PlainStream> plain_;  // Null: the stream goes out as it is.
   bool catches_up_ = false;
   std::unique_ptr<SpillQueue> spilled_;  // The stream from `position_` on. May be null.

@@ -469,6 +469,7 @@ void Replication::OnMakingWay(bool accepted) {
 void Replication::StepFailover() {
   if (failover_.state() != Failover::State::kWaitsForSync) return;
   env_.dispatcher.BeginTurn();
+  if (replicas_.tap() != nullptr && replicas_.tap()->BeforeHandOver()) replicas_.AskForAcks();
   replicas_.BeforeReplies();
   failover_.Tick();
   if (failover_.state() != Failover::State::kWaitsForSync || env_.post_after == nullptr) return;

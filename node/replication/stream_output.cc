@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "node/data/size_class.h"
+#include "node/snapshot/buffer_account.h"
 
 namespace slotmesh::node {
 
@@ -29,7 +29,7 @@ absl::Status StreamPipe::Write(std::string_view bytes) {
     std::unique_lock lock(mutex_);
     room_.wait(lock, [this] { return memory_.bytes() < kBytesMax || abandoned_; });
     if (abandoned_) return absl::CancelledError("no replica is left to receive the file");
-    const size_t memory = RoundToSizeClass(bytes.size() + 1);
+    const size_t memory = MemoryOfString(bytes.size());
     memory_.Add(memory);
     // The engine must not wait for the copy.
     lock.unlock();

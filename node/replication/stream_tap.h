@@ -24,6 +24,9 @@ class StreamTap {
   virtual uint64_t needs_from() const = 0;
   // The node's data is about to be something other than the result of the stream so far.
   virtual void OnBreak() = 0;
+  // The primary has paused writes for a hand-over, which may take seconds. Returns true if the tap
+  // has added to the stream. May be called repeatedly.
+  virtual bool BeforeHandOver() = 0;
   // A replica has applied the stream up to the end of a mark with this text.
   virtual void OnMark(std::string_view text) = 0;
 

@@ -33,6 +33,9 @@ void AppendHeader(std::string& out, char type, uint64_t number) {
 void AppendWordCount(std::string& out, uint64_t count) { AppendHeader(out, '*', count); }
 
 void AppendWord(std::string& out, std::string_view word) {
+  // The line end and the options behind a big value would otherwise double and copy the buffer.
+  constexpr size_t kTailBytes = 256;
+  if (out.size() + word.size() > out.capacity()) out.reserve(out.size() + word.size() + kTailBytes);
   AppendHeader(out, '$', word.size());
   out += word;
   out += "\r\n";

@@ -6,13 +6,18 @@
 #define SLOTMESH_NODE_SNAPSHOT_BUFFER_ACCOUNT_H_
 
 #include <atomic>
+#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <utility>
 
 #include "absl/functional/function_ref.h"
+#include "node/data/size_class.h"
 
 namespace slotmesh::node {
+
+// The heap memory of a std::string with this capacity.
+inline size_t MemoryOfString(size_t capacity) { return RoundToSizeClass(capacity + 1); }
 
 class BufferAccount {
  public:

@@ -6,6 +6,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <csignal>
 #include <cstdlib>
@@ -13,7 +14,6 @@
 #include <fstream>
 #include <utility>
 
-#include "node/data/size_class.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -23,9 +23,11 @@ struct Header {
   EncodedPiece::Kind kind = EncodedPiece::Kind::kClosed;
   uint32_t keys = 0;
   uint64_t size = 0;
+  uint64_t cow_bytes = 0;  // In the last header, because the parent cannot measure an ended child.
 };
 // The size of the last header. An exit code would not do, because a module may call exit(0).
 constexpr uint64_t kEndMark = UINT64_MAX;
+constexpr std::chrono::seconds kCowInterval(1);
 
 // Calls read or write until all bytes are transferred. False at an error or the end of the pipe.
 template <typename Byte>
@@ -38,6 +40,15 @@ bool Transfer(auto call, int pipe, Byte* bytes, size_t size) {
     size -= static_cast<size_t>(done);
   }
   return true;
+}
+
+uint64_t PrivateDirtyBytes(pid_t process) {
+  std::ifstream words(StrCat("/proc/", process, "/smaps_rollup"));
+  uint64_t kibibytes = 0;
+  for (std::string word; words >> word;) {
+    if (word == "Private_Dirty:") words >> kibibytes;
+  }
+  return kibibytes << 10;
 }
 
 bool HoldsLock(const std::filesystem::path& fdinfo) {
@@ -77,7 +88,7 @@ void CloseSocketsAndLocks() {
   encode([&](EncodedPiece::Kind kind, uint32_t keys, std::string_view bytes) {
     send({kind, keys, bytes.size()}, bytes);
   });
-  send({.size = kEndMark}, {});
+  send({.size = kEndMark, .cow_bytes = PrivateDirtyBytes(getpid())}, {});
   _exit(0);
 }
 
@@ -89,6 +100,9 @@ std::unique_ptr<ChildEncoder> ChildEncoder::Start(absl::FunctionRef<pid_t()> for
                                                   const BufferAccount& buffers) {
   int ends[2];
   if (pipe2(ends, O_CLOEXEC) != 0) return nullptr;
+  // With the default size, the child would wait for the reading thread within each piece.
+  constexpr int kPipeBytes = 1 << 20;
+  fcntl(ends[0], F_SETPIPE_SZ, kPipeBytes);
   const pid_t parent = getpid();
   const bool of_main_thread = gettid() == parent;
   const pid_t child = fork();
@@ -130,21 +144,41 @@ std::optional<EncodedPiece> ChildEncoder::Take() {
   if (queue_.empty()) return std::nullopt;
   EncodedPiece piece = std::move(queue_.front());
   queue_.pop_front();
-  queued_.Release(RoundToSizeClass(piece.bytes.size() + 1));
+  queued_.Release(MemoryOfString(piece.bytes.size()));
   room_.notify_one();
   return piece;
 }
 
+// The kernel walks all page tables for this, so a large child is measured less often.
+void ChildEncoder::MeasureCow() {
+  using Clock = std::chrono::steady_clock;
+  constexpr int kPausePerMeasure = 100;
+  const Clock::time_point begin = Clock::now();
+  if (begin < next_measure_) return;
+  cow_bytes_ = std::max(cow_bytes(), PrivateDirtyBytes(child_));
+  next_measure_ =
+      begin + std::max<Clock::duration>(kCowInterval, kPausePerMeasure * (Clock::now() - begin));
+}
+
 bool ChildEncoder::ReadPieces() {
+  next_measure_ = std::chrono::steady_clock::now() + kCowInterval;
   Header header;
   while (Transfer(read, pipe_, reinterpret_cast<char*>(&header), sizeof(header))) {
+    cow_bytes_ = std::max(cow_bytes(), header.cow_bytes);
     if (header.size == kEndMark) return true;
-    queued_.Add(RoundToSizeClass(header.size + 1));
+    MeasureCow();
+    queued_.Add(MemoryOfString(header.size));
     EncodedPiece piece{header.kind, header.keys, std::string(header.size, '\0')};
     if (!Transfer(read, pipe_, piece.bytes.data(), piece.bytes.size())) return false;
     std::unique_lock lock(mutex_);
-    room_.wait(lock,
-               [this] { return stopping_ || queue_.empty() || queued_.bytes() < kQueuedBytesMax; });
+    const auto has_room = [this] {
+      return stopping_ || queue_.empty() || queued_.bytes() < kQueuedBytesMax;
+    };
+    while (!room_.wait_until(lock, next_measure_, has_room)) {
+      lock.unlock();
+      MeasureCow();
+      lock.lock();
+    }
     if (stopping_) return false;
     const bool was_empty = queue_.empty();
     queue_.push_back(std::move(piece));

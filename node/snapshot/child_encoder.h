@@ -9,6 +9,8 @@
 
 #include <sys/types.h>
 
+#include <atomic>
+#include <chrono>
 #include <condition_variable>
 #include <cstdint>
 #include <deque>
@@ -64,6 +66,8 @@ class ChildEncoder {
   std::optional<EncodedPiece> Take();
   // How the child ended. REQUIRES: Take gave nothing.
   const absl::Status& status() const { return *status_; }
+  // The most memory that the child has had to itself, mainly pages that the parent has changed.
+  uint64_t cow_bytes() const { return cow_bytes_; }
 
  private:
   static constexpr size_t kQueuedBytesMax = 4 << 20;
@@ -72,10 +76,13 @@ class ChildEncoder {
   void Run();
   // True if the child sent its end mark.
   bool ReadPieces();
+  void MeasureCow();
 
   const pid_t child_;
   const int pipe_;
   const std::function<void()> on_ready_;
+  std::atomic<uint64_t> cow_bytes_ = 0;
+  std::chrono::steady_clock::time_point next_measure_;  // Of the reading thread.
 
   mutable std::mutex mutex_;  // Guards the members below.
   std::condition_variable room_;

@@ -1,5 +1,8 @@
 #include "node/snapshot/snapshots.h"
 
+#include <sys/mman.h>
+#include <unistd.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -12,6 +15,20 @@ namespace {
 // Step asks for the time after this weight. Each bucket or part counts as at least a 16th of it.
 constexpr size_t kWeightPerClockCheck = 64 << 10;
 constexpr size_t kStepWeightMin = kWeightPerClockCheck / 16;
+
+// Unmaps a long string that a child has encoded, so that the parent's next write to those pages
+// leaves no second copy. A pinned string may belong to another key too.
+void DropPagesOf(const Entry& entry) {
+  constexpr size_t kBytesMin = 64 << 10;  // A shorter string is not worth the system call.
+  if (!entry.is_string() || WeightOf(entry) < kBytesMin || entry.is_pinned()) return;
+  IntText unused;
+  const std::string_view bytes = entry.string_bytes(unused);
+  const auto page = static_cast<size_t>(getpagesize());
+  void* begin = const_cast<char*>(bytes.data());
+  size_t size = bytes.size();
+  if (std::align(page, page, begin, size) != nullptr)
+    madvise(begin, size - size % page, MADV_DONTNEED);
+}
 
 }  // namespace
 
@@ -32,6 +49,12 @@ bool Snapshots::RequestTurn(const std::optional<slots::SlotSet>& slots) {
 }
 
 bool Snapshots::has_waiters() const { return host_.now() < refused_at_ + absl::Seconds(2); }
+
+uint64_t Snapshots::cow_bytes() const {
+  uint64_t bytes = 0;
+  for (const SnapshotWalk* walk : walks_) bytes += walk->has_child() ? walk->cow_bytes() : 0;
+  return bytes;
+}
 
 bool Snapshots::Overtake(SnapshotWalk& walk, absl::Time now) {
   const absl::Duration slow_after = walk.limits_.slow_after;
@@ -217,6 +240,12 @@ bool SnapshotWalk::HandOver(std::string_view cause) {
   return true;
 }
 
+uint64_t SnapshotWalk::cow_bytes() const {
+  uint64_t bytes = ended_cow_bytes_;
+  for (const auto& child : children_) bytes = std::max(bytes, child->cow_bytes());
+  return bytes;
+}
+
 bool SnapshotWalk::IsOfChild(const Entry& entry) const {
   if (child_share_ == ChildShare::kNothing) return false;
   return child_share_ == ChildShare::kAllEntries || entry.kind() == ValueKind::kModule;
@@ -231,7 +260,9 @@ void SnapshotWalk::ForEachOfChild(UnsavedEntries::Visit visit) const {
 void SnapshotWalk::ForEachUnsaved(UnsavedEntries::Visit visit) const {
   for (const Big& big : big_) visit(big.Item());
   unsaved_->ForEach([&](const SnapshotItem& item) {
-    if (!IsOfChild(item.entry)) visit(item);
+    if (IsOfChild(item.entry)) return;
+    visit(item);
+    DropPagesOf(item.entry);
   });
 }
 
@@ -244,6 +275,7 @@ size_t SnapshotWalk::StepChild() {
     return bytes;
   }
   status_ = children_.front()->status();
+  ended_cow_bytes_ = cow_bytes();
   children_.pop_front();
   if (!status_.ok()) Abort();
   return 0;
@@ -258,6 +290,10 @@ size_t SnapshotWalk::StepBig() {
   }
   const bool in_parts = big.part_weight > 0;
   const size_t weight = in_parts ? big.part_weight : big.weight;
+  if (weight > limits_.burst_weight && !entry.is_string() &&
+      HandOver("a big value cannot be saved in small parts")) {
+    return 0;
+  }
   if (!in_parts) consumer_.OnEntry(big.Item());
   if (!in_parts || consumer_.OnPart(big.Item())) big_.pop_front();
   return weight;

@@ -6,8 +6,9 @@
 //
 // A walk does not fork while that stays cheap (snapshot_limits.h). Otherwise a child takes over all
 // that is left, which is a handover (SAFETY 26). The causes are a write to a huge unsaved value, a
-// consumer that writes have flooded, a flush under maxmemory, and a slow walk that holds up another
-// one. Modules' values always go to a child, because a module encodes a value in one call.
+// huge element, a consumer that writes have flooded, a flush under maxmemory, and a slow walk that
+// holds up another one. Modules' values always go to a child, because a module encodes a value in
+// one call.
 //
 // Engine thread only. Snapshots borrows keyspace and journal, and a walk borrows its consumer.
 // Walks are destroyed before Snapshots. Two walks that share a slot never both use the tables.
@@ -72,6 +73,8 @@ class Snapshots : private ChangeGuard {
   absl::StatusOr<std::unique_ptr<SnapshotWalk>> Begin(std::optional<slots::SlotSet> slots,
                                                       SnapshotConsumer& consumer);
   size_t running() const { return walks_.size(); }
+  // The sum of SnapshotWalk::cow_bytes() over the walks that have a child.
+  uint64_t cow_bytes() const;
 
   const SnapshotHost& host() const { return host_; }
   const BufferAccount& buffers() const { return buffers_; }
@@ -122,9 +125,11 @@ class SnapshotWalk {
   // Visits the child's share, including what the child itself has written. Call in that child.
   void ForEachOfChild(UnsavedEntries::Visit visit) const;
   // Visits the entries that are left, beginning with the one of which OnPart has had a part. Call
-  // in SnapshotConsumer::EncodeRest.
+  // only once, in SnapshotConsumer::EncodeRest: a visited value may become unreadable.
   void ForEachUnsaved(UnsavedEntries::Visit visit) const;
   bool has_child() const { return !children_.empty(); }
+  // The most that ChildEncoder::cow_bytes() has been for one of its children.
+  uint64_t cow_bytes() const;
   // True if Step can do nothing before the consumer's waker is called.
   bool awaits_child() const { return has_child() && !children_.front()->ready(); }
   // An error if the walk has failed, which also makes it done.
@@ -193,7 +198,8 @@ class SnapshotWalk {
   std::deque<std::unique_ptr<ChildEncoder>> children_;
   ChildShare child_share_ = ChildShare::kNothing;
   bool cannot_fork_ = false;
-  uint64_t forced_weight_ = 0;  // Of the values that writes have saved for lack of a child.
+  uint64_t ended_cow_bytes_ = 0;  // Of the children that have ended.
+  uint64_t forced_weight_ = 0;    // Of the values that writes have saved for lack of a child.
   absl::Time burst_ends_at_ = absl::InfinitePast();
   absl::Time holds_up_since_ = absl::InfiniteFuture();  // While it was slow already.
   bool overtaken_ = false;

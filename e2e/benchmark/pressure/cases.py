@@ -47,6 +47,11 @@ class Case:
         return max(1, round((self.large_keys or _KEYS[self.values]) * self.scale))
 
     @property
+    def adds_keys(self) -> bool:
+        """A cache gets new keys and evicts all the time, unless a move frees its memory."""
+        return self.memory == "evicting" and not self.event.endswith("move")
+
+    @property
     def value_bytes(self) -> int:
         return _VALUE_BYTES[self.values]
 
@@ -59,6 +64,10 @@ _LARGE = (
     Case("8gb", "save", "4kB", large_keys=2_000_000),
     Case("5m-keys-save", "save", "100B", large_keys=5_000_000, fixed_tail_goal=True),
     Case("5m-keys-backup", "backup", "100B", large_keys=5_000_000, fixed_tail_goal=True),
+    # The same fields, as one hash and as many. The second shows what a snapshot would cost if it
+    # saved only the changed part of a big value, instead of forking.
+    Case("hash-whole", "save", "100B", hot="hash", large_keys=1_000_000),
+    Case("hash-in-parts", "save", "100B", hot="hashes", large_keys=1_000_000),
 )
 
 

@@ -11,12 +11,14 @@ from harness.settings import Settings
 from harness.snapshots import MOVED_TAG
 
 HOT_KEY = MOVED_TAG + "hot"
+HOT_PARTS = 2000
 # Only the plain keys expire, so volatile-lru evicts neither the hot key nor the counter.
 EXPIRY = ("EX", 1_000_000)
 _TAGGED_EVERY = 50
 _ELEMENTS_PER_SCRIPT = 10_000
 _ADD_ELEMENT = {
     "hash": "'HSET', KEYS[1], 'e' .. i, i",
+    "hashes": f"'HSET', KEYS[1] .. i % {HOT_PARTS}, 'e' .. i, i",
     "set": "'SADD', KEYS[1], 'e' .. i",
     "zset": "'ZADD', KEYS[1], i, 'e' .. i",
     "list": "'RPUSH', KEYS[1], 'e' .. i",

@@ -16,7 +16,7 @@ from benchmark.pressure.cases import Case, select
 from benchmark.pressure.data import DataSets
 from benchmark.pressure.shard import Shard
 from benchmark.pressure.trial import Trial
-from benchmark.pressure.verdicts import Outcome, compare
+from benchmark.pressure.verdicts import Outcome, compare, summary
 from benchmark.pressure.workload import Workload
 from harness.resp import RespError
 from harness.settings import VALKEY_PACKAGE, Settings
@@ -61,13 +61,16 @@ class _Search:
         return rate * workload.writes_per_pipeline, outcomes
 
 
-def _report(search: _Search, case: Case) -> list[str]:
-    """Runs and prints one case. Returns its findings."""
+def _report(search: _Search, case: Case, rounds: int) -> list[str]:
+    """Runs and prints one case, and returns its findings. Only a finding gets further rounds."""
     print(case.name, flush=True)
     begin = time.monotonic()
     try:
         rate, outcomes = search.measure(case)
         lines, findings = compare(case, *outcomes)
+        if findings:
+            more = [search.measure(case)[1] for _ in range(rounds - 1)]
+            lines, findings = compare(case, *map(summary, zip(outcomes, *more, strict=True)))
         lines.insert(0, f"{case.keys} keys, {rate:.0f} writes a second, "
                         f"measured in {time.monotonic() - begin:.0f} s")
     except (AssertionError, EOFError, OSError, RespError) as error:
@@ -86,7 +89,8 @@ def run(options: argparse.Namespace, settings: Settings, folder: str) -> int:
         print("\n".join(case.name for case in cases))
         return 0
     search = _Search(options, settings, folder)
-    behind = {case.name: findings for case in cases if (findings := _report(search, case))}
+    behind = {case.name: findings for case in cases
+              if (findings := _report(search, case, options.rounds))}
     print(f"slotmesh is behind in {len(behind)} of {len(cases)} cases "
           f"(seed {options.seed}, scale {options.scale:g})")
     for name, findings in behind.items():

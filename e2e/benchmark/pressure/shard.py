@@ -115,7 +115,8 @@ class Shard:
         for node in self.nodes:
             node.call("CONFIG", "SET", "rdbcompression", "yes")
             if self.ours:
-                node.call("CONFIG", "SET", "write-safety", self.case.safety)
+                # The target of a move has no replica.
+                node.call("CONFIG", "SET", "write-safety", self.case.safety, "min-in-sync", 1)
         self.settle()
 
     def settle(self) -> None:

@@ -5,6 +5,7 @@ import math
 import time
 
 from benchmark.latency import percentiles
+from benchmark.pressure import clues
 from benchmark.pressure.events import EVENTS
 from benchmark.pressure.generator import COUNTER, COUNTER_START, Generator, Record
 from benchmark.pressure.shard import Shard
@@ -34,11 +35,11 @@ class Trial:
         self._gigabytes = used_memory(shard.primary) / 1e9
         self._outcome = Outcome()
 
-    def _load(self, rate: float) -> contextlib.closing[Generator]:
+    def _load(self, rate: float, adds_keys: bool = False) -> contextlib.closing[Generator]:
         shard = self._shard
         return contextlib.closing(Generator(
             shard.primary.port, shard.tls.context() if shard.tls else None,
-            self._workload.flows(rate, shard.ours)))
+            self._workload.flows(rate, shard.ours, adds_keys)))
 
     def peak_rate(self) -> float:
         """Pipelines a second, without an event and without a limit of memory."""
@@ -52,12 +53,13 @@ class Trial:
             rate = len(load.finish()[MAIN].answered) / (time.monotonic() - begin)
         self._shard.settle()
         primary.call("MEMORY", "PURGE")  # These buffers must not count as the event's peak.
+        self._outcome.clues["peak pipelines a second"] = rate
         return rate
 
     def run(self, rate: float) -> Outcome:
         """Uses the shard up."""
         shard, case = self._shard, self._shard.case
-        with self._load(rate) as load:
+        with self._load(rate, case.adds_keys) as load:
             time.sleep(_WARM_UP_SECONDS)
             if case.memory in _POLICIES:
                 limit_memory(shard.primary, _POLICIES[case.memory],
@@ -88,20 +90,28 @@ class Trial:
         for node in shard.nodes:
             node.call("CONFIG", "RESETSTAT")
         lags: list[int] = []
+        sizes: list[int] = []
+
+        def sample() -> None:
+            lags.append(shard.lag_bytes())
+            sizes.append(shard.primary.call("DBSIZE"))
+
         # Reading the PSS walks all page tables, so a larger node gets longer pauses.
         with (memory_samples(shard.primary, 0.1 + self._gigabytes / 2) as memory,
-              repeating(lambda: lags.append(shard.lag_bytes()), 0.1),
+              repeating(sample, 0.1), clues.gathering(shard.primary, self._outcome.clues),
               contextlib.ExitStack() as stack):
             begin = time.monotonic()
             self._run_event(stack)
-            self._outcome.event_seconds = time.monotonic() - begin
-            time.sleep(max(0, self._seconds - self._outcome.event_seconds))
+            self._outcome.clues["the event, s"] = time.monotonic() - begin
+            time.sleep(max(0, begin + self._seconds - time.monotonic()))
             end = time.monotonic()
         harm = harm_to(*shard.nodes)
+        # A key that makes room for a new one is no harm.
+        displaced = max(0, shard.case.keys - min(sizes))
         # The empty process counts by the scale too. It would otherwise decide every small run.
         discount = shard.empty_bytes * max(0, 1 - shard.case.scale)
         self._outcome.figures.update({
-            Measure.EVICTED: harm.evicted_keys,
+            Measure.EVICTED: displaced if shard.case.adds_keys else harm.evicted_keys,
             Measure.REFUSED: harm.refused_writes,
             Measure.FULL_SYNCS: harm.full_syncs,
             Measure.MEMORY: (max(memory) - discount) / MB,

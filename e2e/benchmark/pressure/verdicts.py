@@ -2,6 +2,8 @@
 
 import dataclasses
 import enum
+from collections.abc import Sequence
+from statistics import median
 
 from benchmark.pressure.cases import Case
 
@@ -25,6 +27,7 @@ class Measure(enum.Enum):
 
 
 _WAITS = (Measure.TAIL, Measure.LONGEST, Measure.HOT_TAIL, Measure.HOT_LONGEST)
+_SAMPLED = (*_WAITS, Measure.LAG, Measure.MEMORY)
 
 
 class Verdict(enum.Enum):
@@ -36,8 +39,18 @@ class Verdict(enum.Enum):
 @dataclasses.dataclass
 class Outcome:
     figures: dict[Measure, float] = dataclasses.field(default_factory=dict)
-    event_seconds: float = 0
+    clues: dict[str, float] = dataclasses.field(default_factory=dict)
     failure: str = ""  # Why the event or the trial did not finish.
+
+
+def summary(rounds: Sequence[Outcome]) -> Outcome:
+    """Has the median of each sampled figure. Harm and failures count from any round."""
+    outcome = Outcome(failure=max(one.failure for one in rounds))
+    for measure in Measure:
+        if values := [one.figures[measure] for one in rounds if measure in one.figures]:
+            outcome.figures[measure] = median(values) if measure in _SAMPLED else max(values)
+    outcome.clues = {name: median(one.clues[name] for one in rounds) for name in rounds[0].clues}
+    return outcome
 
 
 def judge(case: Case, measure: Measure, ours: float, theirs: float) -> Verdict:
@@ -57,8 +70,8 @@ def judge(case: Case, measure: Measure, ours: float, theirs: float) -> Verdict:
 
 def compare(case: Case, ours: Outcome, theirs: Outcome) -> tuple[list[str], list[str]]:
     """Returns the lines of the case's table, and the findings against slotmesh."""
-    lines = [f"{'':28}{'slotmesh':>10}{'Valkey':>10}",
-             f"{'the event, s':28}{ours.event_seconds:10.1f}{theirs.event_seconds:10.1f}"]
+    lines = [f"{'':28}{'slotmesh':>10}{'Valkey':>10}"]
+    lines += [f"{name:28}{own:10.2f}{theirs.clues[name]:10.2f}" for name, own in ours.clues.items()]
     findings = [f"unfinished: {ours.failure}"] if ours.failure else []
     for measure in Measure:
         if measure in ours.figures and measure in theirs.figures:

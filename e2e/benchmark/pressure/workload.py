@@ -1,12 +1,13 @@
 """The requests of a case.
 
-Writes replace data of the same size. A full node therefore evicts or refuses only for its buffers.
+Writes replace data of the same size, so a full node refuses only for its buffers. In a cache, a
+quarter of them goes to further keys.
 """
 
 import random
 
 from benchmark.pressure.cases import Case
-from benchmark.pressure.data import EXPIRY, HOT_KEY, key_name, values_of
+from benchmark.pressure.data import EXPIRY, HOT_KEY, HOT_PARTS, key_name, values_of
 from benchmark.pressure.generator import COUNTER, Flow
 from harness.resp import encode
 
@@ -35,23 +36,31 @@ class Workload:
         chance = random.Random(seed)
         endings = [encode((value, *EXPIRY)).partition(b"\n")[2] for value in values_of(case)]
 
-        def read_and_write() -> tuple[bytes, bytes]:
-            read, written = (key_name(chance.randrange(case.keys)).encode() for _ in range(2))
+        def read_and_write(keys: int) -> tuple[bytes, bytes]:
+            read, written = (key_name(chance.randrange(keys)).encode() for _ in range(2))
             return (b"*4\r\n$8\r\nGETRANGE\r\n$%d\r\n%s\r\n$1\r\n0\r\n$2\r\n99\r\n"
                     b"*5\r\n$3\r\nSET\r\n$%d\r\n%s\r\n" % (len(read), read, len(written), written),
                     chance.choice(endings))
 
         count = max(CLIENTS, min(case.keys, _DISTINCT_WRITES_MAX) // self.writes_per_pipeline)
-        self._pipelines = [
-            [part for _ in range(self.writes_per_pipeline) for part in read_and_write()]
-            for _ in range(count)]
 
-    def flows(self, rate: float, ours: bool) -> dict[str, Flow]:
+        def pipelines(keys: int) -> list[list[bytes]]:
+            return [[part for _ in range(self.writes_per_pipeline) for part in read_and_write(keys)]
+                    for _ in range(count)]
+
+        self._replacing = pipelines(case.keys)
+        self._adding = pipelines(case.keys * 4 // 3) if case.adds_keys else []
+
+    def flows(self, rate: float, ours: bool, adds_keys: bool) -> dict[str, Flow]:
         """`rate` is that of the main flow. On Valkey, WAIT stands in for synced writes."""
         wait = encode(("WAIT", 1, 0)) if self._case.safety == "synced" and not ours else b""
         ending = encode(("INCR", COUNTER)) + wait
-        flows = {MAIN: Flow([[*parts, ending] for parts in self._pipelines], rate, CLIENTS)}
-        if self._case.hot != "none":
+        pipelines = self._adding if adds_keys else self._replacing
+        flows = {MAIN: Flow([[*parts, ending] for parts in pipelines], rate, CLIENTS)}
+        if self._case.hot == "hashes":
+            each = [[encode(("HINCRBY", f"{HOT_KEY}{i}", f"e{i}", 1))] for i in range(HOT_PARTS)]
+            flows[HOT] = Flow(each, _HOT_RATE, _HOT_CLIENTS)
+        elif self._case.hot != "none":
             writes = [*map(encode, _HOT_WRITES[self._case.hot]), wait]
             flows[HOT] = Flow([writes], _HOT_RATE, _HOT_CLIENTS)
         if self._case.requests == "slow":

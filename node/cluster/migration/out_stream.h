@@ -15,7 +15,7 @@
 #include <string>
 #include <string_view>
 
-#include "node/data/size_class.h"
+#include "node/snapshot/buffer_account.h"
 
 namespace slotmesh::node {
 
@@ -43,7 +43,7 @@ class OutStream {
   // Of that, what writes of clients brought; to a chunk, so that it may be more.
   uint64_t live_lag() const { return live_end_ - live_acknowledged_; }
   // The memory of the unsent chunks. A string's terminator puts each into the next size class.
-  uint64_t memory_bytes() const { return chunks_.size() * RoundToSizeClass(kStreamChunkBytes + 1); }
+  uint64_t memory_bytes() const { return chunks_.size() * MemoryOfString(kStreamChunkBytes); }
   // The walk may add to it: what it adds can be sent about at once.
   bool has_room() const { return lag() < live_lag() + kStreamWindowBytes; }
 

@@ -15,8 +15,10 @@
 namespace slotmesh::node {
 namespace {
 
-// The bus may hold a window's frames twice: in its queue, and in the buffers of gRPC.
-constexpr uint64_t kBusMemoryBytes = 3 * kStreamWindowBytes;
+// Covers the move's small objects, and the buffers that its link keeps.
+constexpr uint64_t kFixedMemoryBytes = 1 << 20;
+// The bus holds a frame in its queue and in the buffers of gRPC, and the allocator rounds both up.
+constexpr uint64_t kBusMemoryFactor = 3;
 
 MoveStage StageOfSource(const MigrationSource& source) {
   switch (source.phase()) {
@@ -41,7 +43,7 @@ SlotExport::SlotExport(const Environment& environment, const ledger::MovePlan& p
                        const slots::NodeId& target, const slots::MapVersion& known_at)
     : env_(environment),
       reporter_(env_.engine, env_.history),
-      memory_(env_.snapshots.buffers(), kBusMemoryBytes),
+      memory_(env_.snapshots.buffers(), kFixedMemoryBytes),
       machine_(plan, Now()),
       target_(target),
       leaving_{machine_.plan().plan, machine_.plan().slots, known_at},
@@ -94,7 +96,8 @@ void SlotExport::Perform(MigrationSource::Output& out) {
   if (out.fence) RaiseFence(*out.fence);
   bool lost = false;
   for (std::string& frame : out.frames) lost |= !env_.driver.Send(target_, std::move(frame));
-  memory_.Set(kBusMemoryBytes + machine_.buffered_bytes());
+  const uint64_t in_flight = machine_.stream().sent() - machine_.stream().acknowledged();
+  memory_.Set(kFixedMemoryBytes + kBusMemoryFactor * in_flight + machine_.buffered_bytes());
   if (out.begin_copy) wants_walk_ = true;
   // The next Step destroys the walk, because the walk may be the caller here.
   if (out.end_copy) copy_ended_ = true;

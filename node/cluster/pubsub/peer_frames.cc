@@ -69,7 +69,10 @@ void PeerFrames::ResetBusyLinks() {
 bool PeerFrames::Transmit(const slots::NodeId& to, std::string frame) {
   if (const auto found = queues_.find(to); found != queues_.end()) {
     Queue& queue = found->second;
-    if (queue.later_bytes >= limits_.waiting_bytes) return false;
+    if (queue.later_bytes >= limits_.waiting_bytes) {
+      if (!std::exchange(queue.overflowed, true)) deps_.on_overflow(to);
+      return false;
+    }
     queue.later_bytes += WaitingCost(frame);
     queue.frames.push_back(std::move(frame));
     // Tick() alone would cap the link at one full bus for each tick.

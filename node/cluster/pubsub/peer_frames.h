@@ -46,6 +46,8 @@ class PeerFrames {
     std::function<void(const slots::NodeId& to)> on_lost;
     // Frames have begun to wait for the bus, so Tick() is needed.
     std::function<void()> on_backlog;
+    // Frames have begun to pass Limits::waiting_bytes. Called once for each backlog.
+    std::function<void(const slots::NodeId& to)> on_overflow;
   };
   using Deliver = absl::FunctionRef<void(std::string_view frame)>;
 
@@ -76,6 +78,7 @@ class PeerFrames {
     size_t later_bytes = 0;          // The memory of all frames but the oldest.
     size_t sent_bytes = 0;           // Of the oldest frame.
     size_t retry_at_bytes = 0;  // Transmit tries the bus again when `later_bytes` reaches this.
+    bool overflowed = false;
   };
   struct Arrival {
     uint64_t size = 0;

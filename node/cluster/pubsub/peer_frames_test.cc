@@ -51,6 +51,7 @@ class PeerFramesTest : public testing::Test {
   std::vector<std::function<void()>> posted_;
   int losses_ = 0;
   int backlogs_ = 0;
+  int overflows_ = 0;
   PeerFrames sender_{
       {.send_on_bus =
            [this](const slots::NodeId&, std::string frame) {
@@ -60,7 +61,8 @@ class PeerFramesTest : public testing::Test {
            },
        .post = [this](std::function<void()> task) { posted_.push_back(std::move(task)); },
        .on_lost = [this](const slots::NodeId&) { ++losses_; },
-       .on_backlog = [this] { ++backlogs_; }},
+       .on_backlog = [this] { ++backlogs_; },
+       .on_overflow = [this](const slots::NodeId&) { ++overflows_; }},
       kLimits};
   PeerFrames receiver_{{}, kLimits};
 };
@@ -89,6 +91,8 @@ TEST_F(PeerFramesTest, AFrameAndTheQueueHaveLimits) {
   bus_ = bus::SendResult::kFull;
   size_t taken = 0;
   while (Send(std::string(99, 'x'))) ASSERT_LT(++taken, 200u);
+  EXPECT_FALSE(Send(std::string(99, 'x')));
+  EXPECT_EQ(overflows_, 1);
   bus_ = bus::SendResult::kQueued;
   EXPECT_EQ(Receive().size(), taken);
   EXPECT_TRUE(Send("again"));

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "node/engine/client_limit.h"
 #include "node/engine/reply_from_all.h"
 #include "slots/strings.h"
 
@@ -26,8 +27,11 @@ AllNodes::Answer AnswerInvalidate(Tracking& tracking, const ClientTable& clients
   return {"1"};
 }
 
-void CloseRedirected(Client& client) {
-  if (client.host() != nullptr) client.host()->Close(client, /*after_replies=*/true);
+void CloseRedirected(const Engine& engine, Client& client) {
+  if (client.host() == nullptr || client.close_after_reply) return;
+  ReportPastLimit(engine, client,
+                  "the time or number of invalidations that may await the node of its REDIRECT");
+  client.host()->Close(client, /*after_replies=*/true);
 }
 
 void Forward(Engine& engine, ClientTable& clients, Client& client, const Args* keys) {
@@ -37,12 +41,12 @@ void Forward(Engine& engine, ClientTable& clients, Client& client, const Args* k
   if (keys != nullptr) request.insert(request.end(), keys->begin(), keys->end());
   AllNodes::Ticket ticket = 0;
   engine.all_nodes->CallOne(client.tracking->redirect_node, Topic::kInvalidate, request, &ticket);
-  if (ticket == 0) return CloseRedirected(client);
+  if (ticket == 0) return CloseRedirected(engine, client);
   engine.all_nodes->Await(
       ticket, [&engine, &clients, id = client.id(), target](const AllNodes::Answers& answers) {
         Client* tracker = clients.Find(id);
         if (tracker == nullptr || tracker->tracking == nullptr) return;
-        if (answers.empty()) return CloseRedirected(*tracker);
+        if (answers.empty()) return CloseRedirected(engine, *tracker);
         if (SumOfAnswers(answers) == 0 && tracker->tracking->redirect == target) {
           engine.messages.tracking.BreakRedirect(*tracker);
         }

@@ -4,6 +4,7 @@
 #include <deque>
 #include <utility>
 
+#include "node/data/size_class.h"
 #include "node/keyspace/entry_codec.h"
 #include "slots/check.h"
 #include "slots/strings.h"
@@ -47,6 +48,8 @@ class Migrator::Target : private PeerConnection::Listener {
   void Tick();
 
   size_t jobs() const { return jobs_.size(); }
+  // The connection has two buffers, and frees each only when it has sent all of it.
+  size_t buffer_bytes() const { return 2 * RoundToSizeClass(unsent_peak_); }
   bool open() const { return connection_ != nullptr; }
   bool ending() const { return ending_; }
   // Nobody needs it; that nobody may use it yet is a reason to keep it.
@@ -80,10 +83,11 @@ class Migrator::Target : private PeerConnection::Listener {
   std::deque<std::unique_ptr<Job>> jobs_;  // The first one uses the connection.
   std::unique_ptr<PeerConnection> connection_;
   bool connected_ = false;
-  bool used_ = false;     // A job before the first one has used the connection.
-  bool ending_ = false;   // Closed for sending: waits for the target to close it.
-  int64_t database_ = 0;  // That the connection has selected; -1: not known.
-  size_t unsent_ = 0;     // Bytes.
+  bool used_ = false;       // A job before the first one has used the connection.
+  bool ending_ = false;     // Closed for sending: waits for the target to close it.
+  int64_t database_ = 0;    // That the connection has selected; -1: not known.
+  size_t unsent_ = 0;       // Bytes.
+  size_t unsent_peak_ = 0;  // Since the connection last had no buffer.
   absl::Time last_use_;
 };
 
@@ -127,6 +131,7 @@ void Migrator::Target::Fill(Job& job) {
       &bytes);
   if (bytes.empty()) return;
   unsent_ += bytes.size();
+  unsent_peak_ = std::max(unsent_peak_, unsent_);
   connection_->Send(std::move(bytes));
 }
 
@@ -141,7 +146,7 @@ void Migrator::Target::Disconnect() {
   connection_.reset();
   connected_ = used_ = ending_ = false;
   database_ = 0;
-  unsent_ = 0;
+  unsent_ = unsent_peak_ = 0;
 }
 
 void Migrator::Target::OnConnected() {
@@ -172,6 +177,7 @@ void Migrator::Target::OnBytes(std::string_view bytes) {
 
 void Migrator::Target::OnSent(size_t bytes) {
   unsent_ -= std::min(bytes, unsent_);
+  if (unsent_ == 0) unsent_peak_ = 0;
   if (ending_ || jobs_.empty()) return;
   BeginTurn();
   Progress();
@@ -387,6 +393,12 @@ size_t Migrator::jobs() const {
   size_t count = 0;
   for (const auto& [address, target] : targets_) count += target->jobs();
   return count;
+}
+
+size_t Migrator::buffer_bytes() const {
+  size_t bytes = 0;
+  for (const auto& [address, target] : targets_) bytes += target->buffer_bytes();
+  return bytes;
 }
 
 size_t Migrator::connections() const {

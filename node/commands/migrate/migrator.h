@@ -91,6 +91,8 @@ class Migrator {
   // MIGRATEs whose reply is still to come; connections, idle ones too.
   size_t jobs() const;
   size_t connections() const;
+  // A bound on the memory of the values that are on their way, for which no key should be evicted.
+  size_t buffer_bytes() const;
 
  private:
   struct Job;

@@ -246,7 +246,7 @@ void WriteAof(const AofStatus& aof, InfoText& text) {
   text.Add("aof_rewrites", aof.rewrites);
   text.Add("aof_rewrites_consecutive_failures", aof.failures_in_a_row);
   text.Add("aof_last_write_status", aof.last_write_ok ? "ok" : "err");
-  text.Add("aof_last_cow_size", 0);
+  text.Add("aof_last_cow_size", aof.last_cow_bytes);
   if (!aof.on) return;
   text.Add("aof_current_size", aof.bytes);
   text.Add("aof_base_size", aof.base_bytes);
@@ -284,10 +284,11 @@ void InfoPersistence(const InfoSource& source, InfoText& text) {
   const PersistenceStatus status = source.family.persistence.Status();
   text.Section("Persistence");
   WriteLoading(source, text);
-  text.Add("current_cow_peak", 0);
-  text.Add("current_cow_size", 0);
+  text.Add("current_cow_peak", status.cow_bytes);
+  text.Add("current_cow_size", status.cow_bytes);
   text.Add("current_cow_size_age", 0);
-  text.Add("current_fork_perc", 0, 2);
+  const auto keys_total = static_cast<double>(std::max<uint64_t>(status.keys_total, 1));
+  text.Add("current_fork_perc", 100 * static_cast<double>(status.keys_done) / keys_total, 2);
   text.Add("current_save_keys_processed", status.keys_done);
   text.Add("current_save_keys_total", status.keys_total);
   text.Add("rdb_changes_since_last_save", source.engine.stats.keyspace_changes);
@@ -299,7 +300,7 @@ void InfoPersistence(const InfoSource& source, InfoText& text) {
   text.Add("rdb_last_bgsave_time_sec", status.last_seconds);
   text.Add("rdb_current_bgsave_time_sec", status.current_seconds);
   text.Add("rdb_saves", status.saves);
-  text.Add("rdb_last_cow_size", 0);
+  text.Add("rdb_last_cow_size", status.last_cow_bytes);
   text.Add("rdb_last_load_keys_expired", status.keys_expired);
   text.Add("rdb_last_load_keys_loaded", status.keys_loaded);
   WriteAof(source.family.persistence.StatusOfAof(), text);

@@ -26,7 +26,7 @@ MemoryReport MeasureMemory(Engine& engine, const ServerFamily& family) {
     report.backlog = Above(replication->backlog_bytes(), report.replicas);
   }
   report.clients = MeasureClients(engine, family.clients).memory_bytes;
-  report.aof_buffer = family.persistence.StatusOfAof().buffered_bytes;
+  report.aof_buffer = family.persistence.StatusOfAof().buffer_memory_bytes;
   report.snapshot_buffers = family.snapshot_buffers.bytes();
   if (family.scripts != nullptr) {
     const ScriptUsage scripts = family.scripts->Measure();

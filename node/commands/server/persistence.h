@@ -24,6 +24,8 @@ struct PersistenceStatus {
   uint64_t keys_total = 0;
   uint64_t keys_loaded = 0;  // At the last load.
   uint64_t keys_expired = 0;
+  uint64_t cow_bytes = 0;  // Of the children of all running snapshots.
+  uint64_t last_cow_bytes = 0;
 };
 
 struct AofStatus {
@@ -40,8 +42,10 @@ struct AofStatus {
   uint64_t base_bytes = 0;  // When it was last written anew.
   uint64_t bytes = 0;       // Now.
   uint64_t buffered_bytes = 0;
+  uint64_t buffer_memory_bytes = 0;
   bool syncing = false;
   uint64_t syncs_awaited = 0;  // Writes that had to wait for the disk.
+  uint64_t last_cow_bytes = 0;
 };
 
 struct ReloadOptions {
