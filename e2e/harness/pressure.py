@@ -8,6 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from harness.node import Node
 from harness.process import memory_of
+from harness.waits import wait_until
 
 MB = 1 << 20
 _REFUSALS = ("OOM", "NOREPLICAS", "MISCONF", "CLUSTERDOWN", "BUSY")
@@ -73,6 +74,8 @@ def repeating(step: Callable[[], object], pause: float = 0) -> Iterator[None]:
 @contextlib.contextmanager
 def memory_samples(node: Node, pause: float = 0.05) -> Iterator[list[int]]:
     """The summed PSS of the node and its children in bytes, before and during the block."""
-    samples = [memory_of(node.process.pid)]
+    samples: list[int] = []
     with repeating(lambda: samples.append(memory_of(node.process.pid)), pause):
+        # A sample locks the node's memory map, which would delay the block's first fork or thread.
+        wait_until(lambda: samples, 60, "the first sample is taken", pause=0.002)
         yield samples

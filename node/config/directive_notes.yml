@@ -151,7 +151,3 @@ shutdown-on-sigint: &shutdown
   values: any of `default`, `save`, `nosave`, `now`, `force`, `safe`, `failover`
 shutdown-on-sigterm: *shutdown
 user: {values: a name and its ACL rules; one line for each user}
-replica-full-sync-buffer-limit:
-  values: >-
-    bytes that a primary may spill to disk for a replica in a full sync; `0` means 1 GiB or the
-    memory in use, whichever is more

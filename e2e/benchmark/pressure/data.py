@@ -39,9 +39,14 @@ def values_of(case: Case) -> list[bytes]:
 
 
 def _plain_keys(case: Case) -> Iterator[Sequence[object]]:
+    """A script makes the same names as key_name(), many times faster."""
     values = values_of(case)
-    for number in range(case.keys):
-        yield ("SET", key_name(number), values[number % len(values)], *EXPIRY)
+    script = f"""for i = ARGV[1], ARGV[2] - 1 do
+        local name = ('%s:%012d'):format(i % {_TAGGED_EVERY} > 0 and 'key' or '{MOVED_TAG}', i)
+        redis.call('SET', name, ARGV[3 + i % {len(values)}], '{EXPIRY[0]}', {EXPIRY[1]})
+    end"""
+    for first in range(0, case.keys, _ELEMENTS_PER_SCRIPT):
+        yield ("EVAL", script, 0, first, min(first + _ELEMENTS_PER_SCRIPT, case.keys), *values)
 
 
 def _hot_key(case: Case) -> Iterator[Sequence[object]]:
