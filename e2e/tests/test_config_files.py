@@ -164,7 +164,8 @@ class TemporaryFilesTest(FileTest):
         second.start()
         pid = first.process.pid
         first.kill()
-        stale = {f"temp-{pid}.rdb", f"temp-1700000000000.{pid}.1.rdb", f"temp-repl-{'a' * 40}.rdb"}
+        stale = {f"temp-{pid}.rdb", f"temp-1700000000000.{pid}.1.rdb", f"temp-repl-{'a' * 40}.rdb",
+                 f"temp-repl-{'b' * 40}.rdb.part"}
         others = {f"temp-{os.getpid()}.rdb", "temp-backup.rdb", "temp-20260101.rdb"}
         for name in stale | others:
             pathlib.Path(first.folder, name).touch()

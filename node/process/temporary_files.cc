@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
@@ -21,8 +22,9 @@ namespace slotmesh::node {
 namespace {
 
 // The names are temp-PID.rdb (a save), temp-TIME.PID.PORT.rdb (a replica's copy) and
-// temp-repl-MARK.rdb (a primary's copy).
+// temp-repl-MARK.rdb (a primary's copy), which has the suffix .part while it is written.
 bool IsStaleTemporaryFile(absl::string_view name) {
+  if (absl::StartsWith(name, "temp-repl-")) absl::ConsumeSuffix(&name, ".part");
   if (!absl::ConsumePrefix(&name, "temp-") || !absl::ConsumeSuffix(&name, ".rdb")) return false;
   constexpr size_t kMarkDigits = 40;
   if (absl::ConsumePrefix(&name, "repl-")) {
