@@ -219,6 +219,16 @@ class FullMemoryTest(PressureTest):
         fill(source, 100)  # The connection to the target is still open.
         self.assertEqual(harm_to(source), Harm())
 
+    def test_tls_clients_keep_no_buffer_of_a_big_reply(self) -> None:
+        node = self.standalone(tls=Certificates(self.path("tls")))
+        value = random.randbytes(MB)
+        node.call("SET", "key", value)
+        connections = [self.enterContext(node.connect()) for _ in range(50)]
+        before = used_memory(node)
+        for connection in connections:
+            self.assertTrue(connection.call("GET", "key") == value)
+        self.assertLess(used_memory(node) - before, len(connections) * 100_000)
+
     @cases(*POLICIES)
     def test_a_save_of_a_full_cache_takes_no_room(self, case: str) -> None:
         node = self.standalone({"rdb-key-save-delay": 100})
@@ -289,6 +299,9 @@ class HangingDiskTest(PressureTest):
         with self.hanging_sync(lambda: node.call("BGSAVE")):
             node.call("BGSAVE", "CANCEL")
             self.assertEqual(list(pathlib.Path(node.folder).glob("*.rdb")), [])
+            fill(node, 100)
+            node.call("FLUSHDB", "ASYNC")
+            node.await_field("memory", "lazyfree_pending_objects", "0")
             node.call("SET", "key", "later")
             saved = begin_save(node)
         wait_until(saved, SECONDS, "the second save has ended")

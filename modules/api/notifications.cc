@@ -73,7 +73,11 @@ class NotificationPart : public ModulePart, public node::NotifyListener, public 
     return any;
   }
 
-  void OnEvent(const node::KeyEvent& event) override {
+  void OnEvent(const node::KeyEvent& original) override {
+    // A loaded key's name lies in its entry, which a subscriber may delete.
+    node::KeyEvent event = original;
+    std::string name;
+    if (event.kind == node::kNotifyLoaded) event.key = name = event.key;
     for (size_t i = 0; i < subscribers_.size(); ++i) Tell(i, event);
   }
 

@@ -115,7 +115,7 @@ Node::Parts::Parts(const Environment& environment)
                              .notes = [this] { return data_files.NotesOfNow(); },
                              .free_in_background =
                                  [this](std::shared_ptr<void> garbage) {
-                                   reclaimer.TakeOther(std::move(garbage));
+                                   closer.TakeOther(std::move(garbage));
                                  }},
                .replication = replication,
                .clients = clients,
@@ -211,8 +211,7 @@ SnapshotHost Node::Parts::MakeSnapshotHost() {
             }
             return child;
           },
-      .discard =
-          [this](std::shared_ptr<void> garbage) { reclaimer.TakeOther(std::move(garbage)); }};
+      .discard = [this](std::shared_ptr<void> garbage) { closer.TakeOther(std::move(garbage)); }};
 }
 
 PeerTls Node::Parts::EncryptIf(bool Config::*setting) {

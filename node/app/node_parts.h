@@ -149,6 +149,8 @@ struct Node::Parts {
   KeyspaceEvents keyspace_events;
   Snapshots snapshots;
   BackgroundReclaimer reclaimer;
+  // Destroys what may wait for a disk or a child, which must not hold up the freeing of keys.
+  BackgroundReclaimer closer;
   Tls tls;
   Server server;
   Cron cron;

@@ -14,6 +14,8 @@ constexpr size_t kArrivedAtOnceMax = 17 * 1024;
 constexpr int kSilentReadsMax = 16;
 // Of clear text, before the socket has to take what became of it.
 constexpr size_t kEncryptedAtOnceMax = 256 * 1024;
+// A larger buffer of encrypted output is freed when it is sent, because no limit counts it.
+constexpr size_t kOutputBytesKept = 32 << 10;
 // One send encrypts at most this many bytes, the default limit of a socket's buffer in Linux.
 constexpr size_t kEncryptedInCallMax = 4 << 20;
 // One receive decrypts about this many bytes at most, which takes half a millisecond.
@@ -104,6 +106,7 @@ bool SocketStream::FlushTls() {
   }
   const int error = errno;
   output.erase(0, sent);
+  if (output.empty() && output.capacity() > kOutputBytesKept) output.shrink_to_fit();
   errno = error;
   return output.empty();
 }

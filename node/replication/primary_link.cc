@@ -79,7 +79,7 @@ void PrimaryLink::Drop(std::string_view why) {
   }
   receiver_.reset();
   reader_.Reset();
-  early_.clear();
+  std::string().swap(early_);
   close_ = false;
   state_ = State::kConnect;
   // A stream that breaks off is likely to be there again at once.

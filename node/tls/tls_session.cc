@@ -67,11 +67,17 @@ bool TlsSession::has_unread() const {
 
 bool TlsSession::Write(std::string_view bytes) {
   if (state_ != State::kOpen) return false;
-  if (bytes.empty()) return true;
-  size_t written = 0;
-  ForgetOthersErrors();
-  Follow(SSL_write_ex(ssl_, bytes.data(), bytes.size(), &written));
-  return written == bytes.size();
+  output_.reserve(output_.size() + bytes.size() +
+                  bytes.size() / 64);  // With the records' overhead.
+                                       // A BIO never shrinks, so it gets one record at a time.
+  for (size_t written = 0; !bytes.empty(); bytes.remove_prefix(written)) {
+    const std::string_view record = bytes.substr(0, SSL3_RT_MAX_PLAIN_LENGTH);
+    ForgetOthersErrors();
+    const int result = SSL_write_ex(ssl_, record.data(), record.size(), &written);
+    Follow(result);
+    if (result <= 0) return false;
+  }
+  return true;
 }
 
 void TlsSession::Close() {

@@ -183,7 +183,9 @@ void ValueChecksum::Add(std::string_view elements) { value_ = Crc64(value_, elem
 
 void RecordReader::Feed(std::string_view bytes) {
   if (at_ > 0) {
+    constexpr size_t kBytesKept = 1 << 20;
     buffer_.erase(0, at_);
+    if (buffer_.capacity() > std::max(kBytesKept, 4 * buffer_.size())) buffer_.shrink_to_fit();
     at_ = 0;
   }
   buffer_ += bytes;

@@ -112,7 +112,7 @@ void OwnerLink::End(bool orderly) {
   next_connect_ms_ = NowMillis() + kReconnectMillis;
   connection_.reset();
   login_replies_.clear();
-  unsent_.clear();
+  std::string().swap(unsent_);
   batch_ = RequestBatch();
   parser_ = RequestParser();
   if (was_open) receiver_.OnLost(*this, orderly);
