@@ -219,14 +219,14 @@ class FullMemoryTest(PressureTest):
         fill(source, 100)  # The connection to the target is still open.
         self.assertEqual(harm_to(source), Harm())
 
-    def test_tls_clients_keep_no_buffer_of_a_big_reply(self) -> None:
+    def test_tls_clients_keep_no_buffer_of_a_big_request_or_reply(self) -> None:
         node = self.standalone(tls=Certificates(self.path("tls")))
         value = random.randbytes(MB)
         node.call("SET", "key", value)
         connections = [self.enterContext(node.connect()) for _ in range(50)]
         before = used_memory(node)
         for connection in connections:
-            self.assertTrue(connection.call("GET", "key") == value)
+            self.assertTrue(connection.call("SET", "key", value, "GET") == value)
         self.assertLess(used_memory(node) - before, len(connections) * 100_000)
 
     @cases(*POLICIES)

@@ -134,6 +134,11 @@ void ClientSocket::BorrowBuffer() {
 
 // A parser that holds a part of a request keeps the buffer as its own.
 void ClientSocket::ReturnBuffer() {
+  // A big argument that no key has kept would count against maxmemory until the next request.
+  if (batch_.owned_bytes() >= kBigArgument) [[unlikely]] {
+    batch_.Clear();
+    MeasureBuffers();
+  }
   QueryBuffer buffer;
   if (!std::exchange(borrows_, false) || !parser_.GiveBack(buffer)) return;
   loop_->buffers.Put(std::move(buffer));

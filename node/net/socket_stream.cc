@@ -18,8 +18,8 @@ constexpr size_t kEncryptedAtOnceMax = 256 * 1024;
 constexpr size_t kOutputBytesKept = 32 << 10;
 // One send encrypts at most this many bytes, the default limit of a socket's buffer in Linux.
 constexpr size_t kEncryptedInCallMax = 4 << 20;
-// One receive decrypts about this many bytes at most, which takes half a millisecond.
-constexpr size_t kDecryptedInCallMax = 512 << 10;
+// One receive decrypts about this many bytes at most, so that short requests are served in between.
+constexpr size_t kDecryptedInCallMax = 128 << 10;
 
 }  // namespace
 
