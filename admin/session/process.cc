@@ -17,7 +17,6 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
-#include "absl/time/clock.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -39,23 +38,6 @@ namespace {
   const int error = errno;
   (void)!write(report_fd, &error, sizeof(error));
   _exit(127);
-}
-
-// The arguments, each followed by a null byte. Empty for a process that has ended.
-std::string CommandLineOf(pid_t pid) {
-  std::ifstream file(absl::StrCat("/proc/", pid, "/cmdline"), std::ios::binary);
-  return {std::istreambuf_iterator<char>(file), std::istreambuf_iterator<char>()};
-}
-
-// exec closes descriptors before the kernel shows the new arguments, which FindDaemon needs.
-void AwaitCommandLine(pid_t child) {
-  constexpr int kWaitMillisMax = 5000;
-  for (int waited = 0; waited < kWaitMillisMax && CommandLineOf(child).empty(); ++waited) {
-    siginfo_t end = {};
-    waitid(P_PID, static_cast<id_t>(child), &end, WEXITED | WNOHANG | WNOWAIT);
-    if (end.si_pid != 0) return;
-    absl::SleepFor(absl::Milliseconds(1));
-  }
 }
 
 }  // namespace
@@ -85,19 +67,22 @@ absl::StatusOr<pid_t> StartDaemon(const std::string& binary,
   close(report[1]);
   if (pid > 0 && read(report[0], &error, sizeof(error)) == sizeof(error)) waitpid(pid, nullptr, 0);
   close(report[0]);
-  if (error != 0) {
-    return absl::UnavailableError(
-        absl::StrCat("cannot start ", binary, ": ", std::strerror(error)));
-  }
-  AwaitCommandLine(pid);
-  return pid;
+  if (error == 0) return pid;
+  return absl::UnavailableError(absl::StrCat("cannot start ", binary, ": ", std::strerror(error)));
 }
 
 std::optional<pid_t> FindDaemon(const std::string& pid_path, const std::string& directory) {
   std::ifstream file(pid_path);
   pid_t pid = 0;
   if (!(file >> pid) || pid <= 1 || !IsRunning(pid)) return std::nullopt;
-  const std::string text = CommandLineOf(pid);
+  std::ifstream command(absl::StrCat("/proc/", pid, "/cmdline"), std::ios::binary);
+  const std::string text{std::istreambuf_iterator<char>(command), std::istreambuf_iterator<char>()};
+  // StartDaemon may return while exec has not set up the new arguments yet.
+  std::error_code ignored;
+  if (text.empty() &&
+      std::filesystem::equivalent(absl::StrCat("/proc/", pid, "/cwd"), directory, ignored)) {
+    return pid;
+  }
   for (const std::string& argument : std::vector<std::string>(absl::StrSplit(text, '\0'))) {
     if (argument == directory) return pid;
   }

@@ -309,6 +309,23 @@ class HangingDiskTest(PressureTest):
         self.assertEqual(node.call("GET", "key"), b"later")
 
 
+class PipelinedSaveTest(PressureTest):
+    def test_a_save_lacks_the_writes_behind_it_in_a_pipeline(self) -> None:
+        node = self.standalone()
+        fill(node, 1000)
+        digest = node.call("DEBUG", "DIGEST")
+        send_all(node, [("BGSAVE",), ("SET", 0, "later"), ("FLUSHDB",)])
+        node.await_idle()
+        node.call("DEBUG", "RELOAD", "NOSAVE")
+        self.assertEqual(node.call("DEBUG", "DIGEST"), digest)
+
+    def test_a_reload_works_during_a_save(self) -> None:
+        node = self.standalone({"rdb-key-save-delay": 100_000})
+        fill(node, 10)
+        send_all(node, [("BGSAVE",), ("SET", "later", 1), ("DEBUG", "RELOAD")])
+        self.assertEqual(node.call("DBSIZE"), 11)
+
+
 class BigValueTest(PressureTest):
     io_threads = 1  # A starved I/O thread would let the requests of another overtake its own.
     FIELDS = 200_000
@@ -367,12 +384,6 @@ class BigValueTest(PressureTest):
         self.assertGreater(int(info["rdb_last_cow_size"]), 20 * MB)
         node.call("DEBUG", "RELOAD", "NOSAVE")
         self.assertEqual(node.call("DEBUG", "DIGEST"), digest)
-
-    def test_a_reload_works_during_a_save(self) -> None:
-        node = self.standalone({"rdb-key-save-delay": 100_000})
-        fill(node, 10)
-        send_all(node, [("BGSAVE",), ("SET", "later", 1), ("DEBUG", "RELOAD")])
-        self.assertEqual(node.call("DBSIZE"), 11)
 
     def test_a_write_does_not_wait_for_a_full_sync(self) -> None:
         primary, replica = self.standalone(), self.standalone()

@@ -1,11 +1,15 @@
 // The keyspace stores the buffer into which a connection has read a big value.
 #include <gtest/gtest.h>
 
+#include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
+#include "node/journal/journal.h"
 #include "node/net/testing/local_server.h"
 #include "node/resp/request_text.h"
 #include "slots/strings.h"
@@ -21,8 +25,24 @@ std::string Multibulk(const Words& words) {
   return text;
 }
 
-class BigArgumentTest : public LocalServerTest {
+class BigArgumentTest : public LocalServerTest, private JournalSink {
  protected:
+  BigArgumentTest() { engine_.engine().journal.Subscribe(*this); }
+  ~BigArgumentTest() override { engine_.engine().journal.Unsubscribe(*this); }
+
+  bool wants_resp() const override { return false; }
+  void OnUnit(const JournalUnit&) override {
+    if (within_batch_) std::exchange(within_batch_, nullptr)();
+  }
+
+  // Sends a write. Only a buffer that the key shares with the running batch is pinned.
+  bool SharesBuffer(const std::string& requests, std::string_view key) {
+    std::optional<bool> pinned;
+    within_batch_ = [&] { pinned = entry(key).is_pinned(); };
+    Ask(*peer_, requests);
+    EXPECT_TRUE(pinned.has_value());
+    return pinned.value_or(false);
+  }
   const Entry& entry(std::string_view key) {
     Keyspace& keyspace = engine_.engine().keyspace;
     return *keyspace.database(0).FindRaw(keyspace.Hash(key));
@@ -34,10 +54,10 @@ class BigArgumentTest : public LocalServerTest {
 
   const std::string value_ = std::string(kBigArgument + kReadChunk, 'v');
   const std::unique_ptr<LocalPeer> peer_ = Connect();
+  std::function<void()> within_batch_;  // Runs once, at the end of the next write.
 };
 
-// Only a buffer that the key shares with the batch is pinned.
-TEST_F(BigArgumentTest, EveryFormOfSetSharesTheBufferUntilTheNextRequest) {
+TEST_F(BigArgumentTest, EveryFormOfSetSharesTheBufferUntilItsBatchHasRun) {
   for (const Words& request : std::vector<Words>{{"SETNX", "k", value_},
                                                  {"MSETNX", "k", value_},
                                                  {"SET", "k", value_},
@@ -48,9 +68,7 @@ TEST_F(BigArgumentTest, EveryFormOfSetSharesTheBufferUntilTheNextRequest) {
                                                  {"MSET", "other", value_, "k", value_}}) {
     SCOPED_TRACE(request[0]);
     if (request[0].ends_with("NX")) Ask(*peer_, "SET k small\r\nGETDEL k\r\n");
-    Ask(*peer_, Multibulk(request));
-    EXPECT_TRUE(entry("k").is_pinned());
-    Ask(*peer_, "PING\r\n");
+    EXPECT_TRUE(SharesBuffer(Multibulk(request), "k"));
     EXPECT_FALSE(entry("k").is_pinned());
     EXPECT_TRUE(stored("k") == value_);
   }
@@ -68,6 +86,8 @@ TEST_F(BigArgumentTest, AQuietOrClosedConnectionReleasesTheBuffer) {
 }
 
 TEST_F(BigArgumentTest, AChangeOfASharedValueWorksOnACopy) {
+  std::shared_ptr<const void> pin;
+  within_batch_ = [&] { pin = entry("k").PinString(value_.size()); };
   Ask(*peer_, Multibulk({"SET", "k", value_}));
   IntText scratch;
   const std::string_view argument = entry("k").string_bytes(scratch);
@@ -78,8 +98,8 @@ TEST_F(BigArgumentTest, AChangeOfASharedValueWorksOnACopy) {
 
 TEST_F(BigArgumentTest, MemoryUsageIsThatOfACopiedValue) {
   Ask(*peer_, Multibulk({"SET", "a", value_}));
-  Ask(*peer_, "MULTI\r\n" + Multibulk({"SET", "b", value_}) + "EXEC\r\n");
-  EXPECT_FALSE(entry("b").is_pinned()) << "a transaction queues copies";
+  EXPECT_FALSE(SharesBuffer("MULTI\r\n" + Multibulk({"SET", "b", value_}) + "EXEC\r\n", "b"))
+      << "a transaction queues copies";
   EXPECT_TRUE(stored("b") == value_);
   EXPECT_EQ(entry("a").MemoryUsage(0), entry("b").MemoryUsage(0));
 }

@@ -240,6 +240,7 @@ Persistence::Started RdbFiles::SaveInBackground() {
                                 return absl::OkStatus();
                               },
                           .on_end = [this](const absl::Status& status) { EndBackground(status); }});
+  if (!env_.engine.journal.in_unit()) running_->save->TryToBegin();
   return Persistence::Started::kYes;
 }
 

@@ -102,7 +102,14 @@ void BgSave(CommandContext& ctx, Args args) {
   const bool known =
       args.size() == 1 || (args.size() == 2 && EqualsIgnoreCase(args[1], "schedule"));
   if (!known) return ctx.reply().Error(errors::kSyntax);
-  switch (persistence.SaveInBackground()) {
+  // A save begins only between units. It must begin before the client's next request, which may be
+  // a flush. In a transaction it begins later, as in Redis.
+  Journal& journal = ctx.engine().journal;
+  const bool alone = ctx.may_block() && journal.depth() == 1;
+  if (alone) journal.EndUnit();
+  const Persistence::Started started = persistence.SaveInBackground();
+  if (alone) journal.BeginUnit();
+  switch (started) {
     case Persistence::Started::kYes:
       return ctx.reply().Simple("Background saving started");
     case Persistence::Started::kAlreadySaving:
