@@ -5,7 +5,7 @@ from harness.node import Node
 from harness.skewed import SkewedTest, keys_of, repeated, send_all
 from harness.slot_moves import await_move, begin_move
 from harness.slots import hash_slot
-from harness.suite import not_sanitized, slotmesh_only
+from harness.suite import slotmesh_only
 from harness.tls import Certificates, TlsNode
 from harness.waits import wait_until
 
@@ -19,7 +19,6 @@ class SlotCostTest(SkewedTest):
     def slots(self, *words):
         return {one["slot"]: one for one in self.json("load", "--count", 100, *words)["slots"]}
 
-    @not_sanitized("the allocator lacks jemalloc's size classes")
     def test_the_bytes_of_each_slot_are_within_five_percent_of_the_allocated_ones(self):
         node = self.form(1, options={"appendonly": "no"})[0]
         fillers = {
