@@ -72,8 +72,9 @@ Fsync AofLog::policy() const {
   return leaves ? Fsync::kNo : config_.appendfsync;
 }
 
+// Writes do not wait for the syncs of SyncAhead, or a rewrite would widen what a crash can lose.
 bool AofLog::MustWait(int64_t now_ms) {
-  if (config_.appendfsync != Fsync::kEverySecond || !sync_thread_.busy()) {
+  if (config_.appendfsync != Fsync::kEverySecond || syncing_ahead_ || !sync_thread_.busy()) {
     waits_since_ms_ = 0;
     return false;
   }
@@ -133,6 +134,7 @@ void AofLog::Sync() {
 void AofLog::SyncEverySecond(int64_t now_ms) {
   if (sync_thread_.busy() || !unsynced_ || now_ms - last_sync_ms_ < kSyncMillis) return;
   last_sync_ms_ = now_ms;
+  syncing_ahead_ = false;
   BeginSync();
 }
 
@@ -163,6 +165,7 @@ bool AofLog::SyncAhead() {
     return true;
   }
   ++syncs_ahead_;
+  syncing_ahead_ = true;
   BeginSync();
   return false;
 }

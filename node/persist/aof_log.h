@@ -114,6 +114,7 @@ class AofLog : public JournalSink {
   uint64_t syncs_awaited_ = 0;
   uint64_t size_at_sync_ = 0;  // Of the file, when it was last begun.
   int syncs_ahead_ = 0;
+  bool syncing_ahead_ = false;  // SyncAhead began the last background sync.
   // Of the journal: handed to the system, to the thread for syncing, and on disk.
   uint64_t written_offset_ = 0;
   uint64_t syncing_offset_ = 0;

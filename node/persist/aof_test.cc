@@ -1,6 +1,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <atomic>
 #include <memory>
 #include <random>
 #include <string>
@@ -126,6 +127,7 @@ class FakeFile : public AppendFile {
     return absl::OkStatus();
   }
   absl::Status Sync() override {
+    hangs.wait(true);
     if (broken) return absl::UnavailableError("Input/output error");
     synced = bytes;
     return absl::OkStatus();
@@ -137,6 +139,7 @@ class FakeFile : public AppendFile {
   bool full = false;
   bool torn = false;
   bool broken = false;
+  std::atomic<bool> hangs = false;
 };
 
 class AofLogTest : public ::testing::Test {
@@ -268,6 +271,19 @@ TEST_F(AofLogTest, WhatAFullDiskRefusesIsWrittenLater) {
   EXPECT_TRUE(log_.Flush(0));
   EXPECT_TRUE(log_.status().ok());
   EXPECT_EQ(file_->bytes, select_ + Wanted("a") + Wanted("b"));
+}
+
+TEST_F(AofLogTest, WritesReachTheFileDuringTheSyncBeforeARewrite) {
+  config_.appendfsync = Fsync::kEverySecond;
+  log_.Use(file_);
+  Write(std::string(AofLog::kLittleBytes, 'k'));
+  file_->hangs = true;
+  EXPECT_FALSE(log_.SyncAhead());
+  Write("a");
+  log_.Flush(1);
+  EXPECT_NE(file_->bytes.find(Wanted("a")), std::string::npos);
+  file_->hangs = false;
+  file_->hangs.notify_all();
 }
 
 // A sync of a file that is to be left would hold everybody up for all that is unsynced.
