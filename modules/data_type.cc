@@ -179,7 +179,9 @@ RedisModuleType* TypeTable::Add(Module& module, std::string_view name, int encod
   if (id == 0 || !module.loading || methods->version == 0 || Find(id) != nullptr) return nullptr;
   RedisModuleTypeMethods known = {};
   std::memcpy(&known, methods, SizeOfMethods(methods->version));
-  return types_.emplace_back(new RedisModuleType(module, name, id, known));
+  auto* const type = new RedisModuleType(module, name, id, known);
+  if (type != nullptr) types_.push_back(type);
+  return type;
 }
 
 RedisModuleType* TypeTable::Find(uint64_t id) const {

@@ -50,6 +50,10 @@ struct RedisModuleType final : public slotmesh::node::ValueType {
   RedisModuleType(slotmesh::modules::Module& owner, std::string_view type_name, uint64_t type_id,
                   const RedisModuleTypeMethods& type_methods);
 
+  // A module whose load is refused may pass its types to RedisModule_Free.
+  static void* operator new(size_t bytes) noexcept { return std::malloc(bytes); }
+  static void operator delete(void* memory) { std::free(memory); }
+
   using Object = slotmesh::node::Object;
   using KeyPlace = slotmesh::node::KeyPlace;
 

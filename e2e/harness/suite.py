@@ -16,9 +16,13 @@ def slotmesh_only(reason):
     return unittest.skipIf(from_environment().kind != "slotmesh", f"slotmesh only: {reason}")
 
 
+def sanitized() -> bool:
+    return bool(os.environ.get("SLOTMESH_E2E_SANITIZED"))
+
+
 def not_sanitized(reason: str):
     """Skips a test (or a class) of something that a build with sanitizers replaces."""
-    return unittest.skipIf(os.environ.get("SLOTMESH_E2E_SANITIZED"), f"sanitizers: {reason}")
+    return unittest.skipIf(sanitized(), f"sanitizers: {reason}")
 
 
 class E2eTest(unittest.TestCase):

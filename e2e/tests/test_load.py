@@ -5,7 +5,7 @@ from harness.node import Node
 from harness.skewed import SkewedTest, keys_of, repeated, send_all
 from harness.slot_moves import await_move, begin_move
 from harness.slots import hash_slot
-from harness.suite import slotmesh_only
+from harness.suite import sanitized, slotmesh_only
 from harness.tls import Certificates, TlsNode
 from harness.waits import wait_until
 
@@ -21,13 +21,15 @@ class SlotCostTest(SkewedTest):
 
     def test_the_bytes_of_each_slot_are_within_five_percent_of_the_allocated_ones(self):
         node = self.form(1, options={"appendonly": "no"})[0]
+        # A set counts its members by jemalloc's size classes. ASan has none, so they fill one there.
+        digits = 8 if sanitized() else 1
         fillers = {
             "tiny": lambda key, i: ("SET", f"{key}{i}", i),
             "expiring": lambda key, i: ("SET", f"{key}{i}", "x" * (i % 900), "EX", 9999),
             "hashes": lambda key, i: ("HSET", f"{key}{i % 500}", i, "x" * 20),
             "hash": lambda key, i: ("HSET", key, i, "x" * (i % 300)),
             "list": lambda key, i: ("RPUSH", key, "x" * (50 + i // 100)),
-            "set": lambda key, i: ("SADD", key, f"member:{i}"),
+            "set": lambda key, i: ("SADD", key, f"member:{i:0{digits}}"),
             "zset": lambda key, i: ("ZADD", key, i, f"member:{i}"),
             "stream": lambda key, i: ("XADD", key, "*", "field", "x" * (50 + i // 100)),
         }

@@ -89,7 +89,10 @@ cc_program(
         ],
     }),
     visibility = ["//node:__pkg__"],
-    deps = [":app"] + select({
+    deps = [
+        ":app",
+        "@openssl",
+    ] + select({
         "//bazel:libc_malloc": [],
         "//conditions:default": ["@static_libraries"],
     }),

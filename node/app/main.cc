@@ -1,5 +1,6 @@
 // slotmesh-node: one node, alone or in a cluster. See docs/README.md and --help.
 #include <fcntl.h>
+#include <openssl/crypto.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -237,6 +238,8 @@ int Main(int argc, char** argv) {
   if (const std::optional<int> code = RunWithoutNode(called_as, args)) return *code;
   // Debian builds Abseil with deadlock detection, which slows every lock of gRPC and of the bus.
   absl::SetMutexDeadlockDetectionMode(absl::OnDeadlockCycle::kIgnore);
+  // Threads of gRPC and of modules may still use OpenSSL while the process exits.
+  OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, nullptr);
   if (!args.empty() && args[0] == kCheckConfigFlag)
     return CheckConfig({args.begin() + 1, args.end()});
   ProcessTitle title(argc, argv, environ);
