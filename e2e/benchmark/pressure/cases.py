@@ -41,6 +41,7 @@ class Case:
     # If set, the keys at scale 1. To save memory, the case has no replica and one server at a time.
     large_keys: int = 0
     fixed_tail_goal: bool = False  # Valkey's p99.9 does not excuse a longer one than the goal.
+    peer: str = "Valkey"  # Its name in benchmark.contenders.
 
     @property
     def keys(self) -> int:
@@ -68,6 +69,9 @@ _LARGE = (
     # saved only the changed part of a big value, instead of forking.
     Case("hash-whole", "save", "100B", hot="hash", large_keys=1_000_000),
     Case("hash-in-parts", "save", "100B", hot="hashes", large_keys=1_000_000),
+    # Valkey lacks these types.
+    Case("hot-array", "save", "100B", hot="array", large_keys=1_000_000, peer="Redis"),
+    Case("hot-vectors", "save", "100B", hot="vectors", large_keys=1_000_000, peer="Redis"),
 )
 
 

@@ -1,4 +1,4 @@
-"""The keys of a case. Valkey writes each data set once, as an RDB file that both servers load."""
+"""The keys of a case. The peer writes each data set once, as an RDB file that both servers load."""
 
 import os
 import random
@@ -15,6 +15,8 @@ HOT_PARTS = 2000
 # Only the plain keys expire, so volatile-lru evicts neither the hot key nor the counter.
 EXPIRY = ("EX", 1_000_000)
 _TAGGED_EVERY = 50
+_PLAIN_NAME = "key:%012d"
+_TAGGED_NAME = MOVED_TAG + ":%012d"
 _ELEMENTS_PER_SCRIPT = 10_000
 _ADD_ELEMENT = {
     "hash": "'HSET', KEYS[1], 'e' .. i, i",
@@ -23,12 +25,15 @@ _ADD_ELEMENT = {
     "zset": "'ZADD', KEYS[1], i, 'e' .. i",
     "list": "'RPUSH', KEYS[1], 'e' .. i",
     "stream": "'XADD', KEYS[1], '*', 'e', i",
+    "array": "'ARSET', KEYS[1], i, 'e' .. i",
+    "vectors": "'VADD', KEYS[1], 'VALUES', 3, math.random(), math.random(), math.random(), "
+               "'e' .. i, 'NOQUANT', 'M', 4, 'EF', 8",
 }
 
 
 def key_name(number: int) -> str:
     """Some keys share the hot key's slot, which is the one that moves key by key."""
-    return f"{'key' if number % _TAGGED_EVERY else MOVED_TAG}:{number:012}"
+    return (_PLAIN_NAME if number % _TAGGED_EVERY else _TAGGED_NAME) % number
 
 
 def values_of(case: Case) -> list[bytes]:
@@ -42,7 +47,7 @@ def _plain_keys(case: Case) -> Iterator[Sequence[object]]:
     """A script makes the same names as key_name(), many times faster."""
     values = values_of(case)
     script = f"""for i = ARGV[1], ARGV[2] - 1 do
-        local name = ('%s:%012d'):format(i % {_TAGGED_EVERY} > 0 and 'key' or '{MOVED_TAG}', i)
+        local name = (i % {_TAGGED_EVERY} > 0 and '{_PLAIN_NAME}' or '{_TAGGED_NAME}'):format(i)
         redis.call('SET', name, ARGV[3 + i % {len(values)}], '{EXPIRY[0]}', {EXPIRY[1]})
     end"""
     for first in range(0, case.keys, _ELEMENTS_PER_SCRIPT):
@@ -57,8 +62,8 @@ def _hot_key(case: Case) -> Iterator[Sequence[object]]:
 
 
 class DataSets:
-    def __init__(self, valkey: Settings, folder: str) -> None:
-        self._valkey = valkey
+    def __init__(self, peer: Settings, folder: str) -> None:
+        self._peer = peer
         self._folder = folder
 
     def files(self, case: Case) -> list[str]:
@@ -72,7 +77,7 @@ class DataSets:
         path = os.path.join(self._folder, f"{name}.rdb")
         if os.path.exists(path):
             return path
-        node = Node(self._valkey, self._folder, {"rdbcompression": "no"}, cluster=False)
+        node = Node(self._peer, self._folder, {"rdbcompression": "no"}, cluster=False)
         try:
             node.start()
             fill(node.port, commands)

@@ -11,7 +11,7 @@ import time
 import traceback
 from collections.abc import Iterator
 
-from benchmark.contenders import peer_binary
+from benchmark.contenders import OURS, contenders
 from benchmark.pressure.cases import Case, select
 from benchmark.pressure.data import DataSets
 from benchmark.pressure.shard import Shard
@@ -19,9 +19,8 @@ from benchmark.pressure.trial import Trial
 from benchmark.pressure.verdicts import Outcome, compare, summary
 from benchmark.pressure.workload import Workload
 from harness.resp import RespError
-from harness.settings import VALKEY_PACKAGE, Settings
+from harness.settings import Settings
 from harness.tls import Certificates
-from harness.valkey import as_valkey
 
 # At the peak rate itself, the queue of a paced load grows without any event.
 _PEAK_SHARES = {"half": 0.5, "full": 0.9}
@@ -29,23 +28,23 @@ _PEAK_SHARES = {"half": 0.5, "full": 0.9}
 
 class _Search:
     def __init__(self, options: argparse.Namespace, settings: Settings, folder: str) -> None:
-        peer_binary(VALKEY_PACKAGE)
         self._options = options
         self._folder = folder
-        self._servers = [settings, as_valkey(settings)]
-        self._data = DataSets(as_valkey(settings), folder)
+        self._servers = contenders(settings, with_peers=True)
         self._certificates = Certificates(os.path.join(folder, "tls"))
 
     def _trials(
         self, case: Case, workload: Workload, cleanup: contextlib.ExitStack
     ) -> Iterator[Trial]:
         """slotmesh's trial, then Valkey's. In a large case, each ends before the next is loaded."""
-        stacks = [cleanup.enter_context(contextlib.ExitStack()) for _ in self._servers]
+        servers = self._servers[OURS], self._servers[case.peer]
+        data = DataSets(self._servers[case.peer], os.path.join(self._folder, case.peer))
+        stacks = [cleanup.enter_context(contextlib.ExitStack()) for _ in servers]
         # Valkey serves only 2 s after its start, so it starts before slotmesh is loaded.
         shards = [Shard(case, settings, self._folder, self._certificates, stack)
-                  for settings, stack in zip(self._servers, stacks, strict=True)]
+                  for settings, stack in zip(servers, stacks, strict=True)]
         for shard, stack in zip(shards, stacks, strict=True):
-            shard.load(self._data.files(case))
+            shard.load(data.files(case))
             yield Trial(shard, workload, self._options.seconds)
             if case.large_keys:
                 stack.close()

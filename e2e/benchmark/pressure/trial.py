@@ -90,7 +90,7 @@ class Trial:
         for node in shard.nodes:
             node.call("CONFIG", "RESETSTAT")
         lags: list[int] = []
-        sizes: list[int] = []
+        sizes: list[int] = [shard.primary.call("DBSIZE")]
 
         def sample() -> None:
             lags.append(shard.lag_bytes())
@@ -107,7 +107,7 @@ class Trial:
             end = time.monotonic()
         harm = harm_to(*shard.nodes)
         # A key that makes room for a new one is no harm.
-        displaced = max(0, shard.case.keys - min(sizes))
+        displaced = sizes[0] - min(sizes)
         # The empty process counts by the scale too. It would otherwise decide every small run.
         discount = shard.empty_bytes * max(0, 1 - shard.case.scale)
         self._outcome.figures.update({

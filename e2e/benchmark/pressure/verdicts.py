@@ -70,7 +70,7 @@ def judge(case: Case, measure: Measure, ours: float, theirs: float) -> Verdict:
 
 def compare(case: Case, ours: Outcome, theirs: Outcome) -> tuple[list[str], list[str]]:
     """Returns the lines of the case's table, and the findings against slotmesh."""
-    lines = [f"{'':28}{'slotmesh':>10}{'Valkey':>10}"]
+    lines = [f"{'':28}{'slotmesh':>10}{case.peer:>10}"]
     lines += [f"{name:28}{own:10.2f}{theirs.clues[name]:10.2f}" for name, own in ours.clues.items()]
     findings = [f"unfinished: {ours.failure}"] if ours.failure else []
     for measure in Measure:
@@ -79,7 +79,7 @@ def compare(case: Case, ours: Outcome, theirs: Outcome) -> tuple[list[str], list
             verdict = judge(case, measure, own, other)
             lines.append(f"{measure.value:28}{own:10}{other:10}  {verdict.value}")
             if verdict is Verdict.BEHIND:
-                findings.append(f"{measure.value}: {own} (Valkey: {other})")
+                findings.append(f"{measure.value}: {own} ({case.peer}: {other})")
     lines += [f"unfinished on {name}: {outcome.failure}"
-              for name, outcome in (("slotmesh", ours), ("Valkey", theirs)) if outcome.failure]
+              for name, outcome in (("slotmesh", ours), (case.peer, theirs)) if outcome.failure]
     return lines, findings

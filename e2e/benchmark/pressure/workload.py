@@ -25,6 +25,9 @@ _HOT_WRITES: dict[str, list[tuple[object, ...]]] = {
     "zset": [("ZINCRBY", HOT_KEY, 1, "e0")],
     "list": [("RPOPLPUSH", HOT_KEY, HOT_KEY)],
     "stream": [("XADD", HOT_KEY, "*", "e", 1)],
+    "array": [("ARSET", HOT_KEY, 0, "new")],
+    "vectors": [("VADD", HOT_KEY, "VALUES", 3, 1, 2, 3, "new", "NOQUANT", "M", 4, "EF", 8),
+                ("VREM", HOT_KEY, "new")],
 }
 _SLOW = Flow([[encode(("DEBUG", "SLEEP", 0.05))]], rate=10)  # Takes half of the engine's time.
 
