@@ -112,11 +112,7 @@ Node::Parts::Parts(const Environment& environment)
                        },
                    .slot_commands = &slot_commands}),
       backups({.snapshots = {.save = {engine, snapshots, Poster(), Delayer()},
-                             .notes = [this] { return data_files.NotesOfNow(); },
-                             .free_in_background =
-                                 [this](std::shared_ptr<void> garbage) {
-                                   closer.TakeOther(std::move(garbage));
-                                 }},
+                             .notes = [this] { return data_files.NotesOfNow(); }},
                .replication = replication,
                .clients = clients,
                .log = log,

@@ -21,7 +21,7 @@ class LocalOutput final : public OutputFile {
 }  // namespace
 
 LocalSnapshot::LocalSnapshot(const Environment& environment, Wish wish)
-    : free_in_background_(environment.free_in_background) {
+    : host_(environment.save.snapshots.host()) {
   std::error_code ignored;  // Create() reports it.
   auto file = LocalFile::Create(std::filesystem::current_path(ignored));
   if (!file.ok()) {
@@ -52,7 +52,7 @@ LocalSnapshot::LocalSnapshot(const Environment& environment, Wish wish)
 
 LocalSnapshot::~LocalSnapshot() {
   save_.reset();
-  free_in_background_(std::move(file_));
+  host_.discard(std::move(file_));
 }
 
 void LocalSnapshot::Poll() {

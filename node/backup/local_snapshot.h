@@ -22,7 +22,6 @@ class LocalSnapshot {
   struct Environment {
     BackgroundSave::Environment save;
     std::function<RdbNotes()> notes;
-    std::function<void(std::shared_ptr<void>)> free_in_background;
   };
   struct Wish {
     std::optional<slots::SlotSet> slots = {};  // Absent: all keys.
@@ -48,7 +47,7 @@ class LocalSnapshot {
   const std::shared_ptr<LocalFile>& file() const { return file_; }
 
  private:
-  const std::function<void(std::shared_ptr<void>)> free_in_background_;
+  const SnapshotHost& host_;
   std::shared_ptr<LocalFile> file_;
   std::unique_ptr<BackgroundSave> save_;  // Null once there is a result.
   std::optional<absl::Status> result_;
