@@ -63,6 +63,16 @@ class HungEngineTest(SyncedShardTest):
         self.assertEqual(role[0], b"master")
         self.assertNotIn("The engine has been", nodes[0].process.log())
 
+    def test_an_engine_that_loads_a_file_keeps_its_shard(self):
+        primary = self.formed()[0]
+        keys = 40
+        for key in range(keys):
+            primary.call("SET", key, bytes(500_000))
+        delay = int((SILENCE_SECONDS + 1) * 1_000_000 / keys)
+        primary.call("CONFIG", "SET", "rdbcompression", "no", "key-load-delay", delay)
+        primary.call("DEBUG", "RELOAD")
+        self.assertNotIn("The engine has been", primary.process.log())
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -74,6 +74,14 @@ absl::StatusOr<std::string> SnapshotReaders::Read(const Client& client, uint64_t
   return snapshot.file()->Read(offset, std::min<uint64_t>(left, bytes));
 }
 
+uint64_t SnapshotReaders::buffer_bytes() const {
+  uint64_t bytes = 0;
+  for (const auto& [id, reader] : readers_) {
+    if (const Client* client = clients_.Find(id)) bytes += client->output.memory_bytes();
+  }
+  return bytes;
+}
+
 void SnapshotReaders::Tick() {
   std::erase_if(readers_, [this](const auto& one) { return clients_.Find(one.first) == nullptr; });
   for (const auto& [id, reader] : readers_) reader.snapshot->Poll();

@@ -43,6 +43,9 @@ class SnapshotReaders {
   // Returns nothing until all `bytes` are written, or the snapshot is done.
   absl::StatusOr<std::string> Read(const Client& client, uint64_t offset, size_t bytes);
 
+  // The memory of the pieces that are on their way to the readers.
+  uint64_t buffer_bytes() const;
+
   // Call from a timer.
   void Tick();
   void Clear() { readers_.clear(); }

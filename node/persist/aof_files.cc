@@ -412,7 +412,10 @@ absl::Status AofFiles::Reload() {
   env_.engine.loading.Begin(env_.engine.now_ms, loader.total_bytes());
   Tell(env_.engine, &ServerObserver::OnLoading, Loading::kAof);
   absl::StatusOr<bool> done = false;
-  while (done.ok() && !*done) done = Step(loader, kReloadStepBytes);
+  while (done.ok() && !*done) {
+    done = Step(loader, kReloadStepBytes);
+    env_.engine.role->EngineTurned();
+  }
   env_.engine.loading.End();
   Tell(env_.engine, &ServerObserver::OnLoading, done.ok() ? Loading::kEnded : Loading::kFailed);
   if (done.ok() && env_.slot_commands != nullptr) env_.slot_commands->EndMoves();

@@ -7,6 +7,7 @@
 #include "absl/strings/str_format.h"
 #include "node/engine/flush.h"
 #include "node/engine/server_observer.h"
+#include "node/engine/shard_role.h"
 #include "node/persist/whole_databases.h"
 #include "node/resp/errors.h"
 #include "node/stats/time_units.h"
@@ -318,7 +319,13 @@ absl::Status RdbFiles::Reload(const ReloadOptions& options) {
   // For others that a module lets be served within it.
   env_.engine.loading.Begin(env_.engine.now_ms, loading_->file.bytes().size());
   Tell(env_.engine, &ServerObserver::OnLoading, Loading::kRdb);
-  const absl::Status status = StepLoading(SIZE_MAX).status();
+  constexpr size_t kStepBytes = 2 << 20;
+  absl::StatusOr<bool> done = false;
+  while (done.ok() && !*done) {
+    done = StepLoading(kStepBytes);
+    env_.engine.role->EngineTurned();
+  }
+  const absl::Status& status = done.status();
   env_.engine.loading.End();
   Tell(env_.engine, &ServerObserver::OnLoading, status.ok() ? Loading::kEnded : Loading::kFailed);
   env_.engine.stats.keyspace_changes = changes;
