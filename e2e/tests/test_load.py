@@ -21,7 +21,7 @@ class SlotCostTest(SkewedTest):
 
     def test_the_bytes_of_each_slot_are_within_five_percent_of_the_allocated_ones(self):
         node = self.form(1, options={"appendonly": "no"})[0]
-        # A set counts its members by jemalloc's size classes. ASan has none, so they fill one there.
+        # A set counts members by jemalloc's size classes. ASan has none, so they fill one there.
         digits = 8 if sanitized() else 1
         fillers = {
             "tiny": lambda key, i: ("SET", f"{key}{i}", i),
@@ -33,16 +33,21 @@ class SlotCostTest(SkewedTest):
             "zset": lambda key, i: ("ZADD", key, i, f"member:{i}"),
             "stream": lambda key, i: ("XADD", key, "*", "field", "x" * (50 + i // 100)),
         }
-        allocated = {}
-        # The first requests also allocate the node's statistics.
-        send_all(self.cluster, (("SET", f"warm:{i}", i) for i in range(60_000)))
         for tag, command in fillers.items():
-            before = self.settled_memory(node)
             send_all(self.cluster, (command(f"{{{tag}}}", i) for i in range(60_000)))
-            allocated[tag] = self.settled_memory(node) - before
+        self.settled_memory(node)
         slots = self.slots()
+        self.freed_by_flush(node, "empty")  # A command's first call allocates its statistics.
+        allocated = {tag: self.freed_by_flush(node, tag) for tag in fillers}
         ratios = {tag: slots[hash_slot(tag)]["bytes"] / size for tag, size in allocated.items()}
         self.assertEqual({tag: one for tag, one in ratios.items() if abs(one - 1) > 0.05}, {})
+
+    def freed_by_flush(self, node, tag):
+        """Unlike a filling, this is too short for the node's statistics to grow meanwhile."""
+        before = self.settled_memory(node)
+        node.call("CLUSTER", "FLUSHSLOT", hash_slot(tag), "SYNC")
+        node.await_field("memory", "lazyfree_pending_objects", "0")
+        return before - self.settled_memory(node)
 
     def settled_memory(self, node):
         with node.connect() as connection:
