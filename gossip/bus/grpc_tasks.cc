@@ -12,6 +12,8 @@
 #include "absl/functional/any_invocable.h"
 #include "absl/status/status.h"
 
+#ifdef SLOTMESH_HAS_TASK_ENGINE
+
 namespace slotmesh::bus {
 namespace {
 
@@ -134,3 +136,5 @@ class TaskEngine final : public events::EventEngine {
 std::unique_ptr<events::EventEngine> MakeTaskEngine() { return std::make_unique<TaskEngine>(); }
 
 }  // namespace slotmesh::bus
+
+#endif  // SLOTMESH_HAS_TASK_ENGINE

@@ -7,6 +7,12 @@
 #ifndef SLOTMESH_GOSSIP_BUS_GRPC_TASKS_H_
 #define SLOTMESH_GOSSIP_BUS_GRPC_TASKS_H_
 
+#include <grpcpp/version_info.h>
+
+// The interface is experimental, and changes with gRPC's version. Other versions keep their engine.
+#if GRPC_CPP_VERSION_MAJOR == 1 && GRPC_CPP_VERSION_MINOR == 51
+#define SLOTMESH_HAS_TASK_ENGINE
+
 #include <grpc/event_engine/event_engine.h>
 
 #include <memory>
@@ -18,5 +24,7 @@ namespace slotmesh::bus {
 std::unique_ptr<grpc_event_engine::experimental::EventEngine> MakeTaskEngine();
 
 }  // namespace slotmesh::bus
+
+#endif  // gRPC 1.51
 
 #endif  // SLOTMESH_GOSSIP_BUS_GRPC_TASKS_H_

@@ -8,6 +8,8 @@
 #include "absl/synchronization/notification.h"
 #include "gtest/gtest.h"
 
+#ifdef SLOTMESH_HAS_TASK_ENGINE
+
 namespace slotmesh::bus {
 namespace {
 
@@ -68,3 +70,5 @@ TEST(TaskEngine, ATaskMayDestroyTheEngine) {
 
 }  // namespace
 }  // namespace slotmesh::bus
+
+#endif  // SLOTMESH_HAS_TASK_ENGINE

@@ -488,7 +488,9 @@ bool GrpcTransportImpl::IsSuperfluous(const Link& link, absl::Time now) const {
 }
 
 void AvoidGrpcThreadPool() {
+#ifdef SLOTMESH_HAS_TASK_ENGINE
   grpc_event_engine::experimental::SetEventEngineFactory(MakeTaskEngine);
+#endif
 }
 
 absl::StatusOr<std::unique_ptr<GrpcTransport>> MakeGrpcTransport(GrpcTransportOptions options,
