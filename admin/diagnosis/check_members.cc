@@ -39,6 +39,36 @@ void CheckDisk(const ClusterView& view, const NodeId& id, const HealthReport& re
   }
 }
 
+void CheckLedgerDisk(const ClusterView& view, const NodeId& id, const HealthReport& report,
+                     Findings* out) {
+  const auto add = [&](State state, std::string_view what, std::string consequence,
+                       std::string advice) {
+    out->push_back({.severity = Severity::kWarning,
+                    .state = state,
+                    .node = id,
+                    .cause = StrCat(Address(view, id), what),
+                    .consequence = std::move(consequence),
+                    .advice = std::move(advice)});
+  };
+  if (report.Has(Symptom::kDiskFailing) && !report.Has(Symptom::kClusterFilesGone)) {
+    add(State::kDiskFailing, " cannot write the cluster's files",
+        "It serves, but may not vote. No failover works if most voters cannot write.",
+        "Free space on its disk, or repair the disk. Its log names the error, and says if it needs "
+        "a restart.");
+  }
+  if (report.Has(Symptom::kDiskNearlyFull)) {
+    add(State::kDiskNearlyFull, " has a nearly full disk",
+        "On a full disk its saves fail, and later it stops voting.",
+        "Free space on the disk of its directory, or enlarge that disk.");
+  }
+  if (report.Has(Symptom::kDiskSlow)) {
+    add(State::kDiskSlow, " has a slow or hanging disk",
+        "Failovers and other changes take longer if most voters have such disks.",
+        "Give its directory a faster disk, or end the other load on that disk. Its log has the "
+        "time of an fsync.");
+  }
+}
+
 // A node cannot write its ledger anew, so it has to leave. Each step keeps every key.
 void AdviseReplacement(const ClusterView& view, const NodeId& id, Finding* finding) {
   const slots::ShardInfo* const shard = view.map->ShardOf(id);
@@ -76,10 +106,9 @@ void CheckFiles(const ClusterView& view, const NodeId& id, const HealthReport& r
   if (report.Has(Symptom::kAofGone)) add_data("the append-only files", "BGREWRITEAOF");
   if (report.Has(Symptom::kRdbGone)) add_data("the RDB file", "BGSAVE SCHEDULE");
   if (report.Has(Symptom::kClusterFilesGone)) {
-    AdviseReplacement(
-        view, id,
-        &add("the cluster files",
-             "It may stop when it next writes them, and would not restart as this member."));
+    AdviseReplacement(view, id,
+                      &add("the cluster files",
+                           "It may be unable to vote, and would not restart as this member."));
   }
 }
 
@@ -234,6 +263,7 @@ void CheckMembers(const ClusterView& view, Findings* out) {
   for (const NodeState& member : view.nodes) {
     if (member.health != NodeHealth::kOnline || !member.report.has_value()) continue;
     CheckDisk(view, member.id, *member.report, out);
+    CheckLedgerDisk(view, member.id, *member.report, out);
     CheckFiles(view, member.id, *member.report, out);
     CheckMemory(view, member.id, *member.report, out);
     CheckDatabaseLimits(view, member.id, *member.report, out);

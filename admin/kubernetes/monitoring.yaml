@@ -150,6 +150,30 @@ spec:
       for: 1m
       labels:
         severity: critical
+    - alert: SlotmeshDiskSlow
+      annotations:
+        description: Run slotmesh check, which names the member and the next step.
+        summary: A member of {{ $labels.job }} has a slow disk
+      expr: max by (job) (slotmesh_cluster_findings{state="disk-slow"}) > 0
+      for: 5m
+      labels:
+        severity: warning
+    - alert: SlotmeshDiskNearlyFull
+      annotations:
+        description: Run slotmesh check, which names the member and the next step.
+        summary: A member of {{ $labels.job }} has a nearly full disk
+      expr: max by (job) (slotmesh_cluster_findings{state="disk-nearly-full"}) > 0
+      for: 5m
+      labels:
+        severity: warning
+    - alert: SlotmeshDiskFailing
+      annotations:
+        description: Run slotmesh check, which names the member and the next step.
+        summary: A member of {{ $labels.job }} cannot write its ledger
+      expr: max by (job) (slotmesh_cluster_findings{state="disk-failing"}) > 0
+      for: 1m
+      labels:
+        severity: critical
     - alert: SlotmeshSaveFailing
       annotations:
         description: The node's log names the cause. Remove it, then run BGSAVE.

@@ -135,6 +135,30 @@ groups:
         annotations:
           summary: "Files of a running member of {{ $labels.job }} were deleted"
           description: "Do not restart it. Run slotmesh check, which names it and the next command."
+      - alert: SlotmeshDiskSlow
+        expr: max by (job) (slotmesh_cluster_findings{state="disk-slow"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A member of {{ $labels.job }} has a slow disk"
+          description: "Run slotmesh check, which names the member and the next step."
+      - alert: SlotmeshDiskNearlyFull
+        expr: max by (job) (slotmesh_cluster_findings{state="disk-nearly-full"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A member of {{ $labels.job }} has a nearly full disk"
+          description: "Run slotmesh check, which names the member and the next step."
+      - alert: SlotmeshDiskFailing
+        expr: max by (job) (slotmesh_cluster_findings{state="disk-failing"}) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "A member of {{ $labels.job }} cannot write its ledger"
+          description: "Run slotmesh check, which names the member and the next step."
       - alert: SlotmeshSaveFailing
         expr: slotmesh_rdb_last_save_ok == 0
         for: 1m

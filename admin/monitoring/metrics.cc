@@ -294,6 +294,12 @@ void AddCluster(const ClusterMetrics& c, Page* page) {
   page->Gauge("slotmesh_ledger_voter", "1 on the ledger's voters.", c.ledger_voter);
   page->Counter("slotmesh_ledger_elections_total", "Elections that this node has started.",
                 c.ledger_elections);
+  page->Gauge(
+      "slotmesh_ledger_sync_seconds",
+      "The time of the last fsync of the cluster's files, or of a running one that is longer.",
+      c.disk_sync_seconds);
+  page->Gauge("slotmesh_ledger_disk_free_bytes", "The free space on the disk of the ledger.",
+              c.disk_free_bytes);
 }
 
 void AddMigrations(const ClusterMetrics& c, Page* page) {

@@ -153,6 +153,8 @@ struct ClusterMetrics {
   Required<bool> ledger_leader;
   Required<bool> ledger_voter;
   Required<uint64_t> ledger_elections;
+  Required<double> disk_sync_seconds;
+  Required<uint64_t> disk_free_bytes;
 
   Required<uint64_t> migrations_running;
   Required<uint64_t> migrations_committed;

@@ -67,6 +67,10 @@ enum class Symptom : uint8_t {
   kBackupFailing = 31,    // Its continuous backup has had an error for a while.
   kReplicaLags = 32,      // One of its replicas has reached kReplicaLagSecondsMax.
   kFullSyncsRepeat = 33,  // One of its replicas has reached kFullSyncsInARowMax.
+  // These three concern the disk of the cluster's files.
+  kDiskSlow = 34,
+  kDiskNearlyFull = 35,
+  kDiskFailing = 36,
 };
 
 // The progress of a slot move, as its source knows it.

@@ -39,6 +39,9 @@ findings:
   requests-fail: A request of `check` has failed twice, and no member knows why.
   node-suspected: A member has missed some heartbeats.
   files-missing: Files of a running node were deleted.
+  disk-slow: Three syncs of the cluster's files in a row took 250 ms, or one has taken 3 s.
+  disk-nearly-full: The disk of the cluster's files has less than a tenth and less than 1 GiB free.
+  disk-failing: A member cannot write the cluster's files. It keeps serving.
   link-broken: Two members reach each other only through a third.
   few-voters: One more lost voter would stop the cluster.
   replica-link-down: >-
@@ -95,6 +98,9 @@ alerts:
   SlotmeshElections: The voters started more than 5 elections in 10 minutes.
   SlotmeshEvictingKeys: A cache evicts more keys in 5 minutes than it holds, and most reads miss.
   SlotmeshFilesMissing: The data files or the ledger of a running member were deleted.
+  SlotmeshDiskSlow: A member has a slow disk.
+  SlotmeshDiskNearlyFull: A member has a nearly full disk.
+  SlotmeshDiskFailing: A member cannot write its ledger.
   SlotmeshLongFence: >-
     Over 1% of the slot moves of the last 15 minutes blocked writes for more than 50 ms.
   SlotmeshMapsDiffer: A node follows a slot map that was outdated a minute ago.

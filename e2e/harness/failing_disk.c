@@ -6,6 +6,7 @@
  * succeed without it, as Linux has it.
  *
  * While $FAILING_DISK/hang exists, syncs wait. A sync that waits creates $FAILING_DISK/hanging.
+ * If $FAILING_DISK/delay holds a number, each sync takes that many milliseconds longer.
  *
  * After each sync of a directory, $FAILING_DISK/NAME.entries lists its names and inode numbers. */
 #define _GNU_SOURCE
@@ -50,6 +51,18 @@ static void wait_while_disk_hangs(void) {
     close(open(note, O_WRONLY | O_CREAT, 0644));
     usleep(10000);
   }
+}
+
+static void wait_for_slow_disk(void) {
+  char path[4096];
+  unsigned milliseconds = 0;
+  const char* folder = getenv("FAILING_DISK");
+  if (folder == NULL) return;
+  snprintf(path, sizeof path, "%s/delay", folder);
+  FILE* file = fopen(path, "r");
+  if (file == NULL) return;
+  if (fscanf(file, "%u", &milliseconds) == 1) usleep(1000 * milliseconds);
+  fclose(file);
 }
 
 static void lose_unsynced(int fd) {
@@ -108,6 +121,7 @@ static void note_entries(int fd) {
 static int sync_by(const char* name, int fd) {
   int (*sync)(int) = (int (*)(int))dlsym(RTLD_NEXT, name);
   wait_while_disk_hangs();
+  wait_for_slow_disk();
   if (disk_fails()) {
     lose_unsynced(fd);
     errno = EIO;

@@ -13,7 +13,7 @@ from harness.suite import slotmesh_only
 from harness.synced_shard import form_shard
 from harness.tls import Certificates
 from harness.waits import wait_until
-from tests import test_alerts, test_alerts_cluster
+from tests import test_alerts, test_alerts_cluster, test_cluster_disks
 from tests.test_alerts import AlertTest, await_no_lag, write
 from tests.test_metrics import Prometheus
 
@@ -25,7 +25,8 @@ class MonitoringFilesTest(AlertTest):
             return file.read()
 
     def test_every_alert_has_a_test(self):
-        classes = [*vars(test_alerts).values(), *vars(test_alerts_cluster).values()]
+        modules = (test_alerts, test_alerts_cluster, test_cluster_disks)
+        classes = [one for module in modules for one in vars(module).values()]
         tested = {alert for cls in classes if isinstance(cls, type)
                   for test in vars(cls).values() for alert in getattr(test, "alerts", ())}
         self.assertEqual(tested, set(alert_names()))

@@ -1,9 +1,9 @@
 """A disk that is full: writes stop, nothing that was acknowledged is lost, service resumes."""
 
 import os
-import subprocess
 import unittest
 
+from harness.disks import fill_disk, small_disk
 from harness.resp import RespError
 from harness.snapshots import frozen_full_sync
 from harness.waits import wait_until
@@ -16,12 +16,7 @@ class FullDiskTest(FilesTest):
     def small_disk(self, folder, options, size=SIZE):
         """A node whose folder is a file system of `size` bytes."""
         node = self.node(folder, options)
-        command = ["mount", "-t", "tmpfs", "-o", f"size={size}", "tmpfs", node.folder]
-        done = subprocess.run(command, capture_output=True, text=True, check=False)
-        if done.returncode != 0:
-            why = done.stderr.strip()
-            raise unittest.SkipTest(f"mounting a small tmpfs is not permitted: {why}")
-        self.addCleanup(subprocess.run, ["umount", "-l", node.folder], check=False)
+        self.enterContext(small_disk(node.folder, size))
         self.addCleanup(node.stop)
         return node
 
@@ -44,15 +39,6 @@ class FullDiskTest(FilesTest):
             wait_until(lambda: "needs the space" in node.process.log(), 10, "the replica is closed")
         wait_until(lambda: os.statvfs(node.folder).f_bavail * room.f_frsize > 12_000_000, 9, "room")
         write(10)
-
-    def fill_disk(self, node, leave=0):
-        """A file that leaves `leave` bytes free."""
-        path = f"{node.folder}/ballast"
-        about = os.statvfs(node.folder)
-        room = about.f_bavail * about.f_frsize - leave
-        with open(path, "wb") as file:
-            file.write(b"x" * room)
-        return path
 
     def write_until_refused(self, node):
         """Numbers that were acknowledged before the first refusal."""
@@ -93,7 +79,7 @@ class FullDiskTest(FilesTest):
     def test_appendfsync_always(self):
         node = self.small_disk("always", {"appendonly": "yes", "appendfsync": "always"})
         node.start()
-        ballast = self.fill_disk(node, leave=200_000)
+        ballast = fill_disk(node.folder, leave=200_000)
         acknowledged = self.write_until_refused(node)
         self.assertGreater(acknowledged, 50)
         self.check_resumes(node, acknowledged, ballast)
@@ -101,7 +87,7 @@ class FullDiskTest(FilesTest):
     def test_appendfsync_everysec(self):
         node = self.small_disk("everysec", {"appendonly": "yes", "appendfsync": "everysec"})
         node.start()
-        ballast = self.fill_disk(node, leave=200_000)
+        ballast = fill_disk(node.folder, leave=200_000)
         # Acknowledged before the write: what the disk refuses is kept until there is room.
         acknowledged = self.write_until_refused(node)
         self.assertGreater(acknowledged, 50)
@@ -122,7 +108,7 @@ class FullDiskTest(FilesTest):
             connection.pipeline([("SET", f"key:{i}", os.urandom(500)) for i in range(2000)])
             connection.call("SAVE")
         old = os.path.getsize(f"{node.folder}/dump.rdb")
-        ballast = self.fill_disk(node, leave=old // 2)
+        ballast = fill_disk(node.folder, leave=old // 2)
         node.call("BGSAVE")
         wait_until(
             lambda: node.info("persistence")["rdb_last_bgsave_status"] == "err", 15, "failed"
@@ -142,7 +128,7 @@ class FullDiskTest(FilesTest):
         node.start()
         with node.connect() as connection:
             connection.pipeline([("SET", f"key:{i}", os.urandom(500)) for i in range(2000)])
-        ballast = self.fill_disk(node, leave=300_000)
+        ballast = fill_disk(node.folder, leave=300_000)
         node.call("BGREWRITEAOF")
         wait_until(
             lambda: node.info("persistence")["aof_last_bgrewrite_status"] == "err", 15, "failed"

@@ -1,18 +1,15 @@
 """What an idle member keeps running, and what still answers while its control thread is stuck."""
 
-import os
-from pathlib import Path
-
 from harness.cluster import Cluster
+from harness.disks import FaultyDisk
 from harness.node import Node
-from harness.preloads import build_preload
 from harness.suite import E2eTest, slotmesh_only
 from harness.threads import threads_of
 from harness.waits import wait_until
 
-# The engine, control, signals, HTTP, the bus's listener, and gRPC's deferred tasks. The threads of
-# libraries have other names, and gRPC varies their number.
-OWN_THREADS = 6
+# The engine, control, its disk, signals, HTTP, the bus's listener, and gRPC's deferred tasks. The
+# threads of libraries have other names, and gRPC varies their number.
+OWN_THREADS = 7
 # gRPC starts these by the number of cores, unless the bus avoids them.
 POOLS = {"event_engine", "nexting_thread"}
 
@@ -35,19 +32,13 @@ class IdleTest(E2eTest):
     def test_the_admin_service_answers_while_the_ledgers_disk_hangs(self):
         node = Node(self.settings, self.path("disk"))
         self.addCleanup(node.release)
-        disk = Path(node.folder)
-        library = build_preload("failing_disk", self.folder)
-        node.environment = {**os.environ, "LD_PRELOAD": library, "FAILING_DISK": str(disk / "disk")}
-        (disk / "disk").mkdir(parents=True)
+        disk = FaultyDisk(self.path("faults"), node)
         node.start()
         cluster = Cluster.of(self.settings, [node])
         node.call("CLUSTER", "ADDSLOTSRANGE", 1, 16383)
         with node.connect() as connection:
-            (disk / "disk/hang").touch()
-            try:
+            with disk.hanging():
                 connection.send("CLUSTER", "ADDSLOTS", 0)
-                wait_until((disk / "disk/hanging").exists, 10, "a sync hangs")
+                wait_until(disk.has_hung, 10, "a sync hangs")
                 self.assertIn("Ready to accept connections", cluster.slotmesh("logs"))
-            finally:
-                (disk / "disk/hang").unlink()
             self.assertEqual(connection.read(), "OK")

@@ -5,6 +5,7 @@ import json
 import os
 import shutil
 import ssl
+import time
 from typing import Any
 
 import redis
@@ -35,6 +36,21 @@ class LostNodesTest(OutageTest):
         self.assertEqual(page(first, "/healthz")[0], 200)
         replica.start()
         self.assert_healthy()
+
+    def test_a_replica_stays_valid_while_the_majority_is_away(self):
+        validity = {"cluster-replica-validity-factor": 3, "repl-ping-replica-period": 1}
+        first, *others = self.form(replicas=1, **validity)
+        replica = self.cluster.replica_of(first)
+        first.await_field("replication", "in_sync_copies", "2")
+        frozen = [*others, *map(self.cluster.replica_of, others)]
+        for node in frozen:
+            node.process.pause()
+        first.kill()
+        timeout = int(replica.call("CONFIG", "GET", "cluster-node-timeout")[1]) / 1000
+        time.sleep(3 * timeout + 2)
+        for node in frozen:
+            node.process.resume()
+        replica.await_field("replication", "role", "master")
 
     def test_disk_lost_with_the_identity_of_a_primary_that_has_a_replica(self):
         first, second, _ = self.form(replicas=1)

@@ -16,8 +16,8 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 
 from harness.cluster import Cluster
+from harness.disks import FaultyDisk
 from harness.node import Node
-from harness.preloads import build_preload
 from harness.pressure import (
     MB,
     Harm,
@@ -219,6 +219,19 @@ class FullMemoryTest(PressureTest):
         fill(source, 100)  # The connection to the target is still open.
         self.assertEqual(harm_to(source), Harm())
 
+    @slotmesh_only("its backups")
+    def test_the_pieces_of_a_backup_take_no_room(self) -> None:
+        node = self.standalone()
+        fill(node, 2000)
+        with node.connect() as reader:
+            reader.call("SERVERBACKUP", "SNAPSHOT", "", "", 0)
+            read = ("SERVERBACKUP", "READ", 0, 1_000_000)
+            wait_until(lambda: reader.call("SERVERBACKUP", "READ", 7_500_000, 1_000_000), SECONDS,
+                       "the snapshot is complete")
+            limit_memory(node, "allkeys-lru", MB // 2)
+            reader.pipeline([read, ("SET", 0, "small")] * 4)
+        self.assertEqual(harm_to(node), Harm())
+
     def test_tls_clients_keep_no_buffer_of_a_big_request_or_reply(self) -> None:
         node = self.standalone(tls=Certificates(self.path("tls")))
         value = random.randbytes(MB)
@@ -261,22 +274,16 @@ class HangingDiskTest(PressureTest):
     def node_on_own_disk(self, options: Options) -> Node:
         node = self.standalone(options)
         node.stop()
-        self.disk = pathlib.Path(node.folder, "disk")
-        self.disk.mkdir()
-        node.environment = {**os.environ, "FAILING_DISK": str(self.disk),
-                            "LD_PRELOAD": build_preload("failing_disk", node.folder)}
+        self.disk = FaultyDisk(os.path.join(node.folder, "disk"), node)
         node.start()
         return node
 
     @contextlib.contextmanager
     def hanging_sync(self, cause: Callable[[], object]) -> Iterator[None]:
-        (self.disk / "hang").touch()
-        try:
+        with self.disk.hanging():
             cause()
-            wait_until((self.disk / "hanging").exists, SECONDS, "a sync hangs")
+            wait_until(self.disk.has_hung, SECONDS, "a sync hangs")
             yield
-        finally:
-            (self.disk / "hang").unlink()
 
     @not_sanitized("the allocator has no counters")
     @cases(*FullMemoryTest.POLICIES)

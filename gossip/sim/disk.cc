@@ -96,7 +96,6 @@ absl::Status SimDisk::Fsync(std::string_view name) {
   if (!file.ok()) return file.status();
   const absl::Status status = Injected(DiskCall::kSync, faults_.sync_error_percent, name);
   if (!status.ok()) return status;
-  sync_time_ += DrawSyncDelay();
   (*file)->synced = (*file)->now;
   (*file)->pending.clear();
   return absl::OkStatus();
@@ -123,7 +122,6 @@ absl::Status SimDisk::Remove(std::string_view name) {
 absl::Status SimDisk::SyncDir() {
   const absl::Status status = Injected(DiskCall::kSyncDir, faults_.sync_error_percent, ".");
   if (!status.ok()) return status;
-  sync_time_ += DrawSyncDelay();
   synced_names_ = names_;
   name_changes_.clear();
   return absl::OkStatus();

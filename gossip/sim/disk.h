@@ -89,8 +89,6 @@ class SimDisk {
   bool Corrupt(std::string_view name, uint64_t offset, uint8_t mask = 0xff);
 
   absl::Duration DrawSyncDelay();
-  // What Fsync and SyncDir have taken since the last call, for a layer above that waits for them.
-  absl::Duration TakeSyncTime() { return std::exchange(sync_time_, absl::ZeroDuration()); }
 
  private:
   struct PendingWrite {
@@ -124,7 +122,6 @@ class SimDisk {
   Names synced_names_;
   std::vector<NameChange> name_changes_;  // Since the last SyncDir.
   std::map<DiskCall, int> fail_next_;
-  absl::Duration sync_time_;
 };
 
 }  // namespace slotmesh::sim

@@ -36,6 +36,7 @@ std::optional<admin::ShardMetrics> GatherShard(const Engine& engine, const Clust
 
 admin::ClusterMetrics GatherClusterMetrics(const Engine& engine, const ClusterState& state,
                                            const MigrationHistory& history, bus::TransportStats bus,
+                                           const DiskCondition& disk,
                                            std::vector<admin::Finding> findings) {
   const ClusterPicture& picture = state.picture();
   const slots::SlotMapData& map = picture.map->data();
@@ -60,6 +61,8 @@ admin::ClusterMetrics GatherClusterMetrics(const Engine& engine, const ClusterSt
       .ledger_leader = picture.leader == state.self_id(),
       .ledger_voter = state.self() != nullptr && state.self()->voter,
       .ledger_elections = picture.ledger_elections,
+      .disk_sync_seconds = absl::ToDoubleSeconds(disk.sync_time),
+      .disk_free_bytes = disk.space.value_or(DiskSpace()).free_bytes,
       .migrations_running = history.running(),
       .migrations_committed = moved.exports_succeeded,
       .migrations_aborted = moved.exports_failed,

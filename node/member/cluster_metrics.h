@@ -4,6 +4,7 @@
 
 #include "admin/monitoring/metrics.h"
 #include "gossip/bus/transport.h"
+#include "node/cluster/driver/disk_health.h"
 #include "node/cluster/migration/migration_history.h"
 #include "node/cluster/serving/cluster_state.h"
 #include "node/engine/engine.h"
@@ -12,6 +13,7 @@ namespace slotmesh::node {
 
 admin::ClusterMetrics GatherClusterMetrics(const Engine& engine, const ClusterState& state,
                                            const MigrationHistory& history, bus::TransportStats bus,
+                                           const DiskCondition& disk,
                                            std::vector<admin::Finding> findings);
 
 }  // namespace slotmesh::node

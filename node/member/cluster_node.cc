@@ -508,6 +508,7 @@ bool ClusterNode::IsDurable(uint64_t offset) {
 
 void ClusterNode::Tick() {
   role_->EngineTurned();
+  role_->Tick();
   LocalState local;
   const uint64_t offset = role_->OfferedOffset();
   local.replication_offset = offset;
@@ -525,6 +526,7 @@ void ClusterNode::Tick() {
   local_ = std::move(local);
   shared_->Step();
   observer_->set_has_config_problems(!shared_->follower().problems().empty());
+  observer_->set_disk(driver_->disk_condition());
   backups_->Tick();
   load_->Step();
   ReportCondition();
@@ -559,7 +561,8 @@ void ClusterNode::ReportCondition() {
 std::vector<admin::Finding> ClusterNode::Findings() const { return admin::Check(BuildView()); }
 
 admin::ClusterMetrics ClusterNode::Metrics() const {
-  return GatherClusterMetrics(env_.engine, *state_, history_, driver_->bus_stats(), Findings());
+  return GatherClusterMetrics(env_.engine, *state_, history_, driver_->bus_stats(),
+                              driver_->disk_condition(), Findings());
 }
 
 }  // namespace slotmesh::node

@@ -66,6 +66,9 @@ admin::HealthReport ClusterObserver::OwnHealth() const {
   admin::HealthReport report = GatherOwnHealth(sources_);
   faults_.AddTo(&report);
   report.Set(admin::Symptom::kConfigNotApplied, has_config_problems_);
+  report.Set(admin::Symptom::kDiskSlow, disk_.slow);
+  report.Set(admin::Symptom::kDiskNearlyFull, disk_.nearly_full);
+  report.Set(admin::Symptom::kDiskFailing, !disk_.error.ok());
   report.Set(admin::Symptom::kBackupFailing, backup_fails_);
   report.backup_age_seconds = backup_age_seconds_;
   const std::vector<PeerFault>& faults = sources_.state.picture().faults;

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "admin/view/cluster_view.h"
+#include "node/cluster/driver/disk_health.h"
 #include "node/member/lasting_faults.h"
 #include "node/member/member_role.h"
 #include "node/member/own_health.h"
@@ -33,6 +34,7 @@ class ClusterObserver {
   // See ClusterControl::ScaleDown.
   void ReportScaleDown(uint32_t ordinal_limit);
   void set_has_config_problems(bool has) { has_config_problems_ = has; }
+  void set_disk(const DiskCondition& disk) { disk_ = disk; }
   void set_backup(std::optional<uint32_t> age_seconds, bool failing) {
     backup_age_seconds_ = age_seconds;
     backup_fails_ = failing;
@@ -58,6 +60,7 @@ class ClusterObserver {
   bool has_config_problems_ = false;
   std::optional<uint32_t> backup_age_seconds_;
   bool backup_fails_ = false;
+  DiskCondition disk_;
 };
 
 }  // namespace slotmesh::node

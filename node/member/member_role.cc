@@ -1,5 +1,6 @@
 #include "node/member/member_role.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "node/cluster/link/promotion.h"
@@ -41,19 +42,37 @@ const ledger::InSyncSet* MemberRole::OwnInSyncSet() const {
   return shard == nullptr ? nullptr : state_.picture().decided->FindInSync(shard->id);
 }
 
+void MemberRole::Tick() {
+  // After a longer gap, the process has been stopped, and its picture is out of date.
+  constexpr int64_t kGapMillisMax = 2000;
+  const int64_t gap_ms = deps_.engine.now_ms - std::exchange(last_tick_ms_, deps_.engine.now_ms);
+  const bool informed = state_.picture().has_majority && gap_ms >= 0 && gap_ms <= kGapMillisMax;
+  majority_ms_ = informed ? majority_ms_ + gap_ms : 0;
+  const PrimaryLink* link = deps_.replication.link();
+  const slots::ShardInfo* shard = state_.self_shard();
+  if (link == nullptr || link->connected() || shard == nullptr) {
+    missed_ms_ = 0;
+  } else if (informed && state_.IsUp(shard->primary)) {
+    missed_ms_ += gap_ms;
+  }
+}
+
 uint64_t MemberRole::OfferedOffset() const {
   const Replication& replication = deps_.replication;
   if (state_.self_shard() == nullptr || state_.IsPrimary()) return replication.copied_offset();
   // An in-sync replica has every acknowledged write, however long its link has been down. It may
   // never have reached the current primary, which may have died while it took over.
   const ledger::InSyncSet* set = OwnInSyncSet();
-  if (set != nullptr && set->synced && set->Has({state_.self_id(), state_.link().boot()})) {
-    return replication.kept_offset();
-  }
+  const bool in_sync = set != nullptr && set->Has({state_.self_id(), state_.link().boot()});
+  if (in_sync && set->synced) return replication.kept_offset();
   const Config& config = deps_.engine.config;
   const PrimaryLink* link = replication.link();
   const bool down = link != nullptr && !link->connected();
-  const int64_t down_ms = down ? deps_.engine.now_ms - link->down_since_ms() : 0;
+  int64_t down_ms = down ? deps_.engine.now_ms - link->down_since_ms() : 0;
+  // A primary that wrote while this node was cut off would have removed it from the set. After a
+  // node timeout with a majority, the node would know that.
+  if (in_sync && majority_ms_ >= config.cluster_node_timeout)
+    down_ms = std::min(down_ms, missed_ms_);
   const int64_t factor = config.cluster_replica_validity_factor;
   const int64_t valid_ms =
       config.cluster_node_timeout * factor + config.repl_ping_replica_period * 1000;

@@ -43,6 +43,8 @@ class MemberRole final : public ShardRole {
   bool loaded() const { return loaded_; }
   // Makes this node a primary or a replica, as the current slot map says.
   void FollowMap();
+  // Call several times a second.
+  void Tick();
   // The replication offset by which the cluster ranks this node in a failover. 0 if the node must
   // not be promoted.
   uint64_t OfferedOffset() const;
@@ -80,6 +82,10 @@ class MemberRole final : public ShardRole {
   const Dependencies deps_;
   ClusterState& state_;
   bool loaded_ = false;
+  int64_t last_tick_ms_ = 0;
+  int64_t majority_ms_ = 0;  // For how long this node has had a majority.
+  int64_t missed_ms_ =
+      0;  // The part of the link's downtime in which the primary was seen able to write.
 };
 
 }  // namespace slotmesh::node

@@ -28,6 +28,12 @@ class MemberRoleTest : public testing::Test, protected MemberWorld {
     Replicate();
     network().Cut();
   }
+  void TickFor(int64_t millis) {
+    for (; millis > 0; millis -= 500) {
+      Advance(500);
+      replica_.role.Tick();
+    }
+  }
   void HandOverTo(int number) {
     EXPECT_TRUE(primary_.role.HandOver(AddressOf(number), [this](bool ok) { promoted_ = ok; }));
   }
@@ -137,6 +143,26 @@ TEST_F(MemberRoleTest, AnAsyncReplicaOffersNoOffsetAfterItsLinkWasDownTooLong) {
   EXPECT_EQ(replica_.role.OfferedOffset(), 0U);
   replica_.Configure("cluster-replica-validity-factor", "0");
   EXPECT_GT(replica_.role.OfferedOffset(), 0U);
+}
+
+TEST_F(MemberRoleTest, AnAsyncReplicaOfADeadPrimaryIsValidOnceItKnowsThatItIsStillInSync) {
+  CopyAndDisconnect();
+  DeclareDead(1);
+  Advance(kValidMillis);
+  TickFor(500);
+  EXPECT_EQ(replica_.role.OfferedOffset(), 0U);
+  TickFor(2 * kValidMillis);
+  EXPECT_GT(replica_.role.OfferedOffset(), 1U);
+  const slots::ShardInfo& own = shard(1);
+  Commit(ledger::InSyncChanged{
+      own.id, own.epoch, own.in_sync_version, {{own.primary, own.primary_boot}}});
+  EXPECT_EQ(replica_.role.OfferedOffset(), 0U);
+}
+
+TEST_F(MemberRoleTest, AnAsyncReplicaOfALivePrimaryExpiresEvenWithinTheSet) {
+  CopyAndDisconnect();
+  TickFor(2 * kValidMillis);
+  EXPECT_EQ(replica_.role.OfferedOffset(), 0U);
 }
 
 TEST_F(MemberRoleTest, Safety13AMemberOfASyncedSetOffersItsOffsetHoweverLongItsLinkWasDown) {

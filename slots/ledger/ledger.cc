@@ -106,8 +106,7 @@ void Ledger::Impl::OnInput(absl::Time now, const VoterHealth& input, LedgerOutpu
 
 void Ledger::Impl::OnInput(absl::Time now, const VersionHeard& input, LedgerOutput* out) {
   const bool same_generation = input.version.generation == view().map.version.generation;
-  // The log brings it.
-  if (same_generation && raft_.is_voter() && raft_.HearsLeader(now)) return;
+  if (same_generation && FollowsLog(now)) return;
   if (slots::IsNewer(input.version, view().map.version)) Pull(input.from, out);
 }
 
@@ -193,7 +192,7 @@ void Ledger::Impl::MaybeCompact(LedgerOutput* out) {
     return;
   }
   RaftOutput raft_out;
-  raft_.Compact(state_.Serialize(), &raft_out, purges ? 0 : kTrailingEntries);
+  raft_.Compact(now_, state_.Serialize(), &raft_out, purges ? 0 : kTrailingEntries);
   Absorb(std::move(raft_out), out);
 }
 
@@ -221,7 +220,7 @@ void Ledger::Impl::NoticeLeadership(absl::Time now, LedgerOutput* out) {
   out->leadership = present;
   if (!raft_.is_settled_leader()) in_log_.clear();
   if (!present.leader.is_zero()) leader_hint_ = present.leader;
-  for (auto& [ticket, open] : open_) open.next_send = now;  // At once to the new one.
+  for (auto& [ticket, open] : open_) open.next_send = absl::InfinitePast();
   TickProposals(now, out);
 }
 
@@ -280,7 +279,8 @@ absl::StatusOr<std::unique_ptr<Ledger>> Ledger::Create(const LedgerOptions& opti
   if (!readable.ok()) return readable;
   const RaftOptions raft_options{.self = record.server,
                                  .election = options.node_timeout / 10,
-                                 .heartbeat = HeartbeatInterval(options.node_timeout)};
+                                 .heartbeat = HeartbeatInterval(options.node_timeout),
+                                 .stall = options.node_timeout};
   absl::StatusOr<Raft> raft = Raft::Create(raft_options, record.hard, std::move(record.snapshot),
                                            std::move(record.entries), now, random);
   if (!raft.ok()) return absl::DataLossError(raft.status().message());

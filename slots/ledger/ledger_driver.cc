@@ -10,7 +10,7 @@ absl::StatusOr<std::unique_ptr<Ledger>> OpenLedger(const LedgerOptions& options,
                                                    std::vector<std::string>* notes) {
   absl::StatusOr<StoredLog> stored = storage.Load();
   if (!stored.ok()) return stored.status();
-  *notes = std::move(stored->notes);
+  notes->insert(notes->end(), stored->notes.begin(), stored->notes.end());
   if (stored->server == 0) {
     stored->server = Ledger::NewServerId(random);
     stored->log = fresh_log;
@@ -24,17 +24,6 @@ absl::StatusOr<std::unique_ptr<Ledger>> OpenLedger(const LedgerOptions& options,
                          .snapshot = std::move(stored->snapshot),
                          .entries = std::move(stored->entries)},
                         now, random);
-}
-
-absl::Status StoreAll(Ledger& ledger, Storage& storage, absl::Time now, LedgerOutput* out) {
-  while (!out->persists.empty()) {
-    const std::vector<Persist> persists = std::exchange(out->persists, {});
-    for (const Persist& persist : persists) {
-      if (absl::Status status = storage.Write(persist); !status.ok()) return status;
-    }
-    ledger.Step(now, StoredInput{persists.back().id}, out);
-  }
-  return absl::OkStatus();
 }
 
 }  // namespace slotmesh::ledger

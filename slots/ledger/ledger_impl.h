@@ -65,11 +65,17 @@ class Ledger::Impl {
  private:
   struct Open {
     std::string entry;
-    absl::Time next_send;
+    absl::Time next_send;  // InfinitePast if the leader has changed.
     absl::Time deadline;
     std::optional<ApplyResult> result;  // Waits for the view to have it.
     bool internal = false;              // Nobody asked for an answer.
     bool may_guess = false;             // The presumed leader has had its chance to answer.
+  };
+
+  // A member whose disk has stalled gets no vote for a while.
+  struct Stall {
+    absl::Time until = absl::InfinitePast();
+    absl::Duration pause;
   };
 
   // ledger.cc
@@ -117,7 +123,10 @@ class Ledger::Impl {
   void PullAll(const NodeId& from, LedgerOutput* out);
   void TakeView(std::shared_ptr<const View> view, std::shared_ptr<const slots::SlotMap> map,
                 Index index, LedgerOutput* out);
+  // True if new entries arrive by themselves, so that this node need not ask for the view.
+  bool FollowsLog(absl::Time now) const;
   void TickPull(absl::Time now, LedgerOutput* out);
+  void NoteStalledServers(absl::Time now);
   void TickVoters(absl::Time now, LedgerOutput* out);
   // With `trust_hint`, the result is never a guess if another node has named a leader.
   NodeId LeaderOrGuess(absl::Time now, bool trust_hint = false);
@@ -174,6 +183,7 @@ class Ledger::Impl {
   std::set<NodeId> alive_;
   absl::Time alive_until_ = absl::InfinitePast();
   std::map<NodeId, absl::Time> leaving_;  // Members that lose their vote, until then.
+  std::map<NodeId, Stall> stalled_;
   absl::Time next_pull_;
   absl::Time next_voter_step_ = absl::InfinitePast();
   absl::Time next_ask_ = absl::InfinitePast();

@@ -65,13 +65,18 @@ void Ledger::Impl::PullAll(const NodeId& from, LedgerOutput* out) {
   SendTo(from, MapRequestFrame{0, 0, server_}, out);
 }
 
+// The leader sends only kInFlightMax entries beyond those that a server has stored.
+bool Ledger::Impl::FollowsLog(absl::Time now) const {
+  return raft_.is_voter() && raft_.HearsLeader(now) && !raft_.IsDiskLate(now);
+}
+
 void Ledger::Impl::TickPull(absl::Time now, LedgerOutput* out) {
   if (now < next_pull_) return;
   // Sooner while there is nothing yet.
   const absl::Duration pause =
       view().map.version.log.is_zero() ? retry() : options_.node_timeout / 2;
   next_pull_ = now + pause * absl::Uniform<double>(random_, 0.8, 1.2);
-  if (raft_.is_voter() && raft_.HearsLeader(now)) return;
+  if (FollowsLog(now)) return;
   Pull(LeaderOrGuess(now), out);
 }
 
@@ -165,6 +170,26 @@ void Ledger::Impl::On(absl::Time, const NodeId&, const RolledBackFrame& frame, L
   if (frame.server == server_) rolled_back_ = true;
 }
 
+// Only a write shows whether a disk has recovered, so such a member gets ever rarer chances.
+void Ledger::Impl::NoteStalledServers(absl::Time now) {
+  const absl::Duration pause_max = 16 * options_.node_timeout;
+  std::erase_if(stalled_, [&](const auto& item) { return now >= item.second.until + pause_max; });
+  const Configuration& configuration = raft_.configuration();
+  for (const auto* servers : {&configuration.voters, &configuration.learners}) {
+    for (const Server& server : *servers) {
+      if (server.id == server_ || raft_.MatchOf(server.id) >= raft_.commit_index()) {
+        stalled_.erase(server.node);
+      } else if (raft_.HasStalled(now, server.id)) {
+        Stall& stall = stalled_[server.node];
+        if (now >= stall.until) {
+          stall.pause = std::clamp(2 * stall.pause, options_.node_timeout, pause_max);
+        }
+        stall.until = now + stall.pause;
+      }
+    }
+  }
+}
+
 void Ledger::Impl::TickVoters(absl::Time now, LedgerOutput* out) {
   if (now < next_voter_step_) return;
   next_voter_step_ = now + retry();
@@ -173,6 +198,10 @@ void Ledger::Impl::TickVoters(absl::Time now, LedgerOutput* out) {
   facts.configuration = &raft_.configuration();
   facts.map = &state_.view().map;
   facts.alive = alive_;
+  NoteStalledServers(now);
+  for (const auto& [node, stall] : stalled_) {
+    if (now < stall.until) facts.alive.erase(node);
+  }
   facts.leader = options_.self;
   facts.fixed_voters = fixed_voters_;
   facts.servers = servers_;

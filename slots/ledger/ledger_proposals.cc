@@ -66,7 +66,7 @@ void Ledger::Impl::TickProposals(absl::Time now, LedgerOutput* out) {
   for (const uint64_t ticket : due) {
     const auto found = open_.find(ticket);  // A lone leader may have answered another meanwhile.
     if (found == open_.end() || found->second.result.has_value()) continue;
-    ++stats_.proposals_repeated;
+    if (found->second.next_send != absl::InfinitePast()) ++stats_.proposals_repeated;
     SendProposal(now, found->second, out);
   }
 }
@@ -82,15 +82,16 @@ void Ledger::Impl::ProposeBeginning(absl::Time now, LedgerOutput* out) {
   }
 }
 
-// True if the change has to wait until the member that it lets go has no vote.
+// True if the change has to wait until the member that it lets go has no vote. A learner waits too,
+// because it could get a vote while the entry is on its way, and then leave with that vote.
 bool Ledger::Impl::WaitsForVote(absl::Time now, const Change& change) {
   const auto* left = std::get_if<MemberLeft>(&change);
   if (left == nullptr || state_.view().members.size() <= 1) return false;
-  const std::vector<Server>& voters = raft_.configuration().voters;
-  const bool votes = std::any_of(voters.begin(), voters.end(), [left](const Server& voter) {
-    return voter.node == left->member.node;
-  });
-  if (!votes) return false;
+  const auto is_among = [left](const std::vector<Server>& servers) {
+    return std::ranges::count(servers, left->member.node, &Server::node) > 0;
+  };
+  const Configuration& configuration = raft_.configuration();
+  if (!is_among(configuration.voters) && !is_among(configuration.learners)) return false;
   leaving_[left->member.node] = now + options_.node_timeout;
   return true;
 }
@@ -172,7 +173,7 @@ void Ledger::Impl::On(absl::Time now, const NodeId& from, const ResultFrame& fra
   leader_hint_ = from;
   Answer(frame.proposal, frame.result, out);
   const bool behind = frame.result.sequence > view().map.version.sequence;
-  if (behind && !(raft_.is_voter() && raft_.HearsLeader(now))) Pull(from, out);
+  if (behind && !FollowsLog(now)) Pull(from, out);
 }
 
 void Ledger::Impl::On(absl::Time now, const NodeId& from, const NotLeaderFrame& frame,

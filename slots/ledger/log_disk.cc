@@ -62,10 +62,14 @@ class PosixDisk final : public LogDisk {
 
   absl::Status Append(const std::string& name, std::string_view bytes) override {
     if (absl::Status status = Open(name); !status.ok()) return status;
+    const off_t size = ::lseek(fd_, 0, SEEK_END);
     while (!bytes.empty()) {
       const ssize_t put = ::write(fd_, bytes.data(), bytes.size());
       if (put < 0 && errno == EINTR) continue;
-      if (put < 0) return Error("write", name);
+      if (put < 0) {
+        const absl::Status error = Error("write", name);
+        return ::ftruncate(fd_, size) == 0 ? error : absl::DataLossError(error.message());
+      }
       bytes.remove_prefix(static_cast<size_t>(put));
     }
     return absl::OkStatus();

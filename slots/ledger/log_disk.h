@@ -22,7 +22,7 @@ class LogDisk {
   virtual absl::StatusOr<std::vector<std::string>> List() = 0;
   // NotFound if there is no such file.
   virtual absl::StatusOr<std::string> Read(const std::string& name) = 0;
-  // Creates the file if it is absent.
+  // Creates the file if it is absent. Only after DATA_LOSS may it have a part of `bytes`.
   virtual absl::Status Append(const std::string& name, std::string_view bytes) = 0;
   virtual absl::Status Truncate(const std::string& name, uint64_t size) = 0;
   virtual absl::Status Fsync(const std::string& name) = 0;

@@ -31,7 +31,7 @@ Raft::Raft(const RaftOptions& options, const HardState& hard, RaftLog log, absl:
       commit_(log_.snapshot_index()),
       applied_(commit_),
       votes_from_(now + options.election),
-      stable_(log_.last_index()) {
+      writes_(log_.last_index()) {
   CHECK_NE(options.self, 0);
   // A lone voter need not wait for anybody.
   if (is_voter() && configuration().voters.size() == 1) {
@@ -50,8 +50,21 @@ RaftMessage Raft::Make(RaftMessage::Type type, ServerId to) const {
   return message;
 }
 
-void Raft::Send(RaftMessage message, bool after_writing) {
-  outbox_.push_back({after_writing ? 1u : 0u, std::move(message)});
+void Raft::Acknowledge(absl::Time now, RaftMessage reply) {
+  // The leader may answer a reply with another append, so each round gets only one early reply.
+  const std::pair round(reply.term, reply.round);
+  if (IsDiskLate(now) && round > answered_early_) {
+    answered_early_ = round;
+    RaftMessage early = reply;
+    early.index = 0;
+    writes_.Send(std::move(early), /*after_writing=*/false);
+  }
+  writes_.Send(std::move(reply), /*after_writing=*/true);
+}
+
+bool Raft::HasStalled(absl::Time now, ServerId server) const {
+  const auto found = progress_.find(server);
+  return found != progress_.end() && now - found->second.writing_since > options_.stall;
 }
 
 std::vector<Server> Raft::Peers() const {
@@ -68,9 +81,9 @@ void Raft::Tick(absl::Time now, RaftOutput* out) {
     CheckMajority(now);
     if (role_ == Role::kLeader && now >= next_heartbeat_) Broadcast(now);
   } else if (now >= election_deadline_ && may_stand() && !quiet_) {
-    StartPreVote(now);
+    OnElectionDeadline(now);
   }
-  Flush(out);
+  Flush(now, out);
 }
 
 absl::Time Raft::NextDeadline() const {
@@ -86,7 +99,7 @@ bool Raft::OnTerm(absl::Time now, const RaftMessage& message) {
   if (message.term < hard_.term) {
     if (!from_leader) return false;
     RaftMessage reply = Make(Type::kAppendReply, message.from);  // So that it steps down.
-    Send(std::move(reply), /*after_writing=*/true);
+    writes_.Send(std::move(reply), /*after_writing=*/false);
     return false;
   }
   const bool would_vote = message.type == Type::kVoteReply && message.pre && message.ok;
@@ -121,7 +134,7 @@ void Raft::Receive(absl::Time now, const RaftMessage& message, RaftOutput* out) 
         break;
     }
   }
-  Flush(out);
+  Flush(now, out);
 }
 
 void Raft::TakeEntries(const RaftMessage& message) {
@@ -132,8 +145,7 @@ void Raft::TakeEntries(const RaftMessage& message) {
     if (term.has_value()) {
       log_.Truncate(entry.index);
       const Index kept = entry.index - 1;
-      stable_ = std::min(stable_, kept);
-      for (Writing& writing : writing_) writing.last = std::min(writing.last, kept);
+      writes_.OnTruncated(kept);
       if (unwritten_from_ > kept) unwritten_from_ = 0;
     }
     if (unwritten_from_ == 0) unwritten_from_ = entry.index;
@@ -162,7 +174,7 @@ void Raft::OnAppend(absl::Time now, const RaftMessage& message) {
       while (hint > commit_ && log_.TermAt(hint) == term) --hint;
     }
     reply.hint = hint;
-    return Send(std::move(reply), /*after_writing=*/true);
+    return writes_.Send(std::move(reply), /*after_writing=*/false);
   }
   TakeEntries(message);
   const Index agreed = message.index + message.entries.size();
@@ -170,7 +182,7 @@ void Raft::OnAppend(absl::Time now, const RaftMessage& message) {
   if (message.round == kNoRound && message.entries.empty()) return;
   reply.ok = true;
   reply.index = std::max(agreed, commit_);
-  Send(std::move(reply), /*after_writing=*/true);
+  Acknowledge(now, std::move(reply));
 }
 
 void Raft::OnSnapshot(absl::Time now, const RaftMessage& message) {
@@ -191,15 +203,14 @@ void Raft::OnSnapshot(absl::Time now, const RaftMessage& message) {
       commit_ = applied_ = snapshot.index;
       restored_ = unwritten_snapshot_ = message.snapshot;
       unwritten_from_ = 0;
-      stable_ = 0;
-      for (Writing& writing : writing_) writing.last = 0;
+      writes_.OnTruncated(0);
     }
   }
   RaftMessage reply = Make(RaftMessage::Type::kAppendReply, message.from);
   reply.round = message.round;
   reply.ok = true;
   reply.index = commit_;
-  Send(std::move(reply), /*after_writing=*/true);
+  Acknowledge(now, std::move(reply));
 }
 
 void Raft::OnAppendReply(absl::Time now, const RaftMessage& message) {
@@ -215,6 +226,8 @@ void Raft::OnAppendReply(absl::Time now, const RaftMessage& message) {
   const Server* server = configuration().Find(message.from);
   if (server == nullptr) return;
   if (!message.ok) return OnAppendRefused(now, *server, message);
+  progress.writing_since =
+      message.index == 0 ? std::min(progress.writing_since, now) : absl::InfiniteFuture();
   const bool news = message.index > progress.match;
   if (news) {
     progress.snapshot_resend = absl::InfinitePast();
@@ -251,12 +264,12 @@ void Raft::SendAppend(absl::Time now, const Server& to, uint64_t round) {
       RaftMessage message = Make(RaftMessage::Type::kSnapshot, to.id);
       message.snapshot = log_.snapshot();
       message.round = round_;
-      return Send(std::move(message), /*after_writing=*/false);
+      return writes_.Send(std::move(message), /*after_writing=*/false);
     }
     // Only to say that we are here: the log's very beginning always fits.
     RaftMessage message = Make(RaftMessage::Type::kAppend, to.id);
     message.round = round_;
-    return Send(std::move(message), /*after_writing=*/false);
+    return writes_.Send(std::move(message), /*after_writing=*/false);
   }
   RaftMessage message = Make(RaftMessage::Type::kAppend, to.id);
   message.index = progress.next - 1;
@@ -267,7 +280,7 @@ void Raft::SendAppend(absl::Time now, const Server& to, uint64_t round) {
     message.entries = log_.Slice(progress.next, kAppendBytesMax);
     progress.next += message.entries.size();
   }
-  Send(std::move(message), /*after_writing=*/false);
+  writes_.Send(std::move(message), /*after_writing=*/false);
 }
 
 void Raft::Broadcast(absl::Time now) {
@@ -312,7 +325,7 @@ Index Raft::Propose(absl::Time now, std::string entry, RaftOutput* out) {
   AppendOwn(LogKind::kEntry, std::move(entry));
   const Index index = log_.last_index();
   Broadcast(now);
-  Flush(out);
+  Flush(now, out);
   return index;
 }
 
@@ -323,25 +336,26 @@ Index Raft::ProposeFor(absl::Time now, std::string entry, const std::set<NodeId>
   AppendOwn(LogKind::kEntry, std::move(entry));
   awaited_by_all_ = awaited_by_all;
   const Index index = log_.last_index();
-  for (const Server& peer : FirstRecipients(audience)) {
+  for (const Server& peer : FirstRecipients(now, audience)) {
     if (audience.contains(peer.node)) progress_[peer.id].awaited = index;
     SendAppend(now, peer, round_);
   }
-  Flush(out);
+  Flush(now, out);
   return index;
 }
 
-std::vector<Server> Raft::FirstRecipients(const std::set<NodeId>& audience) {
-  // A voter that has missed two rounds may be down, so it comes last.
+std::vector<Server> Raft::FirstRecipients(absl::Time now, const std::set<NodeId>& audience) {
+  // A voter that has missed two rounds may be down, so it comes last, even after a slow disk.
   const auto rank = [&](const Server& peer) {
     const Progress& progress = progress_[peer.id];
     return std::tuple(configuration().IsVoter(peer.id), progress.round + 1 >= round_,
+                      progress.writing_since == absl::InfiniteFuture(),
                       audience.contains(peer.node), progress.match, peer.id);
   };
   std::vector<Server> peers = Peers();
   std::sort(peers.begin(), peers.end(),
             [&](const Server& a, const Server& b) { return rank(a) > rank(b); });
-  const size_t needed = configuration().majority() - (is_voter() ? 1 : 0);
+  const size_t needed = configuration().majority() - (is_voter() && !IsDiskLate(now) ? 1 : 0);
   std::vector<Server> recipients;
   for (const Server& peer : peers) {
     if (recipients.size() < needed || audience.contains(peer.node)) recipients.push_back(peer);
@@ -372,7 +386,7 @@ bool Raft::ProposeConfiguration(absl::Time now, const Configuration& next, RaftO
     if (progress_.count(peer.id) == 0) progress_[peer.id].next = log_.last_index() + 1;
   }
   Broadcast(now);
-  Flush(out);
+  Flush(now, out);
   return true;
 }
 
@@ -383,20 +397,21 @@ void Raft::Bootstrap(absl::Time now, const NodeId& node, RaftOutput* out) {
   alone.voters = {{options_.self, node}};
   AppendOwn(LogKind::kConfiguration, EncodeConfiguration(alone));
   BecomeLeader(now);
-  Flush(out);
+  Flush(now, out);
 }
 
 void Raft::AdvanceCommit(absl::Time now) {
   if (role_ != Role::kLeader || configuration().voters.empty()) return;
   std::vector<Index> matches;
   for (const Server& voter : configuration().voters) {
-    matches.push_back(voter.id == options_.self ? stable_ : MatchOf(voter.id));
+    matches.push_back(voter.id == options_.self ? writes_.stable() : MatchOf(voter.id));
   }
   std::sort(matches.begin(), matches.end(), std::greater<>());
   const Index agreed = matches[configuration().majority() - 1];
   // What earlier terms left is committed only together with an entry of this one (Ongaro 3.6.2).
   if (agreed <= commit_ || log_.TermAt(agreed) != hard_.term) return;
   const Index before = std::exchange(commit_, agreed);
+  writes_.OnCommitted(before, agreed, now - 2 * options_.election);
   const bool removed = log_.configuration_index() <= commit_ && !is_voter();
   for (const Server& peer : Peers()) {
     const Index awaited = std::max(awaited_by_all_, progress_[peer.id].awaited);
@@ -411,17 +426,15 @@ Index Raft::MatchOf(ServerId server) const {
 }
 
 void Raft::Stored(absl::Time now, uint64_t id, RaftOutput* out) {
-  CHECK_LE(id, persist_issued_);
-  persist_done_ = std::max(persist_done_, id);
-  while (!writing_.empty() && writing_.front().id <= id) {
-    stable_ = std::max(stable_, writing_.front().last);
-    writing_.pop_front();
-  }
+  writes_.OnStored(id);
+  // The time of an election counts from the moment at which this server's vote is durable.
+  if (leader_ == 0) ResetElectionDeadline(now);
+  LeadIfElected(now);
   AdvanceCommit(now);
-  Flush(out);
+  Flush(now, out);
 }
 
-void Raft::Compact(std::string state, RaftOutput* out, size_t trailing) {
+void Raft::Compact(absl::Time now, std::string state, RaftOutput* out, size_t trailing) {
   if (applied_ <= log_.snapshot_index()) return;
   auto snapshot = std::make_shared<Snapshot>();
   snapshot->index = applied_;
@@ -430,13 +443,13 @@ void Raft::Compact(std::string state, RaftOutput* out, size_t trailing) {
   snapshot->data = std::move(state);
   log_.Compact(snapshot, trailing);
   unwritten_snapshot_ = log_.snapshot();
-  Flush(out);
+  Flush(now, out);
 }
 
-void Raft::Flush(RaftOutput* out) {
+void Raft::Flush(absl::Time now, RaftOutput* out) {
   if (unwritten_snapshot_ != nullptr || unwritten_from_ != 0 || !(hard_ == written_)) {
     Persist persist;
-    persist.id = ++persist_issued_;
+    persist.id = writes_.Begin(now, log_.last_index());
     persist.hard = written_ = hard_;
     persist.snapshot = std::exchange(unwritten_snapshot_, nullptr);
     if (persist.snapshot != nullptr) {
@@ -445,24 +458,9 @@ void Raft::Flush(RaftOutput* out) {
       persist.entries = log_.Slice(unwritten_from_, SIZE_MAX);
     }
     unwritten_from_ = 0;
-    writing_.push_back({persist.id, log_.last_index()});
     out->persists.push_back(std::move(persist));
   }
-  for (Held& held : outbox_) {
-    if (held.needs != 0) held.needs = persist_issued_;
-    held_.push_back(std::move(held));
-  }
-  outbox_.clear();
-  std::deque<Held> waiting;
-  for (Held& held : held_) {
-    if (held.needs <= persist_done_) {
-      out->sends.push_back(std::move(held.message));
-    } else {
-      waiting.push_back(std::move(held));
-    }
-  }
-  held_ = std::move(waiting);
-  for (; held_.size() > kHeldMax; held_.pop_front()) ++stats_.held_dropped;
+  stats_.held_dropped += writes_.Release(&out->sends);
   out->rolled_back.insert(out->rolled_back.end(), rolled_back_.begin(), rolled_back_.end());
   rolled_back_.clear();
   if (restored_ != nullptr) {
@@ -476,8 +474,7 @@ void Raft::CheckInvariants() const {
   log_.CheckInvariants();
   CHECK_LE(applied_, commit_);
   CHECK_LE(commit_, log_.last_index());
-  CHECK_LE(stable_, log_.last_index());
-  CHECK_LE(persist_done_, persist_issued_);
+  CHECK_LE(writes_.stable(), log_.last_index());
   CHECK_LE(rounds_.size(), kRoundsMax);
   CHECK(role_ != Role::kLeader || hard_.vote == options_.self);
   CHECK(log_.last_term() <= hard_.term);

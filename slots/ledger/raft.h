@@ -13,6 +13,7 @@
 //
 // What becomes durable leaves as Persist steps; Stored(id) reports them, in order. Messages that
 // promise something durable are kept back until then, so that `sends` may always be sent at once.
+// An answer to a heartbeat promises nothing durable, so it waits for no slow disk (SAFETY 44).
 //
 // Thread-compatible. Borrows nothing but the random source. Bounds: kAppendBytesMax a message,
 // kHeldMax messages kept back, kRoundsMax rounds remembered.
@@ -22,8 +23,10 @@
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/random/bit_gen_ref.h"
@@ -31,12 +34,12 @@
 #include "absl/time/time.h"
 #include "slots/ledger/raft_log.h"
 #include "slots/ledger/raft_types.h"
+#include "slots/ledger/raft_writes.h"
 
 namespace slotmesh::ledger {
 
 inline constexpr size_t kAppendBytesMax = 256 << 10;
 inline constexpr Index kInFlightMax = 1024;  // Entries on their way to one server.
-inline constexpr size_t kHeldMax = 1024;
 inline constexpr size_t kRoundsMax = 256;
 inline constexpr size_t kTrailingEntries = 128;
 // Elections in quick succession that are taken for bad luck. Each further one doubles the election
@@ -51,6 +54,8 @@ struct RaftOptions {
   // elections keep failing (Raft::patience).
   absl::Duration election = absl::Milliseconds(300);
   absl::Duration heartbeat = absl::Milliseconds(75);
+  // A server whose disk has not finished a write for this long has stalled.
+  absl::Duration stall = absl::Seconds(3);
 };
 
 struct RaftOutput {
@@ -98,7 +103,8 @@ class Raft {
   void Bootstrap(absl::Time now, const NodeId& node, RaftOutput* out);
   // Puts a snapshot in the place of all entries up to the last that was given out as committed.
   // The newest `trailing` of them stay in memory, for followers that lag.
-  void Compact(std::string state, RaftOutput* out, size_t trailing = kTrailingEntries);
+  void Compact(absl::Time now, std::string state, RaftOutput* out,
+               size_t trailing = kTrailingEntries);
   // A tick before this has no effect.
   absl::Time NextDeadline() const;
 
@@ -129,6 +135,9 @@ class Raft {
   // How far that server's log agrees with ours; 0 if that is not known. REQUIRES: this server
   // leads.
   Index MatchOf(ServerId server) const;
+  bool IsDiskLate(absl::Time now) const { return writes_.Age(now) >= options_.heartbeat / 2; }
+  // True if this server leads, and the disk of that other server has stalled.
+  bool HasStalled(absl::Time now, ServerId server) const;
   const RaftStats& stats() const { return stats_; }
 
   void CheckInvariants() const;
@@ -145,14 +154,8 @@ class Raft {
     uint64_t round = 0;          // The last that it answered.
     Index awaited = 0;           // The last entry whose commit it must learn at once.
     absl::Time snapshot_resend;  // A snapshot is under way until then.
-  };
-  struct Held {
-    uint64_t needs = 0;
-    RaftMessage message;
-  };
-  struct Writing {
-    uint64_t id = 0;
-    Index last = 0;
+    // Since then it answers rounds, but acknowledges no entry.
+    absl::Time writing_since = absl::InfiniteFuture();
   };
 
   Raft(const RaftOptions& options, const HardState& hard, RaftLog log, absl::Time now,
@@ -162,23 +165,28 @@ class Raft {
   // The election timeout times a power of two. On overloaded hosts answers can take longer than the
   // timeout; without patience every election would be disturbed by the next one.
   absl::Duration patience() const;
-  void NoteNewTerm(absl::Time now);
+  void NoteNewTerm();
   // A leader is heard, or a majority answers this one. Calm for several timeouts halves patience().
   void NoteCalm(absl::Time now);
   void ResetElectionDeadline(absl::Time now);
   void BecomeFollower(absl::Time now, Term term, ServerId leader);
-  void VoteForSelf();
+  // True if `votes` and this server's own vote are a majority.
+  bool Wins(const std::set<ServerId>& votes) const;
+  void OnElectionDeadline(absl::Time now);
   void StartPreVote(absl::Time now);
   void StartElection(absl::Time now);
+  void LeadIfElected(absl::Time now);
   void BecomeLeader(absl::Time now);
   void AskForVotes(bool pre);
   void OnVote(absl::Time now, const RaftMessage& message);
   void OnVoteReply(absl::Time now, const RaftMessage& message);
   void CheckMajority(absl::Time now);
+  bool ShouldGiveWay(absl::Time now) const;
 
   // Replication: raft.cc.
   RaftMessage Make(RaftMessage::Type type, ServerId to) const;
-  void Send(RaftMessage message, bool after_writing);
+  // Sends `reply` once its entries are durable, and answers its round at once if the disk is late.
+  void Acknowledge(absl::Time now, RaftMessage reply);
   bool OnTerm(absl::Time now, const RaftMessage& message);
   void OnAppend(absl::Time now, const RaftMessage& message);
   void TakeEntries(const RaftMessage& message);
@@ -189,13 +197,13 @@ class Raft {
   // `round` is what the answer will acknowledge: round_, or kNoRound.
   void SendAppend(absl::Time now, const Server& to, uint64_t round);
   // The servers of `audience`, and the voters that complete a majority with them.
-  std::vector<Server> FirstRecipients(const std::set<NodeId>& audience);
+  std::vector<Server> FirstRecipients(absl::Time now, const std::set<NodeId>& audience);
   void AppendOwn(LogKind kind, std::string data);
   void AdvanceCommit(absl::Time now);
   void UpdateRounds();
   std::vector<Server> Peers() const;
   // Moves what the call made into *out.
-  void Flush(RaftOutput* out);
+  void Flush(absl::Time now, RaftOutput* out);
 
   RaftOptions options_;
   absl::BitGenRef random_;
@@ -212,9 +220,15 @@ class Raft {
   // be an older copy, and the leader's first message shows that.
   absl::Time votes_from_;
   absl::Time heard_leader_ = absl::InfinitePast();
-  int quick_elections_ = 0;  // Terms that began soon after the one before, less what calm took off.
-  absl::Time unrest_ = absl::InfinitePast();  // When quick_elections_ last changed.
-  std::set<ServerId> votes_;
+  int quick_elections_ = 0;  // New terms, less what calm took off.
+  // Since the leader was first heard in this term, or since calm last counted. The election itself
+  // is no calm, however long the disks make it.
+  std::optional<absl::Time> calm_since_;
+  std::set<ServerId> pre_votes_;
+  // Of other servers, while this one stands in its current term. Votes from slow disks still count
+  // during the next pre-vote.
+  std::optional<std::set<ServerId>> votes_;
+  std::pair<Term, uint64_t> answered_early_;  // The last round that Acknowledge answered at once.
 
   // Leading.
   std::map<ServerId, Progress> progress_;
@@ -226,14 +240,9 @@ class Raft {
   Index awaited_by_all_ = 0;  // The last entry whose commit every server must learn at once.
 
   // Writing.
-  uint64_t persist_issued_ = 0;
-  uint64_t persist_done_ = 0;
+  RaftWrites writes_;
   Index unwritten_from_ = 0;  // 0: nothing.
   SnapshotPtr unwritten_snapshot_;
-  Index stable_ = 0;  // All up to here is durable, as it is in log_.
-  std::deque<Writing> writing_;
-  std::vector<Held> outbox_;  // Of this call; needs is 0 or 1 for "after writing".
-  std::deque<Held> held_;
   SnapshotPtr restored_;
   std::vector<ServerId> rolled_back_;  // Of this call.
   RaftStats stats_;

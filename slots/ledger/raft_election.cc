@@ -9,7 +9,7 @@ namespace slotmesh::ledger {
 
 namespace {
 
-// Of patience(): a term that lasts longer was no failed election.
+// Of patience(): a leadership that lasts longer was no failed election.
 constexpr int kCalmTimeouts = 8;
 
 }  // namespace
@@ -18,16 +18,16 @@ absl::Duration Raft::patience() const {
   return options_.election * (1 << std::clamp(quick_elections_ - kQuickElections, 0, kPatienceMax));
 }
 
-void Raft::NoteNewTerm(absl::Time now) {
-  const bool quick = now - unrest_ < kCalmTimeouts * patience();
-  quick_elections_ = quick ? std::min(quick_elections_ + 1, kQuickElections + kPatienceMax) : 1;
-  unrest_ = now;
+void Raft::NoteNewTerm() {
+  quick_elections_ = std::min(quick_elections_ + 1, kQuickElections + kPatienceMax);
+  calm_since_.reset();
 }
 
 void Raft::NoteCalm(absl::Time now) {
-  if (quick_elections_ == 0 || now - unrest_ < kCalmTimeouts * patience()) return;
+  if (!calm_since_.has_value()) calm_since_ = now;
+  if (quick_elections_ == 0 || now - *calm_since_ < kCalmTimeouts * patience()) return;
   --quick_elections_;
-  unrest_ = now;
+  calm_since_ = now;
 }
 
 void Raft::ResetElectionDeadline(absl::Time now) {
@@ -40,7 +40,7 @@ void Raft::BecomeFollower(absl::Time now, Term term, ServerId leader) {
   CHECK_GE(term, hard_.term);
   if (term > hard_.term) {
     hard_ = {.term = term, .vote = 0};
-    NoteNewTerm(now);
+    NoteNewTerm();
   }
   if (role_ == Role::kLeader) {
     progress_.clear();
@@ -50,32 +50,35 @@ void Raft::BecomeFollower(absl::Time now, Term term, ServerId leader) {
   }
   role_ = Role::kFollower;
   leader_ = leader;
-  votes_.clear();
+  votes_.reset();
 }
 
-void Raft::VoteForSelf() {
-  votes_.clear();
-  if (is_voter()) votes_.insert(options_.self);
+bool Raft::Wins(const std::set<ServerId>& votes) const {
+  return votes.size() + (is_voter() ? 1 : 0) >= configuration().majority();
+}
+
+// A server does not stand while its disk is behind, because it could not store its own vote.
+void Raft::OnElectionDeadline(absl::Time now) {
+  ResetElectionDeadline(now);
+  leader_ = 0;
+  if (writes_.idle()) StartPreVote(now);
 }
 
 void Raft::StartPreVote(absl::Time now) {
-  ResetElectionDeadline(now);
   ++stats_.elections_started;
-  leader_ = 0;
   role_ = Role::kPreCandidate;
-  VoteForSelf();
-  if (votes_.size() >= configuration().majority()) return StartElection(now);
+  pre_votes_.clear();
+  if (Wins(pre_votes_)) return StartElection(now);
   AskForVotes(true);
 }
 
 void Raft::StartElection(absl::Time now) {
-  NoteNewTerm(now);
+  NoteNewTerm();
   ResetElectionDeadline(now);
   leader_ = 0;
   role_ = Role::kCandidate;
   hard_ = {.term = hard_.term + 1, .vote = options_.self};
-  VoteForSelf();
-  if (votes_.size() >= configuration().majority()) return BecomeLeader(now);
+  votes_.emplace();
   AskForVotes(false);
 }
 
@@ -87,7 +90,8 @@ void Raft::AskForVotes(bool pre) {
     ask.pre = pre;
     ask.index = log_.last_index();
     ask.log_term = log_.last_term();
-    Send(std::move(ask), /*after_writing=*/!pre);
+    // All disks work at the same time. LeadIfElected waits for this server's own.
+    writes_.Send(std::move(ask), /*after_writing=*/false);
   }
 }
 
@@ -101,6 +105,8 @@ bool Raft::HearsLeader(absl::Time now) const {
 
 void Raft::OnVote(absl::Time now, const RaftMessage& message) {
   if (HearsLeader(now) || now < votes_from_) return;
+  // A late pre-vote would disturb the election for which the disk is storing a vote.
+  if (message.pre && IsDiskLate(now)) return;
   if (!message.pre && message.term > hard_.term) BecomeFollower(now, message.term, 0);
   const Index last = log_.last_index();
   const Term last_term = log_.last_term();
@@ -118,21 +124,26 @@ void Raft::OnVote(absl::Time now, const RaftMessage& message) {
     hard_.vote = message.from;
     ResetElectionDeadline(now);
   }
-  Send(std::move(reply), /*after_writing=*/true);
+  writes_.Send(std::move(reply), /*after_writing=*/true);
 }
 
 void Raft::OnVoteReply(absl::Time now, const RaftMessage& message) {
   if (!message.ok || !configuration().IsVoter(message.from)) return;
-  const bool expected = message.pre ? role_ == Role::kPreCandidate && message.term == hard_.term + 1
-                                    : role_ == Role::kCandidate && message.term == hard_.term;
-  if (!expected) return;
-  votes_.insert(message.from);
-  if (votes_.size() < configuration().majority()) return;
-  if (message.pre) return StartElection(now);
-  BecomeLeader(now);
+  if (!message.pre && votes_.has_value() && message.term == hard_.term) {
+    votes_->insert(message.from);
+    LeadIfElected(now);
+  } else if (message.pre && role_ == Role::kPreCandidate && message.term == hard_.term + 1) {
+    pre_votes_.insert(message.from);
+    if (Wins(pre_votes_)) StartElection(now);
+  }
+}
+
+void Raft::LeadIfElected(absl::Time now) {
+  if (votes_.has_value() && writes_.idle() && Wins(*votes_)) BecomeLeader(now);
 }
 
 void Raft::BecomeLeader(absl::Time now) {
+  votes_.reset();
   role_ = Role::kLeader;
   leader_ = options_.self;
   leader_since_ = now;
@@ -145,8 +156,22 @@ void Raft::BecomeLeader(absl::Time now) {
   Broadcast(now);
 }
 
+// No lease is renewed during an election. So a leader whose disk has stalled stays, unless the
+// others have shown that they can elect a successor in time (SAFETY 45).
+bool Raft::ShouldGiveWay(absl::Time now) const {
+  if (writes_.Age(now) <= options_.stall || !writes_.IsOutrun()) return false;
+  const auto ready = std::ranges::count_if(progress_, [this](const auto& peer) {
+    return configuration().IsVoter(peer.first) && peer.second.round + 1 >= round_ &&
+           peer.second.match == log_.last_index();
+  });
+  return static_cast<size_t>(ready) >= configuration().majority();
+}
+
 void Raft::CheckMajority(absl::Time now) {
-  if (now - std::max(leader_since_, majority_round_) > 2 * patience()) {
+  // A lone voter is its own majority, however long its process has paused.
+  const bool unanswered =
+      !Wins({}) && now - std::max(leader_since_, majority_round_) > 2 * patience();
+  if (unanswered || ShouldGiveWay(now)) {
     return BecomeFollower(now, hard_.term, 0);
   }
   if (now - majority_round_ <= options_.election) NoteCalm(now);

@@ -82,6 +82,8 @@ class RaftTest : public ::testing::Test {
         Receive(vote);
       }
     }
+    ASSERT_EQ(raft_->role(), Role::kCandidate) << "its own vote is not durable yet";
+    Stored();
     ASSERT_EQ(raft_->role(), Role::kLeader);
     Stored();
   }
@@ -212,6 +214,47 @@ TEST_F(RaftTest, EntriesAreAcknowledgedWhenTheyAreStored) {
   ASSERT_EQ(out.sends.size(), 1u);
   EXPECT_TRUE(out.sends[0].ok);
   EXPECT_EQ(out.sends[0].index, 2u);
+}
+
+TEST_F(RaftTest, Safety44ASlowDiskAnswersEachRoundOnceWithoutAcknowledgingEntries) {
+  StartWithThree({3, 0}, {});
+  Receive(Append(2, 3, 1, 1, {Data(2, 3)}));
+  now_ += RaftOptions().heartbeat;
+  RaftMessage heartbeat = Append(2, 3, 2, 3, {});
+  heartbeat.round = 7;
+  const RaftOutput early = Receive(heartbeat);
+  ASSERT_EQ(early.sends.size(), 1u);
+  EXPECT_EQ(early.sends[0].round, 7u);
+  EXPECT_EQ(early.sends[0].index, 0u);
+  EXPECT_TRUE(Receive(heartbeat).sends.empty());
+  EXPECT_EQ(Stored().sends.back().index, 2u);
+}
+
+TEST_F(RaftTest, AServerThatCannotWriteDoesNotStand) {
+  StartWithThree({3, 0}, {});
+  Receive(Append(2, 3, 1, 1, {Data(2, 3)}));
+  EXPECT_TRUE(Tick(absl::Seconds(10)).sends.empty());
+  EXPECT_EQ(raft_->leader(), 0u);
+  Stored();
+  EXPECT_EQ(Tick(absl::Seconds(1)).sends.size(), 2u);
+}
+
+TEST_F(RaftTest, AVoteFromASlowDiskCountsDuringTheNextPreVoteButOnlyOnce) {
+  StartWithThree({3, 0}, {});
+  Tick(absl::Seconds(1));
+  RaftMessage vote = From(2, MessageType::kVoteReply, 4);
+  vote.ok = vote.pre = true;
+  Receive(vote);
+  Stored();
+  vote.pre = false;
+  for (const Role role : {Role::kLeader, Role::kPreCandidate}) {
+    Tick(absl::Seconds(2));
+    Tick(absl::Seconds(2));
+    ASSERT_EQ(raft_->role(), Role::kPreCandidate);
+    Receive(vote);
+    Stored();
+    EXPECT_EQ(raft_->role(), role);
+  }
 }
 
 TEST_F(RaftTest, CommitGoesNoFurtherThanWhatIsKnownToAgree) {
@@ -357,7 +400,7 @@ TEST_F(RaftTest, AFollowerThatIsFarBehindGetsTheSnapshotOnceInAWhile) {
   Stored();
   Receive(Ok(2, raft_->log().last_index()));
   RaftOutput out;
-  raft_->Compact("state", &out);
+  raft_->Compact(now_, "state", &out);
   Take(out);
   EXPECT_EQ(out.persists.back().snapshot->data, "state");
   EXPECT_EQ(raft_->log().first_index(), raft_->log().snapshot_index() - kTrailingEntries + 1);

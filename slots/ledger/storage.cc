@@ -229,6 +229,12 @@ absl::Status FileStorage::RemoveOthers() {
   return removed ? disk_.SyncDir() : absl::OkStatus();
 }
 
+absl::Status FileStorage::RemoveFilesOf(const Meta& meta) {
+  absl::Status status = disk_.Remove(SegmentName(meta.segment));
+  if (status.ok() && meta.snapshot) status = disk_.Remove(SnapshotName(meta.segment));
+  return status.ok() ? disk_.SyncDir() : status;
+}
+
 absl::Status FileStorage::WriteNew(const std::string& name, const std::string& bytes) {
   if (absl::Status status = disk_.Append(name, bytes); !status.ok()) return status;
   return disk_.Fsync(name);
@@ -267,9 +273,8 @@ absl::Status FileStorage::WriteSnapshot(ServerId server, const Persist& persist)
   if (status.ok()) status = disk_.SyncDir();
   if (status.ok()) status = WriteMeta(next);
   if (!status.ok()) return status;
-  meta_ = next;
   batches_ = 1;
-  return RemoveOthers();
+  return RemoveFilesOf(std::exchange(meta_, next));
 }
 
 absl::Status FileStorage::Write(const Persist& persist) {
@@ -291,12 +296,14 @@ absl::Status FileStorage::Replace(ServerId server, const Persist& persist) {
 }
 
 absl::Status FileStorage::Discard() {
+  if (!broken_.ok()) return broken_;
   if (meta_.server == 0) return absl::OkStatus();
   absl::Status status = disk_.Rename(kMeta, kDiscarded);
   if (status.ok()) status = disk_.SyncDir();
+  if (status.ok()) status = RemoveFilesOf(meta_);
+  if (status.ok()) status = disk_.Remove(kDiscarded);
+  if (status.ok()) status = disk_.SyncDir();
   meta_ = {};
-  broken_ = absl::OkStatus();
-  if (status.ok()) status = RemoveOthers();
   return Poison(status);
 }
 

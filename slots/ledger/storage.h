@@ -18,7 +18,7 @@
 //
 // Thread-compatible; blocking: a driver calls it where waiting for a disk hurts nobody. After a
 // failed Write the storage accepts no more: what the file holds is unknown until the next Load.
-// Load takes memory for what the files hold.
+// Only Load and ReadLogId read the folder. Load takes memory for what the files hold.
 #ifndef SLOTMESH_SLOTS_LEDGER_STORAGE_H_
 #define SLOTMESH_SLOTS_LEDGER_STORAGE_H_
 
@@ -50,7 +50,8 @@ class Storage {
 
   // First of all. After a failure the storage is not to be used.
   virtual absl::StatusOr<StoredLog> Load() = 0;
-  // Makes this an empty log of that server. REQUIRES: Load() found nothing.
+  // Makes this an empty log of that server. REQUIRES: Load() found nothing, or Discard() has
+  // succeeded.
   virtual absl::Status Initialize(ServerId server, const slots::LogId& log) = 0;
   // REQUIRES: Load() found a server or Initialize() made one; the steps come in order.
   virtual absl::Status Write(const Persist& persist) = 0;
@@ -96,6 +97,7 @@ class FileStorage final : public Storage {
   absl::Status ReadBatch(const std::string& payload, uint64_t offset, StoredLog* log);
   absl::Status CutTail(uint64_t offset, uint64_t size, StoredLog* log);
   absl::Status RemoveOthers();
+  absl::Status RemoveFilesOf(const Meta& meta);
   absl::Status WriteNew(const std::string& name, const std::string& bytes);
   absl::Status WriteMeta(const Meta& meta);
   absl::Status WriteSnapshot(ServerId server, const Persist& persist);

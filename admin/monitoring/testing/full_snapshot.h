@@ -35,6 +35,8 @@ inline ClusterMetrics FullCluster() {
       .ledger_leader = false,
       .ledger_voter = false,
       .ledger_elections = 0,
+      .disk_sync_seconds = 0.5,
+      .disk_free_bytes = 4096,
       .migrations_running = 0,
       .migrations_committed = 0,
       .migrations_aborted = 0,

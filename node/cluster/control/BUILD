@@ -30,6 +30,7 @@ cc_testing(
 SIMULATIONS = [
     "control_addresses_sim_test.cc",
     "control_config_test.cc",
+    "control_disks_test.cc",
     "control_faults_test.cc",
     "control_libraries_test.cc",
     "control_memory_test.cc",

@@ -16,27 +16,27 @@ constexpr std::string_view kPinned = "pinned";
 
 class DiskSecretFile : public SecretFile {
  public:
-  DiskSecretFile(std::unique_ptr<ledger::LogDisk> folder, std::string name)
-      : folder_(std::move(folder)), name_(std::move(name)) {}
+  DiskSecretFile(ledger::LogDisk& folder, std::string name)
+      : folder_(folder), name_(std::move(name)) {}
 
   absl::StatusOr<AgreedSecret> Load() override {
-    const absl::StatusOr<std::string> text = folder_->Read(name_);
+    const absl::StatusOr<std::string> text = folder_.Read(name_);
     if (absl::IsNotFound(text.status())) return AgreedSecret();
     if (!text.ok()) return text.status();
     absl::StatusOr<AgreedSecret> secret = DecodeSecretFile(*text);
     if (secret.ok()) return secret;
     return absl::DataLossError(
-        StrCat(name_, " in ", folder_->name(), ": ", ToStd(secret.status().message()),
+        StrCat(name_, " in ", folder_.name(), ": ", ToStd(secret.status().message()),
                ". Copy that file from another member of the cluster. For a node that is alone, "
                "remove it."));
   }
 
   absl::Status Save(const AgreedSecret& secret) override {
-    return ReplaceDiskFile(*folder_, name_, EncodeSecretFile(secret));
+    return ReplaceDiskFile(folder_, name_, EncodeSecretFile(secret));
   }
 
  private:
-  std::unique_ptr<ledger::LogDisk> folder_;
+  ledger::LogDisk& folder_;
   std::string name_;
 };
 
@@ -60,14 +60,8 @@ absl::StatusOr<AgreedSecret> DecodeSecretFile(std::string_view text) {
   return secret;
 }
 
-absl::StatusOr<std::unique_ptr<SecretFile>> OpenSecretFile(const std::string& path) {
-  const size_t slash = path.rfind('/');
-  const std::string folder = slash == std::string::npos ? "." : path.substr(0, slash + 1);
-  absl::StatusOr<std::unique_ptr<ledger::LogDisk>> disk =
-      ledger::OpenSharedLogDisk(folder, ledger::kOwnerOnly);
-  if (!disk.ok()) return disk.status();
-  return std::unique_ptr<SecretFile>(std::make_unique<DiskSecretFile>(
-      *std::move(disk), slash == std::string::npos ? path : path.substr(slash + 1)));
+std::unique_ptr<SecretFile> MakeSecretFile(ledger::LogDisk& folder, std::string name) {
+  return std::make_unique<DiskSecretFile>(folder, std::move(name));
 }
 
 }  // namespace slotmesh::node

@@ -32,12 +32,12 @@ class SecretFile {
   virtual ~SecretFile() = default;
   // No secret if there is no file.
   virtual absl::StatusOr<AgreedSecret> Load() = 0;
-  // Durable when it returns OK.
+  // Syncs the file.
   virtual absl::Status Save(const AgreedSecret& secret) = 0;
 };
 
-// The file at `path`, mode 0600.
-absl::StatusOr<std::unique_ptr<SecretFile>> OpenSecretFile(const std::string& path);
+// Borrows `folder`, which must make files that only their owner can read.
+std::unique_ptr<SecretFile> MakeSecretFile(ledger::LogDisk& folder, std::string name);
 
 }  // namespace slotmesh::node
 

@@ -14,14 +14,14 @@ using testing::HasSubstr;
 
 TEST(SecretFileTest, KeepsTheSecretForItsOwnerAlone) {
   const std::string path = testing::TempDir() + "kept.secret";
-  auto file = OpenSecretFile(path);
-  ASSERT_TRUE(file.ok()) << file.status();
-  EXPECT_EQ((*file)->Load().value_or(AgreedSecret{"?", true}), AgreedSecret());
+  const auto folder = *ledger::OpenSharedLogDisk(testing::TempDir(), ledger::kOwnerOnly);
+  const auto file = MakeSecretFile(*folder, "kept.secret");
+  EXPECT_EQ(file->Load().value_or(AgreedSecret{"?", true}), AgreedSecret());
   for (const AgreedSecret& secret :
        {AgreedSecret{"0123", false}, AgreedSecret{.secret = "0123", .pinned = true},
         AgreedSecret{"4567", true}}) {
-    ASSERT_TRUE((*file)->Save(secret).ok());
-    EXPECT_EQ((*OpenSecretFile(path))->Load().value_or(AgreedSecret()), secret);
+    ASSERT_TRUE(file->Save(secret).ok());
+    EXPECT_EQ(MakeSecretFile(*folder, "kept.secret")->Load().value_or(AgreedSecret()), secret);
   }
   struct stat info {};
   ASSERT_EQ(stat(path.c_str(), &info), 0);
@@ -31,7 +31,8 @@ TEST(SecretFileTest, KeepsTheSecretForItsOwnerAlone) {
 TEST(SecretFileTest, DamagedFileIsAnErrorThatSaysWhatToDo) {
   const std::string path = testing::TempDir() + "damaged.secret";
   std::ofstream(path) << "0123\n";
-  const absl::Status status = (*OpenSecretFile(path))->Load().status();
+  const auto folder = *ledger::OpenSharedLogDisk(testing::TempDir());
+  const absl::Status status = MakeSecretFile(*folder, "damaged.secret")->Load().status();
   EXPECT_TRUE(absl::IsDataLoss(status));
   EXPECT_THAT(std::string(status.message()), HasSubstr("damaged.secret"));
   EXPECT_THAT(std::string(status.message()), HasSubstr("from another member"));

@@ -45,7 +45,7 @@ class ConfigFile {
   absl::Status Sync();
   // True if config() or a series of staged changes has that digest. Zero can always be reached.
   bool CanReach(const ledger::ConfigDigest& digest) const;
-  // Both are durable when they return. REQUIRES for the first: CanReach(digest).
+  // Both sync the file. REQUIRES for the first: CanReach(digest).
   absl::Status Reach(const ledger::ConfigDigest& digest, const slots::MapVersion& version);
   absl::Status Replace(SharedConfig config, const slots::MapVersion& version);
 

@@ -116,6 +116,8 @@ bool ConfigReplicator::StepOffer(const Own& own, Offer& offer, Ready* ready, Con
     out->decided.push_back({offer.ticket, Overtaken()});
     return true;
   }
+  if (now < offer.give_up)
+    offer.give_up = std::max(offer.give_up, own.facts.disk.last_progress + kOfferTimeout);
   if (now >= offer.give_up) {
     out->decided.push_back(
         {offer.ticket, NoMajorityError("Nothing was changed: no majority of the voters answers")});
@@ -127,8 +129,9 @@ bool ConfigReplicator::StepOffer(const Own& own, Offer& offer, Ready* ready, Con
   size_t stored = 0;
   for (const slots::NodeId& id : voters) {
     const slots::NodeInfo* const node = own.facts.map.FindNode(id);
-    if (id == own.facts.self || offer.question.empty() ||
-        (node != nullptr && offer.voters[id].has_stored)) {
+    if (id == own.facts.self) {
+      if (offer.question.empty() || own.facts.disk.durable) ++stored;
+    } else if (offer.question.empty() || (node != nullptr && offer.voters[id].has_stored)) {
       ++stored;
     } else if (node == nullptr) {
       offer.voters.erase(id);

@@ -10,8 +10,8 @@
 // `recover-quorum` may continue from a digest whose change no survivor has. After kLostAfter, the
 // leader then proposes its own state in its place.
 //
-// A step machine that writes its file synchronously. Every error that a method returns is one of
-// the disk, and the node must then stop. Thread-compatible.
+// A step machine. Its file writes through a DiskQueue, so its methods return errors only while the
+// node starts. Thread-compatible.
 #ifndef SLOTMESH_NODE_CLUSTER_CONTROL_CONFIG_REPLICATOR_H_
 #define SLOTMESH_NODE_CLUSTER_CONTROL_CONFIG_REPLICATOR_H_
 
@@ -35,7 +35,8 @@ namespace slotmesh::node {
 class ConfigReplicator {
  public:
   static constexpr size_t kOffersMax = 16;
-  static constexpr absl::Duration kOfferTimeout = absl::Seconds(5);
+  static constexpr absl::Duration kOfferTimeout =
+      absl::Seconds(5);  // After the own disk's progress.
   static constexpr absl::Duration kRetryMin = absl::Milliseconds(10);
   static constexpr absl::Duration kRetryMax = absl::Seconds(1);
   // A fetch that takes longer no longer keeps the node from asking another member.

@@ -12,6 +12,7 @@
 #include "absl/time/time.h"
 #include "gossip/machine.h"
 #include "node/cluster/control/control_io.h"
+#include "node/cluster/control/disk_queue.h"
 #include "slots/ids.h"
 #include "slots/ledger/ledger.h"
 #include "slots/ledger/view.h"
@@ -48,6 +49,7 @@ struct ControlFacts {
   bool proposals_open = false;    // A proposal of this node awaits its outcome.
   bool stranded = false;          // See StoredMap::IsStranded.
   bool keeps_generation = false;  // See GenerationGuard::KeepsGeneration.
+  SharedWrites disk = {};
 };
 
 // The node's id for log lines, followed by its human-readable name if it has one.

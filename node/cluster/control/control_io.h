@@ -157,11 +157,18 @@ struct Resolved {
   absl::StatusOr<std::vector<std::string>> ips = absl::UnknownError("");
 };
 
+// The positions in the node's DiskQueue up to which the disk has performed each kind of write.
+struct Written {
+  uint64_t ledger = 0;
+  uint64_t shared = 0;
+  absl::Status ledger_error = {};  // Of the ledger's next write.
+};
+
 using ControlInput =
     std::variant<TimePassed, FrameCame, LinkChanged, RpcRequest, Answered, ProposeChange,
                  ChangeLibraries, MeetNode, ResetNode, LocalState, DataAccepted, LeaseGivenUp,
                  RecoverQuorum, AnnounceSelf, EngineSilent, SetHints, Resolved, PeerRefused,
-                 CloseBus, ChangeConfig>;
+                 CloseBus, ChangeConfig, Written>;
 
 // The driver performs these effects in field order.
 struct ControlOutput {

@@ -4,7 +4,6 @@
 
 #include "gossip/members.h"
 #include "node/cluster/control/control_node.h"
-#include "slots/ledger/ledger_driver.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -54,42 +53,32 @@ ledger::ApplyResult ResultOfRejection(const absl::Status& status, bool from_call
 }  // namespace
 
 absl::Status ControlNode::OpenLog(ControlOutput* out) {
-  const NodeRecord& record = membership_.record();
-  ledger::LedgerOptions options = LedgerOptionsOf(options_, membership_, now_);
-  if (ledger_ != nullptr) {
-    options.tickets_used = ledger_->last_ticket();
-    earlier_elections_ += ledger_->elections_started();
-  }
-  for (int attempt = 0; attempt < 2; ++attempt) {
-    std::vector<std::string> notes;
-    absl::StatusOr<std::unique_ptr<ledger::Ledger>> opened =
-        ledger::OpenLedger(options, record.log, files_.storage, now_, random_, &notes);
-    out->notes.insert(out->notes.end(), notes.begin(), notes.end());
-    if (!opened.ok()) return opened.status();
-    ledger_ = *std::move(opened);
-    if (ledger_->log() == record.log) break;
-    // The node crashed after it saved the new log's id and before it discarded the old log.
-    const absl::Status discarded = files_.storage.Discard();
-    if (!discarded.ok()) return discarded;
-  }
-  out->log = ledger_->log();
-  return absl::OkStatus();
+  auto opened = ledger_files_.Open(LedgerOptionsOf(options_, membership_, now_),
+                                   membership_.record().log, now_, random_, &out->notes);
+  if (opened.ok()) ledger_ = *std::move(opened);
+  out->log = membership_.record().log;
+  return opened.status();
 }
 
-// Replaces the ledger with one that starts from the current content of the storage.
-absl::Status ControlNode::Reopen(ControlOutput* out) {
+// Replaces the ledger with one that starts from `stored`.
+absl::Status ControlNode::Reopen(absl::StatusOr<ledger::ServerRecord> stored, ControlOutput* out) {
+  if (!stored.ok()) return stored.status();
   membership_.OnLedgerClosed();
   // This node will never learn the outcomes of its proposals to the old ledger.
-  ledger::ApplyResult unknown;
-  unknown.refusal = ledger::Refusal::kUnknownOutcome;
+  const ledger::ApplyResult unknown{.refusal = ledger::Refusal::kUnknownOutcome};
   for (const auto& [ticket, waiting] : std::exchange(waiting_, {})) {
     const absl::Status settled = Settle(waiting, unknown, out);
     if (!settled.ok()) return settled;
   }
   newer_map_.reset();
-  absl::Status status = OpenLog(out);
-  if (!status.ok()) return status;
-  status = TakeMap(out);
+  ledger::LedgerOptions options = LedgerOptionsOf(options_, membership_, now_);
+  options.tickets_used = ledger_->last_ticket();
+  earlier_elections_ += ledger_->elections_started();
+  auto next = ledger::Ledger::Create(options, *std::move(stored), now_, random_);
+  if (!next.ok()) return next.status();
+  ledger_ = *std::move(next);
+  out->log = ledger_->log();
+  absl::Status status = TakeMap(out);
   if (!status.ok()) return status;
   return StepLedger(ledger::TickInput{}, out);
 }
@@ -116,7 +105,7 @@ absl::Status ControlNode::Propose(const ledger::Change& change, Waiting waiting,
 }
 
 absl::Status ControlNode::Perform(ledger::LedgerOutput* done, ControlOutput* out) {
-  const absl::Status stored = ledger::StoreAll(*ledger_, files_.storage, now_, done);
+  const absl::Status stored = ledger_files_.Store(*ledger_, now_, done);
   if (!stored.ok()) return stored;
   for (ledger::LedgerSend& send : done->sends) {
     SendFrame(send.to, bus::FrameKind::kLedger, std::move(send.bytes), out);
@@ -139,11 +128,9 @@ absl::Status ControlNode::Perform(ledger::LedgerOutput* done, ControlOutput* out
   const slots::LogId log = ledger_->log();
   for (const ledger::ProposalAnswer& answer : std::exchange(done->answers, {})) {
     if (ledger_->log() != log) break;  // Tickets of the new log are other ones.
-    const auto found = waiting_.find(answer.ticket);
-    if (found == waiting_.end()) continue;
-    const Waiting waiting = found->second;
-    waiting_.erase(found);
-    const absl::Status settled = Settle(waiting, answer.result, out);
+    const auto waiting = waiting_.extract(answer.ticket);
+    if (waiting.empty()) continue;
+    const absl::Status settled = Settle(waiting.mapped(), answer.result, out);
     if (!settled.ok()) return settled;
   }
   return absl::OkStatus();
@@ -155,12 +142,11 @@ absl::Status ControlNode::Perform(const MembershipOrders& orders, ControlOutput*
     OpenGossip();
     router_.OnNewIdentity();
   }
-  absl::Status status =
-      orders.save_record ? files_.file.Save(membership_.record()) : absl::OkStatus();
-  if (!status.ok()) return status;
+  absl::Status status;
+  if (orders.save_record) ledger_files_.MarkRecordChanged();
   if (orders.log != MembershipOrders::Log::kKeep) {
-    status = files_.storage.Discard();
-    if (!status.ok()) return status;
+    const NodeRecord& record = membership_.record();
+    if (record.founder) gate_.BeginFounding();
     if (orders.log == MembershipOrders::Log::kSwitch) {
       libraries_->OnLogSwitched();
       config_.OnLogSwitched();
@@ -168,7 +154,7 @@ absl::Status ControlNode::Perform(const MembershipOrders& orders, ControlOutput*
       if (stored_map_.map() != nullptr) publisher_.ClearMap();
       stored_map_.StopWaiting();
     }
-    status = Reopen(out);
+    status = Reopen(ledger_files_.BeginLog(record, ledger::Ledger::NewServerId(random_)), out);
     if (!status.ok()) return status;
   }
   for (const MembershipOrders::Proposal& proposal : orders.proposals) {

@@ -48,6 +48,10 @@ absl::StatusOr<NodeRecord> LoadRecord(const ControlNode::Files& files, absl::Bit
   return record;
 }
 
+bool ConfirmsStorage(std::string_view method) {
+  return BusSecret::Handles(method) || method == kAskStageConfig || method == kAskKeepLibraries;
+}
+
 }  // namespace
 
 ControlNode::ControlNode(const ControlOptions& options, const Files& files, NodeRecord record,
@@ -77,6 +81,7 @@ absl::StatusOr<std::unique_ptr<ControlNode>> ControlNode::Open(const ControlOpti
       new ControlNode(options, files, *std::move(record), now, random, out));
   const absl::Status status = node->Begin(ledger_was_empty, out);
   if (!status.ok()) return status;
+  files.queue.Start();
   return node;
 }
 
@@ -108,7 +113,8 @@ ControlFacts ControlNode::Facts() const {
           .has_majority = has_majority(),
           .proposals_open = !waiting_.empty(),
           .stranded = stored_map_.IsStranded(now_),
-          .keeps_generation = guard_.KeepsGeneration(now_)};
+          .keeps_generation = guard_.KeepsGeneration(now_),
+          .disk = files_.queue.shared()};
 }
 
 BusSecret::Own ControlNode::SecretOwn() const {
@@ -118,6 +124,10 @@ BusSecret::Own ControlNode::SecretOwn() const {
 
 absl::Status ControlNode::Step(absl::Time now, const ControlInput& input, ControlOutput* out) {
   now_ = std::max(now_, now);
+  return gate_.Pass(input, out, [&](const ControlInput& next) { return StepOne(next, out); });
+}
+
+absl::Status ControlNode::StepOne(const ControlInput& input, ControlOutput* out) {
   const size_t sends = out->sends.size();
   const size_t answers = out->answers.size();
   const bool from_others =
@@ -125,8 +135,8 @@ absl::Status ControlNode::Step(absl::Time now, const ControlInput& input, Contro
   const absl::Status status =
       StepAll(from_others && IsSilent() ? ControlInput(TimePassed{}) : input, out);
   if (IsSilent()) {
-    out->sends.erase(out->sends.begin() + static_cast<ptrdiff_t>(sends), out->sends.end());
-    out->answers.erase(out->answers.begin() + static_cast<ptrdiff_t>(answers), out->answers.end());
+    out->sends.resize(sends);
+    out->answers.resize(answers);
   }
   return status;
 }
@@ -153,13 +163,14 @@ absl::Status ControlNode::StepAll(const ControlInput& input, ControlOutput* out)
         &ControlNode::StepFailover, &ControlNode::StepLibraries, &ControlNode::StepConfig}) {
     if (status = (this->*step)(out); !status.ok()) return status;
   }
-  secret_.Step(SecretOwn(), out);
+  StepSecret(out);
   membership_.StepSearch(Facts(), out);
   StepLease(out);
   StepGuard();
   if (gossip_->view().isolated()) publisher_.MarkChanged();
   if (publisher_.IsDue(now_)) Publish(out);
-  return ledger_->status();
+  status = ledger_files_.SaveRecordIfDue(membership_.record());
+  return status.ok() ? ledger_->status() : status;
 }
 
 absl::Status ControlNode::StepMembership(ControlOutput* out) {
@@ -206,6 +217,11 @@ absl::Status ControlNode::StepConfig(ControlOutput* out) {
   return absl::OkStatus();
 }
 
+void ControlNode::StepSecret(ControlOutput* out) {
+  const DurabilityGate::Scope stored(gate_, out);
+  secret_.Step(SecretOwn(), out);
+}
+
 void ControlNode::StepLease(ControlOutput* out) {
   const LeaseInput input{.map = publisher_.map(),
                          .view = publisher_.view(),
@@ -218,6 +234,7 @@ void ControlNode::StepLease(ControlOutput* out) {
 }
 
 absl::Time ControlNode::NextDeadline() const {
+  if (founding()) return now_ + options_.node_timeout;
   return std::min({secret_.NextDeadline(), ledger_->NextDeadline(), gossip_->NextDeadline(),
                    libraries_->NextDeadline(), failover_.NextDeadline(), lease_.NextDeadline(),
                    membership_.NextDeadline(), recovery_.NextDeadline(), stored_map_.NextDeadline(),
@@ -228,6 +245,8 @@ absl::Status ControlNode::On(const RpcRequest& input, ControlOutput* out) {
   if (input.method == kAskHello || input.method == kAskMeet || input.method == kAskJoin) {
     return Perform(membership_.OnRpcRequest(Facts(), input, out), out);
   }
+  std::optional<DurabilityGate::Scope> stored;
+  if (ConfirmsStorage(input.method)) stored.emplace(gate_, out);
   if (BusSecret::Handles(input.method)) {
     secret_.OnRpcRequest(SecretOwn(), input, out);
     return absl::OkStatus();
@@ -250,6 +269,15 @@ absl::Status ControlNode::On(const Answered& input, ControlOutput* out) {
   if (recovery_.OnAnswered(now_, input, out)) return absl::OkStatus();
   if (secret_.OnAnswered(SecretOwn(), input, out)) return absl::OkStatus();
   return Perform(membership_.OnAnswered(Facts(), input, out), out);
+}
+
+// A founder has given up its former log, so it has nothing to serve by if its disk fails.
+absl::Status ControlNode::On(const Written& input, ControlOutput* out) {
+  if (files_.queue.OnWritten(now_, input)) publisher_.MarkUrgent();
+  if (founding() && !input.ledger_error.ok()) return input.ledger_error;
+  // The ledger learns of it before its tick, which proposes the next of a new log's first entries.
+  ledger::LedgerOutput done;
+  return Perform(&done, out);
 }
 
 absl::Status ControlNode::On(const ProposeChange& input, ControlOutput* out) {

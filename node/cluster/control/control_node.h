@@ -13,9 +13,9 @@
 //   PicturePublisher     what the engine sees, and when
 //
 // It owns no thread, socket or clock. ControlDriver runs it on the control thread, and the
-// simulator runs it in virtual time. control_io.h lists its inputs and outputs. Step itself writes
-// the ledger's storage, the node's file, the function libraries and the shared configuration.
-// These writes are rare and small, and they must be durable before any output depends on them.
+// simulator runs it in virtual time. control_io.h lists its inputs and outputs. Only Open waits for
+// the disk. Step leaves its writes in a DiskQueue, and DurabilityGate holds back what depends on
+// them.
 //
 // Thread-compatible. Invalid bytes from peers are never fatal.
 #ifndef SLOTMESH_NODE_CLUSTER_CONTROL_CONTROL_NODE_H_
@@ -41,10 +41,13 @@
 #include "node/cluster/control/config_replicator.h"
 #include "node/cluster/control/control_facts.h"
 #include "node/cluster/control/control_io.h"
+#include "node/cluster/control/disk_queue.h"
+#include "node/cluster/control/durability_gate.h"
 #include "node/cluster/control/failover_machine.h"
 #include "node/cluster/control/frame_router.h"
 #include "node/cluster/control/generation_guard.h"
 #include "node/cluster/control/lease_machine.h"
+#include "node/cluster/control/ledger_files.h"
 #include "node/cluster/control/membership_machine.h"
 #include "node/cluster/control/node_record.h"
 #include "node/cluster/control/peer_faults.h"
@@ -65,6 +68,8 @@ class ControlNode {
 
   // What outlives a process; outlives the node.
   struct Files {
+    // All files write through it. The driver takes its writes after each step, and reports Written.
+    DiskQueue& queue;
     NodeFile& file;
     ledger::Storage& storage;
     ledger::LogDisk& libraries;
@@ -84,8 +89,7 @@ class ControlNode {
   ControlNode(const ControlNode&) = delete;
   ControlNode& operator=(const ControlNode&) = delete;
 
-  // Appends to *out. An error is final: a file could not be written, the node must stop. REQUIRES:
-  // `now` does not go back.
+  // After an error the node must stop. REQUIRES: *out is empty, and `now` does not go back.
   absl::Status Step(absl::Time now, const ControlInput& input, ControlOutput* out);
   // The latest time for the next step.
   absl::Time NextDeadline() const;
@@ -94,6 +98,8 @@ class ControlNode {
   const ledger::Ledger& ledger() const { return *ledger_; }
   const gossip::Machine& gossip() const { return *gossip_; }
   const slots::SlotMap& map() const { return *ledger_->map(); }
+  // True while the node keeps the state of ledger() to itself; see DurabilityGate.
+  bool founding() const { return gate_.founding(); }
   bool data_missing() const { return failover_.data_missing(); }
   bool has_majority() const { return lease_.has_majority(); }
   // Elections that this process has started, in all logs that it has belonged to.
@@ -157,11 +163,14 @@ class ControlNode {
   absl::Status On(const EngineSilent& input, ControlOutput* out);
   absl::Status On(const SetHints& input, ControlOutput* out);
   absl::Status On(const Resolved& input, ControlOutput* out);
+  absl::Status On(const Written& input, ControlOutput* out);
+  absl::Status StepOne(const ControlInput& input, ControlOutput* out);
   absl::Status StepAll(const ControlInput& input, ControlOutput* out);
   absl::Status StepMembership(ControlOutput* out);
   absl::Status StepFailover(ControlOutput* out);
   absl::Status StepLibraries(ControlOutput* out);
   absl::Status StepConfig(ControlOutput* out);
+  void StepSecret(ControlOutput* out);
   void StepLease(ControlOutput* out);
 
   // control_frames.cc: frames to and from other members.
@@ -179,7 +188,7 @@ class ControlNode {
 
   // control_ledger.cc: the ledger, and the orders that change it.
   absl::Status OpenLog(ControlOutput* out);
-  absl::Status Reopen(ControlOutput* out);
+  absl::Status Reopen(absl::StatusOr<ledger::ServerRecord> stored, ControlOutput* out);
   absl::Status StepLedger(const ledger::LedgerInput& input, ControlOutput* out);
   absl::Status Propose(const ledger::Change& change, Waiting waiting, ControlOutput* out);
   absl::Status Perform(ledger::LedgerOutput* done, ControlOutput* out);
@@ -209,6 +218,8 @@ class ControlNode {
 
   const ControlOptions options_;  // membership_.info() supersedes options_.info.
   const Files files_;
+  LedgerFiles ledger_files_{files_.queue, files_.storage, files_.file};
+  DurabilityGate gate_{files_.queue};
   absl::BitGenRef random_;
   absl::Time now_;
   LocalState local_;

@@ -34,6 +34,15 @@ gossip::Options GossipOptionsOf(const ControlOptions& options, const slots::Node
   return gossip;
 }
 
+// The values that this node's gossip beats report about it.
+gossip::LocalChange OwnBeatOf(const ControlFacts& facts) {
+  return {.ledger_term = facts.leadership.term,
+          .replication_offset = FailoverMachine::OwnOffset(facts),
+          .load_permille = facts.local.load_permille,
+          .held_keys = FailoverMachine::OwnHeldKeys(facts),
+          .report = facts.local.report};
+}
+
 }  // namespace
 
 void ControlNode::OpenGossip() {
@@ -41,16 +50,7 @@ void ControlNode::OpenGossip() {
       std::make_unique<gossip::Machine>(GossipOptionsOf(options_, self(), now_), now_, random_);
 }
 
-// Sets the values that this node's gossip beats report about it.
-void ControlNode::UpdateOwnBeat(ControlOutput* out) {
-  const ControlFacts facts = Facts();
-  StepGossip(gossip::LocalChange{.ledger_term = facts.leadership.term,
-                                 .replication_offset = FailoverMachine::OwnOffset(facts),
-                                 .load_permille = local_.load_permille,
-                                 .held_keys = FailoverMachine::OwnHeldKeys(facts),
-                                 .report = local_.report},
-             out);
-}
+void ControlNode::UpdateOwnBeat(ControlOutput* out) { StepGossip(OwnBeatOf(Facts()), out); }
 
 void ControlNode::StepGossip(const gossip::Input& input, ControlOutput* out) {
   gossip::Output said;
@@ -74,6 +74,7 @@ void ControlNode::Publish(ControlOutput* out) {
   ClusterPicture picture;
   picture.libraries = libraries_->texts();
   picture.config = config_.state();
+  picture.config.durable = files_.queue.shared().durable;
   picture.faults = faults_.Lasting();
   picture.ledger_index = ledger_->applied_index();
   picture.ledger_elections = ledger_elections();

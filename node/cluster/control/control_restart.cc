@@ -68,8 +68,8 @@ absl::Status ControlNode::StepRecovery(ControlOutput* out) {
   const bool mixed = now_ - router_.older_member_heard() < 2 * options_.node_timeout;
   const ledger::Recovery recovery =
       ledger_->Recover(stored_map_.committed(), mixed ? 0 : options_.protocol, random_);
-  absl::Status status = files_.storage.Replace(recovery.server, recovery.persist);
-  if (status.ok()) status = Reopen(out);
+  gate_.BeginFounding();
+  absl::Status status = Reopen(ledger_files_.Recover(ledger_->log(), recovery), out);
   if (!status.ok()) return status;
   out->notes.push_back(StrCat("Recovered the quorum. This node is the only voter of generation ",
                               map().version().generation, " of the ledger"));

@@ -498,7 +498,8 @@ TEST_F(ControlSafety, AForgottenNodeGoesOnAloneAlsoIfItWasAwayThen) {
   Run(absl::Seconds(5));
   EXPECT_EQ(LogOf(3), log) << "nobody told it";
   sim_->links().HealAll();
-  ASSERT_TRUE(Until([&] { return LogOf(3) != log; }, absl::Seconds(20)));
+  ASSERT_TRUE(
+      Until([&] { return LogOf(3) != log && !sim_->node(3)->founding(); }, absl::Seconds(20)));
   EXPECT_EQ(sim_->node(3)->self(), id);
   EXPECT_EQ(ViewOf(3).members.size(), 1u);
   EXPECT_TRUE(sim_->WasNoted("has been taken out of its cluster"));

@@ -144,7 +144,7 @@ bool LibraryReplicator::HasMajority(const Own& own, const Offered& offer) const 
   for (const slots::NodeId& voter : own.view->voters) {
     const auto target = offer.targets.find(voter);
     const bool given = target != offer.targets.end() && target->second.given == offer.texts.size();
-    if (voter == own.self || given) ++have;
+    if (voter == own.self ? own.disk.durable : given) ++have;
   }
   return have > own.view->voters.size() / 2;
 }
@@ -157,6 +157,8 @@ absl::Status LibraryReplicator::StepOffers(const Own& own, absl::Time now, uint6
     if (offers_.size() > kOffersMax && i + 1 == offers_.size()) {
       offer.give_up = absl::InfinitePast();
     }
+    if (now < offer.give_up)
+      offer.give_up = std::max(offer.give_up, own.disk.last_progress + kOfferTimeout);
     // The voters are asked first, so that all disks work at the same time.
     const bool asked = std::exchange(offer.asked, true);
     if (asked && now < offer.give_up && offer.kept < offer.texts.size() && !wrote) {

@@ -32,6 +32,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
+#include "node/cluster/control/disk_queue.h"
 #include "node/cluster/control/library_store.h"
 #include "slots/ids.h"
 #include "slots/ledger/entry.h"
@@ -61,6 +62,7 @@ class LibraryReplicator {
     slots::LogId log;
     const ledger::View* view = nullptr;
     bool decides = false;  // The ledger can decide, for all that is known.
+    SharedWrites disk = {};
   };
   struct Ask {
     uint64_t ask = 0;

@@ -1,7 +1,7 @@
 // The texts of function libraries that this node keeps for its cluster, one file each.
 //
 // A file is named by its text's digest and holds the text alone, so that a damaged one is found out
-// when it is read and fetched anew. What was kept is durable when Keep() returns.
+// when it is read and fetched anew. Keep() syncs the file.
 // Thread-compatible; blocking. Memory: all texts, at most kStoreBytesMax.
 #ifndef SLOTMESH_NODE_CLUSTER_CONTROL_LIBRARY_STORE_H_
 #define SLOTMESH_NODE_CLUSTER_CONTROL_LIBRARY_STORE_H_

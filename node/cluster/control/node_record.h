@@ -68,7 +68,7 @@ class NodeFile {
   virtual ~NodeFile() = default;
   // Absent if there is no file.
   virtual absl::StatusOr<std::optional<NodeRecord>> Load() = 0;
-  // Durable when it returns OK.
+  // Syncs the file.
   virtual absl::Status Save(const NodeRecord& record) = 0;
 };
 

@@ -6,7 +6,11 @@ namespace slotmesh::node {
 namespace {
 
 LibraryReplicator::Own ReplicatorInputOf(const ControlFacts& facts) {
-  return {.self = facts.self, .log = facts.log, .view = &facts.view, .decides = facts.has_majority};
+  return {.self = facts.self,
+          .log = facts.log,
+          .view = &facts.view,
+          .decides = facts.has_majority,
+          .disk = facts.disk};
 }
 
 }  // namespace

@@ -15,6 +15,7 @@
 #include "node/cluster/control/incumbents.h"
 #include "node/cluster/control/peer_faults.h"
 #include "node/cluster/control/questions.h"
+#include "node/cluster/driver/disk_writer.h"
 #include "node/cluster/driver/node_directory.h"
 #include "node/cluster/driver/packet_filter.h"
 #include "node/cluster/driver/picture_handover.h"
@@ -91,6 +92,7 @@ class Driver : public ControlDriver {
   }
   const ledger::View* stored_view() const override { return views_->found().get(); }
   bus::TransportStats bus_stats() const override { return transport_->stats(); }
+  const DiskCondition& disk_condition() const override { return disk_condition_; }
   slots::NodeId self_now() const override {
     const std::lock_guard<std::mutex> lock(mutex_);
     return bus_self_;
@@ -176,6 +178,7 @@ class Driver : public ControlDriver {
   // Engine thread.
   slots::NodeInfo own_info_;
   std::optional<LocalState> last_report_;
+  DiskCondition disk_condition_;
   std::shared_ptr<const ClusterPicture> picture_ = std::make_shared<ClusterPicture>();
   std::function<void()> on_picture_;
   BulkHandlers bulk_;
@@ -185,6 +188,7 @@ class Driver : public ControlDriver {
 
   // Any thread. These are last, because their threads use the other members until they end.
   std::unique_ptr<bus::GrpcTransport> transport_;
+  std::optional<DiskWriter> disk_;
   Resolver resolver_{[this](const std::string& host, IpAddresses ips) {
     Post(Resolved{host, std::move(ips)});
   }};
@@ -212,6 +216,8 @@ absl::Status Driver::Open() {
   directory_->nodes_conf().Save().IgnoreError();  // The writer logs a failure and retries.
   const absl::Status opened = OpenTransport();
   if (!opened.ok()) return opened;
+  disk_.emplace(directory_->ledger_folder(), env_.clock,
+                [this](Written written) { Post(std::move(written)); });
   thread_ = std::thread([this, out = std::move(out)]() mutable {
     Perform(std::move(out));
     Run();
@@ -227,7 +233,7 @@ void Driver::Run() {
 }
 
 absl::Status Driver::OpenNode(ControlOutput* out) {
-  ControlNode::Files files = directory_->files();
+  ControlNode::Files files = directory_->MakeFiles();
   absl::StatusOr<std::unique_ptr<ViewWriter>> views = ViewWriter::Open(env_.node_file, env_.log);
   if (!views.ok()) return views.status();
   views_ = *std::move(views);
@@ -311,6 +317,7 @@ void Driver::StepNode(const ControlInput& input) {
   ControlOutput out;
   const absl::Status status = node_->Step(Now(), input, &out);
   if (!status.ok()) return Fail(status);
+  disk_->Add(directory_->queue().Take());
   if (out.self.has_value()) BecomeNode(*out.self);
   Perform(std::move(out));
   next_step_ = std::max(node_->NextDeadline(), Now() + absl::Milliseconds(1));
@@ -555,6 +562,8 @@ bus::SendResult Driver::SendPubSub(const slots::NodeId& to, std::string payload)
 // its gossip carries, because it takes a step before it sends any.
 void Driver::Report(const LocalState& local) {
   pictures_.OnTick();
+  const DiskCondition before = std::exchange(disk_condition_, disk_->condition());
+  LogDiskChange(before, disk_condition_, env_.log);
   {
     const std::lock_guard<std::mutex> lock(mutex_);
     reported_ = local;

@@ -3,8 +3,8 @@
 //
 // Start() opens the node's files and the bus and starts the thread; the destructor ends both. As a
 // ControlLink it is used on the engine thread; pictures and outcomes come back there through
-// `post_to_engine`. A node whose ledger cannot be written any more is a danger: `on_fatal` is then
-// called (on the engine thread) and must end the process.
+// `post_to_engine`. If a step of the node fails, `on_fatal` is called on the engine thread, and
+// must end the process.
 #ifndef SLOTMESH_NODE_CLUSTER_DRIVER_CONTROL_DRIVER_H_
 #define SLOTMESH_NODE_CLUSTER_DRIVER_CONTROL_DRIVER_H_
 
@@ -19,6 +19,7 @@
 #include "gossip/bus/auth.h"
 #include "gossip/bus/transport.h"
 #include "node/cluster/control/control_node.h"
+#include "node/cluster/driver/disk_health.h"
 #include "node/cluster/link/control_link.h"
 #include "node/engine/bus_faults.h"
 #include "node/stats/clock.h"
@@ -74,6 +75,8 @@ class ControlDriver : public ControlLink, public BusFaults {
   // The view that this node's files held when the process started. Null if they held none.
   virtual const ledger::View* stored_view() const = 0;
   virtual bus::TransportStats bus_stats() const = 0;
+  // As of the last Report().
+  virtual const DiskCondition& disk_condition() const = 0;
   // self() for other threads.
   virtual slots::NodeId self_now() const = 0;
   // Passes the urgent frames that have arrived to the pub/sub handler, ahead of all posted tasks.

@@ -33,13 +33,12 @@ std::shared_ptr<const SharedConfig> NodeDirectory::PeekAtConfig(const std::strin
 
 absl::StatusOr<std::unique_ptr<NodeDirectory>> NodeDirectory::Open(const Options& options,
                                                                    Log& log) {
-  std::unique_ptr<NodeDirectory> directory(new NodeDirectory());
+  std::unique_ptr<NodeDirectory> directory(new NodeDirectory(options));
   const NodeFolders folders = FindNodeFolders(options.node_file);
   // The lock on this folder also keeps a second process away from nodes.conf.
   absl::StatusOr<std::unique_ptr<ledger::LogDisk>> disk = ledger::OpenLogDisk(folders.ledger);
   if (!disk.ok()) return disk.status();
   directory->ledger_disk_ = *std::move(disk);
-  directory->storage_ = std::make_unique<ledger::FileStorage>(*directory->ledger_disk_);
   const absl::Status status = directory->OpenNodesConf(options, log);
   if (!status.ok()) return status;
   disk = ledger::OpenLogDisk(folders.libraries);
@@ -48,16 +47,25 @@ absl::StatusOr<std::unique_ptr<NodeDirectory>> NodeDirectory::Open(const Options
   disk = ledger::OpenSharedLogDisk(FolderOfFile(options.node_file), ledger::kOwnerOnly);
   if (!disk.ok()) return disk.status();
   directory->private_disk_ = *std::move(disk);
-  directory->config_name_ = ConfigNameOf(options.node_file);
-  absl::StatusOr<std::unique_ptr<NodeFile>> record = OpenNodeFile(RecordFileOf(options.node_file));
-  if (!record.ok()) return record.status();
-  directory->record_ = *std::move(record);
-  if (!options.stores_secret) return directory;
-  absl::StatusOr<std::unique_ptr<SecretFile>> secret =
-      OpenSecretFile(options.node_file + ".secret");
-  if (!secret.ok()) return secret.status();
-  directory->secret_ = *std::move(secret);
+  disk = ledger::OpenSharedLogDisk(FolderOfFile(options.node_file));
+  if (!disk.ok()) return disk.status();
+  directory->record_disk_ = *std::move(disk);
   return directory;
+}
+
+ControlNode::Files NodeDirectory::MakeFiles() {
+  const std::string name = std::filesystem::path(options_.node_file).filename();
+  ledger::LogDisk& private_folder = queue_.Wrap(*private_disk_, DiskContent::kShared);
+  storage_ =
+      std::make_unique<ledger::FileStorage>(queue_.Wrap(*ledger_disk_, DiskContent::kLedger));
+  record_ = MakeNodeFile(queue_.Wrap(*record_disk_, DiskContent::kLedger), RecordFileOf(name));
+  if (options_.stores_secret) secret_ = MakeSecretFile(private_folder, name + ".secret");
+  return {.queue = queue_,
+          .file = *record_,
+          .storage = *storage_,
+          .libraries = queue_.Wrap(*library_disk_, DiskContent::kShared),
+          .config = {private_folder, ConfigNameOf(name)},
+          .secret = secret_.get()};
 }
 
 absl::Status NodeDirectory::OpenNodesConf(const Options& options, Log& log) {

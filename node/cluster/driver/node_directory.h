@@ -1,13 +1,14 @@
 // The cluster's files in a node's directory: the ledger, the function libraries, the node's record,
 // the secret of the bus, the shared configuration, and nodes.conf.
 //
-// The object holds the locks on the folders. The control thread uses files(). Any thread may use
+// The object holds the locks on the folders. The control thread uses queue(). Any thread may use
 // nodes_conf() and Hints().
 #ifndef SLOTMESH_NODE_CLUSTER_DRIVER_NODE_DIRECTORY_H_
 #define SLOTMESH_NODE_CLUSTER_DRIVER_NODE_DIRECTORY_H_
 
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -38,10 +39,10 @@ class NodeDirectory {
   // Empty if it cannot be read, which Open() and ControlNode then report.
   static std::shared_ptr<const SharedConfig> PeekAtConfig(const std::string& node_file);
 
-  // The caller adds Files::make_secret.
-  ControlNode::Files files() {
-    return {*record_, *storage_, *library_disk_, {*private_disk_, config_name_}, secret_.get()};
-  }
+  // Call once. The caller adds Files::make_secret.
+  ControlNode::Files MakeFiles();
+  DiskQueue& queue() { return queue_; }
+  std::string ledger_folder() const { return ledger_disk_->name(); }
   NodesConfWriter& nodes_conf() { return *writer_; }
   // Adds the host names of the members that nodes.conf did not list. Call it before Hints.
   void AddHostnames(const slots::SlotMap& map);
@@ -49,14 +50,16 @@ class NodeDirectory {
   std::vector<AddressHint> Hints(const std::vector<std::string>& seeds) const;
 
  private:
-  NodeDirectory() = default;
+  explicit NodeDirectory(Options options) : options_(std::move(options)) {}
   absl::Status OpenNodesConf(const Options& options, Log& log);
 
+  const Options options_;
+  DiskQueue queue_;
   std::unique_ptr<ledger::LogDisk> ledger_disk_;
   std::unique_ptr<ledger::FileStorage> storage_;
   std::unique_ptr<ledger::LogDisk> library_disk_;
   std::unique_ptr<ledger::LogDisk> private_disk_;  // Its files are for their owner alone.
-  std::string config_name_;
+  std::unique_ptr<ledger::LogDisk> record_disk_;
   std::unique_ptr<NodeFile> record_;
   std::unique_ptr<SecretFile> secret_;
   std::unique_ptr<ledger::LogDisk> conf_disk_;

@@ -3,7 +3,7 @@
 #include <filesystem>
 #include <utility>
 
-#include "node/cluster/control/view_file.h"
+#include "node/cluster/driver/view_file.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {

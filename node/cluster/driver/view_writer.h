@@ -1,4 +1,4 @@
-// Writes the view file (node/cluster/control/view_file.h) on a thread of its own, so that a slow
+// Writes the view file (node/cluster/driver/view_file.h) on a thread of its own, so that a slow
 // disk never delays heartbeats, leases or ledger entries.
 //
 // It saves only the newest view, and the last one when it is destroyed. Thread-safe.

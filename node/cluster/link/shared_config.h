@@ -100,6 +100,7 @@ struct ConfigState {
   bool missing = false;
   // The process has been behind since it started or joined. Its picture then has no map to serve.
   bool awaited = false;
+  bool durable = true;  // The disk has `stored`, and the secret that follows from it.
 
   friend bool operator==(const ConfigState&, const ConfigState&) = default;
 };

@@ -31,7 +31,7 @@ AllNodes::Answer AppliedPoll::Answer(Args request) const {
   const slots::MapVersion wanted{.log = state_.map().version().log,
                                  .generation = ParseUint64(request[0]).value_or(0),
                                  .sequence = ParseUint64(request[1]).value_or(0)};
-  if (!Includes(follower_.as_of(), wanted)) return {};
+  if (!Includes(follower_.as_of(), wanted) || !state_.picture().config.durable) return {};
   AllNodes::Answer answer = {state_.self_id().ToHex()};
   for (const auto& [key, problem] : follower_.problems()) {
     // A setting that was reset has no record.

@@ -61,8 +61,10 @@ void ControlSim::Start(int host) {
   process->ledger_disk = std::make_unique<ledger::SimLogDisk>(*ledger_disks_[host]);
   process->file_disk = std::make_unique<ledger::SimLogDisk>(*file_disks_[host]);
   process->library_disk = std::make_unique<ledger::SimLogDisk>(*library_disks_[host]);
-  process->storage = std::make_unique<ledger::FileStorage>(*process->ledger_disk);
-  process->file = MakeNodeFile(*process->file_disk, "nodes.conf");
+  DiskQueue& queue = process->queue;
+  process->storage = std::make_unique<ledger::FileStorage>(
+      queue.Wrap(*process->ledger_disk, DiskContent::kLedger));
+  process->file = MakeNodeFile(queue.Wrap(*process->file_disk, DiskContent::kLedger), "nodes.conf");
   ControlOptions options;
   options.boot = process->boot;
   options.node_timeout = options_.node_timeout;
@@ -70,10 +72,12 @@ void ControlSim::Start(int host) {
   options.protocol = ProtocolOf(host);
   options.keeps_every_write = options_.keeps_every_write;
   ControlOutput out;
-  ControlNode::Files files{*process->file,
-                           *process->storage,
-                           *process->library_disk,
-                           {*process->file_disk, "nodes.conf.shared"}};
+  ControlNode::Files files{
+      queue,
+      *process->file,
+      *process->storage,
+      queue.Wrap(*process->library_disk, DiskContent::kShared),
+      {queue.Wrap(*process->file_disk, DiskContent::kShared), "nodes.conf.shared"}};
   files.stored_view = stored_views_[host];
   absl::StatusOr<std::unique_ptr<ControlNode>> node =
       ControlNode::Open(options, files, hosts_.LocalNow(host), process->random, &out);
@@ -142,16 +146,6 @@ void ControlSim::DieSoon(int host, absl::Duration away) {
   });
 }
 
-// The control thread writes by itself: while a slow disk does not answer, nothing happens.
-void ControlSim::WaitForDisks(int host) {
-  constexpr absl::Duration kNoticed = absl::Milliseconds(20);
-  absl::Duration time;
-  for (sim::SimDisk* disk : DisksOf(host)) time += disk->TakeSyncTime();
-  if (time < kNoticed || healed_) return;
-  scheduler_.After(absl::ZeroDuration(), [this, host] { hosts_.Pause(host); });
-  scheduler_.After(time, [this, host] { hosts_.Resume(host); });
-}
-
 void ControlSim::CrashAtDiskCall(int host, uint64_t calls) {
   if (processes_[host] == nullptr) return;
   const bool file = random_.Percent(30);
@@ -169,7 +163,7 @@ int ControlSim::HostOf(const slots::NodeId& node) const {
 
 void ControlSim::Meet(int host, const std::string& address) {
   if (!hosts_.IsUp(host)) return;
-  // Once it runs: it may be waiting for its disk.
+  // Once it runs: it may be paused.
   hosts_.After(host, absl::ZeroDuration(),
                [this, host, address] { Step(host, MeetNode{address}); });
 }
@@ -304,18 +298,11 @@ void ControlSim::Step(int host, const ControlInput& input) {
   ControlOutput out;
   Process& process = *processes_[host];
   const absl::Status status = process.node->Step(hosts_.LocalNow(host), input, &out);
-  if (!status.ok()) {
-    // Only a disk that was made to fail, or is full, may do this: the process dies with it.
-    if (!absl::IsAborted(status) && !absl::IsResourceExhausted(status)) {
-      return Finding(host, status.ToString());
-    }
-    DieSoon(host, absl::Milliseconds(random_.Below(3000)));
-    process.engine.lease.Set(process.engine.picture->lease_tenure, 0);
-    return hosts_.Pause(host);
-  }
+  if (absl::IsResourceExhausted(status) && process.node->founding()) return DieOfDisk(host);
+  if (!status.ok()) return Finding(host, status.ToString());
+  TakeWrites(host);
   Perform(host, std::move(out));
   ScheduleTick(host);
-  WaitForDisks(host);
 }
 
 void ControlSim::Perform(int host, ControlOutput out) {
@@ -523,7 +510,7 @@ void ControlSim::On(int from, int to, ResetMessage message) {
 }
 
 void ControlSim::Heal() {
-  healed_ = true;
+  slow_disks_.clear();
   links_.HealAll();
   links_.SetFaults({});
   for (int host = 0; host < size(); ++host) {

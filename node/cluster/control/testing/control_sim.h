@@ -28,6 +28,7 @@
 #include "gossip/sim/network.h"
 #include "gossip/sim/scheduler.h"
 #include "node/cluster/control/control_node.h"
+#include "node/cluster/control/disk_backlog.h"
 #include "slots/ledger/storage.h"
 #include "slots/ledger/testing/log_disk_sim.h"
 
@@ -147,6 +148,9 @@ class ControlSim {
   // The host crashes and loses the ledger's folder, but no other file.
   void LoseLedgerFor(int host, absl::Duration time);
   void AddDisksTo(sim::Chaos& chaos);
+  // control_sim_disks.cc. Each sync takes `time` longer, also a running one. An infinite one hangs.
+  void SlowDisk(int host, absl::Duration time) { slow_disks_[host] = time; }
+  void FillDisk(int host, bool full);
   // No more faults: everybody up and connected, messages arrive.
   void Heal();
 
@@ -206,6 +210,9 @@ class ControlSim {
     std::unique_ptr<ledger::SimLogDisk> ledger_disk;
     std::unique_ptr<ledger::SimLogDisk> file_disk;
     std::unique_ptr<ledger::SimLogDisk> library_disk;
+    DiskQueue queue;
+    DiskBacklog backlog;
+    const DiskWrite* writing = nullptr;
     std::unique_ptr<ledger::FileStorage> storage;
     std::unique_ptr<NodeFile> file;
     std::unique_ptr<ControlNode> node;
@@ -248,7 +255,9 @@ class ControlSim {
   void Start(int host);
   void Stop(int host);
   void DieSoon(int host, absl::Duration away);
-  void WaitForDisks(int host);
+  void DieOfDisk(int host);
+  void TakeWrites(int host);
+  void Write(int host, absl::Time begun);
   void Step(int host, const ControlInput& input);
   void Perform(int host, ControlOutput out);
   void PerformPeers(int host, ControlOutput& out);
@@ -288,7 +297,7 @@ class ControlSim {
   std::map<int, std::shared_ptr<const ledger::View>> stored_views_;  // The view files, by host.
   std::vector<std::unique_ptr<Process>> processes_;
   slots::BootId boots_ = 0;
-  bool healed_ = false;
+  std::map<int, absl::Duration> slow_disks_;
 
   // What everybody must agree on: the hash of the view for each log, generation and sequence.
   std::map<std::tuple<slots::LogId, uint64_t, uint64_t>, uint64_t> decided_;

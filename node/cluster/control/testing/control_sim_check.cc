@@ -18,7 +18,7 @@ void ControlSim::Note(int host, const std::string& what) {
 }
 
 void ControlSim::CheckNode(int host) {
-  CheckDecided(host);
+  if (!node(host)->founding()) CheckDecided(host);
   CheckRemembered(host);
   CheckAdmitted(host);
 }

@@ -37,7 +37,6 @@ void ControlSim::PutFolder(int host, const Folder& folder) {
       status.Update(disk->Fsync(name));
     }
     status.Update(disk->SyncDir());
-    disk->TakeSyncTime();
     if (!status.ok()) Finding(host, status.ToString());
   }
 }

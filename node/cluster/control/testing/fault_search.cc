@@ -186,6 +186,22 @@ class FaultSearch {
     wrong_secret_ = host;
   }
 
+  void WorsenDisks(SearchedFault fault) {
+    if (fault == SearchedFault::kSlowDisks) {
+      Record("all disks are slow");
+      slow_disks_ = true;
+      for (int host = 0; host < members(); ++host)
+        control().SlowDisk(host, absl::Seconds(2 * random_.Fraction()));
+    } else {
+      const int host = random_.Percent(50) ? leader_ : Draw(members());
+      const bool full = fault == SearchedFault::kFullDisk;
+      Record(StrCat("the disk of host ", host, full ? " is full" : " hangs"));
+      unwritable_.insert(host);
+      full ? control().FillDisk(host, true) : control().SlowDisk(host, absl::InfiniteDuration());
+    }
+    control().Label(Draw(members()), {.human_name = "needs-the-disks"});
+  }
+
   void Inject(SearchedFault fault) {
     switch (fault) {
       case SearchedFault::kLeaderLink:
@@ -207,6 +223,10 @@ class FaultSearch {
       case SearchedFault::kWrongSecret:
       case SearchedFault::kStuckEngine:
         return InjectAt(Draw(members()), fault);
+      case SearchedFault::kSlowDisks:
+      case SearchedFault::kHangingDisk:
+      case SearchedFault::kFullDisk:
+        return WorsenDisks(fault);
     }
   }
 
@@ -214,7 +234,9 @@ class FaultSearch {
   // and if a third member is there for a detour.
   bool MustServe() {
     if (cut_links_ > 1) return false;
-    const auto intact = [this](int host) { return !away_.contains(host) && host != rolled_back_; };
+    const auto intact = [this](int host) {
+      return !away_.contains(host) && host != rolled_back_ && !unwritable_.contains(host);
+    };
     const auto voters = static_cast<size_t>(std::ranges::count_if(voters_, intact));
     return single_ || voters >= voters_.size() / 2 + 1 + static_cast<size_t>(cut_links_);
   }
@@ -222,6 +244,7 @@ class FaultSearch {
   void CheckService() {
     const bool only_a_link = single_ && cut_links_ == 1;
     sim_.scheduler().RunFor(kSearchTimeout * (only_a_link ? 3 : 5));
+    if (slow_disks_ && !single_) sim_.scheduler().RunFor(kEventually);
     const std::optional<std::vector<int>> primaries = Primaries();
     if (!MustServe()) return;
     if (!primaries.has_value()) return sim_.scheduler().Fail("a shard does not serve");
@@ -239,6 +262,10 @@ class FaultSearch {
 
   void Heal() {
     control().links().HealAll();
+    for (int host = 0; host < members(); ++host) {
+      control().SlowDisk(host, absl::ZeroDuration());
+      control().FillDisk(host, false);
+    }
     for (const int host : std::exchange(away_, {})) {
       control().SetEngineSilent(host, false);
       if (host == wrong_secret_) control().hosts().Crash(host);
@@ -264,9 +291,11 @@ class FaultSearch {
   std::vector<int> voters_;
   int leader_ = 0;
 
-  bool single_ = false;      // There is only one fault.
-  std::set<int> disturbed_;  // Hosts whose process has ended, hangs or has a duplicate.
-  std::set<int> away_;       // Those that take no part until the faults end.
+  bool single_ = false;       // There is only one fault.
+  std::set<int> disturbed_;   // Hosts whose process has ended, hangs or has a duplicate.
+  std::set<int> away_;        // Those that take no part until the faults end.
+  std::set<int> unwritable_;  // Hosts whose disk hangs or is full.
+  bool slow_disks_ = false;
   int cut_links_ = 0;
   int rolled_back_ = -1;
   int wrong_secret_ = -1;

@@ -29,7 +29,10 @@ enum class SearchedFault : uint8_t {
   kWrongSecret,  // A member restarts with another secret, and an operator recovers the quorum
                  // there.
   kStuckEngine,  // A member's engine hangs.
-  kLast = kStuckEngine,
+  kSlowDisks,    // Each sync of each member takes up to 2 s.
+  kHangingDisk,  // The syncs of the leader or of another member never end.
+  kFullDisk,     // Its disk takes no more bytes.
+  kLast = kFullDisk,
 };
 
 struct FaultSearchOptions {

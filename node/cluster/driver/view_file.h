@@ -3,8 +3,8 @@
 //
 // The content is the view's encoding (slots/ledger/map_codec.h), with its version and checksum. A
 // crash during SaveView leaves the old or the new content. Both functions block.
-#ifndef SLOTMESH_NODE_CLUSTER_CONTROL_VIEW_FILE_H_
-#define SLOTMESH_NODE_CLUSTER_CONTROL_VIEW_FILE_H_
+#ifndef SLOTMESH_NODE_CLUSTER_DRIVER_VIEW_FILE_H_
+#define SLOTMESH_NODE_CLUSTER_DRIVER_VIEW_FILE_H_
 
 #include <memory>
 #include <string>
@@ -24,4 +24,4 @@ absl::Status SaveView(ledger::LogDisk& folder, const std::string& name, const le
 
 }  // namespace slotmesh::node
 
-#endif  // SLOTMESH_NODE_CLUSTER_CONTROL_VIEW_FILE_H_
+#endif  // SLOTMESH_NODE_CLUSTER_DRIVER_VIEW_FILE_H_

@@ -1,4 +1,4 @@
-#include "node/cluster/control/view_file.h"
+#include "node/cluster/driver/view_file.h"
 
 #include <utility>
 
