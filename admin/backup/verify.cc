@@ -74,14 +74,13 @@ absl::Status Verifier::Count(std::string_view object) {
   return bench_.Advance(object.size());
 }
 
-// Pruning may remove an object after it was listed.
+// Pruning may remove an object after it was listed. An object's name consists of numbers, and the
+// file of an unfinished write has a suffix.
 void Verifier::CheckFolder(const std::string& folder) {
   const auto names = failure_.ok() ? repository_.List(folder) : failure_;
   if (!names.ok()) return Note(names.status());
   for (const std::string& name : *names) {
-    if (!failure_.ok() ||
-        !(backup::EndOfObject(name).has_value() || backup::TimeOfName(name).has_value()))
-      continue;
+    if (!failure_.ok() || !backup::TimeOfName(name).has_value()) continue;
     const absl::StatusOr<std::string> object = repository_.Get(absl::StrCat(folder, "/", name));
     if (!absl::IsNotFound(object.status())) Note(object.ok() ? Count(*object) : object.status());
   }

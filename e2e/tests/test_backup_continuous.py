@@ -3,6 +3,7 @@
 import os
 import random
 import time
+from pathlib import Path
 
 from harness.backups import QUICK, BackupTest, ListWriter, moment_text, seconds_of
 from harness.contents import contents
@@ -66,6 +67,8 @@ class ModelTest(BackupTest):
             first.stop()
             writer.await_more()
         self.check_moments(writer, begin, seconds_of(self.checkpoint()), count=20)
+        segment = min(Path(self.target).glob("shards/*/log/*"))
+        Path(f"{segment}.0123456789abcdef").write_text("an unfinished write is no fault")
         self.assertGreater(self.verify("--deep")["compared"], 3)
 
     def test_through_kills_failovers_and_restarts(self):
