@@ -333,9 +333,13 @@ absl::Status Operations::RemoveNode(const std::string& name, bool accept_data_lo
   if (auto status = DealOutReplicas(*node); !status.ok()) return status;
   environment_.Report("remove", StrCat("taking ", AddressOf(*node), " out"));
   if (auto refused = control_.Forget(node->id, kStepTimeout); !refused.ok()) {
-    // The leader of a declared cluster may have removed the member first.
+    // The leader of a declared cluster may have removed the member first. A node that removes
+    // itself may learn of that before the answer, and then begins a log of its own.
     const absl::StatusOr<ClusterView> now = control_.View();
-    if (!now.ok() || now->map->FindNode(node->id) != nullptr) return refused;
+    if (!now.ok()) return refused;
+    const bool has_left = now->myself == node->id && now->map->data().nodes.size() == 1 &&
+                          now->map->version().log != checked->map->version().log;
+    if (!has_left && now->map->FindNode(node->id) != nullptr) return refused;
   }
   auto status = WaitUntil("the removal", [&](const ClusterView& now) {
     return now.map->FindNode(node->id) == nullptr || now.myself == node->id;
