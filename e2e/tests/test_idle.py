@@ -1,4 +1,4 @@
-"""What an idle member keeps running, and what still answers while its control thread is stuck."""
+"""What an idle member keeps running, and what still answers while its disk hangs."""
 
 from harness.cluster import Cluster
 from harness.disks import FaultyDisk
