@@ -225,8 +225,8 @@ class Raft {
   // is no calm, however long the disks make it.
   std::optional<absl::Time> calm_since_;
   std::set<ServerId> pre_votes_;
-  // Of other servers, while this one stands in its current term. Votes from slow disks still count
-  // during the next pre-vote.
+  // The other servers' votes, while this one stands in its current term. Votes from slow disks
+  // still count during the next pre-vote.
   std::optional<std::set<ServerId>> votes_;
   std::pair<Term, uint64_t> answered_early_;  // The last round that Acknowledge answered at once.
 

@@ -9,7 +9,7 @@ namespace slotmesh::ledger {
 
 namespace {
 
-// Of patience(): a leadership that lasts longer was no failed election.
+// A leadership that lasts this many times patience() was no failed election.
 constexpr int kCalmTimeouts = 8;
 
 }  // namespace

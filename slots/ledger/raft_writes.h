@@ -35,7 +35,7 @@ class RaftWrites {
 
   Index stable() const { return stable_; }  // The log is durable up to here.
   bool idle() const { return writing_.empty(); }
-  // Of the oldest write under way. Zero if there is none.
+  // The age of the oldest write under way. Zero if there is none.
   absl::Duration Age(absl::Time now) const {
     return idle() ? absl::ZeroDuration() : now - writing_.front().since;
   }

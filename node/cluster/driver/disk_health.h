@@ -14,7 +14,7 @@
 namespace slotmesh::node {
 
 struct DiskCondition {
-  // Of the last sync, or of the running operation if that is longer.
+  // The time of the last sync, or of the running operation if that is longer.
   absl::Duration sync_time;
   bool slow = false;
   bool nearly_full = false;
