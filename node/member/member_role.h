@@ -84,8 +84,8 @@ class MemberRole final : public ShardRole {
   bool loaded_ = false;
   int64_t last_tick_ms_ = 0;
   int64_t majority_ms_ = 0;  // For how long this node has had a majority.
-  int64_t missed_ms_ =
-      0;  // The part of the link's downtime in which the primary was seen able to write.
+  // The part of the link's downtime in which the primary was seen able to write.
+  int64_t missed_ms_ = 0;
 };
 
 }  // namespace slotmesh::node
