@@ -76,9 +76,12 @@ uint64_t SharedScripts::SendToAll(int64_t now_ms,
   const std::string frame = make(ticket);
   Wait wait{.peers = {}, .until_ms = now_ms + kWaitMillis, .done = nullptr};
   network_.ForEachPeer([&](const slots::NodeId& peer) {
-    const auto known = peers_.find(peer);
-    if (known == peers_.end() || !known->second.answers) return;
-    if (network_.SendScripts(peer, frame)) wait.peers.insert(peer);
+    // A large cluster greets few nodes. The others get the frame, and are awaited until they miss
+    // one.
+    const Peer& known = peers_[peer];
+    if (!known.answers && !network_.is_large()) return;
+    if (network_.SendScripts(peer, frame) && (known.answers || !known.missed))
+      wait.peers.insert(peer);
   });
   if (wait.peers.empty()) return 0;
   waits_.emplace(ticket, std::move(wait));
@@ -120,6 +123,7 @@ void SharedScripts::Settle(absl::FunctionRef<bool(Wait&)> is_over) {
       ++wait;
       continue;
     }
+    for (const slots::NodeId& peer : wait->second.peers) peers_[peer].missed = true;
     if (wait->second.done) over.push_back(std::move(wait->second.done));
     wait = waits_.erase(wait);
   }
@@ -269,21 +273,31 @@ void SharedScripts::OnLost(const slots::NodeId& peer) {
   });
 }
 
+std::vector<slots::NodeId> SharedScripts::Partners() const {
+  std::vector<slots::NodeId> partners;
+  network_.ForEachPeer([&](const slots::NodeId& id) { partners.push_back(id); });
+  if (network_.is_large() && partners.size() > 2) return {partners.front(), partners.back()};
+  return partners;
+}
+
 void SharedScripts::Tick(int64_t now_ms) {
   Settle([&](const Wait& wait) { return now_ms >= wait.until_ms; });
   if (network_.script_runs()) return;
   HandleDelayed();
+  const bool unused = shared_.empty() && generation_ == 0;
+  const bool due = now_ms - compared_ms_ >= (unused ? kIdleCompareMillis : kCompareMillis);
+  if (network_.is_large() && (unused || !due)) return;
+  if (due) compared_ms_ = now_ms;
   std::vector<slots::NodeId> answering;
-  network_.ForEachPeer([&](const slots::NodeId& id) {
+  for (const slots::NodeId& id : Partners()) {
     Peer& peer = peers_[id];
-    if (peer.answers) return answering.push_back(id);
-    if (now_ms < peer.greet_ms) return;
-    if (network_.SendScripts(id, Summary(/*answer=*/true))) {
+    if (peer.answers) {
+      answering.push_back(id);
+    } else if (now_ms >= peer.greet_ms && network_.SendScripts(id, Summary(/*answer=*/true))) {
       peer.greet_ms = now_ms + kGreetAgainMillis;
     }
-  });
-  if (answering.empty() || now_ms - compared_ms_ < kCompareMillis) return;
-  compared_ms_ = now_ms;
+  }
+  if (answering.empty() || !due) return;
   network_.SendScripts(answering[next_peer_++ % answering.size()], Summary(/*answer=*/false));
 }
 

@@ -4,7 +4,8 @@
 // sends it to the others, and the client's reply waits for them (kWaitMillis at most). What a node
 // misses (it was down, joined later, or a frame was lost) it gets afterwards: every
 // kCompareMillis each node tells another one how many scripts it has and a sum of their hashes; if
-// that differs the two exchange their lists, then the texts.
+// that differs the two exchange their lists, then the texts. In a large cluster a node compares
+// only with its two neighbours by id, and only once it has had a script.
 //
 // SCRIPT FLUSH on one node empties all. It begins a new generation: scripts of an older one are
 // dropped wherever they come from, so none comes back. A flush of what is empty begins none, so
@@ -43,9 +44,12 @@ class ScriptNetwork {
   virtual ~ScriptNetwork() = default;
   // False if it was not taken: the connection is full or broken.
   virtual bool SendScripts(const slots::NodeId& to, std::string frame) = 0;
-  // The other members that can be reached.
+  // The other members that can be reached, in the order of their ids from this node's on.
   virtual void ForEachPeer(absl::FunctionRef<void(const slots::NodeId&)> visit) = 0;
-  // A script runs: the cache has to stay as it is.
+  virtual bool is_large() const {
+    return false;
+  }  // See slots::IsLargeCluster.
+     // A script runs: the cache has to stay as it is.
   virtual bool script_runs() const = 0;
 };
 
@@ -59,6 +63,8 @@ class SharedScripts : public ScriptSharer {
   static constexpr size_t kDelayedMax = 1024;                   // Frames that wait for a script.
   static constexpr int64_t kWaitMillis = 500;
   static constexpr int64_t kCompareMillis = 1000;
+  // Without scripts, comparisons only keep the streams of a small cluster open.
+  static constexpr int64_t kIdleCompareMillis = 3000;
   static constexpr int64_t kGreetAgainMillis = 5000;
 
   SharedScripts(ScriptCache& scripts, ScriptNetwork& network)
@@ -83,6 +89,7 @@ class SharedScripts : public ScriptSharer {
   struct Peer {
     bool answers = false;  // It is of a release that shares scripts.
     int64_t greet_ms = 0;  // When it is asked (again) whether it does.
+    bool missed = false;   // A wait has ended without its receipt.
   };
   struct Wait {
     std::set<slots::NodeId> peers;
@@ -101,6 +108,7 @@ class SharedScripts : public ScriptSharer {
   bool OnList(const slots::NodeId& from, std::string_view bytes);
   bool OnReceipt(const slots::NodeId& from, std::string_view bytes);
   void HandleDelayed();
+  std::vector<slots::NodeId> Partners() const;
 
   // What another node says of its generation. False if it is behind, and what it has is void.
   bool Meet(uint64_t generation);

@@ -3,11 +3,13 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <deque>
 #include <memory>
 #include <optional>
 
 #include "functions/testing/fake_engine.h"
+#include "slots/cluster_size.h"
 #include "slots/strings.h"
 
 namespace slotmesh::functions {
@@ -34,10 +36,10 @@ struct ScriptMember : public ScriptNetwork {
     return true;
   }
   void ForEachPeer(absl::FunctionRef<void(const slots::NodeId&)> visit) override {
-    for (const slots::NodeId& node : wire.nodes) {
-      if (node != id) visit(node);
-    }
+    const auto own = static_cast<size_t>(std::ranges::find(wire.nodes, id) - wire.nodes.begin());
+    for (size_t i = 1; i < wire.nodes.size(); ++i) visit(wire.nodes[(own + i) % wire.nodes.size()]);
   }
+  bool is_large() const override { return slots::IsLargeCluster(wire.nodes.size()); }
   bool script_runs() const override { return busy; }
 
   std::string Load(const std::string& text, int64_t now_ms) {
@@ -104,6 +106,27 @@ class SharedScriptsTest : public testing::Test {
   slots::NodeId old_;  // Of a release that knows nothing of this.
   int64_t now_ms_ = 0;
 };
+
+TEST_F(SharedScriptsTest, ALargeClusterIsSilentWithoutScriptsAndThenComparesWithNeighbours) {
+  for (char name = 'd'; name <= 'z'; ++name) members_.emplace_back(wire_, name);
+  now_ms_ += SharedScripts::kGreetAgainMillis;
+  for (ScriptMember& member : members_) member.shared->Tick(now_ms_);
+  EXPECT_TRUE(wire_.frames.empty());
+
+  const std::string hash = members_[5].Load("f", now_ms_);
+  EXPECT_NE(members_[5].ticket, 0u);
+  Settle();
+  EXPECT_EQ(Where(hash).size(), members_.size());
+  members_[10].shared->Tick(now_ms_);
+  ASSERT_EQ(wire_.frames.size(), 2u);
+  EXPECT_EQ(wire_.frames[0].to, members_[11].id);
+  EXPECT_EQ(wire_.frames[1].to, members_[9].id);
+
+  Pass(3);
+  members_[20].Restart();
+  Pass(2);
+  EXPECT_EQ(Where(hash).size(), members_.size());
+}
 
 TEST_F(SharedScriptsTest, TheReplyWaitsUntilAllHaveTheScript) {
   const std::string hash = members_[0].Load("f", now_ms_);

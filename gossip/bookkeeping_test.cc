@@ -132,7 +132,7 @@ struct OverlayFixture {
 TEST(OverlayTest, WantsTheShardTheVotersAndSomeOthers) {
   OverlayFixture f(100);
   Overlay overlay(f.self.id, 16);
-  EXPECT_TRUE(overlay.Update(f.table, f.random));
+  EXPECT_TRUE(overlay.Update(f.table, {}, f.random));
   EXPECT_EQ(overlay.wanted().size(), 1u + 3u + 16u);
   for (const Member& member : f.table.members().all()) {
     const bool wanted =
@@ -143,25 +143,25 @@ TEST(OverlayTest, WantsTheShardTheVotersAndSomeOthers) {
       EXPECT_TRUE(wanted);
     }
   }
-  EXPECT_FALSE(overlay.Update(f.table, f.random)) << "nothing has changed";
+  EXPECT_FALSE(overlay.Update(f.table, {}, f.random)) << "nothing has changed";
 }
 
 TEST(OverlayTest, SmallClustersAreFullyMeshed) {
   OverlayFixture f(9);
   Overlay overlay(f.self.id, 16);
-  EXPECT_TRUE(overlay.Update(f.table, f.random));
+  EXPECT_TRUE(overlay.Update(f.table, {}, f.random));
   EXPECT_EQ(overlay.wanted().size(), 8u);
   overlay.Rotate(f.table, f.random);
-  EXPECT_FALSE(overlay.Update(f.table, f.random)) << "there is nobody to exchange anyone for";
+  EXPECT_FALSE(overlay.Update(f.table, {}, f.random)) << "there is nobody to exchange anyone for";
 }
 
 TEST(OverlayTest, RotationExchangesOneAndTheDeadAreReplaced) {
   OverlayFixture f(100);
   Overlay overlay(f.self.id, 16);
-  overlay.Update(f.table, f.random);
+  overlay.Update(f.table, {}, f.random);
   const std::vector<slots::NodeId> before = overlay.wanted();
   overlay.Rotate(f.table, f.random);
-  EXPECT_TRUE(overlay.Update(f.table, f.random));
+  EXPECT_TRUE(overlay.Update(f.table, {}, f.random));
   std::vector<slots::NodeId> gone;
   std::set_difference(before.begin(), before.end(), overlay.wanted().begin(),
                       overlay.wanted().end(), std::back_inserter(gone));
@@ -172,7 +172,7 @@ TEST(OverlayTest, RotationExchangesOneAndTheDeadAreReplaced) {
   for (const slots::NodeId& node : wanted) {
     f.table.Set(kNow, f.table.members().IndexOf(node), {.node = node, .state = State::kDead});
   }
-  EXPECT_TRUE(overlay.Update(f.table, f.random));
+  EXPECT_TRUE(overlay.Update(f.table, {}, f.random));
   EXPECT_EQ(overlay.wanted().size(), before.size());
   for (const slots::NodeId& node : overlay.wanted()) {
     const Member& member = *f.table.members().Find(node);
@@ -183,9 +183,9 @@ TEST(OverlayTest, RotationExchangesOneAndTheDeadAreReplaced) {
 TEST(OverlayTest, WhoIsNoMemberWantsNobody) {
   OverlayFixture f(10);
   Overlay overlay(f.self.id, 16);
-  overlay.Update(f.table, f.random);
+  overlay.Update(f.table, {}, f.random);
   f.table.SetMembers(kNow, Members::Make({}));
-  EXPECT_TRUE(overlay.Update(f.table, f.random));
+  EXPECT_TRUE(overlay.Update(f.table, {}, f.random));
   EXPECT_TRUE(overlay.wanted().empty());
 }
 

@@ -6,6 +6,7 @@
 
 #include "absl/random/distributions.h"
 #include "slots/check.h"
+#include "slots/cluster_size.h"
 
 namespace slotmesh::gossip {
 namespace {
@@ -14,7 +15,11 @@ namespace {
 constexpr int kTransmissionsPerLog = 3;
 constexpr size_t kUpdatesUsual = 6;  // More only if many wait.
 
-// A voter exchanges beats with every member, so a large cluster sends its reports less often.
+// Each member fetches and applies a pushed map, so a hub pauses this long for each of them.
+constexpr absl::Duration kPushPausePerMember = absl::Milliseconds(3);
+// A hub forwards about this many beats in a round to the members that do not vote.
+constexpr size_t kForwardedPerRound = 1024;
+// The leader exchanges beats with every member, so a large cluster sends its reports less often.
 constexpr size_t kMembersWithEveryReport = 100;
 constexpr int64_t kRoundsPerReport = 3;
 
@@ -37,6 +42,7 @@ Machine::Machine(const Options& options, absl::Time now, absl::BitGenRef random)
       now_(now),
       incarnation_(options.first_incarnation),
       accuser_(AccuserHash(options.self)),
+      watch_(options, now),
       overlay_(options.self, options.random_peers),
       round_start_(now),
       beat_at_(now),
@@ -73,6 +79,7 @@ void Machine::NotePause(absl::Time now) {
   if (late < options_.pause_limit()) return;
   ++stats_.pauses;
   judge_from_ = now;
+  if (topology_.star) watch_.RestartWait(now);
   health_.Worsen(
       static_cast<int>(std::min<int64_t>(late / options_.pause_limit(), LocalHealth::kWorst)));
   probes_.clear();
@@ -81,6 +88,8 @@ void Machine::NotePause(absl::Time now) {
 }
 
 void Machine::RunDue(Output* out) {
+  FollowTopology(out);
+  if (now_ >= push_at_) PushToAll(out);
   if (now_ >= beat_at_) RunBeats(out);
   RunProbes(out);
   RunRelays(out);
@@ -95,7 +104,8 @@ void Machine::RunDue(Output* out) {
 }
 
 absl::Time Machine::EarliestDeadline() const {
-  absl::Time earliest = std::min({beat_at_, probe_at_, rotate_at_, suspicions_at_});
+  // Routine probes and rotations share the step of the next round.
+  absl::Time earliest = std::min({beat_at_, push_at_, suspicions_at_});
   for (const auto& [number, probe] : probes_) {
     earliest = std::min({earliest, probe.ask_helpers, probe.deadline});
   }
@@ -105,41 +115,63 @@ absl::Time Machine::EarliestDeadline() const {
   return earliest;
 }
 
-void Machine::On(const LocalChange& change, Output*) { local_ = change; }
+void Machine::On(const LocalChange& change, Output*) {
+  local_ = change;
+  watch_.OnOwnRole(now_, change.leads, change.ledger_term);
+}
 
 void Machine::On(const MapChange& change, Output* out) {
   map_version_ = change.version;
   map_digest_ = change.digest;
   if (change.members != table_.shared_members()) {
+    const std::shared_ptr<const Members> before = table_.shared_members();
     table_.SetMembers(now_, change.members);
     updates_.Keep(table_.members());
     suspicions_.Keep(table_.members());
     self_index_ = table_.members().IndexOf(options_.self);
-    direct_.clear();
     voters_.clear();
     for (uint32_t i = 0; i < table_.size(); ++i) {
       if (table_.members()[i].voter) voters_.push_back(i);
     }
-    if (self_index_ != Members::kNone) {
-      table_.Set(now_, self_index_, SelfRecord());
-      for (uint32_t i = 0; i < table_.size(); ++i) {
-        if (i != self_index_ && IsDirect(i)) direct_.push_back(i);
-      }
-    }
+    if (self_index_ != Members::kNone) table_.Set(now_, self_index_, SelfRecord());
     for (auto it = probes_.begin(); it != probes_.end();) {
       it = table_.members().Contains(it->second.target) ? std::next(it) : probes_.erase(it);
     }
     probed_.clear();
     for (const auto& [number, probe] : probes_) probed_.insert(probe.target);
-    next_beat_ = std::min(next_beat_, direct_.size());
-    suspicions_stale_ = true;
-    UpdateOverlay(out);
+    ChooseDirectPeers(*before, out);
   }
-  if (change.announce) PushToAll(out);
+  if (change.announce && !topology_.star) push_at_ = now_;
+  if (change.announce && is_hub()) {
+    const absl::Duration pause = kPushPausePerMember * static_cast<int64_t>(table_.size());
+    push_at_ = pushed_at_ + std::min(pause, options_.beat_interval());
+  }
+}
+
+void Machine::FollowTopology(Output* out) {
+  if (watch_.TopologyOf(now_, table_.size()) != topology_) ChooseDirectPeers(table_.members(), out);
+}
+
+void Machine::ChooseDirectPeers(const Members& before, Output* out) {
+  topology_ = watch_.TopologyOf(now_, table_.size());
+  const std::vector<uint32_t> watched = std::exchange(direct_, {});
+  for (uint32_t i = 0; i < table_.size(); ++i) {
+    if (i == self_index_ || !IsDirect(i)) continue;
+    direct_.push_back(i);
+    // A new peer had no reason to beat, so its silence counts from now.
+    const uint32_t was = before.IndexOf(table_.members()[i].id);
+    if (!std::binary_search(watched.begin(), watched.end(), was)) table_.Vouch(now_, i);
+  }
+  next_beat_ = std::min(next_beat_, direct_.size());
+  suspicions_stale_ = true;
+  out->peers_changed = true;
+  UpdateOverlay(out);
 }
 
 // Whoever shows at least this version already is left out.
 void Machine::PushToAll(Output* out) {
+  push_at_ = absl::InfiniteFuture();
+  pushed_at_ = now_;
   for (const slots::NodeId& peer : links_) {
     const uint32_t index = table_.members().IndexOf(peer);
     if (index != Members::kNone) {
@@ -168,19 +200,19 @@ void Machine::On(const LinkDown& link, Output*) { links_.erase(link.peer); }
 
 void Machine::UpdateOverlay(Output* out) {
   overlay_stale_ = false;
-  if (overlay_.Update(table_, random_)) out->links = overlay_.wanted();
+  if (overlay_.Update(table_, topology_, random_)) out->links = overlay_.wanted();
 }
 
 bool Machine::IsDirect(uint32_t index) const {
   return self_index_ != Members::kNone &&
-         AreDirect(table_.members()[self_index_], table_.members()[index]);
+         topology_.AreDirect(table_.members()[self_index_], table_.members()[index]);
 }
 
 MemberRecord Machine::SelfRecord() const {
   return {.node = options_.self, .boot = options_.boot, .incarnation = incarnation_};
 }
 
-// Beats of one round are spread evenly over its interval, so that a voter of thousands sends no
+// Beats of one round are spread evenly over its interval, so that the hub of thousands sends no
 // bursts.
 void Machine::RunBeats(Output* out) {
   if (next_beat_ == 0) {
@@ -192,24 +224,47 @@ void Machine::RunBeats(Output* out) {
   const absl::Duration interval = options_.beat_interval();
   if (next_beat_ >= direct_.size()) {
     next_beat_ = 0;
-    // A little jitter keeps the nodes of a large cluster from beating in step.
-    beat_at_ = std::max(now_, round_start_ + interval * absl::Uniform(random_, 0.95, 1.0));
+    // The hub's beat starts a member's round, so the member's own timer is a little later.
+    // Elsewhere,
+    // jitter keeps the nodes of a large mesh from beating in step.
+    const double share = topology_.star && !is_hub() ? 1.1 : absl::Uniform(random_, 0.95, 1.0);
+    beat_at_ = std::max(now_, round_start_ + interval * share);
     return;
   }
   beat_at_ = std::max(now_, round_start_ + interval * next_beat_ / direct_.size() * 0.9);
 }
 
-void Machine::JoinRound() {
-  if (table_.size() > kMembersInStepMax || now_ < round_start_ + options_.beat_interval() / 2)
-    return;
-  beat_at_ = now_;
+void Machine::JoinRound(const slots::NodeId& peer) {
+  const bool sets_pace =
+      topology_.star ? peer == topology_.hub : !slots::IsLargeCluster(table_.size());
+  if (sets_pace && now_ >= round_start_ + options_.beat_interval() / 2) beat_at_ = now_;
 }
 
 void Machine::ServeBeats(Output* out) {
   const size_t end = std::min(direct_.size(), next_beat_ + kBeatsPerStep);
   for (; next_beat_ < end; ++next_beat_) {
     const slots::NodeId& peer = table_.members()[direct_[next_beat_]].id;
-    if (IsLinked(peer)) SendTo(peer, MakeMessage(Kind::kBeat, peer), out);
+    if (!IsLinked(peer)) continue;
+    Message message = MakeMessage(Kind::kBeat, peer);
+    if (is_hub()) ForwardBeats(direct_[next_beat_], &message);
+    SendTo(peer, std::move(message), out);
+  }
+}
+
+void Machine::ForwardBeats(uint32_t to, Message* message) {
+  Heard* const recipient = table_.FindHeard(to);
+  if (recipient == nullptr) return;
+  const size_t members = table_.size();
+  const size_t allowed = table_.members()[to].voter ? kForwardedMax : kForwardedPerRound / members;
+  const size_t count = std::clamp<size_t>(allowed, 1, members / kRoundsPerReport + 1);
+  message->forwarded.reserve(count);
+  for (size_t i = 0; i < count; ++i) {
+    const uint32_t index = recipient->next_forwarded++ % members;
+    const Heard* const heard = table_.FindHeard(index);
+    // The recipient compares the time in a report with its own clock, so a beat must be fresh.
+    if (index == to || heard == nullptr || now_ - heard->last > 2 * options_.beat_interval())
+      continue;
+    message->forwarded.push_back(heard->beat);
   }
 }
 
@@ -231,6 +286,7 @@ Message Machine::MakeMessage(Kind kind, const slots::NodeId& to) {
   if (IsReportDue(table_.members().size(), now_, options_.beat_interval())) {
     message.beat.report = local_.report;
   }
+  message.news = watch_.News(now_);
   if (IsLinked(to)) AddUpdates(to, &message);
   return message;
 }
@@ -250,11 +306,11 @@ void Machine::AddUpdates(const slots::NodeId& to, Message* message) {
   }
   if (updates_.empty()) return;
   const size_t room = kPiggybackMax - message->updates.size();
-  const size_t count = std::min(room, std::max(kUpdatesUsual, updates_.size() / 4));
-  // Each direct peer should get it from here, since a voter may be the only one that both sides of
-  // a pair talk to.
-  const int transmissions =
-      kTransmissionsPerLog * std::bit_width(table_.size()) + static_cast<int>(direct_.size());
+  const size_t count =
+      is_hub() ? room : std::min(room, std::max(kUpdatesUsual, updates_.size() / 4));
+  // Each direct peer should get it from here. A hub is the only source for most, so it repeats it.
+  const int transmissions = kTransmissionsPerLog * std::bit_width(table_.size()) +
+                            static_cast<int>(direct_.size()) * (is_hub() ? 2 : 1);
   for (const slots::NodeId& node : updates_.Pick(count, transmissions, to)) {
     message->updates.push_back(table_.Record(table_.members().IndexOf(node)));
   }
@@ -302,7 +358,8 @@ MemberView View::operator[](uint32_t index) const {
           .incarnation = entry.incarnation,
           .since = entry.since,
           .linked = machine_->IsLinked(member.id),
-          .heard = entry.heard.get()};
+          .heard = entry.heard.get(),
+          .direct = machine_->IsDirect(index)};
 }
 
 std::optional<MemberView> View::Find(const slots::NodeId& node) const {
@@ -320,6 +377,8 @@ absl::Time View::LastHeard(const slots::NodeId& node) const {
   return heard ? entry->heard->last : absl::InfinitePast();
 }
 
+absl::Time View::LeaderHeard() const { return machine_->watch_.leader_heard(); }
+const Topology& View::topology() const { return machine_->topology_; }
 bool View::isolated() const { return machine_->isolated_; }
 Incarnation View::incarnation() const { return machine_->incarnation_; }
 uint64_t View::digest() const { return machine_->table_.digest(); }

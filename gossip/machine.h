@@ -3,23 +3,18 @@
 // outputs.
 //
 // How it works (SWIM: Das, Gupta, Motivala 2002; Lifeguard: Dadgar, Phillips, Currey 2018):
-//  - Direct peers (own shard; voters with all) beat each other every T/10. Silence of T/2 makes a
-//  node probe the peer,
-//    itself and through helpers; if nobody reaches it, it is suspected, and dead once T has passed
-//    since it was heard last. Other peers are probed in random order, one each second.
-//  - A suspected node that is alive refutes with a higher incarnation. Hearsay does not outweigh a
-//  node's own ears: a
-//    direct peer that is heard is never taken for dead.
-//  - A node that hears fewer than half of its direct peers is likely to be the one cut off
-//  ("isolated"): it judges
-//    nobody until it hears more, unless it hears the majority of the voters, itself counted: there
-//    the cluster is. One whose process was stopped for a while starts its watch anew.
+//  - Direct peers (topology.h) beat each other every T/10. After T/2 of silence, a node probes the
+//    peer, itself and through helpers. If nobody reaches the peer, it is suspected, and dead once T
+//    has passed since it was last heard. Partners (overlay.h) are probed in random order.
+//  - A suspected node that is alive refutes with a higher incarnation. A direct peer that is heard
+//    is never taken for dead, whatever others say.
+//  - A node that is probably cut off itself is "isolated", and judges nobody. One whose process was
+//    stopped for a while starts its watch anew.
 //  - News about members ride on the messages that go out anyway, each a bounded number of times. If
-//  views stay
-//    different all the same, digests of 32 buckets show which records to exchange.
-//  - A new map version is pushed at once on all streams, by each node when it has it; every message
-//  carries the
-//    version too, as the safety net.
+//    views stay different, digests of 32 buckets show which records to exchange.
+//  - Every message carries the map's version. In a mesh, each node also pushes a new version at
+//    once. In a star only the hub does, and it combines changes that follow each other closely.
+//  - The hub's beats forward those of the other members in turn, so that all know their reports.
 //
 // Thread-compatible. Shares the member list. No I/O: the driver performs the outputs and calls
 // again at NextDeadline(). A step costs O(updates in the message); each T/10 one walk over the
@@ -43,6 +38,7 @@
 #include "gossip/overlay.h"
 #include "gossip/probing.h"
 #include "gossip/suspicion.h"
+#include "gossip/topology.h"
 #include "gossip/update_queue.h"
 #include "slots/ids.h"
 #include "slots/slot_map.h"
@@ -66,6 +62,7 @@ struct LocalChange {
   uint32_t load_permille = 0;
   std::optional<uint64_t> held_keys = std::nullopt;
   std::string report = {};
+  bool leads = false;  // This node is the ledger's leader in `ledger_term`.
 };
 // A stream to or from the peer stands, or has ended. One per peer counts, whoever opened it.
 struct LinkUp {
@@ -111,13 +108,14 @@ struct Output {
   std::vector<StateChange> changes;  // In the order in which they happened.
   std::vector<Report> reports;       // The same.
   std::optional<NewerMap> newer_map;
+  std::optional<slots::NodeId>
+      leader;                  // Another node that leads the ledger, as a message has shown.
+  bool peers_changed = false;  // The members or the topology have changed.
   std::optional<std::vector<slots::NodeId>>
       links;  // Whom to keep streams to, if that has changed; sorted.
 };
 
 inline constexpr size_t kBeatsPerStep = 64;
-// Up to this many members beat at the same moment, so that each of them wakes once for a round.
-inline constexpr size_t kMembersInStepMax = 16;
 inline constexpr size_t kSendsPerStepMax = 1024;
 inline constexpr size_t kLinksMax = 16384;
 inline constexpr int kSyncsServedPerBeatMax = 16;
@@ -148,9 +146,10 @@ struct MemberView {
   Incarnation incarnation = 0;  // 0 if nothing is known but that it is a member.
   absl::Time since;             // Of state and boot.
   bool linked = false;
-  // What it said itself; null if it never did. It may be of the former process (heard->beat.boot)
-  // for a moment.
+  // Its newest beat, which the hub may have forwarded; null if there is none. It may be of the
+  // former process (heard->beat.boot) for a moment.
   const Heard* heard = nullptr;
+  bool direct = true;  // It is a direct peer of this node.
 };
 
 class Machine;
@@ -164,7 +163,10 @@ class View {
   const Members& members() const;
   // When a message of the node's present process came last; InfinitePast if never.
   absl::Time LastHeard(const slots::NodeId& node) const;
-  // This node hears fewer than half of its direct peers: the states are what was known before.
+  // When another node last said itself that it leads the ledger; InfinitePast if never.
+  absl::Time LeaderHeard() const;
+  const Topology& topology() const;
+  // This node is probably cut off, so the states are what was known before.
   bool isolated() const;
   Incarnation incarnation() const;  // One's own.
   uint64_t digest() const;          // Views that agree on who is not alive have equal ones.
@@ -204,8 +206,12 @@ class Machine {
   void NotePause(absl::Time now);
   void RunDue(Output* out);
   void RunBeats(Output* out);
-  // A peer has sent a beat. In a small cluster, that starts a round which is at least half due.
-  void JoinRound();
+  // The peer has sent a beat. That may start this node's round, so that it wakes once for both.
+  void JoinRound(const slots::NodeId& peer);
+  void ForwardBeats(uint32_t to, Message* message);
+  void FollowTopology(Output* out);
+  // `before` are the members of the present direct_.
+  void ChooseDirectPeers(const Members& before, Output* out);
   void ServeBeats(Output* out);
   void UpdateOverlay(Output* out);
   void PushToAll(Output* out);
@@ -217,12 +223,14 @@ class Machine {
   void SendTo(const slots::NodeId& to, Message message, Output* out);
   bool IsLinked(const slots::NodeId& node) const { return links_.contains(node); }
   bool IsDirect(uint32_t index) const;
+  bool is_hub() const { return topology_.hub == options_.self; }
 
   // machine_receive.cc: what peers say.
   void On(const Received& received, Output* out);
   void HandleStranger(const Message& message, Output* out);
-  // False if the message is of a process that has been replaced.
-  bool HearFrom(uint32_t index, const Beat& beat, Output* out);
+  // False if the beat is of a process that has been replaced.
+  bool TakeBeat(uint32_t index, const Beat& beat, Output* out);
+  void TakeForwarded(const Beat& beat, Output* out);
   void LookAtMap(const Beat& beat, Output* out);
   void LookAtView(uint32_t index, const Beat& beat, Output* out);
   void Dispatch(uint32_t index, const Message& message, Output* out);
@@ -238,6 +246,7 @@ class Machine {
   bool HeardLately(uint32_t index) const;
   absl::Time LastEvidence(uint32_t index) const;
   bool HearsMostVoters() const;
+  bool IsIsolated() const;
   void JudgeSilence(Output* out);
   void ProbeNext(Output* out);
   void StartProbe(uint32_t index, bool helpers_at_once, Output* out);
@@ -272,6 +281,8 @@ class Machine {
 
   // The others.
   MemberTable table_;
+  LeaderWatch watch_;
+  Topology topology_;
   std::vector<uint32_t> direct_;  // Indexes of direct peers.
   absl::btree_set<slots::NodeId> links_;
   Overlay overlay_;
@@ -285,6 +296,8 @@ class Machine {
 
   // News.
   UpdateQueue updates_;
+  absl::Time push_at_ = absl::InfiniteFuture();  // Of the map's version, to all links.
+  absl::Time pushed_at_ = absl::InfinitePast();
   slots::MapVersion hinted_map_;  // The newest that NewerMap named, and when.
   absl::Time hinted_at_ = absl::InfinitePast();
   absl::Time sync_at_;  // Not before this.

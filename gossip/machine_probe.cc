@@ -9,7 +9,7 @@
 namespace slotmesh::gossip {
 namespace {
 
-constexpr int kVoterHelpers = 2;      // Voters have streams to all; but they have enough to do.
+constexpr int kDirectHelpers = 2;  // The target's direct peers have a stream to it, but are busy.
 constexpr int kSuspicionLongest = 3;  // Times T, without confirmations.
 constexpr double kNackShare = 0.8;    // Of the probe timeout: in time for whom it was asked.
 
@@ -35,7 +35,9 @@ bool Machine::HearsMostVoters() const {
   return static_cast<size_t>(heard) * 2 > voters_.size();
 }
 
-void Machine::JudgeSilence(Output* out) {
+bool Machine::IsIsolated() const {
+  if (HearsMostVoters()) return false;
+  if (topology_.star) return now_ - watch_.leader_heard() >= options_.silence_limit();
   size_t expected = 0;
   size_t heard = 0;
   for (const uint32_t index : direct_) {
@@ -43,7 +45,11 @@ void Machine::JudgeSilence(Output* out) {
     ++expected;
     heard += HeardLately(index);
   }
-  isolated_ = heard * 2 < expected && !HearsMostVoters();
+  return heard * 2 < expected;
+}
+
+void Machine::JudgeSilence(Output* out) {
+  isolated_ = IsIsolated();
   const absl::Duration limit = options_.silence_limit();
   for (const uint32_t index : direct_) {
     if (table_.entry(index).state != State::kAlive) continue;
@@ -51,16 +57,19 @@ void Machine::JudgeSilence(Output* out) {
   }
 }
 
-// Beats watch the direct peers; the probe is for the others, and shows of all that they also hear
-// what is sent.
+// Beats watch the direct peers, so a node probes them only to regain its local health. In a star,
+// the hub watches the partners too.
 void Machine::ProbeNext(Output* out) {
-  probe_at_ = now_ + options_.probe_interval * absl::Uniform(random_, 0.9, 1.1);
+  const bool healthy = health_.score() == 0;
+  const absl::Duration interval =
+      topology_.star && healthy ? options_.node_timeout : options_.probe_interval;
+  probe_at_ = now_ + interval * absl::Uniform(random_, 0.9, 1.1);
   if (self_index_ == Members::kNone) return;
-  const auto candidates = [&] { return std::vector<slots::NodeId>(links_.begin(), links_.end()); };
+  const auto candidates = [&] { return overlay_.wanted(); };
   const auto accept = [&](const slots::NodeId& node) {
     const uint32_t index = table_.members().IndexOf(node);
     return index != Members::kNone && IsLinked(node) && !probed_.contains(node) &&
-           table_.entry(index).state != State::kDead;
+           table_.entry(index).state != State::kDead && !(healthy && IsDirect(index));
   };
   const std::optional<slots::NodeId> target = probe_round_.Next(random_, candidates, accept);
   if (target) StartProbe(table_.members().IndexOf(*target), false, out);
@@ -93,7 +102,8 @@ void Machine::StartProbe(uint32_t index, bool helpers_at_once, Output* out) {
 }
 
 std::vector<slots::NodeId> Machine::PickHelpers(const slots::NodeId& target) {
-  std::vector<slots::NodeId> voters;
+  const Member& watched = *table_.members().Find(target);
+  std::vector<slots::NodeId> direct;
   std::vector<slots::NodeId> others;
   for (const slots::NodeId& peer : links_) {
     const uint32_t index = table_.members().IndexOf(peer);
@@ -101,7 +111,7 @@ std::vector<slots::NodeId> Machine::PickHelpers(const slots::NodeId& target) {
     if (table_.entry(index).state != State::kAlive) continue;
     // A helper that has died too would make this node doubt its own links, and judge later.
     if (IsDirect(index) && !HeardLately(index)) continue;
-    (table_.members()[index].voter ? voters : others).push_back(peer);
+    (topology_.AreDirect(table_.members()[index], watched) ? direct : others).push_back(peer);
   }
   const auto draw = [&](std::vector<slots::NodeId>& from, size_t upto,
                         std::vector<slots::NodeId>* to) {
@@ -113,9 +123,9 @@ std::vector<slots::NodeId> Machine::PickHelpers(const slots::NodeId& target) {
   };
   std::vector<slots::NodeId> helpers;
   const size_t count = static_cast<size_t>(options_.probe_helpers);
-  draw(voters, std::min<size_t>(count, kVoterHelpers), &helpers);
+  draw(direct, std::min<size_t>(count, kDirectHelpers), &helpers);
   draw(others, count, &helpers);
-  draw(voters, count, &helpers);
+  draw(direct, count, &helpers);
   return helpers;
 }
 

@@ -17,21 +17,25 @@ void Machine::On(const Received& received, Output* out) {
     ++stats_.bad_messages;
     return;
   }
+  if (watch_.OnMessage(now_, message)) out->leader = watch_.leader();
+  FollowTopology(out);
   LookAtMap(message.beat, out);
   const uint32_t index = table_.members().IndexOf(received.from);
   if (index == Members::kNone) {
     HandleStranger(message, out);
     return;
   }
-  if (!HearFrom(index, message.beat, out)) {
+  if (!TakeBeat(index, message.beat, out)) {
     ++stats_.stale_messages;
     AnswerStale(index, out);
     return;
   }
+  table_.heard(index).last = now_;
+  for (const Beat& beat : message.forwarded) TakeForwarded(beat, out);
   for (const MemberRecord& record : message.updates) Merge(received.from, record, out);
   CorrectErrors(message, out);
   Dispatch(index, message, out);
-  if (message.kind == Kind::kBeat) JoinRound();
+  if (message.kind == Kind::kBeat) JoinRound(received.from);
   LookAtView(index, message.beat, out);
 }
 
@@ -56,7 +60,7 @@ void Machine::HandleStranger(const Message& message, Output* out) {
   SendTo(message.beat.node, MakeMessage(Kind::kBeat, message.beat.node), out);
 }
 
-bool Machine::HearFrom(uint32_t index, const Beat& beat, Output* out) {
+bool Machine::TakeBeat(uint32_t index, const Beat& beat, Output* out) {
   const MemberRecord head{.node = beat.node, .boot = beat.boot, .incarnation = beat.incarnation};
   const MemberTable::Entry& entry = table_.entry(index);
   if (entry.incarnation > 0 && entry.boot != beat.boot && !Supersedes(head, table_.Record(index))) {
@@ -64,8 +68,8 @@ bool Machine::HearFrom(uint32_t index, const Beat& beat, Output* out) {
   }
   const bool is_first = entry.heard == nullptr;
   Heard& heard = table_.heard(index);
-  heard.last = now_;
   const bool other_process = is_first || heard.beat.boot != beat.boot;
+  if (other_process) heard.last = absl::InfinitePast();
   if (other_process || beat.number >= heard.beat.number) {
     // A message without a report leaves the same process's last report in place.
     std::string report = beat.report.empty() && !other_process ? heard.beat.report : beat.report;
@@ -74,6 +78,13 @@ bool Machine::HearFrom(uint32_t index, const Beat& beat, Output* out) {
   }
   if (Supersedes(head, table_.Record(index))) Accept(index, head, out);
   return true;
+}
+
+// A forwarded beat is older than it seems, so it is no evidence for this node's own watch.
+void Machine::TakeForwarded(const Beat& beat, Output* out) {
+  const uint32_t index = table_.members().IndexOf(beat.node);
+  if (index == Members::kNone || index == self_index_) return;
+  if (TakeBeat(index, beat, out)) table_.heard(index).forwarded = now_;
 }
 
 // Versions of two logs do not compare, so nodes of another cluster are not followed (SAFETY 2).
@@ -86,6 +97,7 @@ void Machine::LookAtMap(const Beat& beat, Output* out) {
     out->newer_map = NewerMap{beat.node, beat.map};
     return;
   }
+  if (topology_.star) return;  // The hub's next beat tells a member that it is behind.
   const uint32_t index = table_.members().IndexOf(beat.node);
   if (index == Members::kNone || !slots::IsNewer(map_version_, beat.map)) return;
   Heard* heard = table_.FindHeard(index);

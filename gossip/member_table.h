@@ -24,7 +24,9 @@ struct Heard {
   absl::Time last =
       absl::InfinitePast();  // When a message of the process `beat.boot` arrived last.
   Beat beat;                 // Its newest.
+  absl::Time forwarded = absl::InfinitePast();  // When the hub last passed on a newer beat of it.
   // For the machine's own use:
+  uint32_t next_forwarded = 0;  // On the hub: the member whose beat this one gets next.
   absl::Time differs_since =
       absl::InfiniteFuture();  // Since when its view differs from ours, on one map.
   absl::Time announced = absl::InfinitePast();  // When it was last told that it has an older map.

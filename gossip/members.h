@@ -46,12 +46,6 @@ class Members {
   absl::flat_hash_map<slots::NodeId, uint32_t> index_;
 };
 
-// True if the two beat each other directly, several times a second: members of one shard, and each
-// voter with all.
-inline bool AreDirect(const Member& a, const Member& b) {
-  return a.voter || b.voter || (a.shard == b.shard && !a.shard.is_zero());
-}
-
 }  // namespace slotmesh::gossip
 
 #endif  // SLOTMESH_GOSSIP_MEMBERS_H_

@@ -61,6 +61,18 @@ bool IsKnown(Kind kind) {
   return false;
 }
 
+absl::Status ValidateBeat(const Beat& beat) {
+  if (beat.node.is_zero()) return absl::InvalidArgumentError("the sender is missing");
+  if (beat.boot == 0) return absl::InvalidArgumentError("the sender's boot id is missing");
+  if (beat.incarnation == 0 || beat.incarnation > kIncarnationMax) {
+    return absl::InvalidArgumentError("the sender's incarnation is out of range");
+  }
+  if (beat.report.size() > kReportBytesMax) {
+    return absl::InvalidArgumentError("the sender's report is too long");
+  }
+  return absl::OkStatus();
+}
+
 absl::Status ValidateRecord(const MemberRecord& record) {
   if (record.node.is_zero()) return absl::InvalidArgumentError("a record names no node");
   if (!IsKnown(record.state)) return absl::InvalidArgumentError("a record's state is unknown");
@@ -74,13 +86,10 @@ absl::Status ValidateRecord(const MemberRecord& record) {
 
 absl::Status Validate(const Message& message) {
   if (!IsKnown(message.kind)) return absl::InvalidArgumentError("the kind is unknown");
-  if (message.beat.node.is_zero()) return absl::InvalidArgumentError("the sender is missing");
-  if (message.beat.boot == 0) return absl::InvalidArgumentError("the sender's boot id is missing");
-  if (message.beat.incarnation == 0 || message.beat.incarnation > kIncarnationMax) {
-    return absl::InvalidArgumentError("the sender's incarnation is out of range");
-  }
-  if (message.beat.report.size() > kReportBytesMax) {
-    return absl::InvalidArgumentError("the sender's report is too long");
+  if (absl::Status status = ValidateBeat(message.beat); !status.ok()) return status;
+  if (message.forwarded.size() > kForwardedMax) return absl::InvalidArgumentError("too many beats");
+  for (const Beat& beat : message.forwarded) {
+    if (absl::Status status = ValidateBeat(beat); !status.ok()) return status;
   }
   const size_t limit = message.kind == Kind::kSyncRecords ? kSyncRecordsMax : kPiggybackMax;
   if (message.updates.size() > limit) return absl::InvalidArgumentError("too many updates");
@@ -102,7 +111,10 @@ absl::Status Validate(const Message& message) {
 size_t EncodedSize(const Message& message) {
   size_t size = VarintField(static_cast<uint64_t>(message.kind)) + Nested(SizeOf(message.beat)) +
                 VarintField(message.probe) + IdField(message.target) +
-                VarintField(message.wanted_buckets);
+                VarintField(message.wanted_buckets) + IdField(message.news.leader) +
+                VarintField(message.news.term) +
+                VarintField(message.news.hears_older_member ? 1 : 0);
+  for (const Beat& beat : message.forwarded) size += Nested(SizeOf(beat));
   for (const MemberRecord& record : message.updates) size += Nested(SizeOf(record));
   if (!message.buckets.empty()) size += Nested(message.buckets.size() * 8);
   return size + kFrameBytes;

@@ -83,6 +83,14 @@ enum class Kind : uint8_t {
 inline constexpr int kBucketCount = 32;  // A member's bucket: the low bits of its id's first byte.
 inline constexpr size_t kPiggybackMax = 32;
 inline constexpr size_t kSyncRecordsMax = 256;
+inline constexpr size_t kForwardedMax = 64;
+
+// What the sender has lately heard itself (topology.h). Empty before protocol 6.
+struct LeaderNews {
+  slots::NodeId leader;  // Of the ledger. It may be the sender, or zero.
+  uint64_t term = 0;
+  bool hears_older_member = false;  // That member needs the mesh.
+};
 
 struct Message {
   Kind kind = Kind::kBeat;
@@ -93,6 +101,9 @@ struct Message {
       updates;                    // At most kSyncRecordsMax in kSyncRecords, else kPiggybackMax.
   std::vector<uint64_t> buckets;  // Of kSyncRequest: exactly kBucketCount.
   uint32_t wanted_buckets = 0;    // A bit per bucket.
+  LeaderNews news = {};
+  // From the hub of a star: the newest beats of at most kForwardedMax other members.
+  std::vector<Beat> forwarded = {};
 };
 
 // Invalid argument, saying what is wrong, if `message` is none that a correct node sends.

@@ -22,9 +22,9 @@ struct Options {
   absl::Duration node_timeout = absl::Seconds(3);  // T, at least kNodeTimeoutMin.
   absl::Duration probe_interval = absl::Seconds(1);
   int probe_helpers = 3;
-  // Streams to random members, besides those to the shard and the voters; one is exchanged each
-  // rotation.
-  int random_peers = 16;
+  // In a large cluster, streams to random members besides those to the direct peers. Each rotation
+  // exchanges one.
+  int random_peers = 2;
   absl::Duration rotation_interval = absl::Seconds(60);
   // Suspicions of others that it takes to shorten the time to refute from three T to one
   // (Lifeguard).

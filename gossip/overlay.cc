@@ -5,19 +5,21 @@
 #include <utility>
 
 #include "absl/random/distributions.h"
+#include "slots/cluster_size.h"
 
 namespace slotmesh::gossip {
 namespace {
 
-// Whom every node of the shard keeps a stream to. A voter is a direct peer of all, but the streams
-// to it are theirs.
-bool IsFixed(const Member& self, const Member& other) {
-  return other.voter || (self.shard == other.shard && !self.shard.is_zero());
-}
-
 constexpr int kDrawsMax = 32;
 
 }  // namespace
+
+// In a mesh, the other members dial the voters. A hub dials too, because they may not know it yet.
+bool Overlay::IsFixed(const Member& self, const Member& other) const {
+  Member dialer = self;
+  dialer.voter = self.voter && topology_.star;
+  return topology_.AreDirect(dialer, other);
+}
 
 bool Overlay::IsCandidate(const MemberTable& table, const Member& self, uint32_t index) const {
   const Member& other = table.members()[index];
@@ -43,7 +45,8 @@ bool Overlay::AddRandom(const MemberTable& table, const Member& self, absl::BitG
   return false;
 }
 
-bool Overlay::Update(const MemberTable& table, absl::BitGenRef random) {
+bool Overlay::Update(const MemberTable& table, const Topology& topology, absl::BitGenRef random) {
+  topology_ = topology;
   std::vector<slots::NodeId> wanted;
   const Member* self = table.members().Find(self_);
   if (self == nullptr) {
@@ -55,7 +58,10 @@ bool Overlay::Update(const MemberTable& table, absl::BitGenRef random) {
                         !IsFixed(*self, table.members()[index]);
       it = keep ? std::next(it) : random_.erase(it);
     }
-    while (random_.size() < static_cast<size_t>(random_peers_) && AddRandom(table, *self, random)) {
+    const size_t partners =
+        slots::IsLargeCluster(table.size()) ? static_cast<size_t>(random_peers_) : table.size();
+    while (random_.size() > partners) random_.erase(random_.begin());
+    while (random_.size() < partners && AddRandom(table, *self, random)) {
     }
     wanted.assign(random_.begin(), random_.end());
     for (const Member& other : table.members().all()) {

@@ -1,6 +1,6 @@
-// Which members a node keeps streams to: its shard, the voters, and some random others that change
-// slowly. With as many streams again coming in, the random part joins all members to one network of
-// small diameter.
+// Which members a node keeps streams to: its direct peers, and some random *partners* that change
+// slowly. Partners carry news and detours when the link to the hub is broken. In a small cluster,
+// every other member is a partner.
 //
 // Thread-compatible. Update() and Rotate() walk all members: call them when members or states
 // changed.
@@ -12,6 +12,7 @@
 #include "absl/container/btree_set.h"
 #include "absl/random/bit_gen_ref.h"
 #include "gossip/member_table.h"
+#include "gossip/topology.h"
 #include "slots/ids.h"
 
 namespace slotmesh::gossip {
@@ -23,7 +24,7 @@ class Overlay {
   // Brings the set up to date with the members and their states: dead ones leave the random part
   // (not the rest, to which streams are tried again and again). True if it has changed. Empty
   // unless `self` is a member.
-  bool Update(const MemberTable& table, absl::BitGenRef random);
+  bool Update(const MemberTable& table, const Topology& topology, absl::BitGenRef random);
   // Exchanges one of the random peers for another, if there is another. Update() then shows it.
   void Rotate(const MemberTable& table, absl::BitGenRef random);
 
@@ -31,11 +32,13 @@ class Overlay {
   const std::vector<slots::NodeId>& wanted() const { return wanted_; }
 
  private:
+  bool IsFixed(const Member& self, const Member& other) const;
   bool IsCandidate(const MemberTable& table, const Member& self, uint32_t index) const;
   bool AddRandom(const MemberTable& table, const Member& self, absl::BitGenRef random);
 
   slots::NodeId self_;
   int random_peers_;
+  Topology topology_;  // Of the last Update().
   absl::btree_set<slots::NodeId> random_;
   std::vector<slots::NodeId> wanted_;
 };

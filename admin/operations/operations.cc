@@ -7,6 +7,7 @@
 #include "admin/diagnosis/shard_health.h"
 #include "admin/operations/load_planner.h"
 #include "admin/view/voters.h"
+#include "slots/cluster_size.h"
 #include "slots/database_text.h"
 #include "slots/host_port.h"
 #include "slots/strings.h"
@@ -22,6 +23,17 @@ using slots::SlotMap;
 using slots::SlotSet;
 
 constexpr uint16_t kBusPortOffset = 10000;
+// Joins that run at the same time. The ledger takes 16 open proposals of one node.
+constexpr size_t kJoinsAtOnce = 12;
+
+absl::StatusOr<uint16_t> BusPortOf(const NodeAddress& node) {
+  if (node.bus_port != 0) return node.bus_port;
+  if (node.port > 65535 - kBusPortOffset) {
+    return absl::InvalidArgumentError(
+        StrCat(ToText(node), ": port + 10000 is no port; name its bus port"));
+  }
+  return static_cast<uint16_t>(node.port + kBusPortOffset);
+}
 
 // Every replica has said that it has its primary's data.
 bool AllHaveCopies(const ClusterView& view) {
@@ -72,18 +84,12 @@ absl::Status Operations::WaitUntil(const std::string& what,
 }
 
 absl::Status Operations::Join(const NodeAddress& node) {
-  uint16_t bus_port = node.bus_port;
-  if (bus_port == 0) {
-    if (node.port > 65535 - kBusPortOffset) {
-      return absl::InvalidArgumentError(
-          StrCat(ToText(node), ": port + 10000 is no port; name its bus port"));
-    }
-    bus_port = static_cast<uint16_t>(node.port + kBusPortOffset);
-  }
+  const absl::StatusOr<uint16_t> bus_port = BusPortOf(node);
+  if (!bus_port.ok()) return bus_port.status();
   const absl::Time end = environment_.now() + kSettleTimeout;
   absl::Time reported = environment_.now();
   for (;;) {  // An election or a node that is just starting passes.
-    const absl::Status status = control_.Meet(node.host, node.port, bus_port, kStepTimeout);
+    const absl::Status status = control_.Meet(node.host, node.port, *bus_port, kStepTimeout);
     if (!absl::IsUnavailable(status) && !absl::IsDeadlineExceeded(status)) {
       return status.ok() ? status : Prefixed(status, StrCat(ToText(node), ": "));
     }
@@ -95,6 +101,23 @@ absl::Status Operations::Join(const NodeAddress& node) {
     }
     environment_.sleep(10 * kPollEvery);
   }
+}
+
+// The first node joins alone. The cluster is no bare node after that, so all others come to it.
+absl::Status Operations::JoinAll(const std::vector<NodeAddress>& nodes) {
+  const bool overlap = slots::IsLargeCluster(nodes.size());
+  size_t asked = 1;
+  for (size_t i = 0; i < nodes.size(); ++i) {
+    for (; overlap && i > 0 && asked < std::min(i + kJoinsAtOnce, nodes.size()); ++asked) {
+      const NodeAddress& next = nodes[asked];
+      // Join() awaits and reports the outcome.
+      const absl::StatusOr<uint16_t> port = BusPortOf(next);
+      if (port.ok()) control_.Meet(next.host, next.port, *port, absl::ZeroDuration()).IgnoreError();
+    }
+    environment_.Report("join", StrCat("joining ", ToText(nodes[i])));
+    if (auto status = Join(nodes[i]); !status.ok()) return status;
+  }
+  return absl::OkStatus();
 }
 
 absl::Status Operations::CloseBus() {
@@ -187,10 +210,7 @@ absl::Status Operations::Form(const std::vector<NodeAddress>& others, int replic
         StrCat("the node already belongs to a cluster that owns ", assigned,
                " slots: add nodes to it with slotmesh add-node, or start with fresh nodes"));
   }
-  for (const NodeAddress& node : others) {
-    environment_.Report("join", StrCat("joining ", ToText(node)));
-    if (auto status = Join(node); !status.ok()) return status;
-  }
+  if (auto status = JoinAll(others); !status.ok()) return status;
   environment_.Report("settle", "waiting until all members know each other");
   auto status = WaitUntil("the joining", [&](const ClusterView& now) {
     // A node that joins just after its start creates its shard only afterwards.

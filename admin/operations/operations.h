@@ -75,6 +75,7 @@ class Operations {
 
  private:
   absl::Status Join(const NodeAddress& node);
+  absl::Status JoinAll(const std::vector<NodeAddress>& nodes);
   // ClusterControl::CloseBus. A member of an older version causes only a warning.
   absl::Status CloseBus();
   // The members in the order in which they are dealt out, and what each becomes.

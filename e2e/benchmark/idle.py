@@ -12,17 +12,12 @@ import time
 from benchmark.comparison import Comparison
 from benchmark.contenders import contenders, cpu_seconds, formed
 from harness.node import Node
+from harness.process import private_bytes
 from harness.settings import Settings
 from harness.threads import threads_of
 
 # The servers get this long to finish the work of forming, and to return its memory.
-_SETTLE_SECONDS = 15
-
-
-def _private_bytes(node: Node) -> int:
-    """Resident memory that the node shares with no other process."""
-    with open(f"/proc/{node.process.pid}/smaps_rollup", encoding="ascii") as lines:
-        return sum(int(line.split()[1]) * 1024 for line in lines if line.startswith("Private_"))
+SETTLE_SECONDS = 15
 
 
 def _runs(nodes: list[Node]) -> dict[int, int]:
@@ -36,7 +31,7 @@ def run(options: argparse.Namespace, settings: Settings, folder: str) -> str:
     with contextlib.ExitStack() as stack:
         clusters = {name: stack.enter_context(formed(own, folder, 3, replicas=1)).nodes
                     for name, own in contenders(settings, not options.no_peer).items()}
-        time.sleep(_SETTLE_SECONDS)
+        time.sleep(SETTLE_SECONDS)
         before = {name: (time.monotonic(), cpu_seconds(*nodes), _runs(nodes))
                   for name, nodes in clusters.items()}
         time.sleep(options.rounds * options.seconds)
@@ -47,6 +42,7 @@ def run(options: argparse.Namespace, settings: Settings, folder: str) -> str:
             runs = _runs(nodes)
             wakeups = sum(count - runs_before.get(thread, 0) for thread, count in runs.items())
             table.add("wake-ups a second", name, wakeups / node_seconds)
-            table.add("private memory, MB", name, statistics.mean(map(_private_bytes, nodes)) / 1e6)
+            memory = statistics.mean(private_bytes(node.process.pid) for node in nodes)
+            table.add("private memory, MB", name, memory / 1e6)
             table.add("threads", name, len(runs) / len(nodes))
     return table.text()

@@ -39,6 +39,12 @@ def memory_of(pid: int) -> int:
     return total
 
 
+def private_bytes(pid: int) -> int:
+    """Resident memory that the process shares with no other."""
+    with open(f"/proc/{pid}/smaps_rollup", encoding="ascii") as lines:
+        return sum(int(line.split()[1]) * 1024 for line in lines if line.startswith("Private_"))
+
+
 class Process:
     """A program that runs until stop() or kill(); start() may be called again afterwards.
 

@@ -32,6 +32,13 @@ std::string SomeGossip(Kind kind) {
   return EncodeGossip(message);
 }
 
+std::string BeatOfAHub() {
+  gossip::Message message = *DecodeGossip(SomeGossip(Kind::kBeat));
+  message.news = {.leader = CorpusNode('a'), .term = 12, .hears_older_member = true};
+  message.forwarded = {{.node = CorpusNode('f'), .boot = 3, .incarnation = 4, .report = "report"}};
+  return EncodeGossip(message);
+}
+
 std::string SomeEnvelope() {
   wire::Envelope envelope;
   envelope.set_kind(wire::KIND_LEDGER);
@@ -53,6 +60,7 @@ TEST(BusCorpus, WhatEachVersionSaidIsUnderstood) {
   };
   Corpus corpus{.package = "gossip/bus"};
   for (const auto& [name, kind] : kinds) corpus.today["gossip." + name] = SomeGossip(kind);
+  corpus.today["gossip.hub_beat"] = BeatOfAHub();
   corpus.today["envelope"] = SomeEnvelope();
   corpus.again = [](const std::string& name,
                     const std::string& bytes) -> absl::StatusOr<std::string> {

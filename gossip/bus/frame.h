@@ -28,7 +28,8 @@ namespace slotmesh::bus {
 //      leader tells a voter that its ledger is an older copy; the ledger records users' namespaces;
 //      small messages travel in batches
 //   5  members share users, settings and rotated secrets; the ledger records required modules
-inline constexpr uint32_t kProtocolVersion = 5;
+//   6  gossip names the ledger's leader, which is the hub of a large cluster and forwards beats
+inline constexpr uint32_t kProtocolVersion = 6;
 inline constexpr uint32_t kProtocolOldest = 1;  // That this build still speaks.
 
 // The same numbers as bus.proto's Kind.

@@ -70,6 +70,7 @@ absl::Status GrpcTransportImpl::Start() {
   builder.SetSyncServerOption(grpc::ServerBuilder::SyncServerOption::NUM_CQS, 1);
   builder.SetSyncServerOption(grpc::ServerBuilder::SyncServerOption::MAX_POLLERS, 1);
   builder.SetMaxReceiveMessageSize(kMessageBytesMax);
+  builder.AddChannelArgument(GRPC_ARG_ENABLE_CHANNELZ, 0);
   builder.AddChannelArgument(GRPC_ARG_MAX_CONCURRENT_STREAMS, kStreamsPerConnection);
   builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_TIME_MS, kKeepaliveMs);
   builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_TIMEOUT_MS, kKeepaliveTimeoutMs);
@@ -240,6 +241,8 @@ std::shared_ptr<grpc::Channel> GrpcTransportImpl::MakeChannel(const std::string&
   grpc::ChannelArguments arguments;
   arguments.SetInt(GRPC_ARG_USE_LOCAL_SUBCHANNEL_POOL, 1);  // A connection of its own.
   arguments.SetInt(GRPC_ARG_ENABLE_HTTP_PROXY, 0);
+  arguments.SetInt(GRPC_ARG_ENABLE_RETRIES, 0);
+  arguments.SetInt(GRPC_ARG_ENABLE_CHANNELZ, 0);
   // These pings widen the receive window for long links, but each one wakes both sides.
   arguments.SetInt(GRPC_ARG_HTTP2_BDP_PROBE, receives_bulk ? 1 : 0);
   arguments.SetInt(GRPC_ARG_INITIAL_RECONNECT_BACKOFF_MS, 50);
@@ -472,9 +475,19 @@ void GrpcTransportImpl::Tick(absl::Time now) {
       link->Close(absl::UnavailableError(link->error));
       continue;
     }
-    if (link->ready && !link->closed && !link->writing && IsSuperfluous(*link, now))
-      link->HalfClose();
+    if (link->ready && !link->closed && !link->writing && IsSuperfluous(*link, now)) Retire(*link);
   }
+}
+
+// The link leaves its peer at once, so that the next frame opens a new stream and is not lost.
+void GrpcTransportImpl::Retire(Link& link) {
+  link.HalfClose();
+  Peer* const peer = FindPeer(link.peer);
+  if (peer == nullptr || peer->state(link.channel).dialed != &link) return;
+  ChannelState& state = peer->state(link.channel);
+  state.dialed = nullptr;
+  state.grpc_channel = nullptr;  // Its connection closes with the stream.
+  Changed(*peer, link.channel, "the stream was idle");
 }
 
 bool GrpcTransportImpl::IsSuperfluous(const Link& link, absl::Time now) const {

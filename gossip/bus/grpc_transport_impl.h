@@ -152,6 +152,7 @@ class GrpcTransportImpl final : public GrpcTransport, public LinkOwner {
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   // Whether a stream that we have opened is not needed (any more).
   bool IsSuperfluous(const Link& link, absl::Time now) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  void Retire(Link& link) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   void Tick(absl::Time now) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   absl::Status Bind();
   // See Listeners::Callbacks::between_waits.

@@ -223,7 +223,6 @@ void GrpcTransportImpl::TellOfFailedDial(const Link& link, const absl::Status& s
 void GrpcTransportImpl::DialedLinkDone(Peer& peer, const Link& link, const absl::Status& status) {
   ChannelState& state = peer.state(link.channel);
   state.dialed = nullptr;
-  if (link.half_closed && status.ok()) return;  // Our own wish.
   TellOfFailedDial(link, status);
   const absl::Time now = options_.now();
   if (link.ready && now - link.started >= kLivedLong) state.backoff = kRedialMin;
@@ -251,7 +250,7 @@ void GrpcTransportImpl::OnLinkDone(Link* link, const absl::Status& status) {
   } else if (state.accepted == link) {
     state.accepted = nullptr;
   } else if (link->dialed) {
-    return;  // Of a peer that was removed and set again.
+    return;  // It was retired, or its peer was removed and set again.
   }
   const std::string why = link->error.empty() ? std::string(status.message()) : link->error;
   if (!link->dialed && link->channel != Channel::kControl) {

@@ -62,6 +62,18 @@ void Hosts::Resume(HostIndex index) {
   }
 }
 
+void Hosts::Starve(HostIndex index, absl::Duration cycle) {
+  if (const auto next = std::exchange(hosts_[index].starving, std::nullopt))
+    scheduler_.Cancel(*next);
+  Resume(index);
+  if (cycle == absl::ZeroDuration()) return;
+  hosts_[index].starving = scheduler_.After(0.1 * cycle, [this, index, cycle] {
+    Pause(index);
+    hosts_[index].starving =
+        scheduler_.After(0.9 * cycle, [this, index, cycle] { Starve(index, cycle); });
+  });
+}
+
 EventId Hosts::At(HostIndex index, absl::Time local, Scheduler::Action action) {
   Host& host = hosts_[index];
   CHECK(host.up);

@@ -10,6 +10,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <vector>
 
 #include "absl/time/time.h"
@@ -39,6 +40,7 @@ class Hosts {
 
   bool IsUp(HostIndex host) const { return hosts_[host].up; }  // Paused is up too.
   bool IsRunning(HostIndex host) const { return hosts_[host].up && !hosts_[host].paused; }
+  bool IsStarved(HostIndex host) const { return hosts_[host].starving.has_value(); }
   // Rises with each crash: 1 in the first life.
   uint64_t life(HostIndex host) const { return hosts_[host].life; }
 
@@ -51,6 +53,9 @@ class Hosts {
   void Start(HostIndex host);
   void Pause(HostIndex host);
   void Resume(HostIndex host);
+  // From now on the host runs for a tenth of each `cycle`, also in later lives. Hosts that begin at
+  // the same moment stop together, as those of one overloaded machine do. Zero ends that.
+  void Starve(HostIndex host, absl::Duration cycle);
   void Restart(HostIndex host) {
     Crash(host);
     Start(host);
@@ -76,7 +81,8 @@ class Hosts {
     bool up = true;
     bool paused = false;
     uint64_t life = 1;
-    std::vector<Scheduler::Action> held;  // While paused, in order.
+    std::optional<EventId> starving = std::nullopt;  // The next pause or resumption.
+    std::vector<Scheduler::Action> held;             // While paused, in order.
   };
 
   Scheduler& scheduler_;

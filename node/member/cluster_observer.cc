@@ -54,7 +54,9 @@ absl::Duration ClusterObserver::Uptime() const {
 
 void ClusterObserver::Tick() {
   faults_.Tick();
-  reports_.Update(sources_.state.picture().peers, Uptime());
+  if (reported_ == sources_.state.shared_picture()) return;
+  reported_ = sources_.state.shared_picture();
+  reports_.Update(reported_->peers, Uptime());
 }
 
 void ClusterObserver::ReportScaleDown(uint32_t ordinal_limit) {

@@ -6,6 +6,7 @@
 #define SLOTMESH_NODE_MEMBER_CLUSTER_OBSERVER_H_
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -54,6 +55,7 @@ class ClusterObserver {
   const MemberRole& role_;
   LastingFaults faults_;
   PeerConditions reports_;
+  std::shared_ptr<const ClusterPicture> reported_;  // The picture that reports_ has seen.
   uint32_t ordinal_limit_ = 0;
   absl::Duration ordinal_limit_until_;  // Of Uptime().
   std::string activity_;

@@ -69,12 +69,13 @@ void MemberEvents::Record(const ClusterPicture& before, const ClusterPicture& af
   deps_.nodes.Call(Topic::kEvents, request);
 }
 
-// The leader comes first, because it has been there for the latest changes.
+// The leader comes first, because it has been there for the latest changes. A large cluster asks
+// only direct peers, so that the first members do not get a stream from every other one.
 void MemberEvents::Fetch() {
   const ClusterPicture& picture = deps_.state.picture();
   std::vector<slots::NodeId> members = {picture.leader};
   for (const PeerHealth& peer : picture.peers) {
-    if (peer.node != picture.leader) members.push_back(peer.node);
+    if (peer.node != picture.leader && !peer.on_demand) members.push_back(peer.node);
   }
   AllNodes::Ticket ticket = 0;
   int asked = 0;

@@ -20,8 +20,8 @@ namespace slotmesh::node {
 
 class PeerConditions {
  public:
-  // A live member's report is ignored once it is this old. In a large cluster a node that is no
-  // voter hears from most members only every few minutes.
+  // A live member's report is ignored once it is this old. With many hundreds of members, a node
+  // that is no voter gets most reports only every few minutes.
   static constexpr absl::Duration kStale = absl::Minutes(1);
 
   // `uptime` is from a monotonic clock, because the wall clock may jump.

@@ -5,6 +5,7 @@
 #include "functions/shared_scripts.h"
 #include "node/cluster/link/little_endian.h"
 #include "node/cluster/link/pubsub_tag.h"
+#include "slots/cluster_size.h"
 
 namespace slotmesh::node {
 
@@ -26,9 +27,15 @@ class ScriptSharing::Channel final : private functions::ScriptNetwork {
   }
   void ForEachPeer(absl::FunctionRef<void(const slots::NodeId&)> visit) override {
     const ClusterState& state = sharing_.state_;
-    for (const slots::NodeInfo& node : state.map().data().nodes) {
-      if (node.id != state.self_id() && state.IsUp(node.id)) visit(node.id);
+    for (const bool after_self : {true, false}) {
+      for (const slots::NodeInfo& node : state.map().data().nodes) {
+        const bool its_turn = after_self ? node.id > state.self_id() : node.id < state.self_id();
+        if (its_turn && state.IsUp(node.id)) visit(node.id);
+      }
     }
+  }
+  bool is_large() const override {
+    return slots::IsLargeCluster(sharing_.state_.map().data().nodes.size());
   }
   bool script_runs() const override { return sharing_.functions_.host().engine.script != nullptr; }
 

@@ -232,10 +232,8 @@ const Command* Registry::FindOriginal(std::string_view full_name) const {
   const auto renamed = originals_.find(absl::AsciiStrToLower(ToAbsl(name)));
   const Command* command = renamed != originals_.end() ? renamed->second : nullptr;
   if (command == nullptr) {
-    const auto found = std::find_if(commands_.begin(), commands_.end(), [&](const auto& one) {
-      return EqualsIgnoreCase(one->full_name(), name);
-    });
-    if (found != commands_.end()) command = found->get();
+    const Command* const called = Find(name);
+    if (called != nullptr && EqualsIgnoreCase(called->full_name(), name)) command = called;
   }
   if (command == nullptr || bar == std::string_view::npos) return command;
   return command->FindSubcommand(full_name.substr(bar + 1));

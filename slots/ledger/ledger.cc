@@ -110,6 +110,19 @@ void Ledger::Impl::OnInput(absl::Time now, const VersionHeard& input, LedgerOutp
   if (slots::IsNewer(input.version, view().map.version)) Pull(input.from, out);
 }
 
+void Ledger::Impl::OnInput(absl::Time now, const LeaderNamed& input, LedgerOutput* out) {
+  named_at_ = now;
+  if (std::exchange(named_leader_, input.leader) == input.leader || raft_.HearsLeader(now)) return;
+  leader_hint_ = input.leader;
+  AddressNewLeader(now, out);
+}
+
+void Ledger::Impl::AddressNewLeader(absl::Time now, LedgerOutput* out) {
+  next_ask_ = absl::InfinitePast();
+  for (auto& [ticket, open] : open_) open.next_send = absl::InfinitePast();
+  TickProposals(now, out);
+}
+
 void Ledger::Impl::Absorb(RaftOutput raft_out, LedgerOutput* out) {
   for (Persist& persist : raft_out.persists) out->persists.push_back(std::move(persist));
   for (RaftMessage& message : raft_out.sends) {
@@ -215,19 +228,19 @@ void Ledger::Impl::NoticeLeadership(absl::Time now, LedgerOutput* out) {
     grantor_.Lead(first_ever ? absl::InfinitePast() : raft_.leader_since());
   }
   if (!present.settled) grantor_.StopLeading();
-  next_ask_ = now;  // At once of the new one.
   told_ = present;
   out->leadership = present;
   if (!raft_.is_settled_leader()) in_log_.clear();
   if (!present.leader.is_zero()) leader_hint_ = present.leader;
-  for (auto& [ticket, open] : open_) open.next_send = absl::InfinitePast();
-  TickProposals(now, out);
+  AddressNewLeader(now, out);
 }
 
 absl::Time Ledger::Impl::NextDeadline() const {
-  absl::Time next = std::min(raft_.NextDeadline(), next_pull_);
+  // Periodic work has slack, so that it shares a step with a heartbeat and wakes no thread.
+  const absl::Duration slack = view().map.version.log.is_zero() ? absl::ZeroDuration() : retry();
+  absl::Time next = std::min(raft_.NextDeadline(), next_pull_ + slack);
   if (raft_.role() == Role::kLeader) next = std::min(next, next_voter_step_);
-  if (holder_.terms().has_value()) next = std::min(next, next_ask_);
+  if (holder_.terms().has_value()) next = std::min(next, next_ask_ + slack / 4);
   for (const auto& [ticket, open] : open_) {
     next = std::min(next, open.deadline);
     if (!open.result.has_value()) next = std::min(next, open.next_send);

@@ -111,7 +111,12 @@ struct VersionHeard {
   NodeId from;
   slots::MapVersion version;
 };
-using LedgerInput = std::variant<TickInput, PeerInput, StoredInput, VoterHealth, VersionHeard>;
+// Gossip says that another node leads now.
+struct LeaderNamed {
+  NodeId leader;
+};
+using LedgerInput =
+    std::variant<TickInput, PeerInput, StoredInput, VoterHealth, VersionHeard, LeaderNamed>;
 
 struct LedgerSend {
   NodeId to;
@@ -169,7 +174,7 @@ class Ledger {
   absl::StatusOr<uint64_t> Propose(absl::Time now, const Change& change, LedgerOutput* out);
   // The last ticket that was used, here or before.
   uint64_t last_ticket() const;
-  // A tick before this has no effect.
+  // The latest time for the next tick. Periodic requests may leave at an earlier one.
   absl::Time NextDeadline() const;
 
   // The newest that is known here; valid until the next call that is not const.

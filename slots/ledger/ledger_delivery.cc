@@ -6,7 +6,7 @@
 //
 //   SlotOpened        to the members of the shard, because no other node acts on it
 //   SlotsReassigned   to all members, because the tool visits every primary next
-//   SlotsAssigned     to all members
+//   SlotsAssigned     to all members, unless a large cluster gets many slots, as while it forms
 //   EpochBumped       to all members; redis-cli bumps an epoch for each slot that it assigns
 //
 // A member that misses a delivery catches up with the next heartbeat or gossip beat.
@@ -18,6 +18,7 @@
 #include <variant>
 #include <vector>
 
+#include "slots/cluster_size.h"
 #include "slots/ledger/ledger_impl.h"
 #include "slots/ledger/map_codec.h"
 
@@ -28,14 +29,16 @@ namespace {
 // number covers the three entries of one slot. A recipient that lacks more asks for them.
 constexpr uint64_t kDeliveredChanges = 3;
 
-bool IsDeliveredToAll(const Change& change) {
+bool IsDeliveredToAll(const View& view, const Change& change) {
+  if (const auto* assigned = std::get_if<SlotsAssigned>(&change)) {
+    return !slots::IsLargeCluster(view.members.size()) || assigned->slots.count() == 1;
+  }
   return std::holds_alternative<SlotsReassigned>(change) ||
-         std::holds_alternative<SlotsAssigned>(change) ||
          std::holds_alternative<EpochBumped>(change);
 }
 
-bool IsDelivered(const Change& change) {
-  return std::holds_alternative<SlotOpened>(change) || IsDeliveredToAll(change);
+bool IsDelivered(const View& view, const Change& change) {
+  return std::holds_alternative<SlotOpened>(change) || IsDeliveredToAll(view, change);
 }
 
 std::set<NodeId> MembersOfShard(const View& view, const ShardId& id) {
@@ -53,8 +56,16 @@ std::set<NodeId> Recipients(const View& view, const Change& change) {
   }
   // Nobody writes to the shard until its new primary knows its role.
   if (const auto* changed = std::get_if<PrimaryChanged>(&change)) return {changed->primary.node};
+  // The source of a move redirects its clients to the target right after the commit.
+  if (const auto* moved = std::get_if<MoveCommitted>(&change))
+    return MembersOfShard(view, moved->target.shard);
+  if (const auto* planned = std::get_if<MovePlanned>(&change)) {
+    std::set<NodeId> sides = MembersOfShard(view, planned->source.shard);
+    sides.merge(MembersOfShard(view, planned->target.shard));
+    return sides;
+  }
   std::set<NodeId> recipients;
-  if (IsDeliveredToAll(change)) {
+  if (IsDeliveredToAll(view, change)) {
     for (const NodeBoot& member : view.members) recipients.insert(member.node);
   }
   return recipients;
@@ -99,7 +110,7 @@ LedgerBody Ledger::Impl::NewestChanges(const LogEntry& logged) const {
 
 bool Ledger::Impl::AnswersItself(const Entry& entry) const {
   const NodeId& proposer = entry.proposal.node;
-  return IsDelivered(entry.change) && proposer != options_.self && IsVoter(proposer);
+  return IsDelivered(view(), entry.change) && proposer != options_.self && IsVoter(proposer);
 }
 
 bool Ledger::Impl::IsVoter(const NodeId& node) const {
@@ -113,9 +124,9 @@ bool Ledger::Impl::IsDeliveredSince(const slots::MapVersion& version) const {
   const std::optional<std::vector<std::string>> changes =
       recent_.Since(version.generation, version.sequence);
   if (!changes.has_value() || changes->empty()) return false;
-  return std::all_of(changes->begin(), changes->end(), [](const std::string& bytes) {
+  return std::all_of(changes->begin(), changes->end(), [this](const std::string& bytes) {
     const absl::StatusOr<Entry> entry = DecodeEntry(bytes);
-    return entry.ok() && IsDelivered(entry->change);
+    return entry.ok() && IsDelivered(view(), entry->change);
   });
 }
 

@@ -85,6 +85,8 @@ class Ledger::Impl {
   void OnInput(absl::Time now, const StoredInput& input, LedgerOutput* out);
   void OnInput(absl::Time now, const VoterHealth& input, LedgerOutput* out);
   void OnInput(absl::Time now, const VersionHeard& input, LedgerOutput* out);
+  void OnInput(absl::Time now, const LeaderNamed& input, LedgerOutput* out);
+  void AddressNewLeader(absl::Time now, LedgerOutput* out);
   void Absorb(RaftOutput raft_out, LedgerOutput* out);
   void ApplyCommitted(const LogEntry& entry, LedgerOutput* out);
   void ApplyProposal(const LogEntry& entry, LedgerOutput* out);
@@ -180,13 +182,15 @@ class Ledger::Impl {
   std::map<NodeId, ServerId> servers_;  // What nodes said they run. At most kMembersMax.
   std::map<ServerId, NodeId> nodes_;    // Who was heard to speak for a server. Bounded likewise.
   NodeId leader_hint_;
+  NodeId named_leader_;  // By the last LeaderNamed.
+  absl::Time named_at_ = absl::InfinitePast();
   std::set<NodeId> alive_;
   absl::Time alive_until_ = absl::InfinitePast();
   std::map<NodeId, absl::Time> leaving_;  // Members that lose their vote, until then.
   std::map<NodeId, Stall> stalled_;
   absl::Time next_pull_;
   absl::Time next_voter_step_ = absl::InfinitePast();
-  absl::Time next_ask_ = absl::InfinitePast();
+  absl::Time next_ask_ = absl::InfinitePast();  // InfinitePast if it is urgent.
   // When each shard last lost slots, and from where on that is known: sequences of the map. At most
   // kMembersMax.
   std::map<ShardId, uint64_t> lost_at_;

@@ -56,7 +56,7 @@ void Ledger::Impl::UpdateTerms() {
 
 void Ledger::Impl::TickLease(absl::Time now, LedgerOutput* out) {
   if (now < next_ask_ || !holder_.terms().has_value()) return;
-  next_ask_ = now + options_.node_timeout / 10;
+  next_ask_ = now + 0.9 * retry();  // Just before the next round of gossip.
   const std::optional<absl::Time> stamp = holder_.Ask(now);
   if (!stamp.has_value()) return;
   const LeaseAskFrame ask{*holder_.terms(), *stamp, view().map.version.sequence};

@@ -40,6 +40,7 @@ void Ledger::Impl::On(absl::Time now, const NodeId& from, const ConsensusFrame& 
 NodeId Ledger::Impl::LeaderOrGuess(absl::Time now, bool trust_hint) {
   const NodeId leader = NodeOf(raft_.leader());
   if (!leader.is_zero() && raft_.HearsLeader(now)) return leader;
+  if (now - named_at_ < 3 * retry()) return named_leader_;
   const bool hinted = !leader_hint_.is_zero() && leader_hint_ != options_.self;
   if (hinted && (trust_hint || absl::Bernoulli(random_, 0.8))) return leader_hint_;
   // Who voted when this node last knew, by its view or by its log; else anybody.

@@ -77,6 +77,7 @@ std::vector<Server> Raft::Peers() const {
 }
 
 void Raft::Tick(absl::Time now, RaftOutput* out) {
+  NoticeOwnPause(now);
   if (role_ == Role::kLeader) {
     CheckMajority(now);
     if (role_ == Role::kLeader && now >= next_heartbeat_) Broadcast(now);
@@ -115,6 +116,7 @@ void Raft::Receive(absl::Time now, const RaftMessage& message, RaftOutput* out) 
     ++stats_.bad_messages;
     return;
   }
+  NoticeOwnPause(now);
   if (OnTerm(now, message)) {
     switch (message.type) {
       case Type::kAppend:
@@ -158,10 +160,7 @@ void Raft::OnAppend(absl::Time now, const RaftMessage& message) {
     ++stats_.bad_messages;
     return;
   }
-  BecomeFollower(now, message.term, message.from);
-  heard_leader_ = now;
-  NoteCalm(now);
-  ResetElectionDeadline(now);
+  OnLeaderHeard(now, message);
   RaftMessage reply = Make(RaftMessage::Type::kAppendReply, message.from);
   reply.round = message.round;
   reply.index = message.index;
@@ -190,10 +189,7 @@ void Raft::OnSnapshot(absl::Time now, const RaftMessage& message) {
     ++stats_.bad_messages;
     return;
   }
-  BecomeFollower(now, message.term, message.from);
-  heard_leader_ = now;
-  NoteCalm(now);
-  ResetElectionDeadline(now);
+  OnLeaderHeard(now, message);
   const Snapshot& snapshot = *message.snapshot;
   if (snapshot.index > commit_) {
     if (log_.TermAt(snapshot.index) == snapshot.term) {
@@ -222,7 +218,9 @@ void Raft::OnAppendReply(absl::Time now, const RaftMessage& message) {
     return;
   }
   progress.round = std::max(progress.round, message.round);
+  const absl::Time answered = majority_round_;
   UpdateRounds();
+  if (majority_round_ > answered) patience_.OnDelay(now, now - answered);
   const Server* server = configuration().Find(message.from);
   if (server == nullptr) return;
   if (!message.ok) return OnAppendRefused(now, *server, message);
@@ -324,7 +322,7 @@ Index Raft::Propose(absl::Time now, std::string entry, RaftOutput* out) {
   if (role_ != Role::kLeader) return 0;
   AppendOwn(LogKind::kEntry, std::move(entry));
   const Index index = log_.last_index();
-  Broadcast(now);
+  if (index == commit_ + 1) Broadcast(now);
   Flush(now, out);
   return index;
 }

@@ -33,6 +33,7 @@
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
 #include "slots/ledger/raft_log.h"
+#include "slots/ledger/raft_patience.h"
 #include "slots/ledger/raft_types.h"
 #include "slots/ledger/raft_writes.h"
 
@@ -42,16 +43,12 @@ inline constexpr size_t kAppendBytesMax = 256 << 10;
 inline constexpr Index kInFlightMax = 1024;  // Entries on their way to one server.
 inline constexpr size_t kRoundsMax = 256;
 inline constexpr size_t kTrailingEntries = 128;
-// Elections in quick succession that are taken for bad luck. Each further one doubles the election
-// timeout, up to 2^kPatienceMax times.
-inline constexpr int kQuickElections = 2;
-inline constexpr int kPatienceMax = 5;
 
 struct RaftOptions {
   ServerId self = 0;
   // A follower that hears of no leader for a random time between this and twice this stands for
-  // election. A leader that no majority answers for twice this steps down. Both wait longer while
-  // elections keep failing (Raft::patience).
+  // election. A leader that no majority answers for twice this steps down. RaftPatience stretches
+  // both.
   absl::Duration election = absl::Milliseconds(300);
   absl::Duration heartbeat = absl::Milliseconds(75);
   // A server whose disk has not finished a write for this long has stalled.
@@ -89,6 +86,7 @@ class Raft {
   void Receive(absl::Time now, const RaftMessage& message, RaftOutput* out);
   void Stored(absl::Time now, uint64_t id, RaftOutput* out);
   // The index that the entry will have if this server goes on leading; 0 if it does not lead.
+  // Entries that are proposed while an earlier one is not committed travel together.
   Index Propose(absl::Time now, std::string entry, RaftOutput* out);
   // As Propose, for an entry that only the nodes of `audience` need at once. The leader sends it to
   // them and to as many other voters as a majority needs. The remaining servers receive it with the
@@ -162,12 +160,8 @@ class Raft {
        absl::BitGenRef random);
 
   // Elections: raft_election.cc.
-  // The election timeout times a power of two. On overloaded hosts answers can take longer than the
-  // timeout; without patience every election would be disturbed by the next one.
-  absl::Duration patience() const;
-  void NoteNewTerm();
-  // A leader is heard, or a majority answers this one. Calm for several timeouts halves patience().
-  void NoteCalm(absl::Time now);
+  void NoticeOwnPause(absl::Time now);
+  void OnLeaderHeard(absl::Time now, const RaftMessage& message);
   void ResetElectionDeadline(absl::Time now);
   void BecomeFollower(absl::Time now, Term term, ServerId leader);
   // True if `votes` and this server's own vote are a majority.
@@ -220,10 +214,8 @@ class Raft {
   // be an older copy, and the leader's first message shows that.
   absl::Time votes_from_;
   absl::Time heard_leader_ = absl::InfinitePast();
-  int quick_elections_ = 0;  // New terms, less what calm took off.
-  // Since the leader was first heard in this term, or since calm last counted. The election itself
-  // is no calm, however long the disks make it.
-  std::optional<absl::Time> calm_since_;
+  uint64_t heard_round_ = 0;  // The leader's last one.
+  RaftPatience patience_{options_.election};
   std::set<ServerId> pre_votes_;
   // The other servers' votes, while this one stands in its current term. Votes from slow disks
   // still count during the next pre-vote.

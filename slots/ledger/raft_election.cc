@@ -7,40 +7,37 @@
 
 namespace slotmesh::ledger {
 
-namespace {
-
-// A leadership that lasts this many times patience() was no failed election.
-constexpr int kCalmTimeouts = 8;
-
-}  // namespace
-
-absl::Duration Raft::patience() const {
-  return options_.election * (1 << std::clamp(quick_elections_ - kQuickElections, 0, kPatienceMax));
+// A call long after the deadline shows that this process was stopped or starved. The messages that
+// it has missed may be waiting, or their sender may have been stopped with it.
+void Raft::NoticeOwnPause(absl::Time now) {
+  if (now - NextDeadline() < options_.election / 4 || leader_ == 0) return;
+  if (role_ == Role::kLeader) return patience_.OnDelay(now, now - majority_round_);
+  patience_.OnDelay(now, now - heard_leader_);
+  election_deadline_ =
+      std::max(election_deadline_, heard_leader_ + 2 * patience_.DelayedTimeout(now));
 }
 
-void Raft::NoteNewTerm() {
-  quick_elections_ = std::min(quick_elections_ + 1, kQuickElections + kPatienceMax);
-  calm_since_.reset();
-}
-
-void Raft::NoteCalm(absl::Time now) {
-  if (!calm_since_.has_value()) calm_since_ = now;
-  if (quick_elections_ == 0 || now - *calm_since_ < kCalmTimeouts * patience()) return;
-  --quick_elections_;
-  calm_since_ = now;
+void Raft::OnLeaderHeard(absl::Time now, const RaftMessage& message) {
+  // A gap in the rounds is a loss, and no delay.
+  if (message.round == heard_round_ + 1) patience_.OnDelay(now, now - heard_leader_);
+  if (message.round != kNoRound) heard_round_ = message.round;
+  BecomeFollower(now, message.term, message.from);
+  heard_leader_ = now;
+  patience_.OnCalm(now);
+  ResetElectionDeadline(now);
 }
 
 void Raft::ResetElectionDeadline(absl::Time now) {
-  const int64_t extra_us = absl::ToInt64Microseconds(patience());
-  election_deadline_ =
-      now + patience() + absl::Microseconds(absl::Uniform<int64_t>(random_, 0, extra_us));
+  const absl::Duration timeout = patience_.Timeout(now);
+  const auto extra_us = absl::Uniform<int64_t>(random_, 0, absl::ToInt64Microseconds(timeout));
+  election_deadline_ = now + timeout + absl::Microseconds(extra_us);
 }
 
 void Raft::BecomeFollower(absl::Time now, Term term, ServerId leader) {
   CHECK_GE(term, hard_.term);
   if (term > hard_.term) {
     hard_ = {.term = term, .vote = 0};
-    NoteNewTerm();
+    patience_.OnNewTerm();
   }
   if (role_ == Role::kLeader) {
     progress_.clear();
@@ -73,7 +70,7 @@ void Raft::StartPreVote(absl::Time now) {
 }
 
 void Raft::StartElection(absl::Time now) {
-  NoteNewTerm();
+  patience_.OnNewTerm();
   ResetElectionDeadline(now);
   leader_ = 0;
   role_ = Role::kCandidate;
@@ -105,6 +102,8 @@ bool Raft::HearsLeader(absl::Time now) const {
 
 void Raft::OnVote(absl::Time now, const RaftMessage& message) {
   if (HearsLeader(now) || now < votes_from_) return;
+  const absl::Time heard = role_ == Role::kLeader ? majority_round_ : heard_leader_;
+  if (message.pre && now < heard + patience_.DelayedTimeout(now)) return;
   // A late pre-vote would disturb the election for which the disk is storing a vote.
   if (message.pre && IsDiskLate(now)) return;
   if (!message.pre && message.term > hard_.term) BecomeFollower(now, message.term, 0);
@@ -170,11 +169,11 @@ bool Raft::ShouldGiveWay(absl::Time now) const {
 void Raft::CheckMajority(absl::Time now) {
   // A lone voter is its own majority, however long its process has paused.
   const bool unanswered =
-      !Wins({}) && now - std::max(leader_since_, majority_round_) > 2 * patience();
+      !Wins({}) && now - std::max(leader_since_, majority_round_) > 2 * patience_.Timeout(now);
   if (unanswered || ShouldGiveWay(now)) {
     return BecomeFollower(now, hard_.term, 0);
   }
-  if (now - majority_round_ <= options_.election) NoteCalm(now);
+  if (now - majority_round_ <= options_.election) patience_.OnCalm(now);
 }
 
 }  // namespace slotmesh::ledger

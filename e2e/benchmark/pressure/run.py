@@ -80,7 +80,7 @@ def _report(search: _Search, case: Case, rounds: int) -> list[str]:
 
 def run(options: argparse.Namespace, settings: Settings, folder: str) -> int:
     """Returns the exit code, which is 1 if any case has a finding."""
-    cases = select(options.filter, options.seed, options.scale)
+    cases = select(options.filter, options.seed, options.size)
     if not cases:
         print(f"no case matches {options.filter}")
         return 2
@@ -91,7 +91,7 @@ def run(options: argparse.Namespace, settings: Settings, folder: str) -> int:
     behind = {case.name: findings for case in cases
               if (findings := _report(search, case, options.rounds))}
     print(f"slotmesh is behind in {len(behind)} of {len(cases)} cases "
-          f"(seed {options.seed}, scale {options.scale:g})")
+          f"(seed {options.seed}, size {options.size:g})")
     for name, findings in behind.items():
         print(name, *findings, sep="\n    ")
     return 1 if behind else 0

@@ -92,15 +92,17 @@ std::string NodeLine(CommandContext& ctx, const ClusterState& state, const NodeI
   const ShardInfo* shard = state.picture().Shown().ShardOf(node.id);
   const bool primary = shard == nullptr || shard->primary == node.id;
   const PeerHealth* peer = state.FindPeer(node.id);
+  // Clients avoid a disconnected node, so the lack of a stream that nobody needs does not count.
+  const bool connected = peer == nullptr || peer->connected ||
+                         (peer->on_demand && peer->state == gossip::State::kAlive);
   std::string line = StrCat(node.id.ToHex(), " ", slots::ClientIp(node, family), ":",
                             slots::RedirectPort(node, tls), "@", node.bus_port);
   if (!node.hostname.empty()) absl::StrAppend(&line, ",", node.hostname);
-  absl::StrAppend(&line, " ", NodeFlags(state, node, primary), " ",
-                  primary || shard == nullptr ? "-" : shard->primary.ToHex(), " ",
-                  peer == nullptr ? 0 : peer->ping_sent_ms, " ",
-                  peer == nullptr ? 0 : peer->pong_received_ms, " ",
-                  shard == nullptr ? 0 : shard->epoch, " ",
-                  peer == nullptr || peer->connected ? "connected" : "disconnected");
+  absl::StrAppend(
+      &line, " ", NodeFlags(state, node, primary), " ",
+      primary || shard == nullptr ? "-" : shard->primary.ToHex(), " ",
+      peer == nullptr ? 0 : peer->ping_sent_ms, " ", peer == nullptr ? 0 : peer->pong_received_ms,
+      " ", shard == nullptr ? 0 : shard->epoch, " ", connected ? "connected" : "disconnected");
   if (primary && shard != nullptr) AppendSlots(*shard, &line);
   if (node.id == state.self_id()) AppendOpenSlots(state, &line);
   return line;

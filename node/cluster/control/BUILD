@@ -36,6 +36,7 @@ SIMULATIONS = [
     "control_memory_test.cc",
     "control_scale_sim_test.cc",
     "control_sim_test.cc",
+    "control_star_test.cc",
     "fault_search_test.cc",
     "lost_data_sim_test.cc",
     "synced_sim_test.cc",

@@ -21,7 +21,6 @@ std::vector<slots::NodeId> AbsentMembers(const ControlFacts& facts) {
   return absent;
 }
 
-// The cost is linear in the number of members.
 SecretAgreement::Own AgreementInputOf(const BusSecret::Own& own) {
   const ControlFacts& facts = own.facts;
   return {.self = facts.self,
@@ -33,7 +32,7 @@ SecretAgreement::Own AgreementInputOf(const BusSecret::Own& own) {
           .joining = own.joining,
           .wanted = facts.local.wants_secret,
           .cut_off = !facts.has_majority,
-          .absent = AbsentMembers(facts),
+          .absent = [&facts] { return AbsentMembers(facts); },
           .peers = own.peers,
           .proofs = facts.local.password_proofs};
 }

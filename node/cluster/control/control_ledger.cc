@@ -70,7 +70,7 @@ absl::Status ControlNode::Reopen(absl::StatusOr<ledger::ServerRecord> stored, Co
     const absl::Status settled = Settle(waiting, unknown, out);
     if (!settled.ok()) return settled;
   }
-  newer_map_.reset();
+  news_.clear();
   ledger::LedgerOptions options = LedgerOptionsOf(options_, membership_, now_);
   options.tickets_used = ledger_->last_ticket();
   earlier_elections_ += ledger_->elections_started();
@@ -78,6 +78,7 @@ absl::Status ControlNode::Reopen(absl::StatusOr<ledger::ServerRecord> stored, Co
   if (!next.ok()) return next.status();
   ledger_ = *std::move(next);
   out->log = ledger_->log();
+  UpdateOwnBeat(out);
   absl::Status status = TakeMap(out);
   if (!status.ok()) return status;
   return StepLedger(ledger::TickInput{}, out);
@@ -196,9 +197,7 @@ absl::Status ControlNode::TakeMap(ControlOutput* out) {
   const MembershipOrders orders = obsolete ? MembershipOrders() : membership_.OnMap(Facts(), out);
   // The offset is updated first, so that no beat pairs the new map with an offset of the old role.
   UpdateOwnBeat(out);
-  const std::shared_ptr<const gossip::Members> members = MembersOf(*map);
-  router_.OnMembers(RouterOwn(), *members);
-  StepGossip(gossip::MapChange{map->version(), map->digest(), members, announce}, out);
+  StepGossip(gossip::MapChange{map->version(), map->digest(), MembersOf(*map), announce}, out);
   const absl::Status saved = Perform(orders, out);
   if (!saved.ok()) return saved;
   Publish(out);

@@ -154,9 +154,8 @@ absl::Status ControlNode::StepAll(const ControlInput& input, ControlOutput* out)
   if (!status.ok()) return status;
   StepRoutes(out);
   StepGossip(gossip::Tick{}, out);
-  if (newer_map_.has_value()) {
-    status = StepLedger(*std::exchange(newer_map_, std::nullopt), out);
-    if (!status.ok()) return status;
+  for (const ledger::LedgerInput& news : std::exchange(news_, {})) {
+    if (status = StepLedger(news, out); !status.ok()) return status;
   }
   for (const auto step :
        {&ControlNode::StepRecovery, &ControlNode::StepMembership, &ControlNode::StepStoredMap,
@@ -228,6 +227,7 @@ void ControlNode::StepLease(ControlOutput* out) {
                          .lease_deadline = ledger_->lease_deadline(),
                          .is_voter = ledger_->is_voter(),
                          .majority_round = ledger_->majority_round(),
+                         .leader_heard = gossip_->view().LeaderHeard(),
                          .config = config_.state().stored->digest(),
                          .config_behind = config_.state().behind};
   if (lease_.Step(Facts(), input, out)) publisher_.MarkUrgent();

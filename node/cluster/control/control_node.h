@@ -245,7 +245,7 @@ class ControlNode {
 
   std::unique_ptr<gossip::Machine> gossip_;
   const GossipReports reports_{*this};
-  std::optional<ledger::VersionHeard> newer_map_;
+  std::vector<ledger::LedgerInput> news_;    // What gossip has heard for the ledger in this step.
   std::vector<slots::NodeId> gossip_links_;  // The members to which gossip wants streams.
   uint64_t bad_payloads_ = 0;  // Delivered frames of an unknown kind, or with malformed gossip.
 };

@@ -40,7 +40,8 @@ gossip::LocalChange OwnBeatOf(const ControlFacts& facts) {
           .replication_offset = FailoverMachine::OwnOffset(facts),
           .load_permille = facts.local.load_permille,
           .held_keys = FailoverMachine::OwnHeldKeys(facts),
-          .report = facts.local.report};
+          .report = facts.local.report,
+          .leads = facts.leadership.leader == facts.self};
 }
 
 }  // namespace
@@ -55,6 +56,8 @@ void ControlNode::UpdateOwnBeat(ControlOutput* out) { StepGossip(OwnBeatOf(Facts
 void ControlNode::StepGossip(const gossip::Input& input, ControlOutput* out) {
   gossip::Output said;
   gossip_->Step(now_, input, &said);
+  const gossip::View view = gossip_->view();
+  if (said.peers_changed) router_.OnMembers(RouterOwn(), view.members(), view.topology());
   for (const gossip::Send& send : said.sends) {
     SendFrame(send.to, bus::FrameKind::kGossip, bus::EncodeGossip(send.message), out);
   }
@@ -65,8 +68,9 @@ void ControlNode::StepGossip(const gossip::Input& input, ControlOutput* out) {
     UpdateLinks(out);
   }
   if (said.newer_map.has_value()) {
-    newer_map_ = ledger::VersionHeard{said.newer_map->peer, said.newer_map->version};
+    news_.emplace_back(ledger::VersionHeard{said.newer_map->peer, said.newer_map->version});
   }
+  if (said.leader.has_value()) news_.emplace_back(ledger::LeaderNamed{*said.leader});
 }
 
 void ControlNode::Publish(ControlOutput* out) {

@@ -4,6 +4,7 @@
 //
 // SLOTMESH_SIM_NODES says how many nodes, "1000,2000" for instance: see control_scale_large_test.
 #include <algorithm>
+#include <array>
 #include <cstdio>
 #include <cstdlib>
 #include <string>
@@ -32,13 +33,12 @@ std::vector<int> Sizes() {
   return sizes;
 }
 
-ControlSimOptions ScaleOptionsOf(int nodes, uint64_t seed, size_t fixed_voters) {
+ControlSimOptions ScaleOptionsOf(int nodes, uint64_t seed) {
   ControlSimOptions options;
   options.seed = seed;
   options.nodes = nodes;
   options.shard_size = kShardSize;
   options.voters = kVoters;
-  options.fixed_voters = fixed_voters;
   options.faults.delay_min = absl::Milliseconds(1);
   options.faults.delay_extra_mean = absl::Milliseconds(1);
   options.faults.loss_percent = 0.1;
@@ -51,8 +51,8 @@ ControlSimOptions ScaleOptionsOf(int nodes, uint64_t seed, size_t fixed_voters) 
 class ControlScale : public testing::TestWithParam<int> {
  protected:
   // Everybody has the map, each shard takes writes, replicas have their data.
-  void Begin(uint64_t seed, size_t fixed_voters = 0) {
-    sim_ = std::make_unique<ControlSim>(ScaleOptionsOf(GetParam(), seed, fixed_voters));
+  void Begin(uint64_t seed) {
+    sim_ = std::make_unique<ControlSim>(ScaleOptionsOf(GetParam(), seed));
     ASSERT_TRUE(
         Until([this] { return Writable() == Shards() && HaveNewestMap(); }, absl::Seconds(60)))
         << Writable() << " of " << Shards() << " shards take writes";
@@ -103,24 +103,39 @@ class ControlScale : public testing::TestWithParam<int> {
     }
     return true;
   }
-  void ExpectIdleTraffic(size_t voter_count, double member_kb_per_second_max) {
+  // What an idle host does in a second, in both directions.
+  struct Work {
+    double kilobytes = 0;
+    double frames = 0;
+    double wakeups = 0;
+    double streams = 0;  // That are open.
+  };
+  enum Duty { kLeads, kVotes, kNeither };
+
+  // The maxima, by Duty.
+  std::array<Work, 3> MeasureIdling() {
+    constexpr double kSeconds = 5;
+    std::vector<uint64_t> wakeups(sim_->size());
+    for (int host = 0; host < sim_->size(); ++host) wakeups[host] = sim_->wakeups(host);
     sim_->ResetTraffic();
-    sim_->scheduler().RunFor(absl::Seconds(5));
-    double voter = 0;
-    double member = 0;
-    // They may be others than in the beginning: voters spread over the shards.
-    const std::vector<slots::NodeId>& voters = sim_->node(0)->ledger().view().voters;
-    ASSERT_EQ(voters.size(), voter_count);
+    sim_->scheduler().RunFor(absl::Seconds(kSeconds));
+    std::array<Work, 3> most;
+    const auto raise = [](double& peak, uint64_t count, double per) {
+      peak = std::max(peak, static_cast<double>(count) / per);
+    };
     for (int host = 0; host < sim_->size(); ++host) {
+      const ledger::Ledger& ledger = sim_->node(host)->ledger();
+      const bool votes = sim_->node(host)->map().FindNode(sim_->IdOf(host))->voter;
+      Work& work = most[ledger.leadership().settled ? kLeads : votes ? kVotes : kNeither];
       const sim::Traffic& traffic = sim_->traffic(host);
-      double& most = std::ranges::count(voters, sim_->IdOf(host)) > 0 ? voter : member;
-      most = std::max(most, static_cast<double>(traffic.bytes_sent + traffic.bytes_received) / 5e3);
+      raise(work.kilobytes, traffic.bytes_sent + traffic.bytes_received, 1e3 * kSeconds);
+      raise(work.frames, traffic.messages_sent + traffic.messages_received, kSeconds);
+      raise(work.wakeups, sim_->wakeups(host) - wakeups[host], kSeconds);
+      raise(work.streams, sim_->streams(host), 1);
     }
-    Print("idle, the busiest voter, both ways", voter, "kB/s");
-    Print("idle, the busiest other node, both ways", member, "kB/s");
-    EXPECT_LE(voter, 2000);
-    EXPECT_LE(member, member_kb_per_second_max);
+    return most;
   }
+
   absl::Duration Since(absl::Time start) { return sim_->scheduler().now() - start; }
   void Print(const char* what, double value, const char* unit) {
     std::printf("%5d nodes: %-44s %9.2f %s\n", GetParam(), what, value, unit);
@@ -132,14 +147,27 @@ class ControlScale : public testing::TestWithParam<int> {
   std::unique_ptr<ControlSim> sim_;
 };
 
-TEST_P(ControlScale, IdlingStaysWithinItsBudget) {
-  Begin(1, kVoters);
-  ExpectIdleTraffic(kVoters, /*member_kb_per_second_max=*/10);
-}
-
-TEST_P(ControlScale, EachFurtherVoterAddsOneStreamOfBeatsToEachMember) {
+TEST_P(ControlScale, OnlyTheLeadersWorkGrowsWithTheCluster) {
   Begin(1);
-  ExpectIdleTraffic(15, /*member_kb_per_second_max=*/22);
+  sim_->scheduler().RunFor(absl::Seconds(62));  // The streams of the start close.
+  ASSERT_EQ(sim_->node(0)->ledger().view().voters.size(), 15u);
+  const std::array<Work, 3> most = MeasureIdling();
+  for (const auto& [duty, who] :
+       {std::pair(kLeads, "idle, the leader"), std::pair(kVotes, "idle, the busiest other voter"),
+        std::pair(kNeither, "idle, the busiest other member")}) {
+    Print(who, most[duty].kilobytes, "kB/s");
+    Print("", most[duty].frames, "frames/s");
+    Print("", most[duty].wakeups, "wake-ups/s");
+    Print("", most[duty].streams, "streams");
+  }
+  EXPECT_LE(most[kLeads].frames, 250 + 11 * GetParam());
+  EXPECT_LE(most[kLeads].kilobytes, 750 + 1.5 * GetParam());
+  EXPECT_LE(most[kVotes].frames, 150);
+  EXPECT_LE(most[kVotes].streams, 32);
+  EXPECT_LE(most[kNeither].kilobytes, 10);
+  EXPECT_LE(most[kNeither].frames, 40);
+  EXPECT_LE(most[kNeither].wakeups, 25);
+  EXPECT_LE(most[kNeither].streams, 20);
 }
 
 TEST_P(ControlScale, AChangeOfTheMapIsSoonEverywhere) {

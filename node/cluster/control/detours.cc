@@ -19,11 +19,13 @@ Detours::Peer* Detours::Find(const slots::NodeId& node) {
   return const_cast<Peer*>(std::as_const(*this).Find(node));
 }
 
-void Detours::OnMembers(absl::Time now, const slots::NodeId& self, const gossip::Members& members) {
+void Detours::OnMembers(absl::Time now, const slots::NodeId& self, const gossip::Members& members,
+                        const gossip::Topology& topology) {
+  topology_ = topology;
   std::vector<Peer> peers;
   const gossip::Member* const own = members.Find(self);
   for (const gossip::Member& member : members.all()) {
-    if (own == nullptr || member.id == self || !gossip::AreDirect(*own, member)) continue;
+    if (own == nullptr || member.id == self || !topology.AreDirect(*own, member)) continue;
     const Peer* const known = Find(member.id);
     peers.push_back(known != nullptr ? *known : Peer{.heard = now});
     peers.back().member = member;
@@ -53,9 +55,11 @@ std::vector<slots::NodeId> Detours::Step(absl::Time now, const PeerReports& repo
   if (now < next_step_) return {};
   next_step_ = now + node_timeout_ / 10;
   std::vector<slots::NodeId> changed = std::exchange(dropped_, {});
+  int dials_left = kDialsPerStepMax;
   for (Peer& peer : peers_) {
-    const slots::NodeId via =
-        NeedsDetour(now, peer, reports) ? ChooseVia(now, peer) : slots::NodeId();
+    const slots::NodeId via = NeedsDetour(now, peer, reports)
+                                  ? ChooseVia(now, peer, reports, &dials_left)
+                                  : slots::NodeId();
     if (via.is_zero() != peer.via.is_zero()) changed.push_back(peer.member.id);
     peer.via = via;
     peer.came_via = {};
@@ -70,23 +74,31 @@ bool Detours::NeedsDetour(absl::Time now, const Peer& peer, const PeerReports& r
   return member.has_value() && member->state != gossip::State::kDead;
 }
 
-bool Detours::CanCarry(absl::Time now, const Peer& via, const Peer& target) const {
-  return &via != &target && via.protocol >= DetourFrame::kSince && IsRecent(now, via.heard) &&
-         !IsRecent(now, via.asked) && gossip::AreDirect(via.member, target.member);
+bool Detours::CanCarry(absl::Time now, const gossip::MemberView& via, const Peer& target) const {
+  const Peer* const peer = Find(via.member->id);
+  if (peer == nullptr) return topology_.star && via.linked && via.state == gossip::State::kAlive;
+  return peer != &target && peer->protocol >= DetourFrame::kSince && IsRecent(now, peer->heard) &&
+         !IsRecent(now, peer->asked) &&
+         (topology_.star || topology_.AreDirect(peer->member, target.member));
 }
 
 // The member through which the target has just reached this node is known to work. Without one,
-// each step tries another.
-slots::NodeId Detours::ChooseVia(absl::Time now, const Peer& target) {
-  const Peer* const proven = Find(target.came_via);
-  if (proven != nullptr && CanCarry(now, *proven, target)) return proven->member.id;
-  slots::NodeId chosen;
-  size_t carriers = 0;
-  for (const Peer& via : peers_) {
+// each step tries another, and prefers those that have a stream to the target.
+slots::NodeId Detours::ChooseVia(absl::Time now, const Peer& target, const PeerReports& reports,
+                                 int* dials_left) {
+  const std::optional<gossip::MemberView> proven = reports.Find(target.came_via);
+  if (proven.has_value() && CanCarry(now, *proven, target)) return target.came_via;
+  std::vector<slots::NodeId> carriers;
+  std::vector<slots::NodeId> dialers;
+  for (uint32_t i = 0; i < reports.size(); ++i) {
+    const gossip::MemberView via = reports.At(i);
     if (!CanCarry(now, via, target)) continue;
-    if (absl::Uniform<size_t>(random_, 0, ++carriers) == 0) chosen = via.member.id;
+    (topology_.AreDirect(*via.member, target.member) ? carriers : dialers)
+        .push_back(via.member->id);
   }
-  return chosen;
+  if (carriers.empty() && (*dials_left)-- > 0) carriers = std::move(dialers);
+  if (carriers.empty()) return {};
+  return carriers[absl::Uniform<size_t>(random_, 0, carriers.size())];
 }
 
 std::optional<Detours::Route> Detours::RouteTo(absl::Time now, const slots::NodeId& node) const {
@@ -102,7 +114,8 @@ bool Detours::IsSilent(absl::Time now, const slots::NodeId& node) const {
 
 bool Detours::CanForwardTo(absl::Time now, const slots::NodeId& node) const {
   const Peer* const peer = Find(node);
-  return peer != nullptr && peer->protocol >= DetourFrame::kSince && IsRecent(now, peer->heard);
+  if (peer == nullptr) return topology_.star;
+  return peer->protocol >= DetourFrame::kSince && IsRecent(now, peer->heard);
 }
 
 }  // namespace slotmesh::node

@@ -1,11 +1,13 @@
 // Finds a way through a third member while the link to a peer is broken (SAFETY 38).
 //
-// The peers are the members with which gossip exchanges beats (gossip::AreDirect), so each of them
+// The peers are the members with which gossip exchanges beats (gossip::Topology), so each of them
 // is heard every T/10. This node takes a detour to a peer that has missed three beats and is not
 // dead, or that says it does not hear this node. It keeps sending directly too, which shows when
-// the link works again. A frame takes at most one detour.
+// the link works again. A frame takes at most one detour. In a star, the third member need not
+// be a peer of either end, and may have to open a stream first.
 //
-// Thread-compatible. No I/O and no clock. A step walks the peers, at most once in T/10.
+// Thread-compatible. No I/O and no clock. A step walks the peers, at most once in T/10, and the
+// members for each peer that needs a detour.
 #ifndef SLOTMESH_NODE_CLUSTER_CONTROL_DETOURS_H_
 #define SLOTMESH_NODE_CLUSTER_CONTROL_DETOURS_H_
 
@@ -17,6 +19,7 @@
 #include "absl/time/time.h"
 #include "gossip/bus/frame.h"
 #include "gossip/members.h"
+#include "gossip/topology.h"
 #include "node/cluster/control/control_facts.h"
 #include "node/cluster/control/detour_frame.h"
 #include "slots/ids.h"
@@ -25,6 +28,9 @@ namespace slotmesh::node {
 
 class Detours {
  public:
+  // Bounds the streams that one step makes others open, because silence may stem from overload.
+  static constexpr int kDialsPerStepMax = 4;
+
   struct Route {
     slots::NodeId via;
     bool hears_target = false;
@@ -34,8 +40,9 @@ class Detours {
   Detours(absl::Duration node_timeout, absl::BitGenRef random)
       : node_timeout_(node_timeout), random_(random) {}
 
-  // Call with the members of each new map.
-  void OnMembers(absl::Time now, const slots::NodeId& self, const gossip::Members& members);
+  // Call when the members or the topology have changed.
+  void OnMembers(absl::Time now, const slots::NodeId& self, const gossip::Members& members,
+                 const gossip::Topology& topology);
   // A frame has arrived on the sender's own stream.
   void OnDirect(absl::Time now, const bus::Sender& sender);
   // A frame for this node has arrived through `via`.
@@ -47,7 +54,7 @@ class Detours {
   std::optional<Route> RouteTo(absl::Time now, const slots::NodeId& node) const;
   // True if `node` is a peer whose own stream has delivered nothing for three beats.
   bool IsSilent(absl::Time now, const slots::NodeId& node) const;
-  // True if `node` is a peer that is heard directly and knows detours.
+  // True if `node` is a peer that is heard directly and knows detours, or is no peer in a star.
   bool CanForwardTo(absl::Time now, const slots::NodeId& node) const;
 
  private:
@@ -64,11 +71,13 @@ class Detours {
   const Peer* Find(const slots::NodeId& node) const;
   bool IsRecent(absl::Time now, absl::Time then) const { return now - then < 0.3 * node_timeout_; }
   bool NeedsDetour(absl::Time now, const Peer& peer, const PeerReports& reports) const;
-  bool CanCarry(absl::Time now, const Peer& via, const Peer& target) const;
-  slots::NodeId ChooseVia(absl::Time now, const Peer& target);
+  bool CanCarry(absl::Time now, const gossip::MemberView& via, const Peer& target) const;
+  slots::NodeId ChooseVia(absl::Time now, const Peer& target, const PeerReports& reports,
+                          int* dials_left);
 
   const absl::Duration node_timeout_;
   absl::BitGenRef random_;
+  gossip::Topology topology_;
   std::vector<Peer> peers_;             // Sorted by id.
   std::vector<slots::NodeId> dropped_;  // Former peers that had a route at the last step.
   absl::Time next_step_ = absl::InfinitePast();

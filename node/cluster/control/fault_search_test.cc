@@ -39,6 +39,10 @@ TEST(FaultSearchTest, NoFaultOrPairOfFaultsStopsTheClusterOrLosesAWrite) {
   ExpectNothingFound({}, sim::Seeds::FromEnvironment(kSearchSeeds));
 }
 
+TEST(FaultSearchTest, Safety47AStarSurvivesTheSameFaults) {
+  ExpectNothingFound({.shards = 10}, sim::Seeds::FromEnvironment(kSeedsOfOneFault));
+}
+
 TEST(FaultSearchTest, Safety37NoMinorityOfThePrimariesStopsTheCluster) {
   for (int shards = 3; shards <= 15; ++shards) {
     ExpectNothingFound({.shards = shards, .faults = {SearchedFault::kPrimaries}}, {.count = 1});

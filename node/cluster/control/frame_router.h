@@ -52,9 +52,9 @@ class FrameRouter {
   void OnLink(absl::Time now, const LinkChanged& input);
   // The node has taken a new id, so the driver has closed all streams.
   void OnNewIdentity() { linked_since_.clear(); }
-  // Call with the members of each new map.
-  void OnMembers(const Own& own, const gossip::Members& members) {
-    detours_.OnMembers(own.now, own.self, members);
+  // Call when the members or the topology have changed.
+  void OnMembers(const Own& own, const gossip::Members& members, const gossip::Topology& topology) {
+    detours_.OnMembers(own.now, own.self, members, topology);
   }
   // Chooses the detours. Returns the nodes without a stream that have gained or lost one.
   std::vector<slots::NodeId> Step(absl::Time now, const PeerReports& reports);

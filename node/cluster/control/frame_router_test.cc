@@ -27,7 +27,7 @@ class FrameRouterTest : public testing::Test {
       members.push_back({.id = NodeOf(number), .voter = true});
       peers_.Hear(own_.now, {.node = NodeOf(number)});
     }
-    router_.OnMembers(own_, *gossip::Members::Make(members));
+    router_.OnMembers(own_, *gossip::Members::Make(members), {});
   }
 
   FrameCame FrameOf(int node, bus::FrameKind kind, std::string payload) const {

@@ -19,9 +19,10 @@ slots::SlotSet TakenFrom(const slots::ShardId& shard, const ledger::Change& chan
 
 // The last time at which this node knows that the ledger could commit. The leader uses its last
 // round with a majority. A voter trusts the leader that it hears, because a leader without a
-// majority steps down. Any other node uses the time at which it last heard a majority of the
-// voters.
-absl::Time MajoritySeen(const ControlFacts& facts, const LeaseInput& input) {
+// majority steps down. So does any other node. Without a leader, that node uses the time at which
+// it last heard a majority of the voters.
+absl::Time MajoritySeen(const ControlFacts& facts, const LeaseInput& input,
+                        absl::Duration node_timeout) {
   if (facts.leadership.leader == facts.self) return input.majority_round;
   // A voter that was replaced while it was down learns this only from the view.
   const std::vector<slots::NodeId>& voters = facts.view.voters;
@@ -29,6 +30,7 @@ absl::Time MajoritySeen(const ControlFacts& facts, const LeaseInput& input) {
     return facts.leadership.leader.is_zero() ? absl::InfinitePast() : facts.now;
   }
   if (voters.empty()) return absl::InfinitePast();
+  if (facts.now - input.leader_heard < node_timeout / 4) return input.leader_heard;
   std::vector<absl::Time> heard;
   heard.reserve(voters.size());
   for (const slots::NodeId& voter : voters) heard.push_back(facts.peers.LastHeard(voter));
@@ -103,7 +105,7 @@ bool LeaseMachine::LostSlots(const slots::NodeId& self, const LeaseInput& input)
 
 // Returns true if has_majority_ changes.
 bool LeaseMachine::UpdateMajority(const ControlFacts& facts, const LeaseInput& input) {
-  majority_seen_ = std::max(majority_seen_, MajoritySeen(facts, input));
+  majority_seen_ = std::max(majority_seen_, MajoritySeen(facts, input, node_timeout_));
   const bool has = facts.now < majority_seen_ + node_timeout_;
   return std::exchange(has_majority_, has) != has;
 }

@@ -46,8 +46,9 @@ struct LeaseInput {
   bool is_voter = false;                             // This node's replica of the log has a vote.
   // When a majority last answered this node. Used only while this node leads the ledger.
   absl::Time majority_round = absl::InfinitePast();
-  ledger::ConfigDigest config;  // Of the users and settings in the next picture.
-  bool config_behind = false;   // The view has decided later ones.
+  absl::Time leader_heard = absl::InfinitePast();  // See gossip::View::LeaderHeard.
+  ledger::ConfigDigest config;                     // Of the users and settings in the next picture.
+  bool config_behind = false;                      // The view has decided later ones.
 };
 
 class LeaseMachine {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "slots/cluster_size.h"
 #include "slots/host_port.h"
 #include "slots/strings.h"
 
@@ -67,20 +68,25 @@ std::set<slots::NodeId> MemberSearch::Wanted(const ControlFacts& facts) const {
     for (const KnownPeer& peer : peers_.all()) wanted.insert(peer.node);
     return wanted;
   }
-  // Only a voter hears every live member.
+  // A voter that has never heard a direct peer misses it too.
   const bool voter = IsVoter(facts);
   for (uint32_t i = 0; i < facts.peers.size(); ++i) {
     const gossip::MemberView member = facts.peers.At(i);
-    const bool missing = member.state == gossip::State::kDead || (voter && member.incarnation == 0);
+    const bool missing =
+        member.state == gossip::State::kDead || (voter && member.direct && member.incarnation == 0);
     if (missing && member.member->id != facts.self) wanted.insert(member.member->id);
   }
   return wanted;
 }
 
+uint64_t MemberSearch::Slowdown() const {
+  return std::clamp<uint64_t>(peers_.all().size() / slots::kSmallClusterMax, 1, kSlowdownMax);
+}
+
 // Members that do not vote search too, because they may be the only ones that have seeds.
 bool MemberSearch::IsDue(const ControlFacts& facts) const {
-  if (!facts.has_majority) return true;
-  uint64_t rounds = kRoundsPerSearchWithMajority;
+  if (!facts.has_majority) return (first_turn_ + round_) % Slowdown() == 0;
+  uint64_t rounds = kRoundsPerSearchWithMajority * Slowdown();
   if (!IsVoter(facts)) rounds = std::max(rounds, peers_.all().size() / kSearchingNonVoters);
   return (first_turn_ + round_) % rounds == 0;
 }

@@ -8,8 +8,9 @@
 // An address is only a hint. It becomes a member's address when that member answers there with its
 // node id and with this node's log id. The machine never starts a join (SAFETY 28).
 //
-// A node without a majority searches in every round. A node with a majority searches less often,
-// and only while a member is missing. A healthy cluster and a node alone send nothing.
+// In a small cluster, a node without a majority searches in every round. A node with a majority
+// searches less often, and only while a member is missing. A healthy cluster and a node alone send
+// nothing.
 //
 // Thread-compatible. No I/O and no clock.
 #ifndef SLOTMESH_NODE_CLUSTER_CONTROL_MEMBER_SEARCH_H_
@@ -39,6 +40,7 @@ class MemberSearch {
   static constexpr uint64_t kRoundsPerSearchWithMajority = 5;
   // In a large cluster the members that do not vote wait longer. About this many search in a round.
   static constexpr uint64_t kSearchingNonVoters = 4;
+  static constexpr uint64_t kSlowdownMax = 10;
   // A round takes this many entries from each source. The next round continues after them.
   static constexpr size_t kPerSourceMax = 8;
   static constexpr size_t kLookupsOpenMax = 3 * kPerSourceMax;
@@ -59,6 +61,9 @@ class MemberSearch {
 
   void Step(const ControlFacts& facts, ControlOutput* out);
   absl::Time NextDeadline() const { return round_at_; }
+  // The factor by which a large cluster searches less often. Each probe opens a connection, so all
+  // members' searches would keep an overloaded cluster from regaining its majority.
+  uint64_t Slowdown() const;
 
   void OnResolved(const Resolved& resolved, ControlOutput* out);
   // Ignores answers to other requests. Returns the address of the answerer if this node may have

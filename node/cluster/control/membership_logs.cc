@@ -200,17 +200,18 @@ MembershipOrders MembershipMachine::OnRolledBack(ControlOutput* out) {
   return {.save_record = true, .log = MembershipOrders::Log::kRefetch};
 }
 
-// A voter hears every live member, so it sends its address to members that it has never heard. A
-// node without a majority asks a random peer which log that peer follows.
+// A voter sends its address to the direct peers that it has never heard. A node without a majority
+// asks a random peer which log that peer follows.
 void MembershipMachine::StepSearch(const ControlFacts& facts, ControlOutput* out) {
   search_.Step(facts, out);
   if (facts.now < search_at_) return;
-  search_at_ = facts.now + kSearchInterval * absl::Uniform<double>(random_, 0.8, 1.2);
+  search_at_ =
+      facts.now + kSearchInterval * search_.Slowdown() * absl::Uniform<double>(random_, 0.8, 1.2);
   std::vector<const slots::NodeInfo*> unheard;
   const slots::NodeInfo* own = facts.map.FindNode(record_.id);
   for (uint32_t i = 0; own != nullptr && own->voter && i < facts.peers.size(); ++i) {
     const gossip::MemberView member = facts.peers.At(i);
-    if (member.member->id == record_.id || member.incarnation != 0) continue;
+    if (member.member->id == record_.id || !member.direct || member.incarnation != 0) continue;
     const slots::NodeInfo* node = facts.map.FindNode(member.member->id);
     if (node != nullptr) unheard.push_back(node);
   }

@@ -173,7 +173,7 @@ std::optional<ledger::VoterHealth> MembershipMachine::StepVoters(const ControlFa
     if (member.incarnation != 0 && member.state == gossip::State::kAlive) {
       health.alive.push_back(member.member->id);
     }
-    // A voter hears every live member. It assumes the oldest protocol for a member it never heard.
+    // The leader hears every live member. It assumes the oldest protocol for one it never heard.
     const uint32_t speaks = member.heard == nullptr ? 1 : member.heard->beat.protocol;
     health.protocol = std::min(health.protocol, speaks);
     if (member.heard == nullptr && member.state != gossip::State::kDead)

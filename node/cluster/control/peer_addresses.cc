@@ -4,13 +4,15 @@
 #include <utility>
 
 #include "absl/container/flat_hash_map.h"
+#include "slots/cluster_size.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
 
 void PeerAddresses::Add(const std::vector<KnownPeer>& peers, ControlOutput* out) {
   for (const KnownPeer& peer : peers) {
-    out->peers.push_back({peer.node, peer.address, true});
+    const bool keep = !slots::IsLargeCluster(peers.size()) || &peer == &peers.front();
+    out->peers.push_back({peer.node, peer.address, keep});
     std::erase_if(peers_, [&](const KnownPeer& known) { return known.node == peer.node; });
     peers_.push_back(peer);
   }

@@ -17,7 +17,7 @@ namespace slotmesh::node {
 
 class PeerAddresses {
  public:
-  // Adds or replaces these peers and requests streams to them.
+  // Adds or replaces these peers. Requests streams to all, or in a large cluster to the first.
   void Add(const std::vector<KnownPeer>& peers, ControlOutput* out);
   void Clear(ControlOutput* out);
   // Replaces the peers with the members of the map. A map without members changes nothing.

@@ -4,6 +4,8 @@
 #include <utility>
 #include <vector>
 
+#include "slots/cluster_size.h"
+
 namespace slotmesh::node {
 namespace {
 
@@ -33,9 +35,15 @@ void PicturePublisher::MarkUrgent() {
   published_at_ = absl::InfinitePast();
 }
 
-absl::Time PicturePublisher::NextDeadline() const {
+absl::Time PicturePublisher::DueAt() const {
   if (changed_) return published_at_ + kInterval;
-  return heard_ ? published_at_ + kRoutineInterval : absl::InfiniteFuture();
+  if (!heard_) return absl::InfiniteFuture();
+  const auto members = static_cast<int64_t>(map_ == nullptr ? 0 : map_->data().nodes.size());
+  return published_at_ + std::clamp(members * kRoutinePausePerMember, kInterval, kRoutinePauseMax);
+}
+
+absl::Time PicturePublisher::NextDeadline() const {
+  return changed_ ? DueAt() : DueAt() + (kRoutineInterval - kInterval);
 }
 
 void PicturePublisher::Publish(const Sources& sources, ClusterPicture picture, ControlOutput* out) {
@@ -61,6 +69,7 @@ void PicturePublisher::Publish(const Sources& sources, ClusterPicture picture, C
 
 void PicturePublisher::AddPeers(const Sources& sources, ClusterPicture* picture) const {
   const ControlFacts& facts = sources.facts;
+  picture->peers.reserve(facts.peers.size());
   for (uint32_t i = 0; i < facts.peers.size(); ++i) {
     const gossip::MemberView member = facts.peers.At(i);
     if (member.member->id == facts.self) continue;
@@ -73,10 +82,12 @@ void PicturePublisher::AddPeers(const Sources& sources, ClusterPicture* picture)
       peer.report = member.heard->beat.report;
     }
     const absl::Time heard = facts.peers.LastHeard(peer.node);
-    SetContact(sources, heard, &peer);
+    SetContact(sources, member.heard == nullptr ? heard : std::max(heard, member.heard->forwarded),
+               &peer);
+    peer.on_demand = !member.direct && slots::IsLargeCluster(facts.peers.size());
     // An isolated node declares nobody dead, but its picture shows which members it misses.
-    const bool missed = facts.peers.isolated() && heard != absl::InfinitePast() &&
-                        facts.now - heard >= node_timeout_;
+    const bool missed = facts.peers.isolated() && !peer.on_demand &&
+                        heard != absl::InfinitePast() && facts.now - heard >= node_timeout_;
     if (missed && peer.state == gossip::State::kAlive) peer.state = gossip::State::kSuspect;
     peer.replication_offset = sources.failover.OffsetOf(facts, member).value_or(0);
     peer.held_keys = sources.failover.HeldKeysOf(facts, member);

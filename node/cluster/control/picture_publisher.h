@@ -26,8 +26,11 @@ class PicturePublisher {
  public:
   // The shortest time between two pictures, unless a change is urgent.
   static constexpr absl::Duration kInterval = absl::Milliseconds(200);
-  // The longest time between two pictures, if only gossip has arrived since the first.
+  // The longest time between two pictures of a small cluster, if only gossip has arrived.
   static constexpr absl::Duration kRoutineInterval = absl::Milliseconds(500);
+  // In a large cluster such pictures cost more, so they are rarer.
+  static constexpr absl::Duration kRoutinePausePerMember = absl::Milliseconds(9);
+  static constexpr absl::Duration kRoutinePauseMax = absl::Seconds(2);
 
   struct Sources {
     ControlFacts facts;
@@ -52,7 +55,7 @@ class PicturePublisher {
   // Makes the next picture due at once.
   void MarkUrgent();
   bool changed() const { return changed_ || heard_; }
-  bool IsDue(absl::Time now) const { return changed() && now >= published_at_ + kInterval; }
+  bool IsDue(absl::Time now) const { return now >= DueAt(); }
   // When the node needs a step to publish the next picture. InfiniteFuture if nothing has changed.
   absl::Time NextDeadline() const;
 
@@ -61,6 +64,7 @@ class PicturePublisher {
   void Publish(const Sources& sources, ClusterPicture picture, ControlOutput* out);
 
  private:
+  absl::Time DueAt() const;
   void AddPeers(const Sources& sources, ClusterPicture* picture) const;
   // The engine displays `map`, but does not serve by it.
   void ShowOnly(std::shared_ptr<const slots::SlotMap> map, ClusterPicture* picture) const;

@@ -33,7 +33,7 @@ bool Replaces(const AgreedSecret& offered, const AgreedSecret& own) {
 }
 
 bool IsAbsent(const SecretAgreement::Own& own, const slots::NodeId& node) {
-  return std::find(own.absent.begin(), own.absent.end(), node) != own.absent.end();
+  return std::ranges::count(own.absent(), node) > 0;
 }
 
 bool IsUsable(const AgreedSecret& secret) {
@@ -129,7 +129,7 @@ absl::Status SecretAgreement::Lead(const Own& own, absl::Time now, uint64_t* nex
   const bool busy = own.joining || !own.view->moves.empty() || own.view->seal.has_value();
   if (secret_.required || busy || !AllConfirmed(own, now)) return absl::OkStatus();
   if (secret_.pinned) return MajorityConfirmed(own) ? Require(own, out) : absl::OkStatus();
-  if (own.absent.empty()) return Require(own, out);
+  if (own.absent().empty()) return Require(own, out);
   // Only the ledger's leader has heard the version of every live member.
   return own.leads ? Take({.secret = secret_.secret, .pinned = true}) : absl::OkStatus();
 }

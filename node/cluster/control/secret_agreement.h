@@ -85,7 +85,9 @@ class SecretAgreement {
     bool cut_off = false;  // It reaches no majority of the voters.
     // The members that gossip has declared dead. Empty if any member is known to lack
     // kAskPinSecret.
-    std::vector<slots::NodeId> absent = {};
+    std::function<std::vector<slots::NodeId>()> absent = [] {
+      return std::vector<slots::NodeId>();
+    };
     std::span<const KnownPeer> peers = {};     // Known even while a restarted node has no view.
     std::span<const std::string> proofs = {};  // Of the passwords that this node knows.
   };

@@ -84,6 +84,7 @@ class SecretAgreementTest : public testing::Test {
     peers_[host].clear();
     view.map.version = {LogOf(cluster), 1, sequence_};
     SecretAgreement::Own own{.self = IdOfHost(host), .log = LogOf(cluster), .view = &view};
+    std::vector<slots::NodeId> absent;
     for (size_t i = 0; i < hosts_.size(); ++i) {
       if (hosts_[i].cluster != cluster) continue;
       view.members.push_back({IdOfHost(i), boots_[i]});
@@ -93,8 +94,9 @@ class SecretAgreementTest : public testing::Test {
       if (!detects_failures_) continue;
       view.voters.push_back(IdOfHost(i));
       peers_[host].push_back({IdOfHost(i), BusAddress(InfoOf(i))});
-      if (!hosts_[i].up) own.absent.push_back(IdOfHost(i));
+      if (!hosts_[i].up) absent.push_back(IdOfHost(i));
     }
+    own.absent = [absent] { return absent; };
     own.peers = peers_[host];
     own.leads = hosts_[host].leads;
     own.bare = hosts_[host].bare && view.members.size() == 1;

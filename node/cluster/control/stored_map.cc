@@ -3,12 +3,14 @@
 #include <algorithm>
 #include <utility>
 
+#include "slots/cluster_size.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {
 
 constexpr int kPingsPerNodeTimeout = 3;
+constexpr size_t kLinksPerPing = 2;
 
 std::string MissingLedgerAdvice(bool has_map) {
   return StrCat(
@@ -83,10 +85,19 @@ bool StoredMap::IsObsolete(const slots::MapVersion& version) const {
   return committed_ != nullptr && slots::IsNewer(committed_->map.version, version);
 }
 
+size_t StoredMap::LinksWanted() const {
+  const size_t members = map_ == nullptr ? 0 : map_->data().nodes.size();
+  if (!slots::IsLargeCluster(members)) return members;
+  return std::min(members, kLinksPerPing * (1 + stranded_pings_));
+}
+
 std::vector<slots::NodeId> StoredMap::WidenLinks(std::vector<slots::NodeId> gossip_links) {
-  links_widened_ = map_ != nullptr;
-  if (!links_widened_) return gossip_links;
-  for (const slots::NodeInfo& node : map_->data().nodes) gossip_links.push_back(node.id);
+  links_added_ = LinksWanted();
+  if (links_added_ == 0) return gossip_links;
+  const std::vector<slots::NodeInfo>& nodes = map_->data().nodes;
+  const auto own = static_cast<size_t>(map_->FindNode(process_.node) - nodes.data());
+  for (size_t i = 1; i <= links_added_; ++i)
+    gossip_links.push_back(nodes[(own + i) % nodes.size()].id);
   std::sort(gossip_links.begin(), gossip_links.end());
   return gossip_links;
 }
@@ -94,6 +105,7 @@ std::vector<slots::NodeId> StoredMap::WidenLinks(std::vector<slots::NodeId> goss
 bool StoredMap::Step(absl::Time now, ControlOutput* out) {
   if (now < NextDeadline()) return false;
   ping_at_ = now + node_timeout_ / kPingsPerNodeTimeout;
+  if (IsStranded(now)) ++stranded_pings_;
   if (IsStranded(now) && !std::exchange(wait_logged_, true)) {
     out->warnings.push_back(StrCat(
         "This node has not reached a majority of the voters since it started, and serves nothing. "

@@ -73,13 +73,15 @@ class StoredMap {
     return LastHeard(node) > now - node_timeout_;
   }
 
-  // Returns `gossip_links`, and all members of map() while it is set. Gossip chooses its links from
-  // the ledger's view, which is empty or old while the node waits.
+  // Returns `gossip_links`, and members of map() while it is set. Gossip chooses its links from the
+  // ledger's view, which is empty or old while the node waits. A small cluster gets all members. In
+  // a large one their number grows once the node is stranded, because all may be starting at once.
   std::vector<slots::NodeId> WidenLinks(std::vector<slots::NodeId> gossip_links);
-  // True if map() was set or cleared after the last WidenLinks.
-  bool links_are_stale() const { return links_widened_ != (map_ != nullptr); }
+  // True if WidenLinks would add other members than at its last call.
+  bool links_are_stale() const { return links_added_ != LinksWanted(); }
 
  private:
+  size_t LinksWanted() const;
   void Display(const std::shared_ptr<const ledger::View>& view);
 
   const ledger::NodeBoot process_;
@@ -93,7 +95,8 @@ class StoredMap {
   std::map<slots::NodeId, absl::Time> heard_;  // Members of map_ only.
   absl::Time ping_at_;
   bool wait_logged_ = false;
-  bool links_widened_ = false;
+  size_t stranded_pings_ = 0;
+  size_t links_added_ = 0;
 };
 
 }  // namespace slotmesh::node

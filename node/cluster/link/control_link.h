@@ -43,6 +43,8 @@ struct PeerHealth {
   std::optional<uint64_t> held_keys = std::nullopt;  // See gossip::Beat. Of the current process.
   uint32_t protocol = 0;    // The newest that the member speaks. 0 if it was never heard.
   std::string report = {};  // From its latest gossip::Beat.
+  // In a large cluster, this node opens a stream to the member only to send something.
+  bool on_demand = false;
 };
 
 // One immutable picture of the cluster, published whole whenever something in it changes.

@@ -10,6 +10,8 @@ namespace {
 
 constexpr absl::Duration kReconnectInterval = absl::Milliseconds(200);
 constexpr absl::Duration kStoreDelay = absl::Milliseconds(100);
+// As long as the bus keeps a stream that nobody wants or uses.
+constexpr absl::Duration kIdleStreamLasts = absl::Seconds(60);
 
 }  // namespace
 
@@ -297,6 +299,8 @@ void ControlSim::Step(int host, const ControlInput& input) {
   if (processes_[host] == nullptr) return;
   ControlOutput out;
   Process& process = *processes_[host];
+  if (scheduler_.now() - std::exchange(process.stepped, scheduler_.now()) > absl::Microseconds(100))
+    ++process.wakeups;
   const absl::Status status = process.node->Step(hosts_.LocalNow(host), input, &out);
   if (absl::IsResourceExhausted(status) && process.node->founding()) return DieOfDisk(host);
   if (!status.ok()) return Finding(host, status.ToString());
@@ -319,6 +323,11 @@ void ControlSim::Perform(int host, ControlOutput out) {
                    : peer != process.peers.end()  ? HostAt(peer->second.address)
                                                   : -1;
     if (to < 0 || to == host) continue;
+    if (peer != process.peers.end()) {
+      const bool dialing = scheduler_.now() - peer->second.used < kReconnectInterval;
+      peer->second.used = scheduler_.now();
+      if (!dialing && !peer->second.keep) Dial(host, send.to);
+    }
     const bus::Sender sender{process.id, process.boot, process.log,
                              std::min(ProtocolOf(host), ProtocolOf(to))};
     Transmit(host, to, FrameMessage{sender, send.to, std::move(send.frame)});
@@ -365,7 +374,9 @@ void ControlSim::PerformPeers(int host, ControlOutput& out) {
   }
   if (out.log.has_value()) process.log = *out.log;
   for (ControlOutput::Peer& peer : out.peers) {
-    process.peers[peer.node] = {std::move(peer.address), peer.keep};
+    Peer& known = process.peers[peer.node];
+    known.address = std::move(peer.address);
+    if (!std::exchange(known.keep, peer.keep) && peer.keep) Dial(host, peer.node);
   }
   for (const slots::NodeId& node : out.removed) {
     process.peers.erase(node);
@@ -378,6 +389,7 @@ void ControlSim::PerformPeers(int host, ControlOutput& out) {
 
 void ControlSim::PerformAsk(int host, const ControlOutput::Ask& ask) {
   processes_[host]->asks[ask.ask] = true;
+  ++processes_[host]->dials;
   const auto fail = [this, host, id = ask.ask](absl::Status status) {
     if (processes_[host]->asks.erase(id) > 0) Step(host, Answered{id, std::move(status)});
   };
@@ -418,16 +430,26 @@ void ControlSim::Connect(int host) {
   Process& process = *processes_[host];
   std::vector<slots::NodeId> broken;
   for (const auto& [peer, other] : process.linked) {
-    if (links_.IsCut(host, other) && random_.Percent(20)) broken.push_back(peer);
+    const auto known = process.peers.find(peer);
+    const bool idle =
+        known != process.peers.end() && !known->second.keep &&
+        scheduler_.now() - std::max(known->second.used, process.heard[other]) > kIdleStreamLasts;
+    if (idle) Transmit(host, other, ResetMessage{process.id});
+    if (idle || (links_.IsCut(host, other) && random_.Percent(20))) broken.push_back(peer);
   }
   for (const slots::NodeId& peer : broken) Unlink(host, peer);
-  for (const auto& [peer, known] : processes_[host]->peers) {
-    const int other = HostAt(known.address);
-    if (!known.keep || other < 0 || process.linked.contains(peer)) continue;
-    Transmit(host, other, ConnectMessage{process.id, peer});
+  for (const auto& [peer, known] : process.peers) {
+    if (known.keep) Dial(host, peer);
   }
   hosts_.After(host, kReconnectInterval * (0.75 + random_.Fraction() / 2),
                [this, host] { Connect(host); });
+}
+
+void ControlSim::Dial(int host, const slots::NodeId& peer) {
+  Process& process = *processes_[host];
+  if (process.linked.contains(peer)) return;
+  ++process.dials;
+  Transmit(host, HostAt(process.peers[peer].address), ConnectMessage{process.id, peer});
 }
 
 void ControlSim::Unlink(int host, const slots::NodeId& peer) {
@@ -514,7 +536,7 @@ void ControlSim::Heal() {
   links_.HealAll();
   links_.SetFaults({});
   for (int host = 0; host < size(); ++host) {
-    hosts_.Resume(host);
+    hosts_.Starve(host, absl::ZeroDuration());
     hosts_.Start(host);
   }
 }

@@ -87,6 +87,12 @@ class ControlSim {
   }
   const sim::Traffic& traffic(int host) const { return network_->traffic(host); }
   void ResetTraffic() { network_->ResetTraffic(); }
+  // These three concern the host's present process. REQUIRES: it is up.
+  size_t streams(int host) const { return processes_[host]->linked.size(); }
+  // Streams and questions for which it has opened a connection.
+  uint64_t dials(int host) const { return processes_[host]->dials; }
+  // Steps that come more than a tenth of a millisecond after the one before.
+  uint64_t wakeups(int host) const { return processes_[host]->wakeups; }
 
   // Commands of the engine's. Each does nothing while the host is not running.
   void Meet(int host, const std::string& address);
@@ -203,6 +209,7 @@ class ControlSim {
   struct Peer {
     std::string address;
     bool keep = false;
+    absl::Time used = absl::InfinitePast();  // By the last frame to it.
   };
   // What dies with the process.
   struct Process {
@@ -229,6 +236,9 @@ class ControlSim {
     std::map<uint64_t, Done> proposals;
     uint64_t next_proposal = 0;
     uint64_t pictures = 0;
+    uint64_t dials = 0;
+    uint64_t wakeups = 0;
+    absl::Time stepped = absl::InfinitePast();
     std::shared_ptr<const ledger::View> unstored;  // Waits for StoreView.
     sim::EventId tick;
   };
@@ -267,6 +277,7 @@ class ControlSim {
   void StoreView(int host, std::shared_ptr<const ledger::View> view);
   void ScheduleTick(int host);
   void Connect(int host);
+  void Dial(int host, const slots::NodeId& peer);
   void Unlink(int host, const slots::NodeId& peer);
   void Transmit(int from, int to, Message message);
   void Handle(int from, int to, Message message);

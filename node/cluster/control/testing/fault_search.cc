@@ -202,6 +202,17 @@ class FaultSearch {
     control().Label(Draw(members()), {.human_name = "needs-the-disks"});
   }
 
+  void Starve() {
+    const absl::Duration cycle = kSearchTimeout * (0.05 + 0.2 * random_.Fraction());
+    const bool all = random_.Percent(40);
+    const int one = random_.Percent(50) ? leader_ : Draw(members());
+    Record(StrCat(all ? "each host" : StrCat("host ", one), " starves in cycles of ",
+                  absl::FormatDuration(cycle)));
+    for (int host = 0; host < members(); ++host) {
+      if (all || host == one) control().hosts().Starve(host, cycle);
+    }
+  }
+
   void Inject(SearchedFault fault) {
     switch (fault) {
       case SearchedFault::kLeaderLink:
@@ -227,6 +238,8 @@ class FaultSearch {
       case SearchedFault::kHangingDisk:
       case SearchedFault::kFullDisk:
         return WorsenDisks(fault);
+      case SearchedFault::kStarved:
+        return Starve();
     }
   }
 
@@ -265,6 +278,7 @@ class FaultSearch {
     for (int host = 0; host < members(); ++host) {
       control().SlowDisk(host, absl::ZeroDuration());
       control().FillDisk(host, false);
+      control().hosts().Starve(host, absl::ZeroDuration());
     }
     for (const int host : std::exchange(away_, {})) {
       control().SetEngineSilent(host, false);

@@ -32,7 +32,8 @@ enum class SearchedFault : uint8_t {
   kSlowDisks,    // Each sync of each member takes up to 2 s.
   kHangingDisk,  // The syncs of the leader or of another member never end.
   kFullDisk,     // Its disk takes no more bytes.
-  kLast = kFullDisk,
+  kStarved,      // The leader, another member or all run a tenth of the time.
+  kLast = kStarved,
 };
 
 struct FaultSearchOptions {

@@ -408,7 +408,8 @@ void SyncedSim::LosePlace(int host) {
 
 int SyncedSim::Serving(const slots::ShardId& shard) {
   for (int host = 0; host < control_.size(); ++host) {
-    if (control_.node(host) == nullptr || !control_.hosts().IsRunning(host)) continue;
+    const bool runs = control_.hosts().IsRunning(host) || control_.hosts().IsStarved(host);
+    if (control_.node(host) == nullptr || !runs) continue;
     const Engine& engine = engines_[host];
     if (!shard.is_zero() && engine.in_sync.decided().shard != shard) continue;
     if (engine.primary && !control_.Admitted(host).empty() &&

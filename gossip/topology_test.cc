@@ -1,0 +1,75 @@
+#include "gossip/topology.h"
+
+#include <gtest/gtest.h>
+
+#include <string>
+
+#include "slots/cluster_size.h"
+
+namespace slotmesh::gossip {
+namespace {
+
+class LeaderWatchTest : public testing::Test {
+ protected:
+  static slots::NodeId Node(char name) { return slots::NodeId::FromBytes(std::string(20, name)); }
+  bool Hear(char from, const LeaderNews& news, uint32_t protocol = LeaderWatch::kSince) {
+    return watch_.OnMessage(now_,
+                            {.beat = {.node = Node(from), .protocol = protocol}, .news = news});
+  }
+  Topology OfLarge() const { return watch_.TopologyOf(now_, slots::kSmallClusterMax + 1); }
+
+  const Options options_{.self = Node('s'), .protocol = LeaderWatch::kSince};
+  absl::Time now_ = absl::UnixEpoch();
+  LeaderWatch watch_{options_, now_};
+};
+
+TEST_F(LeaderWatchTest, OnlyALargeClusterHasAHub) {
+  EXPECT_TRUE(Hear('a', {Node('a'), 1}));
+  EXPECT_EQ(OfLarge().hub, Node('a'));
+  EXPECT_FALSE(watch_.TopologyOf(now_, slots::kSmallClusterMax).star);
+}
+
+TEST_F(LeaderWatchTest, ItFollowsHearsayButPassesOnOnlyWhatItHasLatelyHeard) {
+  Hear('b', {Node('a'), 1});
+  EXPECT_EQ(OfLarge().hub, Node('a'));
+  EXPECT_TRUE(watch_.News(now_).leader.is_zero());
+  EXPECT_EQ(watch_.leader_heard(), absl::InfinitePast());
+  Hear('a', {Node('a'), 1});
+  EXPECT_EQ(watch_.News(now_).leader, Node('a'));
+  EXPECT_TRUE(watch_.News(now_ + options_.silence_limit()).leader.is_zero());
+}
+
+TEST_F(LeaderWatchTest, ALowerTermCountsOnlyOnceTheHigherOneIsSilent) {
+  Hear('a', {Node('a'), 7});
+  EXPECT_FALSE(Hear('b', {Node('b'), 6}));
+  now_ += options_.silence_limit();
+  EXPECT_TRUE(Hear('b', {Node('b'), 6}));
+  EXPECT_EQ(OfLarge().hub, Node('b'));
+}
+
+TEST_F(LeaderWatchTest, TheStarOutlastsAnElectionButNotAnOutage) {
+  watch_.OnOwnRole(now_, /*is_leader=*/true, 1);
+  now_ += 9 * options_.node_timeout;
+  EXPECT_EQ(OfLarge().hub, options_.self);
+  watch_.OnOwnRole(now_, /*is_leader=*/false, 2);
+  now_ += options_.node_timeout;
+  EXPECT_EQ(OfLarge(), Topology{.star = true});
+  now_ += options_.node_timeout;
+  EXPECT_FALSE(OfLarge().star);
+}
+
+TEST_F(LeaderWatchTest, TheStarReturnsAfterTheLastOlderMember) {
+  Hear('o', {}, LeaderWatch::kSince - 1);
+  EXPECT_FALSE(OfLarge().star);
+  EXPECT_TRUE(watch_.News(now_).hears_older_member);
+  now_ += 2 * options_.node_timeout;
+  Hear('a', {Node('a'), 1, /*hears_older_member=*/true});
+  EXPECT_FALSE(OfLarge().star);
+  EXPECT_FALSE(watch_.News(now_).hears_older_member);
+  now_ += 2 * options_.node_timeout;
+  Hear('a', {Node('a'), 1});
+  EXPECT_TRUE(OfLarge().star);
+}
+
+}  // namespace
+}  // namespace slotmesh::gossip
