@@ -139,7 +139,7 @@ TEST(OverlayTest, WantsTheShardTheVotersAndSomeOthers) {
         std::binary_search(overlay.wanted().begin(), overlay.wanted().end(), member.id);
     if (member.id == f.self.id) {
       EXPECT_FALSE(wanted);
-    } else if (AreDirect(member, f.self)) {
+    } else if (Topology().AreDirect(member, f.self)) {
       EXPECT_TRUE(wanted);
     }
   }
@@ -176,7 +176,7 @@ TEST(OverlayTest, RotationExchangesOneAndTheDeadAreReplaced) {
   EXPECT_EQ(overlay.wanted().size(), before.size());
   for (const slots::NodeId& node : overlay.wanted()) {
     const Member& member = *f.table.members().Find(node);
-    EXPECT_TRUE(f.table.Find(node)->state != State::kDead || AreDirect(member, f.self));
+    EXPECT_TRUE(f.table.Find(node)->state != State::kDead || Topology().AreDirect(member, f.self));
   }
 }
 

@@ -90,12 +90,14 @@ void Machine::NotePause(absl::Time now) {
 void Machine::RunDue(Output* out) {
   FollowTopology(out);
   if (now_ >= push_at_) PushToAll(out);
-  if (now_ >= beat_at_) RunBeats(out);
+  // Routine probes and rotations wait for a round, so that they wake no thread.
+  const bool beats = now_ >= beat_at_;
+  if (beats) RunBeats(out);
   RunProbes(out);
   RunRelays(out);
-  if (now_ >= probe_at_) ProbeNext(out);
+  if (beats && now_ >= probe_at_) ProbeNext(out);
   if (now_ >= suspicions_at_) RunSuspicions(out);
-  if (now_ >= rotate_at_) {
+  if (beats && now_ >= rotate_at_) {
     rotate_at_ = now_ + options_.rotation_interval * absl::Uniform(random_, 0.5, 1.5);
     overlay_.Rotate(table_, random_);
     overlay_stale_ = true;
@@ -104,7 +106,6 @@ void Machine::RunDue(Output* out) {
 }
 
 absl::Time Machine::EarliestDeadline() const {
-  // Routine probes and rotations share the step of the next round.
   absl::Time earliest = std::min({beat_at_, push_at_, suspicions_at_});
   for (const auto& [number, probe] : probes_) {
     earliest = std::min({earliest, probe.ask_helpers, probe.deadline});

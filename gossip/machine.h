@@ -101,6 +101,7 @@ struct Report {
 struct NewerMap {
   slots::NodeId peer;
   slots::MapVersion version;
+  bool follows_failure = false;  // A member has died or restarted within 2 T.
 };
 
 struct Output {
@@ -298,7 +299,8 @@ class Machine {
   UpdateQueue updates_;
   absl::Time push_at_ = absl::InfiniteFuture();  // Of the map's version, to all links.
   absl::Time pushed_at_ = absl::InfinitePast();
-  slots::MapVersion hinted_map_;  // The newest that NewerMap named, and when.
+  absl::Time failed_at_ = absl::InfinitePast();  // When a member last died or restarted.
+  slots::MapVersion hinted_map_;                 // The newest that NewerMap named, and when.
   absl::Time hinted_at_ = absl::InfinitePast();
   absl::Time sync_at_;  // Not before this.
   int syncs_served_ = 0;

@@ -19,9 +19,9 @@ void Machine::On(const Received& received, Output* out) {
   }
   if (watch_.OnMessage(now_, message)) out->leader = watch_.leader();
   FollowTopology(out);
-  LookAtMap(message.beat, out);
   const uint32_t index = table_.members().IndexOf(received.from);
   if (index == Members::kNone) {
+    LookAtMap(message.beat, out);
     HandleStranger(message, out);
     return;
   }
@@ -33,6 +33,7 @@ void Machine::On(const Received& received, Output* out) {
   table_.heard(index).last = now_;
   for (const Beat& beat : message.forwarded) TakeForwarded(beat, out);
   for (const MemberRecord& record : message.updates) Merge(received.from, record, out);
+  LookAtMap(message.beat, out);
   CorrectErrors(message, out);
   Dispatch(index, message, out);
   if (message.kind == Kind::kBeat) JoinRound(received.from);
@@ -94,7 +95,7 @@ void Machine::LookAtMap(const Beat& beat, Output* out) {
     if (!is_news && now_ - hinted_at_ < options_.map_retry()) return;
     if (is_news) hinted_map_ = beat.map;
     hinted_at_ = now_;
-    out->newer_map = NewerMap{beat.node, beat.map};
+    out->newer_map = NewerMap{beat.node, beat.map, now_ - failed_at_ < 2 * options_.node_timeout};
     return;
   }
   if (topology_.star) return;  // The hub's next beat tells a member that it is behind.
@@ -218,6 +219,9 @@ void Machine::Accept(uint32_t index, const MemberRecord& record, Output* out) {
   }
   suspicions_stale_ = true;
   if (change.before == change.after && change.boot_before == change.boot) return;
+  if (change.after == State::kDead ||
+      (change.boot_before != 0 && change.boot_before != change.boot))
+    failed_at_ = now_;
   out->changes.push_back(change);
   overlay_stale_ |= change.before == State::kDead || change.after == State::kDead;
 }

@@ -106,16 +106,5 @@ TEST(MemberTableTest, DigestsAgreeWhenTheDeadAndSuspectsDoInWhateverOrder) {
   }
 }
 
-TEST(MembersTest, DirectPeersAreTheShardAndTheVoters) {
-  sim::Random random(1);
-  const slots::ShardId shard = slots::ShardId::Random(random);
-  const Member mine{.shard = shard};
-  EXPECT_TRUE(AreDirect(mine, {.shard = shard}));
-  EXPECT_FALSE(AreDirect(mine, {.shard = slots::ShardId::Random(random)}));
-  EXPECT_TRUE(AreDirect(mine, {.voter = true}));
-  EXPECT_TRUE(AreDirect({.voter = true}, mine));
-  EXPECT_FALSE(AreDirect({}, {})) << "having no shard is not a shard";
-}
-
 }  // namespace
 }  // namespace slotmesh::gossip

@@ -23,6 +23,21 @@ class LeaderWatchTest : public testing::Test {
   LeaderWatch watch_{options_, now_};
 };
 
+TEST_F(LeaderWatchTest, DirectPeersAreTheShardAndEitherTheVotersOrTheHub) {
+  const Member mine{.id = Node('m'), .shard = slots::ShardId::FromBytes(std::string(20, 's'))};
+  const Member voter{.id = Node('v'), .voter = true};
+  const Member hub{.id = Node('h'), .voter = true};
+  for (const Topology& topology : {Topology(), Topology{.star = true, .hub = hub.id}}) {
+    EXPECT_TRUE(topology.AreDirect(mine, {.id = Node('a'), .shard = mine.shard}));
+    EXPECT_FALSE(topology.AreDirect(mine, {.id = Node('a')}));
+    EXPECT_FALSE(topology.AreDirect({.id = Node('a')}, {.id = Node('b')})) << "neither has a shard";
+    EXPECT_TRUE(topology.AreDirect(mine, hub) && topology.AreDirect(hub, mine));
+    EXPECT_TRUE(topology.AreDirect(voter, {.id = Node('a'), .voter = true}));
+    EXPECT_EQ(topology.AreDirect(mine, voter), !topology.star);
+    EXPECT_EQ(topology.AreDirect(voter, mine), !topology.star);
+  }
+}
+
 TEST_F(LeaderWatchTest, OnlyALargeClusterHasAHub) {
   EXPECT_TRUE(Hear('a', {Node('a'), 1}));
   EXPECT_EQ(OfLarge().hub, Node('a'));

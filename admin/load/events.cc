@@ -86,17 +86,27 @@ std::string ClusterEvent::Sentence() const {
 
 bool EventHistory::Merge(const EventHistory& other) {
   if (other.log != log) return false;
-  std::map<std::tuple<uint64_t, EventKind, std::string>, std::vector<ClusterEvent>> groups;
-  for (const ClusterEvent& one : events)
-    groups[{one.generation, one.kind, one.subject}].push_back(one);
-  for (const ClusterEvent& one : other.events)
-    MergeEvent(one, &groups[{one.generation, one.kind, one.subject}]);
-  std::vector<ClusterEvent> merged;
-  for (auto& [key, group] : groups) std::ranges::move(group, std::back_inserter(merged));
-  std::ranges::stable_sort(
-      merged, {}, [](const ClusterEvent& one) { return std::pair(one.generation, one.sequence); });
-  if (merged.size() > kEventsMax) merged.erase(merged.begin(), merged.end() - kEventsMax);
-  return std::exchange(events, merged) != merged;
+  std::map<std::tuple<uint64_t, EventKind, std::string>, std::vector<ClusterEvent>, std::less<>>
+      groups;
+  const auto key = [](const ClusterEvent& one) {
+    return std::tie(one.generation, one.kind, one.subject);
+  };
+  for (const ClusterEvent& one : other.events) groups[key(one)];
+  for (const ClusterEvent& one : events) {
+    if (const auto group = groups.find(key(one)); group != groups.end())
+      group->second.push_back(one);
+  }
+  const auto before = groups;
+  for (const ClusterEvent& one : other.events) MergeEvent(one, &groups[key(one)]);
+  if (groups == before) return false;
+  std::erase_if(events, [&](const ClusterEvent& one) { return groups.contains(key(one)); });
+  for (auto& [name, group] : groups) std::ranges::move(group, std::back_inserter(events));
+  const auto order = [](const ClusterEvent& one) {
+    return std::tie(one.generation, one.sequence, one.kind, one.subject);
+  };
+  if (!std::ranges::is_sorted(events, {}, order)) std::ranges::stable_sort(events, {}, order);
+  if (events.size() > kEventsMax) events.erase(events.begin(), events.end() - kEventsMax);
+  return true;
 }
 
 std::vector<ClusterEvent> EventHistory::Condensed() const {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "absl/types/span.h"
 #include "admin/diagnosis/check.h"
 #include "admin/diagnosis/shard_health.h"
 #include "admin/operations/load_planner.h"
@@ -105,17 +106,24 @@ absl::Status Operations::Join(const NodeAddress& node) {
 
 // The first node joins alone. The cluster is no bare node after that, so all others come to it.
 absl::Status Operations::JoinAll(const std::vector<NodeAddress>& nodes) {
-  const bool overlap = slots::IsLargeCluster(nodes.size());
-  size_t asked = 1;
-  for (size_t i = 0; i < nodes.size(); ++i) {
-    for (; overlap && i > 0 && asked < std::min(i + kJoinsAtOnce, nodes.size()); ++asked) {
-      const NodeAddress& next = nodes[asked];
-      // Join() awaits and reports the outcome.
-      const absl::StatusOr<uint16_t> port = BusPortOf(next);
-      if (port.ok()) control_.Meet(next.host, next.port, *port, absl::ZeroDuration()).IgnoreError();
+  for (size_t done = 0; done < nodes.size();) {
+    const size_t size = done > 0 && slots::IsLargeCluster(nodes.size()) ? kJoinsAtOnce : 1;
+    const absl::Span<const NodeAddress> batch = absl::MakeSpan(nodes).subspan(done, size);
+    done += batch.size();
+    for (const NodeAddress& node : batch) {
+      environment_.Report("join", StrCat("joining ", ToText(node)));
+      const absl::StatusOr<uint16_t> port = BusPortOf(node);
+      if (size > 1 && port.ok())
+        control_.Meet(node.host, node.port, *port, absl::ZeroDuration()).IgnoreError();
     }
-    environment_.Report("join", StrCat("joining ", ToText(nodes[i])));
-    if (auto status = Join(nodes[i]); !status.ok()) return status;
+    const auto all_are_in = [done](const ClusterView& now) {
+      return now.map->data().nodes.size() > done;
+    };
+    if (size > 1 && WaitUntil("the joining", all_are_in, kStepTimeout).ok()) continue;
+    // Only a single join tells which node fails, and why.
+    for (const NodeAddress& node : batch) {
+      if (auto status = Join(node); !status.ok()) return status;
+    }
   }
   return absl::OkStatus();
 }

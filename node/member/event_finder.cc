@@ -120,6 +120,7 @@ class EventFinder {
   void FindMoves() {
     for (const slots::ShardInfo& shard : map_.data().shards) {
       const slots::ShardInfo* const old = old_map_.FindShard(shard.id);
+      if (old != nullptr && old->slots == shard.slots) continue;
       std::map<slots::ShardId, uint32_t> by_source;  // Zero stands for no owner.
       (old == nullptr ? shard.slots : shard.slots - old->slots).ForEach([&](slots::Slot slot) {
         const slots::ShardInfo* const source = old_map_.Owner(slot);

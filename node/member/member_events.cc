@@ -7,6 +7,7 @@
 #include "node/cluster/control/node_record.h"
 #include "node/member/event_finder.h"
 #include "node/stats/time_units.h"
+#include "slots/cluster_size.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -41,10 +42,12 @@ void MemberEvents::Step() {
     const std::shared_ptr<const ClusterPicture> before = std::exchange(last_, picture);
     const bool continues = before != nullptr && before->map->version().log == log;
     if (log != history_.log) history_ = {.log = log};
+    if (log != caused_.log) caused_ = {.log = log};
     if (continues) Record(*before, *picture);
     if (!continues || !before->has_majority)
       fetch_at_ns_ = now_ns + kFetchAfterMillis * kNanosPerMilli;
   }
+  if (!caused_.events.empty() && now_ns >= send_at_ns_) SendCaused();
   if (!fetch_at_ns_.has_value() || now_ns < *fetch_at_ns_ || !picture->has_majority) return;
   fetch_at_ns_.reset();
   Fetch();
@@ -64,7 +67,14 @@ void MemberEvents::Record(const ClusterPicture& before, const ClusterPicture& af
   }
   Merge(found);
   if (caused.events.empty()) return;
-  const std::string encoded = admin::EncodeEvents(caused);
+  caused_.Merge(caused);
+  const bool waits = slots::IsLargeCluster(after.map->data().nodes.size());
+  send_at_ns_ = deps_.engine.turn_ns + (waits ? kQuietMillis * kNanosPerMilli : 0);
+}
+
+void MemberEvents::SendCaused() {
+  const std::string encoded = admin::EncodeEvents(caused_);
+  caused_.events.clear();
   const std::string_view request[] = {encoded};
   deps_.nodes.Call(Topic::kEvents, request);
 }

@@ -30,6 +30,8 @@ class MemberEvents {
   // The other members need a moment to record this node's own return.
   static constexpr int64_t kFetchAfterMillis = 2000;
   static constexpr int kFetchedMembers = 3;
+  // A large cluster gets the caused events in one message, once none has followed for this long.
+  static constexpr int64_t kQuietMillis = 1000;
 
   struct Dependencies {
     const Engine& engine;
@@ -49,11 +51,14 @@ class MemberEvents {
  private:
   void Record(const ClusterPicture& before, const ClusterPicture& after);
   void Fetch();
+  void SendCaused();
   void Merge(const std::optional<admin::EventHistory>& other);
   bool Save(const admin::EventHistory& history);  // On the writer's thread.
 
   const Dependencies deps_;
   admin::EventHistory history_;
+  admin::EventHistory caused_;  // Not sent yet.
+  int64_t send_at_ns_ = 0;
   std::shared_ptr<const ClusterPicture> last_;  // The last picture with a map. Null before that.
   std::optional<int64_t> fetch_at_ns_;
   std::unique_ptr<ledger::LogDisk> folder_;  // Null if it cannot be opened.

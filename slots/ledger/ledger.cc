@@ -95,7 +95,7 @@ void Ledger::Impl::OnInput(absl::Time now, const PeerInput& input, LedgerOutput*
 }
 
 void Ledger::Impl::OnInput(absl::Time now, const VoterHealth& input, LedgerOutput*) {
-  next_voter_step_ = now;
+  next_voter_step_ = absl::InfinitePast();
   alive_ = {input.alive.begin(), input.alive.end()};
   alive_.insert(options_.self);
   alive_until_ = now + 2 * options_.node_timeout;
@@ -107,7 +107,9 @@ void Ledger::Impl::OnInput(absl::Time now, const VoterHealth& input, LedgerOutpu
 void Ledger::Impl::OnInput(absl::Time now, const VersionHeard& input, LedgerOutput* out) {
   const bool same_generation = input.version.generation == view().map.version.generation;
   if (same_generation && FollowsLog(now)) return;
-  if (slots::IsNewer(input.version, view().map.version)) Pull(input.from, out);
+  if (!slots::IsNewer(input.version, view().map.version)) return;
+  const bool rests = std::exchange(version_heard_, input.version) == input.version;
+  if (input.urgent || rests || MayPullNow(now)) Pull(input.from, out);
 }
 
 void Ledger::Impl::OnInput(absl::Time now, const LeaderNamed& input, LedgerOutput* out) {
@@ -239,7 +241,7 @@ absl::Time Ledger::Impl::NextDeadline() const {
   // Periodic work has slack, so that it shares a step with a heartbeat and wakes no thread.
   const absl::Duration slack = view().map.version.log.is_zero() ? absl::ZeroDuration() : retry();
   absl::Time next = std::min(raft_.NextDeadline(), next_pull_ + slack);
-  if (raft_.role() == Role::kLeader) next = std::min(next, next_voter_step_);
+  if (raft_.role() == Role::kLeader) next = std::min(next, next_voter_step_ + slack);
   if (holder_.terms().has_value()) next = std::min(next, next_ask_ + slack / 4);
   for (const auto& [ticket, open] : open_) {
     next = std::min(next, open.deadline);

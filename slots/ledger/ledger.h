@@ -110,6 +110,8 @@ struct VoterHealth {
 struct VersionHeard {
   NodeId from;
   slots::MapVersion version;
+  bool urgent =
+      true;  // If not, a large cluster whose map keeps changing may wait for more changes.
 };
 // Gossip says that another node leads now.
 struct LeaderNamed {

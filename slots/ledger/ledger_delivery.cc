@@ -6,7 +6,7 @@
 //
 //   SlotOpened        to the members of the shard, because no other node acts on it
 //   SlotsReassigned   to all members, because the tool visits every primary next
-//   SlotsAssigned     to all members, unless a large cluster gets many slots, as while it forms
+//   SlotsAssigned     to all members, unless it is one of the many ranges that form a large cluster
 //   EpochBumped       to all members; redis-cli bumps an epoch for each slot that it assigns
 //
 // A member that misses a delivery catches up with the next heartbeat or gossip beat.
@@ -29,9 +29,16 @@ namespace {
 // number covers the three entries of one slot. A recipient that lacks more asks for them.
 constexpr uint64_t kDeliveredChanges = 3;
 
+bool CoversAllSlots(const View& view) {
+  int owned = 0;
+  for (const slots::ShardInfo& shard : view.map.shards) owned += shard.slots.HashSlots().count();
+  return owned == slots::kSlotCount;
+}
+
 bool IsDeliveredToAll(const View& view, const Change& change) {
   if (const auto* assigned = std::get_if<SlotsAssigned>(&change)) {
-    return !slots::IsLargeCluster(view.members.size()) || assigned->slots.count() == 1;
+    return !slots::IsLargeCluster(view.members.size()) || assigned->slots.count() == 1 ||
+           CoversAllSlots(view);
   }
   return std::holds_alternative<SlotsReassigned>(change) ||
          std::holds_alternative<EpochBumped>(change);
@@ -54,8 +61,11 @@ std::set<NodeId> Recipients(const View& view, const Change& change) {
   if (const auto* opened = std::get_if<SlotOpened>(&change)) {
     return MembersOfShard(view, opened->shard);
   }
-  // Nobody writes to the shard until its new primary knows its role.
-  if (const auto* changed = std::get_if<PrimaryChanged>(&change)) return {changed->primary.node};
+  // Nobody writes to the shard until its members know their roles.
+  if (const auto* changed = std::get_if<PrimaryChanged>(&change))
+    return MembersOfShard(view, changed->shard);
+  if (const auto* assigned = std::get_if<ReplicaAssigned>(&change))
+    return MembersOfShard(view, assigned->shard);
   // The source of a move redirects its clients to the target right after the commit.
   if (const auto* moved = std::get_if<MoveCommitted>(&change))
     return MembersOfShard(view, moved->target.shard);

@@ -127,6 +127,7 @@ class Ledger::Impl {
                 Index index, LedgerOutput* out);
   // True if new entries arrive by themselves, so that this node need not ask for the view.
   bool FollowsLog(absl::Time now) const;
+  bool MayPullNow(absl::Time now);
   void TickPull(absl::Time now, LedgerOutput* out);
   void NoteStalledServers(absl::Time now);
   void TickVoters(absl::Time now, LedgerOutput* out);
@@ -189,6 +190,9 @@ class Ledger::Impl {
   std::map<NodeId, absl::Time> leaving_;  // Members that lose their vote, until then.
   std::map<NodeId, Stall> stalled_;
   absl::Time next_pull_;
+  slots::MapVersion version_heard_;                  // By the last VersionHeard.
+  absl::Time pulls_paid_at_ = absl::InfinitePast();  // When MayPullNow() allows the next pull.
+  absl::Time proposed_at_ = absl::InfinitePast();
   absl::Time next_voter_step_ = absl::InfinitePast();
   absl::Time next_ask_ = absl::InfinitePast();  // InfinitePast if it is urgent.
   // When each shard last lost slots, and from where on that is known: sequences of the map. At most

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "absl/random/distributions.h"
+#include "slots/cluster_size.h"
 #include "slots/ledger/ledger_impl.h"
 #include "slots/ledger/map_codec.h"
 
@@ -33,7 +34,7 @@ void Ledger::Impl::On(absl::Time now, const NodeId& from, const ConsensusFrame& 
   Absorb(std::move(raft_out), out);
   // A learner may have caught up.
   if (raft_.role() == Role::kLeader && !raft_.configuration().learners.empty()) {
-    next_voter_step_ = now;
+    next_voter_step_ = absl::InfinitePast();
   }
 }
 
@@ -69,6 +70,21 @@ void Ledger::Impl::PullAll(const NodeId& from, LedgerOutput* out) {
 // The leader sends only kInFlightMax entries beyond those that a server has stored.
 bool Ledger::Impl::FollowsLog(absl::Time now) const {
   return raft_.is_voter() && raft_.HearsLeader(now) && !raft_.IsDiskLate(now);
+}
+
+// Each new map costs each member work for all members. So after a few pulls in a row, a member
+// pauses between them. A node that has just proposed something may be waiting for what follows.
+bool Ledger::Impl::MayPullNow(absl::Time now) {
+  constexpr int kPullsInARow = 3;
+  constexpr absl::Duration kPausePerMember = absl::Milliseconds(25);
+  const size_t members = view().members.size();
+  if (!slots::IsLargeCluster(members) || now - proposed_at_ < 2 * retry()) return true;
+  if (now < pulls_paid_at_) return false;
+  const absl::Duration pause =
+      std::min(kPausePerMember * static_cast<int64_t>(members), options_.node_timeout / 2);
+  pulls_paid_at_ = std::max(pulls_paid_at_, now - (kPullsInARow - 1) * pause) + pause;
+  next_pull_ = now + options_.node_timeout / 2;
+  return true;
 }
 
 void Ledger::Impl::TickPull(absl::Time now, LedgerOutput* out) {
@@ -162,9 +178,9 @@ void Ledger::Impl::On(absl::Time, const NodeId& from, const InviteFrame&, Ledger
   SendTo(from, AcceptFrame{server_}, out);
 }
 
-void Ledger::Impl::On(absl::Time now, const NodeId& from, const AcceptFrame& frame, LedgerOutput*) {
+void Ledger::Impl::On(absl::Time, const NodeId& from, const AcceptFrame& frame, LedgerOutput*) {
   RememberServer(frame.server, from);
-  next_voter_step_ = now;
+  next_voter_step_ = absl::InfinitePast();
 }
 
 void Ledger::Impl::On(absl::Time, const NodeId&, const RolledBackFrame& frame, LedgerOutput*) {

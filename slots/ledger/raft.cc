@@ -80,7 +80,8 @@ void Raft::Tick(absl::Time now, RaftOutput* out) {
   NoticeOwnPause(now);
   if (role_ == Role::kLeader) {
     CheckMajority(now);
-    if (role_ == Role::kLeader && now >= next_heartbeat_) Broadcast(now);
+    // A heartbeat that is nearly due leaves with this tick's other frames, and wakes nobody again.
+    if (role_ == Role::kLeader && now >= next_heartbeat_ - options_.heartbeat / 6) Broadcast(now);
   } else if (now >= election_deadline_ && may_stand() && !quiet_) {
     OnElectionDeadline(now);
   }

@@ -103,7 +103,7 @@ class Raft {
   // The newest `trailing` of them stay in memory, for followers that lag.
   void Compact(absl::Time now, std::string state, RaftOutput* out,
                size_t trailing = kTrailingEntries);
-  // A tick before this has no effect.
+  // The latest time for the next tick.
   absl::Time NextDeadline() const;
 
   Role role() const { return role_; }

@@ -25,7 +25,8 @@ void RaftPatience::OnCalm(absl::Time now) {
 }
 
 void RaftPatience::OnDelay(absl::Time now, absl::Duration silence) {
-  if (silence < kDelayShare * election_ || silence == absl::InfiniteDuration()) return;
+  // No patience would outlast a longer silence, so it would only delay the election that follows.
+  if (silence < kDelayShare * election_ || silence > 2 * kDelayedTimeoutsMax * election_) return;
   delayed_ = std::clamp(2 * silence, DelayedTimeout(now), kDelayedTimeoutsMax * election_);
   delayed_until_ = now + kDelayLastsTimeouts * election_;
 }

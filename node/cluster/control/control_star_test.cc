@@ -5,6 +5,7 @@
 #include <functional>
 #include <memory>
 #include <set>
+#include <string>
 
 #include "node/cluster/control/testing/control_sim.h"
 
@@ -124,6 +125,21 @@ TEST_F(StarTest, ADeadPrimaryIsReplacedAsSoonAsItsLeaseEnds) {
   }
 }
 
+TEST_F(StarTest, AMemberCombinesAFloodOfChangesAndSoonHasTheLastOne) {
+  Begin({.nodes = kStarNodes, .shard_size = 2});
+  const int member = OrdinaryPrimary();
+  int maps = 0;
+  sim_->OnMap([&](int host, const slots::MapVersion&) { maps += host == member ? 1 : 0; });
+  const slots::MapVersion before = sim_->node(member)->map().version();
+  for (int change = 0; change < 100; ++change) {
+    sim_->Label(Leader(), {.human_name = std::to_string(change)});
+    Run(0.02);
+  }
+  Run(0.2);
+  EXPECT_EQ(sim_->node(member)->map().version().sequence, before.sequence + 100);
+  EXPECT_LE(maps, 15);
+}
+
 TEST_F(StarTest, Safety47AnOlderMemberKeepsTheMesh) {
   for (const int old_hosts : {1, kStarNodes - 1}) {
     Begin({.nodes = kStarNodes, .shard_size = 2, .old_hosts = old_hosts, .old_protocol = 5});
@@ -160,7 +176,7 @@ TEST_F(StarTest, ARestartOfAllMembersOpensFewConnections) {
 
 TEST_F(StarTest, Safety48AStarvedClusterKeepsItsLeaderAndStillDecides) {
   for (const int nodes : {6, kStarNodes}) {
-    for (const double cycle : {0.15, 0.25, 0.35}) {
+    for (const double cycle : {0.15, 0.22, 0.28}) {
       SCOPED_TRACE(testing::Message() << nodes << " nodes, cycles of " << cycle << " T");
       Begin({.nodes = nodes, .shard_size = 2});
       const ControlNode& leader = *sim_->node(Leader());

@@ -70,7 +70,7 @@ using JoinAction = std::variant<AskAction, ProposeAction, FollowAction, RenewAct
 
 class Join {
  public:
-  static constexpr size_t kTargetsMax = 64;
+  static constexpr size_t kTargetsMax = 2048;
   static constexpr absl::Duration kRetry = absl::Seconds(1);
   static constexpr absl::Duration kGiveUpAfter = absl::Seconds(60);   // Without any join.
   static constexpr absl::Duration kFollowWithin = absl::Seconds(10);  // Of targets to follow only.

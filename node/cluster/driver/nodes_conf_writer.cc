@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "node/cluster/control/node_record.h"
+#include "slots/cluster_size.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -48,7 +49,9 @@ void NodesConfWriter::SetPicture(const ClusterPicture& picture) {
   const absl::MutexLock lock(&mutex_);
   const bool first_majority = has_majority && !state_.had_majority;
   if (map == state_.map && failed == state_.failed && !first_majority) return;
-  MarkPending(/*urgent=*/state_.map == nullptr || map->data().nodes != state_.map->data().nodes);
+  const std::vector<slots::NodeInfo>& nodes = map->data().nodes;
+  MarkPending(/*urgent=*/state_.map == nullptr ||
+              (!slots::IsLargeCluster(nodes.size()) && nodes != state_.map->data().nodes));
   state_.map = std::move(map);
   state_.view = picture.decided;
   state_.failed = std::move(failed);

@@ -1,8 +1,9 @@
 // Keeps nodes.conf current, on a thread of its own.
 //
-// The writer saves a change of members or addresses at once. It saves other changes at most once in
-// each interval, so that thousands of ledger entries cause few writes. A failed write is logged
-// and retried. The node keeps running, because nothing that it decides depends on this file.
+// In a small cluster, the writer saves a change of members or addresses at once. It saves other
+// changes at most once in each interval, so that thousands of ledger entries cause few writes. A
+// failed write is logged and retried. The node keeps running, because nothing that it decides
+// depends on this file.
 //
 // Two rules protect what the file held at start. The writer never replaces a list of nodes while
 // the node has no map. It keeps the listed addresses until the node has a majority, because until

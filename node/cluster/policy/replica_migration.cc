@@ -45,10 +45,10 @@ std::optional<ledger::ReplicaAssigned> ReplicaMigration::Step(const slots::SlotM
   const bool spare = own != nullptr && own->primary != self.node && is_up(own->primary) &&
                      LiveReplicas(*own, is_up) > settings.barrier;
   const std::vector<slots::ShardInfo>& shards = map.data().shards;
-  const auto orphan = std::find_if(shards.begin(), shards.end(), [&](const slots::ShardInfo& one) {
-    return IsOrphaned(one, is_up);
-  });
-  if (!settings.allowed || !spare || orphan == shards.end()) {
+  const auto is_orphaned = [&](const slots::ShardInfo& one) { return IsOrphaned(one, is_up); };
+  const auto orphan =
+      settings.allowed && spare ? std::ranges::find_if(shards, is_orphaned) : shards.end();
+  if (orphan == shards.end()) {
     orphan_.reset();
     return std::nullopt;
   }
