@@ -79,7 +79,7 @@ void Machine::NotePause(absl::Time now) {
   if (late < options_.pause_limit()) return;
   ++stats_.pauses;
   judge_from_ = now;
-  if (topology_.star) watch_.RestartWait(now);
+  watch_.OnPause(now);
   health_.Worsen(
       static_cast<int>(std::min<int64_t>(late / options_.pause_limit(), LocalHealth::kWorst)));
   probes_.clear();
@@ -118,7 +118,7 @@ absl::Time Machine::EarliestDeadline() const {
 
 void Machine::On(const LocalChange& change, Output*) {
   local_ = change;
-  watch_.OnOwnRole(now_, change.leads, change.ledger_term);
+  watch_.OnOwnTerm(now_, change.leads ? change.ledger_term : 0);
 }
 
 void Machine::On(const MapChange& change, Output* out) {
@@ -219,6 +219,8 @@ void Machine::RunBeats(Output* out) {
   if (next_beat_ == 0) {
     round_start_ = now_;
     syncs_served_ = 0;
+    watch_.OnRound(now_, IsFirstVoter());
+    FollowTopology(out);
     JudgeSilence(out);
   }
   ServeBeats(out);

@@ -101,7 +101,7 @@ struct Report {
 struct NewerMap {
   slots::NodeId peer;
   slots::MapVersion version;
-  bool follows_failure = false;  // A member has died or restarted within 2 T.
+  bool follows_failure = false;  // A member has died within 2 T.
 };
 
 struct Output {
@@ -248,6 +248,7 @@ class Machine {
   absl::Time LastEvidence(uint32_t index) const;
   bool HearsMostVoters() const;
   bool IsIsolated() const;
+  bool IsFirstVoter() const;
   void JudgeSilence(Output* out);
   void ProbeNext(Output* out);
   void StartProbe(uint32_t index, bool helpers_at_once, Output* out);
@@ -282,7 +283,7 @@ class Machine {
 
   // The others.
   MemberTable table_;
-  LeaderWatch watch_;
+  HubWatch watch_;
   Topology topology_;
   std::vector<uint32_t> direct_;  // Indexes of direct peers.
   absl::btree_set<slots::NodeId> links_;
@@ -299,7 +300,7 @@ class Machine {
   UpdateQueue updates_;
   absl::Time push_at_ = absl::InfiniteFuture();  // Of the map's version, to all links.
   absl::Time pushed_at_ = absl::InfinitePast();
-  absl::Time failed_at_ = absl::InfinitePast();  // When a member last died or restarted.
+  absl::Time failed_at_ = absl::InfinitePast();  // When a member last died.
   slots::MapVersion hinted_map_;                 // The newest that NewerMap named, and when.
   absl::Time hinted_at_ = absl::InfinitePast();
   absl::Time sync_at_;  // Not before this.

@@ -35,9 +35,16 @@ bool Machine::HearsMostVoters() const {
   return static_cast<size_t>(heard) * 2 > voters_.size();
 }
 
+bool Machine::IsFirstVoter() const {
+  const auto first = std::ranges::find_if(voters_, [this](uint32_t index) {
+    return index == self_index_ || now_ - LastEvidence(index) < options_.node_timeout;
+  });
+  return first != voters_.end() && *first == self_index_;
+}
+
 bool Machine::IsIsolated() const {
   if (HearsMostVoters()) return false;
-  if (topology_.star) return now_ - watch_.leader_heard() >= options_.silence_limit();
+  if (topology_.star && !is_hub()) return now_ - watch_.leader_heard() >= options_.silence_limit();
   size_t expected = 0;
   size_t heard = 0;
   for (const uint32_t index : direct_) {

@@ -17,7 +17,7 @@ void Machine::On(const Received& received, Output* out) {
     ++stats_.bad_messages;
     return;
   }
-  if (watch_.OnMessage(now_, message)) out->leader = watch_.leader();
+  if (watch_.OnMessage(now_, message)) out->leader = message.news.hub;
   FollowTopology(out);
   const uint32_t index = table_.members().IndexOf(received.from);
   if (index == Members::kNone) {
@@ -219,9 +219,7 @@ void Machine::Accept(uint32_t index, const MemberRecord& record, Output* out) {
   }
   suspicions_stale_ = true;
   if (change.before == change.after && change.boot_before == change.boot) return;
-  if (change.after == State::kDead ||
-      (change.boot_before != 0 && change.boot_before != change.boot))
-    failed_at_ = now_;
+  if (change.after == State::kDead) failed_at_ = now_;
   out->changes.push_back(change);
   overlay_stale_ |= change.before == State::kDead || change.after == State::kDead;
 }

@@ -111,7 +111,7 @@ absl::Status Validate(const Message& message) {
 size_t EncodedSize(const Message& message) {
   size_t size = VarintField(static_cast<uint64_t>(message.kind)) + Nested(SizeOf(message.beat)) +
                 VarintField(message.probe) + IdField(message.target) +
-                VarintField(message.wanted_buckets) + IdField(message.news.leader) +
+                VarintField(message.wanted_buckets) + IdField(message.news.hub) +
                 VarintField(message.news.term) +
                 VarintField(message.news.hears_older_member ? 1 : 0);
   for (const Beat& beat : message.forwarded) size += Nested(SizeOf(beat));

@@ -86,9 +86,9 @@ inline constexpr size_t kSyncRecordsMax = 256;
 inline constexpr size_t kForwardedMax = 64;
 
 // What the sender has lately heard itself (topology.h). Empty before protocol 6.
-struct LeaderNews {
-  slots::NodeId leader;  // Of the ledger. It may be the sender, or zero.
-  uint64_t term = 0;
+struct HubNews {
+  slots::NodeId hub;                // It may be the sender, or zero. A mesh names it too.
+  uint64_t term = 0;                // In which the hub leads the ledger. 0 if it only stands in.
   bool hears_older_member = false;  // That member needs the mesh.
 };
 
@@ -101,7 +101,7 @@ struct Message {
       updates;                    // At most kSyncRecordsMax in kSyncRecords, else kPiggybackMax.
   std::vector<uint64_t> buckets;  // Of kSyncRequest: exactly kBucketCount.
   uint32_t wanted_buckets = 0;    // A bit per bucket.
-  LeaderNews news = {};
+  HubNews news = {};
   // From the hub of a star: the newest beats of at most kForwardedMax other members.
   std::vector<Beat> forwarded = {};
 };

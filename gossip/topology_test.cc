@@ -9,21 +9,21 @@
 namespace slotmesh::gossip {
 namespace {
 
-class LeaderWatchTest : public testing::Test {
+class HubWatchTest : public testing::Test {
  protected:
   static slots::NodeId Node(char name) { return slots::NodeId::FromBytes(std::string(20, name)); }
-  bool Hear(char from, const LeaderNews& news, uint32_t protocol = LeaderWatch::kSince) {
+  bool Hear(char from, const HubNews& news, uint32_t protocol = HubWatch::kSince) {
     return watch_.OnMessage(now_,
                             {.beat = {.node = Node(from), .protocol = protocol}, .news = news});
   }
   Topology OfLarge() const { return watch_.TopologyOf(now_, slots::kSmallClusterMax + 1); }
 
-  const Options options_{.self = Node('s'), .protocol = LeaderWatch::kSince};
+  const Options options_{.self = Node('s'), .protocol = HubWatch::kSince};
   absl::Time now_ = absl::UnixEpoch();
-  LeaderWatch watch_{options_, now_};
+  HubWatch watch_{options_, now_};
 };
 
-TEST_F(LeaderWatchTest, DirectPeersAreTheShardAndEitherTheVotersOrTheHub) {
+TEST_F(HubWatchTest, DirectPeersAreTheShardAndEitherTheVotersOrTheHub) {
   const Member mine{.id = Node('m'), .shard = slots::ShardId::FromBytes(std::string(20, 's'))};
   const Member voter{.id = Node('v'), .voter = true};
   const Member hub{.id = Node('h'), .voter = true};
@@ -38,23 +38,23 @@ TEST_F(LeaderWatchTest, DirectPeersAreTheShardAndEitherTheVotersOrTheHub) {
   }
 }
 
-TEST_F(LeaderWatchTest, OnlyALargeClusterHasAHub) {
+TEST_F(HubWatchTest, OnlyALargeClusterHasAHub) {
   EXPECT_TRUE(Hear('a', {Node('a'), 1}));
   EXPECT_EQ(OfLarge().hub, Node('a'));
   EXPECT_FALSE(watch_.TopologyOf(now_, slots::kSmallClusterMax).star);
 }
 
-TEST_F(LeaderWatchTest, ItFollowsHearsayButPassesOnOnlyWhatItHasLatelyHeard) {
+TEST_F(HubWatchTest, ItFollowsHearsayButPassesOnOnlyWhatItHasLatelyHeard) {
   Hear('b', {Node('a'), 1});
   EXPECT_EQ(OfLarge().hub, Node('a'));
-  EXPECT_TRUE(watch_.News(now_).leader.is_zero());
+  EXPECT_TRUE(watch_.News(now_).hub.is_zero());
   EXPECT_EQ(watch_.leader_heard(), absl::InfinitePast());
   Hear('a', {Node('a'), 1});
-  EXPECT_EQ(watch_.News(now_).leader, Node('a'));
-  EXPECT_TRUE(watch_.News(now_ + options_.silence_limit()).leader.is_zero());
+  EXPECT_EQ(watch_.News(now_).hub, Node('a'));
+  EXPECT_TRUE(watch_.News(now_ + options_.silence_limit()).hub.is_zero());
 }
 
-TEST_F(LeaderWatchTest, ALowerTermCountsOnlyOnceTheHigherOneIsSilent) {
+TEST_F(HubWatchTest, ALowerTermCountsOnlyOnceTheHigherOneIsSilent) {
   Hear('a', {Node('a'), 7});
   EXPECT_FALSE(Hear('b', {Node('b'), 6}));
   now_ += options_.silence_limit();
@@ -62,19 +62,26 @@ TEST_F(LeaderWatchTest, ALowerTermCountsOnlyOnceTheHigherOneIsSilent) {
   EXPECT_EQ(OfLarge().hub, Node('b'));
 }
 
-TEST_F(LeaderWatchTest, TheStarOutlastsAnElectionButNotAnOutage) {
-  watch_.OnOwnRole(now_, /*is_leader=*/true, 1);
-  now_ += 9 * options_.node_timeout;
-  EXPECT_EQ(OfLarge().hub, options_.self);
-  watch_.OnOwnRole(now_, /*is_leader=*/false, 2);
-  now_ += options_.node_timeout;
+TEST_F(HubWatchTest, TheFirstVoterStandsInUntilThereIsALeader) {
+  watch_.OnRound(now_, /*first_voter=*/true);
   EXPECT_EQ(OfLarge(), Topology{.star = true});
   now_ += options_.node_timeout;
-  EXPECT_FALSE(OfLarge().star);
+  watch_.OnRound(now_, /*first_voter=*/true);
+  EXPECT_EQ(OfLarge().hub, options_.self);
+  EXPECT_EQ(watch_.News(now_).term, 0u);
+  Hear('a', {Node('a'), 1});
+  watch_.OnRound(now_, /*first_voter=*/true);
+  EXPECT_EQ(OfLarge().hub, Node('a'));
 }
 
-TEST_F(LeaderWatchTest, TheStarReturnsAfterTheLastOlderMember) {
-  Hear('o', {}, LeaderWatch::kSince - 1);
+TEST_F(HubWatchTest, AStandInIsNoSignOfAMajority) {
+  EXPECT_FALSE(Hear('a', {Node('a'), 0}));
+  EXPECT_EQ(OfLarge().hub, Node('a'));
+  EXPECT_EQ(watch_.leader_heard(), absl::InfinitePast());
+}
+
+TEST_F(HubWatchTest, TheStarReturnsAfterTheLastOlderMember) {
+  Hear('o', {}, HubWatch::kSince - 1);
   EXPECT_FALSE(OfLarge().star);
   EXPECT_TRUE(watch_.News(now_).hears_older_member);
   now_ += 2 * options_.node_timeout;

@@ -88,8 +88,7 @@ class LargeCluster(Cluster):
 
         def console() -> None:
             for path in ("/api/cluster", "/api/slots", "/api/events"):
-                status, body = page(node, path)
-                assert status == 200, f"{path}: {body}"
+                wait_until(lambda path=path: page(node, path)[0] == 200, _WAIT_SECONDS, path)
 
         heavier = next(iter(self.primaries())).address
         return {

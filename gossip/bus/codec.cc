@@ -92,8 +92,8 @@ std::string EncodeGossip(const gossip::Message& message) {
   }
   for (const uint64_t digest : message.buckets) out.add_buckets(digest);
   out.set_wanted_buckets(message.wanted_buckets);
-  out.set_leader(IdBytes(message.news.leader));
-  out.set_leader_term(message.news.term);
+  out.set_hub(IdBytes(message.news.hub));
+  out.set_hub_term(message.news.term);
   out.set_hears_older_member(message.news.hears_older_member);
   for (const gossip::Beat& beat : message.forwarded) Write(beat, out.add_forwarded());
   return out.SerializeAsString();
@@ -107,8 +107,8 @@ absl::StatusOr<gossip::Message> DecodeGossip(std::string_view bytes) {
   }
   gossip::Message message;
   bool fits = ReadEnum(in.kind(), &message.kind) && Read(in.beat(), &message.beat) &&
-              ReadId(in.target(), &message.target) && ReadId(in.leader(), &message.news.leader);
-  message.news.term = in.leader_term();
+              ReadId(in.target(), &message.target) && ReadId(in.hub(), &message.news.hub);
+  message.news.term = in.hub_term();
   message.news.hears_older_member = in.hears_older_member();
   message.forwarded.resize(in.forwarded_size());
   for (int i = 0; i < in.forwarded_size(); ++i)

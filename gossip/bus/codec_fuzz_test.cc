@@ -18,7 +18,7 @@ Message CorrectMessage() {
   message.updates = {{.node = node, .boot = 2, .incarnation = 3, .state = State::kDead},
                      {.node = node, .incarnation = 4, .state = State::kSuspect, .accuser = 5}};
   message.wanted_buckets = 9;
-  message.news = {.leader = message.beat.node, .term = 3};
+  message.news = {.hub = message.beat.node, .term = 3};
   message.forwarded = {message.beat};
   return message;
 }

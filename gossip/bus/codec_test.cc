@@ -33,7 +33,7 @@ Message Full(Kind kind) {
                   .probe = 300,
                   .target = Node('t'),
                   .wanted_buckets = 0xffff0000};
-  message.news = {.leader = message.target, .term = 300, .hears_older_member = true};
+  message.news = {.hub = message.target, .term = 300, .hears_older_member = true};
   message.forwarded.assign(2, message.beat);
   message.updates = {
       {.node = Node('b'), .boot = 5, .incarnation = 6, .state = State::kDead, .accuser = 9},
@@ -63,7 +63,7 @@ void ExpectSame(const Message& a, const Message& b) {
   EXPECT_EQ(a.updates, b.updates);
   EXPECT_EQ(a.buckets, b.buckets);
   EXPECT_EQ(a.wanted_buckets, b.wanted_buckets);
-  EXPECT_EQ(a.news.leader, b.news.leader);
+  EXPECT_EQ(a.news.hub, b.news.hub);
   EXPECT_EQ(a.news.term, b.news.term);
   EXPECT_EQ(a.news.hears_older_member, b.news.hears_older_member);
   EXPECT_EQ(a.forwarded.size(), b.forwarded.size());

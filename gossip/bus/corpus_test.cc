@@ -34,7 +34,7 @@ std::string SomeGossip(Kind kind) {
 
 std::string BeatOfAHub() {
   gossip::Message message = *DecodeGossip(SomeGossip(Kind::kBeat));
-  message.news = {.leader = CorpusNode('a'), .term = 12, .hears_older_member = true};
+  message.news = {.hub = CorpusNode('a'), .term = 12, .hears_older_member = true};
   message.forwarded = {{.node = CorpusNode('f'), .boot = 3, .incarnation = 4, .report = "report"}};
   return EncodeGossip(message);
 }

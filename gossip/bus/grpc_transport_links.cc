@@ -223,6 +223,7 @@ void GrpcTransportImpl::TellOfFailedDial(const Link& link, const absl::Status& s
 void GrpcTransportImpl::DialedLinkDone(Peer& peer, const Link& link, const absl::Status& status) {
   ChannelState& state = peer.state(link.channel);
   state.dialed = nullptr;
+  if (!peer.keep) state.grpc_channel = nullptr;  // gRPC would keep reconnecting it.
   TellOfFailedDial(link, status);
   const absl::Time now = options_.now();
   if (link.ready && now - link.started >= kLivedLong) state.backoff = kRedialMin;

@@ -108,14 +108,17 @@ void Ledger::Impl::OnInput(absl::Time now, const VersionHeard& input, LedgerOutp
   const bool same_generation = input.version.generation == view().map.version.generation;
   if (same_generation && FollowsLog(now)) return;
   if (!slots::IsNewer(input.version, view().map.version)) return;
-  const bool rests = std::exchange(version_heard_, input.version) == input.version;
-  if (input.urgent || rests || MayPullNow(now)) Pull(input.from, out);
+  if (input.follows_failure) pulls_.OnFailure(now);
+  if (!pulls_.Admit(now, input.version, view().members.size())) return;
+  Pull(input.from, out);
+  if (input.from == named_leader_) next_pull_ = now + options_.node_timeout / 2;
 }
 
 void Ledger::Impl::OnInput(absl::Time now, const LeaderNamed& input, LedgerOutput* out) {
   named_at_ = now;
   if (std::exchange(named_leader_, input.leader) == input.leader || raft_.HearsLeader(now)) return;
   leader_hint_ = input.leader;
+  if (view().map.version.log.is_zero()) Pull(input.leader, out);
   AddressNewLeader(now, out);
 }
 

@@ -110,8 +110,7 @@ struct VoterHealth {
 struct VersionHeard {
   NodeId from;
   slots::MapVersion version;
-  bool urgent =
-      true;  // If not, a large cluster whose map keeps changing may wait for more changes.
+  bool follows_failure = false;  // Clients may be waiting for a failover in that version.
 };
 // Gossip says that another node leads now.
 struct LeaderNamed {

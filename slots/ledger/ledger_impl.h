@@ -10,6 +10,7 @@
 #include "slots/ledger/lease.h"
 #include "slots/ledger/ledger.h"
 #include "slots/ledger/ledger_messages.h"
+#include "slots/ledger/pull_pacer.h"
 #include "slots/ledger/raft.h"
 #include "slots/ledger/recent_changes.h"
 #include "slots/ledger/voter_policy.h"
@@ -127,7 +128,6 @@ class Ledger::Impl {
                 Index index, LedgerOutput* out);
   // True if new entries arrive by themselves, so that this node need not ask for the view.
   bool FollowsLog(absl::Time now) const;
-  bool MayPullNow(absl::Time now);
   void TickPull(absl::Time now, LedgerOutput* out);
   void NoteStalledServers(absl::Time now);
   void TickVoters(absl::Time now, LedgerOutput* out);
@@ -183,6 +183,8 @@ class Ledger::Impl {
   std::map<NodeId, ServerId> servers_;  // What nodes said they run. At most kMembersMax.
   std::map<ServerId, NodeId> nodes_;    // Who was heard to speak for a server. Bounded likewise.
   NodeId leader_hint_;
+  NodeId guess_;  // Of LeaderOrGuess().
+  absl::Time guess_until_ = absl::InfinitePast();
   NodeId named_leader_;  // By the last LeaderNamed.
   absl::Time named_at_ = absl::InfinitePast();
   std::set<NodeId> alive_;
@@ -190,9 +192,7 @@ class Ledger::Impl {
   std::map<NodeId, absl::Time> leaving_;  // Members that lose their vote, until then.
   std::map<NodeId, Stall> stalled_;
   absl::Time next_pull_;
-  slots::MapVersion version_heard_;                  // By the last VersionHeard.
-  absl::Time pulls_paid_at_ = absl::InfinitePast();  // When MayPullNow() allows the next pull.
-  absl::Time proposed_at_ = absl::InfinitePast();
+  PullPacer pulls_{options_.node_timeout};
   absl::Time next_voter_step_ = absl::InfinitePast();
   absl::Time next_ask_ = absl::InfinitePast();  // InfinitePast if it is urgent.
   // When each shard last lost slots, and from where on that is known: sequences of the map. At most

@@ -44,6 +44,7 @@ NodeId Ledger::Impl::LeaderOrGuess(absl::Time now, bool trust_hint) {
   if (now - named_at_ < 3 * retry()) return named_leader_;
   const bool hinted = !leader_hint_.is_zero() && leader_hint_ != options_.self;
   if (hinted && (trust_hint || absl::Bernoulli(random_, 0.8))) return leader_hint_;
+  if (now < guess_until_) return guess_;
   // Who voted when this node last knew, by its view or by its log; else anybody.
   std::vector<NodeId> known = view().voters;
   for (const Server& voter : raft_.configuration().voters) known.push_back(voter.node);
@@ -54,7 +55,11 @@ NodeId Ledger::Impl::LeaderOrGuess(absl::Time now, bool trust_hint) {
     std::erase(known, options_.self);
   }
   if (known.empty()) return {};
-  return known[absl::Uniform<size_t>(random_, 0, known.size())];
+  guess_ = known[absl::Uniform<size_t>(random_, 0, known.size())];
+  // In a large cluster each new guess opens a stream, and the leader makes itself known anyway.
+  if (slots::IsLargeCluster(std::max(view().members.size(), options_.seeds.size())))
+    guess_until_ = now + options_.node_timeout;
+  return guess_;
 }
 
 void Ledger::Impl::Pull(const NodeId& from, LedgerOutput* out) {
@@ -70,21 +75,6 @@ void Ledger::Impl::PullAll(const NodeId& from, LedgerOutput* out) {
 // The leader sends only kInFlightMax entries beyond those that a server has stored.
 bool Ledger::Impl::FollowsLog(absl::Time now) const {
   return raft_.is_voter() && raft_.HearsLeader(now) && !raft_.IsDiskLate(now);
-}
-
-// Each new map costs each member work for all members. So after a few pulls in a row, a member
-// pauses between them. A node that has just proposed something may be waiting for what follows.
-bool Ledger::Impl::MayPullNow(absl::Time now) {
-  constexpr int kPullsInARow = 3;
-  constexpr absl::Duration kPausePerMember = absl::Milliseconds(25);
-  const size_t members = view().members.size();
-  if (!slots::IsLargeCluster(members) || now - proposed_at_ < 2 * retry()) return true;
-  if (now < pulls_paid_at_) return false;
-  const absl::Duration pause =
-      std::min(kPausePerMember * static_cast<int64_t>(members), options_.node_timeout / 2);
-  pulls_paid_at_ = std::max(pulls_paid_at_, now - (kPullsInARow - 1) * pause) + pause;
-  next_pull_ = now + options_.node_timeout / 2;
-  return true;
 }
 
 void Ledger::Impl::TickPull(absl::Time now, LedgerOutput* out) {

@@ -26,7 +26,7 @@ absl::StatusOr<uint64_t> Ledger::Impl::Propose(absl::Time now, const Change& cha
     return absl::ResourceExhaustedError(
         absl::StrCat(open_.size(), " proposals of this node wait for the ledger"));
   }
-  proposed_at_ = now;
+  pulls_.OnProposed(now);
   const uint64_t ticket = OpenProposal(now, change, /*internal=*/false, out);
   NoticeLeadership(now, out);
   EmitAnswers(out);

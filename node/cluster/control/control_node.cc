@@ -166,7 +166,7 @@ absl::Status ControlNode::StepAll(const ControlInput& input, ControlOutput* out)
   membership_.StepSearch(Facts(), out);
   StepLease(out);
   StepGuard();
-  if (gossip_->view().isolated()) publisher_.MarkChanged();
+  if (gossip_->view().isolated()) publisher_.MarkHeard();
   if (publisher_.IsDue(now_)) Publish(out);
   status = ledger_files_.SaveRecordIfDue(membership_.record());
   return status.ok() ? ledger_->status() : status;

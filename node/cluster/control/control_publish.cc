@@ -69,7 +69,7 @@ void ControlNode::StepGossip(const gossip::Input& input, ControlOutput* out) {
   }
   if (said.newer_map.has_value()) {
     news_.emplace_back(ledger::VersionHeard{said.newer_map->peer, said.newer_map->version,
-                                            /*urgent=*/said.newer_map->follows_failure});
+                                            said.newer_map->follows_failure});
   }
   if (said.leader.has_value()) news_.emplace_back(ledger::LeaderNamed{*said.leader});
 }

@@ -149,13 +149,15 @@ TEST_F(StarTest, Safety47AnOlderMemberKeepsTheMesh) {
   }
 }
 
-TEST_F(StarTest, WithoutALeaderTheMeshReturnsUntilThereIsOne) {
+TEST_F(StarTest, WithoutAMajorityAllMembersStillKnowWhoIsMissing) {
   Begin({.nodes = kStarNodes, .shard_size = 2});
   std::set<int> lost = Voters();
   lost.erase(lost.begin());
   for (const int voter : lost) sim_->hosts().Crash(voter);
-  Run(3);
-  EXPECT_EQ(InStar(), 0);
+  Run(5);
+  EXPECT_TRUE(HostsWhere([&](int host) {
+                return sim_->picture(host).Missed().size() != lost.size();
+              }).empty());
   EXPECT_TRUE(HostsWhere([&](int host) { return sim_->picture(host).has_majority; }).empty());
   sim_->Heal();
   EXPECT_TRUE(
@@ -165,8 +167,10 @@ TEST_F(StarTest, WithoutALeaderTheMeshReturnsUntilThereIsOne) {
 TEST_F(StarTest, ARestartOfAllMembersOpensFewConnections) {
   constexpr int kMembers = 60;
   Begin({.nodes = kMembers, .shard_size = 2});
-  for (int host = 0; host < kMembers; ++host) sim_->CrashFor(host, absl::Milliseconds(10));
-  Run(3);
+  const std::set<int> voters = Voters();
+  for (int host = 0; host < kMembers; ++host)
+    sim_->CrashFor(host, voters.contains(host) ? 3 * kStarTimeout : absl::Milliseconds(10));
+  Run(6);
   EXPECT_EQ(HostsWhere([&](int host) { return sim_->picture(host).has_majority; }).size(),
             kMembers);
   uint64_t dials = 0;

@@ -22,8 +22,8 @@ bool IsVoter(const ControlFacts& facts) {
 
 // The entries of `source` whose turn it is. Consecutive turns cover all entries.
 template <typename T>
-std::vector<T> Slice(const std::vector<T>& source, uint64_t turn) {
-  const size_t count = std::min(source.size(), MemberSearch::kPerSourceMax);
+std::vector<T> Slice(const std::vector<T>& source, uint64_t turn, size_t count_max) {
+  const size_t count = std::min(source.size(), count_max);
   std::vector<T> slice;
   slice.reserve(count);
   for (size_t i = 0; i < count; ++i) {
@@ -116,11 +116,12 @@ void MemberSearch::StartRound(const ControlFacts& facts, const std::set<slots::N
     }
   }
   const uint64_t turn = first_turn_ + searches_++;
-  for (const std::string& address : Slice(linked, turn)) Enqueue(address);
+  const size_t count = std::max<size_t>(1, kPerSourceMax / Slowdown());
+  for (const std::string& address : Slice(linked, turn, count)) Enqueue(address);
   for (const std::vector<AddressHint>* source : {&seeds, &hinted, &named}) {
-    for (const AddressHint& hint : Slice(*source, turn)) Try(hint, out);
+    for (const AddressHint& hint : Slice(*source, turn, count)) Try(hint, out);
   }
-  for (const std::string& address : Slice(remembered, turn)) Enqueue(address);
+  for (const std::string& address : Slice(remembered, turn, count)) Enqueue(address);
 }
 
 void MemberSearch::Try(const AddressHint& hint, ControlOutput* out) {

@@ -61,8 +61,9 @@ class MemberSearch {
 
   void Step(const ControlFacts& facts, ControlOutput* out);
   absl::Time NextDeadline() const { return round_at_; }
-  // The factor by which a large cluster searches less often. Each probe opens a connection, so all
-  // members' searches would keep an overloaded cluster from regaining its majority.
+  // The factor by which a large cluster searches less often, and tries fewer entries. Each probe
+  // opens a connection, so the searches could keep an overloaded cluster from regaining its
+  // majority.
   uint64_t Slowdown() const;
 
   void OnResolved(const Resolved& resolved, ControlOutput* out);

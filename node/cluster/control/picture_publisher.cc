@@ -81,13 +81,15 @@ void PicturePublisher::AddPeers(const Sources& sources, ClusterPicture* picture)
       peer.protocol = member.heard->beat.protocol;
       peer.report = member.heard->beat.report;
     }
-    const absl::Time heard = facts.peers.LastHeard(peer.node);
-    SetContact(sources, member.heard == nullptr ? heard : std::max(heard, member.heard->forwarded),
-               &peer);
+    absl::Time heard = facts.peers.LastHeard(peer.node);
+    if (member.heard != nullptr) heard = std::max(heard, member.heard->forwarded);
+    SetContact(sources, heard, &peer);
     peer.on_demand = !member.direct && slots::IsLargeCluster(facts.peers.size());
     // An isolated node declares nobody dead, but its picture shows which members it misses.
-    const bool missed = facts.peers.isolated() && !peer.on_demand &&
-                        heard != absl::InfinitePast() && facts.now - heard >= node_timeout_;
+    // A stand-in for the leader needs a while to forward the beats of all.
+    const absl::Duration limit = node_timeout_ * (peer.on_demand ? 3 : 1);
+    const bool missed =
+        facts.peers.isolated() && heard != absl::InfinitePast() && facts.now - heard >= limit;
     if (missed && peer.state == gossip::State::kAlive) peer.state = gossip::State::kSuspect;
     peer.replication_offset = sources.failover.OffsetOf(facts, member).value_or(0);
     peer.held_keys = sources.failover.HeldKeysOf(facts, member);

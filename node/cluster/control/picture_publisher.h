@@ -50,7 +50,7 @@ class PicturePublisher {
   void ClearMap();
 
   void MarkChanged() { changed_ = true; }
-  // Gossip has brought newer figures about a peer. They are not worth waking a thread.
+  // Gossip has newer figures about a peer. They are not worth waking a thread.
   void MarkHeard() { heard_ = true; }
   // Makes the next picture due at once.
   void MarkUrgent();

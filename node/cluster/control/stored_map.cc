@@ -4,13 +4,14 @@
 #include <utility>
 
 #include "slots/cluster_size.h"
+#include "slots/ledger/voter_policy.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {
 
 constexpr int kPingsPerNodeTimeout = 3;
-constexpr size_t kLinksPerPing = 2;
+constexpr size_t kNeighbours = 2;
 
 std::string MissingLedgerAdvice(bool has_map) {
   return StrCat(
@@ -88,7 +89,7 @@ bool StoredMap::IsObsolete(const slots::MapVersion& version) const {
 size_t StoredMap::LinksWanted() const {
   const size_t members = map_ == nullptr ? 0 : map_->data().nodes.size();
   if (!slots::IsLargeCluster(members)) return members;
-  return std::min(members, kLinksPerPing * (1 + stranded_pings_));
+  return kNeighbours + std::min(stranded_pings_ / kPingsPerNodeTimeout, ledger::kVotersMax);
 }
 
 std::vector<slots::NodeId> StoredMap::WidenLinks(std::vector<slots::NodeId> gossip_links) {
@@ -96,8 +97,12 @@ std::vector<slots::NodeId> StoredMap::WidenLinks(std::vector<slots::NodeId> goss
   if (links_added_ == 0) return gossip_links;
   const std::vector<slots::NodeInfo>& nodes = map_->data().nodes;
   const auto own = static_cast<size_t>(map_->FindNode(process_.node) - nodes.data());
-  for (size_t i = 1; i <= links_added_; ++i)
-    gossip_links.push_back(nodes[(own + i) % nodes.size()].id);
+  for (size_t i = 1, left = links_added_; i <= nodes.size() && left > 0; ++i) {
+    const slots::NodeInfo& node = nodes[(own + i) % nodes.size()];
+    if (slots::IsLargeCluster(nodes.size()) && i > kNeighbours && !node.voter) continue;
+    gossip_links.push_back(node.id);
+    --left;
+  }
   std::sort(gossip_links.begin(), gossip_links.end());
   return gossip_links;
 }

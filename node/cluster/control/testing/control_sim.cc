@@ -448,8 +448,9 @@ void ControlSim::Connect(int host) {
 void ControlSim::Dial(int host, const slots::NodeId& peer) {
   Process& process = *processes_[host];
   if (process.linked.contains(peer)) return;
-  ++process.dials;
-  Transmit(host, HostAt(process.peers[peer].address), ConnectMessage{process.id, peer});
+  const int other = HostAt(process.peers[peer].address);
+  if (other >= 0 && hosts_.IsUp(other)) ++process.dials;
+  Transmit(host, other, ConnectMessage{process.id, peer});
 }
 
 void ControlSim::Unlink(int host, const slots::NodeId& peer) {
