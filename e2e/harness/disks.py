@@ -33,6 +33,9 @@ class FaultyDisk:
     def has_hung(self) -> bool:
         return (self._folder / "hanging").exists()
 
+    def has_synced(self, file_name: str) -> bool:
+        return (self._folder / file_name).exists()
+
     @contextlib.contextmanager
     def _marked(self, name: str, text: str = "") -> Iterator[None]:
         (self._folder / name).write_text(text)

@@ -75,6 +75,19 @@ class SlowDiskTest(ClusterDiskTest):
         self.assertEqual(second.call("GET", moved), b"value")
         self.await_no_finding()
 
+    def test_a_file_is_marked_as_outdated_while_the_disk_hangs(self):
+        node = self.nodes[0]
+        disk = FaultyDisk(f"{self.own}/faults", node)
+        self.assertIn(node, self.form())
+        (key,) = keys_of(self.cluster, node, 1)
+        node.call("SAVE")
+        with disk.hanging():
+            self.assertEqual(node.call("INCR", key), 1)
+            self.assertTrue(os.path.exists(f"{node.folder}/dump.rdb.outdated"))
+            wait_until(disk.has_hung, 10, "a sync hangs")
+            self.assertEqual(node.call("INCR", key), 2)
+        wait_until(lambda: disk.has_synced("dump.rdb.outdated"), 10, "the mark is synced")
+
     def test_a_leader_whose_disk_hangs_gives_way_and_keeps_its_shard(self):
         disks = {node: FaultyDisk(f"{self.own}/faults{node.port}", node) for node in self.nodes}
         primaries = self.form()

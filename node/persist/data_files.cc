@@ -84,9 +84,18 @@ bool DataFiles::PassesOverRdb(bool synced) {
   return true;
 }
 
-bool DataFiles::Mark(const std::string& path, const OutdatedMark& mark) {
+bool DataFiles::Mark(const std::string& path, const OutdatedMark& mark, PacedWriter& syncer) {
   const absl::Status status = MarkOutdated(path, mark);
-  if (status.ok()) return true;
+  if (status.ok()) {
+    syncer.Store([path, &log = log_] {
+      if (const absl::Status synced = SyncOutdatedMark(path); !synced.ok()) {
+        log.Warning(StrCat("A power loss may bring back the old data of ", path, ": ",
+                           ToStd(synced.message())));
+      }
+      return true;  // After a failed sync, a retry would succeed without writing anything.
+    });
+    return true;
+  }
   next_mark_ms_ = engine_.now_ms + kMarkRetryMillis;
   changes_seen_ = kUnseen;
   log_.Warning(StrCat(
@@ -106,12 +115,14 @@ void DataFiles::NoteChanges() {
   }
   // A server alone loads it anyway.
   if (!rdb_marked_ && changes_seen_ > 0 && !save_points && config.cluster_enabled) {
-    rdb_marked_ = Mark(config.dbfilename, {.saved_by_command = saved_by_command_});
+    rdb_marked_ =
+        Mark(config.dbfilename, {.saved_by_command = saved_by_command_}, rdb_mark_syncer_);
   }
   if (std::exchange(aof_number_, aof_.rewrites()) != aof_.rewrites()) aof_marked_ = false;
   if (!aof_marked_ && aof_.left_behind()) {
-    aof_marked_ = Mark(aof_.manifest_path(),
-                       {.without_save_points = !save_points, .rdb_file = rdb_at_aof_end_});
+    aof_marked_ =
+        Mark(aof_.manifest_path(),
+             {.without_save_points = !save_points, .rdb_file = rdb_at_aof_end_}, aof_mark_syncer_);
   }
 }
 

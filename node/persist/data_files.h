@@ -8,6 +8,7 @@
 #ifndef SLOTMESH_NODE_PERSIST_DATA_FILES_H_
 #define SLOTMESH_NODE_PERSIST_DATA_FILES_H_
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -22,6 +23,7 @@
 #include "node/persist/outdated_mark.h"
 #include "node/persist/rdb_files.h"
 #include "node/stats/log.h"
+#include "node/threads/paced_writer.h"
 
 namespace slotmesh::node {
 
@@ -95,8 +97,8 @@ class DataFiles : public Persistence, public CopiedData {
   // Marks files that the data has left behind.
   void NoteChanges();
   void TurnOffAof();
-  // False if it could not be; it is tried again.
-  bool Mark(const std::string& path, const OutdatedMark& mark);
+  // Writes the mark, and lets `syncer` sync it. Returns false if NoteChanges must retry.
+  bool Mark(const std::string& path, const OutdatedMark& mark, PacedWriter& syncer);
 
   RdbFiles& rdb_;
   AofFiles& aof_;
@@ -118,6 +120,9 @@ class DataFiles : public Persistence, public CopiedData {
   uint64_t aof_number_ = 0;  // AofFiles::rewrites().
   bool aof_marked_ = false;
   std::string rdb_at_aof_end_;  // StampOf() the RDB file when the last write went to it.
+  // Marks are synced in the background, so that a slow disk holds up no client.
+  PacedWriter rdb_mark_syncer_{std::chrono::milliseconds(0)};
+  PacedWriter aof_mark_syncer_{std::chrono::milliseconds(0)};
 };
 
 }  // namespace slotmesh::node

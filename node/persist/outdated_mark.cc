@@ -1,8 +1,11 @@
 #include "node/persist/outdated_mark.h"
 
+#include <fcntl.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
+#include <cstdio>
 #include <memory>
 #include <string_view>
 #include <vector>
@@ -10,6 +13,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
 #include "node/codec/crc64.h"
+#include "node/persist/append_file.h"
 #include "node/persist/mapped_file.h"
 #include "node/persist/output_file.h"
 #include "slots/strings.h"
@@ -40,18 +44,31 @@ std::string MarkPath(const std::string& path) { return StrCat(path, ".outdated")
 
 absl::Status MarkOutdated(const std::string& path, const OutdatedMark& mark) {
   const std::string stamp = StampOf(path);
-  if (stamp.empty()) return absl::OkStatus();
+  // An equal mark may be durable already, which its replacement would not be.
+  if (stamp.empty() || FindOutdatedMark(path) == mark) return absl::OkStatus();
   std::string text = StrCat("# Data was written after this file. See docs/operating/files.md.\n",
                             kFile, " ", stamp, "\n");
   if (mark.saved_by_command) text += StrCat(kSavedByCommand, " yes\n");
   if (mark.without_save_points) text += StrCat(kWithoutSavePoints, " yes\n");
   if (!mark.rdb_file.empty()) text += StrCat(kRdbFile, " ", mark.rdb_file, "\n");
   const std::string name = MarkPath(path);
-  absl::StatusOr<std::unique_ptr<OutputFile>> file =
-      CreateOutputFile(name, StrCat(name, ".temp"), /*sync_as_it_grows=*/false);
-  if (!file.ok()) return file.status();
-  const absl::Status written = (*file)->Write(text);
-  return written.ok() ? (*file)->Commit() : written;
+  const std::string temporary = StrCat(name, ".temp");
+  const absl::StatusOr<std::shared_ptr<AppendFile>> file = CreateAppendFile(temporary);
+  absl::Status status = file.ok() ? (*file)->Append(text) : file.status();
+  if (status.ok() && std::rename(temporary.c_str(), name.c_str()) != 0) {
+    status = absl::ErrnoToStatus(errno, "cannot rename the mark");
+  }
+  if (!status.ok()) (void)unlink(temporary.c_str());
+  return status;
+}
+
+absl::Status SyncOutdatedMark(const std::string& path) {
+  const int file = open(MarkPath(path).c_str(), O_RDONLY | O_CLOEXEC);
+  if (file < 0 && errno == ENOENT) return absl::OkStatus();
+  if (file < 0) return absl::ErrnoToStatus(errno, "cannot open the mark");
+  const int error = fsync(file) == 0 ? 0 : errno;
+  close(file);
+  return error == 0 ? SyncDirectoryOf(path) : absl::ErrnoToStatus(error, "cannot sync the mark");
 }
 
 std::optional<OutdatedMark> FindOutdatedMark(const std::string& path) {

@@ -5,7 +5,7 @@
 // The note says which bytes it is about. Another file that takes the name is not meant, whether the
 // node saved it or somebody put it there.
 //
-// Pure functions over the file system. Marking costs two syncs of the disk.
+// Pure functions over the file system. Only SyncOutdatedMark syncs the disk.
 #ifndef SLOTMESH_NODE_PERSIST_OUTDATED_MARK_H_
 #define SLOTMESH_NODE_PERSIST_OUTDATED_MARK_H_
 
@@ -31,8 +31,11 @@ struct OutdatedMark {
 std::string StampOf(const std::string& path);
 
 std::string MarkPath(const std::string& path);
-// Durable when it returns OK. Does nothing if there is no file at `path`.
+// The mark survives a kill of the process once this returns OK. Does nothing if there is no file at
+// `path`.
 absl::Status MarkOutdated(const std::string& path, const OutdatedMark& mark);
+// Makes the mark of `path`, if there is one, survive a power loss too.
+absl::Status SyncOutdatedMark(const std::string& path);
 // Nothing if the file is not marked, or is another one by now.
 std::optional<OutdatedMark> FindOutdatedMark(const std::string& path);
 void RemoveOutdatedMark(const std::string& path);
