@@ -269,11 +269,7 @@ bool AofFiles::Rewrite() {
   // What an earlier time left stays until the new files are there.
   if (!log_.on()) manifest_ = ReadEarlier();
   const absl::Status status = BeginRewrite();
-  if (!status.ok()) {
-    EndRewrite(status);
-    return true;  // It was begun, and has failed.
-  }
-  env_.log.Notice("Background append only file rewriting started");
+  if (!status.ok()) EndRewrite(status);
   return true;
 }
 
@@ -312,6 +308,7 @@ absl::Status AofFiles::BeginRewrite() {
 
 // The snapshot's moment: what comes after it goes into a new increment.
 absl::Status AofFiles::Cut() {
+  env_.log.Notice("Background append only file rewriting started");
   rewriting_->after.base = rewriting_->base;
   rewriting_->offset = env_.engine.journal.offset();
   // BGREWRITEAOF works without appendonly too: then nothing goes on behind the base.
@@ -414,7 +411,7 @@ absl::Status AofFiles::Reload() {
   absl::StatusOr<bool> done = false;
   while (done.ok() && !*done) {
     done = Step(loader, kReloadStepBytes);
-    env_.engine.role->EngineTurned();
+    env_.report_progress();
   }
   env_.engine.loading.End();
   Tell(env_.engine, &ServerObserver::OnLoading, done.ok() ? Loading::kEnded : Loading::kFailed);

@@ -49,6 +49,8 @@ class AofFiles {
     TaskPoster post;  // As BackgroundSave has it.
     std::function<void(std::chrono::nanoseconds, std::function<void()>)> post_after;
     SlotCommands* slot_commands = nullptr;  // As AofLoadOptions have it.
+    // Called between the steps of Reload, which keeps the engine from its timers.
+    std::function<void()> report_progress = [] {};
   };
   explicit AofFiles(Environment environment);
 

@@ -323,7 +323,7 @@ absl::Status RdbFiles::Reload(const ReloadOptions& options) {
   absl::StatusOr<bool> done = false;
   while (done.ok() && !*done) {
     done = StepLoading(kStepBytes);
-    env_.engine.role->EngineTurned();
+    env_.report_progress();
   }
   const absl::Status& status = done.status();
   env_.engine.loading.End();

@@ -46,6 +46,8 @@ class RdbFiles {
     std::function<FileNotes()> origin;
     // Hears of slots that were on their way to a file's writer. Null: nobody does.
     SlotCommands* slot_commands = nullptr;
+    // Called between the steps of Reload, which keeps the engine from its timers.
+    std::function<void()> report_progress = [] {};
   };
   explicit RdbFiles(Environment environment);
 
