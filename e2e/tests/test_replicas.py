@@ -1,13 +1,14 @@
 """Replicas in a cluster: they copy their primary, answer who asks for reads, and send writes on."""
 
 import re
+import shutil
 import unittest
 
 from harness.cluster import Cluster
 from harness.process import run
 from harness.resp import RespError
 from harness.slots import hash_slot
-from harness.suite import E2eTest
+from harness.suite import E2eTest, slotmesh_only
 from harness.waits import node_timeout, wait_until
 
 COPY_SECONDS = 30
@@ -153,6 +154,42 @@ class ReplicasTest(E2eTest):
         self.assertEqual(replica.call("CLUSTER", "REPLICATE", first.node_id()), "OK")
         self.await_copy(first, replica)
         self.assertEqual(replica.call("DBSIZE"), 50)
+
+    @slotmesh_only("a peer's primary overwrites its replica")
+    def test_a_restarted_primary_keeps_its_shard_unless_its_files_are_behind(self):
+        # A PING would put the replica's offset ahead of complete files.
+        primary, replica = self.with_replicas(1, {
+            "appendonly": "yes", "appendfsync": "always", "repl-ping-replica-period": 3600,
+            "cluster-node-timeout": node_timeout(6000)})
+        files, older = f"{primary.folder}/appendonlydir", f"{primary.folder}/older"
+
+        def write(value):
+            def reported():
+                with primary.connect(protocol=3) as connection:
+                    (shard,) = connection.call("CLUSTER", "SHARDS")
+                return {node[b"replication-offset"] for node in shard[b"nodes"]}
+            primary.call("SET", "key", value)
+            self.await_copy(primary, replica)
+            wait_until(lambda: len(reported()) == 1, COPY_SECONDS, "gossip has the offsets")
+
+        def restart():
+            primary.start()
+            wait_until(lambda: any(node.info("replication").get("master_link_status") == "up"
+                                   for node in (primary, replica)), COPY_SECONDS, "a link is up")
+            self.cluster.wait_healthy()
+
+        write("older, and longer than the newer value")
+        primary.kill()
+        shutil.copytree(files, older)
+        restart()
+        self.assertEqual(primary.info("replication")["role"], "master")
+        write("newer")
+        primary.kill()
+        shutil.rmtree(files)
+        shutil.move(older, files)
+        restart()
+        self.assertEqual(replica.info("replication")["role"], "master")
+        self.assertEqual(replica.call("GET", "key"), b"newer")
 
     def test_redis_cli_creates_and_checks_a_cluster_with_replicas(self):
         nodes = self.nodes_up(6)

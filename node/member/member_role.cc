@@ -20,6 +20,7 @@ MemberRole::~MemberRole() { deps_.engine.role = &deps_.engine.standalone; }
 
 void MemberRole::OnLoaded() {
   loaded_ = true;
+  loaded_offset_ = deps_.replication.copied_offset();
   FollowMap();
 }
 
@@ -59,6 +60,8 @@ void MemberRole::Tick() {
 
 uint64_t MemberRole::OfferedOffset() const {
   const Replication& replication = deps_.replication;
+  // Until a restarted primary resumes, its own deletions must not make its files seem newer.
+  if (state_.IsPrimary() && !GivesCopies()) return loaded_offset_;
   if (state_.self_shard() == nullptr || state_.IsPrimary()) return replication.copied_offset();
   // An in-sync replica has every acknowledged write, however long its link has been down. It may
   // never have reached the current primary, which may have died while it took over.

@@ -82,6 +82,7 @@ class MemberRole final : public ShardRole {
   const Dependencies deps_;
   ClusterState& state_;
   bool loaded_ = false;
+  uint64_t loaded_offset_ = 0;  // The replication offset right after the files were loaded.
   int64_t last_tick_ms_ = 0;
   int64_t majority_ms_ = 0;  // For how long this node has had a majority.
   // The part of the link's downtime in which the primary was seen able to write.

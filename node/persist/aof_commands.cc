@@ -6,6 +6,8 @@
 
 #include "absl/strings/str_format.h"
 #include "node/codec/crc64.h"
+#include "node/resp/numbers.h"
+#include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {
@@ -15,6 +17,7 @@ constexpr size_t kNoteMax = 1024;
 constexpr size_t kLineEnd = 2;
 constexpr std::string_view kSum = "#SUM:";
 constexpr size_t kSumDigits = 16;
+constexpr std::string_view kOffsetPrefix = "#OFFSET:";
 
 struct Sum {
   uint64_t length = 0;
@@ -48,6 +51,10 @@ AofCommands::AofCommands(std::string_view bytes, size_t position)
 
 std::string AofSumNote(uint64_t length, uint64_t crc) {
   return absl::StrFormat("%s%d:%016x\r\n", kSum, length, crc);
+}
+
+std::string AofOffsetNote(uint64_t replication_offset) {
+  return StrCat(kOffsetPrefix, replication_offset, "\r\n");
 }
 
 bool AofCommands::CheckSum(std::string_view note, size_t at) {
@@ -119,6 +126,10 @@ AofCommands::Step AofCommands::SkipNotes() {
     std::string_view note = rest.substr(0, end);
     if (note.ends_with('\r')) note.remove_suffix(1);
     if (note.starts_with(kSum) && !CheckSum(note, position_)) return Step::kDamaged;
+    if (note.starts_with(kOffsetPrefix)) {
+      const int64_t offset = ParseInt64(note.substr(kOffsetPrefix.size())).value_or(-1);
+      if (offset >= 0) replication_offset_ = static_cast<uint64_t>(offset);
+    }
     position_ += end + 1;
   }
   if (position_ < bytes_.size()) return Step::kCommand;

@@ -2,7 +2,9 @@
 // arrays of bulk strings, taken literally; lines between them that begin with '#' are notes, which
 // Redis 7 skips: #TS:seconds, and of our own
 //   #SUM:<length>:<CRC-64 in 16 hexadecimal digits>
-// which sums up as many bytes before it, from the end of a command to the end of another.
+// which sums up as many bytes before it, from the end of a command to the end of another, and
+//   #OFFSET:<number>
+// which says that the commands before it include all writes up to that replication offset.
 //
 // Zeros up to the end are no bytes of a command: a file system may leave them where a power cut has
 // come between the file's growing and its getting what was written.
@@ -13,6 +15,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -21,6 +24,7 @@ namespace slotmesh::node {
 
 // The note that sums up `length` bytes.
 std::string AofSumNote(uint64_t length, uint64_t crc);
+std::string AofOffsetNote(uint64_t replication_offset);
 
 class AofCommands {
  public:
@@ -53,6 +57,8 @@ class AofCommands {
   // Where the next command begins; after an error, the one that has it, and of damage, where what
   // was summed up begins.
   size_t position() const { return position_; }
+  // From the last offset note that Next has passed.
+  std::optional<uint64_t> replication_offset() const { return replication_offset_; }
 
  private:
   // A line's number behind `mark`, and the line's end.
@@ -67,6 +73,7 @@ class AofCommands {
   const bool zeros_behind_;
   size_t position_;
   Missing missing_;
+  std::optional<uint64_t> replication_offset_;
 };
 
 }  // namespace slotmesh::node

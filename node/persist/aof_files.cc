@@ -123,6 +123,8 @@ void AofFiles::EndLoading() {
   manifest_ = loader_->manifest();
   complete_ = true;
   base_bytes_ = loaded.base_bytes;
+  // Offsets keep growing across restarts, so an older copy of the files has a lower one.
+  engine.journal.set_offset(loaded.replication_offset);
   engine.stats.keyspace_changes = 0;
   const double seconds =
       static_cast<double>(engine.clock.WallMicros() / 1000 - engine.loading.begin_ms) / 1000;
@@ -143,6 +145,7 @@ absl::Status AofFiles::Begin() {
   const absl::Status written = goes_on ? absl::OkStatus() : folder_.Write(manifest_);
   if (!written.ok()) return written;
   log_.Use(*std::move(file));
+  log_.NoteOnDisk(env_.engine.journal.offset());
   RemoveHistory();
   return absl::OkStatus();
 }

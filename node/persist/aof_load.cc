@@ -133,6 +133,7 @@ void AofLoader::BeginFile() {
 
 void AofLoader::EndFile() {
   loaded_.bytes += files_[next_].size;
+  loaded_.replication_offset = commands_->replication_offset().value_or(loaded_.replication_offset);
   commands_.reset();
   files_[next_].mapped.reset();
   client_.database = 0;

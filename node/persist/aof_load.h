@@ -47,6 +47,8 @@ struct AofLoaded {
   uint64_t bytes = 0;       // Of all files.
   uint64_t base_bytes = 0;  // Of the base.
   uint64_t bytes_cut = 0;   // From the last file's tail.
+  // The files have all writes up to this offset. 0 if they record none.
+  uint64_t replication_offset = 0;
 };
 
 // In steps, between which others are served: they must leave the keyspace alone, which keeps what

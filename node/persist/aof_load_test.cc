@@ -46,6 +46,7 @@ class AofLoadTest : public testing::Test {
     EXPECT_TRUE(loader.Open().ok());
     absl::StatusOr<bool> done = false;
     while (done.ok() && !*done) done = loader.Step(SIZE_MAX);
+    replication_offset_ = loader.loaded().replication_offset;
     return done.status();
   }
   std::string Path(const AofFile& file) const { return options_.directory + "/" + file.name; }
@@ -66,7 +67,18 @@ class AofLoadTest : public testing::Test {
                             errors_.push_back(std::string(command) + ": " + std::string(error));
                           }};
   AofFile last_;
+  uint64_t replication_offset_ = 0;
 };
+
+TEST_F(AofLoadTest, TheLastValidOffsetNoteOfAllFilesCounts) {
+  ASSERT_TRUE(Load({good_}).ok());
+  EXPECT_EQ(replication_offset_, 0u);
+  const std::string first = good_ + AofOffsetNote(27) + good_ + AofOffsetNote(54);
+  for (const std::string last : {"", "#OFFSET:99", "#OFFSET:-1\r\n", "#OFFSET:9x\r\n"}) {
+    ASSERT_TRUE(Load({first, last}).ok()) << last;
+    EXPECT_EQ(replication_offset_, 54u) << last;
+  }
+}
 
 TEST_F(AofLoadTest, AnEndThatCannotBeReadIsCutOffIfItIsSmallerThanAllowed) {
   const std::string bad = "neither command nor note";

@@ -30,6 +30,7 @@ void AofLog::Use(std::shared_ptr<AppendFile> file) {
     buffer_.Clear();
   }
   noted_s_ = 0;
+  offset_due_ = true;
   sum_ = 0;
   summed_bytes_ = 0;
   unsynced_ = sync_begun_ = false;
@@ -53,6 +54,7 @@ void AofLog::OnUnit(const JournalUnit& unit) {
   if (data && unit.effects.front().origin != Origin::kAofLoad) {
     if (config_.aof_timestamp_enabled) NoteTime();
     buffer_.Append(unit.resp);
+    offset_due_ = true;
     return;
   }
   // It stands in the file already, or has no place there. The next one says its database anew.
@@ -65,6 +67,14 @@ void AofLog::NoteTime() {
   if (now_s <= noted_s_) return;
   noted_s_ = now_s;
   buffer_.Append(absl::StrCat("#TS:", now_s, "\r\n"));
+}
+
+// A restarted primary compares the last offset note with its replicas' offsets (SAFETY 14). The
+// note shares the write and the sync of the commands before it.
+void AofLog::NoteOffset() {
+  if (std::exchange(offset_due_, false) && config_.cluster_enabled && journal_.offset() > 0) {
+    buffer_.Append(AofOffsetNote(journal_.offset()));
+  }
 }
 
 Fsync AofLog::policy() const {
@@ -179,6 +189,7 @@ bool AofLog::Flush(int64_t now_ms) {
 }
 
 void AofLog::WriteAndSync(int64_t now_ms) {
+  NoteOffset();
   const bool sum = SumIsDue(now_ms);
   if (buffer_.empty() && !unsynced_ && !sync_begun_ && !sum && status_.ok()) return;
   if ((sum || !buffer_.empty()) && !MustWait(now_ms)) {
@@ -202,6 +213,7 @@ void AofLog::WriteAndSync(int64_t now_ms) {
 absl::Status AofLog::SyncNow() {
   if (file_ == nullptr) return absl::OkStatus();
   if (spoilt_) return status_;
+  NoteOffset();
   Write(last_sync_ms_);
   if (status_.ok() && summed_bytes_ > 0) WriteSum();
   if (status_.ok()) Sync();

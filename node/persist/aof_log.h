@@ -79,6 +79,7 @@ class AofLog : public JournalSink {
 
  private:
   void NoteTime();
+  void NoteOffset();
   // What appendfsync says, or no-appendfsync-on-rewrite instead.
   Fsync policy() const;
   bool MustWait(int64_t now_ms);
@@ -102,6 +103,8 @@ class AofLog : public JournalSink {
   std::function<void()> before_write_;
   std::function<bool()> others_write_;
   int64_t noted_s_ = 0;  // The time that the file says last.
+  // The file is new, or commands follow its last offset note.
+  bool offset_due_ = false;
   // What the file has behind its last sum.
   uint64_t sum_ = 0;
   uint64_t summed_bytes_ = 0;

@@ -187,12 +187,11 @@ ResumeOffer FailoverMachine::OfferToResume(const ControlFacts& facts) const {
   return {.entry = ResumePrimary(facts.view, *shard, {facts.self, boot_}, alive)};
 }
 
-// With appendfsync always the files have every write, unless they are an older copy. Nothing tells
-// the two apart, so a synced shard prefers a member of its set that can take over.
+// With appendfsync always the files have every write, unless they are an older copy. A replica with
+// a higher offset reveals such a copy.
 bool FailoverMachine::TrustsOwnFiles(const ControlFacts& facts,
                                      const slots::ShardInfo& shard) const {
-  if (!keeps_every_write_) return false;
-  return !facts.view.FindInSync(shard.id)->synced || NoReplicaHasMore(facts, shard);
+  return keeps_every_write_ && NoReplicaHasMore(facts, shard);
 }
 
 // A restarted primary leaves its shard to a replica, which may have writes that the primary's files
@@ -213,14 +212,19 @@ bool FailoverMachine::MayResume(const ControlFacts& facts, const slots::ShardInf
          (waited >= node_timeout_ / 2 && NoReplicaHasMore(facts, shard));
 }
 
-// True if each replica that may be promoted is dead or reports that it has no copy.
+// True if each replica that may be promoted is dead, or reports no higher offset than this node's
+// files are known to cover. Files that may lack writes count as 0. So do those of a synced shard,
+// which loses nothing if a member of its set takes over, while a reported offset may be stale.
 bool FailoverMachine::NoReplicaHasMore(const ControlFacts& facts,
                                        const slots::ShardInfo& shard) const {
+  const bool compares = keeps_every_write_ && !facts.view.FindInSync(shard.id)->synced;
+  const uint64_t covered = compares ? OwnOffset(facts) : 0;
   return std::all_of(shard.replicas.begin(), shard.replicas.end(), [&](const slots::NodeId& id) {
     if (!MayBePromotedUnasked(facts.view, shard, *facts.map.FindNode(id))) return true;
     const std::optional<gossip::MemberView> member = facts.peers.Find(id);
     if (!member.has_value()) return false;
-    return member->state == gossip::State::kDead || OffsetOf(facts, *member) == uint64_t{0};
+    const std::optional<uint64_t> offset = OffsetOf(facts, *member);
+    return member->state == gossip::State::kDead || (offset.has_value() && *offset <= covered);
   });
 }
 

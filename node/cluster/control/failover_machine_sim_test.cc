@@ -209,6 +209,7 @@ TEST(FailoverMachineSim, BoundsOpenPromotionsAndProposesTheRestLater) {
 struct Restart {
   bool synced = false;
   bool keeps_every_write = false;
+  uint64_t own_offset = 5;
   uint64_t replica_offset = 5;
   absl::Duration accepts_after = absl::ZeroDuration();
   absl::Duration replica_restarts_after = absl::InfiniteDuration();
@@ -231,7 +232,7 @@ absl::Duration TimeToResume(const Restart& restart) {
                       .boot = 1,
                       .map = log.view().map.version,
                       .replication_offset = restart.replica_offset});
-  const LocalState local;
+  const LocalState local{.replication_offset = restart.own_offset, .primary = NodeOf(0)};
   for (absl::Duration waited; waited < 10 * kNodeTimeout; waited += kFailoverTick) {
     if (waited == restart.accepts_after) machine.AcceptData();
     if (waited == restart.replica_restarts_after) log.Restart(1);
@@ -253,6 +254,11 @@ TEST(FailoverMachineSim, Safety14RestartedPrimaryWaitsForReplicasWithMoreData) {
   EXPECT_EQ(TimeToResume({.synced = true}), absl::InfiniteDuration());
   EXPECT_EQ(TimeToResume({.synced = true, .replica_restarts_after = 5 * kNodeTimeout}),
             5 * kNodeTimeout);
+}
+
+TEST(FailoverMachineSim, Safety14AsyncPrimaryDistrustsFilesThatAreBehindAReplica) {
+  EXPECT_EQ(TimeToResume({.keeps_every_write = true, .own_offset = 4}), 3 * kNodeTimeout);
+  EXPECT_EQ(TimeToResume({.keeps_every_write = true, .own_offset = 6}), absl::ZeroDuration());
 }
 
 TEST(FailoverMachineSim, Safety14SyncedShardPrefersItsSetToFilesThatMayBeAnOlderCopy) {
