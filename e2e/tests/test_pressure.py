@@ -433,6 +433,8 @@ def engine_sleeps(node: Node) -> int:
 @expand_cases
 class FrozenReplicaTest(PressureTest):
     def test_the_engine_neither_sleeps_nor_hoards_for_it(self) -> None:
+        # The bounds of docs/concepts/snapshots.md, with 3 MiB for the stream and the clients.
+        flooded_max, spilled_max = (49 + 3) << 20, (19 + 3) << 20
         node = self.standalone()
         keys = 24_000
         fill(node, keys)
@@ -443,7 +445,9 @@ class FrozenReplicaTest(PressureTest):
             sleeps = engine_sleeps(node)
             send_all(node, (("EVAL", script, 0, first) for first in range(0, keys, 200)))
             self.assertLess(engine_sleeps(node) - sleeps, keys // 20)
-            self.assertLess(used_memory(node) - memory, keys * VALUE_BYTES // 2)
+            self.assertLess(used_memory(node) - memory, flooded_max)
+            wait_until(lambda: used_memory(node) - memory < spilled_max, SECONDS,
+                       "the saved keys have spilled")
 
     @slotmesh_only("a peer has one child process at a time")
     @cases("save", "full_sync", "move")
