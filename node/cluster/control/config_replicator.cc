@@ -17,6 +17,12 @@ absl::Status Overtaken() {
   return absl::AbortedError("another change of the shared configuration came first");
 }
 
+absl::Status NotStored() {
+  return NoMajorityError(
+      "Nothing was changed: no majority of the voters stored the change in time. They are "
+      "unreachable, or their disks are slow or failing");
+}
+
 }  // namespace
 
 absl::Status ConfigReplicator::Open(const Location& location,
@@ -119,8 +125,7 @@ bool ConfigReplicator::StepOffer(const Own& own, Offer& offer, Ready* ready, Con
   if (now < offer.give_up)
     offer.give_up = std::max(offer.give_up, own.facts.disk.last_progress + kOfferTimeout);
   if (now >= offer.give_up) {
-    out->decided.push_back(
-        {offer.ticket, NoMajorityError("Nothing was changed: no majority of the voters answers")});
+    out->decided.push_back({offer.ticket, NotStored()});
     return true;
   }
   const std::vector<slots::NodeId>& voters = own.view.voters;
