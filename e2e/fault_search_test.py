@@ -6,7 +6,16 @@ import unittest
 from fault_search import promise
 from fault_search.draw import scenario_of
 from fault_search.history import History, Write
-from fault_search.scenario import Cut, Mishap, NodeFault, Port, Scenario, primaries, replicas
+from fault_search.scenario import (
+    PRESSURES,
+    Cut,
+    Mishap,
+    NodeFault,
+    Port,
+    Scenario,
+    primaries,
+    replicas,
+)
 
 NIGHTLY = [scenario_of(seed) for seed in range(1, 301)]
 
@@ -23,11 +32,16 @@ class Draws(unittest.TestCase):
             struck = scenario.struck_by(*Mishap)
             self.assertEqual(len(struck), len(set(struck)), scenario)
 
-    def test_a_night_has_each_fault_alone_and_in_a_pair(self):
+    def test_a_night_has_each_fault_except_pressures_alone_and_in_a_pair(self):
         for count in (1, 2):
             faults = [fault for one in NIGHTLY if len(one.faults) == count for fault in one.faults]
             kinds = {fault.port if isinstance(fault, Cut) else fault.mishap for fault in faults}
-            self.assertEqual(kinds, {*Port, *Mishap})
+            self.assertEqual(kinds, {*Port, *Mishap} - {*PRESSURES})
+
+    def test_four_seeds_have_all_pressures_and_allow_no_disturbance(self):
+        for seed, kind in enumerate(PRESSURES, 1001):
+            self.assertTrue(scenario_of(seed).struck_by(kind))
+            self.assertEqual(promise.promise_for(scenario_of(seed)), promise.UNDISTURBED)
 
 
 class Promises(unittest.TestCase):

@@ -5,6 +5,8 @@ import random
 from collections.abc import Sequence
 
 from fault_search.scenario import (
+    DISK_MISHAPS,
+    PRESSURES,
     Cut,
     Fault,
     Member,
@@ -16,6 +18,8 @@ from fault_search.scenario import (
     replicas,
 )
 
+# The seeds from this one on take the kinds of PRESSURES in turn.
+_FIRST_PRESSURE_SEED = 1001
 # Large clusters cost most, and differ mainly in which deaths they survive.
 _SHARDS = (3, 3, 3, 4)
 _SHARDS_FOR_DEATHS = (3, 4, 5, 7, 7)
@@ -36,6 +40,8 @@ _WEIGHTS: dict[Mishap | None, int] = {
 
 def scenario_of(seed: int) -> Scenario:
     rng = random.Random(seed)
+    if seed >= _FIRST_PRESSURE_SEED:
+        return _pressure(rng, PRESSURES[(seed - _FIRST_PRESSURE_SEED) % len(PRESSURES)])
     kinds = rng.choices(list(_WEIGHTS), list(_WEIGHTS.values()), k=rng.choice((1, 2)))
     shards = rng.choice(_SHARDS_FOR_DEATHS if kinds == [Mishap.KILLED] else _SHARDS)
     members = primaries(shards) + replicas(shards)
@@ -57,6 +63,17 @@ def scenario_of(seed: int) -> Scenario:
     # A cut or a certificate of a second fault would name the former port.
     moves = kinds == [Mishap.ROLLED_BACK] and rng.random() < 0.5
     return Scenario(tuple(faults), shards, synced, delay, adviser, appendfsync, moves)
+
+
+def _pressure(rng: random.Random, kind: Mishap) -> Scenario:
+    """Strikes one member, the shard of the ledger's leader, or all members."""
+    shards = rng.choice(_SHARDS)
+    members = primaries(shards) + replicas(shards)
+    victims = rng.choice(([rng.choice(members)], ["p0", "r0"], members))
+    # An AOF on a faulty disk delays or refuses writes, as in Redis.
+    appendfsync = None if kind in DISK_MISHAPS else "everysec"
+    fault = NodeFault(kind, tuple(victims))
+    return Scenario((fault,), shards, synced=rng.random() < 0.6, appendfsync=appendfsync)
 
 
 def _cut(rng: random.Random, members: list[Member]) -> Cut:

@@ -4,16 +4,23 @@ import contextlib
 import functools
 import os
 import shutil
+import time
 from collections.abc import Callable
 
+from harness.disks import fill_disk
 from harness.network import NetworkNode
+from harness.pressure import repeating
 from harness.resp import Connection
 from harness.watched import NodeProcess
 
-from fault_search.scenario import Cut, Fault, Member, Mishap, NodeFault, Port
-from fault_search.testbed import Testbed
+from fault_search.scenario import PRESSURES, Cut, Fault, Member, Mishap, NodeFault, Port
+from fault_search.testbed import NODE_TIMEOUT, Testbed
 
 _HOUR_MS = 3_600_000
+_SLOW_SYNC_MS = int(2000 * NODE_TIMEOUT)
+# A starved process alternates between a stop and a run of these lengths.
+_STOP_SECONDS = NODE_TIMEOUT / 10
+_RUN_SECONDS = NODE_TIMEOUT / 40
 _Command = tuple[object, ...]
 # The commands that make a node refuse clients, and the command that ends this.
 _OVERLOADS: dict[Mishap, tuple[list[_Command], _Command]] = {
@@ -64,6 +71,9 @@ class Injector:
         else:
             for member in fault.members:
                 self._strike_member(fault, member)
+            if fault.mishap in PRESSURES:  # A new name makes the voters write a ledger entry.
+                node = self._bed.members[fault.members[0]]
+                node.call("CONFIG", "SET", "cluster-announce-human-nodename", "struck")
 
     def mend(self) -> None:
         """Ends all faults. A member that is no longer in `killed` stays down."""
@@ -104,11 +114,24 @@ class Injector:
             case Mishap.IN_SCRIPT:
                 self._connect(node).send("EVAL_RO", "while true do end", 0)
                 self._end_with(node, ("SCRIPT", "KILL"))
+            case Mishap.SLOW_DISK:
+                self._until_mended(self._bed.disks[node].slow(_SLOW_SYNC_MS))
+            case Mishap.HANGING_DISK:
+                self._until_mended(self._bed.disks[node].hanging())
+            case Mishap.FULL_DISK:
+                self._mends.append(functools.partial(os.unlink, fill_disk(node.options["dir"])))
+            case Mishap.STARVED:
+                self._until_mended(repeating(lambda: _stop_briefly(node), _RUN_SECONDS))
             case _:
                 commands, ending = _OVERLOADS[fault.mishap]
                 connection = self._end_with(node, ending)
                 for command in commands:
                     connection.call(*command)
+
+    def _until_mended(self, fault: contextlib.AbstractContextManager[object]) -> None:
+        stack = self._bed.stack.enter_context(contextlib.ExitStack())
+        stack.enter_context(fault)
+        self._mends.append(stack.close)
 
     def _start_copy(self, original: NetworkNode) -> None:
         """The copy may exit at once, so this does not wait for it."""
@@ -150,6 +173,12 @@ class Injector:
 
 def _snapshot_of(node: NetworkNode) -> str:
     return f"{node.folder}.snapshot"
+
+
+def _stop_briefly(node: NetworkNode) -> None:
+    node.process.pause()
+    time.sleep(_STOP_SECONDS)
+    node.process.resume()
 
 
 def _restart(node: NetworkNode, options: dict[str, object]) -> None:

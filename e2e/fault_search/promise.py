@@ -2,7 +2,7 @@
 
 import dataclasses
 
-from fault_search.scenario import Cut, Mishap, Scenario, is_replica
+from fault_search.scenario import PRESSURES, Cut, Mishap, Scenario, is_replica
 
 
 @dataclasses.dataclass(frozen=True)
@@ -32,7 +32,7 @@ def promise_for(scenario: Scenario) -> Promise | None:
     if fault.mishap in (Mishap.KILLED, Mishap.STOPPED):
         minority_of_primaries = replicas == 0 and 2 * len(fault.members) < scenario.shards
         return AFTER_A_LOSS if only_replicas or minority_of_primaries else None
-    if fault.mishap == Mishap.COPIED:
+    if fault.mishap in (Mishap.COPIED, *PRESSURES):
         return UNDISTURBED
     if fault.mishap in (Mishap.ROLLED_BACK, Mishap.WRONG_SECRET, Mishap.WRONG_CERTIFICATE):
         return UNDISTURBED if only_replicas else AFTER_A_LOSS

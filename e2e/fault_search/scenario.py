@@ -54,6 +54,14 @@ class Mishap(enum.Enum):
     PAUSED = "paused for writes"
     AT_MAXCLIENTS = "at maxclients"
     AT_MAXMEMORY = "at maxmemory"
+    SLOW_DISK = "on a slow disk"
+    HANGING_DISK = "on a hanging disk"
+    FULL_DISK = "on a full disk"
+    STARVED = "starved of processor time"
+
+
+DISK_MISHAPS = (Mishap.SLOW_DISK, Mishap.HANGING_DISK, Mishap.FULL_DISK)
+PRESSURES = (*DISK_MISHAPS, Mishap.STARVED)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -78,7 +86,7 @@ class Scenario:
     delay: int = 0  # Node timeouts between two faults.
     # The member whose advice the operator prefers while the faults last. None: the operator waits.
     adviser: Member | None = None
-    appendfsync: str = "everysec"
+    appendfsync: str | None = "everysec"  # None: the nodes store no keys on their disks.
     moves: bool = False  # Whether a member that is rolled back restarts at another port.
 
     def struck_by(self, *mishaps: Mishap) -> list[Member]:
@@ -89,6 +97,7 @@ class Scenario:
         then = f", and {self.delay} node timeouts later " if self.delay else ", and "
         advice = f"; the operator asks {self.adviser}" if self.adviser else ""
         safety = "synced" if self.synced else "async"
-        cluster = f"{self.shards} shards, {safety}, appendfsync {self.appendfsync}"
+        files = f"appendfsync {self.appendfsync}" if self.appendfsync else "no persistence"
+        cluster = f"{self.shards} shards, {safety}, {files}"
         place = " at another port" if self.moves else ""
         return f"{cluster}: {then.join(map(str, self.faults))}{place}{advice}"

@@ -10,6 +10,7 @@ from typing import Any
 
 from harness import network
 from harness.cluster import Cluster
+from harness.disks import FaultyDisk, small_disk
 from harness.on_call import Operator
 from harness.settings import Settings
 from harness.slots import hash_slot
@@ -23,6 +24,7 @@ NODE_TIMEOUT: float = SLOWNESS  # In seconds.
 _SETTLE_SECONDS = 10
 _TLS_PORT = 7000
 _BUS_OFFSET = 10000
+_SMALL_DISK_BYTES = 8 << 20
 
 
 def keys_on(node: network.NetworkNode, timeout: float = 60) -> set[str]:
@@ -40,17 +42,20 @@ class Testbed:
         self.settings, self.folder, self.stack = settings, folder, stack
         self.members: dict[Member, network.NetworkNode] = {}
         self.writers: list[Writer] = []
+        self.disks: dict[network.NetworkNode, FaultyDisk] = {}
         self._numbers = itertools.count(2)
         hosts = [self.new_host() for _ in range(2 * scenario.shards)]
         self._addresses = [host.address for host in hosts]
         options: dict[str, object] = {
-            "appendonly": "yes",
-            "appendfsync": scenario.appendfsync,
             "cluster-node-timeout": int(1000 * NODE_TIMEOUT),
             "busy-reply-threshold": int(1000 * NODE_TIMEOUT),
             "write-safety": "synced" if scenario.synced else "async",
             "min-in-sync": 1,  # A shard of two nodes accepts writes while one is down.
         }
+        if scenario.appendfsync:
+            options |= {"appendonly": "yes", "appendfsync": scenario.appendfsync}
+        else:
+            options |= {"appendonly": "no", "save": ""}
         tool_options = []
         if scenario.struck_by(Mishap.WRONG_CERTIFICATE):
             files = self.issue_certificates("authority")
@@ -61,6 +66,12 @@ class Testbed:
         self.nodes = [network.NetworkNode(settings, folder, host, options) for host in hosts]
         for node in self.nodes:
             stack.callback(node.release)
+            # Any node may become a victim, because members get their names only in form().
+            if scenario.struck_by(Mishap.SLOW_DISK, Mishap.HANGING_DISK):
+                self.disks[node] = FaultyDisk(f"{node.folder}.disk", node)
+            if scenario.struck_by(Mishap.FULL_DISK):
+                node.options["dir"] = f"{node.folder}/small"  # The log stays on the large disk.
+                stack.enter_context(small_disk(node.options["dir"], _SMALL_DISK_BYTES))
 
     def new_host(self) -> network.Host:
         return network.Host(next(self._numbers))

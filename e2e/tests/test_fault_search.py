@@ -15,7 +15,8 @@ from harness.suite import E2eTest, cases, expand_cases, slotmesh_only
 
 
 def seeds() -> list[int]:
-    words = os.environ.get("SLOTMESH_FAULT_SEEDS", rounds("1-2", nightly="1-300")).split()
+    default = rounds("1-2 1001-1004", nightly="1-300 1001-1040")
+    words = os.environ.get("SLOTMESH_FAULT_SEEDS", default).split()
     bounds = [[int(number) for number in word.split("-")] for word in words]
     return [seed for ends in bounds for seed in range(ends[0], ends[-1] + 1)]
 
