@@ -62,6 +62,7 @@ LAYERS = (
     "node/cluster/shared",
     "node/cluster/single",
     "node/cluster/commands",
+    "node/cluster/offers",
     "node/cluster/control",
     "node/cluster/driver",
     "node/net",

@@ -9,6 +9,7 @@ cc_folder(
         "//gossip/bus",
         "//node/acl",
         "//node/cluster/link",
+        "//node/cluster/offers",
         "//slots",
         "//slots/ledger",
         "@absl",

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "absl/random/distributions.h"
 #include "node/cluster/control/node_record.h"
 #include "node/cluster/link/decision_status.h"
 #include "node/cluster/link/library_digest.h"
@@ -75,8 +74,8 @@ absl::Status ConfigReplicator::Follow(const Own& own, ControlOutput* out) {
 
 void ConfigReplicator::OnLogSwitched() {
   caught_up_ = false;
-  fetches_.clear();
-  for (Offer& offer : offers_) offer.give_up = absl::InfinitePast();
+  fetch_ = {};
+  for (Offer& offer : offers_) offer.voters.Fail();
 }
 
 absl::Status ConfigReplicator::OnChange(const Own& own, const ChangeConfig& input,
@@ -96,7 +95,7 @@ absl::Status ConfigReplicator::OnChange(const Own& own, const ChangeConfig& inpu
   }
   Offer& offer = offers_.emplace_back(Offer{.ticket = input.ticket,
                                             .entry = {proposal.expected, proposal.expected},
-                                            .give_up = own.facts.now + kOfferTimeout});
+                                            .voters = {own.facts.now, /*parts=*/0}});
   if (proposal.change.empty() && !proposal.clears) return absl::OkStatus();
   ConfigChange change = proposal.change;
   change.salt = make_secret_ == nullptr ? ledger::ConfigDigest::Random(random_)
@@ -108,6 +107,7 @@ absl::Status ConfigReplicator::OnChange(const Own& own, const ChangeConfig& inpu
     // The ledger has no digest of an inherited state, so no entry would remove it.
     return state_.inherited && !state_.behind ? Reach({}, state_.as_of) : absl::OkStatus();
   }
+  offer.voters = {own.facts.now, /*parts=*/1};
   offer.question = Encode(ConfigMessage{.version = own.view.map.version,
                                         .base = change.parent,
                                         .digest = offer.entry.next,
@@ -122,31 +122,19 @@ bool ConfigReplicator::StepOffer(const Own& own, Offer& offer, Ready* ready, Con
     out->decided.push_back({offer.ticket, Overtaken()});
     return true;
   }
-  if (now < offer.give_up)
-    offer.give_up = std::max(offer.give_up, own.facts.disk.last_progress + kOfferTimeout);
-  if (now >= offer.give_up) {
+  offer.voters.OnProgress(now, own.facts.disk.last_progress);
+  if (offer.voters.HasFailed(now)) {
     out->decided.push_back({offer.ticket, NotStored()});
     return true;
   }
-  const std::vector<slots::NodeId>& voters = own.view.voters;
-  std::erase_if(offer.voters,
-                [&](const auto& one) { return !std::ranges::binary_search(voters, one.first); });
-  size_t stored = 0;
-  for (const slots::NodeId& id : voters) {
-    const slots::NodeInfo* const node = own.facts.map.FindNode(id);
-    if (id == own.facts.self) {
-      if (offer.question.empty() || own.facts.disk.durable) ++stored;
-    } else if (offer.question.empty() || (node != nullptr && offer.voters[id].has_stored)) {
-      ++stored;
-    } else if (node == nullptr) {
-      offer.voters.erase(id);
-    } else if (Voter& voter = offer.voters[id]; voter.ask == 0 && now >= voter.ask_at) {
-      voter.ask = ++last_ask_;
-      out->asks.push_back(
-          {voter.ask, BusAddress(*node), std::string(kAskStageConfig), offer.question, id});
-    }
-  }
-  if (2 * stored <= voters.size() || !own.facts.has_majority) return false;
+  offer.voters.AskVoters(now, own.view, own.facts.self, [&](const slots::NodeInfo& voter, size_t) {
+    out->asks.push_back(
+        {++last_ask_, BusAddress(voter), std::string(kAskStageConfig), offer.question, voter.id});
+    return MajorityOffer::Question{.ask = last_ask_};
+  });
+  if (!own.facts.has_majority ||
+      !offer.voters.HasMajority(own.view, own.facts.self, own.facts.disk.durable))
+    return false;
   ready->emplace_back(offer.ticket, offer.entry);
   return true;
 }
@@ -204,26 +192,16 @@ absl::StatusOr<std::string> ConfigReplicator::AnswerFetch(const ConfigMessage& r
 std::optional<absl::Status> ConfigReplicator::OnAnswered(const Own& own, const Answered& input) {
   const absl::Time now = own.facts.now;
   for (Offer& offer : offers_) {
-    for (auto& [node, voter] : offer.voters) {
-      if (voter.ask != input.ask) continue;
-      voter = {.has_stored = input.answer.ok(),
-               .ask_at = now + voter.pause,
-               .pause = std::min(2 * voter.pause, kRetryMax)};
-      return absl::OkStatus();
-    }
+    if (offer.voters.OnAnswer(now, input.ask, input.answer.ok())) return absl::OkStatus();
   }
-  if (std::erase(fetches_, input.ask) == 0) return std::nullopt;
-  constexpr size_t kDoublingsMax = 10;
-  fetch_at_ =
-      now + std::min(kRetryMin * (1 << std::min(failed_fetches_++, kDoublingsMax)), kRetryMax);
+  if (!fetch_.OnAnswer(now, input.ask)) return std::nullopt;
   absl::StatusOr<ConfigMessage> answer =
       input.answer.ok() ? DecodeConfigMessage(*input.answer) : input.answer.status();
   if (!answer.ok() || answer->version.log != own.facts.log ||
       Includes(state_.as_of, answer->version)) {
     return absl::OkStatus();
   }
-  failed_fetches_ = 0;
-  fetch_at_ = now + kRetryMin;
+  fetch_.Restart(now + PeerFetch::kRetryMin);
   return TakeFetched(*std::move(answer));
 }
 
@@ -248,30 +226,14 @@ absl::Status ConfigReplicator::TakeFetched(ConfigMessage answer) {
   return file_->Replace(std::move(next), answer.version);
 }
 
-// Most voters have each decided state, so the first tries go to them.
-const slots::NodeInfo* ConfigReplicator::ChooseSource(const Own& own) {
-  std::vector<const slots::NodeInfo*> others;
-  std::vector<const slots::NodeInfo*> preferred;
-  for (const slots::NodeInfo& node : own.view.map.nodes) {
-    if (node.id == own.facts.self) continue;
-    others.push_back(&node);
-    const std::optional<gossip::MemberView> seen = own.facts.peers.Find(node.id);
-    const bool alive = seen.has_value() && seen->state == gossip::State::kAlive;
-    if (alive && (node.voter || failed_fetches_ % 2 == 1)) preferred.push_back(&node);
-  }
-  const std::vector<const slots::NodeInfo*>& from = preferred.empty() ? others : preferred;
-  return from.empty() ? nullptr : from[absl::Uniform<size_t>(random_, 0, from.size())];
-}
-
 void ConfigReplicator::StepFetch(const Own& own, ControlOutput* out) {
-  const absl::Time now = own.facts.now;
-  if (now < fetch_at_) return;
-  fetch_at_ = now + kFetchPatience;
-  const slots::NodeInfo* const source = fetches_.size() < kFetchesMax ? ChooseSource(own) : nullptr;
+  const auto is_alive = [&](const slots::NodeId& node) { return own.facts.peers.IsAlive(node); };
+  const slots::NodeInfo* const source =
+      fetch_.NextSource(own.facts.now, own.view, own.facts.self, is_alive, random_);
   if (source == nullptr) return;
   const ConfigMessage request{
       .version = own.view.map.version, .base = file_->config()->digest(), .digest = state_.decided};
-  fetches_.push_back(++last_ask_);
+  fetch_.OnAsked(++last_ask_);
   out->asks.push_back(
       {last_ask_, BusAddress(*source), std::string(kAskConfig), Encode(request), source->id});
 }
@@ -309,8 +271,7 @@ absl::StatusOr<ConfigReplicator::Progress> ConfigReplicator::Step(const Own& own
     offer = StepOffer(own, *offer, &progress.ready, out) ? offers_.erase(offer) : offer + 1;
   }
   if (!state_.behind) {
-    failed_fetches_ = 0;
-    fetch_at_ = absl::InfinitePast();
+    fetch_.Restart(absl::InfinitePast());
     behind_since_ = absl::InfiniteFuture();
     return progress;
   }
@@ -321,13 +282,8 @@ absl::StatusOr<ConfigReplicator::Progress> ConfigReplicator::Step(const Own& own
 }
 
 absl::Time ConfigReplicator::NextDeadline() const {
-  absl::Time next = state_.behind ? fetch_at_ : absl::InfiniteFuture();
-  for (const Offer& offer : offers_) {
-    next = std::min(next, offer.give_up);
-    for (const auto& [node, voter] : offer.voters) {
-      if (!voter.has_stored && voter.ask == 0) next = std::min(next, voter.ask_at);
-    }
-  }
+  absl::Time next = state_.behind ? fetch_.NextDeadline() : absl::InfiniteFuture();
+  for (const Offer& offer : offers_) next = std::min(next, offer.voters.NextDeadline());
   return next;
 }
 

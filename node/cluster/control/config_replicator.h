@@ -16,7 +16,6 @@
 #define SLOTMESH_NODE_CLUSTER_CONTROL_CONFIG_REPLICATOR_H_
 
 #include <functional>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -29,19 +28,14 @@
 #include "node/cluster/control/config_questions.h"
 #include "node/cluster/control/control_facts.h"
 #include "node/cluster/control/control_io.h"
+#include "node/cluster/offers/majority_offer.h"
+#include "node/cluster/offers/peer_fetch.h"
 
 namespace slotmesh::node {
 
 class ConfigReplicator {
  public:
   static constexpr size_t kOffersMax = 16;
-  static constexpr absl::Duration kOfferTimeout =
-      absl::Seconds(5);  // After the own disk's progress.
-  static constexpr absl::Duration kRetryMin = absl::Milliseconds(10);
-  static constexpr absl::Duration kRetryMax = absl::Seconds(1);
-  // A fetch that takes longer no longer keeps the node from asking another member.
-  static constexpr absl::Duration kFetchPatience = absl::Milliseconds(500);
-  static constexpr size_t kFetchesMax = 4;
   static constexpr absl::Duration kLostAfter = absl::Seconds(15);
 
   struct Own {
@@ -87,18 +81,11 @@ class ConfigReplicator {
   absl::Time NextDeadline() const;
 
  private:
-  struct Voter {
-    bool has_stored = false;
-    uint64_t ask = 0;  // The open question, or 0.
-    absl::Time ask_at = absl::InfinitePast();
-    absl::Duration pause = kRetryMin;
-  };
   struct Offer {
     uint64_t ticket = 0;
     ledger::ConfigChanged entry;
     std::string question = {};  // Empty if the voters have nothing to store.
-    absl::Time give_up = {};
-    std::map<slots::NodeId, Voter> voters = {};
+    MajorityOffer voters;
   };
 
   absl::Status Reach(const ledger::ConfigDigest& digest, const slots::MapVersion& version);
@@ -109,7 +96,6 @@ class ConfigReplicator {
   // Returns true when the offer has ended.
   bool StepOffer(const Own& own, Offer& offer, Ready* ready, ControlOutput* out);
   void StepFetch(const Own& own, ControlOutput* out);
-  const slots::NodeInfo* ChooseSource(const Own& own);
   void ReplaceLostState(const Own& own, Ready* ready, ControlOutput* out);
 
   std::unique_ptr<ConfigFile> file_;
@@ -122,9 +108,7 @@ class ConfigReplicator {
   bool caught_up_ = false;  // Since this process became a member of its log.
   std::vector<Offer> offers_;
 
-  std::vector<uint64_t> fetches_;  // The open questions.
-  size_t failed_fetches_ = 0;
-  absl::Time fetch_at_ = absl::InfinitePast();
+  PeerFetch fetch_;
   absl::Time behind_since_ = absl::InfiniteFuture();
 };
 

@@ -34,6 +34,11 @@ class PeerReports {
   virtual std::optional<gossip::MemberView> Find(const slots::NodeId& node) const = 0;
   virtual absl::Time LastHeard(const slots::NodeId& node) const = 0;
   virtual bool isolated() const = 0;
+
+  bool IsAlive(const slots::NodeId& node) const {
+    const std::optional<gossip::MemberView> seen = Find(node);
+    return seen.has_value() && seen->state == gossip::State::kAlive;
+  }
 };
 
 struct ControlFacts {

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "absl/random/distributions.h"
 #include "node/cluster/control/node_record.h"
 #include "node/cluster/link/decision_status.h"
 #include "slots/ledger/wire.h"
@@ -61,16 +60,16 @@ absl::Status NoMajority() {
 
 void LibraryReplicator::Offer(absl::Time now, uint64_t ticket, ledger::LibrariesChanged change,
                               std::vector<LibraryText> texts) {
-  Offered& offer = offers_.emplace_back();
-  offer.ticket = ticket;
-  offer.change = std::move(change);
-  offer.texts = std::move(texts);
-  offer.give_up = now + kOfferTimeout;
+  MajorityOffer voters(now, texts.size());
+  offers_.push_back({.ticket = ticket,
+                     .change = std::move(change),
+                     .texts = std::move(texts),
+                     .voters = std::move(voters)});
   next_ = absl::InfinitePast();
 }
 
 void LibraryReplicator::LogChanged() {
-  for (Offered& offer : offers_) offer.give_up = absl::InfinitePast();
+  for (Offered& offer : offers_) offer.voters.Fail();
   seen_ = {};
   missing_.clear();
   next_ = absl::InfinitePast();
@@ -114,39 +113,25 @@ absl::Status LibraryReplicator::KeepOne(const Own& own, absl::Time now, Offered&
   const absl::Status room = MakeRoom(own, now, text->size());
   if (!room.ok()) return room;
   if (store_.bytes() + text->size() > LibraryStore::kStoreBytesMax) {
-    offer.give_up = absl::InfinitePast();
+    offer.voters.Fail();
     return absl::OkStatus();
   }
   const absl::Status kept = store_.Keep(text);
   if (!kept.ok()) return kept;
   RestartRetention(LibraryDigestOf(*text), now);
   ++offer.kept;
-  offer.give_up = now + kOfferTimeout;
+  offer.voters.OnProgress(now, now);
   return absl::OkStatus();
 }
 
 void LibraryReplicator::SendToVoters(const Own& own, absl::Time now, Offered& offer,
                                      uint64_t* next_ask, Output* out) {
-  for (const slots::NodeInfo& node : own.view->map.nodes) {
-    if (!node.voter || node.id == own.self) continue;
-    Target& target = offer.targets[node.id];
-    if (target.ask != 0 || target.given == offer.texts.size() || now < target.retry_at) continue;
-    target.asked = BatchSize(offer.texts, target.given);
-    target.ask = ++*next_ask;
-    out->asks.push_back({target.ask, BusAddress(node), std::string(kAskKeepLibraries),
-                         EncodeBatch(own.log, offer.texts, target.given, target.asked), node.id});
-  }
-}
-
-bool LibraryReplicator::HasMajority(const Own& own, const Offered& offer) const {
-  if (offer.texts.empty()) return true;
-  size_t have = 0;
-  for (const slots::NodeId& voter : own.view->voters) {
-    const auto target = offer.targets.find(voter);
-    const bool given = target != offer.targets.end() && target->second.given == offer.texts.size();
-    if (voter == own.self ? own.disk.durable : given) ++have;
-  }
-  return have > own.view->voters.size() / 2;
+  offer.voters.AskVoters(now, *own.view, own.self, [&](const slots::NodeInfo& voter, size_t first) {
+    const size_t count = BatchSize(offer.texts, first);
+    out->asks.push_back({++*next_ask, BusAddress(voter), std::string(kAskKeepLibraries),
+                         EncodeBatch(own.log, offer.texts, first, count), voter.id});
+    return MajorityOffer::Question{*next_ask, count};
+  });
 }
 
 absl::Status LibraryReplicator::StepOffers(const Own& own, absl::Time now, uint64_t* next_ask,
@@ -155,21 +140,20 @@ absl::Status LibraryReplicator::StepOffers(const Own& own, absl::Time now, uint6
   for (size_t i = 0; i < offers_.size();) {
     Offered& offer = offers_[i];
     if (offers_.size() > kOffersMax && i + 1 == offers_.size()) {
-      offer.give_up = absl::InfinitePast();
+      offer.voters.Fail();
     }
-    if (now < offer.give_up)
-      offer.give_up = std::max(offer.give_up, own.disk.last_progress + kOfferTimeout);
+    offer.voters.OnProgress(now, own.disk.last_progress);
     // The voters are asked first, so that all disks work at the same time.
     const bool asked = std::exchange(offer.asked, true);
-    if (asked && now < offer.give_up && offer.kept < offer.texts.size() && !wrote) {
+    if (asked && !offer.voters.HasFailed(now) && offer.kept < offer.texts.size() && !wrote) {
       const absl::Status kept = KeepOne(own, now, offer);
       if (!kept.ok()) return kept;
       wrote = true;
     }
     const bool kept = offer.kept == offer.texts.size();
-    if (kept && own.decides && HasMajority(own, offer)) {
+    if (kept && own.decides && offer.voters.HasMajority(*own.view, own.self, own.disk.durable)) {
       out->ready.emplace_back(offer.ticket, std::move(offer.change));
-    } else if (now >= offer.give_up) {
+    } else if (offer.voters.HasFailed(now)) {
       out->failed.emplace_back(offer.ticket, NoMajority());
     } else {
       SendToVoters(own, now, offer, next_ask, out);
@@ -187,7 +171,7 @@ absl::Status LibraryReplicator::TakeReceived(const Own& own, absl::Time now) {
     if (missing == missing_.end()) continue;
     const absl::Status room = MakeRoom(own, now, text->size());
     if (!room.ok()) return room;
-    missing->second.retry_at = now + kRetryMax;
+    missing->second.Restart(now + kRetryWithoutRoom);
     if (store_.bytes() + text->size() > LibraryStore::kStoreBytesMax) continue;
     const absl::Status kept = store_.Keep(std::move(text));
     if (!kept.ok()) return kept;
@@ -199,38 +183,31 @@ absl::Status LibraryReplicator::TakeReceived(const Own& own, absl::Time now) {
 void LibraryReplicator::FindMissing(const Own& own) {
   if (own.view->map.version == seen_) return;
   seen_ = own.view->map.version;
-  std::map<slots::LibraryDigest, Pull> missing;
+  std::map<slots::LibraryDigest, PeerFetch> missing;
   for (const ledger::LibraryRecord& library : own.view->libraries) {
     const slots::LibraryDigest& digest = library.declared.digest;
     if (store_.Has(digest)) continue;
     const auto known = missing_.find(digest);
-    missing.emplace(digest, known == missing_.end() ? Pull() : known->second);
+    missing.emplace(digest, known == missing_.end() ? PeerFetch() : known->second);
   }
   missing_ = std::move(missing);
 }
 
 void LibraryReplicator::StepPulls(const Own& own, absl::Time now, uint64_t* next_ask, Output* out) {
   FindMissing(own);
-  if (missing_.empty()) return;
-  const auto open = [](const auto& pull) { return pull.second.ask != 0; };
-  auto asked = static_cast<size_t>(std::count_if(missing_.begin(), missing_.end(), open));
-  std::vector<const slots::NodeInfo*> others;
-  std::vector<const slots::NodeInfo*> voters;
-  for (const slots::NodeInfo& node : own.view->map.nodes) {
-    if (node.id == own.self) continue;
-    others.push_back(&node);
-    if (node.voter) voters.push_back(&node);
-  }
-  if (others.empty()) return;
+  const auto is_alive = [&](const slots::NodeId& node) {
+    return own.peers == nullptr || own.peers->IsAlive(node);
+  };
+  size_t asked = OpenPulls();
   for (auto& [digest, pull] : missing_) {
     if (asked >= kPullsMax) return;
-    if (pull.ask != 0 || now < pull.retry_at) continue;
-    const auto& from = !voters.empty() && absl::Bernoulli(random_, 0.5) ? voters : others;
-    const slots::NodeInfo& node = *from[absl::Uniform<size_t>(random_, 0, from.size())];
+    const slots::NodeInfo* const source =
+        pull.NextSource(now, *own.view, own.self, is_alive, random_);
+    if (source == nullptr) continue;
     ledger::Writer writer;
     writer(kLibraryRpcVersion, digest);
-    pull.ask = ++*next_ask;
-    out->asks.push_back({pull.ask, BusAddress(node), std::string(kAskLibrary), writer.Take()});
+    pull.OnAsked(++*next_ask);
+    out->asks.push_back({*next_ask, BusAddress(*source), std::string(kAskLibrary), writer.Take()});
     ++asked;
   }
 }
@@ -262,18 +239,16 @@ void LibraryReplicator::FindDeadline(absl::Time now) {
   next_ = sweep_at_;
   for (const Offered& offer : offers_) {
     if (offer.kept < offer.texts.size()) next_ = now;
-    next_ = std::min(next_, offer.give_up);
-    for (const auto& [node, target] : offer.targets) {
-      const bool waits = target.ask == 0 && target.given < offer.texts.size();
-      if (waits) next_ = std::min(next_, target.retry_at);
-    }
+    next_ = std::min(next_, offer.voters.NextDeadline());
   }
+  if (OpenPulls() >= kPullsMax) return;
+  for (const auto& [digest, pull] : missing_) next_ = std::min(next_, pull.NextDeadline());
+}
+
+size_t LibraryReplicator::OpenPulls() const {
   size_t open = 0;
-  for (const auto& [digest, pull] : missing_) open += pull.ask != 0 ? 1 : 0;
-  if (open >= kPullsMax) return;
-  for (const auto& [digest, pull] : missing_) {
-    if (pull.ask == 0) next_ = std::min(next_, std::max(now + kRetry, pull.retry_at));
-  }
+  for (const auto& [digest, pull] : missing_) open += pull.open();
+  return open;
 }
 
 absl::Status LibraryReplicator::Step(const Own& own, absl::Time now, uint64_t* next_ask,
@@ -291,27 +266,12 @@ bool LibraryReplicator::OnAnswer(absl::Time now, uint64_t ask,
                                  const absl::StatusOr<std::string>& answer) {
   next_ = absl::InfinitePast();
   for (Offered& offer : offers_) {
-    for (auto& [node, target] : offer.targets) {
-      if (target.ask != ask) continue;
-      target.ask = 0;
-      if (answer.ok()) {
-        target.given += target.asked;
-        const bool given_up = offer.give_up == absl::InfinitePast();
-        if (!given_up) offer.give_up = now + kOfferTimeout;
-      } else {
-        target.retry_at = now + kRetry;
-      }
-      return true;
-    }
+    if (offer.voters.OnAnswer(now, ask, answer.ok())) return true;
   }
   for (auto& [digest, pull] : missing_) {
-    if (pull.ask != ask) continue;
-    pull.ask = 0;
+    if (!pull.OnAnswer(now, ask)) continue;
     if (answer.ok() && LibraryDigestOf(*answer) == digest) {
       received_.push_back(std::make_shared<const std::string>(*answer));
-    } else {
-      pull.retry_at = now + pull.pause * absl::Uniform<double>(random_, 0.5, 1);
-      pull.pause = std::min(2 * pull.pause, kRetryMax);
     }
     return true;
   }

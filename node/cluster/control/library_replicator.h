@@ -10,8 +10,7 @@
 //      ledger can decide), the change is ready to be proposed. Until then nothing has changed
 //      anywhere. So what the ledger decides to have, it has: it outlives the node that loaded it,
 //      as the entry does.
-//   2. Everybody whose view declares a text that it does not keep asks for it: half of the time a
-//      voter, else any member, so that in a large cluster most get it from one another.
+//   2. Everybody whose view declares a text that it does not keep fetches it (peer_fetch.h).
 // A text that no view wants any more is kept for a while, in case an entry that declares it is
 // still on its way, and then dropped.
 //
@@ -32,8 +31,11 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
+#include "node/cluster/control/control_facts.h"
 #include "node/cluster/control/disk_queue.h"
 #include "node/cluster/control/library_store.h"
+#include "node/cluster/offers/majority_offer.h"
+#include "node/cluster/offers/peer_fetch.h"
 #include "slots/ids.h"
 #include "slots/ledger/entry.h"
 #include "slots/ledger/view.h"
@@ -49,9 +51,7 @@ class LibraryReplicator {
   static constexpr size_t kOffersMax = 64;
   static constexpr size_t kPullsMax = 4;
   static constexpr size_t kBatchBytesMax = ledger::kLibraryBytesMax + 4096;  // A question's.
-  static constexpr absl::Duration kOfferTimeout = absl::Seconds(5);  // Without any progress.
-  static constexpr absl::Duration kRetry = absl::Milliseconds(200);
-  static constexpr absl::Duration kRetryMax = absl::Seconds(5);
+  static constexpr absl::Duration kRetryWithoutRoom = absl::Seconds(5);
   static constexpr absl::Duration kSweep = absl::Seconds(30);
   static constexpr absl::Duration kKeepUnwanted = absl::Minutes(10);
   // Where room is short. Longer than a proposal is repeated.
@@ -63,6 +63,7 @@ class LibraryReplicator {
     const ledger::View* view = nullptr;
     bool decides = false;  // The ledger can decide, for all that is known.
     SharedWrites disk = {};
+    const PeerReports* peers = nullptr;  // Null: all members count as alive.
   };
   struct Ask {
     uint64_t ask = 0;
@@ -101,33 +102,19 @@ class LibraryReplicator {
   absl::Time NextDeadline() const { return next_; }
 
  private:
-  // A voter that is given an offer's texts.
-  struct Target {
-    size_t given = 0;  // Texts that it keeps.
-    size_t asked = 0;  // Those behind them that the open question brings.
-    uint64_t ask = 0;
-    absl::Time retry_at = absl::InfinitePast();
-  };
   struct Offered {
     uint64_t ticket = 0;
     ledger::LibrariesChanged change;
     std::vector<LibraryText> texts;
     bool asked = false;  // The voters.
     size_t kept = 0;     // Here.
-    std::map<slots::NodeId, Target> targets;
-    absl::Time give_up;
-  };
-  struct Pull {
-    uint64_t ask = 0;
-    absl::Time retry_at = absl::InfinitePast();
-    absl::Duration pause = kRetry;
+    MajorityOffer voters;
   };
 
   absl::Status MakeRoom(const Own& own, absl::Time now, size_t bytes);
   absl::Status KeepOne(const Own& own, absl::Time now, Offered& offer);
   void SendToVoters(const Own& own, absl::Time now, Offered& offer, uint64_t* next_ask,
                     Output* out);
-  bool HasMajority(const Own& own, const Offered& offer) const;
   absl::Status StepOffers(const Own& own, absl::Time now, uint64_t* next_ask, Output* out);
   absl::Status TakeReceived(const Own& own, absl::Time now);
   void RestartRetention(const slots::LibraryDigest& digest, absl::Time now);
@@ -135,13 +122,14 @@ class LibraryReplicator {
   void StepPulls(const Own& own, absl::Time now, uint64_t* next_ask, Output* out);
   absl::Status Sweep(const Own& own, absl::Time now);
   bool IsOffered(const slots::LibraryDigest& digest) const;
+  size_t OpenPulls() const;
   void FindDeadline(absl::Time now);
 
   LibraryStore& store_;
   absl::BitGenRef random_;
   std::vector<Offered> offers_;
   slots::MapVersion seen_;  // missing_ goes by it.
-  std::map<slots::LibraryDigest, Pull> missing_;
+  std::map<slots::LibraryDigest, PeerFetch> missing_;
   std::vector<LibraryText> received_;
   std::map<slots::LibraryDigest, absl::Time> unwanted_;  // Since when.
   absl::Time sweep_at_ = absl::InfinitePast();

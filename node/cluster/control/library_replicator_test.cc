@@ -140,7 +140,7 @@ TEST_F(LibraryReplicatorTest, AChangeWithoutTextsWaitsForAMajorityToo) {
   EXPECT_EQ(Step().ready.size(), 1u);
   own_.decides = false;
   replicator_.Offer(now_, 2, ledger::LibrariesChanged{.flush = true}, {});
-  now_ += LibraryReplicator::kOfferTimeout;
+  now_ += MajorityOffer::kTimeout;
   EXPECT_EQ(Step().failed.size(), 1u);
 }
 
@@ -157,7 +157,7 @@ TEST_F(LibraryReplicatorTest, OnlyTheTextThatIsDeclaredIsTaken) {
   ASSERT_EQ(out.asks.size(), 1u);
   EXPECT_TRUE(replicator_.OnAnswer(now_, out.asks[0].ask, std::string("wrong")));
   EXPECT_TRUE(Step().asks.empty()) << "not at once again";
-  now_ += LibraryReplicator::kRetry;
+  now_ += PeerFetch::kRetryMin;
   out = Step();
   ASSERT_EQ(out.asks.size(), 1u);
   EXPECT_TRUE(replicator_.OnAnswer(now_, out.asks[0].ask, std::string("right")));

@@ -10,7 +10,8 @@ LibraryReplicator::Own ReplicatorInputOf(const ControlFacts& facts) {
           .log = facts.log,
           .view = &facts.view,
           .decides = facts.has_majority,
-          .disk = facts.disk};
+          .disk = facts.disk,
+          .peers = &facts.peers};
 }
 
 }  // namespace

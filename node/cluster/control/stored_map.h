@@ -74,8 +74,8 @@ class StoredMap {
   }
 
   // Returns `gossip_links`, and members of map() while it is set. Gossip chooses its links from the
-  // ledger's view, which is empty or old while the node waits. A small cluster gets all members. In
-  // a large one their number grows once the node is stranded, because all may be starting at once.
+  // ledger's view, which is empty or old while the node waits. A small cluster gets all members. A
+  // large one may be starting all at once, so it gets two, and one more voter in each node timeout.
   std::vector<slots::NodeId> WidenLinks(std::vector<slots::NodeId> gossip_links);
   // True if WidenLinks would add other members than at its last call.
   bool links_are_stale() const { return links_added_ != LinksWanted(); }
