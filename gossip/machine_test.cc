@@ -170,6 +170,14 @@ TEST_F(MachineTest, BadMessagesAreCountedAndChangeNothing) {
   EXPECT_EQ(machine_->view().LastHeard(ids_[1]), absl::InfinitePast());
 }
 
+TEST_F(MachineTest, AHealthyNodeSendsItsDirectPeersNothingButBeats) {
+  std::vector<int> peers;
+  for (int i = 1; i < kNodes; ++i) peers.push_back(i);
+  const Output out = Run(3 * kT, peers);
+  ASSERT_FALSE(out.sends.empty());
+  for (const Send& send : out.sends) EXPECT_EQ(send.message.kind, Kind::kBeat);
+}
+
 TEST_F(MachineTest, AnswersProbes) {
   Message probe = From(4, Kind::kProbe);
   probe.probe = 17;

@@ -6,6 +6,7 @@
 
 #include "admin/diagnosis/check.h"
 #include "admin/diagnosis/shard_health.h"
+#include "admin/operations/join_node.h"
 #include "admin/operations/operations.h"
 #include "slots/database_text.h"
 #include "slots/strings.h"
@@ -110,7 +111,7 @@ absl::Status Operations::AddNode(const NodeAddress& node, const std::string& rep
     shard = *found;
   }
   environment_.Report("join", StrCat("joining ", ToText(node)));
-  if (auto status = Join(node); !status.ok()) return status;
+  if (auto status = JoinNode(control_, environment_, node); !status.ok()) return status;
   std::optional<NodeId> joined;
   bool arbiter = false;
   const auto is_member = [&](const ClusterView& now) {

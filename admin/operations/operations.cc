@@ -6,6 +6,7 @@
 #include "absl/types/span.h"
 #include "admin/diagnosis/check.h"
 #include "admin/diagnosis/shard_health.h"
+#include "admin/operations/join_node.h"
 #include "admin/operations/load_planner.h"
 #include "admin/view/voters.h"
 #include "slots/cluster_size.h"
@@ -23,18 +24,8 @@ using slots::ShardInfo;
 using slots::SlotMap;
 using slots::SlotSet;
 
-constexpr uint16_t kBusPortOffset = 10000;
 // Joins that run at the same time. The ledger takes 16 open proposals of one node.
 constexpr size_t kJoinsAtOnce = 12;
-
-absl::StatusOr<uint16_t> BusPortOf(const NodeAddress& node) {
-  if (node.bus_port != 0) return node.bus_port;
-  if (node.port > 65535 - kBusPortOffset) {
-    return absl::InvalidArgumentError(
-        StrCat(ToText(node), ": port + 10000 is no port; name its bus port"));
-  }
-  return static_cast<uint16_t>(node.port + kBusPortOffset);
-}
 
 // Every replica has said that it has its primary's data.
 bool AllHaveCopies(const ClusterView& view) {
@@ -84,26 +75,6 @@ absl::Status Operations::WaitUntil(const std::string& what,
   }
 }
 
-absl::Status Operations::Join(const NodeAddress& node) {
-  const absl::StatusOr<uint16_t> bus_port = BusPortOf(node);
-  if (!bus_port.ok()) return bus_port.status();
-  const absl::Time end = environment_.now() + kSettleTimeout;
-  absl::Time reported = environment_.now();
-  for (;;) {  // An election or a node that is just starting passes.
-    const absl::Status status = control_.Meet(node.host, node.port, *bus_port, kStepTimeout);
-    if (!absl::IsUnavailable(status) && !absl::IsDeadlineExceeded(status)) {
-      return status.ok() ? status : Prefixed(status, StrCat(ToText(node), ": "));
-    }
-    if (environment_.cancelled()) return absl::CancelledError("the caller has gone");
-    if (environment_.now() >= end) return Prefixed(status, StrCat(ToText(node), ": "));
-    if (environment_.now() - reported >= kReportWaitEvery) {
-      reported = environment_.now();
-      environment_.Report("join", absl::StrCat("still trying: ", status.message()));
-    }
-    environment_.sleep(10 * kPollEvery);
-  }
-}
-
 // The first node joins alone. The cluster is no bare node after that, so all others come to it.
 absl::Status Operations::JoinAll(const std::vector<NodeAddress>& nodes) {
   for (size_t done = 0; done < nodes.size();) {
@@ -112,9 +83,7 @@ absl::Status Operations::JoinAll(const std::vector<NodeAddress>& nodes) {
     done += batch.size();
     for (const NodeAddress& node : batch) {
       environment_.Report("join", StrCat("joining ", ToText(node)));
-      const absl::StatusOr<uint16_t> port = BusPortOf(node);
-      if (size > 1 && port.ok())
-        control_.Meet(node.host, node.port, *port, absl::ZeroDuration()).IgnoreError();
+      if (size > 1) BeginJoin(control_, node);
     }
     const auto all_are_in = [done](const ClusterView& now) {
       return now.map->data().nodes.size() > done;
@@ -122,7 +91,7 @@ absl::Status Operations::JoinAll(const std::vector<NodeAddress>& nodes) {
     if (size > 1 && WaitUntil("the joining", all_are_in, kStepTimeout).ok()) continue;
     // Only a single join tells which node fails, and why.
     for (const NodeAddress& node : batch) {
-      if (auto status = Join(node); !status.ok()) return status;
+      if (auto status = JoinNode(control_, environment_, node); !status.ok()) return status;
     }
   }
   return absl::OkStatus();

@@ -74,7 +74,6 @@ class Operations {
   absl::Status SpreadDatabases(const std::vector<slots::ShardId>& receivers);
 
  private:
-  absl::Status Join(const NodeAddress& node);
   absl::Status JoinAll(const std::vector<NodeAddress>& nodes);
   // ClusterControl::CloseBus. A member of an older version causes only a warning.
   absl::Status CloseBus();

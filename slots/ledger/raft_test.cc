@@ -147,6 +147,21 @@ TEST_F(RaftTest, OwnEntriesCountOnlyWhenStored) {
   EXPECT_EQ(Stored().committed.size(), 1u);
 }
 
+TEST_F(RaftTest, EntriesBehindAnUncommittedOneTravelTogether) {
+  StartWithThree({3, 0}, {});
+  Elect();
+  Receive(Ok(2, 2));
+  RaftOutput out;
+  const Index first = raft_->Propose(now_, "x", &out);
+  raft_->Propose(now_, "y", &out);
+  raft_->Propose(now_, "z", &out);
+  EXPECT_EQ(out.sends.size(), 2u);
+  Take(out);
+  const RaftOutput next = Receive(Ok(2, first));
+  ASSERT_EQ(next.sends.size(), 1u);
+  EXPECT_EQ(next.sends[0].entries.size(), 2u);
+}
+
 TEST_F(RaftTest, AVoteIsGivenOnceATermAndLeavesWhenItIsStored) {
   StartWithThree({3, 0}, {});
   now_ += RaftOptions().election;

@@ -79,8 +79,7 @@ absl::Status ControlNode::Reopen(absl::StatusOr<ledger::ServerRecord> stored, Co
   ledger_ = *std::move(next);
   out->log = ledger_->log();
   UpdateOwnBeat(out);
-  absl::Status status = TakeMap(out);
-  if (!status.ok()) return status;
+  if (absl::Status status = TakeMap(out); !status.ok()) return status;
   return StepLedger(ledger::TickInput{}, out);
 }
 
@@ -198,8 +197,7 @@ absl::Status ControlNode::TakeMap(ControlOutput* out) {
   // The offset is updated first, so that no beat pairs the new map with an offset of the old role.
   UpdateOwnBeat(out);
   StepGossip(gossip::MapChange{map->version(), map->digest(), MembersOf(*map), announce}, out);
-  const absl::Status saved = Perform(orders, out);
-  if (!saved.ok()) return saved;
+  if (absl::Status saved = Perform(orders, out); !saved.ok()) return saved;
   Publish(out);
   return absl::OkStatus();
 }

@@ -23,6 +23,13 @@ void LogGossip(const slots::SlotMap& map, const gossip::Output& said, ControlOut
   }
 }
 
+void AddLedgerNews(const gossip::Output& said, std::vector<ledger::LedgerInput>* news) {
+  if (const std::optional<gossip::NewerMap>& newer = said.newer_map; newer.has_value()) {
+    news->emplace_back(ledger::VersionHeard{newer->peer, newer->version, newer->follows_failure});
+  }
+  if (said.leader.has_value()) news->emplace_back(ledger::LeaderNamed{*said.leader});
+}
+
 gossip::Options GossipOptionsOf(const ControlOptions& options, const slots::NodeId& self,
                                 absl::Time now) {
   gossip::Options gossip;
@@ -62,16 +69,15 @@ void ControlNode::StepGossip(const gossip::Input& input, ControlOutput* out) {
     SendFrame(send.to, bus::FrameKind::kGossip, bus::EncodeGossip(send.message), out);
   }
   LogGossip(map(), said, out);
-  if (!said.changes.empty()) publisher_.MarkUrgent();
+  if (!said.changes.empty()) {
+    publisher_.MarkUrgent();
+    failover_.OnMemberChanged();
+  }
   if (said.links.has_value()) {
     gossip_links_ = *std::move(said.links);
     UpdateLinks(out);
   }
-  if (said.newer_map.has_value()) {
-    news_.emplace_back(ledger::VersionHeard{said.newer_map->peer, said.newer_map->version,
-                                            said.newer_map->follows_failure});
-  }
-  if (said.leader.has_value()) news_.emplace_back(ledger::LeaderNamed{*said.leader});
+  AddLedgerNews(said, &news_);
 }
 
 void ControlNode::Publish(ControlOutput* out) {

@@ -164,7 +164,7 @@ TEST_F(StarTest, WithoutAMajorityAllMembersStillKnowWhoIsMissing) {
       Within(4, [&] { return InStar() == kStarNodes && Serving().size() == kStarNodes / 2; }));
 }
 
-TEST_F(StarTest, ARestartOfAllMembersOpensFewConnections) {
+TEST_F(StarTest, Safety48ARestartOfAllMembersOpensFewConnections) {
   constexpr int kMembers = 60;
   Begin({.nodes = kMembers, .shard_size = 2});
   const std::set<int> voters = Voters();

@@ -10,8 +10,7 @@ namespace slotmesh::node {
 namespace {
 
 bool IsAliveByGossip(const ControlFacts& facts, const slots::NodeId& node) {
-  const std::optional<gossip::MemberView> seen = facts.peers.Find(node);
-  return node == facts.self || (seen.has_value() && seen->state == gossip::State::kAlive);
+  return node == facts.self || facts.peers.IsAlive(node);
 }
 
 }  // namespace

@@ -57,6 +57,8 @@ class FailoverMachine {
                                                          ControlOutput* out);
   void OnDecided(const slots::ShardId& shard, const ledger::ApplyResult& result,
                  ControlOutput* out);
+  // A member's state has changed, so the next Step examines the shards.
+  void OnMemberChanged() { next_check_ = absl::InfinitePast(); }
   // Only the ledger's leader needs a step at a given time. Other nodes use the steps of gossip.
   absl::Time NextDeadline() const { return leads_ ? next_check_ : absl::InfiniteFuture(); }
 

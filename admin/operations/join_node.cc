@@ -1,0 +1,51 @@
+#include "admin/operations/join_node.h"
+
+#include <cstdint>
+
+#include "absl/status/statusor.h"
+#include "absl/strings/str_cat.h"
+#include "slots/strings.h"
+
+namespace slotmesh::admin {
+namespace {
+
+constexpr uint16_t kBusPortOffset = 10000;
+
+absl::StatusOr<uint16_t> BusPortOf(const NodeAddress& node) {
+  if (node.bus_port != 0) return node.bus_port;
+  if (node.port > 65535 - kBusPortOffset) {
+    return absl::InvalidArgumentError(
+        StrCat(ToText(node), ": port + 10000 is no port; name its bus port"));
+  }
+  return static_cast<uint16_t>(node.port + kBusPortOffset);
+}
+
+}  // namespace
+
+absl::Status JoinNode(ClusterControl& control, const OperationEnvironment& environment,
+                      const NodeAddress& node) {
+  const absl::StatusOr<uint16_t> bus_port = BusPortOf(node);
+  if (!bus_port.ok()) return bus_port.status();
+  const absl::Time end = environment.now() + kSettleTimeout;
+  absl::Time reported = environment.now();
+  for (;;) {  // An election or a node that is just starting passes.
+    const absl::Status status = control.Meet(node.host, node.port, *bus_port, kStepTimeout);
+    if (!absl::IsUnavailable(status) && !absl::IsDeadlineExceeded(status)) {
+      return status.ok() ? status : Prefixed(status, StrCat(ToText(node), ": "));
+    }
+    if (environment.cancelled()) return absl::CancelledError("the caller has gone");
+    if (environment.now() >= end) return Prefixed(status, StrCat(ToText(node), ": "));
+    if (environment.now() - reported >= kReportWaitEvery) {
+      reported = environment.now();
+      environment.Report("join", absl::StrCat("still trying: ", status.message()));
+    }
+    environment.sleep(10 * kPollEvery);
+  }
+}
+
+void BeginJoin(ClusterControl& control, const NodeAddress& node) {
+  const absl::StatusOr<uint16_t> port = BusPortOf(node);
+  if (port.ok()) control.Meet(node.host, node.port, *port, absl::ZeroDuration()).IgnoreError();
+}
+
+}  // namespace slotmesh::admin

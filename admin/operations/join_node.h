@@ -1,0 +1,20 @@
+// Brings a node into the cluster of `control`. Both functions run on an operation's thread.
+#ifndef SLOTMESH_ADMIN_OPERATIONS_JOIN_NODE_H_
+#define SLOTMESH_ADMIN_OPERATIONS_JOIN_NODE_H_
+
+#include "absl/status/status.h"
+#include "admin/operations/operation.h"
+#include "admin/operations/operations.h"
+#include "admin/view/cluster_control.h"
+
+namespace slotmesh::admin {
+
+// Returns when the node is a member. An error names the node.
+absl::Status JoinNode(ClusterControl& control, const OperationEnvironment& environment,
+                      const NodeAddress& node);
+// Neither waits for the outcome nor reports a failure.
+void BeginJoin(ClusterControl& control, const NodeAddress& node);
+
+}  // namespace slotmesh::admin
+
+#endif  // SLOTMESH_ADMIN_OPERATIONS_JOIN_NODE_H_
