@@ -231,7 +231,10 @@ bool SharedScripts::Handle(const slots::NodeId& from, std::string_view bytes) {
   const std::optional<uint64_t> generation = TakeVarint(&bytes);
   if (!generation) return false;
   peers_[from].answers = true;
-  if (kind == kReceipt) return OnReceipt(from, bytes);
+  if (kind == kReceipt) {
+    met_ = met_ || *generation == generation_;
+    return OnReceipt(from, bytes);
+  }
   const bool current = Meet(*generation);
   // That node has missed a flush; the answer says so.
   if (!current) network_.SendScripts(from, Summary(/*answer=*/true));

@@ -128,6 +128,16 @@ TEST_F(SharedScriptsTest, ALargeClusterIsSilentWithoutScriptsAndThenComparesWith
   EXPECT_EQ(Where(hash).size(), members_.size());
 }
 
+TEST_F(SharedScriptsTest, AFlushRightAfterALargeClustersFirstLoadLasts) {
+  for (char name = 'd'; name <= 'z'; ++name) members_.emplace_back(wire_, name);
+  const std::string hash = members_[5].Load("f", now_ms_);
+  Settle();
+  members_[9].Flush(now_ms_);
+  Settle();
+  Pass(3);
+  EXPECT_EQ(Where(hash), "");
+}
+
 TEST_F(SharedScriptsTest, TheReplyWaitsUntilAllHaveTheScript) {
   const std::string hash = members_[0].Load("f", now_ms_);
   bool done = false;

@@ -17,8 +17,6 @@ constexpr size_t kUpdatesUsual = 6;  // More only if many wait.
 
 // Each member fetches and applies a pushed map, so a hub pauses this long for each of them.
 constexpr absl::Duration kPushPausePerMember = absl::Milliseconds(3);
-// A hub forwards about this many beats in a round to the members that do not vote.
-constexpr size_t kForwardedPerRound = 1024;
 // The leader exchanges beats with every member, so a large cluster sends its reports less often.
 constexpr size_t kMembersWithEveryReport = 100;
 constexpr int64_t kRoundsPerReport = 3;
@@ -258,8 +256,7 @@ void Machine::ForwardBeats(uint32_t to, Message* message) {
   Heard* const recipient = table_.FindHeard(to);
   if (recipient == nullptr) return;
   const size_t members = table_.size();
-  const size_t allowed = table_.members()[to].voter ? kForwardedMax : kForwardedPerRound / members;
-  const size_t count = std::clamp<size_t>(allowed, 1, members / kRoundsPerReport + 1);
+  const size_t count = ForwardedPerBeat(members, table_.members()[to].voter);
   message->forwarded.reserve(count);
   for (size_t i = 0; i < count; ++i) {
     const uint32_t index = recipient->next_forwarded++ % members;

@@ -116,9 +116,12 @@ std::vector<slots::NodeId> Machine::PickHelpers(const slots::NodeId& target) {
     const uint32_t index = table_.members().IndexOf(peer);
     if (index == Members::kNone || peer == target) continue;
     if (table_.entry(index).state != State::kAlive) continue;
-    // A helper that has died too would make this node doubt its own links, and judge later.
-    if (IsDirect(index) && !HeardLately(index)) continue;
-    (topology_.AreDirect(table_.members()[index], watched) ? direct : others).push_back(peer);
+    // A helper that has died too would make this node doubt its own links, and judge later. In a
+    // star,
+    // a partner is rarely heard, so it helps only with its own direct peers.
+    const bool watches = topology_.AreDirect(table_.members()[index], watched);
+    if (IsDirect(index) ? !HeardLately(index) : topology_.star && !watches) continue;
+    (watches ? direct : others).push_back(peer);
   }
   const auto draw = [&](std::vector<slots::NodeId>& from, size_t upto,
                         std::vector<slots::NodeId>* to) {
@@ -276,6 +279,7 @@ void Machine::RunSuspicions(Output* out) {
       if (now_ >= DeathTime(node, suspicion)) due.push_back(node);
     }
   }
+  const uint64_t deaths = stats_.deaths;
   for (const slots::NodeId& node : due) {
     const uint32_t index = table_.members().IndexOf(node);
     if (IsDirect(index) && HeardLately(index)) continue;
@@ -285,6 +289,9 @@ void Machine::RunSuspicions(Output* out) {
     record.accuser = 0;
     Accept(index, record, out);
   }
+  // A new hub has watched these members for less time than their shards have.
+  if (stats_.deaths > deaths && IsLinked(topology_.hub))
+    SendTo(topology_.hub, MakeMessage(Kind::kBeat, topology_.hub), out);
   ScheduleSuspicions();
 }
 

@@ -22,7 +22,7 @@ struct Options {
   absl::Duration node_timeout = absl::Seconds(3);  // T, at least kNodeTimeoutMin.
   absl::Duration probe_interval = absl::Seconds(1);
   int probe_helpers = 3;
-  // In a large cluster, streams to random members besides those to the direct peers. Each rotation
+  // In a star, streams to random members besides those to the direct peers. Each rotation
   // exchanges one.
   int random_peers = 2;
   absl::Duration rotation_interval = absl::Seconds(60);

@@ -59,7 +59,7 @@ bool Overlay::Update(const MemberTable& table, const Topology& topology, absl::B
       it = keep ? std::next(it) : random_.erase(it);
     }
     const size_t partners =
-        slots::IsLargeCluster(table.size()) ? static_cast<size_t>(random_peers_) : table.size();
+        topology.star ? static_cast<size_t>(random_peers_) : slots::kSmallClusterMax;
     while (random_.size() > partners) random_.erase(random_.begin());
     while (random_.size() < partners && AddRandom(table, *self, random)) {
     }

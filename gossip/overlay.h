@@ -1,6 +1,6 @@
 // Which members a node keeps streams to: its direct peers, and some random *partners* that change
-// slowly. Partners carry news and detours when the link to the hub is broken. In a small cluster,
-// every other member is a partner.
+// slowly. Partners carry news and detours when the link to the hub is broken. A mesh has enough of
+// them to connect all members of a small cluster.
 //
 // Thread-compatible. Update() and Rotate() walk all members: call them when members or states
 // changed.

@@ -1,8 +1,17 @@
 #include "gossip/topology.h"
 
+#include <algorithm>
+
 #include "slots/cluster_size.h"
 
 namespace slotmesh::gossip {
+
+size_t ForwardedPerBeat(size_t members, bool to_voter) {
+  constexpr size_t kPerRound = 1024;  // To all members that do not vote.
+  constexpr size_t kRoundsMin = 3;    // For a turn through all members.
+  return std::clamp<size_t>(to_voter ? kForwardedMax : kPerRound / members, 1,
+                            members / kRoundsMin + 1);
+}
 
 void HubWatch::SetHub(const slots::NodeId& hub, uint64_t term) {
   if (hub != hub_) hub_heard_ = hub_named_ = absl::InfinitePast();

@@ -37,6 +37,9 @@ struct Topology {
   friend bool operator==(const Topology&, const Topology&) = default;
 };
 
+// How many other members' beats a hub adds to each of its beats to a voter, or to another member.
+size_t ForwardedPerBeat(size_t members, bool to_voter);
+
 class HubWatch {
  public:
   // The first protocol version that knows the star.

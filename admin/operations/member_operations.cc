@@ -8,6 +8,7 @@
 #include "admin/diagnosis/shard_health.h"
 #include "admin/operations/join_node.h"
 #include "admin/operations/operations.h"
+#include "slots/cluster_size.h"
 #include "slots/database_text.h"
 #include "slots/strings.h"
 
@@ -196,7 +197,10 @@ absl::Status Operations::CheckMayFollow(const NodeId& node, const ShardId& shard
     follows = own != nullptr && own->id == shard;
     const bool without_slots = IsPrimary(own, node) && own->slots.empty();
     keys = without_slots && report.has_value() ? report->keys : 0;
-    return keys == 0;
+    // In a large cluster, the report may not have been forwarded yet.
+    const bool awaited =
+        without_slots && !report.has_value() && slots::IsLargeCluster(now.nodes.size());
+    return keys == 0 && !awaited;
   };
   absl::Status status = WaitUntil("the wait for its report", has_no_own_keys, kDoubtTimeout);
   if (keys > 0) {

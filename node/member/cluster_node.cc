@@ -15,6 +15,7 @@
 #include "node/member/synced_wiring.h"
 #include "node/member/used_bytes.h"
 #include "node/stats/time_units.h"
+#include "slots/cluster_size.h"
 #include "slots/hash_slot.h"
 #include "slots/strings.h"
 
@@ -365,10 +366,12 @@ void ClusterNode::StartSinglePort() {
 void ClusterNode::ForEachTarget(ChannelKind kind, std::string_view channel,
                                 absl::FunctionRef<void(const slots::NodeId&)> visit) {
   const slots::SlotMap& map = state_->picture().Shown();
-  const bool remembered = state_->picture().remembered != nullptr;
+  // A waiting node of a small cluster has a stream to each member that runs.
+  const bool needs_stream =
+      state_->picture().remembered != nullptr && !slots::IsLargeCluster(map.data().nodes.size());
   const auto reach = [&](const slots::NodeId& node) {
     if (node == state_->self_id() || !state_->IsUp(node)) return;
-    const PeerHealth* peer = remembered ? state_->FindPeer(node) : nullptr;
+    const PeerHealth* peer = needs_stream ? state_->FindPeer(node) : nullptr;
     if (peer == nullptr || peer->connected) visit(node);
   };
   if (kind != ChannelKind::kShard) {
@@ -383,7 +386,11 @@ void ClusterNode::ForEachTarget(ChannelKind kind, std::string_view channel,
 
 bool ClusterNode::Send(const slots::NodeId& to, std::string frame) {
   const PeerHealth* const peer = state_->FindPeer(to);
-  return frames_->Send(to, peer == nullptr ? 0 : peer->protocol, std::move(frame));
+  uint32_t protocol = peer == nullptr ? 0 : peer->protocol;
+  // The first beat of such a member may take long, so it counts as like the oldest known one.
+  if (protocol == 0 && peer != nullptr && peer->on_demand)
+    protocol = std::min(state_->picture().protocol, bus::kProtocolVersion);
+  return frames_->Send(to, protocol, std::move(frame));
 }
 
 bool ClusterNode::IsMember(const slots::NodeId& node) {

@@ -103,6 +103,19 @@ TEST_F(StarTest, Safety47TheLossOfTheHubStopsNoOtherShard) {
   }
 }
 
+TEST_F(StarTest, Safety17ANewHubHearsAllReplicasBeforeItChoosesOne) {
+  for (uint64_t seed = 1; seed <= 4; ++seed) {
+    Begin({.seed = seed, .nodes = kStarNodes, .shard_size = 3});
+    const int primary = OrdinaryPrimary();
+    sim_->hosts().Crash(primary);
+    Run(0.85);
+    sim_->hosts().Crash(Leader());
+    for (const int voter : Voters()) sim_->links().Cut(primary + 1, voter);
+    sim_->SetOffset(primary + 1, 9000);
+    EXPECT_TRUE(Within(2, [&] { return Serving().contains(primary + 1); })) << "seed " << seed;
+  }
+}
+
 TEST_F(StarTest, Safety47ABrokenLinkToTheHubStopsNoShard) {
   for (const int shard_size : {1, 2}) {
     for (const int ways : {1, 2, 3}) {

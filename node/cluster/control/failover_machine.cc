@@ -13,6 +13,16 @@ bool IsAliveByGossip(const ControlFacts& facts, const slots::NodeId& node) {
   return node == facts.self || facts.peers.IsAlive(node);
 }
 
+// A new hub has only forwarded beats of most members, whose offsets may be old (SAFETY 17). It soon
+// hears each replica itself, or suspects it.
+bool AwaitsReplica(const ControlFacts& facts, const slots::ShardInfo& shard, absl::Time since) {
+  return std::ranges::any_of(shard.replicas, [&](const slots::NodeId& id) {
+    const std::optional<gossip::MemberView> seen = facts.peers.Find(id);
+    return seen.has_value() && seen->state == gossip::State::kAlive && seen->heard != nullptr &&
+           seen->heard->forwarded > std::max(seen->heard->last, since);
+  });
+}
+
 }  // namespace
 
 FailoverMachine::FailoverMachine(const ControlOptions& options, absl::Time started)
@@ -49,6 +59,7 @@ std::vector<ledger::PrimaryChanged> FailoverMachine::Step(const ControlFacts& fa
     if (proposed_.size() >= kFailoversMax) break;
     if (shard.replicas.empty() || proposed_.contains(shard.id)) continue;
     if (!HasLostItsPrimary(facts, shard)) continue;
+    if (AwaitsReplica(facts, shard, facts.now - 3 * node_timeout_)) continue;
     const std::optional<ledger::NodeBoot> next = BestReplica(facts, shard);
     if (!next.has_value()) continue;
     out->notes.push_back(StrCat("The primary of shard ", shard.id.ToHex(), ", ",

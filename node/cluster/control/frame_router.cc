@@ -47,7 +47,7 @@ absl::Status FrameRouter::OnFrame(const Own& own, const FrameCame& input, Delive
   }
   if (!incumbents_.Admit(own.now, input.sender, /*detoured=*/false)) return absl::OkStatus();
   detours_.OnDirect(own.now, input.sender);
-  if (input.sender.protocol < protocol_) older_member_heard_ = own.now;
+  if (input.sender.protocol < kLineageSince) older_member_heard_ = own.now;
   if (frame.kind == bus::FrameKind::kDetour) return OnDetour(own, input, deliver, out);
   return deliver(input.sender, frame);
 }

@@ -63,7 +63,7 @@ class FrameRouter {
   bool Reaches(absl::Time now, const slots::NodeId& node) const;
   // When each open stream was opened.
   const std::map<slots::NodeId, absl::Time>& linked_since() const { return linked_since_; }
-  // When the last frame came from a member that speaks an older protocol than this node.
+  // When the last frame came from a member whose protocol has no lineages.
   absl::Time older_member_heard() const { return older_member_heard_; }
   // Frames of another log, apart from gossip, and malformed detours.
   uint64_t bad_frames() const { return bad_frames_; }

@@ -131,6 +131,7 @@ TEST_F(FrameRouterTest, ReportsNoNewDetourOfAMemberThatHasAStream) {
 
 TEST_F(FrameRouterTest, RemembersWhenItLastHeardAnOlderProtocol) {
   FrameCame input = DirectFrom(1);
+  input.sender.protocol = 4;
   Receive(input);
   EXPECT_EQ(router_.older_member_heard(), absl::InfinitePast());
   --input.sender.protocol;

@@ -4,10 +4,17 @@
 #include <utility>
 #include <vector>
 
+#include "gossip/topology.h"
 #include "slots/cluster_size.h"
 
 namespace slotmesh::node {
 namespace {
+
+// The time in which a hub forwards a beat of each member, with room for a change of the hub.
+absl::Duration ForwardingTime(size_t members, absl::Duration node_timeout) {
+  const size_t rounds = members / gossip::ForwardedPerBeat(members, /*to_voter=*/false);
+  return node_timeout * (2 + static_cast<double>(rounds) / 10);
+}
 
 void SetContact(const PicturePublisher::Sources& sources, absl::Time heard, PeerHealth* peer) {
   const auto since = sources.linked_since.find(peer->node);
@@ -86,12 +93,14 @@ void PicturePublisher::AddPeers(const Sources& sources, ClusterPicture* picture)
     SetContact(sources, heard, &peer);
     peer.on_demand = !member.direct && slots::IsLargeCluster(facts.peers.size());
     // An isolated node declares nobody dead, but its picture shows which members it misses.
-    // A stand-in for the leader needs a while to forward the beats of all.
-    const absl::Duration limit = node_timeout_ * (peer.on_demand ? 3 : 1);
+    const absl::Duration limit =
+        peer.on_demand ? ForwardingTime(facts.peers.size(), node_timeout_) : node_timeout_;
     const bool missed =
         facts.peers.isolated() && heard != absl::InfinitePast() && facts.now - heard >= limit;
     if (missed && peer.state == gossip::State::kAlive) peer.state = gossip::State::kSuspect;
     peer.replication_offset = sources.failover.OffsetOf(facts, member).value_or(0);
+    // An old count could make a replica with a copy seem empty.
+    if (peer.on_demand && facts.now - heard > 2 * node_timeout_) continue;
     peer.held_keys = sources.failover.HeldKeysOf(facts, member);
   }
 }

@@ -116,7 +116,8 @@ bool ClusterSinglePort::HasMetPeers() {
   if (met_peers_) return true;
   const ClusterPicture& picture = state_.picture();
   const auto settled = [](const PeerHealth& peer) {
-    return peer.state == gossip::State::kDead || (peer.connected && peer.protocol != 0);
+    return peer.state == gossip::State::kDead || peer.on_demand ||
+           (peer.connected && peer.protocol != 0);
   };
   met_peers_ = engine_.clock.MonotonicNanos() - started_ns_ > kMeetPeersNanos ||
                (picture.remembered == nullptr &&

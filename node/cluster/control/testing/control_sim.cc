@@ -389,7 +389,6 @@ void ControlSim::PerformPeers(int host, ControlOutput& out) {
 
 void ControlSim::PerformAsk(int host, const ControlOutput::Ask& ask) {
   processes_[host]->asks[ask.ask] = true;
-  ++processes_[host]->dials;
   const auto fail = [this, host, id = ask.ask](absl::Status status) {
     if (processes_[host]->asks.erase(id) > 0) Step(host, Answered{id, std::move(status)});
   };
@@ -399,6 +398,7 @@ void ControlSim::PerformAsk(int host, const ControlOutput::Ask& ask) {
                  [fail] { fail(absl::UnavailableError("nobody there")); });
     return;
   }
+  ++processes_[host]->dials;
   hosts_.After(host, ControlNode::kAskTimeout,
                [fail] { fail(absl::DeadlineExceededError("no answer")); });
   Transmit(host, to, AskMessage{ask.ask, ask.method, ask.payload, ask.node, processes_[host]->id});
