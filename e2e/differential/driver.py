@@ -271,8 +271,8 @@ class Tester:
         if sequence.events:
             lines.append(f"  (notify-keyspace-events {sequence.events.decode()})")
         lines += [f"    {show(command)[:300]}" for command in commands[-12:]]
-        lines.append(f"  valkey-server: {found.theirs[:400]!r}")
-        lines.append(f"  slotmesh-node: {found.ours[:400]!r}")
+        lines.append(f"  valkey-server: {found.theirs[:4000]!r}")
+        lines.append(f"  slotmesh-node: {found.ours[:4000]!r}")
         return "\n".join(lines)
 
 
