@@ -46,10 +46,9 @@ class ScriptNetwork {
   virtual bool SendScripts(const slots::NodeId& to, std::string frame) = 0;
   // The other members that can be reached, in the order of their ids from this node's on.
   virtual void ForEachPeer(absl::FunctionRef<void(const slots::NodeId&)> visit) = 0;
-  virtual bool is_large() const {
-    return false;
-  }  // See slots::IsLargeCluster.
-     // A script runs: the cache has to stay as it is.
+  // See slots::IsLargeCluster.
+  virtual bool is_large() const { return false; }
+  // A script runs: the cache has to stay as it is.
   virtual bool script_runs() const = 0;
 };
 

@@ -226,8 +226,7 @@ void Machine::RunBeats(Output* out) {
   if (next_beat_ >= direct_.size()) {
     next_beat_ = 0;
     // The hub's beat starts a member's round, so the member's own timer is a little later.
-    // Elsewhere,
-    // jitter keeps the nodes of a large mesh from beating in step.
+    // Elsewhere, jitter keeps the nodes of a large mesh from beating in step.
     const double share = topology_.star && !is_hub() ? 1.1 : absl::Uniform(random_, 0.95, 1.0);
     beat_at_ = std::max(now_, round_start_ + interval * share);
     return;

@@ -109,8 +109,8 @@ struct Output {
   std::vector<StateChange> changes;  // In the order in which they happened.
   std::vector<Report> reports;       // The same.
   std::optional<NewerMap> newer_map;
-  std::optional<slots::NodeId>
-      leader;                  // Another node that leads the ledger, as a message has shown.
+  // Another node that leads the ledger, as a message has shown.
+  std::optional<slots::NodeId> leader;
   bool peers_changed = false;  // The members or the topology have changed.
   std::optional<std::vector<slots::NodeId>>
       links;  // Whom to keep streams to, if that has changed; sorted.

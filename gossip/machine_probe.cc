@@ -117,8 +117,7 @@ std::vector<slots::NodeId> Machine::PickHelpers(const slots::NodeId& target) {
     if (index == Members::kNone || peer == target) continue;
     if (table_.entry(index).state != State::kAlive) continue;
     // A helper that has died too would make this node doubt its own links, and judge later. In a
-    // star,
-    // a partner is rarely heard, so it helps only with its own direct peers.
+    // star, a partner is rarely heard, so it helps only with its own direct peers.
     const bool watches = topology_.AreDirect(table_.members()[index], watched);
     if (IsDirect(index) ? !HeardLately(index) : topology_.star && !watches) continue;
     (watches ? direct : others).push_back(peer);

@@ -387,7 +387,7 @@ void ClusterNode::ForEachTarget(ChannelKind kind, std::string_view channel,
 bool ClusterNode::Send(const slots::NodeId& to, std::string frame) {
   const PeerHealth* const peer = state_->FindPeer(to);
   uint32_t protocol = peer == nullptr ? 0 : peer->protocol;
-  // The first beat of such a member may take long, so it counts as like the oldest known one.
+  // A forwarded beat may take long. Until then, the member has the oldest protocol that is known.
   if (protocol == 0 && peer != nullptr && peer->on_demand)
     protocol = std::min(state_->picture().protocol, bus::kProtocolVersion);
   return frames_->Send(to, protocol, std::move(frame));

@@ -103,7 +103,7 @@ class ControlScale : public testing::TestWithParam<int> {
     }
     return true;
   }
-  // What an idle host does in a second, in both directions.
+  // The rates of an idle host, per second and in both directions.
   struct Work {
     double kilobytes = 0;
     double frames = 0;

@@ -19,8 +19,8 @@ slots::SlotSet TakenFrom(const slots::ShardId& shard, const ledger::Change& chan
 
 // The last time at which this node knows that the ledger could commit. The leader uses its last
 // round with a majority. A voter trusts the leader that it hears, because a leader without a
-// majority steps down. So does any other node. Without a leader, that node uses the time at which
-// it last heard a majority of the voters.
+// majority steps down. Any other node trusts the leader's beats. Without them, it uses the time
+// at which it last heard a majority of the voters.
 absl::Time MajoritySeen(const ControlFacts& facts, const LeaseInput& input,
                         absl::Duration node_timeout) {
   if (facts.leadership.leader == facts.self) return input.majority_round;
