@@ -85,7 +85,7 @@ inline constexpr size_t kPiggybackMax = 32;
 inline constexpr size_t kSyncRecordsMax = 256;
 inline constexpr size_t kForwardedMax = 64;
 
-// What the sender has lately heard itself (topology.h). Empty before protocol 6.
+// The sender of a message names the hub that it hears (topology.h). Empty before protocol 6.
 struct HubNews {
   slots::NodeId hub;                // It may be the sender, or zero. A mesh names it too.
   uint64_t term = 0;                // In which the hub leads the ledger. 0 if it only stands in.
