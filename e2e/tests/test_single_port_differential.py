@@ -1,6 +1,5 @@
 """Random commands get the same replies through the relay as from Valkey alone."""
 
-import re
 import threading
 import types
 
@@ -57,13 +56,6 @@ class WithinOneDatabase:
         words = {word.upper() for word in command}
         outside = words & {b"DB", b"MOVE", b"SWAPDB", b"SELECT", b"OBJECT", b"DEBUG", b"MEMORY"}
         return bool(outside) or self._exceptions.skips(command)
-
-    def same(self, call, theirs, ours):
-        """A move sets a consumer's active time to its seen time (docs/differences.md)."""
-        if call.command[0].upper() == b"XINFO":
-            never = re.compile(rb"((?:seen-time|idle)\r\n:(\d+)\r\n\$\d+\r\n[a-z-]+\r\n:)-1")
-            theirs, ours = (never.sub(rb"\1\2", reply) for reply in (theirs, ours))
-        return self._exceptions.same(call, theirs, ours)
 
 
 class RelayedPairTest(SinglePortTest):

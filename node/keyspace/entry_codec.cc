@@ -5,6 +5,7 @@
 #include "node/codec/rdb_reader.h"
 #include "node/codec/rdb_writer.h"
 #include "node/types/load_value.h"
+#include "node/types/stream.h"
 
 namespace slotmesh::node {
 namespace {
@@ -30,7 +31,12 @@ absl::StatusOr<Entry*> LoadWithoutMetadata(std::string_view key, const DumpedVal
 
 }  // namespace
 
-std::string DumpEntry(const Entry& entry, bool compress, int database) {
+const ValueType& EncoderOf(const Object& object, EncodedFor reader) {
+  const bool lossless = reader == EncodedFor::kSlotmesh && object.type == &StreamType();
+  return lossless ? LosslessStreamType() : *object.type;
+}
+
+std::string DumpEntry(const Entry& entry, bool compress, int database, EncodedFor reader) {
   IntText scratch;
   if (entry.is_string() && !entry.has_metadata()) {
     if (entry.is_integer()) return DumpInteger(entry.integer());
@@ -45,8 +51,9 @@ std::string DumpEntry(const Entry& entry, bool compress, int database) {
     writer.String(entry.string_bytes(scratch));
   } else {
     const Object& object = *entry.object();
-    writer.Type(object.type->RdbTypeOf(object));
-    object.type->Serialise(object, writer);
+    const ValueType& encoder = EncoderOf(object, reader);
+    writer.Type(encoder.RdbTypeOf(object));
+    encoder.Serialise(object, writer);
   }
   SealDump(&payload);
   return payload;

@@ -16,7 +16,14 @@
 
 namespace slotmesh::node {
 
-std::string DumpEntry(const Entry& entry, bool compress, int database = -1);
+// Who reads an encoded value. The forms that all servers read lack some details of a stream.
+enum class EncodedFor { kAnyServer, kSlotmesh };
+
+// The type that serialises `object` for that reader.
+const ValueType& EncoderOf(const Object& object, EncodedFor reader);
+
+std::string DumpEntry(const Entry& entry, bool compress, int database = -1,
+                      EncodedFor reader = EncodedFor::kAnyServer);
 
 // Reads a key's metadata behind its opcode. Null if nothing is kept. Errors as of LoadEntry.
 absl::StatusOr<std::unique_ptr<KeyMetadata>> LoadKeyMetadata(RdbReader& reader,

@@ -35,6 +35,9 @@
 namespace slotmesh::node {
 
 const ValueType& StreamType();
+// Like StreamType(), but it also writes the consumers' active times, in a form that Valkey and
+// Redis 7 cannot read. No object has this type.
+const ValueType& LosslessStreamType();
 
 // What XADD and XTRIM take away from the start.
 struct StreamTrim {

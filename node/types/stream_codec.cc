@@ -187,8 +187,8 @@ bool WriteProducers(const StreamProducers& from, SerialPlace* place, size_t byte
 // Step 0 is blocks and header. For each group follow what is pending and the consumers, in the
 // newest form also what was given back; behind them all there come the producers.
 struct Steps {
-  explicit Steps(const Stream& stream)
-      : newest(NeedsNewestForm(stream)),
+  Steps(const Stream& stream, RdbType form)
+      : newest(form == RdbType::kStreamListpacks5),
         of_group(newest ? 3 : 2),
         last(of_group * stream.groups().size() + (newest ? 1 : 0)) {}
 
@@ -260,7 +260,7 @@ class StreamValueType : public ValueType {
   bool SerialisePart(const Object& object, SerialPlace* place, size_t bytes,
                      RdbWriter& writer) const override {
     const Stream& stream = AsStream(object);
-    const Steps steps(stream);
+    const Steps steps(stream, RdbTypeOf(object));
     if (!WriteStep(stream, steps, place, bytes, writer)) return false;
     place->begun = false;
     return place->next++ == steps.last;
@@ -283,6 +283,16 @@ class StreamValueType : public ValueType {
 
 const ValueType& StreamType() {
   static const StreamValueType type;
+  return type;
+}
+
+const ValueType& LosslessStreamType() {
+  struct Lossless : StreamValueType {
+    RdbType RdbTypeOf(const Object& /*object*/) const override {
+      return RdbType::kStreamListpacks5;
+    }
+  };
+  static const Lossless type;
   return type;
 }
 

@@ -7,6 +7,11 @@
 namespace slotmesh::node {
 namespace {
 
+RdbType MovedFormOf(const Entry& entry) {
+  if (entry.is_string()) return RdbType::kString;
+  return EncoderOf(*entry.object(), EncodedFor::kSlotmesh).RdbTypeOf(*entry.object());
+}
+
 // Calls `on_part` after each part but the last.
 void AppendModuleValue(const SnapshotItem& item, std::string* records,
                        absl::FunctionRef<void()> on_part) {
@@ -41,7 +46,7 @@ EntryRecord RecordOf(int database, const Entry& entry, std::string_view payload)
 }
 
 void AppendWholeEntry(int database, const Entry& entry, std::string* stream) {
-  const std::string payload = DumpEntry(entry, /*compress=*/false, database);
+  const std::string payload = DumpEntry(entry, /*compress=*/false, database, EncodedFor::kSlotmesh);
   AppendEntry(stream, RecordOf(database, entry, payload));
 }
 
@@ -71,8 +76,7 @@ bool EntryParts::Takes(const Entry& entry) const {
   if (entry.is_string()) {
     return !entry.is_integer() && entry.string_length() >= sizes_.big_string_bytes;
   }
-  const Object& object = *entry.object();
-  return LoadsInParts(object.type->RdbTypeOf(object)) && WeightOf(entry) >= sizes_.big_weight;
+  return LoadsInParts(MovedFormOf(entry)) && WeightOf(entry) >= sizes_.big_weight;
 }
 
 bool EntryParts::NextOfString(const Entry& entry) {
@@ -91,13 +95,13 @@ bool EntryParts::NextPart(int database, const Entry& entry) {
   RdbWriter writer(&part_, /*compress=*/false);
   writer.set_place({entry.key(), database});
   const Object& object = *entry.object();
-  return object.type->SerialisePart(object, &place_->serial, sizes_.part_bytes, writer);
+  return EncoderOf(object, EncodedFor::kSlotmesh)
+      .SerialisePart(object, &place_->serial, sizes_.part_bytes, writer);
 }
 
 bool EntryParts::Append(int database, const Entry& entry, std::string* stream) {
   if (!place_.has_value()) {
-    const RdbType form =
-        entry.is_string() ? RdbType::kString : entry.object()->type->RdbTypeOf(*entry.object());
+    const RdbType form = MovedFormOf(entry);
     AppendValue(stream, RecordOf(database, entry, {}), form);
     place_.emplace(form);
   }

@@ -13,6 +13,7 @@
 #include "node/cluster/migration/testing/move_world.h"
 #include "node/keyspace/entry_codec.h"
 #include "node/keyspace/testing/sliced_reclaimer.h"
+#include "node/types/stream.h"
 #include "slots/hash_slot.h"
 #include "slots/strings.h"
 
@@ -98,9 +99,31 @@ TEST_P(EntryPartsTest, WhatIsStagedIsWhatWasThere) {
     EXPECT_EQ(entry.access_clock(), original.access_clock());
     // Its groups, too.
     if (entry.kind() != ValueKind::kStream) return;
-    EXPECT_EQ(DumpEntry(entry, /*compress=*/false), DumpEntry(original, /*compress=*/false));
+    EXPECT_EQ(DumpEntry(entry, /*compress=*/false, 0, EncodedFor::kSlotmesh),
+              DumpEntry(original, /*compress=*/false, 0, EncodedFor::kSlotmesh));
   });
   EXPECT_EQ(staged, BigOnes().size());
+}
+
+TEST_P(EntryPartsTest, AConsumerThatNeverReadStaysInactive) {
+  const std::unique_ptr<MoveClient> client = source().Connect();
+  client->Run({"XGROUP", "CREATE", "{a}idle", "group", "$", "MKSTREAM"});
+  client->Run({"XGROUP", "CREATECONSUMER", "{a}idle", "group", "consumer"});
+  const auto entry_on = [](MoveNode& node) -> const Entry& {
+    return *node.keyspace().database(0).FindRaw(HashKey(node.keyspace(), "{a}idle"));
+  };
+  std::string records;
+  if (GetParam() % 2 == 0) {
+    AppendWholeEntry(0, entry_on(source()), &records);
+  } else {
+    for (const std::string& part : RecordsOf(entry_on(source()), 1)) records += part;
+  }
+  const std::unique_ptr<Staging> staging = NewStaging();
+  ASSERT_TRUE(Feed(*staging, records).ok());
+  staging->AdoptInto(target().keyspace());
+  const auto& stream = static_cast<const Stream&>(*entry_on(target()).object());
+  EXPECT_EQ(stream.groups().at("group")->consumers().at("consumer")->active_ms,
+            StreamConsumer::kNever);
 }
 
 // Active expiry looks at notes that repeat themselves after some nine hours. At one of these times

@@ -167,7 +167,8 @@ void SlotExport::OnEntry(const SnapshotItem& item) {
     return;
   }
   MigrationSource::Output out;
-  const std::string payload = DumpEntry(entry, /*compress=*/false, item.database);
+  const std::string payload =
+      DumpEntry(entry, /*compress=*/false, item.database, EncodedFor::kSlotmesh);
   machine_.AddEntry(RecordOf(item.database, entry, payload), Now(), &out);
   Perform(out);
 }
