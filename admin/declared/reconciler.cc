@@ -80,7 +80,8 @@ absl::Status Reconciler::Perform(const LayoutStep& step) {
       break;
     case LayoutStep::Kind::kReplicate:
       for (const auto& [node, shard] : step.replicas) {
-        if (auto done = control_.AssignReplica(node, shard, kStepTimeout); !done.ok()) return done;
+        if (auto done = control_.AssignReplicas({{node, shard}}, kStepTimeout); !done.ok())
+          return done;
       }
       break;
     case LayoutStep::Kind::kDetach:

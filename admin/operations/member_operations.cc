@@ -64,6 +64,10 @@ const NodeInfo* FindCopy(const ClusterView& view, const ShardInfo& shard,
 absl::Status CannotDrain(const ClusterView& view, const ShardInfo& shard) {
   const std::string name = AddressOf(*view.map->FindNode(shard.primary));
   const std::string why = WhyNotServing(view, shard);
+  if (!view.ledger.has_majority) {
+    return absl::FailedPreconditionError(StrCat(
+        why, ", and no majority of the voters is reachable; slotmesh check shows what to do"));
+  }
   if (const NodeInfo* const replica = FindCopy(view, shard)) {
     return absl::FailedPreconditionError(StrCat(
         why, ". Its replica ", AddressOf(*replica),
@@ -143,7 +147,8 @@ absl::Status Operations::AddNode(const NodeAddress& node, const std::string& rep
 
 absl::Status Operations::MakeReplica(const NodeId& node, const ShardId& shard) {
   environment_.Report("replicas", "making it a replica");
-  if (auto status = control_.AssignReplica(node, shard, kStepTimeout); !status.ok()) return status;
+  if (auto status = control_.AssignReplicas({{node, shard}}, kStepTimeout); !status.ok())
+    return status;
   environment_.Report("copy", "waiting until it has a copy");
   const absl::Time start = environment_.now();
   absl::Time reported = start;
@@ -311,7 +316,7 @@ absl::Status Operations::DealOutReplicas(const NodeInfo& primary) {
     if (next == nullptr) return absl::OkStatus();
     environment_.Report("replicas", StrCat("giving ", AddressOf(*view->map->FindNode(replica)),
                                            ", its replica, to another primary"));
-    auto status = control_.AssignReplica(replica, next->id, kStepTimeout);
+    auto status = control_.AssignReplicas({{replica, next->id}}, kStepTimeout);
     if (!status.ok()) return status;
     status = WaitUntil("the change of primary", [&](const ClusterView& now) {
       const ShardInfo* const own = now.map->ShardOf(replica);

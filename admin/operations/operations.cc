@@ -78,7 +78,7 @@ absl::Status Operations::WaitUntil(const std::string& what,
 // The first node joins alone. The cluster is no bare node after that, so all others come to it.
 absl::Status Operations::JoinAll(const std::vector<NodeAddress>& nodes) {
   for (size_t done = 0; done < nodes.size();) {
-    const size_t size = done > 0 && slots::IsLargeCluster(nodes.size()) ? kJoinsAtOnce : 1;
+    const size_t size = done > 0 && slots::IsLargeCluster(nodes.size() + 1) ? kJoinsAtOnce : 1;
     const absl::Span<const NodeAddress> batch = absl::MakeSpan(nodes).subspan(done, size);
     done += batch.size();
     for (const NodeAddress& node : batch) {
@@ -140,14 +140,13 @@ absl::StatusOr<Operations::Parts> Operations::DealOut(const std::vector<NodeAddr
 }
 
 absl::Status Operations::AssignReplicas(const Parts& parts) {
+  std::vector<std::pair<slots::NodeId, ShardId>> assignments;
   for (size_t i = 0; i < parts.nodes.size(); ++i) {
     const int primary = parts.placement.primary_of[i];
-    if (primary == static_cast<int>(i)) continue;
-    const absl::Status status =
-        control_.AssignReplica(parts.nodes[i].id, parts.nodes[primary].shard, kStepTimeout);
-    if (!status.ok()) return Prefixed(status, StrCat(AddressOf(parts.nodes[i]), ": "));
+    if (primary != static_cast<int>(i))
+      assignments.emplace_back(parts.nodes[i].id, parts.nodes[primary].shard);
   }
-  return absl::OkStatus();
+  return control_.AssignReplicas(assignments, kStepTimeout);
 }
 
 // Slots that somebody has already stay there.

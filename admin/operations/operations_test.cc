@@ -230,7 +230,7 @@ class BrokenLinkControl : public FakeControl {
 
 TEST_F(OperationsTest, ReshardWarnsOfATargetWhoseReplicaGetsNoKeys) {
   BrokenLinkControl control(TestMapData({"0-8191", "8192-16383", ""}));
-  ASSERT_EQ(control.AssignReplica(TestNode(3), TestShard(2), kStepTimeout), absl::OkStatus());
+  ASSERT_EQ(control.AssignReplicas({{TestNode(3), TestShard(2)}}, kStepTimeout), absl::OkStatus());
   ASSERT_EQ(Make(control).Reshard("127.0.0.1:7001", 10, {}, /*dry_run=*/true), absl::OkStatus());
   EXPECT_THAT(reports_.at(1).text, HasSubstr("warning: 127.0.0.1:7002 does not replicate"));
   reports_.clear();

@@ -105,14 +105,15 @@ class ClusterControl {
   virtual absl::Status GiveUpShard(const slots::NodeId& primary, absl::Duration timeout) = 0;
   // Asks that member. Zero stands for this node. UNIMPLEMENTED if it runs an older release.
   virtual absl::StatusOr<Holdings> HoldingsOf(const slots::NodeId& node) = 0;
-  // Gives slots that nobody owns to shards, all in one entry of the ledger.
+  // Gives slots that nobody owns to shards. After an error, some shards may have theirs.
   virtual absl::Status AssignSlots(
       const std::vector<std::pair<slots::ShardId, slots::SlotSet>>& assignments,
       absl::Duration timeout) = 0;
 
-  // Makes a member without slots a replica of the shard.
-  virtual absl::Status AssignReplica(const slots::NodeId& node, const slots::ShardId& shard,
-                                     absl::Duration timeout) = 0;
+  // Makes members without slots replicas of those shards. After an error, some may be replicas.
+  virtual absl::Status AssignReplicas(
+      const std::vector<std::pair<slots::NodeId, slots::ShardId>>& assignments,
+      absl::Duration timeout) = 0;
 
   // Begins to move `slots`, all owned by `from`; returns the move's id. ABORTED while one of the
   // primaries has been restarted and does not lead its shard again yet.

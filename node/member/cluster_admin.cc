@@ -6,6 +6,7 @@
 #include <thread>
 #include <utility>
 
+#include "absl/types/span.h"
 #include "admin/rpc/peer_calls.h"
 #include "boost/asio/post.hpp"
 #include "functions/engine/flags.h"
@@ -22,6 +23,7 @@
 #include "node/member/holdings.h"
 #include "node/member/library_states.h"
 #include "node/member/used_bytes.h"
+#include "slots/ledger/state.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -66,8 +68,9 @@ class Admin : public ClusterAdmin {
   absl::Status AssignSlots(
       const std::vector<std::pair<slots::ShardId, slots::SlotSet>>& assignments,
       absl::Duration timeout) override;
-  absl::Status AssignReplica(const slots::NodeId& node, const slots::ShardId& shard,
-                             absl::Duration timeout) override;
+  absl::Status AssignReplicas(
+      const std::vector<std::pair<slots::NodeId, slots::ShardId>>& assignments,
+      absl::Duration timeout) override;
   absl::StatusOr<std::string> StartMove(const slots::ShardId& from, const slots::ShardId& to,
                                         const slots::SlotSet& slots,
                                         absl::Duration timeout) override;
@@ -137,8 +140,12 @@ class Admin : public ClusterAdmin {
   // Begins on the engine thread what is decided later, and waits for that.
   using Begin = std::function<void(ClusterState&, ControlLink::Done)>;
   absl::Status AwaitDecision(Begin begin, absl::Duration timeout);
-  absl::Status Propose(std::function<absl::StatusOr<ledger::Change>(ClusterState&)> make,
-                       absl::Duration timeout);
+  using MakeChange = std::function<absl::StatusOr<ledger::Change>(ClusterState&)>;
+  absl::Status Propose(const MakeChange& make, absl::Duration timeout) {
+    return ProposeAll({make}, timeout);
+  }
+  // Proposes independent changes in batches, each within `timeout`. Stops after a batch that fails.
+  absl::Status ProposeAll(absl::Span<const MakeChange> makers, absl::Duration timeout);
   // Begins a change on the engine thread and waits until it is decided.
   using Decide = std::function<void(ClusterState&, functions::ClusterLibraries&,
                                     functions::LibraryAuthority::Done)>;
@@ -165,6 +172,15 @@ class Admin : public ClusterAdmin {
   const modules::Modules* modules_ = nullptr;
   std::mt19937_64 random_;  // Engine thread.
 };
+
+// A callback that passes the first error, or OK, to `done` when it has been called `calls` times.
+ControlLink::Done AfterAll(size_t calls, ControlLink::Done done) {
+  return [left = std::make_shared<size_t>(calls), first = std::make_shared<absl::Status>(),
+          done = std::move(done)](const absl::Status& status) {
+    first->Update(status);
+    if (--*left == 0) done(*first);
+  };
+}
 
 template <typename Result>
 Result Admin::Await(std::function<void(ClusterState&, EngineWaits::Callback<Result>)> begin,
@@ -203,15 +219,26 @@ absl::Status Admin::AwaitDecision(Begin begin, absl::Duration timeout) {
       "the cluster did not decide in time: is a majority of the voters up? It may still happen");
 }
 
-absl::Status Admin::Propose(std::function<absl::StatusOr<ledger::Change>(ClusterState&)> make,
-                            absl::Duration timeout) {
-  return AwaitDecision(
-      [make = std::move(make)](ClusterState& state, ControlLink::Done done) {
+absl::Status Admin::ProposeAll(absl::Span<const MakeChange> makers, absl::Duration timeout) {
+  constexpr size_t kBatchMax = ledger::kWindowSize / 2;  // Leaves room for other proposals.
+  absl::Status status;
+  for (size_t first = 0; first < makers.size() && status.ok(); first += kBatchMax) {
+    const absl::Span<const MakeChange> next = makers.subspan(first, kBatchMax);
+    const auto propose = [batch = std::vector(next.begin(), next.end())](ClusterState& state,
+                                                                         ControlLink::Done done) {
+      const ControlLink::Done count = AfterAll(batch.size(), std::move(done));
+      for (const MakeChange& make : batch) {
         absl::StatusOr<ledger::Change> change = make(state);
-        if (!change.ok()) return done(change.status());
-        state.link().Propose(*std::move(change), std::move(done));
-      },
-      timeout);
+        if (change.ok()) {
+          state.link().Propose(*std::move(change), count);
+        } else {
+          count(change.status());
+        }
+      }
+    };
+    status = AwaitDecision(propose, timeout);
+  }
+  return status;
 }
 
 absl::StatusOr<admin::ClusterView> Admin::View() {
@@ -248,25 +275,27 @@ absl::Status Admin::Forget(const slots::NodeId& node, absl::Duration timeout) {
 absl::Status Admin::AssignSlots(
     const std::vector<std::pair<slots::ShardId, slots::SlotSet>>& assignments,
     absl::Duration timeout) {
+  std::vector<MakeChange> makers;
   for (const auto& [shard, slots] : assignments) {
     if (slots.empty()) continue;
-    const absl::Status status = Propose(
-        [shard = shard, slots = slots](ClusterState& state) {
-          return ChangeToAssignSlots(state.picture(), shard, slots);
-        },
-        timeout);
-    if (!status.ok()) return status;
+    makers.emplace_back([shard = shard, slots = slots](ClusterState& state) {
+      return ChangeToAssignSlots(state.picture(), shard, slots);
+    });
   }
-  return absl::OkStatus();
+  return ProposeAll(makers, timeout);
 }
 
-absl::Status Admin::AssignReplica(const slots::NodeId& node, const slots::ShardId& shard,
-                                  absl::Duration timeout) {
-  return Propose(
-      [node, shard](ClusterState& state) {
-        return ChangeToAssignReplica(state.picture(), node, shard);
-      },
-      timeout);
+absl::Status Admin::AssignReplicas(
+    const std::vector<std::pair<slots::NodeId, slots::ShardId>>& assignments,
+    absl::Duration timeout) {
+  std::vector<MakeChange> makers;
+  makers.reserve(assignments.size());
+  for (const auto& [node, shard] : assignments) {
+    makers.emplace_back([node = node, shard = shard](ClusterState& state) {
+      return ChangeToAssignReplica(state.picture(), node, shard);
+    });
+  }
+  return ProposeAll(makers, timeout);
 }
 
 absl::StatusOr<std::string> Admin::StartMove(const slots::ShardId& from, const slots::ShardId& to,

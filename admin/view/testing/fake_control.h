@@ -242,17 +242,22 @@ class FakeControl : public ClusterControl {
     return absl::OkStatus();
   }
 
-  absl::Status AssignReplica(const slots::NodeId& node, const slots::ShardId& shard,
-                             absl::Duration) override {
+  absl::Status AssignReplicas(
+      const std::vector<std::pair<slots::NodeId, slots::ShardId>>& assignments,
+      absl::Duration) override {
     absl::MutexLock lock(&mu_);
-    std::erase_if(data_.shards, [&](const slots::ShardInfo& own) { return own.primary == node; });
-    for (slots::ShardInfo& old : data_.shards) std::erase(old.replicas, node);
-    for (slots::NodeInfo& info : data_.nodes) {
-      if (info.id == node) info.shard = shard;
+    for (const auto& assignment : assignments) {
+      const slots::NodeId& node = assignment.first;
+      const slots::ShardId& shard = assignment.second;
+      std::erase_if(data_.shards, [&](const slots::ShardInfo& own) { return own.primary == node; });
+      for (slots::ShardInfo& old : data_.shards) std::erase(old.replicas, node);
+      for (slots::NodeInfo& info : data_.nodes) {
+        if (info.id == node) info.shard = shard;
+      }
+      Shard(shard).replicas.push_back(node);
+      copied_.push_back(node);
+      ++data_.version.sequence;
     }
-    Shard(shard).replicas.push_back(node);
-    copied_.push_back(node);
-    ++data_.version.sequence;
     return absl::OkStatus();
   }
 
