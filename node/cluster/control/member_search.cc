@@ -80,7 +80,7 @@ std::set<slots::NodeId> MemberSearch::Wanted(const ControlFacts& facts) const {
 }
 
 uint64_t MemberSearch::Slowdown() const {
-  return std::clamp<uint64_t>(peers_.all().size() / slots::kSmallClusterMax, 1, kSlowdownMax);
+  return std::min<uint64_t>(1 + peers_.all().size() / slots::kSmallClusterMax, kSlowdownMax);
 }
 
 // Members that do not vote search too, because they may be the only ones that have seeds.
@@ -117,7 +117,8 @@ void MemberSearch::StartRound(const ControlFacts& facts, const std::set<slots::N
   }
   const uint64_t turn = first_turn_ + searches_++;
   const size_t count = std::max<size_t>(1, kPerSourceMax / Slowdown());
-  for (const std::string& address : Slice(linked, turn, count)) Enqueue(address);
+  // Linked members mostly give the same answer, and each probe of one costs a TLS handshake.
+  for (const std::string& address : Slice(linked, turn, 1)) Enqueue(address);
   for (const std::vector<AddressHint>* source : {&seeds, &hinted, &named}) {
     for (const AddressHint& hint : Slice(*source, turn, count)) Try(hint, out);
   }

@@ -91,8 +91,6 @@ bool RecoveryMachine::Step(const Own& own, ControlOutput* out) {
   if (own.facts.now < next_step_) return false;
   if (stage_ == Stage::kPausing) BeginSurvey(own);
   AskMore(own, out);
-  // Any member may have most of the ledger, so the survey lasts until each one was asked.
-  if (survey_.asked < survey_.members.size()) survey_.deadline = own.facts.now + kSurveyTime;
   next_step_ = survey_.deadline;
   if (own.facts.now < survey_.deadline && !survey_.open.empty()) return false;
   return Conclude(own, out);
@@ -109,9 +107,10 @@ void RecoveryMachine::BeginSurvey(const Own& own) {
 }
 
 void RecoveryMachine::AskMore(const Own& own, ControlOutput* out) {
+  // Any member may have most of the ledger, so the survey lasts until each one was asked.
+  if (survey_.asked < survey_.members.size()) survey_.deadline = own.facts.now + kSurveyTime;
   while (survey_.asked < survey_.members.size() && survey_.open.size() < kOpenQuestionsMax) {
     const KnownPeer& member = survey_.members[survey_.asked++];
-    survey_.deadline = own.facts.now + kSurveyTime;
     survey_.open.emplace(++last_ask_, member.node);
     out->asks.push_back({last_ask_, member.address, std::string(kAskStanding),
                          Encode(RecoveryRequest{member.node, own.facts.log})});
