@@ -76,6 +76,9 @@ void PicturePublisher::Publish(const Sources& sources, ClusterPicture picture, C
 
 void PicturePublisher::AddPeers(const Sources& sources, ClusterPicture* picture) const {
   const ControlFacts& facts = sources.facts;
+  const bool large = slots::IsLargeCluster(facts.peers.size());
+  const absl::Duration indirect_limit =
+      large ? ForwardingTime(facts.peers.size(), node_timeout_) : node_timeout_;
   picture->peers.reserve(facts.peers.size());
   for (uint32_t i = 0; i < facts.peers.size(); ++i) {
     const gossip::MemberView member = facts.peers.At(i);
@@ -91,10 +94,9 @@ void PicturePublisher::AddPeers(const Sources& sources, ClusterPicture* picture)
     absl::Time heard = facts.peers.LastHeard(peer.node);
     if (member.heard != nullptr) heard = std::max(heard, member.heard->forwarded);
     SetContact(sources, heard, &peer);
-    peer.on_demand = !member.direct && slots::IsLargeCluster(facts.peers.size());
+    peer.on_demand = large && !member.direct;
     // An isolated node declares nobody dead, but its picture shows which members it misses.
-    const absl::Duration limit =
-        peer.on_demand ? ForwardingTime(facts.peers.size(), node_timeout_) : node_timeout_;
+    const absl::Duration limit = member.direct ? node_timeout_ : indirect_limit;
     const bool missed =
         facts.peers.isolated() && heard != absl::InfinitePast() && facts.now - heard >= limit;
     if (missed && peer.state == gossip::State::kAlive) peer.state = gossip::State::kSuspect;

@@ -32,8 +32,15 @@ bool Replaces(const AgreedSecret& offered, const AgreedSecret& own) {
   return own.secret.empty() || (!own.pinned && (offered.pinned || offered.secret < own.secret));
 }
 
-bool IsAbsent(const SecretAgreement::Own& own, const slots::NodeId& node) {
-  return std::ranges::count(own.absent(), node) > 0;
+// The other members, without the absent ones.
+std::vector<const slots::NodeInfo*> PresentPeers(const SecretAgreement::Own& own) {
+  const std::vector<slots::NodeId> absent = own.absent();
+  std::vector<const slots::NodeInfo*> present;
+  for (const slots::NodeInfo& node : own.view->map.nodes) {
+    if (node.id != own.self && !std::ranges::binary_search(absent, node.id))
+      present.push_back(&node);
+  }
+  return present;
 }
 
 bool IsUsable(const AgreedSecret& secret) {
@@ -143,8 +150,9 @@ absl::Status SecretAgreement::Require(const Own& own, Output* out) {
   out->notes.push_back(
       "The members of this cluster have agreed on a secret. The cluster's bus refuses callers that "
       "do not prove it; tools get it from any member with the password of an administrator.");
+  const std::vector<slots::NodeId> absent = own.absent();
   for (const slots::NodeInfo& node : own.view->map.nodes) {
-    if (!IsAbsent(own, node.id)) continue;
+    if (!std::ranges::binary_search(absent, node.id)) continue;
     out->warnings.push_back(
         StrCat("The member at ", BusAddress(node),
                " is down and may lack the cluster's secret. When it returns, it fetches the secret "
@@ -170,23 +178,26 @@ void SecretAgreement::AskMembers(const Own& own, absl::Time now, uint64_t* next_
   std::erase_if(members_, [&](const auto& item) { return own.view->BootOf(item.first) == 0; });
   size_t open = 0;
   for (const auto& [node, member] : members_) open += member.ask != 0 ? 1 : 0;
-  for (const slots::NodeInfo& node : own.view->map.nodes) {
+  for (const slots::NodeInfo* node : PresentPeers(own)) {
     if (open >= kAsksMax) return;
-    if (node.id == own.self || IsAbsent(own, node.id)) continue;
-    Member& member = members_[node.id];
+    Member& member = members_[node->id];
     const bool confirmed = member.confirmed != absl::InfinitePast();
     if (confirmed || member.ask != 0 || now < member.ask_at) continue;
     member.ask = ++*next_ask;
     ++open;
-    out->asks.push_back({member.ask, BusAddress(node), Method(), Encode(RequestTo(own)), node.id});
+    out->asks.push_back(
+        {member.ask, BusAddress(*node), Method(), Encode(RequestTo(own)), node->id});
   }
 }
 
 // A member that has pinned another secret never confirms this one. It fetches it later.
-bool SecretAgreement::IsAwaited(const Own& own, const slots::NodeId& node) {
-  if (node == own.self || IsAbsent(own, node)) return false;
-  const Member& member = members_[node];
-  return secret_.required ? !member.cannot_confirm : !(secret_.pinned && member.differs);
+std::vector<const slots::NodeInfo*> SecretAgreement::Awaited(const Own& own) {
+  std::vector<const slots::NodeInfo*> awaited = PresentPeers(own);
+  std::erase_if(awaited, [this](const slots::NodeInfo* node) {
+    const Member& member = members_[node->id];
+    return secret_.required ? member.cannot_confirm : secret_.pinned && member.differs;
+  });
+  return awaited;
 }
 
 // At most one secret can be pinned by a majority of the voters.
@@ -202,9 +213,8 @@ bool SecretAgreement::MajorityConfirmed(const Own& own) {
 bool SecretAgreement::AllConfirmed(const Own& own, absl::Time now) {
   bool all = true;
   bool fresh = true;
-  for (const slots::NodeInfo& node : own.view->map.nodes) {
-    if (!IsAwaited(own, node.id)) continue;
-    const absl::Time confirmed = members_[node.id].confirmed;
+  for (const slots::NodeInfo* node : Awaited(own)) {
+    const absl::Time confirmed = members_[node->id].confirmed;
     all = all && confirmed != absl::InfinitePast();
     fresh = fresh && now - confirmed < kFresh;
   }
@@ -260,10 +270,9 @@ void SecretAgreement::EndHurries(const Own& own, absl::Time now, Output* out) {
   if (hurries_.empty()) return;
   bool closed = secret_.required && !own.view->members.empty();
   bool too_old = false;
-  for (const slots::NodeInfo& node : own.view->map.nodes) {
-    if (!IsAwaited(own, node.id)) continue;
-    closed = closed && members_[node.id].confirmed != absl::InfinitePast();
-    too_old = too_old || members_[node.id].too_old;
+  for (const slots::NodeInfo* node : Awaited(own)) {
+    closed = closed && members_[node->id].confirmed != absl::InfinitePast();
+    too_old = too_old || members_[node->id].too_old;
   }
   std::erase_if(hurries_, [&](const auto& hurry) {
     const auto& [ticket, deadline] = hurry;

@@ -83,7 +83,7 @@ class SecretAgreement {
     bool joining = false;  // It is just joining another cluster.
     bool wanted = false;   // Its clients need a password.
     bool cut_off = false;  // It reaches no majority of the voters.
-    // The members that gossip has declared dead. Empty if any member is known to lack
+    // The members that gossip has declared dead, sorted. Empty if any member is known to lack
     // kAskPinSecret.
     std::function<std::vector<slots::NodeId>()> absent = [] {
       return std::vector<slots::NodeId>();
@@ -168,7 +168,7 @@ class SecretAgreement {
   absl::Status Require(const Own& own, Output* out);
   void AskMembers(const Own& own, absl::Time now, uint64_t* next_ask, Output* out);
   bool AllConfirmed(const Own& own, absl::Time now);
-  bool IsAwaited(const Own& own, const slots::NodeId& node);
+  std::vector<const slots::NodeInfo*> Awaited(const Own& own);
   bool MajorityConfirmed(const Own& own);
   std::string WhyOpen(const Own& own) const;
   void EndHurries(const Own& own, absl::Time now, Output* out);
