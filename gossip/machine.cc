@@ -185,6 +185,24 @@ void Machine::PushToAll(Output* out) {
   }
 }
 
+// Any voter may be the next hub. After a large failure, beats would need many rounds for all
+// deaths.
+void Machine::ReportDeaths(Output* out) {
+  std::vector<MemberRecord> records;
+  while (!unreported_deaths_.empty() && records.size() < kSyncRecordsMax) {
+    const uint32_t index = table_.members().IndexOf(unreported_deaths_.back());
+    unreported_deaths_.pop_back();
+    if (index != Members::kNone) records.push_back(table_.Record(index));
+  }
+  if (records.empty()) return;
+  for (const uint32_t index : voters_) {
+    const slots::NodeId& voter = table_.members()[index].id;
+    Message message = MakeMessage(Kind::kSyncRecords, voter);
+    message.updates = records;
+    SendTo(voter, std::move(message), out);
+  }
+}
+
 void Machine::On(const LinkUp& link, Output* out) {
   if (link.peer == options_.self || link.peer.is_zero()) return;
   if (links_.size() >= kLinksMax && !links_.contains(link.peer)) {
@@ -221,6 +239,7 @@ void Machine::RunBeats(Output* out) {
     FollowTopology(out);
     JudgeSilence(out);
   }
+  ReportDeaths(out);
   ServeBeats(out);
   const absl::Duration interval = options_.beat_interval();
   if (next_beat_ >= direct_.size()) {
@@ -281,7 +300,8 @@ Message Machine::MakeMessage(Kind kind, const slots::NodeId& to) {
                   .replication_offset = local_.replication_offset,
                   .load_permille = local_.load_permille,
                   .protocol = options_.protocol,
-                  .held_keys = local_.held_keys};
+                  .held_keys = local_.held_keys,
+                  .stored = local_.held_keys.has_value() ? local_.stored : StoredPosition()};
   if (IsReportDue(table_.members().size(), now_, options_.beat_interval())) {
     message.beat.report = local_.report;
   }

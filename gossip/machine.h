@@ -63,6 +63,7 @@ struct LocalChange {
   std::optional<uint64_t> held_keys = std::nullopt;
   std::string report = {};
   bool leads = false;  // This node is the ledger's leader in `ledger_term`.
+  StoredPosition stored = {};
 };
 // A stream to or from the peer stands, or has ended. One per peer counts, whoever opened it.
 struct LinkUp {
@@ -101,7 +102,7 @@ struct Report {
 struct NewerMap {
   slots::NodeId peer;
   slots::MapVersion version;
-  bool follows_failure = false;  // A member has died within 2 T.
+  bool follows_failure = false;  // The own map has a primary that died within 2 T.
 };
 
 struct Output {
@@ -216,6 +217,7 @@ class Machine {
   void ServeBeats(Output* out);
   void UpdateOverlay(Output* out);
   void PushToAll(Output* out);
+  void ReportDeaths(Output* out);
   absl::Time EarliestDeadline() const;
   MemberRecord SelfRecord() const;
   Message MakeMessage(Kind kind, const slots::NodeId& to);
@@ -233,6 +235,7 @@ class Machine {
   bool TakeBeat(uint32_t index, const Beat& beat, Output* out);
   void TakeForwarded(const Beat& beat, Output* out);
   void LookAtMap(const Beat& beat, Output* out);
+  bool AwaitsFailover() const;
   void LookAtView(uint32_t index, const Beat& beat, Output* out);
   void Dispatch(uint32_t index, const Message& message, Output* out);
   void Merge(const slots::NodeId& from, const MemberRecord& record, Output* out);
@@ -300,8 +303,8 @@ class Machine {
   UpdateQueue updates_;
   absl::Time push_at_ = absl::InfiniteFuture();  // Of the map's version, to all links.
   absl::Time pushed_at_ = absl::InfinitePast();
-  absl::Time failed_at_ = absl::InfinitePast();  // When a member last died.
-  slots::MapVersion hinted_map_;                 // The newest that NewerMap named, and when.
+  std::vector<slots::NodeId> unreported_deaths_;  // Those that a hub still owes the voters.
+  slots::MapVersion hinted_map_;                  // The newest that NewerMap named, and when.
   absl::Time hinted_at_ = absl::InfinitePast();
   absl::Time sync_at_;  // Not before this.
   int syncs_served_ = 0;

@@ -88,6 +88,16 @@ void Machine::TakeForwarded(const Beat& beat, Output* out) {
   if (TakeBeat(index, beat, out)) table_.heard(index).forwarded = now_;
 }
 
+bool Machine::AwaitsFailover() const {
+  for (uint32_t i = 0; i < table_.size(); ++i) {
+    const MemberTable::Entry& entry = table_.entry(i);
+    const bool is_primary = table_.members()[i].boot_hint != 0;
+    if (is_primary && entry.state == State::kDead && now_ - entry.since < 2 * options_.node_timeout)
+      return true;
+  }
+  return false;
+}
+
 // Versions of two logs do not compare, so nodes of another cluster are not followed (SAFETY 2).
 void Machine::LookAtMap(const Beat& beat, Output* out) {
   if (slots::IsNewer(beat.map, map_version_)) {
@@ -95,7 +105,7 @@ void Machine::LookAtMap(const Beat& beat, Output* out) {
     if (!is_news && now_ - hinted_at_ < options_.map_retry()) return;
     if (is_news) hinted_map_ = beat.map;
     hinted_at_ = now_;
-    out->newer_map = NewerMap{beat.node, beat.map, now_ - failed_at_ < 2 * options_.node_timeout};
+    out->newer_map = NewerMap{beat.node, beat.map, AwaitsFailover()};
     return;
   }
   if (topology_.star) return;  // The hub's next beat tells a member that it is behind.
@@ -219,7 +229,7 @@ void Machine::Accept(uint32_t index, const MemberRecord& record, Output* out) {
   }
   suspicions_stale_ = true;
   if (change.before == change.after && change.boot_before == change.boot) return;
-  if (change.after == State::kDead) failed_at_ = now_;
+  if (change.after == State::kDead && is_hub()) unreported_deaths_.push_back(record.node);
   out->changes.push_back(change);
   overlay_stale_ |= change.before == State::kDead || change.after == State::kDead;
 }

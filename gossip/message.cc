@@ -29,7 +29,8 @@ size_t SizeOf(const Beat& beat) {
          Fixed64Field(beat.map_digest) + Fixed64Field(beat.view_digest) +
          VarintField(beat.replication_offset) + VarintField(beat.load_permille) +
          VarintField(beat.protocol) + (beat.held_keys ? 1 + VarintSize(*beat.held_keys) : 0) +
-         (beat.report.empty() ? 0 : Nested(beat.report.size()));
+         (beat.report.empty() ? 0 : Nested(beat.report.size())) +
+         Fixed64Field(beat.stored.history) + VarintField(beat.stored.offset);
 }
 
 size_t SizeOf(const MemberRecord& record) {

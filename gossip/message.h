@@ -36,6 +36,18 @@ inline constexpr Incarnation kIncarnationMax = uint64_t{1} << 62;
 inline constexpr size_t kReportBytesMax = 512;
 inline constexpr size_t kReportBytesTypical = 41;  // Simulations that count bytes use this size.
 
+// The place in its shard's replication stream at which a restarted node's files end.
+struct StoredPosition {
+  uint64_t history = 0;  // A hash of the replication id. 0 if the place is unknown.
+  uint64_t offset = 0;
+
+  // The offsets of different histories do not compare.
+  bool IsAheadOf(const StoredPosition& other) const {
+    return history != 0 && history == other.history && offset > other.offset;
+  }
+  friend bool operator==(const StoredPosition&, const StoredPosition&) = default;
+};
+
 // The head of every message.
 struct Beat {
   slots::NodeId node;
@@ -54,6 +66,7 @@ struct Beat {
   std::optional<uint64_t> held_keys = std::nullopt;
   // The sender's condition, for operators. Gossip does not read it. At most kReportBytesMax.
   std::string report = {};
+  StoredPosition stored = {};  // Only with `held_keys`, from protocol 6 on.
 };
 
 // What a node holds of one member.

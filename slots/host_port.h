@@ -1,4 +1,4 @@
-// The text form of a network address (RFC 3986, section 3.2.2). A pure function.
+// Network addresses: their text form (RFC 3986, section 3.2.2), and the default port of the bus.
 #ifndef SLOTMESH_SLOTS_HOST_PORT_H_
 #define SLOTMESH_SLOTS_HOST_PORT_H_
 
@@ -8,6 +8,9 @@
 #include "slots/strings.h"
 
 namespace slotmesh {
+
+// By default, a node's bus listens this far above its client port.
+inline constexpr int kBusPortOffset = 10000;
 
 // Returns "host:port", or "[host]:port" if `host` is an IPv6 address. `port` is a number or a text.
 template <typename Port>

@@ -4,12 +4,11 @@
 
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
+#include "slots/host_port.h"
 #include "slots/strings.h"
 
 namespace slotmesh::admin {
 namespace {
-
-constexpr uint16_t kBusPortOffset = 10000;
 
 absl::StatusOr<uint16_t> BusPortOf(const NodeAddress& node) {
   if (node.bus_port != 0) return node.bus_port;

@@ -199,8 +199,8 @@ class RdbTest(FilesTest):
         node.start()
         node.call("SET", "a", "1")
         os.mkdir(f"{node.folder}/temp-{node.process.pid}.rdb")
-        with self.assertRaises(RespError):
-            node.call("BGSAVE")
+        self.assertEqual(node.call("BGSAVE"), "Background saving started")
+        node.await_field("persistence", "rdb_last_bgsave_status", "err")
         with self.assertRaisesRegex(RespError, "^MISCONF "):
             node.call("SET", "a", "2")
         self.assertEqual(node.call("GET", "a"), b"1")

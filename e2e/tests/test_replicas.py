@@ -8,7 +8,7 @@ from harness.cluster import Cluster
 from harness.process import run
 from harness.resp import RespError
 from harness.slots import hash_slot
-from harness.suite import E2eTest, slotmesh_only
+from harness.suite import E2eTest, cases, expand_cases, slotmesh_only
 from harness.waits import node_timeout, wait_until
 
 COPY_SECONDS = 30
@@ -20,6 +20,7 @@ def key_in(first, last, prefix="k"):
             if first <= hash_slot(key) <= last)
 
 
+@expand_cases
 class ReplicasTest(E2eTest):
     def nodes_up(self, count, options=None):
         folder = self.path(self._testMethodName)
@@ -189,6 +190,32 @@ class ReplicasTest(E2eTest):
         shutil.move(older, files)
         restart()
         self.assertEqual(replica.info("replication")["role"], "master")
+        self.assertEqual(replica.call("GET", "key"), b"newer")
+
+    @slotmesh_only("a peer's primary overwrites its replica")
+    @cases("async_always", "async_everysec", "synced_always", "synced_everysec")
+    def test_a_restarted_replica_with_newer_files_takes_over(self, case):
+        safety, fsync = case.split("_")
+        primary, replica = self.with_replicas(1, {
+            "appendonly": "yes", "appendfsync": fsync, "write-safety": safety, "min-in-sync": 1,
+            "cluster-node-timeout": node_timeout(2000)})
+        files, older = f"{primary.folder}/appendonlydir", f"{primary.folder}/older"
+
+        def write(value):
+            with primary.connect() as connection:
+                connection.call("SET", "key", value)
+                self.assertEqual(connection.call("WAITAOF", 1, 1, COPY_SECONDS * 1000), [1, 1])
+
+        write("older")
+        shutil.copytree(files, older)
+        write("newer")
+        primary.kill()
+        replica.kill()
+        shutil.rmtree(files)
+        shutil.move(older, files)
+        replica.start()
+        primary.start()
+        self.await_copy(replica, primary)
         self.assertEqual(replica.call("GET", "key"), b"newer")
 
     def test_redis_cli_creates_and_checks_a_cluster_with_replicas(self):

@@ -48,6 +48,8 @@ void Write(const gossip::Beat& beat, wire::GossipBeat* out) {
   out->set_protocol(beat.protocol);
   out->set_report(beat.report);
   if (beat.held_keys.has_value()) out->set_held_keys(*beat.held_keys);
+  out->set_stored_history(beat.stored.history);
+  out->set_stored_offset(beat.stored.offset);
 }
 
 bool Read(const wire::GossipBeat& in, gossip::Beat* beat) {
@@ -64,6 +66,7 @@ bool Read(const wire::GossipBeat& in, gossip::Beat* beat) {
   beat->report = in.report();
   beat->protocol = std::max<uint32_t>(1, in.protocol());
   if (in.has_held_keys()) beat->held_keys = in.held_keys();
+  beat->stored = {in.stored_history(), in.stored_offset()};
   return ReadId(in.node(), &beat->node) && ReadId(in.map().log(), &beat->map.log);
 }
 

@@ -29,7 +29,8 @@ Message Full(Kind kind) {
                            .load_permille = 250,
                            .protocol = 3,
                            .held_keys = 0,
-                           .report = "report"},
+                           .report = "report",
+                           .stored = {.history = 7, .offset = 300}},
                   .probe = 300,
                   .target = Node('t'),
                   .wanted_buckets = 0xffff0000};
@@ -57,6 +58,7 @@ void ExpectSame(const Message& a, const Message& b) {
   EXPECT_EQ(a.beat.load_permille, b.beat.load_permille);
   EXPECT_EQ(a.beat.protocol, b.beat.protocol);
   EXPECT_EQ(a.beat.held_keys, b.beat.held_keys);
+  EXPECT_EQ(a.beat.stored, b.beat.stored);
   EXPECT_EQ(a.beat.report, b.beat.report);
   EXPECT_EQ(a.probe, b.probe);
   EXPECT_EQ(a.target, b.target);

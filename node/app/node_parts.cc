@@ -66,8 +66,8 @@ Node::Parts::Parts(const Environment& environment)
                  .post_after = Delayer(),
                  .create =
                      [this](const std::string& path) {
-                       return CreateOutputFile(path, TemporaryRdb(),
-                                               config().rdb_save_incremental_fsync);
+                       return DeferredOutputFile(path, TemporaryRdb(),
+                                                 config().rdb_save_incremental_fsync);
                      },
                  .origin = [this] { return replication.Notes(); },
                  .slot_commands = &slot_commands,
@@ -81,7 +81,11 @@ Node::Parts::Parts(const Environment& environment)
                  .post = Poster(),
                  .post_after = Delayer(),
                  .slot_commands = &slot_commands,
-                 .report_progress = [this] { ReportProgress(); }}),
+                 .report_progress = [this] { ReportProgress(); },
+                 .replication_id = [this]() -> std::string_view {
+                   if (replication.kept_offset() == 0) return "";
+                   return replication.replicas().history().id;
+                 }}),
       data_files(rdb_files, aof_files, engine, log),
       control(io, cron, server, reclaimer),
       peer_connections(io, engine.config.bind_source_addr,

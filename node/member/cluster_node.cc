@@ -8,6 +8,7 @@
 #include "admin/monitoring/health_text.h"
 #include "boost/asio/post.hpp"
 #include "node/cluster/link/pubsub_tag.h"
+#include "node/codec/crc64.h"
 #include "node/member/bus_access.h"
 #include "node/member/cluster_metrics.h"
 #include "node/member/cluster_settings.h"
@@ -24,6 +25,10 @@ namespace {
 
 constexpr std::chrono::milliseconds kFastTickPeriod(10);
 constexpr int64_t kBusyReportNanos = 100'000'000;
+
+gossip::StoredPosition StoredPositionOf(const AofLoaded& aof) {
+  return {Crc64(0, aof.replication_id), aof.replication_offset};  // No id gives the sum 0.
+}
 
 }  // namespace
 
@@ -433,6 +438,9 @@ void ClusterNode::LogOutages() {
 
 void ClusterNode::OnLoaded(bool had_files) {
   if (had_files) {
+    // A primary may resume as soon as it accepts its data, so the position goes first.
+    local_.stored = StoredPositionOf(env_.files.loaded_aof());
+    driver_->Report(local_);
     state_->link().AcceptData();
   } else if (KeepsNoFiles(env_.engine.config)) {
     own_proposals_->NoteStartWithoutPersistence();
@@ -498,6 +506,7 @@ bool ClusterNode::HasTimedWork() const {
 
 void ClusterNode::FastTick() {
   state_->EndWaitForLease();
+  state_->EndWaitForMap();
   state_->RunLater();
   single_->Tick();
   frames_->Tick();
@@ -520,6 +529,7 @@ void ClusterNode::Tick() {
   const uint64_t offset = role_->OfferedOffset();
   local.replication_offset = offset;
   local.held_keys = role_->KeysWithoutOffset();
+  local.stored = StoredPositionOf(env_.files.loaded_aof());
   if (const slots::ShardInfo* shard = state_->self_shard()) local.primary = shard->primary;
   local.has_keys = env_.engine.keyspace.size() > 0 || env_.engine.loading.active;
   local.wants_secret = WantsSecret(env_.engine);
@@ -539,6 +549,7 @@ void ClusterNode::Tick() {
   ReportCondition();
   LogOutages();
   state_->EndWaitForLease();
+  state_->EndWaitForMap();
   synced_writes_->Tick();
   own_proposals_->Tick(/*has_loaded=*/role_->loaded());
   forwarder_->Tick(env_.engine.now_ms);

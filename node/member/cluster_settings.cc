@@ -6,6 +6,7 @@
 
 #include "gossip/options.h"
 #include "node/cluster/serving/cluster_state.h"
+#include "slots/host_port.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {

@@ -18,6 +18,7 @@ constexpr size_t kLineEnd = 2;
 constexpr std::string_view kSum = "#SUM:";
 constexpr size_t kSumDigits = 16;
 constexpr std::string_view kOffsetPrefix = "#OFFSET:";
+constexpr std::string_view kReplicationIdPrefix = "#REPLID:";
 
 struct Sum {
   uint64_t length = 0;
@@ -55,6 +56,21 @@ std::string AofSumNote(uint64_t length, uint64_t crc) {
 
 std::string AofOffsetNote(uint64_t replication_offset) {
   return StrCat(kOffsetPrefix, replication_offset, "\r\n");
+}
+
+std::string AofReplicationIdNote(std::string_view id) {
+  return StrCat(kReplicationIdPrefix, id, "\r\n");
+}
+
+void AofCommands::ReadPosition(std::string_view note) {
+  if (note.starts_with(kReplicationIdPrefix)) {
+    replication_id_ = note.substr(kReplicationIdPrefix.size());
+    ends_with_offset_ = false;
+  } else if (note.starts_with(kOffsetPrefix)) {
+    const int64_t offset = ParseInt64(note.substr(kOffsetPrefix.size())).value_or(-1);
+    ends_with_offset_ = offset >= 0;
+    if (ends_with_offset_) replication_offset_ = static_cast<uint64_t>(offset);
+  }
 }
 
 bool AofCommands::CheckSum(std::string_view note, size_t at) {
@@ -126,13 +142,13 @@ AofCommands::Step AofCommands::SkipNotes() {
     std::string_view note = rest.substr(0, end);
     if (note.ends_with('\r')) note.remove_suffix(1);
     if (note.starts_with(kSum) && !CheckSum(note, position_)) return Step::kDamaged;
-    if (note.starts_with(kOffsetPrefix)) {
-      const int64_t offset = ParseInt64(note.substr(kOffsetPrefix.size())).value_or(-1);
-      if (offset >= 0) replication_offset_ = static_cast<uint64_t>(offset);
-    }
+    ReadPosition(note);
     position_ += end + 1;
   }
-  if (position_ < bytes_.size()) return Step::kCommand;
+  if (position_ < bytes_.size()) {
+    ends_with_offset_ = false;
+    return Step::kCommand;
+  }
   return zeros_behind_ ? Step::kCutShort : Step::kEnd;
 }
 

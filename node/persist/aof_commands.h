@@ -2,9 +2,11 @@
 // arrays of bulk strings, taken literally; lines between them that begin with '#' are notes, which
 // Redis 7 skips: #TS:seconds, and of our own
 //   #SUM:<length>:<CRC-64 in 16 hexadecimal digits>
-// which sums up as many bytes before it, from the end of a command to the end of another, and
+// which sums up as many bytes before it, from the end of a command to the end of another,
 //   #OFFSET:<number>
-// which says that the commands before it include all writes up to that replication offset.
+// which says that the commands before it include all writes up to that replication offset, and
+//   #REPLID:<id>
+// which names the history in which the following offsets count.
 //
 // Zeros up to the end are no bytes of a command: a file system may leave them where a power cut has
 // come between the file's growing and its getting what was written.
@@ -25,6 +27,7 @@ namespace slotmesh::node {
 // The note that sums up `length` bytes.
 std::string AofSumNote(uint64_t length, uint64_t crc);
 std::string AofOffsetNote(uint64_t replication_offset);
+std::string AofReplicationIdNote(std::string_view id);
 
 class AofCommands {
  public:
@@ -59,8 +62,11 @@ class AofCommands {
   size_t position() const { return position_; }
   // From the last offset note that Next has passed.
   std::optional<uint64_t> replication_offset() const { return replication_offset_; }
+  // The history of that offset. Empty if it is unknown, or if a command follows the offset note.
+  std::string_view replication_id() const { return ends_with_offset_ ? replication_id_ : ""; }
 
  private:
+  void ReadPosition(std::string_view note);
   // A line's number behind `mark`, and the line's end.
   Step Number(char mark, size_t* at, uint64_t* number) const;
   // The bulk string at *at, which moves behind it if it is there.
@@ -74,6 +80,8 @@ class AofCommands {
   size_t position_;
   Missing missing_;
   std::optional<uint64_t> replication_offset_;
+  std::string_view replication_id_;
+  bool ends_with_offset_ = false;
 };
 
 }  // namespace slotmesh::node

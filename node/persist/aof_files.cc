@@ -33,6 +33,7 @@ AofFiles::AofFiles(Environment environment)
       folder_(env_.engine.config),
       log_(env_.engine.journal, env_.engine.config, [this] { return env_.engine.now_ms; }) {
   log_.set_others_write([this] { return DiskBusy(); });
+  log_.set_replication_id(env_.replication_id);
 }
 
 RdbNotes AofFiles::Notes() const {
@@ -121,6 +122,7 @@ void AofFiles::EndLoading() {
                             loaded.bytes_cut, " bytes were cut off."));
   }
   manifest_ = loader_->manifest();
+  loaded_ = loaded;
   complete_ = true;
   base_bytes_ = loaded.base_bytes;
   // Offsets keep growing across restarts, so an older copy of the files has a lower one.
@@ -191,6 +193,7 @@ absl::Status AofFiles::TurnOn() {
 }
 
 void AofFiles::TurnOff() {
+  loaded_ = {};
   (void)log_.SyncNow();
   log_.Stop();
   GiveUpRewrite();

@@ -51,6 +51,7 @@ class AofFiles {
     SlotCommands* slot_commands = nullptr;  // As AofLoadOptions have it.
     // Called between the steps of Reload, which keeps the engine from its timers.
     std::function<void()> report_progress = [] {};
+    std::function<std::string_view()> replication_id = nullptr;  // See AofLog::set_replication_id.
   };
   explicit AofFiles(Environment environment);
 
@@ -88,6 +89,8 @@ class AofFiles {
   // What is written now does not get into the files that the manifest on disk names.
   bool left_behind() const { return !log_.on() || (!complete_ && spoilt_.ok()); }
   uint64_t rewrites() const { return rewrites_; }
+  // What the start has loaded. It is reset before a full sync replaces that data.
+  const AofLoaded& loaded() const { return loaded_; }
   // The journal's offset up to which all is on disk; 0 if nothing is to be.
   uint64_t synced_offset() const { return log_.on() && complete_ ? log_.synced_offset() : 0; }
 
@@ -133,6 +136,7 @@ class AofFiles {
   AofLog log_;
   FileRemover remover_;
   AofManifest manifest_;
+  AofLoaded loaded_;
   bool keeps_earlier_ = false;
   bool complete_ = false;    // The manifest on disk gives the whole data.
   absl::Status spoilt_;      // Why it does not any more, until there are other files.

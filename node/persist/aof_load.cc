@@ -134,6 +134,7 @@ void AofLoader::BeginFile() {
 void AofLoader::EndFile() {
   loaded_.bytes += files_[next_].size;
   loaded_.replication_offset = commands_->replication_offset().value_or(loaded_.replication_offset);
+  loaded_.replication_id = commands_->replication_id();
   commands_.reset();
   files_[next_].mapped.reset();
   client_.database = 0;

@@ -49,6 +49,7 @@ struct AofLoaded {
   uint64_t bytes_cut = 0;   // From the last file's tail.
   // The files have all writes up to this offset. 0 if they record none.
   uint64_t replication_offset = 0;
+  std::string replication_id;  // Empty unless the files end exactly at that offset of this history.
 };
 
 // In steps, between which others are served: they must leave the keyspace alone, which keeps what

@@ -47,6 +47,7 @@ class AofLoadTest : public testing::Test {
     absl::StatusOr<bool> done = false;
     while (done.ok() && !*done) done = loader.Step(SIZE_MAX);
     replication_offset_ = loader.loaded().replication_offset;
+    replication_id_ = loader.loaded().replication_id;
     return done.status();
   }
   std::string Path(const AofFile& file) const { return options_.directory + "/" + file.name; }
@@ -68,6 +69,7 @@ class AofLoadTest : public testing::Test {
                           }};
   AofFile last_;
   uint64_t replication_offset_ = 0;
+  std::string replication_id_;
 };
 
 TEST_F(AofLoadTest, TheLastValidOffsetNoteOfAllFilesCounts) {
@@ -77,6 +79,17 @@ TEST_F(AofLoadTest, TheLastValidOffsetNoteOfAllFilesCounts) {
   for (const std::string last : {"", "#OFFSET:99", "#OFFSET:-1\r\n", "#OFFSET:9x\r\n"}) {
     ASSERT_TRUE(Load({first, last}).ok()) << last;
     EXPECT_EQ(replication_offset_, 54u) << last;
+  }
+}
+
+TEST_F(AofLoadTest, TheReplicationIdCountsOnlyIfAnOffsetNoteEndsTheFiles) {
+  const std::string first = AofReplicationIdNote("id") + good_ + AofOffsetNote(27);
+  ASSERT_TRUE(Load({first}).ok());
+  EXPECT_EQ(replication_id_, "id");
+  for (const std::string& more :
+       {good_, AofReplicationIdNote("next"), AofReplicationIdNote("") + AofOffsetNote(54)}) {
+    ASSERT_TRUE(Load({first + more}).ok()) << more;
+    EXPECT_EQ(replication_id_, "") << more;
   }
 }
 

@@ -30,6 +30,7 @@ void AofLog::Use(std::shared_ptr<AppendFile> file) {
     buffer_.Clear();
   }
   noted_s_ = 0;
+  noted_id_.reset();
   offset_due_ = true;
   sum_ = 0;
   summed_bytes_ = 0;
@@ -72,9 +73,11 @@ void AofLog::NoteTime() {
 // A restarted primary compares the last offset note with its replicas' offsets (SAFETY 14). The
 // note shares the write and the sync of the commands before it.
 void AofLog::NoteOffset() {
-  if (std::exchange(offset_due_, false) && config_.cluster_enabled && journal_.offset() > 0) {
-    buffer_.Append(AofOffsetNote(journal_.offset()));
-  }
+  if (!std::exchange(offset_due_, false) || !config_.cluster_enabled || journal_.offset() == 0)
+    return;
+  const std::string_view id = replication_id_ ? replication_id_() : "";
+  if (noted_id_ != id) buffer_.Append(AofReplicationIdNote(noted_id_.emplace(id)));
+  buffer_.Append(AofOffsetNote(journal_.offset()));
 }
 
 Fsync AofLog::policy() const {

@@ -13,7 +13,9 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "absl/status/status.h"
@@ -77,6 +79,9 @@ class AofLog : public JournalSink {
   Audience audience() const override { return Audience::kFiles; }
   void OnUnit(const JournalUnit& unit) override;
 
+  // `id` returns the history of the journal's offset, or "" if the data belongs to none.
+  void set_replication_id(std::function<std::string_view()> id) { replication_id_ = std::move(id); }
+
  private:
   void NoteTime();
   void NoteOffset();
@@ -102,7 +107,9 @@ class AofLog : public JournalSink {
   AofBuffer buffer_;
   std::function<void()> before_write_;
   std::function<bool()> others_write_;
-  int64_t noted_s_ = 0;  // The time that the file says last.
+  std::function<std::string_view()> replication_id_;
+  std::optional<std::string> noted_id_;  // The last one that this process has put into the file.
+  int64_t noted_s_ = 0;                  // The time that the file says last.
   // The file is new, or commands follow its last offset note.
   bool offset_due_ = false;
   // What the file has behind its last sum.

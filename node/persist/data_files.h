@@ -51,6 +51,7 @@ class DataFiles : public Persistence, public CopiedData {
     return aof_.Flush();
   }
   void Close() { aof_.Close(); }
+  const AofLoaded& loaded_aof() const { return aof_.loaded(); }
   void Tick();
 
   absl::Status Save() override { return rdb_.Save(); }

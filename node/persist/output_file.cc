@@ -24,9 +24,8 @@ absl::Status SystemError(std::string_view what, const std::string& path) {
 
 class SystemOutputFile final : public OutputFile {
  public:
-  SystemOutputFile(int fd, std::string path, std::string temporary, bool sync_as_it_grows)
-      : fd_(fd),
-        path_(std::move(path)),
+  SystemOutputFile(std::string path, std::string temporary, bool sync_as_it_grows)
+      : path_(std::move(path)),
         temporary_(std::move(temporary)),
         sync_as_it_grows_(sync_as_it_grows) {}
   ~SystemOutputFile() override {
@@ -34,7 +33,17 @@ class SystemOutputFile final : public OutputFile {
     if (fd_ >= 0) close(fd_);
   }
 
+  absl::Status OpenOnce() {
+    if (fd_ >= 0) return absl::OkStatus();
+    const std::lock_guard lock(mutex_);
+    if (abandoned_) return Abandoned();
+    fd_ = open(temporary_.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
+    owns_temporary_ = fd_ >= 0;
+    return owns_temporary_ ? absl::OkStatus() : SystemError("cannot create", temporary_);
+  }
+
   absl::Status Write(std::string_view bytes) override {
+    if (absl::Status opened = OpenOnce(); !opened.ok()) return opened;
     while (!bytes.empty()) {
       const ssize_t written = write(fd_, bytes.data(), bytes.size());
       if (written < 0) {
@@ -55,10 +64,12 @@ class SystemOutputFile final : public OutputFile {
   // The unlink is quick, because the system frees an open file's blocks only when it is closed.
   void Abandon() override {
     const std::lock_guard lock(mutex_);
+    abandoned_ = true;
     if (std::exchange(owns_temporary_, false)) unlink(temporary_.c_str());
   }
 
   absl::Status Commit() override {
+    if (absl::Status opened = OpenOnce(); !opened.ok()) return opened;
     if (fsync(fd_) != 0) return SystemError("cannot sync", temporary_);
     if (close(std::exchange(fd_, -1)) != 0) return SystemError("cannot close", temporary_);
     const absl::Status renamed = Rename();
@@ -66,9 +77,13 @@ class SystemOutputFile final : public OutputFile {
   }
 
  private:
+  absl::Status Abandoned() const {
+    return absl::CancelledError(StrCat(temporary_, " was abandoned"));
+  }
+
   absl::Status Rename() {
     const std::lock_guard lock(mutex_);
-    if (!owns_temporary_) return absl::CancelledError(StrCat(temporary_, " was abandoned"));
+    if (abandoned_) return Abandoned();
     if (std::rename(temporary_.c_str(), path_.c_str()) != 0) {
       return SystemError("cannot give its name to", path_);
     }
@@ -76,14 +91,15 @@ class SystemOutputFile final : public OutputFile {
     return absl::OkStatus();
   }
 
-  int fd_;  // -1 once committed.
+  int fd_ = -1;
   const std::string path_;
   const std::string temporary_;
   const bool sync_as_it_grows_;
   size_t unsynced_ = 0;
   std::atomic<bool> hurried_ = false;
-  std::mutex mutex_;  // Guards the member below.
-  bool owns_temporary_ = true;
+  std::mutex mutex_;  // Guards the members below.
+  bool owns_temporary_ = false;
+  bool abandoned_ = false;
 };
 
 }  // namespace
@@ -105,9 +121,15 @@ absl::Status SyncDirectoryOf(const std::string& path) {
 absl::StatusOr<std::unique_ptr<OutputFile>> CreateOutputFile(const std::string& path,
                                                              const std::string& temporary,
                                                              bool sync_as_it_grows) {
-  const int fd = open(temporary.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
-  if (fd < 0) return SystemError("cannot create", temporary);
-  return std::make_unique<SystemOutputFile>(fd, path, temporary, sync_as_it_grows);
+  auto file = std::make_unique<SystemOutputFile>(path, temporary, sync_as_it_grows);
+  if (absl::Status opened = file->OpenOnce(); !opened.ok()) return opened;
+  return file;
+}
+
+std::unique_ptr<OutputFile> DeferredOutputFile(const std::string& path,
+                                               const std::string& temporary,
+                                               bool sync_as_it_grows) {
+  return std::make_unique<SystemOutputFile>(path, temporary, sync_as_it_grows);
 }
 
 }  // namespace slotmesh::node

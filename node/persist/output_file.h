@@ -37,6 +37,10 @@ absl::Status SyncDirectoryOf(const std::string& path);
 absl::StatusOr<std::unique_ptr<OutputFile>> CreateOutputFile(const std::string& path,
                                                              const std::string& temporary,
                                                              bool sync_as_it_grows);
+// The same, but the first Write or Commit creates `temporary`. So the engine can start a background
+// save while the disk hangs.
+std::unique_ptr<OutputFile> DeferredOutputFile(const std::string& path,
+                                               const std::string& temporary, bool sync_as_it_grows);
 
 }  // namespace slotmesh::node
 

@@ -108,8 +108,7 @@ void Ledger::Impl::OnInput(absl::Time now, const VersionHeard& input, LedgerOutp
   const bool same_generation = input.version.generation == view().map.version.generation;
   if (same_generation && FollowsLog(now)) return;
   if (!slots::IsNewer(input.version, view().map.version)) return;
-  if (input.follows_failure) pulls_.OnFailure(now);
-  if (!pulls_.Admit(now, input.version, view().members.size())) return;
+  if (!input.follows_failure && !pulls_.Admit(now, input.version, view().members.size())) return;
   Pull(input.from, out);
   if (input.from == named_leader_) next_pull_ = now + options_.node_timeout / 2;
 }

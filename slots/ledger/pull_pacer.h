@@ -28,12 +28,6 @@ class PullPacer {
 
   // The proposer may be waiting for what follows from its change.
   void OnProposed(absl::Time now) { unpaced_until_ = now + node_timeout_ / 10; }
-  // Allows kPullsInARow again, at most once in a node timeout.
-  void OnFailure(absl::Time now) {
-    if (now - failed_at_ < node_timeout_) return;
-    failed_at_ = now;
-    next_ = absl::InfinitePast();
-  }
 
   // A version that is heard twice has stopped changing, and is always admitted.
   bool Admit(absl::Time now, const slots::MapVersion& heard, size_t members) {
@@ -51,7 +45,6 @@ class PullPacer {
   slots::MapVersion heard_;
   absl::Time next_ = absl::InfinitePast();
   absl::Time unpaced_until_ = absl::InfinitePast();
-  absl::Time failed_at_ = absl::InfinitePast();
 };
 
 }  // namespace slotmesh::ledger

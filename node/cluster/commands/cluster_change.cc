@@ -18,6 +18,7 @@
 #include "node/resp/errors.h"
 #include "node/resp/numbers.h"
 #include "slots/database_text.h"
+#include "slots/host_port.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node::cluster_commands {

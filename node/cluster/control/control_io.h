@@ -13,6 +13,7 @@
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
 #include "gossip/bus/frame.h"
+#include "gossip/message.h"
 #include "node/cluster/control/agreed_secret.h"
 #include "node/cluster/link/library_digest.h"
 #include "node/cluster/link/peer_fault.h"
@@ -111,6 +112,7 @@ struct LocalState {
   slots::NodeId unreachable_owner = {};
   // As in MeetNode. Set only while the other members may require a secret that this node lacks.
   std::vector<std::string> password_proofs = {};
+  gossip::StoredPosition stored = {};  // Of the append-only file that this process has loaded.
 
   friend bool operator==(const LocalState&, const LocalState&) = default;
 };

@@ -48,7 +48,8 @@ gossip::LocalChange OwnBeatOf(const ControlFacts& facts) {
           .load_permille = facts.local.load_permille,
           .held_keys = FailoverMachine::OwnHeldKeys(facts),
           .report = facts.local.report,
-          .leads = facts.leadership.leader == facts.self};
+          .leads = facts.leadership.leader == facts.self,
+          .stored = facts.local.stored};
 }
 
 }  // namespace

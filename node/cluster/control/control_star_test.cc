@@ -6,6 +6,7 @@
 #include <memory>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "node/cluster/control/testing/control_sim.h"
 
@@ -151,6 +152,40 @@ TEST_F(StarTest, AMemberCombinesAFloodOfChangesAndSoonHasTheLastOne) {
   Run(0.2);
   EXPECT_EQ(sim_->node(member)->map().version().sequence, before.sequence + 100);
   EXPECT_LE(maps, 15);
+}
+
+TEST_F(StarTest, AMemberLearnsOfEachFailoverAtOnceInAFloodOfChanges) {
+  Begin({.nodes = 2 * kStarNodes, .shard_size = 2});
+  std::vector<slots::NodeId> dead;
+  for (int deaths = 0; deaths < 6; ++deaths) {
+    dead.push_back(sim_->IdOf(OrdinaryPrimary()));
+    sim_->hosts().Crash(OrdinaryPrimary());
+    Run(0.1);
+  }
+  for (int change = 0; change < 55; ++change) {  // Until 1.2 T after the last death.
+    sim_->Label(Leader(), {.human_name = std::to_string(change)});
+    Run(0.02);
+  }
+  const auto has_dead_primary = [&](int host) {
+    return std::ranges::any_of(dead, [&](const slots::NodeId& id) {
+      return sim_->node(host)->map().ShardOf(id)->primary == id;
+    });
+  };
+  EXPECT_EQ(HostsWhere(has_dead_primary), std::set<int>());
+}
+
+TEST_F(StarTest, Safety48MembersWithoutAMajorityOpenFewConnections) {
+  for (const int nodes : {16, 18}) {
+    Begin({.nodes = nodes, .shard_size = 2});
+    const int member = OrdinaryPrimary();
+    std::set<int> lost = Voters();
+    lost.erase(lost.begin());
+    for (const int voter : lost) sim_->hosts().Crash(voter);
+    Run(3);
+    const uint64_t before = sim_->dials(member);
+    sim_->scheduler().RunFor(absl::Seconds(10));
+    EXPECT_LE(sim_->dials(member) - before, 40) << nodes << " nodes";
+  }
 }
 
 TEST_F(StarTest, Safety47AnOlderMemberKeepsTheMesh) {

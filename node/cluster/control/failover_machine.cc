@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "node/cluster/link/promotion.h"
+#include "slots/ledger/required_modules.h"
 #include "slots/strings.h"
 
 namespace slotmesh::node {
@@ -53,6 +54,7 @@ std::vector<ledger::PrimaryChanged> FailoverMachine::Step(const ControlFacts& fa
   if (facts.now < next_check_) return {};
   next_check_ = facts.now + node_timeout_ / 10;
   NoteElection(facts, out);
+  if (auto yielded = YieldToNewerFiles(facts, out)) return {*std::move(yielded)};
   if (!facts.leadership.settled || facts.view.seal.has_value() || facts.peers.isolated()) return {};
   std::vector<ledger::PrimaryChanged> promotions;
   for (const slots::ShardInfo& shard : facts.view.map.shards) {
@@ -187,12 +189,19 @@ bool FailoverMachine::UpdateDataMissing(const ControlFacts& facts, ControlOutput
   return std::exchange(data_missing_, missing) != missing;
 }
 
-ResumeOffer FailoverMachine::OfferToResume(const ControlFacts& facts) const {
+const slots::ShardInfo* FailoverMachine::ShardToResume(const ControlFacts& facts) const {
   const slots::ShardInfo* shard = facts.map.ShardOf(facts.self);
   const bool restarted =
       shard != nullptr && shard->primary == facts.self && shard->primary_boot != boot_;
-  if (!restarted || LacksData(facts)) return {};
+  return restarted && !LacksData(facts) ? shard : nullptr;
+}
+
+ResumeOffer FailoverMachine::OfferToResume(const ControlFacts& facts) const {
+  const slots::ShardInfo* shard = ShardToResume(facts);
+  if (shard == nullptr) return {};
   if (!MayResume(facts, *shard)) return {.waits = true};
+  if (AwaitsFilesOfReplica(facts, *shard) || ReplicaWithNewerFiles(facts, *shard).has_value())
+    return {};
   const auto alive = [&](const slots::NodeId& node) { return IsAliveByGossip(facts, node); };
   return {.entry = ResumePrimary(facts.view, *shard, {facts.self, boot_}, alive)};
 }
@@ -236,6 +245,52 @@ bool FailoverMachine::NoReplicaHasMore(const ControlFacts& facts,
     const std::optional<uint64_t> offset = OffsetOf(facts, *member);
     return member->state == gossip::State::kDead || (offset.has_value() && *offset <= covered);
   });
+}
+
+// True while a replica may still be loading newer files. The wait is bounded, because the shard is
+// down meanwhile.
+bool FailoverMachine::AwaitsFilesOfReplica(const ControlFacts& facts,
+                                           const slots::ShardInfo& shard) const {
+  if (facts.local.stored.history == 0 || facts.now >= files_awaited_until_) return false;
+  return std::ranges::any_of(shard.replicas, [&](const slots::NodeId& id) {
+    const std::optional<gossip::MemberView> member = facts.peers.Find(id);
+    return member.has_value() && member->state != gossip::State::kDead &&
+           OffsetOf(facts, *member).value_or(0) == 0 && !HeldKeysOf(facts, *member).has_value();
+  });
+}
+
+// The restarted replica whose files continue this node's files the furthest. It has all writes that
+// this node could serve, so it need not be in the in-sync set.
+std::optional<ledger::NodeBoot> FailoverMachine::ReplicaWithNewerFiles(
+    const ControlFacts& facts, const slots::ShardInfo& shard) const {
+  std::optional<ledger::NodeBoot> best;
+  gossip::StoredPosition furthest = facts.local.stored;
+  for (const slots::NodeId& id : shard.replicas) {
+    const std::optional<gossip::MemberView> member = facts.peers.Find(id);
+    if (!member.has_value() || member->state != gossip::State::kAlive) continue;
+    if (facts.map.FindNode(id)->labels.no_failover || !ledger::HasRequiredModules(facts.view, id))
+      continue;
+    if (HeldKeysOf(facts, *member).value_or(0) == 0 ||
+        !member->heard->beat.stored.IsAheadOf(furthest))
+      continue;
+    furthest = member->heard->beat.stored;
+    best = ledger::NodeBoot{id, facts.view.BootOf(id)};
+  }
+  return best;
+}
+
+std::optional<ledger::PrimaryChanged> FailoverMachine::YieldToNewerFiles(const ControlFacts& facts,
+                                                                         ControlOutput* out) {
+  const slots::ShardInfo* shard = ShardToResume(facts);
+  if (shard == nullptr || facts.view.BootOf(facts.self) != boot_) return std::nullopt;
+  files_awaited_until_ = std::min(files_awaited_until_, facts.now + 3 * node_timeout_);
+  if (!MayResume(facts, *shard) || AwaitsFilesOfReplica(facts, *shard)) return std::nullopt;
+  const std::optional<ledger::NodeBoot> next = ReplicaWithNewerFiles(facts, *shard);
+  if (!next.has_value() || !proposed_.insert(shard->id).second) return std::nullopt;
+  out->notes.push_back(
+      StrCat("The replica ", next->node.ToHex(),
+             " has loaded newer files than this primary, and takes over the shard"));
+  return PromoteWithLoss(facts.view, *shard, *next);
 }
 
 void FailoverMachine::NoteWaitForSet(absl::Time now, ControlOutput* out) {

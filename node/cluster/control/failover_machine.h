@@ -35,7 +35,7 @@
 namespace slotmesh::node {
 
 // What a restarted primary does about its shard. Both fields are unset on every other node, and
-// while the primary lacks its data.
+// while the primary lacks its data or compares its files with those of restarted replicas.
 struct ResumeOffer {
   bool waits = false;                          // A replica may still take over.
   std::optional<ledger::PrimaryBooted> entry;  // The entry with which this process keeps the shard.
@@ -93,6 +93,13 @@ class FailoverMachine {
   bool NoReplicaHasMore(const ControlFacts& facts, const slots::ShardInfo& shard) const;
   bool TrustsOwnFiles(const ControlFacts& facts, const slots::ShardInfo& shard) const;
   bool MayResume(const ControlFacts& facts, const slots::ShardInfo& shard) const;
+  bool AwaitsFilesOfReplica(const ControlFacts& facts, const slots::ShardInfo& shard) const;
+  std::optional<ledger::NodeBoot> ReplicaWithNewerFiles(const ControlFacts& facts,
+                                                        const slots::ShardInfo& shard) const;
+  // The shard of a restarted primary that has its data and has not resumed. Null on other nodes.
+  const slots::ShardInfo* ShardToResume(const ControlFacts& facts) const;
+  std::optional<ledger::PrimaryChanged> YieldToNewerFiles(const ControlFacts& facts,
+                                                          ControlOutput* out);
   void NoteElection(const ControlFacts& facts, ControlOutput* out);
 
   const slots::BootId boot_;
@@ -108,6 +115,7 @@ class FailoverMachine {
   bool leads_ = false;
   slots::NodeId lost_primary_;  // This node's primary while it is lost, otherwise zero.
   bool data_accepted_ = false;
+  absl::Time files_awaited_until_ = absl::InfiniteFuture();  // See AwaitsFilesOfReplica.
   bool data_missing_ = false;
   bool loss_noted_ = false;
   bool wait_noted_ = false;

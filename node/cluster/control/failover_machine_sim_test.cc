@@ -213,6 +213,10 @@ struct Restart {
   uint64_t replica_offset = 5;
   absl::Duration accepts_after = absl::ZeroDuration();
   absl::Duration replica_restarts_after = absl::InfiniteDuration();
+  gossip::StoredPosition own_files = {};
+  gossip::StoredPosition replica_files = {};
+  std::optional<uint64_t> replica_keys = std::nullopt;
+  size_t yields = 0;  // How often the primary must propose to promote the replica.
 };
 
 // How long a restarted primary with one replica waits before it resumes. No leader promotes the
@@ -231,14 +235,21 @@ absl::Duration TimeToResume(const Restart& restart) {
   peers.Hear(kStart, {.node = NodeOf(1),
                       .boot = 1,
                       .map = log.view().map.version,
-                      .replication_offset = restart.replica_offset});
-  const LocalState local{.replication_offset = restart.own_offset, .primary = NodeOf(0)};
+                      .replication_offset = restart.replica_offset,
+                      .held_keys = restart.replica_keys,
+                      .stored = restart.replica_files});
+  const LocalState local{
+      .replication_offset = restart.own_offset, .primary = NodeOf(0), .stored = restart.own_files};
+  size_t yields = 0;
   for (absl::Duration waited; waited < 10 * kNodeTimeout; waited += kFailoverTick) {
     if (waited == restart.accepts_after) machine.AcceptData();
     if (waited == restart.replica_restarts_after) log.Restart(1);
     machine.OnMap(log.state().map());
     const ControlFacts facts = log.Facts(kStart + waited, NodeOf(0), peers, local);
     EXPECT_EQ(machine.LacksData(facts), waited < restart.accepts_after);
+    ControlOutput out;
+    if (restart.own_files.history != 0) yields += machine.Step(facts, &out).size();
+    EXPECT_EQ(yields, restart.yields);
     const ResumeOffer offer = machine.OfferToResume(facts);
     if (!offer.entry.has_value()) continue;
     EXPECT_TRUE(log.Apply(*offer.entry).ok());
@@ -259,6 +270,19 @@ TEST(FailoverMachineSim, Safety14RestartedPrimaryWaitsForReplicasWithMoreData) {
 TEST(FailoverMachineSim, Safety14AsyncPrimaryDistrustsFilesThatAreBehindAReplica) {
   EXPECT_EQ(TimeToResume({.keeps_every_write = true, .own_offset = 4}), 3 * kNodeTimeout);
   EXPECT_EQ(TimeToResume({.keeps_every_write = true, .own_offset = 6}), absl::ZeroDuration());
+}
+
+TEST(FailoverMachineSim, Safety14PrimaryYieldsOnlyToNewerFilesOfItsOwnHistory) {
+  Restart both{.keeps_every_write = true, .replica_offset = 0, .own_files = {7, 100}};
+  EXPECT_EQ(TimeToResume(both), 3 * kNodeTimeout);  // The replica is still loading.
+  both.replica_keys = 1;
+  for (const auto& files : {gossip::StoredPosition{7, 100}, {7, 99}, {8, 101}, {0, 101}}) {
+    both.replica_files = files;
+    EXPECT_EQ(TimeToResume(both), absl::ZeroDuration());
+  }
+  both.replica_files = {7, 101};
+  both.yields = 1;
+  EXPECT_EQ(TimeToResume(both), absl::InfiniteDuration());
 }
 
 TEST(FailoverMachineSim, Safety14SyncedShardPrefersItsSetToFilesThatMayBeAnOlderCopy) {

@@ -67,6 +67,8 @@ ClusterState::ClusterState(ControlLink& link, Engine& engine)
   view_.emplace(*picture_->map, link_.self(), open_slots_);
   TakeOpenSlots();
   FindDownReason();
+  constexpr int64_t kFirstMapMillis = 1000;
+  if (picture_->remembered != nullptr) map_awaited_until_ms_ = engine_.now_ms + kFirstMapMillis;
 }
 
 bool ClusterState::Refresh() {
@@ -133,6 +135,17 @@ void ClusterState::EndWaitForLease() {
   // A lease that holds now does not end the period. After AwaitHandOver(), the control thread may
   // not have given it up yet.
   if (late) lease_awaited_until_ms_ = 0;
+  ReleaseUnfenced();
+}
+
+void ClusterState::EndWaitForMap() {
+  if (map_awaited_until_ms_ == 0) return;
+  if (!picture_->has_majority && engine_.now_ms < map_awaited_until_ms_) return;
+  map_awaited_until_ms_ = 0;
+  ReleaseUnfenced();
+}
+
+void ClusterState::ReleaseUnfenced() {
   engine_.parking.Release([this](const ParkingLot::Place& place) {
     if (place.reason != ParkReason::kFence) return false;
     if (place.slot < 0) return fenced_writes_.empty();
@@ -323,13 +336,7 @@ Verdict ClusterState::Admit(const SlotRequest& request, const Client& client) {
   const slots::RouteDecision decision = slots::Route(whole ? *whole_view_ : *view_, route, [&] {
     return PresenceIn(engine_.keyspace, request, client);
   });
-  if (!decision.served()) {
-    if (decision.outcome == slots::RouteOutcome::kMoved && expected_.Contains(slot) &&
-        MayPark(request, client)) {
-      return Refusal::Wait(ParkReason::kFence);
-    }
-    return Refusal(CodeOf(decision.outcome), RefusalText(decision, client));
-  }
+  if (!decision.served()) return RefuseOrPark(decision, request, client);
   const bool missing = picture_->data_missing || (any_fence_ && refused_.Contains(slot));
   if (missing && IsMine(slot)) [[unlikely]] {
     return Refusal(RefusalCode::kSlotNotServed, errors::kSlotNotServed);
@@ -348,6 +355,18 @@ Verdict ClusterState::Admit(const SlotRequest& request, const Client& client) {
   const bool may_read = engine_.config.cluster_allow_reads_when_down;
   if (may_read && !needs_lease && !needs.module_may_replicate) return std::nullopt;
   return Refusal(RefusalCode::kClusterDown, errors::kClusterDown);
+}
+
+Refusal ClusterState::RefuseOrPark(const slots::RouteDecision& decision, const SlotRequest& request,
+                                   const Client& client) const {
+  const bool arrives = decision.outcome == slots::RouteOutcome::kMoved &&
+                       expected_.Contains(static_cast<slots::Slot>(request.keys.slot));
+  if ((arrives || map_awaited_until_ms_ != 0) && MayPark(request, client))
+    return Refusal::Wait(ParkReason::kFence);
+  // A restarted node has an empty map until it reaches a majority, but the slots have owners.
+  if (decision.outcome == slots::RouteOutcome::kUnserved && picture_->remembered != nullptr)
+    return Refusal(RefusalCode::kClusterDown, errors::kClusterDown);
+  return Refusal(CodeOf(decision.outcome), RefusalText(decision, client));
 }
 
 // SAFETY 35.

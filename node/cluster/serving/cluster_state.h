@@ -32,8 +32,6 @@ enum class Fence : uint8_t {
   kWritesAndReads = 1,  // The commit is under way: its outcome is not known here yet.
 };
 
-// The bus port is the client port plus this, unless it is set.
-inline constexpr int kBusPortOffset = 10000;
 inline constexpr size_t kForgottenMax = 1024;
 
 // Who must be ready before a new picture decides what is served, and acts once it does: migration.
@@ -133,6 +131,8 @@ class ClusterState {
   // This node has just become a primary: who wants to write waits for its lease, which is on its
   // way. Lets them go on once it is there, or does not come. Called now and then.
   void EndWaitForLease();
+  // The same for the requests that wait for a restarted node's first map.
+  void EndWaitForMap();
   // This node has given up its lease to hand its shard over: who wants to write waits for what
   // comes of it, as EndWaitForLease() has it.
   void AwaitHandOver();
@@ -150,8 +150,10 @@ class ClusterState {
   void set_on_timed_work(std::function<void()> start_timer) {
     on_timed_work_ = std::move(start_timer);
   }
-  // True while RunLater() or EndWaitForLease() has something to do.
-  bool has_timed_work() const { return !later_.empty() || lease_awaited_until_ms_ != 0; }
+  // True while RunLater(), EndWaitForLease() or EndWaitForMap() has something to do.
+  bool has_timed_work() const {
+    return !later_.empty() || lease_awaited_until_ms_ != 0 || map_awaited_until_ms_ != 0;
+  }
   // These are this node's own by the map, but it does not have their data: they are refused until
   // it runs again or they have another owner.
   void RefuseSlots(const slots::SlotSet& slots);
@@ -170,6 +172,9 @@ class ClusterState {
   void FindDownReason();
   void FinishRefresh();
   void FenceChanged();
+  void ReleaseUnfenced();
+  Refusal RefuseOrPark(const slots::RouteDecision& decision, const SlotRequest& request,
+                       const Client& client) const;
   bool IsHeld(const SlotRequest& request, const Client& client, bool write) const;
   Verdict AdmitInSlot(const SlotRequest& request, const Client& client, const RequestNeeds& needs);
   Verdict AdmitWithoutKeys(const SlotRequest& request, const Client& client,
@@ -194,6 +199,8 @@ class ClusterState {
   slots::SlotSet held_for_modules_;
   bool any_fence_ = false;              // Any of the four is not empty.
   int64_t lease_awaited_until_ms_ = 0;  // 0: it is not.
+  // After a restart, requests wait this long for the first map. 0 once the wait has ended.
+  int64_t map_awaited_until_ms_ = 0;
   std::vector<std::function<void()>> later_;
   std::function<void()> on_timed_work_;
   std::function<void()> before_map_;

@@ -1,6 +1,7 @@
 // Requests that arrive while a primary hands its shard over.
 #include <cstdint>
 #include <memory>
+#include <utility>
 
 #include "absl/time/time.h"
 #include "gtest/gtest.h"
@@ -30,6 +31,31 @@ TEST(HandOver, RequestsWaitAlsoIfTheLeaseEndsAfterTheNextTick) {
   }
   ASSERT_TRUE(world.RunUntil([&] { return !client->waits(); }));
   EXPECT_EQ(client->TakeReply(), "-CLUSTERDOWN The cluster is down\r\n");
+}
+
+TEST(FirstMap, RequestsWaitASecondAndThenLearnThatTheClusterIsDown) {
+  MoveWorld world{3, 1};
+  MoveNode& node = world.node(1);
+  const std::unique_ptr<MoveClient> client = node.Connect();
+  ASSERT_EQ(client->Run("SET key 1"), "+OK\r\n");
+  static_cast<FakeControlLink&>(node.state.link()).EditPictures([](ClusterPicture& picture) {
+    picture.remembered = std::exchange(picture.map, slots::SlotMap::Empty());
+    picture.has_majority = false;
+  });
+  ClusterState restarted(node.state.link(), node.engine());
+  RoutingRole role(restarted);
+  ShardRole* const earlier = std::exchange(node.engine().role, &role);
+  EXPECT_EQ(client->Run("GET key"), "");
+  for (const int millis : {900, 200}) {
+    world.Settle();
+    EXPECT_TRUE(client->waits());
+    world.Advance(absl::Milliseconds(millis));
+    node.Connect()->Run("PING");  // Updates the engine's time.
+    restarted.EndWaitForMap();
+  }
+  EXPECT_TRUE(world.RunUntil([&] { return !client->waits(); }));
+  EXPECT_EQ(client->TakeReply(), "-CLUSTERDOWN The cluster is down\r\n");
+  node.engine().role = earlier;
 }
 
 TEST(HandOver, SyncedReadsWaitWhileTheLeaseStillHolds) {
