@@ -59,7 +59,7 @@ void CheckStuck(const ClusterView& view, Findings* out) {
                        absl::FormatDuration(absl::Trunc(view.stuck_for, absl::Seconds(1)))),
        .consequence = "Requests to it get no answer. It counts as failed if this lasts.",
        .advice = "Wait, then look for the command with SLOWLOG GET. SIGALRM makes the node log "
-                 "what it is doing."});
+                 "what it is doing. With appendonly, also check whether its disk hangs."});
 }
 
 void CheckClientLimit(const ClusterView& view, const NodeId& id, const HealthReport& report,

@@ -24,8 +24,8 @@ class FaultyDisk:
     def slow(self, milliseconds: int) -> contextlib.AbstractContextManager[None]:
         return self._marked("delay", str(milliseconds))
 
-    def hanging(self) -> contextlib.AbstractContextManager[None]:
-        return self._marked("hang")
+    def hanging(self, at_new_files: bool = False) -> contextlib.AbstractContextManager[None]:
+        return self._marked("hang", "new files" if at_new_files else "")
 
     def failing(self) -> contextlib.AbstractContextManager[None]:
         return self._marked("fail")

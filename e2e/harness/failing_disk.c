@@ -6,6 +6,7 @@
  * succeed without it, as Linux has it.
  *
  * While $FAILING_DISK/hang exists, syncs wait. A sync that waits creates $FAILING_DISK/hanging.
+ * If that file is not empty, the creation of temporary files waits too.
  * If $FAILING_DISK/delay holds a number, each sync takes that many milliseconds longer.
  *
  * After each sync of a directory, $FAILING_DISK/NAME.entries lists its names and inode numbers. */
@@ -14,6 +15,7 @@
 #include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -137,3 +139,26 @@ static int sync_by(const char* name, int fd) {
 
 int fsync(int fd) { return sync_by("fsync", fd); }
 int fdatasync(int fd) { return sync_by("fdatasync", fd); }
+
+static void wait_to_create(const char* name) {
+  char path[4096];
+  struct stat about;
+  const char* folder = getenv("FAILING_DISK");
+  if (folder == NULL || strstr(name, "temp-") == NULL || strstr(name, folder) != NULL) return;
+  snprintf(path, sizeof path, "%s/hang", folder);
+  if (stat(path, &about) == 0 && about.st_size > 0) wait_while_disk_hangs();
+}
+
+int open(const char* name, int flags, ...) {
+  va_list rest;
+  va_start(rest, flags);
+  const mode_t mode = (flags & O_CREAT) != 0 ? va_arg(rest, mode_t) : 0;
+  va_end(rest);
+  if ((flags & O_CREAT) != 0) wait_to_create(name);
+  return openat(AT_FDCWD, name, flags, mode);
+}
+
+int mkostemp(char* name, int flags) {
+  wait_to_create(name);
+  return mkostemps(name, 0, flags);
+}

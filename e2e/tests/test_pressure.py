@@ -232,6 +232,19 @@ class FullMemoryTest(PressureTest):
             reader.pipeline([read, ("SET", 0, "small")] * 4)
         self.assertEqual(harm_to(node), Harm())
 
+    @slotmesh_only("its backups")
+    def test_a_burst_of_recorded_writes_takes_no_room(self) -> None:
+        node = self.standalone({"backup-target": self.path("recorded"), "repl-backlog-size": MB})
+        node.await_field("persistence", "backup_state", "recording")
+        fill(node, 2000)
+        node.call("SET", BIG, random.randbytes(100_000))
+        burst = "for i = 1, 10 do redis.call('SET', KEYS[1], redis.call('GET', KEYS[1])) end"
+        send_all(node, [("EVAL", burst, 1, BIG)] * 2)
+        node.await_field("persistence", "backup_spool_bytes", "0")
+        limit_memory(node, "allkeys-lru", 5 * MB)
+        send_all(node, [("EVAL", burst, 1, BIG)] * 100)
+        self.assertEqual(harm_to(node), Harm())
+
     def test_tls_clients_keep_no_buffer_of_a_big_request_or_reply(self) -> None:
         node = self.standalone(tls=Certificates(self.path("tls")))
         value = random.randbytes(MB)
@@ -434,7 +447,7 @@ def engine_sleeps(node: Node) -> int:
 class FrozenReplicaTest(PressureTest):
     def test_the_engine_neither_sleeps_nor_hoards_for_it(self) -> None:
         # The bounds of docs/concepts/snapshots.md, with 3 MiB for the stream and the clients.
-        flooded_max, spilled_max = (49 + 3) << 20, (19 + 3) << 20
+        flooded_max, spilled_max = (41 + 3) << 20, (19 + 3) << 20
         node = self.standalone()
         keys = 24_000
         fill(node, keys)
@@ -466,6 +479,34 @@ class FrozenReplicaTest(PressureTest):
             other.call("DEBUG", "RELOAD", "NOSAVE")
         self.cluster.wait_healthy()
         self.assertEqual(other.call("DEBUG", "DIGEST"), digest)
+
+
+@slotmesh_only("the disk hangs at the calls that slotmesh makes")
+class HangingDiskTest(PressureTest):
+    def setUp(self) -> None:
+        self.node = self.standalone()
+        self.node.stop()
+        self.disk = FaultyDisk(self.path(f"{self._testMethodName}-faults"), self.node)
+        self.node.start()
+        fill(self.node, 2000)
+
+    def test_a_background_save_holds_up_no_client(self) -> None:
+        with self.disk.hanging(at_new_files=True):
+            saved = begin_save(self.node)
+            wait_until(self.disk.has_hung, SECONDS, "the save hangs")
+            self.assertEqual(self.node.call("INCR", "counter"), 1)
+        wait_until(saved, SECONDS, "the save has ended")
+
+    def test_a_diskless_full_sync_does_without_its_spill(self) -> None:
+        replica = self.standalone()
+        self.node.call("CONFIG", "SET", "rdb-key-save-delay", 100_000)
+        with self.disk.hanging(at_new_files=True):
+            begin_full_sync(self.node, replica)
+            self.node.await_field("persistence", "rdb_bgsave_in_progress", "1")
+            fill(self.node, 8000)
+            wait_until(self.disk.has_hung, SECONDS, "the spill hangs")
+            self.node.call("CONFIG", "SET", "rdb-key-save-delay", 0)
+            self.assert_catches_up(self.node, replica)
 
 
 class OutputLimitTest(PressureTest):

@@ -59,9 +59,7 @@ class Backups {
     return recorder_ == nullptr ? BackupStatus() : recorder_->Status();
   }
   void WriteInfo(InfoText& text) const;
-  uint64_t buffer_bytes() const {
-    return readers_.buffer_bytes() + (recorder_ == nullptr ? 0 : recorder_->buffer_bytes());
-  }
+  uint64_t buffer_bytes() const { return readers_.buffer_bytes(); }
 
  private:
   void FollowTarget(const SpoolNotes& notes);

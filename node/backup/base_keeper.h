@@ -45,7 +45,7 @@ class BaseKeeper {
   explicit BaseKeeper(Environment environment)
       : env_(std::move(environment)),
         engine_(env_.snapshots.save.engine),
-        housekeeper_(engine_.clock) {}
+        housekeeper_(engine_.clock, env_.snapshots.save.snapshots.buffers()) {}
 
   // This node has begun the run of `mark`. Without a base, it cuts one within the call if it can.
   void OnRun(const backup::Mark& mark);

@@ -98,8 +98,9 @@ absl::Status Housekeeper::StepBase(backup::Repository& repository,
     return status;
   }
   const int64_t begin_ns = clock_.MonotonicNanos();
-  const auto piece =
-      upload->file->Read(stored.bytes, std::min<uint64_t>(left, backup::PieceBytesFor(rate)));
+  const uint64_t bytes = std::min<uint64_t>(left, backup::PieceBytesFor(rate));
+  const BufferCharge piece_and_object(buffers_, 2 * MemoryOfString(bytes));
+  const auto piece = upload->file->Read(stored.bytes, bytes);
   absl::Status status =
       piece.ok() ? backup::AppendPiece(repository, *piece, &stored) : piece.status();
   if (!status.ok() || rate == 0) return status;

@@ -16,6 +16,7 @@
 #include "admin/repository/shard_log.h"
 #include "node/backup/target_worker.h"
 #include "node/persist/local_file.h"
+#include "node/snapshot/buffer_account.h"
 
 namespace slotmesh::node {
 
@@ -36,7 +37,8 @@ class Housekeeper {
     std::optional<int64_t> listed_ms;  // A look has found no later base than this. 0: none at all.
   };
 
-  explicit Housekeeper(Clock& clock) : clock_(clock), worker_(clock, [this] { return Step(); }) {}
+  Housekeeper(Clock& clock, BufferAccount buffers)
+      : clock_(clock), buffers_(std::move(buffers)), worker_(clock, [this] { return Step(); }) {}
 
   TargetWorker& worker() { return worker_; }
   const TargetWorker& worker() const { return worker_; }
@@ -58,6 +60,7 @@ class Housekeeper {
   absl::Status FindExpired(backup::Repository& repository, const Pruning& pruning);
 
   Clock& clock_;
+  const BufferAccount buffers_;
   std::deque<std::string> expired_;  // Only the worker's thread uses it.
 
   mutable std::mutex mutex_;          // Guards the members below.

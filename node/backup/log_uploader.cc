@@ -36,6 +36,7 @@ absl::StatusOr<bool> LogUploader::Step() {
   if (!mapped.ok() && !absl::IsNotFound(mapped.status())) return mapped.status();
   for (const auto& content :
        backup::SplitIntoSegments(mapped.ok() ? mapped->bytes() : "", file->begin)) {
+    const BufferCharge object(buffers_, MemoryOfString(content.bytes.size()));
     if (absl::Status stored = StoreSegment(**repository, content); !stored.ok()) return stored;
     const std::lock_guard lock(mutex_);
     last_stored_ = content.segment;

@@ -4,19 +4,21 @@
 
 #include <mutex>
 #include <optional>
+#include <utility>
 
 #include "absl/status/statusor.h"
 #include "admin/repository/names.h"
 #include "node/backup/spool.h"
 #include "node/backup/target_worker.h"
+#include "node/snapshot/buffer_account.h"
 
 namespace slotmesh::node {
 
 class LogUploader {
  public:
   // The worker must have stopped, or this object be gone, before `spool` is destroyed.
-  LogUploader(Clock& clock, Spool& spool)
-      : spool_(spool), worker_(clock, [this] { return Step(); }) {}
+  LogUploader(Clock& clock, Spool& spool, BufferAccount buffers)
+      : spool_(spool), buffers_(std::move(buffers)), worker_(clock, [this] { return Step(); }) {}
 
   TargetWorker& worker() { return worker_; }
   const TargetWorker& worker() const { return worker_; }
@@ -27,6 +29,7 @@ class LogUploader {
   absl::StatusOr<bool> Step();
 
   Spool& spool_;
+  const BufferAccount buffers_;
   mutable std::mutex mutex_;
   std::optional<backup::Segment> last_stored_;
   TargetWorker worker_;  // Last, because its thread uses the other members.

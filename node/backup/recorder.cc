@@ -5,7 +5,6 @@
 #include <utility>
 #include <vector>
 
-#include "admin/repository/stored_file.h"
 #include "node/stats/time_units.h"
 #include "slots/strings.h"
 
@@ -30,8 +29,9 @@ Recorder::Recorder(const Environment& environment, const SpoolNotes& notes)
       access_{.repository = {{engine_.config.backup_target}}, .source = notes.Read(Note::kSource)},
       began_ms_(WallMillis()),
       resumes_(!notes.Read(Note::kIntact).empty()),
-      spool_(notes.folder(), [this] { uploader_.worker().Wake(); }),
-      uploader_(engine_.clock, spool_),
+      spool_(notes.folder(), env_.snapshots.save.snapshots.buffers(),
+             [this] { uploader_.worker().Wake(); }),
+      uploader_(engine_.clock, spool_, env_.snapshots.save.snapshots.buffers()),
       bases_({.snapshots = env_.snapshots,
               .source = env_.source,
               .log = env_.log,
@@ -317,7 +317,6 @@ void Recorder::Step() {
   TakeUploads();
   ConfigureWorkers();
   WatchErrors();
-  MeasureBuffers();
 }
 
 void Recorder::Close() {
@@ -365,13 +364,6 @@ BackupStatus Recorder::Status() const {
     status.age_ms = std::max<int64_t>(WallMillis() - since_ms, 0);
   }
   return status;
-}
-
-void Recorder::MeasureBuffers() {
-  const Spool::Usage usage = spool_.usage();
-  // The uploaders hold a segment once and a piece twice.
-  buffer_bytes_ = usage.queued_bytes + (usage.has_due ? std::min(usage.bytes, kSegmentBytes) : 0) +
-                  (bases_.busy() ? 2 * backup::kPieceBytesMax : 0);
 }
 
 }  // namespace slotmesh::node

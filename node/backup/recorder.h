@@ -76,8 +76,6 @@ class Recorder final : private StreamTap {
   bool Stop();
 
   BackupStatus Status() const;
-  // The memory of work in progress, for which no key should be evicted.
-  uint64_t buffer_bytes() const { return buffer_bytes_; }
 
  private:
   // StreamTap.
@@ -105,7 +103,6 @@ class Recorder final : private StreamTap {
   void SetSource(const std::string& source);
   void ConfigureWorkers();
   void WatchErrors();
-  void MeasureBuffers();
 
   const Environment env_;
   Engine& engine_;
@@ -135,7 +132,6 @@ class Recorder final : private StreamTap {
   std::string error_;
   bool error_logged_ = false;
   uint64_t gaps_ = 0;
-  uint64_t buffer_bytes_ = 0;  // As of the last Step(), because each command may ask for it.
 
   Spool spool_;
   LogUploader uploader_;

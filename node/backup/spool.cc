@@ -44,8 +44,8 @@ void Spool::Clear(const std::string& folder) {
   for (const auto& [number, file] : SpoolFilesIn(folder)) unlink(file.path.c_str());
 }
 
-Spool::Spool(std::string folder, std::function<void()> on_due)
-    : folder_(std::move(folder)), on_due_(std::move(on_due)) {
+Spool::Spool(std::string folder, const BufferAccount& buffers, std::function<void()> on_due)
+    : folder_(std::move(folder)), on_due_(std::move(on_due)), queued_(buffers) {
   for (auto& [number, file] : SpoolFilesIn(folder_)) {
     next_number_ = number + 1;
     disk_bytes_ += file.bytes;
@@ -65,7 +65,7 @@ void Spool::Finish() {
 void Spool::Queue(Call call) {
   {
     const std::lock_guard lock(mutex_);
-    queued_bytes_ += BytesOf(call.pieces);
+    queued_.Add(BytesOf(call.pieces));
     queued_due_seals_ += call.kind == Call::Kind::kSealDue ? 1 : 0;
     calls_.push_back(std::move(call));
   }
@@ -88,8 +88,8 @@ void Spool::ClearError() {
 
 Spool::Usage Spool::usage() const {
   const std::lock_guard lock(mutex_);
-  return {.bytes = disk_bytes_ + queued_bytes_,
-          .queued_bytes = queued_bytes_,
+  return {.bytes = disk_bytes_ + queued_.bytes(),
+          .queued_bytes = queued_.bytes(),
           .has_due = queued_due_seals_ > 0 || (!files_.empty() && files_.front().due),
           .error = error_};
 }
@@ -113,10 +113,12 @@ void Spool::Run() {
     std::unique_lock lock(mutex_);
     called_.wait(lock, [this] { return ending_ || !calls_.empty(); });
     if (calls_.empty()) break;
-    const Call call = std::move(calls_.front());
+    Call call = std::move(calls_.front());
     calls_.pop_front();
     lock.unlock();
     Perform(call);
+    const uint64_t written = BytesOf(std::exchange(call.pieces, {}));
+    queued_.Release(written);
   }
   if (open_ != nullptr) open_->Sync().IgnoreError();
 }
@@ -127,7 +129,6 @@ void Spool::Perform(const Call& call) {
     const absl::Status written = usage().error.empty() ? Write(call) : absl::OkStatus();
     if (!written.ok()) CloseFile();
     const std::lock_guard lock(mutex_);
-    queued_bytes_ -= BytesOf(call.pieces);
     if (!written.ok()) error_ = std::string(written.message());
     return;
   }

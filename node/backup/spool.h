@@ -18,6 +18,7 @@
 
 #include "node/persist/local_file.h"
 #include "node/replication/backlog.h"
+#include "node/snapshot/buffer_account.h"
 #include "node/threads/lazy_thread.h"
 
 namespace slotmesh::node {
@@ -41,7 +42,7 @@ class Spool {
   static void Clear(const std::string& folder);
 
   // The writing thread calls `on_due` when there are new due files.
-  Spool(std::string folder, std::function<void()> on_due);
+  Spool(std::string folder, const BufferAccount& buffers, std::function<void()> on_due);
   ~Spool() { Finish(); }
 
   // --- Engine thread. ---
@@ -85,10 +86,10 @@ class Spool {
 
   mutable std::mutex mutex_;  // Guards the members below.
   std::condition_variable called_;
+  BufferCharge queued_;  // The pieces of the calls.
   std::deque<Call> calls_;
   std::deque<File> files_;  // Sealed. The due ones come first.
   uint64_t disk_bytes_ = 0;
-  uint64_t queued_bytes_ = 0;
   size_t queued_due_seals_ = 0;
   std::string error_;
   bool ending_ = false;

@@ -36,7 +36,7 @@ void AdoptLeadersReport(admin::ClusterView* view) {
   const slots::NodeInfo* const self = view->map->FindNode(view->myself);
   if (self == nullptr || self->voter) return;
   const admin::NodeState* const leader = view->ReportedLeader();
-  if (leader == nullptr || !leader->report.has_value()) return;
+  if (!view->ledger.has_majority || leader == nullptr || !leader->report.has_value()) return;
   view->ledger.leader = leader->id;
   view->ledger.term = leader->report->leader_term;
   view->ledger.index = leader->report->leader_index;
@@ -144,7 +144,7 @@ admin::ClusterView ClusterObserver::BuildView() const {
       .ok = state.ok(),
       .reason = state.down_reason(),
       .now = Wall(),
-      .ledger = {.leader = picture.leader,
+      .ledger = {.leader = picture.has_majority ? picture.leader : slots::NodeId(),
                  .term = picture.ledger_term,
                  .index = picture.ledger_index,
                  .has_majority = picture.has_majority,

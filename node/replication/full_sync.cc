@@ -30,8 +30,8 @@ FullSync::~FullSync() {
 
 absl::StatusOr<std::unique_ptr<OutputFile>> FullSync::Create() {
   if (way_ == Way::kFile) {
-    return CreateOutputFile(path_, StrCat(path_, ".part"),
-                            env_.save.engine.config.rdb_save_incremental_fsync);
+    return DeferredOutputFile(path_, StrCat(path_, ".part"),
+                              env_.save.engine.config.rdb_save_incremental_fsync);
   }
   const auto take = lifetime_.Guard([this] { TakePieces(); });
   pipe_ = std::make_shared<StreamPipe>([take, post = env_.save.post] { post(take); },

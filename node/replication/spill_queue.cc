@@ -53,11 +53,12 @@ class SpillQueue::Store {
       work_.notify_one();
       return piece;
     }
-    if (read_ < written_ || writing_) {
+    if (read_ < written_) {
       awaited_ = reads_ = true;
       work_.notify_one();
       return {};
     }
+    writing_ = false;  // The piece is still in memory, so the replica need not wait for the disk.
     return tail_.empty() ? Piece() : PopTail();
   }
 
@@ -141,7 +142,7 @@ class SpillQueue::Store {
     lock.unlock();
     const absl::Status status = Append(piece.bytes);
     lock.lock();
-    writing_ = false;
+    const bool popped = !std::exchange(writing_, false);
     if (stopped_) return;
     if (!status.ok()) {
       cannot_write_ = true;
@@ -150,6 +151,10 @@ class SpillQueue::Store {
           StrCat("The data for a slow replica stays in memory: ", status.message()));
     }
     written_ += piece.bytes.size();
+    if (popped) {
+      read_ = written_;
+      return;
+    }
     buffers_.CountSpilled(piece.bytes.size());
     PopTail();
   }

@@ -40,7 +40,7 @@ struct SnapshotLimits {
   // The weight of the big values that writes may save in quick succession.
   uint64_t burst_weight = 8 << 20;
   // The bound of SnapshotConsumer::surplus_bytes().
-  uint64_t surplus_bytes = 32 << 20;
+  uint64_t surplus_bytes = 24 << 20;
   // A snapshot of this age is slow, and must not hold up others any longer.
   absl::Duration slow_after = absl::Seconds(5);
   // False if flushed keys would count against maxmemory. Nothing counts their bytes to exempt them.
