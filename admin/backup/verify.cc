@@ -1,13 +1,17 @@
 #include "admin/backup/verify.h"
 
+#include <algorithm>
 #include <cstdio>
 #include <optional>
 #include <string>
 
 #include "absl/strings/str_cat.h"
+#include "admin/backup/fetch.h"
 #include "admin/repository/contents.h"
 #include "admin/repository/names.h"
+#include "admin/repository/restore_plan.h"
 #include "admin/repository/stored_file.h"
+#include "admin/repository/time_text.h"
 #include "admin/restore/saved_keys.h"
 #include "node/commands/server/digest.h"
 
@@ -35,11 +39,33 @@ absl::StatusOr<std::string> ConsumeDigest(const absl::StatusOr<std::string>& pat
   return all.Hex();
 }
 
+// DATA_LOSS unless a restore can use the logs nearly up to their ends. The logs were listed one
+// after the other from `listed_ms` on, so later segments of a running backup do not count.
+absl::Status CheckEndOfLogs(const std::vector<backup::ShardLog>& logs, int64_t listed_ms) {
+  constexpr int64_t kUploadLagMillisMax = 60'000;  // Twice the longest backup-upload-interval.
+  const std::vector<backup::TimeRange> ranges = backup::RestorableRanges(logs);
+  if (ranges.empty())
+    return absl::DataLossError("the continuous backup has no moment that all shards have recorded");
+  const int64_t last_ms = ranges.back().last_ms;
+  const absl::StatusOr<backup::RestorePlan> plan = backup::PlanRestore(logs, last_ms);
+  if (!plan.ok()) return absl::DataLossError(plan.status().message());
+  for (const backup::ShardLog& log : logs) {
+    if (std::min(log.last_ms(), listed_ms) <= last_ms + plan->skew_ms + kUploadLagMillisMax)
+      continue;
+    return absl::DataLossError(absl::StrCat("no moment after ", backup::MomentText(last_ms),
+                                            " can be restored, although the log of shard ",
+                                            log.shard(), " continues until ",
+                                            backup::MomentText(log.last_ms())));
+  }
+  return absl::OkStatus();
+}
+
 class Verifier {
  public:
   explicit Verifier(Workbench& bench) : bench_(bench), repository_(bench.repository()) {}
 
   void CheckObjects(const backup::Contents& contents);
+  void CheckLatest(const backup::Contents& contents, int64_t listed_ms);
   void CheckData(const backup::Contents& contents);
 
   bool is_clean() const { return failure_.ok() && verdict_.faults.empty(); }
@@ -91,7 +117,7 @@ void Verifier::CheckFile(const backup::StoredFile& file, const std::string& mani
   const absl::Status read = backup::ReadPieces(
       repository_, file, [this](std::string_view piece) { return Count(piece); });
   const bool pruned =
-      absl::IsNotFound(read) && absl::IsNotFound(repository_.Get(manifest).status());
+      absl::IsDataLoss(read) && absl::IsNotFound(repository_.Get(manifest).status());
   if (!pruned) Note(read);
 }
 
@@ -115,6 +141,18 @@ void Verifier::CheckObjects(const backup::Contents& contents) {
       CheckFile(base->manifest.file, absl::StrCat(folders.bases, "/", base->name.Name()));
     for (const backup::ShardLog::Hole& hole : log.Holes()) Note(backup::HoleError(log, hole));
   }
+}
+
+void Verifier::CheckLatest(const backup::Contents& contents, int64_t listed_ms) {
+  const absl::StatusOr<ChosenBackup> latest = ChooseBackup(contents, std::nullopt);
+  if (!latest.ok()) return Note(absl::DataLossError(latest.status().message()));
+  verdict_.latest_ms = latest->ms;
+  if (contents.logs.empty()) return;
+  Note(CheckEndOfLogs(contents.logs, listed_ms));
+  const auto records = repository_.List(backup::kConfigFolder);
+  if (!records.ok() || !records->empty()) return Note(records.status());
+  Note(absl::DataLossError(absl::StrCat(repository_.Locate(backup::kConfigFolder),
+                                        " is missing, so no users and settings can be restored")));
 }
 
 void Verifier::Compare(const absl::StatusOr<std::string>& path, const backup::StoredFile& file,
@@ -160,11 +198,12 @@ void Verifier::CheckData(const backup::Contents& contents) {
 
 }  // namespace
 
-absl::StatusOr<Verdict> VerifyBackups(Workbench& bench, bool deep) {
+absl::StatusOr<Verdict> VerifyBackups(Workbench& bench, bool deep, int64_t now_ms) {
   const absl::StatusOr<backup::Contents> contents = backup::ReadContents(bench.repository());
   if (!contents.ok()) return contents.status();
   Verifier verifier(bench);
   verifier.CheckObjects(*contents);
+  if (verifier.is_clean()) verifier.CheckLatest(*contents, now_ms);
   if (deep && verifier.is_clean()) verifier.CheckData(*contents);
   return verifier.result();
 }

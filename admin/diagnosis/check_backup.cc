@@ -5,8 +5,37 @@
 #include "slots/strings.h"
 
 namespace slotmesh::admin::check {
+namespace {
+
+// The primaries with slots that do not record. Empty if none records.
+std::vector<slots::NodeId> UnrecordedPrimaries(const ClusterView& view) {
+  std::vector<slots::NodeId> unrecorded;
+  bool any_records = false;
+  for (const slots::ShardInfo& shard : view.map->data().shards) {
+    const NodeState& primary = view.StateOf(shard.primary);
+    if (shard.slots.empty() || !primary.report.has_value() || !IsOnline(view, primary.id)) continue;
+    any_records |= primary.report->backup_age_seconds.has_value();
+    if (!primary.report->backup_age_seconds.has_value() && !primary.report->Has(Symptom::kLoading))
+      unrecorded.push_back(primary.id);
+  }
+  if (!any_records) unrecorded.clear();
+  return unrecorded;
+}
+
+}  // namespace
 
 void CheckBackup(const ClusterView& view, Findings* out) {
+  if (const std::vector<slots::NodeId> unrecorded = UnrecordedPrimaries(view);
+      !unrecorded.empty()) {
+    out->push_back(
+        {.severity = Severity::kWarning,
+         .state = State::kBackupBehind,
+         .cause = StrCat("the continuous backup runs on other primaries, but not on ",
+                         Addresses(view, unrecorded)),
+         .consequence = "No new moment of any shard can be restored.",
+         .advice = "Run slotmesh backup start, which sets backup-target on all members."});
+    return;
+  }
   std::vector<slots::NodeId> members;
   for (const NodeState& member : view.nodes) {
     const bool behind = member.report.has_value() && IsOnline(view, member.id) &&

@@ -15,11 +15,20 @@ namespace {
 struct TimeUnit {
   std::string_view name;
   int64_t seconds;
+  bool exact = true;
 };
 
-constexpr TimeUnit kTimeUnits[] = {{"seconds", 1},   {"secs", 1},       {"minutes", 60},
-                                   {"mins", 60},     {"hours", 3600},   {"hrs", 3600},
-                                   {"days", 86'400}, {"weeks", 604'800}};
+// The first unit that begins with a text counts, so "m" means minutes.
+constexpr TimeUnit kTimeUnits[] = {{"seconds", 1},
+                                   {"secs", 1},
+                                   {"minutes", 60},
+                                   {"mins", 60},
+                                   {"hours", 3600},
+                                   {"hrs", 3600},
+                                   {"days", 86'400},
+                                   {"weeks", 604'800},
+                                   {"months", 2'678'400, false},
+                                   {"years", 31'622'400, false}};
 
 // Removes and returns the characters at the start of *text that are among `set`.
 absl::string_view TakeWhile(absl::string_view set, absl::string_view* text) {
@@ -32,9 +41,7 @@ std::string Normalized(std::string_view text) {
   return absl::AsciiStrToLower(absl::StripAsciiWhitespace(ToAbsl(text)));
 }
 
-}  // namespace
-
-absl::StatusOr<absl::Duration> ParseDurationText(std::string_view text) {
+absl::StatusOr<absl::Duration> SumOfUnits(std::string_view text, bool only_exact) {
   constexpr absl::Duration kLongest = absl::Hours(24 * 365 * 50);
   const std::string lower = Normalized(text);
   absl::string_view rest = lower;
@@ -43,8 +50,8 @@ absl::StatusOr<absl::Duration> ParseDurationText(std::string_view text) {
     double number = 0;
     const bool has_number = absl::SimpleAtod(TakeWhile("0123456789.", &rest), &number);
     const std::string_view name = ToStd(TakeWhile("abcdefghijklmnopqrstuvwxyz", &rest));
-    const auto* const unit = std::ranges::find_if(kTimeUnits, [name](const TimeUnit& one) {
-      return !name.empty() && one.name.starts_with(name);
+    const auto* const unit = std::ranges::find_if(kTimeUnits, [&](const TimeUnit& one) {
+      return !name.empty() && one.name.starts_with(name) && (one.exact || !only_exact);
     });
     if (has_number && unit != std::end(kTimeUnits)) sum += number * absl::Seconds(unit->seconds);
     if (!has_number || unit == std::end(kTimeUnits) || sum > kLongest) {
@@ -55,24 +62,39 @@ absl::StatusOr<absl::Duration> ParseDurationText(std::string_view text) {
   return sum;
 }
 
+}  // namespace
+
+absl::StatusOr<absl::Duration> ParseDurationText(std::string_view text) {
+  return SumOfUnits(text, /*only_exact=*/false);
+}
+
+std::string DurationText(int64_t seconds) {
+  for (const TimeUnit& unit : {TimeUnit{"day", 86'400}, {"hour", 3600}, {"minute", 60}}) {
+    if (seconds % unit.seconds == 0) return Counted(seconds / unit.seconds, unit.name);
+  }
+  return Counted(seconds, "second");
+}
+
 absl::StatusOr<int64_t> ParseMoment(std::string_view text, absl::Time now) {
   const std::string lower = Normalized(text);
   if (absl::string_view before = lower; absl::ConsumeSuffix(&before, "ago")) {
-    const auto ago = ParseDurationText(ToStd(absl::StripTrailingAsciiWhitespace(before)));
+    const auto ago =
+        SumOfUnits(ToStd(absl::StripTrailingAsciiWhitespace(before)), /*only_exact=*/true);
     if (!ago.ok()) return ago.status();
     return absl::ToUnixMillis(now - *ago);
   }
   // `date --rfc-3339` puts a space behind the day, and `date -Ins` a comma before the fraction.
   const std::string upper =
       absl::StrReplaceAll(absl::AsciiStrToUpper(lower), {{",", "."}, {"UTC", "Z"}});
-  for (const char* const day : {"%Y-%m-%dT", "%Y-%m-%d "}) {
-    for (const char* const clock : {"%H:%M:%E*S", "%H:%M"}) {
-      absl::Time time;
-      if (absl::ParseTime(StrCat(day, clock, " %Ez"), upper, &time, nullptr) &&
-          time >= absl::UnixEpoch() && time < absl::FromUnixSeconds(int64_t{1} << 37)) {
-        return absl::ToUnixMillis(time);
-      }
-    }
+  for (const std::string_view format :
+       {"%Y-%m-%dT%H:%M:%E*S %Ez", "%Y-%m-%dT%H:%M %Ez", "%Y-%m-%d %H:%M:%E*S %Ez",
+        "%Y-%m-%d %H:%M %Ez", "%a %b %d %H:%M:%S %Ez %Y", "%a %b %d %I:%M:%S %p %Ez %Y", "%s"}) {
+    // A small number is more likely a date or a duration than a Unix time.
+    const absl::Time first = absl::FromUnixSeconds(format == "%s" ? 1'000'000'000 : 0);
+    absl::Time time;
+    if (absl::ParseTime(ToAbsl(format), upper, &time, nullptr) && time >= first &&
+        time < absl::FromUnixSeconds(int64_t{1} << 37))
+      return absl::ToUnixMillis(time);
   }
   return absl::InvalidArgumentError(
       StrCat("'", admin::PrintableText(text),

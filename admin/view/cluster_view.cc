@@ -98,7 +98,8 @@ std::optional<uint32_t> ClusterView::BackupAgeSeconds() const {
   std::optional<uint32_t> highest;
   for (const slots::ShardInfo& shard : map->data().shards) {
     const NodeState& primary = StateOf(shard.primary);
-    if (shard.slots.empty() || !primary.report || !primary.report->backup_age_seconds) continue;
+    if (shard.slots.empty() || !primary.report) continue;
+    if (!primary.report->backup_age_seconds) return std::nullopt;  // A moment needs all shards.
     const bool silent = primary.health != NodeHealth::kOnline;
     const auto since = static_cast<uint32_t>(silent ? absl::ToInt64Seconds(primary.heard_ago) : 0);
     highest = std::max(highest.value_or(0), *primary.report->backup_age_seconds + since);

@@ -107,7 +107,7 @@ struct ClusterView {
   // The live member that reports to lead the ledger, in the highest term. Null if none does.
   const NodeState* ReportedLeader() const;
   // The highest backup age that a primary with slots reports. A dead primary's keeps growing.
-  // Absent if none records a backup.
+  // Absent unless all of them record a backup.
   std::optional<uint32_t> BackupAgeSeconds() const;
   // Null if there is no such database.
   const slots::WholeDatabase* FindDatabase(slots::Slot slot) const;

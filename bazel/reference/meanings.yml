@@ -68,7 +68,7 @@ findings:
   databases-exposed: >-
     Users have whole databases of their own, and a module subscribes to keyspace notifications.
   clock-skew: A member's clock is more than 10 s from the median. Keys expire at the wrong time.
-  backup-behind: The continuous backup has a lasting error, or lacks the last minute.
+  backup-behind: The continuous backup has a lasting error, or lacks a shard or the last minute.
   certificate-expiring: A certificate expires within 14 days.
   versions-mixed: Members run different releases.
   password-only-shared: >-

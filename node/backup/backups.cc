@@ -46,6 +46,11 @@ void Backups::FollowTarget(const SpoolNotes& notes) {
   if (stop_by_ms_.has_value()) {
     if (!recorder_->Drained() && MonotonicMillis() < *stop_by_ms_) return;
     if (!recorder_->Stop()) return;
+    if (const uint64_t lost = recorder_->Status().spool_bytes;
+        lost > 0 && !engine_.replication.is_replica) {
+      env_.log.Warning(StrCat("Backup: discarding the last ", lost, " bytes of the log, which ",
+                              recorder_->target(), " has not stored."));
+    }
     env_.log.Notice(StrCat("Backup: the recording to ", recorder_->target(), " has ended."));
     recorder_.reset();
     stop_by_ms_.reset();

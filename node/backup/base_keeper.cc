@@ -85,8 +85,10 @@ bool BaseKeeper::TakeNews(backup::Mark* mark) {
     return true;
   }
   if (mark->base_ms == 0 || !news.listed_ms.has_value()) return true;
-  mark->base_ms = std::max(mark->base_ms, *news.listed_ms);
-  return *news.listed_ms != 0;
+  // A share that returns after an outage has only older bases, which this log does not continue.
+  if (*news.listed_ms < mark->base_ms) return false;
+  mark->base_ms = *news.listed_ms;
+  return true;
 }
 
 void BaseKeeper::KeepRecord(int64_t ms) {

@@ -50,7 +50,7 @@ class BaseKeeper {
   // This node has begun the run of `mark`. Without a base, it cuts one within the call if it can.
   void OnRun(const backup::Mark& mark);
   // Call from a timer. `state` is absent while the node does not record. On a primary, it keeps
-  // mark->base_ms current, and returns false if the target has lost the shard's bases.
+  // mark->base_ms current, and returns false if the target has lost the shard's newest base.
   bool Step(bool leads, const std::optional<backup::ShardState>& state, backup::Mark* mark);
   void AbortSnapshot() { snapshot_.reset(); }
 

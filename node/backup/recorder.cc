@@ -157,7 +157,8 @@ void Recorder::Lead(backup::ShardState state) {
 
 void Recorder::TakeUploads() {
   if (!bases_.Step(leads_, state_, &mark_)) {
-    env_.log.Warning(StrCat("Backup: this shard's bases have vanished from ", target(), "."));
+    env_.log.Warning(StrCat("Backup: this shard's newest base has vanished from ", target(),
+                            ". It takes another."));
     ++gaps_;
     return EndChain();
   }

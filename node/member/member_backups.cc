@@ -119,7 +119,8 @@ BackupSource::BaseTaker MemberBackups::WhoTakesBases() const {
 }
 
 bool MemberBackups::AllShardsAreCurrent() const {
-  return observer_.BuildView().BackupAgeSeconds() <= admin::kBackupAgeSecondsMax;
+  return observer_.BuildView().BackupAgeSeconds().value_or(UINT32_MAX) <=
+         admin::kBackupAgeSecondsMax;
 }
 
 backup::Layout MemberBackups::LayoutFor(const Client& client) const {

@@ -36,6 +36,7 @@ constexpr char kTargetHelp[] = "A folder, or s3://BUCKET/PREFIX";
 constexpr absl::Duration kRecorderPoll = absl::Milliseconds(100);
 constexpr absl::Duration kRecorderErrorPatience = absl::Seconds(6);
 constexpr absl::Duration kRecorderStopPatience = absl::Minutes(1);
+constexpr absl::Duration kUploadPatience = absl::Seconds(40);  // Above any backup-upload-interval.
 
 // Each subcommand uses some of these.
 struct BackupArguments {
@@ -48,6 +49,7 @@ struct BackupArguments {
   bool from_primaries = false;
   bool deep = false;
   bool accept_data_loss = false;
+  bool yes = false;
 };
 
 absl::StatusOr<uint64_t> ParseRateLimit(const std::string& text) {
@@ -116,6 +118,7 @@ std::string PathForNodes(std::string path) {
 }
 
 // An option that is not given returns to the nodes' own value, unless the recording only `changes`.
+// The retention always stays, because a shorter one deletes history.
 absl::StatusOr<Recording::Settings> RecordingSettings(const Invocation& cli,
                                                       const BackupArguments& args, bool changes) {
   Recording::Settings settings;
@@ -130,6 +133,7 @@ absl::StatusOr<Recording::Settings> RecordingSettings(const Invocation& cli,
     if (!time.ok()) return time.status();
     set(name, text.empty() ? "" : absl::StrCat(absl::ToInt64Seconds(*time)));
   }
+  if (args.keep.empty()) settings.erase("backup-keep");
   const absl::StatusOr<uint64_t> rate = ParseRateLimit(args.rate_limit);
   if (!rate.ok()) return rate.status();
   const backup::StoreOptions& store = args.unpack.repository.store;
@@ -214,20 +218,43 @@ absl::Status TryRecording(const Invocation& cli, Recording& recording,
                     "The nodes open the target and the files themselves, not the tool.");
 }
 
+// 0 if `settings` have no retention.
+int64_t KeptSeconds(Recording::Settings settings) {
+  return node::ParseInt64(settings["backup-keep"].value_or("")).value_or(0);
+}
+
+// A script cannot be asked, so it gets a warning.
+bool AgreesToRetention(const Invocation& cli, const Recording& recording,
+                       const Recording::Settings& settings, bool yes) {
+  const int64_t before = KeptSeconds(recording.AskSettings().value_or(Recording::Settings()));
+  const int64_t after = KeptSeconds(settings);
+  if (after == 0 || after >= before) return true;
+  cli.environment.err(absl::StrCat(
+      "slotmesh: warning: the retention falls from ", backup::DurationText(before), " to ",
+      backup::DurationText(after), ", and the nodes will delete any older moments\n"));
+  return yes || !cli.CheckCanAsk("").ok() || cli.Confirm("Continue?");
+}
+
 int ShowRecording(const Invocation& cli, const Recording& recording, const RecorderInfo& first,
                   const std::string& target) {
-  const std::string key_file =
-      recording.AskSettings().value_or(Recording::Settings())["backup-key-file"].value_or("");
+  Recording::Settings settings = recording.AskSettings().value_or(Recording::Settings());
+  const std::string key_file = settings["backup-key-file"].value_or("");
+  const int64_t kept = KeptSeconds(settings);
   if (first.has_own_replicas) {
     cli.environment.err(
         "slotmesh: warning: run this command against each replica too, or the backup ends with a "
         "failover\n");
   }
   cli.environment.out(
-      cli.json ? Dump({{"recording", target}, {"key_file", key_file}})
+      cli.json ? Dump({{"recording", target},
+                       {"key_file", key_file},
+                       {"keep_seconds", kept == 0 ? Json() : Json(kept)}})
                : absl::StrCat(first.is_replica ? "After a promotion, this replica records to "
                                                : "Each moment from now on can be restored from ",
                               target, ".\n",
+                              kept == 0 ? ""
+                                        : absl::StrCat("A moment is kept for ",
+                                                       backup::DurationText(kept), ".\n"),
                               key_file.empty() ? "The backup is not encrypted"
                                                : "The backup is encrypted with the key in ",
                               key_file, ".\n"));
@@ -252,23 +279,40 @@ int StartRecording(const Invocation& cli, const BackupArguments& args) {
   absl::StatusOr<Recording::Settings> settings = RecordingSettings(cli, args, first.runs());
   if (!settings.ok()) return cli.Fail(settings.status());
   if (first.runs()) (*settings)["backup-target"] = first.target;
+  if (!AgreesToRetention(cli, recording, *settings, args.yes))
+    return cli.Fail(absl::CancelledError("nothing was changed"));
   const absl::Status started = TryRecording(cli, recording, *settings, first.runs());
   return started.ok() ? ShowRecording(cli, recording, first, target) : cli.Fail(started);
+}
+
+// Waits until the target has the present. A silent target causes no error for minutes.
+absl::Status AwaitUploads(const Invocation& cli, Recording& recording) {
+  const auto before = recording.Ask();
+  if (!before.ok()) return absl::OkStatus();  // A shard that is down must not prevent the stop.
+  for (const RecorderInfo& one : *before) {
+    if (one.error.empty()) continue;
+    return absl::FailedPreconditionError(absl::StrCat("the target lacks the last ", one.age_seconds,
+                                                      " s, because ", ToText(one.node),
+                                                      " says: ", one.error));
+  }
+  const absl::Status stored = AwaitRecorders(
+      cli, recording, kUploadPatience, [](const RecorderInfo& one, absl::Duration waited) {
+        return one.phase != "recording" || absl::Seconds(one.age_seconds + 1) <= waited;
+      });
+  if (stored.ok()) return stored;
+  return absl::FailedPreconditionError(
+      "the target has not stored the last writes, so the backup continues");
 }
 
 int StopRecording(const Invocation& cli, const BackupArguments& args) {
   const auto source = SourceOfBackup(cli);
   if (!source.ok()) return cli.Fail(source.status());
   Recording recording(source->first, source->second, [&cli] { return cli.Connect(); });
-  for (const RecorderInfo& one : recording.Ask().value_or(std::vector<RecorderInfo>())) {
-    if (one.error.empty() || args.accept_data_loss) continue;
+  absl::Status status = args.accept_data_loss ? absl::OkStatus() : AwaitUploads(cli, recording);
+  if (!status.ok())
     return cli.Fail(WithAdvice(
-        absl::FailedPreconditionError(absl::StrCat("the target lacks the last ", one.age_seconds,
-                                                   " s, because ", ToText(one.node),
-                                                   " says: ", one.error)),
-        "Repair the target, or add --accept-data-loss to end the backup without them."));
-  }
-  absl::Status status = ChangeRecording(cli, recording, {{"backup-target", ""}});
+        status, "Repair the target, or add --accept-data-loss to end the backup without them."));
+  status = ChangeRecording(cli, recording, {{"backup-target", ""}});
   if (status.ok()) {
     status =
         AwaitRecorders(cli, recording, kRecorderStopPatience,
@@ -292,10 +336,12 @@ int ListBackups(const Invocation& cli, const BackupArguments& args) {
 int VerifyTarget(const Invocation& cli, const BackupArguments& args) {
   CopyLine line(cli);
   absl::StatusOr<Verdict> verdict;
+  const int64_t now_ms = absl::ToUnixMillis(cli.environment.now());
   const auto show = [&line](uint64_t bytes) { line.Show("reading: " + HumanBytes(bytes)); };
-  const absl::Status done = WithWorkbench(
-      args.unpack, cli.environment, show,
-      [&](Workbench& bench) { return (verdict = VerifyBackups(bench, args.deep)).status(); });
+  const absl::Status done =
+      WithWorkbench(args.unpack, cli.environment, show, [&](Workbench& bench) {
+        return (verdict = VerifyBackups(bench, args.deep, now_ms)).status();
+      });
   line.Close();
   if (!done.ok()) return cli.Fail(done);
   std::string text;
@@ -303,6 +349,11 @@ int VerifyTarget(const Invocation& cli, const BackupArguments& args) {
   for (const absl::Status& fault : verdict->faults) {
     faults.push_back(std::string(fault.message()));
     absl::StrAppend(&text, fault.message(), "\n");
+  }
+  Json latest;
+  if (const std::optional<int64_t> ms = verdict->latest_ms) {
+    latest = backup::MomentText(*ms);
+    absl::StrAppend(&text, "The latest restorable moment is ", backup::MomentText(*ms), ".\n");
   }
   if (args.deep)
     absl::StrAppend(&text, "Restores into scratch nodes: ", verdict->loaded,
@@ -314,6 +365,7 @@ int VerifyTarget(const Invocation& cli, const BackupArguments& args) {
                                        {"bytes", verdict->bytes},
                                        {"loaded", verdict->loaded},
                                        {"compared", verdict->compared},
+                                       {"latest", latest},
                                        {"faults", faults}})
                                : text);
   return faults.empty() ? kExitOk : kExitFailed;
@@ -354,7 +406,8 @@ Subcommand BackupStartCommand() {
        .help = "How long a moment stays restorable (7d at first)"},
       {.name = "--rate-limit",
        .value = &args->rate_limit,
-       .help = "Bytes per second for the upload of a shard's snapshot, such as 50mb"}};
+       .help = "Bytes per second for the upload of a shard's snapshot, such as 50mb"},
+      {.name = "--yes", .value = &args->yes, .help = "Do not ask before shortening --keep"}};
   AddRepositoryOptions(&args->unpack.repository, &options);
   return {.name = "start",
           .summary = "Let the nodes record each write. Folders and files are those of the nodes",
