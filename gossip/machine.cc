@@ -185,22 +185,20 @@ void Machine::PushToAll(Output* out) {
   }
 }
 
-// Any voter may be the next hub. After a large failure, beats would need many rounds for all
-// deaths.
-void Machine::ReportDeaths(Output* out) {
-  std::vector<MemberRecord> records;
-  while (!unreported_deaths_.empty() && records.size() < kSyncRecordsMax) {
-    const uint32_t index = table_.members().IndexOf(unreported_deaths_.back());
-    unreported_deaths_.pop_back();
-    if (index != Members::kNone) records.push_back(table_.Record(index));
+// After a large failure, the updates on top of beats would give each member only some deaths.
+void Machine::SendDeaths(uint32_t to, Output* out) {
+  Heard* const recipient = table_.FindHeard(to);
+  const slots::NodeId& peer = table_.members()[to].id;
+  if (!is_hub() || recipient == nullptr || !IsLinked(peer)) return;
+  size_t unsent = std::min<uint64_t>(death_number_ - recipient->deaths_sent, recent_deaths_.size());
+  if (unsent == 0) return;
+  Message message = MakeMessage(Kind::kSyncRecords, peer);
+  for (; unsent > 0 && message.updates.size() < kSyncRecordsMax; --unsent) {
+    const uint32_t index = table_.members().IndexOf(recent_deaths_[recent_deaths_.size() - unsent]);
+    if (index != Members::kNone) message.updates.push_back(table_.Record(index));
   }
-  if (records.empty()) return;
-  for (const uint32_t index : voters_) {
-    const slots::NodeId& voter = table_.members()[index].id;
-    Message message = MakeMessage(Kind::kSyncRecords, voter);
-    message.updates = records;
-    SendTo(voter, std::move(message), out);
-  }
+  recipient->deaths_sent = death_number_ - unsent;
+  SendTo(peer, std::move(message), out);
 }
 
 void Machine::On(const LinkUp& link, Output* out) {
@@ -238,8 +236,11 @@ void Machine::RunBeats(Output* out) {
     watch_.OnRound(now_, IsFirstVoter());
     FollowTopology(out);
     JudgeSilence(out);
+    if (now_ - died_at_ > options_.node_timeout || recent_deaths_.size() > table_.size())
+      recent_deaths_.clear();
   }
-  ReportDeaths(out);
+  // Any voter may be the next hub, so none waits for its turn.
+  for (const uint32_t voter : voters_) SendDeaths(voter, out);
   ServeBeats(out);
   const absl::Duration interval = options_.beat_interval();
   if (next_beat_ >= direct_.size()) {
@@ -264,6 +265,7 @@ void Machine::ServeBeats(Output* out) {
   for (; next_beat_ < end; ++next_beat_) {
     const slots::NodeId& peer = table_.members()[direct_[next_beat_]].id;
     if (!IsLinked(peer)) continue;
+    SendDeaths(direct_[next_beat_], out);
     Message message = MakeMessage(Kind::kBeat, peer);
     if (is_hub()) ForwardBeats(direct_[next_beat_], &message);
     SendTo(peer, std::move(message), out);

@@ -217,7 +217,7 @@ class Machine {
   void ServeBeats(Output* out);
   void UpdateOverlay(Output* out);
   void PushToAll(Output* out);
-  void ReportDeaths(Output* out);
+  void SendDeaths(uint32_t to, Output* out);
   absl::Time EarliestDeadline() const;
   MemberRecord SelfRecord() const;
   Message MakeMessage(Kind kind, const slots::NodeId& to);
@@ -303,8 +303,10 @@ class Machine {
   UpdateQueue updates_;
   absl::Time push_at_ = absl::InfiniteFuture();  // Of the map's version, to all links.
   absl::Time pushed_at_ = absl::InfinitePast();
-  std::vector<slots::NodeId> unreported_deaths_;  // Those that a hub still owes the voters.
-  slots::MapVersion hinted_map_;                  // The newest that NewerMap named, and when.
+  std::vector<slots::NodeId> recent_deaths_;  // Empty again T after the last one.
+  uint64_t death_number_ = 0;                 // Of the last one.
+  absl::Time died_at_ = absl::InfinitePast();
+  slots::MapVersion hinted_map_;  // The newest that NewerMap named, and when.
   absl::Time hinted_at_ = absl::InfinitePast();
   absl::Time sync_at_;  // Not before this.
   int syncs_served_ = 0;

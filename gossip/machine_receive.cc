@@ -229,7 +229,11 @@ void Machine::Accept(uint32_t index, const MemberRecord& record, Output* out) {
   }
   suspicions_stale_ = true;
   if (change.before == change.after && change.boot_before == change.boot) return;
-  if (change.after == State::kDead && is_hub()) unreported_deaths_.push_back(record.node);
+  if (change.after == State::kDead) {
+    recent_deaths_.push_back(record.node);
+    ++death_number_;
+    died_at_ = now_;
+  }
   out->changes.push_back(change);
   overlay_stale_ |= change.before == State::kDead || change.after == State::kDead;
 }

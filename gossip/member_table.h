@@ -27,6 +27,7 @@ struct Heard {
   absl::Time forwarded = absl::InfinitePast();  // When the hub last passed on a newer beat of it.
   // For the machine's own use:
   uint32_t next_forwarded = 0;  // On the hub: the member whose beat this one gets next.
+  uint64_t deaths_sent = 0;     // On the hub: the number of the last death that this one has got.
   absl::Time differs_since =
       absl::InfiniteFuture();  // Since when its view differs from ours, on one map.
   absl::Time announced = absl::InfinitePast();  // When it was last told that it has an older map.

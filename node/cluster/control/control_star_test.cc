@@ -174,6 +174,18 @@ TEST_F(StarTest, AMemberLearnsOfEachFailoverAtOnceInAFloodOfChanges) {
   EXPECT_EQ(HostsWhere(has_dead_primary), std::set<int>());
 }
 
+TEST_F(StarTest, AllMembersSoonKnowMoreDeathsThanABeatHasRoomFor) {
+  constexpr size_t kDeaths = 2 * gossip::kPiggybackMax;
+  Begin({.nodes = 150, .shard_size = 2});
+  for (size_t i = 0; i < kDeaths; ++i) sim_->hosts().Crash(OrdinaryPrimary());
+  Run(1.2);
+  const auto lacks_one = [&](int host) {
+    return std::ranges::count(sim_->picture(host).peers, gossip::State::kDead,
+                              &PeerHealth::state) != kDeaths;
+  };
+  EXPECT_EQ(HostsWhere(lacks_one), std::set<int>());
+}
+
 TEST_F(StarTest, Safety48MembersWithoutAMajorityOpenFewConnections) {
   for (const int nodes : {16, 18}) {
     Begin({.nodes = nodes, .shard_size = 2});
