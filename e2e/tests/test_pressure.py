@@ -482,7 +482,7 @@ class FrozenReplicaTest(PressureTest):
 
 
 @slotmesh_only("the disk hangs at the calls that slotmesh makes")
-class HangingDiskTest(PressureTest):
+class HangingCreationTest(PressureTest):
     def setUp(self) -> None:
         self.node = self.standalone()
         self.node.stop()
