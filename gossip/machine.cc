@@ -187,9 +187,10 @@ void Machine::PushToAll(Output* out) {
 
 // After a large failure, the updates on top of beats would give each member only some deaths.
 void Machine::SendDeaths(uint32_t to, Output* out) {
+  if (recent_deaths_.empty() || !is_hub()) return;
   Heard* const recipient = table_.FindHeard(to);
   const slots::NodeId& peer = table_.members()[to].id;
-  if (!is_hub() || recipient == nullptr || !IsLinked(peer)) return;
+  if (recipient == nullptr || !IsLinked(peer)) return;
   size_t unsent = std::min<uint64_t>(death_number_ - recipient->deaths_sent, recent_deaths_.size());
   if (unsent == 0) return;
   Message message = MakeMessage(Kind::kSyncRecords, peer);

@@ -6,7 +6,7 @@
  * succeed without it, as Linux has it.
  *
  * While $FAILING_DISK/hang exists, syncs wait. A sync that waits creates $FAILING_DISK/hanging.
- * If that file is not empty, the creation of temporary files waits too.
+ * If $FAILING_DISK/hang is not empty, the creation of temporary files waits too.
  * If $FAILING_DISK/delay holds a number, each sync takes that many milliseconds longer.
  *
  * After each sync of a directory, $FAILING_DISK/NAME.entries lists its names and inode numbers. */

@@ -328,6 +328,30 @@ class HangingDiskTest(PressureTest):
         node.call("DEBUG", "RELOAD", "NOSAVE")
         self.assertEqual(node.call("GET", "key"), b"later")
 
+    @slotmesh_only("the disk hangs at the calls that slotmesh makes")
+    def test_a_background_save_holds_up_no_client(self) -> None:
+        node = self.node_on_own_disk({})
+        fill(node, 2000)
+        with self.disk.hanging(at_new_files=True):
+            saved = begin_save(node)
+            wait_until(self.disk.has_hung, SECONDS, "the save hangs")
+            self.assertEqual(node.call("INCR", "counter"), 1)
+        wait_until(saved, SECONDS, "the save has ended")
+
+    @slotmesh_only("the disk hangs at the calls that slotmesh makes")
+    def test_a_diskless_full_sync_does_without_its_spill(self) -> None:
+        node = self.node_on_own_disk({})
+        fill(node, 2000)
+        replica = self.standalone()
+        node.call("CONFIG", "SET", "rdb-key-save-delay", 100_000)
+        with self.disk.hanging(at_new_files=True):
+            begin_full_sync(node, replica)
+            node.await_field("persistence", "rdb_bgsave_in_progress", "1")
+            fill(node, 8000)
+            wait_until(self.disk.has_hung, SECONDS, "the spill hangs")
+            node.call("CONFIG", "SET", "rdb-key-save-delay", 0)
+            self.assert_catches_up(node, replica)
+
 
 class PipelinedSaveTest(PressureTest):
     def test_a_save_lacks_the_writes_behind_it_in_a_pipeline(self) -> None:
@@ -479,34 +503,6 @@ class FrozenReplicaTest(PressureTest):
             other.call("DEBUG", "RELOAD", "NOSAVE")
         self.cluster.wait_healthy()
         self.assertEqual(other.call("DEBUG", "DIGEST"), digest)
-
-
-@slotmesh_only("the disk hangs at the calls that slotmesh makes")
-class HangingCreationTest(PressureTest):
-    def setUp(self) -> None:
-        self.node = self.standalone()
-        self.node.stop()
-        self.disk = FaultyDisk(self.path(f"{self._testMethodName}-faults"), self.node)
-        self.node.start()
-        fill(self.node, 2000)
-
-    def test_a_background_save_holds_up_no_client(self) -> None:
-        with self.disk.hanging(at_new_files=True):
-            saved = begin_save(self.node)
-            wait_until(self.disk.has_hung, SECONDS, "the save hangs")
-            self.assertEqual(self.node.call("INCR", "counter"), 1)
-        wait_until(saved, SECONDS, "the save has ended")
-
-    def test_a_diskless_full_sync_does_without_its_spill(self) -> None:
-        replica = self.standalone()
-        self.node.call("CONFIG", "SET", "rdb-key-save-delay", 100_000)
-        with self.disk.hanging(at_new_files=True):
-            begin_full_sync(self.node, replica)
-            self.node.await_field("persistence", "rdb_bgsave_in_progress", "1")
-            fill(self.node, 8000)
-            wait_until(self.disk.has_hung, SECONDS, "the spill hangs")
-            self.node.call("CONFIG", "SET", "rdb-key-save-delay", 0)
-            self.assert_catches_up(self.node, replica)
 
 
 class OutputLimitTest(PressureTest):

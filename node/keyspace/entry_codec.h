@@ -16,7 +16,7 @@
 
 namespace slotmesh::node {
 
-// Who reads an encoded value. The forms that all servers read lack some details of a stream.
+// The reader of an encoded value. The stream form that all servers read lacks active times.
 enum class EncodedFor { kAnyServer, kSlotmesh };
 
 // The type that serialises `object` for that reader.

@@ -89,7 +89,7 @@ class AofFiles {
   // What is written now does not get into the files that the manifest on disk names.
   bool left_behind() const { return !log_.on() || (!complete_ && spoilt_.ok()); }
   uint64_t rewrites() const { return rewrites_; }
-  // What the start has loaded. It is reset before a full sync replaces that data.
+  // The result of the load at startup. TurnOff clears it, so it never outlasts a full sync.
   const AofLoaded& loaded() const { return loaded_; }
   // The journal's offset up to which all is on disk; 0 if nothing is to be.
   uint64_t synced_offset() const { return log_.on() && complete_ ? log_.synced_offset() : 0; }

@@ -189,6 +189,11 @@ absl::Status AwaitRecorders(const Invocation& cli, Recording& recording, absl::D
   return absl::CancelledError("the change is made, but not all shards have completed it yet");
 }
 
+// True if the last restorable moment is at most `span` old. The node rounds its age down.
+bool HasMomentWithin(const RecorderInfo& recorder, absl::Duration span) {
+  return absl::Seconds(recorder.age_seconds + 1) <= span;
+}
+
 // The second wait proves that the new settings work, and gives the shards a moment in common.
 absl::Status AwaitRestorable(const Invocation& cli, Recording& recording) {
   absl::Status started = AwaitRecorders(
@@ -198,7 +203,7 @@ absl::Status AwaitRestorable(const Invocation& cli, Recording& recording) {
   if (!started.ok()) return started;
   return AwaitRecorders(cli, recording, absl::InfiniteDuration(),
                         [](const RecorderInfo& one, absl::Duration waited) {
-                          return one.is_replica || absl::Seconds(one.age_seconds + 1) <= waited;
+                          return one.is_replica || HasMomentWithin(one, waited);
                         });
 }
 
@@ -297,9 +302,9 @@ absl::Status AwaitUploads(const Invocation& cli, Recording& recording) {
   }
   const absl::Status stored = AwaitRecorders(
       cli, recording, kUploadPatience, [](const RecorderInfo& one, absl::Duration waited) {
-        return one.phase != "recording" || absl::Seconds(one.age_seconds + 1) <= waited;
+        return one.phase != "recording" || HasMomentWithin(one, waited);
       });
-  if (stored.ok()) return stored;
+  if (stored.ok()) return absl::OkStatus();
   return absl::FailedPreconditionError(
       "the target has not stored the last writes, so the backup continues");
 }
