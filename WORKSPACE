@@ -132,6 +132,11 @@ system_library(
 )
 
 system_library(
+    name = "zstd",
+    packages = ["libzstd"],
+)
+
+system_library(
     name = "jemalloc",
     packages = ["jemalloc"],
 )

@@ -25,6 +25,11 @@ struct StoreOptions {
   std::string s3_region = {};
   std::string s3_credentials_file = {};
   std::string s3_ca_file = {};
+  std::string s3_profile = {};
+  std::string s3_addressing = {};
+  std::string s3_proxy = {};
+  std::string s3_sse = {};
+  std::string s3_sse_kms_key_id = {};
 
   friend bool operator==(const StoreOptions&, const StoreOptions&) = default;
 };

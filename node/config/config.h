@@ -280,6 +280,8 @@ struct Config {
   uint64_t backup_rate_limit = 0;  // Bytes a second for bases. 0: no limit.
   std::string backup_key_file;
   std::string backup_s3_endpoint, backup_s3_region, backup_s3_credentials_file, backup_s3_ca_file;
+  std::string backup_s3_profile, backup_s3_addressing, backup_s3_proxy;
+  std::string backup_s3_sse, backup_s3_sse_kms_key_id;
 
   // Replication.
   std::string replicaof_host;  // Empty: not a replica.
