@@ -3,6 +3,7 @@
 #include <execinfo.h>
 #include <fcntl.h>
 #include <sys/prctl.h>
+#include <sys/syscall.h>
 #include <sys/time.h>
 #include <syslog.h>
 #include <unistd.h>
@@ -74,6 +75,15 @@ bool IsSyntax(const RunningCommand& running, size_t index) {
   const std::vector<Argument>* arguments = command.spec().argument_tree;
   return (index == 1 && command.parent() != nullptr) ||
          (arguments != nullptr && HasToken(*arguments, running.args[index]));
+}
+
+// The kernel gives an alarm to another thread while the engine's thread blocks signals, as it does
+// to start a thread. Returns false if this thread is to report. A process may send only negative
+// signal codes.
+bool PassAlarmToEngine(siginfo_t info) {
+  if (gettid() == getpid() || info.si_code == SI_TKILL) return false;
+  info.si_code = info.si_code == SI_KERNEL ? SI_TIMER : SI_QUEUE;
+  return syscall(SYS_rt_tgsigqueueinfo, getpid(), getpid(), SIGALRM, &info) == 0;
 }
 
 }  // namespace
@@ -183,6 +193,7 @@ void CrashReport::Watch(int64_t millis) {
 }
 
 void CrashReport::Handle(int signal, siginfo_t* info, void* context) {
+  if (signal == SIGALRM && !reporting && PassAlarmToEngine(*info)) return;
   const CrashReport* report = the_report.load();
   const bool again = reporting.exchange(true);
   if (signal != SIGALRM) {
@@ -248,7 +259,7 @@ void CrashReport::WriteFailure(Text& text, const char* which) {
 
 void CrashReport::WriteCause(Text& text, int signal, const siginfo_t& info,
                              const void* context) const {
-  const bool late = signal == SIGALRM && info.si_code == SI_KERNEL;
+  const bool late = signal == SIGALRM && (info.si_code == SI_KERNEL || info.si_code == SI_TIMER);
   if (signal == SIGALRM) {
     text.Line(late ? "\n--- WATCHDOG TIMER EXPIRED ---" : "Received SIGALRM");
   } else {
@@ -262,7 +273,7 @@ void CrashReport::WriteCause(Text& text, int signal, const siginfo_t& info,
       text.Line("which is in %s", place.path.data());
     }
   }
-  if (info.si_code <= 0) {
+  if (info.si_code <= 0 && !late) {
     text.Line("Sent by PID: %d, UID: %d", static_cast<int>(info.si_pid),
               static_cast<int>(info.si_uid));
   } else if (!late) {
