@@ -63,12 +63,13 @@ CliEnvironment Invocation::ForText() const {
 int Invocation::Fail(const absl::Status& status) const {
   const std::string text(status.message());
   std::string advice = AdviceOf(status);
+  const bool untrusted = advice.empty() && absl::StrContains(text, "certificate verify failed");
   if (!connect.tls && HasHungUp(status)) {
     advice =
         "If that port speaks TLS, give --tls, --tls-ca, --tls-cert and --tls-key. To keep them for "
         "all commands,\nset SLOTMESH_TLS=yes, SLOTMESH_TLS_CA, SLOTMESH_TLS_CERT and "
         "SLOTMESH_TLS_KEY, or use a profile.";
-  } else if (advice.empty() && absl::StrContains(text, "certificate verify failed")) {
+  } else if (untrusted) {
     advice = "Check that --tls-ca names the authority of the node's certificate.";
   } else if (advice.empty() && IsUnreachable(status)) {
     advice =
@@ -76,7 +77,7 @@ int Invocation::Fail(const absl::Status& status) const {
   }
   if (json) environment.out(ErrorJson(text, advice));
   environment.err(absl::StrCat("slotmesh: ", text, "\n", advice, advice.empty() ? "" : "\n"));
-  return ExitCodeOf(status);
+  return untrusted && IsUnreachable(status) ? kExitRefused : ExitCodeOf(status);
 }
 
 absl::Status Invocation::CheckCanAsk(const std::string& what) const {
